@@ -22,7 +22,7 @@ func (m *machine) packages(folder string) {
 	m.t.Helper()
 	tool, programs, out := proctest.Tool(m.t, "PACKAGE"), m.t.TempDir(), filepath.Join(m.root, folder)
 	require.NoError(m.t, os.Link(proctest.Program(m.t), filepath.Join(programs, "bot-exporter")))
-	succeeds(m.t, root, "go", "build", "-trimpath", "-buildvcs=false", "-ldflags=-s -w", "-o", programs+"/", "./cmd/bot-dashboards")
+	require.NoError(m.t, proctest.Build("github.com/bot-exporter/bot-exporter/cmd/bot-dashboards", programs))
 	made := succeeds(m.t, root, tool, "1.2.3-4-g5678abc", "20260102-15:04:05", programs, out)
 	assert.Equal(m.t, 3, strings.Count(made, "\n"), "a deb, an rpm and an archive")
 	m.holds(out)

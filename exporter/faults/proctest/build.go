@@ -1,6 +1,7 @@
 package proctest
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -14,7 +15,6 @@ import (
 var built struct {
 	once sync.Once
 	dir  string
-	out  []byte
 	err  error
 }
 
@@ -42,13 +42,16 @@ func Run(t testing.TB, cmd *exec.Cmd) string {
 	return string(out)
 }
 
-// Tool returns the path of a program that a variable of the environment names; without it, the test is skipped.
+// Tool returns the path of a program that an environment variable names, and skips the test if the variable is empty. The test's
+// cached result then depends on that program and on the files in deploy, which such programs load.
 func Tool(t testing.TB, variable string) string {
 	t.Helper()
 	path := os.Getenv(variable)
 	if path == "" {
 		t.Skipf("%s is not set: make check builds the program and sets it", variable)
 	}
+	dependOn(path)
+	require.NoError(t, dependOnDeploy())
 	return path
 }
 
@@ -56,17 +59,33 @@ func Tool(t testing.TB, variable string) string {
 func Program(t testing.TB) string {
 	t.Helper()
 	built.once.Do(func() {
-		if built.dir, built.err = os.MkdirTemp("", "proctest-"); built.err != nil {
-			return
+		if built.dir, built.err = os.MkdirTemp("", "proctest-"); built.err == nil {
+			built.err = Build("github.com/bot-exporter/bot-exporter/cmd/bot-exporter", built.dir)
 		}
-		// As it is released, which the build cache may have.
-		build := exec.Command("go", "build", "-trimpath", "-buildvcs=false", "-ldflags=-s -w", "-o", built.dir+"/",
-			"github.com/bot-exporter/bot-exporter/cmd/bot-exporter")
-		build.Env = append(os.Environ(), "CGO_ENABLED=0")
-		built.out, built.err = build.CombinedOutput()
 	})
-	require.NoError(t, built.err, "%s", built.out)
+	require.NoError(t, built.err)
 	return filepath.Join(built.dir, "bot-exporter")
+}
+
+// Build compiles a main package into dir, with the flags of a release. The test's cached result then depends on the package's sources.
+func Build(pkg, dir string) error {
+	if err := dependOnSources(pkg); err != nil {
+		return err
+	}
+	_, err := goCommand("build", "-trimpath", "-buildvcs=false", "-ldflags=-s -w", "-o", dir+"/", pkg)
+	return err
+}
+
+// goCommand runs the go command without cgo and returns its standard output.
+func goCommand(args ...string) ([]byte, error) {
+	var stderr strings.Builder
+	cmd := exec.Command("go", args...)
+	cmd.Env, cmd.Stderr = append(os.Environ(), "CGO_ENABLED=0"), &stderr
+	out, err := cmd.Output()
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w\n%s", cmd, err, &stderr)
+	}
+	return out, nil
 }
 
 // Released builds the exporter of a commit below a directory, and returns its path. The test is skipped where the clone does not

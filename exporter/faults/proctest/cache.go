@@ -1,0 +1,42 @@
+package proctest
+
+import (
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+)
+
+// dependOn makes Go's test cache run the test again when the file at path changes. The cache records the files that the test process
+// itself opens or stats, but knows nothing of those that a subprocess reads. A missing file is recorded too, so errors do not matter.
+func dependOn(path string) { _, _ = os.Stat(path) }
+
+// sourcesTemplate makes go list print the inputs of each package in the main module, one path per line. The directory is among them
+// because its modification time changes when a file is added.
+const sourcesTemplate = `{{if and .Module .Module.Main}}{{.Module.GoMod}}
+{{.Dir}}
+{{range .GoFiles}}{{$.Dir}}/{{.}}
+{{end}}{{range .EmbedFiles}}{{$.Dir}}/{{.}}
+{{end}}{{end}}`
+
+// dependOnSources calls dependOn for everything in the main module that pkg is built from.
+func dependOnSources(pkg string) error {
+	out, err := goCommand("list", "-deps", "-f", sourcesTemplate, pkg)
+	for path := range strings.Lines(string(out)) {
+		dependOn(strings.TrimSuffix(path, "\n"))
+	}
+	return err
+}
+
+// dependOnDeploy calls dependOn for every file in the deploy directory of the main module.
+var dependOnDeploy = sync.OnceValue(func() error {
+	root, err := goCommand("list", "-m", "-f", "{{.Dir}}")
+	if err != nil {
+		return err
+	}
+	return filepath.WalkDir(filepath.Join(strings.TrimSpace(string(root)), "deploy"), func(path string, _ fs.DirEntry, err error) error {
+		dependOn(path)
+		return err
+	})
+})
