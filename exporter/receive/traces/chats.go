@@ -3,6 +3,7 @@ package traces
 import (
 	"cmp"
 	"container/heap"
+	"container/list"
 	"slices"
 	"strings"
 	"time"
@@ -17,12 +18,7 @@ const (
 	// longest is how long it waits if more of the trace keeps coming, as of one that holds a whole session. Receivers that begin read
 	// what came in twice that time.
 	longest = 30 * time.Minute
-	// late is how long after the last span of a trace more of it may come, remembered how long its turns are known for votes.
-	late       = 15 * time.Minute
-	remembered = 24 * time.Hour
-	// maxTraces are known at once, and maxWaiting spans are kept until they are whole. Beyond it, those that are due first count as
-	// they are.
-	maxTraces  = 100_000
+	// maxWaiting is how many spans may wait for the rest of their turn. Beyond it, those that are due first are counted as they are.
 	maxWaiting = 200_000
 )
 
@@ -32,10 +28,11 @@ type Chats struct {
 	now    int64 // Unix nanoseconds
 	traces map[string]*tree
 	due    schedule                 // what counts then
-	old    schedule                 // what is forgotten then
 	waits  int                      // spans that do not count yet
 	recent map[conversation][]*turn // by which two instrumentations are found that report the same
 	votes  []vote                   // whose turn is not known yet
+
+	retention
 }
 
 // conversation is known to one assistant.
@@ -50,6 +47,10 @@ type tree struct {
 	sockets map[string]struct{} // spans that end with a connection
 	news    int64
 	next    int64 // when something is due; 0 for nothing
+
+	queue     *list.List // the queue of retention that holds the trace; nil while it has uncounted spans
+	element   *list.Element
+	countedAt int64 // when its last span was counted
 
 	voice        bool
 	conversation string // of agents that talk, whose turns do not say it
@@ -75,7 +76,7 @@ type node struct {
 
 // NewChats returns one that knows no spans.
 func NewChats() *Chats {
-	return &Chats{traces: map[string]*tree{}, recent: map[conversation][]*turn{}}
+	return &Chats{traces: map[string]*tree{}, recent: map[conversation][]*turn{}, retention: retention{limit: maxTraces}}
 }
 
 // Take adds spans that were stored at a time, in Unix nanoseconds.
@@ -90,9 +91,9 @@ func (c *Chats) Take(spans []*Span, path Path, at int64) {
 		if t == nil {
 			t = &tree{id: id, nodes: map[string]*node{}, waiting: map[string][]*node{}}
 			c.traces[id] = t
-			heap.Push(&c.old, appointment{c.now + int64(late), t})
 		}
 		if t.add(s, c.now) {
+			t.dequeue()
 			c.waits++
 			touched[t] = struct{}{}
 		}
@@ -199,43 +200,6 @@ func (c *Chats) Due() (at int64, ok bool) {
 		}
 	}
 	return at, ok
-}
-
-// forget drops what is known of old traces: their spans after a while, their turns much later.
-func (c *Chats) forget() {
-	for len(c.old) > 0 && (c.old[0].at <= c.now || len(c.traces) > maxTraces) {
-		a, _ := heap.Pop(&c.old).(appointment)
-		t, full := a.of, len(c.traces) > maxTraces
-		switch end := t.news + int64(remembered); {
-		case t.next != 0 && !full, c.now < t.news+int64(late) && !full: // more may come
-			heap.Push(&c.old, appointment{max(t.news, c.now) + int64(late), t})
-		case c.now < end && len(t.turns) > 0 && !full:
-			t.keepTurns()
-			heap.Push(&c.old, appointment{end, t})
-		default:
-			for _, n := range t.nodes {
-				if !n.done {
-					c.waits--
-				}
-			}
-			delete(c.traces, t.id)
-			for _, of := range t.turns {
-				of.forget(c)
-			}
-		}
-	}
-}
-
-// keepTurns forgets all spans but those by which votes name a turn.
-func (t *tree) keepTurns() {
-	known := map[string]*node{}
-	for _, of := range t.turns {
-		known[of.id] = &node{id: of.id, turn: of, done: true}
-		if of.request != nil {
-			of.request = &node{id: of.request.id, done: true}
-		}
-	}
-	t.nodes = known
 }
 
 // appointment is when something of a trace is due.

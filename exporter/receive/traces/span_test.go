@@ -43,7 +43,7 @@ func (r report) proto() (*trace.Span, string) {
 			s.Name = v.(string)
 		case "error":
 			s.Status = &trace.Status{Code: trace.Status_STATUS_CODE_ERROR}
-			s.Events = append(s.Events, &trace.Span_Event{Name: exceptionEvent, Attributes: list(is{"exception.type": v})})
+			s.Events = append(s.Events, &trace.Span_Event{Name: exceptionEvent, Attributes: keyValues(is{"exception.type": v})})
 		case "remote": // the span around it
 			s.Flags = isRemote
 		case "server":
@@ -65,17 +65,17 @@ func (r report) proto() (*trace.Span, string) {
 			at := s.StartTimeUnixNano + uint64(v.(int))*1e6 //nolint:gosec // it is small
 			s.Events = append(s.Events, &trace.Span_Event{Name: firstWords[0], TimeUnixNano: at}, &trace.Span_Event{Name: firstWords[0], TimeUnixNano: 2 * at})
 		case "exception": // that did not end the span
-			s.Events = append(s.Events, &trace.Span_Event{Name: exceptionEvent, Attributes: list(is{"exception.type": v})})
+			s.Events = append(s.Events, &trace.Span_Event{Name: exceptionEvent, Attributes: keyValues(is{"exception.type": v})})
 		case "event", "second event":
-			s.Events = append(s.Events, &trace.Span_Event{Attributes: list(v.(is))})
+			s.Events = append(s.Events, &trace.Span_Event{Attributes: keyValues(v.(is))})
 		default:
-			s.Attributes = append(s.Attributes, list(is{name: v})...)
+			s.Attributes = append(s.Attributes, keyValues(is{name: v})...)
 		}
 	}
 	return s, scope
 }
 
-func list(of is) (all []*common.KeyValue) {
+func keyValues(of is) (all []*common.KeyValue) {
 	for _, name := range slices.Sorted(maps.Keys(of)) {
 		v := of[name]
 		value := &common.AnyValue{Value: &common.AnyValue_StringValue{StringValue: fmt.Sprint(v)}}
@@ -100,7 +100,7 @@ type requests struct {
 
 // requestOf returns a request in protobuf.
 func requestOf(resource is, reports ...report) []byte {
-	data := &trace.ResourceSpans{Resource: &resources.Resource{Attributes: list(resource)}}
+	data := &trace.ResourceSpans{Resource: &resources.Resource{Attributes: keyValues(resource)}}
 	for _, one := range reports {
 		s, scope := one.proto()
 		data.ScopeSpans = append(data.ScopeSpans, &trace.ScopeSpans{Scope: &common.InstrumentationScope{Name: scope}, Spans: []*trace.Span{s}})

@@ -20,6 +20,8 @@ const maxRecent = 8
 
 // Whole holds spans around which nothing more is to come, and what they say of chats.
 type Whole struct {
+	Evicted Evictions // traces that were dropped to make room
+
 	steps  []*Step
 	turns  []*turn
 	humans []*Step // tools by which a person was asked for
@@ -59,7 +61,10 @@ func (c *Chats) Whole(at int64, human func(tool string) bool) *Whole {
 			}
 			return due
 		})
-		c.plan(t)
+		if c.plan(t); t.next == 0 {
+			t.countedAt = c.now
+			t.enqueue(&c.counted)
+		}
 	}
 	slices.SortFunc(tops, func(a, b *node) int { return cmp.Or(cmp.Compare(a.start, b.start), cmp.Compare(a.id, b.id)) })
 	var done []*node
@@ -79,7 +84,8 @@ func (c *Chats) Whole(at int64, human func(tool string) bool) *Whole {
 		n.Step, n.children = nil, nil // its events are made
 	}
 	c.place(w)
-	c.forget()
+	c.expire()
+	w.Evicted = c.evict()
 	return w
 }
 
