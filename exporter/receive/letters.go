@@ -25,8 +25,9 @@ type letters struct {
 	refused map[event.Reject]uint64 // that are not stored yet
 
 	// Only who stores them uses these.
-	source string
-	sent   map[event.Reject]int
+	source  string
+	sent    map[event.Reject]int
+	unacked map[event.Reject]uint64 // counts of the dead letters that were sent but not acknowledged
 }
 
 const (
@@ -78,21 +79,31 @@ func (s *store) tellRefused(ctx context.Context) {
 // tellAll stores a letter for each reason, field and kind. What cannot be stored is left for later.
 func (s *store) tellAll(ctx context.Context) {
 	l := &s.letters
+	if l.source == "" {
+		l.source, l.sent, l.unacked = "/receive/"+rand.Text(), map[event.Reject]int{}, map[event.Reject]uint64{}
+	}
+	// A dead letter may be stored although its acknowledgement never arrives. It is therefore retried with the same ID and the same count,
+	// and later rejections wait for the next one. Otherwise deduplication would discard them.
+	send := func(why event.Reject, times uint64) {
+		l.unacked[why] = times
+		if s.tell(ctx, why, times, fmt.Sprintf("%v %s %d", &why, why.Kind, l.sent[why])) == nil {
+			delete(l.unacked, why)
+			l.sent[why]++
+		}
+	}
+	for why, times := range l.unacked {
+		send(why, times)
+	}
 	l.mu.Lock()
 	refused := l.refused
 	l.refused = nil
 	l.mu.Unlock()
-	if l.source == "" {
-		l.source, l.sent = "/receive/"+rand.Text(), map[event.Reject]int{}
-	}
 	for why, times := range refused {
-		// One that was stored without an answer has the same id when it comes again, and does not count twice.
-		id := fmt.Sprintf("%v %s %d", &why, why.Kind, l.sent[why])
-		if err := s.tell(ctx, why, times, id); err != nil {
+		if _, waiting := l.unacked[why]; waiting {
 			l.add(why, times)
-			continue
+		} else {
+			send(why, times)
 		}
-		l.sent[why]++
 	}
 }
 

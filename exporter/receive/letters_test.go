@@ -1,8 +1,10 @@
 package receive
 
 import (
+	"context"
 	"net/http"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -55,12 +57,12 @@ func TestRefusedIsToldLater(t *testing.T) {
 	s := r.Handler.(*Receiver).server.store
 	s.letters.add(event.Reject{Reason: event.Malformed}, 3)
 	s.tellAll(t.Context())
-	require.Equal(t, map[event.Reject]uint64{{Reason: event.Malformed}: 3}, s.letters.refused)
+	require.Equal(t, map[event.Reject]uint64{{Reason: event.Malformed}: 3}, s.letters.unacked)
 	s.subject = "bot.events"
 	for range 2 {
 		s.tellAll(t.Context())
 	}
-	require.Empty(t, s.letters.refused)
+	require.Empty(t, s.letters.unacked)
 	require.Equal(t, map[string]uint64{" malformed": 3}, r.rejects())
 	s.letters.refuse(refusal{status: http.StatusBadRequest, reason: event.Malformed.String()})
 	s.letters.refuse(refusal{status: http.StatusServiceUnavailable, reason: event.Malformed.String()}) // which comes again
@@ -78,4 +80,25 @@ func TestSameID(t *testing.T) {
 	r.Handler.(*Receiver).server.store.tellAll(t.Context())
 	require.Len(t, r.stored(), 3)
 	require.Equal(t, map[string]uint64{"custom invalid_value: id": 2}, r.rejects())
+}
+
+func TestRejectionsAfterLostAcknowledgementAreCounted(t *testing.T) {
+	r := newReceiver(t, Config{})
+	acks := &line{}
+	s := r.over(acks)
+	malformed := event.Reject{Reason: event.Malformed}
+
+	acks.Lock()
+	s.letters.add(malformed, 3)
+	ctx, cancel := context.WithCancel(t.Context())
+	var sending sync.WaitGroup
+	sending.Go(func() { s.tellAll(ctx) })
+	proctest.Until(t, "the dead letter is stored", func() bool { return len(r.stored()) == 1 }, nil)
+	cancel()
+	sending.Wait()
+	acks.Unlock()
+
+	s.letters.add(malformed, 2)
+	s.tellAll(t.Context())
+	require.Equal(t, map[string]uint64{" malformed": 5}, r.rejects())
 }
