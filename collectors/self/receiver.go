@@ -19,9 +19,13 @@ var (
 	UnpricedCalls = metric.StreamCounter("bot_exporter_receive_unpriced_calls_total",
 		"Calls of models taken without a cost, and without a price in --prices.file, by model.",
 		metric.Open("model", 50, "receiver"))
+	EvictedTraces = metric.StreamCounter("bot_exporter_receive_evicted_traces_total",
+		"Traces dropped from memory early because the receiver holds too many: finished ones, kept only for votes, or recent ones, which "+
+			"could still get late spans.",
+		metric.OneOf("state", "finished", "recent"))
 )
 
 // Receiver lists these definitions.
 func Receiver() []*metric.Def {
-	return []*metric.Def{ReceivedEvents, ReceiverRefused, IgnoredSpans, UnpricedCalls}
+	return []*metric.Def{ReceivedEvents, ReceiverRefused, IgnoredSpans, UnpricedCalls, EvictedTraces}
 }

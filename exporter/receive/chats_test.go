@@ -3,7 +3,6 @@ package receive
 import (
 	"encoding/json"
 	"fmt"
-	"log/slog"
 	"net/http"
 	"os"
 	"strings"
@@ -12,9 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/faults/proctest"
-	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
 )
 
@@ -64,10 +61,9 @@ func TestChatsThroughReceivers(t *testing.T) {
 	}
 }
 
-// The events of a turn are published once, by the first receiver that reads its spans. Marks say to others what is done, and from where
-// they read: from an hour before, as a turn may have begun by then.
-func TestMarks(t *testing.T) {
-	first := newReceiver(t, Config{Prices: "prices/testdata/prices.json", Chats: Chats{Bots: []string{"parcels"}, HumanTools: traces.HumanTools}})
+// A turn with many spans is stored in several messages, and all its events go to the subject of its user.
+func TestLargeTurnIsPublishedForOneUser(t *testing.T) {
+	r := newReceiver(t, Config{Prices: "prices/testdata/prices.json", Chats: Chats{Bots: []string{"parcels"}, HumanTools: traces.HumanTools}})
 	const tools = 60
 	request := strings.Replace(turn(""), `"boolValue": true`, `"boolValue": false`, 1)
 	last := request[strings.LastIndex(request, `{"traceId"`):strings.LastIndex(request, "]}]}]}")]
@@ -77,33 +73,14 @@ func TestMarks(t *testing.T) {
 	call := strings.NewReplacer(`"0000000000000002"`, `"00000000000000ff"`, "execute_tool", "chat", "gen_ai.tool.name", "gen_ai.request.model", "transfer_to_human", "plain",
 		`"attributes": [`, `"attributes": [{"key": "gen_ai.usage.input_tokens", "value": {"intValue": 3}},`).Replace(last)
 	request = strings.Replace(request, last, last+","+call, 1)
-	require.Equal(t, http.StatusOK, first.send("/parcels/kiosk/v1/traces", request, "Content-Type", asJSON).Code)
-	messages := first.in("BOT_EVENTS_SPANS")
-	require.Len(t, messages, 3, "they are small")
-	begin := messages[0].Time
-	for minute := 1; minute <= 200; minute += 20 {
-		m := messages[0]
-		m.Subject, m.Seq, m.Time = "bot.events_spans.marks", messages[len(messages)-1].Seq+1, begin+int64(minute)*int64(time.Minute)
-		messages = append(messages, m)
-	}
-	for i, r := range []*receiver{first, first.again()} {
-		c := r.Handler.(*Receiver).server.conversations
-		source, err := jetstream.NewSource(c.Conn, jetstream.Options{Stream: "BOT_EVENTS_SPANS", Logger: slog.New(slog.DiscardHandler)})
-		require.NoError(t, err)
-		before, err := c.lastMark(t.Context(), source)
-		require.NoError(t, err)
-		require.NoError(t, source.Close())
-		require.Equal(t, []mark{{}, {Done: 13, From: 10}}[i], before)
-		c.chats, c.done = traces.NewChats(), before.Done
-		for _, m := range messages {
-			require.NoError(t, c.take(t.Context(), []exporter.Message{m}))
-		}
-		require.NoError(t, c.mark(t.Context()))
-		published := r.ask(http.MethodGet, "/metrics", "").Body.String()
-		require.Contains(t, published, fmt.Sprintf(`bot_exporter_receive_events_total{protocol="otlp"} %d`+"\n", []int{tools + 6, 0}[i]))
-	}
+	require.Equal(t, http.StatusOK, r.send("/parcels/kiosk/v1/traces", request, "Content-Type", asJSON).Code)
+	require.Len(t, r.in("BOT_EVENTS_SPANS"), 3, "messages of spans are small")
+
+	require.NoError(t, r.openReader().process(t.Context(), r.spansThenTicks(time.Minute)))
+
+	require.EqualValues(t, tools+6, r.metric("bot_exporter_receive_events_total", `protocol="otlp"`))
 	kinds, persons := map[string]int{}, map[string]bool{}
-	for _, m := range first.stored() {
+	for _, m := range r.stored() {
 		var e struct{ Type string }
 		require.NoError(t, json.Unmarshal(m.Data, &e))
 		kinds[strings.TrimPrefix(e.Type, "bot.")]++
@@ -111,5 +88,5 @@ func TestMarks(t *testing.T) {
 	}
 	require.Equal(t, map[string]int{"message.user": 1, "message.bot": 1, "agent.triggered": 1, "agent.finished": 1, "handover.requested": 1, "tool.called": tools, "llm.called": 1}, kinds)
 	require.Equal(t, map[string]bool{"bot.events.parcels.kiosk.a24a7f55f278dd49": true}, persons, "all are of one person")
-	require.Contains(t, first.payloads(), `{"cost":0.0000075,`)
+	require.Contains(t, r.payloads(), `{"cost":0.0000075,`)
 }

@@ -66,6 +66,7 @@ type server struct {
 	notices        notices
 	pricer         pricer
 	taken, refused *prometheus.CounterVec
+	evicted        *prometheus.CounterVec
 }
 
 // place waits until a request may be worked on, and returns what lets the next one in. A sender that loses its network in the middle of
@@ -106,7 +107,7 @@ func (r *Receiver) Run(ctx context.Context) {
 	telling.Go(func() { r.server.store.tellRefused(ctx) })
 	defer telling.Wait()
 	if c := r.server.conversations; c.Conn != nil {
-		c.run(ctx)
+		newSpanReader(c).run(ctx)
 	}
 }
 
@@ -166,13 +167,14 @@ func (s *server) count(at prometheus.Registerer, pages *http.ServeMux) {
 	s.notices.log, s.notices.now = s.Log, time.Now
 	s.taken, s.refused, s.notices.ignored = vector(self.ReceivedEvents), vector(self.ReceiverRefused), vector(self.IgnoredSpans)
 	s.pricer.unpriced, s.pricer.models = vector(self.UnpricedCalls), metric.NewLimit(self.UnpricedCalls.Labels[0].Limit)
+	s.evicted = vector(self.EvictedTraces)
 	if at == nil {
 		registry := prometheus.NewRegistry()
 		registry.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 		pages.Handle("GET /metrics", promhttp.HandlerFor(registry, promhttp.HandlerOpts{}))
 		at = registry
 	}
-	at.MustRegister(s.taken, s.refused, s.notices.ignored, s.pricer.unpriced)
+	at.MustRegister(s.taken, s.refused, s.notices.ignored, s.pricer.unpriced, s.evicted)
 }
 
 // Reasons for a refusal beside those of package event.

@@ -38,6 +38,8 @@ type store struct {
 	refused  *nats.Msg   // the last event, unless JetStream has stored it, or never will
 	gathering
 
+	refusedAt time.Time // when JetStream last refused that event
+
 	ids     ids
 	letters letters
 }
@@ -80,10 +82,11 @@ func (s *store) begins(ctx context.Context) error {
 
 // ended gives the turn to the next message.
 func (s *store) ended(m *nats.Msg, err error) {
+	refused := err != nil && !final(err) && !disconnected(err)
 	s.mu.Lock()
 	if strings.HasPrefix(m.Subject, s.subject+".") { // spans have a stream of their own, which need not be there for events
-		if s.refused = nil; err != nil && !final(err) {
-			s.refused = m
+		if s.refused = nil; refused {
+			s.refused, s.refusedAt = m, time.Now()
 		}
 	}
 	if s.underWay = max(s.underWay-1, 0); s.underWay == 0 {
@@ -118,6 +121,8 @@ func (s *store) message(e *event.Event, header map[string][]string, payload []by
 // each does what put does, with one message at a time for the server, though many are under way.
 func (s *store) each(ctx context.Context, messages iter.Seq[*nats.Msg]) (never []*nats.Msg, err error) {
 	var acks []jetstream.PubAckFuture // to come
+	answered := 0
+	defer func() { err = failedAfter(answered, err) }()
 	wait := func() error {
 		select {
 		case <-acks[0].Ok():
@@ -129,7 +134,7 @@ func (s *store) each(ctx context.Context, messages iter.Seq[*nats.Msg]) (never [
 		case <-ctx.Done():
 			return ctx.Err()
 		}
-		acks = acks[1:]
+		acks, answered = acks[1:], answered+1
 		return nil
 	}
 	for m := range messages {
@@ -161,6 +166,29 @@ func (s *store) each(ctx context.Context, messages iter.Seq[*nats.Msg]) (never [
 	return never, nil
 }
 
+// partialError is a failure to store messages, of which the first n need not be sent again.
+type partialError struct {
+	error
+	n int
+}
+
+func (e partialError) Unwrap() error { return e.error }
+
+// failedAfter adds to an error that n more messages were acknowledged before it. It returns nil for a nil error.
+func failedAfter(n int, err error) error {
+	if err == nil {
+		return nil
+	}
+	return partialError{err, n + acknowledged(err)}
+}
+
+// acknowledged returns how many messages JetStream had stored, or refused for good, before put failed with err.
+func acknowledged(err error) int {
+	var partial partialError
+	errors.As(err, &partial)
+	return partial.n
+}
+
 // tooLarge is JetStream's error for a message that is larger than its stream allows.
 const tooLarge jetstream.ErrorCode = 10054
 
@@ -170,6 +198,11 @@ const tooLargeText = "JetStream takes no event of this size; raise max_msg_size 
 func final(err error) bool {
 	var answer *jetstream.APIError
 	return errors.Is(err, nats.ErrMaxPayload) || errors.As(err, &answer) && answer.ErrorCode == tooLarge
+}
+
+// disconnected reports whether an error comes from a broken connection, and so says nothing about JetStream.
+func disconnected(err error) bool {
+	return errors.Is(err, nats.ErrDisconnected) || errors.Is(err, nats.ErrReconnectBufExceeded) || errors.Is(err, nats.ErrHeadersNotSupported)
 }
 
 func (s *store) explained(err error) error {
@@ -191,6 +224,10 @@ func (s *store) explained(err error) error {
 // otherStream is JetStream's error for a message that another stream than its own should store.
 const otherStream jetstream.ErrorCode = 10060
 
+// maxResendDelay is how long after its last refusal ready may send an event again. By then, its sender may have had it stored by another
+// receiver, and a copy is only deduplicated for a limited time.
+const maxResendDelay = time.Minute
+
 // ready returns an error unless JetStream would store an event now. It asks with a message for a stream of an impossible
 // name, which needs no further permission: a stream that is up refuses it, also where it is full. So it also sends again what
 // was refused last. Whoever sent that was told to do so, too, and it counts once.
@@ -201,18 +238,20 @@ func (s *store) ready(ctx context.Context) error {
 		return s.explained(err)
 	}
 	s.mu.Lock()
-	m := s.refused
+	m, stale := s.refused, time.Since(s.refusedAt) > maxResendDelay
 	s.mu.Unlock()
-	if m == nil {
+	if m == nil || stale {
 		return nil
 	}
 	again := nats.NewMsg(m.Subject)
 	again.Header, again.Data = m.Header, m.Data
-	if _, err := s.js.PublishMsg(ctx, again, jetstream.WithRetryAttempts(0)); err != nil && !final(err) {
-		return s.explained(err)
-	}
+	_, err = s.js.PublishMsg(ctx, again, jetstream.WithRetryAttempts(0))
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if err != nil && !final(err) {
+		s.refusedAt = time.Now()
+		return s.explained(err)
+	}
 	if s.refused == m {
 		s.refused = nil
 	}

@@ -141,3 +141,26 @@ func TestSilentServer(t *testing.T) {
 	require.NoError(t, putAll(t.Context(), s, messages("m", 1000)))
 	require.NoError(t, s.ready(t.Context()))
 }
+
+// The sender of a refused event has long had it stored elsewhere when a receiver returns, so a copy would count twice.
+func TestReadinessCheckDoesNotResendOldEvent(t *testing.T) {
+	for name, c := range map[string]struct {
+		err    error
+		age    time.Duration
+		resent int
+	}{
+		"just refused by JetStream": {errors.New("disk full"), 0, 1},
+		"refused long ago":          {errors.New("disk full"), 2 * maxResendDelay, 0},
+		"lost with the connection":  {nats.ErrDisconnected, 0, 0},
+		"sent without a connection": {nats.ErrReconnectBufExceeded, 0, 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := newReceiver(t, Config{})
+			s := r.over(&line{})
+			s.ended(identified("refused", 1)[0], c.err)
+			s.refusedAt = s.refusedAt.Add(-c.age)
+			require.NoError(t, s.ready(t.Context()))
+			require.Len(t, r.stored(), c.resent)
+		})
+	}
+}

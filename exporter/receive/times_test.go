@@ -19,8 +19,7 @@ func TestTimesFit(t *testing.T) {
 		{spansAge, 7 * 24 * time.Hour, "spans hold more of people than events do"},
 		{time.Hour - 1, lookBack, "a span waits for half an hour, and that of a turn as long again"},
 		{lookBack, 3 * time.Hour, "each start reads as much"},
-		{markWait, 5 * time.Second, "a receiver that takes over reads again what has no mark"},
-		{100 * time.Millisecond, min(markWait, retry), "marks and attempts are few"},
+		{100 * time.Millisecond, min(tickSilence, retry), "marks and attempts are few"},
 		{retry, 5 * time.Second, "events wait meanwhile"},
 	} {
 		require.Less(t, c.short, c.long, c.why)

@@ -65,11 +65,11 @@ func (s *store) put(ctx context.Context, messages iter.Seq[*nats.Msg]) (never []
 	if !gather {
 		return s.each(ctx, messages)
 	}
-	p := &part{ctx: ctx}
+	p, stored := &part{ctx: ctx}, 0
 	next := func() error {
 		s.join(p)
-		never, err = append(never, p.never...), p.err
-		p = &part{ctx: ctx}
+		never, err = append(never, p.never...), failedAfter(stored, p.err)
+		p, stored = &part{ctx: ctx}, stored+len(p.messages)
 		return err
 	}
 	for m := range messages {
@@ -80,7 +80,8 @@ func (s *store) put(ctx context.Context, messages iter.Seq[*nats.Msg]) (never []
 		}
 		p.messages, p.size = append(p.messages, m), p.size+len(m.Data)
 	}
-	return never, next()
+	err = next()
+	return never, err
 }
 
 // join has a part stored, with those of others.

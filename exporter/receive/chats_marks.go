@@ -1,0 +1,105 @@
+package receive
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"time"
+
+	api "github.com/nats-io/nats.go/jetstream"
+
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+)
+
+// lookBack is how much of the span stream a starting receiver reads again. It is longer than a turn waits for its outermost span.
+const lookBack = time.Hour
+
+// mark is a progress mark, a message in the span stream by which receivers tell each other which events are stored. Its stored time also
+// advances the readers' clock while no spans arrive.
+type mark struct {
+	Done uint64 `json:"done"` // the events caused by all messages up to this sequence are stored
+	From uint64 `json:"from"` // a starting receiver reads from this sequence
+
+	seq uint64 // of the mark itself; 0 if the stream has no mark
+}
+
+// markLog reads and writes the progress marks of one span stream.
+type markLog struct {
+	source  *jetstream.Source
+	js      api.JetStream
+	subject string
+}
+
+// errMarkOutdated means that another receiver has written a mark in the meantime.
+var errMarkOutdated = errors.New("the span stream has a newer progress mark")
+
+// last returns the newest mark, or a zero mark if there is none. It asks the leader of the stream, because a consumer may be behind.
+func (l *markLog) last(ctx context.Context) (mark, error) {
+	stored, err := l.source.LastOn(ctx, l.subject)
+	switch {
+	case errors.Is(err, api.ErrStreamNotFound):
+		return mark{}, nil
+	case err != nil:
+		return mark{}, fmt.Errorf("read progress mark: %w", err)
+	case stored == nil:
+		return mark{}, nil
+	}
+	var m mark
+	// A mark can only refer to earlier messages. Otherwise it was meant for a stream that has since been replaced, and would hide turns.
+	if json.Unmarshal(stored.Data, &m) != nil || m.Done >= stored.Seq {
+		m = mark{}
+	}
+	m.seq = stored.Seq
+	return m, nil
+}
+
+// append writes a mark if previous is still the newest one, and returns errMarkOutdated otherwise. The condition keeps a delayed mark
+// from undoing the progress of other receivers.
+func (l *markLog) append(ctx context.Context, next, previous mark) error {
+	data, err := json.Marshal(next)
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, ackTimeout)
+	defer cancel()
+	_, err = l.js.Publish(ctx, l.subject, data, api.WithExpectLastSequencePerSubject(previous.seq))
+	switch {
+	case errors.Is(err, &api.APIError{ErrorCode: api.JSErrCodeStreamWrongLastSequence}):
+		return errMarkOutdated
+	case errors.Is(err, &api.APIError{ErrorCode: api.JSErrCodeStreamWrongLastSequenceConstant}):
+		pause(ctx, 10*time.Millisecond) // a cluster is still replicating the newer mark, so it cannot be read yet
+		return errMarkOutdated
+	case err != nil:
+		return fmt.Errorf("write progress mark: %w", err)
+	}
+	return nil
+}
+
+// restartPoints remembers one sequence of the span stream per minute, to find the From of a mark.
+type restartPoints []restartPoint
+
+type restartPoint struct {
+	time int64 // stored time in Unix nanoseconds
+	seq  uint64
+}
+
+// add records a message and forgets the points that are further back than needed.
+func (p *restartPoints) add(stored int64, seq uint64) {
+	points := *p
+	if n := len(points); n == 0 || stored >= points[n-1].time+int64(time.Minute) {
+		points = append(points, restartPoint{stored, seq})
+	}
+	for len(points) > 1 && points[1].time <= stored-int64(lookBack) {
+		points = points[1:]
+	}
+	*p = points
+}
+
+// from returns the sequence from which at least lookBack is read again, or 0 if no message was recorded.
+func (p *restartPoints) from() uint64 {
+	if len(*p) == 0 {
+		return 0
+	}
+	return (*p)[0].seq
+}

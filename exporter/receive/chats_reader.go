@@ -1,0 +1,228 @@
+package receive
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"time"
+
+	"github.com/nats-io/nats.go"
+
+	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+)
+
+const (
+	// retry is the pause after a failed attempt to read or write.
+	retry = time.Second
+	// idleCheck is how often an idle reader asks the server about the span stream. It is longer than the consumer takes to notice missing
+	// heartbeats.
+	idleCheck = 5 * time.Second
+	// tickSilence is how long the span stream must be silent before a mark advances its clock. Steady traffic needs no such marks.
+	tickSilence = 250 * time.Millisecond
+	// stopGrace is how long a stopping reader may take to store the events and the mark of the batch that it has begun.
+	stopGrace = 5 * time.Second
+)
+
+// errStalled means that a consumer sends heartbeats but no messages, as it does on a server that has lost contact with its cluster.
+var errStalled = errors.New("the consumer delivers nothing although the span stream has new messages")
+
+// spanReader follows the span stream and publishes the events of complete turns. One goroutine uses it.
+type spanReader struct {
+	*conversations
+	source *jetstream.Source
+	marks  markLog
+	turns  *turnAssembler // nil until the stream is found, and after it was replaced
+	at     exporter.Position
+	points restartPoints
+	done   uint64 // the events caused by messages up to this sequence are stored, by this or another receiver
+
+	heard  time.Time // when the last message was processed
+	ticked time.Time // when tick was last called; zero if a message has arrived since
+	behind time.Time // since when the stream is known to have messages that do not arrive; zero if it has none
+}
+
+func newSpanReader(c *conversations) *spanReader { return &spanReader{conversations: c} }
+
+// run reads until the context ends. It opens the stream again after any error.
+func (r *spanReader) run(ctx context.Context) {
+	log := r.server.Log
+	if err := r.connect(); err != nil {
+		log.Error("no chats are counted from traces", "err", err)
+		return
+	}
+	defer r.source.Close() //nolint:errcheck // the server deletes the consumer later
+	for ctx.Err() == nil {
+		err := r.follow(ctx)
+		var mismatch *exporter.Mismatch
+		switch {
+		case ctx.Err() != nil:
+			return
+		case errors.Is(err, exporter.ErrNoStream):
+			log.Debug("the span stream does not exist", "err", err)
+			r.awaitSpans(ctx, time.After(idleCheck)) // another receiver may create it
+			continue
+		case errors.Is(err, errOthers), errors.Is(err, nats.ErrPermissionViolation) && r.turns == nil:
+			// This is normal where nobody asks for chats, and asking again would fill the log of the NATS server.
+			log.Debug("the span stream is not available to this receiver", "err", err)
+			r.awaitSpans(ctx, nil)
+			continue
+		case errors.As(err, &mismatch):
+			r.turns = nil
+		}
+		level := slog.LevelWarn
+		if r.turns == nil && r.place.Load() == nil { // nothing shows yet that anybody asks for chats
+			level = slog.LevelDebug
+		}
+		log.Log(ctx, level, "failed to read the span stream; retrying", "stream", r.stream.Name, "err", err)
+		pause(ctx, retry)
+	}
+}
+
+func (r *spanReader) connect() (err error) {
+	r.source, err = jetstream.NewSource(r.Conn, jetstream.Options{API: r.API, Stream: r.stream.Name, Logger: r.server.Log, Failed: r.Failed})
+	if err != nil {
+		return err
+	}
+	r.marks.source = r.source
+	r.marks.js, err = r.API.Client(r.Conn)
+	return err
+}
+
+// awaitSpans returns when this receiver has stored spans, the timeout fires or the context ends.
+func (r *spanReader) awaitSpans(ctx context.Context, timeout <-chan time.Time) {
+	select {
+	case <-r.wanted:
+	case <-timeout:
+	case <-ctx.Done():
+	}
+}
+
+func pause(ctx context.Context, d time.Duration) {
+	select {
+	case <-time.After(d):
+	case <-ctx.Done():
+	}
+}
+
+// follow opens the stream and processes its messages until something fails.
+func (r *spanReader) follow(ctx context.Context) error {
+	if err := r.open(ctx); err != nil {
+		return err
+	}
+	for {
+		messages, err := r.next(ctx)
+		switch {
+		case err != nil:
+		case len(messages) > 0:
+			err = r.process(ctx, messages)
+		default:
+			err = r.idle(ctx)
+		}
+		if err != nil {
+			return err
+		}
+	}
+}
+
+// open starts a consumer after the last processed message, or where the newest mark says if there is none.
+func (r *spanReader) open(ctx context.Context) error {
+	if r.turns == nil {
+		subject, err := r.find(ctx)
+		if err != nil {
+			return err
+		}
+		r.marks.subject = subject + ".marks"
+		last, err := r.marks.last(ctx)
+		if err != nil {
+			return err
+		}
+		r.turns, r.points, r.done = newTurnAssembler(r.server, traces.AsksForHuman(r.HumanTools)), nil, last.Done
+		r.at = exporter.Position{Applied: exporter.Applied{Seq: max(last.From, 1) - 1}}
+	}
+	info, err := r.source.Open(ctx, r.at)
+	if err != nil {
+		return err
+	}
+	r.at.Created, r.at.Stream, r.behind = info.Created, info.Name, time.Time{}
+	return nil
+}
+
+// next returns the next messages, or none if it is time to call idle.
+func (r *spanReader) next(ctx context.Context) ([]exporter.Message, error) {
+	wait := idleCheck
+	if at, ok := r.tickTime(); ok {
+		wait = min(wait, time.Until(at))
+	}
+	waiting, cancel := context.WithTimeout(ctx, wait)
+	defer cancel()
+	batch, err := r.source.Next(waiting)
+	if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
+		return nil, nil
+	}
+	return batch.Messages, err
+}
+
+// tickTime returns when a mark must advance the stream's clock so that a waiting turn is counted. It reports false if nothing waits.
+func (r *spanReader) tickTime() (time.Time, bool) {
+	wait, ok := r.turns.untilDue()
+	at := r.heard.Add(max(wait, tickSilence))
+	if again := r.ticked.Add(retry); again.After(at) {
+		at = again
+	}
+	return at, ok
+}
+
+// idle advances the clock if a turn is due, and otherwise checks that the consumer still works.
+func (r *spanReader) idle(ctx context.Context) (err error) {
+	var behind bool
+	if at, ok := r.tickTime(); ok && !time.Now().Before(at) {
+		behind, err = r.tick(ctx)
+	} else {
+		var info exporter.StreamInfo
+		info, err = r.source.Check(ctx, r.at)
+		behind = info.Pending > 0
+	}
+	switch {
+	case !behind:
+		r.behind = time.Time{}
+	case r.behind.IsZero(): // the message may be on its way
+		r.behind = time.Now()
+	case time.Since(r.behind) >= idleCheck:
+		return errStalled
+	}
+	return err
+}
+
+// tick writes a mark to advance the clock, unless the stream has a mark that the reader has yet to read. It reports whether that is so.
+func (r *spanReader) tick(ctx context.Context) (behind bool, err error) {
+	defer func() { r.ticked = time.Now() }()
+	last, err := r.marks.last(ctx)
+	if behind = last.seq > r.at.Seq; behind || err != nil {
+		return behind, err
+	}
+	r.done = max(r.done, last.Done)
+	if err = r.marks.append(ctx, mark{Done: r.done, From: r.points.from()}, last); errors.Is(err, errMarkOutdated) {
+		return false, nil
+	}
+	return false, err
+}
+
+// process feeds messages to the assembler and stores the events of the turns that they complete.
+func (r *spanReader) process(ctx context.Context, messages []exporter.Message) error {
+	var out output
+	for i := range messages {
+		m := &messages[i]
+		r.turns.add(m, &out, m.Seq <= r.done)
+		r.points.add(m.Time, m.Seq)
+	}
+	last := &messages[len(messages)-1]
+	if err := r.commit(ctx, &out, last.Seq); err != nil {
+		return err
+	}
+	r.at.Applied = exporter.NewApplied(last, r.at.Count+uint64(len(messages)))
+	r.done = max(r.done, last.Seq)
+	r.heard, r.ticked, r.behind = time.Now(), time.Time{}, time.Time{}
+	return nil
+}

@@ -1,0 +1,103 @@
+package receive
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/nats-io/nats.go"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+)
+
+// turnAssembler makes events from the messages of the span stream. Its clock is the stored time of those messages, so every receiver
+// completes a turn at the same sequence. That is why one sequence in a mark can say which events are stored.
+type turnAssembler struct {
+	server  *server
+	chats   *traces.Chats
+	earlier traces.Relations
+	human   func(tool string) bool
+	clock   int64 // Unix nanoseconds
+}
+
+func newTurnAssembler(s *server, human func(tool string) bool) *turnAssembler {
+	return &turnAssembler{server: s, chats: traces.NewChats(), human: human}
+}
+
+// output is what a batch of messages has produced and the reader has yet to store, in the order of the stream.
+type output struct {
+	events  []caused[*nats.Msg]
+	rejects []caused[event.Reject]
+}
+
+// caused is a value together with the sequence of the message that produced it.
+type caused[T any] struct {
+	seq   uint64
+	value T
+}
+
+// dropThrough removes everything that messages up to a sequence have produced.
+func (o *output) dropThrough(seq uint64) {
+	o.events = slices.DeleteFunc(o.events, func(c caused[*nats.Msg]) bool { return c.seq <= seq })
+	o.rejects = slices.DeleteFunc(o.rejects, func(c caused[event.Reject]) bool { return c.seq <= seq })
+}
+
+// untilDue returns how far the clock must advance to complete the next turn. It reports false if nothing waits.
+func (a *turnAssembler) untilDue() (time.Duration, bool) {
+	due, ok := a.chats.Due()
+	return time.Duration(due - a.clock), ok
+}
+
+// add advances the clock to a message and reads its spans. A replayed message only restores the state, because its events are stored.
+func (a *turnAssembler) add(m *exporter.Message, out *output, replayed bool) {
+	for due, ok := a.chats.Due(); ok && due <= m.Time; due, ok = a.chats.Due() {
+		whole := a.chats.Whole(due, a.human)
+		a.countEvictions(whole.Evicted)
+		a.translate(whole, m.Seq, out, replayed)
+	}
+	a.clock = max(a.clock, m.Time)
+	if m.Skip || !strings.HasSuffix(m.Subject, ".spans") {
+		return
+	}
+	spans, err := traces.Unpack(m.Data)
+	if err != nil {
+		a.server.refused.WithLabelValues(event.Malformed.String()).Inc()
+		a.server.Log.Warn("left out spans of chats that cannot be read", "err", err, "message", m.Seq)
+	}
+	header := nats.Header(m.Header)
+	a.chats.Take(spans, traces.Path{Bot: header.Get("Bot"), Channel: header.Get("Channel")}, m.Time)
+}
+
+// translate adds the events of complete turns to out.
+func (a *turnAssembler) translate(whole *traces.Whole, seq uint64, out *output, replayed bool) {
+	s := a.server
+	t := traces.Translator{
+		Config: s.Events,
+		Keep: func(step *traces.Step, e *event.Event, payload []byte) {
+			if !replayed {
+				payload = s.pricer.priced(e, nil, payload, step.Bill())
+				e.User = cmp.Or(e.User, step.Person()) // all events of a chat go to the same partition
+				out.events = append(out.events, caused[*nats.Msg]{seq, s.store.message(e, nil, payload)})
+			}
+		},
+		Refuse: func(_ *traces.Step, why *event.Reject, _ string) {
+			if !replayed {
+				out.rejects = append(out.rejects, caused[event.Reject]{seq, *why})
+			}
+		},
+	}
+	steps := t.TranslateWhole(whole, &a.earlier)
+	if !replayed {
+		s.notices.hear(steps, whole.Turns())
+	}
+}
+
+func (a *turnAssembler) countEvictions(e traces.Evictions) {
+	if e != (traces.Evictions{}) {
+		a.server.evicted.WithLabelValues("finished").Add(float64(e.Finished))
+		a.server.evicted.WithLabelValues("recent").Add(float64(e.Recent))
+	}
+}
