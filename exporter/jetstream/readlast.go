@@ -10,7 +10,8 @@ import (
 )
 
 // ReadLast calls f with the last messages of a stream, at most n of them, and then for so long with those that come. It is for
-// people who look at events: it keeps no position and leaves nothing behind.
+// people who look at events: it keeps no position and leaves nothing behind. While it follows the stream, it retries after errors, and
+// fails only if the stream is still unavailable at the end.
 func ReadLast(ctx context.Context, nc *nats.Conn, o Options, n uint64, follow time.Duration, f func(exporter.Message)) error {
 	s, err := NewSource(nc, o)
 	if err != nil {
@@ -46,12 +47,18 @@ func ReadLast(ctx context.Context, nc *nats.Conn, o Options, n uint64, follow ti
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}
+	var broken error // why the stream could not be opened again
 	for end := time.Now().Add(follow); time.Now().Before(end) && ctx.Err() == nil; {
-		if over, err := next(time.Until(end)); err != nil && !over {
-			if _, err := s.Open(ctx, at); err != nil {
-				return err
+		if broken != nil {
+			select {
+			case <-ctx.Done():
+				return broken
+			case <-time.After(s.timing.poll()):
 			}
+		} else if over, err := next(time.Until(end)); err == nil || over {
+			continue
 		}
+		_, broken = s.Open(ctx, at)
 	}
-	return nil
+	return broken
 }
