@@ -76,7 +76,8 @@ func StartEmbedded(ctx context.Context, c EmbeddedConfig) (*Embedded, error) {
 	return e, nil
 }
 
-// allowBatches gives the streams of earlier versions a setting that new ones have. It changes nothing else.
+// allowBatches sets allow_atomic on streams that earlier versions created without it. It skips streams with republish, because their
+// copies would lose batched messages.
 func (e *Embedded) allowBatches(ctx context.Context) error {
 	nc, err := nats.Connect("", nats.InProcessServer(e))
 	if err != nil {
@@ -90,7 +91,7 @@ func (e *Embedded) allowBatches(ctx context.Context) error {
 	streams := js.ListStreams(ctx)
 	for stream := range streams.Info() {
 		c := stream.Config
-		if c.AllowAtomicPublish || c.Mirror != nil || c.PersistMode == jetstream.AsyncPersistMode {
+		if c.AllowAtomicPublish || c.Mirror != nil || c.RePublish != nil || c.PersistMode == jetstream.AsyncPersistMode {
 			continue
 		}
 		c.AllowAtomicPublish = true

@@ -138,9 +138,16 @@ func TestEmbeddedAllowsBatches(t *testing.T) {
 	before := create(t, nc, func(c *jetstream.StreamConfig) { c.AllowAtomicPublish, c.MaxAge = false, time.Hour }).CachedInfo().Config
 	_, err := api(t, nc).CreateStream(t.Context(), jetstream.StreamConfig{Name: "COPY", Mirror: &jetstream.StreamSource{Name: streamName}})
 	require.NoError(t, err)
+	_, err = api(t, nc).CreateStream(t.Context(), jetstream.StreamConfig{
+		Name: "REPUBLISHED", Subjects: []string{"origin.>"}, RePublish: &jetstream.RePublish{Source: "origin.>", Destination: "copy.>"},
+	})
+	require.NoError(t, err)
 	require.NoError(t, e.Close())
 
 	_, nc = start()
+	republished, err := api(t, nc).Stream(t.Context(), "REPUBLISHED")
+	require.NoError(t, err)
+	require.False(t, republished.CachedInfo().Config.AllowAtomicPublish, "the copy would lose batched messages")
 	stream, err := api(t, nc).Stream(t.Context(), streamName)
 	require.NoError(t, err)
 	after := stream.CachedInfo().Config

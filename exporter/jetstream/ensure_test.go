@@ -231,9 +231,12 @@ func TestAdvise(t *testing.T) {
 		"deny_purge":           func(c *jetstream.StreamConfig) { c.DenyPurge = false },
 		"allow_rollup_hdrs":    func(c *jetstream.StreamConfig) { c.AllowRollup = true },
 		"allow_msg_ttl":        func(c *jetstream.StreamConfig) { c.AllowMsgTTL = true },
-		"allow_msg_schedules":  func(c *jetstream.StreamConfig) { c.AllowMsgSchedules = true },
-		"duplicate_window":     func(c *jetstream.StreamConfig) { c.Duplicates = time.Second },
-		"allow_direct":         func(c *jetstream.StreamConfig) { c.AllowDirect = false },
+		"republish": func(c *jetstream.StreamConfig) {
+			c.RePublish = &jetstream.RePublish{Source: ">", Destination: "copy.>"}
+		},
+		"allow_msg_schedules": func(c *jetstream.StreamConfig) { c.AllowMsgSchedules = true },
+		"duplicate_window":    func(c *jetstream.StreamConfig) { c.Duplicates = time.Second },
+		"allow_direct":        func(c *jetstream.StreamConfig) { c.AllowDirect = false },
 	} {
 		c := good()
 		change(c)

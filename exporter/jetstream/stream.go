@@ -205,6 +205,9 @@ func Advise(c *jetstream.StreamConfig, largest int) ([]exporter.Advice, error) {
 	advise(c.AllowMsgTTL, "allow_msg_ttl", "messages can expire before they are read")
 	advise(c.AllowMsgSchedules, "allow_msg_schedules",
 		"a scheduled message is deleted when it is due: if the exporter is stopped at that time, it counts one lost event too many")
+	advise(c.RePublish != nil && c.AllowAtomicPublish, "republish",
+		"a stream that stores the republished messages drops those that a client published in an atomic batch; turn allow_atomic off with "+
+			"nats stream edit %s --no-allow-batch", c.Name)
 	advise(c.Duplicates < DefaultDuplicateWindow, "duplicate_window",
 		"a message that is published again after %s is stored again; use %s or more", c.Duplicates, DefaultDuplicateWindow)
 	advise(!c.AllowDirect && !c.MirrorDirect, "allow_direct", "only the leader can be asked for the last message counted")

@@ -120,6 +120,7 @@ func New(nc *nats.Conn, c Config) (*Receiver, error) {
 	if err != nil {
 		return nil, err
 	}
+	store.targets.api, store.targets.log = c.Chats.API, c.Log
 	c.MaxTelemetry = cmp.Or(c.MaxTelemetry, DefaultMaxTelemetry)
 	s := &server{Config: c, store: store, small: make(chan struct{}, maxSmallAtOnce), large: make(chan struct{}, maxLargeAtOnce),
 		early: make(chan struct{}, maxEarly)}

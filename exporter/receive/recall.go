@@ -39,8 +39,10 @@ func (r *recall) read() {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
 	defer cancel()
-	if r.API.Refusal(ctx, r.Conn, "STREAM.INFO."+r.Events) != nil { // else the request would wait for an answer
-		return
+	for _, request := range []string{"STREAM.INFO." + r.Events, "CONSUMER.CREATE." + r.Events + ".probe"} {
+		if r.API.Refusal(ctx, r.Conn, request) != nil { // without permission, the real request would wait for an answer in vain
+			return
+		}
 	}
 	calls, decoder := map[string]bool{}, event.NewDecoder(r.events)
 	err := jetstream.ReadLast(ctx, r.Conn, jetstream.Options{API: r.API, Stream: r.Events, Failed: r.Failed}, maxRecalled, 0,

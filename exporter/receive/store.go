@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"log/slog"
 	"strings"
 	"sync"
 	"time"
@@ -39,6 +40,7 @@ type store struct {
 	gathering
 
 	refusedAt time.Time // when JetStream last refused that event
+	targets   targetStreams
 
 	ids     ids
 	letters letters
@@ -46,8 +48,10 @@ type store struct {
 
 func newStore(nc *nats.Conn, subject string) (*store, error) {
 	s := &store{subject: cmp.Or(subject, defaultSubject), turns: make(chan struct{}, maxUnderWay)}
+	s.targets = targetStreams{nc: nc, log: slog.New(slog.DiscardHandler), streams: map[string]*targetStream{}}
 	js, err := jetstream.New(nc, jetstream.WithDefaultTimeout(ackTimeout),
 		jetstream.WithPublishAsyncAckHandler(func(_ jetstream.JetStream, m *nats.Msg, ack *jetstream.PubAck) {
+			s.targets.add(ack.Stream)
 			if ack.Duplicate {
 				if kind, lost := s.ids.dropped(m); lost {
 					s.letters.add(event.Reject{Reason: event.InvalidValue, Kind: kind, Field: "id"}, 1)

@@ -245,6 +245,9 @@ func (s *store) batch(parts []*part) error {
 			cancel()
 		}
 	}()
+	if err := s.targets.allowBatches(ctx); err != nil {
+		return err
+	}
 	id := strconv.FormatUint(uint64(rand.Uint32()), 36) //nolint:gosec // two that are under way at a time must differ, and each message keeps it
 	name := []string{id}
 	var last *nats.Msg
@@ -273,8 +276,9 @@ func (s *store) batch(parts []*part) error {
 		return err
 	}
 	var ack struct {
-		Batch string              `json:"batch"`
-		Error *jetstream.APIError `json:"error"`
+		Stream string              `json:"stream"`
+		Batch  string              `json:"batch"`
+		Error  *jetstream.APIError `json:"error"`
 	}
 	switch err := json.Unmarshal(answer.Data, &ack); {
 	case err != nil:
@@ -284,5 +288,6 @@ func (s *store) batch(parts []*part) error {
 	case ack.Batch != id:
 		return errNoBatch
 	}
+	s.targets.add(ack.Stream)
 	return nil
 }

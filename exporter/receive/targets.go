@@ -1,0 +1,105 @@
+package receive
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"maps"
+	"sync"
+
+	"github.com/nats-io/nats.go"
+	api "github.com/nats-io/nats.go/jetstream"
+
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+)
+
+// targetStreams decides whether atomic batches are safe in the streams that store the receiver's messages.
+//
+// NATS keeps the batch headers when a stream republishes a message, and a stream that captures the copy then discards it without an
+// error. So batches are used only if every target stream is known to have no republish setting. The targets are learned from
+// acknowledgements, because the receiver publishes to subjects and need not be told which streams store them.
+type targetStreams struct {
+	nc  *nats.Conn
+	api jetstream.API
+	log *slog.Logger
+
+	mu      sync.Mutex
+	streams map[string]*targetStream
+}
+
+// targetStream is used only by the goroutine that sends batches.
+type targetStream struct {
+	probed     bool   // whether the permission to read its configuration was tested
+	reconnects uint64 // of the connection at that time
+	denied     error  // the result of that test
+	logged     bool   // whether the log says why batches are off
+}
+
+var (
+	errRepublish = errors.New("the stream republishes its messages")
+	errNoTargets = errors.New("no stream has acknowledged a message yet")
+)
+
+// add records a stream that has acknowledged a message.
+func (t *targetStreams) add(name string) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.streams[name] == nil {
+		t.streams[name] = &targetStream{}
+	}
+}
+
+// allowBatches returns nil if the next batch is safe. It asks the server every time, because a stream can be edited at any moment.
+func (t *targetStreams) allowBatches(ctx context.Context) error {
+	t.mu.Lock()
+	streams := maps.Clone(t.streams)
+	t.mu.Unlock()
+	if len(streams) == 0 {
+		return errNoTargets
+	}
+	for name, stream := range streams {
+		err := t.check(ctx, name, stream)
+		switch {
+		case err == nil:
+			stream.logged = false
+			continue
+		case errors.Is(err, api.ErrStreamNotFound):
+			t.mu.Lock()
+			delete(t.streams, name)
+			t.mu.Unlock()
+		case !stream.logged && (errors.Is(err, nats.ErrPermissionViolation) || errors.Is(err, errRepublish)):
+			stream.logged = true
+			t.log.Info("not using atomic batches, so events are stored more slowly if NATS syncs every write", "stream", name, "reason", err)
+		}
+		return err
+	}
+	return nil
+}
+
+func (t *targetStreams) check(ctx context.Context, name string, stream *targetStream) error {
+	// A request without permission gets no answer, and the server logs it. So the permission is tested once per connection.
+	if reconnects := t.nc.Stats().Reconnects; !stream.probed || stream.reconnects != reconnects {
+		err := t.api.Refusal(ctx, t.nc, "STREAM.INFO."+name)
+		if err != nil && !errors.Is(err, nats.ErrPermissionViolation) {
+			return err
+		}
+		stream.probed, stream.reconnects, stream.denied = true, reconnects, err
+	}
+	if stream.denied != nil {
+		return fmt.Errorf("cannot check the stream for republish; grant this permission and restart the receiver: %w", stream.denied)
+	}
+	js, err := t.api.Client(t.nc)
+	if err != nil {
+		return err
+	}
+	info, err := js.Stream(ctx, name)
+	switch {
+	case err != nil:
+		stream.probed = false // the permission may have been revoked
+		return err
+	case info.CachedInfo().Config.RePublish != nil:
+		return errRepublish
+	}
+	return nil
+}

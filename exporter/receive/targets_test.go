@@ -1,0 +1,79 @@
+package receive
+
+import (
+	"log/slog"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	natsserver "github.com/nats-io/nats-server/v2/server"
+	"github.com/nats-io/nats.go"
+	api "github.com/nats-io/nats.go/jetstream"
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/faults/proctest"
+)
+
+func TestRepublishedCopyGetsEveryEvent(t *testing.T) {
+	r, s := synced(t)
+	require.NoError(t, putAll(t.Context(), s, slices.Values(identified("before", 100))))
+	require.True(t, slices.ContainsFunc(r.stored(), inBatch), "batches are in use before the stream is edited")
+
+	js, err := api.New(r.nc)
+	require.NoError(t, err)
+	_, err = js.CreateStream(t.Context(), api.StreamConfig{Name: "COPY", Subjects: []string{"copy.>"}})
+	require.NoError(t, err)
+	r.edit(func(c *api.StreamConfig) { c.RePublish = &api.RePublish{Source: "bot.events.>", Destination: "copy.>"} })
+	require.NoError(t, putAll(t.Context(), s, slices.Values(identified("after", 100))))
+
+	require.False(t, slices.ContainsFunc(r.stored()[100:], inBatch))
+	proctest.Until(t, "the copy has every event", func() bool { return len(r.in("COPY")) == 100 }, nil)
+}
+
+func TestBatchesNeedPermissionToReadStreamConfiguration(t *testing.T) {
+	publisher := func(name string, subjects ...string) *natsserver.User {
+		return &natsserver.User{Username: name, Permissions: &natsserver.Permissions{Publish: &natsserver.SubjectPermission{Allow: subjects}}}
+	}
+	broker, err := natsserver.NewServer(&natsserver.Options{
+		Host: "127.0.0.1", Port: natsserver.RANDOM_PORT, NoSigs: true, NoLog: true, JetStream: true, StoreDir: t.TempDir(), NoAuthUser: "admin",
+		Users: []*natsserver.User{
+			{Username: "admin"}, publisher("denied", "bot.events.>"), publisher("permitted", "bot.events.>", "$JS.API.STREAM.INFO.BOT_EVENTS"),
+		},
+	})
+	require.NoError(t, err)
+	broker.Start()
+	t.Cleanup(func() { broker.Shutdown(); broker.WaitForShutdown() })
+	require.True(t, broker.ReadyForConnections(proctest.Patience))
+	r := &receiver{t: t}
+	r.connect(broker.ClientURL(), Config{})
+
+	for user, want := range map[string]struct {
+		batches  bool
+		logLines int
+	}{"denied": {false, 1}, "permitted": {true, 0}} {
+		t.Run(user, func(t *testing.T) {
+			nc, err := nats.Connect(broker.ClientURL(), nats.UserInfo(user, ""), nats.ErrorHandler(func(*nats.Conn, *nats.Subscription, error) {}))
+			require.NoError(t, err)
+			defer nc.Close()
+			s, err := newStore(nc, "")
+			require.NoError(t, err)
+			var log proctest.Output
+			s.targets.log = slog.New(slog.NewTextHandler(&log, nil))
+			before := len(r.stored())
+			require.NoError(t, putAll(t.Context(), s, slices.Values(identified(user+" first", 2))))
+
+			for _, round := range []string{"a", "b"} {
+				s.mu.Lock()
+				s.better, s.compare = true, time.Now().Add(time.Hour)
+				s.mu.Unlock()
+				require.NoError(t, putAll(t.Context(), s, slices.Values(identified(user+round, 100))))
+			}
+
+			stored := r.stored()[before:]
+			require.Len(t, stored, 202)
+			require.Equal(t, want.batches, slices.ContainsFunc(stored, inBatch))
+			require.Equal(t, want.logLines, strings.Count(log.String(), "$JS.API.STREAM.INFO.BOT_EVENTS"), log.String())
+		})
+	}
+}
