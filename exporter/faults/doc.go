@@ -3,6 +3,8 @@
 // alone can show is tested there: damaged files and power cuts in storage, brokers and clusters of three in jetstream, streams
 // that were replaced in exporter.
 //
-// The oracle is the same fold, run once without interruption over the messages as the broker stored them. Tests compare the
-// bytes of the state, not rounded metrics.
+// TestNATSLoopsSurviveFaults runs one set of faults against every loop that reads or writes NATS. A new loop belongs in its list.
+//
+// The oracle of the crash tests is the same fold, run once without interruption over the messages as the broker stored them. They
+// compare the bytes of the state, not rounded metrics.
 package faults

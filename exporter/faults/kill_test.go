@@ -219,15 +219,26 @@ func TestFullDiskOfEvents(t *testing.T) {
 // onDisk starts the daemon on a file system of its own, with a filler of some KiB, and returns its storage as the daemon sees it.
 func (d *daemon) onDisk(size string, full int) (dir string) {
 	d.t.Helper()
-	if out, err := exec.Command("unshare", "-Urm", "sh", "-c", `mount -t tmpfs -o size=1m none "$1"`, "sh", d.t.TempDir()).CombinedOutput(); err != nil {
-		d.t.Skipf("no mount of its own here: %v %s", err, out)
-	}
-	d.wrap = func(c *exec.Cmd) *exec.Cmd {
-		return exec.Command("unshare", append([]string{
-			"-Urm", "sh", "-c", `mount -t tmpfs -o size="$2" none "$1"; head -c "$3"K /dev/zero >"$1"/` + filler + `; shift 3; exec "$@"`, "sh", d.storage, size, strconv.Itoa(full)}, c.Args...)...)
-	}
+	d.wrap = func(c *exec.Cmd) *exec.Cmd { return withOwnDisk(d.t, c, d.storage, size, full) }
 	d.up()
-	return fmt.Sprintf("/proc/%d/root%s", d.Pid(), d.storage)
+	return seenBy(d.Process, d.storage)
+}
+
+// withOwnDisk returns a command that runs c with a small file system at dir, which starts with a filler of some KiB.
+func withOwnDisk(t *testing.T, c *exec.Cmd, dir, size string, fillerKiB int) *exec.Cmd {
+	t.Helper()
+	if out, err := exec.Command("unshare", "-Urm", "sh", "-c", `mount -t tmpfs -o size=1m none "$1"`, "sh", t.TempDir()).CombinedOutput(); err != nil {
+		t.Skipf("no mount of its own here: %v %s", err, out)
+	}
+	script := `mount -t tmpfs -o size="$2" none "$1"; head -c "$3"K /dev/zero >"$1"/` + filler + `; shift 3; exec "$@"`
+	wrapped := exec.Command("unshare", append([]string{"-Urm", "sh", "-c", script, "sh", dir, size, strconv.Itoa(fillerKiB)}, c.Args...)...)
+	wrapped.Env = c.Env
+	return wrapped
+}
+
+// seenBy returns the path by which the test reaches a directory in the mount namespace of a process.
+func seenBy(p *proctest.Process, dir string) string {
+	return fmt.Sprintf("/proc/%d/root%s", p.Pid(), dir)
 }
 
 const filler = "filler"

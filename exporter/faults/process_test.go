@@ -30,6 +30,10 @@ import (
 const brokerEnv = "FAULTS_BROKER"
 
 func TestMain(m *testing.M) {
+	if config := os.Getenv(clusterNodeEnv); config != "" {
+		runClusterNode(config)
+		return
+	}
 	if v := os.Getenv(brokerEnv); v != "" {
 		address, dir, _ := strings.Cut(v, " ")
 		ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
@@ -54,12 +58,18 @@ type broker struct {
 	url, dir string
 	nc       *nats.Conn
 	sim      *simulate.Simulator
-	sent     int // events that publish stored
+	sent     int    // events that publish stored
+	diskSize string // of a file system of its own; empty to use the machine's
 }
 
 func newBroker(t *testing.T) *broker {
 	t.Helper()
-	b := &broker{t: t, url: "nats://" + proctest.Loopback() + ":0", dir: t.TempDir()}
+	return newBrokerOnDisk(t, "")
+}
+
+func newBrokerOnDisk(t *testing.T, size string) *broker {
+	t.Helper()
+	b := &broker{t: t, url: "nats://" + proctest.Loopback() + ":0", dir: t.TempDir(), diskSize: size}
 	b.Process = b.start()
 	b.url = b.Find(regexp.MustCompile(`(nats://\S+)`))
 	var err error
@@ -73,7 +83,11 @@ func newBroker(t *testing.T) *broker {
 }
 
 func (b *broker) start() *proctest.Process {
-	return proctest.Start(b.t, proctest.Self(brokerEnv+"="+strings.TrimPrefix(b.url, "nats://")+" "+b.dir))
+	cmd := proctest.Self(brokerEnv + "=" + strings.TrimPrefix(b.url, "nats://") + " " + b.dir)
+	if b.diskSize != "" {
+		cmd = withOwnDisk(b.t, cmd, b.dir, b.diskSize, 0)
+	}
+	return proctest.Start(b.t, cmd)
 }
 
 // restart ends the broker in order and starts it again, after a change to its files.

@@ -1,0 +1,79 @@
+package faults
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"os/signal"
+	"strings"
+	"syscall"
+	"testing"
+
+	"github.com/nats-io/nats-server/v2/server"
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/faults/proctest"
+)
+
+// clusterNodeEnv makes the test binary a NATS server. Its value is the path of the configuration file.
+const clusterNodeEnv = "FAULTS_CLUSTER_NODE"
+
+func runClusterNode(config string) {
+	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
+	defer stop()
+	opts, err := server.ProcessConfigFile(config)
+	if err != nil {
+		panic(err)
+	}
+	opts.NoSigs = true
+	s, err := server.NewServer(opts)
+	if err != nil {
+		panic(err)
+	}
+	s.ConfigureLogger()
+	s.Start()
+	<-ctx.Done()
+	s.Shutdown()
+	s.WaitForShutdown()
+}
+
+// clusterNode is a server of a NATS cluster in a process of its own. Its addresses survive a restart.
+type clusterNode struct {
+	*proctest.Process
+	address, config string
+}
+
+func (n *clusterNode) start(t *testing.T) {
+	t.Helper()
+	n.Process = proctest.Start(t, proctest.Self(clusterNodeEnv+"="+n.config))
+	n.Until("the server accepts clients", func() bool { return strings.Contains(n.Err.String(), "Server is ready") })
+}
+
+// startCluster starts three servers with JetStream.
+func startCluster(t *testing.T) (nodes []*clusterNode) {
+	t.Helper()
+	// A separate address keeps other tests from taking a port while its server is down.
+	host := strings.Replace(proctest.Loopback(), "127.64.", "127.63.", 1)
+	var listeners []net.Listener
+	for range 6 {
+		l, err := net.Listen("tcp", host+":0")
+		require.NoError(t, err)
+		listeners = append(listeners, l)
+	}
+	var routes []string
+	for _, l := range listeners[3:] {
+		routes = append(routes, "nats://"+l.Addr().String())
+	}
+	for i, l := range listeners[:3] {
+		nodes = append(nodes, &clusterNode{address: l.Addr().String(), config: write(t, "nats.conf", fmt.Sprintf(
+			"server_name: n%d\nlisten: %q\njetstream {store_dir: %q}\ncluster {name: test, listen: %q, routes: [%s]}\n",
+			i, l.Addr(), t.TempDir(), listeners[3+i].Addr(), strings.Join(routes, ", ")))})
+	}
+	for _, l := range listeners {
+		require.NoError(t, l.Close())
+	}
+	for _, n := range nodes {
+		n.start(t)
+	}
+	return nodes
+}

@@ -1,0 +1,135 @@
+package faults
+
+import (
+	"context"
+	"os/exec"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/nats-io/nats.go"
+	api "github.com/nats-io/nats.go/jetstream"
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/faults/proctest"
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+)
+
+const (
+	eventStream = "BOT_EVENTS"
+	spanStream  = "BOT_EVENTS_SPANS"
+)
+
+// installation is NATS with an exporter and a receiver. The programs under test reach NATS through a proxy, and the test does not.
+type installation struct {
+	t       *testing.T
+	broker  *broker        // nil with a cluster
+	cluster []*clusterNode // nil with a single server
+	network *proxy
+	nc      *nats.Conn
+	js      api.JetStream
+
+	exporter, receiver *proctest.Server
+	clients            []*proctest.Process // all programs under test
+	rounds             []string            // names of the rounds of traffic sent so far
+}
+
+// singleServer returns a function that starts one NATS server, on a file system of its own if diskSize is not empty.
+func singleServer(diskSize string) func(*installation) []string {
+	return func(in *installation) []string {
+		in.broker = newBrokerOnDisk(in.t, diskSize)
+		return []string{strings.TrimPrefix(in.broker.url, "nats://")}
+	}
+}
+
+func threeServers(in *installation) (addresses []string) {
+	in.cluster = startCluster(in.t)
+	for _, n := range in.cluster {
+		addresses = append(addresses, n.address)
+	}
+	return addresses
+}
+
+func newInstallation(t *testing.T, startNATS func(*installation) []string) *installation {
+	t.Helper()
+	in := &installation{t: t}
+	addresses := startNATS(in)
+	in.network = startProxy(t, addresses[0], 0)
+	var err error
+	in.nc, err = jetstream.Connect(t.Context(), jetstream.Config{URLs: addresses})
+	require.NoError(t, err)
+	t.Cleanup(in.nc.Close)
+	in.js, err = api.New(in.nc)
+	require.NoError(t, err)
+	for name, subject := range map[string]string{eventStream: "bot.events.>", spanStream: "bot.events_spans.>"} {
+		config := jetstream.StreamSettings{Name: name, Subjects: []string{subject}, Replicas: len(addresses), DuplicateWindow: time.Hour}.Config()
+		config.ConsumerLimits.InactiveThreshold = 3 * time.Second // so that a short outage has the effects of a long one
+		in.retry("create stream "+name, func(ctx context.Context) error {
+			_, err := in.js.CreateOrUpdateStream(ctx, config)
+			return err
+		})
+	}
+	in.exporter = proctest.Listening(in.run("serve", "--nats.tick=1s", "--storage.path="+t.TempDir(), anyPort()))
+	in.receiver = proctest.Listening(in.run("receive", anyPort()))
+	in.exporter.Ready()
+	in.receiver.Ready()
+	return in
+}
+
+func anyPort() string { return "--web.listen-address=" + proctest.Loopback() + ":0" }
+
+// run starts a command that the faults affect.
+func (in *installation) run(args ...string) *proctest.Process {
+	return in.runThrough(in.network, args...)
+}
+
+func (in *installation) runThrough(network *proxy, args ...string) *proctest.Process {
+	p := proctest.Start(in.t, exec.Command(proctest.Program(in.t), append(args, "--nats.url="+network.address())...))
+	in.clients = append(in.clients, p)
+	return p
+}
+
+// retry repeats a request to NATS until it succeeds.
+func (in *installation) retry(what string, request func(context.Context) error) {
+	in.t.Helper()
+	var err error
+	proctest.Until(in.t, what, func() bool {
+		ctx, cancel := context.WithTimeout(in.t.Context(), 2*time.Second)
+		defer cancel()
+		err = request(ctx)
+		return err == nil
+	}, func() string { return err.Error() })
+}
+
+func (in *installation) streamInfo(name string) (info *api.StreamInfo) {
+	in.t.Helper()
+	in.retry("read stream "+name, func(ctx context.Context) error {
+		stream, err := in.js.Stream(ctx, name)
+		if err == nil {
+			info = stream.CachedInfo()
+		}
+		return err
+	})
+	return info
+}
+
+// lastStored returns when the newest event on a subject was stored, or the zero time if there is none.
+func (in *installation) lastStored(subject string) time.Time {
+	ctx, cancel := context.WithTimeout(in.t.Context(), 2*time.Second)
+	defer cancel()
+	stream, err := in.js.Stream(ctx, eventStream)
+	if err != nil {
+		return time.Time{}
+	}
+	m, err := stream.GetLastMsgForSubject(ctx, subject)
+	if err != nil {
+		return time.Time{}
+	}
+	return m.Time
+}
+
+// awaitHeartbeatAfter waits until the exporter has stored a heartbeat later than a time.
+func (in *installation) awaitHeartbeatAfter(at time.Time) {
+	in.t.Helper()
+	in.exporter.Until("a heartbeat is stored", func() bool { return in.lastStored("bot.events.tick").After(at) })
+}

@@ -1,0 +1,217 @@
+package faults
+
+import (
+	"context"
+	"fmt"
+	"hash/fnv"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	api "github.com/nats-io/nats.go/jetstream"
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/faults/proctest"
+)
+
+// perRound is how many events, turns or calls each loop gets in a round of traffic.
+const perRound = 20
+
+// countedLoop is a loop whose work shows in the exporter's metrics, so each of them tests the exporter's own reader as well. The bot of a
+// round is named after it.
+type countedLoop struct {
+	name    string
+	request func(round string, i int) (path, body string)
+	status  int                                          // with which the receiver finishes the request
+	count   func(page string, rounds []string) []float64 // values that must all be perRound
+}
+
+func perBot(metric string, labels ...string) func(string, []string) []float64 {
+	return func(page string, rounds []string) (values []float64) {
+		for _, round := range rounds {
+			values = append(values, proctest.Value(page, metric, append(labels, fmt.Sprintf("bot=%q", round))...))
+		}
+		return values
+	}
+}
+
+var countedLoops = []countedLoop{
+	{
+		name: "event publisher", status: http.StatusAccepted, count: perBot("bot_custom_events_total"),
+		request: func(round string, i int) (string, string) {
+			return "/", fmt.Sprintf(`{"specversion":"1.0","id":"%d","source":"/%s","type":"bot.custom","data":{"bot":%[2]q,"channel":"web","event":"paid"}}`, i, round)
+		},
+	},
+	{
+		name: "span translator", status: http.StatusOK, count: perBot("bot_tool_calls_total"),
+		request: func(round string, i int) (string, string) {
+			return "/v1/traces", trace(round, false, i, "gen_ai.operation.name", "execute_tool", "gen_ai.tool.name", "search")
+		},
+	},
+	{
+		name: "span writer and reader", status: http.StatusOK, count: perBot("bot_messages_total", `sender="user"`),
+		request: func(round string, i int) (string, string) {
+			return "/v1/traces", trace(round, true, i, "gen_ai.operation.name", "invoke_agent", "gen_ai.conversation.id", fmt.Sprint(round, i))
+		},
+	},
+	{
+		name: "dead letter writer", status: http.StatusBadRequest,
+		request: func(string, int) (string, string) { return "/", "not JSON" },
+		count: func(page string, rounds []string) []float64 {
+			return []float64{proctest.Value(page, "bot_events_rejected_total", `reason="malformed"`) / float64(len(rounds))}
+		},
+	},
+}
+
+// trace returns an OTLP request with one span. The attributes are pairs of name and value.
+func trace(service string, chats bool, i int, attributes ...string) string {
+	list := func(pairs ...string) string {
+		var all []string
+		for i := 0; i < len(pairs); i += 2 {
+			all = append(all, fmt.Sprintf(`{"key":%q,"value":{"stringValue":%q}}`, pairs[i], pairs[i+1]))
+		}
+		return strings.Join(all, ",")
+	}
+	id := fnv.New128a()
+	fmt.Fprint(id, service, chats, i)
+	end := time.Now()
+	return fmt.Sprintf(`{"resourceSpans":[{"resource":{"attributes":[%s]},"scopeSpans":[{"spans":[{"traceId":"%x","spanId":"0000000000000001",`+
+		`"name":"x","startTimeUnixNano":"%d","endTimeUnixNano":"%d","attributes":[%s]}]}]}]}`,
+		list("service.name", service, "bot.chats", fmt.Sprint(chats)), id.Sum(nil), end.Add(-time.Second).UnixNano(), end.UnixNano(), list(attributes...))
+}
+
+// send starts a round of traffic for all counted loops. Like a real sender, it retries each request until the receiver finishes it. The
+// function that it returns waits for the end of the round.
+func (in *installation) send(round string, to *proctest.Server) (wait func()) {
+	in.rounds = append(in.rounds, round)
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		for i := range perRound {
+			for _, loop := range countedLoops {
+				path, body := loop.request(round, i)
+				for post(in.t.Context(), to.URL()+path, body) != loop.status {
+					select {
+					case <-in.t.Context().Done():
+						return
+					case <-time.After(50 * time.Millisecond):
+					}
+				}
+			}
+		}
+	}()
+	return func() {
+		in.t.Helper()
+		to.Until("the receiver has taken the round "+round, func() bool {
+			select {
+			case <-done:
+				return true
+			default:
+				return false
+			}
+		})
+	}
+}
+
+func post(ctx context.Context, url, body string) int {
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, url, strings.NewReader(body))
+	if err != nil {
+		return 0
+	}
+	req.Header.Set("Content-Type", "application/json")
+	status, _ := proctest.Do(http.DefaultClient, req)
+	return status
+}
+
+// requireCountedOnce waits until the exporter has counted all rounds, and requires that it has counted nothing twice.
+func (in *installation) requireCountedOnce() {
+	in.t.Helper()
+	for _, loop := range countedLoops {
+		var values []float64
+		proctest.Until(in.t, "all work of the "+loop.name+" is counted", func() bool {
+			_, page := in.exporter.Get("/metrics")
+			values = loop.count(page, in.rounds)
+			return slices.Min(values) >= perRound
+		}, func() string {
+			return fmt.Sprintf("%v for the rounds %v, expected %d each", values, in.rounds, perRound)
+		})
+	}
+	in.exporter.Applied(int(in.streamInfo(eventStream).State.LastSeq))
+	_, page := in.exporter.Get("/metrics")
+	for _, loop := range countedLoops {
+		require.EqualValues(in.t, perRound, slices.Max(loop.count(page, in.rounds)), loop.name)
+	}
+	require.Zero(in.t, proctest.Value(page, "bot_events_lost_total"))
+}
+
+// commandLoops are the loops of the remaining commands. Each function starts its loop just before a fault, and returns the check to run
+// after it.
+var commandLoops = map[string]func(*installation) (check func(*testing.T)){
+	"heartbeat writer": func(in *installation) func(*testing.T) {
+		return func(t *testing.T) {
+			now := time.Now()
+			proctest.Until(t, "a heartbeat is stored", func() bool { return in.lastStored("bot.events.tick").After(now) }, in.exporter.String)
+		}
+	},
+	"check --nats --follow": func(in *installation) func(*testing.T) {
+		p := in.run("check", "--nats", "--follow=1h", "--explain")
+		in.publish("bot.events.first", `{"specversion":"1.0","id":"1","source":"/a","type":"bot.first"}`)
+		proctest.Until(in.t, "check prints a message", func() bool { return p.Out.String() != "" }, p.String)
+		return func(t *testing.T) {
+			seq := in.publish("bot.events.last", `{"specversion":"1.0","id":"2","source":"/a","type":"bot.last"}`)
+			proctest.Until(t, "check prints a new message", func() bool {
+				return !p.Running() || strings.Contains(p.Out.String(), fmt.Sprintf("message %d", seq))
+			}, p.String)
+			require.True(t, p.Running(), p)
+		}
+	},
+	// This loop reads for report, chats, why, verdict and backfill. It gives up after some attempts, but never returns a partial result.
+	"history reader": func(in *installation) func(*testing.T) {
+		const chats = 300
+		for i := range chats {
+			in.publish("bot.events.history.web", fmt.Sprintf(`{"specversion":"1.0","id":"%d","source":"/history","type":"bot.message.user",`+
+				`"data":{"bot":"history","channel":"web","chat":"c%[1]d","user":"u%[1]d"}}`, i))
+		}
+		held := startProxy(in.t, in.network.address(), 32<<10)
+		p := in.runThrough(held, "chats", "--bot=history")
+		p.Until("chats is in the middle of the stream", held.held.Load)
+		return func(t *testing.T) {
+			held.release()
+			if p.Code() == 0 {
+				require.Equal(t, 1+chats, strings.Count(p.Out.String(), "\n"), "a header and a row for each chat")
+			} else {
+				require.Equal(t, 1, p.Code(), p)
+				require.Empty(t, p.Out.String())
+			}
+		}
+	},
+	// The simulator, which the demo uses too, does not retry. It must either go on or exit with an error.
+	"simulate": func(in *installation) func(*testing.T) {
+		const subjects = "bot.events.simulated.>"
+		p := in.run("simulate", "--rate=5", "--nats.subjects="+subjects)
+		p.Until("simulate publishes", func() bool { return !in.lastStored(subjects).IsZero() })
+		return func(t *testing.T) {
+			now := time.Now()
+			proctest.Until(t, "simulate publishes or exits", func() bool { return !p.Running() || in.lastStored(subjects).After(now) }, p.String)
+			if !p.Running() {
+				require.Equal(t, 1, p.Code(), p)
+				require.Regexp(t, `publish|not connected`, p.Err.String())
+			}
+		}
+	},
+}
+
+// publish stores a message directly and returns its sequence.
+func (in *installation) publish(subject, data string) (seq uint64) {
+	in.t.Helper()
+	in.retry("publish to "+subject, func(ctx context.Context) error {
+		ack, err := in.js.Publish(ctx, subject, []byte(data), api.WithMsgID(data))
+		if err == nil {
+			seq = ack.Sequence
+		}
+		return err
+	})
+	return seq
+}

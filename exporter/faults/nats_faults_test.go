@@ -1,0 +1,193 @@
+package faults
+
+import (
+	"context"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	api "github.com/nats-io/nats.go/jetstream"
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/faults/proctest"
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+)
+
+// natsFaults is the set of faults that every loop must survive. Each inject function returns when its fault is over.
+var natsFaults = []struct {
+	name      string
+	startNATS func(*installation) []string
+	inject    func(*installation)
+	short     bool // whether it runs with -short
+}{
+	{"restart while idle", singleServer(""), restartWhileIdle, true},
+	{"rolling cluster restart", threeServers, restartClusterNodes, false},
+	{"long disconnect", singleServer(""), disconnectClients, false},
+	{"paused clients", singleServer(""), pauseClients, false},
+	{"paused server", singleServer(""), pauseServer, false},
+	{"full disk", singleServer("32m"), fillDisk, false},
+}
+
+// Every loop that reads or writes NATS runs in a real process while a fault happens. Afterwards it works again without a restart, and
+// everything that was acknowledged before, during and after the fault has counted exactly once.
+func TestNATSLoopsSurviveFaults(t *testing.T) {
+	for _, fault := range natsFaults {
+		t.Run(fault.name, func(t *testing.T) {
+			if testing.Short() && !fault.short {
+				t.Skip("takes half a minute")
+			}
+			t.Parallel()
+			in := newInstallation(t, fault.startNATS)
+			in.send("before", in.receiver)()
+			in.requireCountedOnce()
+			checks := map[string]func(*testing.T){}
+			for name, start := range commandLoops {
+				checks[name] = start(in)
+			}
+
+			fault.inject(in)
+
+			in.send("after", in.receiver)()
+			in.requireCountedOnce()
+			in.exporter.Ready()
+			in.receiver.Ready()
+			for name, check := range checks {
+				t.Run(name, check)
+			}
+		})
+	}
+}
+
+// restartWhileIdle restarts the server when the receiver has nothing left to write, so that only its reads can notice.
+func restartWhileIdle(in *installation) {
+	in.awaitHeartbeatAfter(time.Now().Add(2 * time.Second))
+	in.broker.restart(func() {})
+}
+
+// restartClusterNodes restarts each server in turn while traffic flows, and once more while none does.
+func restartClusterNodes(in *installation) {
+	for i, n := range slices.Concat(in.cluster, in.cluster) {
+		wait := func() {}
+		if i < len(in.cluster) {
+			wait = in.send("during"+strconv.Itoa(i), in.receiver)
+		}
+		require.Equal(in.t, 0, n.End(syscall.SIGTERM))
+		n.start(in.t)
+		for _, stream := range []string{eventStream, spanStream} {
+			n.Until("all replicas of "+stream+" are current", func() bool {
+				c := in.streamInfo(stream).Cluster
+				return c.Leader != "" && len(c.Replicas) == 2 && !slices.ContainsFunc(c.Replicas, func(r *api.PeerInfo) bool { return !r.Current || r.Offline })
+			})
+		}
+		if wait(); i == len(in.cluster)-1 {
+			in.requireCountedOnce()
+		}
+	}
+}
+
+func disconnectClients(in *installation) {
+	in.outage(func() { in.network.cut(true) }, func() { in.network.cut(false) })
+}
+
+func pauseClients(in *installation) {
+	signal := func(s syscall.Signal) func() {
+		return func() {
+			for _, p := range in.clients {
+				p.Send(s)
+			}
+		}
+	}
+	in.outage(signal(syscall.SIGSTOP), signal(syscall.SIGCONT))
+}
+
+// outage takes the programs under test away until NATS has deleted their consumers, while a second receiver does their work.
+//
+// An outage can outlast any deduplication window. So instead of waiting for one to pass, this requires that the returning receiver does
+// not even publish the other one's events.
+func (in *installation) outage(begin, end func()) {
+	t := in.t
+	published, err := in.nc.SubscribeSync("bot.events.during.>")
+	require.NoError(t, err)
+	count := func() int {
+		require.NoError(t, in.nc.Flush())
+		n, _, err := published.Pending()
+		require.NoError(t, err)
+		return n
+	}
+	in.send("pending", in.receiver)() // its turns are still incomplete when the outage begins
+	begin()
+
+	other := proctest.Listening(proctest.Start(t, exec.Command(proctest.Program(t), "receive", anyPort(), "--nats.url="+in.broker.url)))
+	in.send("during", other)()
+	other.Until("the second receiver has counted all turns", func() bool { return in.storedUserMessages("during") == perRound })
+	other.Until("the consumers of the absent programs are deleted", func() bool {
+		return in.streamInfo(eventStream).State.Consumers == 0 && in.streamInfo(spanStream).State.Consumers <= 1
+	})
+	require.Equal(t, 0, other.End(syscall.SIGTERM))
+	before := count()
+
+	end()
+	in.send("returned", in.receiver)()
+	in.requireCountedOnce()
+	require.Equal(t, before, count(), "events of the second receiver that were published")
+}
+
+// storedUserMessages counts the user messages of a bot in the stream.
+func (in *installation) storedUserMessages(bot string) (n int) {
+	options := jetstream.Options{Stream: eventStream, Subjects: []string{"bot.events." + bot + ".>"}}
+	_ = jetstream.ReadLast(in.t.Context(), in.nc, options, 1<<20, 0, func(m exporter.Message) { // the caller tries again
+		if strings.Contains(string(m.Data), `"bot.message.user"`) {
+			n++
+		}
+	})
+	return n
+}
+
+// pauseServer stops the server until both the exporter and the receiver have run into timeouts.
+func pauseServer(in *installation) {
+	in.send("pending", in.receiver)()
+	in.broker.Send(syscall.SIGSTOP)
+	wait := in.send("during", in.receiver)
+	in.awaitRefusedRequest()
+	in.exporter.Until("a heartbeat fails", func() bool { return strings.Contains(in.exporter.Err.String(), "cannot store heartbeat") })
+	in.broker.Send(syscall.SIGCONT)
+	wait()
+}
+
+// fillDisk fills the server's disk until both streams refuse messages and the receiver has run into that.
+func fillDisk(in *installation) {
+	in.send("pending", in.receiver)()
+	dir := seenBy(in.broker.Process, in.broker.dir)
+	fill(in.t, dir)
+	padding := []byte(`{"specversion":"1.0","id":"1","source":"/padding","type":"bot.custom","data":{"bot":"padding","channel":"web","event":"x"}}` +
+		strings.Repeat(" ", 8000))
+	for _, subject := range []string{"bot.events.padding", "bot.events_spans.padding"} {
+		in.broker.Until("nothing is stored on "+subject, func() bool {
+			ctx, cancel := context.WithTimeout(in.t.Context(), time.Second)
+			defer cancel()
+			_, err := in.js.Publish(ctx, subject, padding)
+			return err != nil
+		})
+	}
+	wait := in.send("during", in.receiver)
+	in.awaitRefusedRequest()
+	in.receiver.Until("the span reader has tried to write", func() bool {
+		return strings.Contains(in.receiver.Err.String(), "; retrying") || in.storedUserMessages("pending") == perRound
+	})
+	require.NoError(in.t, os.Remove(filepath.Join(dir, filler)))
+	wait()
+}
+
+func (in *installation) awaitRefusedRequest() {
+	in.t.Helper()
+	in.receiver.Until("the receiver refuses a request", func() bool {
+		return in.receiver.Value("bot_exporter_receive_refused_total", `reason="not_stored"`) > 0
+	})
+}

@@ -1,0 +1,92 @@
+package faults
+
+import (
+	"io"
+	"net"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/faults/proctest"
+)
+
+// proxy forwards TCP connections to a NATS server. A test can cut it, or make it hold back what the server sends.
+type proxy struct {
+	listener net.Listener
+	target   string
+
+	holdAfter int64         // bytes from the server after which a connection waits for release; 0 never to wait
+	held      atomic.Bool   // whether a connection has reached holdAfter
+	released  chan struct{} // closed by release
+	release   func()
+
+	mu    sync.Mutex
+	isCut bool
+	conns []net.Conn
+}
+
+func startProxy(t *testing.T, target string, holdAfter int64) *proxy {
+	t.Helper()
+	listener, err := net.Listen("tcp", proctest.Loopback()+":0")
+	require.NoError(t, err)
+	p := &proxy{listener: listener, target: target, holdAfter: holdAfter, released: make(chan struct{})}
+	p.release = sync.OnceFunc(func() { close(p.released) })
+	go func() {
+		for {
+			client, err := listener.Accept()
+			if err != nil {
+				return
+			}
+			go p.forward(client)
+		}
+	}()
+	t.Cleanup(func() {
+		listener.Close()
+		p.cut(true)
+		p.release()
+	})
+	return p
+}
+
+func (p *proxy) address() string { return p.listener.Addr().String() }
+
+func (p *proxy) forward(client net.Conn) {
+	defer client.Close()
+	server, err := net.Dial("tcp", p.target)
+	if err != nil {
+		return
+	}
+	defer server.Close()
+	p.mu.Lock()
+	isCut := p.isCut
+	p.conns = append(p.conns, client, server)
+	p.mu.Unlock()
+	if isCut {
+		return
+	}
+	go func() {
+		_, _ = io.Copy(server, client)
+		server.Close()
+	}()
+	if p.holdAfter > 0 {
+		if _, err := io.CopyN(client, server, p.holdAfter); err != nil {
+			return
+		}
+		p.held.Store(true)
+		<-p.released
+	}
+	_, _ = io.Copy(client, server)
+}
+
+// cut closes all connections and refuses new ones, or accepts them again.
+func (p *proxy) cut(isCut bool) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.isCut = isCut
+	for _, c := range p.conns {
+		c.Close()
+	}
+	p.conns = nil
+}
