@@ -35,12 +35,7 @@ func (p *pricer) priced(e *event.Event, header map[string][]string, payload []by
 		return payload
 	}
 	cost := "null"
-	var m *prices.Model
-	for _, name := range []string{bill.Answered, e.Model} {
-		if name != "" && m == nil {
-			m = p.list.List().Find(traces.OneProvider(e.Provider), name)
-		}
-	}
+	m := p.list.List().Find(traces.OneProvider(e.Provider), bill.Answered, e.Model)
 	if m != nil {
 		cost = strconv.FormatFloat(math.Round(m.Cost(e.Tokens, prices.Audio{Input: bill.AudioInput, Output: bill.AudioOutput})*1e9)/1e9, 'f',
 			-1, 64)

@@ -69,6 +69,9 @@ func (f *File) again() error {
 	if f.list != nil {
 		f.log.Info("read new prices", "models", len(list))
 	}
+	for _, warning := range list.Warnings() {
+		f.log.Warn("skipped models in the price list", "file", f.path, "warning", warning)
+	}
 	f.list = list
 	return nil
 }

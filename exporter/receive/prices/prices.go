@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"math"
 	"regexp"
 	"slices"
@@ -28,6 +29,10 @@ type Model struct {
 	rates
 	long  []step // for all tokens of a call that reads many; what a step lacks is as before
 	tiers []step // the same, but what a tier lacks costs as its input
+
+	// skipped says why the model's prices cannot be used. A skipped model stays in its List, so that Find does not match
+	// its name to another model.
+	skipped error
 }
 
 // step holds for calls that read more than some tokens.
@@ -62,6 +67,8 @@ func (r *rates) of(field string) **float64 {
 // tooDear is a price of a token that only a price of a million can be: the dearest models of text cost a tenth of it.
 const tooDear = 0.005
 
+var errImplausible = errors.New("prices are per token, so divide a price per million tokens by 1000000")
+
 // set takes a field of the list, unless it is about something else.
 func (r *rates) set(field string, v jsontext.Value) error {
 	to := r.of(field)
@@ -73,14 +80,14 @@ func (r *rates) set(field string, v jsontext.Value) error {
 		return fmt.Errorf("%s is %s; it must be a price in USD", field, v)
 	}
 	if price >= tooDear {
-		return fmt.Errorf("%s is %s, that is %.0f USD for a million tokens; it is the price of one token: divide that of a million by 1000000",
-			field, v, price*1e6)
+		return fmt.Errorf("%s is %s, which is %.0f USD per million tokens; %w", field, v, price*1e6, errImplausible)
 	}
 	*to = &price
 	return nil
 }
 
-// Read reads a list. It leaves out models without prices of tokens.
+// Read reads a list. It leaves out models without token prices, and skips models with a malformed or implausible price: see
+// List.Warnings. A malformed price is an error only if the list has no model whose prices are well-formed.
 func Read(in io.Reader) (List, error) {
 	text, err := io.ReadAll(in)
 	if err != nil {
@@ -94,24 +101,67 @@ func Read(in io.Reader) (List, error) {
 		}
 		return nil, fmt.Errorf("it is no price list in the format of LiteLLM: %w", err)
 	}
-	list := List{}
-	for name, fields := range all {
-		m := &Model{}
-		for field, v := range fields {
-			if err := m.set(field, v); err != nil {
-				return nil, fmt.Errorf("%s: %w", name, err)
-			}
+	list, wellFormed := List{}, false
+	var malformed error
+	for _, name := range slices.Sorted(maps.Keys(all)) {
+		m, err := newModel(all[name])
+		switch {
+		case err != nil:
+			m = &Model{skipped: err}
+		case m.input == nil && m.output == nil && m.tiers == nil:
+			continue
 		}
-		slices.SortFunc(m.long, byTokens)
-		slices.SortFunc(m.tiers, byTokens)
-		if m.input != nil || m.output != nil || m.tiers != nil {
-			list[strings.ToLower(name)] = m
+		list[strings.ToLower(name)] = m
+		if err == nil || errors.Is(err, errImplausible) {
+			wellFormed = true
+		} else if malformed == nil {
+			malformed = fmt.Errorf("%s: %w", name, err)
 		}
 	}
-	if len(list) == 0 {
-		return nil, errors.New("it has no model with an input_cost_per_token")
+	if !wellFormed {
+		return nil, cmp.Or(malformed, errors.New("it has no model with an input_cost_per_token"))
 	}
 	return list, nil
+}
+
+// newModel reads the fields of one model, in a fixed order so that the same list always gives the same error.
+func newModel(fields map[string]jsontext.Value) (*Model, error) {
+	m := &Model{}
+	for _, field := range slices.Sorted(maps.Keys(fields)) {
+		if err := m.set(field, fields[field]); err != nil {
+			return nil, err
+		}
+	}
+	slices.SortFunc(m.long, byTokens)
+	slices.SortFunc(m.tiers, byTokens)
+	return m, nil
+}
+
+// maxListedModels limits how many skipped models a warning names.
+const maxListedModels = 20
+
+// Warnings returns one warning of bounded length that lists the skipped models, or nil if there are none.
+func (l List) Warnings() []string {
+	var names []string
+	for name, m := range l {
+		if m.skipped != nil {
+			names = append(names, name)
+		}
+	}
+	if names == nil {
+		return nil
+	}
+	slices.Sort(names)
+	var listed []string
+	for _, name := range names[:min(len(names), maxListedModels)] {
+		listed = append(listed, fmt.Sprintf("%.80s", name))
+	}
+	if more := len(names) - len(listed); more > 0 {
+		listed = append(listed, fmt.Sprintf("and %d more", more))
+	}
+	return []string{fmt.Sprintf("skipped %d of %d models because of an implausible or malformed price, so their calls count as unpriced: %s. "+
+		"Correct the prices of the models that you use. For %s, %.300s",
+		len(names), len(l), strings.Join(listed, ", "), listed[0], l[names[0]].skipped)}
 }
 
 // withoutLastCommas blanks commas after the last item of an object or array, which people leave there.
@@ -150,8 +200,8 @@ func (m *Model) set(field string, v jsontext.Value) error {
 				continue // it is by something else than tokens
 			}
 			s := step{above: of[0]}
-			for field, v := range tier {
-				if err := s.set(field, v); err != nil {
+			for _, field := range slices.Sorted(maps.Keys(tier)) {
+				if err := s.set(field, tier[field]); err != nil {
 					return err
 				}
 			}
@@ -223,8 +273,25 @@ var (
 	tuned   = regexp.MustCompile(`^(ft:[^:]+):.*$`)                        // by OpenAI's users
 )
 
-// Find returns the prices of a model, or nil. Its name may have the provider before it, or not, as may that in the list.
-func (l List) Find(provider, name string) *Model {
+// Find returns the prices for the first of a model's names that is in the list. It returns nil if none is, or if that entry was
+// skipped. Empty names are ignored.
+func (l List) Find(provider string, names ...string) *Model {
+	for _, name := range names {
+		if name == "" {
+			continue
+		}
+		if m := l.lookup(provider, name); m != nil {
+			if m.skipped != nil {
+				return nil
+			}
+			return m
+		}
+	}
+	return nil
+}
+
+// lookup returns the entry that best matches a name, or nil. Both the name and the entry may have the provider as a prefix.
+func (l List) lookup(provider, name string) *Model {
 	provider, name = strings.ToLower(provider), strings.ToLower(name)
 	provider = cmp.Or(prefixes[provider], provider)
 	for {

@@ -151,8 +151,6 @@ func TestFile(t *testing.T) {
 	require.ErrorContains(t, err, "no such file")
 	for text, says := range map[string]string{
 		`{"m": {"input_cost_per_token": "cheap"}}`: `m: input_cost_per_token is "cheap"; it must be a price in USD`,
-		`{"m": {"input_cost_per_token": 2.5}}`:     "m: input_cost_per_token is 2.5, that is 2500000 USD for a million tokens",
-		`{"m": {"input_cost_per_token": 0.005}}`:   "m: input_cost_per_token is 0.005, that is 5000 USD for a million tokens",
 		`{"m": {"output_cost_per_token": -1e-6}}`:  "m: output_cost_per_token is -1e-6; it must be a price in USD",
 		"{\n\"m\": {]":            "line 2: ",
 		`{"m": {"mode": "chat"}}`: "it has no model with an input_cost_per_token",
