@@ -4,11 +4,8 @@ import (
 	"bytes"
 	"encoding/base64"
 	"encoding/hex"
-	"errors"
 	"fmt"
 	"net/http"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -169,17 +166,9 @@ func TestDeepSpans(t *testing.T) {
 // FuzzTokens reads any file of tokens. Each is one again in a file of its own, and so lets in who has it.
 func FuzzTokens(f *testing.F) {
 	f.Add("\n# shop\nabc-1\r\n\"abc-2\"\n\uFEFFabc-3")
-	path := filepath.Join(f.TempDir(), "tokens")
 	f.Fuzz(func(t *testing.T, text string) {
 		defer watchdog.Watch(text)()
-		require.NoError(t, os.WriteFile(path, []byte(text), 0o600))
-		tokens, _, err := readTokens(path)
-		if err != nil {
-			return
-		}
-		require.NoError(t, os.WriteFile(path, bytes.Join(tokens, []byte("\n")), 0o600))
-		again, wrong, err := readTokens(path)
-		require.NoError(t, errors.Join(wrong, err))
-		require.Equal(t, tokens, again)
+		tokens := parseTokens([]byte(text)).tokens
+		require.Equal(t, tokens, parseTokens(append(bytes.Join(tokens, []byte("\n")), '\n')).tokens)
 	})
 }

@@ -57,6 +57,7 @@ const DefaultMaxTelemetry = 64 << 20
 type server struct {
 	Config
 	store          *store
+	tokens         *tokenFile // nil if no token is required
 	earlier        traces.Relations
 	conversations  *conversations
 	decoders       sync.Pool     // of events
@@ -95,7 +96,7 @@ func (s *server) place(ctx context.Context, b *body) (leave func(), err error) {
 }
 
 // Receiver takes events on POST /, and traces and logs on POST /v1/traces and /v1/logs, also below /BOT/CHANNEL. It also serves the
-// health checks.
+// health checks and a status page.
 type Receiver struct {
 	http.Handler
 	server *server
@@ -125,7 +126,8 @@ func New(nc *nats.Conn, c Config) (*Receiver, error) {
 	s := &server{Config: c, store: store, small: make(chan struct{}, maxSmallAtOnce), large: make(chan struct{}, maxLargeAtOnce),
 		early: make(chan struct{}, maxEarly)}
 	if c.Tokens != "" {
-		if _, err := s.tokens(); err != nil {
+		s.tokens = &tokenFile{path: c.Tokens, log: c.Log}
+		if _, err := s.tokens.read(); err != nil {
 			return nil, err
 		}
 	}
@@ -144,6 +146,7 @@ func New(nc *nats.Conn, c Config) (*Receiver, error) {
 	open.HandleFunc("OPTIONS /{$}", agree)
 	open.Handle("/", s.authorized(guarded))
 	s.count(c.Metrics, guarded)
+	guarded.HandleFunc("GET /-/status", s.status)
 	guarded.HandleFunc("POST /{$}", s.take("cloudevents", maxBody, s.cloudEvents))
 	for signal, read := range map[string]traces.Reader{"traces": traces.Spans, "logs": traces.Evaluations} {
 		take := s.take("otlp", c.MaxTelemetry, s.telemetry(read))

@@ -118,50 +118,6 @@ func TestTokens(t *testing.T) {
 	require.ErrorContains(t, err, "is empty")
 }
 
-// Headings and separators beside tokens let nobody in. Short tokens go on.
-func TestHeadingsAmongTokens(t *testing.T) {
-	const long = "f3a9c1e07b5d4286f3a9c1e07b5d4286"
-	headings := []string{
-		"tokens", "Tokens:", "---", "[shop]", ";shop", "//shop", "*****", "====================", "changeme", "your-token", "production", "shop-bots", "<token>", "--shop", "[a-very-long-heading]", "secret",
-	}
-	path := filepath.Join(t.TempDir(), "tokens")
-	accepted := func(lines ...string) (tokens []string) {
-		require.NoError(t, os.WriteFile(path, []byte(strings.Join(lines, "\n")), 0o600))
-		list, _, err := readTokens(path)
-		require.NoError(t, err)
-		for _, token := range list {
-			tokens = append(tokens, string(token))
-		}
-		return tokens
-	}
-	require.Equal(t, []string{long}, accepted(append(headings, long)...))
-	short := []string{"abc-1", "first", "t", "s3cret", "bank-2026"}
-	require.Equal(t, short, accepted(append(headings[:9:9], short...)...))
-	require.Equal(t, []string{"abc-1", long, "correct-horse-battery-staple"}, accepted("abc-1", long, "correct-horse-battery-staple"))
-}
-
-// What people write around their tokens lets nobody in, and keeps nobody out who has one.
-func TestTokensFile(t *testing.T) {
-	path := filepath.Join(t.TempDir(), "tokens")
-	good := []string{"abc-1", "c2hvcA==", "eyJhbGciOiJub25lIn0.e30.", "110201543:AAHdqTcvCH1vGWJxfSeofSAs0K5PALDsaw", "ATATT3xFf=5A3B2C1D", "p@ss;w0rd!#$%&"}
-	wrong := []string{"abc-2 # shop", `"abc-3"`, "abc-4,abc-5", "Bearer abc-6", "“abc-7”", "abc 8"}
-	comments := []string{"# tokens of the shop bots", "  #abc-9"}
-	text := "\n" + strings.Join(wrong, "\n")
-	require.NoError(t, os.WriteFile(path, []byte(text), 0o600))
-	_, _, err := readTokens(path)
-	require.ErrorContains(t, err, path+" holds no token in line 2, 3, 4, 5, 6, 7: write one a line")
-
-	require.NoError(t, os.WriteFile(path, []byte(text+"\n"+strings.Join(append(comments, good...), "\n")), 0o600))
-	r := newReceiver(t, Config{Tokens: path})
-	status := func(token string) int { return r.send("/", one, "Authorization", "Bearer "+token).Code }
-	for _, token := range good {
-		require.Equal(t, http.StatusAccepted, status(token), token)
-	}
-	for _, line := range append(comments, wrong...) {
-		require.Equal(t, http.StatusUnauthorized, status(strings.TrimSpace(line)), line)
-	}
-}
-
 // Without NATS, or a stream, nothing is taken, and senders are told to come again.
 func TestAway(t *testing.T) {
 	r := newReceiver(t, Config{Subject: "other.events"})

@@ -2,102 +2,139 @@ package receive
 
 import (
 	"bytes"
-	"cmp"
 	"crypto/subtle"
 	"fmt"
-	"io"
+	"log/slog"
 	"net/http"
-	"os"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/bot-exporter/bot-exporter/exporter/textfile"
 )
 
-// readTokens returns the tokens in a file, one a line, of which there is at least one. wrong names lines that hold none.
-func readTokens(path string) (tokens [][]byte, wrong, err error) {
-	text, err := readText(path)
-	if err != nil {
-		return nil, nil, fmt.Errorf("read tokens: %w", err)
-	}
-	var lines []string
-	all := bytes.Split(text, []byte("\n"))
-	long := slices.ContainsFunc(all, func(line []byte) bool {
-		return len(bytes.TrimFunc(line, textfile.Invisible)) >= longToken && !isHeading(line, false)
-	})
-	for i, line := range all {
-		switch line = bytes.TrimFunc(line, textfile.Invisible); {
-		case len(line) == 0 || line[0] == '#':
-		case bytes.ContainsFunc(line, notInToken) || isHeading(line, long):
-			lines = append(lines, strconv.Itoa(i+1))
-		default:
-			tokens = append(tokens, line)
-		}
-	}
-	if lines != nil {
-		wrong = fmt.Errorf("%s holds no token in line %s: write one a line, without blanks, commas, quotes and the word Bearer, and begin "+
-			"headings and comments with #; "+
-			"if one of these is a token, replace it by what openssl rand -hex 32 prints", path, strings.Join(lines, ", "))
-	}
-	if tokens == nil {
-		return nil, nil, fmt.Errorf("read tokens: %w", cmp.Or(wrong, fmt.Errorf("%s is empty", path)))
-	}
-	return tokens, wrong, nil
+// tokenList is the parsed contents of a tokens file.
+type tokenList struct {
+	tokens   [][]byte
+	warnings []string // They name line numbers, and never quote a line.
 }
 
-// longToken is how long tokens are that programs make.
-const longToken = 16
+// minStrongLength is the length of 128 random bits in hexadecimal.
+const minStrongLength = 32
 
 var (
-	// separator has no letter or digit, and begins stands before headings and comments of other files.
-	separator = regexp.MustCompile(`^[^A-Za-z0-9]*$`)
-	begins    = regexp.MustCompile(`^(;|\[.*\]$|<|//[^0-9]*$|--[^0-9]*$)`)
-	word      = regexp.MustCompile(`^[A-Za-z]+([-_:.][A-Za-z]*)*$`)
-	// placeholder is what people are asked to replace.
-	placeholder = regexp.MustCompile(`(?i)^(<?(my|your|the|api|auth|bearer|access)?[-_]?(tokens?|secrets?|passwords?|keys?)>?|change[-_]?(me|this|it)|example|todo|xxx+|none|null|undefined)[:=]?$`)
+	letterOrDigit      = regexp.MustCompile(`[\pL\pN]`)
+	sectionHeader      = regexp.MustCompile(`^\[.*\]$`)
+	unexpandedVariable = regexp.MustCompile(`\$\{\{?\s*[A-Za-z_][\w.]*\s*([:?=+-][^}]*)?\}`)
+	// randomPair occurs in practically every random string, but not in words and numbers joined by punctuation.
+	randomPair = regexp.MustCompile(`[0-9][A-Za-z]|[a-z][A-Z]`)
 )
 
-// isHeading reports whether a line gives a file its order, and is no token. Beside long tokens, a short word is none; in a file of short
-// ones it may be.
-func isHeading(line []byte, besideLong bool) bool {
-	line = bytes.TrimFunc(line, textfile.Invisible)
-	return separator.Match(line) || begins.Match(line) || placeholder.Match(line) || besideLong && len(line) < longToken && word.Match(line)
+// isStrong reports whether a token has at least 32 visible ASCII characters, without quotes or commas, among which a letter
+// follows a digit or an uppercase letter follows a lowercase letter.
+func isStrong(token []byte) bool {
+	unusual := func(c rune) bool { return c <= ' ' || c > '~' || strings.ContainsRune("\"'`,", c) }
+	return len(token) >= minStrongLength && !bytes.ContainsFunc(token, unusual) && randomPair.Match(token)
 }
 
-func readText(path string) ([]byte, error) {
-	f, err := os.Open(path)
-	if err != nil {
-		return nil, err
+// parseTokens judges each line on its own, so adding a token never revokes another.
+func parseTokens(text []byte) *tokenList {
+	list := &tokenList{}
+	var weak, ignored []int
+	lineEnd := []byte("\n")
+	if !bytes.Contains(text, lineEnd) {
+		lineEnd = []byte("\r")
 	}
-	defer f.Close()
-	text, err := textfile.NewReader(f)
-	if err != nil {
-		return nil, err
+	for i, line := range bytes.Split(text, lineEnd) {
+		switch line = bytes.TrimFunc(line, textfile.Invisible); {
+		case len(line) == 0 || line[0] == '#':
+		case !letterOrDigit.Match(line) || sectionHeader.Match(line) || unexpandedVariable.Match(line):
+			ignored = append(ignored, i+1)
+		default:
+			list.tokens = append(list.tokens, line)
+			if !isStrong(line) {
+				weak = append(weak, i+1)
+			}
+		}
 	}
-	return io.ReadAll(text)
+	if weak != nil {
+		list.warnings = append(list.warnings, "weak token on "+lineNumbers(weak)+": anybody who sends such a line is authenticated. "+
+			"Replace a weak token with the output of openssl rand -hex 32, and put labels and comments on their own lines, starting with #")
+	}
+	if ignored != nil {
+		list.warnings = append(list.warnings, "ignored "+lineNumbers(ignored)+": a line without a letter or digit, a [section] line or a "+
+			"line with an unexpanded ${VARIABLE} never authenticates. Replace it with a token, or start it with #")
+	}
+	if list.tokens == nil {
+		list.warnings = append(list.warnings, "no line is a token, so the receiver refuses all senders. Add the output of "+
+			"openssl rand -hex 32 as a line")
+	}
+	return list
 }
 
-// notInToken reports whether a character shows that a line is something else. RFC 6750 allows fewer, but tokens that people
-// have from other services hold colons, and equals signs in the middle.
-func notInToken(c rune) bool { return c <= ' ' || c > '~' || strings.ContainsRune("\"'`,", c) }
+// maxListedLines limits how many line numbers a warning names.
+const maxListedLines = 100
 
-// authorized lets in who has one of the tokens. It reads the file each time, so that tokens can be replaced at any time.
+// lineNumbers formats line numbers as in "line 2, line 5".
+func lineNumbers(numbers []int) string {
+	var listed []string
+	for _, n := range numbers[:min(len(numbers), maxListedLines)] {
+		listed = append(listed, "line "+strconv.Itoa(n))
+	}
+	if more := len(numbers) - len(listed); more > 0 {
+		listed = append(listed, fmt.Sprintf("and %d more", more))
+	}
+	return strings.Join(listed, ", ")
+}
+
+// tokenFile is a tokens file that can be replaced at any time.
+type tokenFile struct {
+	path string
+	log  *slog.Logger
+
+	mu   sync.Mutex
+	text []byte // The contents from which list was parsed.
+	list *tokenList
+}
+
+// read returns the current tokens, and logs the warnings if the file's contents have changed.
+func (f *tokenFile) read() (*tokenList, error) {
+	text, err := textfile.ReadAll(f.path)
+	if err != nil {
+		return nil, fmt.Errorf("read tokens: %w", err)
+	}
+	if len(bytes.TrimFunc(text, textfile.Invisible)) == 0 {
+		return nil, fmt.Errorf("read tokens: %s is empty", f.path)
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if !bytes.Equal(text, f.text) {
+		f.text, f.list = text, parseTokens(text)
+		for _, warning := range f.list.warnings {
+			f.log.Warn("the tokens file has weak or unusable lines", "file", f.path, "warning", warning)
+		}
+	}
+	return f.list, nil
+}
+
+// authorized passes on only the requests that have one of the tokens. It reads the file for each request.
 func (s *server) authorized(next http.Handler) http.Handler {
-	if s.Tokens == "" {
+	if s.tokens == nil {
 		return next
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		tokens, err := s.tokens()
+		list, err := s.tokens.read()
 		if err != nil {
 			s.Log.Error("nobody can send events", "err", err)
+		}
+		if err != nil || len(list.tokens) == 0 { // Senders retry after 503, but drop their events after 401.
 			s.refuse(w, r, refusal{status: http.StatusServiceUnavailable, reason: notStored, text: "the receiver has no tokens; see its log"})
 			return
 		}
 		scheme, given, _ := strings.Cut(r.Header.Get("Authorization"), " ")
 		known := 0
-		for _, t := range tokens {
+		for _, t := range list.tokens {
 			known |= subtle.ConstantTimeCompare([]byte(given), t)
 		}
 		if known == 0 || !strings.EqualFold(scheme, "Bearer") {
@@ -108,13 +145,4 @@ func (s *server) authorized(next http.Handler) http.Handler {
 		}
 		next.ServeHTTP(w, r)
 	})
-}
-
-// tokens returns those that may send, and logs which lines of their file are none.
-func (s *server) tokens() ([][]byte, error) {
-	tokens, wrong, err := readTokens(s.Tokens)
-	if wrong != nil {
-		s.Log.Error("some tokens are not valid", "err", wrong)
-	}
-	return tokens, err
 }

@@ -95,6 +95,21 @@ func decode(file io.Reader) io.Reader {
 	return in
 }
 
+// ReadAll returns the contents of a file, decompressed and decoded like those of NewReader. Unlike NewReader, it accepts contents
+// that do not look like text, and keeps a UTF-8 byte-order mark.
+func ReadAll(path string) ([]byte, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	unpacked, err := Unpack(f)
+	if err != nil {
+		return nil, err
+	}
+	return io.ReadAll(decode(unpacked))
+}
+
 // Secret returns the password, token, key or certificate that a file holds, without what is Invisible around it.
 func Secret(file io.Reader) ([]byte, error) {
 	text, err := io.ReadAll(decode(file))

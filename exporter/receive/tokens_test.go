@@ -1,0 +1,126 @@
+package receive
+
+import (
+	"encoding/base64"
+	"encoding/hex"
+	"log/slog"
+	"math/rand/v2"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+const strongToken = "f3a9c1e07b5d4286f3a9c1e07b5d4286"
+
+func writeLines(t *testing.T, path string, lines ...string) {
+	t.Helper()
+	require.NoError(t, os.WriteFile(path, []byte(strings.Join(lines, "\n")), 0o600))
+}
+
+func TestEachLineOfTheTokensFileIsJudgedOnItsOwn(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "tokens")
+	writeLines(t, path, strongToken)
+	r := newReceiver(t, Config{Tokens: path})
+	for _, group := range []struct {
+		name    string
+		status  int
+		warning string
+		lines   []string
+	}{
+		{"strong", http.StatusAccepted, "No warnings.", []string{
+			"0f1e2d3c4b5a69788796a5b4c3d2e1f0", "q+XbTzRkWmPvLsHdNcYfGjAuEoKiBtZxQwMrVnSlDhC=", "3f2b8c1e-9d4a-4f6b-a7c5-0e1d2c3b4a59",
+			"110201543:AAHdqTcvCH1vGWJxfSeofSAs0K5PALDsaw", ";k3F9x!Lq0zT7vBn2Wd8<9aQz7Lm3X$v{1}",
+		}},
+		{"weak", http.StatusAccepted, "Tokens file: weak token on line 3: ", []string{
+			strongToken[1:], "shop-prod-bot", "XkQpLmZvRtYwBn", ";k3F9x!Lq0zT7vBn2Wd8", "<9aQz7Lm3Xv1Rt5Yb8Nc", "secret", "//shop", "--shop",
+			"shop2", "2026-12-01", "Production-Tokens:", "Production-Tokens-2026", "customer-service-bot-production-2026",
+			"REPLACE_WITH_YOUR_TOKEN_FROM_THE_VAULT", "$BOT_TOKEN", "[shop", "a${}b", "пароль", "two words", "abc-4,abc-5",
+			strongToken + " # shop", `"` + strongToken + `"`, "“" + strongToken + "”", "Bearer " + strongToken,
+		}},
+		{"ignored", http.StatusUnauthorized, "Tokens file: ignored line 3: ", []string{
+			"---", "====================", "*****", "[shop]", "[" + strongToken + "]", "${BOT_TOKEN}", "shop-${BOT_TOKEN}", `"${BOT_TOKEN}"`,
+			"${BOT_TOKEN:-default}", "${env:BOT_TOKEN}", "${{ secrets.BOT_TOKEN }}",
+		}},
+		{"comment", http.StatusUnauthorized, "No warnings.", []string{"# shop", "#" + strongToken}},
+	} {
+		for _, line := range group.lines {
+			t.Run(group.name+" "+line, func(t *testing.T) {
+				writeLines(t, path, "", strongToken, "  "+line+"\r")
+				require.Equal(t, group.status, r.send("/", one, "Authorization", "Bearer "+line).Code)
+				page := r.ask(http.MethodGet, "/-/status", "", "Authorization", "Bearer "+strongToken).Body.String()
+				require.Contains(t, page, group.warning)
+				require.NotContains(t, page, line)
+			})
+		}
+	}
+}
+
+func TestRandomTokensAreStrong(t *testing.T) {
+	random := rand.NewChaCha8([32]byte{})
+	for range 10_000 {
+		var secret [32]byte
+		_, _ = random.Read(secret[:])
+		for _, token := range []string{
+			hex.EncodeToString(secret[:]), hex.EncodeToString(secret[:16]),
+			base64.StdEncoding.EncodeToString(secret[:]), base64.RawURLEncoding.EncodeToString(secret[:]),
+		} {
+			require.True(t, isStrong([]byte(token)), token)
+		}
+	}
+}
+
+func TestFileWithoutTokensStartsTheReceiverButAuthenticatesNobody(t *testing.T) {
+	for _, line := range []string{"# shop", "-----", "[shop]", "${BOT_TOKEN}"} {
+		t.Run(line, func(t *testing.T) {
+			path := filepath.Join(t.TempDir(), "tokens")
+			writeLines(t, path, line)
+			r := newReceiver(t, Config{Tokens: path})
+			for _, header := range []string{"", "Bearer ", "Bearer " + line} {
+				require.Equal(t, http.StatusServiceUnavailable, r.send("/", one, "Authorization", header).Code, header)
+			}
+			require.Contains(t, strings.Join(r.Handler.(*Receiver).Warnings(), "\n"), "no line is a token")
+		})
+	}
+}
+
+func TestControlCharactersDoNotInvalidateOtherTokens(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "tokens")
+	writeLines(t, path, "a\x01b", strongToken)
+	require.Equal(t, http.StatusAccepted, newReceiver(t, Config{Tokens: path}).send("/", one, "Authorization", "Bearer "+strongToken).Code)
+}
+
+func TestCarriageReturnsCanEndLines(t *testing.T) {
+	require.Equal(t, [][]byte{[]byte(strongToken)}, parseTokens([]byte("# shop\r"+strongToken+"\r")).tokens)
+}
+
+func TestStatusPageRequiresAToken(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "tokens")
+	writeLines(t, path, "shop2")
+	answer := newReceiver(t, Config{Tokens: path}).ask(http.MethodGet, "/-/status", "")
+	require.Equal(t, http.StatusUnauthorized, answer.Code)
+	require.NotContains(t, answer.Body.String(), "weak")
+}
+
+func TestTokenWarningsAreLoggedOncePerChange(t *testing.T) {
+	var log strings.Builder
+	f := &tokenFile{path: filepath.Join(t.TempDir(), "tokens"), log: slog.New(slog.NewTextHandler(&log, nil))}
+	for _, lines := range [][]string{{"shop2"}, {"shop2", strongToken, "bank3"}, {strongToken}} {
+		writeLines(t, f.path, lines...)
+		for range 3 {
+			_, err := f.read()
+			require.NoError(t, err)
+		}
+	}
+	require.Equal(t, 2, strings.Count(log.String(), "\n"), log.String())
+	require.Contains(t, log.String(), "weak token on line 1: ")
+	require.Contains(t, log.String(), "weak token on line 1, line 3: ")
+	require.NotContains(t, log.String(), "shop2")
+}
+
+func TestTokenWarningsAreBounded(t *testing.T) {
+	require.Contains(t, parseTokens([]byte(strings.Repeat("a\n", 5000))).warnings[0], "line 100, and 4900 more: ")
+}
