@@ -130,7 +130,7 @@ func (c *Config) check() error {
 	for _, raw := range c.URLs {
 		u, err := parseURL(raw)
 		switch {
-		case err != nil || u.Hostname() == "" || strings.ContainsAny(u.Hostname(), ",;") ||
+		case err != nil || u.Hostname() == "" ||
 			!slices.Contains([]string{"nats", "tls", "ws", "wss"}, u.Scheme): // it may hold a password
 			return errors.New("a NATS address cannot be parsed; it looks like nats://host:4222, with a comma before the next one")
 		case u.User != nil:
@@ -138,6 +138,8 @@ func (c *Config) check() error {
 		case c.sendsSecret() && !c.secure() && !c.AllowPlaintext && !loopback(u.Hostname()):
 			return fmt.Errorf("password or token would go unencrypted to %s; use tls://, or allow it with --nats.allow-plaintext-credentials",
 				u.Host)
+		case strings.ContainsAny(u.Hostname(), ",;") && c.Logger != nil: // The other addresses may work.
+			c.Logger.Warn("invalid host name in --nats.url; separate addresses with commas", "host", u.Host)
 		}
 	}
 	return nil

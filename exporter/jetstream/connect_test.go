@@ -2,6 +2,7 @@ package jetstream
 
 import (
 	"io"
+	"log/slog"
 	"net"
 	"os"
 	"path/filepath"
@@ -71,7 +72,6 @@ func TestConfigRefused(t *testing.T) {
 		"token in address":       {Config{URLs: []string{"hunter2@127.0.0.1:4222"}}, "holds credentials"},
 		"unreadable address":     {Config{URLs: []string{"nats://bob:hunter2@127.0.0.1:x"}}, "cannot be parsed"},
 		"no host":                {Config{URLs: []string{""}}, "cannot be parsed"},
-		"semicolon":              {Config{URLs: []string{"nats://127.0.0.1:1;nats://127.0.0.1:2"}}, "with a comma before the next one"},
 		"web address":            {Config{URLs: []string{"http://nats:8222"}}, "cannot be parsed"},
 		"two kinds":              {Config{URLs: []string{"localhost"}, TokenFile: secret, NKeyFile: secret}, "more than one kind"},
 		"user alone":             {Config{URLs: []string{"localhost"}, User: "bob"}, "belong together"},
@@ -95,6 +95,14 @@ func TestConfigRefused(t *testing.T) {
 		require.Nil(t, nc)
 		require.NotContains(t, err.Error(), "hunter2", name)
 	}
+}
+
+func TestAddressWithASemicolonCausesOnlyAWarning(t *testing.T) {
+	t.Parallel()
+	var log strings.Builder
+	c := Config{URLs: []string{"nats://127.0.0.1:1;nats://127.0.0.1:2"}, Logger: slog.New(slog.NewTextHandler(&log, nil))}
+	require.NoError(t, c.check())
+	require.Contains(t, log.String(), "separate addresses with commas")
 }
 
 func TestPlaintextAllowed(t *testing.T) {
