@@ -86,9 +86,9 @@ func (c Config) Validate() error {
 		least time.Duration
 		unit  time.Duration // of which it is a multiple
 	}{
-		{"chats.idle_timeout", s.IdleTimeout, time.Second, 1},
-		{"chats.operator_timeout", s.OperatorTimeout, time.Second, 1},
-		{"feedback.window", s.FeedbackWindow, time.Second, 1},
+		{"chats.idle_timeout", s.IdleTimeout, 1, 1},
+		{"chats.operator_timeout", s.OperatorTimeout, 1, 1},
+		{"feedback.window", s.FeedbackWindow, 1, 1},
 		{"chats.recontact_window", s.RecontactWindow, time.Minute, time.Minute},
 		{"users.visit_gap", s.VisitGap, time.Minute, time.Minute},
 		{"time.max_jump", s.MaxJump, 1, 1},
@@ -101,8 +101,6 @@ func (c Config) Validate() error {
 			wrong("%s is %s; it must not be negative", v.name, v.d)
 		case v.d < v.least && v.least == 1:
 			wrong("%s is %s; it must be positive", v.name, v.d)
-		case v.d < v.least && v.least == time.Second:
-			wrong("%s is %s; it must be at least a second", v.name, v.d)
 		case v.d < v.least || v.d%v.unit != 0:
 			wrong("%s is %s; it must be whole minutes, at least one", v.name, v.d)
 		}
@@ -114,8 +112,8 @@ func (c Config) Validate() error {
 		wrong("chats.idle_timeouts has %d channels; it must have at most %d", len(s.IdleTimeouts), maxNamedChannels)
 	}
 	for _, channel := range slices.Sorted(maps.Keys(s.IdleTimeouts)) {
-		if timeout := s.IdleTimeouts[channel]; timeout < time.Second {
-			wrong("chats.idle_timeouts.%s is %s; it must be at least a second", channel, timeout)
+		if timeout := s.IdleTimeouts[channel]; timeout <= 0 {
+			wrong("chats.idle_timeouts.%s is %s; it must be positive", channel, timeout)
 		}
 	}
 	if s.Location == nil {
@@ -137,5 +135,6 @@ func (c Config) Validate() error {
 	return errors.Join(errs...)
 }
 
-// maxNamedChannels limits the channels that settings name: they are numbered in a byte.
-const maxNamedChannels = 200
+// maxNamedChannels limits the channels that settings name: they are numbered in a byte. The default idle timeouts count too,
+// so the limit leaves room for them beside 200 other channels.
+const maxNamedChannels = 220

@@ -55,18 +55,18 @@ func TestBounds(t *testing.T) {
 
 // TestTimeBounds: so is each duration, of which two are in whole minutes.
 func TestTimeBounds(t *testing.T) {
-	const second, minutes = "it must be at least a second", "it must be whole minutes, at least one"
+	const positive, minutes = "it must be positive", "it must be whole minutes, at least one"
 	for name, d := range map[string]struct {
 		of    func(*Config) *time.Duration
 		least time.Duration
 		says  string
 	}{
-		"chats.idle_timeout":     {func(c *Config) *time.Duration { return &c.Session.IdleTimeout }, time.Second, second},
-		"chats.operator_timeout": {func(c *Config) *time.Duration { return &c.Session.OperatorTimeout }, time.Second, second},
-		"feedback.window":        {func(c *Config) *time.Duration { return &c.Session.FeedbackWindow }, time.Second, second},
+		"chats.idle_timeout":     {func(c *Config) *time.Duration { return &c.Session.IdleTimeout }, 1, positive},
+		"chats.operator_timeout": {func(c *Config) *time.Duration { return &c.Session.OperatorTimeout }, 1, positive},
+		"feedback.window":        {func(c *Config) *time.Duration { return &c.Session.FeedbackWindow }, 1, positive},
 		"chats.recontact_window": {func(c *Config) *time.Duration { return &c.Session.RecontactWindow }, time.Minute, minutes},
 		"users.visit_gap":        {func(c *Config) *time.Duration { return &c.Session.VisitGap }, time.Minute, minutes},
-		"time.max_jump":          {func(c *Config) *time.Duration { return &c.Session.MaxJump }, 1, "it must be positive"},
+		"time.max_jump":          {func(c *Config) *time.Duration { return &c.Session.MaxJump }, 1, positive},
 		"time.max_past":          {func(c *Config) *time.Duration { return &c.Session.MaxPast }, 0, "it must not be negative"},
 		"time.max_future":        {func(c *Config) *time.Duration { return &c.Session.MaxFuture }, 0, "it must not be negative"},
 		"dedup.window":           {func(c *Config) *time.Duration { return &c.Session.DedupWindow }, 0, "it must not be negative"},
@@ -98,8 +98,8 @@ func TestValidate(t *testing.T) {
 		return m
 	}
 	for _, ok := range []func(*Config){
-		func(c *Config) { c.Session.UserSessions = make([]string, 200) },
-		func(c *Config) { c.Session.IdleTimeouts = channels(200) },
+		func(c *Config) { c.Session.UserSessions = make([]string, 220) },
+		func(c *Config) { c.Session.IdleTimeouts = channels(220) },
 		func(c *Config) { c.Session.Windows = []time.Duration{time.Hour, 2 * time.Hour} },
 		func(c *Config) { c.Session.Retention = 30 * day },
 	} {
@@ -108,10 +108,10 @@ func TestValidate(t *testing.T) {
 		require.NoError(t, c.Validate())
 	}
 	for want, change := range map[string]func(*Config){
-		"chats.user_sessions has 201 channels; it must have at most 200": func(c *Config) { c.Session.UserSessions = make([]string, 201) },
-		"chats.idle_timeouts has 201 channels; it must have at most 200": func(c *Config) { c.Session.IdleTimeouts = channels(201) },
-		"chats.idle_timeouts.web is 999ms; it must be at least a second": func(c *Config) {
-			c.Session.IdleTimeouts = map[string]time.Duration{"a": time.Second, "web": 999 * time.Millisecond}
+		"chats.user_sessions has 221 channels; it must have at most 220": func(c *Config) { c.Session.UserSessions = make([]string, 221) },
+		"chats.idle_timeouts has 221 channels; it must have at most 220": func(c *Config) { c.Session.IdleTimeouts = channels(221) },
+		"chats.idle_timeouts.web is 0s; it must be positive": func(c *Config) {
+			c.Session.IdleTimeouts = map[string]time.Duration{"a": 1, "web": 0}
 		},
 		"time.zone is not set":   func(c *Config) { c.Session.Location = nil },
 		"users.windows is empty": func(c *Config) { c.Session.Windows = nil },
@@ -127,7 +127,7 @@ func TestValidate(t *testing.T) {
 		"users.retention is 960h1m0s; it must be whole hours and at least the longest window, 720h0m0s": func(c *Config) {
 			c.Session.Retention = 960*time.Hour + time.Minute
 		},
-		"limits.bots is 0; it must be at least 1\nchats.idle_timeout is 0s; it must be at least a second": func(c *Config) {
+		"limits.bots is 0; it must be at least 1\nchats.idle_timeout is 0s; it must be positive": func(c *Config) {
 			c.MaxBots, c.Session.IdleTimeout = 0, 0
 		},
 	} {

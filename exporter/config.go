@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strconv"
 	"time"
-	"unicode"
-	"unicode/utf8"
 
 	"github.com/prometheus/common/promslog"
 
@@ -42,6 +40,7 @@ type Config struct {
 	Changes    []string            // how the settings changed while the state was made; checkpoints keep them
 	Former     bool                // the state began when whatsapp was the only messenger, and keeps that default
 	named      []string            // settings that the operator has set
+	Warnings   []string            // values in the configuration file that are accepted but probably mistakes
 
 	// A reload may change these.
 	LogLevel           string        // lowest level to log
@@ -85,9 +84,6 @@ func (c Config) Validate() error {
 	}
 	if c.Events.TypePrefix == "" {
 		wrong("events.type_prefix is empty; remove it to use the default")
-	} else if last, _ := utf8.DecodeLastRuneInString(c.Events.TypePrefix); unicode.IsLetter(last) || unicode.IsDigit(last) {
-		wrong("events.type_prefix is %q; it must end with what stands before the kind in a type, such as %q", c.Events.TypePrefix,
-			c.Events.TypePrefix+".")
 	}
 	if c.Events.MaxSize < minMaxBytes {
 		wrong("events.max_bytes is %d; it must be at least %d, or some valid events do not fit", c.Events.MaxSize, minMaxBytes)

@@ -156,12 +156,15 @@ func (f durationByName) decode(n *yaml.Node) bool {
 	var values []time.Duration
 	seen := map[string]bool{}
 	for i := 0; i < len(n.Content); i += 2 {
-		name, ok := configfile.Name(n.Content[i])
+		name := event.Normal(n.Content[i].Value)
 		v, valid := parseDuration(n.Content[i+1])
-		if !ok || !valid || seen[n.Content[i].Value] {
+		if !valid || seen[n.Content[i].Value] {
 			return false
 		}
 		seen[n.Content[i].Value] = true
+		if name == "" {
+			continue
+		}
 		written, names, lower, values = append(written, n.Content[i].Value), append(names, name), append(lower, strings.ToLower(name)),
 			append(values, v)
 	}
@@ -180,7 +183,7 @@ func (f durationByName) decode(n *yaml.Node) bool {
 	return true
 }
 func (f durationByName) form() string {
-	return "durations by name such as {web: 30m, voice: 2h}, each name once, " + configfile.NameForm
+	return "durations by name such as {web: 30m, voice: 2h}, each name once"
 }
 func (f durationByName) yaml() string {
 	n := yaml.Node{Kind: yaml.MappingNode}
@@ -214,18 +217,17 @@ func (f names) decode(n *yaml.Node) bool {
 	}
 	list := []string{}
 	for _, item := range n.Content {
-		name, ok := configfile.Name(item)
-		if !ok {
+		if item.Kind != yaml.ScalarNode || item.Value == "" {
 			return false
 		}
-		list = append(list, name)
+		if name := event.Normal(item.Value); name != "" {
+			list = append(list, name)
+		}
 	}
 	*f.p = list
 	return true
 }
-func (f names) form() string {
-	return "a list of names such as [whatsapp], each " + configfile.NameForm
-}
+func (f names) form() string { return "a list of names such as [whatsapp]" }
 func (f names) yaml() string {
 	n := yaml.Node{Kind: yaml.SequenceNode}
 	for _, name := range *f.p {

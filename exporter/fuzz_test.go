@@ -51,6 +51,6 @@ func TestLongConfiguration(t *testing.T) {
 	}
 	defer watchdog.Watch("names")()
 	c := Defaults()
-	require.ErrorContains(t, c.load(strings.NewReader("chats: {idle_timeouts: {"+names.String()+"}}")), "it must have at most 200")
+	require.ErrorContains(t, c.load(strings.NewReader("chats: {idle_timeouts: {"+names.String()+"}}")), "it must have at most 220")
 	require.Error(t, c.load(strings.NewReader("{"+names.String()+"}")))
 }

@@ -21,30 +21,33 @@ type setting struct {
 	help string
 	live bool // does not affect the numbers, so it may change while the exporter runs
 	of   func(*Config) field
+
+	check func(value *yaml.Node, warn warnFunc) // warns about a valid value that is probably a mistake; may be nil
 }
 
 // settings are in the order of the documentation.
 var settings = []setting{
 	{name: "events.type_prefix", help: "Prefix of an event's type attribute, before the kind.",
-		of: func(c *Config) field { return text{&c.Events.TypePrefix} }},
+		of: func(c *Config) field { return text{&c.Events.TypePrefix} }, check: checkTypePrefix},
 	{name: "events.max_bytes", help: "Largest payload accepted, in bytes.", of: func(c *Config) field { return integer{&c.Events.MaxSize} }},
 	{name: "events.include_test", help: "Count events with env: test.", of: func(c *Config) field { return boolean{&c.KPIs.IncludeTest} }},
 
 	{name: "chats.idle_timeout", help: "Time without activity after which a chat closes, on channels not in idle_timeouts. Once it is set, " +
-		"it also holds for the web, unless that is named there.", of: func(c *Config) field { return duration{&c.KPIs.Session.IdleTimeout} }},
+		"it also holds for the web, unless that is named there.",
+		of: func(c *Config) field { return duration{&c.KPIs.Session.IdleTimeout} }, check: checkTimeout},
 	{name: "chats.idle_timeouts", help: "Idle timeouts by channel. The exact name counts, then any letter case.",
-		of: func(c *Config) field { return durationByName{c.KPIs.Session.IdleTimeouts} }},
+		of: func(c *Config) field { return durationByName{c.KPIs.Session.IdleTimeouts} }, check: checkChannelTimeouts},
 	{name: "chats.operator_timeout", help: "Shortest idle timeout of a chat once the user has asked for a human.",
-		of: func(c *Config) field { return duration{&c.KPIs.Session.OperatorTimeout} }},
+		of: func(c *Config) field { return duration{&c.KPIs.Session.OperatorTimeout} }, check: checkTimeout},
 	{name: "chats.user_sessions", help: "Messengers, whatever their case: channels where only the user's activity keeps a chat open.",
-		of: func(c *Config) field { return names{&c.KPIs.Session.UserSessions} }},
+		of: func(c *Config) field { return names{&c.KPIs.Session.UserSessions} }, check: checkChannels},
 	{name: "chats.recontact_window", help: "How soon after their last chat a user's next one says that the last one did not hold, in whole " +
 		"minutes.", of: func(c *Config) field { return duration{&c.KPIs.Session.RecontactWindow} }},
 	{name: "chats.max_open", help: "Most open chats. Beyond it, the least recently active one closes.",
 		of: func(c *Config) field { return integer{&c.KPIs.Session.MaxChats} }},
 
 	{name: "feedback.window", help: "How long to remember a message since it was last sent or rated, and a vote since it was last cast.",
-		of: func(c *Config) field { return duration{&c.KPIs.Session.FeedbackWindow} }},
+		of: func(c *Config) field { return duration{&c.KPIs.Session.FeedbackWindow} }, check: checkTimeout},
 	{name: "feedback.max_messages", help: "Most messages to remember, and most votes. Beyond it, the least recent is forgotten.",
 		of: func(c *Config) field { return integer{&c.KPIs.Session.MaxMessages} }},
 
@@ -121,6 +124,7 @@ func (s setting) set(c *Config, n *yaml.Node) error {
 	f, before := s.of(c), *c
 	if f.decode(n) {
 		c.name(s.name, n)
+		c.collectWarnings(s, n)
 		return nil
 	}
 	*c = before // a list may have been read in part
@@ -148,8 +152,8 @@ func shown(n *yaml.Node) string {
 	return fmt.Sprintf("%q", n.Value)
 }
 
-// LoadFile reads a configuration file into c, and validates c. What the file leaves out stays as it is. Errors name the
-// line.
+// LoadFile reads a configuration file into c, and validates c. What the file leaves out stays as it is. Errors and
+// c.Warnings name the line.
 func (c *Config) LoadFile(path string) error {
 	r, err := os.Open(path)
 	if err != nil {

@@ -16,7 +16,6 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/bot-exporter/catalogue"
 	"github.com/bot-exporter/bot-exporter/collectors"
-	"github.com/bot-exporter/bot-exporter/collectors/configfile"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 )
@@ -236,7 +235,7 @@ limits:
 line 1: events.include_test is "maybe"; it must be true or false
 line 7: max_open is set twice
 line 3: chats.idle_timeout is "30"; it must be a duration such as 90s, 30m, 24h or 7d
-line 4: chats.idle_timeouts is {web: 30m, web: 1h}; it must be durations by name such as {web: 30m, voice: 2h}, each name once, `+configfile.NameForm+`
+line 4: chats.idle_timeouts is {web: 30m, web: 1h}; it must be durations by name such as {web: 30m, voice: 2h}, each name once
 line 5: chats.operator_timeout is {a: 1h, b: ...}; it must be a duration such as 90s, 30m, 24h or 7d
 line 6: chats.max_open is "ten"; it must be a whole number such as 100
 line 8: there is no setting chats.max_tracked_messages any more; feedback.max_messages limits the remembered messages of all chats together
