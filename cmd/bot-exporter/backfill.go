@@ -44,7 +44,7 @@ func backfillCommand(app *kingpin.Application) (string, command) {
 		b := backfiller{native: *native, missing: *missing, dry: *dry}
 		var errs [3]error
 		b.past, errs[0] = flags.past(std, "bot-exporter backfill")
-		if b.labels, errs[1] = backfill.ParseLabels(b.cfg.Labels(), *labels); errs[1] != nil {
+		if b.labels, errs[1] = backfill.ParseLabels(b.cfg.Labels(), *labels, b.log.warn); errs[1] != nil {
 			errs[1] = fmt.Errorf("--label: %w", errs[1])
 		}
 		b.when, errs[2] = rangeOf(*step, *from, *until, b.cfg.KPIs.Session.Location)

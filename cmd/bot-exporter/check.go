@@ -27,7 +27,8 @@ import (
 
 func checkCommand(app *kingpin.Application) (string, command) {
 	cmd := app.Command("check", "Check events against the contract, from a file or the stream, or say what becomes of each span of saved "+
-		"traces. Exit code 1 when any is rejected, 2 when the file cannot be read.")
+		"traces. On a terminal, repeated findings are abbreviated; a pipe or a file gets all of them. "+
+		"Exit code 1 when any is rejected, 2 when the file cannot be read.")
 	settings, broker := addSettingFlags(cmd), addNATSFlags(cmd)
 	files := cmd.Arg("file", "One at most. "+eventFile).Strings() // none, or one: - is an empty one
 	live := cmd.Flag("nats", "Read the stream instead of a file, and say what the dashboards cannot show without further events or fields.").
@@ -38,7 +39,7 @@ func checkCommand(app *kingpin.Application) (string, command) {
 	tell := cmd.Flag("explain", "Say what each event does, such as opening a chat or answering the user, what looks wrong, and what the "+
 		"dashboards cannot show.").Bool()
 	return cmd.FullCommand(), func(ctx context.Context, std stdio) (int, error) {
-		cfg, err := settings.config()
+		cfg, err := settings.config(std.warn)
 		source, wrong := broker.source()
 		switch err = errors.Join(err, wrong); {
 		case err != nil:
@@ -48,7 +49,8 @@ func checkCommand(app *kingpin.Application) (string, command) {
 		case *follow != 0 && !*live:
 			return 2, errors.New("--follow is for --nats")
 		}
-		c := &checker{Linter: lint.New(cfg.Events), config: cfg.Events, out: std.out, kinds: map[string]int{}}
+		c := &checker{Linter: lint.New(cfg.Events), config: cfg.Events, out: std.out, abbreviate: isTerminal(std.out),
+			kinds: map[string]int{}}
 		if c.tells = *tell; *tell || *live {
 			c.explainer, c.seen = explain.New(cfg.KPIs), emptypanels.New()
 		}
@@ -80,6 +82,8 @@ type checker struct {
 	config                  event.Config
 	out                     io.Writer
 	events, rejected, hints int
+
+	abbreviate bool // print only the first findings of each kind
 
 	kinds map[string]int // findings of each kind, by what is the same in their texts
 	more  []string       // kinds with more findings than are printed
@@ -203,8 +207,13 @@ func (c *checker) message(where string, m eventfile.Message) {
 // ownValue is what differs between findings of one kind: what the message has, and where another is.
 var ownValue = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|\bon \S+|\d[^\s:,;]*`)
 
-// finding prints the first few of a kind, and counts the others: one mistake of a bot is in each of its messages.
+// finding prints a finding. When abbreviating, it prints the first few of each kind and counts the rest, because a bot repeats
+// the same mistake in every message.
 func (c *checker) finding(where string, f lint.Finding) {
+	if !c.abbreviate {
+		c.line("%s: %s", where, f)
+		return
+	}
 	kind := ownValue.ReplaceAllString(f.String(), "…")
 	if c.kinds[kind]++; c.kinds[kind] <= most {
 		c.line("%s: %s", where, f)

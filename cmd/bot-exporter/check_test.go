@@ -43,18 +43,21 @@ func TestCheckOfSimulated(t *testing.T) {
 	require.True(t, strings.HasSuffix(out, "Nothing looks wrong.\nEverything the dashboards show can be filled.\n"), out[len(out)-2000:])
 }
 
-// A mistake that is in each message fills three lines, and then one with the number of the others.
-func TestCheckIsShort(t *testing.T) {
+// repeatedMistakes returns 20 duplicate events and 20 events of an unknown type.
+func repeatedMistakes() string {
 	const event = `{"specversion":"1.0","id":"%d","source":"/b","type":"bot.%s","time":"2026-03-02T08:00:00Z","data":{"bot":"b","channel":"web","chat":"c","user":"u"}}` + "\n"
 	var text strings.Builder
 	for i := range 20 {
 		fmt.Fprintf(&text, event+event+event, i, "message.user", i, "message.user", i, fmt.Sprintf("wrong%d", i))
 	}
-	code, out, _ := ended(t, text.String(), "check", "-")
+	return text.String()
+}
+
+func TestCheckPrintsEveryFindingToAPipe(t *testing.T) {
+	code, out, _ := ended(t, repeatedMistakes(), "check", "-")
 	require.Equal(t, 1, code)
-	require.Len(t, lines(out), 3+3+2, out)
-	require.Contains(t, out, "line 2: hint: id and source are those of line 1: it is the same event and is counted once\n")
-	require.Contains(t, out, "\n17 more: hint: id and source are those of line …: it is the same event and is counted once\n")
+	require.Len(t, lines(out), 20+20, out)
+	require.Contains(t, out, "\nline 60: unknown_type: ")
 }
 
 // Whoever publishes events must not command the terminal of whoever checks them.

@@ -60,11 +60,9 @@ func backupCommand(app *kingpin.Application) (string, command) {
 		"pseudonyms. The exporter may run.")
 	dir := cmd.Flag("storage.path", "Directory of the exporter's state.").Default("data").String()
 	return cmd.FullCommand(), func(_ context.Context, std stdio) (int, error) {
-		if f, ok := std.out.(*os.File); ok {
-			if info, err := f.Stat(); err == nil && info.Mode()&os.ModeCharDevice != 0 { // which changes line ends
-				return 2, errors.New("a backup needs a file or a pipe, not a terminal: add > backup.tar; kubectl exec and docker exec must run " +
-					"without -t")
-			}
+		if isTerminal(std.out) { // which changes line ends
+			return 2, errors.New("a backup needs a file or a pipe, not a terminal: add > backup.tar; kubectl exec and docker exec must run " +
+				"without -t")
 		}
 		without, err := storage.Backup(checkpointDir(*dir), std.out, func(err error) { fmt.Fprintf(std.err, "bot-exporter: skipped %s\n", err) })
 		if err != nil {

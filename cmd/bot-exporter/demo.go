@@ -13,6 +13,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/bot-exporter/simulate"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/web"
 )
 
 // demoHistory is how much traffic from before its start the demo publishes. Event times may not lie further back.
@@ -31,6 +32,11 @@ func demoCommand(app *kingpin.Application) (string, command) {
 	receiver := cmd.Flag("receive.listen-address", "Address that takes events over HTTP, host:port. If it is in use, the demo takes a free "+
 		"port.").Default(receiveAddress).String()
 	return cmd.FullCommand(), func(ctx context.Context, std stdio) (int, error) {
+		if inherited("BOT_EXPORTER_RECEIVE_LISTEN_ADDRESS", *receiver) && !canListenOnLoopback(*receiver) {
+			std.warn(fmt.Sprintf("ignoring BOT_EXPORTER_RECEIVE_LISTEN_ADDRESS=%s and using a free port, because the demo needs one loopback "+
+				"address; choose one with --receive.listen-address", *receiver))
+			*receiver = "127.0.0.1:0"
+		}
 		if err := errors.Join(positive("chats-per-hour", *chats), checkAddress("web.listen-address", *address),
 			checkAddress("nats.embedded.address", *broker),
 			checkAddress("receive.listen-address", *receiver)); err != nil {
@@ -128,6 +134,15 @@ func (d *daemon) traffic(ctx context.Context, url string, c simulate.Config) err
 		return nil // the embedded server may stop first
 	}
 	return err
+}
+
+// canListenOnLoopback reports whether an address is a valid loopback address, even if it is in use.
+func canListenOnLoopback(address string) bool {
+	l, err := web.ListenLoopback(address)
+	if err == nil {
+		l.Close()
+	}
+	return err == nil || errors.Is(err, syscall.EADDRINUSE)
 }
 
 // freeAddress returns the address, with port 0 (any free port) if it is in use.

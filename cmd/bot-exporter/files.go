@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -34,11 +33,11 @@ func replayCommand(app *kingpin.Application) (string, command) {
 	settings := addPastSettingFlags(cmd)
 	file := cmd.Arg("file", eventFile).Required().String()
 	return cmd.FullCommand(), func(ctx context.Context, std stdio) (int, error) {
-		cfg, err := settings.config()
+		cfg, err := settings.config(std.warn)
 		if err != nil {
 			return 2, err
 		}
-		settings.warnOfTZ(cfg, func(text string) { fmt.Fprintln(std.err, text) })
+		settings.warnOfTZ(cfg, std.warn)
 		set, result := collectors.New(cfg.KPIs), count.Result{}
 		err = withInput(ctx, *file, std.in, func(r io.Reader) error {
 			if result, err = count.File(cfg, set, r); err != nil {
@@ -80,29 +79,6 @@ func metricsCommand(app *kingpin.Application) (string, command) {
 	cmd := app.Command("metrics", "Print all metrics with their labels, in Markdown.")
 	return cmd.FullCommand(), func(_ context.Context, std stdio) (int, error) {
 		return 0, catalogue.Write(std.out)
-	}
-}
-
-func checkConfigCommand(app *kingpin.Application) (string, command) {
-	cmd := app.Command("check-config", "Check the configuration and print every setting in force.")
-	settings := addSettingFlags(cmd)
-	settings.addLive(cmd, addLogFlags(cmd, "info"))
-	format := cmd.Flag("format", "yaml prints every setting, with comments. json prints the settings that affect the numbers, as "+
-		"checkpoints store them.").Default("yaml").Enum("yaml", "json")
-	return cmd.FullCommand(), func(_ context.Context, std stdio) (int, error) {
-		cfg, err := settings.config()
-		if errors.As(err, new(*fs.PathError)) {
-			err = unreadableError{err}
-		}
-		if err != nil {
-			return 1, err
-		}
-		if *format == "json" {
-			_, err = fmt.Fprintln(std.out, cfg.Fingerprint())
-		} else {
-			err = cfg.WriteYAML(std.out)
-		}
-		return 0, err
 	}
 }
 

@@ -111,8 +111,8 @@ func (f *settingFlags) addLive(c clause, logs *logFlags) {
 	f.flags["checkpoint.interval"] = c.Flag("checkpoint.interval", exporter.Help("checkpoint.interval")).Default("30s").String()
 }
 
-// config returns every setting: what flags say, and then what the file says.
-func (f *settingFlags) config() (exporter.Config, error) {
+// config returns every setting: what flags say, and then what the file says. It reports the file's warnings.
+func (f *settingFlags) config(warn warnFunc) (exporter.Config, error) {
 	cfg := exporter.Defaults()
 	for name, value := range f.flags {
 		if *value == "" {
@@ -123,7 +123,11 @@ func (f *settingFlags) config() (exporter.Config, error) {
 		}
 	}
 	if *f.file != "" {
-		if err := cfg.LoadFile(*f.file); err != nil {
+		err := cfg.LoadFile(*f.file)
+		for _, text := range cfg.Warnings {
+			warn(*f.file + ": " + text)
+		}
+		if err != nil {
 			return cfg, err
 		}
 	}
@@ -132,7 +136,7 @@ func (f *settingFlags) config() (exporter.Config, error) {
 		switch {
 		case err == nil:
 			cfg = cfg.By(by)
-		case *f.state != os.Getenv("BOT_EXPORTER_STORAGE_PATH"): // which images set, whether there is a state or not
+		case !inherited("BOT_EXPORTER_STORAGE_PATH", *f.state): // which images set, whether there is a state or not
 			return cfg, fmt.Errorf("--storage.path=%s: %w", *f.state, err)
 		}
 	}
@@ -153,7 +157,7 @@ func fingerprintIn(state string) (string, error) {
 }
 
 // warnOfTZ says that TZ, by which containers get their time zone, does not decide days and hours, where nothing else was set.
-func (f *settingFlags) warnOfTZ(cfg exporter.Config, warn func(text string)) {
+func (f *settingFlags) warnOfTZ(cfg exporter.Config, warn warnFunc) {
 	tz, now := os.Getenv("TZ"), time.Now()
 	if tz == "" || *f.flags["time.zone"] != "" || cfg.KPIs.Session.Location != time.UTC {
 		return

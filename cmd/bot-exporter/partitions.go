@@ -16,6 +16,7 @@ import (
 	"github.com/alecthomas/kingpin/v2"
 
 	"github.com/bot-exporter/bot-exporter/cmd/bot-exporter/streams"
+	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/partition"
 )
@@ -34,7 +35,12 @@ func partitionsCommand(app *kingpin.Application) (string, command) {
 	check := cmd.Flag("check", "Compare streams and mappings of a running cluster with --count. It publishes nothing. Exit code 1 when "+
 		"something is wrong.").Bool()
 	return cmd.FullCommand(), func(ctx context.Context, std stdio) (int, error) {
-		cfg, err := settings.config()
+		cfg, err := settings.config(std.warn)
+		if err != nil && inherited("BOT_EXPORTER_CONFIG_FILE", *settings.file) {
+			std.warn(fmt.Sprintf("ignoring BOT_EXPORTER_CONFIG_FILE and using the default events.max_bytes; correct the file or unset the "+
+				"variable: %s", err))
+			cfg, err = exporter.Defaults(), nil
+		}
 		source, wrong := broker.source()
 		switch err = errors.Join(err, wrong); {
 		case err != nil:

@@ -46,8 +46,8 @@ type past struct {
 func (f *pastFlags) past(std stdio, name string) (past, error) {
 	p := past{std: std, events: *f.events, log: f.logs.logger(std.err)}
 	var errs [3]error
-	p.cfg, errs[0] = f.settings.config()
-	f.settings.warnOfTZ(p.cfg, func(text string) { p.log.Warn(text) })
+	p.cfg, errs[0] = f.settings.config(p.log.warn)
+	f.settings.warnOfTZ(p.cfg, p.log.warn)
 	p.source, errs[1] = f.broker.source()
 	p.cfg.Partition, _, errs[2] = f.parts.apply(&p.source)
 	p.nats = f.broker.config(name, nil) // count.Stream says why it reads nothing

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
-	"os"
 	"strings"
 	"sync"
 	"time"
@@ -14,11 +13,9 @@ import (
 // returns how much is done, and how much there is in all; 0 while that is unknown.
 func showProgress(w io.Writer, log *slog.Logger, what string, state func() (done, all uint64)) (stop func()) {
 	const width = 30
-	terminal, every := false, 10*time.Second
-	if f, ok := w.(*os.File); ok {
-		if info, err := f.Stat(); err == nil && info.Mode()&os.ModeCharDevice != 0 {
-			terminal, every = true, 200*time.Millisecond
-		}
+	terminal, every := isTerminal(w), 10*time.Second
+	if terminal {
+		every = 200 * time.Millisecond
 	}
 	start := time.Now()
 	show := func() {

@@ -23,7 +23,8 @@ func receiveCommand(app *kingpin.Application) (string, command) {
 		"none.").String()
 	r.web = kingpinflag.AddFlags(cmd, receiveAddress)
 	return cmd.FullCommand(), func(ctx context.Context, std stdio) (int, error) {
-		cfg, err := settings.config()
+		log := logs.logger(std.err)
+		cfg, err := settings.config(log.warn)
 		source, wrong := broker.source()
 		if err = errors.Join(err, wrong); err != nil {
 			return 2, err
@@ -36,13 +37,15 @@ func receiveCommand(app *kingpin.Application) (string, command) {
 			return 2, err
 		}
 		defer r.close()
-		log := logs.logger(std.err)
 		if *debug != "" {
-			end, err := serveProfiles(*debug, log.Logger, &atomic.Pointer[exporter.Engine]{})
-			if err != nil {
+			switch end, err := serveProfiles(*debug, log.Logger, &atomic.Pointer[exporter.Engine]{}); {
+			case err == nil:
+				defer end()
+			case inherited("BOT_EXPORTER_DEBUG_LISTEN_ADDRESS", *debug):
+				log.warn("ignoring BOT_EXPORTER_DEBUG_LISTEN_ADDRESS; give the receiver its own address or unset the variable: " + err.Error())
+			default:
 				return 2, err
 			}
-			defer end()
 		}
 		nc, err := jetstream.Connect(ctx, broker.config("bot-exporter receive", log.Logger))
 		if err != nil {

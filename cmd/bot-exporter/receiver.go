@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -34,18 +35,30 @@ type receiver struct {
 	addressFlag, configFlag, tokensFlag string // by which errors name them
 
 	listeners []net.Listener // of listen
+
+	handler atomic.Pointer[receive.Receiver] // set by serve
+}
+
+// warnings returns the current warnings about the tokens file and the price list, or nil before the receiver has started.
+func (r *receiver) warnings() []string {
+	if handler := r.handler.Load(); handler != nil {
+		return handler.Warnings()
+	}
+	return nil
 }
 
 const receiveAddress = "127.0.0.1:4318" // the port of OTLP over HTTP
 
 // add adds the flags that the command and the daemon have, the latter with a prefix.
 func (r *receiver) add(c clause, prefix string) {
-	r.tokens = c.Flag(prefix+"tokens-file", "File with the tokens of those who may send, one a line, or a comment that begins with #. It is "+
-		"read at each request. They send one as: Authorization: Bearer TOKEN.").String()
+	r.tokens = c.Flag(prefix+"tokens-file", "File with one token per line; lines that start with # are comments. Senders authenticate "+
+		"with the header Authorization: Bearer TOKEN. Create tokens with openssl rand -hex 32; a weak token works but causes a warning. "+
+		"Changes apply immediately.").String()
 	most := c.Flag(prefix+"otlp.max-bytes", "Most bytes of a request of OpenTelemetry, also unpacked. One of CloudEvents has at most 4MB.").
 		Default("64MB").Bytes()
 	r.prices = c.Flag(prefix+"prices.file", "File with the prices of models, by which to compute the cost of calls that come without one: "+
-		"model_prices_and_context_window.json of LiteLLM, or one like it. It is read again when it changes.").String()
+		"model_prices_and_context_window.json of LiteLLM, or one like it. It is read again when it changes. Models with "+
+		"an implausible price are skipped with a warning.").String()
 	r.telemetry = func() int64 { return int64(*most) }
 	r.chats = c.Flag(prefix+"chats", "Assistant whose chats to count from its traces; repeatable. Others ask for it themselves, by "+
 		"bot.chats=true in OTEL_RESOURCE_ATTRIBUTES. One that sends events of its chats, too, would count twice.").Strings()
@@ -159,6 +172,7 @@ func (r *receiver) serve(ctx context.Context, nc *nats.Conn, c receive.Config) e
 	if err != nil {
 		return err
 	}
+	r.handler.Store(handler)
 	open := &lingering{Receiver: handler, told: ctx, came: make(chan struct{})}
 	ctx, stop := context.WithCancel(context.WithoutCancel(ctx))
 	defer context.AfterFunc(open.told, func() {

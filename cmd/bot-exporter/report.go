@@ -56,6 +56,9 @@ func reportCommand(app *kingpin.Application) (string, command) {
 		if o.Period, err = report.ParsePeriod(*from, *to, time.Now(), p.cfg.KPIs.Session.Location); err != nil {
 			return 2, err
 		}
+		if o.Period.From.Year() < 1970 {
+			p.log.warn(fmt.Sprintf("--from=%s is before 1970; check the year", *from))
+		}
 		if o.Value, err = report.ParseValue(*worth); err != nil {
 			return 2, fmt.Errorf("--chat-value: %w", err)
 		}
@@ -63,9 +66,7 @@ func reportCommand(app *kingpin.Application) (string, command) {
 			return 2, err
 		}
 		if *format == "" {
-			if *format, err = formatOf(*output); err != nil {
-				return 2, err
-			}
+			*format = formatOf(*output, p.log.warn)
 		}
 		if *format == "html" {
 			o = o.Charted()
@@ -91,6 +92,9 @@ func reportCommand(app *kingpin.Application) (string, command) {
 			if err != nil {
 				return err
 			}
+			if note := r.CutNote(); note != "" && (*format == "csv" || *format == "json") {
+				fmt.Fprintln(std.err, "bot-exporter:", note)
+			}
 			return map[string]func(io.Writer) error{"table": r.Table, "csv": r.CSV, "json": r.JSON, "html": r.HTML}[*format](w)
 		})
 	}
@@ -103,16 +107,16 @@ func readAgain(file string) bool {
 }
 
 // formatOf returns the format that the name of a file asks for.
-func formatOf(output string) (string, error) {
-	switch end := strings.ToLower(strings.TrimPrefix(filepath.Ext(output), ".")); end {
+func formatOf(output string, warn warnFunc) string {
+	end := strings.ToLower(strings.TrimPrefix(filepath.Ext(output), "."))
+	switch end {
 	case "htm":
-		return "html", nil
+		return "html"
 	case "xlsx", "xls", "ods", "pdf", "docx", "doc", "odt", "gz", "zip":
-		return "", fmt.Errorf("--output=%s: reports are not written as %s, but as %s; a spreadsheet opens csv, and a browser prints html",
-			output, end, strings.Join(formats, ", "))
-	default:
-		return formats[max(0, slices.Index(formats, end))], nil
+		warn(fmt.Sprintf("--output=%s gets a plain text table, because %s is not a report format; use .csv for a spreadsheet, "+
+			".html for printing, or set --format", output, end))
 	}
+	return formats[max(0, slices.Index(formats, end))]
 }
 
 // groupings reads --by.

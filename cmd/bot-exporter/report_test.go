@@ -213,11 +213,6 @@ func TestReportFormats(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, begins, string(written[:len(begins)]), name)
 	}
-	for _, name := range []string{"week.xlsx", "week.PDF"} {
-		code, _, text := ended(t, "", "report", sample, "--output="+name)
-		require.Equal(t, 2, code, name)
-		require.Contains(t, text, "but as table, csv, json, html", name)
-	}
 }
 
 // All commands that count a file fail where nothing in it counts, and say what to do.
@@ -265,5 +260,28 @@ func TestWithoutBroker(t *testing.T) {
 		if command == "report" {
 			require.Equal(t, 1, strings.Count(text, "level=WARN"), "the client tries again and again")
 		}
+	}
+}
+
+func TestReportExplainsCutPeriodsOnStandardError(t *testing.T) {
+	const note = "bot-exporter: both periods were cut short because there are no events after 2 March 2026, 18:00; the report compares "
+	const event = `{"specversion":"1.0","id":"%s","source":"/b","type":"bot.message.user","time":"%[1]s","data":{"bot":"b","channel":"web","chat":"c","user":"u"}}` + "\n"
+	events := file(t, "events", fmt.Sprintf(event, "2026-02-27T00:00:00Z")+fmt.Sprintf(event, "2026-02-28T00:00:00Z")+
+		fmt.Sprintf(event, "2026-03-01T00:00:00Z")+fmt.Sprintf(event, "2026-03-01T20:00:00Z")+fmt.Sprintf(event, "2026-03-02T18:00:00Z"))
+	for _, c := range []struct {
+		name, format, day string
+		notes             int
+	}{
+		{"CSV", "csv", "2026-03-02", 1},
+		{"JSON", "json", "2026-03-02", 1},
+		{"a table has its own note", "table", "2026-03-02", 0},
+		{"a complete period needs no note", "csv", "2026-03-01", 0},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			code, out, stderr := ended(t, "", "report", events, "--from="+c.day, "--to="+c.day, "--format="+c.format)
+			require.Zero(t, code, stderr)
+			require.Equal(t, c.notes, strings.Count(stderr, note), stderr)
+			require.NotContains(t, out, "cut short")
+		})
 	}
 }

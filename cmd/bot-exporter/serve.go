@@ -110,8 +110,9 @@ func (f *serveFlags) daemon(std stdio) (*daemon, error) {
 	if err != nil {
 		return nil, err
 	}
+	log := f.logs.logger(std.err)
 	read := func() (exporter.Config, error) {
-		cfg, err := f.settings.config()
+		cfg, err := f.settings.config(log.warn)
 		cfg.OnMismatch, cfg.Partition = exporter.Policy(*f.mismatch), part
 		return cfg, err
 	}
@@ -119,9 +120,8 @@ func (f *serveFlags) daemon(std stdio) (*daemon, error) {
 	if err != nil {
 		return nil, err
 	}
-	log := f.logs.logger(std.err)
 	log.apply(cfg)
-	f.settings.warnOfTZ(cfg, func(text string) { log.Warn(text) })
+	f.settings.warnOfTZ(cfg, log.warn)
 	d := &daemon{
 		cfg: cfg, reload: read, log: log, storage: *f.storage, keyFile: *f.keyFile,
 		nats: f.broker.config("bot-exporter", log.Logger), source: source, tick: *f.tick,
@@ -146,7 +146,7 @@ func (f *serveFlags) daemon(std stdio) (*daemon, error) {
 		if err := f.receiver.listen(); err != nil {
 			return nil, err
 		}
-		d.receiver = f.receiver
+		d.receiver, d.pages.Warnings = f.receiver, f.receiver.warnings
 	}
 	return d, nil
 }

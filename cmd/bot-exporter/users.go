@@ -76,7 +76,7 @@ func (f *stoppedFlags) withStore(ctx context.Context, std stdio,
 }
 
 func (f *stoppedFlags) open(std stdio, do func(exporter.Config, *storage.Store) error) (err error) {
-	cfg, err := f.settings.config()
+	cfg, err := f.settings.config(std.warn)
 	if err != nil {
 		return err
 	}

@@ -111,6 +111,16 @@ func (r *Report) missing() (gap Span, ok bool) {
 	return gap, ok
 }
 
+// CutNote explains that the periods were cut short because the data ends early. It is empty if they were not. CSV and JSON have no
+// place for this note, so the caller must show it.
+func (r *Report) CutNote() string {
+	if !r.early {
+		return ""
+	}
+	return fmt.Sprintf("both periods were cut short because %s; the report compares %s with %s",
+		r.none(Span{From: r.Period.To}), r.Period.inWords(), r.Period.Before(r.Period.Span).inWords())
+}
+
 // compared says what the earlier numbers are, or why there are none.
 func (r *Report) compared() string {
 	if gap, ok := r.missing(); ok {

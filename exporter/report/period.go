@@ -73,8 +73,6 @@ func ParsePeriod(from, to string, now time.Time, zone *time.Location) (Period, e
 		p.To = now
 	}
 	switch {
-	case p.From.Year() < 1970: // a slip would make a report of each day since
-		return p, fmt.Errorf("--from=%s is before 1970; is its year right?", from)
 	case !p.From.Before(now):
 		return p, fmt.Errorf("--from=%s is in the future", from)
 	case !p.From.Before(p.To):

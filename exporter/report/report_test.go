@@ -281,7 +281,6 @@ func TestPeriods(t *testing.T) {
 		{"", "2026-12-01"}:           "--to needs --from",
 		{"2026-12-02", "2026-12-01"}: "--to must not be before --from",
 		{"2027-01-01", "2027-01-02"}: "--from=2027-01-01 is in the future",
-		{"0206-12-01", ""}:           "--from=0206-12-01 is before 1970; is its year right?",
 		{"2026-12-17T00:00:00Z", ""}: "is in the future",
 	} {
 		_, err := ParsePeriod(text[0], text[1], now, rome)

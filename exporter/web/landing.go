@@ -38,6 +38,8 @@ type landingData struct {
 	Cure    string // of chats that count twice
 	Reach   string // flags by which commands find the stream, each after a blank
 	Refused string // requests that may be anybody's
+
+	Warnings []string
 }
 
 // moduleData are the headlines of one module.
@@ -56,6 +58,9 @@ func newLanding(g *gatherer, o Options) http.Handler {
 		defer kpis.release()
 		data := landingData{Status: kpis.status, Version: program(), Now: time.Now(), Cure: exporter.DoubledCure,
 			Refused: refused(g.engine.Registry())}
+		if o.Warnings != nil {
+			data.Warnings = o.Warnings()
+		}
 		for _, flag := range o.Reach {
 			data.Reach += " " + flag
 		}

@@ -50,6 +50,7 @@ type Options struct {
 	Grafana     *url.URL                         // that has the dashboards, for links to them; may be nil
 	Windows     []time.Duration                  // rolling windows of users; those of a default configuration by default
 	Reach       []string                         // flags by which other commands find the stream; none with the defaults
+	Warnings    func() []string                  // returns warnings to show on the landing page; may be nil
 }
 
 // Handler serves /metrics, the health checks, the landing page, the present KPIs as CSV and JSON, digests and reloads. Call it once per

@@ -17,7 +17,7 @@ func FuzzParseLabels(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, text string) {
 		defer watchdog.Watch(text)()
-		all, err := ParseLabels(nil, []string{text})
+		all, err := ParseLabels(nil, []string{text}, func(string) {})
 		if err != nil {
 			return
 		}
@@ -29,7 +29,7 @@ func FuzzParseLabels(f *testing.F) {
 			each = append(each, l.Name+`="`+l.Value+`"`)
 		}
 		for _, list := range [][]string{each, {strings.Join(each, ",")}} {
-			again, err := ParseLabels(nil, list)
+			again, err := ParseLabels(nil, list, failOnWarning(t))
 			require.NoError(t, err)
 			require.Equal(t, all, again)
 		}
@@ -43,7 +43,7 @@ func TestManyLabels(t *testing.T) {
 		_, _ = fmt.Fprintf(&text, "a%d=b,", i)
 	}
 	defer watchdog.Watch(text.String())()
-	all, err := ParseLabels(nil, []string{text.String()})
+	all, err := ParseLabels(nil, []string{text.String()}, failOnWarning(t))
 	require.NoError(t, err)
 	require.Len(t, all, 20_000)
 }

@@ -23,8 +23,63 @@ type Label = labels.Label
 // follows belongs to the value. It reads no further than that, as it is asked again for each label.
 var pair = regexp.MustCompile(`(?s)^([^=]+)=(?:"(.+?)"|'(.+?)'|([^"'].*?))(?:,\s*(\w+=)|(?:,\s*)?$)`)
 
-// ParseLabels reads labels as name=value, and adds them to those that the exporter gives all its series.
-func ParseLabels(constant map[string]string, list []string) ([]Label, error) {
+// ParseLabels reads labels as name=value, and adds them to the constant labels of the exporter. If the arguments are valid only
+// when quotes and commas are part of the values, it reads them that way and calls warn.
+func ParseLabels(constant map[string]string, list []string, warn func(text string)) ([]Label, error) {
+	given, warnings, err := splitLabels(list)
+	var all []Label
+	if err == nil {
+		all, err = mergeLabels(constant, given)
+	}
+	if err != nil {
+		var literal []Label
+		for _, text := range list {
+			name, value, _ := strings.Cut(text, "=")
+			literal = append(literal, Label{Name: name, Value: value})
+		}
+		var invalid error
+		if all, invalid = mergeLabels(constant, literal); invalid != nil {
+			return nil, err
+		}
+		warnings = []string{fmt.Sprintf("--label: %s, so everything after the first = of each --label is taken as its value, which gives %s; "+
+			"write one name=value per --label", err, labels.New(literal...))}
+	}
+	for _, text := range warnings {
+		warn(text)
+	}
+	return all, nil
+}
+
+// splitLabels reads arguments that each hold one or more comma-separated labels, whose values may be quoted.
+func splitLabels(list []string) (all []Label, warnings []string, err error) {
+	for rest := ""; rest != "" || len(list) > 0; {
+		if rest == "" {
+			rest, list = list[0], list[1:]
+		}
+		found := pair.FindStringSubmatch(rest)
+		if found == nil {
+			return nil, nil, fmt.Errorf("%q must look like job=bot-exporter", rest)
+		}
+		name, value, unquoted := strings.TrimSpace(found[1]), found[2]+found[3], found[4]
+		if value == "" {
+			value = strings.Trim(unquoted, " \t\u00a0“”„‟‘’‚‛«»‹›") // of word processors
+		}
+		rest = rest[len(found[0])-len(found[5]):]
+		switch {
+		case strings.IndexAny(unquoted, "=~!") == 0:
+			warnings = append(warnings, fmt.Sprintf("--label %s=%s looks like a matcher, but gives the label the value %q; write %s=%s, or "+
+				"quote the value if it is correct", name, unquoted, value, name, strings.TrimLeft(value, "=~! ")))
+		case value == "":
+			value = unquoted
+			warnings = append(warnings, fmt.Sprintf("--label %s has the blank value %q; give it a value or leave it out", name, value))
+		}
+		all = append(all, Label{Name: name, Value: value})
+	}
+	return all, warnings, nil
+}
+
+// mergeLabels validates the given labels, and returns them together with the constant ones, sorted by name.
+func mergeLabels(constant map[string]string, given []Label) ([]Label, error) {
 	own := map[string]bool{model.MetricNameLabel: true, model.BucketLabel: true}
 	catalogue := collectors.Catalogue()
 	for i := range catalogue {
@@ -35,40 +90,22 @@ func ParseLabels(constant map[string]string, list []string) ([]Label, error) {
 		}
 	}
 	var all []Label
+	seen := map[string]bool{}
 	for name, value := range constant {
-		all = append(all, Label{Name: name, Value: value})
+		all, seen[name] = append(all, Label{Name: name, Value: value}), true
 	}
-	given := map[string]bool{}
-	for name := range constant {
-		given[name] = true
-	}
-	for rest := ""; rest != "" || len(list) > 0; {
-		if rest == "" {
-			rest, list = list[0], list[1:]
-		}
-		found := pair.FindStringSubmatch(rest)
-		if found == nil {
-			return nil, fmt.Errorf("%q must look like job=bot-exporter", rest)
-		}
-		name, value := strings.TrimSpace(found[1]), found[2]+found[3]
-		if value == "" {
-			value = strings.Trim(found[4], " \t\u00a0“”„‟‘’‚‛«»‹›") // of word processors
-		}
-		rest = rest[len(found[0])-len(found[5]):]
+	for _, l := range given {
 		switch {
-		case found[4] != "" && strings.ContainsAny(found[4][:1], "=~!"):
-			return nil, fmt.Errorf("%s%s is a condition; a label is written as %s=%s", found[1]+"=", found[4], name, strings.TrimLeft(value, "=~! "))
-		case value == "":
-			return nil, fmt.Errorf("%s is empty, which is the same as no label", name)
-		case !model.LegacyValidation.IsValidLabelName(name):
-			return nil, fmt.Errorf("%q is not a label name", name)
-		case own[name]:
-			return nil, fmt.Errorf("%s is a label of the KPIs themselves", name)
-		case given[name]:
-			return nil, fmt.Errorf("%s is given twice", name)
+		case l.Value == "":
+			return nil, fmt.Errorf("%s is empty, which is the same as no label", l.Name)
+		case !model.LegacyValidation.IsValidLabelName(l.Name):
+			return nil, fmt.Errorf("%q is not a label name", l.Name)
+		case own[l.Name]:
+			return nil, fmt.Errorf("%s is a label of the KPIs themselves", l.Name)
+		case seen[l.Name]:
+			return nil, fmt.Errorf("%s is given twice", l.Name)
 		}
-		given[name] = true
-		all = append(all, Label{Name: name, Value: value})
+		all, seen[l.Name] = append(all, l), true
 	}
 	sortLabels(all)
 	return all, nil

@@ -1,0 +1,41 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	"golang.org/x/sys/unix"
+)
+
+// openTerminal returns both ends of a new pseudo-terminal.
+func openTerminal(t *testing.T) (screen, terminal *os.File) {
+	t.Helper()
+	screen, err := os.OpenFile("/dev/ptmx", os.O_RDWR, 0)
+	if err != nil {
+		t.Skipf("this system has no pseudo-terminals: %s", err)
+	}
+	t.Cleanup(func() { _ = screen.Close() })
+	require.NoError(t, unix.IoctlSetPointerInt(int(screen.Fd()), unix.TIOCSPTLCK, 0))
+	number, err := unix.IoctlGetInt(int(screen.Fd()), unix.TIOCGPTN)
+	require.NoError(t, err)
+	terminal, err = os.OpenFile(fmt.Sprintf("/dev/pts/%d", number), os.O_RDWR|unix.O_NOCTTY, 0)
+	require.NoError(t, err)
+	return screen, terminal
+}
+
+func TestCheckAbbreviatesFindingsOnATerminal(t *testing.T) {
+	screen, terminal := openTerminal(t)
+	code := make(chan int, 1)
+	go func() {
+		defer terminal.Close()
+		code <- run(t.Context(), []string{"check", "-"}, strings.NewReader(repeatedMistakes()), terminal, io.Discard)
+	}()
+	shown, _ := io.ReadAll(screen) // Linux reports the end of the output as EIO.
+	require.Equal(t, 1, <-code)
+	require.Len(t, lines(string(shown)), 3+3+2, string(shown))
+	require.Contains(t, lines(string(shown)), "17 more: hint: id and source are those of line …: it is the same event and is counted once")
+}
