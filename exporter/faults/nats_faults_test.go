@@ -51,11 +51,13 @@ func TestNATSLoopsSurviveFaults(t *testing.T) {
 			for name, start := range commandLoops {
 				checks[name] = start(in)
 			}
+			repeated := in.watchPublishes("before")
 
 			fault.inject(in)
 
 			in.send("after", in.receiver)()
 			in.requireCountedOnce()
+			require.Zero(t, repeated(), "events from before the fault that were published again")
 			in.exporter.Ready()
 			in.receiver.Ready()
 			for name, check := range checks {
@@ -113,14 +115,7 @@ func pauseClients(in *installation) {
 // not even publish the other one's events.
 func (in *installation) outage(begin, end func()) {
 	t := in.t
-	published, err := in.nc.SubscribeSync("bot.events.during.>")
-	require.NoError(t, err)
-	count := func() int {
-		require.NoError(t, in.nc.Flush())
-		n, _, err := published.Pending()
-		require.NoError(t, err)
-		return n
-	}
+	count := in.watchPublishes("during")
 	in.send("pending", in.receiver)() // its turns are still incomplete when the outage begins
 	begin()
 
@@ -132,11 +127,26 @@ func (in *installation) outage(begin, end func()) {
 	})
 	require.Equal(t, 0, other.End(syscall.SIGTERM))
 	before := count()
+	require.Positive(t, before)
 
 	end()
 	in.send("returned", in.receiver)()
 	in.requireCountedOnce()
 	require.Equal(t, before, count(), "events of the second receiver that were published")
+}
+
+// watchPublishes returns a function that counts a bot's events published from now on, including those that JetStream deduplicates.
+func (in *installation) watchPublishes(bot string) func() int {
+	published, err := in.nc.SubscribeSync("bot.events." + bot + ".>")
+	require.NoError(in.t, err)
+	count := func() int {
+		in.retry("flush the test's connection", in.nc.FlushWithContext)
+		n, _, err := published.Pending()
+		require.NoError(in.t, err)
+		return n
+	}
+	count()
+	return count
 }
 
 // storedUserMessages counts the user messages of a bot in the stream.

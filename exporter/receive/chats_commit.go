@@ -9,13 +9,16 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter"
 )
 
-// markValidity is how long a reader publishes events before it reads the newest mark again.
-const markValidity = time.Second
+const (
+	// markRecheck is how long a reader publishes events before it reads the newest mark again.
+	markRecheck = time.Second
+	// maxMarkConflicts is how often other receivers' marks may get in the way of one commit before it goes on without a mark.
+	maxMarkConflicts = 100
+)
 
-// commit stores the output of the messages up to seq and marks them as done. It retries until that succeeds or the context ends.
+// commit stores the output of the messages up to seq and marks them as done. It retries until the events are stored or the context ends.
 //
 // JetStream and the exporter deduplicate events only for a limited time, so they cannot stop a receiver that was cut off or paused from
 // repeating the work of another one. Every attempt therefore begins by reading the newest mark, and drops what that covers.
@@ -23,58 +26,54 @@ func (r *spanReader) commit(ctx context.Context, out *output, seq uint64) error 
 	if len(out.events)+len(out.rejects) == 0 {
 		return nil
 	}
-	// An attempt outlives the context, because events that are stored without their mark are published again at the next start.
+	// Attempts outlive the context, because events that are stored without their mark are published again at the next start.
 	attempt, cancel := withGrace(ctx, stopGrace)
 	defer cancel()
-	for {
-		committed, err := r.tryCommit(attempt, out, seq)
-		switch {
-		case committed:
-			return nil
-		case err == nil:
-			continue
-		case ctx.Err() != nil:
-			return ctx.Err()
+	for conflicts := 0; ; conflicts++ {
+		last, err := r.publishUnmarked(ctx, attempt, out)
+		if err != nil || r.done >= seq {
+			return err
 		}
-		r.server.Log.Warn("failed to store the events of chats; retrying", "err", err)
-		pause(ctx, retry)
+		err = r.marks.append(attempt, mark{Done: seq, From: r.points.from()}, last)
+		if errors.Is(err, errMarkOutdated) && conflicts < maxMarkConflicts {
+			continue
+		}
+		// A span stream that refuses writes must not keep the reader from counting the spans that it already holds.
+		if r.unmarked = err != nil; r.unmarked {
+			r.server.Log.Warn("failed to mark the events of chats as stored; retrying later", "stream", r.stream.Name, "err", err)
+		}
+		// Rejections have no ID to deduplicate by, so only the receiver that writes the mark counts them.
+		for _, reject := range out.rejects {
+			r.server.refuseSpan(reject.value)
+		}
+		return nil
 	}
 }
 
-// tryCommit makes one attempt. It returns false without an error if the newest mark must be read again.
-func (r *spanReader) tryCommit(ctx context.Context, out *output, seq uint64) (committed bool, err error) {
-	last, err := r.marks.last(ctx)
-	if err != nil {
-		return false, err
+// publishUnmarked stores the events that no mark covers, and returns the newest mark. Requests use the attempt context, and retries end
+// with ctx.
+func (r *spanReader) publishUnmarked(ctx, attempt context.Context, out *output) (mark, error) {
+	for {
+		last, err := r.marks.last(attempt)
+		if err == nil {
+			r.done = max(r.done, last.Done)
+			out.dropThrough(r.done)
+			err = r.publish(attempt, out)
+		}
+		switch {
+		case err == nil && len(out.events) == 0:
+			return last, nil
+		case err == nil:
+		case ctx.Err() != nil:
+			return mark{}, ctx.Err()
+		default:
+			r.server.Log.Warn("failed to store the events of chats; retrying", "err", err)
+			pause(ctx, retry)
+		}
 	}
-	if r.done = max(r.done, last.Done); r.done >= seq {
-		return true, nil
-	}
-	out.dropThrough(r.done)
-	if err := r.publish(ctx, out); err != nil || len(out.events) > 0 {
-		return false, err
-	}
-	err = r.marks.append(ctx, mark{Done: seq, From: r.points.from()}, last)
-	if errors.Is(err, errMarkOutdated) {
-		return false, nil
-	}
-	if err != nil && !r.streamGone(ctx) {
-		return false, err
-	}
-	// Rejections have no ID to deduplicate by, so only the receiver that wrote the mark counts them.
-	for _, reject := range out.rejects {
-		r.server.refuseSpan(reject.value)
-	}
-	return true, nil
 }
 
-// streamGone reports whether the span stream was deleted, so that no mark can be written to it.
-func (r *spanReader) streamGone(ctx context.Context) bool {
-	_, err := r.find(ctx)
-	return errors.Is(err, exporter.ErrNoStream) || errors.Is(err, errOthers)
-}
-
-// publish stores events for at most markValidity, and removes those from out that JetStream has acknowledged.
+// publish stores events for at most markRecheck, and removes the acknowledged events from out.
 func (r *spanReader) publish(ctx context.Context, out *output) error {
 	if len(out.events) == 0 {
 		return nil
@@ -83,7 +82,7 @@ func (r *spanReader) publish(ctx context.Context, out *output) error {
 	start, sent := time.Now().Round(0), 0
 	never, err := r.server.store.put(ctx, func(yield func(*nats.Msg) bool) {
 		for _, e := range out.events {
-			if sent > 0 && time.Since(start) > markValidity {
+			if sent > 0 && time.Since(start) > markRecheck {
 				return
 			}
 			if sent++; !yield(e.value) {
@@ -92,18 +91,31 @@ func (r *spanReader) publish(ctx context.Context, out *output) error {
 		}
 	})
 	if err != nil {
-		sent = acknowledged(err)
+		sent = settledBefore(err)
 	}
 	stored := 0
 	for _, e := range out.events[:sent] {
 		if slices.Contains(never, e.value) {
-			out.rejects = append(out.rejects, caused[event.Reject]{e.seq, event.Reject{Reason: event.TooLarge}})
+			out.rejects = append(out.rejects, sequenced[event.Reject]{seq: e.seq, value: event.Reject{Reason: event.TooLarge}})
 		} else {
 			stored++
 		}
 	}
 	r.server.taken.WithLabelValues("otlp").Add(float64(stored))
 	out.events = out.events[sent:]
+	return err
+}
+
+// retryMark writes the mark that commit could not write, if there is one.
+func (r *spanReader) retryMark(ctx context.Context) error {
+	if !r.unmarked {
+		return nil
+	}
+	last, err := r.marks.last(ctx)
+	if err == nil && last.Done < r.done {
+		err = r.marks.append(ctx, mark{Done: r.done, From: r.points.from()}, last)
+	}
+	r.unmarked = err != nil
 	return err
 }
 

@@ -46,9 +46,10 @@ func (l *markLog) last(ctx context.Context) (mark, error) {
 		return mark{}, nil
 	}
 	var m mark
-	// A mark can only refer to earlier messages. Otherwise it was meant for a stream that has since been replaced, and would hide turns.
+	// A mark that refers to later messages was written just after the stream lost its tail or was replaced. Trusting it would hide new
+	// turns, and ignoring it would repeat all stored turns, so it covers exactly the messages before it.
 	if json.Unmarshal(stored.Data, &m) != nil || m.Done >= stored.Seq {
-		m = mark{}
+		m = mark{Done: stored.Seq - 1}
 	}
 	m.seq = stored.Seq
 	return m, nil

@@ -38,6 +38,8 @@ type spanReader struct {
 	points restartPoints
 	done   uint64 // the events caused by messages up to this sequence are stored, by this or another receiver
 
+	unmarked bool // whether the mark for stored events could not be written
+
 	heard  time.Time // when the last message was processed
 	ticked time.Time // when tick was last called; zero if a message has arrived since
 	behind time.Time // since when the stream is known to have messages that do not arrive; zero if it has none
@@ -53,6 +55,7 @@ func (r *spanReader) run(ctx context.Context) {
 		return
 	}
 	defer r.source.Close() //nolint:errcheck // the server deletes the consumer later
+	defer r.stop(ctx)
 	for ctx.Err() == nil {
 		err := r.follow(ctx)
 		var mismatch *exporter.Mismatch
@@ -69,7 +72,7 @@ func (r *spanReader) run(ctx context.Context) {
 			r.awaitSpans(ctx, nil)
 			continue
 		case errors.As(err, &mismatch):
-			r.turns = nil
+			r.turns, r.unmarked = nil, false
 		}
 		level := slog.LevelWarn
 		if r.turns == nil && r.place.Load() == nil { // nothing shows yet that anybody asks for chats
@@ -77,6 +80,15 @@ func (r *spanReader) run(ctx context.Context) {
 		}
 		log.Log(ctx, level, "failed to read the span stream; retrying", "stream", r.stream.Name, "err", err)
 		pause(ctx, retry)
+	}
+}
+
+// stop makes a last attempt to write a missing mark.
+func (r *spanReader) stop(ctx context.Context) {
+	ctx, cancel := withGrace(ctx, stopGrace)
+	defer cancel()
+	if err := r.retryMark(ctx); err != nil {
+		r.server.Log.Warn("failed to mark the events of chats as stored; they will be published again", "stream", r.stream.Name, "err", err)
 	}
 }
 
@@ -126,7 +138,7 @@ func (r *spanReader) follow(ctx context.Context) error {
 	}
 }
 
-// open starts a consumer after the last processed message, or where the newest mark says if there is none.
+// open starts a consumer after the last processed message. A reader without state starts at the From of the newest mark.
 func (r *spanReader) open(ctx context.Context) error {
 	if r.turns == nil {
 		subject, err := r.find(ctx)
@@ -174,14 +186,16 @@ func (r *spanReader) tickTime() (time.Time, bool) {
 	return at, ok
 }
 
-// idle advances the clock if a turn is due, and otherwise checks that the consumer still works.
+// idle advances the clock if a turn is due. Otherwise it checks that the consumer still works, and writes a missing mark.
 func (r *spanReader) idle(ctx context.Context) (err error) {
 	var behind bool
 	if at, ok := r.tickTime(); ok && !time.Now().Before(at) {
 		behind, err = r.tick(ctx)
 	} else {
 		var info exporter.StreamInfo
-		info, err = r.source.Check(ctx, r.at)
+		if info, err = r.source.Check(ctx, r.at); err == nil {
+			err = r.retryMark(ctx)
+		}
 		behind = info.Pending > 0
 	}
 	switch {
@@ -195,7 +209,7 @@ func (r *spanReader) idle(ctx context.Context) (err error) {
 	return err
 }
 
-// tick writes a mark to advance the clock, unless the stream has a mark that the reader has yet to read. It reports whether that is so.
+// tick writes a mark to advance the clock, unless the reader has yet to read an existing mark. It reports whether there is one.
 func (r *spanReader) tick(ctx context.Context) (behind bool, err error) {
 	defer func() { r.ticked = time.Now() }()
 	last, err := r.marks.last(ctx)
@@ -214,7 +228,7 @@ func (r *spanReader) process(ctx context.Context, messages []exporter.Message) e
 	var out output
 	for i := range messages {
 		m := &messages[i]
-		r.turns.add(m, &out, m.Seq <= r.done)
+		r.turns.add(m, &out, r.done)
 		r.points.add(m.Time, m.Seq)
 	}
 	last := &messages[len(messages)-1]

@@ -203,6 +203,7 @@ func TestMarkPointsAnHourBack(t *testing.T) {
 	last, err := reader.marks.last(t.Context())
 	require.NoError(t, err)
 	require.Equal(t, mark{Done: 5, From: 3, seq: 6}, last, "message 3 is the last one before minute 30")
+	require.EqualValues(t, 2, r.again().openReader().at.Seq, "a restarted reader continues after message 2")
 }
 
 func TestDelayedMarkDoesNotReplaceNewerOne(t *testing.T) {
@@ -214,16 +215,75 @@ func TestDelayedMarkDoesNotReplaceNewerOne(t *testing.T) {
 	require.ErrorIs(t, marks.append(t.Context(), mark{Done: 1}, mark{}), errMarkOutdated)
 }
 
-func TestUnusableMarkHidesNoTurns(t *testing.T) {
-	for name, data := range map[string]string{"not JSON": "x", "meant for a replaced stream": `{"done":5000,"from":4000}`} {
+func TestInvalidMarkCoversExactlyTheMessagesBeforeIt(t *testing.T) {
+	for name, data := range map[string]string{"not JSON": "x", "written after the stream lost its tail": `{"done":5000,"from":4000}`} {
 		t.Run(name, func(t *testing.T) {
 			r := receiverWithTurn(t)
+			first := r.spansThenTicks(time.Minute)
+			require.NoError(t, r.openReader().process(t.Context(), first))
+			published := r.watchPublishes()
+			r.sendTurn("other-shop")
 			_, err := r.jetStream().Publish(t.Context(), "bot.events_spans.marks", []byte(data))
 			require.NoError(t, err)
+			all := r.spansThenTicks(2 * time.Minute)
+			copy(all, first)
 
-			require.NoError(t, r.openReader().process(t.Context(), r.spansThenTicks(time.Minute)))
+			restarted := r.openReader()
+			require.Zero(t, restarted.at.Seq)
+			require.NoError(t, restarted.process(t.Context(), all))
 
-			require.Len(t, r.stored(), eventsPerTurn)
+			require.Zero(t, published(), "events of the first turn")
+			require.Len(t, r.stored(), 2*eventsPerTurn)
+		})
+	}
+}
+
+func TestRefusedMarkIsWrittenLater(t *testing.T) {
+	r := receiverWithTurn(t)
+	reader, messages := r.openReader(), r.spansThenTicks(time.Minute)
+	limit := func(messages int64) {
+		stream, err := r.jetStream().Stream(t.Context(), spanStream)
+		require.NoError(t, err)
+		config := stream.CachedInfo().Config
+		config.MaxMsgs, config.Discard = messages, api.DiscardNew
+		_, err = r.jetStream().UpdateStream(t.Context(), config)
+		require.NoError(t, err)
+	}
+	limit(2)
+	require.NoError(t, reader.process(t.Context(), messages), "a full span stream does not stop the reader")
+	require.Len(t, r.stored(), eventsPerTurn)
+
+	limit(-1)
+	reader.stop(t.Context())
+
+	last, err := reader.marks.last(t.Context())
+	require.NoError(t, err)
+	require.EqualValues(t, 2, last.Done)
+}
+
+// A receiver that has just started does not know an old turn, so its mark says nothing about a vote on that turn.
+func TestMarkCoversOnlyOldVotes(t *testing.T) {
+	vote := strings.NewReplacer(`"0000000000000002"`, `"0000000000000009"`, `"gen_ai.tool.name", "value": {"stringValue": "transfer_to_human"}`,
+		`"gen_ai.evaluation.name", "value": {"stringValue": "user_feedback"}`, `"gen_ai.operation.name", "value": {"stringValue": "execute_tool"}`,
+		`"gen_ai.evaluation.score.value", "value": {"intValue": 1}`).Replace(turn("shop"))
+	for name, c := range map[string]struct {
+		age  time.Duration
+		want int
+	}{"fresh": {-freshVote + time.Millisecond, 1}, "old": {time.Hour, 0}} {
+		t.Run(name, func(t *testing.T) {
+			r := receiverWithTurn(t)
+			require.Equal(t, http.StatusOK, r.send("/v1/traces", vote, "Content-Type", asJSON).Code)
+			reader, messages := r.openReader(), r.spansThenTicks(0)
+			require.NoError(t, reader.marks.append(t.Context(), mark{Done: 3}, mark{}))
+			now := time.Now().Add(-c.age)
+			for i := range messages {
+				messages[i].Time = now.Add(time.Duration(i-2) * time.Minute).UnixNano()
+			}
+
+			require.NoError(t, reader.process(t.Context(), messages))
+
+			require.Len(t, r.stored(), c.want)
+			require.Equal(t, c.want, strings.Count(r.payloads(), `"bot.feedback.given"`))
 		})
 	}
 }

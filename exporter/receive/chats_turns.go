@@ -29,20 +29,30 @@ func newTurnAssembler(s *server, human func(tool string) bool) *turnAssembler {
 
 // output is what a batch of messages has produced and the reader has yet to store, in the order of the stream.
 type output struct {
-	events  []caused[*nats.Msg]
-	rejects []caused[event.Reject]
+	events  []sequenced[*nats.Msg]
+	rejects []sequenced[event.Reject]
 }
 
-// caused is a value together with the sequence of the message that produced it.
-type caused[T any] struct {
-	seq   uint64
-	value T
+// sequenced is a value together with the sequence of the message that produced it.
+type sequenced[T any] struct {
+	seq    uint64
+	value  T
+	voteAt int64 // for a vote, the stored time of that message in Unix nanoseconds
 }
 
-// dropThrough removes everything that messages up to a sequence have produced.
+// freshVote is how long a vote is published even if a mark covers it. The receiver that wrote the mark may have started too recently to
+// know the turn that the vote refers to. If it did publish the vote, the copy is recent enough to be deduplicated.
+const freshVote = 5 * time.Second
+
+// covered reports whether a mark that is done up to seq makes the value redundant.
+func (s sequenced[T]) covered(seq uint64) bool {
+	return s.seq <= seq && (s.voteAt == 0 || time.Since(time.Unix(0, s.voteAt)).Abs() > freshVote)
+}
+
+// dropThrough removes what a mark that is done up to seq covers.
 func (o *output) dropThrough(seq uint64) {
-	o.events = slices.DeleteFunc(o.events, func(c caused[*nats.Msg]) bool { return c.seq <= seq })
-	o.rejects = slices.DeleteFunc(o.rejects, func(c caused[event.Reject]) bool { return c.seq <= seq })
+	o.events = slices.DeleteFunc(o.events, func(s sequenced[*nats.Msg]) bool { return s.covered(seq) })
+	o.rejects = slices.DeleteFunc(o.rejects, func(s sequenced[event.Reject]) bool { return s.covered(seq) })
 }
 
 // untilDue returns how far the clock must advance to complete the next turn. It reports false if nothing waits.
@@ -51,12 +61,12 @@ func (a *turnAssembler) untilDue() (time.Duration, bool) {
 	return time.Duration(due - a.clock), ok
 }
 
-// add advances the clock to a message and reads its spans. A replayed message only restores the state, because its events are stored.
-func (a *turnAssembler) add(m *exporter.Message, out *output, replayed bool) {
+// add advances the clock to a message and reads its spans. A message up to the sequence done only restores the state.
+func (a *turnAssembler) add(m *exporter.Message, out *output, done uint64) {
 	for due, ok := a.chats.Due(); ok && due <= m.Time; due, ok = a.chats.Due() {
 		whole := a.chats.Whole(due, a.human)
 		a.countEvictions(whole.Evicted)
-		a.translate(whole, m.Seq, out, replayed)
+		a.translate(whole, m, out, done)
 	}
 	a.clock = max(a.clock, m.Time)
 	if m.Skip || !strings.HasSuffix(m.Subject, ".spans") {
@@ -72,20 +82,26 @@ func (a *turnAssembler) add(m *exporter.Message, out *output, replayed bool) {
 }
 
 // translate adds the events of complete turns to out.
-func (a *turnAssembler) translate(whole *traces.Whole, seq uint64, out *output, replayed bool) {
-	s := a.server
+func (a *turnAssembler) translate(whole *traces.Whole, m *exporter.Message, out *output, done uint64) {
+	s, replayed := a.server, m.Seq <= done
 	t := traces.Translator{
 		Config: s.Events,
 		Keep: func(step *traces.Step, e *event.Event, payload []byte) {
-			if !replayed {
-				payload = s.pricer.priced(e, nil, payload, step.Bill())
-				e.User = cmp.Or(e.User, step.Person()) // all events of a chat go to the same partition
-				out.events = append(out.events, caused[*nats.Msg]{seq, s.store.message(e, nil, payload)})
+			next := sequenced[*nats.Msg]{seq: m.Seq}
+			if e.Kind == event.FeedbackGiven || e.Kind == event.CSATSubmitted {
+				next.voteAt = m.Time
 			}
+			if next.covered(done) {
+				return
+			}
+			payload = s.pricer.priced(e, nil, payload, step.Bill())
+			e.User = cmp.Or(e.User, step.Person()) // all events of a chat go to the same partition
+			next.value = s.store.message(e, nil, payload)
+			out.events = append(out.events, next)
 		},
 		Refuse: func(_ *traces.Step, why *event.Reject, _ string) {
 			if !replayed {
-				out.rejects = append(out.rejects, caused[event.Reject]{seq, *why})
+				out.rejects = append(out.rejects, sequenced[event.Reject]{seq: m.Seq, value: *why})
 			}
 		},
 	}

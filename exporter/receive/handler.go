@@ -104,12 +104,16 @@ type Receiver struct {
 
 // Run counts the chats of services that ask for it, and tells the stream what was refused, until the context ends.
 func (r *Receiver) Run(ctx context.Context) {
+	// The dead letter writer stops last, because the span reader can still reject events while it stops.
+	letters, stopLetters := context.WithCancel(context.WithoutCancel(ctx))
 	var telling sync.WaitGroup
-	telling.Go(func() { r.server.store.tellRefused(ctx) })
+	telling.Go(func() { r.server.store.tellRefused(letters) })
 	defer telling.Wait()
+	defer stopLetters()
 	if c := r.server.conversations; c.Conn != nil {
 		newSpanReader(c).run(ctx)
 	}
+	<-ctx.Done()
 }
 
 // Unreached counts an event that nobody could send. It makes the Receiver a web.Unreachable.

@@ -68,8 +68,9 @@ func (r refusal) fields() string {
 
 // tellRefused stores letters until the context ends.
 func (s *store) tellRefused(ctx context.Context) {
-	for ctx.Err() == nil {
+	for last := false; !last; {
 		pause(ctx, lettersEvery)
+		last = ctx.Err() != nil
 		patience, done := context.WithTimeout(context.WithoutCancel(ctx), letterTimeout)
 		s.tellAll(patience)
 		done()

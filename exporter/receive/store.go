@@ -51,7 +51,7 @@ func newStore(nc *nats.Conn, subject string) (*store, error) {
 	s.targets = targetStreams{nc: nc, log: slog.New(slog.DiscardHandler), streams: map[string]*targetStream{}}
 	js, err := jetstream.New(nc, jetstream.WithDefaultTimeout(ackTimeout),
 		jetstream.WithPublishAsyncAckHandler(func(_ jetstream.JetStream, m *nats.Msg, ack *jetstream.PubAck) {
-			s.targets.add(ack.Stream)
+			s.targets.add(ack.Stream, s.kindOf(m))
 			if ack.Duplicate {
 				if kind, lost := s.ids.dropped(m); lost {
 					s.letters.add(event.Reject{Reason: event.InvalidValue, Kind: kind, Field: "id"}, 1)
@@ -88,7 +88,7 @@ func (s *store) begins(ctx context.Context) error {
 func (s *store) ended(m *nats.Msg, err error) {
 	refused := err != nil && !final(err) && !disconnected(err)
 	s.mu.Lock()
-	if strings.HasPrefix(m.Subject, s.subject+".") { // spans have a stream of their own, which need not be there for events
+	if s.kindOf(m) == eventMessages { // spans have a stream of their own, which need not be there for events
 		if s.refused = nil; refused {
 			s.refused, s.refusedAt = m, time.Now()
 		}
@@ -103,6 +103,14 @@ func (s *store) ended(m *nats.Msg, err error) {
 	case <-s.turns:
 	default: // the client may report a message twice while the connection breaks
 	}
+}
+
+// kindOf tells events from spans by their subject.
+func (s *store) kindOf(m *nats.Msg) messageKinds {
+	if rest, ok := strings.CutPrefix(m.Subject, s.subject); ok && strings.HasPrefix(rest, ".") {
+		return eventMessages
+	}
+	return spanMessages
 }
 
 // defaultSubject is that of event.Subject.
@@ -178,16 +186,16 @@ type partialError struct {
 
 func (e partialError) Unwrap() error { return e.error }
 
-// failedAfter adds to an error that n more messages were acknowledged before it. It returns nil for a nil error.
+// failedAfter adds to an error that n more messages were settled before it. It returns nil for a nil error.
 func failedAfter(n int, err error) error {
 	if err == nil {
 		return nil
 	}
-	return partialError{err, n + acknowledged(err)}
+	return partialError{err, n + settledBefore(err)}
 }
 
-// acknowledged returns how many messages JetStream had stored, or refused for good, before put failed with err.
-func acknowledged(err error) int {
+// settledBefore returns how many messages JetStream had stored, or refused for good, before put failed with err.
+func settledBefore(err error) int {
 	var partial partialError
 	errors.As(err, &partial)
 	return partial.n

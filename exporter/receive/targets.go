@@ -26,7 +26,16 @@ type targetStreams struct {
 
 	mu      sync.Mutex
 	streams map[string]*targetStream
+	known   messageKinds // for which an acknowledgement has named a stream
 }
+
+// messageKinds is a set of the kinds of message that go to different streams.
+type messageKinds uint8
+
+const (
+	eventMessages messageKinds = 1 << iota
+	spanMessages
+)
 
 // targetStream is used only by the goroutine that sends batches.
 type targetStream struct {
@@ -38,24 +47,25 @@ type targetStream struct {
 
 var (
 	errRepublish = errors.New("the stream republishes its messages")
-	errNoTargets = errors.New("no stream has acknowledged a message yet")
+	errNoTargets = errors.New("no stream has acknowledged such a message yet")
 )
 
 // add records a stream that has acknowledged a message.
-func (t *targetStreams) add(name string) {
+func (t *targetStreams) add(name string, kinds messageKinds) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	t.known |= kinds
 	if t.streams[name] == nil {
 		t.streams[name] = &targetStream{}
 	}
 }
 
-// allowBatches returns nil if the next batch is safe. It asks the server every time, because a stream can be edited at any moment.
-func (t *targetStreams) allowBatches(ctx context.Context) error {
+// allowBatch returns nil if a batch of such messages is safe. It asks the server every time, because a stream can be edited at any moment.
+func (t *targetStreams) allowBatch(ctx context.Context, kinds messageKinds) error {
 	t.mu.Lock()
-	streams := maps.Clone(t.streams)
+	streams, known := maps.Clone(t.streams), t.known
 	t.mu.Unlock()
-	if len(streams) == 0 {
+	if kinds&^known != 0 {
 		return errNoTargets
 	}
 	for name, stream := range streams {
@@ -67,6 +77,7 @@ func (t *targetStreams) allowBatches(ctx context.Context) error {
 		case errors.Is(err, api.ErrStreamNotFound):
 			t.mu.Lock()
 			delete(t.streams, name)
+			t.known = 0
 			t.mu.Unlock()
 		case !stream.logged && (errors.Is(err, nats.ErrPermissionViolation) || errors.Is(err, errRepublish)):
 			stream.logged = true

@@ -77,3 +77,15 @@ func TestBatchesNeedPermissionToReadStreamConfiguration(t *testing.T) {
 		})
 	}
 }
+
+func TestAcknowledgedSpansDoNotVouchForEventStream(t *testing.T) {
+	r := receiverWithTurn(t)
+	s := r.Handler.(*Receiver).server.store
+	s.mu.Lock()
+	s.better, s.compare = true, time.Now().Add(time.Hour)
+	s.mu.Unlock()
+
+	require.NoError(t, putAll(t.Context(), s, slices.Values(identified("event", 100))))
+
+	require.False(t, slices.ContainsFunc(r.stored(), inBatch))
+}

@@ -245,7 +245,13 @@ func (s *store) batch(parts []*part) error {
 			cancel()
 		}
 	}()
-	if err := s.targets.allowBatches(ctx); err != nil {
+	var kinds messageKinds
+	for _, p := range parts {
+		if len(p.messages) > 0 { // the messages of a part are of one kind
+			kinds |= s.kindOf(p.messages[0])
+		}
+	}
+	if err := s.targets.allowBatch(ctx, kinds); err != nil {
 		return err
 	}
 	id := strconv.FormatUint(uint64(rand.Uint32()), 36) //nolint:gosec // two that are under way at a time must differ, and each message keeps it
@@ -288,6 +294,6 @@ func (s *store) batch(parts []*part) error {
 	case ack.Batch != id:
 		return errNoBatch
 	}
-	s.targets.add(ack.Stream)
+	s.targets.add(ack.Stream, kinds)
 	return nil
 }

@@ -31,7 +31,7 @@ func synced(t *testing.T) (*receiver, *store) {
 	r := newReceiverWith(t, Config{}, jetstream.EmbeddedConfig{})
 	s, err := newStore(r.nc, "")
 	require.NoError(t, err)
-	s.targets.add("BOT_EVENTS")
+	s.targets.add("BOT_EVENTS", eventMessages)
 	s.better, s.compare = true, time.Now().Add(time.Hour)
 	return r, s
 }

@@ -43,7 +43,7 @@ func Run(t testing.TB, cmd *exec.Cmd) string {
 }
 
 // Tool returns the path of a program that an environment variable names, and skips the test if the variable is empty. The test's
-// cached result then depends on that program and on the files in deploy, which such programs load.
+// cached result then depends on the files in deploy, which such programs load, and on the program itself if it is inside the module.
 func Tool(t testing.TB, variable string) string {
 	t.Helper()
 	path := os.Getenv(variable)

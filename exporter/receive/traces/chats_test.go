@@ -122,7 +122,7 @@ func replayed(t testing.TB, requests []recorded, after time.Duration) (counts ma
 	for days := range int64(3) { // of all that, nothing remains
 		c.Whole(now+(1+days)*int64(remembered+late), human)
 	}
-	require.Zero(t, len(c.traces)+len(c.recent)+len(c.votes)+len(c.due)+c.counted.Len()+c.finished.Len()+c.waits)
+	require.Zero(t, len(c.traces)+len(c.recent)+len(c.votes)+len(c.due)+c.recentTraces.Len()+c.finishedTraces.Len()+c.waits)
 	counts["bot_chats_started_total"], counts["bot_users_new_total"] = float64(len(chats)), float64(len(users))
 	return counts, lines
 }

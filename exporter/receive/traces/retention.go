@@ -17,9 +17,9 @@ const (
 // retention decides how long traces stay in memory once all their spans are counted. A trace with uncounted spans is in neither queue
 // and is never evicted: the rest of its spans would start a second trace, and its turn would count twice.
 type retention struct {
-	limit    int       // number of traces beyond which the queues are evicted
-	counted  list.List // traces that may still get late spans, oldest first
-	finished list.List // traces that are kept only for votes, oldest first
+	limit          int       // number of traces beyond which the queues are evicted
+	recentTraces   list.List // traces that may still get late spans, oldest first
+	finishedTraces list.List // traces that are kept only for votes, oldest first
 }
 
 // Evictions counts the traces that were dropped early because the limit was reached.
@@ -28,17 +28,17 @@ type Evictions struct {
 	Recent   int // traces that could still have received late spans
 }
 
-// expire moves traces from the counted queue to the finished queue, and out of memory, as they age.
+// expire moves traces from the recent queue to the finished queue, and out of memory, as they age.
 func (c *Chats) expire() {
-	for t := oldest(&c.counted); t != nil && t.countedAt+int64(late) <= c.now; t = oldest(&c.counted) {
+	for t := oldest(&c.recentTraces); t != nil && t.countedAt+int64(late) <= c.now; t = oldest(&c.recentTraces) {
 		if len(t.turns) == 0 {
 			c.drop(t)
 			continue
 		}
 		t.keepTurns()
-		t.enqueue(&c.finished)
+		t.enqueue(&c.finishedTraces)
 	}
-	for t := oldest(&c.finished); t != nil && t.countedAt+int64(remembered) <= c.now; t = oldest(&c.finished) {
+	for t := oldest(&c.finishedTraces); t != nil && t.countedAt+int64(remembered) <= c.now; t = oldest(&c.finishedTraces) {
 		c.drop(t)
 	}
 }
@@ -51,7 +51,7 @@ func (c *Chats) evict() Evictions {
 		}
 		return n
 	}
-	return Evictions{Finished: from(&c.finished), Recent: from(&c.counted)}
+	return Evictions{Finished: from(&c.finishedTraces), Recent: from(&c.recentTraces)}
 }
 
 func (c *Chats) drop(t *tree) {

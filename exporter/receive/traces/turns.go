@@ -63,7 +63,7 @@ func (c *Chats) Whole(at int64, human func(tool string) bool) *Whole {
 		})
 		if c.plan(t); t.next == 0 {
 			t.countedAt = c.now
-			t.enqueue(&c.counted)
+			t.enqueue(&c.recentTraces)
 		}
 	}
 	slices.SortFunc(tops, func(a, b *node) int { return cmp.Or(cmp.Compare(a.start, b.start), cmp.Compare(a.id, b.id)) })
