@@ -41,15 +41,17 @@ func (c *cluster) applies(t *testing.T, namespace string, what ...string) {
 	c.kubectl(t, append([]string{"diff"}, what...)...)
 }
 
-// namespace creates a namespace that takes only pods of the strictest security standard, and warns of what would make others. Pods
-// that want memory find no room: they are not what is tested there.
+// namespace creates a namespace that enforces the restricted Pod Security Standard and warns about workloads that violate it. Its
+// memory quota keeps exporters and receivers from starting. The chart's test pod fits, provided that it declares its limits.
 func (c *cluster) namespace(t *testing.T) string {
 	t.Helper()
 	c.namespaces++
 	name := fmt.Sprintf("bots-%d", c.namespaces)
 	c.kubectl(t, "create", "namespace", name)
 	c.kubectl(t, "label", "namespace", name, "pod-security.kubernetes.io/enforce=restricted", "pod-security.kubernetes.io/warn=restricted")
-	c.kubectl(t, "create", "quota", "none", "--hard=pods=0", "--scopes=NotBestEffort", "--namespace="+name)
+	c.kubectl(t, "create", "quota", "memory", "--hard=limits.memory=512Mi", "--scopes=NotBestEffort", "--namespace="+name)
+	// The API server rejects all pods until the quota has a status.
+	c.kubectl(t, "wait", "quota/memory", `--for=jsonpath={.status.used.limits\.memory}=0`, "--timeout="+proctest.Patience.String(), "--namespace="+name)
 	return name
 }
 
