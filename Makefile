@@ -248,21 +248,21 @@ $(TOOLS)/alertmanager $(TOOLS)/amtool &: $(call pinned_by,alertmanager)
 	$(call build_tool,.tools/build/alertmanager) ./cmd/alertmanager ./cmd/amtool
 	rm -rf .tools/build/alertmanager
 
+# Each release that these targets upgrade from needs its own image, so they cover only the latest release unless SHORT is empty.
+RELEASES = $(shell cat exporter/faults/proctest/releases.txt)
+check-kubernetes check-containers: export UPGRADE_FROM = $(if $(SHORT),$(lastword $(RELEASES)),$(RELEASES))
+
 .PHONY: check-kubernetes
 check-kubernetes: export HELM      := $(TOOLS)/helm
 check-kubernetes: export KUSTOMIZE := $(TOOLS)/kustomize
 check-kubernetes: export PATH      := $(TOOLS)/kubernetes/bin:$(PATH)
-# A version from which people upgrade, and to which they can go back: it reads the checkpoints of this one.
-check-kubernetes: export UPGRADE_FROM = 673ff6d
-check-kubernetes: $(addprefix $(TOOLS)/,kubernetes nats-server prometheus alertmanager helm kustomize) ## Install chart and manifests on a real Kubernetes, and change them as users do (needs Podman, containerd and micromamba)
+check-kubernetes: $(addprefix $(TOOLS)/,kubernetes nats-server helm kustomize) ## Install chart and manifests on a real Kubernetes, and change them as users do (needs Podman, containerd and micromamba)
 	@exec deploy/docker/containers deploy/deploytest/cluster $(GO) test $(AS_LONG) -count=1 -timeout 60m -v -run '^TestCluster' ./deploy/deploytest
 
 .PHONY: check-containers
 check-containers: export PODMAN    := podman
 check-containers: export HELM      := $(TOOLS)/helm
 check-containers: export KUSTOMIZE := $(TOOLS)/kustomize
-# The last release. While no version has a tag, the one that is in use.
-check-containers: export UPGRADE_FROM = $(shell git describe --tags --abbrev=0 2>/dev/null || echo 8fec5d7)
 check-containers: $(addprefix $(TOOLS)/,nats-server prometheus alertmanager helm kustomize) ## Run the image and compose.yaml as users, orchestrators and accidents do (needs Podman)
 	@exec deploy/docker/containers $(GO) test $(AS_LONG) -count=1 -timeout 60m -run '^TestContainer' ./deploy/deploytest
 

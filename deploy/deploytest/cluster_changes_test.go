@@ -24,6 +24,8 @@ func TestClusterChanges(t *testing.T) {
 	i := newInstallation(t)
 	i.paste(block(t, chartPage, "helm install"))
 	i.secrets()
+	releases := releasesWithImages(t)
+	latest := releaseTag(releases[len(releases)-1])
 	pick := func(values ...string) func() {
 		return func() { i.upgrade(values[random.IntN(len(values))]) }
 	}
@@ -32,7 +34,7 @@ func TestClusterChanges(t *testing.T) {
 		make func()
 	}{
 		{"another number of replicas", pick("replicas=1", "replicas=2")},
-		{"another version", pick("image.tag=before", "image.tag=local")},
+		{"another version", pick("image.tag="+latest, "image.tag=local")},
 		{"a setting", pick("timeZone=Europe/Rome", "config.chats.idle_timeouts.web=20m", "checkpointInterval=1s", "log.level=debug")},
 		{"roll back", func() { i.paste("helm rollback bot-exporter --namespace bots --wait") }},
 		{"restore", func() {

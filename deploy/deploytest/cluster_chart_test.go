@@ -3,7 +3,6 @@ package deploytest
 import (
 	"os/exec"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -15,12 +14,14 @@ import (
 // A real API server takes what is shipped for Kubernetes without a warning, in the ways that the READMEs give.
 func TestCluster(t *testing.T) {
 	c := newCluster(t)
-	t.Run("helm", func(t *testing.T) {
-		before := chartBefore(t)
-		for _, values := range []string{"", "deploytest/testdata/everything.yaml"} {
-			c.upgrades(t, before, values)
-		}
-	})
+	for _, release := range proctest.Releases() {
+		t.Run("helm upgrade from "+release, func(t *testing.T) {
+			before := releasedDeployDir(t, release)
+			for _, values := range []string{"", "deploytest/testdata/everything.yaml"} {
+				c.upgrades(t, before, values)
+			}
+		})
+	}
 	rendered := func(t *testing.T, values string) string { return filename(t, proctest.Run(t, helm(t, chart, values))) }
 	t.Run("helm template", func(t *testing.T) {
 		for _, values := range []string{
@@ -59,22 +60,4 @@ func (c *cluster) upgrades(t *testing.T, before, values string) {
 	run(before, "install")
 	run(deploy, "upgrade", "--dry-run=server")
 	run(deploy, "upgrade")
-}
-
-// chartBefore returns the folder deploy of the last release; until there is one, as it was before the last change of the
-// chart's templates.
-func chartBefore(t *testing.T) string {
-	t.Helper()
-	git := func(args ...string) string { return strings.TrimSpace(succeeds(t, root, "git", args...)) }
-	if git("rev-parse", "--is-shallow-repository") == "true" {
-		t.Skip("the earlier chart is not here: this is a shallow clone")
-	}
-	commit, _, _ := strings.Cut(git("tag", "--list", "v*", "--sort=-creatordate", "--merged=HEAD~1"), "\n")
-	if commit == "" {
-		commit = git("log", "-1", "--format=%H~1", "--", "deploy/helm/bot-exporter/templates")
-	}
-	dir := t.TempDir()
-	succeeds(t, root, "git", "archive", "--output="+dir+"/deploy.tar", commit, "deploy")
-	succeeds(t, dir, "tar", "--extract", "--file=deploy.tar")
-	return dir + "/deploy"
 }

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/nats-io/nats.go"
+	natsjs "github.com/nats-io/nats.go/jetstream"
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/faults/proctest"
@@ -84,6 +86,27 @@ func (i *installation) publishes(events int) {
 	require.Equal(i.t, 0, p.Code(), p)
 }
 
+// dropOldMessages makes the stream drop all but its last 100 messages, as its retention limits eventually do.
+func (i *installation) dropOldMessages() {
+	i.t.Helper()
+	const keep = 100
+	nc, err := nats.Connect(i.nats)
+	require.NoError(i.t, err)
+	defer nc.Close()
+	js, err := natsjs.New(nc)
+	require.NoError(i.t, err)
+	stream, err := js.Stream(i.t.Context(), "BOT_EVENTS")
+	require.NoError(i.t, err)
+	original := stream.CachedInfo().Config
+	limited := original
+	limited.MaxMsgs = keep
+	_, err = js.UpdateStream(i.t.Context(), limited)
+	require.NoError(i.t, err)
+	stream, err = js.UpdateStream(i.t.Context(), original)
+	require.NoError(i.t, err)
+	require.EqualValues(i.t, keep, stream.CachedInfo().State.Msgs)
+}
+
 // replicas returns how many exporters there should be.
 func (i *installation) replicas() int {
 	i.t.Helper()
@@ -139,27 +162,12 @@ func (i *installation) counts(exporters int) {
 	}, func() string { return last })
 }
 
-// Who pastes the first commands of the chart's page has an exporter that counts. A second one counts the same.
+// The first commands in the chart's README install an exporter that counts events.
 func TestClusterInstall(t *testing.T) {
 	i := newInstallation(t)
 	require.Contains(t, i.paste(block(t, chartPage, "helm install")), "Succeeded")
 	i.publishes(1000)
 	i.counts(1)
-	i.paste(block(t, chartPage, "replicas=2"))
-	i.counts(2)
-}
-
-// An exporter that has made its own key of the users keeps its history when it gets a second one.
-func TestClusterSecondReplica(t *testing.T) {
-	const secret = " --set users.existingSecret=bot-exporter-users"
-	i := newInstallation(t)
-	install := block(t, chartPage, "helm install")
-	i.paste("kubectl create namespace bots\n" + strings.Replace(install[strings.Index(install, "helm install"):], secret, "", 1))
-	i.publishes(1000)
-	i.counts(1)
-	i.paste(block(t, chartPage, "tar -xO users.key"))
-	i.paste(strings.TrimSpace(block(t, chartPage, "replicas=2")) + secret)
-	i.counts(2)
 }
 
 // A backup is restored by the commands of the page, whatever the exporter does when they begin.

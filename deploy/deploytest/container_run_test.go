@@ -138,10 +138,17 @@ func (b *broker) load(t *testing.T, events int) (stored *atomic.Int64, done <-ch
 	return stored, ended
 }
 
-// The last release upgrades to this version on the same volume, as operations.md says. No counter is lower than on its last page. When it is
-// started on what this version wrote, it goes on or refuses, and in any case nothing is lost.
+// A release upgrades to this version on the same volume, and no counter falls. After a rollback, the release either continues from
+// the new checkpoint or refuses to start. Nothing is lost in either case.
 func TestContainerUpgrade(t *testing.T) {
-	const before = "bot-exporter:before"
+	for _, release := range releasesWithImages(t) {
+		t.Run(release, func(t *testing.T) { upgradeContainer(t, release) })
+	}
+}
+
+func upgradeContainer(t *testing.T, release string) {
+	t.Helper()
+	before := "bot-exporter:" + releaseTag(release)
 	b, data := newBroker(t), []string{"--volume=" + volume(t) + ":/data"}
 	flags := []string{b.flag(), "--nats.create-stream"}
 	old := serve(t, before, data, flags...)
@@ -163,6 +170,9 @@ func TestContainerUpgrade(t *testing.T) {
 
 	c := start(t, before, data, append([]string{"serve", "--web.listen-address=" + proctest.Loopback() + ":0"}, flags...)...)
 	c.Until("it listens or refuses", func() bool { return !c.Running() || proctest.Address.MatchString(c.Err.String()) })
+	if readsCurrentCheckpoints(release) {
+		(&servedContainer{proctest.Listening(c.Process), c}).counts(t, 1500)
+	}
 	if c.Running() {
 		c.End(syscall.SIGTERM)
 	}

@@ -1,0 +1,42 @@
+package deploytest
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+// releasedDeployDir extracts the chart and the test data of a release, and returns the directory that corresponds to deploy.
+func releasedDeployDir(t *testing.T, release string) string {
+	t.Helper()
+	if exec.CommandContext(t.Context(), "git", "-C", root, "cat-file", "-e", release+"^{commit}").Run() != nil {
+		t.Skip("this clone does not have the commit", release)
+	}
+	dir := t.TempDir()
+	succeeds(t, root, "git", "archive", "--output="+dir+"/deploy.tar", release, "deploy/helm/bot-exporter", "deploy/deploytest/testdata")
+	succeeds(t, dir, "tar", "--extract", "--file=deploy.tar")
+	return filepath.Join(dir, "deploy")
+}
+
+// releasesWithImages returns the releases whose images deploy/docker/containers has built, oldest first. The Makefile takes them
+// from the list behind proctest.Releases.
+func releasesWithImages(t *testing.T) []string {
+	t.Helper()
+	if os.Getenv("PODMAN") == "" && os.Getenv("CLUSTER") == "" {
+		t.Skip("the images of releases are missing: make check-containers and make check-kubernetes build them")
+	}
+	releases := strings.Fields(os.Getenv("UPGRADE_FROM"))
+	require.NotEmpty(t, releases, "UPGRADE_FROM must name at least one release")
+	return releases
+}
+
+// releaseTag returns the tag that deploy/docker/containers gives to the image of a release.
+func releaseTag(release string) string { return "release-" + release }
+
+// readsCurrentCheckpoints reports whether a release can be rolled back to without restoring a backup. The first release predates
+// the current checkpoint format.
+func readsCurrentCheckpoints(release string) bool { return release != "8fec5d7" }
