@@ -78,8 +78,28 @@ jobs:
           go-version: "1.26"
           check-latest: true
           cache-dependency-path: .tools/*/go.sum
-      - run: sudo apt-get update -q && sudo apt-get install -q -y --no-install-recommends podman podman-compose buildah busybox-static netavark aardvark-dns catatonit containernetworking-plugins
+      # The runner's Docker provides containerd and runc. Ubuntu's packages of those two conflict with it.
+      - run: >-
+          sudo apt-get update -q && sudo apt-get install -q -y --no-install-recommends
+          podman podman-compose buildah busybox-static netavark aardvark-dns catatonit containernetworking-plugins iptables nftables openssl
       - run: sudo --preserve-env env "PATH=$PATH" make check-kubernetes SHORT= "MICROMAMBA=$CONDA/bin/conda"
+      - run: sudo --preserve-env env "PATH=$PATH" make check-containers SHORT=
+
+  # These checks do not run as root, so they could not build their tools in the directories that the job above creates.
+  long-checks:
+    if: github.event_name == 'schedule'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          fetch-depth: 0 # released versions are upgraded to this one
+          persist-credentials: false
+      - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
+        with:
+          go-version: "1.26"
+          check-latest: true
+          cache-dependency-path: .tools/*/go.sum
       - run: make check-upgrade
       - run: make check-why
       - run: make check-alerts
