@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -124,7 +123,8 @@ func TestChartBringsWhatIsGenerated(t *testing.T) {
 	text := render(t, `{prometheusRule: {enabled: true}, dashboards: {configMaps: {enabled: true}, operator: {enabled: true}}}`)
 	var rules manifest
 	decode(t, chart+"/files/prometheusrule-replicas.yaml", &rules)
-	assert.Equal(t, rules["spec"], ofKind(t, manifests(t, text), "PrometheusRule")["spec"])
+	restored := sumAcrossRestarts.ReplaceAllString(text, "max without (instance, pod) ($1)")
+	assert.Equal(t, rules["spec"], ofKind(t, manifests(t, restored), "PrometheusRule")["spec"])
 	linked := render(t, `{prometheusRule: {enabled: true, grafanaUrl: "https://grafana.example.com/"}}`)
 	assert.Contains(t, linked, "dashboard_url: https://grafana.example.com/d/bot-")
 	assert.NotContains(t, linked, "localhost:3000")
@@ -138,86 +138,90 @@ func TestChartBringsWhatIsGenerated(t *testing.T) {
 	}
 }
 
+// rejectedValues maps values that the chart rejects to a part of the error. No release may have accepted them.
+var rejectedValues = map[string]string{
+	`{partitions: 4, replicas: 2}`: `install the chart a second time for replicas`,
+	`replica: 3`:                   `at '': additional properties 'replica' not allowed`,
+	`{podMonitor: {enabled: true}, serviceMonitor: {enabled: true}}`:                   `enable serviceMonitor or podMonitor, not both: every number would be scraped twice`,
+	`nats: {urls: ["nats://user:password@nats:4222"]}`:                                 `at '/nats/urls/0': 'nats://user:password@nats:4222' does not match pattern`,
+	`receiver: {enabled: true}`:                                                        `receiver.existingSecret is missing: only who has a token may send`,
+	`enabled: false`:                                                                   `enabled: false works for a dependency with condition: bot-exporter.enabled; without a condition, leave the chart out`,
+	`resources: {limits: {memory: 1 GB}}`:                                              `at '/resources/limits/memory': '1 GB' does not match pattern`,
+	`resources: {limits: {memory: -1Gi}}`:                                              `at '/resources/limits/memory': '-1Gi' does not match pattern`,
+	`resources: {limits: {memory: 512}}`:                                               `resources.limits.memory: 512 is 512 bytes, too few to start; did you mean 512Mi?`,
+	`resources: {limits: {memory: 400m}}`:                                              `resources.limits.memory: 400m is 0 bytes, too few to start; did you mean 400Mi?`,
+	`resources: {limits: {memory: 8Ei}}`:                                               `resources.limits.memory: 8Ei is more than fits in 63 bits`,
+	`extraEnv: [{name: GOMEMLIMIT, value: 1GiB}, {name: GOMEMLIMIT, value: 2GiB}]`:     `extraEnv has GOMEMLIMIT twice`,
+	`extraEnv: [{value: b}]`:                                                           `at '/extraEnv/0': missing property 'name'`,
+	`extraArgs: [--log.level=debug]`:                                                   `extraArgs: the chart sets --log.level already; use its value`,
+	`extraArgs: [--no-nats.create-stream]`:                                             `extraArgs: the chart sets --nats.create-stream already; use its value`,
+	`extraVolumes: [{name: data, emptyDir: {}}]`:                                       `extraVolumes: there is a volume data already`,
+	`{web: {existingSecret: w}, extraVolumes: [{name: web}]}`:                          `extraVolumes: there is a volume web already`,
+	`extraVolumes: [{name: a}, {name: a}]`:                                             `extraVolumes: there is a volume a already`,
+	`extraVolumeMounts: [{name: a, mountPath: /a}]`:                                    `extraVolumeMounts: there is no volume a; add it to extraVolumes`,
+	`{extraVolumes: [{name: a}], extraVolumeMounts: [{name: a, mountPath: /data}]}`:    `extraVolumeMounts: something is mounted at /data already`,
+	`{extraVolumes: [{name: a}], extraVolumeMounts: [{name: a, mountPath: relative}]}`: `at '/extraVolumeMounts/0/mountPath': 'relative' does not match pattern`,
+	`persistence: {size: 2GB}`:                                                         `at '/persistence/size': '2GB' does not match pattern`,
+	`persistence: {accessModes: [ReadOnlyMany]}`:                                       `at '/persistence/accessModes/0': value must be one of 'ReadWriteOnce', 'ReadWriteOncePod', 'ReadWriteMany'`,
+	`podMonitor: {enabled: true, scrapeTimeout: 20}`:                                   `at '/podMonitor/scrapeTimeout': got number, want string`,
+	`serviceMonitor: {enabled: true, interval: 1m, scrapeTimeout: 1m1s}`:               `ServiceMonitor: scrapeTimeout 1m1s is longer than interval 1m; Prometheus would refuse its configuration`,
+	`receiver: {enabled: true, existingSecret: a, nats: null}`:                         `use --reset-then-reuse-values in place of --reuse-values`,
+	`nats: {urls: ["nats://nats:port"]}`:                                               `invalid port`,
+}
+
 func TestChartRefuses(t *testing.T) {
-	for values, why := range map[string]string{
-		`{partitions: 4, replicas: 2}`: `install the chart a second time for replicas`,
-		`replica: 3`:                   `at '': additional properties 'replica' not allowed`,
-		`{podMonitor: {enabled: true}, serviceMonitor: {enabled: true}}`: `enable serviceMonitor or podMonitor, not both: every number would be scraped twice`,
-		`nats: {urls: ["nats://user:password@nats:4222"]}`:               `at '/nats/urls/0': 'nats://user:password@nats:4222' does not match pattern`,
-		`nats: {urls: null}`: `nats.urls is missing`,
-		`{nats: {urls: null}, extraArgs: [--nats.embedded], receiver: {enabled: true, existingSecret: a}}`:                              `nats.urls is missing`,
-		`nats: {auth: {existingSecret: a, user: exporter, passwordKey: p}}`:                                                             `nats.auth: the password or token would go unencrypted to nats://nats:4222; use tls:// in nats.urls, or set nats.allowPlaintextCredentials`,
-		`{receiver: {enabled: true, existingSecret: a, nats: {auth: {existingSecret: b, tokenKey: t}}}, extraArgs: [--nats.tls-first]}`: `receiver.nats.auth: the password or token would go unencrypted to nats://nats:4222`,
-		`nats: {auth: {existingSecret: a, user: exporter}}`:                                                                             `nats.auth: user and passwordKey belong together; set both or none`,
-		`nats: {auth: {existingSecret: a, nkeyKey: seed, credentialsKey: c}}`:                                                           `nats.auth: set only one of passwordKey, tokenKey, nkeyKey and credentialsKey`,
-		`nats: {auth: {existingSecret: a}}`:                                                                                             `nats.auth: existingSecret and the key in it by which to log in belong together; set both or none`,
-		`nats: {auth: {tokenKey: t}}`:                                                                                                   `nats.auth: existingSecret and the key`,
-		`nats: {tls: {clientCertificate: true}}`:                                                                                        `nats.tls: clientCertificate needs existingSecret`,
-		`prometheusRule: {grafanaUrl: "https://grafana/?orgId=1"}`:                                                                      `at '/prometheusRule/grafanaUrl': 'https://grafana/?orgId=1' does not match pattern`,
-		`extraEnv: [{name: X, value: 1}]`:                                                                                               `at '/extraEnv/0/value': got number, want string`,
-		`persistence: {size: 10}`:                                                                                                       `at '/persistence/size'`,
-		`persistence: {size: "10"}`:                                                                                                     `at '/persistence/size'`,
-		`receiver: {enabled: true}`:                                                                                                     `receiver.existingSecret is missing: only who has a token may send`,
-		`enabled: false`:                                                                                                                `enabled: false works for a dependency with condition: bot-exporter.enabled; without a condition, leave the chart out`,
-		`resources: {limits: {memory: 1 GB}}`:                                                                                           `at '/resources/limits/memory': '1 GB' does not match pattern`,
-		`resources: {limits: {memory: -1Gi}}`:                                                                                           `at '/resources/limits/memory': '-1Gi' does not match pattern`,
-		`resources: {limits: {memory: 512}}`:                                                                                            `resources.limits.memory: 512 is 512 bytes, too few to start; did you mean 512Mi?`,
-		`resources: {limits: {memory: 400m}}`:                                                                                           `resources.limits.memory: 400m is 0 bytes, too few to start; did you mean 400Mi?`,
-		`resources: {limits: {memory: 8Ei}}`:                                                                                            `resources.limits.memory: 8Ei is more than fits in 63 bits`,
-		`extraEnv: [{name: GOMEMLIMIT, value: 1GiB}, {name: GOMEMLIMIT, value: 2GiB}]`:                                                  `extraEnv has GOMEMLIMIT twice`,
-		`extraEnv: [{value: b}]`:                                                                                                        `at '/extraEnv/0': missing property 'name'`,
-		`extraArgs: [--log.level=debug]`:                                                                                                `extraArgs: the chart sets --log.level already; use its value`,
-		`extraArgs: [--no-nats.create-stream]`:                                                                                          `extraArgs: the chart sets --nats.create-stream already; use its value`,
-		`extraVolumes: [{name: data, emptyDir: {}}]`:                                                                                    `extraVolumes: there is a volume data already`,
-		`{web: {existingSecret: w}, extraVolumes: [{name: web}]}`:                                                                       `extraVolumes: there is a volume web already`,
-		`extraVolumes: [{name: a}, {name: a}]`:                                                                                          `extraVolumes: there is a volume a already`,
-		`extraVolumeMounts: [{name: a, mountPath: /a}]`:                                                                                 `extraVolumeMounts: there is no volume a; add it to extraVolumes`,
-		`{extraVolumes: [{name: a}], extraVolumeMounts: [{name: a, mountPath: /data}]}`:                                                 `extraVolumeMounts: something is mounted at /data already`,
-		`{extraVolumes: [{name: a}], extraVolumeMounts: [{name: a, mountPath: relative}]}`:                                              `at '/extraVolumeMounts/0/mountPath': 'relative' does not match pattern`,
-		`persistence: {size: 2GB}`:                                                                                                      `at '/persistence/size': '2GB' does not match pattern`,
-		`persistence: {accessModes: [ReadOnlyMany]}`:                                                                                    `at '/persistence/accessModes/0': value must be one of 'ReadWriteOnce', 'ReadWriteOncePod', 'ReadWriteMany'`,
-		`podMonitor: {enabled: true, scrapeTimeout: 20}`:                                                                                `at '/podMonitor/scrapeTimeout': got number, want string`,
-		`serviceMonitor: {enabled: true, interval: 1m, scrapeTimeout: 1m1s}`:                                                            `ServiceMonitor: scrapeTimeout 1m1s is longer than interval 1m; Prometheus would refuse its configuration`,
-	} {
+	for values, why := range rejectedValues {
 		text, err := rendered(t, values)
 		require.Error(t, err, values)
 		assert.Contains(t, text+err.Error(), why, values)
 	}
 }
 
-// What reaches NATS without nats.urls, or logs in there without TLS, is taken. The policy lets it out to no other port.
-func TestChartAccepts(t *testing.T) {
+// The network policy allows egress to the port of NATS only, unless that port is not known until the pod starts.
+func TestChartAllowsEgressToNATS(t *testing.T) {
+	const anyPort = 0
+	const fromSecret = `{name: BOT_EXPORTER_NATS_URL, valueFrom: {secretKeyRef: {name: nats, key: url}}}`
 	for values, port := range map[string]int{
-		`{nats: {urls: null}, extraArgs: ["--nats.url=nats://nats:4333"]}`:                                         4333,
-		`{nats: {urls: null}, extraEnv: [{name: BOT_EXPORTER_NATS_URL, value: "nats://nats:4333"}]}`:               4333,
-		`{nats: {urls: null}, extraArgs: [--nats.embedded]}`:                                                       4222,
-		`nats: {urls: ["nats://[::1]:4222"], auth: {existingSecret: a, tokenKey: t}}`:                              4222,
-		`nats: {urls: ["nats://a:4333", "tls://b:4333"], auth: {existingSecret: a, tokenKey: t}}`:                  4333,
-		`nats: {tls: {existingSecret: ca}, auth: {existingSecret: a, tokenKey: t}}`:                                4222,
-		`{nats: {auth: {existingSecret: a, user: e}}, extraArgs: [--nats.password-file=/etc/bot-exporter/nats/p]}`: 4222,
-		`{nats: {auth: {existingSecret: a}}, extraArgs: [--nats.token-file=/etc/bot-exporter/nats/t]}`:             4222,
+		`nats: {urls: ["nats://[::1]:4333"]}`:                                                              4333,
+		`nats: {urls: ["nats://a:4333", "tls://b:4333"]}`:                                                  4333,
+		`nats: {urls: ["wss://nats.example.com/path:1"]}`:                                                  443,
+		`nats: {urls: ["nats://$(NATS_HOST)"]}`:                                                            4222,
+		`nats: {urls: ["nats://$(NATS_HOST):4333"]}`:                                                       4333,
+		`extraEnv: [` + fromSecret + `]`:                                                                   4222,
+		`{nats: {urls: null}, extraArgs: [--nats.embedded]}`:                                               4222,
+		`{nats: {urls: null}, extraArgs: ["--nats.url=nats://nats:4333"]}`:                                 4333,
+		`{nats: {urls: null}, extraArgs: ["--nats.url=nats:4333"]}`:                                        4333,
+		`{nats: {urls: null}, extraArgs: ["--nats.url=10.0.0.1:4333, 10.0.0.2:4333"]}`:                     4333,
+		`{nats: {urls: null}, extraArgs: ["--nats.url=nats://user:$(PASSWORD)@nats"]}`:                     4222,
+		`{nats: {urls: null}, extraArgs: ["--nats.url=nats://nats:4333"], extraEnv: [` + fromSecret + `]}`: 4333,
+		`{nats: {urls: null}, extraEnv: [{name: BOT_EXPORTER_NATS_URL, value: "nats://nats:4333"}]}`:       4333,
+		`{nats: {urls: null}, extraEnv: [` + fromSecret + `]}`:                                             anyPort,
+		`{nats: {urls: null}, extraArgs: ["--nats.url=$(NATS_URL)"]}`:                                      anyPort,
+		`{nats: {urls: null}, extraArgs: ["--nats.url=nats://a:4333,nats://b:$(PORT)"]}`:                   anyPort,
+		`nats: {urls: null}`: anyPort,
 	} {
-		policy := ofKind(t, manifests(t, render(t, values)), "NetworkPolicy")
-		assert.Equal(t, []any{manifest{"port": port, "protocol": "TCP"}}, at(policy, "spec", "egress").([]any)[1].(manifest)["ports"], values)
+		t.Run(values, func(t *testing.T) {
+			want := manifest{"protocol": "TCP"}
+			if port != anyPort {
+				want["port"] = port
+			}
+			policy := ofKind(t, manifests(t, render(t, values)), "NetworkPolicy")
+			assert.Equal(t, []any{want}, at(list(at(policy, "spec", "egress"))[1], "ports"))
+		})
 	}
 }
 
 // helm upgrade --reuse-values puts the values.yaml of the chart before in the place of this one's.
 func TestChartWithValuesOfReleases(t *testing.T) {
 	want := proctest.Run(t, helm(t, chart, ""))
-	for _, commit := range []string{"8fec5d7", "673ff6d", "77e782f9"} {
-		old := func(path string) string {
-			text, err := exec.CommandContext(t.Context(), "git", "-C", root, "show", commit+":deploy/"+path).Output()
-			if err != nil {
-				t.Skip("this clone does not have", commit)
-			}
-			return string(text)
-		}
-		dir := t.TempDir()
-		require.NoError(t, os.CopyFS(dir, os.DirFS(chart)))
-		require.NoError(t, os.WriteFile(dir+"/values.yaml", []byte(old("helm/bot-exporter/values.yaml")), 0o600))
-		assert.True(t, want == proctest.Run(t, helm(t, dir, "")), "%s: the same values make other objects", commit)
-		proctest.Run(t, helm(t, dir, old("deploytest/testdata/everything.yaml")))
+	for _, release := range proctest.Releases() {
+		t.Run(release, func(t *testing.T) {
+			old, dir := releasedDeployDir(t, release), t.TempDir()
+			require.NoError(t, os.CopyFS(dir, os.DirFS(chart)))
+			require.NoError(t, os.WriteFile(dir+"/values.yaml", []byte(read(t, old+"/helm/bot-exporter/values.yaml")), 0o600))
+			assert.Equal(t, want, proctest.Run(t, helm(t, dir, "")))
+			proctest.Run(t, helm(t, dir, read(t, old+"/deploytest/testdata/everything.yaml")))
+		})
 	}
 }
 

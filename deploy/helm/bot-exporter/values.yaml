@@ -4,7 +4,7 @@
 # without such a condition.
 enabled: true
 # -- Number of replicas. Each counts the whole stream by itself. With two, numbers stay available while one restarts.
-# More add nothing.
+# More add nothing. To add a replica to an existing installation, follow "A second replica" in the chart's README.
 replicas: 1
 # -- Number of partitions, with one pod and one volume for each; 0 if the stream is not partitioned. The servers need a
 # mapping for it, see deploy/partitions.md. A second release with the same value adds a replica of each partition.
@@ -183,7 +183,8 @@ podDisruptionBudget:
   maxUnavailable: 1
 
 networkPolicy:
-  # -- Restrict traffic. Ingress: the metrics port. Egress: DNS and the ports of nats.urls.
+  # -- Restrict traffic. Ingress: the metrics port. Egress: DNS and the ports of nats.urls. If the chart cannot determine
+  # those ports, for example because the address comes from a secret, egress is allowed to every TCP port of natsPeers.
   enabled: true
   # -- Peers that may scrape, such as [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}].
   # Empty means all.
@@ -252,8 +253,8 @@ podMonitor:
   metricRelabelings: []
 prometheusRule:
   # -- Install recording rules and alerts with the default thresholds. To change thresholds, generate your own rules with
-  # bot-dashboards (deploy/prometheus/README.md) and leave this off. They merge replicas: a monitor of your own has to make
-  # `instance` the name of the pod, as those above do, or what a pod counted before a restart is missing.
+  # bot-dashboards (deploy/prometheus/README.md) and leave this off. The rules count replicas once. If you use neither of
+  # the monitors above, see "Your own scrape configuration" in the chart's README.
   enabled: false
   # -- Where people reach Grafana, such as https://grafana.example.com: alerts link to it. Empty: on their own machine.
   grafanaUrl: ""

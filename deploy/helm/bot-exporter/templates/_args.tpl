@@ -1,6 +1,5 @@
 {{/* Arguments of the program: those of the values, then extraArgs. The program would refuse most flags a second time. */}}
 {{- define "bot-exporter.args" -}}
-{{- include "bot-exporter.checkNats" . }}
 {{- $args := include "bot-exporter.ownArgs" . | fromYamlArray }}
 {{- $flags := list }}
 {{- range concat $args (include "bot-exporter.natsFlags" .Values.nats | fromYamlArray) }}{{ $flags = append $flags (include "bot-exporter.flag" .) }}{{ end }}

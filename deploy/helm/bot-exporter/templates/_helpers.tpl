@@ -55,18 +55,23 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- end }}
 {{- end }}
 
-{{/* Ports of the NATS servers, as a comma-separated list without repetitions. */}}
+{{/* Ports of the NATS servers, as a comma-separated list without repetitions. Empty if a port is not known until the pod starts. */}}
 {{- define "bot-exporter.natsPorts" -}}
+{{- $urls := .Values.nats.urls | default list }}
+{{- range $urls }}{{ $_ := urlParse . }}{{ end }}{{/* Fails on a malformed URL in nats.urls. */}}
+{{- $known := true }}
+{{- if not $urls }}{{/* Flags take precedence over the environment. */}}
+{{- range .Values.extraArgs }}{{ if hasPrefix "--nats.url=" . }}{{ $urls = append $urls (trimPrefix "--nats.url=" .) }}{{ end }}{{ end }}
+{{- range .Values.extraEnv }}{{ if and (eq .name "BOT_EXPORTER_NATS_URL") (not $urls) }}{{ $urls = list (.value | default "" | toString) }}{{ end }}{{ end }}
+{{- if and (not $urls) (has "--nats.embedded" .Values.extraArgs) }}{{ $urls = list "localhost" }}{{ end }}
+{{- end }}
 {{- $ports := list }}
-{{- $urls := .Values.nats.urls }}
-{{- if not $urls }}{{/* extraArgs or extraEnv may have them */}}
-{{- range .Values.extraArgs }}{{ if hasPrefix "--nats.url=" . }}{{ $urls = concat ($urls | default list) (trimPrefix "--nats.url=" . | splitList ",") }}{{ end }}{{ end }}
-{{- range .Values.extraEnv }}{{ if and (eq .name "BOT_EXPORTER_NATS_URL") .value }}{{ $urls = $urls | default (splitList "," .value) }}{{ end }}{{ end }}
+{{- range splitList "," (join "," $urls) }}
+{{- /* urlParse would fail on valid flags, such as 10.0.0.1:4222 or nats://user:$(PASSWORD)@nats. */}}
+{{- $host := regexReplaceAll "^([a-z]+://)?(.*@)?([^/?#]*).*$" (trim .) "${3}" }}
+{{- $port := regexFind ":[0-9]+$" $host | trimPrefix ":" }}
+{{- if and (not $port) (not $.Values.nats.urls) (or (not $host) (contains "$(" $host)) }}{{ $known = false }}{{ end }}
+{{- $ports = append $ports ($port | default (get (dict "ws://" "80" "wss://" "443") (regexFind "^[a-z]+://" (trim .))) | default "4222") }}
 {{- end }}
-{{- range $urls }}
-{{- $url := urlParse . }}
-{{- $port := regexFind "[0-9]+$" (regexFind ":[0-9]+$" $url.host) }}
-{{- $ports = append $ports (default (get (dict "ws" "80" "wss" "443") $url.scheme | default "4222") $port) }}
-{{- end }}
-{{- $ports | uniq | join "," | default "4222" }}
+{{- if $known }}{{ $ports | uniq | join "," }}{{ end }}
 {{- end }}

@@ -1,11 +1,12 @@
 {{/* Environment of the program. GOMEMLIMIT comes from the memory limit, unless extraEnv has its own. */}}
 {{- define "bot-exporter.env" -}}
-{{- $env := .Values.extraEnv | default list }}
+{{- $env := .Values.extraEnv | default list | deepCopy }}
 {{- $names := list }}
 {{- $others := list }}
 {{- range $env }}
 {{- if has .name $names }}{{ fail (printf "extraEnv has %s twice" .name) }}{{ end }}
 {{- $names = append $names .name }}
+{{- if not (or (kindIs "string" .value) (kindIs "invalid" .value)) }}{{ $_ := set . "value" (toJson .value) }}{{ end }}{{/* Kubernetes takes only strings. */}}
 {{- end }}
 {{- $limit := ((.Values.resources).limits).memory }}
 {{- if and $limit (not (has "GOMEMLIMIT" $names)) }}
@@ -100,8 +101,10 @@ securityContext: {{- toYaml . | nindent 2 }}
     - {port: {{ . }}, protocol: TCP}
     {{- end }}
 - ports:
-    {{- range splitList "," (include "bot-exporter.natsPorts" .) }}
+    {{- range splitList "," (include "bot-exporter.natsPorts" .) | compact }}
     - {port: {{ . }}, protocol: TCP}
+    {{- else }}{{/* The port is unknown, so any guess could cut off the exporter. */}}
+    - {protocol: TCP}
     {{- end }}
   {{- with .Values.networkPolicy.natsPeers }}
   to: {{- toYaml . | nindent 4 }}

@@ -1,9 +1,12 @@
-{{- /* The files merge replicas, as the rules do. Where neither the operator scrapes nor there are replicas, that is taken out: a pod may
-then be another instance after each restart, and what it counted before and after has to be added up. */}}
-{{- $merge := or (gt (int .Values.replicas) 1) .Values.serviceMonitor.enabled .Values.podMonitor.enabled .Values.prometheusRule.enabled }}
+{{- /* The files count replicas once, as the rules do. A single replica without the chart's monitors or rules gets dashboards that simply
+add up all instances. */}}
+{{- $merge := or (gt (int .Values.replicas) 1) .Values.serviceMonitor.enabled .Values.podMonitor.enabled (.Values.prometheusRule).enabled }}
+{{- if or (.Values.dashboards.configMaps).enabled (.Values.dashboards.operator).enabled }}
 {{- range $path, $content := .Files.Glob "files/dashboards/*.json" }}
 {{- $content := toString $content }}
-{{- if not $merge }}
+{{- if $merge }}
+{{- $content = include "bot-exporter.sumAcrossRestarts" (dict "context" $ "text" $content "quote" `\"`) }}
+{{- else }}
 {{- $content = regexReplaceAll `max without \(instance, pod\) \(((?:[^()]|\((?:[^()]|\(\))*\))*)\)` $content "${1}" }}
 {{- end }}
 {{- $name := printf "%s-%s" (include "bot-exporter.fullname" $) (base $path | trimSuffix ".json" | trimPrefix "bot-") }}
@@ -42,6 +45,7 @@ spec:
   allowCrossNamespaceImport: {{ .allowCrossNamespaceImport }}
   json: |
 {{ $content | indent 4 }}
+{{- end }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -10,7 +10,7 @@ metadata:
   labels: {{- include "bot-exporter.labelsWith" (dict "context" $ "labels" .labels) | nindent 4 }}
   annotations: {{- include "bot-exporter.large" .annotations | nindent 4 }}
 spec:
-{{- $manifest := $.Files.Get "files/prometheusrule-replicas.yaml" }}
+{{- $manifest := include "bot-exporter.sumAcrossRestarts" (dict "context" $ "text" ($.Files.Get "files/prometheusrule-replicas.yaml") "quote" `"`) }}
 {{- index (regexSplit "(?m)^spec:" $manifest 2) 1 | replace "http://localhost:3000/" (printf "%s/" (.grafanaUrl | default "http://localhost:3000" | trimSuffix "/")) }}
 {{- end }}
 {{- end }}

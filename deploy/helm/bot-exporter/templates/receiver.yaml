@@ -1,5 +1,6 @@
 {{- $r := .Values.receiver }}
 {{- if $r.enabled }}
+{{- if not $r.nats }}{{ fail "receiver: the values of an older chart lack its defaults; use --reset-then-reuse-values in place of --reuse-values" }}{{ end }}
 {{- $secret := required "receiver.existingSecret is missing: only who has a token may send" $r.existingSecret }}
 {{- $nats := merge (dict "subjects" (list (first .Values.nats.subjects))) (omit .Values.nats "auth" "inboxPrefix") $r.nats }}
 {{- $secrets := dict "tokens" $secret "nats" $nats.auth.existingSecret "nats-tls" $nats.tls.existingSecret }}

@@ -1,0 +1,108 @@
+package deploytest
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	"sigs.k8s.io/yaml"
+
+	"github.com/bot-exporter/bot-exporter/exporter/faults/proctest"
+)
+
+// sumAcrossRestarts matches what the chart wraps around an increase in its rules, and captures the increase.
+var sumAcrossRestarts = regexp.MustCompile(
+	`max without \(bot_replica, pod\) \(sum without \(instance\) \(label_replace\(label_replace\((.*?), "bot_replica", "\$1", .*?"\.\+"\)\)\)`)
+
+// Each job below counts 20 messages a minute and is scraped in another way. The rules of a release see all jobs, so they must record
+// 1,200 messages an hour for every job, unless the chart's README says that the job's labels are ambiguous.
+func TestChartRulesCountRestartsAndReplicasOnce(t *testing.T) {
+	// Samples are a minute apart, and the rules are evaluated at minute 90. Prometheus extrapolates half a minute at either side of a
+	// restart.
+	const always, untilRestart, afterRestart = "10000+20x90", "10000+20x60", "_x61 11220+20x29"
+	jobs := map[string]map[string]string{
+		"stable names":     {`pod="a-0",instance="a-0"`: always, `pod="a-1",instance="a-1"`: always},
+		"restart":          {`pod="a-0",instance="10.0.0.1:9850"`: untilRestart, `pod="a-0",instance="10.0.0.2:9850"`: afterRestart},
+		"instance renamed": {`pod="a-0",instance="10.0.0.1:9850"`: untilRestart, `pod="a-0",instance="a-0"`: afterRestart},
+		"restart of both replicas": {
+			`pod="a-0",instance="10.0.0.1:9850"`: untilRestart, `pod="a-0",instance="10.0.0.2:9850"`: afterRestart,
+			`pod="a-1",instance="10.0.0.3:9850"`: untilRestart, `pod="a-1",instance="10.0.0.4:9850"`: afterRestart,
+		},
+		"scaled up and down":         {`pod="a-0",instance="10.0.0.1:9850"`: always, `pod="a-1",instance="10.0.0.2:9850"`: "_x40 10800+20x30"},
+		"replicas with one instance": {`pod="a-0",instance="shop"`: always, `pod="a-1",instance="shop"`: always},
+		"named replicas without pod": {`instance="a-0"`: always, `instance="a-1"`: always},
+		"restart without pod":        {`instance="10.0.0.1:9850"`: untilRestart, `instance="10.0.0.2:9850"`: afterRestart},
+		"IPv6 restart without pod":   {`instance="[fd00::1]:9850"`: untilRestart, `instance="[fd00::2]:9850"`: afterRestart},
+		"replicas without pod":       {`instance="10.0.0.1:9850"`: always, `instance="10.0.0.2:9850"`: always},
+	}
+	var input []manifest
+	for job, targets := range jobs {
+		for labels, samples := range targets {
+			series := fmt.Sprintf(`bot_messages_total{job=%q,bot="shop",channel="web",sender="user",%s}`, job, labels)
+			input = append(input, manifest{"series": series, "values": samples})
+		}
+	}
+	addressesAreReplicas := map[string]int{"restart without pod": 610, "IPv6 restart without pod": 610}
+	for values, ambiguous := range map[string]map[string]int{
+		`replicas: 1`:                     {"replicas without pod": 2400},
+		`replicas: 2`:                     addressesAreReplicas,
+		`serviceMonitor: {enabled: true}`: addressesAreReplicas,
+	} {
+		t.Run(values, func(t *testing.T) {
+			var want []manifest
+			for job := range jobs {
+				messages, ok := ambiguous[job]
+				if !ok {
+					messages = 1200
+				}
+				want = append(want, manifest{"labels": fmt.Sprintf(`{job=%q,bot="shop",channel="web"}`, job), "value": messages})
+			}
+			rules := ofKind(t, manifests(t, render(t, "{prometheusRule: {enabled: true}, "+values+"}")), "PrometheusRule")["spec"]
+			check := manifest{"expr": "round(job_bot_channel:bot_messages_user:increase1h)", "eval_time": "90m", "exp_samples": want}
+			test := manifest{
+				"rule_files": []string{"rules.yml"}, "evaluation_interval": "30m",
+				"tests": []manifest{{"interval": "1m", "input_series": input, "promql_expr_test": []manifest{check}}},
+			}
+			dir := t.TempDir()
+			for name, content := range map[string]any{"rules.yml": rules, "test.yml": test} {
+				text, err := yaml.Marshal(content)
+				require.NoError(t, err)
+				require.NoError(t, os.WriteFile(filepath.Join(dir, name), text, 0o600))
+			}
+			succeeds(t, dir, proctest.Tool(t, "PROMTOOL"), "test", "rules", "test.yml")
+		})
+	}
+}
+
+func TestChartAdaptsEveryIncreaseToRestarts(t *testing.T) {
+	text := render(t, `{prometheusRule: {enabled: true}, dashboards: {configMaps: {enabled: true}}}`)
+	assert.Empty(t, regexp.MustCompile(`max without \(instance, pod\) \((increase|delta|rate)\(.{0,80}`).FindAllString(text, -1))
+}
+
+// Apart from that adaptation, the dashboards are the generated ones.
+func TestChartDashboardsStayValidWhenAdaptedToRestarts(t *testing.T) {
+	dashboards := 0
+	for _, m := range manifests(t, render(t, `{prometheusRule: {enabled: true}, dashboards: {configMaps: {enabled: true}}}`)) {
+		data, _ := m["data"].(manifest)
+		for name, content := range data {
+			dashboards++
+			text := strings.TrimSpace(content.(string))
+			require.True(t, json.Valid([]byte(text)), "%s must be valid JSON", name)
+			unescape := strings.NewReplacer(`\"`, `"`).Replace
+			restored := sumAcrossRestarts.ReplaceAllString(unescape(text), "max without (instance, pod) ($1)")
+			assert.True(t, unescape(read(t, filepath.Join(chart, "files/dashboards", name))) == restored, "%s has other changes", name)
+		}
+	}
+	assert.Positive(t, dashboards)
+}
+
+func TestChartNotesNameTheLabelsForOtherScrapeConfigurations(t *testing.T) {
+	_, notes := renderWithNotes(t, `prometheusRule: {enabled: true}`)
+	assert.Contains(t, notes, "set the label pod to the pod name, and preferably instance too")
+}
