@@ -1,0 +1,51 @@
+package deploytest
+
+import (
+	"fmt"
+	"os/exec"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/faults/proctest"
+)
+
+// A replica that is added with the steps in the chart's README has the full history, even if the stream has dropped most messages.
+func TestClusterSecondReplicaHasFullHistory(t *testing.T) {
+	steps := section(t, "helm/bot-exporter/README.md", "A second replica")
+	require.Contains(t, steps[0], "users.existingSecret", "the first step must be the optional one that shares the key")
+
+	// Start without a shared key, so that the optional step applies.
+	i := newInstallation(t)
+	install := block(t, chartPage, "helm install")
+	install = strings.Replace(install[strings.Index(install, "helm install"):], "users.existingSecret=bot-exporter-users", "checkpointInterval=1s", 1)
+	i.paste("kubectl create namespace bots\n" + install)
+	i.paste("cat > state.yaml <<'END'\n" + restoringPod(t) + "END\n")
+	scaleUp := func(steps []string) {
+		i.publishes(500)
+		i.counts(1)
+		i.waitForCheckpoint()
+		i.dropOldMessages()
+		for _, step := range steps {
+			i.paste(step)
+		}
+		i.publishes(100)
+		i.counts(2)
+	}
+	scaleUp(steps)
+
+	// The second volume survives scaling down, but its checkpoint falls behind the start of the stream.
+	i.upgrade("replicas=1")
+	i.counts(1)
+	scaleUp(steps[1:])
+}
+
+// waitForCheckpoint waits until the first replica has written a checkpoint that includes every published event.
+func (i *installation) waitForCheckpoint() {
+	i.t.Helper()
+	proctest.Until(i.t, "a checkpoint includes every event", func() bool {
+		backup, err := exec.Command("kubectl", "exec", "bot-exporter-0", "--namespace=bots", "--", "/usr/bin/bot-exporter", "checkpoint", "backup").Output()
+		return err == nil && strings.Contains(string(backup), fmt.Sprintf("-%020d.snap", i.sent))
+	}, nil)
+}
