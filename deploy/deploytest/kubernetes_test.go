@@ -153,7 +153,8 @@ func helm(t *testing.T, chart, values string) *exec.Cmd {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "values.yaml")
 	require.NoError(t, os.WriteFile(file, []byte(values), 0o600))
-	return exec.CommandContext(t.Context(), proctest.Tool(t, "HELM"), "template", "release", chart, "--kube-version=1.37.0", "--namespace=bots", "--values="+file)
+	valuesFlag := `--values="` + file + `"` // Helm splits an unquoted path at commas, which the name of a test may contain.
+	return exec.CommandContext(t.Context(), proctest.Tool(t, "HELM"), "template", "release", chart, "--kube-version=1.37.0", "--namespace=bots", valuesFlag)
 }
 
 // render returns the objects of the chart, which have the form that Kubernetes and the operators demand.
