@@ -61,7 +61,7 @@ func TestUpgradeOverPrometheus(t *testing.T) {
 	if os.Getenv("UPGRADE_CHECK") == "" {
 		t.Skip("takes minutes; run by make check-upgrade")
 	}
-	for _, commit := range []string{"8fec5d7", "673ff6d"} {
+	for _, commit := range proctest.Releases() {
 		t.Run(commit, func(t *testing.T) { testUpgrade(t, program, proctest.Released(t, commit, t.TempDir())) })
 	}
 }
