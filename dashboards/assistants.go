@@ -1,6 +1,7 @@
 package dashboards
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -61,9 +62,10 @@ func (b *board) assistants() *panel {
 		if uid == "" {
 			continue
 		}
-		l := b.limits(k)[0]
+		l := b.limitOf(k)
 		s.Least = l.least
-		t.either(c.title, "firstNotNull", l.Critical, s.KPI(k, recent, "", pair...), s.KPI(k, day, "", pair...),
+		// Values are divided by their limit for ranking, so a limit of 0 is replaced by 1.
+		t.either(c.title, "firstNotNull", cmp.Or(l.Critical, 1), s.KPI(k, recent, "", pair...), s.KPI(k, day, "", pair...),
 			append(t.judged(k), decimals(0), minWidth(76), leadsTo(uid))...)
 	}
 

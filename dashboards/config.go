@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"regexp"
 
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 	"github.com/bot-exporter/bot-exporter/dashboards/rules"
@@ -47,21 +48,20 @@ func (l *Limit) UnmarshalYAML(decode func(any) error) error {
 	return nil
 }
 
-// check returns an error that names what cannot be a limit of a share of which little is bad.
-func (l Limit) check(name string) error {
+// check warns about a limit that does not suit a share for which low values are bad.
+func (l Limit) check(name string, w *rules.Warnings) {
 	for _, side := range []struct {
 		name  string
 		value float64
 	}{{"critical", l.Critical}, {"warning", l.Warning}} {
-		if side.value < 0 || side.value > 1 {
-			return fmt.Errorf("thresholds.%s.%s is %v; it must be between 0 and 1, such as 0.6 for 60%%", name, side.name, side.value)
+		if !(side.value >= 0 && side.value <= 1) { // also true for NaN
+			w.Add("thresholds."+name+"."+side.name, side.value, "the colours will mislead; use a value between 0 and 1, such as 0.6 for 60%")
 		}
 	}
 	if l.Critical > l.Warning {
-		return fmt.Errorf("thresholds.%s.critical is %v; it must not be above warning, which is %v: the less, the worse", name, l.Critical,
-			l.Warning)
+		w.Add("thresholds."+name+".critical", l.Critical,
+			fmt.Sprintf("the colours will mislead because low values are bad; use a value that is not above warning, which is %v", l.Warning))
 	}
-	return nil
 }
 
 // Thresholds are the limits of what has no alert.
@@ -77,17 +77,6 @@ type Evaluation struct {
 	Label     string `yaml:"label"`
 }
 
-// UnmarshalYAML reads the names as they are in events.
-func (e *Evaluation) UnmarshalYAML(decode func(any) error) error {
-	names := struct {
-		Evaluator rules.Name `yaml:"evaluator"`
-		Label     rules.Name `yaml:"label"`
-	}{rules.Name(e.Evaluator), rules.Name(e.Label)}
-	err := decode(&names)
-	e.Evaluator, e.Label = string(names.Evaluator), string(names.Label)
-	return err
-}
-
 // Defaults returns the default configuration.
 func Defaults() Config {
 	return Config{
@@ -99,20 +88,24 @@ func Defaults() Config {
 }
 
 // Load reads YAML over the defaults: what is absent keeps its default, what is unknown is an error.
-func Load(file io.Reader) (Config, error) {
+// It also returns warnings about doubtful settings.
+func Load(file io.Reader) (Config, rules.Warnings, error) {
 	c := Defaults()
 	b, err := io.ReadAll(file)
 	if err != nil {
-		return c, err
+		return c, nil, err
 	}
-	if err = rules.Decode(string(b), &c); err == nil {
-		err = cmp.Or(c.Thresholds.CSATResponseRate.check("csat_response"), c.Thresholds.Containment.check("containment"), c.Value.check(),
-			c.Rules.Check())
+	var w rules.Warnings
+	if err = rules.Decode(string(b), &c, &w); err == nil {
+		err = cmp.Or(c.Value.check(), c.Rules.Check(&w))
 	}
 	if err != nil {
-		return c, fmt.Errorf("configuration of dashboards: %w", err)
+		return c, nil, fmt.Errorf("configuration of dashboards: %w", err)
 	}
-	return c, nil
+	c.Verified = Evaluation{rules.NormalName(c.Verified.Evaluator), rules.NormalName(c.Verified.Label)}
+	c.Thresholds.CSATResponseRate.check("csat_response", &w)
+	c.Thresholds.Containment.check("containment", &w)
+	return c, w, nil
 }
 
 // Deprecated names the settings that somebody changed although they have no effect, with the version since which.
@@ -130,6 +123,21 @@ func Matchers(selector string) (string, error) {
 	}
 	return list, nil
 }
+
+// RepairSelector returns usable matchers for a selector that Matchers rejects, and adds a warning. It restores the quotes that a shell
+// removed from values. If that does not help, it returns no matchers, because Prometheus could not load rules with the selector.
+func RepairSelector(selector string, w *rules.Warnings) string {
+	const remedy = `write matchers such as namespace="bots", and put single quotes around them in a shell`
+	list, err := promql.Matchers(unquotedValue.ReplaceAllString(selector, `$1"$2"`))
+	if err != nil {
+		w.Add("selector", selector, "it is ignored because it is not valid PromQL, so the queries select all exporters; "+remedy)
+		return ""
+	}
+	w.Add("selector", selector, "it is read as "+list+"; "+remedy)
+	return list
+}
+
+var unquotedValue = regexp.MustCompile(`(=~|!~|!=|=)\s*([^\s,{}"'\x60“”~=]+)`)
 
 // matchers are those of all queries.
 func (c Config) matchers() []string {

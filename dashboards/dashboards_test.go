@@ -316,7 +316,7 @@ func TestEveryAlertHasItsPanel(t *testing.T) {
 }
 
 func TestConfig(t *testing.T) {
-	c, err := Load(strings.NewReader("folder: Bots\nthresholds:\n  containment: {warning: 0.7, critical: 0.5}\nrules:\n  alerts:\n    BotCSATLow: {below: 3.8}\n"))
+	c, _, err := Load(strings.NewReader("folder: Bots\nthresholds:\n  containment: {warning: 0.7, critical: 0.5}\nrules:\n  alerts:\n    BotCSATLow: {below: 3.8}\n"))
 	require.NoError(t, err)
 	want := Defaults()
 	want.Folder, want.Thresholds.Containment = "Bots", Limit{0.7, 0.5}
@@ -324,21 +324,17 @@ func TestConfig(t *testing.T) {
 	low.Below = 3.8
 	want.Rules.Alerts["BotCSATLow"] = low
 	require.Equal(t, want, c)
-	c, err = Load(strings.NewReader(""))
+	c, _, err = Load(strings.NewReader(""))
 	require.NoError(t, err)
 	require.Equal(t, Defaults(), c)
 	for file, says := range map[string]string{
-		"thresholds: {containment: {warning: 60, critical: 40}}":   "thresholds.containment.critical is 40; it must be between 0 and 1, such as 0.6 for 60%",
-		"thresholds: {csat_response: {critical: 5}}":               "thresholds.csat_response.critical is 5; it must be between 0 and 1",
-		"thresholds: {containment: {warning: 0.4, critical: 0.6}}": "thresholds.containment.critical is 0.6; it must not be above warning, which is 0.4",
-		"folder: A\n---\nfolder: B":                                "line 3 begins another YAML document, after ---; keep one",
-		"value: {amount: 4, currency: Euro}":                       "value.currency is Euro; it must be three capital letters, such as USD",
-		"value: {bots: {shop: -1}}":                                "value.bots.shop is -1; it must not be negative",
+		"value: {amount: 4, currency: Euro}": "value.currency is Euro; it must be three capital letters, such as USD",
+		"value: {bots: {shop: -1}}":          "value.bots.shop is -1; it must not be negative",
 	} {
-		_, err = Load(strings.NewReader(file))
+		_, _, err = Load(strings.NewReader(file))
 		require.ErrorContains(t, err, says, file)
 	}
-	c, err = Load(strings.NewReader("thresholds: {containment: {critical: 0.7}, csat_response: {warning: 0.03}}\nverified: {label: ' done '}\n---\n"))
+	c, _, err = Load(strings.NewReader("thresholds: {containment: {critical: 0.7}, csat_response: {warning: 0.03}}\nverified: {label: ' done '}\n---\n"))
 	require.NoError(t, err)
 	require.Equal(t, Thresholds{CSATResponseRate: Limit{0.03, 0.03}, Containment: Limit{0.7, 0.7}}, c.Thresholds, "one side, beyond the default of the other")
 	require.Equal(t, Evaluation{"resolution", "done"}, c.Verified)

@@ -210,6 +210,15 @@ func rising(critical float64, alerts ...string) limit {
 
 // limits returns the limit of a KPI, if it has one.
 func (b *board) limits(k collectors.KPI) []limit {
+	l := b.limitOf(k)
+	if sum := l.Warning + l.Critical; l.Critical == 0 || math.IsNaN(sum) || math.IsInf(sum, 0) { // JSON has only finite numbers
+		return nil
+	}
+	return []limit{l}
+}
+
+// limitOf returns the limit of a KPI. Its critical value is 0 if the KPI has no limit.
+func (b *board) limitOf(k collectors.KPI) limit {
 	own := b.alertLimits[k.Name]
 	l := limit{Limit{own.At, own.At}, k.Low, own.Alerts, max(own.Least, enough)}
 	switch k.Name {
@@ -221,10 +230,7 @@ func (b *board) limits(k collectors.KPI) []limit {
 	case collectors.ResponseRate.Name:
 		l.Limit = b.cfg.Thresholds.CSATResponseRate
 	}
-	if l.Critical == 0 {
-		return nil
-	}
-	return []limit{l}
+	return l
 }
 
 // fields colour a value by the limit. What is not bad has no colour: it would stay green when the exporter is gone.

@@ -39,7 +39,7 @@ func TestMoneySaved(t *testing.T) {
 		"value: {amount: 4, bots: {bank: 2}, currency: EUR}": {"EUR": (4*4.5+2*2.25)*24 - 12, "cost of such a chat": 12 / (6.75 * 24), "not subtracted: {{currency}}": 24, "calls without a price": 48},
 		"value: {bots: {bank: 2, shop: 1}, currency: CHF}":   {"CHF": (4.5 + 2*2.25) * 24, "cost of such a chat": 0, "not subtracted: {{currency}}": 36, "calls without a price": 48},
 	} {
-		cfg, err := Load(strings.NewReader(settings))
+		cfg, _, err := Load(strings.NewReader(settings))
 		require.NoError(t, err)
 		boards, err := All(cfg)
 		require.NoError(t, err)

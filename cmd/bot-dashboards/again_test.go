@@ -1,6 +1,7 @@
 package main
 
 import (
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -25,7 +26,7 @@ func TestGenerateAgain(t *testing.T) {
 	}
 	generate := func(args ...string) (string, error) {
 		var out strings.Builder
-		err := run(t.Context(), append([]string{"generate", "--out", dir}, args...), &out)
+		err := run(t.Context(), append([]string{"generate", "--out", dir}, args...), &out, io.Discard)
 		return out.String(), err
 	}
 	const alerts, of = "grafana/provisioning/alerting/bot-exporter.yaml", "uid: bot-csat-low-shop\n"

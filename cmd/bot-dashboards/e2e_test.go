@@ -3,6 +3,7 @@ package main
 import (
 	"encoding/json"
 	"fmt"
+	"io"
 	"net/http"
 	"net/url"
 	"os"
@@ -25,9 +26,9 @@ func TestCheck(t *testing.T) {
 	dir := t.TempDir()
 	p := start(t, proctest.Tool(t, "PROMETHEUS"), dir, filepath.Join(dir, "data"))
 	var out strings.Builder
-	require.ErrorContains(t, run(t.Context(), []string{"check", "--prometheus.url", p.URL()}, &out), "no panel has data")
+	require.ErrorContains(t, run(t.Context(), []string{"check", "--prometheus.url", p.URL()}, &out, io.Discard), "no panel has data")
 	require.Regexp(t, `(?m)^Users +8 +\d+\.\d  .*New users over time, `, out.String())
-	require.ErrorContains(t, run(t.Context(), []string{"check", "--selector=a=", "--prometheus.url", p.URL()}, &out), "must be matchers such as")
+	require.ErrorContains(t, run(t.Context(), []string{"check", "--selector=a=", "--prometheus.url", p.URL()}, &out, io.Discard), "must be matchers such as")
 
 	all, err := dashboards.All(dashboards.Defaults())
 	require.NoError(t, err)

@@ -3,6 +3,7 @@ package main
 import (
 	"bufio"
 	"fmt"
+	"io"
 	"net/http"
 	"os"
 	"os/exec"
@@ -65,7 +66,7 @@ func TestNewInstallation(t *testing.T) {
 		proctest.Run(t, exec.Command(promtool, "tsdb", "create-blocks-from", "openmetrics", "--quiet", text, data))
 		p := start(t, program, dir, data)
 		var out strings.Builder
-		require.NoError(t, run(t.Context(), []string{"check", "--alerts", "--range=3h", "--prometheus.url", p.URL()}, &out))
+		require.NoError(t, run(t.Context(), []string{"check", "--alerts", "--range=3h", "--prometheus.url", p.URL()}, &out, io.Discard))
 		require.Equal(t, []string{"BotExporterDown"}, alertsIn(out.String()), out.String())
 	})
 	t.Run("victoriametrics", func(t *testing.T) {

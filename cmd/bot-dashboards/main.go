@@ -28,13 +28,13 @@ import (
 )
 
 func main() {
-	if err := run(context.Background(), os.Args[1:], os.Stdout); err != nil {
+	if err := run(context.Background(), os.Args[1:], os.Stdout, os.Stderr); err != nil {
 		fmt.Fprintln(os.Stderr, "bot-dashboards:", err)
 		os.Exit(1)
 	}
 }
 
-func run(ctx context.Context, args []string, out io.Writer) error {
+func run(ctx context.Context, args []string, out, stderr io.Writer) error {
 	app := kingpin.New("bot-dashboards", "Grafana dashboards of the bot exporter, made from the definitions of its metrics.")
 	app.Version(version.Print("bot-dashboards"))
 	app.HelpFlag.Short('h')
@@ -63,7 +63,7 @@ func run(ctx context.Context, args []string, out io.Writer) error {
 		}
 		return fmt.Errorf("%w; try --help", err)
 	}
-	cfg, err := config(*file)
+	cfg, warnings, err := config(*file)
 	if err != nil {
 		return err
 	}
@@ -73,8 +73,16 @@ func run(ctx context.Context, args []string, out io.Writer) error {
 	if *folder != "" {
 		cfg.Folder = *folder
 	}
-	if cfg.Selector, err = dashboards.Matchers(cfg.Selector); err != nil {
-		return err
+	matchers, err := dashboards.Matchers(cfg.Selector)
+	if err != nil {
+		if command == ask.FullCommand() { // no release could query Prometheus with such a selector
+			return err
+		}
+		matchers = dashboards.RepairSelector(cfg.Selector, &warnings)
+	}
+	cfg.Selector = matchers
+	for _, warning := range warnings {
+		fmt.Fprintln(stderr, "bot-dashboards: warning:", warning)
 	}
 	if list := cfg.Deprecated(); len(list) > 0 {
 		fmt.Fprintln(out, "These settings are deprecated: they have no effect, and can go:", strings.Join(list, ", "))
@@ -106,10 +114,7 @@ func run(ctx context.Context, args []string, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	emptied, err := former(files, *dir)
-	if err != nil {
-		return err
-	}
+	emptied := former(files, *dir)
 	if err := write(files, *dir, *stale); err != nil {
 		return err
 	}
@@ -123,13 +128,13 @@ func run(ctx context.Context, args []string, out io.Writer) error {
 	return nil
 }
 
-func config(path string) (dashboards.Config, error) {
+func config(path string) (dashboards.Config, rules.Warnings, error) {
 	if path == "" {
-		return dashboards.Defaults(), nil
+		return dashboards.Defaults(), nil, nil
 	}
 	b, err := os.ReadFile(path)
 	if err != nil {
-		return dashboards.Config{}, err
+		return dashboards.Config{}, nil, err
 	}
 	return dashboards.Load(bytes.NewReader(b))
 }
@@ -203,17 +208,17 @@ var alertUID = regexp.MustCompile(`(?m)\buid: (bot-[a-z0-9-]+)$`)
 
 // former finds files of rules that a former release wrote and this one does not need. A Prometheus that loads all files of the
 // folder would go on to evaluate them, so they become empty.
-func former(files dashboards.Files, dir string) ([]string, error) {
-	found, err := filepath.Glob(filepath.Join(dir, "prometheus", "rules", "bot-*.yml"))
-	var emptied []string
-	for _, path := range found {
-		name := "prometheus/rules/" + filepath.Base(path)
+// Files that cannot be read are skipped.
+func former(files dashboards.Files, dir string) (emptied []string) {
+	found, _ := fs.Glob(os.DirFS(filepath.Clean(dir)), "prometheus/rules/bot-*.yml") // the pattern is valid
+	for _, name := range found {
+		path := filepath.Join(dir, filepath.FromSlash(name))
 		if _, needed := files[name]; needed {
 			continue
 		}
 		text, err := os.ReadFile(path)
 		if err != nil {
-			return nil, err
+			continue
 		}
 		head, _, _ := bytes.Cut(text, []byte("\n"))
 		if !bytes.HasPrefix(head, []byte("# Generated from the metric definitions")) {
@@ -223,7 +228,7 @@ func former(files dashboards.Files, dir string) ([]string, error) {
 			emptied = append(emptied, path)
 		}
 	}
-	return emptied, err
+	return emptied
 }
 
 func write(files dashboards.Files, dir string, check bool) error {

@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"fmt"
+	"io"
 	"io/fs"
 	"net/http"
 	"net/http/httptest"
@@ -84,7 +85,7 @@ func TestEveryFlag(t *testing.T) {
 		dir := t.TempDir()
 		where := map[string]string{"generate": "--out=" + dir, "check": "--prometheus.url=" + server.URL}[args[0]]
 		var out strings.Builder
-		if err := run(t.Context(), append(args, where), &out); err != nil {
+		if err := run(t.Context(), append(args, where), &out, io.Discard); err != nil {
 			fmt.Fprint(&out, err)
 		}
 		m.printed, m.files = out.String(), map[string]string{}
@@ -143,7 +144,7 @@ func TestMistypedArguments(t *testing.T) {
 		"generate":                   "required flag(s) '--out' not provided; try --help",
 		"generate --out=a --nothing": "unknown long flag '--nothing'; try --help",
 	} {
-		require.ErrorContains(t, run(t.Context(), strings.Fields(args), &bytes.Buffer{}), says, args)
+		require.ErrorContains(t, run(t.Context(), strings.Fields(args), &bytes.Buffer{}, io.Discard), says, args)
 	}
 }
 
@@ -153,13 +154,13 @@ func TestWrongSettingsOfCheck(t *testing.T) {
 		"connection refused; --prometheus.url":  {"--prometheus.url=http://127.0.0.1:1"},
 		"--range=0 is not a duration":           {"--prometheus.url=http://127.0.0.1:1", "--range=0"},
 	} {
-		require.ErrorContains(t, run(t.Context(), append([]string{"check"}, args...), &bytes.Buffer{}), want)
+		require.ErrorContains(t, run(t.Context(), append([]string{"check"}, args...), &bytes.Buffer{}, io.Discard), want)
 	}
 }
 
 // Rules and dashboards together give the files that are committed: alerts link the panels that show them.
 func TestFilesAreCurrent(t *testing.T) {
-	require.NoError(t, run(t.Context(), []string{"generate", "--check", "--out", "../../deploy"}, &bytes.Buffer{}), "run make generate")
+	require.NoError(t, run(t.Context(), []string{"generate", "--check", "--out", "../../deploy"}, &bytes.Buffer{}, io.Discard), "run make generate")
 	b, err := os.ReadFile("../../deploy/grafana/provisioning/alerting/bot-exporter.yaml")
 	require.NoError(t, err)
 	require.Equal(t, bytes.Count(b, []byte("dashboard_url:")), bytes.Count(b, []byte("__panelId__:")))

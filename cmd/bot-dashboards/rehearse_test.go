@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -83,7 +84,7 @@ func TestRehearse(t *testing.T) {
 		config := filepath.Join(dir, "thresholds.yml")
 		require.NoError(t, os.WriteFile(config, []byte("rules: {alerts: {BotSilent: {"+settings+"}}}"), 0o600))
 		var out strings.Builder
-		err := run(t.Context(), append([]string{"check", "--alerts", "--range=4h", "--prometheus.url", p.URL(), "--config", config}, more...), &out)
+		err := run(t.Context(), append([]string{"check", "--alerts", "--range=4h", "--prometheus.url", p.URL(), "--config", config}, more...), &out, io.Discard)
 		return out.String(), err
 	}
 	out, err := rehearse("")

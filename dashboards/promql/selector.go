@@ -240,7 +240,11 @@ func (s Selector) merged(text string) Expr {
 		return e
 	}
 	e = e.wrap("max without ("+strings.Join(s.scope.Replicas, ", ")+") (", ")")
-	e.labels = slices.DeleteFunc(e.labels, func(l string) bool { return slices.Contains(s.scope.Replicas, l) })
+	// A user may merge by any label. Queries can still group by such a label, and its value is then empty.
+	grouped := append(s.def.LabelNames(), Job.Name, LE.Name)
+	e.labels = slices.DeleteFunc(e.labels, func(l string) bool {
+		return slices.Contains(s.scope.Replicas, l) && !slices.Contains(grouped, l)
+	})
 	return e
 }
 

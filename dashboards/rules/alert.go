@@ -57,13 +57,13 @@ type labelled struct {
 
 // labels are those that an override names.
 func (o *Override) labels() []labelled {
-	return slices.DeleteFunc([]labelled{{metric.Bot, string(o.Bot)}, {metric.Channel, string(o.Channel)}},
+	return slices.DeleteFunc([]labelled{{metric.Bot, o.Bot}, {metric.Channel, o.Channel}},
 		func(l labelled) bool { return l.value == "" })
 }
 
 // meets reports whether a bot and channel can match both overrides.
 func (o *Override) meets(other *Override) bool {
-	same := func(a, b Name) bool { return a == "" || b == "" || a == b }
+	same := func(a, b string) bool { return a == "" || b == "" || a == b }
 	return same(o.Bot, other.Bot) && same(o.Channel, other.Channel)
 }
 

@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"maps"
 	"reflect"
-	"regexp"
 	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
 
 	"github.com/bot-exporter/bot-exporter/collectors/configfile"
+	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
 // Config is what users may change about rules and alerts. The zero value is not usable; start from Defaults.
@@ -51,8 +51,8 @@ type Panel struct {
 
 // Override changes alerts for one bot, one channel, or one channel of a bot.
 type Override struct {
-	Bot     Name   `yaml:"bot"`
-	Channel Name   `yaml:"channel"`
+	Bot     string `yaml:"bot"`
+	Channel string `yaml:"channel"`
 	Alerts  Alerts `yaml:"alerts"` // all that it may change: what it does not name is as for the others
 
 	decode func(any) error
@@ -70,6 +70,10 @@ func (s *Name) UnmarshalYAML(n *yaml.Node) error {
 	*s = Name(name)
 	return nil
 }
+
+// NormalName returns a name as the exporter writes it in labels. A name that has only whitespace is returned unchanged, so that it
+// matches nothing: an empty name in an override would match everything.
+func NormalName(name string) string { return cmp.Or(event.Normal(name), name) }
 
 // Defaults returns the default configuration.
 func Defaults() Config {
@@ -98,8 +102,12 @@ func Defaults() Config {
 // rather than a node, since a node forgets whether unknown fields are errors.
 func (c *Config) UnmarshalYAML(decode func(any) error) error {
 	type plain Config
+	alerts := c.Alerts
 	if err := decode((*plain)(c)); err != nil {
 		return err
+	}
+	if c.Alerts == nil { // the key has no value, for example because its entries are commented out
+		c.Alerts = alerts
 	}
 	for i := range c.Overrides {
 		type plain Override
@@ -113,6 +121,7 @@ func (c *Config) UnmarshalYAML(decode func(any) error) error {
 		if err := o.decode((*plain)(o)); err != nil {
 			return err
 		}
+		o.Bot, o.Channel = NormalName(o.Bot), NormalName(o.Channel)
 	}
 	return nil
 }
@@ -175,13 +184,6 @@ func (c Config) validate() error {
 			return fmt.Errorf("budgets[%d] is for the same cost as another; keep one", i)
 		}
 	}
-	for _, l := range c.Replicas {
-		if !replicaLabel.MatchString(l) {
-			return fmt.Errorf("replica_labels has %q, which is no name of a label, such as node", l)
-		}
-	}
 	return cmp.Or(windows(c.Windows), wrong("held_above", c.HeldAbove, c.HeldAbove < 0, "must not be negative"),
 		wrong("confidence", c.Confidence, c.Confidence <= 0 || c.Confidence >= 1, "must be between 0 and 1"))
 }
-
-var replicaLabel = regexp.MustCompile(`^([a-zA-Z_][a-zA-Z0-9_]*|".+")$`) // quoted: any text, for Prometheus 3

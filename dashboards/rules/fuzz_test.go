@@ -23,11 +23,11 @@ func FuzzDecode(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text string) {
 		defer watchdog.Watch(text)()
 		c, again := Defaults(), Defaults()
-		if Decode(text, &c) != nil {
+		if Decode(text, &c, new(Warnings)) != nil {
 			return
 		}
 		want := written(t, c)
-		require.NoError(t, Decode(want, &again), want)
+		require.NoError(t, Decode(want, &again, new(Warnings)), want)
 		require.Equal(t, want, written(t, again))
 	})
 }
@@ -40,7 +40,7 @@ func TestLongSettings(t *testing.T) {
 	) {
 		done := watchdog.Watch(text)
 		c := Defaults()
-		_ = Decode(text, &c)
+		_ = Decode(text, &c, new(Warnings))
 		done()
 	}
 }

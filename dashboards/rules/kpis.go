@@ -257,7 +257,7 @@ func (sel selection) spend(s Spend) {
 	part := sel.count(chats, week, s.Window).Div(sel.count(chats, s.Window, 0)).Where("<", parts).
 		Or(promql.Number(0).Mul(calls).Add(promql.Number(parts)))
 	e := above(sel.count(cost, s.Window, week, in)).And(above(sel.count(cost, week, s.Window, in).Per(part)))
-	sel.alert(Alert{
+	a := Alert{
 		Expr: e.And(calls.Where(">=", s.MinCount), perBot...),
 		Summary: "Language models of " + onChannel + " cost {{ $value | printf \"%.2f\" }} {{ $labels.currency }} in {window:amount}, far more " +
 			"than a week ago: something calls them more, or with more text.",
@@ -269,5 +269,14 @@ func (sel selection) spend(s Spend) {
 		Meaning: "Language models cost far more than a week ago.",
 		Threshold: "in {window}, more than {factor} times the cost of the same time last week, and of as many chats since then, and {above} " +
 			"more, in units of the currency, with at least {min_count} calls",
-	})
+	}
+	if s.fixed() {
+		const spent = onChannel + " cost {{ $value | printf \"%.2f\" }} {{ $labels.currency }}"
+		a.Expr = sel.count(cost, s.Window, 0, in).Where(">", s.Above).And(calls.Where(">=", s.MinCount), perBot...)
+		a.Summary = "Language models of " + spent + " in {window:amount}, which is above the limit."
+		a.Description = "In the last {window:words}, the language models of " + spent + ". The limit is {above} {{ $labels.currency }}."
+		a.Meaning = "Language models cost more than a fixed limit."
+		a.Threshold = "in {window}, more than {above} units of the currency, with at least {min_count} calls"
+	}
+	sel.alert(a)
 }

@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"cmp"
 	"fmt"
 	"net/url"
 	"regexp"
@@ -9,38 +8,73 @@ import (
 	"text/template/parse"
 )
 
-// links returns an error unless alerts can show all addresses of the settings. Each may be a template of Prometheus.
-func links(c Config) error {
-	holes := unknownHole.FindStringSubmatch(placeholder.ReplaceAllString(c.ConversationsURL, ""))
-	if holes != nil {
-		return fmt.Errorf("conversations_url has %s; it can have {bot}, {channel}, {from} and {to}, and other braces as %%7B and %%7D", holes[1])
+// checkLinks checks the URLs that alerts and dashboards link to. Each URL may contain Prometheus templates.
+func (c *Config) checkLinks(w *Warnings) error {
+	const needsHost = "must begin with https:// or http:// and a host"
+	if !isAbsolute(Fill(c.ConversationsURL, func(string) string { return "0" })) {
+		return wrong("conversations_url", c.ConversationsURL, true, needsHost)
 	}
-	return cmp.Or(base("grafana_url", c.GrafanaURL, copied), base("runbook_url", c.RunbookURL, copiedPage),
-		link("grafana_url", c.GrafanaURL, c.GrafanaURL), link("runbook_url", c.RunbookURL, c.RunbookURL),
-		link("conversations_url", c.ConversationsURL, filled(c.ConversationsURL)))
+	if m := unknownHole.FindStringSubmatch(placeholder.ReplaceAllString(c.ConversationsURL, "")); m != nil {
+		w.Add("rules.conversations_url", c.ConversationsURL,
+			m[1]+" is not replaced; use only {bot}, {channel}, {from} and {to}, and write other braces as %7B and %7D")
+	}
+	if !isTemplate(filled(c.ConversationsURL)) {
+		w.Add("rules.conversations_url", c.ConversationsURL, invalidTemplate)
+		c.ConversationsURL = placeholderOrBrace.ReplaceAllStringFunc(c.ConversationsURL, func(match string) string {
+			if len(match) > 1 {
+				return match
+			}
+			return escapeBraces(match)
+		})
+	}
+	for _, base := range []struct {
+		setting string
+		url     *string
+		suffix  *regexp.Regexp
+	}{{"rules.grafana_url", &c.GrafanaURL, queryOrFragment}, {"rules.runbook_url", &c.RunbookURL, queryOrFragmentWithoutPath}} {
+		if !isAbsolute(*base.url) {
+			w.Add(base.setting, *base.url, "links may not open because an absolute URL "+needsHost)
+		}
+		if suffix := base.suffix.FindString(templateAction.ReplaceAllString(*base.url, "x")); suffix != "" {
+			w.Add(base.setting, *base.url, "links may not open because a path is appended to it; remove "+suffix)
+		}
+		if !isTemplate(*base.url) {
+			w.Add(base.setting, *base.url, invalidTemplate)
+			*base.url = escapeBraces(*base.url)
+		}
+	}
+	return nil
 }
 
-// What browsers add to an address, which nothing can follow. A runbook may be a parameter, as in ?path=/runbooks.
+const invalidTemplate = "Prometheus cannot parse it as a template, so its braces are escaped; correct the template, or write %7B and %7D"
+
 var (
-	copied     = regexp.MustCompile(`[?#].*`)
-	copiedPage = regexp.MustCompile(`#.*|\?[^/]*[^/=]$`)
+	queryOrFragment = regexp.MustCompile(`[?#].*`)
+	// The path of a runbook can continue a query or a fragment that holds a path, such as ?path=/runbooks or #/runbooks.
+	queryOrFragmentWithoutPath = regexp.MustCompile(`[?#][^/]*[^/=!]$`)
+
+	templateAction     = regexp.MustCompile(`\{\{.*?\}\}`)
+	placeholderOrBrace = regexp.MustCompile(placeholder.String() + `|[{}]`)
+	escapeBraces       = strings.NewReplacer("{", "%7B", "}", "%7D").Replace
 )
 
-func base(setting, address string, copied *regexp.Regexp) error {
-	return wrong(setting, address, copied.MatchString(address),
-		"must end before "+copied.FindString(address)+", as the rest of each address follows")
+// isAbsolute reports whether an address is an HTTP URL with a host. An empty address passes, and so does an address that begins with
+// a template, because its host is not known yet.
+func isAbsolute(address string) bool {
+	if address == "" || strings.HasPrefix(address, "{{") {
+		return true
+	}
+	u, err := url.Parse(templateAction.ReplaceAllString(address, "0"))
+	return err == nil && u.Host != "" && (u.Scheme == "http" || u.Scheme == "https")
 }
 
-func link(setting, address, template string) error {
-	u, err := url.Parse(address)
-	if address != "" && (err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https") {
-		return wrong(setting, address, true, "must begin with https:// or http:// and a host")
-	}
-	t := parse.New(setting)
+// isTemplate reports whether Prometheus can parse a text as the template of an annotation.
+func isTemplate(text string) bool {
+	t := parse.New("url")
 	t.Mode = parse.SkipFuncCheck
 	const variables = "{{ $labels := 0 }}{{ $externalLabels := 0 }}{{ $externalURL := 0 }}{{ $value := 0 }}"
-	_, err = t.Parse(variables+template, "", "", map[string]*parse.Tree{})
-	return wrong(setting, address, err != nil, "must have %7B%7B instead of {{ where no template of Prometheus begins")
+	_, err := t.Parse(variables+text, "", "", map[string]*parse.Tree{})
+	return err == nil
 }
 
 // Placeholders of an address, as people write them, and what looks like one.

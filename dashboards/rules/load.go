@@ -20,22 +20,31 @@ import (
 )
 
 // Decode reads settings over the defaults that to holds: what is absent keeps its default, what is unknown is an error.
-// Errors name the setting and what it may be, without types of Go.
-func Decode(text string, to any) error {
-	file, err := configfile.Parse([]byte(text))
-	if err != nil {
-		return err
+// Errors name the setting and what it may be, without types of Go. Doubtful values that can be read are added to the warnings.
+func Decode(text string, to any, w *Warnings) error {
+	file, parseErr := configfile.Parse([]byte(text))
+	if parseErr != nil {
+		// The first releases read only the first YAML document, without the checks of Parse.
+		if file = new(yaml.Node); yaml.Unmarshal([]byte(text), file) != nil {
+			return parseErr
+		}
 	}
 	if err := keys(file); err != nil {
 		return err
 	}
 	d := yaml.NewDecoder(strings.NewReader(text))
 	d.KnownFields(true)
-	err = d.Decode(to)
+	err := d.Decode(to)
 	var wrong *yaml.TypeError
 	switch {
 	case err == nil, errors.Is(err, io.EOF):
-		return thousands(file)
+		if parseErr != nil {
+			*w = append(*w, "only the first YAML document is used, exactly as written: "+parseErr.Error())
+		}
+		warnAboutNames(file, w)
+		return thousands(file, w)
+	case parseErr != nil:
+		return parseErr
 	case !errors.As(err, &wrong):
 		wrong = &yaml.TypeError{Errors: []string{err.Error()}}
 	}
@@ -50,10 +59,7 @@ func Decode(text string, to any) error {
 	return errors.Join(errs...)
 }
 
-// maxEntries is more than any setting has. The library compares each entry with all others.
-const maxEntries = 1000
-
-// keys refuses names that are there twice, and more than anybody has.
+// keys refuses duplicate keys. The YAML library does so too, but it returns an error for every pair of duplicates.
 func keys(n *yaml.Node) error {
 	seen := map[string]bool{}
 	for i, item := range n.Content {
@@ -61,9 +67,7 @@ func keys(n *yaml.Node) error {
 			if seen[item.Value] {
 				return fmt.Errorf("line %d: %s is set twice", item.Line, item.Value)
 			}
-			if seen[item.Value] = true; len(seen) > maxEntries {
-				return fmt.Errorf("line %d: there are more than %d settings in one place", item.Line, maxEntries)
-			}
+			seen[item.Value] = true
 		}
 		if err := keys(item); err != nil {
 			return err
@@ -86,12 +90,19 @@ func unfitFor(n *yaml.Node, kind string) error {
 	return &yaml.TypeError{Errors: []string{fmt.Sprintf("line %d: cannot unmarshal %s `%s` into %s", n.Line, n.ShortTag(), n.Value, kind)}}
 }
 
-// thousands refuses 1.000 where things are counted: to YAML, that is 1.
-func thousands(file *yaml.Node) (err error) {
+// thousands reports numbers such as 1.000, which YAML reads as 1. They are an error only in amounts of money, where no release accepted
+// them.
+func thousands(file *yaml.Node, w *Warnings) (err error) {
 	find(file, "", func(path string, n *yaml.Node) bool {
-		if counted.MatchString(path) && thousand.MatchString(n.Value) {
-			err = fmt.Errorf("line %d: %s is %s; write %s or %s", n.Line, path, n.Value,
-				strings.ReplaceAll(n.Value, ".", ""), strings.TrimRight(strings.TrimRight(n.Value, "0"), "."))
+		if !thousand.MatchString(n.Value) {
+			return false
+		}
+		whole, decimal := strings.ReplaceAll(n.Value, ".", ""), strings.TrimRight(strings.TrimRight(n.Value, "0"), ".")
+		switch {
+		case moneySetting.MatchString(path):
+			err = fmt.Errorf("line %d: %s is %s; write %s or %s", n.Line, path, n.Value, whole, decimal)
+		case counted.MatchString(path):
+			w.Add(path, n.Value, fmt.Sprintf("it is read as %s; write %s if the point separates thousands", decimal, whole))
 		}
 		return err != nil
 	})
@@ -99,9 +110,28 @@ func thousands(file *yaml.Node) (err error) {
 }
 
 var (
-	counted  = regexp.MustCompile(`(_count|above|amount)$`)
-	thousand = regexp.MustCompile(`^[1-9][0-9]{0,2}(\.[0-9]{3})+$`)
+	counted      = regexp.MustCompile(`(_count|above)$`)
+	moneySetting = regexp.MustCompile(`(budgets\[\d+\]|^value)\.amount$`)
+	thousand     = regexp.MustCompile(`^[1-9][0-9]{0,2}(\.[0-9]{3})+$`)
+	nameSetting  = regexp.MustCompile(`overrides\[\d+\]\.(bot|channel)$|^verified\.(evaluator|label)$`)
 )
+
+// warnAboutNames warns about names that are empty, or that look like a list or a pattern.
+func warnAboutNames(file *yaml.Node, w *Warnings) {
+	find(file, "", func(path string, n *yaml.Node) bool {
+		n = cmp.Or(n.Alias, n)
+		if !nameSetting.MatchString(path) || n.ShortTag() == "!!null" {
+			return false
+		}
+		switch name, ok := configfile.Name(n); {
+		case name == "":
+			w.Add(path, n.Value, "no event has such a name; write a name or remove the setting")
+		case !ok:
+			w.Add(path, n.Value, `it matches only this exact name, not a list or a pattern; if that is intended, put it in "straight quotes"`)
+		}
+		return false
+	})
+}
 
 func inWords(text string, file *yaml.Node, settings reflect.Type) string {
 	if m := unknown.FindStringSubmatch(text); m != nil {
@@ -204,10 +234,4 @@ func find(n *yaml.Node, path string, f func(path string, n *yaml.Node) bool) boo
 		}
 	}
 	return false
-}
-
-// Check returns an error that names the first setting that cannot work.
-func (c Config) Check() error {
-	_, _, err := Rules(c)
-	return cmp.Or(links(c), kubernetes(c), err)
 }

@@ -30,56 +30,43 @@ func TestMistakesInFiles(t *testing.T) {
 		"[a]":                                                         "line 1: the file must hold settings, such as {above: 0.3}",
 		"overrides: [{bot: b, alerts: {BotCSATLow: {below: x}}}]":     "line 1: overrides[0].alerts.BotCSATLow.below is x; it must be a number, such as 0.3 or 100",
 		"alerts: {BotFallbackRateHigh: {above: 30}}":                  "BotFallbackRateHigh: above is 30; it must be between 0 and 1, such as 0.3 for 30%",
-		"grafana_url: grafana.example.com":                            "grafana_url is grafana.example.com; it must begin with https:// or http:// and a host",
 		"keep_firing: 10 min":                                         "line 1: keep_firing is 10 min; it must be a duration, such as 30m or 1d",
 		"alerts: {BotFallbackRateHigh: {above: 0,6}}":                 "line 1: 0,6 is two settings, as a comma ends the first; write a point before decimals, and nothing between thousands",
-		"alerts: {BotFallbackRateHigh: {min_count: 1.000}}":           "line 1: alerts.BotFallbackRateHigh.min_count is 1.000; write 1000 or 1",
-		"overrides:\n- bot: shop, bank":                               "line 2: overrides[0].bot is shop, bank; it must be one name " + configfile.NameForm,
-		"overrides: [{channel: “web”}]":                               "line 1: overrides[0].channel is “web”; it must be one name " + configfile.NameForm,
-		"labels: {team name: x}":                                      `labels has "team name": "x"; Kubernetes allows letters, digits, -, _ and . in both, up to 63, such as team: shop-bots`,
-		"namespace: My bots":                                          "namespace is My bots; it must be lower-case letters, digits and -, up to 63",
-		"replica_labels: [node name]":                                 `replica_labels has "node name", which is no name of a label, such as node`,
-		"conversations_url: https://chat.example.com/{user}?{Bot}":    "conversations_url has {user}; it can have {bot}, {channel}, {from} and {to}, and other braces as %7B and %7D",
-		"grafana_url: https://example.com/{{":                         "grafana_url is https://example.com/{{; it must have %7B%7B instead of {{ where no template of Prometheus begins",
-		"runbook_url: localhost:80/runbooks":                          "runbook_url is localhost:80/runbooks; it must begin with https:// or http:// and a host",
 
 		"alerts: {BotFallbackRateHigh: {severity: page}}":              "BotFallbackRateHigh: severity is page; it must be critical, warning or info",
 		"alerts: {BotChatsAbandoned: {disabled: true, min_count: -1}}": "BotChatsAbandoned: min_count is -1; it must not be negative",
 		"alerts: {BotEventsLate: {quantile: 1}}":                       "BotEventsLate: quantile is 1; it must be between 0 and 1",
 		"alerts: {BotFallbackRateHigh: {windows: [1h, 5s]}}":           "BotFallbackRateHigh: windows is [1h 5s]; it must list windows of at least a minute",
-		"alerts: {BotHandoverFell: {factor: 33}}":                      "BotHandoverFell: factor is 33; it must be between 0 and 1, such as 0.3 for 30%",
-		"alerts: {BotCSATResponseCollapsed: {factor: 50}}":             "BotCSATResponseCollapsed: factor is 50; it must be between 0 and 1, such as 0.3 for 30%",
-		"alerts: {BotCSATLow: {below: 70}}":                            "BotCSATLow: below is 70; it must be between 1 and 5",
-		"alerts: {BotCSATDropped: {points: 40}}":                       "BotCSATDropped: points is 40; it must be between 0 and 4",
-		"alerts: {BotHandoverRateAboveLastWeek: {factor: 150}}":        "BotHandoverRateAboveLastWeek: factor is 150; it must be between 1 and 20",
-		"alerts: {BotModelCostHigh: {factor: .nan}}":                   "BotModelCostHigh: factor is NaN; it must be between 1 and 20",
 		"alerts: {BotTrafficStopped: {time_zone: Rome}}":               "BotTrafficStopped: time_zone is Rome; it must be a zone such as Europe/Rome",
 		"alerts:\n  BotTrafficStopped:\n    mute_days: [Christmas]":    `line 3: "Christmas" is not a day; write 2026-04-06, or 12-25 for every year`,
 		"windows: []":    "windows is []; it must list windows of at least a minute",
 		"confidence: 95": "confidence is 95; it must be between 0 and 1",
 		"held_above: -1": "held_above is -1; it must not be negative",
 		"overrides: [{alerts: {BotFallbackRateHigh: {above: 0.3}}}]":     "overrides[0] names neither bot nor channel",
-		"overrides: [{bot: b, alerts: {BotCSATLow: {below: 0}}}]":        "overrides[0]: BotCSATLow: below is 0; it must be between 1 and 5",
+		"overrides: [{bot: b, alerts: {BotCSATLow: {below: -1}}}]":       "overrides[0]: BotCSATLow: below is -1; it must be between 1 and 5",
 		"overrides:\n- bot: b\n  alerts:\n    BotEventsLost: {above: 1}": "line 4: there is no setting BotEventsLost here; thresholds.yml has those of rules", // of the stream, not of a bot
 
-		"budgets: [{bot: b}]": "budgets[0]: amount is 0; it must be above 0, such as 500",
-		"budgets: [{bot: b, amount: 5}, {bot: b, amount: 9, currency: USD}]": "budgets[1] is for the same cost as another; keep one",
-		"budgets: [{bot: b, amount: 5, currency: USD}, {bot: b, amount: 9}]": "budgets[1] is for the same cost as another; keep one",
-		"budgets: [{amount: 5}]": "budgets[0]: match is ; it must be matchers such as 'provider=\"openai\"', where there is no bot",
+		"conversations_url: chat.example.com/{bot}":                           "conversations_url is chat.example.com/{bot}; it must begin with https:// or http:// and a host",
+		"budgets: [{bot: b, amount: 1.000}]":                                  "line 1: budgets[0].amount is 1.000; write 1000 or 1",
+		"budgets:\n- bot: shop, bank":                                         "line 2: budgets[0].bot is shop, bank; it must be one name " + configfile.NameForm,
+		"budgets: [{bot: b}]":                                                 "budgets[0]: amount is 0; it must be above 0, such as 500",
+		"budgets: [{bot: b, amount: 5}, {bot: b, amount: 9, currency: USD}]":  "budgets[1] is for the same cost as another; keep one",
+		"budgets: [{bot: b, amount: 5, currency: USD}, {bot: b, amount: 9}]":  "budgets[1] is for the same cost as another; keep one",
+		"budgets: [{amount: 5}]":                                              "budgets[0]: match is ; it must be matchers such as 'provider=\"openai\"', where there is no bot",
 		"budgets: [{bot: b, amount: 5}, {match: provider=openai, amount: 5}]": "budgets[1]: match is provider=openai; it must be matchers such as 'provider=\"openai\"', where there is no bot",
 		"budgets: [{bot: b, match: 'model=\"m\"', amount: 5}]":                "budgets[0]: match is model=\"m\"; it cannot stand beside bot: write bot=\"b\" into it",
 		"budgets: [{bot: b, amount: 5, currency: €}]":                         "budgets[0]: currency is €; it must be three capital letters, such as USD",
 	} {
 		c := Defaults()
-		err := Decode(text, &c)
+		err := Decode(text, &c, new(Warnings))
 		if err == nil {
-			err = c.Check()
+			err = c.Check(new(Warnings))
 		}
 		require.EqualError(t, err, says, text)
 	}
 	c := Defaults()
-	require.NoError(t, Decode("\ufeffgrafana_url: https://grafana.example.com/monitoring\r\n", &c))
-	require.NoError(t, c.Check())
+	require.NoError(t, Decode("\ufeffgrafana_url: https://grafana.example.com/monitoring\r\n", &c, new(Warnings)))
+	require.NoError(t, c.Check(new(Warnings)))
 }
 
 // What a person means is read: names as events have them, any letter case of placeholders and time zones.
@@ -90,8 +77,8 @@ conversations_url: "https://chat.example.com/?b={Bot}&c={{ channel }}&p={{ $labe
 alerts: {BotTrafficStopped: {mute_days: [12-25], time_zone: europe/rome}, BotModelCostHigh: {factor: 1.125, above: 1500}}
 overrides:
 - {bot: " shop  assistant ", channel: "“web”, or fax"}
-`, &c))
-	require.NoError(t, c.Check())
+`, &c, new(Warnings)))
+	require.NoError(t, c.Check(new(Warnings)))
 	require.Equal(t, []labelled{{metric.Bot, "shop assistant"}, {metric.Channel, "“web”, or fax"}}, c.Overrides[0].labels())
 	require.Equal(t, "https://chat.example.com/?b={{ $labels.bot | urlquery }}&c={{ $labels.channel | urlquery }}&p={{ $labels.job }}", filled(c.ConversationsURL))
 }

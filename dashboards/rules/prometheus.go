@@ -167,13 +167,25 @@ var (
 	namespaceName = regexp.MustCompile(`^([a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?)?$`)
 )
 
-// kubernetes returns an error unless Kubernetes accepts the metadata of the manifest.
-func kubernetes(c Config) error {
+// checkMetadata removes the labels and the namespace that would make Kubernetes reject the PrometheusRule. It keeps a value that
+// contains a variable, because a tool such as envsubst or Helm may replace the variable before the manifest is applied.
+func (c *Config) checkMetadata(w *Warnings) {
+	keep := func(setting, value, remedy string) bool {
+		if strings.Contains(value, "$") || strings.Contains(value, "{{") {
+			w.Add(setting, value, "Kubernetes rejects the PrometheusRule unless you replace the variable before you apply it")
+			return true
+		}
+		w.Add(setting, value, "it is left out of the PrometheusRule because Kubernetes would reject it; "+remedy)
+		return false
+	}
 	for _, name := range slices.Sorted(maps.Keys(c.Labels)) {
-		if !labelName.MatchString(name) || !labelValue.MatchString(c.Labels[name]) {
-			return fmt.Errorf("labels has %q: %q; Kubernetes allows letters, digits, -, _ and . in both, up to 63, such as team: shop-bots", name,
-				c.Labels[name])
+		valid := labelName.MatchString(name) && labelValue.MatchString(c.Labels[name])
+		if !valid && !keep("an entry of rules.labels", name+": "+c.Labels[name],
+			"use up to 63 letters, digits, -, _ and . in the name and in the value, such as team: shop-bots") {
+			delete(c.Labels, name)
 		}
 	}
-	return wrong("namespace", c.Namespace, !namespaceName.MatchString(c.Namespace), "must be lower-case letters, digits and -, up to 63")
+	if !namespaceName.MatchString(c.Namespace) && !keep("rules.namespace", c.Namespace, "use up to 63 lower-case letters, digits and -") {
+		c.Namespace = ""
+	}
 }

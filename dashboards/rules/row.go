@@ -150,7 +150,7 @@ func each[S settings](b *builder, r row, form func(selection, S)) {
 		if !ok || reflect.DeepEqual(changed, all) {
 			continue
 		}
-		sel := selection{builder: b, row: r, scope: b.scope, of: strings.TrimSpace(string(o.Bot + " " + o.Channel))}
+		sel := selection{builder: b, row: r, scope: b.scope, of: strings.TrimSpace(o.Bot + " " + o.Channel)}
 		for _, earlier := range rest.except {
 			if o.meets(earlier) {
 				sel.except = append(sel.except, earlier)

@@ -89,7 +89,7 @@ type Age struct {
 type LastWeek struct {
 	Common   `yaml:",inline"`
 	Window   Duration `yaml:"window"`
-	Factor   float64  `yaml:"factor" least:"1" most:"20" doc:"limit: this many times the share of the week before"`
+	Factor   float64  `yaml:"factor" least:"1" most:"20" lenient:"true" doc:"limit: this many times the share of the week before"`
 	Points   float64  `yaml:"points" most:"1" doc:"and this much more, 0 to 1"`
 	MinCount float64  `yaml:"min_count" doc:"least size of the whole in the window, and in the week before"`
 }
@@ -98,7 +98,7 @@ type LastWeek struct {
 type Fell struct {
 	Common   `yaml:",inline"`
 	Window   Duration `yaml:"window"`
-	Factor   float64  `yaml:"factor" most:"1" doc:"limit: this part of the share of yesterday, and of last week where that is known"`
+	Factor   float64  `yaml:"factor" most:"1" lenient:"true" doc:"limit: this part of the share of yesterday, and of last week where that is known"`
 	MinCount float64  `yaml:"min_count" doc:"fewest chats with a request yesterday, and today if the rate were the same"`
 }
 
@@ -118,7 +118,7 @@ type Silent struct {
 type Score struct {
 	Common   `yaml:",inline"`
 	Window   Duration `yaml:"window"`
-	Below    float64  `yaml:"below" least:"1" most:"5" doc:"limit of the average, 1 to 5"`
+	Below    float64  `yaml:"below" least:"1" most:"5" lenient:"true" doc:"limit of the average, 1 to 5"`
 	MinCount float64  `yaml:"min_count" doc:"fewest votes in the window"`
 }
 
@@ -127,7 +127,7 @@ type Drop struct {
 	Common   `yaml:",inline"`
 	Window   Duration `yaml:"window"`
 	Before   int      `yaml:"before" deprecated:"673ff6d" doc:"the window before this one counts"`
-	Points   float64  `yaml:"points" most:"4" doc:"limit of the fall, in points of 1 to 5"`
+	Points   float64  `yaml:"points" most:"4" lenient:"true" doc:"limit of the fall, in points of 1 to 5"`
 	MinCount float64  `yaml:"min_count" doc:"fewest votes in each of the two windows"`
 }
 
@@ -136,7 +136,7 @@ type Collapse struct {
 	Common   `yaml:",inline"`
 	Window   Duration `yaml:"window"`
 	Before   Duration `yaml:"before" doc:"the earlier window to compare with"`
-	Factor   float64  `yaml:"factor" most:"1" doc:"limit: this part of the earlier share"`
+	Factor   float64  `yaml:"factor" most:"1" lenient:"true" doc:"limit: this part of the earlier share"`
 	MinCount float64  `yaml:"min_count" doc:"fewest surveys in each of the two windows"`
 }
 
@@ -154,10 +154,13 @@ type Spend struct {
 	Common   `yaml:",inline"`
 	Window   Duration `yaml:"window"`
 	Weeks    int      `yaml:"weeks" deprecated:"673ff6d" doc:"last week counts"`
-	Factor   float64  `yaml:"factor" least:"1" most:"20" doc:"limit: this many times the cost of last week"`
+	Factor   float64  `yaml:"factor" least:"1" most:"20" lenient:"true" doc:"limit: this many times the cost of last week; 0 makes above a fixed limit"`
 	Above    float64  `yaml:"above" doc:"and this much more, in units of the currency"`
 	MinCount float64  `yaml:"min_count" doc:"fewest calls in the window"`
 }
+
+// fixed reports whether the limit is a fixed amount, which does not depend on earlier costs.
+func (s Spend) fixed() bool { return s.Factor == 0 }
 
 // Lag is an alert on messages that are not applied yet.
 type Lag struct {
@@ -178,11 +181,20 @@ type Recent struct {
 	Lookback Duration `yaml:"lookback" doc:"how far back to look"`
 }
 
-// Removed are the settings of an alert that former versions had.
-type Removed struct {
-	Common `yaml:",inline"`
-	Rest   map[string]any `yaml:",inline"`
+// Removed holds the settings of an alert that no longer exists. They have no effect, so any value is accepted.
+type Removed struct{ Value any }
+
+func (Removed) common() Common  { return Common{} }
+func (Removed) validate() error { return nil }
+
+// UnmarshalYAML accepts any value.
+func (r *Removed) UnmarshalYAML(decode func(any) error) error {
+	r.Value = nil // an override must not change the map that it inherited
+	return decode(&r.Value)
 }
+
+// MarshalYAML writes the value that was read.
+func (r Removed) MarshalYAML() (any, error) { return r.Value, nil }
 
 // hole is the place of a setting in a text: {window} is 1h, {window:words} "hour", {window:amount} "1 hour" and {above:percent} 30%.
 var hole = regexp.MustCompile(`\{([a-z_]+)(?::([a-z]+))?\}`)
@@ -231,24 +243,43 @@ func check(s settings) error {
 		case int:
 			err = wrong(name, value, value < 1, "must be at least 1")
 		case float64:
-			err = onScale(name, value, f.Tag.Get("least"), f.Tag.Get("most"))
+			err = scaleOf(f).check(name, value)
 		}
 	}
 	return err
 }
 
-// onScale returns an error for a number that lies beyond its scale, if it has one.
-func onScale(name string, value float64, least, most string) error {
-	from, _ := strconv.ParseFloat(least, 64) // 0 where there is no tag
-	to, err := strconv.ParseFloat(most, 64)
-	must := fmt.Sprintf("must be between %v and %v", from, to)
-	switch {
-	case err != nil:
-		return wrong(name, value, value < 0, "must not be negative")
-	case from == 0 && to == 1:
-		must += ", such as 0.3 for 30%"
+// scale is the range of a numeric setting, which the tags least and most define.
+type scale struct {
+	least, most float64
+	lenient     bool // earlier releases accepted any value from 0 up, so such a value causes only a warning
+}
+
+func scaleOf(f reflect.StructField) scale {
+	s := scale{most: math.Inf(1), lenient: f.Tag.Get("lenient") != ""}
+	s.least, _ = strconv.ParseFloat(f.Tag.Get("least"), 64) // 0 if there is no tag
+	if most, err := strconv.ParseFloat(f.Tag.Get("most"), 64); err == nil {
+		s.most = most
 	}
-	return wrong(name, value, !(value >= from && value <= to), must) // nor NaN
+	return s
+}
+
+// excludes reports whether a value is outside the scale. It is false for NaN.
+func (s scale) excludes(value float64) bool { return value < s.least || value > s.most }
+
+func (s scale) String() string {
+	if s.least == 0 && s.most == 1 {
+		return "between 0 and 1, such as 0.3 for 30%"
+	}
+	return fmt.Sprintf("between %v and %v", s.least, s.most)
+}
+
+// check returns an error for a value that no release accepted.
+func (s scale) check(name string, value float64) error {
+	if math.IsInf(s.most, 1) {
+		return wrong(name, value, value < 0, "must not be negative")
+	}
+	return wrong(name, value, value < 0 || !s.lenient && s.excludes(value), "must be "+s.String())
 }
 
 // wrong returns an error that names a setting, its value and what it must be.

@@ -182,7 +182,7 @@ rules:
       for: 30m # how long the condition must hold
       window: 1d
       weeks: 2 # deprecated since 673ff6d, has no effect: last week counts
-      factor: 2 # limit: this many times the cost of last week
+      factor: 2 # limit: this many times the cost of last week; 0 makes above a fixed limit
       above: 5 # and this much more, in units of the currency
       min_count: 100 # fewest calls in the window
     # An unusual share of the calls of one tool fails.

@@ -1,0 +1,64 @@
+package rules
+
+import (
+	"fmt"
+	"math"
+	"reflect"
+)
+
+// Warnings lists settings that are probably mistakes. An earlier release accepted each of these values, so they must not be errors.
+type Warnings []string
+
+// Add records a warning. The advice says what the value does and how to correct it.
+func (w *Warnings) Add(setting string, value any, advice string) {
+	if text, ok := value.(string); ok {
+		value = fmt.Sprintf("%q", text)
+	}
+	*w = append(*w, fmt.Sprintf("%s is %v; %s", setting, value, advice))
+}
+
+// Check returns an error that names the first setting that no release accepted. It adds a warning for each doubtful setting, and
+// replaces values that would keep Prometheus or Kubernetes from loading the generated files.
+func (c *Config) Check(w *Warnings) error {
+	if err := c.checkLinks(w); err != nil {
+		return err
+	}
+	c.checkMetadata(w)
+	c.checkReplicaLabels(w)
+	if _, _, err := Rules(*c); err != nil {
+		return err
+	}
+	for _, r := range rows() {
+		warnAboutNumbers(w, "rules.alerts."+r.key, c.Alerts[r.key], r.defaults)
+		for i, o := range c.Overrides {
+			if s := o.Alerts[r.key]; s != nil {
+				warnAboutNumbers(w, fmt.Sprintf("rules.overrides[%d].alerts.%s", i, r.key), s, c.Alerts[r.key])
+			}
+		}
+	}
+	return nil
+}
+
+// warnAboutNumbers warns about the numbers of an alert that are outside their scale. It skips inherited values, so that each mistake is
+// reported once.
+func warnAboutNumbers(w *Warnings, path string, s, inherited settings) {
+	if spend, ok := s.(Spend); ok && spend.fixed() {
+		spend.Factor = 1 // the factor 0 is outside the scale, but it is documented
+		s = spend
+	}
+	v, parent := reflect.ValueOf(s), reflect.ValueOf(inherited)
+	for i := range v.NumField() {
+		f := v.Type().Field(i)
+		if f.Type.Kind() != reflect.Float64 || f.Tag.Get("deprecated") != "" {
+			continue
+		}
+		value, name, allowed := v.Field(i).Float(), path+"."+f.Tag.Get("yaml"), scaleOf(f)
+		switch {
+		case math.Float64bits(value) == math.Float64bits(parent.Field(i).Float()): // NaN is not equal to itself
+		case math.IsNaN(value):
+			w.Add(name, value, "no comparison with it is true; use a number, or set disabled: true to turn the alert off")
+		case allowed.excludes(value):
+			w.Add(name, value, "it is used as written, so the alert may fire always or never; use a value "+allowed.String())
+		}
+	}
+}
