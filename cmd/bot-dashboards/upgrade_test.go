@@ -130,9 +130,16 @@ func testUpgrade(t *testing.T, program, released string) {
 	events.until(now)
 	serve(proctest.Program(t))
 	scraped()
-	again := fmt.Sprintf("count(timestamp(%s) > %d) == %d", self.AppliedSequence.Name, time.Now().Unix()+1, len(all))
-	upgraded.Until(again, func() bool { return len(upgraded.query(t, "query", again)) > 0 }) // new series were 0 the first time
-	end := time.Now().Add(shortest).Truncate(shortest)                                       // a step of the queries, or they miss what came last
+	// A new series is 0 in its first scrape, and Prometheus extrapolates an increase by about one scrape interval. With only two samples,
+	// that doubles the series' first event, so wait for enough samples, however many scrapes time out on a busy machine.
+	const samples = 15
+	caughtUp := time.Now()
+	upgraded.Until("each exporter was scraped often enough", func() bool {
+		since := time.Since(caughtUp).Milliseconds() + 1
+		query := fmt.Sprintf("count_over_time(%s[%dms]) >= %d", self.AppliedSequence.Name, since, samples)
+		return len(upgraded.query(t, "query", query)) == len(all)
+	})
+	end := time.Now().Add(shortest).Truncate(shortest) // a step of the queries, or they miss what came last
 	counters := `label_replace({__name__=~"bot_.+_(total|count|sum|bucket)",__name__!~"bot_exporter_.+"}, "of", "$1", "__name__", "(.+)")`
 	live := fmt.Sprintf("(%s)[%ds:1s]", counters, int(end.Sub(now).Seconds()))
 	require.Greater(t, len(upgraded.results(t, "count_over_time("+live+") > 1", end)), 1000)
@@ -202,6 +209,9 @@ func testUpgrade(t *testing.T, program, released string) {
 				return // it had other outcomes, whose first chats only the Prometheus that got their 0 by the command can see
 			}
 			known := others.Fill(expr)
+			if strings.Contains(expr, collectors.LLMMonthCost.Name) && len(was.results(t, collectors.LLMMonthCost.Name, now)) == 0 {
+				return // the release did not count the month's cost, so it starts at the upgrade
+			}
 			expr = view.Fill(expr)
 			asked += between(t, job+", "+what+": "+expr, was.results(t, known, last), is.results(t, known, last), upgraded.results(t, expr, at))
 		}
