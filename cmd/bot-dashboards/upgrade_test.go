@@ -326,6 +326,11 @@ func between(t *testing.T, what string, was, is, have map[string]float64) int {
 		if strings.Contains(what, "[1h]") {
 			slack = most * float64(step) / float64(time.Hour) // Prometheus guesses what came before the first sample
 		}
+		if strings.Contains(what, "the day of the upgrade") && strings.Contains(what, "histogram_quantile") {
+			// The steps of a subquery can miss the single scrape in which a new series is 0, and with it the series' first events. Among
+			// few observations, that moves a quantile within its bucket.
+			slack = most / 2
+		}
 		if most > 3 {
 			slack = max(slack, 3)
 		}
