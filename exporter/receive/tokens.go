@@ -27,15 +27,15 @@ var (
 	letterOrDigit      = regexp.MustCompile(`[\pL\pN]`)
 	sectionHeader      = regexp.MustCompile(`^\[.*\]$`)
 	unexpandedVariable = regexp.MustCompile(`\$\{\{?\s*[A-Za-z_][\w.]*\s*([:?=+-][^}]*)?\}`)
-	// randomPair occurs in practically every random string, but not in words and numbers joined by punctuation.
-	randomPair = regexp.MustCompile(`[0-9][A-Za-z]|[a-z][A-Z]`)
+	// digitThenLetter occurs in practically every random string, but rarely in a label.
+	digitThenLetter = regexp.MustCompile(`[0-9][A-Za-z]`)
 )
 
-// isStrong reports whether a token has at least 32 visible ASCII characters, without quotes or commas, among which a letter
-// follows a digit or an uppercase letter follows a lowercase letter.
+// isStrong reports whether a token has at least 32 visible ASCII characters, without quotes or commas, and contains a digit that is
+// directly followed by a letter.
 func isStrong(token []byte) bool {
 	unusual := func(c rune) bool { return c <= ' ' || c > '~' || strings.ContainsRune("\"'`,", c) }
-	return len(token) >= minStrongLength && !bytes.ContainsFunc(token, unusual) && randomPair.Match(token)
+	return len(token) >= minStrongLength && !bytes.ContainsFunc(token, unusual) && digitThenLetter.Match(token)
 }
 
 // parseTokens judges each line on its own, so adding a token never revokes another.
@@ -60,7 +60,8 @@ func parseTokens(text []byte) *tokenList {
 	}
 	if weak != nil {
 		list.warnings = append(list.warnings, "weak token on "+lineNumbers(weak)+": anybody who sends such a line is authenticated. "+
-			"Replace a weak token with the output of openssl rand -hex 32, and put labels and comments on their own lines, starting with #")
+			"The whole line is the token, including any quotes or the word Bearer. Replace a weak token with the output of "+
+			"openssl rand -hex 32, and put labels and comments on their own lines, starting with #")
 	}
 	if ignored != nil {
 		list.warnings = append(list.warnings, "ignored "+lineNumbers(ignored)+": a line without a letter or digit, a [section] line or a "+

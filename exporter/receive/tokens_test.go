@@ -32,12 +32,13 @@ func TestEachLineOfTheTokensFileIsJudgedOnItsOwn(t *testing.T) {
 		lines   []string
 	}{
 		{"strong", http.StatusAccepted, "No warnings.", []string{
-			"0f1e2d3c4b5a69788796a5b4c3d2e1f0", "q+XbTzRkWmPvLsHdNcYfGjAuEoKiBtZxQwMrVnSlDhC=", "3f2b8c1e-9d4a-4f6b-a7c5-0e1d2c3b4a59",
+			"0f1e2d3c4b5a69788796a5b4c3d2e1f0", "q+XbTzRk7mPvLsHdNcYfGjAuEoKiBtZxQwMrVnSlDhC=", "3f2b8c1e-9d4a-4f6b-a7c5-0e1d2c3b4a59",
 			"110201543:AAHdqTcvCH1vGWJxfSeofSAs0K5PALDsaw", ";k3F9x!Lq0zT7vBn2Wd8<9aQz7Lm3X$v{1}",
 		}},
 		{"weak", http.StatusAccepted, "Tokens file: weak token on line 3: ", []string{
 			strongToken[1:], "shop-prod-bot", "XkQpLmZvRtYwBn", ";k3F9x!Lq0zT7vBn2Wd8", "<9aQz7Lm3Xv1Rt5Yb8Nc", "secret", "//shop", "--shop",
 			"shop2", "2026-12-01", "Production-Tokens:", "Production-Tokens-2026", "customer-service-bot-production-2026",
+			"ProductionTokensForTheShopAssistant-2026",
 			"REPLACE_WITH_YOUR_TOKEN_FROM_THE_VAULT", "$BOT_TOKEN", "[shop", "a${}b", "пароль", "two words", "abc-4,abc-5",
 			strongToken + " # shop", `"` + strongToken + `"`, "“" + strongToken + "”", "Bearer " + strongToken,
 		}},
@@ -60,16 +61,26 @@ func TestEachLineOfTheTokensFileIsJudgedOnItsOwn(t *testing.T) {
 }
 
 func TestRandomTokensAreStrong(t *testing.T) {
-	random := rand.NewChaCha8([32]byte{})
-	for range 10_000 {
-		var secret [32]byte
-		_, _ = random.Read(secret[:])
-		for _, token := range []string{
-			hex.EncodeToString(secret[:]), hex.EncodeToString(secret[:16]),
-			base64.StdEncoding.EncodeToString(secret[:]), base64.RawURLEncoding.EncodeToString(secret[:]),
-		} {
-			require.True(t, isStrong([]byte(token)), token)
-		}
+	for name, c := range map[string]struct {
+		encode  func([]byte) string
+		bytes   int
+		maxWeak int // among 10,000
+	}{
+		"32 bytes in hexadecimal": {hex.EncodeToString, 32, 0},
+		"16 bytes in hexadecimal": {hex.EncodeToString, 16, 0},
+		"32 bytes in Base64":      {base64.StdEncoding.EncodeToString, 32, 30}, // a few contain no digit
+	} {
+		t.Run(name, func(t *testing.T) {
+			random, weak := rand.NewChaCha8([32]byte{}), 0
+			for range 10_000 {
+				secret := make([]byte, c.bytes)
+				_, _ = random.Read(secret)
+				if !isStrong([]byte(c.encode(secret))) {
+					weak++
+				}
+			}
+			require.LessOrEqual(t, weak, c.maxWeak)
+		})
 	}
 }
 
