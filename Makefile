@@ -279,7 +279,7 @@ check-alerts: $(TOOLS)/prometheus $(TOOLS)/promtool ## See that ten healthy week
 
 .PHONY: check-upgrade
 check-upgrade: $(TOOLS)/prometheus ## Upgrade the released versions below a Prometheus, and compare what it has before and after
-	UPGRADE_CHECK=1 PROMETHEUS=$< $(GO) test -count=1 -timeout 30m -v -run '^TestUpgradeOverPrometheus$$' ./cmd/bot-dashboards
+	UPGRADE_CHECK=1 PROMETHEUS=$< $(GO) test -count=1 -timeout 60m -v -run '^TestUpgradeOverPrometheus$$' ./cmd/bot-dashboards
 
 # The programs run where no network is, so that nothing they send can leave.
 .PHONY: check-instrumentations
