@@ -173,6 +173,9 @@ func (s *Source) Next(ctx context.Context) (exporter.Batch, error) {
 	}
 	b, err := s.pull.next(ctx)
 	s.outage.received.Add(uint64(len(b.Messages)))
+	if ctx.Err() != nil && errors.Is(err, ctx.Err()) {
+		return b, err // the caller stopped waiting, so an earlier permission violation does not explain it
+	}
 	return b, s.explained(err)
 }
 
