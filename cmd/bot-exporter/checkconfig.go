@@ -20,10 +20,10 @@ func checkConfigCommand(app *kingpin.Application) (string, command) {
 		"checkpoints store them.").Default("yaml").Enum("yaml", "json")
 	// The flags have the same names as in serve and receive, so that the environment of either service applies.
 	files := []receiverFile{
-		{cmd.Flag("receive.tokens-file", "Tokens file to check, as given to serve.").String(), receive.TokenWarnings},
-		{cmd.Flag("receive.prices.file", "Price list to check, as given to serve.").String(), receive.PriceWarnings},
-		{cmd.Flag("tokens-file", "Tokens file to check, as given to receive.").String(), receive.TokenWarnings},
-		{cmd.Flag("prices.file", "Price list to check, as given to receive.").String(), receive.PriceWarnings},
+		addReceiverFile(cmd, "receive.tokens-file", "Tokens file to check, as given to serve.", receive.TokenWarnings),
+		addReceiverFile(cmd, "receive.prices.file", "Price list to check, as given to serve.", receive.PriceWarnings),
+		addReceiverFile(cmd, "tokens-file", "Tokens file to check, as given to receive.", receive.TokenWarnings),
+		addReceiverFile(cmd, "prices.file", "Price list to check, as given to receive.", receive.PriceWarnings),
 	}
 	return cmd.FullCommand(), func(_ context.Context, std stdio) (int, error) {
 		cfg, err := settings.config(std.warn)
@@ -48,10 +48,17 @@ func checkConfigCommand(app *kingpin.Application) (string, command) {
 // receiverFile is a file that the receiver reads when it starts.
 type receiverFile struct {
 	path *string // Empty if the flag is not set.
+	flag *kingpin.FlagClause
 	read func(path string) (warnings []string, err error)
 }
 
-// check reports the file's warnings, and returns the error that would stop the receiver.
+func addReceiverFile(cmd *kingpin.CmdClause, name, help string, read func(string) ([]string, error)) receiverFile {
+	flag := cmd.Flag(name, help)
+	return receiverFile{flag.String(), flag, read}
+}
+
+// check reports the file's warnings, and returns the error that would stop the receiver. If the path comes from the environment, that
+// error is only a warning: scripts run check-config in the service's environment, often without access to its secrets.
 func (f receiverFile) check(warn warnFunc) error {
 	if *f.path == "" {
 		return nil
@@ -59,6 +66,10 @@ func (f receiverFile) check(warn warnFunc) error {
 	warnings, err := f.read(*f.path)
 	for _, text := range warnings {
 		warn(*f.path + ": " + text)
+	}
+	if variable := f.flag.Model().Envar; err != nil && inherited(variable, *f.path) {
+		warn(fmt.Sprintf("the receiver would not start with the file in %s: %s", variable, err))
+		return nil
 	}
 	return err
 }

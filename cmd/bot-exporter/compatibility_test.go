@@ -172,10 +172,10 @@ func TestServeStartsWithWeakTokensAndAnImplausiblePrice(t *testing.T) {
 
 func TestCheckConfigReadsTheReceiversFiles(t *testing.T) {
 	tokens, prices := file(t, "tokens", weakTokens), file(t, "prices.json", oneOddPrice)
-	for _, prefix := range []string{"BOT_EXPORTER_", "BOT_EXPORTER_RECEIVE_"} {
+	for prefix, flagPrefix := range map[string]string{"BOT_EXPORTER_": "--", "BOT_EXPORTER_RECEIVE_": "--receive."} {
 		for _, c := range []struct {
 			name, variable, path string
-			code                 int
+			code                 int // if a flag gives the path
 			stderr               string
 		}{
 			{"weak token", "TOKENS_FILE", tokens, 0, "bot-exporter: warning: " + tokens + ": " + weakWarning},
@@ -188,9 +188,15 @@ func TestCheckConfigReadsTheReceiversFiles(t *testing.T) {
 			t.Run(prefix+" "+c.name, func(t *testing.T) {
 				t.Setenv(prefix+c.variable, c.path)
 				code, _, stderr := ended(t, "", "check-config")
-				require.Equal(t, c.code, code, stderr)
+				require.Zero(t, code, "releases exit with 0 whatever the environment says: %s", stderr)
 				require.Contains(t, stderr, c.stderr)
 				require.NotContains(t, stderr, "shop2")
+			})
+			flag := flagPrefix + map[string]string{"TOKENS_FILE": "tokens-file", "PRICES_FILE": "prices.file"}[c.variable]
+			t.Run(flag+" "+c.name, func(t *testing.T) {
+				code, _, stderr := ended(t, "", "check-config", flag+"="+c.path)
+				require.Equal(t, c.code, code, stderr)
+				require.Contains(t, stderr, c.stderr)
 			})
 		}
 	}
