@@ -136,5 +136,5 @@ func (c Config) Validate() error {
 }
 
 // maxNamedChannels limits the channels that settings name: they are numbered in a byte. The default idle timeouts count too,
-// so the limit leaves room for them beside 200 other channels.
+// so the limit leaves room for them in addition to 200 other channels.
 const maxNamedChannels = 220

@@ -14,7 +14,7 @@ import (
 const (
 	// markRecheck is how long a reader publishes events before it reads the newest mark again.
 	markRecheck = time.Second
-	// maxMarkConflicts is how often other receivers' marks may get in the way of one commit before it goes on without a mark.
+	// maxMarkConflicts is how often a commit retries after another receiver wrote a mark first. It then continues without its own mark.
 	maxMarkConflicts = 100
 )
 
