@@ -57,6 +57,7 @@ linters:
         dashboards:
           list-mode: lax
           files: ["${config-path}/dashboards/**"]
+          allow: [github.com/bot-exporter/bot-exporter/exporter/testutil]
           deny:
             - {pkg: github.com/bot-exporter/bot-exporter/exporter, desc: dashboards know collectors only}
 

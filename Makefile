@@ -106,7 +106,7 @@ tools: $(addprefix $(TOOLS)/,$(TEST_TOOLS)) ## Build the programs that tests nee
 .PHONY: race
 race: ## Run the tests in which goroutines meet under the race detector (needs a C compiler)
 	CGO_ENABLED=1 $(GO) test -race -short -timeout 30m -skip '^TestSettingsChange$$' \
-	  ./exporter ./exporter/faults ./exporter/web ./exporter/jetstream ./exporter/receive
+	  ./exporter ./exporter/faulttest ./exporter/web ./exporter/jetstream ./exporter/receive
 	CGO_ENABLED=1 $(GO) test -race -short -timeout 30m -run '^(TestEmbeddedBroker|TestServeReceives|TestReload|TestServeNotifies|TestDemo|TestLogLimit|TestBackfillBeginsAtZero|TestMark)$$' \
 	  ./cmd/bot-exporter ./exporter/storage
 
@@ -249,7 +249,7 @@ $(TOOLS)/alertmanager $(TOOLS)/amtool &: $(call pinned_by,alertmanager)
 	rm -rf .tools/build/alertmanager
 
 # Each release that these targets upgrade from needs its own image, so they cover only the latest release unless SHORT is empty.
-RELEASES = $(shell cat exporter/faults/proctest/releases.txt)
+RELEASES = $(shell cat exporter/testutil/proctest/releases.txt)
 check-kubernetes check-containers: export UPGRADE_FROM = $(if $(SHORT),$(lastword $(RELEASES)),$(RELEASES))
 
 .PHONY: check-kubernetes

@@ -11,8 +11,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
-	"github.com/bot-exporter/bot-exporter/collectors/testdata/reference"
-	"github.com/bot-exporter/bot-exporter/exporter/faults/watchdog"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/reference"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
 )
 
 // checkpoint is a state with something in every table, and what comes after it.

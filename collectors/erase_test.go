@@ -13,7 +13,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
-	"github.com/bot-exporter/bot-exporter/collectors/testdata/reference"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/reference"
 )
 
 // person is a user as events name it.

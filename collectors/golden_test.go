@@ -15,7 +15,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
-	"github.com/bot-exporter/bot-exporter/collectors/testdata/reference"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/reference"
 )
 
 var update = flag.Bool("update", false, "rewrite the results in the goldens")

@@ -106,7 +106,7 @@ func TestImports(t *testing.T) {
 			ours, own := strings.CutPrefix(to, module)
 			if own {
 				require.False(t, under(ours, "cmd") && !under(from, "cmd"), "%s imports %s", s.path, to)
-				require.False(t, under(ours, "collectors/testdata"), "%s imports what is for tests only", s.path)
+				require.False(t, under(ours, "exporter/testutil") && !under(from, "exporter/testutil"), "%s imports what is for tests only", s.path)
 			}
 			switch {
 			case under(from, "collectors"):

@@ -17,7 +17,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
-	"github.com/bot-exporter/bot-exporter/collectors/testdata/reference"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/reference"
 )
 
 var (
@@ -209,7 +209,7 @@ var metricOf = regexp.MustCompile(`^bot_label_overflow_total\{.*metric="(.*?)"|^
 // example of their module shows that they do.
 var ruled = func() map[string]bool {
 	names := map[string]bool{}
-	files, err := filepath.Glob("testdata/reference/*.go")
+	files, err := filepath.Glob("../exporter/testutil/reference/*.go")
 	if err != nil || len(files) == 0 {
 		panic("BUG: no reference")
 	}

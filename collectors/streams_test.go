@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/collectors/testdata/reference"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/reference"
 )
 
 // TestStreamsBalance checks what must hold of any stream.

@@ -14,7 +14,7 @@ import (
 	"github.com/prometheus/prometheus/promql"
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/dashboards/promtest"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
 
 // The table of assistants sees who is silent without any alert: large ones within the hour, small ones within the day. Those with an alert

@@ -10,7 +10,7 @@ import (
 	"github.com/prometheus/prometheus/promql"
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/dashboards/promtest"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
 
 // Of an assistant whose requests are all tickets, as those from traces are, nobody knows who waits: no panel says that nobody does.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/dashboards/promtest"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
 
 // Of a day in which shop held 100 - 10 chats and bank 50 - 5, models cost 24 USD and 12 EUR. Two calls an hour have no price.

@@ -13,8 +13,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
-	"github.com/bot-exporter/bot-exporter/collectors/testdata/reference"
 	"github.com/bot-exporter/bot-exporter/exporter/expose"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/reference"
 )
 
 // TestReplicasAgainstReference: an exporter that restarts, is killed, gets other settings, and has a replica of its second backup shows

@@ -19,7 +19,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/httpclient"
 	"github.com/bot-exporter/bot-exporter/dashboards"
-	"github.com/bot-exporter/bot-exporter/exporter/faults/proctest"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
 func TestCheck(t *testing.T) {

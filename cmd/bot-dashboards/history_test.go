@@ -22,10 +22,10 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
-	"github.com/bot-exporter/bot-exporter/collectors/testdata/reference"
-	"github.com/bot-exporter/bot-exporter/dashboards/promtest"
 	pages "github.com/bot-exporter/bot-exporter/exporter/expose"
 	"github.com/bot-exporter/bot-exporter/exporter/partition"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/reference"
 )
 
 // A history of scrapes: simulated events, folded, and exposed as OpenMetrics with timestamps.

@@ -22,8 +22,8 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/dashboards"
-	"github.com/bot-exporter/bot-exporter/dashboards/promtest"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
 
 // page is a dashboard as a person sees it: what Grafana makes of it and of a past, as far as our dashboards need it.

@@ -14,7 +14,7 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/bot-exporter/bot-exporter/exporter/faults/proctest"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
 // What comes after the last messages is read for as long as one wants, and interrupting that is no error.

@@ -13,7 +13,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/bot-exporter/explain"
 	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
 	"github.com/bot-exporter/bot-exporter/exporter"
-	"github.com/bot-exporter/bot-exporter/exporter/faults/watchdog"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
 )
 
 // checked says all that there is to say about a file.

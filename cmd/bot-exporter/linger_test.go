@@ -17,8 +17,8 @@ import (
 	toolkit "github.com/prometheus/exporter-toolkit/web"
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/exporter/faults/proctest"
 	"github.com/bot-exporter/bot-exporter/exporter/receive"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
 // A receiver that a cluster watches takes events until the cluster has stopped sending. Others end at once.

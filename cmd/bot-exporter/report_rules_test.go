@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/collectors/testdata/reference"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/reference"
 )
 
 // counted is what the slow implementation of the rules counts in a period, for one assistant.

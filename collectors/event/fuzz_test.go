@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/bot-exporter/bot-exporter/exporter/faults/watchdog"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
 )
 
 // tester is a *testing.T or a *rapid.T.

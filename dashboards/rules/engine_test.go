@@ -12,7 +12,7 @@ import (
 	"github.com/prometheus/prometheus/template"
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/dashboards/promtest"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
 
 // history is what a Prometheus has scraped since 1970, by which it evaluates rules.

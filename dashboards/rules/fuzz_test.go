@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"go.yaml.in/yaml/v3"
 
-	"github.com/bot-exporter/bot-exporter/exporter/faults/watchdog" //nolint:depguard // it is for tests only
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
 )
 
 // FuzzDecode reads any settings. What is accepted is accepted again as written by us, and stays the same.

@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"go.yaml.in/yaml/v3"
 
-	"github.com/bot-exporter/bot-exporter/dashboards/promtest"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
 
 // The budget of each objective goes on through hours in which nothing happens. Sloth divides the queries, and takes the mean over the period.

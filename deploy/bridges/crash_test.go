@@ -16,7 +16,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/exporter/faults/proctest"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
 // Bento and the NATS server are killed while users write. Whoever sends again what was not accepted, as platforms do,

@@ -14,7 +14,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/exporter/faults/proctest"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
 // An installation moves from one stream to partitions with two replicas each, by the commands of its page and while events come.

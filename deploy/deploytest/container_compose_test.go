@@ -12,7 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/exporter/faults/proctest"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
 // compose.yaml runs as it is: each service is healthy, the receiver takes the event of the page, and Prometheus has the numbers

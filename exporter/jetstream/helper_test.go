@@ -19,7 +19,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/bot-exporter/bot-exporter/exporter"
-	"github.com/bot-exporter/bot-exporter/exporter/faults/proctest"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

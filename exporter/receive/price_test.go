@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter/faults/watchdog"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
 )
 
 // A call of a model gets the cost that it lacks, and is stored with it, however it comes.

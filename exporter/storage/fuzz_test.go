@@ -13,8 +13,8 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
 	"github.com/bot-exporter/bot-exporter/exporter"
-	"github.com/bot-exporter/bot-exporter/exporter/faults/watchdog"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
 )
 
 func encode(t testing.TB, c *exporter.Checkpoint) []byte {

@@ -23,7 +23,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
-	"github.com/bot-exporter/bot-exporter/exporter/faults/story"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/scenario"
 )
 
 var update = flag.Bool("update", false, "rewrite the samples in testdata")
@@ -35,7 +35,7 @@ func historyOfStory(t *testing.T, text string, step, align time.Duration, only .
 	when := Range{Step: step, Only: func(d *metric.Def) bool { return slices.Contains(only, d.Name) }}
 	recorder, _ := Record(t.Context(), set, when, align, t.TempDir())
 	t.Cleanup(recorder.Close)
-	story.Fold(t, set, text)
+	scenario.Fold(t, set, text)
 	h, err := recorder.History(time.Time{})
 	require.NoError(t, err)
 	return h
@@ -43,7 +43,7 @@ func historyOfStory(t *testing.T, text string, step, align time.Duration, only .
 
 func clock(t *testing.T, text string) time.Time {
 	t.Helper()
-	at, err := time.Parse(time.DateTime, story.Start.Format(time.DateOnly)+" "+text)
+	at, err := time.Parse(time.DateTime, scenario.Start.Format(time.DateOnly)+" "+text)
 	require.NoError(t, err)
 	return at
 }

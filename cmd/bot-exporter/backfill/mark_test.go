@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/exporter/faults/story"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/scenario"
 )
 
 // A mark knows how far its target has got, and no other.
@@ -15,10 +15,10 @@ func TestMark(t *testing.T) {
 	m, err := OpenMark(path, "a")
 	require.NoError(t, err)
 	require.Zero(t, m.Until)
-	require.NoError(t, m.Set(story.Start))
+	require.NoError(t, m.Set(scenario.Start))
 	m, err = OpenMark(path, "a")
 	require.NoError(t, err)
-	require.True(t, story.Start.Equal(m.Until))
+	require.True(t, scenario.Start.Equal(m.Until))
 	_, err = OpenMark(path, "b")
 	require.ErrorContains(t, err, path+" belongs to another backfill, of a")
 }

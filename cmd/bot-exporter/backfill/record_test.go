@@ -10,7 +10,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
-	"github.com/bot-exporter/bot-exporter/exporter/faults/story"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/scenario"
 )
 
 // A month without events is left out, if that is longer than the time before it, and what is before it, if that is little. Who names the
@@ -26,20 +26,20 @@ func TestQuietTimes(t *testing.T) {
 		"many before a month":      {101, 1, 31, Range{}, []int{0, 1, 31, 32}, true},
 		"less than a month":        {3, 1, 30, Range{}, days(0, 31), false},
 		"no longer than before it": {40, 40, 40, Range{}, days(0, 80), false},
-		"from the first day on":    {3, 1, 40, Range{From: story.Start.AddDate(0, 0, -1)}, days(0, 41), false},
-		"until a day in it":        {3, 1, 40, Range{Until: story.Start.AddDate(0, 0, 5)}, days(0, 5), false},
-		"until a day later":        {3, 1, 40, Range{Until: story.Start.AddDate(0, 0, 40)}, []int{40}, true},
+		"from the first day on":    {3, 1, 40, Range{From: scenario.Start.AddDate(0, 0, -1)}, days(0, 41), false},
+		"until a day in it":        {3, 1, 40, Range{Until: scenario.Start.AddDate(0, 0, 5)}, days(0, 5), false},
+		"until a day later":        {3, 1, 40, Range{Until: scenario.Start.AddDate(0, 0, 40)}, []int{40}, true},
 	} {
 		set, told := collectors.New(collectors.Defaults()), ""
 		c.when.Step, c.when.Only = 24*time.Hour, func(d *metric.Def) bool { return d == collectors.Events }
 		c.when.Quiet = func(first, until time.Time) {
-			told = fmt.Sprint(first.Sub(story.Start), until.Sub(story.Start))
+			told = fmt.Sprint(first.Sub(scenario.Start), until.Sub(scenario.Start))
 		}
 		recorder, _ := Record(t.Context(), set, c.when, 0, t.TempDir())
 		defer recorder.Close()
 		fold := func(at time.Duration) {
 			e := event.Event{Kind: event.Custom, ID: fmt.Sprint(at), Source: "/b", Bot: "b", Channel: "c", Key: "k", HasTime: true}
-			e.Time = story.Start.Add(at).UnixNano()
+			e.Time = scenario.Start.Add(at).UnixNano()
 			set.Fold(e.Time, &e, nil)
 		}
 		const day = 24 * time.Hour
@@ -52,7 +52,7 @@ func TestQuietTimes(t *testing.T) {
 		require.NoError(t, err)
 		var steps []int
 		for _, at := range h.times() {
-			steps = append(steps, int(time.UnixMilli(at).Sub(story.Start)/day))
+			steps = append(steps, int(time.UnixMilli(at).Sub(scenario.Start)/day))
 		}
 		require.Equal(t, c.steps, steps, name)
 		require.Equal(t, c.told, told == fmt.Sprint(time.Second, last), "%s: %s", name, told)

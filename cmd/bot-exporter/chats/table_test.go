@@ -17,8 +17,8 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
-	"github.com/bot-exporter/bot-exporter/exporter/faults/story"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/scenario"
 )
 
 var update = flag.Bool("update", false, "rewrite the tables in testdata")
@@ -35,11 +35,11 @@ func TestTables(t *testing.T) {
 		in      report.Span
 	}{
 		"a bot":   {},
-		"a while": {"web", true, report.Span{From: story.Start.Add(8*time.Hour + 10*time.Minute), To: story.Start.Add(8*time.Hour + 40*time.Minute)}},
+		"a while": {"web", true, report.Span{From: scenario.Start.Add(8*time.Hour + 10*time.Minute), To: scenario.Start.Add(8*time.Hour + 40*time.Minute)}},
 	} {
 		rows, set := NewRows(collectors.Defaults())
 		rows.Bot, rows.Channel = "shop", c.channel
-		story.Fold(t, set, string(a.Files[0].Data))
+		scenario.Fold(t, set, string(a.Files[0].Data))
 		var table bytes.Buffer
 		chats, err := rows.Write(&table, c.excel, c.in)
 		require.NoError(t, err)
@@ -53,7 +53,7 @@ func TestTables(t *testing.T) {
 		have.Files = append(have.Files, txtar.File{Name: name, Data: []byte(text + told(t, table.Bytes(), c.excel))})
 	}
 	rows, set := NewRows(collectors.Defaults())
-	story.Fold(t, set, string(a.Files[0].Data))
+	scenario.Fold(t, set, string(a.Files[0].Data))
 	last, people := txtar.File{Name: "last events"}, map[uint64]int{0: 0}
 	require.NoError(t, rows.Each(func(r *Row) error {
 		if r.End.Session != 0 {

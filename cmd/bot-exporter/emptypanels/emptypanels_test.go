@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/exporter/faults/story"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/scenario"
 )
 
 // What is missing becomes less with each event. Of a kind that is missing as a whole no field is.
@@ -37,7 +37,7 @@ func TestMissing(t *testing.T) {
 		{`element.clicked "element":"link","title":"Yes","device":"tv","user":"u"`, "browser|user_agent", "fallback reviewable", "target destination"},
 		{`message.bot "fallback":true,"reviewable":true,"user_agent":"Firefox"`, "", "", "target destination"},
 	} {
-		for _, e := range story.Read(t, "08:00:00 shop web c "+c.event) {
+		for _, e := range scenario.Read(t, "08:00:00 shop web c "+c.event) {
 			s.Add(&e.Event)
 		}
 		require.Equal(t, []string{c.any, c.bot, c.clicked}, []string{missing(""), missing("message.bot"), missing("element.clicked")}, c.event)

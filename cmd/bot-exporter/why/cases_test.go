@@ -15,7 +15,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/bot-exporter/chats"
 	"github.com/bot-exporter/bot-exporter/collectors"
-	"github.com/bot-exporter/bot-exporter/exporter/faults/story"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/scenario"
 )
 
 var update = flag.Bool("update", false, "rewrite the answers in testdata")
@@ -28,7 +28,7 @@ func TestCases(t *testing.T) {
 	have := &txtar.Archive{Comment: a.Comment, Files: a.Files[:1:1]}
 	for i := range questions {
 		c, set := New(&questions[i], collectors.Defaults())
-		story.Fold(t, set, string(a.Files[0].Data))
+		scenario.Fold(t, set, string(a.Files[0].Data))
 		var text strings.Builder
 		for _, is := range c.judged(math.MaxInt64) {
 			var with []string
@@ -49,7 +49,7 @@ func TestCases(t *testing.T) {
 
 // The release nearest to a moment is named, up to an hour away on either side.
 func TestReleased(t *testing.T) {
-	at := func(minutes int) time.Time { return story.Start.Add(time.Duration(minutes) * time.Minute) }
+	at := func(minutes int) time.Time { return scenario.Start.Add(time.Duration(minutes) * time.Minute) }
 	c := &Cases{Reader: &chats.Reader{Releases: []chats.Release{{Bot: "a", At: at(0)}, {Bot: "b", At: at(50)}, {Bot: "c", At: at(200)}}}}
 	for minute, want := range map[int]string{-61: "", -60: "a", 20: "a", 26: "b", 110: "b", 111: "", 139: "", 140: "c", 260: "c", 261: ""} {
 		have := ""

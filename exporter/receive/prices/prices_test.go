@@ -16,7 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter/faults/watchdog"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
 )
 
 // What a call costs is what LiteLLM says with the same list.

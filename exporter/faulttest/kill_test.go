@@ -1,4 +1,4 @@
-package faults
+package faulttest
 
 import (
 	"bytes"
@@ -25,9 +25,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter"
-	"github.com/bot-exporter/bot-exporter/exporter/faults/proctest"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
 // The daemon is killed again and again while events come. Its state is, byte for byte, that of a fold that was never

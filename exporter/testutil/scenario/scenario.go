@@ -1,9 +1,9 @@
-// Package story lets a test write down what happened, an event in a line:
+// Package scenario lets a test write down what happened, an event in a line:
 //
 //	09:00:05 shop web c1 message.user "user":"ada","topic":"returns"
 //
 // That is the time, the bot, channel and chat (- for none), the kind, and more fields as JSON has them. Only tests import it.
-package story
+package scenario
 
 import (
 	"strconv"

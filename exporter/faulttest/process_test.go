@@ -1,4 +1,4 @@
-package faults
+package faulttest
 
 import (
 	"context"
@@ -21,9 +21,9 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/bot-exporter/simulate"
 	"github.com/bot-exporter/bot-exporter/exporter"
-	"github.com/bot-exporter/bot-exporter/exporter/faults/proctest"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
 // brokerEnv makes the test binary a NATS server; its value is address and directory.

@@ -1,4 +1,4 @@
-package faults
+package faulttest
 
 import (
 	"context"
@@ -16,8 +16,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter"
-	"github.com/bot-exporter/bot-exporter/exporter/faults/proctest"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
 // natsFaults is the set of faults that every loop must survive. Each inject function returns when its fault is over.

@@ -1,4 +1,4 @@
-package faults
+package faulttest
 
 import (
 	"io"
@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/exporter/faults/proctest"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
 // proxy forwards TCP connections to a NATS server. A test can cut it, or make it hold back what the server sends.

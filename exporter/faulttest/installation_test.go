@@ -1,4 +1,4 @@
-package faults
+package faulttest
 
 import (
 	"context"
@@ -11,8 +11,8 @@ import (
 	api "github.com/nats-io/nats.go/jetstream"
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/exporter/faults/proctest"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
 const (

@@ -1,4 +1,4 @@
-package faults
+package faulttest
 
 import (
 	"context"
@@ -13,7 +13,7 @@ import (
 	api "github.com/nats-io/nats.go/jetstream"
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/exporter/faults/proctest"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
 // perRound is how many events, turns or calls each loop gets in a round of traffic.
