@@ -50,7 +50,7 @@ linters:
             - {pkg: github.com/bot-exporter/bot-exporter/dashboards, desc: the exporter does not know how metrics are shown}
         daemon:
           list-mode: lax
-          files: ["${config-path}/cmd/bot-exporter/**", "${config-path}/dashboards/promql/**"]
+          files: ["${config-path}/cmd/bot-exporter/**", "${config-path}/cmd/internal/**", "${config-path}/dashboards/promql/**"]
           deny:
             - {pkg: github.com/grafana, desc: only bot-dashboards needs the SDK of Grafana}
             - {pkg: github.com/bot-exporter/bot-exporter/dashboards$, desc: it has that SDK}

@@ -133,7 +133,7 @@ generate: licenses ## Regenerate every generated file
 
 .PHONY: missing
 missing: $(TOOLS)/promtool ## Say what a new field, metric or alert still lacks
-	PROMTOOL=$< $(GO) test -short -run '^TestEvery' ./collectors/... ./dashboards/... ./cmd/bot-exporter/simulate ./deploy/bridges ./deploy/deploytest
+	PROMTOOL=$< $(GO) test -short -run '^TestEvery' ./collectors/... ./dashboards/... ./exporter/simulate ./deploy/bridges ./deploy/deploytest
 
 .PHONY: mutants
 mutants: ## Plant mistakes in the lines of Go that a change adds (since the commit BASE), and name those that no test notices
@@ -290,7 +290,7 @@ check-instrumentations: ## Record anew what instrumentations of models' SDKs sen
 
 .PHONY: check-why
 check-why: ## Spoil simulated chats in ten ways, and let bot-exporter why find each cause
-	WHY_RUNS=10 $(GO) test -count=1 -timeout 30m -v -run '^TestCauses$$' ./cmd/bot-exporter/why
+	WHY_RUNS=10 $(GO) test -count=1 -timeout 30m -v -run '^TestCauses$$' ./cmd/internal/analysis/why
 
 # The second build has an empty cache and another folder; nothing but the source is the same.
 .PHONY: reproducible

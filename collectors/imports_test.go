@@ -66,17 +66,17 @@ func under(pkg string, folders ...string) bool {
 
 // below lists what each package of the pure core may import of ours: the arrow points down.
 var below = map[string][]string{
-	"collectors":                {"collectors/session", "collectors/metric", "collectors/codec", "collectors/event"},
-	"collectors/session":        {"collectors/metric", "collectors/session/table", "collectors/codec", "collectors/event"},
-	"collectors/metric":         {"collectors/codec"},
-	"collectors/session/table":  {"collectors/codec"},
-	"collectors/self":           {"collectors/metric", "collectors/event"},
-	"collectors/event/schema":   {"collectors/event"},
-	"collectors/event/lint":     {"collectors/event/spelling", "collectors/event"},
-	"collectors/event/spelling": {},
-	"collectors/configfile":     {"collectors/event"},
-	"collectors/event":          {},
-	"collectors/codec":          {},
+	"collectors":                        {"collectors/session", "collectors/metric", "collectors/codec", "collectors/event"},
+	"collectors/session":                {"collectors/metric", "collectors/session/internal/table", "collectors/codec", "collectors/event"},
+	"collectors/metric":                 {"collectors/codec"},
+	"collectors/session/internal/table": {"collectors/codec"},
+	"collectors/self":                   {"collectors/metric", "collectors/event"},
+	"collectors/event/schema":           {"collectors/event"},
+	"collectors/event/lint":             {"collectors/event/spelling", "collectors/event"},
+	"collectors/event/spelling":         {},
+	"collectors/configfile":             {"collectors/event"},
+	"collectors/event":                  {},
+	"collectors/codec":                  {},
 }
 
 // foreign lists what the pure core may import that is neither ours nor of the standard library, and who may.

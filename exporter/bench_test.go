@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/cmd/bot-exporter/simulate"
+	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 )
 
 // stored makes up messages as the broker would deliver them.

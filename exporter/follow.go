@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/bot-exporter/bot-exporter/exporter/ahead"
+	"github.com/bot-exporter/bot-exporter/exporter/prefetch"
 )
 
 // Run folds what the source delivers until the context ends, and then saves a last checkpoint. It returns nil after an
@@ -65,7 +65,7 @@ func (e *Engine) follow(ctx context.Context, retry *backoff) error {
 	defer watching.Wait()
 	defer cancel(nil)
 	watching.Go(func() { e.watch(ctx, cancel) })
-	err = ahead.Each(func(b *decoded) (err error) {
+	err = prefetch.Each(func(b *decoded) (err error) {
 		if b.Batch, err = e.source.Next(ctx); err == nil {
 			b.decode(e.decodeBy.Load())
 		}

@@ -2,7 +2,6 @@ package exporter
 
 import (
 	"flag"
-	"io"
 	"os"
 	"reflect"
 	"strings"
@@ -14,7 +13,6 @@ import (
 	"github.com/stretchr/testify/require"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/bot-exporter/bot-exporter/cmd/bot-exporter/catalogue"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
@@ -175,39 +173,20 @@ func TestFormerMessengers(t *testing.T) {
 	require.Len(t, Defaults().KPIs.Session.IdleTimeouts, 12)
 }
 
-//go:generate go test -count=1 -run TestDocumentation -update-documentation .
+//go:generate go test -count=1 -run TestExampleConfigurationIsCurrent -update-documentation .
 
 var updateDocumentation = flag.Bool("update-documentation", false, "write the generated parts of the documentation")
 
-// Both are generated: the list of KPIs, and the settings with their defaults.
-func TestDocumentation(t *testing.T) {
-	const metrics, settings = "../deploy/metrics.md", "../deploy/bot-exporter.yml"
-	page, err := os.ReadFile(metrics)
-	require.NoError(t, err)
-	const begin, end = "<!-- metrics:begin -->\n", "<!-- metrics:end -->"
-	before, rest, ok := strings.Cut(string(page), begin)
-	require.True(t, ok)
-	_, after, ok := strings.Cut(rest, end)
-	require.True(t, ok)
-	for path, write := range map[string]func(io.Writer) error{
-		metrics: func(w io.Writer) error {
-			_, _ = io.WriteString(w, before+begin)
-			err := catalogue.WriteKPIs(w)
-			_, _ = io.WriteString(w, end+after)
-			return err
-		},
-		settings: Defaults().WriteYAML,
-	} {
-		var want strings.Builder
-		require.NoError(t, write(&want))
-		if *updateDocumentation {
-			require.NoError(t, os.WriteFile(path, []byte(want.String()), 0o644))
-			continue
-		}
-		have, err := os.ReadFile(path)
-		require.NoError(t, err)
-		require.Equal(t, want.String(), string(have), "run make generate")
+func TestExampleConfigurationIsCurrent(t *testing.T) {
+	const path = "../deploy/bot-exporter.yml"
+	var want strings.Builder
+	require.NoError(t, Defaults().WriteYAML(&want))
+	if *updateDocumentation {
+		require.NoError(t, os.WriteFile(path, []byte(want.String()), 0o644))
 	}
+	have, err := os.ReadFile(path)
+	require.NoError(t, err)
+	require.Equal(t, want.String(), string(have), "run make generate")
 }
 
 // TestWrongFile has a mistake of every kind. Each is told with its line, what is wrong, and what to write instead.

@@ -21,8 +21,8 @@ import (
 	"github.com/prometheus/common/model"
 	"github.com/prometheus/common/version"
 
-	"github.com/bot-exporter/bot-exporter/cmd/httpclient"
-	"github.com/bot-exporter/bot-exporter/cmd/typo"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/httpclient"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/typo"
 	"github.com/bot-exporter/bot-exporter/dashboards"
 	"github.com/bot-exporter/bot-exporter/dashboards/rules"
 )

@@ -13,19 +13,19 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/cmd/bot-exporter/emptypanels"
-	"github.com/bot-exporter/bot-exporter/cmd/bot-exporter/simulate"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/emptypanels"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/dashboards"
+	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 )
 
 //go:generate go test -count=1 -run ^TestNeeds$ -update-needs .
 
 var updateNeeds = flag.Bool("update-needs", false, "write what each event is good for")
 
-const needsFile = "../bot-exporter/emptypanels/needs.json"
+const needsFile = "../internal/analysis/emptypanels/needs.json"
 
 // TestNeeds takes each kind of event and each optional field out of a day of traffic, and lists the panels that read
 // something that is gone. So the list follows from the definitions of metrics and panels, and cannot rot.

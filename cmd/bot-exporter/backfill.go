@@ -8,8 +8,8 @@ import (
 
 	"github.com/alecthomas/kingpin/v2"
 
-	"github.com/bot-exporter/bot-exporter/cmd/bot-exporter/backfill"
-	"github.com/bot-exporter/bot-exporter/cmd/httpclient"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/backfill"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/httpclient"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 )

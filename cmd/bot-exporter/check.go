@@ -14,9 +14,9 @@ import (
 
 	"github.com/alecthomas/kingpin/v2"
 
-	"github.com/bot-exporter/bot-exporter/cmd/bot-exporter/emptypanels"
-	"github.com/bot-exporter/bot-exporter/cmd/bot-exporter/eventfile"
-	"github.com/bot-exporter/bot-exporter/cmd/bot-exporter/explain"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/emptypanels"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/eventfile"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/explain"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
 	"github.com/bot-exporter/bot-exporter/exporter"

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/bot-exporter/bot-exporter/cmd/bot-exporter/emptypanels"
-	"github.com/bot-exporter/bot-exporter/cmd/bot-exporter/explain"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/emptypanels"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/explain"
 	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )

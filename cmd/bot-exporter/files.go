@@ -15,8 +15,8 @@ import (
 	"github.com/klauspost/compress/zstd"
 	"github.com/prometheus/common/expfmt"
 
-	"github.com/bot-exporter/bot-exporter/cmd/bot-exporter/catalogue"
-	"github.com/bot-exporter/bot-exporter/cmd/bot-exporter/count"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/count"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/catalog"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/expose"
@@ -78,7 +78,7 @@ func replayCommand(app *kingpin.Application) (string, command) {
 func metricsCommand(app *kingpin.Application) (string, command) {
 	cmd := app.Command("metrics", "Print all metrics with their labels, in Markdown.")
 	return cmd.FullCommand(), func(_ context.Context, std stdio) (int, error) {
-		return 0, catalogue.Write(std.out)
+		return 0, catalog.Write(std.out)
 	}
 }
 

@@ -9,8 +9,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/cmd/bot-exporter/emptypanels"
-	"github.com/bot-exporter/bot-exporter/cmd/bot-exporter/explain"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/emptypanels"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/explain"
 	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
 	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"

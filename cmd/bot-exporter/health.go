@@ -11,7 +11,7 @@ import (
 
 	"github.com/alecthomas/kingpin/v2"
 
-	"github.com/bot-exporter/bot-exporter/cmd/httpclient"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/httpclient"
 )
 
 func healthCommand(app *kingpin.Application) (string, command) {

@@ -13,7 +13,7 @@ import (
 
 	"github.com/alecthomas/kingpin/v2"
 
-	"github.com/bot-exporter/bot-exporter/cmd/typo"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/typo"
 	"github.com/bot-exporter/bot-exporter/collectors/event/spelling"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 )

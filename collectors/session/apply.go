@@ -2,7 +2,7 @@ package session
 
 import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/collectors/session/table"
+	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
 // Apply folds one event that is neither rejected, ignored nor a duplicate; stored is its stored time that counts.

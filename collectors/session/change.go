@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
-	"github.com/bot-exporter/bot-exporter/collectors/session/table"
+	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
 // Continue takes over the state of a State with other settings, which must not be used any more. The settings of t hold from

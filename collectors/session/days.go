@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
-	"github.com/bot-exporter/bot-exporter/collectors/session/table"
+	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
 // days counts the messages of each user on the present local day of the fold clock. The distribution is kept up to

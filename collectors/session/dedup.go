@@ -1,6 +1,6 @@
 package session
 
-import "github.com/bot-exporter/bot-exporter/collectors/session/table"
+import "github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 
 // dedup remembers the ids of applied events for a time of the fold clock, and at most so many of them: the oldest is
 // forgotten first.

@@ -12,7 +12,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
-	"github.com/bot-exporter/bot-exporter/collectors/session/table"
+	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
 // talk is a state with hashes of everything that is hashed, and the hashes.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
-	"github.com/bot-exporter/bot-exporter/collectors/session/table"
+	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
 // This file reads version 1. It had no persons, and no ratings and votes beyond the open chat: these begin anew.

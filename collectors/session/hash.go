@@ -5,7 +5,7 @@ import (
 
 	"github.com/dchest/siphash"
 
-	"github.com/bot-exporter/bot-exporter/collectors/session/table"
+	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
 // hasher turns personal ids into keyed 128-bit hashes (SipHash-2-4). Nobody without the key can tell which id a hash

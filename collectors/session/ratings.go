@@ -3,7 +3,7 @@ package session
 import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
-	"github.com/bot-exporter/bot-exporter/collectors/session/table"
+	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
 // ratings remember messages that were or may be rated, and votes, whether or not their chat is open.

@@ -8,7 +8,7 @@ package session
 import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
-	"github.com/bot-exporter/bot-exporter/collectors/session/table"
+	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
 // State is all that is remembered. Not safe for concurrent use.

@@ -13,7 +13,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
-	"github.com/bot-exporter/bot-exporter/collectors/session/table"
+	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
 // open is an open chat, as plainly as can be.

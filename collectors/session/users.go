@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
-	"github.com/bot-exporter/bot-exporter/collectors/session/table"
+	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
 // nanosPerHour is the step of rolling windows. Hours are those of UTC: a window of whole hours needs no zone.

@@ -17,7 +17,7 @@ import (
 func TestWholeAnswers(t *testing.T) {
 	tokens := filepath.Join(t.TempDir(), "tokens")
 	require.NoError(t, os.WriteFile(tokens, []byte("t-1\nt-2"), 0o600))
-	r := newReceiver(t, Config{Tokens: tokens, Prices: "prices/testdata/prices.json"})
+	r := newReceiver(t, Config{Tokens: tokens, Prices: "internal/prices/testdata/prices.json"})
 	call := func(id, model string, tokens int) string {
 		return fmt.Sprintf(`{"specversion":"1.0","id":%q,"source":"/b","type":"bot.llm.called","time":"2026-12-24T09:00:00Z",`+
 			`"data":{"bot":"shop","channel":"web","provider":"openai","model":%q,"input_tokens":%d}}`, id, model, tokens)

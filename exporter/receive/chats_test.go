@@ -63,7 +63,7 @@ func TestChatsThroughReceivers(t *testing.T) {
 
 // A turn with many spans is stored in several messages, and all its events go to the subject of its user.
 func TestLargeTurnIsPublishedForOneUser(t *testing.T) {
-	r := newReceiver(t, Config{Prices: "prices/testdata/prices.json", Chats: Chats{Bots: []string{"parcels"}, HumanTools: traces.HumanTools}})
+	r := newReceiver(t, Config{Prices: "internal/prices/testdata/prices.json", Chats: Chats{Bots: []string{"parcels"}, HumanTools: traces.HumanTools}})
 	const tools = 60
 	request := strings.Replace(turn(""), `"boolValue": true`, `"boolValue": false`, 1)
 	last := request[strings.LastIndex(request, `{"traceId"`):strings.LastIndex(request, "]}]}]}")]

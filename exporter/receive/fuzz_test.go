@@ -36,7 +36,7 @@ func headersOf(lines string) (pairs []string) {
 // newFuzzed returns a receiver whose stream does not grow for ever.
 func newFuzzed(t testing.TB) *receiver {
 	t.Helper()
-	r := newReceiver(t, Config{Prices: "prices/testdata/prices.json"})
+	r := newReceiver(t, Config{Prices: "internal/prices/testdata/prices.json"})
 	r.edit(func(c *jetstream.StreamConfig) { c.MaxMsgs = 100 })
 	return r
 }

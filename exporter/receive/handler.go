@@ -22,7 +22,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
-	"github.com/bot-exporter/bot-exporter/exporter/receive/prices"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/prices"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
 )
 

@@ -5,7 +5,7 @@ import (
 	"log/slog"
 	"net/http"
 
-	"github.com/bot-exporter/bot-exporter/exporter/receive/prices"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/prices"
 )
 
 // TokenWarnings reads a tokens file as New does, and returns its warnings.

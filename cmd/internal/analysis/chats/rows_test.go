@@ -1,0 +1,115 @@
+package chats
+
+import (
+	"bytes"
+	"encoding/csv"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/prometheus/common/expfmt"
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/expose"
+	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/simulate"
+)
+
+// The sums of all rows, and of what belongs to no chat, are the numbers at /metrics.
+func TestSumsAreThoseOfMetrics(t *testing.T) {
+	rows, set := NewRows(collectors.Defaults())
+	sim := simulate.New(simulate.Config{Seed: 5, Start: time.Date(2026, 3, 2, 0, 0, 0, 0, time.UTC), ChatsPerHour: 60})
+	for range 50_000 {
+		at, e := sim.Next()
+		set.Fold(at.UnixNano(), e, nil)
+	}
+	var page, out bytes.Buffer
+	require.NoError(t, expose.Of(set, set.Clock()).Render(&page, expose.Page{Format: expfmt.FmtText}))
+	chats, err := rows.Write(&out, false, report.Span{})
+	require.NoError(t, err)
+	require.NotContains(t, out.String(), "u-", "ids of users stay out")
+	lines, err := csv.NewReader(&out).ReadAll()
+	require.NoError(t, err)
+	require.Len(t, lines, 1+chats)
+	loose := map[string]float64{}
+	rows.named(&rows.Loose, func(name string, v float64) { loose[name] = v })
+	number := func(text string) float64 {
+		v, err := strconv.ParseFloat(text, 64)
+		require.NoError(t, err)
+		return v
+	}
+	// sum adds up a column, or counts rows without one, where others have a value: "outcome=abandoned".
+	sum := func(column, where string) (total float64) {
+		at := func(name string) int {
+			i := slices.Index(lines[0], name)
+			require.GreaterOrEqual(t, i, 0, name)
+			return i
+		}
+		for _, line := range lines[1:] {
+			name, value, _ := strings.Cut(where, "=")
+			switch {
+			case where != "" && !regexp.MustCompile("^("+value+")$").MatchString(line[at(name)]):
+			case column == "":
+				total++
+			case line[at(column)] != "":
+				total += number(line[at(column)])
+			}
+		}
+		if where == "" {
+			total += loose[column]
+		}
+		return total
+	}
+	for _, c := range []struct{ series, column, where string }{
+		{`bot_chats_started_total`, "", "initiator=user|bot"},
+		{`bot_chats_started_total.*initiator="bot"`, "", "initiator=bot"},
+		{`bot_chats_outcome_total.*"contained"`, "", "outcome=contained"},
+		{`bot_chats_outcome_total.*"resolved"`, "", "outcome=resolved"},
+		{`bot_chats_outcome_total.*"transferred"`, "", "outcome=transferred"},
+		{`bot_chats_outcome_total.*"escalated"`, "", "outcome=escalated"},
+		{`bot_chats_outcome_total.*"abandoned"`, "", "outcome=abandoned"},
+		{`bot_chats_outcome_total.*"unengaged"`, "", "outcome=unengaged"},
+		{`bot_chats_recontacted_total`, "came_back", ""},
+		{`bot_chat_duration_seconds_sum`, "length_seconds", ""},
+		{`bot_topic_chats_total.*topic="returns"`, "", "topic=returns"},
+		{`bot_handover_chats_total`, "", "handover=.+"},
+		{`bot_handover_chats_total.*via="ticket"`, "", "handover_via=ticket"},
+		{`bot_handover_requests_total`, "handover_requests", ""},
+		{`bot_handover_wait_seconds_count`, "handovers_accepted", ""},
+		{`bot_handover_wait_seconds_sum`, "handover_wait_seconds", ""},
+		{`bot_handover_unanswered_total`, "", "handover_unanswered=true"},
+		{`bot_messages_total.*"user"`, "user_messages", ""},
+		{`bot_messages_total.*"bot"}`, "bot_messages", ""},
+		{`bot_messages_total.*"operator"`, "operator_messages", ""},
+		{`bot_response_seconds_count.*sender="bot"`, "answers", ""},
+		{`bot_response_seconds_sum.*sender="bot"`, "answer_seconds", ""},
+		{`bot_fallbacks_total`, "fallbacks", ""},
+		{`bot_reviewable_responses_total`, "reviewable", ""},
+		{`bot_feedback_ratings.*"positive"`, "positive", ""},
+		{`bot_feedback_ratings.*"negative"`, "negative", ""},
+		{`bot_feedback_ratings.*"neutral"`, "neutral", ""},
+		{`bot_chats_feedback_total.*"only_negative"`, "", "feedback=only_negative"},
+		{`bot_csat_offered_total`, "surveys", ""},
+		{`bot_csat_votes`, "", "csat=.+"},
+		{`bot_csat_points`, "csat", ""},
+		{`bot_llm_calls_total`, "model_calls", ""},
+		{`bot_llm_calls_total.*error="[^"]`, "failed_model_calls", ""},
+		{`bot_llm_input_tokens_total`, "input_tokens", ""},
+		{`bot_llm_output_tokens_total`, "output_tokens", ""},
+		{`bot_llm_cost_total.*currency="USD"`, "cost_usd", ""},
+		{`bot_llm_cost_total.*currency="EUR"`, "cost_eur", ""},
+		{`bot_tool_calls_total`, "tool_calls", ""},
+		{`bot_tool_calls_total.*error="[^"]`, "failed_tool_calls", ""},
+	} {
+		want := 0.0
+		for _, line := range regexp.MustCompile(`(?m)^`+c.series+`.* (\S+)$`).FindAllStringSubmatch(page.String(), -1) {
+			want += number(line[1])
+		}
+		require.Positive(t, want, c.series)
+		require.InEpsilon(t, want, sum(c.column, c.where), 1e-9, c)
+	}
+}

@@ -1,0 +1,118 @@
+package count
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"log/slog"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/prometheus/common/expfmt"
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/expose"
+	"github.com/bot-exporter/bot-exporter/exporter/simulate"
+)
+
+// BenchmarkFile compares the events of a file with the same ones in memory.
+func BenchmarkFile(b *testing.B) {
+	const n = 100_000
+	sim := simulate.New(simulate.Config{Seed: 1, Start: time.Unix(1_800_000_000, 0)})
+	var file bytes.Buffer
+	var stored []int64
+	var payloads [][]byte
+	for range n {
+		at, e := sim.Next()
+		stored, payloads = append(stored, at.UnixNano()), append(payloads, e.AppendJSON(nil, ""))
+		file.Write(append(simulate.AppendLine(nil, at, e, ""), '\n'))
+	}
+	cfg := exporter.Defaults()
+	b.Run("memory", func(b *testing.B) {
+		for b.Loop() {
+			set, decoder := collectors.New(cfg.KPIs), event.NewDecoder(cfg.Events)
+			var e event.Event
+			for i := range payloads {
+				require.NoError(b, decoder.Decode(nil, payloads[i], &e))
+				set.Fold(stored[i], &e, nil)
+			}
+		}
+		b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N)/n, "ns/event")
+	})
+	b.Run("file", func(b *testing.B) {
+		for b.Loop() {
+			read, err := File(cfg, collectors.New(cfg.KPIs), bytes.NewReader(file.Bytes()))
+			require.NoError(b, err)
+			require.EqualValues(b, n, read.Messages)
+		}
+		b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N)/n, "ns/event")
+	})
+}
+
+// trimmed is a stream whose first messages have expired, and whose last ones are deleted while it is read.
+type trimmed struct {
+	exporter.Source
+	left []exporter.Message
+	last uint64
+}
+
+func (s *trimmed) Open(context.Context, exporter.Position) (exporter.StreamInfo, error) {
+	return exporter.StreamInfo{First: s.left[0].Seq, Last: s.last, Pending: s.last - s.left[0].Seq + 1}, nil
+}
+
+func (s *trimmed) Next(ctx context.Context) (exporter.Batch, error) {
+	if len(s.left) == 0 {
+		<-ctx.Done()
+		return exporter.Batch{}, ctx.Err()
+	}
+	b := exporter.Batch{Messages: s.left, Pending: s.last - s.left[len(s.left)-1].Seq}
+	s.left = nil
+	return b, nil
+}
+
+func (s *trimmed) Ahead(context.Context, exporter.Position) (*exporter.Message, exporter.StreamInfo, error) {
+	return nil, exporter.StreamInfo{}, nil
+}
+
+func (*trimmed) Close() error { return nil }
+
+// What had expired before is no loss. What is deleted while it is read is one, and is not waited for.
+func TestTrimmedStream(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		cfg := exporter.Defaults()
+		set, log := collectors.New(cfg.KPIs), slog.New(slog.DiscardHandler)
+		from := &trimmed{last: 1_000_015}
+		for seq := range uint64(10) {
+			from.left = append(from.left, exporter.Message{Seq: 1_000_001 + seq, Time: time.Now().UnixNano(), Data: []byte("{}")})
+		}
+		_, err := Stream(t.Context(), cfg, set, from, log, func(done, all uint64) { require.LessOrEqual(t, done, all) })
+		require.NoError(t, err)
+		var text strings.Builder
+		require.NoError(t, expose.Of(set, set.Clock()).Render(&text, expose.Page{Format: expfmt.FmtText}))
+		require.Regexp(t, `(?m)^bot_events_rejected_total\{.* 10$`, text.String())
+		require.Regexp(t, `(?m)^bot_events_lost_total 5$`, text.String())
+	})
+}
+
+// broken is a stream that cannot be read after it was opened.
+type broken struct{ trimmed }
+
+func (*broken) Next(context.Context) (exporter.Batch, error) {
+	return exporter.Batch{}, errors.New("no route to host")
+}
+
+// One warning is enough, however often it tries: the last error is what the command ends with.
+func TestBrokenStream(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		cfg, log := exporter.Defaults(), &strings.Builder{}
+		from := &broken{trimmed{last: 1, left: []exporter.Message{{Seq: 1}}}}
+		_, err := Stream(t.Context(), cfg, collectors.New(cfg.KPIs), from, slog.New(slog.NewTextHandler(log, nil)), func(uint64, uint64) {})
+		require.ErrorContains(t, err, "no route to host")
+		require.Equal(t, 1, strings.Count(log.String(), "\n"), log)
+	})
+}

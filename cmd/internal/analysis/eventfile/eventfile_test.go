@@ -1,0 +1,297 @@
+package eventfile
+
+import (
+	"bytes"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"testing/iotest"
+	"time"
+
+	"github.com/go-json-experiment/json/jsontext"
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/simulate"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
+)
+
+func messages(t *testing.T, text string) (list []string) {
+	t.Helper()
+	require.NoError(t, Read(strings.NewReader(text), func(m Message) error {
+		list = append(list, fmt.Sprintf("%d %s", m.Line, m.Payload))
+		return nil
+	}))
+	return list
+}
+
+func TestForms(t *testing.T) {
+	for text, want := range map[string][]string{
+		"":                                    nil,
+		"\n \n\t\r\n":                         nil,
+		"{}\r\n\n{\"a\":1}":                   {"1 {}", `3 {"a":1}`},
+		"[{},{}]":                             {"1 {}", "1 {}"},
+		"[\n  {\n    \"a\": 1\n  },\n  {}\n]": {`2 {"a":1}`, "5 {}"},
+		"{\n\"a\": [1,\n {\"b\": \"}\\\"{\"}]}\n{}": {`1 {"a":[1,{"b":"}\"{"}]}`, "4 {}"},
+		"{}{}":                       {"1 {}", "1 {}"},
+		"{\n\"a\":[1]} {\"b\":2}":    {`1 {"a":[1]}`, `2 {"b":2}`},
+		"nonsense\n{}":               {"1 nonsense", "2 {}"},
+		"\"x\"\n5":                   {`1 "x"`, "2 5"},
+		"{\"a\": \"x\n{}":            {`1 {"a": "x`, "2 {}"},
+		"{\"a\":\n{\"specversion\"}": {`1 {"a":`, `2 {"specversion"}`},
+		"{\"a\": 1\n{\"b\": 2}":      {`1 {"a": 1`, `2 {"b": 2}`},
+		"{\"a\"":                     {`1 {"a"`},
+		"\uFEFF{}\n\uFEFF{}":         {"1 {}", "2 {}"}, // two files
+		"{}\x00{\"a\":1}\x00":        {"1 {}", `1 {"a":1}`},
+		"\uFEFF":                     nil,
+	} {
+		require.Equal(t, want, messages(t, text), "%q", text)
+	}
+}
+
+func TestHeaders(t *testing.T) {
+	block := base64.StdEncoding.EncodeToString([]byte("NATS/1.0\r\nce-id: 7\r\nX: a:b\r\n\r\n"))
+	data := base64.StdEncoding.EncodeToString([]byte(`{"bot":"b"}`))
+	for _, text := range []string{
+		`{"type":"io.nats.jetstream.api.v1.stream_msg_get_response","message":{"subject":"s","seq":3,"hdrs":"` + block + `","data":"` + data + `"}}`,
+		`{"subject":"s","seq":3,"hdrs":"` + block + `","data":"` + data + `"}`,
+		`{"subject":"s","headers":{"ce-id":"7","X":["a:b"]},"data":{"bot":"b"}}`,
+		`{"subject":"s","headers":{"ce-id":["7"],"X":"a:b"},"data":"{\"bot\":\"b\"}"}`,
+		`{"Subject":"s","Reply":"","Header":{"ce-id":["7"],"X":["a:b"]},"Data":"` + data + `","Sub":null}`,
+	} {
+		require.NoError(t, Read(strings.NewReader(text), func(m Message) error {
+			require.Equal(t, map[string][]string{"ce-id": {"7"}, "X": {"a:b"}}, m.Header, text)
+			require.Equal(t, `{"bot":"b"}`, string(m.Payload))
+			return nil
+		}))
+	}
+}
+
+func TestRepeatedHeader(t *testing.T) {
+	block := base64.StdEncoding.EncodeToString([]byte("NATS/1.0\r\nX: 1\r\nX: 2\r\n\r\n"))
+	require.NoError(t, Read(strings.NewReader(`{"hdrs":"`+block+`"}`), func(m Message) error {
+		require.Equal(t, map[string][]string{"X": {"1", "2"}}, m.Header)
+		return nil
+	}))
+}
+
+// Data is JSON, a text of JSON, or else base64 of anything.
+func TestPayload(t *testing.T) {
+	for data, want := range map[string]string{
+		`{"a":1}`: `{"a":1}`, `"{\"a\":1}"`: `{"a":1}`, `"eyJhIjoxfQ=="`: `{"a":1}`, `"1234"`: `1234`, `"bm8="`: `no`, `"no JSON"`: `no JSON`, `[1]`: `[1]`,
+	} {
+		require.Equal(t, []string{"1 " + want}, messages(t, `{"headers":{"a":"b"},"data":`+data+`}`))
+	}
+}
+
+// The API leaves out data that is empty: a tick has only a header.
+func TestNoPayload(t *testing.T) {
+	block := base64.StdEncoding.EncodeToString([]byte("NATS/1.0\r\nBot-Tick: 1\r\n\r\n"))
+	for _, text := range []string{`{"message":{"subject":"s","hdrs":"` + block + `"}}`, `{"headers":{"Bot-Tick":"1"}}`, `{"headers":{"Bot-Tick":"1"},"data":""}`} {
+		require.NoError(t, Read(strings.NewReader(text), func(m Message) error {
+			require.Equal(t, map[string][]string{"Bot-Tick": {"1"}}, m.Header)
+			require.Empty(t, m.Payload)
+			return nil
+		}))
+	}
+}
+
+// A message has the time at which it was stored, where the file knows it.
+func TestStored(t *testing.T) {
+	for text, want := range map[string]int64{
+		`{"specversion":"1.0","time":"1970-01-01T00:00:02Z"}`:                                           2,
+		`{"specversion":"1.0","time":"1970-01-01T00:00:02Z","storedtime":"1970-01-01T00:00:03Z"}`:       3,
+		`{"specversion":"1.0","time":"1970-01-01T00:00:02Z","storedtime":"soon"}`:                       2,
+		`{"specversion":"1.0","time":5}`:                                                                0,
+		`{"hdrs":"","headers":{},"data":{"time":"1970-01-01T00:00:02Z"},"time":"1970-01-01T00:00:04Z"}`: 4,
+		`{"message":{"data":"e30=","time":"1970-01-01T00:00:05Z"}}`:                                     5,
+		`{"headers":{},"data":{"time":"1970-01-01T00:00:02Z"}}`:                                         0,
+		`{"Reply":"$JS.ACK.BOT_EVENTS.c.1.5.5.7000000000.0","Header":null,"Data":"e30="}`:               7,
+		`{"Reply":"$JS.ACK.hub.ACCOUNT.BOT_EVENTS.c.1.5.5.8000000000.0","Header":null,"Data":"e30="}`:   8,
+		`{"Reply":"_INBOX.a.b","Header":null,"Data":"e30="}`:                                            0,
+		"{\n\"specversion\":\"1.0\",\n\"time\":\"1970-01-01T00:00:06Z\"}":                               6,
+		`{"specversion":"1.0","time":"1970-01-01T00:00:02Z","time":"1970-01-01T00:00:03Z"}`:             0,
+	} {
+		require.NoError(t, Read(strings.NewReader(text), func(m Message) error {
+			require.Equal(t, want*1e9, m.Stored, text)
+			return nil
+		}))
+	}
+}
+
+// A line may be longer than the buffer, and may come in pieces.
+func TestLongLines(t *testing.T) {
+	long := `{"a":"` + strings.Repeat("x", 3<<20) + `"}`
+	for _, in := range []io.Reader{strings.NewReader(long + "\n{}"), iotest.HalfReader(strings.NewReader(long + "\n{}"))} {
+		var list []string
+		require.NoError(t, Read(in, func(m Message) error { list = append(list, fmt.Sprint(m.Line, len(m.Payload))); return nil }))
+		require.Equal(t, []string{fmt.Sprint(1, len(long)), "2 2"}, list)
+	}
+	require.Equal(t, []string{`1 {"a":1}`, "2 {}"}, func() (list []string) {
+		require.NoError(t, Read(iotest.OneByteReader(strings.NewReader("{\"a\":1}\n{}")), func(m Message) error {
+			list = append(list, fmt.Sprintf("%d %s", m.Line, m.Payload))
+			return nil
+		}))
+		return list
+	}())
+}
+
+// A message is there as soon as its line is, while the writer of a pipe goes on.
+func TestPipe(t *testing.T) {
+	in, out := io.Pipe()
+	got := make(chan string)
+	go func() {
+		defer close(got)
+		_ = Read(in, func(m Message) error { got <- string(m.Payload); return nil })
+	}()
+	for _, line := range []string{`{"a":1}`, `{"a":{"b":2}}`} {
+		_, err := io.WriteString(out, line+"\n")
+		require.NoError(t, err)
+		require.Equal(t, line, <-got)
+	}
+	require.NoError(t, out.Close())
+	require.Empty(t, <-got)
+}
+
+// The same events are read from one line each, pretty-printed, and from an array.
+func TestFormsAreEqual(t *testing.T) {
+	sim := simulate.New(simulate.Config{Seed: 1, Start: time.Unix(1_800_000_000, 0)})
+	var lines, pretty, array bytes.Buffer
+	array.WriteString("[")
+	for i := range 2000 {
+		_, e := sim.Next()
+		v := jsontext.Value(e.AppendJSON(nil, ""))
+		fmt.Fprintf(&lines, "%s\n", v)
+		require.NoError(t, v.Indent())
+		fmt.Fprintf(&pretty, "%s\n", v)
+		if i > 0 {
+			array.WriteString(",")
+		}
+		array.Write(v)
+	}
+	array.WriteString("]")
+	read := func(in *bytes.Buffer) (list []string) {
+		require.NoError(t, Read(in, func(m Message) error { list = append(list, string(m.Payload)); return nil }))
+		return list
+	}
+	want := read(&lines)
+	require.Len(t, want, 2000)
+	require.Equal(t, want, read(&pretty))
+	require.Equal(t, want, read(&array))
+}
+
+func TestErrorsOfTheReader(t *testing.T) {
+	failed := errors.New("failed")
+	require.ErrorIs(t, Read(strings.NewReader("{}"), func(Message) error { return failed }), failed)
+}
+
+// Nothing of a file vanishes but blanks and what makes an array, and nothing panics. What is decoded on the way is what a decoder
+// makes of the messages.
+func FuzzRead(f *testing.F) {
+	for _, text := range []string{
+		"{}\n[{}]", "{\"a\n\":1}", "x", `{"headers":{},"data":1}`, typical, typical + ",\r\n\n" + typical + typical, `{"Header":{"Bot-Tick":"1"}}`,
+		strings.Replace(typical, `"c"`, `"c","storedtime":"x"`, 1), strings.Replace(typical, `}}`, `},"storedtime":"2026-03-02T08:00:01Z"}`, 1),
+		strings.Replace(typical, `}}`, `},"storedtime":"soon"}`, 1), strings.Replace(typical, `"data"`, `"storedtime":"2026-03-02T08:00:01Z","data"`, 1),
+	} {
+		f.Add(text)
+	}
+	type decoded struct {
+		stored int64
+		event  event.Event
+		reject event.Reject
+	}
+	copied := func(stored int64, e *event.Event, reject *event.Reject) decoded {
+		if reject != nil {
+			return decoded{stored: stored, reject: *reject}
+		}
+		return decoded{stored: stored, event: event.Event{Kind: e.Kind, ID: strings.Clone(e.ID), Time: e.Time, Chat: strings.Clone(e.Chat)}}
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		defer watchdog.Watch(text)()
+		last, decoder, clock := 0, event.NewDecoder(event.Config{}), Clock{}
+		var want, have []decoded
+		require.NoError(t, Read(strings.NewReader(text), func(m Message) error {
+			require.GreaterOrEqual(t, m.Line, last)
+			last = m.Line
+			var e event.Event
+			var reject *event.Reject
+			errors.As(decoder.Decode(m.Header, m.Payload, &e), &reject)
+			want = append(want, copied(clock.Stored(m, &e, reject), &e, reject))
+			return nil
+		}))
+		require.LessOrEqual(t, last, strings.Count(text, "\n")+1)
+		require.NoError(t, Decode(strings.NewReader(text), decoder, new(Clock), func(stored int64, e *event.Event, reject *event.Reject) {
+			have = append(have, copied(stored, e, reject))
+		}))
+		require.Equal(t, want, have)
+	})
+}
+
+// Long files take no more than their share of time, also where all is wrong.
+func TestLongFiles(t *testing.T) {
+	for _, text := range watchdog.Long(1<<20,
+		[3]string{"{", "\n", ""}, [3]string{"{\"a\":", "\n\n{\"a\":", ""}, [3]string{"", `{"message":`, ""}, [3]string{"", "{}", ""}, [3]string{"", "{", ""}, [3]string{"", "[", ""},
+		[3]string{"", "{}\n", ""}, [3]string{"", "{\n", ""}, [3]string{"", "\n", ""}, [3]string{"", "\xef\xbb\xbf", ""}, [3]string{"", "\xef", ""}, [3]string{`{"hdrs":"`, "QUFB", `"}`},
+	) {
+		done := watchdog.Watch(text)
+		require.NoError(t, Read(strings.NewReader(text), func(Message) error { return nil }))
+		done()
+	}
+	// Only JSON that ends is looked into.
+	const depth = 9000
+	defer watchdog.Watch("messages in each other")()
+	text := strings.Repeat(`{"message":`, depth) + "{}" + strings.Repeat("}", depth) + "\n"
+	require.Len(t, messages(t, strings.Repeat(text, 20)), 20)
+}
+
+const typical = `{"specversion":"1.0","id":"1","source":"/b","type":"bot.message.user","time":"2026-03-02T08:00:00Z","data":{"bot":"b","channel":"web","chat":"c","user":"u"}}`
+
+// doubts reads events with these times, in seconds; 0 is none.
+func doubts(seconds []float64) []string {
+	var c Clock
+	for _, s := range seconds {
+		c.Stored(Message{}, &event.Event{Kind: event.ChatEnded, HasTime: s != 0, Time: int64(s * float64(time.Second))}, nil)
+	}
+	return c.Doubts()
+}
+
+func TestOrder(t *testing.T) {
+	const unsorted = "the events are not in the order of their times, and count in the order of the file; sort it by time"
+	random := rand.New(rand.NewPCG(1, 2))
+	for _, n := range []int{5, 1000} { // a first try, and a busy bot
+		sorted := make([]float64, n)
+		for i := range sorted {
+			sorted[i] = 1e9 + 300*float64(i)/float64(n)
+		}
+		require.Empty(t, doubts(sorted))
+
+		newestFirst := slices.Clone(sorted)
+		slices.Reverse(newestFirst)
+		require.Equal(t, []string{unsorted}, doubts(newestFirst))
+
+		shuffled := slices.Clone(sorted)
+		random.Shuffle(n, func(i, j int) { shuffled[i], shuffled[j] = shuffled[j], shuffled[i] })
+		require.Equal(t, []string{unsorted}, doubts(shuffled))
+
+		delayed := slices.Clone(sorted) // by networks and batches
+		for i := range delayed {
+			delayed[i] -= 10 * random.Float64()
+		}
+		require.Empty(t, doubts(delayed))
+	}
+	require.Equal(t, []string{"1 events are more than an hour older than one before them, and count as if they had come then; sort the file by time"},
+		doubts([]float64{9000, 9001, 9002, 5000, 9003}))
+	require.Contains(t, doubts([]float64{1000, 9000, 5000, 5401, 9001})[0], "1 events are more than an hour older")
+}
+
+func TestWithoutTime(t *testing.T) {
+	require.Equal(t, []string{"no event has a time, so no period has any of them; give each event its time"}, doubts([]float64{0, 0}))
+	require.Equal(t, []string{"events without a time: 2 of 4; they count as of the one before them; give each event its time"}, doubts([]float64{5, 0, 0, 6}))
+	require.Equal(t, []string{"events without a time: 3 of 4; they count as of the one before them, and those before the first time (2) in no period; give each event its time"},
+		doubts([]float64{0, 0, 6, 0}))
+}

@@ -1,0 +1,115 @@
+package verdict
+
+import (
+	"flag"
+	"fmt"
+	"math"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
+	"github.com/bot-exporter/bot-exporter/collectors/session"
+)
+
+var update = flag.Bool("update", false, "rewrite the answers in testdata")
+
+// What the KPIs make of a chat, and what kind of chat it is.
+func TestAdd(t *testing.T) {
+	for _, c := range []struct {
+		outcome        session.Outcome
+		requests, vote int64
+		want           string
+	}{
+		{session.Contained, 0, 0, "1 0 NaN"},
+		{session.Resolved, 0, 5, "1 0 5"},
+		{session.Transferred, 0, 1, "1 0 1"},
+		{session.Abandoned, 0, 0, "0 0 NaN"},
+		{session.Escalated, 2, 0, "0 1 NaN"},
+		{session.Unengaged, 0, 3, "NaN 0 3"},
+	} {
+		r := &chats.Row{Begun: chats.Begun{Person: 7}, End: session.Chat{Started: true, Outcome: c.outcome}}
+		r.Names = [len(r.Names)]string{chats.Bot: "shop", chats.Channel: "web", chats.Language: "en; de", chats.Topic: "returns; refund"}
+		r.Numbers[chats.Requests], r.Numbers[chats.CSAT] = c.requests, c.vote
+		s := &Sides{}
+		s.Add(1, r)
+		require.Empty(t, s[0])
+		in := s[1][0]
+		require.Equal(t, c.want, strings.Trim(fmt.Sprint(in.values), "[]"), c.outcome)
+		require.EqualValues(t, 7, in.person)
+		require.Equal(t, kind{"web", "en", "returns", "shop"}, in.kind)
+	}
+}
+
+// Of the kinds of chats that became more or less common, the three are told that did so most.
+func TestMix(t *testing.T) {
+	s := &Sides{}
+	for i := range 200 {
+		old, now := &chats.Row{}, &chats.Row{}
+		old.Names[chats.Channel], now.Names[chats.Channel] = "web", "sms"
+		old.Names[chats.Language], now.Names[chats.Language] = "en", []string{"en", "de"}[i%2]
+		old.Names[chats.Topic], now.Names[chats.Topic] = "returns", []string{"returns", "returns", "returns", "refund"}[i%4]
+		s.Add(0, old)
+		s.Add(1, now)
+	}
+	require.Equal(t, []Moved{{"channel sms", 0, 1}, {"channel web", 1, 0}, {"language de", 0, 0.5}}, s.mix())
+}
+
+// The margin of a difference of shares is that of the textbook, at 98.7 %: one of three KPIs seems to have changed in 4 % of cases.
+func TestMargin(t *testing.T) {
+	s := &Sides{}
+	for side, contained := range []int{180, 160} {
+		for i := range 200 {
+			r := &chats.Row{Begun: chats.Begun{Person: uint64(i + 1)}, End: session.Chat{Started: true, Outcome: session.Contained}} //nolint:gosec // small
+			if i >= contained {
+				r.End.Outcome = session.Abandoned
+			}
+			s.Add(side, r)
+		}
+	}
+	a := s.Compare(false)
+	require.Equal(t, "worse", a.Verdict)
+	require.InDelta(t, -0.1, a.KPIs[0].Difference, 1e-9)
+	require.InEpsilon(t, 2.475*math.Sqrt(0.9*0.1/200+0.8*0.2/200), a.KPIs[0].Margin, 0.01)
+}
+
+// All of an answer is right, for bots that got worse, better or neither, with many chats and with few.
+func TestAnswers(t *testing.T) {
+	var text strings.Builder
+	for seed, c := range []struct {
+		name     string
+		old, new int
+		lost     [2]float64
+		campaign float64
+	}{
+		{name: "nothing changed", old: 3000, new: 2500},
+		{name: "a sixth is lost", old: 3000, new: 3000, lost: [2]float64{0, 0.17}},
+		{name: "a tenth is won", old: 3000, new: 3000, lost: [2]float64{0.1, 0}},
+		{name: "half is lost, of few", old: 300, new: 80, lost: [2]float64{0, 0.5}},
+		{name: "few chats", old: 400, new: 300},
+		{name: "hardly any", old: 400, new: 20},
+		{name: "a campaign", old: 2000, new: 2000, campaign: 3},
+	} {
+		w, s := newWorld(uint64(seed)), &Sides{}
+		w.day(s, 0, c.old, w.common, c.lost[0])
+		common := w.common
+		common[2] += c.campaign
+		w.day(s, 1, c.new, common, c.lost[1])
+		a := s.Compare(true)
+		fmt.Fprintf(&text, "# %s: %s\n%d and %d chats, %d more needed\n", c.name, a.Verdict, a.Old, a.New, a.More)
+		for _, k := range a.KPIs {
+			fmt.Fprintf(&text, "%s: from %.3f to %.3f, by %.3f ± %.3f: %s\n", k.Name, k.Old, k.New, k.Difference, k.Margin, k.Says)
+		}
+		for _, m := range a.Moved {
+			fmt.Fprintf(&text, "%s: from %.3f to %.3f of the chats\n", m.What, m.Old, m.New)
+		}
+	}
+	if *update {
+		require.NoError(t, os.WriteFile("testdata/answers.txt", []byte(text.String()), 0o644)) //nolint:gosec // no secret
+	}
+	want, err := os.ReadFile("testdata/answers.txt")
+	require.NoError(t, err)
+	require.Equal(t, string(want), text.String())
+}

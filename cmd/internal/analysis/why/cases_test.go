@@ -1,0 +1,149 @@
+package why
+
+import (
+	"flag"
+	"fmt"
+	"math"
+	"os"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"golang.org/x/tools/txtar"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/scenario"
+)
+
+var update = flag.Bool("update", false, "rewrite the answers in testdata")
+
+// Each question finds its cases, judges them, and knows what took part.
+func TestCases(t *testing.T) {
+	const file = "testdata/cases.txtar"
+	a, err := txtar.ParseFile(file)
+	require.NoError(t, err)
+	have := &txtar.Archive{Comment: a.Comment, Files: a.Files[:1:1]}
+	for i := range questions {
+		c, set := New(&questions[i], collectors.Defaults())
+		scenario.Fold(t, set, string(a.Files[0].Data))
+		var text strings.Builder
+		for _, is := range c.judged(math.MaxInt64) {
+			var with []string
+			for _, n := range is.with {
+				with = append(with, c.Things[n].String())
+			}
+			fmt.Fprintf(&text, "%s %s %s: %s\n", map[bool]string{true: "-", false: "+"}[is.bad], time.Unix(0, is.at).UTC().Format(time.TimeOnly), is.ID,
+				strings.Join(with, ", "))
+		}
+		have.Files = append(have.Files, txtar.File{Name: questions[i].names[0] + ": " + questions[i].String(), Data: []byte(text.String())})
+	}
+	if *update {
+		require.NoError(t, os.WriteFile(file, txtar.Format(have), 0o644)) //nolint:gosec // no secret
+		return
+	}
+	require.Equal(t, string(txtar.Format(a)), string(txtar.Format(have)))
+}
+
+// The release nearest to a moment is named, up to an hour away on either side.
+func TestReleased(t *testing.T) {
+	at := func(minutes int) time.Time { return scenario.Start.Add(time.Duration(minutes) * time.Minute) }
+	c := &Cases{Reader: &chats.Reader{Releases: []chats.Release{{Bot: "a", At: at(0)}, {Bot: "b", At: at(50)}, {Bot: "c", At: at(200)}}}}
+	for minute, want := range map[int]string{-61: "", -60: "a", 20: "a", 26: "b", 110: "b", 111: "", 139: "", 140: "c", 260: "c", 261: ""} {
+		have := ""
+		if r := c.Released(at(minute)); r != nil {
+			have = r.Bot
+		}
+		require.Equal(t, want, have, minute)
+	}
+}
+
+// What became more common is told with how many cases there usually are; a new thing has none before.
+func TestCompare(t *testing.T) {
+	things := []chats.Thing{{}, {Aspect: chats.Device, Name: "desktop"}, {Aspect: chats.Device, Name: "mobile"}, {Aspect: chats.Device, Name: "tv"}}
+	every := []int{0, 25, 3, 1} // one in so many goes wrong, by thing
+	var cases []sampled
+	seen := map[uint32]int{}
+	// add adds cases a minute apart, five of a person. At a tv, people are unknown, and chats have two. So many of twenty have a thing, and the others a desktop.
+	add := func(n int, thing uint32, of int) {
+		for i := range n {
+			with, id := uint32(1), len(cases)
+			if i%20 < of {
+				with = thing
+			}
+			seen[with]++
+			person, chat := uint64(1+id/5), id //nolint:gosec // small
+			if with == 3 {
+				person, chat = 0, id-id%2
+			}
+			cases = append(cases, sampled{
+				&chats.Chat{ID: strconv.Itoa(chat), Person: person}, int64(id) * int64(time.Minute), seen[with]%every[with] == 0, []uint32{with},
+			})
+		}
+	}
+	const old = 1000
+	add(old, 2, 3)
+	before := Share{34 + 50, old}
+	add(200, 2, 15)
+	from, until := time.Unix(0, cases[old].at), time.Unix(0, cases[len(cases)-1].at)
+	require.Equal(t, Answer{
+		Since: from, Until: until, Now: Share{2 + 50, 200}, Before: before, Chats: []string{"1199", "1194"},
+		Causes: []Cause{{Things: []string{"device mobile"}, Share: Share{50, 150}, Before: Share{50, 150}, Usual: 30, Chats: []string{"1194", "1188"}}},
+	}, newSample(cases, things).compare(from, until))
+
+	cases = cases[:old]
+	add(40, 3, 10)
+	answer := newSample(cases, things).compare(from, until)
+	require.Equal(t, before, answer.Before)
+	require.Equal(t, []Cause{{Things: []string{"device tv"}, Share: Share{20, 20}, Chats: []string{"1028", "1026"}}}, answer.Causes)
+
+	cases = cases[:old]
+	add(20, 3, least-1)
+	answer = newSample(cases, things).compare(from, until)
+	require.Nil(t, answer.Causes[0].Things, "of so few, nobody knows")
+
+	cases, every[1] = cases[:old], 3
+	add(600, 2, 2)
+	answer = newSample(cases, things).compare(from, until)
+	require.Equal(t, []string{"device desktop"}, answer.Causes[0].Things, "also where nine in ten have it")
+}
+
+// The error of a tool says more than the tool, though a few calls went wrong without it.
+func TestError(t *testing.T) {
+	things := []chats.Thing{{}, {Aspect: chats.Tool, Name: "crm"}, {Aspect: chats.Tool, Name: "crm", Error: "503"}}
+	const old = 1000
+	var cases []sampled
+	for i := range old + 200 {
+		in := sampled{&chats.Chat{Person: uint64(i + 1)}, int64(i) * int64(time.Minute), i%25 == 0, nil} //nolint:gosec // small
+		if i%20 < 8 {
+			in.with = []uint32{1}
+		}
+		if i >= old && i%20 < 8 {
+			in.bad = true
+		}
+		if i >= old && i%20 < 7 {
+			in.with = []uint32{1, 2}
+		}
+		cases = append(cases, in)
+	}
+	require.Equal(t, []string{"tool crm: 503"}, newSample(cases, things).compare(time.Unix(0, cases[old].at), time.Time{}).Causes[0].Things)
+}
+
+// Two things are named together where neither alone goes with the trouble.
+func TestPair(t *testing.T) {
+	things := []chats.Thing{{}, {Aspect: chats.Channel, Name: "web"}, {Aspect: chats.Channel, Name: "sms"}, {Aspect: chats.Model, Name: "a"}, {Aspect: chats.Model, Name: "b"}}
+	const old = 2000
+	var cases []sampled
+	for i := range old + 400 {
+		channel, model := uint32(1+i%2), uint32(3+i/2%2) //nolint:gosec // small
+		broken := i >= old && channel == 2 && model == 4
+		cases = append(cases, sampled{&chats.Chat{Person: uint64(i + 1)}, int64(i) * int64(time.Minute), broken || i%21 == 0, []uint32{channel, model}}) //nolint:gosec // small
+	}
+	answer := newSample(cases, things).compare(time.Time{}, time.Time{})
+	require.Equal(t, [][]string{{"model b", "channel sms"}}, [][]string{answer.Causes[0].Things})
+	require.Len(t, answer.Causes, 1)
+	require.Equal(t, Share{100, 100}, answer.Causes[0].Share)
+	require.Equal(t, time.Unix(0, cases[old+3].at), answer.Since, "the first of them")
+}

@@ -1,0 +1,35 @@
+package catalog
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
+)
+
+// Each list of values and buckets stands there once, with all that have it.
+func TestOf(t *testing.T) {
+	hour := metric.OneOf("hour", "00", "01", "02", "03", "04", "05")
+	modules := []*collectors.Module{
+		{Name: "first", Defs: []*metric.Def{
+			metric.Counter("a_total", "Counts a.", hour, metric.OneOf("way", "in", "out"), metric.Open("name", 7, "")),
+			metric.Histogram("b_seconds", "Time of b.", []float64{0.5, 1, 20}, metric.OneOf("side", "in", "out")),
+		}},
+		{Name: "second", Defs: []*metric.Def{
+			metric.Gauge("c", "Shows c.", metric.OneOf("way", "up"), metric.Open("key", 7, "")),
+			metric.Histogram("d_seconds", "Time of d.", []float64{0.5, 1, 20}, hour),
+		}},
+	}
+	const metrics = "## first\n\n" +
+		"* `a_total{bot,channel,hour,way,name}`: Counts a.\n* `b_seconds{bot,channel,side}`, histogram: Time of b.\n\n" +
+		"## second\n\n" +
+		"* `c{bot,channel,way,key}`, gauge: Shows c.\n* `d_seconds{bot,channel,hour}`, histogram: Time of d.\n\n" +
+		"## Values of labels\n\n"
+	require.Equal(t, metrics+
+		"* `hour`: `00` to `05`\n* `way` of `a_total`, `side`: `in` `out`\n* `way` of `c`: `up`\n", of(modules, false))
+	require.Equal(t, metrics+
+		"* `bot`: the first 100\n* `channel`: the first 20\n* `hour`: `00` to `05`\n* `way` of `a_total`, `side`: `in` `out`\n"+
+		"* `name`, `key`: the first 7\n* `way` of `c`: `up`\n\n## Buckets\n\n* `b_seconds`, `d_seconds`: 0.5 1 20\n", of(modules, true))
+}
