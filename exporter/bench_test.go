@@ -10,34 +10,35 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // stored makes up messages as the broker would deliver them.
-func stored(n int) []Message {
+func stored(n int) []stream.Message {
 	sim := simulate.New(simulate.Config{Seed: 1, Start: time.Unix(1_800_000_000, 0)})
-	list := make([]Message, n)
+	list := make([]stream.Message, n)
 	for i := range list {
 		at, e := sim.Next()
-		list[i] = Message{Seq: uint64(i + 1), Time: at.UnixNano(), Data: e.AppendJSON(nil, "")}
+		list[i] = stream.Message{Seq: uint64(i + 1), Time: at.UnixNano(), Data: e.AppendJSON(nil, "")}
 	}
 	return list
 }
 
 // memory is a stream whose messages are at hand.
 type memory struct {
-	Source
-	left []Message
+	stream.Source
+	left []stream.Message
 }
 
-func (m *memory) Open(context.Context, Position) (StreamInfo, error) {
-	return StreamInfo{First: 1, Last: uint64(len(m.left)), Pending: uint64(len(m.left))}, nil
+func (m *memory) Open(context.Context, stream.Position) (stream.Info, error) {
+	return stream.Info{First: 1, Last: uint64(len(m.left)), Pending: uint64(len(m.left))}, nil
 }
 
-func (m *memory) Ahead(context.Context, Position) (*Message, StreamInfo, error) {
-	return nil, StreamInfo{}, io.EOF
+func (m *memory) Ahead(context.Context, stream.Position) (*stream.Message, stream.Info, error) {
+	return nil, stream.Info{}, io.EOF
 }
 
-func (m *memory) Next(context.Context) (b Batch, err error) {
+func (m *memory) Next(context.Context) (b stream.Batch, err error) {
 	b.Messages = m.left[:min(len(m.left), 512)]
 	if m.left = m.left[len(b.Messages):]; len(b.Messages) == 0 {
 		return b, io.EOF

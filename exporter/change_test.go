@@ -13,6 +13,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/reference"
 )
 
@@ -59,9 +60,9 @@ var changes = map[string][2]string{
 // TestSettingsChange changes each setting up, down and back while messages arrive, after crashes that leave nothing but an
 // old checkpoint and the mark. No page shows a lower counter than the one before.
 func TestSettingsChange(t *testing.T) {
-	var all []Message
+	var all []stream.Message
 	for i, m := range reference.Messages(reference.Stories(1, 1000)) {
-		all = append(all, Message{Seq: uint64(i + 1), Time: m.Stored.UnixNano(), Header: m.Header, Data: m.Payload})
+		all = append(all, stream.Message{Seq: uint64(i + 1), Time: m.Stored.UnixNano(), Header: m.Header, Data: m.Payload})
 	}
 	for i, s := range settings {
 		if s.live || testing.Short() && i%4 > 0 {

@@ -6,17 +6,18 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // Checkpoint is the state together with the position that led to it. Both are written, or neither.
 type Checkpoint struct {
-	Position
+	stream.Position
 	Fingerprint string // of the settings that affect the numbers
 	KeyID       string // names the key of the pseudonyms without revealing it
 
-	History []Applied // some of the messages applied, oldest first: where the stream differs from them, the broker lost its tail
-	Gate    uint64    // sequence up to which nothing may be shown, because pages showed as many messages before the stream lost some
-	Lost    uint64    // messages that were applied or shown before the broker lost them
+	History []stream.Applied // some of the messages applied, oldest first: where the stream differs from them, the broker lost its tail
+	Gate    uint64           // sequence up to which nothing may be shown, because pages showed as many messages before the stream lost some
+	Lost    uint64           // messages that were applied or shown before the broker lost them
 
 	Sections []codec.Section         // for Save to write
 	Raw      []collectors.RawSection // read by Load
@@ -64,10 +65,10 @@ type Store interface {
 	Save(*Checkpoint) error
 	// Shown returns the position of the last page, of the message only sequence and count; zero when there was none.
 	// After a power cut it may be older, or damaged, which is an error.
-	Shown() (Position, error)
+	Shown() (stream.Position, error)
 	// SetShown replaces it so that it survives the end of the process. It runs for every page, so it must not wait for the
 	// disk.
-	SetShown(Position) error
+	SetShown(stream.Position) error
 	// Close releases the storage for another process.
 	Close() error
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 func often(c *Config) { c.CheckpointInterval = 3 * time.Millisecond }
@@ -49,7 +50,7 @@ func TestWhenCheckpointsAreMade(t *testing.T) {
 	require.NoError(t, r.close())
 	require.Equal(t, tries, store.attempts(), "nothing changed")
 	require.EqualValues(t, store.newest().Size, size, "of the checkpoint that was restored")
-	b.publish(Message{Seq: 5001, Time: all[4999].Time, Data: []byte("{")})
+	b.publish(stream.Message{Seq: 5001, Time: all[4999].Time, Data: []byte("{")})
 	r = run(t, quick(often), b, store)
 	saved(5001)
 }

@@ -4,11 +4,12 @@ import (
 	"slices"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // decoded is a batch with what its messages mean by some settings. It is used again for later batches.
 type decoded struct {
-	Batch
+	stream.Batch
 	by       *event.Config
 	decoder  *event.Decoder
 	meanings []meaning // of each message; undefined for one to skip

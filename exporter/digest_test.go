@@ -11,10 +11,11 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // digesting is an engine with its marks closer together than usual, and none left out for its pace.
-func digesting(t *testing.T, every uint64, source Source, store Store) *running {
+func digesting(t *testing.T, every uint64, source stream.Source, store Store) *running {
 	t.Helper()
 	return runWith(t, quick(often), source, store, func(e *Engine) { e.digests.every, e.digests.restFactor = every, 0 })
 }

@@ -5,15 +5,17 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // divergence searches for the point where the stream departs from the messages applied.
 type divergence struct {
-	source  Source
-	at      Position
-	applied []Applied  // as far as they are known, oldest first
-	info    StreamInfo // as last seen
-	common  Applied    // last message in both
+	source  stream.Source
+	at      stream.Position
+	applied []stream.Applied // as far as they are known, oldest first
+	info    stream.Info      // as last seen
+	common  stream.Applied   // last message in both
 }
 
 // lost returns how many of the messages applied the stream no longer has.
@@ -69,7 +71,7 @@ func (d *divergence) probe(ctx context.Context, lo, hi int, missing map[int]bool
 }
 
 // newest compares the newest known message that the stream still has; the verdict is gone if there is none.
-func (d *divergence) newest(ctx context.Context) (Applied, verdict, error) {
+func (d *divergence) newest(ctx context.Context) (stream.Applied, verdict, error) {
 	for _, k := range slices.Backward(d.applied) {
 		if k.Seq < d.info.First { // and so are older ones
 			break
@@ -78,10 +80,10 @@ func (d *divergence) newest(ctx context.Context) (Applied, verdict, error) {
 			return k, v, err
 		}
 	}
-	return Applied{}, gone, nil
+	return stream.Applied{}, gone, nil
 }
 
-func (d *divergence) compare(ctx context.Context, k Applied) (verdict, error) {
+func (d *divergence) compare(ctx context.Context, k stream.Applied) (verdict, error) {
 	m, err := d.next(ctx, k.Seq-1)
 	switch {
 	case err != nil:
@@ -95,7 +97,7 @@ func (d *divergence) compare(ctx context.Context, k Applied) (verdict, error) {
 }
 
 // next returns the first message after a sequence.
-func (d *divergence) next(ctx context.Context, seq uint64) (m *Message, err error) {
+func (d *divergence) next(ctx context.Context, seq uint64) (m *stream.Message, err error) {
 	at := d.at
 	at.Seq = seq
 	m, d.info, err = d.source.Ahead(ctx, at)
@@ -116,9 +118,9 @@ func (d *divergence) settle(ctx context.Context, lo, hi int) error {
 
 // narrow finds the last common message between two known ones by stored time: anything stored later than every message
 // applied is new. If the broker's clock went back, a new message would look old; where that can be seen, it is an error.
-func (d *divergence) narrow(ctx context.Context, lo, hi Applied) error {
+func (d *divergence) narrow(ctx context.Context, lo, hi stream.Applied) error {
 	newest := d.applied[len(d.applied)-1].Time
-	back := func(m *Message) error {
+	back := func(m *stream.Message) error {
 		return unrelated{fmt.Errorf("between messages %d and %d the stored times go back, at message %d to %s", lo.Seq, hi.Seq, m.Seq,
 			time.Unix(0, m.Time).UTC())}
 	}
@@ -141,7 +143,7 @@ func (d *divergence) narrow(ctx context.Context, lo, hi Applied) error {
 		case m.Time < common.Time:
 			return back(m)
 		default:
-			common = NewApplied(m, lo.Count+m.Seq-lo.Seq)
+			common = stream.NewApplied(m, lo.Count+m.Seq-lo.Seq)
 		}
 	}
 	d.common = common

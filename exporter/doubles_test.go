@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // An assistant is named once when users' messages of a chat come both from traces and as events, and for as long as that goes on.
@@ -25,7 +26,7 @@ func TestDoubles(t *testing.T) {
 		e := event.Event{
 			Kind: event.MessageUser, ID: fmt.Sprint(seq), Source: source, Bot: bot, Channel: "web", Chat: chat, User: "u-" + chat,
 		}
-		b.publish(Message{Seq: seq, Time: start.Add(after).UnixNano(), Data: e.AppendJSON(nil, "")})
+		b.publish(stream.Message{Seq: seq, Time: start.Add(after).UnixNano(), Data: e.AppendJSON(nil, "")})
 		r.live(seq)
 	}
 	says("/bots/shop", "shop", "c-1", 0)

@@ -10,13 +10,14 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // Engine owns the state. It folds the messages of a source into it, keeps checkpoints, and lets scrapes read it between
 // two batches.
 type Engine struct {
 	cfg          Config
-	source       Source // since Run
+	source       stream.Source // since Run
 	store        Store
 	log          *slog.Logger
 	metrics      *selfMetrics
@@ -37,7 +38,7 @@ type Engine struct {
 	changing    bool       // the configured settings are others, and not in force
 	kept        bool       // a checkpoint says since when the settings hold
 	set         *collectors.Set
-	position    Position
+	position    stream.Position
 	history     history
 	rejects     rejects
 	doubles     doubles
@@ -145,7 +146,7 @@ func (e *Engine) fold(b *decoded) {
 	e.metrics.fold.Observe(time.Since(start).Seconds())
 }
 
-func (e *Engine) apply(m *Message, is *meaning) {
+func (e *Engine) apply(m *stream.Message, is *meaning) {
 	counted := false
 	if !m.Skip {
 		if is.reject != nil {
@@ -165,12 +166,12 @@ func (e *Engine) apply(m *Message, is *meaning) {
 	if !counted && e.owed() > 0 && m.Seq > e.status.shown {
 		e.gate++ // only an event takes the place of one that was shown
 	}
-	e.position.Applied = NewApplied(m, e.history.count+1)
+	e.position.Applied = stream.NewApplied(m, e.history.count+1)
 	e.history.add(e.position.Applied)
 }
 
 // Position returns the position of the last message applied.
-func (e *Engine) Position() Position {
+func (e *Engine) Position() stream.Position {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return e.position

@@ -15,6 +15,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 	"github.com/bot-exporter/bot-exporter/exporter/partition"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // No KPI is shown, and the exporter is not ready, until everything that was stored before the start is applied.
@@ -295,7 +296,7 @@ func TestRejectsLogged(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r, log := rejects{}, &strings.Builder{}
 		for i := range uint64(7) {
-			r.add(&Message{}, event.Reject{Refused: i}, slog.New(slog.NewTextHandler(log, nil)))
+			r.add(&stream.Message{}, event.Reject{Refused: i}, slog.New(slog.NewTextHandler(log, nil)))
 			time.Sleep(rejectLogged / 3)
 		}
 		require.Regexp(t, `^.*not_logged=0\n.*not_logged=2\n.*not_logged=2\n$`, log)
@@ -306,9 +307,9 @@ func TestRejectsLogged(t *testing.T) {
 func TestWhatLooksFind(t *testing.T) {
 	r := run(t, quick(), newBroker(nil), &shelf{})
 	for _, settings := range [][]string{{"mirror", "origin", "origin", "max_age"}, {"max_age", "origin", "subjects"}, {"max_age"}, {"origin"}} {
-		var list []Advice
+		var list []stream.Advice
 		for _, s := range settings {
-			list = append(list, Advice{s, "because"})
+			list = append(list, stream.Advice{s, "because"})
 		}
 		r.Advise(list)
 		for _, s := range []string{"mirror", "origin", "subjects"} {
@@ -342,7 +343,7 @@ func TestStalledClock(t *testing.T) {
 func TestLastEventIsNoTick(t *testing.T) {
 	all := stored(1)
 	at := all[0].Time
-	b := newBroker(append(all, Message{Seq: 2, Time: at + 60e9, Header: map[string][]string{event.TickHeader: {"2027-01-15T08:01:00Z"}}}))
+	b := newBroker(append(all, stream.Message{Seq: 2, Time: at + 60e9, Header: map[string][]string{event.TickHeader: {"2027-01-15T08:01:00Z"}}}))
 	r := run(t, quick(), b, &shelf{})
 	r.live(2)
 	s := r.Status()

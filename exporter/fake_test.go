@@ -10,6 +10,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // broker is a stream in memory, and the source that reads it.
@@ -18,7 +19,7 @@ type broker struct {
 	changed  chan struct{} // closed at each change
 	created  time.Time
 	first    uint64
-	messages []Message
+	messages []stream.Message
 	hold     uint64 // no message after it is delivered; 0 for no limit
 	end      uint64 // last sequence when nothing is left after the last message, or nothing for us
 	lags     bool   // the consumer's server knows of no message after hold
@@ -37,12 +38,12 @@ type broker struct {
 	cursor  uint64 // of the consumer: the last sequence delivered
 	opened  int
 	checks  int
-	opens   []Position
+	opens   []stream.Position
 	batch   int // most messages of a batch
 	serving bool
 }
 
-func newBroker(messages []Message) *broker {
+func newBroker(messages []stream.Message) *broker {
 	return &broker{changed: make(chan struct{}), created: time.Unix(1_700_000_000, 1), first: 1, messages: messages, batch: 100, replicas: 1}
 }
 
@@ -55,12 +56,12 @@ func (b *broker) change(f func(b *broker)) {
 	b.changed = make(chan struct{})
 }
 
-func (b *broker) publish(m ...Message) {
+func (b *broker) publish(m ...stream.Message) {
 	b.change(func(b *broker) { b.messages = append(b.messages, m...) })
 }
 
 // recreate replaces the stream by another one of the same name.
-func (b *broker) recreate(messages []Message) {
+func (b *broker) recreate(messages []stream.Message) {
 	b.change(func(b *broker) {
 		b.created, b.messages, b.first, b.gone = b.created.Add(time.Hour), messages, 1, false
 		b.orphan = true
@@ -74,34 +75,34 @@ func (b *broker) last() uint64 {
 	return max(b.end, b.messages[len(b.messages)-1].Seq)
 }
 
-func (b *broker) verify(at Position) (StreamInfo, error) {
+func (b *broker) verify(at stream.Position) (stream.Info, error) {
 	switch {
 	case b.openErr != nil:
-		return StreamInfo{}, b.openErr
+		return stream.Info{}, b.openErr
 	case b.gone:
-		return StreamInfo{}, ErrNoStream
+		return stream.Info{}, stream.ErrNoStream
 	}
-	info := StreamInfo{Name: "TEST", Created: b.created, First: b.first, Last: b.last(), Filter: b.filter, Subjects: b.filter, Replicas: b.replicas}
-	info.Gone = at.Seq > 0 && !slices.ContainsFunc(b.messages, func(m Message) bool { return m.Seq == at.Seq })
+	info := stream.Info{Name: "TEST", Created: b.created, First: b.first, Last: b.last(), Filter: b.filter, Subjects: b.filter, Replicas: b.replicas}
+	info.Gone = at.Seq > 0 && !slices.ContainsFunc(b.messages, func(m stream.Message) bool { return m.Seq == at.Seq })
 	for _, m := range b.messages {
 		if m.Seq > at.Seq && (!b.lags || m.Seq <= b.hold) {
 			info.Pending++
 		}
 		if m.Seq == at.Seq && !at.Created.IsZero() && at.Created.Equal(b.created) && !at.Is(&m) {
-			return info, &Mismatch{Field: "anchor", Want: "one", Have: "another"}
+			return info, &stream.Mismatch{Field: "anchor", Want: "one", Have: "another"}
 		}
 	}
 	switch {
 	case at.Created.IsZero():
 	case !at.Created.Equal(b.created):
-		return info, &Mismatch{Field: "created", Want: at.Created.String(), Have: b.created.String()}
+		return info, &stream.Mismatch{Field: "created", Want: at.Created.String(), Have: b.created.String()}
 	case at.Seq > b.last():
-		return info, &Mismatch{Field: "last_sequence", Want: fmt.Sprint(at.Seq), Have: fmt.Sprint(b.last())}
+		return info, &stream.Mismatch{Field: "last_sequence", Want: fmt.Sprint(at.Seq), Have: fmt.Sprint(b.last())}
 	}
 	return info, nil
 }
 
-func (b *broker) Open(_ context.Context, at Position) (StreamInfo, error) {
+func (b *broker) Open(_ context.Context, at stream.Position) (stream.Info, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.opens = append(b.opens, at)
@@ -112,7 +113,7 @@ func (b *broker) Open(_ context.Context, at Position) (StreamInfo, error) {
 	return info, err
 }
 
-func (b *broker) Check(_ context.Context, at Position) (StreamInfo, error) {
+func (b *broker) Check(_ context.Context, at stream.Position) (stream.Info, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.checks++
@@ -120,16 +121,16 @@ func (b *broker) Check(_ context.Context, at Position) (StreamInfo, error) {
 }
 
 // Ahead answers as the leader does: also for what the consumer's server does not have yet.
-func (b *broker) Ahead(_ context.Context, at Position) (*Message, StreamInfo, error) {
+func (b *broker) Ahead(_ context.Context, at stream.Position) (*stream.Message, stream.Info, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.asked++
-	info := StreamInfo{Name: "TEST", Created: b.created, First: b.first, Last: b.last(), Replicas: b.replicas}
+	info := stream.Info{Name: "TEST", Created: b.created, First: b.first, Last: b.last(), Replicas: b.replicas}
 	switch {
 	case b.askErr != nil:
 		return nil, info, b.askErr
 	case !at.Created.IsZero() && !at.Created.Equal(b.created):
-		return nil, info, &Mismatch{Field: "created", Want: at.Created.String(), Have: b.created.String()}
+		return nil, info, &stream.Mismatch{Field: "created", Want: at.Created.String(), Have: b.created.String()}
 	}
 	for _, m := range b.messages {
 		if m.Seq > at.Seq {
@@ -139,7 +140,7 @@ func (b *broker) Ahead(_ context.Context, at Position) (*Message, StreamInfo, er
 	return nil, info, nil
 }
 
-func (b *broker) Next(ctx context.Context) (Batch, error) {
+func (b *broker) Next(ctx context.Context) (stream.Batch, error) {
 	for {
 		b.mu.Lock()
 		batch, err := b.take()
@@ -150,21 +151,21 @@ func (b *broker) Next(ctx context.Context) (Batch, error) {
 		}
 		select {
 		case <-ctx.Done():
-			return Batch{}, ctx.Err()
+			return stream.Batch{}, ctx.Err()
 		case <-changed:
 		}
 	}
 }
 
-func (b *broker) take() (Batch, error) {
+func (b *broker) take() (stream.Batch, error) {
 	if !b.serving {
-		return Batch{}, errors.New("source is not open")
+		return stream.Batch{}, errors.New("source is not open")
 	}
 	if err := b.nextErr; err != nil {
 		b.nextErr, b.serving = nil, false
-		return Batch{}, err
+		return stream.Batch{}, err
 	}
-	var out Batch
+	var out stream.Batch
 	if b.gone || b.stuck || b.orphan {
 		return out, nil
 	}
@@ -199,8 +200,8 @@ type shelf struct {
 	tries int
 	began time.Time // the last try
 	load  error
-	page  Position // that was shown last
-	blind error    // of the pages
+	page  stream.Position // that was shown last
+	blind error           // of the pages
 	pages int
 }
 
@@ -235,13 +236,13 @@ func (s *shelf) Load() (*Checkpoint, error) {
 	return &cp, nil
 }
 
-func (s *shelf) Shown() (Position, error) {
+func (s *shelf) Shown() (stream.Position, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.page, s.blind
 }
 
-func (s *shelf) SetShown(at Position) error {
+func (s *shelf) SetShown(at stream.Position) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.blind == nil {

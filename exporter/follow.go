@@ -10,11 +10,12 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/exporter/prefetch"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // Run folds what the source delivers until the context ends, and then saves a last checkpoint. It returns nil after an
 // orderly stop.
-func (e *Engine) Run(ctx context.Context, source Source) error {
+func (e *Engine) Run(ctx context.Context, source stream.Source) error {
 	e.source = source
 	e.checkpointer.start()
 	retry := backoff{least: 100 * time.Millisecond, most: 5 * time.Second}
@@ -47,7 +48,7 @@ func (e *Engine) follow(ctx context.Context, retry *backoff) error {
 	if err == nil && info.Gone {
 		err = e.verifyHistory(ctx, info)
 	}
-	var mismatch *Mismatch
+	var mismatch *stream.Mismatch
 	if errors.As(err, &mismatch) {
 		info, err = e.resolve(ctx, mismatch)
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // A consumer on a server that is behind says that nothing is left. The leader of the stream knows better.
@@ -113,13 +114,13 @@ type forgetful struct {
 	last uint64
 }
 
-func (f *forgetful) Open(ctx context.Context, at Position) (StreamInfo, error) {
+func (f *forgetful) Open(ctx context.Context, at stream.Position) (stream.Info, error) {
 	info, err := f.broker.Open(ctx, at)
 	info.Last = f.last
 	return info, err
 }
 
-func (f *forgetful) Ahead(ctx context.Context, at Position) (*Message, StreamInfo, error) {
+func (f *forgetful) Ahead(ctx context.Context, at stream.Position) (*stream.Message, stream.Info, error) {
 	m, info, err := f.broker.Ahead(ctx, at)
 	if info.Last = f.last; at.Seq >= f.last {
 		m = nil
@@ -147,7 +148,7 @@ type distant struct {
 	check chan string
 }
 
-func (d *distant) Check(ctx context.Context, at Position) (StreamInfo, error) {
+func (d *distant) Check(ctx context.Context, at stream.Position) (stream.Info, error) {
 	info, err := d.broker.Check(ctx, at)
 	for _, step := range []string{"answer is on its way", "answer is there"} {
 		select {
@@ -162,8 +163,8 @@ func (d *distant) Check(ctx context.Context, at Position) (StreamInfo, error) {
 func TestMarkWithoutCheckpoint(t *testing.T) {
 	all := stored(200)
 	b := newBroker(all[:150])
-	page := func(stream string, created time.Time, epoch, seq uint64) Position {
-		return Position{Stream: stream, Created: created, Epoch: epoch, Applied: Applied{Seq: seq, Count: 1e6}} // of a former count
+	page := func(name string, created time.Time, epoch, seq uint64) stream.Position {
+		return stream.Position{Stream: name, Created: created, Epoch: epoch, Applied: stream.Applied{Seq: seq, Count: 1e6}} // of a former count
 	}
 	store := &shelf{page: page("TEST", b.created, 0, 180)}
 	r := run(t, quick(), b, store)
@@ -174,12 +175,12 @@ func TestMarkWithoutCheckpoint(t *testing.T) {
 	require.True(t, r.shown())
 	require.NoError(t, r.close())
 
-	for _, p := range []Position{page("OTHER", b.created, 0, 900), page("TEST", b.created.Add(1), 0, 900), page("TEST", b.created, 1, 900)} {
+	for _, p := range []stream.Position{page("OTHER", b.created, 0, 900), page("TEST", b.created.Add(1), 0, 900), page("TEST", b.created, 1, 900)} {
 		store = &shelf{page: p}
 		r = run(t, quick(), b, store) // of another stream
 		r.live(200)
 		require.True(t, r.shown())
-		require.True(t, store.page.sameStream(r.Position()) && store.page.Seq == 200, "a foreign one keeps no other out")
+		require.True(t, store.page.SameStream(r.Position()) && store.page.Seq == 200, "a foreign one keeps no other out")
 		require.NoError(t, r.close())
 	}
 }
@@ -198,7 +199,7 @@ func TestMarkFails(t *testing.T) {
 // A page showed what came after the last checkpoint, and the stream drops it before the exporter is back after a crash. As many
 // new events have to come before anything is shown, or the counters would be lower.
 func TestShownAndDropped(t *testing.T) {
-	all := slices.DeleteFunc(stored(200), func(m Message) bool { return bytes.Contains(m.Data, []byte(`"env":"test"`)) }) // is not counted
+	all := slices.DeleteFunc(stored(200), func(m stream.Message) bool { return bytes.Contains(m.Data, []byte(`"env":"test"`)) }) // is not counted
 	for i := range all {
 		all[i].Seq = uint64(i + 1)
 	}
@@ -233,7 +234,7 @@ func TestShownAndDropped(t *testing.T) {
 				require.NoError(t, r.close())
 
 				b.change(v.drop)
-				b.publish(Message{Seq: b.last() + 1, Time: all[99].Time, Data: []byte("no event")})
+				b.publish(stream.Message{Seq: b.last() + 1, Time: all[99].Time, Data: []byte("no event")})
 				next := all[110:]
 				for left := v.owed; left > 0; left-- {
 					if left == v.owed || left == 2 { // a restart changes nothing

@@ -20,6 +20,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 	"github.com/bot-exporter/bot-exporter/exporter/expose"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -53,12 +54,12 @@ type running struct {
 	once sync.Once
 }
 
-func run(t *testing.T, cfg Config, source Source, store Store) *running {
+func run(t *testing.T, cfg Config, source stream.Source, store Store) *running {
 	t.Helper()
 	return runWith(t, cfg, source, store, func(*Engine) {})
 }
 
-func runWith(t *testing.T, cfg Config, source Source, store Store, change func(*Engine)) *running {
+func runWith(t *testing.T, cfg Config, source stream.Source, store Store, change func(*Engine)) *running {
 	t.Helper()
 	log := &proctest.Output{}
 	e, err := New(cfg, store, slog.New(slog.NewTextHandler(log, nil)))
@@ -202,7 +203,7 @@ func (r *running) state() []collectors.RawSection {
 }
 
 // oracle folds the messages in one go.
-func oracle(cfg Config, messages ...[]Message) *collectors.Set {
+func oracle(cfg Config, messages ...[]stream.Message) *collectors.Set {
 	set, d := collectors.New(cfg.KPIs), event.NewDecoder(cfg.Events)
 	var ev event.Event
 	for _, list := range messages {

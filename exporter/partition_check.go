@@ -8,6 +8,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/partition"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // partitionCheck counts events that are not in the partition where they belong. They count all the same, but their person
@@ -19,7 +20,7 @@ type partitionCheck struct {
 	log       *slog.Logger
 }
 
-func (c *partitionCheck) check(m *Message, e *event.Event) {
+func (c *partitionCheck) check(m *stream.Message, e *event.Event) {
 	why := c.partition.Misplaced(m.Subject, e.Bot, e.Channel)
 	if why == "" {
 		return

@@ -10,12 +10,13 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 func onMismatch(p Policy) func(*Config) { return func(c *Config) { c.OnMismatch = p } }
 
 // other makes up messages that differ from those of stored.
-func other(n int) []Message {
+func other(n int) []stream.Message {
 	list := stored(500 + n)[500:]
 	for i := range list {
 		list[i].Seq = uint64(i + 1)
@@ -95,7 +96,7 @@ func TestNothingToCompare(t *testing.T) {
 	require.NoError(t, r.close())
 	b.recreate(stored(600)[500:])
 	b.change(func(b *broker) { b.first, b.asked = 501, 0 })
-	require.ErrorAs(t, r.adopt(t.Context(), &Mismatch{Field: "created"}), new(unrelated))
+	require.ErrorAs(t, r.adopt(t.Context(), &stream.Mismatch{Field: "created"}), new(unrelated))
 	require.Equal(t, 1, b.asked)
 }
 
@@ -252,6 +253,6 @@ func TestMismatchSaysHowToGoOn(t *testing.T) {
 	for field, way := range map[string]string{
 		"created": "--on-stream-mismatch says how to go on", "subjects": "restore --nats.subjects, or start over with --on-stream-mismatch=reset",
 	} {
-		require.EqualError(t, &Mismatch{Field: field, Want: "old", Have: "new"}, "the stream is not the one of the checkpoint: "+field+" is new, expected old; "+way)
+		require.EqualError(t, &stream.Mismatch{Field: field, Want: "old", Have: "new"}, "the stream is not the one of the checkpoint: "+field+" is new, expected old; "+way)
 	}
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/expose"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/reference"
 )
 
@@ -34,7 +35,7 @@ func TestReplicasAgainstReference(t *testing.T) {
 			b, first, second := newBroker(nil), &shelf{}, &shelf{}
 			for n := step; n <= len(all); n += step {
 				for i, m := range all[n-step : n] {
-					b.publish(Message{Seq: uint64(n - step + i + 1), Time: m.Stored.UnixNano(), Header: m.Header, Data: m.Payload})
+					b.publish(stream.Message{Seq: uint64(n - step + i + 1), Time: m.Stored.UnixNano(), Header: m.Header, Data: m.Payload})
 				}
 				cfg, until := quick(), n
 				if n > changed {

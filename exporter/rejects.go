@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // Rejected names a message that could not be applied, and why. It holds no value of the message.
@@ -37,7 +38,7 @@ type rejectLog struct {
 	since uint64 // rejects that were not logged since
 }
 
-func (r *rejects) add(m *Message, why event.Reject, log *slog.Logger) {
+func (r *rejects) add(m *stream.Message, why event.Reject, log *slog.Logger) {
 	one := Rejected{time.Unix(0, m.Time).UTC(), m.Subject, m.Seq, why.Reason.String(), why.Field, why.Kind.String(), why.Refused}
 	why.Refused = 0 // the rest are closed lists
 	if len(r.list) == rejectsKept {

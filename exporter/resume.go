@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // leaderPatience is how long a replicated stream may end too early before its tail counts as lost: a new leader may not
@@ -20,21 +21,21 @@ func (u unrelated) Unwrap() error { return u.error }
 
 // resolve continues with a stream that differs from the one of the state. Rebase and Reset are for an unrelated stream only:
 // they may still be set when the broker loses its last messages, and would then count the others twice or forget them.
-func (e *Engine) resolve(ctx context.Context, m *Mismatch) (StreamInfo, error) {
+func (e *Engine) resolve(ctx context.Context, m *stream.Mismatch) (stream.Info, error) {
 	err := e.reconcile(ctx, m)
 	if policy := e.cfg.OnMismatch; errors.As(err, new(unrelated)) && (policy == Rebase || policy == Reset) {
 		e.startOver(m)
 		err = nil
 	}
 	if err != nil {
-		return StreamInfo{}, err
+		return stream.Info{}, err
 	}
 	return e.source.Open(ctx, e.Position())
 }
 
 // reconcile moves to where the stream goes on from what was counted. Before the first message there is nothing to protect:
 // whoever corrects a setting after a first start, or makes the stream anew, need not care for the storage.
-func (e *Engine) reconcile(ctx context.Context, m *Mismatch) error {
+func (e *Engine) reconcile(ctx context.Context, m *stream.Mismatch) error {
 	switch {
 	case e.set.Clock() == 0:
 		e.startOver(m)
@@ -51,7 +52,7 @@ func (e *Engine) reconcile(ctx context.Context, m *Mismatch) error {
 
 // adopt continues with a stream that was created anew but holds the same messages, as a restored backup does. While the
 // server restores it, messages are missing at the end, and it must not pass for one that lost them.
-func (e *Engine) adopt(ctx context.Context, m *Mismatch) error {
+func (e *Engine) adopt(ctx context.Context, m *stream.Mismatch) error {
 	e.mu.Lock()
 	at, applied := e.position, e.history.list()
 	e.mu.Unlock()
@@ -75,10 +76,10 @@ func (e *Engine) adopt(ctx context.Context, m *Mismatch) error {
 }
 
 // startOver continues with another stream from its first message.
-func (e *Engine) startOver(m *Mismatch) {
+func (e *Engine) startOver(m *stream.Mismatch) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	to := Position{Epoch: e.position.Epoch}
+	to := stream.Position{Epoch: e.position.Epoch}
 	if e.set.Clock() != 0 {
 		to.Epoch++
 	}
@@ -92,7 +93,7 @@ func (e *Engine) startOver(m *Mismatch) {
 }
 
 // restartAt moves to a position in another stream, or in another history of the same stream.
-func (e *Engine) restartAt(at Position) {
+func (e *Engine) restartAt(at stream.Position) {
 	e.gate = at.Count + e.owed()
 	e.position = at
 	e.digests.reset()
@@ -101,16 +102,16 @@ func (e *Engine) restartAt(at Position) {
 
 // holdsShown returns a *Mismatch when the stream ends before what pages showed: then it lost its tail, though it may have all
 // that was applied.
-func holdsShown(info StreamInfo, shown uint64) error {
+func holdsShown(info stream.Info, shown uint64) error {
 	if info.Last < shown {
-		return &Mismatch{Field: "last_sequence", Want: fmt.Sprintf("%d or more", shown), Have: fmt.Sprint(info.Last)}
+		return &stream.Mismatch{Field: "last_sequence", Want: fmt.Sprintf("%d or more", shown), Have: fmt.Sprint(info.Last)}
 	}
 	return nil
 }
 
 // verifyHistory compares the newest known message that the stream still has. It is for when the message of the position
 // itself is gone.
-func (e *Engine) verifyHistory(ctx context.Context, info StreamInfo) error {
+func (e *Engine) verifyHistory(ctx context.Context, info stream.Info) error {
 	e.mu.Lock()
 	d := divergence{source: e.source, at: e.position, applied: e.history.list(), info: info}
 	e.mu.Unlock()
@@ -118,14 +119,14 @@ func (e *Engine) verifyHistory(ctx context.Context, info StreamInfo) error {
 	case err != nil:
 		return err
 	case v == different:
-		return &Mismatch{Field: "anchor", Want: fmt.Sprintf("message %d stored %s", k.Seq, time.Unix(0, k.Time).UTC()), Have: "another message"}
+		return &stream.Mismatch{Field: "anchor", Want: fmt.Sprintf("message %d stored %s", k.Seq, time.Unix(0, k.Time).UTC()), Have: "another message"}
 	}
 	return nil
 }
 
 // resume goes back to the last message that the state and a stream without its old tail have in common. What was counted
 // after it stays counted, since it happened. What the stream holds after it is new.
-func (e *Engine) resume(ctx context.Context, m *Mismatch) error {
+func (e *Engine) resume(ctx context.Context, m *stream.Mismatch) error {
 	e.mu.Lock()
 	at := e.position
 	d := divergence{source: e.source, at: at, applied: e.history.list()}
@@ -160,7 +161,7 @@ func (e *Engine) resume(ctx context.Context, m *Mismatch) error {
 		"stored", time.Unix(0, d.common.Time).UTC(), "lost", lost, "field", m.Field, "have", m.Have, "want", m.Want)
 	e.history.cut(d.common)
 	e.lost += lost
-	e.restartAt(Position{Stream: at.Stream, Created: at.Created, Subjects: at.Subjects, Epoch: at.Epoch + 1, Applied: d.common})
+	e.restartAt(stream.Position{Stream: at.Stream, Created: at.Created, Subjects: at.Subjects, Epoch: at.Epoch + 1, Applied: d.common})
 	e.checkpointer.trigger()
 	return nil
 }

@@ -14,10 +14,11 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // rewritten returns a history that has the first messages in common with another, and then n new ones, stored later.
-func rewritten(all []Message, common, n int) []Message {
+func rewritten(all []stream.Message, common, n int) []stream.Message {
 	list := slices.Clone(all[:common])
 	last := all[len(all)-1].Time
 	for i, m := range stored(5000 + n)[5000:] {
@@ -28,7 +29,7 @@ func rewritten(all []Message, common, n int) []Message {
 }
 
 // lostTail replaces the history of the broker, as a power cut does.
-func (b *broker) lostTail(messages []Message) {
+func (b *broker) lostTail(messages []stream.Message) {
 	b.change(func(b *broker) { b.messages, b.orphan = messages, true })
 }
 
@@ -86,7 +87,7 @@ func TestResumeAgainAndAgain(t *testing.T) {
 	random := rand.New(rand.NewPCG(seed, 0))
 	pool := stored(32_000)
 	clock := pool[0].Time
-	fresh := func(after uint64, n int) (list []Message) {
+	fresh := func(after uint64, n int) (list []stream.Message) {
 		for range n {
 			m := pool[0]
 			pool, clock, after = pool[1:], clock+1+random.Int64N(1e6), after+1
@@ -118,12 +119,12 @@ func TestResumeAgainAndAgain(t *testing.T) {
 // Deleted messages are no evidence, and neither is what retention dropped.
 func TestResumeAmongDeleted(t *testing.T) {
 	all := stored(2000)
-	for name, change := range map[string]func(b *broker, now []Message){
-		"around the divergence": func(b *broker, now []Message) { b.messages = slices.Delete(now, 1880, 1960) },
-		"every second": func(b *broker, now []Message) {
-			b.messages = slices.DeleteFunc(now, func(m Message) bool { return m.Seq%2 == 0 })
+	for name, change := range map[string]func(b *broker, now []stream.Message){
+		"around the divergence": func(b *broker, now []stream.Message) { b.messages = slices.Delete(now, 1880, 1960) },
+		"every second": func(b *broker, now []stream.Message) {
+			b.messages = slices.DeleteFunc(now, func(m stream.Message) bool { return m.Seq%2 == 0 })
 		},
-		"all but few": func(b *broker, now []Message) { b.messages, b.first = now[1895:], 1896 },
+		"all but few": func(b *broker, now []stream.Message) { b.messages, b.first = now[1895:], 1896 },
 	} {
 		t.Run(name, func(t *testing.T) {
 			store := &shelf{}
@@ -133,7 +134,7 @@ func TestResumeAmongDeleted(t *testing.T) {
 			require.NoError(t, r.close())
 			now := rewritten(all, 1900, 300)
 			b.change(func(b *broker) { change(b, slices.Clone(now)) })
-			left := slices.DeleteFunc(slices.Clone(b.messages), func(m Message) bool { return m.Seq <= 1900 })
+			left := slices.DeleteFunc(slices.Clone(b.messages), func(m stream.Message) bool { return m.Seq <= 1900 })
 			r = run(t, quick(), b, store)
 			r.live(left[len(left)-1].Seq)
 			set := oracle(quick(), all, left)
@@ -316,10 +317,10 @@ func TestShownAndLost(t *testing.T) {
 func TestLastEventBeforeTicks(t *testing.T) {
 	var seen history
 	for i := range uint64(5000) {
-		seen.add(NewApplied(&Message{Seq: i + 1, Time: int64(i + 1), Data: []byte("event")}, i+1))
+		seen.add(stream.NewApplied(&stream.Message{Seq: i + 1, Time: int64(i + 1), Data: []byte("event")}, i+1))
 	}
 	for i := range uint64(5000) {
-		seen.add(NewApplied(&Message{Seq: 5000 + i + 1, Time: int64(1e6 + i)}, 5000+i+1))
+		seen.add(stream.NewApplied(&stream.Message{Seq: 5000 + i + 1, Time: int64(1e6 + i)}, 5000+i+1))
 	}
 	var restored history
 	restored.restore(seen.list())
@@ -332,13 +333,13 @@ func TestHistory(t *testing.T) {
 	var h history
 	const n = 1 << 21
 	for i := range uint64(n) {
-		h.add(Applied{2*i + 1, i + 1, int64(i), i})
+		h.add(stream.Applied{2*i + 1, i + 1, int64(i), i})
 	}
 	list := h.list()
 	require.Less(t, len(list), 1024+2*22+1)
 	back := map[uint64]bool{}
 	for i, k := range list {
-		require.Equal(t, Applied{2*(k.Count-1) + 1, k.Count, int64(k.Count - 1), k.Count - 1}, k)
+		require.Equal(t, stream.Applied{2*(k.Count-1) + 1, k.Count, int64(k.Count - 1), k.Count - 1}, k)
 		require.True(t, i == 0 || list[i-1].Count < k.Count)
 		back[n-k.Count] = true
 	}
@@ -346,13 +347,13 @@ func TestHistory(t *testing.T) {
 		require.True(t, back[i])
 	}
 	for d := uint64(1024); d < n; d *= 2 {
-		require.True(t, slices.ContainsFunc(list, func(k Applied) bool { return n-k.Count >= d && n-k.Count < 2*d }), d)
+		require.True(t, slices.ContainsFunc(list, func(k stream.Applied) bool { return n-k.Count >= d && n-k.Count < 2*d }), d)
 	}
 	var again history
 	again.restore(list)
 	require.Equal(t, list, again.list())
 	again.cut(list[100])
 	require.Equal(t, list[:101], again.list())
-	again.cut(Applied{Seq: list[4].Seq + 1, Count: list[4].Count + 1})
-	require.Equal(t, append(list[:5:5], Applied{Seq: list[4].Seq + 1, Count: list[4].Count + 1}), again.list())
+	again.cut(stream.Applied{Seq: list[4].Seq + 1, Count: list[4].Count + 1})
+	require.Equal(t, append(list[:5:5], stream.Applied{Seq: list[4].Seq + 1, Count: list[4].Count + 1}), again.list())
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // selfMetrics are the metrics of the process itself. They are in no checkpoint.
@@ -182,7 +183,7 @@ func oneIf(b bool) float64 {
 func (e *Engine) Connected(up bool) { e.metrics.connected.Set(oneIf(up)) }
 
 // Advise replaces the list of stream and broker settings that put messages at risk, and logs those that were not in it.
-func (e *Engine) Advise(list []Advice) {
+func (e *Engine) Advise(list []stream.Advice) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	for _, a := range list {

@@ -13,6 +13,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 	"github.com/bot-exporter/bot-exporter/exporter/partition"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // Each metric of the exporter itself shows its own number. A new one needs a row.
@@ -23,7 +24,7 @@ func TestEveryOwnMetric(t *testing.T) {
 	require.NoError(t, err)
 	status := Status{
 		Phase: PhaseLive, CaughtUp: true, Pending: 3, Remaining: 5, Rate: 0.5, Began: 11e9, LastEvent: 13e9, Samples: 17, Lost: 19, Clock: time.Unix(23, 0),
-		Position: Position{Epoch: 29, Applied: Applied{Seq: 31}}, Last: 37, Mismatch: &Mismatch{Field: "anchor"}, Advice: []Advice{{Setting: "replicas"}, {Setting: "max_age"}},
+		Position: stream.Position{Epoch: 29, Applied: stream.Applied{Seq: 31}}, Last: 37, Mismatch: &stream.Mismatch{Field: "anchor"}, Advice: []stream.Advice{{Setting: "replicas"}, {Setting: "max_age"}},
 	}
 	e.BrokerClock(1500 * time.Millisecond)
 	e.Origins(41)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // Phase says what the engine is doing.
@@ -24,30 +25,30 @@ const (
 // Status describes the engine at one moment.
 type Status struct {
 	Phase     Phase
-	Reason    string    // why the phase is not live, for people
-	CaughtUp  bool      // everything stored before the start is folded
-	Position  Position  // of the last message applied
-	Last      uint64    // last sequence of the stream, as far as known
-	Pending   uint64    // messages not yet folded
-	Remaining uint64    // of Pending, those that must be folded before KPIs are shown
-	Rate      float64   // messages folded per second while catching up
-	Clock     time.Time // fold clock
-	Began     int64     // stored time of the first message ever applied, Unix nanoseconds; 0 before it
-	LastEvent int64     // stored time of the last message applied that was no tick, Unix nanoseconds; 0 before it
-	Samples   int       // samples of all KPIs
+	Reason    string          // why the phase is not live, for people
+	CaughtUp  bool            // everything stored before the start is folded
+	Position  stream.Position // of the last message applied
+	Last      uint64          // last sequence of the stream, as far as known
+	Pending   uint64          // messages not yet folded
+	Remaining uint64          // of Pending, those that must be folded before KPIs are shown
+	Rate      float64         // messages folded per second while catching up
+	Clock     time.Time       // fold clock
+	Began     int64           // stored time of the first message ever applied, Unix nanoseconds; 0 before it
+	LastEvent int64           // stored time of the last message applied that was no tick, Unix nanoseconds; 0 before it
+	Samples   int             // samples of all KPIs
 
 	// ShownBefore is the fold clock of the last page before the start, in Unix nanoseconds: what began later is new to those who
 	// saw it. 0 when there was none.
 	ShownBefore int64
 
-	Lost     uint64    // messages that were applied or shown before the broker lost them
-	Mismatch *Mismatch // set in PhaseMismatch
-	Advice   []Advice  // what was last found wrong with settings of the stream; nobody changes it
-	Doubled  []string  // assistants whose chats came twice within the last hour, from traces and as events
-	Clocks   []string  // a sentence for each assistant whose events have had unlikely times within the last hour
-	Unsaved  bool      // the last checkpoint could not be written
+	Lost     uint64           // messages that were applied or shown before the broker lost them
+	Mismatch *stream.Mismatch // set in PhaseMismatch
+	Advice   []stream.Advice  // what was last found wrong with settings of the stream; nobody changes it
+	Doubled  []string         // assistants whose chats came twice within the last hour, from traces and as events
+	Clocks   []string         // a sentence for each assistant whose events have had unlikely times within the last hour
+	Unsaved  bool             // the last checkpoint could not be written
 
-	stream      StreamInfo
+	stream      stream.Info
 	emptyTo     uint64 // up to this sequence nothing is left to read, according to the stream leader
 	target      uint64 // last sequence at the start, according to the leader: reaching it means caught up
 	replaySince time.Time
@@ -121,7 +122,7 @@ func (e *Engine) began() int64 {
 }
 
 // opened starts to follow a verified stream.
-func (e *Engine) opened(info StreamInfo) {
+func (e *Engine) opened(info stream.Info) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	s := &e.status
@@ -161,7 +162,7 @@ func (e *Engine) opened(info StreamInfo) {
 }
 
 // progress updates the status after a batch.
-func (e *Engine) progress(b Batch) {
+func (e *Engine) progress(b stream.Batch) {
 	if len(b.Messages) == 0 {
 		return
 	}
@@ -226,12 +227,12 @@ func (e *Engine) interrupted(err error) {
 	defer e.mu.Unlock()
 	s := &e.status
 	before := s.Phase
-	var mismatch *Mismatch
+	var mismatch *stream.Mismatch
 	switch {
 	case errors.As(err, &mismatch):
 		s.Phase, s.Mismatch = PhaseMismatch, mismatch
 	case s.Mismatch != nil: // stays until a stream is verified
-	case errors.Is(err, ErrNoStream):
+	case errors.Is(err, stream.ErrNoStream):
 		s.Phase = PhaseNoStream
 	case s.CaughtUp:
 		s.Phase = PhaseInterrupted

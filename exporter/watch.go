@@ -5,6 +5,8 @@ import (
 	"errors"
 	"slices"
 	"time"
+
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // errStalled says that the stream has messages but two checks in a row saw none arrive, or could not ask for them.
@@ -97,9 +99,9 @@ func (e *Engine) checkStream(ctx context.Context, c *progressChecks) error {
 	if err == nil {
 		err = holdsShown(info, shown)
 	}
-	var mismatch *Mismatch
+	var mismatch *stream.Mismatch
 	switch {
-	case errors.As(err, &mismatch), errors.Is(err, ErrNoStream):
+	case errors.As(err, &mismatch), errors.Is(err, stream.ErrNoStream):
 		return err
 	case err != nil: // Next will report it
 		return nil
@@ -131,7 +133,7 @@ func (e *Engine) checkStream(ctx context.Context, c *progressChecks) error {
 }
 
 // filterChanged reports whether the stream needs another filter than the one it was opened with.
-func (e *Engine) filterChanged(info StreamInfo) bool {
+func (e *Engine) filterChanged(info stream.Info) bool {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return !slices.Equal(info.Subjects, e.status.stream.Subjects)
@@ -139,7 +141,7 @@ func (e *Engine) filterChanged(info StreamInfo) bool {
 
 // behind records the end of the stream. It reports whether there may be messages after the position and none arrived
 // during the check.
-func (e *Engine) behind(at Position, info StreamInfo) bool {
+func (e *Engine) behind(at stream.Position, info stream.Info) bool {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	s := &e.status
@@ -153,7 +155,7 @@ func (e *Engine) behind(at Position, info StreamInfo) bool {
 
 // skipToEnd moves past the end of the stream once the leader has nothing more to read. Without a filter, the skipped
 // messages were deleted before they were read.
-func (e *Engine) skipToEnd(at Position, last uint64) {
+func (e *Engine) skipToEnd(at stream.Position, last uint64) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if e.position.Seq != at.Seq || e.position.Epoch != at.Epoch {

@@ -19,9 +19,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/explain"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
-	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/textfile"
 )
 
@@ -165,7 +165,7 @@ func (c *checker) stream(ctx context.Context, to jetstream.Config, from jetstrea
 		return err
 	}
 	defer nc.Close()
-	stored := func(m exporter.Message) {
+	stored := func(m stream.Message) {
 		where := fmt.Sprintf("message %d", m.Seq)
 		if !c.tells {
 			where += " on " + m.Subject

@@ -24,6 +24,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/receive"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/web"
 )
 
@@ -268,7 +269,7 @@ func (d *daemon) loadKey() (err error) {
 // report returns a function that passes the findings of each stream check to the engine.
 func (d *daemon) report(engine *exporter.Engine) func(jetstream.Report) {
 	return func(r jetstream.Report) {
-		engine.Advise(slices.DeleteFunc(r.Advice, func(a exporter.Advice) bool {
+		engine.Advise(slices.DeleteFunc(r.Advice, func(a stream.Advice) bool {
 			return a.Setting == "num_replicas" && d.embedded != nil // the embedded server is one by design, and syncs every message
 		}))
 		engine.Origins(r.OriginLag)

@@ -13,6 +13,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // Flags that belong together make a daemon of which the parts fit: what it reads, creates, serves and receives.
@@ -73,13 +74,13 @@ func TestReportOfBroker(t *testing.T) {
 	require.NoError(t, err)
 	for _, embedded := range []*jetstream.EmbeddedConfig{nil, {}} {
 		report := (&daemon{embedded: embedded}).report(engine)
-		alone, short := exporter.Advice{Setting: "num_replicas"}, exporter.Advice{Setting: "max_age"}
-		report(jetstream.Report{Advice: []exporter.Advice{alone, short}, OriginLag: 7, Clock: 3 * time.Second, Timed: true})
-		report(jetstream.Report{Advice: []exporter.Advice{alone, short}, OriginLag: 8, Clock: time.Second})
+		alone, short := stream.Advice{Setting: "num_replicas"}, stream.Advice{Setting: "max_age"}
+		report(jetstream.Report{Advice: []stream.Advice{alone, short}, OriginLag: 7, Clock: 3 * time.Second, Timed: true})
+		report(jetstream.Report{Advice: []stream.Advice{alone, short}, OriginLag: 8, Clock: time.Second})
 		if embedded == nil {
-			require.Equal(t, []exporter.Advice{alone, short}, engine.Status().Advice)
+			require.Equal(t, []stream.Advice{alone, short}, engine.Status().Advice)
 		} else {
-			require.Equal(t, []exporter.Advice{short}, engine.Status().Advice)
+			require.Equal(t, []stream.Advice{short}, engine.Status().Advice)
 		}
 	}
 	families, err := engine.Registry().Gather()

@@ -24,6 +24,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/receive"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 	"github.com/bot-exporter/bot-exporter/exporter/web"
 )
@@ -76,7 +77,7 @@ func TestNotifySystemd(t *testing.T) {
 			require.Contains(t, told(0), "READY=1")
 			f.status = exporter.Status{Phase: exporter.PhaseCatchingUp, Remaining: 7}
 			require.Contains(t, told(notifyInterval), "STATUS=catching up: 7 messages left")
-			f.status, f.sick = exporter.Status{Phase: exporter.PhaseLive, Position: exporter.Position{Stream: "EV"}}, true
+			f.status, f.sick = exporter.Status{Phase: exporter.PhaseLive, Position: stream.Position{Stream: "EV"}}, true
 			require.Equal(t, "STATUS=following stream EV", told(notifyInterval), "the watchdog is fed though the engine is not healthy")
 			f.sick = false
 			require.Contains(t, told(notifyInterval), "WATCHDOG=1")

@@ -14,6 +14,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // BenchmarkCapacity is where the figures of ../capacity.md come from: bytes of memory and of a checkpoint for each
@@ -61,7 +62,7 @@ func BenchmarkRestore(b *testing.B) {
 	store, err := storage.Open(storage.Config{Dir: filepath.Join(b.TempDir(), "data")})
 	require.NoError(b, err)
 	b.Cleanup(func() { require.NoError(b, store.Close()) })
-	at := exporter.Position{Stream: "BOT_EVENTS", Created: time.Unix(1, 0), Applied: exporter.Applied{Seq: 1_000_000}}
+	at := stream.Position{Stream: "BOT_EVENTS", Created: time.Unix(1, 0), Applied: stream.Applied{Seq: 1_000_000}}
 	require.NoError(b, store.Save(&exporter.Checkpoint{Position: at, Sections: set.Sections()}))
 	for b.Loop() {
 		saved, err := store.Load()

@@ -18,6 +18,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -54,7 +55,7 @@ func TestNATSConfigurations(t *testing.T) {
 			assert.False(t, opts.NoJetStreamStrict)
 			assert.Equal(t, "127.0.0.1", opts.HTTPHost, "monitoring is unprotected")
 			assert.Positive(t, opts.JetStreamMaxStore)
-			assert.GreaterOrEqual(t, opts.MaxPayload, int32(jetstream.DefaultMaxMsgSize))
+			assert.GreaterOrEqual(t, opts.MaxPayload, int32(stream.DefaultMaxMsgSize))
 			if name != "server.conf" {
 				require.NotNil(t, opts.TLSConfig)
 				assert.Equal(t, tls.RequireAndVerifyClientCert, opts.TLSConfig.ClientAuth)
@@ -146,6 +147,6 @@ func TestNATSStream(t *testing.T) {
 	advice, err := jetstream.Advise(&shipped, event.DefaultMaxSize)
 	require.NoError(t, err)
 	assert.Empty(t, advice)
-	assert.Equal(t, int32(jetstream.DefaultMaxMsgSize), shipped.MaxMsgSize)
+	assert.Equal(t, int32(stream.DefaultMaxMsgSize), shipped.MaxMsgSize)
 	assert.Equal(t, 7*24*time.Hour, shipped.MaxAge)
 }

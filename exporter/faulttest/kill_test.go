@@ -27,6 +27,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -83,7 +84,7 @@ func (b *broker) fold(cfg exporter.Config) []codec.Section {
 	source, err := jetstream.NewSource(b.nc, jetstream.Options{Stream: "BOT_EVENTS"})
 	require.NoError(b.t, err)
 	defer source.Close()
-	_, err = source.Open(b.t.Context(), exporter.Position{})
+	_, err = source.Open(b.t.Context(), stream.Position{})
 	require.NoError(b.t, err)
 	set, decoder := collectors.New(cfg.KPIs), event.NewDecoder(cfg.Events)
 	var e event.Event

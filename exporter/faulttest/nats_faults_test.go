@@ -15,8 +15,8 @@ import (
 	api "github.com/nats-io/nats.go/jetstream"
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -152,7 +152,7 @@ func (in *installation) watchPublishes(bot string) func() int {
 // storedUserMessages counts the user messages of a bot in the stream.
 func (in *installation) storedUserMessages(bot string) (n int) {
 	options := jetstream.Options{Stream: eventStream, Subjects: []string{"bot.events." + bot + ".>"}}
-	_ = jetstream.ReadLast(in.t.Context(), in.nc, options, 1<<20, 0, func(m exporter.Message) { // the caller tries again
+	_ = jetstream.ReadLast(in.t.Context(), in.nc, options, 1<<20, 0, func(m stream.Message) { // the caller tries again
 		if strings.Contains(string(m.Data), `"bot.message.user"`) {
 			n++
 		}

@@ -21,7 +21,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // cluster is three servers in this process with a stream that each of them holds.
@@ -173,7 +173,7 @@ func TestCluster(t *testing.T) {
 	wg.Go(func() { // as the engine does, only more often
 		for reading.Err() == nil {
 			_, err := r.source.Check(reading, *r.applied.Load())
-			assert.False(t, errors.As(err, new(*exporter.Mismatch)), "%v", err)
+			assert.False(t, errors.As(err, new(*stream.Mismatch)), "%v", err)
 			pause(reading, time.Second)
 		}
 	})

@@ -17,7 +17,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // watcher keeps what an Observer is told.
@@ -169,7 +169,7 @@ func TestNotConnectedSaysWhy(t *testing.T) {
 		source := newSource(t, nc)
 		source.timing.request, source.opts.Failed = 50*time.Millisecond, failed
 		require.EventuallyWithT(t, func(c *assert.CollectT) {
-			_, err = source.Open(t.Context(), exporter.Position{})
+			_, err = source.Open(t.Context(), stream.Position{})
 			require.ErrorContains(c, err, "not connected to NATS at "+url+": ")
 			require.Contains(c, strings.ToLower(err.Error()), says)
 		}, patience, tick)

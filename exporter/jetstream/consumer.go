@@ -10,7 +10,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 const (
@@ -19,7 +19,7 @@ const (
 )
 
 // consume creates a consumer that starts right after the position, and a subscription for what it delivers.
-func (s *Source) consume(ctx context.Context, seen *verified, at exporter.Position) (*puller, error) {
+func (s *Source) consume(ctx context.Context, seen *verified, at stream.Position) (*puller, error) {
 	// A fixed name would collide with the consumer that a killed process left behind: the server refuses another start
 	// sequence, or lets two processes share the messages.
 	name := consumerPrefix + rand.Text()[:10] // every message carries it, so it is short: 50 bits

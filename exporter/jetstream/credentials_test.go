@@ -24,7 +24,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -348,7 +348,7 @@ func TestRefusalIsTheReason(t *testing.T) {
 		source := newSource(t, connect(user))
 		source.timing.request = 200 * time.Millisecond
 		require.EventuallyWithT(t, func(c *assert.CollectT) { // the refusal comes after the first request, whatever the load
-			_, err := source.Open(t.Context(), exporter.Position{})
+			_, err := source.Open(t.Context(), stream.Position{})
 			require.ErrorContains(c, err, "does not permit it: nats: permissions violation: Permissions Violation for "+says)
 			require.NotContains(c, err.Error(), "deadline")
 		}, patience, tick)

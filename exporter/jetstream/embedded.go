@@ -19,6 +19,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // EmbeddedConfig configures a NATS server within the process.
@@ -121,7 +122,7 @@ func (c *EmbeddedConfig) options() (*server.Options, error) {
 		Port:                   int(n),
 		NoSigs:                 true, // signals are the daemon's
 		NoLog:                  true, // SetLogger below
-		MaxPayload:             min(max(maxMsgSize(c.MaxEvent), server.MAX_PAYLOAD_SIZE), server.MAX_PENDING_SIZE),
+		MaxPayload:             min(max(stream.MaxMsgSize(c.MaxEvent), server.MAX_PAYLOAD_SIZE), server.MAX_PENDING_SIZE),
 		DisableJetStreamBanner: true,
 		JetStream:              true,
 		StoreDir:               c.StoreDir,

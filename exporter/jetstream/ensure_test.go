@@ -14,7 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // A missing stream is created for who may, but never again in place of one that was counted: it would be another one,
@@ -22,32 +22,32 @@ import (
 func TestMissingStream(t *testing.T) {
 	t.Parallel()
 	nc := client(t, serve(t))
-	var advice []exporter.Advice
+	var advice []stream.Advice
 	advised := 0
-	opened := func(create *StreamSettings) (*Source, exporter.StreamInfo, error) {
+	opened := func(create *StreamSettings) (*Source, stream.Info, error) {
 		s := newSource(t, nc)
 		s.opts.MaxEvent = 1 << 20
 		s.opts.Create, s.opts.Report = create, func(r Report) { advice = r.Advice; advised++ }
-		info, err := s.Open(t.Context(), exporter.Position{})
+		info, err := s.Open(t.Context(), stream.Position{})
 		return s, info, err
 	}
 	settings := &StreamSettings{Name: streamName, Subjects: []string{"bot.events.>"}}
 	_, _, err := opened(nil)
-	require.ErrorIs(t, err, exporter.ErrNoStream)
+	require.ErrorIs(t, err, stream.ErrNoStream)
 	require.Zero(t, advised)
 
 	source, info, err := opened(settings)
 	require.NoError(t, err)
 	require.Equal(t, 1, advised)
 	require.NotEmpty(t, advice, "one server holds it")
-	at := exporter.Position{Stream: info.Name, Created: info.Created, Subjects: info.Filter}
+	at := stream.Position{Stream: info.Name, Created: info.Created, Subjects: info.Filter}
 
 	made, err := api(t, nc).Stream(t.Context(), streamName)
 	require.NoError(t, err)
-	require.EqualValues(t, maxMsgSize(1<<20), made.CachedInfo().Config.MaxMsgSize)
+	require.EqualValues(t, stream.MaxMsgSize(1<<20), made.CachedInfo().Config.MaxMsgSize)
 	require.NoError(t, api(t, nc).DeleteStream(t.Context(), streamName))
 	_, err = source.Open(t.Context(), at)
-	require.ErrorIs(t, err, exporter.ErrNoStream)
+	require.ErrorIs(t, err, stream.ErrNoStream)
 	_, err = api(t, nc).Stream(t.Context(), streamName)
 	require.Error(t, err, "it stays away")
 }
@@ -63,10 +63,10 @@ func TestCreatesWithFewPermissions(t *testing.T) {
 	var w watcher
 	source := newSource(t, dial(t, Config{URLs: []string{n.URL()}, User: "exporter", PasswordFile: writeFile(t, "secret", "secret"), Observer: w.observer()}))
 	source.opts.Create = &StreamSettings{Name: streamName, Subjects: []string{"bot.events.>"}}
-	_, err := source.Open(t.Context(), exporter.Position{})
+	_, err := source.Open(t.Context(), stream.Position{})
 	require.ErrorContains(t, err, "set --nats.create-max-bytes")
 	source.opts.Create.MaxBytes = 10 << 20
-	_, err = source.Open(t.Context(), exporter.Position{})
+	_, err = source.Open(t.Context(), stream.Position{})
 	require.NoError(t, err)
 	require.NoError(t, source.Close())
 	require.Empty(t, w.get().failed)
@@ -128,7 +128,7 @@ func TestFewServers(t *testing.T) {
 	opens := func(want error) {
 		t.Helper()
 		require.EventuallyWithT(t, func(c *assert.CollectT) {
-			_, err := source.Open(t.Context(), exporter.Position{})
+			_, err := source.Open(t.Context(), stream.Position{})
 			require.ErrorIs(c, err, want)
 		}, patience, 50*time.Millisecond)
 	}
@@ -145,8 +145,8 @@ func TestEnsureStream(t *testing.T) {
 	t.Parallel()
 	nc := client(t, serve(t))
 	source := newSource(t, nc)
-	_, err := source.look(t.Context(), exporter.Position{})
-	require.ErrorIs(t, err, exporter.ErrNoStream)
+	_, err := source.look(t.Context(), stream.Position{})
+	require.ErrorIs(t, err, stream.ErrNoStream)
 	settings := StreamSettings{Name: streamName, Subjects: []string{"bot.events.>"}}
 	created, err := EnsureStream(t.Context(), nc, settings)
 	require.NoError(t, err)
@@ -164,11 +164,11 @@ func TestEnsureStream(t *testing.T) {
 	c := s.CachedInfo().Config
 	require.Equal(t, DefaultMaxAge, c.MaxAge, "what exists is left as it is")
 	require.Equal(t, DefaultDuplicateWindow, c.Duplicates)
-	require.EqualValues(t, DefaultMaxMsgSize, c.MaxMsgSize)
+	require.EqualValues(t, stream.DefaultMaxMsgSize, c.MaxMsgSize)
 	require.Error(t, s.DeleteMsg(t.Context(), 1))
 	require.Error(t, s.Purge(t.Context()))
 
-	r, err := source.look(t.Context(), exporter.Position{})
+	r, err := source.look(t.Context(), stream.Position{})
 	require.NoError(t, err)
 	require.Len(t, r.Advice, 1)
 	require.Equal(t, "num_replicas", r.Advice[0].Setting)
@@ -194,10 +194,10 @@ func TestLargestEvent(t *testing.T) {
 		_, err = api(t, nc).Publish(t.Context(), name, make([]byte, largest))
 		require.Equal(t, size == 0, err != nil, err)
 	}
-	advised := func(stream string, largest int) (settings []string) {
-		s, err := NewSource(nc, Options{Stream: stream, MaxEvent: largest})
+	advised := func(name string, largest int) (settings []string) {
+		s, err := NewSource(nc, Options{Stream: name, MaxEvent: largest})
 		require.NoError(t, err)
-		r, err := s.look(t.Context(), exporter.Position{})
+		r, err := s.look(t.Context(), stream.Position{})
 		require.NoError(t, err)
 		for _, a := range r.Advice {
 			settings = append(settings, a.Setting)

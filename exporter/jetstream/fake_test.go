@@ -14,7 +14,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 var (
@@ -65,7 +65,7 @@ func TestAnswers(t *testing.T) {
 		"leader is alone":           {infos: []string{fakeInfo(20, "100000000", "7000000000")}, want: ErrNoLeader},
 		"leader is offline to both": {infos: []string{fakeInfo(20, `"current":true`, `"offline":true`)}, want: ErrNoLeader},
 		"leader has one left":       {infos: []string{fakeInfo(20, `"name":"b",`, `"name":"b","offline":true,`)}, direct: same},
-		"no such stream":            {infos: []string{`{"error":{"code":404,"err_code":10059,"description":"stream not found"}}`}, want: exporter.ErrNoStream},
+		"no such stream":            {infos: []string{`{"error":{"code":404,"err_code":10059,"description":"stream not found"}}`}, want: stream.ErrNoStream},
 		"other payload":             {infos: []string{fakeInfo(20)}, direct: []*nats.Msg{fakeDirect("TEN")}, leader: []string{fakeMessage("TEN")}, field: "anchor"},
 		"follower lags":             {infos: []string{fakeInfo(20)}, direct: []*nats.Msg{missing}, leader: []string{fakeMessage("ten")}},
 		"follower lags, other":      {infos: []string{fakeInfo(20)}, direct: []*nats.Msg{missing}, leader: []string{fakeMessage("TEN")}, field: "anchor"},
@@ -93,19 +93,19 @@ func TestAnswers(t *testing.T) {
 			answer(t, nc, "$JS.API.STREAM.MSG.GET.EV", leader)
 			s := newSource(t, nc)
 			s.timing.outage = 0 // one question, not several
-			ten := &exporter.Message{Seq: 10, Time: fakeStored.UnixNano(), Data: []byte("ten")}
-			at := exporter.Position{Stream: streamName, Created: fakeCreated, Applied: exporter.NewApplied(ten, 1)}
+			ten := &stream.Message{Seq: 10, Time: fakeStored.UnixNano(), Data: []byte("ten")}
+			at := stream.Position{Stream: streamName, Created: fakeCreated, Applied: stream.NewApplied(ten, 1)}
 			info, err := s.Check(t.Context(), at)
 			switch {
 			case c.field != "":
-				var m *exporter.Mismatch
+				var m *stream.Mismatch
 				require.ErrorAs(t, err, &m)
 				require.Equal(t, c.field, m.Field)
 			case c.want != nil:
 				require.ErrorIs(t, err, c.want)
 			case c.refused != "":
 				require.ErrorContains(t, err, c.refused)
-				require.False(t, errors.As(err, new(*exporter.Mismatch)))
+				require.False(t, errors.As(err, new(*stream.Mismatch)))
 			default:
 				require.NoError(t, err)
 				require.Equal(t, c.gone, info.Gone)
@@ -168,7 +168,7 @@ func TestLeavesServer(t *testing.T) {
 		defer cancel()
 		for ctx.Err() == nil {
 			s.outage.received.Add(1) // as Next does
-			_, err := s.check(ctx, exporter.Position{})
+			_, err := s.check(ctx, stream.Position{})
 			require.Error(t, s.outage.record(err, s.timing.outage))
 		}
 		require.Zero(t, w.get().lost)

@@ -10,7 +10,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // fails requires that Next tells that something is wrong. A reader that is impatient may tell of silence before anything
@@ -112,9 +112,9 @@ func TestStreamDeleted(t *testing.T) {
 	nc, _, r := reading(t, 10)
 	require.NoError(t, api(t, nc).DeleteStream(t.Context(), streamName))
 	fails(t, r, ErrConsumerGone)
-	require.ErrorIs(t, r.open(t.Context()), exporter.ErrNoStream)
+	require.ErrorIs(t, r.open(t.Context()), stream.ErrNoStream)
 	_, err := r.source.Check(t.Context(), r.at)
-	require.ErrorIs(t, err, exporter.ErrNoStream)
+	require.ErrorIs(t, err, stream.ErrNoStream)
 	require.NoError(t, r.source.Close())
 }
 
@@ -130,7 +130,7 @@ func TestStreamRecreated(t *testing.T) {
 	fails(t, r, ErrConsumerGone)
 	r.mismatch("created")
 
-	r.at, r.bodies = exporter.Position{Epoch: 1}, nil // what the engine opens when it was told to go on with the new stream
+	r.at, r.bodies = stream.Position{Epoch: 1}, nil // what the engine opens when it was told to go on with the new stream
 	r.until(40)
 	r.exactly(0, 40)
 }
@@ -146,7 +146,7 @@ func TestStreamRecreatedMeanwhile(t *testing.T) {
 	create(t, nc)
 	publish(t, nc, 0, 40)
 	_, err = r.source.follow(t.Context(), seen, r.at)
-	var m *exporter.Mismatch
+	var m *stream.Mismatch
 	require.ErrorAs(t, err, &m)
 	require.Equal(t, "created", m.Field)
 	require.Nil(t, r.source.pull)
@@ -163,11 +163,11 @@ func TestAnchorComparesTime(t *testing.T) {
 	at := r.at
 	at.Time++
 	_, err := r.source.Open(t.Context(), at)
-	require.ErrorAs(t, err, new(*exporter.Mismatch))
+	require.ErrorAs(t, err, new(*stream.Mismatch))
 	at = r.at
 	at.Hash++
 	_, err = r.source.Open(t.Context(), at)
-	require.ErrorAs(t, err, new(*exporter.Mismatch))
+	require.ErrorAs(t, err, new(*stream.Mismatch))
 	_, err = r.source.Open(t.Context(), r.at)
 	require.NoError(t, err)
 }

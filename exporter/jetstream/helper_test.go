@@ -18,7 +18,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"go.uber.org/goleak"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -190,8 +190,8 @@ func newSource(t testing.TB, nc *nats.Conn, subjects ...string) *Source {
 type reader struct {
 	t      testing.TB
 	source *Source
-	at     exporter.Position
-	info   exporter.StreamInfo
+	at     stream.Position
+	info   stream.Info
 	bodies []string
 	times  []int64
 	seqs   []uint64
@@ -200,14 +200,14 @@ type reader struct {
 	errs   []error
 
 	progress atomic.Uint64 // last sequence
-	applied  atomic.Pointer[exporter.Position]
+	applied  atomic.Pointer[stream.Position]
 	stall    atomic.Int64 // longest time between two batches, in nanoseconds
 	last     time.Time
 }
 
 func newReader(t testing.TB, nc *nats.Conn, subjects ...string) *reader {
 	r := &reader{t: t, source: newSource(t, nc, subjects...)}
-	r.applied.Store(new(exporter.Position))
+	r.applied.Store(new(stream.Position))
 	return r
 }
 
@@ -252,7 +252,7 @@ func (r *reader) some(ctx context.Context) error {
 	}()
 	for _, m := range b.Messages {
 		require.Greater(r.t, m.Seq, r.at.Seq)
-		r.at.Applied = exporter.NewApplied(&m, r.at.Count+1)
+		r.at.Applied = stream.NewApplied(&m, r.at.Count+1)
 		if m.Skip {
 			r.skips = append(r.skips, m.Seq)
 			continue
@@ -271,7 +271,7 @@ func (r *reader) until(seq uint64) {
 }
 
 func (r *reader) follow(ctx context.Context, seq uint64) error {
-	var mismatch *exporter.Mismatch
+	var mismatch *stream.Mismatch
 	for open := r.source.pull != nil; r.at.Seq < seq; {
 		var err error
 		if !open {
@@ -314,8 +314,8 @@ func (r *reader) exactly(first, n int) {
 // mismatch requires that opening fails with the field.
 func (r *reader) mismatch(field string) {
 	r.t.Helper()
-	err := r.openUntil(func(err error) bool { return errors.As(err, new(*exporter.Mismatch)) })
-	var m *exporter.Mismatch
+	err := r.openUntil(func(err error) bool { return errors.As(err, new(*stream.Mismatch)) })
+	var m *stream.Mismatch
 	require.ErrorAs(r.t, err, &m)
 	require.Equal(r.t, field, m.Field, m.Error())
 	require.NotContains(r.t, strings.ToLower(m.Error()), "%!")

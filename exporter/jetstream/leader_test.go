@@ -10,7 +10,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // What lies ahead is what is to be read: with a filter only what it takes, and never what is deleted.
@@ -36,7 +36,7 @@ func TestAhead(t *testing.T) {
 	} {
 		source := newSource(t, nc, c.filter...)
 		for at, want := range c.want {
-			m, info, err := source.Ahead(t.Context(), exporter.Position{Created: created, Applied: exporter.Applied{Seq: uint64(at)}})
+			m, info, err := source.Ahead(t.Context(), stream.Position{Created: created, Applied: stream.Applied{Seq: uint64(at)}})
 			require.NoError(t, err)
 			require.EqualValues(t, 7, info.Last)
 			require.EqualValues(t, 1, info.First)
@@ -46,11 +46,11 @@ func TestAhead(t *testing.T) {
 			}
 			stored, err := s.GetMsg(t.Context(), want)
 			require.NoError(t, err)
-			require.Equal(t, &exporter.Message{Seq: want, Time: stored.Time.UnixNano(), Data: stored.Data}, m, "%v at %d", c.filter, at)
+			require.Equal(t, &stream.Message{Seq: want, Time: stored.Time.UnixNano(), Data: stored.Data}, m, "%v at %d", c.filter, at)
 		}
 	}
-	_, _, err := newSource(t, nc).Ahead(t.Context(), exporter.Position{Created: created.Add(time.Second)})
-	var m *exporter.Mismatch
+	_, _, err := newSource(t, nc).Ahead(t.Context(), stream.Position{Created: created.Add(time.Second)})
+	var m *stream.Mismatch
 	require.ErrorAs(t, err, &m)
 	require.Equal(t, "created", m.Field)
 }
@@ -85,7 +85,7 @@ func TestAheadBelievesLeader(t *testing.T) {
 			}
 			answer(t, nc, "$JS.API.STREAM.INFO.EV", infos)
 			answer(t, nc, "$JS.API.STREAM.MSG.GET.EV", leader)
-			m, info, err := newSource(t, nc).Ahead(t.Context(), exporter.Position{Created: fakeCreated, Applied: exporter.Applied{Seq: 9}})
+			m, info, err := newSource(t, nc).Ahead(t.Context(), stream.Position{Created: fakeCreated, Applied: stream.Applied{Seq: 9}})
 			if c.refused != "" {
 				require.ErrorContains(t, err, c.refused)
 				return
@@ -96,7 +96,7 @@ func TestAheadBelievesLeader(t *testing.T) {
 			if name == "none" {
 				require.Nil(t, m)
 			} else {
-				require.Equal(t, &exporter.Message{Seq: 10, Time: fakeStored.UnixNano(), Data: []byte("ten")}, m)
+				require.Equal(t, &stream.Message{Seq: 10, Time: fakeStored.UnixNano(), Data: []byte("ten")}, m)
 			}
 		})
 	}

@@ -15,7 +15,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // atLeafNode returns a connection to a hub and one to its leaf node, each of which has a JetStream domain of its own.
@@ -58,7 +58,7 @@ func TestLeafNode(t *testing.T) {
 		return r
 	}
 	err := at(API{}).open(t.Context())
-	require.ErrorIs(t, err, exporter.ErrNoStream)
+	require.ErrorIs(t, err, stream.ErrNoStream)
 	require.ErrorContains(t, err, "--nats.create-stream")
 	require.ErrorContains(t, err, "--nats.jetstream-domain")
 	require.ErrorContains(t, at(API{Domain: "nowhere"}).open(t.Context()), "in domain nowhere")
@@ -135,7 +135,7 @@ func TestCreatedAtLeafNode(t *testing.T) {
 		})
 		require.NoError(t, err)
 		source.timing = patient
-		_, err = source.Open(t.Context(), exporter.Position{})
+		_, err = source.Open(t.Context(), stream.Position{})
 		require.NoError(t, err)
 		require.NoError(t, source.Close())
 		require.Contains(t, log.String(), `msg="created stream" stream=EV subjects=[bot.events.>] domain=`+cmp.Or(domain, "leaf")+"\n")

@@ -13,12 +13,12 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // Report is what a look at the stream finds beside its messages.
 type Report struct {
-	Advice    []exporter.Advice
+	Advice    []stream.Advice
 	OriginLag uint64        // messages that the origin furthest ahead holds and the stream does not yet
 	Clock     time.Duration // the clock of the stream's leader minus ours
 	Timed     bool          // Clock is known
@@ -46,7 +46,7 @@ func newLeaderInfo(info *jetstream.StreamInfo, asked, answered time.Time) *leade
 }
 
 // report looks at the stream, which may be edited at any time, and passes on what it finds.
-func (s *Source) report(ctx context.Context, at exporter.Position) error {
+func (s *Source) report(ctx context.Context, at stream.Position) error {
 	if s.opts.Report == nil {
 		return nil
 	}
@@ -63,7 +63,7 @@ func (s *Source) report(ctx context.Context, at exporter.Position) error {
 
 // look reports on the stream as Open or Check saw it last. The error is ErrRetention, or says why the server could not be
 // asked about a stream that was never seen.
-func (s *Source) look(ctx context.Context, at exporter.Position) (Report, error) {
+func (s *Source) look(ctx context.Context, at stream.Position) (Report, error) {
 	now := s.latest.Load()
 	if now == nil {
 		if err := connected(ctx, s.nc, s.timing.request, s.opts.Failed); err != nil {
@@ -79,14 +79,14 @@ func (s *Source) look(ctx context.Context, at exporter.Position) (Report, error)
 		return Report{}, err
 	}
 	if most := s.nc.MaxPayload(); most > 0 && most < int64(s.opts.MaxEvent) {
-		advice = append(advice, exporter.Advice{Setting: "max_payload",
+		advice = append(advice, stream.Advice{Setting: "max_payload",
 			Reason: fmt.Sprintf("the server refuses events of more than %d bytes, and events.max_bytes allows %d", most, s.opts.MaxEvent)})
 	}
 	r := Report{Advice: advice, Clock: now.clock, Timed: now.timed}
 	s.lookAtOrigins(ctx, now, at, &r)
 	all := held(&now.Config, s.originConfig)
 	if none := missed(s.filter, all); len(none) > 0 {
-		r.Advice = append(r.Advice, exporter.Advice{Setting: exporter.AdviceSubjects,
+		r.Advice = append(r.Advice, stream.Advice{Setting: stream.AdviceSubjects,
 			Reason: fmt.Sprintf("the stream holds nothing under %s, only %s: nothing is counted from there; correct --nats.subjects, or "+
 				"--nats.partition-prefix if there are partitions",
 				strings.Join(none, " "), cmp.Or(strings.Join(all, " "), "what its origins do not send"))})

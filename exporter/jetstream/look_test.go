@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // reasons returns what a report says of a setting.
@@ -26,7 +26,7 @@ func reasons(r Report, setting string) (list []string) {
 }
 
 // looks opens a source, and returns a function that checks it and returns what it reports.
-func looks(t *testing.T, s *Source, at exporter.Position) (check func() Report, log *bytes.Buffer) {
+func looks(t *testing.T, s *Source, at stream.Position) (check func() Report, log *bytes.Buffer) {
 	t.Helper()
 	log = &bytes.Buffer{}
 	var last Report
@@ -34,7 +34,7 @@ func looks(t *testing.T, s *Source, at exporter.Position) (check func() Report, 
 	info, err := s.Open(t.Context(), at)
 	require.NoError(t, err)
 	if at.Created.IsZero() {
-		at = exporter.Position{Stream: info.Name, Created: info.Created, Subjects: info.Filter}
+		at = stream.Position{Stream: info.Name, Created: info.Created, Subjects: info.Filter}
 	}
 	return func() Report {
 		t.Helper()
@@ -50,7 +50,7 @@ func TestEditedLive(t *testing.T) {
 	nc := client(t, serve(t))
 	s := create(t, nc)
 	js := api(t, nc)
-	check, log := looks(t, newSource(t, nc, "bot.events.>"), exporter.Position{})
+	check, log := looks(t, newSource(t, nc, "bot.events.>"), stream.Position{})
 	before := check()
 	require.Empty(t, reasons(before, "subjects"))
 	require.Empty(t, before.Edits)
@@ -93,7 +93,7 @@ func TestMetadataOfServer(t *testing.T) {
 	nc := client(t, serve(t))
 	c := create(t, nc).CachedInfo().Config
 	s := newSource(t, nc)
-	check, log := looks(t, s, exporter.Position{})
+	check, log := looks(t, s, stream.Position{})
 	require.NotEmpty(t, s.config.Metadata["_nats.ver"])
 	s.config.Metadata["_nats.ver"] = "2.11.0"
 	require.Empty(t, check().Edits)
@@ -109,7 +109,7 @@ func TestSubjectThatNothingHas(t *testing.T) {
 	t.Parallel()
 	nc := client(t, serve(t))
 	create(t, nc)
-	check, _ := looks(t, newSource(t, nc, "bot.events.>", "bot.event.>"), exporter.Position{})
+	check, _ := looks(t, newSource(t, nc, "bot.events.>", "bot.event.>"), stream.Position{})
 	require.Contains(t, reasons(check(), "subjects")[0], "nothing under bot.event.>,")
 }
 
@@ -136,7 +136,7 @@ func TestSubjectThatNoOriginHas(t *testing.T) {
 			source, err := NewSource(nc, Options{Stream: name, Subjects: []string{subject}})
 			require.NoError(t, err)
 			source.timing = impatient
-			check, _ := looks(t, source, exporter.Position{})
+			check, _ := looks(t, source, stream.Position{})
 			said := strings.Join(reasons(check(), "subjects"), "")
 			require.NoError(t, source.Close())
 			if wrong {
@@ -161,7 +161,7 @@ func TestClockOfBroker(t *testing.T) {
 	nc := client(t, serve(t))
 	create(t, nc)
 	before := time.Now()
-	check, _ := looks(t, newSource(t, nc), exporter.Position{})
+	check, _ := looks(t, newSource(t, nc), stream.Position{})
 	r := check()
 	require.True(t, r.Timed)
 	require.LessOrEqual(t, r.Clock.Abs(), time.Since(before), "it is the same clock")
@@ -264,9 +264,9 @@ func TestOriginRecreated(t *testing.T) {
 	require.NoError(t, js.DeleteStream(t.Context(), streamName))
 	_, err = js.CreateStream(t.Context(), mirror.CachedInfo().Config)
 	require.NoError(t, err)
-	_, err = seeing.Open(t.Context(), exporter.Position{})
+	_, err = seeing.Open(t.Context(), stream.Position{})
 	require.NoError(t, err)
-	report, err := seeing.look(t.Context(), exporter.Position{})
+	report, err := seeing.look(t.Context(), stream.Position{})
 	require.NoError(t, err)
 	require.NotContains(t, strings.Join(reasons(report, "origin"), "\n"), "made anew", "the mirror is new, too")
 }
@@ -279,7 +279,7 @@ func TestOriginEndsEarly(t *testing.T) {
 	publish(t, nc, 0, 20)
 	for last, early := range map[uint64]bool{15: false, 20: false, 25: true} {
 		now := &leaderInfo{StreamInfo: &jetstream.StreamInfo{Mirror: &jetstream.StreamSourceInfo{Name: streamName}, State: jetstream.StreamState{LastSeq: last}}}
-		wrong, asked := newSource(t, nc).lookAtOrigin(t.Context(), now, now.Mirror, exporter.Position{})
+		wrong, asked := newSource(t, nc).lookAtOrigin(t.Context(), now, now.Mirror, stream.Position{})
 		require.True(t, asked)
 		require.Equal(t, early, strings.Contains(wrong, "ends before its mirror"), wrong)
 	}
@@ -295,7 +295,7 @@ func TestOriginLags(t *testing.T) {
 		{Name: "C", External: &jetstream.ExternalStream{APIPrefix: "x"}, Error: &jetstream.APIError{Description: "no way"}},
 	}}}
 	look := func() (r Report) {
-		s.lookAtOrigins(t.Context(), now, exporter.Position{}, &r)
+		s.lookAtOrigins(t.Context(), now, stream.Position{}, &r)
 		return r
 	}
 	r := look()

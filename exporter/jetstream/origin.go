@@ -8,7 +8,7 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 const (
@@ -29,7 +29,7 @@ type origin struct {
 }
 
 // lookAtOrigins adds what is known of the origins of a mirror or of a stream with sources.
-func (s *Source) lookAtOrigins(ctx context.Context, now *leaderInfo, at exporter.Position, r *Report) {
+func (s *Source) lookAtOrigins(ctx context.Context, now *leaderInfo, at stream.Position, r *Report) {
 	setting, list := "sources", now.Sources
 	if now.Mirror != nil {
 		setting, list = "mirror", []*jetstream.StreamSourceInfo{now.Mirror}
@@ -48,7 +48,7 @@ func (s *Source) lookAtOrigins(ctx context.Context, now *leaderInfo, at exporter
 			unseen++
 		}
 		if wrong != "" {
-			r.Advice = append(r.Advice, exporter.Advice{Setting: "origin", Reason: fmt.Sprintf("%s: %s", o.Name, wrong)})
+			r.Advice = append(r.Advice, stream.Advice{Setting: "origin", Reason: fmt.Sprintf("%s: %s", o.Name, wrong)})
 		}
 	}
 	reason := "messages come from another stream: what that one dropped before it was copied leaves a gap, which is counted when the next " +
@@ -62,7 +62,7 @@ func (s *Source) lookAtOrigins(ctx context.Context, now *leaderInfo, at exporter
 	if unseen > 0 {
 		reason += fmt.Sprintf("; %d of them cannot be asked whether they are still the same: permit $JS.API.STREAM.INFO for them", unseen)
 	}
-	r.Advice = append(r.Advice, exporter.Advice{Setting: setting, Reason: reason})
+	r.Advice = append(r.Advice, stream.Advice{Setting: setting, Reason: reason})
 }
 
 func (s *Source) originConfig(name string) *jetstream.StreamConfig {
@@ -73,7 +73,7 @@ func (s *Source) originConfig(name string) *jetstream.StreamConfig {
 }
 
 // lookAtOrigin returns what is wrong with an origin, and whether it could be asked.
-func (s *Source) lookAtOrigin(ctx context.Context, now *leaderInfo, info *jetstream.StreamSourceInfo, at exporter.Position) (wrong string,
+func (s *Source) lookAtOrigin(ctx context.Context, now *leaderInfo, info *jetstream.StreamSourceInfo, at stream.Position) (wrong string,
 	asked bool) {
 	known := s.origins[info.Name]
 	if known == nil {
@@ -118,7 +118,7 @@ func (s *Source) lookAtOrigin(ctx context.Context, now *leaderInfo, info *jetstr
 
 // older reports whether a mirror, or what was counted of it, has messages from before its origin was created. Mirrors keep
 // the times of messages.
-func older(now *leaderInfo, there *jetstream.StreamInfo, at exporter.Position) bool {
+func older(now *leaderInfo, there *jetstream.StreamInfo, at stream.Position) bool {
 	first := now.State.FirstTime
 	return now.State.Msgs > 0 && first.Before(there.Created) || at.Seq > 0 && time.Unix(0, at.Time).Before(there.Created)
 }

@@ -9,7 +9,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // outage measures for how long the server that we are connected to cannot answer about the stream. A server that is cut off
@@ -28,9 +28,9 @@ type outage struct {
 func (o *outage) record(err error, limit time.Duration) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	var mismatch *exporter.Mismatch
+	var mismatch *stream.Mismatch
 	switch {
-	case err == nil, errors.As(err, &mismatch), errors.Is(err, exporter.ErrNoStream), errors.Is(err, ErrNotConnected),
+	case err == nil, errors.As(err, &mismatch), errors.Is(err, stream.ErrNoStream), errors.Is(err, ErrNotConnected),
 		errors.Is(err, nats.ErrConnectionClosed), errors.Is(err, context.Canceled):
 		o.since = time.Time{}
 	case o.since.IsZero(), o.had != o.received.Load():

@@ -10,7 +10,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 const (
@@ -78,11 +78,11 @@ type request struct {
 	ends  time.Time
 }
 
-func (p *puller) next(ctx context.Context) (exporter.Batch, error) {
+func (p *puller) next(ctx context.Context) (stream.Batch, error) {
 	if err := ctx.Err(); err != nil {
-		return exporter.Batch{}, err
+		return stream.Batch{}, err
 	}
-	var b exporter.Batch
+	var b stream.Batch
 	p.taken = 0
 	p.ask()
 	for p.failed == nil && len(b.Messages) < maxBatch && p.taken < batchBytes {
@@ -100,7 +100,7 @@ func (p *puller) next(ctx context.Context) (exporter.Batch, error) {
 		case m := <-p.ch:
 			p.take(m, &b)
 		case <-ctx.Done():
-			return exporter.Batch{}, ctx.Err()
+			return stream.Batch{}, ctx.Err()
 		case <-p.down:
 			p.failed = ErrConnectionLost
 		case <-p.idle.C:
@@ -108,14 +108,14 @@ func (p *puller) next(ctx context.Context) (exporter.Batch, error) {
 		}
 	}
 	if len(b.Messages) == 0 {
-		return exporter.Batch{}, p.failed
+		return stream.Batch{}, p.failed
 	}
 	b.Pending = p.pending
 	return b, nil
 }
 
 // take adds a message to the batch, or acts on a status.
-func (p *puller) take(m *nats.Msg, b *exporter.Batch) {
+func (p *puller) take(m *nats.Msg, b *stream.Batch) {
 	if m.Reply == "" {
 		p.status(m)
 		return
@@ -144,13 +144,13 @@ func (p *puller) take(m *nats.Msg, b *exporter.Batch) {
 	p.taken += m.Size()
 	p.spend(m.Size())
 	if b.Messages == nil {
-		b.Messages = make([]exporter.Message, 0, min(maxBatch, len(p.ch)+1))
+		b.Messages = make([]stream.Message, 0, min(maxBatch, len(p.ch)+1))
 	}
 	_, skip := m.Header["Nats-Schedule"] // the server stores it again when it is due
 	if len(m.Data) == 0 && !skip {
 		_, skip = m.Header["Nats-Marker-Reason"] // the server's record of a deletion, which has no payload
 	}
-	b.Messages = append(b.Messages, exporter.Message{
+	b.Messages = append(b.Messages, stream.Message{
 		Seq: d.streamSeq, Subject: m.Subject, Time: d.time, Header: m.Header, Data: m.Data,
 		Skip: skip || !matches(p.filter, m.Subject),
 	})

@@ -6,23 +6,23 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // ReadLast calls f with the last messages of a stream, at most n of them, and then for so long with those that come. It is for
 // people who look at events: it keeps no position and leaves nothing behind. While it follows the stream, it retries after errors, and
 // fails only if the stream is still unavailable at the end.
-func ReadLast(ctx context.Context, nc *nats.Conn, o Options, n uint64, follow time.Duration, f func(exporter.Message)) error {
+func ReadLast(ctx context.Context, nc *nats.Conn, o Options, n uint64, follow time.Duration, f func(stream.Message)) error {
 	s, err := NewSource(nc, o)
 	if err != nil {
 		return err
 	}
 	defer s.Close() //nolint:errcheck // the server deletes the consumer later
-	info, err := s.Check(ctx, exporter.Position{})
+	info, err := s.Check(ctx, stream.Position{})
 	if err != nil {
 		return err
 	}
-	at := exporter.Position{Applied: exporter.Applied{Seq: info.Last - min(info.Last, n)}}
+	at := stream.Position{Applied: stream.Applied{Seq: info.Last - min(info.Last, n)}}
 	if info, err = s.Open(ctx, at); err != nil {
 		return err
 	}

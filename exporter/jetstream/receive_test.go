@@ -10,9 +10,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/receive"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -57,7 +57,7 @@ func TestChatsThroughLeafNode(t *testing.T) {
 	var text string
 	proctest.Until(t, "the hub has the messages", func() bool {
 		text = ""
-		err := jetstream.ReadLast(t.Context(), hub, jetstream.Options{Stream: "BOT_EVENTS"}, 100, 0, func(m exporter.Message) { text += string(m.Data) })
+		err := jetstream.ReadLast(t.Context(), hub, jetstream.Options{Stream: "BOT_EVENTS"}, 100, 0, func(m stream.Message) { text += string(m.Data) })
 		return err == nil && strings.Contains(text, "bot.message.user") && strings.Contains(text, "bot.message.bot")
 	}, func() string { return text })
 }

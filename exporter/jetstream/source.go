@@ -14,7 +14,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 const (
@@ -59,7 +59,7 @@ func (o *Options) Check() error {
 }
 
 // Source reads one stream, and looks after it: it creates one that is missing, if it may, and reports what puts the
-// messages of the one that is there at risk. It implements exporter.Source.
+// messages of the one that is there at risk. It implements stream.Source.
 type Source struct {
 	opts    Options
 	nc      *nats.Conn
@@ -76,7 +76,7 @@ type Source struct {
 	pull *puller // nil until Open, and after Close
 }
 
-var _ exporter.Source = (*Source)(nil)
+var _ stream.Source = (*Source)(nil)
 
 // NewSource returns a Source over the connection, which stays the caller's: Close does not close it.
 func NewSource(nc *nats.Conn, o Options) (*Source, error) {
@@ -95,13 +95,13 @@ func NewSource(nc *nats.Conn, o Options) (*Source, error) {
 	}, nil
 }
 
-// Open implements exporter.Source. It waits at most 5 s for the connection and for each of its at most five requests,
+// Open implements stream.Source. It waits at most 5 s for the connection and for each of its at most five requests,
 // and more only to create the stream. A stream that the position knows and that is gone is not created again unasked: it would
 // be another one, and its messages are lost.
-func (s *Source) Open(ctx context.Context, at exporter.Position) (exporter.StreamInfo, error) {
+func (s *Source) Open(ctx context.Context, at stream.Position) (stream.Info, error) {
 	s.abandon()
 	info, err := s.open(ctx, at)
-	if errors.Is(err, exporter.ErrNoStream) && s.creates(at) {
+	if errors.Is(err, stream.ErrNoStream) && s.creates(at) {
 		if err := s.ensure(ctx); err != nil {
 			return info, err
 		}
@@ -114,41 +114,41 @@ func (s *Source) Open(ctx context.Context, at exporter.Position) (exporter.Strea
 }
 
 // Ensure creates the stream now where Open would.
-func (s *Source) Ensure(ctx context.Context, at exporter.Position) error {
+func (s *Source) Ensure(ctx context.Context, at stream.Position) error {
 	if !s.creates(at) {
 		return nil
 	}
 	return s.ensure(ctx)
 }
 
-func (s *Source) creates(at exporter.Position) bool {
+func (s *Source) creates(at stream.Position) bool {
 	return s.opts.Create != nil && (at.Created.IsZero() || s.opts.Recreate)
 }
 
-func (s *Source) open(ctx context.Context, at exporter.Position) (info exporter.StreamInfo, err error) {
+func (s *Source) open(ctx context.Context, at stream.Position) (info stream.Info, err error) {
 	defer func() { err = s.outage.record(s.explained(err), s.timing.outage) }()
 	if err := connected(ctx, s.nc, s.timing.request, s.opts.Failed); err != nil {
-		return exporter.StreamInfo{}, err
+		return stream.Info{}, err
 	}
 	seen, err := s.verify(ctx, at)
-	if errors.Is(err, exporter.ErrNoStream) && at.Created.IsZero() && s.opts.Create == nil {
+	if errors.Is(err, stream.ErrNoStream) && at.Created.IsZero() && s.opts.Create == nil {
 		err = fmt.Errorf("%w; create it, as serve --nats.create-stream does, or name its domain with --nats.jetstream-domain", err)
 	}
-	if errors.Is(err, exporter.ErrNoStream) && !at.Created.IsZero() {
+	if errors.Is(err, stream.ErrNoStream) && !at.Created.IsZero() {
 		err = fmt.Errorf("%w, though %d of its messages are counted; put it back (an embedded server keeps it in the folder nats of "+
 			"--storage.path), or go on with a new one: --on-stream-mismatch=rebase keeps the totals", err, at.Seq)
 	}
 	if err != nil {
-		return exporter.StreamInfo{}, err
+		return stream.Info{}, err
 	}
 	return s.follow(ctx, seen, at)
 }
 
 // follow starts to read the stream that was verified.
-func (s *Source) follow(ctx context.Context, seen *verified, at exporter.Position) (exporter.StreamInfo, error) {
+func (s *Source) follow(ctx context.Context, seen *verified, at stream.Position) (stream.Info, error) {
 	p, err := s.consume(ctx, seen, at)
 	if err != nil {
-		return exporter.StreamInfo{}, fmt.Errorf("create consumer: %w", err)
+		return stream.Info{}, fmt.Errorf("create consumer: %w", err)
 	}
 	// The stream may have been replaced between the verification and the creation. Now that the consumer belongs to
 	// one stream, and ends with it, a second look settles which one that is.
@@ -158,7 +158,7 @@ func (s *Source) follow(ctx context.Context, seen *verified, at exporter.Positio
 	}
 	if err != nil {
 		p.abandon()
-		return exporter.StreamInfo{}, err
+		return stream.Info{}, err
 	}
 	s.pull = p
 	info := s.describe(seen)
@@ -166,10 +166,10 @@ func (s *Source) follow(ctx context.Context, seen *verified, at exporter.Positio
 	return info, nil
 }
 
-// Next implements exporter.Source. The batch belongs to the receiver, and markers are in it with Skip set.
-func (s *Source) Next(ctx context.Context) (exporter.Batch, error) {
+// Next implements stream.Source. The batch belongs to the receiver, and markers are in it with Skip set.
+func (s *Source) Next(ctx context.Context) (stream.Batch, error) {
 	if s.pull == nil {
-		return exporter.Batch{}, errors.New("source is not open")
+		return stream.Batch{}, errors.New("source is not open")
 	}
 	b, err := s.pull.next(ctx)
 	s.outage.received.Add(uint64(len(b.Messages)))
@@ -179,10 +179,10 @@ func (s *Source) Next(ctx context.Context) (exporter.Batch, error) {
 	return b, s.explained(err)
 }
 
-// Check implements exporter.Source. Pending is an upper bound: sequences that a delete left empty, or that the filter
+// Check implements stream.Source. Pending is an upper bound: sequences that a delete left empty, or that the filter
 // leaves out, count too. When the server cannot tell, Check asks again for some seconds, and then leaves it for another
 // server if there is one, which Next sees as a lost connection.
-func (s *Source) Check(ctx context.Context, at exporter.Position) (exporter.StreamInfo, error) {
+func (s *Source) Check(ctx context.Context, at stream.Position) (stream.Info, error) {
 	info, err := s.checkPatiently(ctx, at)
 	if err != nil {
 		return info, err
@@ -190,7 +190,7 @@ func (s *Source) Check(ctx context.Context, at exporter.Position) (exporter.Stre
 	return info, s.report(ctx, at)
 }
 
-func (s *Source) checkPatiently(ctx context.Context, at exporter.Position) (exporter.StreamInfo, error) {
+func (s *Source) checkPatiently(ctx context.Context, at stream.Position) (stream.Info, error) {
 	for deadline := time.Now().Add(s.timing.outage + s.timing.poll()); ; {
 		info, err := s.check(ctx, at)
 		err = s.outage.record(s.explained(err), s.timing.outage)
@@ -205,13 +205,13 @@ func (s *Source) checkPatiently(ctx context.Context, at exporter.Position) (expo
 	}
 }
 
-func (s *Source) check(ctx context.Context, at exporter.Position) (exporter.StreamInfo, error) {
+func (s *Source) check(ctx context.Context, at stream.Position) (stream.Info, error) {
 	if err := connected(ctx, s.nc, s.timing.request, s.opts.Failed); err != nil {
-		return exporter.StreamInfo{}, err
+		return stream.Info{}, err
 	}
 	seen, err := s.verify(ctx, at)
 	if err != nil {
-		return exporter.StreamInfo{}, err
+		return stream.Info{}, err
 	}
 	info := s.describe(seen)
 	if next := max(at.Seq+1, info.First); info.Last >= next {
@@ -220,7 +220,7 @@ func (s *Source) check(ctx context.Context, at exporter.Position) (exporter.Stre
 	return info, nil
 }
 
-// Close implements exporter.Source. It waits at most 2 s for the server to delete the consumer; one that remains is
+// Close implements stream.Source. It waits at most 2 s for the server to delete the consumer; one that remains is
 // deleted by the next process with the same storage, or by the server after a time without requests.
 func (s *Source) Close() error {
 	p := s.pull
@@ -285,8 +285,8 @@ func (o *Options) explained(nc *nats.Conn, err error) error {
 }
 
 // describe returns what the stream is like. Pending is left to the caller.
-func (s *Source) describe(seen *verified) exporter.StreamInfo {
-	return exporter.StreamInfo{
+func (s *Source) describe(seen *verified) stream.Info {
+	return stream.Info{
 		Name:     s.opts.Stream,
 		Created:  seen.Created,
 		First:    max(seen.State.FirstSeq, 1), // a stream that never held a message says 0

@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -29,7 +29,7 @@ func TestRead(t *testing.T) {
 	r.exactly(0, n)
 	require.Equal(t, 1, r.opened)
 	require.Empty(t, r.errs)
-	require.Equal(t, exporter.StreamInfo{
+	require.Equal(t, stream.Info{
 		Name: streamName, Created: r.info.Created, First: 1, Last: n, Pending: n, Replicas: 1,
 	}, r.info)
 	require.Empty(t, r.source.pull.ch)
@@ -39,10 +39,10 @@ func TestBatch(t *testing.T) {
 	t.Parallel()
 	nc := client(t, serve(t))
 	s := create(t, nc)
-	msg := func(i int) *exporter.Message {
+	msg := func(i int) *stream.Message {
 		m, err := s.GetMsg(t.Context(), uint64(i))
 		require.NoError(t, err)
-		return &exporter.Message{Seq: m.Sequence, Subject: m.Subject, Time: m.Time.UnixNano(), Data: m.Data}
+		return &stream.Message{Seq: m.Sequence, Subject: m.Subject, Time: m.Time.UnixNano(), Data: m.Data}
 	}
 	r := newReader(t, nc)
 	require.NoError(t, r.open(t.Context()))
@@ -116,13 +116,13 @@ func TestStartPosition(t *testing.T) {
 }
 
 // identified returns what identifies a message of the stream.
-func identified(t *testing.T, nc *nats.Conn, seq uint64) exporter.Applied {
+func identified(t *testing.T, nc *nats.Conn, seq uint64) stream.Applied {
 	t.Helper()
 	s, err := api(t, nc).Stream(t.Context(), streamName)
 	require.NoError(t, err)
 	m, err := s.GetMsg(t.Context(), seq)
 	require.NoError(t, err)
-	return exporter.NewApplied(&exporter.Message{Seq: seq, Time: m.Time.UnixNano(), Data: m.Data}, 0)
+	return stream.NewApplied(&stream.Message{Seq: seq, Time: m.Time.UnixNano(), Data: m.Data}, 0)
 }
 
 func TestClose(t *testing.T) {
@@ -160,7 +160,7 @@ func TestReadLast(t *testing.T) {
 	publish(t, nc, 0, 1200)
 	last := func(n uint64, follow time.Duration, f func(string)) {
 		t.Helper()
-		err := ReadLast(t.Context(), nc, Options{Stream: streamName, Subjects: []string{"bot.events.>"}}, n, follow, func(m exporter.Message) { f(string(m.Data)) })
+		err := ReadLast(t.Context(), nc, Options{Stream: streamName, Subjects: []string{"bot.events.>"}}, n, follow, func(m stream.Message) { f(string(m.Data)) })
 		require.NoError(t, err)
 	}
 	var read []string
@@ -200,7 +200,7 @@ func TestLeftOverConsumers(t *testing.T) {
 		require.NoError(t, err)
 		source.timing = patient
 		require.EventuallyWithT(t, func(c *assert.CollectT) {
-			_, err := source.Open(t.Context(), exporter.Position{})
+			_, err := source.Open(t.Context(), stream.Position{})
 			require.NoError(c, err)
 		}, inactiveThreshold/2, tick)
 		require.Equal(t, source.pull.consumer, last)
@@ -218,7 +218,7 @@ func TestLeftOverConsumers(t *testing.T) {
 func TestReopenedWithinLimit(t *testing.T) {
 	n := serve(t)
 	nc := client(t, n)
-	stream := create(t, nc, func(c *jetstream.StreamConfig) { c.MaxConsumers = 1 })
+	handle := create(t, nc, func(c *jetstream.StreamConfig) { c.MaxConsumers = 1 })
 	publish(t, nc, 0, 10)
 	r := newReader(t, nc)
 	r.source.timing = patient
@@ -228,7 +228,7 @@ func TestReopenedWithinLimit(t *testing.T) {
 	other := r.at
 	other.Hash++
 	back := proctest.GivenBack(t, func() []int {
-		info, err := stream.Info(t.Context())
+		info, err := handle.Info(t.Context())
 		require.NoError(t, err)
 		listeners := 0
 		for _, of := range reflect.ValueOf(nc).Elem().FieldByName("statListeners").Seq2() {
@@ -240,7 +240,7 @@ func TestReopenedWithinLimit(t *testing.T) {
 		_, err := r.source.Open(cut, r.at)
 		require.ErrorIs(t, err, context.Canceled)
 		_, err = r.source.Open(t.Context(), other)
-		require.ErrorAs(t, err, new(*exporter.Mismatch))
+		require.ErrorAs(t, err, new(*stream.Mismatch))
 		require.EventuallyWithT(t, func(c *assert.CollectT) { require.NoError(c, r.open(t.Context())) }, inactiveThreshold/2, tick)
 	}
 	back()

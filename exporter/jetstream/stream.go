@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 	"time"
@@ -13,23 +12,14 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
-	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // Recommended settings of a stream.
 const (
 	DefaultMaxAge          = 7 * 24 * time.Hour
 	DefaultDuplicateWindow = 2 * time.Minute
-	DefaultMaxMsgSize      = event.DefaultMaxSize + headerSize // bytes
-
-	headerSize = 8 << 10 // of a message: the attributes of an event in binary mode
 )
-
-// maxMsgSize returns what a stream must take where events have at most so many bytes.
-func maxMsgSize(largest int) int32 {
-	return int32(min(max(largest+headerSize, DefaultMaxMsgSize), math.MaxInt32)) //nolint:gosec // min sees to it
-}
 
 // StreamSettings say how to create a stream. The zero values of all but name and subjects are the recommended ones.
 type StreamSettings struct {
@@ -147,7 +137,7 @@ func (s StreamSettings) Config() jetstream.StreamConfig {
 		MaxMsgs:     -1,
 		MaxBytes:    cmp.Or(s.MaxBytes, -1),
 		MaxAge:      cmp.Or(s.MaxAge, DefaultMaxAge),
-		MaxMsgSize:  maxMsgSize(s.MaxEvent),
+		MaxMsgSize:  stream.MaxMsgSize(s.MaxEvent),
 		Replicas:    cmp.Or(s.Replicas, 1),
 		Duplicates:  cmp.Or(s.DuplicateWindow, DefaultDuplicateWindow),
 		DenyDelete:  true,
@@ -176,14 +166,14 @@ func (l lenient) CreateStream(ctx context.Context, c jetstream.StreamConfig) (je
 var ErrRetention = errors.New("stream does not keep its messages by limits")
 
 // Advise returns advice on a configuration, by the bytes of the largest event; the error is ErrRetention or nil.
-func Advise(c *jetstream.StreamConfig, largest int) ([]exporter.Advice, error) {
+func Advise(c *jetstream.StreamConfig, largest int) ([]stream.Advice, error) {
 	if c.Retention != jetstream.LimitsPolicy {
 		return nil, fmt.Errorf("%w: retention of %s is %s", ErrRetention, c.Name, c.Retention)
 	}
-	var out []exporter.Advice
+	var out []stream.Advice
 	advise := func(when bool, setting, reason string, args ...any) {
 		if when {
-			out = append(out, exporter.Advice{Setting: setting, Reason: fmt.Sprintf(reason, args...)})
+			out = append(out, stream.Advice{Setting: setting, Reason: fmt.Sprintf(reason, args...)})
 		}
 	}
 	advise(c.Storage != jetstream.FileStorage, "storage", "messages in memory are lost with the server")
@@ -198,7 +188,7 @@ func Advise(c *jetstream.StreamConfig, largest int) ([]exporter.Advice, error) {
 	advise(c.MaxMsgsPerSubject > 0, "max_msgs_per_subject", "messages are dropped beyond %d of a subject, however new they are",
 		c.MaxMsgsPerSubject)
 	advise(c.MaxMsgSize > 0 && int(c.MaxMsgSize) < largest, "max_msg_size",
-		"the server refuses events of more than %d bytes, and events.max_bytes allows %d; use %d", c.MaxMsgSize, largest, maxMsgSize(largest))
+		"the server refuses events of more than %d bytes, and events.max_bytes allows %d; use %d", c.MaxMsgSize, largest, stream.MaxMsgSize(largest))
 	advise(!c.DenyDelete, "deny_delete", "single messages can be deleted before they are read")
 	advise(!c.DenyPurge, "deny_purge", "the stream can be emptied before it is read")
 	advise(c.AllowRollup, "allow_rollup_hdrs", "a publisher can delete earlier messages before they are read")

@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // The ticks of two exporters become one, with no more permissions than documented; and an exporter without ticks needs none.
@@ -27,7 +27,7 @@ func TestTick(t *testing.T) {
 	}
 	create(t, connect("admin"))
 	one, two, mute := newSource(t, connect("ticking"), "bot.events.>"), newSource(t, connect("ticking"), "bot.events.>"), newSource(t, connect("reading"), "bot.events.>")
-	_, err := one.Open(t.Context(), exporter.Position{})
+	_, err := one.Open(t.Context(), stream.Position{})
 	require.NoError(t, err)
 
 	at := time.Now().Truncate(time.Minute)
@@ -42,7 +42,7 @@ func TestTick(t *testing.T) {
 	mute.timing.request = 200 * time.Millisecond
 	require.Error(t, mute.tick(t.Context(), at.Add(2*time.Minute)))
 
-	info, err := one.Check(t.Context(), exporter.Position{Created: one.latest.Load().Created, Subjects: one.filter})
+	info, err := one.Check(t.Context(), stream.Position{Created: one.latest.Load().Created, Subjects: one.filter})
 	require.NoError(t, err)
 	require.EqualValues(t, 2, info.Last)
 	b, err := one.Next(t.Context())

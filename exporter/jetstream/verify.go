@@ -10,7 +10,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 const quorumSilence = 5 * time.Second // replicas speak at least once a second
@@ -22,8 +22,8 @@ type verified struct {
 	gone    bool     // the message of the position
 }
 
-// verify compares the stream with the position, and returns an *exporter.Mismatch when it is another one.
-func (s *Source) verify(ctx context.Context, at exporter.Position) (*verified, error) {
+// verify compares the stream with the position, and returns an *stream.Mismatch when it is another one.
+func (s *Source) verify(ctx context.Context, at stream.Position) (*verified, error) {
 	info, err := s.settled(ctx, at)
 	if err != nil {
 		return nil, err
@@ -33,7 +33,7 @@ func (s *Source) verify(ctx context.Context, at exporter.Position) (*verified, e
 		return v, nil
 	}
 	if was := canonical(at.Subjects); !sameFilter(was, s.filter, &info.Config) {
-		return nil, &exporter.Mismatch{Field: "subjects", Want: subjectList(was), Have: subjectList(s.filter)}
+		return nil, &stream.Mismatch{Field: "subjects", Want: subjectList(was), Have: subjectList(s.filter)}
 	}
 	switch {
 	case at.Seq == 0:
@@ -48,7 +48,7 @@ func (s *Source) verify(ctx context.Context, at exporter.Position) (*verified, e
 // settled describes the stream, if it was created when the position says and did not lose messages at its end that were
 // applied. After a change of leader the new one may for a moment lack what the old one had delivered: with
 // replicas, only a last sequence that stays below ours means that the stream lost its tail.
-func (s *Source) settled(ctx context.Context, at exporter.Position) (*jetstream.StreamInfo, error) {
+func (s *Source) settled(ctx context.Context, at stream.Position) (*jetstream.StreamInfo, error) {
 	deadline := time.Now().Add(s.timing.settle)
 	for {
 		info, err := s.info(ctx)
@@ -62,7 +62,7 @@ func (s *Source) settled(ctx context.Context, at exporter.Position) (*jetstream.
 		case info.State.LastSeq >= at.Seq:
 			return info, nil
 		case info.Config.Replicas < 2 || time.Now().After(deadline):
-			return nil, &exporter.Mismatch{
+			return nil, &stream.Mismatch{
 				Field: "last_sequence", Want: fmt.Sprintf("%d or more", at.Seq), Have: fmt.Sprint(info.State.LastSeq),
 			}
 		}
@@ -106,16 +106,16 @@ func (s *Source) infoWithin(ctx context.Context, limit time.Duration) (*jetstrea
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	asked := time.Now()
-	stream, err := s.js.Stream(ctx, s.opts.Stream)
+	handle, err := s.js.Stream(ctx, s.opts.Stream)
 	switch {
 	case errors.Is(err, jetstream.ErrStreamNotFound):
-		return nil, fmt.Errorf("%w: %s%s", exporter.ErrNoStream, s.opts.Stream, s.opts.API.where())
+		return nil, fmt.Errorf("%w: %s%s", stream.ErrNoStream, s.opts.Stream, s.opts.API.where())
 	case errors.Is(err, nats.ErrNoResponders):
 		return nil, fmt.Errorf("no JetStream answers%s: it is not enabled there, or domain or prefix are wrong: %w", s.opts.API.where(), err)
 	case err != nil:
 		return nil, fmt.Errorf("read information of stream %s%s: %w", s.opts.Stream, s.opts.API.where(), err)
 	}
-	info := stream.CachedInfo()
+	info := handle.CachedInfo()
 	if !quorum(info.Cluster) {
 		return nil, fmt.Errorf("%w: %s", ErrNoLeader, s.opts.Stream)
 	}
@@ -126,7 +126,7 @@ func (s *Source) infoWithin(ctx context.Context, limit time.Duration) (*jetstrea
 // compare compares the message at the position with the one that the stream holds there now. A stream restored from an
 // older copy keeps its creation time and soon reaches the sequence again: only the message gives it away. gone is true
 // when the stream holds none there, which a delete inside the stream explains.
-func (s *Source) compare(ctx context.Context, info *jetstream.StreamInfo, at exporter.Position) (gone bool, err error) {
+func (s *Source) compare(ctx context.Context, info *jetstream.StreamInfo, at stream.Position) (gone bool, err error) {
 	// Only a direct get that agrees proves something: each replica and each mirror answers it, also one that lags behind or
 	// holds an earlier stream. The leader speaks for the stream.
 	if info.Config.AllowDirect && s.agrees(ctx, at) {
@@ -139,13 +139,13 @@ func (s *Source) compare(ctx context.Context, info *jetstream.StreamInfo, at exp
 	case err != nil:
 		return false, fmt.Errorf("read message %d of stream %s to recognize it: %w", at.Seq, s.opts.Stream, err)
 	case !at.Is(have):
-		return false, &exporter.Mismatch{Field: "anchor", Want: identity(at.Applied), Have: identity(exporter.NewApplied(have, 0))}
+		return false, &stream.Mismatch{Field: "anchor", Want: identity(at.Applied), Have: identity(stream.NewApplied(have, 0))}
 	}
 	return false, nil
 }
 
 // agrees reports whether a direct get returns the message at the position.
-func (s *Source) agrees(ctx context.Context, at exporter.Position) bool {
+func (s *Source) agrees(ctx context.Context, at stream.Position) bool {
 	ctx, cancel := context.WithTimeout(ctx, s.timing.request)
 	defer cancel()
 	m, err := s.nc.RequestWithContext(ctx, s.opts.API.subject("DIRECT.GET."+s.opts.Stream), fmt.Appendf(nil, `{"seq":%d}`, at.Seq))
@@ -157,16 +157,16 @@ func (s *Source) agrees(ctx context.Context, at exporter.Position) bool {
 		return false
 	}
 	t, err := time.Parse(time.RFC3339Nano, times[len(times)-1])
-	return err == nil && at.Is(&exporter.Message{Time: t.UnixNano(), Data: m.Data})
+	return err == nil && at.Is(&stream.Message{Time: t.UnixNano(), Data: m.Data})
 }
 
-func mismatchCreated(want, have time.Time) *exporter.Mismatch {
-	return &exporter.Mismatch{
+func mismatchCreated(want, have time.Time) *stream.Mismatch {
+	return &stream.Mismatch{
 		Field: "created", Want: want.UTC().Format(time.RFC3339Nano), Have: have.UTC().Format(time.RFC3339Nano),
 	}
 }
 
-func identity(a exporter.Applied) string {
+func identity(a stream.Applied) string {
 	return fmt.Sprintf("message %d stored %s with hash %016x", a.Seq, time.Unix(0, a.Time).UTC().Format(time.RFC3339Nano), a.Hash)
 }
 

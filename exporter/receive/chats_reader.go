@@ -8,9 +8,9 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 const (
@@ -34,7 +34,7 @@ type spanReader struct {
 	source *jetstream.Source
 	marks  markLog
 	turns  *turnAssembler // nil until the stream is found, and after it was replaced
-	at     exporter.Position
+	at     stream.Position
 	points restartPoints
 	done   uint64 // the events caused by messages up to this sequence are stored, by this or another receiver
 
@@ -58,11 +58,11 @@ func (r *spanReader) run(ctx context.Context) {
 	defer r.stop(ctx)
 	for ctx.Err() == nil {
 		err := r.follow(ctx)
-		var mismatch *exporter.Mismatch
+		var mismatch *stream.Mismatch
 		switch {
 		case ctx.Err() != nil:
 			return
-		case errors.Is(err, exporter.ErrNoStream):
+		case errors.Is(err, stream.ErrNoStream):
 			log.Debug("the span stream does not exist", "err", err)
 			r.awaitSpans(ctx, time.After(idleCheck)) // another receiver may create it
 			continue
@@ -151,7 +151,7 @@ func (r *spanReader) open(ctx context.Context) error {
 			return err
 		}
 		r.turns, r.points, r.done = newTurnAssembler(r.server, traces.AsksForHuman(r.HumanTools)), nil, last.Done
-		r.at = exporter.Position{Applied: exporter.Applied{Seq: max(last.From, 1) - 1}}
+		r.at = stream.Position{Applied: stream.Applied{Seq: max(last.From, 1) - 1}}
 	}
 	info, err := r.source.Open(ctx, r.at)
 	if err != nil {
@@ -162,7 +162,7 @@ func (r *spanReader) open(ctx context.Context) error {
 }
 
 // next returns the next messages, or none if it is time to call idle.
-func (r *spanReader) next(ctx context.Context) ([]exporter.Message, error) {
+func (r *spanReader) next(ctx context.Context) ([]stream.Message, error) {
 	wait := idleCheck
 	if at, ok := r.tickTime(); ok {
 		wait = min(wait, time.Until(at))
@@ -192,7 +192,7 @@ func (r *spanReader) idle(ctx context.Context) (err error) {
 	if at, ok := r.tickTime(); ok && !time.Now().Before(at) {
 		behind, err = r.tick(ctx)
 	} else {
-		var info exporter.StreamInfo
+		var info stream.Info
 		if info, err = r.source.Check(ctx, r.at); err == nil {
 			err = r.retryMark(ctx)
 		}
@@ -224,7 +224,7 @@ func (r *spanReader) tick(ctx context.Context) (behind bool, err error) {
 }
 
 // process feeds messages to the assembler and stores the events of the turns that they complete.
-func (r *spanReader) process(ctx context.Context, messages []exporter.Message) error {
+func (r *spanReader) process(ctx context.Context, messages []stream.Message) error {
 	var out output
 	for i := range messages {
 		m := &messages[i]
@@ -235,7 +235,7 @@ func (r *spanReader) process(ctx context.Context, messages []exporter.Message) e
 	if err := r.commit(ctx, &out, last.Seq); err != nil {
 		return err
 	}
-	r.at.Applied = exporter.NewApplied(last, r.at.Count+uint64(len(messages)))
+	r.at.Applied = stream.NewApplied(last, r.at.Count+uint64(len(messages)))
 	r.done = max(r.done, last.Seq)
 	r.heard, r.ticked, r.behind = time.Now(), time.Time{}, time.Time{}
 	return nil

@@ -13,8 +13,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -49,7 +49,7 @@ func (r *receiver) openReader() *spanReader {
 }
 
 // spansThenTicks stores one more message for each delay, and returns the span stream as if they had been stored that much later.
-func (r *receiver) spansThenTicks(delays ...time.Duration) []exporter.Message {
+func (r *receiver) spansThenTicks(delays ...time.Duration) []stream.Message {
 	r.t.Helper()
 	for range delays {
 		_, err := r.jetStream().Publish(r.t.Context(), "bot.events_spans.tick", nil)

@@ -12,9 +12,9 @@ import (
 	"github.com/nats-io/nats.go"
 	api "github.com/nats-io/nats.go/jetstream"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // maxPacked is how many bytes of spans go into a message, but for one that has more itself.
@@ -70,7 +70,7 @@ func (c *conversations) prepare(ctx context.Context) (subject string, err error)
 	if known := c.place.Load(); known != nil {
 		return *known, nil
 	}
-	if subject, err = c.find(ctx); errors.Is(err, exporter.ErrNoStream) {
+	if subject, err = c.find(ctx); errors.Is(err, stream.ErrNoStream) {
 		if err = c.create(ctx); err == nil {
 			subject, err = c.find(ctx)
 		}
@@ -104,10 +104,10 @@ func (c *conversations) create(ctx context.Context) error {
 		}
 		c.creator = source
 	}
-	return c.creator.Ensure(ctx, exporter.Position{})
+	return c.creator.Ensure(ctx, stream.Position{})
 }
 
-// find returns what subjects of spans begin with in the stream that is there. The error is exporter.ErrNoStream if there is none, and
+// find returns what subjects of spans begin with in the stream that is there. The error is stream.ErrNoStream if there is none, and
 // errOthers if it is that of another installation.
 func (c *conversations) find(ctx context.Context) (string, error) {
 	if !c.Conn.IsConnected() {
@@ -124,7 +124,7 @@ func (c *conversations) find(ctx context.Context) (string, error) {
 	defer cancel()
 	stream, err := js.Stream(ctx, c.stream.Name)
 	if errors.Is(err, api.ErrStreamNotFound) {
-		return "", exporter.ErrNoStream
+		return "", stream.ErrNoStream
 	}
 	if err != nil {
 		return "", fmt.Errorf("look for stream %s: %w", c.stream.Name, err)

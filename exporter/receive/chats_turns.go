@@ -9,8 +9,8 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // turnAssembler makes events from the messages of the span stream. Its clock is the stored time of those messages, so every receiver
@@ -62,7 +62,7 @@ func (a *turnAssembler) untilDue() (time.Duration, bool) {
 }
 
 // add advances the clock to a message and reads its spans. A message up to the sequence done only restores the state.
-func (a *turnAssembler) add(m *exporter.Message, out *output, done uint64) {
+func (a *turnAssembler) add(m *stream.Message, out *output, done uint64) {
 	for due, ok := a.chats.Due(); ok && due <= m.Time; due, ok = a.chats.Due() {
 		whole := a.chats.Whole(due, a.human)
 		a.countEvictions(whole.Evicted)
@@ -82,7 +82,7 @@ func (a *turnAssembler) add(m *exporter.Message, out *output, done uint64) {
 }
 
 // translate adds the events of complete turns to out.
-func (a *turnAssembler) translate(whole *traces.Whole, m *exporter.Message, out *output, done uint64) {
+func (a *turnAssembler) translate(whole *traces.Whole, m *stream.Message, out *output, done uint64) {
 	s, replayed := a.server, m.Seq <= done
 	t := traces.Translator{
 		Config: s.Events,

@@ -16,8 +16,8 @@ import (
 	"go.uber.org/goleak"
 	"golang.org/x/tools/txtar"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 func TestMain(m *testing.M) {
@@ -113,9 +113,9 @@ func (r *receiver) ask(method, path, body string, header ...string) *httptest.Re
 }
 
 // stored returns all messages of the stream.
-func (r *receiver) stored() (all []exporter.Message) {
+func (r *receiver) stored() (all []stream.Message) {
 	r.t.Helper()
-	err := jetstream.ReadLast(r.t.Context(), r.nc, jetstream.Options{Stream: "BOT_EVENTS", Subjects: []string{"bot.events.>"}}, 1<<20, 0, func(m exporter.Message) {
+	err := jetstream.ReadLast(r.t.Context(), r.nc, jetstream.Options{Stream: "BOT_EVENTS", Subjects: []string{"bot.events.>"}}, 1<<20, 0, func(m stream.Message) {
 		all = append(all, m)
 	})
 	require.NoError(r.t, err)

@@ -11,9 +11,9 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
 	streams "github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -32,9 +32,9 @@ func turn(service string) string {
 }
 
 // in returns the messages of a stream.
-func (r *receiver) in(stream string) (all []exporter.Message) {
+func (r *receiver) in(stream string) (all []stream.Message) {
 	r.t.Helper()
-	err := streams.ReadLast(r.t.Context(), r.nc, streams.Options{Stream: stream}, 1<<20, 0, func(m exporter.Message) { all = append(all, m) })
+	err := streams.ReadLast(r.t.Context(), r.nc, streams.Options{Stream: stream}, 1<<20, 0, func(m stream.Message) { all = append(all, m) })
 	require.NoError(r.t, err)
 	return all
 }

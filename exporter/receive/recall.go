@@ -9,6 +9,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // maxRecalled is how many stored messages a receiver looks through for calls of before its start.
@@ -46,7 +47,7 @@ func (r *recall) read() {
 	}
 	calls, decoder := map[string]bool{}, event.NewDecoder(r.events)
 	err := jetstream.ReadLast(ctx, r.Conn, jetstream.Options{API: r.API, Stream: r.Events, Failed: r.Failed}, maxRecalled, 0,
-		func(m exporter.Message) {
+		func(m stream.Message) {
 			var e event.Event
 			if decoder.Decode(m.Header, m.Data, &e) == nil && e.Kind == event.LLMCalled && strings.HasPrefix(e.Source, exporter.TracedSource) {
 				trace, _, _ := strings.Cut(strings.Clone(e.ID), "/")

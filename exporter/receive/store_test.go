@@ -18,7 +18,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -112,7 +112,7 @@ func placeAmongMany(t *testing.T) uint64 {
 	sending.Wait()
 	stored := r.stored()
 	require.Len(t, stored, 3001)
-	return stored[slices.IndexFunc(stored, func(m exporter.Message) bool { return string(m.Data) == "single 0" })].Seq
+	return stored[slices.IndexFunc(stored, func(m stream.Message) bool { return string(m.Data) == "single 0" })].Seq
 }
 
 // A server may take its time for many messages, as long as it goes on.

@@ -18,13 +18,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
 // inBatch reports whether a message came with others.
-func inBatch(m exporter.Message) bool { return m.Header["Nats-Batch-Id"] != nil }
+func inBatch(m stream.Message) bool { return m.Header["Nats-Batch-Id"] != nil }
 
 // synced returns a receiver whose server syncs always, and a store that knows it.
 func synced(t *testing.T) (*receiver, *store) {

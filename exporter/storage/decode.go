@@ -12,6 +12,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
 	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // layout says where everything lies in a file, according to its header and table.
@@ -111,7 +112,7 @@ func decodeHeader(version uint32, b []byte) (*exporter.Checkpoint, error) {
 		_ = r.String()
 		h.Epoch = r.Uint()
 		if h.Seq > 0 {
-			h.History = []exporter.Applied{{Seq: h.Seq, Count: h.Seq, Time: h.Time}}
+			h.History = []stream.Applied{{Seq: h.Seq, Count: h.Seq, Time: h.Time}}
 		}
 	} else {
 		h.Hash = r.Word()
@@ -131,10 +132,10 @@ func decodeHeader(version uint32, b []byte) (*exporter.Checkpoint, error) {
 	return h, nil
 }
 
-func readHistory(r *codec.Reader) (list []exporter.Applied) {
-	var last exporter.Applied
+func readHistory(r *codec.Reader) (list []stream.Applied) {
+	var last stream.Applied
 	for range r.Len(appliedSize) {
-		a := exporter.Applied{Seq: last.Seq + r.Uint(), Count: last.Count + r.Uint(), Time: last.Time + r.Int(), Hash: r.Word()}
+		a := stream.Applied{Seq: last.Seq + r.Uint(), Count: last.Count + r.Uint(), Time: last.Time + r.Int(), Hash: r.Word()}
 		if a.Count <= last.Count || a.Seq <= last.Seq {
 			r.Fail()
 			return nil

@@ -10,6 +10,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
 	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // A file, all numbers little-endian:
@@ -132,7 +133,7 @@ func encodeHeader(h *exporter.Checkpoint) []byte {
 	fields.Uint(h.Gate)
 	fields.Uint(h.Lost)
 	fields.Uint(uint64(len(h.History)))
-	var last exporter.Applied
+	var last stream.Applied
 	for _, a := range h.History { // as differences from the one before, which are small
 		fields.Uint(a.Seq - last.Seq)
 		fields.Uint(a.Count - last.Count)

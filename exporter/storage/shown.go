@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // The position of the last page is one sector that is overwritten in place and never synced: it must
@@ -42,29 +42,29 @@ type shownFile struct {
 
 // Shown returns the position that was set last, without subjects and what identifies the message, the zero Position when there
 // is none, and a *DamageError when it cannot be read.
-func (s *Store) Shown() (exporter.Position, error) {
+func (s *Store) Shown() (stream.Position, error) {
 	path := filepath.Join(s.cfg.Dir, shownName)
 	f, size, err := open(s.cfg.FS, path)
 	if notExist(err) {
-		return exporter.Position{}, nil
+		return stream.Position{}, nil
 	}
 	if err != nil {
-		return exporter.Position{}, err
+		return stream.Position{}, err
 	}
 	defer func() { _ = f.Close() }()
 	if size != shownSize {
-		return exporter.Position{}, withPath(path, damage(Truncated, "it has %d bytes", size))
+		return stream.Position{}, withPath(path, damage(Truncated, "it has %d bytes", size))
 	}
 	b, err := readAt(f, 0, shownSize)
 	if err != nil {
-		return exporter.Position{}, withPath(path, err)
+		return stream.Position{}, withPath(path, err)
 	}
 	m, err := decodeShown(b)
 	return m, withPath(path, err)
 }
 
 // SetShown replaces that position. It may run concurrently with all other methods.
-func (s *Store) SetShown(at exporter.Position) error {
+func (s *Store) SetShown(at stream.Position) error {
 	s.shown.mu.Lock()
 	defer s.shown.mu.Unlock()
 	if s.shown.closed {
@@ -97,7 +97,7 @@ func (f *shownFile) close() error {
 	return f.slot.Close()
 }
 
-func encodeShown(at exporter.Position) ([]byte, error) {
+func encodeShown(at stream.Position) ([]byte, error) {
 	if len(at.Stream) > shownEnd-shownStart {
 		return nil, errors.New("name of the stream is too long")
 	}
@@ -113,20 +113,20 @@ func encodeShown(at exporter.Position) ([]byte, error) {
 	return appendCRC(b, 0), nil
 }
 
-func decodeShown(b []byte) (exporter.Position, error) {
+func decodeShown(b []byte) (stream.Position, error) {
 	n := binary.LittleEndian.Uint32(b[12:])
 	switch {
 	case string(b[:len(shownMagic)]) != shownMagic:
-		return exporter.Position{}, damage(Magic, "it does not start as such a file")
+		return stream.Position{}, damage(Magic, "it does not start as such a file")
 	case crc32.Checksum(b[:shownSize-crcSize], castagnoli) != binary.LittleEndian.Uint32(b[shownSize-crcSize:]):
-		return exporter.Position{}, damage(Checksum, "position of the last scrape")
+		return stream.Position{}, damage(Checksum, "position of the last scrape")
 	case binary.LittleEndian.Uint32(b[8:]) != shownVersion || int64(n) > int64(shownEnd-shownStart):
-		return exporter.Position{}, damage(Malformed, "position of another version")
+		return stream.Position{}, damage(Malformed, "position of another version")
 	}
-	return exporter.Position{
+	return stream.Position{
 		Stream:  string(b[shownStart : shownStart+int(n)]),
 		Created: time.Unix(int64(binary.LittleEndian.Uint64(b[32:])), int64(binary.LittleEndian.Uint32(b[40:]))).UTC(),
 		Epoch:   binary.LittleEndian.Uint64(b[24:]),
-		Applied: exporter.Applied{Seq: binary.LittleEndian.Uint64(b[16:]), Count: binary.LittleEndian.Uint64(b[shownEnd:])},
+		Applied: stream.Applied{Seq: binary.LittleEndian.Uint64(b[16:]), Count: binary.LittleEndian.Uint64(b[shownEnd:])},
 	}, nil
 }

@@ -12,14 +12,14 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/faultfs"
 )
 
-func mark(n uint64) exporter.Position {
-	return exporter.Position{
-		Stream: strings.Repeat("S", int(n%256)), Created: time.Unix(1_700_000_000, int64(n)).UTC(), Epoch: n / 3, Applied: exporter.Applied{Seq: n << 40, Count: n << 20},
+func mark(n uint64) stream.Position {
+	return stream.Position{
+		Stream: strings.Repeat("S", int(n%256)), Created: time.Unix(1_700_000_000, int64(n)).UTC(), Epoch: n / 3, Applied: stream.Applied{Seq: n << 40, Count: n << 20},
 	}
 }
 
@@ -27,7 +27,7 @@ func TestMark(t *testing.T) {
 	dir := t.TempDir()
 	s := open(t, dir)
 	for n := range uint64(300) {
-		if got, err := s.Shown(); err != nil || n == 0 && !reflect.DeepEqual(got, exporter.Position{}) || n > 0 && !reflect.DeepEqual(got, mark(n)) {
+		if got, err := s.Shown(); err != nil || n == 0 && !reflect.DeepEqual(got, stream.Position{}) || n > 0 && !reflect.DeepEqual(got, mark(n)) {
 			t.Fatal(n, got, err)
 		}
 		must(t, s.SetShown(mark(n+1)))
@@ -46,7 +46,7 @@ func TestMark(t *testing.T) {
 	if info, err := os.Stat(path); err != nil || info.Mode() != 0o600 || info.Size() != 512 {
 		t.Fatal(info, err)
 	}
-	require.Error(t, s.SetShown(exporter.Position{Stream: strings.Repeat("S", 500)}), "no error")
+	require.Error(t, s.SetShown(stream.Position{Stream: strings.Repeat("S", 500)}), "no error")
 
 	b, err := os.ReadFile(path)
 	must(t, err)
@@ -70,7 +70,7 @@ func TestMark(t *testing.T) {
 func isDamaged(t *testing.T, s *storage.Store, path string) {
 	t.Helper()
 	var d *storage.DamageError
-	if got, err := s.Shown(); !errors.As(err, &d) || d.Path != path || !reflect.DeepEqual(got, exporter.Position{}) {
+	if got, err := s.Shown(); !errors.As(err, &d) || d.Path != path || !reflect.DeepEqual(got, stream.Position{}) {
 		t.Fatal(got, err)
 	}
 }
@@ -103,6 +103,6 @@ func TestMarkSurvives(t *testing.T) {
 		disk.PowerCut()
 		s = openOn(t, disk)
 		got, err := s.Shown()
-		require.False(t, err != nil && !errors.As(err, new(*storage.DamageError)) || err == nil && !reflect.DeepEqual(got, exporter.Position{}) && !reflect.DeepEqual(got, mark(4)), "%v %v", got, err)
+		require.False(t, err != nil && !errors.As(err, new(*storage.DamageError)) || err == nil && !reflect.DeepEqual(got, stream.Position{}) && !reflect.DeepEqual(got, mark(4)), "%v %v", got, err)
 	}
 }

@@ -15,21 +15,22 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
 	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // checkpoint returns the n-th checkpoint of a run; its sections are size bytes in all, and no two n are alike.
 func checkpoint(n uint64, size int) *exporter.Checkpoint {
 	c := &exporter.Checkpoint{
-		Position: exporter.Position{
+		Position: stream.Position{
 			Stream: "EVENTS", Created: time.Unix(1_700_000_000, 123456789).UTC(), Subjects: []string{"a.>", "b"},
 			Epoch: 3,
 		},
 		Fingerprint: "f00d", KeyID: "0badcafe",
 	}
-	c.Applied = exporter.Applied{Seq: n, Count: n + 3, Time: int64(n) * -7, Hash: n<<56 | 1}
+	c.Applied = stream.Applied{Seq: n, Count: n + 3, Time: int64(n) * -7, Hash: n<<56 | 1}
 	c.Gate, c.Lost = n+1, n+2
 	for i := range uint64(3) {
-		c.History = append(c.History, exporter.Applied{Seq: n + 3*i + 1, Count: n + i + 1, Time: int64(n) - 5*int64(i), Hash: ^n})
+		c.History = append(c.History, stream.Applied{Seq: n + 3*i + 1, Count: n + i + 1, Time: int64(n) - 5*int64(i), Hash: ^n})
 	}
 	for i, part := range []int{size / 2, 0, size - size/2} {
 		data := pattern(n+uint64(i), part)

@@ -25,6 +25,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -35,57 +36,57 @@ const (
 	tick     = 2 * time.Millisecond
 )
 
-// stream is a source of messages that a test gives it.
-type stream struct {
+// fakeSource is a source of messages that a test gives it.
+type fakeSource struct {
 	mu       sync.Mutex
-	messages []exporter.Message
+	messages []stream.Message
 	more     chan struct{}
 	batch    int
 	from     int   // of the next batch
 	err      error // returned by all calls once it is set
 }
 
-func newStream(messages ...exporter.Message) *stream {
-	return &stream{messages: messages, more: make(chan struct{}, 1), batch: 1000}
+func newStream(messages ...stream.Message) *fakeSource {
+	return &fakeSource{messages: messages, more: make(chan struct{}, 1), batch: 1000}
 }
 
-func (s *stream) publish(m ...exporter.Message) {
+func (s *fakeSource) publish(m ...stream.Message) {
 	s.mu.Lock()
 	s.messages = append(s.messages, m...)
 	s.mu.Unlock()
 	s.wake()
 }
 
-func (s *stream) fail(err error) {
+func (s *fakeSource) fail(err error) {
 	s.mu.Lock()
 	s.err = err
 	s.mu.Unlock()
 	s.wake()
 }
 
-func (s *stream) wake() {
+func (s *fakeSource) wake() {
 	select {
 	case s.more <- struct{}{}:
 	default:
 	}
 }
 
-func (s *stream) info() exporter.StreamInfo {
+func (s *fakeSource) info() stream.Info {
 	n := uint64(len(s.messages))
-	return exporter.StreamInfo{Name: "TEST", Created: time.Unix(1_700_000_000, 0), First: 1, Last: n, Pending: n - uint64(s.from), Replicas: 1}
+	return stream.Info{Name: "TEST", Created: time.Unix(1_700_000_000, 0), First: 1, Last: n, Pending: n - uint64(s.from), Replicas: 1}
 }
 
-func (s *stream) Open(context.Context, exporter.Position) (exporter.StreamInfo, error) {
+func (s *fakeSource) Open(context.Context, stream.Position) (stream.Info, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.info(), s.err
 }
 
-func (s *stream) Check(ctx context.Context, at exporter.Position) (exporter.StreamInfo, error) {
+func (s *fakeSource) Check(ctx context.Context, at stream.Position) (stream.Info, error) {
 	return s.Open(ctx, at)
 }
 
-func (s *stream) Ahead(context.Context, exporter.Position) (*exporter.Message, exporter.StreamInfo, error) {
+func (s *fakeSource) Ahead(context.Context, stream.Position) (*stream.Message, stream.Info, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.from < len(s.messages) {
@@ -94,7 +95,7 @@ func (s *stream) Ahead(context.Context, exporter.Position) (*exporter.Message, e
 	return nil, s.info(), nil
 }
 
-func (s *stream) Next(ctx context.Context) (exporter.Batch, error) {
+func (s *fakeSource) Next(ctx context.Context) (stream.Batch, error) {
 	for {
 		s.mu.Lock()
 		next := s.messages[s.from:min(len(s.messages), s.from+s.batch)]
@@ -102,44 +103,44 @@ func (s *stream) Next(ctx context.Context) (exporter.Batch, error) {
 		left, err := uint64(len(s.messages)-s.from), s.err
 		s.mu.Unlock()
 		if err != nil || len(next) > 0 {
-			return exporter.Batch{Messages: next, Pending: left}, err
+			return stream.Batch{Messages: next, Pending: left}, err
 		}
 		select {
 		case <-ctx.Done():
-			return exporter.Batch{}, ctx.Err()
+			return stream.Batch{}, ctx.Err()
 		case <-s.more:
 		}
 	}
 }
 
-func (s *stream) Close() error { return nil }
+func (s *fakeSource) Close() error { return nil }
 
 // nowhere is a store that keeps nothing, or fails.
 type nowhere struct{ err error }
 
 func (n nowhere) Load() (*exporter.Checkpoint, error) { return nil, exporter.ErrNoCheckpoint }
 func (n nowhere) Save(*exporter.Checkpoint) error     { return n.err }
-func (nowhere) Shown() (exporter.Position, error)     { return exporter.Position{}, nil }
-func (nowhere) SetShown(exporter.Position) error      { return nil }
+func (nowhere) Shown() (stream.Position, error)       { return stream.Position{}, nil }
+func (nowhere) SetShown(stream.Position) error        { return nil }
 func (nowhere) Close() error                          { return nil }
 
 // stored is made-up traffic as a stream has it.
-func stored(n int) []exporter.Message {
+func stored(n int) []stream.Message {
 	sim := simulate.New(simulate.Config{Seed: 1, Start: time.Unix(1_800_000_000, 0)})
-	list := make([]exporter.Message, n)
+	list := make([]stream.Message, n)
 	for i := range list {
 		at, e := sim.Next()
-		list[i] = exporter.Message{Seq: uint64(i + 1), Time: at.UnixNano(), Data: e.AppendJSON(nil, "")}
+		list[i] = stream.Message{Seq: uint64(i + 1), Time: at.UnixNano(), Data: e.AppendJSON(nil, "")}
 	}
 	return list
 }
 
 // wide is one message for each of so many pairs of bot and channel. A pair has some 260 series.
-func wide(series int) (list []exporter.Message) {
+func wide(series int) (list []stream.Message) {
 	for i := range series / 260 {
 		e := event.Event{Kind: event.MessageUser, ID: "e" + string(rune('a'+i%26)) + time.Duration(i).String(), Source: "s",
 			Bot: "bot-" + time.Duration(i/5).String(), Channel: "channel-" + string(rune('0'+i%5)), Chat: "c", User: "u", Input: event.InputText}
-		list = append(list, exporter.Message{Seq: uint64(i + 1), Time: int64(i) + 1e18, Data: e.AppendJSON(nil, "")})
+		list = append(list, stream.Message{Seq: uint64(i + 1), Time: int64(i) + 1e18, Data: e.AppendJSON(nil, "")})
 	}
 	return list
 }
@@ -148,7 +149,7 @@ func wide(series int) (list []exporter.Message) {
 type running struct {
 	*exporter.Engine
 	t      testing.TB
-	stream *stream
+	stream *fakeSource
 	pages  http.Handler
 	url    string
 	log    *proctest.Output
@@ -167,7 +168,7 @@ func (r *running) Read(f func(*collectors.Set)) exporter.Status {
 	return r.Engine.Read(f)
 }
 
-func run(t testing.TB, s *stream, store exporter.Store, change ...func(*exporter.Config)) *running {
+func run(t testing.TB, s *fakeSource, store exporter.Store, change ...func(*exporter.Config)) *running {
 	t.Helper()
 	cfg := exporter.Defaults()
 	cfg.KeyID, cfg.CheckpointInterval, cfg.WatchInterval = "key", time.Hour, time.Hour

@@ -22,6 +22,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 //go:generate go test -count=1 -run ^TestNumbersOnPages$ -update .
@@ -41,7 +42,7 @@ func TestNumbersOnPages(t *testing.T) {
 				e.Source = "/shop"
 			}
 			e.Bot, e.Channel = "shop", "web"
-			s.messages = append(s.messages, exporter.Message{Seq: uint64(n), Time: at.UnixNano(), Data: e.AppendJSON(nil, "")})
+			s.messages = append(s.messages, stream.Message{Seq: uint64(n), Time: at.UnixNano(), Data: e.AppendJSON(nil, "")})
 		}
 		guide := event.Agent{ID: "a-1", Name: "Guide", Kind: event.KindAgent}
 		for i, e := range []event.Event{
@@ -71,7 +72,7 @@ func TestNumbersOnPages(t *testing.T) {
 		require.NoError(t, err)
 		for _, data := range [][]byte{late.AppendJSON(nil, ""), letter, []byte("{")} {
 			n++
-			s.messages = append(s.messages, exporter.Message{Seq: uint64(n), Time: time.Now().Add(2 * time.Hour).UnixNano(), Data: data})
+			s.messages = append(s.messages, stream.Message{Seq: uint64(n), Time: time.Now().Add(2 * time.Hour).UnixNano(), Data: data})
 		}
 
 		time.Sleep(2*time.Hour + time.Minute)
@@ -84,7 +85,7 @@ func TestNumbersOnPages(t *testing.T) {
 		done := make(chan error, 1)
 		go func() { done <- e.Run(ctx, s) }()
 		defer func() { end(); <-done }()
-		e.Advise([]exporter.Advice{{Setting: "max_age", Reason: "messages are dropped after 1h0m0s"}})
+		e.Advise([]stream.Advice{{Setting: "max_age", Reason: "messages are dropped after 1h0m0s"}})
 		for reason, n := range map[string]float64{"unauthorized": 5, "not_found": 3, "malformed": 9} {
 			e.Registry().MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{Name: self.ReceiverRefused.Name, ConstLabels: prometheus.Labels{"reason": reason}}, func() float64 { return n }))
 		}
@@ -138,11 +139,11 @@ func TestMistakesOnLandingPage(t *testing.T) {
 	letter, err := (&event.Reject{Reason: event.InvalidValue, Kind: event.MessageUser, Field: "data.chat", Refused: 7}).DeadLetter("/receive", "1")
 	require.NoError(t, err)
 	now := time.Now()
-	list := []exporter.Message{{Data: letter}}
+	list := []stream.Message{{Data: letter}}
 	for bot, age := range map[string]time.Duration{"shop": 3*24*time.Hour + time.Minute, "bank": -2*time.Hour - time.Minute, "desk": time.Hour} {
 		e := event.New(event.MessageUser, "/b", bot, now.Add(-age))
 		e.Bot, e.Channel, e.Chat, e.User = bot, "web", "c-1", "u-1"
-		list = append(list, exporter.Message{Data: e.AppendJSON(nil, "")})
+		list = append(list, stream.Message{Data: e.AppendJSON(nil, "")})
 	}
 	for i := range list {
 		list[i].Seq, list[i].Time = uint64(i+1), now.UnixNano()

@@ -26,6 +26,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // A scrape shows the state after one message, and never an earlier one than the scrape before.
@@ -310,7 +311,7 @@ func TestScrapersSeeZeroOnceAndNoFall(t *testing.T) {
 			call := func(tool int) {
 				n := len(s.messages) + 1
 				called := event.Event{Kind: event.ToolCalled, Source: "s", ID: fmt.Sprint(n), Bot: "shop", Channel: "web", Tool: fmt.Sprint("tool ", tool)}
-				s.publish(exporter.Message{Seq: uint64(n), Time: int64(n) + 1e18, Data: called.AppendJSON(nil, "")})
+				s.publish(stream.Message{Seq: uint64(n), Time: int64(n) + 1e18, Data: called.AppendJSON(nil, "")})
 				e.live(uint64(n))
 			}
 			for i := range random.IntN(40) {

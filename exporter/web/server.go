@@ -15,6 +15,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // Limits of the HTTP server. exporter-toolkit sets none of them.
@@ -31,7 +32,7 @@ const (
 // Engine is the part of *exporter.Engine that the pages use. See there for its methods.
 type Engine interface {
 	Read(f func(*collectors.Set)) exporter.Status
-	Showing(at exporter.Position)
+	Showing(at stream.Position)
 	Status() exporter.Status
 	Healthy() bool
 	Digests() exporter.Digests
@@ -117,7 +118,7 @@ func ready(e Engine) http.HandlerFunc {
 		}
 		text := "ready"
 		for _, a := range status.Advice {
-			if a.Setting == exporter.AdviceSubjects { // never healthy without numbers
+			if a.Setting == stream.AdviceSubjects { // never healthy without numbers
 				text += "\nbut no events can come: " + a.Reason
 			}
 		}

@@ -20,6 +20,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -83,7 +84,7 @@ func TestMismatchDuringPage(t *testing.T) {
 		b := newStream(stored(100)...)
 		r := run(t, b, nowhere{})
 		r.beside = func() {
-			b.fail(&exporter.Mismatch{Field: "subjects"})
+			b.fail(&stream.Mismatch{Field: "subjects"})
 			proctest.Until(t, "stream is another one", func() bool { return !r.Status().Shows() }, r.log.String)
 		}
 		status, _, text := r.get(path)
@@ -212,7 +213,7 @@ func kpiLines(text string) (list []string) {
 // Every metric of the process that is defined is there, and none that is not.
 func TestSelfMetrics(t *testing.T) {
 	r := busy(t)
-	r.Advise([]exporter.Advice{{Setting: "duplicate_window", Reason: "it is short"}, {Setting: exporter.AdviceSubjects, Reason: "the stream holds nothing under x"}})
+	r.Advise([]stream.Advice{{Setting: "duplicate_window", Reason: "it is short"}, {Setting: stream.AdviceSubjects, Reason: "the stream holds nothing under x"}})
 	_, _, text := r.get("/-/ready")
 	require.Equal(t, "ready\nbut no events can come: the stream holds nothing under x\n", text)
 	families := r.metrics()

@@ -18,6 +18,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/expose"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // BenchmarkFile compares the events of a file with the same ones in memory.
@@ -56,27 +57,27 @@ func BenchmarkFile(b *testing.B) {
 
 // trimmed is a stream whose first messages have expired, and whose last ones are deleted while it is read.
 type trimmed struct {
-	exporter.Source
-	left []exporter.Message
+	stream.Source
+	left []stream.Message
 	last uint64
 }
 
-func (s *trimmed) Open(context.Context, exporter.Position) (exporter.StreamInfo, error) {
-	return exporter.StreamInfo{First: s.left[0].Seq, Last: s.last, Pending: s.last - s.left[0].Seq + 1}, nil
+func (s *trimmed) Open(context.Context, stream.Position) (stream.Info, error) {
+	return stream.Info{First: s.left[0].Seq, Last: s.last, Pending: s.last - s.left[0].Seq + 1}, nil
 }
 
-func (s *trimmed) Next(ctx context.Context) (exporter.Batch, error) {
+func (s *trimmed) Next(ctx context.Context) (stream.Batch, error) {
 	if len(s.left) == 0 {
 		<-ctx.Done()
-		return exporter.Batch{}, ctx.Err()
+		return stream.Batch{}, ctx.Err()
 	}
-	b := exporter.Batch{Messages: s.left, Pending: s.last - s.left[len(s.left)-1].Seq}
+	b := stream.Batch{Messages: s.left, Pending: s.last - s.left[len(s.left)-1].Seq}
 	s.left = nil
 	return b, nil
 }
 
-func (s *trimmed) Ahead(context.Context, exporter.Position) (*exporter.Message, exporter.StreamInfo, error) {
-	return nil, exporter.StreamInfo{}, nil
+func (s *trimmed) Ahead(context.Context, stream.Position) (*stream.Message, stream.Info, error) {
+	return nil, stream.Info{}, nil
 }
 
 func (*trimmed) Close() error { return nil }
@@ -88,7 +89,7 @@ func TestTrimmedStream(t *testing.T) {
 		set, log := collectors.New(cfg.KPIs), slog.New(slog.DiscardHandler)
 		from := &trimmed{last: 1_000_015}
 		for seq := range uint64(10) {
-			from.left = append(from.left, exporter.Message{Seq: 1_000_001 + seq, Time: time.Now().UnixNano(), Data: []byte("{}")})
+			from.left = append(from.left, stream.Message{Seq: 1_000_001 + seq, Time: time.Now().UnixNano(), Data: []byte("{}")})
 		}
 		_, err := Stream(t.Context(), cfg, set, from, log, func(done, all uint64) { require.LessOrEqual(t, done, all) })
 		require.NoError(t, err)
@@ -102,15 +103,15 @@ func TestTrimmedStream(t *testing.T) {
 // broken is a stream that cannot be read after it was opened.
 type broken struct{ trimmed }
 
-func (*broken) Next(context.Context) (exporter.Batch, error) {
-	return exporter.Batch{}, errors.New("no route to host")
+func (*broken) Next(context.Context) (stream.Batch, error) {
+	return stream.Batch{}, errors.New("no route to host")
 }
 
 // One warning is enough, however often it tries: the last error is what the command ends with.
 func TestBrokenStream(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		cfg, log := exporter.Defaults(), &strings.Builder{}
-		from := &broken{trimmed{last: 1, left: []exporter.Message{{Seq: 1}}}}
+		from := &broken{trimmed{last: 1, left: []stream.Message{{Seq: 1}}}}
 		_, err := Stream(t.Context(), cfg, collectors.New(cfg.KPIs), from, slog.New(slog.NewTextHandler(log, nil)), func(uint64, uint64) {})
 		require.ErrorContains(t, err, "no route to host")
 		require.Equal(t, 1, strings.Count(log.String(), "\n"), log)

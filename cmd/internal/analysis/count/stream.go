@@ -10,6 +10,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // attempts is how often in a row the stream may fail without a message in between; at the start, where an address is wrong
@@ -18,9 +19,9 @@ const attempts, atStart = 10, 2
 
 // Stream counts everything that a stream holds when it is opened, as the exporter does, and returns when that was. It calls
 // progress with the number of messages read, and that of all.
-func Stream(ctx context.Context, cfg exporter.Config, set *collectors.Set, from exporter.Source, log *slog.Logger,
+func Stream(ctx context.Context, cfg exporter.Config, set *collectors.Set, from stream.Source, log *slog.Logger,
 	progress func(done, all uint64)) (time.Time, error) {
-	s := &stream{set: set, decoder: event.NewDecoder(cfg.Events), source: from, progress: progress}
+	s := &streamReader{set: set, decoder: event.NewDecoder(cfg.Events), source: from, progress: progress}
 	defer func() {
 		if err := from.Close(); err != nil {
 			log.Warn("cannot close source", "err", err)
@@ -29,13 +30,13 @@ func Stream(ctx context.Context, cfg exporter.Config, set *collectors.Set, from 
 	for failures := 1; ; failures++ {
 		before := s.at.Seq
 		err := s.follow(ctx)
-		var mismatch *exporter.Mismatch
+		var mismatch *stream.Mismatch
 		switch {
 		case err == nil:
 			return s.opened, nil
 		case ctx.Err() != nil:
 			return s.opened, context.Cause(ctx)
-		case errors.As(err, &mismatch) || errors.Is(err, exporter.ErrNoStream):
+		case errors.As(err, &mismatch) || errors.Is(err, stream.ErrNoStream):
 			return s.opened, err
 		}
 		if s.at.Seq > before {
@@ -54,18 +55,18 @@ func Stream(ctx context.Context, cfg exporter.Config, set *collectors.Set, from 
 	}
 }
 
-type stream struct {
+type streamReader struct {
 	set      *collectors.Set
 	decoder  *event.Decoder
-	source   exporter.Source
+	source   stream.Source
 	progress func(done, all uint64)
-	at       exporter.Position
+	at       stream.Position
 	opened   time.Time
 	last     uint64 // message in the stream at that time
 }
 
 // follow reads up to the last message that there was at the beginning.
-func (s *stream) follow(ctx context.Context) error {
+func (s *streamReader) follow(ctx context.Context) error {
 	now := time.Now()
 	info, err := s.source.Open(ctx, s.at)
 	if err != nil {
@@ -102,7 +103,7 @@ func (s *stream) follow(ctx context.Context) error {
 				}
 				s.set.Fold(m.Time, &e, reject)
 			}
-			s.at.Applied = exporter.NewApplied(m, s.at.Count+1)
+			s.at.Applied = stream.NewApplied(m, s.at.Count+1)
 		}
 		s.progress(s.at.Seq-info.First+1, s.last-info.First+1)
 		if b.Pending == 0 {
@@ -113,7 +114,7 @@ func (s *stream) follow(ctx context.Context) error {
 }
 
 // lost counts messages that were deleted before they were read. With a filter, they may have been others'.
-func (s *stream) lost(n uint64, info exporter.StreamInfo) {
+func (s *streamReader) lost(n uint64, info stream.Info) {
 	if n > 0 && len(info.Subjects) == 0 {
 		s.set.Lost(n)
 	}
@@ -123,7 +124,7 @@ func (s *stream) lost(n uint64, info exporter.StreamInfo) {
 const quiet = 5 * time.Second
 
 // next returns no messages when all that were left have been deleted.
-func (s *stream) next(ctx context.Context) (exporter.Batch, error) {
+func (s *streamReader) next(ctx context.Context) (stream.Batch, error) {
 	patience, cancel := context.WithTimeout(ctx, quiet)
 	defer cancel()
 	b, err := s.source.Next(patience)
@@ -134,5 +135,5 @@ func (s *stream) next(ctx context.Context) (exporter.Batch, error) {
 	if m != nil {
 		err = fmt.Errorf("no message within %s, although the stream has more", quiet)
 	}
-	return exporter.Batch{}, err
+	return stream.Batch{}, err
 }

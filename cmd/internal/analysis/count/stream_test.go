@@ -18,32 +18,33 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/expose"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // flaky is a stream that fails so many times in a row after each two messages, or that cannot be opened.
 type flaky struct {
-	exporter.Source
-	info     exporter.StreamInfo
-	messages []exporter.Message
+	stream.Source
+	info     stream.Info
+	messages []stream.Message
 	fails    int
 	closed   error
 
 	left   int // failures until the next messages
-	opened []exporter.Position
+	opened []stream.Position
 }
 
-func (s *flaky) Open(_ context.Context, at exporter.Position) (exporter.StreamInfo, error) {
+func (s *flaky) Open(_ context.Context, at stream.Position) (stream.Info, error) {
 	s.opened = append(s.opened, at)
 	s.info.Pending = uint64(len(s.messages))
 	return s.info, s.closed
 }
 
-func (s *flaky) Next(context.Context) (exporter.Batch, error) {
+func (s *flaky) Next(context.Context) (stream.Batch, error) {
 	if s.left > 0 {
 		s.left--
-		return exporter.Batch{}, errors.New("connection reset")
+		return stream.Batch{}, errors.New("connection reset")
 	}
-	b := exporter.Batch{Messages: s.messages[:2], Pending: uint64(len(s.messages) - 2)}
+	b := stream.Batch{Messages: s.messages[:2], Pending: uint64(len(s.messages) - 2)}
 	s.messages, s.left = s.messages[2:], s.fails
 	return b, nil
 }
@@ -66,12 +67,12 @@ func TestStream(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				start, set := time.Now(), collectors.New(collectors.Defaults())
-				s := &flaky{fails: c.fails, info: exporter.StreamInfo{
+				s := &flaky{fails: c.fails, info: stream.Info{
 					Name: "EV", Created: start.Add(-time.Hour), First: 11, Last: 18, Filter: []string{"as configured"}, Subjects: c.filter,
 				}}
 				for _, seq := range []uint64{11, 12, 14, 15, 18, 19} { // the last one came later
 					e := event.Event{Kind: event.Custom, ID: fmt.Sprint(seq), Source: "/b", Bot: "b", Channel: "c", Key: "k"}
-					s.messages = append(s.messages, exporter.Message{Seq: seq, Time: start.UnixNano(), Data: e.AppendJSON(nil, ""), Skip: seq == 15})
+					s.messages = append(s.messages, stream.Message{Seq: seq, Time: start.UnixNano(), Data: e.AppendJSON(nil, ""), Skip: seq == 15})
 				}
 				var progress []uint64
 				opened, err := Stream(t.Context(), exporter.Defaults(), set, s, slog.New(slog.DiscardHandler), func(done, all uint64) {
@@ -103,7 +104,7 @@ func TestNoStream(t *testing.T) {
 		for _, c := range []struct {
 			error
 			tries int
-		}{{exporter.ErrNoStream, 1}, {&exporter.Mismatch{}, 1}, {errors.New("connection refused"), 2}} {
+		}{{stream.ErrNoStream, 1}, {&stream.Mismatch{}, 1}, {errors.New("connection refused"), 2}} {
 			s := &flaky{closed: c.error}
 			_, err := Stream(t.Context(), exporter.Defaults(), collectors.New(collectors.Defaults()), s, slog.New(slog.DiscardHandler), nil)
 			require.ErrorIs(t, err, c.error)
@@ -114,7 +115,7 @@ func TestNoStream(t *testing.T) {
 
 // A stream that has only others' messages is not waited for.
 func TestOthersAlone(t *testing.T) {
-	s := &flaky{info: exporter.StreamInfo{First: 5, Last: 9, Subjects: []string{"bot.events.>"}}}
+	s := &flaky{info: stream.Info{First: 5, Last: 9, Subjects: []string{"bot.events.>"}}}
 	_, err := Stream(t.Context(), exporter.Defaults(), collectors.New(collectors.Defaults()), s, slog.New(slog.DiscardHandler), nil)
 	require.NoError(t, err)
 }

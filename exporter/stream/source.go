@@ -1,4 +1,5 @@
-package exporter
+// Package stream defines the messages, positions and source interface that the engine, the checkpoints and NATS share.
+package stream
 
 import (
 	"context"
@@ -16,8 +17,8 @@ type Message struct {
 	Skip    bool // not an event but a marker of the server: only the position moves
 }
 
-// StreamInfo describes the stream when the source was opened or checked.
-type StreamInfo struct {
+// Info describes the stream when the source was opened or checked.
+type Info struct {
 	Name     string
 	Created  time.Time
 	First    uint64   // sequence of the first message in the stream
@@ -43,17 +44,17 @@ type Source interface {
 	// Open verifies that the stream is the one of the position and still holds everything applied. Next then
 	// starts after the position. A zero position means any stream, from its first message. The error is a *Mismatch if
 	// it is another stream, and ErrNoStream if there is none. Open may be called again after any error.
-	Open(ctx context.Context, at Position) (StreamInfo, error)
+	Open(ctx context.Context, at Position) (Info, error)
 	// Next returns the next messages: at least one, and as many as are at hand. It returns the context's error when the
 	// context ends. After any other error the source must be opened again.
 	Next(ctx context.Context) (Batch, error)
 	// Check compares the stream with the position, as Open does, while Next waits.
-	Check(ctx context.Context, at Position) (StreamInfo, error)
+	Check(ctx context.Context, at Position) (Info, error)
 	// Ahead returns the first message to read after the position, or nil if there is none, and the bounds of the stream
 	// from just before. It asks the stream leader, because a consumer knows only what its server has, which may be
 	// behind. The error is a *Mismatch if the stream was created at another time, unless the position has none. The
 	// rest of the position need not match the stream.
-	Ahead(ctx context.Context, at Position) (*Message, StreamInfo, error)
+	Ahead(ctx context.Context, at Position) (*Message, Info, error)
 	// Close releases the consumer. It waits only briefly for the server.
 	Close() error
 }
