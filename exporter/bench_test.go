@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
@@ -51,7 +52,7 @@ func (m *memory) Next(context.Context) (b stream.Batch, err error) {
 func BenchmarkCatchUp(b *testing.B) {
 	messages := stored(300_000)
 	for b.Loop() {
-		e, err := New(Defaults(), &shelf{}, slog.New(slog.DiscardHandler))
+		e, err := New(config.Defaults(), &shelf{}, slog.New(slog.DiscardHandler))
 		require.NoError(b, err)
 		e.source = &memory{left: messages}
 		require.ErrorIs(b, e.follow(b.Context(), &backoff{}), io.EOF)

@@ -5,8 +5,8 @@ package exporter
 // checkpoint says which message that was, since it must be the same one after a crash.
 func (e *Engine) change() {
 	e.changing, e.kept = false, false
-	changes := e.cfg.changesFrom(e.counting)
-	e.countBy(e.cfg.after(e.counting, e.position.Seq))
+	changes := e.cfg.ChangesFrom(e.counting)
+	e.countBy(e.cfg.RecordChange(e.counting, e.position.Seq))
 	e.set = e.set.With(e.cfg.KPIs)
 	e.digests.reset()
 	e.checkpointer.trigger()

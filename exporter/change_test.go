@@ -3,59 +3,22 @@ package exporter
 import (
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
-	"go.yaml.in/yaml/v3"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/reference"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/scenario"
 )
-
-// changes are a higher and a lower value for each setting that decides about the numbers, or two others.
-var changes = map[string][2]string{
-	"events.type_prefix":     {"com.acme.bot.", "b."},
-	"events.max_bytes":       {"100_000", "1024"},
-	"events.include_test":    {"true", "false"},
-	"chats.idle_timeout":     {"3d", "1m"},
-	"chats.idle_timeouts":    {"{web: 9d, whatsapp: 9d, fax: 1s}", "{web: 1s, whatsapp: 1s, voice: 1s}"},
-	"chats.operator_timeout": {"9d", "1s"},
-	"chats.user_sessions":    {"[web, whatsapp, voice]", "[]"},
-	"chats.max_open":         {"2_000_000", "2"},
-	"feedback.window":        {"30d", "1s"},
-	"feedback.max_messages":  {"2_000_000", "1"},
-	"users.windows":          {"[1h, 2d, 100d]", "[1h]"},
-	"chats.recontact_window": {"10d", "1m"},
-	"users.visit_gap":        {"2d", "1m"},
-	"users.retention":        {"900d", "30d"},
-	"dedup.window":           {"9d", "0s"},
-	"dedup.max_ids":          {"2_000_000", "0"},
-	"time.zone":              {"Pacific/Kiritimati", "Pacific/Pago_Pago"}, // UTC+14 and UTC-11
-	"time.max_past":          {"9d", "0s"},
-	"time.max_future":        {"9d", "0s"},
-	"time.max_jump":          {"900d", "1s"},
-	"limits.bots":            {"1000", "1"},
-	"limits.channels":        {"30", "1"},
-	"limits.devices":         {"1000", "1"},
-	"limits.browsers":        {"1000", "1"},
-	"limits.clicks":          {"1000", "1"},
-	"limits.agents":          {"1000", "1"},
-	"limits.custom_events":   {"1000", "1"},
-	"limits.topics":          {"1000", "1"},
-	"limits.models":          {"1000", "1"},
-	"limits.errors":          {"1000", "1"},
-	"limits.currencies":      {"1000", "1"},
-	"limits.tools":           {"1000", "1"},
-	"limits.guardrails":      {"1000", "1"},
-	"limits.evaluations":     {"1000", "1"},
-	"limits.evaluators":      {"1000", "1"},
-	"limits.series":          {"1_000_000", "1"},
-}
 
 // TestSettingsChange changes each setting up, down and back while messages arrive, after crashes that leave nothing but an
 // old checkpoint and the mark. No page shows a lower counter than the one before.
@@ -64,12 +27,12 @@ func TestSettingsChange(t *testing.T) {
 	for i, m := range reference.Messages(reference.Stories(1, 1000)) {
 		all = append(all, stream.Message{Seq: uint64(i + 1), Time: m.Stored.UnixNano(), Header: m.Header, Data: m.Payload})
 	}
-	for i, s := range settings {
-		if s.live || testing.Short() && i%4 > 0 {
+	for i, name := range slices.Sorted(maps.Keys(config.Defaults().CountingSettings())) {
+		if testing.Short() && i%4 > 0 {
 			continue
 		}
-		t.Run(s.name, func(t *testing.T) {
-			values, ok := changes[s.name]
+		t.Run(name, func(t *testing.T) {
+			values, ok := scenario.AlternativeSettings[name]
 			require.True(t, ok, "there are no values to change it to")
 			store, next := &shelf{}, all
 			b := newBroker(nil)
@@ -83,19 +46,18 @@ func TestSettingsChange(t *testing.T) {
 			for _, value := range []string{"", values[0], values[1], ""} {
 				cfg := quick()
 				if value != "" {
-					var n yaml.Node
-					require.NoError(t, yaml.Unmarshal([]byte(value), &n))
-					require.NoError(t, s.set(&cfg, n.Content[0]))
+					section, key, _ := strings.Cut(name, ".")
+					require.NoError(t, cfg.Load(strings.NewReader(fmt.Sprintf("%s: {%s: %s}", section, key, value))))
 				}
 				publish() // by the time of the start, more has come than was ever shown
-				changes := cfg.changesFrom(was) != ""
+				changes := cfg.ChangesFrom(was) != ""
 				if was = cfg; changes {
 					changed++
 				}
 				r := run(t, cfg, b, store)
 				r.live(b.last())
-				require.Equal(t, changes, contains(r.log.String(), "settings changed", s.name, fmt.Sprint("from_message=", b.last()-99)), r.log)
-				require.Len(t, ChangesOf(store.newest().Fingerprint), changed)
+				require.Equal(t, changes, contains(r.log.String(), "settings changed", name, fmt.Sprint("from_message=", b.last()-99)), r.log)
+				require.Len(t, config.ChangesOf(store.newest().Fingerprint), changed)
 				before = r.notLower(before)
 				r.until("checkpoint is there", func() bool { return store.newest().Seq > 0 })
 				publish()
@@ -118,7 +80,7 @@ func TestChangeThatCannotBeSaved(t *testing.T) {
 	require.NoError(t, r.close())
 
 	store.failing(errors.New("no room"))
-	r = run(t, quick(often, func(c *Config) { c.KPIs.MaxAgents = 1 }), b, store)
+	r = run(t, quick(often, func(c *config.Config) { c.KPIs.MaxAgents = 1 }), b, store)
 	r.until("it says what it waits for", func() bool { _, text := r.Status().Ready(); return contains(text, "once a checkpoint says so") })
 	b.publish(all[200:]...)
 	r.applied(300)
@@ -126,7 +88,7 @@ func TestChangeThatCannotBeSaved(t *testing.T) {
 	store.failing(nil)
 	r.live(300)
 	require.True(t, r.shown())
-	require.Len(t, ChangesOf(store.newest().Fingerprint), 1)
+	require.Len(t, config.ChangesOf(store.newest().Fingerprint), 1)
 }
 
 // Settings change within a batch, and while later ones are decoded.
@@ -143,7 +105,7 @@ func TestChangeWithinABatch(t *testing.T) {
 	require.NoError(t, r.close())
 
 	b.publish(all[250:]...)
-	r = run(t, quick(func(c *Config) { c.Events.TypePrefix = "com.acme." }), b, left)
+	r = run(t, quick(func(c *config.Config) { c.Events.TypePrefix = "com.acme." }), b, left)
 	r.live(1000)
 	rejected := 0.0
 	for id, v := range r.notLower(nil) {
@@ -175,8 +137,8 @@ func (r *running) notLower(before map[string]float64) map[string]float64 {
 	return now
 }
 
-func reading(c Config, err error) func() (Config, error) {
-	return func() (Config, error) { return c, err }
+func reading(c config.Config, err error) func() (config.Config, error) {
+	return func() (config.Config, error) { return c, err }
 }
 
 // The interval of checkpoints changes while the engine runs. What decides about the numbers waits for the next start, and is
@@ -189,10 +151,10 @@ func TestReload(t *testing.T) {
 	b.publish(stored(20)[10:]...)
 	r.live(20)
 	require.EqualValues(t, 10, store.newest().Seq, "the next one is due in an hour")
-	applied := Config{}
-	later, err := r.Reload(reading(quick(often, func(c *Config) {
+	applied := config.Config{}
+	later, err := r.Reload(reading(quick(often, func(c *config.Config) {
 		c.LogLevel, c.KPIs.MaxAgents, c.KPIs.Session.IdleTimeouts["web"] = "debug", 3, time.Hour
-	}), nil), func(c Config) { applied = c })
+	}), nil), func(c config.Config) { applied = c })
 	require.NoError(t, err)
 	require.Regexp(t, `^chats.idle_timeouts: {.* web: 30m, .*} -> {.* web: 1h, .*}, limits.agents: 500 -> 3$`, later)
 	require.Contains(t, r.log.String(), "restart the exporter")
@@ -200,7 +162,7 @@ func TestReload(t *testing.T) {
 	require.Equal(t, "debug", applied.LogLevel)
 	require.Contains(t, r.log.String(), "reloaded configuration")
 	for range 2 { // taken up or not
-		later, err = r.Reload(reading(quick(), nil), func(Config) {})
+		later, err = r.Reload(reading(quick(), nil), func(config.Config) {})
 		require.NoError(t, err)
 		require.Empty(t, later)
 	}
@@ -216,16 +178,16 @@ func TestReloadRefused(t *testing.T) {
 	require.InDelta(t, float64(time.Now().Unix()), since, 60)
 	require.EqualValues(t, 1, r.value(self.ConfigReloaded))
 	for _, v := range []struct {
-		cfg  Config
+		cfg  config.Config
 		err  error
 		says []string
 	}{
 		{quick(often), errors.New("no such file"), []string{"no such file"}},
-		{quick(often, func(c *Config) { c.LogLevel = "loud" }), nil, []string{`log.level is "loud"`}},
-		{quick(func(c *Config) { c.CheckpointInterval = 0 }), nil, []string{"interval is 0s"}},
-		{quick(often, func(c *Config) { c.KPIs.MaxBots = 0 }), nil, []string{"limits.bots is 0"}},
+		{quick(often, func(c *config.Config) { c.LogLevel = "loud" }), nil, []string{`log.level is "loud"`}},
+		{quick(func(c *config.Config) { c.CheckpointInterval = 0 }), nil, []string{"interval is 0s"}},
+		{quick(often, func(c *config.Config) { c.KPIs.MaxBots = 0 }), nil, []string{"limits.bots is 0"}},
 	} {
-		_, err := r.Reload(reading(v.cfg, v.err), func(Config) { require.Fail(t, "applied") })
+		_, err := r.Reload(reading(v.cfg, v.err), func(config.Config) { require.Fail(t, "applied") })
 		for _, s := range v.says {
 			require.ErrorContains(t, err, s)
 		}
@@ -237,7 +199,7 @@ func TestReloadRefused(t *testing.T) {
 	r.live(20)
 	require.Empty(t, r.checkpointer.interval, "the interval is the old one")
 	require.EqualValues(t, 10, store.newest().Seq)
-	_, err := r.Reload(reading(quick(), nil), func(Config) {})
+	_, err := r.Reload(reading(quick(), nil), func(config.Config) {})
 	require.NoError(t, err)
 	require.EqualValues(t, 1, r.value(self.ConfigReloaded))
 	require.Greater(t, r.value(self.ConfigReloadTime), since)
@@ -247,8 +209,24 @@ func TestReloadsAtOnce(t *testing.T) {
 	r := run(t, quick(), newBroker(stored(10)), &shelf{})
 	var all sync.WaitGroup
 	for range 50 {
-		all.Go(func() { _, _ = r.Reload(reading(quick(), nil), func(Config) {}) })
+		all.Go(func() { _, _ = r.Reload(reading(quick(), nil), func(config.Config) {}) })
 	}
 	all.Wait()
 	require.EqualValues(t, 1, r.value(self.ConfigReloaded))
+}
+
+// The exporter of a state that began when whatsapp was the only messenger goes on with that. It says so once, and changes nothing.
+func TestStateOfFormerMessengers(t *testing.T) {
+	b, store := newBroker(stored(10)), &shelf{}
+	r := run(t, quick().WithLegacyDefaults(true), b, store)
+	r.live(10)
+	require.NoError(t, r.close())
+
+	r = run(t, quick(), b, store)
+	r.live(10)
+	require.Contains(t, r.log.String(), `the settings of messengers stay as they were; to have those of a new installation, configure them" new="chats.user_sessions: [whatsapp, messenger, `)
+	require.NotContains(t, r.log.String(), "settings changed")
+	later, err := r.Reload(reading(quick(), nil), func(config.Config) {})
+	require.NoError(t, err)
+	require.Empty(t, later)
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
@@ -26,8 +27,8 @@ type Checkpoint struct {
 
 // open returns the state, and the settings that it was made with. It fails when the checkpoint is of another partition or key:
 // continuing would mix numbers with different meanings.
-func (cp *Checkpoint) open(c Config) (*collectors.Set, Config, error) {
-	if was := partitionOf(cp.Fingerprint).String(); was != c.Partition.String() {
+func (cp *Checkpoint) open(c config.Config) (*collectors.Set, config.Config, error) {
+	if was := config.PartitionOf(cp.Fingerprint).String(); was != c.Partition.String() {
 		return nil, c, fmt.Errorf("checkpoint does not fit: --partition is %s, the checkpoint has %s; give each partition a storage path of "+
 			"its own; another number of partitions needs new streams, too: see deploy/partitions.md", c.Partition, was)
 	}
@@ -38,7 +39,7 @@ func (cp *Checkpoint) open(c Config) (*collectors.Set, Config, error) {
 			"deploy/operations.md; "+
 			"only if the key is lost for good, bot-exporter users rekey keeps the totals and forgets who the users are", c.KeyID, cp.KeyID)
 	}
-	c = c.as(cp.Fingerprint)
+	c = c.WithFingerprint(cp.Fingerprint)
 	set := collectors.New(c.KPIs)
 	if err := set.Restore(cp.Raw); err != nil {
 		return nil, c, unreadable(err)

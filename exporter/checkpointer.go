@@ -9,6 +9,8 @@ import (
 	"sync/atomic"
 	"syscall"
 	"time"
+
+	"github.com/bot-exporter/bot-exporter/exporter/config"
 )
 
 // checkpointer decides when a checkpoint is due and writes it concurrently with the fold, one at a time. The fold waits
@@ -39,7 +41,7 @@ type checkpointer struct {
 	savedAt atomic.Pointer[time.Time]
 }
 
-func newCheckpointer(cfg Config, store Store, log *slog.Logger, metrics *selfMetrics, engine *Engine) *checkpointer {
+func newCheckpointer(cfg config.Config, store Store, log *slog.Logger, metrics *selfMetrics, engine *Engine) *checkpointer {
 	c := &checkpointer{
 		store: store, log: log, metrics: metrics, maxMessages: cfg.CheckpointMessages, engine: engine,
 		due: make(chan struct{}, 1), interval: make(chan time.Duration, 1), done: make(chan struct{}),

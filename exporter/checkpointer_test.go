@@ -14,16 +14,17 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-func often(c *Config) { c.CheckpointInterval = 3 * time.Millisecond }
+func often(c *config.Config) { c.CheckpointInterval = 3 * time.Millisecond }
 
 // Checkpoints are made on time, after so many messages, after catching up and at the end, and not when nothing changed.
 func TestWhenCheckpointsAreMade(t *testing.T) {
 	all, store := stored(5000), &shelf{}
 	b := newBroker(all[:1000])
-	r := run(t, quick(func(c *Config) { c.CheckpointMessages = 1500 }), b, store)
+	r := run(t, quick(func(c *config.Config) { c.CheckpointMessages = 1500 }), b, store)
 	saved := func(least uint64) {
 		t.Helper()
 		r.until("checkpoint is there", func() bool { return store.newest().Seq >= least })
@@ -99,7 +100,7 @@ func TestHealthAfterFailures(t *testing.T) {
 func TestFailedCheckpointIsNotTriedWithEveryBatch(t *testing.T) {
 	b, store := newBroker(stored(20_000)), &shelf{fail: syscall.ENOSPC}
 	b.batch = 10
-	r := run(t, quick(func(c *Config) { c.CheckpointMessages = 10_000 }), b, store)
+	r := run(t, quick(func(c *config.Config) { c.CheckpointMessages = 10_000 }), b, store)
 	r.live(20_000)
 	require.LessOrEqual(t, store.attempts(), 2*(2+1), "at each mark and when it has caught up, and once more when that was on its way")
 	require.ErrorIs(t, r.close(), syscall.ENOSPC, "what cannot be saved at the end is told")
@@ -124,13 +125,13 @@ func TestCheckpointThatDoesNotFit(t *testing.T) {
 		return store
 	}
 	for name, v := range map[string]struct {
-		cfg    func(*Config)
+		cfg    func(*config.Config)
 		change func(*shelf)
 		says   []string
 	}{
-		"key id":        {cfg: func(c *Config) { c.KeyID = "other" }, says: []string{"key id is other", "has key;", "put the key"}},
+		"key id":        {cfg: func(c *config.Config) { c.KeyID = "other" }, says: []string{"key id is other", "has key;", "put the key"}},
 		"newer section": {change: func(s *shelf) { s.kept[len(s.kept)-1].Raw[1].Version++ }, says: []string{"has version", "start the version of the program"}},
-		"older version": {func(c *Config) { c.KPIs.Session.VisitGap = time.Hour }, func(s *shelf) { s.kept[len(s.kept)-1].Raw[0].Version = 2 },
+		"older version": {func(c *config.Config) { c.KPIs.Session.VisitGap = time.Hour }, func(s *shelf) { s.kept[len(s.kept)-1].Raw[0].Version = 2 },
 			[]string{"section pairs has version 2", "start the version of the program", "checkpoint-*", "folder checkpoints"}},
 		"unreadable": {change: func(s *shelf) { s.load = errors.New("permission denied") }, says: []string{"load checkpoint: permission denied"}},
 	} {

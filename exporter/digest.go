@@ -121,7 +121,7 @@ func (e *Engine) Digests() Digests {
 	at := e.position
 	return Digests{
 		at.Stream, at.Created, at.Epoch, append([]string{}, at.Subjects...), e.cfg.KeyID, collectors.StateVersion,
-		e.counting.countingSettings(), e.digests.all(),
+		e.counting.CountingSettings(), e.digests.all(),
 	}
 }
 

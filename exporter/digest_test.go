@@ -11,6 +11,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
@@ -54,7 +55,7 @@ func TestDigests(t *testing.T) {
 	page := r.Digests()
 	require.Equal(t, "TEST", page.Stream)
 	require.Equal(t, "key", page.KeyID)
-	require.Equal(t, r.cfg.countingSettings(), page.Config)
+	require.Equal(t, r.cfg.CountingSettings(), page.Config)
 	digests, sequences := r.metrics()[self.Digest.Name].Metric, r.metrics()[self.DigestSequence.Name].Metric
 	require.Len(t, digests, len(page.Digests))
 	require.Len(t, sequences, len(page.Digests))
@@ -122,7 +123,7 @@ func (r *running) made() {
 // The digest of another state is not kept over a reset.
 func TestDigestsAfterReset(t *testing.T) {
 	b := newBroker(nil)
-	r := runWith(t, quick(watchful, onMismatch(Reset)), b, &shelf{}, func(e *Engine) { e.digests.every, e.digests.restFactor = 10, 0 })
+	r := runWith(t, quick(watchful, onMismatch(config.Reset)), b, &shelf{}, func(e *Engine) { e.digests.every, e.digests.restFactor = 10, 0 })
 	r.live(0)
 	b.publish(stored(100)...)
 	r.until("there is one", func() bool { return len(r.digests.all()) > 0 })

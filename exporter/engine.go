@@ -10,13 +10,14 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // Engine owns the state. It folds the messages of a source into it, keeps checkpoints, and lets scrapes read it between
 // two batches.
 type Engine struct {
-	cfg          Config
+	cfg          config.Config
 	source       stream.Source // since Run
 	store        Store
 	log          *slog.Logger
@@ -32,11 +33,11 @@ type Engine struct {
 
 	decodeBy atomic.Pointer[event.Config] // as counting has it: what is read ahead takes no lock
 
-	mu          sync.Mutex // guards the fields below; held for a batch, a copy for a scrape, or a freeze for a checkpoint
-	counting    Config     // settings that the state is made with: at first those of the checkpoint
-	fingerprint string     // of counting
-	changing    bool       // the configured settings are others, and not in force
-	kept        bool       // a checkpoint says since when the settings hold
+	mu          sync.Mutex    // guards the fields below; held for a batch, a copy for a scrape, or a freeze for a checkpoint
+	counting    config.Config // settings that the state is made with: at first those of the checkpoint
+	fingerprint string        // of counting
+	changing    bool          // the configured settings are others, and not in force
+	kept        bool          // a checkpoint says since when the settings hold
 	set         *collectors.Set
 	position    stream.Position
 	history     history
@@ -50,7 +51,7 @@ type Engine struct {
 
 // New returns an Engine that continues from the newest checkpoint of the store. It fails when that checkpoint does not
 // fit the configuration: continuing would mix numbers with different meanings.
-func New(cfg Config, store Store, log *slog.Logger) (*Engine, error) {
+func New(cfg config.Config, store Store, log *slog.Logger) (*Engine, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
@@ -93,10 +94,10 @@ func (e *Engine) restore() error {
 	}
 	e.set = set
 	e.countBy(counting)
-	if e.cfg = e.cfg.keeping(e.counting.Former); e.cfg.Former {
-		e.log.Info("the settings of messengers stay as they were; to have those of a new installation, configure them", "new", newMessengers())
+	if e.cfg = e.cfg.WithLegacyDefaults(e.counting.Former); e.cfg.Former {
+		e.log.Info("the settings of messengers stay as they were; to have those of a new installation, configure them", "new", config.MessengerDefaults())
 	}
-	e.changing = e.cfg.changesFrom(e.counting) != ""
+	e.changing = e.cfg.ChangesFrom(e.counting) != ""
 	e.position, e.lost = cp.Position, cp.Lost
 	e.gate = cp.Count + max(cp.Gate, cp.Seq) - cp.Seq
 	e.history.restore(cp.History)
@@ -106,7 +107,7 @@ func (e *Engine) restore() error {
 }
 
 // countBy makes the state with these settings from now on.
-func (e *Engine) countBy(c Config) {
+func (e *Engine) countBy(c config.Config) {
 	e.counting, e.fingerprint = c, c.Fingerprint()
 	e.decodeBy.Store(&c.Events)
 }

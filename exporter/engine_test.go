@@ -14,6 +14,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/partition"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
@@ -180,7 +181,7 @@ func TestDeletedTailInTime(t *testing.T) {
 	var checks progressChecks
 	require.Equal(t, time.Minute, checks.next(time.Minute))
 	checks.empty = 1
-	require.LessOrEqual(t, Defaults().WatchInterval+checks.next(time.Minute), 15*time.Second)
+	require.LessOrEqual(t, config.Defaults().WatchInterval+checks.next(time.Minute), 15*time.Second)
 }
 
 // With a filter, holes are messages of others.
@@ -285,7 +286,7 @@ func TestMisplaced(t *testing.T) {
 			all[i].Subject = "bot.p.0.another.web.k"
 		}
 	}
-	r := run(t, quick(func(c *Config) { c.Partition = partition.Partition{Count: 1, Prefix: partition.DefaultPrefix} }), newBroker(all), &shelf{})
+	r := run(t, quick(func(c *config.Config) { c.Partition = partition.Partition{Count: 1, Prefix: partition.DefaultPrefix} }), newBroker(all), &shelf{})
 	r.live(10)
 	require.EqualValues(t, 5, r.value(self.Misplaced))
 	require.Equal(t, 1, strings.Count(r.log.String(), "event is in the wrong partition"), "one line a minute")
@@ -309,7 +310,7 @@ func TestWhatLooksFind(t *testing.T) {
 	for _, settings := range [][]string{{"mirror", "origin", "origin", "max_age"}, {"max_age", "origin", "subjects"}, {"max_age"}, {"origin"}} {
 		var list []stream.Advice
 		for _, s := range settings {
-			list = append(list, stream.Advice{s, "because"})
+			list = append(list, stream.Advice{Setting: s, Reason: "because"})
 		}
 		r.Advise(list)
 		for _, s := range []string{"mirror", "origin", "subjects"} {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
@@ -238,7 +239,7 @@ func TestShownAndDropped(t *testing.T) {
 				next := all[110:]
 				for left := v.owed; left > 0; left-- {
 					if left == v.owed || left == 2 { // a restart changes nothing
-						r = run(t, quick(watchful, onMismatch(Rebase)), b, store)
+						r = run(t, quick(watchful, onMismatch(config.Rebase)), b, store)
 					}
 					r.until("it says what it waits for", func() bool {
 						_, text := r.Status().Ready()

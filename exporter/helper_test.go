@@ -19,6 +19,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/expose"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
@@ -27,8 +28,8 @@ import (
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 // quick is the default configuration with shorter waits.
-func quick(change ...func(*Config)) Config {
-	c := Defaults()
+func quick(change ...func(*config.Config)) config.Config {
+	c := config.Defaults()
 	c.KeyID = "key"
 	c.WatchInterval, c.CheckpointInterval = time.Hour, time.Hour
 	for _, f := range change {
@@ -37,10 +38,10 @@ func quick(change ...func(*Config)) Config {
 	return c
 }
 
-func watchful(c *Config) { c.WatchInterval = 5 * time.Millisecond }
+func watchful(c *config.Config) { c.WatchInterval = 5 * time.Millisecond }
 
 // inTime is for tests that hold the clock: a stream that was replaced may deliver nothing that would tell, so that it is looked at.
-func inTime(c *Config) { c.WatchInterval = Defaults().WatchInterval }
+func inTime(c *config.Config) { c.WatchInterval = config.Defaults().WatchInterval }
 
 const inTimeWatch = 14 * time.Second
 
@@ -54,12 +55,12 @@ type running struct {
 	once sync.Once
 }
 
-func run(t *testing.T, cfg Config, source stream.Source, store Store) *running {
+func run(t *testing.T, cfg config.Config, source stream.Source, store Store) *running {
 	t.Helper()
 	return runWith(t, cfg, source, store, func(*Engine) {})
 }
 
-func runWith(t *testing.T, cfg Config, source stream.Source, store Store, change func(*Engine)) *running {
+func runWith(t *testing.T, cfg config.Config, source stream.Source, store Store, change func(*Engine)) *running {
 	t.Helper()
 	log := &proctest.Output{}
 	e, err := New(cfg, store, slog.New(slog.NewTextHandler(log, nil)))
@@ -203,7 +204,7 @@ func (r *running) state() []collectors.RawSection {
 }
 
 // oracle folds the messages in one go.
-func oracle(cfg Config, messages ...[]stream.Message) *collectors.Set {
+func oracle(cfg config.Config, messages ...[]stream.Message) *collectors.Set {
 	set, d := collectors.New(cfg.KPIs), event.NewDecoder(cfg.Events)
 	var ev event.Event
 	for _, list := range messages {

@@ -10,10 +10,13 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-func onMismatch(p Policy) func(*Config) { return func(c *Config) { c.OnMismatch = p } }
+func onMismatch(p config.Policy) func(*config.Config) {
+	return func(c *config.Config) { c.OnMismatch = p }
+}
 
 // other makes up messages that differ from those of stored.
 func other(n int) []stream.Message {
@@ -61,11 +64,11 @@ func TestHalt(t *testing.T) {
 // policy that was left from an earlier decision. While it is restored, its end is missing.
 func TestRestoredStream(t *testing.T) {
 	all := stored(150)
-	for _, p := range []Policy{Resume, Rebase, Reset} {
+	for _, p := range []config.Policy{config.Resume, config.Rebase, config.Reset} {
 		b, store := newBroker(all[:100]), &shelf{}
 		r := run(t, quick(watchful, onMismatch(p)), b, store)
 		r.live(100)
-		if p == Resume {
+		if p == config.Resume {
 			b.recreate(all[:60])
 			r.phase(PhaseMismatch)
 		}
@@ -103,7 +106,7 @@ func TestNothingToCompare(t *testing.T) {
 // The broker loses its last messages while a policy for another stream is still set.
 func TestLostTailWithOldPolicy(t *testing.T) {
 	all := stored(100)
-	for _, p := range []Policy{Rebase, Reset} {
+	for _, p := range []config.Policy{config.Rebase, config.Reset} {
 		b := newBroker(all)
 		r := run(t, quick(watchful, onMismatch(p)), b, &shelf{})
 		r.live(100)
@@ -119,7 +122,7 @@ func TestLostTailWithOldPolicy(t *testing.T) {
 // Before the first message there is nothing to protect, whatever the policy: a stream that is made anew is followed, and
 // so is one with other subjects, which somebody corrected after the first start.
 func TestNothingToProtect(t *testing.T) {
-	for _, p := range []Policy{Halt, Resume, Rebase, Reset} {
+	for _, p := range []config.Policy{config.Halt, config.Resume, config.Rebase, config.Reset} {
 		b, store := newBroker(nil), &shelf{}
 		b.filter = []string{"wrong"}
 		r := run(t, quick(watchful, onMismatch(p)), b, store)
@@ -144,7 +147,7 @@ func TestHaltOnLostTail(t *testing.T) {
 		field string
 		n     int
 	}{{"last_sequence", 60}, {"anchor", 130}} {
-		for _, p := range []Policy{Halt, Resume} {
+		for _, p := range []config.Policy{config.Halt, config.Resume} {
 			t.Run(v.field+" "+string(p), func(t *testing.T) {
 				store := &shelf{}
 				r := run(t, quick(), newBroker(stored(100)), store)
@@ -153,7 +156,7 @@ func TestHaltOnLostTail(t *testing.T) {
 				r = run(t, quick(onMismatch(p)), newBroker(other(v.n)), store)
 				r.phase(PhaseMismatch)
 				r.until("metric tells", func() bool { return r.value(self.Mismatch, "field", v.field) == 1 })
-				if p == Resume {
+				if p == config.Resume {
 					r.until("reason is told", func() bool {
 						_, text := r.Status().Ready()
 						return contains(text, "cannot resume: the stream has none of the 100 messages")
@@ -184,7 +187,7 @@ func TestRebase(t *testing.T) {
 	for _, n := range recreated {
 		t.Run(fmt.Sprint(n), func(t *testing.T) {
 			b, store := newBroker(stored(100)), &shelf{}
-			r := run(t, quick(watchful, onMismatch(Rebase)), b, store)
+			r := run(t, quick(watchful, onMismatch(config.Rebase)), b, store)
 			r.live(100)
 			began := r.value(self.FirstEvent)
 			b.recreate(other(n))
@@ -198,7 +201,7 @@ func TestRebase(t *testing.T) {
 			require.NoError(t, r.close())
 			require.EqualValues(t, 1, store.newest().Epoch, "saved, also when no message came")
 
-			r = run(t, quick(onMismatch(Rebase)), b, store)
+			r = run(t, quick(onMismatch(config.Rebase)), b, store)
 			r.live(uint64(n))
 			require.EqualValues(t, 1, r.value(self.Epoch), "a restart does not rebase again")
 			r.equals(oracle(quick(), stored(100), other(n)))
@@ -208,7 +211,7 @@ func TestRebase(t *testing.T) {
 
 // So it is when the stream is replaced while it is followed.
 func TestLiveRebaseCatchesUp(t *testing.T) {
-	for _, p := range []Policy{Rebase, Reset} {
+	for _, p := range []config.Policy{config.Rebase, config.Reset} {
 		b := newBroker(stored(100))
 		r := run(t, quick(watchful, onMismatch(p)), b, &shelf{})
 		r.live(100)
@@ -224,7 +227,7 @@ func TestLiveRebaseCatchesUp(t *testing.T) {
 
 func TestReset(t *testing.T) {
 	b, store := newBroker(stored(100)), &shelf{}
-	r := run(t, quick(watchful, onMismatch(Reset)), b, store)
+	r := run(t, quick(watchful, onMismatch(config.Reset)), b, store)
 	r.live(100)
 	require.True(t, r.shown()) // views of the old state exist
 	b.recreate(other(60))

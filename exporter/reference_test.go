@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/expose"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/reference"
@@ -22,7 +23,7 @@ import (
 // what the slow implementation of the rules counts in one go. So does the replica.
 func TestReplicasAgainstReference(t *testing.T) {
 	const step, changed = 100, 300 // messages
-	settings := func(c *Config) {
+	settings := func(c *config.Config) {
 		c.KPIs.IncludeTest, c.KPIs.Session.VisitGap, c.KPIs.Session.FeedbackWindow = true, 5*time.Minute, time.Hour
 	}
 	options := reference.Defaults()

@@ -1,9 +1,13 @@
 package exporter
 
+import (
+	"github.com/bot-exporter/bot-exporter/exporter/config"
+)
+
 // Reload reads the configuration again and applies the settings that may change while the engine runs. It calls apply, for
 // the settings outside the engine, once nothing can fail any more. After an error nothing has changed. later names the
 // settings that hold from the next start on.
-func (e *Engine) Reload(read func() (Config, error), apply func(Config)) (later string, err error) {
+func (e *Engine) Reload(read func() (config.Config, error), apply func(config.Config)) (later string, err error) {
 	e.reloading.Lock()
 	defer e.reloading.Unlock()
 	cfg, err := read()
@@ -18,7 +22,7 @@ func (e *Engine) Reload(read func() (Config, error), apply func(Config)) (later 
 	e.checkpointer.setInterval(cfg.CheckpointInterval)
 	apply(cfg)
 	e.log.Info("reloaded configuration", "checkpoint_interval", cfg.CheckpointInterval)
-	if later = cfg.keeping(e.cfg.Former).changesFrom(e.cfg); later != "" {
+	if later = cfg.WithLegacyDefaults(e.cfg.Former).ChangesFrom(e.cfg); later != "" {
 		e.log.Warn("some settings can only change at a start: restart the exporter, and they hold from then on", "changes", later)
 	}
 	return later, nil

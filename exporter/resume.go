@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
@@ -23,7 +24,7 @@ func (u unrelated) Unwrap() error { return u.error }
 // they may still be set when the broker loses its last messages, and would then count the others twice or forget them.
 func (e *Engine) resolve(ctx context.Context, m *stream.Mismatch) (stream.Info, error) {
 	err := e.reconcile(ctx, m)
-	if policy := e.cfg.OnMismatch; errors.As(err, new(unrelated)) && (policy == Rebase || policy == Reset) {
+	if policy := e.cfg.OnMismatch; errors.As(err, new(unrelated)) && (policy == config.Rebase || policy == config.Reset) {
 		e.startOver(m)
 		err = nil
 	}
@@ -40,7 +41,7 @@ func (e *Engine) reconcile(ctx context.Context, m *stream.Mismatch) error {
 	case e.set.Clock() == 0:
 		e.startOver(m)
 		return nil
-	case e.cfg.OnMismatch == Halt:
+	case e.cfg.OnMismatch == config.Halt:
 		return m
 	case m.Field == "created":
 		return e.adopt(ctx, m)
@@ -84,7 +85,7 @@ func (e *Engine) startOver(m *stream.Mismatch) {
 		to.Epoch++
 	}
 	e.log.Warn("switching to another stream", "field", m.Field, "have", m.Have, "want", m.Want)
-	if e.cfg.OnMismatch == Reset {
+	if e.cfg.OnMismatch == config.Reset {
 		e.countBy(e.cfg)
 		e.set, e.changing, e.kept, e.lost, e.gate = collectors.New(e.cfg.KPIs), false, true, 0, 0
 	}

@@ -333,13 +333,13 @@ func TestHistory(t *testing.T) {
 	var h history
 	const n = 1 << 21
 	for i := range uint64(n) {
-		h.add(stream.Applied{2*i + 1, i + 1, int64(i), i})
+		h.add(stream.Applied{Seq: 2*i + 1, Count: i + 1, Time: int64(i), Hash: i})
 	}
 	list := h.list()
 	require.Less(t, len(list), 1024+2*22+1)
 	back := map[uint64]bool{}
 	for i, k := range list {
-		require.Equal(t, stream.Applied{2*(k.Count-1) + 1, k.Count, int64(k.Count - 1), k.Count - 1}, k)
+		require.Equal(t, stream.Applied{Seq: 2*(k.Count-1) + 1, Count: k.Count, Time: int64(k.Count - 1), Hash: k.Count - 1}, k)
 		require.True(t, i == 0 || list[i-1].Count < k.Count)
 		back[n-k.Count] = true
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
 )
 
 // Generations is a Store that gives access to older checkpoints.
@@ -36,8 +37,8 @@ var ErrUnnamed = errors.New("more channels were seen than limits.channels, and t
 // Erase removes persons from the newest checkpoint of a storage that no engine uses. It writes a new checkpoint at the
 // same position and removes the older ones. If no checkpoint has any of the persons, nothing changes. Totals stay. Erase calls
 // begin before it changes anything, and ends if that fails.
-func Erase(cfg Config, store Generations, persons []Person, begin func() error) (session.Erased, error) {
-	set, cp, err := cfg.newest(store)
+func Erase(cfg config.Config, store Generations, persons []Person, begin func() error) (session.Erased, error) {
+	set, cp, err := loadNewest(cfg, store)
 	if err != nil {
 		return session.Erased{}, err
 	}
@@ -52,7 +53,7 @@ func Erase(cfg Config, store Generations, persons []Person, begin func() error) 
 	var unread error
 	for old, err := range store.Older() { // an earlier attempt may have failed to remove them
 		if err == nil {
-			set, err = cfg.open(old)
+			set, err = openCheckpoint(cfg, old)
 		}
 		if err != nil {
 			unread = errors.Join(unread, fmt.Errorf("search older checkpoint: %w", err))
@@ -111,13 +112,13 @@ func neverSeen(set *collectors.Set, persons []Person) error {
 // Rekey switches the newest checkpoint of a storage that no engine uses to another key of the pseudonyms. It discards
 // all pseudonyms, writes a new checkpoint at the same position and removes the older ones. Totals stay. The old key is
 // not needed. Rekey calls next once only the storage can fail, because next may replace the stored key.
-func Rekey(cfg Config, store Generations, next func() (key [16]byte, id string, err error)) (id string, err error) {
+func Rekey(cfg config.Config, store Generations, next func() (key [16]byte, id string, err error)) (id string, err error) {
 	cp, err := store.Load()
 	if err != nil {
 		return "", fmt.Errorf("load checkpoint: %w", err)
 	}
 	cfg.KeyID = cp.KeyID
-	set, err := cfg.open(cp)
+	set, err := openCheckpoint(cfg, cp)
 	if err != nil {
 		return "", err
 	}
@@ -141,7 +142,7 @@ func Rekey(cfg Config, store Generations, next func() (key [16]byte, id string, 
 
 // rewrite saves a changed state as the newest checkpoint at its old position, reads it back, and removes the older ones.
 // It first checks that no counter changed.
-func rewrite(cfg Config, store Generations, cp *Checkpoint, set *collectors.Set, before *counters) error {
+func rewrite(cfg config.Config, store Generations, cp *Checkpoint, set *collectors.Set, before *counters) error {
 	after := readCounters(set)
 	if err := errors.Join(after.decreased(before), before.decreased(after)); err != nil {
 		return err
@@ -152,25 +153,25 @@ func rewrite(cfg Config, store Generations, cp *Checkpoint, set *collectors.Set,
 	}
 	cp.Sections = nil
 	runtime.GC() // there may be no room for two states
-	if _, _, err := cfg.newest(store); err != nil {
+	if _, _, err := loadNewest(cfg, store); err != nil {
 		return fmt.Errorf("read back new checkpoint (the older ones are still there): %w", err)
 	}
 	return store.Forget()
 }
 
-// newest returns the state of the newest checkpoint.
-func (c Config) newest(store Store) (*collectors.Set, *Checkpoint, error) {
+// loadNewest returns the state of the newest checkpoint.
+func loadNewest(c config.Config, store Store) (*collectors.Set, *Checkpoint, error) {
 	cp, err := store.Load()
 	if err != nil {
 		return nil, nil, fmt.Errorf("load checkpoint: %w", err)
 	}
-	set, err := c.open(cp)
+	set, err := openCheckpoint(c, cp)
 	return set, cp, err
 }
 
-// open returns the state of a checkpoint that was made with this key, of whatever settings and partition.
-func (c Config) open(cp *Checkpoint) (*collectors.Set, error) {
-	c.Partition = partitionOf(cp.Fingerprint)
+// openCheckpoint returns the state of a checkpoint that was made with this key, of whatever settings and partition.
+func openCheckpoint(c config.Config, cp *Checkpoint) (*collectors.Set, error) {
+	c.Partition = config.PartitionOf(cp.Fingerprint)
 	set, _, err := cp.open(c)
 	cp.Raw = nil // as large as the state
 	return set, err

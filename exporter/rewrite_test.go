@@ -11,6 +11,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
 )
 
 // archive is a shelf whose older checkpoints can be seen and removed.
@@ -38,7 +39,7 @@ func (a *archive) Forget() error {
 }
 
 // archived holds two checkpoints, and returns a person of both.
-func archived(t *testing.T, cfg Config) (*archive, []Person) {
+func archived(t *testing.T, cfg config.Config) (*archive, []Person) {
 	t.Helper()
 	a, all := &archive{}, stored(2000)
 	b := newBroker(all[:1000])
@@ -59,9 +60,9 @@ func archived(t *testing.T, cfg Config) (*archive, []Person) {
 	panic("nobody said a thing")
 }
 
-func (a *archive) totals(t *testing.T, cfg Config) *counters {
+func (a *archive) totals(t *testing.T, cfg config.Config) *counters {
 	t.Helper()
-	set, _, err := cfg.newest(a)
+	set, _, err := loadNewest(cfg, a)
 	require.NoError(t, err)
 	return readCounters(set)
 }
@@ -140,7 +141,7 @@ func TestEraseRefuses(t *testing.T) {
 
 // Channels beyond the limit are not known by their names.
 func TestEraseUnnamed(t *testing.T) {
-	cfg := quick(func(c *Config) { c.KPIs.MaxChannels = 1 })
+	cfg := quick(func(c *config.Config) { c.KPIs.MaxChannels = 1 })
 	a, who := archived(t, cfg)
 	who[0].User = "nobody"
 	_, err := Erase(cfg, a, who, free)

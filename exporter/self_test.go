@@ -12,13 +12,14 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/partition"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // Each metric of the exporter itself shows its own number. A new one needs a row.
 func TestEveryOwnMetric(t *testing.T) {
-	cfg := Defaults()
+	cfg := config.Defaults()
 	cfg.Partition = partition.Partition{Count: 2, Prefix: "p"}
 	e, err := New(cfg, &shelf{}, slog.New(slog.DiscardHandler))
 	require.NoError(t, err)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
@@ -187,7 +188,7 @@ func (e *Engine) advance(pending uint64) {
 		e.log.Info("caught up", "sequence", seq, "messages", seq-min(s.replayFrom, seq), "took",
 			time.Since(s.replaySince).Round(time.Millisecond))
 		if lines := e.counting.FormerLines(e.set); e.anew && lines != "" {
-			e.log.Warn(FormerHint, "configuration", lines)
+			e.log.Warn(config.FormerHint, "configuration", lines)
 		}
 	}
 	if s.CaughtUp {

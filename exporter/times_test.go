@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/config"
 )
 
 // What the pages promise of time is so.
@@ -13,8 +15,8 @@ func TestTimesFit(t *testing.T) {
 		short, long time.Duration
 		why         string
 	}{
-		{10 * time.Second, Defaults().WatchInterval, "each check asks the server"},
-		{Defaults().WatchInterval + recheckDelay, 15 * time.Second, "deleted messages are counted as lost within 15 s"},
+		{10 * time.Second, config.Defaults().WatchInterval, "each check asks the server"},
+		{config.Defaults().WatchInterval + recheckDelay, 15 * time.Second, "deleted messages are counted as lost within 15 s"},
 		{100 * time.Millisecond, recheckDelay, "a batch is folded meanwhile"},
 		{10 * time.Millisecond, endInterval, "each check asks the server"},
 		{endInterval, time.Second, "people wait for the first numbers"},

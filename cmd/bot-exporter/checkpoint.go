@@ -14,7 +14,7 @@ import (
 	"github.com/alecthomas/kingpin/v2"
 
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 )
 
@@ -143,7 +143,7 @@ func printCheckpoint(w io.Writer, info storage.Info) {
 	fmt.Fprintf(w, "%s\n  size       %d bytes, format %d\n  stream     %s, created %s, epoch %d\n  sequence   %d%s\n  key id     %s\n",
 		info.Path, info.Size, info.Version, strings.Map(metric.Printable, h.Stream), h.Created.Format(time.RFC3339Nano), h.Epoch, h.Seq, stored,
 		h.KeyID)
-	for _, change := range exporter.ChangesOf(h.Fingerprint) {
+	for _, change := range config.ChangesOf(h.Fingerprint) {
 		fmt.Fprintf(w, "  settings   %s\n", strings.Map(metric.Printable, change))
 	}
 	for _, s := range info.Sections {

@@ -21,6 +21,7 @@ import (
 	toolkit "github.com/prometheus/exporter-toolkit/web"
 
 	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/receive"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
@@ -30,8 +31,8 @@ import (
 
 // daemon is what serve and demo run.
 type daemon struct {
-	cfg      exporter.Config
-	reload   func() (exporter.Config, error) // reads cfg again; nil never to reload
+	cfg      config.Config
+	reload   func() (config.Config, error) // reads cfg again; nil never to reload
 	log      logger
 	storage  string
 	keyFile  string                    // key of the pseudonyms; in the storage when empty

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
@@ -49,7 +50,7 @@ func TestDaemonOfFlags(t *testing.T) {
 		require.Equal(t, want, text)
 		again, err := d.reload()
 		require.NoError(t, err)
-		for _, cfg := range []exporter.Config{d.cfg, again} {
+		for _, cfg := range []config.Config{d.cfg, again} {
 			require.Equal(t, *flags.mismatch, string(cfg.OnMismatch))
 			require.Equal(t, strings.Contains(args, "--partition"), cfg.Partition.Any(), args)
 		}
@@ -70,7 +71,7 @@ func TestReportOfBroker(t *testing.T) {
 	store, err := storage.Open(storage.Config{Dir: t.TempDir()})
 	require.NoError(t, err)
 	defer store.Close()
-	engine, err := exporter.New(exporter.Defaults(), store, slog.New(slog.DiscardHandler))
+	engine, err := exporter.New(config.Defaults(), store, slog.New(slog.DiscardHandler))
 	require.NoError(t, err)
 	for _, embedded := range []*jetstream.EmbeddedConfig{nil, {}} {
 		report := (&daemon{embedded: embedded}).report(engine)

@@ -14,6 +14,7 @@ import (
 	"github.com/prometheus/common/promslog"
 
 	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 )
@@ -92,7 +93,7 @@ func addSettingFlags(c clause) *settingFlags {
 	return &settingFlags{
 		file: addConfigFlag(c),
 		flags: map[string]*string{
-			"time.zone": c.Flag("time.zone", exporter.Help("time.zone")).PlaceHolder("UTC").String(),
+			"time.zone": c.Flag("time.zone", config.Help("time.zone")).PlaceHolder("UTC").String(),
 		},
 	}
 }
@@ -108,12 +109,12 @@ func addPastSettingFlags(c clause) *settingFlags {
 // addLive adds what has no bearing on the numbers.
 func (f *settingFlags) addLive(c clause, logs *logFlags) {
 	f.flags["log.level"] = logs.level
-	f.flags["checkpoint.interval"] = c.Flag("checkpoint.interval", exporter.Help("checkpoint.interval")).Default("30s").String()
+	f.flags["checkpoint.interval"] = c.Flag("checkpoint.interval", config.Help("checkpoint.interval")).Default("30s").String()
 }
 
 // config returns every setting: what flags say, and then what the file says. It reports the file's warnings.
-func (f *settingFlags) config(warn warnFunc) (exporter.Config, error) {
-	cfg := exporter.Defaults()
+func (f *settingFlags) config(warn warnFunc) (config.Config, error) {
+	cfg := config.Defaults()
 	for name, value := range f.flags {
 		if *value == "" {
 			continue
@@ -157,7 +158,7 @@ func fingerprintIn(state string) (string, error) {
 }
 
 // warnOfTZ says that TZ, by which containers get their time zone, does not decide days and hours, where nothing else was set.
-func (f *settingFlags) warnOfTZ(cfg exporter.Config, warn warnFunc) {
+func (f *settingFlags) warnOfTZ(cfg config.Config, warn warnFunc) {
 	tz, now := os.Getenv("TZ"), time.Now()
 	if tz == "" || *f.flags["time.zone"] != "" || cfg.KPIs.Session.Location != time.UTC {
 		return
@@ -177,7 +178,7 @@ type logFlags struct {
 
 func addLogFlags(c clause, level string) *logFlags {
 	return &logFlags{
-		level: c.Flag("log.level", exporter.Help("log.level")).Default(level).Enum(promslog.LevelFlagOptions...),
+		level: c.Flag("log.level", config.Help("log.level")).Default(level).Enum(promslog.LevelFlagOptions...),
 		format: c.Flag("log.format", "Log format: "+strings.Join(promslog.FormatFlagOptions, ", ")+".").Default("logfmt").
 			Enum(promslog.FormatFlagOptions...),
 	}
@@ -187,7 +188,7 @@ func addLogFlags(c clause, level string) *logFlags {
 type logger struct {
 	*slog.Logger
 	limit *logLimit
-	apply func(exporter.Config) // sets the level
+	apply func(config.Config) // sets the level
 }
 
 func (f *logFlags) logger(w io.Writer) logger {
@@ -195,7 +196,7 @@ func (f *logFlags) logger(w io.Writer) logger {
 	_ = level.Set(*f.level) // kingpin has checked both
 	_ = format.Set(*f.format)
 	limit := newLogLimit(promslog.New(&promslog.Config{Level: level, Format: format, Writer: w}).Handler())
-	return logger{slog.New(limit), limit, func(cfg exporter.Config) {
+	return logger{slog.New(limit), limit, func(cfg config.Config) {
 		_ = level.Set(cfg.LogLevel) // Validate has checked it
 	}}
 }

@@ -12,13 +12,13 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/emptypanels"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/explain"
 	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
 )
 
 // checked says all that there is to say about a file.
 func checked(text string) (*checker, error) {
-	cfg := exporter.Defaults()
+	cfg := config.Defaults()
 	c := &checker{Linter: lint.New(cfg.Events), config: cfg.Events, out: io.Discard, explainer: explain.New(cfg.KPIs), tells: true, seen: emptypanels.New(), kinds: map[string]int{}}
 	in, err := textOrTraces(strings.NewReader(text))
 	if err == nil {

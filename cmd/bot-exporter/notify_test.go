@@ -22,6 +22,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/receive"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
@@ -106,7 +107,7 @@ func TestEndsInTime(t *testing.T) {
 		},
 		"GET /metrics HTTP/1.1\r\nHost: x\r\n\r\n": func(ctx context.Context, l net.Listener) error {
 			d := daemon{
-				cfg: exporter.Defaults(), log: logger{slog.New(limit), limit, nil}, storage: t.TempDir(), web: &toolkit.FlagConfig{WebConfigFile: &none}, listener: l,
+				cfg: config.Defaults(), log: logger{slog.New(limit), limit, nil}, storage: t.TempDir(), web: &toolkit.FlagConfig{WebConfigFile: &none}, listener: l,
 				nats: jetstream.Config{URLs: []string{"127.0.0.1:1"}}, source: jetstream.Options{Stream: defaultStream, Subjects: []string{"bot.events.>"}},
 			}
 			return d.run(ctx)

@@ -16,7 +16,7 @@ import (
 	"github.com/alecthomas/kingpin/v2"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/streams"
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/partition"
 )
@@ -39,7 +39,7 @@ func partitionsCommand(app *kingpin.Application) (string, command) {
 		if err != nil && inherited("BOT_EXPORTER_CONFIG_FILE", *settings.file) {
 			std.warn(fmt.Sprintf("ignoring BOT_EXPORTER_CONFIG_FILE and using the default events.max_bytes; correct the file or unset the "+
 				"variable: %s", err))
-			cfg, err = exporter.Defaults(), nil
+			cfg, err = config.Defaults(), nil
 		}
 		source, wrong := broker.source()
 		switch err = errors.Join(err, wrong); {

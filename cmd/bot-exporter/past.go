@@ -11,7 +11,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/count"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
@@ -35,7 +35,7 @@ func addPastFlags(c clause, level string) *pastFlags {
 // past has all events that there are: those of a file, or those of the stream from its first message on.
 type past struct {
 	std    stdio
-	cfg    exporter.Config
+	cfg    config.Config
 	log    logger
 	nats   jetstream.Config
 	source jetstream.Options
@@ -61,7 +61,7 @@ func (p *past) count(ctx context.Context, set *collectors.Set) (end time.Time, e
 		return end, err
 	}
 	if lines := p.cfg.FormerLines(set); lines != "" {
-		p.log.Warn(exporter.FormerHint+"; --storage.path takes it from there", "configuration", lines)
+		p.log.Warn(config.FormerHint+"; --storage.path takes it from there", "configuration", lines)
 	}
 	if rejected := total(set, collectors.EventsRejected); rejected > 0 {
 		p.log.Warn("events were rejected and are not in the numbers; bot-exporter check says why", "events", rejected)

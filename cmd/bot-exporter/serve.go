@@ -13,7 +13,7 @@ import (
 	toolkit "github.com/prometheus/exporter-toolkit/web"
 	"github.com/prometheus/exporter-toolkit/web/kingpinflag"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/web"
 )
@@ -64,7 +64,7 @@ func addServeFlags(c clause) *serveFlags {
 		"resume: keep totals and go on after the last message that both have; if there is none, halt. halt: stop counting and wait. "+
 		"rebase: as resume, but if there is none, keep totals and count the stream from its first message. reset: the same, but discard the "+
 		"state before.").
-		Default(string(exporter.Resume)).Enum(exporter.Policies()...)
+		Default(string(config.Resume)).Enum(config.Policies()...)
 	f.lifecycle = c.Flag("web.enable-lifecycle", "Allow POST and PUT on /-/reload, which reads --config.file again, as SIGHUP does.").Bool()
 	f.reloadHosts = c.Flag("web.reload-host", "Host name with dots under which to allow /-/reload; repeatable. IP addresses and names "+
 		"without dots are always allowed.").Strings()
@@ -111,9 +111,9 @@ func (f *serveFlags) daemon(std stdio) (*daemon, error) {
 		return nil, err
 	}
 	log := f.logs.logger(std.err)
-	read := func() (exporter.Config, error) {
+	read := func() (config.Config, error) {
 		cfg, err := f.settings.config(log.warn)
-		cfg.OnMismatch, cfg.Partition = exporter.Policy(*f.mismatch), part
+		cfg.OnMismatch, cfg.Partition = config.Policy(*f.mismatch), part
 		return cfg, err
 	}
 	cfg, err := read()
@@ -134,7 +134,7 @@ func (f *serveFlags) daemon(std stdio) (*daemon, error) {
 	if *f.embedded {
 		d.embedded = embeddedIn(*f.storage, *f.address, log.Logger)
 		d.embedded.Mappings = mappings
-		d.source.Recreate = cfg.OnMismatch == exporter.Rebase || cfg.OnMismatch == exporter.Reset // nobody else could
+		d.source.Recreate = cfg.OnMismatch == config.Rebase || cfg.OnMismatch == config.Reset // nobody else could
 	}
 	if *f.receives {
 		if !*f.embedded {

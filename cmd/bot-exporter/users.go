@@ -16,6 +16,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 	"github.com/bot-exporter/bot-exporter/exporter/textfile"
 )
@@ -50,12 +51,12 @@ func checkpointDir(path string) string { return filepath.Join(path, "checkpoints
 // withStore calls do with the configuration and the open storage. The end of the context ends it at once, as long as do has not called
 // begin: what is written is written to its end.
 func (f *stoppedFlags) withStore(ctx context.Context, std stdio,
-	do func(cfg exporter.Config, store *storage.Store, begin func() error) error) error {
+	do func(cfg config.Config, store *storage.Store, begin func() error) error) error {
 	var decided sync.Once
 	begun, done := false, make(chan error, 1)
 	stopped := func() error { return fmt.Errorf("%w: nothing was changed", context.Cause(ctx)) }
 	go func() {
-		done <- f.open(std, func(cfg exporter.Config, store *storage.Store) error {
+		done <- f.open(std, func(cfg config.Config, store *storage.Store) error {
 			return do(cfg, store, func() error {
 				if decided.Do(func() { begun = true }); !begun {
 					return stopped()
@@ -75,7 +76,7 @@ func (f *stoppedFlags) withStore(ctx context.Context, std stdio,
 	}
 }
 
-func (f *stoppedFlags) open(std stdio, do func(exporter.Config, *storage.Store) error) (err error) {
+func (f *stoppedFlags) open(std stdio, do func(config.Config, *storage.Store) error) (err error) {
 	cfg, err := f.settings.config(std.warn)
 	if err != nil {
 		return err
@@ -119,7 +120,7 @@ func eraseCommand(app *kingpin.Application) (string, command) {
 		if err != nil {
 			return 1, err
 		}
-		return 0, stopped.withStore(ctx, std, func(cfg exporter.Config, store *storage.Store, begin func() error) (err error) {
+		return 0, stopped.withStore(ctx, std, func(cfg config.Config, store *storage.Store, begin func() error) (err error) {
 			load := storage.StoredKey
 			path := stopped.dir()
 			if *stopped.keyFile != "" {
@@ -185,7 +186,7 @@ func rekeyCommand(app *kingpin.Application) (string, command) {
 	cmd := usersClause(app).Command("rekey", "Switch to another key: discard all pseudonyms and keep all totals.")
 	stopped := addStoppedFlags(cmd, "a new key is created in the storage")
 	return cmd.FullCommand(), func(ctx context.Context, std stdio) (int, error) {
-		return 0, stopped.withStore(ctx, std, func(cfg exporter.Config, store *storage.Store, begin func() error) error {
+		return 0, stopped.withStore(ctx, std, func(cfg config.Config, store *storage.Store, begin func() error) error {
 			id, err := exporter.Rekey(cfg, store, func() (key [16]byte, id string, err error) {
 				if err = begin(); err != nil {
 					return key, "", err

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 )
 
@@ -121,7 +122,7 @@ func TestUsersStopped(t *testing.T) {
 	f := &stoppedFlags{settings: &settingFlags{file: &none}, storage: &dir}
 	ctx, stop := context.WithCancelCause(t.Context())
 	late, ended := make(chan struct{}), make(chan error)
-	err := f.withStore(ctx, stdio{}, func(_ exporter.Config, _ *storage.Store, begin func() error) error {
+	err := f.withStore(ctx, stdio{}, func(_ config.Config, _ *storage.Store, begin func() error) error {
 		stop(errors.New("interrupted"))
 		<-late
 		ended <- begin()
@@ -135,7 +136,7 @@ func TestUsersStopped(t *testing.T) {
 	require.NoError(t, os.Mkdir(checkpointDir(other), 0o700))
 	f.storage = &other
 	ctx, stop = context.WithCancelCause(t.Context())
-	require.NoError(t, f.withStore(ctx, stdio{}, func(_ exporter.Config, _ *storage.Store, begin func() error) error {
+	require.NoError(t, f.withStore(ctx, stdio{}, func(_ config.Config, _ *storage.Store, begin func() error) error {
 		defer stop(errors.New("interrupted"))
 		return begin()
 	}))

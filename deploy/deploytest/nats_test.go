@@ -136,9 +136,9 @@ func TestNATSStream(t *testing.T) {
 	assert.True(t, created)
 	js, err := natsjs.New(nc)
 	require.NoError(t, err)
-	stream, err := js.Stream(t.Context(), shipped.Name)
+	handle, err := js.Stream(t.Context(), shipped.Name)
 	require.NoError(t, err)
-	before := stream.CachedInfo().Config
+	before := handle.CachedInfo().Config
 	updated, err := js.UpdateStream(t.Context(), shipped)
 	require.NoError(t, err)
 	assert.Equal(t, before, updated.CachedInfo().Config)

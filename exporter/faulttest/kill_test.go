@@ -24,7 +24,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
@@ -63,7 +63,7 @@ func TestKills(t *testing.T) {
 
 	got := d.saved()
 	require.EqualValues(t, b.sent, got.Seq)
-	cfg := exporter.Defaults()
+	cfg := config.Defaults()
 	require.NoError(t, cfg.LoadFile(config))
 	var err error
 	cfg.KPIs.Session.Key, _, err = storage.LoadKey(key)
@@ -79,7 +79,7 @@ func TestKills(t *testing.T) {
 }
 
 // fold returns the state after all events, folded in one go.
-func (b *broker) fold(cfg exporter.Config) []codec.Section {
+func (b *broker) fold(cfg config.Config) []codec.Section {
 	b.t.Helper()
 	source, err := jetstream.NewSource(b.nc, jetstream.Options{Stream: "BOT_EVENTS"})
 	require.NoError(b.t, err)

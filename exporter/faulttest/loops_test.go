@@ -138,7 +138,7 @@ func (in *installation) requireCountedOnce() {
 			return fmt.Sprintf("%v for the rounds %v, expected %d each", values, in.rounds, perRound)
 		})
 	}
-	in.stream.Applied(int(in.streamInfo(eventStream).State.LastSeq))
+	in.exporter.Applied(int(in.streamInfo(eventStream).State.LastSeq))
 	_, page := in.exporter.Get("/metrics")
 	for _, loop := range countedLoops {
 		require.EqualValues(in.t, perRound, slices.Max(loop.count(page, in.rounds)), loop.name)

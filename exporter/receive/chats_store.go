@@ -122,14 +122,14 @@ func (c *conversations) find(ctx context.Context) (string, error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, ackTimeout)
 	defer cancel()
-	stream, err := js.Stream(ctx, c.stream.Name)
+	handle, err := js.Stream(ctx, c.stream.Name)
 	if errors.Is(err, api.ErrStreamNotFound) {
 		return "", stream.ErrNoStream
 	}
 	if err != nil {
 		return "", fmt.Errorf("look for stream %s: %w", c.stream.Name, err)
 	}
-	has := stream.CachedInfo().Config.Subjects
+	has := handle.CachedInfo().Config.Subjects
 	for _, s := range append(slices.Clone(c.stream.Subjects), c.stream.Spare...) {
 		if slices.Contains(has, s) {
 			return strings.TrimSuffix(s, ".>"), nil

@@ -24,6 +24,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
@@ -168,9 +169,9 @@ func (r *running) Read(f func(*collectors.Set)) exporter.Status {
 	return r.Engine.Read(f)
 }
 
-func run(t testing.TB, s *fakeSource, store exporter.Store, change ...func(*exporter.Config)) *running {
+func run(t testing.TB, s *fakeSource, store exporter.Store, change ...func(*config.Config)) *running {
 	t.Helper()
-	cfg := exporter.Defaults()
+	cfg := config.Defaults()
 	cfg.KeyID, cfg.CheckpointInterval, cfg.WatchInterval = "key", time.Hour, time.Hour
 	for _, f := range change {
 		f(&cfg)
@@ -199,7 +200,7 @@ func run(t testing.TB, s *fakeSource, store exporter.Store, change ...func(*expo
 // idle is an engine that does not run.
 func idle(t testing.TB) *exporter.Engine {
 	t.Helper()
-	e, err := exporter.New(exporter.Defaults(), nowhere{}, slog.New(slog.DiscardHandler))
+	e, err := exporter.New(config.Defaults(), nowhere{}, slog.New(slog.DiscardHandler))
 	require.NoError(t, err)
 	return e
 }
@@ -223,7 +224,7 @@ func bare(r *running) *gatherer {
 	return &gatherer{engine: r, log: slog.New(slog.NewTextHandler(r.log, nil)), seconds: prometheus.NewHistogram(prometheus.HistogramOpts{})}
 }
 
-func manyBots(c *exporter.Config) { c.KPIs.MaxBots, c.KPIs.MaxSeries = 2000, 10_000_000 }
+func manyBots(c *config.Config) { c.KPIs.MaxBots, c.KPIs.MaxSeries = 2000, 10_000_000 }
 
 // held keeps everybody from the state until the function that it returns is called.
 func (r *running) held() (release func()) {

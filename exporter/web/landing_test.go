@@ -22,6 +22,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
@@ -76,7 +77,7 @@ func TestNumbersOnPages(t *testing.T) {
 		}
 
 		time.Sleep(2*time.Hour + time.Minute)
-		cfg := exporter.Defaults()
+		cfg := config.Defaults()
 		cfg.WatchInterval, cfg.CheckpointInterval = 24*time.Hour, 24*time.Hour
 		cfg.KPIs.Session.Windows = []time.Duration{time.Hour, 30 * time.Hour}
 		e, err := exporter.New(cfg, nowhere{errors.New("the disk is full")}, slog.New(slog.DiscardHandler))

@@ -8,7 +8,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/eventfile"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
 )
 
 // Result is what was counted.
@@ -20,7 +20,7 @@ type Result struct {
 
 // File counts the messages of a file, in any form that package eventfile reads, into a Set as if they were those of a
 // stream, stored when eventfile.Clock says.
-func File(cfg exporter.Config, set *collectors.Set, in io.Reader) (Result, error) {
+func File(cfg config.Config, set *collectors.Set, in io.Reader) (Result, error) {
 	result := Result{Rejected: map[event.Reason]uint64{}}
 	var clock eventfile.Clock
 	err := eventfile.Decode(in, event.NewDecoder(cfg.Events), &clock, func(stored int64, e *event.Event, reject *event.Reject) {

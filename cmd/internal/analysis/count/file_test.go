@@ -15,7 +15,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/expose"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
@@ -33,7 +33,7 @@ func BenchmarkFile(b *testing.B) {
 		stored, payloads = append(stored, at.UnixNano()), append(payloads, e.AppendJSON(nil, ""))
 		file.Write(append(simulate.AppendLine(nil, at, e, ""), '\n'))
 	}
-	cfg := exporter.Defaults()
+	cfg := config.Defaults()
 	b.Run("memory", func(b *testing.B) {
 		for b.Loop() {
 			set, decoder := collectors.New(cfg.KPIs), event.NewDecoder(cfg.Events)
@@ -85,7 +85,7 @@ func (*trimmed) Close() error { return nil }
 // What had expired before is no loss. What is deleted while it is read is one, and is not waited for.
 func TestTrimmedStream(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		cfg := exporter.Defaults()
+		cfg := config.Defaults()
 		set, log := collectors.New(cfg.KPIs), slog.New(slog.DiscardHandler)
 		from := &trimmed{last: 1_000_015}
 		for seq := range uint64(10) {
@@ -110,7 +110,7 @@ func (*broken) Next(context.Context) (stream.Batch, error) {
 // One warning is enough, however often it tries: the last error is what the command ends with.
 func TestBrokenStream(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		cfg, log := exporter.Defaults(), &strings.Builder{}
+		cfg, log := config.Defaults(), &strings.Builder{}
 		from := &broken{trimmed{last: 1, left: []stream.Message{{Seq: 1}}}}
 		_, err := Stream(t.Context(), cfg, collectors.New(cfg.KPIs), from, slog.New(slog.NewTextHandler(log, nil)), func(uint64, uint64) {})
 		require.ErrorContains(t, err, "no route to host")

@@ -9,7 +9,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
@@ -19,7 +19,7 @@ const attempts, atStart = 10, 2
 
 // Stream counts everything that a stream holds when it is opened, as the exporter does, and returns when that was. It calls
 // progress with the number of messages read, and that of all.
-func Stream(ctx context.Context, cfg exporter.Config, set *collectors.Set, from stream.Source, log *slog.Logger,
+func Stream(ctx context.Context, cfg config.Config, set *collectors.Set, from stream.Source, log *slog.Logger,
 	progress func(done, all uint64)) (time.Time, error) {
 	s := &streamReader{set: set, decoder: event.NewDecoder(cfg.Events), source: from, progress: progress}
 	defer func() {

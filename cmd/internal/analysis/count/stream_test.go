@@ -16,7 +16,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/expose"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
@@ -75,7 +75,7 @@ func TestStream(t *testing.T) {
 					s.messages = append(s.messages, stream.Message{Seq: seq, Time: start.UnixNano(), Data: e.AppendJSON(nil, ""), Skip: seq == 15})
 				}
 				var progress []uint64
-				opened, err := Stream(t.Context(), exporter.Defaults(), set, s, slog.New(slog.DiscardHandler), func(done, all uint64) {
+				opened, err := Stream(t.Context(), config.Defaults(), set, s, slog.New(slog.DiscardHandler), func(done, all uint64) {
 					require.EqualValues(t, 8, all)
 					progress = append(progress, done)
 				})
@@ -106,7 +106,7 @@ func TestNoStream(t *testing.T) {
 			tries int
 		}{{stream.ErrNoStream, 1}, {&stream.Mismatch{}, 1}, {errors.New("connection refused"), 2}} {
 			s := &flaky{closed: c.error}
-			_, err := Stream(t.Context(), exporter.Defaults(), collectors.New(collectors.Defaults()), s, slog.New(slog.DiscardHandler), nil)
+			_, err := Stream(t.Context(), config.Defaults(), collectors.New(collectors.Defaults()), s, slog.New(slog.DiscardHandler), nil)
 			require.ErrorIs(t, err, c.error)
 			require.Len(t, s.opened, c.tries, c.error)
 		}
@@ -116,14 +116,14 @@ func TestNoStream(t *testing.T) {
 // A stream that has only others' messages is not waited for.
 func TestOthersAlone(t *testing.T) {
 	s := &flaky{info: stream.Info{First: 5, Last: 9, Subjects: []string{"bot.events.>"}}}
-	_, err := Stream(t.Context(), exporter.Defaults(), collectors.New(collectors.Defaults()), s, slog.New(slog.DiscardHandler), nil)
+	_, err := Stream(t.Context(), config.Defaults(), collectors.New(collectors.Defaults()), s, slog.New(slog.DiscardHandler), nil)
 	require.NoError(t, err)
 }
 
 // All messages of a file count, also those that are rejected, and its doubtful times are told.
 func TestFile(t *testing.T) {
 	const one = `{"specversion":"1.0","id":"%d","source":"/b","type":"com.acme.custom","data":{"bot":"b","channel":"c","event":"k"}}` + "\n"
-	cfg, set := exporter.Defaults(), collectors.New(collectors.Defaults())
+	cfg, set := config.Defaults(), collectors.New(collectors.Defaults())
 	cfg.Events.TypePrefix = "com.acme."
 	result, err := File(cfg, set, strings.NewReader(fmt.Sprintf("{}\n"+one+one+"{}\nx", 1, 2)))
 	require.NoError(t, err)

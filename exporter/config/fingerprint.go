@@ -1,4 +1,4 @@
-package exporter
+package config
 
 import (
 	"encoding/json"
@@ -20,8 +20,8 @@ const (
 // maxChanges limits how many changes a fingerprint remembers.
 const maxChanges = 20
 
-// countingSettings returns everything that decides about the numbers, by name.
-func (c Config) countingSettings() map[string]string {
+// CountingSettings returns everything that decides about the numbers, by name.
+func (c Config) CountingSettings() map[string]string {
 	m := map[string]string{}
 	if c.Partition.Any() {
 		m[partitionEntry] = c.Partition.String()
@@ -43,7 +43,7 @@ func (c Config) countingSettings() map[string]string {
 // Fingerprint is equal for configurations that give the same numbers for the same stream. It leaves out the key, which
 // has an id of its own.
 func (c Config) Fingerprint() string {
-	b, err := json.Marshal(c.countingSettings())
+	b, err := json.Marshal(c.CountingSettings())
 	if err != nil {
 		panic("BUG: settings cannot be encoded: " + err.Error())
 	}
@@ -66,15 +66,15 @@ func ChangesOf(fingerprint string) []string {
 	return strings.Split(lines, "\n")
 }
 
-// partitionOf returns the partition of a fingerprint, without its prefix.
-func partitionOf(fingerprint string) partition.Partition {
+// PartitionOf returns the partition of a fingerprint, without its prefix.
+func PartitionOf(fingerprint string) partition.Partition {
 	p, _ := partition.Parse(entriesOf(fingerprint)[partitionEntry], "") // String wrote it; the empty text is no partition
 	return p
 }
 
-// as returns c with the settings of a fingerprint. A setting that the fingerprint does not have, or that means nothing here,
+// WithFingerprint returns c with the settings of a fingerprint. A setting that the fingerprint does not have, or that means nothing here,
 // such as a time zone that is no more, keeps its value.
-func (c Config) as(fingerprint string) Config {
+func (c Config) WithFingerprint(fingerprint string) Config {
 	entries := entriesOf(fingerprint)
 	c.KPIs.Session.IdleTimeouts = maps.Clone(c.KPIs.Session.IdleTimeouts)
 	for _, s := range settings {
@@ -86,8 +86,8 @@ func (c Config) as(fingerprint string) Config {
 	return c
 }
 
-// changesFrom lists the settings that decide about the numbers and differ from another configuration, for people.
-func (c Config) changesFrom(was Config) string {
+// ChangesFrom lists the settings that decide about the numbers and differ from another configuration, for people.
+func (c Config) ChangesFrom(was Config) string {
 	var list []string
 	for _, s := range settings {
 		if from, to := s.of(&was), s.of(&c); !s.live && from.String() != to.String() {
@@ -97,9 +97,9 @@ func (c Config) changesFrom(was Config) string {
 	return strings.Join(list, ", ")
 }
 
-// after returns the settings as they hold from a message on, and remembers what changed.
-func (c Config) after(was Config, seq uint64) Config {
-	c.Changes = append(slices.Clone(was.Changes), fmt.Sprintf("from message %d on: %s", seq+1, c.changesFrom(was)))
+// RecordChange returns the settings as they hold from a message on, and remembers what changed.
+func (c Config) RecordChange(was Config, seq uint64) Config {
+	c.Changes = append(slices.Clone(was.Changes), fmt.Sprintf("from message %d on: %s", seq+1, c.ChangesFrom(was)))
 	c.Changes = c.Changes[max(0, len(c.Changes)-maxChanges):]
 	return c
 }

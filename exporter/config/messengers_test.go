@@ -1,4 +1,4 @@
-package exporter
+package config
 
 import (
 	"fmt"
@@ -31,15 +31,15 @@ func TestFormerLines(t *testing.T) {
 		{"chats: {user_sessions: [sms], idle_timeouts: {sms: 1h}}", "sms", ""},
 	} {
 		cfg := Defaults()
-		require.NoError(t, cfg.load(strings.NewReader(c.file)))
-		former := cfg.keeping(true)
+		require.NoError(t, cfg.Load(strings.NewReader(c.file)))
+		former := cfg.WithLegacyDefaults(true)
 		lines := cfg.FormerLines(seen(cfg, strings.Fields(c.channels)...))
 		require.Equal(t, c.want, lines, c)
 		if lines == "" {
 			continue
 		}
 		again := cfg
-		require.NoError(t, again.load(strings.NewReader(lines)))
+		require.NoError(t, again.Load(strings.NewReader(lines)))
 		for _, channel := range strings.Fields(strings.ToLower(c.channels)) {
 			require.Equal(t, timeoutOf(former, channel), timeoutOf(again, channel), channel)
 		}
@@ -57,12 +57,12 @@ func timeoutOf(c Config, channel string) time.Duration {
 // Commands count by the settings of the exporter's state, but for those that their own flags and file set.
 func TestBySettingsOfState(t *testing.T) {
 	state := Defaults()
-	require.NoError(t, state.load(strings.NewReader("time: {zone: Europe/Rome}\nlimits: {bots: 7, tools: 8}\nchats: {idle_timeouts: {fax: 3h}}")))
+	require.NoError(t, state.Load(strings.NewReader("time: {zone: Europe/Rome}\nlimits: {bots: 7, tools: 8}\nchats: {idle_timeouts: {fax: 3h}}")))
 	given := Defaults()
-	require.NoError(t, given.load(strings.NewReader("limits: {tools: 9}\nlog: {level: debug}")))
+	require.NoError(t, given.Load(strings.NewReader("limits: {tools: 9}\nlog: {level: debug}")))
 	by := given.By(state.Fingerprint())
 	require.Equal(t, "time.zone: UTC -> Europe/Rome, limits.bots: 100 -> 7, limits.tools: 100 -> 9",
-		strings.TrimPrefix(by.changesFrom(Defaults()), "chats.idle_timeouts: "+durationByName{Defaults().KPIs.Session.IdleTimeouts}.yaml()+" -> "+
+		strings.TrimPrefix(by.ChangesFrom(Defaults()), "chats.idle_timeouts: "+durationByName{Defaults().KPIs.Session.IdleTimeouts}.yaml()+" -> "+
 			durationByName{by.KPIs.Session.IdleTimeouts}.yaml()+", "))
 	require.Equal(t, 3*time.Hour, by.KPIs.Session.IdleTimeouts["fax"])
 	require.Equal(t, "debug", by.LogLevel)
@@ -80,25 +80,9 @@ func TestTimeoutOfWeb(t *testing.T) {
 		"idle_timeouts: {fax: 5m}, idle_timeout: 45m": 45 * time.Minute,
 	} {
 		c := Defaults()
-		require.NoError(t, c.load(strings.NewReader("chats: {"+text+"}")))
+		require.NoError(t, c.Load(strings.NewReader("chats: {"+text+"}")))
 		require.Equal(t, want, timeoutOf(c, "web"), text)
 	}
-}
-
-// The exporter of a state that began when whatsapp was the only messenger goes on with that. It says so once, and changes nothing.
-func TestStateOfFormerMessengers(t *testing.T) {
-	b, store := newBroker(stored(10)), &shelf{}
-	r := run(t, quick().keeping(true), b, store)
-	r.live(10)
-	require.NoError(t, r.close())
-
-	r = run(t, quick(), b, store)
-	r.live(10)
-	require.Contains(t, r.log.String(), `the settings of messengers stay as they were; to have those of a new installation, configure them" new="chats.user_sessions: [whatsapp, messenger, `)
-	require.NotContains(t, r.log.String(), "settings changed")
-	later, err := r.Reload(reading(quick(), nil), func(Config) {})
-	require.NoError(t, err)
-	require.Empty(t, later)
 }
 
 // Of the changes of settings, the latest are remembered, each with its first message.
@@ -107,7 +91,7 @@ func TestLatestChangesAreKept(t *testing.T) {
 	for i := range 2 * maxChanges {
 		next := Defaults()
 		next.KPIs.MaxBots = 101 + i
-		c = next.after(c, uint64(i))
+		c = next.RecordChange(c, uint64(i))
 	}
 	changes := ChangesOf(c.Fingerprint())
 	require.Len(t, changes, maxChanges)

@@ -1,4 +1,4 @@
-package exporter
+package config
 
 import (
 	"flag"
@@ -8,14 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus/testutil/promlint"
-	dto "github.com/prometheus/client_model/go"
 	"github.com/stretchr/testify/require"
-	"google.golang.org/protobuf/proto"
 
-	"github.com/bot-exporter/bot-exporter/collectors"
-	"github.com/bot-exporter/bot-exporter/collectors/metric"
-	"github.com/bot-exporter/bot-exporter/collectors/self"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/scenario"
 )
 
 // Every setting that decides about the numbers is in the fingerprint; only the key has an id of its own.
@@ -41,13 +36,13 @@ func TestFingerprintKnowsEverySetting(t *testing.T) {
 			c := Defaults()
 			alter(t, field(&c))
 			require.NotEqual(t, was, c.Fingerprint(), name)
-			require.NotEmpty(t, c.changesFrom(Defaults()), name)
-			require.Equal(t, c.Fingerprint(), Defaults().as(c.Fingerprint()).Fingerprint(), "it is read back")
+			require.NotEmpty(t, c.ChangesFrom(Defaults()), name)
+			require.Equal(t, c.Fingerprint(), Defaults().WithFingerprint(c.Fingerprint()).Fingerprint(), "it is read back")
 		}
 	}
 	walk("KPIs", func(c *Config) reflect.Value { return reflect.ValueOf(&c.KPIs).Elem() })
 	walk("Events", func(c *Config) reflect.Value { return reflect.ValueOf(&c.Events).Elem() })
-	require.Equal(t, fields, len(Defaults().countingSettings()))
+	require.Equal(t, fields, len(Defaults().CountingSettings()))
 }
 
 // A setting changes the field that it is named after, and no other.
@@ -57,7 +52,7 @@ func TestEachSettingHasItsField(t *testing.T) {
 		"time.zone": "Location", "limits.custom_events": "MaxCustom", "log.level": "LogLevel", "checkpoint.interval": "CheckpointInterval",
 	}
 	for _, s := range settings {
-		value := changes[s.name][0]
+		value := scenario.AlternativeSettings[s.name][0]
 		switch s.name {
 		case "log.level":
 			value = "debug"
@@ -65,7 +60,7 @@ func TestEachSettingHasItsField(t *testing.T) {
 			value = "7m"
 		}
 		was, is := Defaults(), Defaults()
-		require.NoError(t, is.load(strings.NewReader(strings.Replace(s.name, ".", ": {", 1)+": "+value+"}")))
+		require.NoError(t, is.Load(strings.NewReader(strings.Replace(s.name, ".", ": {", 1)+": "+value+"}")))
 		is.named = nil
 		if s.name == "chats.idle_timeout" { // that of the web goes with it
 			delete(was.KPIs.Session.IdleTimeouts, web)
@@ -126,7 +121,7 @@ func alter(t *testing.T, v reflect.Value) {
 func TestSettingsAsPeopleWriteThem(t *testing.T) {
 	c := Defaults()
 	clear(c.KPIs.Session.IdleTimeouts)
-	require.NoError(t, c.load(strings.NewReader(`
+	require.NoError(t, c.Load(strings.NewReader(`
 chats:
   idle_timeouts: {" web": 1h, web: 2h, WhatsApp: 3h, whatsapp: 4h, WHATSAPP: 4h, "my  app ": 5h, FAX: 6h, Fax: 7h, "“a”": 8h}
   user_sessions: [" sms", "a,b"]
@@ -148,26 +143,26 @@ func TestFingerprintOfNames(t *testing.T) {
 	c := Defaults()
 	c.KPIs.Session.IdleTimeouts = map[string]time.Duration{"a b": time.Hour, "c:1h x]": 1, "": 1500 * time.Millisecond, "d\n\"": time.Minute}
 	c.KPIs.Session.UserSessions = []string{"a b", "]", "\"\n"}
-	read := Defaults().as(c.Fingerprint())
+	read := Defaults().WithFingerprint(c.Fingerprint())
 	require.Equal(t, c.KPIs, read.KPIs)
-	require.Equal(t, Defaults(), Defaults().as("?"), "made by something else")
-	require.Equal(t, Defaults().KPIs.Session.IdleTimeouts, Defaults().as("{}").KPIs.Session.IdleTimeouts)
+	require.Equal(t, Defaults(), Defaults().WithFingerprint("?"), "made by something else")
+	require.Equal(t, Defaults().KPIs.Session.IdleTimeouts, Defaults().WithFingerprint("{}").KPIs.Session.IdleTimeouts)
 }
 
 // TestFormerMessengers: a state that began when whatsapp was the only messenger keeps that, but for what the operator has set.
 func TestFormerMessengers(t *testing.T) {
 	released := `{"chats.idle_timeouts":"map[voice:2h0m0s web:30m0s whatsapp:24h0m0s]","chats.user_sessions":"[\"whatsapp\"]"}`
-	was := Defaults().as(released)
+	was := Defaults().WithFingerprint(released)
 	require.True(t, was.Former)
-	require.False(t, Defaults().as(Defaults().Fingerprint()).Former, "a new installation")
+	require.False(t, Defaults().WithFingerprint(Defaults().Fingerprint()).Former, "a new installation")
 
-	unset := Defaults().keeping(was.Former)
+	unset := Defaults().WithLegacyDefaults(was.Former)
 	require.Equal(t, was.KPIs, unset.KPIs)
-	require.True(t, Defaults().as(unset.Fingerprint()).Former, "after the next start, too")
+	require.True(t, Defaults().WithFingerprint(unset.Fingerprint()).Former, "after the next start, too")
 
 	c := Defaults()
-	require.NoError(t, c.load(strings.NewReader("chats: {idle_timeouts: {Telegram: 1h}, user_sessions: [sms]}")))
-	c = c.keeping(was.Former)
+	require.NoError(t, c.Load(strings.NewReader("chats: {idle_timeouts: {Telegram: 1h}, user_sessions: [sms]}")))
+	c = c.WithLegacyDefaults(was.Former)
 	require.Equal(t, []string{"sms"}, c.KPIs.Session.UserSessions)
 	require.Equal(t, map[string]time.Duration{"web": 30 * time.Minute, "whatsapp": 24 * time.Hour, "voice": 2 * time.Hour, "telegram": time.Hour}, c.KPIs.Session.IdleTimeouts)
 	require.Len(t, Defaults().KPIs.Session.IdleTimeouts, 12)
@@ -178,7 +173,7 @@ func TestFormerMessengers(t *testing.T) {
 var updateDocumentation = flag.Bool("update-documentation", false, "write the generated parts of the documentation")
 
 func TestExampleConfigurationIsCurrent(t *testing.T) {
-	const path = "../deploy/bot-exporter.yml"
+	const path = "../../deploy/bot-exporter.yml"
 	var want strings.Builder
 	require.NoError(t, Defaults().WriteYAML(&want))
 	if *updateDocumentation {
@@ -210,7 +205,7 @@ limits:
     -5
 `
 	c := Defaults()
-	require.EqualError(t, c.load(strings.NewReader(text)), `line 1: events.type_prefix is ""; it must be non-empty text
+	require.EqualError(t, c.Load(strings.NewReader(text)), `line 1: events.type_prefix is ""; it must be non-empty text
 line 1: events.include_test is "maybe"; it must be true or false
 line 7: max_open is set twice
 line 3: chats.idle_timeout is "30"; it must be a duration such as 90s, 30m, 24h or 7d
@@ -234,36 +229,13 @@ line 17: limits.bots is -5; it must be at least 1`)
 // What is written as a file reads as the same configuration.
 func TestSettingsRoundTrip(t *testing.T) {
 	want := Defaults()
-	require.NoError(t, want.load(strings.NewReader("{chats: {user_sessions: ['no', 'a, b'], idle_timeouts: {'x: y': 5m, '“a”': 8h, 'my  app ': 5h, FAX: 6h, Fax: 7h}}, time: {zone: Europe/Rome}, log: {level: debug}}")))
+	require.NoError(t, want.Load(strings.NewReader("{chats: {user_sessions: ['no', 'a, b'], idle_timeouts: {'x: y': 5m, '“a”': 8h, 'my  app ': 5h, FAX: 6h, Fax: 7h}}, time: {zone: Europe/Rome}, log: {level: debug}}")))
 	var file strings.Builder
 	require.NoError(t, want.WriteYAML(&file))
 	have := Config{OnMismatch: want.OnMismatch, CheckpointMessages: want.CheckpointMessages, WatchInterval: want.WatchInterval}
 	have.KPIs.Session.IdleTimeouts = map[string]time.Duration{}
-	require.NoError(t, have.load(strings.NewReader(file.String())))
+	require.NoError(t, have.Load(strings.NewReader(file.String())))
 	require.Equal(t, want.Fingerprint(), have.Fingerprint())
 	want.named = have.named
 	require.Equal(t, want, have)
-}
-
-// TestPromlint: the conventions of Prometheus have nothing against any definition.
-func TestPromlint(t *testing.T) {
-	kinds := map[metric.Type]dto.MetricType{
-		metric.TypeCounter: dto.MetricType_COUNTER, metric.TypeGauge: dto.MetricType_GAUGE, metric.TypeHistogram: dto.MetricType_HISTOGRAM,
-	}
-	var families []*dto.MetricFamily
-	for _, m := range append(collectors.Catalogue(), &collectors.Module{Defs: self.Defs()}) {
-		for _, d := range m.Defs {
-			one := &dto.Metric{}
-			for _, l := range d.LabelNames() {
-				one.Label = append(one.Label, &dto.LabelPair{Name: proto.String(l), Value: proto.String("x")})
-			}
-			families = append(families, &dto.MetricFamily{
-				Name: proto.String(d.Name), Help: proto.String(d.Help), Type: kinds[d.Type].Enum(), Metric: []*dto.Metric{one},
-			})
-		}
-	}
-	require.Greater(t, len(families), 50)
-	problems, err := promlint.NewWithMetricFamilies(families).Lint()
-	require.NoError(t, err)
-	require.Empty(t, problems)
 }

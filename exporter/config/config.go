@@ -1,4 +1,5 @@
-package exporter
+// Package config defines the settings of the exporter, reads the configuration file, and records the settings in a fingerprint.
+package config
 
 import (
 	"errors"

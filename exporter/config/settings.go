@@ -1,4 +1,4 @@
-package exporter
+package config
 
 import (
 	"errors"
@@ -160,13 +160,14 @@ func (c *Config) LoadFile(path string) error {
 		return fmt.Errorf("read configuration: %w", err)
 	}
 	defer r.Close()
-	if err := c.load(r); err != nil {
+	if err := c.Load(r); err != nil {
 		return fmt.Errorf("read configuration %s: %w", path, err)
 	}
 	return nil
 }
 
-func (c *Config) load(r io.Reader) error {
+// Load reads a configuration file from r.
+func (c *Config) Load(r io.Reader) error {
 	text, err := io.ReadAll(r)
 	if err != nil {
 		return err

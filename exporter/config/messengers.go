@@ -1,4 +1,4 @@
-package exporter
+package config
 
 import (
 	"fmt"
@@ -44,8 +44,8 @@ const (
 	web         = "web"
 )
 
-// keeping returns the settings of a state that keeps the former default, where it does.
-func (c Config) keeping(former bool) Config {
+// WithLegacyDefaults returns the settings of a state that keeps the former default, where it does.
+func (c Config) WithLegacyDefaults(former bool) Config {
 	if c.Former = former; !former {
 		return c
 	}
@@ -62,8 +62,8 @@ func (c Config) keeping(former bool) Config {
 	return c
 }
 
-// newMessengers writes the settings of a new installation.
-func newMessengers() string {
+// MessengerDefaults writes the settings of a new installation.
+func MessengerDefaults() string {
 	c := Defaults()
 	return fmt.Sprintf("%s: %s, %s: %s", userSessions, settingOf(userSessions).of(&c).yaml(), idleTimeouts,
 		settingOf(idleTimeouts).of(&c).yaml())
@@ -71,8 +71,8 @@ func newMessengers() string {
 
 // By returns the settings by which the exporter of a fingerprint counts: those of its state, but for what the operator has set.
 func (c Config) By(fingerprint string) Config {
-	was := Defaults().as(fingerprint)
-	c = c.keeping(was.Former)
+	was := Defaults().WithFingerprint(fingerprint)
+	c = c.WithLegacyDefaults(was.Former)
 	c.KPIs.Session.IdleTimeouts = maps.Clone(c.KPIs.Session.IdleTimeouts)
 	for _, s := range settings {
 		if !s.live && !slices.Contains(c.named, s.name) {
@@ -89,7 +89,7 @@ const FormerHint = "chats on messengers count as in a new installation; an expor
 // FormerLines returns the lines of configuration by which the chats of a Set would be those of a state that keeps the former
 // default. It is empty where they are.
 func (c Config) FormerLines(set *collectors.Set) string {
-	former := c.keeping(true)
+	former := c.WithLegacyDefaults(true)
 	if c.Former {
 		return ""
 	}

@@ -1,4 +1,4 @@
-package exporter
+package config
 
 import (
 	"fmt"
@@ -21,15 +21,15 @@ func FuzzLoad(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text string) {
 		defer watchdog.Watch(text)()
 		c := Defaults()
-		if c.load(strings.NewReader(text)) != nil {
+		if c.Load(strings.NewReader(text)) != nil {
 			return
 		}
 		var written strings.Builder
 		require.NoError(t, c.WriteYAML(&written))
 		again := Defaults()
-		require.NoError(t, again.load(strings.NewReader(written.String())), written.String())
+		require.NoError(t, again.Load(strings.NewReader(written.String())), written.String())
 		require.Equal(t, c.Fingerprint(), again.Fingerprint())
-		require.Equal(t, c.Fingerprint(), Defaults().as(c.Fingerprint()).Fingerprint())
+		require.Equal(t, c.Fingerprint(), Defaults().WithFingerprint(c.Fingerprint()).Fingerprint())
 	})
 }
 
@@ -42,7 +42,7 @@ func TestLongConfiguration(t *testing.T) {
 	) {
 		done := watchdog.Watch(text)
 		c := Defaults()
-		_ = c.load(strings.NewReader(text))
+		_ = c.Load(strings.NewReader(text))
 		done()
 	}
 	var names strings.Builder
@@ -51,6 +51,6 @@ func TestLongConfiguration(t *testing.T) {
 	}
 	defer watchdog.Watch("names")()
 	c := Defaults()
-	require.ErrorContains(t, c.load(strings.NewReader("chats: {idle_timeouts: {"+names.String()+"}}")), "it must have at most 220")
-	require.Error(t, c.load(strings.NewReader("{"+names.String()+"}")))
+	require.ErrorContains(t, c.Load(strings.NewReader("chats: {idle_timeouts: {"+names.String()+"}}")), "it must have at most 220")
+	require.Error(t, c.Load(strings.NewReader("{"+names.String()+"}")))
 }
