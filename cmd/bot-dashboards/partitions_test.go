@@ -19,6 +19,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/partition"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
@@ -56,7 +57,7 @@ func TestPartitionsAddUp(t *testing.T) {
 	const count = 4
 	mappings, err := partition.Mappings([]string{"bot.events.>"}, partition.DefaultPrefix, count)
 	require.NoError(t, err)
-	broker, err := jetstream.StartEmbedded(t.Context(), jetstream.EmbeddedConfig{Address: "127.0.0.1:0", StoreDir: t.TempDir(), NoSync: true, Mappings: mappings})
+	broker, err := embedded.Start(t.Context(), embedded.Config{Address: "127.0.0.1:0", StoreDir: t.TempDir(), NoSync: true, Mappings: mappings})
 	require.NoError(t, err)
 	t.Cleanup(func() { _ = broker.Close() })
 	zone := "--time.zone=" + morning(time.Now().UTC()) // at midnight, each stream would end the day at another event

@@ -23,6 +23,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/receive"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
@@ -35,9 +36,9 @@ type daemon struct {
 	reload   func() (config.Config, error) // reads cfg again; nil never to reload
 	log      logger
 	storage  string
-	keyFile  string                    // key of the pseudonyms; in the storage when empty
-	embedded *jetstream.EmbeddedConfig // NATS server to start; nil for one that is there
-	onBroker func(natsURL string)      // called when the embedded server is up; may be nil
+	keyFile  string               // key of the pseudonyms; in the storage when empty
+	embedded *embedded.Config     // NATS server to start; nil for one that is there
+	onBroker func(natsURL string) // called when the embedded server is up; may be nil
 	nats     jetstream.Config
 	source   jetstream.Options
 	tick     time.Duration // between two ticks to store; none when 0
@@ -117,12 +118,14 @@ func (d *daemon) run(ctx context.Context) (err error) {
 	}
 
 	// The broker, and the stream in it.
+	var broker *embedded.Server
 	if d.embedded != nil {
 		d.embedded.MaxEvent = d.cfg.Events.MaxSize
-		if d.nats.Embedded, err = jetstream.StartEmbedded(ctx, *d.embedded); err != nil {
+		if broker, err = embedded.Start(ctx, *d.embedded); err != nil {
 			return unlessStopped(ctx, err)
 		}
-		defer joinError(&err, d.nats.Embedded.Close)
+		defer joinError(&err, broker.Close)
+		d.nats.Embedded = broker
 		url := d.nats.Embedded.URL()
 		log.Info("started NATS server", "url", url)
 		if d.onBroker != nil {
@@ -163,7 +166,7 @@ func (d *daemon) run(ctx context.Context) (err error) {
 	if d.byHTTP {
 		d.pages.Reload = reload
 	}
-	whole := process{engine, d.nats.Embedded}
+	whole := process{engine, broker}
 	server := web.NewServer(web.Handler(whole, d.pages), log)
 	open := make(chan struct{}) // closed once the server takes connections
 	opened := sync.OnceFunc(func() { close(open) })
@@ -281,8 +284,8 @@ func (d *daemon) report(engine *exporter.Engine) func(jetstream.Report) {
 }
 
 // embeddedIn configures a NATS server that keeps its streams in the storage.
-func embeddedIn(dir, address string, log *slog.Logger) *jetstream.EmbeddedConfig {
-	return &jetstream.EmbeddedConfig{Address: address, StoreDir: filepath.Join(dir, "nats"), Logger: log.With("component", "nats")}
+func embeddedIn(dir, address string, log *slog.Logger) *embedded.Config {
+	return &embedded.Config{Address: address, StoreDir: filepath.Join(dir, "nats"), Logger: log.With("component", "nats")}
 }
 
 // serveProfiles serves Go's profiles and the last rejected events until end is called, so also while the daemon starts and

@@ -13,6 +13,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
@@ -63,7 +64,7 @@ func TestHealthOfProcess(t *testing.T) {
 	require.True(t, process{well, well}.Healthy())
 	require.False(t, process{sick, well}.Healthy())
 	require.False(t, process{well, sick}.Healthy())
-	require.True(t, process{well, (*jetstream.Embedded)(nil)}.Healthy(), "there is none")
+	require.True(t, process{well, (*embedded.Server)(nil)}.Healthy(), "there is none")
 }
 
 // What a look at the stream finds gets to the pages, but not that the embedded server is alone.
@@ -73,7 +74,7 @@ func TestReportOfBroker(t *testing.T) {
 	defer store.Close()
 	engine, err := exporter.New(config.Defaults(), store, slog.New(slog.DiscardHandler))
 	require.NoError(t, err)
-	for _, embedded := range []*jetstream.EmbeddedConfig{nil, {}} {
+	for _, embedded := range []*embedded.Config{nil, {}} {
 		report := (&daemon{embedded: embedded}).report(engine)
 		alone, short := stream.Advice{Setting: "num_replicas"}, stream.Advice{Setting: "max_age"}
 		report(jetstream.Report{Advice: []stream.Advice{alone, short}, OriginLag: 7, Clock: 3 * time.Second, Timed: true})

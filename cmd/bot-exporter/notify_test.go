@@ -24,6 +24,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/receive"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
@@ -172,7 +173,7 @@ func TestServeNotifies(t *testing.T) {
 		}, nil, &log, &log)
 	}()
 	hears("READY=1")
-	server, err := jetstream.StartEmbedded(t.Context(), jetstream.EmbeddedConfig{Address: later, StoreDir: t.TempDir(), NoSync: true})
+	server, err := embedded.Start(t.Context(), embedded.Config{Address: later, StoreDir: t.TempDir(), NoSync: true})
 	require.NoError(t, err)
 	defer func() { assert.NoError(t, server.Close()) }()
 	hears("STATUS=following stream BOT_EVENTS")

@@ -22,7 +22,7 @@ func TestPartitions(t *testing.T) {
 	dirs := []string{t.TempDir(), t.TempDir()}
 	first := serving(t, "--partition=0/2", "--nats.embedded", "--nats.embedded.address=127.0.0.1:0", "--storage.path="+dirs[0])
 	first.Ready()
-	url := "--nats.url=" + first.Find(embedded)
+	url := "--nats.url=" + first.Find(embeddedURL)
 	second := serving(t, "--partition=1/2", "--nats.create-stream", url, "--storage.path="+dirs[1])
 	second.Ready()
 	code, _, text := ended(t, "", "simulate", url, "--nats.subjects=bot.events.*.*.*", "--events=400", "--rate=5000")

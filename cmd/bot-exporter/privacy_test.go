@@ -59,7 +59,7 @@ func TestNothingPersonalGetsOut(t *testing.T) {
 		"--log.level=debug", "--web.enable-lifecycle", "--checkpoint.interval=50ms"}
 	d := serving(t, flags...)
 	d.Ready()
-	nc, err := nats.Connect(d.Find(embedded))
+	nc, err := nats.Connect(d.Find(embeddedURL))
 	require.NoError(t, err)
 	defer nc.Close()
 	js, err := nc.JetStream()

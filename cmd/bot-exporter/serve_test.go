@@ -139,7 +139,7 @@ func TestMissingStream(t *testing.T) {
 }
 
 // embedded finds the address of the NATS server within the process.
-var embedded = regexp.MustCompile(`msg="started NATS server" url=(\S+)`)
+var embeddedURL = regexp.MustCompile(`msg="started NATS server" url=(\S+)`)
 
 // One process does for one machine.
 func TestEmbeddedBroker(t *testing.T) {
@@ -147,7 +147,7 @@ func TestEmbeddedBroker(t *testing.T) {
 	flags := []string{"--nats.embedded", "--nats.embedded.address=127.0.0.1:0", "--storage.path=" + dir}
 	d := serving(t, flags...)
 	d.Ready()
-	code, _, text := ended(t, "", "simulate", "--nats.url="+d.Find(embedded), "--events=300", "--rate=5000")
+	code, _, text := ended(t, "", "simulate", "--nats.url="+d.Find(embeddedURL), "--events=300", "--rate=5000")
 	require.Equal(t, 0, code, text)
 	d.applied(300)
 	before := d.value("bot_events_total")

@@ -18,6 +18,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
@@ -125,10 +126,10 @@ func TestNATSPermissionsForChats(t *testing.T) {
 func TestNATSStream(t *testing.T) {
 	var shipped natsjs.StreamConfig
 	require.NoError(t, json.Unmarshal([]byte(read(t, filepath.Join(deploy, "nats/stream.json"))), &shipped))
-	embedded, err := jetstream.StartEmbedded(t.Context(), jetstream.EmbeddedConfig{Address: "127.0.0.1:0", StoreDir: t.TempDir(), NoSync: true})
+	broker, err := embedded.Start(t.Context(), embedded.Config{Address: "127.0.0.1:0", StoreDir: t.TempDir(), NoSync: true})
 	require.NoError(t, err)
-	t.Cleanup(func() { embedded.Close() })
-	nc, err := nats.Connect(embedded.URL())
+	t.Cleanup(func() { broker.Close() })
+	nc, err := nats.Connect(broker.URL())
 	require.NoError(t, err)
 	t.Cleanup(nc.Close)
 	created, err := jetstream.EnsureStream(t.Context(), nc, jetstream.StreamSettings{Name: shipped.Name, Subjects: shipped.Subjects})

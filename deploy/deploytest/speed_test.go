@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -84,7 +85,7 @@ func BenchmarkFreshness(b *testing.B) {
 // second.
 func unsyncedBroker(t testing.TB) (url string, nc *nats.Conn) {
 	t.Helper()
-	s, err := jetstream.StartEmbedded(t.Context(), jetstream.EmbeddedConfig{Address: "127.0.0.1:0", StoreDir: t.TempDir(), NoSync: true})
+	s, err := embedded.Start(t.Context(), embedded.Config{Address: "127.0.0.1:0", StoreDir: t.TempDir(), NoSync: true})
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, s.Close()) })
 	nc, err = nats.Connect(s.URL())

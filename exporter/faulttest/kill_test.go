@@ -42,9 +42,9 @@ func TestKills(t *testing.T) {
 	t.Logf("seed %d", seed)
 	random := rand.New(rand.NewPCG(seed, 0))
 	b := newBroker(t)
-	config := write(t, "c.yml", "chats: {idle_timeout: 2s, idle_timeouts: {web: 1s, whatsapp: 3s, voice: 2s}}\n") // so that chats end
+	configFile := write(t, "c.yml", "chats: {idle_timeout: 2s, idle_timeouts: {web: 1s, whatsapp: 3s, voice: 2s}}\n") // so that chats end
 	key := write(t, "users.key", "000102030405060708090a0b0c0d0e0f\n")
-	d := newDaemon(t, b, "--config.file="+config, "--users.key-file="+key).up()
+	d := newDaemon(t, b, "--config.file="+configFile, "--users.key-file="+key).up()
 	pages := scraped(t, d.Server)
 	for i := range kills {
 		var publishing sync.WaitGroup
@@ -64,7 +64,7 @@ func TestKills(t *testing.T) {
 	got := d.saved()
 	require.EqualValues(t, b.sent, got.Seq)
 	cfg := config.Defaults()
-	require.NoError(t, cfg.LoadFile(config))
+	require.NoError(t, cfg.LoadFile(configFile))
 	var err error
 	cfg.KPIs.Session.Key, _, err = storage.LoadKey(key)
 	require.NoError(t, err)

@@ -21,6 +21,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
@@ -37,7 +38,7 @@ func TestMain(m *testing.M) {
 	if v := os.Getenv(brokerEnv); v != "" {
 		address, dir, _ := strings.Cut(v, " ")
 		ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
-		s, err := jetstream.StartEmbedded(ctx, jetstream.EmbeddedConfig{Address: address, StoreDir: dir, NoSync: true})
+		s, err := embedded.Start(ctx, embedded.Config{Address: address, StoreDir: dir, NoSync: true})
 		if err != nil {
 			panic(err)
 		}

@@ -51,7 +51,7 @@ func startCluster(t *testing.T) *cluster {
 	}
 	for j, n := range c.nodes {
 		n.up()
-		at := n.server.ClusterAddr()
+		at := n.NATS().ClusterAddr()
 		n.opts.Cluster.Port = at.Port // in its next lives too
 		for i := range c.nodes {
 			if i != j {
@@ -116,7 +116,7 @@ func (c *cluster) healthy() (leader string) {
 		}
 		leader = info.Cluster.Leader
 		for _, n := range c.nodes {
-			require.Equal(a, 200, n.server.Healthz(nil).StatusCode)
+			require.Equal(a, 200, n.NATS().Healthz(nil).StatusCode)
 		}
 	}, patience, 50*time.Millisecond)
 	return leader

@@ -16,11 +16,17 @@ import (
 	"github.com/nats-io/nats.go"
 )
 
+// InProcessServer is a NATS server that runs in this process.
+type InProcessServer interface {
+	nats.InProcessConnProvider
+	URL() string
+}
+
 // Config says how to connect. Secrets come from files only, which are read again at each connection, so that a file can be
 // replaced without a restart.
 type Config struct {
-	URLs     []string  // nats://, tls://, ws:// or wss://; without user and password
-	Embedded *Embedded // connect to this server within the process instead
+	URLs     []string        // nats://, tls://, ws:// or wss://; without user and password
+	Embedded InProcessServer // connect to this server within the process instead
 
 	Name        string // of the connection, for the server's operators
 	InboxPrefix string // of the subjects for answers, as _INBOX_exporter; _INBOX when empty, which others in the account may read

@@ -100,7 +100,7 @@ func TestRotation(t *testing.T) {
 			r.until(10)
 
 			writeFile(t, file, n.config(c.server[1]))
-			require.NoError(t, n.server.Reload())
+			require.NoError(t, n.NATS().Reload())
 			refused := func() int {
 				n := 0
 				for _, err := range w.get().failed {
@@ -145,7 +145,7 @@ func TestCertificatesRotate(t *testing.T) {
 	r.until(10)
 
 	writeFile(t, file, n.config(young.config))
-	require.NoError(t, n.server.Reload()) // it does not end what was accepted before
+	require.NoError(t, n.NATS().Reload()) // it does not end what was accepted before
 	require.NoError(t, nc.ForceReconnect())
 	refused := func(part string) {
 		t.Helper()

@@ -2,6 +2,7 @@ package jetstream
 
 import (
 	"bytes"
+	"context"
 	"fmt"
 	"log/slog"
 	"net/url"
@@ -14,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
@@ -106,7 +108,7 @@ func TestFewServers(t *testing.T) {
 		o.Cluster = server.ClusterOpts{Name: "two", Host: "127.0.0.1", Port: server.RANDOM_PORT}
 		o.Routes = []*url.URL{{Scheme: "nats", Host: "127.0.0.1:1"}} // nobody: the second one comes to the first
 		if i > 0 {
-			o.Routes[0].Host = nodes[0].server.ClusterAddr().String()
+			o.Routes[0].Host = nodes[0].NATS().ClusterAddr().String()
 		}
 		n := &node{t: t, opts: o}
 		n.up()
@@ -182,7 +184,7 @@ func TestEnsureStream(t *testing.T) {
 func TestLargestEvent(t *testing.T) {
 	t.Parallel()
 	const largest = 2 << 20
-	server, err := StartEmbedded(t.Context(), EmbeddedConfig{Address: "127.0.0.1:0", StoreDir: t.TempDir(), NoSync: true, MaxEvent: largest})
+	server, err := embedded.Start(t.Context(), embedded.Config{Address: "127.0.0.1:0", StoreDir: t.TempDir(), NoSync: true, MaxEvent: largest})
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, server.Close()) })
 	nc, err := Connect(t.Context(), Config{URLs: []string{server.URL()}})
@@ -256,4 +258,22 @@ func TestAdvise(t *testing.T) {
 		_, err := Advise(c, event.DefaultMaxSize)
 		require.ErrorIs(t, err, ErrRetention)
 	}
+}
+
+// old is a strict server before 2.12.
+type old struct{ jetstream.JetStream }
+
+func (o old) CreateStream(ctx context.Context, c jetstream.StreamConfig) (jetstream.Stream, error) {
+	if c.AllowAtomicPublish {
+		return nil, &jetstream.APIError{Code: 400, ErrorCode: 10025, Description: `invalid JSON: json: unknown field "allow_atomic"`}
+	}
+	return o.JetStream.CreateStream(ctx, c)
+}
+
+func TestCreateOnOldServer(t *testing.T) {
+	t.Parallel()
+	js := lenient{old{api(t, client(t, serve(t)))}}
+	stream, err := js.CreateStream(t.Context(), StreamSettings{Name: streamName, Subjects: []string{"bot.events.>"}}.Config())
+	require.NoError(t, err)
+	require.False(t, stream.CachedInfo().Config.AllowAtomicPublish)
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"go.uber.org/goleak"
 
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
@@ -43,7 +44,7 @@ var patient = timing{
 
 // node is a server that can be stopped and started again at the same address.
 type node struct {
-	*Embedded
+	*embedded.Server
 	t    testing.TB
 	opts *server.Options
 }
@@ -60,7 +61,7 @@ func serve(t testing.TB, change ...func(*server.Options)) *node {
 	return n
 }
 
-// serverOptions are those of StartEmbedded, but the disk is not waited for.
+// serverOptions are those of embedded.Start, but the disk is not waited for.
 func serverOptions(dir string) *server.Options {
 	return &server.Options{
 		ServerName: "one", Host: proctest.Loopback(), Port: server.RANDOM_PORT, NoSigs: true, NoLog: true, DisableJetStreamBanner: true,
@@ -76,7 +77,7 @@ func (n *node) up() {
 	}
 	require.EventuallyWithT(n.t, func(c *assert.CollectT) { // the port may need a moment to be free again
 		var err error
-		n.Embedded, err = start(context.Background(), n.opts.Clone(), log)
+		n.Server, err = embedded.StartWithOptions(context.Background(), n.opts.Clone(), log)
 		require.NoError(c, err)
 	}, patience, tick)
 	if n.opts.Port == server.RANDOM_PORT {

@@ -25,7 +25,7 @@ func atLeafNode(t *testing.T) (hub, leaf *nats.Conn) {
 		o.ServerName, o.JetStreamDomain = "hub", "hub"
 		o.LeafNode = server.LeafNodeOpts{Host: o.Host, Port: server.RANDOM_PORT}
 	})
-	info, err := h.server.Varz(nil)
+	info, err := h.NATS().Varz(nil)
 	require.NoError(t, err)
 	l := serve(t, func(o *server.Options) {
 		o.ServerName, o.JetStreamDomain = "leaf", "leaf"

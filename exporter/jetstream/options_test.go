@@ -4,8 +4,6 @@ import (
 	"encoding/json"
 	"errors"
 	"log/slog"
-	"os"
-	"path/filepath"
 	"reflect"
 	"strings"
 	"testing"
@@ -17,6 +15,7 @@ import (
 	"github.com/nats-io/nkeys"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -72,7 +71,7 @@ func TestEachSettingOfConnection(t *testing.T) {
 		"Secure TLSConfig TLSHandshakeFirst":      func(c *Config) { c.TLSFirst = true },
 		"Servers Secure TLSConfig":                func(c *Config) { c.URLs = []string{"127.0.0.1", "tls://127.0.0.1"} },
 		"Secure TLSConfig TokenHandler RootCAsCB": func(c *Config) { c.CAFile, c.TokenFile = ca, secret },
-		"InProcessServer":                         func(c *Config) { c.Embedded = &Embedded{} },
+		"InProcessServer":                         func(c *Config) { c.Embedded = &embedded.Server{} },
 	} {
 		c := Config{URLs: []string{"127.0.0.1"}}
 		change(&c)
@@ -194,36 +193,4 @@ func TestQuorum(t *testing.T) {
 		require.False(t, quorum(&jetstream.ClusterInfo{Replicas: c.others}))
 	}
 	require.True(t, quorum(nil), "a single server")
-}
-
-// An embedded server may fill three quarters of what it and others leave it, and half of what is free at least.
-func TestRoom(t *testing.T) {
-	t.Parallel()
-	const gb = 1 << 30
-	for r, want := range map[room]int64{{0, 400}: 300, {100, 300}: 300, {300, 100}: 350, {400, 0}: 400, {}: 1} {
-		require.Equal(t, want, r.limit(), r)
-	}
-	for _, c := range []struct {
-		before, now room
-		grown       bool
-	}{
-		{room{gb, 63 * gb}, room{2 * gb, 62 * gb}, false},
-		{room{gb, 63 * gb}, room{gb, 64 * gb}, false},
-		{room{gb, 63 * gb}, room{gb, 64*gb + 1}, true},
-		{room{0, 6400 * gb}, room{0, 6401*gb + 1}, true},
-		{room{gb, 63 * gb}, room{gb, 10 * gb}, false},
-	} {
-		require.Equal(t, c.grown, c.now.grown(c.before), c)
-	}
-	dir := t.TempDir()
-	require.NoError(t, os.Mkdir(filepath.Join(dir, "a"), 0o700))
-	for name, size := range map[string]int{"x": 10, "a/y": 200} {
-		require.NoError(t, os.WriteFile(filepath.Join(dir, name), make([]byte, size), 0o600))
-	}
-	r := roomIn(dir)
-	require.EqualValues(t, 210, r.used)
-	require.Positive(t, r.free)
-	require.NoError(t, writable(dir))
-	require.Equal(t, r.used, roomIn(dir).used, "nothing is left of the attempt")
-	require.Error(t, writable(filepath.Join(dir, "none")))
 }

@@ -42,8 +42,6 @@ func TestTimesFit(t *testing.T) {
 		{10 * second, originSilence, "origins send heartbeats every few seconds"},
 		{originSilence, minute, "a mirror that lags behind shows old numbers"},
 		{originTimeout, 2 * second, "there may be many origins, and each is waited for"},
-		{100 * time.Millisecond, mendInterval, "it writes a file each time"},
-		{mendInterval, 10 * second, "events are refused meanwhile"},
 	} {
 		require.Less(t, c.short, c.long, c.why)
 	}

@@ -18,6 +18,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 )
 
 // BenchmarkReceive compares events that are published with the same that come over HTTP: a hundred in a request, and one. The same
@@ -38,7 +39,7 @@ func BenchmarkReceive(b *testing.B) {
 	b.Run("hundreds", func(b *testing.B) { send(b, r, 4, 100) })
 	b.Run("single", func(b *testing.B) { send(b, r, 64, 1) })
 	b.Run("synced", func(b *testing.B) {
-		r := newReceiverWith(b, Config{}, jetstream.EmbeddedConfig{})
+		r := newReceiverWith(b, Config{}, embedded.Config{})
 		b.Run("hundreds", func(b *testing.B) { send(b, r, 4, 100) })
 		b.Run("single", func(b *testing.B) { send(b, r, 64, 1) })
 		r.edit(func(c *api.StreamConfig) { c.AllowAtomicPublish = false })

@@ -17,6 +17,7 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
@@ -35,21 +36,21 @@ type receiver struct {
 	http.Handler
 	t      testing.TB
 	nc     *nats.Conn
-	server *jetstream.Embedded
+	server *embedded.Server
 	config Config
 }
 
 func newReceiver(t testing.TB, c Config) *receiver {
 	t.Helper()
-	return newReceiverWith(t, c, jetstream.EmbeddedConfig{NoSync: true})
+	return newReceiverWith(t, c, embedded.Config{NoSync: true})
 }
 
-func newReceiverWith(t testing.TB, c Config, embedded jetstream.EmbeddedConfig) *receiver {
+func newReceiverWith(t testing.TB, c Config, broker embedded.Config) *receiver {
 	t.Helper()
 	r := &receiver{t: t}
 	var err error
-	embedded.Address, embedded.StoreDir = "127.0.0.1:0", t.TempDir()
-	r.server, err = jetstream.StartEmbedded(t.Context(), embedded)
+	broker.Address, broker.StoreDir = "127.0.0.1:0", t.TempDir()
+	r.server, err = embedded.Start(t.Context(), broker)
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, r.server.Close()) })
 	r.connect(r.server.URL(), c)

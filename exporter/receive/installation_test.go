@@ -32,9 +32,9 @@ func turn(service string) string {
 }
 
 // in returns the messages of a stream.
-func (r *receiver) in(stream string) (all []stream.Message) {
+func (r *receiver) in(name string) (all []stream.Message) {
 	r.t.Helper()
-	err := streams.ReadLast(r.t.Context(), r.nc, streams.Options{Stream: stream}, 1<<20, 0, func(m stream.Message) { all = append(all, m) })
+	err := streams.ReadLast(r.t.Context(), r.nc, streams.Options{Stream: name}, 1<<20, 0, func(m stream.Message) { all = append(all, m) })
 	require.NoError(r.t, err)
 	return all
 }

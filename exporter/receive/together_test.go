@@ -18,7 +18,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
@@ -28,7 +28,7 @@ func inBatch(m stream.Message) bool { return m.Header["Nats-Batch-Id"] != nil }
 
 // synced returns a receiver whose server syncs always, and a store that knows it.
 func synced(t *testing.T) (*receiver, *store) {
-	r := newReceiverWith(t, Config{}, jetstream.EmbeddedConfig{})
+	r := newReceiverWith(t, Config{}, embedded.Config{})
 	s, err := newStore(r.nc, "")
 	require.NoError(t, err)
 	s.targets.add("BOT_EVENTS", eventMessages)
@@ -129,7 +129,7 @@ func TestTogetherPartitions(t *testing.T) {
 const storingEnv = "RECEIVE_STORING"
 
 func storing(dir, address string) error {
-	_, err := jetstream.StartEmbedded(context.Background(), jetstream.EmbeddedConfig{Address: address, StoreDir: dir})
+	_, err := embedded.Start(context.Background(), embedded.Config{Address: address, StoreDir: dir})
 	if err == nil {
 		select {}
 	}

@@ -1,4 +1,5 @@
-package jetstream
+// Package embedded runs a NATS server with JetStream inside the process.
+package embedded
 
 import (
 	"context"
@@ -22,8 +23,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// EmbeddedConfig configures a NATS server within the process.
-type EmbeddedConfig struct {
+// Config configures a NATS server within the process.
+type Config struct {
 	Address  string       // host:port to listen on; port 0 picks a free one. Not encrypted and without users: keep it on loopback
 	StoreDir string       // of the streams; one server at a time
 	NoSync   bool         // acknowledge before a message is on disk: many times faster, for data that may be lost
@@ -35,8 +36,8 @@ type EmbeddedConfig struct {
 	room room // by which options has set the limit
 }
 
-// Embedded is a NATS server with JetStream within the process. What it acknowledged is on disk, unless NoSync is set.
-type Embedded struct {
+// Server is a NATS server with JetStream within the process. What it acknowledged is on disk, unless NoSync is set.
+type Server struct {
 	lock storage.Lock // the server itself keeps no second one out, and two destroy the streams
 	log  *slog.Logger
 	stop sync.Once
@@ -51,8 +52,8 @@ type Embedded struct {
 
 const embeddedMemory = 64 << 20 // for streams and consumers in memory: an exporter's consumer keeps nothing
 
-// StartEmbedded starts a server and waits until it is ready, which takes longer the more there is to recover.
-func StartEmbedded(ctx context.Context, c EmbeddedConfig) (*Embedded, error) {
+// Start starts a server and waits until it is ready, which takes longer the more there is to recover.
+func Start(ctx context.Context, c Config) (*Server, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
@@ -63,7 +64,7 @@ func StartEmbedded(ctx context.Context, c EmbeddedConfig) (*Embedded, error) {
 	if err != nil {
 		return nil, err
 	}
-	e, err := start(ctx, opts, c.Logger)
+	e, err := StartWithOptions(ctx, opts, c.Logger)
 	if err != nil {
 		return nil, err
 	}
@@ -79,7 +80,7 @@ func StartEmbedded(ctx context.Context, c EmbeddedConfig) (*Embedded, error) {
 
 // allowBatches sets allow_atomic on streams that earlier versions created without it. It skips streams with republish, because their
 // copies would lose batched messages.
-func (e *Embedded) allowBatches(ctx context.Context) error {
+func (e *Server) allowBatches(ctx context.Context) error {
 	nc, err := nats.Connect("", nats.InProcessServer(e))
 	if err != nil {
 		return err
@@ -103,7 +104,7 @@ func (e *Embedded) allowBatches(ctx context.Context) error {
 	return errors.Join(err, streams.Err())
 }
 
-func (c *EmbeddedConfig) options() (*server.Options, error) {
+func (c *Config) options() (*server.Options, error) {
 	host, port, err := net.SplitHostPort(c.Address)
 	if err != nil {
 		return nil, fmt.Errorf("address of the embedded NATS server: %w", err)
@@ -145,8 +146,8 @@ func (c *EmbeddedConfig) options() (*server.Options, error) {
 	return opts, nil
 }
 
-// start runs a server with the options. Tests use it for clusters.
-func start(ctx context.Context, opts *server.Options, log *slog.Logger) (*Embedded, error) {
+// StartWithOptions runs a server with the options. Tests use it for clusters.
+func StartWithOptions(ctx context.Context, opts *server.Options, log *slog.Logger) (*Server, error) {
 	if err := storage.OS.MkdirAll(opts.StoreDir); err != nil {
 		return nil, err
 	}
@@ -154,7 +155,7 @@ func start(ctx context.Context, opts *server.Options, log *slog.Logger) (*Embedd
 	if err != nil {
 		return nil, err
 	}
-	e := &Embedded{lock: lock, log: log}
+	e := &Server{lock: lock, log: log}
 	if log == nil {
 		e.log = slog.New(slog.DiscardHandler)
 	}
@@ -165,7 +166,7 @@ func start(ctx context.Context, opts *server.Options, log *slog.Logger) (*Embedd
 }
 
 // run starts a server, and stops it again if it does not get ready.
-func (e *Embedded) run(ctx context.Context, opts *server.Options) error {
+func (e *Server) run(ctx context.Context, opts *server.Options) error {
 	if err := finishStreams(opts.StoreDir); err != nil {
 		return err
 	}
@@ -201,26 +202,27 @@ func shutdown(s *server.Server) {
 }
 
 // InProcessConn implements nats.InProcessConnProvider, also for connections that outlive the server.
-func (e *Embedded) InProcessConn() (net.Conn, error) { return e.now().InProcessConn() }
+func (e *Server) InProcessConn() (net.Conn, error) { return e.NATS().InProcessConn() }
 
-func (e *Embedded) now() *server.Server {
+// NATS returns the running server, which a restart replaces.
+func (e *Server) NATS() *server.Server {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return e.server
 }
 
 // URL returns the address that clients connect to.
-func (e *Embedded) URL() string { return e.now().ClientURL() }
+func (e *Server) URL() string { return e.NATS().ClientURL() }
 
 // Close stops the server after it has written everything to disk. Clients of other processes are disconnected.
-func (e *Embedded) Close() error {
+func (e *Server) Close() error {
 	var err error
 	e.stop.Do(func() {
 		if e.end != nil {
 			e.end()
 		}
 		e.mending.Wait()
-		if s := e.now(); s != nil {
+		if s := e.NATS(); s != nil {
 			shutdown(s)
 		}
 		err = e.lock.Close()

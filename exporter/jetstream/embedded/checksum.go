@@ -1,4 +1,4 @@
-package jetstream
+package embedded
 
 import (
 	"crypto/sha256"

@@ -1,4 +1,4 @@
-package jetstream
+package embedded
 
 import (
 	"bytes"
@@ -21,9 +21,9 @@ import (
 
 func TestEmbedded(t *testing.T) {
 	t.Parallel()
-	c := EmbeddedConfig{Address: "127.0.0.1:0", StoreDir: filepath.Join(t.TempDir(), "nats")}
+	c := Config{Address: "127.0.0.1:0", StoreDir: filepath.Join(t.TempDir(), "nats")}
 	_, _ = c.options()
-	e, err := StartEmbedded(t.Context(), c)
+	e, err := Start(t.Context(), c)
 	require.NoError(t, err)
 	defer e.Close()
 	require.True(t, e.server.JetStreamConfig().SyncAlways)
@@ -31,10 +31,10 @@ func TestEmbedded(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, os.FileMode(0o700), info.Mode().Perm())
 
-	_, err = StartEmbedded(t.Context(), c)
+	_, err = Start(t.Context(), c)
 	require.ErrorIs(t, err, storage.ErrLocked)
 
-	nc := dial(t, Config{URLs: []string{e.URL()}})
+	nc := dial(t, e.URL())
 	create(t, nc)
 	publish(t, nc, 0, 10)
 	nc.Close()
@@ -43,18 +43,16 @@ func TestEmbedded(t *testing.T) {
 	_, _ = c.options()
 	require.Equal(t, roomIn(c.StoreDir).used, c.room.used, "each start takes the space anew")
 
-	e, err = StartEmbedded(t.Context(), c)
+	e, err = Start(t.Context(), c)
 	require.NoError(t, err)
 	defer e.Close()
-	r := newReader(t, dial(t, Config{URLs: []string{e.URL()}}))
-	r.until(10)
-	r.exactly(0, 10)
+	requireStored(t, dial(t, e.URL()), 10)
 
-	taken := EmbeddedConfig{Address: e.URL()[len("nats://"):], StoreDir: t.TempDir()}
-	_, err = StartEmbedded(t.Context(), taken)
+	taken := Config{Address: e.URL()[len("nats://"):], StoreDir: t.TempDir()}
+	_, err = Start(t.Context(), taken)
 	require.ErrorContains(t, err, "does bot-exporter or a NATS server run already")
 	taken.Address = "127.0.0.1:0"
-	other, err := StartEmbedded(t.Context(), taken)
+	other, err := Start(t.Context(), taken)
 	require.NoError(t, err, "the directory is free again")
 	require.NoError(t, other.Close())
 }
@@ -63,30 +61,31 @@ func TestEmbedded(t *testing.T) {
 func TestEmbeddedMended(t *testing.T) {
 	t.Parallel()
 	var log proctest.Output
-	e, err := StartEmbedded(t.Context(), EmbeddedConfig{Address: "127.0.0.1:0", StoreDir: t.TempDir(), Logger: slog.New(slog.NewTextHandler(&log, nil))})
+	e, err := Start(t.Context(), Config{Address: "127.0.0.1:0", StoreDir: t.TempDir(), Logger: slog.New(slog.NewTextHandler(&log, nil))})
 	require.NoError(t, err)
 	defer e.Close()
 	require.True(t, e.Healthy())
-	nc := dial(t, Config{Embedded: e})
+	nc := dial(t, "", nats.InProcessServer(e))
 	create(t, nc)
 	publish(t, nc, 0, 10)
-	shutdown(e.now())
+	shutdown(e.NATS())
 	taken, err := net.Listen("tcp", strings.TrimPrefix(e.URL(), "nats://"))
 	require.NoError(t, err)
 	e.failed.Store(true) // as after a first attempt
-	require.Eventually(t, func() bool { return strings.Contains(log.String(), "cannot start NATS server anew") }, patience, tick)
+	require.Eventually(t, func() bool { return strings.Contains(log.String(), "cannot start NATS server anew") }, proctest.Patience, 10*time.Millisecond)
 	require.False(t, e.Healthy())
 	require.NoError(t, taken.Close())
-	require.Eventually(t, e.Healthy, patience, tick)
-	back(t, nc)
+	require.Eventually(t, e.Healthy, proctest.Patience, 10*time.Millisecond)
+	proctest.Until(t, "the client reconnects", func() bool { return nc.FlushTimeout(time.Second) == nil }, log.String)
 	publish(t, nc, 10, 10)
-	newReader(t, nc).until(20)
+	requireStored(t, nc, 20)
 }
 
 func TestEmbeddedRefused(t *testing.T) {
 	t.Parallel()
-	file := writeFile(t, "file", "")
-	for _, c := range []EmbeddedConfig{
+	file := filepath.Join(t.TempDir(), "file")
+	require.NoError(t, os.WriteFile(file, nil, 0o600))
+	for _, c := range []Config{
 		{Address: "127.0.0.1:0"},
 		{Address: "127.0.0.1", StoreDir: t.TempDir()},
 		{Address: "127.0.0.1:nats", StoreDir: t.TempDir()},
@@ -94,12 +93,12 @@ func TestEmbeddedRefused(t *testing.T) {
 		{Address: "192.0.2.1:0", StoreDir: t.TempDir()},
 		{Address: "127.0.0.1:0", StoreDir: file},
 	} {
-		_, err := StartEmbedded(t.Context(), c)
+		_, err := Start(t.Context(), c)
 		require.Error(t, err, "%+v", c)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	_, err := StartEmbedded(ctx, EmbeddedConfig{Address: "127.0.0.1:0", StoreDir: t.TempDir()})
+	_, err := Start(ctx, Config{Address: "127.0.0.1:0", StoreDir: t.TempDir()})
 	require.ErrorIs(t, err, context.Canceled)
 }
 
@@ -127,12 +126,12 @@ func TestServerLog(t *testing.T) {
 // A stream of an earlier version takes batches after the next start, and stays as it was otherwise.
 func TestEmbeddedAllowsBatches(t *testing.T) {
 	t.Parallel()
-	c := EmbeddedConfig{Address: "127.0.0.1:0", StoreDir: t.TempDir(), NoSync: true}
-	start := func() (*Embedded, *nats.Conn) {
-		e, err := StartEmbedded(t.Context(), c)
+	c := Config{Address: "127.0.0.1:0", StoreDir: t.TempDir(), NoSync: true}
+	start := func() (*Server, *nats.Conn) {
+		e, err := Start(t.Context(), c)
 		require.NoError(t, err)
 		t.Cleanup(func() { e.Close() })
-		return e, dial(t, Config{URLs: []string{e.URL()}})
+		return e, dial(t, e.URL())
 	}
 	e, nc := start()
 	before := create(t, nc, func(c *jetstream.StreamConfig) { c.AllowAtomicPublish, c.MaxAge = false, time.Hour }).CachedInfo().Config
@@ -159,16 +158,16 @@ func TestEmbeddedAllowsBatches(t *testing.T) {
 // next one has the stream all the same, with its messages.
 func TestEmbeddedKilledAtStream(t *testing.T) {
 	t.Parallel()
-	c := EmbeddedConfig{Address: "127.0.0.1:0", StoreDir: t.TempDir(), NoSync: true}
+	c := Config{Address: "127.0.0.1:0", StoreDir: t.TempDir(), NoSync: true}
 	sum := filepath.Join(c.StoreDir, "jetstream", "$G", "streams", streamName, "meta.sum")
 	for i, leave := range []func() error{
 		func() error { return nil },
 		func() error { return os.Remove(sum) },
 		func() error { return os.WriteFile(sum, []byte("0123456789abcdef"), 0o600) },
 	} {
-		e, err := StartEmbedded(t.Context(), c)
+		e, err := Start(t.Context(), c)
 		require.NoError(t, err)
-		nc := dial(t, Config{URLs: []string{e.URL()}})
+		nc := dial(t, e.URL())
 		if i == 0 {
 			create(t, nc)
 		}
@@ -182,20 +181,39 @@ func TestEmbeddedKilledAtStream(t *testing.T) {
 	}
 }
 
-// old is a strict server before 2.12.
-type old struct{ jetstream.JetStream }
-
-func (o old) CreateStream(ctx context.Context, c jetstream.StreamConfig) (jetstream.Stream, error) {
-	if c.AllowAtomicPublish {
-		return nil, &jetstream.APIError{Code: 400, ErrorCode: 10025, Description: `invalid JSON: json: unknown field "allow_atomic"`}
+// An embedded server may fill three quarters of what it and others leave it, and half of what is free at least.
+func TestRoom(t *testing.T) {
+	t.Parallel()
+	const gb = 1 << 30
+	for r, want := range map[room]int64{{0, 400}: 300, {100, 300}: 300, {300, 100}: 350, {400, 0}: 400, {}: 1} {
+		require.Equal(t, want, r.limit(), r)
 	}
-	return o.JetStream.CreateStream(ctx, c)
+	for _, c := range []struct {
+		before, now room
+		grown       bool
+	}{
+		{room{gb, 63 * gb}, room{2 * gb, 62 * gb}, false},
+		{room{gb, 63 * gb}, room{gb, 64 * gb}, false},
+		{room{gb, 63 * gb}, room{gb, 64*gb + 1}, true},
+		{room{0, 6400 * gb}, room{0, 6401*gb + 1}, true},
+		{room{gb, 63 * gb}, room{gb, 10 * gb}, false},
+	} {
+		require.Equal(t, c.grown, c.now.grown(c.before), c)
+	}
+	dir := t.TempDir()
+	require.NoError(t, os.Mkdir(filepath.Join(dir, "a"), 0o700))
+	for name, size := range map[string]int{"x": 10, "a/y": 200} {
+		require.NoError(t, os.WriteFile(filepath.Join(dir, name), make([]byte, size), 0o600))
+	}
+	r := roomIn(dir)
+	require.EqualValues(t, 210, r.used)
+	require.Positive(t, r.free)
+	require.NoError(t, writable(dir))
+	require.Equal(t, r.used, roomIn(dir).used, "nothing is left of the attempt")
+	require.Error(t, writable(filepath.Join(dir, "none")))
 }
 
-func TestCreateOnOldServer(t *testing.T) {
-	t.Parallel()
-	js := lenient{old{api(t, client(t, serve(t)))}}
-	stream, err := js.CreateStream(t.Context(), StreamSettings{Name: streamName, Subjects: []string{"bot.events.>"}}.Config())
-	require.NoError(t, err)
-	require.False(t, stream.CachedInfo().Config.AllowAtomicPublish)
+func TestRestartIntervalIsWithinBounds(t *testing.T) {
+	require.Greater(t, mendInterval, 100*time.Millisecond, "every check writes a file")
+	require.Less(t, mendInterval, 10*time.Second, "events are rejected until the restart")
 }

@@ -1,4 +1,4 @@
-package jetstream
+package embedded
 
 import (
 	"context"
@@ -18,7 +18,7 @@ const mendInterval = time.Second
 
 // mend starts the server anew where it stores nothing though it could. After a write that failed, as on a full disk, it tries no
 // other; and how much it may store at all, it takes from the space at its start.
-func (e *Embedded) mend(ctx context.Context, c EmbeddedConfig) {
+func (e *Server) mend(ctx context.Context, c Config) {
 	tick := time.NewTicker(mendInterval)
 	defer tick.Stop()
 	for {
@@ -27,7 +27,7 @@ func (e *Embedded) mend(ctx context.Context, c EmbeddedConfig) {
 			return
 		case <-tick.C:
 		}
-		s, down := e.now(), e.failed.Load()
+		s, down := e.NATS(), e.failed.Load()
 		why := writeError(s)
 		switch {
 		case (down || why != "") && writable(c.StoreDir) == nil:
@@ -50,7 +50,7 @@ func (e *Embedded) mend(ctx context.Context, c EmbeddedConfig) {
 
 // Healthy is false while the server cannot be started anew, which a restart of the process may cure. Without a server it is
 // true.
-func (e *Embedded) Healthy() bool { return e == nil || !e.failed.Load() }
+func (e *Server) Healthy() bool { return e == nil || !e.failed.Load() }
 
 // writeError returns why the server writes no more, if so.
 func writeError(s *server.Server) string {

@@ -1,0 +1,64 @@
+package embedded
+
+import (
+	"strconv"
+	"testing"
+	"time"
+
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
+)
+
+const streamName = "EVENTS"
+
+func dial(t *testing.T, url string, options ...nats.Option) *nats.Conn {
+	t.Helper()
+	nc, err := nats.Connect(url, append(options, nats.Timeout(proctest.Patience), nats.MaxReconnects(-1), nats.ReconnectWait(20*time.Millisecond))...)
+	require.NoError(t, err)
+	t.Cleanup(nc.Close)
+	return nc
+}
+
+func api(t *testing.T, nc *nats.Conn) jetstream.JetStream {
+	t.Helper()
+	js, err := jetstream.New(nc, jetstream.WithDefaultTimeout(proctest.Patience))
+	require.NoError(t, err)
+	return js
+}
+
+func create(t *testing.T, nc *nats.Conn, changes ...func(*jetstream.StreamConfig)) jetstream.Stream {
+	t.Helper()
+	c := jetstream.StreamConfig{Name: streamName, Subjects: []string{"bot.events.>"}, AllowAtomicPublish: true}
+	for _, change := range changes {
+		change(&c)
+	}
+	s, err := api(t, nc).CreateStream(t.Context(), c)
+	require.NoError(t, err)
+	return s
+}
+
+// publish stores n messages whose bodies are consecutive numbers, starting at first.
+func publish(t *testing.T, nc *nats.Conn, first, n int) {
+	t.Helper()
+	js := api(t, nc)
+	for i := range n {
+		_, err := js.Publish(t.Context(), "bot.events.x", []byte(strconv.Itoa(first+i)))
+		require.NoError(t, err)
+	}
+}
+
+// requireStored checks that the stream holds exactly the messages 0 to n-1, in order.
+func requireStored(t *testing.T, nc *nats.Conn, n int) {
+	t.Helper()
+	s, err := api(t, nc).Stream(t.Context(), streamName)
+	require.NoError(t, err)
+	require.EqualValues(t, n, s.CachedInfo().State.Msgs)
+	for i := range n {
+		m, err := s.GetMsg(t.Context(), uint64(i+1))
+		require.NoError(t, err)
+		require.Equal(t, strconv.Itoa(i), string(m.Data))
+	}
+}
