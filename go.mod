@@ -11,6 +11,7 @@ require (
 	github.com/coreos/go-systemd/v22 v22.7.0 // tells systemd that it is ready and alive
 	github.com/dchest/siphash v1.2.3 // keyed hashes of users' ids
 	github.com/go-json-experiment/json v0.0.0-20260820222146-c27c302e5fc3 // strict JSON: refuses doubled names and bad UTF-8
+	github.com/google/go-cmp v0.7.0 // tests: diffs of golden files
 	github.com/google/uuid v1.6.0 // tests: the example for Go
 	github.com/grafana/grafana-foundation-sdk/go v0.0.18 // the schemas of Grafana, of which dashboards are made
 	github.com/klauspost/compress v1.20.3 // zstd and fast gzip of scrapes and event files
@@ -59,7 +60,6 @@ require (
 	github.com/gogo/protobuf v1.3.2 // indirect
 	github.com/golang-jwt/jwt/v5 v5.3.1 // indirect
 	github.com/golang/snappy v1.0.0 // indirect
-	github.com/google/go-cmp v0.7.0 // indirect
 	github.com/google/go-tpm v0.9.8 // indirect
 	github.com/grafana/regexp v0.0.0-20250905093917-f7b3be9d1853 // indirect
 	github.com/huandu/xstrings v1.5.0 // indirect

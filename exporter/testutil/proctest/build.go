@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 var built struct {
@@ -46,6 +48,7 @@ func Run(t testing.TB, cmd *exec.Cmd) string {
 // cached result then depends on the files in deploy, which such programs load, and on the program itself if it is inside the module.
 func Tool(t testing.TB, variable string) string {
 	t.Helper()
+	testutil.Slow(t)
 	path := os.Getenv(variable)
 	if path == "" {
 		t.Skipf("%s is not set: make check builds the program and sets it", variable)
@@ -58,6 +61,7 @@ func Tool(t testing.TB, variable string) string {
 // Program builds the exporter, once in a test binary, and returns its path.
 func Program(t testing.TB) string {
 	t.Helper()
+	testutil.Slow(t)
 	built.once.Do(func() {
 		if built.dir, built.err = os.MkdirTemp("", "proctest-"); built.err == nil {
 			built.err = Build("github.com/bot-exporter/bot-exporter/cmd/bot-exporter", built.dir)
@@ -92,6 +96,7 @@ func goCommand(args ...string) ([]byte, error) {
 // have the commit.
 func Released(t testing.TB, commit, dir string) string {
 	t.Helper()
+	testutil.Slow(t)
 	top := strings.TrimSpace(Run(t, exec.Command("git", "rev-parse", "--show-toplevel")))
 	source, path := filepath.Join(dir, commit+".tar"), filepath.Join(dir, commit)
 	if out, err := exec.Command("git", "-C", top, "archive", "--output="+source, commit).CombinedOutput(); err != nil {

@@ -1,0 +1,84 @@
+// Package golden compares the output of a test with a file in the repository, and prints only the differences.
+//
+// There are two kinds of such files. Golden files are the expected results of behavioral tests. They change only when a developer
+// accepts the new behavior by running the test with UPDATE_GOLDEN=1. Generated files are shipped or embedded, and "make generate"
+// rewrites them by running their tests with -generate. Keeping the two apart ensures that regenerating files cannot turn a bug into
+// an expected result.
+package golden
+
+import (
+	"flag"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/stretchr/testify/require"
+)
+
+var generate = flag.Bool("generate", false, "rewrite generated files instead of comparing them")
+
+// Limits on the size of a printed diff.
+const (
+	maxDiffLines = 60
+	maxLineBytes = 400
+)
+
+// Updating reports whether the developer asked to rewrite golden files. Tests that keep several results in one file use it with [Equal].
+func Updating() bool { return os.Getenv("UPDATE_GOLDEN") != "" }
+
+// Generating reports whether the test runs under "make generate".
+func Generating() bool { return *generate }
+
+// File compares got with the golden file at path, or rewrites the file if [Updating] is true.
+func File(t testing.TB, path, got string) {
+	t.Helper()
+	Equal(t, path, read(t, path, got, Updating()), got)
+}
+
+// Equal compares got with the expected result want. The name identifies the file or the section that want came from.
+func Equal(t testing.TB, name, want, got string) {
+	t.Helper()
+	if want != got {
+		test, _, _ := strings.Cut(t.Name(), "/")
+		t.Errorf("the result differs from %s:\n%s\nIf the change is intended, run in this package: UPDATE_GOLDEN=1 go test -run '^%s$'",
+			name, Diff(want, got), test)
+	}
+}
+
+// Generated checks that the generated file at path has the given content, or rewrites the file if [Generating] is true.
+func Generated(t testing.TB, path, content string) {
+	t.Helper()
+	if current := read(t, path, content, Generating()); current != content {
+		t.Errorf("%s is out of date; run make generate:\n%s", path, Diff(current, content))
+	}
+}
+
+// read returns the content of the file at path. If overwrite is true, it first replaces the content.
+func read(t testing.TB, path, content string, overwrite bool) string {
+	t.Helper()
+	if overwrite {
+		require.NoError(t, os.MkdirAll(filepath.Dir(path), 0o755))
+		require.NoError(t, os.WriteFile(path, []byte(content), 0o644))
+	}
+	data, err := os.ReadFile(path)
+	require.NoError(t, err)
+	return string(data)
+}
+
+// Diff returns the differences between want and got, truncated to a length that fits in a test log.
+func Diff(want, got string) string {
+	diff := "(-want +got)\n" + cmp.Diff(want, got)
+	lines := strings.Split(strings.TrimSuffix(diff, "\n"), "\n")
+	if len(lines) > maxDiffLines {
+		lines = append(lines[:maxDiffLines], fmt.Sprintf("(%d more lines)", len(lines)-maxDiffLines))
+	}
+	for i, line := range lines {
+		if len(line) > maxLineBytes {
+			lines[i] = strings.ToValidUTF8(line[:maxLineBytes], "") + "..."
+		}
+	}
+	return strings.Join(lines, "\n")
+}

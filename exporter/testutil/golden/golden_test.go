@@ -1,0 +1,61 @@
+package golden
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+// recorder collects the failures that a helper reports instead of failing the test.
+type recorder struct {
+	testing.TB
+	failures string
+}
+
+func (r *recorder) Errorf(format string, args ...any) { r.failures += fmt.Sprintf(format, args...) }
+
+func TestEachModeRewritesOnlyItsOwnKindOfFile(t *testing.T) {
+	for _, c := range []struct {
+		name        string
+		check       func(testing.TB, string, string)
+		update      string
+		generate    bool
+		wantContent string
+		wantFailure string
+	}{
+		{"golden file under -generate", File, "", true, "old\n", "UPDATE_GOLDEN=1 go test -run '^TestEachModeRewritesOnlyItsOwnKindOfFile$'"},
+		{"golden file under UPDATE_GOLDEN", File, "1", false, "new\n", ""},
+		{"generated file under -generate", Generated, "", true, "new\n", ""},
+		{"generated file under UPDATE_GOLDEN", Generated, "1", false, "old\n", "run make generate"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Setenv("UPDATE_GOLDEN", c.update)
+			*generate = c.generate
+			t.Cleanup(func() { *generate = false })
+			path := filepath.Join(t.TempDir(), "file")
+			require.NoError(t, os.WriteFile(path, []byte("old\n"), 0o600))
+
+			r := &recorder{TB: t}
+			c.check(r, path, "new\n")
+
+			content, err := os.ReadFile(path)
+			require.NoError(t, err)
+			require.Equal(t, c.wantContent, string(content))
+			if c.wantFailure == "" {
+				require.Empty(t, r.failures)
+				return
+			}
+			require.Contains(t, r.failures, c.wantFailure)
+			require.Regexp(t, `(?s)\n-[^\n]*old.*\n\+[^\n]*new`, r.failures)
+		})
+	}
+}
+
+func TestDiffOfLargeOutputsIsShort(t *testing.T) {
+	diff := Diff(strings.Repeat("y\n", 1000), strings.Repeat(strings.Repeat("x", 1000)+"\n", 1000))
+	require.Less(t, len(diff), 30_000)
+}

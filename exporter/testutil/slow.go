@@ -1,0 +1,20 @@
+// Package testutil decides which tests belong to the fast test run. Its subdirectories hold the helpers that the tests of several
+// packages share. Only tests may import them.
+package testutil
+
+import (
+	"os"
+	"testing"
+)
+
+// Slow skips a test under -short, which is how "make test" runs. Call it in tests that build or run other programs, download
+// packages, wait for real timeouts or process very large inputs.
+//
+// If SLOW_TESTS is set, the test runs even under -short, with its reduced inputs if it has any. The race detector and the container
+// tests use this mode.
+func Slow(t testing.TB) {
+	t.Helper()
+	if testing.Short() && os.Getenv("SLOW_TESTS") == "" {
+		t.Skip("slow test: run it with make check")
+	}
+}
