@@ -68,7 +68,7 @@ func (l Limit) check(name string, w *rules.Warnings) {
 type Thresholds struct {
 	CSATResponseRate Limit          `yaml:"csat_response"` // votes of surveys shown; low is bad
 	Containment      Limit          `yaml:"containment"`   // share of engaged chats; low is bad
-	Least            map[string]any `yaml:"least_count" deprecated:"673ff6d"`
+	Least            map[string]any `yaml:"least_count" deprecated:"0.2.0"`
 }
 
 // Evaluation is a label that an evaluator gives.

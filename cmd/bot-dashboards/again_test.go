@@ -37,7 +37,7 @@ func TestGenerateAgain(t *testing.T) {
 	said, err := generate("--config", write("settings.yml", "rules:\n  grafana_url: https://grafana.example.com\n  held_above: 7\n"+
 		"  overrides: [{bot: shop, alerts: {BotCSATLow: {below: 2}}}]\n"))
 	require.NoError(t, err)
-	require.Equal(t, "These settings are deprecated: they have no effect, and can go: rules.held_above (since 673ff6d)\n"+
+	require.Equal(t, "These settings are deprecated: they have no effect, and can go: rules.held_above (since 0.2.0)\n"+
 		"Emptied, since nothing needs it any more: "+old+"\n", said)
 	require.Equal(t, head+"groups: []\n", has("prometheus/rules/bot-former.yml"))
 	require.Equal(t, "groups: [{name: mine}]\n", has("prometheus/rules/bot-mine.yml"))

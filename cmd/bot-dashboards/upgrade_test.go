@@ -104,7 +104,7 @@ func testUpgrade(t *testing.T, program, released string) {
 		backfill(released, e, "blocks", data) // stands for the scrapes of the day
 		config = append(config, fmt.Sprintf("  - {targets: ['%s'], labels: {job: '%s', instance: '%s'}}", e.address, e.job, e.instance))
 	}
-	for _, s := range old { // to a scraper, series of 673ff6d begin at 0 for two minutes: a fall here, where Prometheus has their past
+	for _, s := range old { // to a scraper, series of 0.2.0 begin at 0 for two minutes: a fall here, where Prometheus has their past
 		scrape := &http.Request{URL: &url.URL{Scheme: "http", Host: s.Address, Path: "/metrics"}, Header: http.Header{"X-Prometheus-Scrape-Timeout-Seconds": {"1"}}}
 		s.Until("a scraper gets all numbers", func() bool {
 			_, all := s.Get("/metrics")

@@ -34,7 +34,7 @@ type Config struct {
 
 	Windows    []Duration `yaml:"windows" doc:"windows of recorded increases and ratios"`
 	Confidence float64    `yaml:"confidence" doc:"of the recorded series ratio_lower, ratio_upper and mean_upper"`
-	HeldAbove  float64    `yaml:"held_above" deprecated:"673ff6d" doc:"Alertmanager holds alerts back while the exporter lags"`
+	HeldAbove  float64    `yaml:"held_above" deprecated:"0.2.0" doc:"Alertmanager holds alerts back while the exporter lags"`
 	KeepFiring Duration   `yaml:"keep_firing" doc:"KPI alerts fire this much longer than their condition holds, so that restarts do not make them flap"`
 
 	Budgets []Budget `yaml:"budgets" doc:"what language models may cost in a calendar month, such as {bot: shop, amount: 500, currency: USD}"`
@@ -149,7 +149,7 @@ func (c Config) Deprecated() []string {
 	list := Deprecated("rules.", c, d)
 	for _, key := range slices.Sorted(maps.Keys(c.Alerts)) {
 		if f, ok := c.Alerts[key].(Removed); ok && !reflect.DeepEqual(f, Removed{}) {
-			list = append(list, "rules.alerts."+key+" (since 673ff6d)")
+			list = append(list, "rules.alerts."+key+" (since 0.2.0)")
 		}
 		list = append(list, Deprecated("rules.alerts."+key+".", c.Alerts[key], d.Alerts[key])...)
 	}

@@ -30,7 +30,7 @@ func TestSettingsWithoutEffectAreNamed(t *testing.T) {
 	files, err := Generate(Defaults())
 	require.NoError(t, err)
 	text := string(files[thresholdsFile])
-	dead := regexp.MustCompile(`(\w+): (\d+) # deprecated since 673ff6d, has no effect`).FindAllStringSubmatchIndex(text, -1)
+	dead := regexp.MustCompile(`(\w+): (\d+) # deprecated since 0.2.0, has no effect`).FindAllStringSubmatchIndex(text, -1)
 	require.NotEmpty(t, dead)
 	for _, at := range dead {
 		doc := struct{ Rules Config }{Defaults()}

@@ -126,7 +126,7 @@ type Score struct {
 type Drop struct {
 	Common   `yaml:",inline"`
 	Window   Duration `yaml:"window"`
-	Before   int      `yaml:"before" deprecated:"673ff6d" doc:"the window before this one counts"`
+	Before   int      `yaml:"before" deprecated:"0.2.0" doc:"the window before this one counts"`
 	Points   float64  `yaml:"points" most:"4" lenient:"true" doc:"limit of the fall, in points of 1 to 5"`
 	MinCount float64  `yaml:"min_count" doc:"fewest votes in each of the two windows"`
 }
@@ -153,7 +153,7 @@ type Fall struct {
 type Spend struct {
 	Common   `yaml:",inline"`
 	Window   Duration `yaml:"window"`
-	Weeks    int      `yaml:"weeks" deprecated:"673ff6d" doc:"last week counts"`
+	Weeks    int      `yaml:"weeks" deprecated:"0.2.0" doc:"last week counts"`
 	Factor   float64  `yaml:"factor" least:"1" most:"20" lenient:"true" doc:"limit: this many times the cost of last week; 0 makes above a fixed limit"`
 	Above    float64  `yaml:"above" doc:"and this much more, in units of the currency"`
 	MinCount float64  `yaml:"min_count" doc:"fewest calls in the window"`

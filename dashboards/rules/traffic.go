@@ -26,8 +26,8 @@ type Silence struct {
 	QuietWindow Duration `yaml:"quiet_window" doc:"for bots with few chats a day: usually active days without messages, with the severity one lower"`
 	QuietAbove  float64  `yaml:"quiet_above" doc:"an active day has more messages than this"`
 
-	LowVolume float64 `yaml:"low_volume" deprecated:"673ff6d"`
-	Weeks     int     `yaml:"weeks" deprecated:"673ff6d" doc:"last week counts"`
+	LowVolume float64 `yaml:"low_volume" deprecated:"0.2.0"`
+	Weeks     int     `yaml:"weeks" deprecated:"0.2.0" doc:"last week counts"`
 	MuteDays  []Date  `yaml:"mute_days" doc:"days without alerts, such as 2026-04-06, or 12-25 for every year"`
 	TimeZone  string  `yaml:"time_zone" doc:"IANA zone of mute_days, such as Europe/Rome"`
 }

@@ -11,7 +11,7 @@ rules:
     app.kubernetes.io/name: bot-exporter
   windows: [1h, 6h, 1d, 7d] # windows of recorded increases and ratios
   confidence: 0.95 # of the recorded series ratio_lower, ratio_upper and mean_upper
-  held_above: 1000 # deprecated since 673ff6d, has no effect: Alertmanager holds alerts back while the exporter lags
+  held_above: 1000 # deprecated since 0.2.0, has no effect: Alertmanager holds alerts back while the exporter lags
   keep_firing: 10m # KPI alerts fire this much longer than their condition holds, so that restarts do not make them flap
   budgets: [] # what language models may cost in a calendar month, such as {bot: shop, amount: 500, currency: USD}
   alerts:
@@ -134,7 +134,7 @@ rules:
       severity: warning # critical, warning or info
       for: 1h # how long the condition must hold
       window: 7d
-      before: 2 # deprecated since 673ff6d, has no effect: the window before this one counts
+      before: 2 # deprecated since 0.2.0, has no effect: the window before this one counts
       points: 0.4 # limit of the fall, in points of 1 to 5
       min_count: 200 # fewest votes in each of the two windows
     # Users answer far fewer of the satisfaction surveys than before.
@@ -161,8 +161,8 @@ rules:
       small_above: 15
       quiet_window: 3d # for bots with few chats a day: usually active days without messages, with the severity one lower
       quiet_above: 4 # an active day has more messages than this
-      low_volume: 100 # deprecated since 673ff6d, has no effect
-      weeks: 2 # deprecated since 673ff6d, has no effect: last week counts
+      low_volume: 100 # deprecated since 0.2.0, has no effect
+      weeks: 2 # deprecated since 0.2.0, has no effect: last week counts
       mute_days: [] # days without alerts, such as 2026-04-06, or 12-25 for every year
       time_zone: UTC # IANA zone of mute_days, such as Europe/Rome
     # An unusual share of the calls of language models fails.
@@ -181,7 +181,7 @@ rules:
       severity: warning # critical, warning or info
       for: 30m # how long the condition must hold
       window: 1d
-      weeks: 2 # deprecated since 673ff6d, has no effect: last week counts
+      weeks: 2 # deprecated since 0.2.0, has no effect: last week counts
       factor: 2 # limit: this many times the cost of last week; 0 makes above a fixed limit
       above: 5 # and this much more, in units of the currency
       min_count: 100 # fewest calls in the window

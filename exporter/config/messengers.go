@@ -83,7 +83,7 @@ func (c Config) By(fingerprint string) Config {
 }
 
 // FormerHint goes with FormerLines.
-const FormerHint = "chats on messengers count as in a new installation; an exporter that was upgraded from 8fec5d7 or before counts them " +
+const FormerHint = "chats on messengers count as in a new installation; an exporter that was upgraded from 0.1.0 or before counts them " +
 	"by this configuration"
 
 // FormerLines returns the lines of configuration by which the chats of a Set would be those of a state that keeps the former
