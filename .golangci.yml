@@ -9,6 +9,7 @@ linters:
     - errcheck
     - errorlint
     - gocritic
+    - gosec
     - govet
     - ineffassign
     - lll
@@ -89,6 +90,13 @@ linters:
         - unnamedResult
         - whyNoLint # nolintlint does this
 
+    gosec:
+      excludes:
+        - G104 # errcheck reports unhandled errors, with the exceptions listed above
+        - G115 # flags every integer conversion, including those of lengths, hashes and timestamps
+        - G304 # the commands open the files that the user names
+        - G602 # flags indexes that the surrounding code has already checked
+
     govet:
       enable-all: true
       disable:
@@ -134,7 +142,9 @@ linters:
     generated: strict
     rules:
       - path: _test\.go
-        linters: [bodyclose, errcheck, gocritic, lll, unparam]
+        linters: [bodyclose, errcheck, gocritic, gosec, lll, unparam]
+      - path: ^exporter/testutil/
+        linters: [gosec]
       - source: '`|//nolint|"specversion"' # a raw string has its own lines
         linters: [lll]
       - path: _test\.go

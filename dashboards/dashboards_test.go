@@ -61,7 +61,7 @@ func TestEveryPanelHasAnID(t *testing.T) {
 		}
 	}
 	if *update {
-		require.NoError(t, os.WriteFile("ids.txt", []byte(idList), 0o644)) //nolint:gosec // it is a source file
+		require.NoError(t, os.WriteFile("ids.txt", []byte(idList), 0o644))
 	}
 }
 

@@ -87,7 +87,7 @@ func (b *backoff) reset() { b.next = 0 }
 
 func (b *backoff) wait(ctx context.Context) {
 	b.next = min(max(2*b.next, b.least), b.most)
-	t := time.NewTimer(b.next/2 + rand.N(b.next/2+1))
+	t := time.NewTimer(b.next/2 + rand.N(b.next/2+1)) //nolint:gosec // jitter needs no secure randomness
 	defer t.Stop()
 	select {
 	case <-ctx.Done():

@@ -243,10 +243,10 @@ func write(files dashboards.Files, dir string, check bool) error {
 			stale = append(stale, fmt.Errorf("%s is not up to date", path))
 			continue
 		}
-		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil { //nolint:gosec // generated files are public
 			return err
 		}
-		if err := os.WriteFile(path, files[name], 0o644); err != nil {
+		if err := os.WriteFile(path, files[name], 0o644); err != nil { //nolint:gosec // generated files are public
 			return err
 		}
 	}

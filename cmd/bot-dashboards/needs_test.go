@@ -41,7 +41,7 @@ func TestNeeds(t *testing.T) {
 	text, err := json.MarshalIndent(needs, "", " ")
 	require.NoError(t, err)
 	if *updateNeeds {
-		require.NoError(t, os.WriteFile(needsFile, append(text, '\n'), 0o644)) //nolint:gosec // no secret
+		require.NoError(t, os.WriteFile(needsFile, append(text, '\n'), 0o644))
 	}
 	want, err := os.ReadFile(needsFile)
 	require.NoError(t, err)

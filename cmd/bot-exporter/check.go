@@ -184,7 +184,7 @@ func (c *checker) message(where string, m eventfile.Message) {
 	for _, f := range findings {
 		if f.Reason != 0 {
 			reject = &event.Reject{Reason: f.Reason, Field: f.Field, Refused: f.Refused}
-			c.rejected += max(1, int(f.Refused)) //nolint:gosec // it is bounded
+			c.rejected += max(1, int(f.Refused))
 			c.events += max(1, int(f.Refused)) - 1
 		} else {
 			c.hints++

@@ -91,7 +91,7 @@ func TestCheckTraces(t *testing.T) {
 		require.NoError(t, err)
 		return string(b)
 	}
-	framed := func(text string) string { return string(binary.BigEndian.AppendUint32(nil, uint32(len(text)))) + text } //nolint:gosec // it is short
+	framed := func(text string) string { return string(binary.BigEndian.AppendUint32(nil, uint32(len(text)))) + text }
 	const says = `span 1, "chat" of a: bot.llm.called {"bot":"shop","channel":"web","duration":0.1,"model":"m","operation":"chat","provider":"unknown"}` + "\n"
 	const also = `span 2, "chat" of a: gen_ai.operation.name is create_agent, which is no call, tool, agent or evaluation` + "\n"
 	for input, want := range map[string]string{

@@ -56,7 +56,7 @@ func TestReportOverPrometheus(t *testing.T) {
 		for row, want := range exact {
 			have, ok := estimated[row]
 			if unit := strings.Split(row, ",")[2]; ok && unit == "count" {
-				require.Equal(t, math.Round(have), have, row) //nolint:testifylint // counts are whole
+				require.Equal(t, math.Round(have), have, row)
 				require.InDelta(t, want, have, max(3, 0.02*want), row)
 			} else if ok && by == "" && unit == "ratio" {
 				require.InDelta(t, want, have, 0.02, row)

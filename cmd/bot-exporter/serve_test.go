@@ -202,7 +202,7 @@ func TestRefused(t *testing.T) {
 	require.Equal(t, fs.ErrNotExist, refused(fs.ErrNotExist, volume, 7))
 	if os.Getuid() != 0 { // whom nothing stops
 		require.NoError(t, os.Chmod(used, 0))
-		defer os.Chmod(used, 0o700) //nolint:gosec // for whoever removes it
+		defer os.Chmod(used, 0o700)
 		require.ErrorContains(t, refused(err, used, 7), "chown -R 7 "+used)
 	}
 }

@@ -75,7 +75,7 @@ func TestWhyWords(t *testing.T) {
 	holiday := time.Date(2026, 12, 24, 0, 0, 0, 0, time.UTC)
 	stream := func(later func() (device string, fails float64)) string {
 		var text strings.Builder
-		dice = rand.New(rand.NewPCG(1, 1)) //nolint:gosec // to be drawn again
+		dice = rand.New(rand.NewPCG(1, 1))
 		add := func(at time.Time, id int, kind, data string) {
 			fmt.Fprintf(&text, `{"specversion":"1.0","id":"%s%d","source":"/b","type":"bot.%[1]s","time":"%[3]s","storedtime":"%[3]s","data":{"bot":"shop",%[4]s}}`+"\n",
 				kind, id, at.Format(time.RFC3339), data)

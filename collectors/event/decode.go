@@ -118,7 +118,7 @@ func (d *Decoder) Shape(dst []byte) []byte {
 	scopes := []*names{attributeNames, dataNames, agentNames}
 	dst = binary.LittleEndian.AppendUint64(dst, there)
 	for _, u := range d.raw.unknown {
-		dst = append(dst, byte(slices.Index(scopes, u.in))) //nolint:gosec // one of three, and no key has control characters
+		dst = append(dst, byte(slices.Index(scopes, u.in)))
 		dst = append(dst, u.key...)
 	}
 	return dst

@@ -232,4 +232,4 @@ func (s *scanner) textEnd(from, i int, blank bool) (string, bool, bool) {
 }
 
 // alias makes a string without a copy: it lives as long as b, and b must not change.
-func alias(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
+func alias(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) } //nolint:gosec // callers keep b unchanged

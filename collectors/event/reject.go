@@ -37,4 +37,4 @@ var reasons = []string{"too_large", "malformed", "not_cloudevent", "unknown_type
 func (r Reason) String() string { return name(reasons, uint8(r)) }
 
 // ReasonOf returns the Reason of a name, or 0.
-func ReasonOf(name string) Reason { return Reason(slices.Index(reasons, name) + 1) } //nolint:gosec // there are few
+func ReasonOf(name string) Reason { return Reason(slices.Index(reasons, name) + 1) }

@@ -316,7 +316,7 @@ func TestEveryLimit(t *testing.T) {
 			continue
 		}
 		t.Run(limits[i].alert, func(t *testing.T) {
-			sides, dice := map[bool]int{}, rand.New(rand.NewPCG(1, 1)) //nolint:gosec // to be drawn again
+			sides, dice := map[bool]int{}, rand.New(rand.NewPCG(1, 1))
 			for pasts := range 30 {
 				wrong := limits[i].compare(t, r.Expr, sides, dice)
 				require.Empty(t, wrong)

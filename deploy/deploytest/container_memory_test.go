@@ -22,7 +22,7 @@ func TestContainerMemory(t *testing.T) {
 	const bots, channels = 100, 20
 	b := newBroker(t)
 	config := filepath.Join(t.TempDir(), "config.yml")
-	require.NoError(t, os.WriteFile(config, []byte("limits: {series: 1000000}\n"), 0o644)) //nolint:gosec // no secret
+	require.NoError(t, os.WriteFile(config, []byte("limits: {series: 1000000}\n"), 0o644))
 	s := serve(t, exporterImage, []string{"--memory=1g", "--env=GOMEMLIMIT=920MiB", "--volume=" + config + ":/config.yml:ro"},
 		b.flag(), "--nats.create-stream", "--config.file=/config.yml")
 	s.Ready()

@@ -37,7 +37,7 @@ func TestContributing(t *testing.T) {
 // Who has no Go, or an old one, is told which to get.
 func TestOldGo(t *testing.T) {
 	old := filepath.Join(t.TempDir(), "go")
-	require.NoError(t, os.WriteFile(old, []byte("#!/bin/sh\necho go1.19.8\n"), 0o755)) //nolint:gosec // it is a program
+	require.NoError(t, os.WriteFile(old, []byte("#!/bin/sh\necho go1.19.8\n"), 0o755))
 	for program, says := range map[string]string{old: "and here is 1.19.8: https://go.dev/dl", old + "/none": "and there is none here: https://go.dev/dl"} {
 		text, err := exec.Command("make", "-C", root, "build", "GO="+program).CombinedOutput()
 		require.Error(t, err)

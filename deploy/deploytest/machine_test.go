@@ -105,8 +105,8 @@ func (m *machine) paste(commands string) string {
 func (m *machine) write(path, text string) {
 	m.t.Helper()
 	path = filepath.Join(m.root, path)
-	require.NoError(m.t, os.MkdirAll(filepath.Dir(path), 0o755))  //nolint:gosec // as in /etc
-	require.NoError(m.t, os.WriteFile(path, []byte(text), 0o755)) //nolint:gosec // some are programs for other users
+	require.NoError(m.t, os.MkdirAll(filepath.Dir(path), 0o755))
+	require.NoError(m.t, os.WriteFile(path, []byte(text), 0o755))
 }
 
 // inside runs a function in the network of the container.

@@ -72,7 +72,7 @@ func TestPackageScripts(t *testing.T) {
 		}
 		for path, text := range files {
 			require.NoError(t, os.MkdirAll(filepath.Dir(dir+path), 0o755))
-			require.NoError(t, os.WriteFile(dir+path, []byte(text), 0o755)) //nolint:gosec // some are programs
+			require.NoError(t, os.WriteFile(dir+path, []byte(text), 0o755))
 		}
 		here := strings.NewReplacer("/etc/", dir+"/etc/", "/run/", dir+"/run/", "/usr/", dir+"/usr/", "/var/", dir+"/var/")
 		cmd := exec.Command("sh", append([]string{"-c", here.Replace(read(t, deploy+"/systemd/packages/"+args[0]))}, args...)...)

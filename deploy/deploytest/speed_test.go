@@ -27,7 +27,7 @@ func BenchmarkSpeed(b *testing.B) {
 	require.Zero(b, simulated(b, url, "--rate=1000000000", "--events="+strconv.Itoa(events)).Code())
 	storing := ownCPU() - used
 	// While the server remembers the ids of events, it needs 1.3 to 1.8 times the CPU time, and the exporter waits for it.
-	time.Sleep(5 * time.Second) //nolint:forbidigo // it says nowhere whether it does
+	time.Sleep(5 * time.Second)
 
 	b.ResetTimer()
 	used = ownCPU()

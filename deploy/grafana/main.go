@@ -35,13 +35,13 @@ func run(to string) error {
 	if err != nil {
 		return err
 	}
-	if err := os.MkdirAll(to, 0o755); err != nil {
+	if err := os.MkdirAll(to, 0o755); err != nil { //nolint:gosec // generated files are public
 		return err
 	}
 	for path, text := range files {
 		if in, name := filepath.Split(path); in == "grafana/dashboards/" {
 			shared, err := share(text)
-			err = errors.Join(err, os.WriteFile(filepath.Join(to, name), shared, 0o644)) //nolint:gosec // everybody may read it
+			err = errors.Join(err, os.WriteFile(filepath.Join(to, name), shared, 0o644)) //nolint:gosec // generated files are public
 			if err != nil {
 				return fmt.Errorf("%s: %w", name, err)
 			}

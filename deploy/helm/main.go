@@ -51,11 +51,11 @@ func run(to string) error {
 	if err := os.RemoveAll(to); err != nil {
 		return err
 	}
-	if err := os.MkdirAll(filepath.Join(to, "dashboards"), 0o755); err != nil {
+	if err := os.MkdirAll(filepath.Join(to, "dashboards"), 0o755); err != nil { //nolint:gosec // generated files are public
 		return err
 	}
 	for name, b := range files {
-		if err := os.WriteFile(filepath.Join(to, filepath.FromSlash(name)), b, 0o644); err != nil {
+		if err := os.WriteFile(filepath.Join(to, filepath.FromSlash(name)), b, 0o644); err != nil { //nolint:gosec // generated files are public
 			return err
 		}
 	}

@@ -42,7 +42,7 @@ func TestMain(m *testing.M) {
 		if err != nil {
 			panic(err)
 		}
-		fmt.Println(s.URL()) //nolint:forbidigo // the tester reads it
+		fmt.Println(s.URL())
 		<-ctx.Done()
 		stop()
 		_ = s.Close()
@@ -166,7 +166,7 @@ func (d *daemon) newest(dir string) int {
 		return 0 // pruned meanwhile
 	}
 	require.NoError(d.t, err)
-	return int(info.Header.Seq) //nolint:gosec // a few thousand
+	return int(info.Header.Seq)
 }
 
 // saved ends the daemon in order and returns what it leaves behind.

@@ -155,5 +155,5 @@ func parseDelivery(numbers string) (d delivery, ok bool) {
 		}
 		at++ // the dot
 	}
-	return delivery{streamSeq: v[1], consumerSeq: v[2], time: int64(v[3]), pending: v[4]}, true //nolint:gosec // 19 digits
+	return delivery{streamSeq: v[1], consumerSeq: v[2], time: int64(v[3]), pending: v[4]}, true
 }

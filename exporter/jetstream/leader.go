@@ -77,7 +77,7 @@ func (s *Source) LastOn(ctx context.Context, subject string) (*stream.Message, e
 	}
 	m, err := s.ofLeader(ctx, request)
 	if errors.Is(err, jetstream.ErrMsgNotFound) {
-		return nil, nil //nolint:nilnil // see above
+		return nil, nil
 	}
 	return m, err
 }

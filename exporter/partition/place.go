@@ -16,7 +16,7 @@ func Of(count int, tokens ...string) int {
 			h = (h ^ uint32(t[i])) * prime
 		}
 	}
-	return int(h % uint32(count)) //nolint:gosec // a count is small and positive
+	return int(h % uint32(count))
 }
 
 // Misplaced says why an event does not belong in the partition, or "" when it does. subject is that of the stored message:

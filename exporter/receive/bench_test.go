@@ -67,7 +67,7 @@ func send(b *testing.B, h http.Handler, clients, events int) {
 	var all sync.WaitGroup
 	for range clients {
 		all.Go(func() {
-			conn, err := net.Dial("tcp", server.Listener.Addr().String()) //nolint:noctx // it ends with the server
+			conn, err := net.Dial("tcp", server.Listener.Addr().String())
 			if err != nil {
 				b.Error(err)
 				return

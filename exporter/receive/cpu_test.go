@@ -35,7 +35,7 @@ func decoding() error {
 		return err
 	}
 	fmt.Println("address=" + l.Addr().String())
-	return http.Serve(l, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { //nolint:gosec // it ends with the benchmark
+	return http.Serve(l, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		body, err := io.ReadAll(r.Body)
 		if err == nil && isOTLP(r) {
 			err = proto.Unmarshal(body, &trace.TracesData{})
@@ -119,7 +119,7 @@ func post(b *testing.B, address, path string, body func(n int) []byte) {
 	var all sync.WaitGroup
 	for range clients {
 		all.Go(func() {
-			conn, err := net.Dial("tcp", address) //nolint:noctx // it ends with the server
+			conn, err := net.Dial("tcp", address)
 			if err != nil {
 				b.Error(err)
 				return
@@ -170,7 +170,7 @@ func agentSpans(b *testing.B, n, prompt int) []byte {
 		return &common.KeyValue{Key: name, Value: &common.AnyValue{Value: &common.AnyValue_IntValue{IntValue: v}}}
 	}
 	list := &trace.ScopeSpans{Scope: &common.InstrumentationScope{Name: "agents"}}
-	now := uint64(time.Now().UnixNano()) //nolint:gosec // it is not negative
+	now := uint64(time.Now().UnixNano())
 	for turn := range 10 {
 		id := fmt.Appendf(nil, "%08x%08x", b.N, n*10+turn)
 		span := func(i, parent byte, name string, attributes ...*common.KeyValue) {

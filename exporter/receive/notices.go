@@ -146,7 +146,7 @@ func (s *sampling) see(trace string) {
 	s.traces[trace] = true
 	low := binary.BigEndian.Uint64(id[8:])
 	mixed := binary.BigEndian.Uint32(id) ^ binary.BigEndian.Uint32(id[4:]) ^ binary.BigEndian.Uint32(id[8:]) ^ binary.BigEndian.Uint32(id[12:])
-	for i, part := range [3]float64{float64(low) / (1 << 64), math.Abs(float64(int64(low))) / (1 << 63), float64(mixed) / (1 << 32)} { //nolint:gosec // so Java reads it
+	for i, part := range [3]float64{float64(low) / (1 << 64), math.Abs(float64(int64(low))) / (1 << 63), float64(mixed) / (1 << 32)} {
 		s.most[i] = max(s.most[i], part)
 	}
 	if len(s.traces) == enough {

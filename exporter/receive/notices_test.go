@@ -58,10 +58,10 @@ func TestNoticesKnowUsers(t *testing.T) {
 
 // Whatever language a service is written in, one that sends a share of its traces is known by their ids.
 func TestEverySampler(t *testing.T) {
-	random := rand.New(rand.NewPCG(1, 2)) //nolint:gosec // it is the same each time
+	random := rand.New(rand.NewPCG(1, 2))
 	samplers := map[string]func(id []byte) float64{
 		"Go":   func(id []byte) float64 { return float64(binary.BigEndian.Uint64(id[8:])>>1) / (1 << 63) },
-		"Java": func(id []byte) float64 { return math.Abs(float64(int64(binary.BigEndian.Uint64(id[8:])))) / (1 << 63) }, //nolint:gosec // so it does
+		"Java": func(id []byte) float64 { return math.Abs(float64(int64(binary.BigEndian.Uint64(id[8:])))) / (1 << 63) },
 		"JavaScript": func(id []byte) float64 {
 			var all uint32
 			for i := 0; i < len(id); i += 4 {

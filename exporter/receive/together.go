@@ -254,7 +254,7 @@ func (s *store) batch(parts []*part) error {
 	if err := s.targets.allowBatch(ctx, kinds); err != nil {
 		return err
 	}
-	id := strconv.FormatUint(uint64(rand.Uint32()), 36) //nolint:gosec // two that are under way at a time must differ, and each message keeps it
+	id := strconv.FormatUint(uint64(rand.Uint32()), 36)
 	name := []string{id}
 	var last *nats.Msg
 	i := 0

@@ -142,7 +142,7 @@ func (t *translation) answer() []byte {
 	case t.wrong == 0:
 		return []byte{}
 	}
-	partial := protowire.AppendVarint(protowire.AppendTag(nil, 1, protowire.VarintType), uint64(t.wrong)) //nolint:gosec // it is a count
+	partial := protowire.AppendVarint(protowire.AppendTag(nil, 1, protowire.VarintType), uint64(t.wrong))
 	partial = protowire.AppendString(protowire.AppendTag(partial, 2, protowire.BytesType), t.why)
 	return protowire.AppendBytes(protowire.AppendTag(nil, 1, protowire.BytesType), partial)
 }

@@ -179,7 +179,7 @@ func TestNamesOfDefinitions(t *testing.T) {
 		for _, k := range m.KPIs {
 			if plain := len(k.Each) > 0 || strings.HasPrefix(k.Name, "Failed") || k.Says == ""; !plain && (k.Unit == collectors.UnitRatio || k.Unit == collectors.UnitScore || k.Windowed()) {
 				name, _, _ := strings.Cut(k.Name, ":")
-				require.True(t, strings.Contains(text, strings.ToLower(name)), name) //nolint:testifylint // the page is long
+				require.True(t, strings.Contains(text, strings.ToLower(name)), name)
 			}
 		}
 	}

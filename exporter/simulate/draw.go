@@ -8,7 +8,7 @@ import (
 // dice draws from the distributions of human affairs.
 type dice struct{ *rand.Rand }
 
-func newDice(seed uint64) dice { return dice{rand.New(rand.NewPCG(seed, 0x626f74))} }
+func newDice(seed uint64) dice { return dice{rand.New(rand.NewPCG(seed, 0x626f74))} } //nolint:gosec // simulations must be reproducible
 
 func (d dice) chance(p float64) bool { return d.Float64() < p }
 

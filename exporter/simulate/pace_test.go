@@ -39,7 +39,7 @@ func TestPaces(t *testing.T) {
 		}))
 	}
 	if *update {
-		require.NoError(t, os.WriteFile("testdata/paces.txt", []byte(text.String()), 0o644)) //nolint:gosec // no secret
+		require.NoError(t, os.WriteFile("testdata/paces.txt", []byte(text.String()), 0o644))
 	}
 	want, err := os.ReadFile("testdata/paces.txt")
 	require.NoError(t, err)

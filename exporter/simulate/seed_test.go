@@ -55,7 +55,7 @@ func TestSameSeed(t *testing.T) {
 	}
 	if *update {
 		require.NoError(t, os.MkdirAll("testdata", 0o755))
-		require.NoError(t, os.WriteFile("testdata/seeds.txt", []byte(text.String()), 0o644)) //nolint:gosec // no secret
+		require.NoError(t, os.WriteFile("testdata/seeds.txt", []byte(text.String()), 0o644))
 	}
 	want, err := os.ReadFile("testdata/seeds.txt")
 	require.NoError(t, err)

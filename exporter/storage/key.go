@@ -98,7 +98,7 @@ func switchKey(dir, id string, brought *[16]byte) error {
 	if brought == nil {
 		key, keptID, err := LoadKey(beside(id))
 		if err != nil || keptID != id {
-			return nil //nolint:nilerr // see above
+			return nil
 		}
 		brought = &key
 	}

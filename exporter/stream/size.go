@@ -14,5 +14,5 @@ const DefaultMaxMsgSize = event.DefaultMaxSize + headerSize
 
 // MaxMsgSize returns the max_msg_size that a stream needs for events of up to maxEventSize bytes.
 func MaxMsgSize(maxEventSize int) int32 {
-	return int32(min(max(maxEventSize+headerSize, DefaultMaxMsgSize), math.MaxInt32)) //nolint:gosec // min bounds the value
+	return int32(min(max(maxEventSize+headerSize, DefaultMaxMsgSize), math.MaxInt32))
 }

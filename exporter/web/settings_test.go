@@ -80,7 +80,7 @@ func TestWrongCertificate(t *testing.T) {
 	h := &counted{Handler: http.NotFoundHandler()}
 	address, log := configured(t, h, file)
 	greet := func() error {
-		conn, err := tls.Dial("tcp", address, &tls.Config{InsecureSkipVerify: true}) //nolint:gosec // it is ours
+		conn, err := tls.Dial("tcp", address, &tls.Config{InsecureSkipVerify: true})
 		if err == nil {
 			err = conn.Close()
 		}

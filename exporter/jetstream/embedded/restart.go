@@ -65,7 +65,7 @@ func writeError(s *server.Server) string {
 // atLimit reports whether the server refuses messages because it has as many bytes as it may.
 func atLimit(s *server.Server) bool {
 	info, err := s.Jsz(nil)
-	return err == nil && info.Store > uint64(info.Config.MaxStore) //nolint:gosec // never negative
+	return err == nil && info.Store > uint64(info.Config.MaxStore)
 }
 
 // writable returns an error unless a directory takes new files of some size.
@@ -85,7 +85,7 @@ type room struct{ used, free int64 }
 func roomIn(dir string) (r room) {
 	_ = filepath.WalkDir(dir, func(_ string, f fs.DirEntry, err error) error {
 		if err != nil {
-			return nil //nolint:nilerr // it was removed meanwhile
+			return nil
 		}
 		if info, err := f.Info(); err == nil && info.Mode().IsRegular() {
 			r.used += info.Size()

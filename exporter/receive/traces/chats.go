@@ -219,7 +219,7 @@ func (h schedule) Less(i, j int) bool {
 	return h[i].at < h[j].at || h[i].at == h[j].at && h[i].of.id < h[j].of.id
 }
 func (h schedule) Swap(i, j int) { h[i], h[j] = h[j], h[i] }
-func (h *schedule) Push(a any)   { *h = append(*h, a.(appointment)) } //nolint:errcheck,forcetypeassert // it holds nothing else
+func (h *schedule) Push(a any)   { *h = append(*h, a.(appointment)) } //nolint:errcheck // it holds nothing else
 func (h *schedule) Pop() any {
 	last := (*h)[len(*h)-1]
 	*h = (*h)[:len(*h)-1]

@@ -129,7 +129,7 @@ func replayed(t testing.TB, requests []recorded, after time.Duration) (counts ma
 
 // alone sends each span in a request of its own, in any order within seconds.
 func alone(requests []recorded) (all []recorded) {
-	random := rand.New(rand.NewPCG(1, 2)) //nolint:gosec // it is the same each time
+	random := rand.New(rand.NewPCG(1, 2))
 	for _, r := range requests {
 		var list []string
 		if strings.HasSuffix(r.Path, "/logs") {

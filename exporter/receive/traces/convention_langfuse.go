@@ -49,8 +49,8 @@ const langfuseRoot = "langfuse.internal.is_app_root"
 // langfuseAPI reads when an answer began, and the names that calls of OpenAI's SDK have, such as AzureOpenAI.embeddings.
 func langfuseAPI(s *Step) {
 	began, err := time.Parse(`"`+time.RFC3339Nano+`"`, s.is.text("langfuse.observation.completion_start_time"))
-	if at := began.UnixNano(); err == nil && at > int64(s.start) { //nolint:gosec // any time will do
-		s.is.add(genAI.names[firstChunk][0], float64(at-int64(s.start))/1e9) //nolint:gosec // the same
+	if at := began.UnixNano(); err == nil && at > int64(s.start) {
+		s.is.add(genAI.names[firstChunk][0], float64(at-int64(s.start))/1e9)
 	}
 	if sdk, api, ok := strings.Cut(s.name, "."); ok && s.kind == event.LLMCalled && strings.HasSuffix(sdk, "OpenAI") {
 		s.is.add("langfuse.provider", sdk)

@@ -16,7 +16,7 @@ var liteLLM = convention{
 
 var (
 	pythonNumber = regexp.MustCompile(`'(\w+)': (\d+)`)
-	liteLLMNames = map[string]string{
+	liteLLMNames = map[string]string{ //nolint:gosec // these tokens are LLM tokens, not credentials
 		"cached_tokens": "litellm.cached", "cache_read_input_tokens": "litellm.cached",
 		"cache_creation_input_tokens": "litellm.written", "reasoning_tokens": "litellm.reasoning",
 	}

@@ -29,7 +29,7 @@ func springSums(steps []*Step) {
 		}
 	}
 	for _, all := range siblings {
-		slices.SortFunc(all, func(a, b *Step) int { return int(min(max(int64(a.start-b.start), -1), 1)) }) //nolint:gosec // the difference is small
+		slices.SortFunc(all, func(a, b *Step) int { return int(min(max(int64(a.start-b.start), -1), 1)) })
 		var call *Step
 		tools := false
 		for _, s := range all {

@@ -150,7 +150,7 @@ func TestEveryAttribute(t *testing.T) {
 		}
 	}
 	for f, list := range names {
-		if slices.Contains([]field{user, language, entity, graphNode, total, audioInput, audioOutput, response}, field(f)) { //nolint:gosec // they are few
+		if slices.Contains([]field{user, language, entity, graphNode, total, audioInput, audioOutput, response}, field(f)) {
 			continue // they fill no field of their own
 		}
 		for _, name := range list {

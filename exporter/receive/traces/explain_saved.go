@@ -44,7 +44,7 @@ func asRequest(saved []byte) ([]byte, error) {
 	for {
 		t, err := d.ReadToken()
 		if err != nil {
-			return saved, nil //nolint:nilerr // whoever reads it says what is wrong
+			return saved, nil
 		}
 		if t.Kind() != '"' {
 			continue

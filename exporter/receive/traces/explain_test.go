@@ -27,7 +27,7 @@ func TestEveryFate(t *testing.T) {
 		{{"f/10", 0, 9, is{"gen_ai.operation.name": "invoke_agent", "gen_ai.agent.name": "clerk", "gen_ai.usage.input_tokens": 7}}},
 	} {
 		request := Pack(r.spans(is{"service.name": "shop"}, reports...))
-		saved = append(binary.BigEndian.AppendUint32(saved, uint32(len(request))), request...) //nolint:gosec // it is small
+		saved = append(binary.BigEndian.AppendUint32(saved, uint32(len(request))), request...)
 	}
 	require.True(t, IsTraces(saved))
 	fates, events := map[string]string{}, []string{}

@@ -56,7 +56,7 @@ func (s *Span) pack() (b []byte) {
 	b = text(b, 2, span)
 	b = text(b, 4, parent)
 	b = text(b, 5, s.name)
-	b = varint(b, 6, uint64(s.role)) //nolint:gosec // it is not negative
+	b = varint(b, 6, uint64(s.role))
 	b = fixed64(b, 7, s.start)
 	b = fixed64(b, 8, s.end)
 	b = packAttributes(b, 9, s.is)
@@ -68,7 +68,7 @@ func (s *Span) pack() (b []byte) {
 		b = message(b, 13, text(text(nil, 1, of), 2, span))
 	}
 	if s.status != 0 {
-		b = message(b, 15, varint(nil, 3, uint64(s.status))) //nolint:gosec // it is not negative
+		b = message(b, 15, varint(nil, 3, uint64(s.status)))
 	}
 	if s.remote {
 		b = protowire.AppendFixed32(protowire.AppendTag(b, 16, protowire.Fixed32Type), isRemote)
@@ -94,9 +94,9 @@ func packAttributes(b []byte, n protowire.Number, is attributes) []byte {
 		case isText:
 			v = protowire.AppendString(protowire.AppendTag(nil, 1, protowire.BytesType), a.text)
 		case isBool:
-			v = protowire.AppendVarint(protowire.AppendTag(nil, 2, protowire.VarintType), uint64(a.whole)) //nolint:gosec // it is 0 or 1
+			v = protowire.AppendVarint(protowire.AppendTag(nil, 2, protowire.VarintType), uint64(a.whole))
 		case isWhole:
-			v = protowire.AppendVarint(protowire.AppendTag(nil, 3, protowire.VarintType), uint64(a.whole)) //nolint:gosec // so protobuf writes it
+			v = protowire.AppendVarint(protowire.AppendTag(nil, 3, protowire.VarintType), uint64(a.whole))
 		case isNumber:
 			v = protowire.AppendFixed64(protowire.AppendTag(nil, 4, protowire.Fixed64Type), math.Float64bits(a.number))
 		}

@@ -97,7 +97,7 @@ func (w *wire) span(scope string, from *Process) *Span {
 		case 5:
 			s.name = w.text()
 		case 6:
-			s.role = trace.Span_SpanKind(w.varint()) //nolint:gosec // an unknown kind is none
+			s.role = trace.Span_SpanKind(w.varint())
 		case 7:
 			s.start = w.fixed64()
 		case 8:
@@ -132,7 +132,7 @@ func (w *wire) span(scope string, from *Process) *Span {
 			s.status = 0
 			w.message(func(n protowire.Number) {
 				if n == 3 {
-					s.status = trace.Status_StatusCode(w.varint()) //nolint:gosec // others mean nothing
+					s.status = trace.Status_StatusCode(w.varint())
 				}
 			})
 		case 16:
@@ -203,9 +203,9 @@ func (w *wire) value(a *attribute) {
 		case 1:
 			a.text, a.kind = w.text(), isText
 		case 2:
-			a.whole, a.kind = int64(min(w.varint(), 1)), isBool //nolint:gosec // it is at most 1
+			a.whole, a.kind = int64(min(w.varint(), 1)), isBool
 		case 3:
-			a.whole, a.kind = int64(w.varint()), isWhole //nolint:gosec // so protobuf writes it
+			a.whole, a.kind = int64(w.varint()), isWhole
 		case 4:
 			a.number, a.kind = math.Float64frombits(w.fixed64()), isNumber
 		}
@@ -261,7 +261,7 @@ func (w *wire) text() string { return strings.ToValidUTF8(string(w.raw()), "\uFF
 // raw returns a field of bytes, or the beginning of a long one. It holds until the next read.
 func (w *wire) raw() []byte {
 	size := w.size()
-	short := int(min(size, maxText)) //nolint:gosec // it is at most that
+	short := int(min(size, maxText))
 	if !w.need(short) {
 		return nil
 	}
@@ -333,14 +333,14 @@ func (w *wire) number() (n uint64) {
 	return 0
 }
 
-func (w *wire) position() uint64 { return w.skipped + uint64(w.at) } //nolint:gosec // it is not negative
+func (w *wire) position() uint64 { return w.skipped + uint64(w.at) }
 
 // left returns how many bytes the message still has that is read.
 func (w *wire) left() uint64 { return w.end - w.position() }
 
 // need reports whether the message has so many more bytes, of which the buffer then holds as many as it can.
 func (w *wire) need(n int) bool {
-	if w.err == nil && uint64(n) > w.left() { //nolint:gosec // it is not negative
+	if w.err == nil && uint64(n) > w.left() {
 		w.err = errWire
 	}
 	if w.err == nil && !w.more(n) {
@@ -354,7 +354,7 @@ func (w *wire) more(n int) bool {
 	if w.full-w.at >= n {
 		return true
 	}
-	w.skipped += uint64(w.at) //nolint:gosec // it is not negative
+	w.skipped += uint64(w.at)
 	w.full, w.at = copy(w.buffer, w.buffer[w.at:w.full]), 0
 	for idle := 0; w.full < n; {
 		some, err := w.in.Read(w.buffer[w.full:])
@@ -378,12 +378,12 @@ func (w *wire) discard(n uint64) {
 		w.fail(errWire)
 	}
 	for n > 0 && w.err == nil {
-		some := int(min(n, uint64(len(w.buffer)))) //nolint:gosec // it is at most that
+		some := int(min(n, uint64(len(w.buffer))))
 		if !w.need(some) {
 			return
 		}
 		w.at += some
-		n -= uint64(some) //nolint:gosec // it is not negative
+		n -= uint64(some)
 	}
 }
 

@@ -194,10 +194,10 @@ func (s *Step) duration() time.Duration {
 	if s.end < s.start || s.start == 0 {
 		return 0
 	}
-	return time.Duration(min(s.end-s.start, math.MaxInt64)) //nolint:gosec // it is at most that
+	return time.Duration(min(s.end-s.start, math.MaxInt64))
 }
 
-func (s *Step) middle() uint64 { return s.start + uint64(s.duration())/2 } //nolint:gosec // it is not negative
+func (s *Step) middle() uint64 { return s.start + uint64(s.duration())/2 }
 
 // Service returns the assistant of a span.
 func (s *Step) Service() string { return s.bot }

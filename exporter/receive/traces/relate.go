@@ -100,11 +100,11 @@ func (r *Relations) relate(steps []*Step, from *Delivery) {
 
 // calledBefore reports whether the tokens of an agent are of calls that came before the first request.
 func (r *Relations) calledBefore(s *Step) bool {
-	if r.Called == nil || s.start >= uint64(r.Began.UnixNano()) { //nolint:gosec // it is long after 1970
+	if r.Called == nil || s.start >= uint64(r.Began.UnixNano()) {
 		return false
 	}
 	of, _, _ := strings.Cut(s.id, "/")
-	return r.Called(of, time.Unix(0, int64(s.end))) //nolint:gosec // any time will do
+	return r.Called(of, time.Unix(0, int64(s.end)))
 }
 
 // maxDepth is how many steps may lie in each other; what is deeper begins anew. Each may ask all those around it what it lacks.

@@ -171,7 +171,7 @@ func match(inner, outer []*Step) {
 			heap.Pop(&open)
 		}
 		if len(open) > 0 {
-			s.hasTwin(heap.Pop(&open).(*Step)) //nolint:errcheck,forcetypeassert // it holds nothing else
+			s.hasTwin(heap.Pop(&open).(*Step)) //nolint:errcheck // it holds nothing else
 		}
 	}
 }
@@ -190,7 +190,7 @@ type byEnd []*Step
 func (h byEnd) Len() int           { return len(h) }
 func (h byEnd) Less(i, j int) bool { return h[i].end < h[j].end }
 func (h byEnd) Swap(i, j int)      { h[i], h[j] = h[j], h[i] }
-func (h *byEnd) Push(s any)        { *h = append(*h, s.(*Step)) } //nolint:errcheck,forcetypeassert // see above
+func (h *byEnd) Push(s any)        { *h = append(*h, s.(*Step)) } //nolint:errcheck // see above
 func (h *byEnd) Pop() any {
 	last := (*h)[len(*h)-1]
 	*h = (*h)[:len(*h)-1]

@@ -116,7 +116,7 @@ func TestEqualCalls(t *testing.T) {
 	for _, n := range []uint64{50, 10_000} {
 		r := requests{}
 		r.send(shop, equalCalls(n)...)
-		require.Len(t, r.events, int(n)) //nolint:gosec // it is small
+		require.Len(t, r.events, int(n))
 	}
 	r := requests{}
 	for i := range uint64(50) {

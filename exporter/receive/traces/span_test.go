@@ -62,7 +62,7 @@ func (r report) proto() (*trace.Span, string) {
 			of, id, _ := strings.Cut(v.(string), "/")
 			s.Links = append(s.Links, &trace.Span_Link{TraceId: fmt.Appendf(nil, "%-16s", of), SpanId: []byte(id)})
 		case "answer began": // in milliseconds after the span
-			at := s.StartTimeUnixNano + uint64(v.(int))*1e6 //nolint:gosec // it is small
+			at := s.StartTimeUnixNano + uint64(v.(int))*1e6
 			s.Events = append(s.Events, &trace.Span_Event{Name: firstWords[0], TimeUnixNano: at}, &trace.Span_Event{Name: firstWords[0], TimeUnixNano: 2 * at})
 		case "exception": // that did not end the span
 			s.Events = append(s.Events, &trace.Span_Event{Name: exceptionEvent, Attributes: keyValues(is{"exception.type": v})})

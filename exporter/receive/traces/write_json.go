@@ -67,7 +67,7 @@ func (d *data) event(id, source, kind string, at uint64) []byte {
 	w.text("source", source)
 	w.text("specversion", "1.0")
 	if at != 0 {
-		w.text("time", time.Unix(0, int64(at)).UTC().Format(time.RFC3339Nano)) //nolint:gosec // the decoder checks it
+		w.text("time", time.Unix(0, int64(at)).UTC().Format(time.RFC3339Nano))
 	}
 	w.text("type", kind)
 	w.close()

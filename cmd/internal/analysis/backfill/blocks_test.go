@@ -122,7 +122,7 @@ func TestBlocksAreWrittenOnce(t *testing.T) {
 			require.Greater(t, m.MaxTime, when*1000) // which Prometheus leaves out
 			floats += len(values)
 		}
-		require.EqualValues(t, []int{floats, natives, floats + natives}, []int{int(m.Stats.NumFloatSamples), int(m.Stats.NumHistogramSamples), int(m.Stats.NumSamples)}) //nolint:gosec // small
+		require.EqualValues(t, []int{floats, natives, floats + natives}, []int{int(m.Stats.NumFloatSamples), int(m.Stats.NumHistogramSamples), int(m.Stats.NumSamples)})
 		merged.Compaction.Sources = append(merged.Compaction.Sources, m.ULID)
 		require.NoError(t, os.RemoveAll(path))
 	}

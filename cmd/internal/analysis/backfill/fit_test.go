@@ -164,7 +164,7 @@ func TestFit(t *testing.T) {
 	}
 	text := string(txtar.Format(&txtar.Archive{Comment: a.Comment, Files: append(a.Files[:1:1], have...)}))
 	if *update {
-		require.NoError(t, os.WriteFile(file, []byte(text), 0o644)) //nolint:gosec // no secret
+		require.NoError(t, os.WriteFile(file, []byte(text), 0o644))
 		return
 	}
 	require.Equal(t, string(txtar.Format(a)), text)

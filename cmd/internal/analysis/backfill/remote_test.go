@@ -49,7 +49,7 @@ func TestOpenMetrics(t *testing.T) {
 	done, all := h.Progress()
 	require.Equal(t, all, done)
 	if *update {
-		require.NoError(t, os.WriteFile(file, []byte(have), 0o644)) //nolint:gosec // no secret
+		require.NoError(t, os.WriteFile(file, []byte(have), 0o644))
 	}
 	want, err := os.ReadFile(file)
 	require.NoError(t, err)

@@ -152,7 +152,7 @@ func (b *inBlock) close() {
 	}
 	for i, s := range b.series {
 		require.NoError(b, data.WriteChunks(s.chunks...))
-		require.NoError(b, to.AddSeries(storage.SeriesRef(i+1), s.labels, s.chunks...)) //nolint:gosec // small
+		require.NoError(b, to.AddSeries(storage.SeriesRef(i+1), s.labels, s.chunks...))
 	}
 	require.NoError(b, errors.Join(data.Close(), to.Close()))
 	text, err := json.Marshal(m)

@@ -185,7 +185,7 @@ func (r *Reader) Number(t Thing) uint32 {
 	}
 	n, known := r.number[t]
 	if !known {
-		n = uint32(len(r.Things)) //nolint:gosec // names are few
+		n = uint32(len(r.Things))
 		t.Name, t.Error = strings.Clone(t.Name), strings.Clone(t.Error)
 		r.Things = append(r.Things, t)
 		r.number[t] = n

@@ -47,8 +47,8 @@ var numbers = [...]struct {
 	{"failed_tool_calls", 1, func(f *session.Fact) int64 { return one(f.Kind == event.ToolCalled && f.Error != "") }},
 	{"model_calls", 1, func(f *session.Fact) int64 { return one(f.Kind == event.LLMCalled) }},
 	{"failed_model_calls", 1, func(f *session.Fact) int64 { return one(f.Kind == event.LLMCalled && f.Error != "") }},
-	{"input_tokens", 1, func(f *session.Fact) int64 { return int64(f.Tokens.Input) }},   //nolint:gosec // at most 2^53
-	{"output_tokens", 1, func(f *session.Fact) int64 { return int64(f.Tokens.Output) }}, //nolint:gosec // the same
+	{"input_tokens", 1, func(f *session.Fact) int64 { return int64(f.Tokens.Input) }},
+	{"output_tokens", 1, func(f *session.Fact) int64 { return int64(f.Tokens.Output) }},
 }
 
 func one(yes bool) int64 {
@@ -81,7 +81,7 @@ func (r *Rows) count(f *session.Fact, add func(what int, by int64)) {
 		r.currencies = append(r.currencies, strings.Clone(f.Currency))
 	}
 	if i >= 0 {
-		add(len(numbers)+i, int64(f.Cost)) //nolint:gosec // at most 1e18
+		add(len(numbers)+i, int64(f.Cost))
 	}
 }
 

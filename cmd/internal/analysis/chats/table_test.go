@@ -67,7 +67,7 @@ func TestTables(t *testing.T) {
 	have.Files = append(have.Files, last)
 	slices.SortFunc(have.Files[1:], func(a, b txtar.File) int { return strings.Compare(a.Name, b.Name) })
 	if *update {
-		require.NoError(t, os.WriteFile(file, txtar.Format(have), 0o644)) //nolint:gosec // no secret
+		require.NoError(t, os.WriteFile(file, txtar.Format(have), 0o644))
 		return
 	}
 	require.Equal(t, string(txtar.Format(a)), string(txtar.Format(have)))

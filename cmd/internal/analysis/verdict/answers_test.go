@@ -62,7 +62,7 @@ func TestMargin(t *testing.T) {
 	s := &Sides{}
 	for side, contained := range []int{180, 160} {
 		for i := range 200 {
-			r := &chats.Row{Begun: chats.Begun{Person: uint64(i + 1)}, End: session.Chat{Started: true, Outcome: session.Contained}} //nolint:gosec // small
+			r := &chats.Row{Begun: chats.Begun{Person: uint64(i + 1)}, End: session.Chat{Started: true, Outcome: session.Contained}}
 			if i >= contained {
 				r.End.Outcome = session.Abandoned
 			}
@@ -107,7 +107,7 @@ func TestAnswers(t *testing.T) {
 		}
 	}
 	if *update {
-		require.NoError(t, os.WriteFile("testdata/answers.txt", []byte(text.String()), 0o644)) //nolint:gosec // no secret
+		require.NoError(t, os.WriteFile("testdata/answers.txt", []byte(text.String()), 0o644))
 	}
 	want, err := os.ReadFile("testdata/answers.txt")
 	require.NoError(t, err)

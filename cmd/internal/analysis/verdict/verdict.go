@@ -136,7 +136,7 @@ func (s *Sides) change(kpi int) (c Change, drawn, spread float64) {
 		people := map[unit]moments{}
 		for i, in := range list {
 			if v := in.values[kpi]; !math.IsNaN(v) {
-				u := unit{cmp.Or(in.person, uint64(i)), in.kind} //nolint:gosec // who is unknown is somebody else each time
+				u := unit{cmp.Or(in.person, uint64(i)), in.kind}
 				people[u] = moments{n: people[u].n + 1, sum: people[u].sum + v}
 			}
 		}

@@ -31,7 +31,7 @@ func runs(all uint64) uint64 {
 }
 
 func newWorld(seed uint64) *world {
-	w := &world{Rand: rand.New(rand.NewPCG(seed, 7))} //nolint:gosec // to be drawn again
+	w := &world{Rand: rand.New(rand.NewPCG(seed, 7))}
 	base := 0.5 + 1.5*w.Float64()
 	for i := range w.hard {
 		w.hard[i], w.common[i] = base+0.7*w.NormFloat64(), 0.2+w.Float64()
@@ -56,7 +56,7 @@ func (w *world) day(s *Sides, side, n int, common [6]float64, lost float64) {
 		person := 1 + w.IntN(w.people)
 		own := 0.5 * math.Sin(float64(person)) // some never get what they want
 		r := &chats.Row{
-			Begun: chats.Begun{Person: uint64(person)}, End: session.Chat{Started: true, Outcome: session.Contained}, //nolint:gosec // small
+			Begun: chats.Begun{Person: uint64(person)}, End: session.Chat{Started: true, Outcome: session.Contained},
 		}
 		r.Names[chats.Channel], r.Names[chats.Language] = []string{"web", "whatsapp"}[w.IntN(2)], []string{"de", "en", "fr"}[w.IntN(3)]
 		r.Names[chats.Topic] = strconv.Itoa(t)

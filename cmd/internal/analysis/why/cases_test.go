@@ -41,7 +41,7 @@ func TestCases(t *testing.T) {
 		have.Files = append(have.Files, txtar.File{Name: questions[i].names[0] + ": " + questions[i].String(), Data: []byte(text.String())})
 	}
 	if *update {
-		require.NoError(t, os.WriteFile(file, txtar.Format(have), 0o644)) //nolint:gosec // no secret
+		require.NoError(t, os.WriteFile(file, txtar.Format(have), 0o644))
 		return
 	}
 	require.Equal(t, string(txtar.Format(a)), string(txtar.Format(have)))
@@ -74,7 +74,7 @@ func TestCompare(t *testing.T) {
 				with = thing
 			}
 			seen[with]++
-			person, chat := uint64(1+id/5), id //nolint:gosec // small
+			person, chat := uint64(1+id/5), id
 			if with == 3 {
 				person, chat = 0, id-id%2
 			}
@@ -116,7 +116,7 @@ func TestError(t *testing.T) {
 	const old = 1000
 	var cases []sampled
 	for i := range old + 200 {
-		in := sampled{&chats.Chat{Person: uint64(i + 1)}, int64(i) * int64(time.Minute), i%25 == 0, nil} //nolint:gosec // small
+		in := sampled{&chats.Chat{Person: uint64(i + 1)}, int64(i) * int64(time.Minute), i%25 == 0, nil}
 		if i%20 < 8 {
 			in.with = []uint32{1}
 		}
@@ -137,9 +137,9 @@ func TestPair(t *testing.T) {
 	const old = 2000
 	var cases []sampled
 	for i := range old + 400 {
-		channel, model := uint32(1+i%2), uint32(3+i/2%2) //nolint:gosec // small
+		channel, model := uint32(1+i%2), uint32(3+i/2%2)
 		broken := i >= old && channel == 2 && model == 4
-		cases = append(cases, sampled{&chats.Chat{Person: uint64(i + 1)}, int64(i) * int64(time.Minute), broken || i%21 == 0, []uint32{channel, model}}) //nolint:gosec // small
+		cases = append(cases, sampled{&chats.Chat{Person: uint64(i + 1)}, int64(i) * int64(time.Minute), broken || i%21 == 0, []uint32{channel, model}})
 	}
 	answer := newSample(cases, things).compare(time.Time{}, time.Time{})
 	require.Equal(t, [][]string{{"model b", "channel sms"}}, [][]string{answer.Causes[0].Things})

@@ -262,7 +262,7 @@ func (s *sample) best(from int, keep func(*sampled) bool) candidate {
 		}
 		tried++
 		if sure := excess(clearly, now[n], before[n], allNow, allBefore); sure > 0 {
-			singles = append(singles, candidate{[]uint32{uint32(n)}, sure}) //nolint:gosec // names are few
+			singles = append(singles, candidate{[]uint32{uint32(n)}, sure})
 		}
 	}
 	slices.SortFunc(singles, func(a, b candidate) int { return cmp.Compare(b.sure, a.sure) })
@@ -291,7 +291,7 @@ func (s *sample) best(from int, keep func(*sampled) bool) candidate {
 				sure = min(sure, excess(clearly, pair[n], pairBefore[n], both, bothBefore), excess(clearly, pair[n], pairBefore[n], now[n], before[n]))
 			}
 			if sure > best.sure+need {
-				best, need = candidate{[]uint32{c.with[0], uint32(n)}, sure}, 1 //nolint:gosec // names are few
+				best, need = candidate{[]uint32{c.with[0], uint32(n)}, sure}, 1
 			}
 		}
 	}
@@ -310,7 +310,7 @@ func (s *sample) best(from int, keep func(*sampled) bool) candidate {
 func (s *sample) likewise(with []uint32, now, before []tally, allNow tally) []uint32 {
 	list := slices.Clone(with)
 	for i, t := range s.things {
-		n := uint32(i) //nolint:gosec // names are few
+		n := uint32(i)
 		if len(with) == 1 && n != with[0] && now[n] == now[with[0]] && before[n] == before[with[0]] ||
 			with == nil && s.calls && t.Aspect >= chats.Provider && t.Aspect <= chats.Tool && now[n] == allNow {
 			list = append(list, n)

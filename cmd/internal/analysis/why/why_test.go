@@ -160,7 +160,7 @@ func TestCauses(t *testing.T) {
 			}
 		}
 		for name, f := range faults {
-			dice := rand.New(rand.NewPCG(seed, uint64(len(name)))) //nolint:gosec // to be drawn again
+			dice := rand.New(rand.NewPCG(seed, uint64(len(name))))
 			from := len(events)*6/10 + dice.IntN(len(events)*3/10)
 			share := 0.2 + 0.8*dice.Float64()
 			if f.about == "BotHandoverFell" { // few ask at all
@@ -203,7 +203,7 @@ func TestCauses(t *testing.T) {
 	slices.Sort(answers)
 	have := strings.Join(answers, "\n") + "\n"
 	if *update {
-		require.NoError(t, os.WriteFile("testdata/answers.txt", []byte(have), 0o644)) //nolint:gosec // no secret
+		require.NoError(t, os.WriteFile("testdata/answers.txt", []byte(have), 0o644))
 	}
 	want, err := os.ReadFile("testdata/answers.txt")
 	require.NoError(t, err)
