@@ -16,7 +16,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// fromJSON reads OTLP's JSON, in which ids are hexadecimal: protojson takes them for base64.
+// fromJSON decodes OTLP JSON. It corrects the IDs, which are hexadecimal but which protojson
+// decodes as base64.
 func fromJSON(b *testing.B, text []byte) *trace.TracesData {
 	data := &trace.TracesData{}
 	require.NoError(b, protojson.UnmarshalOptions{DiscardUnknown: true}.Unmarshal(text, data))
@@ -34,7 +35,8 @@ func fromJSON(b *testing.B, text []byte) *trace.TracesData {
 	return data
 }
 
-// BenchmarkTranslate reads what several instrumentations sent, and makes events of it.
+// BenchmarkTranslate measures decoding and translating the recorded requests of several
+// instrumentations.
 func BenchmarkTranslate(b *testing.B) {
 	requests := map[bool][][]byte{}
 	for _, r := range recordings(b) {
@@ -53,14 +55,14 @@ func BenchmarkTranslate(b *testing.B) {
 			events := 0
 			translator := Translator{Keep: func(*Step, *event.Event, []byte) { events++ }}
 			for b.Loop() {
-				earlier := &Relations{}
+				dedup := &Relations{}
 				for _, request := range requests[inJSON] {
 					var spans []*Span
 					require.NoError(b, Spans(bytes.NewReader(request), inJSON, func(s *Span) error {
 						spans = append(spans, s)
 						return nil
 					}))
-					translator.Translate(spans, earlier, NewDelivery())
+					translator.Translate(spans, dedup, NewDelivery())
 				}
 			}
 			require.NotZero(b, events)

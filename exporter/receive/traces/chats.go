@@ -10,217 +10,227 @@ import (
 )
 
 const (
-	// settling is how long the spans of a turn may come after its outermost one, as they do from other processes, or where a
-	// Collector sends in parallel.
-	settling = 5 * time.Second
-	// patience is how long a span waits for the one around it: that of a turn comes when it ends.
-	patience = 10 * time.Minute
-	// longest is how long it waits if more of the trace keeps coming, as of one that holds a whole session. Receivers that begin read
-	// what came in twice that time.
-	longest = 30 * time.Minute
-	// maxWaiting is how many spans may wait for the rest of their turn. Beyond it, those that are due first are counted as they are.
-	maxWaiting = 200_000
+	// gracePeriod is how long a turn waits for more spans after its root span has arrived. Spans
+	// arrive late if they come from other processes or if a Collector sends requests in parallel.
+	gracePeriod = 5 * time.Second
+	// parentTimeout is how long a span waits for its missing parent. It is long because a turn's
+	// root span is sent only when the turn ends.
+	parentTimeout = 10 * time.Minute
+	// maxParentWait limits the wait for a parent while new spans of the trace keep arriving, as
+	// they do if one trace covers a whole session. On startup, a receiver replays twice this much
+	// history.
+	maxParentWait = 30 * time.Minute
+	// maxPendingSpans limits the number of spans that wait for the rest of their turn. Above the
+	// limit, the spans with the earliest deadlines are counted without waiting.
+	maxPendingSpans = 200_000
 )
 
-// Chats keeps spans until they are whole: a turn of a conversation is its outermost span, and that comes last. Time is that of what
-// is taken, so that whoever takes the same spans finds the same turns.
+// Chats assembles spans into conversation turns. A turn is represented by its root span, which
+// arrives last, so Chats buffers spans until their turn is complete.
+//
+// Chats uses the timestamps passed to [Chats.Add] and never reads a clock, so all receivers that
+// read the same spans find the same turns.
 type Chats struct {
-	now    int64 // Unix nanoseconds
-	traces map[string]*tree
-	due    schedule                 // what counts then
-	waits  int                      // spans that do not count yet
-	recent map[conversation][]*turn // by which two instrumentations are found that report the same
-	votes  []vote                   // whose turn is not known yet
+	now          int64 // Unix nanoseconds
+	traces       map[string]*traceTree
+	deadlines    deadlineHeap             // deadlines of the traces that have uncounted spans
+	pendingSpans int                      // number of spans that are not counted yet
+	recentTurns  map[conversation][]*turn // used to detect two instrumentations that report the same turn
+	pendingVotes []vote                   // votes whose turn is not known yet
 
 	retention
 }
 
-// conversation is known to one assistant.
+// conversation identifies a conversation. Its ID is unique only within one bot.
 type conversation struct{ bot, id string }
 
-// tree holds the spans of a trace.
-type tree struct {
-	id      string
-	nodes   map[string]*node
-	tops    []*node             // around which no span is known, and that are not counted
-	waiting map[string][]*node  // tops by the parent that they lack
-	sockets map[string]struct{} // spans that end with a connection
-	news    int64
-	next    int64 // when something is due; 0 for nothing
+// traceTree holds the spans of one trace.
+type traceTree struct {
+	id         string
+	nodes      map[string]*node
+	roots      []*node             // uncounted spans whose parent is unknown or already counted
+	orphans    map[string][]*node  // roots, indexed by the ID of their missing parent
+	sockets    map[string]struct{} // IDs of WebSocket spans, which end only when the connection closes
+	lastSpanAt int64
+	deadline   int64 // earliest time at which a root is due, or 0 if there are no roots
 
 	queue     *list.List // the queue of retention that holds the trace; nil while it has uncounted spans
 	element   *list.Element
 	countedAt int64 // when its last span was counted
 
 	voice        bool
-	conversation string // of agents that talk, whose turns do not say it
+	conversation string // used for voice agents, whose turn spans have no conversation ID
 	user         string
 	turns        []*turn
 }
 
-// node is a span in a tree.
+// node is a span in a traceTree.
 type node struct {
-	*Step    // nil once it is counted
-	id       string
-	parent   *node
-	above    *node // a span around it, often the outermost: see top
-	children []*node
-	came     int64
-	since    int64                  // when the first of it and those within it came
-	turn     *turn                  // to which it belongs; nil for none
-	within   *turn                  // the first that is known within it, or its own
-	request  *node                  // the server's span around it
-	turns    map[conversation]*turn // in a server's span, those of its request
-	done     bool
+	*Step          // nil after the span has been counted
+	id             string
+	parent         *node
+	ancestor       *node // some ancestor, usually the root; a shortcut for the method root
+	children       []*node
+	arrivedAt      int64
+	firstArrivalAt int64                  // earliest arrival time of the span and its descendants
+	turn           *turn                  // the turn that the span belongs to, or nil
+	firstTurn      *turn                  // the span's own turn, or else the first turn among its descendants
+	request        *node                  // the enclosing HTTP server span, if any
+	turns          map[conversation]*turn // in an HTTP server span, the turns that the request handled
+	counted        bool
 }
 
-// NewChats returns one that knows no spans.
+// NewChats returns an empty Chats.
 func NewChats() *Chats {
-	return &Chats{traces: map[string]*tree{}, recent: map[conversation][]*turn{}, retention: retention{limit: maxTraces}}
+	return &Chats{traces: map[string]*traceTree{}, recentTurns: map[conversation][]*turn{}, retention: retention{limit: maxTraces}}
 }
 
-// Take adds spans that were stored at a time, in Unix nanoseconds.
+// Add adds spans that NATS stored at the given time, in Unix nanoseconds.
 func (c *Chats) Take(spans []*Span, path Path, at int64) {
 	c.now = max(c.now, at)
-	touched := map[*tree]struct{}{}
+	touched := map[*traceTree]struct{}{}
 	for _, span := range spans {
 		s := &Step{}
-		s.recognise(span, path)
+		s.recognize(span, path)
 		id, _, _ := strings.Cut(s.id, "/")
 		t := c.traces[id]
 		if t == nil {
-			t = &tree{id: id, nodes: map[string]*node{}, waiting: map[string][]*node{}}
+			t = &traceTree{id: id, nodes: map[string]*node{}, orphans: map[string][]*node{}}
 			c.traces[id] = t
 		}
 		if t.add(s, c.now) {
 			t.dequeue()
-			c.waits++
+			c.pendingSpans++
 			touched[t] = struct{}{}
 		}
 	}
 	for t := range touched {
-		c.plan(t)
+		c.schedule(t)
 	}
 }
 
-// add puts a span in its place, and reports whether it is new.
-func (t *tree) add(s *Step, now int64) bool {
+// add inserts a span into the tree. It returns false if the span is a duplicate.
+func (t *traceTree) add(s *Step, now int64) bool {
 	if t.nodes[s.id] != nil {
 		return false
 	}
-	n := &node{Step: s, id: s.id, came: now, since: now}
-	t.nodes[s.id], t.news = n, now
-	t.voice = t.voice || s.talks()
+	n := &node{Step: s, id: s.id, arrivedAt: now, firstArrivalAt: now}
+	t.nodes[s.id], t.lastSpanAt = n, now
+	t.voice = t.voice || s.isVoiceAgent()
 	t.conversation, t.user = cmp.Or(t.conversation, s.text(chat)), cmp.Or(t.user, s.text(user))
-	if strings.HasPrefix(s.is.text("asgi.event.type"), "websocket.") {
+	if strings.HasPrefix(s.attrs.text("asgi.event.type"), "websocket.") {
 		if t.sockets == nil {
 			t.sockets = map[string]struct{}{}
 		}
 		t.sockets[s.parent] = struct{}{}
 	}
-	for _, child := range t.waiting[s.id] {
-		child.parent, child.above = n, n
-		n.children, n.since = append(n.children, child), min(n.since, child.since)
+	for _, child := range t.orphans[s.id] {
+		child.parent, child.ancestor = n, n
+		n.children, n.firstArrivalAt = append(n.children, child), min(n.firstArrivalAt, child.firstArrivalAt)
 	}
 	if len(n.children) > 0 {
-		t.tops = slices.DeleteFunc(t.tops, func(o *node) bool { return o.parent == n })
+		t.roots = slices.DeleteFunc(t.roots, func(o *node) bool { return o.parent == n })
 	}
-	delete(t.waiting, s.id)
-	if parent := t.nodes[s.parent]; parent != nil && parent.top() != n { // a trace may name a span as its own ancestor
-		n.parent, n.above = parent, parent
+	delete(t.orphans, s.id)
+	if parent := t.nodes[s.parent]; parent != nil && parent.root() != n { // malformed traces can contain cycles
+		n.parent, n.ancestor = parent, parent
 	}
 	if n.parent != nil {
 		n.parent.children = append(n.parent.children, n)
 	}
-	if n.parent == nil || n.parent.done {
-		t.tops = append(t.tops, n)
+	if n.parent == nil || n.parent.counted {
+		t.roots = append(t.roots, n)
 	}
 	if n.parent == nil && s.parent != "" {
-		t.waiting[s.parent] = append(t.waiting[s.parent], n)
+		t.orphans[s.parent] = append(t.orphans[s.parent], n)
 	}
 	return true
 }
 
-// top returns the outermost span that is known around one, and remembers the way: spans may lie deep in each other.
-func (n *node) top() *node {
+// root returns the outermost known ancestor of n. It compresses the path, because spans can be
+// deeply nested.
+func (n *node) root() *node {
 	top := n
-	for top.above != nil {
-		top = top.above
+	for top.ancestor != nil {
+		top = top.ancestor
 	}
 	for n != top {
-		n, n.above = n.above, top
+		n, n.ancestor = n.ancestor, top
 	}
 	return top
 }
 
-// isSure reports whether nothing more is to come around a span that is the outermost so far.
-func (t *tree) isSure(n *node) bool {
+// isFinalRoot reports whether there is no need to wait for a parent of the root span n.
+func (t *traceTree) isFinalRoot(n *node) bool {
 	_, socket := t.sockets[n.Span.parent]
 	switch {
-	case n.parent != nil, n.Span.parent == "", n.remote, n.serves(), socket:
+	case n.parent != nil, n.Span.parent == "", n.remote, n.hasRemoteParent(), socket:
 		return true
 	case t.voice:
 		return n.isVoiceTurn() && t.conversation != ""
 	}
-	return n.is.flag(langfuseRoot)
+	return n.attrs.flag(langfuseRoot)
 }
 
-// dueAt returns when a span that is the outermost so far counts as it is.
-func (t *tree) dueAt(n *node) int64 {
-	if t.isSure(n) {
-		return n.came + int64(settling)
+// dueAt returns the time at which the root span n is counted, whether or not its parent has
+// arrived.
+func (t *traceTree) dueAt(n *node) int64 {
+	if t.isFinalRoot(n) {
+		return n.arrivedAt + int64(gracePeriod)
 	}
-	return max(n.came, min(t.news+int64(patience), n.since+int64(longest)))
+	return max(n.arrivedAt, min(t.lastSpanAt+int64(parentTimeout), n.firstArrivalAt+int64(maxParentWait)))
 }
 
-// plan finds out when something of a trace is due.
-func (c *Chats) plan(t *tree) {
-	t.next = 0
-	for _, n := range t.tops {
-		if at := t.dueAt(n); t.next == 0 || at < t.next {
-			t.next = at
+// schedule computes the next deadline of a trace and adds it to the heap.
+func (c *Chats) schedule(t *traceTree) {
+	t.deadline = 0
+	for _, n := range t.roots {
+		if at := t.dueAt(n); t.deadline == 0 || at < t.deadline {
+			t.deadline = at
 		}
 	}
-	if t.next != 0 {
-		heap.Push(&c.due, appointment{t.next, t})
+	if t.deadline != 0 {
+		heap.Push(&c.deadlines, deadline{t.deadline, t})
 	}
 }
 
-// Due returns when something counts that has come, whether more comes or not; false where there is nothing.
+// NextDeadline returns the earliest time at which buffered spans or votes are counted even if
+// nothing else arrives. It returns false if nothing is buffered.
 func (c *Chats) Due() (at int64, ok bool) {
-	for len(c.due) > 0 && !c.due[0].holds() {
-		heap.Pop(&c.due)
+	for len(c.deadlines) > 0 && !c.deadlines[0].isCurrent() {
+		heap.Pop(&c.deadlines)
 	}
-	if len(c.due) > 0 {
-		at, ok = c.due[0].at, true
+	if len(c.deadlines) > 0 {
+		at, ok = c.deadlines[0].at, true
 	}
-	if len(c.votes) > 0 {
-		if late := c.votes[0].came + int64(patience); !ok || late < at {
+	if len(c.pendingVotes) > 0 {
+		if late := c.pendingVotes[0].arrivedAt + int64(parentTimeout); !ok || late < at {
 			at, ok = late, true
 		}
 	}
 	return at, ok
 }
 
-// appointment is when something of a trace is due.
-type appointment struct {
-	at int64
-	of *tree
+// deadline is a time at which some spans of a trace are due.
+type deadline struct {
+	at    int64
+	trace *traceTree
 }
 
-// holds reports whether it was not planned anew.
-func (a appointment) holds() bool { return a.of.next == a.at }
+// isCurrent reports whether the trace still has this deadline. Rescheduling leaves outdated entries
+// in the heap.
+func (a deadline) isCurrent() bool { return a.trace.deadline == a.at }
 
-// schedule is a heap.
-type schedule []appointment
+// deadlineHeap implements heap.Interface, with the earliest deadline first.
+type deadlineHeap []deadline
 
-func (h schedule) Len() int { return len(h) }
-func (h schedule) Less(i, j int) bool {
-	return h[i].at < h[j].at || h[i].at == h[j].at && h[i].of.id < h[j].of.id
+func (h deadlineHeap) Len() int { return len(h) }
+func (h deadlineHeap) Less(i, j int) bool {
+	return h[i].at < h[j].at || h[i].at == h[j].at && h[i].trace.id < h[j].trace.id
 }
-func (h schedule) Swap(i, j int) { h[i], h[j] = h[j], h[i] }
-func (h *schedule) Push(a any)   { *h = append(*h, a.(appointment)) } //nolint:errcheck // it holds nothing else
-func (h *schedule) Pop() any {
+func (h deadlineHeap) Swap(i, j int) { h[i], h[j] = h[j], h[i] }
+func (h *deadlineHeap) Push(a any)   { *h = append(*h, a.(deadline)) } //nolint:errcheck // the heap holds no other type
+func (h *deadlineHeap) Pop() any {
 	last := (*h)[len(*h)-1]
 	*h = (*h)[:len(*h)-1]
 	return last

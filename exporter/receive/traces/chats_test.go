@@ -16,10 +16,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
 )
 
-// recording holds conversations whose truth is known.
+// recording holds the requests of recorded conversations and the metric values that they must
+// produce.
 type recording struct {
 	name     string
 	Expected map[string]float64
@@ -27,7 +29,7 @@ type recording struct {
 }
 
 type recorded struct {
-	After float64 // seconds
+	After float64 // seconds since the previous request
 	Path  string
 	Body  json.RawMessage
 }
@@ -47,17 +49,18 @@ func recordings(t testing.TB) (all []recording) {
 	return all
 }
 
-// replay has chats counted from requests that are stored at the times that they say, until some time after the last one.
+// replay feeds requests to a Chats at their recorded times, advances the clock by after, and
+// returns the resulting metric values.
 func replay(t testing.TB, requests []recorded, after time.Duration) map[string]float64 {
 	t.Helper()
-	counts, _ := replayed(t, requests, after)
+	counts, _ := replayWithEvents(t, requests, after)
 	return counts
 }
 
-// replayed also returns the events as lines, each once.
-func replayed(t testing.TB, requests []recorded, after time.Duration) (counts map[string]float64, lines []string) {
+// replayWithEvents is like replay, but also returns the deduplicated events, one line each.
+func replayWithEvents(t testing.TB, requests []recorded, after time.Duration) (counts map[string]float64, lines []string) {
 	t.Helper()
-	c, earlier, human := NewChats(), &Relations{}, AsksForHuman(HumanTools)
+	c, dedup, human := NewChats(), &Relations{}, AsksForHuman(HumanTools)
 	counts = map[string]float64{}
 	chats, users, ids := map[string]bool{}, map[string]bool{}, map[string]bool{}
 	translator := Translator{
@@ -66,7 +69,7 @@ func replayed(t testing.TB, requests []recorded, after time.Duration) (counts ma
 				return
 			}
 			ids[e.ID] = true
-			lines = append(lines, line(payload))
+			lines = append(lines, formatEvent(payload))
 			switch e.Kind {
 			case event.MessageUser:
 				chats[e.Chat], users[e.User] = true, true
@@ -92,7 +95,7 @@ func replayed(t testing.TB, requests []recorded, after time.Duration) (counts ma
 			if !ok || at > end {
 				return
 			}
-			translator.TranslateWhole(c.Whole(at, human), earlier)
+			translator.TranslateWhole(c.Whole(at, human), dedup)
 		}
 	}
 	for _, r := range requests {
@@ -119,16 +122,22 @@ func replayed(t testing.TB, requests []recorded, after time.Duration) (counts ma
 		c.Take(spans, Path{}, now)
 	}
 	until(now + int64(after))
-	for days := range int64(3) { // of all that, nothing remains
-		c.Whole(now+(1+days)*int64(remembered+late), human)
+	for days := range int64(3) { // let all retention periods expire
+		c.Whole(now+(1+days)*int64(voteWindow+lateSpanWindow), human)
 	}
-	require.Zero(t, len(c.traces)+len(c.recent)+len(c.votes)+len(c.due)+c.recentTraces.Len()+c.finishedTraces.Len()+c.waits)
+	require.Empty(t, c.traces)
+	require.Empty(t, c.recentTurns)
+	require.Empty(t, c.pendingVotes)
+	require.Empty(t, c.deadlines)
+	require.Zero(t, c.recentTraces.Len())
+	require.Zero(t, c.finishedTraces.Len())
+	require.Zero(t, c.pendingSpans)
 	counts["bot_chats_started_total"], counts["bot_users_new_total"] = float64(len(chats)), float64(len(users))
 	return counts, lines
 }
 
-// alone sends each span in a request of its own, in any order within seconds.
-func alone(requests []recorded) (all []recorded) {
+// oneSpanPerRequest splits each request into single spans and shuffles them.
+func oneSpanPerRequest(requests []recorded) (all []recorded) {
 	random := rand.New(rand.NewPCG(1, 2))
 	for _, r := range requests {
 		var list []string
@@ -157,10 +166,10 @@ func alone(requests []recorded) (all []recorded) {
 
 const packedPath = "packed"
 
-// Whatever way the spans of conversations come, their chats count right, a moment after the last one, and events say the same of them.
-func TestRecordings(t *testing.T) {
+// The timing, order, batching and repetition of requests must not change the counts or the events.
+func TestRecordedConversationsAreCountedInAnyDeliveryOrder(t *testing.T) {
 	const path = "testdata/chats.txtar"
-	right, got := wholeEvents(t, path), map[string][]string{}
+	want, got := readGoldenEvents(t, path), map[string][]string{}
 	for _, r := range recordings(t) {
 		for mode, change := range map[string]func([]recorded) []recorded{
 			"as sent": func(r []recorded) []recorded { return r },
@@ -183,25 +192,25 @@ func TestRecordings(t *testing.T) {
 				return all
 			},
 			"backwards":       func(r []recorded) []recorded { slices.Reverse(r); return r },
-			"each span alone": alone,
+			"each span alone": oneSpanPerRequest,
 		} {
 			t.Run(r.name+"/"+mode, func(t *testing.T) {
-				after := 2 * settling
-				if r.name == "orphans" { // whose spans wait for others that never come
-					after += patience
+				after := 2 * gracePeriod
+				if r.name == "orphans" { // these spans wait for parents that never arrive
+					after += parentTimeout
 				}
-				counts, events := replayed(t, change(slices.Clone(r.Requests)), after)
+				counts, events := replayWithEvents(t, change(slices.Clone(r.Requests)), after)
 				for _, name := range slices.Sorted(maps.Keys(r.Expected)) {
 					if counts[name] != r.Expected[name] {
-						t.Errorf("%s is %v, right is %v", name, counts[name], r.Expected[name])
+						t.Errorf("%s is %v, want %v", name, counts[name], r.Expected[name])
 					}
 				}
 				switch mode {
 				case "as sent":
 					got[r.name] = events
-				case "backwards": // a turn may be told before all that it did has come
+				case "backwards": // a turn may be finalized before all its spans have arrived
 				default:
-					require.Equal(t, slices.Sorted(slices.Values(right[r.name])), slices.Sorted(slices.Values(events)))
+					require.Equal(t, slices.Sorted(slices.Values(want[r.name])), slices.Sorted(slices.Values(events)))
 				}
 			})
 		}
@@ -209,12 +218,14 @@ func TestRecordings(t *testing.T) {
 	requireEvents(t, path, got)
 }
 
-// Spans in each other, side by side, and turns of a long session take no more time than as many alone, whichever come first.
-func TestLargeTrace(t *testing.T) {
+// Processing time must stay linear for deep traces, wide traces and long sessions, whether the root
+// span arrives first or last.
+func TestLargeTracesTakeLinearTime(t *testing.T) {
+	testutil.Slow(t)
 	const n = 50_000
 	for name, c := range map[string]struct {
 		parent func(i int) int
-		first  string // conversation of the outermost span
+		first  string // conversation ID of the root span
 		turns  int
 	}{
 		"deep":    {func(i int) int { return i - 1 }, "c", 1},
@@ -224,13 +235,13 @@ func TestLargeTrace(t *testing.T) {
 		for _, outerFirst := range []bool{true, false} {
 			t.Run(fmt.Sprint(name, " ", outerFirst), func(t *testing.T) {
 				defer watchdog.Watch("a large trace")()
-				from := newProcess(nil)
+				from := newResource(nil)
 				var spans []*Span
 				for i := range n {
-					s := &Span{id: fmt.Sprint("t/", i), parent: fmt.Sprint("t/", c.parent(i)), name: "chat", start: uint64(i) + 1, end: uint64(i) + 2, from: from}
-					s.is.add("gen_ai.operation.name", "chat")
+					s := &Span{id: fmt.Sprint("t/", i), parent: fmt.Sprint("t/", c.parent(i)), name: "chat", start: uint64(i) + 1, end: uint64(i) + 2, resource: from}
+					s.attrs.add("gen_ai.operation.name", "chat")
 					if i > 0 || c.first != "" {
-						s.is.add("gen_ai.conversation.id", "c")
+						s.attrs.add("gen_ai.conversation.id", "c")
 					}
 					spans = append(spans, s)
 				}

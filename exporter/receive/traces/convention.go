@@ -6,64 +6,74 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// convention says which attribute of a span tells what was done in it, and which ones hold the rest.
+// convention describes how a family of instrumentations names its span attributes.
 type convention struct {
-	attribute string
-	does      map[string]work    // by the attribute's value
-	names     map[field][]string // the first that a span has counts
-	// unpack reads attributes that hold JSON, by their names, and adds what it finds in place of them.
+	attribute  string              // the attribute that identifies the span's activity
+	activities map[string]activity // maps the values of that attribute to activities
+	names      map[field][]string  // attribute names for each field, in order of precedence
+	// unpack maps the names of attributes that contain JSON to functions that extract plain
+	// attributes from it. The extracted attributes replace the original.
 	unpack map[string]func(json string, found *attributes)
-	// refine adds what the rest of a span tells, once the attribute has told what was done; nil for most.
+	// refine, if not nil, adjusts a step after its activity has been identified.
 	refine func(*Step)
 }
 
-// conventions are asked in this order. LangSmith is the first, as it gives templates and searches the operations of models.
+// conventions lists the conventions in order of precedence. LangSmith comes first because it also
+// sets gen_ai.operation.name, and labels prompt templates and retrievers as LLM calls there.
 var conventions = []convention{langSmith, genAI, genAITools, vercel, openLLMetry, traceloop, openInference, langfuse, genkit, springAI,
 	liteLLM, llamaIndex, haystack, logfire}
 
-// spotters recognise what no single attribute tells.
-var spotters = []func(*Step){logfireStream, llamaIndexStep, haystackStep}
+// detectors recognize activities that no single attribute identifies.
+var detectors = []func(*Step){detectLogfireStream, detectLlamaIndex, detectHaystack}
 
-// work is what was done in a span that matters here.
-type work struct {
-	kind      event.Kind
-	operation event.Operation // of a model
-	agent     event.AgentKind
-	title     string // of the tool or agent where the span has no attribute with its name
-	spanNamed bool   // the span's own name has it
-	sum       bool   // the tokens of an agent are those of calls that have spans of their own
-	known     bool   // else it is the next convention's turn
-	guessed   bool   // no convention says so, but a model and tokens do
+// activity is the LLM call, tool call or agent run that a span represents.
+type activity struct {
+	kind         event.Kind
+	operation    event.Operation // set for LLM calls
+	agent        event.AgentKind
+	defaultName  string // name of the tool or agent if no attribute provides it
+	spanNamed    bool   // the span's name contains the name of the tool or agent
+	sumsChildren bool   // the agent's token counts are the sum of LLM calls that have their own spans
+	known        bool   // if false, the next convention is tried
+	guessed      bool   // no convention matched, but the span has a model and token counts
 }
 
-func calls(o event.Operation) work { return work{kind: event.LLMCalled, operation: o, known: true} }
-func uses(tool string) work        { return work{kind: event.ToolCalled, title: tool, known: true} }
-func runs(k event.AgentKind) work  { return work{kind: event.AgentFinished, agent: k, known: true} }
+func llmCall(o event.Operation) activity {
+	return activity{kind: event.LLMCalled, operation: o, known: true}
+}
+func toolCall(tool string) activity {
+	return activity{kind: event.ToolCalled, defaultName: tool, known: true}
+}
+func agentRun(k event.AgentKind) activity {
+	return activity{kind: event.AgentFinished, agent: k, known: true}
+}
 
-// named is for tools and agents that give their names to spans.
-func named(w work) work {
+// namedBySpan marks a tool call or agent run whose name can be taken from the span's name.
+func namedBySpan(w activity) activity {
 	w.spanNamed = true
 	return w
 }
 
-// nothing is what has no event, whatever else a span says of itself.
-var nothing = work{known: true}
+// ignored is the activity of spans that produce no event, regardless of their other attributes.
+var ignored = activity{known: true}
 
-// ids returns the names that people give to ids of their own, as session_id and sessionId.
-func ids(prefix string, of ...string) (names []string) {
+// idAttributes returns both common spellings of user-defined ID attributes, such as session_id and
+// sessionId.
+func idAttributes(prefix string, of ...string) (names []string) {
 	for _, word := range of {
 		names = append(names, prefix+word+"_id", prefix+word+"Id")
 	}
 	return names
 }
 
+// field is a piece of information that different conventions store under different attribute names.
 type field uint8
 
 const (
 	chat field = iota
 	provider
-	model    // as asked for
-	answered // the model that answered, which has another name with each dated version
+	model         // the requested model
+	responseModel // the model that responded, whose name changes with each dated version
 	input
 	output
 	cacheRead
@@ -75,21 +85,21 @@ const (
 	tool
 	agentID
 	agentName
-	graphNode // of a graph of agents
-	entity    // the tool or agent that a span is for
-	failure
+	graphNode // node in a graph of agents
+	entity    // the tool or agent that the span represents
+	errorType
 	environment
-	total      // of all tokens
-	audioInput // part of the others
+	total      // total number of tokens
+	audioInput // audio tokens are included in input and output
 	audioOutput
-	response // id of an answer
-	user     // who asked
-	language // of the user
+	responseID // ID of the LLM response
+	user
+	language // the user's language
 	numFields
 )
 
-// names are those of all conventions, by field.
-var names = func() (all [numFields][]string) {
+// attributeNames lists the attribute names of all conventions for each field.
+var attributeNames = func() (all [numFields][]string) {
 	for _, c := range conventions {
 		for f, list := range c.names {
 			all[f] = append(all[f], list...)
@@ -98,14 +108,15 @@ var names = func() (all [numFields][]string) {
 	return all
 }()
 
-// keptAttribute is one that somebody reads.
+// keptAttribute is an attribute that some convention uses.
 type keptAttribute struct {
 	name   string
-	unpack func(string, *attributes) // nil for most
+	unpack func(string, *attributes) // nil unless the value contains further attributes
 }
 
-// kept are the attributes that somebody reads, by name. Others, such as prompts, are not kept.
-var kept = func() map[string]*keptAttribute {
+// keptAttributes indexes the attributes that this package uses. All others, such as prompts, are
+// discarded while decoding.
+var keptAttributes = func() map[string]*keptAttribute {
 	all := map[string]*keptAttribute{}
 	keep := func(names ...string) {
 		for _, name := range names {
@@ -117,10 +128,10 @@ var kept = func() map[string]*keptAttribute {
 	keep("logfire.feedback.name", "duration", "haystack.component.name", "langfuse.observation.completion_start_time")
 	keep("bot.id", "bot.channel", "bot.chats", "exception.type", "event.name")
 	keep("http.request.method", "http.method", "method", "http.response.status_code", "http.status_code", "asgi.event.type")
-	keep(bothTurn, "lk.e2e_latency", "turn.user_bot_latency_seconds", langfuseRoot) // of turns
+	keep(turnNumber, "lk.e2e_latency", "turn.user_bot_latency_seconds", langfuseRoot) // used to find turns
 	keep("ai.usage.inputTokenDetails.noCacheTokens", "ai.usage.inputTokenDetails.cacheReadTokens")
-	keep(identity...)
-	keep(slices.Concat(names[:]...)...)
+	keep(identityAttributes...)
+	keep(slices.Concat(attributeNames[:]...)...)
 	for _, c := range conventions {
 		keep(c.attribute)
 		for name, unpack := range c.unpack {

@@ -6,37 +6,38 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// genAI are the conventions of OpenTelemetry, in their versions since 1.28: github.com/open-telemetry/semantic-conventions-genai.
-// None of them has a cost: these are the names that LiteLLM, Pydantic AI and others gave it.
+// genAI covers OpenTelemetry's GenAI semantic conventions since version 1.28:
+// github.com/open-telemetry/semantic-conventions-genai. They define no cost attribute, so the names
+// for cost are those that LiteLLM, Pydantic AI and others use.
 var genAI = convention{
 	attribute: "gen_ai.operation.name",
-	does: map[string]work{
-		"chat":               calls(event.OperationChat),
-		"text_completion":    calls(event.OperationTextCompletion),
-		"generate_content":   calls(event.OperationGenerateContent),
-		"embeddings":         calls(event.OperationEmbeddings),
-		"rerank":             calls(event.OperationOther),
-		"execute_tool":       named(uses("execute_tool")),
-		"retrieval":          uses("retrieval"),
-		"vector_db_retrieve": uses("retrieval"), // OpenLLMetry, for LangChain
-		"search_memory":      uses("search_memory"),
-		"invoke_agent":       named(runs(event.KindAgent)),
-		"invoke_workflow":    named(runs(event.KindWorkflow)),
-		"create_agent":       nothing,
-		"fetch_response":     nothing, // it asks no model
+	activities: map[string]activity{
+		"chat":               llmCall(event.OperationChat),
+		"text_completion":    llmCall(event.OperationTextCompletion),
+		"generate_content":   llmCall(event.OperationGenerateContent),
+		"embeddings":         llmCall(event.OperationEmbeddings),
+		"rerank":             llmCall(event.OperationOther),
+		"execute_tool":       namedBySpan(toolCall("execute_tool")),
+		"retrieval":          toolCall("retrieval"),
+		"vector_db_retrieve": toolCall("retrieval"), // OpenLLMetry, for LangChain
+		"search_memory":      toolCall("search_memory"),
+		"invoke_agent":       namedBySpan(agentRun(event.KindAgent)),
+		"invoke_workflow":    namedBySpan(agentRun(event.KindWorkflow)),
+		"create_agent":       ignored,
+		"fetch_response":     ignored, // does not call a model
 	},
 	names: map[field][]string{
-		chat:        {"gen_ai.conversation.id", "conversation.id"}, // the second one is Pipecat's
-		user:        {"user.id", "enduser.id", "lk.pii.participant_identity", "lk.participant_identity"},
-		language:    {"bot.language", "user.language"},
-		provider:    {"gen_ai.provider.name", "gen_ai.system"},
-		model:       {"gen_ai.request.model"},
-		answered:    {"gen_ai.response.model"},
-		input:       {"gen_ai.usage.input_tokens", "gen_ai.usage.prompt_tokens", "input_tokens"}, // the last one is LangChain4j's
-		output:      {"gen_ai.usage.output_tokens", "gen_ai.usage.completion_tokens", "output_tokens"},
-		total:       {"gen_ai.usage.total_tokens", "llm.usage.total_tokens"},
-		audioInput:  {"gen_ai.usage.audio.input_tokens"},
-		audioOutput: {"gen_ai.usage.audio.output_tokens"},
+		chat:          {"gen_ai.conversation.id", "conversation.id"}, // Pipecat uses conversation.id
+		user:          {"user.id", "enduser.id", "lk.pii.participant_identity", "lk.participant_identity"},
+		language:      {"bot.language", "user.language"},
+		provider:      {"gen_ai.provider.name", "gen_ai.system"},
+		model:         {"gen_ai.request.model"},
+		responseModel: {"gen_ai.response.model"},
+		input:         {"gen_ai.usage.input_tokens", "gen_ai.usage.prompt_tokens", "input_tokens"}, // LangChain4j uses input_tokens
+		output:        {"gen_ai.usage.output_tokens", "gen_ai.usage.completion_tokens", "output_tokens"},
+		total:         {"gen_ai.usage.total_tokens", "llm.usage.total_tokens"},
+		audioInput:    {"gen_ai.usage.audio.input_tokens"},
+		audioOutput:   {"gen_ai.usage.audio.output_tokens"},
 		cacheRead: {"gen_ai.usage.cache_read.input_tokens", "gen_ai.usage.cache_read_input_tokens",
 			"gen_ai.usage.details.cache_read_tokens"},
 		cacheWrite: {"gen_ai.usage.cache_write.input_tokens", "gen_ai.usage.cache_write_input_tokens",
@@ -48,20 +49,23 @@ var genAI = convention{
 		tool:             {"gen_ai.tool.name", "gen_ai.data_source.id"},
 		agentID:          {"gen_ai.agent.id"},
 		agentName:        {"gen_ai.agent.name", "gen_ai.workflow.name"},
-		response:         {"gen_ai.response.id"},
-		failure:          {"error.type"},
+		responseID:       {"gen_ai.response.id"},
+		errorType:        {"error.type"},
 		environment:      {"deployment.environment.name", "deployment.environment"},
 	},
-	refine: func(s *Step) { // the name of a span begins with the operation; another one is free text, such as what a user typed
-		s.spanNamed = s.spanNamed && strings.HasPrefix(s.name, s.is.text("gen_ai.operation.name"))
+	refine: func(s *Step) {
+		// Conforming span names start with the operation. Any other name is free text and could be user input.
+		s.spanNamed = s.spanNamed && strings.HasPrefix(s.name, s.attrs.text("gen_ai.operation.name"))
 	},
 }
 
-// genAITools are tools of which no operation is named, as by TanStack AI: this attribute is theirs alone.
+// genAITools recognizes tool spans that lack an operation name, such as those of TanStack AI. Only
+// tool spans have gen_ai.tool.type.
 var genAITools = convention{
-	attribute: "gen_ai.tool.type",
-	does:      map[string]work{"function": uses("function"), "extension": uses("extension"), "datastore": uses("datastore")},
+	attribute:  "gen_ai.tool.type",
+	activities: map[string]activity{"function": toolCall("function"), "extension": toolCall("extension"), "datastore": toolCall("datastore")},
 }
 
-// mergedTools is what Google's ADK calls a span that sums up the tools of one answer, beside a span for each.
+// mergedTools is the name of a span in which Google's ADK summarizes all tool calls of one
+// response. Each call also has its own span.
 const mergedTools = "(merged tools)"

@@ -7,19 +7,19 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// genkit are the names of Google's Genkit: github.com/genkit-ai/genkit.
+// genkit covers Google's Genkit: github.com/genkit-ai/genkit.
 var genkit = convention{
 	attribute: "genkit:metadata:subtype",
-	does: map[string]work{
-		"model":            calls(event.OperationChat),
-		"background-model": calls(event.OperationChat),
-		"embedder":         calls(event.OperationEmbeddings),
-		"reranker":         calls(event.OperationOther),
-		"tool":             uses("tool"),
-		"tool.v2":          uses("tool"),
-		"retriever":        uses("retrieval"),
-		"agent":            runs(event.KindAgent),
-		"flow":             runs(event.KindWorkflow),
+	activities: map[string]activity{
+		"model":            llmCall(event.OperationChat),
+		"background-model": llmCall(event.OperationChat),
+		"embedder":         llmCall(event.OperationEmbeddings),
+		"reranker":         llmCall(event.OperationOther),
+		"tool":             toolCall("tool"),
+		"tool.v2":          toolCall("tool"),
+		"retriever":        toolCall("retrieval"),
+		"agent":            agentRun(event.KindAgent),
+		"flow":             agentRun(event.KindWorkflow),
 	},
 	names: map[field][]string{
 		chat:      {"genkit:sessionId", "genkit:metadata:agent:sessionId"},
@@ -34,7 +34,7 @@ var genkit = convention{
 	unpack: map[string]func(string, *attributes){"genkit:name": genkitName, "genkit:output": genkitUsage},
 }
 
-// genkitName finds the provider in the name of a model, such as googleai/gemini-3-pro.
+// genkitName splits a name such as googleai/gemini-3-pro into provider and model.
 func genkitName(name string, found *attributes) {
 	found.add("genkit:name", name)
 	provider, model, ok := strings.Cut(name, "/")
@@ -46,13 +46,13 @@ func genkitName(name string, found *attributes) {
 	found.add("genkit.model", model)
 }
 
-// genkitUsage finds the tokens in what a model answered.
+// genkitUsage extracts the token counts from a model's response.
 func genkitUsage(answer string, found *attributes) {
 	var u struct{ InputTokens, OutputTokens, TotalTokens, ThoughtsTokens, CachedContentTokens float64 }
 	if json.Unmarshal(member(answer, "usage"), &u) != nil || u.InputTokens+u.OutputTokens == 0 {
 		return
 	}
-	if u.TotalTokens == u.InputTokens+u.OutputTokens+u.ThoughtsTokens { // Gemini reports them apart
+	if u.TotalTokens == u.InputTokens+u.OutputTokens+u.ThoughtsTokens { // Gemini excludes reasoning tokens from the output
 		u.OutputTokens += u.ThoughtsTokens
 	}
 	found.add("genkit.usage.input", u.InputTokens)

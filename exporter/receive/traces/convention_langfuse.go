@@ -10,65 +10,68 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// langfuse are the names of Langfuse's SDKs: github.com/langfuse/langfuse-js.
+// langfuse covers the Langfuse SDKs: github.com/langfuse/langfuse-js.
 var langfuse = convention{
 	attribute: "langfuse.observation.type",
-	does: map[string]work{
-		"generation": calls(event.OperationChat),
-		"embedding":  calls(event.OperationEmbeddings),
-		"tool":       named(uses("tool")),
-		"retriever":  uses("retrieval"),
-		"agent":      named(runs(event.KindAgent)),
-		"evaluator":  nothing,
-		"guardrail":  nothing,
+	activities: map[string]activity{
+		"generation": llmCall(event.OperationChat),
+		"embedding":  llmCall(event.OperationEmbeddings),
+		"tool":       namedBySpan(toolCall("tool")),
+		"retriever":  toolCall("retrieval"),
+		"agent":      namedBySpan(agentRun(event.KindAgent)),
+		"evaluator":  ignored,
+		"guardrail":  ignored,
 	},
 	names: map[field][]string{
-		chat:        {"session.id", "langfuse.session.id"},
-		answered:    {"langfuse.observation.model.name"},
-		input:       {"langfuse.usage.input"},
-		output:      {"langfuse.usage.output"},
-		cacheRead:   {"langfuse.usage.cacheRead"},
-		cacheWrite:  {"langfuse.usage.cacheWrite"},
-		reasoning:   {"langfuse.usage.reasoning"},
-		cost:        {"langfuse.cost"},
-		provider:    {"langfuse.provider"},
-		failure:     {"langfuse.error"},
-		environment: {"langfuse.environment"},
+		chat:          {"session.id", "langfuse.session.id"},
+		responseModel: {"langfuse.observation.model.name"},
+		input:         {"langfuse.usage.input"},
+		output:        {"langfuse.usage.output"},
+		cacheRead:     {"langfuse.usage.cacheRead"},
+		cacheWrite:    {"langfuse.usage.cacheWrite"},
+		reasoning:     {"langfuse.usage.reasoning"},
+		cost:          {"langfuse.cost"},
+		provider:      {"langfuse.provider"},
+		errorType:     {"langfuse.error"},
+		environment:   {"langfuse.environment"},
 	},
 	unpack: map[string]func(string, *attributes){
 		"langfuse.observation.usage_details": langfuseUsage,
 		"langfuse.observation.cost_details":  langfuseCost,
 		"langfuse.observation.level":         langfuseError,
 	},
-	refine: langfuseAPI,
+	refine: refineLangfuse,
 }
 
-// langfuseRoot is true on the outermost span that Langfuse sends: it keeps those of servers around it back.
+// langfuseRoot is true on the outermost span that Langfuse exports. Langfuse does not export the
+// server spans that enclose it.
 const langfuseRoot = "langfuse.internal.is_app_root"
 
-// langfuseAPI reads when an answer began, and the names that calls of OpenAI's SDK have, such as AzureOpenAI.embeddings.
-func langfuseAPI(s *Step) {
-	began, err := time.Parse(`"`+time.RFC3339Nano+`"`, s.is.text("langfuse.observation.completion_start_time"))
+// refineLangfuse derives the time to first chunk. For calls through OpenAI's SDK, it also derives
+// the provider and operation from span names such as AzureOpenAI.embeddings.
+func refineLangfuse(s *Step) {
+	began, err := time.Parse(`"`+time.RFC3339Nano+`"`, s.attrs.text("langfuse.observation.completion_start_time"))
 	if at := began.UnixNano(); err == nil && at > int64(s.start) {
-		s.is.add(genAI.names[firstChunk][0], float64(at-int64(s.start))/1e9)
+		s.attrs.add(genAI.names[firstChunk][0], float64(at-int64(s.start))/1e9)
 	}
 	if sdk, api, ok := strings.Cut(s.name, "."); ok && s.kind == event.LLMCalled && strings.HasSuffix(sdk, "OpenAI") {
-		s.is.add("langfuse.provider", sdk)
+		s.attrs.add("langfuse.provider", sdk)
 		if api == "embeddings" {
 			s.operation = event.OperationEmbeddings
 		}
 	}
 }
 
-// langfuseError knows an error by the level alone: the status of such a span is good.
+// langfuseError detects errors from the observation level, because Langfuse leaves the span status
+// OK.
 func langfuseError(level string, found *attributes) {
 	if level == "ERROR" {
 		found.add("langfuse.error", otherError)
 	}
 }
 
-// langfuseUsage adds up tokens. Langfuse takes those of the cache out of the input, and those of reasoning out of the output,
-// under the names of each provider.
+// langfuseUsage computes total input and output tokens. Langfuse reports cached tokens separately
+// from the input and reasoning tokens separately from the output, under provider-specific names.
 func langfuseUsage(details string, found *attributes) {
 	sums := map[string]float64{}
 	add := func(name string, n float64) { sums[name] += n }
@@ -90,7 +93,8 @@ func langfuseUsage(details string, found *attributes) {
 			add("input", n)
 		}
 	}
-	// objects say which of the others are so
+	// Some SDKs report cached and reasoning tokens only in nested objects. Those tokens are already
+	// included in the totals.
 	for _, name := range [...][2]string{{"cacheRead", "cached_tokens"}, {"reasoning", "reasoning_tokens"}} {
 		if _, has := sums[name[0]]; !has {
 			for _, of := range []string{"prompt_tokens_details", "input_tokens_details", "completion_tokens_details", "output_tokens_details"} {
@@ -114,15 +118,16 @@ func langfuseCost(details string, found *attributes) {
 		}
 		sum += n
 	}
-	if sum > 0 { // else the call failed, or its model has no price
+	if sum > 0 { // a zero cost means that the call failed or the model has no price
 		found.add("langfuse.cost", sum)
 	}
 }
 
-// numbersIn returns the numbers of a JSON object. Some SDKs add objects to them, which say the same again.
+// numbersIn returns the numeric members of a JSON object. It skips nested objects, in which some
+// SDKs repeat the same figures.
 func numbersIn(object string) map[string]float64 {
 	var all map[string]any
-	_ = json.Unmarshal([]byte(object), &all) // what is no object has none
+	_ = json.Unmarshal([]byte(object), &all) // invalid JSON yields no numbers
 	numbers := map[string]float64{}
 	for name, v := range all {
 		if n, ok := v.(float64); ok {

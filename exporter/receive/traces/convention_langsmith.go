@@ -6,20 +6,21 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// langSmith are the names of LangSmith's SDKs beside those of genAI: github.com/langchain-ai/langsmith-sdk. It says of templates
-// that they are chats, and of searches that they are embeddings.
+// langSmith covers the attributes that the LangSmith SDKs add to the GenAI conventions:
+// github.com/langchain-ai/langsmith-sdk. Their gen_ai.operation.name is misleading: it is "chat"
+// for prompt templates and "embeddings" for retrievers.
 var langSmith = convention{
 	attribute: "langsmith.span.kind",
-	does: map[string]work{
-		"llm":       calls(event.OperationChat),
-		"embedding": calls(event.OperationEmbeddings),
-		"tool":      named(uses("tool")),
-		"retriever": uses("retrieval"),
-		"prompt":    nothing,
+	activities: map[string]activity{
+		"llm":       llmCall(event.OperationChat),
+		"embedding": llmCall(event.OperationEmbeddings),
+		"tool":      namedBySpan(toolCall("tool")),
+		"retriever": toolCall("retrieval"),
+		"prompt":    ignored,
 	},
 	names: map[field][]string{
-		chat:      ids("langsmith.metadata.", "session", "thread", "conversation", "chat"),
-		user:      ids("langsmith.metadata.", "user"),
+		chat:      idAttributes("langsmith.metadata.", "session", "thread", "conversation", "chat"),
+		user:      idAttributes("langsmith.metadata.", "user"),
 		tool:      {"langsmith.trace.name"},
 		agentName: {"langsmith.metadata.lc_agent_name"},
 		cacheRead: {"langsmith.cache_read"}, cacheWrite: {"langsmith.cache_creation"}, reasoning: {"langsmith.reasoning"},
@@ -28,12 +29,13 @@ var langSmith = convention{
 		"gen_ai.usage.input_token_details": langSmithTokens, "gen_ai.usage.output_token_details": langSmithTokens,
 		"langsmith.metadata.usage_metadata": langSmithUsage,
 	},
-	refine: func(s *Step) { // the status is good after an error, too
-		s.wrong = cmp.Or(s.wrong, s.exception)
+	refine: func(s *Step) { // LangSmith leaves the span status OK after an error
+		s.errorName = cmp.Or(s.errorName, s.exception)
 	},
 }
 
-// langSmithUsage reads where the SDK for Python has the same details.
+// langSmithUsage extracts token details from the usage_metadata attribute, which the Python SDK
+// uses.
 func langSmithUsage(usage string, found *attributes) {
 	langSmithTokens(string(member(usage, "input_token_details")), found)
 	langSmithTokens(string(member(usage, "output_token_details")), found)

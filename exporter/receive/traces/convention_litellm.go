@@ -5,7 +5,8 @@ import (
 	"strconv"
 )
 
-// liteLLM has the details of tokens in an object as Python prints it: github.com/BerriAI/litellm. The rest is genAI's.
+// liteLLM extracts token details from the Python dict that LiteLLM prints into an attribute:
+// github.com/BerriAI/litellm. LiteLLM otherwise follows the GenAI conventions.
 var liteLLM = convention{
 	attribute: "litellm.call_type",
 	names: map[field][]string{

@@ -6,38 +6,40 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// logfire has names of its own for streamed answers and for votes beside those of genAI: github.com/pydantic/logfire.
+// logfire covers the attributes that Logfire adds to the GenAI conventions for streamed responses
+// and user feedback: github.com/pydantic/logfire.
 var logfire = convention{attribute: "logfire.span_type"}
 
-// logfireFeedback is the instrumentation by which Logfire's users report votes: an attribute has the name of the other one that holds
-// the vote.
+// logfireFeedback is the instrumentation scope of Logfire's user feedback. In these spans,
+// logfire.feedback.name contains the name of the attribute that holds the feedback value.
 const logfireFeedback = "logfire.feedback"
 
-func logfireVote(is attributes) []evaluation {
-	name := is.text("logfire.feedback.name")
-	a := is.get(name)
+func logfireVote(attrs attributes) []evaluation {
+	name := attrs.text("logfire.feedback.name")
+	a := attrs.get(name)
 	if name == "" || a == nil {
 		return nil
 	}
 	e := evaluation{name: FitName(name), byUser: true}
-	if e.value, e.valued = is.number(name); !e.valued {
+	if e.value, e.hasValue = attrs.number(name); !e.hasValue {
 		if e.label = FitName(a.text); a.kind == isBool {
-			e.value, e.valued = float64(a.whole), true
+			e.value, e.hasValue = float64(a.integer), true
 		}
 	}
-	e.inRange()
+	e.normalize()
 	return []evaluation{e}
 }
 
-// logfireStream reads how Logfire reports a streamed answer: by a span that ends when the stream begins, and one without a length when it
-// has ended, which says how long it took.
-func logfireStream(s *Step) {
+// detectLogfireStream handles streamed responses, which Logfire reports as two spans. The first
+// span ends when the stream starts and is ignored. The second has zero length, is sent when the
+// stream ends, and has the duration in an attribute.
+func detectLogfireStream(s *Step) {
 	if !strings.HasPrefix(s.scope, "logfire.") || s.kind != event.LLMCalled {
 		return
 	}
-	if took, ok := s.is.number("duration"); ok && s.is.text("logfire.span_type") == "log" {
+	if took, ok := s.attrs.number("duration"); ok && s.attrs.text("logfire.span_type") == "log" {
 		s.start = s.end - min(s.end, uint64(max(0, took)*1e9))
-	} else if !s.hasTokens() && s.wrong == "" && s.text(response) == "" {
-		s.work = nothing
+	} else if !s.hasTokens() && s.errorName == "" && s.text(responseID) == "" {
+		s.activity = ignored
 	}
 }

@@ -7,75 +7,78 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// openInference are the conventions of Arize: github.com/Arize-ai/openinference.
+// openInference covers Arize's OpenInference conventions: github.com/Arize-ai/openinference.
 var openInference = convention{
 	attribute: "openinference.span.kind",
-	does: map[string]work{
-		"LLM":       calls(event.OperationChat),
-		"EMBEDDING": calls(event.OperationEmbeddings),
-		"RERANKER":  calls(event.OperationOther),
-		"TOOL":      named(uses("tool")),
-		"RETRIEVER": uses("retrieval"),
-		"AGENT":     named(runs(event.KindAgent)),
-		"PROMPT":    nothing,
-		"GUARDRAIL": nothing,
-		"EVALUATOR": nothing,
+	activities: map[string]activity{
+		"LLM":       llmCall(event.OperationChat),
+		"EMBEDDING": llmCall(event.OperationEmbeddings),
+		"RERANKER":  llmCall(event.OperationOther),
+		"TOOL":      namedBySpan(toolCall("tool")),
+		"RETRIEVER": toolCall("retrieval"),
+		"AGENT":     namedBySpan(agentRun(event.KindAgent)),
+		"PROMPT":    ignored,
+		"GUARDRAIL": ignored,
+		"EVALUATOR": ignored,
 	},
 	names: map[field][]string{
-		chat:       {"session.id"},
-		user:       {"metadata.user_id"},
-		provider:   {"llm.provider", "llm.system"},
-		model:      {"openinference.model", "llm.request.model_name"},
-		answered:   {"openinference.answered", "llm.model_name", "embedding.model_name", "reranker.model_name"},
-		input:      {"llm.token_count.prompt"},
-		output:     {"llm.token_count.completion"},
-		cacheRead:  {"llm.token_count.prompt_details.cache_read"},
-		cacheWrite: {"llm.token_count.prompt_details.cache_write"},
-		reasoning:  {"llm.token_count.completion_details.reasoning"},
-		total:      {"llm.token_count.total"},
-		audioInput: {"llm.token_count.prompt_details.audio"}, audioOutput: {"llm.token_count.completion_details.audio"},
+		chat:          {"session.id"},
+		user:          {"metadata.user_id"},
+		provider:      {"llm.provider", "llm.system"},
+		model:         {"openinference.model", "llm.request.model_name"},
+		responseModel: {"openinference.answered", "llm.model_name", "embedding.model_name", "reranker.model_name"},
+		input:         {"llm.token_count.prompt"},
+		output:        {"llm.token_count.completion"},
+		cacheRead:     {"llm.token_count.prompt_details.cache_read"},
+		cacheWrite:    {"llm.token_count.prompt_details.cache_write"},
+		reasoning:     {"llm.token_count.completion_details.reasoning"},
+		total:         {"llm.token_count.total"},
+		audioInput:    {"llm.token_count.prompt_details.audio"}, audioOutput: {"llm.token_count.completion_details.audio"},
 		cost:      {"llm.cost.total"},
 		tool:      {"tool.name"},
 		agentName: {"agent.name", "langchain.agent"},
 		entity:    {"graph.node.agent"},
 		graphNode: {"graph.node.id"},
 	},
-	unpack: map[string]func(string, *attributes){"llm.invocation_parameters": requestedModel, "metadata": metadata},
-	refine: openInferenceStep,
+	unpack: map[string]func(string, *attributes){"llm.invocation_parameters": requestedModel, "metadata": unpackMetadata},
+	refine: refineOpenInference,
 }
 
-// metadata finds the agent that a step of LangChain belongs to, and the user that Pydantic AI's users name.
-func metadata(metadata string, found *attributes) {
-	found.add("metadata.user_id", textIn(metadata, "user_id", "userId"))
-	found.add("langchain.agent", textIn(metadata, "lc_agent_name"))
+// unpackMetadata extracts LangChain's agent name, and the user ID that Pydantic AI applications put
+// into the metadata.
+func unpackMetadata(metadata string, found *attributes) {
+	found.add("metadata.user_id", firstString(metadata, "user_id", "userId"))
+	found.add("langchain.agent", firstString(metadata, "lc_agent_name"))
 }
 
-// requestedModel finds the model that a call asked for. llm.model_name has the one that answered, as has an object with an id: that is
-// the answer of OpenAI's agents.
+// requestedModel extracts the requested model from the invocation parameters, because
+// llm.model_name contains the model that responded. If the object has an "id", it is really a
+// response, which the OpenAI Agents SDK records here.
 func requestedModel(parameters string, found *attributes) {
-	name := textIn(parameters, "model", "model_name") // the second one is LangChain's
-	if textIn(parameters, "id") != "" {
+	name := firstString(parameters, "model", "model_name") // LangChain uses model_name
+	if firstString(parameters, "id") != "" {
 		found.add("openinference.answered", name)
 		return
 	}
 	found.add("openinference.model", name)
 }
 
-func openInferenceStep(s *Step) {
-	switch node := s.is.text("graph.node.id"); {
-	case s.kind == event.LLMCalled && strings.Contains(s.name, "._prepare_"): // LlamaIndex, before it asks the model
-		s.work = nothing
+func refineOpenInference(s *Step) {
+	switch node := s.attrs.text("graph.node.id"); {
+	case s.kind == event.LLMCalled && strings.Contains(s.name, "._prepare_"): // LlamaIndex has not called the model yet
+		s.activity = ignored
 	case s.kind != event.AgentFinished:
-	// CrewAI and AutoGen name spans by agent and method; others have random ids as nodes
+	// CrewAI and AutoGen name their spans "agent.method". Other frameworks use random IDs as node
+	// names.
 	case node != "" && strings.HasPrefix(s.name, node+"."):
-		s.is.add("graph.node.agent", node)
-	case s.parent == "" && s.is.text("agent.name") == "" && strings.HasSuffix(s.scope, ".openai_agents"):
-		s.agent = event.KindWorkflow // the whole run, in which agents have spans of their own
+		s.attrs.add("graph.node.agent", node)
+	case s.parent == "" && s.attrs.text("agent.name") == "" && strings.HasSuffix(s.scope, ".openai_agents"):
+		s.agent = event.KindWorkflow // this span covers the whole run, and each agent has its own span
 	}
 }
 
-// textIn returns the first of some members of a JSON object that is a text.
-func textIn(object string, names ...string) string {
+// firstString returns the first of the named members of a JSON object that is a non-empty string.
+func firstString(object string, names ...string) string {
 	for _, name := range names {
 		var text string
 		if json.Unmarshal(member(object, name), &text) == nil && text != "" {

@@ -6,22 +6,23 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// springAI are the names that Spring AI has beside those of genAI: github.com/spring-projects/spring-ai. Calls of models are named by
-// genAI alone.
+// springAI covers the attributes that Spring AI adds to the GenAI conventions:
+// github.com/spring-projects/spring-ai. Its LLM calls need only the GenAI conventions.
 var springAI = convention{
-	attribute: "spring.ai.kind",
-	does:      map[string]work{"tool_call": uses("tool")},
+	attribute:  "spring.ai.kind",
+	activities: map[string]activity{"tool_call": toolCall("tool")},
 	names: map[field][]string{
 		chat: {"spring.ai.chat.client.conversation.id"},
 		tool: {"spring.ai.tool.definition.name"},
 	},
 }
 
-// springBoot makes the spans of Spring AI.
+// springBoot is the instrumentation scope of Spring AI's spans.
 const springBoot = "org.springframework.boot"
 
-// springSums finds calls that report the sum of those before them, too: version 1 does so after a tool, in spans side by side.
-func springSums(steps []*Step) {
+// markSpringSums finds LLM calls whose token counts include those of the previous call. Spring AI 1
+// reports such cumulative counts in the sibling span that follows a tool call.
+func markSpringSums(steps []*Step) {
 	siblings := map[string][]*Step{}
 	for _, s := range steps {
 		if s.scope == springBoot && s.parent != "" && (s.kind == event.LLMCalled || s.kind == event.ToolCalled) {

@@ -2,29 +2,30 @@ package traces
 
 import "github.com/bot-exporter/bot-exporter/collectors/event"
 
-// openLLMetry and traceloop are the names that Traceloop's instrumentation has beside those of genAI, for calls of models and for
-// what its users mark: github.com/traceloop/openllmetry.
+// openLLMetry and traceloop cover the attributes that Traceloop adds to the GenAI conventions:
+// github.com/traceloop/openllmetry. The former describes LLM calls, and the latter describes
+// functions that the application has annotated.
 var openLLMetry = convention{
 	attribute: "llm.request.type",
-	does: map[string]work{
-		"chat":       calls(event.OperationChat),
-		"completion": calls(event.OperationTextCompletion),
-		"embedding":  calls(event.OperationEmbeddings),
-		"rerank":     calls(event.OperationOther),
+	activities: map[string]activity{
+		"chat":       llmCall(event.OperationChat),
+		"completion": llmCall(event.OperationTextCompletion),
+		"embedding":  llmCall(event.OperationEmbeddings),
+		"rerank":     llmCall(event.OperationOther),
 	},
 	names: map[field][]string{
-		chat:      ids("traceloop.association.properties.", "session", "thread", "conversation", "chat"),
-		user:      ids("traceloop.association.properties.", "user"),
+		chat:      idAttributes("traceloop.association.properties.", "session", "thread", "conversation", "chat"),
+		user:      idAttributes("traceloop.association.properties.", "user"),
 		reasoning: {"llm.usage.reasoning_tokens"},
 	},
 }
 
 var traceloop = convention{
 	attribute: "traceloop.span.kind",
-	does: map[string]work{
-		"tool":     uses("tool"),
-		"agent":    runs(event.KindAgent),
-		"workflow": runs(event.KindWorkflow),
+	activities: map[string]activity{
+		"tool":     toolCall("tool"),
+		"agent":    agentRun(event.KindAgent),
+		"workflow": agentRun(event.KindWorkflow),
 	},
 	names: map[field][]string{
 		entity: {"traceloop.entity.name"},

@@ -9,37 +9,39 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// summing is for agents whose tokens are those of calls that always have spans of their own.
-func summing(w work) work {
-	w.sum = true
+// summingChildren marks an agent run whose token counts are the sum of LLM calls that always have
+// their own spans.
+func summingChildren(w activity) activity {
+	w.sumsChildren = true
 	return w
 }
 
-// vercel are the names of Vercel's ai up to version 6. Each call has a span of its own within one for the whole function.
+// vercel covers Vercel's AI SDK up to version 6. Each LLM call has its own span, nested in a span
+// for the whole SDK function.
 var vercel = convention{
 	attribute: "ai.operationId",
-	does: map[string]work{
-		"ai.generateText.doGenerate":   calls(event.OperationChat),
-		"ai.streamText.doStream":       calls(event.OperationChat),
-		"ai.generateObject.doGenerate": calls(event.OperationChat),
-		"ai.streamObject.doStream":     calls(event.OperationChat),
-		"ai.embed.doEmbed":             calls(event.OperationEmbeddings),
-		"ai.embedMany.doEmbed":         calls(event.OperationEmbeddings),
-		"ai.rerank.doRerank":           calls(event.OperationOther),
-		"ai.toolCall":                  uses("ai.toolCall"),
-		"ai.generateText":              summing(runs(event.KindAgent)),
-		"ai.streamText":                summing(runs(event.KindAgent)),
-		"ai.generateObject":            nothing,
-		"ai.streamObject":              nothing,
-		"ai.embed":                     nothing,
-		"ai.embedMany":                 nothing,
-		"ai.rerank":                    nothing,
+	activities: map[string]activity{
+		"ai.generateText.doGenerate":   llmCall(event.OperationChat),
+		"ai.streamText.doStream":       llmCall(event.OperationChat),
+		"ai.generateObject.doGenerate": llmCall(event.OperationChat),
+		"ai.streamObject.doStream":     llmCall(event.OperationChat),
+		"ai.embed.doEmbed":             llmCall(event.OperationEmbeddings),
+		"ai.embedMany.doEmbed":         llmCall(event.OperationEmbeddings),
+		"ai.rerank.doRerank":           llmCall(event.OperationOther),
+		"ai.toolCall":                  toolCall("ai.toolCall"),
+		"ai.generateText":              summingChildren(agentRun(event.KindAgent)),
+		"ai.streamText":                summingChildren(agentRun(event.KindAgent)),
+		"ai.generateObject":            ignored,
+		"ai.streamObject":              ignored,
+		"ai.embed":                     ignored,
+		"ai.embedMany":                 ignored,
+		"ai.rerank":                    ignored,
 	},
 	names: map[field][]string{
-		chat: slices.Concat(ids("ai.telemetry.metadata.", "session", "thread", "conversation", "chat"),
-			ids("ai.settings.context.", "session", "thread", "conversation", "chat")),
-		// the second one is that of version 7
-		user:             slices.Concat(ids("ai.telemetry.metadata.", "user"), ids("ai.settings.context.", "user")),
+		chat: slices.Concat(idAttributes("ai.telemetry.metadata.", "session", "thread", "conversation", "chat"),
+			idAttributes("ai.settings.context.", "session", "thread", "conversation", "chat")),
+		// Version 7 uses the prefix ai.settings.context.
+		user:             slices.Concat(idAttributes("ai.telemetry.metadata.", "user"), idAttributes("ai.settings.context.", "user")),
 		provider:         {"ai.model.provider"},
 		model:            {"ai.model.id"},
 		input:            {"ai.usage.inputTokens", "ai.usage.promptTokens", "ai.usage.tokens"},
@@ -56,7 +58,7 @@ var vercel = convention{
 	unpack: map[string]func(string, *attributes){"ai.response.providerMetadata": gatewayCost},
 }
 
-// gatewayCost finds what a gateway charged for a call, in USD: Vercel's own, or OpenRouter.
+// gatewayCost extracts the cost in USD that Vercel's gateway or OpenRouter charged for a call.
 func gatewayCost(metadata string, found *attributes) {
 	for _, path := range [][]string{{"gateway", "cost"}, {"openrouter", "usage", "cost"}} {
 		cost := jsontext.Value(metadata)

@@ -2,27 +2,28 @@ package traces
 
 import "strings"
 
-// Agents that talk have one trace for a conversation, and name its turns: LiveKit has a span for what the user says and one for the
-// answer, Pipecat one for both. Other spans of theirs, such as the session, are no turns.
+// Voice agents use one trace per conversation and mark its turns explicitly. LiveKit has one span
+// for the user's speech and another for the reply, whereas Pipecat has a single span for both.
+// Their other spans, such as the session, are not turns.
 const (
-	userTurn  = "user_turn"
-	agentTurn = "agent_turn"
-	bothTurn  = "turn.number" // an attribute
+	userTurn   = "user_turn"
+	agentTurn  = "agent_turn"
+	turnNumber = "turn.number" // attribute of Pipecat's turn spans
 )
 
-// talks reports whether a span comes from an agent that talks.
-func (s *Span) talks() bool {
+// isVoiceAgent reports whether the span comes from a voice agent.
+func (s *Span) isVoiceAgent() bool {
 	return s.isVoiceTurn() || strings.HasPrefix(s.scope, "livekit") || strings.HasPrefix(s.scope, "pipecat")
 }
 
 func (s *Span) isVoiceTurn() bool {
-	return s.name == userTurn || s.name == agentTurn || s.is.get(bothTurn) != nil
+	return s.name == userTurn || s.name == agentTurn || s.attrs.get(turnNumber) != nil
 }
 
-// latency returns how long a user waited for the first word, where the span says so.
+// latency returns how long the user waited for the first word of the reply, if the span reports it.
 func (s *Span) latency() (seconds float64, ok bool) {
 	for _, name := range []string{"lk.e2e_latency", "turn.user_bot_latency_seconds"} {
-		if seconds, ok = s.is.number(name); ok && seconds >= 0 {
+		if seconds, ok = s.attrs.number(name); ok && seconds >= 0 {
 			return seconds, true
 		}
 	}

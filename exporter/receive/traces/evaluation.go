@@ -6,27 +6,28 @@ import (
 	"strings"
 )
 
-// evaluation is what somebody or something said of an answer.
+// evaluation is a judgment of a bot's reply, made by a user or by an automatic evaluator.
 type evaluation struct {
 	name, label string
-	score       *float64 // from 0 to 1; nil where there is none
+	score       *float64 // normalized to the range 0 to 1, or nil if there is no score
 
-	byUser      bool    // who had asked
-	value       float64 // as it was sent
-	valued      bool
-	least, most float64 // where it is ranged
-	ranged      bool
+	byUser           bool    // the evaluation is feedback from the user
+	value            float64 // the score as it was sent
+	hasValue         bool
+	minimum, maximum float64 // valid only if hasRange is true
+	hasRange         bool
 }
 
-// Names of evaluations end alike in all conventions: gen_ai.evaluation.name, evaluation.name, evaluations.0.evaluation.name,
-// annotation.name.
-var said = []string{".annotator_kind", ".name", ".score.label", ".label", ".score.value", ".score", ".score.min", ".score.max"}
+// evaluationSuffixes lists the endings that evaluation attributes have in all conventions. For
+// example, an evaluation's name can be in gen_ai.evaluation.name, evaluation.name,
+// evaluations.0.evaluation.name or annotation.name.
+var evaluationSuffixes = []string{".annotator_kind", ".name", ".score.label", ".label", ".score.value", ".score", ".score.min", ".score.max"}
 
-func ofEvaluation[T string | []byte](name T) bool {
-	if !strings.Contains(string(name), "tion.") { // most names end here
+func isEvaluationAttribute[T string | []byte](name T) bool {
+	if !strings.Contains(string(name), "tion.") { // fast path for most attribute names
 		return false
 	}
-	for _, end := range said {
+	for _, end := range evaluationSuffixes {
 		if of, ok := strings.CutSuffix(string(name), end); ok && (strings.HasSuffix(of, "evaluation") || strings.HasSuffix(of, "annotation")) {
 			return true
 		}
@@ -34,38 +35,39 @@ func ofEvaluation[T string | []byte](name T) bool {
 	return false
 }
 
-// evaluations finds them among attributes.
-func evaluations(is attributes) (found []evaluation) {
+// evaluations extracts all evaluations from a list of attributes.
+func evaluations(attrs attributes) (found []evaluation) {
 	var keys []string
-	for i := range is {
-		if name := is[i].name; strings.HasSuffix(name, ".name") && ofEvaluation(name) {
+	for i := range attrs {
+		if name := attrs[i].name; strings.HasSuffix(name, ".name") && isEvaluationAttribute(name) {
 			keys = append(keys, name)
 		}
 	}
 	slices.Sort(keys)
 	for _, key := range slices.Compact(keys) {
 		of := strings.TrimSuffix(key, ".name")
-		e := evaluation{name: FitName(is.text(key)), label: FitName(cmp.Or(is.text(of+".score.label"), is.text(of+".label")))}
-		e.byUser = strings.EqualFold(is.text(of+".annotator_kind"), "HUMAN") || dividers.Replace(strings.ToLower(e.name)) == "userfeedback"
-		if e.value, e.valued = is.number(of + ".score.value"); !e.valued {
-			e.value, e.valued = is.number(of + ".score")
+		e := evaluation{name: FitName(attrs.text(key)), label: FitName(cmp.Or(attrs.text(of+".score.label"), attrs.text(of+".label")))}
+		e.byUser = strings.EqualFold(attrs.text(of+".annotator_kind"), "HUMAN") || separators.Replace(strings.ToLower(e.name)) == "userfeedback"
+		if e.value, e.hasValue = attrs.number(of + ".score.value"); !e.hasValue {
+			e.value, e.hasValue = attrs.number(of + ".score")
 		}
-		e.least, _ = is.number(of + ".score.min")
-		e.most, e.ranged = is.number(of + ".score.max")
-		e.ranged = e.ranged && e.most > e.least
-		e.inRange()
+		e.minimum, _ = attrs.number(of + ".score.min")
+		e.maximum, e.hasRange = attrs.number(of + ".score.max")
+		e.hasRange = e.hasRange && e.maximum > e.minimum
+		e.normalize()
 		found = append(found, e)
 	}
 	return found
 }
 
-// inRange makes a score from 0 to 1 of the value, where that says which one.
-func (e *evaluation) inRange() {
+// normalize sets score by scaling value to the range 0 to 1. It drops an out-of-range score if the
+// evaluation has a label to count instead.
+func (e *evaluation) normalize() {
 	score := e.value
-	if e.ranged {
-		score = (score - e.least) / (e.most - e.least)
+	if e.hasRange {
+		score = (score - e.minimum) / (e.maximum - e.minimum)
 	}
-	if e.valued && (0 <= score && score <= 1 || e.label == "") { // without a label, the sender is told what is wrong with it
+	if e.hasValue && (0 <= score && score <= 1 || e.label == "") { // validation then reports the invalid score to the sender
 		e.score = &score
 	}
 }

@@ -2,7 +2,6 @@ package traces
 
 import (
 	"encoding/json"
-	"flag"
 	"fmt"
 	"maps"
 	"os"
@@ -17,14 +16,14 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
-
-var update = flag.Bool("update", false, "write testdata as events are")
 
 var longID = regexp.MustCompile(`\b([0-9a-f]{4})([0-9a-f]{12}|[0-9a-f]{28})\b`)
 
-// line has all that an event says, but for what most have: the bot shop on the channel web, calls that are chats. Ids are cut.
-func line(payload []byte) string {
+// formatEvent formats an event as one line. It omits the most common values (bot "shop", channel
+// "web" and operation "chat") and shortens IDs.
+func formatEvent(payload []byte) string {
 	var e struct {
 		ID, Source, Type string
 		Time             time.Time
@@ -55,8 +54,8 @@ func line(payload []byte) string {
 	return longID.ReplaceAllString(strings.Join(append(words, "id="+e.ID), " "), "$1")
 }
 
-// wholeEvents returns the lines of a file by their section.
-func wholeEvents(t testing.TB, path string) map[string][]string {
+// readGoldenEvents returns the lines of each section of a txtar file.
+func readGoldenEvents(t testing.TB, path string) map[string][]string {
 	t.Helper()
 	all, err := txtar.ParseFile(path)
 	require.NoError(t, err)
@@ -69,24 +68,23 @@ func wholeEvents(t testing.TB, path string) map[string][]string {
 	return lines
 }
 
-// requireEvents compares lines with those of a file.
+// requireEvents compares event lines with the sections of a golden file.
 func requireEvents(t testing.TB, path string, got map[string][]string) {
 	t.Helper()
-	if *update {
+	if golden.Updating() {
 		var all txtar.Archive
 		for _, name := range slices.Sorted(maps.Keys(got)) {
 			all.Files = append(all.Files, txtar.File{Name: name, Data: []byte(strings.Join(append(got[name], ""), "\n"))})
 		}
 		require.NoError(t, os.WriteFile(path, txtar.Format(&all), 0o600))
 	}
-	right := wholeEvents(t, path)
+	want := readGoldenEvents(t, path)
 	for name := range got {
-		require.Equal(t, right[name], got[name], "%s; -update writes %s", name, path)
+		golden.Equal(t, path+", section "+name, strings.Join(want[name], "\n"), strings.Join(got[name], "\n"))
 	}
 }
 
-// What instrumentations really sent gives these events, with all that they say.
-func TestWholeEvents(t *testing.T) {
+func TestRecordedInstrumentationsProduceGoldenEvents(t *testing.T) {
 	sent := map[string][]json.RawMessage{}
 	paths, err := filepath.Glob("../testdata/instrumentations/*.json")
 	require.NoError(t, err)
@@ -111,13 +109,13 @@ func TestWholeEvents(t *testing.T) {
 	}
 	got := map[string][]string{}
 	for name, requests := range sent {
-		got[name] = nil // also where nothing counts
-		var earlier Relations
-		translator := Translator{Keep: func(_ *Step, _ *event.Event, payload []byte) { got[name] = append(got[name], line(payload)) }}
+		got[name] = nil // a recording without events must be compared too
+		var dedup Relations
+		translator := Translator{Keep: func(_ *Step, _ *event.Event, payload []byte) { got[name] = append(got[name], formatEvent(payload)) }}
 		for _, request := range requests {
 			spans, err := readSpans(request, true)
 			require.NoError(t, err)
-			translator.Translate(spans, &earlier, stored)
+			translator.Translate(spans, &dedup, alreadyStored)
 		}
 	}
 	requireEvents(t, "testdata/instrumentations.txtar", got)

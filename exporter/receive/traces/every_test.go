@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// operations are what senders call what they do, with the attribute that says so, by what it counts as.
+// operations maps each expected event to the attributes and values that must produce it.
 var operations = map[string]string{
 	"llm.called chat": `gen_ai.operation.name: chat
 		openinference.span.kind: LLM
@@ -61,15 +61,15 @@ var operations = map[string]string{
 		traceloop.span.kind: workflow`,
 }
 
-// Each operation of a convention counts as what it is. A new one needs a place above.
-func TestEveryOperation(t *testing.T) {
+// When you add an operation to a convention, add it to operations above.
+func TestEveryOperationProducesItsEvent(t *testing.T) {
 	seen := map[string]bool{}
 	for want, list := range operations {
 		for line := range strings.Lines(list) {
 			attribute, values, _ := strings.Cut(strings.TrimSpace(line), ": ")
 			for value := range strings.FieldsSeq(values) {
 				seen[attribute+"="+value] = true
-				e := eventOf(t, is{"name": value + " x", attribute: value, "gen_ai.agent.name": "x"})
+				e := eventOf(t, attrMap{"name": value + " x", attribute: value, "gen_ai.agent.name": "x"})
 				have := []string{strings.TrimPrefix(e.Type, "bot.")}
 				for _, name := range []string{"operation", "tool"} {
 					if v := e.Data[name]; v != nil {
@@ -84,14 +84,16 @@ func TestEveryOperation(t *testing.T) {
 		}
 	}
 	for _, c := range conventions {
-		for value, does := range c.does {
-			require.True(t, does.kind == 0 || does.sum || seen[c.attribute+"="+value], "%s=%s: say above what it counts as", c.attribute, value)
+		for value, a := range c.activities {
+			if a.kind != 0 && !a.sumsChildren {
+				require.True(t, seen[c.attribute+"="+value], "%s=%s is missing from the table of operations", c.attribute, value)
+			}
 		}
 	}
 }
 
-// filling are the attributes that fill a field of an event each.
-var filling = map[string]string{
+// fieldAttributes maps each event field to the attributes that must fill it.
+var fieldAttributes = map[string]string{
 	"chat": `gen_ai.conversation.id conversation.id session.id langfuse.session.id genkit:sessionId genkit:metadata:agent:sessionId
 		spring.ai.chat.client.conversation.id `,
 	"provider": "gen_ai.provider.name gen_ai.system langfuse.provider genkit.provider llm.provider llm.system ai.model.provider",
@@ -118,15 +120,15 @@ var filling = map[string]string{
 	"agent.name":                 "gen_ai.agent.name gen_ai.workflow.name langsmith.metadata.lc_agent_name agent.name langchain.agent ai.telemetry.functionId",
 }
 
-// Each attribute fills its own field. A new one needs a place above.
-func TestEveryAttribute(t *testing.T) {
+// When you add an attribute to a convention, add it to fieldAttributes above.
+func TestEveryAttributeFillsItsField(t *testing.T) {
 	for _, prefix := range []string{"langsmith.metadata.", "traceloop.association.properties.", "ai.telemetry.metadata.", "ai.settings.context."} {
 		for _, of := range []string{"session", "thread", "conversation", "chat"} {
-			filling["chat"] += prefix + of + "_id " + prefix + of + "Id "
+			fieldAttributes["chat"] += prefix + of + "_id " + prefix + of + "Id "
 		}
 	}
 	seen := map[string]bool{}
-	for field, list := range filling {
+	for field, list := range fieldAttributes {
 		operation := "chat"
 		switch {
 		case field == "tool":
@@ -140,7 +142,7 @@ func TestEveryAttribute(t *testing.T) {
 			if strings.HasSuffix(field, " millis") {
 				want = "0.007"
 			}
-			v := eventOf(t, is{"gen_ai.operation.name": operation, name: 7}).Data
+			v := eventOf(t, attrMap{"gen_ai.operation.name": operation, name: 7}).Data
 			of, member, _ := strings.Cut(strings.TrimSuffix(field, " millis"), ".")
 			if member != "" {
 				v = v[of].(map[string]any)
@@ -149,43 +151,44 @@ func TestEveryAttribute(t *testing.T) {
 			require.Equal(t, want, fmt.Sprint(v[of]), "%s is %s", name, field)
 		}
 	}
-	for f, list := range names {
-		if slices.Contains([]field{user, language, entity, graphNode, total, audioInput, audioOutput, response}, field(f)) {
-			continue // they fill no field of their own
+	for f, list := range attributeNames {
+		if slices.Contains([]field{user, language, entity, graphNode, total, audioInput, audioOutput, responseID}, field(f)) {
+			continue // these have no event field of their own
 		}
 		for _, name := range list {
-			require.True(t, seen[name], "%s: say above which field it fills", name)
+			require.True(t, seen[name], "%s is missing from fieldAttributes", name)
 		}
 	}
 }
 
-// Each attribute that names a user or a language does so for the messages of a turn. A new one needs a place here.
-func TestEveryAttributeOfTurns(t *testing.T) {
+// Every attribute for the user or the language must appear in the messages of a turn. Add new
+// attributes to the lists below.
+func TestEveryUserAndLanguageAttributeReachesMessages(t *testing.T) {
 	for of, list := range map[field]string{
 		user: `user.id enduser.id lk.pii.participant_identity lk.participant_identity metadata.user_id langsmith.metadata.user_id langsmith.metadata.userId ai.telemetry.metadata.user_id
 			ai.telemetry.metadata.userId ai.settings.context.user_id ai.settings.context.userId traceloop.association.properties.user_id traceloop.association.properties.userId`,
 		language: "bot.language user.language",
 	} {
-		require.ElementsMatch(t, names[of], strings.Fields(list))
-		for _, name := range names[of] {
-			turn := report{"s/1", 0, 9, is{"gen_ai.conversation.id": "c", name: "x-7"}}
-			_, events := replayed(t, []recorded{{0, packedPath, Pack((&requests{}).spans(shop, turn))}}, 2*settling)
+		require.ElementsMatch(t, attributeNames[of], strings.Fields(list))
+		for _, name := range attributeNames[of] {
+			turn := testSpan{"s/1", 0, 9, attrMap{"gen_ai.conversation.id": "c", name: "x-7"}}
+			_, events := replayWithEvents(t, []recorded{{0, packedPath, Pack((&pipeline{}).spans(shop, turn))}}, 2*gracePeriod)
 			require.Contains(t, events[0], map[field]string{user: " user=x-7", language: " language=x-7"}[of], name)
 		}
 	}
 }
 
-type sent struct {
+type decodedEvent struct {
 	Type string
 	Data map[string]any
 }
 
-// eventOf returns the last event of a span.
-func eventOf(t *testing.T, of is) (e sent) {
+// eventOf returns the last event that a span with the given attributes produces.
+func eventOf(t *testing.T, of attrMap) (e decodedEvent) {
 	t.Helper()
-	var r requests
-	r.send(is{"service.name": "shop"}, report{"s/1", 0, 9, of})
-	require.Empty(t, r.refused, of)
+	var r pipeline
+	r.send(attrMap{"service.name": "shop"}, testSpan{"s/1", 0, 9, of})
+	require.Empty(t, r.rejected, of)
 	require.NotEmpty(t, r.payloads, of)
 	require.NoError(t, json.Unmarshal(r.payloads[len(r.payloads)-1], &e))
 	return e

@@ -11,17 +11,18 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// Fate is what becomes of a span.
+// Explanation describes the events that a span produces, or why it produces none.
 type Fate struct {
 	Span, Instrumentation string
 	Events                [][]byte
-	Why                   string // it has no event; empty where it has any
-	Refused               bool   // as it breaks the contract
+	Why                   string // why the span has no event; empty if it has one
+	Refused               bool   // the span's event failed validation
 }
 
-// IsTraces reports whether a file begins like saved requests with traces, in JSON or protobuf.
+// IsTraces reports whether the first bytes of a file look like saved OTLP trace requests, in JSON
+// or protobuf.
 func IsTraces(begin []byte) bool {
-	if isWire(begin) {
+	if isProtobuf(begin) {
 		return true
 	}
 	d := jsontext.NewDecoder(bytes.NewReader(begin))
@@ -30,29 +31,31 @@ func IsTraces(begin []byte) bool {
 		case err != nil:
 			return false
 		case t.Kind() == '"':
-			return t.String() == "resourceSpans" || t.String() == "resource_spans" || savedBy(t.String(), begin) != nil
+			return t.String() == "resourceSpans" || t.String() == "resource_spans" || detectFormat(t.String(), begin) != nil
 		case t.Kind() != '{' && t.Kind() != '[':
 			return false
 		}
 	}
 }
 
-// isWire tells protobuf from text, which has no such characters. A request begins with its first resource, and Collectors
-// write the length of each before it.
-func isWire(begin []byte) bool {
+// isProtobuf distinguishes protobuf from text by its control characters. A request starts with the
+// tag of its first resource, unless the Collector's file exporter has prefixed it with a four-byte
+// length.
+func isProtobuf(begin []byte) bool {
 	const resource = '\n'
 	return bytes.ContainsFunc(begin, func(r rune) bool { return r < '\t' }) &&
 		(begin[0] == resource || len(begin) > 4 && begin[4] == resource && begin[0] == 0)
 }
 
-// Explain tells what becomes of each span of saved requests. It is the way that they take when they arrive, one after the other.
-func Explain(saved []byte, c event.Config, tell func(Fate)) error {
+// Explain reports what each span in a file of saved requests produces. It processes the requests in
+// order, exactly as the receiver would.
+func Explain(saved []byte, c event.Config, report func(Fate)) error {
 	inJSON, requests := true, [][]byte{}
-	saved, err := asRequest(saved)
+	saved, err := convertToOTLP(saved)
 	switch {
 	case err != nil:
 		return err
-	case !isWire(saved):
+	case !isProtobuf(saved):
 		requests = Values(saved)
 	case saved[0] != 0:
 		inJSON, requests = false, append(requests, saved)
@@ -62,7 +65,7 @@ func Explain(saved []byte, c event.Config, tell func(Fate)) error {
 			requests, saved = append(requests, saved[4:4+size]), saved[4+size:]
 		}
 	}
-	var earlier Relations
+	var dedup Relations
 	chats := NewChats()
 	for _, one := range requests {
 		var plain, asked []*Span
@@ -78,25 +81,25 @@ func Explain(saved []byte, c event.Config, tell func(Fate)) error {
 			return err
 		}
 		chats.Take(asked, Path{}, 0)
-		explained(c, tell, func(t *Translator) []*Step { return t.Translate(plain, &earlier, stored) })
+		explainSteps(c, report, func(t *Translator) []*Step { return t.Translate(plain, &dedup, alreadyStored) })
 	}
-	earlier = Relations{}
+	dedup = Relations{}
 	for at, more := chats.Due(); more; at, more = chats.Due() {
-		explained(c, tell, func(t *Translator) []*Step {
-			return t.TranslateWhole(chats.Whole(at, AsksForHuman(HumanTools)), &earlier)
+		explainSteps(c, report, func(t *Translator) []*Step {
+			return t.TranslateWhole(chats.Whole(at, AsksForHuman(HumanTools)), &dedup)
 		})
 	}
 	return nil
 }
 
-// explained tells what became of each step that is translated.
-func explained(c event.Config, tell func(Fate), translate func(*Translator) []*Step) {
-	fates := map[*Step]*Fate{}
+// explainSteps runs translate and reports an Explanation for each step.
+func explainSteps(c event.Config, report func(Fate), translate func(*Translator) []*Step) {
+	explanations := map[*Step]*Fate{}
 	of := func(s *Step) *Fate {
-		if fates[s] == nil {
-			fates[s] = &Fate{Span: s.name, Instrumentation: s.scope}
+		if explanations[s] == nil {
+			explanations[s] = &Fate{Span: s.name, Instrumentation: s.scope}
 		}
-		return fates[s]
+		return explanations[s]
 	}
 	steps := translate(&Translator{
 		Config: c,
@@ -106,35 +109,35 @@ func explained(c event.Config, tell func(Fate), translate func(*Translator) []*S
 	for _, s := range steps {
 		f := of(s)
 		if len(f.Events) == 0 && !f.Refused {
-			f.Why = s.why()
+			f.Why = s.reasonForNoEvent()
 		}
-		tell(*f)
+		report(*f)
 	}
 }
 
-// why says why a span has no event of its own.
-func (s *Step) why() string {
+// reasonForNoEvent explains why a span has no event of its own.
+func (s *Step) reasonForNoEvent() string {
 	switch {
 	case s.duplicate && len(s.inner) > 0:
 		return fmt.Sprintf("span %q of %s reports the same, and has what only this one knows", s.inner[0].name,
 			cmp.Or(s.inner[0].scope, "its process"))
-	case s.same != "":
+	case s.dedupKey != "":
 		return "a span of an earlier request reports the same"
 	case s.toolName() == mergedTools:
 		return "it sums up tools that have spans of their own"
 	}
 	for _, c := range conventions {
-		switch value := s.is.text(c.attribute); {
+		switch value := s.attrs.text(c.attribute); {
 		case value == "":
-		case c.does[value].kind == event.AgentFinished:
+		case c.activities[value].kind == event.AgentFinished:
 			return fmt.Sprintf("%s is %s, but the agent has no name, such as in gen_ai.agent.name", c.attribute, value)
-		case !s.known && s.text(model)+s.text(answered) != "":
+		case !s.known && s.text(model)+s.text(responseModel) != "":
 			return fmt.Sprintf("%s is %s, and the span has neither tokens nor an error that would make it a call", c.attribute, value)
 		default:
 			return fmt.Sprintf("%s is %s, which is no call, tool, agent or evaluation", c.attribute, value)
 		}
 	}
-	if s.text(model)+s.text(answered) != "" {
+	if s.text(model)+s.text(responseModel) != "" {
 		return "it names a model, but no operation, tokens or error"
 	}
 	return "no attribute says what was done, such as gen_ai.operation.name"

@@ -6,26 +6,29 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 )
 
-// viewer is a program in which people look at traces, and from which they save them.
-type viewer struct {
-	begins string   // the first name in a file
-	holds  []string // names that are in it, too
-	names  []string // of OTLP, each after the one that stands for it; none where the file has another form
-	is     string
+// fileFormat describes the JSON that a trace viewer or console exporter saves.
+type fileFormat struct {
+	firstKey     string   // the first JSON key in the file
+	otherKeys    []string // further keys that the file must contain
+	replacements []string // pairs of a key and its OTLP equivalent; nil if the format cannot be converted
+	description  string
 }
 
-var viewers = []viewer{
-	{begins: "batches", names: []string{`"batches"`, `"resourceSpans"`, `"instrumentationLibrarySpans"`, `"scopeSpans"`, `"instrumentationLibrary"`, `"scope"`}}, // Tempo, and Grafana
-	{begins: "data", holds: []string{`"traceID"`, `"spanID"`}, is: "traces of Jaeger"},
-	{begins: "name", holds: []string{`"context"`, `"trace_id"`, `"span_id"`}, is: "traces as a console exporter prints them"},
+var fileFormats = []fileFormat{
+	{firstKey: "batches", replacements: []string{ // Tempo and Grafana
+		`"batches"`, `"resourceSpans"`, `"instrumentationLibrarySpans"`, `"scopeSpans"`, `"instrumentationLibrary"`, `"scope"`,
+	}},
+	{firstKey: "data", otherKeys: []string{`"traceID"`, `"spanID"`}, description: "traces of Jaeger"},
+	{firstKey: "name", otherKeys: []string{`"context"`, `"trace_id"`, `"span_id"`}, description: "traces as a console exporter prints them"},
 }
 
-// savedBy returns what wrote a file that begins like this, or nil.
-func savedBy(first string, begin []byte) *viewer {
-	for i := range viewers {
-		v := &viewers[i]
-		found := v.begins == first
-		for _, name := range v.holds {
+// detectFormat returns the format of a file, given its first JSON key and its first bytes. It
+// returns nil if the format is unknown.
+func detectFormat(first string, begin []byte) *fileFormat {
+	for i := range fileFormats {
+		v := &fileFormats[i]
+		found := v.firstKey == first
+		for _, name := range v.otherKeys {
 			found = found && bytes.Contains(begin, []byte(name))
 		}
 		if found {
@@ -35,9 +38,10 @@ func savedBy(first string, begin []byte) *viewer {
 	return nil
 }
 
-// asRequest returns saved traces as they were sent.
-func asRequest(saved []byte) ([]byte, error) {
-	if isWire(saved) {
+// convertToOTLP converts traces that a viewer saved back into OTLP requests. It returns other input
+// unchanged.
+func convertToOTLP(saved []byte) ([]byte, error) {
+	if isProtobuf(saved) {
 		return saved, nil
 	}
 	d := jsontext.NewDecoder(bytes.NewReader(saved))
@@ -49,13 +53,13 @@ func asRequest(saved []byte) ([]byte, error) {
 		if t.Kind() != '"' {
 			continue
 		}
-		switch v := savedBy(t.String(), saved); {
+		switch v := detectFormat(t.String(), saved); {
 		case v == nil:
-		case v.names == nil:
-			return nil, malformed("these are %s; save them as JSON of OTLP, as the Collector's file exporter does", v.is)
+		case v.replacements == nil:
+			return nil, malformed("these are %s; save them as JSON of OTLP, as the Collector's file exporter does", v.description)
 		default:
-			for i := 0; i < len(v.names); i += 2 {
-				saved = bytes.ReplaceAll(saved, []byte(v.names[i]), []byte(v.names[i+1]))
+			for i := 0; i < len(v.replacements); i += 2 {
+				saved = bytes.ReplaceAll(saved, []byte(v.replacements[i]), []byte(v.replacements[i+1]))
 			}
 		}
 		return saved, nil

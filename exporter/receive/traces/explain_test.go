@@ -9,24 +9,23 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// Who looks for a span learns why it counts for nothing.
-func TestEveryFate(t *testing.T) {
-	chat := is{"gen_ai.operation.name": "chat", "gen_ai.request.model": "m", "name": "ask"}
-	var r requests
-	var saved []byte // as Collectors write requests, each after its length
-	for _, reports := range [][]report{
+func TestEveryReasonForNoEventIsExplained(t *testing.T) {
+	chat := attrMap{"gen_ai.operation.name": "chat", "gen_ai.request.model": "m", "name": "ask"}
+	var r pipeline
+	var saved []byte // the Collector's file exporter prefixes each request with its length
+	for _, reports := range [][]testSpan{
 		{{"outer/1", 0, 9, chat}, {"inner/2<1", 1, 8, chat}},
 		{{"late/3<2", 2, 7, chat}},
-		{{"adk/4", 0, 9, is{"gen_ai.operation.name": "execute_tool", "gen_ai.tool.name": "(merged tools)"}}},
-		{{"a/5", 0, 9, is{"gen_ai.operation.name": "invoke_agent", "name": "invoke_agent"}}},
-		{{"b/6", 0, 9, is{"gen_ai.operation.name": "ponder", "gen_ai.request.model": "m"}}},
-		{{"c/7", 0, 9, is{"gen_ai.operation.name": "create_agent"}}},
-		{{"d/8", 0, 9, is{"gen_ai.request.model": "m"}}},
-		{{"http/9", 0, 9, is{}}},
+		{{"adk/4", 0, 9, attrMap{"gen_ai.operation.name": "execute_tool", "gen_ai.tool.name": "(merged tools)"}}},
+		{{"a/5", 0, 9, attrMap{"gen_ai.operation.name": "invoke_agent", "name": "invoke_agent"}}},
+		{{"b/6", 0, 9, attrMap{"gen_ai.operation.name": "ponder", "gen_ai.request.model": "m"}}},
+		{{"c/7", 0, 9, attrMap{"gen_ai.operation.name": "create_agent"}}},
+		{{"d/8", 0, 9, attrMap{"gen_ai.request.model": "m"}}},
+		{{"http/9", 0, 9, attrMap{}}},
 		{{"e/", 0, 9, chat}},
-		{{"f/10", 0, 9, is{"gen_ai.operation.name": "invoke_agent", "gen_ai.agent.name": "clerk", "gen_ai.usage.input_tokens": 7}}},
+		{{"f/10", 0, 9, attrMap{"gen_ai.operation.name": "invoke_agent", "gen_ai.agent.name": "clerk", "gen_ai.usage.input_tokens": 7}}},
 	} {
-		request := Pack(r.spans(is{"service.name": "shop"}, reports...))
+		request := Pack(r.spans(attrMap{"service.name": "shop"}, reports...))
 		saved = append(binary.BigEndian.AppendUint32(saved, uint32(len(request))), request...)
 	}
 	require.True(t, IsTraces(saved))
@@ -34,7 +33,7 @@ func TestEveryFate(t *testing.T) {
 	require.NoError(t, Explain(saved, event.Config{}, func(f Fate) {
 		fates[f.Instrumentation] = f.Why
 		for _, payload := range f.Events {
-			events = append(events, f.Instrumentation+" "+line(payload))
+			events = append(events, f.Instrumentation+" "+formatEvent(payload))
 		}
 		require.Equal(t, f.Instrumentation == "e", f.Refused)
 	}))
@@ -59,8 +58,9 @@ func TestEveryFate(t *testing.T) {
 	}, events)
 }
 
-// What people save from their viewers is read where it says the same as OTLP; else they learn what to save.
-func TestSavedByViewers(t *testing.T) {
+// Files saved from a trace viewer are converted if they are equivalent to OTLP. Otherwise, the
+// error says which format to use.
+func TestTracesSavedByViewersAreConvertedOrExplained(t *testing.T) {
 	for saved, want := range map[string]string{
 		`{"batches": [{"instrumentationLibrarySpans": [{"instrumentationLibrary": {"name": "s"}, "spans": [{"name": "n"}]}]}]}`: "s n",
 		`{"resource_spans": [{"scope_spans": [{"scope": {"name": "s"}, "spans": [{"name": "n"}]}]}]}`:                           "s n",
@@ -83,14 +83,13 @@ func TestSavedByViewers(t *testing.T) {
 	}
 }
 
-// Who looks for a turn sees its messages beside what its spans did.
-func TestFateOfTurn(t *testing.T) {
-	resource := is{"service.name": "shop", "bot.chats": "true"}
-	saved := requestOf(resource, report{"openai/2<1", 10, 90, chats}, report{"agents/1", 0, 100, agent}, report{"shop/3", 200, 300, is{"gen_ai.evaluation.name": "user_feedback", "gen_ai.evaluation.score.value": 1, "about": "/1"}})
+func TestExplainShowsTheMessagesOfATurn(t *testing.T) {
+	resource := attrMap{"service.name": "shop", "bot.chats": "true"}
+	saved := requestOf(resource, testSpan{"openai/2<1", 10, 90, chats}, testSpan{"agents/1", 0, 100, agent}, testSpan{"shop/3", 200, 300, attrMap{"gen_ai.evaluation.name": "user_feedback", "gen_ai.evaluation.score.value": 1, "about": "/1"}})
 	var events []string
 	require.NoError(t, Explain(saved, event.Config{}, func(f Fate) {
 		for _, payload := range f.Events {
-			events = append(events, f.Instrumentation+" "+line(payload))
+			events = append(events, f.Instrumentation+" "+formatEvent(payload))
 		}
 	}))
 	require.Equal(t, []string{
@@ -103,18 +102,17 @@ func TestFateOfTurn(t *testing.T) {
 	}, events)
 }
 
-// LangGraph asks the user, or goes on elsewhere, by exceptions. They are no errors, wherever they stand.
-func TestWhatIsNoError(t *testing.T) {
-	for class, wrong := range map[string]any{
+func TestControlFlowExceptionsAreNotErrors(t *testing.T) {
+	for class, wantError := range map[string]any{
 		"langgraph.errors.GraphInterrupt": nil, "NodeInterrupt": nil, "langgraph.errors.ParentCommand": nil, "<class 'langgraph.errors.GraphInterrupt'>": nil,
 		"Timeout": "Timeout", "<class 'openai.Timeout'>": "openai.Timeout",
 	} {
-		for _, attribute := range []string{"error", "error.type"} { // the first one is an exception in a span that failed
+		for _, attribute := range []string{"error", "error.type"} { // "error" adds an exception event and sets the span status
 			if attribute == "error" && class[0] == '<' {
 				continue
 			}
-			e := eventOf(t, is{"gen_ai.operation.name": "execute_tool", "gen_ai.tool.name": "x", attribute: class})
-			require.Equal(t, wrong, e.Data["error"], "%s in %s", class, attribute)
+			e := eventOf(t, attrMap{"gen_ai.operation.name": "execute_tool", "gen_ai.tool.name": "x", attribute: class})
+			require.Equal(t, wantError, e.Data["error"], "%s in %s", class, attribute)
 		}
 	}
 }

@@ -8,9 +8,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// fitID returns an id that the contract takes: a longer one is replaced by its hash, as in deploy/bridges, so that it stays the same
-// for all events of a chat.
-func fitID(id string) string {
+// shortenID replaces an ID that is too long for the event schema with its hash, as the bridges in
+// deploy/bridges do. The result is the same for all events of a chat.
+func shortenID(id string) string {
 	if len(id) <= event.MaxName {
 		return id
 	}
@@ -18,7 +18,7 @@ func fitID(id string) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// FitName cuts a name to what the contract takes.
+// TruncateName normalizes a name and truncates it to the length that the event schema allows.
 func FitName(name string) string {
 	name = event.Normal(name)
 	if len(name) <= event.MaxName {
@@ -31,8 +31,9 @@ func FitName(name string) string {
 	return name[:end]
 }
 
-// fitModel cuts the name of a model, which is often a path: its end tells models apart.
-func fitModel(name string) string {
+// truncateModel shortens a model name by removing its beginning. Long model names are usually
+// paths, which differ at the end.
+func truncateModel(name string) string {
 	name = event.Normal(name)
 	if len(name) <= event.MaxName {
 		return name

@@ -9,31 +9,32 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 )
 
-// Pack writes spans as a request of OTLP in protobuf, with no more than is read of them.
+// Pack encodes spans as an OTLP protobuf request that contains only the fields and attributes that
+// this package uses.
 func Pack(spans []*Span) []byte {
 	var all []byte
 	for len(spans) > 0 {
 		n := 1
-		for n < len(spans) && spans[n].from == spans[0].from {
+		for n < len(spans) && spans[n].resource == spans[0].resource {
 			n++
 		}
-		all = message(all, 1, packProcess(spans[:n]))
+		all = message(all, 1, packResource(spans[:n]))
 		spans = spans[n:]
 	}
 	return all
 }
 
-// Unpack returns the spans that Pack wrote.
+// Unpack decodes the output of [Pack].
 func Unpack(packed []byte) (spans []*Span, err error) {
-	err = spansInWire(bytes.NewReader(packed), true, func(s *Span) error {
+	err = spansInProtobuf(bytes.NewReader(packed), true, func(s *Span) error {
 		spans = append(spans, s)
 		return nil
 	})
 	return spans, err
 }
 
-func packProcess(spans []*Span) (b []byte) {
-	b = message(b, 1, packAttributes(nil, 1, spans[0].from.is))
+func packResource(spans []*Span) (b []byte) {
+	b = message(b, 1, packAttributes(nil, 1, spans[0].resource.attrs))
 	for len(spans) > 0 {
 		n := 1
 		for n < len(spans) && spans[n].scope == spans[0].scope {
@@ -50,21 +51,21 @@ func packProcess(spans []*Span) (b []byte) {
 }
 
 func (s *Span) pack() (b []byte) {
-	trace1, span := bytesOf(s.id)
-	_, parent := bytesOf(s.parent)
+	trace1, span := rawIDs(s.id)
+	_, parent := rawIDs(s.parent)
 	b = text(b, 1, trace1)
 	b = text(b, 2, span)
 	b = text(b, 4, parent)
 	b = text(b, 5, s.name)
-	b = varint(b, 6, uint64(s.role))
+	b = varint(b, 6, uint64(s.spanKind))
 	b = fixed64(b, 7, s.start)
 	b = fixed64(b, 8, s.end)
-	b = packAttributes(b, 9, s.is)
+	b = packAttributes(b, 9, s.attrs)
 	for _, e := range s.events {
-		b = message(b, 11, packAttributes(text(fixed64(nil, 1, e.at), 2, e.name), 3, e.is))
+		b = message(b, 11, packAttributes(text(fixed64(nil, 1, e.at), 2, e.name), 3, e.attrs))
 	}
 	for _, id := range s.links {
-		of, span := bytesOf(id)
+		of, span := rawIDs(id)
 		b = message(b, 13, text(text(nil, 1, of), 2, span))
 	}
 	if s.status != 0 {
@@ -76,31 +77,31 @@ func (s *Span) pack() (b []byte) {
 	return b
 }
 
-// bytesOf returns the ids of a trace and a span in it as protobuf has them.
-func bytesOf(id string) (of, span string) {
+// rawIDs splits a combined ID into the binary trace ID and span ID that OTLP uses.
+func rawIDs(id string) (of, span string) {
 	of, span, _ = strings.Cut(id, "/")
 	first, err := hex.DecodeString(of)
-	second, wrong := hex.DecodeString(span)
-	if err != nil || wrong != nil { // they are no ids of OTLP, which are shorter
+	second, spanErr := hex.DecodeString(span)
+	if err != nil || spanErr != nil { // the ID was too long for OTLP and has been replaced with a hash
 		return "", ""
 	}
 	return string(first), string(second)
 }
 
-func packAttributes(b []byte, n protowire.Number, is attributes) []byte {
-	for i := range is {
+func packAttributes(b []byte, n protowire.Number, attrs attributes) []byte {
+	for i := range attrs {
 		var v []byte
-		switch a := &is[i]; a.kind {
+		switch a := &attrs[i]; a.kind {
 		case isText:
 			v = protowire.AppendString(protowire.AppendTag(nil, 1, protowire.BytesType), a.text)
 		case isBool:
-			v = protowire.AppendVarint(protowire.AppendTag(nil, 2, protowire.VarintType), uint64(a.whole))
-		case isWhole:
-			v = protowire.AppendVarint(protowire.AppendTag(nil, 3, protowire.VarintType), uint64(a.whole))
+			v = protowire.AppendVarint(protowire.AppendTag(nil, 2, protowire.VarintType), uint64(a.integer))
+		case isInteger:
+			v = protowire.AppendVarint(protowire.AppendTag(nil, 3, protowire.VarintType), uint64(a.integer))
 		case isNumber:
 			v = protowire.AppendFixed64(protowire.AppendTag(nil, 4, protowire.Fixed64Type), math.Float64bits(a.number))
 		}
-		b = message(b, n, message(text(nil, 1, is[i].name), 2, v))
+		b = message(b, n, message(text(nil, 1, attrs[i].name), 2, v))
 	}
 	return b
 }

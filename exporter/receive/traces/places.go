@@ -2,8 +2,9 @@ package traces
 
 import "strings"
 
-// places says where requests belong that somebody sends elsewhere, by the name that tells them in JSON.
-var places = map[string]string{
+// misroutedHints maps the top-level JSON key of each request type to a message that tells the
+// sender which endpoint to use.
+var misroutedHints = map[string]string{
 	"specversion": "this is a CloudEvent: send it by POST to /",
 	"resourceSpans": "these are traces of OpenTelemetry: send them to /v1/traces or /BOT/CHANNEL/v1/traces; " +
 		"OTEL_EXPORTER_OTLP_TRACES_ENDPOINT needs the path, too",
@@ -13,9 +14,10 @@ var places = map[string]string{
 		"OTEL_EXPORTER_OTLP_METRICS_ENDPOINT",
 }
 
-// Misplaced returns an error if a request that begins with a name in JSON belongs elsewhere.
+// Misrouted returns an error if a top-level JSON key shows that the request was sent to the wrong
+// endpoint.
 func Misplaced(name string) error {
-	for known, text := range places {
+	for known, text := range misroutedHints {
 		if sameName(name, known) {
 			return malformed("%s", text)
 		}
@@ -23,7 +25,8 @@ func Misplaced(name string) error {
 	return nil
 }
 
-// sameName compares names of OTLP in JSON, some of which come as protobuf has them: resource_spans.
+// sameName compares OTLP JSON keys. It also accepts the protobuf spelling, such as resource_spans,
+// which some senders use.
 func sameName(name, known string) bool {
 	return name == known || strings.ReplaceAll(name, "_", "") == strings.ToLower(known)
 }

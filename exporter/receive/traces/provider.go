@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// providers are the names of the conventions of OpenTelemetry, by what instrumentations write in their place: in lower case,
-// without what divides words.
+// providers maps the provider names that instrumentations use to the names in the OpenTelemetry
+// conventions. The keys are in lower case and contain no separators.
 var providers = map[string]string{
 	"amazon": "aws.bedrock", "amazonbedrock": "aws.bedrock", "aws": "aws.bedrock", "bedrock": "aws.bedrock", "bedrockconverse": "aws.bedrock",
 	"azaiinference": "azure.ai.inference", "azureai": "azure.ai.inference",
@@ -23,27 +23,31 @@ var providers = map[string]string{
 	"coherechat": "cohere", "fireworksai": "fireworks", "grok": "x_ai", "xai": "x_ai",
 }
 
-// makers are the providers of models that begin so, where a span names none: it is most likely to be the one who made it.
-var makers = [][2]string{
+// modelVendors maps prefixes of model names to their vendors. If a span names no provider, the
+// model's vendor is the most likely one.
+var modelVendors = [][2]string{
 	{"gpt-", "openai"}, {"chatgpt-", "openai"}, {"o1", "openai"}, {"o3", "openai"}, {"o4", "openai"}, {"text-embedding-", "openai"},
 	{"claude-", "anthropic"}, {"gemini-", "gcp.gemini"}, {"mistral-", "mistral_ai"}, {"command-", "cohere"}, {"deepseek-", "deepseek"},
 	{"grok-", "x_ai"}, {"sonar", "perplexity"},
 }
 
-// inBedrock are names that models have there alone, such as us.anthropic.claude-sonnet-4-5-20250929-v1:0.
-var inBedrock = regexp.MustCompile(`^([a-z-]+\.)?(ai21|amazon|anthropic|cohere|deepseek|meta|mistral|openai|qwen|writer)\.`)
+// bedrockModel matches model names that exist only on Amazon Bedrock, such as
+// us.anthropic.claude-sonnet-4-5-20250929-v1:0.
+var bedrockModel = regexp.MustCompile(`^([a-z-]+\.)?(ai21|amazon|anthropic|cohere|deepseek|meta|mistral|openai|qwen|writer)\.`)
 
-// frameworks are what some instrumentations write in place of a provider that they do not know. Strands writes the service.
+// frameworks lists the names that instrumentations report as the provider if they do not know the
+// real one. Strands can also report the service name.
 var frameworks = []string{"agno", "langchain", "langgraph", "llamaindex", "strands-agents"}
 
-// providerOf returns who serves the model of a call.
+// providerOf returns the provider that served an LLM call. If the span does not name it, providerOf
+// infers it from the model.
 func (s *Step) providerOf(model string) string {
 	name := FitName(OneProvider(s.text(provider)))
-	if name == "" || name == strings.ToLower(s.from.is.text("service.name")) || slices.Contains(frameworks, name) {
-		if inBedrock.MatchString(model) {
+	if name == "" || name == strings.ToLower(s.resource.attrs.text("service.name")) || slices.Contains(frameworks, name) {
+		if bedrockModel.MatchString(model) {
 			return "aws.bedrock"
 		}
-		for _, m := range makers {
+		for _, m := range modelVendors {
 			if strings.HasPrefix(model, m[0]) {
 				return m[1]
 			}
@@ -52,16 +56,17 @@ func (s *Step) providerOf(model string) string {
 	return cmp.Or(name, "unknown")
 }
 
-// apis are what Vercel's ai adds to a provider's name.
-var apis = []string{".chat", ".responses", ".messages", ".completion", ".embedding", ".textEmbedding", ".reranking"}
+// apiSuffixes lists the suffixes that Vercel's AI SDK appends to provider names.
+var apiSuffixes = []string{".chat", ".responses", ".messages", ".completion", ".embedding", ".textEmbedding", ".reranking"}
 
-var dividers = strings.NewReplacer(" ", "", ".", "", "_", "", "-", "")
+var separators = strings.NewReplacer(" ", "", ".", "", "_", "", "-", "")
 
-// OneProvider returns the same name for a provider, whoever reports its calls.
+// NormalizeProvider returns the canonical name of a provider, so that all instrumentations produce
+// the same label value.
 func OneProvider(name string) string {
-	for _, api := range apis {
+	for _, api := range apiSuffixes {
 		name = strings.TrimSuffix(name, api)
 	}
 	name = strings.ToLower(name)
-	return cmp.Or(providers[dividers.Replace(name)], name)
+	return cmp.Or(providers[separators.Replace(name)], name)
 }

@@ -7,8 +7,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// Whatever instrumentations call a provider, it has one name. A new name needs a place here.
-func TestEveryProvider(t *testing.T) {
+// Every alias of a provider must map to its canonical name. Add new aliases to the table below.
+func TestEveryProviderAliasIsNormalized(t *testing.T) {
 	seen := map[string]bool{}
 	for want, list := range map[string]string{
 		"aws.bedrock":        "aws.bedrock Amazon amazon-bedrock.chat amazon_bedrock AWS Bedrock bedrock_converse",
@@ -27,12 +27,12 @@ func TestEveryProvider(t *testing.T) {
 		"openai":             "openai OpenAI openai.chat openai.responses openai.embedding openai.completion openai.textEmbedding",
 		"anthropic":          "anthropic anthropic.messages",
 		"deepseek":           "deepseek DeepSeek.chat",
-		"my.gateway":         "my.gateway", // which nobody knows
+		"my.gateway":         "my.gateway", // unknown providers keep their name
 	} {
 		for name := range strings.FieldsSeq(list) {
 			require.Equal(t, want, OneProvider(name), name)
-			for _, api := range apis {
-				seen[dividers.Replace(strings.ToLower(strings.TrimSuffix(name, api)))] = true
+			for _, api := range apiSuffixes {
+				seen[separators.Replace(strings.ToLower(strings.TrimSuffix(name, api)))] = true
 				name = strings.TrimSuffix(name, api)
 			}
 		}
@@ -42,8 +42,9 @@ func TestEveryProvider(t *testing.T) {
 	}
 }
 
-// Where a span names no provider, or a framework in its place, the model tells it.
-func TestEveryMaker(t *testing.T) {
+// If a span names no provider, or names a framework instead, the provider is inferred from the
+// model.
+func TestEveryModelVendorIsInferred(t *testing.T) {
 	seen := map[string]bool{}
 	for model, want := range map[string]string{
 		"gpt-5": "openai", "chatgpt-4o-latest": "openai", "o1-mini": "openai", "o3": "openai", "o4-mini": "openai", "text-embedding-3-small": "openai",
@@ -52,12 +53,12 @@ func TestEveryMaker(t *testing.T) {
 		"ai21.jamba": "aws.bedrock", "cohere.embed-v4": "aws.bedrock", "deepseek.r1": "aws.bedrock", "eu.mistral.large": "aws.bedrock", "openai.gpt-oss": "aws.bedrock",
 		"qwen.qwen3": "aws.bedrock", "writer.palmyra": "aws.bedrock",
 	} {
-		call := is{"gen_ai.operation.name": "chat", "gen_ai.request.model": model}
+		call := attrMap{"gen_ai.operation.name": "chat", "gen_ai.request.model": model}
 		require.Equal(t, want, eventOf(t, call).Data["provider"], model)
-		for _, m := range makers {
+		for _, m := range modelVendors {
 			seen[m[0]] = seen[m[0]] || strings.HasPrefix(model, m[0])
 		}
-		for _, framework := range []string{"agno", "langchain", "langgraph", "llamaindex", "strands-agents", "shop"} { // the last one is the service
+		for _, framework := range []string{"agno", "langchain", "langgraph", "llamaindex", "strands-agents", "shop"} { // "shop" is the service name
 			call["gen_ai.provider.name"] = framework
 			if want != "unknown" {
 				require.Equal(t, want, eventOf(t, call).Data["provider"], "%s of %s", model, framework)
@@ -66,10 +67,10 @@ func TestEveryMaker(t *testing.T) {
 		call["gen_ai.provider.name"] = "groq"
 		require.Equal(t, "groq", eventOf(t, call).Data["provider"])
 	}
-	for _, m := range makers {
+	for _, m := range modelVendors {
 		require.True(t, seen[m[0]], m[0])
 	}
-	var r requests
-	r.send(is{"service.name": "Shop"}, report{"s/1", 0, 9, is{"gen_ai.operation.name": "chat", "gen_ai.request.model": "gpt-5", "gen_ai.provider.name": "Shop"}})
+	var r pipeline
+	r.send(attrMap{"service.name": "Shop"}, testSpan{"s/1", 0, 9, attrMap{"gen_ai.operation.name": "chat", "gen_ai.request.model": "gpt-5", "gen_ai.provider.name": "Shop"}})
 	require.Contains(t, r.events[0], " provider=openai ")
 }

@@ -9,15 +9,16 @@ import (
 	trace "go.opentelemetry.io/proto/otlp/trace/v1"
 )
 
-// Reader reads a request of OpenTelemetry, in protobuf or JSON, and hands on its spans, or what is like them, one by one.
+// Reader decodes an OTLP request in protobuf or JSON, and calls each for every span. Log records
+// are converted to spans.
 type Reader func(in io.Reader, isJSON bool, each func(*Span) error) error
 
-// Spans reads a request of traces.
+// Spans is the [Reader] for trace requests.
 func Spans(in io.Reader, isJSON bool, each func(*Span) error) error {
 	if !isJSON {
-		return notOTLP(spansInWire(in, false, each))
+		return notOTLP(spansInProtobuf(in, false, each))
 	}
-	return notOTLP(eachInJSON(in, lists{"resourceSpans", "scopeSpans", "spans"}, func(v jsontext.Value, scope string, from *Process) error {
+	return notOTLP(eachInJSON(in, listKeys{"resourceSpans", "scopeSpans", "spans"}, func(v jsontext.Value, scope string, from *Resource) error {
 		var s trace.Span
 		if err := unmarshal(v, &s); err != nil {
 			return err
@@ -26,8 +27,8 @@ func Spans(in io.Reader, isJSON bool, each func(*Span) error) error {
 	}))
 }
 
-func spansInWire(in io.Reader, packed bool, each func(*Span) error) error {
-	return eachInWire(in, packed, func(w *wire, scope string, from *Process) error {
+func spansInProtobuf(in io.Reader, packed bool, each func(*Span) error) error {
+	return eachInProtobuf(in, packed, func(w *protoReader, scope string, from *Resource) error {
 		s := w.span(scope, from)
 		if w.err != nil {
 			return nil
@@ -36,10 +37,10 @@ func spansInWire(in io.Reader, packed bool, each func(*Span) error) error {
 	})
 }
 
-// Malformed says what is wrong with a request, and what to do about it.
+// MalformedError describes why a request cannot be decoded and how the sender can fix it.
 type Malformed struct {
 	text string
-	err  error // of whom the request was read from; may be nil
+	err  error // the underlying read or decoding error; may be nil
 }
 
 func (m Malformed) Error() string { return m.text }
@@ -49,13 +50,14 @@ func malformed(format string, args ...any) error {
 	return Malformed{text: fmt.Sprintf(format, args...)}
 }
 
-// maxText is how many bytes of a text are read. What is longer holds a prompt or an answer, and nobody reads these.
+// maxText is the number of bytes that are kept of a string. Longer strings are prompts or
+// responses, which this package does not use.
 const maxText = 64 << 10
 
-var errOther = malformed("the request holds something else than its path says: send traces to /v1/traces, logs to /v1/logs, and " +
+var errWrongSignal = malformed("the request holds something else than its path says: send traces to /v1/traces, logs to /v1/logs, and " +
 	"CloudEvents to /; metrics are not taken")
 
-// notOTLP says what an error of a reader means where it does not say so itself.
+// notOTLP wraps a decoding error in a MalformedError, unless it already is one.
 func notOTLP(err error) error {
 	if err == nil || errors.As(err, new(Malformed)) {
 		return err

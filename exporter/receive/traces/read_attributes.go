@@ -10,104 +10,110 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// attribute is one that somebody reads. Its value is a text, a whole number, another number or a bool.
+// attribute is a decoded span attribute. Its kind selects the field that holds the value; booleans
+// are stored in integer.
 type attribute struct {
-	name   string
-	text   string
-	number float64
-	whole  int64
-	kind   valueKind
+	name    string
+	text    string
+	number  float64
+	integer int64
+	kind    valueKind
 }
 
 type valueKind uint8
 
 const (
 	isText valueKind = iota + 1
-	isWhole
+	isInteger
 	isNumber
 	isBool
 )
 
-// attributes are few: those that nobody reads, such as prompts, are not kept. Of two with the same name, the last one holds.
+// attributes is a slice rather than a map because few attributes are kept. If a name occurs twice,
+// the last value takes precedence.
 type attributes []attribute
 
-// add keeps a text, number or bool by its name.
-func (is *attributes) add(name string, value any) {
+// add appends an attribute whose value is a string, int64, float64 or bool.
+func (attrs *attributes) add(name string, value any) {
 	a := attribute{name: name}
 	switch v := value.(type) {
 	case string:
 		a.text, a.kind = strings.ToValidUTF8(v, "\uFFFD"), isText
 	case int64:
-		a.whole, a.kind = v, isWhole
+		a.integer, a.kind = v, isInteger
 	case float64:
 		a.number, a.kind = v, isNumber
 	case bool:
 		if a.kind = isBool; v {
-			a.whole = 1
+			a.integer = 1
 		}
 	}
-	is.keep(a)
+	attrs.keep(a)
 }
 
-// keep leaves out what says nothing, and numbers that JSON does not have.
-func (is *attributes) keep(a attribute) {
+// keep appends an attribute unless it is empty or is a number that JSON cannot represent.
+func (attrs *attributes) keep(a attribute) {
 	if a.kind == 0 || a.kind == isText && event.Normal(a.text) == "" || math.IsNaN(a.number) || math.IsInf(a.number, 0) {
 		return
 	}
-	*is = append(*is, a)
+	*attrs = append(*attrs, a)
 }
 
-// take keeps an attribute as its sender wrote it, or what its text holds.
-func (is *attributes) take(a attribute) {
-	if known := kept[a.name]; known != nil && known.unpack != nil && a.kind == isText {
-		known.unpack(a.text, is)
+// addRaw appends an attribute from a request. If a convention unpacks the attribute, addRaw appends
+// the extracted attributes instead.
+func (attrs *attributes) addRaw(a attribute) {
+	if known := keptAttributes[a.name]; known != nil && known.unpack != nil && a.kind == isText {
+		known.unpack(a.text, attrs)
 		return
 	}
-	is.keep(a)
+	attrs.keep(a)
 }
 
-// readName returns the name of an attribute that somebody reads.
-func readName(name []byte, scope string) (string, bool) {
-	if known := kept[string(name)]; known != nil {
+// wantedName reports whether this package uses an attribute, and if so returns its name as a
+// string.
+func wantedName(name []byte, scope string) (string, bool) {
+	if known := keptAttributes[string(name)]; known != nil {
 		return known.name, true
 	}
-	if scope == logfireFeedback || ofEvaluation(name) {
+	if scope == logfireFeedback || isEvaluationAttribute(name) {
 		return strings.ToValidUTF8(string(name), "\uFFFD"), true
 	}
 	return "", false
 }
 
-func (is attributes) get(name string) *attribute {
-	for i := len(is) - 1; i >= 0; i-- {
-		if is[i].name == name {
-			return &is[i]
+func (attrs attributes) get(name string) *attribute {
+	for i := len(attrs) - 1; i >= 0; i-- {
+		if attrs[i].name == name {
+			return &attrs[i]
 		}
 	}
 	return nil
 }
 
-// text returns a text, also where a number stands in its place: users and sessions are often numbered.
-func (is attributes) text(name string) string {
-	a := is.get(name)
+// text returns an attribute as a string. It formats numbers, because user and session IDs are often
+// numeric.
+func (attrs attributes) text(name string) string {
+	a := attrs.get(name)
 	switch {
 	case a == nil:
 	case a.kind == isText:
 		return a.text
-	case a.kind == isWhole:
-		return strconv.FormatInt(a.whole, 10)
+	case a.kind == isInteger:
+		return strconv.FormatInt(a.integer, 10)
 	case a.kind == isNumber:
 		return strconv.FormatFloat(a.number, 'f', -1, 64)
 	}
 	return ""
 }
 
-// number returns a number, also where it is written as text, as all tags of Micrometer are.
-func (is attributes) number(name string) (float64, bool) {
-	a := is.get(name)
+// number returns an attribute as a number. It parses strings, because Micrometer sends all tags as
+// strings.
+func (attrs attributes) number(name string) (float64, bool) {
+	a := attrs.get(name)
 	switch {
 	case a == nil:
-	case a.kind == isWhole:
-		return float64(a.whole), true
+	case a.kind == isInteger:
+		return float64(a.integer), true
 	case a.kind == isNumber:
 		return a.number, true
 	case a.kind == isText:
@@ -117,13 +123,14 @@ func (is attributes) number(name string) (float64, bool) {
 	return 0, false
 }
 
-// flag reports whether an attribute is true, also where it is written as text.
-func (is attributes) flag(name string) bool {
-	a := is.get(name)
-	return a != nil && (a.kind == isBool && a.whole == 1 || a.kind == isText && strings.EqualFold(a.text, "true"))
+// flag reports whether an attribute is true, either as a boolean or as a string.
+func (attrs attributes) flag(name string) bool {
+	a := attrs.get(name)
+	return a != nil && (a.kind == isBool && a.integer == 1 || a.kind == isText && strings.EqualFold(a.text, "true"))
 }
 
-// member returns a member of a JSON object, or nil. The object may have lost its end, as long texts do.
+// member returns the named member of a JSON object, or nil. It tolerates objects that were
+// truncated because of their length.
 func member(object, name string) jsontext.Value {
 	d := jsontext.NewDecoder(strings.NewReader(object), jsontext.AllowInvalidUTF8(true), jsontext.AllowDuplicateNames(true))
 	if t, err := d.ReadToken(); err != nil || t.Kind() != '{' {

@@ -18,17 +18,19 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// lists are the names under which a request in JSON has its resources, their scopes, and the records of these.
-type lists [3]string
+// listKeys holds the JSON keys of the three nested lists in an OTLP request: resources, scopes and
+// records.
+type listKeys [3]string
 
-// eachInJSON hands on each record of a request, and reads no more than one at once.
-func eachInJSON(in io.Reader, names lists, each func(record jsontext.Value, scope string, from *Process) error) error {
-	texts := &shortTexts{in: in}
+// eachInJSON calls each for every record of a JSON request. It holds only one record in memory at a
+// time.
+func eachInJSON(in io.Reader, names listKeys, each func(record jsontext.Value, scope string, from *Resource) error) error {
+	texts := &stringTruncator{in: in}
 	d := jsontext.NewDecoder(texts, jsontext.AllowInvalidUTF8(true), jsontext.AllowDuplicateNames(true))
 	value := func() (jsontext.Value, error) {
-		texts.passed = 0
+		texts.recordBytes = 0
 		v, err := d.ReadValue()
-		if err == nil { // what is no UTF-8, or half a character, spoils its own text
+		if err == nil { // replace invalid UTF-8, so that it affects only the string that contains it
 			v, err = jsontext.AppendFormat(nil, v, jsontext.AllowInvalidUTF8(true), jsontext.AllowDuplicateNames(true))
 		}
 		return v, err
@@ -40,12 +42,12 @@ func eachInJSON(in io.Reader, names lists, each func(record jsontext.Value, scop
 		}
 		return err
 	}
-	var from *Process
+	var from *Resource
 	var scope string
 	for {
-		texts.passed = math.MinInt
+		texts.recordBytes = math.MinInt
 		depth, kind := d.StackDepth(), d.PeekKind()
-		if depth%2 == 0 || kind == '}' { // in a list, at the end of an object, or outside
+		if depth%2 == 0 || kind == '}' { // inside a list, at the end of an object, or at the top level
 			switch {
 			case depth == 2*len(names) && kind == '{':
 				v, err := value()
@@ -57,7 +59,7 @@ func eachInJSON(in io.Reader, names lists, each func(record jsontext.Value, scop
 				}
 				continue
 			case depth == 2:
-				from = newProcess(nil)
+				from = newResource(nil)
 			case depth == 4:
 				scope = ""
 			}
@@ -68,7 +70,7 @@ func eachInJSON(in io.Reader, names lists, each func(record jsontext.Value, scop
 			case err != nil:
 				return err
 			case strings.IndexByte("{}]", byte(t.Kind())) < 0:
-				return errOther
+				return errWrongSignal
 			}
 			continue
 		}
@@ -89,13 +91,13 @@ func eachInJSON(in io.Reader, names lists, each func(record jsontext.Value, scop
 				err = d.SkipValue()
 			}
 		case level == 1 && name == "resource":
-			is := &resource.Resource{}
-			err = part(is)
-			*from = *newProcess(attributesOf(is.Attributes, "")) // of records, too, that came before it
+			attrs := &resource.Resource{}
+			err = part(attrs)
+			*from = *newResource(attributesOf(attrs.Attributes, "")) // also updates records that preceded the resource
 		case level == 2 && name == "scope":
-			is := &common.InstrumentationScope{}
-			err = part(is)
-			scope = is.Name
+			attrs := &common.InstrumentationScope{}
+			err = part(attrs)
+			scope = attrs.Name
 		default:
 			err = d.SkipValue()
 		}
@@ -105,7 +107,8 @@ func eachInJSON(in io.Reader, names lists, each func(record jsontext.Value, scop
 	}
 }
 
-// unmarshal reads a part of a request. What is wrong in it costs itself: an attribute, an event or another field.
+// unmarshal decodes part of a request. It drops invalid attributes, events and fields individually
+// instead of failing.
 func unmarshal(v jsontext.Value, m proto.Message) error {
 	strictly := func(v jsontext.Value) error {
 		proto.Reset(m)
@@ -117,7 +120,7 @@ func unmarshal(v jsontext.Value, m proto.Message) error {
 		return err
 	}
 	text := func(v any) jsontext.Value {
-		b, _ := json.Marshal(v) // which is made of JSON
+		b, _ := json.Marshal(v) // cannot fail: v consists of valid JSON values
 		return b
 	}
 	for name, v := range fields {
@@ -134,48 +137,49 @@ func unmarshal(v jsontext.Value, m proto.Message) error {
 	return strictly(text(fields))
 }
 
-// spanOf returns a span that a library has read.
-func spanOf(s *trace.Span, scope string, from *Process, encode func(dst, id []byte) []byte) *Span {
+// spanOf converts a span that protojson has decoded.
+func spanOf(s *trace.Span, scope string, from *Resource, encode func(dst, id []byte) []byte) *Span {
 	in := &Span{
-		id: idOf(s.TraceId, s.SpanId, encode), parent: idOf(s.TraceId, s.ParentSpanId, encode), name: s.Name, scope: scope, from: from,
-		role: s.Kind, remote: s.Flags&isRemote != 0, start: s.StartTimeUnixNano, end: s.EndTimeUnixNano,
-		status: s.Status.GetCode(), is: attributesOf(s.Attributes, scope),
+		id: idOf(s.TraceId, s.SpanId, encode), parent: idOf(s.TraceId, s.ParentSpanId, encode), name: s.Name, scope: scope, resource: from,
+		spanKind: s.Kind, remote: s.Flags&isRemote != 0, start: s.StartTimeUnixNano, end: s.EndTimeUnixNano,
+		status: s.Status.GetCode(), attrs: attributesOf(s.Attributes, scope),
 	}
 	for _, e := range s.Events {
-		in.happened(spanEvent{e.Name, e.TimeUnixNano, attributesOf(e.Attributes, scope)})
+		in.addEvent(spanEvent{e.Name, e.TimeUnixNano, attributesOf(e.Attributes, scope)})
 	}
 	for _, l := range s.Links {
-		in.linked(idOf(l.TraceId, l.SpanId, encode))
+		in.addLink(idOf(l.TraceId, l.SpanId, encode))
 	}
 	return in
 }
 
-func attributesOf(list []*common.KeyValue, scope string) (is attributes) {
+func attributesOf(list []*common.KeyValue, scope string) (attrs attributes) {
 	for _, from := range list {
 		a := attribute{}
 		var wanted bool
-		if a.name, wanted = readName([]byte(from.Key), scope); !wanted {
+		if a.name, wanted = wantedName([]byte(from.Key), scope); !wanted {
 			continue
 		}
-		switch v := from.GetValue().GetValue().(type) { // lists and bytes say nothing here
+		switch v := from.GetValue().GetValue().(type) { // arrays and byte strings are not used
 		case *common.AnyValue_StringValue:
 			a.text, a.kind = strings.ToValidUTF8(v.StringValue, "\uFFFD"), isText
 		case *common.AnyValue_IntValue:
-			a.whole, a.kind = v.IntValue, isWhole
+			a.integer, a.kind = v.IntValue, isInteger
 		case *common.AnyValue_DoubleValue:
 			a.number, a.kind = v.DoubleValue, isNumber
 		case *common.AnyValue_BoolValue:
 			if a.kind = isBool; v.BoolValue {
-				a.whole = 1
+				a.integer = 1
 			}
 		}
-		is.take(a)
+		attrs.addRaw(a)
 	}
-	return is
+	return attrs
 }
 
-// hexOfJSON appends an id as OTLP writes it in JSON: in hex, where protobuf has base64. The one is valid as the other, so it comes
-// back by encoding.
+// hexOfJSON appends the hex form of an ID that protojson has decoded. OTLP's JSON encodes IDs in
+// hex, but protojson decodes them as base64. Hex digits are valid base64, so encoding the bytes as
+// base64 restores the original text.
 func hexOfJSON(dst, id []byte) []byte {
 	begin := len(dst)
 	dst = base64.StdEncoding.AppendEncode(dst, id)

@@ -14,18 +14,21 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// A long text is cut where a character ends, whatever escapes are in it, and what follows it stays.
-func TestShortTexts(t *testing.T) {
+// Truncation must not split a character or an escape sequence, and must keep the members that
+// follow the string.
+func TestLongJSONStringsAreTruncatedSafely(t *testing.T) {
 	for _, escaped := range []string{`\"`, `\\`, `\n`, `\u00e9`, `é`, `\\\"`, `\u0022`} {
 		for at := maxText - 12; at < maxText+3; at++ {
 			sent := `{"text":"` + escaped + strings.Repeat("a", at) + escaped + strings.Repeat("b", 100) + `","` + escaped + `":7}`
-			short, err := io.ReadAll(&shortTexts{in: strings.NewReader(sent)})
+			short, err := io.ReadAll(&stringTruncator{in: strings.NewReader(sent)})
 			require.NoError(t, err)
 			var want, have map[string]any
 			require.NoError(t, json.Unmarshal([]byte(sent), &want))
 			require.NoError(t, json.Unmarshal(short, &have), "%s at %d", escaped, at)
 			text, whole := have["text"].(string), want["text"].(string)
-			require.True(t, strings.HasPrefix(whole, text) && len(text) > maxText-20 && len(text) < len(whole))
+			require.Equal(t, whole[:len(text)], text)
+			require.Greater(t, len(text), maxText-20)
+			require.Less(t, len(text), len(whole))
 			delete(want, "text")
 			delete(have, "text")
 			require.Equal(t, want, have)
@@ -33,16 +36,16 @@ func TestShortTexts(t *testing.T) {
 	}
 }
 
-// A request is the same however its bytes come, and in whatever order its members.
-func TestAnyReader(t *testing.T) {
-	var reports []report
+// Decoding must not depend on how the reader splits the bytes, or on the order of the JSON members.
+func TestDecodingIsIndependentOfChunkingAndOrder(t *testing.T) {
+	var reports []testSpan
 	for i := range 40 {
-		reports = append(reports, report{fmt.Sprint("s/", i), 0, 9, is{"gen_ai.operation.name": "chat", "gen_ai.input.messages": strings.Repeat("p", 5000)}})
+		reports = append(reports, testSpan{fmt.Sprint("s/", i), 0, 9, attrMap{"gen_ai.operation.name": "chat", "gen_ai.input.messages": strings.Repeat("p", 5000)}})
 	}
-	reports = append(reports, report{"s/long", 0, 9, is{"bot.language": strings.Repeat("x", maxText+100), "gen_ai.request.model": "m"}})
-	want := (&requests{}).spans(shop, reports...)
-	require.Len(t, want[40].is.text("bot.language"), maxText)
-	require.Equal(t, "m", want[40].is.text("gen_ai.request.model"))
+	reports = append(reports, testSpan{"s/long", 0, 9, attrMap{"bot.language": strings.Repeat("x", maxText+100), "gen_ai.request.model": "m"}})
+	want := (&pipeline{}).spans(shop, reports...)
+	require.Len(t, want[40].attrs.text("bot.language"), maxText)
+	require.Equal(t, "m", want[40].attrs.text("gen_ai.request.model"))
 	sent := requestOf(shop, reports...)
 	inJSON := `{"resourceSpans": [{"schemaUrl": "x", "scopeSpans": [{"spans": [{"spanId": "1111", "traceId": "2222"}], "scope": {"name": "late"}}, {"scope": {"name": "s"}, "spans": [{"spanId": "3333", "traceId": "2222", "name": "n"}]}], ` +
 		`"resource": {"attributes": [{"key": "service.name", "value": {"stringValue": "shop"}}]}}, {"scopeSpans": [{"spans": [{"spanId": "4444", "traceId": "2222"}]}]}]}`
@@ -64,8 +67,9 @@ func TestAnyReader(t *testing.T) {
 	}
 }
 
-// A log record that has no time of its own has that at which it was seen, and an id that stays, also outside of a trace.
-func TestTimeOfLogRecord(t *testing.T) {
+// A log record without a timestamp uses its observed time. It gets a stable ID even if it belongs
+// to no trace.
+func TestLogRecordFallsBackToObservedTime(t *testing.T) {
 	ids := map[string]bool{}
 	for _, c := range []struct{ own, seen, want uint64 }{{7, 9, 7}, {0, 9, 9}} {
 		sent := &logs.LogsData{ResourceLogs: []*logs.ResourceLogs{{ScopeLogs: []*logs.ScopeLogs{{LogRecords: []*logs.LogRecord{

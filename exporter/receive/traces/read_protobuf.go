@@ -16,48 +16,51 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 )
 
-// wire reads protobuf from a stream, field by field, so that a request need not fit into memory. After an error, all that it
-// returns is empty.
-type wire struct {
+// protoReader decodes protobuf from a stream, field by field, so that a request does not have to
+// fit into memory. After an error, its methods return zero values.
+type protoReader struct {
 	in      io.Reader
-	buffer  []byte // of which at to full are to be read
+	buffer  []byte // buffer[at:full] has not been decoded yet
 	at      int
 	full    int
-	skipped uint64         // bytes of the request before the buffer
-	end     uint64         // position in the request at which the message ends that is read; endless for the request
-	kind    protowire.Type // of the field that is read
-	open    bool           // it still is to be read, or skipped
-	packed  bool           // it holds what Pack wrote
+	skipped uint64         // offset of the buffer within the request
+	end     uint64         // offset at which the current message ends; unbounded at the top level
+	kind    protowire.Type // wire type of the current field
+	unread  bool           // the current field's value has not been read or skipped yet
+	packed  bool           // the input comes from Pack, so its attributes are already filtered and unpacked
 	err     error
 }
 
-const endless = math.MaxUint64
+const unbounded = math.MaxUint64
 
-var errWire = errors.New("it is no protobuf")
+var errNotProtobuf = errors.New("it is no protobuf")
 
 var buffers = sync.Pool{New: func() any { return new([maxText]byte) }}
 
-// eachInWire hands on each record of a request, to be read. Requests of all kinds have the same form: resources with their
-// attributes in field 1 and scopes in 2, and these with their name in 1 and records in 2.
-func eachInWire(in io.Reader, packed bool, each func(w *wire, scope string, from *Process) error) error {
+// eachInProtobuf calls each for every record of a protobuf request, with the reader positioned at
+// the record.
+//
+// Trace and log requests have the same structure. Each top-level entry has a resource in field 1
+// and scope entries in field 2. Each scope entry has the scope in field 1 and records in field 2.
+func eachInProtobuf(in io.Reader, packed bool, each func(w *protoReader, scope string, from *Resource) error) error {
 	buffer, _ := buffers.Get().(*[maxText]byte)
 	defer buffers.Put(buffer)
-	w := &wire{in: in, buffer: buffer[:], end: endless, packed: packed}
+	w := &protoReader{in: in, buffer: buffer[:], end: unbounded, packed: packed}
 	w.fields(func(n protowire.Number) {
 		if n != 1 {
 			return
 		}
-		from := newProcess(nil)
+		from := newResource(nil)
 		w.message(func(n protowire.Number) {
 			switch n {
 			case 1:
-				var is attributes
+				var attrs attributes
 				w.message(func(n protowire.Number) {
 					if n == 1 {
-						w.attribute(&is, "")
+						w.attribute(&attrs, "")
 					}
 				})
-				*from = *newProcess(is) // of spans, too, that came before it
+				*from = *newResource(attrs) // also updates spans that preceded the resource
 			case 2:
 				scope := ""
 				w.message(func(n protowire.Number) {
@@ -80,15 +83,15 @@ func eachInWire(in io.Reader, packed bool, each func(w *wire, scope string, from
 	return w.err
 }
 
-func (w *wire) span(scope string, from *Process) *Span {
-	s := &Span{scope: scope, from: from}
-	var room [3][16]byte // ids are copied, as the buffer moves on
-	traceID, spanID, parentID := room[0][:0], room[1][:0], room[2][:0]
+func (w *protoReader) span(scope string, from *Resource) *Span {
+	s := &Span{scope: scope, resource: from}
+	var storage [3][16]byte // IDs must be copied because the buffer is reused
+	traceID, spanID, parentID := storage[0][:0], storage[1][:0], storage[2][:0]
 	w.message(func(n protowire.Number) {
 		switch n {
 		case 1:
-			if traceID = append(traceID[:0], w.raw()...); isName(traceID) {
-				w.fail(errOther)
+			if traceID = append(traceID[:0], w.raw()...); isMetricName(traceID) {
+				w.fail(errWrongSignal)
 			}
 		case 2:
 			spanID = append(spanID[:0], w.raw()...)
@@ -97,13 +100,13 @@ func (w *wire) span(scope string, from *Process) *Span {
 		case 5:
 			s.name = w.text()
 		case 6:
-			s.role = trace.Span_SpanKind(w.varint())
+			s.spanKind = trace.Span_SpanKind(w.varint())
 		case 7:
 			s.start = w.fixed64()
 		case 8:
 			s.end = w.fixed64()
 		case 9:
-			w.attribute(&s.is, scope)
+			w.attribute(&s.attrs, scope)
 		case 11:
 			var e spanEvent
 			w.message(func(n protowire.Number) {
@@ -113,10 +116,10 @@ func (w *wire) span(scope string, from *Process) *Span {
 				case 2:
 					e.name = w.text()
 				case 3:
-					w.attribute(&e.is, scope)
+					w.attribute(&e.attrs, scope)
 				}
 			})
-			s.happened(e)
+			s.addEvent(e)
 		case 13:
 			var of, span []byte
 			w.message(func(n protowire.Number) {
@@ -127,7 +130,7 @@ func (w *wire) span(scope string, from *Process) *Span {
 					span = bytes.Clone(w.raw())
 				}
 			})
-			s.linked(idOf(of, span, hex.AppendEncode))
+			s.addLink(idOf(of, span, hex.AppendEncode))
 		case 15:
 			s.status = 0
 			w.message(func(n protowire.Number) {
@@ -143,20 +146,21 @@ func (w *wire) span(scope string, from *Process) *Span {
 	return s
 }
 
-// isName tells the name of a metric from the id of a trace, which has the same place, and 16 bytes of any kind.
-func isName(id []byte) bool {
+// isMetricName reports whether field 1 of a record holds a metric name rather than a trace ID. This
+// detects metrics that were sent to the traces endpoint.
+func isMetricName(id []byte) bool {
 	return len(id) > 0 && len(id) != 16 && len(id) != 32 && !bytes.ContainsFunc(id, func(c rune) bool { return c < ' ' || c > '~' })
 }
 
-// logRecord reads one, but for its attributes.
-func (w *wire) logRecord(is *attributes) *logs.LogRecord {
+// logRecord decodes a LogRecord. It appends the attributes to attrs instead of the result.
+func (w *protoReader) logRecord(attrs *attributes) *logs.LogRecord {
 	r := &logs.LogRecord{}
 	w.message(func(n protowire.Number) {
 		switch n {
 		case 1:
 			r.TimeUnixNano = w.fixed64()
 		case 6:
-			w.attribute(is, "")
+			w.attribute(attrs, "")
 		case 9:
 			r.TraceId = bytes.Clone(w.raw())
 		case 10:
@@ -170,77 +174,78 @@ func (w *wire) logRecord(is *attributes) *logs.LogRecord {
 	return r
 }
 
-// attribute keeps one that somebody reads.
-func (w *wire) attribute(is *attributes, scope string) {
+// attribute decodes a KeyValue and keeps it if a convention uses its key.
+func (w *protoReader) attribute(attrs *attributes, scope string) {
 	var a attribute
-	wanted := true // until its name says otherwise
+	wanted := true // the value may precede the key
 	w.message(func(n protowire.Number) {
 		switch n {
 		case 1:
 			if name := w.raw(); w.packed {
 				a.name = string(name)
 			} else {
-				a.name, wanted = readName(name, scope)
+				a.name, wanted = wantedName(name, scope)
 			}
 		case 2:
-			if wanted { // most of a request is not: prompts and answers
+			if wanted { // skipping prompts and responses avoids decoding most of a request
 				w.value(&a)
 			}
 		}
 	})
 	switch {
 	case w.packed:
-		is.keep(a)
+		attrs.keep(a)
 	case wanted:
-		is.take(a)
+		attrs.addRaw(a)
 	}
 }
 
-// value reads an AnyValue. Lists and bytes say nothing here.
-func (w *wire) value(a *attribute) {
+// value decodes an AnyValue. It ignores arrays and byte strings.
+func (w *protoReader) value(a *attribute) {
 	w.message(func(n protowire.Number) {
 		switch n {
 		case 1:
 			a.text, a.kind = w.text(), isText
 		case 2:
-			a.whole, a.kind = int64(min(w.varint(), 1)), isBool
+			a.integer, a.kind = int64(min(w.varint(), 1)), isBool
 		case 3:
-			a.whole, a.kind = int64(w.varint()), isWhole
+			a.integer, a.kind = int64(w.varint()), isInteger
 		case 4:
 			a.number, a.kind = math.Float64frombits(w.fixed64()), isNumber
 		}
 	})
 }
 
-// fields calls a function for each field of the message that is read.
-func (w *wire) fields(each func(protowire.Number)) {
-	for w.err == nil && w.left() > 0 {
-		if w.end == endless && !w.more(1) && w.err == nil {
+// fields calls each for every field of the current message, and skips the fields that each does not
+// read.
+func (w *protoReader) fields(each func(protowire.Number)) {
+	for w.err == nil && w.remaining() > 0 {
+		if w.end == unbounded && !w.fill(1) && w.err == nil {
 			return
 		}
 		n, kind := protowire.DecodeTag(w.number())
 		if w.err == nil && n < protowire.MinValidNumber {
-			w.err = errWire
+			w.err = errNotProtobuf
 		}
 		if w.err != nil {
 			return
 		}
-		w.kind, w.open = kind, true
-		if each(n); w.open {
+		w.kind, w.unread = kind, true
+		if each(n); w.unread {
 			w.skip()
 		}
 	}
 }
 
-// message reads a message that lies in another.
-func (w *wire) message(each func(protowire.Number)) {
+// message decodes a nested message by calling each for every field.
+func (w *protoReader) message(each func(protowire.Number)) {
 	size, outer := w.size(), w.end
 	w.end = w.position() + size
 	w.fields(each)
-	w.end, w.open = outer, false
+	w.end, w.unread = outer, false
 }
 
-func (w *wire) skip() {
+func (w *protoReader) skip() {
 	switch w.kind {
 	case protowire.VarintType:
 		w.varint()
@@ -250,16 +255,18 @@ func (w *wire) skip() {
 		w.fixed32()
 	case protowire.BytesType:
 		w.discard(w.size())
-	default: // groups, which OTLP never had
-		w.err = errWire
+	default: // OTLP does not use groups
+		w.err = errNotProtobuf
 	}
 }
 
-// text reads one, and mends what is no UTF-8 in it: SDKs cut texts inside a character.
-func (w *wire) text() string { return strings.ToValidUTF8(string(w.raw()), "\uFFFD") }
+// text decodes a string. It replaces invalid UTF-8, because SDKs truncate strings in the middle of
+// a character.
+func (w *protoReader) text() string { return strings.ToValidUTF8(string(w.raw()), "\uFFFD") }
 
-// raw returns a field of bytes, or the beginning of a long one. It holds until the next read.
-func (w *wire) raw() []byte {
+// raw returns up to maxText bytes of a length-delimited field. The result is valid until the next
+// read.
+func (w *protoReader) raw() []byte {
 	size := w.size()
 	short := int(min(size, maxText))
 	if !w.need(short) {
@@ -267,18 +274,18 @@ func (w *wire) raw() []byte {
 	}
 	b := w.buffer[w.at : w.at+short]
 	if w.at += short; size > maxText {
-		b = bytes.Clone(b) // the buffer moves on
+		b = bytes.Clone(b) // discard overwrites the buffer
 		w.discard(size - maxText)
 	}
 	return b
 }
 
-func (w *wire) varint() uint64 {
+func (w *protoReader) varint() uint64 {
 	w.begin(protowire.VarintType)
 	return w.number()
 }
 
-func (w *wire) fixed64() uint64 {
+func (w *protoReader) fixed64() uint64 {
 	w.begin(protowire.Fixed64Type)
 	if !w.need(8) {
 		return 0
@@ -287,7 +294,7 @@ func (w *wire) fixed64() uint64 {
 	return binary.LittleEndian.Uint64(w.buffer[w.at-8:])
 }
 
-func (w *wire) fixed32() uint32 {
+func (w *protoReader) fixed32() uint32 {
 	w.begin(protowire.Fixed32Type)
 	if !w.need(4) {
 		return 0
@@ -296,12 +303,12 @@ func (w *wire) fixed32() uint32 {
 	return binary.LittleEndian.Uint32(w.buffer[w.at-4:])
 }
 
-// size begins a field of bytes, and returns how many it has.
-func (w *wire) size() uint64 {
+// size starts reading a length-delimited field and returns its length.
+func (w *protoReader) size() uint64 {
 	w.begin(protowire.BytesType)
 	n := w.number()
-	if n > w.left() {
-		w.fail(errWire)
+	if n > w.remaining() {
+		w.fail(errNotProtobuf)
 	}
 	if w.err != nil {
 		return 0
@@ -309,15 +316,16 @@ func (w *wire) size() uint64 {
 	return n
 }
 
-// begin begins to read the value of a field. Another type than OTLP has there is one of another kind of message.
-func (w *wire) begin(kind protowire.Type) {
-	if w.open = false; w.kind != kind {
-		w.fail(errOther)
+// begin starts reading the value of the current field. An unexpected wire type means that the
+// request contains another OTLP signal.
+func (w *protoReader) begin(kind protowire.Type) {
+	if w.unread = false; w.kind != kind {
+		w.fail(errWrongSignal)
 	}
 }
 
-// number reads a varint.
-func (w *wire) number() (n uint64) {
+// number decodes a varint.
+func (w *protoReader) number() (n uint64) {
 	for shift := 0; shift < 64 && w.need(1); shift += 7 {
 		b := w.buffer[w.at]
 		w.at++
@@ -329,28 +337,28 @@ func (w *wire) number() (n uint64) {
 		}
 		n |= uint64(b&0x7f) << shift
 	}
-	w.fail(errWire)
+	w.fail(errNotProtobuf)
 	return 0
 }
 
-func (w *wire) position() uint64 { return w.skipped + uint64(w.at) }
+func (w *protoReader) position() uint64 { return w.skipped + uint64(w.at) }
 
-// left returns how many bytes the message still has that is read.
-func (w *wire) left() uint64 { return w.end - w.position() }
+// remaining returns the number of unread bytes in the current message.
+func (w *protoReader) remaining() uint64 { return w.end - w.position() }
 
-// need reports whether the message has so many more bytes, of which the buffer then holds as many as it can.
-func (w *wire) need(n int) bool {
-	if w.err == nil && uint64(n) > w.left() {
-		w.err = errWire
+// need reports whether the current message has n more bytes, and loads them into the buffer.
+func (w *protoReader) need(n int) bool {
+	if w.err == nil && uint64(n) > w.remaining() {
+		w.err = errNotProtobuf
 	}
-	if w.err == nil && !w.more(n) {
+	if w.err == nil && !w.fill(n) {
 		w.fail(io.ErrUnexpectedEOF)
 	}
 	return w.err == nil
 }
 
-// more reads on until the buffer has so many bytes, and reports whether it does.
-func (w *wire) more(n int) bool {
+// fill reads until the buffer holds n unread bytes, and reports whether it succeeded.
+func (w *protoReader) fill(n int) bool {
 	if w.full-w.at >= n {
 		return true
 	}
@@ -373,9 +381,9 @@ func (w *wire) more(n int) bool {
 	return true
 }
 
-func (w *wire) discard(n uint64) {
-	if n > w.left() {
-		w.fail(errWire)
+func (w *protoReader) discard(n uint64) {
+	if n > w.remaining() {
+		w.fail(errNotProtobuf)
 	}
 	for n > 0 && w.err == nil {
 		some := int(min(n, uint64(len(w.buffer))))
@@ -387,7 +395,7 @@ func (w *wire) discard(n uint64) {
 	}
 }
 
-func (w *wire) fail(err error) {
+func (w *protoReader) fail(err error) {
 	if w.err == nil {
 		w.err = err
 	}

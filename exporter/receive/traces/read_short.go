@@ -5,36 +5,36 @@ import (
 	"unicode/utf8"
 )
 
-// shortTexts passes JSON on, but of a long text only the beginning, as maxText says.
-type shortTexts struct {
-	in     io.Reader
-	passed int // bytes of the value that is read; where these are many, less is passed on of each text
+// stringTruncator is a reader that truncates every string in a JSON stream to maxText bytes.
+type stringTruncator struct {
+	in          io.Reader
+	recordBytes int // size of the current record so far; above largeRecord, strings are truncated further
 
 	inText, cut bool
-	length      int // of the text so far
-	escape      int // bytes that an escape still has; negative at its second one, which says how many
+	length      int // length of the current string so far
+	escape      int // remaining hex digits of a \u escape, or -1 directly after a backslash
 }
 
 const (
-	manyBytes = 256 << 10
-	maxRecord = 4 << 20 // of a span or log record, without what is cut
+	largeRecord = 256 << 10
+	maxRecord   = 4 << 20 // maximum size of a span or log record after truncation
 )
 
-func (s *shortTexts) Read(p []byte) (n int, err error) {
+func (s *stringTruncator) Read(p []byte) (n int, err error) {
 	for n == 0 && err == nil && len(p) > 0 {
 		n, err = s.in.Read(p)
 		n = s.shorten(p[:n])
 	}
-	if s.passed += n; s.passed > maxRecord {
+	if s.recordBytes += n; s.recordBytes > maxRecord {
 		return 0, malformed("a span or log record has more than %d bytes, without its long texts", maxRecord)
 	}
 	return n, err
 }
 
-// shorten works in place, and returns how many bytes remain.
-func (s *shortTexts) shorten(p []byte) (n int) {
+// shorten truncates the strings in p in place and returns the new length of p.
+func (s *stringTruncator) shorten(p []byte) (n int) {
 	most := maxText
-	if s.passed > manyBytes {
+	if s.recordBytes > largeRecord {
 		most /= 64
 	}
 	for _, c := range p {

@@ -11,7 +11,7 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// FuzzOTLP compares the readers with those of the libraries, which take whole requests.
+// FuzzOTLP compares the streaming decoders with the protobuf library, which decodes whole requests.
 func FuzzOTLP(f *testing.F) {
 	for _, name := range []string{"genai", "openinference", "traceloop", "vercel", "wrapped"} {
 		archive, err := txtar.ParseFile("../testdata/" + name + ".txtar")
@@ -33,11 +33,11 @@ func FuzzOTLP(f *testing.F) {
 		}
 		var want []*Span
 		for _, r := range data.ResourceSpans {
-			from := newProcess(attributesOf(r.GetResource().GetAttributes(), ""))
+			from := newResource(attributesOf(r.GetResource().GetAttributes(), ""))
 			for _, scope := range r.ScopeSpans {
 				for _, one := range scope.Spans {
-					if isName(one.TraceId) {
-						return // it is a metric
+					if isMetricName(one.TraceId) {
+						return // the streaming decoder rejects this as a metric
 					}
 					want = append(want, spanOf(one, scope.GetScope().GetName(), from, hex.AppendEncode))
 				}
@@ -51,7 +51,7 @@ func FuzzOTLP(f *testing.F) {
 		stored, err := Unpack(Pack(got))
 		require.NoError(t, err)
 		for i, s := range stored {
-			if s.id == got[i].id { // others are too long for OTLP
+			if s.id == got[i].id { // Pack drops IDs that are too long for OTLP
 				require.Equal(t, got[i], s)
 			}
 		}
@@ -63,7 +63,7 @@ func FuzzOTLP(f *testing.F) {
 		require.NoError(t, err, string(inJSON))
 		require.Len(t, fromText, len(want))
 		for i, s := range fromText {
-			s.id, s.parent = want[i].id, want[i].parent // protojson writes them otherwise than OTLP
+			s.id, s.parent = want[i].id, want[i].parent // protojson encodes IDs as base64, whereas OTLP uses hex
 			require.Equal(t, want[i], s)
 		}
 	})

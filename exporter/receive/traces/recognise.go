@@ -13,133 +13,136 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// Unnamed is what SDKs call a service without a name.
+// Unnamed is the service name that OpenTelemetry SDKs use by default.
 const Unnamed = "unknown_service"
 
-// Path has what the path of a request names; both may be empty.
+// Path holds the bot and channel from a request's URL path. Both are optional.
 type Path struct{ Bot, Channel string }
 
-// Bot returns the assistant of a span.
+// Bot returns the name of the bot that the span belongs to.
 func (s *Span) Bot(path Path) string {
-	return FitName(cmp.Or(s.is.text("bot.id"), s.from.is.text("bot.id"), path.Bot, s.from.is.text("service.name"), Unnamed))
+	return FitName(cmp.Or(s.attrs.text("bot.id"), s.resource.attrs.text("bot.id"), path.Bot, s.resource.attrs.text("service.name"), Unnamed))
 }
 
-// AsksForChats reports whether the sender wants its chats counted.
-func (s *Span) AsksForChats() bool { return s.from.is.flag("bot.chats") }
+// AsksForChats reports whether the sender has opted in to chat metrics with the resource attribute
+// bot.chats.
+func (s *Span) AsksForChats() bool { return s.resource.attrs.flag("bot.chats") }
 
-// otherError is what error.type has for an error without a name.
+// otherError is OpenTelemetry's value of error.type for errors that have no name.
 const otherError = "_OTHER"
 
-// Step is a span with what was done in it.
+// Step is a span together with its recognized activity.
 type Step struct {
 	*Span
-	work
-	bot       string // the assistant
-	channel   string // where it is named
-	wrong     string // the error that ended it: a short name, never a message
-	exception string // that was recorded; it may have been caught
-	raised    bool   // there is one, with a name or without
-	steered   bool   // there is one that is no error
-	said      []evaluation
-	judges    bool   // the span is there for these alone
-	same      string // two steps with the same text, one in the other, are one
+	activity
+	bot            string
+	channel        string // empty if neither the span nor the URL names a channel
+	errorName      string // type of the error that ended the span; never an error message
+	exception      string // type of the first recorded exception, which may have been caught
+	raised         bool   // the span has an exception event, with or without a type
+	controlFlow    bool   // the span has an exception that is used for control flow
+	evaluations    []evaluation
+	evaluationOnly bool   // the span exists only to report evaluations
+	dedupKey       string // two nested steps with the same key describe the same activity; empty if there is none
 	relation
 }
 
-// recognise finds out what was done in a span. Where it names no operation that is known, it is a call of a model if it names
-// one, and has tokens or an error.
-func (s *Step) recognise(span *Span, path Path) {
+// recognize initializes s from a span and identifies its activity. A span without a known operation
+// counts as an LLM call if it names a model and has token counts or an error.
+func (s *Step) recognize(span *Span, path Path) {
 	*s = Step{
-		Span: span, said: evaluations(span.is),
+		Span: span, evaluations: evaluations(span.attrs),
 		bot:     span.Bot(path),
-		channel: FitName(cmp.Or(span.is.text("bot.channel"), span.from.is.text("bot.channel"), path.Channel)),
+		channel: FitName(cmp.Or(span.attrs.text("bot.channel"), span.resource.attrs.text("bot.channel"), path.Channel)),
 	}
 	if span.scope == logfireFeedback {
-		s.said = logfireVote(span.is)
+		s.evaluations = logfireVote(span.attrs)
 	}
-	s.judges = len(s.said) > 0
+	s.evaluationOnly = len(s.evaluations) > 0
 	for _, e := range span.events {
-		s.said = append(s.said, evaluations(e.is)...)
-		class := FitName(e.is.text("exception.type"))
-		if steers(class) {
-			s.steered = true
+		s.evaluations = append(s.evaluations, evaluations(e.attrs)...)
+		class := FitName(e.attrs.text("exception.type"))
+		if isControlFlow(class) {
+			s.controlFlow = true
 			continue
 		}
 		s.exception, s.raised = cmp.Or(s.exception, class), s.raised || e.name == exceptionEvent
-		if slices.Contains(firstWords, e.name) && e.at > span.start && s.is.get(genAI.names[firstChunk][0]) == nil {
-			s.is.add(genAI.names[firstChunk][0], float64(e.at-span.start)/1e9)
+		if slices.Contains(firstChunkEvents, e.name) && e.at > span.start && s.attrs.get(genAI.names[firstChunk][0]) == nil {
+			s.attrs.add(genAI.names[firstChunk][0], float64(e.at-span.start)/1e9)
 		}
 	}
-	if span.name == evaluationEvent && span.start == 0 { // a log record, in which nothing was done
-		if s.judges = true; s.said == nil {
-			s.said = []evaluation{{}} // whose sender is told what is missing
+	if span.name == evaluationEvent && span.start == 0 { // a log record has no activity
+		if s.evaluationOnly = true; s.evaluations == nil {
+			s.evaluations = []evaluation{{}} // validation then tells the sender which fields are missing
 		}
 		return
 	}
-	s.wrong = FitName(s.text(failure))
-	if class, ok := strings.CutPrefix(s.wrong, "<class '"); ok { // as Python prints one
-		s.wrong = strings.TrimSuffix(class, "'>")
+	s.errorName = FitName(s.text(errorType))
+	if class, ok := strings.CutPrefix(s.errorName, "<class '"); ok { // Python's representation of a class
+		s.errorName = strings.TrimSuffix(class, "'>")
 	}
-	if steers(s.wrong) {
-		s.wrong, s.steered = "", true
+	if isControlFlow(s.errorName) {
+		s.errorName, s.controlFlow = "", true
 	}
-	if s.wrong == "" && span.status == trace.Status_STATUS_CODE_ERROR && (s.raised || !s.steered) {
-		s.wrong = cmp.Or(s.exception, otherError)
+	if s.errorName == "" && span.status == trace.Status_STATUS_CODE_ERROR && (s.raised || !s.controlFlow) {
+		s.errorName = cmp.Or(s.exception, otherError)
 	}
 	for i := range conventions {
 		c := &conventions[i]
-		value := s.is.text(c.attribute)
+		value := s.attrs.text(c.attribute)
 		if value == "" {
 			continue
 		}
-		if s.work = c.does[value]; !s.known {
+		if s.activity = c.activities[value]; !s.known {
 			continue
 		}
 		if c.refine != nil {
 			c.refine(s)
 		}
-		if s.spanNamed { // some frameworks put the operation before it
-			s.title = cmp.Or(withoutMethod(strings.TrimSpace(strings.TrimPrefix(s.name, value))), s.title)
+		if s.spanNamed { // some frameworks prefix the name with the operation
+			s.defaultName = cmp.Or(withoutMethod(strings.TrimSpace(strings.TrimPrefix(s.name, value))), s.defaultName)
 		}
 		break
 	}
-	for _, spot := range spotters {
+	for _, spot := range detectors {
 		spot(s)
 	}
 	s.guess()
 	switch {
 	case s.kind == event.ToolCalled:
-		s.same = "tool " + s.toolName()
+		s.dedupKey = "tool " + s.toolName()
 	case s.kind == event.AgentFinished:
-		s.same = "agent " + s.agentName()
+		s.dedupKey = "agent " + s.agentName()
 	case s.operation == event.OperationEmbeddings, s.operation == event.OperationOther:
-		s.same = s.operation.String()
+		s.dedupKey = s.operation.String()
 	case s.kind == event.LLMCalled:
-		s.same = "chat" // one convention's text completion is another's chat
+		s.dedupKey = "chat" // conventions disagree on whether a call is a chat or a text completion
 	}
 }
 
-// firstWords are events that say when an answer began, of OpenInference and OpenLLMetry.
-var firstWords = []string{"First Token Stream Event", "gen_ai.content.completion.chunk"}
+// firstChunkEvents lists the span events with which OpenInference and OpenLLMetry mark the start of
+// a streamed response.
+var firstChunkEvents = []string{"First Token Stream Event", "gen_ai.content.completion.chunk"}
 
-// guess finds out what no convention says of a span.
+// guess infers the activity of a span that no convention identifies. It also discards agent runs
+// without a name and summaries of tool calls.
 func (s *Step) guess() {
 	if !s.known && s.name != "" && s.name == s.text(agentName) {
-		s.work = runs(event.KindAgent) // LangChain says so of each step, and names the whole by its agent
+		s.activity = agentRun(event.KindAgent) // LangChain sets the agent name on every step, but names only the run after it
 	}
 	switch {
-	case !s.known && s.text(model)+s.text(answered) != "" && (s.hasTokens() || s.wrong != ""), s.mayCall() && s.agentName() == "":
-		s.work = calls(event.OperationChat)
-		if strings.Contains(s.is.text(genAI.attribute)+s.is.text(openLLMetry.attribute), "embed") {
+	case !s.known && s.text(model)+s.text(responseModel) != "" && (s.hasTokens() || s.errorName != ""), s.mayHaveOwnCalls() && s.agentName() == "":
+		s.activity = llmCall(event.OperationChat)
+		if strings.Contains(s.attrs.text(genAI.attribute)+s.attrs.text(openLLMetry.attribute), "embed") {
 			s.operation = event.OperationEmbeddings
 		}
 		s.guessed = true
 	case s.kind == event.AgentFinished && s.agentName() == "", s.kind == event.ToolCalled && s.toolName() == mergedTools:
-		s.work = nothing
+		s.activity = ignored
 	}
 }
 
-// withoutMethod returns the name of a tool or agent where that of its method follows.
+// withoutMethod removes a trailing method name, such as ".run", from the name of a tool or agent.
 func withoutMethod(name string) string {
 	for _, method := range []string{".__call__", ".forward", ".run"} {
 		name = strings.TrimSuffix(name, method)
@@ -147,29 +150,31 @@ func withoutMethod(name string) string {
 	return name
 }
 
-// steers reports whether an exception is no error, but how LangGraph asks the user, or goes on in the graph around this one.
-func steers(exception string) bool {
+// isControlFlow reports whether an exception is not an error. LangGraph raises these exceptions to
+// ask the user for input or to continue in the parent graph.
+func isControlFlow(exception string) bool {
 	return strings.HasSuffix(exception, "GraphInterrupt") || strings.HasSuffix(exception, "NodeInterrupt") ||
 		strings.HasSuffix(exception, "ParentCommand")
 }
 
-// modelName returns the model that was asked for. Where only the one that answered is known, its date is left out, so that one model
-// has one name.
+// modelName returns the requested model. If only the responding model is known, modelName removes
+// its date suffix, so that each model has a single name.
 func (s *Step) modelName() string {
-	return cmp.Or(s.text(model), dated.ReplaceAllString(s.text(answered), ""))
+	return cmp.Or(s.text(model), dateSuffix.ReplaceAllString(s.text(responseModel), ""))
 }
 
-var dated = regexp.MustCompile(`[-@](\d{8}|\d{4}-\d{2}-\d{2})$`)
+var dateSuffix = regexp.MustCompile(`[-@](\d{8}|\d{4}-\d{2}-\d{2})$`)
 
-func (s *Step) toolName() string { return FitName(cmp.Or(s.text(tool), s.text(entity), s.title)) }
+func (s *Step) toolName() string { return FitName(cmp.Or(s.text(tool), s.text(entity), s.defaultName)) }
 
 func (s *Step) agentName() string {
-	return FitName(cmp.Or(s.text(agentName), s.text(entity), s.text(agentID), s.title))
+	return FitName(cmp.Or(s.text(agentName), s.text(entity), s.text(agentID), s.defaultName))
 }
 
-// mayCall reports whether an agent has tokens that may be of calls without spans of their own.
-func (s *Step) mayCall() bool {
-	return s.kind == event.AgentFinished && !s.sum && s.hasTokens()
+// mayHaveOwnCalls reports whether the step is an agent run whose token counts may come from LLM
+// calls that have no spans.
+func (s *Step) mayHaveOwnCalls() bool {
+	return s.kind == event.AgentFinished && !s.sumsChildren && s.hasTokens()
 }
 
 func (s *Step) hasTokens() bool {
@@ -180,10 +185,11 @@ func (s *Step) hasTokens() bool {
 
 func (s *Step) tokens(f field) (float64, bool) { return s.amount(f, event.MaxTokens) }
 
-// own returns the first number from 0 to most that the span itself has for a field.
-func (s *Step) own(f field, most float64) (float64, bool) {
-	for _, name := range names[f] {
-		if n, ok := s.is.number(name); ok && 0 <= n && n <= most && (most != event.MaxTokens || n == math.Trunc(n)) {
+// ownAmount returns the first value of a field that lies between 0 and most, looking only at the
+// step's own span.
+func (s *Step) ownAmount(f field, most float64) (float64, bool) {
+	for _, name := range attributeNames[f] {
+		if n, ok := s.attrs.number(name); ok && 0 <= n && n <= most && (most != event.MaxTokens || n == math.Trunc(n)) {
 			return n, true
 		}
 	}
@@ -197,28 +203,29 @@ func (s *Step) duration() time.Duration {
 	return time.Duration(min(s.end-s.start, math.MaxInt64))
 }
 
-func (s *Step) middle() uint64 { return s.start + uint64(s.duration())/2 }
+func (s *Step) midpoint() uint64 { return s.start + uint64(s.duration())/2 }
 
-// Service returns the assistant of a span.
+// Service returns the name of the step's bot.
 func (s *Step) Service() string { return s.bot }
 
-// Instrumentation returns what made the span.
+// Instrumentation returns the name of the span's instrumentation scope.
 func (s *Step) Instrumentation() string { return s.scope }
 
-// Trace returns the id of the trace, in hex.
+// Trace returns the trace ID in hex.
 func (s *Step) Trace() string {
 	of, _, _ := strings.Cut(s.id, "/")
 	return of
 }
 
-// IsAgent reports whether an agent ran.
+// IsAgent reports whether the step is an agent run.
 func (s *Step) IsAgent() bool { return s.kind == event.AgentFinished }
 
-// IsCall reports whether a model was called.
-func (s *Step) IsCall() bool { return s.kind == event.LLMCalled || s.mayCall() }
+// IsCall reports whether the step is an LLM call or an agent run that may include LLM calls without
+// spans.
+func (s *Step) IsCall() bool { return s.kind == event.LLMCalled || s.mayHaveOwnCalls() }
 
-// InChats reports whether chats are counted from the span.
+// InChats reports whether the step was processed by [Chats].
 func (s *Step) InChats() bool { return s.inChats }
 
-// Ignored reports whether a span says nothing that could count.
-func (s *Step) Ignored() bool { return s.same == "" && len(s.said) == 0 }
+// Ignored reports whether the span has neither a recognized activity nor evaluations.
+func (s *Step) Ignored() bool { return s.dedupKey == "" && len(s.evaluations) == 0 }

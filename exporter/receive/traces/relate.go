@@ -9,96 +9,101 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// Relations finds spans that report what another one reports: frameworks and SDKs may both be instrumented. Of two spans, one in
-// the other, the inner one counts, with what only the outer one knows. They may come in different requests, in any order.
+// Deduplicator detects spans that report the same activity, which happens if both a framework and
+// the SDK that it calls are instrumented. Of two nested spans, the inner one is counted and
+// inherits any fields that only the outer one has. The spans may arrive in different requests and
+// in any order.
 type Relations struct {
-	Began  time.Time                                // when the first request could come
-	Called func(trace string, ended time.Time) bool // reports whether calls of a trace counted before that; nil where there were none
+	Began  time.Time                                // when the receiver started accepting requests
+	Called func(trace string, ended time.Time) bool // reports whether LLM calls of a trace were counted before Began; may be nil
 
-	mu          sync.Mutex
-	now, before memory
-	spare       []past
+	mu                sync.Mutex
+	current, previous generation
+	spare             []seenStep
 }
 
-// relation is what a step has to do with others.
+// relation holds the results of deduplication for one step.
 type relation struct {
-	around    *Step   // the span around it, in the same request
-	duplicate bool    // another step counts in place of this one
-	inner     []*Step // those that count in its place, where they are in the same request
-	outer     *Step   // the duplicate around it
-	twins     []*Step // duplicates beside it, of other instrumentations
-	reported  bool    // an event of an earlier request has it
-	called    bool    // calls lie within this agent, so that its tokens are theirs
-	turn      *turn   // to which it belongs; nil for none
-	inChats   bool    // chats are counted from it
-	sumOf     *Step   // a call whose tokens this one has, too
-	depth     int     // how many steps lie around it
-	walk      int     // of withoutCircles, in which it was seen first
+	parentStep *Step   // the parent span's step, if it is in the same request
+	duplicate  bool    // another step is counted instead of this step
+	inner      []*Step // steps in the same request that are counted instead of this step
+	outer      *Step   // the enclosing duplicate
+	twins      []*Step // duplicates from other instrumentations that do not enclose this step
+	reported   bool    // an earlier request already produced an event for this activity
+	called     bool    // the agent run contains LLM calls, which account for its token counts
+	turn       *turn   // the turn that the step belongs to, or nil
+	inChats    bool    // the step was processed by Chats
+	sumOf      *Step   // an earlier LLM call whose tokens are included in this step's counts
+	depth      int     // nesting depth, counting only steps with an activity
+	walk       int     // the traversal of breakCycles that first visited this step
 }
 
-// maxLevels is how many spans may lie between a step and one around it.
+// maxLevels limits how many ancestors of a step are examined.
 const maxLevels = 64
 
-// descendant is a step as those around it see it.
+// descendant summarizes a step for its ancestors.
 type descendant struct {
-	bot, same string
-	call      bool // of a model
-	byAgent   bool // an agent lies between
-	past      bool // a span of an earlier request does, which may lead back
-	tokens    bool
-	step      *Step // nil where it came in an earlier request
-	from      *Delivery
+	bot, dedupKey     string
+	call              bool // the step is an LLM call
+	byAgent           bool // an agent run lies between the step and the ancestor
+	viaEarlierRequest bool // the path passes through a span of an earlier request, so it may contain a cycle
+	tokens            bool
+	step              *Step // nil if the step arrived in an earlier request
+	delivery          *Delivery
 }
 
-// batch are the steps of one request.
+// batch holds the steps of one request, indexed by span ID.
 type batch struct {
 	*Relations
-	here map[string]*Step
-	from *Delivery
+	steps    map[string]*Step
+	delivery *Delivery
 }
 
-// relate finds out which steps of a request report something of their own.
-func (r *Relations) relate(steps []*Step, from *Delivery) {
+// deduplicate marks the steps of a request that duplicate another step in this or an earlier
+// request.
+func (r *Relations) deduplicate(steps []*Step, from *Delivery) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	b := batch{r, make(map[string]*Step, len(steps)), from}
 	for _, s := range steps {
-		if s.id != "" { // else it is refused
-			b.here[s.id] = s
+		if s.id != "" { // spans without an ID are rejected later
+			b.steps[s.id] = s
 		}
 	}
-	b.withoutCircles(steps)
+	b.breakCycles(steps)
 	for _, s := range steps {
-		s.around = b.here[s.parent]
+		s.parentStep = b.steps[s.parent]
 	}
 	for _, s := range steps {
-		d := descendant{bot: s.bot, same: s.same, call: s.kind == event.LLMCalled, tokens: s.hasTokens(), step: s, from: from}
-		if s.same != "" {
-			b.tellAncestors(s.parent, d)
+		d := descendant{bot: s.bot, dedupKey: s.dedupKey, call: s.kind == event.LLMCalled, tokens: s.hasTokens(), step: s, delivery: from}
+		if s.dedupKey != "" {
+			b.notifyAncestors(s.parent, d)
 		}
-		if s.mayCall() {
+		if s.mayHaveOwnCalls() {
 			s.called = s.called || r.calledBefore(s)
 			d.call, d.byAgent = true, true
-			b.tellAncestors(s.parent, d)
+			b.notifyAncestors(s.parent, d)
 		}
-		for _, m := range []*memory{&r.before, &r.now} {
-			for _, d := range m.within[s.id] {
-				if !d.from.failed() {
-					b.tellAncestors(s.id, d)
+		for _, m := range []*generation{&r.previous, &r.current} {
+			for _, d := range m.descendants[s.id] {
+				if !d.delivery.failed() {
+					b.notifyAncestors(s.id, d)
 				}
 			}
 		}
 	}
 	b.pair(steps)
-	springSums(steps)
+	markSpringSums(steps)
 	for _, s := range steps {
-		if s.id != "" && (s.same != "" || s.leavesProcess() && b.inside(s)) { // another process may go on within
+		// Client spans are remembered because they may get children from another process.
+		if s.id != "" && (s.dedupKey != "" || s.leavesProcess() && b.hasKnownAncestor(s)) {
 			r.remember(s, from)
 		}
 	}
 }
 
-// calledBefore reports whether the tokens of an agent are of calls that came before the first request.
+// calledBefore reports whether an agent's token counts include LLM calls that were counted before
+// the receiver started.
 func (r *Relations) calledBefore(s *Step) bool {
 	if r.Called == nil || s.start >= uint64(r.Began.UnixNano()) {
 		return false
@@ -107,26 +112,28 @@ func (r *Relations) calledBefore(s *Step) bool {
 	return r.Called(of, time.Unix(0, int64(s.end)))
 }
 
-// maxDepth is how many steps may lie in each other; what is deeper begins anew. Each may ask all those around it what it lacks.
+// maxDepth limits the nesting of steps, because each step may look up missing fields in all its
+// ancestors. A deeper step is treated as a new root.
 const maxDepth = 64
 
-// withoutCircles cuts them, as a trace may name a span as its own ancestor, and what is too deep.
-func (b *batch) withoutCircles(steps []*Step) {
+// breakCycles detaches steps from their parents if they form a cycle, which malformed traces can
+// contain, or exceed maxDepth.
+func (b *batch) breakCycles(steps []*Step) {
 	var outwards []*Step
 	for i, s := range steps {
 		outwards = outwards[:0]
-		for ; s != nil && s.walk == 0; s = b.here[s.parent] {
+		for ; s != nil && s.walk == 0; s = b.steps[s.parent] {
 			s.walk = i + 1
-			if parent := b.here[s.parent]; parent != nil && parent.walk == s.walk {
+			if parent := b.steps[s.parent]; parent != nil && parent.walk == s.walk {
 				s.parent = ""
 			}
 			outwards = append(outwards, s)
 		}
 		for _, s := range slices.Backward(outwards) {
-			if parent := b.here[s.parent]; parent != nil {
+			if parent := b.steps[s.parent]; parent != nil {
 				s.depth = parent.depth
 			}
-			if s.same != "" {
+			if s.dedupKey != "" {
 				s.depth++
 			}
 			if s.depth > maxDepth {
@@ -136,103 +143,107 @@ func (b *batch) withoutCircles(steps []*Step) {
 	}
 }
 
-// tellAncestors goes outwards until one knows what to make of a descendant.
-func (b *batch) tellAncestors(id string, d descendant) {
+// notifyAncestors walks up from the span with the given ID until an ancestor absorbs the
+// descendant. If an ancestor has not arrived yet, the descendant is remembered for it.
+func (b *batch) notifyAncestors(id string, d descendant) {
 	for range maxLevels {
 		if id == "" {
 			return
 		}
-		if s := b.here[id]; s != nil {
-			if s.same != "" && s.bot == d.bot && b.contains(s, &d) {
+		if s := b.steps[id]; s != nil {
+			if s.dedupKey != "" && s.bot == d.bot && b.absorb(s, &d) {
 				return
 			}
 			id = s.parent
 			continue
 		}
-		p := b.came(id)
+		p := b.lookup(id)
 		if p == nil {
 			b.await(id, d)
 			return
 		}
-		if p.same != "" && p.bot == d.bot {
+		if p.dedupKey != "" && p.bot == d.bot {
 			switch {
 			case d.step == nil:
-			case d.call && p.calls: // its event has the tokens of all calls within
+			case d.call && p.calls: // the agent's event already includes the tokens of all nested calls
 				d.step.called, d.step.reported = true, d.step.reported || !d.byAgent
-				b.from.reliesOn(p.from)
-			case !d.byAgent && p.same == d.same && (p.tokens || !d.tokens) && p.isFree(d.step):
+				b.delivery.dependOn(p.delivery)
+			case !d.byAgent && p.dedupKey == d.dedupKey && (p.tokens || !d.tokens) && p.canReplace(d.step):
 				b.reportedBefore(p, d.step)
 			}
 			return
 		}
-		id, d.past = p.parent, true
+		id, d.viaEarlierRequest = p.parent, true
 	}
 }
 
-// contains takes note of what was done within a step, and returns whether that is no news for those around it.
-func (b *batch) contains(s *Step, d *descendant) bool {
+// absorb records in s that it contains the descendant d. It returns true if the ancestors of s do
+// not need to be notified.
+func (b *batch) absorb(s *Step, d *descendant) bool {
 	switch {
 	case s.kind == event.AgentFinished && d.call:
 		if s.called {
 			return true
 		}
 		s.called, d.byAgent = true, true
-		b.from.reliesOn(d.from)
+		b.delivery.dependOn(d.delivery)
 		return false
-	case d.step != nil && !d.byAgent && !d.past && (s.same == d.same || s.guessed && d.call):
+	case d.step != nil && !d.byAgent && !d.viaEarlierRequest && (s.dedupKey == d.dedupKey || s.guessed && d.call):
 		s.duplicate, d.step.outer = true, s
 		s.inner = append(s.inner, d.step)
-	case !d.byAgent && s.same == d.same, s.guessed && d.call:
+	case !d.byAgent && s.dedupKey == d.dedupKey, s.guessed && d.call:
 		s.duplicate = true
-		b.from.reliesOn(d.from)
+		b.delivery.dependOn(d.delivery)
 	}
 	return true
 }
 
-// reportedBefore leaves out a step, as an event of an earlier request has it.
-func (b *batch) reportedBefore(p *past, s *Step) {
-	p.again, s.reported = s.id, true
-	b.from.reliesOn(p.from)
+// reportedBefore suppresses the step s because the event of p, from an earlier request, already
+// covers it.
+func (b *batch) reportedBefore(p *seenStep, s *Step) {
+	p.duplicateID, s.reported = s.id, true
+	b.delivery.dependOn(p.delivery)
 }
 
-// inside reports whether a step lies in one in which something was done.
-func (b *batch) inside(s *Step) bool {
+// hasKnownAncestor reports whether a step is nested in a step with a recognized activity.
+func (b *batch) hasKnownAncestor(s *Step) bool {
 	for range maxLevels {
-		parent := b.here[s.parent]
+		parent := b.steps[s.parent]
 		if parent == nil {
-			return b.came(s.parent) != nil
+			return b.lookup(s.parent) != nil
 		}
-		if s = parent; s.same != "" {
+		if s = parent; s.dedupKey != "" {
 			return true
 		}
 	}
 	return false
 }
 
-// counts reports whether a step has an event of its own, beside evaluations.
-func (s *Step) counts() bool {
+// hasOwnEvent reports whether the step's activity produces an event. Evaluations are not
+// considered.
+func (s *Step) hasOwnEvent() bool {
 	for o := s; o != nil; o = o.outer {
 		if o.reported {
 			return false
 		}
 	}
-	return s.same != "" && !s.duplicate
+	return s.dedupKey != "" && !s.duplicate
 }
 
-// calls reports whether the tokens of an agent are of calls that have no spans.
-func (s *Step) calls() bool {
+// hasOwnCalls reports whether an agent's token counts come from LLM calls that have no spans.
+func (s *Step) hasOwnCalls() bool {
 	for o := s; o != nil; o = o.outer {
 		if o.called {
 			return false
 		}
 	}
-	return s.mayCall()
+	return s.mayHaveOwnCalls()
 }
 
-// text returns the first text that a step has for a field, or its duplicates.
+// text returns the first string that the step or one of its duplicates has for a field.
 func (s *Step) text(f field) string {
-	for _, name := range names[f] {
-		if text := s.is.text(name); text != "" {
+	for _, name := range attributeNames[f] {
+		if text := s.attrs.text(name); text != "" {
 			return text
 		}
 	}
@@ -247,7 +258,8 @@ func (s *Step) text(f field) string {
 	return ""
 }
 
-// inherited returns the first text that a step has for a field, or the nearest around it.
+// inherited returns the string that the step has for a field, or else that of its nearest ancestor
+// with the field.
 func (s *Step) inherited(f field) string {
 	o := s
 	for range maxLevels {
@@ -257,15 +269,16 @@ func (s *Step) inherited(f field) string {
 		if text := o.text(f); text != "" {
 			return text
 		}
-		o = o.around
+		o = o.parentStep
 	}
 	return ""
 }
 
-// amount returns the first number from 0 to most that a step has for a field, or its duplicates. What the span around it has is
-// for all within that report the same, and counts where none of them has its own.
+// amount returns the first value between 0 and most that the step or one of its duplicates has for
+// a field. The value of an enclosing duplicate is a total for all its inner steps. It is therefore
+// used only for the last inner step, and only if none of them has its own value.
 func (s *Step) amount(f field, most float64) (float64, bool) {
-	if n, ok := s.own(f, most); ok {
+	if n, ok := s.ownAmount(f, most); ok {
 		return n, true
 	}
 	for _, t := range s.twins {
@@ -273,7 +286,7 @@ func (s *Step) amount(f field, most float64) (float64, bool) {
 			return n, true
 		}
 	}
-	if !s.isLastWithin(s.outer) || slices.ContainsFunc(s.outer.inner, func(s *Step) bool { _, ok := s.own(f, most); return ok }) {
+	if !s.isLastWithin(s.outer) || slices.ContainsFunc(s.outer.inner, func(s *Step) bool { _, ok := s.ownAmount(f, most); return ok }) {
 		return 0, false
 	}
 	return s.outer.amount(f, most)

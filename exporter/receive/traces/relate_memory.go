@@ -6,131 +6,136 @@ import (
 	"slices"
 )
 
-// memory holds what earlier requests told, by the ids of spans.
-type memory struct {
-	within map[string][]descendant // what was done in spans that had not come yet
-	came   map[string]*past
-	alike  map[pairKey][]*past
-	scopes map[string]string // by process: the instrumentation that reported its steps, or nothing where several did
+// generation holds information about the spans of earlier requests. The Deduplicator keeps two
+// generations to bound its memory.
+type generation struct {
+	descendants map[string][]descendant // indexed by the ID of an ancestor that has not arrived yet
+	spans       map[string]*seenStep
+	byKey       map[pairKey][]*seenStep
+	scopes      map[string]string // maps each process to its only instrumentation scope, or to "" if it has several
 }
 
-// past is a step of an earlier request.
-type past struct {
-	id, parent, scope, bot, same string
-	start, end                   uint64
-	counted, tokens              bool
-	calls                        bool // an agent whose tokens are those of a call
-	from                         *Delivery
-	again                        string // the later span that was left out for it
+// seenStep is the part of a step that is remembered for later requests.
+type seenStep struct {
+	id, parent, scope, bot, dedupKey string
+	start, end                       uint64
+	counted, tokens                  bool
+	calls                            bool // the step is an agent run whose tokens were counted as an LLM call
+	delivery                         *Delivery
+	duplicateID                      string // ID of the later span that was suppressed as a duplicate of this step
 }
 
 const (
-	maxRemembered  = 50_000 // spans, in each of the two memories
-	maxDescendants = 64     // of one span; calls have as many places again, as an agent must hear of one
-	maxAlike       = 128    // steps with the same key
+	maxRemembered  = 50_000 // spans per generation
+	maxDescendants = 64     // per span; LLM calls may use twice as many, because an agent must learn that it has calls
+	maxPerKey      = 128    // steps with the same pairKey
 )
 
-// room begins a new memory when one is full, and forgets the one before.
-func (r *Relations) room() {
-	if r.now.came == nil || len(r.now.came)+len(r.now.within) >= maxRemembered {
-		r.before, r.now = r.now, memory{map[string][]descendant{}, map[string]*past{}, map[pairKey][]*past{}, map[string]string{}}
+// rotate starts a new generation when the current generation is full, and discards the previous
+// generation.
+func (r *Relations) rotate() {
+	if r.current.spans == nil || len(r.current.spans)+len(r.current.descendants) >= maxRemembered {
+		r.previous, r.current = r.current, generation{map[string][]descendant{}, map[string]*seenStep{}, map[pairKey][]*seenStep{}, map[string]string{}}
 	}
 }
 
-// await keeps a descendant for a span that comes later.
+// await remembers a descendant until the ancestor with the given ID arrives.
 func (r *Relations) await(id string, d descendant) {
 	d.step = nil
-	r.room()
-	list := r.now.within[id]
-	if i := slices.IndexFunc(list, func(o descendant) bool { return o.same == d.same && o.bot == d.bot && o.byAgent == d.byAgent }); i >= 0 {
-		if list[i].from.failed() {
+	r.rotate()
+	list := r.current.descendants[id]
+	if i := slices.IndexFunc(list, func(o descendant) bool { return o.dedupKey == d.dedupKey && o.bot == d.bot && o.byAgent == d.byAgent }); i >= 0 {
+		if list[i].delivery.failed() {
 			list[i] = d
 		}
 	} else if len(list) < maxDescendants || d.call && len(list) < 2*maxDescendants {
-		r.now.within[id] = append(list, d)
+		r.current.descendants[id] = append(list, d)
 	}
 }
 
-func (r *Relations) came(id string) *past {
-	for _, m := range []*memory{&r.now, &r.before} {
-		if p := m.came[id]; p != nil && !p.from.failed() {
+func (r *Relations) lookup(id string) *seenStep {
+	for _, m := range []*generation{&r.current, &r.previous} {
+		if p := m.spans[id]; p != nil && !p.delivery.failed() {
 			return p
 		}
 	}
 	return nil
 }
 
-// remember keeps a step for those that come later.
+// remember records a step so that later requests can be deduplicated against it.
 func (r *Relations) remember(s *Step, from *Delivery) {
-	r.room()
+	r.rotate()
 	if len(r.spare) == 0 {
-		r.spare = make([]past, 64)
+		r.spare = make([]seenStep, 64)
 	}
 	p := &r.spare[0]
 	r.spare = r.spare[1:]
-	*p = past{
-		id: s.id, parent: s.parent, scope: s.scope, bot: s.bot, same: s.same, start: s.start, end: s.end,
-		counted: s.counts(), tokens: s.hasTokens(), calls: s.counts() && s.calls(), from: from,
+	*p = seenStep{
+		id: s.id, parent: s.parent, scope: s.scope, bot: s.bot, dedupKey: s.dedupKey, start: s.start, end: s.end,
+		counted: s.hasOwnEvent(), tokens: s.hasTokens(), calls: s.hasOwnEvent() && s.hasOwnCalls(), delivery: from,
 	}
-	repeated := r.came(s.id) != nil
-	r.now.came[s.id] = p
+	repeated := r.lookup(s.id) != nil
+	r.current.spans[s.id] = p
 	if !p.counted {
 		return
 	}
-	if only, known := r.now.scopes[s.from.id]; !known {
-		r.now.scopes[s.from.id] = s.scope
+	if only, known := r.current.scopes[s.resource.id]; !known {
+		r.current.scopes[s.resource.id] = s.scope
 	} else if only != s.scope {
-		r.now.scopes[s.from.id] = ""
+		r.current.scopes[s.resource.id] = ""
 	}
 	for _, key := range s.pairKeys() {
 		if key == (pairKey{}) {
 			continue
 		}
-		list := r.now.alike[key]
+		list := r.current.byKey[key]
 		if repeated {
-			list = slices.DeleteFunc(list, func(o *past) bool { return o.id == p.id })
+			list = slices.DeleteFunc(list, func(o *seenStep) bool { return o.id == p.id })
 		}
-		if len(list) >= maxAlike {
-			list = slices.Delete(list, 0, maxAlike/2) // half of them at once, as each time would copy the others
+		if len(list) >= maxPerKey {
+			list = slices.Delete(list, 0, maxPerKey/2) // delete half at once to amortize the copying
 		}
-		r.now.alike[key] = append(list, p)
+		r.current.byKey[key] = append(list, p)
 	}
 }
 
-// severalScopes reports whether another instrumentation than that of a step has reported some of its process.
+// severalScopes reports whether the step's process has also sent steps from another
+// instrumentation.
 func (r *Relations) severalScopes(s *Step) bool {
-	for _, m := range []*memory{&r.before, &r.now} {
-		if only, known := m.scopes[s.from.id]; known && only != s.scope {
+	for _, m := range []*generation{&r.previous, &r.current} {
+		if only, known := m.scopes[s.resource.id]; known && only != s.scope {
 			return true
 		}
 	}
 	return false
 }
 
-// isFree reports whether the event of an earlier step may do for another one. It does for one, however often that comes.
-func (p *past) isFree(s *Step) bool {
-	return p.counted && !p.from.failed() && (p.again == "" || p.again == s.id)
+// canReplace reports whether the event of p can stand for the later step s. It can replace only one
+// step, but that step may be sent repeatedly.
+func (p *seenStep) canReplace(s *Step) bool {
+	return p.counted && !p.delivery.failed() && (p.duplicateID == "" || p.duplicateID == s.id)
 }
 
-// Delivery is one request on its way to JetStream. Others may leave out what it reports: they wait until it is stored, so that
-// no answer of success comes too early.
+// Delivery tracks whether the events of one request were stored in JetStream. A later request that
+// suppresses a duplicate depends on the earlier delivery, and must not report success until that
+// delivery has succeeded.
 type Delivery struct {
-	done   chan struct{}
-	stored bool
-	needs  map[*Delivery]bool // earlier ones
+	done         chan struct{}
+	stored       bool
+	dependencies map[*Delivery]bool // earlier deliveries that must succeed
 }
 
-// NewDelivery returns one that has begun.
+// NewDelivery returns a delivery that is in progress.
 func NewDelivery() *Delivery {
 	return &Delivery{done: make(chan struct{})}
 }
 
-func (d *Delivery) reliesOn(other *Delivery) {
+func (d *Delivery) dependOn(other *Delivery) {
 	if other != d {
-		if d.needs == nil {
-			d.needs = map[*Delivery]bool{}
+		if d.dependencies == nil {
+			d.dependencies = map[*Delivery]bool{}
 		}
-		d.needs[other] = true
+		d.dependencies[other] = true
 	}
 }
 
@@ -143,12 +148,13 @@ func (d *Delivery) failed() bool {
 	}
 }
 
-// Ends tells others what became of the request, and waits for those that it needs.
+// Finish records the outcome of the request and then waits for the deliveries that it depends on.
+// It returns an error if any of them failed.
 func (d *Delivery) Ends(ctx context.Context, err error) error {
 	d.stored = err == nil
 	close(d.done)
-	needs := d.needs
-	d.needs = nil // a delivery is remembered for long, and they would be with it
+	needs := d.dependencies
+	d.dependencies = nil // deliveries are remembered for a long time and must not keep others alive
 	if err != nil {
 		return err
 	}

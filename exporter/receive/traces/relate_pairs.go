@@ -12,40 +12,43 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// pairKey is the same for two reports of one step.
+// pairKey is equal for two spans that may report the same activity.
 type pairKey struct {
-	process, bot, same string
-	of                 string  // the model, or the id of its answer
-	input, output      float64 // tokens; none where they are not known, or do not matter
+	process, bot, dedupKey string
+	value                  string  // the model name or the response ID
+	input, output          float64 // token counts, or unknownTokens
 }
 
-const none = -1
+const unknownTokens = -1
 
-// version is what providers add to the name of a model that answered, and gateways and clouds put before it.
-var version = regexp.MustCompile(`^.*/|[-@:](\d{8}|\d{4}-\d{2}-\d{2}|latest|\d{3})$`)
+// modelDecoration matches the prefixes that gateways and clouds add to a model name, and the
+// version suffixes that providers add.
+var modelDecoration = regexp.MustCompile(`^.*/|[-@:](\d{8}|\d{4}-\d{2}-\d{2}|latest|\d{3})$`)
 
-// pairKeys returns those of a step, the surest first.
-func (s *Step) pairKeys() [2]pairKey { return [...]pairKey{s.byAnswer(), s.byContent()} }
+// pairKeys returns the keys of a step, the most reliable first.
+func (s *Step) pairKeys() [2]pairKey { return [...]pairKey{s.responseKey(), s.contentKey()} }
 
-// byAnswer returns a key that no two calls share; an empty one where the answer has no id.
-func (s *Step) byAnswer() pairKey {
+// responseKey returns a key that is unique to an LLM call, or the zero key if the span has no
+// response ID.
+func (s *Step) responseKey() pairKey {
 	id := ""
 	if s.kind == event.LLMCalled {
-		id = s.text(response)
+		id = s.text(responseID)
 	}
 	if id == "" {
 		return pairKey{}
 	}
-	return pairKey{bot: s.bot, same: "id", of: id}
+	return pairKey{bot: s.bot, dedupKey: "id", value: id}
 }
 
-// byContent returns a key by which calls are known by model and tokens, tools and agents by their names.
-func (s *Step) byContent() pairKey {
-	k := pairKey{process: s.from.id, bot: s.bot, same: s.same, input: none, output: none}
+// contentKey identifies an LLM call by its model and token counts, and a tool call or agent run by
+// its name.
+func (s *Step) contentKey() pairKey {
+	k := pairKey{process: s.resource.id, bot: s.bot, dedupKey: s.dedupKey, input: unknownTokens, output: unknownTokens}
 	if s.kind != event.LLMCalled {
 		return k
 	}
-	k.of = modelOnly(cmp.Or(s.text(model), s.text(answered)))
+	k.value = modelOnly(cmp.Or(s.text(model), s.text(responseModel)))
 	if n, ok := s.tokens(input); ok {
 		k.input = n
 	}
@@ -55,28 +58,29 @@ func (s *Step) byContent() pairKey {
 	return k
 }
 
-// modelOnly returns the name of a model without provider and date.
+// modelOnly removes the provider and version from a model name.
 func modelOnly(name string) string {
 	name = strings.ToLower(name)
 	if strings.ContainsAny(name, "/-@:") {
-		return version.ReplaceAllString(name, "")
+		return modelDecoration.ReplaceAllString(name, "")
 	}
 	return name
 }
 
-// maxScopes is how many instrumentations of one process may report the same steps.
+// maxScopes limits how many instrumentations of one process are compared with each other.
 const maxScopes = 8
 
-// pair finds steps that two instrumentations of a process report side by side, as neither knows of the other: with the same key, one
-// within the time of the other. Each report has one twin at most, so that equal calls at once stay apart.
+// pair finds duplicates that are not nested, because their instrumentations are unaware of each
+// other. Two steps are twins if they have the same key and overlap in time. Each step is matched at
+// most once, so identical concurrent calls are still counted separately.
 func (b *batch) pair(steps []*Step) {
 	if severalScopes(steps) {
-		matchBy((*Step).byAnswer, steps)
-		matchBy((*Step).byContent, steps)
-		pairSilent(steps)
+		matchBy((*Step).responseKey, steps)
+		matchBy((*Step).contentKey, steps)
+		pairWithoutTokens(steps)
 	}
 	for _, s := range steps {
-		if !s.counts() || !b.severalScopes(s) {
+		if !s.hasOwnEvent() || !b.severalScopes(s) {
 			continue
 		}
 		for _, key := range s.pairKeys() {
@@ -88,17 +92,17 @@ func (b *batch) pair(steps []*Step) {
 	}
 }
 
-// severalScopes reports whether more than one instrumentation reports steps.
+// severalScopes reports whether the counted steps come from more than one instrumentation.
 func severalScopes(steps []*Step) bool {
-	first := slices.IndexFunc(steps, (*Step).counts)
-	return first >= 0 && slices.ContainsFunc(steps[first:], func(s *Step) bool { return s.scope != steps[first].scope && s.counts() })
+	first := slices.IndexFunc(steps, (*Step).hasOwnEvent)
+	return first >= 0 && slices.ContainsFunc(steps[first:], func(s *Step) bool { return s.scope != steps[first].scope && s.hasOwnEvent() })
 }
 
-// matchBy links the reports of different instrumentations that have the same key.
+// matchBy pairs steps from different instrumentations that have the same key.
 func matchBy(key func(*Step) pairKey, steps []*Step) {
 	equal := map[pairKey][]*Step{}
 	for _, s := range steps {
-		if k := key(s); s.counts() && k != (pairKey{}) {
+		if k := key(s); s.hasOwnEvent() && k != (pairKey{}) {
 			equal[k] = append(equal[k], s)
 		}
 	}
@@ -112,20 +116,21 @@ func matchBy(key func(*Step) pairKey, steps []*Step) {
 	}
 }
 
-// pairSilent is for calls of which one instrumentation does not see the tokens, as of a streamed answer.
-func pairSilent(steps []*Step) {
+// pairWithoutTokens pairs LLM calls for which one instrumentation reports no token counts, as is
+// common for streamed responses.
+func pairWithoutTokens(steps []*Step) {
 	alike := map[pairKey][]*Step{}
 	for _, s := range steps {
-		if s.kind == event.LLMCalled && s.counts() {
-			key := s.byContent()
-			key.input, key.output = none, none
+		if s.kind == event.LLMCalled && s.hasOwnEvent() {
+			key := s.contentKey()
+			key.input, key.output = unknownTokens, unknownTokens
 			alike[key] = append(alike[key], s)
 		}
 	}
 	for _, same := range alike {
 		scopes := byScope(same)
 		for i := range scopes {
-			silent := filter(scopes[i], func(s *Step) bool { return !s.hasTokens() && s.wrong == "" })
+			silent := filter(scopes[i], func(s *Step) bool { return !s.hasTokens() && s.errorName == "" })
 			for j := range scopes {
 				if i != j && len(silent) > 0 {
 					match(filter(silent, nil), filter(scopes[j], func(s *Step) bool { return s.hasTokens() && !s.reportedBy(silent[0].scope) }))
@@ -135,11 +140,12 @@ func pairSilent(steps []*Step) {
 	}
 }
 
-// twin returns the nearest report of an earlier request that another instrumentation made of a step.
-func (b *batch) twin(s *Step, key pairKey) (nearest *past) {
-	for _, m := range []*memory{&b.before, &b.now} {
-		for _, p := range m.alike[key] {
-			if p.scope != s.scope && p.start <= s.middle() && s.middle() <= p.end && p.isFree(s) &&
+// twin returns the step from an earlier request and another instrumentation that has the given key
+// and is closest in time to s.
+func (b *batch) twin(s *Step, key pairKey) (nearest *seenStep) {
+	for _, m := range []*generation{&b.previous, &b.current} {
+		for _, p := range m.byKey[key] {
+			if p.scope != s.scope && p.start <= s.midpoint() && s.midpoint() <= p.end && p.canReplace(s) &&
 				(nearest == nil || s.distance(p) < s.distance(nearest)) {
 				nearest = p
 			}
@@ -148,56 +154,60 @@ func (b *batch) twin(s *Step, key pairKey) (nearest *past) {
 	return nearest
 }
 
-// distance is by how much the times of two reports differ.
-func (s *Step) distance(p *past) float64 {
+// distance returns the difference between the start times of two steps plus the difference between
+// their end times.
+func (s *Step) distance(p *seenStep) float64 {
 	return math.Abs(float64(s.start)-float64(p.start)) + math.Abs(float64(s.end)-float64(p.end))
 }
 
-// match links the reports of two instrumentations. The shorter ones lie within the longer ones: each gets the one that ends
-// first of those that are open in its middle, which leaves as few as possible alone. Ends are not compared, as clocks are
-// rounded to milliseconds, and some instrumentations are told late.
+// match pairs the steps of two instrumentations, assuming that the shorter spans lie within the
+// longer spans. Each inner step gets the outer step that ends first among those that contain its
+// midpoint, which leaves the fewest steps unpaired.
+//
+// Midpoints are compared instead of boundaries because clocks are rounded to milliseconds and some
+// instrumentations end their spans late.
 func match(inner, outer []*Step) {
-	if length(inner) > length(outer) {
+	if meanDuration(inner) > meanDuration(outer) {
 		inner, outer = outer, inner
 	}
-	slices.SortFunc(inner, func(a, b *Step) int { return cmp.Or(cmp.Compare(a.middle(), b.middle()), cmp.Compare(a.id, b.id)) })
+	slices.SortFunc(inner, func(a, b *Step) int { return cmp.Or(cmp.Compare(a.midpoint(), b.midpoint()), cmp.Compare(a.id, b.id)) })
 	slices.SortFunc(outer, func(a, b *Step) int { return cmp.Or(cmp.Compare(a.start, b.start), cmp.Compare(a.id, b.id)) })
 	var open byEnd
 	for _, s := range inner {
-		for ; len(outer) > 0 && outer[0].start <= s.middle(); outer = outer[1:] {
+		for ; len(outer) > 0 && outer[0].start <= s.midpoint(); outer = outer[1:] {
 			heap.Push(&open, outer[0])
 		}
-		for len(open) > 0 && open[0].end < s.middle() {
+		for len(open) > 0 && open[0].end < s.midpoint() {
 			heap.Pop(&open)
 		}
 		if len(open) > 0 {
-			s.hasTwin(heap.Pop(&open).(*Step)) //nolint:errcheck // it holds nothing else
+			s.addTwin(heap.Pop(&open).(*Step)) //nolint:errcheck // the heap holds no other type
 		}
 	}
 }
 
-// length is how long steps took on average.
-func length(steps []*Step) (mean float64) {
+// meanDuration returns the mean duration of steps in seconds.
+func meanDuration(steps []*Step) (mean float64) {
 	for _, s := range steps {
 		mean += s.duration().Seconds() / float64(len(steps))
 	}
 	return mean
 }
 
-// byEnd is a heap.
+// byEnd implements heap.Interface, with the step that ends earliest first.
 type byEnd []*Step
 
 func (h byEnd) Len() int           { return len(h) }
 func (h byEnd) Less(i, j int) bool { return h[i].end < h[j].end }
 func (h byEnd) Swap(i, j int)      { h[i], h[j] = h[j], h[i] }
-func (h *byEnd) Push(s any)        { *h = append(*h, s.(*Step)) } //nolint:errcheck // see above
+func (h *byEnd) Push(s any)        { *h = append(*h, s.(*Step)) } //nolint:errcheck // the heap holds no other type
 func (h *byEnd) Pop() any {
 	last := (*h)[len(*h)-1]
 	*h = (*h)[:len(*h)-1]
 	return last
 }
 
-// byScope parts steps by their instrumentation.
+// byScope groups steps by instrumentation scope.
 func byScope(steps []*Step) (parts [][]*Step) {
 	of := map[string][]*Step{}
 	for _, s := range steps {
@@ -209,24 +219,26 @@ func byScope(steps []*Step) (parts [][]*Step) {
 	return parts[:min(len(parts), maxScopes)]
 }
 
-// filter returns those that still count, and that keep wants where there is one.
+// filter returns the steps that are not duplicates and that satisfy keep. If keep is nil, only
+// duplicates are removed.
 func filter(steps []*Step, keep func(*Step) bool) (kept []*Step) {
 	for _, s := range steps {
-		if s.counts() && (keep == nil || keep(s)) {
+		if s.hasOwnEvent() && (keep == nil || keep(s)) {
 			kept = append(kept, s)
 		}
 	}
 	return kept
 }
 
-// hasTwin makes a step count for a duplicate beside it, too.
-func (s *Step) hasTwin(twin *Step) {
+// addTwin marks twin as a duplicate of s.
+func (s *Step) addTwin(twin *Step) {
 	twin.duplicate = true
 	twin.inner = append(twin.inner, s)
 	s.twins = append(s.twins, twin)
 }
 
-// reportedBy reports whether an instrumentation has a report of the step already.
+// reportedBy reports whether the step or one of its duplicates comes from the given instrumentation
+// scope.
 func (s *Step) reportedBy(scope string) bool {
 	for o := s; o != nil; o = o.outer {
 		if o.scope == scope || slices.ContainsFunc(o.twins, func(t *Step) bool { return t.reportedBy(scope) }) {

@@ -6,10 +6,11 @@ import (
 )
 
 const (
-	// late is how long a trace keeps its spans after the last one was counted, so that late spans still find their turn.
-	late = 15 * time.Minute
-	// remembered is how long a trace keeps its turns, so that votes can refer to them.
-	remembered = 24 * time.Hour
+	// lateSpanWindow is how long a trace keeps its spans after the last span was counted, so that
+	// late spans still find their turn.
+	lateSpanWindow = 15 * time.Minute
+	// voteWindow is how long a trace keeps its turns, so that user feedback can refer to them.
+	voteWindow = 24 * time.Hour
 	// maxTraces is how many traces are kept in memory before the oldest are evicted.
 	maxTraces = 100_000
 )
@@ -30,20 +31,21 @@ type Evictions struct {
 
 // expire moves traces from the recent queue to the finished queue, and out of memory, as they age.
 func (c *Chats) expire() {
-	for t := oldest(&c.recentTraces); t != nil && t.countedAt+int64(late) <= c.now; t = oldest(&c.recentTraces) {
+	for t := oldest(&c.recentTraces); t != nil && t.countedAt+int64(lateSpanWindow) <= c.now; t = oldest(&c.recentTraces) {
 		if len(t.turns) == 0 {
 			c.drop(t)
 			continue
 		}
-		t.keepTurns()
+		t.releaseSpans()
 		t.enqueue(&c.finishedTraces)
 	}
-	for t := oldest(&c.finishedTraces); t != nil && t.countedAt+int64(remembered) <= c.now; t = oldest(&c.finishedTraces) {
+	for t := oldest(&c.finishedTraces); t != nil && t.countedAt+int64(voteWindow) <= c.now; t = oldest(&c.finishedTraces) {
 		c.drop(t)
 	}
 }
 
-// evict drops traces until the limit holds. Finished traces go first, because only a late vote can miss them.
+// evict drops traces until their number is within the limit. Finished traces go first, because only
+// late feedback still needs them.
 func (c *Chats) evict() Evictions {
 	from := func(queue *list.List) (n int) {
 		for ; len(c.traces) > c.limit && queue.Len() > 0; n++ {
@@ -54,7 +56,7 @@ func (c *Chats) evict() Evictions {
 	return Evictions{Finished: from(&c.finishedTraces), Recent: from(&c.recentTraces)}
 }
 
-func (c *Chats) drop(t *tree) {
+func (c *Chats) drop(t *traceTree) {
 	t.dequeue()
 	delete(c.traces, t.id)
 	for _, turn := range t.turns {
@@ -62,35 +64,35 @@ func (c *Chats) drop(t *tree) {
 	}
 }
 
-// keepTurns releases all spans except those by which votes name a turn.
-func (t *tree) keepTurns() {
+// releaseSpans frees all spans except those whose IDs user feedback can use to refer to a turn.
+func (t *traceTree) releaseSpans() {
 	known := map[string]*node{}
 	for _, of := range t.turns {
-		known[of.id] = &node{id: of.id, turn: of, done: true}
+		known[of.id] = &node{id: of.id, turn: of, counted: true}
 		if of.request != nil {
-			of.request = &node{id: of.request.id, done: true}
+			of.request = &node{id: of.request.id, counted: true}
 		}
 	}
 	t.nodes = known
 }
 
 // oldest returns the first trace in a queue, or nil if the queue is empty.
-func oldest(queue *list.List) *tree {
+func oldest(queue *list.List) *traceTree {
 	if queue.Len() == 0 {
 		return nil
 	}
-	t, _ := queue.Front().Value.(*tree)
+	t, _ := queue.Front().Value.(*traceTree)
 	return t
 }
 
 // enqueue moves the trace to the back of a queue.
-func (t *tree) enqueue(queue *list.List) {
+func (t *traceTree) enqueue(queue *list.List) {
 	t.dequeue()
 	t.queue, t.element = queue, queue.PushBack(t)
 }
 
 // dequeue removes the trace from its queue, if it is in one.
-func (t *tree) dequeue() {
+func (t *traceTree) dequeue() {
 	if t.queue != nil {
 		t.queue.Remove(t.element)
 		t.queue, t.element = nil, nil

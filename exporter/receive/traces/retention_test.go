@@ -10,7 +10,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// limitedChats drives a Chats with a small limit on traces, and counts what comes out.
+// limitedChats wraps a Chats that has a small trace limit, and counts its events and evictions.
 type limitedChats struct {
 	*Chats
 	clock     int64
@@ -25,8 +25,8 @@ func newLimitedChats(limit int) *limitedChats {
 	return c
 }
 
-func (c *limitedChats) send(reports ...report) {
-	c.Take((&requests{}).spans(is{"service.name": "shop"}, reports...), Path{}, c.clock)
+func (c *limitedChats) send(reports ...testSpan) {
+	c.Take((&pipeline{}).spans(attrMap{"service.name": "shop"}, reports...), Path{}, c.clock)
 }
 
 func (c *limitedChats) wait(d time.Duration) {
@@ -40,29 +40,29 @@ func (c *limitedChats) wait(d time.Duration) {
 	}
 }
 
-func agentSpan(trace string) report {
-	return report{"agents/1", 0, 8000, is{"trace": trace, "gen_ai.operation.name": "invoke_agent", "gen_ai.conversation.id": trace}}
+func agentSpan(trace string) testSpan {
+	return testSpan{"agents/1", 0, 8000, attrMap{"trace": trace, "gen_ai.operation.name": "invoke_agent", "gen_ai.conversation.id": trace}}
 }
 
-func callSpan(trace string) report {
-	return report{"agents/2<1", 100, 1000, is{"trace": trace, "gen_ai.operation.name": "chat", "gen_ai.request.model": "m", "gen_ai.conversation.id": trace}}
+func callSpan(trace string) testSpan {
+	return testSpan{"agents/2<1", 100, 1000, attrMap{"trace": trace, "gen_ai.operation.name": "chat", "gen_ai.request.model": "m", "gen_ai.conversation.id": trace}}
 }
 
 // completeTurns sends n turns of one span each, one after the other.
 func (c *limitedChats) completeTurns(prefix string, n int) {
 	for i := range n {
 		c.send(agentSpan(fmt.Sprint(prefix, i)))
-		c.wait(settling)
+		c.wait(gracePeriod)
 	}
 }
 
 func TestTurnInTwoRequestsCountsOnceAtTraceLimit(t *testing.T) {
 	const limit = 10
 	for name, c := range map[string]struct {
-		quiet         time.Duration // after the limit is reached
-		open, between int           // turns that are split over two requests, and turns that complete between those
+		quiet         time.Duration // idle time after the limit is reached
+		open, between int           // turns that are split over two requests, and turns that complete between the two requests
 	}{
-		"finished turns fill the limit":       {quiet: 2 * late, open: 5, between: 1},
+		"finished turns fill the limit":       {quiet: 2 * lateSpanWindow, open: 5, between: 1},
 		"recent turns fill the limit":         {open: 5, between: 1},
 		"many turns complete in the meantime": {open: 5, between: 3 * limit},
 		"open turns alone exceed the limit":   {open: 3 * limit, between: 1},
@@ -79,7 +79,7 @@ func TestTurnInTwoRequestsCountsOnceAtTraceLimit(t *testing.T) {
 			for i := range c.open {
 				chats.send(agentSpan(fmt.Sprint("open", i)))
 			}
-			chats.wait(2 * longest)
+			chats.wait(2 * maxParentWait)
 
 			require.Equal(t, limit+1+c.open+c.between, chats.events[event.MessageUser])
 			require.Equal(t, c.open, chats.events[event.LLMCalled])
@@ -91,15 +91,15 @@ func TestTurnInTwoRequestsCountsOnceAtTraceLimit(t *testing.T) {
 func TestEvictionTakesOldestFinishedTracesFirst(t *testing.T) {
 	chats := newLimitedChats(4)
 	chats.completeTurns("old", 3)
-	chats.wait(late)
+	chats.wait(lateSpanWindow)
 	chats.completeTurns("new", 3)
 	require.Equal(t, Evictions{Finished: 2}, chats.evicted)
 
-	vote := func(trace string) report {
-		return report{"shop/9<1", 9000, 9001, is{"trace": trace, "gen_ai.evaluation.name": "user_feedback", "gen_ai.evaluation.score.value": 1}}
+	vote := func(trace string) testSpan {
+		return testSpan{"shop/9<1", 9000, 9001, attrMap{"trace": trace, "gen_ai.evaluation.name": "user_feedback", "gen_ai.evaluation.score.value": 1}}
 	}
 	chats.send(vote("old2"))
-	chats.wait(settling)
+	chats.wait(gracePeriod)
 	require.Equal(t, 1, chats.events[event.FeedbackGiven], "the newest finished turn still gets its vote")
 
 	chats.completeTurns("more", 2)

@@ -6,74 +6,76 @@ import (
 	trace "go.opentelemetry.io/proto/otlp/trace/v1"
 )
 
-// Process is what a request says of the one that sent a span: the resource of OTLP.
-type Process struct {
-	is attributes
-	id string // the same for all spans of a process
+// Resource is the OTLP resource of a span. It describes the process that sent the span.
+type Resource struct {
+	attrs attributes
+	id    string // equal for all spans from the same process
 }
 
-// identity are the attributes of a resource that tell processes apart.
-var identity = []string{"service.name", "service.namespace", "service.instance.id", "host.name", "k8s.pod.name", "container.id",
+// identityAttributes lists the resource attributes that distinguish processes.
+var identityAttributes = []string{"service.name", "service.namespace", "service.instance.id", "host.name", "k8s.pod.name", "container.id",
 	"process.pid"}
 
-func newProcess(is attributes) *Process {
-	p := &Process{is: is}
-	for _, name := range identity {
-		p.id += is.text(name) + "\n"
+func newResource(attrs attributes) *Resource {
+	p := &Resource{attrs: attrs}
+	for _, name := range identityAttributes {
+		p.id += attrs.text(name) + "\n"
 	}
 	return p
 }
 
-// text returns the first text that the resource has for a field.
-func (p *Process) text(f field) string {
-	for _, name := range names[f] {
-		if text := p.is.text(name); text != "" {
+// text returns the first string that the resource has for a field.
+func (p *Resource) text(f field) string {
+	for _, name := range attributeNames[f] {
+		if text := p.attrs.text(name); text != "" {
 			return text
 		}
 	}
 	return ""
 }
 
-// Span is one as it was sent, with what somebody reads of it.
+// Span is a decoded OTLP span, reduced to the fields and attributes that this package uses.
 type Span struct {
-	id, parent string // each with the trace; empty where there is none
+	id, parent string // in the form "traceID/spanID"; empty if missing
 	name       string
-	scope      string // the instrumentation that made it
-	from       *Process
-	role       trace.Span_SpanKind
-	remote     bool // the parent is in another process, by the sender's word
+	scope      string // name of the instrumentation scope
+	resource   *Resource
+	spanKind   trace.Span_SpanKind
+	remote     bool // the span's flags say that its parent is in another process
 	start, end uint64
 	status     trace.Status_StatusCode
-	is         attributes
+	attrs      attributes
 	events     []spanEvent
-	links      []string // ids of other spans
+	links      []string // IDs of linked spans
 }
 
-// spanEvent is something that happened in a span.
+// spanEvent is an OTLP span event.
 type spanEvent struct {
-	name string
-	at   uint64
-	is   attributes
+	name  string
+	at    uint64
+	attrs attributes
 }
 
-// eventNames are those of events that say something without attributes.
-var eventNames = append([]string{exceptionEvent}, firstWords...)
+// eventNames lists the span events that are kept even if they have no attributes.
+var eventNames = append([]string{exceptionEvent}, firstChunkEvents...)
 
 const exceptionEvent = "exception"
 
-// maxLinks is how many links of a span are read.
+// maxLinks limits the number of links that are kept per span.
 const maxLinks = 8
 
-// happened keeps an event that somebody reads.
-func (s *Span) happened(e spanEvent) {
+// addEvent keeps a span event if it has attributes that this package uses, or if it is the first
+// event with one of the eventNames.
+func (s *Span) addEvent(e spanEvent) {
 	again := func(o spanEvent) bool { return o.name == e.name }
-	if len(e.is) > 0 || slices.Contains(eventNames, e.name) && !slices.ContainsFunc(s.events, again) { // there is one for each word
+	// Streamed responses have one event per chunk, and only the first is needed.
+	if len(e.attrs) > 0 || slices.Contains(eventNames, e.name) && !slices.ContainsFunc(s.events, again) {
 		s.events = append(s.events, e)
 	}
 }
 
-// linked keeps a link to another span.
-func (s *Span) linked(id string) {
+// addLink records a link to another span, up to maxLinks.
+func (s *Span) addLink(id string) {
 	if id != "" && len(s.links) < maxLinks {
 		s.links = append(s.links, id)
 	}
@@ -82,25 +84,25 @@ func (s *Span) linked(id string) {
 // isRemote is set in the flags of a span whose parent is in another process.
 const isRemote = uint32(trace.SpanFlags_SPAN_FLAGS_CONTEXT_IS_REMOTE_MASK)
 
-// idOf joins the ids of a trace and a span as text.
+// idOf combines a trace ID and a span ID into a string of the form "traceID/spanID".
 func idOf(traceID, spanID []byte, encode func(dst, id []byte) []byte) string {
 	if len(traceID) == 0 || len(spanID) == 0 {
 		return ""
 	}
-	var room [64]byte
-	return fitID(string(encode(append(encode(room[:0], traceID), '/'), spanID)))
+	var storage [64]byte
+	return shortenID(string(encode(append(encode(storage[:0], traceID), '/'), spanID)))
 }
 
-// leavesProcess reports whether another process may go on within the span.
+// leavesProcess reports whether the span can have children in another process.
 func (s *Span) leavesProcess() bool {
-	return s.role == trace.Span_SPAN_KIND_CLIENT || s.role == trace.Span_SPAN_KIND_PRODUCER
+	return s.spanKind == trace.Span_SPAN_KIND_CLIENT || s.spanKind == trace.Span_SPAN_KIND_PRODUCER
 }
 
-// Size estimates how many bytes it takes to keep the span.
+// Size estimates the span's memory usage in bytes.
 func (s *Span) Size() int64 {
 	n := 1 << 10
-	for i := range s.is {
-		n += 64 + len(s.is[i].text)
+	for i := range s.attrs {
+		n += 64 + len(s.attrs[i].text)
 	}
 	return int64(n)
 }

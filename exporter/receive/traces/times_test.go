@@ -7,20 +7,20 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// Chats wait for their spans for as long as these take to come, and numbers do not wait for long.
-func TestTimesFit(t *testing.T) {
+// The timeouts must be long enough for late spans, but short enough to keep the metrics fresh.
+func TestTimeoutsAreWithinBounds(t *testing.T) {
 	for _, c := range []struct {
 		short, long time.Duration
 		why         string
 	}{
-		{5*time.Second - 1, settling, "SDKs send what has ended every 5 s"},
-		{settling, 15 * time.Second, "a turn counts so much later"},
-		{5 * time.Minute, patience, "agents work for minutes"},
-		{patience, late, "a trace is known for as long as one of its spans may wait"},
-		{late, longest, "a trace without an end is cut once"},
-		{longest, 30*time.Minute + 1, "a receiver that begins reads what came in an hour"},
-		{12 * time.Hour, remembered, "people vote later on the same day"},
-		{remembered, 48 * time.Hour, "turns take memory"},
+		{5*time.Second - 1, gracePeriod, "SDKs export finished spans every 5 s"},
+		{gracePeriod, 15 * time.Second, "the grace period delays every turn"},
+		{5 * time.Minute, parentTimeout, "agents can run for minutes"},
+		{parentTimeout, lateSpanWindow, "a trace must be kept while one of its spans may still be waiting"},
+		{lateSpanWindow, maxParentWait, "a trace that never ends is cut only once"},
+		{maxParentWait, 30*time.Minute + 1, "a receiver replays only one hour on startup"},
+		{12 * time.Hour, voteWindow, "users give feedback later on the same day"},
+		{voteWindow, 48 * time.Hour, "retained turns use memory"},
 	} {
 		require.Less(t, c.short, c.long, c.why)
 	}

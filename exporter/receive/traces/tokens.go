@@ -7,14 +7,18 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// usage are the tokens of a call, as the contract counts them: those of the cache are part of the input, thoughts of the output.
+// usage holds the token counts of an LLM call as the event schema defines them: input includes
+// cached tokens, and output includes reasoning tokens.
 type usage struct{ input, output, cacheRead, cacheWrite, reasoning *float64 }
 
-// usage adds up what some providers count apart, and their instrumentations hand on. The total tells what is missing, where there is
-// one. Else more from the cache than in all is certain, and the rest are instrumentations that are known for it.
+// usage returns the step's token counts. Some providers report cached or reasoning tokens
+// separately, and their instrumentations pass those counts on unchanged.
+//
+// If the span has a total, the difference shows which tokens are missing. Otherwise, cached tokens
+// are added to the input if they exceed it or if the instrumentation is known to exclude them.
 func (s *Step) usage() (u usage) {
 	if s.sumOf != nil {
-		return s.withoutEarlier()
+		return s.usageWithoutEarlierCalls()
 	}
 	in, knowsIn := s.tokens(input)
 	out, knowsOut := s.tokens(output)
@@ -24,7 +28,7 @@ func (s *Step) usage() (u usage) {
 	all := s.total()
 	cached := read + written
 	switch missing := all - in - out; {
-	case missing > 0 && missing == cached, cached > in, s.cacheApart():
+	case missing > 0 && missing == cached, cached > in, s.inputExcludesCache():
 		in, knowsIn = in+cached, true
 	case missing > 0 && knowsIn && knowsOut:
 		out, thoughts, knowsThoughts = out+missing, max(thoughts, missing), true
@@ -35,22 +39,24 @@ func (s *Step) usage() (u usage) {
 	}
 }
 
-// total returns all tokens where a report has them beside input and output; else 0.
+// total returns the span's total token count if the span also has input and output counts, and 0
+// otherwise.
 func (s *Step) total() float64 {
-	all, ok := s.own(total, event.MaxTokens)
-	_, in := s.own(input, event.MaxTokens)
-	_, out := s.own(output, event.MaxTokens)
+	all, ok := s.ownAmount(total, event.MaxTokens)
+	_, in := s.ownAmount(input, event.MaxTokens)
+	_, out := s.ownAmount(output, event.MaxTokens)
 	if !ok || !in || !out {
 		return 0
 	}
 	return all
 }
 
-// withoutEarlier takes the tokens of the calls before it out of those of a step that has the sum.
-func (s *Step) withoutEarlier() usage {
+// usageWithoutEarlierCalls subtracts the tokens of the previous LLM call from a step that reports
+// cumulative counts.
+func (s *Step) usageWithoutEarlierCalls() usage {
 	before := s.sumOf
 	s.sumOf = nil
-	u, less := s.usage(), before.raw()
+	u, less := s.usage(), before.reportedUsage()
 	s.sumOf = before
 	for _, n := range [][2]*float64{{u.input, less.input}, {u.output, less.output}, {u.cacheRead, less.cacheRead},
 		{u.cacheWrite, less.cacheWrite}, {u.reasoning, less.reasoning}} {
@@ -61,25 +67,26 @@ func (s *Step) withoutEarlier() usage {
 	return u
 }
 
-// raw returns the usage as it was reported, with earlier calls in it.
-func (s *Step) raw() usage {
+// reportedUsage returns the token counts without subtracting earlier calls.
+func (s *Step) reportedUsage() usage {
 	before := s.sumOf
 	s.sumOf = nil
 	defer func() { s.sumOf = before }()
 	return s.usage()
 }
 
-// cacheApart reports whether an instrumentation is known to leave tokens of the cache out of the input, as Anthropic's API does.
-func (s *Step) cacheApart() bool {
+// inputExcludesCache reports whether the instrumentation is known to exclude cached tokens from the
+// input count, as Anthropic's API does.
+func (s *Step) inputExcludesCache() bool {
 	maker := OneProvider(s.text(provider))
 	switch {
 	case strings.HasPrefix(s.scope, "openlit.") && strings.HasSuffix(s.scope, ".anthropic"):
 		return true
 	case s.scope == springBoot:
 		return maker == "anthropic"
-	case s.is.get(vercel.attribute) != nil: // version 6 gives details, and adds up
-		return (maker == "anthropic" || maker == "aws.bedrock") && s.is.get("ai.usage.inputTokenDetails.noCacheTokens") == nil &&
-			s.is.get("ai.usage.inputTokenDetails.cacheReadTokens") == nil
+	case s.attrs.get(vercel.attribute) != nil: // version 6 adds token details and includes cached tokens
+		return (maker == "anthropic" || maker == "aws.bedrock") && s.attrs.get("ai.usage.inputTokenDetails.noCacheTokens") == nil &&
+			s.attrs.get("ai.usage.inputTokenDetails.cacheReadTokens") == nil
 	}
 	return false
 }
@@ -91,15 +98,16 @@ func number(n float64, ok bool) *float64 {
 	return &n
 }
 
-// Bill says what a price depends on beside an event.
+// PricingDetails holds the information that affects an LLM call's price but is not part of its
+// event.
 type Bill struct {
-	Answered                string // the model that answered: the one asked for may be the name of a deployment or a router
-	AudioInput, AudioOutput uint64 // tokens that are part of the others
+	Answered                string // the model that responded; the requested model may be a deployment or router name
+	AudioInput, AudioOutput uint64 // audio tokens, which are included in the input and output counts
 }
 
-// Bill returns what the price of a call depends on.
+// PricingDetails returns the pricing details of an LLM call.
 func (s *Step) Bill() Bill {
 	in, _ := s.tokens(audioInput)
 	out, _ := s.tokens(audioOutput)
-	return Bill{s.text(answered), uint64(in), uint64(out)}
+	return Bill{s.text(responseModel), uint64(in), uint64(out)}
 }

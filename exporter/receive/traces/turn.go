@@ -9,73 +9,74 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// turn is a message of a user, and what the bot did for the answer.
+// turn is one user message together with the bot's work on the reply.
 type turn struct {
-	id      string // of the span that began first
-	in      *tree
-	of      conversation
-	chat    string
-	request *node // the server's, in which a conversation has one turn
-	scope   string
-	lacks   string  // the span around it that never came; empty where there is none
-	until   uint64  // the end of what followed in there without a pause
-	tops    []*node // the outermost spans, until it is told
-	start   uint64
-	end     uint64
+	id            string // ID of the span that started first
+	trace         *traceTree
+	conversation  conversation
+	chat          string
+	request       *node // the enclosing HTTP server span; a request has at most one turn per conversation
+	scope         string
+	missingParent string  // ID of the parent span if it never arrived
+	lastStepEnd   uint64  // end of the last step that followed under that parent without a pause
+	roots         []*node // the turn's outermost spans; nil after finalize
+	start         uint64
+	end           uint64
 
 	user, language string
-	asked          bool // there is a message of the user
+	asked          bool // the turn has a user message
 	answered       bool
 	askedAt        uint64
 	answeredAt     uint64
 	voice          bool
-	first          *Step // that tells assistant, channel and environment
-	agent          *Step // the outermost one that ran; nil for none
+	first          *Step // provides the bot, channel and environment; nil before finalize
+	agent          *Step // the outermost agent run, or nil
 
-	human bool // a person was asked for
+	handoverRequested bool
 }
 
-// join adds an outermost span. Once a turn is told, it is as it is.
+// join adds a root span to the turn. It has no effect after the turn has been finalized.
 func (t *turn) join(n *node) {
 	if t.first != nil {
 		return
 	}
-	t.tops = append(t.tops, n)
+	t.roots = append(t.roots, n)
 	if n.start < t.start {
 		t.start, t.id = n.start, n.id
 	}
 	t.end = max(t.end, n.end)
 }
 
-// tell finds out what there is to say of a turn.
-func (t *turn) tell() {
-	last := slices.MaxFunc(t.tops, func(a, b *node) int { return cmp.Compare(a.end, b.end) })
-	t.first = t.tops[0].Step
-	for _, top := range t.tops {
+// finalize derives the user, language, agent, outcome and message times from the turn's spans.
+func (t *turn) finalize() {
+	last := slices.MaxFunc(t.roots, func(a, b *node) int { return cmp.Compare(a.end, b.end) })
+	t.first = t.roots[0].Step
+	for _, top := range t.roots {
 		t.user = cmp.Or(t.user, top.find(user))
 		t.language = cmp.Or(t.language, top.find(language))
 		if t.agent == nil {
 			t.agent = top.firstAgent()
 		}
 	}
-	for _, top := range t.tops {
+	for _, top := range t.roots {
 		for around := top.parent; around != nil && around.Step != nil && t.user == ""; around = around.parent {
 			t.user = around.text(user)
 		}
 	}
 	if t.voice {
-		t.user = cmp.Or(t.user, t.in.user)
+		t.user = cmp.Or(t.user, t.trace.user)
 	}
 	t.asked, t.answered, t.askedAt, t.answeredAt = true, !last.failed(), t.start, t.end
 	if t.voice {
-		t.hear(last)
+		t.applyVoiceTiming(last)
 	}
-	t.tops = nil
+	t.roots = nil
 }
 
-// hear is for agents that talk. A user is heard when the words end, or as the turn begins where one span has both; the answer begins after
-// the latency.
-func (t *turn) hear(n *node) {
+// applyVoiceTiming sets the message times of a voice turn. The user's message is timed at the end
+// of the speech, or at the start of the turn if one span covers both speech and reply. The reply is
+// timed after the latency that the span reports.
+func (t *turn) applyVoiceTiming(n *node) {
 	if n.name == userTurn {
 		t.answered, t.askedAt = false, n.end
 		return
@@ -86,7 +87,8 @@ func (t *turn) hear(n *node) {
 	}
 }
 
-// find returns what a span says in a field, or the first within it.
+// find returns the value of a field in the span or, failing that, in its first descendant that has
+// the field.
 func (n *node) find(f field) string {
 	if text := n.text(f); text != "" {
 		return text
@@ -117,32 +119,34 @@ func (n *node) firstAgent() *Step {
 	return nil
 }
 
-// failed reports whether a span has an error, or, where it does not say, what ended last within it. One in the middle may have been
-// mended by another try.
+// failed reports whether the span ended with an error. If its status is unset, the child that ended
+// last decides, because an earlier error may have been followed by a successful retry.
 func (n *node) failed() bool {
-	if n.wrong != "" || n.raised && n.is.text(langSmith.attribute) != "" { // whose status is always good
+	if n.errorName != "" || n.raised && n.attrs.text(langSmith.attribute) != "" { // LangSmith always sets the status to OK
 		return true
 	}
 	if n.status == trace.Status_STATUS_CODE_OK {
 		return false
 	}
 	if n.isRequest() {
-		answer := n.answering()
+		answer := n.replySpan()
 		return answer != nil && answer.failed()
 	}
 	var last *node
 	for _, child := range n.children {
-		if child.Step != nil && child.scope == n.scope && !child.judges && (last == nil || child.end > last.end) {
+		if child.Step != nil && child.scope == n.scope && !child.evaluationOnly && (last == nil || child.end > last.end) {
 			last = child
 		}
 	}
+	// A later success reported by another instrumentation overrides the failure.
 	return last != nil && last.failed() && !slices.ContainsFunc(n.children, func(child *node) bool {
-		return child.Step != nil && child.counts() && child.end > last.end && !child.failed() // another instrumentation's
+		return child.Step != nil && child.hasOwnEvent() && child.end > last.end && !child.failed()
 	})
 }
 
-// answering returns what probably gave the answer within a request: its own span knows little of an agent's errors.
-func (n *node) answering() (found *node) {
+// replySpan returns the descendant of an HTTP server span that most likely produced the reply. The
+// server span itself rarely reflects an agent's errors.
+func (n *node) replySpan() (found *node) {
 	rank := func(o *node) int {
 		switch o.kind {
 		case event.ToolCalled:
@@ -150,14 +154,14 @@ func (n *node) answering() (found *node) {
 		case event.LLMCalled:
 			return 1
 		}
-		return 2 // an agent, or a step of one
+		return 2 // an agent run or one of its steps
 	}
 	for _, child := range n.children {
-		if child.Step == nil || child.judges {
+		if child.Step == nil || child.evaluationOnly {
 			continue
 		}
-		if !child.counts() && child.text(chat) == "" {
-			child = child.answering()
+		if !child.hasOwnEvent() && child.text(chat) == "" {
+			child = child.replySpan()
 		}
 		if child != nil && (found == nil || cmp.Or(cmp.Compare(rank(child), rank(found)), cmp.Compare(child.end, found.end)) > 0) {
 			found = child
@@ -167,10 +171,10 @@ func (n *node) answering() (found *node) {
 }
 
 func (t *turn) forget(c *Chats) {
-	list := slices.DeleteFunc(c.recent[t.of], func(o *turn) bool { return o == t })
+	list := slices.DeleteFunc(c.recentTurns[t.conversation], func(o *turn) bool { return o == t })
 	if len(list) == 0 {
-		delete(c.recent, t.of)
+		delete(c.recentTurns, t.conversation)
 		return
 	}
-	c.recent[t.of] = list
+	c.recentTurns[t.conversation] = list
 }

@@ -12,169 +12,174 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// pause is what people take to read and to write, and agents do not between two steps.
-const pause = uint64(time.Second)
+// minUserPause is the shortest time in which a user can read a reply and write again. Agents pause
+// for less time between their steps.
+const minUserPause = uint64(time.Second)
 
-// maxRecent is how many turns of a conversation are compared with new ones.
-const maxRecent = 8
+// maxRecentTurns limits how many earlier turns of a conversation are compared with a new span.
+const maxRecentTurns = 8
 
-// Whole holds spans around which nothing more is to come, and what they say of chats.
+// Completed holds the spans that no longer wait for other spans, and the turns, handover requests
+// and user feedback found in them.
 type Whole struct {
-	Evicted Evictions // traces that were dropped to make room
+	Evicted Evictions // traces that were dropped to stay within the memory limit
 
-	steps  []*Step
-	turns  []*turn
-	humans []*Step // tools by which a person was asked for
-	votes  []vote
+	steps     []*Step
+	turns     []*turn
+	handovers []*Step // tool calls that requested a handover
+	votes     []vote
 }
 
-// Turn is what there is to know of a new one.
+// Turn summarizes a completed turn for diagnostics.
 type Turn struct {
 	Service string
-	User    bool // it is named
+	User    bool // the spans identify the user
 }
 
-// Turns returns the new ones.
+// Turns returns a summary of each new turn.
 func (w *Whole) Turns() (turns []Turn) {
 	for _, t := range w.turns {
-		turns = append(turns, Turn{t.of.bot, t.user != ""})
+		turns = append(turns, Turn{t.conversation.bot, t.user != ""})
 	}
 	return turns
 }
 
-// Whole returns what is whole at a time, in Unix nanoseconds. human reports whether a tool asks for a person.
-func (c *Chats) Whole(at int64, human func(tool string) bool) *Whole {
+// Complete returns everything that is due at the given time, in Unix nanoseconds. isHandoverTool
+// reports whether calling a tool counts as a handover request.
+func (c *Chats) Whole(at int64, isHandoverTool func(tool string) bool) *Whole {
 	c.now = max(c.now, at)
 	w := &Whole{}
-	var tops []*node
-	in := map[*node]*tree{}
-	for len(c.due) > 0 && (c.due[0].at <= c.now || c.waits > maxWaiting) {
-		a, _ := heap.Pop(&c.due).(appointment)
-		if !a.holds() {
+	var roots []*node
+	in := map[*node]*traceTree{}
+	for len(c.deadlines) > 0 && (c.deadlines[0].at <= c.now || c.pendingSpans > maxPendingSpans) {
+		a, _ := heap.Pop(&c.deadlines).(deadline)
+		if !a.isCurrent() {
 			continue
 		}
-		t := a.of
-		t.tops = slices.DeleteFunc(t.tops, func(n *node) bool {
+		t := a.trace
+		t.roots = slices.DeleteFunc(t.roots, func(n *node) bool {
 			due := t.dueAt(n) <= max(c.now, a.at)
 			if due {
-				tops, in[n] = append(tops, n), t
+				roots, in[n] = append(roots, n), t
 			}
 			return due
 		})
-		if c.plan(t); t.next == 0 {
+		if c.schedule(t); t.deadline == 0 {
 			t.countedAt = c.now
 			t.enqueue(&c.recentTraces)
 		}
 	}
-	slices.SortFunc(tops, func(a, b *node) int { return cmp.Or(cmp.Compare(a.start, b.start), cmp.Compare(a.id, b.id)) })
+	slices.SortFunc(roots, func(a, b *node) int { return cmp.Or(cmp.Compare(a.start, b.start), cmp.Compare(a.id, b.id)) })
 	var done []*node
-	for _, top := range tops {
+	for _, top := range roots {
 		done = c.count(in[top], top, w, done)
 	}
 	for _, t := range w.turns {
-		t.tell()
+		t.finalize()
 	}
 	for _, n := range done {
-		if n.turn != nil && n.kind == event.ToolCalled && !n.turn.human && human(n.toolName()) {
-			n.turn.human = true
-			w.humans = append(w.humans, n.Step)
+		if n.turn != nil && n.kind == event.ToolCalled && !n.turn.handoverRequested && isHandoverTool(n.toolName()) {
+			n.turn.handoverRequested = true
+			w.handovers = append(w.handovers, n.Step)
 		}
 	}
 	for _, n := range done {
-		n.Step, n.children = nil, nil // its events are made
+		n.Step, n.children = nil, nil // release the spans; the result still refers to their steps
 	}
-	c.place(w)
+	c.resolveVotes(w)
 	c.expire()
 	w.Evicted = c.evict()
 	return w
 }
 
-// count takes a span and those within it, and finds their turns.
-func (c *Chats) count(t *tree, n *node, w *Whole, done []*node) []*node {
-	if n.done {
+// count assigns n and its descendants to turns and adds them to w. It appends the visited nodes to
+// done.
+func (c *Chats) count(t *traceTree, n *node, w *Whole, done []*node) []*node {
+	if n.counted {
 		return done
 	}
-	c.waits--
-	if n.done = true; n.parent != nil {
+	c.pendingSpans--
+	if n.counted = true; n.parent != nil {
 		n.turn, n.request = n.parent.turn, n.parent.request
 	}
 	if n.isRequest() {
 		n.request = n
 	}
 	if n.turn == nil {
-		n.turn = t.goesOn(n)
+		n.turn = t.continuedTurn(n)
 	}
 	if n.turn == nil && t.isTurn(n) {
 		n.turn = c.turnOf(t, n, w)
 	}
 	n.Step.turn, n.inChats = n.turn, true
-	n.within = n.turn
+	n.firstTurn = n.turn
 	for _, child := range n.children {
 		done = c.count(t, child, w, done)
-		if n.within == nil {
-			n.within = child.within
+		if n.firstTurn == nil {
+			n.firstTurn = child.firstTurn
 		}
 	}
 	w.steps = append(w.steps, n.Step)
-	for i := range n.said {
-		if n.said[i].byUser {
-			w.votes = append(w.votes, vote{step: n.Step, index: i, came: c.now})
+	for i := range n.evaluations {
+		if n.evaluations[i].byUser {
+			w.votes = append(w.votes, vote{step: n.Step, index: i, arrivedAt: c.now})
 		}
 	}
 	return append(done, n)
 }
 
-const switchingProtocols = 101 // the status of a WebSocket
+const switchingProtocols = 101 // HTTP status of a WebSocket upgrade
 
-// isRequest reports whether a span is a server's request. One without a method, or with the status of a WebSocket, is a connection that
-// stays open.
+// isRequest reports whether the span is an HTTP server span for a single request. Server spans
+// without a method, or with a WebSocket upgrade, represent long-lived connections.
 func (s *Span) isRequest() bool {
 	for _, name := range []string{"http.response.status_code", "http.status_code"} {
-		if status, _ := s.is.number(name); status == switchingProtocols {
+		if status, _ := s.attrs.number(name); status == switchingProtocols {
 			return false
 		}
 	}
-	return s.role == trace.Span_SPAN_KIND_SERVER && (s.is.get("http.request.method") != nil || s.is.get("http.method") != nil ||
-		s.is.get("method") != nil)
+	return s.spanKind == trace.Span_SPAN_KIND_SERVER && (s.attrs.get("http.request.method") != nil || s.attrs.get("http.method") != nil ||
+		s.attrs.get("method") != nil)
 }
 
-// serves reports whether the span around it is in another process.
-func (s *Span) serves() bool {
-	return s.role == trace.Span_SPAN_KIND_SERVER || s.role == trace.Span_SPAN_KIND_CONSUMER
+// hasRemoteParent reports whether the span's kind implies that its parent is in another process.
+func (s *Span) hasRemoteParent() bool {
+	return s.spanKind == trace.Span_SPAN_KIND_SERVER || s.spanKind == trace.Span_SPAN_KIND_CONSUMER
 }
 
-// goesOn returns the turn of which a span is one more step: the one around all of them has not come for so long that they count.
-func (t *tree) goesOn(n *node) *turn {
-	if t.isSure(n) || t.voice {
+// continuedTurn returns the turn that n continues, or nil. This applies when a turn's root span is
+// so late that its earlier children have already been counted.
+func (t *traceTree) continuedTurn(n *node) *turn {
+	if t.isFinalRoot(n) || t.voice {
 		return nil
 	}
-	for _, known := range t.turns[max(0, len(t.turns)-maxRecent):] {
-		if known.lacks == n.Span.parent && known.start <= n.start && n.start < known.until+pause &&
+	for _, known := range t.turns[max(0, len(t.turns)-maxRecentTurns):] {
+		if known.missingParent == n.Span.parent && known.start <= n.start && n.start < known.lastStepEnd+minUserPause &&
 			(n.text(chat) == "" || n.text(chat) == known.chat) {
-			known.until = max(known.until, n.end)
-			known.end = known.until
+			known.lastStepEnd = max(known.lastStepEnd, n.end)
+			known.end = known.lastStepEnd
 			return known
 		}
 	}
 	return nil
 }
 
-// isTurn reports whether a span around which there is no turn is one.
-func (t *tree) isTurn(n *node) bool {
+// isTurn reports whether n starts a turn, given that none of its ancestors belongs to a turn.
+func (t *traceTree) isTurn(n *node) bool {
 	if t.voice {
 		return n.isVoiceTurn() && t.conversation != ""
 	}
 	byItself := n.kind == event.ToolCalled || n.kind == event.LLMCalled &&
 		(n.operation == event.OperationEmbeddings || n.operation == event.OperationOther)
-	return n.text(chat) != "" && !n.judges && !byItself
+	return n.text(chat) != "" && !n.evaluationOnly && !byItself
 }
 
-// turnOf returns the turn that a span begins, or belongs to.
-func (c *Chats) turnOf(t *tree, n *node, w *Whole) *turn {
+// turnOf adds n to a matching turn, or starts a new turn, and returns that turn.
+func (c *Chats) turnOf(t *traceTree, n *node, w *Whole) *turn {
 	id := cmp.Or(n.text(chat), t.conversation)
 	of := conversation{n.bot, id}
 	if !t.voice {
-		known := n.holds(of)
+		known := n.findTurn(of)
 		if known == nil && n.request != nil {
 			known = n.request.turns[of]
 		}
@@ -183,39 +188,39 @@ func (c *Chats) turnOf(t *tree, n *node, w *Whole) *turn {
 			return known
 		}
 	}
-	for _, twin := range c.recent[of] {
+	for _, twin := range c.recentTurns[of] {
 		if !t.voice && twin.scope != n.scope && twin.start < n.end && n.start < twin.end {
 			twin.join(n)
 			return twin
 		}
 	}
-	new := &turn{id: n.id, in: t, of: of, chat: id, request: n.request, scope: n.scope, start: n.start, end: n.end, voice: t.voice}
-	if new.join(n); !t.isSure(n) {
-		new.lacks, new.until = n.Span.parent, n.end
+	created := &turn{id: n.id, trace: t, conversation: of, chat: id, request: n.request, scope: n.scope, start: n.start, end: n.end, voice: t.voice}
+	if created.join(n); !t.isFinalRoot(n) {
+		created.missingParent, created.lastStepEnd = n.Span.parent, n.end
 	}
 	if n.request != nil {
 		if n.request.turns == nil {
 			n.request.turns = map[conversation]*turn{}
 		}
-		n.request.turns[of] = new
+		n.request.turns[of] = created
 	}
-	t.turns, w.turns = append(t.turns, new), append(w.turns, new)
-	c.recent[of] = append(c.recent[of], new)
-	c.recent[of] = c.recent[of][max(0, len(c.recent[of])-maxRecent):]
-	return new
+	t.turns, w.turns = append(t.turns, created), append(w.turns, created)
+	c.recentTurns[of] = append(c.recentTurns[of], created)
+	c.recentTurns[of] = c.recentTurns[of][max(0, len(c.recentTurns[of])-maxRecentTurns):]
+	return created
 }
 
-// holds returns a turn of a conversation that was found within a span, such as by an agent in another process that had ended long
-// before.
-func (n *node) holds(of conversation) *turn {
+// findTurn returns a turn of the conversation among the descendants of n. Such a turn exists if,
+// for example, an agent in another process finished long before n ended.
+func (n *node) findTurn(of conversation) *turn {
 	for _, child := range n.children {
-		for _, known := range []*turn{child.turn, child.within} {
-			if known != nil && known.of == of {
+		for _, known := range []*turn{child.turn, child.firstTurn} {
+			if known != nil && known.conversation == of {
 				return known
 			}
 		}
-		if !child.done {
-			if known := child.holds(of); known != nil {
+		if !child.counted {
+			if known := child.findTurn(of); known != nil {
 				return known
 			}
 		}
@@ -223,7 +228,7 @@ func (n *node) holds(of conversation) *turn {
 	return nil
 }
 
-// HumanTools are usual names of tools that ask for a person.
+// HandoverTools lists common names of tools that request a handover to a human agent.
 var HumanTools = []string{
 	"transfer_to_human", "transfer_to_human_agent", "handoff_to_human", "hand_over_to_human", "escalate_to_human", "request_human",
 	"talk_to_human", "connect_to_human",
@@ -231,9 +236,10 @@ var HumanTools = []string{
 	"create_support_ticket",
 }
 
-// AsksForHuman returns a function that reports whether a tool is in a list, however its words are divided.
+// HandoverToolMatcher returns a function that reports whether a tool is in the list, ignoring case
+// and word separators.
 func AsksForHuman(tools []string) func(tool string) bool {
-	plain := func(name string) string { return dividers.Replace(strings.ToLower(name)) }
+	plain := func(name string) string { return separators.Replace(strings.ToLower(name)) }
 	known := map[string]bool{}
 	for _, name := range tools {
 		known[plain(name)] = true

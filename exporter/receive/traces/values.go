@@ -8,9 +8,10 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 )
 
-// objects returns the objects of an array, or of lines, by their brackets alone, in a fifth of the time: whoever reads them finds what is
-// wrong within. It reports false for anything else between them.
-func objects(body []byte) (all [][]byte, ok bool) {
+// splitObjects splits a JSON array or newline-delimited JSON into objects by matching brackets,
+// which is five times as fast as parsing. It does not validate the objects, because the caller
+// decodes them anyway. It returns false if it finds anything other than objects.
+func splitObjects(body []byte) (all [][]byte, ok bool) {
 	next := func(i int) int {
 		for i < len(body) && (body[i] == ' ' || body[i] == '\n' || body[i] == '\r' || body[i] == '\t') {
 			i++
@@ -45,7 +46,8 @@ func objects(body []byte) (all [][]byte, ok bool) {
 	return all, !inArray && i == len(body) && len(all) > 0
 }
 
-// objectEnd returns where the object ends that begins at i, or -1.
+// objectEnd returns the offset just past the object that starts at offset i, or -1 if the object is
+// incomplete.
 func objectEnd(body []byte, i int) int {
 	depth := 0
 	for ; i < len(body); i++ {
@@ -67,19 +69,20 @@ func objectEnd(body []byte, i int) int {
 	return -1
 }
 
-// Values returns the values of an array, or of lines. What is not valid JSON stays whole.
+// SplitJSON returns the values in a JSON array or in newline-delimited JSON. It returns invalid
+// JSON as a single value.
 func Values(body []byte) (values [][]byte) {
-	if values, ok := objects(body); ok {
+	if values, ok := splitObjects(body); ok {
 		return values
 	}
-	return strict(body)
+	return splitStrict(body)
 }
 
-func strict(body []byte) (values [][]byte) {
+func splitStrict(body []byte) (values [][]byte) {
 	for d := jsontext.NewDecoder(bytes.NewReader(body)); ; {
 		switch d.PeekKind() {
 		case '[', ']':
-			if _, err := d.ReadToken(); err != nil { // it closes nothing, or is nested too deeply
+			if _, err := d.ReadToken(); err != nil { // an unmatched bracket, or nesting that is too deep
 				return [][]byte{body}
 			}
 		case 0:

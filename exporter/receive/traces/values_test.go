@@ -8,22 +8,22 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// FuzzValues compares the quick way with the strict one.
+// FuzzValues compares the fast bracket matcher with the strict JSON parser.
 func FuzzValues(f *testing.F) {
 	for _, body := range []string{`{}`, `[{"a": "}\""}, {"b": [1, {}]}]`, "{}\n{\"a\": 1}\r\n", "[]", "]", `{}]`, `[{}`, `[{},]`, `[{} {}]`, `{},{}`, `[[{}]]`, `{"a": "\`, ` `} {
 		f.Add([]byte(body))
 	}
 	f.Fuzz(func(t *testing.T, body []byte) {
-		quick, ok := objects(body)
+		quick, ok := splitObjects(body)
 		if !ok {
 			return
 		}
 		for _, one := range quick {
 			if !jsontext.Value(one).IsValid() {
-				return // its reader says what is wrong
+				return // the caller's decoder reports invalid objects
 			}
 		}
-		require.Equal(t, strict(body), quick)
+		require.Equal(t, splitStrict(body), quick)
 		require.NotEmpty(t, bytes.TrimSpace(body))
 	})
 }

@@ -9,21 +9,23 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// vote is what a user said of an answer.
+// vote is a user's feedback on a reply: thumbs up, thumbs down or a CSAT rating.
 type vote struct {
-	step  *Step
-	index int // of what it said
-	came  int64
-	of    *turn // nil where none is known
+	step      *Step
+	index     int // index into step.evaluations
+	arrivedAt int64
+	turn      *turn // the rated turn, or nil if it is unknown
 }
 
-// place finds the turns of votes. One may come before its turn, as SDKs send logs earlier; after a while it counts as an evaluation.
-func (c *Chats) place(w *Whole) {
-	c.votes = append(c.votes, w.votes...)
+// resolveVotes finds the turn for each pending vote. A vote can arrive before its turn, because
+// SDKs export logs sooner than spans. If the turn does not arrive within parentTimeout, the vote is
+// counted as an evaluation.
+func (c *Chats) resolveVotes(w *Whole) {
+	c.pendingVotes = append(c.pendingVotes, w.votes...)
 	w.votes = nil
-	c.votes = slices.DeleteFunc(c.votes, func(v vote) bool {
-		v.of = c.judged(v.step)
-		if v.of == nil && v.came+int64(patience) > c.now {
+	c.pendingVotes = slices.DeleteFunc(c.pendingVotes, func(v vote) bool {
+		v.turn = c.ratedTurn(v.step)
+		if v.turn == nil && v.arrivedAt+int64(parentTimeout) > c.now {
 			return false
 		}
 		w.votes = append(w.votes, v)
@@ -31,15 +33,16 @@ func (c *Chats) place(w *Whole) {
 	})
 }
 
-// judged returns the turn that a vote names by a link or by the span around it, or in which it was given.
-func (c *Chats) judged(s *Step) *turn {
+// ratedTurn returns the turn that a vote refers to through a link or its parent span, or else the
+// turn in which the vote was given.
+func (c *Chats) ratedTurn(s *Step) *turn {
 	for _, id := range append(slices.Clone(s.links), s.parent) {
 		of, _, _ := strings.Cut(id, "/")
 		t := c.traces[of]
 		if t == nil {
 			continue
 		}
-		if n := t.nodes[id]; n != nil && n.turn != nil && n.done {
+		if n := t.nodes[id]; n != nil && n.turn != nil && n.counted {
 			return n.turn
 		}
 		for i := len(t.turns) - 1; i >= 0; i-- {
@@ -49,15 +52,17 @@ func (c *Chats) judged(s *Step) *turn {
 		}
 	}
 	if len(s.links) > 0 {
-		return nil // it comes later
+		return nil // the linked turn has not arrived yet
 	}
 	return s.turn
 }
 
-// rating returns thumbs up or down, or a vote on a scale. A score without a range is one of five stars if it is a whole number above 1.
+// rating interprets an evaluation as either thumbs up or down, or a score on a scale. If the range
+// is not given, an integer from 2 to 5 is on a five-point scale, and an integer from 6 to 10 is on
+// a ten-point scale.
 func (e *evaluation) rating() (thumbs event.Rating, score, scale int) {
-	value, least, most := e.value, e.least, e.most
-	if !e.ranged {
+	value, least, most := e.value, e.minimum, e.maximum
+	if !e.hasRange {
 		least, most = 0, 1
 		if value > 1 || value == 1 && (strings.HasPrefix(strings.ToLower(e.label), "very") ||
 			strings.HasPrefix(strings.ToLower(e.label), "strongly")) {
@@ -67,21 +72,22 @@ func (e *evaluation) rating() (thumbs event.Rating, score, scale int) {
 			most = 10
 		}
 	}
-	if steps := most - least; e.valued && steps >= 2 && steps < 100 && steps == math.Trunc(steps) && value == math.Trunc(value) &&
+	if steps := most - least; e.hasValue && steps >= 2 && steps < 100 && steps == math.Trunc(steps) && value == math.Trunc(value) &&
 		least <= value && value <= most {
 		return 0, int(value-least) + 1, int(steps) + 1
 	}
 	switch {
-	case e.valued && value < (least+most)/2, !e.valued && bad.MatchString(e.label):
+	case e.hasValue && value < (least+most)/2, !e.hasValue && negativeLabel.MatchString(e.label):
 		return event.Negative, 0, 0
-	case e.valued, good.MatchString(e.label):
+	case e.hasValue, positiveLabel.MatchString(e.label):
 		return event.Positive, 0, 0
 	}
 	return event.Unrated, 0, 0
 }
 
-// bad and good are words of labels where there is no score. The bad ones are looked for first: some hold a good one.
+// negativeLabel and positiveLabel classify evaluations that have a label but no score. Check
+// negativeLabel first, because labels such as "not helpful" match both.
 var (
-	bad  = regexp.MustCompile(`(?i)down($|[^a-z])|(^|[^a-z])(fail|negative|bad|false|dislike|not?($|[^a-z])|unhelpful)|👎`)
-	good = regexp.MustCompile(`(?i)up($|[^a-z])|(^|[^a-z])(pass|positive|good|true|like|helpful|yes($|[^a-z]))|👍`)
+	negativeLabel = regexp.MustCompile(`(?i)down($|[^a-z])|(^|[^a-z])(fail|negative|bad|false|dislike|not?($|[^a-z])|unhelpful)|👎`)
+	positiveLabel = regexp.MustCompile(`(?i)up($|[^a-z])|(^|[^a-z])(pass|positive|good|true|like|helpful|yes($|[^a-z]))|👍`)
 )

@@ -8,13 +8,12 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// What users say of an answer is thumbs, or stars, however widgets send it.
-func TestRatings(t *testing.T) {
+func TestScoresBecomeThumbsOrSurveyRatings(t *testing.T) {
 	at := func(value float64, label string) evaluation {
-		return evaluation{valued: true, value: value, label: label}
+		return evaluation{hasValue: true, value: value, label: label}
 	}
 	in := func(value, least, most float64) evaluation {
-		return evaluation{valued: true, value: value, ranged: true, least: least, most: most}
+		return evaluation{hasValue: true, value: value, hasRange: true, minimum: least, maximum: most}
 	}
 	for _, c := range []struct {
 		said         evaluation
@@ -37,7 +36,7 @@ func TestRatings(t *testing.T) {
 		{in(10, 0, 10), 0, 11, 11},
 		{in(2, 1, 3), 0, 2, 3},
 		{in(0, 0, 1), event.Negative, 0, 0},
-		{in(40, 0, 100), event.Negative, 0, 0}, // percent are no stars
+		{in(40, 0, 100), event.Negative, 0, 0}, // a percentage is not a survey scale
 		{in(60, 0, 100), event.Positive, 0, 0},
 		{evaluation{}, event.Unrated, 0, 0},
 	} {
@@ -46,8 +45,7 @@ func TestRatings(t *testing.T) {
 	}
 }
 
-// A label tells what a user thinks where there is no score.
-func TestLabels(t *testing.T) {
+func TestLabelsWithoutScoreBecomeThumbs(t *testing.T) {
 	for label, want := range map[string]event.Rating{
 		"thumbs_up": event.Positive, "thumbsUp": event.Positive, "👍": event.Positive, "helpful": event.Positive, "Yes": event.Positive,
 		"thumbs-down": event.Negative, "👎": event.Negative, "not helpful": event.Negative, "disliked": event.Negative, "failed": event.Negative, "no": event.Negative,
@@ -59,8 +57,9 @@ func TestLabels(t *testing.T) {
 	}
 }
 
-// Chats are on the channel that their spans name, else on that of their kind.
-func TestChannelOfTurns(t *testing.T) {
+// A turn uses the channel that its spans name. The default is "voice" for voice agents and "web"
+// otherwise.
+func TestTurnChannelDefaults(t *testing.T) {
 	for _, c := range []struct {
 		named string
 		voice bool

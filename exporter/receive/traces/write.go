@@ -10,7 +10,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
 )
 
-// Translator makes events of spans.
+// Translator converts spans into events. It calls Emit for each valid event and Reject for each
+// event that fails validation.
 type Translator struct {
 	event.Config
 	Path
@@ -20,15 +21,16 @@ type Translator struct {
 	decoder *event.Decoder
 }
 
-// Translate makes the events of the spans of one request, in stages: what each did, what they have to do with each other and with
-// those of earlier requests, and what is written of them.
-func (t *Translator) Translate(spans []*Span, earlier *Relations, from *Delivery) []*Step {
-	steps, room := make([]*Step, len(spans)), make([]Step, len(spans))
+// Translate converts the spans of one request into events. It recognizes each span's activity,
+// deduplicates the spans against each other and against earlier requests, and then emits the
+// events.
+func (t *Translator) Translate(spans []*Span, dedup *Relations, from *Delivery) []*Step {
+	steps, storage := make([]*Step, len(spans)), make([]Step, len(spans))
 	for i, s := range spans {
-		steps[i] = &room[i]
-		steps[i].recognise(s, t.Path)
+		steps[i] = &storage[i]
+		steps[i].recognize(s, t.Path)
 	}
-	earlier.relate(steps, from)
+	dedup.deduplicate(steps, from)
 	for _, s := range steps {
 		t.write(s)
 	}
@@ -36,77 +38,78 @@ func (t *Translator) Translate(spans []*Span, earlier *Relations, from *Delivery
 }
 
 func (t *Translator) write(s *Step) {
-	if s.counts() && !t.done(s) {
+	if s.hasOwnEvent() && !t.writeActivity(s) {
 		return
 	}
-	for i := range s.said {
-		if s.said[i].byUser && s.inChats {
-			continue // it is a vote
+	for i := range s.evaluations {
+		if s.evaluations[i].byUser && s.inChats {
+			continue // writeVote handles user feedback
 		}
-		if !t.evaluated(s, i) {
+		if !t.writeEvaluation(s, i) {
 			return
 		}
 	}
 }
 
-func (t *Translator) evaluated(s *Step, i int) bool {
-	e := &s.said[i]
-	return t.add(s, event.EvaluationGiven, fmt.Sprintf("/evaluation/%d", i), s.end, data{evaluator: e.name, label: e.label, score: e.score})
+func (t *Translator) writeEvaluation(s *Step, i int) bool {
+	e := &s.evaluations[i]
+	return t.writeStepEvent(s, event.EvaluationGiven, fmt.Sprintf("/evaluation/%d", i), s.end, eventData{evaluator: e.name, label: e.label, score: e.score})
 }
 
-// done writes what was done in a step, and reports whether it keeps the contract.
-func (t *Translator) done(s *Step) bool {
-	d := data{err: s.wrong, duration: s.seconds(), agent: s.by()}
+// writeActivity emits the events for a step's activity and reports whether they were valid.
+func (t *Translator) writeActivity(s *Step) bool {
+	d := eventData{err: s.errorName, duration: s.seconds(), agent: s.actingAgent()}
 	switch s.kind {
 	case event.LLMCalled:
-		s.call(&d)
+		s.addLLMFields(&d)
 	case event.ToolCalled:
 		d.tool = s.toolName()
 	case event.AgentFinished:
-		agent := &agentOf{fitID(cmp.Or(s.text(agentID), s.agentName())), s.agentName(), s.agent.String()}
-		if !t.add(s, event.AgentTriggered, "/start", s.start, data{agent: agent}) {
-			return false // the others would be wrong, too
+		agent := &agentRef{shortenID(cmp.Or(s.text(agentID), s.agentName())), s.agentName(), s.agent.String()}
+		if !t.writeStepEvent(s, event.AgentTriggered, "/start", s.start, eventData{agent: agent}) {
+			return false // the remaining events would be invalid for the same reason
 		}
-		if s.calls() {
+		if s.hasOwnCalls() {
 			s.operation = event.OperationChat
-			s.call(&d)
-			t.add(s, event.LLMCalled, "/call", s.end, d)
+			s.addLLMFields(&d)
+			t.writeStepEvent(s, event.LLMCalled, "/call", s.end, d)
 		}
-		d = data{agent: agent, result: event.Success.String()}
-		if s.wrong != "" {
+		d = eventData{agent: agent, result: event.Success.String()}
+		if s.errorName != "" {
 			d.result = event.Failed.String()
 		}
 	}
-	return t.add(s, s.kind, "", cmp.Or(s.end, s.start), d)
+	return t.writeStepEvent(s, s.kind, "", cmp.Or(s.end, s.start), d)
 }
 
-// by returns the agent that did it, or the nearest around it; nil for none.
-func (s *Step) by() *agentOf {
+// actingAgent returns the step's own agent, or else the nearest enclosing agent. It returns nil if
+// there is none.
+func (s *Step) actingAgent() *agentRef {
 	o := s
 	for range maxLevels {
-		name, id := FitName(o.text(agentName)), fitID(o.text(agentID))
+		name, id := FitName(o.text(agentName)), shortenID(o.text(agentID))
 		if o.kind == event.AgentFinished && o.agent == event.KindAgent {
 			name = o.agentName()
 		}
 		if name+id != "" {
-			return &agentOf{id: cmp.Or(id, name), name: cmp.Or(name, id)}
+			return &agentRef{id: cmp.Or(id, name), name: cmp.Or(name, id)}
 		}
-		if o = o.around; o == nil {
+		if o = o.parentStep; o == nil {
 			break
 		}
 	}
 	return nil
 }
 
-// call adds what is known of a call of a model.
-func (s *Step) call(d *data) {
+// addLLMFields fills in the event fields that describe an LLM call.
+func (s *Step) addLLMFields(d *eventData) {
 	d.operation = s.operation.String()
-	d.model = cmp.Or(fitModel(s.modelName()), "unknown")
+	d.model = cmp.Or(truncateModel(s.modelName()), "unknown")
 	d.provider = s.providerOf(d.model)
 	u := s.usage()
 	d.inputTokens, d.outputTokens, d.cacheRead, d.cacheWrite, d.reasoning = u.input, u.output, u.cacheRead, u.cacheWrite, u.reasoning
 	if d.cost = number(s.amount(cost, event.MaxCost)); d.cost != nil && *d.cost == 0 && s.hasTokens() {
-		d.cost = nil // the sender knows no price
+		d.cost = nil // a zero cost means that the sender does not know the price
 	}
 	d.firstChunk = number(s.amount(firstChunk, event.MaxSeconds))
 	if ms, ok := s.amount(firstChunkMillis, event.MaxSeconds*1000); ok {
@@ -114,32 +117,34 @@ func (s *Step) call(d *data) {
 	}
 }
 
-// seconds returns how long a step took; nothing where it has no begin or end, or for what the contract does not take.
+// seconds returns the step's duration, or nil if a timestamp is missing or the duration exceeds the
+// event schema's limit.
 func (s *Step) seconds() *float64 {
 	d := s.duration().Seconds()
 	return number(d, s.start != 0 && s.start <= s.end && d <= event.MaxSeconds)
 }
 
-// add makes an event of what was done in a step, and reports whether it keeps the contract.
-func (t *Translator) add(s *Step, kind event.Kind, suffix string, at uint64, d data) bool {
-	d.channel, d.chat = cmp.Or(s.channel, "web"), fitID(s.inherited(chat))
+// writeStepEvent emits an event about a step and reports whether it was valid.
+func (t *Translator) writeStepEvent(s *Step, kind event.Kind, suffix string, at uint64, d eventData) bool {
+	d.channel, d.chat = cmp.Or(s.channel, "web"), shortenID(s.inherited(chat))
 	if s.turn != nil {
-		d.channel, d.chat = s.turn.channel(), fitID(s.turn.chat)
+		d.channel, d.chat = s.turn.channel(), shortenID(s.turn.chat)
 	}
-	if d.chat == "" && (kind == event.AgentTriggered || kind == event.AgentFinished) { // they need one
+	if d.chat == "" && (kind == event.AgentTriggered || kind == event.AgentFinished) { // agent events require a chat, so use the trace ID
 		d.chat, _, _ = strings.Cut(s.id, "/")
 	}
 	id := s.id
-	if id != "" { // else the decoder says that there is none
+	if id != "" { // an empty ID must stay empty so that validation rejects it
 		id += suffix
 	}
-	return t.make(s, kind, id, at, d)
+	return t.writeEvent(s, kind, id, at, d)
 }
 
-// make makes an event that a step tells of.
-func (t *Translator) make(s *Step, kind event.Kind, id string, at uint64, d data) bool {
-	d.bot, d.env = s.bot, strings.ToLower(cmp.Or(s.text(environment), s.from.text(environment)))
-	payload := d.event(id, fitID("/opentelemetry/"+s.bot), cmp.Or(t.TypePrefix, event.DefaultTypePrefix)+kind.String(), at)
+// writeEvent encodes and validates an event, passes it to Emit or Reject, and reports whether it
+// was valid.
+func (t *Translator) writeEvent(s *Step, kind event.Kind, id string, at uint64, d eventData) bool {
+	d.bot, d.env = s.bot, strings.ToLower(cmp.Or(s.text(environment), s.resource.text(environment)))
+	payload := d.marshal(id, shortenID("/opentelemetry/"+s.bot), cmp.Or(t.TypePrefix, event.DefaultTypePrefix)+kind.String(), at)
 	if t.decoder == nil {
 		t.decoder = event.NewDecoder(t.Config)
 	}

@@ -7,48 +7,50 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// TranslateWhole makes the events of spans that belong to chats, in the order in which things happened.
-func (t *Translator) TranslateWhole(w *Whole, earlier *Relations) []*Step {
-	type made struct {
+// TranslateCompleted converts completed turns and their spans into events, and emits the events in
+// chronological order.
+func (t *Translator) TranslateWhole(w *Whole, dedup *Relations) []*Step {
+	type pendingEvent struct {
 		step    *Step
 		event   event.Event
 		payload []byte
-		rank    int // of what happened at the same time
+		rank    int // orders events that have the same timestamp
 	}
-	var all []made
+	var all []pendingEvent
 	rank := 1
 	sorted := Translator{Config: t.Config, Refuse: t.Refuse, Keep: func(s *Step, e *event.Event, payload []byte) {
-		all = append(all, made{s, *e, payload, rank})
+		all = append(all, pendingEvent{s, *e, payload, rank})
 	}}
-	earlier.relate(w.steps, stored)
+	dedup.deduplicate(w.steps, alreadyStored)
 	for _, s := range w.steps {
 		sorted.write(s)
 	}
-	for _, s := range w.humans {
-		sorted.chat(s.turn, event.HandoverRequested, "/human", s.start, data{via: event.ViaTicket.String()}) // no operator reports that one came
+	for _, s := range w.handovers {
+		// The request counts as a ticket, because traces never show whether a human agent joined.
+		sorted.writeTurnEvent(s.turn, event.HandoverRequested, "/human", s.start, eventData{via: event.ViaTicket.String()})
 	}
 	rank = 3
 	for _, v := range w.votes {
-		sorted.vote(v)
+		sorted.writeVote(v)
 	}
 	for _, of := range w.turns {
-		who := data{user: of.first.Person(), language: FitName(of.language)}
+		who := eventData{user: of.first.Person(), language: FitName(of.language)}
 		if of.voice {
 			who.input = event.InputVoice.String()
 		}
 		if rank = 0; of.asked {
-			sorted.chat(of, event.MessageUser, "/user", of.askedAt, who)
+			sorted.writeTurnEvent(of, event.MessageUser, "/user", of.askedAt, who)
 		}
 		if rank = 2; of.answered {
-			answer := data{message: of.id}
+			answer := eventData{message: of.id}
 			if of.agent != nil {
-				answer.agent = of.agent.by()
+				answer.agent = of.agent.actingAgent()
 			}
-			sorted.chat(of, event.MessageBot, "/bot", of.answeredAt, answer)
+			sorted.writeTurnEvent(of, event.MessageBot, "/bot", of.answeredAt, answer)
 		}
 	}
-	slices.SortStableFunc(all, func(a, b made) int {
-		return cmp.Or(cmp.Compare(a.event.Time, b.event.Time), cmp.Compare(a.step.asked(), b.step.asked()), cmp.Compare(a.rank, b.rank))
+	slices.SortStableFunc(all, func(a, b pendingEvent) int {
+		return cmp.Or(cmp.Compare(a.event.Time, b.event.Time), cmp.Compare(a.step.turnStart(), b.step.turnStart()), cmp.Compare(a.rank, b.rank))
 	})
 	for i := range all {
 		t.Keep(all[i].step, &all[i].event, all[i].payload)
@@ -56,52 +58,56 @@ func (t *Translator) TranslateWhole(w *Whole, earlier *Relations) []*Step {
 	return w.steps
 }
 
-// asked returns when the turn of a step began: one that ends as the next one begins comes first.
-func (s *Step) asked() uint64 {
+// turnStart returns the start time of the step's turn. It orders events correctly if one turn ends
+// at the instant that the next starts.
+func (s *Step) turnStart() uint64 {
 	if s.turn == nil {
 		return s.start
 	}
 	return s.turn.start
 }
 
-// Person returns the user of the turn to which a step belongs, or what stands for one; it is empty outside of a turn.
+// User returns the user of the step's turn, or the chat ID if the user is unknown. It returns "" if
+// the step is not in a turn.
 func (s *Step) Person() string {
 	if s.turn == nil {
 		return ""
 	}
-	return fitID(cmp.Or(s.turn.user, s.turn.chat))
+	return shortenID(cmp.Or(s.turn.user, s.turn.chat))
 }
 
-// stored is the delivery of spans that a stream holds.
-var stored = func() *Delivery {
+// alreadyStored is the delivery for spans that were read from the span stream, so nothing needs to
+// wait for them.
+var alreadyStored = func() *Delivery {
 	d := NewDelivery()
 	d.stored = true
 	close(d.done)
 	return d
 }()
 
-// chat makes an event of what happened in a turn.
-func (t *Translator) chat(of *turn, kind event.Kind, suffix string, at uint64, d data) {
-	d.channel, d.chat = of.channel(), fitID(of.chat)
-	t.make(of.first, kind, of.id+suffix, at, d)
+// writeTurnEvent emits an event about a turn.
+func (t *Translator) writeTurnEvent(of *turn, kind event.Kind, suffix string, at uint64, d eventData) {
+	d.channel, d.chat = of.channel(), shortenID(of.chat)
+	t.writeEvent(of.first, kind, of.id+suffix, at, d)
 }
 
-// vote makes an event of what a user said of an answer, or an evaluation where nobody knows which one.
-func (t *Translator) vote(v vote) {
-	thumbs, score, scale := v.step.said[v.index].rating()
+// writeVote emits a feedback or CSAT event. It emits an evaluation instead if the rated turn is
+// unknown or the value cannot be interpreted.
+func (t *Translator) writeVote(v vote) {
+	thumbs, score, scale := v.step.evaluations[v.index].rating()
 	switch {
-	case v.of == nil || thumbs == 0 && score == 0:
-		t.evaluated(v.step, v.index)
+	case v.turn == nil || thumbs == 0 && score == 0:
+		t.writeEvaluation(v.step, v.index)
 	case score > 0:
-		t.voted(v, event.CSATSubmitted, data{voted: float64(score), scale: float64(scale)})
+		t.writeVoteEvent(v, event.CSATSubmitted, eventData{surveyScore: float64(score), scale: float64(scale)})
 	default:
-		t.voted(v, event.FeedbackGiven, data{message: v.of.id, rating: thumbs.String()})
+		t.writeVoteEvent(v, event.FeedbackGiven, eventData{message: v.turn.id, rating: thumbs.String()})
 	}
 }
 
-func (t *Translator) voted(v vote, kind event.Kind, d data) {
-	d.channel, d.chat, d.user = v.of.channel(), fitID(v.of.chat), fitID(cmp.Or(v.of.user, v.of.chat))
-	t.make(v.of.first, kind, v.step.id+"/vote", v.step.end, d)
+func (t *Translator) writeVoteEvent(v vote, kind event.Kind, d eventData) {
+	d.channel, d.chat, d.user = v.turn.channel(), shortenID(v.turn.chat), shortenID(cmp.Or(v.turn.user, v.turn.chat))
+	t.writeEvent(v.turn.first, kind, v.step.id+"/vote", v.step.end, d)
 }
 
 func (t *turn) channel() string {

@@ -7,22 +7,23 @@ import (
 	"time"
 )
 
-// data is that of an event. What is empty, nil or 0 is left out.
-type data struct {
-	agent                                            *agentOf
+// eventData is the payload of a CloudEvent. Empty and nil fields are omitted.
+type eventData struct {
+	agent                                            *agentRef
 	bot, channel, chat, env, err, evaluator, label   string
 	model, operation, provider, result, tool         string
 	user, language, message, input, via, rating      string
 	cacheRead, cacheWrite, inputTokens, outputTokens *float64
 	reasoning, cost, duration, firstChunk, score     *float64
-	voted, scale                                     float64 // of a survey
+	surveyScore, scale                               float64 // CSAT rating and the size of its scale
 }
 
-type agentOf struct{ id, name, kind string }
+type agentRef struct{ id, name, kind string }
 
-// event returns a CloudEvent. It is written by hand, as encoding/json takes five times as long.
-func (d *data) event(id, source, kind string, at uint64) []byte {
-	w := writer{make([]byte, 0, 512)}
+// marshal returns the CloudEvent as JSON. It is hand-written because encoding/json takes five times
+// as long.
+func (d *eventData) marshal(id, source, kind string, at uint64) []byte {
+	w := jsonWriter{make([]byte, 0, 512)}
 	w.open("data")
 	if a := d.agent; a != nil {
 		w.open("agent")
@@ -55,7 +56,7 @@ func (d *data) event(id, source, kind string, at uint64) []byte {
 	w.text("result", d.result)
 	if d.scale > 0 {
 		w.number("scale", &d.scale)
-		w.number("score", &d.voted)
+		w.number("score", &d.surveyScore)
 	}
 	w.number("score", d.score)
 	w.number("time_to_first_chunk", d.firstChunk)
@@ -74,10 +75,10 @@ func (d *data) event(id, source, kind string, at uint64) []byte {
 	return w.dst
 }
 
-// writer appends an object in JSON.
-type writer struct{ dst []byte }
+// jsonWriter appends the members of a JSON object to dst.
+type jsonWriter struct{ dst []byte }
 
-func (w *writer) name(name string) {
+func (w *jsonWriter) name(name string) {
 	switch n := len(w.dst); {
 	case n == 0:
 		w.dst = append(w.dst, '{')
@@ -87,21 +88,21 @@ func (w *writer) name(name string) {
 	w.dst = append(append(append(w.dst, '"'), name...), '"', ':')
 }
 
-func (w *writer) open(name string) {
+func (w *jsonWriter) open(name string) {
 	w.name(name)
 	w.dst = append(w.dst, '{')
 }
 
-func (w *writer) close() { w.dst = append(w.dst, '}') }
+func (w *jsonWriter) close() { w.dst = append(w.dst, '}') }
 
-func (w *writer) text(name, v string) {
+func (w *jsonWriter) text(name, v string) {
 	if v == "" {
 		return
 	}
 	w.name(name)
 	for i := range len(v) {
 		if c := v[i]; c < ' ' || c >= 0x7f || c == '"' || c == '\\' || c == '<' || c == '>' || c == '&' {
-			quoted, _ := json.Marshal(v) // a text always has one
+			quoted, _ := json.Marshal(v) // encoding a string cannot fail
 			w.dst = append(w.dst, quoted...)
 			return
 		}
@@ -109,7 +110,7 @@ func (w *writer) text(name, v string) {
 	w.dst = append(append(append(w.dst, '"'), v...), '"')
 }
 
-func (w *writer) number(name string, v *float64) {
+func (w *jsonWriter) number(name string, v *float64) {
 	if v == nil {
 		return
 	}
@@ -118,6 +119,6 @@ func (w *writer) number(name string, v *float64) {
 		w.dst = strconv.AppendInt(w.dst, int64(*v), 10)
 		return
 	}
-	text, _ := json.Marshal(*v) // attributes have no number that JSON lacks
+	text, _ := json.Marshal(*v) // cannot fail: attributes never contain NaN or infinity
 	w.dst = append(w.dst, text...)
 }
