@@ -2,7 +2,6 @@ package bridges
 
 import (
 	"net/http"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -14,10 +13,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
 
-// A bridge is one file to copy, so each has the common part. Who changes it in one changes it in all.
-func TestCommonPart(t *testing.T) {
+// Each bridge is a single file that users copy, so the common part is repeated in all of them and
+// must stay identical.
+func TestBridgesShareIdenticalCommonPart(t *testing.T) {
 	files, err := filepath.Glob("*/*.yaml")
 	require.NoError(t, err)
 	require.Len(t, files, len(platforms))
@@ -31,10 +32,11 @@ func TestCommonPart(t *testing.T) {
 	}
 }
 
-//go:generate go test . -run ^TestEveryFieldPasses$ -update
+//go:generate go test -count=1 -run ^TestEveryEventFieldPassesThroughCloudEventsBridge$ -generate .
 
-// The bridge for CloudEvents passes on the values of all fields that there are, and of no others.
-func TestEveryFieldPasses(t *testing.T) {
+// The CloudEvents bridge must forward the values of all fields in the event schema, and of no other
+// fields.
+func TestEveryEventFieldPassesThroughCloudEventsBridge(t *testing.T) {
 	var names []string
 	for _, f := range event.Fields() {
 		if name := strconv.Quote(f.Name); f.In == "data" && !slices.Contains(names, name) {
@@ -53,15 +55,10 @@ func TestEveryFieldPasses(t *testing.T) {
 	}
 	have := string(read(t, file))
 	want := regexp.MustCompile(`(?s)let known = \[.*?\]`).ReplaceAllLiteralString(have, list+indent[:len(indent)-2]+"]")
-	if *update {
-		require.NoError(t, os.WriteFile(file, []byte(want), 0o644))
-		return
-	}
-	assert.True(t, want == have, "%s does not list each field: run go generate ./deploy/bridges", file)
+	golden.Generated(t, file, want)
 }
 
-// Who does not prove to be the platform is refused, and nothing is stored.
-func TestRefused(t *testing.T) {
+func TestUnauthenticatedRequestsAreRejected(t *testing.T) {
 	b := startBroker(t)
 	for _, p := range platforms {
 		if p.sign == nil {

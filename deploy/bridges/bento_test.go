@@ -1,4 +1,5 @@
-// Package bridges tests the shipped configurations of Bento with the real Bento and a NATS server.
+// Package bridges tests the shipped Bento configurations, which translate webhooks of chat
+// platforms into events. The tests use the real Bento and a real NATS server.
 package bridges
 
 import (
@@ -31,7 +32,8 @@ func read(t *testing.T, path string) []byte {
 	return b
 }
 
-// freeAddress is for programs that do not say which port they picked. Only this test uses the IP address.
+// freeAddress returns an unused address for programs that do not report which port they chose. No
+// other process uses its IP address.
 func freeAddress(t *testing.T) string {
 	t.Helper()
 	l, err := net.Listen("tcp", proctest.Loopback()+":0")
@@ -64,7 +66,7 @@ func startBroker(t *testing.T) *broker {
 	return b
 }
 
-// start starts the server at its address and with its files, also after a kill.
+// start starts or restarts the server with the same address and store directory.
 func (b *broker) start(t *testing.T) {
 	t.Helper()
 	host, port, err := net.SplitHostPort(b.address)
@@ -79,7 +81,7 @@ func (b *broker) start(t *testing.T) {
 	})
 }
 
-// stored returns what the stream holds from a sequence on.
+// stored returns the stream's messages, starting at the given sequence number.
 func (b *broker) stored(t *testing.T, from uint64) (all []*jetstream.RawStreamMsg) {
 	t.Helper()
 	stream, err := b.js.Stream(t.Context(), "BOT_EVENTS")
@@ -92,17 +94,18 @@ func (b *broker) stored(t *testing.T, from uint64) (all []*jetstream.RawStreamMs
 	return all
 }
 
-// bento is a bridge that runs.
+// bento is a running bridge.
 type bento struct {
 	*proctest.Process
 	*platform
 	command func() *exec.Cmd
-	health  string // URL
-	url     string // where it listens for the platform
+	health  string // URL of the readiness endpoint
+	url     string // URL that receives the platform's webhooks
 	client  http.Client
 }
 
-// run starts the shipped configuration of a bridge. What has no HTTP input gets one, as there is no such broker here.
+// run starts a bridge with its shipped configuration. A Kafka input is replaced with an HTTP input,
+// because the tests have no Kafka.
 func (p *platform) run(t *testing.T, b *broker) *bento {
 	t.Helper()
 	health, address := freeAddress(t), freeAddress(t)
@@ -116,7 +119,7 @@ func (p *platform) run(t *testing.T, b *broker) *bento {
 			cmd := exec.Command(proctest.Tool(t, "BENTO"), append([]string{"-c", filepath.Join(p.name, p.name+".yaml"), "--set", "http.address=" + health}, input...)...)
 			cmd.Env = os.Environ()
 			for _, variable := range append([]string{"NATS_URL=nats://" + b.address}, p.env...) {
-				cmd.Env = append(cmd.Env, variable+"\r") // as a file with Windows line ends leaves it
+				cmd.Env = append(cmd.Env, variable+"\r") // an environment file with Windows line endings leaves a trailing CR
 			}
 			return cmd
 		},
@@ -125,7 +128,7 @@ func (p *platform) run(t *testing.T, b *broker) *bento {
 	return run
 }
 
-// start starts it at its addresses, also after a kill.
+// start starts or restarts the bridge at the same addresses.
 func (run *bento) start(t *testing.T) {
 	t.Helper()
 	run.Process = proctest.Start(t, run.command())
@@ -137,7 +140,7 @@ func (run *bento) start(t *testing.T) {
 	})
 }
 
-// send is one request of the platform; status is 0 when nobody answers.
+// send posts one webhook request. The status is 0 if there was no response.
 func (run *bento) send(body []byte) (status int, answer string) {
 	header, url := http.Header{"Content-Type": {"application/json"}}, run.url
 	if run.sign != nil {

@@ -8,7 +8,6 @@ import (
 	"encoding/base64"
 	"encoding/hex"
 	"encoding/json"
-	"flag"
 	"fmt"
 	"hash"
 	"iter"
@@ -28,18 +27,17 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-var update = flag.Bool("update", false, "write the golden files")
-
-// platform is how a platform talks to its bridge.
+// platform describes how a chat platform sends requests to its bridge.
 type platform struct {
 	name         string
 	env          []string
 	path         string
-	replaceInput bool // it is no HTTP server
-	// sign adds what proves the sender, and returns the URL to call.
+	replaceInput bool // the bridge's input is not an HTTP server
+	// sign adds the platform's authentication to a request and returns the URL to call.
 	sign func(header http.Header, url string, body []byte) string
 }
 
@@ -56,7 +54,7 @@ var platforms = []platform{
 	{name: "cloudevents", env: []string{"BRIDGE_TOKEN=" + secret}, path: "/", sign: bearer},
 }
 
-// accepted is the status of an answer that says that the events are stored.
+// accepted returns the HTTP status with which the bridge confirms that events are stored.
 func (p *platform) accepted() int {
 	if p.name == "cloudevents" {
 		return http.StatusAccepted
@@ -78,14 +76,15 @@ func signChatwoot(header http.Header, url string, body []byte) string {
 	return url
 }
 
-// signTwilio signs the public URL with the hash of the body, which it adds to the URL that is called.
+// signTwilio appends the hash of the body to the URL and signs the public form of that URL, as
+// Twilio does.
 func signTwilio(header http.Header, address string, body []byte) string {
 	query := "?"
 	if strings.Contains(address, "?") {
 		query = "&"
 	}
 	address += fmt.Sprintf("%sbodySHA256=%x", query, sha256.Sum256(body))
-	h, host := sha1.New, "https://bridge.example/" // it leaves the port out of some signatures
+	h, host := sha1.New, "https://bridge.example/" // Twilio omits the port from SHA-1 signatures
 	if header.Get("X-Twilio-Webhooks-Signature-Settings") != "" {
 		h, host = sha256.New, "https://bridge.example:8443/"
 	}
@@ -107,7 +106,7 @@ func platformNamed(t *testing.T, name string) *platform {
 	return &platforms[i]
 }
 
-func TestBridges(t *testing.T) {
+func TestFixturesProduceGoldenEventsAndKPIs(t *testing.T) {
 	for name := range chats {
 		assert.FileExists(t, strings.Replace(name, "/", "/fixtures/", 1)+".json")
 	}
@@ -116,9 +115,9 @@ func TestBridges(t *testing.T) {
 	}
 }
 
-// Every fixture becomes the golden events, which the exporter accepts without a hint and counts as the golden KPIs say.
-// Sent again, it becomes the same events. What is no event of the platform is stored as a dead letter, and what follows
-// arrives.
+// testBridge checks that the fixtures produce the golden events and KPIs, that the events pass
+// "check --strict", and that repeated requests produce the same events. It then checks that invalid
+// requests become dead letters.
 func testBridge(t *testing.T, p *platform) {
 	b := startBroker(t)
 	run := p.run(t, b)
@@ -136,22 +135,22 @@ func testBridge(t *testing.T, p *platform) {
 			ids[m.Header.Get("Nats-Msg-Id")] = true
 			assert.Equal(t, "application/cloudevents+json", m.Header.Get("Content-Type"))
 			assert.Regexp(t, subject(t, m.Data), m.Subject)
-			assert.NotContains(t, strings.ToLower(string(m.Data)), "sample", "what somebody said is passed on")
+			assert.NotContains(t, strings.ToLower(string(m.Data)), "sample", "message text must not be forwarded")
 			lines.Write(append(m.Data, '\n'))
 		}
 		testChat(t, p.name+"/"+f.name, slices.Clone(lines.Bytes()[start:]))
 	}
 	assert.Len(t, ids, events)
-	golden(t, p.name, "events.ndjson", lines.String())
+	golden.File(t, filepath.Join(p.name, "events.ndjson"), lines.String())
 	file := filepath.Join(t.TempDir(), "events.ndjson")
 	require.NoError(t, os.WriteFile(file, lines.Bytes(), 0o600))
 	proctest.Run(t, exec.Command(proctest.Program(t), "check", "--strict", file))
-	golden(t, p.name, "kpis.txt", kpis(t, file))
+	golden.File(t, filepath.Join(p.name, "kpis.txt"), kpis(t, file))
 
 	for _, body := range fixtures(t, p.name) {
 		run.send(body)
 	}
-	for _, m := range b.stored(t, uint64(events)+1) { // none, unless the server forgot the ids
+	for _, m := range b.stored(t, uint64(events)+1) { // empty unless the server's deduplication window has passed
 		assert.Contains(t, ids, m.Header.Get("Nats-Msg-Id"))
 	}
 	testGarbage(t, b, run)
@@ -162,7 +161,7 @@ func testGarbage(t *testing.T, b *broker, run *bento) {
 	garbage := []string{"", "no JSON, by Alice Sample", "null", "17", `"text"`, `{"event": {"text": "Sample"}}`, `{"event": 5}`, "{}", "\x00\xff", strings.Repeat(`{"a":`, 5000)}
 	for _, text := range garbage {
 		status, answer := run.send([]byte(text))
-		assert.Equal(t, run.accepted(), status, "%.99s: the platform would send it again for ever\n%s", text, answer)
+		assert.Equal(t, run.accepted(), status, "%.99s: the platform would retry forever\n%s", text, answer)
 	}
 	dead := b.stored(t, before+1)
 	assert.GreaterOrEqual(t, len(dead), len(garbage)-1, "an empty body and null may count as the same")
@@ -177,24 +176,25 @@ func testGarbage(t *testing.T, b *broker, run *bento) {
 			continue
 		}
 		tried[like] = true
-		for wrong := range mistakes(t, body) {
-			status, answer := run.send(wrong)
-			require.Equal(t, run.accepted(), status, "%s\n%s", wrong, answer)
+		for corrupted := range corruptions(t, body) {
+			status, answer := run.send(corrupted)
+			require.Equal(t, run.accepted(), status, "%s\n%s", corrupted, answer)
 		}
 	}
 	for _, m := range b.stored(t, before+1) {
 		if strings.HasPrefix(m.Subject, "bot.events.dead.") {
 			assert.NotContains(t, string(m.Data), "Sample")
 		} else {
-			assert.NotContains(t, string(m.Data), "null", "what is absent has become a text")
+			assert.NotContains(t, string(m.Data), "null", "a missing value was converted to a string")
 		}
 	}
-	assert.NotContains(t, run.Out.String()+run.Err.String(), "Sample", "the log has what somebody said")
+	assert.NotContains(t, run.Out.String()+run.Err.String(), "Sample", "message text must not be logged")
 }
 
 var value = regexp.MustCompile(`"\w+": ?(?:"(?:[^"\\]|\\.)*"|-?[0-9.e+]+)`)
 
-// shape is a request without its texts and numbers, but for those that say what it is about.
+// shape returns a request without its string and number values, except for those that identify the
+// request type.
 func shape(body []byte) string {
 	return value.ReplaceAllStringFunc(string(body), func(field string) string {
 		key, _, _ := strings.Cut(field, ":")
@@ -205,9 +205,9 @@ func shape(body []byte) string {
 	})
 }
 
-// mistakes yields a request once for each value in it, with null and with a value of another type in its
-// place.
-func mistakes(t *testing.T, body []byte) iter.Seq[[]byte] {
+// corruptions yields two variants of a request for each value in it: one with null and one with a
+// value of another type.
+func corruptions(t *testing.T, body []byte) iter.Seq[[]byte] {
 	t.Helper()
 	var whole any
 	require.NoError(t, json.Unmarshal(body, &whole))
@@ -234,8 +234,8 @@ func mistakes(t *testing.T, body []byte) iter.Seq[[]byte] {
 			}
 			for _, to := range []any{other, nil} {
 				set(to)
-				wrong, err := json.Marshal(whole)
-				if err != nil || !yield(wrong) {
+				corrupted, err := json.Marshal(whole)
+				if err != nil || !yield(corrupted) {
 					return false
 				}
 			}
@@ -246,7 +246,7 @@ func mistakes(t *testing.T, body []byte) iter.Seq[[]byte] {
 	}
 }
 
-// fixture is a file with an array of requests of a platform.
+// fixture is a file that contains a JSON array of a platform's requests.
 type fixture struct {
 	name     string
 	requests []json.RawMessage
@@ -265,7 +265,7 @@ func fixtureFiles(t *testing.T, platform string) (all []fixture) {
 	return all
 }
 
-// fixtures are all requests of a platform.
+// fixtures returns all requests in a platform's fixture files.
 func fixtures(t *testing.T, platform string) (all []json.RawMessage) {
 	t.Helper()
 	for _, f := range fixtureFiles(t, platform) {
@@ -274,7 +274,7 @@ func fixtures(t *testing.T, platform string) (all []json.RawMessage) {
 	return all
 }
 
-// subject matches the subjects on which an event may be published.
+// subject returns a regular expression for the subject on which an event must be published.
 func subject(t *testing.T, event []byte) string {
 	t.Helper()
 	var e struct {
@@ -286,19 +286,10 @@ func subject(t *testing.T, event []byte) string {
 
 var counted = regexp.MustCompile(`(?m)^bot_\w+(?:_total|_sum|_count|_open)(?:\{.*\})? [^0\s].*\n`)
 
-// kpis returns the counters and sums of a replay that are not 0.
+// kpis replays a file of events and returns the non-zero counters and sums.
 func kpis(t *testing.T, file string) string {
 	t.Helper()
 	out, err := exec.Command(proctest.Program(t), "replay", file).Output()
 	require.NoError(t, err)
 	return strings.Join(counted.FindAllString(string(out), -1), "")
-}
-
-func golden(t *testing.T, dirs ...string) {
-	t.Helper()
-	path, got := filepath.Join(dirs[:len(dirs)-1]...), dirs[len(dirs)-1]
-	if *update {
-		require.NoError(t, os.WriteFile(path, []byte(got), 0o644))
-	}
-	assert.Equal(t, string(read(t, path)), got, "go test ./deploy/bridges -update writes %s", path)
 }

@@ -14,8 +14,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// Ordinary chats, each in a fixture, and what a report says of them: the KPIs that the platform's own analytics would show.
-// Where it counts otherwise, the page of its bridge says why. A dash is a number that there is not.
+// For each fixture with a typical chat, chats lists the expected values of chatKPIs. They are the
+// values that the platform's own analytics would show, unless the bridge's README explains a
+// difference. A dash means that the KPI has no value.
 var (
 	chatKPIs = []string{
 		"Messages of users", "Messages of the assistant", "Messages of operators", "Containment", "Abandoned",
@@ -24,7 +25,7 @@ var (
 	chats = map[string]string{
 		"bot-framework/accepted":                 "1 1 0  0 0  1 30 0  -",
 		"bot-framework/declined":                 "2 2 0  1 0  0 - -  -",
-		"bot-framework/escalated":                "1 2 0  0 0  1 - 1  -", // Dynamics 365 does not tell the bot who accepted
+		"bot-framework/escalated":                "1 2 0  0 0  1 - 1  -", // Dynamics 365 does not report acceptance to the bot
 		"bot-framework/escalated-contact-center": "1 2 0  0 0  1 - 1  -",
 		"bot-framework/solved":                   "2 2 0  1 0  0 - -  -",
 		"bot-framework/solved-teams":             "2 2 0  1 0  0 - -  -",
@@ -39,23 +40,23 @@ var (
 		"twilio/accepted":                        "3 1 2  0 0  1 35 0  -",
 		"twilio/solved":                          "2 2 0  1 0  0 - -  -",
 		"dialogflow-cx/abandoned":                "2 2 0  0 1  0 - -  -",
-		"dialogflow-cx/handed-over":              "1 1 0  0 0  1 - 1  -", // nobody tells Dialogflow who accepted
+		"dialogflow-cx/handed-over":              "1 1 0  0 0  1 - 1  -", // Dialogflow is not told about acceptance
 		"dialogflow-cx/solved":                   "2 2 0  1 0  0 - -  -",
-		"rasa/6-handovers":                       "13 0 0  0 0.285714  5 - 1  -", // seven chats; in two, the user thought better of it
+		"rasa/6-handovers":                       "13 0 0  0 0.285714  5 - 1  -", // seven chats; in two of them, the user cancels the handover
 		"rasa/solved":                            "2 4 0  1 0  0 - -  1",
-		"rasa/handed-over":                       "2 2 0  0 0  1 - 1  -", // nobody tells Rasa that an operator accepted
+		"rasa/handed-over":                       "2 2 0  0 0  1 - 1  -", // Rasa is not told about acceptance
 		"rasa/declined":                          "2 2 0  1 0  0 - -  -",
 		"rasa/mantle":                            "2 3 0  1 0  0 - -  1",
 		"rasa/mantle-handed-over":                "2 2 0  0 0  1 - 1  -",
-		"rasa/restart":                           "2 2 0  1 0  0 - -  -", // the command is no message
+		"rasa/restart":                           "2 2 0  1 0  0 - -  -", // /restart is not counted as a message
 		"rasa/no-operators":                      "1 1 0  0 0  1 - 1  -",
 	}
 )
 
-// later is an event of another bot, after which the chats before it are over.
+// later is an event for another bot that advances stream time, so that all earlier chats end.
 const later = `{"specversion": "1.0", "id": "1", "source": "/later", "type": "bot.custom", "time": "2026-01-20T00:00:00Z", "data": {"bot": "later", "channel": "web", "event": "later"}}`
 
-// testChat compares the KPIs of the events that a fixture became.
+// testChat checks the KPIs that a report computes from a fixture's events.
 func testChat(t *testing.T, name string, events []byte) {
 	t.Helper()
 	want, ok := chats[name]

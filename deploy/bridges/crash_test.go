@@ -19,9 +19,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// Bento and the NATS server are killed while users write. Whoever sends again what was not accepted, as platforms do,
-// loses nothing, and the exporter counts nothing twice.
-func TestCrash(t *testing.T) {
+// Bento and the NATS server are killed under load. If the sender retries unacknowledged requests,
+// as platforms do, every event must be counted exactly once.
+func TestEventsAreCountedOnceAcrossCrashes(t *testing.T) {
 	for name, body := range map[string]string{
 		"cloudevents": `{"specversion": "1.0", "id": "%d", "source": "/test", "type": "bot.message.user",
 			"data": {"bot": "shop", "channel": "web", "chat": "%[2]d", "user": "%[2]d"}}`,
@@ -42,7 +42,7 @@ func testCrash(t *testing.T, p *platform, body string) {
 	var all sync.WaitGroup
 	for writer := range writers {
 		all.Go(func() {
-			for i := writer; !enough.Load() && insist(t, run, fmt.Appendf(nil, body, i, writer), &refused); i += writers {
+			for i := writer; !enough.Load() && sendWithRetries(t, run, fmt.Appendf(nil, body, i, writer), &refused); i += writers {
 				accepted.Add(1)
 			}
 		})
@@ -56,7 +56,7 @@ func testCrash(t *testing.T, p *platform, body string) {
 		func() {
 			b.Kill()
 			before := refused.Load()
-			run.Until("a platform hears that NATS is away", func() bool { return refused.Load() > before })
+			run.Until("a request fails because NATS is down", func() bool { return refused.Load() > before })
 			b.start(t)
 		},
 		func() { b.Kill(); run.Kill(); b.start(t); run.start(t) },
@@ -79,9 +79,9 @@ func testCrash(t *testing.T, p *platform, body string) {
 	assert.Contains(t, out, fmt.Sprintf("\nbot_messages_total{bot=\"shop\",channel=\"web\",sender=\"user\"} %d\n", accepted.Load()))
 }
 
-// insist sends a request until it is accepted, and reports whether that happened in time. Like Twilio and the
-// OpenTelemetry Collector, it takes an answer of 4xx as final, but for 429.
-func insist(t *testing.T, run *bento, body []byte, refused *atomic.Int64) bool {
+// sendWithRetries retries a request until it is accepted, and reports whether it was. Like Twilio
+// and the OpenTelemetry Collector, it does not retry 4xx responses other than 429.
+func sendWithRetries(t *testing.T, run *bento, body []byte, refused *atomic.Int64) bool {
 	for start := time.Now(); time.Since(start) < proctest.Patience; time.Sleep(5 * time.Millisecond) {
 		status, answer := run.send(body)
 		switch {

@@ -2,7 +2,6 @@ package bridges
 
 import (
 	"maps"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -13,9 +12,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
 
-// kpiRows are the rows of the table, with the KPIs that they stand for and a part of the events that tell them.
+// kpiRows groups the KPIs for the bridges' README. A platform supports a group if its golden events
+// contain the group's marker.
 var kpiRows = []struct {
 	name, tells string
 	kpis        []string
@@ -59,10 +60,11 @@ var kpiRows = []struct {
 	}},
 }
 
-//go:generate go test . -run ^TestEveryKPI$ -update
+//go:generate go test -count=1 -run ^TestEveryKPIIsListedInREADME$ -generate .
 
-// The page on bridges says of every KPI which platforms tell it. A platform's own page has only the remarks on some.
-func TestEveryKPI(t *testing.T) {
+// The bridges' README must say which platforms support each KPI. The README of a platform lists
+// only the exceptions.
+func TestEveryKPIIsListedInREADME(t *testing.T) {
 	missing := map[string]bool{}
 	for _, m := range collectors.Catalogue() {
 		for _, k := range m.KPIs {
@@ -77,11 +79,11 @@ func TestEveryKPI(t *testing.T) {
 	}
 	assert.Empty(t, slices.Collect(maps.Keys(missing)), "put them into a row of kpiRows")
 
-	tell := map[string]int{} // how many platforms
+	supporters := map[string]int{} // number of platforms that support each row
 	var titles []string
-	says := map[string]map[string]string{} // by title and row
+	support := map[string]map[string]string{} // support level by platform title and row
 	for _, p := range platforms {
-		if p.name == "opentelemetry" || p.name == "cloudevents" { // have whatever the bot sends
+		if p.name == "opentelemetry" || p.name == "cloudevents" { // these forward whatever the bot sends
 			continue
 		}
 		page, events := string(read(t, filepath.Join(p.name, "README.md"))), string(read(t, filepath.Join(p.name, "events.ndjson")))
@@ -91,15 +93,15 @@ func TestEveryKPI(t *testing.T) {
 		for _, m := range regexp.MustCompile(`(?m)^\* ([^(\n]+) \((yes|in part|no)\): `).FindAllStringSubmatch(page, -1) {
 			remarks[m[1]] = m[2]
 		}
-		says[title] = map[string]string{}
+		support[title] = map[string]string{}
 		for _, row := range kpiRows {
-			word, told := remarks[row.name], strings.Contains(events, row.tells)
+			word, supported := remarks[row.name], strings.Contains(events, row.tells)
 			if delete(remarks, row.name); word == "" {
-				word = map[bool]string{true: "yes", false: "no"}[told]
+				word = map[bool]string{true: "yes", false: "no"}[supported]
 			}
-			assert.Equal(t, told, word != "no", "%s: %s", p.name, row.name)
-			if says[title][row.name] = word; told {
-				tell[row.name]++
+			assert.Equal(t, supported, word != "no", "%s: %s", p.name, row.name)
+			if support[title][row.name] = word; supported {
+				supporters[row.name]++
 			}
 		}
 		assert.Empty(t, remarks, "%s has remarks that are not in kpiRows", p.name)
@@ -114,19 +116,15 @@ func TestEveryKPI(t *testing.T) {
 		return strings.Join(names, "; ")
 	}
 	lines := []string{
-		"* All: " + rows(func(name string) bool { return tell[name] == len(titles) }),
-		"* None: " + rows(func(name string) bool { return tell[name] == 0 }),
+		"* All: " + rows(func(name string) bool { return supporters[name] == len(titles) }),
+		"* None: " + rows(func(name string) bool { return supporters[name] == 0 }),
 	}
 	for _, title := range titles {
-		whole := rows(func(name string) bool { return says[title][name] == "yes" && tell[name] < len(titles) })
-		part := rows(func(name string) bool { return says[title][name] == "in part" })
+		whole := rows(func(name string) bool { return support[title][name] == "yes" && supporters[name] < len(titles) })
+		part := rows(func(name string) bool { return support[title][name] == "in part" })
 		lines = append(lines, "* "+title+": "+strings.TrimPrefix(whole+". In part: "+part, ". "))
 	}
 	have := string(read(t, "README.md"))
 	want := regexp.MustCompile(`(?m)^\* All: .*\n(\* .*\n)+`).ReplaceAllLiteralString(have, strings.Join(lines, "\n")+"\n")
-	if *update {
-		require.NoError(t, os.WriteFile("README.md", []byte(want), 0o644))
-		return
-	}
-	assert.Equal(t, want, have, "run go generate ./deploy/bridges")
+	golden.Generated(t, "README.md", want)
 }

@@ -17,7 +17,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// with returns the platform with more headers in its requests.
+// with returns a copy of the platform that adds headers to its requests.
 func (p platform) with(more http.Header) *platform {
 	sign := p.sign
 	p.sign = func(header http.Header, url string, body []byte) string {
@@ -29,9 +29,9 @@ func (p platform) with(more http.Header) *platform {
 	return &p
 }
 
-// In binary mode, headers and body make the same event. A field that the contract does not have keeps its name, for
-// check to hint at, but not its value.
-func TestBinaryCloudEvent(t *testing.T) {
+// In CloudEvents binary mode, the headers and the body form one event. An unknown field loses its
+// value but keeps its name, so that "check" can report the typo.
+func TestBinaryModeCloudEventIsConverted(t *testing.T) {
 	b := startBroker(t)
 	run := platformNamed(t, "cloudevents").with(http.Header{
 		"Ce-Specversion": {"1.0"}, "Ce-Id": {"7"}, "Ce-Source": {"/bots/shop"}, "Ce-Type": {"bot.message.user"}, "Ce-Time": {"2027-01-15T09:00:00Z"},
@@ -47,8 +47,8 @@ func TestBinaryCloudEvent(t *testing.T) {
 	assert.Contains(t, proctest.Run(t, exec.Command(proctest.Program(t), "check", file)), "data.devise")
 }
 
-// A Collector compresses what it sends, unless told otherwise.
-func TestCompressedSpans(t *testing.T) {
+// The OpenTelemetry Collector compresses requests by default.
+func TestCompressedSpansAreAccepted(t *testing.T) {
 	b := startBroker(t)
 	run := platformNamed(t, "opentelemetry").with(http.Header{"Content-Encoding": {"gzip"}}).run(t, b)
 	var body bytes.Buffer
@@ -65,8 +65,8 @@ func TestCompressedSpans(t *testing.T) {
 	assert.Len(t, b.stored(t, 1), 2)
 }
 
-// SDKs send protobuf unless told otherwise. Their log says what to change.
-func TestProtobufSpans(t *testing.T) {
+// SDKs send protobuf by default. They log the response, so it must say which setting to change.
+func TestProtobufSpansAreRejectedWithAHint(t *testing.T) {
 	b := startBroker(t)
 	run := platformNamed(t, "opentelemetry").with(http.Header{"Content-Type": {"application/x-protobuf"}}).run(t, b)
 	status, answer := run.send([]byte("\x0a\x02\x12\x00"))
@@ -75,8 +75,7 @@ func TestProtobufSpans(t *testing.T) {
 	assert.Empty(t, b.stored(t, 1))
 }
 
-// One event of a batch that is none does not cost the others.
-func TestBadEventInBatch(t *testing.T) {
+func TestInvalidEventDoesNotAffectItsBatch(t *testing.T) {
 	b := startBroker(t)
 	run := platformNamed(t, "cloudevents").run(t, b)
 	const event = `{"specversion": "1.0", %s "source": "/bots/shop", "type": "bot.message.user", "data": {"bot": "shop", "channel": "web", "chat": "c-1", "user": "u-1"}}`
@@ -92,11 +91,13 @@ func TestBadEventInBatch(t *testing.T) {
 			ids++
 		}
 	}
-	assert.Equal(t, []int{2, 3}, []int{ids, dead})
+	assert.Equal(t, 2, ids, "stored events")
+	assert.Equal(t, 3, dead, "dead letters")
 }
 
-// An account may sign with a key of its own, and an assistant's name may have a space.
-func TestTwilioSharedKey(t *testing.T) {
+// A Twilio account may sign requests with a shared key. The test also uses a bot name that contains
+// a space.
+func TestTwilioSharedKeySignatureIsAccepted(t *testing.T) {
 	b := startBroker(t)
 	p := platformNamed(t, "twilio").with(http.Header{"X-Twilio-Webhooks-Signature-Settings": {"key=webhooks_sharedkey_1,algorithm=HMAC_SHA256"}})
 	p.path = "/Shop%20Bot"

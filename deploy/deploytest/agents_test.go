@@ -12,12 +12,14 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// isAgent reports whether a block installs an agent and runs it, which needs a network.
+// isAgent reports whether a shell block installs and runs an example agent, which requires a
+// package registry.
 func isAgent(block string) bool { return strings.Contains(block, "agent/agent.") }
 
-// Each agent of the page has a chat of two turns, and the exporter counts it. As pasted has no network, the packages are fetched
-// before, and installed from where they are then.
-func TestAgentsAsPasted(t *testing.T) {
+// Each example agent in the OpenTelemetry guide holds a chat of two turns, which the exporter must
+// count. The pasted commands run without a network, so the test downloads their packages
+// beforehand.
+func TestExampleAgentsWorkAsPasted(t *testing.T) {
 	if testing.Short() {
 		t.Skip("installs packages")
 	}
@@ -39,8 +41,8 @@ func TestAgentsAsPasted(t *testing.T) {
 
 	for name, fetch := range map[string]func(t *testing.T, block string) []string{"py": fetchPython, "mjs": fetchNode} {
 		t.Run(name, func(t *testing.T) {
-			env := append(fetch(t, agents[name]), installed(t), "LANGSMITH_TRACING=false")
-			// The answer of the last turn may be the last to count.
+			env := append(fetch(t, agents[name]), pathWithProgram(t), "LANGSMITH_TRACING=false")
+			// Wait for the second reply, which may be counted last.
 			all := "until curl -s http://127.0.0.1:9850/metrics | grep '^bot_messages_total.*\"bot\"} 2$'; do sleep 0.1; done\n" +
 				"curl -s http://127.0.0.1:9850/metrics\n"
 			out := pasted(t, settings+agents[name]+numbers+all, env...)
@@ -58,7 +60,8 @@ func TestAgentsAsPasted(t *testing.T) {
 	}
 }
 
-// fetchPython fetches what a block installs by pip, and returns the settings by which pip finds it.
+// fetchPython downloads the packages that a block installs with pip, and returns the environment
+// variables that make pip use them.
 func fetchPython(t *testing.T, block string) []string {
 	t.Helper()
 	if out, err := exec.Command("python3", "-c", "import ensurepip, sys, venv; assert sys.version_info >= (3, 11)").CombinedOutput(); err != nil {
@@ -75,7 +78,7 @@ func fetchPython(t *testing.T, block string) []string {
 	return []string{"PIP_NO_INDEX=1", "PIP_FIND_LINKS=" + wheels}
 }
 
-// fetchNode does so for npm.
+// fetchNode is like fetchPython, but for npm.
 func fetchNode(t *testing.T, block string) []string {
 	t.Helper()
 	if out, err := exec.Command("node", "-e", "if (parseInt(process.versions.node) < 20) throw 'too old'").CombinedOutput(); err != nil {
@@ -90,7 +93,7 @@ func fetchNode(t *testing.T, block string) []string {
 	return []string{"npm_config_cache=" + cache, "npm_config_offline=true"}
 }
 
-// packages are those that a command of a block installs.
+// packages returns the arguments of an install command in a shell block.
 func packages(t *testing.T, block, command string) []string {
 	t.Helper()
 	_, list, found := strings.Cut(block, command+" ")

@@ -22,12 +22,14 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// Lines of shipped files that must agree with each other.
+// The tests in this file check that settings which appear in several shipped files are consistent.
 
-// stopping is how long the exporter may take to end: requests with events have as long, and its pages 5 s beside it.
-const stopping = 15 * time.Second
+// maxShutdownTime is how long the exporter may take to stop. It is the time allowed for requests
+// that carry events. The web server's 5 seconds run concurrently.
+const maxShutdownTime = 15 * time.Second
 
-// bytesOf reads 2G, 1g, 2Gi and 1800MiB, which are all powers of two here.
+// bytesOf parses sizes such as 2G, 1g, 2Gi and 1800MiB. All these units are binary in the shipped
+// files.
 func bytesOf(t *testing.T, text string) int {
 	t.Helper()
 	m := regexp.MustCompile(`^(\d+)([mMgG])(i|iB)?$`).FindStringSubmatch(text)
@@ -37,14 +39,16 @@ func bytesOf(t *testing.T, text string) int {
 	return n << map[string]int{"m": 20, "g": 30}[strings.ToLower(m[2])]
 }
 
-// limits checks that Go begins to collect garbage before the kernel ends the process, and uses most of what it has.
-func limits(t *testing.T, soft, hard string) {
+// checkMemoryLimits checks that GOMEMLIMIT is about 90% of the hard limit, so that Go collects
+// garbage before the kernel kills the process.
+func checkMemoryLimits(t *testing.T, soft, hard string) {
 	t.Helper()
 	share := float64(bytesOf(t, soft)) / float64(bytesOf(t, hard))
-	assert.True(t, share >= 0.85 && share <= 0.92, "GOMEMLIMIT=%s of %s", soft, hard)
+	assert.GreaterOrEqual(t, share, 0.85, "GOMEMLIMIT=%s of %s", soft, hard)
+	assert.LessOrEqual(t, share, 0.92, "GOMEMLIMIT=%s of %s", soft, hard)
 }
 
-// unit returns the lines of a unit.
+// unit returns the lines of a systemd unit, without comments and descriptions.
 func unit(t *testing.T, name string) (lines []string) {
 	t.Helper()
 	for line := range strings.Lines(read(t, deploy+"/systemd/"+name)) {
@@ -62,8 +66,8 @@ func valueOf(t *testing.T, lines []string, key string) string {
 	return strings.TrimPrefix(lines[i], key+"=")
 }
 
-// The units have the same lines, but for these.
-func TestUnitsAgree(t *testing.T) {
+// The systemd units must be identical except for the lines listed here.
+func TestSystemdUnitsAreConsistent(t *testing.T) {
 	exporter, receiver, report := unit(t, "bot-exporter.service"), unit(t, "bot-exporter-receive.service"), unit(t, "bot-exporter-report.service")
 	only := func(these, those []string) []string {
 		return slices.DeleteFunc(slices.Clone(these), func(l string) bool { return slices.Contains(those, l) })
@@ -78,15 +82,16 @@ func TestUnitsAgree(t *testing.T) {
 		"Restart=on-failure", "RestartSec=2s", "MemoryMax=2G", "Environment=GOMEMLIMIT=1800MiB", "LimitNOFILE=4096", "TasksMax=256", "UMask=0077", "AmbientCapabilities=",
 		"PrivateMounts=yes", "PrivateTmp=yes", "PrivateIPC=yes", "DevicePolicy=closed", "RemoveIPC=yes", "[Install]", "WantedBy=multi-user.target",
 	}, only(receiver, append(report, "Type=exec", "ExecStart=/usr/bin/bot-exporter receive", "EnvironmentFile=-/etc/bot-exporter/bot-exporter-receive.env")))
-	limits(t, strings.TrimPrefix(exporter[slices.Index(exporter, "Environment=GOMEMLIMIT=1800MiB")], "Environment=GOMEMLIMIT="), valueOf(t, exporter, "MemoryMax"))
+	checkMemoryLimits(t, strings.TrimPrefix(exporter[slices.Index(exporter, "Environment=GOMEMLIMIT=1800MiB")], "Environment=GOMEMLIMIT="), valueOf(t, exporter, "MemoryMax"))
 	stop, err := time.ParseDuration(valueOf(t, exporter, "TimeoutStopSec"))
 	require.NoError(t, err)
-	assert.Greater(t, stop, stopping)
+	assert.Greater(t, stop, maxShutdownTime)
 	assert.NotContains(t, read(t, deploy+"/one-machine.md"), " var/lib/"+valueOf(t, exporter, "StateDirectory"), "systemd makes it a link, which tar would pack alone")
 }
 
-// What a unit or its file suggests is there: a credential is loaded under the name of its file, and the address of NATS is the usual one.
-func TestUnitsSuggestWhatIsThere(t *testing.T) {
+// The examples in the systemd files must work: each referenced credential is loaded, and the NATS
+// URL is the default.
+func TestSystemdExamplesAreValid(t *testing.T) {
 	files, err := filepath.Glob(deploy + "/systemd/*.*")
 	require.NoError(t, err)
 	usual := regexp.MustCompile(`--nats\.url=(\S+)`).FindStringSubmatch(succeeds(t, ".", proctest.Program(t), "serve", "--help"))
@@ -105,8 +110,9 @@ func TestUnitsSuggestWhatIsThere(t *testing.T) {
 	assert.Greater(t, seen, 5)
 }
 
-// The commands of the weekly report run as they stand, in the unit and in the job of Kubernetes, and both at the same time.
-func TestReportsRun(t *testing.T) {
+// The weekly report's commands must run unchanged, both in the systemd unit and in the Kubernetes
+// CronJob, and on the same schedule.
+func TestScheduledReportCommandsRun(t *testing.T) {
 	prometheus := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		assert.NotContains(t, r.FormValue("query"), "without (instance) (", "replicas differ by their pod, too")
 		data := `{"resultType":"vector","result":[{"metric":{"bot":"shop","channel":"web"},"value":[` + r.FormValue("time") + `,"7"]}]}`
@@ -154,8 +160,9 @@ func TestReportsRun(t *testing.T) {
 
 var reference = regexp.MustCompile(`\b([a-z][a-z0-9-]*):(\d{4})\b`)
 
-// What one service of the compose file needs, another has: addresses, files and folders.
-func TestComposeAgrees(t *testing.T) {
+// Every address, file and directory that a Compose service refers to must be provided by another
+// service or a mount.
+func TestComposeReferencesResolve(t *testing.T) {
 	services, volumes := compose(t)
 	port := map[string]string{"partition-0": "9850", "partition-1": "9850", "partition-2": "9850", "partition-3": "9850"}
 	for name, s := range services {
@@ -167,7 +174,7 @@ func TestComposeAgrees(t *testing.T) {
 	}
 	require.Equal(t, map[string]string{"partition-0": "9850", "partition-1": "9850", "partition-2": "9850", "partition-3": "9850",
 		"nats": "4222", "bot-exporter": "9850", "receive": "4318", "prometheus": "9090", "alertmanager": "9093", "grafana": "3000"}, port)
-	port["localhost"] = port["prometheus"] // which scrapes itself
+	port["localhost"] = port["prometheus"] // Prometheus scrapes itself
 	addresses := func(where, text string) {
 		for _, m := range reference.FindAllStringSubmatch(regexp.MustCompile(`(?m)(^|\s)#.*`).ReplaceAllString(text, ""), -1) {
 			assert.Equal(t, port[m[1]], m[2], "%s: %s", where, m[0])
@@ -194,7 +201,7 @@ func TestComposeAgrees(t *testing.T) {
 			addresses(name, command)
 			for _, m := range regexp.MustCompile(`(?:--config[ =]|--config\.file=|--tokens-file=|path=)(/\S+)`).FindAllStringSubmatch(command, -1) {
 				source := mounts[m[1]]
-				if _, folder := volumes[source]; !folder {
+				if _, dir := volumes[source]; !dir {
 					assert.FileExists(t, filepath.Join(deploy, source), "nothing is mounted at %s", m[1])
 				}
 			}
@@ -216,10 +223,10 @@ func TestComposeAgrees(t *testing.T) {
 				assert.Equal(t, name, mounts[keeps], "it keeps nothing")
 			}
 			if limit := s.Environment["GOMEMLIMIT"]; limit != "" {
-				limits(t, limit, s.Memory)
+				checkMemoryLimits(t, limit, s.Memory)
 				grace, err := time.ParseDuration(s.Grace)
 				require.NoError(t, err)
-				assert.Greater(t, grace, stopping)
+				assert.Greater(t, grace, maxShutdownTime)
 			}
 			if name != "nats-volume" {
 				assert.Equal(t, "unless-stopped", s.Restart)
@@ -240,7 +247,8 @@ func TestComposeAgrees(t *testing.T) {
 	token := strings.TrimSpace(regexp.MustCompile(`(?m)^#.*\n`).ReplaceAllString(read(t, deploy+"/compose.tokens"), ""))
 	assert.Contains(t, read(t, deploy+"/prometheus/prometheus.yml"), "authorization: {credentials: "+token+"}")
 
-	// Folders of Grafana and Prometheus are mounted where their files look for them.
+	// The dashboards and rules must be mounted where the configurations of Grafana and Prometheus
+	// expect them.
 	mounted := func(name, at string) string {
 		for _, v := range services[name].Volumes {
 			of := strings.Split(v, ":")
@@ -267,8 +275,9 @@ func TestComposeAgrees(t *testing.T) {
 	}
 }
 
-// Whoever scrapes the exporter does it in the same way: by these files, by monitors of the operator, and by what the program prints.
-func TestScrapesAgree(t *testing.T) {
+// The configurations for Prometheus 3, Prometheus 2, VictoriaMetrics and the Prometheus Operator
+// must use the same scrape settings.
+func TestScrapeSettingsAreConsistent(t *testing.T) {
 	type config struct {
 		Global struct {
 			Scrape   string `yaml:"scrape_interval"`
@@ -297,13 +306,13 @@ func TestScrapesAgree(t *testing.T) {
 	for _, newer := range []string{"scrape_protocols", "scrape_native_histograms", "always_scrape_classic_histograms", "dns_sd_configs", "relabel_configs"} {
 		delete(job, newer)
 	}
-	now.Jobs = slices.Delete(now.Jobs, 1, 2) // the receiver of the compose file
+	now.Jobs = slices.Delete(now.Jobs, 1, 2) // the job for the receiver in compose.yaml
 	assert.Equal(t, now, before)
 	assert.Equal(t, job["static_configs"], victoria.Jobs[0]["static_configs"])
 }
 
-// Both images end alike, but for where their files come from.
-func TestImagesAgree(t *testing.T) {
+// The final stages of both Dockerfiles must be identical except for the source of their files.
+func TestDockerfilesAreConsistent(t *testing.T) {
 	last := func(file string) []string {
 		text := read(t, deploy+"/docker/"+file)
 		text = regexp.MustCompile(`(?s)LABEL.*?"\n(\w)`).ReplaceAllString(text[strings.LastIndex(text, "\nFROM")+1:], "$1")
@@ -315,6 +324,6 @@ func TestImagesAgree(t *testing.T) {
 	require.NotNil(t, keeps)
 	assert.Contains(t, text, "\nENV BOT_EXPORTER_STORAGE_PATH="+keeps[1]+"\n")
 	assert.Contains(t, text, "/out/volume"+keeps[1]+"\n", "the volume belongs to root")
-	folders := regexp.MustCompile(`mkdir -m \d+`) // which the user of the image writes to
+	folders := regexp.MustCompile(`mkdir -m \d+`) // the directories that the image's user writes to
 	assert.Equal(t, folders.FindString(read(t, deploy+"/docker/Dockerfile")), folders.FindString(read(t, deploy+"/docker/release.Dockerfile")))
 }

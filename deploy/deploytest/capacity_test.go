@@ -17,41 +17,41 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// BenchmarkCapacity is where the figures of ../capacity.md come from: bytes of memory and of a checkpoint for each
-// user, open chat and so on.
+// BenchmarkCapacity measures the figures in ../capacity.md: the bytes of memory and of checkpoint
+// per user, per open chat and so on.
 func BenchmarkCapacity(b *testing.B) {
-	user := func(i int, fold func(event.Event)) {
+	user := func(i int, apply func(event.Event)) {
 		e := event.Event{Chat: fmt.Sprint("chat-", i), User: fmt.Sprint("user-", i), Device: "desktop", Browser: "Firefox"}
-		fold(with(e, event.ChatStarted))
-		fold(with(e, event.MessageUser))
-		fold(with(e, event.ChatEnded))
+		apply(with(e, event.ChatStarted))
+		apply(with(e, event.MessageUser))
+		apply(with(e, event.ChatEnded))
 	}
 	for _, n := range []int{400_000, 600_000, 800_000} {
 		b.Run(fmt.Sprintf("user of today/%d", n), func(b *testing.B) { measure(b, n, 1000, 0, user) })
 		b.Run(fmt.Sprintf("user of before/%d", n), func(b *testing.B) { measure(b, n, 1000, 26*time.Hour, user) })
 	}
-	b.Run("open chat/200000", func(b *testing.B) { // of one user, so that only chats are counted
-		measure(b, 200_000, 1000, 0, func(i int, fold func(event.Event)) {
+	b.Run("open chat/200000", func(b *testing.B) { // all chats have the same user, so that only chats are measured
+		measure(b, 200_000, 1000, 0, func(i int, apply func(event.Event)) {
 			e := event.Event{Chat: fmt.Sprint("chat-", i), User: "user", Device: "desktop", Browser: "Firefox"}
-			fold(with(e, event.ChatStarted))
-			fold(with(e, event.MessageUser))
+			apply(with(e, event.ChatStarted))
+			apply(with(e, event.MessageUser))
 			e.Message = "m-1"
-			fold(with(e, event.MessageBot))
+			apply(with(e, event.MessageBot))
 		})
 	})
 	b.Run("remembered id/900000", func(b *testing.B) {
-		measure(b, 900_000, 1_000_000, 0, func(_ int, fold func(event.Event)) {
-			fold(with(event.Event{Chat: "chat", User: "user"}, event.MessageUser))
+		measure(b, 900_000, 1_000_000, 0, func(_ int, apply func(event.Event)) {
+			apply(with(event.Event{Chat: "chat", User: "user"}, event.MessageUser))
 		})
 	})
 	b.Run("pair of bot and channel/100", func(b *testing.B) {
-		measure(b, 100, 1000, 0, func(i int, fold func(event.Event)) {
-			fold(with(event.Event{Bot: fmt.Sprint("bot-", i), Chat: "chat", User: "user"}, event.MessageUser))
+		measure(b, 100, 1000, 0, func(i int, apply func(event.Event)) {
+			apply(with(event.Event{Bot: fmt.Sprint("bot-", i), Chat: "chat", User: "user"}, event.MessageUser))
 		})
 	})
 }
 
-// BenchmarkRestore reads a checkpoint of a million users.
+// BenchmarkRestore measures loading a checkpoint with a million users.
 func BenchmarkRestore(b *testing.B) {
 	set := collectors.New(collectors.Defaults())
 	stored := time.Date(2026, 3, 2, 6, 0, 0, 0, time.UTC).UnixNano()
@@ -76,8 +76,9 @@ func with(e event.Event, k event.Kind) event.Event {
 	return e
 }
 
-// measure folds the events of n things and reports what each of them costs some time later.
-func measure(b *testing.B, n, ids int, later time.Duration, events func(i int, fold func(event.Event))) {
+// measure applies the events of n items, advances stream time by later, and reports the memory and
+// checkpoint size per item.
+func measure(b *testing.B, n, ids int, later time.Duration, events func(i int, apply func(event.Event))) {
 	b.Helper()
 	for b.Loop() {
 		cfg := collectors.Defaults()
@@ -85,7 +86,7 @@ func measure(b *testing.B, n, ids int, later time.Duration, events func(i int, f
 		set := collectors.New(cfg)
 		stored := time.Date(2026, 3, 2, 6, 0, 0, 0, time.UTC).UnixNano()
 		serial := 0
-		fold := func(e event.Event) {
+		apply := func(e event.Event) {
 			serial++
 			stored += int64(time.Microsecond)
 			e.ID, e.Source, e.Channel = fmt.Sprint(serial), "/bots", "web"
@@ -94,13 +95,13 @@ func measure(b *testing.B, n, ids int, later time.Duration, events func(i int, f
 			}
 			set.Fold(stored, &e, nil)
 		}
-		events(n, fold) // what the first one brings is not counted
+		events(n, apply) // exclude the fixed cost of the first item
 		before, file := cost(b, set)
 		for i := range n {
-			events(i, fold)
+			events(i, apply)
 		}
 		stored += int64(later)
-		events(n, fold)
+		events(n, apply)
 		after, whole := cost(b, set)
 		b.ReportMetric(float64(after-before)/float64(n), "B-memory/each")
 		b.ReportMetric(float64(whole-file)/float64(n), "B-checkpoint/each")

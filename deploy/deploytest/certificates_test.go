@@ -20,7 +20,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// certificates makes an authority and certificates of all parties in a folder, named as the configurations name them.
+// certificates creates a CA and a certificate for each party, and returns their directory. The file
+// names match the shipped configurations.
 func certificates(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -68,7 +69,8 @@ func write(t *testing.T, path, kind string, der []byte) {
 	require.NoError(t, os.WriteFile(path, pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der}), 0o600))
 }
 
-// clientTLS is the side of a party with a certificate; none when the name is empty.
+// clientTLS returns a TLS configuration with the named client certificate, or without a certificate
+// if name is empty.
 func clientTLS(t *testing.T, dir, name string) *tls.Config {
 	t.Helper()
 	pool := x509.NewCertPool()

@@ -85,7 +85,7 @@ func TestChartAdaptsEveryIncreaseToRestarts(t *testing.T) {
 	assert.Empty(t, regexp.MustCompile(`max without \(instance, pod\) \((increase|delta|rate)\(.{0,80}`).FindAllString(text, -1))
 }
 
-// Apart from that adaptation, the dashboards are the generated ones.
+// Apart from the adaptation to restarts, the chart's dashboards must equal the generated files.
 func TestChartDashboardsStayValidWhenAdaptedToRestarts(t *testing.T) {
 	dashboards := 0
 	for _, m := range manifests(t, render(t, `{prometheusRule: {enabled: true}, dashboards: {configMaps: {enabled: true}}}`)) {

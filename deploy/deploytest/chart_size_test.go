@@ -12,13 +12,13 @@ import (
 )
 
 const (
-	maxAnnotations = 256 << 10 // of an object, together
-	maxObject      = 1 << 20   // of a ConfigMap or Secret; etcd takes 1.5 MiB of anything
+	maxAnnotations = 256 << 10 // total size of an object's annotations
+	maxObject      = 1 << 20   // size of a ConfigMap or Secret; etcd allows 1.5 MiB for other objects
 )
 
-// Client-side apply keeps an object in an annotation of it, as JSON. What does not fit there says that it goes server-side,
-// and all of it fits into the cluster.
-func TestObjectsFit(t *testing.T) {
+// Client-side apply stores a JSON copy of each object in an annotation. Objects that are too large
+// for that must request server-side apply, and every object must fit into etcd.
+func TestObjectsFitKubernetesSizeLimits(t *testing.T) {
 	all := manifests(t, render(t, read(t, "testdata/everything.yaml")))
 	all = append(all, manifests(t, succeeds(t, ".", proctest.Tool(t, "KUSTOMIZE"), filepath.Join(deploy, "kubernetes")))...)
 	for _, m := range all {
@@ -26,7 +26,7 @@ func TestObjectsFit(t *testing.T) {
 		require.NoError(t, err)
 		name := at(m, "metadata", "name")
 		assert.Less(t, len(last), maxObject, name)
-		if len(last) > maxAnnotations-4096 { // other tools have annotations, too
+		if len(last) > maxAnnotations-4096 { // leave space for the annotations of other tools
 			assert.Equal(t, "ServerSideApply=true", at(m, "metadata", "annotations", "argocd.argoproj.io/sync-options"), "%s has %d bytes", name, len(last))
 		}
 	}

@@ -1,7 +1,6 @@
 package deploytest
 
 import (
-	"flag"
 	"fmt"
 	"maps"
 	"os"
@@ -15,14 +14,13 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/tools/txtar"
 
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-var update = flag.Bool("update", false, "write testdata/chart.txt as the chart is")
-
-// What values change in the objects that the chart makes by default, which TestHelmLikeKustomize knows. After a change of the
-// chart, run this test with -update and read the difference.
-func TestChart(t *testing.T) {
+// testdata/chart.txt records how each set of values changes the chart's default objects.
+// TestChartDefaultsMatchManifests checks the defaults themselves.
+func TestChartValuesProduceGoldenChanges(t *testing.T) {
 	const file = "testdata/chart.txt"
 	archive, err := txtar.ParseFile(file)
 	require.NoError(t, err)
@@ -37,22 +35,23 @@ func TestChart(t *testing.T) {
 				given = read(t, "testdata/"+f.Name)
 			}
 			text := render(t, given)
-			wired(t, manifests(t, text))
+			checkReferences(t, manifests(t, text))
 			u.accepts(t, arguments(t, container(t, manifests(t, text))))
 			have := changes(standard, flat(manifests(t, text)))
-			if *update {
+			if golden.Updating() {
 				f.Data = []byte(values + "=>\n" + have)
 				return
 			}
-			require.Equal(t, want, have)
+			golden.Equal(t, file+", section "+f.Name, want, have)
 		})
 	}
-	if *update {
+	if golden.Updating() {
 		require.NoError(t, os.WriteFile(file, txtar.Format(archive), 0o600))
 	}
 }
 
-// flat returns a line for each value of objects. What has a name goes by it, and not by its place in a list.
+// flat returns one line for each value in the objects. List items that have a name are identified
+// by it rather than by their index.
 func flat(all []manifest) (lines []string) {
 	var walk func(path string, v any)
 	walk = func(path string, v any) {
@@ -66,14 +65,14 @@ func flat(all []manifest) (lines []string) {
 				if name, named := at(item, "name").(string); named {
 					delete(item.(manifest), "name")
 					walk(path+"["+name+"]", item)
-				} else if _, text := item.(string); text { // arguments: their order does not matter
+				} else if _, text := item.(string); text { // the order of arguments does not matter
 					walk(path, item)
 				} else {
 					walk(fmt.Sprintf("%s[%d]", path, i), item)
 				}
 			}
 		default:
-			if text := fmt.Sprint(v); len(text) < 200 && !strings.Contains(text, "\n") { // a dashboard is longer
+			if text := fmt.Sprint(v); len(text) < 200 && !strings.Contains(text, "\n") { // skip embedded dashboards
 				lines = append(lines, path+": "+text)
 			}
 		}
@@ -84,17 +83,18 @@ func flat(all []manifest) (lines []string) {
 	for _, m := range all {
 		name := fmt.Sprint(at(m, "metadata", "name"))
 		if strings.Contains(name, "-exporter-") && at(m, "data") != nil || m["kind"] == "GrafanaDashboard" && !strings.HasSuffix(name, "-chats") {
-			continue // one dashboard stands for all
+			continue // one dashboard represents all
 		}
 		if m["kind"] == "PrometheusRule" {
-			delete(m, "spec") // is generated
+			delete(m, "spec") // the rules have their own tests
 		}
 		walk(fmt.Sprint(m["kind"]), m)
 	}
 	return lines
 }
 
-// changes lists what is gone and what is new, without the labels that all objects have. A kind that is gone is one line.
+// changes lists the removed and added lines, ignoring the labels that all objects share. A removed
+// kind of object takes a single line.
 func changes(before, now []string) string {
 	var b strings.Builder
 	last := ""
@@ -103,23 +103,22 @@ func changes(before, now []string) string {
 		if !slices.ContainsFunc(now, func(l string) bool { return strings.HasPrefix(l, kind+".") }) {
 			line = kind
 		}
-		if line != last && !slices.Contains(now, line) && !ofAll.MatchString(line) {
+		if line != last && !slices.Contains(now, line) && !commonLabels.MatchString(line) {
 			b.WriteString("- " + line + "\n")
 		}
 		last = line
 	}
 	for _, line := range now {
-		if !slices.Contains(before, line) && !ofAll.MatchString(line) {
+		if !slices.Contains(before, line) && !commonLabels.MatchString(line) {
 			b.WriteString("+ " + line + "\n")
 		}
 	}
 	return b.String()
 }
 
-var ofAll = regexp.MustCompile(`^\w+\.(kind|apiVersion|metadata\.labels\.(helm\.sh/chart|app\.kubernetes\.io/(instance|managed-by|name|version): (release|Helm|bot-exporter|0\.1\.0)))`)
+var commonLabels = regexp.MustCompile(`^\w+\.(kind|apiVersion|metadata\.labels\.(helm\.sh/chart|app\.kubernetes\.io/(instance|managed-by|name|version): (release|Helm|bot-exporter|\d+\.\d+\.\d+)))`)
 
-// The chart brings all rules and dashboards.
-func TestChartBringsWhatIsGenerated(t *testing.T) {
+func TestChartIncludesAllRulesAndDashboards(t *testing.T) {
 	text := render(t, `{prometheusRule: {enabled: true}, dashboards: {configMaps: {enabled: true}, operator: {enabled: true}}}`)
 	var rules manifest
 	decode(t, chart+"/files/prometheusrule-replicas.yaml", &rules)
@@ -169,11 +168,13 @@ var rejectedValues = map[string]string{
 	`nats: {urls: ["nats://nats:port"]}`:                                               `invalid port`,
 }
 
-func TestChartRefuses(t *testing.T) {
+func TestChartRejectsInvalidValues(t *testing.T) {
 	for values, why := range rejectedValues {
-		text, err := rendered(t, values)
-		require.Error(t, err, values)
-		assert.Contains(t, text+err.Error(), why, values)
+		t.Run(values, func(t *testing.T) {
+			text, err := rendered(t, values)
+			require.Error(t, err)
+			assert.Contains(t, text+err.Error(), why)
+		})
 	}
 }
 
@@ -211,8 +212,8 @@ func TestChartAllowsEgressToNATS(t *testing.T) {
 	}
 }
 
-// helm upgrade --reuse-values puts the values.yaml of the chart before in the place of this one's.
-func TestChartWithValuesOfReleases(t *testing.T) {
+// "helm upgrade --reuse-values" uses the previous chart's values.yaml instead of the new chart's.
+func TestChartAcceptsReusedValuesOfReleases(t *testing.T) {
 	want := proctest.Run(t, helm(t, chart, ""))
 	for _, release := range proctest.Releases() {
 		t.Run(release, func(t *testing.T) {
@@ -225,37 +226,40 @@ func TestChartWithValuesOfReleases(t *testing.T) {
 	}
 }
 
-// Prometheus speaks TLS where probes do.
-func TestMonitorsLikeProbes(t *testing.T) {
+// Prometheus must scrape with TLS if the probes use TLS.
+func TestMonitorsUseTheSchemeOfProbes(t *testing.T) {
 	for values, want := range map[string]string{`{existingSecret: web}`: "https", `{existingSecret: web, probes: tcp}`: "http"} {
-		monitor := ofKind(t, manifests(t, render(t, `{podMonitor: {enabled: true}, web: `+values+`}`)), "PodMonitor")
-		assert.Equal(t, want, at(at(monitor, "spec", "podMetricsEndpoints").([]any)[0], "scheme"), values)
+		t.Run(values, func(t *testing.T) {
+			monitor := ofKind(t, manifests(t, render(t, `{podMonitor: {enabled: true}, web: `+values+`}`)), "PodMonitor")
+			assert.Equal(t, want, at(at(monitor, "spec", "podMetricsEndpoints").([]any)[0], "scheme"))
+		})
 	}
 }
 
-// GOMEMLIMIT is 90% of the limit, in whatever form Kubernetes takes it.
-func TestHelmMemory(t *testing.T) {
+// GOMEMLIMIT must be 90% of the memory limit for every notation that Kubernetes accepts.
+func TestChartDerivesGOMEMLIMIT(t *testing.T) {
 	for limit, want := range map[string]string{
 		`.5Gi`: "483183820", `1.Gi`: "966367641", `"1073741824"`: "966367641", `134217728`: "120795955", `1073741824.0`: "966367641",
 		`1e9`: "900000000", `"129E+6"`: "116100000", `"12900000000e-2"`: "116100000", `200000k`: "180000000", `1E`: "900000000000000000",
 		`20480Ki`: "18874368", `1Ei`: "1037629354146162304", `1073741824000m`: "966367641", `1073741824000000000n`: "966367641",
 	} {
-		text, err := rendered(t, `resources: {limits: {memory: `+limit+`}}`)
-		require.NoError(t, err, limit)
-		all := manifests(t, text)
-		assert.Contains(t, flat(all), "StatefulSet.spec.template.spec.containers[bot-exporter].env[GOMEMLIMIT].value: "+want, limit)
+		t.Run(limit, func(t *testing.T) {
+			text, err := rendered(t, `resources: {limits: {memory: `+limit+`}}`)
+			require.NoError(t, err)
+			assert.Contains(t, flat(manifests(t, text)), "StatefulSet.spec.template.spec.containers[bot-exporter].env[GOMEMLIMIT].value: "+want)
+		})
 	}
 }
 
-// A chart that depends on this one switches it off and on, and hands values and nulls down to it.
-func TestHelmUmbrella(t *testing.T) {
+// A parent chart must be able to enable and disable this chart, and to pass values and nulls to it.
+func TestChartWorksAsDependency(t *testing.T) {
 	dir := t.TempDir()
 	require.NoError(t, os.CopyFS(filepath.Join(dir, "charts/bot-exporter"), os.DirFS(chart)))
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "Chart.yaml"), []byte(`
 apiVersion: v2
 name: parent
 version: 0.1.0
-dependencies: [{name: bot-exporter, version: ">=0", condition: bot-exporter.enabled}]
+dependencies: [{name: bot-exporter, version: ">=0.0.0-0", condition: bot-exporter.enabled}]
 `), 0o600))
 	umbrella := func(values string) []string { return flat(manifests(t, proctest.Run(t, helm(t, dir, values)))) }
 	standard := umbrella(`{}`)
@@ -264,9 +268,10 @@ dependencies: [{name: bot-exporter, version: ">=0", condition: bot-exporter.enab
 	assert.Empty(t, umbrella(`bot-exporter: {enabled: false}`))
 }
 
-// Replicas of partitions are another release. What the README gives both makes their targets differ in pod and instance
-// alone: the operator takes job and service from the name of the service.
-func TestHelmPartitionReplicas(t *testing.T) {
+// Partitions are replicated by installing a second release. With the README's values, the targets
+// of both releases must differ only in the pod and instance labels. By default, the Prometheus
+// Operator would derive job and service from each Service's name.
+func TestPartitionReplicasShareJobAndService(t *testing.T) {
 	_, section, found := strings.Cut(read(t, chart+"/README.md"), "\n## Partitions\n")
 	require.True(t, found)
 	values := regexp.MustCompile("(?s)```yaml\n(.*?)```").FindStringSubmatch(section)

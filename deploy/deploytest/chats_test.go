@@ -20,7 +20,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// turn is a trace in which an agent answers; its service may ask for chats.
+// turn returns an OTLP request with one agent run. If chats is true, the service opts in to chat
+// metrics.
 func turn(id int, chats bool) string {
 	return fmt.Sprintf(`{"resourceSpans": [{"resource": {"attributes": [
 {"key": "service.name", "value": {"stringValue": "shop"}}, {"key": "bot.chats", "value": {"boolValue": %t}}]}, "scopeSpans": [{"spans": [
@@ -29,9 +30,10 @@ func turn(id int, chats bool) string {
 		chats, id, time.Now().Add(-time.Second).UnixNano(), time.Now().UnixNano())
 }
 
-// A receiver whose user may only publish events takes events and traces, and says what to permit to who asks for chats. With the
-// further permissions of users.conf, and no others, it counts them, without a restart.
-func TestPermissionsForChats(t *testing.T) {
+// A receiver that may only publish events must accept events and plain traces, and tell senders
+// that opt in to chats which permissions are missing. Once it has the additional permissions from
+// users.conf, it must count chats without a restart.
+func TestReceiverCountsChatsOncePermitted(t *testing.T) {
 	opts, _ := natsConfig(t, "mtls.conf")
 	opts.TLSConfig, opts.TLS, opts.TLSVerify, opts.TLSHandshakeFirst = nil, false, false, false
 	opts.Host, opts.Port, opts.HTTPPort, opts.NoSigs = proctest.Loopback(), server.RANDOM_PORT, 0, true
@@ -86,13 +88,13 @@ func TestPermissionsForChats(t *testing.T) {
 	for _, u := range more.Users {
 		if u.Username == "bot" {
 			p := *u.Permissions.Publish
-			p.Allow = append(p.Allow[:1:1], forChats(t)...)
+			p.Allow = append(p.Allow[:1:1], chatPermissions(t)...)
 			u.Permissions.Publish = &p
 		}
 	}
 	require.NoError(t, broker.ReloadOptions(more))
 	before := strings.Count(read(t, opts.LogFile), "Violation")
 	r.Until("chats are taken", func() bool { status, _ := send("/v1/traces", turn(2, true)); return status == http.StatusOK })
-	r.Until("the turn counts", func() bool { return stored() == 7 }) // two messages beside the agent
+	r.Until("the turn counts", func() bool { return stored() == 7 }) // two agent events and two messages
 	assert.Equal(t, before, strings.Count(read(t, opts.LogFile), "Violation"), read(t, opts.LogFile))
 }

@@ -12,9 +12,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// An installation is changed in every ordinary way, in any order and while events come: all exporters count each event once.
-// RAPID_SEED is what the order comes from.
-func TestClusterChanges(t *testing.T) {
+// The test applies all common changes to an installation in random order while events arrive. Every
+// exporter must count each event once. RAPID_SEED determines the order.
+func TestClusterCountsOnceThroughRandomChanges(t *testing.T) {
 	seed, _ := strconv.ParseUint(os.Getenv("RAPID_SEED"), 10, 64)
 	if seed == 0 {
 		seed = rand.Uint64()
@@ -23,7 +23,7 @@ func TestClusterChanges(t *testing.T) {
 	t.Logf("RAPID_SEED=%d gives this order again", seed)
 	i := newInstallation(t)
 	i.paste(block(t, chartPage, "helm install"))
-	i.secrets()
+	i.createSecrets()
 	releases := releasesWithImages(t)
 	latest := releaseTag(releases[len(releases)-1])
 	pick := func(values ...string) func() {
@@ -38,11 +38,11 @@ func TestClusterChanges(t *testing.T) {
 		{"a setting", pick("timeZone=Europe/Rome", "config.chats.idle_timeouts.web=20m", "checkpointInterval=1s", "log.level=debug")},
 		{"roll back", func() { i.paste("helm rollback bot-exporter --namespace bots --wait") }},
 		{"restore", func() {
-			i.upgrade("image.tag=local") // the other version has other commands
-			i.restores()
+			i.upgrade("image.tag=local") // the previous release has different commands
+			i.backUpAndRestore()
 		}},
 		{"events over HTTP", func() {
-			to := i.receives(1 + random.IntN(2))
+			to := i.enableReceivers(1 + random.IntN(2))
 			for range 100 {
 				i.sent++
 				status, text := 0, ""
@@ -58,15 +58,15 @@ func TestClusterChanges(t *testing.T) {
 	if testing.Short() {
 		rounds = 1
 	}
-	i.upgrade("replicas=2") // there is something to roll back
+	i.upgrade("replicas=2") // create a revision to roll back to
 	for range rounds {
 		for _, n := range random.Perm(len(changes)) {
 			change := changes[n]
 			t.Log(change.name)
-			coming := i.publishing(500)
+			coming := i.startPublishing(500)
 			change.make()
 			require.Equal(t, 0, coming.Code(), coming)
-			i.counts(i.replicas())
+			i.waitForCount(i.replicas())
 		}
 	}
 }

@@ -11,14 +11,15 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// A real API server takes what is shipped for Kubernetes without a warning, in the ways that the READMEs give.
-func TestCluster(t *testing.T) {
+// A real API server must accept the chart and the manifests without warnings, for each installation
+// method in the READMEs.
+func TestClusterAcceptsChartAndManifests(t *testing.T) {
 	c := newCluster(t)
 	for _, release := range proctest.Releases() {
 		t.Run("helm upgrade from "+release, func(t *testing.T) {
 			before := releasedDeployDir(t, release)
 			for _, values := range []string{"", "deploytest/testdata/everything.yaml"} {
-				c.upgrades(t, before, values)
+				c.checkUpgrade(t, before, values)
 			}
 		})
 	}
@@ -27,7 +28,7 @@ func TestCluster(t *testing.T) {
 		for _, values := range []string{
 			``, read(t, "testdata/everything.yaml"), `{partitions: 4, persistence: {enabled: false}, podMonitor: {enabled: true}}`,
 		} {
-			c.applies(t, c.namespace(t), "--server-side", rendered(t, values))
+			c.apply(t, c.namespace(t), "--server-side", rendered(t, values))
 		}
 	})
 	t.Run("a pod with too many rights", func(t *testing.T) {
@@ -35,19 +36,20 @@ func TestCluster(t *testing.T) {
 		require.Error(t, err)
 		assert.Contains(t, string(out), "would violate PodSecurity")
 	})
-	t.Run("the pod that restores", func(t *testing.T) { c.applies(t, c.namespace(t), filename(t, restoringPod(t))) })
+	t.Run("the pod that restores", func(t *testing.T) { c.apply(t, c.namespace(t), filename(t, restoringPod(t))) })
 	t.Run("kustomize", func(t *testing.T) {
 		built := func(dir string) string {
 			return filename(t, succeeds(t, ".", proctest.Tool(t, "KUSTOMIZE"), filepath.Join(deploy, dir)))
 		}
-		c.applies(t, c.namespace(t), built("kubernetes/base"))
-		c.applies(t, c.namespace(t), "--server-side", built("kubernetes"))
-		c.applies(t, c.namespace(t), built("kubernetes/receiver"))
+		c.apply(t, c.namespace(t), built("kubernetes/base"))
+		c.apply(t, c.namespace(t), "--server-side", built("kubernetes"))
+		c.apply(t, c.namespace(t), built("kubernetes/receiver"))
 	})
 }
 
-// upgrades installs an earlier chart and upgrades it to this one, both with the values of a file below deploy.
-func (c *cluster) upgrades(t *testing.T, before, values string) {
+// checkUpgrade installs a released chart and upgrades it to the current chart. values is a path
+// relative to each version's deploy directory.
+func (c *cluster) checkUpgrade(t *testing.T, before, values string) {
 	t.Helper()
 	namespace := "--namespace=" + c.namespace(t)
 	run := func(deploy string, args ...string) {

@@ -18,20 +18,22 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// installation is a chart on a cluster, with a NATS server for it alone. People work on it in a folder of their own.
+// installation is a Helm release in the test cluster, with its own NATS server and a working
+// directory for pasted commands.
 type installation struct {
 	*cluster
-	t      *testing.T
-	folder string
-	nats   string // its address
-	sent   int    // events
+	t    *testing.T
+	dir  string
+	nats string // address of the NATS server
+	sent int    // number of events published so far
 }
 
-// newInstallation prepares what the chart's page expects: a NATS server, and no namespace for the chart.
+// newInstallation sets up what the chart's README assumes: a NATS server exists, and the chart's
+// namespace does not.
 func newInstallation(t *testing.T) *installation {
 	t.Helper()
-	i := &installation{cluster: newCluster(t), t: t, folder: t.TempDir()}
-	require.NoError(t, os.Symlink(absolute(t, ""), filepath.Join(i.folder, "deploy")))
+	i := &installation{cluster: newCluster(t), t: t, dir: t.TempDir()}
+	require.NoError(t, os.Symlink(absolute(t, ""), filepath.Join(i.dir, "deploy")))
 	i.kubectl(t, "create", "namespace", "nats")
 	services, _ := compose(t)
 	i.kubectl(t, "apply", "--namespace=nats", filename(t, strings.ReplaceAll(read(t, "testdata/nats.yaml"), "IMAGE", services["nats"].Image)))
@@ -49,16 +51,16 @@ func newInstallation(t *testing.T) *installation {
 	return i
 }
 
-// paste runs commands of a page as its reader does, who has an image.
+// paste runs commands from the docs, substituting the local image for REGISTRY and TAG.
 func (i *installation) paste(commands string) string {
 	i.t.Helper()
 	cmd := exec.Command("bash", "-euo", "pipefail")
-	cmd.Dir, cmd.Stdin = i.folder, strings.NewReader(strings.NewReplacer("REGISTRY", "localhost", "TAG", "local").Replace(commands))
+	cmd.Dir, cmd.Stdin = i.dir, strings.NewReader(strings.NewReplacer("REGISTRY", "localhost", "TAG", "local").Replace(commands))
 	cmd.Env = append(os.Environ(), "PATH="+filepath.Dir(proctest.Tool(i.t, "HELM"))+":"+os.Getenv("PATH"))
 	return proctest.Run(i.t, cmd)
 }
 
-// block returns the commands of a page that have a text.
+// block returns the first shell block of a document that contains text.
 func block(t *testing.T, page, text string) string {
 	t.Helper()
 	for _, b := range shellBlocks(t, page) {
@@ -72,17 +74,17 @@ func block(t *testing.T, page, text string) string {
 
 const chartPage = "deploy/helm/bot-exporter/README.md"
 
-// publishing lets made-up users publish so many events.
-func (i *installation) publishing(events int) *proctest.Process {
+// startPublishing starts a simulator that publishes the given number of events.
+func (i *installation) startPublishing(events int) *proctest.Process {
 	i.t.Helper()
 	i.sent += events
 	return proctest.Start(i.t, exec.Command(proctest.Program(i.t), "simulate", "--nats.url=nats://"+i.nats, "--rate=100",
 		fmt.Sprintf("--events=%d", events), fmt.Sprintf("--seed=%d", containers.Add(1))))
 }
 
-func (i *installation) publishes(events int) {
+func (i *installation) publish(events int) {
 	i.t.Helper()
-	p := i.publishing(events)
+	p := i.startPublishing(events)
 	require.Equal(i.t, 0, p.Code(), p)
 }
 
@@ -107,7 +109,7 @@ func (i *installation) dropOldMessages() {
 	require.EqualValues(i.t, keep, stream.CachedInfo().State.Msgs)
 }
 
-// replicas returns how many exporters there should be.
+// replicas returns the desired number of exporter pods.
 func (i *installation) replicas() int {
 	i.t.Helper()
 	n, err := strconv.Atoi(i.kubectl(i.t, "get", "statefulset/bot-exporter", "--namespace=bots", "--output=jsonpath={.spec.replicas}"))
@@ -115,15 +117,15 @@ func (i *installation) replicas() int {
 	return n
 }
 
-// shown is what an exporter shows.
-type shown struct {
-	pod, page string
-	ready     bool
-	why       string // it is not ready
+// exporterState is the readiness and the scrape response of one exporter pod.
+type exporterState struct {
+	pod, metrics string
+	ready        bool
+	readiness    string // body of the readiness response
 }
 
-// exporters returns what the exporters of a release show, in the order of their pods.
-func (i *installation) exporters(release string) (all []shown) {
+// exporters returns the state of each exporter pod in a release, ordered by pod name.
+func (i *installation) exporters(release string) (all []exporterState) {
 	i.t.Helper()
 	var pods struct {
 		Items []struct {
@@ -137,13 +139,14 @@ func (i *installation) exporters(release string) (all []shown) {
 		s := proctest.Server{Address: pod.Status.PodIP + ":9850"}
 		status, why := s.Get("/-/ready")
 		_, page := s.Get("/metrics")
-		all = append(all, shown{pod.Metadata.Name, page, status == http.StatusOK, why})
+		all = append(all, exporterState{pod.Metadata.Name, page, status == http.StatusOK, why})
 	}
 	return all
 }
 
-// counts waits until so many exporters are ready, no other is left, and each has counted all that was sent.
-func (i *installation) counts(exporters int) {
+// waitForCount waits until exactly the given number of exporters exist, are ready and have counted
+// all published events.
+func (i *installation) waitForCount(exporters int) {
 	i.t.Helper()
 	last := ""
 	proctest.Until(i.t, "all exporters have counted everything", func() bool {
@@ -151,8 +154,8 @@ func (i *installation) counts(exporters int) {
 		last = ""
 		all := i.exporters("bot-exporter")
 		for _, e := range all {
-			sum := countedOn(i.t, e.page)
-			last += fmt.Sprintf("%s: %v of %d events, %s\n", e.pod, sum, i.sent, e.why)
+			sum := countedEvents(i.t, e.metrics)
+			last += fmt.Sprintf("%s: %v of %d events, %s\n", e.pod, sum, i.sent, e.readiness)
 			require.LessOrEqual(i.t, sum, float64(i.sent), "events count twice")
 			if e.ready && sum == float64(i.sent) {
 				whole++
@@ -166,27 +169,27 @@ func (i *installation) counts(exporters int) {
 func TestClusterInstall(t *testing.T) {
 	i := newInstallation(t)
 	require.Contains(t, i.paste(block(t, chartPage, "helm install")), "Succeeded")
-	i.publishes(1000)
-	i.counts(1)
+	i.publish(1000)
+	i.waitForCount(1)
 }
 
-// A backup is restored by the commands of the page, whatever the exporter does when they begin.
+// The documented commands must restore a backup, whatever state the exporter is in when they start.
 func TestClusterRestore(t *testing.T) {
 	i := newInstallation(t)
 	i.paste(block(t, chartPage, "helm install"))
-	i.publishes(1000)
-	i.counts(1)
-	i.restores()
-	i.counts(1)
+	i.publish(1000)
+	i.waitForCount(1)
+	i.backUpAndRestore()
+	i.waitForCount(1)
 }
 
-// restores takes a backup, lets events come, and restores it.
-func (i *installation) restores() {
+// backUpAndRestore takes a backup, publishes more events and then restores the backup.
+func (i *installation) backUpAndRestore() {
 	i.t.Helper()
 	const page = "deploy/operations.md"
 	i.paste("kubectl config set-context --current --namespace=bots")
 	i.paste(strings.Replace(block(i.t, page, "kubectl exec POD"), "POD", "bot-exporter-0", 1))
-	i.publishes(100)
+	i.publish(100)
 	i.paste("cat > state.yaml <<'END'\n" + restoringPod(i.t) + "END\n")
 	require.Regexp(i.t, `(?m)^/data/checkpoints/checkpoint-\d+-\d+\.snap$`, i.paste(block(i.t, page, "kubectl attach")))
 }

@@ -17,13 +17,14 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// An installation moves from one stream to partitions with two replicas each, by the commands of its page and while events come.
-// Each event counts once. Who was there before the move and after it counts as two users, and their open chat as two chats.
+// An installation migrates from one stream to partitions with two replicas each, using the README's
+// commands while events arrive. Each event must be counted once. Users who are active both before
+// and after the migration are counted twice, and so are their open chats.
 func TestClusterPartitions(t *testing.T) {
 	i := newInstallation(t)
 	i.paste(block(t, chartPage, "helm install"))
-	i.secrets()
-	to := i.receives(1)
+	i.createSecrets()
+	to := i.enableReceivers(1)
 	send := func(user, number int) {
 		i.sent++
 		status, text := 0, ""
@@ -32,21 +33,21 @@ func TestClusterPartitions(t *testing.T) {
 			return status == http.StatusAccepted
 		}, func() string { return text })
 	}
-	const before, back, after = 20, 10, 30 // users 0 to 19 come before the move, and 10 to 29 after it
+	const before, back, after = 20, 10, 30 // users 0 to 19 are active before the migration, and users 10 to 29 after it
 	for user := range before {
 		send(user, 0)
 	}
-	i.counts(1)
+	i.waitForCount(1)
 
 	_, section, _ := strings.Cut(read(t, filepath.Join(root, chartPage)), "\n## Partitions\n")
 	values := regexp.MustCompile("(?s)```yaml\n(.*?)```").FindStringSubmatch(section)
-	require.NoError(t, os.WriteFile(filepath.Join(i.folder, "partitions.yaml"), []byte(values[1]), 0o600))
+	require.NoError(t, os.WriteFile(filepath.Join(i.dir, "partitions.yaml"), []byte(values[1]), 0o600))
 	printed := i.paste(block(t, chartPage, "helm install $release"))
 	mapping := printed[strings.Index(printed, "mappings: {"):]
 	move, moved := context.WithCancel(t.Context())
 	defer moved()
 	meanwhile := make(chan int, 1)
-	go func() { // user 0 stays during the move
+	go func() { // user 0 keeps sending during the migration
 		taken := 0
 		for move.Err() == nil {
 			if status, _ := to.post(t.Context(), http.DefaultClient, "0", taken+1); status == http.StatusAccepted {
@@ -67,19 +68,19 @@ func TestClusterPartitions(t *testing.T) {
 		send(user, 1)
 	}
 
-	// Nobody waits for half an hour here.
+	// Shorten the idle timeout so that the old exporter's chats end quickly.
 	i.upgrade("'extraArgs={--nats.tick=1s},config.chats.idle_timeouts.web=1s'")
-	var old shown
+	var old exporterState
 	proctest.Until(t, "the chats of the old exporter have closed", func() bool {
 		all := i.exporters("bot-exporter")
 		old = all[0]
-		return len(all) == 1 && old.ready && proctest.Value(old.page, "bot_chats_open") == 0 && proctest.Value(old.page, "bot_exporter_lag_messages") == 0
-	}, func() string { return old.page })
+		return len(all) == 1 && old.ready && proctest.Value(old.metrics, "bot_chats_open") == 0 && proctest.Value(old.metrics, "bot_exporter_lag_messages") == 0
+	}, func() string { return old.metrics })
 	i.paste(block(t, chartPage, "replicas=0"))
 
 	twice := [][]string{{"bot_users_new_total"}, {"bot_users_active", `window="1d"`}, {"bot_chats_started_total"}}
 	for _, metric := range twice {
-		require.Equal(t, float64(before), proctest.Value(old.page, metric[0], metric[1:]...), metric)
+		require.Equal(t, float64(before), proctest.Value(old.metrics, metric[0], metric[1:]...), metric)
 	}
 	last := ""
 	proctest.Until(t, "both replicas of the partitions have counted the rest", func() bool {
@@ -87,16 +88,16 @@ func TestClusterPartitions(t *testing.T) {
 		whole := 0
 		for _, release := range []string{"partitions-a", "partitions-b"} {
 			all := i.exporters(release)
-			events, people := countedOn(t, old.page), make([]float64, len(twice))
+			events, people := countedEvents(t, old.metrics), make([]float64, len(twice))
 			for _, e := range all {
-				events += countedOn(t, e.page)
+				events += countedEvents(t, e.metrics)
 				for n, metric := range twice {
-					people[n] += max(0, proctest.Value(e.page, metric[0], metric[1:]...))
+					people[n] += max(0, proctest.Value(e.metrics, metric[0], metric[1:]...))
 				}
 			}
 			last += fmt.Sprintf("%s: %v of %d events, %v of %v in %d pods\n", release, events, i.sent, people, twice, len(all))
 			require.LessOrEqual(t, events, float64(i.sent), "events count twice")
-			const came = after - back + 1 // with user 0
+			const came = after - back + 1 // including user 0
 			if len(all) == 4 && events == float64(i.sent) && slices.Equal(people, []float64{came, came, came}) {
 				whole++
 			}

@@ -18,10 +18,10 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// endpoint is where a cluster takes events over HTTP.
+// endpoint is the URL and token of the receiver Service.
 type endpoint struct{ url, token string }
 
-// post sends an event of a user.
+// post sends one message event for a user.
 func (e endpoint) post(ctx context.Context, client *http.Client, user string, number int) (status int, text string) {
 	body := fmt.Sprintf(`{"specversion":"1.0","id":"%s-%d","source":"/b","type":"bot.message.user","data":{"bot":"shop","channel":"web","chat":"c-%[1]s","user":"u-%[1]s"}}`, user, number)
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, e.url, strings.NewReader(body))
@@ -32,8 +32,8 @@ func (e endpoint) post(ctx context.Context, client *http.Client, user string, nu
 	return proctest.Do(client, req)
 }
 
-// receives adds receivers to an installation.
-func (i *installation) receives(replicas int) (to endpoint) {
+// enableReceivers upgrades the installation to run the given number of receivers.
+func (i *installation) enableReceivers(replicas int) (to endpoint) {
 	i.t.Helper()
 	i.upgrade(fmt.Sprintf("receiver.enabled=true,receiver.existingSecret=bot-exporter-receiver,receiver.replicas=%d", replicas))
 	token, err := base64.StdEncoding.DecodeString(i.kubectl(i.t, "get", "secret/bot-exporter-receiver", "--namespace=bots", "--output=jsonpath={.data.prometheus}"))
@@ -41,29 +41,29 @@ func (i *installation) receives(replicas int) (to endpoint) {
 	return endpoint{"http://" + i.kubectl(i.t, "get", "service/bot-exporter-receiver", "--namespace=bots", "--output=jsonpath={.spec.clusterIP}") + ":4318/", string(token)}
 }
 
-// secrets makes those of the chart's page.
-func (i *installation) secrets() {
+// createSecrets creates the Secrets as the chart's README describes.
+func (i *installation) createSecrets() {
 	i.t.Helper()
 	i.paste("echo secret > password\n" + block(i.t, chartPage, "secret generic bot-exporter-receiver"))
 }
 
-// upgrade changes values of the chart.
+// upgrade runs "helm upgrade" with the given --set values.
 func (i *installation) upgrade(values string) {
 	i.t.Helper()
 	i.paste("helm upgrade bot-exporter deploy/helm/bot-exporter --namespace bots --wait --reuse-values --set " + values)
 }
 
-// While receivers are replaced and their node is drained, those who send hear of it at most by being told to send again. Only where one is
-// killed may an answer be missing. Each event counts once.
+// During rollouts and node drains, every request must get either a success or a retryable 503. Only
+// killing a pod may drop a connection. Each event must be counted once.
 func TestClusterReceiverRollout(t *testing.T) {
 	const rollouts, least = 5, 10000
 	i := newInstallation(t)
 	i.paste(block(t, chartPage, "helm install"))
-	i.secrets()
-	to := i.receives(2)
+	i.createSecrets()
+	to := i.enableReceivers(2)
 	var sent, again atomic.Int64
 	var last, killing atomic.Bool
-	var silent sync.Map // events, and why there was no answer
+	var silent sync.Map // maps events that got an unexpected result to that result
 	var sending sync.WaitGroup
 	for sender := range 8 {
 		user, client := strconv.Itoa(sender), &http.Client{Transport: &http.Transport{DisableKeepAlives: sender%2 == 0}}
@@ -91,7 +91,7 @@ func TestClusterReceiverRollout(t *testing.T) {
 	}
 	drain := proctest.Start(t, exec.Command("kubectl", "drain", "node", "--pod-selector=app.kubernetes.io/name=bot-exporter-receiver", "--delete-emptydir-data"))
 	proctest.Until(t, "the node is drained", func() bool {
-		i.kubectl(t, "uncordon", "node") // it is the only one: the next pod has no other place
+		i.kubectl(t, "uncordon", "node") // the replacement pod needs the cluster's only node
 		return !drain.Running()
 	}, drain.String)
 	i.kubectl(t, "uncordon", "node")
@@ -108,5 +108,5 @@ func TestClusterReceiverRollout(t *testing.T) {
 	t.Logf("%d events, %d of them sent again", sent.Load(), again.Load())
 	silent.Range(func(event, why any) bool { return assert.Fail(t, "no answer", "%s: %s", event, why) })
 	i.sent += int(sent.Load())
-	i.counts(1)
+	i.waitForCount(1)
 }

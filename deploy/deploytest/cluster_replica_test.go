@@ -23,21 +23,21 @@ func TestClusterSecondReplicaHasFullHistory(t *testing.T) {
 	i.paste("kubectl create namespace bots\n" + install)
 	i.paste("cat > state.yaml <<'END'\n" + restoringPod(t) + "END\n")
 	scaleUp := func(steps []string) {
-		i.publishes(500)
-		i.counts(1)
+		i.publish(500)
+		i.waitForCount(1)
 		i.waitForCheckpoint()
 		i.dropOldMessages()
 		for _, step := range steps {
 			i.paste(step)
 		}
-		i.publishes(100)
-		i.counts(2)
+		i.publish(100)
+		i.waitForCount(2)
 	}
 	scaleUp(steps)
 
 	// The second volume survives scaling down, but its checkpoint falls behind the start of the stream.
 	i.upgrade("replicas=1")
-	i.counts(1)
+	i.waitForCount(1)
 	scaleUp(steps[1:])
 }
 

@@ -12,8 +12,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// cluster is the one in which deploy/deploytest/cluster runs these tests. It has the kinds of the Prometheus operator and the
-// Grafana operator. kubectl and Helm find it by themselves.
+// cluster is the Kubernetes cluster that the script deploy/deploytest/cluster starts for these
+// tests. It has the CRDs of the Prometheus Operator and the Grafana Operator. kubectl and Helm find
+// it through the environment.
 type cluster struct{ namespaces int }
 
 func newCluster(t *testing.T) *cluster {
@@ -32,9 +33,9 @@ func (c *cluster) kubectl(t *testing.T, args ...string) string {
 	return proctest.Run(t, exec.Command("kubectl", args...))
 }
 
-// applies applies objects. A warning of the server is an error, and so is a difference to what the server then has: tools
-// such as Argo CD would apply them for ever.
-func (c *cluster) applies(t *testing.T, namespace string, what ...string) {
+// apply applies objects. It fails on any warning, and on any difference between the objects and
+// what the server stored, because tools such as Argo CD would then reapply them forever.
+func (c *cluster) apply(t *testing.T, namespace string, what ...string) {
 	t.Helper()
 	what = append(what, "--namespace="+namespace)
 	c.kubectl(t, append([]string{"apply", "--warnings-as-errors"}, what...)...)
@@ -55,7 +56,7 @@ func (c *cluster) namespace(t *testing.T) string {
 	return name
 }
 
-// filename returns the flag of kubectl for objects.
+// filename writes objects to a file and returns the --filename flag for kubectl.
 func filename(t *testing.T, objects string) string {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "objects.yaml")

@@ -20,18 +20,18 @@ func TestClusterUpgradeAndRollbackKeepCounts(t *testing.T) {
 			install, _, _ := strings.Cut(block(t, chartPage, "helm install"), "helm test")
 			releasedChart := filepath.Join(releasedDeployDir(t, release), "helm/bot-exporter")
 			i.paste(strings.NewReplacer("deploy/helm/bot-exporter", releasedChart, "TAG", releaseTag(release)).Replace(install))
-			i.publishes(300)
-			i.counts(1)
+			i.publish(300)
+			i.waitForCount(1)
 			i.dropOldMessages()
 
 			i.paste(upgrade[1] + " --wait")
-			i.publishes(300)
-			i.counts(1)
+			i.publish(300)
+			i.waitForCount(1)
 
 			if readsCurrentCheckpoints(release) {
 				i.paste("helm rollback bot-exporter --namespace bots --wait")
-				i.publishes(300)
-				i.counts(1)
+				i.publish(300)
+				i.waitForCount(1)
 			}
 		})
 	}

@@ -46,7 +46,7 @@ func compose(t *testing.T) (services map[string]service, volumes map[string]any)
 	return file.Services, file.Volumes
 }
 
-func TestCompose(t *testing.T) {
+func TestComposeServicesAreHardened(t *testing.T) {
 	u := help(t)
 	services, volumes := compose(t)
 	for name, s := range services {
@@ -76,7 +76,7 @@ func TestCompose(t *testing.T) {
 				_, err := os.Stat(filepath.Join(deploy, s.Build.Context, s.Build.Dockerfile))
 				assert.NoError(t, err)
 			}
-			if name == "nats-volume" { // hands a folder over and ends
+			if name == "nats-volume" { // this service only changes a directory's owner and exits
 				return
 			}
 			assert.NotRegexp(t, `^(|0.*|root.*)$`, s.User, "root")
@@ -85,8 +85,9 @@ func TestCompose(t *testing.T) {
 	}
 }
 
-// The versions of the images are those of the tools that the same files are tested with.
-func TestComposeVersions(t *testing.T) {
+// The images must have the same versions as the tools with which their configuration files are
+// tested.
+func TestComposeImagesMatchTestedVersions(t *testing.T) {
 	services, _ := compose(t)
 	pinned := func(tool, module string) string {
 		m := regexp.MustCompile(regexp.QuoteMeta(module) + ` v([0-9.]+)`).FindStringSubmatch(read(t, filepath.Join(root, tool)))
@@ -102,7 +103,7 @@ func TestComposeVersions(t *testing.T) {
 	assert.Equal(t, "prom/prometheus:v"+m[1]+"."+strings.TrimPrefix(m[2], "0")+"."+m[3], services["prometheus"].Image)
 }
 
-func TestComposeSpec(t *testing.T) {
+func TestComposeFileIsValid(t *testing.T) {
 	out := succeeds(t, deploy, proctest.Tool(t, "COMPOSE_SPEC"), "compose.yaml")
 	assert.Contains(t, out, "name: bot-exporter")
 }

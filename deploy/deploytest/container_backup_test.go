@@ -14,7 +14,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// restoringPod is the one that operations.md has.
+// restoringPod returns the manifest of the restore pod from operations.md.
 func restoringPod(t *testing.T) string {
 	t.Helper()
 	page := regexp.MustCompile("(?s)### In Kubernetes\n.*?```yaml\n(.*?)```").FindStringSubmatch(read(t, deploy+"/operations.md"))
@@ -22,10 +22,10 @@ func restoringPod(t *testing.T) string {
 	return page[1]
 }
 
-// A backup is taken from a running pod and restored on the volume of another as the pod in operations.md does it, which may do as much as
-// the chart's.
+// A backup from a running container is restored onto another volume with the restore pod from
+// operations.md. That pod must need no more privileges than the chart's pods.
 func TestContainerBackup(t *testing.T) {
-	const from, claim = "data-bot-exporter-1", "data-bot-exporter-0" // the second is the one on the page
+	const from, claim = "data-bot-exporter-1", "data-bot-exporter-0" // claim is the name that operations.md uses
 	var pod manifest
 	require.NoError(t, yaml.Unmarshal([]byte(restoringPod(t)), &pod))
 	spec := pod["spec"].(manifest)
@@ -44,8 +44,8 @@ func TestContainerBackup(t *testing.T) {
 		return serve(t, exporterImage, []string{"--volume=" + volume + ":/data"}, b.flag(), "--nats.create-stream", "--checkpoint.interval=100ms")
 	}
 	running := up(from)
-	b.publishes(t, 500)
-	running.counts(t, 500)
+	b.publish(t, 500)
+	running.waitForCount(t, 500)
 	var backup []byte
 	running.Until("a checkpoint has everything", func() bool {
 		var err error
@@ -53,16 +53,16 @@ func TestContainerBackup(t *testing.T) {
 		return err == nil && bytes.Contains(backup, []byte("-00000000000000000500.snap"))
 	})
 
-	other := up(claim) // which begins with a key of its own
-	other.counts(t, 500)
+	other := up(claim) // this exporter generates its own pseudonymization key
+	other.waitForCount(t, 500)
 	require.Equal(t, 0, other.End(syscall.SIGTERM))
 	args := []string{"run", "--rm", "--interactive", "--read-only", "--cap-drop=all", "--security-opt=no-new-privileges", "--volume=" + claim + ":/data", exporterImage}
-	restore := exec.Command(proctest.Tool(t, "PODMAN"), append(args, arguments(t, c)...)...) // podman kube play gives no standard input
+	restore := exec.Command(proctest.Tool(t, "PODMAN"), append(args, arguments(t, c)...)...) // "podman kube play" provides no standard input
 	restore.Stdin = bytes.NewReader(backup)
 	assert.Regexp(t, `^/data/checkpoints/checkpoint-\d+-0*500\.snap\n$`, proctest.Run(t, restore))
 
 	other = up(claim)
-	other.counts(t, 500)
+	other.waitForCount(t, 500)
 	keyID := func(s *servedContainer) string {
 		_, page := s.Get("/-/digests")
 		return regexp.MustCompile(`"key_id": *"\w+"`).FindString(page)

@@ -15,20 +15,20 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// compose.yaml runs as it is: each service is healthy, the receiver takes the event of the page, and Prometheus has the numbers
-// of the exporter, of every partition and of the receiver.
+// compose.yaml must run unchanged: every service becomes healthy, the receiver accepts the README's
+// example event, and Prometheus scrapes the exporter, all partitions and the receiver.
 func TestContainerCompose(t *testing.T) {
 	program := proctest.Tool(t, "PODMAN")
 	services, _ := compose(t)
-	delete(services, "replica") // TestContainerReplica starts it as it must be
+	delete(services, "replica") // TestContainerReplica covers this service, which needs a backup first
 	args := []string{"up", "--detach", "--no-build"}
 	for name, s := range services {
-		if name != "grafana" { // its image cannot be built here
+		if name != "grafana" { // the tests do not build a Grafana image
 			podman(t, "image", "exists", s.Image)
 			args = append(args, name)
 		}
 	}
-	network := filepath.Join(t.TempDir(), "network.yaml") // podman-compose 1.0 cannot do without one
+	network := filepath.Join(t.TempDir(), "network.yaml") // podman-compose 1.0 does not support network_mode: none
 	require.NoError(t, os.WriteFile(network, []byte("services: {nats-volume: {network_mode: ''}}\n"), 0o600))
 	run := func(args ...string) {
 		proctest.Run(t, exec.Command("podman-compose", slices.Concat(

@@ -13,10 +13,10 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// The image holds the program, the licences and an empty folder for data: no shell, nothing to update. Its size may not
-// grow unseen.
+// The image must contain only the program, the licenses and an empty data directory. The size limit
+// makes any growth deliberate.
 func TestContainerImage(t *testing.T) {
-	const limit = 36e6 // bytes; it was 35.0e6 in December 2026
+	const limit = 36e6 // bytes
 	archive := filepath.Join(t.TempDir(), "image.tar")
 	made := podman(t, "create", exporterImage)
 	defer podman(t, "rm", "--volumes", made)

@@ -16,8 +16,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// Eight clients scrape half a million series for ten minutes, in all formats, from a container with the memory of the
-// chart: the kernel has no reason to kill it.
+// Eight clients scrape half a million series in all formats for ten minutes. The container has the
+// chart's default memory limit and must not be killed.
 func TestContainerMemory(t *testing.T) {
 	const bots, channels = 100, 20
 	b := newBroker(t)
@@ -37,7 +37,7 @@ func TestContainerMemory(t *testing.T) {
 			i, i/channels, i%channels))
 		require.NoError(t, err)
 	}
-	s.counts(t, bots*channels)
+	s.waitForCount(t, bots*channels)
 
 	duration := 10 * time.Minute
 	if testing.Short() {
@@ -56,20 +56,20 @@ func TestContainerMemory(t *testing.T) {
 		})
 	}
 	clients.Wait()
-	used := memory(t, s.container)
+	used := peakMemory(t, s.container)
 	t.Logf("%s of scrapes: at most %d MiB", duration, used>>20)
 	assert.Less(t, used, 1<<30)
 	assert.Equal(t, 0, s.End(syscall.SIGTERM), "it was killed")
 }
 
-// formats are those that Prometheus asks for.
+// formats lists the exposition formats that Prometheus requests.
 var formats = []string{
 	"text/plain;version=0.0.4", "application/openmetrics-text;version=1.0.0",
 	"application/vnd.google.protobuf;proto=io.prometheus.client.MetricFamily;encoding=delimited",
 }
 
-// memory returns the most memory that a container has had, as its control group says: of version 2 or 1.
-func memory(t *testing.T, c *podmanContainer) (bytes int) {
+// peakMemory returns a container's peak memory usage from cgroup v1 or v2.
+func peakMemory(t *testing.T, c *podmanContainer) (bytes int) {
 	t.Helper()
 	pid := podman(t, "inspect", "--format={{.State.Pid}}", c.name)
 	for line := range strings.Lines(read(t, "/proc/"+pid+"/cgroup")) {

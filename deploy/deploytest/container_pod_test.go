@@ -14,7 +14,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// The pods that the chart and the kustomization make by default start in Podman and become ready.
+// The default pods of the chart and the kustomization must start in Podman and become ready.
 func TestContainerPods(t *testing.T) {
 	proctest.Tool(t, "PODMAN")
 	for name, text := range map[string]string{
@@ -24,7 +24,7 @@ func TestContainerPods(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			b := newBroker(t)
 			address := proctest.Loopback() + ":9850"
-			pod, err := yaml.Marshal(playable(t, ofKind(t, manifests(t, text), "StatefulSet"), b.address, address))
+			pod, err := yaml.Marshal(podFromStatefulSet(t, ofKind(t, manifests(t, text), "StatefulSet"), b.address, address))
 			require.NoError(t, err)
 			file := filepath.Join(t.TempDir(), "pod.yaml")
 			require.NoError(t, os.WriteFile(file, pod, 0o600))
@@ -43,8 +43,9 @@ func TestContainerPods(t *testing.T) {
 	}
 }
 
-// playable makes the pod of a StatefulSet, since podman kube play does not know that kind, on the network of the host.
-func playable(t *testing.T, set manifest, broker, address string) manifest {
+// podFromStatefulSet converts a StatefulSet, which "podman kube play" does not support, into a Pod
+// on the host network.
+func podFromStatefulSet(t *testing.T, set manifest, broker, address string) manifest {
 	t.Helper()
 	spec := at(set, "spec", "template", "spec").(manifest)
 	spec["hostNetwork"] = true
@@ -55,7 +56,7 @@ func playable(t *testing.T, set manifest, broker, address string) manifest {
 	}
 	c := spec["containers"].([]any)[0].(manifest)
 	c["image"] = exporterImage
-	variables := []string{"nats:4222", broker} // and what Kubernetes, but not Podman, puts in the place of $(NAME)
+	variables := []string{"nats:4222", broker} // Podman does not expand $(NAME), so the test does
 	env, _ := c["env"].([]any)
 	for _, v := range env {
 		v := v.(manifest)
@@ -71,8 +72,9 @@ func playable(t *testing.T, set manifest, broker, address string) manifest {
 		}
 	}
 	c["args"] = append(args, "--web.listen-address="+address)
-	delete(c, "ports") // refused on that network
-	// Podman would run probes as curl in a shell of the container, at port 0 where the port has a name.
+	delete(c, "ports") // ports are not allowed on the host network
+	// Podman runs probes with curl in the container's shell, which the image lacks, and resolves
+	// named ports to 0.
 	for _, probe := range []string{"startupProbe", "livenessProbe", "readinessProbe"} {
 		delete(c, probe)
 	}

@@ -14,8 +14,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// What the page says for a second exporter beside that of compose.yaml works as pasted into a clone, and back to one. Both have
-// the same numbers, and Prometheus has them once.
+// The documented steps for adding a second replica with Compose must work, and so must removing it.
+// Both replicas must have the same metrics, and Prometheus must count them once.
 func TestContainerReplica(t *testing.T) {
 	proctest.Tool(t, "PODMAN")
 	clone := t.TempDir()
@@ -24,7 +24,7 @@ func TestContainerReplica(t *testing.T) {
 	const project = "deploytest-replica"
 	paste := func(block string) string {
 		t.Helper()
-		cmd := exec.Command("bash", "-e") // podman-compose says on standard output what it does
+		cmd := exec.Command("bash", "-e") // podman-compose logs to standard output
 		cmd.Dir, cmd.Stdin = clone, strings.NewReader(fmt.Sprintf(`docker() {
 	if [ "$2" = exec ]; then podman exec %[1]s_"$4"_1 "${@:5}"; else podman-compose --project-name=%[1]s --file=deploy/compose.yaml --file=network.yaml "${@:2}"; fi
 }
@@ -47,7 +47,7 @@ func TestContainerReplica(t *testing.T) {
 			counted = page(service)
 			return proctest.Value(counted, "bot_exporter_applied_sequence") == float64(sent)
 		}, nil)
-		return ofTheMoment.ReplaceAllString(counted, "")
+		return volatileLines.ReplaceAllString(counted, "")
 	}
 	send := func() {
 		t.Helper()

@@ -29,16 +29,16 @@ func absolute(t *testing.T, path string) string {
 	return path
 }
 
-// The image runs as its own user, and as any other of group 0, as OpenShift has it. It counts, is healthy, and leaves a
-// checkpoint of everything when it is asked to end.
+// The image must run as its own user and, for OpenShift, as any user in group 0. It must count
+// events, pass its health check, and write a final checkpoint on SIGTERM.
 func TestContainerUsers(t *testing.T) {
 	b := newBroker(t)
 	for i, user := range []string{nobody, "1000680000:0"} {
 		t.Run(user, func(t *testing.T) {
 			data := "--volume=" + volume(t) + ":/data"
 			s := serve(t, exporterImage, []string{"--user=" + user, data}, b.flag(), "--nats.create-stream", "--checkpoint.interval=1h")
-			b.publishes(t, 100)
-			s.counts(t, 100*(i+1))
+			b.publish(t, 100)
+			s.waitForCount(t, 100*(i+1))
 			podman(t, "exec", s.container.name, "/usr/bin/bot-exporter", "health", s.URL())
 			assert.Equal(t, 0, s.End(syscall.SIGTERM))
 
@@ -48,7 +48,7 @@ func TestContainerUsers(t *testing.T) {
 	}
 }
 
-// A folder that belongs to root stays as it is, and the exporter says what to do.
+// If the data directory belongs to root, the exporter must leave it unchanged and print the remedy.
 func TestContainerVolumeOfRoot(t *testing.T) {
 	dir := t.TempDir()
 	require.NoError(t, os.Chmod(dir, 0o755))
@@ -60,7 +60,8 @@ func TestContainerVolumeOfRoot(t *testing.T) {
 	assert.Empty(t, left)
 }
 
-// Health checks work from within the container where the port has TLS and asks for a certificate, too.
+// The health check must work from inside the container even if the port requires a TLS client
+// certificate.
 func TestContainerHealthOverTLS(t *testing.T) {
 	b := newBroker(t)
 	certs := certificates(t)
@@ -79,7 +80,7 @@ tls_config: {ca_file: /certs/ca.pem, cert_file: /certs/prometheus.pem, key_file:
 	assert.Error(t, health(), "without a certificate")
 }
 
-// Containers that are killed under load lose nothing: neither the exporter's, nor the broker's.
+// Killing the exporter's or the broker's container under load must not lose any event.
 func TestContainerKilled(t *testing.T) {
 	const events, kills = 6000, 6
 	b, data := newBroker(t), "--volume="+volume(t)+":/data"
@@ -100,10 +101,11 @@ func TestContainerKilled(t *testing.T) {
 		}
 	}
 	require.NoError(t, <-done)
-	s.counts(t, events)
+	s.waitForCount(t, events)
 }
 
-// load publishes made-up events one after the other, each until it is stored, beside the test.
+// load publishes simulated events in the background, one at a time, and retries each until it is
+// stored.
 func (b *broker) load(t *testing.T, events int) (stored *atomic.Int64, done <-chan error) {
 	t.Helper()
 	nc, err := nats.Connect(b.flag()[len("--nats.url="):], nats.MaxReconnects(-1), nats.ReconnectWait(10*time.Millisecond))
@@ -120,7 +122,7 @@ func (b *broker) load(t *testing.T, events int) (stored *atomic.Int64, done <-ch
 			_, e := sim.Next()
 			data, subject := e.AppendJSON(nil, ""), simulate.Subject(e.Bot, e.Channel)
 			for {
-				answer, stop := context.WithTimeout(ctx, time.Second) // a broker that died will never give it
+				answer, stop := context.WithTimeout(ctx, time.Second) // a killed broker never acknowledges
 				_, err := js.Publish(answer, subject, data, natsjs.WithMsgID(e.ID))
 				stop()
 				if err == nil {
@@ -152,37 +154,38 @@ func upgradeContainer(t *testing.T, release string) {
 	b, data := newBroker(t), []string{"--volume=" + volume(t) + ":/data"}
 	flags := []string{b.flag(), "--nats.create-stream"}
 	old := serve(t, before, data, flags...)
-	b.publishes(t, 1000)
-	old.counts(t, 1000)
+	b.publish(t, 1000)
+	old.waitForCount(t, 1000)
 	_, page := old.Get("/metrics")
 	require.Equal(t, 0, old.End(syscall.SIGTERM))
 
 	s := serve(t, exporterImage, data, flags...)
-	s.counts(t, 1000)
+	s.waitForCount(t, 1000)
 	_, now := s.Get("/metrics")
 	after := counters(t, now)
 	for name, v := range counters(t, page) {
 		assert.GreaterOrEqual(t, after[name], v, name)
 	}
-	b.publishes(t, 500)
-	s.counts(t, 1500)
+	b.publish(t, 500)
+	s.waitForCount(t, 1500)
 	require.Equal(t, 0, s.End(syscall.SIGTERM))
 
 	c := start(t, before, data, append([]string{"serve", "--web.listen-address=" + proctest.Loopback() + ":0"}, flags...)...)
 	c.Until("it listens or refuses", func() bool { return !c.Running() || proctest.Address.MatchString(c.Err.String()) })
 	if readsCurrentCheckpoints(release) {
-		(&servedContainer{proctest.Listening(c.Process), c}).counts(t, 1500)
+		(&servedContainer{proctest.Listening(c.Process), c}).waitForCount(t, 1500)
 	}
 	if c.Running() {
 		c.End(syscall.SIGTERM)
 	}
 	s = serve(t, exporterImage, data, flags...)
-	s.counts(t, 1500)
+	s.waitForCount(t, 1500)
 }
 
 var counted = regexp.MustCompile(`(?m)^(bot_\w+_(?:total|count))(?:\{.*\})? (\S+)$`)
 
-// counters adds up the series of each counter and histogram of a page.
+// counters returns the sum over all series of each KPI counter and histogram count in a scrape
+// response.
 func counters(t *testing.T, page string) map[string]float64 {
 	t.Helper()
 	sum := map[string]float64{}

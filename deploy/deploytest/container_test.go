@@ -17,20 +17,21 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// exporterImage is made by docker/containers, as those of the other services are.
+// exporterImage is built by the script deploy/docker/containers, like the images of the other
+// services.
 const exporterImage = "bot-exporter:local"
 
-// nobody is the user of the image.
+// nobody is the user and group that the image runs as.
 const nobody = "65532:65532"
 
-// podman runs podman to its end and returns what it printed.
+// podman runs a Podman command and returns its output.
 func podman(t *testing.T, args ...string) string {
 	t.Helper()
 	return strings.TrimSpace(proctest.Run(t, exec.Command(proctest.Tool(t, "PODMAN"), args...)))
 }
 
-// podmanContainer is a program in a container, with the restrictions of compose.yaml and the chart: a read-only root, no
-// capabilities, no new privileges. It is on the network of the host.
+// podmanContainer is a container on the host network with the same restrictions as in compose.yaml
+// and the chart: a read-only root file system, no capabilities and no new privileges.
 type podmanContainer struct {
 	*proctest.Process
 	t    *testing.T
@@ -50,14 +51,15 @@ func start(t *testing.T, image string, options []string, args ...string) *podman
 	return c
 }
 
-// kill ends the program as the kernel does when memory is short.
+// kill sends SIGKILL, as the kernel's OOM killer does.
 func (c *podmanContainer) kill() {
 	c.t.Helper()
 	podman(c.t, "kill", "--signal=KILL", c.name)
 	require.Equal(c.t, 128+int(syscall.SIGKILL), c.Code())
 }
 
-// volume makes an empty volume. The first container that mounts it gives it the owner of the folder beneath.
+// volume creates an empty volume. It takes its owner from the mount point of the first container
+// that uses it.
 func volume(t *testing.T) (name string) {
 	t.Helper()
 	name = podman(t, "volume", "create")
@@ -65,7 +67,7 @@ func volume(t *testing.T) (name string) {
 	return name
 }
 
-// servedContainer is an exporter in a container.
+// servedContainer is an exporter that runs in a container.
 type servedContainer struct {
 	*proctest.Server
 	container *podmanContainer
@@ -80,8 +82,9 @@ func serve(t *testing.T, image string, options []string, args ...string) *served
 
 var seen = regexp.MustCompile(`(?m)^bot_events(?:|_rejected|_duplicate|_ignored)_total(?:\{.*\})? (\S+)$`)
 
-// countedOn returns how many events a page has, whatever came of them.
-func countedOn(t *testing.T, page string) (sum float64) {
+// countedEvents returns the total number of events in a scrape response, including rejected,
+// duplicate and ignored events.
+func countedEvents(t *testing.T, page string) (sum float64) {
 	t.Helper()
 	for _, m := range seen.FindAllStringSubmatch(page, -1) {
 		v, err := strconv.ParseFloat(m[1], 64)
@@ -91,19 +94,19 @@ func countedOn(t *testing.T, page string) (sum float64) {
 	return sum
 }
 
-// counts waits until the exporter has counted so many events, whatever came of them.
-func (s *servedContainer) counts(t *testing.T, events int) {
+// waitForCount waits until countedEvents reaches the given number.
+func (s *servedContainer) waitForCount(t *testing.T, events int) {
 	t.Helper()
 	s.Until("events are counted", func() bool {
 		_, page := s.Get("/metrics")
-		sum := countedOn(t, page)
+		sum := countedEvents(t, page)
 		s.Saw("%v of %d events", sum, events)
 		require.LessOrEqual(t, sum, float64(events), "events count twice")
 		return sum == float64(events)
 	})
 }
 
-// broker is the NATS server of compose.yaml, at an address that stays the same over its lives.
+// broker is the NATS server from compose.yaml. It keeps its address across restarts.
 type broker struct {
 	*podmanContainer
 	address, store string
@@ -133,8 +136,8 @@ func (b *broker) up(t *testing.T) {
 
 func (b *broker) flag() string { return "--nats.url=nats://" + b.address }
 
-// publishes lets made-up users publish so many events.
-func (b *broker) publishes(t *testing.T, events int) {
+// publish publishes the given number of simulated events.
+func (b *broker) publish(t *testing.T, events int) {
 	t.Helper()
 	podman(t, "run", "--rm", "--network=host", exporterImage, "simulate", b.flag(), "--rate=2000",
 		fmt.Sprintf("--events=%d", events), fmt.Sprintf("--seed=%d", containers.Add(1)))

@@ -13,8 +13,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// go.mod says what each direct dependency is for, and the licences have each module that the program was linked from.
-func TestDependencies(t *testing.T) {
+// go.mod must state the purpose of each direct dependency, and the license file must cover every
+// module that is linked into the program.
+func TestDependenciesAreExplainedAndLicensed(t *testing.T) {
 	texts := read(t, filepath.Join(deploy, "THIRD_PARTY_LICENSES.txt"))
 
 	requires, _, found := strings.Cut(read(t, filepath.Join(root, "go.mod")), "\n)")

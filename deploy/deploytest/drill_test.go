@@ -20,9 +20,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// KPIs go bad until the right alerts fire, and good until they resolve: from the exporter over Prometheus and Alertmanager
-// to a receiver, with the files that are shipped. Only windows and intervals are shorter, so that minutes of made-up
-// traffic fill them.
+// Simulated incidents must fire the right alerts, and healthy traffic must resolve them. The test
+// runs the exporter, Prometheus and Alertmanager with the shipped files. It shortens only the
+// windows and intervals, so that a few minutes of traffic suffice.
 func TestAlertDrill(t *testing.T) {
 	if os.Getenv("ALERT_DRILL") == "" {
 		t.Skip("takes minutes: run by make drill-alerts")
@@ -39,7 +39,7 @@ func TestAlertDrill(t *testing.T) {
 
 	url, _ := unsyncedBroker(t)
 	exporter := exporterOf(t, url)
-	r := receiver{firing: map[string]string{}}
+	r := alertReceiver{firing: map[string]string{}}
 	hook := httptest.NewServer(&r)
 	t.Cleanup(hook.Close)
 	webhook := "\n    webhook_configs: [{url: \"" + hook.URL + "\", send_resolved: true}]\n"
@@ -64,7 +64,7 @@ func TestAlertDrill(t *testing.T) {
 	for i, traffic := range []struct {
 		what  string
 		flags []string
-		fires []string // for both assistants
+		fires []string // alerts that must fire for both bots
 	}{
 		{"80 % of chats ask for a human, ratings are low, and the provider of the models has an outage",
 			[]string{"--handover-share=0.8", "--csat-mean=1.8", "--model-error-share=0.7"}, []string{"BotCSATLow", "BotHandoverRateHigh", "BotModelErrorsHigh"}},
@@ -77,20 +77,21 @@ func TestAlertDrill(t *testing.T) {
 		for _, name := range traffic.fires {
 			want = append(want, name+" bank", name+" shop")
 		}
-		// A steady rate from the middle of a working day, whatever the time is here.
+		// Use a steady rate and a fixed start in the middle of a working day, so that the result
+		// does not depend on the local time.
 		users := simulated(t, url, append([]string{"--rate=280", "--start=2026-01-06T10:00:00Z", fmt.Sprintf("--seed=%d", i)}, traffic.flags...)...)
 		proctest.Until(t, "these alerts fire: "+fmt.Sprint(want), func() bool { return slices.Equal(want, r.alerts()) }, func() string { return fmt.Sprint(r.alerts()) })
 		users.Kill()
 	}
 }
 
-// receiver gets the alerts of Alertmanager.
-type receiver struct {
+// alertReceiver is a webhook receiver for Alertmanager.
+type alertReceiver struct {
 	mu     sync.Mutex
-	firing map[string]string // name and bot, by fingerprint
+	firing map[string]string // "alertname bot" by fingerprint
 }
 
-func (r *receiver) ServeHTTP(w http.ResponseWriter, request *http.Request) {
+func (r *alertReceiver) ServeHTTP(w http.ResponseWriter, request *http.Request) {
 	var message struct {
 		Alerts []struct {
 			Status, Fingerprint string
@@ -111,8 +112,8 @@ func (r *receiver) ServeHTTP(w http.ResponseWriter, request *http.Request) {
 	}
 }
 
-// alerts returns what fires, each once on however many channels.
-func (r *receiver) alerts() []string {
+// alerts returns the firing alerts, once per bot regardless of the number of channels.
+func (r *alertReceiver) alerts() []string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return slices.Compact(slices.Sorted(maps.Values(r.firing)))

@@ -13,8 +13,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// onCall is a shell in which an exporter counts a stream on either kind of server, begin starts both and end stops them.
-const onCall = `set -e
+// shellHelpers defines the shell functions that the recovery tests share. serverShells adds begin
+// and end, which start and stop the exporter together with a standalone or embedded NATS server.
+const shellHelpers = `set -e
 cp %[1]s/nats/* .
 ends() { kill $1; wait $1 || true; }
 kpis() { curl -s http://127.0.0.1:9850/metrics | grep -E '^bot_[a-z_]+_total' | grep -v '^bot_exporter\|^bot_users_returning' | sort; }
@@ -23,7 +24,7 @@ send() { bot-exporter simulate --rate=5000 --seed=$1 --events=$1 > sent.log 2>&1
 ready() { until bot-exporter health > /dev/null 2>&1; do sleep 0.1; done; }
 `
 
-var servers = map[string]string{
+var serverShells = map[string]string{
 	"server.conf": `ln -s store STORE; ln -s data DIR
 broker() { NATS_STORE_DIR=store nats-server -c server.conf > nats.log 2>&1 & broker=$!; until nats account info > /dev/null 2>&1; do sleep 0.1; done; }
 begin() { broker; nats stream info BOT_EVENTS > /dev/null 2>&1 || nats stream add --config=stream.json > /dev/null; bot-exporter --storage.path=data "$@" > exporter.log 2>&1 & exporter=$!; ready; }
@@ -35,8 +36,8 @@ end() { ends $exporter; }
 `,
 }
 
-// onEach runs commands on each kind of server.
-func onEach(t *testing.T, run func(t *testing.T, kind, shell string)) {
+// forEachServer runs a subtest with a standalone NATS server and with the embedded server.
+func forEachServer(t *testing.T, run func(t *testing.T, kind, shell string)) {
 	t.Helper()
 	clone, err := filepath.Abs(deploy)
 	require.NoError(t, err)
@@ -45,14 +46,15 @@ func onEach(t *testing.T, run func(t *testing.T, kind, shell string)) {
 		path += ":" + filepath.Dir(proctest.Tool(t, tool))
 	}
 	t.Setenv("PATH", strings.TrimPrefix(path, "PATH=")+":"+os.Getenv("PATH"))
-	for kind, functions := range servers {
-		t.Run(kind, func(t *testing.T) { run(t, kind, fmt.Sprintf(onCall, clone)+functions) })
+	for kind, functions := range serverShells {
+		t.Run(kind, func(t *testing.T) { run(t, kind, fmt.Sprintf(shellHelpers, clone)+functions) })
 	}
 }
 
-// A stream comes back from a backup as the page has it. The exporter goes on by itself, and counts nothing twice.
-func TestRestoreStream(t *testing.T) {
-	onEach(t, func(t *testing.T, _, shell string) {
+// After the documented restore of a stream, the exporter must resume by itself and count nothing
+// twice.
+func TestExporterResumesAfterStreamRestore(t *testing.T) {
+	forEachServer(t, func(t *testing.T, _, shell string) {
 		pasted(t, shell+`begin; send 500; applied 500; kpis > before
 nats stream backup BOT_EVENTS BACKUP --no-progress > /dev/null; end
 rm -r STORE/*; set +e
@@ -63,9 +65,10 @@ send 100; applied 600; end
 	})
 }
 
-// The server's store directory may be older than what was counted, and the stream is counted again without checkpoints.
-func TestOlderStore(t *testing.T) {
-	onEach(t, func(t *testing.T, _, shell string) {
+// The KPIs must survive restoring an older copy of the server's store directory. Without
+// checkpoints, the stream is counted again.
+func TestKPIsSurviveOlderNATSStore(t *testing.T) {
+	forEachServer(t, func(t *testing.T, _, shell string) {
 		pasted(t, shell+`begin; send 100; applied 100; end; cp -r STORE/jetstream older
 begin; send 50; applied 150; kpis > before; end; rm -r STORE/jetstream; mv older STORE/jetstream
 begin; kpis > after; diff before after; send 40; applied 140; end
@@ -74,11 +77,12 @@ mv DIR/checkpoints/checkpoint-* .; rm -f DIR/checkpoints/shown; begin; applied 1
 	})
 }
 
-// Events with a time ahead go as the page has it. What was counted before them stays, and new ones count.
-func TestTimeAhead(t *testing.T) {
+// After the documented removal of messages with future timestamps, earlier counts must be kept and
+// new events must be counted.
+func TestRecoveryFromFutureTimestampsKeepsCounts(t *testing.T) {
 	steps := section(t, "operations.md", "Messages with a time ahead")
 	restore := section(t, "operations.md", "Back up")
-	onEach(t, func(t *testing.T, kind, shell string) {
+	forEachServer(t, func(t *testing.T, kind, shell string) {
 		replace := "broker\n" + steps[0] + "ends $broker\n"
 		if kind == "embedded" {
 			replace = "mv DIR/nats aside\n"
@@ -94,35 +98,34 @@ begin; kpis > after; diff more after; end
 	})
 }
 
-// Each command in the text of a runbook works on the shipped stream.
-func TestCommandsOfRunbooks(t *testing.T) {
+func TestRunbookCommandsRun(t *testing.T) {
 	files, err := filepath.Glob(deploy + "/runbooks/Bot*.md")
 	require.NoError(t, err)
 	list := map[string]bool{}
 	for _, file := range files {
 		for _, m := range regexp.MustCompile("`((?:nats|bot-exporter) [^`]+)`").FindAllStringSubmatch(read(t, file), -1) {
-			list[yours(m[1])] = true
+			list[fillPlaceholders(m[1])] = true
 		}
 	}
 	require.Greater(t, len(list), 4)
 	commands := ""
 	for command := range list {
-		if command != "bot-exporter report" && !strings.Contains(command, "step-down") { // have tests of their own
+		if command != "bot-exporter report" && !strings.Contains(command, "step-down") { // these two have their own tests
 			commands += command + "\n"
 		}
 	}
-	onEach(t, func(t *testing.T, _, shell string) {
+	forEachServer(t, func(t *testing.T, _, shell string) {
 		pasted(t, shell+"begin; send 100; applied 100\n"+commands+"end\n")
 	})
 }
 
-// A cluster moves the stream to another server where the clock of one is wrong.
-func TestStepDown(t *testing.T) {
+// The runbook's command must move the stream leader away from a server with a wrong clock.
+func TestStepDownCommandMovesStreamLeader(t *testing.T) {
 	text := regexp.MustCompile("`(nats [^`]*step-down[^`]*)`").FindStringSubmatch(read(t, deploy+"/runbooks/BotBrokerClockOff.md"))
 	require.NotNil(t, text)
-	onEach(t, func(t *testing.T, kind, shell string) {
+	forEachServer(t, func(t *testing.T, kind, shell string) {
 		if kind == "embedded" {
-			return // is alone
+			return // the embedded server is not clustered
 		}
 		pasted(t, shell+`for i in 1 2 3; do
   nats-server --jetstream --name=n$i --store_dir=s$i --addr=127.0.0.1 --port=422$((i+1)) --cluster_name=c --cluster=nats://127.0.0.1:622$i \

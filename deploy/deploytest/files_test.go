@@ -15,7 +15,8 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// walk calls f with each file below deploy whose name ends so; templates of the chart are not what they seem.
+// walk calls f for each file under deploy that has one of the suffixes. It skips the chart's
+// templates, which are not plain YAML.
 func walk(t *testing.T, f func(path string), suffixes ...string) {
 	t.Helper()
 	require.NoError(t, filepath.WalkDir(deploy, func(path string, entry fs.DirEntry, err error) error {
@@ -31,8 +32,9 @@ func walk(t *testing.T, f func(path string), suffixes ...string) {
 	}))
 }
 
-// Commands in documents and comments: lines with the program's name and a flag, and their continuations.
-func TestFlagsInTexts(t *testing.T) {
+// Every flag in a bot-exporter command in the docs and comments must exist, including flags on
+// continuation lines.
+func TestDocumentedFlagsExist(t *testing.T) {
 	u := help(t)
 	invocation := regexp.MustCompile("(?:^|[\\s`/#])bot-exporter(?: [a-z]+)*(?: .*)? --")
 	others := regexp.MustCompile(`\b(helm|kubectl|docker|cosign|nats|nats-server) [a-z-]`)
@@ -62,8 +64,8 @@ func TestFlagsInTexts(t *testing.T) {
 	assert.Greater(t, seen, 5)
 }
 
-// Settings by environment, in the unit, its file and the images.
-func TestEnvironment(t *testing.T) {
+// Every BOT_EXPORTER_ variable in the units, images and manifests must correspond to a flag.
+func TestShippedEnvironmentVariablesExist(t *testing.T) {
 	u := help(t)
 	name := regexp.MustCompile(`BOT_EXPORTER_[A-Z0-9_]+`)
 	seen := 0
@@ -76,7 +78,7 @@ func TestEnvironment(t *testing.T) {
 	assert.Greater(t, seen, 5)
 }
 
-func TestReleaseFiles(t *testing.T) {
+func TestReleaseIncludesAllShippedFiles(t *testing.T) {
 	var release struct {
 		NFPMs []struct {
 			IDs      []string
@@ -129,7 +131,7 @@ func TestReleaseFiles(t *testing.T) {
 	require.Subset(t, paths, []string{"LICENSE", "deploy/THIRD_PARTY_LICENSES.txt"})
 	var released []string
 	for _, path := range paths {
-		for _, one := range alternatives(path) {
+		for _, one := range expandBraces(path) {
 			found, err := filepath.Glob(filepath.Join(root, one))
 			assert.NoError(t, err)
 			assert.NotEmpty(t, found, one)
@@ -143,8 +145,8 @@ func TestReleaseFiles(t *testing.T) {
 	}
 }
 
-// alternatives are the patterns that one with braces stands for.
-func alternatives(pattern string) (list []string) {
+// expandBraces expands a glob pattern that contains {a,b} alternatives.
+func expandBraces(pattern string) (list []string) {
 	before, rest, braces := strings.Cut(pattern, "{")
 	if !braces {
 		return []string{pattern}
@@ -162,8 +164,8 @@ func decode(t *testing.T, path string, to any) {
 	require.NoError(t, yaml.NewDecoder(bytes.NewReader([]byte(read(t, path)))).Decode(to), path)
 }
 
-// Actions are pinned by commit, images by version, and Dependabot knows where.
-func TestPins(t *testing.T) {
+// GitHub Actions must be pinned by commit and images by version, and Dependabot must cover them.
+func TestActionsAndImagesArePinned(t *testing.T) {
 	workflows, err := filepath.Glob(filepath.Join(root, ".github/workflows/*"))
 	require.NoError(t, err)
 	uses := 0
@@ -177,12 +179,12 @@ func TestPins(t *testing.T) {
 	for _, path := range []string{"docker/Dockerfile", "docker/release.Dockerfile"} {
 		for _, m := range regexp.MustCompile(`(?m)^(?:FROM (?:--platform=\S+ )?|ARG BASE=)(\S+)`).FindAllStringSubmatch(read(t, filepath.Join(deploy, path)), -1) {
 			if m[1] == "${BASE}" {
-				continue // its default is in a line before
+				continue // the default value is checked on its ARG line
 			}
 			assert.Regexp(t, `^[\w./-]+:(\d+\.\d+[\w.-]*|nonroot)(@sha256:[0-9a-f]{64})?$`, m[1], path)
 		}
 	}
-	// The goreleaser that makes a release is the one whose reader checked its configuration.
+	// Releases must use the same GoReleaser version that validates the configuration.
 	m := regexp.MustCompile(`goreleaser/v2 (v\S+)`).FindStringSubmatch(read(t, filepath.Join(root, ".tools/goreleaser/go.mod")))
 	require.NotNil(t, m)
 	assert.Contains(t, read(t, filepath.Join(root, ".github/workflows/ci.yml")), "version: "+m[1]+"\n")

@@ -17,7 +17,8 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// rendered is what the chart makes of values, or why it refuses them: by Helm, or where that is not built by what Helm is made of.
+// rendered renders the chart with the given values. It uses Helm if HELM is set. Otherwise, it uses
+// the template libraries that Helm is built on, so that the fast tests cover the chart too.
 func rendered(t *testing.T, values string) (string, error) {
 	t.Helper()
 	if os.Getenv("HELM") != "" {
@@ -36,7 +37,7 @@ func rendered(t *testing.T, values string) (string, error) {
 	var about manifest
 	require.NoError(t, yaml.Unmarshal([]byte(read(t, chart+"/Chart.yaml")), &about))
 	context := manifest{
-		"Values": all, "Files": files{os.DirFS(chart)}, "Release": manifest{"Name": "release", "Namespace": "bots", "Service": "Helm"},
+		"Values": all, "Files": chartFiles{os.DirFS(chart)}, "Release": manifest{"Name": "release", "Namespace": "bots", "Service": "Helm"},
 		"Chart": manifest{"Name": about["name"], "Version": about["version"], "AppVersion": about["appVersion"]},
 	}
 	templates := template.New("")
@@ -82,7 +83,7 @@ func rendered(t *testing.T, values string) (string, error) {
 	return out.String(), nil
 }
 
-// overlay lays values over others, as Helm does: null takes one away.
+// overlay merges over into values as Helm does. A null value deletes the key.
 func overlay(values, over manifest) {
 	for key, v := range over {
 		old, below := values[key].(manifest)
@@ -94,15 +95,15 @@ func overlay(values, over manifest) {
 	}
 }
 
-// files are those of the chart.
-type files struct{ fs.FS }
+// chartFiles implements the .Files object of Helm templates.
+type chartFiles struct{ fs.FS }
 
-func (f files) Get(path string) string {
+func (f chartFiles) Get(path string) string {
 	b, _ := fs.ReadFile(f, path)
 	return string(b)
 }
 
-func (f files) Glob(pattern string) map[string][]byte {
+func (f chartFiles) Glob(pattern string) map[string][]byte {
 	found := map[string][]byte{}
 	paths, _ := fs.Glob(f, pattern)
 	for _, path := range paths {

@@ -22,15 +22,15 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// target is an exporter as Prometheus scrapes it: the stream that it counts, and its labels.
+// target is a scraped exporter: the index of the stream that it counts, and its labels.
 type target struct {
 	stream int
 	labels string
 }
 
-// Prometheus has the rules of several installations by the chart, which write the same series. Whichever came last, those of replicas
-// have the values of an exporter that is alone, and those of partitions with replicas the sum of two.
-func TestInstallationsBelowOnePrometheus(t *testing.T) {
+// One Prometheus loads the rules of several Helm releases, which all write the same series.
+// Whichever rule is evaluated last, replicas must be counted once and partitions must be added up.
+func TestRulesOfSeveralReleasesAgree(t *testing.T) {
 	var files []string
 	for _, values := range []string{"replicas: 2", "replicas: 1", "partitions: 2", "persistence: {enabled: false}"} {
 		rule := ofKind(t, manifests(t, render(t, "{prometheusRule: {enabled: true}, "+values+"}")), "PrometheusRule")
@@ -38,7 +38,7 @@ func TestInstallationsBelowOnePrometheus(t *testing.T) {
 		require.NoError(t, err)
 		files = append(files, string(text))
 	}
-	recorded(t, files, []target{
+	checkRecordedSeries(t, files, []target{
 		{0, "job=one pod=one-0"}, {1, "job=another pod=another-0"},
 		{0, "job=production pod=production-0"}, {0, "job=production pod=production-1"},
 		{0, "job=partitions pod=a-0 partition=0"}, {1, "job=partitions pod=a-1 partition=1"},
@@ -48,11 +48,11 @@ func TestInstallationsBelowOnePrometheus(t *testing.T) {
 		if len(jobs["one"]) != len(jobs["production"]) {
 			return "replicas lack series, or have more"
 		}
-		return cmp.Or(differ(jobs, "production", "one"), differ(jobs, "partitions", "one", "another"), differ(jobs, "services", "one", "another"))
+		return cmp.Or(compareJobs(jobs, "production", "one"), compareJobs(jobs, "partitions", "one", "another"), compareJobs(jobs, "services", "one", "another"))
 	})
 }
 
-// Who loads the files without the chart has the sum of exporters that differ in their address alone.
+// With the plain rule files, exporters that differ only in their address must be added up.
 func TestStreamsOfOneJobAddUp(t *testing.T) {
 	paths, err := filepath.Glob(filepath.Join(deploy, "prometheus/rules/*.yml"))
 	require.NoError(t, err)
@@ -60,12 +60,14 @@ func TestStreamsOfOneJobAddUp(t *testing.T) {
 	for _, path := range paths {
 		files = append(files, read(t, path))
 	}
-	recorded(t, files, []target{{0, "job=one pod=a"}, {1, "job=another pod=a"}, {0, "job=both pod=a"}, {1, "job=both pod=b"}},
-		func(jobs map[string]map[string]float64) string { return differ(jobs, "both", "one", "another") })
+	checkRecordedSeries(t, files, []target{{0, "job=one pod=a"}, {1, "job=another pod=a"}, {0, "job=both pod=a"}, {1, "job=both pod=b"}},
+		func(jobs map[string]map[string]float64) string { return compareJobs(jobs, "both", "one", "another") })
 }
 
-// differ names a series in which a job has not what others counted together: all of one, and the numbers of things of several.
-func differ(jobs map[string]map[string]float64, job string, others ...string) string {
+// compareJobs describes the first series in which job differs from the sum of the other jobs, or
+// returns "". If there are several other jobs, it compares only increases, because ratios cannot be
+// added.
+func compareJobs(jobs map[string]map[string]float64, job string, others ...string) string {
 	compared := 0
 	for key, have := range jobs[job] {
 		if len(others) > 1 && !strings.Contains(key, ":increase") {
@@ -75,7 +77,7 @@ func differ(jobs map[string]map[string]float64, job string, others ...string) st
 		for _, other := range others {
 			want += jobs[other][key]
 		}
-		if math.Abs(have-want) > 1e-6+0.01*math.Abs(want) { // a second more or less in a window
+		if math.Abs(have-want) > 1e-6+0.01*math.Abs(want) { // windows may differ by a second
 			return fmt.Sprintf("%s has %v, and not %v: %s", job, have, want, key)
 		}
 		compared++
@@ -86,10 +88,13 @@ func differ(jobs map[string]map[string]float64, job string, others ...string) st
 	return ""
 }
 
-// recorded has Prometheus evaluate rules over the last two hours of some exporters, until nothing is wrong with what the series of each
-// job were at each of some seconds, by second, name and labels. That may take some rounds: where several files write one series within a
-// second, Prometheus drops what comes late.
-func recorded(t *testing.T, files []string, targets []target, wrong func(jobs map[string]map[string]float64) string) {
+// checkRecordedSeries backfills two hours of data for the targets and lets Prometheus evaluate the
+// rule files. It then waits until check returns "". check receives the recorded values of each job
+// over ten seconds, keyed by second, name and labels.
+//
+// Several attempts may be needed, because Prometheus drops the later sample if two files write the
+// same series within a second.
+func checkRecordedSeries(t *testing.T, files []string, targets []target, check func(jobs map[string]map[string]float64) string) {
 	t.Helper()
 	program := proctest.Tool(t, "PROMETHEUS")
 	dir, now := t.TempDir(), time.Now()
@@ -143,7 +148,7 @@ func recorded(t *testing.T, files []string, targets []target, wrong func(jobs ma
 		}
 		require.NoError(t, json.Unmarshal([]byte(body), &answer))
 		jobs := map[string]map[string]float64{}
-		whole := 0 // series that were there all the time
+		whole := 0 // series that have a value at every step
 		for _, r := range answer.Data.Result {
 			job := r.Metric["job"]
 			delete(r.Metric, "job")
@@ -160,7 +165,7 @@ func recorded(t *testing.T, files []string, targets []target, wrong func(jobs ma
 			}
 		}
 		if whole > 100 && whole == len(answer.Data.Result) {
-			said = wrong(jobs)
+			said = check(jobs)
 		}
 		return said == ""
 	}, func() string { return said + "\n" + p.String() })

@@ -40,7 +40,7 @@ func manifests(t *testing.T, text string) (all []manifest) {
 	}
 }
 
-// at goes down by keys; nil when there is nothing.
+// at returns the value at a path of keys, or nil if there is none.
 func at(v any, path ...string) any {
 	for _, key := range path {
 		m, ok := v.(manifest)
@@ -63,8 +63,9 @@ func ofKind(t *testing.T, all []manifest, kind string) manifest {
 	return nil
 }
 
-// kustomized returns what a folder has, in the versions that it names.
-func kustomized(t *testing.T, folder string) (all []manifest) {
+// kustomized returns the objects of a kustomization with its image tags and labels applied. It does
+// not need the kustomize program.
+func kustomized(t *testing.T, dir string) (all []manifest) {
 	t.Helper()
 	var k struct {
 		Resources []string
@@ -74,9 +75,9 @@ func kustomized(t *testing.T, folder string) (all []manifest) {
 		}
 		Labels []struct{ Pairs manifest }
 	}
-	decode(t, filepath.Join(deploy, folder, "kustomization.yaml"), &k)
+	decode(t, filepath.Join(deploy, dir, "kustomization.yaml"), &k)
 	for _, file := range k.Resources {
-		text := read(t, filepath.Join(deploy, folder, file))
+		text := read(t, filepath.Join(deploy, dir, file))
 		for _, i := range k.Images {
 			text = strings.ReplaceAll(text, "image: "+i.Name+"\n", "image: "+i.Name+":"+i.NewTag+"\n")
 		}
@@ -122,9 +123,9 @@ func arguments(t *testing.T, c manifest) (args []string) {
 	return args
 }
 
-// The chart holds the generated files with replicas merged, and the dashboards without their white space. Without that merging, they
-// are those for everybody else.
-func TestHelmFiles(t *testing.T) {
+// The chart's dashboards and rules must equal the generated files, except that they merge replicas
+// and the dashboards are minified.
+func TestChartFilesMatchGeneratedFiles(t *testing.T) {
 	template := read(t, chart+"/templates/dashboards.yaml")
 	merged := regexp.MustCompile(regexp.MustCompile("regexReplaceAll `(.*?)`").FindStringSubmatch(template)[1])
 	space, merges := regexp.MustCompile(`\\n|\s`), 0
@@ -148,7 +149,7 @@ func TestHelmFiles(t *testing.T) {
 	assert.True(t, string(merging["kubernetes/prometheusrule.yaml"]) == read(t, chart+"/files/prometheusrule-replicas.yaml"), "run make generate")
 }
 
-// helm is the command that renders the chart, or a chart that depends on it, with values.
+// helm returns a command that renders a chart with the given values.
 func helm(t *testing.T, chart, values string) *exec.Cmd {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "values.yaml")
@@ -157,7 +158,8 @@ func helm(t *testing.T, chart, values string) *exec.Cmd {
 	return exec.CommandContext(t.Context(), proctest.Tool(t, "HELM"), "template", "release", chart, "--kube-version=1.37.0", "--namespace=bots", valuesFlag)
 }
 
-// render returns the objects of the chart, which have the form that Kubernetes and the operators demand.
+// render renders the chart. If Helm is available, it also lints the chart and validates the objects
+// against their schemas.
 func render(t *testing.T, values string) string {
 	t.Helper()
 	text, err := rendered(t, values)
@@ -179,9 +181,10 @@ func conform(t *testing.T, text string) {
 	succeeds(t, ".", proctest.Tool(t, "KUBECONFORM"), "-strict", "-schema-location="+schemas+"/{{.ResourceKind}}{{.KindSuffix}}.json", file)
 }
 
-// What the chart makes by default is what the manifests of kustomize say. All that differs is here: flags that the chart gives their
-// defaults, the limit of memory in bytes, more settings of monitors, and what tells releases apart.
-func TestChartLikeManifests(t *testing.T) {
+// The chart's default objects must match the kustomize manifests, except for the differences listed
+// here: explicit default flags, the memory limit in bytes, additional monitor settings, and the
+// labels that identify a Helm release.
+func TestChartDefaultsMatchManifests(t *testing.T) {
 	const pod = ".spec.template.spec.containers"
 	differ := map[bool]string{
 		false: `- StatefulSet` + pod + `[bot-exporter].args: --nats.url=$(BOT_EXPORTER_NATS_URL)
@@ -225,7 +228,7 @@ func TestChartLikeManifests(t *testing.T) {
 	}
 }
 
-func TestKustomize(t *testing.T) {
+func TestKustomizationsAreValid(t *testing.T) {
 	kustomize := proctest.Tool(t, "KUSTOMIZE")
 	for _, dir := range []string{"kubernetes/base", "kubernetes", "kubernetes/receiver"} {
 		conform(t, succeeds(t, ".", kustomize, filepath.Join(deploy, dir)))
@@ -233,8 +236,9 @@ func TestKustomize(t *testing.T) {
 	conform(t, read(t, deploy+"/kubernetes/report.yaml"))
 }
 
-// The overlay in the README of the manifests, with the patches after it, does what it says.
-func TestKustomizeOverlay(t *testing.T) {
+// The example overlay in the manifests' README, together with its patches, must have the documented
+// effect.
+func TestDocumentedKustomizeOverlayWorks(t *testing.T) {
 	blocks := regexp.MustCompile("(?s)```yaml\n(.*?)```").FindAllStringSubmatch(read(t, filepath.Join(deploy, "kubernetes/README.md")), -1)
 	require.Len(t, blocks, 2)
 	text := blocks[0][1] + blocks[1][1]

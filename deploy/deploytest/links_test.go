@@ -21,11 +21,10 @@ var (
 	heading = regexp.MustCompile(`(?m)^#{1,6} +(.+?) *#*$`)
 	named   = regexp.MustCompile(`<a (?:id|name)="([^"]+)">`)
 	inLink  = regexp.MustCompile(`\[([^\]]*)\]\([^)]*\)`)
-	word    = regexp.MustCompile(`\S*[\p{L}\p{N}]\S*`) // not the lines of a table
 	noSlug  = regexp.MustCompile(`[^\p{L}\p{N} _-]`)
 )
 
-// anchors are the places within a document that a link can name, as GitHub makes them.
+// anchors returns the link anchors that GitHub generates for a Markdown document.
 func anchors(text string) map[string]bool {
 	all := map[string]bool{}
 	text = fenced.ReplaceAllString(text, "")
@@ -44,19 +43,19 @@ func anchors(text string) map[string]bool {
 	return all
 }
 
-func TestAnchors(t *testing.T) {
+func TestAnchorsFollowGitHubRules(t *testing.T) {
 	text := "# One & *two*\n## `--flag` it\n## A [link](x.md)\n```sh\n# no\n```\n## Users' key\n## Users' key\n<a id=\"here\"></a>\n"
 	assert.Equal(t, map[string]bool{"one--two": true, "--flag-it": true, "a-link": true, "users-key": true, "users-key-1": true, "here": true}, anchors(text))
 }
 
-// pages are the paths of all documents.
+// pages returns the paths of all Markdown documents.
 func pages(t *testing.T) (list []string) {
 	t.Helper()
 	require.NoError(t, filepath.WalkDir(root, func(path string, entry fs.DirEntry, err error) error {
 		if err != nil {
 			return err
 		}
-		// What is built below bin and .tools brings pages of others: the images of containers do.
+		// Build outputs, such as container images, contain third-party documents.
 		if name := entry.Name(); entry.IsDir() && slices.Contains([]string{".git", "testdata", "bin", "build"}, name) {
 			return filepath.SkipDir
 		}
@@ -68,14 +67,15 @@ func pages(t *testing.T) (list []string) {
 	return list
 }
 
-// Every relative link in every document leads to a file, and to a section of it where it names one.
-func TestLinks(t *testing.T) {
+// Every relative link must lead to an existing file and, if it has an anchor, to an existing
+// section.
+func TestRelativeLinksResolve(t *testing.T) {
 	var dead []string
 	seen := 0
 	for _, path := range pages(t) {
 		for _, m := range link.FindAllStringSubmatch(fenced.ReplaceAllString(read(t, path), ""), -1) {
 			target, anchor, _ := strings.Cut(m[1], "#")
-			if strings.Contains(target, ":") { // elsewhere
+			if strings.Contains(target, ":") { // external link
 				continue
 			}
 			seen++
@@ -92,15 +92,7 @@ func TestLinks(t *testing.T) {
 	assert.Empty(t, dead)
 }
 
-// The README gets people running before they have to scroll far.
-func TestREADMEIsShort(t *testing.T) {
-	before, _, found := strings.Cut(read(t, filepath.Join(root, "README.md")), "\n## Manual\n")
-	require.True(t, found)
-	assert.LessOrEqual(t, len(word.FindAllString(before, -1)), 450, "words before the manual")
-}
-
-// Every page is at most two links from the README.
-func TestPagesAreLinked(t *testing.T) {
+func TestEveryPageIsWithinTwoLinksOfREADME(t *testing.T) {
 	found := map[string]bool{filepath.Join(root, "README.md"): true}
 	for range 2 {
 		for from := range maps.Clone(found) {

@@ -18,12 +18,12 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// machine is a bare Debian in a container that systemd has booted, with a network of its own and nothing on it.
+// machine is a minimal Debian system that systemd-nspawn boots in an isolated network.
 type machine struct {
 	*proctest.Process
 	t    *testing.T
 	root string
-	init string // its process, as numbered here
+	init string // host PID of the machine's init process
 }
 
 func newMachine(t *testing.T) *machine {
@@ -34,16 +34,16 @@ func newMachine(t *testing.T) *machine {
 	}
 	m := &machine{t: t, root: t.TempDir()}
 	succeeds(t, ".", "tar", "--extract", "--file="+debian, "--directory="+m.root)
-	m.write("etc/hosts", "127.0.0.1 localhost\n") // which the installer of Debian writes
+	m.write("etc/hosts", "127.0.0.1 localhost\n") // normally written by the Debian installer
 	return m
 }
 
-// boot boots it. What it does not stop by itself, the end of the test does.
+// boot starts the machine and stops it when the test ends.
 func (m *machine) boot() {
 	m.t.Helper()
 	name := fmt.Sprintf("deploytest-%d-%d", os.Getpid(), containers.Add(1))
 	args := []string{"systemd-nspawn", "--directory=" + m.root, "--private-network", "--register=no", "--console=pipe", "--machine=" + name}
-	if _, err := os.Stat("/run/systemd/system"); err != nil { // no systemd here that gives each a unit, and with it a control group
+	if _, err := os.Stat("/run/systemd/system"); err != nil { // without systemd on the host, the test must create the cgroup
 		args = append([]string{"sh", "-c", ownGroup, name}, append(args, "--keep-unit")...)
 		m.t.Cleanup(func() {
 			_ = exec.Command("sh", "-c", "find /sys/fs/cgroup/"+name+" /sys/fs/cgroup/*/"+name+" -depth -type d -exec rmdir {} +").Run()
@@ -52,7 +52,7 @@ func (m *machine) boot() {
 	m.Process = proctest.Start(m.t, exec.Command(args[0], append(args[1:], "--boot")...))
 	running := m.Process
 	m.t.Cleanup(func() {
-		if running.Running() { // killed, it would leave the container running
+		if running.Running() { // SIGKILL would leave the container running
 			if m.t.Failed() {
 				m.t.Log(m.log())
 			}
@@ -65,18 +65,19 @@ func (m *machine) boot() {
 		if m.init = strings.TrimSpace(string(children)); m.init == "" {
 			return false
 		}
-		out, _ := m.command("systemctl", "is-system-running").Output() // it fails until then
+		out, _ := m.command("systemctl", "is-system-running").Output() // fails while the machine is booting
 		return string(out) == "running\n"
 	})
 }
 
-// ownGroup runs a program in a new control group, in which another machine's systemd does not take it for its own.
+// ownGroup is a script that runs a program in a new cgroup, so that the systemd of another machine
+// does not claim it.
 const ownGroup = `for at in /sys/fs/cgroup /sys/fs/cgroup/systemd /sys/fs/cgroup/unified; do
 	if [ -e $at/cgroup.procs ]; then mkdir $at/$0 && echo $$ > $at/$0/cgroup.procs; fi
 done
 exec "$@"`
 
-// reboot does so in an orderly way.
+// reboot shuts the machine down cleanly and boots it again.
 func (m *machine) reboot() {
 	m.t.Helper()
 	require.Equal(m.t, 0, m.End(syscall.SIGTERM))
@@ -94,7 +95,8 @@ func (m *machine) run(args ...string) string {
 	return proctest.Run(m.t, m.command(args...))
 }
 
-// paste runs commands as a terminal gets them: a program that reads its input takes the next lines away.
+// paste feeds commands to a shell's standard input, as a terminal does. A program that reads
+// standard input consumes the following lines.
 func (m *machine) paste(commands string) string {
 	m.t.Helper()
 	cmd := m.command("bash", "-e")
@@ -109,11 +111,11 @@ func (m *machine) write(path, text string) {
 	require.NoError(m.t, os.WriteFile(path, []byte(text), 0o755))
 }
 
-// inside runs a function in the network of the container.
-func (m *machine) inside(do func() error) error {
+// inNetwork runs a function in the machine's network namespace.
+func (m *machine) inNetwork(do func() error) error {
 	done := make(chan error)
 	go func() {
-		runtime.LockOSThread() // for good: the thread, which is in that network from now on, ends with this function
+		runtime.LockOSThread() // never unlocked, so the thread exits with this goroutine instead of being reused
 		fd, err := unix.Open("/proc/"+m.init+"/ns/net", unix.O_RDONLY|unix.O_CLOEXEC, 0)
 		if err == nil {
 			err = unix.Setns(fd, unix.CLONE_NEWNET)
@@ -127,40 +129,40 @@ func (m *machine) inside(do func() error) error {
 	return <-done
 }
 
-// listen takes connections to a port of its loopback address.
+// listen listens on an address in the machine's network.
 func (m *machine) listen(address string) net.Listener {
 	m.t.Helper()
 	var listener net.Listener
-	require.NoError(m.t, m.inside(func() (err error) { listener, err = net.Listen("tcp", address); return err }))
+	require.NoError(m.t, m.inNetwork(func() (err error) { listener, err = net.Listen("tcp", address); return err }))
 	m.t.Cleanup(func() { _ = listener.Close() })
 	return listener
 }
 
-// shows returns a property of the exporter's unit.
-func (m *machine) shows(property string) string {
+// unitProperty returns a property of the exporter's systemd unit.
+func (m *machine) unitProperty(property string) string {
 	m.t.Helper()
 	return strings.TrimSpace(m.run("systemctl", "show", "--value", "--property="+property, "bot-exporter"))
 }
 
-// log returns what the exporter and systemd say about the unit.
+// log returns the journal of the exporter's unit.
 func (m *machine) log() string {
 	out, err := m.command("journalctl", "--output=cat", "--unit=bot-exporter").CombinedOutput()
 	return fmt.Sprintf("%s%v", out, err)
 }
 
-// restartsAfter sends a signal to the exporter and waits until another process is ready.
+// restartsAfter sends a signal to the exporter and waits until systemd has started a new process.
 func (m *machine) restartsAfter(signal syscall.Signal) {
 	m.t.Helper()
-	pid := m.shows("MainPID")
+	pid := m.unitProperty("MainPID")
 	m.run("systemctl", "kill", "--kill-whom=main", fmt.Sprintf("--signal=%d", signal), "bot-exporter")
 	m.Until("the exporter is ready again", func() bool {
-		now := m.shows("MainPID")
-		return now != "0" && now != pid && m.shows("ActiveState") == "active"
+		now := m.unitProperty("MainPID")
+		return now != "0" && now != pid && m.unitProperty("ActiveState") == "active"
 	})
 }
 
-// counts checks how many messages of users the exporter shows.
-func (m *machine) counts(want int) {
+// checkUserMessages checks the number of user messages that the exporter reports.
+func (m *machine) checkUserMessages(want int) {
 	m.t.Helper()
 	line := fmt.Sprintf(`bot_messages_total{bot="shop",channel="web",sender="user"} %d`+"\n", want)
 	page := ""

@@ -23,11 +23,11 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// inbox is a server of mail and web hooks.
+// inbox is an SMTP server and a webhook server that records what it receives.
 type inbox struct {
 	mail net.Listener
 	web  *httptest.Server
-	got  chan [2]string // where, and what
+	got  chan [2]string // integration name and message
 }
 
 func newInbox(t *testing.T) *inbox {
@@ -39,8 +39,8 @@ func newInbox(t *testing.T) *inbox {
 		if json.Indent(&text, body, "", "  ") != nil {
 			w.WriteHeader(http.StatusBadRequest)
 		}
-		fmt.Fprint(w, "ok") // as Slack answers
-		in.got <- [2]string{strings.Trim(r.URL.Path, "/"), plain.Replace(text.String())}
+		fmt.Fprint(w, "ok") // Slack's response
+		in.got <- [2]string{strings.Trim(r.URL.Path, "/"), unescapeHTML.Replace(text.String())}
 	}))
 	t.Cleanup(in.web.Close)
 	var err error
@@ -53,17 +53,17 @@ func newInbox(t *testing.T) *inbox {
 			if err != nil {
 				return
 			}
-			go in.takes(conn)
+			go in.serveSMTP(conn)
 		}
 	}()
 	return in
 }
 
-// plain undoes what JSON of Go writes for HTML.
-var plain = strings.NewReplacer(`\u0026`, "&", `\u003c`, "<", `\u003e`, ">")
+// unescapeHTML reverts the HTML escaping that encoding/json applies.
+var unescapeHTML = strings.NewReplacer(`\u0026`, "&", `\u003c`, "<", `\u003e`, ">")
 
-// takes speaks as much SMTP as it takes to get a mail.
-func (in *inbox) takes(conn net.Conn) {
+// serveSMTP implements the minimum of SMTP that is needed to receive a message.
+func (in *inbox) serveSMTP(conn net.Conn) {
 	defer conn.Close()
 	c := textproto.NewConn(conn)
 	_ = c.PrintfLine("220 here")
@@ -88,9 +88,10 @@ func (in *inbox) takes(conn net.Conn) {
 	}
 }
 
-// The examples in the shipped file work when the # before them goes. Each message begins with the summary, has one for each channel, says what is
-// known of the cause, has the colour of the severity where it has one, and leads to the runbook and the board.
-func TestMessagesOfAlerts(t *testing.T) {
+// The commented examples in alertmanager.yml must work when they are uncommented. Each notification
+// must start with the summary, list every channel, include the description, indicate the severity,
+// and link to the runbook and the dashboard.
+func TestExampleNotificationsAreComplete(t *testing.T) {
 	alertmanager, dir, in := proctest.Tool(t, "ALERTMANAGER"), t.TempDir(), newInbox(t)
 	config := regexp.MustCompile(`(?m)^    # ([^T])`).ReplaceAllString(read(t, filepath.Join(deploy, "alertmanager/alertmanager.yml")), "    $1")
 	for _, name := range []string{"slack", "teams", "pagerduty"} {
@@ -119,10 +120,10 @@ func TestMessagesOfAlerts(t *testing.T) {
 	headline := map[string]string{
 		"mail": "Subject: %s", "slack": `"title": "%s"`, "teams": ` %s"`, "pagerduty": `"summary": "%s`,
 	}
-	colours := map[string]map[bool]string{ // of critical ones, and of others
+	colours := map[string]map[bool]string{ // indexed by whether the alert is critical
 		"slack": {true: `"color": "danger"`, false: `"color": "warning"`}, "teams": {true: `"text": "🔴 `, false: `"text": "🟡 `}, "pagerduty": {true: `"severity": "critical"`},
 	}
-	for range 7 { // two alerts in chats and mail, and the critical one at the pager
+	for range 7 { // two alerts each for Slack, Teams and email, and the critical alert for PagerDuty
 		var got [2]string
 		select {
 		case got = <-in.got:
@@ -135,7 +136,9 @@ func TestMessagesOfAlerts(t *testing.T) {
 		if strings.Contains(text, "BotChatsAbandoned") {
 			name, channels = "BotChatsAbandoned", []string{"web"}
 		}
-		require.False(t, where == "pagerduty" && name != "BotSilent", "a warning wakes nobody")
+		if where == "pagerduty" {
+			require.Equal(t, "BotSilent", name, "only critical alerts may page")
+		}
 		require.Contains(t, text, fmt.Sprintf(headline[where], name+": shop on "+channels[0]+" has trouble."))
 		for _, channel := range channels {
 			require.Contains(t, text, name+": shop on "+channel+" has trouble.")

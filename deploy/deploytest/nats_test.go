@@ -25,7 +25,8 @@ import (
 
 const password = "for-tests-only-5d0f1c"
 
-// natsConfig copies deploy/nats to a folder of the test with its certificates, and reads one of the configurations.
+// natsConfig copies deploy/nats to a temporary directory, creates its certificates, and parses the
+// named configuration.
 func natsConfig(t *testing.T, name string) (opts *server.Options, certs string) {
 	t.Helper()
 	dir := t.TempDir()
@@ -47,7 +48,7 @@ func natsConfig(t *testing.T, name string) (opts *server.Options, certs string) 
 	return opts, certs
 }
 
-func TestNATSConfigurations(t *testing.T) {
+func TestNATSConfigurationsAreDurableAndSecure(t *testing.T) {
 	for _, name := range []string{"server.conf", "mtls.conf", "cluster.conf"} {
 		t.Run(name, func(t *testing.T) {
 			opts, _ := natsConfig(t, name)
@@ -70,16 +71,16 @@ func TestNATSConfigurations(t *testing.T) {
 	}
 }
 
-// The mapping for partitions is the one that the program prints.
-func TestNATSPartitions(t *testing.T) {
+// The subject mapping in partitions.conf must equal the output of the partitions command.
+func TestPartitionMappingMatchesCommand(t *testing.T) {
 	assert.Contains(t, read(t, filepath.Join(deploy, "nats/partitions.conf")),
 		succeeds(t, ".", proctest.Program(t), "partitions", "--count=4", "--show=server"))
 	opts, _ := natsConfig(t, "partitions.conf")
 	assert.True(t, opts.SyncAlways)
 }
 
-// The exporter's user may do exactly what the program says that it needs.
-func TestNATSPermissions(t *testing.T) {
+// The exporter's NATS user must have exactly the permissions that the code requires.
+func TestExporterHasMinimalNATSPermissions(t *testing.T) {
 	for _, name := range []string{"mtls.conf", "cluster.conf"} {
 		opts, _ := natsConfig(t, name)
 		users := map[string]*server.Permissions{}
@@ -105,8 +106,9 @@ func TestNATSPermissions(t *testing.T) {
 	}
 }
 
-// forChats returns the subjects that users.conf lists for receivers that count chats from traces.
-func forChats(t *testing.T) (subjects []string) {
+// chatPermissions returns the subjects that users.conf lists for receivers that count chats from
+// traces.
+func chatPermissions(t *testing.T) (subjects []string) {
 	t.Helper()
 	for _, m := range regexp.MustCompile(`(?m)^ +# "(\S+)"`).FindAllStringSubmatch(read(t, filepath.Join(deploy, "nats/users.conf")), -1) {
 		if strings.Contains(strings.ToLower(m[1]), "events_spans") {
@@ -116,14 +118,16 @@ func forChats(t *testing.T) (subjects []string) {
 	return subjects
 }
 
-// What a receiver needs for chats from traces is what reads their stream, creates it, and publishes there.
+// To count chats from traces, a receiver must be allowed to create, read and publish to the span
+// stream.
 func TestNATSPermissionsForChats(t *testing.T) {
 	reads, _ := jetstream.Permissions(jetstream.API{}, "BOT_EVENTS_SPANS", "")
-	assert.ElementsMatch(t, append(reads, "bot.events_spans.>", "$JS.API.STREAM.CREATE.BOT_EVENTS_SPANS"), forChats(t))
+	assert.ElementsMatch(t, append(reads, "bot.events_spans.>", "$JS.API.STREAM.CREATE.BOT_EVENTS_SPANS"), chatPermissions(t))
 }
 
-// stream.json is what --nats.create-stream makes, and nothing in it needs advice where it has three replicas.
-func TestNATSStream(t *testing.T) {
+// stream.json must match the stream that --nats.create-stream creates. With three replicas, it must
+// cause no warnings.
+func TestShippedStreamMatchesCreatedStream(t *testing.T) {
 	var shipped natsjs.StreamConfig
 	require.NoError(t, json.Unmarshal([]byte(read(t, filepath.Join(deploy, "nats/stream.json"))), &shipped))
 	broker, err := embedded.Start(t.Context(), embedded.Config{Address: "127.0.0.1:0", StoreDir: t.TempDir(), NoSync: true})

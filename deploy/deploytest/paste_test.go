@@ -16,22 +16,24 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// aloneEnv makes the test binary a shell that has the loopback addresses to itself.
-const aloneEnv = "DEPLOYTEST_ALONE"
+// isolatedShellEnv makes the test binary act as a shell in its own network namespace.
+const isolatedShellEnv = "DEPLOYTEST_ALONE"
 
 func TestMain(m *testing.M) {
-	if os.Getenv(aloneEnv) != "" {
-		panic(alone())
+	if os.Getenv(isolatedShellEnv) != "" {
+		panic(execIsolatedShell())
 	}
 	os.Exit(proctest.Main(m))
 }
 
-// alone switches on the loopback device of a new network, and becomes a shell that reads its commands from standard input, as
-// a terminal does with what is pasted: a program that reads on takes the next lines away.
-func alone() error {
+// execIsolatedShell brings up the loopback interface of the new network namespace and executes
+// bash. The shell reads its commands from standard input, as with pasted text, so a program that
+// reads standard input consumes the following lines.
+func execIsolatedShell() error {
 	socket, err := unix.Socket(unix.AF_INET, unix.SOCK_DGRAM, 0)
 	if err != nil {
 		return err
@@ -51,20 +53,20 @@ func alone() error {
 	return syscall.Exec(shell, []string{"bash"}, os.Environ())
 }
 
-// pasted runs a block of a page in one go, in an empty folder of a machine that has the programs on its PATH and nothing else
-// running, and returns what it printed. What it leaves in the background ends with it.
+// pasted runs a shell block in an empty directory and in new network and PID namespaces, and
+// returns its output. Background processes end with the shell.
 func pasted(t *testing.T, block string, env ...string) string {
 	t.Helper()
 	self, err := filepath.Abs(os.Args[0])
 	require.NoError(t, err)
-	cmd := proctest.Self(aloneEnv + "=1")
+	cmd := proctest.Self(isolatedShellEnv + "=1")
 	cmd.Path, cmd.Dir, cmd.Stdin = self, t.TempDir(), strings.NewReader(block)
 	cmd.Env = append(append(cmd.Env, "HOME="+t.TempDir()), env...)
 	cmd.SysProcAttr = &syscall.SysProcAttr{
 		Cloneflags:  syscall.CLONE_NEWUSER | syscall.CLONE_NEWNET | syscall.CLONE_NEWPID,
 		UidMappings: []syscall.SysProcIDMap{{HostID: os.Getuid(), Size: 1}}, GidMappings: []syscall.SysProcIDMap{{HostID: os.Getgid(), Size: 1}},
 	}
-	stuck := time.AfterFunc(5*proctest.Patience, func() { _ = cmd.Process.Kill() }) // by a server without its &
+	stuck := time.AfterFunc(5*proctest.Patience, func() { _ = cmd.Process.Kill() }) // in case a block starts a server without "&"
 	defer stuck.Stop()
 	out, err := cmd.CombinedOutput()
 	if errors.Is(err, syscall.EPERM) {
@@ -74,13 +76,13 @@ func pasted(t *testing.T, block string, env ...string) string {
 	return string(out)
 }
 
-// installed puts the program on the PATH.
-func installed(t *testing.T) string {
+// pathWithProgram returns a PATH variable that includes the directory of bot-exporter.
+func pathWithProgram(t *testing.T) string {
 	t.Helper()
 	return fmt.Sprintf("PATH=%s:%s", filepath.Dir(proctest.Program(t)), os.Getenv("PATH"))
 }
 
-// shellBlocks are what a page tells people to run.
+// shellBlocks returns the sh code blocks of a document.
 func shellBlocks(t *testing.T, page string) []string {
 	t.Helper()
 	return blocksIn(read(t, filepath.Join(root, page)))
@@ -93,9 +95,10 @@ func blocksIn(text string) (blocks []string) {
 	return blocks
 }
 
-// The README's commands build the program out of a clone and show the demo. Those after it start the exporter, send an event
-// and show its number, as often as anybody likes.
-func TestStartAsPasted(t *testing.T) {
+// The README's first block must build the program from a clone and run the demo. The second block
+// must reliably start the exporter, send an event and show its count.
+func TestREADMEWorksAsPasted(t *testing.T) {
+	testutil.Slow(t)
 	blocks := shellBlocks(t, "README.md")
 	require.Len(t, blocks, 2)
 	here, err := filepath.Abs(root)
@@ -113,23 +116,25 @@ func TestStartAsPasted(t *testing.T) {
 		times = 3
 	}
 	for range times {
-		require.Contains(t, pasted(t, blocks[1], installed(t)), "\nbot_messages_total{bot=\"shop\",channel=\"web\",sender=\"user\"} 1\n")
+		require.Contains(t, pasted(t, blocks[1], pathWithProgram(t)), "\nbot_messages_total{bot=\"shop\",channel=\"web\",sender=\"user\"} 1\n")
 	}
 }
 
-// elsewhere are the commands that need what a test has not, and why. Nothing comes of them here; the rest of a block runs.
-var elsewhere = map[string]string{
+// stubbedCommands lists the commands that cannot run in this test, and what they would need. They
+// are replaced with no-ops.
+var stubbedCommands = map[string]string{
 	"docker":     "images of others; make check-containers runs the project's own, and compose.yaml",
 	"gcloud":     "Google's cloud",
 	"go":         "a clone; TestContainerReplica has one",
-	"helm":       "a cluster; TestChart renders it",
-	"journalctl": "systemd; TestOneMachine boots it",
-	"kubectl":    "a cluster; TestKustomize checks them",
+	"helm":       "a cluster; the chart tests render it",
+	"journalctl": "systemd; TestOneMachineGuideWorksAsPasted boots it",
+	"kubectl":    "a cluster; TestKustomizationsAreValid checks the manifests",
 	"nsc":        "a tool of NATS that is not built here",
 }
 
-// before has what the reader of a page has done by the time of the block in which this stands.
-var before = map[string]string{
+// prerequisites maps a fragment of a shell block to the commands that the reader is assumed to have
+// run before that block.
+var prerequisites = map[string]string{
 	"--explain events.ndjson": "bot-exporter simulate --events=500 --output=- > events.ndjson; traffic 9 --chats-per-hour=12 --events=1000",
 	"check traces":            `printf '\x0a\x2b\x12\x29\x12\x27\x0a\x10ttttttttttttttt\x01\x12\x08ssssssss\x2a\x09\x01saved it' | curl -s --retry 9 --retry-connrefused http://127.0.0.1:4319/v1/traces --data-binary @-`,
 	"backfill --only-missing --nats": `mkdir prometheus
@@ -153,9 +158,10 @@ var before = map[string]string{
 	"check-config --config.file=FILE":      "bot-exporter check-config > FILE",
 }
 
-// The blocks of all other pages run as pasted, one page after another on one machine. Capitals and hosts stand for those of the
-// reader, and absolute paths are below the folder of the test.
-func TestPagesAsPasted(t *testing.T) {
+// The shell blocks of all other documents must run as pasted, one document after another in one
+// shell. Placeholders and host names are substituted, and absolute paths are made relative to the
+// test's directory.
+func TestDocsWorkAsPasted(t *testing.T) {
 	clone, err := filepath.Abs(root)
 	require.NoError(t, err)
 	path := filepath.Dir(proctest.Program(t))
@@ -170,7 +176,7 @@ traffic() { bot-exporter simulate --start=$(date -ud "$1 hours ago" +%FT%TZ) --s
 prometheus() { command prometheus --config.file=prometheus.yml --storage.tsdb.path=prometheus --web.listen-address=127.0.0.1:9090 2> prometheus.log & }
 bot-exporter --nats.embedded --receive & ready
 `)
-	for command, why := range elsewhere {
+	for command, why := range stubbedCommands {
 		fmt.Fprintf(&script, "%s() { echo %[1]s \"$@\", left out: %[2]q; }\n", command, why)
 	}
 	emergencies := append(section(t, "operations.md", "Restore a stream"), section(t, "operations.md", "Messages with a time ahead")...)
@@ -180,19 +186,19 @@ bot-exporter --nats.embedded --receive & ready
 		name, err := filepath.Rel(root, page)
 		require.NoError(t, err)
 		if name == "README.md" || name == "deploy/one-machine.md" {
-			continue // have tests of their own
+			continue // these have their own tests
 		}
 		for _, block := range shellBlocks(t, name) {
 			require.NotRegexp(t, `(?m)(^|\s)#`, block, "%s: a comment is arguments to a zsh into which people paste", name)
 			if isAgent(block) || strings.Contains(block, "parcels.* [1-9]") || strings.Contains(block, "systemctl ") || slices.Contains(emergencies, block) {
-				continue // TestAgentsAsPasted, TestReplicas, TestRestoreStream and TestTimeAhead run them
+				continue // the tests of agents, replicas and recovery run these
 			}
-			for part, commands := range before {
+			for part, commands := range prerequisites {
 				if strings.Contains(block, part) {
 					fmt.Fprintln(&script, commands)
 				}
 			}
-			fmt.Fprintf(&script, "echo '== %s'\n%s", name, yours(block))
+			fmt.Fprintf(&script, "echo '== %s'\n%s", name, fillPlaceholders(block))
 		}
 	}
 	out := pasted(t, script.String(), "PATH="+path+":"+os.Getenv("PATH"))
@@ -201,8 +207,8 @@ bot-exporter --nats.embedded --receive & ready
 	require.NotRegexp(t, `HTTP/1\.1 [45]`, out)
 }
 
-// yours puts in what a page leaves to its reader.
-func yours(block string) string {
+// fillPlaceholders replaces the host names, paths and placeholders that readers fill in themselves.
+func fillPlaceholders(block string) string {
 	block = regexp.MustCompile(`//(?:[^ /]+@)?[A-Za-z.-]+:(\d)`).ReplaceAllString(block, "//127.0.0.1:$1")
 	block = regexp.MustCompile(`([ =])/(etc|prometheus|var)\b`).ReplaceAllString(block, "$1$2")
 	for name, is := range map[string]string{"BOT": "shop", "N": "4"} {

@@ -1,5 +1,9 @@
-// Package deploytest checks what is shipped below deploy against the program and the libraries that will read it: that
-// files parse, that what they refer to exists, and that they work where servers can be had without containers.
+// Package deploytest tests the files and documents under deploy against the program and against the
+// tools that load them. It checks that they parse, that everything they refer to exists, and that
+// their commands work when pasted.
+//
+// The tests named TestContainer* and TestCluster* run only under "make check-containers" and "make
+// check-kubernetes".
 package deploytest
 
 import (
@@ -19,9 +23,9 @@ const (
 	deploy = ".."
 )
 
-// usage is what the program says that it understands.
+// usage holds the flags and environment variables that the program's help lists.
 type usage struct {
-	flags map[string]map[string]bool // by command; "" for all of them together
+	flags map[string]map[string]bool // indexed by command; "" holds the flags of all commands
 	env   map[string]bool
 }
 
@@ -30,7 +34,8 @@ var (
 	flagName    = regexp.MustCompile(`--(\[no-\])?([a-z][a-z0-9.-]*)`)
 )
 
-// help reads --help-long: commands begin in the first column, their flags are indented.
+// help parses the output of --help-long, in which commands start in the first column and their
+// flags are indented.
 func help(t *testing.T) usage {
 	t.Helper()
 	out := succeeds(t, ".", proctest.Program(t), "--help-long")
@@ -49,7 +54,7 @@ func help(t *testing.T) usage {
 			}
 		}
 	}
-	add("serve", common) // the default command's are among the common ones
+	add("serve", common) // serve is the default command, so its flags are listed as global flags
 	command := ""
 	for _, line := range strings.Split(commands, "\n") {
 		if m := commandLine.FindStringSubmatch(line); m != nil && !strings.HasPrefix(line, " ") {
@@ -65,7 +70,7 @@ func help(t *testing.T) usage {
 	return u
 }
 
-// accepts checks the arguments of a container or unit: a command and its flags.
+// accepts checks that args consists of an existing command and flags of that command.
 func (u usage) accepts(t *testing.T, args []string) {
 	t.Helper()
 	require.NotEmpty(t, args)
@@ -79,7 +84,7 @@ func (u usage) accepts(t *testing.T, args []string) {
 	}
 }
 
-// succeeds runs a program and returns what it printed.
+// succeeds runs a program, requires that it succeeds, and returns its output.
 func succeeds(t *testing.T, dir, name string, args ...string) string {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), name, args...)

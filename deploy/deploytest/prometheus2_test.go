@@ -20,8 +20,8 @@ import (
 
 var interval = regexp.MustCompile(`(?m)interval: \w+$`)
 
-// A real Prometheus 2 runs the file that is shipped for it: it scrapes the exporter, and every rule works.
-func TestPrometheus2(t *testing.T) {
+// Prometheus 2 must scrape the exporter and evaluate every rule with the shipped prometheus-2x.yml.
+func TestPrometheus2EvaluatesAllRules(t *testing.T) {
 	prometheus := os.Getenv("PROMETHEUS_2")
 	if prometheus == "" {
 		t.Skip(`PROMETHEUS_2 is not set: make "$PWD/.tools/bin/prometheus-2" takes it from the package of Debian and Ubuntu, and make check sets it`)
@@ -32,10 +32,11 @@ func TestPrometheus2(t *testing.T) {
 
 	dir := t.TempDir()
 	put := func(name, text string) {
-		text = interval.ReplaceAllString(text, "interval: 1s") // the test would wait for minutes
+		text = interval.ReplaceAllString(text, "interval: 1s") // avoid waiting for minutes
 		require.NoError(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600))
 	}
-	// Targets have labels of their own, as clouds and clusters give them.
+	// Add target labels that collide with the exporter's, as cloud and cluster discovery often
+	// does.
 	put("prometheus.yml", strings.ReplaceAll(read(t, filepath.Join(deploy, "prometheus/prometheus-2x.yml")), `{targets: ["bot-exporter:9850"]}`,
 		fmt.Sprintf(`{targets: [%q], labels: {channel: stable, zone: eu-west-1a, version: "9", team: bots}}`, exporter.Address)))
 	require.NoError(t, os.Mkdir(filepath.Join(dir, "rules"), 0o700))

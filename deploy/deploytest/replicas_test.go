@@ -19,7 +19,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// section returns the shell blocks below a heading of a page, up to the next one.
+// section returns the shell blocks between a heading and the next heading of a document.
 func section(t *testing.T, page, title string) []string {
 	t.Helper()
 	_, text, found := strings.Cut(read(t, filepath.Join(deploy, page)), "# "+title+"\n")
@@ -30,8 +30,8 @@ func section(t *testing.T, page, title string) []string {
 	return blocks
 }
 
-// reaches gives a machine an address at which something of another one answers.
-func (m *machine) reaches(address string, other *machine, there string) {
+// forward forwards connections from an address on this machine to an address on another machine.
+func (m *machine) forward(address string, other *machine, there string) {
 	m.t.Helper()
 	listener := m.listen(address)
 	go func() {
@@ -43,7 +43,7 @@ func (m *machine) reaches(address string, other *machine, there string) {
 			go func() {
 				defer func() { _ = from.Close() }()
 				var to net.Conn
-				if err := other.inside(func() (err error) { to, err = net.Dial("tcp", there); return err }); err != nil {
+				if err := other.inNetwork(func() (err error) { to, err = net.Dial("tcp", there); return err }); err != nil {
 					return
 				}
 				defer func() { _ = to.Close() }()
@@ -54,10 +54,11 @@ func (m *machine) reaches(address string, other *machine, there string) {
 	}()
 }
 
-// ofTheMoment are gauges that grow while nothing happens.
-var ofTheMoment = regexp.MustCompile(`(?m)^(#|bot_exporter_|go_|process_|\w+_seconds\{|\w+_oldest_|\w+_info).*\n`)
+// volatileLines matches the lines of a scrape response that change without events or differ between
+// processes.
+var volatileLines = regexp.MustCompile(`(?m)^(#|bot_exporter_|go_|process_|\w+_seconds\{|\w+_oldest_|\w+_info).*\n`)
 
-// kpis returns what the exporter has counted, once it has applied a message.
+// kpis waits until the exporter has applied the given sequence number, and returns its KPI series.
 func (m *machine) kpis(applied int) string {
 	m.t.Helper()
 	page := ""
@@ -66,11 +67,11 @@ func (m *machine) kpis(applied int) string {
 		page = string(out)
 		return err == nil && proctest.Value(page, "bot_exporter_applied_sequence") == float64(applied) && strings.Contains(page, "\nbot_messages_total{")
 	})
-	return ofTheMoment.ReplaceAllString(page, "")
+	return volatileLines.ReplaceAllString(page, "")
 }
 
-// asks returns the only value of a query to Prometheus, NaN without one.
-func (m *machine) asks(query string) float64 {
+// query returns the single value of a Prometheus query, or NaN if there is not exactly one.
+func (m *machine) query(query string) float64 {
 	m.t.Helper()
 	out, err := m.command("promtool", "query", "instant", "--format=json", "http://127.0.0.1:9090", query).Output()
 	var result []struct{ Value [2]any }
@@ -82,7 +83,8 @@ func (m *machine) asks(query string) float64 {
 	return value
 }
 
-// instant returns the only value of a query to Prometheus as text, or nothing.
+// instant returns the single value of a Prometheus query as a string, or "" if there is not exactly
+// one.
 func instant(prometheus *proctest.Server, query string) string {
 	_, page := prometheus.Get("/api/v1/query?query=" + url.QueryEscape(query))
 	values := regexp.MustCompile(`"value":\[[0-9.]+,"([^"]+)"\]`).FindAllStringSubmatch(page, -1)
@@ -92,11 +94,12 @@ func instant(prometheus *proctest.Server, query string) string {
 	return values[0][1]
 }
 
-// An exporter gets a second one on another machine, either fails, and the second one goes again, all as the page has it. Both have the
-// same numbers, also of what the stream has dropped, and Prometheus has them once.
-func TestReplicas(t *testing.T) {
+// The test follows the documented steps to add a replica on a second machine, crash an exporter,
+// and return to one exporter. Both replicas must have the same metrics, including events that the
+// stream has dropped, and Prometheus must count them once.
+func TestReplicaGuideWorksAsPasted(t *testing.T) {
 	first, second := newMachine(t), newMachine(t)
-	first.packages("root")
+	first.buildPackages("root")
 	for _, tool := range []string{"NATS_SERVER", "NATS_CLI"} {
 		path := proctest.Tool(t, tool)
 		first.write("usr/local/bin/"+filepath.Base(path), read(t, path))
@@ -107,14 +110,14 @@ func TestReplicas(t *testing.T) {
 	first.paste(section(t, "one-machine.md", "Install")[0])
 	first.paste(section(t, "one-machine.md", "Numbers over time, and alerts by mail")[0])
 	first.paste(section(t, "one-machine.md", "Move to a NATS server")[0])
-	soon := func() { // as often as a test can wait for
+	soon := func() { // shorten the scrape and evaluation intervals
 		first.paste(`sed -i 's/interval: 1m/interval: 1s/g' /etc/prometheus/prometheus.yml
 sed -i 's/interval: .*/interval: 1s/' /var/lib/bot-dashboards/prometheus/rules/*.yml
 systemctl reload prometheus`)
 	}
 	soon()
 
-	sent := 1 // the page sends the first
+	sent := 1 // the guide sends the first event
 	send := func(events int) {
 		t.Helper()
 		sent += events
@@ -122,9 +125,9 @@ systemctl reload prometheus`)
 	}
 	send(1000)
 	first.kpis(sent)
-	first.run("systemctl", "restart", "bot-exporter") // which writes a checkpoint
+	first.run("systemctl", "restart", "bot-exporter") // stopping writes a checkpoint
 	first.kpis(sent)
-	for _, limit := range []string{"500", "-1"} { // the stream drops what only a checkpoint then knows
+	for _, limit := range []string{"500", "-1"} { // drop old events, so that only the checkpoint includes them
 		first.run("nats", "stream", "edit", "BOT_EVENTS", "--force", "--max-msgs="+limit)
 	}
 
@@ -133,21 +136,21 @@ systemctl reload prometheus`)
 		succeeds(t, first.root, "sh", "-c", "cp -a --parents "+name+" "+second.root)
 	}
 	second.boot()
-	second.run("apt-get", "install", "-y", "curl") // for the test
-	second.reaches("127.0.0.3:4222", first, "127.0.0.1:4222")
-	first.reaches("127.0.0.2:9851", second, "127.0.0.1:9850")
+	second.run("apt-get", "install", "-y", "curl") // the test needs curl
+	second.forward("127.0.0.3:4222", first, "127.0.0.1:4222")
+	first.forward("127.0.0.2:9851", second, "127.0.0.1:9850")
 	second.paste(section(t, "operations.md", "From one to two")[1])
 	send(500)
 	require.Equal(t, first.kpis(sent), second.kpis(sent))
 
 	merges := func() {
 		t.Helper()
-		first.paste(strings.Replace(section(t, "operations.md", "From one to two")[2], "org:9850", "org:9851", 1)) // it has the other port itself
+		first.paste(strings.Replace(section(t, "operations.md", "From one to two")[2], "org:9850", "org:9851", 1)) // the first exporter uses port 9850
 		soon()
-		first.Until("Prometheus scrapes both", func() bool { return first.asks(`count(bot_exporter_ready{job="bot-exporter"} == 1)`) == 2 })
+		first.Until("Prometheus scrapes both", func() bool { return first.query(`count(bot_exporter_ready{job="bot-exporter"} == 1)`) == 2 })
 	}
 	merges()
-	// counted checks that Prometheus has every user and message once, after its rules merged the exporters.
+	// counted checks that the recording rules count every user and message once.
 	const alone = `bot_messages_total{sender="user",instance="127.0.0.1:9850"}`
 	counted := func(when string) {
 		t.Helper()
@@ -155,13 +158,13 @@ systemctl reload prometheus`)
 		for query, want := range map[string]float64{
 			"sum(" + alone + ")": proctest.Value(page, "bot_messages_total", `sender="user"`),
 			"sum(job_bot_channel_window:bot_users_active:sum)":                                            proctest.Value(page, "bot_users_active"),
-			"round(sum(job_bot_channel:bot_messages_user:increase1h) / sum(increase(" + alone + "[1h])))": 1, // the estimates differ a little
+			"round(sum(job_bot_channel:bot_messages_user:increase1h) / sum(increase(" + alone + "[1h])))": 1, // rounded because increase extrapolates
 		} {
 			have := 0.0
-			proctest.Until(t, query+" "+when, func() bool { have = first.asks(query); return have == want }, func() string { return fmt.Sprint(have, ", not ", want) })
+			proctest.Until(t, query+" "+when, func() bool { have = first.query(query); return have == want }, func() string { return fmt.Sprint(have, ", not ", want) })
 		}
-		assert.Zero(t, first.asks("sum(resets(bot_messages_total[1h]))"), when)
-		assert.True(t, math.IsNaN(first.asks(`count(ALERTS{alertname=~"BotCounted.*|BotReplicasDiverged"})`)), when)
+		assert.Zero(t, first.query("sum(resets(bot_messages_total[1h]))"), when)
+		assert.True(t, math.IsNaN(first.query(`count(ALERTS{alertname=~"BotCounted.*|BotReplicasDiverged"})`)), when)
 	}
 	send(1000)
 	counted("of two")

@@ -15,8 +15,9 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// Filters and servers refuse a mail without a date or an id, after the job has succeeded.
-func TestReportMail(t *testing.T) {
+// Mail servers and spam filters reject messages without Date or Message-ID, and the job would not
+// notice.
+func TestReportMailHasRequiredHeaders(t *testing.T) {
 	if _, err := exec.LookPath("curl"); err != nil {
 		require.Empty(t, os.Getenv("CI"), "curl is not installed")
 		t.Skip("curl is not installed")
@@ -51,7 +52,7 @@ func TestReportMail(t *testing.T) {
 	require.Equal(t, "team@example.org", m.Header.Get("To"))
 }
 
-// receiveMail takes one mail as a server does; nil where none comes.
+// receiveMail accepts one SMTP connection and returns its message, or nil if none arrives.
 func receiveMail(server net.Listener) *mail.Message {
 	conn, err := server.Accept()
 	if err != nil {

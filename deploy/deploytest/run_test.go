@@ -26,14 +26,15 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// The program works with the shipped configuration of the broker, with exactly its permissions, and with TLS on both
-// sides of both of its connections: through a restart of the broker and the loss of its consumer.
+// The exporter must work with the shipped NATS configuration, its minimal permissions, and mutual
+// TLS for both NATS and HTTP. It must also recover from a broker restart and from the deletion of
+// its consumer.
 func TestRunsWithLeastPermissionsAndMutualTLS(t *testing.T) {
 	opts, certs := natsConfig(t, "mtls.conf")
 	opts.Host, opts.Port, opts.HTTPPort, opts.NoSigs, opts.NoLog = proctest.Loopback(), server.RANDOM_PORT, 0, true, true
 	broker := startBroker(t, opts)
 	t.Cleanup(func() { broker.Shutdown() })
-	opts.Port = broker.Addr().(*net.TCPAddr).Port // also after its restart
+	opts.Port = broker.Addr().(*net.TCPAddr).Port // keep the port after a restart
 
 	js := admin(t, broker.Addr(), certs)
 	var stream natsjs.StreamConfig
@@ -100,13 +101,13 @@ func consumers(t *testing.T, js natsjs.JetStream) natsjs.ConsumerInfoLister {
 	return stream.ListConsumers(t.Context())
 }
 
-// daemon is the exporter with the shipped configuration of its web server.
+// daemon is an exporter that uses the shipped web.yml.
 type daemon struct {
 	*proctest.Server
-	broker    []string // how to reach it
+	broker    []string // flags for connecting to NATS
 	client    *http.Client
 	anonymous *http.Client
-	bare      *http.Client // without a certificate
+	bare      *http.Client // has no client certificate
 }
 
 func startDaemon(t *testing.T, broker net.Addr, certs string) *daemon {
@@ -156,7 +157,7 @@ func startDaemon(t *testing.T, broker net.Addr, certs string) *daemon {
 	return d
 }
 
-// publish lets a bot publish, with its own permissions.
+// publish publishes events as the NATS user "bot".
 func (d *daemon) publish(t *testing.T, events int) {
 	t.Helper()
 	args := append([]string{
@@ -165,7 +166,7 @@ func (d *daemon) publish(t *testing.T, events int) {
 	succeeds(t, ".", proctest.Program(t), args...)
 }
 
-// applied waits until the exporter has applied so many messages.
+// applied waits until the exporter has applied the given number of messages.
 func (d *daemon) applied(t *testing.T, messages int) {
 	t.Helper()
 	d.Until("messages are applied", func() bool {
@@ -177,7 +178,7 @@ func (d *daemon) applied(t *testing.T, messages int) {
 	})
 }
 
-// get returns status 0 when there is no answer.
+// get requests a path with basic authentication. The status is 0 if there was no response.
 func (d *daemon) get(client *http.Client, path, secret string) (int, string) {
 	request, err := http.NewRequestWithContext(context.Background(), http.MethodGet, "https://"+d.Address+path, http.NoBody)
 	if err != nil {

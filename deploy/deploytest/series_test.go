@@ -17,8 +17,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/expose"
 )
 
-// stated returns a figure of capacity.md, in bytes.
-func stated(t *testing.T, row string) float64 {
+// documentedSize returns the size in bytes that a row of capacity.md states.
+func documentedSize(t *testing.T, row string) float64 {
 	t.Helper()
 	text, err := os.ReadFile("../capacity.md")
 	require.NoError(t, err)
@@ -32,10 +32,10 @@ func stated(t *testing.T, row string) float64 {
 	return v
 }
 
-// What capacity.md says of pairs and samples is what they take.
-func TestCapacityOfSeries(t *testing.T) {
+// The memory per bot and channel pair and per sample must match capacity.md.
+func TestMemoryPerSeriesMatchesDocs(t *testing.T) {
 	const bots, channels = 50, 10
-	fold := func(set *collectors.Set, round int) {
+	apply := func(set *collectors.Set, round int) {
 		for i := range bots * channels {
 			e := event.Event{Kind: event.MessageUser, Input: event.InputText, Source: "s", ID: fmt.Sprint(round, i),
 				Bot: fmt.Sprint("bot-", i/channels), Channel: fmt.Sprint("channel-", i%channels), Chat: "c", User: "u"}
@@ -43,9 +43,9 @@ func TestCapacityOfSeries(t *testing.T) {
 		}
 	}
 	set := collectors.New(collectors.Defaults())
-	empty := held()
-	fold(set, 0)
-	folded := held()
+	empty := heapInUse()
+	apply(set, 0)
+	folded := heapInUse()
 	pair := float64(folded-empty) / (bots * channels)
 	samples := set.Samples()
 
@@ -59,17 +59,17 @@ func TestCapacityOfSeries(t *testing.T) {
 		require.NoError(t, into.Render(io.Discard, expose.Page{Format: expfmt.FmtText}))
 	}
 	read(&cut)
-	scraped := held()
+	scraped := heapInUse()
 	var another expose.Snapshot
 	read(&another)
-	again := held()
+	again := heapInUse()
 	sample, perCopy := float64(scraped-folded)/float64(samples), float64(again-scraped)/float64(samples)
 	t.Logf("%d samples, %d for each pair: pair %.0f B, sample %.1f B, of which a copy is %.1f B", samples, samples/(bots*channels), pair, sample, perCopy)
 	for _, v := range []struct {
 		row  string
 		have float64
 	}{{"bot and channel pair", pair}, {"sample, once scraped", sample}, {"sample in a further copy", perCopy}} {
-		want := stated(t, v.row)
+		want := documentedSize(t, v.row)
 		require.Less(t, v.have, 1.5*want, v.row)
 		require.Greater(t, v.have, want/2.5, v.row)
 	}
@@ -79,8 +79,8 @@ func TestCapacityOfSeries(t *testing.T) {
 	runtime.KeepAlive(set)
 }
 
-// held returns the bytes of the heap in use.
-func held() uint64 {
+// heapInUse returns the size of the live heap in bytes.
+func heapInUse() uint64 {
 	runtime.GC()
 	runtime.GC()
 	var m runtime.MemStats

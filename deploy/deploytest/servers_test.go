@@ -18,7 +18,8 @@ func TestPrometheusConfiguration(t *testing.T) {
 	assert.NotContains(t, out, "0 rule files found")
 }
 
-// What Prometheus makes of an address that DNS gives it: partitions keep their names when their addresses change.
+// The relabeling rules must give DNS-discovered partitions a stable instance label, even if their
+// addresses change.
 func TestPartitionsKeepTheirNames(t *testing.T) {
 	var config struct {
 		Jobs []struct {

@@ -18,15 +18,17 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// BenchmarkSpeed is where the speed in ../capacity.md comes from: an exporter without a checkpoint reads a million events
-// from a NATS server, both on the same cores. The CPU times are what an event costs on any number of them.
+// BenchmarkSpeed measures the throughput in ../capacity.md. An exporter without a checkpoint reads
+// a million events from a NATS server that shares its cores. The CPU time per event does not depend
+// on the number of cores.
 func BenchmarkSpeed(b *testing.B) {
 	const events = 1_000_000
 	url, _ := unsyncedBroker(b)
 	used := ownCPU()
 	require.Zero(b, simulated(b, url, "--rate=1000000000", "--events="+strconv.Itoa(events)).Code())
 	storing := ownCPU() - used
-	// While the server remembers the ids of events, it needs 1.3 to 1.8 times the CPU time, and the exporter waits for it.
+	// Wait for the server's deduplication window to expire. Until then, the server needs 1.3 to 1.8
+	// times as much CPU and slows the exporter down.
 	time.Sleep(5 * time.Second)
 
 	b.ResetTimer()
@@ -40,7 +42,7 @@ func BenchmarkSpeed(b *testing.B) {
 			return sample(page, "bot_exporter_applied_sequence") == events
 		})
 		exporters += sample(page, "process_cpu_seconds_total")
-		p.Kill() // an orderly stop is not measured
+		p.Kill() // exclude the shutdown from the measurement
 	}
 	all := float64(b.N) * events
 	b.ReportMetric(all/b.Elapsed().Seconds(), "events/s")
@@ -49,7 +51,8 @@ func BenchmarkSpeed(b *testing.B) {
 	b.ReportMetric((ownCPU()-used).Seconds()/all*1e6, "µs-server/read")
 }
 
-// BenchmarkFreshness is how long after its publication an event shows in a scrape, while 20,000 others come a second.
+// BenchmarkFreshness measures the delay between publishing an event and seeing it in a scrape,
+// under a load of 20,000 events per second.
 func BenchmarkFreshness(b *testing.B) {
 	url, nc := unsyncedBroker(b)
 	js, err := nc.JetStream()
@@ -64,7 +67,7 @@ func BenchmarkFreshness(b *testing.B) {
 	var took []float64
 	for b.Loop() {
 		start := time.Now()
-		ack, err := js.Publish("bot.events.shop.web", []byte("{}")) // is counted as rejected
+		ack, err := js.Publish("bot.events.shop.web", []byte("{}")) // counted as a rejected event
 		require.NoError(b, err)
 		p.Until("the event shows", func() bool {
 			asked := time.Since(start)
@@ -81,8 +84,8 @@ func BenchmarkFreshness(b *testing.B) {
 	b.ReportMetric(took[len(took)*99/100], "ms-99%")
 }
 
-// unsyncedBroker runs a NATS server within the test that does not wait for the disk, and forgets the ids of events after a
-// second.
+// unsyncedBroker starts an embedded NATS server that does not sync writes and has a one-second
+// deduplication window.
 func unsyncedBroker(t testing.TB) (url string, nc *nats.Conn) {
 	t.Helper()
 	s, err := embedded.Start(t.Context(), embedded.Config{Address: "127.0.0.1:0", StoreDir: t.TempDir(), NoSync: true})
@@ -109,7 +112,7 @@ func exporterOf(t testing.TB, url string) *proctest.Server {
 		"--storage.path="+filepath.Join(t.TempDir(), "data"), "--web.listen-address=127.0.0.1:0")))
 }
 
-// sample returns the value of a series on a page.
+// sample returns the value of a series in a scrape response.
 func sample(page, series string) float64 {
 	_, rest, _ := strings.Cut(page, "\n"+series+" ")
 	text, _, _ := strings.Cut(rest, "\n")
@@ -117,7 +120,8 @@ func sample(page, series string) float64 {
 	return v
 }
 
-// ownCPU is the CPU time of this process, which is that of its NATS server.
+// ownCPU returns the CPU time of the test process, which is mostly that of its embedded NATS
+// server.
 func ownCPU() time.Duration {
 	var r syscall.Rusage
 	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &r); err != nil {

@@ -15,11 +15,11 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// maxExposure is how open systemd-analyze security may find a unit, 0 to 10. Version 252 says 1.1, others a bit more or
-// less; below 2 counts as safe.
+// maxExposure is the highest score, from 0 to 10, that "systemd-analyze security" may give a unit.
+// Version 252 reports 1.1 and other versions differ slightly. Scores below 2 are considered safe.
 const maxExposure = 1.5
 
-func TestUnits(t *testing.T) {
+func TestSystemdUnitsAreValidAndHardened(t *testing.T) {
 	for _, name := range []string{"bot-exporter", "bot-exporter-receive", "bot-exporter-report"} {
 		t.Run(name, func(t *testing.T) { checkUnit(t, name, read(t, deploy+"/systemd/"+name+".service")) })
 	}
@@ -36,10 +36,10 @@ func checkUnit(t *testing.T, name, text string) {
 		require.Empty(t, os.Getenv("CI"), "systemd-analyze is not installed")
 		t.Skip("systemd-analyze is not installed")
 	}
-	verified := filepath.Join(t.TempDir(), name+".service") // it wants the program to exist
+	verified := filepath.Join(t.TempDir(), name+".service") // systemd-analyze requires the program to exist
 	require.NoError(t, os.WriteFile(verified, []byte(strings.ReplaceAll(text, m[1], proctest.Program(t))), 0o600))
 	for _, line := range strings.Split(succeeds(t, ".", analyze, "verify", verified), "\n") {
-		assert.NotContains(t, line, "bot-exporter") // it speaks of other units of the machine as well
+		assert.NotContains(t, line, "bot-exporter") // the output also mentions the host's other units
 	}
 	out := succeeds(t, ".", analyze, "security", "--offline=yes", "--no-pager", verified)
 	score := regexp.MustCompile(`exposure level for ` + name + `.service: ([0-9.]+)`).FindStringSubmatch(out)

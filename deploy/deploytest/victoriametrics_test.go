@@ -15,7 +15,6 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// VictoriaMetrics loads the file that is shipped for it, and scrapes the exporter.
 func TestVictoriaMetricsScrapes(t *testing.T) {
 	program := proctest.Tool(t, "VICTORIA_METRICS")
 	exporter := proctest.Listening(proctest.Start(t, exec.Command(proctest.Program(t), "demo",
@@ -24,7 +23,7 @@ func TestVictoriaMetricsScrapes(t *testing.T) {
 	text := read(t, filepath.Join(deploy, "prometheus/victoriametrics.yml"))
 	require.Contains(t, text, "bot-exporter:9850")
 	text = interval.ReplaceAllString(strings.ReplaceAll(text, "bot-exporter:9850", exporter.Address), "interval: 1s")
-	text = strings.ReplaceAll(text, "interval: 1m ", "interval: 1s ") // the test would wait for it
+	text = strings.ReplaceAll(text, "interval: 1m ", "interval: 1s ") // avoid waiting for a minute
 	require.NoError(t, os.WriteFile(config, []byte(text), 0o600))
 	p := proctest.Start(t, exec.Command(program, "-promscrape.config="+config, "-storageDataPath="+t.TempDir(), "-httpListenAddr=127.0.0.1:0", "-search.latencyOffset=0s"))
 	s := proctest.Server{Process: p, Address: p.Find(regexp.MustCompile(`started server at http://([\d.:]+)`))}

@@ -17,12 +17,13 @@ import (
 
 var (
 	listens = regexp.MustCompile(`--web\.listen-address=\S*:(\d+)`)
-	// ownFile is a file that a container gets from a mount: an argument, a part of one, or a value of its environment.
-	ownFile = regexp.MustCompile(`(?:^|[=@])(/[\w./-]+)`)
+	// filePath matches an absolute path in a container's argument or environment variable.
+	filePath = regexp.MustCompile(`(?:^|[=@])(/[\w./-]+)`)
 )
 
-// wired checks that what one object needs, another has: files and mounts, ports and probes, selectors and labels.
-func wired(t *testing.T, all []manifest) {
+// checkReferences checks the references between Kubernetes objects: files and mounts, ports and
+// probes, selectors and labels.
+func checkReferences(t *testing.T, all []manifest) {
 	t.Helper()
 	labels := func(v any) map[string]any { m, _ := v.(manifest); return m }
 	selects := func(selector, of any) bool {
@@ -37,7 +38,7 @@ func wired(t *testing.T, all []manifest) {
 		return true
 	}
 	var pods, services []manifest
-	data := map[any]manifest{} // of config maps
+	data := map[any]manifest{} // data of each ConfigMap
 	var accounts []any
 	for _, m := range all {
 		switch m["kind"] {
@@ -86,9 +87,9 @@ func wired(t *testing.T, all []manifest) {
 		}
 		assert.NotEqual(t, 0, at(pod, "spec", "securityContext", "runAsUser"), "runAsNonRoot refuses it")
 		for _, c := range append(list(at(pod, "spec", "initContainers")), list(at(pod, "spec", "containers"))...) {
-			mounted(t, c.(manifest), pod["volumes"].([]any), data)
+			checkMounts(t, c.(manifest), pod["volumes"].([]any), data)
 			if image := fmt.Sprint(at(c, "image")); strings.Contains(image, "bot-exporter") && len(ports(pod)) > 0 {
-				answers(t, c.(manifest), ports(pod))
+				checkPorts(t, c.(manifest), ports(pod))
 			}
 		}
 	}
@@ -109,7 +110,7 @@ func wired(t *testing.T, all []manifest) {
 					assert.Contains(t, ports(pod), at(p, "port"), name)
 				}
 				text := fmt.Sprint(at(m, "spec", "egress"))
-				for _, address := range regexp.MustCompile(`--nats\.url=(\S+)`).FindAllStringSubmatch(given(t, list(at(pod, "spec", "containers"))[0].(manifest)), -1) {
+				for _, address := range regexp.MustCompile(`--nats\.url=(\S+)`).FindAllStringSubmatch(expandedArgs(t, list(at(pod, "spec", "containers"))[0].(manifest)), -1) {
 					u, err := url.Parse(address[1])
 					require.NoError(t, err)
 					port := u.Port()
@@ -138,8 +139,8 @@ func wired(t *testing.T, all []manifest) {
 
 func list(v any) []any { l, _ := v.([]any); return l }
 
-// given are the arguments of a container, with what they take from its environment.
-func given(t *testing.T, c manifest) string {
+// expandedArgs returns a container's arguments with $(NAME) references expanded.
+func expandedArgs(t *testing.T, c manifest) string {
 	t.Helper()
 	text := strings.Join(arguments(t, c), " ")
 	for _, e := range list(c["env"]) {
@@ -148,8 +149,9 @@ func given(t *testing.T, c manifest) string {
 	return text
 }
 
-// mounted checks that each file that a container reads or writes is where something is mounted, and each mount a volume.
-func mounted(t *testing.T, c manifest, volumes []any, data map[any]manifest) {
+// checkMounts checks that every file that a container uses is on a mount, and that every mount has
+// a volume.
+func checkMounts(t *testing.T, c manifest, volumes []any, data map[any]manifest) {
 	t.Helper()
 	texts := list(c["args"])
 	for _, e := range list(c["env"]) {
@@ -157,7 +159,7 @@ func mounted(t *testing.T, c manifest, volumes []any, data map[any]manifest) {
 	}
 	used := map[any]bool{}
 	for _, text := range texts {
-		for _, m := range ownFile.FindAllStringSubmatch(fmt.Sprint(text), -1) {
+		for _, m := range filePath.FindAllStringSubmatch(fmt.Sprint(text), -1) {
 			var in manifest
 			for _, mount := range list(c["volumeMounts"]) {
 				if path := fmt.Sprint(at(mount, "mountPath")); m[1] == path || strings.HasPrefix(m[1], path+"/") {
@@ -179,17 +181,18 @@ func mounted(t *testing.T, c manifest, volumes []any, data map[any]manifest) {
 			}
 		}
 	}
-	for _, mount := range list(c["volumeMounts"]) { // users may have files for whatever they like elsewhere
+	for _, mount := range list(c["volumeMounts"]) { // users may mount unrelated files at other paths
 		if path := fmt.Sprint(at(mount, "mountPath")); strings.HasPrefix(path, "/etc/bot-exporter/") || path == "/data" {
 			assert.True(t, used[at(mount, "name")], "%s: nothing reads what is mounted at %s", c["name"], path)
 		}
 	}
 }
 
-// answers checks that the program listens where its ports and probes say, with the flags that it has there.
-func answers(t *testing.T, c manifest, ports map[any]any) {
+// checkPorts checks that a container's ports and probes match the address and scheme that its flags
+// configure.
+func checkPorts(t *testing.T, c manifest, ports map[any]any) {
 	t.Helper()
-	args := given(t, c)
+	args := expandedArgs(t, c)
 	m := listens.FindStringSubmatch(args)
 	if m == nil {
 		m = listens.FindStringSubmatch(succeeds(t, ".", proctest.Program(t), arguments(t, c)[0], "--help"))
@@ -215,17 +218,17 @@ func answers(t *testing.T, c manifest, ports map[any]any) {
 	}
 }
 
-// probed are the paths of all probes.
+// probed collects the paths of all HTTP probes.
 var probed = map[string]bool{}
 
-// Manifests without the chart are wired, too, and the program answers all probes.
-func TestManifestsAreWired(t *testing.T) {
-	for _, folder := range []string{"kubernetes/base", "kubernetes/receiver"} {
-		wired(t, kustomized(t, folder))
+// The plain manifests must have consistent references, and the program must serve every probe path.
+func TestManifestReferencesResolve(t *testing.T) {
+	for _, dir := range []string{"kubernetes/base", "kubernetes/receiver"} {
+		checkReferences(t, kustomized(t, dir))
 	}
-	wired(t, append(base(t), manifests(t, read(t, deploy+"/kubernetes/servicemonitor.yaml"))...))
-	wired(t, manifests(t, read(t, deploy+"/kubernetes/report.yaml")))
-	wired(t, manifests(t, render(t, read(t, "testdata/everything.yaml"))))
+	checkReferences(t, append(base(t), manifests(t, read(t, deploy+"/kubernetes/servicemonitor.yaml"))...))
+	checkReferences(t, manifests(t, read(t, deploy+"/kubernetes/report.yaml")))
+	checkReferences(t, manifests(t, render(t, read(t, "testdata/everything.yaml"))))
 	s := proctest.Listening(proctest.Start(t, exec.Command(proctest.Program(t), "serve", "--nats.embedded", "--nats.embedded.address=127.0.0.1:0", "--web.listen-address=127.0.0.1:0", "--storage.path="+t.TempDir())))
 	s.Ready()
 	require.NotEmpty(t, probed)

@@ -1,5 +1,5 @@
-// Command grafana writes the dashboards into a folder as the catalogue at grafana.com takes them: with what they need, and with the
-// data source as something to choose at their import.
+// Command grafana writes the dashboards in the format that the catalog at grafana.com requires.
+// Each dashboard lists the plugins it needs and asks for its data source on import.
 package main
 
 import (
@@ -27,8 +27,8 @@ func main() {
 
 type object = map[string]any
 
-// source is the name of the input that stands for the data source.
-const source = "DS_PROMETHEUS"
+// sourceInput is the name of the import input for the data source.
+const sourceInput = "DS_PROMETHEUS"
 
 func run(to string) error {
 	files, err := dashboards.Generate(dashboards.Defaults())
@@ -40,7 +40,7 @@ func run(to string) error {
 	}
 	for path, text := range files {
 		if in, name := filepath.Split(path); in == "grafana/dashboards/" {
-			shared, err := share(text)
+			shared, err := exportForSharing(text)
 			err = errors.Join(err, os.WriteFile(filepath.Join(to, name), shared, 0o644)) //nolint:gosec // generated files are public
 			if err != nil {
 				return fmt.Errorf("%s: %w", name, err)
@@ -50,8 +50,8 @@ func run(to string) error {
 	return nil
 }
 
-// share adds to a dashboard what Grafana adds to one that is exported for others.
-func share(text []byte) ([]byte, error) {
+// exportForSharing adds the fields that Grafana adds when a dashboard is exported for sharing.
+func exportForSharing(text []byte) ([]byte, error) {
 	var board struct {
 		Panels     []panel `json:"panels"`
 		Templating struct {
@@ -62,14 +62,14 @@ func share(text []byte) ([]byte, error) {
 	if err := errors.Join(json.Unmarshal(text, &board), json.Unmarshal(text, &all)); err != nil {
 		return nil, err
 	}
-	chosen := object{"selected": true, "text": "${" + source + "}", "value": "${" + source + "}"}
+	chosen := object{"selected": true, "text": "${" + sourceInput + "}", "value": "${" + sourceInput + "}"}
 	for _, v := range board.Templating.List {
 		if v["type"] == "datasource" {
 			v["current"] = chosen
 		}
 	}
 	all["templating"] = board.Templating
-	all["__inputs"] = []object{{"name": source, "label": "Prometheus", "description": "", "type": "datasource", "pluginId": "prometheus",
+	all["__inputs"] = []object{{"name": sourceInput, "label": "Prometheus", "description": "", "type": "datasource", "pluginId": "prometheus",
 		"pluginName": "Prometheus"}}
 	all["__elements"] = object{}
 	needs := []object{

@@ -13,8 +13,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards"
 )
 
-// The catalogue refuses a dashboard that does not say what it needs. Its import asks for the data source, and puts it in.
-func TestShared(t *testing.T) {
+// The catalog rejects dashboards that do not list their requirements. On import, Grafana asks for
+// the data source and substitutes it.
+func TestExportedDashboardsListRequirements(t *testing.T) {
 	to := filepath.Join(t.TempDir(), "boards")
 	require.NoError(t, run(to))
 	shipped, err := dashboards.Generate(dashboards.Defaults())

@@ -1,4 +1,5 @@
-// Command helm writes the dashboards and rules of the chart, which can only use files of its own.
+// Command helm generates the chart's own copies of the dashboards and rules, because a chart can
+// only use files inside its directory.
 package main
 
 import (
@@ -24,9 +25,11 @@ func main() {
 	}
 }
 
-// run replaces the directory to by the dashboards and rules of the chart. All merge replicas, also for an installation that has
-// none: those of another one below the same Prometheus write the same series. Dashboards lose their white space, since a release
-// must stay below the size that a cluster stores.
+// run replaces the directory to with the chart's dashboards and rules.
+//
+// The rules merge replicas even for an installation with one replica, because other installations
+// in the same Prometheus write the same series. The dashboards are minified to keep the Helm
+// release below the size that Kubernetes can store.
 func run(to string) error {
 	cfg := dashboards.Defaults()
 	cfg.Rules.Replicas = []string{"instance"}

@@ -10,7 +10,6 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// The chart has the dashboards and rules of now, and no others.
 func TestFilesAreCurrent(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "files")
 	require.NoError(t, os.MkdirAll(dir, 0o755))
@@ -18,12 +17,13 @@ func TestFilesAreCurrent(t *testing.T) {
 	require.NoError(t, run(dir))
 	have, want := contents(t, dir), contents(t, files)
 	for name, text := range want {
-		require.True(t, have[name] == text, "%s is not current: run make generate", name) // the difference would be long
+		require.True(t, have[name] == text, "%s is not current: run make generate", name) // Equal would print both files in full
 	}
 	require.Len(t, have, len(want))
 }
 
-// All boards and rules of the chart count replicas once, but for the board that shows each process.
+// All dashboards and rules must count replicas once, except for the health dashboard, which shows
+// each process.
 func TestReplicasAreMerged(t *testing.T) {
 	dir := t.TempDir()
 	require.NoError(t, run(dir))
@@ -36,7 +36,9 @@ func TestReplicasAreMerged(t *testing.T) {
 			require.Positive(t, merged, name)
 			require.Equal(t, strings.Count(text, "increase("), merged, name)
 		}
-		require.True(t, strings.HasSuffix(name, ".yaml") || strings.Count(text, "\n") == 0, "a release has no room for the white space of %s", name)
+		if !strings.HasSuffix(name, ".yaml") {
+			require.Zero(t, strings.Count(text, "\n"), "%s must be minified", name)
+		}
 	}
 }
 
