@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
@@ -18,8 +17,8 @@ import (
 // kpiRows groups the KPIs for the bridges' README. A platform supports a group if its golden events
 // contain the group's marker.
 var kpiRows = []struct {
-	name, tells string
-	kpis        []string
+	name, marker string
+	kpis         []string
 }{
 	{"Users, new and returning", `"user":"`, []string{
 		"Unique users", "Users seen for the first time", "Returning rate", "New users", "Returning users", "Distinct users: seen before", "Return visits",
@@ -95,7 +94,7 @@ func TestEveryKPIIsListedInREADME(t *testing.T) {
 		}
 		support[title] = map[string]string{}
 		for _, row := range kpiRows {
-			word, supported := remarks[row.name], strings.Contains(events, row.tells)
+			word, supported := remarks[row.name], strings.Contains(events, row.marker)
 			if delete(remarks, row.name); word == "" {
 				word = map[bool]string{true: "yes", false: "no"}[supported]
 			}
