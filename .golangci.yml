@@ -22,8 +22,8 @@ linters:
     - unused
 
   settings:
-    # The imports that keep the layers apart: collectors are pure and
-    # single-threaded, the exporter runs them, dashboards only describe them.
+    # These rules separate the layers. The collectors are pure and single-threaded, the exporter runs them, and the dashboards only
+    # describe their metrics.
     depguard:
       rules:
         everywhere:
@@ -53,8 +53,8 @@ linters:
           list-mode: lax
           files: ["${config-path}/cmd/bot-exporter/**", "${config-path}/cmd/internal/**", "${config-path}/dashboards/promql/**"]
           deny:
-            - {pkg: github.com/grafana, desc: only bot-dashboards needs the SDK of Grafana}
-            - {pkg: github.com/bot-exporter/bot-exporter/dashboards$, desc: it has that SDK}
+            - {pkg: github.com/grafana, desc: only bot-dashboards may link the Grafana SDK}
+            - {pkg: github.com/bot-exporter/bot-exporter/dashboards$, desc: the package dashboards imports the Grafana SDK}
         dashboards:
           list-mode: lax
           files: ["${config-path}/dashboards/**"]
@@ -68,10 +68,10 @@ linters:
         - fmt.Fprint
         - fmt.Fprintf
         - fmt.Fprintln
-        - os.RemoveAll # of temporary folders
+        - os.RemoveAll # removes temporary directories
         - (net.Listener).Close
-        - (*os.File).Close # of files that were only read; a writer looks at the error
-        - (io.ReadCloser).Close # of answers that were read
+        - (*os.File).Close # for files that were only read; code that writes must check the error
+        - (io.ReadCloser).Close # for HTTP response bodies
 
     errorlint:
       errorf-multi: true
@@ -83,12 +83,12 @@ linters:
         - builtinShadow # max and min are good names for limits
         - ptrToRefParam # deferred functions set errors
         - sloppyReassign
-        - filepathJoin # slashes are fine on the systems that this runs on
+        - filepathJoin # all supported systems use slashes
         - regexpSimplify
-        - initClause # a statement before the condition is how Go reads
-        - sprintfQuotedString # backquotes are Markdown
+        - initClause # init statements are idiomatic Go
+        - sprintfQuotedString # the backquotes are Markdown, not Go quoting
         - unnamedResult
-        - whyNoLint # nolintlint does this
+        - whyNoLint # nolintlint covers this
 
     gosec:
       excludes:
@@ -136,7 +136,7 @@ linters:
         - name: var-naming
 
     staticcheck:
-      checks: ["all", "-ST1000", "-QF*"] # package comments are revive's; QF are mere suggestions
+      checks: ["all", "-ST1000", "-QF*"] # revive checks package comments, and QF checks are only suggestions
 
   exclusions:
     generated: strict
@@ -145,7 +145,7 @@ linters:
         linters: [bodyclose, errcheck, gocritic, gosec, lll, unparam]
       - path: ^exporter/testutil/
         linters: [gosec]
-      - source: '`|//nolint|"specversion"' # a raw string has its own lines
+      - source: '`|//nolint|"specversion"' # raw strings, directives and example events cannot be wrapped
         linters: [lll]
       - path: _test\.go
         linters: [revive]

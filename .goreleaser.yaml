@@ -1,5 +1,5 @@
-# Releases: archives, packages with the systemd unit, images, SBOMs, signatures. `make check` checks this
-# file; a tag makes a release, by the job release of .github/workflows/ci.yml.
+# A release consists of archives, OS packages, images, SBOMs and signatures. Pushing a tag runs the release job in
+# .github/workflows/ci.yml. `make check` validates this file.
 version: 2
 project_name: bot-exporter
 
@@ -20,7 +20,7 @@ builds:
       - -X github.com/prometheus/common/version.Revision={{ .FullCommit }}
       - -X github.com/prometheus/common/version.Branch={{ .Branch }}
       - -X github.com/prometheus/common/version.BuildDate={{ .CommitDate }}
-    mod_timestamp: "{{ .CommitTimestamp }}" # of the commit, so that a rebuild is the same
+    mod_timestamp: "{{ .CommitTimestamp }}" # keeps builds reproducible
     goos: [linux, darwin]
     goarch: [amd64, arm64]
   - id: bot-dashboards
@@ -28,7 +28,7 @@ builds:
     binary: bot-dashboards
     env: [CGO_ENABLED=0]
     flags: [-trimpath, -buildvcs=false]
-    ldflags: [-s -w]
+    ldflags: [-s -w, "-X github.com/prometheus/common/version.Version={{ .Version }}"]
     mod_timestamp: "{{ .CommitTimestamp }}"
     goos: [linux, darwin]
     goarch: [amd64, arm64]
@@ -43,7 +43,7 @@ archives:
         info: {mtime: "{{ .CommitDate }}"}
       - src: README.md
         info: {mtime: "{{ .CommitDate }}"}
-      # All but what only tests and developers need, as in the packages.
+      # Like the packages, the archive omits the files for tests and developers.
       - src: &deploy "deploy/{*.*,alertmanager,events,kubernetes,nats,prometheus,runbooks,systemd}"
         info: {mtime: "{{ .CommitDate }}"}
       - src: &bridges "deploy/bridges/{README.md,*/*.md,*/*.yaml,*/*.js}"
@@ -69,7 +69,7 @@ nfpms:
         dst: /usr/lib/systemd/system/
       - src: deploy/systemd/*.timer
         dst: /usr/lib/systemd/system/
-      # Not in /etc: there the scripts below put it once, and no package replaces it.
+      # The install scripts copy this file to /etc once, so that upgrades never replace the user's settings.
       - src: deploy/systemd/bot-exporter.env
         dst: /usr/share/bot-exporter/bot-exporter.env
       - dst: /etc/bot-exporter/bot-exporter.env
@@ -133,7 +133,7 @@ sboms:
     artifacts: package
     documents: ["{{ .ArtifactName }}.spdx.json"]
 
-# Keyless signature of the checksums, hence of all files. The notes of each release say how to check it.
+# Signing the checksums covers all files. The release notes explain how to verify the keyless signature.
 signs:
   - cmd: cosign
     artifacts: checksum
@@ -144,7 +144,7 @@ signs:
 dockers_v2:
   - ids: [bot-exporter]
     images: [ghcr.io/bot-exporter/bot-exporter]
-    # A candidate moves no tag that somebody follows: empty ones are left out.
+    # Release candidates must not move the minor-version and latest tags. GoReleaser skips empty tags.
     tags: ["{{ .Version }}", "{{ if not .Prerelease }}{{ .Major }}.{{ .Minor }}{{ end }}", "{{ if not .Prerelease }}latest{{ end }}"]
     dockerfile: deploy/docker/release.Dockerfile
     extra_files: [LICENSE, deploy/THIRD_PARTY_LICENSES.txt]

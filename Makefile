@@ -1,4 +1,4 @@
-# bot-exporter: build, test and check. Needs Go and make; run `make help`.
+# Builds and tests bot-exporter. Run `make help` for a list of targets.
 
 MAKEFLAGS += --no-builtin-rules
 SHELL     := bash
@@ -9,16 +9,15 @@ SHELL     := bash
 GO       ?= go
 FUZZTIME ?= 50000x
 
-# Version information, all taken from the commit so that a rebuild is
-# byte-identical. Evaluated only when building.
-VERSION   ?= $(shell git describe --tags --always --dirty 2>/dev/null | sed 's/^v//' | grep . || echo devel)
+# All version information comes from the commit, so that a rebuild is byte-identical. A commit without a release tag gets the
+# development version from the Helm chart.
+VERSION   ?= $(or $(patsubst v%,%,$(shell git describe --tags --exact-match --dirty --match 'v*' 2>/dev/null)),$(shell sed -n 's/^version: //p' deploy/helm/bot-exporter/Chart.yaml))
 REVISION  ?= $(shell git rev-parse HEAD 2>/dev/null || echo unknown)
 BRANCH    ?= $(shell git rev-parse --abbrev-ref HEAD 2>/dev/null || echo unknown)
 BUILDDATE ?= $(shell TZ=UTC git log -1 --date=format-local:%Y%m%d-%H:%M:%S --format=%cd 2>/dev/null || echo unknown)
 
-# One set of flags for the product, the tests and the tools: a package that one of
-# them has compiled serves the others. -trimpath and cgo change every object file.
-# Without symbols for a debugger, which the programs leave out anyway, compiling takes a seventh less.
+# The product, the tests and the tools use the same flags so that they share the build cache; -trimpath and cgo affect every object
+# file. Omitting debug information, which the binaries strip anyway, saves about a seventh of the compile time.
 export CGO_ENABLED ?= 0
 export GOFLAGS     := $(GOFLAGS) -trimpath -buildvcs=false -gcflags=all=-dwarf=false
 
@@ -27,14 +26,16 @@ LDFLAGS = -s -w \
 	-X $V.Version=$(VERSION) -X $V.Revision=$(REVISION) \
 	-X $V.Branch=$(BRANCH) -X $V.BuildDate=$(BUILDDATE)
 
-# Property tests draw the same values each time; RAPID_SEED=0 draws others, and a failure says how to see it again.
+# Property tests use a fixed seed. RAPID_SEED=0 picks a random seed, and a failing test prints how to reproduce it.
 export RAPID_SEED       ?= 1
 export RAPID_NOFAILFILE ?= true
 
-# Programs that tests run. A test that needs one leaves itself out where the variable of that program is empty.
+# External programs that the slow tests run. Each test finds its program through an environment variable, and is skipped if that
+# variable is empty. "make test" sets none of them, so installing the programs does not make it slower.
 TOOLS      := $(CURDIR)/.tools/bin
 TEST_TOOLS := promtool prometheus alertmanager amtool nats nats-server helm kustomize kubeconform compose-spec goreleaser-check package bento victoria-metrics vmalert
 found       = $(wildcard $(TOOLS)/$(1))
+comma      := ,
 export PROMTOOL         := $(call found,promtool)
 export PROMETHEUS       := $(call found,prometheus)
 export PROMETHEUS_2     := $(call found,prometheus-2)
@@ -52,11 +53,13 @@ export VMALERT          := $(call found,vmalert)
 export PACKAGE          := $(call found,package)
 export BENTO            := $(call found,bento)
 export DEBIAN           := $(call found,debian.tar)
+TOOL_VARIABLES := PROMTOOL PROMETHEUS PROMETHEUS_2 ALERTMANAGER AMTOOL NATS_CLI NATS_SERVER HELM KUSTOMIZE KUBECONFORM COMPOSE_SPEC \
+	GORELEASER_CHECK VICTORIA_METRICS VMALERT PACKAGE BENTO DEBIAN
 
-# The compiler collects garbage less often than by default: 5 to 10 % less CPU time for 15 % more memory.
+# GOGC=400 saves the compiler 5 to 10% of its CPU time and costs 15% more memory.
 go_build = GOGC=400 CGO_ENABLED=0 $(GO) build
 
-# An old Go cannot read go.mod, and says so in a riddle. Since 1.21, one that is too old fetches the right one itself.
+# Go versions before 1.21 fail on go.mod with a confusing error. Later versions download the required toolchain themselves.
 .PHONY: go
 go:
 	@needs=$$(sed -n 's/^go \([0-9]*\.[0-9]*\).*/\1/p' go.mod); \
@@ -68,58 +71,61 @@ go:
 build: go ## Build static, reproducible binaries into bin/ (default)
 	$(go_build) -ldflags '$(LDFLAGS)' -o bin/ ./cmd/...
 
+# Development packages get the commit time appended to their version, so that package managers treat a later build as an upgrade.
+PACKAGE_VERSION = $(VERSION)$(if $(filter %-dev,$(VERSION)),.$(subst -,,$(subst :,,$(BUILDDATE))))
 .PHONY: package
-package: build $(TOOLS)/package ## Write a deb, an rpm and an archive for this machine into bin/packages, as a release has them
+package: build $(TOOLS)/package ## Build a deb, an rpm and an archive for this platform into bin/packages
 	@mkdir -p bin/packages && rm -f bin/packages/*
-	@$(TOOLS)/package '$(VERSION)' '$(BUILDDATE)' bin bin/packages
+	@$(TOOLS)/package '$(PACKAGE_VERSION)' '$(BUILDDATE)' bin bin/packages
 
-# Both have the version of the release. Without a tag it is that of the commit, as Helm takes it.
-CHART_VERSION = $(if $(findstring .,$(VERSION)),$(VERSION),0.0.0-g$(VERSION))
 .PHONY: release-files
-release-files: $(TOOLS)/helm ## Write the chart, and the dashboards for Grafana's catalogue, into bin/release
+release-files: $(TOOLS)/helm ## Package the Helm chart and the dashboards for Grafana's catalog into bin/release
 	@rm -rf bin/release bin/grafana && mkdir -p bin/release
-	@$(TOOLS)/helm package deploy/helm/bot-exporter --version '$(CHART_VERSION)' --app-version '$(CHART_VERSION)' --destination bin/release
+	@$(TOOLS)/helm package deploy/helm/bot-exporter --version '$(VERSION)' --app-version '$(VERSION)' --destination bin/release
 	@$(GO) run ./deploy/grafana bin/grafana/bot-exporter_dashboards
 	@tar -C bin/grafana --sort=name --owner=0 --group=0 --mtime="@$$(git log -1 --format=%ct)" -czf 'bin/release/bot-exporter_$(VERSION)_dashboards.tar.gz' bot-exporter_dashboards
 
-# What tests leave out that have neither all programs nor the time.
-MISSING := $(strip $(foreach tool,$(TEST_TOOLS),$(if $(call found,$(tool)),,$(tool))))
-SHORT   ?= 1
-AS_LONG  = $(if $(SHORT),-short)
-LEFT_OUT = $(if $(SHORT),long forms of tests)$(if $(MISSING),$(if $(SHORT),$(comma) and )tests that need $(MISSING))
-comma   := ,
+# With SHORT=1, the container and Kubernetes tests use reduced inputs. Pass SHORT= to run them in full.
+SHORT     ?= 1
+SHORT_FLAG = $(if $(SHORT),-short)
 
+# Some tests mostly wait for a server, so running four packages at once is faster even on two cores.
 .PHONY: test
-test: ## Run the tests; those that need a program run where .tools/bin has it
-	$(GO) test $(AS_LONG) -timeout 60m ./...
-	$(if $(LEFT_OUT),@echo "== left out: $(LEFT_OUT); make check runs them")
+test: ## Run the fast tests of every package (about a minute; needs only Go)
+	env $(addprefix -u ,$(TOOL_VARIABLES)) $(GO) test -short -p 4 -timeout 30m ./...
 
 .PHONY: check
-check: tools ## Run every test in full, with all programs that they need
-	@$(MAKE) --no-print-directory test SHORT=
+check: tools ## Run all tests, including the slow ones and those that need external programs
+	@$(MAKE) --no-print-directory test-all
+
+# This target runs in a second make process, which finds the programs that "tools" has just built.
+.PHONY: test-all
+test-all:
+	$(GO) test -timeout 60m ./...
 
 .PHONY: tools
-tools: $(addprefix $(TOOLS)/,$(TEST_TOOLS)) ## Build the programs that tests need into .tools/bin
+tools: $(addprefix $(TOOLS)/,$(TEST_TOOLS)) ## Build the external programs for the slow tests into .tools/bin
 
-# Goroutines meet in the engine, its web server, the readers of the stream and of HTTP, and where the program joins them.
-# The longest property test of a single goroutine is left out: there, the detector finds nothing in ten times the time.
+# These packages contain the concurrent code: the engine, the web server, the NATS source, the receiver and the daemon.
+# The longest property test is skipped, because it takes ten times as long under the race detector and adds no coverage of concurrency.
 .PHONY: race
-race: ## Run the tests in which goroutines meet under the race detector (needs a C compiler)
+race: export SLOW_TESTS := 1
+race: ## Run the tests of concurrent code under the race detector (needs a C compiler)
 	CGO_ENABLED=1 $(GO) test -race -short -timeout 30m -skip '^TestSettingsChange$$' \
 	  ./exporter ./exporter/faulttest ./exporter/web ./exporter/jetstream ./exporter/receive
 	CGO_ENABLED=1 $(GO) test -race -short -timeout 30m -run '^(TestEmbeddedBroker|TestServeReceives|TestReload|TestServeNotifies|TestDemo|TestLogLimit|TestBackfillBeginsAtZero|TestMark)$$' \
 	  ./cmd/bot-exporter ./exporter/storage
 
 .PHONY: partitions-million
-partitions-million: ## Compare four partitions with one exporter over a million events of 200,000 people
+partitions-million: ## Compare four partitions with one exporter, using a million events from 200,000 users
 	BOT_EXPORTER_PARTITION_EVENTS=1000000 $(GO) test -count=1 -timeout 2h -v -run '^TestPartitionsAddUp$$' ./cmd/bot-dashboards
 
-# The first run compiles all that a package needs anew, with what guides the fuzzer: for those with a server, that takes minutes.
-# FUZZTIME is a number of inputs: up to Go 1.26, a fuzzer that ends by the clock sometimes fails with "context deadline exceeded"
+# The first run recompiles all dependencies with coverage instrumentation, which takes minutes for packages that import the NATS server.
+# FUZZTIME is a number of inputs because, up to Go 1.26, fuzzing with a time limit can fail with "context deadline exceeded"
 # (go.dev/issue/75804).
 FUZZED ?= $(shell grep -rl --include='*_test.go' '^func Fuzz' . | xargs -rn1 dirname | sort -u)
 .PHONY: fuzz
-fuzz: ## Run every fuzz target of the packages FUZZED (all) for FUZZTIME inputs (50000x)
+fuzz: ## Run each fuzz target in FUZZED (default: all packages) for FUZZTIME inputs (default: 50000x)
 	@for dir in $(FUZZED); do \
 	  for target in $$(sed -n 's/^func \(Fuzz[A-Za-z0-9_]*\)(.*/\1/p' "$$dir"/*_test.go); do \
 	    echo "== $$dir $$target"; \
@@ -128,31 +134,31 @@ fuzz: ## Run every fuzz target of the packages FUZZED (all) for FUZZTIME inputs 
 	done
 
 .PHONY: generate
-generate: licenses ## Regenerate every generated file
+generate: licenses ## Regenerate the shipped and embedded files; never changes the expected results of tests
 	$(GO) generate ./...
 
 .PHONY: missing
-missing: $(TOOLS)/promtool ## Say what a new field, metric or alert still lacks
-	PROMTOOL=$< $(GO) test -short -run '^TestEvery' ./collectors/... ./dashboards/... ./exporter/simulate ./deploy/bridges ./deploy/deploytest
+missing: $(TOOLS)/promtool ## List the places that a new field, metric or alert must still be added to
+	SLOW_TESTS=1 PROMTOOL=$< $(GO) test -short -run '^TestEvery' ./collectors/... ./dashboards/... ./exporter/simulate ./deploy/bridges ./deploy/deploytest
 
 .PHONY: mutants
-mutants: ## Plant mistakes in the lines of Go that a change adds (since the commit BASE), and name those that no test notices
+mutants: ## Mutate the Go lines added since the commit BASE, and list the mutations that no test detects
 	$(GO) run -C .tools/mutants . $(BASE)
 
 .PHONY: licenses
-licenses: ## List dependencies and licences anew; fails where one is not allowed
+licenses: ## Regenerate the list of third-party licenses; fails if a license is not allowed
 	$(GO) run -C .tools/licenses .
 
 .PHONY: demo
-demo: go ## Run the whole pipeline on made-up events
+demo: go ## Run the whole pipeline on simulated events
 	@echo '== building bin/bot-exporter: the first time, this compiles about 500 packages, which takes a minute or two'
 	@$(go_build) -v -ldflags '$(LDFLAGS)' -o bin/ ./cmd/bot-exporter 2>&1 | { n=0; while IFS= read -r line; do \
 	  case $$line in *' '*) echo "$$line";; *) n=$$((n + 1)); [ $$((n % 50)) != 0 ] || echo "   $$n packages are compiled";; esac; done; }
 	@exec bin/bot-exporter demo
 
-# Its data goes into bin, too. It has no web pages: the published module lacks them.
+# Prometheus stores its data in bin. This build has no web UI, because the published Go module lacks the assets.
 .PHONY: prometheus
-prometheus: $(TOOLS)/prometheus ## Run Prometheus with all rules, which scrapes the exporter at 127.0.0.1:9850
+prometheus: $(TOOLS)/prometheus ## Run a Prometheus that has all rules and scrapes the exporter at 127.0.0.1:9850
 	@mkdir -p bin/prometheus
 	@printf '%s\n' 'global: {scrape_interval: 15s}' 'rule_files: [$(CURDIR)/deploy/prometheus/rules/*.yml]' 'scrape_configs:' \
 	  '  - {job_name: bot-exporter, honor_labels: true, static_configs: [{targets: ["127.0.0.1:9850"]}]}' > bin/prometheus/prometheus.yml
@@ -168,10 +174,10 @@ lint: $(TOOLS)/golangci-lint $(TOOLS)/promtool ## Check formatting, code, rules 
 	  | $(GO) run ./cmd/bot-exporter replay /dev/stdin | $(TOOLS)/promtool check metrics
 	$(TOOLS)/promtool check rules deploy/prometheus/rules/*.yml
 
-# What people copy, and the programs that record instrumentations.
+# These scripts are the client snippets that users copy and the programs that record instrumentations.
 SCRIPTS := $(TOOLS)/scripts
 .PHONY: lint-scripts
-lint-scripts: $(SCRIPTS)/done ## Check what is written in Python, JavaScript and TypeScript (needs python3 and npm)
+lint-scripts: $(SCRIPTS)/done ## Lint and type-check the Python, JavaScript and TypeScript files (needs python3 and npm)
 	$(SCRIPTS)/venv/bin/ruff check --config .tools/scripts/ruff.toml $$(git ls-files '*.py')
 	$(SCRIPTS)/venv/bin/ruff format --check --config .tools/scripts/ruff.toml $$(git ls-files '*.py')
 	$(SCRIPTS)/venv/bin/mypy --strict --cache-dir=/dev/null deploy/events/events.py
@@ -187,37 +193,37 @@ $(SCRIPTS)/done: .tools/scripts/package.json .tools/scripts/requirements.txt
 	touch $@
 
 .PHONY: vulncheck
-vulncheck: $(TOOLS)/govulncheck ## Look for known vulnerabilities in what is used (needs the network)
+vulncheck: $(TOOLS)/govulncheck ## Check the dependencies for known vulnerabilities (needs the network)
 	$(TOOLS)/govulncheck -test ./...
 
 .PHONY: clean
 clean: ## Remove built binaries; the tools are kept
-	@[ ! -e /proc/mounts ] || awk '$$2 ~ "^$(CURDIR)/bin/" {print $$2}' /proc/mounts | xargs -r umount # containers that were killed leave some
+	@[ ! -e /proc/mounts ] || awk '$$2 ~ "^$(CURDIR)/bin/" {print $$2}' /proc/mounts | xargs -r umount # killed containers leave mounts behind
 	rm -rf bin
 
 .PHONY: help
 help: ## Show this list
-	@sed -n 's/^\([a-z][a-z-]*\):.*## \(.*\)/\1\t\2/p' $(MAKEFILE_LIST) | expand -t 12
+	@sed -n 's/^\([a-z][a-z-]*\):.*## \(.*\)/\1\t\2/p' $(MAKEFILE_LIST) | expand -t 24
 
-# The tools. Each folder of .tools is a Go module of its own that pins what it
-# builds, which keeps them all out of the product's go.mod.
-build_tool = @echo "== building $(@F) and what comes with it, from $(1): once, and it may take minutes"; $(go_build) -C $(1) -ldflags '-s -w' $(2) -o $(TOOLS)/
+# Each directory in .tools is a separate Go module that pins the versions of its tools, which keeps them out of the product's go.mod.
+build_tool = @echo "== building $(@F) from $(1); this is needed once and may take minutes"; $(go_build) -C $(1) -ldflags '-s -w' $(2) -o $(TOOLS)/
 pinned_by  = .tools/$(1)/go.mod .tools/$(1)/go.sum
 
-# The source of a server of the Prometheus project, with what its release was built from: required by a module of ours,
-# its hundreds of dependencies would stand here, too.
+# unpack copies the source of Prometheus or Alertmanager so that it builds with its own go.mod. Building it as a dependency would add
+# hundreds of modules to the go.mod in .tools.
 unpack = rm -rf .tools/build/$(1) && mkdir -p .tools/build && $(GO) mod download -C .tools/$(1) \
 	&& cp -r "$$($(GO) list -C .tools/$(1) -m -f '{{.Dir}}' github.com/prometheus/$(1))" .tools/build/$(1) && chmod -R u+w .tools/build \
 	&& rm -f .tools/build/$(1)/go.work
 
-# Without service discoveries that no shipped file uses, which are most of its size. promtool brings that of Kubernetes.
+# The build omits the service discovery plugins that no shipped file uses, which make up most of its size. promtool always includes
+# Kubernetes discovery.
 $(TOOLS)/prometheus $(TOOLS)/promtool: $(TOOLS)/%: $(call pinned_by,prometheus)
 	$(call unpack,prometheus)
 	$(call build_tool,.tools/build/prometheus,-tags remove_all_sd$(comma)enable_dns_sd) ./cmd/$*
 	rm -rf .tools/build/prometheus
 
-# Prometheus 2 as Debian and Ubuntu package it, taken out of the package: installed, it would run as a service. Tests
-# of what is shipped for it skip themselves without it.
+# Prometheus 2 is extracted from the Debian or Ubuntu package, because installing the package would start a service. Its tests are
+# skipped if it is missing.
 $(TOOLS)/prometheus-2:
 	rm -rf .tools/build/prometheus-2
 	mkdir -p .tools/build/prometheus-2 $(TOOLS)
@@ -225,7 +231,8 @@ $(TOOLS)/prometheus-2:
 	mv .tools/build/prometheus-2/usr/bin/prometheus $@
 	rm -rf .tools/build/prometheus-2
 
-# A bare Debian for tests of the packages, and those that people install beside ours: the test has no network.
+# A minimal Debian for testing the OS packages. It includes downloads of the other packages that the guide installs, because the test
+# has no network.
 $(TOOLS)/debian.tar:
 	@mkdir -p $(TOOLS)
 	mmdebstrap --quiet --variant=minbase --include=systemd-sysv,dbus,procps --aptopt='APT::Install-Recommends "false"' --skip=cleanup/apt \
@@ -240,7 +247,7 @@ $(TOOLS)/victoria-metrics $(TOOLS)/vmalert &: $(call pinned_by,victoriametrics)
 $(TOOLS)/golangci-lint $(TOOLS)/govulncheck: $(TOOLS)/%: .tools/%/go.mod .tools/%/go.sum
 	$(call build_tool,.tools/$*) tool
 
-# The published module lacks the web UI that it embeds: an empty page takes its place.
+# The published module lacks the web UI that it embeds, so an empty page replaces it.
 $(TOOLS)/alertmanager $(TOOLS)/amtool &: $(call pinned_by,alertmanager)
 	$(call unpack,alertmanager)
 	mkdir .tools/build/alertmanager/ui/app/dist
@@ -250,51 +257,52 @@ $(TOOLS)/alertmanager $(TOOLS)/amtool &: $(call pinned_by,alertmanager)
 
 # Each release that these targets upgrade from needs its own image, so they cover only the latest release unless SHORT is empty.
 RELEASES = $(shell cat exporter/testutil/proctest/releases.txt)
+check-kubernetes check-containers: export SLOW_TESTS := 1
 check-kubernetes check-containers: export UPGRADE_FROM = $(if $(SHORT),$(lastword $(RELEASES)),$(RELEASES))
 
 .PHONY: check-kubernetes
 check-kubernetes: export HELM      := $(TOOLS)/helm
 check-kubernetes: export KUSTOMIZE := $(TOOLS)/kustomize
 check-kubernetes: export PATH      := $(TOOLS)/kubernetes/bin:$(PATH)
-check-kubernetes: $(addprefix $(TOOLS)/,kubernetes nats-server helm kustomize) ## Install chart and manifests on a real Kubernetes, and change them as users do (needs Podman, containerd and micromamba)
-	@exec deploy/docker/containers deploy/deploytest/cluster $(GO) test $(AS_LONG) -count=1 -timeout 60m -v -run '^TestCluster' ./deploy/deploytest
+check-kubernetes: $(addprefix $(TOOLS)/,kubernetes nats-server helm kustomize) ## Install and change the chart and manifests on a real Kubernetes (needs Podman, containerd and micromamba)
+	@exec deploy/docker/containers deploy/deploytest/cluster $(GO) test $(SHORT_FLAG) -count=1 -timeout 60m -v -run '^TestCluster' ./deploy/deploytest
 
 .PHONY: check-containers
 check-containers: export PODMAN    := podman
 check-containers: export HELM      := $(TOOLS)/helm
 check-containers: export KUSTOMIZE := $(TOOLS)/kustomize
-check-containers: $(addprefix $(TOOLS)/,nats-server prometheus alertmanager helm kustomize) ## Run the image and compose.yaml as users, orchestrators and accidents do (needs Podman)
-	@exec deploy/docker/containers $(GO) test $(AS_LONG) -count=1 -timeout 60m -run '^TestContainer' ./deploy/deploytest
+check-containers: $(addprefix $(TOOLS)/,nats-server prometheus alertmanager helm kustomize) ## Test the image and compose.yaml, including upgrades and crashes (needs Podman)
+	@exec deploy/docker/containers $(GO) test $(SHORT_FLAG) -count=1 -timeout 60m -run '^TestContainer' ./deploy/deploytest
 
 .PHONY: drill-alerts
 drill-alerts: export ALERT_DRILL  := 1
 drill-alerts: export PROMETHEUS   := $(TOOLS)/prometheus
 drill-alerts: export ALERTMANAGER := $(TOOLS)/alertmanager
-drill-alerts: $(TOOLS)/prometheus $(TOOLS)/alertmanager ## Let KPIs go bad until the right alerts fire, and good until they resolve
+drill-alerts: $(TOOLS)/prometheus $(TOOLS)/alertmanager ## Simulate incidents and check that the right alerts fire and then resolve
 	$(GO) test -count=1 -v -run '^TestAlertDrill$$' ./deploy/deploytest
 
 .PHONY: check-alerts
-check-alerts: $(TOOLS)/prometheus $(TOOLS)/promtool ## See that ten healthy weeks and twenty restarts of Prometheus are quiet, and that outages are noticed
+check-alerts: $(TOOLS)/prometheus $(TOOLS)/promtool ## Check that outages fire alerts, and that ten healthy weeks and twenty Prometheus restarts do not
 	CHECK_ALERTS=1 PROMETHEUS=$< PROMTOOL=$(TOOLS)/promtool $(GO) test -count=1 -timeout 60m -v -run '^Test(HealthyWeeks|OutagesAreNoticed|RestartsAreQuiet)$$' ./cmd/bot-dashboards
 
 .PHONY: check-upgrade
-check-upgrade: $(TOOLS)/prometheus ## Upgrade the released versions below a Prometheus, and compare what it has before and after
+check-upgrade: $(TOOLS)/prometheus ## Upgrade each release while Prometheus scrapes it, and compare the series before and after
 	UPGRADE_CHECK=1 PROMETHEUS=$< $(GO) test -count=1 -timeout 60m -v -run '^TestUpgradeOverPrometheus$$' ./cmd/bot-dashboards
 
-# The programs run where no network is, so that nothing they send can leave.
+# The programs run in an isolated network namespace, so that they cannot send telemetry anywhere.
 .PHONY: check-instrumentations
-check-instrumentations: ## Record anew what instrumentations of models' SDKs send, and compare it with what happened (needs npm, Python and Maven)
+check-instrumentations: ## Record the traces of LLM instrumentations again and check their counts (needs npm, Python and Maven)
 	cd .tools/instrumentations && npm install && $(GO) build -o node_modules/ ./programs/genkit-go.go && node install.mjs
 	cd .tools/instrumentations && unshare -rn sh -c 'ip link set lo up && exec node record.mjs ../../exporter/receive/testdata/instrumentations'
 	$(GO) test -count=1 -run '^TestInstrumentations$$' ./exporter/receive
 
 .PHONY: check-why
-check-why: ## Spoil simulated chats in ten ways, and let bot-exporter why find each cause
+check-why: ## Simulate ten kinds of regression and check that "bot-exporter why" finds each cause
 	WHY_RUNS=10 $(GO) test -count=1 -timeout 30m -v -run '^TestCauses$$' ./cmd/internal/analysis/why
 
-# The second build has an empty cache and another folder; nothing but the source is the same.
+# The two builds use separate caches and directories, and share only the source.
 .PHONY: reproducible
-reproducible: ## Build the last commit twice, apart from each other, and compare the binaries
+reproducible: ## Build the last commit twice in isolation and compare the binaries
 	@dir=$$(mktemp -d); trap 'chmod -R u+w '"$$dir"'; rm -rf '"$$dir" EXIT; \
 	for i in one two; do \
 	  mkdir -p $$dir/$$i/source; git archive HEAD | tar -x -C $$dir/$$i/source; \
@@ -309,7 +317,7 @@ $(TOOLS)/helm $(TOOLS)/kubeconform: $(TOOLS)/%: .tools/%/go.mod .tools/%/go.sum
 $(TOOLS)/kustomize: $(call pinned_by,helm) .tools/helm/kustomize/main.go
 	$(go_build) -C .tools/helm -ldflags '-s -w' -o $@ ./kustomize
 
-# Built from source, they would take half an hour. conda does it, too.
+# Building Kubernetes from source would take half an hour. MICROMAMBA may also point to conda.
 MICROMAMBA ?= micromamba
 $(TOOLS)/kubernetes:
 	$(MICROMAMBA) create --yes --quiet --prefix $@ --override-channels --channel conda-forge kubernetes-server=1.34.3 kubernetes-client=1.34.3 etcd=3.4.16 coredns=1.8.4
@@ -329,7 +337,7 @@ $(TOOLS)/bento: $(call pinned_by,bento) .tools/bento/main.go
 $(TOOLS)/collector: $(call pinned_by,collector) .tools/collector/main.go
 	$(go_build) -C .tools/collector -ldflags '-s -w' -o $@ .
 
-# Figures for README.md and deploy/capacity.md.
+# This target produces the figures in README.md and deploy/capacity.md.
 .PHONY: bench
 bench: ## Measure speed, freshness, scrapes and memory
 	$(GO) test -run '^$$' -bench 'Speed|Restore' -benchtime 3x ./deploy/deploytest
@@ -339,13 +347,13 @@ bench: ## Measure speed, freshness, scrapes and memory
 	$(GO) test -run '^$$' -bench Receive -benchtime 20000x ./exporter/receive
 
 .PHONY: bench-receive
-bench-receive: $(TOOLS)/collector ## Compare the CPU time of the receiver with that of the OpenTelemetry Collector, and of decoding alone
+bench-receive: $(TOOLS)/collector ## Compare the receiver's CPU time with the OpenTelemetry Collector and with decoding alone
 	COLLECTOR=$< $(GO) test -run '^$$' -bench CPU -benchtime 2000x -count 6 ./exporter/receive
 
 .PHONY: bench-allocs
-bench-allocs: ## Fail when what runs for each event allocates more often than .ci/allocs.txt says
+bench-allocs: ## Fail if a hot path allocates more often than .ci/allocs.txt allows
 	@.ci/bench-allocs
 
 .PHONY: bench-allocs-baseline
-bench-allocs-baseline: ## Take the allocations of now as what may not grow
+bench-allocs-baseline: ## Record the current allocation counts in .ci/allocs.txt
 	@.ci/bench-allocs accept

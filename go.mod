@@ -3,43 +3,43 @@ module github.com/bot-exporter/bot-exporter
 go 1.26.0
 
 require (
-	github.com/Masterminds/sprig/v3 v3.3.0 // tests: the functions of charts
-	github.com/alecthomas/kingpin/v2 v2.4.0 // flags, as every exporter has them
-	github.com/cespare/xxhash/v2 v2.3.0 // fast hashes, by which messages are recognized
-	github.com/cloudevents/sdk-go/protocol/nats_jetstream/v2 v2.16.2 // tests: what the SDK publishes is understood
-	github.com/cloudevents/sdk-go/v2 v2.16.2 // tests: the same
-	github.com/coreos/go-systemd/v22 v22.7.0 // tells systemd that it is ready and alive
-	github.com/dchest/siphash v1.2.3 // keyed hashes of users' ids
+	github.com/Masterminds/sprig/v3 v3.3.0 // tests: the template functions of Helm charts
+	github.com/alecthomas/kingpin/v2 v2.4.0 // command-line flags, as in other Prometheus exporters
+	github.com/cespare/xxhash/v2 v2.3.0 // fast hashes that identify stream messages
+	github.com/cloudevents/sdk-go/protocol/nats_jetstream/v2 v2.16.2 // tests: events that the CloudEvents SDK publishes to JetStream
+	github.com/cloudevents/sdk-go/v2 v2.16.2 // tests: interoperability with the CloudEvents SDK
+	github.com/coreos/go-systemd/v22 v22.7.0 // readiness and watchdog notifications for systemd
+	github.com/dchest/siphash v1.2.3 // keyed hashes that pseudonymize user IDs
 	github.com/go-json-experiment/json v0.0.0-20260820222146-c27c302e5fc3 // strict JSON: refuses doubled names and bad UTF-8
 	github.com/google/go-cmp v0.7.0 // tests: diffs of golden files
-	github.com/google/uuid v1.6.0 // tests: the example for Go
+	github.com/google/uuid v1.6.0 // tests: the Go example in the docs
 	github.com/grafana/grafana-foundation-sdk/go v0.0.18 // the schemas of Grafana, of which dashboards are made
-	github.com/klauspost/compress v1.20.3 // zstd and fast gzip of scrapes and event files
-	github.com/mileusna/useragent v1.3.5 // device and browser of a User-Agent
-	github.com/minio/highwayhash v1.0.4 // what --nats.embedded has beside the settings of a stream
-	github.com/nats-io/jwt/v2 v2.8.2 // tests: users by JWT
-	github.com/nats-io/nats-server/v2 v2.15.2 // --nats.embedded, demo and tests
-	github.com/nats-io/nats.go v1.55.0 // the client of the stream
-	github.com/nats-io/nkeys v0.4.16 // login by NKey and .creds file
-	github.com/oklog/ulid/v2 v2.1.2 // names of blocks that backfill writes
-	github.com/prometheus/client_golang v1.25.0 // metrics of the process; their HTTP handler
-	github.com/prometheus/client_golang/exp v0.0.0-20260907100614-57bb367da472 // remote write
-	github.com/prometheus/client_model v0.6.3 // metrics between engine and formats; protobuf
-	github.com/prometheus/common v0.72.0 // text formats, log flags and version, as every exporter has them
-	github.com/prometheus/exporter-toolkit v0.20.0 // TLS and basic auth by web.yml, as every exporter has them
-	github.com/prometheus/prometheus v0.315.0 // formats of the blocks that backfill writes, without the database; tests: its query engine
-	github.com/santhosh-tekuri/jsonschema/v6 v6.0.3 // tests: events against their schemas
+	github.com/klauspost/compress v1.20.3 // zstd and fast gzip for scrapes and event files
+	github.com/mileusna/useragent v1.3.5 // derives the device and browser from a User-Agent header
+	github.com/minio/highwayhash v1.0.4 // repairs the checksum of a stream's metadata in the embedded NATS server
+	github.com/nats-io/jwt/v2 v2.8.2 // tests: JWT authentication
+	github.com/nats-io/nats-server/v2 v2.15.2 // the embedded server for --nats.embedded, the demo and tests
+	github.com/nats-io/nats.go v1.55.0 // the NATS and JetStream client
+	github.com/nats-io/nkeys v0.4.16 // authentication with NKeys and .creds files
+	github.com/oklog/ulid/v2 v2.1.2 // IDs of the TSDB blocks that backfill writes
+	github.com/prometheus/client_golang v1.25.0 // process metrics and their HTTP handler
+	github.com/prometheus/client_golang/exp v0.0.0-20260907100614-57bb367da472 // the remote write client
+	github.com/prometheus/client_model v0.6.3 // the metric data model and its protobuf encoding
+	github.com/prometheus/common v0.72.0 // exposition formats, log flags and version information
+	github.com/prometheus/exporter-toolkit v0.20.0 // TLS and basic authentication configured by web.yml
+	github.com/prometheus/prometheus v0.315.0 // TSDB block formats for backfill; tests: the PromQL engine
+	github.com/santhosh-tekuri/jsonschema/v6 v6.0.3 // tests: validates events against their JSON Schemas
 	github.com/stretchr/testify v1.12.1 // tests: assertions
-	go.opentelemetry.io/proto/otlp v1.11.0 // traces of OpenTelemetry, as receive takes them
-	go.uber.org/goleak v1.3.0 // tests: no goroutine is left behind
-	go.yaml.in/yaml/v3 v3.0.5 // the configuration files
-	golang.org/x/crypto v0.58.0 // tests: password hashes of web.yml
-	golang.org/x/sys v0.49.0 // tests: a network of their own
-	golang.org/x/text v0.43.0 // files in UTF-16, and accents of users to erase
+	go.opentelemetry.io/proto/otlp v1.11.0 // the OTLP messages that the receiver accepts
+	go.uber.org/goleak v1.3.0 // tests: detects leaked goroutines
+	go.yaml.in/yaml/v3 v3.0.5 // configuration files
+	golang.org/x/crypto v0.58.0 // tests: password hashes for web.yml
+	golang.org/x/sys v0.49.0 // terminal detection; tests: network namespaces
+	golang.org/x/text v0.43.0 // UTF-16 files, and Unicode normalization of user IDs to erase
 	golang.org/x/tools v0.51.0 // tests: txtar archives
-	google.golang.org/protobuf v1.36.12 // protobuf of scrapes
-	pgregory.net/rapid v1.3.0 // tests: properties
-	sigs.k8s.io/yaml v1.6.0 // tests: YAML as charts read it
+	google.golang.org/protobuf v1.36.12 // the protobuf exposition format and OTLP
+	pgregory.net/rapid v1.3.0 // tests: property-based testing
+	sigs.k8s.io/yaml v1.6.0 // tests: parses YAML as Helm does
 )
 
 require (

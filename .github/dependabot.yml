@@ -1,4 +1,4 @@
-# Keeps what is pinned up to date; .ci/run decides.
+# Dependabot updates the pinned versions, and .ci/run checks each update.
 version: 2
 updates:
   - package-ecosystem: github-actions
@@ -6,7 +6,7 @@ updates:
     schedule: {interval: weekly}
     groups: {actions: {patterns: ["*"]}}
 
-  # The program, and each tool.
+  # The product and each tool are separate Go modules.
   - package-ecosystem: gomod
     directories: [/, "/.tools/*"]
     schedule: {interval: weekly}
@@ -18,7 +18,7 @@ updates:
     schedule: {interval: weekly}
     groups: {images: {patterns: ["*"]}}
 
-  # The other images have the versions of the tools that their files are tested with; a test compares them.
+  # The other images must match the versions of the tools that test their configuration, which a test enforces.
   - package-ecosystem: docker-compose
     directory: /deploy
     schedule: {interval: weekly}

@@ -23,7 +23,7 @@ jobs:
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
-          fetch-depth: 0 # the version is described by the latest tag
+          fetch-depth: 0 # the upgrade tests need the released commits
           persist-credentials: false
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
@@ -71,7 +71,7 @@ jobs:
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
-          fetch-depth: 0 # released versions are upgraded to this one
+          fetch-depth: 0 # the upgrade tests need the released commits
           persist-credentials: false
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
@@ -93,7 +93,7 @@ jobs:
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
-          fetch-depth: 0 # released versions are upgraded to this one
+          fetch-depth: 0 # the upgrade tests need the released commits
           persist-credentials: false
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
@@ -110,9 +110,9 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     permissions:
-      contents: write # the draft of the release
-      packages: write # images
-      id-token: write # signatures without a key
+      contents: write # to create the draft release
+      packages: write # to push images
+      id-token: write # for keyless signing
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -122,7 +122,7 @@ jobs:
         with:
           go-version: "1.26"
           check-latest: true
-          cache: false # nothing that another run left behind
+          cache: false # a release must not depend on earlier runs
       - uses: docker/setup-buildx-action@37fe631027851001ddb9b187196cc803df7f5f0e # v4.3.0
       - uses: sigstore/cosign-installer@6f9f17788090df1f26f669e9d70d6ae9567deba6 # v4.1.2
       - uses: anchore/sbom-action/download-syft@e22c389904149dbc22b58101806040fa8d37a610 # v0.24.0
@@ -135,4 +135,4 @@ jobs:
           args: release --clean
         env:
           GITHUB_TOKEN: ${{ secrets.GITHUB_TOKEN }}
-      - run: .tools/bin/helm push bin/release/bot-exporter-*.tgz oci://ghcr.io/bot-exporter/charts # as the login above lets it
+      - run: .tools/bin/helm push bin/release/bot-exporter-*.tgz oci://ghcr.io/bot-exporter/charts # uses the Docker login above

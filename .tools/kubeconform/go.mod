@@ -2,8 +2,8 @@ module github.com/bot-exporter/bot-exporter/.tools/kubeconform
 
 go 1.26.0
 
-// Newer schemas for the folder beside this file are in github.com/yannh/kubernetes-json-schema (standalone-strict) and, of
-// operators, in github.com/datreeio/CRDs-catalog.
+// To update the schemas directory, use github.com/yannh/kubernetes-json-schema (standalone-strict) for Kubernetes and
+// github.com/datreeio/CRDs-catalog for the operators.
 tool github.com/yannh/kubeconform/cmd/kubeconform
 
 require (
