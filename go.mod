@@ -10,10 +10,10 @@ require (
 	github.com/cloudevents/sdk-go/v2 v2.16.2 // tests: interoperability with the CloudEvents SDK
 	github.com/coreos/go-systemd/v22 v22.7.0 // readiness and watchdog notifications for systemd
 	github.com/dchest/siphash v1.2.3 // keyed hashes that pseudonymize user IDs
-	github.com/go-json-experiment/json v0.0.0-20260820222146-c27c302e5fc3 // strict JSON: refuses doubled names and bad UTF-8
+	github.com/go-json-experiment/json v0.0.0-20260820222146-c27c302e5fc3 // strict JSON decoding that rejects duplicate keys and invalid UTF-8
 	github.com/google/go-cmp v0.7.0 // tests: diffs of golden files
 	github.com/google/uuid v1.6.0 // tests: the Go example in the docs
-	github.com/grafana/grafana-foundation-sdk/go v0.0.18 // the schemas of Grafana, of which dashboards are made
+	github.com/grafana/grafana-foundation-sdk/go v0.0.18 // builders for Grafana dashboards
 	github.com/klauspost/compress v1.20.3 // zstd and fast gzip for scrapes and event files
 	github.com/mileusna/useragent v1.3.5 // derives the device and browser from a User-Agent header
 	github.com/minio/highwayhash v1.0.4 // repairs the checksum of a stream's metadata in the embedded NATS server
@@ -34,7 +34,7 @@ require (
 	go.uber.org/goleak v1.3.0 // tests: detects leaked goroutines
 	go.yaml.in/yaml/v3 v3.0.5 // configuration files
 	golang.org/x/crypto v0.58.0 // tests: password hashes for web.yml
-	golang.org/x/sys v0.49.0 // terminal detection; tests: network namespaces
+	golang.org/x/sys v0.49.0 // tests: network namespaces and terminals
 	golang.org/x/text v0.43.0 // UTF-16 files, and Unicode normalization of user IDs to erase
 	golang.org/x/tools v0.51.0 // tests: txtar archives
 	google.golang.org/protobuf v1.36.12 // the protobuf exposition format and OTLP
