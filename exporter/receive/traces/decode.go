@@ -18,7 +18,8 @@ func Spans(in io.Reader, isJSON bool, each func(*Span) error) error {
 	if !isJSON {
 		return notOTLP(spansInProtobuf(in, false, each))
 	}
-	return notOTLP(eachInJSON(in, listKeys{"resourceSpans", "scopeSpans", "spans"}, func(v jsontext.Value, scope string, from *Resource) error {
+	keys := listKeys{"resourceSpans", "scopeSpans", "spans"}
+	return notOTLP(eachInJSON(in, keys, func(v jsontext.Value, scope string, from *Resource) error {
 		var s trace.Span
 		if err := unmarshal(v, &s); err != nil {
 			return err

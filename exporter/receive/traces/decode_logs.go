@@ -40,7 +40,8 @@ func Evaluations(in io.Reader, isJSON bool, each func(*Span) error) error {
 			return pass(r, attrs, scope, from, hex.AppendEncode)
 		}))
 	}
-	return notOTLP(eachInJSON(in, listKeys{"resourceLogs", "scopeLogs", "logRecords"}, func(v jsontext.Value, scope string, from *Resource) error {
+	keys := listKeys{"resourceLogs", "scopeLogs", "logRecords"}
+	return notOTLP(eachInJSON(in, keys, func(v jsontext.Value, scope string, from *Resource) error {
 		var r logs.LogRecord
 		if err := unmarshal(v, &r); err != nil {
 			return err

@@ -35,7 +35,8 @@ const (
 // generation.
 func (r *Relations) rotate() {
 	if r.current.spans == nil || len(r.current.spans)+len(r.current.descendants) >= maxRemembered {
-		r.previous, r.current = r.current, generation{map[string][]descendant{}, map[string]*seenStep{}, map[pairKey][]*seenStep{}, map[string]string{}}
+		r.previous = r.current
+		r.current = generation{map[string][]descendant{}, map[string]*seenStep{}, map[pairKey][]*seenStep{}, map[string]string{}}
 	}
 }
 
@@ -44,7 +45,8 @@ func (r *Relations) await(id string, d descendant) {
 	d.step = nil
 	r.rotate()
 	list := r.current.descendants[id]
-	if i := slices.IndexFunc(list, func(o descendant) bool { return o.dedupKey == d.dedupKey && o.bot == d.bot && o.byAgent == d.byAgent }); i >= 0 {
+	equivalent := func(o descendant) bool { return o.dedupKey == d.dedupKey && o.bot == d.bot && o.byAgent == d.byAgent }
+	if i := slices.IndexFunc(list, equivalent); i >= 0 {
 		if list[i].delivery.failed() {
 			list[i] = d
 		}

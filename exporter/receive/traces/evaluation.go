@@ -21,7 +21,9 @@ type evaluation struct {
 // evaluationSuffixes lists the endings that evaluation attributes have in all conventions. For
 // example, an evaluation's name can be in gen_ai.evaluation.name, evaluation.name,
 // evaluations.0.evaluation.name or annotation.name.
-var evaluationSuffixes = []string{".annotator_kind", ".name", ".score.label", ".label", ".score.value", ".score", ".score.min", ".score.max"}
+var evaluationSuffixes = []string{
+	".annotator_kind", ".name", ".score.label", ".label", ".score.value", ".score", ".score.min", ".score.max",
+}
 
 func isEvaluationAttribute[T string | []byte](name T) bool {
 	if !strings.Contains(string(name), "tion.") { // fast path for most attribute names

@@ -131,7 +131,8 @@ func (s *Step) guess() {
 		s.activity = agentRun(event.KindAgent) // LangChain sets the agent name on every step, but names only the run after it
 	}
 	switch {
-	case !s.known && s.text(model)+s.text(responseModel) != "" && (s.hasTokens() || s.errorName != ""), s.mayHaveOwnCalls() && s.agentName() == "":
+	case !s.known && s.text(model)+s.text(responseModel) != "" && (s.hasTokens() || s.errorName != ""),
+		s.mayHaveOwnCalls() && s.agentName() == "":
 		s.activity = llmCall(event.OperationChat)
 		if strings.Contains(s.attrs.text(genAI.attribute)+s.attrs.text(openLLMetry.attribute), "embed") {
 			s.operation = event.OperationEmbeddings

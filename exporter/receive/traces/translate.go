@@ -53,7 +53,8 @@ func (t *Translator) write(s *Step) {
 
 func (t *Translator) writeEvaluation(s *Step, i int) bool {
 	e := &s.evaluations[i]
-	return t.writeStepEvent(s, event.EvaluationGiven, fmt.Sprintf("/evaluation/%d", i), s.end, eventData{evaluator: e.name, label: e.label, score: e.score})
+	d := eventData{evaluator: e.name, label: e.label, score: e.score}
+	return t.writeStepEvent(s, event.EvaluationGiven, fmt.Sprintf("/evaluation/%d", i), s.end, d)
 }
 
 // writeActivity emits the events for a step's activity and reports whether they were valid.

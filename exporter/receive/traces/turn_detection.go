@@ -194,7 +194,9 @@ func (c *Chats) turnOf(t *traceTree, n *node, w *Whole) *turn {
 			return twin
 		}
 	}
-	created := &turn{id: n.id, trace: t, conversation: of, chat: id, request: n.request, scope: n.scope, start: n.start, end: n.end, voice: t.voice}
+	created := &turn{
+		id: n.id, trace: t, conversation: of, chat: id, request: n.request, scope: n.scope, start: n.start, end: n.end, voice: t.voice,
+	}
 	if created.join(n); !t.isFinalRoot(n) {
 		created.missingParent, created.lastStepEnd = n.Span.parent, n.end
 	}
