@@ -14,7 +14,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 )
 
-func backfillCommand(app *kingpin.Application) (string, command) {
+func BackfillCommand(app *kingpin.Application) (string, Command) {
 	cmd := app.Command("backfill", "Write the KPIs of the past, for a Prometheus that did not scrape them. Counts the stream, or a file, "+
 		"from its first message.")
 	to := cmd.Flag("to", "What to write. openmetrics: text. blocks: blocks in the data directory of a Prometheus, which shows them within a "+
@@ -40,11 +40,11 @@ func backfillCommand(app *kingpin.Application) (string, command) {
 		"that this follows from it. Without it, backfill refuses to write beside other samples.").Bool()
 	dry := cmd.Flag("dry-run", "Do all the work but keep nothing, and print how many samples and bytes it would be.").Bool()
 	flags := addPastFlags(cmd, "info")
-	return cmd.FullCommand(), func(ctx context.Context, std stdio) (int, error) {
+	return cmd.FullCommand(), func(ctx context.Context, std Stdio) (int, error) {
 		b := backfiller{native: *native, missing: *missing, dry: *dry}
 		var errs [3]error
 		b.past, errs[0] = flags.past(std, "bot-exporter backfill")
-		if b.labels, errs[1] = backfill.ParseLabels(b.cfg.Labels(), *labels, b.log.warn); errs[1] != nil {
+		if b.labels, errs[1] = backfill.ParseLabels(b.cfg.Labels(), *labels, b.log.WarnConfig); errs[1] != nil {
 			errs[1] = fmt.Errorf("--label: %w", errs[1])
 		}
 		b.when, errs[2] = rangeOf(*step, *from, *until, b.cfg.KPIs.Session.Location)
@@ -118,7 +118,7 @@ func (b *backfiller) run(ctx context.Context, align time.Duration, dir string, s
 	if err != nil {
 		return err
 	}
-	stop := showProgress(b.std.err, b.log.Logger, "writing samples", h.Progress)
+	stop := showProgress(b.std.Err, b.log.Logger, "writing samples", h.Progress)
 	err = write(h)
 	stop()
 	if err != nil {
@@ -130,7 +130,7 @@ func (b *backfiller) run(ctx context.Context, align time.Duration, dir string, s
 			"last_event", stored.To)
 	}
 	if b.dry {
-		_, err = fmt.Fprintf(b.std.out, "%d samples of %d series at %d steps, %d bytes\n", h.Samples, h.Series, h.Steps, size.Load())
+		_, err = fmt.Fprintf(b.std.Out, "%d samples of %d series at %d steps, %d bytes\n", h.Samples, h.Series, h.Steps, size.Load())
 		return err
 	}
 	if h.Samples > 0 {

@@ -80,7 +80,7 @@ func TestBackfillOfFile(t *testing.T) {
 }
 
 func TestBackfillNeedsRoom(t *testing.T) {
-	b := backfiller{past: past{log: logger{Logger: slog.New(slog.DiscardHandler)}}}
+	b := backfiller{past: past{log: Logger{Logger: slog.New(slog.DiscardHandler)}}}
 	require.NoError(t, b.begin(&backfill.History{}, 1, t.TempDir()))
 	require.ErrorContains(t, b.begin(&backfill.History{}, math.MaxInt64, t.TempDir()), "the disk has ")
 }

@@ -129,9 +129,9 @@ func (b *backfiller) toFile(ctx context.Context, name string) error {
 		})
 	}
 	if b.dry {
-		return compressed(name, &size, write)
+		return WithCompression(name, &size, write)
 	}
-	return withOutput(name, b.std.out, write)
+	return WithOutput(name, b.std.Out, write)
 }
 
 // warnOfOthers says what to check of a target that cannot be read.

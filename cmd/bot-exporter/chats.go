@@ -14,7 +14,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
 
-func chatsCommand(app *kingpin.Application) (string, command) {
+func ChatsCommand(app *kingpin.Application) (string, Command) {
 	cmd := app.Command("chats", "Write a row for each chat, for spreadsheets and notebooks. The sums are the KPIs.")
 	bot := cmd.Flag("bot", "Only this assistant.").String()
 	channel := cmd.Flag("channel", "Only this channel.").String()
@@ -23,7 +23,7 @@ func chatsCommand(app *kingpin.Application) (string, command) {
 	format := cmd.Flag("format", "csv, or excel: CSV that Excel opens in any country.").Default("csv").Enum("csv", "excel")
 	output := cmd.Flag("output", "File to write, - for standard output.").Default("-").String()
 	flags := addPastFlags(cmd, "warn")
-	return cmd.FullCommand(), func(ctx context.Context, std stdio) (int, error) {
+	return cmd.FullCommand(), func(ctx context.Context, std Stdio) (int, error) {
 		p, err := flags.past(std, "bot-exporter chats")
 		if err != nil {
 			return 2, err
@@ -44,15 +44,15 @@ func chatsCommand(app *kingpin.Application) (string, command) {
 			return 1, err
 		}
 		written := 0
-		err = withOutput(*output, std.out, func(w io.Writer) (err error) {
+		err = WithOutput(*output, std.Out, func(w io.Writer) (err error) {
 			written, err = rows.Write(w, *format == "excel", span)
 			return err
 		})
 		if err == nil && written == 0 {
-			fmt.Fprintf(std.err, "no chat started in that time: the events are %s\n", storedIn(set, p.cfg.KPIs.Session.Location))
+			fmt.Fprintf(std.Err, "no chat started in that time: the events are %s\n", storedIn(set, p.cfg.KPIs.Session.Location))
 		}
 		if rest := rows.Rest(); err == nil && rest != "" {
-			fmt.Fprintln(std.err, "in no chat:", rest)
+			fmt.Fprintln(std.Err, "in no chat:", rest)
 		}
 		return 0, err
 	}

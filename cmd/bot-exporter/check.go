@@ -25,12 +25,12 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/textfile"
 )
 
-func checkCommand(app *kingpin.Application) (string, command) {
+func checkCommand(app *kingpin.Application) (string, Command) {
 	cmd := app.Command("check", "Check events against the contract, from a file or the stream, or say what becomes of each span of saved "+
 		"traces. On a terminal, repeated findings are abbreviated; a pipe or a file gets all of them. "+
 		"Exit code 1 when any is rejected, 2 when the file cannot be read.")
-	settings, broker := addSettingFlags(cmd), addNATSFlags(cmd)
-	files := cmd.Arg("file", "One at most. "+eventFile).Strings() // none, or one: - is an empty one
+	settings, broker := AddSettingFlags(cmd), AddNATSFlags(cmd)
+	files := cmd.Arg("file", "One at most. "+EventFileHelp).Strings() // none, or one: - is an empty one
 	live := cmd.Flag("nats", "Read the stream instead of a file, and say what the dashboards cannot show without further events or fields.").
 		Bool()
 	last := cmd.Flag("last", "With --nats: how many messages to read, counted from the end of the stream.").Default("1000").Uint64()
@@ -38,9 +38,9 @@ func checkCommand(app *kingpin.Application) (string, command) {
 	strict := cmd.Flag("strict", "Exit code 1 for hints, too.").Bool()
 	tell := cmd.Flag("explain", "Say what each event does, such as opening a chat or answering the user, what looks wrong, and what the "+
 		"dashboards cannot show.").Bool()
-	return cmd.FullCommand(), func(ctx context.Context, std stdio) (int, error) {
-		cfg, err := settings.config(std.warn)
-		source, wrong := broker.source()
+	return cmd.FullCommand(), func(ctx context.Context, std Stdio) (int, error) {
+		cfg, err := settings.Config(std.Warn)
+		source, wrong := broker.SourceOptions()
 		switch err = errors.Join(err, wrong); {
 		case err != nil:
 			return 2, err
@@ -49,15 +49,15 @@ func checkCommand(app *kingpin.Application) (string, command) {
 		case *follow != 0 && !*live:
 			return 2, errors.New("--follow is for --nats")
 		}
-		c := &checker{Linter: lint.New(cfg.Events), config: cfg.Events, out: std.out, abbreviate: isTerminal(std.out),
+		c := &checker{Linter: lint.New(cfg.Events), config: cfg.Events, out: std.Out, abbreviate: IsTerminal(std.Out),
 			kinds: map[string]int{}}
 		if c.tells = *tell; *tell || *live {
 			c.explainer, c.seen = explain.New(cfg.KPIs), emptypanels.New()
 		}
 		if *live {
-			err = c.stream(ctx, broker.config("bot-exporter-check", nil), source, *last, *follow)
+			err = c.stream(ctx, broker.ConnectionConfig("bot-exporter-check", nil), source, *last, *follow)
 		} else {
-			err = withFile(ctx, (*files)[0], std.in, textOrTraces, c.file)
+			err = WithInput(ctx, (*files)[0], std.In, textOrTraces, c.file)
 		}
 		if err != nil {
 			return 1, err
@@ -65,10 +65,10 @@ func checkCommand(app *kingpin.Application) (string, command) {
 		c.conclude()
 		if !c.tells { // else it has said more of it
 			for _, text := range c.clock.Doubts() {
-				fmt.Fprintf(std.err, "for replay, report and backfill: %s\n", text)
+				fmt.Fprintf(std.Err, "for replay, report and backfill: %s\n", text)
 			}
 		}
-		fmt.Fprintf(std.err, "%d events, %d rejected, %d hints\n", c.events, c.rejected, c.hints)
+		fmt.Fprintf(std.Err, "%d events, %d rejected, %d hints\n", c.events, c.rejected, c.hints)
 		if c.rejected > 0 || *strict && c.hints > 0 {
 			return 1, nil
 		}

@@ -11,11 +11,11 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/receive"
 )
 
-func checkConfigCommand(app *kingpin.Application) (string, command) {
+func checkConfigCommand(app *kingpin.Application) (string, Command) {
 	cmd := app.Command("check-config", "Check the configuration file, the tokens file and the price list, and print every setting in "+
 		"force. Warnings go to standard error and do not change the exit code. Exit code 1 if a file is invalid, 2 if it cannot be read.")
-	settings := addSettingFlags(cmd)
-	settings.addLive(cmd, addLogFlags(cmd, "info"))
+	settings := AddSettingFlags(cmd)
+	settings.AddRuntimeFlags(cmd, AddLogFlags(cmd, "info"))
 	format := cmd.Flag("format", "yaml prints every setting, with comments. json prints the settings that affect the numbers, as "+
 		"checkpoints store them.").Default("yaml").Enum("yaml", "json")
 	// The flags have the same names as in serve and receive, so that the environment of either service applies.
@@ -25,21 +25,21 @@ func checkConfigCommand(app *kingpin.Application) (string, command) {
 		addReceiverFile(cmd, "tokens-file", "Tokens file to check, as given to receive.", receive.TokenWarnings),
 		addReceiverFile(cmd, "prices.file", "Price list to check, as given to receive.", receive.PriceWarnings),
 	}
-	return cmd.FullCommand(), func(_ context.Context, std stdio) (int, error) {
-		cfg, err := settings.config(std.warn)
+	return cmd.FullCommand(), func(_ context.Context, std Stdio) (int, error) {
+		cfg, err := settings.Config(std.Warn)
 		for _, f := range files {
-			err = errors.Join(err, f.check(std.warn))
+			err = errors.Join(err, f.check(std.Warn))
 		}
 		if errors.As(err, new(*fs.PathError)) {
-			err = unreadableError{err}
+			err = UnreadableError{Err: err}
 		}
 		if err != nil {
 			return 1, err
 		}
 		if *format == "json" {
-			_, err = fmt.Fprintln(std.out, cfg.Fingerprint())
+			_, err = fmt.Fprintln(std.Out, cfg.Fingerprint())
 		} else {
-			err = cfg.WriteYAML(std.out)
+			err = cfg.WriteYAML(std.Out)
 		}
 		return 0, err
 	}
@@ -59,7 +59,7 @@ func addReceiverFile(cmd *kingpin.CmdClause, name, help string, read func(string
 
 // check reports the file's warnings, and returns the error that would stop the receiver. If the path comes from the environment, that
 // error is only a warning: scripts run check-config in the service's environment, often without access to its secrets.
-func (f receiverFile) check(warn warnFunc) error {
+func (f receiverFile) check(warn WarnFunc) error {
 	if *f.path == "" {
 		return nil
 	}
@@ -67,7 +67,7 @@ func (f receiverFile) check(warn warnFunc) error {
 	for _, text := range warnings {
 		warn(*f.path + ": " + text)
 	}
-	if variable := f.flag.Model().Envar; err != nil && inherited(variable, *f.path) {
+	if variable := f.flag.Model().Envar; err != nil && Inherited(variable, *f.path) {
 		warn(fmt.Sprintf("the receiver would not start with the file in %s: %s", variable, err))
 		return nil
 	}

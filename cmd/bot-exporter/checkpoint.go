@@ -32,65 +32,65 @@ func addCheckpointPath(cmd *kingpin.CmdClause) func() string {
 	return func() string { return cmp.Or(*path, *dir) }
 }
 
-func inspectCommand(app *kingpin.Application) (string, command) {
+func inspectCommand(app *kingpin.Application) (string, Command) {
 	cmd := checkpointClause(app).Command("inspect", "Print the contents of all checkpoints of a storage path, or of one file.")
 	path := addCheckpointPath(cmd)
-	return cmd.FullCommand(), func(_ context.Context, std stdio) (int, error) {
-		return eachCheckpoint(path(), func(info storage.Info) { printCheckpoint(std.out, info) })
+	return cmd.FullCommand(), func(_ context.Context, std Stdio) (int, error) {
+		return eachCheckpoint(path(), func(info storage.Info) { printCheckpoint(std.Out, info) })
 	}
 }
 
-func verifyCommand(app *kingpin.Application) (string, command) {
+func verifyCommand(app *kingpin.Application) (string, Command) {
 	cmd := checkpointClause(app).Command("verify", "Check that all checkpoints of a storage path, or one file, are intact. Exit code 1 if "+
 		"one is not.")
 	path := addCheckpointPath(cmd)
-	return cmd.FullCommand(), func(_ context.Context, std stdio) (int, error) {
+	return cmd.FullCommand(), func(_ context.Context, std Stdio) (int, error) {
 		return eachCheckpoint(path(), func(info storage.Info) {
 			if info.Err != nil {
-				fmt.Fprintf(std.out, "%s: %s\n", info.Path, info.Err)
+				fmt.Fprintf(std.Out, "%s: %s\n", info.Path, info.Err)
 			} else {
-				fmt.Fprintf(std.out, "%s: intact\n", info.Path)
+				fmt.Fprintf(std.Out, "%s: intact\n", info.Path)
 			}
 		})
 	}
 }
 
-func backupCommand(app *kingpin.Application) (string, command) {
+func backupCommand(app *kingpin.Application) (string, Command) {
 	cmd := checkpointClause(app).Command("backup", "Write the newest intact checkpoint to standard output, with the key of the users' "+
 		"pseudonyms. The exporter may run.")
 	dir := cmd.Flag("storage.path", "Directory of the exporter's state.").Default("data").String()
-	return cmd.FullCommand(), func(_ context.Context, std stdio) (int, error) {
-		if isTerminal(std.out) { // which changes line ends
+	return cmd.FullCommand(), func(_ context.Context, std Stdio) (int, error) {
+		if IsTerminal(std.Out) { // which changes line ends
 			return 2, errors.New("a backup needs a file or a pipe, not a terminal: add > backup.tar; kubectl exec and docker exec must run " +
 				"without -t")
 		}
-		without, err := storage.Backup(checkpointDir(*dir), std.out, func(err error) { fmt.Fprintf(std.err, "bot-exporter: skipped %s\n", err) })
+		without, err := storage.Backup(CheckpointDir(*dir), std.Out, func(err error) { fmt.Fprintf(std.Err, "bot-exporter: skipped %s\n", err) })
 		if err != nil {
 			return 1, fmt.Errorf("%s: %w", *dir, err)
 		}
 		if without {
-			fmt.Fprintln(std.err, "the key of the users' pseudonyms is not in the storage: keep the file of --users.key-file, too")
+			fmt.Fprintln(std.Err, "the key of the users' pseudonyms is not in the storage: keep the file of --users.key-file, too")
 		}
 		return 0, nil
 	}
 }
 
-func restoreCommand(app *kingpin.Application) (string, command) {
+func restoreCommand(app *kingpin.Application) (string, Command) {
 	cmd := checkpointClause(app).Command("restore", "Make a backup or a checkpoint file the newest checkpoint of a storage path. The next "+
 		"start continues from it.")
 	file := cmd.Arg("file", "What backup wrote, or a checkpoint file. - is standard input.").Required().String()
 	dir := cmd.Flag("storage.path", "Directory of the exporter's state. The exporter must be stopped.").Default("data").String()
-	return cmd.FullCommand(), func(ctx context.Context, std stdio) (int, error) {
+	return cmd.FullCommand(), func(ctx context.Context, std Stdio) (int, error) {
 		raw := func(r io.Reader) (io.Reader, error) { return r, nil }
-		err := withFile(ctx, *file, std.in, raw, func(r io.Reader) error {
-			made, err := storage.Restore(checkpointDir(*dir), cmp.Or(*file, "standard input"), r)
+		err := WithInput(ctx, *file, std.In, raw, func(r io.Reader) error {
+			made, err := storage.Restore(CheckpointDir(*dir), cmp.Or(*file, "standard input"), r)
 			if err == nil {
-				fmt.Fprintln(std.out, made)
+				fmt.Fprintln(std.Out, made)
 			}
 			return err
 		})
-		if unreadable := (unreadableError{}); errors.As(err, &unreadable) {
-			err = unreadable.error // for which other commands have an exit code of their own
+		if unreadable := (UnreadableError{}); errors.As(err, &unreadable) {
+			err = unreadable.Err // for which other commands have an exit code of their own
 		}
 		return 0, err
 	}
@@ -103,7 +103,7 @@ func eachCheckpoint(path string, f func(storage.Info)) (int, error) {
 	case err != nil:
 		return 1, err
 	case at.IsDir():
-		dir := checkpointDir(path)
+		dir := CheckpointDir(path)
 		if files, err = storage.List(dir); errors.Is(err, fs.ErrNotExist) {
 			return 1, fmt.Errorf("%s holds no checkpoints: there is no %s; give the --storage.path of the exporter, or one file", path, dir)
 		}

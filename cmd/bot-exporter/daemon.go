@@ -34,7 +34,7 @@ import (
 type daemon struct {
 	cfg      config.Config
 	reload   func() (config.Config, error) // reads cfg again; nil never to reload
-	log      logger
+	log      Logger
 	storage  string
 	keyFile  string               // key of the pseudonyms; in the storage when empty
 	embedded *embedded.Config     // NATS server to start; nil for one that is there
@@ -60,7 +60,7 @@ type process struct {
 
 func (p process) Healthy() bool { return p.Engine.Healthy() && p.broker.Healthy() }
 
-const shutdownTimeout = 5 * time.Second
+const ShutdownTimeout = 5 * time.Second
 
 // run starts everything, from top to bottom, and returns when the context ends or a part fails. What was started first stops
 // last.
@@ -94,7 +94,7 @@ func (d *daemon) run(ctx context.Context) (err error) {
 	// The state, from the newest whole checkpoint. One that does not fit ends the process before it connects to anything.
 	var damaged []string // reasons of files; there are no metrics yet to count them in
 	store, err := storage.Open(storage.Config{
-		Dir: checkpointDir(d.storage),
+		Dir: CheckpointDir(d.storage),
 		Rejected: func(e *storage.DamageError) {
 			log.Error("skipping damaged checkpoint", "path", e.Path, "reason", string(e.Reason))
 			damaged = append(damaged, string(e.Reason))
@@ -104,7 +104,7 @@ func (d *daemon) run(ctx context.Context) (err error) {
 	if err != nil {
 		return refused(err, d.storage, os.Getuid())
 	}
-	defer joinError(&err, store.Close)
+	defer JoinError(&err, store.Close)
 	if err := d.loadKey(); err != nil {
 		return err
 	}
@@ -122,9 +122,9 @@ func (d *daemon) run(ctx context.Context) (err error) {
 	if d.embedded != nil {
 		d.embedded.MaxEvent = d.cfg.Events.MaxSize
 		if broker, err = embedded.Start(ctx, *d.embedded); err != nil {
-			return unlessStopped(ctx, err)
+			return IgnoreCanceled(ctx, err)
 		}
-		defer joinError(&err, broker.Close)
+		defer JoinError(&err, broker.Close)
 		d.nats.Embedded = broker
 		url := d.nats.Embedded.URL()
 		log.Info("started NATS server", "url", url)
@@ -141,7 +141,7 @@ func (d *daemon) run(ctx context.Context) (err error) {
 	}
 	nc, err := jetstream.Connect(ctx, d.nats)
 	if err != nil {
-		return unlessStopped(ctx, err)
+		return IgnoreCanceled(ctx, err)
 	}
 	defer nc.Close()
 	d.source.Logger, d.source.Report, d.source.MaxEvent = log, d.report(engine), d.cfg.Events.MaxSize
@@ -156,13 +156,13 @@ func (d *daemon) run(ctx context.Context) (err error) {
 	}
 
 	// The pages, and what else goes on beside the engine.
-	reload := func() (later string, err error) { return engine.Reload(d.reload, d.log.apply) }
+	reload := func() (later string, err error) { return engine.Reload(d.reload, d.log.ApplyConfig) }
 	d.pages.Log, d.pages.Windows = log, d.cfg.KPIs.Session.Windows
 	others := d.nats
 	if others.Embedded != nil {
 		others = jetstream.Config{URLs: []string{others.Embedded.URL()}}
 	}
-	d.pages.Reach = reach(others, d.source)
+	d.pages.Reach = ConnectionFlags(others, d.source)
 	if d.byHTTP {
 		d.pages.Reload = reload
 	}
@@ -214,15 +214,15 @@ func (d *daemon) run(ctx context.Context) (err error) {
 	}
 
 	// The engine, until the context ends. The log is whole again before the stop is logged.
-	d.log.limit.On()
+	d.log.Limiter.On()
 	running, end := context.WithCancel(context.WithoutCancel(ctx))
 	context.AfterFunc(ctx, func() {
-		d.log.limit.Off()
+		d.log.Limiter.Off()
 		end()
 	})
 	err = engine.Run(running, source)
 	stop()
-	patience, done := context.WithTimeout(context.Background(), shutdownTimeout)
+	patience, done := context.WithTimeout(context.Background(), ShutdownTimeout)
 	defer done()
 	if server.Shutdown(patience) != nil {
 		_ = server.Close() // cuts off slow scrapes
@@ -236,12 +236,12 @@ func (d *daemon) receive(ctx context.Context, engine *exporter.Engine) error {
 	log := d.log.With("component", "receive")
 	nc, err := jetstream.Connect(ctx, jetstream.Config{Embedded: d.nats.Embedded, Name: "bot-exporter receive", Logger: log})
 	if err != nil {
-		return unlessStopped(ctx, err)
+		return IgnoreCanceled(ctx, err)
 	}
 	defer nc.Close()
 	chats := receive.Chats{Events: d.source.Stream}
 	if chats.Conn, err = jetstream.Connect(ctx, jetstream.Config{Embedded: d.nats.Embedded, Name: "bot-exporter receive, chats"}); err != nil {
-		return unlessStopped(ctx, err)
+		return IgnoreCanceled(ctx, err)
 	}
 	defer chats.Conn.Close()
 	return d.receiver.serve(ctx, nc, receive.Config{Events: d.cfg.Events, Subject: d.below, Log: log, Metrics: engine.Registry(),
@@ -250,7 +250,7 @@ func (d *daemon) receive(ctx context.Context, engine *exporter.Engine) error {
 
 // withoutServer adds to an error how to get a server, where somebody who starts has none.
 func (d *daemon) withoutServer(err error) error {
-	if (errors.Is(err, syscall.ECONNREFUSED) || errors.Is(err, nats.ErrNoServers)) && slices.Equal(d.nats.URLs, []string{defaultServer}) {
+	if (errors.Is(err, syscall.ECONNREFUSED) || errors.Is(err, nats.ErrNoServers)) && slices.Equal(d.nats.URLs, []string{DefaultServer}) {
 		d.noServer.Do(func() {
 			d.log.Warn("there is no NATS server here: start one, or name yours by --nats.url, or have this process be one by --nats.embedded")
 		})
@@ -264,7 +264,7 @@ func (d *daemon) loadKey() (err error) {
 	if d.keyFile != "" {
 		*k, d.cfg.KeyID, err = storage.LoadKey(d.keyFile)
 	} else {
-		*k, d.cfg.KeyID, err = storage.LoadOrCreateKey(checkpointDir(d.storage))
+		*k, d.cfg.KeyID, err = storage.LoadOrCreateKey(CheckpointDir(d.storage))
 		err = refused(err, d.storage, os.Getuid())
 	}
 	return err
@@ -315,5 +315,5 @@ func serveProfiles(address string, log *slog.Logger, engine *atomic.Pointer[expo
 	}, nil
 }
 
-// joinError calls f, in a defer, and joins its error into err.
-func joinError(err *error, f func() error) { *err = errors.Join(*err, f()) }
+// JoinError calls f, in a defer, and joins its error into err.
+func JoinError(err *error, f func() error) { *err = errors.Join(*err, f()) }

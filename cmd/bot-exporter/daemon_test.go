@@ -32,7 +32,7 @@ func TestDaemonOfFlags(t *testing.T) {
 		flags := addServeFlags(app)
 		_, err := app.Parse(append(strings.Fields(args), "--storage.path=dir", "--receive.listen-address=127.0.0.1:0", "--web.listen-address=127.0.0.1:0, 127.0.0.1:0"))
 		require.NoError(t, err)
-		d, err := flags.daemon(stdio{err: t.Output()})
+		d, err := flags.daemon(Stdio{Err: t.Output()})
 		require.NoError(t, err, args)
 		text := fmt.Sprint("reads ", d.source.Stream, " ", d.source.Subjects)
 		if c := d.source.Create; c != nil {

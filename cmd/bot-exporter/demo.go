@@ -19,9 +19,9 @@ import (
 // demoHistory is how much traffic from before its start the demo publishes. Event times may not lie further back.
 const demoHistory = 23 * time.Hour
 
-func demoCommand(app *kingpin.Application) (string, command) {
+func DemoCommand(app *kingpin.Application) (string, Command) {
 	cmd := app.Command("demo", "Run everything in one process: NATS, simulated traffic of a shop and a bank assistant, and the exporter.")
-	settings, logs := addSettingFlags(cmd), addLogFlags(cmd, "warn")
+	settings, logs := AddSettingFlags(cmd), AddLogFlags(cmd, "warn")
 	seed := cmd.Flag("seed", "Random seed of the simulated traffic.").Default("1").Uint64()
 	speed := cmd.Flag("speed", "How much busier live traffic is than the simulated day before, 0.1 to 10.").Default("10").Float64()
 	chats := cmd.Flag("chats-per-hour", "Mean number of chats started per hour on the simulated day before.").Default("600").Float64()
@@ -31,15 +31,15 @@ func demoCommand(app *kingpin.Application) (string, command) {
 		Default("127.0.0.1:4222").String()
 	receiver := cmd.Flag("receive.listen-address", "Address that takes events over HTTP, host:port. If it is in use, the demo takes a free "+
 		"port.").Default(receiveAddress).String()
-	return cmd.FullCommand(), func(ctx context.Context, std stdio) (int, error) {
-		if inherited("BOT_EXPORTER_RECEIVE_LISTEN_ADDRESS", *receiver) && !canListenOnLoopback(*receiver) {
-			std.warn(fmt.Sprintf("ignoring BOT_EXPORTER_RECEIVE_LISTEN_ADDRESS=%s and using a free port, because the demo needs one loopback "+
+	return cmd.FullCommand(), func(ctx context.Context, std Stdio) (int, error) {
+		if Inherited("BOT_EXPORTER_RECEIVE_LISTEN_ADDRESS", *receiver) && !canListenOnLoopback(*receiver) {
+			std.Warn(fmt.Sprintf("ignoring BOT_EXPORTER_RECEIVE_LISTEN_ADDRESS=%s and using a free port, because the demo needs one loopback "+
 				"address; choose one with --receive.listen-address", *receiver))
 			*receiver = "127.0.0.1:0"
 		}
-		if err := errors.Join(positive("chats-per-hour", *chats), checkAddress("web.listen-address", *address),
-			checkAddress("nats.embedded.address", *broker),
-			checkAddress("receive.listen-address", *receiver)); err != nil {
+		if err := errors.Join(CheckPositive("chats-per-hour", *chats), CheckAddress("web.listen-address", *address),
+			CheckAddress("nats.embedded.address", *broker),
+			CheckAddress("receive.listen-address", *receiver)); err != nil {
 			return 2, err
 		}
 		if !(*speed >= 0.1 && *speed <= 10) { // nor NaN
@@ -53,8 +53,8 @@ func demoCommand(app *kingpin.Application) (string, command) {
 		serve := kingpin.New("demo", "")
 		flags := addServeFlags(serve)
 		if _, err := serve.Parse([]string{
-			"--config.file=" + *settings.file, "--time.zone=" + *settings.flags["time.zone"], "--log.level=" + *logs.level,
-			"--log.format=" + *logs.format,
+			"--config.file=" + *settings.File, "--time.zone=" + *settings.Values["time.zone"], "--log.level=" + *logs.Level,
+			"--log.format=" + *logs.Format,
 			"--storage.path=" + dir, "--nats.embedded", "--nats.embedded.address=" + freeAddress(*broker), "--nats.create-replicas=1",
 			"--receive", "--receive.listen-address=" + freeAddress(*receiver),
 		}); err != nil {
@@ -78,7 +78,7 @@ func demoCommand(app *kingpin.Application) (string, command) {
 		defer cancel(nil)
 		published := make(chan error, 1)
 		d.onBroker = func(url string) {
-			fmt.Fprintf(std.out, demoText, page, page, events, url)
+			fmt.Fprintf(std.Out, demoText, page, page, events, url)
 			go func() {
 				err := d.traffic(ctx, url, simulate.Config{
 					Seed: *seed, Start: time.Now().Add(-demoHistory), ChatsPerHour: *chats, Adjust: busierFrom(time.Now(), *speed),
@@ -122,14 +122,14 @@ func busierFrom(now time.Time, factor float64) func(time.Time, string, string, *
 func (d *daemon) traffic(ctx context.Context, url string, c simulate.Config) error {
 	nc, err := jetstream.Connect(ctx, jetstream.Config{URLs: []string{url}, Name: "bot-exporter demo"})
 	if err != nil {
-		return unlessStopped(ctx, err)
+		return IgnoreCanceled(ctx, err)
 	}
 	defer nc.Close()
 	settings := jetstream.StreamSettings{Name: d.source.Stream, Subjects: d.source.Subjects}
 	if _, err := jetstream.EnsureStream(ctx, nc, settings); err != nil {
-		return unlessStopped(ctx, err)
+		return IgnoreCanceled(ctx, err)
 	}
-	err = publishEvents(ctx, simulate.New(c), simulate.Pace{}, nc, d.source.Stream, d.log.Logger)
+	err = PublishSimulated(ctx, simulate.New(c), simulate.Pace{}, nc, d.source.Stream, d.log.Logger)
 	if ctx.Err() != nil {
 		return nil // the embedded server may stop first
 	}

@@ -91,7 +91,7 @@ func TestInputEnds(t *testing.T) {
 	defer w.Close()
 	for _, name := range []string{"-", "/dev/zero"} {
 		ctx, cancel := context.WithCancel(t.Context())
-		err := withInput(ctx, name, silent, func(r io.Reader) error {
+		err := WithTextInput(ctx, name, silent, func(r io.Reader) error {
 			cancel()
 			_, err := io.Copy(io.Discard, r)
 			return err
@@ -105,13 +105,13 @@ func TestOutput(t *testing.T) {
 	dir := t.TempDir()
 	name := filepath.Join(dir, "out")
 	failed := errors.New("failed")
-	require.ErrorIs(t, withOutput(name, nil, func(io.Writer) error { return failed }), failed)
+	require.ErrorIs(t, WithOutput(name, nil, func(io.Writer) error { return failed }), failed)
 	for name, says := range map[string]string{
 		"":                               "--output must name a file",
 		dir:                              "is a directory; name a file",
 		filepath.Join(dir, "no", "file"): "no/file: no such file or directory",
 	} {
-		require.ErrorContains(t, withOutput(name, nil, nil), says)
+		require.ErrorContains(t, WithOutput(name, nil, nil), says)
 	}
 	left, err := os.ReadDir(dir)
 	require.NoError(t, err)
@@ -119,11 +119,11 @@ func TestOutput(t *testing.T) {
 	write := func(w io.Writer) error { _, err := io.WriteString(w, "text"); return err }
 	other := file(t, "other", "of somebody else")
 	require.NoError(t, os.Symlink(other, name+".tmp")) // as a run that was killed leaves a file
-	require.NoError(t, withOutput(name, nil, func(w io.Writer) error {
+	require.NoError(t, WithOutput(name, nil, func(w io.Writer) error {
 		require.NoFileExists(t, name)
 		return write(w)
 	}))
-	require.ErrorIs(t, withOutput(name, nil, func(w io.Writer) error { return errors.Join(write(w), write(w), failed) }), failed)
+	require.ErrorIs(t, WithOutput(name, nil, func(w io.Writer) error { return errors.Join(write(w), write(w), failed) }), failed)
 	for path, want := range map[string]string{name: "text", other: "of somebody else"} {
 		text, err := os.ReadFile(path)
 		require.NoError(t, err)
@@ -133,7 +133,7 @@ func TestOutput(t *testing.T) {
 	pipe := filepath.Join(dir, "pipe.gz")
 	require.NoError(t, syscall.Mkfifo(pipe, 0o600))
 	done := make(chan error, 1)
-	go func() { done <- withOutput(pipe, nil, write) }()
+	go func() { done <- WithOutput(pipe, nil, write) }()
 	reader, err := os.Open(pipe)
 	require.NoError(t, err)
 	defer reader.Close()

@@ -19,13 +19,13 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 )
 
-// forgive lets the flags of a command take what a value certainly means, however it is written.
-func forgive(c *kingpin.CmdClause) {
+// MakeFlagsLenient lets the flags of a command take what a value certainly means, however it is written.
+func MakeFlagsLenient(c *kingpin.CmdClause) {
 	for _, f := range c.Model().Flags {
 		c.GetFlag(f.Name).SetValue(forgiving{f.Value})
 	}
 	for _, sub := range c.Model().Commands {
-		forgive(c.GetCommand(sub.Name))
+		MakeFlagsLenient(c.GetCommand(sub.Name))
 	}
 }
 
@@ -72,50 +72,50 @@ func meaning(text string) string {
 	}
 }
 
-// clause is a command, or the application, to add flags to.
-type clause interface {
+// FlagSet is a command, or the application, to add flags to.
+type FlagSet interface {
 	Flag(name, help string) *kingpin.FlagClause
 }
 
-// settingFlags are the file of all settings, and flags for some of them.
-type settingFlags struct {
-	file  *string
-	flags map[string]*string // by the name of the setting; empty for its default
-	state *string            // where an exporter keeps its state, by whose settings to count; may be nil
+// SettingFlags are the file of all settings, and flags for some of them.
+type SettingFlags struct {
+	File   *string
+	Values map[string]*string // by the name of the setting; empty for its default
+	state  *string            // where an exporter keeps its state, by whose settings to count; may be nil
 }
 
-func addConfigFlag(c clause) *string {
+func AddConfigFlag(c FlagSet) *string {
 	return c.Flag("config.file", "YAML file of settings; check-config prints them all. It overrides flags. Without it, flags and defaults "+
 		"apply.").String()
 }
 
-func addSettingFlags(c clause) *settingFlags {
-	return &settingFlags{
-		file: addConfigFlag(c),
-		flags: map[string]*string{
+func AddSettingFlags(c FlagSet) *SettingFlags {
+	return &SettingFlags{
+		File: AddConfigFlag(c),
+		Values: map[string]*string{
 			"time.zone": c.Flag("time.zone", config.Help("time.zone")).PlaceHolder("UTC").String(),
 		},
 	}
 }
 
-// addPastSettingFlags is for commands that count what an exporter has counted.
-func addPastSettingFlags(c clause) *settingFlags {
-	f := addSettingFlags(c)
+// AddStoredSettingFlags is for commands that count what an exporter has counted.
+func AddStoredSettingFlags(c FlagSet) *SettingFlags {
+	f := AddSettingFlags(c)
 	f.state = c.Flag("storage.path", "Directory of the exporter's state. Events count by the settings that it has, unless a flag or the "+
 		"file has another.").PlaceHolder("DIR").String()
 	return f
 }
 
-// addLive adds what has no bearing on the numbers.
-func (f *settingFlags) addLive(c clause, logs *logFlags) {
-	f.flags["log.level"] = logs.level
-	f.flags["checkpoint.interval"] = c.Flag("checkpoint.interval", config.Help("checkpoint.interval")).Default("30s").String()
+// AddRuntimeFlags adds what has no bearing on the numbers.
+func (f *SettingFlags) AddRuntimeFlags(c FlagSet, logs *LogFlags) {
+	f.Values["log.level"] = logs.Level
+	f.Values["checkpoint.interval"] = c.Flag("checkpoint.interval", config.Help("checkpoint.interval")).Default("30s").String()
 }
 
-// config returns every setting: what flags say, and then what the file says. It reports the file's warnings.
-func (f *settingFlags) config(warn warnFunc) (config.Config, error) {
+// Config returns every setting: what flags say, and then what the file says. It reports the file's warnings.
+func (f *SettingFlags) Config(warn WarnFunc) (config.Config, error) {
 	cfg := config.Defaults()
-	for name, value := range f.flags {
+	for name, value := range f.Values {
 		if *value == "" {
 			continue
 		}
@@ -123,10 +123,10 @@ func (f *settingFlags) config(warn warnFunc) (config.Config, error) {
 			return cfg, fmt.Errorf("--%w", err)
 		}
 	}
-	if *f.file != "" {
-		err := cfg.LoadFile(*f.file)
+	if *f.File != "" {
+		err := cfg.LoadFile(*f.File)
 		for _, text := range cfg.Warnings {
-			warn(*f.file + ": " + text)
+			warn(*f.File + ": " + text)
 		}
 		if err != nil {
 			return cfg, err
@@ -137,7 +137,7 @@ func (f *settingFlags) config(warn warnFunc) (config.Config, error) {
 		switch {
 		case err == nil:
 			cfg = cfg.By(by)
-		case !inherited("BOT_EXPORTER_STORAGE_PATH", *f.state): // which images set, whether there is a state or not
+		case !Inherited("BOT_EXPORTER_STORAGE_PATH", *f.state): // which images set, whether there is a state or not
 			return cfg, fmt.Errorf("--storage.path=%s: %w", *f.state, err)
 		}
 	}
@@ -146,7 +146,7 @@ func (f *settingFlags) config(warn warnFunc) (config.Config, error) {
 
 // fingerprintIn returns that of the newest checkpoint of an exporter.
 func fingerprintIn(state string) (string, error) {
-	paths, err := storage.List(checkpointDir(state))
+	paths, err := storage.List(CheckpointDir(state))
 	if err == nil && len(paths) == 0 {
 		err = exporter.ErrNoCheckpoint
 	}
@@ -157,10 +157,10 @@ func fingerprintIn(state string) (string, error) {
 	return info.Header.Fingerprint, err
 }
 
-// warnOfTZ says that TZ, by which containers get their time zone, does not decide days and hours, where nothing else was set.
-func (f *settingFlags) warnOfTZ(cfg config.Config, warn warnFunc) {
+// WarnIfTZIgnored says that TZ, by which containers get their time zone, does not decide days and hours, where nothing else was set.
+func (f *SettingFlags) WarnIfTZIgnored(cfg config.Config, warn WarnFunc) {
 	tz, now := os.Getenv("TZ"), time.Now()
-	if tz == "" || *f.flags["time.zone"] != "" || cfg.KPIs.Session.Location != time.UTC {
+	if tz == "" || *f.Values["time.zone"] != "" || cfg.KPIs.Session.Location != time.UTC {
 		return
 	}
 	for _, t := range []time.Time{now, now.AddDate(0, 6, 0)} { // summer and winter
@@ -171,38 +171,38 @@ func (f *settingFlags) warnOfTZ(cfg config.Config, warn warnFunc) {
 	}
 }
 
-// logFlags configure the logger.
-type logFlags struct {
-	level, format *string
+// LogFlags configure the logger.
+type LogFlags struct {
+	Level, Format *string
 }
 
-func addLogFlags(c clause, level string) *logFlags {
-	return &logFlags{
-		level: c.Flag("log.level", config.Help("log.level")).Default(level).Enum(promslog.LevelFlagOptions...),
-		format: c.Flag("log.format", "Log format: "+strings.Join(promslog.FormatFlagOptions, ", ")+".").Default("logfmt").
+func AddLogFlags(c FlagSet, level string) *LogFlags {
+	return &LogFlags{
+		Level: c.Flag("log.level", config.Help("log.level")).Default(level).Enum(promslog.LevelFlagOptions...),
+		Format: c.Flag("log.format", "Log format: "+strings.Join(promslog.FormatFlagOptions, ", ")+".").Default("logfmt").
 			Enum(promslog.FormatFlagOptions...),
 	}
 }
 
-// logger is a log with a rate limit and a level that can change.
-type logger struct {
+// Logger is a log with a rate limit and a level that can change.
+type Logger struct {
 	*slog.Logger
-	limit *logLimit
-	apply func(config.Config) // sets the level
+	Limiter     *LogLimiter
+	ApplyConfig func(config.Config) // sets the level
 }
 
-func (f *logFlags) logger(w io.Writer) logger {
+func (f *LogFlags) NewLogger(w io.Writer) Logger {
 	level, format := promslog.NewLevel(), promslog.NewFormat()
-	_ = level.Set(*f.level) // kingpin has checked both
-	_ = format.Set(*f.format)
-	limit := newLogLimit(promslog.New(&promslog.Config{Level: level, Format: format, Writer: w}).Handler())
-	return logger{slog.New(limit), limit, func(cfg config.Config) {
+	_ = level.Set(*f.Level) // kingpin has checked both
+	_ = format.Set(*f.Format)
+	limit := NewLogLimiter(promslog.New(&promslog.Config{Level: level, Format: format, Writer: w}).Handler())
+	return Logger{slog.New(limit), limit, func(cfg config.Config) {
 		_ = level.Set(cfg.LogLevel) // Validate has checked it
 	}}
 }
 
-// checkAddress returns an error unless the value of a flag is an address to listen on.
-func checkAddress(flag, value string) error {
+// CheckAddress returns an error unless the value of a flag is an address to listen on.
+func CheckAddress(flag, value string) error {
 	_, port, err := net.SplitHostPort(value)
 	if err == nil {
 		_, err = net.LookupPort("tcp", port)
@@ -213,20 +213,20 @@ func checkAddress(flag, value string) error {
 	return nil
 }
 
-// natsFlags say how to reach the broker, and what to read there.
-type natsFlags struct {
+// NATSFlags say how to reach the broker, and what to read there.
+type NATSFlags struct {
 	to   jetstream.Config
 	from jetstream.Options
 }
 
-// defaultStream holds the events unless a flag says otherwise.
-const defaultStream = "BOT_EVENTS"
+// DefaultStream holds the events unless a flag says otherwise.
+const DefaultStream = "BOT_EVENTS"
 
-func addNATSFlags(c clause) *natsFlags {
-	f := &natsFlags{}
-	c.Flag("nats.url", "URLs of NATS servers, with commas between those of a cluster; repeatable.").Default(defaultServer).
+func AddNATSFlags(c FlagSet) *NATSFlags {
+	f := &NATSFlags{}
+	c.Flag("nats.url", "URLs of NATS servers, with commas between those of a cluster; repeatable.").Default(DefaultServer).
 		StringsVar(&f.to.URLs)
-	c.Flag("nats.stream", "JetStream stream that holds the events.").Default(defaultStream).StringVar(&f.from.Stream)
+	c.Flag("nats.stream", "JetStream stream that holds the events.").Default(DefaultStream).StringVar(&f.from.Stream)
 	c.Flag("nats.subjects", "Subjects of the events in the stream, with commas between them; repeatable.").Default("bot.events.>").
 		StringsVar(&f.from.Subjects)
 	c.Flag("nats.jetstream-domain", "JetStream domain of the stream. Empty means the domain of the server; at a leaf node, the hub's may be "+
@@ -248,16 +248,16 @@ func addNATSFlags(c clause) *natsFlags {
 	return f
 }
 
-// source returns what is read; the error is one of the flags.
-func (f *natsFlags) source() (jetstream.Options, error) {
+// SourceOptions returns what is read; the error is one of the flags.
+func (f *NATSFlags) SourceOptions() (jetstream.Options, error) {
 	o := f.from
-	o.Subjects = split(o.Subjects)
+	o.Subjects = SplitList(o.Subjects)
 	err := o.Check()
 	return o, err
 }
 
-func (f *natsFlags) config(name string, log *slog.Logger) jetstream.Config {
+func (f *NATSFlags) ConnectionConfig(name string, log *slog.Logger) jetstream.Config {
 	to := f.to
-	to.URLs, to.Name, to.Logger = split(to.URLs), name, log
+	to.URLs, to.Name, to.Logger = SplitList(to.URLs), name, log
 	return to
 }

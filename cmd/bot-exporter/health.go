@@ -14,7 +14,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/httpclient"
 )
 
-func healthCommand(app *kingpin.Application) (string, command) {
+func healthCommand(app *kingpin.Application) (string, Command) {
 	const usual = "http://127.0.0.1:9850"
 	cmd := app.Command("health", "Check that a running exporter is ready, for containers without other tools. Exit code 1 if it is not.")
 	address := cmd.Arg("url", "Address of the exporter, or a whole URL to check; without a path it is /-/ready. Any status but 200 is a "+
@@ -23,7 +23,7 @@ func healthCommand(app *kingpin.Application) (string, command) {
 	file := cmd.Flag("http.config.file", "HTTP client configuration as of Prometheus: tls_config with ca_file, cert_file, key_file and "+
 		"server_name, basic_auth. Empty for none.").String()
 	timeout := cmd.Flag("timeout", "How long to wait for an answer.").Default("3s").Duration()
-	return cmd.FullCommand(), func(ctx context.Context, std stdio) (int, error) {
+	return cmd.FullCommand(), func(ctx context.Context, std Stdio) (int, error) {
 		to, err := url.Parse(addressed(*address))
 		if err != nil || to.Host == "" {
 			return 2, fmt.Errorf("%q is not a URL; it must look like %s", httpclient.WithoutUser(*address), usual)
@@ -35,15 +35,15 @@ func healthCommand(app *kingpin.Application) (string, command) {
 		if err != nil {
 			return 2, err
 		}
-		return 0, health(ctx, client, to.String(), *timeout, std.out)
+		return 0, health(ctx, client, to.String(), *timeout, std.Out)
 	}
 }
 
 // addressed returns the URL of what --web.listen-address may be: the first address by TCP. A host that is left out means
 // this machine to a client, too.
 func addressed(text string) string {
-	for _, address := range split(strings.Fields(text)) {
-		if checkAddress("", address) == nil {
+	for _, address := range SplitList(strings.Fields(text)) {
+		if CheckAddress("", address) == nil {
 			return "http://" + address
 		}
 	}

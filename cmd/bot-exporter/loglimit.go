@@ -12,14 +12,14 @@ import (
 // Limits of the log: logBurst messages with the same text per logPeriod. Texts that differ only in digits, such as
 // addresses, count as the same, and so do all texts beyond logTexts.
 const (
-	logBurst  = 10
+	LogBurst  = 10
 	logPeriod = time.Minute
 	logTexts  = 256
 )
 
-// logLimit keeps repeated messages from filling the log. The first message of the next period says how many it dropped. It is
+// LogLimiter keeps repeated messages from filling the log. The first message of the next period says how many it dropped. It is
 // off until On is called, and again after Off, so that messages of the start and the end are never dropped.
-type logLimit struct {
+type LogLimiter struct {
 	slog.Handler
 	*logCounts
 }
@@ -32,17 +32,17 @@ type logCounts struct {
 	dropped int
 }
 
-// newLogLimit returns a logLimit in front of a handler.
-func newLogLimit(next slog.Handler) *logLimit { return &logLimit{next, &logCounts{}} }
+// NewLogLimiter returns a logLimit in front of a handler.
+func NewLogLimiter(next slog.Handler) *LogLimiter { return &LogLimiter{next, &logCounts{}} }
 
 // On starts limiting.
-func (l *logLimit) On() { l.on.Store(true) }
+func (l *LogLimiter) On() { l.on.Store(true) }
 
 // Off stops limiting.
-func (l *logLimit) Off() { l.on.Store(false) }
+func (l *LogLimiter) Off() { l.on.Store(false) }
 
 // Handle passes a message on unless it exceeds the limit.
-func (l *logLimit) Handle(ctx context.Context, r slog.Record) error {
+func (l *LogLimiter) Handle(ctx context.Context, r slog.Record) error {
 	pass, dropped := l.count(withoutDigits(r.Message), r.Time)
 	if !pass {
 		return nil
@@ -55,13 +55,13 @@ func (l *logLimit) Handle(ctx context.Context, r slog.Record) error {
 }
 
 // WithAttrs returns a handler with the same counts.
-func (l *logLimit) WithAttrs(attrs []slog.Attr) slog.Handler {
-	return &logLimit{l.Handler.WithAttrs(attrs), l.logCounts}
+func (l *LogLimiter) WithAttrs(attrs []slog.Attr) slog.Handler {
+	return &LogLimiter{l.Handler.WithAttrs(attrs), l.logCounts}
 }
 
 // WithGroup returns a handler with the same counts.
-func (l *logLimit) WithGroup(name string) slog.Handler {
-	return &logLimit{l.Handler.WithGroup(name), l.logCounts}
+func (l *LogLimiter) WithGroup(name string) slog.Handler {
+	return &LogLimiter{l.Handler.WithGroup(name), l.logCounts}
 }
 
 // count reports whether a message passes, and how many were dropped if it is the first to say so.
@@ -78,7 +78,7 @@ func (l *logCounts) count(text string, now time.Time) (pass bool, dropped int) {
 	if l.texts[text] == 0 && len(l.texts) >= logTexts {
 		text = "" // shared by all further texts
 	}
-	if l.texts[text] == logBurst {
+	if l.texts[text] == LogBurst {
 		l.dropped++
 		return false, 0
 	}

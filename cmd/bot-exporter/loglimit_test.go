@@ -14,7 +14,7 @@ import (
 
 func TestLogLimit(t *testing.T) {
 	text, now := &bytes.Buffer{}, time.Unix(1_700_000_000, 0)
-	l := newLogLimit(slog.NewTextHandler(text, nil))
+	l := NewLogLimiter(slog.NewTextHandler(text, nil))
 	passed := func(h slog.Handler, n int, message string) int {
 		t.Helper()
 		text.Reset()
@@ -25,7 +25,7 @@ func TestLogLimit(t *testing.T) {
 	}
 	require.Equal(t, 50, passed(l, 50, "starting"), "not on yet")
 	l.On()
-	require.Equal(t, logBurst, passed(l, 15, "broken"))
+	require.Equal(t, LogBurst, passed(l, 15, "broken"))
 	require.Equal(t, 1, passed(l, 1, "another"))
 	for _, same := range []slog.Handler{l.WithAttrs([]slog.Attr{slog.String("component", "nats")}), l.WithGroup("g")} {
 		require.Zero(t, passed(same, 1, "broken"), "the counts are the same")
@@ -34,7 +34,7 @@ func TestLogLimit(t *testing.T) {
 	require.Equal(t, 1, passed(l, 1, "broken"))
 	require.Contains(t, text.String(), "msg=broken suppressed=7")
 	now = now.Add(logPeriod)
-	require.Equal(t, 1+logBurst, passed(l, 15, "broken"))
+	require.Equal(t, 1+LogBurst, passed(l, 15, "broken"))
 	require.NotContains(t, text.String(), "suppressed")
 	now = now.Add(logPeriod)
 	require.Equal(t, 1, passed(l, 1, "broken"))
@@ -45,7 +45,7 @@ func TestLogLimit(t *testing.T) {
 	for i := range 1000 {
 		all += passed(l, 1, fmt.Sprintf("TLS handshake error from 10.0.0.%d:%d: EOF", i%256, i))
 	}
-	require.Equal(t, logBurst, all)
+	require.Equal(t, LogBurst, all)
 	for i := range 5000 {
 		passed(l, 1, "text "+strings.Repeat("x", i))
 	}
@@ -59,7 +59,7 @@ func TestLogLimit(t *testing.T) {
 func TestLogLimitPassesOn(t *testing.T) {
 	text := &bytes.Buffer{}
 	var level slog.LevelVar
-	log := slog.New(newLogLimit(slog.NewTextHandler(text, &slog.HandlerOptions{Level: &level})))
+	log := slog.New(NewLogLimiter(slog.NewTextHandler(text, &slog.HandlerOptions{Level: &level})))
 	log.Debug("no")
 	level.Set(slog.LevelDebug)
 	log.With("a", 1).WithGroup("g").Debug("yes", "b", 2)

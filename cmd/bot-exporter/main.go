@@ -29,20 +29,20 @@ func main() {
 	os.Exit(code)
 }
 
-// command runs a subcommand and returns its exit code. An error is printed and makes the code at least 1.
-type command func(ctx context.Context, io stdio) (int, error)
+// Command runs a subcommand and returns its exit code. An error is printed and makes the code at least 1.
+type Command func(ctx context.Context, io Stdio) (int, error)
 
-type stdio struct {
-	in       io.Reader
-	out, err io.Writer
+type Stdio struct {
+	In       io.Reader
+	Out, Err io.Writer
 }
 
 // commands add each a subcommand, and return its name and what it does.
-var commands = []func(*kingpin.Application) (string, command){
-	serveCommand, healthCommand, demoCommand, simulateCommand, replayCommand, backfillCommand, reportCommand, chatsCommand, whyCommand,
-	verdictCommand, checkCommand,
+var commands = []func(*kingpin.Application) (string, Command){
+	ServeCommand, healthCommand, DemoCommand, simulateCommand, ReplayCommand, BackfillCommand, ReportCommand, ChatsCommand, WhyCommand,
+	VerdictCommand, checkCommand,
 	metricsCommand, checkConfigCommand, inspectCommand, verifyCommand, backupCommand, restoreCommand, eraseCommand, rekeyCommand,
-	partitionsCommand, receiveCommand,
+	partitionsCommand, ReceiveCommand,
 }
 
 // run runs the program and returns its exit code.
@@ -61,13 +61,13 @@ func run(ctx context.Context, args []string, in io.Reader, out, errOut io.Writer
 	app.Terminate(func(code int) { exited = code })
 	app.DefaultEnvars()
 
-	does := map[string]command{}
+	does := map[string]Command{}
 	for _, add := range commands {
 		name, c := add(app)
 		does[name] = c
 	}
 	for _, c := range app.Model().Commands {
-		forgive(app.GetCommand(c.Name))
+		MakeFlagsLenient(app.GetCommand(c.Name))
 	}
 	name, err := app.Parse(args)
 	if exited >= 0 { // --help or --version
@@ -80,10 +80,10 @@ func run(ctx context.Context, args []string, in io.Reader, out, errOut io.Writer
 	for _, text := range unknownVariables(app, os.Environ()) {
 		fmt.Fprintln(errOut, "bot-exporter:", text)
 	}
-	code, err := does[name](ctx, stdio{in, out, errOut})
+	code, err := does[name](ctx, Stdio{In: in, Out: out, Err: errOut})
 	if err != nil {
 		fmt.Fprintf(errOut, "bot-exporter: %s%s\n", err, usageOf(app, args).variables(err.Error()))
-		if errors.As(err, new(unreadableError)) {
+		if errors.As(err, new(UnreadableError)) {
 			return 2
 		}
 		return max(code, 1)

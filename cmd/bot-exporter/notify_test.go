@@ -100,7 +100,7 @@ func TestEndsInTime(t *testing.T) {
 		require.NoError(t, err)
 		least = min(least, time.Duration(limit)*time.Second)
 	}
-	none, limit := "", newLogLimit(slog.DiscardHandler)
+	none, limit := "", NewLogLimiter(slog.DiscardHandler)
 	for sends, serve := range map[string]func(context.Context, net.Listener) error{
 		"POST /v1/traces HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nContent-Length: 60000000\r\n\r\n{": func(ctx context.Context, l net.Listener) error {
 			r := receiver{web: &toolkit.FlagConfig{WebConfigFile: &none}, tokens: &none, prices: &none, chats: &[]string{}, human: &[]string{}, telemetry: func() int64 { return 64 << 20 }, listeners: []net.Listener{l}}
@@ -108,8 +108,8 @@ func TestEndsInTime(t *testing.T) {
 		},
 		"GET /metrics HTTP/1.1\r\nHost: x\r\n\r\n": func(ctx context.Context, l net.Listener) error {
 			d := daemon{
-				cfg: config.Defaults(), log: logger{slog.New(limit), limit, nil}, storage: t.TempDir(), web: &toolkit.FlagConfig{WebConfigFile: &none}, listener: l,
-				nats: jetstream.Config{URLs: []string{"127.0.0.1:1"}}, source: jetstream.Options{Stream: defaultStream, Subjects: []string{"bot.events.>"}},
+				cfg: config.Defaults(), log: Logger{Logger: slog.New(limit), Limiter: limit}, storage: t.TempDir(), web: &toolkit.FlagConfig{WebConfigFile: &none}, listener: l,
+				nats: jetstream.Config{URLs: []string{"127.0.0.1:1"}}, source: jetstream.Options{Stream: DefaultStream, Subjects: []string{"bot.events.>"}},
 			}
 			return d.run(ctx)
 		},
@@ -132,7 +132,7 @@ func TestEndsInTime(t *testing.T) {
 			begin := time.Now()
 			cancel()
 			require.NoError(t, <-done)
-			require.GreaterOrEqual(t, time.Since(begin), shutdownTimeout)
+			require.GreaterOrEqual(t, time.Since(begin), ShutdownTimeout)
 			require.Less(t, time.Since(begin), least)
 		})
 	}

@@ -20,7 +20,7 @@ func refused(err error, dir string, uid int) error {
 	how := "chown"
 	if _, err := os.Stat(dir); err != nil {
 		how = "install -d -o"
-	} else if _, err := os.Stat(checkpointDir(dir)); err == nil || errors.Is(err, fs.ErrPermission) { // root may have begun to fill it
+	} else if _, err := os.Stat(CheckpointDir(dir)); err == nil || errors.Is(err, fs.ErrPermission) { // root may have begun to fill it
 		how = "chown -R"
 	}
 	return fmt.Errorf("%w: user %d runs this program and must be able to write there: %s %d %s", err, uid, how, uid, dir)

@@ -7,29 +7,29 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/partition"
 )
 
-// partitionFlags say which partition of the events is read.
-type partitionFlags struct {
+// PartitionFlags say which partition of the events is read.
+type PartitionFlags struct {
 	which, prefix *string
 }
 
-func addPartitionFlags(c clause) *partitionFlags {
-	return &partitionFlags{
+func AddPartitionFlags(c FlagSet) *PartitionFlags {
+	return &PartitionFlags{
 		which: c.Flag("partition", "Read one of several partitions, such as 0/4: the first of four. auto/4 takes the number from the end of "+
 			"the host name, as StatefulSets give it. "+
 			"The stream is then --nats.stream with the number, such as BOT_EVENTS_0. The command partitions prints what the server needs.").String(),
-		prefix: addPrefixFlag(c),
+		prefix: AddPartitionPrefixFlag(c),
 	}
 }
 
-func addPrefixFlag(c clause) *string {
+func AddPartitionPrefixFlag(c FlagSet) *string {
 	return c.Flag("nats.partition-prefix", "Prefix of the subjects of partitions: partition 0 has those below bot.p.0. Another number of "+
 		"partitions beside this one needs another prefix.").
 		Default(partition.DefaultPrefix).String()
 }
 
-// apply returns the partition to read, if there are any, with the mappings that fill it, and points the source at its
+// Apply returns the partition to read, if there are any, with the mappings that fill it, and points the source at its
 // stream.
-func (f *partitionFlags) apply(source *jetstream.Options) (p partition.Partition, mappings map[string]string, err error) {
+func (f *PartitionFlags) Apply(source *jetstream.Options) (p partition.Partition, mappings map[string]string, err error) {
 	if *f.which == "" {
 		return p, nil, nil
 	}

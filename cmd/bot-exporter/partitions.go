@@ -21,27 +21,27 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/partition"
 )
 
-func partitionsCommand(app *kingpin.Application) (string, command) {
+func partitionsCommand(app *kingpin.Application) (string, Command) {
 	cmd := app.Command("partitions", "Print what NATS, Prometheus and Helm need so that several exporters share the events. With --create "+
 		"or --check, do it or check it instead.")
-	settings, broker, prefix := &settingFlags{file: addConfigFlag(cmd)}, addNATSFlags(cmd), addPrefixFlag(cmd)
+	settings, broker, prefix := &SettingFlags{File: AddConfigFlag(cmd)}, AddNATSFlags(cmd), AddPartitionPrefixFlag(cmd)
 	count := cmd.Flag("count", "Number of partitions.").Required().Int()
 	replicas := cmd.Flag("replicas", "Servers that hold each stream: 1 to 5, or auto, which means 3 in a cluster of three or more servers "+
 		"and 1 otherwise. What is printed says 3 for auto.").
 		Default("auto").Enum("auto", "1", "2", "3", "4", "5")
-	maxBytes := addMaxBytesFlag(cmd)
+	maxBytes := AddMaxBytesFlag(cmd)
 	show := cmd.Flag("show", "Print only one part: "+strings.Join(partNames(), ", ")+".").Default("all").Enum(append(partNames(), "all")...)
 	create := cmd.Flag("create", "Create the streams that are missing.").Bool()
 	check := cmd.Flag("check", "Compare streams and mappings of a running cluster with --count. It publishes nothing. Exit code 1 when "+
 		"something is wrong.").Bool()
-	return cmd.FullCommand(), func(ctx context.Context, std stdio) (int, error) {
-		cfg, err := settings.config(std.warn)
-		if err != nil && inherited("BOT_EXPORTER_CONFIG_FILE", *settings.file) {
-			std.warn(fmt.Sprintf("ignoring BOT_EXPORTER_CONFIG_FILE and using the default events.max_bytes; correct the file or unset the "+
+	return cmd.FullCommand(), func(ctx context.Context, std Stdio) (int, error) {
+		cfg, err := settings.Config(std.Warn)
+		if err != nil && Inherited("BOT_EXPORTER_CONFIG_FILE", *settings.File) {
+			std.Warn(fmt.Sprintf("ignoring BOT_EXPORTER_CONFIG_FILE and using the default events.max_bytes; correct the file or unset the "+
 				"variable: %s", err))
 			cfg, err = config.Defaults(), nil
 		}
-		source, wrong := broker.source()
+		source, wrong := broker.SourceOptions()
 		switch err = errors.Join(err, wrong); {
 		case err != nil:
 			return 2, err
@@ -55,19 +55,19 @@ func partitionsCommand(app *kingpin.Application) (string, command) {
 		if err != nil {
 			return 2, fmt.Errorf("--nats.subjects: %w", err)
 		}
-		to := broker.config("bot-exporter partitions", nil)
+		to := broker.ConnectionConfig("bot-exporter partitions", nil)
 		if *create {
-			if err := createPartitions(ctx, to, &p, std.out); err != nil {
+			if err := createPartitions(ctx, to, &p, std.Out); err != nil {
 				return 1, err
 			}
 		}
 		if *check {
-			return checkPartitions(ctx, to, &p, std.out)
+			return checkPartitions(ctx, to, &p, std.Out)
 		}
 		if *create {
 			return 0, nil
 		}
-		return 0, printPartitions(std.out, &p, mappings, to.InboxPrefix, *show)
+		return 0, printPartitions(std.Out, &p, mappings, to.InboxPrefix, *show)
 	}
 }
 
@@ -200,7 +200,7 @@ func printPartitions(out io.Writer, p *streams.Partitions, mappings map[string]s
 // job names the exporters of partitions, so that those of another stream differ.
 func job(stream string) string {
 	const name = "bot-exporter"
-	if stream == defaultStream {
+	if stream == DefaultStream {
 		return name
 	}
 	return name + "-" + strings.ToLower(strings.ReplaceAll(stream, "_", "-"))

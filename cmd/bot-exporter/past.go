@@ -19,38 +19,38 @@ import (
 // pastFlags say where the events of the past are, and how they count.
 type pastFlags struct {
 	events   *string
-	settings *settingFlags
-	logs     *logFlags
-	broker   *natsFlags
-	parts    *partitionFlags
+	settings *SettingFlags
+	logs     *LogFlags
+	broker   *NATSFlags
+	parts    *PartitionFlags
 }
 
-func addPastFlags(c clause, level string) *pastFlags {
+func addPastFlags(c FlagSet, level string) *pastFlags {
 	return &pastFlags{
-		events:   c.Flag("events", eventFile+" It is read instead of the stream.").PlaceHolder("FILE").String(),
-		settings: addPastSettingFlags(c), logs: addLogFlags(c, level), broker: addNATSFlags(c), parts: addPartitionFlags(c),
+		events:   c.Flag("events", EventFileHelp+" It is read instead of the stream.").PlaceHolder("FILE").String(),
+		settings: AddStoredSettingFlags(c), logs: AddLogFlags(c, level), broker: AddNATSFlags(c), parts: AddPartitionFlags(c),
 	}
 }
 
 // past has all events that there are: those of a file, or those of the stream from its first message on.
 type past struct {
-	std    stdio
+	std    Stdio
 	cfg    config.Config
-	log    logger
+	log    Logger
 	nats   jetstream.Config
 	source jetstream.Options
 	events string // file; the stream when empty
 }
 
 // past returns the events; name is that of the connection.
-func (f *pastFlags) past(std stdio, name string) (past, error) {
-	p := past{std: std, events: *f.events, log: f.logs.logger(std.err)}
+func (f *pastFlags) past(std Stdio, name string) (past, error) {
+	p := past{std: std, events: *f.events, log: f.logs.NewLogger(std.Err)}
 	var errs [3]error
-	p.cfg, errs[0] = f.settings.config(p.log.warn)
-	f.settings.warnOfTZ(p.cfg, p.log.warn)
-	p.source, errs[1] = f.broker.source()
-	p.cfg.Partition, _, errs[2] = f.parts.apply(&p.source)
-	p.nats = f.broker.config(name, nil) // count.Stream says why it reads nothing
+	p.cfg, errs[0] = f.settings.Config(p.log.WarnConfig)
+	f.settings.WarnIfTZIgnored(p.cfg, p.log.WarnConfig)
+	p.source, errs[1] = f.broker.SourceOptions()
+	p.cfg.Partition, _, errs[2] = f.parts.Apply(&p.source)
+	p.nats = f.broker.ConnectionConfig(name, nil) // count.Stream says why it reads nothing
 	return p, errors.Join(errs[:]...)
 }
 
@@ -109,9 +109,9 @@ func nothingIn(file string, read count.Result, set *collectors.Set) error {
 // read counts everything. It is an error if nothing counts.
 func (p *past) read(ctx context.Context, set *collectors.Set) (end time.Time, err error) {
 	var done, all atomic.Uint64
-	defer showProgress(p.std.err, p.log.Logger, "counting events", func() (uint64, uint64) { return done.Load(), all.Load() })()
+	defer showProgress(p.std.Err, p.log.Logger, "counting events", func() (uint64, uint64) { return done.Load(), all.Load() })()
 	if p.events != "" {
-		return end, withInput(ctx, p.events, p.std.in, func(r io.Reader) error {
+		return end, WithTextInput(ctx, p.events, p.std.In, func(r io.Reader) error {
 			read, err := count.File(p.cfg, set, r)
 			for _, text := range read.Doubts {
 				p.log.Warn(text)

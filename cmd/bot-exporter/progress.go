@@ -13,7 +13,7 @@ import (
 // returns how much is done, and how much there is in all; 0 while that is unknown.
 func showProgress(w io.Writer, log *slog.Logger, what string, state func() (done, all uint64)) (stop func()) {
 	const width = 30
-	terminal, every := isTerminal(w), 10*time.Second
+	terminal, every := IsTerminal(w), 10*time.Second
 	if terminal {
 		every = 200 * time.Millisecond
 	}

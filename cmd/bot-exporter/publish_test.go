@@ -157,7 +157,7 @@ func TestSplit(t *testing.T) {
 		{[]string{"a", ""}, []string{"a"}},
 		{[]string{" ,"}, []string{""}},
 	} {
-		require.Equal(t, v.want, split(v.values), "%q", v.values)
+		require.Equal(t, v.want, SplitList(v.values), "%q", v.values)
 	}
 }
 

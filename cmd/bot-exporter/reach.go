@@ -9,16 +9,16 @@ import (
 )
 
 const (
-	defaultServer = "nats://127.0.0.1:4222"
+	DefaultServer = "nats://127.0.0.1:4222"
 	usualInbox    = "_INBOX"
 )
 
-// reach returns the flags by which other commands find the stream that is read from here. Files that others may not read are
+// ConnectionFlags returns the flags by which other commands find the stream that is read from here. Files that others may not read are
 // theirs to find, but the flags say that they take some.
-func reach(to jetstream.Config, from jetstream.Options) (flags []string) {
+func ConnectionFlags(to jetstream.Config, from jetstream.Options) (flags []string) {
 	for _, f := range []struct{ name, value, usual string }{
-		{"nats.url", strings.Join(to.URLs, ","), defaultServer},
-		{"nats.stream", from.Stream, defaultStream},
+		{"nats.url", strings.Join(to.URLs, ","), DefaultServer},
+		{"nats.stream", from.Stream, DefaultStream},
 		{"nats.subjects", strings.Join(from.Subjects, ","), "bot.events.>"},
 		{"nats.jetstream-domain", from.API.Domain, ""},
 		{"nats.jetstream-prefix", from.API.Prefix, ""},

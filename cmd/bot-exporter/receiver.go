@@ -50,7 +50,7 @@ func (r *receiver) warnings() []string {
 const receiveAddress = "127.0.0.1:4318" // the port of OTLP over HTTP
 
 // add adds the flags that the command and the daemon have, the latter with a prefix.
-func (r *receiver) add(c clause, prefix string) {
+func (r *receiver) add(c FlagSet, prefix string) {
 	r.tokens = c.Flag(prefix+"tokens-file", "File with one token per line; lines that start with # are comments. Senders authenticate "+
 		"with the header Authorization: Bearer TOKEN. Create tokens with openssl rand -hex 32; a weak token works but causes a warning. "+
 		"Changes apply immediately.").String()
@@ -68,7 +68,7 @@ func (r *receiver) add(c clause, prefix string) {
 }
 
 // addReceiveFlags adds those by which the daemon takes events, too.
-func addReceiveFlags(c clause) (on *bool, r *receiver) {
+func addReceiveFlags(c FlagSet) (on *bool, r *receiver) {
 	on = c.Flag("receive", "Also take events over HTTP, as the command receive does. Only with --nats.embedded.").Bool()
 	r = &receiver{
 		web: &toolkit.FlagConfig{
@@ -98,7 +98,7 @@ func subjectsBelow(pattern string) (string, error) {
 
 // listen opens the addresses. Whoever sends from then on waits for serve.
 func (r *receiver) listen() error {
-	*r.web.WebListenAddresses = split(*r.web.WebListenAddresses)
+	*r.web.WebListenAddresses = SplitList(*r.web.WebListenAddresses)
 	login, err := r.login()
 	special := *r.web.WebSystemdSocket || slices.ContainsFunc(*r.web.WebListenAddresses,
 		func(a string) bool { return strings.HasPrefix(a, "vsock://") })
@@ -167,7 +167,7 @@ const answerTimeout = 3 * time.Second
 // serve takes events until the context ends, and nobody sends any more.
 func (r *receiver) serve(ctx context.Context, nc *nats.Conn, c receive.Config) error {
 	c.Tokens, c.Prices, c.MaxTelemetry = *r.tokens, *r.prices, r.telemetry()
-	c.Chats.Bots, c.Chats.HumanTools = split(*r.chats), split(*r.human)
+	c.Chats.Bots, c.Chats.HumanTools = SplitList(*r.chats), SplitList(*r.human)
 	handler, err := receive.New(nc, c)
 	if err != nil {
 		return err

@@ -24,7 +24,7 @@ import (
 // formats of reports; the first is for when nothing says which.
 var formats = []string{"table", "csv", "json", "html"}
 
-func reportCommand(app *kingpin.Application) (string, command) {
+func ReportCommand(app *kingpin.Application) (string, Command) {
 	cmd := app.Command("report", "Print the KPIs of a period beside those of the period before. Prometheus estimates them, with "+
 		"--prometheus.url; else the stream is counted from its first message, or a file.")
 	server := cmd.Flag("prometheus.url", httpclient.URLHelp).PlaceHolder("URL").String()
@@ -41,7 +41,7 @@ func reportCommand(app *kingpin.Application) (string, command) {
 		"beside what language models cost.").String()
 	flags := addPastFlags(cmd, "warn")
 	files := cmd.Arg("file", "The same as --events.").Strings() // none, or one: - is an empty one
-	return cmd.FullCommand(), func(ctx context.Context, std stdio) (int, error) {
+	return cmd.FullCommand(), func(ctx context.Context, std Stdio) (int, error) {
 		if len(*files) > 1 || len(*files) == 1 && *flags.events != "" {
 			return 2, errors.New("give one file, as an argument or by --events")
 		}
@@ -57,7 +57,7 @@ func reportCommand(app *kingpin.Application) (string, command) {
 			return 2, err
 		}
 		if o.Period.From.Year() < 1970 {
-			p.log.warn(fmt.Sprintf("--from=%s is before 1970; check the year", *from))
+			p.log.WarnConfig(fmt.Sprintf("--from=%s is before 1970; check the year", *from))
 		}
 		if o.Value, err = report.ParseValue(*worth); err != nil {
 			return 2, fmt.Errorf("--chat-value: %w", err)
@@ -66,7 +66,7 @@ func reportCommand(app *kingpin.Application) (string, command) {
 			return 2, err
 		}
 		if *format == "" {
-			*format = formatOf(*output, p.log.warn)
+			*format = formatOf(*output, p.log.WarnConfig)
 		}
 		if *format == "html" {
 			o = o.Charted()
@@ -84,7 +84,7 @@ func reportCommand(app *kingpin.Application) (string, command) {
 				return 2, errors.New("--events and --prometheus.url are two sources of the numbers; give one")
 			}
 		}
-		return 0, withOutput(*output, std.out, func(w io.Writer) error {
+		return 0, WithOutput(*output, std.Out, func(w io.Writer) error {
 			r, err := report.Make(ctx, source, o)
 			if err != nil && *server == "" && p.events == "" {
 				err = fmt.Errorf("%w (the stream was asked; --prometheus.url asks Prometheus)", err)
@@ -93,7 +93,7 @@ func reportCommand(app *kingpin.Application) (string, command) {
 				return err
 			}
 			if note := r.CutNote(); note != "" && (*format == "csv" || *format == "json") {
-				fmt.Fprintln(std.err, "bot-exporter:", note)
+				fmt.Fprintln(std.Err, "bot-exporter:", note)
 			}
 			return map[string]func(io.Writer) error{"table": r.Table, "csv": r.CSV, "json": r.JSON, "html": r.HTML}[*format](w)
 		})
@@ -107,7 +107,7 @@ func readAgain(file string) bool {
 }
 
 // formatOf returns the format that the name of a file asks for.
-func formatOf(output string, warn warnFunc) string {
+func formatOf(output string, warn WarnFunc) string {
 	end := strings.ToLower(strings.TrimPrefix(filepath.Ext(output), "."))
 	switch end {
 	case "htm":
@@ -124,7 +124,7 @@ func groupings(text string) ([]string, error) {
 	if text == "" {
 		return nil, nil
 	}
-	list, steps := split([]string{strings.ToLower(text)}), 0
+	list, steps := SplitList([]string{strings.ToLower(text)}), 0
 	for i, by := range list {
 		if !slices.Contains(report.Groupings(), by) || slices.Contains(list[:i], by) {
 			return nil, fmt.Errorf("--by=%s must be a list of some of %s, separated by commas", text, strings.Join(report.Groupings(), ", "))

@@ -20,10 +20,10 @@ import (
 
 // serveFlags are those of the daemon. All that start one make it from them, so that its defaults stand here alone.
 type serveFlags struct {
-	settings *settingFlags
-	logs     *logFlags
-	broker   *natsFlags
-	parts    *partitionFlags
+	settings *SettingFlags
+	logs     *LogFlags
+	broker   *NATSFlags
+	parts    *PartitionFlags
 
 	create      *bool
 	replicas    *string
@@ -43,14 +43,14 @@ type serveFlags struct {
 	web         *toolkit.FlagConfig
 }
 
-func addServeFlags(c clause) *serveFlags {
-	f := &serveFlags{settings: addSettingFlags(c), logs: addLogFlags(c, "info"), broker: addNATSFlags(c)}
-	f.settings.addLive(c, f.logs)
-	f.parts = addPartitionFlags(c)
+func addServeFlags(c FlagSet) *serveFlags {
+	f := &serveFlags{settings: AddSettingFlags(c), logs: AddLogFlags(c, "info"), broker: AddNATSFlags(c)}
+	f.settings.AddRuntimeFlags(c, f.logs)
+	f.parts = AddPartitionFlags(c)
 	f.create = c.Flag("nats.create-stream", "If the stream is missing, create it with the recommended settings.").Bool()
 	f.replicas = c.Flag("nats.create-replicas", "Replicas of a stream created by --nats.create-stream: 1 to 5, or auto, which means 3 in a "+
 		"cluster of three or more servers and 1 otherwise.").Default("auto").Enum("auto", "1", "2", "3", "4", "5")
-	f.maxBytes = addMaxBytesFlag(c)
+	f.maxBytes = AddMaxBytesFlag(c)
 	f.tick = c.Flag("nats.tick", "How often to store a heartbeat in the stream, such as 1m. It only tells the time, so that chats close and "+
 		"days end on time when no events arrive. 0s stores none.").Default("0s").Duration()
 	f.embedded = c.Flag("nats.embedded", "Run a NATS server with JetStream in this process instead of connecting to one.").Bool()
@@ -77,10 +77,10 @@ func addServeFlags(c clause) *serveFlags {
 	return f
 }
 
-func serveCommand(app *kingpin.Application) (string, command) {
+func ServeCommand(app *kingpin.Application) (string, Command) {
 	cmd := app.Command("serve", "Follow the stream and serve /metrics. This is the default command.").Default()
 	flags := addServeFlags(cmd)
-	return cmd.FullCommand(), func(ctx context.Context, std stdio) (int, error) {
+	return cmd.FullCommand(), func(ctx context.Context, std Stdio) (int, error) {
 		d, err := flags.daemon(std)
 		if err != nil {
 			return 2, err
@@ -90,12 +90,12 @@ func serveCommand(app *kingpin.Application) (string, command) {
 }
 
 // daemon makes what the flags say. An error is one of theirs.
-func (f *serveFlags) daemon(std stdio) (*daemon, error) {
-	source, err := f.broker.source()
+func (f *serveFlags) daemon(std Stdio) (*daemon, error) {
+	source, err := f.broker.SourceOptions()
 	if err != nil {
 		return nil, err
 	}
-	*f.web.WebListenAddresses = split(*f.web.WebListenAddresses)
+	*f.web.WebListenAddresses = SplitList(*f.web.WebListenAddresses)
 	if err := checkListeners(*f.web.WebListenAddresses, *f.address, *f.debug); err != nil {
 		return nil, err
 	}
@@ -106,13 +106,13 @@ func (f *serveFlags) daemon(std stdio) (*daemon, error) {
 		return nil, errors.New("--web.grafana-url must begin with http:// or https:// and a host, and name no user: the landing page shows it")
 	}
 	published := source.Subjects[0] // before partitions
-	part, mappings, err := f.parts.apply(&source)
+	part, mappings, err := f.parts.Apply(&source)
 	if err != nil {
 		return nil, err
 	}
-	log := f.logs.logger(std.err)
+	log := f.logs.NewLogger(std.Err)
 	read := func() (config.Config, error) {
-		cfg, err := f.settings.config(log.warn)
+		cfg, err := f.settings.Config(log.WarnConfig)
 		cfg.OnMismatch, cfg.Partition = config.Policy(*f.mismatch), part
 		return cfg, err
 	}
@@ -120,11 +120,11 @@ func (f *serveFlags) daemon(std stdio) (*daemon, error) {
 	if err != nil {
 		return nil, err
 	}
-	log.apply(cfg)
-	f.settings.warnOfTZ(cfg, log.warn)
+	log.ApplyConfig(cfg)
+	f.settings.WarnIfTZIgnored(cfg, log.WarnConfig)
 	d := &daemon{
 		cfg: cfg, reload: read, log: log, storage: *f.storage, keyFile: *f.keyFile,
-		nats: f.broker.config("bot-exporter", log.Logger), source: source, tick: *f.tick,
+		nats: f.broker.ConnectionConfig("bot-exporter", log.Logger), source: source, tick: *f.tick,
 		pages: web.Options{ReloadHosts: *f.reloadHosts, Grafana: *f.grafana}, byHTTP: *f.lifecycle, web: f.web, debug: *f.debug,
 	}
 	if *f.create || *f.embedded {
@@ -151,7 +151,7 @@ func (f *serveFlags) daemon(std stdio) (*daemon, error) {
 	return d, nil
 }
 
-func addMaxBytesFlag(c clause) func() int64 {
+func AddMaxBytesFlag(c FlagSet) func() int64 {
 	n := c.Flag("nats.create-max-bytes", "Most bytes of a stream that is created, such as 10GB; beyond it, the oldest messages are dropped. "+
 		"Accounts with max_bytes_required demand it. 0 sets no limit.").
 		Default("0").Bytes()
@@ -160,14 +160,14 @@ func addMaxBytesFlag(c clause) func() int64 {
 
 // checkListeners returns an error of the addresses to listen on, before anything else can fail.
 func checkListeners(pages []string, embedded, debug string) error {
-	err := checkAddress("nats.embedded.address", embedded)
+	err := CheckAddress("nats.embedded.address", embedded)
 	for _, page := range pages {
 		if !strings.HasPrefix(page, "vsock://") {
-			err = errors.Join(err, checkAddress("web.listen-address", page))
+			err = errors.Join(err, CheckAddress("web.listen-address", page))
 		}
 	}
 	if debug != "" {
-		err = errors.Join(err, checkAddress("debug.listen-address", debug))
+		err = errors.Join(err, CheckAddress("debug.listen-address", debug))
 	}
 	return err
 }

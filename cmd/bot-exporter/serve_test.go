@@ -295,7 +295,7 @@ func TestReload(t *testing.T) {
 	for range 20 {
 		require.Equal(t, http.StatusInternalServerError, d.reload())
 	}
-	require.Equal(t, logBurst, strings.Count(d.Err.String(), "cannot reload configuration"), "the same again and again does not fill the log")
+	require.Equal(t, LogBurst, strings.Count(d.Err.String(), "cannot reload configuration"), "the same again and again does not fill the log")
 	require.False(t, saved("100"), "the file goes over the flag, and what was refused changed nothing")
 	require.False(t, debugging())
 

@@ -18,10 +18,10 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 )
 
-func simulateCommand(app *kingpin.Application) (string, command) {
+func simulateCommand(app *kingpin.Application) (string, Command) {
 	cmd := app.Command("simulate", "Simulate the events of a shop and a bank assistant, and publish them to --nats.stream under the first "+
 		"of --nats.subjects, or to partitions with --nats.subjects=bot.events.*.*.*. The same seed gives the same events.")
-	logs, broker := addLogFlags(cmd, "info"), addNATSFlags(cmd)
+	logs, broker := AddLogFlags(cmd, "info"), AddNATSFlags(cmd)
 	output := cmd.Flag("output", "nats publishes the events in simulated time; - prints them with their stored times, one per line.").
 		Default("nats").Enum("nats", "-")
 	var sim simulate.Config
@@ -44,7 +44,7 @@ func simulateCommand(app *kingpin.Application) (string, command) {
 		DurationVar(&sim.OutageLength)
 	behavior := addBehaviorFlags(cmd)
 	cmd.Flag("incident", simulate.IncidentHelp).PlaceHolder("KIND@START/LENGTH").SetValue((*simulate.Incidents)(&sim.Incidents))
-	return cmd.FullCommand(), func(ctx context.Context, std stdio) (int, error) {
+	return cmd.FullCommand(), func(ctx context.Context, std Stdio) (int, error) {
 		sim.Start, sim.NoAI = time.Now().Add(-time.Minute), !*ai
 		if *start != "" {
 			var err error
@@ -60,13 +60,13 @@ func simulateCommand(app *kingpin.Application) (string, command) {
 			return 2, fmt.Errorf("--events=%d must be greater than 0; leave it out for traffic without end", pace.Limit)
 		}
 		if rated {
-			err = positive("rate", pace.Rate)
+			err = CheckPositive("rate", pace.Rate)
 		}
-		if err = errors.Join(err, positive("speed", pace.Speed), positive("chats-per-hour", sim.ChatsPerHour),
+		if err = errors.Join(err, CheckPositive("speed", pace.Speed), CheckPositive("chats-per-hour", sim.ChatsPerHour),
 			checkOutages(sim, rated)); err != nil {
 			return 2, err
 		}
-		source, err := broker.source()
+		source, err := broker.SourceOptions()
 		if err != nil {
 			return 2, err
 		}
@@ -79,20 +79,20 @@ func simulateCommand(app *kingpin.Application) (string, command) {
 			return 2, fmt.Errorf("--nats.subjects: %w", err)
 		}
 		if *output == "-" {
-			return 0, printEvents(ctx, simulate.New(sim), pace, std.out)
+			return 0, printEvents(ctx, simulate.New(sim), pace, std.Out)
 		}
-		log := logs.logger(std.err).Logger
-		nc, err := jetstream.Connect(ctx, broker.config("bot-exporter simulate", log))
+		log := logs.NewLogger(std.Err).Logger
+		nc, err := jetstream.Connect(ctx, broker.ConnectionConfig("bot-exporter simulate", log))
 		if err != nil {
 			return 1, err
 		}
 		defer nc.Close()
-		return 0, publishEvents(ctx, simulate.New(sim), pace, nc, source.Stream, log)
+		return 0, PublishSimulated(ctx, simulate.New(sim), pace, nc, source.Stream, log)
 	}
 }
 
-// positive returns an error unless the value of a flag is a number above 0.
-func positive(flag string, v float64) error {
+// CheckPositive returns an error unless the value of a flag is a number above 0.
+func CheckPositive(flag string, v float64) error {
 	if v > 0 && !math.IsInf(v, 1) {
 		return nil
 	}
@@ -118,7 +118,7 @@ func checkOutages(c simulate.Config, rated bool) error {
 // behaviorFlags change how all bots and their users behave. What is not set is NaN.
 type behaviorFlags struct{ handover, csat, modelErrors float64 }
 
-func addBehaviorFlags(c clause) *behaviorFlags {
+func addBehaviorFlags(c FlagSet) *behaviorFlags {
 	f := &behaviorFlags{math.NaN(), math.NaN(), math.NaN()}
 	c.Flag("handover-share", "Share of chats in which the user asks for a human, 0 to 1; about 0.13 by default.").Float64Var(&f.handover)
 	c.Flag("csat-mean", "Mean CSAT vote, 1 to 5; about 4 by default.").Float64Var(&f.csat)
@@ -157,22 +157,22 @@ func printEvents(ctx context.Context, sim *simulate.Simulator, pace simulate.Pac
 		if n <= 0 {
 			n = -1
 		}
-		return unlessStopped(ctx, sim.NDJSON(ctx, w, n))
+		return IgnoreCanceled(ctx, sim.NDJSON(ctx, w, n))
 	}
 	out := bufio.NewWriter(w)
 	err := sim.Publish(ctx, pace, func(m simulate.Message) error {
 		_, _ = out.Write(append(m.Data, '\n'))
 		return out.Flush()
 	})
-	return unlessStopped(ctx, err)
+	return IgnoreCanceled(ctx, err)
 }
 
 // storeTimeout is how long the server may take to store what was published.
 const storeTimeout = time.Minute
 
-// publishEvents ends with a summary in the log. The first event is waited for: a stream that does not take it is an error
+// PublishSimulated ends with a summary in the log. The first event is waited for: a stream that does not take it is an error
 // at once, however seldom events come.
-func publishEvents(ctx context.Context, sim *simulate.Simulator, pace simulate.Pace, nc *nats.Conn, stream string, log *slog.Logger) error {
+func PublishSimulated(ctx context.Context, sim *simulate.Simulator, pace simulate.Pace, nc *nats.Conn, stream string, log *slog.Logger) error {
 	publisher, err := jetstream.NewPublisher(nc)
 	if err != nil {
 		return err
@@ -184,7 +184,7 @@ func publishEvents(ctx context.Context, sim *simulate.Simulator, pace simulate.P
 		if err := publisher.Flush(patient); !errors.Is(err, context.Canceled) {
 			return err
 		}
-		last, cancel := context.WithTimeout(context.WithoutCancel(ctx), shutdownTimeout)
+		last, cancel := context.WithTimeout(context.WithoutCancel(ctx), ShutdownTimeout)
 		defer cancel()
 		return publisher.Flush(last)
 	}
@@ -198,7 +198,7 @@ func publishEvents(ctx context.Context, sim *simulate.Simulator, pace simulate.P
 		}
 		return nil
 	})
-	if err = unlessStopped(ctx, err); err == nil {
+	if err = IgnoreCanceled(ctx, err); err == nil {
 		err = flush()
 	}
 	if err != nil {
@@ -208,8 +208,8 @@ func publishEvents(ctx context.Context, sim *simulate.Simulator, pace simulate.P
 	return nil
 }
 
-// unlessStopped returns err, or nil if it only says that the context has ended.
-func unlessStopped(ctx context.Context, err error) error {
+// IgnoreCanceled returns err, or nil if it only says that the context has ended.
+func IgnoreCanceled(ctx context.Context, err error) error {
 	if ctx.Err() != nil && (errors.Is(err, context.Cause(ctx)) || errors.Is(err, ctx.Err())) {
 		return nil
 	}

@@ -5,8 +5,8 @@ import (
 	"os"
 )
 
-// isTerminal reports whether w is a terminal or another character device.
-func isTerminal(w io.Writer) bool {
+// IsTerminal reports whether w is a terminal or another character device.
+func IsTerminal(w io.Writer) bool {
 	f, ok := w.(*os.File)
 	if !ok {
 		return false

@@ -30,27 +30,27 @@ func usersClause(app *kingpin.Application) *kingpin.CmdClause {
 
 // stoppedFlags locate the state of a stopped exporter and repeat its configuration.
 type stoppedFlags struct {
-	settings         *settingFlags
+	settings         *SettingFlags
 	storage, keyFile *string
 }
 
 // addStoppedFlags adds them; withoutKey says what happens without --users.key-file.
-func addStoppedFlags(c clause, withoutKey string) *stoppedFlags {
+func addStoppedFlags(c FlagSet, withoutKey string) *stoppedFlags {
 	return &stoppedFlags{
-		settings: addSettingFlags(c),
+		settings: AddSettingFlags(c),
 		storage:  c.Flag("storage.path", "Directory of the exporter's state. The exporter must be stopped.").Default("data").String(),
 		keyFile:  c.Flag("users.key-file", "File with the key of the users' pseudonyms. Without it, "+withoutKey+".").String(),
 	}
 }
 
-func (f *stoppedFlags) dir() string { return checkpointDir(*f.storage) }
+func (f *stoppedFlags) dir() string { return CheckpointDir(*f.storage) }
 
-// checkpointDir is where checkpoints and the key of the pseudonyms are, below --storage.path.
-func checkpointDir(path string) string { return filepath.Join(path, "checkpoints") }
+// CheckpointDir is where checkpoints and the key of the pseudonyms are, below --storage.path.
+func CheckpointDir(path string) string { return filepath.Join(path, "checkpoints") }
 
 // withStore calls do with the configuration and the open storage. The end of the context ends it at once, as long as do has not called
 // begin: what is written is written to its end.
-func (f *stoppedFlags) withStore(ctx context.Context, std stdio,
+func (f *stoppedFlags) withStore(ctx context.Context, std Stdio,
 	do func(cfg config.Config, store *storage.Store, begin func() error) error) error {
 	var decided sync.Once
 	begun, done := false, make(chan error, 1)
@@ -76,24 +76,24 @@ func (f *stoppedFlags) withStore(ctx context.Context, std stdio,
 	}
 }
 
-func (f *stoppedFlags) open(std stdio, do func(config.Config, *storage.Store) error) (err error) {
-	cfg, err := f.settings.config(std.warn)
+func (f *stoppedFlags) open(std Stdio, do func(config.Config, *storage.Store) error) (err error) {
+	cfg, err := f.settings.Config(std.Warn)
 	if err != nil {
 		return err
 	}
 	if _, err := os.Stat(f.dir()); err != nil { // storage.Open would create it
 		return err
 	}
-	warn := func(err error) { fmt.Fprintf(std.err, "bot-exporter: %s\n", err) }
+	warn := func(err error) { fmt.Fprintf(std.Err, "bot-exporter: %s\n", err) }
 	store, err := storage.Open(storage.Config{Dir: f.dir(), Rejected: func(e *storage.DamageError) { warn(e) }, Warn: warn})
 	if err != nil {
 		return err
 	}
-	defer joinError(&err, store.Close)
+	defer JoinError(&err, store.Close)
 	return do(cfg, store)
 }
 
-func eraseCommand(app *kingpin.Application) (string, command) {
+func eraseCommand(app *kingpin.Application) (string, Command) {
 	cmd := usersClause(app).Command("erase", "Erase users from the checkpoints, on all their devices and browsers. Totals stay. Exit code 1 "+
 		"unless each id is found.")
 	stopped := addStoppedFlags(cmd, "the key in the storage is used")
@@ -101,10 +101,10 @@ func eraseCommand(app *kingpin.Application) (string, command) {
 	channels := cmd.Flag("channel", "Channel, as named in events; repeatable. Default: every channel seen.").Strings()
 	ids := cmd.Flag("user-file", "File with the user ids, one per line; - is standard input. Other users of the machine could see ids given "+
 		"as arguments.").Default("-").String()
-	return cmd.FullCommand(), func(ctx context.Context, std stdio) (int, error) {
+	return cmd.FullCommand(), func(ctx context.Context, std Stdio) (int, error) {
 		var persons []exporter.Person
 		var lines [][]string // of ids, one in each of its spellings
-		err := withInput(ctx, *ids, std.in, func(r io.Reader) error {
+		err := WithTextInput(ctx, *ids, std.In, func(r io.Reader) error {
 			text, err := io.ReadAll(r)
 			for line := range strings.SplitSeq(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(text)), "\n") {
 				lines = append(lines, spellings(line))
@@ -131,7 +131,7 @@ func eraseCommand(app *kingpin.Application) (string, command) {
 			}
 			erased, err := exporter.Erase(cfg, store, persons, begin)
 			if err == nil && erased.Any() {
-				fmt.Fprintf(std.out, "erased %d users (one per device and browser), %d persons with their last device and browser, %d message counts "+
+				fmt.Fprintf(std.Out, "erased %d users (one per device and browser), %d persons with their last device and browser, %d message counts "+
 					"of today, and the user of %d open chats\n",
 					erased.Users, erased.Persons, erased.Days, erased.Chats)
 			}
@@ -182,10 +182,10 @@ func notFound(lines [][]string, persons []exporter.Person) string {
 	return strings.Join(missing, ", ")
 }
 
-func rekeyCommand(app *kingpin.Application) (string, command) {
+func rekeyCommand(app *kingpin.Application) (string, Command) {
 	cmd := usersClause(app).Command("rekey", "Switch to another key: discard all pseudonyms and keep all totals.")
 	stopped := addStoppedFlags(cmd, "a new key is created in the storage")
-	return cmd.FullCommand(), func(ctx context.Context, std stdio) (int, error) {
+	return cmd.FullCommand(), func(ctx context.Context, std Stdio) (int, error) {
 		return 0, stopped.withStore(ctx, std, func(cfg config.Config, store *storage.Store, begin func() error) error {
 			id, err := exporter.Rekey(cfg, store, func() (key [16]byte, id string, err error) {
 				if err = begin(); err != nil {
@@ -197,7 +197,7 @@ func rekeyCommand(app *kingpin.Application) (string, command) {
 				return storage.ReplaceKey(stopped.dir())
 			})
 			if err == nil {
-				fmt.Fprintf(std.out, "the key is now %s; the old pseudonyms are discarded\n", id)
+				fmt.Fprintf(std.Out, "the key is now %s; the old pseudonyms are discarded\n", id)
 			}
 			return err
 		})

@@ -25,7 +25,7 @@ import (
 // judged is how long a chat is quiet before it is judged, whatever its channel: else those that are abandoned would be missing at first.
 const judged = 10 * time.Minute
 
-func verdictCommand(app *kingpin.Application) (string, command) {
+func VerdictCommand(app *kingpin.Application) (string, Command) {
 	cmd := app.Command("verdict", "Say whether a release may stay: compare the chats since then with those of the same hours before, or two "+
 		"versions side by side. The exit code is 0 if it may stay, 3 if it is worse, 4 if there are too few chats yet.")
 	bot := cmd.Flag("bot", "Only this assistant.").String()
@@ -37,7 +37,7 @@ func verdictCommand(app *kingpin.Application) (string, command) {
 	cmd.Flag("new", "CloudEvents source of the new version.").PlaceHolder("SOURCE").StringVar(&c.new)
 	format := cmd.Flag("format", "text or json.").Default("text").Enum("text", "json")
 	flags := addPastFlags(cmd, "warn")
-	return cmd.FullCommand(), func(ctx context.Context, std stdio) (int, error) {
+	return cmd.FullCommand(), func(ctx context.Context, std Stdio) (int, error) {
 		p, err := flags.past(std, "bot-exporter verdict")
 		if err != nil {
 			return 2, err
@@ -66,14 +66,14 @@ func verdictCommand(app *kingpin.Application) (string, command) {
 			return 1, err
 		}
 		if stored := storedIn(set, s.Location); c.since.After(stored.To) {
-			fmt.Fprintf(std.err, "there are no events since then: they are %s\n", stored)
+			fmt.Fprintf(std.Err, "there are no events since then: they are %s\n", stored)
 		}
 		a := c.sides.Compare(c.lag > 0)
 		code := map[string]int{"worse": 3, "too few chats": 4}[a.Verdict]
 		if *format == "json" {
-			return code, json.NewEncoder(std.out).Encode(a)
+			return code, json.NewEncoder(std.Out).Encode(a)
 		}
-		return code, c.tell(std.out, &a, *bot)
+		return code, c.tell(std.Out, &a, *bot)
 	}
 }
 

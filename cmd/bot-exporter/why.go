@@ -19,7 +19,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-func whyCommand(app *kingpin.Application) (string, command) {
+func WhyCommand(app *kingpin.Application) (string, Command) {
 	cmd := app.Command("why", "Say what chats that go wrong have in common, and which ones to read: those of an alert, such as "+
 		"BotChatsAbandoned, or of a KPI, such as 'Fallback rate'. It compares them with the chats before.")
 	about := cmd.Arg("name", "Alert or KPI.").Required().String()
@@ -29,7 +29,7 @@ func whyCommand(app *kingpin.Application) (string, command) {
 	to := cmd.Flag("to", "Until when to look. Empty: until now.").String()
 	link := cmd.Flag("chat-url", "Address of a chat in your own tools, with {chat} where its id belongs.").PlaceHolder("URL").String()
 	flags := addPastFlags(cmd, "warn")
-	return cmd.FullCommand(), func(ctx context.Context, std stdio) (int, error) {
+	return cmd.FullCommand(), func(ctx context.Context, std Stdio) (int, error) {
 		question, err := why.Ask(*about)
 		p, wrong := flags.past(std, "bot-exporter why")
 		if err = errors.Join(err, wrong); err != nil {
@@ -68,9 +68,9 @@ func whyCommand(app *kingpin.Application) (string, command) {
 		released := ""
 		if answer.Since.IsZero() {
 			all := why.Share{Bad: answer.Now.Bad + answer.Before.Bad, All: answer.Now.All + answer.Before.All}
-			fmt.Fprintf(std.out, "%.0f %% of %d %s\n", all.Percent(), all.All, question)
+			fmt.Fprintf(std.Out, "%.0f %% of %d %s\n", all.Percent(), all.All, question)
 		} else {
-			fmt.Fprintf(std.out, "%.0f %% of %d %s since %s, %.0f %% before\n", answer.Now.Percent(), answer.Now.All, question,
+			fmt.Fprintf(std.Out, "%.0f %% of %d %s since %s, %.0f %% before\n", answer.Now.Percent(), answer.Now.All, question,
 				clock(answer.Since), answer.Before.Percent())
 			if r := cases.Released(answer.Since); r != nil {
 				released = fmt.Sprintf("%s was released at %s; to judge it: bot-exporter verdict", r.Bot, clock(r.At)) +
@@ -78,9 +78,9 @@ func whyCommand(app *kingpin.Application) (string, command) {
 			}
 		}
 		if until := cases.JudgedUntil(); answer.Causes == nil && until.Before(span.To) {
-			defer fmt.Fprintf(std.out, "chats since %s cannot be judged yet\n", clock(until))
+			defer fmt.Fprintf(std.Out, "chats since %s cannot be judged yet\n", clock(until))
 		}
-		return 0, tellWhy(std.out, question, answer, released, *link)
+		return 0, tellWhy(std.Out, question, answer, released, *link)
 	}
 }
 

@@ -158,9 +158,9 @@ func TestEveryFlagOfServe(t *testing.T) {
 		}},
 	}
 	app := kingpin.New("", "")
-	name, _ := serveCommand(app)
+	name, _ := ServeCommand(app)
 	connection := kingpin.New("", "")
-	addNATSFlags(connection)
+	AddNATSFlags(connection)
 	args := []string{"serve", "--web.listen-address=127.0.0.1:0"}
 	for _, f := range app.GetCommand(name).Model().Flags {
 		row, ok := rows[f.Name]
@@ -220,9 +220,9 @@ func TestEveryFlagOfReceive(t *testing.T) {
 	}
 	url, _ := broker(t)
 	args, connection := []string{"receive", "--nats.url=" + url}, kingpin.New("", "")
-	addNATSFlags(connection)
+	AddNATSFlags(connection)
 	app := kingpin.New("", "")
-	name, _ := receiveCommand(app)
+	name, _ := ReceiveCommand(app)
 	for _, f := range app.GetCommand(name).Model().Flags {
 		row, ok := rows[f.Name]
 		_, shown := shownBy[f.Name]
@@ -249,13 +249,13 @@ func TestEveryFlagOfNATS(t *testing.T) {
 		"user": "User", "password-file": "PasswordFile", "token-file": "TokenFile", "nkey-file": "NKeyFile", "credentials-file": "CredentialsFile",
 		"tls-ca-file": "CAFile", "tls-cert-file": "CertFile", "tls-key-file": "KeyFile", "tls-first": "TLSFirst", "allow-plaintext-credentials": "AllowPlaintext",
 	}
-	for _, flag := range func() []*kingpin.FlagModel { app := kingpin.New("", ""); addNATSFlags(app); return app.Model().Flags }() {
+	for _, flag := range func() []*kingpin.FlagModel { app := kingpin.New("", ""); AddNATSFlags(app); return app.Model().Flags }() {
 		name, ours := strings.CutPrefix(flag.Name, "nats.")
 		if !ours {
 			continue
 		}
 		app := kingpin.New("", "")
-		f := addNATSFlags(app)
+		f := AddNATSFlags(app)
 		arg := "--" + flag.Name
 		if !flag.IsBoolFlag() {
 			arg += "=x"
@@ -263,8 +263,8 @@ func TestEveryFlagOfNATS(t *testing.T) {
 		_, err := app.Parse([]string{arg})
 		require.NoError(t, err)
 		set := map[string]any{}
-		source, _ := f.source()
-		for _, v := range []any{f.config("", nil), source, source.API} {
+		source, _ := f.SourceOptions()
+		for _, v := range []any{f.ConnectionConfig("", nil), source, source.API} {
 			for i, v := 0, reflect.ValueOf(v); i < v.NumField(); i++ {
 				if value := v.Field(i); value.Kind() == reflect.Bool && value.Bool() || value.Kind() == reflect.String && value.String() == "x" ||
 					value.Kind() == reflect.Slice && value.Len() == 1 && value.Index(0).Interface() == "x" {
@@ -273,6 +273,6 @@ func TestEveryFlagOfNATS(t *testing.T) {
 			}
 		}
 		require.Equal(t, map[string]any{fields[name]: true}, set, arg)
-		require.Equal(t, []string{arg}, reach(f.config("", nil), source))
+		require.Equal(t, []string{arg}, ConnectionFlags(f.ConnectionConfig("", nil), source))
 	}
 }

@@ -56,7 +56,7 @@ func TestWithoutServer(t *testing.T) {
 	defer nc.Close()
 	refused := <-failed
 	var log strings.Builder
-	d := daemon{nats: jetstream.Config{URLs: []string{defaultServer}}, log: logger{Logger: slog.New(slog.NewTextHandler(&log, nil))}}
+	d := daemon{nats: jetstream.Config{URLs: []string{DefaultServer}}, log: Logger{Logger: slog.New(slog.NewTextHandler(&log, nil))}}
 	for range 2 {
 		require.ErrorContains(t, d.withoutServer(refused), "--nats.embedded starts a server here")
 	}
