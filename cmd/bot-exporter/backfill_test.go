@@ -27,7 +27,6 @@ import (
 	writev2 "github.com/prometheus/prometheus/prompb/io/prometheus/write/v2"
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/backfill"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 	"github.com/bot-exporter/bot-exporter/exporter/textfile"
 )
@@ -77,12 +76,6 @@ func TestBackfillOfFile(t *testing.T) {
 	for _, name := range []string{"bot_events_total", "bot_messages_total", "bot_events_rejected_total", "bot_response_seconds_sum"} {
 		require.InDelta(t, valueIn(total, name), valueIn(page, name), 1e-9, name)
 	}
-}
-
-func TestBackfillNeedsRoom(t *testing.T) {
-	b := backfiller{past: past{log: Logger{Logger: slog.New(slog.DiscardHandler)}}}
-	require.NoError(t, b.begin(&backfill.History{}, 1, t.TempDir()))
-	require.ErrorContains(t, b.begin(&backfill.History{}, math.MaxInt64, t.TempDir()), "the disk has ")
 }
 
 // A device whose clock was reset sends events of long ago. They would make a history of all the time since.

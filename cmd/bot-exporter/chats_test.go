@@ -3,7 +3,6 @@ package main
 import (
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
 	"golang.org/x/text/encoding/unicode"
@@ -54,29 +53,5 @@ func TestChats(t *testing.T) {
 		code, _, text := ended(t, "", append([]string{"chats", "--events=" + path}, strings.Fields(args)...)...)
 		require.NotZero(t, code, args)
 		require.Contains(t, text, says)
-	}
-}
-
-// Two times make a span if they can: the last day and month are whole, and may hold the first moment.
-func TestSpanOf(t *testing.T) {
-	rome, err := time.LoadLocation("Europe/Rome")
-	require.NoError(t, err)
-	for times, want := range map[[2]string]string{
-		{"", ""}:                                         "0001-01-01T00:00:00Z 0001-01-01T00:00:00Z",
-		{"2026-03-02", ""}:                               "2026-03-02T00:00:00+01:00 0001-01-01T00:00:00Z",
-		{"", "2026-03"}:                                  "0001-01-01T00:00:00Z 2026-04-01T00:00:00+02:00",
-		{"2026-03-15", "2026-03"}:                        "2026-03-15T00:00:00+01:00 2026-04-01T00:00:00+02:00",
-		{"2026-03", "2026-03-15"}:                        "2026-03-01T00:00:00+01:00 2026-03-16T00:00:00+01:00",
-		{"2026-03-15T12:00:00Z", "2026-03-15"}:           "2026-03-15T13:00:00+01:00 2026-03-16T00:00:00+01:00",
-		{"2026-03-15T12:00:00Z", "2026-03-15T12:00:00Z"}: "2026-03-15T13:00:00+01:00 2026-03-15T13:00:00+01:00",
-		{"2026-03-15", "2026-03-14"}:                     "--end=2026-03-14 must not be before --from=2026-03-15",
-		{"2026-04", "2026-03"}:                           "--end=2026-03 must not be before --from=2026-04",
-	} {
-		span, err := spanOf(times[0], "end", times[1], rome)
-		if err != nil {
-			require.EqualError(t, err, want)
-			continue
-		}
-		require.Equal(t, want, span.From.Format(time.RFC3339)+" "+span.To.Format(time.RFC3339))
 	}
 }

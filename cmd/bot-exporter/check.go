@@ -17,6 +17,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/emptypanels"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/eventfile"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/explain"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
@@ -25,12 +26,12 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/textfile"
 )
 
-func checkCommand(app *kingpin.Application) (string, Command) {
+func checkCommand(app *kingpin.Application) (string, cli.Command) {
 	cmd := app.Command("check", "Check events against the contract, from a file or the stream, or say what becomes of each span of saved "+
 		"traces. On a terminal, repeated findings are abbreviated; a pipe or a file gets all of them. "+
 		"Exit code 1 when any is rejected, 2 when the file cannot be read.")
-	settings, broker := AddSettingFlags(cmd), AddNATSFlags(cmd)
-	files := cmd.Arg("file", "One at most. "+EventFileHelp).Strings() // none, or one: - is an empty one
+	settings, broker := cli.AddSettingFlags(cmd), cli.AddNATSFlags(cmd)
+	files := cmd.Arg("file", "One at most. "+cli.EventFileHelp).Strings() // none, or one: - is an empty one
 	live := cmd.Flag("nats", "Read the stream instead of a file, and say what the dashboards cannot show without further events or fields.").
 		Bool()
 	last := cmd.Flag("last", "With --nats: how many messages to read, counted from the end of the stream.").Default("1000").Uint64()
@@ -38,7 +39,7 @@ func checkCommand(app *kingpin.Application) (string, Command) {
 	strict := cmd.Flag("strict", "Exit code 1 for hints, too.").Bool()
 	tell := cmd.Flag("explain", "Say what each event does, such as opening a chat or answering the user, what looks wrong, and what the "+
 		"dashboards cannot show.").Bool()
-	return cmd.FullCommand(), func(ctx context.Context, std Stdio) (int, error) {
+	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
 		cfg, err := settings.Config(std.Warn)
 		source, wrong := broker.SourceOptions()
 		switch err = errors.Join(err, wrong); {
@@ -49,7 +50,7 @@ func checkCommand(app *kingpin.Application) (string, Command) {
 		case *follow != 0 && !*live:
 			return 2, errors.New("--follow is for --nats")
 		}
-		c := &checker{Linter: lint.New(cfg.Events), config: cfg.Events, out: std.Out, abbreviate: IsTerminal(std.Out),
+		c := &checker{Linter: lint.New(cfg.Events), config: cfg.Events, out: std.Out, abbreviate: cli.IsTerminal(std.Out),
 			kinds: map[string]int{}}
 		if c.tells = *tell; *tell || *live {
 			c.explainer, c.seen = explain.New(cfg.KPIs), emptypanels.New()
@@ -57,7 +58,7 @@ func checkCommand(app *kingpin.Application) (string, Command) {
 		if *live {
 			err = c.stream(ctx, broker.ConnectionConfig("bot-exporter-check", nil), source, *last, *follow)
 		} else {
-			err = WithInput(ctx, (*files)[0], std.In, textOrTraces, c.file)
+			err = cli.WithInput(ctx, (*files)[0], std.In, textOrTraces, c.file)
 		}
 		if err != nil {
 			return 1, err

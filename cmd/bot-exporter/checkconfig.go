@@ -8,14 +8,15 @@ import (
 
 	"github.com/alecthomas/kingpin/v2"
 
+	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/exporter/receive"
 )
 
-func checkConfigCommand(app *kingpin.Application) (string, Command) {
+func checkConfigCommand(app *kingpin.Application) (string, cli.Command) {
 	cmd := app.Command("check-config", "Check the configuration file, the tokens file and the price list, and print every setting in "+
 		"force. Warnings go to standard error and do not change the exit code. Exit code 1 if a file is invalid, 2 if it cannot be read.")
-	settings := AddSettingFlags(cmd)
-	settings.AddRuntimeFlags(cmd, AddLogFlags(cmd, "info"))
+	settings := cli.AddSettingFlags(cmd)
+	settings.AddRuntimeFlags(cmd, cli.AddLogFlags(cmd, "info"))
 	format := cmd.Flag("format", "yaml prints every setting, with comments. json prints the settings that affect the numbers, as "+
 		"checkpoints store them.").Default("yaml").Enum("yaml", "json")
 	// The flags have the same names as in serve and receive, so that the environment of either service applies.
@@ -25,13 +26,13 @@ func checkConfigCommand(app *kingpin.Application) (string, Command) {
 		addReceiverFile(cmd, "tokens-file", "Tokens file to check, as given to receive.", receive.TokenWarnings),
 		addReceiverFile(cmd, "prices.file", "Price list to check, as given to receive.", receive.PriceWarnings),
 	}
-	return cmd.FullCommand(), func(_ context.Context, std Stdio) (int, error) {
+	return cmd.FullCommand(), func(_ context.Context, std cli.Stdio) (int, error) {
 		cfg, err := settings.Config(std.Warn)
 		for _, f := range files {
 			err = errors.Join(err, f.check(std.Warn))
 		}
 		if errors.As(err, new(*fs.PathError)) {
-			err = UnreadableError{Err: err}
+			err = cli.UnreadableError{Err: err}
 		}
 		if err != nil {
 			return 1, err
@@ -59,7 +60,7 @@ func addReceiverFile(cmd *kingpin.CmdClause, name, help string, read func(string
 
 // check reports the file's warnings, and returns the error that would stop the receiver. If the path comes from the environment, that
 // error is only a warning: scripts run check-config in the service's environment, often without access to its secrets.
-func (f receiverFile) check(warn WarnFunc) error {
+func (f receiverFile) check(warn cli.WarnFunc) error {
 	if *f.path == "" {
 		return nil
 	}
@@ -67,7 +68,7 @@ func (f receiverFile) check(warn WarnFunc) error {
 	for _, text := range warnings {
 		warn(*f.path + ": " + text)
 	}
-	if variable := f.flag.Model().Envar; err != nil && Inherited(variable, *f.path) {
+	if variable := f.flag.Model().Envar; err != nil && cli.Inherited(variable, *f.path) {
 		warn(fmt.Sprintf("the receiver would not start with the file in %s: %s", variable, err))
 		return nil
 	}

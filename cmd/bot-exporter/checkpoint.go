@@ -13,6 +13,7 @@ import (
 
 	"github.com/alecthomas/kingpin/v2"
 
+	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
@@ -32,19 +33,19 @@ func addCheckpointPath(cmd *kingpin.CmdClause) func() string {
 	return func() string { return cmp.Or(*path, *dir) }
 }
 
-func inspectCommand(app *kingpin.Application) (string, Command) {
+func inspectCommand(app *kingpin.Application) (string, cli.Command) {
 	cmd := checkpointClause(app).Command("inspect", "Print the contents of all checkpoints of a storage path, or of one file.")
 	path := addCheckpointPath(cmd)
-	return cmd.FullCommand(), func(_ context.Context, std Stdio) (int, error) {
+	return cmd.FullCommand(), func(_ context.Context, std cli.Stdio) (int, error) {
 		return eachCheckpoint(path(), func(info storage.Info) { printCheckpoint(std.Out, info) })
 	}
 }
 
-func verifyCommand(app *kingpin.Application) (string, Command) {
+func verifyCommand(app *kingpin.Application) (string, cli.Command) {
 	cmd := checkpointClause(app).Command("verify", "Check that all checkpoints of a storage path, or one file, are intact. Exit code 1 if "+
 		"one is not.")
 	path := addCheckpointPath(cmd)
-	return cmd.FullCommand(), func(_ context.Context, std Stdio) (int, error) {
+	return cmd.FullCommand(), func(_ context.Context, std cli.Stdio) (int, error) {
 		return eachCheckpoint(path(), func(info storage.Info) {
 			if info.Err != nil {
 				fmt.Fprintf(std.Out, "%s: %s\n", info.Path, info.Err)
@@ -55,16 +56,16 @@ func verifyCommand(app *kingpin.Application) (string, Command) {
 	}
 }
 
-func backupCommand(app *kingpin.Application) (string, Command) {
+func backupCommand(app *kingpin.Application) (string, cli.Command) {
 	cmd := checkpointClause(app).Command("backup", "Write the newest intact checkpoint to standard output, with the key of the users' "+
 		"pseudonyms. The exporter may run.")
 	dir := cmd.Flag("storage.path", "Directory of the exporter's state.").Default("data").String()
-	return cmd.FullCommand(), func(_ context.Context, std Stdio) (int, error) {
-		if IsTerminal(std.Out) { // which changes line ends
+	return cmd.FullCommand(), func(_ context.Context, std cli.Stdio) (int, error) {
+		if cli.IsTerminal(std.Out) { // which changes line ends
 			return 2, errors.New("a backup needs a file or a pipe, not a terminal: add > backup.tar; kubectl exec and docker exec must run " +
 				"without -t")
 		}
-		without, err := storage.Backup(CheckpointDir(*dir), std.Out, func(err error) { fmt.Fprintf(std.Err, "bot-exporter: skipped %s\n", err) })
+		without, err := storage.Backup(cli.CheckpointDir(*dir), std.Out, func(err error) { fmt.Fprintf(std.Err, "bot-exporter: skipped %s\n", err) })
 		if err != nil {
 			return 1, fmt.Errorf("%s: %w", *dir, err)
 		}
@@ -75,21 +76,21 @@ func backupCommand(app *kingpin.Application) (string, Command) {
 	}
 }
 
-func restoreCommand(app *kingpin.Application) (string, Command) {
+func restoreCommand(app *kingpin.Application) (string, cli.Command) {
 	cmd := checkpointClause(app).Command("restore", "Make a backup or a checkpoint file the newest checkpoint of a storage path. The next "+
 		"start continues from it.")
 	file := cmd.Arg("file", "What backup wrote, or a checkpoint file. - is standard input.").Required().String()
 	dir := cmd.Flag("storage.path", "Directory of the exporter's state. The exporter must be stopped.").Default("data").String()
-	return cmd.FullCommand(), func(ctx context.Context, std Stdio) (int, error) {
+	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
 		raw := func(r io.Reader) (io.Reader, error) { return r, nil }
-		err := WithInput(ctx, *file, std.In, raw, func(r io.Reader) error {
-			made, err := storage.Restore(CheckpointDir(*dir), cmp.Or(*file, "standard input"), r)
+		err := cli.WithInput(ctx, *file, std.In, raw, func(r io.Reader) error {
+			made, err := storage.Restore(cli.CheckpointDir(*dir), cmp.Or(*file, "standard input"), r)
 			if err == nil {
 				fmt.Fprintln(std.Out, made)
 			}
 			return err
 		})
-		if unreadable := (UnreadableError{}); errors.As(err, &unreadable) {
+		if unreadable := (cli.UnreadableError{}); errors.As(err, &unreadable) {
 			err = unreadable.Err // for which other commands have an exit code of their own
 		}
 		return 0, err
@@ -103,7 +104,7 @@ func eachCheckpoint(path string, f func(storage.Info)) (int, error) {
 	case err != nil:
 		return 1, err
 	case at.IsDir():
-		dir := CheckpointDir(path)
+		dir := cli.CheckpointDir(path)
 		if files, err = storage.List(dir); errors.Is(err, fs.ErrNotExist) {
 			return 1, fmt.Errorf("%s holds no checkpoints: there is no %s; give the --storage.path of the exporter, or one file", path, dir)
 		}

@@ -1,18 +1,14 @@
 package main
 
 import (
-	"context"
 	"encoding/json"
-	"errors"
 	"flag"
 	"fmt"
-	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
-	"syscall"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -83,69 +79,6 @@ func TestSampleIsRich(t *testing.T) {
 			require.Regexp(t, fmt.Sprintf(`(?m)^bot_events_.*{.*%s="%s"} [1-9]`, label.Name, value), out)
 		}
 	}
-}
-
-// A command that waits for its input, or has a long one, ends with its context.
-func TestInputEnds(t *testing.T) {
-	silent, w := io.Pipe()
-	defer w.Close()
-	for _, name := range []string{"-", "/dev/zero"} {
-		ctx, cancel := context.WithCancel(t.Context())
-		err := WithTextInput(ctx, name, silent, func(r io.Reader) error {
-			cancel()
-			_, err := io.Copy(io.Discard, r)
-			return err
-		})
-		require.ErrorIs(t, err, context.Canceled, name)
-	}
-}
-
-// A file appears whole or not at all, and what is wrong with its name is said before any work.
-func TestOutput(t *testing.T) {
-	dir := t.TempDir()
-	name := filepath.Join(dir, "out")
-	failed := errors.New("failed")
-	require.ErrorIs(t, WithOutput(name, nil, func(io.Writer) error { return failed }), failed)
-	for name, says := range map[string]string{
-		"":                               "--output must name a file",
-		dir:                              "is a directory; name a file",
-		filepath.Join(dir, "no", "file"): "no/file: no such file or directory",
-	} {
-		require.ErrorContains(t, WithOutput(name, nil, nil), says)
-	}
-	left, err := os.ReadDir(dir)
-	require.NoError(t, err)
-	require.Empty(t, left)
-	write := func(w io.Writer) error { _, err := io.WriteString(w, "text"); return err }
-	other := file(t, "other", "of somebody else")
-	require.NoError(t, os.Symlink(other, name+".tmp")) // as a run that was killed leaves a file
-	require.NoError(t, WithOutput(name, nil, func(w io.Writer) error {
-		require.NoFileExists(t, name)
-		return write(w)
-	}))
-	require.ErrorIs(t, WithOutput(name, nil, func(w io.Writer) error { return errors.Join(write(w), write(w), failed) }), failed)
-	for path, want := range map[string]string{name: "text", other: "of somebody else"} {
-		text, err := os.ReadFile(path)
-		require.NoError(t, err)
-		require.Equal(t, want, string(text), path)
-	}
-
-	pipe := filepath.Join(dir, "pipe.gz")
-	require.NoError(t, syscall.Mkfifo(pipe, 0o600))
-	done := make(chan error, 1)
-	go func() { done <- WithOutput(pipe, nil, write) }()
-	reader, err := os.Open(pipe)
-	require.NoError(t, err)
-	defer reader.Close()
-	unpacked, err := textfile.NewReader(reader)
-	require.NoError(t, err)
-	text, err := io.ReadAll(unpacked)
-	require.NoError(t, err)
-	require.Equal(t, "text", string(text))
-	require.NoError(t, <-done)
-	left, err = os.ReadDir(dir)
-	require.NoError(t, err)
-	require.Len(t, left, 2)
 }
 
 func TestPromtool(t *testing.T) {

@@ -11,10 +11,11 @@ import (
 
 	"github.com/alecthomas/kingpin/v2"
 
+	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/httpclient"
 )
 
-func healthCommand(app *kingpin.Application) (string, Command) {
+func healthCommand(app *kingpin.Application) (string, cli.Command) {
 	const usual = "http://127.0.0.1:9850"
 	cmd := app.Command("health", "Check that a running exporter is ready, for containers without other tools. Exit code 1 if it is not.")
 	address := cmd.Arg("url", "Address of the exporter, or a whole URL to check; without a path it is /-/ready. Any status but 200 is a "+
@@ -23,7 +24,7 @@ func healthCommand(app *kingpin.Application) (string, Command) {
 	file := cmd.Flag("http.config.file", "HTTP client configuration as of Prometheus: tls_config with ca_file, cert_file, key_file and "+
 		"server_name, basic_auth. Empty for none.").String()
 	timeout := cmd.Flag("timeout", "How long to wait for an answer.").Default("3s").Duration()
-	return cmd.FullCommand(), func(ctx context.Context, std Stdio) (int, error) {
+	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
 		to, err := url.Parse(addressed(*address))
 		if err != nil || to.Host == "" {
 			return 2, fmt.Errorf("%q is not a URL; it must look like %s", httpclient.WithoutUser(*address), usual)
@@ -42,8 +43,8 @@ func healthCommand(app *kingpin.Application) (string, Command) {
 // addressed returns the URL of what --web.listen-address may be: the first address by TCP. A host that is left out means
 // this machine to a client, too.
 func addressed(text string) string {
-	for _, address := range SplitList(strings.Fields(text)) {
-		if CheckAddress("", address) == nil {
+	for _, address := range cli.SplitList(strings.Fields(text)) {
+		if cli.CheckAddress("", address) == nil {
 			return "http://" + address
 		}
 	}

@@ -17,6 +17,10 @@ import (
 
 	"github.com/alecthomas/kingpin/v2"
 	"github.com/prometheus/common/version"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/daemon"
 )
 
 func main() {
@@ -29,20 +33,12 @@ func main() {
 	os.Exit(code)
 }
 
-// Command runs a subcommand and returns its exit code. An error is printed and makes the code at least 1.
-type Command func(ctx context.Context, io Stdio) (int, error)
-
-type Stdio struct {
-	In       io.Reader
-	Out, Err io.Writer
-}
-
 // commands add each a subcommand, and return its name and what it does.
-var commands = []func(*kingpin.Application) (string, Command){
-	ServeCommand, healthCommand, DemoCommand, simulateCommand, ReplayCommand, BackfillCommand, ReportCommand, ChatsCommand, WhyCommand,
-	VerdictCommand, checkCommand,
+var commands = []func(*kingpin.Application) (string, cli.Command){
+	daemon.ServeCommand, healthCommand, daemon.DemoCommand, simulateCommand, analysis.ReplayCommand, analysis.BackfillCommand, analysis.ReportCommand, analysis.ChatsCommand, analysis.WhyCommand,
+	analysis.VerdictCommand, checkCommand,
 	metricsCommand, checkConfigCommand, inspectCommand, verifyCommand, backupCommand, restoreCommand, eraseCommand, rekeyCommand,
-	partitionsCommand, ReceiveCommand,
+	partitionsCommand, daemon.ReceiveCommand,
 }
 
 // run runs the program and returns its exit code.
@@ -61,13 +57,13 @@ func run(ctx context.Context, args []string, in io.Reader, out, errOut io.Writer
 	app.Terminate(func(code int) { exited = code })
 	app.DefaultEnvars()
 
-	does := map[string]Command{}
+	does := map[string]cli.Command{}
 	for _, add := range commands {
 		name, c := add(app)
 		does[name] = c
 	}
 	for _, c := range app.Model().Commands {
-		MakeFlagsLenient(app.GetCommand(c.Name))
+		cli.MakeFlagsLenient(app.GetCommand(c.Name))
 	}
 	name, err := app.Parse(args)
 	if exited >= 0 { // --help or --version
@@ -80,10 +76,10 @@ func run(ctx context.Context, args []string, in io.Reader, out, errOut io.Writer
 	for _, text := range unknownVariables(app, os.Environ()) {
 		fmt.Fprintln(errOut, "bot-exporter:", text)
 	}
-	code, err := does[name](ctx, Stdio{In: in, Out: out, Err: errOut})
+	code, err := does[name](ctx, cli.Stdio{In: in, Out: out, Err: errOut})
 	if err != nil {
 		fmt.Fprintf(errOut, "bot-exporter: %s%s\n", err, usageOf(app, args).variables(err.Error()))
-		if errors.As(err, new(UnreadableError)) {
+		if errors.As(err, new(cli.UnreadableError)) {
 			return 2
 		}
 		return max(code, 1)

@@ -15,28 +15,29 @@ import (
 
 	"github.com/alecthomas/kingpin/v2"
 
+	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/streams"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/partition"
 )
 
-func partitionsCommand(app *kingpin.Application) (string, Command) {
+func partitionsCommand(app *kingpin.Application) (string, cli.Command) {
 	cmd := app.Command("partitions", "Print what NATS, Prometheus and Helm need so that several exporters share the events. With --create "+
 		"or --check, do it or check it instead.")
-	settings, broker, prefix := &SettingFlags{File: AddConfigFlag(cmd)}, AddNATSFlags(cmd), AddPartitionPrefixFlag(cmd)
+	settings, broker, prefix := &cli.SettingFlags{File: cli.AddConfigFlag(cmd)}, cli.AddNATSFlags(cmd), cli.AddPartitionPrefixFlag(cmd)
 	count := cmd.Flag("count", "Number of partitions.").Required().Int()
 	replicas := cmd.Flag("replicas", "Servers that hold each stream: 1 to 5, or auto, which means 3 in a cluster of three or more servers "+
 		"and 1 otherwise. What is printed says 3 for auto.").
 		Default("auto").Enum("auto", "1", "2", "3", "4", "5")
-	maxBytes := AddMaxBytesFlag(cmd)
+	maxBytes := cli.AddMaxBytesFlag(cmd)
 	show := cmd.Flag("show", "Print only one part: "+strings.Join(partNames(), ", ")+".").Default("all").Enum(append(partNames(), "all")...)
 	create := cmd.Flag("create", "Create the streams that are missing.").Bool()
 	check := cmd.Flag("check", "Compare streams and mappings of a running cluster with --count. It publishes nothing. Exit code 1 when "+
 		"something is wrong.").Bool()
-	return cmd.FullCommand(), func(ctx context.Context, std Stdio) (int, error) {
+	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
 		cfg, err := settings.Config(std.Warn)
-		if err != nil && Inherited("BOT_EXPORTER_CONFIG_FILE", *settings.File) {
+		if err != nil && cli.Inherited("BOT_EXPORTER_CONFIG_FILE", *settings.File) {
 			std.Warn(fmt.Sprintf("ignoring BOT_EXPORTER_CONFIG_FILE and using the default events.max_bytes; correct the file or unset the "+
 				"variable: %s", err))
 			cfg, err = config.Defaults(), nil
@@ -200,7 +201,7 @@ func printPartitions(out io.Writer, p *streams.Partitions, mappings map[string]s
 // job names the exporters of partitions, so that those of another stream differ.
 func job(stream string) string {
 	const name = "bot-exporter"
-	if stream == DefaultStream {
+	if stream == cli.DefaultStream {
 		return name
 	}
 	return name + "-" + strings.ToLower(strings.ReplaceAll(stream, "_", "-"))

@@ -150,17 +150,6 @@ func TestTZ(t *testing.T) {
 	require.NotContains(t, says("Europe/London", "--time.zone=Europe/London"), hint)
 }
 
-func TestSplit(t *testing.T) {
-	for _, v := range []struct{ values, want []string }{
-		{[]string{"a,b"}, []string{"a", "b"}},
-		{[]string{" a , b,", "c\r"}, []string{"a", "b", "c"}},
-		{[]string{"a", ""}, []string{"a"}},
-		{[]string{" ,"}, []string{""}},
-	} {
-		require.Equal(t, v.want, SplitList(v.values), "%q", v.values)
-	}
-}
-
 // One variable names all servers, of which one is down, and another one all subjects.
 func TestListsInVariables(t *testing.T) {
 	url, nc := broker(t)

@@ -1,9 +1,7 @@
 package main
 
 import (
-	"fmt"
 	"io"
-	"io/fs"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -17,6 +15,7 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -188,31 +187,6 @@ func TestEmbeddedBroker(t *testing.T) {
 	}
 }
 
-// What a refusal tells root to do changes nothing beside the storage.
-func TestRefused(t *testing.T) {
-	parent := t.TempDir()
-	volume, used := filepath.Join(parent, "volume"), filepath.Join(parent, "used")
-	require.NoError(t, os.Mkdir(volume, 0o700))
-	require.NoError(t, os.MkdirAll(filepath.Join(used, "checkpoints"), 0o700))
-	err := fmt.Errorf("storage: %w", &fs.PathError{Op: "mkdir", Path: "x", Err: fs.ErrPermission})
-	for dir, way := range map[string]string{filepath.Join(parent, "missing"): "install -d -o 7 ", volume: "chown 7 ", used: "chown -R 7 "} {
-		require.EqualError(t, refused(err, dir, 7), "storage: mkdir x: permission denied: user 7 runs this program and must be able to write there: "+way+dir)
-	}
-	require.Equal(t, err, refused(err, volume, 0))
-	require.Equal(t, fs.ErrNotExist, refused(fs.ErrNotExist, volume, 7))
-	if os.Getuid() != 0 { // whom nothing stops
-		require.NoError(t, os.Chmod(used, 0))
-		defer os.Chmod(used, 0o700)
-		require.ErrorContains(t, refused(err, used, 7), "chown -R 7 "+used)
-	}
-}
-
-func TestGCPercent(t *testing.T) {
-	for live, want := range map[uint64]int{0: 400, 1 << 20: 400, 20 << 20: 300, 32 << 20: 200, 50 << 20: 100, 64 << 20: 100, 1 << 40: 100} {
-		require.Equal(t, want, gcPercent(live), "%d bytes", live)
-	}
-}
-
 // A base address means readiness, and a server that asks for a login gets it.
 func TestHealth(t *testing.T) {
 	var asked []string
@@ -295,7 +269,7 @@ func TestReload(t *testing.T) {
 	for range 20 {
 		require.Equal(t, http.StatusInternalServerError, d.reload())
 	}
-	require.Equal(t, LogBurst, strings.Count(d.Err.String(), "cannot reload configuration"), "the same again and again does not fill the log")
+	require.Equal(t, cli.LogBurst, strings.Count(d.Err.String(), "cannot reload configuration"), "the same again and again does not fill the log")
 	require.False(t, saved("100"), "the file goes over the flag, and what was refused changed nothing")
 	require.False(t, debugging())
 

@@ -6,22 +6,21 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"log/slog"
 	"math"
 	"strings"
 	"time"
 
 	"github.com/alecthomas/kingpin/v2"
-	"github.com/nats-io/nats.go"
 
+	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 )
 
-func simulateCommand(app *kingpin.Application) (string, Command) {
+func simulateCommand(app *kingpin.Application) (string, cli.Command) {
 	cmd := app.Command("simulate", "Simulate the events of a shop and a bank assistant, and publish them to --nats.stream under the first "+
 		"of --nats.subjects, or to partitions with --nats.subjects=bot.events.*.*.*. The same seed gives the same events.")
-	logs, broker := AddLogFlags(cmd, "info"), AddNATSFlags(cmd)
+	logs, broker := cli.AddLogFlags(cmd, "info"), cli.AddNATSFlags(cmd)
 	output := cmd.Flag("output", "nats publishes the events in simulated time; - prints them with their stored times, one per line.").
 		Default("nats").Enum("nats", "-")
 	var sim simulate.Config
@@ -44,7 +43,7 @@ func simulateCommand(app *kingpin.Application) (string, Command) {
 		DurationVar(&sim.OutageLength)
 	behavior := addBehaviorFlags(cmd)
 	cmd.Flag("incident", simulate.IncidentHelp).PlaceHolder("KIND@START/LENGTH").SetValue((*simulate.Incidents)(&sim.Incidents))
-	return cmd.FullCommand(), func(ctx context.Context, std Stdio) (int, error) {
+	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
 		sim.Start, sim.NoAI = time.Now().Add(-time.Minute), !*ai
 		if *start != "" {
 			var err error
@@ -60,9 +59,9 @@ func simulateCommand(app *kingpin.Application) (string, Command) {
 			return 2, fmt.Errorf("--events=%d must be greater than 0; leave it out for traffic without end", pace.Limit)
 		}
 		if rated {
-			err = CheckPositive("rate", pace.Rate)
+			err = cli.CheckPositive("rate", pace.Rate)
 		}
-		if err = errors.Join(err, CheckPositive("speed", pace.Speed), CheckPositive("chats-per-hour", sim.ChatsPerHour),
+		if err = errors.Join(err, cli.CheckPositive("speed", pace.Speed), cli.CheckPositive("chats-per-hour", sim.ChatsPerHour),
 			checkOutages(sim, rated)); err != nil {
 			return 2, err
 		}
@@ -87,16 +86,8 @@ func simulateCommand(app *kingpin.Application) (string, Command) {
 			return 1, err
 		}
 		defer nc.Close()
-		return 0, PublishSimulated(ctx, simulate.New(sim), pace, nc, source.Stream, log)
+		return 0, cli.PublishSimulated(ctx, simulate.New(sim), pace, nc, source.Stream, log)
 	}
-}
-
-// CheckPositive returns an error unless the value of a flag is a number above 0.
-func CheckPositive(flag string, v float64) error {
-	if v > 0 && !math.IsInf(v, 1) {
-		return nil
-	}
-	return fmt.Errorf("--%s=%g must be a number greater than 0", flag, v)
 }
 
 func checkOutages(c simulate.Config, rated bool) error {
@@ -118,7 +109,7 @@ func checkOutages(c simulate.Config, rated bool) error {
 // behaviorFlags change how all bots and their users behave. What is not set is NaN.
 type behaviorFlags struct{ handover, csat, modelErrors float64 }
 
-func addBehaviorFlags(c FlagSet) *behaviorFlags {
+func addBehaviorFlags(c cli.FlagSet) *behaviorFlags {
 	f := &behaviorFlags{math.NaN(), math.NaN(), math.NaN()}
 	c.Flag("handover-share", "Share of chats in which the user asks for a human, 0 to 1; about 0.13 by default.").Float64Var(&f.handover)
 	c.Flag("csat-mean", "Mean CSAT vote, 1 to 5; about 4 by default.").Float64Var(&f.csat)
@@ -157,61 +148,12 @@ func printEvents(ctx context.Context, sim *simulate.Simulator, pace simulate.Pac
 		if n <= 0 {
 			n = -1
 		}
-		return IgnoreCanceled(ctx, sim.NDJSON(ctx, w, n))
+		return cli.IgnoreCanceled(ctx, sim.NDJSON(ctx, w, n))
 	}
 	out := bufio.NewWriter(w)
 	err := sim.Publish(ctx, pace, func(m simulate.Message) error {
 		_, _ = out.Write(append(m.Data, '\n'))
 		return out.Flush()
 	})
-	return IgnoreCanceled(ctx, err)
-}
-
-// storeTimeout is how long the server may take to store what was published.
-const storeTimeout = time.Minute
-
-// PublishSimulated ends with a summary in the log. The first event is waited for: a stream that does not take it is an error
-// at once, however seldom events come.
-func PublishSimulated(ctx context.Context, sim *simulate.Simulator, pace simulate.Pace, nc *nats.Conn, stream string, log *slog.Logger) error {
-	publisher, err := jetstream.NewPublisher(nc)
-	if err != nil {
-		return err
-	}
-	publisher.Stream = stream
-	flush := func() error { // a slow disk may take long for all that is under way
-		patient, cancel := context.WithTimeout(ctx, storeTimeout)
-		defer cancel()
-		if err := publisher.Flush(patient); !errors.Is(err, context.Canceled) {
-			return err
-		}
-		last, cancel := context.WithTimeout(context.WithoutCancel(ctx), ShutdownTimeout)
-		defer cancel()
-		return publisher.Flush(last)
-	}
-	events, begin := 0, time.Now()
-	err = sim.Publish(ctx, pace, func(m simulate.Message) error {
-		if err := publisher.Publish(m.Subject, m.Event.MessageID(), m.Data); err != nil {
-			return err
-		}
-		if events++; events == 1 {
-			return flush()
-		}
-		return nil
-	})
-	if err = IgnoreCanceled(ctx, err); err == nil {
-		err = flush()
-	}
-	if err != nil {
-		return err
-	}
-	log.Info("published events", "stream", stream, "events", events, "took", time.Since(begin).Round(time.Millisecond))
-	return nil
-}
-
-// IgnoreCanceled returns err, or nil if it only says that the context has ended.
-func IgnoreCanceled(ctx context.Context, err error) error {
-	if ctx.Err() != nil && (errors.Is(err, context.Cause(ctx)) || errors.Is(err, ctx.Err())) {
-		return nil
-	}
-	return err
+	return cli.IgnoreCanceled(ctx, err)
 }

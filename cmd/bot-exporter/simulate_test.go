@@ -15,7 +15,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
-	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 )
 
 // Events go where the flags say, and nowhere else.
@@ -127,17 +126,6 @@ func TestSimulateToLines(t *testing.T) {
 	p := program(t, "simulate", "--output=-", "--rate=200")
 	p.Until("lines come", func() bool { return strings.Count(p.Out.String(), "\n") > 3 })
 	require.Equal(t, 0, p.End(os.Interrupt))
-}
-
-// The day before the demo leaves no chat open, and from its start on there is more traffic, of chats that take as long as ever.
-func TestBusierFrom(t *testing.T) {
-	now := time.Now()
-	adjust, usual := busierFrom(now, 7), simulate.Behavior{Load: 1, SilentShare: 0.2, Latency: 1}
-	past, live := usual, usual
-	adjust(now.Add(-time.Second), "", "", &past)
-	adjust(now.Add(time.Second), "", "", &live)
-	require.Equal(t, simulate.Behavior{Load: 1, Latency: 1}, past)
-	require.Equal(t, simulate.Behavior{Load: 7, SilentShare: 0.2, Latency: 1}, live)
 }
 
 // simulated is what a few lines of simulate have.

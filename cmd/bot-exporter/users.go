@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,6 +14,7 @@ import (
 	"github.com/alecthomas/kingpin/v2"
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
@@ -30,27 +30,24 @@ func usersClause(app *kingpin.Application) *kingpin.CmdClause {
 
 // stoppedFlags locate the state of a stopped exporter and repeat its configuration.
 type stoppedFlags struct {
-	settings         *SettingFlags
+	settings         *cli.SettingFlags
 	storage, keyFile *string
 }
 
 // addStoppedFlags adds them; withoutKey says what happens without --users.key-file.
-func addStoppedFlags(c FlagSet, withoutKey string) *stoppedFlags {
+func addStoppedFlags(c cli.FlagSet, withoutKey string) *stoppedFlags {
 	return &stoppedFlags{
-		settings: AddSettingFlags(c),
+		settings: cli.AddSettingFlags(c),
 		storage:  c.Flag("storage.path", "Directory of the exporter's state. The exporter must be stopped.").Default("data").String(),
 		keyFile:  c.Flag("users.key-file", "File with the key of the users' pseudonyms. Without it, "+withoutKey+".").String(),
 	}
 }
 
-func (f *stoppedFlags) dir() string { return CheckpointDir(*f.storage) }
-
-// CheckpointDir is where checkpoints and the key of the pseudonyms are, below --storage.path.
-func CheckpointDir(path string) string { return filepath.Join(path, "checkpoints") }
+func (f *stoppedFlags) dir() string { return cli.CheckpointDir(*f.storage) }
 
 // withStore calls do with the configuration and the open storage. The end of the context ends it at once, as long as do has not called
 // begin: what is written is written to its end.
-func (f *stoppedFlags) withStore(ctx context.Context, std Stdio,
+func (f *stoppedFlags) withStore(ctx context.Context, std cli.Stdio,
 	do func(cfg config.Config, store *storage.Store, begin func() error) error) error {
 	var decided sync.Once
 	begun, done := false, make(chan error, 1)
@@ -76,7 +73,7 @@ func (f *stoppedFlags) withStore(ctx context.Context, std Stdio,
 	}
 }
 
-func (f *stoppedFlags) open(std Stdio, do func(config.Config, *storage.Store) error) (err error) {
+func (f *stoppedFlags) open(std cli.Stdio, do func(config.Config, *storage.Store) error) (err error) {
 	cfg, err := f.settings.Config(std.Warn)
 	if err != nil {
 		return err
@@ -89,11 +86,11 @@ func (f *stoppedFlags) open(std Stdio, do func(config.Config, *storage.Store) er
 	if err != nil {
 		return err
 	}
-	defer JoinError(&err, store.Close)
+	defer cli.JoinError(&err, store.Close)
 	return do(cfg, store)
 }
 
-func eraseCommand(app *kingpin.Application) (string, Command) {
+func eraseCommand(app *kingpin.Application) (string, cli.Command) {
 	cmd := usersClause(app).Command("erase", "Erase users from the checkpoints, on all their devices and browsers. Totals stay. Exit code 1 "+
 		"unless each id is found.")
 	stopped := addStoppedFlags(cmd, "the key in the storage is used")
@@ -101,10 +98,10 @@ func eraseCommand(app *kingpin.Application) (string, Command) {
 	channels := cmd.Flag("channel", "Channel, as named in events; repeatable. Default: every channel seen.").Strings()
 	ids := cmd.Flag("user-file", "File with the user ids, one per line; - is standard input. Other users of the machine could see ids given "+
 		"as arguments.").Default("-").String()
-	return cmd.FullCommand(), func(ctx context.Context, std Stdio) (int, error) {
+	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
 		var persons []exporter.Person
 		var lines [][]string // of ids, one in each of its spellings
-		err := WithTextInput(ctx, *ids, std.In, func(r io.Reader) error {
+		err := cli.WithTextInput(ctx, *ids, std.In, func(r io.Reader) error {
 			text, err := io.ReadAll(r)
 			for line := range strings.SplitSeq(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(text)), "\n") {
 				lines = append(lines, spellings(line))
@@ -182,10 +179,10 @@ func notFound(lines [][]string, persons []exporter.Person) string {
 	return strings.Join(missing, ", ")
 }
 
-func rekeyCommand(app *kingpin.Application) (string, Command) {
+func rekeyCommand(app *kingpin.Application) (string, cli.Command) {
 	cmd := usersClause(app).Command("rekey", "Switch to another key: discard all pseudonyms and keep all totals.")
 	stopped := addStoppedFlags(cmd, "a new key is created in the storage")
-	return cmd.FullCommand(), func(ctx context.Context, std Stdio) (int, error) {
+	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
 		return 0, stopped.withStore(ctx, std, func(cfg config.Config, store *storage.Store, begin func() error) error {
 			id, err := exporter.Rekey(cfg, store, func() (key [16]byte, id string, err error) {
 				if err = begin(); err != nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
@@ -118,11 +119,11 @@ func TestUsersErase(t *testing.T) {
 // A signal ends the commands at once, unless they have begun to write: then they finish.
 func TestUsersStopped(t *testing.T) {
 	dir, none := t.TempDir(), ""
-	require.NoError(t, os.Mkdir(CheckpointDir(dir), 0o700))
-	f := &stoppedFlags{settings: &SettingFlags{File: &none}, storage: &dir}
+	require.NoError(t, os.Mkdir(cli.CheckpointDir(dir), 0o700))
+	f := &stoppedFlags{settings: &cli.SettingFlags{File: &none}, storage: &dir}
 	ctx, stop := context.WithCancelCause(t.Context())
 	late, ended := make(chan struct{}), make(chan error)
-	err := f.withStore(ctx, Stdio{}, func(_ config.Config, _ *storage.Store, begin func() error) error {
+	err := f.withStore(ctx, cli.Stdio{}, func(_ config.Config, _ *storage.Store, begin func() error) error {
 		stop(errors.New("interrupted"))
 		<-late
 		ended <- begin()
@@ -133,10 +134,10 @@ func TestUsersStopped(t *testing.T) {
 	require.EqualError(t, <-ended, err.Error())
 
 	other := t.TempDir()
-	require.NoError(t, os.Mkdir(CheckpointDir(other), 0o700))
+	require.NoError(t, os.Mkdir(cli.CheckpointDir(other), 0o700))
 	f.storage = &other
 	ctx, stop = context.WithCancelCause(t.Context())
-	require.NoError(t, f.withStore(ctx, Stdio{}, func(_ config.Config, _ *storage.Store, begin func() error) error {
+	require.NoError(t, f.withStore(ctx, cli.Stdio{}, func(_ config.Config, _ *storage.Store, begin func() error) error {
 		defer stop(errors.New("interrupted"))
 		return begin()
 	}))

@@ -14,6 +14,8 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/daemon"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -158,9 +160,9 @@ func TestEveryFlagOfServe(t *testing.T) {
 		}},
 	}
 	app := kingpin.New("", "")
-	name, _ := ServeCommand(app)
+	name, _ := daemon.ServeCommand(app)
 	connection := kingpin.New("", "")
-	AddNATSFlags(connection)
+	cli.AddNATSFlags(connection)
 	args := []string{"serve", "--web.listen-address=127.0.0.1:0"}
 	for _, f := range app.GetCommand(name).Model().Flags {
 		row, ok := rows[f.Name]
@@ -220,9 +222,9 @@ func TestEveryFlagOfReceive(t *testing.T) {
 	}
 	url, _ := broker(t)
 	args, connection := []string{"receive", "--nats.url=" + url}, kingpin.New("", "")
-	AddNATSFlags(connection)
+	cli.AddNATSFlags(connection)
 	app := kingpin.New("", "")
-	name, _ := ReceiveCommand(app)
+	name, _ := daemon.ReceiveCommand(app)
 	for _, f := range app.GetCommand(name).Model().Flags {
 		row, ok := rows[f.Name]
 		_, shown := shownBy[f.Name]
@@ -240,39 +242,4 @@ func TestEveryFlagOfReceive(t *testing.T) {
 	plain.Ready()
 	with.Ready()
 	differ(t, rows, plain, with)
-}
-
-// Each flag of a connection sets its own field, and is among those by which other commands find the same stream.
-func TestEveryFlagOfNATS(t *testing.T) {
-	fields := map[string]string{
-		"url": "URLs", "stream": "Stream", "subjects": "Subjects", "jetstream-domain": "Domain", "jetstream-prefix": "Prefix", "inbox-prefix": "InboxPrefix",
-		"user": "User", "password-file": "PasswordFile", "token-file": "TokenFile", "nkey-file": "NKeyFile", "credentials-file": "CredentialsFile",
-		"tls-ca-file": "CAFile", "tls-cert-file": "CertFile", "tls-key-file": "KeyFile", "tls-first": "TLSFirst", "allow-plaintext-credentials": "AllowPlaintext",
-	}
-	for _, flag := range func() []*kingpin.FlagModel { app := kingpin.New("", ""); AddNATSFlags(app); return app.Model().Flags }() {
-		name, ours := strings.CutPrefix(flag.Name, "nats.")
-		if !ours {
-			continue
-		}
-		app := kingpin.New("", "")
-		f := AddNATSFlags(app)
-		arg := "--" + flag.Name
-		if !flag.IsBoolFlag() {
-			arg += "=x"
-		}
-		_, err := app.Parse([]string{arg})
-		require.NoError(t, err)
-		set := map[string]any{}
-		source, _ := f.SourceOptions()
-		for _, v := range []any{f.ConnectionConfig("", nil), source, source.API} {
-			for i, v := 0, reflect.ValueOf(v); i < v.NumField(); i++ {
-				if value := v.Field(i); value.Kind() == reflect.Bool && value.Bool() || value.Kind() == reflect.String && value.String() == "x" ||
-					value.Kind() == reflect.Slice && value.Len() == 1 && value.Index(0).Interface() == "x" {
-					set[v.Type().Field(i).Name] = true
-				}
-			}
-		}
-		require.Equal(t, map[string]any{fields[name]: true}, set, arg)
-		require.Equal(t, []string{arg}, ConnectionFlags(f.ConnectionConfig("", nil), source))
-	}
 }

@@ -1,15 +1,10 @@
 package main
 
 import (
-	"context"
-	"log/slog"
 	"net"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
-
-	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 )
 
 // A variable that no flag reads is named, unless others than people set it.
@@ -38,30 +33,4 @@ func TestPagesInUse(t *testing.T) {
 	code, _, text := ended(t, "", "serve", "--nats.embedded", "--nats.embedded.address=127.0.0.1:0", "--storage.path="+t.TempDir(), "--web.listen-address="+l.Addr().String())
 	require.NotZero(t, code)
 	require.Contains(t, text, "address already in use; does bot-exporter run already? --web.listen-address takes another address")
-}
-
-// Who has no NATS server is told how to get one, unless the address of one is given.
-func TestWithoutServer(t *testing.T) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	require.NoError(t, err)
-	require.NoError(t, l.Close())
-	failed := make(chan error, 1)
-	nc, err := jetstream.Connect(t.Context(), jetstream.Config{URLs: []string{"nats://" + l.Addr().String()}, Observer: jetstream.Observer{Failed: func(err error) {
-		select {
-		case failed <- err:
-		default:
-		}
-	}}})
-	require.NoError(t, err)
-	defer nc.Close()
-	refused := <-failed
-	var log strings.Builder
-	d := daemon{nats: jetstream.Config{URLs: []string{DefaultServer}}, log: Logger{Logger: slog.New(slog.NewTextHandler(&log, nil))}}
-	for range 2 {
-		require.ErrorContains(t, d.withoutServer(refused), "--nats.embedded starts a server here")
-	}
-	require.Equal(t, 1, strings.Count(log.String(), "there is no NATS server here"))
-	require.Equal(t, context.Canceled, d.withoutServer(context.Canceled))
-	d.nats.URLs = []string{"nats://127.0.0.1:4333"}
-	require.Equal(t, refused, d.withoutServer(refused))
 }

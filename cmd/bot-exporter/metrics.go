@@ -1,0 +1,17 @@
+package main
+
+import (
+	"context"
+
+	"github.com/alecthomas/kingpin/v2"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/catalog"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+)
+
+func metricsCommand(app *kingpin.Application) (string, cli.Command) {
+	cmd := app.Command("metrics", "Print all metrics with their labels, in Markdown.")
+	return cmd.FullCommand(), func(_ context.Context, std cli.Stdio) (int, error) {
+		return 0, catalog.Write(std.Out)
+	}
+}

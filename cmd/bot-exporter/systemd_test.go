@@ -1,0 +1,76 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"net"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
+)
+
+// The daemon tells READY though its stream is not there yet, and then that it follows it; health agrees.
+func TestServeNotifies(t *testing.T) {
+	dir, err := os.MkdirTemp("", "notify") // t.TempDir may be too long for the address of a socket
+	require.NoError(t, err)
+	defer os.RemoveAll(dir)
+	socket, err := net.ListenUnixgram("unixgram", &net.UnixAddr{Name: dir + "/socket", Net: "unixgram"})
+	require.NoError(t, err)
+	defer socket.Close()
+	t.Setenv("NOTIFY_SOCKET", dir+"/socket")
+	t.Setenv("WATCHDOG_USEC", "60000000")
+	hears := func(line string) {
+		t.Helper()
+		require.NoError(t, socket.SetReadDeadline(time.Now().Add(proctest.Patience)))
+		for told := make([]byte, 4096); ; {
+			n, err := socket.Read(told)
+			require.NoError(t, err, "not told: %s", line)
+			if slices.Contains(strings.Split(string(told[:n]), "\n"), line) {
+				return
+			}
+		}
+	}
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	code := make(chan int)
+	var log proctest.Output // the client of NATS may log after the end
+	free, err := net.Listen("tcp", proctest.Loopback()+":0")
+	require.NoError(t, err)
+	later := free.Addr().String()
+	require.NoError(t, free.Close())
+	go func() {
+		code <- run(ctx, []string{
+			"serve", "--nats.url=" + later, "--nats.create-stream", "--storage.path=" + t.TempDir(), "--web.listen-address=127.0.0.1:0",
+		}, nil, &log, &log)
+	}()
+	hears("READY=1")
+	server, err := embedded.Start(t.Context(), embedded.Config{Address: later, StoreDir: t.TempDir(), NoSync: true})
+	require.NoError(t, err)
+	defer func() { assert.NoError(t, server.Close()) }()
+	hears("STATUS=following stream BOT_EVENTS")
+	address := ""
+	proctest.Until(t, "web server is up", func() bool {
+		m := proctest.Address.FindStringSubmatch(log.String())
+		if m != nil {
+			address = m[1]
+		}
+		return m != nil
+	}, log.String)
+	var out, errOut bytes.Buffer
+	assert.Equal(t, 0, run(t.Context(), []string{"health", "http://" + address + "/-/ready"}, nil, &out, &errOut), errOut.String())
+	assert.Equal(t, "ready\n", out.String())
+	assert.Equal(t, 1, run(t.Context(), []string{"health", "http://" + address + "/nothing"}, nil, &out, &errOut))
+	assert.Contains(t, errOut.String(), "404")
+	cancel()
+	hears("STOPPING=1")
+	assert.Equal(t, 0, <-code)
+	assert.Equal(t, 1, run(t.Context(), []string{"health", "http://" + address + "/-/ready"}, nil, &out, &errOut))
+}

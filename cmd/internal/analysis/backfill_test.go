@@ -1,0 +1,18 @@
+package analysis
+
+import (
+	"log/slog"
+	"math"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/backfill"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+)
+
+func TestBackfillNeedsRoom(t *testing.T) {
+	b := backfiller{past: past{log: cli.Logger{Logger: slog.New(slog.DiscardHandler)}}}
+	require.NoError(t, b.begin(&backfill.History{}, 1, t.TempDir()))
+	require.ErrorContains(t, b.begin(&backfill.History{}, math.MaxInt64, t.TempDir()), "the disk has ")
+}

@@ -1,0 +1,148 @@
+package analysis
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"sync/atomic"
+	"time"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/count"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/report"
+)
+
+// pastFlags say where the events of the past are, and how they count.
+type pastFlags struct {
+	events   *string
+	settings *cli.SettingFlags
+	logs     *cli.LogFlags
+	broker   *cli.NATSFlags
+	parts    *cli.PartitionFlags
+}
+
+func addPastFlags(c cli.FlagSet, level string) *pastFlags {
+	return &pastFlags{
+		events:   c.Flag("events", cli.EventFileHelp+" It is read instead of the stream.").PlaceHolder("FILE").String(),
+		settings: cli.AddStoredSettingFlags(c), logs: cli.AddLogFlags(c, level), broker: cli.AddNATSFlags(c), parts: cli.AddPartitionFlags(c),
+	}
+}
+
+// past has all events that there are: those of a file, or those of the stream from its first message on.
+type past struct {
+	std    cli.Stdio
+	cfg    config.Config
+	log    cli.Logger
+	nats   jetstream.Config
+	source jetstream.Options
+	events string // file; the stream when empty
+}
+
+// past returns the events; name is that of the connection.
+func (f *pastFlags) past(std cli.Stdio, name string) (past, error) {
+	p := past{std: std, events: *f.events, log: f.logs.NewLogger(std.Err)}
+	var errs [3]error
+	p.cfg, errs[0] = f.settings.Config(p.log.WarnConfig)
+	f.settings.WarnIfTZIgnored(p.cfg, p.log.WarnConfig)
+	p.source, errs[1] = f.broker.SourceOptions()
+	p.cfg.Partition, _, errs[2] = f.parts.Apply(&p.source)
+	p.nats = f.broker.ConnectionConfig(name, nil) // count.Stream says why it reads nothing
+	return p, errors.Join(errs[:]...)
+}
+
+// count counts everything, and warns of what is not in the numbers. It returns the time until which the history lasts; zero
+// means the last event.
+func (p *past) count(ctx context.Context, set *collectors.Set) (end time.Time, err error) {
+	if end, err = p.read(ctx, set); err != nil {
+		return end, err
+	}
+	if lines := p.cfg.FormerLines(set); lines != "" {
+		p.log.Warn(config.FormerHint+"; --storage.path takes it from there", "configuration", lines)
+	}
+	if rejected := total(set, collectors.EventsRejected); rejected > 0 {
+		p.log.Warn("events were rejected and are not in the numbers; bot-exporter check says why", "events", rejected)
+	}
+	return end, nil
+}
+
+// total adds up a counter.
+func total(set *collectors.Set, counter *metric.Def) (n float64) {
+	for _, f := range set.Families() {
+		if s, ok := f.(metric.Scalars); ok && f.Def() == counter {
+			for _, v := range s.Read(nil, 0) {
+				n += v
+			}
+		}
+	}
+	return n
+}
+
+func allRejected(set *collectors.Set) bool {
+	return total(set, collectors.Events) == 0 && total(set, collectors.EventsRejected) > 0
+}
+
+// storedIn returns when the first and the last event of a Set were stored.
+func storedIn(set *collectors.Set, zone *time.Location) (span report.Span) {
+	for _, f := range set.Families() {
+		if f.Def() == collectors.Events {
+			span = report.Span{From: time.Unix(0, f.Start(0)).In(zone), To: time.Unix(0, set.Clock()).In(zone)}
+		}
+	}
+	return span
+}
+
+// nothingIn returns an error if a file has no events, or all are rejected.
+func nothingIn(file string, read count.Result, set *collectors.Set) error {
+	switch {
+	case read.Messages == 0:
+		return fmt.Errorf("%s holds no events", file)
+	case allRejected(set):
+		return fmt.Errorf("%s holds no events that count, of %d: bot-exporter check --explain %[1]s says why", file, read.Messages)
+	}
+	return nil
+}
+
+// read counts everything. It is an error if nothing counts.
+func (p *past) read(ctx context.Context, set *collectors.Set) (end time.Time, err error) {
+	var done, all atomic.Uint64
+	defer showProgress(p.std.Err, p.log.Logger, "counting events", func() (uint64, uint64) { return done.Load(), all.Load() })()
+	if p.events != "" {
+		return end, cli.WithTextInput(ctx, p.events, p.std.In, func(r io.Reader) error {
+			read, err := count.File(p.cfg, set, r)
+			for _, text := range read.Doubts {
+				p.log.Warn(text)
+			}
+			if err == nil {
+				err = nothingIn(p.events, read, set)
+			}
+			if err == nil && set.Clock() == 0 {
+				err = fmt.Errorf("%s holds no events with a time", p.events)
+			}
+			return err
+		})
+	}
+	p.source.Failed, p.source.Logger = &jetstream.LastError{}, p.log.Logger
+	p.nats.Observer.Failed = p.source.Failed.Set
+	nc, err := jetstream.Connect(ctx, p.nats)
+	if err != nil {
+		return end, err
+	}
+	defer nc.Close()
+	source, err := jetstream.NewSource(nc, p.source)
+	if err != nil {
+		return end, err
+	}
+	end, err = count.Stream(ctx, p.cfg, set, source, p.log.Logger, func(n, of uint64) {
+		done.Store(n)
+		all.Store(of)
+	})
+	if err == nil && allRejected(set) {
+		err = fmt.Errorf("stream %s holds no events that count: bot-exporter check --nats --explain says why", p.source.Stream)
+	}
+	return end, err
+}

@@ -1,0 +1,29 @@
+package analysis
+
+import (
+	"log/slog"
+	"regexp"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+)
+
+// Who waits reads every ten seconds how much is done, and how long the rest takes at that pace.
+func TestProgress(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var log strings.Builder
+		done, all := uint64(0), uint64(0)
+		stop := showProgress(&log, slog.New(slog.NewTextHandler(&log, nil)), "counting", func() (uint64, uint64) { return done, all })
+		for _, n := range []uint64{0, 25, 200} {
+			done, all = n, 100*min(1, n)
+			time.Sleep(10*time.Second + time.Millisecond)
+		}
+		stop()
+		time.Sleep(time.Minute)
+		require.Equal(t, "level=INFO msg=counting took=10s\nlevel=INFO msg=counting percent=25 left=1m0s\nlevel=INFO msg=counting percent=100 left=0s\n",
+			regexp.MustCompile(`time=\S+ `).ReplaceAllString(log.String(), ""))
+	})
+}

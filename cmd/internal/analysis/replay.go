@@ -1,0 +1,66 @@
+package analysis
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/alecthomas/kingpin/v2"
+	"github.com/prometheus/common/expfmt"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/count"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/expose"
+)
+
+func ReplayCommand(app *kingpin.Application) (string, cli.Command) {
+	cmd := app.Command("replay", "Count the events of a file, and print the KPIs as /metrics would show them. Exit code 1 when all "+
+		"are rejected.")
+	settings := cli.AddStoredSettingFlags(cmd)
+	file := cmd.Arg("file", cli.EventFileHelp).Required().String()
+	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
+		cfg, err := settings.Config(std.Warn)
+		if err != nil {
+			return 2, err
+		}
+		settings.WarnIfTZIgnored(cfg, std.Warn)
+		set, result := collectors.New(cfg.KPIs), count.Result{}
+		err = cli.WithTextInput(ctx, *file, std.In, func(r io.Reader) error {
+			if result, err = count.File(cfg, set, r); err != nil {
+				return err
+			}
+			return expose.Of(set, set.Clock()).Render(std.Out, expose.Page{Format: expfmt.FmtText})
+		})
+		if err != nil {
+			return 1, err
+		}
+		rejected := uint64(0)
+		for _, n := range result.Rejected {
+			rejected += n
+		}
+		fmt.Fprintf(std.Err, "%d messages, %d rejected\n", result.Messages, rejected)
+		reasons := make([]event.Reason, 0, len(result.Rejected))
+		for r := range result.Rejected {
+			reasons = append(reasons, r)
+		}
+		slices.Sort(reasons)
+		for _, r := range reasons {
+			fmt.Fprintf(std.Err, "  %s: %d\n", r, result.Rejected[r])
+		}
+		var nothing error
+		if result.Messages > 0 { // a day without events is none to fail on
+			nothing = nothingIn(cmp.Or(*file, "-"), result, set)
+		}
+		if rejected > 0 && nothing == nil {
+			fmt.Fprintln(std.Err, "bot-exporter check says which, and why")
+		}
+		for _, text := range result.Doubts {
+			fmt.Fprintln(std.Err, text)
+		}
+		return 0, nothing
+	}
+}

@@ -1,0 +1,166 @@
+package analysis
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"github.com/alecthomas/kingpin/v2"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/verdict"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/report"
+)
+
+// judged is how long a chat is quiet before it is judged, whatever its channel: else those that are abandoned would be missing at first.
+const judged = 10 * time.Minute
+
+func VerdictCommand(app *kingpin.Application) (string, cli.Command) {
+	cmd := app.Command("verdict", "Say whether a release may stay: compare the chats since then with those of the same hours before, or two "+
+		"versions side by side. The exit code is 0 if it may stay, 3 if it is worse, 4 if there are too few chats yet.")
+	bot := cmd.Flag("bot", "Only this assistant.").String()
+	channel := cmd.Flag("channel", "Only this channel.").String()
+	since := cmd.Flag("since", "When it was released, such as 2026-12-01T09:00:00Z. Empty: at the last custom event \"release\", or the "+
+		"first chat of --new.").String()
+	c := comparison{}
+	cmd.Flag("old", "CloudEvents source of the old version, to compare it with --new.").PlaceHolder("SOURCE").StringVar(&c.old)
+	cmd.Flag("new", "CloudEvents source of the new version.").PlaceHolder("SOURCE").StringVar(&c.new)
+	format := cmd.Flag("format", "text or json.").Default("text").Enum("text", "json")
+	flags := addPastFlags(cmd, "warn")
+	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
+		p, err := flags.past(std, "bot-exporter verdict")
+		if err != nil {
+			return 2, err
+		}
+		s := &p.cfg.KPIs.Session
+		if *since != "" {
+			span, err := report.ParseSpan(*since, s.Location)
+			if err != nil {
+				return 2, fmt.Errorf("--since: %w", err)
+			}
+			c.since = span.From
+		}
+		if (c.old == "") != (c.new == "") || c.old != "" && c.old == c.new {
+			return 2, errors.New("--old and --new must name two sources, or neither be given")
+		}
+		s.IdleTimeout, s.OperatorTimeout, s.IdleTimeouts = judged, judged, nil
+		rows, set := chats.NewRows(p.cfg.KPIs)
+		rows.Bot, rows.Channel = *bot, *channel
+		if _, err := p.read(ctx, set); err != nil {
+			return 1, err
+		}
+		if err := known(rows.Reader, set); err != nil {
+			return 1, err
+		}
+		if err := c.read(rows, time.Unix(0, set.Clock()).Add(-judged)); err != nil {
+			return 1, err
+		}
+		if stored := storedIn(set, s.Location); c.since.After(stored.To) {
+			fmt.Fprintf(std.Err, "there are no events since then: they are %s\n", stored)
+		}
+		a := c.sides.Compare(c.lag > 0)
+		code := map[string]int{"worse": 3, "too few chats": 4}[a.Verdict]
+		if *format == "json" {
+			return code, json.NewEncoder(std.Out).Encode(a)
+		}
+		return code, c.tell(std.Out, &a, *bot)
+	}
+}
+
+// comparison is of chats since a moment with those of an earlier time, or of another version.
+type comparison struct {
+	old, new string // sources
+	since    time.Time
+	lag      time.Duration // from the old time to the new one; 0 for versions
+	sides    verdict.Sides
+}
+
+// read sorts chats that were over by a moment. Of the old time, it takes those that were over as early, so that both sides lack the same.
+func (c *comparison) read(rows *chats.Rows, end time.Time) error {
+	sources := slices.Sorted(maps.Keys(rows.First))
+	if n := len(rows.Releases); c.since.IsZero() && c.new != "" {
+		c.since = rows.First[c.new]
+	} else if c.since.IsZero() && n > 0 {
+		c.since = rows.Releases[n-1].At
+	}
+	switch {
+	case len(sources) == 0:
+		return errors.New("there are no chats to compare")
+	case c.new != "" && (rows.First[c.new].IsZero() || rows.First[c.old].IsZero()):
+		return fmt.Errorf("--old and --new must name sources of chats, which are %s", strings.Map(metric.Printable, strings.Join(sources, ", ")))
+	case c.since.IsZero():
+		return errors.New("give the time of the release by --since: there is no custom event \"release\"")
+	case c.new == "":
+		first := slices.MinFunc(slices.Collect(maps.Values(rows.First)), time.Time.Compare).Add(-time.Hour) // nights are quiet
+		for _, step := range []time.Duration{24 * time.Hour, 7 * 24 * time.Hour} {
+			if lag := (max(0, end.Sub(c.since))/step + 1) * step; c.lag == 0 || !c.since.Add(-lag).Before(first) {
+				c.lag = lag // the same weekday, if it is known
+			}
+		}
+		if from := c.since.Add(-c.lag); from.Before(first) {
+			return fmt.Errorf("there is nothing to compare with: that takes chats since %s", from.UTC().Format(time.RFC3339))
+		}
+	}
+	return rows.Each(func(r *chats.Row) error {
+		for side, source := range []string{c.old, c.new} {
+			lag := c.lag * time.Duration(1-side)
+			if r.End.Started && (source == "" || source == r.Source) && r.Start >= c.since.Add(-lag).UnixNano() &&
+				r.Last <= end.Add(-lag).UnixNano() {
+				c.sides.Add(side, r)
+			}
+		}
+		return nil
+	})
+}
+
+// since returns flags for a command to paste. Names come from events, and so could hold another command: those are left out.
+func since(flag string, at time.Time, bot string) string {
+	text := " " + flag + "=" + at.UTC().Format(time.RFC3339)
+	if regexp.MustCompile("^[A-Za-z0-9._-]+$").MatchString(bot) {
+		text += " --bot=" + bot
+	}
+	return text
+}
+
+func (c *comparison) tell(out io.Writer, a *verdict.Answer, bot string) error {
+	before := "of the old version"
+	if c.new == "" {
+		before = fmt.Sprintf("in the same hours %.0f days before", c.lag.Hours()/24)
+	}
+	fmt.Fprintf(out, "%d chats since %s, %d %s\n", a.New, c.since.UTC().Format(time.RFC3339), a.Old, before)
+	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+	for i := range a.KPIs {
+		k := &a.KPIs[i]
+		scale, digits := 1.0, 2
+		if k.Unit == collectors.UnitRatio {
+			scale, digits = 100, 1
+		}
+		fmt.Fprintf(w, "%s\t%s\t→ %s\t%+.*f ± %.*f\t%s\n", k.Name, report.Spell(k.Unit, k.Old), report.Spell(k.Unit, k.New), digits,
+			scale*k.Difference, digits, scale*k.Margin, k.Says)
+	}
+	for _, m := range a.Moved {
+		fmt.Fprintf(w, "%s: %.0f %% of the chats, %.0f %% before; they are compared with their like\n", strings.Map(metric.Printable, m.What),
+			100*m.New, 100*m.Old)
+	}
+	switch a.Verdict {
+	case "worse":
+		fmt.Fprintln(w, "it is worse; to see what chats that went wrong have in common: bot-exporter why Containment"+
+			since("--from", c.since, bot))
+	case "too few chats":
+		fmt.Fprintf(w, "too few chats: ask again after %d more\n", a.More)
+	default:
+		fmt.Fprintln(w, "it may stay")
+	}
+	return w.Flush()
+}

@@ -1,0 +1,159 @@
+package analysis
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/url"
+	"slices"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"github.com/alecthomas/kingpin/v2"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/why"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
+)
+
+func WhyCommand(app *kingpin.Application) (string, cli.Command) {
+	cmd := app.Command("why", "Say what chats that go wrong have in common, and which ones to read: those of an alert, such as "+
+		"BotChatsAbandoned, or of a KPI, such as 'Fallback rate'. It compares them with the chats before.")
+	about := cmd.Arg("name", "Alert or KPI.").Required().String()
+	bot := cmd.Flag("bot", "Only this assistant.").String()
+	channel := cmd.Flag("channel", "Only this channel.").String()
+	from := cmd.Flag("from", "When it began to go wrong, such as 2026-12-01T09:00:00Z. Empty: when most changed.").String()
+	to := cmd.Flag("to", "Until when to look. Empty: until now.").String()
+	link := cmd.Flag("chat-url", "Address of a chat in your own tools, with {chat} where its id belongs.").PlaceHolder("URL").String()
+	flags := addPastFlags(cmd, "warn")
+	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
+		question, err := why.Ask(*about)
+		p, wrong := flags.past(std, "bot-exporter why")
+		if err = errors.Join(err, wrong); err != nil {
+			return 2, err
+		}
+		span, err := spanOf(*from, "to", *to, p.cfg.KPIs.Session.Location)
+		if err != nil {
+			return 2, err
+		}
+		if *link != "" && !strings.Contains(*link, "{chat}") {
+			return 2, errors.New("--chat-url needs {chat} where the id of the chat belongs")
+		}
+		cases, set := why.New(question, p.cfg.KPIs)
+		cases.Bot, cases.Channel = *bot, *channel
+		if _, err := p.read(ctx, set); err != nil {
+			return 1, err
+		}
+		stored := storedIn(set, p.cfg.KPIs.Session.Location)
+		if span.To.IsZero() {
+			span.To = stored.To
+		}
+		if span.From.After(stored.To) || span.To.Before(stored.From) {
+			return 2, fmt.Errorf("there are no events in that time: they are %s", stored)
+		}
+		if err := known(cases.Reader, set); err != nil {
+			return 1, err
+		}
+		answer := cases.Compare(span.From, span.To)
+		switch {
+		case answer.Now.All+answer.Before.All == 0:
+			return 1, errors.New("no chat can be judged: that takes some minutes without a message, and events that say how it went")
+		case answer.Before.All == 0:
+			return 1, errors.New("there are no chats before --from to compare with")
+		}
+		clock := func(t time.Time) string { return t.In(p.cfg.KPIs.Session.Location).Format(clockOf(t)) }
+		released := ""
+		if answer.Since.IsZero() {
+			all := why.Share{Bad: answer.Now.Bad + answer.Before.Bad, All: answer.Now.All + answer.Before.All}
+			fmt.Fprintf(std.Out, "%.0f %% of %d %s\n", all.Percent(), all.All, question)
+		} else {
+			fmt.Fprintf(std.Out, "%.0f %% of %d %s since %s, %.0f %% before\n", answer.Now.Percent(), answer.Now.All, question,
+				clock(answer.Since), answer.Before.Percent())
+			if r := cases.Released(answer.Since); r != nil {
+				released = fmt.Sprintf("%s was released at %s; to judge it: bot-exporter verdict", r.Bot, clock(r.At)) +
+					since("--since", r.At, r.Bot)
+			}
+		}
+		if until := cases.JudgedUntil(); answer.Causes == nil && until.Before(span.To) {
+			defer fmt.Fprintf(std.Out, "chats since %s cannot be judged yet\n", clock(until))
+		}
+		return 0, tellWhy(std.Out, question, answer, released, *link)
+	}
+}
+
+// known returns an error that says whose events there are, if none are of those asked for.
+func known(r *chats.Reader, set *collectors.Set) error {
+	if r.Seen() {
+		return nil
+	}
+	bots, _ := set.Bots()
+	channels, _ := set.Channels()
+	of := fmt.Sprintf("%s, on %s", strings.Join(bots, ", "), strings.Join(channels, ", "))
+	return fmt.Errorf("no such chats; the events are of %s", strings.Map(metric.Printable, of))
+}
+
+// clockOf is the layout of a time: people know what day it is.
+func clockOf(t time.Time) string {
+	if time.Since(t) > 12*time.Hour {
+		return "2006-01-02 15:04 MST"
+	}
+	return "15:04"
+}
+
+// tellWhy says what an answer means and what to do next. Link makes an address of the id of a chat, unless it is empty.
+func tellWhy(out io.Writer, question *why.Question, a why.Answer, released, link string) error {
+	read := func(ids []string) string {
+		list := slices.Clone(ids)
+		for i, id := range list {
+			if link != "" {
+				list[i] = strings.ReplaceAll(link, "{chat}", url.QueryEscape(id))
+			}
+		}
+		return "read " + strings.Join(list, " and ")
+	}
+	w := tabwriter.NewWriter(out, 0, 0, 4, ' ', 0)
+	line := func(cells ...string) {
+		for i := range cells { // names come from events
+			cells[i] = strings.Map(metric.Printable, cells[i])
+		}
+		fmt.Fprintln(w, strings.Join(cells, "\t"))
+	}
+	alike := false
+	for _, c := range a.Causes {
+		name, before := strings.Join(c.Things, ", "), fmt.Sprintf("%.0f %% before", c.Before.Percent())
+		if c.Things == nil {
+			name, alike = "all chats alike", true
+		}
+		switch {
+		case c.Before.All == 0:
+			before = "new"
+		case c.Usual > 0:
+			before += fmt.Sprintf(", but there are usually %d", c.Usual)
+		}
+		cells := []string{name, fmt.Sprintf("%.0f %% of %d %s, %s", c.Percent(), c.All, question.Cases, before)}
+		if c.Chats != nil {
+			cells = append(cells, read(c.Chats))
+		}
+		line(cells...)
+	}
+	if released != "" {
+		line(released)
+	}
+	switch {
+	case alike:
+		line("no topic, tool or model stands out: look at the bot itself, its last release, and what all chats need")
+	case a.Causes == nil:
+		line("nothing stands out")
+		if alert := question.Alert(); alert != "" {
+			line("the runbook of " + alert + " says where else to look")
+		}
+		if a.Chats != nil {
+			line(read(a.Chats) + ", where it went wrong")
+		}
+	}
+	return w.Flush()
+}

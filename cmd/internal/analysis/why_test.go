@@ -1,0 +1,75 @@
+package analysis
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/why"
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/dashboards/rules"
+)
+
+// Each kind of cause has words of its own, and what to do next follows from what there is.
+func TestWhyTells(t *testing.T) {
+	question, err := why.Ask("BotChatsAbandoned")
+	require.NoError(t, err)
+	half, tenth := why.Share{Bad: 20, All: 40}, why.Share{Bad: 1, All: 10}
+	for want, c := range map[string]struct {
+		why.Answer
+		released, link string
+	}{
+		"tool a, topic b\uFFFDc    50 % of 40 chats, 10 % before    read https://crm/d%2Fe?id=d%2Fe and https://crm/f?id=f\n" +
+			"device tv            50 % of 40 chats, new\n" +
+			"device mobile        50 % of 40 chats, 10 % before, but there are usually 1\n" +
+			"shop was released\n": {why.Answer{Causes: []why.Cause{
+			{Things: []string{"tool a", "topic b\u202ec"}, Share: half, Before: tenth, Chats: []string{"d/e", "f"}},
+			{Things: []string{"device tv"}, Share: half, Usual: 1},
+			{Things: []string{"device mobile"}, Share: half, Before: tenth, Usual: 1},
+		}}, "shop was released", "https://crm/{chat}?id={chat}"},
+		"all chats alike    50 % of 40 chats, 10 % before    read d/e\n" +
+			"no topic, tool or model stands out: look at the bot itself, its last release, and what all chats need\n": {
+			why.Answer{Causes: []why.Cause{{Share: half, Before: tenth, Chats: []string{"d/e"}}}}, "", ""},
+		"nothing stands out\nthe runbook of BotChatsAbandoned says where else to look\nread d/e, where it went wrong\n": {why.Answer{Chats: []string{"d/e"}}, "", ""},
+		"nothing stands out\nthe runbook of BotChatsAbandoned says where else to look\n":                                {},
+	} {
+		var out strings.Builder
+		require.NoError(t, tellWhy(&out, question, c.Answer, c.released, c.link))
+		require.Equal(t, want, out.String())
+	}
+}
+
+// Limits in the texts are those of the alerts.
+func TestWhyLimits(t *testing.T) {
+	alerts := rules.Defaults().Alerts
+	require.EqualValues(t, rules.Settings[rules.Quantile](alerts, "BotAnswersSlow").Above, why.SlowAnswer)
+	require.EqualValues(t, rules.Settings[rules.Quantile](alerts, "BotHandoverWaitLong").Above, why.LongWait)
+}
+
+// Questions go by names that there are, and the texts of alerts name the command where it has an answer.
+func TestWhyKnowsNames(t *testing.T) {
+	known := map[string]bool{}
+	for _, m := range collectors.Catalogue() {
+		for _, k := range append(m.KPIs, m.Headlines...) {
+			known[k.Name] = true
+		}
+	}
+	for _, name := range why.Names() {
+		require.True(t, strings.HasPrefix(name, "Bot") || known[name], name)
+	}
+	files, err := rules.Generate(rules.Defaults())
+	require.NoError(t, err)
+	text, named := string(files["kubernetes/prometheusrule.yaml"]), map[string]bool{}
+	for _, match := range regexp.MustCompile(`bot-exporter why (\w+)`).FindAllStringSubmatch(text, -1) {
+		named[match[1]] = true
+		_, err := why.Ask(match[1])
+		require.NoError(t, err)
+	}
+	for _, match := range regexp.MustCompile(`alert: (\w+)`).FindAllStringSubmatch(text, -1) {
+		_, err := why.Ask(match[1])
+		require.Equal(t, err == nil, named[match[1]], match[1])
+	}
+	require.Greater(t, len(named), 10)
+}

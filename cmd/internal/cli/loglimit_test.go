@@ -1,0 +1,68 @@
+package cli
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"log/slog"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+)
+
+func TestLogLimit(t *testing.T) {
+	text, now := &bytes.Buffer{}, time.Unix(1_700_000_000, 0)
+	l := NewLogLimiter(slog.NewTextHandler(text, nil))
+	passed := func(h slog.Handler, n int, message string) int {
+		t.Helper()
+		text.Reset()
+		for range n {
+			require.NoError(t, h.Handle(context.Background(), slog.NewRecord(now, slog.LevelWarn, message, 0)))
+		}
+		return strings.Count(text.String(), "\n")
+	}
+	require.Equal(t, 50, passed(l, 50, "starting"), "not on yet")
+	l.On()
+	require.Equal(t, LogBurst, passed(l, 15, "broken"))
+	require.Equal(t, 1, passed(l, 1, "another"))
+	for _, same := range []slog.Handler{l.WithAttrs([]slog.Attr{slog.String("component", "nats")}), l.WithGroup("g")} {
+		require.Zero(t, passed(same, 1, "broken"), "the counts are the same")
+	}
+	now = now.Add(logPeriod)
+	require.Equal(t, 1, passed(l, 1, "broken"))
+	require.Contains(t, text.String(), "msg=broken suppressed=7")
+	now = now.Add(logPeriod)
+	require.Equal(t, 1+LogBurst, passed(l, 15, "broken"))
+	require.NotContains(t, text.String(), "suppressed")
+	now = now.Add(logPeriod)
+	require.Equal(t, 1, passed(l, 1, "broken"))
+	require.Contains(t, text.String(), "suppressed=4", "of this period alone")
+
+	// Texts that name addresses are one; texts without end take no memory without end.
+	all := 0
+	for i := range 1000 {
+		all += passed(l, 1, fmt.Sprintf("TLS handshake error from 10.0.0.%d:%d: EOF", i%256, i))
+	}
+	require.Equal(t, LogBurst, all)
+	for i := range 5000 {
+		passed(l, 1, "text "+strings.Repeat("x", i))
+	}
+	require.Len(t, l.texts, logTexts+1)
+	l.Off()
+	require.Equal(t, 50, passed(l, 50, "broken"), "nothing is too much at the end")
+	require.Contains(t, text.String(), "suppressed=")
+}
+
+// The level stays that of the handler behind, and what is logged gets there whole.
+func TestLogLimitPassesOn(t *testing.T) {
+	text := &bytes.Buffer{}
+	var level slog.LevelVar
+	log := slog.New(NewLogLimiter(slog.NewTextHandler(text, &slog.HandlerOptions{Level: &level})))
+	log.Debug("no")
+	level.Set(slog.LevelDebug)
+	log.With("a", 1).WithGroup("g").Debug("yes", "b", 2)
+	require.Contains(t, text.String(), "level=DEBUG msg=yes a=1 g.b=2\n")
+	require.NotContains(t, text.String(), "msg=no")
+}

@@ -1,0 +1,58 @@
+package cli
+
+import (
+	"os/exec"
+	"reflect"
+	"strings"
+	"testing"
+
+	"github.com/alecthomas/kingpin/v2"
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
+)
+
+// What a page of the exporter gives to copy gets through a shell as it is.
+func TestQuoted(t *testing.T) {
+	values := []string{"nats://a:1,nats://b:2", "bot.*.>", "$JS.x.API", "it's me", "/a b/c", "~/c", "#1", `a\b`, "a;b", "a&b", `"a"`, "(a)", "{a,b}", "[ab]", "`a`", "!a", "<a|b"}
+	script := "printf '%s\\n'"
+	for _, v := range values {
+		script += " " + quoted(v)
+	}
+	require.Equal(t, strings.Join(values, "\n")+"\n", proctest.Run(t, exec.Command("sh", "-c", script)))
+}
+
+// Each flag of a connection sets its own field, and is among those by which other commands find the same stream.
+func TestEveryFlagOfNATS(t *testing.T) {
+	fields := map[string]string{
+		"url": "URLs", "stream": "Stream", "subjects": "Subjects", "jetstream-domain": "Domain", "jetstream-prefix": "Prefix", "inbox-prefix": "InboxPrefix",
+		"user": "User", "password-file": "PasswordFile", "token-file": "TokenFile", "nkey-file": "NKeyFile", "credentials-file": "CredentialsFile",
+		"tls-ca-file": "CAFile", "tls-cert-file": "CertFile", "tls-key-file": "KeyFile", "tls-first": "TLSFirst", "allow-plaintext-credentials": "AllowPlaintext",
+	}
+	for _, flag := range func() []*kingpin.FlagModel { app := kingpin.New("", ""); AddNATSFlags(app); return app.Model().Flags }() {
+		name, ours := strings.CutPrefix(flag.Name, "nats.")
+		if !ours {
+			continue
+		}
+		app := kingpin.New("", "")
+		f := AddNATSFlags(app)
+		arg := "--" + flag.Name
+		if !flag.IsBoolFlag() {
+			arg += "=x"
+		}
+		_, err := app.Parse([]string{arg})
+		require.NoError(t, err)
+		set := map[string]any{}
+		source, _ := f.SourceOptions()
+		for _, v := range []any{f.ConnectionConfig("", nil), source, source.API} {
+			for i, v := 0, reflect.ValueOf(v); i < v.NumField(); i++ {
+				if value := v.Field(i); value.Kind() == reflect.Bool && value.Bool() || value.Kind() == reflect.String && value.String() == "x" ||
+					value.Kind() == reflect.Slice && value.Len() == 1 && value.Index(0).Interface() == "x" {
+					set[v.Type().Field(i).Name] = true
+				}
+			}
+		}
+		require.Equal(t, map[string]any{fields[name]: true}, set, arg)
+		require.Equal(t, []string{arg}, ConnectionFlags(f.ConnectionConfig("", nil), source))
+	}
+}

@@ -1,0 +1,125 @@
+package daemon
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"net"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/alecthomas/kingpin/v2"
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
+	"github.com/bot-exporter/bot-exporter/exporter/storage"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
+)
+
+// Flags that belong together make a daemon of which the parts fit: what it reads, creates, serves and receives.
+func TestDaemonOfFlags(t *testing.T) {
+	const mapped = "map[a.events.*.*.*:x.{{partition(4,1,2,3)}}.{{wildcard(1)}}.{{wildcard(2)}}.{{wildcard(3)}}]"
+	for args, want := range map[string]string{
+		"": "reads BOT_EVENTS [bot.events.>]",
+		"--nats.create-stream --nats.create-replicas=5 --nats.create-max-bytes=1KB --on-stream-mismatch=halt": "reads BOT_EVENTS [bot.events.>], creates BOT_EVENTS [bot.events.>] with 5 replicas of 1024 bytes",
+		"--nats.embedded --on-stream-mismatch=reset --receive":                                                "reads BOT_EVENTS [bot.events.>], creates BOT_EVENTS [bot.events.>] with 0 replicas of 0 bytes, again, serves 127.0.0.1:4222 from dir/nats map[], receives bot.events",
+		"--nats.embedded --on-stream-mismatch=rebase --receive --partition=3/4 --nats.partition-prefix=x --nats.stream=S --nats.subjects=a.events.> --nats.embedded.address=127.0.0.2:1": "reads S_3 [x.3.>], " +
+			"creates S_3 [x.3.>] with 0 replicas of 0 bytes, again, serves 127.0.0.2:1 from dir/nats " + mapped + ", receives a.events",
+	} {
+		app := kingpin.New("", "")
+		flags := addServeFlags(app)
+		_, err := app.Parse(append(strings.Fields(args), "--storage.path=dir", "--receive.listen-address=127.0.0.1:0", "--web.listen-address=127.0.0.1:0, 127.0.0.1:0"))
+		require.NoError(t, err)
+		d, err := flags.daemon(cli.Stdio{Err: t.Output()})
+		require.NoError(t, err, args)
+		text := fmt.Sprint("reads ", d.source.Stream, " ", d.source.Subjects)
+		if c := d.source.Create; c != nil {
+			text += fmt.Sprintf(", creates %s %s with %d replicas of %d bytes", c.Name, c.Subjects, c.Replicas, c.MaxBytes)
+		}
+		if d.source.Recreate {
+			text += ", again"
+		}
+		if e := d.embedded; e != nil {
+			text += fmt.Sprint(", serves ", e.Address, " from ", e.StoreDir, " ", e.Mappings)
+		}
+		if d.receiver != nil {
+			text += ", receives " + d.below
+			d.receiver.close()
+		}
+		require.Equal(t, want, text)
+		again, err := d.reload()
+		require.NoError(t, err)
+		for _, cfg := range []config.Config{d.cfg, again} {
+			require.Equal(t, *flags.mismatch, string(cfg.OnMismatch))
+			require.Equal(t, strings.Contains(args, "--partition"), cfg.Partition.Any(), args)
+		}
+	}
+}
+
+// A restart may cure the engine as well as the server beside it.
+func TestHealthOfProcess(t *testing.T) {
+	well, sick := &fakeEngine{}, &fakeEngine{sick: true}
+	require.True(t, process{well, well}.Healthy())
+	require.False(t, process{sick, well}.Healthy())
+	require.False(t, process{well, sick}.Healthy())
+	require.True(t, process{well, (*embedded.Server)(nil)}.Healthy(), "there is none")
+}
+
+// What a look at the stream finds gets to the pages, but not that the embedded server is alone.
+func TestReportOfBroker(t *testing.T) {
+	store, err := storage.Open(storage.Config{Dir: t.TempDir()})
+	require.NoError(t, err)
+	defer store.Close()
+	engine, err := exporter.New(config.Defaults(), store, slog.New(slog.DiscardHandler))
+	require.NoError(t, err)
+	for _, embedded := range []*embedded.Config{nil, {}} {
+		report := (&daemon{embedded: embedded}).report(engine)
+		alone, short := stream.Advice{Setting: "num_replicas"}, stream.Advice{Setting: "max_age"}
+		report(jetstream.Report{Advice: []stream.Advice{alone, short}, OriginLag: 7, Clock: 3 * time.Second, Timed: true})
+		report(jetstream.Report{Advice: []stream.Advice{alone, short}, OriginLag: 8, Clock: time.Second})
+		if embedded == nil {
+			require.Equal(t, []stream.Advice{alone, short}, engine.Status().Advice)
+		} else {
+			require.Equal(t, []stream.Advice{short}, engine.Status().Advice)
+		}
+	}
+	families, err := engine.Registry().Gather()
+	require.NoError(t, err)
+	values := map[string]float64{}
+	for _, f := range families {
+		values[f.GetName()] = f.GetMetric()[0].GetGauge().GetValue()
+	}
+	require.Equal(t, 3.0, values["bot_exporter_broker_clock_offset_seconds"], "what is not known changes nothing")
+	require.Equal(t, 8.0, values["bot_exporter_stream_origin_lag_messages"])
+}
+
+// Who has no NATS server is told how to get one, unless the address of one is given.
+func TestWithoutServer(t *testing.T) {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	require.NoError(t, l.Close())
+	failed := make(chan error, 1)
+	nc, err := jetstream.Connect(t.Context(), jetstream.Config{URLs: []string{"nats://" + l.Addr().String()}, Observer: jetstream.Observer{Failed: func(err error) {
+		select {
+		case failed <- err:
+		default:
+		}
+	}}})
+	require.NoError(t, err)
+	defer nc.Close()
+	refused := <-failed
+	var log strings.Builder
+	d := daemon{nats: jetstream.Config{URLs: []string{cli.DefaultServer}}, log: cli.Logger{Logger: slog.New(slog.NewTextHandler(&log, nil))}}
+	for range 2 {
+		require.ErrorContains(t, d.withoutServer(refused), "--nats.embedded starts a server here")
+	}
+	require.Equal(t, 1, strings.Count(log.String(), "there is no NATS server here"))
+	require.Equal(t, context.Canceled, d.withoutServer(context.Canceled))
+	d.nats.URLs = []string{"nats://127.0.0.1:4333"}
+	require.Equal(t, refused, d.withoutServer(refused))
+}

@@ -1,0 +1,160 @@
+package daemon
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"syscall"
+	"time"
+
+	"github.com/alecthomas/kingpin/v2"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/simulate"
+	"github.com/bot-exporter/bot-exporter/exporter/web"
+)
+
+// demoHistory is how much traffic from before its start the demo publishes. Event times may not lie further back.
+const demoHistory = 23 * time.Hour
+
+func DemoCommand(app *kingpin.Application) (string, cli.Command) {
+	cmd := app.Command("demo", "Run everything in one process: NATS, simulated traffic of a shop and a bank assistant, and the exporter.")
+	settings, logs := cli.AddSettingFlags(cmd), cli.AddLogFlags(cmd, "warn")
+	seed := cmd.Flag("seed", "Random seed of the simulated traffic.").Default("1").Uint64()
+	speed := cmd.Flag("speed", "How much busier live traffic is than the simulated day before, 0.1 to 10.").Default("10").Float64()
+	chats := cmd.Flag("chats-per-hour", "Mean number of chats started per hour on the simulated day before.").Default("600").Float64()
+	address := cmd.Flag("web.listen-address", "Address of /metrics and the landing page, host:port. If it is in use, the demo takes a free "+
+		"port.").Default("127.0.0.1:9850").String()
+	broker := cmd.Flag("nats.embedded.address", "Address of NATS, host:port. If it is in use, the demo takes a free port.").
+		Default("127.0.0.1:4222").String()
+	receiver := cmd.Flag("receive.listen-address", "Address that takes events over HTTP, host:port. If it is in use, the demo takes a free "+
+		"port.").Default(receiveAddress).String()
+	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
+		if cli.Inherited("BOT_EXPORTER_RECEIVE_LISTEN_ADDRESS", *receiver) && !canListenOnLoopback(*receiver) {
+			std.Warn(fmt.Sprintf("ignoring BOT_EXPORTER_RECEIVE_LISTEN_ADDRESS=%s and using a free port, because the demo needs one loopback "+
+				"address; choose one with --receive.listen-address", *receiver))
+			*receiver = "127.0.0.1:0"
+		}
+		if err := errors.Join(cli.CheckPositive("chats-per-hour", *chats), cli.CheckAddress("web.listen-address", *address),
+			cli.CheckAddress("nats.embedded.address", *broker),
+			cli.CheckAddress("receive.listen-address", *receiver)); err != nil {
+			return 2, err
+		}
+		if !(*speed >= 0.1 && *speed <= 10) { // nor NaN
+			return 2, fmt.Errorf("--speed=%g must be from 0.1 to 10", *speed)
+		}
+		dir, err := os.MkdirTemp("", "bot-exporter-demo-")
+		if err != nil {
+			return 1, err
+		}
+		defer os.RemoveAll(dir)
+		serve := kingpin.New("demo", "")
+		flags := addServeFlags(serve)
+		if _, err := serve.Parse([]string{
+			"--config.file=" + *settings.File, "--time.zone=" + *settings.Values["time.zone"], "--log.level=" + *logs.Level,
+			"--log.format=" + *logs.Format,
+			"--storage.path=" + dir, "--nats.embedded", "--nats.embedded.address=" + freeAddress(*broker), "--nats.create-replicas=1",
+			"--receive", "--receive.listen-address=" + freeAddress(*receiver),
+		}); err != nil {
+			return 2, err
+		}
+		d, err := flags.daemon(std)
+		if err != nil {
+			return 2, err
+		}
+		// The day before arrives in one breath: with the usual timeouts, its chats would be over before they begin.
+		d.cfg.KPIs.Session.IdleTimeouts = map[string]time.Duration{}
+		d.cfg.KPIs.Session.IdleTimeout = 24 * time.Hour
+		d.reload = nil           // which would forget that
+		d.embedded.NoSync = true // it need not survive a crash
+		if d.listener, err = net.Listen("tcp", freeAddress(*address)); err != nil {
+			return 1, fmt.Errorf("--web.listen-address: %w", err)
+		}
+		defer d.listener.Close()
+		page, events := d.listener.Addr(), d.receiver.listeners[0].Addr()
+		ctx, cancel := context.WithCancelCause(ctx)
+		defer cancel(nil)
+		published := make(chan error, 1)
+		d.onBroker = func(url string) {
+			fmt.Fprintf(std.Out, demoText, page, page, events, url)
+			go func() {
+				err := d.traffic(ctx, url, simulate.Config{
+					Seed: *seed, Start: time.Now().Add(-demoHistory), ChatsPerHour: *chats, Adjust: busierFrom(time.Now(), *speed),
+				})
+				published <- err
+				cancel(err)
+			}()
+		}
+		err = d.run(ctx)
+		cancel(nil)
+		if d.nats.Embedded != nil {
+			err = errors.Join(err, <-published)
+		}
+		return 0, err
+	}
+}
+
+const demoText = `Counting a day of simulated traffic. Live traffic follows.
+
+  look           http://%s/
+  scrape         curl -s http://%s/metrics | grep ^bot_
+  send           curl -s http://%s/ -d '{"specversion":"1.0","id":"'$(date +%%s)'","source":"/me","type":"bot.message.user","data":{"bot":"demo","channel":"web","chat":"c1","user":"me"}}'
+  NATS           %s
+
+Press Ctrl-C to stop.
+`
+
+// busierFrom ends all chats of the past and multiplies the number of chats from now on. Chats do not get faster, so
+// durations stay plausible.
+func busierFrom(now time.Time, factor float64) func(time.Time, string, string, *simulate.Behavior) {
+	return func(at time.Time, _, _ string, b *simulate.Behavior) {
+		if at.After(now) {
+			b.Load = factor
+		} else {
+			b.SilentShare = 0
+		}
+	}
+}
+
+// traffic publishes to the stream as any bot would.
+func (d *daemon) traffic(ctx context.Context, url string, c simulate.Config) error {
+	nc, err := jetstream.Connect(ctx, jetstream.Config{URLs: []string{url}, Name: "bot-exporter demo"})
+	if err != nil {
+		return cli.IgnoreCanceled(ctx, err)
+	}
+	defer nc.Close()
+	settings := jetstream.StreamSettings{Name: d.source.Stream, Subjects: d.source.Subjects}
+	if _, err := jetstream.EnsureStream(ctx, nc, settings); err != nil {
+		return cli.IgnoreCanceled(ctx, err)
+	}
+	err = cli.PublishSimulated(ctx, simulate.New(c), simulate.Pace{}, nc, d.source.Stream, d.log.Logger)
+	if ctx.Err() != nil {
+		return nil // the embedded server may stop first
+	}
+	return err
+}
+
+// canListenOnLoopback reports whether an address is a valid loopback address, even if it is in use.
+func canListenOnLoopback(address string) bool {
+	l, err := web.ListenLoopback(address)
+	if err == nil {
+		l.Close()
+	}
+	return err == nil || errors.Is(err, syscall.EADDRINUSE)
+}
+
+// freeAddress returns the address, with port 0 (any free port) if it is in use.
+func freeAddress(address string) string {
+	l, err := net.Listen("tcp", address)
+	if errors.Is(err, syscall.EADDRINUSE) {
+		host, _, _ := net.SplitHostPort(address)
+		return net.JoinHostPort(host, "0")
+	}
+	if err == nil {
+		l.Close()
+	}
+	return address // listening on it will report any other error
+}

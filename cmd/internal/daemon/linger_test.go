@@ -1,0 +1,95 @@
+package daemon
+
+import (
+	"bufio"
+	"context"
+	"io"
+	"log/slog"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/nats-io/nats.go"
+	toolkit "github.com/prometheus/exporter-toolkit/web"
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/receive"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
+)
+
+// A receiver that a cluster watches takes events until the cluster has stopped sending. Others end at once.
+func TestLinger(t *testing.T) {
+	for _, c := range []struct {
+		asked  bool
+		events int // one each second
+		waits  time.Duration
+	}{
+		{false, 3, 0},
+		{true, 0, lingerTime},
+		{true, 3, 3*time.Second + lingerTime},
+		{true, 60, maxLinger},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			told, end := context.WithCancel(t.Context())
+			takes := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusAccepted) })
+			l := &lingering{Receiver: &receive.Receiver{Handler: takes}, told: told, came: make(chan struct{})}
+			asks := func(path string, status int, connection string) {
+				t.Helper()
+				answer := httptest.NewRecorder()
+				l.ServeHTTP(answer, httptest.NewRequestWithContext(t.Context(), http.MethodPost, path, http.NoBody))
+				require.Equal(t, status, answer.Code)
+				require.Equal(t, connection, answer.Header().Get("Connection"))
+			}
+			asks("/", http.StatusAccepted, "")
+			if c.asked {
+				asks("/-/ready", http.StatusAccepted, "")
+			}
+			end()
+			go func() {
+				for range c.events {
+					time.Sleep(time.Second)
+					asks("/", http.StatusAccepted, "close")
+					if c.asked {
+						asks("/-/ready", http.StatusServiceUnavailable, "close")
+					}
+				}
+			}()
+			begin := time.Now()
+			l.wait()
+			require.Equal(t, c.waits, time.Since(begin))
+			time.Sleep(time.Minute) // in which all have sent
+		})
+	}
+}
+
+// Who has not sent the whole of a request when the receiver must end hears to send it again.
+func TestLastAnswer(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		none, l := "", make(proctest.Pipes)
+		r := receiver{web: &toolkit.FlagConfig{WebConfigFile: &none}, tokens: &none, prices: &none, chats: &[]string{}, human: &[]string{}, telemetry: func() int64 { return 64 << 20 }, listeners: []net.Listener{l}}
+		ctx, end := context.WithCancel(t.Context())
+		done := make(chan error)
+		go func() { done <- r.serve(ctx, &nats.Conn{}, receive.Config{Log: slog.New(slog.DiscardHandler)}) }()
+		client, conn := net.Pipe()
+		defer func() { client.Close(); time.Sleep(time.Minute) }() // in which all goroutines end
+		l <- conn
+		go func() {
+			_, err := io.WriteString(client, "POST /v1/traces HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nContent-Length: 60000000\r\n\r\n{")
+			for ; err == nil; time.Sleep(time.Second) {
+				_, err = io.WriteString(client, strings.Repeat(" ", 1<<20))
+			}
+		}()
+		time.Sleep(time.Second)
+		end()
+		answer, err := http.ReadResponse(bufio.NewReader(client), nil)
+		require.NoError(t, err)
+		require.Equal(t, http.StatusServiceUnavailable, answer.StatusCode)
+		require.NotEmpty(t, answer.Header.Get("Retry-After"))
+		client.Close()
+		require.NoError(t, <-done)
+	})
+}

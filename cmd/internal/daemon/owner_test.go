@@ -1,0 +1,30 @@
+package daemon
+
+import (
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+// What a refusal tells root to do changes nothing beside the storage.
+func TestRefused(t *testing.T) {
+	parent := t.TempDir()
+	volume, used := filepath.Join(parent, "volume"), filepath.Join(parent, "used")
+	require.NoError(t, os.Mkdir(volume, 0o700))
+	require.NoError(t, os.MkdirAll(filepath.Join(used, "checkpoints"), 0o700))
+	err := fmt.Errorf("storage: %w", &fs.PathError{Op: "mkdir", Path: "x", Err: fs.ErrPermission})
+	for dir, way := range map[string]string{filepath.Join(parent, "missing"): "install -d -o 7 ", volume: "chown 7 ", used: "chown -R 7 "} {
+		require.EqualError(t, refused(err, dir, 7), "storage: mkdir x: permission denied: user 7 runs this program and must be able to write there: "+way+dir)
+	}
+	require.Equal(t, err, refused(err, volume, 0))
+	require.Equal(t, fs.ErrNotExist, refused(fs.ErrNotExist, volume, 7))
+	if os.Getuid() != 0 { // whom nothing stops
+		require.NoError(t, os.Chmod(used, 0))
+		defer os.Chmod(used, 0o700)
+		require.ErrorContains(t, refused(err, used, 7), "chown -R 7 "+used)
+	}
+}

@@ -1,0 +1,67 @@
+package daemon
+
+import (
+	"context"
+	"errors"
+	"sync/atomic"
+
+	"github.com/alecthomas/kingpin/v2"
+	"github.com/prometheus/exporter-toolkit/web/kingpinflag"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/receive"
+)
+
+func ReceiveCommand(app *kingpin.Application) (string, cli.Command) {
+	cmd := app.Command("receive", "Take events over HTTP, as CloudEvents or as traces of OpenTelemetry, and publish them under the first of "+
+		"--nats.subjects. Each answer of success means that JetStream has stored them.")
+	settings, logs, broker := cli.AddSettingFlags(cmd), cli.AddLogFlags(cmd, "info"), cli.AddNATSFlags(cmd)
+	r := &receiver{addressFlag: "--web.listen-address", configFlag: "--web.config.file"}
+	r.add(cmd, "")
+	debug := cmd.Flag("debug.listen-address", "Loopback address, host:port, on which to serve Go's profiles at /debug/pprof/. Empty serves "+
+		"none.").String()
+	r.web = kingpinflag.AddFlags(cmd, receiveAddress)
+	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
+		log := logs.NewLogger(std.Err)
+		cfg, err := settings.Config(log.WarnConfig)
+		source, wrong := broker.SourceOptions()
+		if err = errors.Join(err, wrong); err != nil {
+			return 2, err
+		}
+		subject, err := subjectsBelow(source.Subjects[0])
+		if err != nil {
+			return 2, err
+		}
+		if err := r.listen(); err != nil {
+			return 2, err
+		}
+		defer r.close()
+		if *debug != "" {
+			switch end, err := serveProfiles(*debug, log.Logger, &atomic.Pointer[exporter.Engine]{}); {
+			case err == nil:
+				defer end()
+			case cli.Inherited("BOT_EXPORTER_DEBUG_LISTEN_ADDRESS", *debug):
+				log.WarnConfig("ignoring BOT_EXPORTER_DEBUG_LISTEN_ADDRESS; give the receiver its own address or unset the variable: " + err.Error())
+			default:
+				return 2, err
+			}
+		}
+		nc, err := jetstream.Connect(ctx, broker.ConnectionConfig("bot-exporter receive", log.Logger))
+		if err != nil {
+			return 1, cli.IgnoreCanceled(ctx, err)
+		}
+		defer nc.Close()
+		chats := receive.Chats{API: source.API, Events: source.Stream, Failed: &jetstream.LastError{}}
+		reading := broker.ConnectionConfig("bot-exporter receive, chats", nil)
+		reading.Observer.Failed = chats.Failed.Set
+		if chats.Conn, err = jetstream.Connect(ctx, reading); err != nil {
+			return 1, cli.IgnoreCanceled(ctx, err)
+		}
+		defer chats.Conn.Close()
+		log.Limiter.On()
+		go relaxGC(ctx, func() bool { return false })
+		return 0, r.serve(ctx, nc, receive.Config{Events: cfg.Events, Subject: subject, Log: log.Logger, Chats: chats})
+	}
+}

@@ -1,0 +1,30 @@
+package daemon
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	toolkit "github.com/prometheus/exporter-toolkit/web"
+	"github.com/stretchr/testify/require"
+)
+
+// Only what each request must have is a login.
+func TestLogin(t *testing.T) {
+	for config, want := range map[string]bool{
+		"": false, "basic_auth_users: {u: h}": true, "basic_auth_users: {}": false, "tls_server_config: {cert_file: c}": false,
+		"tls_server_config: {client_auth_type: NoClientCert}": false, "tls_server_config: {client_auth_type: RequestClientCert}": false,
+		"tls_server_config: {client_auth_type: RequireAnyClientCert}": false, "tls_server_config: {client_auth_type: VerifyClientCertIfGiven}": false,
+		"tls_server_config: {client_auth_type: RequireAndVerifyClientCert}": true,
+	} {
+		for _, tokens := range []string{"", "tokens"} {
+			path := filepath.Join(t.TempDir(), "web.yml")
+			require.NoError(t, os.WriteFile(path, []byte(config), 0o600))
+			r := receiver{tokens: &tokens, web: &toolkit.FlagConfig{WebConfigFile: &path}}
+			login, err := r.login()
+			require.Equal(t, tokens != "" && strings.Contains(config, "{u: h}"), err != nil, "%s, %s", config, tokens)
+			require.Equal(t, err == nil && (want || tokens != ""), login, "%s, %s", config, tokens)
+		}
+	}
+}
