@@ -31,18 +31,18 @@ func checkCommand(app *kingpin.Application) (string, cli.Command) {
 		"traces. On a terminal, repeated findings are abbreviated; a pipe or a file gets all of them. "+
 		"Exit code 1 when any is rejected, 2 when the file cannot be read.")
 	settings, broker := cli.AddSettingFlags(cmd), cli.AddNATSFlags(cmd)
-	files := cmd.Arg("file", "One at most. "+cli.EventFileHelp).Strings() // none, or one: - is an empty one
+	files := cmd.Arg("file", "One at most. "+cli.EventFileHelp).Strings() // Strings, because kingpin turns "-" into "", which String cannot tell from no argument.
 	live := cmd.Flag("nats", "Read the stream instead of a file, and say what the dashboards cannot show without further events or fields.").
 		Bool()
 	last := cmd.Flag("last", "With --nats: how many messages to read, counted from the end of the stream.").Default("1000").Uint64()
 	follow := cmd.Flag("follow", "With --nats: for how long to read what comes after them.").Default("0s").Duration()
 	strict := cmd.Flag("strict", "Exit code 1 for hints, too.").Bool()
-	tell := cmd.Flag("explain", "Say what each event does, such as opening a chat or answering the user, what looks wrong, and what the "+
+	explainEach := cmd.Flag("explain", "Say what each event does, such as opening a chat or answering the user, what looks wrong, and what the "+
 		"dashboards cannot show.").Bool()
 	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
 		cfg, err := settings.Config(std.Warn)
-		source, wrong := broker.SourceOptions()
-		switch err = errors.Join(err, wrong); {
+		source, natsErr := broker.SourceOptions()
+		switch err = errors.Join(err, natsErr); {
 		case err != nil:
 			return 2, err
 		case *live && len(*files) > 0 || !*live && len(*files) != 1:
@@ -51,20 +51,20 @@ func checkCommand(app *kingpin.Application) (string, cli.Command) {
 			return 2, errors.New("--follow is for --nats")
 		}
 		c := &checker{Linter: lint.New(cfg.Events), config: cfg.Events, out: std.Out, abbreviate: cli.IsTerminal(std.Out),
-			kinds: map[string]int{}}
-		if c.tells = *tell; *tell || *live {
+			patternCounts: map[string]int{}}
+		if c.explainEach = *explainEach; *explainEach || *live {
 			c.explainer, c.seen = explain.New(cfg.KPIs), emptypanels.New()
 		}
 		if *live {
-			err = c.stream(ctx, broker.ConnectionConfig("bot-exporter-check", nil), source, *last, *follow)
+			err = c.checkStream(ctx, broker.ConnectionConfig("bot-exporter-check", nil), source, *last, *follow)
 		} else {
-			err = cli.WithInput(ctx, (*files)[0], std.In, textOrTraces, c.file)
+			err = cli.WithInput(ctx, (*files)[0], std.In, textOrTraces, c.checkFile)
 		}
 		if err != nil {
 			return 1, err
 		}
-		c.conclude()
-		if !c.tells { // else it has said more of it
+		c.printSummary()
+		if !c.explainEach { // With --explain, the summary has already covered the timestamps.
 			for _, text := range c.clock.Doubts() {
 				fmt.Fprintf(std.Err, "for replay, report and backfill: %s\n", text)
 			}
@@ -77,7 +77,7 @@ func checkCommand(app *kingpin.Application) (string, cli.Command) {
 	}
 }
 
-// checker prints what there is to say about messages, and counts.
+// checker validates messages, prints the findings and keeps the totals for the check command.
 type checker struct {
 	*lint.Linter
 	config                  event.Config
@@ -86,97 +86,98 @@ type checker struct {
 
 	abbreviate bool // print only the first findings of each kind
 
-	kinds map[string]int // findings of each kind, by what is the same in their texts
-	more  []string       // kinds with more findings than are printed
+	patternCounts map[string]int // number of findings per pattern, which is a finding's text without its variable parts
+	truncated     []string       // patterns that have more findings than were printed
 
-	explainer *explain.Explainer // finds what looks wrong in many events; nil for a file, unless it tells
-	tells     bool               // what each event does
-	clock     eventfile.Clock
-	seen      *emptypanels.Seen // nil unless asked for what is missing
+	explainer   *explain.Explainer // detects mistakes that span several events; nil without --explain or --nats
+	explainEach bool               // print the effect of each event (--explain)
+	clock       eventfile.Clock
+	seen        *emptypanels.Seen // event types and fields seen so far; nil without --explain or --nats
 }
 
-// textOrTraces returns the text of a file, or requests of OpenTelemetry as they are, which may be in protobuf.
+// textOrTraces decompresses a file and decodes it as text. OTLP requests are only decompressed,
+// because they may be binary protobuf.
 func textOrTraces(file io.Reader) (io.Reader, error) {
 	file, err := textfile.Unpack(file)
 	if err != nil {
 		return nil, err
 	}
 	in := bufio.NewReader(file)
-	if begins(in) {
+	if startsWithTraces(in) {
 		return in, nil
 	}
 	return textfile.NewReader(in)
 }
 
-// begins reports whether there are traces to come.
-func begins(in *bufio.Reader) bool {
-	_, _ = in.Peek(1)                  // what is wrong with it, its reader will say
-	begin, _ := in.Peek(in.Buffered()) // no more: a pipe would wait
-	return traces.IsTraces(begin)
+// startsWithTraces reports whether the input begins with an OTLP trace request.
+func startsWithTraces(in *bufio.Reader) bool {
+	_, _ = in.Peek(1)                   // Fill the buffer. A later read reports any error.
+	prefix, _ := in.Peek(in.Buffered()) // Peeking further could block on a pipe.
+	return traces.IsTraces(prefix)
 }
 
-func (c *checker) file(r io.Reader) error {
+func (c *checker) checkFile(r io.Reader) error {
 	in := bufio.NewReader(r)
-	if begins(in) {
-		return c.traces(in)
+	if startsWithTraces(in) {
+		return c.checkTraces(in)
 	}
 	return eventfile.Read(in, func(m eventfile.Message) error {
-		c.message(fmt.Sprintf("line %d", m.Line), m)
+		c.checkMessage(fmt.Sprintf("line %d", m.Line), m)
 		return nil
 	})
 }
 
-// traces says of each span what becomes of it, and checks its events like others.
-func (c *checker) traces(r io.Reader) error {
+// checkTraces prints how the receiver would convert each span, and checks the resulting events.
+func (c *checker) checkTraces(r io.Reader) error {
 	saved, err := io.ReadAll(r)
 	if err != nil {
 		return err
 	}
-	defer func() { c.clock = eventfile.Clock{} }() // spans come when they end, which is no fault of anybody
+	defer func() { c.clock = eventfile.Clock{} }() // Spans are exported when they end, so do not warn that they are out of order.
 	n := 0
 	return traces.Explain(saved, c.config, func(f traces.Fate) {
 		n++
 		where := fmt.Sprintf("span %d", n)
-		what := []string{f.Why}
+		details := []string{f.Why}
 		for _, payload := range f.Events {
 			var e struct {
 				Type string
 				Data json.RawMessage
 			}
 			if err := json.Unmarshal(payload, &e); err == nil {
-				what = append(what, e.Type+" "+string(e.Data))
+				details = append(details, e.Type+" "+string(e.Data))
 			}
 		}
-		c.line("%s, %q of %s: %s", where, f.Span, cmp.Or(f.Instrumentation, "an unnamed instrumentation"),
-			strings.TrimSpace(strings.Join(what, " ")))
+		c.printLine("%s, %q of %s: %s", where, f.Span, cmp.Or(f.Instrumentation, "an unnamed instrumentation"),
+			strings.TrimSpace(strings.Join(details, " ")))
 		if f.Refused {
 			c.events, c.rejected = c.events+1, c.rejected+1
 		}
 		for _, payload := range f.Events {
-			c.message(where, eventfile.Message{Payload: payload})
+			c.checkMessage(where, eventfile.Message{Payload: payload})
 		}
 	})
 }
 
-func (c *checker) stream(ctx context.Context, to jetstream.Config, from jetstream.Options, last uint64, follow time.Duration) error {
-	from.Failed = &jetstream.LastError{}
-	to.Observer.Failed = from.Failed.Set
-	nc, err := jetstream.Connect(ctx, to)
+func (c *checker) checkStream(ctx context.Context, connection jetstream.Config, source jetstream.Options, last uint64, follow time.Duration) error {
+	source.Failed = &jetstream.LastError{}
+	connection.Observer.Failed = source.Failed.Set
+	nc, err := jetstream.Connect(ctx, connection)
 	if err != nil {
 		return err
 	}
 	defer nc.Close()
-	stored := func(m stream.Message) {
+	handle := func(m stream.Message) {
 		where := fmt.Sprintf("message %d", m.Seq)
-		if !c.tells {
+		if !c.explainEach {
 			where += " on " + m.Subject
 		}
-		c.message(where, eventfile.Message{Stored: m.Time, Header: m.Header, Payload: m.Data})
+		c.checkMessage(where, eventfile.Message{Stored: m.Time, Header: m.Header, Payload: m.Data})
 	}
-	return jetstream.ReadLast(ctx, nc, from, last, follow, stored)
+	return jetstream.ReadLast(ctx, nc, source, last, follow, handle)
 }
 
-func (c *checker) message(where string, m eventfile.Message) {
+func (c *checker) checkMessage(where string, m eventfile.Message) {
 	e, findings := c.Message(where, m.Header, m.Payload)
 	if len(findings) > 0 || !e.IsTick() {
 		c.events++
@@ -196,29 +197,30 @@ func (c *checker) message(where string, m eventfile.Message) {
 	}
 	stored := c.clock.Stored(m, &e, reject)
 	if c.explainer != nil {
-		if lines := c.explainer.Tell(stored, &e, reject); c.tells {
-			findings = c.tell(where, lines, findings)
+		if lines := c.explainer.Tell(stored, &e, reject); c.explainEach {
+			findings = c.printExplanation(where, lines, findings)
 		}
 	}
 	for _, f := range findings {
-		c.finding(where, f)
+		c.printFinding(where, f)
 	}
 }
 
-// ownValue is what differs between findings of one kind: what the message has, and where another is.
-var ownValue = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|\bon \S+|\d[^\s:,;]*`)
+// variableParts matches the parts of a finding that differ between repetitions of one mistake:
+// quoted values, subjects and numbers.
+var variableParts = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|\bon \S+|\d[^\s:,;]*`)
 
-// finding prints a finding. When abbreviating, it prints the first few of each kind and counts the rest, because a bot repeats
-// the same mistake in every message.
-func (c *checker) finding(where string, f lint.Finding) {
+// printFinding prints a finding. When abbreviating, it prints the first few of each pattern and
+// counts the rest, because a bot repeats the same mistake in every message.
+func (c *checker) printFinding(where string, f lint.Finding) {
 	if !c.abbreviate {
-		c.line("%s: %s", where, f)
+		c.printLine("%s: %s", where, f)
 		return
 	}
-	kind := ownValue.ReplaceAllString(f.String(), "…")
-	if c.kinds[kind]++; c.kinds[kind] <= most {
-		c.line("%s: %s", where, f)
-	} else if c.kinds[kind] == most+1 {
-		c.more = append(c.more, kind)
+	pattern := variableParts.ReplaceAllString(f.String(), "…")
+	if c.patternCounts[pattern]++; c.patternCounts[pattern] <= maxListed {
+		c.printLine("%s: %s", where, f)
+	} else if c.patternCounts[pattern] == maxListed+1 {
+		c.truncated = append(c.truncated, pattern)
 	}
 }

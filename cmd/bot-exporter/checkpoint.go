@@ -26,7 +26,8 @@ func checkpointClause(app *kingpin.Application) *kingpin.CmdClause {
 	return app.Command("checkpoint", "Inspect, verify, back up or restore checkpoints.")
 }
 
-// addCheckpointPath returns where to look: at the file or path that is given, else where serve keeps its state.
+// addCheckpointPath adds --storage.path and an optional path argument. The returned function yields
+// the argument if it is set, and the flag otherwise.
 func addCheckpointPath(cmd *kingpin.CmdClause) func() string {
 	dir := cmd.Flag("storage.path", "Directory of the exporter's state.").Default("data").String()
 	path := cmd.Arg("path", "Checkpoint file or backup, or another directory than --storage.path.").String()
@@ -61,15 +62,15 @@ func backupCommand(app *kingpin.Application) (string, cli.Command) {
 		"pseudonyms. The exporter may run.")
 	dir := cmd.Flag("storage.path", "Directory of the exporter's state.").Default("data").String()
 	return cmd.FullCommand(), func(_ context.Context, std cli.Stdio) (int, error) {
-		if cli.IsTerminal(std.Out) { // which changes line ends
+		if cli.IsTerminal(std.Out) { // A terminal would corrupt the backup by translating line endings.
 			return 2, errors.New("a backup needs a file or a pipe, not a terminal: add > backup.tar; kubectl exec and docker exec must run " +
 				"without -t")
 		}
-		without, err := storage.Backup(cli.CheckpointDir(*dir), std.Out, func(err error) { fmt.Fprintf(std.Err, "bot-exporter: skipped %s\n", err) })
+		keyMissing, err := storage.Backup(cli.CheckpointDir(*dir), std.Out, func(err error) { fmt.Fprintf(std.Err, "bot-exporter: skipped %s\n", err) })
 		if err != nil {
 			return 1, fmt.Errorf("%s: %w", *dir, err)
 		}
-		if without {
+		if keyMissing {
 			fmt.Fprintln(std.Err, "the key of the users' pseudonyms is not in the storage: keep the file of --users.key-file, too")
 		}
 		return 0, nil
@@ -84,26 +85,28 @@ func restoreCommand(app *kingpin.Application) (string, cli.Command) {
 	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
 		raw := func(r io.Reader) (io.Reader, error) { return r, nil }
 		err := cli.WithInput(ctx, *file, std.In, raw, func(r io.Reader) error {
-			made, err := storage.Restore(cli.CheckpointDir(*dir), cmp.Or(*file, "standard input"), r)
+			restored, err := storage.Restore(cli.CheckpointDir(*dir), cmp.Or(*file, "standard input"), r)
 			if err == nil {
-				fmt.Fprintln(std.Out, made)
+				fmt.Fprintln(std.Out, restored)
 			}
 			return err
 		})
 		if unreadable := (cli.UnreadableError{}); errors.As(err, &unreadable) {
-			err = unreadable.Err // for which other commands have an exit code of their own
+			err = unreadable.Err // Unwrap the error so that restore exits with 1. Other commands exit with 2 for unreadable input.
 		}
 		return 0, err
 	}
 }
 
+// eachCheckpoint calls f for the checkpoint file at path, or for every checkpoint if path is a
+// storage path. It returns exit code 1 if any of them cannot be read.
 func eachCheckpoint(path string, f func(storage.Info)) (int, error) {
 	files := []string{path}
-	at, err := os.Stat(path)
+	stat, err := os.Stat(path)
 	switch {
 	case err != nil:
 		return 1, err
-	case at.IsDir():
+	case stat.IsDir():
 		dir := cli.CheckpointDir(path)
 		if files, err = storage.List(dir); errors.Is(err, fs.ErrNotExist) {
 			return 1, fmt.Errorf("%s holds no checkpoints: there is no %s; give the --storage.path of the exporter, or one file", path, dir)
@@ -128,12 +131,12 @@ func eachCheckpoint(path string, f func(storage.Info)) (int, error) {
 
 func printCheckpoint(w io.Writer, info storage.Info) {
 	var version *storage.VersionError
-	if errors.As(info.Err, &version) { // it may be intact, but this program cannot read it
+	if errors.As(info.Err, &version) { // The file may be intact, but this release does not know its format.
 		fmt.Fprintf(w, "%s\n  size       %d bytes, format %d\n  UNKNOWN    %s\n", info.Path, info.Size, info.Version, info.Err)
 		return
 	}
 	h := info.Header
-	if h.Stream == "" { // nothing of it can be read
+	if h.Stream == "" { // Not even the header is readable.
 		fmt.Fprintf(w, "%s\n  size       %d bytes\n  DAMAGED    %s\n", info.Path, info.Size, info.Err)
 		return
 	}

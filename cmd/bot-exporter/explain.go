@@ -11,9 +11,10 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// tell prints what happened, one thing in a line, and adds the findings to the line of their event. It returns those for
-// which there is none. What happened without an event has no place.
-func (c *checker) tell(where string, lines []explain.Line, findings []lint.Finding) []lint.Finding {
+// printExplanation prints the explainer's lines and appends the findings to the line that describes
+// the event. If there is no such line, it returns the findings for the caller to print. Lines that
+// no event caused, such as timeouts, are printed without a location.
+func (c *checker) printExplanation(where string, lines []explain.Line, findings []lint.Finding) []lint.Finding {
 	for _, l := range lines {
 		at := ""
 		if l.Kind != "" {
@@ -23,58 +24,61 @@ func (c *checker) tell(where string, lines []explain.Line, findings []lint.Findi
 			}
 			findings = nil
 		}
-		c.line("%-9s %-28s %-18s %s", at, l.Chat, l.Kind, l.Text)
+		c.printLine("%-9s %-28s %-18s %s", at, l.Chat, l.Kind, l.Text)
 	}
 	return findings
 }
 
-// line prints one line, whatever ids and names hold.
-func (c *checker) line(format string, args ...any) {
+// printLine prints one line. It replaces control characters, because IDs and names come from
+// untrusted events.
+func (c *checker) printLine(format string, args ...any) {
 	fmt.Fprintln(c.out, strings.Map(metric.Printable, fmt.Sprintf(format, args...)))
 }
 
-// conclude prints how the chats ended, what looks like a mistake, and what is missing.
-func (c *checker) conclude() {
-	for _, kind := range c.more {
-		c.line("%d more: %s", c.kinds[kind]-most, kind)
+// printSummary prints how the chats ended, the likely mistakes, and the dashboard panels that would
+// stay empty.
+func (c *checker) printSummary() {
+	for _, pattern := range c.truncated {
+		c.printLine("%d more: %s", c.patternCounts[pattern]-maxListed, pattern)
 	}
 	if c.explainer != nil {
 		ends := c.explainer.End()
 		counts, mistakes := c.explainer.Summary()
-		if !c.tells {
+		if !c.explainEach {
 			ends, counts = nil, nil
 		}
-		c.tell("", ends, nil)
-		if text := c.clock.Unsorted(); text != "" && c.tells {
+		c.printExplanation("", ends, nil)
+		if text := c.clock.Unsorted(); text != "" && c.explainEach {
 			mistakes = append(mistakes, text)
 		}
-		if c.tells && (c.rejected > 0 || c.hints > 0) {
+		if c.explainEach && (c.rejected > 0 || c.hints > 0) {
 			mistakes = append(mistakes, fmt.Sprintf("rejected events: %d of %d, hints: %d; the lines above say why", c.rejected, c.events, c.hints))
 		}
 		for _, text := range counts {
-			c.line("%s", text)
+			c.printLine("%s", text)
 		}
 		for _, text := range mistakes {
-			c.line("Looks wrong: %s.", text)
+			c.printLine("Looks wrong: %s.", text)
 		}
 		if len(counts) > 0 && len(mistakes) == 0 {
 			fmt.Fprintln(c.out, "Nothing looks wrong.")
 		}
 	}
 	if c.seen != nil && c.events > c.rejected {
-		c.lack(c.seen.Missing())
+		c.printEmptyPanels(c.seen.Missing())
 	}
 }
 
-// lack prints what the dashboards cannot show.
-func (c *checker) lack(missing []emptypanels.Need) {
+// printEmptyPanels lists the missing event types and fields, with the dashboard panels that need
+// them.
+func (c *checker) printEmptyPanels(missing []emptypanels.Need) {
 	if len(missing) == 0 {
 		fmt.Fprintln(c.out, "Everything the dashboards show can be filled.")
 		return
 	}
 	fmt.Fprintln(c.out, "Everything the dashboards show can be filled, except:")
 	for _, n := range missing {
-		what := cmp.Or(n.Kind, "event") // of any kind
+		what := cmp.Or(n.Kind, "event") // An empty Kind means any event type.
 		if n.Field != "" {
 			what += " with data." + n.Field
 		}
@@ -83,18 +87,19 @@ func (c *checker) lack(missing []emptypanels.Need) {
 		}
 		var boards []string
 		for _, b := range n.Boards {
-			boards = append(boards, b.Title+": "+some(b.Panels, ", ", "more"))
+			boards = append(boards, b.Title+": "+joinAbbreviated(b.Panels, ", ", "more"))
 		}
-		fmt.Fprintf(c.out, "  no %s: %s\n", what, some(boards, "; ", "more dashboards"))
+		fmt.Fprintf(c.out, "  no %s: %s\n", what, joinAbbreviated(boards, "; ", "more dashboards"))
 	}
 }
 
-// most is how many names stand in a list, or findings of a kind, before the rest is a number.
-const most = 3
+// maxListed is the number of names in a list, or findings of one pattern, that are printed before
+// the rest is summarized as a count.
+const maxListed = 3
 
-func some(names []string, separator, more string) string {
-	if len(names) <= most+1 {
+func joinAbbreviated(names []string, separator, more string) string {
+	if len(names) <= maxListed+1 {
 		return strings.Join(names, separator)
 	}
-	return fmt.Sprintf("%s and %d %s", strings.Join(names[:most], separator), len(names)-most, more)
+	return fmt.Sprintf("%s and %d %s", strings.Join(names[:maxListed], separator), len(names)-maxListed, more)
 }

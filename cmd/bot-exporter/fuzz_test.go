@@ -19,12 +19,12 @@ import (
 // checked says all that there is to say about a file.
 func checked(text string) (*checker, error) {
 	cfg := config.Defaults()
-	c := &checker{Linter: lint.New(cfg.Events), config: cfg.Events, out: io.Discard, explainer: explain.New(cfg.KPIs), tells: true, seen: emptypanels.New(), kinds: map[string]int{}}
+	c := &checker{Linter: lint.New(cfg.Events), config: cfg.Events, out: io.Discard, explainer: explain.New(cfg.KPIs), explainEach: true, seen: emptypanels.New(), patternCounts: map[string]int{}}
 	in, err := textOrTraces(strings.NewReader(text))
 	if err == nil {
-		err = c.file(in)
+		err = c.checkFile(in)
 	}
-	c.conclude()
+	c.printSummary()
 	return c, err
 }
 

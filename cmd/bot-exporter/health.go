@@ -16,33 +16,34 @@ import (
 )
 
 func healthCommand(app *kingpin.Application) (string, cli.Command) {
-	const usual = "http://127.0.0.1:9850"
+	const defaultURL = "http://127.0.0.1:9850"
 	cmd := app.Command("health", "Check that a running exporter is ready, for containers without other tools. Exit code 1 if it is not.")
 	address := cmd.Arg("url", "Address of the exporter, or a whole URL to check; without a path it is /-/ready. Any status but 200 is a "+
 		"failure. Default: where an exporter with the same environment listens.").
-		Envar("BOT_EXPORTER_WEB_LISTEN_ADDRESS").Default(usual).String()
+		Envar("BOT_EXPORTER_WEB_LISTEN_ADDRESS").Default(defaultURL).String()
 	file := cmd.Flag("http.config.file", "HTTP client configuration as of Prometheus: tls_config with ca_file, cert_file, key_file and "+
 		"server_name, basic_auth. Empty for none.").String()
 	timeout := cmd.Flag("timeout", "How long to wait for an answer.").Default("3s").Duration()
 	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
-		to, err := url.Parse(addressed(*address))
-		if err != nil || to.Host == "" {
-			return 2, fmt.Errorf("%q is not a URL; it must look like %s", httpclient.WithoutUser(*address), usual)
+		target, err := url.Parse(exporterURL(*address))
+		if err != nil || target.Host == "" {
+			return 2, fmt.Errorf("%q is not a URL; it must look like %s", httpclient.WithoutUser(*address), defaultURL)
 		}
-		if to.Path == "" || to.Path == "/" {
-			to.Path = "/-/ready"
+		if target.Path == "" || target.Path == "/" {
+			target.Path = "/-/ready"
 		}
 		client, err := httpclient.New("http.config.file", *file)
 		if err != nil {
 			return 2, err
 		}
-		return 0, health(ctx, client, to.String(), *timeout, std.Out)
+		return 0, checkHealth(ctx, client, target.String(), *timeout, std.Out)
 	}
 }
 
-// addressed returns the URL of what --web.listen-address may be: the first address by TCP. A host that is left out means
-// this machine to a client, too.
-func addressed(text string) string {
+// exporterURL converts a value of --web.listen-address into the URL of its first TCP address, and
+// returns any other text unchanged. An address without a host needs no special case, because the
+// HTTP client then connects to the local machine.
+func exporterURL(text string) string {
 	for _, address := range cli.SplitList(strings.Fields(text)) {
 		if cli.CheckAddress("", address) == nil {
 			return "http://" + address
@@ -51,7 +52,7 @@ func addressed(text string) string {
 	return text
 }
 
-func health(ctx context.Context, client *http.Client, address string, timeout time.Duration, out io.Writer) error {
+func checkHealth(ctx context.Context, client *http.Client, address string, timeout time.Duration, out io.Writer) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, http.NoBody)

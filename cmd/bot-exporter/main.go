@@ -1,6 +1,13 @@
-// Command bot-exporter counts the events of virtual assistants from NATS JetStream, exactly once, for Prometheus.
+// Command bot-exporter counts chatbot events from NATS JetStream exactly once and exposes them as
+// Prometheus metrics.
 //
-// This package holds flags, wiring and exit codes. The work is done in packages exporter and collectors.
+// This package parses the command line, maps errors to exit codes and implements the small
+// maintenance commands. The long-running commands are in cmd/internal/daemon, the offline analysis
+// commands in cmd/internal/analysis, and their shared flags in cmd/internal/cli. The counting
+// itself is done by the packages exporter and collectors.
+//
+// Scripts depend on the command line, so a flag or a value that a release accepted must keep
+// working.
 package main
 
 import (
@@ -33,7 +40,8 @@ func main() {
 	os.Exit(code)
 }
 
-// commands add each a subcommand, and return its name and what it does.
+// commands lists the functions that register the subcommands. Each returns the subcommand's full
+// name and its implementation.
 var commands = []func(*kingpin.Application) (string, cli.Command){
 	daemon.ServeCommand, healthCommand, daemon.DemoCommand, simulateCommand, analysis.ReplayCommand, analysis.BackfillCommand, analysis.ReportCommand, analysis.ChatsCommand, analysis.WhyCommand,
 	analysis.VerdictCommand, checkCommand,
@@ -48,37 +56,37 @@ func run(ctx context.Context, args []string, in io.Reader, out, errOut io.Writer
 			"Every flag can also be set by an environment variable: --nats.url is BOT_EXPORTER_NATS_URL.")
 	app.Version(version.Print("bot-exporter"))
 	app.HelpFlag.Short('h')
-	for _, f := range app.Model().Flags { // --version and --help: BOT_EXPORTER_VERSION often holds the tag of an image
+	for _, f := range app.Model().Flags { // Only --version and --help are global. BOT_EXPORTER_VERSION often holds an image tag.
 		app.GetFlag(f.Name).NoEnvar()
 	}
 	app.UsageWriter(shortHelp{out})
 	app.ErrorWriter(errOut)
-	exited := -1
-	app.Terminate(func(code int) { exited = code })
+	exitCode := -1
+	app.Terminate(func(code int) { exitCode = code })
 	app.DefaultEnvars()
 
-	does := map[string]cli.Command{}
+	byName := map[string]cli.Command{}
 	for _, add := range commands {
 		name, c := add(app)
-		does[name] = c
+		byName[name] = c
 	}
 	for _, c := range app.Model().Commands {
 		cli.MakeFlagsLenient(app.GetCommand(c.Name))
 	}
 	name, err := app.Parse(args)
-	if exited >= 0 { // --help or --version
-		return exited
+	if exitCode >= 0 { // --help or --version
+		return exitCode
 	}
 	if err != nil {
-		fmt.Fprintf(errOut, "bot-exporter: %s\n", usageOf(app, args).explain(err))
+		fmt.Fprintf(errOut, "bot-exporter: %s\n", parseUsage(app, args).explain(err))
 		return 2
 	}
 	for _, text := range unknownVariables(app, os.Environ()) {
 		fmt.Fprintln(errOut, "bot-exporter:", text)
 	}
-	code, err := does[name](ctx, cli.Stdio{In: in, Out: out, Err: errOut})
+	code, err := byName[name](ctx, cli.Stdio{In: in, Out: out, Err: errOut})
 	if err != nil {
-		fmt.Fprintf(errOut, "bot-exporter: %s%s\n", err, usageOf(app, args).variables(err.Error()))
+		fmt.Fprintf(errOut, "bot-exporter: %s%s\n", err, parseUsage(app, args).envSuffix(err.Error()))
 		if errors.As(err, new(cli.UnreadableError)) {
 			return 2
 		}

@@ -31,7 +31,7 @@ func partitionsCommand(app *kingpin.Application) (string, cli.Command) {
 		"and 1 otherwise. What is printed says 3 for auto.").
 		Default("auto").Enum("auto", "1", "2", "3", "4", "5")
 	maxBytes := cli.AddMaxBytesFlag(cmd)
-	show := cmd.Flag("show", "Print only one part: "+strings.Join(partNames(), ", ")+".").Default("all").Enum(append(partNames(), "all")...)
+	show := cmd.Flag("show", "Print only one part: "+strings.Join(sectionNames(), ", ")+".").Default("all").Enum(append(sectionNames(), "all")...)
 	create := cmd.Flag("create", "Create the streams that are missing.").Bool()
 	check := cmd.Flag("check", "Compare streams and mappings of a running cluster with --count. It publishes nothing. Exit code 1 when "+
 		"something is wrong.").Bool()
@@ -42,8 +42,8 @@ func partitionsCommand(app *kingpin.Application) (string, cli.Command) {
 				"variable: %s", err))
 			cfg, err = config.Defaults(), nil
 		}
-		source, wrong := broker.SourceOptions()
-		switch err = errors.Join(err, wrong); {
+		source, natsErr := broker.SourceOptions()
+		switch err = errors.Join(err, natsErr); {
 		case err != nil:
 			return 2, err
 		case *count < 1:
@@ -51,29 +51,29 @@ func partitionsCommand(app *kingpin.Application) (string, cli.Command) {
 		}
 		p := streams.Partitions{Count: *count, Prefix: *prefix, Published: source.Subjects,
 			Whole: jetstream.StreamSettings{API: source.API, Name: source.Stream, MaxBytes: maxBytes(), MaxEvent: cfg.Events.MaxSize}}
-		p.Whole.Replicas, _ = strconv.Atoi(*replicas) // 0 for auto
+		p.Whole.Replicas, _ = strconv.Atoi(*replicas) // "auto" yields 0.
 		mappings, err := partition.Mappings(p.Published, p.Prefix, p.Count)
 		if err != nil {
 			return 2, fmt.Errorf("--nats.subjects: %w", err)
 		}
-		to := broker.ConnectionConfig("bot-exporter partitions", nil)
+		connection := broker.ConnectionConfig("bot-exporter partitions", nil)
 		if *create {
-			if err := createPartitions(ctx, to, &p, std.Out); err != nil {
+			if err := createPartitions(ctx, connection, &p, std.Out); err != nil {
 				return 1, err
 			}
 		}
 		if *check {
-			return checkPartitions(ctx, to, &p, std.Out)
+			return checkPartitions(ctx, connection, &p, std.Out)
 		}
 		if *create {
 			return 0, nil
 		}
-		return 0, printPartitions(std.Out, &p, mappings, to.InboxPrefix, *show)
+		return 0, printPartitions(std.Out, &p, mappings, connection.InboxPrefix, *show)
 	}
 }
 
-func createPartitions(ctx context.Context, to jetstream.Config, p *streams.Partitions, out io.Writer) error {
-	nc, err := jetstream.Connect(ctx, to)
+func createPartitions(ctx context.Context, connection jetstream.Config, p *streams.Partitions, out io.Writer) error {
+	nc, err := jetstream.Connect(ctx, connection)
 	if err != nil {
 		return err
 	}
@@ -83,40 +83,41 @@ func createPartitions(ctx context.Context, to jetstream.Config, p *streams.Parti
 	return err
 }
 
-func checkPartitions(ctx context.Context, to jetstream.Config, p *streams.Partitions, out io.Writer) (code int, err error) {
-	servers, found, err := p.Check(ctx, to)
+func checkPartitions(ctx context.Context, connection jetstream.Config, p *streams.Partitions, out io.Writer) (code int, err error) {
+	servers, found, err := p.Check(ctx, connection)
 	if err != nil {
 		return 1, err
 	}
-	wrong := 0
+	problems := 0
 	for _, f := range found {
 		kind := "hint"
 		if f.Wrong {
 			kind = "wrong"
-			wrong++
+			problems++
 		}
 		fmt.Fprintf(out, "%s: %s\n", kind, f.Text)
 	}
-	if wrong > 0 {
+	if problems > 0 {
 		return 1, errors.New("streams and mappings do not fit " + strconv.Itoa(p.Count) + " partitions")
 	}
 	fmt.Fprintf(out, "streams and mappings fit %d partitions; servers asked: %s\n", p.Count, strings.Join(servers, " "))
 	return 0, nil
 }
 
-// part is one thing to configure.
-type part struct {
+// configSection is a piece of configuration that the partitions command prints. Its text is a
+// template.
+type configSection struct {
 	name, title, text string
 }
 
-func partNames() (names []string) {
-	for _, p := range parts {
+func sectionNames() (names []string) {
+	for _, p := range configSections {
 		names = append(names, p.name)
 	}
 	return names
 }
 
-var parts = []part{
+var configSections = []configSection{
 	{"server", "Configuration of each NATS server: in the account of the bots, or at the top level if there are no accounts", `mappings: {
 {{range $from, $to := .Mappings}}  "{{$from}}": "{{$to}}"
 {{end}}}
@@ -145,7 +146,8 @@ END
 `},
 }
 
-// printPartitions prints one part, or all with their titles.
+// printPartitions prints the section named by only. If only is "all", it prints every section under
+// its title.
 func printPartitions(out io.Writer, p *streams.Partitions, mappings map[string]string, inbox, only string) error {
 	type destination struct {
 		Subject string `json:"subject"`
@@ -165,7 +167,7 @@ func printPartitions(out io.Writer, p *streams.Partitions, mappings map[string]s
 		Job      string
 		Bots     string
 		Shop     string
-	}{Mappings: mappings, Inbox: inbox, Job: job(p.Whole.Name), Claims: indented(map[string]any{"nats": map[string]any{"mappings": claims}})}
+	}{Mappings: mappings, Inbox: inbox, Job: jobName(p.Whole.Name), Claims: indentedJSON(map[string]any{"nats": map[string]any{"mappings": claims}})}
 	var ticks, all, shop []string
 	for _, s := range p.Published {
 		all, shop = append(all, strconv.Quote(s)), append(shop, strconv.Quote(strings.TrimSuffix(s, ">")+"shop.>"))
@@ -178,28 +180,29 @@ func printPartitions(out io.Writer, p *streams.Partitions, mappings map[string]s
 		if s.Replicas == 0 {
 			s.Replicas = 3
 		}
-		data.Streams, data.Numbers = append(data.Streams, indented(s.Config())), append(data.Numbers, i)
+		data.Streams, data.Numbers = append(data.Streams, indentedJSON(s.Config())), append(data.Numbers, i)
 	}
 	data.Publish = append(data.Publish, ticks...)
-	for i, part := range parts {
-		if only != "all" && only != part.name {
+	for i, section := range configSections {
+		if only != "all" && only != section.name {
 			continue
 		}
 		if only == "all" {
 			if i > 0 {
 				fmt.Fprintln(out)
 			}
-			fmt.Fprintf(out, "# %s.\n", part.title)
+			fmt.Fprintf(out, "# %s.\n", section.title)
 		}
-		if err := template.Must(template.New(part.name).Parse(part.text)).Execute(out, data); err != nil {
+		if err := template.Must(template.New(section.name).Parse(section.text)).Execute(out, data); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// job names the exporters of partitions, so that those of another stream differ.
-func job(stream string) string {
+// jobName returns the Prometheus job name for the exporters of a stream's partitions. Each stream
+// gets a different name.
+func jobName(stream string) string {
 	const name = "bot-exporter"
 	if stream == cli.DefaultStream {
 		return name
@@ -207,7 +210,7 @@ func job(stream string) string {
 	return name + "-" + strings.ToLower(strings.ReplaceAll(stream, "_", "-"))
 }
 
-func indented(v any) string {
+func indentedJSON(v any) string {
 	var b strings.Builder
 	e := json.NewEncoder(&b)
 	e.SetIndent("", "  ")

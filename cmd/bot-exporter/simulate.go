@@ -25,12 +25,12 @@ func simulateCommand(app *kingpin.Application) (string, cli.Command) {
 		Default("nats").Enum("nats", "-")
 	var sim simulate.Config
 	var pace simulate.Pace
-	var rated, limited bool
+	var rateSet, limitSet bool
 	cmd.Flag("seed", "Random seed.").Default("1").Uint64Var(&sim.Seed)
-	cmd.Flag("rate", "Events per second, evenly; without it, traffic follows day and week at --speed.").IsSetByUser(&rated).
+	cmd.Flag("rate", "Events per second, evenly; without it, traffic follows day and week at --speed.").IsSetByUser(&rateSet).
 		Float64Var(&pace.Rate)
 	cmd.Flag("speed", "Simulated seconds per second.").Default("1").Float64Var(&pace.Speed)
-	cmd.Flag("events", "How many events; without it, traffic goes on until stopped.").IsSetByUser(&limited).IntVar(&pace.Limit)
+	cmd.Flag("events", "How many events; without it, traffic goes on until stopped.").IsSetByUser(&limitSet).IntVar(&pace.Limit)
 	cmd.Flag("chats-per-hour", "Mean number of chats begun in an hour.").Default("1200").Float64Var(&sim.ChatsPerHour)
 	start := cmd.Flag("start", "Start of the simulated time, RFC 3339. Empty means a minute ago, so that events come at once. NATS stores "+
 		"them now, and what happened more than a day before counts as of then: for a longer past, print them with --output=- and read the file "+
@@ -55,14 +55,14 @@ func simulateCommand(app *kingpin.Application) (string, cli.Command) {
 		if sim.Adjust, err = behavior.adjust(); err != nil {
 			return 2, err
 		}
-		if limited && pace.Limit <= 0 {
+		if limitSet && pace.Limit <= 0 {
 			return 2, fmt.Errorf("--events=%d must be greater than 0; leave it out for traffic without end", pace.Limit)
 		}
-		if rated {
+		if rateSet {
 			err = cli.CheckPositive("rate", pace.Rate)
 		}
 		if err = errors.Join(err, cli.CheckPositive("speed", pace.Speed), cli.CheckPositive("chats-per-hour", sim.ChatsPerHour),
-			checkOutages(sim, rated)); err != nil {
+			checkOutages(sim, rateSet)); err != nil {
 			return 2, err
 		}
 		source, err := broker.SourceOptions()
@@ -70,7 +70,7 @@ func simulateCommand(app *kingpin.Application) (string, cli.Command) {
 			return 2, err
 		}
 		pattern := source.Subjects[0]
-		if strings.Count(pattern, "*") == 3 { // for bot, channel and person: the server finds the stream
+		if strings.Count(pattern, "*") == 3 { // The wildcards stand for bot, channel and user. The server routes each event to its partition.
 			pattern, pace.Keyed = strings.CutSuffix(pattern, ".*")
 			source.Stream = ""
 		}
@@ -90,7 +90,7 @@ func simulateCommand(app *kingpin.Application) (string, cli.Command) {
 	}
 }
 
-func checkOutages(c simulate.Config, rated bool) error {
+func checkOutages(c simulate.Config, rateSet bool) error {
 	switch every, length := c.OutageEvery, c.OutageLength; {
 	case every < 0 || length < 0:
 		return fmt.Errorf("--outage-every=%v and --outage-length=%v must not be negative", every, length)
@@ -100,13 +100,14 @@ func checkOutages(c simulate.Config, rated bool) error {
 		return errors.New("--outage-every and --outage-length need each other; give both or neither")
 	case length >= every:
 		return fmt.Errorf("--outage-length=%v must be shorter than --outage-every=%v", length, every)
-	case rated:
+	case rateSet:
 		return errors.New("--outage-every does not work with --rate, which publishes evenly; use --speed or --chats-per-hour for more traffic")
 	}
 	return nil
 }
 
-// behaviorFlags change how all bots and their users behave. What is not set is NaN.
+// behaviorFlags override the behavior of all simulated bots and users. A flag that is not set is
+// NaN.
 type behaviorFlags struct{ handover, csat, modelErrors float64 }
 
 func addBehaviorFlags(c cli.FlagSet) *behaviorFlags {
@@ -141,7 +142,7 @@ func (f *behaviorFlags) adjust() (func(time.Time, string, string, *simulate.Beha
 	}, nil
 }
 
-// printEvents prints at the rate, or as fast as possible without one.
+// printEvents writes simulated events to w at pace.Rate, or as fast as possible if no rate is set.
 func printEvents(ctx context.Context, sim *simulate.Simulator, pace simulate.Pace, w io.Writer) error {
 	if pace.Rate <= 0 {
 		n := pace.Limit

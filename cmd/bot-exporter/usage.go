@@ -18,19 +18,20 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
 
-// usage is what kingpin made of the arguments and the environment, to say more about an error than kingpin does.
+// usage holds the parsed arguments and environment. It is used to add detail to kingpin's error
+// messages.
 type usage struct {
 	app    *kingpin.Application
 	parsed *kingpin.ParseContext
-	flags  []*kingpin.FlagModel // of the command
-	set    map[string]setting   // those that were set, by name
+	flags  []*kingpin.FlagModel // flags of the selected command
+	set    map[string]flagValue // flags that were set, by name
 }
 
-// setting is the value of a flag, and the environment variable that it comes from, if any.
-type setting struct{ value, variable string }
+// flagValue is the value of a flag and the environment variable that it came from, if any.
+type flagValue struct{ value, variable string }
 
-func usageOf(app *kingpin.Application, args []string) usage {
-	u := usage{app: app, set: map[string]setting{}}
+func parseUsage(app *kingpin.Application, args []string) usage {
+	u := usage{app: app, set: map[string]flagValue{}}
 	u.parsed, _ = app.ParseContext(args)
 	if u.parsed == nil || u.parsed.SelectedCommand == nil {
 		return u
@@ -38,59 +39,61 @@ func usageOf(app *kingpin.Application, args []string) usage {
 	u.flags = u.parsed.SelectedCommand.Model().Flags
 	for _, f := range u.flags {
 		if v := os.Getenv(f.Envar); v != "" {
-			u.set[f.Name] = setting{v, f.Envar}
+			u.set[f.Name] = flagValue{v, f.Envar}
 		}
 	}
 	for _, e := range u.parsed.Elements {
 		if flag, ok := e.Clause.(*kingpin.FlagClause); ok && e.Value != nil {
-			u.set[flag.Model().Name] = setting{value: *e.Value}
+			u.set[flag.Model().Name] = flagValue{value: *e.Value}
 		}
 	}
 	return u
 }
 
-// explain adds to an error of parsing the flag whose value is wrong, or the name that a misspelt one may stand for.
+// explain returns the message for a parse error. It names the flag that has an invalid value, or
+// suggests a correction for a misspelled name.
 func (u usage) explain(err error) string {
-	if to := typo.Meant(u.app, u.parsed); to != "" {
-		return fmt.Sprintf("%s; did you mean %s?", err, to)
+	if suggestion := typo.Meant(u.app, u.parsed); suggestion != "" {
+		return fmt.Sprintf("%s; did you mean %s?", err, suggestion)
 	}
 	for _, f := range u.flags {
 		s, ok := u.set[f.Name]
 		if !ok || f.Value.Set(s.value) == nil {
 			continue
 		}
-		must, number := oneOf.ReplaceAllString(err.Error(), "it must be one of $1"), (*strconv.NumError)(nil)
+		requirement, number := enumError.ReplaceAllString(err.Error(), "it must be one of $1"), (*strconv.NumError)(nil)
 		switch {
 		case f.IsBoolFlag():
-			must = "it must be true or false"
+			requirement = "it must be true or false"
 		case errors.As(err, &number):
-			must = "it must be a number"
-		case strings.HasPrefix(must, "time: "):
-			must = "it must be a duration such as 3s or 5m"
+			requirement = "it must be a number"
+		case strings.HasPrefix(requirement, "time: "):
+			requirement = "it must be a duration such as 3s or 5m"
 		}
-		if _, err := report.ParseSpan(s.value, time.UTC); err == nil && f.Name == "to" { // as other commands have it
-			must += "; the last day is --until"
+		if _, err := report.ParseSpan(s.value, time.UTC); err == nil && f.Name == "to" { // In other commands, --to is the end of the period.
+			requirement += "; the last day is --until"
 		}
-		return fmt.Sprintf("--%s=%s: %s%s; try --help", f.Name, s.value, must, u.variables("--"+f.Name))
+		return fmt.Sprintf("--%s=%s: %s%s; try --help", f.Name, s.value, requirement, u.envSuffix("--"+f.Name))
 	}
 	return err.Error() + "; try --help"
 }
 
 var (
-	oneOf      = regexp.MustCompile(`^enum value must be one of (.*), got .*$`)
+	enumError  = regexp.MustCompile(`^enum value must be one of (.*), got .*$`)
 	flagInText = regexp.MustCompile(`--[a-z][a-z0-9.-]*[a-z0-9]`)
 )
 
-// variables names the environment variables behind an error of flags, which begins with one of them: who wrote
-// BOT_EXPORTER_NATS_TICK may not know --nats.tick.
-func (u usage) variables(text string) string {
+// envSuffix returns a suffix for an error message that starts with a flag. The suffix names the
+// environment variables that set the flags in the message, because a user who set
+// BOT_EXPORTER_NATS_TICK may not recognize --nats.tick.
+func (u usage) envSuffix(text string) string {
 	if !strings.HasPrefix(text, "--") {
 		return ""
 	}
-	said := flagInText.FindAllString(text, -1)
+	mentioned := flagInText.FindAllString(text, -1)
 	var names []string
 	for _, f := range u.flags {
-		if s := u.set[f.Name]; s.variable != "" && slices.Contains(said, "--"+f.Name) {
+		if s := u.set[f.Name]; s.variable != "" && slices.Contains(mentioned, "--"+f.Name) {
 			names = append(names, s.variable)
 		}
 	}
@@ -100,22 +103,25 @@ func (u usage) variables(text string) string {
 	return " (from " + strings.Join(names, " and ") + ")"
 }
 
-// shortHelp leaves out the environment variable of each flag: the first lines of the help give the rule.
+// shortHelp is a writer that strips each flag's environment variable from the help text. The top of
+// the help explains the naming rule instead.
 type shortHelp struct{ io.Writer }
 
-var variableOfFlag = regexp.MustCompile(`\s+\(\$BOT_EXPORTER_\w+\)`)
+var envInHelp = regexp.MustCompile(`\s+\(\$BOT_EXPORTER_\w+\)`)
 
 func (w shortHelp) Write(text []byte) (int, error) {
-	_, err := w.Writer.Write(variableOfFlag.ReplaceAll(text, nil))
+	_, err := w.Writer.Write(envInHelp.ReplaceAll(text, nil))
 	return len(text), err
 }
 
-// ofServices are variables that Kubernetes sets for services whose name begins with that of the program, and what images and scripts
-// may call their version.
-var ofServices = regexp.MustCompile(`_(SERVICE_HOST|SERVICE_PORT(_\w+)?|PORT(_\d+_(TCP|UDP)(_\w+)?)?|VERSION|TAG|IMAGE)$`)
+// foreignVariables matches BOT_EXPORTER_ variables that are not meant as flags. Kubernetes sets
+// some for every service whose name starts with bot-exporter, and images and scripts use others for
+// a version.
+var foreignVariables = regexp.MustCompile(`_(SERVICE_HOST|SERVICE_PORT(_\w+)?|PORT(_\d+_(TCP|UDP)(_\w+)?)?|VERSION|TAG|IMAGE)$`)
 
-// unknownVariables says which variables look like flags, and are none of any command.
-func unknownVariables(app *kingpin.Application, environment []string) (told []string) {
+// unknownVariables returns a warning for each BOT_EXPORTER_ variable that belongs to no flag of any
+// command.
+func unknownVariables(app *kingpin.Application, environment []string) (warnings []string) {
 	var known []string
 	var add func(flags []*kingpin.FlagModel, commands []*kingpin.CmdModel)
 	add = func(flags []*kingpin.FlagModel, commands []*kingpin.CmdModel) {
@@ -129,14 +135,14 @@ func unknownVariables(app *kingpin.Application, environment []string) (told []st
 	add(app.Model().Flags, app.Model().Commands)
 	for _, v := range environment {
 		name, _, _ := strings.Cut(v, "=")
-		if !strings.HasPrefix(name, "BOT_EXPORTER_") || slices.Contains(known, name) || ofServices.MatchString(name) {
+		if !strings.HasPrefix(name, "BOT_EXPORTER_") || slices.Contains(known, name) || foreignVariables.MatchString(name) {
 			continue
 		}
 		text := name + " is no variable of bot-exporter, and has no effect"
-		if to := spelling.Meant(name, known); to != "" {
-			text += "; did you mean " + to + "?"
+		if suggestion := spelling.Meant(name, known); suggestion != "" {
+			text += "; did you mean " + suggestion + "?"
 		}
-		told = append(told, text)
+		warnings = append(warnings, text)
 	}
-	return told
+	return warnings
 }

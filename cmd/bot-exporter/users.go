@@ -28,26 +28,29 @@ func usersClause(app *kingpin.Application) *kingpin.CmdClause {
 	return app.Command("users", "Erase users from the checkpoints, or change the key of their pseudonyms. The exporter must be stopped.")
 }
 
-// stoppedFlags locate the state of a stopped exporter and repeat its configuration.
-type stoppedFlags struct {
+// stateFlags are the flags of commands that modify the state of a stopped exporter. They locate the
+// state and repeat the exporter's configuration.
+type stateFlags struct {
 	settings         *cli.SettingFlags
 	storage, keyFile *string
 }
 
-// addStoppedFlags adds them; withoutKey says what happens without --users.key-file.
-func addStoppedFlags(c cli.FlagSet, withoutKey string) *stoppedFlags {
-	return &stoppedFlags{
+// addStateFlags adds the flags to a command. The help text withoutKey describes what the command
+// does without --users.key-file.
+func addStateFlags(c cli.FlagSet, withoutKey string) *stateFlags {
+	return &stateFlags{
 		settings: cli.AddSettingFlags(c),
 		storage:  c.Flag("storage.path", "Directory of the exporter's state. The exporter must be stopped.").Default("data").String(),
 		keyFile:  c.Flag("users.key-file", "File with the key of the users' pseudonyms. Without it, "+withoutKey+".").String(),
 	}
 }
 
-func (f *stoppedFlags) dir() string { return cli.CheckpointDir(*f.storage) }
+func (f *stateFlags) dir() string { return cli.CheckpointDir(*f.storage) }
 
-// withStore calls do with the configuration and the open storage. The end of the context ends it at once, as long as do has not called
-// begin: what is written is written to its end.
-func (f *stoppedFlags) withStore(ctx context.Context, std cli.Stdio,
+// withStore calls do with the configuration and the opened store. The function do must call begin
+// before it writes anything. If ctx is canceled before that call, withStore returns at once and
+// begin fails. After that call, withStore waits for do, so that a write is never interrupted.
+func (f *stateFlags) withStore(ctx context.Context, std cli.Stdio,
 	do func(cfg config.Config, store *storage.Store, begin func() error) error) error {
 	var decided sync.Once
 	begun, done := false, make(chan error, 1)
@@ -73,12 +76,12 @@ func (f *stoppedFlags) withStore(ctx context.Context, std cli.Stdio,
 	}
 }
 
-func (f *stoppedFlags) open(std cli.Stdio, do func(config.Config, *storage.Store) error) (err error) {
+func (f *stateFlags) open(std cli.Stdio, do func(config.Config, *storage.Store) error) (err error) {
 	cfg, err := f.settings.Config(std.Warn)
 	if err != nil {
 		return err
 	}
-	if _, err := os.Stat(f.dir()); err != nil { // storage.Open would create it
+	if _, err := os.Stat(f.dir()); err != nil { // storage.Open would create a missing directory.
 		return err
 	}
 	warn := func(err error) { fmt.Fprintf(std.Err, "bot-exporter: %s\n", err) }
@@ -93,46 +96,46 @@ func (f *stoppedFlags) open(std cli.Stdio, do func(config.Config, *storage.Store
 func eraseCommand(app *kingpin.Application) (string, cli.Command) {
 	cmd := usersClause(app).Command("erase", "Erase users from the checkpoints, on all their devices and browsers. Totals stay. Exit code 1 "+
 		"unless each id is found.")
-	stopped := addStoppedFlags(cmd, "the key in the storage is used")
+	state := addStateFlags(cmd, "the key in the storage is used")
 	bot := cmd.Flag("bot", "Bot, as named in events.").Required().String()
 	channels := cmd.Flag("channel", "Channel, as named in events; repeatable. Default: every channel seen.").Strings()
 	ids := cmd.Flag("user-file", "File with the user ids, one per line; - is standard input. Other users of the machine could see ids given "+
 		"as arguments.").Default("-").String()
 	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
-		var persons []exporter.Person
-		var lines [][]string // of ids, one in each of its spellings
+		var users []exporter.Person
+		var lines [][]string // for each input line, the spellings of its user ID
 		err := cli.WithTextInput(ctx, *ids, std.In, func(r io.Reader) error {
 			text, err := io.ReadAll(r)
 			for line := range strings.SplitSeq(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(text)), "\n") {
 				lines = append(lines, spellings(line))
 				for _, id := range lines[len(lines)-1] {
-					persons = append(persons, exporter.Person{Bot: *bot, Channels: *channels, User: id})
+					users = append(users, exporter.Person{Bot: *bot, Channels: *channels, User: id})
 				}
 			}
 			return err
 		})
-		if err == nil && len(persons) == 0 {
+		if err == nil && len(users) == 0 {
 			err = errors.New("no user id given; write one per line to --user-file or standard input")
 		}
 		if err != nil {
 			return 1, err
 		}
-		return 0, stopped.withStore(ctx, std, func(cfg config.Config, store *storage.Store, begin func() error) (err error) {
+		return 0, state.withStore(ctx, std, func(cfg config.Config, store *storage.Store, begin func() error) (err error) {
 			load := storage.StoredKey
-			path := stopped.dir()
-			if *stopped.keyFile != "" {
-				load, path = storage.LoadKey, *stopped.keyFile
+			path := state.dir()
+			if *state.keyFile != "" {
+				load, path = storage.LoadKey, *state.keyFile
 			}
 			if cfg.KPIs.Session.Key, cfg.KeyID, err = load(path); err != nil {
 				return err
 			}
-			erased, err := exporter.Erase(cfg, store, persons, begin)
+			erased, err := exporter.Erase(cfg, store, users, begin)
 			if err == nil && erased.Any() {
 				fmt.Fprintf(std.Out, "erased %d users (one per device and browser), %d persons with their last device and browser, %d message counts "+
 					"of today, and the user of %d open chats\n",
 					erased.Users, erased.Persons, erased.Days, erased.Chats)
 			}
-			if missing := notFound(lines, persons); err == nil && missing != "" {
+			if missing := notFound(lines, users); err == nil && missing != "" {
 				err = fmt.Errorf("no such user in the checkpoints: line %s; check --bot and --channel, and give one id a line, without quotes", missing)
 			}
 			return err
@@ -140,8 +143,8 @@ func eraseCommand(app *kingpin.Application) (string, cli.Command) {
 	}
 }
 
-// spellings returns the id in a line as it is, and as events may have it: without blanks around it, and with its accents in
-// either form of Unicode.
+// spellings returns the forms that the user ID on a line may have in events: unchanged, trimmed,
+// and trimmed in Unicode's NFC and NFD forms.
 func spellings(line string) []string {
 	id := strings.TrimFunc(line, textfile.Invisible)
 	if id == "" {
@@ -152,14 +155,15 @@ func spellings(line string) []string {
 	return slices.Compact(list)
 }
 
-// notFound lists the lines whose ids have no person that was found. It does not quote them, as logs may keep them.
-func notFound(lines [][]string, persons []exporter.Person) string {
-	found := map[string]bool{} // a list may name a person twice
-	for _, p := range persons {
+// notFound lists the numbers of the lines whose user was not found, such as "1, 3-5". It omits the
+// IDs, because the message may end up in a log.
+func notFound(lines [][]string, users []exporter.Person) string {
+	found := map[string]bool{} // The input may name a user twice.
+	for _, p := range users {
 		found[p.User] = found[p.User] || p.Found
 	}
 	var missing []string
-	first := 0 // of several in a row
+	first := 0 // first line number of the current run of missing users, or 0
 	for i, ids := range append(lines, nil) {
 		if len(ids) > 0 && !slices.ContainsFunc(ids, func(id string) bool { return found[id] }) {
 			if first == 0 {
@@ -181,17 +185,17 @@ func notFound(lines [][]string, persons []exporter.Person) string {
 
 func rekeyCommand(app *kingpin.Application) (string, cli.Command) {
 	cmd := usersClause(app).Command("rekey", "Switch to another key: discard all pseudonyms and keep all totals.")
-	stopped := addStoppedFlags(cmd, "a new key is created in the storage")
+	state := addStateFlags(cmd, "a new key is created in the storage")
 	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
-		return 0, stopped.withStore(ctx, std, func(cfg config.Config, store *storage.Store, begin func() error) error {
+		return 0, state.withStore(ctx, std, func(cfg config.Config, store *storage.Store, begin func() error) error {
 			id, err := exporter.Rekey(cfg, store, func() (key [16]byte, id string, err error) {
 				if err = begin(); err != nil {
 					return key, "", err
 				}
-				if *stopped.keyFile != "" {
-					return storage.LoadKey(*stopped.keyFile)
+				if *state.keyFile != "" {
+					return storage.LoadKey(*state.keyFile)
 				}
-				return storage.ReplaceKey(stopped.dir())
+				return storage.ReplaceKey(state.dir())
 			})
 			if err == nil {
 				fmt.Fprintf(std.Out, "the key is now %s; the old pseudonyms are discarded\n", id)

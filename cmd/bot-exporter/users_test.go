@@ -120,7 +120,7 @@ func TestUsersErase(t *testing.T) {
 func TestUsersStopped(t *testing.T) {
 	dir, none := t.TempDir(), ""
 	require.NoError(t, os.Mkdir(cli.CheckpointDir(dir), 0o700))
-	f := &stoppedFlags{settings: &cli.SettingFlags{File: &none}, storage: &dir}
+	f := &stateFlags{settings: &cli.SettingFlags{File: &none}, storage: &dir}
 	ctx, stop := context.WithCancelCause(t.Context())
 	late, ended := make(chan struct{}), make(chan error)
 	err := f.withStore(ctx, cli.Stdio{}, func(_ config.Config, _ *storage.Store, begin func() error) error {

@@ -15,6 +15,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 )
 
+// BackfillCommand registers the backfill command, which writes historical samples for Prometheus.
 func BackfillCommand(app *kingpin.Application) (string, cli.Command) {
 	cmd := app.Command("backfill", "Write the KPIs of the past, for a Prometheus that did not scrape them. Counts the stream, or a file, "+
 		"from its first message.")
@@ -40,19 +41,19 @@ func BackfillCommand(app *kingpin.Application) (string, cli.Command) {
 	missing := cmd.Flag("only-missing", "Write to blocks only what Prometheus has not: each series until its first sample there, and so "+
 		"that this follows from it. Without it, backfill refuses to write beside other samples.").Bool()
 	dry := cmd.Flag("dry-run", "Do all the work but keep nothing, and print how many samples and bytes it would be.").Bool()
-	flags := addPastFlags(cmd, "info")
+	flags := addInputFlags(cmd, "info")
 	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
-		b := backfiller{native: *native, missing: *missing, dry: *dry}
+		b := backfiller{native: *native, onlyMissing: *missing, dryRun: *dry}
 		var errs [3]error
-		b.past, errs[0] = flags.past(std, "bot-exporter backfill")
+		b.eventInput, errs[0] = flags.newInput(std, "bot-exporter backfill")
 		if b.labels, errs[1] = backfill.ParseLabels(b.cfg.Labels(), *labels, b.log.WarnConfig); errs[1] != nil {
 			errs[1] = fmt.Errorf("--label: %w", errs[1])
 		}
-		b.when, errs[2] = rangeOf(*step, *from, *until, b.cfg.KPIs.Session.Location)
+		b.timeRange, errs[2] = parseBackfillRange(*step, *from, *until, b.cfg.KPIs.Session.Location)
 		if err := errors.Join(errs[:]...); err != nil {
 			return 2, err
 		}
-		b.when.Quiet = func(first, next time.Time) {
+		b.timeRange.Quiet = func(first, next time.Time) {
 			b.log.Warn("no samples are written for a long time without events; to have all since the first event, give --from",
 				"first_event", first.UTC(), "next_event", next.UTC())
 		}
@@ -66,49 +67,50 @@ func BackfillCommand(app *kingpin.Application) (string, cli.Command) {
 		case *to == toBlocks:
 			return 0, b.toBlocks(ctx, *output)
 		}
-		by, err := httpclient.New("http.config.file", *client)
+		httpClient, err := httpclient.New("http.config.file", *client)
 		if err != nil {
 			return 2, err
 		}
-		return 0, b.toRemote(ctx, *output, by, *resume)
+		return 0, b.toRemote(ctx, *output, httpClient, *resume)
 	}
 }
 
-// What backfill writes.
+// Values of the --to flag.
 const (
 	toOpenMetrics = "openmetrics"
 	toBlocks      = "blocks"
 	toRemoteWrite = "remote-write"
 )
 
-func rangeOf(step time.Duration, from, until string, zone *time.Location) (backfill.Range, error) {
+func parseBackfillRange(step time.Duration, from, until string, zone *time.Location) (backfill.Range, error) {
 	r := backfill.Range{Step: step}
 	if step < time.Second || step%time.Second != 0 {
 		return r, fmt.Errorf("--step=%s must be a whole number of seconds, and at least one", step)
 	}
-	span, err := spanOf(from, "until", until, zone)
+	span, err := parseTimeRange(from, "until", until, zone)
 	r.From, r.Until = span.From, span.To
 	return r, err
 }
 
-// backfiller is one run of the command.
+// backfiller holds the state of one run of the backfill command.
 type backfiller struct {
-	past
-	when    backfill.Range
-	end     time.Time // of the events
-	labels  []backfill.Label
-	native  bool
-	missing bool
-	dry     bool
+	eventInput
+	timeRange   backfill.Range
+	end         time.Time // time at which the events end
+	labels      []backfill.Label
+	native      bool
+	onlyMissing bool
+	dryRun      bool
 }
 
-// run counts everything in a temporary file of a directory, has it written, and says what came of it; size is that of a dry
-// run. No segment goes beyond a multiple of align.
-func (b *backfiller) run(ctx context.Context, align time.Duration, dir string, size *counter, write func(*backfill.History) error) error {
+// run records the samples of all events in a temporary file in dir, calls write with them, and
+// reports the result. No recorded segment crosses a multiple of align. In a dry run, size counts
+// the bytes that would have been written.
+func (b *backfiller) run(ctx context.Context, align time.Duration, dir string, size *byteCounter, write func(*backfill.History) error) error {
 	set := collectors.New(b.cfg.KPIs)
-	recorder, counting := backfill.Record(ctx, set, b.when, align, dir)
+	recorder, counting := backfill.Record(ctx, set, b.timeRange, align, dir)
 	defer recorder.Close()
-	end, err := b.count(counting, set)
+	end, err := b.readAndWarn(counting, set)
 	if err != nil {
 		return err
 	}
@@ -126,11 +128,11 @@ func (b *backfiller) run(ctx context.Context, align time.Duration, dir string, s
 		return err
 	}
 	if h.Samples == 0 {
-		stored := storedIn(set, time.UTC)
+		stored := storedRange(set, time.UTC)
 		b.log.Warn("nothing was written: no KPIs between --from and --until, or none that are missing", "first_event", stored.From,
 			"last_event", stored.To)
 	}
-	if b.dry {
+	if b.dryRun {
 		_, err = fmt.Fprintf(b.std.Out, "%d samples of %d series at %d steps, %d bytes\n", h.Samples, h.Series, h.Steps, size.Load())
 		return err
 	}
@@ -140,10 +142,11 @@ func (b *backfiller) run(ctx context.Context, align time.Duration, dir string, s
 	return nil
 }
 
-// begin says how much is written, as far as that is known, and refuses what the disk of a directory has no room for. A dry
-// run says it at the end.
-func (b *backfiller) begin(h *backfill.History, bytes int64, dir string) error {
-	if b.dry {
+// prepareWrite logs how much will be written, and fails if the disk that holds dir has too little
+// free space. The size in bytes is 0 if it is unknown. In a dry run it does nothing, because run
+// prints the totals at the end.
+func (b *backfiller) prepareWrite(h *backfill.History, bytes int64, dir string) error {
+	if b.dryRun {
 		return nil
 	}
 	extent := []any{"samples", h.Samples, "series", h.Series, "steps", h.Steps}

@@ -12,7 +12,7 @@ import (
 )
 
 func TestBackfillNeedsRoom(t *testing.T) {
-	b := backfiller{past: past{log: cli.Logger{Logger: slog.New(slog.DiscardHandler)}}}
-	require.NoError(t, b.begin(&backfill.History{}, 1, t.TempDir()))
-	require.ErrorContains(t, b.begin(&backfill.History{}, math.MaxInt64, t.TempDir()), "the disk has ")
+	b := backfiller{eventInput: eventInput{log: cli.Logger{Logger: slog.New(slog.DiscardHandler)}}}
+	require.NoError(t, b.prepareWrite(&backfill.History{}, 1, t.TempDir()))
+	require.ErrorContains(t, b.prepareWrite(&backfill.History{}, math.MaxInt64, t.TempDir()), "the disk has ")
 }

@@ -21,16 +21,16 @@ import (
 
 func (b *backfiller) toRemote(ctx context.Context, url string, client *http.Client, resume string) error {
 	o := backfill.RemoteOptions{URL: url, Client: client, Labels: b.labels, Native: b.native, Log: b.log.Logger}
-	size := counter{}
-	if b.dry {
+	size := byteCounter{}
+	if b.dryRun {
 		o.Client = &http.Client{Transport: &size}
 	} else if resume != "" {
-		mark, err := backfill.OpenMark(resume, fmt.Sprint(url, " ", b.labels, " every ", b.when.Step))
+		mark, err := backfill.OpenMark(resume, fmt.Sprint(url, " ", b.labels, " every ", b.timeRange.Step))
 		if err != nil {
 			return fmt.Errorf("--resume-file: %w", err)
 		}
-		if mark.Until.After(b.when.From) { // once more, so that what begins at the next step begins at zero
-			b.when.From = mark.Until
+		if mark.Until.After(b.timeRange.From) { // Repeat the last written step, so that new series start at zero.
+			b.timeRange.From = mark.Until
 			b.log.Info("continuing an earlier run", "from", mark.Until)
 		}
 		o.Done = mark.Set
@@ -40,8 +40,8 @@ func (b *backfiller) toRemote(ctx context.Context, url string, client *http.Clie
 		return fmt.Errorf("--output: %w", err)
 	}
 	return b.run(ctx, backfill.RemoteRange, "", &size, func(h *backfill.History) error {
-		b.warnOfOthers(h)
-		if err := b.begin(h, 0, ""); err != nil {
+		b.warnAboutOverlap(h)
+		if err := b.prepareWrite(h, 0, ""); err != nil {
 			return err
 		}
 		return target.Write(ctx, h)
@@ -49,8 +49,8 @@ func (b *backfiller) toRemote(ctx context.Context, url string, client *http.Clie
 }
 
 func (b *backfiller) toBlocks(ctx context.Context, dir string) error {
-	size, to := counter{}, dir
-	if b.dry {
+	size, to := byteCounter{}, dir
+	if b.dryRun {
 		temporary, err := os.MkdirTemp("", "bot-exporter-backfill-")
 		if err != nil {
 			return err
@@ -65,22 +65,22 @@ func (b *backfiller) toBlocks(ctx context.Context, dir string) error {
 		return fmt.Errorf("--output: %w", err)
 	}
 	target.Done = func(path string) error {
-		if !b.dry {
+		if !b.dryRun {
 			return nil
 		}
-		return errors.Join(size.folder(path), os.RemoveAll(path))
+		return errors.Join(size.addDir(path), os.RemoveAll(path))
 	}
-	until, settled := b.when.Until, time.Now().Add(-backfill.Unsettled)
-	if b.when.Beyond = true; until.IsZero() || until.After(settled) {
-		b.when.Until = settled
+	until, settled := b.timeRange.Until, time.Now().Add(-backfill.Unsettled)
+	if b.timeRange.Beyond = true; until.IsZero() || until.After(settled) {
+		b.timeRange.Until = settled
 	}
 	more := false
 	err = b.run(ctx, backfill.BlockRange, to, &size, func(h *backfill.History) error {
 		if h.Samples == 0 {
 			return nil
 		}
-		if more, err = h.Fit(ctx, dir, b.labels, b.when.Until, b.missing); err == nil && h.Samples > 0 {
-			err = b.begin(h, target.Size(h), dir)
+		if more, err = h.Fit(ctx, dir, b.labels, b.timeRange.Until, b.onlyMissing); err == nil && h.Samples > 0 {
+			err = b.prepareWrite(h, target.Size(h), dir)
 		}
 		if err != nil {
 			return err
@@ -96,8 +96,10 @@ func (b *backfiller) toBlocks(ctx context.Context, dir string) error {
 	if until.IsZero() || b.end.Before(until) {
 		until = b.end
 	}
-	if more && until.After(settled) { // from the last step that was written, so that what begins at the next begins at zero
-		step := int64(b.when.Step / time.Second)
+	if more && until.After(settled) {
+		// Suggest resuming at the last written step, so that series that appear in the next step
+		// start at zero.
+		step := int64(b.timeRange.Step / time.Second)
 		b.log.Warn("the last 3 hours are left out: Prometheus has them only in its log; to add them, run this again later with other flags",
 			"not_before", until.Add(backfill.Unsettled).UTC().Format(time.RFC3339),
 			"flags", fmt.Sprintf("--from=%s --until=%s", time.Unix(settled.Unix()/step*step, 0).UTC().Format(time.RFC3339),
@@ -106,22 +108,23 @@ func (b *backfiller) toBlocks(ctx context.Context, dir string) error {
 	return nil
 }
 
-// smaller is how many times smaller the text is in a compressed file, by the end of its name.
-var smaller = map[string]int64{".gz": 25, ".zst": 50}
+// compressionRatio is the estimated compression ratio of OpenMetrics text, by file extension.
+var compressionRatio = map[string]int64{".gz": 25, ".zst": 50}
 
-// toFile writes OpenMetrics. The temporary file is in the same directory unless that of a pipe.
+// toFile writes OpenMetrics text. The temporary file is created next to the output file, or in the
+// default temporary directory if the output is not a regular file.
 func (b *backfiller) toFile(ctx context.Context, name string) error {
-	size, dir := counter{}, ""
-	if info, err := os.Stat(name); !b.dry && name != "-" && (err != nil || info.Mode().IsRegular()) {
+	size, dir := byteCounter{}, ""
+	if info, err := os.Stat(name); !b.dryRun && name != "-" && (err != nil || info.Mode().IsRegular()) {
 		dir = filepath.Dir(name)
 	}
 	write := func(w io.Writer) error {
 		return b.run(ctx, 0, dir, &size, func(h *backfill.History) error {
-			b.warnOfOthers(h)
+			b.warnAboutOverlap(h)
 			text := backfill.NewOpenMetrics(h, b.labels)
 			bytes, err := text.Size(ctx)
 			if err == nil {
-				err = b.begin(h, bytes/max(1, smaller[filepath.Ext(name)]), dir)
+				err = b.prepareWrite(h, bytes/max(1, compressionRatio[filepath.Ext(name)]), dir)
 			}
 			if err != nil {
 				return err
@@ -129,15 +132,16 @@ func (b *backfiller) toFile(ctx context.Context, name string) error {
 			return text.Write(ctx, w)
 		})
 	}
-	if b.dry {
+	if b.dryRun {
 		return cli.WithCompression(name, &size, write)
 	}
 	return cli.WithOutput(name, b.std.Out, write)
 }
 
-// warnOfOthers says what to check of a target that cannot be read.
-func (b *backfiller) warnOfOthers(h *backfill.History) {
-	if b.dry || h.Samples == 0 {
+// warnAboutOverlap asks the user to check that the target has not already scraped these series.
+// Unlike a directory of blocks, such a target cannot be inspected.
+func (b *backfiller) warnAboutOverlap(h *backfill.History) {
+	if b.dryRun || h.Samples == 0 {
 		return
 	}
 	selector := ""
@@ -149,17 +153,19 @@ func (b *backfiller) warnOfOthers(h *backfill.History) {
 		"query", collectors.Events.Name+"{"+strings.TrimPrefix(selector, ",")+"}")
 }
 
-// counter counts the bytes of a dry run, whatever way they go.
-type counter struct{ atomic.Int64 }
+// byteCounter stands in for the output of a dry run and counts the bytes, whether they go to a
+// file, an HTTP request or a directory.
+type byteCounter struct{ atomic.Int64 }
 
 // Write implements io.Writer.
-func (c *counter) Write(p []byte) (int, error) {
+func (c *byteCounter) Write(p []byte) (int, error) {
 	c.Add(int64(len(p)))
 	return len(p), nil
 }
 
-// RoundTrip implements http.RoundTripper: it answers as a server does that has taken everything.
-func (c *counter) RoundTrip(r *http.Request) (*http.Response, error) {
+// RoundTrip implements http.RoundTripper. It responds like a remote write server that has accepted
+// all samples.
+func (c *byteCounter) RoundTrip(r *http.Request) (*http.Response, error) {
 	n, err := io.Copy(c, r.Body)
 	return &http.Response{
 		StatusCode: http.StatusNoContent, Request: r, Body: http.NoBody,
@@ -167,8 +173,8 @@ func (c *counter) RoundTrip(r *http.Request) (*http.Response, error) {
 	}, err
 }
 
-// folder adds the files below a folder.
-func (c *counter) folder(path string) error {
+// addDir adds the sizes of all files under a directory.
+func (c *byteCounter) addDir(path string) error {
 	return filepath.WalkDir(path, func(_ string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
 			return err

@@ -15,6 +15,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
 
+// ChatsCommand registers the chats command, which exports one CSV row per chat.
 func ChatsCommand(app *kingpin.Application) (string, cli.Command) {
 	cmd := app.Command("chats", "Write a row for each chat, for spreadsheets and notebooks. The sums are the KPIs.")
 	bot := cmd.Flag("bot", "Only this assistant.").String()
@@ -23,25 +24,25 @@ func ChatsCommand(app *kingpin.Application) (string, cli.Command) {
 	to := cmd.Flag("to", "Last one. Empty: until now.").String()
 	format := cmd.Flag("format", "csv, or excel: CSV that Excel opens in any country.").Default("csv").Enum("csv", "excel")
 	output := cmd.Flag("output", "File to write, - for standard output.").Default("-").String()
-	flags := addPastFlags(cmd, "warn")
+	flags := addInputFlags(cmd, "warn")
 	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
-		p, err := flags.past(std, "bot-exporter chats")
+		p, err := flags.newInput(std, "bot-exporter chats")
 		if err != nil {
 			return 2, err
 		}
-		span, err := spanOf(*from, "to", *to, p.cfg.KPIs.Session.Location)
+		span, err := parseTimeRange(*from, "to", *to, p.cfg.KPIs.Session.Location)
 		if err != nil {
 			return 2, err
 		}
 		rows, set := chats.NewRows(p.cfg.KPIs)
 		rows.Bot, rows.Channel = *bot, *channel
 		if os.Getenv("GOGC") == "" {
-			debug.SetGCPercent(50) // what is kept of chats would count twice
+			debug.SetGCPercent(50) // All rows stay in memory, and the default GOGC would double their footprint.
 		}
-		if _, err := p.count(ctx, set); err != nil {
+		if _, err := p.readAndWarn(ctx, set); err != nil {
 			return 1, err
 		}
-		if err := known(rows.Reader, set); err != nil {
+		if err := checkFilterMatched(rows.Reader, set); err != nil {
 			return 1, err
 		}
 		written := 0
@@ -50,7 +51,7 @@ func ChatsCommand(app *kingpin.Application) (string, cli.Command) {
 			return err
 		})
 		if err == nil && written == 0 {
-			fmt.Fprintf(std.Err, "no chat started in that time: the events are %s\n", storedIn(set, p.cfg.KPIs.Session.Location))
+			fmt.Fprintf(std.Err, "no chat started in that time: the events are %s\n", storedRange(set, p.cfg.KPIs.Session.Location))
 		}
 		if rest := rows.Rest(); err == nil && rest != "" {
 			fmt.Fprintln(std.Err, "in no chat:", rest)
@@ -59,8 +60,9 @@ func ChatsCommand(app *kingpin.Application) (string, cli.Command) {
 	}
 }
 
-// spanOf reads --from and the flag for the end; an empty one is zero.
-func spanOf(from, end, to string, zone *time.Location) (report.Span, error) {
+// parseTimeRange parses the values of --from and of the flag named endFlag. An empty value yields a
+// zero time.
+func parseTimeRange(from, endFlag, to string, zone *time.Location) (report.Span, error) {
 	var first, last report.Span
 	var err error
 	if from != "" {
@@ -70,11 +72,11 @@ func spanOf(from, end, to string, zone *time.Location) (report.Span, error) {
 	}
 	if to != "" {
 		if last, err = report.ParseSpan(to, zone); err != nil {
-			return last, fmt.Errorf("--%s: %w", end, err)
+			return last, fmt.Errorf("--%s: %w", endFlag, err)
 		}
 		if last.From.Before(first.From) && !last.To.After(first.From) {
-			return last, fmt.Errorf("--%s=%s must not be before --from=%s", end, to, from)
+			return last, fmt.Errorf("--%s=%s must not be before --from=%s", endFlag, to, from)
 		}
 	}
-	return report.Span{From: first.From, To: last.To}, nil // with the whole last day or month
+	return report.Span{From: first.From, To: last.To}, nil // The range includes the whole last day or month.
 }

@@ -22,7 +22,7 @@ func TestSpanOf(t *testing.T) {
 		{"2026-03-15", "2026-03-14"}:                     "--end=2026-03-14 must not be before --from=2026-03-15",
 		{"2026-04", "2026-03"}:                           "--end=2026-03 must not be before --from=2026-04",
 	} {
-		span, err := spanOf(times[0], "end", times[1], rome)
+		span, err := parseTimeRange(times[0], "end", times[1], rome)
 		if err != nil {
 			require.EqualError(t, err, want)
 			continue

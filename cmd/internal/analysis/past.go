@@ -17,61 +17,61 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
 
-// pastFlags say where the events of the past are, and how they count.
-type pastFlags struct {
-	events   *string
-	settings *cli.SettingFlags
-	logs     *cli.LogFlags
-	broker   *cli.NATSFlags
-	parts    *cli.PartitionFlags
+// inputFlags select the historical events to read and the settings to count them with.
+type inputFlags struct {
+	events    *string
+	settings  *cli.SettingFlags
+	logs      *cli.LogFlags
+	broker    *cli.NATSFlags
+	partition *cli.PartitionFlags
 }
 
-func addPastFlags(c cli.FlagSet, level string) *pastFlags {
-	return &pastFlags{
+func addInputFlags(c cli.FlagSet, level string) *inputFlags {
+	return &inputFlags{
 		events:   c.Flag("events", cli.EventFileHelp+" It is read instead of the stream.").PlaceHolder("FILE").String(),
-		settings: cli.AddStoredSettingFlags(c), logs: cli.AddLogFlags(c, level), broker: cli.AddNATSFlags(c), parts: cli.AddPartitionFlags(c),
+		settings: cli.AddStoredSettingFlags(c), logs: cli.AddLogFlags(c, level), broker: cli.AddNATSFlags(c), partition: cli.AddPartitionFlags(c),
 	}
 }
 
-// past has all events that there are: those of a file, or those of the stream from its first message on.
-type past struct {
+// eventInput reads all available events, either from a file or from the start of the stream.
+type eventInput struct {
 	std    cli.Stdio
 	cfg    config.Config
 	log    cli.Logger
 	nats   jetstream.Config
 	source jetstream.Options
-	events string // file; the stream when empty
+	events string // path of the event file; if empty, the stream is read
 }
 
-// past returns the events; name is that of the connection.
-func (f *pastFlags) past(std cli.Stdio, name string) (past, error) {
-	p := past{std: std, events: *f.events, log: f.logs.NewLogger(std.Err)}
+// newInput returns the input that the flags select. The name identifies the NATS connection.
+func (f *inputFlags) newInput(std cli.Stdio, name string) (eventInput, error) {
+	p := eventInput{std: std, events: *f.events, log: f.logs.NewLogger(std.Err)}
 	var errs [3]error
 	p.cfg, errs[0] = f.settings.Config(p.log.WarnConfig)
 	f.settings.WarnIfTZIgnored(p.cfg, p.log.WarnConfig)
 	p.source, errs[1] = f.broker.SourceOptions()
-	p.cfg.Partition, _, errs[2] = f.parts.Apply(&p.source)
-	p.nats = f.broker.ConnectionConfig(name, nil) // count.Stream says why it reads nothing
+	p.cfg.Partition, _, errs[2] = f.partition.Apply(&p.source)
+	p.nats = f.broker.ConnectionConfig(name, nil) // No logger is needed, because count.Stream reports connection problems.
 	return p, errors.Join(errs[:]...)
 }
 
-// count counts everything, and warns of what is not in the numbers. It returns the time until which the history lasts; zero
-// means the last event.
-func (p *past) count(ctx context.Context, set *collectors.Set) (end time.Time, err error) {
+// readAndWarn is like read, but also warns about rejected events and about channels that an
+// upgraded exporter would count differently.
+func (p *eventInput) readAndWarn(ctx context.Context, set *collectors.Set) (end time.Time, err error) {
 	if end, err = p.read(ctx, set); err != nil {
 		return end, err
 	}
 	if lines := p.cfg.FormerLines(set); lines != "" {
 		p.log.Warn(config.FormerHint+"; --storage.path takes it from there", "configuration", lines)
 	}
-	if rejected := total(set, collectors.EventsRejected); rejected > 0 {
+	if rejected := sumCounter(set, collectors.EventsRejected); rejected > 0 {
 		p.log.Warn("events were rejected and are not in the numbers; bot-exporter check says why", "events", rejected)
 	}
 	return end, nil
 }
 
-// total adds up a counter.
-func total(set *collectors.Set, counter *metric.Def) (n float64) {
+// sumCounter returns the sum of all series of a counter.
+func sumCounter(set *collectors.Set, counter *metric.Def) (n float64) {
 	for _, f := range set.Families() {
 		if s, ok := f.(metric.Scalars); ok && f.Def() == counter {
 			for _, v := range s.Read(nil, 0) {
@@ -83,11 +83,11 @@ func total(set *collectors.Set, counter *metric.Def) (n float64) {
 }
 
 func allRejected(set *collectors.Set) bool {
-	return total(set, collectors.Events) == 0 && total(set, collectors.EventsRejected) > 0
+	return sumCounter(set, collectors.Events) == 0 && sumCounter(set, collectors.EventsRejected) > 0
 }
 
-// storedIn returns when the first and the last event of a Set were stored.
-func storedIn(set *collectors.Set, zone *time.Location) (span report.Span) {
+// storedRange returns the times at which the first and the last event of a Set were stored.
+func storedRange(set *collectors.Set, zone *time.Location) (span report.Span) {
 	for _, f := range set.Families() {
 		if f.Def() == collectors.Events {
 			span = report.Span{From: time.Unix(0, f.Start(0)).In(zone), To: time.Unix(0, set.Clock()).In(zone)}
@@ -96,8 +96,8 @@ func storedIn(set *collectors.Set, zone *time.Location) (span report.Span) {
 	return span
 }
 
-// nothingIn returns an error if a file has no events, or all are rejected.
-func nothingIn(file string, read count.Result, set *collectors.Set) error {
+// checkHasEvents returns an error if a file has no events or if all of them were rejected.
+func checkHasEvents(file string, read count.Result, set *collectors.Set) error {
 	switch {
 	case read.Messages == 0:
 		return fmt.Errorf("%s holds no events", file)
@@ -107,8 +107,9 @@ func nothingIn(file string, read count.Result, set *collectors.Set) error {
 	return nil
 }
 
-// read counts everything. It is an error if nothing counts.
-func (p *past) read(ctx context.Context, set *collectors.Set) (end time.Time, err error) {
+// read applies all events to set, and fails if there is no valid event. It returns the time at
+// which the history ends, or the zero time if it ends with the last event.
+func (p *eventInput) read(ctx context.Context, set *collectors.Set) (end time.Time, err error) {
 	var done, all atomic.Uint64
 	defer showProgress(p.std.Err, p.log.Logger, "counting events", func() (uint64, uint64) { return done.Load(), all.Load() })()
 	if p.events != "" {
@@ -118,7 +119,7 @@ func (p *past) read(ctx context.Context, set *collectors.Set) (end time.Time, er
 				p.log.Warn(text)
 			}
 			if err == nil {
-				err = nothingIn(p.events, read, set)
+				err = checkHasEvents(p.events, read, set)
 			}
 			if err == nil && set.Clock() == 0 {
 				err = fmt.Errorf("%s holds no events with a time", p.events)
@@ -137,9 +138,9 @@ func (p *past) read(ctx context.Context, set *collectors.Set) (end time.Time, er
 	if err != nil {
 		return end, err
 	}
-	end, err = count.Stream(ctx, p.cfg, set, source, p.log.Logger, func(n, of uint64) {
+	end, err = count.Stream(ctx, p.cfg, set, source, p.log.Logger, func(n, total uint64) {
 		done.Store(n)
-		all.Store(of)
+		all.Store(total)
 	})
 	if err == nil && allRejected(set) {
 		err = fmt.Errorf("stream %s holds no events that count: bot-exporter check --nats --explain says why", p.source.Stream)

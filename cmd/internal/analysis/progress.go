@@ -11,9 +11,10 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 )
 
-// showProgress shows how far a piece of work is until stop is called: as a bar if w is a terminal, else in the log. State
-// returns how much is done, and how much there is in all; 0 while that is unknown.
-func showProgress(w io.Writer, log *slog.Logger, what string, state func() (done, all uint64)) (stop func()) {
+// showProgress reports the progress of a task until stop is called. It draws a bar if w is a
+// terminal, and writes to the log otherwise. The function state returns the completed and the total
+// amount of work, which are 0 while unknown.
+func showProgress(w io.Writer, log *slog.Logger, task string, state func() (done, total uint64)) (stop func()) {
 	const width = 30
 	terminal, every := cli.IsTerminal(w), 10*time.Second
 	if terminal {
@@ -21,20 +22,20 @@ func showProgress(w io.Writer, log *slog.Logger, what string, state func() (done
 	}
 	start := time.Now()
 	show := func() {
-		done, all := state()
-		took, known := time.Since(start), done > 0 && all > 0
-		share := min(1, float64(done)/float64(max(1, all)))
+		done, total := state()
+		took, known := time.Since(start), done > 0 && total > 0
+		share := min(1, float64(done)/float64(max(1, total)))
 		left := time.Duration(float64(took) * (1 - share) / max(share, 1e-9)).Round(time.Second)
 		switch took = took.Round(time.Second); {
 		case terminal && known:
 			bar := strings.Repeat("=", int(width*share))
-			fmt.Fprintf(w, "\r\x1b[K%s [%-*s] %.0f %%, %s left", what, width, bar, 100*share, left)
+			fmt.Fprintf(w, "\r\x1b[K%s [%-*s] %.0f %%, %s left", task, width, bar, 100*share, left)
 		case terminal:
-			fmt.Fprintf(w, "\r\x1b[K%s for %s", what, took)
+			fmt.Fprintf(w, "\r\x1b[K%s for %s", task, took)
 		case known:
-			log.Info(what, "percent", int(100*share), "left", left)
+			log.Info(task, "percent", int(100*share), "left", left)
 		default:
-			log.Info(what, "took", took)
+			log.Info(task, "took", took)
 		}
 	}
 	end := make(chan struct{})

@@ -17,6 +17,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/expose"
 )
 
+// ReplayCommand registers the replay command, which prints the metrics for a file of events.
 func ReplayCommand(app *kingpin.Application) (string, cli.Command) {
 	cmd := app.Command("replay", "Count the events of a file, and print the KPIs as /metrics would show them. Exit code 1 when all "+
 		"are rejected.")
@@ -51,16 +52,16 @@ func ReplayCommand(app *kingpin.Application) (string, cli.Command) {
 		for _, r := range reasons {
 			fmt.Fprintf(std.Err, "  %s: %d\n", r, result.Rejected[r])
 		}
-		var nothing error
-		if result.Messages > 0 { // a day without events is none to fail on
-			nothing = nothingIn(cmp.Or(*file, "-"), result, set)
+		var noEventsErr error
+		if result.Messages > 0 { // An empty file is not an error, because a day may have no events.
+			noEventsErr = checkHasEvents(cmp.Or(*file, "-"), result, set)
 		}
-		if rejected > 0 && nothing == nil {
+		if rejected > 0 && noEventsErr == nil {
 			fmt.Fprintln(std.Err, "bot-exporter check says which, and why")
 		}
 		for _, text := range result.Doubts {
 			fmt.Fprintln(std.Err, text)
 		}
-		return 0, nothing
+		return 0, noEventsErr
 	}
 }

@@ -22,9 +22,11 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
 
-// formats of reports; the first is for when nothing says which.
-var formats = []string{"table", "csv", "json", "html"}
+// reportFormats lists the output formats. The first is the default.
+var reportFormats = []string{"table", "csv", "json", "html"}
 
+// ReportCommand registers the report command, which compares the KPIs of a period with the previous
+// period.
 func ReportCommand(app *kingpin.Application) (string, cli.Command) {
 	cmd := app.Command("report", "Print the KPIs of a period beside those of the period before. Prometheus estimates them, with "+
 		"--prometheus.url; else the stream is counted from its first message, or a file.")
@@ -36,12 +38,12 @@ func ReportCommand(app *kingpin.Application) (string, cli.Command) {
 	to := cmd.Flag("to", "Last day, month or moment. Empty means until now.").String()
 	by := cmd.Flag("by", "What to group the numbers by, separated by commas: "+strings.Join(report.Groupings(), ", ")+".").String()
 	format := cmd.Flag("format", "table, csv, json, or html: one page with charts, to mail or print. Without it, the end of --output says "+
-		"which, and else it is table.").Enum(formats...)
+		"which, and else it is table.").Enum(reportFormats...)
 	output := cmd.Flag("output", "File to write, - for standard output.").Default("-").String()
-	worth := cmd.Flag("chat-value", "What a chat is worth that needed no human, such as '4 EUR': the report says what assistants saved, "+
+	chatValue := cmd.Flag("chat-value", "What a chat is worth that needed no human, such as '4 EUR': the report says what assistants saved, "+
 		"beside what language models cost.").String()
-	flags := addPastFlags(cmd, "warn")
-	files := cmd.Arg("file", "The same as --events.").Strings() // none, or one: - is an empty one
+	flags := addInputFlags(cmd, "warn")
+	files := cmd.Arg("file", "The same as --events.").Strings() // Strings, because kingpin turns "-" into "".
 	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
 		if len(*files) > 1 || len(*files) == 1 && *flags.events != "" {
 			return 2, errors.New("give one file, as an argument or by --events")
@@ -49,7 +51,7 @@ func ReportCommand(app *kingpin.Application) (string, cli.Command) {
 		if len(*files) == 1 {
 			*flags.events = cmp.Or((*files)[0], "-")
 		}
-		p, err := flags.past(std, "bot-exporter report")
+		p, err := flags.newInput(std, "bot-exporter report")
 		if err != nil {
 			return 2, err
 		}
@@ -60,25 +62,25 @@ func ReportCommand(app *kingpin.Application) (string, cli.Command) {
 		if o.Period.From.Year() < 1970 {
 			p.log.WarnConfig(fmt.Sprintf("--from=%s is before 1970; check the year", *from))
 		}
-		if o.Value, err = report.ParseValue(*worth); err != nil {
+		if o.Value, err = report.ParseValue(*chatValue); err != nil {
 			return 2, fmt.Errorf("--chat-value: %w", err)
 		}
-		if o.By, err = groupings(*by); err != nil {
+		if o.By, err = parseGroupings(*by); err != nil {
 			return 2, err
 		}
 		if *format == "" {
-			*format = formatOf(*output, p.log.WarnConfig)
+			*format = formatFromExtension(*output, p.log.WarnConfig)
 		}
 		if *format == "html" {
 			o = o.Charted()
 		}
-		var source report.Source = &report.Events{Config: p.cfg.KPIs, Once: !readAgain(p.events),
+		var source report.Source = &report.Events{Config: p.cfg.KPIs, Once: !canReadTwice(p.events),
 			Run: func(ctx context.Context, set *collectors.Set) (time.Time, error) {
-				defer func() { p.log.Logger = slog.New(slog.DiscardHandler) }() // what is read again is wrong in the same places
-				return p.count(ctx, set)
+				defer func() { p.log.Logger = slog.New(slog.DiscardHandler) }() // A second pass would repeat the same warnings.
+				return p.readAndWarn(ctx, set)
 			}}
 		if *server != "" {
-			if source, err = prometheusAt(*server, *client, *selector); err != nil {
+			if source, err = prometheusSource(*server, *client, *selector); err != nil {
 				return 2, err
 			}
 			if p.events != "" {
@@ -101,27 +103,28 @@ func ReportCommand(app *kingpin.Application) (string, cli.Command) {
 	}
 }
 
-// readAgain reports whether events can be read twice: those of a pipe cannot.
-func readAgain(file string) bool {
+// canReadTwice reports whether the events can be read more than once. That is true of the stream
+// and of regular files, but not of pipes.
+func canReadTwice(file string) bool {
 	info, err := os.Stat(file)
 	return file == "" || err == nil && info.Mode().IsRegular()
 }
 
-// formatOf returns the format that the name of a file asks for.
-func formatOf(output string, warn cli.WarnFunc) string {
-	end := strings.ToLower(strings.TrimPrefix(filepath.Ext(output), "."))
-	switch end {
+// formatFromExtension returns the report format that the extension of the output file implies.
+func formatFromExtension(output string, warn cli.WarnFunc) string {
+	ext := strings.ToLower(strings.TrimPrefix(filepath.Ext(output), "."))
+	switch ext {
 	case "htm":
 		return "html"
 	case "xlsx", "xls", "ods", "pdf", "docx", "doc", "odt", "gz", "zip":
 		warn(fmt.Sprintf("--output=%s gets a plain text table, because %s is not a report format; use .csv for a spreadsheet, "+
-			".html for printing, or set --format", output, end))
+			".html for printing, or set --format", output, ext))
 	}
-	return formats[max(0, slices.Index(formats, end))]
+	return reportFormats[max(0, slices.Index(reportFormats, ext))]
 }
 
-// groupings reads --by.
-func groupings(text string) ([]string, error) {
+// parseGroupings parses the value of --by.
+func parseGroupings(text string) ([]string, error) {
 	if text == "" {
 		return nil, nil
 	}
@@ -140,7 +143,7 @@ func groupings(text string) ([]string, error) {
 	return list, nil
 }
 
-func prometheusAt(address, config, selector string) (report.Source, error) {
+func prometheusSource(address, config, selector string) (report.Source, error) {
 	server, err := httpclient.Prometheus(address, config)
 	if err != nil {
 		return nil, err

@@ -23,9 +23,12 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
 
-// judged is how long a chat is quiet before it is judged, whatever its channel: else those that are abandoned would be missing at first.
-const judged = 10 * time.Minute
+// verdictIdleTimeout is how long a chat must be idle before it is evaluated. It replaces the
+// timeouts of all channels, because longer timeouts would hide abandoned chats right after a
+// release.
+const verdictIdleTimeout = 10 * time.Minute
 
+// VerdictCommand registers the verdict command, which tests whether a release made the KPIs worse.
 func VerdictCommand(app *kingpin.Application) (string, cli.Command) {
 	cmd := app.Command("verdict", "Say whether a release may stay: compare the chats since then with those of the same hours before, or two "+
 		"versions side by side. The exit code is 0 if it may stay, 3 if it is worse, 4 if there are too few chats yet.")
@@ -37,9 +40,9 @@ func VerdictCommand(app *kingpin.Application) (string, cli.Command) {
 	cmd.Flag("old", "CloudEvents source of the old version, to compare it with --new.").PlaceHolder("SOURCE").StringVar(&c.old)
 	cmd.Flag("new", "CloudEvents source of the new version.").PlaceHolder("SOURCE").StringVar(&c.new)
 	format := cmd.Flag("format", "text or json.").Default("text").Enum("text", "json")
-	flags := addPastFlags(cmd, "warn")
+	flags := addInputFlags(cmd, "warn")
 	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
-		p, err := flags.past(std, "bot-exporter verdict")
+		p, err := flags.newInput(std, "bot-exporter verdict")
 		if err != nil {
 			return 2, err
 		}
@@ -54,19 +57,19 @@ func VerdictCommand(app *kingpin.Application) (string, cli.Command) {
 		if (c.old == "") != (c.new == "") || c.old != "" && c.old == c.new {
 			return 2, errors.New("--old and --new must name two sources, or neither be given")
 		}
-		s.IdleTimeout, s.OperatorTimeout, s.IdleTimeouts = judged, judged, nil
+		s.IdleTimeout, s.OperatorTimeout, s.IdleTimeouts = verdictIdleTimeout, verdictIdleTimeout, nil
 		rows, set := chats.NewRows(p.cfg.KPIs)
 		rows.Bot, rows.Channel = *bot, *channel
 		if _, err := p.read(ctx, set); err != nil {
 			return 1, err
 		}
-		if err := known(rows.Reader, set); err != nil {
+		if err := checkFilterMatched(rows.Reader, set); err != nil {
 			return 1, err
 		}
-		if err := c.read(rows, time.Unix(0, set.Clock()).Add(-judged)); err != nil {
+		if err := c.collect(rows, time.Unix(0, set.Clock()).Add(-verdictIdleTimeout)); err != nil {
 			return 1, err
 		}
-		if stored := storedIn(set, s.Location); c.since.After(stored.To) {
+		if stored := storedRange(set, s.Location); c.since.After(stored.To) {
 			fmt.Fprintf(std.Err, "there are no events since then: they are %s\n", stored)
 		}
 		a := c.sides.Compare(c.lag > 0)
@@ -74,20 +77,22 @@ func VerdictCommand(app *kingpin.Application) (string, cli.Command) {
 		if *format == "json" {
 			return code, json.NewEncoder(std.Out).Encode(a)
 		}
-		return code, c.tell(std.Out, &a, *bot)
+		return code, c.printVerdict(std.Out, &a, *bot)
 	}
 }
 
-// comparison is of chats since a moment with those of an earlier time, or of another version.
+// comparison compares the chats since a release with a baseline, which is either the same hours on
+// an earlier day or the chats of another version.
 type comparison struct {
-	old, new string // sources
+	old, new string // CloudEvents sources of the two versions; empty when comparing periods
 	since    time.Time
-	lag      time.Duration // from the old time to the new one; 0 for versions
+	lag      time.Duration // offset between the baseline period and the new period; 0 when comparing versions
 	sides    verdict.Sides
 }
 
-// read sorts chats that were over by a moment. Of the old time, it takes those that were over as early, so that both sides lack the same.
-func (c *comparison) read(rows *chats.Rows, end time.Time) error {
+// collect assigns the chats that had finished by end to the two sides. The baseline period is cut
+// off at the corresponding time, so that both sides omit unfinished chats in the same way.
+func (c *comparison) collect(rows *chats.Rows, end time.Time) error {
 	sources := slices.Sorted(maps.Keys(rows.First))
 	if n := len(rows.Releases); c.since.IsZero() && c.new != "" {
 		c.since = rows.First[c.new]
@@ -102,10 +107,11 @@ func (c *comparison) read(rows *chats.Rows, end time.Time) error {
 	case c.since.IsZero():
 		return errors.New("give the time of the release by --since: there is no custom event \"release\"")
 	case c.new == "":
-		first := slices.MinFunc(slices.Collect(maps.Values(rows.First)), time.Time.Compare).Add(-time.Hour) // nights are quiet
+		// Allow an hour of slack, because a quiet night may have no chats.
+		first := slices.MinFunc(slices.Collect(maps.Values(rows.First)), time.Time.Compare).Add(-time.Hour)
 		for _, step := range []time.Duration{24 * time.Hour, 7 * 24 * time.Hour} {
 			if lag := (max(0, end.Sub(c.since))/step + 1) * step; c.lag == 0 || !c.since.Add(-lag).Before(first) {
-				c.lag = lag // the same weekday, if it is known
+				c.lag = lag // Prefer the same weekday if the events go back far enough.
 			}
 		}
 		if from := c.since.Add(-c.lag); from.Before(first) {
@@ -124,8 +130,10 @@ func (c *comparison) read(rows *chats.Rows, end time.Time) error {
 	})
 }
 
-// since returns flags for a command to paste. Names come from events, and so could hold another command: those are left out.
-func since(flag string, at time.Time, bot string) string {
+// suggestedFlags returns the time and bot flags for a command that the user is invited to paste.
+// Bot names come from events and could inject shell commands, so a name with unusual characters is
+// omitted.
+func suggestedFlags(flag string, at time.Time, bot string) string {
 	text := " " + flag + "=" + at.UTC().Format(time.RFC3339)
 	if regexp.MustCompile("^[A-Za-z0-9._-]+$").MatchString(bot) {
 		text += " --bot=" + bot
@@ -133,7 +141,7 @@ func since(flag string, at time.Time, bot string) string {
 	return text
 }
 
-func (c *comparison) tell(out io.Writer, a *verdict.Answer, bot string) error {
+func (c *comparison) printVerdict(out io.Writer, a *verdict.Answer, bot string) error {
 	before := "of the old version"
 	if c.new == "" {
 		before = fmt.Sprintf("in the same hours %.0f days before", c.lag.Hours()/24)
@@ -156,7 +164,7 @@ func (c *comparison) tell(out io.Writer, a *verdict.Answer, bot string) error {
 	switch a.Verdict {
 	case "worse":
 		fmt.Fprintln(w, "it is worse; to see what chats that went wrong have in common: bot-exporter why Containment"+
-			since("--from", c.since, bot))
+			suggestedFlags("--from", c.since, bot))
 	case "too few chats":
 		fmt.Fprintf(w, "too few chats: ask again after %d more\n", a.More)
 	default:

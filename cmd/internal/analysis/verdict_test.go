@@ -38,7 +38,7 @@ func TestVerdictTells(t *testing.T) {
 	} {
 		var out strings.Builder
 		a.Verdict = c.verdict
-		require.NoError(t, c.tell(&out, &a, c.bot))
+		require.NoError(t, c.printVerdict(&out, &a, c.bot))
 		require.Equal(t, of+c.want, out.String())
 	}
 }

@@ -20,23 +20,25 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
+// WhyCommand registers the why command, which looks for the causes of an alert or of a worsened
+// KPI.
 func WhyCommand(app *kingpin.Application) (string, cli.Command) {
 	cmd := app.Command("why", "Say what chats that go wrong have in common, and which ones to read: those of an alert, such as "+
 		"BotChatsAbandoned, or of a KPI, such as 'Fallback rate'. It compares them with the chats before.")
-	about := cmd.Arg("name", "Alert or KPI.").Required().String()
+	name := cmd.Arg("name", "Alert or KPI.").Required().String()
 	bot := cmd.Flag("bot", "Only this assistant.").String()
 	channel := cmd.Flag("channel", "Only this channel.").String()
 	from := cmd.Flag("from", "When it began to go wrong, such as 2026-12-01T09:00:00Z. Empty: when most changed.").String()
 	to := cmd.Flag("to", "Until when to look. Empty: until now.").String()
 	link := cmd.Flag("chat-url", "Address of a chat in your own tools, with {chat} where its id belongs.").PlaceHolder("URL").String()
-	flags := addPastFlags(cmd, "warn")
+	flags := addInputFlags(cmd, "warn")
 	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
-		question, err := why.Ask(*about)
-		p, wrong := flags.past(std, "bot-exporter why")
-		if err = errors.Join(err, wrong); err != nil {
+		question, err := why.Ask(*name)
+		p, inputErr := flags.newInput(std, "bot-exporter why")
+		if err = errors.Join(err, inputErr); err != nil {
 			return 2, err
 		}
-		span, err := spanOf(*from, "to", *to, p.cfg.KPIs.Session.Location)
+		span, err := parseTimeRange(*from, "to", *to, p.cfg.KPIs.Session.Location)
 		if err != nil {
 			return 2, err
 		}
@@ -48,14 +50,14 @@ func WhyCommand(app *kingpin.Application) (string, cli.Command) {
 		if _, err := p.read(ctx, set); err != nil {
 			return 1, err
 		}
-		stored := storedIn(set, p.cfg.KPIs.Session.Location)
+		stored := storedRange(set, p.cfg.KPIs.Session.Location)
 		if span.To.IsZero() {
 			span.To = stored.To
 		}
 		if span.From.After(stored.To) || span.To.Before(stored.From) {
 			return 2, fmt.Errorf("there are no events in that time: they are %s", stored)
 		}
-		if err := known(cases.Reader, set); err != nil {
+		if err := checkFilterMatched(cases.Reader, set); err != nil {
 			return 1, err
 		}
 		answer := cases.Compare(span.From, span.To)
@@ -65,7 +67,7 @@ func WhyCommand(app *kingpin.Application) (string, cli.Command) {
 		case answer.Before.All == 0:
 			return 1, errors.New("there are no chats before --from to compare with")
 		}
-		clock := func(t time.Time) string { return t.In(p.cfg.KPIs.Session.Location).Format(clockOf(t)) }
+		clock := func(t time.Time) string { return t.In(p.cfg.KPIs.Session.Location).Format(timeLayout(t)) }
 		released := ""
 		if answer.Since.IsZero() {
 			all := why.Share{Bad: answer.Now.Bad + answer.Before.Bad, All: answer.Now.All + answer.Before.All}
@@ -75,37 +77,39 @@ func WhyCommand(app *kingpin.Application) (string, cli.Command) {
 				clock(answer.Since), answer.Before.Percent())
 			if r := cases.Released(answer.Since); r != nil {
 				released = fmt.Sprintf("%s was released at %s; to judge it: bot-exporter verdict", r.Bot, clock(r.At)) +
-					since("--since", r.At, r.Bot)
+					suggestedFlags("--since", r.At, r.Bot)
 			}
 		}
 		if until := cases.JudgedUntil(); answer.Causes == nil && until.Before(span.To) {
 			defer fmt.Fprintf(std.Out, "chats since %s cannot be judged yet\n", clock(until))
 		}
-		return 0, tellWhy(std.Out, question, answer, released, *link)
+		return 0, printWhy(std.Out, question, answer, released, *link)
 	}
 }
 
-// known returns an error that says whose events there are, if none are of those asked for.
-func known(r *chats.Reader, set *collectors.Set) error {
+// checkFilterMatched returns an error if no event matched --bot and --channel. The error lists the
+// bots and channels that do occur.
+func checkFilterMatched(r *chats.Reader, set *collectors.Set) error {
 	if r.Seen() {
 		return nil
 	}
 	bots, _ := set.Bots()
 	channels, _ := set.Channels()
-	of := fmt.Sprintf("%s, on %s", strings.Join(bots, ", "), strings.Join(channels, ", "))
-	return fmt.Errorf("no such chats; the events are of %s", strings.Map(metric.Printable, of))
+	available := fmt.Sprintf("%s, on %s", strings.Join(bots, ", "), strings.Join(channels, ", "))
+	return fmt.Errorf("no such chats; the events are of %s", strings.Map(metric.Printable, available))
 }
 
-// clockOf is the layout of a time: people know what day it is.
-func clockOf(t time.Time) string {
+// timeLayout returns the layout for printing t. It omits the date if t is at most 12 hours ago.
+func timeLayout(t time.Time) string {
 	if time.Since(t) > 12*time.Hour {
 		return "2006-01-02 15:04 MST"
 	}
 	return "15:04"
 }
 
-// tellWhy says what an answer means and what to do next. Link makes an address of the id of a chat, unless it is empty.
-func tellWhy(out io.Writer, question *why.Question, a why.Answer, released, link string) error {
+// printWhy prints an answer and suggests what to do next. If link is not empty, it is a URL
+// template in which {chat} stands for a chat ID.
+func printWhy(out io.Writer, question *why.Question, a why.Answer, released, link string) error {
 	read := func(ids []string) string {
 		list := slices.Clone(ids)
 		for i, id := range list {
@@ -117,7 +121,7 @@ func tellWhy(out io.Writer, question *why.Question, a why.Answer, released, link
 	}
 	w := tabwriter.NewWriter(out, 0, 0, 4, ' ', 0)
 	line := func(cells ...string) {
-		for i := range cells { // names come from events
+		for i := range cells { // Names come from untrusted events.
 			cells[i] = strings.Map(metric.Printable, cells[i])
 		}
 		fmt.Fprintln(w, strings.Join(cells, "\t"))

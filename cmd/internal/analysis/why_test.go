@@ -36,7 +36,7 @@ func TestWhyTells(t *testing.T) {
 		"nothing stands out\nthe runbook of BotChatsAbandoned says where else to look\n":                                {},
 	} {
 		var out strings.Builder
-		require.NoError(t, tellWhy(&out, question, c.Answer, c.released, c.link))
+		require.NoError(t, printWhy(&out, question, c.Answer, c.released, c.link))
 		require.Equal(t, want, out.String())
 	}
 }

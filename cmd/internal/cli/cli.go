@@ -10,25 +10,29 @@ import (
 	"github.com/alecthomas/kingpin/v2"
 )
 
-// Command runs a subcommand and returns its exit code. An error is printed and makes the code at least 1.
+// Command runs a subcommand and returns its exit code. If it returns an error, the caller prints
+// the error and exits with at least 1.
 type Command func(ctx context.Context, io Stdio) (int, error)
 
+// Stdio holds the standard streams of a command, so that tests can replace them.
 type Stdio struct {
 	In       io.Reader
 	Out, Err io.Writer
 }
 
-// FlagSet is a command, or the application, to add flags to.
+// FlagSet is a kingpin command or application that flags can be added to.
 type FlagSet interface {
 	Flag(name, help string) *kingpin.FlagClause
 }
 
+// ShutdownTimeout is how long a command waits for in-flight work, such as scrapes, after the stop
+// signal.
 const ShutdownTimeout = 5 * time.Second
 
-// JoinError calls f, in a defer, and joins its error into err.
+// JoinError calls f and joins its error into *err. It is meant to be deferred.
 func JoinError(err *error, f func() error) { *err = errors.Join(*err, f()) }
 
-// IgnoreCanceled returns err, or nil if it only says that the context has ended.
+// IgnoreCanceled returns nil if err only reports that ctx is done, and err otherwise.
 func IgnoreCanceled(ctx context.Context, err error) error {
 	if ctx.Err() != nil && (errors.Is(err, context.Cause(ctx)) || errors.Is(err, ctx.Err())) {
 		return nil

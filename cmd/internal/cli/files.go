@@ -14,25 +14,30 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/textfile"
 )
 
-// EventFileHelp is the help of an argument that package eventfile reads.
+// EventFileHelp is the help text for a flag or an argument that names a file of events.
 const EventFileHelp = "File of events: one in each line, pretty-printed, in arrays, or with their headers; gzip or zstd may compress it. - " +
 	"is standard input."
 
-// UnreadableError says that a file is not there or cannot be read, whatever it says.
+// UnreadableError reports that a file is missing or cannot be read, as opposed to having invalid
+// content. It makes the program exit with 2.
 type UnreadableError struct{ Err error }
 
 // Error returns the text of the wrapped error.
 func (e UnreadableError) Error() string { return e.Err.Error() }
 
+// Unwrap returns the wrapped error.
 func (e UnreadableError) Unwrap() error { return e.Err }
 
-// WithTextInput calls f with the text of a file, or of standard input for -, which kingpin turns into an empty argument. The
-// input ends with the context: a read from a terminal or a pipe does not.
+// WithTextInput is like [WithInput], but decompresses the file and decodes it as text.
 func WithTextInput(ctx context.Context, name string, in io.Reader, f func(io.Reader) error) error {
 	return WithInput(ctx, name, in, textfile.NewReader, f)
 }
 
-// WithInput does the same with what a function makes of the file.
+// WithInput calls f with the content of the named file, passed through open. It reads from in if
+// the name is "-" or empty, because kingpin turns the argument "-" into an empty string.
+//
+// Reads fail as soon as ctx is done. A read from a terminal or a pipe cannot be interrupted, so a
+// separate goroutine does the reading.
 func WithInput(ctx context.Context, name string, in io.Reader, open func(io.Reader) (io.Reader, error), f func(io.Reader) error) error {
 	if name == "-" || name == "" {
 		name = "standard input"
@@ -60,8 +65,9 @@ func WithInput(ctx context.Context, name string, in io.Reader, open func(io.Read
 	return f(r)
 }
 
-// WithOutput calls f with standard output for -, or with a file, which appears under its name when f has succeeded, and is
-// compressed if that ends in .gz or .zst. What is no regular file, such as a pipe, is written at once.
+// WithOutput calls f with a writer for the named file, or with out if the name is "-". The output
+// is compressed if the name ends in .gz or .zst. A regular file is replaced atomically, and only if
+// f succeeds. Other files, such as pipes, are written directly.
 func WithOutput(name string, out io.Writer, f func(io.Writer) error) error {
 	info, err := os.Stat(name)
 	switch {
@@ -78,7 +84,7 @@ func WithOutput(name string, out io.Writer, f func(io.Writer) error) error {
 		}
 		return errors.Join(WithCompression(name, file, f), file.Close())
 	}
-	_ = os.Remove(name + ".tmp") // of a run that was killed, or a link that somebody put there for it to follow
+	_ = os.Remove(name + ".tmp") // It may be left over from a killed run, or be a symlink planted to redirect the write.
 	file, err := os.OpenFile(name+".tmp", os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
 	if err != nil {
 		return fmt.Errorf("--output=%s: %w", name, errors.Unwrap(err))
@@ -89,7 +95,8 @@ func WithOutput(name string, out io.Writer, f func(io.Writer) error) error {
 	return os.Rename(file.Name(), name)
 }
 
-// WithCompression calls f with a writer that compresses what goes to a file of a name that says so.
+// WithCompression calls f with a writer that forwards to the writer to. The data is compressed if
+// name ends in .gz or .zst.
 func WithCompression(name string, to io.Writer, f func(io.Writer) error) error {
 	var w io.WriteCloser
 	switch filepath.Ext(name) {

@@ -8,40 +8,46 @@ import (
 	"github.com/prometheus/common/model"
 )
 
-// MakeFlagsLenient lets the flags of a command take what a value certainly means, however it is written.
+// MakeFlagsLenient makes the flags of a command and its subcommands accept unambiguous variants of
+// their values, such as WARN for warn or 1d for 24h.
 func MakeFlagsLenient(c *kingpin.CmdClause) {
 	for _, f := range c.Model().Flags {
-		c.GetFlag(f.Name).SetValue(forgiving{f.Value})
+		c.GetFlag(f.Name).SetValue(lenientValue{f.Value})
 	}
 	for _, sub := range c.Model().Commands {
 		MakeFlagsLenient(c.GetCommand(sub.Name))
 	}
 }
 
-type forgiving struct{ kingpin.Value }
+// lenientValue wraps a flag value, and retries with a normalized spelling if the value rejects its
+// input.
+type lenientValue struct{ kingpin.Value }
 
-func (v forgiving) Set(text string) error {
-	text = strings.TrimRight(text, "\r") // nobody sees what a file of variables with Windows line ends leaves there
+func (v lenientValue) Set(text string) error {
+	text = strings.TrimRight(text, "\r") // Environment files with Windows line endings leave an invisible carriage return.
 	err := v.Value.Set(text)
-	if err != nil && (v.Value.Set(meaning(text)) == nil || v.Value.Set(text+"B") == nil) { // a size without its unit is one in bytes
+	if err != nil && (v.Value.Set(normalizeValue(text)) == nil || v.Value.Set(text+"B") == nil) { // A size without a unit is in bytes.
 		return nil
 	}
 	return err
 }
 
-// IsBoolFlag and IsCumulative are those of the value: kingpin looks for them.
-func (v forgiving) IsBoolFlag() bool {
+// IsBoolFlag and IsCumulative forward to the wrapped value, because kingpin detects both by type
+// assertion.
+func (v lenientValue) IsBoolFlag() bool {
 	b, ok := v.Value.(interface{ IsBoolFlag() bool })
 	return ok && b.IsBoolFlag()
 }
 
-func (v forgiving) IsCumulative() bool {
+func (v lenientValue) IsCumulative() bool {
 	c, ok := v.Value.(interface{ IsCumulative() bool })
 	return ok && c.IsCumulative()
 }
 
-// meaning writes a value as flags and settings have it: WARN is warn, and 1d or 0.5h a duration that Go and Prometheus both read.
-func meaning(text string) string {
+// normalizeValue rewrites a value in the form that flags and settings expect. For example, WARN
+// becomes warn, yes becomes true, and 1d or 0.5h become durations that both Go and Prometheus can
+// parse.
+func normalizeValue(text string) string {
 	text = strings.TrimSpace(text)
 	if d, err := model.ParseDuration(text); err == nil {
 		return time.Duration(d).String()
@@ -50,7 +56,7 @@ func meaning(text string) string {
 		return d.String()
 	}
 	switch word := strings.ToLower(text); {
-	case strings.ContainsAny(word, "0123456789"): // 5M could be minutes or months
+	case strings.ContainsAny(word, "0123456789"): // Keep the case, because 5M could mean minutes or months.
 		return text
 	case word == "yes" || word == "on":
 		return "true"

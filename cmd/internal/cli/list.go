@@ -2,9 +2,11 @@ package cli
 
 import "strings"
 
-// SplitList returns the values of a repeatable flag, each of which may hold several with commas between them, as charts and
-// operators hand over lists in one variable. Where there are none it returns an empty one, which every check refuses: no
-// subjects at all would mean the whole stream.
+// SplitList splits the values of a repeatable flag at commas, because Helm charts and Kubernetes
+// operators pass a list in a single variable.
+//
+// If there are no items, it returns one empty string, which validation then rejects. An empty list
+// of subjects would select the whole stream.
 func SplitList(values []string) (out []string) {
 	for _, v := range values {
 		for part := range strings.SplitSeq(v, ",") {

@@ -9,16 +9,18 @@ import (
 	"time"
 )
 
-// Limits of the log: logBurst messages with the same text per logPeriod. Texts that differ only in digits, such as
-// addresses, count as the same, and so do all texts beyond logTexts.
+// The log is limited to LogBurst messages with the same text per logPeriod. Texts that differ only
+// in digits, such as addresses, share a limit. Once maxLogTexts distinct texts are tracked, all
+// further texts share one limit too.
 const (
-	LogBurst  = 10
-	logPeriod = time.Minute
-	logTexts  = 256
+	LogBurst    = 10
+	logPeriod   = time.Minute
+	maxLogTexts = 256
 )
 
-// LogLimiter keeps repeated messages from filling the log. The first message of the next period says how many it dropped. It is
-// off until On is called, and again after Off, so that messages of the start and the end are never dropped.
+// LogLimiter is a slog.Handler that keeps repeated messages from flooding the log. The first
+// message of the next period reports how many were dropped. Limiting applies only between On and
+// Off, so that startup and shutdown messages are never dropped.
 type LogLimiter struct {
 	slog.Handler
 	*logCounts
@@ -27,12 +29,12 @@ type LogLimiter struct {
 type logCounts struct {
 	on      atomic.Bool
 	mu      sync.Mutex
-	since   time.Time      // begin of the period
-	texts   map[string]int // messages in it
+	since   time.Time      // start of the current period
+	texts   map[string]int // number of messages per text in the current period
 	dropped int
 }
 
-// NewLogLimiter returns a logLimit in front of a handler.
+// NewLogLimiter returns a LogLimiter that forwards messages to next.
 func NewLogLimiter(next slog.Handler) *LogLimiter { return &LogLimiter{next, &logCounts{}} }
 
 // On starts limiting.
@@ -41,7 +43,7 @@ func (l *LogLimiter) On() { l.on.Store(true) }
 // Off stops limiting.
 func (l *LogLimiter) Off() { l.on.Store(false) }
 
-// Handle passes a message on unless it exceeds the limit.
+// Handle forwards a message unless it exceeds the limit.
 func (l *LogLimiter) Handle(ctx context.Context, r slog.Record) error {
 	pass, dropped := l.count(withoutDigits(r.Message), r.Time)
 	if !pass {
@@ -54,17 +56,18 @@ func (l *LogLimiter) Handle(ctx context.Context, r slog.Record) error {
 	return l.Handler.Handle(ctx, r)
 }
 
-// WithAttrs returns a handler with the same counts.
+// WithAttrs implements slog.Handler. The new handler shares the limits of l.
 func (l *LogLimiter) WithAttrs(attrs []slog.Attr) slog.Handler {
 	return &LogLimiter{l.Handler.WithAttrs(attrs), l.logCounts}
 }
 
-// WithGroup returns a handler with the same counts.
+// WithGroup implements slog.Handler. The new handler shares the limits of l.
 func (l *LogLimiter) WithGroup(name string) slog.Handler {
 	return &LogLimiter{l.Handler.WithGroup(name), l.logCounts}
 }
 
-// count reports whether a message passes, and how many were dropped if it is the first to say so.
+// count records a message and reports whether it may be logged. For the first message of a period,
+// or after Off, it also returns the number of dropped messages that have not been reported yet.
 func (l *logCounts) count(text string, now time.Time) (pass bool, dropped int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -75,8 +78,8 @@ func (l *logCounts) count(text string, now time.Time) (pass bool, dropped int) {
 		}
 		return true, dropped
 	}
-	if l.texts[text] == 0 && len(l.texts) >= logTexts {
-		text = "" // shared by all further texts
+	if l.texts[text] == 0 && len(l.texts) >= maxLogTexts {
+		text = "" // All untracked texts share this key.
 	}
 	if l.texts[text] == LogBurst {
 		l.dropped++

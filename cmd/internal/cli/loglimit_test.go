@@ -49,7 +49,7 @@ func TestLogLimit(t *testing.T) {
 	for i := range 5000 {
 		passed(l, 1, "text "+strings.Repeat("x", i))
 	}
-	require.Len(t, l.texts, logTexts+1)
+	require.Len(t, l.texts, maxLogTexts+1)
 	l.Off()
 	require.Equal(t, 50, passed(l, 50, "broken"), "nothing is too much at the end")
 	require.Contains(t, text.String(), "suppressed=")

@@ -17,7 +17,7 @@ func TestQuoted(t *testing.T) {
 	values := []string{"nats://a:1,nats://b:2", "bot.*.>", "$JS.x.API", "it's me", "/a b/c", "~/c", "#1", `a\b`, "a;b", "a&b", `"a"`, "(a)", "{a,b}", "[ab]", "`a`", "!a", "<a|b"}
 	script := "printf '%s\\n'"
 	for _, v := range values {
-		script += " " + quoted(v)
+		script += " " + shellQuote(v)
 	}
 	require.Equal(t, strings.Join(values, "\n")+"\n", proctest.Run(t, exec.Command("sh", "-c", script)))
 }

@@ -12,26 +12,27 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 )
 
-// storeTimeout is how long the server may take to store what was published.
+// storeTimeout is how long the server may take to acknowledge the published events.
 const storeTimeout = time.Minute
 
-// PublishSimulated ends with a summary in the log. The first event is waited for: a stream that does not take it is an error
-// at once, however seldom events come.
+// PublishSimulated publishes the simulator's events and logs a summary at the end. It waits for the
+// acknowledgement of the first event, so that a misconfigured stream is reported immediately even
+// at a low event rate.
 func PublishSimulated(ctx context.Context, sim *simulate.Simulator, pace simulate.Pace, nc *nats.Conn, stream string, log *slog.Logger) error {
 	publisher, err := jetstream.NewPublisher(nc)
 	if err != nil {
 		return err
 	}
 	publisher.Stream = stream
-	flush := func() error { // a slow disk may take long for all that is under way
-		patient, cancel := context.WithTimeout(ctx, storeTimeout)
+	flush := func() error { // A slow disk may need a long time for all pending events.
+		flushCtx, cancel := context.WithTimeout(ctx, storeTimeout)
 		defer cancel()
-		if err := publisher.Flush(patient); !errors.Is(err, context.Canceled) {
+		if err := publisher.Flush(flushCtx); !errors.Is(err, context.Canceled) {
 			return err
 		}
-		last, cancel := context.WithTimeout(context.WithoutCancel(ctx), ShutdownTimeout)
+		finalCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), ShutdownTimeout)
 		defer cancel()
-		return publisher.Flush(last)
+		return publisher.Flush(finalCtx)
 	}
 	events, begin := 0, time.Now()
 	err = sim.Publish(ctx, pace, func(m simulate.Message) error {

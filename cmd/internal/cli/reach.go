@@ -8,45 +8,47 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 )
 
+// Default values of --nats.url and --nats.inbox-prefix.
 const (
-	DefaultServer = "nats://127.0.0.1:4222"
-	usualInbox    = "_INBOX"
+	DefaultServer      = "nats://127.0.0.1:4222"
+	defaultInboxPrefix = "_INBOX"
 )
 
-// ConnectionFlags returns the flags by which other commands find the stream that is read from here. Files that others may not read are
-// theirs to find, but the flags say that they take some.
-func ConnectionFlags(to jetstream.Config, from jetstream.Options) (flags []string) {
-	for _, f := range []struct{ name, value, usual string }{
-		{"nats.url", strings.Join(to.URLs, ","), DefaultServer},
-		{"nats.stream", from.Stream, DefaultStream},
-		{"nats.subjects", strings.Join(from.Subjects, ","), "bot.events.>"},
-		{"nats.jetstream-domain", from.API.Domain, ""},
-		{"nats.jetstream-prefix", from.API.Prefix, ""},
-		{"nats.inbox-prefix", cmp.Or(to.InboxPrefix, usualInbox), usualInbox},
-		{"nats.user", to.User, ""},
-		{"nats.password-file", to.PasswordFile, ""},
-		{"nats.token-file", to.TokenFile, ""},
-		{"nats.nkey-file", to.NKeyFile, ""},
-		{"nats.credentials-file", to.CredentialsFile, ""},
-		{"nats.tls-ca-file", to.CAFile, ""},
-		{"nats.tls-cert-file", to.CertFile, ""},
-		{"nats.tls-key-file", to.KeyFile, ""},
+// ConnectionFlags returns the shell-quoted flags that another command needs to read the same
+// stream. Flags with default values are omitted. Credential files are included even if the other
+// user cannot read them, to show that credentials are needed.
+func ConnectionFlags(conn jetstream.Config, source jetstream.Options) (flags []string) {
+	for _, f := range []struct{ name, value, defaultValue string }{
+		{"nats.url", strings.Join(conn.URLs, ","), DefaultServer},
+		{"nats.stream", source.Stream, DefaultStream},
+		{"nats.subjects", strings.Join(source.Subjects, ","), "bot.events.>"},
+		{"nats.jetstream-domain", source.API.Domain, ""},
+		{"nats.jetstream-prefix", source.API.Prefix, ""},
+		{"nats.inbox-prefix", cmp.Or(conn.InboxPrefix, defaultInboxPrefix), defaultInboxPrefix},
+		{"nats.user", conn.User, ""},
+		{"nats.password-file", conn.PasswordFile, ""},
+		{"nats.token-file", conn.TokenFile, ""},
+		{"nats.nkey-file", conn.NKeyFile, ""},
+		{"nats.credentials-file", conn.CredentialsFile, ""},
+		{"nats.tls-ca-file", conn.CAFile, ""},
+		{"nats.tls-cert-file", conn.CertFile, ""},
+		{"nats.tls-key-file", conn.KeyFile, ""},
 	} {
-		if f.value != f.usual {
-			flags = append(flags, "--"+f.name+"="+quoted(f.value))
+		if f.value != f.defaultValue {
+			flags = append(flags, "--"+f.name+"="+shellQuote(f.value))
 		}
 	}
-	if to.TLSFirst {
+	if conn.TLSFirst {
 		flags = append(flags, "--nats.tls-first")
 	}
-	if to.AllowPlaintext {
+	if conn.AllowPlaintext {
 		flags = append(flags, "--nats.allow-plaintext-credentials")
 	}
 	return flags
 }
 
-// quoted writes a value for a shell.
-func quoted(value string) string {
+// shellQuote quotes a value if it contains shell metacharacters.
+func shellQuote(value string) string {
 	if strings.ContainsFunc(value, func(r rune) bool { return slices.Contains([]rune(" >*?&;$'\"()[]{}<|\\`~#!"), r) }) {
 		return "'" + strings.ReplaceAll(value, "'", `'\''`) + "'"
 	}

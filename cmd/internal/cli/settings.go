@@ -11,18 +11,20 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 )
 
-// SettingFlags are the file of all settings, and flags for some of them.
+// SettingFlags are --config.file and the flags that set individual settings.
 type SettingFlags struct {
-	File   *string
-	Values map[string]*string // by the name of the setting; empty for its default
-	state  *string            // where an exporter keeps its state, by whose settings to count; may be nil
+	File        *string
+	Values      map[string]*string // flag values by setting name; an empty value keeps the default
+	storagePath *string            // --storage.path of an exporter whose settings to adopt; nil if there is no such flag
 }
 
+// AddConfigFlag adds --config.file.
 func AddConfigFlag(c FlagSet) *string {
 	return c.Flag("config.file", "YAML file of settings; check-config prints them all. It overrides flags. Without it, flags and defaults "+
 		"apply.").String()
 }
 
+// AddSettingFlags adds --config.file and --time.zone.
 func AddSettingFlags(c FlagSet) *SettingFlags {
 	return &SettingFlags{
 		File: AddConfigFlag(c),
@@ -32,28 +34,32 @@ func AddSettingFlags(c FlagSet) *SettingFlags {
 	}
 }
 
-// AddStoredSettingFlags is for commands that count what an exporter has counted.
+// AddStoredSettingFlags is like [AddSettingFlags], but also adds --storage.path. With that flag, a
+// command uses the settings stored in an exporter's checkpoint, so that it produces the same
+// metrics as the exporter.
 func AddStoredSettingFlags(c FlagSet) *SettingFlags {
 	f := AddSettingFlags(c)
-	f.state = c.Flag("storage.path", "Directory of the exporter's state. Events count by the settings that it has, unless a flag or the "+
+	f.storagePath = c.Flag("storage.path", "Directory of the exporter's state. Events count by the settings that it has, unless a flag or the "+
 		"file has another.").PlaceHolder("DIR").String()
 	return f
 }
 
-// AddRuntimeFlags adds what has no bearing on the numbers.
+// AddRuntimeFlags adds the settings that do not affect the metrics: the log level and the
+// checkpoint interval.
 func (f *SettingFlags) AddRuntimeFlags(c FlagSet, logs *LogFlags) {
 	f.Values["log.level"] = logs.Level
 	f.Values["checkpoint.interval"] = c.Flag("checkpoint.interval", config.Help("checkpoint.interval")).Default("30s").String()
 }
 
-// Config returns every setting: what flags say, and then what the file says. It reports the file's warnings.
+// Config returns the effective configuration. The configuration file overrides the flags, which
+// override the defaults. Warnings about the file are passed to warn.
 func (f *SettingFlags) Config(warn WarnFunc) (config.Config, error) {
 	cfg := config.Defaults()
 	for name, value := range f.Values {
 		if *value == "" {
 			continue
 		}
-		if err := cfg.Set(name, *value); err != nil && cfg.Set(name, meaning(*value)) != nil {
+		if err := cfg.Set(name, *value); err != nil && cfg.Set(name, normalizeValue(*value)) != nil {
 			return cfg, fmt.Errorf("--%w", err)
 		}
 	}
@@ -66,20 +72,20 @@ func (f *SettingFlags) Config(warn WarnFunc) (config.Config, error) {
 			return cfg, err
 		}
 	}
-	if f.state != nil && *f.state != "" {
-		by, err := fingerprintIn(*f.state)
+	if f.storagePath != nil && *f.storagePath != "" {
+		fingerprint, err := storedFingerprint(*f.storagePath)
 		switch {
 		case err == nil:
-			cfg = cfg.By(by)
-		case !Inherited("BOT_EXPORTER_STORAGE_PATH", *f.state): // which images set, whether there is a state or not
-			return cfg, fmt.Errorf("--storage.path=%s: %w", *f.state, err)
+			cfg = cfg.By(fingerprint)
+		case !Inherited("BOT_EXPORTER_STORAGE_PATH", *f.storagePath): // Container images set this variable even if there is no state.
+			return cfg, fmt.Errorf("--storage.path=%s: %w", *f.storagePath, err)
 		}
 	}
 	return cfg, cfg.Validate()
 }
 
-// fingerprintIn returns that of the newest checkpoint of an exporter.
-func fingerprintIn(state string) (string, error) {
+// storedFingerprint returns the settings fingerprint of the newest checkpoint under a storage path.
+func storedFingerprint(state string) (string, error) {
 	paths, err := storage.List(CheckpointDir(state))
 	if err == nil && len(paths) == 0 {
 		err = exporter.ErrNoCheckpoint
@@ -91,13 +97,15 @@ func fingerprintIn(state string) (string, error) {
 	return info.Header.Fingerprint, err
 }
 
-// WarnIfTZIgnored says that TZ, by which containers get their time zone, does not decide days and hours, where nothing else was set.
+// WarnIfTZIgnored warns if TZ names a zone other than UTC and no time zone is configured.
+// Containers usually get their time zone from TZ, but it does not affect the days and hours of the
+// KPIs.
 func (f *SettingFlags) WarnIfTZIgnored(cfg config.Config, warn WarnFunc) {
 	tz, now := os.Getenv("TZ"), time.Now()
 	if tz == "" || *f.Values["time.zone"] != "" || cfg.KPIs.Session.Location != time.UTC {
 		return
 	}
-	for _, t := range []time.Time{now, now.AddDate(0, 6, 0)} { // summer and winter
+	for _, t := range []time.Time{now, now.AddDate(0, 6, 0)} { // Check both seasons, because of daylight saving time.
 		if _, offset := t.Local().Zone(); offset != 0 {
 			warn(fmt.Sprintf("TZ=%s does not affect the KPIs: their days and hours are those of UTC, unless --time.zone says otherwise", tz))
 			return
@@ -105,5 +113,6 @@ func (f *SettingFlags) WarnIfTZIgnored(cfg config.Config, warn WarnFunc) {
 	}
 }
 
-// CheckpointDir is where checkpoints and the key of the pseudonyms are, below --storage.path.
+// CheckpointDir returns the directory under --storage.path that holds the checkpoints and the
+// pseudonymization key.
 func CheckpointDir(path string) string { return filepath.Join(path, "checkpoints") }

@@ -6,7 +6,8 @@ import (
 	"net"
 )
 
-// CheckAddress returns an error unless the value of a flag is an address to listen on.
+// CheckAddress returns an error unless the value of a flag is a listen address of the form
+// host:port.
 func CheckAddress(flag, value string) error {
 	_, port, err := net.SplitHostPort(value)
 	if err == nil {
@@ -18,7 +19,7 @@ func CheckAddress(flag, value string) error {
 	return nil
 }
 
-// CheckPositive returns an error unless the value of a flag is a number above 0.
+// CheckPositive returns an error unless the value of a flag is a finite number greater than 0.
 func CheckPositive(flag string, v float64) error {
 	if v > 0 && !math.IsInf(v, 1) {
 		return nil

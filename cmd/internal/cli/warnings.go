@@ -5,14 +5,14 @@ import (
 	"os"
 )
 
-// WarnFunc tells the user about a value that is accepted but probably a mistake. Commands that have a log pass logger.warn, and
-// the others pass stdio.warn.
+// WarnFunc tells the user about a value that is accepted but probably a mistake. Commands that have
+// a log pass [Logger.WarnConfig], and the others pass [Stdio.Warn].
 type WarnFunc func(text string)
 
 // Warn prints a warning on standard error.
 func (s Stdio) Warn(text string) { fmt.Fprintln(s.Err, "bot-exporter: warning:", text) }
 
-// WarnConfig logs a warning.
+// WarnConfig logs a warning about the configuration.
 func (l Logger) WarnConfig(text string) { l.Warn("questionable configuration", "warning", text) }
 
 // Inherited reports whether a flag's value comes from an environment variable. All commands share the variables, so when a

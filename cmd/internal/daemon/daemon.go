@@ -31,38 +31,39 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/web"
 )
 
-// daemon is what serve and demo run.
+// daemon is the exporter process that the serve and demo commands run.
 type daemon struct {
-	cfg      config.Config
-	reload   func() (config.Config, error) // reads cfg again; nil never to reload
-	log      cli.Logger
-	storage  string
-	keyFile  string               // key of the pseudonyms; in the storage when empty
-	embedded *embedded.Config     // NATS server to start; nil for one that is there
-	onBroker func(natsURL string) // called when the embedded server is up; may be nil
-	nats     jetstream.Config
-	source   jetstream.Options
-	tick     time.Duration // between two ticks to store; none when 0
-	receiver *receiver     // of events over HTTP, for the embedded server; nil for none
-	below    string        // subject under which the receiver publishes
-	pages    web.Options
-	byHTTP   bool // pages may ask for a reload
-	web      *toolkit.FlagConfig
-	listener net.Listener // of the pages; nil to listen as web says
-	debug    string       // address of Go's profiles; none when empty
-	noServer sync.Once    // for the log
+	cfg           config.Config
+	reload        func() (config.Config, error) // rereads the configuration; nil disables reloading
+	log           cli.Logger
+	storagePath   string
+	keyFile       string               // file with the pseudonymization key; if empty, the key is kept in the storage path
+	embedded      *embedded.Config     // NATS server to start; nil when using an external server
+	onBroker      func(natsURL string) // called when the embedded server is up; may be nil
+	nats          jetstream.Config
+	source        jetstream.Options
+	tick          time.Duration // interval between published ticks; 0 disables them
+	receiver      *receiver     // HTTP receiver that publishes to the embedded server; may be nil
+	subjectPrefix string        // prefix of the subjects that the receiver publishes to
+	webOptions    web.Options
+	httpReload    bool // whether /-/reload is enabled
+	webFlags      *toolkit.FlagConfig
+	listener      net.Listener // listener for the web server; if nil, webFlags gives the addresses
+	debugAddress  string       // address of the pprof server; empty disables it
+	noServerHint  sync.Once    // logs the hint about a missing NATS server only once
 }
 
-// process is the engine and the server beside it, of which each can need a restart.
-type process struct {
+// combinedHealth wraps the engine so that the process is healthy only if the embedded NATS server
+// is healthy too.
+type combinedHealth struct {
 	web.Engine
 	broker interface{ Healthy() bool }
 }
 
-func (p process) Healthy() bool { return p.Engine.Healthy() && p.broker.Healthy() }
+func (p combinedHealth) Healthy() bool { return p.Engine.Healthy() && p.broker.Healthy() }
 
-// run starts everything, from top to bottom, and returns when the context ends or a part fails. What was started first stops
-// last.
+// run starts all components and blocks until ctx is canceled or a component fails. The components
+// stop in reverse order.
 func (d *daemon) run(ctx context.Context) (err error) {
 	if d.receiver != nil {
 		defer d.receiver.close()
@@ -71,29 +72,30 @@ func (d *daemon) run(ctx context.Context) (err error) {
 	log.Info("starting bot-exporter", "version", version.Info(), "build", version.BuildContext())
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	failed := &jetstream.LastError{} // why a part cannot go on
+	failed := &jetstream.LastError{} // fatal error of a background component
 	fail := func(err error) {
 		failed.Set(err)
 		stop()
 	}
-	hangups := make(chan os.Signal, 1) // one that comes before there is an engine waits for it
+	hangups := make(chan os.Signal, 1) // The buffer holds a SIGHUP that arrives before the engine exists.
 	if d.reload != nil {
-		signal.Notify(hangups, syscall.SIGHUP) // which would end the process otherwise
+		signal.Notify(hangups, syscall.SIGHUP) // By default, SIGHUP would terminate the process.
 		defer signal.Stop(hangups)
 	}
-	var counting atomic.Pointer[exporter.Engine] // once there is one
-	if d.debug != "" {
-		end, err := serveProfiles(d.debug, log, &counting)
+	var currentEngine atomic.Pointer[exporter.Engine] // nil until the engine has been created
+	if d.debugAddress != "" {
+		end, err := serveProfiles(d.debugAddress, log, &currentEngine)
 		if err != nil {
 			return err
 		}
 		defer end()
 	}
 
-	// The state, from the newest whole checkpoint. One that does not fit ends the process before it connects to anything.
-	var damaged []string // reasons of files; there are no metrics yet to count them in
+	// Restore the state from the newest intact checkpoint. An incompatible checkpoint stops the
+	// process before it connects to NATS.
+	var damaged []string // reasons for skipped checkpoints, held until the engine's metrics exist
 	store, err := storage.Open(storage.Config{
-		Dir: cli.CheckpointDir(d.storage),
+		Dir: cli.CheckpointDir(d.storagePath),
 		Rejected: func(e *storage.DamageError) {
 			log.Error("skipping damaged checkpoint", "path", e.Path, "reason", string(e.Reason))
 			damaged = append(damaged, string(e.Reason))
@@ -101,7 +103,7 @@ func (d *daemon) run(ctx context.Context) (err error) {
 		Warn: func(err error) { log.Warn("cannot clean up checkpoints", "err", err) },
 	})
 	if err != nil {
-		return refused(err, d.storage, os.Getuid())
+		return addOwnershipHint(err, d.storagePath, os.Getuid())
 	}
 	defer cli.JoinError(&err, store.Close)
 	if err := d.loadKey(); err != nil {
@@ -109,14 +111,14 @@ func (d *daemon) run(ctx context.Context) (err error) {
 	}
 	engine, err := exporter.New(d.cfg, store, log)
 	if err != nil {
-		return refused(err, d.storage, os.Getuid())
+		return addOwnershipHint(err, d.storagePath, os.Getuid())
 	}
-	counting.Store(engine)
+	currentEngine.Store(engine)
 	for _, reason := range damaged {
 		engine.CheckpointRejected(reason)
 	}
 
-	// The broker, and the stream in it.
+	// Start the embedded server, if any, and connect to the stream.
 	var broker *embedded.Server
 	if d.embedded != nil {
 		d.embedded.MaxEvent = d.cfg.Events.MaxSize
@@ -135,15 +137,16 @@ func (d *daemon) run(ctx context.Context) (err error) {
 	d.nats.Observer = jetstream.Observer{
 		Connected:    func(string) { engine.Connected(true) },
 		Disconnected: func(error) { engine.Connected(false) },
-		Failed:       func(err error) { d.source.Failed.Set(d.withoutServer(err)) },
-		Closed:       func(err error) { fail(fmt.Errorf("the NATS client gave up the connection: %w", err)) }, // a new process can connect again
+		Failed:       func(err error) { d.source.Failed.Set(d.addNoServerHint(err)) },
+		// The client never reconnects after this, but a restarted process can.
+		Closed: func(err error) { fail(fmt.Errorf("the NATS client gave up the connection: %w", err)) },
 	}
 	nc, err := jetstream.Connect(ctx, d.nats)
 	if err != nil {
 		return cli.IgnoreCanceled(ctx, err)
 	}
 	defer nc.Close()
-	d.source.Logger, d.source.Report, d.source.MaxEvent = log, d.report(engine), d.cfg.Events.MaxSize
+	d.source.Logger, d.source.Report, d.source.MaxEvent = log, d.reportFunc(engine), d.cfg.Events.MaxSize
 	d.source.Leftover, d.source.Creating = store.Consumer(), func(name string) {
 		if err := store.KeepConsumer(name); err != nil {
 			log.Warn("cannot store name of consumer; after a kill NATS will keep the consumer for a while", "err", err)
@@ -154,30 +157,30 @@ func (d *daemon) run(ctx context.Context) (err error) {
 		return err
 	}
 
-	// The pages, and what else goes on beside the engine.
-	reload := func() (later string, err error) { return engine.Reload(d.reload, d.log.ApplyConfig) }
-	d.pages.Log, d.pages.Windows = log, d.cfg.KPIs.Session.Windows
-	others := d.nats
-	if others.Embedded != nil {
-		others = jetstream.Config{URLs: []string{others.Embedded.URL()}}
+	// Start the web server and the background tasks.
+	reload := func() (needsRestart string, err error) { return engine.Reload(d.reload, d.log.ApplyConfig) }
+	d.webOptions.Log, d.webOptions.Windows = log, d.cfg.KPIs.Session.Windows
+	clientConfig := d.nats
+	if clientConfig.Embedded != nil {
+		clientConfig = jetstream.Config{URLs: []string{clientConfig.Embedded.URL()}}
 	}
-	d.pages.Reach = cli.ConnectionFlags(others, d.source)
-	if d.byHTTP {
-		d.pages.Reload = reload
+	d.webOptions.Reach = cli.ConnectionFlags(clientConfig, d.source)
+	if d.httpReload {
+		d.webOptions.Reload = reload
 	}
-	whole := process{engine, broker}
-	server := web.NewServer(web.Handler(whole, d.pages), log)
-	open := make(chan struct{}) // closed once the server takes connections
-	opened := sync.OnceFunc(func() { close(open) })
+	combined := combinedHealth{engine, broker}
+	server := web.NewServer(web.Handler(combined, d.webOptions), log)
+	listening := make(chan struct{}) // closed once the web server accepts connections
+	markListening := sync.OnceFunc(func() { close(listening) })
 	server.BaseContext = func(net.Listener) context.Context {
-		opened()
+		markListening()
 		return context.Background()
 	}
-	var beside sync.WaitGroup
-	beside.Go(func() {
-		listen := func() error { return toolkit.ListenAndServe(server, d.web, log) }
+	var background sync.WaitGroup
+	background.Go(func() {
+		listen := func() error { return toolkit.ListenAndServe(server, d.webFlags, log) }
 		if d.listener != nil {
-			listen = func() error { return toolkit.Serve(d.listener, server, d.web, log) }
+			listen = func() error { return toolkit.Serve(d.listener, server, d.webFlags, log) }
 		}
 		if err := listen(); !errors.Is(err, http.ErrServerClosed) {
 			if errors.Is(err, syscall.EADDRINUSE) {
@@ -188,50 +191,52 @@ func (d *daemon) run(ctx context.Context) (err error) {
 	})
 	if d.receiver != nil {
 		if err := source.Ensure(ctx, engine.Position()); err != nil {
-			log.Warn("cannot create stream yet", "err", err) // the engine tries again
+			log.Warn("cannot create stream yet", "err", err) // The engine retries.
 		}
-		beside.Go(func() {
-			if err := d.receive(ctx, engine); err != nil {
+		background.Go(func() {
+			if err := d.runReceiver(ctx, engine); err != nil {
 				fail(fmt.Errorf("receiver of events: %w", err))
 			}
 		})
 	}
-	beside.Go(func() { notifySystemd(ctx, open, whole, log) })
-	beside.Go(func() { relaxGC(ctx, func() bool { return engine.Status().CaughtUp }) })
-	beside.Go(func() {
+	background.Go(func() { notifySystemd(ctx, listening, combined, log) })
+	background.Go(func() { relaxGC(ctx, func() bool { return engine.Status().CaughtUp }) })
+	background.Go(func() {
 		for {
 			select {
 			case <-ctx.Done():
 				return
 			case <-hangups:
-				_, _ = reload() // it logs its error
+				_, _ = reload() // reload logs its own error.
 			}
 		}
 	})
 	if d.tick > 0 {
-		beside.Go(func() { source.Tick(ctx, d.tick) })
+		background.Go(func() { source.Tick(ctx, d.tick) })
 	}
 
-	// The engine, until the context ends. The log is whole again before the stop is logged.
+	// Run the engine until ctx is canceled. Log limiting is turned off before the engine stops, so
+	// that no shutdown message is dropped.
 	d.log.Limiter.On()
-	running, end := context.WithCancel(context.WithoutCancel(ctx))
+	engineCtx, end := context.WithCancel(context.WithoutCancel(ctx))
 	context.AfterFunc(ctx, func() {
 		d.log.Limiter.Off()
 		end()
 	})
-	err = engine.Run(running, source)
+	err = engine.Run(engineCtx, source)
 	stop()
-	patience, done := context.WithTimeout(context.Background(), cli.ShutdownTimeout)
+	shutdownCtx, done := context.WithTimeout(context.Background(), cli.ShutdownTimeout)
 	defer done()
-	if server.Shutdown(patience) != nil {
-		_ = server.Close() // cuts off slow scrapes
+	if server.Shutdown(shutdownCtx) != nil {
+		_ = server.Close() // Abort scrapes that are still running.
 	}
-	beside.Wait()
+	background.Wait()
 	return errors.Join(failed.Get(), err)
 }
 
-// receive takes events over HTTP until the context ends. On a connection of its own, they do not hold up the engine's requests.
-func (d *daemon) receive(ctx context.Context, engine *exporter.Engine) error {
+// runReceiver accepts events over HTTP until ctx is canceled. It uses its own NATS connections, so
+// that publishing does not delay the engine's requests.
+func (d *daemon) runReceiver(ctx context.Context, engine *exporter.Engine) error {
 	log := d.log.With("component", "receive")
 	nc, err := jetstream.Connect(ctx, jetstream.Config{Embedded: d.nats.Embedded, Name: "bot-exporter receive", Logger: log})
 	if err != nil {
@@ -243,14 +248,15 @@ func (d *daemon) receive(ctx context.Context, engine *exporter.Engine) error {
 		return cli.IgnoreCanceled(ctx, err)
 	}
 	defer chats.Conn.Close()
-	return d.receiver.serve(ctx, nc, receive.Config{Events: d.cfg.Events, Subject: d.below, Log: log, Metrics: engine.Registry(),
+	return d.receiver.serve(ctx, nc, receive.Config{Events: d.cfg.Events, Subject: d.subjectPrefix, Log: log, Metrics: engine.Registry(),
 		Chats: chats})
 }
 
-// withoutServer adds to an error how to get a server, where somebody who starts has none.
-func (d *daemon) withoutServer(err error) error {
+// addNoServerHint adds advice on starting a NATS server if err means that none is running at the
+// default URL. It also logs the advice once.
+func (d *daemon) addNoServerHint(err error) error {
 	if (errors.Is(err, syscall.ECONNREFUSED) || errors.Is(err, nats.ErrNoServers)) && slices.Equal(d.nats.URLs, []string{cli.DefaultServer}) {
-		d.noServer.Do(func() {
+		d.noServerHint.Do(func() {
 			d.log.Warn("there is no NATS server here: start one, or name yours by --nats.url, or have this process be one by --nats.embedded")
 		})
 		return fmt.Errorf("%w; --nats.embedded starts a server here, and --nats.url names another one", err)
@@ -263,17 +269,18 @@ func (d *daemon) loadKey() (err error) {
 	if d.keyFile != "" {
 		*k, d.cfg.KeyID, err = storage.LoadKey(d.keyFile)
 	} else {
-		*k, d.cfg.KeyID, err = storage.LoadOrCreateKey(cli.CheckpointDir(d.storage))
-		err = refused(err, d.storage, os.Getuid())
+		*k, d.cfg.KeyID, err = storage.LoadOrCreateKey(cli.CheckpointDir(d.storagePath))
+		err = addOwnershipHint(err, d.storagePath, os.Getuid())
 	}
 	return err
 }
 
-// report returns a function that passes the findings of each stream check to the engine.
-func (d *daemon) report(engine *exporter.Engine) func(jetstream.Report) {
+// reportFunc returns a function that passes the findings of each stream check to the engine.
+func (d *daemon) reportFunc(engine *exporter.Engine) func(jetstream.Report) {
 	return func(r jetstream.Report) {
 		engine.Advise(slices.DeleteFunc(r.Advice, func(a stream.Advice) bool {
-			return a.Setting == "num_replicas" && d.embedded != nil // the embedded server is one by design, and syncs every message
+			// The embedded server has one replica by design, and syncs every message to disk.
+			return a.Setting == "num_replicas" && d.embedded != nil
 		}))
 		engine.Origins(r.OriginLag)
 		if r.Timed {
@@ -282,13 +289,13 @@ func (d *daemon) report(engine *exporter.Engine) func(jetstream.Report) {
 	}
 }
 
-// embeddedIn configures a NATS server that keeps its streams in the storage.
-func embeddedIn(dir, address string, log *slog.Logger) *embedded.Config {
+// embeddedConfig configures a NATS server that keeps its streams under the storage path dir.
+func embeddedConfig(dir, address string, log *slog.Logger) *embedded.Config {
 	return &embedded.Config{Address: address, StoreDir: filepath.Join(dir, "nats"), Logger: log.With("component", "nats")}
 }
 
-// serveProfiles serves Go's profiles and the last rejected events until end is called, so also while the daemon starts and
-// stops.
+// serveProfiles serves pprof profiles and the most recently rejected events until end is called. It
+// does not depend on a context, so that profiles are also available during startup and shutdown.
 func serveProfiles(address string, log *slog.Logger, engine *atomic.Pointer[exporter.Engine]) (end func(), err error) {
 	listener, err := web.ListenLoopback(address)
 	if err != nil {

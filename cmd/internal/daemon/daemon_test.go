@@ -35,7 +35,7 @@ func TestDaemonOfFlags(t *testing.T) {
 		flags := addServeFlags(app)
 		_, err := app.Parse(append(strings.Fields(args), "--storage.path=dir", "--receive.listen-address=127.0.0.1:0", "--web.listen-address=127.0.0.1:0, 127.0.0.1:0"))
 		require.NoError(t, err)
-		d, err := flags.daemon(cli.Stdio{Err: t.Output()})
+		d, err := flags.newDaemon(cli.Stdio{Err: t.Output()})
 		require.NoError(t, err, args)
 		text := fmt.Sprint("reads ", d.source.Stream, " ", d.source.Subjects)
 		if c := d.source.Create; c != nil {
@@ -48,7 +48,7 @@ func TestDaemonOfFlags(t *testing.T) {
 			text += fmt.Sprint(", serves ", e.Address, " from ", e.StoreDir, " ", e.Mappings)
 		}
 		if d.receiver != nil {
-			text += ", receives " + d.below
+			text += ", receives " + d.subjectPrefix
 			d.receiver.close()
 		}
 		require.Equal(t, want, text)
@@ -64,10 +64,10 @@ func TestDaemonOfFlags(t *testing.T) {
 // A restart may cure the engine as well as the server beside it.
 func TestHealthOfProcess(t *testing.T) {
 	well, sick := &fakeEngine{}, &fakeEngine{sick: true}
-	require.True(t, process{well, well}.Healthy())
-	require.False(t, process{sick, well}.Healthy())
-	require.False(t, process{well, sick}.Healthy())
-	require.True(t, process{well, (*embedded.Server)(nil)}.Healthy(), "there is none")
+	require.True(t, combinedHealth{well, well}.Healthy())
+	require.False(t, combinedHealth{sick, well}.Healthy())
+	require.False(t, combinedHealth{well, sick}.Healthy())
+	require.True(t, combinedHealth{well, (*embedded.Server)(nil)}.Healthy(), "there is none")
 }
 
 // What a look at the stream finds gets to the pages, but not that the embedded server is alone.
@@ -78,7 +78,7 @@ func TestReportOfBroker(t *testing.T) {
 	engine, err := exporter.New(config.Defaults(), store, slog.New(slog.DiscardHandler))
 	require.NoError(t, err)
 	for _, embedded := range []*embedded.Config{nil, {}} {
-		report := (&daemon{embedded: embedded}).report(engine)
+		report := (&daemon{embedded: embedded}).reportFunc(engine)
 		alone, short := stream.Advice{Setting: "num_replicas"}, stream.Advice{Setting: "max_age"}
 		report(jetstream.Report{Advice: []stream.Advice{alone, short}, OriginLag: 7, Clock: 3 * time.Second, Timed: true})
 		report(jetstream.Report{Advice: []stream.Advice{alone, short}, OriginLag: 8, Clock: time.Second})
@@ -116,10 +116,10 @@ func TestWithoutServer(t *testing.T) {
 	var log strings.Builder
 	d := daemon{nats: jetstream.Config{URLs: []string{cli.DefaultServer}}, log: cli.Logger{Logger: slog.New(slog.NewTextHandler(&log, nil))}}
 	for range 2 {
-		require.ErrorContains(t, d.withoutServer(refused), "--nats.embedded starts a server here")
+		require.ErrorContains(t, d.addNoServerHint(refused), "--nats.embedded starts a server here")
 	}
 	require.Equal(t, 1, strings.Count(log.String(), "there is no NATS server here"))
-	require.Equal(t, context.Canceled, d.withoutServer(context.Canceled))
+	require.Equal(t, context.Canceled, d.addNoServerHint(context.Canceled))
 	d.nats.URLs = []string{"nats://127.0.0.1:4333"}
-	require.Equal(t, refused, d.withoutServer(refused))
+	require.Equal(t, refused, d.addNoServerHint(refused))
 }

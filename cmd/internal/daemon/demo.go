@@ -17,9 +17,12 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/web"
 )
 
-// demoHistory is how much traffic from before its start the demo publishes. Event times may not lie further back.
+// demoHistory is how much past traffic the demo publishes at startup. It must stay below the
+// maximum age of an event's time.
 const demoHistory = 23 * time.Hour
 
+// DemoCommand registers the demo command, which runs NATS, the exporter and simulated traffic in
+// one process.
 func DemoCommand(app *kingpin.Application) (string, cli.Command) {
 	cmd := app.Command("demo", "Run everything in one process: NATS, simulated traffic of a shop and a bank assistant, and the exporter.")
 	settings, logs := cli.AddSettingFlags(cmd), cli.AddLogFlags(cmd, "warn")
@@ -31,7 +34,7 @@ func DemoCommand(app *kingpin.Application) (string, cli.Command) {
 	broker := cmd.Flag("nats.embedded.address", "Address of NATS, host:port. If it is in use, the demo takes a free port.").
 		Default("127.0.0.1:4222").String()
 	receiver := cmd.Flag("receive.listen-address", "Address that takes events over HTTP, host:port. If it is in use, the demo takes a free "+
-		"port.").Default(receiveAddress).String()
+		"port.").Default(defaultReceiveAddress).String()
 	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
 		if cli.Inherited("BOT_EXPORTER_RECEIVE_LISTEN_ADDRESS", *receiver) && !canListenOnLoopback(*receiver) {
 			std.Warn(fmt.Sprintf("ignoring BOT_EXPORTER_RECEIVE_LISTEN_ADDRESS=%s and using a free port, because the demo needs one loopback "+
@@ -43,7 +46,7 @@ func DemoCommand(app *kingpin.Application) (string, cli.Command) {
 			cli.CheckAddress("receive.listen-address", *receiver)); err != nil {
 			return 2, err
 		}
-		if !(*speed >= 0.1 && *speed <= 10) { // nor NaN
+		if !(*speed >= 0.1 && *speed <= 10) { // The negated form also rejects NaN.
 			return 2, fmt.Errorf("--speed=%g must be from 0.1 to 10", *speed)
 		}
 		dir, err := os.MkdirTemp("", "bot-exporter-demo-")
@@ -61,27 +64,28 @@ func DemoCommand(app *kingpin.Application) (string, cli.Command) {
 		}); err != nil {
 			return 2, err
 		}
-		d, err := flags.daemon(std)
+		d, err := flags.newDaemon(std)
 		if err != nil {
 			return 2, err
 		}
-		// The day before arrives in one breath: with the usual timeouts, its chats would be over before they begin.
+		// The whole previous day is published at once, so with the default idle timeouts its chats
+		// would expire immediately.
 		d.cfg.KPIs.Session.IdleTimeouts = map[string]time.Duration{}
 		d.cfg.KPIs.Session.IdleTimeout = 24 * time.Hour
-		d.reload = nil           // which would forget that
-		d.embedded.NoSync = true // it need not survive a crash
+		d.reload = nil           // A reload would restore the default timeouts.
+		d.embedded.NoSync = true // The demo's data need not survive a crash.
 		if d.listener, err = net.Listen("tcp", freeAddress(*address)); err != nil {
 			return 1, fmt.Errorf("--web.listen-address: %w", err)
 		}
 		defer d.listener.Close()
-		page, events := d.listener.Addr(), d.receiver.listeners[0].Addr()
+		webAddress, receiverAddress := d.listener.Addr(), d.receiver.listeners[0].Addr()
 		ctx, cancel := context.WithCancelCause(ctx)
 		defer cancel(nil)
 		published := make(chan error, 1)
 		d.onBroker = func(url string) {
-			fmt.Fprintf(std.Out, demoText, page, page, events, url)
+			fmt.Fprintf(std.Out, demoText, webAddress, webAddress, receiverAddress, url)
 			go func() {
-				err := d.traffic(ctx, url, simulate.Config{
+				err := d.publishTraffic(ctx, url, simulate.Config{
 					Seed: *seed, Start: time.Now().Add(-demoHistory), ChatsPerHour: *chats, Adjust: busierFrom(time.Now(), *speed),
 				})
 				published <- err
@@ -107,8 +111,9 @@ const demoText = `Counting a day of simulated traffic. Live traffic follows.
 Press Ctrl-C to stop.
 `
 
-// busierFrom ends all chats of the past and multiplies the number of chats from now on. Chats do not get faster, so
-// durations stay plausible.
+// busierFrom returns a simulator hook that multiplies the number of chats after now by factor.
+// Chats do not get faster, so their durations stay plausible. Before now, no chat just falls
+// silent, so none stays open.
 func busierFrom(now time.Time, factor float64) func(time.Time, string, string, *simulate.Behavior) {
 	return func(at time.Time, _, _ string, b *simulate.Behavior) {
 		if at.After(now) {
@@ -119,8 +124,9 @@ func busierFrom(now time.Time, factor float64) func(time.Time, string, string, *
 	}
 }
 
-// traffic publishes to the stream as any bot would.
-func (d *daemon) traffic(ctx context.Context, url string, c simulate.Config) error {
+// publishTraffic publishes simulated events through an ordinary client connection, as a real bot
+// would.
+func (d *daemon) publishTraffic(ctx context.Context, url string, c simulate.Config) error {
 	nc, err := jetstream.Connect(ctx, jetstream.Config{URLs: []string{url}, Name: "bot-exporter demo"})
 	if err != nil {
 		return cli.IgnoreCanceled(ctx, err)
@@ -132,7 +138,7 @@ func (d *daemon) traffic(ctx context.Context, url string, c simulate.Config) err
 	}
 	err = cli.PublishSimulated(ctx, simulate.New(c), simulate.Pace{}, nc, d.source.Stream, d.log.Logger)
 	if ctx.Err() != nil {
-		return nil // the embedded server may stop first
+		return nil // During shutdown, the embedded server may stop before the publisher.
 	}
 	return err
 }
@@ -156,5 +162,5 @@ func freeAddress(address string) string {
 	if err == nil {
 		l.Close()
 	}
-	return address // listening on it will report any other error
+	return address // The caller's Listen reports any other error.
 }

@@ -8,8 +8,9 @@ import (
 	"time"
 )
 
-// heapHeadroom is how far the heap may grow between two collections while the exporter catches up, in bytes. By default
-// Go would collect a small heap all the time, and scan all messages under way each time.
+// heapHeadroom is how many bytes the heap may grow between two garbage collections while the
+// exporter catches up. By default, Go would collect a small heap constantly and scan all in-flight
+// messages each time.
 const heapHeadroom = 64 << 20
 
 // relaxGC makes Go collect garbage less often until the exporter has caught up or the context ends. A large heap keeps
@@ -38,8 +39,9 @@ func relaxGC(ctx context.Context, caughtUp func() bool) {
 
 const gcDefault = 100
 
-// gcPercent returns the GOGC value for a live heap in bytes. It moves in steps, because each change costs a pause.
+// gcPercent returns the GOGC value for a live heap of the given size in bytes. The value changes in
+// steps, because each change causes a pause.
 func gcPercent(live uint64) int {
-	const most, step = 400, 50
-	return int(max(gcDefault, min(most, 100*heapHeadroom/max(live, 1)/step*step)))
+	const maxPercent, step = 400, 50
+	return int(max(gcDefault, min(maxPercent, 100*heapHeadroom/max(live, 1)/step*step)))
 }

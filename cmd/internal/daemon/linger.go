@@ -10,50 +10,52 @@ import (
 )
 
 const (
-	// lingerTime is how long nobody must have sent anything. Clusters and load balancers send to a receiver for a moment after it was
-	// told to end.
+	// lingerTime is how long a stopping receiver must be idle before it closes its listeners.
+	// Kubernetes and load balancers keep routing requests to it for a moment after the stop signal.
 	lingerTime = 5 * time.Second
 	maxLinger  = 10 * time.Second
 )
 
-// lingering is a receiver that goes on taking events after it was told to end, for those who have not heard of it yet.
-type lingering struct {
+// lingeringReceiver keeps accepting events after the stop signal, for clients that are still routed
+// to it. Meanwhile, it fails readiness probes.
+type lingeringReceiver struct {
 	*receive.Receiver
-	told  context.Context // ends when the receiver should
-	asked atomic.Bool     // by /-/ready, as who decides where to send does
-	came  chan struct{}   // one for each request since it was told
+	stopping context.Context // canceled by the stop signal
+	probed   atomic.Bool     // whether /-/ready was ever requested, which suggests a load balancer
+	requests chan struct{}   // signals each request that arrives after the stop signal
 }
 
-func (l *lingering) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+func (l *lingeringReceiver) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	ready := r.URL.Path == "/-/ready"
 	if ready {
-		l.asked.Store(true)
+		l.probed.Store(true)
 	}
-	if l.told.Err() != nil {
-		w.Header().Set("Connection", "close") // the next request on it would come here, too
+	if l.stopping.Err() != nil {
+		w.Header().Set("Connection", "close") // Make the client reconnect, so that it reaches another receiver.
 		if ready {
 			http.Error(w, "not ready: ending", http.StatusServiceUnavailable)
 			return
 		}
 		select {
-		case l.came <- struct{}{}:
+		case l.requests <- struct{}{}:
 		default:
 		}
 	}
 	l.Receiver.ServeHTTP(w, r)
 }
 
-// wait returns once nobody sends any more. Where nobody asked for /-/ready, as at a terminal, that is at once.
-func (l *lingering) wait() {
-	if !l.asked.Load() {
+// wait blocks until no request has arrived for lingerTime, but no longer than maxLinger. It returns
+// immediately if /-/ready was never probed, as when the receiver runs in a terminal.
+func (l *lingeringReceiver) wait() {
+	if !l.probed.Load() {
 		return
 	}
-	for most := time.After(maxLinger); ; {
+	for deadline := time.After(maxLinger); ; {
 		select {
-		case <-l.came:
+		case <-l.requests:
 		case <-time.After(lingerTime):
 			return
-		case <-most:
+		case <-deadline:
 			return
 		}
 	}

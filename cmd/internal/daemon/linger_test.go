@@ -36,7 +36,7 @@ func TestLinger(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			told, end := context.WithCancel(t.Context())
 			takes := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusAccepted) })
-			l := &lingering{Receiver: &receive.Receiver{Handler: takes}, told: told, came: make(chan struct{})}
+			l := &lingeringReceiver{Receiver: &receive.Receiver{Handler: takes}, stopping: told, requests: make(chan struct{})}
 			asks := func(path string, status int, connection string) {
 				t.Helper()
 				answer := httptest.NewRecorder()
@@ -70,7 +70,7 @@ func TestLinger(t *testing.T) {
 func TestLastAnswer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		none, l := "", make(proctest.Pipes)
-		r := receiver{web: &toolkit.FlagConfig{WebConfigFile: &none}, tokens: &none, prices: &none, chats: &[]string{}, human: &[]string{}, telemetry: func() int64 { return 64 << 20 }, listeners: []net.Listener{l}}
+		r := receiver{web: &toolkit.FlagConfig{WebConfigFile: &none}, tokens: &none, prices: &none, chatBots: &[]string{}, handoverTools: &[]string{}, maxOTLPBytes: func() int64 { return 64 << 20 }, listeners: []net.Listener{l}}
 		ctx, end := context.WithCancel(t.Context())
 		done := make(chan error)
 		go func() { done <- r.serve(ctx, &nats.Conn{}, receive.Config{Log: slog.New(slog.DiscardHandler)}) }()

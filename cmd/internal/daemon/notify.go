@@ -12,7 +12,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter"
 )
 
-// statusSource is the part of an engine that systemd hears about.
+// statusSource is the part of the engine whose state is reported to systemd.
 type statusSource interface {
 	Status() exporter.Status
 	Healthy() bool
@@ -20,10 +20,13 @@ type statusSource interface {
 
 const notifyInterval = time.Second
 
-// notifySystemd tells the service manager, if any, that the exporter is up once its port is open, what it is doing, and that
-// it is alive. It does not wait for the stream: the machine would not finish booting while the broker is away. Reading the
-// status needs the lock that a hung fold would hold, so the watchdog notices. It returns when the context ends.
-func notifySystemd(ctx context.Context, open <-chan struct{}, w statusSource, log *slog.Logger) {
+// notifySystemd reports readiness, status text and watchdog pings to systemd, if present, until ctx
+// is canceled.
+//
+// The service is ready as soon as the web server listens. Waiting for the stream would block the
+// machine's boot while NATS is down. Reading the status takes the lock that the engine holds while
+// it applies events, so the watchdog detects a hung engine.
+func notifySystemd(ctx context.Context, listening <-chan struct{}, engine statusSource, log *slog.Logger) {
 	send := func(state ...string) bool {
 		sent, err := systemd.SdNotify(false, strings.Join(state, "\n"))
 		if err != nil {
@@ -32,7 +35,7 @@ func notifySystemd(ctx context.Context, open <-chan struct{}, w statusSource, lo
 		return sent || err != nil
 	}
 	if !send("STATUS=starting") {
-		return // no service manager
+		return // The process does not run under systemd.
 	}
 	interval := notifyInterval
 	watchdog, err := systemd.SdWatchdogEnabled(false)
@@ -46,13 +49,13 @@ func notifySystemd(ctx context.Context, open <-chan struct{}, w statusSource, lo
 	defer tick.Stop()
 	lastText := ""
 	for {
-		status := w.Status()
+		status := engine.Status()
 		var state []string
 		if text := statusText(status); text != lastText {
 			lastText = text
 			state = append(state, "STATUS="+text)
 		}
-		if watchdog > 0 && w.Healthy() {
+		if watchdog > 0 && engine.Healthy() {
 			state = append(state, systemd.SdNotifyWatchdog)
 		}
 		if len(state) > 0 {
@@ -62,8 +65,8 @@ func notifySystemd(ctx context.Context, open <-chan struct{}, w statusSource, lo
 		case <-ctx.Done():
 			send(systemd.SdNotifyStopping, "STATUS=stopping")
 			return
-		case <-open:
-			open = nil
+		case <-listening:
+			listening = nil
 			send(systemd.SdNotifyReady)
 		case <-tick.C:
 		}

@@ -100,12 +100,12 @@ func TestEndsInTime(t *testing.T) {
 	none, limit := "", cli.NewLogLimiter(slog.DiscardHandler)
 	for sends, serve := range map[string]func(context.Context, net.Listener) error{
 		"POST /v1/traces HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nContent-Length: 60000000\r\n\r\n{": func(ctx context.Context, l net.Listener) error {
-			r := receiver{web: &toolkit.FlagConfig{WebConfigFile: &none}, tokens: &none, prices: &none, chats: &[]string{}, human: &[]string{}, telemetry: func() int64 { return 64 << 20 }, listeners: []net.Listener{l}}
+			r := receiver{web: &toolkit.FlagConfig{WebConfigFile: &none}, tokens: &none, prices: &none, chatBots: &[]string{}, handoverTools: &[]string{}, maxOTLPBytes: func() int64 { return 64 << 20 }, listeners: []net.Listener{l}}
 			return r.serve(ctx, &nats.Conn{}, receive.Config{Log: slog.New(slog.DiscardHandler)})
 		},
 		"GET /metrics HTTP/1.1\r\nHost: x\r\n\r\n": func(ctx context.Context, l net.Listener) error {
 			d := daemon{
-				cfg: config.Defaults(), log: cli.Logger{Logger: slog.New(limit), Limiter: limit}, storage: t.TempDir(), web: &toolkit.FlagConfig{WebConfigFile: &none}, listener: l,
+				cfg: config.Defaults(), log: cli.Logger{Logger: slog.New(limit), Limiter: limit}, storagePath: t.TempDir(), webFlags: &toolkit.FlagConfig{WebConfigFile: &none}, listener: l,
 				nats: jetstream.Config{URLs: []string{"127.0.0.1:1"}}, source: jetstream.Options{Stream: cli.DefaultStream, Subjects: []string{"bot.events.>"}},
 			}
 			return d.run(ctx)

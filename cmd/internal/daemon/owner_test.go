@@ -18,13 +18,13 @@ func TestRefused(t *testing.T) {
 	require.NoError(t, os.MkdirAll(filepath.Join(used, "checkpoints"), 0o700))
 	err := fmt.Errorf("storage: %w", &fs.PathError{Op: "mkdir", Path: "x", Err: fs.ErrPermission})
 	for dir, way := range map[string]string{filepath.Join(parent, "missing"): "install -d -o 7 ", volume: "chown 7 ", used: "chown -R 7 "} {
-		require.EqualError(t, refused(err, dir, 7), "storage: mkdir x: permission denied: user 7 runs this program and must be able to write there: "+way+dir)
+		require.EqualError(t, addOwnershipHint(err, dir, 7), "storage: mkdir x: permission denied: user 7 runs this program and must be able to write there: "+way+dir)
 	}
-	require.Equal(t, err, refused(err, volume, 0))
-	require.Equal(t, fs.ErrNotExist, refused(fs.ErrNotExist, volume, 7))
+	require.Equal(t, err, addOwnershipHint(err, volume, 0))
+	require.Equal(t, fs.ErrNotExist, addOwnershipHint(fs.ErrNotExist, volume, 7))
 	if os.Getuid() != 0 { // whom nothing stops
 		require.NoError(t, os.Chmod(used, 0))
 		defer os.Chmod(used, 0o700)
-		require.ErrorContains(t, refused(err, used, 7), "chown -R 7 "+used)
+		require.ErrorContains(t, addOwnershipHint(err, used, 7), "chown -R 7 "+used)
 	}
 }

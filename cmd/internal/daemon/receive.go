@@ -14,23 +14,25 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/receive"
 )
 
+// ReceiveCommand registers the receive command, which accepts events over HTTP and publishes them
+// to an external NATS server.
 func ReceiveCommand(app *kingpin.Application) (string, cli.Command) {
 	cmd := app.Command("receive", "Take events over HTTP, as CloudEvents or as traces of OpenTelemetry, and publish them under the first of "+
 		"--nats.subjects. Each answer of success means that JetStream has stored them.")
 	settings, logs, broker := cli.AddSettingFlags(cmd), cli.AddLogFlags(cmd, "info"), cli.AddNATSFlags(cmd)
 	r := &receiver{addressFlag: "--web.listen-address", configFlag: "--web.config.file"}
-	r.add(cmd, "")
+	r.addFlags(cmd, "")
 	debug := cmd.Flag("debug.listen-address", "Loopback address, host:port, on which to serve Go's profiles at /debug/pprof/. Empty serves "+
 		"none.").String()
-	r.web = kingpinflag.AddFlags(cmd, receiveAddress)
+	r.web = kingpinflag.AddFlags(cmd, defaultReceiveAddress)
 	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
 		log := logs.NewLogger(std.Err)
 		cfg, err := settings.Config(log.WarnConfig)
-		source, wrong := broker.SourceOptions()
-		if err = errors.Join(err, wrong); err != nil {
+		source, natsErr := broker.SourceOptions()
+		if err = errors.Join(err, natsErr); err != nil {
 			return 2, err
 		}
-		subject, err := subjectsBelow(source.Subjects[0])
+		subject, err := subjectPrefix(source.Subjects[0])
 		if err != nil {
 			return 2, err
 		}
@@ -54,9 +56,9 @@ func ReceiveCommand(app *kingpin.Application) (string, cli.Command) {
 		}
 		defer nc.Close()
 		chats := receive.Chats{API: source.API, Events: source.Stream, Failed: &jetstream.LastError{}}
-		reading := broker.ConnectionConfig("bot-exporter receive, chats", nil)
-		reading.Observer.Failed = chats.Failed.Set
-		if chats.Conn, err = jetstream.Connect(ctx, reading); err != nil {
+		spanConfig := broker.ConnectionConfig("bot-exporter receive, chats", nil)
+		spanConfig.Observer.Failed = chats.Failed.Set
+		if chats.Conn, err = jetstream.Connect(ctx, spanConfig); err != nil {
 			return 1, cli.IgnoreCanceled(ctx, err)
 		}
 		defer chats.Conn.Close()

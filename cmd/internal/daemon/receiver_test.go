@@ -22,7 +22,7 @@ func TestLogin(t *testing.T) {
 			path := filepath.Join(t.TempDir(), "web.yml")
 			require.NoError(t, os.WriteFile(path, []byte(config), 0o600))
 			r := receiver{tokens: &tokens, web: &toolkit.FlagConfig{WebConfigFile: &path}}
-			login, err := r.login()
+			login, err := r.requiresAuth()
 			require.Equal(t, tokens != "" && strings.Contains(config, "{u: h}"), err != nil, "%s, %s", config, tokens)
 			require.Equal(t, err == nil && (want || tokens != ""), login, "%s, %s", config, tokens)
 		}

@@ -19,35 +19,36 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/web"
 )
 
-// serveFlags are those of the daemon. All that start one make it from them, so that its defaults stand here alone.
+// serveFlags are the flags of the serve command. The demo builds its daemon from them too, so that
+// the defaults are defined in one place.
 type serveFlags struct {
-	settings *cli.SettingFlags
-	logs     *cli.LogFlags
-	broker   *cli.NATSFlags
-	parts    *cli.PartitionFlags
+	settings  *cli.SettingFlags
+	logs      *cli.LogFlags
+	broker    *cli.NATSFlags
+	partition *cli.PartitionFlags
 
-	create      *bool
-	replicas    *string
-	maxBytes    func() int64
-	tick        *time.Duration
-	embedded    *bool
-	address     *string
-	receives    *bool
-	receiver    *receiver
-	storage     *string
-	keyFile     *string
-	mismatch    *string
-	lifecycle   *bool
-	reloadHosts *[]string
-	grafana     **url.URL
-	debug       *string
-	web         *toolkit.FlagConfig
+	create         *bool
+	replicas       *string
+	maxBytes       func() int64
+	tick           *time.Duration
+	embedded       *bool
+	address        *string
+	enableReceiver *bool
+	receiver       *receiver
+	storage        *string
+	keyFile        *string
+	mismatch       *string
+	lifecycle      *bool
+	reloadHosts    *[]string
+	grafana        **url.URL
+	debug          *string
+	web            *toolkit.FlagConfig
 }
 
 func addServeFlags(c cli.FlagSet) *serveFlags {
 	f := &serveFlags{settings: cli.AddSettingFlags(c), logs: cli.AddLogFlags(c, "info"), broker: cli.AddNATSFlags(c)}
 	f.settings.AddRuntimeFlags(c, f.logs)
-	f.parts = cli.AddPartitionFlags(c)
+	f.partition = cli.AddPartitionFlags(c)
 	f.create = c.Flag("nats.create-stream", "If the stream is missing, create it with the recommended settings.").Bool()
 	f.replicas = c.Flag("nats.create-replicas", "Replicas of a stream created by --nats.create-stream: 1 to 5, or auto, which means 3 in a "+
 		"cluster of three or more servers and 1 otherwise.").Default("auto").Enum("auto", "1", "2", "3", "4", "5")
@@ -57,7 +58,7 @@ func addServeFlags(c cli.FlagSet) *serveFlags {
 	f.embedded = c.Flag("nats.embedded", "Run a NATS server with JetStream in this process instead of connecting to one.").Bool()
 	f.address = c.Flag("nats.embedded.address", "Address of the embedded NATS server, host:port. It has no TLS and no login.").
 		Default("127.0.0.1:4222").String()
-	f.receives, f.receiver = addReceiveFlags(c)
+	f.enableReceiver, f.receiver = addReceiveFlags(c)
 	f.storage = c.Flag("storage.path", "Directory for checkpoints, the users' key and the embedded server's streams.").Default("data").String()
 	f.keyFile = c.Flag("users.key-file", "File with the key of the users' pseudonyms, 32 hexadecimal digits. Without it, the exporter "+
 		"creates a key in the storage.").String()
@@ -78,11 +79,12 @@ func addServeFlags(c cli.FlagSet) *serveFlags {
 	return f
 }
 
+// ServeCommand registers the serve command, which consumes the event stream and serves the metrics.
 func ServeCommand(app *kingpin.Application) (string, cli.Command) {
 	cmd := app.Command("serve", "Follow the stream and serve /metrics. This is the default command.").Default()
 	flags := addServeFlags(cmd)
 	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
-		d, err := flags.daemon(std)
+		d, err := flags.newDaemon(std)
 		if err != nil {
 			return 2, err
 		}
@@ -90,8 +92,9 @@ func ServeCommand(app *kingpin.Application) (string, cli.Command) {
 	}
 }
 
-// daemon makes what the flags say. An error is one of theirs.
-func (f *serveFlags) daemon(std cli.Stdio) (*daemon, error) {
+// newDaemon builds a daemon from the flags. An error means that the flags or the configuration are
+// invalid.
+func (f *serveFlags) newDaemon(std cli.Stdio) (*daemon, error) {
 	source, err := f.broker.SourceOptions()
 	if err != nil {
 		return nil, err
@@ -106,8 +109,8 @@ func (f *serveFlags) daemon(std cli.Stdio) (*daemon, error) {
 	if g := *f.grafana; g != nil && (g.Host == "" || g.User != nil || g.Scheme != "http" && g.Scheme != "https") {
 		return nil, errors.New("--web.grafana-url must begin with http:// or https:// and a host, and name no user: the landing page shows it")
 	}
-	published := source.Subjects[0] // before partitions
-	part, mappings, err := f.parts.Apply(&source)
+	published := source.Subjects[0] // Read this before Apply replaces it with the partition's subject.
+	part, mappings, err := f.partition.Apply(&source)
 	if err != nil {
 		return nil, err
 	}
@@ -124,40 +127,41 @@ func (f *serveFlags) daemon(std cli.Stdio) (*daemon, error) {
 	log.ApplyConfig(cfg)
 	f.settings.WarnIfTZIgnored(cfg, log.WarnConfig)
 	d := &daemon{
-		cfg: cfg, reload: read, log: log, storage: *f.storage, keyFile: *f.keyFile,
+		cfg: cfg, reload: read, log: log, storagePath: *f.storage, keyFile: *f.keyFile,
 		nats: f.broker.ConnectionConfig("bot-exporter", log.Logger), source: source, tick: *f.tick,
-		pages: web.Options{ReloadHosts: *f.reloadHosts, Grafana: *f.grafana}, byHTTP: *f.lifecycle, web: f.web, debug: *f.debug,
+		webOptions: web.Options{ReloadHosts: *f.reloadHosts, Grafana: *f.grafana}, httpReload: *f.lifecycle, webFlags: f.web, debugAddress: *f.debug,
 	}
 	if *f.create || *f.embedded {
-		n, _ := strconv.Atoi(*f.replicas) // 0 for auto
+		n, _ := strconv.Atoi(*f.replicas) // "auto" yields 0.
 		d.source.Create = &jetstream.StreamSettings{Name: source.Stream, Subjects: source.Subjects, Replicas: n, MaxBytes: f.maxBytes()}
 	}
 	if *f.embedded {
-		d.embedded = embeddedIn(*f.storage, *f.address, log.Logger)
+		d.embedded = embeddedConfig(*f.storage, *f.address, log.Logger)
 		d.embedded.Mappings = mappings
-		d.source.Recreate = cfg.OnMismatch == config.Rebase || cfg.OnMismatch == config.Reset // nobody else could
+		// No other process would recreate a stream in the embedded server.
+		d.source.Recreate = cfg.OnMismatch == config.Rebase || cfg.OnMismatch == config.Reset
 	}
-	if *f.receives {
+	if *f.enableReceiver {
 		if !*f.embedded {
 			return nil, errors.New("--receive needs --nats.embedded; with a NATS server of your own, run bot-exporter receive beside this process")
 		}
-		if d.below, err = subjectsBelow(published); err != nil {
+		if d.subjectPrefix, err = subjectPrefix(published); err != nil {
 			return nil, err
 		}
 		if err := f.receiver.listen(); err != nil {
 			return nil, err
 		}
-		d.receiver, d.pages.Warnings = f.receiver, f.receiver.warnings
+		d.receiver, d.webOptions.Warnings = f.receiver, f.receiver.warnings
 	}
 	return d, nil
 }
 
-// checkListeners returns an error of the addresses to listen on, before anything else can fail.
-func checkListeners(pages []string, embedded, debug string) error {
+// checkListeners validates the listen addresses, so that a typo is reported before anything starts.
+func checkListeners(webAddresses []string, embedded, debug string) error {
 	err := cli.CheckAddress("nats.embedded.address", embedded)
-	for _, page := range pages {
-		if !strings.HasPrefix(page, "vsock://") {
-			err = errors.Join(err, cli.CheckAddress("web.listen-address", page))
+	for _, address := range webAddresses {
+		if !strings.HasPrefix(address, "vsock://") {
+			err = errors.Join(err, cli.CheckAddress("web.listen-address", address))
 		}
 	}
 	if debug != "" {
