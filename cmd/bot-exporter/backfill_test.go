@@ -27,12 +27,13 @@ import (
 	writev2 "github.com/prometheus/prometheus/prompb/io/prometheus/write/v2"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 	"github.com/bot-exporter/bot-exporter/exporter/textfile"
 )
 
-// The last step of a file's history has what replay counts.
 func TestBackfillOfFile(t *testing.T) {
+	testutil.Slow(t)
 	_, total, _ := ended(t, "", "replay", sample)
 	path := filepath.Join(t.TempDir(), "history.txt")
 	flags := []string{"backfill", "--events=" + sample, "--to=openmetrics", "--label=job=bots"}
@@ -43,7 +44,7 @@ func TestBackfillOfFile(t *testing.T) {
 	require.NoError(t, err)
 	list, err := os.ReadDir(filepath.Dir(path))
 	require.NoError(t, err)
-	require.Len(t, list, 1, "nothing else is left behind")
+	require.Len(t, list, 1, "no temporary file may remain")
 	_, same, _ := ended(t, "", append(flags, "--output=-")...)
 	require.Equal(t, string(text), same)
 	for _, end := range []string{".gz", ".zst"} {
@@ -78,8 +79,10 @@ func TestBackfillOfFile(t *testing.T) {
 	}
 }
 
-// A device whose clock was reset sends events of long ago. They would make a history of all the time since.
+// A device whose clock was reset sends very old events. By default, they must not stretch the
+// history over the whole gap.
 func TestBackfillBeginsWhereEventsAreDense(t *testing.T) {
+	testutil.Slow(t)
 	var lines strings.Builder
 	for i, at := range []string{"2000-01-01T00:00:00", "2000-01-01T03:10:00", "2026-01-01T00:00:00", "2026-01-01T00:00:01", "2026-01-03T00:00:00"} {
 		fmt.Fprintf(&lines, `{"specversion":"1.0","id":"%d","source":"/b","type":"bot.message.user","time":"%sZ","data":{"bot":"shop","channel":"web","chat":"c","user":"u"}}`+"\n", i, at)
@@ -105,7 +108,8 @@ func TestBackfillBeginsWhereEventsAreDense(t *testing.T) {
 	}
 }
 
-// Blocks end where Prometheus may still write, and the flags for the rest begin at the last step that was written.
+// Blocks stop 3 hours before now, because Prometheus may still write that range. The flags that
+// backfill suggests for the rest start at the last written step.
 func TestBackfillOfToday(t *testing.T) {
 	const step = 10 * time.Minute
 	begin, data, text := time.Now().Truncate(time.Second), t.TempDir(), ""
@@ -142,8 +146,8 @@ func groups(re *regexp.Regexp, text string) (list [][]string) {
 	return list
 }
 
-// The samples that other targets have only in the log of Prometheus outlast a backfill, the compaction of its blocks and
-// another start.
+// Samples of other targets that exist only in the write-ahead log of Prometheus must survive a
+// backfill, the compaction of its blocks and a restart.
 func TestBackfillSparesOtherTargets(t *testing.T) {
 	proctest.Tool(t, "PROMETHEUS")
 	events, data := lastDay(t), t.TempDir()
@@ -174,7 +178,7 @@ func TestBackfillSparesOtherTargets(t *testing.T) {
 		for _, path := range list {
 			var b block
 			if text, err := os.ReadFile(path); err != nil || json.Unmarshal(text, &b) != nil {
-				return false // it has just been merged
+				return false // Prometheus has just compacted the block.
 			}
 			blocks = append(blocks, b)
 		}
@@ -194,8 +198,10 @@ func TestBackfillSparesOtherTargets(t *testing.T) {
 	require.Empty(t, p.queryAt(now.Add(-150*time.Minute), ours))
 }
 
-// scraped returns a data directory of Prometheus with what scrapes would have given of a file of events, before and after an
-// upgrade from a version that had messages, chats without their initiator, no ratings, and no 0 before the first click.
+// scrapedDataDir returns a Prometheus data directory with the samples that scraping an exporter
+// would have produced for a file of events. Before the upgrade time, the samples imitate an older
+// release, which had no ratings, no initiator label on chats, and no zero sample before the first
+// click.
 func scraped(t *testing.T, events string, upgrade time.Time) string {
 	t.Helper()
 	promtool, data := proctest.Tool(t, "PROMTOOL"), t.TempDir()
@@ -203,7 +209,7 @@ func scraped(t *testing.T, events string, upgrade time.Time) string {
 	require.Equal(t, 0, code, log)
 	var page strings.Builder
 	for _, m := range regexp.MustCompile(`(?m)^(?:# TYPE )?bot_(messages|chats_started|clicks|feedback_ratings|exporter_first_event_timestamp_seconds)(?:_total)?[ {].* (\w+)$`).FindAllStringSubmatch(past, -1) {
-		line := m[0] + ".234" // a scrape is never at a whole second
+		line := m[0] + ".234" // Real scrapes do not fall on whole seconds.
 		if at, err := strconv.ParseInt(m[2], 10, 64); err != nil {
 			line = m[0]
 		} else if old := at < upgrade.Unix(); old && (m[1] == "feedback_ratings" || strings.HasPrefix(m[1], "exporter") || strings.Contains(line, `initiator="bot"`) || m[1] == "clicks" && strings.Contains(line, "} 0 ")) {
@@ -218,8 +224,9 @@ func scraped(t *testing.T, events string, upgrade time.Time) string {
 	return data
 }
 
-// Where two counts of a series alternate, each fall is a new start to Prometheus. So backfill refuses to write beside other
-// samples. With --only-missing, the past leads to them, also when the stream has lost its first messages.
+// If samples from two sources interleave in one series, Prometheus treats every drop as a counter
+// reset, so backfill rejects overlapping data. With --only-missing, the backfilled samples lead up
+// to the existing samples, even if the stream has lost its first messages.
 func TestBackfillBesideOtherSamples(t *testing.T) {
 	proctest.Tool(t, "PROMETHEUS")
 	events, now := lastDay(t), time.Now()
@@ -238,7 +245,7 @@ func TestBackfillBesideOtherSamples(t *testing.T) {
 	gives := func(t *testing.T, p *prometheus, query string, want float64) {
 		t.Helper()
 		p.Until(fmt.Sprintf("%s is about %v", query, want), func() bool {
-			got := p.queryAt(now.Add(10*time.Minute), query) // the last step ends after now
+			got := p.queryAt(now.Add(10*time.Minute), query) // The last step ends after now.
 			return len(got) == 1 && math.Abs(got[0]-want) < 0.02*want
 		})
 	}
@@ -259,7 +266,7 @@ func TestBackfillBesideOtherSamples(t *testing.T) {
 		backfill(t, 0, "backfill is complete", events, append(to, "--only-missing")...)
 		gives(t, p, "sum(increase(bot_clicks_total[2d]))", valueIn(total, "bot_clicks_total"))
 	})
-	t.Run("scraped for two hours", func(t *testing.T) { // which are in the log alone
+	t.Run("scraped for two hours", func(t *testing.T) { // These samples exist only in the write-ahead log.
 		data := t.TempDir()
 		p := storing(t, data, "", "--web.enable-remote-write-receiver", "--storage.tsdb.block-reload-interval=1s")
 		p.Ready()
@@ -272,7 +279,8 @@ func TestBackfillBesideOtherSamples(t *testing.T) {
 	})
 }
 
-// New series begin at zero, so that increase counts their first events, also where labels are open.
+// New series must start at zero so that increase() counts their first events. This includes series
+// with free-form labels.
 func TestBackfillBeginsAtZero(t *testing.T) {
 	proctest.Tool(t, "PROMETHEUS")
 	flags := []string{"backfill", "--events=" + sample, "--step=10m"}
@@ -302,8 +310,8 @@ func TestBackfillBeginsAtZero(t *testing.T) {
 	}
 }
 
-// A dry run counts what a real one writes, and keeps nothing.
 func TestBackfillDryRun(t *testing.T) {
+	testutil.Slow(t)
 	flags := []string{"backfill", "--events=" + sample, "--step=10m"}
 	_, text, _ := ended(t, "", flags...)
 	samples := strings.Count(text, "\n") - strings.Count(text, "#")
@@ -320,9 +328,11 @@ func TestBackfillDryRun(t *testing.T) {
 	}
 }
 
-// Remote write goes on after a kill where the target has got to, and completes what one run would have written. It does not go on
-// for another target.
+// After an interruption, remote write resumes at the last step that the target accepted, and the
+// result equals that of an uninterrupted run. The resume file is rejected if the labels or the step
+// differ.
 func TestBackfillResumes(t *testing.T) {
+	testutil.Slow(t)
 	type at struct {
 		series string
 		time   int64
@@ -370,8 +380,8 @@ func TestBackfillResumes(t *testing.T) {
 	reached := last
 	code, _, text = ended(t, "", flags...)
 	require.Equal(t, 0, code, text)
-	require.Equal(t, reached, first, "the last step is sent once more, and nothing before")
-	require.True(t, maps.Equal(whole, samples), "of %d samples, there are %d", len(whole), len(samples))
+	require.Equal(t, reached, first, "the run must resume at the last written step")
+	require.True(t, maps.Equal(whole, samples), "want %d samples, got %d", len(whole), len(samples))
 	flags = flags[:len(flags)-1]
 	for _, other := range []string{"--step=30m --label=job=other", "--step=1h"} {
 		code, _, text = ended(t, "", append(flags, strings.Fields(other)...)...)

@@ -8,7 +8,8 @@ import (
 	"golang.org/x/text/encoding/unicode"
 )
 
-// Names come from events: none is a formula, and a telephone number is no formula either.
+// Names come from untrusted events, so a spreadsheet must not evaluate them as formulas. That
+// includes phone numbers, which start with a plus sign.
 func TestChats(t *testing.T) {
 	event := func(id, kind, more string) string {
 		return `{"specversion":"1.0","id":"` + id + `","source":"/bots/shop/v1","type":"bot.` + kind + `","time":"2026-03-02T08:00:0` + id + `Z","data":{"bot":"shop",` + more + `}}` + "\n"

@@ -17,7 +17,6 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// What comes after the last messages is read for as long as one wants, and interrupting that is no error.
 func TestCheckFollows(t *testing.T) {
 	url, nc := broker(t)
 	publish := func(kind, data string) {
@@ -35,7 +34,7 @@ func TestCheckFollows(t *testing.T) {
 	require.Equal(t, "2 events, 0 rejected, 0 hints\n", p.Err.String())
 }
 
-// What the simulator makes is what a bot can send, so nothing is missing for the dashboards.
+// The simulator sends every event type and field, so no dashboard panel may be reported as empty.
 func TestCheckOfSimulated(t *testing.T) {
 	_, text, _ := ended(t, "", "simulate", "--output=-", "--events=20000", "--start=2026-03-02T08:00:00Z")
 	code, out, _ := ended(t, text, "check", "--explain", "-")
@@ -60,7 +59,7 @@ func TestCheckPrintsEveryFindingToAPipe(t *testing.T) {
 	require.Contains(t, out, "\nline 60: unknown_type: ")
 }
 
-// Whoever publishes events must not command the terminal of whoever checks them.
+// A publisher must not be able to send escape sequences to the terminal of the user who runs check.
 func TestCheckPrintsNoControls(t *testing.T) {
 	const data = `"data":{"bot":"\u001b[2J\u202e\nline 9","channel":"\u009b2J","chat":"c","user":"u"}}`
 	events := `{"specversion":"1.0","id":"1","source":"/b","type":"bot.message.user",` + data + "\n" +
@@ -78,7 +77,7 @@ func TestCheckPrintsNoControls(t *testing.T) {
 	}
 }
 
-// What the receiver would make of saved traces is said of each span, however they were saved.
+// Saved traces may be JSON or protobuf, and a file may hold one request or several.
 func TestCheckTraces(t *testing.T) {
 	const request = `{"resourceSpans":[{"resource":{"attributes":[{"key":"service.name","value":{"stringValue":"shop"}}]},"scopeSpans":[{"scope":{"name":"a"},"spans":[SPAN]}]}]}`
 	const call = `{"traceId":"0af7651916cd43dd8448eb211c80319c","spanId":"000000000000000ID","name":"chat","startTimeUnixNano":"1800003600000000000","endTimeUnixNano":"1800003600100000000","attributes":[{"key":"gen_ai.operation.name","value":{"stringValue":"WHAT"}},{"key":"gen_ai.request.model","value":{"stringValue":"m"}}]}`

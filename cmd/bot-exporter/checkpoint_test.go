@@ -11,7 +11,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// stopped returns a storage path with checkpoints of 200 and then 500 messages, and the broker's address.
+// stoppedExporter returns the NATS URL and the storage path of a stopped exporter that has written
+// checkpoints after 200 and 500 messages.
 func stopped(t *testing.T) (url, dir string) {
 	t.Helper()
 	url, nc := broker(t)
@@ -32,7 +33,6 @@ func checkpoints(t *testing.T, dir string) []string {
 	return files
 }
 
-// The daemon leaves out a damaged checkpoint, says so, and ends at the same numbers by the one before.
 func TestDamagedCheckpoint(t *testing.T) {
 	url, dir := stopped(t)
 	files := checkpoints(t, dir)
@@ -48,8 +48,9 @@ func TestDamagedCheckpoint(t *testing.T) {
 	require.Equal(t, 0, d.End(syscall.SIGTERM))
 }
 
-// A backup is taken from a running exporter, by itself or with tar, and brings checkpoint and key to another storage: an empty one, or
-// one where an exporter has begun anew. What was there can be restored, too.
+// A backup of a running exporter, made by the backup command or by tar, carries the checkpoint and
+// the key to another storage path. That path may be empty or hold the state of a newer exporter,
+// whose checkpoint can still be restored afterwards.
 func TestBackup(t *testing.T) {
 	url, dir := stopped(t)
 	d := serving(t, "--nats.url="+url, "--storage.path="+dir)
@@ -92,10 +93,9 @@ func TestBackup(t *testing.T) {
 	require.Equal(t, 0, code, text)
 	keys, err := filepath.Glob(filepath.Join(begun, "checkpoints", "users.key*"))
 	require.NoError(t, err)
-	require.Len(t, keys, 1, "the old key is still there")
+	require.Len(t, keys, 1, "rekey must remove the old key")
 }
 
-// Where there is nothing to look at, that is said, and no zeros are shown.
 func TestNoCheckpoints(t *testing.T) {
 	empty := t.TempDir()
 	unwritten := t.TempDir()
@@ -113,7 +113,6 @@ func TestNoCheckpoints(t *testing.T) {
 	}
 }
 
-// What is no whole backup changes nothing.
 func TestBadBackup(t *testing.T) {
 	dir := t.TempDir()
 	for backup, says := range map[string]string{"": "no checkpoint in it", strings.Repeat("x", 1000): "neither a checkpoint nor a backup", "BOTXSNAP": "truncated"} {

@@ -12,12 +12,16 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"golang.org/x/tools/txtar"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
 
-// ofRun is what differs between two runs in a line of the log.
+// logNoise matches the timestamp and the source location of a log line, which vary between runs and
+// builds.
 var ofRun = regexp.MustCompile(`time=\S+ (level=\S+) source=\S+ `)
 
-// answer runs a command in this process and returns all that it says: what it prints, then errors, each after a !, and its exit code.
+// transcript runs a command in this process. It returns the standard output, then each line of
+// standard error prefixed with "! ", then the exit code unless it is 0.
 func answer(t *testing.T, command string) string {
 	t.Helper()
 	var out, errOut strings.Builder
@@ -32,19 +36,21 @@ func answer(t *testing.T, command string) string {
 	return text
 }
 
-// The file has events, and commands, each with all that it says; or with the lines that have the words behind a |. For a new one, add
-// its line and run the test with -update.
+// The archive holds input files and commands. A section whose name contains a space is a command
+// line, and its content is the expected transcript. If the name ends in "| words", only the lines
+// that contain those words are compared. To add a command, add an empty section and run the test
+// with UPDATE_GOLDEN=1.
 func TestCommands(t *testing.T) {
 	const path = "testdata/commands.txtar"
 	archive, err := txtar.ParseFile(path)
 	require.NoError(t, err)
-	golden, err := filepath.Abs(path)
+	absPath, err := filepath.Abs(path)
 	require.NoError(t, err)
 	snap, err := os.ReadFile("../../exporter/storage/testdata/format3.snap")
 	require.NoError(t, err)
 	t.Chdir(t.TempDir())
-	t.Setenv("TZ", "")      // of which commands warn
-	t.Setenv("GOGC", "100") // which chats would change for all tests
+	t.Setenv("TZ", "")      // Commands warn if TZ is set.
+	t.Setenv("GOGC", "100") // Otherwise, the chats command would change the GC setting of the test process.
 	require.NoError(t, os.MkdirAll("state/checkpoints", 0o700))
 	other, damaged := []byte(string(snap)), []byte(string(snap))
 	binary.LittleEndian.PutUint32(other[8:], 99)
@@ -66,13 +72,13 @@ func TestCommands(t *testing.T) {
 				text += line
 			}
 		}
-		if *update {
+		if golden.Updating() {
 			archive.Files[i].Data = []byte(text)
 			continue
 		}
-		require.Equal(t, string(f.Data), text, f.Name)
+		golden.Equal(t, path+": "+f.Name, string(f.Data), text)
 	}
-	if *update {
-		require.NoError(t, os.WriteFile(golden, txtar.Format(archive), 0o600))
+	if golden.Updating() {
+		require.NoError(t, os.WriteFile(absPath, txtar.Format(archive), 0o600))
 	}
 }

@@ -175,7 +175,7 @@ func TestCheckConfigReadsTheReceiversFiles(t *testing.T) {
 	for prefix, flagPrefix := range map[string]string{"BOT_EXPORTER_": "--", "BOT_EXPORTER_RECEIVE_": "--receive."} {
 		for _, c := range []struct {
 			name, variable, path string
-			code                 int // if a flag gives the path
+			code                 int // exit code when the path comes from a flag
 			stderr               string
 		}{
 			{"weak token", "TOKENS_FILE", tokens, 0, "bot-exporter: warning: " + tokens + ": " + weakWarning},

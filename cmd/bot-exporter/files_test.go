@@ -2,7 +2,6 @@ package main
 
 import (
 	"encoding/json"
-	"flag"
 	"fmt"
 	"os"
 	"os/exec"
@@ -17,44 +16,30 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 	"github.com/bot-exporter/bot-exporter/exporter/textfile"
 )
 
-//go:generate go test -count=1 -run ^(TestSample|TestCommands|TestFlagsStay)$ -update .
-
-var update = flag.Bool("update", false, "write the golden files of the sample")
-
 const sample = "testdata/sample.ndjson"
 
-func golden(t *testing.T, name, text string) {
-	t.Helper()
-	path := filepath.Join("testdata", name)
-	if *update {
-		require.NoError(t, os.WriteFile(path, []byte(text), 0o644))
-	}
-	want, err := os.ReadFile(path)
-	require.NoError(t, err)
-	require.Equal(t, string(want), text)
-}
-
-// The sample, events of all kinds with hostile ones among them, gives the numbers and complaints that are in the repository.
+// The sample contains every event type as well as malformed and hostile events.
 func TestSample(t *testing.T) {
 	code, out, summary := ended(t, "", "replay", sample)
 	require.Equal(t, 0, code)
-	golden(t, "sample.metrics.txt", out)
+	golden.File(t, "testdata/sample.metrics.txt", out)
 	require.Contains(t, summary, "367 messages, 21 rejected\n  too_large: 1\n  malformed: 5\n  not_cloudevent: 3\n  unknown_type: 1\n  missing_field: 3\n  invalid_value: 8\n"+
-		"bot-exporter check says which, and why\n107 events are more than an hour older than one before them,") // after a warning, where TZ is set
+		"bot-exporter check says which, and why\n107 events are more than an hour older than one before them,") // A warning about TZ may come first.
 
 	code, complaints, end := ended(t, "", "check", sample)
 	require.Equal(t, 1, code)
-	golden(t, "sample.check.txt", complaints)
-	require.True(t, strings.HasSuffix(end, "sort the file by time\n367 events, 21 rejected, 1 hints\n"), "blank lines are no events here, and an array holds several")
+	golden.File(t, "testdata/sample.check.txt", complaints)
+	require.True(t, strings.HasSuffix(end, "sort the file by time\n367 events, 21 rejected, 1 hints\n"), "blank lines must not count as events, and each array element must")
 	require.Len(t, lines(complaints), 22)
 
 	code, story, end := ended(t, "", "check", "--explain", sample)
 	require.Equal(t, 1, code)
-	golden(t, "sample.explain.txt", story)
+	golden.File(t, "testdata/sample.explain.txt", story)
 	require.Equal(t, "367 events, 21 rejected, 1 hints\n", end)
 
 	text, err := os.ReadFile(sample)
@@ -64,7 +49,6 @@ func TestSample(t *testing.T) {
 	require.Equal(t, out, same)
 }
 
-// Every module shows a number other than zero on the sample, and every reason to reject.
 func TestSampleIsRich(t *testing.T) {
 	_, out, _ := ended(t, "", "replay", sample)
 	for _, m := range collectors.Catalogue() {
@@ -131,7 +115,6 @@ func readSample(t *testing.T) string {
 	return string(b)
 }
 
-// Settings that decide about the numbers do.
 func TestReplaySettings(t *testing.T) {
 	_, plain, _ := ended(t, "", "replay", sample)
 	_, zone, _ := ended(t, "", "replay", sample, "--time.zone=Asia/Tokyo")
@@ -154,7 +137,6 @@ func TestMetricsCatalogue(t *testing.T) {
 	require.Contains(t, out, "\n* `bot_csat_score`: 1 2 3 4 5\n")
 }
 
-// The page on fields says which kinds require the fields that all kinds have.
 func TestRequiredOfAllKinds(t *testing.T) {
 	page, err := os.ReadFile("../../deploy/events/fields.md")
 	require.NoError(t, err)
@@ -179,7 +161,7 @@ func TestCheckConfig(t *testing.T) {
 	require.Contains(t, out, "limits:\n  bots: 100 ")
 	code, again, _ := ended(t, "", "check-config", "--config.file="+file(t, "all.yml", out))
 	require.Equal(t, 0, code)
-	require.Equal(t, out, again, "what it prints is a configuration file")
+	require.Equal(t, out, again, "the output must be a valid configuration file")
 	code, out, _ = ended(t, "", "check-config", "--format=json", "--time.zone=Europe/Rome", "--config.file="+file(t, "c.yml", "limits: {clicks: 9}\n"))
 	require.Equal(t, 0, code)
 	var numbers map[string]string
@@ -225,8 +207,9 @@ func TestCheckConfig(t *testing.T) {
 	require.Contains(t, errOut, "it must be an IANA time zone")
 }
 
-// Commands count messengers as the exporter does that has counted them: by the settings of its state, or by the lines that a
-// warning gives. So does an exporter that has to count anew.
+// An upgraded exporter keeps its legacy settings for messenger channels. Offline commands match its
+// counts if they get its storage path or the configuration that their warning suggests. An exporter
+// that starts from scratch logs the same suggestion.
 func TestCommandsCountAsTheExporter(t *testing.T) {
 	var lines strings.Builder
 	for i := range 4 {
@@ -234,7 +217,7 @@ func TestCommandsCountAsTheExporter(t *testing.T) {
 	}
 	events, dir := file(t, "events.ndjson", lines.String()), t.TempDir()
 
-	for _, name := range []string{"format3.snap", "format2/checkpoint.gz"} { // the newest decides
+	for _, name := range []string{"format3.snap", "format2/checkpoint.gz"} { // The checkpoint restored last supplies the settings.
 		packed, err := os.Open("../../exporter/storage/testdata/" + name)
 		require.NoError(t, err)
 		defer packed.Close()
@@ -276,12 +259,12 @@ func TestCommandsCountAsTheExporter(t *testing.T) {
 	}
 	d := serving(t, "--nats.url="+url, "--storage.path="+t.TempDir())
 	d.applied(4)
-	d.Until("it says by which configuration the upgraded one counts", func() bool { return strings.Contains(d.Err.String(), "user_sessions: [whatsapp]") })
+	d.Until("the log suggests the legacy settings", func() bool { return strings.Contains(d.Err.String(), "user_sessions: [whatsapp]") })
 
 	code, _, said := ended(t, "", "replay", events, "--storage.path="+t.TempDir())
 	require.Equal(t, 2, code)
 	require.Contains(t, said, "--storage.path")
-	t.Setenv("BOT_EXPORTER_STORAGE_PATH", t.TempDir()) // as images do, whether there is a state or not
+	t.Setenv("BOT_EXPORTER_STORAGE_PATH", t.TempDir()) // Container images set this even if there is no state.
 	code, _, said = ended(t, "", "replay", events)
 	require.Zero(t, code, said)
 }

@@ -16,7 +16,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
 )
 
-// checked says all that there is to say about a file.
+// checkText runs the checker on the content of a file, with all analyses enabled.
 func checked(text string) (*checker, error) {
 	cfg := config.Defaults()
 	c := &checker{Linter: lint.New(cfg.Events), config: cfg.Events, out: io.Discard, explainer: explain.New(cfg.KPIs), explainEach: true, seen: emptypanels.New(), patternCounts: map[string]int{}}
@@ -28,7 +28,7 @@ func checked(text string) (*checker, error) {
 	return c, err
 }
 
-// FuzzCheck checks any file of events or spans.
+// FuzzCheck verifies that check neither panics nor hangs on any file of events or spans.
 func FuzzCheck(f *testing.F) {
 	events, err := os.ReadFile("testdata/sample.ndjson")
 	require.NoError(f, err)
@@ -43,7 +43,6 @@ func FuzzCheck(f *testing.F) {
 	})
 }
 
-// Long files take no more than their share of time, also where all is wrong.
 func TestLongFiles(t *testing.T) {
 	const event = `{"specversion":"1.0","id":"1","source":"/b","type":"bot.custom","data":{"bot":"shop",`
 	for _, text := range watchdog.Long(1<<19,

@@ -19,7 +19,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-const asProgram = "TEST_AS_BOT_EXPORTER" // makes the test binary the program
+const asProgram = "TEST_AS_BOT_EXPORTER" // If this variable is set, the test binary runs main.
 
 func TestMain(m *testing.M) {
 	if os.Getenv(asProgram) != "" {
@@ -29,13 +29,13 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// program starts the program under test.
+// startProgram starts bot-exporter as a subprocess.
 func program(t *testing.T, args ...string) *proctest.Process {
 	t.Helper()
 	return proctest.Start(t, proctest.Self(asProgram+"=1", args...))
 }
 
-// ended runs the program to its end.
+// runProgram runs bot-exporter as a subprocess and waits for it to exit.
 func ended(t *testing.T, stdin string, args ...string) (code int, stdout, stderr string) {
 	t.Helper()
 	cmd := proctest.Self(asProgram+"=1", args...)
@@ -44,13 +44,13 @@ func ended(t *testing.T, stdin string, args ...string) (code int, stdout, stderr
 	return p.Code(), p.Out.String(), p.Err.String()
 }
 
-// served is a process that serves metrics.
+// serverProcess is a subprocess that serves HTTP.
 type served struct {
 	*proctest.Server
 	t *testing.T
 }
 
-// serving starts the daemon and waits for its web server, which picks a free port.
+// startServe starts the serve command on a free port and waits until it listens.
 func serving(t *testing.T, args ...string) *served {
 	t.Helper()
 	return reached(t, program(t, append([]string{"serve", "--web.listen-address=127.0.0.1:0"}, args...)...))
@@ -61,7 +61,7 @@ func reached(t *testing.T, p *proctest.Process) *served {
 	return &served{proctest.Listening(p), t}
 }
 
-// value is the one of a metric on the present page.
+// value scrapes the process and returns the sum of the matching series of a metric.
 func (d *served) value(metric string, labels ...string) float64 { return d.Value(metric, labels...) }
 
 var valueIn = proctest.Value
@@ -71,7 +71,8 @@ func (d *served) applied(seq uint64) {
 	d.Applied(int(seq))
 }
 
-// kpis scrapes the KPIs without the process's own metrics, and without the one wait that goes on with the wall clock.
+// kpis returns the KPI lines of a scrape. It omits the exporter's own metrics and the age of the
+// oldest waiting handover, which changes with the wall clock.
 func (d *served) kpis() string {
 	_, text := d.Get("/metrics")
 	var b strings.Builder
@@ -84,7 +85,7 @@ func (d *served) kpis() string {
 	return b.String()
 }
 
-// broker starts a NATS server with an empty stream for the events.
+// startBroker starts a NATS server with an empty event stream.
 func broker(t *testing.T) (url string, nc *nats.Conn) {
 	t.Helper()
 	server, err := embedded.Start(t.Context(), embedded.Config{Address: "127.0.0.1:0", StoreDir: t.TempDir(), NoSync: true})
@@ -98,7 +99,7 @@ func broker(t *testing.T) (url string, nc *nats.Conn) {
 	return server.URL(), nc
 }
 
-// producer publishes made-up events of the last day.
+// producer publishes simulated events whose times start 23 hours ago.
 type producer struct {
 	t   *testing.T
 	sim *simulate.Simulator
@@ -115,13 +116,13 @@ func newProducer(t *testing.T, nc *nats.Conn, perHour float64) *producer {
 	})}
 }
 
-// publish stores n more events.
+// publish publishes n more events and waits until they are stored.
 func (p *producer) publish(n int) {
 	p.t.Helper()
 	for range n {
 		_, e := p.sim.Next()
 		p.n++
-		id := strconv.Itoa(p.n) // the broker must not drop the events that come twice
+		id := strconv.Itoa(p.n) // A unique ID keeps JetStream from dropping the simulated duplicates.
 		require.NoError(p.t, p.to.Publish(simulate.Subject(e.Bot, e.Channel), id, e.AppendJSON(nil, "")))
 	}
 	ctx, cancel := context.WithTimeout(p.t.Context(), proctest.Patience)
@@ -129,7 +130,7 @@ func (p *producer) publish(n int) {
 	require.NoError(p.t, p.to.Flush(ctx))
 }
 
-// file writes a file for the program to read.
+// writeTempFile writes text to a file in a new temporary directory and returns its path.
 func file(t *testing.T, name, text string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), name)

@@ -11,11 +11,14 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// A bot that makes the usual mistakes, and reads no answer, finds each of them on the first page, or by the command that stands there.
+// A bot makes common mistakes and ignores the HTTP responses. Each mistake must appear on the
+// status page, or in the output of the check command that the page suggests.
 func TestMistakesAreShown(t *testing.T) {
+	testutil.Slow(t)
 	d := serving(t, "--nats.embedded", "--nats.embedded.address=127.0.0.1:0", "--storage.path="+t.TempDir(), "--receive", "--receive.listen-address=127.0.0.1:0")
 	address := d.Find(receives)
 	send := func(text string) {
@@ -29,34 +32,36 @@ func TestMistakesAreShown(t *testing.T) {
 		n++
 		text := fmt.Sprintf(`{"specversion":"1.0","id":"%d","source":"/bots/a","type":"bot.message.user","data":{"bot":"shop","channel":"web","chat":"c-%d","user":"u-%d"}}`, n, n, n)
 		changed := strings.NewReplacer(change...).Replace(text)
-		require.True(t, changed != text || len(change) == 0)
+		if len(change) > 0 {
+			require.NotEqual(t, text, changed)
+		}
 		send(changed)
 	}
 	ago := func(d time.Duration) string { return `"time":"` + time.Now().Add(-d).Format(time.RFC3339) + `","type"` }
 	for i := range 5 {
 		says()
-		says("/bots/a", "/bots/b")                         // two bots of one name
-		says("message.user", "mesage.user")                // wrong type
-		says(fmt.Sprintf(`"c-%d"`, n+1), "7")              // wrong value
-		says(`"chat"`, `"chat_id"`)                        // wrong field
-		says(fmt.Sprintf(`"id":"%d",`, n+1), "")           // no id
-		says(fmt.Sprintf(`"id":"%d"`, n+1), `"id":"same"`) // one for all
-		says("}}", "}")                                    // cut off
-		says(`"type"`, ago(72*time.Hour), "shop", "old")   // a clock that stands
-		says(`"type"`, ago(-2*time.Hour), "shop", "ahead") // a clock of another time zone
-		says(fmt.Sprintf("u-%d", n+1), "undefined")        // a template without a value
+		says("/bots/a", "/bots/b")                         // two sources with the same bot name
+		says("message.user", "mesage.user")                // misspelled event type
+		says(fmt.Sprintf(`"c-%d"`, n+1), "7")              // number instead of a string
+		says(`"chat"`, `"chat_id"`)                        // misnamed field
+		says(fmt.Sprintf(`"id":"%d",`, n+1), "")           // missing ID
+		says(fmt.Sprintf(`"id":"%d"`, n+1), `"id":"same"`) // constant ID
+		says("}}", "}")                                    // truncated JSON
+		says(`"type"`, ago(72*time.Hour), "shop", "old")   // clock three days behind
+		says(`"type"`, ago(-2*time.Hour), "shop", "ahead") // clock in the wrong time zone
+		says(fmt.Sprintf("u-%d", n+1), "undefined")        // unset template variable
 		says("shop", "trial", `"user"`, `"env":"test","user"`)
 		send(fmt.Sprintf(`{"specversion":"1.0","id":"t%d","source":"/bots/a","type":"bot.tool.called","data":{"bot":"shop","channel":"web","tool":"crm","duration":1250}}`, i))
 	}
 	page := ""
-	d.Until("the page tells what was refused", func() bool {
+	d.Until("the status page lists the rejected events", func() bool {
 		_, page = d.Get("/")
 		return strings.Count(page, "refused by the receiver") >= 6
 	})
 	for _, row := range []string{"unknown_type</td><td>type", "invalid_value</td><td>data.chat", "missing_field</td><td>data.chat", "missing_field</td><td>id", "invalid_value</td><td>id", "malformed</td><td>"} {
 		require.Contains(t, page, "<td>"+row+"</td>")
 	}
-	require.GreaterOrEqual(t, d.value("bot_events_rejected_total", "invalid_value", "message.user"), 5.0, "alerts look at this")
+	require.GreaterOrEqual(t, d.value("bot_events_rejected_total", "invalid_value", "message.user"), 5.0, "alerts depend on this metric")
 	require.Contains(t, page, "old sends events that are 3 days old, ")
 	require.Contains(t, page, "ahead sends events that are 2 hours ahead, ")
 

@@ -14,10 +14,12 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// The server spreads events over two streams, and two daemons count them all, once. Neither goes on with the other's storage.
+// NATS distributes the events over two streams, and two exporters together count each event once.
+// An exporter rejects the storage path of another partition.
 func TestPartitions(t *testing.T) {
 	dirs := []string{t.TempDir(), t.TempDir()}
 	first := serving(t, "--partition=0/2", "--nats.embedded", "--nats.embedded.address=127.0.0.1:0", "--storage.path="+dirs[0])
@@ -55,11 +57,11 @@ func TestPartitions(t *testing.T) {
 		require.NotZero(t, code)
 		require.Contains(t, text, says)
 	}
-	code, _, text = ended(t, "", "users", "rekey", "--storage.path="+dirs[1]) // needs no --partition
+	code, _, text = ended(t, "", "users", "rekey", "--storage.path="+dirs[1]) // rekey does not need --partition.
 	require.Equal(t, 0, code, text)
 }
 
-// natsServer starts a server whose configuration file has the given text.
+// startNATSServer starts a NATS server with JetStream and the given additional configuration.
 func natsServer(t *testing.T, text string) *server.Server {
 	t.Helper()
 	opts, err := server.ProcessConfigFile(file(t, "nats.conf", "listen: 127.0.0.1:-1\njetstream { store_dir: "+strconv.Quote(t.TempDir())+" }\n"+text))
@@ -76,8 +78,10 @@ func natsServer(t *testing.T, text string) *server.Server {
 	return s
 }
 
-// What is printed for the server and the nats CLI makes the partitions that --check asks for.
+// Applying the printed server configuration and nats CLI commands must produce a setup that passes
+// --check.
 func TestPartitionsCommand(t *testing.T) {
+	testutil.Slow(t)
 	output := func(args ...string) string {
 		code, out, text := ended(t, "", append([]string{"partitions", "--count=3"}, args...)...)
 		require.Equal(t, 0, code, text)
@@ -110,14 +114,16 @@ func TestPartitionsCommand(t *testing.T) {
 	require.NoError(t, err)
 	for _, line := range lines(output("--show=prometheus")) {
 		if !strings.Contains(line, "targets") {
-			require.Contains(t, string(shipped), line+"\n", "one job is described in two ways")
+			require.Contains(t, string(shipped), line+"\n", "the printed job must match the shipped prometheus.yml")
 		}
 	}
 }
 
-// The permissions that are printed are enough for bots, and for exporters with ticks. Those of partitions.md are enough for
-// --check, which says so when it has others.
+// The printed permissions must suffice for bots and for exporters that publish ticks. The
+// permissions in partitions.md must suffice for --check, which reports an error if its user lacks
+// them.
 func TestPermissionsOfPartitions(t *testing.T) {
+	testutil.Slow(t)
 	shown := func(part string) string {
 		code, out, text := ended(t, "", "partitions", "--count=2", "--show="+part, "--nats.inbox-prefix=_INBOX_exporter")
 		require.Equal(t, 0, code, text)

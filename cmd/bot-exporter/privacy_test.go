@@ -13,14 +13,17 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// planted marks everything of an event that tells who somebody is, and seen a label: what is searched must contain that.
+// The marker planted appears in every personal value of the test events, and must never appear in
+// any output. The marker visibleLabel is a label value, and proves that the searched output does
+// contain data from the events.
 const (
 	planted = "planted"
 	seen    = "looked-at"
 )
 
-// confidential are events, good and bad, that say a lot about persons. Nothing is planted where the contract makes a label
-// of it: titles, agents, keys of events, devices, browsers, and the name of a browser in a user agent.
+// personalEvents returns valid and invalid events that are full of personal data. Fields that
+// become labels by design carry no marker: titles, agents, custom event names, devices, browsers,
+// and the browser name in a user agent.
 func confidential() []string {
 	const attributes = `"specversion":"1.0","source":"/planted-source","plantedext":"planted-extension"`
 	const who = `"bot":"looked-at","channel":"web","chat":"planted-chat","user":"planted-user","language":"planted-language","env":"planted-env",` +
@@ -36,12 +39,12 @@ func confidential() []string {
 		of("chat.started", ""), of("message.user", `,"message":"planted-message"`), of("message.bot", `,"message":"planted-message","agent":{"id":"looked-at"}`),
 		of("message.operator", `,"message":"planted-message","operator_name":"planted-operator"`), of("handover.requested", ""),
 		of("handover.accepted", `,"operator":"planted-operator"`), of("feedback.given", `,"message":"planted-message","rating":"positive"`),
-		of("csat.offered", ""), of("csat.submitted", `,"score":5`), click, click, // once more: a duplicate
+		of("csat.offered", ""), of("csat.submitted", `,"score":5`), click, click, // The second click is a duplicate.
 		of("agent.triggered", `,"agent":{"id":"looked-at"}`), of("custom", `,"event":"looked-at"`),
 		of("agent.finished", `,"agent":{"id":"looked-at"},"result":"success"`), of("llm.called", `,"provider":"p","model":"m","prompt":"planted words"`),
 		of("tool.called", `,"tool":"t","arguments":"planted words"`), of("guardrail.checked", `,"guardrail":"g","source":"input","result":"blocked","checked":"planted words"`),
 		of("evaluation.given", `,"evaluator":"e","label":"l","explanation":"planted words"`), of("chat.ended", ""),
-		// From here on, none can be applied.
+		// All remaining events are invalid.
 		`{"planted`, `planted`, `["planted"]`, of("message.user", `,"message":"planted-message`), of("planted", ""),
 		of("feedback.given", `,"message":"planted-message","rating":"planted-rating"`), of("message.user", `,"message":{"planted":1}`),
 		of("element.clicked", `,"element":"link","operator":"planted-operator"`), of("message.user", `,"message":"`+strings.Repeat("planted", 10_000)+`"`),
@@ -50,8 +53,8 @@ func confidential() []string {
 	}
 }
 
-// Nothing that tells who somebody is leaves the exporter or stays in its files: not on any page in any format, not in the
-// log, not in checkpoints, not in what the commands say.
+// Personal data must not appear in any HTTP response, in the log, in checkpoints or in the output
+// of commands.
 func TestNothingPersonalGetsOut(t *testing.T) {
 	dir := t.TempDir()
 	key := file(t, "users.key", "000102030405060708090a0b0c0d0e0f\n")
@@ -70,7 +73,7 @@ func TestNothingPersonalGetsOut(t *testing.T) {
 		require.NoError(t, err)
 		sent++
 	}
-	for _, kind := range []string{"bot.message.user", "planted-type"} { // binary mode
+	for _, kind := range []string{"bot.message.user", "planted-type"} { // CloudEvents binary mode
 		_, err = js.PublishMsg(&nats.Msg{Subject: "bot.events.planted", Data: []byte(`{"bot":"looked-at","channel":"web","chat":"planted","user":"planted"}`), Header: nats.Header{
 			"Content-Type": {"application/json"}, "ce-specversion": {"1.0"}, "ce-id": {"planted" + kind}, "ce-source": {"/planted"}, "ce-type": {kind}, "X-Planted": {"planted"},
 		}})
@@ -118,10 +121,10 @@ func TestNothingPersonalGetsOut(t *testing.T) {
 		for i, name := range files {
 			b, err := os.ReadFile(name)
 			require.NoError(t, err)
-			clean(name, string(b), i == len(files)-1 || strings.Contains(string(b), seen)) // older ones may be of before
+			clean(name, string(b), i == len(files)-1 || strings.Contains(string(b), seen)) // Older checkpoints may predate the events.
 		}
 	}
-	d.Until("a checkpoint has it", func() bool {
+	d.Until("a checkpoint includes all events", func() bool {
 		files := checkpoints(t, dir)
 		return len(files) > 0 && strings.HasSuffix(files[len(files)-1], fmt.Sprintf("%020d.snap", sent))
 	})
@@ -134,12 +137,12 @@ func TestNothingPersonalGetsOut(t *testing.T) {
 	_, out, text := ended(t, "", "checkpoint", "inspect", dir)
 	clean("checkpoint inspect", out+text, false)
 	code, out, text := ended(t, "planted-user\nplanted-nobody\n", "users", "erase", "--bot=looked-at", "--storage.path="+dir, "--users.key-file="+key)
-	require.Equal(t, 1, code, "one of them is nobody")
+	require.Equal(t, 1, code, "the second user does not exist")
 	clean("users erase", out+text, false)
 	saved()
 }
 
-// ask reads a page with any method; of formats, the one asked for.
+// fetch sends a request with the given method and Accept header.
 func (d *served) ask(method, path, accept string) (status int, body string) {
 	d.t.Helper()
 	req, err := http.NewRequestWithContext(d.t.Context(), method, d.URL()+path, http.NoBody)

@@ -18,7 +18,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// prometheus is a real server that scrapes the daemon.
+// prometheus is a real Prometheus server that runs as a subprocess.
 type prometheus struct{ *served }
 
 func scraping(t *testing.T, d *served, settings string, flags ...string) *prometheus {
@@ -28,7 +28,7 @@ func scraping(t *testing.T, d *served, settings string, flags ...string) *promet
 		proctest.Plain(t, d.Address), settings), flags...)
 }
 
-// storing starts a server with a configuration and a data directory.
+// startPrometheus starts Prometheus with the given data directory and configuration.
 func storing(t *testing.T, data, config string, flags ...string) *prometheus {
 	t.Helper()
 	return &prometheus{reached(t, proctest.Start(t, exec.Command(proctest.Tool(t, "PROMETHEUS"), append([]string{
@@ -36,7 +36,8 @@ func storing(t *testing.T, data, config string, flags ...string) *prometheus {
 	}, flags...)...)))}
 }
 
-// query returns the values of a query; none when the server is not ready or there is no series.
+// query returns the current values of a query. It returns nil if the server is not ready or no
+// series matches.
 func (p *prometheus) query(q string) []float64 { return p.queryAt(time.Now(), q) }
 
 func (p *prometheus) queryAt(at time.Time, q string) (values []float64) {
@@ -61,7 +62,8 @@ func (p *prometheus) queryAt(at time.Time, q string) (values []float64) {
 	return values
 }
 
-// gives waits until a query has exactly one result, the one wanted but for the order in which fractions are added up.
+// waitForValue waits until a query returns exactly one series with the value want, allowing for
+// floating-point rounding.
 func (p *prometheus) gives(q string, want float64) {
 	p.t.Helper()
 	require.Positive(p.t, want, q)
@@ -73,7 +75,6 @@ func (p *prometheus) gives(q string, want float64) {
 
 const nativeHistograms = "  scrape_native_histograms: true\n  always_scrape_classic_histograms: true\n  scrape_protocols: [PrometheusProto]\n"
 
-// A real Prometheus scrapes the daemon and gives back the exact counts, with classic and with native histograms.
 func TestPrometheus(t *testing.T) {
 	proctest.Tool(t, "PROMETHEUS")
 	natsURL, nc := broker(t)
@@ -112,7 +113,8 @@ func TestPrometheus(t *testing.T) {
 	}
 }
 
-// Two Prometheus servers at one address see the first count of each counter, and no counter falls when the exporter is killed.
+// Two Prometheus servers that scrape from the same IP address must both see every counter's first
+// increment, and no counter may decrease when the exporter is killed.
 func TestPrometheusSeesFirstCounts(t *testing.T) {
 	proctest.Tool(t, "PROMETHEUS")
 	natsURL, nc := broker(t)

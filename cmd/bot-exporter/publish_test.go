@@ -16,7 +16,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// The CloudEvents SDK for Go publishes, in both modes.
+// The CloudEvents SDK for Go publishes in structured mode and in binary mode.
 func TestCloudEventsSDK(t *testing.T) {
 	url, _ := broker(t)
 	sender, err := sdk.NewSender(url, "BOT_EVENTS", "bot.events.sdk.web", nil, nil)
@@ -45,13 +45,12 @@ func TestCloudEventsSDK(t *testing.T) {
 	require.EqualValues(t, 2, valueIn(text, "bot_messages_total", `bot="sdk"`, `sender="user"`), text)
 	require.EqualValues(t, 2, valueIn(text, "bot_fallbacks_total"))
 	require.EqualValues(t, 2, valueIn(text, "bot_events_total", `kind="csat.submitted"`))
-	require.EqualValues(t, 4, valueIn(text, "bot_csat_score_sum"), "the same vote again is no other one")
+	require.EqualValues(t, 4, valueIn(text, "bot_csat_score_sum"), "a repeated rating must count once")
 	require.EqualValues(t, 2, valueIn(text, "bot_events_rejected_total", `reason="invalid_value"`))
 	require.EqualValues(t, 2, valueIn(text, "bot_events_rejected_total"))
 	require.Zero(t, valueIn(text, "bot_events_clamped_total"))
 }
 
-// The last messages of a stream are checked, with their headers.
 func TestCheckStream(t *testing.T) {
 	url, nc := broker(t)
 	code, out, end := ended(t, "", "check", "--nats", "--nats.url="+url)
@@ -73,7 +72,6 @@ func TestCheckStream(t *testing.T) {
 	require.Contains(t, text, "NONE")
 }
 
-// A command says in its help what each of its flags is for, and the unit or default where there is one.
 func TestHelp(t *testing.T) {
 	for _, command := range []string{"serve", "demo", "simulate", "replay", "check", "metrics", "check-config", "checkpoint inspect", "checkpoint verify", "checkpoint restore"} {
 		text := answer(t, command+" --help")
@@ -86,7 +84,6 @@ func TestHelp(t *testing.T) {
 	}
 }
 
-// A value that can mean one thing only is taken, by every kind of flag.
 func TestFlagsForgive(t *testing.T) {
 	t.Setenv("BOT_EXPORTER_LOG_LEVEL", " WARN")
 	_, text, _ := ended(t, "", "check-config", "--checkpoint.interval=0.5m", "--format=YAML")
@@ -99,7 +96,7 @@ func TestFlagsForgive(t *testing.T) {
 	_, text, _ = ended(t, "", "check-config")
 	require.Contains(t, text, "bots: 7 ")
 	_, _, text = ended(t, "", "receive", "--otlp.max-bytes=67108864", "--nats.subjects=none")
-	require.Contains(t, text, "--nats.subjects=none must end", "the size is taken")
+	require.Contains(t, text, "--nats.subjects=none must end", "a size without a unit must be accepted")
 	t.Setenv("BOT_EXPORTER_DRY_RUN", "yes")
 	code, _, text = ended(t, "", "backfill", "--events="+sample, "--step=1D")
 	require.Equal(t, 2, code)
@@ -108,7 +105,8 @@ func TestFlagsForgive(t *testing.T) {
 	require.Equal(t, 0, code, text)
 }
 
-// Every flag can be set by the environment, and an error says by what. An image's tag or a word of help there is no setting.
+// An error must name the environment variable that set the flag. BOT_EXPORTER_VERSION and
+// BOT_EXPORTER_HELP must not act as --version and --help.
 func TestFlagsFromEnvironment(t *testing.T) {
 	for variable, says := range map[string]string{
 		"TIME_ZONE=Mars/Olympus": `--time.zone is "Mars/Olympus"; it must be an IANA time zone such as Europe/Rome (from BOT_EXPORTER_TIME_ZONE)`,
@@ -126,7 +124,7 @@ func TestFlagsFromEnvironment(t *testing.T) {
 		})
 	}
 	t.Setenv("BOT_EXPORTER_NATS_TICK", "60")
-	require.Contains(t, answer(t, "serve --nats.tick=3"), "--nats.tick=3: it must be a duration such as 3s or 5m; try --help", "the flag goes over the variable")
+	require.Contains(t, answer(t, "serve --nats.tick=3"), "--nats.tick=3: it must be a duration such as 3s or 5m; try --help", "the flag must override the variable")
 	t.Setenv("BOT_EXPORTER_VERSION", "0.4.1")
 	t.Setenv("BOT_EXPORTER_HELP", "latest")
 	t.Setenv("BOT_EXPORTER_HANDOVER_SHARE", "1")
@@ -135,7 +133,8 @@ func TestFlagsFromEnvironment(t *testing.T) {
 	require.Greater(t, strings.Count(out, `"bot.handover.requested"`), 10)
 }
 
-// TZ counts for most programs in containers, but not here: whoever sets it alone is told.
+// Most programs in containers honor TZ, but the exporter does not. It warns if TZ is set without
+// --time.zone.
 func TestTZ(t *testing.T) {
 	says := func(tz string, flags ...string) string {
 		t.Setenv("TZ", tz)
@@ -150,7 +149,7 @@ func TestTZ(t *testing.T) {
 	require.NotContains(t, says("Europe/London", "--time.zone=Europe/London"), hint)
 }
 
-// One variable names all servers, of which one is down, and another one all subjects.
+// The first of the two servers in the list is down.
 func TestListsInVariables(t *testing.T) {
 	url, nc := broker(t)
 	for _, bot := range []string{"other", "shop", "bank"} {

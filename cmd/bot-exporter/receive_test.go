@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/crypto/bcrypt"
 
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -23,7 +24,8 @@ func receiving(t *testing.T, args ...string) *served {
 	return reached(t, program(t, append([]string{"receive", "--web.listen-address=127.0.0.1:0"}, args...)...))
 }
 
-// post sends an event of its own for each id, and returns the status.
+// postEvent sends an event with the given ID and returns the HTTP status, or 0 if the request
+// fails.
 func post(t *testing.T, address, id string, change ...func(*http.Request)) int {
 	body := fmt.Sprintf(`{"specversion":"1.0","id":%q,"source":"/b","type":"bot.message.user","data":{"bot":"shop","channel":"web","chat":"c-1","user":"u-1"}}`, id)
 	req, err := http.NewRequestWithContext(t.Context(), http.MethodPost, "http://"+address, strings.NewReader(body))
@@ -37,7 +39,8 @@ func post(t *testing.T, address, id string, change ...func(*http.Request)) int {
 	return status
 }
 
-// Nobody can publish from elsewhere without a login, and web.yml has users as for every exporter.
+// The receiver supports basic_auth_users in the web configuration file, like any Prometheus
+// exporter. It fails to start with an empty tokens file or a missing price list.
 func TestReceiveLogin(t *testing.T) {
 	hash, err := bcrypt.GenerateFromPassword([]byte("secret"), bcrypt.MinCost)
 	require.NoError(t, err)
@@ -56,21 +59,21 @@ func TestReceiveLogin(t *testing.T) {
 		require.Equal(t, http.StatusUnauthorized, post(t, address, "1"))
 		require.Equal(t, http.StatusAccepted, post(t, address, "1", func(req *http.Request) { req.SetBasicAuth("shop", "secret") }))
 	}
-	d.Until("the pages need no login", func() bool { return d.value("bot_events_total") == 1 })
+	d.Until("the metrics are served without authentication", func() bool { return d.value("bot_events_total") == 1 })
 	require.Zero(t, r.End(os.Interrupt))
 }
 
-// receives finds where the daemon takes events.
+// receiverAddress extracts the receiver's listen address from the log of serve.
 var receives = regexp.MustCompile(`msg="Listening on" component=receive address=(\S+)`)
 
-// One program does for one machine: it takes events from its first moment on, and counts each that it accepted once, also
-// where it is killed and stopped under traffic.
+// A single process accepts events as soon as it listens, and counts each accepted event exactly
+// once, even if it is killed or stopped under load.
 func TestServeReceives(t *testing.T) {
-	const senders, events = 4, 250 // of each
+	const senders, events = 4, 250 // events per sender
 	flags := []string{"--nats.embedded", "--nats.embedded.address=127.0.0.1:0", "--storage.path=" + t.TempDir(), "--receive"}
 	d := serving(t, append(flags, "--receive.listen-address="+proctest.Loopback()+":0")...)
 	address := d.Find(receives)
-	require.Equal(t, http.StatusAccepted, post(t, address, "first"), "there is a stream at once")
+	require.Equal(t, http.StatusAccepted, post(t, address, "first"), "the stream must exist as soon as the receiver responds")
 	var accepted atomic.Int64
 	var sending sync.WaitGroup
 	for s := range senders {
@@ -99,7 +102,8 @@ func TestServeReceives(t *testing.T) {
 	require.Zero(t, d.End(syscall.SIGTERM))
 }
 
-// turnOf is a trace of OpenTelemetry: an agent answers, and asks for a person by a tool.
+// turnTrace returns an OTLP request with one conversation turn, in which an agent calls the given
+// tool.
 func turnOf(service, tool string) string {
 	text := func(name, value string) string {
 		return fmt.Sprintf(`{"key": %q, "value": {"stringValue": %q}}`, name, value)
@@ -113,8 +117,9 @@ func turnOf(service, tool string) string {
 		span(2, 1, text("gen_ai.operation.name", "execute_tool"), text("gen_ai.tool.name", tool)) + `]}]}]}`
 }
 
-// Chats are counted from the traces of assistants that a flag names, without their asking for it, and of no other.
+// The bots named by the flag do not set bot.chats=true in their traces.
 func TestChatsFlags(t *testing.T) {
+	testutil.Slow(t)
 	send := func(address, service, tool string) {
 		t.Helper()
 		req, err := http.NewRequestWithContext(t.Context(), http.MethodPost, "http://"+address+"/v1/traces", strings.NewReader(turnOf(service, tool)))
@@ -125,17 +130,17 @@ func TestChatsFlags(t *testing.T) {
 	}
 	counted := func(d *served) {
 		t.Helper()
-		d.Until("the chats of both assistants count", func() bool {
+		d.Until("the chats of both bots are counted", func() bool {
 			return d.value("bot_messages_total", `bot="bank"`) == 2 && d.value("bot_messages_total", `bot="shop"`) == 2
 		})
-		require.EqualValues(t, 1, d.value("bot_handover_requests_total"), "the list of tools is another one")
+		require.EqualValues(t, 1, d.value("bot_handover_requests_total"), "the flag must replace the default tools")
 		require.EqualValues(t, 1, d.value("bot_handover_requests_total", `bot="shop"`))
-		require.Zero(t, d.value("bot_handover_waiting"), "no operator reports that one came")
+		require.Zero(t, d.value("bot_handover_waiting"), "handovers from traces must not wait for a human agent")
 		require.EqualValues(t, 3, d.value("bot_tool_calls_total"))
 		require.Zero(t, d.value("bot_messages_total", `bot="other"`))
 	}
 	all := func(address string) {
-		send(address, "other", "ask_colleague") // whose turn would count first
+		send(address, "other", "ask_colleague") // Sent first, so that it would be counted before the others.
 		send(address, "bank", "transfer_to_human")
 		send(address, "shop", "ask_colleague")
 	}

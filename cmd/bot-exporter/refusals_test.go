@@ -10,9 +10,12 @@ import (
 
 	"github.com/alecthomas/kingpin/v2"
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
 
-// What nobody but the caller can mend is said at once, with the flag and what it takes.
+// Every usage error is reported immediately, with the name of the flag and the values that it
+// accepts.
 func TestEveryRefusal(t *testing.T) {
 	taken, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
@@ -22,7 +25,7 @@ func TestEveryRefusal(t *testing.T) {
 	mark, other := file(t, "mark", "{"), file(t, "other", `{"target": "there"}`)
 	const remote = "backfill --to=remote-write --output=http://127.0.0.1:1/ --resume-file="
 	ctx, cancel := context.WithCancel(t.Context())
-	cancel() // what is not refused ends here
+	cancel() // A command that wrongly accepts its flags then stops instead of hanging.
 	for args, says := range map[string]string{
 		"serve --nats.stream=a.b":                                   `--nats.stream: name "a.b" is not valid`,
 		"simulate --nats.stream=" + strings.Repeat("a", 256):        `is not valid: it must have 1 to 255 bytes, without white space, dots, slashes, * and >`,
@@ -137,7 +140,7 @@ func TestEveryRefusal(t *testing.T) {
 		require.Contains(t, errOut.String(), says, args)
 		require.NotContains(t, errOut.String(), "strconv", args)
 		want := 2
-		if strings.Contains(args, " --output=") || strings.HasPrefix(args, "check-config") { // which have begun
+		if strings.Contains(args, " --output=") || strings.HasPrefix(args, "check-config") { // These fail after flag validation.
 			want = 1
 		}
 		require.Equal(t, want, code, args)
@@ -145,7 +148,8 @@ func TestEveryRefusal(t *testing.T) {
 	}
 }
 
-// Who has a flag in a script, a unit or a chart finds it again, with the default that it had.
+// Scripts, systemd units and Helm charts rely on the released flags and their defaults.
+// UPDATE_GOLDEN=1 adds new flags to the list, but never removes any.
 func TestFlagsStay(t *testing.T) {
 	app := kingpin.New("", "")
 	for _, add := range commands {
@@ -179,9 +183,9 @@ func TestFlagsStay(t *testing.T) {
 	released, err := os.ReadFile("testdata/flags.txt")
 	require.NoError(t, err)
 	for line := range strings.Lines(string(released)) {
-		require.Contains(t, lines, strings.TrimSuffix(line, "\n"), "users have it")
+		require.Contains(t, lines, strings.TrimSuffix(line, "\n"), "a released flag was removed or its default changed")
 	}
-	if *update {
+	if golden.Updating() {
 		require.NoError(t, os.WriteFile("testdata/flags.txt", []byte(strings.Join(lines, "\n")+"\n"), 0o644))
 	}
 }

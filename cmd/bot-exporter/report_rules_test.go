@@ -15,15 +15,15 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/reference"
 )
 
-// counted is what the slow implementation of the rules counts in a period, for one assistant.
+// referencePeriod holds the reference model's results for one bot in one period.
 type counted struct {
-	before, after map[string]float64 // series at both ends
+	before, after map[string]float64 // series values at the start and at the end of the period
 	events        []event.Event
 	bot           string
-	item, window  string // of the row
+	item, window  string // breakdown item and user window of the report row being checked
 }
 
-// sum adds up the series of a metric that have some labels, such as sender="user".
+// sum adds up the bot's series of a metric that have all the given labels, such as sender="user".
 func (c *counted) sum(series map[string]float64, name string, labels []string) (sum float64) {
 	for id, v := range series {
 		all := strings.HasPrefix(id, name+"{") && strings.Contains(id, `bot="`+c.bot+`"`)
@@ -41,7 +41,7 @@ func (c *counted) in(name string, labels ...string) float64 {
 	return c.sum(c.after, name, labels) - c.sum(c.before, name, labels)
 }
 
-// now is a gauge at the end, in the window of the row.
+// gauge returns the value of a gauge at the end of the period, for the window of the report row.
 func (c *counted) now(name string, labels ...string) float64 {
 	return c.sum(c.after, name, append(labels, `window="`+c.window+`"`))
 }
@@ -50,7 +50,7 @@ func (c *counted) mean(name string, labels ...string) float64 {
 	return c.in(name+"_sum", labels...) / c.in(name+"_count", labels...)
 }
 
-// of counts events of a kind that are so.
+// countEvents counts the bot's events of type k that satisfy match.
 func (c *counted) of(k event.Kind, is func(*event.Event) bool) (n float64) {
 	for i := range c.events {
 		if e := &c.events[i]; e.Kind == k && e.Bot == c.bot && is(e) {
@@ -60,7 +60,7 @@ func (c *counted) of(k event.Kind, is func(*event.Event) bool) (n float64) {
 	return n
 }
 
-// average of a number that some events have.
+// average returns the mean of a value over the bot's events of type k that have the value.
 func (c *counted) average(k event.Kind, of func(*event.Event) (float64, bool)) float64 {
 	sum, n := 0.0, 0.0
 	for i := range c.events {
@@ -88,10 +88,12 @@ func points(c *counted) (sum, votes float64) {
 	return sum, votes
 }
 
-// private is what destinations lose: a query, and who logs in.
+// strippedURLParts matches the parts that are removed from click destinations: the query, the
+// fragment, parameters and the user name.
 var private = regexp.MustCompile(`[?#;].*|\buser@`)
 
-// kpiRules say what each KPI of a report means, by the metrics of the rules and by events.
+// kpiRules defines each KPI of a report independently, in terms of the reference model's metrics
+// and the raw events.
 var kpiRules = map[string]func(*counted) float64{
 	"Unique users":                  func(c *counted) float64 { return c.now("bot_users_active") },
 	"Users seen for the first time": func(c *counted) float64 { return c.in("bot_users_new_total") },
@@ -236,10 +238,10 @@ var kpiRules = map[string]func(*counted) float64{
 	},
 }
 
-// rowName splits "Unique users by device (last 1d): mobile".
+// rowName splits a row name such as "Unique users by device (last 1d): mobile" into KPI, window and
+// item.
 var rowName = regexp.MustCompile(`^(Distinct users: seen before|.+?)(?: \(last (\w+)\))?(?:: (.*))?$`)
 
-// TestReportAgainstReference: each number of a report is what the slow implementation of the rules counts on that day.
 func TestReportAgainstReference(t *testing.T) {
 	code, ndjson, text := ended(t, "", "simulate", "--output=-", "--events=6000", "--chats-per-hour=5", "--start=2026-03-02T00:00:00Z")
 	require.Zero(t, code, text)
@@ -255,7 +257,7 @@ func TestReportAgainstReference(t *testing.T) {
 		}
 		seen[e.ID] = true
 	}
-	var ends []int // messages until the end of each day
+	var ends []int // for each day, the number of messages stored by its end
 	for i, m := range messages {
 		for !m.Stored.Before(begin.AddDate(0, 0, len(ends)+1)) {
 			ends = append(ends, i)
@@ -283,14 +285,16 @@ func TestReportAgainstReference(t *testing.T) {
 		parts := rowName.FindStringSubmatch(r.KPI)
 		name := parts[1]
 		rule := kpiRules[name]
-		require.NotNil(t, rule, "write down what %q counts", r.KPI)
+		require.NotNil(t, rule, "add %q to kpiRules", r.KPI)
 		used[name] = true
 		for i, have := range []*float64{r.Previous, r.Value} {
 			c := day(i + 1)
 			c.bot, c.window, c.item = r.Bot, parts[2], parts[3]
 			want := rule(&c)
 			if have == nil {
-				require.True(t, want == 0 || math.IsNaN(want), "%s of %s is missing, want %v", r.KPI, r.Bot, want)
+				if !math.IsNaN(want) {
+					require.Zero(t, want, "%s of %s is missing", r.KPI, r.Bot)
+				}
 			} else {
 				require.InDelta(t, want, *have, 1e-6, "%s of %s", r.KPI, r.Bot)
 			}

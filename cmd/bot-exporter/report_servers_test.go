@@ -19,7 +19,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// dated writes a file that has as many messages on each day as its date says, from 12:00 on, of 20 users.
+// writeDailyEvents writes an event file in which the nth day of a month has n messages. They are
+// sent by different users, one per minute from 12:00.
 func dated(t *testing.T, first, last string) string {
 	t.Helper()
 	day, err := time.Parse(time.DateOnly, first)
@@ -34,7 +35,8 @@ func dated(t *testing.T, first, last string) string {
 	return file(t, "events.ndjson", lines.String())
 }
 
-// keeping starts a Prometheus that has what backfill writes of some stretches of time.
+// backfilledPrometheus starts a Prometheus with backfilled data. Each element of ranges holds the
+// --from and --until flags of one backfill run.
 func keeping(t *testing.T, events string, stretches ...string) *prometheus {
 	t.Helper()
 	data := t.TempDir()
@@ -47,7 +49,7 @@ func keeping(t *testing.T, events string, stretches ...string) *prometheus {
 	return p
 }
 
-// reported returns a report, and its rows of a KPI without their names.
+// runReport returns the output of the report command and the value columns of the rows for one KPI.
 func reported(t *testing.T, kpi string, flags ...string) (text string, rows []string) {
 	t.Helper()
 	code, out, failed := ended(t, "", append([]string{"report"}, flags...)...)
@@ -58,7 +60,8 @@ func reported(t *testing.T, kpi string, flags ...string) (text string, rows []st
 	return out, rows
 }
 
-// Prometheus may have been added late, keep fewer days than a report compares, or have been down: nothing is compared with a part.
+// Prometheus may have been set up late, have a short retention, or have been down. A report must
+// never compare a complete period with a partial period.
 func TestReportOfPartlyKnownTime(t *testing.T) {
 	proctest.Tool(t, "PROMETHEUS")
 	events := dated(t, "2026-03-08", "2026-03-13")
@@ -75,7 +78,7 @@ func TestReportOfPartlyKnownTime(t *testing.T) {
 			"Some earlier numbers are missing: Prometheus has no numbers from 11 March 2026, 18:0", "2026-03-11 11 –, 2026-03-12 12 10 +20 %"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			t.Parallel() // they wait for the disk
+			t.Parallel() // The cases mostly wait for the disk.
 			p := keeping(t, events, c.stretches...)
 			text, rows := reported(t, "Messages of users", append(strings.Fields(c.flags), "--prometheus.url="+p.URL())...)
 			require.Contains(t, text, c.says)
@@ -84,7 +87,8 @@ func TestReportOfPartlyKnownTime(t *testing.T) {
 	}
 }
 
-// frontend stands before a server, and may change or refuse what it is asked.
+// startQueryFrontend starts a proxy for a Prometheus server and returns its URL. The function
+// change may modify a query's parameters, or return an error message to reject the query.
 func frontend(t *testing.T, server string, change func(asked url.Values) (refusal string)) string {
 	t.Helper()
 	front := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -115,7 +119,8 @@ func number(asked url.Values, name string) float64 {
 	return v
 }
 
-// eachDay asks for reports by day, in which each must have as many messages as its date says.
+// requireDailyCounts requests a report by day in two time zones, and checks that the nth day of the
+// month has n messages.
 func eachDay(t *testing.T, server, first, last string) {
 	t.Helper()
 	for _, zone := range []string{"Europe/Rome", "America/Los_Angeles"} {
@@ -129,7 +134,8 @@ func eachDay(t *testing.T, server, first, last string) {
 	}
 }
 
-// Frontends of Thanos and Mimir may move the times of a query to multiples of its step, and refuse one about more than 32 days.
+// The query frontends of Thanos and Mimir may align a query's times to multiples of its step, and
+// reject queries that span more than 32 days.
 func TestReportBehindFrontend(t *testing.T) {
 	proctest.Tool(t, "PROMETHEUS")
 	p := keeping(t, dated(t, "2026-03-08", "2026-03-13"), "")
@@ -161,7 +167,8 @@ func TestReportBehindFrontend(t *testing.T) {
 	require.Contains(t, text, "the query time range exceeds the limit; a shorter period needs less")
 }
 
-// VictoriaMetrics does the same from 50 days on, and refuses a subquery over 70.
+// VictoriaMetrics aligns a query's times to its step for ranges of 50 days or more, and rejects
+// subqueries over 70 days.
 func TestReportFromVictoriaMetrics(t *testing.T) {
 	events := dated(t, "2026-02-26", "2026-03-03")
 	p := proctest.Start(t, exec.Command(proctest.Tool(t, "VICTORIA_METRICS"), "-httpListenAddr=127.0.0.1:0", "-storageDataPath="+t.TempDir(), "-retentionPeriod=100y"))
@@ -169,7 +176,7 @@ func TestReportFromVictoriaMetrics(t *testing.T) {
 	address := "http://" + s.Address
 	code, _, text := ended(t, "", "backfill", "--events="+events, "--to=remote-write", "--output="+address+"/api/v1/write", "--no-native-histograms", "--label=job=bots", "--step=4m")
 	require.Equal(t, 0, code, text)
-	s.Until("it shows what was written", func() bool {
+	s.Until("the backfilled samples are visible", func() bool {
 		_, answer := s.Get("/api/v1/query?time=2026-03-03T12:00:00Z&query=" + url.QueryEscape(`last_over_time(bot_messages_total[2h])`))
 		return strings.Contains(answer, `"value"`)
 	})
@@ -178,7 +185,8 @@ func TestReportFromVictoriaMetrics(t *testing.T) {
 	require.Equal(t, "2026-03-02 2 –", rows[len(rows)-1])
 }
 
-// The first page has the alerts of the period where Prometheus evaluates rules, to five minutes and also one that began before, and says nothing of them elsewhere.
+// The report lists the alerts that fired in the period, to a precision of five minutes, including
+// an alert that started earlier. It omits the section if Prometheus has no alerts for the period.
 func TestReportOfAlerts(t *testing.T) {
 	promtool := proctest.Tool(t, "PROMTOOL")
 	proctest.Tool(t, "PROMETHEUS")
@@ -187,7 +195,7 @@ func TestReportOfAlerts(t *testing.T) {
 	require.Equal(t, 0, code, text)
 	var page strings.Builder
 	series := func(name string, first, last time.Duration) {
-		for at := first; at <= last-5*time.Minute; at += time.Minute { // for so long, Prometheus shows a last sample
+		for at := first; at <= last-5*time.Minute; at += time.Minute { // Prometheus extends the last sample by 5 minutes.
 			fmt.Fprintf(&page, "%s 1 %d\n", name, day.Add(at).Unix())
 		}
 	}

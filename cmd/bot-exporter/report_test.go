@@ -19,21 +19,21 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// A report from Prometheus, which backfill has given the past, estimates what one from the events counts.
 func TestReportOverPrometheus(t *testing.T) {
 	proctest.Tool(t, "PROMETHEUS")
 	rome, err := time.LoadLocation("Europe/Rome")
 	require.NoError(t, err)
-	start := time.Date(2026, 3, 23, 0, 0, 0, 0, rome) // the clocks change on the 29th
+	start := time.Date(2026, 3, 23, 0, 0, 0, 0, rome) // Daylight saving time starts on March 29.
 	sim := simulate.New(simulate.Config{Seed: 9, Start: start, ChatsPerHour: 6, Bots: []simulate.Bot{{Name: "shop"}, {Name: "bank", Role: simulate.Bank}}})
 	var lines strings.Builder
 	for at, e := sim.Next(); at.Before(start.AddDate(0, 0, 10)); at, e = sim.Next() {
 		local := at.In(rome)
 		if local.Hour() == 23 && local.Minute() == 59 || local.Hour() == 0 && local.Minute() == 0 {
-			continue // gauges are as of the last sample of the day
+			continue // Gauges reflect the last sample of the day, so avoid events around midnight.
 		}
 		lines.Write(simulate.AppendLine(nil, at, e, ""))
 		lines.WriteByte('\n')
@@ -52,7 +52,7 @@ func TestReportOverPrometheus(t *testing.T) {
 		code, asked, text := ended(t, "", append(flags, "--prometheus.url="+p.URL())...)
 		require.Equal(t, 0, code, text)
 		exact, estimated := numbers(t, folded), numbers(t, asked)
-		require.InDelta(t, len(exact), len(estimated), 0.02*float64(len(exact)), "of few events, some are between two samples")
+		require.InDelta(t, len(exact), len(estimated), 0.02*float64(len(exact)), "only rare events that fall between two samples may be missing")
 		for row, want := range exact {
 			have, ok := estimated[row]
 			if unit := strings.Split(row, ",")[2]; ok && unit == "count" {
@@ -65,7 +65,7 @@ func TestReportOverPrometheus(t *testing.T) {
 	}
 }
 
-// numbers returns the values of a report by the other columns.
+// parseReportCSV returns the values of a CSV report, keyed by the columns that precede the value.
 func numbers(t *testing.T, text string) map[string]float64 {
 	t.Helper()
 	rows, err := csv.NewReader(strings.NewReader(text)).ReadAll()
@@ -81,7 +81,7 @@ func numbers(t *testing.T, text string) map[string]float64 {
 	return values
 }
 
-// lastDay writes a file with the events of the last 24 hours.
+// writeLastDay writes a file with simulated events of the last 24 hours and returns its path.
 func lastDay(t *testing.T) string {
 	t.Helper()
 	now := time.Now()
@@ -93,7 +93,6 @@ func lastDay(t *testing.T) string {
 	return file(t, "events.ndjson", string(lines))
 }
 
-// Who asks for a time that Prometheus does not know is told one that it does.
 func TestReportBeforePrometheus(t *testing.T) {
 	proctest.Tool(t, "PROMETHEUS")
 	data := t.TempDir()
@@ -110,15 +109,17 @@ func TestReportBeforePrometheus(t *testing.T) {
 	require.Contains(t, out, "Messages of users")
 }
 
-// The stream is counted as the running exporter counts it, with the first day that its page names, in any time zone.
+// A report that starts on the day suggested by the status page must match the exporter's metrics,
+// even in another time zone.
 func TestReportOfStream(t *testing.T) {
+	testutil.Slow(t)
 	url, nc := broker(t)
 	newProducer(t, nc, 1000).publish(2000)
 	d := serving(t, "--nats.url="+url, "--storage.path="+t.TempDir())
 	d.Ready()
 	_, page := d.Get("/")
 	from := regexp.MustCompile(`--from=[\d-]+`).FindString(page)
-	d.Until("the second of the last events is over", func() bool {
+	d.Until("the report includes the last events", func() bool {
 		_, out, _ := ended(t, "", "report", "--nats.url="+url, from, "--format=csv", "--time.zone=Etc/GMT+12")
 		for kpi, metric := range map[string]string{"Messages,Messages": "bot_messages_total", "Chats,Chats": "bot_chats_started_total", "Clicks,Clicks": "bot_clicks_total"} {
 			if !strings.Contains(out, fmt.Sprintf("\r\n%s,count,%v,\r\n", kpi, d.value(metric))) {
@@ -158,7 +159,7 @@ func TestReportOfFile(t *testing.T) {
 	require.Contains(t, text, "give one file")
 }
 
-// Only who says what a chat is worth reads of money saved, and programs read the same rows as ever.
+// The money saved is shown only with --chat-value, and the flag does not change the CSV output.
 func TestReportOfValue(t *testing.T) {
 	flags := []string{"report", sample, "--from=2026-03-02", "--to=2026-03-02"}
 	worth := append(flags[:len(flags):len(flags)], "--chat-value=4 EUR")
@@ -172,7 +173,8 @@ func TestReportOfValue(t *testing.T) {
 	require.Equal(t, without, with)
 }
 
-// Prometheus is asked as the flags say: with a login, for the series that a selector leaves, each once where replicas have it.
+// Every query must carry the configured credentials and selector, and deduplicate the series of
+// replicas.
 func TestReportAsks(t *testing.T) {
 	var sums atomic.Int64
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -203,7 +205,6 @@ func TestReportAsks(t *testing.T) {
 	require.Greater(t, sums.Load(), int64(50))
 }
 
-// The end of a name says which format is meant, however it is written; another program's format is refused.
 func TestReportFormats(t *testing.T) {
 	for name, begins := range map[string]string{"week.htm": "<!doctype html>", "week.HTML": "<!doctype html>", "week.Csv": "module,", "week.txt": "Monday, 2 March 2026\n"} {
 		output := filepath.Join(t.TempDir(), name)
@@ -215,7 +216,6 @@ func TestReportFormats(t *testing.T) {
 	}
 }
 
-// All commands that count a file fail where nothing in it counts, and say what to do.
 func TestPastOfNothing(t *testing.T) {
 	const event = `{"specversion":"1.0","id":"1","source":"/b","type":"bot.message.user",TIME"data":{"bot":"b","channel":"web","chat":"c","user":"u"MORE}}`
 	const at, why = `"time":"2026-12-01T08:00:00Z",`, "- holds no events that count, of 1: bot-exporter check --explain - says why\n"
@@ -229,7 +229,7 @@ func TestPastOfNothing(t *testing.T) {
 		for _, command := range []string{"replay -", "report --from=2026-12 -", "backfill --events=-", "chats --events=-", "verdict --events=-", "why BotSilent --events=-"} {
 			var out, errOut strings.Builder
 			code := run(t.Context(), strings.Fields(command), strings.NewReader(c.events), &out, &errOut)
-			if command == "replay -" && (name == "without a time" || name == "no event") { // it has no periods, and a day may be calm
+			if command == "replay -" && (name == "without a time" || name == "no event") { // replay needs no times, and accepts an empty file.
 				require.Zero(t, code)
 				continue
 			}
@@ -247,18 +247,20 @@ func TestPastOfNothing(t *testing.T) {
 	}
 }
 
-// Without a server the cause is the connection, not what a client that was never connected believes of its server.
+// If NATS is unreachable, the error must name the connection failure rather than a misleading
+// consequence of it.
 func TestWithoutBroker(t *testing.T) {
+	testutil.Slow(t)
 	for command, why := range map[string]string{
 		"report":                          `: .*connection refused \(the stream was asked; --prometheus.url asks Prometheus\)`,
 		"check --nats":                    `: .*connection refused`,
-		"simulate --rate=1000 --events=1": `(: .*connection refused)?`, // which may not be known yet
+		"simulate --rate=1000 --events=1": `(: .*connection refused)?`, // The cause may not be known yet.
 	} {
 		code, _, text := ended(t, "", append(strings.Fields(command), "--nats.url=127.0.0.1:1")...)
 		require.Equal(t, 1, code, command)
 		require.Regexp(t, `(?m)^bot-exporter: .*not connected to NATS at nats://127.0.0.1:1`+why+`$`, text)
 		if command == "report" {
-			require.Equal(t, 1, strings.Count(text, "level=WARN"), "the client tries again and again")
+			require.Equal(t, 1, strings.Count(text, "level=WARN"), "retries must be logged only once")
 		}
 	}
 }

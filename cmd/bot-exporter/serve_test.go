@@ -19,7 +19,6 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// A second daemon on the same storage is told so, and the first goes on.
 func TestStorageInUse(t *testing.T) {
 	url, _ := broker(t)
 	dir := t.TempDir()
@@ -32,7 +31,6 @@ func TestStorageInUse(t *testing.T) {
 	require.Equal(t, 0, d.End(os.Interrupt))
 }
 
-// Whoever changes a setting loses nothing, and finds later what changed and when.
 func TestSettingsChange(t *testing.T) {
 	url, nc := broker(t)
 	newProducer(t, nc, 1000).publish(500)
@@ -54,7 +52,8 @@ func TestSettingsChange(t *testing.T) {
 	require.Contains(t, out, "from message 501 on: "+change)
 }
 
-// The checkpoint of another part of the stream is not gone on from: the daemon waits and names the field.
+// The exporter must not resume from a checkpoint that was made for other subjects. It waits and
+// names the mismatch instead.
 func TestOtherSubjects(t *testing.T) {
 	url, nc := broker(t)
 	newProducer(t, nc, 1000).publish(100)
@@ -75,10 +74,11 @@ func TestOtherSubjects(t *testing.T) {
 	require.EqualValues(t, 100, d.value("bot_exporter_applied_sequence"))
 }
 
-// racing says that the race detector runs.
+// raceEnabled reports whether the tests run under the race detector.
 var racing bool
 
-// A process that was killed leaves no consumer behind for long, and says when the server is away.
+// A restarted exporter removes the consumer that a killed process left behind, and reports when
+// NATS is down.
 func TestServerIsSeen(t *testing.T) {
 	s := natsServer(t, "")
 	flags := []string{"--nats.url=" + s.ClientURL(), "--nats.create-stream", "--storage.path=" + t.TempDir()}
@@ -93,10 +93,11 @@ func TestServerIsSeen(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, 1, account.JetStreamUsage().Consumers)
 	s.Shutdown()
-	d.Until("it sees that the server is away", func() bool { return d.value("bot_exporter_nats_connected") == 0 })
+	d.Until("the exporter reports that NATS is down", func() bool { return d.value("bot_exporter_nats_connected") == 0 })
 }
 
-// The client never connects again after an error of the server that it does not know: the process ends, to be restarted.
+// The NATS client never reconnects after an unknown server error, so the process must exit in order
+// to be restarted.
 func TestConnectionGivenUp(t *testing.T) {
 	if racing {
 		t.Skip("the NATS server changes the limit without a lock")
@@ -116,13 +117,12 @@ func TestConnectionGivenUp(t *testing.T) {
 	require.Contains(t, d.Err.String(), "the NATS client gave up the connection: nats: maximum control line exceeded")
 }
 
-// A missing stream is waited for, or created.
 func TestMissingStream(t *testing.T) {
 	url, nc := broker(t)
 	js, err := nc.JetStream()
 	require.NoError(t, err)
 	d := serving(t, "--nats.url="+url, "--nats.stream=OTHER", "--nats.subjects=other.>", "--storage.path="+t.TempDir())
-	d.Until("it says so", func() bool {
+	d.Until("the error is reported", func() bool {
 		status, text := d.Get("/-/ready")
 		return status == 503 && text == "not ready: no_stream: stream does not exist: OTHER; "+
 			"create it, as serve --nats.create-stream does, or name its domain with --nats.jetstream-domain\n"
@@ -137,10 +137,10 @@ func TestMissingStream(t *testing.T) {
 	require.Equal(t, []string{"other.>"}, info.Config.Subjects)
 }
 
-// embedded finds the address of the NATS server within the process.
+// embeddedURL extracts the URL of the embedded NATS server from the log.
 var embeddedURL = regexp.MustCompile(`msg="started NATS server" url=(\S+)`)
 
-// One process does for one machine.
+// This is the end-to-end test of the fast test run, so it must not be marked as slow.
 func TestEmbeddedBroker(t *testing.T) {
 	dir := t.TempDir()
 	flags := []string{"--nats.embedded", "--nats.embedded.address=127.0.0.1:0", "--storage.path=" + dir}
@@ -156,7 +156,8 @@ func TestEmbeddedBroker(t *testing.T) {
 	require.Equal(t, before, d.value("bot_events_total"))
 	require.Equal(t, 0, d.End(syscall.SIGTERM))
 
-	// What the messages say to move away costs no event.
+	// Some error messages advise removing the checkpoints. Doing so loses no events, because the
+	// stream still has them.
 	files := checkpoints(t, dir)
 	require.NotEmpty(t, files)
 	for _, name := range files {
@@ -167,10 +168,11 @@ func TestEmbeddedBroker(t *testing.T) {
 	require.Equal(t, before, d.value("bot_events_total"))
 	require.Equal(t, 0, d.End(syscall.SIGTERM))
 
-	// Without the events, nobody takes an empty stream for the one that was counted, unless told to.
+	// If the stream's data is lost, the exporter does not continue on an empty stream unless
+	// --on-stream-mismatch allows it.
 	require.NoError(t, os.RemoveAll(filepath.Join(dir, "nats")))
 	d = serving(t, flags...)
-	d.Until("it says what is missing", func() bool {
+	d.Until("the exporter reports the lost stream", func() bool {
 		status, text := d.Get("/-/ready")
 		return status == http.StatusServiceUnavailable && strings.Contains(text, "300 of its messages are counted") && strings.Contains(text, "--on-stream-mismatch=rebase")
 	})
@@ -187,7 +189,7 @@ func TestEmbeddedBroker(t *testing.T) {
 	}
 }
 
-// A base address means readiness, and a server that asks for a login gets it.
+// A URL without a path checks /-/ready, and credentials come from the HTTP client configuration.
 func TestHealth(t *testing.T) {
 	var asked []string
 	h := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -208,7 +210,7 @@ func TestHealth(t *testing.T) {
 	}
 	_, port, err := net.SplitHostPort(plain.Listener.Addr().String())
 	require.NoError(t, err)
-	for _, listen := range []string{":" + port, "vsock://:9100, 0.0.0.0:" + port + "\n127.0.0.1:1"} { // in the same environment as the exporter
+	for _, listen := range []string{":" + port, "vsock://:9100, 0.0.0.0:" + port + "\n127.0.0.1:1"} { // health shares the exporter's environment.
 		t.Setenv("BOT_EXPORTER_WEB_LISTEN_ADDRESS", listen)
 		require.Equal(t, "ready\n", answer(t, "health"))
 	}
@@ -226,7 +228,7 @@ func TestHealth(t *testing.T) {
 	}
 }
 
-// reload asks by HTTP.
+// reload posts to /-/reload and returns the HTTP status.
 func (d *served) reload() int {
 	d.t.Helper()
 	req, err := http.NewRequestWithContext(d.t.Context(), http.MethodPost, d.URL()+"/-/reload", http.NoBody)
@@ -237,7 +239,8 @@ func (d *served) reload() int {
 	return resp.StatusCode
 }
 
-// A running daemon takes up what may change, on SIGHUP and by HTTP, and names what needs a restart.
+// SIGHUP and /-/reload apply the settings that can change at run time, and log the settings that
+// need a restart.
 func TestReload(t *testing.T) {
 	url, nc := broker(t)
 	config := file(t, "c.yml", "checkpoint: {interval: 1h}\nlog: {level: info}\n")
@@ -259,7 +262,7 @@ func TestReload(t *testing.T) {
 		t.Helper()
 		d.Send(syscall.SIGHUP)
 		refused++
-		d.Until("it says so", func() bool { return strings.Count(d.Err.String(), "cannot reload configuration") == refused })
+		d.Until("the error is reported", func() bool { return strings.Count(d.Err.String(), "cannot reload configuration") == refused })
 		require.Zero(t, d.value("bot_exporter_config_last_reload_successful"))
 	}
 	write("log: {level: debug\n")
@@ -269,15 +272,15 @@ func TestReload(t *testing.T) {
 	for range 20 {
 		require.Equal(t, http.StatusInternalServerError, d.reload())
 	}
-	require.Equal(t, cli.LogBurst, strings.Count(d.Err.String(), "cannot reload configuration"), "the same again and again does not fill the log")
-	require.False(t, saved("100"), "the file goes over the flag, and what was refused changed nothing")
+	require.Equal(t, cli.LogBurst, strings.Count(d.Err.String(), "cannot reload configuration"), "repeated errors must be rate-limited")
+	require.False(t, saved("100"), "the file must override the flag, and failed reloads must change nothing")
 	require.False(t, debugging())
 
 	write("limits: {agents: 3}\nlog: {level: debug}\ncheckpoint: {interval: 10ms}\n")
 	d.Send(syscall.SIGHUP)
-	d.Until("a checkpoint is there", func() bool { return saved("100") })
-	d.Until("the level is that of the file", debugging)
-	d.Until("the rest is named", func() bool { return strings.Contains(d.Err.String(), "limits.agents: 500 -> 3") })
+	d.Until("a checkpoint is written", func() bool { return saved("100") })
+	d.Until("the new log level applies", debugging)
+	d.Until("the setting that needs a restart is logged", func() bool { return strings.Contains(d.Err.String(), "limits.agents: 500 -> 3") })
 	require.EqualValues(t, 1, d.value("bot_exporter_config_last_reload_successful"))
 	require.Positive(t, d.value("bot_exporter_config_last_reload_success_timestamp_seconds"))
 
@@ -287,5 +290,5 @@ func TestReload(t *testing.T) {
 	p.publish(10)
 	d.applied(110)
 	require.Equal(t, 0, d.End(syscall.SIGTERM))
-	require.Equal(t, said, d.Err.String(), "not even that it was stopped")
+	require.Equal(t, said, d.Err.String(), "nothing may be logged at level error")
 }

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -17,7 +16,6 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 )
 
-// Events go where the flags say, and nowhere else.
 func TestSimulateIntoStream(t *testing.T) {
 	url, nc := broker(t)
 	js, err := nc.JetStream()
@@ -34,7 +32,7 @@ func TestSimulateIntoStream(t *testing.T) {
 	info, err := js.StreamInfo("CHATS", &nats.StreamInfoRequest{SubjectsFilter: "chat.*.*"})
 	require.NoError(t, err)
 	require.EqualValues(t, 20, info.State.Msgs)
-	for subject := range info.State.Subjects { // which ones depends on the hour
+	for subject := range info.State.Subjects { // The set of subjects depends on the time of day.
 		require.Regexp(t, `^chat\.(shop|bank)\.(web|whatsapp|voice)$`, subject)
 	}
 
@@ -59,7 +57,8 @@ func TestSimulateIntoStream(t *testing.T) {
 	}
 }
 
-// The demo shows numbers other than zero in every module, goes on live, and stops cleanly.
+// The demo shows a nonzero value for every module, continues with live traffic, and removes its
+// files when it stops.
 func TestDemo(t *testing.T) {
 	tmp := t.TempDir()
 	t.Setenv("TMPDIR", tmp)
@@ -84,30 +83,28 @@ func TestDemo(t *testing.T) {
 	require.EqualValues(t, 12345, d.value("bot_exporter_series_limit"))
 	require.EqualValues(t, 1, d.value("bot_exporter_time_zone_info", `"Asia/Tokyo"`))
 	out := d.Out.String()
-	require.Contains(t, out, d.Address+"/metrics", "it says what to open")
+	require.Contains(t, out, d.Address+"/metrics", "the demo must print its URL")
 	require.Contains(t, out, "nats://127.0.0.1:")
 
 	caughtUp := d.value("bot_exporter_applied_sequence")
-	d.Until("live traffic comes", func() bool { return d.value("bot_exporter_applied_sequence") > caughtUp })
+	d.Until("live traffic arrives", func() bool { return d.value("bot_exporter_applied_sequence") > caughtUp })
 	require.Equal(t, 0, d.End(os.Interrupt))
 	left, err := filepath.Glob(filepath.Join(tmp, "*"))
 	require.NoError(t, err)
 	require.Empty(t, left)
 }
 
-// Ctrl-C works at any moment, also before anything is up.
 func TestDemoStopsEarly(t *testing.T) {
 	tmp := t.TempDir()
 	t.Setenv("TMPDIR", tmp)
 	p := program(t, "demo", "--web.listen-address=127.0.0.1:0", "--nats.embedded.address=127.0.0.1:0", "--receive.listen-address=127.0.0.1:0")
-	p.Until("it has begun", func() bool { left, _ := filepath.Glob(filepath.Join(tmp, "*")); return len(left) > 0 })
+	p.Until("the demo has created its directory", func() bool { left, _ := filepath.Glob(filepath.Join(tmp, "*")); return len(left) > 0 })
 	require.Equal(t, 0, p.End(os.Interrupt))
 	left, err := filepath.Glob(filepath.Join(tmp, "*"))
 	require.NoError(t, err)
 	require.Empty(t, left)
 }
 
-// A port in use is no reason to fail: another one is taken.
 func TestDemoTakesFreePorts(t *testing.T) {
 	t.Setenv("TMPDIR", t.TempDir())
 	first := reached(t, program(t, "demo", "--web.listen-address=127.0.0.1:0", "--nats.embedded.address=127.0.0.1:0", "--receive.listen-address=127.0.0.1:0", "--chats-per-hour=10", "--log.level=info"))
@@ -117,23 +114,23 @@ func TestDemoTakesFreePorts(t *testing.T) {
 	require.Equal(t, 0, first.End(syscall.SIGTERM))
 }
 
-// Lines come at a rate, until there are enough, or somebody has.
+// With --rate, simulate prints events until it reaches --events or is interrupted.
 func TestSimulateToLines(t *testing.T) {
 	code, out, _ := ended(t, "", "simulate", "--output=-", "--events=50", "--rate=1000")
 	require.Equal(t, 0, code)
 	require.Len(t, lines(out), 50)
 
 	p := program(t, "simulate", "--output=-", "--rate=200")
-	p.Until("lines come", func() bool { return strings.Count(p.Out.String(), "\n") > 3 })
+	p.Until("events are printed", func() bool { return strings.Count(p.Out.String(), "\n") > 3 })
 	require.Equal(t, 0, p.End(os.Interrupt))
 }
 
-// simulated is what a few lines of simulate have.
+// simulationStats summarizes the output of a simulate run.
 type simulated struct {
 	begin, end                              time.Time
 	events, requests, calls, failures, late int
 	answers                                 int
-	score                                   float64 // mean vote, from 0 to 1
+	score                                   float64 // mean CSAT rating, scaled to the range 0 to 1
 }
 
 func simulatedBy(t *testing.T, flags string) (s simulated) {
@@ -174,16 +171,16 @@ func simulatedBy(t *testing.T, flags string) (s simulated) {
 	return s
 }
 
-// Each flag of simulate changes what it names, in the direction that it says.
+// Each flag of simulate must change the output in the way that its help describes.
 func TestEveryFlagOfSimulate(t *testing.T) {
-	require.True(t, simulatedBy(t, "--events=1").begin.Before(time.Now()), "events come at once")
+	require.True(t, simulatedBy(t, "--events=1").begin.Before(time.Now()), "the first event must be due immediately")
 	t.Setenv("BOT_EXPORTER_EVENTS", "1000")
 	t.Setenv("BOT_EXPORTER_START", "2026-03-02T12:00:00Z")
 	t.Setenv("BOT_EXPORTER_CHATS_PER_HOUR", "300")
 	plain := simulatedBy(t, "")
 	require.Equal(t, 1000, plain.events)
 	require.Zero(t, plain.late)
-	require.Equal(t, plain, simulatedBy(t, ""), "the same seed gives the same")
+	require.Equal(t, plain, simulatedBy(t, ""), "the same seed must give the same events")
 	rows := map[string]func(simulated) bool{
 		"seed=4":                             func(s simulated) bool { return s != plain && s.begin.Sub(plain.begin).Abs() < time.Minute },
 		"start=2026-03-03T12:00:00Z":         func(s simulated) bool { return s.begin.Sub(plain.begin).Round(time.Hour) == 24*time.Hour },
@@ -196,7 +193,7 @@ func TestEveryFlagOfSimulate(t *testing.T) {
 		"outage-every=4m --outage-length=2m": func(s simulated) bool { return s.late > 100 },
 		"incident=silent-bot@2026-03-02T12:00:00Z/2h": func(s simulated) bool { return s.answers < plain.answers/4 },
 	}
-	elsewhere := []string{"output", "rate", "speed", "ai", "outage-length", "log.level", "log.format", "help"} // which change nothing of the events, or stand above
+	elsewhere := []string{"output", "rate", "speed", "ai", "outage-length", "log.level", "log.format", "help"} // These flags do not affect the events, or are covered by another row.
 	for flag, right := range rows {
 		require.True(t, right(simulatedBy(t, "--"+flag)), "--%s", flag)
 		name, _, _ := strings.Cut(flag, "=")
@@ -205,6 +202,8 @@ func TestEveryFlagOfSimulate(t *testing.T) {
 	app := kingpin.New("", "")
 	name, _ := simulateCommand(app)
 	for _, f := range app.GetCommand(name).Model().Flags {
-		require.True(t, strings.HasPrefix(f.Name, "nats.") || slices.Contains(elsewhere, f.Name), "--%s: show here what it does", f.Name)
+		if !strings.HasPrefix(f.Name, "nats.") {
+			require.Contains(t, elsewhere, f.Name, "add a row that shows the effect of --%s", f.Name)
+		}
 	}
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"encoding/json"
 	"os"
 	"os/exec"
@@ -8,14 +9,16 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// snippet returns a piece of code that a page tells people to copy.
+// snippet returns a named code sample from a documentation page.
 func snippet(t *testing.T, page, name string) string {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join("../..", page))
@@ -25,7 +28,8 @@ func snippet(t *testing.T, page, name string) string {
 	return string(found[1])
 }
 
-// publishes runs a command three times, and expects three events of a kind, each with an id of its own.
+// requirePublishes calls run three times, and checks that the exporter counts three distinct events
+// of the given type.
 func publishes(t *testing.T, kind string, run func(url string)) {
 	t.Helper()
 	url, _ := broker(t)
@@ -39,7 +43,7 @@ func publishes(t *testing.T, kind string, run func(url string)) {
 	require.Zero(t, d.value("bot_events_clamped_total"))
 }
 
-// installed skips the test where a program is missing.
+// skipUnlessInstalled skips the test if any of the programs is missing.
 func installed(t *testing.T, programs ...string) {
 	t.Helper()
 	for _, program := range programs {
@@ -50,9 +54,7 @@ func installed(t *testing.T, programs ...string) {
 }
 
 func TestSnippetGo(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds a program")
-	}
+	testutil.Slow(t)
 	program := filepath.Join(t.TempDir(), "main.go")
 	require.NoError(t, os.WriteFile(program, []byte(`package main
 
@@ -90,8 +92,13 @@ func fail(err error) {
 	})
 }
 
-// The helper for TypeScript compiles in strict mode, with the snippet and with the CloudEvents SDK.
+// npmTimeout limits the download of packages, so that an unreachable registry cannot hang the test.
+const npmTimeout = 2 * time.Minute
+
+// The TypeScript helper must compile in strict mode, both with the documented snippet and with the
+// CloudEvents SDK.
 func TestSnippetTypeScript(t *testing.T) {
+	testutil.Slow(t)
 	installed(t, "node", "npm")
 	dir := t.TempDir()
 	run := func(env []string, name string, args ...string) string {
@@ -100,10 +107,13 @@ func TestSnippetTypeScript(t *testing.T) {
 		return proctest.Run(t, cmd)
 	}
 	require.NoError(t, os.WriteFile(dir+"/package.json", []byte(`{"type": "module"}`), 0o600))
-	install := exec.Command("npm", "install", "--no-audit", "--no-fund", "nats@2", "cloudevents@10", "typescript@5", "@types/node@20")
+	ctx, cancel := context.WithTimeout(t.Context(), npmTimeout)
+	defer cancel()
+	install := exec.CommandContext(ctx, "npm", "install", "--no-audit", "--no-fund", "nats@2", "cloudevents@10", "typescript@5", "@types/node@20")
 	install.Dir = dir
+	install.WaitDelay = time.Second // Children of a killed npm may keep its output open.
 	if out, err := install.CombinedOutput(); err != nil {
-		t.Skipf("npm cannot install what the test needs: %s", out)
+		t.Skipf("npm cannot install what the test needs (%v, deadline %s): %s", err, npmTimeout, out)
 	}
 	helper, err := os.ReadFile("../../deploy/events/events.ts")
 	require.NoError(t, err)
@@ -115,7 +125,7 @@ func TestSnippetTypeScript(t *testing.T) {
 	publishes(t, "message.user", func(url string) { run([]string{"NATS_URL=" + url}, "node", "publish.js") })
 }
 
-// moreTypeScript has mistakes that the compiler must find.
+// moreTypeScript contains deliberate mistakes that the compiler must detect.
 const moreTypeScript = `
 import { CloudEvent } from "cloudevents";
 import { botEvent, messageIdOf, subjectOf } from "./events.js";
@@ -134,8 +144,10 @@ const event = botEvent("csat.submitted", "/b", { ...common, score: 5 });
 console.log(subjectOf(event, ""), new CloudEvent(event).validate(), messageIdOf(event) === event.source + " " + event.id);
 `
 
-// The client for Python is not at hand everywhere: what the snippet gives to it, the nats CLI publishes.
+// The NATS client for Python may not be installed, so a stub captures the snippet's message and the
+// nats CLI publishes it.
 func TestSnippetPython(t *testing.T) {
+	testutil.Slow(t)
 	installed(t, "python3")
 	helper, err := os.ReadFile("../../deploy/events/events.py")
 	require.NoError(t, err)

@@ -14,12 +14,15 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// The daemon tells READY though its stream is not there yet, and then that it follows it; health agrees.
+// The exporter sends READY before NATS is available, and later reports that it follows the stream.
+// The health command must agree.
 func TestServeNotifies(t *testing.T) {
-	dir, err := os.MkdirTemp("", "notify") // t.TempDir may be too long for the address of a socket
+	testutil.Slow(t)
+	dir, err := os.MkdirTemp("", "notify") // The path of t.TempDir may be too long for a Unix socket.
 	require.NoError(t, err)
 	defer os.RemoveAll(dir)
 	socket, err := net.ListenUnixgram("unixgram", &net.UnixAddr{Name: dir + "/socket", Net: "unixgram"})
@@ -32,7 +35,7 @@ func TestServeNotifies(t *testing.T) {
 		require.NoError(t, socket.SetReadDeadline(time.Now().Add(proctest.Patience)))
 		for told := make([]byte, 4096); ; {
 			n, err := socket.Read(told)
-			require.NoError(t, err, "not told: %s", line)
+			require.NoError(t, err, "missing notification: %s", line)
 			if slices.Contains(strings.Split(string(told[:n]), "\n"), line) {
 				return
 			}
@@ -41,7 +44,7 @@ func TestServeNotifies(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	code := make(chan int)
-	var log proctest.Output // the client of NATS may log after the end
+	var log proctest.Output // The NATS client may still log after run has returned.
 	free, err := net.Listen("tcp", proctest.Loopback()+":0")
 	require.NoError(t, err)
 	later := free.Addr().String()

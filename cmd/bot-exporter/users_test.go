@@ -19,8 +19,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 )
 
-// persons publishes what ann, bob and cat do, and returns the broker's address, its connection and a storage of a daemon
-// that has counted that and was stopped.
+// exporterWithUsers publishes messages from ann, bob and cat, lets an exporter count them, and
+// stops the exporter. It returns the NATS URL, a connection and the storage path.
 func persons(t *testing.T, flags ...string) (url string, nc *nats.Conn, dir string) {
 	t.Helper()
 	url, nc = broker(t)
@@ -28,7 +28,7 @@ func persons(t *testing.T, flags ...string) (url string, nc *nats.Conn, dir stri
 	for i, user := range []string{"ann", "bob", "cat", "ann"} {
 		says(t, nc, fmt.Sprint("1-", i), user, []string{"mobile", "desktop"}[i%2])
 	}
-	for range 2 { // generations
+	for range 2 { // Run twice to get several checkpoints.
 		d := serving(t, append(flags, "--nats.url="+url, "--storage.path="+dir)...)
 		d.Ready()
 		require.Equal(t, 3.0+1, d.value("bot_users_active", `window="30d"`), "ann has two devices")
@@ -47,7 +47,7 @@ func says(t *testing.T, nc *nats.Conn, id, user, device string) {
 	require.NoError(t, err)
 }
 
-// totals drops the gauges of distinct users from a page of KPIs.
+// withoutUserGauges removes the gauges of distinct users from a scrape response.
 func totals(page string) string {
 	var b strings.Builder
 	for line := range strings.Lines(page) {
@@ -116,7 +116,7 @@ func TestUsersErase(t *testing.T) {
 	require.Equal(t, 0, d.End(syscall.SIGTERM))
 }
 
-// A signal ends the commands at once, unless they have begun to write: then they finish.
+// A signal stops the users commands immediately, unless they have started to write.
 func TestUsersStopped(t *testing.T) {
 	dir, none := t.TempDir(), ""
 	require.NoError(t, os.Mkdir(cli.CheckpointDir(dir), 0o700))
@@ -143,7 +143,6 @@ func TestUsersStopped(t *testing.T) {
 	}))
 }
 
-// An id has many forms that look the same.
 func TestSpellings(t *testing.T) {
 	for _, line := range []string{"Zoë", "Zoe\u0308", "\uFEFFZoë ", "\tZoe\u0308\u00a0"} {
 		require.Subset(t, spellings(line), []string{line, "Zoë", "Zoe\u0308"})
@@ -151,7 +150,8 @@ func TestSpellings(t *testing.T) {
 	require.Empty(t, spellings("\uFEFF \t"))
 }
 
-// Lines without a person are named, several in a row as one; one of the spellings is enough, and a blank line is no person.
+// Consecutive lines are merged into a range. A line counts as found if any of its spellings is
+// found, and blank lines are ignored.
 func TestNotFound(t *testing.T) {
 	persons := []exporter.Person{{User: "ann", Found: true}, {User: "ann"}, {User: "bob"}, {User: "Bob", Found: true}}
 	for ids, want := range map[string]string{
@@ -165,7 +165,6 @@ func TestNotFound(t *testing.T) {
 	}
 }
 
-// A new key costs the distinct users, and no total.
 func TestUsersRekey(t *testing.T) {
 	url, nc, dir := persons(t)
 	storage, own := "--storage.path="+dir, filepath.Join(dir, "checkpoints", "users.key")
@@ -193,7 +192,7 @@ func TestUsersRekey(t *testing.T) {
 		require.Zero(t, d.value("bot_users_active", `window="30d"`))
 		says(t, nc, fmt.Sprint("3-", i), "bob", "desktop")
 		d.Until("bob is counted", func() bool { return d.value("bot_users_active", `window="30d"`) == 1 })
-		require.Equal(t, started+1, d.value("bot_chats_started_total"), "the chat of before is another one")
+		require.Equal(t, started+1, d.value("bot_chats_started_total"), "a chat must not continue across a key change")
 		started++
 		before = d.kpis()
 		require.Equal(t, 0, d.End(syscall.SIGTERM))

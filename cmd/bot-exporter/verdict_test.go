@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// A release that is worse, one that is not, a campaign, and too few chats each have their exit code, and say what to do next.
+// A worse release, an unchanged release and too few chats each have their own exit code and advice.
 func TestVerdict(t *testing.T) {
 	release := time.Date(2026, 3, 9, 8, 0, 0, 0, time.UTC)
 	var text strings.Builder
@@ -18,7 +18,8 @@ func TestVerdict(t *testing.T) {
 		fmt.Fprintf(&text, `{"specversion":"1.0","id":"%d","source":"%s","type":"bot.%s","time":"%s","storedtime":"%[4]s","data":{"bot":"shop","channel":"web",%s}}`+"\n",
 			text.Len(), source, kind, at.Format(time.RFC3339), data)
 	}
-	// day has a chat each half a minute, of which one in so many gets no answer.
+	// day adds a chat every 30 seconds. The function profile returns each chat's source and topic,
+	// and a number n such that every nth chat gets no reply.
 	day := func(from time.Time, chats int, hard func(i int) (source, topic string, every int)) {
 		for i := range chats {
 			at := from.Add(time.Duration(i) * 30 * time.Second)

@@ -8,10 +8,14 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
-// A broken tool is named, with chats to open. Nothing of a name reaches the terminal but its text.
+// The output names the failing tool and suggests chats to read. Control characters in names must
+// not reach the terminal.
 func TestWhy(t *testing.T) {
+	testutil.Slow(t)
 	code, text, _ := ended(t, "", "simulate", "--output=-", "--events=20000", "--chats-per-hour=200", "--start=2026-03-02T08:00:00Z")
 	require.Zero(t, code)
 	events := lines(text)
@@ -35,7 +39,7 @@ func TestWhy(t *testing.T) {
 		"botchatsabandoned": `^\d\d % of \d+ chats were abandoned since 2026-03-02 \d\d:\d\d UTC, \d+ % before\ntool orders: time out {4}\d+ % of \d+ chats, new {4}read c-\w+ and c-\w+\n`,
 		"Abandoned --bot=shop --from=2026-03-02T11:00:00Z":            `^\d+ % of \d+ chats were abandoned since 2026-03-02 11:00 UTC, \d+ % before\ntool orders: time out `,
 		"BotSilent --chat-url=https://crm.example/?chat={chat}&tab=1": ` {4}read https://crm\.example/\?chat=c-\w+&tab=1 and `,
-		"BotChatsAbandoned --to=2026-03-02":                           `^\d\d % of \d+ chats were abandoned since`, // with the whole day
+		"BotChatsAbandoned --to=2026-03-02":                           `^\d\d % of \d+ chats were abandoned since`, // --to includes the whole day.
 		"BotCSATLow":                                                  `^\d+ % of \d+ votes were below 4 of 5\nnothing stands out\nthe runbook of BotCSATLow says where else to look\nread c-\w+ and c-\w+, where it went wrong\n$`,
 		"BotChatsAbandoned --to=2026-03-02T10:30:00Z":                 `^\d+ % of \d+ chats were abandoned\nnothing stands out\n`,
 	} {
@@ -64,7 +68,8 @@ func TestWhy(t *testing.T) {
 	require.Contains(t, text, "the events are of sh\uFFFDop, on web")
 }
 
-// A thing that became more common is no worse than before, a new one has no before, and where all is worse there is still something to do.
+// The cases are a device that became more common without getting worse, a new device without a
+// baseline, and a regression across all chats.
 func TestWhyWords(t *testing.T) {
 	var dice *rand.Rand
 	holiday := time.Date(2026, 12, 24, 0, 0, 0, 0, time.UTC)

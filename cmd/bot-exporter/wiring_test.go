@@ -19,13 +19,13 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// watched is a daemon with what its flags may change.
+// probedProcess is a running command with helpers for observing the effects of its flags.
 type watched struct {
 	*served
 	dir string
 }
 
-// effect is what is seen of a flag with a value.
+// flagEffect is a value for a flag and a function that reports whether the value has taken effect.
 type effect struct {
 	value string
 	seen  func(d watched) bool
@@ -35,11 +35,11 @@ func differ(t *testing.T, rows map[string]effect, plain, with watched) {
 	t.Helper()
 	for flag, row := range rows {
 		require.True(t, row.seen(with), "--%s has no effect", flag)
-		require.False(t, row.seen(plain), "--%s: the same without it", flag)
+		require.False(t, row.seen(plain), "the effect of --%s also occurs without the flag", flag)
 	}
 }
 
-// logged finds an address in the log, by the words before it; empty where it is not there.
+// loggedAddress returns the address that follows a pattern in the log, or "" if there is none.
 func (d watched) logged(words string) string {
 	m := regexp.MustCompile(words + `[^\n]*?(?:address|url)"?[:=]"?([^"\s]+)`).FindStringSubmatch(d.Err.String())
 	if m == nil {
@@ -66,14 +66,14 @@ func (d watched) ask(method, url string, change ...string) (status int, text str
 	return resp.StatusCode, b.String(), resp.Header
 }
 
-// taker is where events are taken.
+// receiverURL returns the URL of the process's event receiver.
 func (d watched) taker() string {
 	return "http://" + d.logged(`Listening on"?,? ?"?component"?[:=]"?receive`)
 }
 
 func (d watched) stream() nats.StreamConfig {
 	url := d.logged("started NATS server")
-	if url == "" { // for which the client would take a server that is none of this test
+	if url == "" { // With an empty URL, the client would connect to an unrelated server on the default port.
 		return nats.StreamConfig{}
 	}
 	nc, err := nats.Connect(url)
@@ -88,12 +88,12 @@ func (d watched) stream() nats.StreamConfig {
 	return nats.StreamConfig{}
 }
 
-// Each flag of the daemon does what it says: there is something to see with it, and not without. A new flag needs a row, or a test that
-// shows it in shownBy.
+// Each flag of serve must have an effect that is observable with the flag and absent without it. A
+// new flag needs an entry in rows, or an entry in coveredBy that names the test for it.
 func TestEveryFlagOfServe(t *testing.T) {
 	shownBy := map[string]func(*testing.T){
 		"nats.create-stream": TestMissingStream, "storage.path": TestStorageInUse, "on-stream-mismatch": TestEmbeddedBroker, "web.listen-address": TestPagesInUse,
-		"web.systemd-socket": TestEveryRefusal, "partition": TestPartitions, "nats.partition-prefix": TestPartitionsCommand, "nats.create-replicas": nil, "receive.prices.file": nil, // below
+		"web.systemd-socket": TestEveryRefusal, "partition": TestPartitions, "nats.partition-prefix": TestPartitionsCommand, "nats.create-replicas": nil, "receive.prices.file": nil, // Flags with nil are checked below.
 		"receive.chats": TestChatsFlags, "receive.chats.human-tool": TestChatsFlags,
 	}
 	headers := func(value string) string {
@@ -103,7 +103,7 @@ func TestEveryFlagOfServe(t *testing.T) {
 	rows := map[string]effect{
 		"config.file": {file(t, "c.yml", "limits: {series: 12345}\nusers: {windows: [2d]}\nevents: {max_bytes: 2000000}"), func(d watched) bool {
 			limit := d.value("bot_exporter_series_limit")
-			_, kpis := d.Get("/kpis.csv") // its users are those of a window
+			_, kpis := d.Get("/kpis.csv") // The CSV names the user window.
 			return limit == 12345 && strings.Contains(kpis, "Unique users (last 2d)") && d.stream().MaxMsgSize >= 2000000 &&
 				post(t, strings.TrimPrefix(d.taker(), "http://"), "", func(r *http.Request) {
 					r.Header.Set("Authorization", "Bearer t")
@@ -166,9 +166,8 @@ func TestEveryFlagOfServe(t *testing.T) {
 	args := []string{"serve", "--web.listen-address=127.0.0.1:0"}
 	for _, f := range app.GetCommand(name).Model().Flags {
 		row, ok := rows[f.Name]
-		if connection.GetFlag(f.Name) == nil || ok {
-			_, shown := shownBy[f.Name]
-			require.True(t, ok || shown || f.Name == "help", "--%s: show here what it does", f.Name)
+		if !ok && f.Name != "help" && connection.GetFlag(f.Name) == nil {
+			require.Contains(t, shownBy, f.Name, "add a row that shows the effect of --%s", f.Name)
 		}
 		if ok {
 			args = append(args, strings.TrimSuffix("--"+f.Name+"="+row.value, "="))
@@ -188,16 +187,16 @@ func TestEveryFlagOfServe(t *testing.T) {
 	_, _, text := ended(t, "", "serve", "--nats.embedded", "--nats.embedded.address=127.0.0.1:0", "--receive", "--receive.listen-address=127.0.0.1:0", "--web.listen-address=127.0.0.1:0",
 		"--storage.path="+t.TempDir(), "--receive.prices.file=/none")
 	require.Contains(t, text, "read prices: open /none")
-	for _, flag := range []string{"receive", "nats.tick", "checkpoint.interval"} { // what may come later
+	for _, flag := range []string{"receive", "nats.tick", "checkpoint.interval"} { // These effects are not immediate.
 		with.Until("--"+flag+" has an effect", func() bool { return rows[flag].seen(with) })
 	}
-	with.Until("the event counts", func() bool { return with.value("bot_events_total") > 0 })
+	with.Until("the event is counted", func() bool { return with.value("bot_events_total") > 0 })
 	differ(t, rows, plain, with)
 }
 
-// Each flag of receive does what it says, in the same way.
+// Each flag of receive must have an observable effect, as in TestEveryFlagOfServe.
 func TestEveryFlagOfReceive(t *testing.T) {
-	shownBy := map[string]func(*testing.T){"web.systemd-socket": TestEveryRefusal, "prices.file": TestReceiveLogin, "log.level": TestEveryFlagOfServe, "time.zone": nil, // events have none
+	shownBy := map[string]func(*testing.T){"web.systemd-socket": TestEveryRefusal, "prices.file": TestReceiveLogin, "log.level": TestEveryFlagOfServe, "time.zone": nil, // The time zone does not affect receiving.
 		"chats": TestChatsFlags, "chats.human-tool": TestChatsFlags}
 	status := func(d watched, path string) int {
 		status, _, _ := d.ask("POST", d.URL()+path, "Authorization", "Bearer t", "Content-Type", "application/json")
@@ -227,8 +226,9 @@ func TestEveryFlagOfReceive(t *testing.T) {
 	name, _ := daemon.ReceiveCommand(app)
 	for _, f := range app.GetCommand(name).Model().Flags {
 		row, ok := rows[f.Name]
-		_, shown := shownBy[f.Name]
-		require.True(t, ok || shown || f.Name == "help" || connection.GetFlag(f.Name) != nil, "--%s: show here what it does", f.Name)
+		if !ok && f.Name != "help" && connection.GetFlag(f.Name) == nil {
+			require.Contains(t, shownBy, f.Name, "add a row that shows the effect of --%s", f.Name)
+		}
 		if ok {
 			args = append(args, "--"+f.Name+"="+row.value)
 		}

@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// A variable that no flag reads is named, unless others than people set it.
+// Variables that Kubernetes or container images set must not cause a warning.
 func TestUnknownVariables(t *testing.T) {
 	t.Setenv("BOT_EXPORTER_TIMEZONE", "Europe/Rome")
 	t.Setenv("BOT_EXPORTER_USER_KEY_FILE", "key")
@@ -25,7 +25,6 @@ func TestUnknownVariables(t *testing.T) {
 	}, lines(text))
 }
 
-// Who starts it a second time is told which flag takes another address.
 func TestPagesInUse(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)

@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// Two times make a span if they can: the last day and month are whole, and may hold the first moment.
+// The range includes the whole last day or month, so --from may lie within that day or month.
 func TestSpanOf(t *testing.T) {
 	rome, err := time.LoadLocation("Europe/Rome")
 	require.NoError(t, err)

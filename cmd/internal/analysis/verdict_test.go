@@ -11,7 +11,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 )
 
-// Numbers stand in their units, shares as percentage points, and what to do next goes by the verdict.
+// Values are printed in their units and differences of ratios in percentage points. The advice
+// depends on the verdict.
 func TestVerdictTells(t *testing.T) {
 	since := time.Date(2026, 3, 9, 8, 0, 0, 0, time.UTC)
 	a := verdict.Answer{

@@ -12,7 +12,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards/rules"
 )
 
-// Each kind of cause has words of its own, and what to do next follows from what there is.
+// Each type of cause has its own wording, and the advice depends on which causes were found.
 func TestWhyTells(t *testing.T) {
 	question, err := why.Ask("BotChatsAbandoned")
 	require.NoError(t, err)
@@ -41,14 +41,14 @@ func TestWhyTells(t *testing.T) {
 	}
 }
 
-// Limits in the texts are those of the alerts.
 func TestWhyLimits(t *testing.T) {
 	alerts := rules.Defaults().Alerts
 	require.EqualValues(t, rules.Settings[rules.Quantile](alerts, "BotAnswersSlow").Above, why.SlowAnswer)
 	require.EqualValues(t, rules.Settings[rules.Quantile](alerts, "BotHandoverWaitLong").Above, why.LongWait)
 }
 
-// Questions go by names that there are, and the texts of alerts name the command where it has an answer.
+// Every question must refer to an existing alert or KPI, and an alert must mention the why command
+// if and only if the command supports that alert.
 func TestWhyKnowsNames(t *testing.T) {
 	known := map[string]bool{}
 	for _, m := range collectors.Catalogue() {
@@ -57,7 +57,9 @@ func TestWhyKnowsNames(t *testing.T) {
 		}
 	}
 	for _, name := range why.Names() {
-		require.True(t, strings.HasPrefix(name, "Bot") || known[name], name)
+		if !strings.HasPrefix(name, "Bot") {
+			require.Contains(t, known, name)
+		}
 	}
 	files, err := rules.Generate(rules.Defaults())
 	require.NoError(t, err)

@@ -14,7 +14,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/textfile"
 )
 
-// A command that waits for its input, or has a long one, ends with its context.
+// Cancellation must interrupt both a blocked read and an endless input.
 func TestInputEnds(t *testing.T) {
 	silent, w := io.Pipe()
 	defer w.Close()
@@ -29,7 +29,8 @@ func TestInputEnds(t *testing.T) {
 	}
 }
 
-// A file appears whole or not at all, and what is wrong with its name is said before any work.
+// The output file appears complete or not at all, and an invalid name is reported before any work
+// is done.
 func TestOutput(t *testing.T) {
 	dir := t.TempDir()
 	name := filepath.Join(dir, "out")
@@ -48,7 +49,7 @@ func TestOutput(t *testing.T) {
 	write := func(w io.Writer) error { _, err := io.WriteString(w, "text"); return err }
 	other := filepath.Join(t.TempDir(), "other")
 	require.NoError(t, os.WriteFile(other, []byte("of somebody else"), 0o600))
-	require.NoError(t, os.Symlink(other, name+".tmp")) // as a run that was killed leaves a file
+	require.NoError(t, os.Symlink(other, name+".tmp")) // A leftover temporary file must not be followed.
 	require.NoError(t, WithOutput(name, nil, func(w io.Writer) error {
 		require.NoFileExists(t, name)
 		return write(w)

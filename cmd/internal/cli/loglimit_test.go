@@ -23,12 +23,12 @@ func TestLogLimit(t *testing.T) {
 		}
 		return strings.Count(text.String(), "\n")
 	}
-	require.Equal(t, 50, passed(l, 50, "starting"), "not on yet")
+	require.Equal(t, 50, passed(l, 50, "starting"), "the limit is initially off")
 	l.On()
 	require.Equal(t, LogBurst, passed(l, 15, "broken"))
 	require.Equal(t, 1, passed(l, 1, "another"))
 	for _, same := range []slog.Handler{l.WithAttrs([]slog.Attr{slog.String("component", "nats")}), l.WithGroup("g")} {
-		require.Zero(t, passed(same, 1, "broken"), "the counts are the same")
+		require.Zero(t, passed(same, 1, "broken"), "derived handlers must share the limit")
 	}
 	now = now.Add(logPeriod)
 	require.Equal(t, 1, passed(l, 1, "broken"))
@@ -38,9 +38,10 @@ func TestLogLimit(t *testing.T) {
 	require.NotContains(t, text.String(), "suppressed")
 	now = now.Add(logPeriod)
 	require.Equal(t, 1, passed(l, 1, "broken"))
-	require.Contains(t, text.String(), "suppressed=4", "of this period alone")
+	require.Contains(t, text.String(), "suppressed=4", "only the last period counts")
 
-	// Texts that name addresses are one; texts without end take no memory without end.
+	// Texts that differ only in an address share a limit, and the number of tracked texts is
+	// bounded.
 	all := 0
 	for i := range 1000 {
 		all += passed(l, 1, fmt.Sprintf("TLS handshake error from 10.0.0.%d:%d: EOF", i%256, i))
@@ -51,11 +52,10 @@ func TestLogLimit(t *testing.T) {
 	}
 	require.Len(t, l.texts, maxLogTexts+1)
 	l.Off()
-	require.Equal(t, 50, passed(l, 50, "broken"), "nothing is too much at the end")
+	require.Equal(t, 50, passed(l, 50, "broken"), "nothing may be dropped after Off")
 	require.Contains(t, text.String(), "suppressed=")
 }
 
-// The level stays that of the handler behind, and what is logged gets there whole.
 func TestLogLimitPassesOn(t *testing.T) {
 	text := &bytes.Buffer{}
 	var level slog.LevelVar

@@ -12,7 +12,6 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// What a page of the exporter gives to copy gets through a shell as it is.
 func TestQuoted(t *testing.T) {
 	values := []string{"nats://a:1,nats://b:2", "bot.*.>", "$JS.x.API", "it's me", "/a b/c", "~/c", "#1", `a\b`, "a;b", "a&b", `"a"`, "(a)", "{a,b}", "[ab]", "`a`", "!a", "<a|b"}
 	script := "printf '%s\\n'"
@@ -22,7 +21,8 @@ func TestQuoted(t *testing.T) {
 	require.Equal(t, strings.Join(values, "\n")+"\n", proctest.Run(t, exec.Command("sh", "-c", script)))
 }
 
-// Each flag of a connection sets its own field, and is among those by which other commands find the same stream.
+// Each NATS flag must set exactly one field, and ConnectionFlags must reproduce the flag from that
+// field.
 func TestEveryFlagOfNATS(t *testing.T) {
 	fields := map[string]string{
 		"url": "URLs", "stream": "Stream", "subjects": "Subjects", "jetstream-domain": "Domain", "jetstream-prefix": "Prefix", "inbox-prefix": "InboxPrefix",

@@ -7,7 +7,6 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// Who stops the program, or waits for it, does not wait for long, and loses nothing by that.
 func TestTimesFit(t *testing.T) {
 	const second = time.Second
 	for _, c := range []struct {
@@ -15,9 +14,9 @@ func TestTimesFit(t *testing.T) {
 		why         string
 	}{
 		{10 * second, storeTimeout, "a disk may be slow"},
-		{storeTimeout, 5 * time.Minute, "somebody waits for the result"},
-		{30 * second, logPeriod, "a log is for people"},
-		{logPeriod, 5 * time.Minute, "what lasts is said again"},
+		{storeTimeout, 5 * time.Minute, "a user is waiting for the result"},
+		{30 * second, logPeriod, "repeated messages must not flood the log"},
+		{logPeriod, 5 * time.Minute, "a lasting problem must be logged again"},
 	} {
 		require.Less(t, c.short, c.long, c.why)
 	}

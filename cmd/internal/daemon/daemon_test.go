@@ -21,7 +21,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// Flags that belong together make a daemon of which the parts fit: what it reads, creates, serves and receives.
+// The stream that the daemon reads must match the stream that it creates, the embedded server's
+// mappings and the receiver's subjects.
 func TestDaemonOfFlags(t *testing.T) {
 	const mapped = "map[a.events.*.*.*:x.{{partition(4,1,2,3)}}.{{wildcard(1)}}.{{wildcard(2)}}.{{wildcard(3)}}]"
 	for args, want := range map[string]string{
@@ -61,16 +62,16 @@ func TestDaemonOfFlags(t *testing.T) {
 	}
 }
 
-// A restart may cure the engine as well as the server beside it.
 func TestHealthOfProcess(t *testing.T) {
 	well, sick := &fakeEngine{}, &fakeEngine{sick: true}
 	require.True(t, combinedHealth{well, well}.Healthy())
 	require.False(t, combinedHealth{sick, well}.Healthy())
 	require.False(t, combinedHealth{well, sick}.Healthy())
-	require.True(t, combinedHealth{well, (*embedded.Server)(nil)}.Healthy(), "there is none")
+	require.True(t, combinedHealth{well, (*embedded.Server)(nil)}.Healthy(), "no embedded server")
 }
 
-// What a look at the stream finds gets to the pages, but not that the embedded server is alone.
+// The findings of a stream check reach the engine, except for the advice to replicate the embedded
+// server.
 func TestReportOfBroker(t *testing.T) {
 	store, err := storage.Open(storage.Config{Dir: t.TempDir()})
 	require.NoError(t, err)
@@ -94,11 +95,11 @@ func TestReportOfBroker(t *testing.T) {
 	for _, f := range families {
 		values[f.GetName()] = f.GetMetric()[0].GetGauge().GetValue()
 	}
-	require.Equal(t, 3.0, values["bot_exporter_broker_clock_offset_seconds"], "what is not known changes nothing")
+	require.Equal(t, 3.0, values["bot_exporter_broker_clock_offset_seconds"], "a report without a clock reading must keep the last offset")
 	require.Equal(t, 8.0, values["bot_exporter_stream_origin_lag_messages"])
 }
 
-// Who has no NATS server is told how to get one, unless the address of one is given.
+// The hint appears only if the NATS URL is the default.
 func TestWithoutServer(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)

@@ -9,7 +9,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 )
 
-// The day before the demo leaves no chat open, and from its start on there is more traffic, of chats that take as long as ever.
+// The demo's history leaves no chat open, and live traffic has more chats of the usual length.
 func TestBusierFrom(t *testing.T) {
 	now := time.Now()
 	adjust, usual := busierFrom(now, 7), simulate.Behavior{Load: 1, SilentShare: 0.2, Latency: 1}

@@ -21,11 +21,12 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// A receiver that a cluster watches takes events until the cluster has stopped sending. Others end at once.
+// A receiver whose readiness was probed accepts events until its clients stop sending. Any other
+// receiver stops immediately.
 func TestLinger(t *testing.T) {
 	for _, c := range []struct {
 		asked  bool
-		events int // one each second
+		events int // number of events sent after the stop signal, one per second
 		waits  time.Duration
 	}{
 		{false, 3, 0},
@@ -61,12 +62,11 @@ func TestLinger(t *testing.T) {
 			begin := time.Now()
 			l.wait()
 			require.Equal(t, c.waits, time.Since(begin))
-			time.Sleep(time.Minute) // in which all have sent
+			time.Sleep(time.Minute) // Let the sender finish.
 		})
 	}
 }
 
-// Who has not sent the whole of a request when the receiver must end hears to send it again.
 func TestLastAnswer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		none, l := "", make(proctest.Pipes)
@@ -75,7 +75,7 @@ func TestLastAnswer(t *testing.T) {
 		done := make(chan error)
 		go func() { done <- r.serve(ctx, &nats.Conn{}, receive.Config{Log: slog.New(slog.DiscardHandler)}) }()
 		client, conn := net.Pipe()
-		defer func() { client.Close(); time.Sleep(time.Minute) }() // in which all goroutines end
+		defer func() { client.Close(); time.Sleep(time.Minute) }() // Let all goroutines exit.
 		l <- conn
 		go func() {
 			_, err := io.WriteString(client, "POST /v1/traces HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nContent-Length: 60000000\r\n\r\n{")

@@ -37,7 +37,8 @@ type fakeEngine struct {
 func (f *fakeEngine) Healthy() bool           { return !f.sick }
 func (f *fakeEngine) Status() exporter.Status { return f.status }
 
-// systemd kills a service that is silent for its WatchdogSec: half of that goes by at most, also with the shortest.
+// systemd kills a service that sends no ping for WatchdogSec. Pings must be at most half that time
+// apart, even if it is very short.
 func TestNotifySystemd(t *testing.T) {
 	dir, err := os.MkdirTemp("", "notify")
 	require.NoError(t, err)
@@ -50,7 +51,8 @@ func TestNotifySystemd(t *testing.T) {
 	for _, watchdog := range []time.Duration{time.Second, time.Minute} {
 		t.Setenv("WATCHDOG_USEC", strconv.Itoa(int(watchdog.Microseconds())))
 		synctest.Test(t, func(t *testing.T) {
-			// told is what systemd hears in a time.
+			// receivedAfter waits for a duration and returns the notifications that systemd would
+			// have received.
 			told := func(in time.Duration) string {
 				time.Sleep(in)
 				synctest.Wait()
@@ -77,7 +79,7 @@ func TestNotifySystemd(t *testing.T) {
 			f.status = exporter.Status{Phase: exporter.PhaseCatchingUp, Remaining: 7}
 			require.Contains(t, told(notifyInterval), "STATUS=catching up: 7 messages left")
 			f.status, f.sick = exporter.Status{Phase: exporter.PhaseLive, Position: stream.Position{Stream: "EV"}}, true
-			require.Equal(t, "STATUS=following stream EV", told(notifyInterval), "the watchdog is fed though the engine is not healthy")
+			require.Equal(t, "STATUS=following stream EV", told(notifyInterval), "an unhealthy engine must not ping the watchdog")
 			f.sick = false
 			require.Contains(t, told(notifyInterval), "WATCHDOG=1")
 			cancel()
@@ -86,8 +88,9 @@ func TestNotifySystemd(t *testing.T) {
 	}
 }
 
-// Who still sends a large request at the end, or does not read a page, has some time to finish, and less than the unit and containers give
-// the process.
+// A client that is slow to send a request or to read a scrape response gets some time to finish
+// during shutdown. That time must be shorter than the grace periods of the shipped systemd unit and
+// container manifests.
 func TestEndsInTime(t *testing.T) {
 	least := time.Hour
 	for path, setting := range map[string]string{"systemd/bot-exporter.service": `TimeoutStopSec=(\d+)s`, "compose.yaml": `stop_grace_period: (\d+)s`, "kubernetes/base/statefulset.yaml": `terminationGracePeriodSeconds: (\d+)`} {
@@ -117,7 +120,7 @@ func TestEndsInTime(t *testing.T) {
 			done := make(chan error)
 			go func() { done <- serve(ctx, l) }()
 			client, conn := net.Pipe()
-			defer func() { client.Close(); time.Sleep(time.Minute) }() // in which all goroutines end
+			defer func() { client.Close(); time.Sleep(time.Minute) }() // Let all goroutines exit.
 			l <- conn
 			go func() {
 				_, err := io.WriteString(client, sends)

@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// What a refusal tells root to do changes nothing beside the storage.
+// The suggested command runs as root, so it must affect only the storage directory.
 func TestRefused(t *testing.T) {
 	parent := t.TempDir()
 	volume, used := filepath.Join(parent, "volume"), filepath.Join(parent, "used")
@@ -22,7 +22,7 @@ func TestRefused(t *testing.T) {
 	}
 	require.Equal(t, err, addOwnershipHint(err, volume, 0))
 	require.Equal(t, fs.ErrNotExist, addOwnershipHint(fs.ErrNotExist, volume, 7))
-	if os.Getuid() != 0 { // whom nothing stops
+	if os.Getuid() != 0 { // Permissions do not restrict root.
 		require.NoError(t, os.Chmod(used, 0))
 		defer os.Chmod(used, 0o700)
 		require.ErrorContains(t, addOwnershipHint(err, used, 7), "chown -R 7 "+used)

@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// Only what each request must have is a login.
+// Only credentials that every request must present count as authentication.
 func TestLogin(t *testing.T) {
 	for config, want := range map[string]bool{
 		"": false, "basic_auth_users: {u: h}": true, "basic_auth_users: {}": false, "tls_server_config: {cert_file: c}": false,
