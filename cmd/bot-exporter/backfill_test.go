@@ -32,12 +32,12 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/textfile"
 )
 
-func TestBackfillOfFile(t *testing.T) {
+func TestBackfillEndsWithTheTotalsOfReplay(t *testing.T) {
 	testutil.Slow(t)
-	_, total, _ := ended(t, "", "replay", sample)
+	_, total, _ := runProgram(t, "", "replay", sample)
 	path := filepath.Join(t.TempDir(), "history.txt")
 	flags := []string{"backfill", "--events=" + sample, "--to=openmetrics", "--label=job=bots"}
-	code, out, _ := ended(t, "", append(flags, "--output="+path)...)
+	code, out, _ := runProgram(t, "", append(flags, "--output="+path)...)
 	require.Equal(t, 0, code)
 	require.Empty(t, out)
 	text, err := os.ReadFile(path)
@@ -45,10 +45,10 @@ func TestBackfillOfFile(t *testing.T) {
 	list, err := os.ReadDir(filepath.Dir(path))
 	require.NoError(t, err)
 	require.Len(t, list, 1, "no temporary file may remain")
-	_, same, _ := ended(t, "", append(flags, "--output=-")...)
+	_, same, _ := runProgram(t, "", append(flags, "--output=-")...)
 	require.Equal(t, string(text), same)
 	for _, end := range []string{".gz", ".zst"} {
-		code, _, log := ended(t, "", append(flags, "--output="+path+end)...)
+		code, _, log := runProgram(t, "", append(flags, "--output="+path+end)...)
 		require.Equal(t, 0, code, log)
 		require.Contains(t, log, " size=")
 		packed, err := os.ReadFile(path + end)
@@ -75,34 +75,34 @@ func TestBackfillOfFile(t *testing.T) {
 		}
 	}
 	for _, name := range []string{"bot_events_total", "bot_messages_total", "bot_events_rejected_total", "bot_response_seconds_sum"} {
-		require.InDelta(t, valueIn(total, name), valueIn(page, name), 1e-9, name)
+		require.InDelta(t, metricValue(total, name), metricValue(page, name), 1e-9, name)
 	}
 }
 
 // A device whose clock was reset sends very old events. By default, they must not stretch the
 // history over the whole gap.
-func TestBackfillBeginsWhereEventsAreDense(t *testing.T) {
+func TestBackfillSkipsIsolatedOldEvents(t *testing.T) {
 	testutil.Slow(t)
 	var lines strings.Builder
 	for i, at := range []string{"2000-01-01T00:00:00", "2000-01-01T03:10:00", "2026-01-01T00:00:00", "2026-01-01T00:00:01", "2026-01-03T00:00:00"} {
 		fmt.Fprintf(&lines, `{"specversion":"1.0","id":"%d","source":"/b","type":"bot.message.user","time":"%sZ","data":{"bot":"shop","channel":"web","chat":"c","user":"u"}}`+"\n", i, at)
 	}
-	flags := []string{"backfill", "--events=" + file(t, "events.ndjson", lines.String()), "--step=24h"}
+	flags := []string{"backfill", "--events=" + writeTempFile(t, "events.ndjson", lines.String()), "--step=24h"}
 	times := regexp.MustCompile(`(?m)^bot_events_total{kind="message.user"} (\d+) (\d+)$`)
-	code, out, log := ended(t, "", flags...)
+	code, out, log := runProgram(t, "", flags...)
 	require.Equal(t, 0, code, log)
-	require.Equal(t, [][]string{{"2", "1767139200"}, {"3", "1767225600"}, {"4", "1767312000"}, {"5", "1767398400"}}, groups(times, out))
+	require.Equal(t, [][]string{{"2", "1767139200"}, {"3", "1767225600"}, {"4", "1767312000"}, {"5", "1767398400"}}, submatches(times, out))
 	require.Contains(t, log, "give --from")
 	require.Contains(t, log, "first_event=2000-01-01T00:00:00")
-	code, out, log = ended(t, "", append(flags, "--from=2000-01-01T00:00:00Z")...)
+	code, out, log = runProgram(t, "", append(flags, "--from=2000-01-01T00:00:00Z")...)
 	require.Equal(t, 0, code, log)
-	require.Equal(t, []string{"1", "946684800"}, groups(times, out)[0])
+	require.Equal(t, []string{"1", "946684800"}, submatches(times, out)[0])
 	require.NotContains(t, log, "give --from")
-	_, out, _ = ended(t, "", append(flags, "--until=2000-01-02T00:00:00Z")...)
-	require.Equal(t, [][]string{{"0", "946598400"}, {"1", "946684800"}, {"2", "946771200"}}, groups(times, out))
+	_, out, _ = runProgram(t, "", append(flags, "--until=2000-01-02T00:00:00Z")...)
+	require.Equal(t, [][]string{{"0", "946598400"}, {"1", "946684800"}, {"2", "946771200"}}, submatches(times, out))
 	for zone, midnight := range map[string]string{"UTC": "1767225600", "America/New_York": "1767243600"} {
-		_, out, log = ended(t, "", append(flags[:2:2], "--from=2026-01-01", "--until=2026-01-01", "--step=1h", "--time.zone="+zone)...)
-		day := groups(times, out)
+		_, out, log = runProgram(t, "", append(flags[:2:2], "--from=2026-01-01", "--until=2026-01-01", "--step=1h", "--time.zone="+zone)...)
+		day := submatches(times, out)
 		require.Len(t, day, 25, log)
 		require.Equal(t, midnight, day[0][1])
 	}
@@ -110,16 +110,16 @@ func TestBackfillBeginsWhereEventsAreDense(t *testing.T) {
 
 // Blocks stop 3 hours before now, because Prometheus may still write that range. The flags that
 // backfill suggests for the rest start at the last written step.
-func TestBackfillOfToday(t *testing.T) {
+func TestBackfillBlocksOmitTheLastThreeHours(t *testing.T) {
 	const step = 10 * time.Minute
 	begin, data, text := time.Now().Truncate(time.Second), t.TempDir(), ""
 	for i := range 7 {
 		text += fmt.Sprintf(`{"specversion":"1.0","id":"%d","source":"/b","type":"bot.message.user","time":"%s","data":{"bot":"shop","channel":"web","chat":"c","user":"u"}}`+"\n",
 			i, begin.Add(time.Duration(i-6)*time.Hour).UTC().Format(time.RFC3339))
 	}
-	events := file(t, "events.ndjson", text)
+	events := writeTempFile(t, "events.ndjson", text)
 	backfill := func(more string) string {
-		return answer(t, "backfill --to=blocks --step=10m --events="+events+" --output="+data+more)
+		return transcript(t, "backfill --to=blocks --step=10m --events="+events+" --output="+data+more)
 	}
 	said := backfill("")
 	rest := regexp.MustCompile(`not_before=(\S+) flags="--from=(\S+) --until=(\S+)"`).FindStringSubmatch(said)
@@ -139,7 +139,7 @@ func TestBackfillOfToday(t *testing.T) {
 	require.NotContains(t, said, "the last 3 hours are left out")
 }
 
-func groups(re *regexp.Regexp, text string) (list [][]string) {
+func submatches(re *regexp.Regexp, text string) (list [][]string) {
 	for _, m := range re.FindAllStringSubmatch(text, -1) {
 		list = append(list, m[1:])
 	}
@@ -148,16 +148,16 @@ func groups(re *regexp.Regexp, text string) (list [][]string) {
 
 // Samples of other targets that exist only in the write-ahead log of Prometheus must survive a
 // backfill, the compaction of its blocks and a restart.
-func TestBackfillSparesOtherTargets(t *testing.T) {
+func TestBackfillKeepsSamplesOfOtherTargets(t *testing.T) {
 	proctest.Tool(t, "PROMETHEUS")
-	events, data := lastDay(t), t.TempDir()
+	events, data := writeLastDay(t), t.TempDir()
 	start := func() *prometheus {
-		p := storing(t, data, "", "--web.enable-remote-write-receiver", "--storage.tsdb.block-reload-interval=1s")
+		p := startPrometheus(t, data, "", "--web.enable-remote-write-receiver", "--storage.tsdb.block-reload-interval=1s")
 		p.Ready()
 		return p
 	}
 	backfill := func(job string, flags ...string) string {
-		code, _, log := ended(t, "", append([]string{"backfill", "--events=" + events, "--step=5m", "--label=job=" + job}, flags...)...)
+		code, _, log := runProgram(t, "", append([]string{"backfill", "--events=" + events, "--step=5m", "--label=job=" + job}, flags...)...)
 		require.Equal(t, 0, code, log)
 		return log
 	}
@@ -202,13 +202,13 @@ func TestBackfillSparesOtherTargets(t *testing.T) {
 // would have produced for a file of events. Before the upgrade time, the samples imitate an older
 // release, which had no ratings, no initiator label on chats, and no zero sample before the first
 // click.
-func scraped(t *testing.T, events string, upgrade time.Time) string {
+func scrapedDataDir(t *testing.T, events string, upgrade time.Time) string {
 	t.Helper()
 	promtool, data := proctest.Tool(t, "PROMTOOL"), t.TempDir()
-	code, past, log := ended(t, "", "backfill", "--events="+events, "--label=job=bots", "--step=5m")
+	code, history, log := runProgram(t, "", "backfill", "--events="+events, "--label=job=bots", "--step=5m")
 	require.Equal(t, 0, code, log)
 	var page strings.Builder
-	for _, m := range regexp.MustCompile(`(?m)^(?:# TYPE )?bot_(messages|chats_started|clicks|feedback_ratings|exporter_first_event_timestamp_seconds)(?:_total)?[ {].* (\w+)$`).FindAllStringSubmatch(past, -1) {
+	for _, m := range regexp.MustCompile(`(?m)^(?:# TYPE )?bot_(messages|chats_started|clicks|feedback_ratings|exporter_first_event_timestamp_seconds)(?:_total)?[ {].* (\w+)$`).FindAllStringSubmatch(history, -1) {
 		line := m[0] + ".234" // Real scrapes do not fall on whole seconds.
 		if at, err := strconv.ParseInt(m[2], 10, 64); err != nil {
 			line = m[0]
@@ -219,7 +219,7 @@ func scraped(t *testing.T, events string, upgrade time.Time) string {
 		}
 		fmt.Fprintln(&page, line)
 	}
-	out, err := exec.Command(promtool, "tsdb", "create-blocks-from", "openmetrics", file(t, "page.om", page.String()+"# EOF\n"), data).CombinedOutput()
+	out, err := exec.Command(promtool, "tsdb", "create-blocks-from", "openmetrics", writeTempFile(t, "page.om", page.String()+"# EOF\n"), data).CombinedOutput()
 	require.NoError(t, err, string(out))
 	return data
 }
@@ -227,22 +227,22 @@ func scraped(t *testing.T, events string, upgrade time.Time) string {
 // If samples from two sources interleave in one series, Prometheus treats every drop as a counter
 // reset, so backfill rejects overlapping data. With --only-missing, the backfilled samples lead up
 // to the existing samples, even if the stream has lost its first messages.
-func TestBackfillBesideOtherSamples(t *testing.T) {
+func TestBackfillDoesNotOverlapExistingSamples(t *testing.T) {
 	proctest.Tool(t, "PROMETHEUS")
-	events, now := lastDay(t), time.Now()
+	events, now := writeLastDay(t), time.Now()
 	text, err := os.ReadFile(events)
 	require.NoError(t, err)
 	lines := strings.SplitAfter(string(text), "\n")
-	left := file(t, "left.ndjson", strings.Join(lines[len(lines)/3:], ""))
-	_, total, _ := ended(t, "", "replay", events)
-	_, totalLeft, _ := ended(t, "", "replay", left)
+	left := writeTempFile(t, "left.ndjson", strings.Join(lines[len(lines)/3:], ""))
+	_, total, _ := runProgram(t, "", "replay", events)
+	_, totalLeft, _ := runProgram(t, "", "replay", left)
 	backfill := func(t *testing.T, code int, says, events string, flags ...string) {
 		t.Helper()
-		got, _, log := ended(t, "", append([]string{"backfill", "--events=" + events, "--label=job=bots", "--step=5m"}, flags...)...)
+		got, _, log := runProgram(t, "", append([]string{"backfill", "--events=" + events, "--label=job=bots", "--step=5m"}, flags...)...)
 		require.Equal(t, code, got, log)
 		require.Contains(t, log, says)
 	}
-	gives := func(t *testing.T, p *prometheus, query string, want float64) {
+	waitForValue := func(t *testing.T, p *prometheus, query string, want float64) {
 		t.Helper()
 		p.Until(fmt.Sprintf("%s is about %v", query, want), func() bool {
 			got := p.queryAt(now.Add(10*time.Minute), query) // The last step ends after now.
@@ -252,28 +252,28 @@ func TestBackfillBesideOtherSamples(t *testing.T) {
 	const messages, ratings = "sum(increase(bot_messages_total[2d]))", "sum(delta(bot_feedback_ratings[2d]))"
 
 	t.Run("before an upgrade", func(t *testing.T) {
-		data := scraped(t, events, now.Add(-6*time.Hour))
+		data := scrapedDataDir(t, events, now.Add(-6*time.Hour))
 		to := []string{"--to=blocks", "--output=" + data}
 		backfill(t, 1, "has other samples of these series, from ", events, to...)
 		backfill(t, 1, `with the labels that --label gives, but with {job="bots"}`, events, append(to, "--only-missing", "--label=instance=a")...)
 		backfill(t, 0, "backfill is complete", left, append(to, "--only-missing")...)
-		p := storing(t, data, "", "--storage.tsdb.block-reload-interval=1s")
+		p := startPrometheus(t, data, "", "--storage.tsdb.block-reload-interval=1s")
 		p.Ready()
-		gives(t, p, messages, valueIn(total, "bot_messages_total"))
-		gives(t, p, "count(min_over_time(bot_exporter_first_event_timestamp_seconds[2d]) == max_over_time(bot_exporter_first_event_timestamp_seconds[2d]))", 1)
-		gives(t, p, ratings, valueIn(totalLeft, "bot_feedback_ratings"))
-		gives(t, p, `sum(increase(bot_chats_started_total{initiator!="bot"}[2d]))`, valueIn(total, "bot_chats_started_total", `initiator="user"`))
+		waitForValue(t, p, messages, metricValue(total, "bot_messages_total"))
+		waitForValue(t, p, "count(min_over_time(bot_exporter_first_event_timestamp_seconds[2d]) == max_over_time(bot_exporter_first_event_timestamp_seconds[2d]))", 1)
+		waitForValue(t, p, ratings, metricValue(totalLeft, "bot_feedback_ratings"))
+		waitForValue(t, p, `sum(increase(bot_chats_started_total{initiator!="bot"}[2d]))`, metricValue(total, "bot_chats_started_total", `initiator="user"`))
 		backfill(t, 0, "backfill is complete", events, append(to, "--only-missing")...)
-		gives(t, p, "sum(increase(bot_clicks_total[2d]))", valueIn(total, "bot_clicks_total"))
+		waitForValue(t, p, "sum(increase(bot_clicks_total[2d]))", metricValue(total, "bot_clicks_total"))
 	})
 	t.Run("scraped for two hours", func(t *testing.T) { // These samples exist only in the write-ahead log.
 		data := t.TempDir()
-		p := storing(t, data, "", "--web.enable-remote-write-receiver", "--storage.tsdb.block-reload-interval=1s")
+		p := startPrometheus(t, data, "", "--web.enable-remote-write-receiver", "--storage.tsdb.block-reload-interval=1s")
 		p.Ready()
 		backfill(t, 0, "", events, "--to=remote-write", "--output="+p.URL(), "--from="+now.Add(-2*time.Hour).Format(time.RFC3339))
 		to := []string{"--to=blocks", "--output=" + data}
 		backfill(t, 0, "the last 3 hours are left out", left, append(to, "--only-missing")...)
-		gives(t, p, messages, valueIn(totalLeft, "bot_messages_total"))
+		waitForValue(t, p, messages, metricValue(totalLeft, "bot_messages_total"))
 		backfill(t, 0, "nothing was written", left, append(to, "--only-missing")...)
 		backfill(t, 1, "has other samples", events, to...)
 	})
@@ -284,15 +284,15 @@ func TestBackfillBesideOtherSamples(t *testing.T) {
 func TestBackfillBeginsAtZero(t *testing.T) {
 	proctest.Tool(t, "PROMETHEUS")
 	flags := []string{"backfill", "--events=" + sample, "--step=10m"}
-	_, text, _ := ended(t, "", flags...)
+	_, text, _ := runProgram(t, "", flags...)
 	text = strings.TrimSuffix(text, "\n# EOF\n")
 	last, err := strconv.ParseInt(text[strings.LastIndexByte(text, ' ')+1:], 10, 64)
 	require.NoError(t, err)
-	_, total, _ := ended(t, "", "replay", sample)
+	_, total, _ := runProgram(t, "", "replay", sample)
 	data := t.TempDir()
-	p := storing(t, data, "", "--storage.tsdb.block-reload-interval=1s")
+	p := startPrometheus(t, data, "", "--storage.tsdb.block-reload-interval=1s")
 	p.Ready()
-	code, _, log := ended(t, "", append(flags, "--to=blocks", "--output="+data)...)
+	code, _, log := runProgram(t, "", append(flags, "--to=blocks", "--output="+data)...)
 	require.Equal(t, 0, code, log)
 	for metric, query := range map[string]string{
 		"bot_events_total":              "increase(bot_events_total[30d])",
@@ -301,7 +301,7 @@ func TestBackfillBeginsAtZero(t *testing.T) {
 		"bot_tool_duration_seconds_sum": "increase(bot_tool_duration_seconds_sum[30d])",
 		"bot_response_seconds_count":    "histogram_count(increase(bot_response_seconds[30d]))",
 	} {
-		want := valueIn(total, metric)
+		want := metricValue(total, metric)
 		require.Positive(t, want, metric)
 		p.Until(fmt.Sprintf("%s is %v", query, want), func() bool {
 			grown := p.queryAt(time.Unix(last, 0), "sum("+query+")")
@@ -310,15 +310,15 @@ func TestBackfillBeginsAtZero(t *testing.T) {
 	}
 }
 
-func TestBackfillDryRun(t *testing.T) {
+func TestBackfillDryRunCountsSamplesAndWritesNothing(t *testing.T) {
 	testutil.Slow(t)
 	flags := []string{"backfill", "--events=" + sample, "--step=10m"}
-	_, text, _ := ended(t, "", flags...)
+	_, text, _ := runProgram(t, "", flags...)
 	samples := strings.Count(text, "\n") - strings.Count(text, "#")
 	for to, output := range map[string]string{
 		"openmetrics": "-", "blocks": filepath.Join(t.TempDir(), "none"), "remote-write": "http://127.0.0.1:1/",
 	} {
-		code, out, _ := ended(t, "", append(flags, "--dry-run", "--to="+to, "--output="+output)...)
+		code, out, _ := runProgram(t, "", append(flags, "--dry-run", "--to="+to, "--output="+output)...)
 		require.Equal(t, 0, code)
 		require.True(t, strings.HasPrefix(out, fmt.Sprintf("%d samples of ", samples)), out)
 		if to == "openmetrics" {
@@ -331,7 +331,7 @@ func TestBackfillDryRun(t *testing.T) {
 // After an interruption, remote write resumes at the last step that the target accepted, and the
 // result equals that of an uninterrupted run. The resume file is rejected if the labels or the step
 // differ.
-func TestBackfillResumes(t *testing.T) {
+func TestBackfillResumesInterruptedRemoteWrite(t *testing.T) {
 	testutil.Slow(t)
 	type at struct {
 		series string
@@ -367,24 +367,24 @@ func TestBackfillResumes(t *testing.T) {
 	defer server.Close()
 	mark := filepath.Join(t.TempDir(), "mark")
 	flags := []string{"backfill", "--events=" + sample, "--to=remote-write", "--output=" + server.URL, "--resume-file=" + mark, "--step=30m"}
-	code, _, text := ended(t, "", flags...)
+	code, _, text := runProgram(t, "", flags...)
 	require.Equal(t, 0, code, text)
 	require.NoError(t, os.Remove(mark))
 	require.Positive(t, native, "native histograms")
 	whole := samples
 	samples, limit, last = map[at]float64{}, (first+last)/2, 0
-	code, _, text = ended(t, "", flags...)
+	code, _, text = runProgram(t, "", flags...)
 	require.Equal(t, 1, code, text)
 	require.Less(t, len(samples), len(whole))
 	first, limit = math.MaxInt64, math.MaxInt64
 	reached := last
-	code, _, text = ended(t, "", flags...)
+	code, _, text = runProgram(t, "", flags...)
 	require.Equal(t, 0, code, text)
 	require.Equal(t, reached, first, "the run must resume at the last written step")
 	require.True(t, maps.Equal(whole, samples), "want %d samples, got %d", len(whole), len(samples))
 	flags = flags[:len(flags)-1]
 	for _, other := range []string{"--step=30m --label=job=other", "--step=1h"} {
-		code, _, text = ended(t, "", append(flags, strings.Fields(other)...)...)
+		code, _, text = runProgram(t, "", append(flags, strings.Fields(other)...)...)
 		require.Equal(t, 1, code)
 		require.Contains(t, text, "belongs to another backfill", other)
 	}

@@ -10,18 +10,18 @@ import (
 
 // Names come from untrusted events, so a spreadsheet must not evaluate them as formulas. That
 // includes phone numbers, which start with a plus sign.
-func TestChats(t *testing.T) {
+func TestChatsExportsRowsThatAreSafeForSpreadsheets(t *testing.T) {
 	event := func(id, kind, more string) string {
 		return `{"specversion":"1.0","id":"` + id + `","source":"/bots/shop/v1","type":"bot.` + kind + `","time":"2026-03-02T08:00:0` + id + `Z","data":{"bot":"shop",` + more + `}}` + "\n"
 	}
-	path := file(t, "events.ndjson", event("1", "message.user", `"channel":"web","chat":"+41791234567","user":"secret","topic":"=1+1, \"<é>\""`)+
+	path := writeTempFile(t, "events.ndjson", event("1", "message.user", `"channel":"web","chat":"+41791234567","user":"secret","topic":"=1+1, \"<é>\""`)+
 		event("2", "message.bot", `"channel":"web","chat":"+41791234567"`)+
 		event("3", "chat.ended", `"channel":"web","chat":"+41791234567"`)+
 		event("4", "csat.submitted", `"channel":"web","chat":"+41791234567","score":4`)+
 		event("5", "message.user", `"channel":"voice","chat":"open","user":"secret"`)+
 		event("6", "llm.called", `"channel":"web","provider":"p","model":"m","cost":0.5`)+
 		event("7", "llm.called", `"channel":"web","chat":"+41791234567","provider":"p","model":"m","cost":0.5`))
-	code, out, text := ended(t, "", "chats", "--events="+path)
+	code, out, text := runProgram(t, "", "chats", "--events="+path)
 	require.Zero(t, code, text)
 	require.Equal(t, "in no chat: model_calls 1, cost_usd 0.5\n", text)
 	rows := strings.Split(out, "\r\n")
@@ -32,7 +32,7 @@ func TestChats(t *testing.T) {
 	require.True(t, strings.HasPrefix(rows[2], "shop,voice,open,2026-03-02T08:00:05Z,,user,,0,"), rows[2])
 	require.NotContains(t, out, "secret")
 
-	code, out, text = ended(t, "", "chats", "--events="+path, "--channel=web", "--format=excel")
+	code, out, text = runProgram(t, "", "chats", "--events="+path, "--channel=web", "--format=excel")
 	require.Zero(t, code, text)
 	out, err := unicode.UTF16(unicode.LittleEndian, unicode.ExpectBOM).NewDecoder().String(out)
 	require.NoError(t, err)
@@ -41,7 +41,7 @@ func TestChats(t *testing.T) {
 	require.Contains(t, out, "\t=500000000/1000000000\r\n")
 
 	for _, args := range []string{"--from=2026-03-03", "--to=2026-03-01"} {
-		code, out, text = ended(t, "", "chats", "--events="+path, args)
+		code, out, text = runProgram(t, "", "chats", "--events="+path, args)
 		require.Zero(t, code, text)
 		require.Len(t, lines(out), 1, args)
 		require.Contains(t, text, "no chat started in that time: the events are from 2026-03-02 08:00 to 2026-03-02 08:00\n")
@@ -51,7 +51,7 @@ func TestChats(t *testing.T) {
 		"--bot=shopp":      "no such chats; the events are of shop, on ",
 		"--from=yesterday": `--from: "yesterday" must be a day such as`,
 	} {
-		code, _, text := ended(t, "", append([]string{"chats", "--events=" + path}, strings.Fields(args)...)...)
+		code, _, text := runProgram(t, "", append([]string{"chats", "--events=" + path}, strings.Fields(args)...)...)
 		require.NotZero(t, code, args)
 		require.Contains(t, text, says)
 	}

@@ -31,14 +31,16 @@ func checkCommand(app *kingpin.Application) (string, cli.Command) {
 		"traces. On a terminal, repeated findings are abbreviated; a pipe or a file gets all of them. "+
 		"Exit code 1 when any is rejected, 2 when the file cannot be read.")
 	settings, broker := cli.AddSettingFlags(cmd), cli.AddNATSFlags(cmd)
-	files := cmd.Arg("file", "One at most. "+cli.EventFileHelp).Strings() // Strings, because kingpin turns "-" into "", which String cannot tell from no argument.
+	// The argument is a list because kingpin turns "-" into "", which would look like no argument.
+	files := cmd.Arg("file", "One at most. "+cli.EventFileHelp).Strings()
 	live := cmd.Flag("nats", "Read the stream instead of a file, and say what the dashboards cannot show without further events or fields.").
 		Bool()
 	last := cmd.Flag("last", "With --nats: how many messages to read, counted from the end of the stream.").Default("1000").Uint64()
 	follow := cmd.Flag("follow", "With --nats: for how long to read what comes after them.").Default("0s").Duration()
 	strict := cmd.Flag("strict", "Exit code 1 for hints, too.").Bool()
-	explainEach := cmd.Flag("explain", "Say what each event does, such as opening a chat or answering the user, what looks wrong, and what the "+
-		"dashboards cannot show.").Bool()
+	explainEach := cmd.Flag("explain",
+		"Say what each event does, such as opening a chat or answering the user, what looks wrong, and what the "+
+			"dashboards cannot show.").Bool()
 	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
 		cfg, err := settings.Config(std.Warn)
 		source, natsErr := broker.SourceOptions()
@@ -159,7 +161,8 @@ func (c *checker) checkTraces(r io.Reader) error {
 	})
 }
 
-func (c *checker) checkStream(ctx context.Context, connection jetstream.Config, source jetstream.Options, last uint64, follow time.Duration) error {
+func (c *checker) checkStream(ctx context.Context, connection jetstream.Config, source jetstream.Options,
+	last uint64, follow time.Duration) error {
 	source.Failed = &jetstream.LastError{}
 	connection.Observer.Failed = source.Failed.Set
 	nc, err := jetstream.Connect(ctx, connection)

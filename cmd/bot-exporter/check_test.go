@@ -17,14 +17,14 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-func TestCheckFollows(t *testing.T) {
-	url, nc := broker(t)
+func TestCheckFollowsTheStreamUntilInterrupted(t *testing.T) {
+	url, nc := startBroker(t)
 	publish := func(kind, data string) {
 		_, err := nc.Request("bot.events.shop", []byte(`{"specversion":"1.0","id":"`+kind+`","source":"/b","type":"bot.`+kind+`","data":{"bot":"b","channel":"web","chat":"c"`+data+`}}`), proctest.Patience)
 		require.NoError(t, err)
 	}
 	publish("message.user", `,"user":"u"`)
-	p := program(t, "check", "--nats", "--explain", "--follow=1h", "--nats.url="+url)
+	p := startProgram(t, "check", "--nats", "--explain", "--follow=1h", "--nats.url="+url)
 	p.Find(regexp.MustCompile(`message 1 +b web c +message.user +(opens the chat)`))
 	publish("message.bot", "")
 	p.Find(regexp.MustCompile(`message 2 +b web c +message.bot +(answers after)`))
@@ -35,9 +35,9 @@ func TestCheckFollows(t *testing.T) {
 }
 
 // The simulator sends every event type and field, so no dashboard panel may be reported as empty.
-func TestCheckOfSimulated(t *testing.T) {
-	_, text, _ := ended(t, "", "simulate", "--output=-", "--events=20000", "--start=2026-03-02T08:00:00Z")
-	code, out, _ := ended(t, text, "check", "--explain", "-")
+func TestCheckFindsNoProblemsInSimulatedEvents(t *testing.T) {
+	_, text, _ := runProgram(t, "", "simulate", "--output=-", "--events=20000", "--start=2026-03-02T08:00:00Z")
+	code, out, _ := runProgram(t, text, "check", "--explain", "-")
 	require.Equal(t, 0, code)
 	require.True(t, strings.HasSuffix(out, "Nothing looks wrong.\nEverything the dashboards show can be filled.\n"), out[len(out)-2000:])
 }
@@ -53,19 +53,19 @@ func repeatedMistakes() string {
 }
 
 func TestCheckPrintsEveryFindingToAPipe(t *testing.T) {
-	code, out, _ := ended(t, repeatedMistakes(), "check", "-")
+	code, out, _ := runProgram(t, repeatedMistakes(), "check", "-")
 	require.Equal(t, 1, code)
 	require.Len(t, lines(out), 20+20, out)
 	require.Contains(t, out, "\nline 60: unknown_type: ")
 }
 
 // A publisher must not be able to send escape sequences to the terminal of the user who runs check.
-func TestCheckPrintsNoControls(t *testing.T) {
+func TestCheckPrintsNoControlCharacters(t *testing.T) {
 	const data = `"data":{"bot":"\u001b[2J\u202e\nline 9","channel":"\u009b2J","chat":"c","user":"u"}}`
 	events := `{"specversion":"1.0","id":"1","source":"/b","type":"bot.message.user",` + data + "\n" +
 		`{"specversion":"1.0","id":"2","source":"/b","type":"bot.\u009b2J",` + data
 	for _, flag := range []string{"--explain", "--strict"} {
-		_, out, _ := ended(t, events, "check", flag, "-")
+		_, out, _ := runProgram(t, events, "check", flag, "-")
 		require.Contains(t, out, "line 2")
 		require.Empty(t, strings.Map(func(r rune) rune {
 			if r == '\n' || unicode.IsGraphic(r) {
@@ -78,7 +78,7 @@ func TestCheckPrintsNoControls(t *testing.T) {
 }
 
 // Saved traces may be JSON or protobuf, and a file may hold one request or several.
-func TestCheckTraces(t *testing.T) {
+func TestCheckExplainsEachSpanOfSavedTraces(t *testing.T) {
 	const request = `{"resourceSpans":[{"resource":{"attributes":[{"key":"service.name","value":{"stringValue":"shop"}}]},"scopeSpans":[{"scope":{"name":"a"},"spans":[SPAN]}]}]}`
 	const call = `{"traceId":"0af7651916cd43dd8448eb211c80319c","spanId":"000000000000000ID","name":"chat","startTimeUnixNano":"1800003600000000000","endTimeUnixNano":"1800003600100000000","attributes":[{"key":"gen_ai.operation.name","value":{"stringValue":"WHAT"}},{"key":"gen_ai.request.model","value":{"stringValue":"m"}}]}`
 	one := strings.Replace(request, "SPAN", strings.NewReplacer("ID", "1", "WHAT", "chat").Replace(call), 1)
@@ -91,13 +91,13 @@ func TestCheckTraces(t *testing.T) {
 		return string(b)
 	}
 	framed := func(text string) string { return string(binary.BigEndian.AppendUint32(nil, uint32(len(text)))) + text }
-	const says = `span 1, "chat" of a: bot.llm.called {"bot":"shop","channel":"web","duration":0.1,"model":"m","operation":"chat","provider":"unknown"}` + "\n"
-	const also = `span 2, "chat" of a: gen_ai.operation.name is create_agent, which is no call, tool, agent or evaluation` + "\n"
+	const firstSpan = `span 1, "chat" of a: bot.llm.called {"bot":"shop","channel":"web","duration":0.1,"model":"m","operation":"chat","provider":"unknown"}` + "\n"
+	const secondSpan = `span 2, "chat" of a: gen_ai.operation.name is create_agent, which is no call, tool, agent or evaluation` + "\n"
 	for input, want := range map[string]string{
-		one: says, one + "\n" + other + "\n": says + also, "[" + one + "," + other + "]": says + also,
-		wire(one): says, framed(wire(one)) + framed(wire(other)): says + also,
+		one: firstSpan, one + "\n" + other + "\n": firstSpan + secondSpan, "[" + one + "," + other + "]": firstSpan + secondSpan,
+		wire(one): firstSpan, framed(wire(one)) + framed(wire(other)): firstSpan + secondSpan,
 	} {
-		code, out, text := ended(t, input, "check", "-")
+		code, out, text := runProgram(t, input, "check", "-")
 		require.Zero(t, code, text)
 		require.Equal(t, want, out)
 		require.Equal(t, "1 events, 0 rejected, 0 hints\n", text)

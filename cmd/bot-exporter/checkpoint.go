@@ -66,7 +66,9 @@ func backupCommand(app *kingpin.Application) (string, cli.Command) {
 			return 2, errors.New("a backup needs a file or a pipe, not a terminal: add > backup.tar; kubectl exec and docker exec must run " +
 				"without -t")
 		}
-		keyMissing, err := storage.Backup(cli.CheckpointDir(*dir), std.Out, func(err error) { fmt.Fprintf(std.Err, "bot-exporter: skipped %s\n", err) })
+		keyMissing, err := storage.Backup(cli.CheckpointDir(*dir), std.Out, func(err error) {
+			fmt.Fprintf(std.Err, "bot-exporter: skipped %s\n", err)
+		})
 		if err != nil {
 			return 1, fmt.Errorf("%s: %w", *dir, err)
 		}

@@ -13,35 +13,35 @@ import (
 
 // stoppedExporter returns the NATS URL and the storage path of a stopped exporter that has written
 // checkpoints after 200 and 500 messages.
-func stopped(t *testing.T) (url, dir string) {
+func stoppedExporter(t *testing.T) (url, dir string) {
 	t.Helper()
-	url, nc := broker(t)
+	url, nc := startBroker(t)
 	p, dir := newProducer(t, nc, 1000), t.TempDir()
 	for i, n := range []int{200, 300} {
 		p.publish(n)
-		d := serving(t, "--nats.url="+url, "--storage.path="+dir)
-		d.applied(uint64(200 + 300*i))
+		d := startServe(t, "--nats.url="+url, "--storage.path="+dir)
+		d.waitForSequence(uint64(200 + 300*i))
 		require.Equal(t, 0, d.End(syscall.SIGTERM))
 	}
 	return url, dir
 }
 
-func checkpoints(t *testing.T, dir string) []string {
+func checkpointFiles(t *testing.T, dir string) []string {
 	t.Helper()
 	files, err := filepath.Glob(filepath.Join(dir, "checkpoints", "*.snap"))
 	require.NoError(t, err)
 	return files
 }
 
-func TestDamagedCheckpoint(t *testing.T) {
-	url, dir := stopped(t)
-	files := checkpoints(t, dir)
+func TestServeFallsBackToAnOlderCheckpointIfTheNewestIsDamaged(t *testing.T) {
+	url, dir := stoppedExporter(t)
+	files := checkpointFiles(t, dir)
 	require.GreaterOrEqual(t, len(files), 2)
 	b, err := os.ReadFile(files[len(files)-1])
 	require.NoError(t, err)
 	b[len(b)/2] ^= 1
 	require.NoError(t, os.WriteFile(files[len(files)-1], b, 0o600))
-	d := serving(t, "--nats.url="+url, "--storage.path="+dir)
+	d := startServe(t, "--nats.url="+url, "--storage.path="+dir)
 	d.Ready()
 	require.EqualValues(t, 1, d.value("bot_exporter_checkpoint_rejected_total", `reason="checksum"`))
 	require.EqualValues(t, 500, d.value("bot_events_total")+d.value("bot_events_ignored_total")+d.value("bot_events_duplicate_total"))
@@ -51,32 +51,32 @@ func TestDamagedCheckpoint(t *testing.T) {
 // A backup of a running exporter, made by the backup command or by tar, carries the checkpoint and
 // the key to another storage path. That path may be empty or hold the state of a newer exporter,
 // whose checkpoint can still be restored afterwards.
-func TestBackup(t *testing.T) {
-	url, dir := stopped(t)
-	d := serving(t, "--nats.url="+url, "--storage.path="+dir)
+func TestBackupRestoresCheckpointAndKey(t *testing.T) {
+	url, dir := stoppedExporter(t)
+	d := startServe(t, "--nats.url="+url, "--storage.path="+dir)
 	d.Ready()
 	want := d.kpis()
-	code, backup, text := ended(t, "", "checkpoint", "backup", "--storage.path="+dir)
+	code, backup, text := runProgram(t, "", "checkpoint", "backup", "--storage.path="+dir)
 	require.Equal(t, 0, code, text)
 	require.Empty(t, text)
 	require.Equal(t, 0, d.End(syscall.SIGTERM))
-	saved := file(t, "backup.tar", backup)
-	code, text, _ = ended(t, "", "checkpoint", "verify", saved)
+	saved := writeTempFile(t, "backup.tar", backup)
+	code, text, _ = runProgram(t, "", "checkpoint", "verify", saved)
 	require.Equal(t, 0, code)
 	require.Equal(t, saved+": intact\n", text)
 	byHand, err := exec.Command("tar", "--create", "--sort=name", "--directory="+dir, "checkpoints").Output()
 	require.NoError(t, err)
 
 	begun := t.TempDir()
-	d = serving(t, "--nats.url="+url, "--storage.path="+begun)
+	d = startServe(t, "--nats.url="+url, "--storage.path="+begun)
 	d.Ready()
 	require.Equal(t, 0, d.End(syscall.SIGTERM))
-	before := checkpoints(t, begun)[0]
+	before := checkpointFiles(t, begun)[0]
 	for name, c := range map[string]struct{ backup, to string }{"empty": {backup, t.TempDir()}, "begun": {backup, begun}, "tar": {string(byHand), t.TempDir()}} {
 		t.Run(name, func(t *testing.T) {
-			code, _, text := ended(t, c.backup, "checkpoint", "restore", "-", "--storage.path="+c.to)
+			code, _, text := runProgram(t, c.backup, "checkpoint", "restore", "-", "--storage.path="+c.to)
 			require.Equal(t, 0, code, text)
-			d := serving(t, "--nats.url="+url, "--storage.path="+c.to)
+			d := startServe(t, "--nats.url="+url, "--storage.path="+c.to)
 			d.Ready()
 			require.Contains(t, d.Err.String(), "sequence=500")
 			require.Equal(t, want, d.kpis())
@@ -84,19 +84,19 @@ func TestBackup(t *testing.T) {
 		})
 	}
 
-	code, _, text = ended(t, "", "checkpoint", "restore", before, "--storage.path="+begun)
+	code, _, text = runProgram(t, "", "checkpoint", "restore", before, "--storage.path="+begun)
 	require.Equal(t, 0, code, text)
-	d = serving(t, "--nats.url="+url, "--storage.path="+begun)
+	d = startServe(t, "--nats.url="+url, "--storage.path="+begun)
 	d.Ready()
 	require.Equal(t, 0, d.End(syscall.SIGTERM))
-	code, _, text = ended(t, "", "users", "rekey", "--storage.path="+begun)
+	code, _, text = runProgram(t, "", "users", "rekey", "--storage.path="+begun)
 	require.Equal(t, 0, code, text)
 	keys, err := filepath.Glob(filepath.Join(begun, "checkpoints", "users.key*"))
 	require.NoError(t, err)
 	require.Len(t, keys, 1, "rekey must remove the old key")
 }
 
-func TestNoCheckpoints(t *testing.T) {
+func TestCheckpointCommandsFailWithoutCheckpoints(t *testing.T) {
 	empty := t.TempDir()
 	unwritten := t.TempDir()
 	require.NoError(t, os.Mkdir(filepath.Join(unwritten, "checkpoints"), 0o700))
@@ -106,14 +106,14 @@ func TestNoCheckpoints(t *testing.T) {
 			empty:                           "holds no checkpoints: there is no",
 			unwritten:                       "the exporter has written none yet",
 		} {
-			said := answer(t, command+path)
+			said := transcript(t, command+path)
 			require.Regexp(t, `^! .*`+says+`.*\nexit code 1\n$`, said)
-			require.Equal(t, said, answer(t, command+"--storage.path="+path))
+			require.Equal(t, said, transcript(t, command+"--storage.path="+path))
 		}
 	}
 }
 
-func TestBadBackup(t *testing.T) {
+func TestRestoreOfInvalidBackupChangesNothing(t *testing.T) {
 	dir := t.TempDir()
 	for backup, says := range map[string]string{"": "no checkpoint in it", strings.Repeat("x", 1000): "neither a checkpoint nor a backup", "BOTXSNAP": "truncated"} {
 		var out, errOut strings.Builder

@@ -18,16 +18,16 @@ import (
 
 // logNoise matches the timestamp and the source location of a log line, which vary between runs and
 // builds.
-var ofRun = regexp.MustCompile(`time=\S+ (level=\S+) source=\S+ `)
+var logNoise = regexp.MustCompile(`time=\S+ (level=\S+) source=\S+ `)
 
 // transcript runs a command in this process. It returns the standard output, then each line of
 // standard error prefixed with "! ", then the exit code unless it is 0.
-func answer(t *testing.T, command string) string {
+func transcript(t *testing.T, command string) string {
 	t.Helper()
 	var out, errOut strings.Builder
 	code := run(t.Context(), strings.Fields(command), nil, &out, &errOut)
 	text := strings.ReplaceAll(out.String(), "\r\n", "\n")
-	for line := range strings.Lines(ofRun.ReplaceAllString(errOut.String(), "$1 ")) {
+	for line := range strings.Lines(logNoise.ReplaceAllString(errOut.String(), "$1 ")) {
 		text += "! " + line
 	}
 	if code != 0 {
@@ -40,7 +40,7 @@ func answer(t *testing.T, command string) string {
 // line, and its content is the expected transcript. If the name ends in "| words", only the lines
 // that contain those words are compared. To add a command, add an empty section and run the test
 // with UPDATE_GOLDEN=1.
-func TestCommands(t *testing.T) {
+func TestCommandTranscriptsMatchGoldenFile(t *testing.T) {
 	const path = "testdata/commands.txtar"
 	archive, err := txtar.ParseFile(path)
 	require.NoError(t, err)
@@ -67,7 +67,7 @@ func TestCommands(t *testing.T) {
 			continue
 		}
 		text := ""
-		for line := range strings.Lines(answer(t, command)) {
+		for line := range strings.Lines(transcript(t, command)) {
 			if strings.Contains(line, words) {
 				text += line
 			}

@@ -52,8 +52,8 @@ var releasedSettings = []struct {
 func TestSettingsThatAReleaseAcceptedStayValid(t *testing.T) {
 	for _, c := range releasedSettings {
 		t.Run(c.name, func(t *testing.T) {
-			path := file(t, "config.yml", c.file)
-			code, out, stderr := ended(t, "", "check-config", "--config.file="+path)
+			path := writeTempFile(t, "config.yml", c.file)
+			code, out, stderr := runProgram(t, "", "check-config", "--config.file="+path)
 			require.Zero(t, code, stderr)
 			require.Contains(t, out, c.inForce)
 			if c.warning == "" {
@@ -82,7 +82,7 @@ func TestCommandsThatAReleaseAcceptedStillSucceed(t *testing.T) {
 			if name, value, ok := strings.Cut(c.variable, "="); ok {
 				t.Setenv(name, value)
 			}
-			code, _, stderr := ended(t, "", strings.Fields(strings.NewReplacer("EVENTS", sample, "DIR", t.TempDir()).Replace(c.args))...)
+			code, _, stderr := runProgram(t, "", strings.Fields(strings.NewReplacer("EVENTS", sample, "DIR", t.TempDir()).Replace(c.args))...)
 			require.Zero(t, code, stderr)
 			require.Contains(t, stderr, c.warning)
 		})
@@ -94,24 +94,24 @@ func TestReceiverIgnoresAnInheritedDebugAddressThatIsInUse(t *testing.T) {
 	require.NoError(t, err)
 	defer taken.Close()
 	t.Setenv("BOT_EXPORTER_DEBUG_LISTEN_ADDRESS", taken.Addr().String())
-	natsURL, _ := broker(t)
-	r := receiving(t, "--nats.url="+natsURL)
-	require.Equal(t, http.StatusAccepted, post(t, r.Address, "1"))
+	natsURL, _ := startBroker(t)
+	r := startReceive(t, "--nats.url="+natsURL)
+	require.Equal(t, http.StatusAccepted, postEvent(t, r.Address, "1"))
 	require.Contains(t, r.Err.String(), "ignoring BOT_EXPORTER_DEBUG_LISTEN_ADDRESS")
 }
 
 func TestDemoIgnoresAnInheritedPublicReceiverAddress(t *testing.T) {
 	t.Setenv("BOT_EXPORTER_RECEIVE_LISTEN_ADDRESS", ":0")
-	p := program(t, "demo", "--chats-per-hour=1", "--web.listen-address=127.0.0.1:0", "--nats.embedded.address=127.0.0.1:0")
+	p := startProgram(t, "demo", "--chats-per-hour=1", "--web.listen-address=127.0.0.1:0", "--nats.embedded.address=127.0.0.1:0")
 	p.Find(regexp.MustCompile(`(Press Ctrl-C)`))
 	require.Zero(t, p.End(os.Interrupt))
 	require.Contains(t, p.Err.String(), "ignoring BOT_EXPORTER_RECEIVE_LISTEN_ADDRESS=:0")
 }
 
 func TestEveryCommandShowsWarningsAboutSettings(t *testing.T) {
-	config := "--config.file=" + file(t, "config.yml", "feedback: {window: 5ms}")
+	config := "--config.file=" + writeTempFile(t, "config.yml", "feedback: {window: 5ms}")
 	events, storage := "--events="+sample, "--storage.path="+t.TempDir()
-	natsURL, _ := broker(t)
+	natsURL, _ := startBroker(t)
 	for _, args := range [][]string{
 		{"serve", "--nats.url=" + natsURL, storage, "--web.listen-address=127.0.0.1:0"},
 		{"receive", "--nats.url=" + natsURL, "--web.listen-address=127.0.0.1:0"},
@@ -121,16 +121,16 @@ func TestEveryCommandShowsWarningsAboutSettings(t *testing.T) {
 	} {
 		t.Run(args[0], func(t *testing.T) {
 			t.Setenv("TMPDIR", t.TempDir()) // A killed command leaves its temporary files behind.
-			p := program(t, append(args, config)...)
+			p := startProgram(t, append(args, config)...)
 			p.Find(regexp.MustCompile(`(line 1: feedback.window has the value 5ms)`))
 		})
 	}
 }
 
 func TestReloadAcceptsAndLogsAQuestionableSetting(t *testing.T) {
-	config := file(t, "config.yml", "")
-	natsURL, _ := broker(t)
-	d := serving(t, "--nats.url="+natsURL, "--storage.path="+t.TempDir(), "--config.file="+config)
+	config := writeTempFile(t, "config.yml", "")
+	natsURL, _ := startBroker(t)
+	d := startServe(t, "--nats.url="+natsURL, "--storage.path="+t.TempDir(), "--config.file="+config)
 	require.NoError(t, os.WriteFile(config, []byte("events: {type_prefix: acme}"), 0o600))
 	d.Send(syscall.SIGHUP)
 	d.Find(regexp.MustCompile(`(reloaded configuration)`))
@@ -146,10 +146,10 @@ const (
 )
 
 func TestServeStartsWithWeakTokensAndAnImplausiblePrice(t *testing.T) {
-	d := serving(t, "--nats.embedded", "--nats.embedded.address=127.0.0.1:0", "--storage.path="+t.TempDir(),
+	d := startServe(t, "--nats.embedded", "--nats.embedded.address=127.0.0.1:0", "--storage.path="+t.TempDir(),
 		"--receive", "--receive.listen-address=127.0.0.1:0",
-		"--receive.tokens-file="+file(t, "tokens", weakTokens), "--receive.prices.file="+file(t, "prices.json", oneOddPrice))
-	address := d.Find(receives)
+		"--receive.tokens-file="+writeTempFile(t, "tokens", weakTokens), "--receive.prices.file="+writeTempFile(t, "prices.json", oneOddPrice))
+	address := d.Find(receiverAddress)
 	for _, model := range []string{"odd", "good"} {
 		call := fmt.Sprintf(`{"specversion":"1.0","id":%q,"source":"/b","type":"bot.llm.called",`+
 			`"data":{"bot":"b","channel":"web","provider":"acme","model":%[1]q,"input_tokens":1000000,"output_tokens":1}}`, model)
@@ -171,7 +171,7 @@ func TestServeStartsWithWeakTokensAndAnImplausiblePrice(t *testing.T) {
 }
 
 func TestCheckConfigReadsTheReceiversFiles(t *testing.T) {
-	tokens, prices := file(t, "tokens", weakTokens), file(t, "prices.json", oneOddPrice)
+	tokens, prices := writeTempFile(t, "tokens", weakTokens), writeTempFile(t, "prices.json", oneOddPrice)
 	for prefix, flagPrefix := range map[string]string{"BOT_EXPORTER_": "--", "BOT_EXPORTER_RECEIVE_": "--receive."} {
 		for _, c := range []struct {
 			name, variable, path string
@@ -179,22 +179,22 @@ func TestCheckConfigReadsTheReceiversFiles(t *testing.T) {
 			stderr               string
 		}{
 			{"weak token", "TOKENS_FILE", tokens, 0, "bot-exporter: warning: " + tokens + ": " + weakWarning},
-			{"no token", "TOKENS_FILE", file(t, "tokens", "${TOKEN}"), 0, "no line is a token"},
-			{"empty tokens file", "TOKENS_FILE", file(t, "tokens", "\n"), 1, "is empty"},
+			{"no token", "TOKENS_FILE", writeTempFile(t, "tokens", "${TOKEN}"), 0, "no line is a token"},
+			{"empty tokens file", "TOKENS_FILE", writeTempFile(t, "tokens", "\n"), 1, "is empty"},
 			{"missing tokens file", "TOKENS_FILE", filepath.Join(t.TempDir(), "none"), 2, "no such file"},
 			{"implausible price", "PRICES_FILE", prices, 0, "bot-exporter: warning: " + prices + ": " + priceWarning},
-			{"invalid price list", "PRICES_FILE", file(t, "prices.json", "{"), 1, "read prices: "},
+			{"invalid price list", "PRICES_FILE", writeTempFile(t, "prices.json", "{"), 1, "read prices: "},
 		} {
 			t.Run(prefix+" "+c.name, func(t *testing.T) {
 				t.Setenv(prefix+c.variable, c.path)
-				code, _, stderr := ended(t, "", "check-config")
+				code, _, stderr := runProgram(t, "", "check-config")
 				require.Zero(t, code, "releases exit with 0 whatever the environment says: %s", stderr)
 				require.Contains(t, stderr, c.stderr)
 				require.NotContains(t, stderr, "shop2")
 			})
 			flag := flagPrefix + map[string]string{"TOKENS_FILE": "tokens-file", "PRICES_FILE": "prices.file"}[c.variable]
 			t.Run(flag+" "+c.name, func(t *testing.T) {
-				code, _, stderr := ended(t, "", "check-config", flag+"="+c.path)
+				code, _, stderr := runProgram(t, "", "check-config", flag+"="+c.path)
 				require.Equal(t, c.code, code, stderr)
 				require.Contains(t, stderr, c.stderr)
 			})

@@ -24,37 +24,37 @@ import (
 const sample = "testdata/sample.ndjson"
 
 // The sample contains every event type as well as malformed and hostile events.
-func TestSample(t *testing.T) {
-	code, out, summary := ended(t, "", "replay", sample)
+func TestSampleOutputMatchesGoldenFiles(t *testing.T) {
+	code, out, summary := runProgram(t, "", "replay", sample)
 	require.Equal(t, 0, code)
 	golden.File(t, "testdata/sample.metrics.txt", out)
 	require.Contains(t, summary, "367 messages, 21 rejected\n  too_large: 1\n  malformed: 5\n  not_cloudevent: 3\n  unknown_type: 1\n  missing_field: 3\n  invalid_value: 8\n"+
 		"bot-exporter check says which, and why\n107 events are more than an hour older than one before them,") // A warning about TZ may come first.
 
-	code, complaints, end := ended(t, "", "check", sample)
+	code, findings, end := runProgram(t, "", "check", sample)
 	require.Equal(t, 1, code)
-	golden.File(t, "testdata/sample.check.txt", complaints)
+	golden.File(t, "testdata/sample.check.txt", findings)
 	require.True(t, strings.HasSuffix(end, "sort the file by time\n367 events, 21 rejected, 1 hints\n"), "blank lines must not count as events, and each array element must")
-	require.Len(t, lines(complaints), 22)
+	require.Len(t, lines(findings), 22)
 
-	code, story, end := ended(t, "", "check", "--explain", sample)
+	code, explanation, end := runProgram(t, "", "check", "--explain", sample)
 	require.Equal(t, 1, code)
-	golden.File(t, "testdata/sample.explain.txt", story)
+	golden.File(t, "testdata/sample.explain.txt", explanation)
 	require.Equal(t, "367 events, 21 rejected, 1 hints\n", end)
 
 	text, err := os.ReadFile(sample)
 	require.NoError(t, err)
-	code, same, _ := ended(t, string(text), "replay", "-")
+	code, same, _ := runProgram(t, string(text), "replay", "-")
 	require.Equal(t, 0, code)
 	require.Equal(t, out, same)
 }
 
-func TestSampleIsRich(t *testing.T) {
-	_, out, _ := ended(t, "", "replay", sample)
+func TestSampleCoversEveryModuleAndRejectReason(t *testing.T) {
+	_, out, _ := runProgram(t, "", "replay", sample)
 	for _, m := range collectors.Catalogue() {
 		found := false
 		for _, d := range m.Defs {
-			found = found || valueIn(out, d.Name) > 0 || valueIn(out, d.Name+"_count") > 0
+			found = found || metricValue(out, d.Name) > 0 || metricValue(out, d.Name+"_count") > 0
 		}
 		require.True(t, found, m.Name)
 	}
@@ -65,44 +65,44 @@ func TestSampleIsRich(t *testing.T) {
 	}
 }
 
-func TestPromtool(t *testing.T) {
+func TestReplayOutputPassesPromtool(t *testing.T) {
 	promtool := proctest.Tool(t, "PROMTOOL")
-	_, out, _ := ended(t, "", "replay", sample)
+	_, out, _ := runProgram(t, "", "replay", sample)
 	cmd := exec.Command(promtool, "check", "metrics")
 	cmd.Stdin = strings.NewReader(out)
 	require.Empty(t, proctest.Run(t, cmd))
 }
 
-func TestCheck(t *testing.T) {
+func TestCheckReportsFindingsAndExitCodes(t *testing.T) {
 	good := strings.Join(strings.SplitN(readSample(t), "\n", 6)[:5], "\n")
-	code, out, end := ended(t, good, "check", "-")
+	code, out, end := runProgram(t, good, "check", "-")
 	require.Equal(t, 0, code)
 	require.Empty(t, out)
 	require.Equal(t, "5 events, 0 rejected, 0 hints\n", end)
 
 	hint := `{"specversion":"1.0","id":"1","source":"/b","type":"bot.chat.ended","data":{"bot":"b","channel":"web","chat":"c","resolvd":true}}`
-	code, out, end = ended(t, hint, "check", "-")
+	code, out, end = runProgram(t, hint, "check", "-")
 	require.Equal(t, 0, code)
 	require.Equal(t, "line 1: hint: data.resolvd is unknown and ignored; did you mean resolved?\n", out)
 	require.Equal(t, "for replay, report and backfill: no event has a time, so no period has any of them; give each event its time\n1 events, 0 rejected, 1 hints\n", end)
-	code, _, _ = ended(t, hint, "check", "--strict", "-")
+	code, _, _ = runProgram(t, hint, "check", "--strict", "-")
 	require.Equal(t, 1, code)
-	code, out, _ = ended(t, strings.Replace(hint, "bot.chat", "bot.chats", 1), "check", "-")
+	code, out, _ = runProgram(t, strings.Replace(hint, "bot.chat", "bot.chats", 1), "check", "-")
 	require.Equal(t, 1, code)
 	require.Equal(t, "line 1: unknown_type: type is \"bot.chats.ended\"; did you mean bot.chat.ended?\n", out)
 
 	for _, command := range []string{"replay ", "check ", "report --events=", "backfill --events=", "check-config --config.file="} {
-		code, out, text := ended(t, "", strings.Fields(command+filepath.Join(t.TempDir(), "nothing.ndjson"))...)
+		code, out, text := runProgram(t, "", strings.Fields(command+filepath.Join(t.TempDir(), "nothing.ndjson"))...)
 		require.Equal(t, 2, code, command)
 		require.Empty(t, out)
 		require.Contains(t, text, "nothing.ndjson")
 	}
 	for _, command := range []string{"replay", "check"} {
-		code, out, text := ended(t, "BZh91AY&SY", command, "-")
+		code, out, text := runProgram(t, "BZh91AY&SY", command, "-")
 		require.Equal(t, 2, code)
 		require.Empty(t, out)
 		require.Contains(t, text, "standard input cannot be read: it is compressed by bzip2;")
-		code, _, text = ended(t, "", command, sample, "--config.file="+file(t, "c.yml", "chats: {idle: 1h}"))
+		code, _, text = runProgram(t, "", command, sample, "--config.file="+writeTempFile(t, "c.yml", "chats: {idle: 1h}"))
 		require.Equal(t, 2, code)
 		require.Contains(t, text, "there is no setting chats.idle")
 	}
@@ -115,18 +115,18 @@ func readSample(t *testing.T) string {
 	return string(b)
 }
 
-func TestReplaySettings(t *testing.T) {
-	_, plain, _ := ended(t, "", "replay", sample)
-	_, zone, _ := ended(t, "", "replay", sample, "--time.zone=Asia/Tokyo")
-	require.NotEqual(t, valueIn(plain, "bot_traffic_messages_total", `hour="12"`), valueIn(zone, "bot_traffic_messages_total", `hour="12"`))
-	require.Equal(t, valueIn(plain, "bot_traffic_messages_total"), valueIn(zone, "bot_traffic_messages_total"))
-	_, tested, _ := ended(t, "", "replay", sample, "--config.file="+file(t, "c.yml", "events: {include_test: true}"))
-	require.Greater(t, valueIn(tested, "bot_events_total"), valueIn(plain, "bot_events_total"))
-	require.Zero(t, valueIn(tested, "bot_events_ignored_total"))
+func TestReplayAppliesSettings(t *testing.T) {
+	_, plain, _ := runProgram(t, "", "replay", sample)
+	_, zone, _ := runProgram(t, "", "replay", sample, "--time.zone=Asia/Tokyo")
+	require.NotEqual(t, metricValue(plain, "bot_traffic_messages_total", `hour="12"`), metricValue(zone, "bot_traffic_messages_total", `hour="12"`))
+	require.Equal(t, metricValue(plain, "bot_traffic_messages_total"), metricValue(zone, "bot_traffic_messages_total"))
+	_, tested, _ := runProgram(t, "", "replay", sample, "--config.file="+writeTempFile(t, "c.yml", "events: {include_test: true}"))
+	require.Greater(t, metricValue(tested, "bot_events_total"), metricValue(plain, "bot_events_total"))
+	require.Zero(t, metricValue(tested, "bot_events_ignored_total"))
 }
 
-func TestMetricsCatalogue(t *testing.T) {
-	code, out, _ := ended(t, "", "metrics")
+func TestMetricsCommandListsEveryMetric(t *testing.T) {
+	code, out, _ := runProgram(t, "", "metrics")
 	require.Equal(t, 0, code)
 	for _, m := range collectors.Catalogue() {
 		for _, d := range m.Defs {
@@ -137,7 +137,7 @@ func TestMetricsCatalogue(t *testing.T) {
 	require.Contains(t, out, "\n* `bot_csat_score`: 1 2 3 4 5\n")
 }
 
-func TestRequiredOfAllKinds(t *testing.T) {
+func TestDocumentedCommonFieldsMatchTheSchema(t *testing.T) {
 	page, err := os.ReadFile("../../deploy/events/fields.md")
 	require.NoError(t, err)
 	require.Contains(t, string(page), "Every kind needs `bot` and `channel`. All but `custom`, `llm.called`, `tool.called`, `guardrail.checked` and `evaluation.given` need `chat`, too; `chat.started` and `message.user` also need `user`.")
@@ -155,14 +155,14 @@ func TestRequiredOfAllKinds(t *testing.T) {
 	}
 }
 
-func TestCheckConfig(t *testing.T) {
-	code, out, _ := ended(t, "", "check-config")
+func TestCheckConfigPrintsSettingsAndExplainsErrors(t *testing.T) {
+	code, out, _ := runProgram(t, "", "check-config")
 	require.Equal(t, 0, code)
 	require.Contains(t, out, "limits:\n  bots: 100 ")
-	code, again, _ := ended(t, "", "check-config", "--config.file="+file(t, "all.yml", out))
+	code, again, _ := runProgram(t, "", "check-config", "--config.file="+writeTempFile(t, "all.yml", out))
 	require.Equal(t, 0, code)
 	require.Equal(t, out, again, "the output must be a valid configuration file")
-	code, out, _ = ended(t, "", "check-config", "--format=json", "--time.zone=Europe/Rome", "--config.file="+file(t, "c.yml", "limits: {clicks: 9}\n"))
+	code, out, _ = runProgram(t, "", "check-config", "--format=json", "--time.zone=Europe/Rome", "--config.file="+writeTempFile(t, "c.yml", "limits: {clicks: 9}\n"))
 	require.Equal(t, 0, code)
 	var numbers map[string]string
 	require.NoError(t, json.Unmarshal([]byte(out), &numbers))
@@ -194,15 +194,15 @@ func TestCheckConfig(t *testing.T) {
 		"limits: 5":        "line 1: limits must be a mapping",
 		"limits: {bots: 1": "line 1",
 	} {
-		said := answer(t, "check-config --config.file="+file(t, "c.yml", text))
+		said := transcript(t, "check-config --config.file="+writeTempFile(t, "c.yml", text))
 		require.Regexp(t, `(?s)^! bot-exporter: .*\nexit code 1\n$`, said)
 		require.Contains(t, strings.ReplaceAll(said, "\n! ", "\n"), says, text)
 	}
-	code, out, _ = ended(t, "", "check-config", "--log.level=debug", "--checkpoint.interval=5s")
+	code, out, _ = runProgram(t, "", "check-config", "--log.level=debug", "--checkpoint.interval=5s")
 	require.Equal(t, 0, code)
 	require.Contains(t, out, "level: debug ")
 	require.Contains(t, out, "interval: 5s ")
-	code, _, errOut := ended(t, "", "check-config", "--time.zone=Local")
+	code, _, errOut := runProgram(t, "", "check-config", "--time.zone=Local")
 	require.Equal(t, 1, code)
 	require.Contains(t, errOut, "it must be an IANA time zone")
 }
@@ -210,12 +210,12 @@ func TestCheckConfig(t *testing.T) {
 // An upgraded exporter keeps its legacy settings for messenger channels. Offline commands match its
 // counts if they get its storage path or the configuration that their warning suggests. An exporter
 // that starts from scratch logs the same suggestion.
-func TestCommandsCountAsTheExporter(t *testing.T) {
+func TestOfflineCommandsCanUseLegacyMessengerSettings(t *testing.T) {
 	var lines strings.Builder
 	for i := range 4 {
 		fmt.Fprintf(&lines, `{"specversion":"1.0","id":"%d","source":"/b","type":"bot.message.user","time":"2026-12-01T09:00:%02dZ","data":{"bot":"shop","channel":"telegram","chat":"c","user":"u"}}`+"\n", i, 12*i)
 	}
-	events, dir := file(t, "events.ndjson", lines.String()), t.TempDir()
+	events, dir := writeTempFile(t, "events.ndjson", lines.String()), t.TempDir()
 
 	for _, name := range []string{"format3.snap", "format2/checkpoint.gz"} { // The checkpoint restored last supplies the settings.
 		packed, err := os.Open("../../exporter/storage/testdata/" + name)
@@ -228,9 +228,9 @@ func TestCommandsCountAsTheExporter(t *testing.T) {
 	}
 
 	started := func(config string, args ...string) (chats, warning string) {
-		args = append([]string{"--config.file=" + file(t, "c.yml", config)}, args...)
-		_, out, said := ended(t, "", append([]string{"replay", events}, args...)...)
-		_, csv, warned := ended(t, "", append([]string{"report", "--from=2026-12-01", "--to=2026-12-01", "--format=csv", "--events=" + events}, args...)...)
+		args = append([]string{"--config.file=" + writeTempFile(t, "c.yml", config)}, args...)
+		_, out, said := runProgram(t, "", append([]string{"replay", events}, args...)...)
+		_, csv, warned := runProgram(t, "", append([]string{"report", "--from=2026-12-01", "--to=2026-12-01", "--format=csv", "--events=" + events}, args...)...)
 		chats = regexp.MustCompile(`(?m)^bot_chats_started_total\{.*initiator="user"\} (\d+)$`).FindStringSubmatch(out)[1]
 		require.Regexp(t, `(?m)^Chats,Chats,count,`+chats+`,`, csv)
 		for _, text := range []string{said, warned} {
@@ -250,21 +250,21 @@ func TestCommandsCountAsTheExporter(t *testing.T) {
 	require.Equal(t, "4", chats)
 	require.Empty(t, warning)
 
-	url, nc := broker(t)
+	url, nc := startBroker(t)
 	to, err := nc.JetStream()
 	require.NoError(t, err)
 	for line := range strings.Lines(lines.String()) {
 		_, err := to.Publish("bot.events.shop", []byte(line))
 		require.NoError(t, err)
 	}
-	d := serving(t, "--nats.url="+url, "--storage.path="+t.TempDir())
-	d.applied(4)
+	d := startServe(t, "--nats.url="+url, "--storage.path="+t.TempDir())
+	d.waitForSequence(4)
 	d.Until("the log suggests the legacy settings", func() bool { return strings.Contains(d.Err.String(), "user_sessions: [whatsapp]") })
 
-	code, _, said := ended(t, "", "replay", events, "--storage.path="+t.TempDir())
+	code, _, said := runProgram(t, "", "replay", events, "--storage.path="+t.TempDir())
 	require.Equal(t, 2, code)
 	require.Contains(t, said, "--storage.path")
 	t.Setenv("BOT_EXPORTER_STORAGE_PATH", t.TempDir()) // Container images set this even if there is no state.
-	code, _, said = ended(t, "", "replay", events)
+	code, _, said = runProgram(t, "", "replay", events)
 	require.Zero(t, code, said)
 }

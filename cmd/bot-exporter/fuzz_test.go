@@ -17,7 +17,7 @@ import (
 )
 
 // checkText runs the checker on the content of a file, with all analyses enabled.
-func checked(text string) (*checker, error) {
+func checkText(text string) (*checker, error) {
 	cfg := config.Defaults()
 	c := &checker{Linter: lint.New(cfg.Events), config: cfg.Events, out: io.Discard, explainer: explain.New(cfg.KPIs), explainEach: true, seen: emptypanels.New(), patternCounts: map[string]int{}}
 	in, err := textOrTraces(strings.NewReader(text))
@@ -38,19 +38,19 @@ func FuzzCheck(f *testing.F) {
 	f.Add("\x00\x00\x00\x02\x0a\x00")
 	f.Fuzz(func(t *testing.T, text string) {
 		defer watchdog.Watch(text)()
-		c, _ := checked(text)
+		c, _ := checkText(text)
 		require.LessOrEqual(t, c.rejected, c.events)
 	})
 }
 
-func TestLongFiles(t *testing.T) {
+func TestCheckDoesNotHangOnLongInvalidFiles(t *testing.T) {
 	const event = `{"specversion":"1.0","id":"1","source":"/b","type":"bot.custom","data":{"bot":"shop",`
 	for _, text := range watchdog.Long(1<<19,
 		[3]string{event, `"chanel":1,`, `"a":1}}`}, [3]string{event, `"a":1,`, ``}, [3]string{"", event + "\n", ""}, [3]string{"", event + "}}", ""}, [3]string{event + `"`, "a", `":1}}`},
 		[3]string{`{"resourceSpans":`, `[{"scopeSpans":`, ``}, [3]string{`{"resourceSpans":[`, `{},`, `{}]}`}, [3]string{"", `{"resourceSpans":[]}`, ""},
 	) {
 		done := watchdog.Watch(text)
-		_, _ = checked(text)
+		_, _ = checkText(text)
 		done()
 	}
 }

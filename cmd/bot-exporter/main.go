@@ -43,7 +43,8 @@ func main() {
 // commands lists the functions that register the subcommands. Each returns the subcommand's full
 // name and its implementation.
 var commands = []func(*kingpin.Application) (string, cli.Command){
-	daemon.ServeCommand, healthCommand, daemon.DemoCommand, simulateCommand, analysis.ReplayCommand, analysis.BackfillCommand, analysis.ReportCommand, analysis.ChatsCommand, analysis.WhyCommand,
+	daemon.ServeCommand, healthCommand, daemon.DemoCommand, simulateCommand,
+	analysis.ReplayCommand, analysis.BackfillCommand, analysis.ReportCommand, analysis.ChatsCommand, analysis.WhyCommand,
 	analysis.VerdictCommand, checkCommand,
 	metricsCommand, checkConfigCommand, inspectCommand, verifyCommand, backupCommand, restoreCommand, eraseCommand, rekeyCommand,
 	partitionsCommand, daemon.ReceiveCommand,

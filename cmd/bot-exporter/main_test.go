@@ -30,13 +30,13 @@ func TestMain(m *testing.M) {
 }
 
 // startProgram starts bot-exporter as a subprocess.
-func program(t *testing.T, args ...string) *proctest.Process {
+func startProgram(t *testing.T, args ...string) *proctest.Process {
 	t.Helper()
 	return proctest.Start(t, proctest.Self(asProgram+"=1", args...))
 }
 
 // runProgram runs bot-exporter as a subprocess and waits for it to exit.
-func ended(t *testing.T, stdin string, args ...string) (code int, stdout, stderr string) {
+func runProgram(t *testing.T, stdin string, args ...string) (code int, stdout, stderr string) {
 	t.Helper()
 	cmd := proctest.Self(asProgram+"=1", args...)
 	cmd.Stdin = strings.NewReader(stdin)
@@ -45,35 +45,37 @@ func ended(t *testing.T, stdin string, args ...string) (code int, stdout, stderr
 }
 
 // serverProcess is a subprocess that serves HTTP.
-type served struct {
+type serverProcess struct {
 	*proctest.Server
 	t *testing.T
 }
 
 // startServe starts the serve command on a free port and waits until it listens.
-func serving(t *testing.T, args ...string) *served {
+func startServe(t *testing.T, args ...string) *serverProcess {
 	t.Helper()
-	return reached(t, program(t, append([]string{"serve", "--web.listen-address=127.0.0.1:0"}, args...)...))
+	return waitForListener(t, startProgram(t, append([]string{"serve", "--web.listen-address=127.0.0.1:0"}, args...)...))
 }
 
-func reached(t *testing.T, p *proctest.Process) *served {
+func waitForListener(t *testing.T, p *proctest.Process) *serverProcess {
 	t.Helper()
-	return &served{proctest.Listening(p), t}
+	return &serverProcess{proctest.Listening(p), t}
 }
 
 // value scrapes the process and returns the sum of the matching series of a metric.
-func (d *served) value(metric string, labels ...string) float64 { return d.Value(metric, labels...) }
+func (d *serverProcess) value(metric string, labels ...string) float64 {
+	return d.Value(metric, labels...)
+}
 
-var valueIn = proctest.Value
+var metricValue = proctest.Value
 
-func (d *served) applied(seq uint64) {
+func (d *serverProcess) waitForSequence(seq uint64) {
 	d.t.Helper()
 	d.Applied(int(seq))
 }
 
 // kpis returns the KPI lines of a scrape. It omits the exporter's own metrics and the age of the
 // oldest waiting handover, which changes with the wall clock.
-func (d *served) kpis() string {
+func (d *serverProcess) kpis() string {
 	_, text := d.Get("/metrics")
 	var b strings.Builder
 	for line := range strings.Lines(text) {
@@ -86,7 +88,7 @@ func (d *served) kpis() string {
 }
 
 // startBroker starts a NATS server with an empty event stream.
-func broker(t *testing.T) (url string, nc *nats.Conn) {
+func startBroker(t *testing.T) (url string, nc *nats.Conn) {
 	t.Helper()
 	server, err := embedded.Start(t.Context(), embedded.Config{Address: "127.0.0.1:0", StoreDir: t.TempDir(), NoSync: true})
 	require.NoError(t, err)
@@ -101,17 +103,17 @@ func broker(t *testing.T) (url string, nc *nats.Conn) {
 
 // producer publishes simulated events whose times start 23 hours ago.
 type producer struct {
-	t   *testing.T
-	sim *simulate.Simulator
-	to  *jetstream.Publisher
-	n   int
+	t         *testing.T
+	sim       *simulate.Simulator
+	publisher *jetstream.Publisher
+	n         int
 }
 
 func newProducer(t *testing.T, nc *nats.Conn, perHour float64) *producer {
 	t.Helper()
-	to, err := jetstream.NewPublisher(nc)
+	publisher, err := jetstream.NewPublisher(nc)
 	require.NoError(t, err)
-	return &producer{t: t, to: to, sim: simulate.New(simulate.Config{
+	return &producer{t: t, publisher: publisher, sim: simulate.New(simulate.Config{
 		Seed: 7, Start: time.Now().Add(-23 * time.Hour), ChatsPerHour: perHour, Duplicates: 0.002, Flat: true,
 	})}
 }
@@ -123,15 +125,15 @@ func (p *producer) publish(n int) {
 		_, e := p.sim.Next()
 		p.n++
 		id := strconv.Itoa(p.n) // A unique ID keeps JetStream from dropping the simulated duplicates.
-		require.NoError(p.t, p.to.Publish(simulate.Subject(e.Bot, e.Channel), id, e.AppendJSON(nil, "")))
+		require.NoError(p.t, p.publisher.Publish(simulate.Subject(e.Bot, e.Channel), id, e.AppendJSON(nil, "")))
 	}
 	ctx, cancel := context.WithTimeout(p.t.Context(), proctest.Patience)
 	defer cancel()
-	require.NoError(p.t, p.to.Flush(ctx))
+	require.NoError(p.t, p.publisher.Flush(ctx))
 }
 
 // writeTempFile writes text to a file in a new temporary directory and returns its path.
-func file(t *testing.T, name, text string) string {
+func writeTempFile(t *testing.T, name, text string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), name)
 	require.NoError(t, os.WriteFile(path, []byte(text), 0o600))

@@ -17,10 +17,10 @@ import (
 
 // A bot makes common mistakes and ignores the HTTP responses. Each mistake must appear on the
 // status page, or in the output of the check command that the page suggests.
-func TestMistakesAreShown(t *testing.T) {
+func TestStatusPageRevealsCommonMistakes(t *testing.T) {
 	testutil.Slow(t)
-	d := serving(t, "--nats.embedded", "--nats.embedded.address=127.0.0.1:0", "--storage.path="+t.TempDir(), "--receive", "--receive.listen-address=127.0.0.1:0")
-	address := d.Find(receives)
+	d := startServe(t, "--nats.embedded", "--nats.embedded.address=127.0.0.1:0", "--storage.path="+t.TempDir(), "--receive", "--receive.listen-address=127.0.0.1:0")
+	address := d.Find(receiverAddress)
 	send := func(text string) {
 		request, err := http.NewRequestWithContext(t.Context(), http.MethodPost, "http://"+address, strings.NewReader(text))
 		require.NoError(t, err)
@@ -28,7 +28,7 @@ func TestMistakesAreShown(t *testing.T) {
 		require.NotZero(t, status)
 	}
 	n := 0
-	says := func(change ...string) {
+	sendChanged := func(change ...string) {
 		n++
 		text := fmt.Sprintf(`{"specversion":"1.0","id":"%d","source":"/bots/a","type":"bot.message.user","data":{"bot":"shop","channel":"web","chat":"c-%d","user":"u-%d"}}`, n, n, n)
 		changed := strings.NewReplacer(change...).Replace(text)
@@ -39,18 +39,18 @@ func TestMistakesAreShown(t *testing.T) {
 	}
 	ago := func(d time.Duration) string { return `"time":"` + time.Now().Add(-d).Format(time.RFC3339) + `","type"` }
 	for i := range 5 {
-		says()
-		says("/bots/a", "/bots/b")                         // two sources with the same bot name
-		says("message.user", "mesage.user")                // misspelled event type
-		says(fmt.Sprintf(`"c-%d"`, n+1), "7")              // number instead of a string
-		says(`"chat"`, `"chat_id"`)                        // misnamed field
-		says(fmt.Sprintf(`"id":"%d",`, n+1), "")           // missing ID
-		says(fmt.Sprintf(`"id":"%d"`, n+1), `"id":"same"`) // constant ID
-		says("}}", "}")                                    // truncated JSON
-		says(`"type"`, ago(72*time.Hour), "shop", "old")   // clock three days behind
-		says(`"type"`, ago(-2*time.Hour), "shop", "ahead") // clock in the wrong time zone
-		says(fmt.Sprintf("u-%d", n+1), "undefined")        // unset template variable
-		says("shop", "trial", `"user"`, `"env":"test","user"`)
+		sendChanged()
+		sendChanged("/bots/a", "/bots/b")                         // two sources with the same bot name
+		sendChanged("message.user", "mesage.user")                // misspelled event type
+		sendChanged(fmt.Sprintf(`"c-%d"`, n+1), "7")              // number instead of a string
+		sendChanged(`"chat"`, `"chat_id"`)                        // misnamed field
+		sendChanged(fmt.Sprintf(`"id":"%d",`, n+1), "")           // missing ID
+		sendChanged(fmt.Sprintf(`"id":"%d"`, n+1), `"id":"same"`) // constant ID
+		sendChanged("}}", "}")                                    // truncated JSON
+		sendChanged(`"type"`, ago(72*time.Hour), "shop", "old")   // clock three days behind
+		sendChanged(`"type"`, ago(-2*time.Hour), "shop", "ahead") // clock in the wrong time zone
+		sendChanged(fmt.Sprintf("u-%d", n+1), "undefined")        // unset template variable
+		sendChanged("shop", "trial", `"user"`, `"env":"test","user"`)
 		send(fmt.Sprintf(`{"specversion":"1.0","id":"t%d","source":"/bots/a","type":"bot.tool.called","data":{"bot":"shop","channel":"web","tool":"crm","duration":1250}}`, i))
 	}
 	page := ""
@@ -67,7 +67,7 @@ func TestMistakesAreShown(t *testing.T) {
 
 	command := regexp.MustCompile(`<code>bot-exporter (check --nats.*?)</code>`).FindStringSubmatch(page)
 	require.NotNil(t, command)
-	code, out, text := ended(t, "", strings.Fields(html.UnescapeString(command[1]))...)
+	code, out, text := runProgram(t, "", strings.Fields(html.UnescapeString(command[1]))...)
 	require.Equal(t, 1, code, text)
 	for _, want := range []string{
 		"unknown_type: type ", "invalid_value: data.chat ", "missing_field: data.chat ", "missing_field: id ", "invalid_value: id ", "malformed: ",

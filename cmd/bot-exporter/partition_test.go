@@ -20,25 +20,25 @@ import (
 
 // NATS distributes the events over two streams, and two exporters together count each event once.
 // An exporter rejects the storage path of another partition.
-func TestPartitions(t *testing.T) {
+func TestPartitionedExportersCountEachEventOnce(t *testing.T) {
 	dirs := []string{t.TempDir(), t.TempDir()}
-	first := serving(t, "--partition=0/2", "--nats.embedded", "--nats.embedded.address=127.0.0.1:0", "--storage.path="+dirs[0])
+	first := startServe(t, "--partition=0/2", "--nats.embedded", "--nats.embedded.address=127.0.0.1:0", "--storage.path="+dirs[0])
 	first.Ready()
 	url := "--nats.url=" + first.Find(embeddedURL)
-	second := serving(t, "--partition=1/2", "--nats.create-stream", url, "--storage.path="+dirs[1])
+	second := startServe(t, "--partition=1/2", "--nats.create-stream", url, "--storage.path="+dirs[1])
 	second.Ready()
-	code, _, text := ended(t, "", "simulate", url, "--nats.subjects=bot.events.*.*.*", "--events=400", "--rate=5000")
+	code, _, text := runProgram(t, "", "simulate", url, "--nats.subjects=bot.events.*.*.*", "--events=400", "--rate=5000")
 	require.Equal(t, 0, code, text)
-	at := func(d *served) float64 { return d.value("bot_exporter_applied_sequence") }
+	at := func(d *serverProcess) float64 { return d.value("bot_exporter_applied_sequence") }
 	first.Until("both have all events", func() bool { return at(first)+at(second) == 400 })
 
-	for i, d := range []*served{first, second} {
+	for i, d := range []*serverProcess{first, second} {
 		require.Greater(t, at(d), 50.0)
 		require.Zero(t, d.value("bot_exporter_misplaced_events_total"))
 		_, page := d.Get("/metrics")
-		_, past, _ := ended(t, "", "backfill", url, fmt.Sprintf("--partition=%d/2", i))
-		require.Contains(t, past, "_total{")
-		for line := range strings.Lines(page + past) {
+		_, history, _ := runProgram(t, "", "backfill", url, fmt.Sprintf("--partition=%d/2", i))
+		require.Contains(t, history, "_total{")
+		for line := range strings.Lines(page + history) {
 			if !strings.HasPrefix(line, "#") {
 				require.Contains(t, line, fmt.Sprintf(`partition="%d"`, i))
 			}
@@ -53,18 +53,18 @@ func TestPartitions(t *testing.T) {
 		"--partition=2/2":  "2 partitions are numbered from 0 to 1",
 		"--partition=1/2 --nats.partition-prefix=bot..p": `--nats.partition-prefix: "bot..p" is not valid`,
 	} {
-		code, _, text := ended(t, "", append([]string{"serve", url, "--storage.path=" + dirs[1], "--web.listen-address=127.0.0.1:0"}, strings.Fields(flag)...)...)
+		code, _, text := runProgram(t, "", append([]string{"serve", url, "--storage.path=" + dirs[1], "--web.listen-address=127.0.0.1:0"}, strings.Fields(flag)...)...)
 		require.NotZero(t, code)
 		require.Contains(t, text, says)
 	}
-	code, _, text = ended(t, "", "users", "rekey", "--storage.path="+dirs[1]) // rekey does not need --partition.
+	code, _, text = runProgram(t, "", "users", "rekey", "--storage.path="+dirs[1]) // rekey does not need --partition.
 	require.Equal(t, 0, code, text)
 }
 
 // startNATSServer starts a NATS server with JetStream and the given additional configuration.
-func natsServer(t *testing.T, text string) *server.Server {
+func startNATSServer(t *testing.T, text string) *server.Server {
 	t.Helper()
-	opts, err := server.ProcessConfigFile(file(t, "nats.conf", "listen: 127.0.0.1:-1\njetstream { store_dir: "+strconv.Quote(t.TempDir())+" }\n"+text))
+	opts, err := server.ProcessConfigFile(writeTempFile(t, "nats.conf", "listen: 127.0.0.1:-1\njetstream { store_dir: "+strconv.Quote(t.TempDir())+" }\n"+text))
 	require.NoError(t, err)
 	opts.NoSigs, opts.NoLog = true, true
 	s, err := server.NewServer(opts)
@@ -80,24 +80,24 @@ func natsServer(t *testing.T, text string) *server.Server {
 
 // Applying the printed server configuration and nats CLI commands must produce a setup that passes
 // --check.
-func TestPartitionsCommand(t *testing.T) {
+func TestPartitionsCommandPrintsWorkingConfiguration(t *testing.T) {
 	testutil.Slow(t)
 	output := func(args ...string) string {
-		code, out, text := ended(t, "", append([]string{"partitions", "--count=3"}, args...)...)
+		code, out, text := runProgram(t, "", append([]string{"partitions", "--count=3"}, args...)...)
 		require.Equal(t, 0, code, text)
 		return out
 	}
-	s := natsServer(t, output("--show=server"))
+	s := startNATSServer(t, output("--show=server"))
 	url := "--nats.url=" + s.ClientURL()
 
-	code, out, _ := ended(t, "", "partitions", "--count=3", "--check", url)
+	code, out, _ := runProgram(t, "", "partitions", "--count=3", "--check", url)
 	require.Equal(t, 1, code)
 	require.Equal(t, 3, strings.Count(out, "is missing; --create creates it"), out)
 	script := exec.CommandContext(t.Context(), "sh", "-e")
 	script.Stdin = strings.NewReader("nats() { " + proctest.Tool(t, "NATS_CLI") + ` "$@"; }` + "\n" + output("--show=streams", "--replicas=1"))
 	script.Env = append(os.Environ(), "NATS_URL="+s.ClientURL())
-	said, err := script.CombinedOutput()
-	require.NoError(t, err, "%s", said)
+	scriptOutput, err := script.CombinedOutput()
+	require.NoError(t, err, "%s", scriptOutput)
 	require.Contains(t, output("--check", url), "streams and mappings fit 3 partitions")
 	require.Contains(t, output("--create", url), "created 0 of 3 streams: none\n")
 
@@ -105,9 +105,9 @@ func TestPartitionsCommand(t *testing.T) {
 	var claims struct{ Nats json.RawMessage }
 	require.NoError(t, json.Unmarshal([]byte(output("--show=account")), &claims))
 	require.NoError(t, json.Unmarshal(claims.Nats, &account))
-	var wrong jwt.ValidationResults
-	account.Mappings.Validate(&wrong)
-	require.Empty(t, wrong.Issues)
+	var invalid jwt.ValidationResults
+	account.Mappings.Validate(&invalid)
+	require.Empty(t, invalid.Issues)
 	require.Len(t, account.Mappings, 1)
 
 	shipped, err := os.ReadFile("../../deploy/prometheus/prometheus.yml")
@@ -122,14 +122,14 @@ func TestPartitionsCommand(t *testing.T) {
 // The printed permissions must suffice for bots and for exporters that publish ticks. The
 // permissions in partitions.md must suffice for --check, which reports an error if its user lacks
 // them.
-func TestPermissionsOfPartitions(t *testing.T) {
+func TestPartitionsCommandPrintsSufficientPermissions(t *testing.T) {
 	testutil.Slow(t)
 	shown := func(part string) string {
-		code, out, text := ended(t, "", "partitions", "--count=2", "--show="+part, "--nats.inbox-prefix=_INBOX_exporter")
+		code, out, text := runProgram(t, "", "partitions", "--count=2", "--show="+part, "--nats.inbox-prefix=_INBOX_exporter")
 		require.Equal(t, 0, code, text)
 		return out
 	}
-	s := natsServer(t, shown("server")+`authorization { users: [
+	s := startNATSServer(t, shown("server")+`authorization { users: [
 		{ user: admin, password: secret }
 		{ user: exporter, password: secret, `+shown("permissions")+`}
 		{ user: bot, password: secret, permissions: { `+shown("bots")+`} }
@@ -137,23 +137,23 @@ func TestPermissionsOfPartitions(t *testing.T) {
 			publish: ["$JS.API.>", "bot.events.bot-exporter.check.*", "bot.p.*.bot-exporter.check.*", "_INBOX.>"], subscribe: ["_INBOX.>"]
 		} }
 	] }`)
-	login := []string{"--nats.url=" + s.ClientURL(), "--nats.password-file=" + file(t, "password", "secret")}
+	login := []string{"--nats.url=" + s.ClientURL(), "--nats.password-file=" + writeTempFile(t, "password", "secret")}
 	for _, command := range []string{
 		"partitions --count=2 --create --nats.user=admin",
 		"partitions --count=2 --check --nats.user=check",
 		"simulate --nats.subjects=bot.events.*.*.* --events=10 --rate=1000 --nats.user=bot",
 	} {
-		code, out, text := ended(t, "", append(strings.Fields(command), login...)...)
+		code, out, text := runProgram(t, "", append(strings.Fields(command), login...)...)
 		require.Equal(t, 0, code, out+text)
 		require.NotContains(t, text, "ermission", command)
 	}
-	d := serving(t, append(login, "--partition=1/2", "--nats.user=exporter", "--nats.inbox-prefix=_INBOX_exporter", "--nats.tick=1s", "--storage.path="+t.TempDir())...)
-	d.applied(1)
+	d := startServe(t, append(login, "--partition=1/2", "--nats.user=exporter", "--nats.inbox-prefix=_INBOX_exporter", "--nats.tick=1s", "--storage.path="+t.TempDir())...)
+	d.waitForSequence(1)
 	d.Ready()
 	require.EqualValues(t, 2, d.value("bot_exporter_partitions"))
 	require.NotContains(t, d.Err.String(), "ermission")
 
-	code, _, text := ended(t, "", append([]string{"partitions", "--count=2", "--check", "--nats.user=exporter", "--nats.inbox-prefix=_INBOX_exporter"}, login...)...)
+	code, _, text := runProgram(t, "", append([]string{"partitions", "--count=2", "--check", "--nats.user=exporter", "--nats.inbox-prefix=_INBOX_exporter"}, login...)...)
 	require.Equal(t, 1, code)
 	require.Contains(t, text, "the check needs a user with the permissions of an administrator")
 }

@@ -31,7 +31,8 @@ func partitionsCommand(app *kingpin.Application) (string, cli.Command) {
 		"and 1 otherwise. What is printed says 3 for auto.").
 		Default("auto").Enum("auto", "1", "2", "3", "4", "5")
 	maxBytes := cli.AddMaxBytesFlag(cmd)
-	show := cmd.Flag("show", "Print only one part: "+strings.Join(sectionNames(), ", ")+".").Default("all").Enum(append(sectionNames(), "all")...)
+	show := cmd.Flag("show", "Print only one part: "+strings.Join(sectionNames(), ", ")+".").
+		Default("all").Enum(append(sectionNames(), "all")...)
 	create := cmd.Flag("create", "Create the streams that are missing.").Bool()
 	check := cmd.Flag("check", "Compare streams and mappings of a running cluster with --count. It publishes nothing. Exit code 1 when "+
 		"something is wrong.").Bool()
@@ -167,7 +168,10 @@ func printPartitions(out io.Writer, p *streams.Partitions, mappings map[string]s
 		Job      string
 		Bots     string
 		Shop     string
-	}{Mappings: mappings, Inbox: inbox, Job: jobName(p.Whole.Name), Claims: indentedJSON(map[string]any{"nats": map[string]any{"mappings": claims}})}
+	}{
+		Mappings: mappings, Inbox: inbox, Job: jobName(p.Whole.Name),
+		Claims: indentedJSON(map[string]any{"nats": map[string]any{"mappings": claims}}),
+	}
 	var ticks, all, shop []string
 	for _, s := range p.Published {
 		all, shop = append(all, strconv.Quote(s)), append(shop, strconv.Quote(strings.TrimSuffix(s, ">")+"shop.>"))

@@ -17,37 +17,37 @@ import (
 // any output. The marker visibleLabel is a label value, and proves that the searched output does
 // contain data from the events.
 const (
-	planted = "planted"
-	seen    = "looked-at"
+	planted      = "planted"
+	visibleLabel = "looked-at"
 )
 
 // personalEvents returns valid and invalid events that are full of personal data. Fields that
 // become labels by design carry no marker: titles, agents, custom event names, devices, browsers,
 // and the browser name in a user agent.
-func confidential() []string {
+func personalEvents() []string {
 	const attributes = `"specversion":"1.0","source":"/planted-source","plantedext":"planted-extension"`
-	const who = `"bot":"looked-at","channel":"web","chat":"planted-chat","user":"planted-user","language":"planted-language","env":"planted-env",` +
+	const commonFields = `"bot":"looked-at","channel":"web","chat":"planted-chat","user":"planted-user","language":"planted-language","env":"planted-env",` +
 		`"user_agent":"Mozilla/5.0 (Windows NT 10.0; planted-system) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/120.planted Safari/537.36 (planted)",` +
 		`"email":"planted@example.org","text":"planted words"`
 	n := 0
-	of := func(kind, more string) string {
+	newEvent := func(kind, more string) string {
 		n++
-		return fmt.Sprintf(`{%s,"id":"planted-id-%d","type":"bot.%s","data":{%s%s}}`, attributes, n, kind, who, more)
+		return fmt.Sprintf(`{%s,"id":"planted-id-%d","type":"bot.%s","data":{%s%s}}`, attributes, n, kind, commonFields, more)
 	}
-	click := of("element.clicked", `,"element":"link","target":"url","title":"t","destination":"https://planted-name:planted-password@host.example/path?planted-query=1#planted-fragment"`)
+	click := newEvent("element.clicked", `,"element":"link","target":"url","title":"t","destination":"https://planted-name:planted-password@host.example/path?planted-query=1#planted-fragment"`)
 	return []string{
-		of("chat.started", ""), of("message.user", `,"message":"planted-message"`), of("message.bot", `,"message":"planted-message","agent":{"id":"looked-at"}`),
-		of("message.operator", `,"message":"planted-message","operator_name":"planted-operator"`), of("handover.requested", ""),
-		of("handover.accepted", `,"operator":"planted-operator"`), of("feedback.given", `,"message":"planted-message","rating":"positive"`),
-		of("csat.offered", ""), of("csat.submitted", `,"score":5`), click, click, // The second click is a duplicate.
-		of("agent.triggered", `,"agent":{"id":"looked-at"}`), of("custom", `,"event":"looked-at"`),
-		of("agent.finished", `,"agent":{"id":"looked-at"},"result":"success"`), of("llm.called", `,"provider":"p","model":"m","prompt":"planted words"`),
-		of("tool.called", `,"tool":"t","arguments":"planted words"`), of("guardrail.checked", `,"guardrail":"g","source":"input","result":"blocked","checked":"planted words"`),
-		of("evaluation.given", `,"evaluator":"e","label":"l","explanation":"planted words"`), of("chat.ended", ""),
+		newEvent("chat.started", ""), newEvent("message.user", `,"message":"planted-message"`), newEvent("message.bot", `,"message":"planted-message","agent":{"id":"looked-at"}`),
+		newEvent("message.operator", `,"message":"planted-message","operator_name":"planted-operator"`), newEvent("handover.requested", ""),
+		newEvent("handover.accepted", `,"operator":"planted-operator"`), newEvent("feedback.given", `,"message":"planted-message","rating":"positive"`),
+		newEvent("csat.offered", ""), newEvent("csat.submitted", `,"score":5`), click, click, // The second click is a duplicate.
+		newEvent("agent.triggered", `,"agent":{"id":"looked-at"}`), newEvent("custom", `,"event":"looked-at"`),
+		newEvent("agent.finished", `,"agent":{"id":"looked-at"},"result":"success"`), newEvent("llm.called", `,"provider":"p","model":"m","prompt":"planted words"`),
+		newEvent("tool.called", `,"tool":"t","arguments":"planted words"`), newEvent("guardrail.checked", `,"guardrail":"g","source":"input","result":"blocked","checked":"planted words"`),
+		newEvent("evaluation.given", `,"evaluator":"e","label":"l","explanation":"planted words"`), newEvent("chat.ended", ""),
 		// All remaining events are invalid.
-		`{"planted`, `planted`, `["planted"]`, of("message.user", `,"message":"planted-message`), of("planted", ""),
-		of("feedback.given", `,"message":"planted-message","rating":"planted-rating"`), of("message.user", `,"message":{"planted":1}`),
-		of("element.clicked", `,"element":"link","operator":"planted-operator"`), of("message.user", `,"message":"`+strings.Repeat("planted", 10_000)+`"`),
+		`{"planted`, `planted`, `["planted"]`, newEvent("message.user", `,"message":"planted-message`), newEvent("planted", ""),
+		newEvent("feedback.given", `,"message":"planted-message","rating":"planted-rating"`), newEvent("message.user", `,"message":{"planted":1}`),
+		newEvent("element.clicked", `,"element":"link","operator":"planted-operator"`), newEvent("message.user", `,"message":"`+strings.Repeat("planted", 10_000)+`"`),
 		`{` + attributes + `,"id":"planted","type":"bot.message.user","data":{"user":"planted-user"}}`,
 		`{"specversion":"planted","id":"planted","source":"planted","type":"bot.message.user","data":{}}`,
 	}
@@ -55,12 +55,12 @@ func confidential() []string {
 
 // Personal data must not appear in any HTTP response, in the log, in checkpoints or in the output
 // of commands.
-func TestNothingPersonalGetsOut(t *testing.T) {
+func TestPersonalDataDoesNotLeak(t *testing.T) {
 	dir := t.TempDir()
-	key := file(t, "users.key", "000102030405060708090a0b0c0d0e0f\n")
+	key := writeTempFile(t, "users.key", "000102030405060708090a0b0c0d0e0f\n")
 	flags := []string{"--nats.embedded", "--nats.embedded.address=127.0.0.1:0", "--storage.path=" + dir, "--users.key-file=" + key,
 		"--log.level=debug", "--web.enable-lifecycle", "--checkpoint.interval=50ms"}
-	d := serving(t, flags...)
+	d := startServe(t, flags...)
 	d.Ready()
 	nc, err := nats.Connect(d.Find(embeddedURL))
 	require.NoError(t, err)
@@ -68,7 +68,7 @@ func TestNothingPersonalGetsOut(t *testing.T) {
 	js, err := nc.JetStream()
 	require.NoError(t, err)
 	sent := 0
-	for i, e := range confidential() {
+	for i, e := range personalEvents() {
 		_, err := js.Publish(fmt.Sprint("bot.events.shop.web.planted-key-", i), []byte(e))
 		require.NoError(t, err)
 		sent++
@@ -80,7 +80,7 @@ func TestNothingPersonalGetsOut(t *testing.T) {
 		require.NoError(t, err)
 		sent++
 	}
-	d.applied(uint64(sent))
+	d.waitForSequence(uint64(sent))
 	require.Equal(t, 19.0, d.value("bot_events_total"))
 	require.Equal(t, 1.0, d.value("bot_events_duplicate_total"))
 	require.Equal(t, float64(sent-20), d.value("bot_events_rejected_total"))
@@ -92,21 +92,21 @@ func TestNothingPersonalGetsOut(t *testing.T) {
 			require.Fail(t, "personal data", "%s: ...%q...", where, text[max(0, at-80):min(len(text), at+80)])
 		}
 		require.NotContains(t, text, "000102030405060708090a0b0c0d0e0f")
-		require.Equal(t, shows, strings.Contains(text, seen), where)
+		require.Equal(t, shows, strings.Contains(text, visibleLabel), where)
 	}
 	for _, accept := range []string{
 		"", "text/plain;version=1.0.0;escaping=allow-utf-8", "application/openmetrics-text;version=1.0.0",
 		"application/vnd.google.protobuf;proto=io.prometheus.client.MetricFamily;encoding=delimited",
 		"application/vnd.google.protobuf;proto=io.prometheus.client.MetricFamily;encoding=text",
 	} {
-		_, text := d.ask(http.MethodGet, "/metrics", accept)
+		_, text := d.fetch(http.MethodGet, "/metrics", accept)
 		clean("/metrics as "+accept, text, true)
 	}
 	for _, r := range [][2]string{
 		{"GET", "/"}, {"GET", "/-/ready"}, {"GET", "/-/healthy"}, {"GET", "/-/digests"}, {"GET", "/nothing"}, {"GET", "/debug/pprof/"},
 		{"POST", "/metrics"}, {"DELETE", "/-/ready"}, {"GET", "/-/reload"}, {"POST", "/-/reload"},
 	} {
-		_, text := d.ask(r[0], r[1], "")
+		_, text := d.fetch(r[0], r[1], "")
 		if r[1] == "/" {
 			require.Contains(t, text, "Last rejected events")
 		}
@@ -116,16 +116,16 @@ func TestNothingPersonalGetsOut(t *testing.T) {
 	}
 	saved := func() {
 		t.Helper()
-		files := checkpoints(t, dir)
+		files := checkpointFiles(t, dir)
 		require.NotEmpty(t, files)
 		for i, name := range files {
 			b, err := os.ReadFile(name)
 			require.NoError(t, err)
-			clean(name, string(b), i == len(files)-1 || strings.Contains(string(b), seen)) // Older checkpoints may predate the events.
+			clean(name, string(b), i == len(files)-1 || strings.Contains(string(b), visibleLabel)) // Older checkpoints may predate the events.
 		}
 	}
 	d.Until("a checkpoint includes all events", func() bool {
-		files := checkpoints(t, dir)
+		files := checkpointFiles(t, dir)
 		return len(files) > 0 && strings.HasSuffix(files[len(files)-1], fmt.Sprintf("%020d.snap", sent))
 	})
 	nc.Close()
@@ -134,16 +134,16 @@ func TestNothingPersonalGetsOut(t *testing.T) {
 	require.Contains(t, d.Err.String(), "level=DEBUG")
 	clean("log", d.Err.String()+d.Out.String(), false)
 
-	_, out, text := ended(t, "", "checkpoint", "inspect", dir)
+	_, out, text := runProgram(t, "", "checkpoint", "inspect", dir)
 	clean("checkpoint inspect", out+text, false)
-	code, out, text := ended(t, "planted-user\nplanted-nobody\n", "users", "erase", "--bot=looked-at", "--storage.path="+dir, "--users.key-file="+key)
+	code, out, text := runProgram(t, "planted-user\nplanted-nobody\n", "users", "erase", "--bot=looked-at", "--storage.path="+dir, "--users.key-file="+key)
 	require.Equal(t, 1, code, "the second user does not exist")
 	clean("users erase", out+text, false)
 	saved()
 }
 
 // fetch sends a request with the given method and Accept header.
-func (d *served) ask(method, path, accept string) (status int, body string) {
+func (d *serverProcess) fetch(method, path, accept string) (status int, body string) {
 	d.t.Helper()
 	req, err := http.NewRequestWithContext(d.t.Context(), method, d.URL()+path, http.NoBody)
 	require.NoError(d.t, err)

@@ -19,20 +19,20 @@ import (
 )
 
 // prometheus is a real Prometheus server that runs as a subprocess.
-type prometheus struct{ *served }
+type prometheus struct{ *serverProcess }
 
-func scraping(t *testing.T, d *served, settings string, flags ...string) *prometheus {
+func startScrapingPrometheus(t *testing.T, d *serverProcess, settings string, flags ...string) *prometheus {
 	t.Helper()
-	return storing(t, t.TempDir(), fmt.Sprintf(
+	return startPrometheus(t, t.TempDir(), fmt.Sprintf(
 		"global: {scrape_interval: 1s, scrape_timeout: 1s}\nscrape_configs:\n- job_name: bots\n  static_configs: [{targets: [%q]}]\n%s",
 		proctest.Plain(t, d.Address), settings), flags...)
 }
 
 // startPrometheus starts Prometheus with the given data directory and configuration.
-func storing(t *testing.T, data, config string, flags ...string) *prometheus {
+func startPrometheus(t *testing.T, data, config string, flags ...string) *prometheus {
 	t.Helper()
-	return &prometheus{reached(t, proctest.Start(t, exec.Command(proctest.Tool(t, "PROMETHEUS"), append([]string{
-		"--config.file=" + file(t, "prometheus.yml", config), "--storage.tsdb.path=" + data, "--web.listen-address=127.0.0.1:0",
+	return &prometheus{waitForListener(t, proctest.Start(t, exec.Command(proctest.Tool(t, "PROMETHEUS"), append([]string{
+		"--config.file=" + writeTempFile(t, "prometheus.yml", config), "--storage.tsdb.path=" + data, "--web.listen-address=127.0.0.1:0",
 	}, flags...)...)))}
 }
 
@@ -64,7 +64,7 @@ func (p *prometheus) queryAt(at time.Time, q string) (values []float64) {
 
 // waitForValue waits until a query returns exactly one series with the value want, allowing for
 // floating-point rounding.
-func (p *prometheus) gives(q string, want float64) {
+func (p *prometheus) waitForValue(q string, want float64) {
 	p.t.Helper()
 	require.Positive(p.t, want, q)
 	p.Until(fmt.Sprintf("%s is %v", q, want), func() bool {
@@ -75,11 +75,11 @@ func (p *prometheus) gives(q string, want float64) {
 
 const nativeHistograms = "  scrape_native_histograms: true\n  always_scrape_classic_histograms: true\n  scrape_protocols: [PrometheusProto]\n"
 
-func TestPrometheus(t *testing.T) {
+func TestPrometheusScrapesExactValuesInEveryFormat(t *testing.T) {
 	proctest.Tool(t, "PROMETHEUS")
-	natsURL, nc := broker(t)
+	natsURL, nc := startBroker(t)
 	newProducer(t, nc, 500).publish(8000)
-	d := serving(t, "--nats.url="+natsURL, "--storage.path="+t.TempDir())
+	d := startServe(t, "--nats.url="+natsURL, "--storage.path="+t.TempDir())
 	d.Ready()
 	text := d.kpis()
 	for name, v := range map[string]struct {
@@ -96,17 +96,17 @@ func TestPrometheus(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			p := scraping(t, d, v.settings, v.flags...)
-			p.gives(`up{job="bots"}`, 1)
+			p := startScrapingPrometheus(t, d, v.settings, v.flags...)
+			p.waitForValue(`up{job="bots"}`, 1)
 			for _, metric := range []string{"bot_messages_total", "bot_chats_started_total", "bot_feedback_total", "bot_chat_duration_seconds_sum", "bot_response_seconds_count"} {
-				p.gives("sum("+metric+")", valueIn(text, metric))
+				p.waitForValue("sum("+metric+")", metricValue(text, metric))
 			}
-			p.gives(`sum(bot_events_total{kind="message.user"})`, valueIn(text, "bot_events_total", `kind="message.user"`))
-			p.gives("count(bot_users_active)", float64(strings.Count(text, "\nbot_users_active{")))
+			p.waitForValue(`sum(bot_events_total{kind="message.user"})`, metricValue(text, "bot_events_total", `kind="message.user"`))
+			p.waitForValue("count(bot_users_active)", float64(strings.Count(text, "\nbot_users_active{")))
 			if v.native {
-				p.gives("sum(histogram_count(bot_chat_duration_seconds))", valueIn(text, "bot_chat_duration_seconds_count"))
-				p.gives("sum(histogram_count(bot_csat_score))", valueIn(text, "bot_csat_score_count"))
-				p.gives("sum(histogram_sum(bot_csat_score))", valueIn(text, "bot_csat_score_sum"))
+				p.waitForValue("sum(histogram_count(bot_chat_duration_seconds))", metricValue(text, "bot_chat_duration_seconds_count"))
+				p.waitForValue("sum(histogram_count(bot_csat_score))", metricValue(text, "bot_csat_score_count"))
+				p.waitForValue("sum(histogram_sum(bot_csat_score))", metricValue(text, "bot_csat_score_sum"))
 			}
 			require.Equal(t, 0, p.End(syscall.SIGTERM))
 		})
@@ -117,28 +117,28 @@ func TestPrometheus(t *testing.T) {
 // increment, and no counter may decrease when the exporter is killed.
 func TestPrometheusSeesFirstCounts(t *testing.T) {
 	proctest.Tool(t, "PROMETHEUS")
-	natsURL, nc := broker(t)
+	natsURL, nc := startBroker(t)
 	flags := []string{"--nats.url=" + natsURL, "--storage.path=" + t.TempDir()}
-	d := serving(t, flags...)
+	d := startServe(t, flags...)
 	d.Ready()
 	config := fmt.Sprintf("scrape_configs: [{job_name: bots, scrape_interval: 1s, scrape_timeout: 1s, static_configs: [{targets: [%q]}]}]", d.Address)
-	servers := []*prometheus{storing(t, t.TempDir(), config), storing(t, t.TempDir(), config)}
+	servers := []*prometheus{startPrometheus(t, t.TempDir(), config), startPrometheus(t, t.TempDir(), config)}
 	events := newProducer(t, nc, 500)
 	for range 2 {
 		for _, p := range servers {
-			p.gives("up", 1)
+			p.waitForValue("up", 1)
 		}
 		events.publish(100)
-		d.applied(uint64(events.n))
+		d.waitForSequence(uint64(events.n))
 		for _, p := range servers {
-			p.gives("sum(max_over_time(bot_messages_total[1h]) - min_over_time(bot_messages_total[1h]))", valueIn(d.kpis(), "bot_messages_total"))
+			p.waitForValue("sum(max_over_time(bot_messages_total[1h]) - min_over_time(bot_messages_total[1h]))", metricValue(d.kpis(), "bot_messages_total"))
 			require.Equal(t, []float64{0}, p.query("sum(resets(bot_messages_total[1h]))"))
 		}
 		d.Kill()
 		for _, p := range servers {
 			p.Until("the exporter is down", func() bool { return slices.Equal(p.query("up"), []float64{0}) })
 		}
-		d = reached(t, program(t, append([]string{"serve", "--web.listen-address=" + d.Address}, flags...)...))
+		d = waitForListener(t, startProgram(t, append([]string{"serve", "--web.listen-address=" + d.Address}, flags...)...))
 		d.Ready()
 	}
 }

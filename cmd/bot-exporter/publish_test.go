@@ -17,14 +17,14 @@ import (
 )
 
 // The CloudEvents SDK for Go publishes in structured mode and in binary mode.
-func TestCloudEventsSDK(t *testing.T) {
-	url, _ := broker(t)
+func TestEventsFromTheCloudEventsSDKAreCounted(t *testing.T) {
+	url, _ := startBroker(t)
 	sender, err := sdk.NewSender(url, "BOT_EVENTS", "bot.events.sdk.web", nil, nil)
 	require.NoError(t, err)
 	defer sender.Close(t.Context())
 	client, err := cloudevents.NewClient(sender, cloudevents.WithTimeNow(), cloudevents.WithUUIDs())
 	require.NoError(t, err)
-	d := serving(t, "--nats.url="+url, "--storage.path="+t.TempDir())
+	d := startServe(t, "--nats.url="+url, "--storage.path="+t.TempDir())
 	send := func(ctx context.Context, kind string, data map[string]any) {
 		e := cloudevents.NewEvent()
 		e.SetID(uuid.NewString())
@@ -40,20 +40,20 @@ func TestCloudEventsSDK(t *testing.T) {
 		send(ctx, "csat.submitted", map[string]any{"score": 4})
 		send(ctx, "csat.submitted", map[string]any{"score": 9})
 	}
-	d.applied(8)
+	d.waitForSequence(8)
 	text := d.kpis()
-	require.EqualValues(t, 2, valueIn(text, "bot_messages_total", `bot="sdk"`, `sender="user"`), text)
-	require.EqualValues(t, 2, valueIn(text, "bot_fallbacks_total"))
-	require.EqualValues(t, 2, valueIn(text, "bot_events_total", `kind="csat.submitted"`))
-	require.EqualValues(t, 4, valueIn(text, "bot_csat_score_sum"), "a repeated rating must count once")
-	require.EqualValues(t, 2, valueIn(text, "bot_events_rejected_total", `reason="invalid_value"`))
-	require.EqualValues(t, 2, valueIn(text, "bot_events_rejected_total"))
-	require.Zero(t, valueIn(text, "bot_events_clamped_total"))
+	require.EqualValues(t, 2, metricValue(text, "bot_messages_total", `bot="sdk"`, `sender="user"`), text)
+	require.EqualValues(t, 2, metricValue(text, "bot_fallbacks_total"))
+	require.EqualValues(t, 2, metricValue(text, "bot_events_total", `kind="csat.submitted"`))
+	require.EqualValues(t, 4, metricValue(text, "bot_csat_score_sum"), "a repeated rating must count once")
+	require.EqualValues(t, 2, metricValue(text, "bot_events_rejected_total", `reason="invalid_value"`))
+	require.EqualValues(t, 2, metricValue(text, "bot_events_rejected_total"))
+	require.Zero(t, metricValue(text, "bot_events_clamped_total"))
 }
 
-func TestCheckStream(t *testing.T) {
-	url, nc := broker(t)
-	code, out, end := ended(t, "", "check", "--nats", "--nats.url="+url)
+func TestCheckReadsTheLastMessagesOfTheStream(t *testing.T) {
+	url, nc := startBroker(t)
+	code, out, end := runProgram(t, "", "check", "--nats", "--nats.url="+url)
 	require.Equal(t, 0, code)
 	require.Empty(t, out)
 	require.Equal(t, "0 events, 0 rejected, 0 hints\n", end)
@@ -62,52 +62,52 @@ func TestCheckStream(t *testing.T) {
 			Header: nats.Header{"ce-specversion": {"1.0"}, "ce-id": {id}, "ce-source": {"/b"}, "ce-type": {"bot.chat.ended"}, "ce-time": {"noon"}}}, proctest.Patience)
 		require.NoError(t, err)
 	}
-	code, out, end = ended(t, "", "check", "--nats", "--nats.url="+url, "--last=2")
+	code, out, end = runProgram(t, "", "check", "--nats", "--nats.url="+url, "--last=2")
 	require.Equal(t, 1, code)
 	require.Equal(t, 2, strings.Count(out, "invalid_value: time is \"noon\""))
 	require.Contains(t, out, "message 2 on bot.events.shop: ")
 	require.Equal(t, "2 events, 2 rejected, 0 hints\n", end)
-	code, _, text := ended(t, "", "check", "--nats", "--nats.url="+url, "--nats.stream=NONE")
+	code, _, text := runProgram(t, "", "check", "--nats", "--nats.url="+url, "--nats.stream=NONE")
 	require.Equal(t, 1, code)
 	require.Contains(t, text, "NONE")
 }
 
-func TestHelp(t *testing.T) {
+func TestHelpVersionAndUsageErrors(t *testing.T) {
 	for _, command := range []string{"serve", "demo", "simulate", "replay", "check", "metrics", "check-config", "checkpoint inspect", "checkpoint verify", "checkpoint restore"} {
-		text := answer(t, command+" --help")
+		text := transcript(t, command+" --help")
 		require.Contains(t, text, "usage: bot-exporter "+command)
 		require.NotContains(t, text, "exit code")
 	}
-	require.Regexp(t, `^bot-exporter, version [^!]*$`, answer(t, "--version"))
-	for _, wrong := range []string{"frobnicate", "--nonsense", "replay"} {
-		require.Regexp(t, `(?s)^! .*try --help.*\nexit code 2\n$`, answer(t, wrong))
+	require.Regexp(t, `^bot-exporter, version [^!]*$`, transcript(t, "--version"))
+	for _, invalid := range []string{"frobnicate", "--nonsense", "replay"} {
+		require.Regexp(t, `(?s)^! .*try --help.*\nexit code 2\n$`, transcript(t, invalid))
 	}
 }
 
-func TestFlagsForgive(t *testing.T) {
+func TestFlagsAcceptUnambiguousSpellings(t *testing.T) {
 	t.Setenv("BOT_EXPORTER_LOG_LEVEL", " WARN")
-	_, text, _ := ended(t, "", "check-config", "--checkpoint.interval=0.5m", "--format=YAML")
+	_, text, _ := runProgram(t, "", "check-config", "--checkpoint.interval=0.5m", "--format=YAML")
 	require.Contains(t, text, "level: warn")
 	require.Contains(t, text, "interval: 30s")
-	code, text, _ := ended(t, "", "report", sample, "--from=2026-03-02", "--to=2026-03-02", "--format=CSV", "--by=Day, bot")
+	code, text, _ := runProgram(t, "", "report", sample, "--from=2026-03-02", "--to=2026-03-02", "--format=CSV", "--by=Day, bot")
 	require.Equal(t, 0, code)
 	require.True(t, strings.HasPrefix(text, "module,kpi,unit,day,bot,value,previous\r\n"), text[:100])
-	t.Setenv("BOT_EXPORTER_CONFIG_FILE", file(t, "c.yml", "limits: {bots: 7}")+"\r")
-	_, text, _ = ended(t, "", "check-config")
+	t.Setenv("BOT_EXPORTER_CONFIG_FILE", writeTempFile(t, "c.yml", "limits: {bots: 7}")+"\r")
+	_, text, _ = runProgram(t, "", "check-config")
 	require.Contains(t, text, "bots: 7 ")
-	_, _, text = ended(t, "", "receive", "--otlp.max-bytes=67108864", "--nats.subjects=none")
+	_, _, text = runProgram(t, "", "receive", "--otlp.max-bytes=67108864", "--nats.subjects=none")
 	require.Contains(t, text, "--nats.subjects=none must end", "a size without a unit must be accepted")
 	t.Setenv("BOT_EXPORTER_DRY_RUN", "yes")
-	code, _, text = ended(t, "", "backfill", "--events="+sample, "--step=1D")
+	code, _, text = runProgram(t, "", "backfill", "--events="+sample, "--step=1D")
 	require.Equal(t, 2, code)
 	require.Contains(t, text, "--step=1D: it must be a duration")
-	code, _, text = ended(t, "", "backfill", "--events="+sample, "--step=1d")
+	code, _, text = runProgram(t, "", "backfill", "--events="+sample, "--step=1d")
 	require.Equal(t, 0, code, text)
 }
 
 // An error must name the environment variable that set the flag. BOT_EXPORTER_VERSION and
 // BOT_EXPORTER_HELP must not act as --version and --help.
-func TestFlagsFromEnvironment(t *testing.T) {
+func TestFlagsCanBeSetByEnvironmentVariables(t *testing.T) {
 	for variable, says := range map[string]string{
 		"TIME_ZONE=Mars/Olympus": `--time.zone is "Mars/Olympus"; it must be an IANA time zone such as Europe/Rome (from BOT_EXPORTER_TIME_ZONE)`,
 		"NATS_EMBEDDED=maybe":    "--nats.embedded=maybe: it must be true or false (from BOT_EXPORTER_NATS_EMBEDDED)",
@@ -118,40 +118,40 @@ func TestFlagsFromEnvironment(t *testing.T) {
 		t.Run(variable, func(t *testing.T) {
 			name, value, _ := strings.Cut(variable, "=")
 			t.Setenv("BOT_EXPORTER_"+name, value)
-			code, _, text := ended(t, "", "serve", "--storage.path="+t.TempDir())
+			code, _, text := runProgram(t, "", "serve", "--storage.path="+t.TempDir())
 			require.Equal(t, 2, code)
 			require.Contains(t, text, says)
 		})
 	}
 	t.Setenv("BOT_EXPORTER_NATS_TICK", "60")
-	require.Contains(t, answer(t, "serve --nats.tick=3"), "--nats.tick=3: it must be a duration such as 3s or 5m; try --help", "the flag must override the variable")
+	require.Contains(t, transcript(t, "serve --nats.tick=3"), "--nats.tick=3: it must be a duration such as 3s or 5m; try --help", "the flag must override the variable")
 	t.Setenv("BOT_EXPORTER_VERSION", "0.4.1")
 	t.Setenv("BOT_EXPORTER_HELP", "latest")
 	t.Setenv("BOT_EXPORTER_HANDOVER_SHARE", "1")
-	code, out, text := ended(t, "", "simulate", "--output=-", "--events=300", "--start=2026-03-02T12:00:00Z")
+	code, out, text := runProgram(t, "", "simulate", "--output=-", "--events=300", "--start=2026-03-02T12:00:00Z")
 	require.Equal(t, 0, code, text)
 	require.Greater(t, strings.Count(out, `"bot.handover.requested"`), 10)
 }
 
 // Most programs in containers honor TZ, but the exporter does not. It warns if TZ is set without
 // --time.zone.
-func TestTZ(t *testing.T) {
-	says := func(tz string, flags ...string) string {
+func TestIgnoredTZCausesAWarning(t *testing.T) {
+	stderrWith := func(tz string, flags ...string) string {
 		t.Setenv("TZ", tz)
-		code, _, text := ended(t, "", append([]string{"replay", sample}, flags...)...)
+		code, _, text := runProgram(t, "", append([]string{"replay", sample}, flags...)...)
 		require.Equal(t, 0, code, text)
 		return text
 	}
 	const hint = "does not affect the KPIs"
-	require.Contains(t, says("Europe/London"), hint)
-	require.NotContains(t, says("Etc/UTC"), hint)
-	require.NotContains(t, says("Europe/London", "--time.zone=UTC"), hint)
-	require.NotContains(t, says("Europe/London", "--time.zone=Europe/London"), hint)
+	require.Contains(t, stderrWith("Europe/London"), hint)
+	require.NotContains(t, stderrWith("Etc/UTC"), hint)
+	require.NotContains(t, stderrWith("Europe/London", "--time.zone=UTC"), hint)
+	require.NotContains(t, stderrWith("Europe/London", "--time.zone=Europe/London"), hint)
 }
 
 // The first of the two servers in the list is down.
-func TestListsInVariables(t *testing.T) {
-	url, nc := broker(t)
+func TestVariablesAcceptCommaSeparatedLists(t *testing.T) {
+	url, nc := startBroker(t)
 	for _, bot := range []string{"other", "shop", "bank"} {
 		_, err := nc.Request("bot.events."+bot, []byte("no event"), proctest.Patience)
 		require.NoError(t, err)
@@ -161,7 +161,7 @@ func TestListsInVariables(t *testing.T) {
 	require.NoError(t, down.Close())
 	t.Setenv("BOT_EXPORTER_NATS_URL", "nats://"+down.Addr().String()+", "+url)
 	t.Setenv("BOT_EXPORTER_NATS_SUBJECTS", "bot.events.shop,bot.events.bank")
-	d := serving(t, "--storage.path="+t.TempDir())
-	d.applied(3)
+	d := startServe(t, "--storage.path="+t.TempDir())
+	d.waitForSequence(3)
 	require.EqualValues(t, 2, d.value("bot_events_rejected_total"))
 }

@@ -2,4 +2,4 @@
 
 package main
 
-func init() { racing = true }
+func init() { raceEnabled = true }

@@ -19,14 +19,14 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-func receiving(t *testing.T, args ...string) *served {
+func startReceive(t *testing.T, args ...string) *serverProcess {
 	t.Helper()
-	return reached(t, program(t, append([]string{"receive", "--web.listen-address=127.0.0.1:0"}, args...)...))
+	return waitForListener(t, startProgram(t, append([]string{"receive", "--web.listen-address=127.0.0.1:0"}, args...)...))
 }
 
 // postEvent sends an event with the given ID and returns the HTTP status, or 0 if the request
 // fails.
-func post(t *testing.T, address, id string, change ...func(*http.Request)) int {
+func postEvent(t *testing.T, address, id string, change ...func(*http.Request)) int {
 	body := fmt.Sprintf(`{"specversion":"1.0","id":%q,"source":"/b","type":"bot.message.user","data":{"bot":"shop","channel":"web","chat":"c-1","user":"u-1"}}`, id)
 	req, err := http.NewRequestWithContext(t.Context(), http.MethodPost, "http://"+address, strings.NewReader(body))
 	if err != nil {
@@ -41,45 +41,45 @@ func post(t *testing.T, address, id string, change ...func(*http.Request)) int {
 
 // The receiver supports basic_auth_users in the web configuration file, like any Prometheus
 // exporter. It fails to start with an empty tokens file or a missing price list.
-func TestReceiveLogin(t *testing.T) {
+func TestReceiverEnforcesBasicAuth(t *testing.T) {
 	hash, err := bcrypt.GenerateFromPassword([]byte("secret"), bcrypt.MinCost)
 	require.NoError(t, err)
-	users := file(t, "web.yml", "basic_auth_users: {shop: "+string(hash)+"}\n")
-	natsURL, _ := broker(t)
-	for flag, says := range map[string]string{"--tokens-file=" + file(t, "none", "\n"): "is empty", "--prices.file=/none": "read prices: "} {
-		code, _, text := ended(t, "", "receive", "--nats.url="+natsURL, "--web.listen-address=127.0.0.1:0", flag)
+	users := writeTempFile(t, "web.yml", "basic_auth_users: {shop: "+string(hash)+"}\n")
+	natsURL, _ := startBroker(t)
+	for flag, says := range map[string]string{"--tokens-file=" + writeTempFile(t, "none", "\n"): "is empty", "--prices.file=/none": "read prices: "} {
+		code, _, text := runProgram(t, "", "receive", "--nats.url="+natsURL, "--web.listen-address=127.0.0.1:0", flag)
 		require.NotZero(t, code)
 		require.Contains(t, text, says)
 	}
-	r := receiving(t, "--nats.url="+natsURL, "--web.config.file="+users, "--web.listen-address=127.0.0.2:0")
+	r := startReceive(t, "--nats.url="+natsURL, "--web.config.file="+users, "--web.listen-address=127.0.0.2:0")
 	other := r.Find(regexp.MustCompile(`msg="Listening on" address=(127\.0\.0\.2:\d+)`))
-	d := serving(t, "--nats.embedded", "--nats.embedded.address=127.0.0.1:0", "--storage.path="+t.TempDir(),
+	d := startServe(t, "--nats.embedded", "--nats.embedded.address=127.0.0.1:0", "--storage.path="+t.TempDir(),
 		"--receive", "--receive.listen-address=127.0.0.1:0", "--receive.web.config.file="+users)
-	for _, address := range []string{r.Address, other, d.Find(receives)} {
-		require.Equal(t, http.StatusUnauthorized, post(t, address, "1"))
-		require.Equal(t, http.StatusAccepted, post(t, address, "1", func(req *http.Request) { req.SetBasicAuth("shop", "secret") }))
+	for _, address := range []string{r.Address, other, d.Find(receiverAddress)} {
+		require.Equal(t, http.StatusUnauthorized, postEvent(t, address, "1"))
+		require.Equal(t, http.StatusAccepted, postEvent(t, address, "1", func(req *http.Request) { req.SetBasicAuth("shop", "secret") }))
 	}
 	d.Until("the metrics are served without authentication", func() bool { return d.value("bot_events_total") == 1 })
 	require.Zero(t, r.End(os.Interrupt))
 }
 
 // receiverAddress extracts the receiver's listen address from the log of serve.
-var receives = regexp.MustCompile(`msg="Listening on" component=receive address=(\S+)`)
+var receiverAddress = regexp.MustCompile(`msg="Listening on" component=receive address=(\S+)`)
 
 // A single process accepts events as soon as it listens, and counts each accepted event exactly
 // once, even if it is killed or stopped under load.
-func TestServeReceives(t *testing.T) {
+func TestServeCountsReceivedEventsOnceAcrossRestarts(t *testing.T) {
 	const senders, events = 4, 250 // events per sender
 	flags := []string{"--nats.embedded", "--nats.embedded.address=127.0.0.1:0", "--storage.path=" + t.TempDir(), "--receive"}
-	d := serving(t, append(flags, "--receive.listen-address="+proctest.Loopback()+":0")...)
-	address := d.Find(receives)
-	require.Equal(t, http.StatusAccepted, post(t, address, "first"), "the stream must exist as soon as the receiver responds")
+	d := startServe(t, append(flags, "--receive.listen-address="+proctest.Loopback()+":0")...)
+	address := d.Find(receiverAddress)
+	require.Equal(t, http.StatusAccepted, postEvent(t, address, "first"), "the stream must exist as soon as the receiver responds")
 	var accepted atomic.Int64
 	var sending sync.WaitGroup
 	for s := range senders {
 		sending.Go(func() {
 			for e := 0; e < events && t.Context().Err() == nil; {
-				if post(t, address, fmt.Sprintf("%d-%d", s, e)) == http.StatusAccepted {
+				if postEvent(t, address, fmt.Sprintf("%d-%d", s, e)) == http.StatusAccepted {
 					accepted.Add(1)
 					e++
 				}
@@ -93,7 +93,7 @@ func TestServeReceives(t *testing.T) {
 		} else {
 			require.Zero(t, d.End(syscall.SIGTERM))
 		}
-		d = serving(t, append(flags, "--receive.listen-address="+address)...)
+		d = startServe(t, append(flags, "--receive.listen-address="+address)...)
 	}
 	sending.Wait()
 	d.Until("all are counted", func() bool { return d.value("bot_events_total") >= senders*events+1 })
@@ -104,7 +104,7 @@ func TestServeReceives(t *testing.T) {
 
 // turnTrace returns an OTLP request with one conversation turn, in which an agent calls the given
 // tool.
-func turnOf(service, tool string) string {
+func turnTrace(service, tool string) string {
 	text := func(name, value string) string {
 		return fmt.Sprintf(`{"key": %q, "value": {"stringValue": %q}}`, name, value)
 	}
@@ -118,17 +118,17 @@ func turnOf(service, tool string) string {
 }
 
 // The bots named by the flag do not set bot.chats=true in their traces.
-func TestChatsFlags(t *testing.T) {
+func TestChatsAreDerivedOnlyForBotsNamedByFlag(t *testing.T) {
 	testutil.Slow(t)
 	send := func(address, service, tool string) {
 		t.Helper()
-		req, err := http.NewRequestWithContext(t.Context(), http.MethodPost, "http://"+address+"/v1/traces", strings.NewReader(turnOf(service, tool)))
+		req, err := http.NewRequestWithContext(t.Context(), http.MethodPost, "http://"+address+"/v1/traces", strings.NewReader(turnTrace(service, tool)))
 		require.NoError(t, err)
 		req.Header.Set("Content-Type", "application/json")
 		status, text := proctest.Do(http.DefaultClient, req)
 		require.Equal(t, http.StatusOK, status, text)
 	}
-	counted := func(d *served) {
+	counted := func(d *serverProcess) {
 		t.Helper()
 		d.Until("the chats of both bots are counted", func() bool {
 			return d.value("bot_messages_total", `bot="bank"`) == 2 && d.value("bot_messages_total", `bot="shop"`) == 2
@@ -145,15 +145,15 @@ func TestChatsFlags(t *testing.T) {
 		send(address, "shop", "ask_colleague")
 	}
 
-	d := serving(t, "--nats.embedded", "--nats.embedded.address=127.0.0.1:0", "--storage.path="+t.TempDir(),
+	d := startServe(t, "--nats.embedded", "--nats.embedded.address=127.0.0.1:0", "--storage.path="+t.TempDir(),
 		"--receive", "--receive.listen-address=127.0.0.1:0", "--receive.chats=shop", "--receive.chats=bank", "--receive.chats.human-tool=ask_colleague")
-	all(d.Find(receives))
+	all(d.Find(receiverAddress))
 	counted(d)
 
-	natsURL, _ := broker(t)
+	natsURL, _ := startBroker(t)
 	stream := []string{"--nats.url=" + natsURL, "--nats.stream=OTHER", "--nats.subjects=other.>"}
-	d = serving(t, append(stream, "--nats.create-stream", "--storage.path="+t.TempDir())...)
+	d = startServe(t, append(stream, "--nats.create-stream", "--storage.path="+t.TempDir())...)
 	d.Ready()
-	all(receiving(t, append(stream, "--chats=shop,bank", "--chats.human-tool=ask_colleague")...).Address)
+	all(startReceive(t, append(stream, "--chats=shop,bank", "--chats.human-tool=ask_colleague")...).Address)
 	counted(d)
 }

@@ -16,13 +16,13 @@ import (
 
 // Every usage error is reported immediately, with the name of the flag and the values that it
 // accepts.
-func TestEveryRefusal(t *testing.T) {
+func TestEveryUsageError(t *testing.T) {
 	taken, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
 	defer taken.Close()
 	address := taken.Addr().String()
-	tokens, users := file(t, "tokens", "t"), file(t, "web.yml", "basic_auth_users: {u: h}")
-	mark, other := file(t, "mark", "{"), file(t, "other", `{"target": "there"}`)
+	tokens, users := writeTempFile(t, "tokens", "t"), writeTempFile(t, "web.yml", "basic_auth_users: {u: h}")
+	mark, other := writeTempFile(t, "mark", "{"), writeTempFile(t, "other", `{"target": "there"}`)
 	const remote = "backfill --to=remote-write --output=http://127.0.0.1:1/ --resume-file="
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel() // A command that wrongly accepts its flags then stops instead of hanging.
@@ -150,16 +150,16 @@ func TestEveryRefusal(t *testing.T) {
 
 // Scripts, systemd units and Helm charts rely on the released flags and their defaults.
 // UPDATE_GOLDEN=1 adds new flags to the list, but never removes any.
-func TestFlagsStay(t *testing.T) {
+func TestReleasedFlagsKeepTheirDefaults(t *testing.T) {
 	app := kingpin.New("", "")
 	for _, add := range commands {
 		add(app)
 	}
 	var lines []string
-	var list func(of string, all []*kingpin.CmdModel)
-	list = func(of string, all []*kingpin.CmdModel) {
+	var list func(prefix string, all []*kingpin.CmdModel)
+	list = func(prefix string, all []*kingpin.CmdModel) {
 		for _, c := range all {
-			name := of + c.Name + " "
+			name := prefix + c.Name + " "
 			add := func(what string, values []string, more ...string) {
 				lines = append(lines, strings.TrimSpace(name+strings.Join(append([]string{what + strings.Join(values, ",")}, more...), " ")))
 			}

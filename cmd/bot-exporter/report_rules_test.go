@@ -16,7 +16,7 @@ import (
 )
 
 // referencePeriod holds the reference model's results for one bot in one period.
-type counted struct {
+type referencePeriod struct {
 	before, after map[string]float64 // series values at the start and at the end of the period
 	events        []event.Event
 	bot           string
@@ -24,7 +24,7 @@ type counted struct {
 }
 
 // sum adds up the bot's series of a metric that have all the given labels, such as sender="user".
-func (c *counted) sum(series map[string]float64, name string, labels []string) (sum float64) {
+func (c *referencePeriod) sum(series map[string]float64, name string, labels []string) (sum float64) {
 	for id, v := range series {
 		all := strings.HasPrefix(id, name+"{") && strings.Contains(id, `bot="`+c.bot+`"`)
 		for _, l := range labels {
@@ -37,23 +37,23 @@ func (c *counted) sum(series map[string]float64, name string, labels []string) (
 	return sum
 }
 
-func (c *counted) in(name string, labels ...string) float64 {
+func (c *referencePeriod) increase(name string, labels ...string) float64 {
 	return c.sum(c.after, name, labels) - c.sum(c.before, name, labels)
 }
 
 // gauge returns the value of a gauge at the end of the period, for the window of the report row.
-func (c *counted) now(name string, labels ...string) float64 {
+func (c *referencePeriod) gauge(name string, labels ...string) float64 {
 	return c.sum(c.after, name, append(labels, `window="`+c.window+`"`))
 }
 
-func (c *counted) mean(name string, labels ...string) float64 {
-	return c.in(name+"_sum", labels...) / c.in(name+"_count", labels...)
+func (c *referencePeriod) mean(name string, labels ...string) float64 {
+	return c.increase(name+"_sum", labels...) / c.increase(name+"_count", labels...)
 }
 
 // countEvents counts the bot's events of type k that satisfy match.
-func (c *counted) of(k event.Kind, is func(*event.Event) bool) (n float64) {
+func (c *referencePeriod) countEvents(k event.Kind, match func(*event.Event) bool) (n float64) {
 	for i := range c.events {
-		if e := &c.events[i]; e.Kind == k && e.Bot == c.bot && is(e) {
+		if e := &c.events[i]; e.Kind == k && e.Bot == c.bot && match(e) {
 			n++
 		}
 	}
@@ -61,11 +61,11 @@ func (c *counted) of(k event.Kind, is func(*event.Event) bool) (n float64) {
 }
 
 // average returns the mean of a value over the bot's events of type k that have the value.
-func (c *counted) average(k event.Kind, of func(*event.Event) (float64, bool)) float64 {
+func (c *referencePeriod) average(k event.Kind, value func(*event.Event) (float64, bool)) float64 {
 	sum, n := 0.0, 0.0
 	for i := range c.events {
 		if e := &c.events[i]; e.Kind == k && e.Bot == c.bot {
-			if v, ok := of(e); ok {
+			if v, ok := value(e); ok {
 				sum, n = sum+v, n+1
 			}
 		}
@@ -73,16 +73,16 @@ func (c *counted) average(k event.Kind, of func(*event.Event) (float64, bool)) f
 	return sum / n
 }
 
-func every(*event.Event) bool    { return true }
+func anyEvent(*event.Event) bool { return true }
 func failed(e *event.Event) bool { return e.Error != "" }
 
-func engaged(c *counted) float64 {
-	return c.in("bot_chats_outcome_total") - c.in("bot_chats_outcome_total", `outcome="unengaged"`)
+func engagedChats(c *referencePeriod) float64 {
+	return c.increase("bot_chats_outcome_total") - c.increase("bot_chats_outcome_total", `outcome="unengaged"`)
 }
 
-func points(c *counted) (sum, votes float64) {
+func csatPoints(c *referencePeriod) (sum, votes float64) {
 	for score := range 6 {
-		n := c.in("bot_csat_votes", fmt.Sprintf(`score="%d"`, score))
+		n := c.increase("bot_csat_votes", fmt.Sprintf(`score="%d"`, score))
 		sum, votes = sum+float64(score)*n, votes+n
 	}
 	return sum, votes
@@ -90,130 +90,148 @@ func points(c *counted) (sum, votes float64) {
 
 // strippedURLParts matches the parts that are removed from click destinations: the query, the
 // fragment, parameters and the user name.
-var private = regexp.MustCompile(`[?#;].*|\buser@`)
+var strippedURLParts = regexp.MustCompile(`[?#;].*|\buser@`)
 
 // kpiRules defines each KPI of a report independently, in terms of the reference model's metrics
 // and the raw events.
-var kpiRules = map[string]func(*counted) float64{
-	"Unique users":                  func(c *counted) float64 { return c.now("bot_users_active") },
-	"Users seen for the first time": func(c *counted) float64 { return c.in("bot_users_new_total") },
-	"Unique users by device":        func(c *counted) float64 { return c.now("bot_users_active", `device="`+c.item+`"`) },
-	"Unique users by browser":       func(c *counted) float64 { return c.now("bot_users_active", `browser="`+c.item+`"`) },
+var kpiRules = map[string]func(*referencePeriod) float64{
+	"Unique users":                  func(c *referencePeriod) float64 { return c.gauge("bot_users_active") },
+	"Users seen for the first time": func(c *referencePeriod) float64 { return c.increase("bot_users_new_total") },
+	"Unique users by device":        func(c *referencePeriod) float64 { return c.gauge("bot_users_active", `device="`+c.item+`"`) },
+	"Unique users by browser":       func(c *referencePeriod) float64 { return c.gauge("bot_users_active", `browser="`+c.item+`"`) },
 
-	"Messages":                  func(c *counted) float64 { return c.in("bot_messages_total") },
-	"Messages of users":         func(c *counted) float64 { return c.in("bot_messages_total", `sender="user"`) },
-	"Messages of the assistant": func(c *counted) float64 { return c.in("bot_messages_total", `sender="bot"`) },
-	"Messages of operators":     func(c *counted) float64 { return c.in("bot_messages_total", `sender="operator"`) },
-	"Messages of users by input": func(c *counted) float64 {
-		return c.in("bot_message_inputs_total", `input="`+c.item+`"`)
-	},
-
-	"Chats":                         func(c *counted) float64 { return c.in("bot_chats_started_total") },
-	"Average length of a chat":      func(c *counted) float64 { return c.mean("bot_chat_duration_seconds") },
-	"Messages of the user per chat": func(c *counted) float64 { return c.mean("bot_chat_user_messages") },
-	"Containment": func(c *counted) float64 {
-		return 1 - (c.in("bot_chats_outcome_total", `outcome="escalated"`)+c.in("bot_chats_outcome_total", `outcome="abandoned"`))/engaged(c)
-	},
-	"Abandoned": func(c *counted) float64 { return c.in("bot_chats_outcome_total", `outcome="abandoned"`) / engaged(c) },
-	"Fallback rate": func(c *counted) float64 {
-		return c.in("bot_fallbacks_total") / c.in("bot_messages_total", `sender="bot"`)
-	},
-	"Average time to the assistant's answer": func(c *counted) float64 { return c.mean("bot_response_seconds", `sender="bot"`) },
-	"Reply rate of outreach": func(c *counted) float64 {
-		return c.in("bot_outreach_total", `result="replied"`) / c.in("bot_outreach_total")
+	"Messages":                  func(c *referencePeriod) float64 { return c.increase("bot_messages_total") },
+	"Messages of users":         func(c *referencePeriod) float64 { return c.increase("bot_messages_total", `sender="user"`) },
+	"Messages of the assistant": func(c *referencePeriod) float64 { return c.increase("bot_messages_total", `sender="bot"`) },
+	"Messages of operators":     func(c *referencePeriod) float64 { return c.increase("bot_messages_total", `sender="operator"`) },
+	"Messages of users by input": func(c *referencePeriod) float64 {
+		return c.increase("bot_message_inputs_total", `input="`+c.item+`"`)
 	},
 
-	"Chats by topic": func(c *counted) float64 { return c.in("bot_topic_chats_total", `topic="`+c.item+`"`) },
-
-	"Human handover rate":    func(c *counted) float64 { return c.now("bot_handover_users_active") / c.now("bot_users_active") },
-	"Handover rate of chats": func(c *counted) float64 { return c.in("bot_handover_chats_total") / c.in("bot_chats_started_total") },
-	"Chats with requests":    func(c *counted) float64 { return c.in("bot_handover_chats_total") },
-	"Chats without requests": func(c *counted) float64 { return c.in("bot_chats_started_total") - c.in("bot_handover_chats_total") },
-	"Direct requests":        func(c *counted) float64 { return c.in("bot_handover_requests_total", `cause="direct"`) },
-	"Requests after fallback": func(c *counted) float64 {
-		return c.in("bot_handover_requests_total", `cause="after_fallback"`)
+	"Chats":                         func(c *referencePeriod) float64 { return c.increase("bot_chats_started_total") },
+	"Average length of a chat":      func(c *referencePeriod) float64 { return c.mean("bot_chat_duration_seconds") },
+	"Messages of the user per chat": func(c *referencePeriod) float64 { return c.mean("bot_chat_user_messages") },
+	"Containment": func(c *referencePeriod) float64 {
+		return 1 - (c.increase("bot_chats_outcome_total", `outcome="escalated"`)+c.increase("bot_chats_outcome_total", `outcome="abandoned"`))/engagedChats(c)
 	},
-	"Requests after operator button": func(c *counted) float64 {
-		return c.in("bot_handover_requests_total", `cause="operator_button"`)
+	"Abandoned": func(c *referencePeriod) float64 {
+		return c.increase("bot_chats_outcome_total", `outcome="abandoned"`) / engagedChats(c)
 	},
-	"Average wait for an operator": func(c *counted) float64 { return c.mean("bot_handover_wait_seconds") },
-	"Unanswered": func(c *counted) float64 {
-		none := c.in("bot_handover_unanswered_total")
-		return none / (none + c.in("bot_handover_wait_seconds_count"))
+	"Fallback rate": func(c *referencePeriod) float64 {
+		return c.increase("bot_fallbacks_total") / c.increase("bot_messages_total", `sender="bot"`)
+	},
+	"Average time to the assistant's answer": func(c *referencePeriod) float64 { return c.mean("bot_response_seconds", `sender="bot"`) },
+	"Reply rate of outreach": func(c *referencePeriod) float64 {
+		return c.increase("bot_outreach_total", `result="replied"`) / c.increase("bot_outreach_total")
 	},
 
-	"Returning rate": func(c *counted) float64 {
-		return c.now("bot_users_cohort", `cohort="returning"`) / c.now("bot_users_active")
-	},
-	"New users":                   func(c *counted) float64 { return c.now("bot_users_cohort", `cohort="new"`) },
-	"Returning users":             func(c *counted) float64 { return c.now("bot_users_cohort", `cohort="returning"`) },
-	"Distinct users: seen before": func(c *counted) float64 { return c.now("bot_users_active") - c.now("bot_users_cohort", `cohort="new"`) },
-	"Return visits":               func(c *counted) float64 { return c.in("bot_user_returns_total") },
+	"Chats by topic": func(c *referencePeriod) float64 { return c.increase("bot_topic_chats_total", `topic="`+c.item+`"`) },
 
-	"All reviewable requests": func(c *counted) float64 { return c.in("bot_feedback_ratings") },
-	"Positive feedback":       func(c *counted) float64 { return c.in("bot_feedback_ratings", `rating="positive"`) },
-	"Negative feedback":       func(c *counted) float64 { return c.in("bot_feedback_ratings", `rating="negative"`) },
-	"Neutral feedback":        func(c *counted) float64 { return c.in("bot_feedback_ratings", `rating="neutral"`) },
-	"No feedback":             func(c *counted) float64 { return c.in("bot_reviewable_responses_total") - c.in("bot_feedback_ratings") },
-	"Positive share": func(c *counted) float64 {
-		good, bad := c.in("bot_feedback_ratings", `rating="positive"`), c.in("bot_feedback_ratings", `rating="negative"`)
+	"Human handover rate": func(c *referencePeriod) float64 {
+		return c.gauge("bot_handover_users_active") / c.gauge("bot_users_active")
+	},
+	"Handover rate of chats": func(c *referencePeriod) float64 {
+		return c.increase("bot_handover_chats_total") / c.increase("bot_chats_started_total")
+	},
+	"Chats with requests": func(c *referencePeriod) float64 { return c.increase("bot_handover_chats_total") },
+	"Chats without requests": func(c *referencePeriod) float64 {
+		return c.increase("bot_chats_started_total") - c.increase("bot_handover_chats_total")
+	},
+	"Direct requests": func(c *referencePeriod) float64 { return c.increase("bot_handover_requests_total", `cause="direct"`) },
+	"Requests after fallback": func(c *referencePeriod) float64 {
+		return c.increase("bot_handover_requests_total", `cause="after_fallback"`)
+	},
+	"Requests after operator button": func(c *referencePeriod) float64 {
+		return c.increase("bot_handover_requests_total", `cause="operator_button"`)
+	},
+	"Average wait for an operator": func(c *referencePeriod) float64 { return c.mean("bot_handover_wait_seconds") },
+	"Unanswered": func(c *referencePeriod) float64 {
+		none := c.increase("bot_handover_unanswered_total")
+		return none / (none + c.increase("bot_handover_wait_seconds_count"))
+	},
+
+	"Returning rate": func(c *referencePeriod) float64 {
+		return c.gauge("bot_users_cohort", `cohort="returning"`) / c.gauge("bot_users_active")
+	},
+	"New users":       func(c *referencePeriod) float64 { return c.gauge("bot_users_cohort", `cohort="new"`) },
+	"Returning users": func(c *referencePeriod) float64 { return c.gauge("bot_users_cohort", `cohort="returning"`) },
+	"Distinct users: seen before": func(c *referencePeriod) float64 {
+		return c.gauge("bot_users_active") - c.gauge("bot_users_cohort", `cohort="new"`)
+	},
+	"Return visits": func(c *referencePeriod) float64 { return c.increase("bot_user_returns_total") },
+
+	"All reviewable requests": func(c *referencePeriod) float64 { return c.increase("bot_feedback_ratings") },
+	"Positive feedback":       func(c *referencePeriod) float64 { return c.increase("bot_feedback_ratings", `rating="positive"`) },
+	"Negative feedback":       func(c *referencePeriod) float64 { return c.increase("bot_feedback_ratings", `rating="negative"`) },
+	"Neutral feedback":        func(c *referencePeriod) float64 { return c.increase("bot_feedback_ratings", `rating="neutral"`) },
+	"No feedback": func(c *referencePeriod) float64 {
+		return c.increase("bot_reviewable_responses_total") - c.increase("bot_feedback_ratings")
+	},
+	"Positive share": func(c *referencePeriod) float64 {
+		good, bad := c.increase("bot_feedback_ratings", `rating="positive"`), c.increase("bot_feedback_ratings", `rating="negative"`)
 		return good / (good + bad)
 	},
-	"Chats by feedback": func(c *counted) float64 {
-		return c.in("bot_chats_feedback_total", `mix="`+strings.ReplaceAll(c.item, " ", "_")+`"`)
+	"Chats by feedback": func(c *referencePeriod) float64 {
+		return c.increase("bot_chats_feedback_total", `mix="`+strings.ReplaceAll(c.item, " ", "_")+`"`)
 	},
 
-	"CSAT score":            func(c *counted) float64 { sum, votes := points(c); return sum / votes },
-	"Total number of votes": func(c *counted) float64 { return c.in("bot_csat_score_count") },
-	"Satisfied users": func(c *counted) float64 {
-		_, votes := points(c)
-		return (c.in("bot_csat_votes", `score="4"`) + c.in("bot_csat_votes", `score="5"`)) / votes
+	"CSAT score":            func(c *referencePeriod) float64 { sum, votes := csatPoints(c); return sum / votes },
+	"Total number of votes": func(c *referencePeriod) float64 { return c.increase("bot_csat_score_count") },
+	"Satisfied users": func(c *referencePeriod) float64 {
+		_, votes := csatPoints(c)
+		return (c.increase("bot_csat_votes", `score="4"`) + c.increase("bot_csat_votes", `score="5"`)) / votes
 	},
-	"Response rate of surveys": func(c *counted) float64 { return c.in("bot_csat_score_count") / c.in("bot_csat_offered_total") },
+	"Response rate of surveys": func(c *referencePeriod) float64 {
+		return c.increase("bot_csat_score_count") / c.increase("bot_csat_offered_total")
+	},
 
-	"Messages by weekday": func(c *counted) float64 {
+	"Messages by weekday": func(c *referencePeriod) float64 {
 		day := map[string]int{"Monday": 1, "Tuesday": 2, "Wednesday": 3, "Thursday": 4, "Friday": 5, "Saturday": 6, "Sunday": 7}[c.item]
-		return c.in("bot_traffic_messages_total", fmt.Sprintf(`weekday="%d"`, day))
+		return c.increase("bot_traffic_messages_total", fmt.Sprintf(`weekday="%d"`, day))
 	},
-	"Messages by hour of the day": func(c *counted) float64 { return c.in("bot_traffic_messages_total", `hour="`+c.item[:2]+`"`) },
+	"Messages by hour of the day": func(c *referencePeriod) float64 {
+		return c.increase("bot_traffic_messages_total", `hour="`+c.item[:2]+`"`)
+	},
 
-	"Clicks": func(c *counted) float64 { return c.of(event.ElementClicked, every) },
-	"Clicks by title, type, target and destination": func(c *counted) float64 {
-		return c.of(event.ElementClicked, func(e *event.Event) bool {
-			to := private.ReplaceAllString(e.Destination, "")
+	"Clicks": func(c *referencePeriod) float64 { return c.countEvents(event.ElementClicked, anyEvent) },
+	"Clicks by title, type, target and destination": func(c *referencePeriod) float64 {
+		return c.countEvents(event.ElementClicked, func(e *event.Event) bool {
+			to := strippedURLParts.ReplaceAllString(e.Destination, "")
 			what := fmt.Sprintf("%s, %s, %s, %s", e.Title, e.Element, e.Target, to)
 			return strings.TrimSuffix(strings.ReplaceAll(what, "_", " "), ", ") == c.item
 		})
 	},
 
-	"Views":       func(c *counted) float64 { return c.in("bot_agent_views_total") },
-	"Thumbs up":   func(c *counted) float64 { return c.in("bot_agent_feedback_total", `rating="positive"`) },
-	"Thumbs down": func(c *counted) float64 { return c.in("bot_agent_feedback_total", `rating="negative"`) },
-	"Goals reached": func(c *counted) float64 {
-		return c.in("bot_agent_outcomes_total", `result="success"`) / c.in("bot_agent_outcomes_total")
+	"Views":       func(c *referencePeriod) float64 { return c.increase("bot_agent_views_total") },
+	"Thumbs up":   func(c *referencePeriod) float64 { return c.increase("bot_agent_feedback_total", `rating="positive"`) },
+	"Thumbs down": func(c *referencePeriod) float64 { return c.increase("bot_agent_feedback_total", `rating="negative"`) },
+	"Goals reached": func(c *referencePeriod) float64 {
+		return c.increase("bot_agent_outcomes_total", `result="success"`) / c.increase("bot_agent_outcomes_total")
 	},
-	"Views by agent": func(c *counted) float64 { return c.in("bot_agent_views_total", `agent="`+c.item+`"`) },
-	"Thumbs up by agent": func(c *counted) float64 {
-		return c.in("bot_agent_feedback_total", `rating="positive"`, `agent="`+c.item+`"`)
+	"Views by agent": func(c *referencePeriod) float64 { return c.increase("bot_agent_views_total", `agent="`+c.item+`"`) },
+	"Thumbs up by agent": func(c *referencePeriod) float64 {
+		return c.increase("bot_agent_feedback_total", `rating="positive"`, `agent="`+c.item+`"`)
 	},
-	"Thumbs down by agent": func(c *counted) float64 {
-		return c.in("bot_agent_feedback_total", `rating="negative"`, `agent="`+c.item+`"`)
-	},
-
-	"Custom events": func(c *counted) float64 { return c.of(event.Custom, every) },
-	"Custom events by name": func(c *counted) float64 {
-		return c.of(event.Custom, func(e *event.Event) bool { return e.Key == c.item })
+	"Thumbs down by agent": func(c *referencePeriod) float64 {
+		return c.increase("bot_agent_feedback_total", `rating="negative"`, `agent="`+c.item+`"`)
 	},
 
-	"Model calls":        func(c *counted) float64 { return c.of(event.LLMCalled, every) },
-	"Failed model calls": func(c *counted) float64 { return c.of(event.LLMCalled, failed) / c.of(event.LLMCalled, every) },
-	"Average duration of a call": func(c *counted) float64 {
+	"Custom events": func(c *referencePeriod) float64 { return c.countEvents(event.Custom, anyEvent) },
+	"Custom events by name": func(c *referencePeriod) float64 {
+		return c.countEvents(event.Custom, func(e *event.Event) bool { return e.Key == c.item })
+	},
+
+	"Model calls": func(c *referencePeriod) float64 { return c.countEvents(event.LLMCalled, anyEvent) },
+	"Failed model calls": func(c *referencePeriod) float64 {
+		return c.countEvents(event.LLMCalled, failed) / c.countEvents(event.LLMCalled, anyEvent)
+	},
+	"Average duration of a call": func(c *referencePeriod) float64 {
 		return c.average(event.LLMCalled, func(e *event.Event) (float64, bool) { return float64(e.Duration) / 1e9, e.HasDuration })
 	},
-	"Calls without a price": func(c *counted) float64 {
-		return c.of(event.LLMCalled, func(e *event.Event) bool { return !e.HasCost && e.Tokens != event.Tokens{} })
+	"Calls without a price": func(c *referencePeriod) float64 {
+		return c.countEvents(event.LLMCalled, func(e *event.Event) bool { return !e.HasCost && e.Tokens != event.Tokens{} })
 	},
-	"Cost by currency": func(c *counted) (sum float64) {
+	"Cost by currency": func(c *referencePeriod) (sum float64) {
 		for i := range c.events {
 			if e := &c.events[i]; e.Bot == c.bot && e.Currency == c.item {
 				sum += float64(e.Cost) / 1e9
@@ -222,18 +240,20 @@ var kpiRules = map[string]func(*counted) float64{
 		return sum
 	},
 
-	"Tool calls":        func(c *counted) float64 { return c.of(event.ToolCalled, every) },
-	"Failed tool calls": func(c *counted) float64 { return c.of(event.ToolCalled, failed) / c.of(event.ToolCalled, every) },
+	"Tool calls": func(c *referencePeriod) float64 { return c.countEvents(event.ToolCalled, anyEvent) },
+	"Failed tool calls": func(c *referencePeriod) float64 {
+		return c.countEvents(event.ToolCalled, failed) / c.countEvents(event.ToolCalled, anyEvent)
+	},
 
-	"Safety checks": func(c *counted) float64 { return c.of(event.GuardrailChecked, every) },
-	"Flagged": func(c *counted) float64 {
-		return c.of(event.GuardrailChecked, func(e *event.Event) bool { return e.Verdict == event.Flagged }) / c.of(event.GuardrailChecked, every)
+	"Safety checks": func(c *referencePeriod) float64 { return c.countEvents(event.GuardrailChecked, anyEvent) },
+	"Flagged": func(c *referencePeriod) float64 {
+		return c.countEvents(event.GuardrailChecked, func(e *event.Event) bool { return e.Verdict == event.Flagged }) / c.countEvents(event.GuardrailChecked, anyEvent)
 	},
-	"Blocked": func(c *counted) float64 {
-		return c.of(event.GuardrailChecked, func(e *event.Event) bool { return e.Verdict == event.Blocked }) / c.of(event.GuardrailChecked, every)
+	"Blocked": func(c *referencePeriod) float64 {
+		return c.countEvents(event.GuardrailChecked, func(e *event.Event) bool { return e.Verdict == event.Blocked }) / c.countEvents(event.GuardrailChecked, anyEvent)
 	},
-	"Evaluations": func(c *counted) float64 { return c.of(event.EvaluationGiven, every) },
-	"Average score, 0 to 1": func(c *counted) float64 {
+	"Evaluations": func(c *referencePeriod) float64 { return c.countEvents(event.EvaluationGiven, anyEvent) },
+	"Average score, 0 to 1": func(c *referencePeriod) float64 {
 		return c.average(event.EvaluationGiven, func(e *event.Event) (float64, bool) { return float64(e.Grade) / 1e9, e.HasGrade })
 	},
 }
@@ -242,10 +262,10 @@ var kpiRules = map[string]func(*counted) float64{
 // item.
 var rowName = regexp.MustCompile(`^(Distinct users: seen before|.+?)(?: \(last (\w+)\))?(?:: (.*))?$`)
 
-func TestReportAgainstReference(t *testing.T) {
-	code, ndjson, text := ended(t, "", "simulate", "--output=-", "--events=6000", "--chats-per-hour=5", "--start=2026-03-02T00:00:00Z")
+func TestReportMatchesTheReferenceModel(t *testing.T) {
+	code, ndjson, text := runProgram(t, "", "simulate", "--output=-", "--events=6000", "--chats-per-hour=5", "--start=2026-03-02T00:00:00Z")
 	require.Zero(t, code, text)
-	output := file(t, "events.ndjson", ndjson)
+	output := writeTempFile(t, "events.ndjson", ndjson)
 	messages := reference.Messages([]byte(ndjson))
 	begin := messages[0].Stored.Truncate(24 * time.Hour)
 	decoder := event.NewDecoder(event.Config{})
@@ -268,12 +288,12 @@ func TestReportAgainstReference(t *testing.T) {
 	for i, n := range ends[:3] {
 		days[i] = reference.FoldMessages(messages[:n], reference.Defaults())
 	}
-	day := func(i int) counted {
-		return counted{before: days[i-1], after: days[i], events: events[ends[i-1]:ends[i]]}
+	day := func(i int) referencePeriod {
+		return referencePeriod{before: days[i-1], after: days[i], events: events[ends[i-1]:ends[i]]}
 	}
 
 	date := begin.AddDate(0, 0, 2).Format(time.DateOnly)
-	code, out, text := ended(t, "", "report", "--events="+output, "--from="+date, "--to="+date, "--by=bot", "--format=json")
+	code, out, text := runProgram(t, "", "report", "--events="+output, "--from="+date, "--to="+date, "--by=bot", "--format=json")
 	require.Zero(t, code, text)
 	var rows []struct {
 		KPI, Bot        string

@@ -21,7 +21,7 @@ import (
 
 // writeDailyEvents writes an event file in which the nth day of a month has n messages. They are
 // sent by different users, one per minute from 12:00.
-func dated(t *testing.T, first, last string) string {
+func writeDailyEvents(t *testing.T, first, last string) string {
 	t.Helper()
 	day, err := time.Parse(time.DateOnly, first)
 	require.NoError(t, err)
@@ -32,27 +32,27 @@ func dated(t *testing.T, first, last string) string {
 				day.Format(time.DateOnly), n)
 		}
 	}
-	return file(t, "events.ndjson", lines.String())
+	return writeTempFile(t, "events.ndjson", lines.String())
 }
 
 // backfilledPrometheus starts a Prometheus with backfilled data. Each element of ranges holds the
 // --from and --until flags of one backfill run.
-func keeping(t *testing.T, events string, stretches ...string) *prometheus {
+func backfilledPrometheus(t *testing.T, events string, ranges ...string) *prometheus {
 	t.Helper()
 	data := t.TempDir()
-	for _, flags := range stretches {
-		code, _, text := ended(t, "", append([]string{"backfill", "--events=" + events, "--to=blocks", "--output=" + data, "--label=job=bots", "--step=4m"}, strings.Fields(flags)...)...)
+	for _, flags := range ranges {
+		code, _, text := runProgram(t, "", append([]string{"backfill", "--events=" + events, "--to=blocks", "--output=" + data, "--label=job=bots", "--step=4m"}, strings.Fields(flags)...)...)
 		require.Equal(t, 0, code, text)
 	}
-	p := storing(t, data, "{}", "--storage.tsdb.retention.time=100y")
+	p := startPrometheus(t, data, "{}", "--storage.tsdb.retention.time=100y")
 	p.Ready()
 	return p
 }
 
 // runReport returns the output of the report command and the value columns of the rows for one KPI.
-func reported(t *testing.T, kpi string, flags ...string) (text string, rows []string) {
+func runReport(t *testing.T, kpi string, flags ...string) (text string, rows []string) {
 	t.Helper()
-	code, out, failed := ended(t, "", append([]string{"report"}, flags...)...)
+	code, out, failed := runProgram(t, "", append([]string{"report"}, flags...)...)
 	require.Equal(t, 0, code, failed)
 	for _, m := range regexp.MustCompile(`(?m)^  `+regexp.QuoteMeta(kpi)+`  +(.*)$`).FindAllStringSubmatch(out, -1) {
 		rows = append(rows, strings.Join(strings.Fields(m[1]), " "))
@@ -62,9 +62,9 @@ func reported(t *testing.T, kpi string, flags ...string) (text string, rows []st
 
 // Prometheus may have been set up late, have a short retention, or have been down. A report must
 // never compare a complete period with a partial period.
-func TestReportOfPartlyKnownTime(t *testing.T) {
+func TestReportHandlesGapsInPrometheusData(t *testing.T) {
 	proctest.Tool(t, "PROMETHEUS")
-	events := dated(t, "2026-03-08", "2026-03-13")
+	events := writeDailyEvents(t, "2026-03-08", "2026-03-13")
 	for name, c := range map[string]struct {
 		stretches  []string
 		flags      string
@@ -79,8 +79,8 @@ func TestReportOfPartlyKnownTime(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel() // The cases mostly wait for the disk.
-			p := keeping(t, events, c.stretches...)
-			text, rows := reported(t, "Messages of users", append(strings.Fields(c.flags), "--prometheus.url="+p.URL())...)
+			p := backfilledPrometheus(t, events, c.stretches...)
+			text, rows := runReport(t, "Messages of users", append(strings.Fields(c.flags), "--prometheus.url="+p.URL())...)
 			require.Contains(t, text, c.says)
 			require.Equal(t, c.rows, strings.Join(rows, ", "))
 		})
@@ -89,16 +89,16 @@ func TestReportOfPartlyKnownTime(t *testing.T) {
 
 // startQueryFrontend starts a proxy for a Prometheus server and returns its URL. The function
 // change may modify a query's parameters, or return an error message to reject the query.
-func frontend(t *testing.T, server string, change func(asked url.Values) (refusal string)) string {
+func startQueryFrontend(t *testing.T, server string, change func(params url.Values) (rejection string)) string {
 	t.Helper()
 	front := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if err := r.ParseForm(); err != nil {
 			http.Error(w, err.Error(), http.StatusBadRequest)
 			return
 		}
-		if refusal := change(r.Form); refusal != "" {
+		if rejection := change(r.Form); rejection != "" {
 			w.WriteHeader(http.StatusUnprocessableEntity)
-			fmt.Fprintf(w, `{"status":"error","errorType":"execution","error":%q}`, refusal)
+			fmt.Fprintf(w, `{"status":"error","errorType":"execution","error":%q}`, rejection)
 			return
 		}
 		answer, err := http.PostForm(server+r.URL.Path, r.Form)
@@ -114,17 +114,17 @@ func frontend(t *testing.T, server string, change func(asked url.Values) (refusa
 	return front.URL
 }
 
-func number(asked url.Values, name string) float64 {
-	v, _ := strconv.ParseFloat(asked.Get(name), 64)
+func floatParam(params url.Values, name string) float64 {
+	v, _ := strconv.ParseFloat(params.Get(name), 64)
 	return v
 }
 
 // requireDailyCounts requests a report by day in two time zones, and checks that the nth day of the
 // month has n messages.
-func eachDay(t *testing.T, server, first, last string) {
+func requireDailyCounts(t *testing.T, server, first, last string) {
 	t.Helper()
 	for _, zone := range []string{"Europe/Rome", "America/Los_Angeles"} {
-		_, rows := reported(t, "Messages of users", "--from="+first, "--to="+last, "--by=day", "--time.zone="+zone, "--prometheus.url="+server)
+		_, rows := runReport(t, "Messages of users", "--from="+first, "--to="+last, "--by=day", "--time.zone="+zone, "--prometheus.url="+server)
 		require.NotEmpty(t, rows)
 		for _, row := range rows {
 			day, err := strconv.Atoi(row[8:10])
@@ -136,20 +136,20 @@ func eachDay(t *testing.T, server, first, last string) {
 
 // The query frontends of Thanos and Mimir may align a query's times to multiples of its step, and
 // reject queries that span more than 32 days.
-func TestReportBehindFrontend(t *testing.T) {
+func TestReportWorksBehindAQueryFrontend(t *testing.T) {
 	proctest.Tool(t, "PROMETHEUS")
-	p := keeping(t, dated(t, "2026-03-08", "2026-03-13"), "")
-	eachDay(t, frontend(t, p.URL(), func(asked url.Values) string {
-		if step := number(asked, "step"); step > 0 {
+	p := backfilledPrometheus(t, writeDailyEvents(t, "2026-03-08", "2026-03-13"), "")
+	requireDailyCounts(t, startQueryFrontend(t, p.URL(), func(params url.Values) string {
+		if step := floatParam(params, "step"); step > 0 {
 			for _, end := range []string{"start", "end"} {
-				asked.Set(end, strconv.Itoa(int(number(asked, end)/step)*int(step)))
+				params.Set(end, strconv.Itoa(int(floatParam(params, end)/step)*int(step)))
 			}
 		}
 		return ""
 	}), "2026-03-11", "2026-03-12")
-	limited := frontend(t, p.URL(), func(asked url.Values) string {
-		days := (number(asked, "end") - number(asked, "start")) / (24 * 60 * 60)
-		if window := regexp.MustCompile(`\[(\d+[dhms])\]`).FindStringSubmatch(asked.Get("query")); window != nil {
+	limited := startQueryFrontend(t, p.URL(), func(params url.Values) string {
+		days := (floatParam(params, "end") - floatParam(params, "start")) / (24 * 60 * 60)
+		if window := regexp.MustCompile(`\[(\d+[dhms])\]`).FindStringSubmatch(params.Get("query")); window != nil {
 			length, _ := model.ParseDuration(window[1])
 			days += time.Duration(length).Hours() / 24
 		}
@@ -159,39 +159,39 @@ func TestReportBehindFrontend(t *testing.T) {
 		return ""
 	})
 	for by, last := range map[string]string{"": "63 –", "day": "2026-03-13 13 –"} {
-		_, rows := reported(t, "Messages of users", "--from=2026-02-13", "--to=2026-03-15", "--by="+by, "--prometheus.url="+limited)
+		_, rows := runReport(t, "Messages of users", "--from=2026-02-13", "--to=2026-03-15", "--by="+by, "--prometheus.url="+limited)
 		require.Equal(t, last, rows[len(rows)-1])
 	}
-	code, _, text := ended(t, "", "report", "--from=2026-01", "--to=2026-03", "--prometheus.url="+limited)
+	code, _, text := runProgram(t, "", "report", "--from=2026-01", "--to=2026-03", "--prometheus.url="+limited)
 	require.Equal(t, 1, code)
 	require.Contains(t, text, "the query time range exceeds the limit; a shorter period needs less")
 }
 
 // VictoriaMetrics aligns a query's times to its step for ranges of 50 days or more, and rejects
 // subqueries over 70 days.
-func TestReportFromVictoriaMetrics(t *testing.T) {
-	events := dated(t, "2026-02-26", "2026-03-03")
+func TestReportWorksWithVictoriaMetrics(t *testing.T) {
+	events := writeDailyEvents(t, "2026-02-26", "2026-03-03")
 	p := proctest.Start(t, exec.Command(proctest.Tool(t, "VICTORIA_METRICS"), "-httpListenAddr=127.0.0.1:0", "-storageDataPath="+t.TempDir(), "-retentionPeriod=100y"))
 	s := proctest.Server{Process: p, Address: p.Find(regexp.MustCompile(`started server at http://([\d.:]+)`))}
 	address := "http://" + s.Address
-	code, _, text := ended(t, "", "backfill", "--events="+events, "--to=remote-write", "--output="+address+"/api/v1/write", "--no-native-histograms", "--label=job=bots", "--step=4m")
+	code, _, text := runProgram(t, "", "backfill", "--events="+events, "--to=remote-write", "--output="+address+"/api/v1/write", "--no-native-histograms", "--label=job=bots", "--step=4m")
 	require.Equal(t, 0, code, text)
 	s.Until("the backfilled samples are visible", func() bool {
 		_, answer := s.Get("/api/v1/query?time=2026-03-03T12:00:00Z&query=" + url.QueryEscape(`last_over_time(bot_messages_total[2h])`))
 		return strings.Contains(answer, `"value"`)
 	})
-	eachDay(t, address, "2026-03-01", "2026-03-02")
-	_, rows := reported(t, "Messages of users", "--from=2026-01-13", "--to=2026-03-02", "--by=day", "--time.zone=Europe/Rome", "--prometheus.url="+address)
+	requireDailyCounts(t, address, "2026-03-01", "2026-03-02")
+	_, rows := runReport(t, "Messages of users", "--from=2026-01-13", "--to=2026-03-02", "--by=day", "--time.zone=Europe/Rome", "--prometheus.url="+address)
 	require.Equal(t, "2026-03-02 2 –", rows[len(rows)-1])
 }
 
 // The report lists the alerts that fired in the period, to a precision of five minutes, including
 // an alert that started earlier. It omits the section if Prometheus has no alerts for the period.
-func TestReportOfAlerts(t *testing.T) {
+func TestReportListsFiredAlerts(t *testing.T) {
 	promtool := proctest.Tool(t, "PROMTOOL")
 	proctest.Tool(t, "PROMETHEUS")
 	data, day := t.TempDir(), time.Date(2026, 3, 11, 0, 0, 0, 0, time.UTC)
-	code, _, text := ended(t, "", "backfill", "--events="+dated(t, "2026-03-08", "2026-03-13"), "--to=blocks", "--output="+data, "--label=job=bots", "--step=4m")
+	code, _, text := runProgram(t, "", "backfill", "--events="+writeDailyEvents(t, "2026-03-08", "2026-03-13"), "--to=blocks", "--output="+data, "--label=job=bots", "--step=4m")
 	require.Equal(t, 0, code, text)
 	var page strings.Builder
 	series := func(name string, first, last time.Duration) {
@@ -205,14 +205,14 @@ func TestReportOfAlerts(t *testing.T) {
 	series(`ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",bot="shop",channel="app"}`, 12*time.Hour, 13*time.Hour)
 	series(`ALERTS{alertname="BotModelErrorsHigh",alertstate="pending",bot="bank"}`, 12*time.Hour, 13*time.Hour)
 	series(`ALERTS{alertname="DiskFull",alertstate="firing"}`, 12*time.Hour, 13*time.Hour)
-	out, err := exec.Command(promtool, "tsdb", "create-blocks-from", "openmetrics", "--quiet", file(t, "page.om", page.String()+"# EOF\n"), data).CombinedOutput()
+	out, err := exec.Command(promtool, "tsdb", "create-blocks-from", "openmetrics", "--quiet", writeTempFile(t, "page.om", page.String()+"# EOF\n"), data).CombinedOutput()
 	require.NoError(t, err, string(out))
-	p := storing(t, data, "{}", "--storage.tsdb.retention.time=100y")
+	p := startPrometheus(t, data, "{}", "--storage.tsdb.retention.time=100y")
 	p.Ready()
-	text, rows := reported(t, "shop: Model Errors High", "--from=2026-03-11", "--to=2026-03-11", "--prometheus.url="+p.URL())
+	text, rows := runReport(t, "shop: Model Errors High", "--from=2026-03-11", "--to=2026-03-11", "--prometheus.url="+p.URL())
 	require.Equal(t, []string{"2 2h"}, rows, text)
 	require.Regexp(t, `\n  bank: CSAT Low +1 +1h55m\n`, text)
 	require.NotContains(t, text, "Disk")
-	text, _ = reported(t, "", "--from=2026-03-12", "--to=2026-03-12", "--prometheus.url="+p.URL())
+	text, _ = runReport(t, "", "--from=2026-03-12", "--to=2026-03-12", "--prometheus.url="+p.URL())
 	require.NotContains(t, text, "ALERTS")
 }

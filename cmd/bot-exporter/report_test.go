@@ -23,7 +23,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-func TestReportOverPrometheus(t *testing.T) {
+func TestReportFromPrometheusApproximatesReportFromEvents(t *testing.T) {
 	proctest.Tool(t, "PROMETHEUS")
 	rome, err := time.LoadLocation("Europe/Rome")
 	require.NoError(t, err)
@@ -38,20 +38,20 @@ func TestReportOverPrometheus(t *testing.T) {
 		lines.Write(simulate.AppendLine(nil, at, e, ""))
 		lines.WriteByte('\n')
 	}
-	events := file(t, "events.ndjson", lines.String())
+	events := writeTempFile(t, "events.ndjson", lines.String())
 	data := t.TempDir()
-	code, _, text := ended(t, "", "backfill", "--events="+events, "--to=blocks", "--output="+data, "--label=job=bots", "--time.zone=Europe/Rome")
+	code, _, text := runProgram(t, "", "backfill", "--events="+events, "--to=blocks", "--output="+data, "--label=job=bots", "--time.zone=Europe/Rome")
 	require.Equal(t, 0, code, text)
-	p := storing(t, data, "{}", "--storage.tsdb.retention.time=100y")
+	p := startPrometheus(t, data, "{}", "--storage.tsdb.retention.time=100y")
 	p.Ready()
 
 	for _, by := range []string{"", "day,bot"} {
 		flags := []string{"report", "--time.zone=Europe/Rome", "--from=2026-03-28", "--to=2026-03-31", "--format=csv", "--by=" + by}
-		code, folded, text := ended(t, "", append(flags, "--events="+events)...)
+		code, fromEvents, text := runProgram(t, "", append(flags, "--events="+events)...)
 		require.Equal(t, 0, code, text)
-		code, asked, text := ended(t, "", append(flags, "--prometheus.url="+p.URL())...)
+		code, params, text := runProgram(t, "", append(flags, "--prometheus.url="+p.URL())...)
 		require.Equal(t, 0, code, text)
-		exact, estimated := numbers(t, folded), numbers(t, asked)
+		exact, estimated := parseReportCSV(t, fromEvents), parseReportCSV(t, params)
 		require.InDelta(t, len(exact), len(estimated), 0.02*float64(len(exact)), "only rare events that fall between two samples may be missing")
 		for row, want := range exact {
 			have, ok := estimated[row]
@@ -66,7 +66,7 @@ func TestReportOverPrometheus(t *testing.T) {
 }
 
 // parseReportCSV returns the values of a CSV report, keyed by the columns that precede the value.
-func numbers(t *testing.T, text string) map[string]float64 {
+func parseReportCSV(t *testing.T, text string) map[string]float64 {
 	t.Helper()
 	rows, err := csv.NewReader(strings.NewReader(text)).ReadAll()
 	require.NoError(t, err)
@@ -82,7 +82,7 @@ func numbers(t *testing.T, text string) map[string]float64 {
 }
 
 // writeLastDay writes a file with simulated events of the last 24 hours and returns its path.
-func lastDay(t *testing.T) string {
+func writeLastDay(t *testing.T) string {
 	t.Helper()
 	now := time.Now()
 	sim := simulate.New(simulate.Config{Seed: 9, Start: now.AddDate(0, 0, -1), ChatsPerHour: 60})
@@ -90,37 +90,37 @@ func lastDay(t *testing.T) string {
 	for at, e := sim.Next(); at.Before(now); at, e = sim.Next() {
 		lines = append(simulate.AppendLine(lines, at, e, ""), '\n')
 	}
-	return file(t, "events.ndjson", string(lines))
+	return writeTempFile(t, "events.ndjson", string(lines))
 }
 
-func TestReportBeforePrometheus(t *testing.T) {
+func TestReportSuggestsAPeriodThatPrometheusHas(t *testing.T) {
 	proctest.Tool(t, "PROMETHEUS")
 	data := t.TempDir()
-	code, _, text := ended(t, "", "backfill", "--events="+lastDay(t), "--to=blocks", "--output="+data, "--label=job=bots")
+	code, _, text := runProgram(t, "", "backfill", "--events="+writeLastDay(t), "--to=blocks", "--output="+data, "--label=job=bots")
 	require.Equal(t, 0, code, text)
-	p := storing(t, data, "{}", "--storage.tsdb.retention.time=100y")
+	p := startPrometheus(t, data, "{}", "--storage.tsdb.retention.time=100y")
 	p.Ready()
-	code, _, text = ended(t, "", "report", "--prometheus.url="+p.URL(), "--from=2025-01", "--to=2025-01")
+	code, _, text = runProgram(t, "", "report", "--prometheus.url="+p.URL(), "--from=2025-01", "--to=2025-01")
 	require.Equal(t, 1, code)
 	try := regexp.MustCompile(`no KPIs as of 2025-02-01 00:00:00, .* Try (--from=\S+)`).FindStringSubmatch(text)
 	require.NotNil(t, try, text)
-	code, out, text := ended(t, "", "report", "--prometheus.url="+p.URL(), try[1])
+	code, out, text := runProgram(t, "", "report", "--prometheus.url="+p.URL(), try[1])
 	require.Equal(t, 0, code, text)
 	require.Contains(t, out, "Messages of users")
 }
 
 // A report that starts on the day suggested by the status page must match the exporter's metrics,
 // even in another time zone.
-func TestReportOfStream(t *testing.T) {
+func TestReportFromStreamMatchesTheExporter(t *testing.T) {
 	testutil.Slow(t)
-	url, nc := broker(t)
+	url, nc := startBroker(t)
 	newProducer(t, nc, 1000).publish(2000)
-	d := serving(t, "--nats.url="+url, "--storage.path="+t.TempDir())
+	d := startServe(t, "--nats.url="+url, "--storage.path="+t.TempDir())
 	d.Ready()
 	_, page := d.Get("/")
 	from := regexp.MustCompile(`--from=[\d-]+`).FindString(page)
 	d.Until("the report includes the last events", func() bool {
-		_, out, _ := ended(t, "", "report", "--nats.url="+url, from, "--format=csv", "--time.zone=Etc/GMT+12")
+		_, out, _ := runProgram(t, "", "report", "--nats.url="+url, from, "--format=csv", "--time.zone=Etc/GMT+12")
 		for kpi, metric := range map[string]string{"Messages,Messages": "bot_messages_total", "Chats,Chats": "bot_chats_started_total", "Clicks,Clicks": "bot_clicks_total"} {
 			if !strings.Contains(out, fmt.Sprintf("\r\n%s,count,%v,\r\n", kpi, d.value(metric))) {
 				return false
@@ -130,9 +130,9 @@ func TestReportOfStream(t *testing.T) {
 	})
 }
 
-func TestReportOfFile(t *testing.T) {
+func TestReportWritesAFileAndRejectsInvalidFlags(t *testing.T) {
 	page := filepath.Join(t.TempDir(), "week.html")
-	code, out, text := ended(t, "", "report", "--events="+sample, "--from=2026-03-02", "--to=2026-03-02", "--format=html", "--output="+page)
+	code, out, text := runProgram(t, "", "report", "--events="+sample, "--from=2026-03-02", "--to=2026-03-02", "--format=html", "--output="+page)
 	require.Equal(t, 0, code, text)
 	require.Empty(t, out)
 	require.FileExists(t, page)
@@ -147,35 +147,35 @@ func TestReportOfFile(t *testing.T) {
 		"--prometheus.url=http://127.0.0.1:1": "--events and --prometheus.url are two sources",
 		"--prometheus.config.file=" + sample + " --prometheus.url=http://127.0.0.1:1": "is not an HTTP client configuration",
 	} {
-		code, _, text := ended(t, "", append([]string{"report", "--events=" + sample}, strings.Fields(flag)...)...)
+		code, _, text := runProgram(t, "", append([]string{"report", "--events=" + sample}, strings.Fields(flag)...)...)
 		require.Equal(t, 2, code, flag)
 		require.Contains(t, text, says, flag)
 	}
-	code, _, text = ended(t, "", "report", sample)
+	code, _, text = runProgram(t, "", "report", sample)
 	require.Equal(t, 1, code)
 	require.Regexp(t, `no events from \S+ 00:00 to \S+ 00:00: .*Try --from=2026-03-02 --to=2026-03-03`, text)
-	code, _, text = ended(t, "", "report", sample, "--events="+sample)
+	code, _, text = runProgram(t, "", "report", sample, "--events="+sample)
 	require.Equal(t, 2, code)
 	require.Contains(t, text, "give one file")
 }
 
 // The money saved is shown only with --chat-value, and the flag does not change the CSV output.
-func TestReportOfValue(t *testing.T) {
+func TestReportShowsMoneySavedWithChatValue(t *testing.T) {
 	flags := []string{"report", sample, "--from=2026-03-02", "--to=2026-03-02"}
 	worth := append(flags[:len(flags):len(flags)], "--chat-value=4 EUR")
-	_, without, _ := ended(t, "", flags...)
-	code, with, text := ended(t, "", worth...)
+	_, without, _ := runProgram(t, "", flags...)
+	code, with, text := runProgram(t, "", worth...)
 	require.Equal(t, 0, code, text)
 	require.NotContains(t, without, "MONEY SAVED")
 	require.Regexp(t, `\nMONEY SAVED +value +previous +change\n  EUR +\d`, with)
-	_, without, _ = ended(t, "", append(flags, "--format=csv")...)
-	_, with, _ = ended(t, "", append(worth, "--format=csv")...)
+	_, without, _ = runProgram(t, "", append(flags, "--format=csv")...)
+	_, with, _ = runProgram(t, "", append(worth, "--format=csv")...)
 	require.Equal(t, without, with)
 }
 
 // Every query must carry the configured credentials and selector, and deduplicate the series of
 // replicas.
-func TestReportAsks(t *testing.T) {
+func TestReportQueriesFollowThePrometheusFlags(t *testing.T) {
 	var sums atomic.Int64
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		user, _, _ := r.BasicAuth()
@@ -193,22 +193,22 @@ func TestReportAsks(t *testing.T) {
 			return
 		}
 		var values []string
-		for at := number(r.Form, "start"); at <= number(r.Form, "end"); at += number(r.Form, "step") {
+		for at := floatParam(r.Form, "start"); at <= floatParam(r.Form, "end"); at += floatParam(r.Form, "step") {
 			values = append(values, fmt.Sprintf(`[%.3f,"1772323200"]`, at))
 		}
 		fmt.Fprintf(w, series, "matrix", "values", "["+strings.Join(values, ",")+"]")
 	}))
 	defer server.Close()
-	said := answer(t, `report --from=2026-03-02 --to=2026-03-02 --format=csv --prometheus.selector=job="b",env!="x" --prometheus.url=`+server.URL+
-		" --prometheus.config.file="+file(t, "http.yml", "basic_auth: {username: u}"))
+	said := transcript(t, `report --from=2026-03-02 --to=2026-03-02 --format=csv --prometheus.selector=job="b",env!="x" --prometheus.url=`+server.URL+
+		" --prometheus.config.file="+writeTempFile(t, "http.yml", "basic_auth: {username: u}"))
 	require.Contains(t, said, "\nMessages,Messages,count,1772323200,1772323200\n")
 	require.Greater(t, sums.Load(), int64(50))
 }
 
-func TestReportFormats(t *testing.T) {
+func TestReportFormatFollowsTheFileExtension(t *testing.T) {
 	for name, begins := range map[string]string{"week.htm": "<!doctype html>", "week.HTML": "<!doctype html>", "week.Csv": "module,", "week.txt": "Monday, 2 March 2026\n"} {
 		output := filepath.Join(t.TempDir(), name)
-		code, _, text := ended(t, "", "report", sample, "--from=2026-03-02", "--to=2026-03-02", "--output="+output)
+		code, _, text := runProgram(t, "", "report", sample, "--from=2026-03-02", "--to=2026-03-02", "--output="+output)
 		require.Equal(t, 0, code, text)
 		written, err := os.ReadFile(output)
 		require.NoError(t, err)
@@ -216,7 +216,7 @@ func TestReportFormats(t *testing.T) {
 	}
 }
 
-func TestPastOfNothing(t *testing.T) {
+func TestOfflineCommandsFailWithoutValidEvents(t *testing.T) {
 	const event = `{"specversion":"1.0","id":"1","source":"/b","type":"bot.message.user",TIME"data":{"bot":"b","channel":"web","chat":"c","user":"u"MORE}}`
 	const at, why = `"time":"2026-12-01T08:00:00Z",`, "- holds no events that count, of 1: bot-exporter check --explain - says why\n"
 	for name, c := range map[string]struct{ events, says string }{
@@ -237,11 +237,11 @@ func TestPastOfNothing(t *testing.T) {
 			require.True(t, strings.HasSuffix(errOut.String(), "bot-exporter: "+c.says), "%s: %s\n%s", name, command, &errOut)
 		}
 	}
-	url, nc := broker(t)
+	url, nc := startBroker(t)
 	_, err := nc.Request("bot.events.b", []byte("{}"), proctest.Patience)
 	require.NoError(t, err)
 	for _, command := range []string{"report", "backfill", "chats", "verdict", "why BotSilent"} {
-		code, _, text := ended(t, "", append(strings.Fields(command), "--nats.url="+url)...)
+		code, _, text := runProgram(t, "", append(strings.Fields(command), "--nats.url="+url)...)
 		require.Equal(t, 1, code, command)
 		require.Contains(t, text, "bot-exporter: stream BOT_EVENTS holds no events that count: bot-exporter check --nats --explain says why", command)
 	}
@@ -249,14 +249,14 @@ func TestPastOfNothing(t *testing.T) {
 
 // If NATS is unreachable, the error must name the connection failure rather than a misleading
 // consequence of it.
-func TestWithoutBroker(t *testing.T) {
+func TestCommandsReportThatNATSIsUnreachable(t *testing.T) {
 	testutil.Slow(t)
 	for command, why := range map[string]string{
 		"report":                          `: .*connection refused \(the stream was asked; --prometheus.url asks Prometheus\)`,
 		"check --nats":                    `: .*connection refused`,
 		"simulate --rate=1000 --events=1": `(: .*connection refused)?`, // The cause may not be known yet.
 	} {
-		code, _, text := ended(t, "", append(strings.Fields(command), "--nats.url=127.0.0.1:1")...)
+		code, _, text := runProgram(t, "", append(strings.Fields(command), "--nats.url=127.0.0.1:1")...)
 		require.Equal(t, 1, code, command)
 		require.Regexp(t, `(?m)^bot-exporter: .*not connected to NATS at nats://127.0.0.1:1`+why+`$`, text)
 		if command == "report" {
@@ -268,7 +268,7 @@ func TestWithoutBroker(t *testing.T) {
 func TestReportExplainsCutPeriodsOnStandardError(t *testing.T) {
 	const note = "bot-exporter: both periods were cut short because there are no events after 2 March 2026, 18:00; the report compares "
 	const event = `{"specversion":"1.0","id":"%s","source":"/b","type":"bot.message.user","time":"%[1]s","data":{"bot":"b","channel":"web","chat":"c","user":"u"}}` + "\n"
-	events := file(t, "events", fmt.Sprintf(event, "2026-02-27T00:00:00Z")+fmt.Sprintf(event, "2026-02-28T00:00:00Z")+
+	events := writeTempFile(t, "events", fmt.Sprintf(event, "2026-02-27T00:00:00Z")+fmt.Sprintf(event, "2026-02-28T00:00:00Z")+
 		fmt.Sprintf(event, "2026-03-01T00:00:00Z")+fmt.Sprintf(event, "2026-03-01T20:00:00Z")+fmt.Sprintf(event, "2026-03-02T18:00:00Z"))
 	for _, c := range []struct {
 		name, format, day string
@@ -280,7 +280,7 @@ func TestReportExplainsCutPeriodsOnStandardError(t *testing.T) {
 		{"a complete period needs no note", "csv", "2026-03-01", 0},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			code, out, stderr := ended(t, "", "report", events, "--from="+c.day, "--to="+c.day, "--format="+c.format)
+			code, out, stderr := runProgram(t, "", "report", events, "--from="+c.day, "--to="+c.day, "--format="+c.format)
 			require.Zero(t, code, stderr)
 			require.Equal(t, c.notes, strings.Count(stderr, note), stderr)
 			require.NotContains(t, out, "cut short")

@@ -19,49 +19,49 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-func TestStorageInUse(t *testing.T) {
-	url, _ := broker(t)
+func TestSecondExporterCannotUseTheSameStorage(t *testing.T) {
+	url, _ := startBroker(t)
 	dir := t.TempDir()
-	d := serving(t, "--nats.url="+url, "--storage.path="+dir)
+	d := startServe(t, "--nats.url="+url, "--storage.path="+dir)
 	d.Ready()
-	second := program(t, "serve", "--nats.url="+url, "--storage.path="+dir, "--web.listen-address=127.0.0.1:0")
+	second := startProgram(t, "serve", "--nats.url="+url, "--storage.path="+dir, "--web.listen-address=127.0.0.1:0")
 	require.Equal(t, 1, second.Code())
 	require.Contains(t, second.Err.String(), "in use by another process")
 	d.Ready()
 	require.Equal(t, 0, d.End(os.Interrupt))
 }
 
-func TestSettingsChange(t *testing.T) {
-	url, nc := broker(t)
+func TestChangedSettingsKeepTotalsAndAreRecorded(t *testing.T) {
+	url, nc := startBroker(t)
 	newProducer(t, nc, 1000).publish(500)
 	dir := t.TempDir()
 	flags := []string{"--nats.url=" + url, "--storage.path=" + dir}
-	d := serving(t, flags...)
+	d := startServe(t, flags...)
 	d.Ready()
 	before := d.kpis()
 	require.Equal(t, 0, d.End(syscall.SIGTERM))
-	d = serving(t, append(flags, "--time.zone=Asia/Tokyo", "--config.file="+file(t, "c.yml", "limits: {agents: 1}"))...)
+	d = startServe(t, append(flags, "--time.zone=Asia/Tokyo", "--config.file="+writeTempFile(t, "c.yml", "limits: {agents: 1}"))...)
 	d.Ready()
 	require.Equal(t, before, d.kpis())
 	change := "time.zone: UTC -> Asia/Tokyo, limits.agents: 500 -> 1"
 	require.Contains(t, d.Err.String(), change)
 	require.Contains(t, d.Err.String(), "from_message=501")
 	require.Equal(t, 0, d.End(syscall.SIGTERM))
-	code, out, text := ended(t, "", "checkpoint", "inspect", dir)
+	code, out, text := runProgram(t, "", "checkpoint", "inspect", dir)
 	require.Equal(t, 0, code, text)
 	require.Contains(t, out, "from message 501 on: "+change)
 }
 
 // The exporter must not resume from a checkpoint that was made for other subjects. It waits and
 // names the mismatch instead.
-func TestOtherSubjects(t *testing.T) {
-	url, nc := broker(t)
+func TestServeHaltsIfTheSubjectsChanged(t *testing.T) {
+	url, nc := startBroker(t)
 	newProducer(t, nc, 1000).publish(100)
 	flags := []string{"--nats.url=" + url, "--storage.path=" + t.TempDir()}
-	d := serving(t, flags...)
+	d := startServe(t, flags...)
 	d.Ready()
 	require.Equal(t, 0, d.End(syscall.SIGTERM))
-	d = serving(t, append(flags, "--nats.subjects=bot.events.shop.web")...)
+	d = startServe(t, append(flags, "--nats.subjects=bot.events.shop.web")...)
 	d.Until("it names the subjects", func() bool {
 		status, text := d.Get("/-/ready")
 		return status == http.StatusServiceUnavailable && strings.Contains(text, "subjects is ")
@@ -69,23 +69,23 @@ func TestOtherSubjects(t *testing.T) {
 	require.EqualValues(t, 1, d.value("bot_exporter_stream_mismatch", `"subjects"`))
 	require.Empty(t, d.kpis())
 	require.Equal(t, 0, d.End(syscall.SIGTERM))
-	d = serving(t, flags...)
+	d = startServe(t, flags...)
 	d.Ready()
 	require.EqualValues(t, 100, d.value("bot_exporter_applied_sequence"))
 }
 
 // raceEnabled reports whether the tests run under the race detector.
-var racing bool
+var raceEnabled bool
 
 // A restarted exporter removes the consumer that a killed process left behind, and reports when
 // NATS is down.
-func TestServerIsSeen(t *testing.T) {
-	s := natsServer(t, "")
+func TestServeRemovesStaleConsumerAndReportsDisconnect(t *testing.T) {
+	s := startNATSServer(t, "")
 	flags := []string{"--nats.url=" + s.ClientURL(), "--nats.create-stream", "--storage.path=" + t.TempDir()}
-	d := serving(t, flags...)
+	d := startServe(t, flags...)
 	d.Ready()
 	d.Kill()
-	d = serving(t, flags...)
+	d = startServe(t, flags...)
 	d.Ready()
 	require.EqualValues(t, 1, d.value("bot_exporter_nats_connected"))
 	require.EqualValues(t, 1, d.value("bot_exporter_stream_advice", `"num_replicas"`))
@@ -98,8 +98,8 @@ func TestServerIsSeen(t *testing.T) {
 
 // The NATS client never reconnects after an unknown server error, so the process must exit in order
 // to be restarted.
-func TestConnectionGivenUp(t *testing.T) {
-	if racing {
+func TestServeExitsIfTheNATSClientGivesUp(t *testing.T) {
+	if raceEnabled {
 		t.Skip("the NATS server changes the limit without a lock")
 	}
 	opts := &server.Options{Host: "127.0.0.1", Port: server.RANDOM_PORT, JetStream: true, StoreDir: t.TempDir(), NoSigs: true, NoLog: true}
@@ -108,7 +108,7 @@ func TestConnectionGivenUp(t *testing.T) {
 	s.Start()
 	t.Cleanup(s.Shutdown)
 	require.True(t, s.ReadyForConnections(proctest.Patience))
-	d := serving(t, "--nats.url="+s.ClientURL(), "--nats.create-stream", "--storage.path="+t.TempDir())
+	d := startServe(t, "--nats.url="+s.ClientURL(), "--nats.create-stream", "--storage.path="+t.TempDir())
 	d.Ready()
 	changed := opts.Clone()
 	changed.MaxControlLine = 64
@@ -117,11 +117,11 @@ func TestConnectionGivenUp(t *testing.T) {
 	require.Contains(t, d.Err.String(), "the NATS client gave up the connection: nats: maximum control line exceeded")
 }
 
-func TestMissingStream(t *testing.T) {
-	url, nc := broker(t)
+func TestServeWaitsForOrCreatesAMissingStream(t *testing.T) {
+	url, nc := startBroker(t)
 	js, err := nc.JetStream()
 	require.NoError(t, err)
-	d := serving(t, "--nats.url="+url, "--nats.stream=OTHER", "--nats.subjects=other.>", "--storage.path="+t.TempDir())
+	d := startServe(t, "--nats.url="+url, "--nats.stream=OTHER", "--nats.subjects=other.>", "--storage.path="+t.TempDir())
 	d.Until("the error is reported", func() bool {
 		status, text := d.Get("/-/ready")
 		return status == 503 && text == "not ready: no_stream: stream does not exist: OTHER; "+
@@ -129,7 +129,7 @@ func TestMissingStream(t *testing.T) {
 	})
 	_, err = js.StreamInfo("OTHER")
 	require.Error(t, err)
-	creating := serving(t, "--nats.url="+url, "--nats.stream=OTHER", "--nats.subjects=other.>", "--storage.path="+t.TempDir(), "--nats.create-stream")
+	creating := startServe(t, "--nats.url="+url, "--nats.stream=OTHER", "--nats.subjects=other.>", "--storage.path="+t.TempDir(), "--nats.create-stream")
 	creating.Ready()
 	d.Ready()
 	info, err := js.StreamInfo("OTHER")
@@ -141,29 +141,29 @@ func TestMissingStream(t *testing.T) {
 var embeddedURL = regexp.MustCompile(`msg="started NATS server" url=(\S+)`)
 
 // This is the end-to-end test of the fast test run, so it must not be marked as slow.
-func TestEmbeddedBroker(t *testing.T) {
+func TestServeWithEmbeddedNATSKeepsTotalsAcrossRestarts(t *testing.T) {
 	dir := t.TempDir()
 	flags := []string{"--nats.embedded", "--nats.embedded.address=127.0.0.1:0", "--storage.path=" + dir}
-	d := serving(t, flags...)
+	d := startServe(t, flags...)
 	d.Ready()
-	code, _, text := ended(t, "", "simulate", "--nats.url="+d.Find(embeddedURL), "--events=300", "--rate=5000")
+	code, _, text := runProgram(t, "", "simulate", "--nats.url="+d.Find(embeddedURL), "--events=300", "--rate=5000")
 	require.Equal(t, 0, code, text)
-	d.applied(300)
+	d.waitForSequence(300)
 	before := d.value("bot_events_total")
 	require.Equal(t, 0, d.End(syscall.SIGTERM))
-	d = serving(t, flags...)
+	d = startServe(t, flags...)
 	d.Ready()
 	require.Equal(t, before, d.value("bot_events_total"))
 	require.Equal(t, 0, d.End(syscall.SIGTERM))
 
 	// Some error messages advise removing the checkpoints. Doing so loses no events, because the
 	// stream still has them.
-	files := checkpoints(t, dir)
+	files := checkpointFiles(t, dir)
 	require.NotEmpty(t, files)
 	for _, name := range files {
 		require.NoError(t, os.Remove(name))
 	}
-	d = serving(t, flags...)
+	d = startServe(t, flags...)
 	d.Ready()
 	require.Equal(t, before, d.value("bot_events_total"))
 	require.Equal(t, 0, d.End(syscall.SIGTERM))
@@ -171,7 +171,7 @@ func TestEmbeddedBroker(t *testing.T) {
 	// If the stream's data is lost, the exporter does not continue on an empty stream unless
 	// --on-stream-mismatch allows it.
 	require.NoError(t, os.RemoveAll(filepath.Join(dir, "nats")))
-	d = serving(t, flags...)
+	d = startServe(t, flags...)
 	d.Until("the exporter reports the lost stream", func() bool {
 		status, text := d.Get("/-/ready")
 		return status == http.StatusServiceUnavailable && strings.Contains(text, "300 of its messages are counted") && strings.Contains(text, "--on-stream-mismatch=rebase")
@@ -182,7 +182,7 @@ func TestEmbeddedBroker(t *testing.T) {
 			before = 0
 		}
 		require.NoError(t, os.RemoveAll(filepath.Join(dir, "nats")))
-		d = serving(t, append(flags, "--on-stream-mismatch="+policy)...)
+		d = startServe(t, append(flags, "--on-stream-mismatch="+policy)...)
 		d.Ready()
 		require.Equal(t, before, d.value("bot_events_total"))
 		require.Equal(t, 0, d.End(syscall.SIGTERM))
@@ -190,21 +190,21 @@ func TestEmbeddedBroker(t *testing.T) {
 }
 
 // A URL without a path checks /-/ready, and credentials come from the HTTP client configuration.
-func TestHealth(t *testing.T) {
-	var asked []string
+func TestHealthChecksReadiness(t *testing.T) {
+	var params []string
 	h := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		asked = append(asked, r.URL.Path)
+		params = append(params, r.URL.Path)
 		_, _ = io.WriteString(w, "ready\n")
 	})
 	plain := httptest.NewServer(h)
 	defer plain.Close()
 	other := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusNoContent) }))
 	defer other.Close()
-	code, _, text := ended(t, "", "health", other.URL)
+	code, _, text := runProgram(t, "", "health", other.URL)
 	require.Equal(t, 1, code)
 	require.Contains(t, text, "204 No Content")
 	for _, path := range []string{"", "/", "/-/healthy"} {
-		code, out, text := ended(t, "", "health", plain.URL+path)
+		code, out, text := runProgram(t, "", "health", plain.URL+path)
 		require.Equal(t, 0, code, text)
 		require.Equal(t, "ready\n", out)
 	}
@@ -212,9 +212,9 @@ func TestHealth(t *testing.T) {
 	require.NoError(t, err)
 	for _, listen := range []string{":" + port, "vsock://:9100, 0.0.0.0:" + port + "\n127.0.0.1:1"} { // health shares the exporter's environment.
 		t.Setenv("BOT_EXPORTER_WEB_LISTEN_ADDRESS", listen)
-		require.Equal(t, "ready\n", answer(t, "health"))
+		require.Equal(t, "ready\n", transcript(t, "health"))
 	}
-	require.Equal(t, []string{"/-/ready", "/-/ready", "/-/healthy", "/-/ready", "/-/ready"}, asked)
+	require.Equal(t, []string{"/-/ready", "/-/ready", "/-/healthy", "/-/ready", "/-/ready"}, params)
 
 	locked := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if _, password, _ := r.BasicAuth(); password != "secret" {
@@ -223,13 +223,13 @@ func TestHealth(t *testing.T) {
 	}))
 	defer locked.Close()
 	for config, want := range map[string]int{"basic_auth: {username: u, password: secret}": 0, "{}": 1, "nonsense: 1": 2} {
-		code, _, text := ended(t, "", "health", locked.URL, "--http.config.file="+file(t, "http.yml", config))
+		code, _, text := runProgram(t, "", "health", locked.URL, "--http.config.file="+writeTempFile(t, "http.yml", config))
 		require.Equal(t, want, code, text)
 	}
 }
 
 // reload posts to /-/reload and returns the HTTP status.
-func (d *served) reload() int {
+func (d *serverProcess) reload() int {
 	d.t.Helper()
 	req, err := http.NewRequestWithContext(d.t.Context(), http.MethodPost, d.URL()+"/-/reload", http.NoBody)
 	require.NoError(d.t, err)
@@ -241,28 +241,28 @@ func (d *served) reload() int {
 
 // SIGHUP and /-/reload apply the settings that can change at run time, and log the settings that
 // need a restart.
-func TestReload(t *testing.T) {
-	url, nc := broker(t)
-	config := file(t, "c.yml", "checkpoint: {interval: 1h}\nlog: {level: info}\n")
+func TestReloadAppliesRuntimeSettings(t *testing.T) {
+	url, nc := startBroker(t)
+	config := writeTempFile(t, "c.yml", "checkpoint: {interval: 1h}\nlog: {level: info}\n")
 	write := func(text string) { require.NoError(t, os.WriteFile(config, []byte(text), 0o600)) }
 	dir := t.TempDir()
-	d := serving(t, "--nats.url="+url, "--storage.path="+dir, "--config.file="+config, "--checkpoint.interval=10ms", "--web.enable-lifecycle", "--log.level=debug")
+	d := startServe(t, "--nats.url="+url, "--storage.path="+dir, "--config.file="+config, "--checkpoint.interval=10ms", "--web.enable-lifecycle", "--log.level=debug")
 	d.Ready()
 	debugging := func() bool { return strings.Contains(d.Err.String(), "level=DEBUG") }
 	p := newProducer(t, nc, 1000)
 	p.publish(100)
-	d.applied(100)
+	d.waitForSequence(100)
 	saved := func(seq string) bool {
 		files, err := filepath.Glob(filepath.Join(dir, "checkpoints", "*-"+strings.Repeat("0", 20-len(seq))+seq+".snap"))
 		require.NoError(t, err)
 		return len(files) > 0
 	}
-	refused := 0
+	failures := 0
 	hangUp := func() {
 		t.Helper()
 		d.Send(syscall.SIGHUP)
-		refused++
-		d.Until("the error is reported", func() bool { return strings.Count(d.Err.String(), "cannot reload configuration") == refused })
+		failures++
+		d.Until("the error is reported", func() bool { return strings.Count(d.Err.String(), "cannot reload configuration") == failures })
 		require.Zero(t, d.value("bot_exporter_config_last_reload_successful"))
 	}
 	write("log: {level: debug\n")
@@ -288,7 +288,7 @@ func TestReload(t *testing.T) {
 	require.Equal(t, http.StatusOK, d.reload())
 	said := d.Err.String()
 	p.publish(10)
-	d.applied(110)
+	d.waitForSequence(110)
 	require.Equal(t, 0, d.End(syscall.SIGTERM))
 	require.Equal(t, said, d.Err.String(), "nothing may be logged at level error")
 }

@@ -30,21 +30,21 @@ func snippet(t *testing.T, page, name string) string {
 
 // requirePublishes calls run three times, and checks that the exporter counts three distinct events
 // of the given type.
-func publishes(t *testing.T, kind string, run func(url string)) {
+func requirePublishes(t *testing.T, kind string, run func(url string)) {
 	t.Helper()
-	url, _ := broker(t)
-	d := serving(t, "--nats.url="+url, "--storage.path="+t.TempDir())
+	url, _ := startBroker(t)
+	d := startServe(t, "--nats.url="+url, "--storage.path="+t.TempDir())
 	for range 3 {
 		run(url)
 	}
-	d.applied(3)
+	d.waitForSequence(3)
 	require.EqualValues(t, 3, d.value("bot_events_total", `kind="`+kind+`"`))
 	require.Zero(t, d.value("bot_events_duplicate_total"))
 	require.Zero(t, d.value("bot_events_clamped_total"))
 }
 
 // skipUnlessInstalled skips the test if any of the programs is missing.
-func installed(t *testing.T, programs ...string) {
+func skipUnlessInstalled(t *testing.T, programs ...string) {
 	t.Helper()
 	for _, program := range programs {
 		if _, err := exec.LookPath(program); err != nil {
@@ -53,7 +53,7 @@ func installed(t *testing.T, programs ...string) {
 	}
 }
 
-func TestSnippetGo(t *testing.T) {
+func TestGoSnippetPublishesEvents(t *testing.T) {
 	testutil.Slow(t)
 	program := filepath.Join(t.TempDir(), "main.go")
 	require.NoError(t, os.WriteFile(program, []byte(`package main
@@ -85,7 +85,7 @@ func fail(err error) {
 	}
 }
 `), 0o600))
-	publishes(t, "csat.submitted", func(url string) {
+	requirePublishes(t, "csat.submitted", func(url string) {
 		cmd := exec.Command("go", "run", program)
 		cmd.Env = append(os.Environ(), "NATS_URL="+url)
 		proctest.Run(t, cmd)
@@ -97,9 +97,9 @@ const npmTimeout = 2 * time.Minute
 
 // The TypeScript helper must compile in strict mode, both with the documented snippet and with the
 // CloudEvents SDK.
-func TestSnippetTypeScript(t *testing.T) {
+func TestTypeScriptSnippetPublishesEvents(t *testing.T) {
 	testutil.Slow(t)
-	installed(t, "node", "npm")
+	skipUnlessInstalled(t, "node", "npm")
 	dir := t.TempDir()
 	run := func(env []string, name string, args ...string) string {
 		cmd := exec.Command(name, args...)
@@ -122,7 +122,7 @@ func TestSnippetTypeScript(t *testing.T) {
 	}
 	run(nil, "node", "node_modules/typescript/bin/tsc", "--strict", "--target", "es2022", "--module", "nodenext", "--exactOptionalPropertyTypes", "--skipLibCheck", "publish.ts", "more.ts")
 	require.Equal(t, "bot.events.my_shop.web._ true true\n", run(nil, "node", "more.js"))
-	publishes(t, "message.user", func(url string) { run([]string{"NATS_URL=" + url}, "node", "publish.js") })
+	requirePublishes(t, "message.user", func(url string) { run([]string{"NATS_URL=" + url}, "node", "publish.js") })
 }
 
 // moreTypeScript contains deliberate mistakes that the compiler must detect.
@@ -146,9 +146,9 @@ console.log(subjectOf(event, ""), new CloudEvent(event).validate(), messageIdOf(
 
 // The NATS client for Python may not be installed, so a stub captures the snippet's message and the
 // nats CLI publishes it.
-func TestSnippetPython(t *testing.T) {
+func TestPythonSnippetPublishesEvents(t *testing.T) {
 	testutil.Slow(t)
-	installed(t, "python3")
+	skipUnlessInstalled(t, "python3")
 	helper, err := os.ReadFile("../../deploy/events/events.py")
 	require.NoError(t, err)
 	dir := t.TempDir()
@@ -172,16 +172,16 @@ asyncio.run(main())
 		require.NoError(t, err, "%s", out)
 		require.NoError(t, json.Unmarshal(out, &published))
 		require.Regexp(t, `^bot\.events\.shop\.web\.u-1$`, published[0])
-		var of struct{ ID, Source string }
-		require.NoError(t, json.Unmarshal([]byte(published[1]), &of))
-		require.Equal(t, (&event.Event{ID: of.ID, Source: of.Source}).MessageID(), published[2])
-		code, complaints, _ := ended(t, published[1], "check", "--strict", "-")
-		require.Zero(t, code, complaints)
+		var envelope struct{ ID, Source string }
+		require.NoError(t, json.Unmarshal([]byte(published[1]), &envelope))
+		require.Equal(t, (&event.Event{ID: envelope.ID, Source: envelope.Source}).MessageID(), published[2])
+		code, findings, _ := runProgram(t, published[1], "check", "--strict", "-")
+		require.Zero(t, code, findings)
 		return published
 	}
 	publish()
 	cli := proctest.Tool(t, "NATS_CLI")
-	publishes(t, "feedback.given", func(url string) {
+	requirePublishes(t, "feedback.given", func(url string) {
 		published := publish()
 		pub := exec.Command(cli, "pub", "-J", "-H", "Nats-Msg-Id:"+published[2], published[0], published[1])
 		pub.Env = append(os.Environ(), "NATS_URL="+url, "XDG_CONFIG_HOME="+dir, "HOME="+dir)

@@ -20,7 +20,7 @@ import (
 
 // The exporter sends READY before NATS is available, and later reports that it follows the stream.
 // The health command must agree.
-func TestServeNotifies(t *testing.T) {
+func TestServeNotifiesSystemd(t *testing.T) {
 	testutil.Slow(t)
 	dir, err := os.MkdirTemp("", "notify") // The path of t.TempDir may be too long for a Unix socket.
 	require.NoError(t, err)
@@ -30,13 +30,13 @@ func TestServeNotifies(t *testing.T) {
 	defer socket.Close()
 	t.Setenv("NOTIFY_SOCKET", dir+"/socket")
 	t.Setenv("WATCHDOG_USEC", "60000000")
-	hears := func(line string) {
+	waitForNotification := func(line string) {
 		t.Helper()
 		require.NoError(t, socket.SetReadDeadline(time.Now().Add(proctest.Patience)))
-		for told := make([]byte, 4096); ; {
-			n, err := socket.Read(told)
+		for datagram := make([]byte, 4096); ; {
+			n, err := socket.Read(datagram)
 			require.NoError(t, err, "missing notification: %s", line)
-			if slices.Contains(strings.Split(string(told[:n]), "\n"), line) {
+			if slices.Contains(strings.Split(string(datagram[:n]), "\n"), line) {
 				return
 			}
 		}
@@ -54,11 +54,11 @@ func TestServeNotifies(t *testing.T) {
 			"serve", "--nats.url=" + later, "--nats.create-stream", "--storage.path=" + t.TempDir(), "--web.listen-address=127.0.0.1:0",
 		}, nil, &log, &log)
 	}()
-	hears("READY=1")
+	waitForNotification("READY=1")
 	server, err := embedded.Start(t.Context(), embedded.Config{Address: later, StoreDir: t.TempDir(), NoSync: true})
 	require.NoError(t, err)
 	defer func() { assert.NoError(t, server.Close()) }()
-	hears("STATUS=following stream BOT_EVENTS")
+	waitForNotification("STATUS=following stream BOT_EVENTS")
 	address := ""
 	proctest.Until(t, "web server is up", func() bool {
 		m := proctest.Address.FindStringSubmatch(log.String())
@@ -73,7 +73,7 @@ func TestServeNotifies(t *testing.T) {
 	assert.Equal(t, 1, run(t.Context(), []string{"health", "http://" + address + "/nothing"}, nil, &out, &errOut))
 	assert.Contains(t, errOut.String(), "404")
 	cancel()
-	hears("STOPPING=1")
+	waitForNotification("STOPPING=1")
 	assert.Equal(t, 0, <-code)
 	assert.Equal(t, 1, run(t.Context(), []string{"health", "http://" + address + "/-/ready"}, nil, &out, &errOut))
 }

@@ -21,24 +21,24 @@ import (
 
 // exporterWithUsers publishes messages from ann, bob and cat, lets an exporter count them, and
 // stops the exporter. It returns the NATS URL, a connection and the storage path.
-func persons(t *testing.T, flags ...string) (url string, nc *nats.Conn, dir string) {
+func exporterWithUsers(t *testing.T, flags ...string) (url string, nc *nats.Conn, dir string) {
 	t.Helper()
-	url, nc = broker(t)
+	url, nc = startBroker(t)
 	dir = t.TempDir()
 	for i, user := range []string{"ann", "bob", "cat", "ann"} {
-		says(t, nc, fmt.Sprint("1-", i), user, []string{"mobile", "desktop"}[i%2])
+		publishUserMessage(t, nc, fmt.Sprint("1-", i), user, []string{"mobile", "desktop"}[i%2])
 	}
 	for range 2 { // Run twice to get several checkpoints.
-		d := serving(t, append(flags, "--nats.url="+url, "--storage.path="+dir)...)
+		d := startServe(t, append(flags, "--nats.url="+url, "--storage.path="+dir)...)
 		d.Ready()
 		require.Equal(t, 3.0+1, d.value("bot_users_active", `window="30d"`), "ann has two devices")
 		require.Equal(t, 0, d.End(syscall.SIGTERM))
-		says(t, nc, fmt.Sprint("2-", len(checkpoints(t, dir))), "bob", "desktop")
+		publishUserMessage(t, nc, fmt.Sprint("2-", len(checkpointFiles(t, dir))), "bob", "desktop")
 	}
 	return url, nc, dir
 }
 
-func says(t *testing.T, nc *nats.Conn, id, user, device string) {
+func publishUserMessage(t *testing.T, nc *nats.Conn, id, user, device string) {
 	t.Helper()
 	js, err := nc.JetStream()
 	require.NoError(t, err)
@@ -48,7 +48,7 @@ func says(t *testing.T, nc *nats.Conn, id, user, device string) {
 }
 
 // withoutUserGauges removes the gauges of distinct users from a scrape response.
-func totals(page string) string {
+func withoutUserGauges(page string) string {
 	var b strings.Builder
 	for line := range strings.Lines(page) {
 		if !strings.HasPrefix(line, "bot_users_active{") && !strings.HasPrefix(line, "bot_users_cohort{") && !strings.HasPrefix(line, "bot_handover_users_active{") {
@@ -58,18 +58,18 @@ func totals(page string) string {
 	return b.String()
 }
 
-func TestUsersErase(t *testing.T) {
-	key := "--users.key-file=" + file(t, "users.key", "000102030405060708090a0b0c0d0e0f\n")
-	url, _, dir := persons(t, key)
+func TestUsersEraseRemovesUsersAndKeepsTotals(t *testing.T) {
+	key := "--users.key-file=" + writeTempFile(t, "users.key", "000102030405060708090a0b0c0d0e0f\n")
+	url, _, dir := exporterWithUsers(t, key)
 	storage := "--storage.path=" + dir
-	d := serving(t, "--nats.url="+url, storage, key)
+	d := startServe(t, "--nats.url="+url, storage, key)
 	d.Ready()
 	before := d.kpis()
-	code, _, text := ended(t, "ann\n", "users", "erase", storage, key, "--bot=shop")
+	code, _, text := runProgram(t, "ann\n", "users", "erase", storage, key, "--bot=shop")
 	require.Equal(t, 1, code)
 	require.Contains(t, text, "in use by another process")
 	require.Equal(t, 0, d.End(syscall.SIGTERM))
-	generations := len(checkpoints(t, dir))
+	generations := len(checkpointFiles(t, dir))
 	require.Greater(t, generations, 1)
 
 	for name, v := range map[string]struct {
@@ -81,43 +81,43 @@ func TestUsersErase(t *testing.T) {
 		"another channel": {"ann\n", `no event had the channel "voice", but web`, []string{storage, key, "--bot=shop", "--channel=voice"}},
 		"a table":         {"id;name\n\n\"ann\";Ann\n'ann'\n'cat'\n", "line 1, 3-5; check --bot and --channel, and give one id a line, without quotes", []string{storage, key, "--bot=shop"}},
 		"no id":           {"\n\n", "no user id given", []string{storage, key, "--bot=shop"}},
-		"another key":     {"ann\n", "key id is", []string{storage, "--bot=shop", "--users.key-file=" + file(t, "k", "ffffffffffffffffffffffffffffff00")}},
+		"another key":     {"ann\n", "key id is", []string{storage, "--bot=shop", "--users.key-file=" + writeTempFile(t, "k", "ffffffffffffffffffffffffffffff00")}},
 		"no key":          {"ann\n", "users key", []string{storage, "--bot=shop"}},
 		"no storage":      {"ann\n", "no such file", []string{"--storage.path=" + filepath.Join(dir, "nothing"), key, "--bot=shop"}},
 	} {
-		code, out, text := ended(t, v.stdin, append([]string{"users", "erase"}, v.args...)...)
+		code, out, text := runProgram(t, v.stdin, append([]string{"users", "erase"}, v.args...)...)
 		require.Equal(t, 1, code, name)
 		require.Empty(t, out)
 		require.Contains(t, text, v.says, name)
 		require.NotContains(t, text, "ann\n")
 	}
 	require.NoDirExists(t, filepath.Join(dir, "nothing"))
-	require.Len(t, checkpoints(t, dir), generations, "nothing changed")
+	require.Len(t, checkpointFiles(t, dir), generations, "nothing changed")
 
-	code, _, text = ended(t, "", "users", "erase", storage, key, "--bot=shop", "--user-file=/nothing")
+	code, _, text = runProgram(t, "", "users", "erase", storage, key, "--bot=shop", "--user-file=/nothing")
 	require.Equal(t, 2, code)
 	require.Contains(t, text, "no such file")
 
-	code, out, text := ended(t, "\uFEFFann \r\n\r\nann\r\ndan\r\ncat", "users", "erase", storage, key, "--bot=shop ", "--channel= web")
+	code, out, text := runProgram(t, "\uFEFFann \r\n\r\nann\r\ndan\r\ncat", "users", "erase", storage, key, "--bot=shop ", "--channel= web")
 	require.Equal(t, 1, code)
 	require.Contains(t, text, "no such user in the checkpoints: line 4;")
 	require.Equal(t, "erased 3 users (one per device and browser), 2 persons with their last device and browser, 3 message counts of today, and the user of 3 open chats\n", out)
-	require.Len(t, checkpoints(t, dir), 1)
-	code, _, text = ended(t, "", "users", "erase", storage, key, "--bot=shop", "--user-file="+file(t, "ids", "ann"))
+	require.Len(t, checkpointFiles(t, dir), 1)
+	code, _, text = runProgram(t, "", "users", "erase", storage, key, "--bot=shop", "--user-file="+writeTempFile(t, "ids", "ann"))
 	require.Equal(t, 1, code)
 	require.Contains(t, text, "no such user in the checkpoints: line 1;")
-	code, _, text = ended(t, "", "checkpoint", "verify", dir)
+	code, _, text = runProgram(t, "", "checkpoint", "verify", dir)
 	require.Equal(t, 0, code, text)
 
-	d = serving(t, "--nats.url="+url, storage, key)
+	d = startServe(t, "--nats.url="+url, storage, key)
 	d.Ready()
-	require.Equal(t, totals(before), totals(d.kpis()))
+	require.Equal(t, withoutUserGauges(before), withoutUserGauges(d.kpis()))
 	require.Equal(t, 1.0, d.value("bot_users_active", `window="30d"`), "bob")
 	require.Equal(t, 0, d.End(syscall.SIGTERM))
 }
 
 // A signal stops the users commands immediately, unless they have started to write.
-func TestUsersStopped(t *testing.T) {
+func TestUsersCommandsAreInterruptibleUntilTheyWrite(t *testing.T) {
 	dir, none := t.TempDir(), ""
 	require.NoError(t, os.Mkdir(cli.CheckpointDir(dir), 0o700))
 	f := &stateFlags{settings: &cli.SettingFlags{File: &none}, storage: &dir}
@@ -143,7 +143,7 @@ func TestUsersStopped(t *testing.T) {
 	}))
 }
 
-func TestSpellings(t *testing.T) {
+func TestSpellingsCoverWhitespaceAndUnicodeForms(t *testing.T) {
 	for _, line := range []string{"Zoë", "Zoe\u0308", "\uFEFFZoë ", "\tZoe\u0308\u00a0"} {
 		require.Subset(t, spellings(line), []string{line, "Zoë", "Zoe\u0308"})
 	}
@@ -152,7 +152,7 @@ func TestSpellings(t *testing.T) {
 
 // Consecutive lines are merged into a range. A line counts as found if any of its spellings is
 // found, and blank lines are ignored.
-func TestNotFound(t *testing.T) {
+func TestNotFoundListsLineNumbers(t *testing.T) {
 	persons := []exporter.Person{{User: "ann", Found: true}, {User: "ann"}, {User: "bob"}, {User: "Bob", Found: true}}
 	for ids, want := range map[string]string{
 		"ann": "", "bob|Bob": "", "cat": "1", "ann,cat": "2", "cat,dan,ann,,eve": "1-2, 5", "bob,,cat": "1, 3", "ann,cat,dan,eve": "2-4", "cat,ann,dan,": "1, 3",
@@ -165,32 +165,32 @@ func TestNotFound(t *testing.T) {
 	}
 }
 
-func TestUsersRekey(t *testing.T) {
-	url, nc, dir := persons(t)
+func TestUsersRekeyResetsDistinctUsersAndKeepsTotals(t *testing.T) {
+	url, nc, dir := exporterWithUsers(t)
 	storage, own := "--storage.path="+dir, filepath.Join(dir, "checkpoints", "users.key")
-	d := serving(t, "--nats.url="+url, storage)
+	d := startServe(t, "--nats.url="+url, storage)
 	d.Ready()
 	before := d.kpis()
 	require.Equal(t, 0, d.End(syscall.SIGTERM))
 	old, err := os.ReadFile(own)
 	require.NoError(t, err)
 
-	started := valueIn(before, "bot_chats_started_total")
-	for i, flags := range [][]string{nil, {"--users.key-file=" + file(t, "k", "0123456789abcdef0123456789abcdef")}} {
-		code, out, text := ended(t, "", append([]string{"users", "rekey", storage}, flags...)...)
+	started := metricValue(before, "bot_chats_started_total")
+	for i, flags := range [][]string{nil, {"--users.key-file=" + writeTempFile(t, "k", "0123456789abcdef0123456789abcdef")}} {
+		code, out, text := runProgram(t, "", append([]string{"users", "rekey", storage}, flags...)...)
 		require.Equal(t, 0, code, text)
 		require.Contains(t, out, "the old pseudonyms are discarded")
-		require.Len(t, checkpoints(t, dir), 1)
+		require.Len(t, checkpointFiles(t, dir), 1)
 		if flags != nil {
-			code, _, text = ended(t, "", append([]string{"users", "rekey", storage}, flags...)...)
+			code, _, text = runProgram(t, "", append([]string{"users", "rekey", storage}, flags...)...)
 			require.Equal(t, 1, code)
 			require.Contains(t, text, "already")
 		}
-		d = serving(t, append(flags, "--nats.url="+url, storage)...)
+		d = startServe(t, append(flags, "--nats.url="+url, storage)...)
 		d.Ready()
-		require.Equal(t, totals(before), totals(d.kpis()))
+		require.Equal(t, withoutUserGauges(before), withoutUserGauges(d.kpis()))
 		require.Zero(t, d.value("bot_users_active", `window="30d"`))
-		says(t, nc, fmt.Sprint("3-", i), "bob", "desktop")
+		publishUserMessage(t, nc, fmt.Sprint("3-", i), "bob", "desktop")
 		d.Until("bob is counted", func() bool { return d.value("bot_users_active", `window="30d"`) == 1 })
 		require.Equal(t, started+1, d.value("bot_chats_started_total"), "a chat must not continue across a key change")
 		started++
@@ -200,7 +200,7 @@ func TestUsersRekey(t *testing.T) {
 	now, err := os.ReadFile(own)
 	require.NoError(t, err)
 	require.NotEqual(t, old, now)
-	code, _, text := ended(t, "", "serve", "--nats.url="+url, storage, "--web.listen-address=127.0.0.1:0")
+	code, _, text := runProgram(t, "", "serve", "--nats.url="+url, storage, "--web.listen-address=127.0.0.1:0")
 	require.Equal(t, 1, code)
 	require.Contains(t, text, "bot-exporter users rekey")
 }

@@ -11,7 +11,7 @@ import (
 )
 
 // A worse release, an unchanged release and too few chats each have their own exit code and advice.
-func TestVerdict(t *testing.T) {
+func TestVerdictExitCodesAndAdvice(t *testing.T) {
 	release := time.Date(2026, 3, 9, 8, 0, 0, 0, time.UTC)
 	var text strings.Builder
 	add := func(at time.Time, source, kind, data string) {
@@ -20,10 +20,10 @@ func TestVerdict(t *testing.T) {
 	}
 	// day adds a chat every 30 seconds. The function profile returns each chat's source and topic,
 	// and a number n such that every nth chat gets no reply.
-	day := func(from time.Time, chats int, hard func(i int) (source, topic string, every int)) {
+	day := func(from time.Time, chats int, profile func(i int) (source, topic string, every int)) {
 		for i := range chats {
 			at := from.Add(time.Duration(i) * 30 * time.Second)
-			source, topic, every := hard(i)
+			source, topic, every := profile(i)
 			chat := fmt.Sprintf(`"chat":"%d-%d"`, from.Unix(), i)
 			add(at, source, "message.user", chat+fmt.Sprintf(`,"user":"u%d","topic":"%s"`, i, topic))
 			if i%every != 0 {
@@ -43,7 +43,7 @@ func TestVerdict(t *testing.T) {
 		add(release, "/v1", "custom", `"event":"release"`)
 		day(release, chats, now)
 		add(release.Add(20*time.Hour), "/v1", "custom", `"event":"end"`)
-		return file(t, "events.ndjson", text.String())
+		return writeTempFile(t, "events.ndjson", text.String())
 	}
 	worse := stream(1500, func(i int) (string, string, int) {
 		if i%2 == 0 {
@@ -51,12 +51,12 @@ func TestVerdict(t *testing.T) {
 		}
 		return "/v2", "orders", 3
 	})
-	code, out, err := ended(t, "", "verdict", "--bot=shop", "--events="+worse)
+	code, out, err := runProgram(t, "", "verdict", "--bot=shop", "--events="+worse)
 	require.Equal(t, 3, code, err)
 	require.Regexp(t, `^1500 chats since 2026-03-09T08:00:00Z, 1500 in the same hours 7 days before\nContainment +9\d\.\d.% +→ 8\d\.\d.% +-\d+\.\d ± \d\.\d +worse\n`, out)
 	require.Contains(t, out, "bot-exporter why Containment --from=2026-03-09T08:00:00Z --bot=shop\n")
 
-	code, out, err = ended(t, "", "verdict", "--old=/v1", "--new=/v2", "--format=json", "--events="+worse)
+	code, out, err = runProgram(t, "", "verdict", "--old=/v1", "--new=/v2", "--format=json", "--events="+worse)
 	require.Equal(t, 3, code, err)
 	var answer struct {
 		Verdict string
@@ -66,19 +66,19 @@ func TestVerdict(t *testing.T) {
 	require.Equal(t, "worse", answer.Verdict)
 	require.Equal(t, "worse", answer.KPIs[0].Says)
 
-	code, out, err = ended(t, "", "verdict", "--events="+stream(1500, usual))
+	code, out, err = runProgram(t, "", "verdict", "--events="+stream(1500, usual))
 	require.Zero(t, code, err)
 	require.Contains(t, out, "it may stay\n")
 
-	code, out, err = ended(t, "", "verdict", "--events="+stream(60, usual))
+	code, out, err = runProgram(t, "", "verdict", "--events="+stream(60, usual))
 	require.Equal(t, 4, code, err)
 	require.Regexp(t, `too few chats: ask again after \d+ more\n$`, out)
 
-	code, _, err = ended(t, `{"specversion":"1.0","id":"1","source":"/v1","type":"bot.custom","time":"2026-03-09T08:00:00Z","data":{"bot":"shop","channel":"web","event":"release"}}`,
+	code, _, err = runProgram(t, `{"specversion":"1.0","id":"1","source":"/v1","type":"bot.custom","time":"2026-03-09T08:00:00Z","data":{"bot":"shop","channel":"web","event":"release"}}`,
 		"verdict", "--events=-")
 	require.Equal(t, 1, code)
 	require.Contains(t, err, "there are no chats to compare")
-	code, _, err = ended(t, "", "verdict", "--since=2026-03-11", "--events="+worse)
+	code, _, err = runProgram(t, "", "verdict", "--since=2026-03-11", "--events="+worse)
 	require.Equal(t, 4, code)
 	require.Contains(t, err, "there are no events since then: they are from 2026-03-02 08:00 to 2026-03-10 04:00")
 	for args, says := range map[string]string{
@@ -89,7 +89,7 @@ func TestVerdict(t *testing.T) {
 		"--bot=shopp --channel=nobody":   "no such chats; the events are of shop, on web",
 		"--bot=shopp --since=2026-03-09": "no such chats; the events are of shop, on web",
 	} {
-		code, _, text := ended(t, "", append([]string{"verdict", "--events=" + worse}, strings.Fields(args)...)...)
+		code, _, text := runProgram(t, "", append([]string{"verdict", "--events=" + worse}, strings.Fields(args)...)...)
 		require.Positive(t, code, args)
 		require.Less(t, code, 3, args)
 		require.Contains(t, text, says)

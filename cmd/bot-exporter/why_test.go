@@ -14,9 +14,9 @@ import (
 
 // The output names the failing tool and suggests chats to read. Control characters in names must
 // not reach the terminal.
-func TestWhy(t *testing.T) {
+func TestWhyFindsAFailingTool(t *testing.T) {
 	testutil.Slow(t)
-	code, text, _ := ended(t, "", "simulate", "--output=-", "--events=20000", "--chats-per-hour=200", "--start=2026-03-02T08:00:00Z")
+	code, text, _ := runProgram(t, "", "simulate", "--output=-", "--events=20000", "--chats-per-hour=200", "--start=2026-03-02T08:00:00Z")
 	require.Zero(t, code)
 	events := lines(text)
 	broken := map[string]bool{}
@@ -34,7 +34,7 @@ func TestWhy(t *testing.T) {
 			events[i] = strings.Replace(line, `"resolved":true`, `"resolved":false`, 1)
 		}
 	}
-	path := file(t, "events.ndjson", strings.Join(events, "\n"))
+	path := writeTempFile(t, "events.ndjson", strings.Join(events, "\n"))
 	for args, says := range map[string]string{
 		"botchatsabandoned": `^\d\d % of \d+ chats were abandoned since 2026-03-02 \d\d:\d\d UTC, \d+ % before\ntool orders: time out {4}\d+ % of \d+ chats, new {4}read c-\w+ and c-\w+\n`,
 		"Abandoned --bot=shop --from=2026-03-02T11:00:00Z":            `^\d+ % of \d+ chats were abandoned since 2026-03-02 11:00 UTC, \d+ % before\ntool orders: time out `,
@@ -43,7 +43,7 @@ func TestWhy(t *testing.T) {
 		"BotCSATLow":                                                  `^\d+ % of \d+ votes were below 4 of 5\nnothing stands out\nthe runbook of BotCSATLow says where else to look\nread c-\w+ and c-\w+, where it went wrong\n$`,
 		"BotChatsAbandoned --to=2026-03-02T10:30:00Z":                 `^\d+ % of \d+ chats were abandoned\nnothing stands out\n`,
 	} {
-		code, out, text := ended(t, "", append([]string{"why", "--events=" + path}, strings.Fields(args)...)...)
+		code, out, text := runProgram(t, "", append([]string{"why", "--events=" + path}, strings.Fields(args)...)...)
 		require.Zero(t, code, text)
 		require.Regexp(t, says, out, args)
 	}
@@ -58,31 +58,31 @@ func TestWhy(t *testing.T) {
 		"BotSilent --from=yesterday":               `--from: "yesterday" must be a day such as`,
 		"BotSilent --chat-url=https://crm.example": `--chat-url needs {chat}`,
 	} {
-		code, out, text := ended(t, "", append([]string{"why", "--events=" + path}, strings.Fields(args)...)...)
+		code, out, text := runProgram(t, "", append([]string{"why", "--events=" + path}, strings.Fields(args)...)...)
 		require.NotZero(t, code, args)
 		require.Empty(t, out)
 		require.Contains(t, text, says)
 	}
-	_, _, text = ended(t, `{"specversion":"1.0","id":"1","source":"/b","type":"bot.message.user","time":"2026-03-02T08:00:00Z","data":{"bot":"sh\u202eop","channel":"web","chat":"c","user":"u"}}`,
+	_, _, text = runProgram(t, `{"specversion":"1.0","id":"1","source":"/b","type":"bot.message.user","time":"2026-03-02T08:00:00Z","data":{"bot":"sh\u202eop","channel":"web","chat":"c","user":"u"}}`,
 		"why", "--events=-", "--bot=shop", "BotSilent")
 	require.Contains(t, text, "the events are of sh\uFFFDop, on web")
 }
 
 // The cases are a device that became more common without getting worse, a new device without a
 // baseline, and a regression across all chats.
-func TestWhyWords(t *testing.T) {
-	var dice *rand.Rand
+func TestWhyDistinguishesTypesOfCauses(t *testing.T) {
+	var rng *rand.Rand
 	holiday := time.Date(2026, 12, 24, 0, 0, 0, 0, time.UTC)
 	stream := func(later func() (device string, fails float64)) string {
 		var text strings.Builder
-		dice = rand.New(rand.NewPCG(1, 1))
+		rng = rand.New(rand.NewPCG(1, 1))
 		add := func(at time.Time, id int, kind, data string) {
 			fmt.Fprintf(&text, `{"specversion":"1.0","id":"%s%d","source":"/b","type":"bot.%[1]s","time":"%[3]s","storedtime":"%[3]s","data":{"bot":"shop",%[4]s}}`+"\n",
 				kind, id, at.Format(time.RFC3339), data)
 		}
 		for at, n := holiday.Add(-96*time.Hour), 0; at.Before(holiday.Add(7 * time.Hour)); n++ {
 			device, fails := "desktop", 0.04
-			if dice.Float64() < 0.15 {
+			if rng.Float64() < 0.15 {
 				device, fails = "mobile", 0.4
 			}
 			if !at.Before(holiday) {
@@ -93,7 +93,7 @@ func TestWhyWords(t *testing.T) {
 			}
 			chat := fmt.Sprintf(`"channel":"web","chat":"c%d"`, n)
 			add(at, n, "message.user", chat+fmt.Sprintf(`,"user":"u%d","device":"%s"`, n, device))
-			add(at.Add(time.Second), n, "message.bot", chat+fmt.Sprintf(`,"fallback":%t`, dice.Float64() < fails))
+			add(at.Add(time.Second), n, "message.bot", chat+fmt.Sprintf(`,"fallback":%t`, rng.Float64() < fails))
 			at = at.Add(2 * time.Minute)
 		}
 		add(holiday.Add(7*time.Hour), 0, "message.bot", `"channel":"web","chat":"last"`)
@@ -101,23 +101,23 @@ func TestWhyWords(t *testing.T) {
 	}
 	for says, later := range map[string]func() (string, float64){
 		`device mobile {4}\d\d % of 1[78]\d bot messages, [34]\d % before, but there are usually 3\d {4}read c\d+ and c\d+\nshop was released at 2026-12-23 23:50 UTC; to judge it: bot-exporter verdict --since=2026-12-23T23:50:00Z --bot=shop\n$`: func() (string, float64) {
-			if dice.Float64() < 0.85 {
+			if rng.Float64() < 0.85 {
 				return "mobile", 0.4
 			}
 			return "desktop", 0.04
 		},
 		`device tv {4}\d\d % of \d+ bot messages, new {4}read`: func() (string, float64) {
-			if dice.Float64() < 0.5 {
+			if rng.Float64() < 0.5 {
 				return "tv", 0.8
 			}
 			return "desktop", 0.04
 		},
 		`all chats alike {4}[56]\d % of 211 bot messages, \d+ % before {4}read c\d+ and c\d+\nshop was released at 2026-12-23 23:50 UTC; to judge it: bot-exporter verdict --since=2026-12-23T23:50:00Z --bot=shop\nno topic, tool or model stands out: look at the bot itself`: func() (string, float64) {
-			return []string{"desktop", "mobile"}[dice.IntN(2)], 0.6
+			return []string{"desktop", "mobile"}[rng.IntN(2)], 0.6
 		},
 	} {
-		path := file(t, "events.ndjson", stream(later))
-		code, out, end := ended(t, "", "why", "Fallback rate", "--channel=web", "--from=2026-12-24T00:00:00Z", "--events="+path)
+		path := writeTempFile(t, "events.ndjson", stream(later))
+		code, out, end := runProgram(t, "", "why", "Fallback rate", "--channel=web", "--from=2026-12-24T00:00:00Z", "--events="+path)
 		require.Zero(t, code, end)
 		require.Regexp(t, says, out)
 	}

@@ -20,27 +20,27 @@ import (
 )
 
 // probedProcess is a running command with helpers for observing the effects of its flags.
-type watched struct {
-	*served
+type probedProcess struct {
+	*serverProcess
 	dir string
 }
 
 // flagEffect is a value for a flag and a function that reports whether the value has taken effect.
-type effect struct {
-	value string
-	seen  func(d watched) bool
+type flagEffect struct {
+	value    string
+	observed func(d probedProcess) bool
 }
 
-func differ(t *testing.T, rows map[string]effect, plain, with watched) {
+func requireEffects(t *testing.T, rows map[string]flagEffect, plain, with probedProcess) {
 	t.Helper()
 	for flag, row := range rows {
-		require.True(t, row.seen(with), "--%s has no effect", flag)
-		require.False(t, row.seen(plain), "the effect of --%s also occurs without the flag", flag)
+		require.True(t, row.observed(with), "--%s has no effect", flag)
+		require.False(t, row.observed(plain), "the effect of --%s also occurs without the flag", flag)
 	}
 }
 
 // loggedAddress returns the address that follows a pattern in the log, or "" if there is none.
-func (d watched) logged(words string) string {
+func (d probedProcess) loggedAddress(words string) string {
 	m := regexp.MustCompile(words + `[^\n]*?(?:address|url)"?[:=]"?([^"\s]+)`).FindStringSubmatch(d.Err.String())
 	if m == nil {
 		return ""
@@ -48,7 +48,7 @@ func (d watched) logged(words string) string {
 	return m[1]
 }
 
-func (d watched) ask(method, url string, change ...string) (status int, text string, header http.Header) {
+func (d probedProcess) request(method, url string, change ...string) (status int, text string, header http.Header) {
 	d.t.Helper()
 	req, err := http.NewRequestWithContext(d.t.Context(), method, url, strings.NewReader(strings.Repeat(" ", 200)))
 	require.NoError(d.t, err)
@@ -67,12 +67,12 @@ func (d watched) ask(method, url string, change ...string) (status int, text str
 }
 
 // receiverURL returns the URL of the process's event receiver.
-func (d watched) taker() string {
-	return "http://" + d.logged(`Listening on"?,? ?"?component"?[:=]"?receive`)
+func (d probedProcess) receiverURL() string {
+	return "http://" + d.loggedAddress(`Listening on"?,? ?"?component"?[:=]"?receive`)
 }
 
-func (d watched) stream() nats.StreamConfig {
-	url := d.logged("started NATS server")
+func (d probedProcess) stream() nats.StreamConfig {
+	url := d.loggedAddress("started NATS server")
 	if url == "" { // With an empty URL, the client would connect to an unrelated server on the default port.
 		return nats.StreamConfig{}
 	}
@@ -91,71 +91,79 @@ func (d watched) stream() nats.StreamConfig {
 // Each flag of serve must have an effect that is observable with the flag and absent without it. A
 // new flag needs an entry in rows, or an entry in coveredBy that names the test for it.
 func TestEveryFlagOfServe(t *testing.T) {
-	shownBy := map[string]func(*testing.T){
-		"nats.create-stream": TestMissingStream, "storage.path": TestStorageInUse, "on-stream-mismatch": TestEmbeddedBroker, "web.listen-address": TestPagesInUse,
-		"web.systemd-socket": TestEveryRefusal, "partition": TestPartitions, "nats.partition-prefix": TestPartitionsCommand, "nats.create-replicas": nil, "receive.prices.file": nil, // Flags with nil are checked below.
-		"receive.chats": TestChatsFlags, "receive.chats.human-tool": TestChatsFlags,
+	coveredBy := map[string]func(*testing.T){
+		"nats.create-stream": TestServeWaitsForOrCreatesAMissingStream, "storage.path": TestSecondExporterCannotUseTheSameStorage, "on-stream-mismatch": TestServeWithEmbeddedNATSKeepsTotalsAcrossRestarts, "web.listen-address": TestServeExplainsThatTheWebAddressIsInUse,
+		"web.systemd-socket": TestEveryUsageError, "partition": TestPartitionedExportersCountEachEventOnce, "nats.partition-prefix": TestPartitionsCommandPrintsWorkingConfiguration, "nats.create-replicas": nil, "receive.prices.file": nil, // Flags with nil are checked below.
+		"receive.chats": TestChatsAreDerivedOnlyForBotsNamedByFlag, "receive.chats.human-tool": TestChatsAreDerivedOnlyForBotsNamedByFlag,
 	}
 	headers := func(value string) string {
-		return file(t, "web.yml", "http_server_config: {headers: {X-Frame-Options: "+value+"}}")
+		return writeTempFile(t, "web.yml", "http_server_config: {headers: {X-Frame-Options: "+value+"}}")
 	}
 	const large = `{"specversion":"1.0","id":"large","source":"/b","type":"bot.message.user","data":{"bot":"shop","channel":"web","chat":"c","user":"u","text":"`
-	rows := map[string]effect{
-		"config.file": {file(t, "c.yml", "limits: {series: 12345}\nusers: {windows: [2d]}\nevents: {max_bytes: 2000000}"), func(d watched) bool {
+	rows := map[string]flagEffect{
+		"config.file": {writeTempFile(t, "c.yml", "limits: {series: 12345}\nusers: {windows: [2d]}\nevents: {max_bytes: 2000000}"), func(d probedProcess) bool {
 			limit := d.value("bot_exporter_series_limit")
 			_, kpis := d.Get("/kpis.csv") // The CSV names the user window.
 			return limit == 12345 && strings.Contains(kpis, "Unique users (last 2d)") && d.stream().MaxMsgSize >= 2000000 &&
-				post(t, strings.TrimPrefix(d.taker(), "http://"), "", func(r *http.Request) {
+				postEvent(t, strings.TrimPrefix(d.receiverURL(), "http://"), "", func(r *http.Request) {
 					r.Header.Set("Authorization", "Bearer t")
 					r.Body, r.ContentLength = io.NopCloser(strings.NewReader(large+strings.Repeat("a", 1_500_000)+`"}}`)), -1
 				}) == http.StatusAccepted
 		}},
-		"time.zone":  {"Asia/Tokyo", func(d watched) bool { _, page := d.Get("/metrics"); return strings.Contains(page, `"Asia/Tokyo"`) }},
-		"log.level":  {"debug", func(d watched) bool { return strings.Contains(d.Err.String(), "DEBUG") }},
-		"log.format": {"json", func(d watched) bool { return strings.Contains(d.Err.String(), `"msg":`) }},
+		"time.zone": {"Asia/Tokyo", func(d probedProcess) bool {
+			_, page := d.Get("/metrics")
+			return strings.Contains(page, `"Asia/Tokyo"`)
+		}},
+		"log.level":  {"debug", func(d probedProcess) bool { return strings.Contains(d.Err.String(), "DEBUG") }},
+		"log.format": {"json", func(d probedProcess) bool { return strings.Contains(d.Err.String(), `"msg":`) }},
 
-		"checkpoint.interval": {"10ms", func(d watched) bool { return len(checkpoints(t, d.dir)) > 1 }},
-		"users.key-file": {file(t, "k", "0123456789abcdef0123456789abcdef"), func(d watched) bool {
+		"checkpoint.interval": {"10ms", func(d probedProcess) bool { return len(checkpointFiles(t, d.dir)) > 1 }},
+		"users.key-file": {writeTempFile(t, "k", "0123456789abcdef0123456789abcdef"), func(d probedProcess) bool {
 			_, err := os.Stat(filepath.Join(d.dir, "checkpoints/users.key"))
 			return err != nil
 		}},
-		"nats.embedded":         {"", func(d watched) bool { return d.logged("started NATS server") != "" }},
-		"nats.embedded.address": {"127.0.0.2:0", func(d watched) bool { return strings.Contains(d.logged("started NATS server"), "127.0.0.2") }},
-		"nats.stream":           {"OTHER", func(d watched) bool { return d.stream().Name == "OTHER" }},
-		"nats.subjects":         {"other.events.>", func(d watched) bool { return reflect.DeepEqual(d.stream().Subjects, []string{"other.events.>"}) }},
-		"nats.create-max-bytes": {"10MB", func(d watched) bool { return d.stream().MaxBytes == 10<<20 }},
-		"nats.tick":             {"1s", func(d watched) bool { return d.value("bot_exporter_applied_sequence") > 0 }},
-		"receive": {"", func(d watched) bool {
-			return post(t, strings.TrimPrefix(d.taker(), "http://"), "1", func(r *http.Request) { r.Header.Set("Authorization", "Bearer t") }) == http.StatusAccepted
+		"nats.embedded": {"", func(d probedProcess) bool { return d.loggedAddress("started NATS server") != "" }},
+		"nats.embedded.address": {"127.0.0.2:0", func(d probedProcess) bool {
+			return strings.Contains(d.loggedAddress("started NATS server"), "127.0.0.2")
 		}},
-		"receive.listen-address": {"127.0.0.3:0", func(d watched) bool { return strings.Contains(d.taker(), "127.0.0.3") }},
-		"receive.tokens-file": {file(t, "tokens", "t"), func(d watched) bool {
-			status, _, _ := d.ask("POST", d.taker())
+		"nats.stream":           {"OTHER", func(d probedProcess) bool { return d.stream().Name == "OTHER" }},
+		"nats.subjects":         {"other.events.>", func(d probedProcess) bool { return reflect.DeepEqual(d.stream().Subjects, []string{"other.events.>"}) }},
+		"nats.create-max-bytes": {"10MB", func(d probedProcess) bool { return d.stream().MaxBytes == 10<<20 }},
+		"nats.tick":             {"1s", func(d probedProcess) bool { return d.value("bot_exporter_applied_sequence") > 0 }},
+		"receive": {"", func(d probedProcess) bool {
+			return postEvent(t, strings.TrimPrefix(d.receiverURL(), "http://"), "1", func(r *http.Request) { r.Header.Set("Authorization", "Bearer t") }) == http.StatusAccepted
+		}},
+		"receive.listen-address": {"127.0.0.3:0", func(d probedProcess) bool { return strings.Contains(d.receiverURL(), "127.0.0.3") }},
+		"receive.tokens-file": {writeTempFile(t, "tokens", "t"), func(d probedProcess) bool {
+			status, _, _ := d.request("POST", d.receiverURL())
 			return status == http.StatusUnauthorized
 		}},
-		"receive.otlp.max-bytes": {"100B", func(d watched) bool {
-			status, _, _ := d.ask("POST", d.taker()+"/v1/traces", "Authorization", "Bearer t", "Content-Type", "application/json")
+		"receive.otlp.max-bytes": {"100B", func(d probedProcess) bool {
+			status, _, _ := d.request("POST", d.receiverURL()+"/v1/traces", "Authorization", "Bearer t", "Content-Type", "application/json")
 			return status == http.StatusRequestEntityTooLarge
 		}},
-		"receive.web.config.file": {headers("sameorigin"), func(d watched) bool {
-			_, _, h := d.ask("GET", d.taker()+"/-/ready")
+		"receive.web.config.file": {headers("sameorigin"), func(d probedProcess) bool {
+			_, _, h := d.request("GET", d.receiverURL()+"/-/ready")
 			return h.Get("X-Frame-Options") == "sameorigin"
 		}},
-		"web.config.file": {headers("deny"), func(d watched) bool { _, _, h := d.ask("GET", d.URL()); return h.Get("X-Frame-Options") == "deny" }},
-		"web.enable-lifecycle": {"", func(d watched) bool {
-			status, _, _ := d.ask("POST", d.URL()+"/-/reload")
+		"web.config.file": {headers("deny"), func(d probedProcess) bool {
+			_, _, h := d.request("GET", d.URL())
+			return h.Get("X-Frame-Options") == "deny"
+		}},
+		"web.enable-lifecycle": {"", func(d probedProcess) bool {
+			status, _, _ := d.request("POST", d.URL()+"/-/reload")
 			return status == http.StatusOK
 		}},
-		"web.reload-host": {"ops.example.com", func(d watched) bool {
-			status, _, _ := d.ask("POST", d.URL()+"/-/reload", "Host", "ops.example.com")
+		"web.reload-host": {"ops.example.com", func(d probedProcess) bool {
+			status, _, _ := d.request("POST", d.URL()+"/-/reload", "Host", "ops.example.com")
 			return status == http.StatusOK
 		}},
-		"web.grafana-url": {"https://grafana.example.com", func(d watched) bool {
+		"web.grafana-url": {"https://grafana.example.com", func(d probedProcess) bool {
 			_, page := d.Get("/")
 			return strings.Contains(page, "https://grafana.example.com/d/")
 		}},
-		"debug.listen-address": {"127.0.0.1:0", func(d watched) bool {
-			status, _, _ := d.ask("GET", "http://"+d.logged("serving profiles")+"/debug/rejects")
+		"debug.listen-address": {"127.0.0.1:0", func(d probedProcess) bool {
+			status, _, _ := d.request("GET", "http://"+d.loggedAddress("serving profiles")+"/debug/rejects")
 			return status == http.StatusOK
 		}},
 	}
@@ -167,59 +175,59 @@ func TestEveryFlagOfServe(t *testing.T) {
 	for _, f := range app.GetCommand(name).Model().Flags {
 		row, ok := rows[f.Name]
 		if !ok && f.Name != "help" && connection.GetFlag(f.Name) == nil {
-			require.Contains(t, shownBy, f.Name, "add a row that shows the effect of --%s", f.Name)
+			require.Contains(t, coveredBy, f.Name, "add a row that shows the effect of --%s", f.Name)
 		}
 		if ok {
 			args = append(args, strings.TrimSuffix("--"+f.Name+"="+row.value, "="))
 		}
 	}
-	url, _ := broker(t)
-	start := func(args ...string) watched {
+	url, _ := startBroker(t)
+	start := func(args ...string) probedProcess {
 		dir := t.TempDir()
-		p := program(t, append(args, "--storage.path="+dir)...)
-		return watched{&served{&proctest.Server{Process: p, Address: p.Find(regexp.MustCompile(`Listening on"?,? ?"?(?:component"?[:=]"?web"?,? ?"?)?address"?[:=]"?([^"\s]+)`))}, t}, dir}
+		p := startProgram(t, append(args, "--storage.path="+dir)...)
+		return probedProcess{&serverProcess{&proctest.Server{Process: p, Address: p.Find(regexp.MustCompile(`Listening on"?,? ?"?(?:component"?[:=]"?web"?,? ?"?)?address"?[:=]"?([^"\s]+)`))}, t}, dir}
 	}
 	plain, with := start("serve", "--nats.url="+url, "--web.listen-address=127.0.0.1:0"), start(args...)
 	plain.Ready()
 	with.Ready()
 	three := start("serve", "--nats.url="+url, "--nats.stream=THREE", "--nats.subjects=three.>", "--nats.create-stream", "--nats.create-replicas=3", "--web.listen-address=127.0.0.1:0")
 	three.Until("one server cannot have three replicas", func() bool { _, why := three.Get("/-/ready"); return strings.Contains(why, "replicas") })
-	_, _, text := ended(t, "", "serve", "--nats.embedded", "--nats.embedded.address=127.0.0.1:0", "--receive", "--receive.listen-address=127.0.0.1:0", "--web.listen-address=127.0.0.1:0",
+	_, _, text := runProgram(t, "", "serve", "--nats.embedded", "--nats.embedded.address=127.0.0.1:0", "--receive", "--receive.listen-address=127.0.0.1:0", "--web.listen-address=127.0.0.1:0",
 		"--storage.path="+t.TempDir(), "--receive.prices.file=/none")
 	require.Contains(t, text, "read prices: open /none")
 	for _, flag := range []string{"receive", "nats.tick", "checkpoint.interval"} { // These effects are not immediate.
-		with.Until("--"+flag+" has an effect", func() bool { return rows[flag].seen(with) })
+		with.Until("--"+flag+" has an effect", func() bool { return rows[flag].observed(with) })
 	}
 	with.Until("the event is counted", func() bool { return with.value("bot_events_total") > 0 })
-	differ(t, rows, plain, with)
+	requireEffects(t, rows, plain, with)
 }
 
 // Each flag of receive must have an observable effect, as in TestEveryFlagOfServe.
 func TestEveryFlagOfReceive(t *testing.T) {
-	shownBy := map[string]func(*testing.T){"web.systemd-socket": TestEveryRefusal, "prices.file": TestReceiveLogin, "log.level": TestEveryFlagOfServe, "time.zone": nil, // The time zone does not affect receiving.
-		"chats": TestChatsFlags, "chats.human-tool": TestChatsFlags}
-	status := func(d watched, path string) int {
-		status, _, _ := d.ask("POST", d.URL()+path, "Authorization", "Bearer t", "Content-Type", "application/json")
+	coveredBy := map[string]func(*testing.T){"web.systemd-socket": TestEveryUsageError, "prices.file": TestReceiverEnforcesBasicAuth, "log.level": TestEveryFlagOfServe, "time.zone": nil, // The time zone does not affect receiving.
+		"chats": TestChatsAreDerivedOnlyForBotsNamedByFlag, "chats.human-tool": TestChatsAreDerivedOnlyForBotsNamedByFlag}
+	status := func(d probedProcess, path string) int {
+		status, _, _ := d.request("POST", d.URL()+path, "Authorization", "Bearer t", "Content-Type", "application/json")
 		return status
 	}
-	rows := map[string]effect{
-		"config.file": {file(t, "c.yml", "events: {type_prefix: other.}"), func(d watched) bool {
-			return post(t, d.Address, "1", func(r *http.Request) { r.Header.Set("Authorization", "Bearer t") }) != http.StatusAccepted
+	rows := map[string]flagEffect{
+		"config.file": {writeTempFile(t, "c.yml", "events: {type_prefix: other.}"), func(d probedProcess) bool {
+			return postEvent(t, d.Address, "1", func(r *http.Request) { r.Header.Set("Authorization", "Bearer t") }) != http.StatusAccepted
 		}},
-		"log.format":         {"json", func(d watched) bool { return strings.Contains(d.Err.String(), `"msg":`) }},
-		"tokens-file":        {file(t, "tokens", "t"), func(d watched) bool { return post(t, d.Address, "2") == http.StatusUnauthorized }},
-		"otlp.max-bytes":     {"100B", func(d watched) bool { return status(d, "/v1/traces") == http.StatusRequestEntityTooLarge }},
-		"web.listen-address": {"127.0.0.3:0", func(d watched) bool { return strings.HasPrefix(d.Address, "127.0.0.3:") }},
-		"web.config.file": {file(t, "web.yml", "http_server_config: {headers: {X-Frame-Options: deny}}"), func(d watched) bool {
-			_, _, h := d.ask("GET", d.URL()+"/-/ready")
+		"log.format":         {"json", func(d probedProcess) bool { return strings.Contains(d.Err.String(), `"msg":`) }},
+		"tokens-file":        {writeTempFile(t, "tokens", "t"), func(d probedProcess) bool { return postEvent(t, d.Address, "2") == http.StatusUnauthorized }},
+		"otlp.max-bytes":     {"100B", func(d probedProcess) bool { return status(d, "/v1/traces") == http.StatusRequestEntityTooLarge }},
+		"web.listen-address": {"127.0.0.3:0", func(d probedProcess) bool { return strings.HasPrefix(d.Address, "127.0.0.3:") }},
+		"web.config.file": {writeTempFile(t, "web.yml", "http_server_config: {headers: {X-Frame-Options: deny}}"), func(d probedProcess) bool {
+			_, _, h := d.request("GET", d.URL()+"/-/ready")
 			return h.Get("X-Frame-Options") == "deny"
 		}},
-		"debug.listen-address": {"127.0.0.1:0", func(d watched) bool {
-			status, _, _ := d.ask("GET", "http://"+d.logged("serving profiles")+"/debug/pprof/")
+		"debug.listen-address": {"127.0.0.1:0", func(d probedProcess) bool {
+			status, _, _ := d.request("GET", "http://"+d.loggedAddress("serving profiles")+"/debug/pprof/")
 			return status == http.StatusOK
 		}},
 	}
-	url, _ := broker(t)
+	url, _ := startBroker(t)
 	args, connection := []string{"receive", "--nats.url=" + url}, kingpin.New("", "")
 	cli.AddNATSFlags(connection)
 	app := kingpin.New("", "")
@@ -227,19 +235,19 @@ func TestEveryFlagOfReceive(t *testing.T) {
 	for _, f := range app.GetCommand(name).Model().Flags {
 		row, ok := rows[f.Name]
 		if !ok && f.Name != "help" && connection.GetFlag(f.Name) == nil {
-			require.Contains(t, shownBy, f.Name, "add a row that shows the effect of --%s", f.Name)
+			require.Contains(t, coveredBy, f.Name, "add a row that shows the effect of --%s", f.Name)
 		}
 		if ok {
 			args = append(args, "--"+f.Name+"="+row.value)
 		}
 	}
 	address := regexp.MustCompile(`Listening on"?,? ?"?address"?[:=]"?([^"\s]+)`)
-	start := func(args ...string) watched {
-		p := program(t, args...)
-		return watched{&served{&proctest.Server{Process: p, Address: p.Find(address)}, t}, ""}
+	start := func(args ...string) probedProcess {
+		p := startProgram(t, args...)
+		return probedProcess{&serverProcess{&proctest.Server{Process: p, Address: p.Find(address)}, t}, ""}
 	}
 	plain, with := start("receive", "--nats.url="+url, "--web.listen-address=127.0.0.1:0"), start(args...)
 	plain.Ready()
 	with.Ready()
-	differ(t, rows, plain, with)
+	requireEffects(t, rows, plain, with)
 }

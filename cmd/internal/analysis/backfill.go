@@ -106,7 +106,8 @@ type backfiller struct {
 // run records the samples of all events in a temporary file in dir, calls write with them, and
 // reports the result. No recorded segment crosses a multiple of align. In a dry run, size counts
 // the bytes that would have been written.
-func (b *backfiller) run(ctx context.Context, align time.Duration, dir string, size *byteCounter, write func(*backfill.History) error) error {
+func (b *backfiller) run(ctx context.Context, align time.Duration, dir string, size *byteCounter,
+	write func(*backfill.History) error) error {
 	set := collectors.New(b.cfg.KPIs)
 	recorder, counting := backfill.Record(ctx, set, b.timeRange, align, dir)
 	defer recorder.Close()

@@ -11,7 +11,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 )
 
-func TestBackfillNeedsRoom(t *testing.T) {
+func TestBackfillChecksFreeDiskSpace(t *testing.T) {
 	b := backfiller{eventInput: eventInput{log: cli.Logger{Logger: slog.New(slog.DiscardHandler)}}}
 	require.NoError(t, b.prepareWrite(&backfill.History{}, 1, t.TempDir()))
 	require.ErrorContains(t, b.prepareWrite(&backfill.History{}, math.MaxInt64, t.TempDir()), "the disk has ")

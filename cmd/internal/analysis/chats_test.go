@@ -8,7 +8,7 @@ import (
 )
 
 // The range includes the whole last day or month, so --from may lie within that day or month.
-func TestSpanOf(t *testing.T) {
+func TestParseTimeRangeIncludesTheLastDayOrMonth(t *testing.T) {
 	rome, err := time.LoadLocation("Europe/Rome")
 	require.NoError(t, err)
 	for times, want := range map[[2]string]string{

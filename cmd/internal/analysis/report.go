@@ -43,7 +43,8 @@ func ReportCommand(app *kingpin.Application) (string, cli.Command) {
 	chatValue := cmd.Flag("chat-value", "What a chat is worth that needed no human, such as '4 EUR': the report says what assistants saved, "+
 		"beside what language models cost.").String()
 	flags := addInputFlags(cmd, "warn")
-	files := cmd.Arg("file", "The same as --events.").Strings() // Strings, because kingpin turns "-" into "".
+	// The argument is a list because kingpin turns "-" into "", which would look like no argument.
+	files := cmd.Arg("file", "The same as --events.").Strings()
 	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
 		if len(*files) > 1 || len(*files) == 1 && *flags.events != "" {
 			return 2, errors.New("give one file, as an argument or by --events")

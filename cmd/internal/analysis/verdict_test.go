@@ -13,7 +13,7 @@ import (
 
 // Values are printed in their units and differences of ratios in percentage points. The advice
 // depends on the verdict.
-func TestVerdictTells(t *testing.T) {
+func TestPrintVerdictFormatsKPIsAndAdvice(t *testing.T) {
 	since := time.Date(2026, 3, 9, 8, 0, 0, 0, time.UTC)
 	a := verdict.Answer{
 		Old: 7, New: 9, More: 50, Moved: []verdict.Moved{{What: "topic a\u202eb", Old: 0.1, New: 0.25}},

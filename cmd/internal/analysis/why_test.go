@@ -13,7 +13,7 @@ import (
 )
 
 // Each type of cause has its own wording, and the advice depends on which causes were found.
-func TestWhyTells(t *testing.T) {
+func TestPrintWhyFormatsCausesAndAdvice(t *testing.T) {
 	question, err := why.Ask("BotChatsAbandoned")
 	require.NoError(t, err)
 	half, tenth := why.Share{Bad: 20, All: 40}, why.Share{Bad: 1, All: 10}
@@ -41,7 +41,7 @@ func TestWhyTells(t *testing.T) {
 	}
 }
 
-func TestWhyLimits(t *testing.T) {
+func TestWhyThresholdsMatchTheAlerts(t *testing.T) {
 	alerts := rules.Defaults().Alerts
 	require.EqualValues(t, rules.Settings[rules.Quantile](alerts, "BotAnswersSlow").Above, why.SlowAnswer)
 	require.EqualValues(t, rules.Settings[rules.Quantile](alerts, "BotHandoverWaitLong").Above, why.LongWait)
@@ -49,7 +49,7 @@ func TestWhyLimits(t *testing.T) {
 
 // Every question must refer to an existing alert or KPI, and an alert must mention the why command
 // if and only if the command supports that alert.
-func TestWhyKnowsNames(t *testing.T) {
+func TestWhyQuestionsMatchAlertsAndKPIs(t *testing.T) {
 	known := map[string]bool{}
 	for _, m := range collectors.Catalogue() {
 		for _, k := range append(m.KPIs, m.Headlines...) {

@@ -15,8 +15,8 @@ import (
 )
 
 // EventFileHelp is the help text for a flag or an argument that names a file of events.
-const EventFileHelp = "File of events: one in each line, pretty-printed, in arrays, or with their headers; gzip or zstd may compress it. - " +
-	"is standard input."
+const EventFileHelp = "File of events: one in each line, pretty-printed, in arrays, or with their headers; gzip or zstd may compress it. " +
+	"- is standard input."
 
 // UnreadableError reports that a file is missing or cannot be read, as opposed to having invalid
 // content. It makes the program exit with 2.

@@ -15,7 +15,7 @@ import (
 )
 
 // Cancellation must interrupt both a blocked read and an endless input.
-func TestInputEnds(t *testing.T) {
+func TestInputStopsWhenContextIsCanceled(t *testing.T) {
 	silent, w := io.Pipe()
 	defer w.Close()
 	for _, name := range []string{"-", "/dev/zero"} {
@@ -31,7 +31,7 @@ func TestInputEnds(t *testing.T) {
 
 // The output file appears complete or not at all, and an invalid name is reported before any work
 // is done.
-func TestOutput(t *testing.T) {
+func TestOutputIsWrittenAtomically(t *testing.T) {
 	dir := t.TempDir()
 	name := filepath.Join(dir, "out")
 	failed := errors.New("failed")

@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestSplit(t *testing.T) {
+func TestSplitListSplitsAtCommas(t *testing.T) {
 	for _, v := range []struct{ values, want []string }{
 		{[]string{"a,b"}, []string{"a", "b"}},
 		{[]string{" a , b,", "c\r"}, []string{"a", "b", "c"}},

@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestLogLimit(t *testing.T) {
+func TestLogLimiterDropsRepeatedMessages(t *testing.T) {
 	text, now := &bytes.Buffer{}, time.Unix(1_700_000_000, 0)
 	l := NewLogLimiter(slog.NewTextHandler(text, nil))
 	passed := func(h slog.Handler, n int, message string) int {
@@ -56,7 +56,7 @@ func TestLogLimit(t *testing.T) {
 	require.Contains(t, text.String(), "suppressed=")
 }
 
-func TestLogLimitPassesOn(t *testing.T) {
+func TestLogLimiterKeepsLevelAndAttributes(t *testing.T) {
 	text := &bytes.Buffer{}
 	var level slog.LevelVar
 	log := slog.New(NewLogLimiter(slog.NewTextHandler(text, &slog.HandlerOptions{Level: &level})))

@@ -33,12 +33,14 @@ func AddNATSFlags(c FlagSet) *NATSFlags {
 	c.Flag("nats.password-file", "File with the password of --nats.user, read at each connection.").StringVar(&f.connection.PasswordFile)
 	c.Flag("nats.token-file", "File with a token, read at each connection.").StringVar(&f.connection.TokenFile)
 	c.Flag("nats.nkey-file", "File with the seed of an NKey, read at each connection.").StringVar(&f.connection.NKeyFile)
-	c.Flag("nats.credentials-file", "File with a user JWT and its seed (.creds), read at each connection.").StringVar(&f.connection.CredentialsFile)
+	c.Flag("nats.credentials-file", "File with a user JWT and its seed (.creds), read at each connection.").
+		StringVar(&f.connection.CredentialsFile)
 	c.Flag("nats.tls-ca-file", "PEM file with the certificate authorities to trust instead of the system's.").StringVar(&f.connection.CAFile)
 	c.Flag("nats.tls-cert-file", "PEM file with the client certificate, read at each connection.").StringVar(&f.connection.CertFile)
 	c.Flag("nats.tls-key-file", "PEM file with the key of the client certificate, read at each connection.").StringVar(&f.connection.KeyFile)
 	c.Flag("nats.tls-first", "Start TLS before the server sends anything. The server needs handshake_first.").BoolVar(&f.connection.TLSFirst)
-	c.Flag("nats.allow-plaintext-credentials", "Allow sending a password or token to another host without TLS.").BoolVar(&f.connection.AllowPlaintext)
+	c.Flag("nats.allow-plaintext-credentials", "Allow sending a password or token to another host without TLS.").
+		BoolVar(&f.connection.AllowPlaintext)
 	return f
 }
 

@@ -12,7 +12,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-func TestQuoted(t *testing.T) {
+func TestShellQuoteSurvivesAShell(t *testing.T) {
 	values := []string{"nats://a:1,nats://b:2", "bot.*.>", "$JS.x.API", "it's me", "/a b/c", "~/c", "#1", `a\b`, "a;b", "a&b", `"a"`, "(a)", "{a,b}", "[ab]", "`a`", "!a", "<a|b"}
 	script := "printf '%s\\n'"
 	for _, v := range values {

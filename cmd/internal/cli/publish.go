@@ -18,7 +18,8 @@ const storeTimeout = time.Minute
 // PublishSimulated publishes the simulator's events and logs a summary at the end. It waits for the
 // acknowledgement of the first event, so that a misconfigured stream is reported immediately even
 // at a low event rate.
-func PublishSimulated(ctx context.Context, sim *simulate.Simulator, pace simulate.Pace, nc *nats.Conn, stream string, log *slog.Logger) error {
+func PublishSimulated(ctx context.Context, sim *simulate.Simulator, pace simulate.Pace, nc *nats.Conn,
+	stream string, log *slog.Logger) error {
 	publisher, err := jetstream.NewPublisher(nc)
 	if err != nil {
 		return err

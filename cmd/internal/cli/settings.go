@@ -39,8 +39,9 @@ func AddSettingFlags(c FlagSet) *SettingFlags {
 // metrics as the exporter.
 func AddStoredSettingFlags(c FlagSet) *SettingFlags {
 	f := AddSettingFlags(c)
-	f.storagePath = c.Flag("storage.path", "Directory of the exporter's state. Events count by the settings that it has, unless a flag or the "+
-		"file has another.").PlaceHolder("DIR").String()
+	f.storagePath = c.Flag("storage.path",
+		"Directory of the exporter's state. Events count by the settings that it has, unless a flag or the "+
+			"file has another.").PlaceHolder("DIR").String()
 	return f
 }
 

@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestTimesFit(t *testing.T) {
+func TestTimeoutsAreWithinReasonableBounds(t *testing.T) {
 	const second = time.Second
 	for _, c := range []struct {
 		short, long time.Duration

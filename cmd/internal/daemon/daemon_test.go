@@ -23,7 +23,7 @@ import (
 
 // The stream that the daemon reads must match the stream that it creates, the embedded server's
 // mappings and the receiver's subjects.
-func TestDaemonOfFlags(t *testing.T) {
+func TestFlagsBuildAConsistentDaemon(t *testing.T) {
 	const mapped = "map[a.events.*.*.*:x.{{partition(4,1,2,3)}}.{{wildcard(1)}}.{{wildcard(2)}}.{{wildcard(3)}}]"
 	for args, want := range map[string]string{
 		"": "reads BOT_EVENTS [bot.events.>]",
@@ -62,17 +62,17 @@ func TestDaemonOfFlags(t *testing.T) {
 	}
 }
 
-func TestHealthOfProcess(t *testing.T) {
-	well, sick := &fakeEngine{}, &fakeEngine{sick: true}
-	require.True(t, combinedHealth{well, well}.Healthy())
-	require.False(t, combinedHealth{sick, well}.Healthy())
-	require.False(t, combinedHealth{well, sick}.Healthy())
-	require.True(t, combinedHealth{well, (*embedded.Server)(nil)}.Healthy(), "no embedded server")
+func TestHealthRequiresEngineAndEmbeddedServer(t *testing.T) {
+	healthy, unhealthy := &fakeEngine{}, &fakeEngine{unhealthy: true}
+	require.True(t, combinedHealth{healthy, healthy}.Healthy())
+	require.False(t, combinedHealth{unhealthy, healthy}.Healthy())
+	require.False(t, combinedHealth{healthy, unhealthy}.Healthy())
+	require.True(t, combinedHealth{healthy, (*embedded.Server)(nil)}.Healthy(), "no embedded server")
 }
 
 // The findings of a stream check reach the engine, except for the advice to replicate the embedded
 // server.
-func TestReportOfBroker(t *testing.T) {
+func TestStreamReportReachesTheEngine(t *testing.T) {
 	store, err := storage.Open(storage.Config{Dir: t.TempDir()})
 	require.NoError(t, err)
 	defer store.Close()
@@ -100,7 +100,7 @@ func TestReportOfBroker(t *testing.T) {
 }
 
 // The hint appears only if the NATS URL is the default.
-func TestWithoutServer(t *testing.T) {
+func TestMissingNATSServerCausesAHint(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
 	require.NoError(t, l.Close())

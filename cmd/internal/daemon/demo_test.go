@@ -10,7 +10,7 @@ import (
 )
 
 // The demo's history leaves no chat open, and live traffic has more chats of the usual length.
-func TestBusierFrom(t *testing.T) {
+func TestBusierFromRaisesOnlyLiveTraffic(t *testing.T) {
 	now := time.Now()
 	adjust, usual := busierFrom(now, 7), simulate.Behavior{Load: 1, SilentShare: 0.2, Latency: 1}
 	past, live := usual, usual

@@ -23,7 +23,7 @@ import (
 
 // A receiver whose readiness was probed accepts events until its clients stop sending. Any other
 // receiver stops immediately.
-func TestLinger(t *testing.T) {
+func TestProbedReceiverLingersAfterTheStopSignal(t *testing.T) {
 	for _, c := range []struct {
 		asked  bool
 		events int // number of events sent after the stop signal, one per second
@@ -35,27 +35,27 @@ func TestLinger(t *testing.T) {
 		{true, 60, maxLinger},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			told, end := context.WithCancel(t.Context())
-			takes := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusAccepted) })
-			l := &lingeringReceiver{Receiver: &receive.Receiver{Handler: takes}, stopping: told, requests: make(chan struct{})}
-			asks := func(path string, status int, connection string) {
+			stopping, end := context.WithCancel(t.Context())
+			accept := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusAccepted) })
+			l := &lingeringReceiver{Receiver: &receive.Receiver{Handler: accept}, stopping: stopping, requests: make(chan struct{})}
+			requireResponse := func(path string, status int, connection string) {
 				t.Helper()
-				answer := httptest.NewRecorder()
-				l.ServeHTTP(answer, httptest.NewRequestWithContext(t.Context(), http.MethodPost, path, http.NoBody))
-				require.Equal(t, status, answer.Code)
-				require.Equal(t, connection, answer.Header().Get("Connection"))
+				response := httptest.NewRecorder()
+				l.ServeHTTP(response, httptest.NewRequestWithContext(t.Context(), http.MethodPost, path, http.NoBody))
+				require.Equal(t, status, response.Code)
+				require.Equal(t, connection, response.Header().Get("Connection"))
 			}
-			asks("/", http.StatusAccepted, "")
+			requireResponse("/", http.StatusAccepted, "")
 			if c.asked {
-				asks("/-/ready", http.StatusAccepted, "")
+				requireResponse("/-/ready", http.StatusAccepted, "")
 			}
 			end()
 			go func() {
 				for range c.events {
 					time.Sleep(time.Second)
-					asks("/", http.StatusAccepted, "close")
+					requireResponse("/", http.StatusAccepted, "close")
 					if c.asked {
-						asks("/-/ready", http.StatusServiceUnavailable, "close")
+						requireResponse("/-/ready", http.StatusServiceUnavailable, "close")
 					}
 				}
 			}()
@@ -67,7 +67,7 @@ func TestLinger(t *testing.T) {
 	}
 }
 
-func TestLastAnswer(t *testing.T) {
+func TestUnfinishedRequestIsToldToRetryAtShutdown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		none, l := "", make(proctest.Pipes)
 		r := receiver{web: &toolkit.FlagConfig{WebConfigFile: &none}, tokens: &none, prices: &none, chatBots: &[]string{}, handoverTools: &[]string{}, maxOTLPBytes: func() int64 { return 64 << 20 }, listeners: []net.Listener{l}}
@@ -85,10 +85,10 @@ func TestLastAnswer(t *testing.T) {
 		}()
 		time.Sleep(time.Second)
 		end()
-		answer, err := http.ReadResponse(bufio.NewReader(client), nil)
+		response, err := http.ReadResponse(bufio.NewReader(client), nil)
 		require.NoError(t, err)
-		require.Equal(t, http.StatusServiceUnavailable, answer.StatusCode)
-		require.NotEmpty(t, answer.Header.Get("Retry-After"))
+		require.Equal(t, http.StatusServiceUnavailable, response.StatusCode)
+		require.NotEmpty(t, response.Header.Get("Retry-After"))
 		client.Close()
 		require.NoError(t, <-done)
 	})

@@ -30,16 +30,16 @@ import (
 
 type fakeEngine struct {
 	web.Engine
-	status exporter.Status
-	sick   bool
+	status    exporter.Status
+	unhealthy bool
 }
 
-func (f *fakeEngine) Healthy() bool           { return !f.sick }
+func (f *fakeEngine) Healthy() bool           { return !f.unhealthy }
 func (f *fakeEngine) Status() exporter.Status { return f.status }
 
 // systemd kills a service that sends no ping for WatchdogSec. Pings must be at most half that time
 // apart, even if it is very short.
-func TestNotifySystemd(t *testing.T) {
+func TestNotifySystemdSendsStatusAndWatchdogPings(t *testing.T) {
 	dir, err := os.MkdirTemp("", "notify")
 	require.NoError(t, err)
 	defer os.RemoveAll(dir)
@@ -53,7 +53,7 @@ func TestNotifySystemd(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			// receivedAfter waits for a duration and returns the notifications that systemd would
 			// have received.
-			told := func(in time.Duration) string {
+			receivedAfter := func(in time.Duration) string {
 				time.Sleep(in)
 				synctest.Wait()
 				var all []string
@@ -70,20 +70,20 @@ func TestNotifySystemd(t *testing.T) {
 			ctx, cancel := context.WithCancel(t.Context())
 			open := make(chan struct{})
 			go notifySystemd(ctx, open, &f, slog.New(slog.DiscardHandler))
-			require.Equal(t, "STATUS=starting STATUS=connecting: no; server WATCHDOG=1", told(time.Millisecond))
+			require.Equal(t, "STATUS=starting STATUS=connecting: no; server WATCHDOG=1", receivedAfter(time.Millisecond))
 			for range 100 {
-				require.Contains(t, told(min(watchdog/2, notifyInterval)), "WATCHDOG=1")
+				require.Contains(t, receivedAfter(min(watchdog/2, notifyInterval)), "WATCHDOG=1")
 			}
 			close(open)
-			require.Contains(t, told(0), "READY=1")
+			require.Contains(t, receivedAfter(0), "READY=1")
 			f.status = exporter.Status{Phase: exporter.PhaseCatchingUp, Remaining: 7}
-			require.Contains(t, told(notifyInterval), "STATUS=catching up: 7 messages left")
-			f.status, f.sick = exporter.Status{Phase: exporter.PhaseLive, Position: stream.Position{Stream: "EV"}}, true
-			require.Equal(t, "STATUS=following stream EV", told(notifyInterval), "an unhealthy engine must not ping the watchdog")
-			f.sick = false
-			require.Contains(t, told(notifyInterval), "WATCHDOG=1")
+			require.Contains(t, receivedAfter(notifyInterval), "STATUS=catching up: 7 messages left")
+			f.status, f.unhealthy = exporter.Status{Phase: exporter.PhaseLive, Position: stream.Position{Stream: "EV"}}, true
+			require.Equal(t, "STATUS=following stream EV", receivedAfter(notifyInterval), "an unhealthy engine must not ping the watchdog")
+			f.unhealthy = false
+			require.Contains(t, receivedAfter(notifyInterval), "WATCHDOG=1")
 			cancel()
-			require.Equal(t, "STOPPING=1 STATUS=stopping", told(0))
+			require.Equal(t, "STOPPING=1 STATUS=stopping", receivedAfter(0))
 		})
 	}
 }
@@ -91,17 +91,17 @@ func TestNotifySystemd(t *testing.T) {
 // A client that is slow to send a request or to read a scrape response gets some time to finish
 // during shutdown. That time must be shorter than the grace periods of the shipped systemd unit and
 // container manifests.
-func TestEndsInTime(t *testing.T) {
-	least := time.Hour
+func TestShutdownFitsIntoTheGracePeriod(t *testing.T) {
+	gracePeriod := time.Hour
 	for path, setting := range map[string]string{"systemd/bot-exporter.service": `TimeoutStopSec=(\d+)s`, "compose.yaml": `stop_grace_period: (\d+)s`, "kubernetes/base/statefulset.yaml": `terminationGracePeriodSeconds: (\d+)`} {
 		text, err := os.ReadFile("../../../deploy/" + path)
 		require.NoError(t, err)
 		limit, err := strconv.Atoi(regexp.MustCompile(setting).FindStringSubmatch(string(text))[1])
 		require.NoError(t, err)
-		least = min(least, time.Duration(limit)*time.Second)
+		gracePeriod = min(gracePeriod, time.Duration(limit)*time.Second)
 	}
 	none, limit := "", cli.NewLogLimiter(slog.DiscardHandler)
-	for sends, serve := range map[string]func(context.Context, net.Listener) error{
+	for request, serve := range map[string]func(context.Context, net.Listener) error{
 		"POST /v1/traces HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nContent-Length: 60000000\r\n\r\n{": func(ctx context.Context, l net.Listener) error {
 			r := receiver{web: &toolkit.FlagConfig{WebConfigFile: &none}, tokens: &none, prices: &none, chatBots: &[]string{}, handoverTools: &[]string{}, maxOTLPBytes: func() int64 { return 64 << 20 }, listeners: []net.Listener{l}}
 			return r.serve(ctx, &nats.Conn{}, receive.Config{Log: slog.New(slog.DiscardHandler)})
@@ -123,7 +123,7 @@ func TestEndsInTime(t *testing.T) {
 			defer func() { client.Close(); time.Sleep(time.Minute) }() // Let all goroutines exit.
 			l <- conn
 			go func() {
-				_, err := io.WriteString(client, sends)
+				_, err := io.WriteString(client, request)
 				for ; err == nil; time.Sleep(10 * time.Second) {
 					_, err = io.WriteString(client, strings.Repeat(" ", 1<<20))
 				}
@@ -133,7 +133,7 @@ func TestEndsInTime(t *testing.T) {
 			cancel()
 			require.NoError(t, <-done)
 			require.GreaterOrEqual(t, time.Since(begin), cli.ShutdownTimeout)
-			require.Less(t, time.Since(begin), least)
+			require.Less(t, time.Since(begin), gracePeriod)
 		})
 	}
 }

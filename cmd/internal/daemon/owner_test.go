@@ -11,7 +11,7 @@ import (
 )
 
 // The suggested command runs as root, so it must affect only the storage directory.
-func TestRefused(t *testing.T) {
+func TestOwnershipHintAffectsOnlyTheStorage(t *testing.T) {
 	parent := t.TempDir()
 	volume, used := filepath.Join(parent, "volume"), filepath.Join(parent, "used")
 	require.NoError(t, os.Mkdir(volume, 0o700))

@@ -57,7 +57,8 @@ func (r *receiver) addFlags(c cli.FlagSet, prefix string) {
 	r.tokens = c.Flag(prefix+"tokens-file", "File with one token per line; lines that start with # are comments. Senders authenticate "+
 		"with the header Authorization: Bearer TOKEN. Create tokens with openssl rand -hex 32; a weak token works but causes a warning. "+
 		"Changes apply immediately.").String()
-	maxBytes := c.Flag(prefix+"otlp.max-bytes", "Most bytes of a request of OpenTelemetry, also unpacked. One of CloudEvents has at most 4MB.").
+	maxBytes := c.Flag(prefix+"otlp.max-bytes",
+		"Most bytes of a request of OpenTelemetry, also unpacked. One of CloudEvents has at most 4MB.").
 		Default("64MB").Bytes()
 	r.prices = c.Flag(prefix+"prices.file", "File with the prices of models, by which to compute the cost of calls that come without one: "+
 		"model_prices_and_context_window.json of LiteLLM, or one like it. It is read again when it changes. Models with "+
@@ -65,8 +66,9 @@ func (r *receiver) addFlags(c cli.FlagSet, prefix string) {
 	r.maxOTLPBytes = func() int64 { return int64(*maxBytes) }
 	r.chatBots = c.Flag(prefix+"chats", "Assistant whose chats to count from its traces; repeatable. Others ask for it themselves, by "+
 		"bot.chats=true in OTEL_RESOURCE_ATTRIBUTES. One that sends events of its chats, too, would count twice.").Strings()
-	r.handoverTools = c.Flag(prefix+"chats.human-tool", "Tool by which agents ask for a person, which counts as a request for a human; repeatable. "+
-		"Without it, these usual names do.").Default(traces.HumanTools...).Strings()
+	r.handoverTools = c.Flag(prefix+"chats.human-tool",
+		"Tool by which agents ask for a person, which counts as a request for a human; repeatable. "+
+			"Without it, these usual names do.").Default(traces.HumanTools...).Strings()
 	r.tokensFlag = "--" + prefix + "tokens-file"
 }
 

@@ -11,7 +11,7 @@ import (
 )
 
 // Only credentials that every request must present count as authentication.
-func TestLogin(t *testing.T) {
+func TestRequiresAuthOnlyForMandatoryCredentials(t *testing.T) {
 	for config, want := range map[string]bool{
 		"": false, "basic_auth_users: {u: h}": true, "basic_auth_users: {}": false, "tls_server_config: {cert_file: c}": false,
 		"tls_server_config: {client_auth_type: NoClientCert}": false, "tls_server_config: {client_auth_type: RequestClientCert}": false,

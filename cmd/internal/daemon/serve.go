@@ -129,7 +129,8 @@ func (f *serveFlags) newDaemon(std cli.Stdio) (*daemon, error) {
 	d := &daemon{
 		cfg: cfg, reload: read, log: log, storagePath: *f.storage, keyFile: *f.keyFile,
 		nats: f.broker.ConnectionConfig("bot-exporter", log.Logger), source: source, tick: *f.tick,
-		webOptions: web.Options{ReloadHosts: *f.reloadHosts, Grafana: *f.grafana}, httpReload: *f.lifecycle, webFlags: f.web, debugAddress: *f.debug,
+		webOptions: web.Options{ReloadHosts: *f.reloadHosts, Grafana: *f.grafana},
+		httpReload: *f.lifecycle, webFlags: f.web, debugAddress: *f.debug,
 	}
 	if *f.create || *f.embedded {
 		n, _ := strconv.Atoi(*f.replicas) // "auto" yields 0.

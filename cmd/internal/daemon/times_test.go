@@ -10,7 +10,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 )
 
-func TestTimesFit(t *testing.T) {
+func TestTimeoutsAreWithinReasonableBounds(t *testing.T) {
 	const second = time.Second
 	for _, c := range []struct {
 		short, long time.Duration
