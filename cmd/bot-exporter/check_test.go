@@ -4,11 +4,13 @@ import (
 	"encoding/binary"
 	"fmt"
 	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 	"unicode"
 
+	"github.com/nats-io/nats.go"
 	"github.com/stretchr/testify/require"
 	trace "go.opentelemetry.io/proto/otlp/trace/v1"
 	"google.golang.org/protobuf/encoding/protojson"
@@ -102,4 +104,67 @@ func TestCheckExplainsEachSpanOfSavedTraces(t *testing.T) {
 		require.Equal(t, want, out)
 		require.Equal(t, "1 events, 0 rejected, 0 hints\n", text)
 	}
+}
+
+func TestCheckReportsFindingsAndExitCodes(t *testing.T) {
+	good := strings.Join(strings.SplitN(readSample(t), "\n", 6)[:5], "\n")
+	code, out, end := runProgram(t, good, "check", "-")
+	require.Equal(t, 0, code)
+	require.Empty(t, out)
+	require.Equal(t, "5 events, 0 rejected, 0 hints\n", end)
+
+	hint := `{"specversion":"1.0","id":"1","source":"/b","type":"bot.chat.ended","data":{"bot":"b","channel":"web","chat":"c","resolvd":true}}`
+	code, out, end = runProgram(t, hint, "check", "-")
+	require.Equal(t, 0, code)
+	require.Equal(t, "line 1: hint: data.resolvd is unknown and ignored; did you mean resolved?\n", out)
+	require.Equal(t, "for replay, report and backfill: no event has a time, so no period has any of them; give each event its time\n1 events, 0 rejected, 1 hints\n", end)
+	code, _, _ = runProgram(t, hint, "check", "--strict", "-")
+	require.Equal(t, 1, code)
+	code, out, _ = runProgram(t, strings.Replace(hint, "bot.chat", "bot.chats", 1), "check", "-")
+	require.Equal(t, 1, code)
+	require.Equal(t, "line 1: unknown_type: type is \"bot.chats.ended\"; did you mean bot.chat.ended?\n", out)
+
+	for _, command := range []string{"replay ", "check ", "report --events=", "backfill --events=", "check-config --config.file="} {
+		code, out, text := runProgram(t, "", strings.Fields(command+filepath.Join(t.TempDir(), "nothing.ndjson"))...)
+		require.Equal(t, 2, code, command)
+		require.Empty(t, out)
+		require.Contains(t, text, "nothing.ndjson")
+	}
+	for _, command := range []string{"replay", "check"} {
+		code, out, text := runProgram(t, "BZh91AY&SY", command, "-")
+		require.Equal(t, 2, code)
+		require.Empty(t, out)
+		require.Contains(t, text, "standard input cannot be read: it is compressed by bzip2;")
+		code, _, text = runProgram(t, "", command, sample, "--config.file="+writeTempFile(t, "c.yml", "chats: {idle: 1h}"))
+		require.Equal(t, 2, code)
+		require.Contains(t, text, "there is no setting chats.idle")
+	}
+}
+
+func readSample(t *testing.T) string {
+	t.Helper()
+	b, err := os.ReadFile(sample)
+	require.NoError(t, err)
+	return string(b)
+}
+
+func TestCheckReadsTheLastMessagesOfTheStream(t *testing.T) {
+	url, nc := startBroker(t)
+	code, out, end := runProgram(t, "", "check", "--nats", "--nats.url="+url)
+	require.Equal(t, 0, code)
+	require.Empty(t, out)
+	require.Equal(t, "0 events, 0 rejected, 0 hints\n", end)
+	for _, id := range []string{"1", "2", "3"} {
+		_, err := nc.RequestMsg(&nats.Msg{Subject: "bot.events.shop", Data: []byte(`{"bot":"b","channel":"web","chat":"c"}`),
+			Header: nats.Header{"ce-specversion": {"1.0"}, "ce-id": {id}, "ce-source": {"/b"}, "ce-type": {"bot.chat.ended"}, "ce-time": {"noon"}}}, proctest.Patience)
+		require.NoError(t, err)
+	}
+	code, out, end = runProgram(t, "", "check", "--nats", "--nats.url="+url, "--last=2")
+	require.Equal(t, 1, code)
+	require.Equal(t, 2, strings.Count(out, "invalid_value: time is \"noon\""))
+	require.Contains(t, out, "message 2 on bot.events.shop: ")
+	require.Equal(t, "2 events, 2 rejected, 0 hints\n", end)
+	code, _, text := runProgram(t, "", "check", "--nats", "--nats.url="+url, "--nats.stream=NONE")
+	require.Equal(t, 1, code)
+	require.Contains(t, text, "NONE")
 }

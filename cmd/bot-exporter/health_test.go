@@ -1,6 +1,10 @@
 package main
 
 import (
+	"io"
+	"net"
+	"net/http"
+	"net/http/httptest"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -12,5 +16,44 @@ func TestExporterURLUsesTheFirstTCPAddress(t *testing.T) {
 		"http://host:1/x": "http://host:1/x", "host": "host", "https://host": "https://host",
 	} {
 		require.Equal(t, want, exporterURL(text), text)
+	}
+}
+
+// A URL without a path checks /-/ready, and credentials come from the HTTP client configuration.
+func TestHealthChecksReadiness(t *testing.T) {
+	var params []string
+	h := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		params = append(params, r.URL.Path)
+		_, _ = io.WriteString(w, "ready\n")
+	})
+	plain := httptest.NewServer(h)
+	defer plain.Close()
+	other := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusNoContent) }))
+	defer other.Close()
+	code, _, text := runProgram(t, "", "health", other.URL)
+	require.Equal(t, 1, code)
+	require.Contains(t, text, "204 No Content")
+	for _, path := range []string{"", "/", "/-/healthy"} {
+		code, out, text := runProgram(t, "", "health", plain.URL+path)
+		require.Equal(t, 0, code, text)
+		require.Equal(t, "ready\n", out)
+	}
+	_, port, err := net.SplitHostPort(plain.Listener.Addr().String())
+	require.NoError(t, err)
+	for _, listen := range []string{":" + port, "vsock://:9100, 0.0.0.0:" + port + "\n127.0.0.1:1"} { // health shares the exporter's environment.
+		t.Setenv("BOT_EXPORTER_WEB_LISTEN_ADDRESS", listen)
+		require.Equal(t, "ready\n", transcript(t, "health"))
+	}
+	require.Equal(t, []string{"/-/ready", "/-/ready", "/-/healthy", "/-/ready", "/-/ready"}, params)
+
+	locked := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if _, password, _ := r.BasicAuth(); password != "secret" {
+			w.WriteHeader(http.StatusUnauthorized)
+		}
+	}))
+	defer locked.Close()
+	for config, want := range map[string]int{"basic_auth: {username: u, password: secret}": 0, "{}": 1, "nonsense: 1": 2} {
+		code, _, text := runProgram(t, "", "health", locked.URL, "--http.config.file="+writeTempFile(t, "http.yml", config))
+		require.Equal(t, want, code, text)
 	}
 }

@@ -1,10 +1,8 @@
 package main
 
 import (
-	"io"
 	"net"
 	"net/http"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -189,45 +187,6 @@ func TestServeWithEmbeddedNATSKeepsTotalsAcrossRestarts(t *testing.T) {
 	}
 }
 
-// A URL without a path checks /-/ready, and credentials come from the HTTP client configuration.
-func TestHealthChecksReadiness(t *testing.T) {
-	var params []string
-	h := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		params = append(params, r.URL.Path)
-		_, _ = io.WriteString(w, "ready\n")
-	})
-	plain := httptest.NewServer(h)
-	defer plain.Close()
-	other := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusNoContent) }))
-	defer other.Close()
-	code, _, text := runProgram(t, "", "health", other.URL)
-	require.Equal(t, 1, code)
-	require.Contains(t, text, "204 No Content")
-	for _, path := range []string{"", "/", "/-/healthy"} {
-		code, out, text := runProgram(t, "", "health", plain.URL+path)
-		require.Equal(t, 0, code, text)
-		require.Equal(t, "ready\n", out)
-	}
-	_, port, err := net.SplitHostPort(plain.Listener.Addr().String())
-	require.NoError(t, err)
-	for _, listen := range []string{":" + port, "vsock://:9100, 0.0.0.0:" + port + "\n127.0.0.1:1"} { // health shares the exporter's environment.
-		t.Setenv("BOT_EXPORTER_WEB_LISTEN_ADDRESS", listen)
-		require.Equal(t, "ready\n", transcript(t, "health"))
-	}
-	require.Equal(t, []string{"/-/ready", "/-/ready", "/-/healthy", "/-/ready", "/-/ready"}, params)
-
-	locked := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if _, password, _ := r.BasicAuth(); password != "secret" {
-			w.WriteHeader(http.StatusUnauthorized)
-		}
-	}))
-	defer locked.Close()
-	for config, want := range map[string]int{"basic_auth: {username: u, password: secret}": 0, "{}": 1, "nonsense: 1": 2} {
-		code, _, text := runProgram(t, "", "health", locked.URL, "--http.config.file="+writeTempFile(t, "http.yml", config))
-		require.Equal(t, want, code, text)
-	}
-}
-
 // reload posts to /-/reload and returns the HTTP status.
 func (d *serverProcess) reload() int {
 	d.t.Helper()
@@ -291,4 +250,13 @@ func TestReloadAppliesRuntimeSettings(t *testing.T) {
 	d.waitForSequence(110)
 	require.Equal(t, 0, d.End(syscall.SIGTERM))
 	require.Equal(t, said, d.Err.String(), "nothing may be logged at level error")
+}
+
+func TestServeExplainsThatTheWebAddressIsInUse(t *testing.T) {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	defer l.Close()
+	code, _, text := runProgram(t, "", "serve", "--nats.embedded", "--nats.embedded.address=127.0.0.1:0", "--storage.path="+t.TempDir(), "--web.listen-address="+l.Addr().String())
+	require.NotZero(t, code)
+	require.Contains(t, text, "address already in use; does bot-exporter run already? --web.listen-address takes another address")
 }

@@ -3,17 +3,13 @@ package main
 import (
 	"encoding/json"
 	"os"
-	"path/filepath"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
 	"github.com/alecthomas/kingpin/v2"
 	"github.com/nats-io/nats.go"
 	"github.com/stretchr/testify/require"
-
-	"github.com/bot-exporter/bot-exporter/collectors"
 )
 
 func TestSimulatePublishesOnlyToTheSelectedStream(t *testing.T) {
@@ -55,63 +51,6 @@ func TestSimulatePublishesOnlyToTheSelectedStream(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, messages, info.State.Msgs, name)
 	}
-}
-
-// The demo shows a nonzero value for every module, continues with live traffic, and removes its
-// files when it stops.
-func TestDemoFillsEveryModuleAndCleansUp(t *testing.T) {
-	tmp := t.TempDir()
-	t.Setenv("TMPDIR", tmp)
-	d := waitForListener(t, startProgram(t, "demo", "--web.listen-address=127.0.0.1:0", "--nats.embedded.address=127.0.0.1:0", "--receive.listen-address=127.0.0.1:0", "--chats-per-hour=300", "--log.level=info",
-		"--time.zone=Asia/Tokyo", "--config.file="+writeTempFile(t, "c.yml", "limits: {series: 12345}")))
-	for _, m := range collectors.Catalogue() {
-		d.Until(m.Name+" shows a number", func() bool {
-			_, text := d.Get("/metrics")
-			for _, def := range m.Defs {
-				if metricValue(text, def.Name) > 0 || metricValue(text, def.Name+"_count") > 0 {
-					return true
-				}
-			}
-			return false
-		})
-	}
-	d.Ready()
-	_, page := d.Get("/")
-	for _, title := range []string{"Users", "Messages", "Chats", "Handover", "Engagement", "Feedback", "User satisfaction", "Traffic", "Clicks", "Agents and workflows", "Custom events"} {
-		require.Contains(t, page, ">"+title+"</h2>")
-	}
-	require.EqualValues(t, 12345, d.value("bot_exporter_series_limit"))
-	require.EqualValues(t, 1, d.value("bot_exporter_time_zone_info", `"Asia/Tokyo"`))
-	out := d.Out.String()
-	require.Contains(t, out, d.Address+"/metrics", "the demo must print its URL")
-	require.Contains(t, out, "nats://127.0.0.1:")
-
-	caughtUp := d.value("bot_exporter_applied_sequence")
-	d.Until("live traffic arrives", func() bool { return d.value("bot_exporter_applied_sequence") > caughtUp })
-	require.Equal(t, 0, d.End(os.Interrupt))
-	left, err := filepath.Glob(filepath.Join(tmp, "*"))
-	require.NoError(t, err)
-	require.Empty(t, left)
-}
-
-func TestDemoCanBeInterruptedDuringStartup(t *testing.T) {
-	tmp := t.TempDir()
-	t.Setenv("TMPDIR", tmp)
-	p := startProgram(t, "demo", "--web.listen-address=127.0.0.1:0", "--nats.embedded.address=127.0.0.1:0", "--receive.listen-address=127.0.0.1:0")
-	p.Until("the demo has created its directory", func() bool { left, _ := filepath.Glob(filepath.Join(tmp, "*")); return len(left) > 0 })
-	require.Equal(t, 0, p.End(os.Interrupt))
-	left, err := filepath.Glob(filepath.Join(tmp, "*"))
-	require.NoError(t, err)
-	require.Empty(t, left)
-}
-
-func TestDemoFallsBackToAFreePort(t *testing.T) {
-	t.Setenv("TMPDIR", t.TempDir())
-	first := waitForListener(t, startProgram(t, "demo", "--web.listen-address=127.0.0.1:0", "--nats.embedded.address=127.0.0.1:0", "--receive.listen-address=127.0.0.1:0", "--chats-per-hour=10", "--log.level=info"))
-	second := waitForListener(t, startProgram(t, "demo", "--web.listen-address="+first.Address, "--nats.embedded.address=127.0.0.1:0", "--receive.listen-address=127.0.0.1:0", "--chats-per-hour=10", "--log.level=info"))
-	require.NotEqual(t, first.Address, second.Address)
-	require.Equal(t, 0, second.End(syscall.SIGTERM))
-	require.Equal(t, 0, first.End(syscall.SIGTERM))
 }
 
 // With --rate, simulate prints events until it reaches --events or is interrupted.

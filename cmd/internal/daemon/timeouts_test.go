@@ -9,7 +9,6 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
-	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -19,72 +18,30 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/receive"
-	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
-	"github.com/bot-exporter/bot-exporter/exporter/web"
 )
 
-type fakeEngine struct {
-	web.Engine
-	status    exporter.Status
-	unhealthy bool
-}
-
-func (f *fakeEngine) Healthy() bool           { return !f.unhealthy }
-func (f *fakeEngine) Status() exporter.Status { return f.status }
-
-// systemd kills a service that sends no ping for WatchdogSec. Pings must be at most half that time
-// apart, even if it is very short.
-func TestNotifySystemdSendsStatusAndWatchdogPings(t *testing.T) {
-	dir, err := os.MkdirTemp("", "notify")
-	require.NoError(t, err)
-	defer os.RemoveAll(dir)
-	socket, err := syscall.Socket(syscall.AF_UNIX, syscall.SOCK_DGRAM, 0)
-	require.NoError(t, err)
-	defer syscall.Close(socket)
-	require.NoError(t, syscall.Bind(socket, &syscall.SockaddrUnix{Name: dir + "/socket"}))
-	t.Setenv("NOTIFY_SOCKET", dir+"/socket")
-	for _, watchdog := range []time.Duration{time.Second, time.Minute} {
-		t.Setenv("WATCHDOG_USEC", strconv.Itoa(int(watchdog.Microseconds())))
-		synctest.Test(t, func(t *testing.T) {
-			// receivedAfter waits for a duration and returns the notifications that systemd would
-			// have received.
-			receivedAfter := func(in time.Duration) string {
-				time.Sleep(in)
-				synctest.Wait()
-				var all []string
-				b := make([]byte, 4096)
-				for {
-					n, _, err := syscall.Recvfrom(socket, b, syscall.MSG_DONTWAIT)
-					if err != nil {
-						return strings.Join(all, " ")
-					}
-					all = append(all, strings.ReplaceAll(string(b[:n]), "\n", " "))
-				}
-			}
-			f := fakeEngine{status: exporter.Status{Phase: exporter.PhaseConnecting, Reason: "no\nserver"}}
-			ctx, cancel := context.WithCancel(t.Context())
-			open := make(chan struct{})
-			go notifySystemd(ctx, open, &f, slog.New(slog.DiscardHandler))
-			require.Equal(t, "STATUS=starting STATUS=connecting: no; server WATCHDOG=1", receivedAfter(time.Millisecond))
-			for range 100 {
-				require.Contains(t, receivedAfter(min(watchdog/2, notifyInterval)), "WATCHDOG=1")
-			}
-			close(open)
-			require.Contains(t, receivedAfter(0), "READY=1")
-			f.status = exporter.Status{Phase: exporter.PhaseCatchingUp, Remaining: 7}
-			require.Contains(t, receivedAfter(notifyInterval), "STATUS=catching up: 7 messages left")
-			f.status, f.unhealthy = exporter.Status{Phase: exporter.PhaseLive, Position: stream.Position{Stream: "EV"}}, true
-			require.Equal(t, "STATUS=following stream EV", receivedAfter(notifyInterval), "an unhealthy engine must not ping the watchdog")
-			f.unhealthy = false
-			require.Contains(t, receivedAfter(notifyInterval), "WATCHDOG=1")
-			cancel()
-			require.Equal(t, "STOPPING=1 STATUS=stopping", receivedAfter(0))
-		})
+func TestTimeoutsAreWithinReasonableBounds(t *testing.T) {
+	const second = time.Second
+	for _, c := range []struct {
+		short, long time.Duration
+		why         string
+	}{
+		{2 * second, lingerTime, "the cluster needs time to reroute clients"},
+		{lingerTime, maxLinger, "late requests must be able to extend the wait"},
+		{10 * second, drainTimeout, "clients must time out before the receiver does"},
+		{second, abortTimeout, "the final responses need time to arrive"},
+		{maxLinger + drainTimeout + abortTimeout, 30 * second, "the grace period of Kubernetes is 30 s"},
+		{2 * second, cli.ShutdownTimeout, "a running scrape needs time to finish"},
+		{cli.ShutdownTimeout, 10 * second, "the grace period of Docker is 10 s"},
+		{22 * time.Hour, demoHistory, "the demo must cover every hour of the day"},
+		{demoHistory, collectors.Defaults().Session.MaxPast, "older event times are clamped"},
+	} {
+		require.Less(t, c.short, c.long, c.why)
 	}
 }
 

@@ -1,0 +1,61 @@
+package main
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+func TestCheckConfigPrintsSettingsAndExplainsErrors(t *testing.T) {
+	code, out, _ := runProgram(t, "", "check-config")
+	require.Equal(t, 0, code)
+	require.Contains(t, out, "limits:\n  bots: 100 ")
+	code, again, _ := runProgram(t, "", "check-config", "--config.file="+writeTempFile(t, "all.yml", out))
+	require.Equal(t, 0, code)
+	require.Equal(t, out, again, "the output must be a valid configuration file")
+	code, out, _ = runProgram(t, "", "check-config", "--format=json", "--time.zone=Europe/Rome", "--config.file="+writeTempFile(t, "c.yml", "limits: {clicks: 9}\n"))
+	require.Equal(t, 0, code)
+	var numbers map[string]string
+	require.NoError(t, json.Unmarshal([]byte(out), &numbers))
+	require.Equal(t, "9", numbers["limits.clicks"])
+	require.Equal(t, "Europe/Rome", numbers["time.zone"])
+	for text, says := range map[string]string{
+		"limits: {click: 1}":                     "line 1: there is no setting limits.click; did you mean limits.clicks?\n",
+		"idle_timeout: 5m":                       "line 1: there is no section idle_timeout; did you mean chats.idle_timeout?\n",
+		"time: {idle_timeout: 5m}":               "line 1: there is no setting time.idle_timeout; did you mean chats.idle_timeout?",
+		"a: 1\nlimits: {bots: x}":                "line 1: there is no section a; bot-exporter check-config prints them all\nline 2: limits.bots is \"x\"; it must be a whole number such as 100",
+		"users: {windows: [90m]}":                "whole hours",
+		"chats: {idle_timeout: -1s}":             `line 1: chats.idle_timeout is "-1s"; it must be a duration such as 90s`,
+		"dedup:\n  window: [1h]":                 "line 2: dedup.window is [1h]; it must be a duration",
+		"chats: {idle_timeouts: {a: 5}}":         "line 1: chats.idle_timeouts is {a: 5}; it must be durations by name",
+		"chats: {idle_timeouts: {a: 5m, a: 6m}}": "chats.idle_timeouts is {a: 5m, a: 6m}; it must be durations by name such as {web: 30m, voice: 2h}, each name once",
+		"chats: {idle_timeouts: [1]}":            "it must be durations by name such as {web: 30m, voice: 2h}",
+		"checkpoint: {interval: 0s}":             "checkpoint.interval is 0s",
+		"limits: {bots: 1}\n---\nx: {}":          "line 3 begins another YAML document, after ---; keep one",
+		"limits: {bots: 1}\nlimits: {bots: 2}":   "limits",
+		"limits: {bots: 1,\n  bots: 2}":          "bots",
+		"limits:\n\tbots: 1":                     "line 2 begins with a tab; indent with spaces",
+		"limits:\u00a0\n  bots: 1":               "line 1 has a no-break space, which looks like a space; type it anew",
+		"# f\xfcr alle\nlimits: {bots: 1}":       "line 1 is not UTF-8, as an umlaut is in a file saved as ANSI; save it as UTF-8",
+		"limits: {bots: 1.000}":                  `limits.bots is "1.000"; it must be a whole number`,
+		"chats: {idle_timeouts: {web: 1,5h}}":    "line 1: 1,5h is two settings",
+		"time: {max_jump: 0s}\nchats:\n  idle_timeouts: {web: 0s}\nlimits: {clicks: 5, channels: 50}": "line 4: limits.channels is 50; it must be at most 30\n" +
+			"line 1: time.max_jump is 0s; it must be positive\nline 3: chats.idle_timeouts.web is 0s; it must be positive\n",
+		"[1]":              "line 1: the file must be a mapping",
+		"limits: 5":        "line 1: limits must be a mapping",
+		"limits: {bots: 1": "line 1",
+	} {
+		said := transcript(t, "check-config --config.file="+writeTempFile(t, "c.yml", text))
+		require.Regexp(t, `(?s)^! bot-exporter: .*\nexit code 1\n$`, said)
+		require.Contains(t, strings.ReplaceAll(said, "\n! ", "\n"), says, text)
+	}
+	code, out, _ = runProgram(t, "", "check-config", "--log.level=debug", "--checkpoint.interval=5s")
+	require.Equal(t, 0, code)
+	require.Contains(t, out, "level: debug ")
+	require.Contains(t, out, "interval: 5s ")
+	code, _, errOut := runProgram(t, "", "check-config", "--time.zone=Local")
+	require.Equal(t, 1, code)
+	require.Contains(t, errOut, "it must be an IANA time zone")
+}

@@ -1,0 +1,28 @@
+package main
+
+import (
+	"os"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+)
+
+func TestDocumentedCommonFieldsMatchTheSchema(t *testing.T) {
+	page, err := os.ReadFile("../../deploy/events/fields.md")
+	require.NoError(t, err)
+	require.Contains(t, string(page), "Every kind needs `bot` and `channel`. All but `custom`, `llm.called`, `tool.called`, `guardrail.checked` and `evaluation.given` need `chat`, too; `chat.started` and `message.user` also need `user`.")
+	require.Contains(t, string(page), "Kinds that need no `chat` touch neither chats nor users.")
+	for _, f := range event.Fields() {
+		for _, k := range event.Kinds() {
+			want := map[string]bool{
+				"data.bot": true, "data.channel": true, "data.chat": !k.Has(event.Standalone),
+				"data.user": k == event.ChatStarted || k == event.MessageUser,
+			}
+			if required, ok := want[f.Path()]; ok {
+				require.Equal(t, required, f.Required(k), "%s of %s", f.Path(), k)
+			}
+		}
+	}
+}

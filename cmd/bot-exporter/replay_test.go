@@ -1,0 +1,144 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/storage"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
+	"github.com/bot-exporter/bot-exporter/exporter/textfile"
+)
+
+const sample = "testdata/sample.ndjson"
+
+// The sample contains every event type as well as malformed and hostile events.
+func TestSampleOutputMatchesGoldenFiles(t *testing.T) {
+	code, out, summary := runProgram(t, "", "replay", sample)
+	require.Equal(t, 0, code)
+	golden.File(t, "testdata/sample.metrics.txt", out)
+	require.Contains(t, summary, "367 messages, 21 rejected\n  too_large: 1\n  malformed: 5\n  not_cloudevent: 3\n  unknown_type: 1\n  missing_field: 3\n  invalid_value: 8\n"+
+		"bot-exporter check says which, and why\n107 events are more than an hour older than one before them,") // A warning about TZ may come first.
+
+	code, findings, end := runProgram(t, "", "check", sample)
+	require.Equal(t, 1, code)
+	golden.File(t, "testdata/sample.check.txt", findings)
+	require.True(t, strings.HasSuffix(end, "sort the file by time\n367 events, 21 rejected, 1 hints\n"), "blank lines must not count as events, and each array element must")
+	require.Len(t, lines(findings), 22)
+
+	code, explanation, end := runProgram(t, "", "check", "--explain", sample)
+	require.Equal(t, 1, code)
+	golden.File(t, "testdata/sample.explain.txt", explanation)
+	require.Equal(t, "367 events, 21 rejected, 1 hints\n", end)
+
+	text, err := os.ReadFile(sample)
+	require.NoError(t, err)
+	code, same, _ := runProgram(t, string(text), "replay", "-")
+	require.Equal(t, 0, code)
+	require.Equal(t, out, same)
+}
+
+func TestSampleCoversEveryModuleAndRejectReason(t *testing.T) {
+	_, out, _ := runProgram(t, "", "replay", sample)
+	for _, m := range collectors.Catalogue() {
+		found := false
+		for _, d := range m.Defs {
+			found = found || metricValue(out, d.Name) > 0 || metricValue(out, d.Name+"_count") > 0
+		}
+		require.True(t, found, m.Name)
+	}
+	for _, label := range []metric.Label{collectors.EventsRejected.Labels[0], collectors.EventsClamped.Labels[0]} {
+		for _, value := range label.Values {
+			require.Regexp(t, fmt.Sprintf(`(?m)^bot_events_.*{.*%s="%s"} [1-9]`, label.Name, value), out)
+		}
+	}
+}
+
+func TestReplayOutputPassesPromtool(t *testing.T) {
+	promtool := proctest.Tool(t, "PROMTOOL")
+	_, out, _ := runProgram(t, "", "replay", sample)
+	cmd := exec.Command(promtool, "check", "metrics")
+	cmd.Stdin = strings.NewReader(out)
+	require.Empty(t, proctest.Run(t, cmd))
+}
+
+func TestReplayAppliesSettings(t *testing.T) {
+	_, plain, _ := runProgram(t, "", "replay", sample)
+	_, zone, _ := runProgram(t, "", "replay", sample, "--time.zone=Asia/Tokyo")
+	require.NotEqual(t, metricValue(plain, "bot_traffic_messages_total", `hour="12"`), metricValue(zone, "bot_traffic_messages_total", `hour="12"`))
+	require.Equal(t, metricValue(plain, "bot_traffic_messages_total"), metricValue(zone, "bot_traffic_messages_total"))
+	_, tested, _ := runProgram(t, "", "replay", sample, "--config.file="+writeTempFile(t, "c.yml", "events: {include_test: true}"))
+	require.Greater(t, metricValue(tested, "bot_events_total"), metricValue(plain, "bot_events_total"))
+	require.Zero(t, metricValue(tested, "bot_events_ignored_total"))
+}
+
+// An upgraded exporter keeps its legacy settings for messenger channels. Offline commands match its
+// counts if they get its storage path or the configuration that their warning suggests. An exporter
+// that starts from scratch logs the same suggestion.
+func TestOfflineCommandsCanUseLegacyMessengerSettings(t *testing.T) {
+	var lines strings.Builder
+	for i := range 4 {
+		fmt.Fprintf(&lines, `{"specversion":"1.0","id":"%d","source":"/b","type":"bot.message.user","time":"2026-12-01T09:00:%02dZ","data":{"bot":"shop","channel":"telegram","chat":"c","user":"u"}}`+"\n", i, 12*i)
+	}
+	events, dir := writeTempFile(t, "events.ndjson", lines.String()), t.TempDir()
+
+	for _, name := range []string{"format3.snap", "format2/checkpoint.gz"} { // The checkpoint restored last supplies the settings.
+		packed, err := os.Open("../../exporter/storage/testdata/" + name)
+		require.NoError(t, err)
+		defer packed.Close()
+		r, err := textfile.Unpack(packed)
+		require.NoError(t, err)
+		_, err = storage.Restore(filepath.Join(dir, "checkpoints"), "released.snap", r)
+		require.NoError(t, err)
+	}
+
+	started := func(config string, args ...string) (chats, warning string) {
+		args = append([]string{"--config.file=" + writeTempFile(t, "c.yml", config)}, args...)
+		_, out, said := runProgram(t, "", append([]string{"replay", events}, args...)...)
+		_, csv, warned := runProgram(t, "", append([]string{"report", "--from=2026-12-01", "--to=2026-12-01", "--format=csv", "--events=" + events}, args...)...)
+		chats = regexp.MustCompile(`(?m)^bot_chats_started_total\{.*initiator="user"\} (\d+)$`).FindStringSubmatch(out)[1]
+		require.Regexp(t, `(?m)^Chats,Chats,count,`+chats+`,`, csv)
+		for _, text := range []string{said, warned} {
+			m := regexp.MustCompile(`chats: \{.*\}`).FindString(text)
+			require.Equal(t, m != "", strings.Contains(text, "as in a new installation"), text)
+			warning = m
+		}
+		return chats, warning
+	}
+	chats, warning := started("chats: {idle_timeout: 10s}")
+	require.Equal(t, "1", chats)
+	require.Equal(t, "chats: {user_sessions: [whatsapp], idle_timeouts: {telegram: 10s}}", warning)
+	chats, warning = started(warning)
+	require.Equal(t, "4", chats)
+	require.Empty(t, warning)
+	chats, warning = started("chats: {idle_timeout: 10s}", "--storage.path="+dir)
+	require.Equal(t, "4", chats)
+	require.Empty(t, warning)
+
+	url, nc := startBroker(t)
+	to, err := nc.JetStream()
+	require.NoError(t, err)
+	for line := range strings.Lines(lines.String()) {
+		_, err := to.Publish("bot.events.shop", []byte(line))
+		require.NoError(t, err)
+	}
+	d := startServe(t, "--nats.url="+url, "--storage.path="+t.TempDir())
+	d.waitForSequence(4)
+	d.Until("the log suggests the legacy settings", func() bool { return strings.Contains(d.Err.String(), "user_sessions: [whatsapp]") })
+
+	code, _, said := runProgram(t, "", "replay", events, "--storage.path="+t.TempDir())
+	require.Equal(t, 2, code)
+	require.Contains(t, said, "--storage.path")
+	t.Setenv("BOT_EXPORTER_STORAGE_PATH", t.TempDir()) // Container images set this even if there is no state.
+	code, _, said = runProgram(t, "", "replay", events)
+	require.Zero(t, code, said)
+}
