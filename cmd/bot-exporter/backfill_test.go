@@ -101,10 +101,12 @@ func TestBackfillSkipsIsolatedOldEvents(t *testing.T) {
 	_, out, _ = runProgram(t, "", append(flags, "--until=2000-01-02T00:00:00Z")...)
 	require.Equal(t, [][]string{{"0", "946598400"}, {"1", "946684800"}, {"2", "946771200"}}, submatches(times, out))
 	for zone, midnight := range map[string]string{"UTC": "1767225600", "America/New_York": "1767243600"} {
-		_, out, log = runProgram(t, "", append(flags[:2:2], "--from=2026-01-01", "--until=2026-01-01", "--step=1h", "--time.zone="+zone)...)
-		day := submatches(times, out)
-		require.Len(t, day, 25, log)
-		require.Equal(t, midnight, day[0][1])
+		t.Run(zone, func(t *testing.T) {
+			_, out, log = runProgram(t, "", append(flags[:2:2], "--from=2026-01-01", "--until=2026-01-01", "--step=1h", "--time.zone="+zone)...)
+			day := submatches(times, out)
+			require.Len(t, day, 25, log)
+			require.Equal(t, midnight, day[0][1])
+		})
 	}
 }
 
@@ -121,22 +123,22 @@ func TestBackfillBlocksOmitTheLastThreeHours(t *testing.T) {
 	backfill := func(more string) string {
 		return transcript(t, "backfill --to=blocks --step=10m --events="+events+" --output="+data+more)
 	}
-	said := backfill("")
-	rest := regexp.MustCompile(`not_before=(\S+) flags="--from=(\S+) --until=(\S+)"`).FindStringSubmatch(said)
-	require.NotNil(t, rest, said)
+	printed := backfill("")
+	rest := regexp.MustCompile(`not_before=(\S+) flags="--from=(\S+) --until=(\S+)"`).FindStringSubmatch(printed)
+	require.NotNil(t, rest, printed)
 	last := func(now time.Time) string { return now.Add(-3 * time.Hour).Truncate(step).UTC().Format(time.RFC3339) }
 	require.Contains(t, []string{last(begin), last(time.Now())}, rest[2])
 	require.Equal(t, begin.UTC().Format(time.RFC3339), rest[3])
 	require.Equal(t, begin.Add(3*time.Hour).UTC().Format(time.RFC3339), rest[1])
-	require.Contains(t, said, "! level=INFO msg=\"backfill is complete\"\n")
-	require.Regexp(t, ` steps=(18|19|20) `, said, "three hours")
+	require.Contains(t, printed, "! level=INFO msg=\"backfill is complete\"\n")
+	require.Regexp(t, ` steps=(18|19|20) `, printed, "three hours")
 	blocks, err := os.ReadDir(data)
 	require.NoError(t, err)
 	require.NotEmpty(t, blocks)
 
-	said = backfill(" --until=" + begin.Add(-4*time.Hour).UTC().Format(time.RFC3339))
-	require.Contains(t, said, "some blocks were there already")
-	require.NotContains(t, said, "the last 3 hours are left out")
+	printed = backfill(" --until=" + begin.Add(-4*time.Hour).UTC().Format(time.RFC3339))
+	require.Contains(t, printed, "some blocks were there already")
+	require.NotContains(t, printed, "the last 3 hours are left out")
 }
 
 func submatches(re *regexp.Regexp, text string) (list [][]string) {
@@ -236,11 +238,11 @@ func TestBackfillDoesNotOverlapExistingSamples(t *testing.T) {
 	left := writeTempFile(t, "left.ndjson", strings.Join(lines[len(lines)/3:], ""))
 	_, total, _ := runProgram(t, "", "replay", events)
 	_, totalLeft, _ := runProgram(t, "", "replay", left)
-	backfill := func(t *testing.T, code int, says, events string, flags ...string) {
+	backfill := func(t *testing.T, code int, wantText, events string, flags ...string) {
 		t.Helper()
 		got, _, log := runProgram(t, "", append([]string{"backfill", "--events=" + events, "--label=job=bots", "--step=5m"}, flags...)...)
 		require.Equal(t, code, got, log)
-		require.Contains(t, log, says)
+		require.Contains(t, log, wantText)
 	}
 	waitForValue := func(t *testing.T, p *prometheus, query string, want float64) {
 		t.Helper()
@@ -318,13 +320,15 @@ func TestBackfillDryRunCountsSamplesAndWritesNothing(t *testing.T) {
 	for to, output := range map[string]string{
 		"openmetrics": "-", "blocks": filepath.Join(t.TempDir(), "none"), "remote-write": "http://127.0.0.1:1/",
 	} {
-		code, out, _ := runProgram(t, "", append(flags, "--dry-run", "--to="+to, "--output="+output)...)
-		require.Equal(t, 0, code)
-		require.True(t, strings.HasPrefix(out, fmt.Sprintf("%d samples of ", samples)), out)
-		if to == "openmetrics" {
-			require.True(t, strings.HasSuffix(out, fmt.Sprintf(" %d bytes\n", len(text))), out)
-		}
-		require.NoFileExists(t, output)
+		t.Run(to, func(t *testing.T) {
+			code, out, _ := runProgram(t, "", append(flags, "--dry-run", "--to="+to, "--output="+output)...)
+			require.Equal(t, 0, code)
+			require.True(t, strings.HasPrefix(out, fmt.Sprintf("%d samples of ", samples)), out)
+			if to == "openmetrics" {
+				require.True(t, strings.HasSuffix(out, fmt.Sprintf(" %d bytes\n", len(text))), out)
+			}
+			require.NoFileExists(t, output)
+		})
 	}
 }
 

@@ -47,12 +47,14 @@ func TestChatsExportsRowsThatAreSafeForSpreadsheets(t *testing.T) {
 		require.Contains(t, text, "no chat started in that time: the events are from 2026-03-02 08:00 to 2026-03-02 08:00\n")
 	}
 
-	for args, says := range map[string]string{
+	for args, wantText := range map[string]string{
 		"--bot=shopp":      "no such chats; the events are of shop, on ",
 		"--from=yesterday": `--from: "yesterday" must be a day such as`,
 	} {
-		code, _, text := runProgram(t, "", append([]string{"chats", "--events=" + path}, strings.Fields(args)...)...)
-		require.NotZero(t, code, args)
-		require.Contains(t, text, says)
+		t.Run(args, func(t *testing.T) {
+			code, _, text := runProgram(t, "", append([]string{"chats", "--events=" + path}, strings.Fields(args)...)...)
+			require.NotZero(t, code, args)
+			require.Contains(t, text, wantText)
+		})
 	}
 }

@@ -21,7 +21,7 @@ func TestCheckConfigPrintsSettingsAndExplainsErrors(t *testing.T) {
 	require.NoError(t, json.Unmarshal([]byte(out), &numbers))
 	require.Equal(t, "9", numbers["limits.clicks"])
 	require.Equal(t, "Europe/Rome", numbers["time.zone"])
-	for text, says := range map[string]string{
+	for text, wantText := range map[string]string{
 		"limits: {click: 1}":                     "line 1: there is no setting limits.click; did you mean limits.clicks?\n",
 		"idle_timeout: 5m":                       "line 1: there is no section idle_timeout; did you mean chats.idle_timeout?\n",
 		"time: {idle_timeout: 5m}":               "line 1: there is no setting time.idle_timeout; did you mean chats.idle_timeout?",
@@ -47,9 +47,11 @@ func TestCheckConfigPrintsSettingsAndExplainsErrors(t *testing.T) {
 		"limits: 5":        "line 1: limits must be a mapping",
 		"limits: {bots: 1": "line 1",
 	} {
-		said := transcript(t, "check-config --config.file="+writeTempFile(t, "c.yml", text))
-		require.Regexp(t, `(?s)^! bot-exporter: .*\nexit code 1\n$`, said)
-		require.Contains(t, strings.ReplaceAll(said, "\n! ", "\n"), says, text)
+		t.Run(text, func(t *testing.T) {
+			printed := transcript(t, "check-config --config.file="+writeTempFile(t, "c.yml", text))
+			require.Regexp(t, `(?s)^! bot-exporter: .*\nexit code 1\n$`, printed)
+			require.Contains(t, strings.ReplaceAll(printed, "\n! ", "\n"), wantText, text)
+		})
 	}
 	code, out, _ = runProgram(t, "", "check-config", "--log.level=debug", "--checkpoint.interval=5s")
 	require.Equal(t, 0, code)

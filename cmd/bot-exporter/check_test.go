@@ -95,14 +95,19 @@ func TestCheckExplainsEachSpanOfSavedTraces(t *testing.T) {
 	framed := func(text string) string { return string(binary.BigEndian.AppendUint32(nil, uint32(len(text)))) + text }
 	const firstSpan = `span 1, "chat" of a: bot.llm.called {"bot":"shop","channel":"web","duration":0.1,"model":"m","operation":"chat","provider":"unknown"}` + "\n"
 	const secondSpan = `span 2, "chat" of a: gen_ai.operation.name is create_agent, which is no call, tool, agent or evaluation` + "\n"
-	for input, want := range map[string]string{
-		one: firstSpan, one + "\n" + other + "\n": firstSpan + secondSpan, "[" + one + "," + other + "]": firstSpan + secondSpan,
-		wire(one): firstSpan, framed(wire(one)) + framed(wire(other)): firstSpan + secondSpan,
+	for name, c := range map[string]struct{ input, want string }{
+		"JSON":            {one, firstSpan},
+		"JSON lines":      {one + "\n" + other + "\n", firstSpan + secondSpan},
+		"JSON array":      {"[" + one + "," + other + "]", firstSpan + secondSpan},
+		"protobuf":        {wire(one), firstSpan},
+		"framed protobuf": {framed(wire(one)) + framed(wire(other)), firstSpan + secondSpan},
 	} {
-		code, out, text := runProgram(t, input, "check", "-")
-		require.Zero(t, code, text)
-		require.Equal(t, want, out)
-		require.Equal(t, "1 events, 0 rejected, 0 hints\n", text)
+		t.Run(name, func(t *testing.T) {
+			code, out, text := runProgram(t, c.input, "check", "-")
+			require.Zero(t, code, text)
+			require.Equal(t, c.want, out)
+			require.Equal(t, "1 events, 0 rejected, 0 hints\n", text)
+		})
 	}
 }
 

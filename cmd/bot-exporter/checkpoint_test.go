@@ -101,25 +101,29 @@ func TestCheckpointCommandsFailWithoutCheckpoints(t *testing.T) {
 	unwritten := t.TempDir()
 	require.NoError(t, os.Mkdir(filepath.Join(unwritten, "checkpoints"), 0o700))
 	for _, command := range []string{"checkpoint inspect ", "checkpoint verify "} {
-		for path, says := range map[string]string{
+		for path, wantText := range map[string]string{
 			filepath.Join(empty, "missing"): "no such file",
 			empty:                           "holds no checkpoints: there is no",
 			unwritten:                       "the exporter has written none yet",
 		} {
-			said := transcript(t, command+path)
-			require.Regexp(t, `^! .*`+says+`.*\nexit code 1\n$`, said)
-			require.Equal(t, said, transcript(t, command+"--storage.path="+path))
+			t.Run(command+wantText, func(t *testing.T) {
+				printed := transcript(t, command+path)
+				require.Regexp(t, `^! .*`+wantText+`.*\nexit code 1\n$`, printed)
+				require.Equal(t, printed, transcript(t, command+"--storage.path="+path))
+			})
 		}
 	}
 }
 
 func TestRestoreOfInvalidBackupChangesNothing(t *testing.T) {
 	dir := t.TempDir()
-	for backup, says := range map[string]string{"": "no checkpoint in it", strings.Repeat("x", 1000): "neither a checkpoint nor a backup", "BOTXSNAP": "truncated"} {
-		var out, errOut strings.Builder
-		require.Equal(t, 1, run(t.Context(), []string{"checkpoint", "restore", "-", "--storage.path=" + dir}, strings.NewReader(backup), &out, &errOut))
-		require.Empty(t, out.String())
-		require.Regexp(t, "standard input: .*"+says, errOut.String())
+	for backup, wantText := range map[string]string{"": "no checkpoint in it", strings.Repeat("x", 1000): "neither a checkpoint nor a backup", "BOTXSNAP": "truncated"} {
+		t.Run(wantText, func(t *testing.T) {
+			var out, errOut strings.Builder
+			require.Equal(t, 1, run(t.Context(), []string{"checkpoint", "restore", "-", "--storage.path=" + dir}, strings.NewReader(backup), &out, &errOut))
+			require.Empty(t, out.String())
+			require.Regexp(t, "standard input: .*"+wantText, errOut.String())
+		})
 	}
 	left, err := os.ReadDir(dir)
 	require.NoError(t, err)

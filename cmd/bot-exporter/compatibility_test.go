@@ -42,7 +42,7 @@ var releasedSettings = []struct {
 	{"name in typographic quotes", "chats: {idle_timeouts: {“web”: 2h}}", `"“web”": 2h`, `line 1: chats.idle_timeouts has the name "“web”"`},
 	{"empty name", `chats: {idle_timeouts: {"": 2h, fax: 3h}}`, "{email: 1d, fax: 3h, ", "line 1: chats.idle_timeouts has a blank channel name"},
 	{"names that differ in case", "chats: {idle_timeouts: {Fax: 2h, fax: 3h}}", "Fax: 2h", ""},
-	{"197 channels beside the defaults", manyIdleTimeouts(197), "c196: 1h", ""},
+	{"197 channels in addition to the defaults", manyIdleTimeouts(197), "c196: 1h", ""},
 	{"names with a comma", "chats:\n  user_sessions:\n  - whatsapp, telegram", `["whatsapp, telegram"]`, `line 3: chats.user_sessions has the name "whatsapp, telegram"`},
 	{"names with a semicolon", "chats: {user_sessions: [whatsapp; sms]}", `["whatsapp; sms"]`, `line 1: chats.user_sessions has the name "whatsapp; sms"`},
 	{"regular expression", "chats: {user_sessions: [^wa.+$]}", `["^wa.+$"]`, `line 1: chats.user_sessions has the name "^wa.+$"`},

@@ -34,8 +34,10 @@ type flagEffect struct {
 func requireEffects(t *testing.T, rows map[string]flagEffect, plain, with probedProcess) {
 	t.Helper()
 	for flag, row := range rows {
-		require.True(t, row.observed(with), "--%s has no effect", flag)
-		require.False(t, row.observed(plain), "the effect of --%s also occurs without the flag", flag)
+		t.Run(flag, func(t *testing.T) {
+			require.True(t, row.observed(with), "--%s has no effect", flag)
+			require.False(t, row.observed(plain), "the effect of --%s also occurs without the flag", flag)
+		})
 	}
 }
 
@@ -89,7 +91,7 @@ func (d probedProcess) stream() nats.StreamConfig {
 }
 
 // Each flag of serve must have an effect that is observable with the flag and absent without it. A
-// new flag needs an entry in rows, or an entry in coveredBy that names the test for it.
+// new flag needs an entry in rows, or an entry in coveredBy that refers to its test.
 func TestEveryFlagOfServe(t *testing.T) {
 	coveredBy := map[string]func(*testing.T){
 		"nats.create-stream": TestServeWaitsForOrCreatesAMissingStream, "storage.path": TestSecondExporterCannotUseTheSameStorage, "on-stream-mismatch": TestServeWithEmbeddedNATSKeepsTotalsAcrossRestarts, "web.listen-address": TestServeExplainsThatTheWebAddressIsInUse,

@@ -46,7 +46,7 @@ func TestFlagsAcceptUnambiguousSpellings(t *testing.T) {
 // An error must name the environment variable that set the flag. BOT_EXPORTER_VERSION and
 // BOT_EXPORTER_HELP must not act as --version and --help.
 func TestFlagsCanBeSetByEnvironmentVariables(t *testing.T) {
-	for variable, says := range map[string]string{
+	for variable, wantText := range map[string]string{
 		"TIME_ZONE=Mars/Olympus": `--time.zone is "Mars/Olympus"; it must be an IANA time zone such as Europe/Rome (from BOT_EXPORTER_TIME_ZONE)`,
 		"NATS_EMBEDDED=maybe":    "--nats.embedded=maybe: it must be true or false (from BOT_EXPORTER_NATS_EMBEDDED)",
 		"LOG_LEVEL=loud":         "--log.level=loud: it must be one of debug,info,warn,error (from BOT_EXPORTER_LOG_LEVEL)",
@@ -58,7 +58,7 @@ func TestFlagsCanBeSetByEnvironmentVariables(t *testing.T) {
 			t.Setenv("BOT_EXPORTER_"+name, value)
 			code, _, text := runProgram(t, "", "serve", "--storage.path="+t.TempDir())
 			require.Equal(t, 2, code)
-			require.Contains(t, text, says)
+			require.Contains(t, text, wantText)
 		})
 	}
 	t.Setenv("BOT_EXPORTER_NATS_TICK", "60")

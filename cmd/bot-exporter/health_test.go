@@ -15,7 +15,9 @@ func TestExporterURLUsesTheFirstTCPAddress(t *testing.T) {
 		":9850": "http://:9850", "vsock://:1, 127.0.0.1:2,127.0.0.1:3": "http://127.0.0.1:2", "[::1]:2\n127.0.0.1:1": "http://[::1]:2",
 		"http://host:1/x": "http://host:1/x", "host": "host", "https://host": "https://host",
 	} {
-		require.Equal(t, want, exporterURL(text), text)
+		t.Run(text, func(t *testing.T) {
+			require.Equal(t, want, exporterURL(text), text)
+		})
 	}
 }
 
@@ -53,7 +55,9 @@ func TestHealthChecksReadiness(t *testing.T) {
 	}))
 	defer locked.Close()
 	for config, want := range map[string]int{"basic_auth: {username: u, password: secret}": 0, "{}": 1, "nonsense: 1": 2} {
-		code, _, text := runProgram(t, "", "health", locked.URL, "--http.config.file="+writeTempFile(t, "http.yml", config))
-		require.Equal(t, want, code, text)
+		t.Run(config, func(t *testing.T) {
+			code, _, text := runProgram(t, "", "health", locked.URL, "--http.config.file="+writeTempFile(t, "http.yml", config))
+			require.Equal(t, want, code, text)
+		})
 	}
 }

@@ -61,7 +61,7 @@ func waitForListener(t *testing.T, p *proctest.Process) *serverProcess {
 	return &serverProcess{proctest.Listening(p), t}
 }
 
-// value scrapes the process and returns the sum of the matching series of a metric.
+// value scrapes the process and returns the sum of the matching series of a metric, or -1.
 func (d *serverProcess) value(metric string, labels ...string) float64 {
 	return d.Value(metric, labels...)
 }

@@ -46,16 +46,18 @@ func TestPartitionedExportersCountEachEventOnce(t *testing.T) {
 	}
 
 	require.Equal(t, 0, second.End(syscall.SIGTERM))
-	for flag, says := range map[string]string{
+	for flag, wantText := range map[string]string{
 		"--partition=0/2":  "--partition is 0/2, the checkpoint has 1/2; give each partition a storage path of its own",
 		"--partition=1/3":  "--partition is 1/3, the checkpoint has 1/2",
 		"--log.level=info": "--partition is none, the checkpoint has 1/2",
 		"--partition=2/2":  "2 partitions are numbered from 0 to 1",
 		"--partition=1/2 --nats.partition-prefix=bot..p": `--nats.partition-prefix: "bot..p" is not valid`,
 	} {
-		code, _, text := runProgram(t, "", append([]string{"serve", url, "--storage.path=" + dirs[1], "--web.listen-address=127.0.0.1:0"}, strings.Fields(flag)...)...)
-		require.NotZero(t, code)
-		require.Contains(t, text, says)
+		t.Run(flag, func(t *testing.T) {
+			code, _, text := runProgram(t, "", append([]string{"serve", url, "--storage.path=" + dirs[1], "--web.listen-address=127.0.0.1:0"}, strings.Fields(flag)...)...)
+			require.NotZero(t, code)
+			require.Contains(t, text, wantText)
+		})
 	}
 	code, _, text = runProgram(t, "", "users", "rekey", "--storage.path="+dirs[1]) // rekey does not need --partition.
 	require.Equal(t, 0, code, text)
@@ -120,7 +122,7 @@ func TestPartitionsCommandPrintsWorkingConfiguration(t *testing.T) {
 }
 
 // The printed permissions must suffice for bots and for exporters that publish ticks. The
-// permissions in partitions.md must suffice for --check, which reports an error if its user lacks
+// permissions in partitions.md must suffice for --check, which reports an error if its user does not have
 // them.
 func TestPartitionsCommandPrintsSufficientPermissions(t *testing.T) {
 	testutil.Slow(t)

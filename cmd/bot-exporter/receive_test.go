@@ -46,10 +46,12 @@ func TestReceiverEnforcesBasicAuth(t *testing.T) {
 	require.NoError(t, err)
 	users := writeTempFile(t, "web.yml", "basic_auth_users: {shop: "+string(hash)+"}\n")
 	natsURL, _ := startBroker(t)
-	for flag, says := range map[string]string{"--tokens-file=" + writeTempFile(t, "none", "\n"): "is empty", "--prices.file=/none": "read prices: "} {
-		code, _, text := runProgram(t, "", "receive", "--nats.url="+natsURL, "--web.listen-address=127.0.0.1:0", flag)
-		require.NotZero(t, code)
-		require.Contains(t, text, says)
+	for flag, wantText := range map[string]string{"--tokens-file=" + writeTempFile(t, "none", "\n"): "is empty", "--prices.file=/none": "read prices: "} {
+		t.Run(wantText, func(t *testing.T) {
+			code, _, text := runProgram(t, "", "receive", "--nats.url="+natsURL, "--web.listen-address=127.0.0.1:0", flag)
+			require.NotZero(t, code)
+			require.Contains(t, text, wantText)
+		})
 	}
 	r := startReceive(t, "--nats.url="+natsURL, "--web.config.file="+users, "--web.listen-address=127.0.0.2:0")
 	other := r.Find(regexp.MustCompile(`msg="Listening on" address=(127\.0\.0\.2:\d+)`))

@@ -103,11 +103,11 @@ func TestOfflineCommandsCanUseLegacyMessengerSettings(t *testing.T) {
 
 	started := func(config string, args ...string) (chats, warning string) {
 		args = append([]string{"--config.file=" + writeTempFile(t, "c.yml", config)}, args...)
-		_, out, said := runProgram(t, "", append([]string{"replay", events}, args...)...)
+		_, out, printed := runProgram(t, "", append([]string{"replay", events}, args...)...)
 		_, csv, warned := runProgram(t, "", append([]string{"report", "--from=2026-12-01", "--to=2026-12-01", "--format=csv", "--events=" + events}, args...)...)
 		chats = regexp.MustCompile(`(?m)^bot_chats_started_total\{.*initiator="user"\} (\d+)$`).FindStringSubmatch(out)[1]
 		require.Regexp(t, `(?m)^Chats,Chats,count,`+chats+`,`, csv)
-		for _, text := range []string{said, warned} {
+		for _, text := range []string{printed, warned} {
 			m := regexp.MustCompile(`chats: \{.*\}`).FindString(text)
 			require.Equal(t, m != "", strings.Contains(text, "as in a new installation"), text)
 			warning = m
@@ -135,10 +135,10 @@ func TestOfflineCommandsCanUseLegacyMessengerSettings(t *testing.T) {
 	d.waitForSequence(4)
 	d.Until("the log suggests the legacy settings", func() bool { return strings.Contains(d.Err.String(), "user_sessions: [whatsapp]") })
 
-	code, _, said := runProgram(t, "", "replay", events, "--storage.path="+t.TempDir())
+	code, _, printed := runProgram(t, "", "replay", events, "--storage.path="+t.TempDir())
 	require.Equal(t, 2, code)
-	require.Contains(t, said, "--storage.path")
+	require.Contains(t, printed, "--storage.path")
 	t.Setenv("BOT_EXPORTER_STORAGE_PATH", t.TempDir()) // Container images set this even if there is no state.
-	code, _, said = runProgram(t, "", "replay", events)
-	require.Zero(t, code, said)
+	code, _, printed = runProgram(t, "", "replay", events)
+	require.Zero(t, code, printed)
 }

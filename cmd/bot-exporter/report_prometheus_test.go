@@ -66,9 +66,9 @@ func TestReportHandlesGapsInPrometheusData(t *testing.T) {
 	proctest.Tool(t, "PROMETHEUS")
 	events := writeDailyEvents(t, "2026-03-08", "2026-03-13")
 	for name, c := range map[string]struct {
-		stretches  []string
-		flags      string
-		says, rows string
+		ranges         []string
+		flags          string
+		wantText, rows string
 	}{
 		"a part of the time before":   {[]string{"--from=2026-03-10T06:00:00Z"}, "--from=2026-03-11 --to=2026-03-12", "Earlier numbers are missing: Prometheus has no numbers before 10 March 2026, 06:00.", "23 –"},
 		"a part of the period":        {[]string{"--from=2026-03-12T06:00:00Z"}, "--from=2026-03-11 --to=2026-03-12", "Earlier numbers are missing: Prometheus has no numbers before 12 March 2026, 06:00.", "12 –"},
@@ -79,9 +79,9 @@ func TestReportHandlesGapsInPrometheusData(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel() // The cases mostly wait for the disk.
-			p := backfilledPrometheus(t, events, c.stretches...)
+			p := backfilledPrometheus(t, events, c.ranges...)
 			text, rows := runReport(t, "Messages of users", append(strings.Fields(c.flags), "--prometheus.url="+p.URL())...)
-			require.Contains(t, text, c.says)
+			require.Contains(t, text, c.wantText)
 			require.Equal(t, c.rows, strings.Join(rows, ", "))
 		})
 	}
@@ -159,8 +159,10 @@ func TestReportWorksBehindAQueryFrontend(t *testing.T) {
 		return ""
 	})
 	for by, last := range map[string]string{"": "63 –", "day": "2026-03-13 13 –"} {
-		_, rows := runReport(t, "Messages of users", "--from=2026-02-13", "--to=2026-03-15", "--by="+by, "--prometheus.url="+limited)
-		require.Equal(t, last, rows[len(rows)-1])
+		t.Run("by="+by, func(t *testing.T) {
+			_, rows := runReport(t, "Messages of users", "--from=2026-02-13", "--to=2026-03-15", "--by="+by, "--prometheus.url="+limited)
+			require.Equal(t, last, rows[len(rows)-1])
+		})
 	}
 	code, _, text := runProgram(t, "", "report", "--from=2026-01", "--to=2026-03", "--prometheus.url="+limited)
 	require.Equal(t, 1, code)

@@ -136,7 +136,7 @@ func TestReportWritesAFileAndRejectsInvalidFlags(t *testing.T) {
 	require.Equal(t, 0, code, text)
 	require.Empty(t, out)
 	require.FileExists(t, page)
-	for flag, says := range map[string]string{
+	for flag, wantText := range map[string]string{
 		"--by=day,week":                       "--by can have only one of day, week and month",
 		"--by=user":                           "--by=user must be a list of some of day, week, month, bot, channel",
 		"--by=bot,bot":                        "--by=bot,bot must be a list",
@@ -147,9 +147,11 @@ func TestReportWritesAFileAndRejectsInvalidFlags(t *testing.T) {
 		"--prometheus.url=http://127.0.0.1:1": "--events and --prometheus.url are two sources",
 		"--prometheus.config.file=" + sample + " --prometheus.url=http://127.0.0.1:1": "is not an HTTP client configuration",
 	} {
-		code, _, text := runProgram(t, "", append([]string{"report", "--events=" + sample}, strings.Fields(flag)...)...)
-		require.Equal(t, 2, code, flag)
-		require.Contains(t, text, says, flag)
+		t.Run(flag, func(t *testing.T) {
+			code, _, text := runProgram(t, "", append([]string{"report", "--events=" + sample}, strings.Fields(flag)...)...)
+			require.Equal(t, 2, code, flag)
+			require.Contains(t, text, wantText, flag)
+		})
 	}
 	code, _, text = runProgram(t, "", "report", sample)
 	require.Equal(t, 1, code)
@@ -199,27 +201,29 @@ func TestReportQueriesFollowThePrometheusFlags(t *testing.T) {
 		fmt.Fprintf(w, series, "matrix", "values", "["+strings.Join(values, ",")+"]")
 	}))
 	defer server.Close()
-	said := transcript(t, `report --from=2026-03-02 --to=2026-03-02 --format=csv --prometheus.selector=job="b",env!="x" --prometheus.url=`+server.URL+
+	printed := transcript(t, `report --from=2026-03-02 --to=2026-03-02 --format=csv --prometheus.selector=job="b",env!="x" --prometheus.url=`+server.URL+
 		" --prometheus.config.file="+writeTempFile(t, "http.yml", "basic_auth: {username: u}"))
-	require.Contains(t, said, "\nMessages,Messages,count,1772323200,1772323200\n")
+	require.Contains(t, printed, "\nMessages,Messages,count,1772323200,1772323200\n")
 	require.Greater(t, sums.Load(), int64(50))
 }
 
 func TestReportFormatFollowsTheFileExtension(t *testing.T) {
 	for name, begins := range map[string]string{"week.htm": "<!doctype html>", "week.HTML": "<!doctype html>", "week.Csv": "module,", "week.txt": "Monday, 2 March 2026\n"} {
-		output := filepath.Join(t.TempDir(), name)
-		code, _, text := runProgram(t, "", "report", sample, "--from=2026-03-02", "--to=2026-03-02", "--output="+output)
-		require.Equal(t, 0, code, text)
-		written, err := os.ReadFile(output)
-		require.NoError(t, err)
-		require.Equal(t, begins, string(written[:len(begins)]), name)
+		t.Run(name, func(t *testing.T) {
+			output := filepath.Join(t.TempDir(), name)
+			code, _, text := runProgram(t, "", "report", sample, "--from=2026-03-02", "--to=2026-03-02", "--output="+output)
+			require.Equal(t, 0, code, text)
+			written, err := os.ReadFile(output)
+			require.NoError(t, err)
+			require.Equal(t, begins, string(written[:len(begins)]), name)
+		})
 	}
 }
 
 func TestOfflineCommandsFailWithoutValidEvents(t *testing.T) {
 	const event = `{"specversion":"1.0","id":"1","source":"/b","type":"bot.message.user",TIME"data":{"bot":"b","channel":"web","chat":"c","user":"u"MORE}}`
 	const at, why = `"time":"2026-12-01T08:00:00Z",`, "- holds no events that count, of 1: bot-exporter check --explain - says why\n"
-	for name, c := range map[string]struct{ events, says string }{
+	for name, c := range map[string]struct{ events, wantText string }{
 		"no event":       {"", "- holds no events\n"},
 		"no JSON":        {"Chats,5", why},
 		"rejected":       {strings.NewReplacer("TIME", at, "MORE", "", "chat", "chat_id").Replace(event), why},
@@ -227,14 +231,16 @@ func TestOfflineCommandsFailWithoutValidEvents(t *testing.T) {
 		"without a time": {strings.NewReplacer("TIME", "", "MORE", "").Replace(event), "- holds no events with a time\n"},
 	} {
 		for _, command := range []string{"replay -", "report --from=2026-12 -", "backfill --events=-", "chats --events=-", "verdict --events=-", "why BotSilent --events=-"} {
-			var out, errOut strings.Builder
-			code := run(t.Context(), strings.Fields(command), strings.NewReader(c.events), &out, &errOut)
-			if command == "replay -" && (name == "without a time" || name == "no event") { // replay needs no times, and accepts an empty file.
-				require.Zero(t, code)
-				continue
-			}
-			require.Equal(t, 1, code, "%s: %s", name, command)
-			require.True(t, strings.HasSuffix(errOut.String(), "bot-exporter: "+c.says), "%s: %s\n%s", name, command, &errOut)
+			t.Run(name+": "+command, func(t *testing.T) {
+				var out, errOut strings.Builder
+				code := run(t.Context(), strings.Fields(command), strings.NewReader(c.events), &out, &errOut)
+				if command == "replay -" && (name == "without a time" || name == "no event") { // replay needs no times, and accepts an empty file.
+					require.Zero(t, code)
+					return
+				}
+				require.Equal(t, 1, code, "%s: %s", name, command)
+				require.True(t, strings.HasSuffix(errOut.String(), "bot-exporter: "+c.wantText), "%s: %s\n%s", name, command, &errOut)
+			})
 		}
 	}
 	url, nc := startBroker(t)
@@ -256,12 +262,14 @@ func TestCommandsReportThatNATSIsUnreachable(t *testing.T) {
 		"check --nats":                    `: .*connection refused`,
 		"simulate --rate=1000 --events=1": `(: .*connection refused)?`, // The cause may not be known yet.
 	} {
-		code, _, text := runProgram(t, "", append(strings.Fields(command), "--nats.url=127.0.0.1:1")...)
-		require.Equal(t, 1, code, command)
-		require.Regexp(t, `(?m)^bot-exporter: .*not connected to NATS at nats://127.0.0.1:1`+why+`$`, text)
-		if command == "report" {
-			require.Equal(t, 1, strings.Count(text, "level=WARN"), "retries must be logged only once")
-		}
+		t.Run(command, func(t *testing.T) {
+			code, _, text := runProgram(t, "", append(strings.Fields(command), "--nats.url=127.0.0.1:1")...)
+			require.Equal(t, 1, code, command)
+			require.Regexp(t, `(?m)^bot-exporter: .*not connected to NATS at nats://127.0.0.1:1`+why+`$`, text)
+			if command == "report" {
+				require.Equal(t, 1, strings.Count(text, "level=WARN"), "retries must be logged only once")
+			}
+		})
 	}
 }
 

@@ -60,7 +60,7 @@ func TestServeHaltsIfTheSubjectsChanged(t *testing.T) {
 	d.Ready()
 	require.Equal(t, 0, d.End(syscall.SIGTERM))
 	d = startServe(t, append(flags, "--nats.subjects=bot.events.shop.web")...)
-	d.Until("it names the subjects", func() bool {
+	d.Until("the subject mismatch is reported", func() bool {
 		status, text := d.Get("/-/ready")
 		return status == http.StatusServiceUnavailable && strings.Contains(text, "subjects is ")
 	})
@@ -245,11 +245,11 @@ func TestReloadAppliesRuntimeSettings(t *testing.T) {
 
 	write("log: {level: error}\ncheckpoint: {interval: 1h}\n")
 	require.Equal(t, http.StatusOK, d.reload())
-	said := d.Err.String()
+	printed := d.Err.String()
 	p.publish(10)
 	d.waitForSequence(110)
 	require.Equal(t, 0, d.End(syscall.SIGTERM))
-	require.Equal(t, said, d.Err.String(), "nothing may be logged at level error")
+	require.Equal(t, printed, d.Err.String(), "nothing may be logged at level error")
 }
 
 func TestServeExplainsThatTheWebAddressIsInUse(t *testing.T) {

@@ -133,10 +133,12 @@ func TestEveryFlagOfSimulate(t *testing.T) {
 		"incident=silent-bot@2026-03-02T12:00:00Z/2h": func(s simulationStats) bool { return s.answers < plain.answers/4 },
 	}
 	covered := []string{"output", "rate", "speed", "ai", "outage-length", "log.level", "log.format", "help"} // These flags do not affect the events, or are covered by another row.
-	for flag, right := range rows {
-		require.True(t, right(runSimulate(t, "--"+flag)), "--%s", flag)
-		name, _, _ := strings.Cut(flag, "=")
-		covered = append(covered, name)
+	for flag, hasEffect := range rows {
+		t.Run(flag, func(t *testing.T) {
+			require.True(t, hasEffect(runSimulate(t, "--"+flag)), "--%s", flag)
+			name, _, _ := strings.Cut(flag, "=")
+			covered = append(covered, name)
+		})
 	}
 	app := kingpin.New("", "")
 	name, _ := simulateCommand(app)

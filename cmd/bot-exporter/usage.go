@@ -50,7 +50,7 @@ func parseUsage(app *kingpin.Application, args []string) usage {
 	return u
 }
 
-// explain returns the message for a parse error. It names the flag that has an invalid value, or
+// explain returns the message for a parse error. It identifies the flag with an invalid value, or
 // suggests a correction for a misspelled name.
 func (u usage) explain(err error) string {
 	if suggestion := typo.Meant(u.app, u.parsed); suggestion != "" {

@@ -26,7 +26,7 @@ func TestEveryUsageError(t *testing.T) {
 	const remote = "backfill --to=remote-write --output=http://127.0.0.1:1/ --resume-file="
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel() // A command that wrongly accepts its flags then stops instead of hanging.
-	for args, says := range map[string]string{
+	for args, wantText := range map[string]string{
 		"serve --nats.stream=a.b":                                   `--nats.stream: name "a.b" is not valid`,
 		"simulate --nats.stream=" + strings.Repeat("a", 256):        `is not valid: it must have 1 to 255 bytes, without white space, dots, slashes, * and >`,
 		"serve --nats.subjects=bot..x":                              `--nats.subjects: subject "bot..x" is not valid: one looks like bot.events.>`,
@@ -134,17 +134,19 @@ func TestEveryUsageError(t *testing.T) {
 		"backfill --to=block":              `--to=block: it must be one of openmetrics,blocks,remote-write; try --help`,
 		"serve --nats.url --nats.stream=x": `expected argument for flag '--nats.url'; try --help`,
 	} {
-		var out, errOut bytes.Buffer
-		code := run(ctx, strings.Fields(args), strings.NewReader(""), &out, &errOut)
-		require.Contains(t, errOut.String(), "bot-exporter: ", args)
-		require.Contains(t, errOut.String(), says, args)
-		require.NotContains(t, errOut.String(), "strconv", args)
-		want := 2
-		if strings.Contains(args, " --output=") || strings.HasPrefix(args, "check-config") { // These fail after flag validation.
-			want = 1
-		}
-		require.Equal(t, want, code, args)
-		require.Empty(t, out.String(), args)
+		t.Run(args, func(t *testing.T) {
+			var out, errOut bytes.Buffer
+			code := run(ctx, strings.Fields(args), strings.NewReader(""), &out, &errOut)
+			require.Contains(t, errOut.String(), "bot-exporter: ", args)
+			require.Contains(t, errOut.String(), wantText, args)
+			require.NotContains(t, errOut.String(), "strconv", args)
+			want := 2
+			if strings.Contains(args, " --output=") || strings.HasPrefix(args, "check-config") { // These fail after flag validation.
+				want = 1
+			}
+			require.Equal(t, want, code, args)
+			require.Empty(t, out.String(), args)
+		})
 	}
 }
 

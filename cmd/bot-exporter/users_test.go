@@ -73,8 +73,8 @@ func TestUsersEraseRemovesUsersAndKeepsTotals(t *testing.T) {
 	require.Greater(t, generations, 1)
 
 	for name, v := range map[string]struct {
-		stdin, says string
-		args        []string
+		stdin, wantText string
+		args            []string
 	}{
 		"nobody":          {"dan\n", "no such user", []string{storage, key, "--bot=shop"}},
 		"another bot":     {"ann\n", `no event had the bot "bank", but shop`, []string{storage, key, "--bot=bank"}},
@@ -85,11 +85,13 @@ func TestUsersEraseRemovesUsersAndKeepsTotals(t *testing.T) {
 		"no key":          {"ann\n", "users key", []string{storage, "--bot=shop"}},
 		"no storage":      {"ann\n", "no such file", []string{"--storage.path=" + filepath.Join(dir, "nothing"), key, "--bot=shop"}},
 	} {
-		code, out, text := runProgram(t, v.stdin, append([]string{"users", "erase"}, v.args...)...)
-		require.Equal(t, 1, code, name)
-		require.Empty(t, out)
-		require.Contains(t, text, v.says, name)
-		require.NotContains(t, text, "ann\n")
+		t.Run(name, func(t *testing.T) {
+			code, out, text := runProgram(t, v.stdin, append([]string{"users", "erase"}, v.args...)...)
+			require.Equal(t, 1, code, name)
+			require.Empty(t, out)
+			require.Contains(t, text, v.wantText, name)
+			require.NotContains(t, text, "ann\n")
+		})
 	}
 	require.NoDirExists(t, filepath.Join(dir, "nothing"))
 	require.Len(t, checkpointFiles(t, dir), generations, "nothing changed")
@@ -157,11 +159,13 @@ func TestNotFoundListsLineNumbers(t *testing.T) {
 	for ids, want := range map[string]string{
 		"ann": "", "bob|Bob": "", "cat": "1", "ann,cat": "2", "cat,dan,ann,,eve": "1-2, 5", "bob,,cat": "1, 3", "ann,cat,dan,eve": "2-4", "cat,ann,dan,": "1, 3",
 	} {
-		var lines [][]string
-		for line := range strings.SplitSeq(ids, ",") {
-			lines = append(lines, strings.FieldsFunc(line, func(r rune) bool { return r == '|' }))
-		}
-		require.Equal(t, want, notFound(lines, persons), ids)
+		t.Run(ids, func(t *testing.T) {
+			var lines [][]string
+			for line := range strings.SplitSeq(ids, ",") {
+				lines = append(lines, strings.FieldsFunc(line, func(r rune) bool { return r == '|' }))
+			}
+			require.Equal(t, want, notFound(lines, persons), ids)
+		})
 	}
 }
 

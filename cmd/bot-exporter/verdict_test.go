@@ -81,7 +81,7 @@ func TestVerdictExitCodesAndAdvice(t *testing.T) {
 	code, _, err = runProgram(t, "", "verdict", "--since=2026-03-11", "--events="+worse)
 	require.Equal(t, 4, code)
 	require.Contains(t, err, "there are no events since then: they are from 2026-03-02 08:00 to 2026-03-10 04:00")
-	for args, says := range map[string]string{
+	for args, wantText := range map[string]string{
 		"--old=/v1":                      "--old and --new must name two sources",
 		"--old=/v1 --new=/v3":            "--old and --new must name sources of chats, which are /v1, /v2",
 		"--since=2026-03-01":             "there is nothing to compare with: that takes chats since 2026-02-19T00:00:00Z",
@@ -89,9 +89,11 @@ func TestVerdictExitCodesAndAdvice(t *testing.T) {
 		"--bot=shopp --channel=nobody":   "no such chats; the events are of shop, on web",
 		"--bot=shopp --since=2026-03-09": "no such chats; the events are of shop, on web",
 	} {
-		code, _, text := runProgram(t, "", append([]string{"verdict", "--events=" + worse}, strings.Fields(args)...)...)
-		require.Positive(t, code, args)
-		require.Less(t, code, 3, args)
-		require.Contains(t, text, says)
+		t.Run(args, func(t *testing.T) {
+			code, _, text := runProgram(t, "", append([]string{"verdict", "--events=" + worse}, strings.Fields(args)...)...)
+			require.Positive(t, code, args)
+			require.Less(t, code, 3, args)
+			require.Contains(t, text, wantText)
+		})
 	}
 }

@@ -35,7 +35,7 @@ func TestWhyFindsAFailingTool(t *testing.T) {
 		}
 	}
 	path := writeTempFile(t, "events.ndjson", strings.Join(events, "\n"))
-	for args, says := range map[string]string{
+	for args, wantText := range map[string]string{
 		"botchatsabandoned": `^\d\d % of \d+ chats were abandoned since 2026-03-02 \d\d:\d\d UTC, \d+ % before\ntool orders: time out {4}\d+ % of \d+ chats, new {4}read c-\w+ and c-\w+\n`,
 		"Abandoned --bot=shop --from=2026-03-02T11:00:00Z":            `^\d+ % of \d+ chats were abandoned since 2026-03-02 11:00 UTC, \d+ % before\ntool orders: time out `,
 		"BotSilent --chat-url=https://crm.example/?chat={chat}&tab=1": ` {4}read https://crm\.example/\?chat=c-\w+&tab=1 and `,
@@ -43,11 +43,13 @@ func TestWhyFindsAFailingTool(t *testing.T) {
 		"BotCSATLow":                                                  `^\d+ % of \d+ votes were below 4 of 5\nnothing stands out\nthe runbook of BotCSATLow says where else to look\nread c-\w+ and c-\w+, where it went wrong\n$`,
 		"BotChatsAbandoned --to=2026-03-02T10:30:00Z":                 `^\d+ % of \d+ chats were abandoned\nnothing stands out\n`,
 	} {
-		code, out, text := runProgram(t, "", append([]string{"why", "--events=" + path}, strings.Fields(args)...)...)
-		require.Zero(t, code, text)
-		require.Regexp(t, says, out, args)
+		t.Run(args, func(t *testing.T) {
+			code, out, text := runProgram(t, "", append([]string{"why", "--events=" + path}, strings.Fields(args)...)...)
+			require.Zero(t, code, text)
+			require.Regexp(t, wantText, out, args)
+		})
 	}
-	for args, says := range map[string]string{
+	for args, wantText := range map[string]string{
 		"BotTrafficStopped":                        `there is no answer to "BotTrafficStopped"; there is one to BotChatsAbandoned, `,
 		"BotSilent --bot=shopp":                    `no such chats; the events are of bank, shop, on voice, web, whatsapp`,
 		"BotSilnt":                                 `did you mean BotSilent?`,
@@ -58,10 +60,12 @@ func TestWhyFindsAFailingTool(t *testing.T) {
 		"BotSilent --from=yesterday":               `--from: "yesterday" must be a day such as`,
 		"BotSilent --chat-url=https://crm.example": `--chat-url needs {chat}`,
 	} {
-		code, out, text := runProgram(t, "", append([]string{"why", "--events=" + path}, strings.Fields(args)...)...)
-		require.NotZero(t, code, args)
-		require.Empty(t, out)
-		require.Contains(t, text, says)
+		t.Run(args, func(t *testing.T) {
+			code, out, text := runProgram(t, "", append([]string{"why", "--events=" + path}, strings.Fields(args)...)...)
+			require.NotZero(t, code, args)
+			require.Empty(t, out)
+			require.Contains(t, text, wantText)
+		})
 	}
 	_, _, text = runProgram(t, `{"specversion":"1.0","id":"1","source":"/b","type":"bot.message.user","time":"2026-03-02T08:00:00Z","data":{"bot":"sh\u202eop","channel":"web","chat":"c","user":"u"}}`,
 		"why", "--events=-", "--bot=shop", "BotSilent")
@@ -99,7 +103,7 @@ func TestWhyDistinguishesTypesOfCauses(t *testing.T) {
 		add(holiday.Add(7*time.Hour), 0, "message.bot", `"channel":"web","chat":"last"`)
 		return text.String()
 	}
-	for says, later := range map[string]func() (string, float64){
+	for wantText, later := range map[string]func() (string, float64){
 		`device mobile {4}\d\d % of 1[78]\d bot messages, [34]\d % before, but there are usually 3\d {4}read c\d+ and c\d+\nshop was released at 2026-12-23 23:50 UTC; to judge it: bot-exporter verdict --since=2026-12-23T23:50:00Z --bot=shop\n$`: func() (string, float64) {
 			if rng.Float64() < 0.85 {
 				return "mobile", 0.4
@@ -116,9 +120,11 @@ func TestWhyDistinguishesTypesOfCauses(t *testing.T) {
 			return []string{"desktop", "mobile"}[rng.IntN(2)], 0.6
 		},
 	} {
-		path := writeTempFile(t, "events.ndjson", stream(later))
-		code, out, end := runProgram(t, "", "why", "Fallback rate", "--channel=web", "--from=2026-12-24T00:00:00Z", "--events="+path)
-		require.Zero(t, code, end)
-		require.Regexp(t, says, out)
+		t.Run(strings.Split(wantText, " {")[0], func(t *testing.T) {
+			path := writeTempFile(t, "events.ndjson", stream(later))
+			code, out, end := runProgram(t, "", "why", "Fallback rate", "--channel=web", "--from=2026-12-24T00:00:00Z", "--events="+path)
+			require.Zero(t, code, end)
+			require.Regexp(t, wantText, out)
+		})
 	}
 }

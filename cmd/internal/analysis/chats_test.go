@@ -22,11 +22,13 @@ func TestParseTimeRangeIncludesTheLastDayOrMonth(t *testing.T) {
 		{"2026-03-15", "2026-03-14"}:                     "--end=2026-03-14 must not be before --from=2026-03-15",
 		{"2026-04", "2026-03"}:                           "--end=2026-03 must not be before --from=2026-04",
 	} {
-		span, err := parseTimeRange(times[0], "end", times[1], rome)
-		if err != nil {
-			require.EqualError(t, err, want)
-			continue
-		}
-		require.Equal(t, want, span.From.Format(time.RFC3339)+" "+span.To.Format(time.RFC3339))
+		t.Run(times[0]+" to "+times[1], func(t *testing.T) {
+			span, err := parseTimeRange(times[0], "end", times[1], rome)
+			if err != nil {
+				require.EqualError(t, err, want)
+				return
+			}
+			require.Equal(t, want, span.From.Format(time.RFC3339)+" "+span.To.Format(time.RFC3339))
+		})
 	}
 }

@@ -35,9 +35,11 @@ func TestPrintWhyFormatsCausesAndAdvice(t *testing.T) {
 		"nothing stands out\nthe runbook of BotChatsAbandoned says where else to look\nread d/e, where it went wrong\n": {why.Answer{Chats: []string{"d/e"}}, "", ""},
 		"nothing stands out\nthe runbook of BotChatsAbandoned says where else to look\n":                                {},
 	} {
-		var out strings.Builder
-		require.NoError(t, printWhy(&out, question, c.Answer, c.released, c.link))
-		require.Equal(t, want, out.String())
+		t.Run(strings.Split(want, "  ")[0], func(t *testing.T) {
+			var out strings.Builder
+			require.NoError(t, printWhy(&out, question, c.Answer, c.released, c.link))
+			require.Equal(t, want, out.String())
+		})
 	}
 }
 

@@ -14,7 +14,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/textfile"
 )
 
-// EventFileHelp is the help text for a flag or an argument that names a file of events.
+// EventFileHelp is the help text for a flag or an argument that takes a file of events.
 const EventFileHelp = "File of events: one in each line, pretty-printed, in arrays, or with their headers; gzip or zstd may compress it. " +
 	"- is standard input."
 

@@ -36,26 +36,28 @@ func TestOutputIsWrittenAtomically(t *testing.T) {
 	name := filepath.Join(dir, "out")
 	failed := errors.New("failed")
 	require.ErrorIs(t, WithOutput(name, nil, func(io.Writer) error { return failed }), failed)
-	for name, says := range map[string]string{
+	for name, wantErr := range map[string]string{
 		"":                               "--output must name a file",
 		dir:                              "is a directory; name a file",
 		filepath.Join(dir, "no", "file"): "no/file: no such file or directory",
 	} {
-		require.ErrorContains(t, WithOutput(name, nil, nil), says)
+		t.Run(wantErr, func(t *testing.T) {
+			require.ErrorContains(t, WithOutput(name, nil, nil), wantErr)
+		})
 	}
 	left, err := os.ReadDir(dir)
 	require.NoError(t, err)
 	require.Empty(t, left)
 	write := func(w io.Writer) error { _, err := io.WriteString(w, "text"); return err }
 	other := filepath.Join(t.TempDir(), "other")
-	require.NoError(t, os.WriteFile(other, []byte("of somebody else"), 0o600))
+	require.NoError(t, os.WriteFile(other, []byte("unrelated content"), 0o600))
 	require.NoError(t, os.Symlink(other, name+".tmp")) // A leftover temporary file must not be followed.
 	require.NoError(t, WithOutput(name, nil, func(w io.Writer) error {
 		require.NoFileExists(t, name)
 		return write(w)
 	}))
 	require.ErrorIs(t, WithOutput(name, nil, func(w io.Writer) error { return errors.Join(write(w), write(w), failed) }), failed)
-	for path, want := range map[string]string{name: "text", other: "of somebody else"} {
+	for path, want := range map[string]string{name: "text", other: "unrelated content"} {
 		text, err := os.ReadFile(path)
 		require.NoError(t, err)
 		require.Equal(t, want, string(text), path)

@@ -32,33 +32,35 @@ func TestFlagsBuildAConsistentDaemon(t *testing.T) {
 		"--nats.embedded --on-stream-mismatch=rebase --receive --partition=3/4 --nats.partition-prefix=x --nats.stream=S --nats.subjects=a.events.> --nats.embedded.address=127.0.0.2:1": "reads S_3 [x.3.>], " +
 			"creates S_3 [x.3.>] with 0 replicas of 0 bytes, again, serves 127.0.0.2:1 from dir/nats " + mapped + ", receives a.events",
 	} {
-		app := kingpin.New("", "")
-		flags := addServeFlags(app)
-		_, err := app.Parse(append(strings.Fields(args), "--storage.path=dir", "--receive.listen-address=127.0.0.1:0", "--web.listen-address=127.0.0.1:0, 127.0.0.1:0"))
-		require.NoError(t, err)
-		d, err := flags.newDaemon(cli.Stdio{Err: t.Output()})
-		require.NoError(t, err, args)
-		text := fmt.Sprint("reads ", d.source.Stream, " ", d.source.Subjects)
-		if c := d.source.Create; c != nil {
-			text += fmt.Sprintf(", creates %s %s with %d replicas of %d bytes", c.Name, c.Subjects, c.Replicas, c.MaxBytes)
-		}
-		if d.source.Recreate {
-			text += ", again"
-		}
-		if e := d.embedded; e != nil {
-			text += fmt.Sprint(", serves ", e.Address, " from ", e.StoreDir, " ", e.Mappings)
-		}
-		if d.receiver != nil {
-			text += ", receives " + d.subjectPrefix
-			d.receiver.close()
-		}
-		require.Equal(t, want, text)
-		again, err := d.reload()
-		require.NoError(t, err)
-		for _, cfg := range []config.Config{d.cfg, again} {
-			require.Equal(t, *flags.mismatch, string(cfg.OnMismatch))
-			require.Equal(t, strings.Contains(args, "--partition"), cfg.Partition.Any(), args)
-		}
+		t.Run(args, func(t *testing.T) {
+			app := kingpin.New("", "")
+			flags := addServeFlags(app)
+			_, err := app.Parse(append(strings.Fields(args), "--storage.path=dir", "--receive.listen-address=127.0.0.1:0", "--web.listen-address=127.0.0.1:0, 127.0.0.1:0"))
+			require.NoError(t, err)
+			d, err := flags.newDaemon(cli.Stdio{Err: t.Output()})
+			require.NoError(t, err, args)
+			text := fmt.Sprint("reads ", d.source.Stream, " ", d.source.Subjects)
+			if c := d.source.Create; c != nil {
+				text += fmt.Sprintf(", creates %s %s with %d replicas of %d bytes", c.Name, c.Subjects, c.Replicas, c.MaxBytes)
+			}
+			if d.source.Recreate {
+				text += ", again"
+			}
+			if e := d.embedded; e != nil {
+				text += fmt.Sprint(", serves ", e.Address, " from ", e.StoreDir, " ", e.Mappings)
+			}
+			if d.receiver != nil {
+				text += ", receives " + d.subjectPrefix
+				d.receiver.close()
+			}
+			require.Equal(t, want, text)
+			again, err := d.reload()
+			require.NoError(t, err)
+			for _, cfg := range []config.Config{d.cfg, again} {
+				require.Equal(t, *flags.mismatch, string(cfg.OnMismatch))
+				require.Equal(t, strings.Contains(args, "--partition"), cfg.Partition.Any(), args)
+			}
+		})
 	}
 }
 

@@ -18,13 +18,15 @@ func TestRequiresAuthOnlyForMandatoryCredentials(t *testing.T) {
 		"tls_server_config: {client_auth_type: RequireAnyClientCert}": false, "tls_server_config: {client_auth_type: VerifyClientCertIfGiven}": false,
 		"tls_server_config: {client_auth_type: RequireAndVerifyClientCert}": true,
 	} {
-		for _, tokens := range []string{"", "tokens"} {
-			path := filepath.Join(t.TempDir(), "web.yml")
-			require.NoError(t, os.WriteFile(path, []byte(config), 0o600))
-			r := receiver{tokens: &tokens, web: &toolkit.FlagConfig{WebConfigFile: &path}}
-			login, err := r.requiresAuth()
-			require.Equal(t, tokens != "" && strings.Contains(config, "{u: h}"), err != nil, "%s, %s", config, tokens)
-			require.Equal(t, err == nil && (want || tokens != ""), login, "%s, %s", config, tokens)
-		}
+		t.Run(config, func(t *testing.T) {
+			for _, tokens := range []string{"", "tokens"} {
+				path := filepath.Join(t.TempDir(), "web.yml")
+				require.NoError(t, os.WriteFile(path, []byte(config), 0o600))
+				r := receiver{tokens: &tokens, web: &toolkit.FlagConfig{WebConfigFile: &path}}
+				login, err := r.requiresAuth()
+				require.Equal(t, tokens != "" && strings.Contains(config, "{u: h}"), err != nil, "%s, %s", config, tokens)
+				require.Equal(t, err == nil && (want || tokens != ""), login, "%s, %s", config, tokens)
+			}
+		})
 	}
 }

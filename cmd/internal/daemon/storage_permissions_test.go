@@ -17,8 +17,10 @@ func TestOwnershipHintAffectsOnlyTheStorage(t *testing.T) {
 	require.NoError(t, os.Mkdir(volume, 0o700))
 	require.NoError(t, os.MkdirAll(filepath.Join(used, "checkpoints"), 0o700))
 	err := fmt.Errorf("storage: %w", &fs.PathError{Op: "mkdir", Path: "x", Err: fs.ErrPermission})
-	for dir, way := range map[string]string{filepath.Join(parent, "missing"): "install -d -o 7 ", volume: "chown 7 ", used: "chown -R 7 "} {
-		require.EqualError(t, addOwnershipHint(err, dir, 7), "storage: mkdir x: permission denied: user 7 runs this program and must be able to write there: "+way+dir)
+	for dir, command := range map[string]string{filepath.Join(parent, "missing"): "install -d -o 7 ", volume: "chown 7 ", used: "chown -R 7 "} {
+		t.Run(filepath.Base(dir), func(t *testing.T) {
+			require.EqualError(t, addOwnershipHint(err, dir, 7), "storage: mkdir x: permission denied: user 7 runs this program and must be able to write there: "+command+dir)
+		})
 	}
 	require.Equal(t, err, addOwnershipHint(err, volume, 0))
 	require.Equal(t, fs.ErrNotExist, addOwnershipHint(fs.ErrNotExist, volume, 7))

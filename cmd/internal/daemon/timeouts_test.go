@@ -71,26 +71,28 @@ func TestShutdownFitsIntoTheGracePeriod(t *testing.T) {
 			return d.run(ctx)
 		},
 	} {
-		synctest.Test(t, func(t *testing.T) {
-			l := make(proctest.Pipes)
-			ctx, cancel := context.WithCancel(t.Context())
-			done := make(chan error)
-			go func() { done <- serve(ctx, l) }()
-			client, conn := net.Pipe()
-			defer func() { client.Close(); time.Sleep(time.Minute) }() // Let all goroutines exit.
-			l <- conn
-			go func() {
-				_, err := io.WriteString(client, request)
-				for ; err == nil; time.Sleep(10 * time.Second) {
-					_, err = io.WriteString(client, strings.Repeat(" ", 1<<20))
-				}
-			}()
-			time.Sleep(time.Second)
-			begin := time.Now()
-			cancel()
-			require.NoError(t, <-done)
-			require.GreaterOrEqual(t, time.Since(begin), cli.ShutdownTimeout)
-			require.Less(t, time.Since(begin), gracePeriod)
+		t.Run(strings.Fields(request)[0], func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				l := make(proctest.Pipes)
+				ctx, cancel := context.WithCancel(t.Context())
+				done := make(chan error)
+				go func() { done <- serve(ctx, l) }()
+				client, conn := net.Pipe()
+				defer func() { client.Close(); time.Sleep(time.Minute) }() // Let all goroutines exit.
+				l <- conn
+				go func() {
+					_, err := io.WriteString(client, request)
+					for ; err == nil; time.Sleep(10 * time.Second) {
+						_, err = io.WriteString(client, strings.Repeat(" ", 1<<20))
+					}
+				}()
+				time.Sleep(time.Second)
+				begin := time.Now()
+				cancel()
+				require.NoError(t, <-done)
+				require.GreaterOrEqual(t, time.Since(begin), cli.ShutdownTimeout)
+				require.Less(t, time.Since(begin), gracePeriod)
+			})
 		})
 	}
 }
