@@ -13,6 +13,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/explain"
 	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
 )
 
@@ -44,6 +45,7 @@ func FuzzCheck(f *testing.F) {
 }
 
 func TestCheckDoesNotHangOnLongInvalidFiles(t *testing.T) {
+	testutil.Slow(t)
 	const event = `{"specversion":"1.0","id":"1","source":"/b","type":"bot.custom","data":{"bot":"shop",`
 	for _, text := range watchdog.Long(1<<19,
 		[3]string{event, `"chanel":1,`, `"a":1}}`}, [3]string{event, `"a":1,`, ``}, [3]string{"", event + "\n", ""}, [3]string{"", event + "}}", ""}, [3]string{event + `"`, "a", `":1}}`},

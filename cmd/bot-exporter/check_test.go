@@ -16,6 +16,7 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -38,6 +39,7 @@ func TestCheckFollowsTheStreamUntilInterrupted(t *testing.T) {
 
 // The simulator sends every event type and field, so no dashboard panel may be reported as empty.
 func TestCheckFindsNoProblemsInSimulatedEvents(t *testing.T) {
+	testutil.Slow(t)
 	_, text, _ := runProgram(t, "", "simulate", "--output=-", "--events=20000", "--start=2026-03-02T08:00:00Z")
 	code, out, _ := runProgram(t, text, "check", "--explain", "-")
 	require.Equal(t, 0, code)

@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // stoppedExporter returns the NATS URL and the storage path of a stopped exporter that has written
@@ -52,6 +54,7 @@ func TestServeFallsBackToAnOlderCheckpointIfTheNewestIsDamaged(t *testing.T) {
 // the key to another storage path. That path may be empty or hold the state of a newer exporter,
 // whose checkpoint can still be restored afterwards.
 func TestBackupRestoresCheckpointAndKey(t *testing.T) {
+	testutil.Slow(t)
 	url, dir := stoppedExporter(t)
 	d := startServe(t, "--nats.url="+url, "--storage.path="+dir)
 	d.Ready()

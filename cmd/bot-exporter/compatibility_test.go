@@ -13,6 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -171,6 +172,7 @@ func TestServeStartsWithWeakTokensAndAnImplausiblePrice(t *testing.T) {
 }
 
 func TestCheckConfigReadsTheReceiversFiles(t *testing.T) {
+	testutil.Slow(t)
 	tokens, prices := writeTempFile(t, "tokens", weakTokens), writeTempFile(t, "prices.json", oneOddPrice)
 	for prefix, flagPrefix := range map[string]string{"BOT_EXPORTER_": "--", "BOT_EXPORTER_RECEIVE_": "--receive."} {
 		for _, c := range []struct {

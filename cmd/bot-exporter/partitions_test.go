@@ -21,6 +21,7 @@ import (
 // NATS distributes the events over two streams, and two exporters together count each event once.
 // An exporter rejects the storage path of another partition.
 func TestPartitionedExportersCountEachEventOnce(t *testing.T) {
+	testutil.Slow(t)
 	dirs := []string{t.TempDir(), t.TempDir()}
 	first := startServe(t, "--partition=0/2", "--nats.embedded", "--nats.embedded.address=127.0.0.1:0", "--storage.path="+dirs[0])
 	first.Ready()

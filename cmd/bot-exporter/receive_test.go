@@ -71,6 +71,7 @@ var receiverAddress = regexp.MustCompile(`msg="Listening on" component=receive a
 // A single process accepts events as soon as it listens, and counts each accepted event exactly
 // once, even if it is killed or stopped under load.
 func TestServeCountsReceivedEventsOnceAcrossRestarts(t *testing.T) {
+	testutil.Slow(t)
 	const senders, events = 4, 250 // events per sender
 	flags := []string{"--nats.embedded", "--nats.embedded.address=127.0.0.1:0", "--storage.path=" + t.TempDir(), "--receive"}
 	d := startServe(t, append(flags, "--receive.listen-address="+proctest.Loopback()+":0")...)

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/reference"
 )
 
@@ -263,6 +264,7 @@ var kpiRules = map[string]func(*referencePeriod) float64{
 var rowName = regexp.MustCompile(`^(Distinct users: seen before|.+?)(?: \(last (\w+)\))?(?:: (.*))?$`)
 
 func TestReportMatchesTheReferenceModel(t *testing.T) {
+	testutil.Slow(t)
 	code, ndjson, text := runProgram(t, "", "simulate", "--output=-", "--events=6000", "--chats-per-hour=5", "--start=2026-03-02T00:00:00Z")
 	require.Zero(t, code, text)
 	output := writeTempFile(t, "events.ndjson", ndjson)

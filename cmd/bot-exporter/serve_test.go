@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -97,6 +98,7 @@ func TestServeRemovesStaleConsumerAndReportsDisconnect(t *testing.T) {
 // The NATS client never reconnects after an unknown server error, so the process must exit in order
 // to be restarted.
 func TestServeExitsIfTheNATSClientGivesUp(t *testing.T) {
+	testutil.Slow(t)
 	if raceEnabled {
 		t.Skip("the NATS server changes the limit without a lock")
 	}

@@ -8,10 +8,13 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // A worse release, an unchanged release and too few chats each have their own exit code and advice.
 func TestVerdictExitCodesAndAdvice(t *testing.T) {
+	testutil.Slow(t)
 	release := time.Date(2026, 3, 9, 8, 0, 0, 0, time.UTC)
 	var text strings.Builder
 	add := func(at time.Time, source, kind, data string) {
