@@ -6,7 +6,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
-// Agents: which agents and workflows run, how their runs end, and how their responses are rated.
+// Metrics of the agents module, which tracks runs of agents and workflows, their results and the
+// ratings of their responses.
 var (
 	Agent      = metric.Open("agent", 500, metric.PerBotAndChannel)
 	AgentKind  = metric.Closed[event.AgentKind]("kind")
@@ -28,9 +29,9 @@ var (
 		All(AgentFeedback).Is(Rating.Name, event.Negative))
 	GoalsReached = Ratio("Goals reached", "Share of the ended runs of agents and workflows that reached their goal.",
 		All(AgentOutcomes).Is("result", event.Success), All(AgentOutcomes)).within().lowIsBad()
-	ViewsByAgent    = Views.each("Views by agent", Agent)
-	LikesByAgent    = ThumbsUp.each("Thumbs up by agent", Agent)
-	DislikesByAgent = ThumbsDown.each("Thumbs down by agent", Agent)
+	ViewsByAgent    = Views.groupBy("Views by agent", Agent)
+	LikesByAgent    = ThumbsUp.groupBy("Thumbs up by agent", Agent)
+	DislikesByAgent = ThumbsDown.groupBy("Thumbs down by agent", Agent)
 )
 
 func newAgents(d deps) *Module {

@@ -2,28 +2,33 @@ package collectors
 
 import "math"
 
-// Enough is how many things a share needs to be judged.
+// MinSampleSize is the smallest number of cases for which a ratio is compared between two periods.
 const Enough = 30
 
-// Tested reports whether a difference between two periods can be told from chance: for shares and scores of things that are counted once.
-// Users of rolling windows are in part the same, and more of them are known from week to week.
+// Testable reports whether a change in the KPI between two periods can be tested for statistical
+// significance. This is true for ratios and scores in which each case is counted once. It is false
+// for rolling windows of users, because the two samples overlap and the number of known users grows
+// from week to week.
 func (k KPI) Tested() bool {
 	return len(k.Whole.Series) == 1 && (k.Unit == UnitRatio || k.Unit == UnitScore) && !k.Windowed()
 }
 
-// Chance is by how much the square of a difference between two periods may exceed the variance of a single case without any cause, if one
-// of them has one case and the other has very many.
+// NoiseFactor returns the constant of the significance test. A difference between two periods with
+// n1 and n2 cases is significant if its square exceeds NoiseFactor * (1/n1 + 1/n2) times the
+// variance term that [KPI.Significance] computes.
 func (k KPI) Chance() float64 {
-	const clearly = 2.5             // standard deviations that two periods must differ for a cause to be likely
-	factor := clearly * clearly / 4 // as that variance is of the sum of both shares
+	const threshold = 2.5               // standard deviations by which two periods must differ
+	factor := threshold * threshold / 4 // the variance term uses the sum of both values, so it is four times the variance of one case
 	if k.Unit == UnitScore {
-		factor /= 2 // few votes are the best or the worst
+		factor /= 2 // scores vary less than ratios, because few ratings are at the ends of the scale
 	}
 	return factor
 }
 
-// Change is how much a share or a score differs between two periods, beside what chance can do: from 1 on it is clearly higher, from -1
-// on clearly lower. Dashboards calculate the same. Of too few cases, it is not a number.
+// Significance compares a ratio or score between two periods, relative to the random variation
+// expected for their sample sizes. A result of 1 or more is a significant increase, and -1 or less
+// is a significant decrease. The result is NaN if either period has fewer than [MinSampleSize]
+// cases. The dashboards use the same formula.
 func (k KPI) Change(now, before, cases, casesBefore float64) float64 {
 	if !(min(cases, casesBefore) >= Enough) {
 		return math.NaN()
@@ -32,7 +37,7 @@ func (k KPI) Change(now, before, cases, casesBefore float64) float64 {
 	if k.Bounds != nil {
 		least, most = k.Bounds[0], k.Bounds[1]
 	}
-	chance := k.Chance() * (1/cases + 1/casesBefore)
+	noise := k.Chance() * (1/cases + 1/casesBefore)
 	variance := (now + before - 2*least) * (2*most - now - before)
-	return (now - before) * math.Abs(now-before) / ((variance + chance) * chance)
+	return (now - before) * math.Abs(now-before) / ((variance + noise) * noise)
 }

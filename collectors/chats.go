@@ -8,7 +8,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
-// Chats: how many there are, how long they last and how they end.
+// Metrics of the chats module, which tracks the number of chats, their duration and their outcomes.
 var (
 	ChatsStarted = metric.Counter("bot_chats_started_total",
 		"Chats started, by initiator: bot where the user replied to a proactive message.",
@@ -28,7 +28,7 @@ var (
 		"Messages that the user sent in a chat. Observed when the chat closes.", append([]float64{0}, messageBuckets...))
 	ResponseTime = metric.Histogram("bot_response_seconds",
 		"Time from a user's first unanswered message to the answer, by who answered.",
-		[]float64{0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60}, metric.Closed[answerer]("sender"))
+		[]float64{0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60}, metric.Closed[responder]("sender"))
 	Fallbacks = metric.Counter("bot_fallbacks_total",
 		"Bot messages that say that the bot did not understand.")
 	ProactiveChats = metric.Counter("bot_outreach_total",
@@ -36,15 +36,15 @@ var (
 		metric.Closed[session.ProactiveResult]("result"))
 )
 
-// answerer is a sender that can answer a user.
-type answerer uint8
+// responder is a sender that can reply to a user: the bot or a human agent.
+type responder uint8
 
 const (
-	answeredByBot answerer = iota + 1
+	answeredByBot responder = iota + 1
 	answeredByOperator
 )
 
-func (a answerer) String() string {
+func (a responder) String() string {
 	return [...]string{"", event.SenderBot.String(), event.SenderOperator.String(), ""}[min(a, 3)]
 }
 
@@ -67,15 +67,17 @@ var (
 		"Share of the proactive chats, which the assistant began, that users replied to. One without a reply counts when it closes.",
 		All(ProactiveChats).Is("result", session.Replied), All(ProactiveChats)).lowIsBad()
 
-	// HeldChats are what an assistant saves people. Who was passed on to another one has a chat there, which counts.
+	// ChatsWithoutRecontact counts the chats that the bot handled without a human agent and without
+	// a repeat contact. Transferred chats are excluded, because the user's chat with the other bot
+	// is counted instead.
 	HeldChats = Number("Chats that held", "Chats that ended without a human, and whose user did not come back within three days.",
 		ended(session.Contained, session.Resolved).Without(All(ChatsRecontacted).Is("outcome", session.Contained, session.Resolved)))
 
 	engaged = All(ChatsOutcome).Not("outcome", session.Unengaged)
 )
 
-// ended are closed chats with one of the outcomes.
-func ended(how ...any) Count { return All(ChatsOutcome).Is("outcome", how...) }
+// ended selects the closed chats that have any of the given outcomes.
+func ended(outcomes ...any) Count { return All(ChatsOutcome).Is("outcome", outcomes...) }
 
 func newChats(d deps) *Module {
 	started := metric.NewCounterVec1[session.Initiator](ChatsStarted, d.pairs)
@@ -85,13 +87,13 @@ func newChats(d deps) *Module {
 	open := metric.NewGaugeFunc(ChatsOpen, d.pairs, d.sessions.OpenChats)
 	duration := metric.NewHistogramVec(ChatDuration, d.pairs)
 	messages := metric.NewHistogramVec(ChatUserMessages, d.pairs)
-	response := metric.NewHistogramVec1[answerer](ResponseTime, d.pairs)
+	response := metric.NewHistogramVec1[responder](ResponseTime, d.pairs)
 	fallbacks := metric.NewCounterVec(Fallbacks, d.pairs)
 	proactive := metric.NewCounterVec1[session.ProactiveResult](ProactiveChats, d.pairs)
 	return &Module{
 		Name: "chats", Title: "Chats",
 		families: []metric.Family{started, ended, outcomes, recontact, open, duration, messages, response, fallbacks, proactive},
-		// Whichever names the user of a chat may say that the one before did not hold.
+		// Any event that identifies a chat's user can reveal a repeat contact.
 		kinds: slices.DeleteFunc(event.Kinds(), func(k event.Kind) bool { return k.Has(event.Standalone) }),
 		count: func(f *session.Fact) {
 			for i := range f.Closed {

@@ -8,7 +8,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
-// Clicks: which quick replies and links are clicked, and where they lead.
+// Metrics of the clicks module, which tracks clicks on quick replies and links.
 var (
 	ClickTitle       = metric.Open("title", 500, metric.PerBotAndChannel+", together with destination")
 	ClickDestination = metric.Open("destination", 500, metric.PerBotAndChannel+", together with title")
@@ -20,7 +20,7 @@ var (
 // KPIs of clicks.
 var (
 	AllClicks       = Number("Clicks", "Clicks on buttons and links.", All(Clicks))
-	ClicksByElement = AllClicks.each("Clicks by title, type, target and destination", ClickTitle, Clicks.Labels[2], Clicks.Labels[4],
+	ClicksByElement = AllClicks.groupBy("Clicks by title, type, target and destination", ClickTitle, Clicks.Labels[2], Clicks.Labels[4],
 		ClickDestination)
 )
 
@@ -33,30 +33,32 @@ func newClicks(d deps) *Module {
 		kinds:    []event.Kind{event.ElementClicked},
 		count: func(f *session.Fact) {
 			if f.Kind == event.ElementClicked {
-				clicks.Inc(f.Pair, f.Clock, f.Element.String(), f.Title, f.Target.String(), reduce(f.Destination))
+				clicks.Inc(f.Pair, f.Clock, f.Element.String(), f.Title, f.Target.String(), sanitizeDestination(f.Destination))
 			}
 		},
 		KPIs:      []KPI{AllClicks, ClicksByElement},
-		Headlines: []KPI{AllClicks, AllClicks.each("Clicks by title", ClickTitle)},
+		Headlines: []KPI{AllClicks, AllClicks.groupBy("Clicks by title", ClickTitle)},
 	}
 }
 
-// reduce takes from a destination what can hold personal data and any number of values: everything from the first ?, # or
-// ; on, whatever it is, and from a URL its user info. It cuts text and does not parse: what is left stays as the bot
-// wrote it. A URL is what begins with //, or has a colon right before its first //.
-func reduce(destination string) string {
+// sanitizeDestination removes the parts of a link destination that may contain personal data or
+// cause unbounded cardinality. It cuts off everything from the first '?', '#' or ';', and removes
+// the user info from a URL. It does not parse the text, so the rest stays exactly as the bot sent
+// it. A destination is treated as a URL if it starts with "//" or has a colon right before its
+// first "//".
+func sanitizeDestination(destination string) string {
 	if i := strings.IndexAny(destination, "?#;"); i >= 0 {
 		destination = strings.TrimSuffix(destination[:i], " ")
 	}
 	scheme, rest, ok := strings.Cut(destination, "//")
-	scheme = strings.TrimSpace(scheme) // browsers skip white space in a URL
+	scheme = strings.TrimSpace(scheme) // browsers ignore whitespace in a URL
 	if !ok || scheme != "" && scheme[len(scheme)-1] != ':' {
 		return destination
 	}
 	host, _, _ := strings.Cut(rest, "/")
 	at := strings.LastIndexByte(host, '@')
 	if at < 0 {
-		return destination // as it is, without an allocation
+		return destination // avoids an allocation
 	}
 	return destination[:len(destination)-len(rest)] + rest[at+1:]
 }

@@ -43,7 +43,7 @@ func TestReduce(t *testing.T) {
 		"?q":                                             "",
 		";":                                              "",
 	} {
-		require.Equal(t, want, reduce(destination), destination)
+		require.Equal(t, want, sanitizeDestination(destination), destination)
 	}
 }
 

@@ -1,7 +1,11 @@
-// Package collectors counts: one file for each module of the Analytics page, and the Set that runs them all.
+// Package collectors computes the chatbot KPIs from events. Each KPI module has its own file, which
+// defines the module's metrics and KPIs. A [Set] runs all modules. The exporter and the offline
+// commands pass messages to [Set.Apply], and the dashboard generator reads the definitions from
+// [Catalog]. deploy/definitions.md specifies what the metrics mean.
 //
-// A module may not read a clock, start a goroutine, lock, log or do I/O. It sees Facts, keeps counts in families of package
-// metric, and has the same numbers after the same facts. deploy/definitions.md says what the numbers mean.
+// The same messages must always produce the same metrics and the same checkpoint, even across
+// restarts. A module therefore must not read a clock, start a goroutine, lock, log or do I/O. It
+// only receives facts from package session and updates metric families from package metric.
 package collectors
 
 import (
@@ -10,22 +14,24 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
-// Module is one KPI module. It is not safe for concurrent use: the owner of the Set serialises every call.
+// Module is a group of related metrics and KPIs. It is not safe for concurrent use, so the owner of
+// the Set must serialize all calls.
 type Module struct {
-	Name      string // that of the module's file, section of a checkpoint, and dashboard
-	Title     string // its heading on a page
-	Dashboard string // UID of its dashboard in Grafana
+	Name      string // names the module's source file, checkpoint section and dashboard
+	Title     string // heading in reports and dashboards
+	Dashboard string // UID of the Grafana dashboard that shows the module
 	Defs      []*metric.Def
-	KPIs      []KPI // what reports and dashboards show, in the order of a page
-	Headlines []KPI // the few numbers that a reader looks for first
+	KPIs      []KPI // KPIs for reports and dashboards, in display order
+	Headlines []KPI // the module's most important KPIs
 
-	families []metric.Family     // every list of metrics anywhere is made from this one
-	kinds    []event.Kind        // of the events that it counts: it sees no other fact, unless chats or days ended with it
-	field    string              // of events, without which it counts nothing; empty where the kind is enough
-	count    func(*session.Fact) // counts one fact, and keeps nothing of it: the next one overwrites it
+	families []metric.Family     // the source from which all other lists of metrics are derived
+	kinds    []event.Kind        // event kinds to count; count also receives every fact that closes chats or ends a day
+	field    string              // event field that the module requires; empty if the event kind is sufficient
+	count    func(*session.Fact) // updates the metrics; must not retain the fact, which is reused
 }
 
-// Needs names what fills the module: kinds of events, or a field of them.
+// Needs returns the input that the module requires, either as the names of event kinds or as the
+// name of one event field.
 func (m *Module) Needs() []string {
 	if m.field != "" {
 		return []string{m.field}
@@ -37,7 +43,7 @@ func (m *Module) Needs() []string {
 	return names
 }
 
-// modules is the list of all modules, in the order of the Analytics page.
+// modules creates all modules, in display order.
 func modules(d deps) []*Module {
 	return []*Module{
 		newUsers(d),
@@ -59,27 +65,28 @@ func modules(d deps) []*Module {
 	}
 }
 
-// deps is what a module is made from.
+// deps holds the dependencies of the module constructors.
 type deps struct {
 	cfg      Config
 	pairs    *metric.Pairs
 	sessions *session.State // read-only for modules
 	overflow *metric.Rows
-	stream   stream
+	stream   streamCounters
 }
 
-// DashboardOf returns the UID of the dashboard that shows a module: for most, one of their own.
+// DashboardOf returns the UID of the dashboard that shows a module. Most modules have their own
+// dashboard.
 func DashboardOf(module string) string {
 	switch module {
-	case "stream": // with the exporter
+	case "stream": // shown with the exporter's own metrics
 		return "bot-exporter"
-	case "tools": // with the models that use them
+	case "tools": // shown with the LLM calls
 		return "bot-llm"
 	}
 	return "bot-" + module
 }
 
-// Catalogue returns all modules with their metrics, in the order of the Analytics page.
+// Catalog returns all modules with their metric definitions, in display order.
 func Catalogue() []*Module {
 	list := New(Defaults()).modules
 	for _, m := range list {

@@ -10,28 +10,28 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
-// Config is every setting that affects the numbers.
+// Config holds all settings that affect the metrics. The Max fields are cardinality limits.
 type Config struct {
 	Session session.Config
 
-	MaxBots     int // labels
-	MaxChannels int // labels
-	MaxClicks   int // title and destination pairs of each bot and channel
-	MaxAgents   int // agents of each bot and channel
+	MaxBots     int // values of the bot label
+	MaxChannels int // values of the channel label
+	MaxClicks   int // title and destination pairs per bot and channel
+	MaxAgents   int // agents per bot and channel
 	MaxCustom   int // custom event keys
-	MaxTopics   int // of each bot and channel
-	MaxModels   int // provider and model pairs of each bot and channel
-	MaxErrors   int // kinds of errors of models, and as many of tools, of each bot and channel
-	MaxTools    int // of each bot and channel
+	MaxTopics   int // topics per bot and channel
+	MaxModels   int // provider and model pairs per bot and channel
+	MaxErrors   int // error types per bot and channel, applied separately to LLM calls and tool calls
+	MaxTools    int // tools per bot and channel
 
 	MaxCurrencies  int
 	MaxGuardrails  int
 	MaxEvaluations int // evaluator and label pairs
-	MaxEvaluators  int // with scores
+	MaxEvaluators  int // evaluators that report scores
 
-	MaxSeries int // samples of all metrics together; beyond, new label values become metric.Other
+	MaxSeries int // total number of series; at the limit, new label values become metric.Other
 
-	IncludeTest bool // count events with env "test" like all others
+	IncludeTest bool // whether to count events whose env is "test"
 }
 
 // Defaults returns the settings that deploy/definitions.md assumes.
@@ -44,14 +44,15 @@ func Defaults() Config {
 	}
 }
 
-// Validate returns an error for each setting that cannot work, joined. The text of each begins with the setting's name.
+// Validate returns one error per invalid setting, combined with [errors.Join]. Each message starts
+// with the name of the setting.
 func (c Config) Validate() error {
 	s := c.Session
 	var errs []error
-	wrong := func(format string, args ...any) { errs = append(errs, fmt.Errorf(format, args...)) }
+	invalid := func(format string, args ...any) { errs = append(errs, fmt.Errorf(format, args...)) }
 	for _, v := range []struct {
 		name           string
-		n, least, most int // most is 0 where there is none
+		n, least, most int // most is 0 if there is no upper bound
 	}{
 		{"limits.bots", c.MaxBots, 1, 2000},
 		{"limits.channels", c.MaxChannels, 1, 30},
@@ -75,16 +76,16 @@ func (c Config) Validate() error {
 	} {
 		switch {
 		case v.n < v.least:
-			wrong("%s is %d; it must be at least %d", v.name, v.n, v.least)
+			invalid("%s is %d; it must be at least %d", v.name, v.n, v.least)
 		case v.most > 0 && v.n > v.most:
-			wrong("%s is %d; it must be at most %d", v.name, v.n, v.most)
+			invalid("%s is %d; it must be at most %d", v.name, v.n, v.most)
 		}
 	}
 	for _, v := range []struct {
 		name  string
 		d     time.Duration
 		least time.Duration
-		unit  time.Duration // of which it is a multiple
+		unit  time.Duration // d must be a multiple of unit
 	}{
 		{"chats.idle_timeout", s.IdleTimeout, 1, 1},
 		{"chats.operator_timeout", s.OperatorTimeout, 1, 1},
@@ -98,43 +99,44 @@ func (c Config) Validate() error {
 	} {
 		switch {
 		case v.d < v.least && v.least == 0:
-			wrong("%s is %s; it must not be negative", v.name, v.d)
+			invalid("%s is %s; it must not be negative", v.name, v.d)
 		case v.d < v.least && v.least == 1:
-			wrong("%s is %s; it must be positive", v.name, v.d)
+			invalid("%s is %s; it must be positive", v.name, v.d)
 		case v.d < v.least || v.d%v.unit != 0:
-			wrong("%s is %s; it must be whole minutes, at least one", v.name, v.d)
+			invalid("%s is %s; it must be whole minutes, at least one", v.name, v.d)
 		}
 	}
 	if len(s.UserSessions) > maxNamedChannels {
-		wrong("chats.user_sessions has %d channels; it must have at most %d", len(s.UserSessions), maxNamedChannels)
+		invalid("chats.user_sessions has %d channels; it must have at most %d", len(s.UserSessions), maxNamedChannels)
 	}
 	if len(s.IdleTimeouts) > maxNamedChannels {
-		wrong("chats.idle_timeouts has %d channels; it must have at most %d", len(s.IdleTimeouts), maxNamedChannels)
+		invalid("chats.idle_timeouts has %d channels; it must have at most %d", len(s.IdleTimeouts), maxNamedChannels)
 	}
 	for _, channel := range slices.Sorted(maps.Keys(s.IdleTimeouts)) {
 		if timeout := s.IdleTimeouts[channel]; timeout <= 0 {
-			wrong("chats.idle_timeouts.%s is %s; it must be positive", channel, timeout)
+			invalid("chats.idle_timeouts.%s is %s; it must be positive", channel, timeout)
 		}
 	}
 	if s.Location == nil {
-		wrong("time.zone is not set")
+		invalid("time.zone is not set")
 	}
 	if len(s.Windows) == 0 {
-		wrong("users.windows is empty")
+		invalid("users.windows is empty")
 	}
 	longest := time.Duration(0)
 	for _, w := range s.Windows {
 		if w <= longest || w%time.Hour != 0 {
-			wrong("users.windows: %s; windows must be whole hours in ascending order", w)
+			invalid("users.windows: %s; windows must be whole hours in ascending order", w)
 		}
 		longest = max(longest, w)
 	}
 	if s.Retention < longest || s.Retention%time.Hour != 0 {
-		wrong("users.retention is %s; it must be whole hours and at least the longest window, %s", s.Retention, longest)
+		invalid("users.retention is %s; it must be whole hours and at least the longest window, %s", s.Retention, longest)
 	}
 	return errors.Join(errs...)
 }
 
-// maxNamedChannels limits the channels that settings name: they are numbered in a byte. The default idle timeouts count too,
-// so the limit leaves room for them in addition to 200 other channels.
+// maxNamedChannels limits the number of channels with their own settings, because a channel's
+// timeout class is stored in one byte. The limit allows for 200 channels in addition to the
+// channels that have a default idle timeout.
 const maxNamedChannels = 220

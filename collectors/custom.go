@@ -6,7 +6,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
-// Custom: business events that the bot's author defined.
+// Metrics of the custom module, which counts business events defined by the bot's author.
 var (
 	CustomKey    = metric.Open("event", 200, metric.PerExporter)
 	CustomEvents = metric.Counter("bot_custom_events_total",
@@ -16,7 +16,7 @@ var (
 // KPIs of custom events.
 var (
 	AllCustomEvents = Number("Custom events", "Custom events.", All(CustomEvents))
-	EventsByKey     = AllCustomEvents.each("Custom events by name", CustomKey)
+	EventsByKey     = AllCustomEvents.groupBy("Custom events by name", CustomKey)
 )
 
 func newCustom(d deps) *Module {

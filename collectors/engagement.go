@@ -6,7 +6,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
-// Engagement: who is new and who comes back.
+// Metrics of the engagement module, which tracks new and returning users.
 var (
 	UsersCohort = metric.Gauge("bot_users_cohort",
 		"Distinct users in the rolling window: all active users, new users, and users who came back for another visit.",
@@ -32,7 +32,7 @@ var (
 		"last seen.", All(UserReturns))
 )
 
-// cohort are the users of the rolling window who are new in it, have returned in it, or all.
+// cohort selects the new, returning or active users in the rolling window.
 func cohort(c session.Cohort) Count { return All(UsersCohort).Is("cohort", c) }
 
 func newEngagement(d deps) *Module {
@@ -52,14 +52,15 @@ func newEngagement(d deps) *Module {
 	}
 }
 
-// cohorts reads the sessions: the size of some cohorts in every window. A metric of one cohort has no label for it.
+// cohorts is a metric family that reads the size of the listed cohorts in each rolling window from
+// the session state. If only one cohort is listed, the metric has no cohort label.
 type cohorts struct {
 	def      *metric.Def
 	pairs    *metric.Pairs
 	sessions *session.State
 	list     []session.Cohort
 	windows  []string
-	active   []float64 // scratch: by pair and window
+	active   []float64 // scratch buffer, indexed by pair and window
 }
 
 func newCohorts(def *metric.Def, d deps, list ...session.Cohort) *cohorts {
@@ -96,7 +97,8 @@ func (c *cohorts) Read(dst []float64, now int64) []float64 {
 	return dst
 }
 
-// sumActive adds up the groups: a user is in one group only, so that their sum counts nobody twice.
+// sumActive computes the active users of each pair by summing its user groups. Each user is in
+// exactly one group, so no user is counted twice.
 func (c *cohorts) sumActive(now int64) {
 	c.active = append(c.active[:0], make([]float64, c.pairs.Len()*len(c.windows))...)
 	for g := range c.sessions.Groups() {

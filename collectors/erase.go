@@ -7,8 +7,10 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
-// Eraser returns a function that removes every entry of a user of a bot from the state, in each of the channels; totals stay. Bot and
-// channels are as in the events, not as in labels. Nothing else may change the state meanwhile.
+// Eraser returns a function that removes all data about one user of a bot on the given channels.
+// Totals are not affected. The bot and channel names are the names used in events, which can differ
+// from the label values. The Set must not be modified in any other way while the function is in
+// use.
 func (s *Set) Eraser() func(bot string, channels []string, user string) session.Erased {
 	sessions := s.sessions.Eraser()
 	return func(bot string, channels []string, user string) (e session.Erased) {
@@ -25,15 +27,16 @@ func (s *Set) Eraser() func(bot string, channels []string, user string) session.
 	}
 }
 
-// spellings are a name as it counts, and as earlier versions counted it: with its white space.
+// spellings returns the normalized form of name and, if it differs, the raw form. Earlier releases
+// did not normalize whitespace, so their state may contain the raw form.
 func spellings(name string) []string { return slices.Compact([]string{event.Normal(name), name}) }
 
-// Rekey continues with another key for the hashes of ids; totals stay. See session.State.
+// Rekey switches to a new key for hashing IDs. Totals are not affected. See [session.State.Rekey].
 func (s *Set) Rekey(key [16]byte) { s.sessions.Rekey(key) }
 
-// Bots returns the names of the bots that were seen, as Channels does.
+// Bots is like [Set.Channels], but returns bot names.
 func (s *Set) Bots() (names []string, all bool) { return s.pairs.Bots() }
 
-// Channels returns the names of the channels that were seen, as in the events, and whether these are all: names beyond
-// the limit are not kept.
+// Channels returns the channel names seen in events, and reports whether the list is complete.
+// Names beyond the cardinality limit are not stored.
 func (s *Set) Channels() (names []string, all bool) { return s.pairs.Channels() }

@@ -6,7 +6,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
-// Feedback: thumbs on single responses, and chats by the mix of them.
+// Metrics of the feedback module, which tracks thumbs-up and thumbs-down ratings of bot responses,
+// individually and per chat.
 var (
 	ReviewableResponses = metric.Counter("bot_reviewable_responses_total",
 		"Bot responses that users were asked to rate.")
@@ -21,7 +22,8 @@ var (
 		"Closed chats, by the mix of ratings given in them.", metric.Closed[session.Mix]("mix"))
 )
 
-// KPIs of feedback. Ratings count as they stand: a response that was rated again counts once, with the last rating.
+// KPIs of feedback. A response that was rated more than once is counted once, with its latest
+// rating.
 var (
 	RatedResponses   = Number("All reviewable requests", "Requests that received feedback, positive, negative or neutral.", allRated)
 	PositiveFeedback = Number("Positive feedback", "Number of positive ratings, thumbs up.", rated(event.Positive))
@@ -36,14 +38,14 @@ var (
 	Reviewable = Number("Offered for rating", "Responses that users could rate.", All(ReviewableResponses))
 	RatedShare = Ratio("Rated responses", "Share of the responses that users could rate and that received feedback.", allRated,
 		All(ReviewableResponses))
-	ChatsByRatings = Number("", "", All(ChatsFeedback)).each("Chats by feedback", ChatsFeedback.Labels[2])
+	ChatsByRatings = Number("", "", All(ChatsFeedback)).groupBy("Chats by feedback", ChatsFeedback.Labels[2])
 
-	allRated = Standing(FeedbackRatings).atFirst(All(Feedback))
+	allRated = NetChange(FeedbackRatings).withLegacy(All(Feedback))
 )
 
-// rated are the responses with any of these ratings.
+// rated selects the responses whose current rating is one of r.
 func rated(r ...any) Count {
-	return Standing(FeedbackRatings).Is(Rating.Name, r...).atFirst(All(Feedback).Is(Rating.Name, r...))
+	return NetChange(FeedbackRatings).Is(Rating.Name, r...).withLegacy(All(Feedback).Is(Rating.Name, r...))
 }
 
 func newFeedback(d deps) *Module {
@@ -54,7 +56,7 @@ func newFeedback(d deps) *Module {
 	ratings := metric.NewStanding(FeedbackRatings, d.pairs, func(dst []float64, _ int64) []float64 {
 		for p := range metric.Pair(d.pairs.Len()) {
 			for r := thumbs(event.Positive); r.String() != ""; r++ {
-				dst = append(dst, float64(first.Value(p, r))+moved(changes, p, event.Rating(r)))
+				dst = append(dst, float64(first.Value(p, r))+netChanges(changes, p, event.Rating(r)))
 			}
 		}
 		return dst
@@ -82,8 +84,8 @@ func newFeedback(d deps) *Module {
 	}
 }
 
-// moved is how often something was changed to a value, less how often from it.
-func moved[T metric.Enum](changes *metric.CounterVec2[T, T], p metric.Pair, v T) (n float64) {
+// netChanges returns the number of changes to v minus the number of changes away from v.
+func netChanges[T metric.Enum](changes *metric.CounterVec2[T, T], p metric.Pair, v T) (n float64) {
 	for other := T(1); other.String() != ""; other++ {
 		n += float64(changes.Value(p, other, v)) - float64(changes.Value(p, v, other))
 	}

@@ -6,7 +6,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
-// Handover: how users ask for a human, by takeover or ticket, and how long they wait.
+// Metrics of the handover module, which tracks requests for a human agent, by takeover or ticket,
+// and how long users wait.
 var (
 	HandoverRequests = metric.Counter("bot_handover_requests_total",
 		"Requests for a human, by cause and by what was asked for.",

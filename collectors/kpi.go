@@ -8,41 +8,44 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// KPI is a number of the Analytics page, or a quotient of two. It is declared once, in the file of its module: panels, alerts,
-// recorded series and reports write it as PromQL, and what works without Prometheus reads it from a fold, so that they cannot disagree.
+// KPI defines a key performance indicator as a count or as the quotient of two counts. Each KPI is
+// declared once, in its module's file. Panels, alerts, recording rules and reports translate that
+// declaration into PromQL, and the offline commands evaluate it directly on a [Set], so they cannot
+// disagree.
 type KPI struct {
 	Name  string
-	Says  string // what it counts, in a sentence or two
+	Says  string // one or two sentences for the reader
 	Unit  Unit
 	Part  Count
-	Whole Count // what Part is divided by; without series, the number is Part itself
-	Low   bool  // a low value is bad, rather than a high one
-	Key   bool  // one of the few that say how an assistant does: reports begin with them
+	Whole Count // the denominator; if it has no series, the KPI's value is Part
+	Low   bool  // whether low values are bad, rather than high values
+	Key   bool  // whether this is one of the main KPIs that reports show first
 
-	// Within says that Part lies within Whole and has open labels. Their series begin with the first increment, so where
-	// Whole has series and Part has none, that is 0.
+	// Within indicates that Part is a subset of Whole and has free-form labels. Such series only
+	// appear with their first increment, so a missing Part is treated as 0 if Whole exists.
 	Within bool
-	// Bounds are the least and the greatest quotient. What was rated before a period can be changed in it, which would
-	// lead beyond them.
+	// Bounds holds the minimum and maximum of the quotient. Without them, changes to ratings that
+	// were first given before the queried period could push the value out of range.
 	Bounds []float64
-	// Each makes one number for each combination of values of these labels. Spell writes a value for people, where its own
-	// words would not do.
-	Each  []metric.Label
-	Spell func(value string) string
+	// GroupBy splits the KPI into one value per combination of these labels. FormatValue, if set,
+	// converts a label value to display text.
+	Each        []metric.Label
+	FormatValue func(value string) string
 }
 
-// Open reports whether there can be any number of combinations in Each.
+// FreeForm reports whether GroupBy contains a free-form label, in which case the number of groups
+// is not fixed.
 func (k KPI) Open() bool {
 	return slices.ContainsFunc(k.Each, func(l metric.Label) bool { return l.Values == nil })
 }
 
-// Item writes the values of Each for people.
+// ItemName returns the display text for one combination of values of the GroupBy labels.
 func (k KPI) Item(values []string) string {
 	var list []string
 	for i, v := range values {
 		switch {
-		case k.Spell != nil:
-			v = k.Spell(v)
+		case k.FormatValue != nil:
+			v = k.FormatValue(v)
 		case k.Each[i].Values != nil:
 			v = strings.ReplaceAll(v, "_", " ")
 		case v == metric.Other:
@@ -55,25 +58,26 @@ func (k KPI) Item(values []string) string {
 	return strings.Join(list, ", ")
 }
 
-// AtEnd reports whether the number is what there is at the end of a period, and not what came in it.
+// AtEnd reports whether the KPI is a snapshot at the end of a period, rather than a total over the
+// period.
 func (k KPI) AtEnd() bool {
 	first := k.Part.Series[0]
 	return first.Metric.Type == metric.TypeGauge && first.Read != ReadChange
 }
 
-// Windowed reports whether the number is that of a rolling window.
+// Windowed reports whether the KPI is measured over a rolling window.
 func (k KPI) Windowed() bool { return k.Part.Series[0].Windowed() }
 
-// Unit is what a number is measured in.
+// Unit is the unit in which a KPI is measured.
 type Unit uint8
 
 // Units of KPIs.
 const (
 	UnitCount   Unit = iota + 1
-	UnitRatio        // of a whole: 0 to 1
+	UnitRatio        // a fraction from 0 to 1
 	UnitSeconds      // a duration
 	UnitScore        // points, 1 to 5
-	UnitMean         // an average number of things
+	UnitMean         // an average count
 	UnitMoney        // an amount in some currency
 )
 
@@ -81,46 +85,51 @@ func (u Unit) String() string {
 	return [...]string{"", "count", "ratio", "seconds", "score", "mean", "money", ""}[min(u, 7)]
 }
 
-// Count is a number of things: series added up. Where a difference or a change would come out below 0, there are none.
+// Count is a quantity defined as a sum of series. A negative result, which a difference or a net
+// change can produce, is treated as 0.
 type Count struct{ Series []Series }
 
-// Series are series of one metric that are added up, in all or with some values of their labels.
+// Series selects the series of one metric, optionally filtered by label values, as one term of a
+// [Count].
 type Series struct {
 	Metric *metric.Def
 	Read   Read
 	Where  []Match
-	Minus  bool    // subtracted
-	UpTo   float64 // the bound of a bucket, for ReadCount: only observations up to it
+	Minus  bool    // whether the term is subtracted
+	UpTo   float64 // with ReadCount, the bucket bound up to which observations are counted
 
-	// First is what there was at first, in counters that were there before the gauge: reports read it from a Prometheus whose
-	// counters are older. It lacks what was changed since.
+	// Legacy holds equivalent counters that predate this gauge. Reports use them if the data in
+	// Prometheus is older than the gauge. They count first ratings only, and do not reflect later
+	// changes.
 	First []Series
 }
 
-// Windowed reports whether there is a series for each rolling window, of which one is to be chosen.
+// Windowed reports whether the metric has one series per rolling window. If so, a query must select
+// one window.
 func (s Series) Windowed() bool {
 	return slices.ContainsFunc(s.Metric.Labels, func(l metric.Label) bool { return l.Name == Window.Name })
 }
 
-// Match keeps series whose label has one of the values or, with Not, none of them.
+// Match is a label filter. It keeps the series whose label has one of the values, or none of them
+// if Not is set.
 type Match struct {
 	Label  metric.Label
 	Not    bool
 	Values []string
 }
 
-// Read is which number of a series counts.
+// Read specifies which value to read from a series.
 type Read uint8
 
-// What there is to read.
+// Values that can be read from a series.
 const (
-	ReadValue  Read = iota // of a counter or gauge
-	ReadChange             // of a gauge: by how much it rose or fell in a period
-	ReadCount              // of a histogram: the number of observations
-	ReadSum                // their sum
+	ReadValue  Read = iota // the value of a counter or gauge
+	ReadChange             // the net change of a gauge during a period
+	ReadCount              // the number of observations in a histogram
+	ReadSum                // the sum of the observations in a histogram
 )
 
-// All are all things that a metric counts; for a histogram, what it has observed.
+// All selects all series of a metric. For a histogram, it selects the number of observations.
 func All(d *metric.Def) Count {
 	s := Series{Metric: d}
 	if d.Type == metric.TypeHistogram {
@@ -129,18 +138,19 @@ func All(d *metric.Def) Count {
 	return Count{[]Series{s}}
 }
 
-// upTo are the observations of a histogram up to the bound of a bucket.
+// upTo selects the number of observations in a histogram up to the given bucket bound.
 func upTo(d *metric.Def, bound float64) Count {
 	return Count{[]Series{{Metric: d, Read: ReadCount, UpTo: bound}}}
 }
 
-// Standing are things as they stand, counted by a gauge: in a period, what came less what was taken back.
-func Standing(d *metric.Def) Count { return Count{[]Series{{Metric: d, Read: ReadChange}}} }
+// NetChange selects the change of a gauge during a period, for example the ratings given minus the
+// ratings withdrawn.
+func NetChange(d *metric.Def) Count { return Count{[]Series{{Metric: d, Read: ReadChange}}} }
 
-// Is keeps things whose label has one of the values.
+// Is keeps only the series whose label has one of the values.
 func (c Count) Is(label string, values ...any) Count { return c.match(label, false, values) }
 
-// Not drops things whose label has one of the values.
+// Not excludes the series whose label has one of the values.
 func (c Count) Not(label string, values ...any) Count { return c.match(label, true, values) }
 
 func (c Count) match(label string, not bool, values []any) Count {
@@ -160,22 +170,22 @@ func (c Count) match(label string, not bool, values []any) Count {
 	return c
 }
 
-// atFirst says what counted these things before their gauge; see Series.First.
-func (c Count) atFirst(first Count) Count {
+// withLegacy sets [Series.Legacy] to the counters that were used before the gauge existed.
+func (c Count) withLegacy(legacy Count) Count {
 	c.Series = slices.Clone(c.Series)
-	c.Series[0].First = first.Series
+	c.Series[0].First = legacy.Series
 	return c
 }
 
-// Changes reports whether things count as they stand.
+// IsNetChange reports whether any term of c is the net change of a gauge.
 func (c Count) Changes() bool {
 	return slices.ContainsFunc(c.Series, func(s Series) bool { return s.Read == ReadChange })
 }
 
-// And adds other things, Without subtracts them.
+// And returns the sum of c and o.
 func (c Count) And(o Count) Count { return Count{slices.Concat(c.Series, o.Series)} }
 
-// Without subtracts things.
+// Without returns c minus o.
 func (c Count) Without(o Count) Count {
 	c = c.And(o)
 	for i := len(c.Series) - len(o.Series); i < len(c.Series); i++ {
@@ -184,33 +194,33 @@ func (c Count) Without(o Count) Count {
 	return c
 }
 
-// Failed are calls with an error.
+// Failed selects the calls that have a non-empty error label.
 func Failed(calls *metric.Def) Count { return All(calls).Not(Error.Name, "") }
 
-// Number is a number of things.
-func Number(name, says string, of Count) KPI {
-	return KPI{Name: name, Says: says, Unit: UnitCount, Part: of}
+// Number returns a KPI that is a plain count.
+func Number(name, description string, count Count) KPI {
+	return KPI{Name: name, Says: description, Unit: UnitCount, Part: count}
 }
 
-// Ratio is a part of a whole, from 0 to 1.
-func Ratio(name, says string, part, whole Count) KPI {
-	return KPI{Name: name, Says: says, Unit: UnitRatio, Part: part, Whole: whole}
+// Ratio returns a KPI that is a fraction from 0 to 1.
+func Ratio(name, description string, part, whole Count) KPI {
+	return KPI{Name: name, Says: description, Unit: UnitRatio, Part: part, Whole: whole}
 }
 
-// Mean is the average of a histogram.
-func Mean(name, says string, unit Unit, of Count) KPI {
-	sum := Count{slices.Clone(of.Series)}
+// Mean returns a KPI that is the average of a histogram's observations.
+func Mean(name, description string, unit Unit, count Count) KPI {
+	sum := Count{slices.Clone(count.Series)}
 	sum.Series[0].Read = ReadSum
-	return KPI{Name: name, Says: says, Unit: unit, Part: sum, Whole: of}
+	return KPI{Name: name, Says: description, Unit: unit, Part: sum, Whole: count}
 }
 
-// within says that a part lies within the whole; see Within.
+// within returns a copy of k with [KPI.Within] set.
 func (k KPI) within() KPI { k.Within = true; return k }
 
-// key says that people want to see it first.
+// key returns a copy of k with [KPI.Key] set.
 func (k KPI) key() KPI { k.Key = true; return k }
 
-// lowIsBad says so.
+// lowIsBad returns a copy of k with [KPI.LowIsBad] set.
 func (k KPI) lowIsBad() KPI { k.Low = true; return k }
 
 func (k KPI) bounded(least, greatest float64) KPI {
@@ -218,10 +228,10 @@ func (k KPI) bounded(least, greatest float64) KPI {
 	return k
 }
 
-// each makes a number for each value of labels out of one for all of them.
-func (k KPI) each(name string, l ...metric.Label) KPI {
+// groupBy returns a copy of k that has the given name and is split by the given labels.
+func (k KPI) groupBy(name string, l ...metric.Label) KPI {
 	k.Name, k.Each, k.Key = name, l, false
 	return k
 }
 
-func (k KPI) spelled(by func(string) string) KPI { k.Spell = by; return k }
+func (k KPI) formatWith(by func(string) string) KPI { k.FormatValue = by; return k }

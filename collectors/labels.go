@@ -20,7 +20,7 @@ var (
 	Error   = metric.Open("error", 20, metric.PerBotAndChannel).OrNone()
 )
 
-// thumbs are a rating that stands: those that were taken back are none.
+// thumbs is a rating used as a label value. Withdrawn ratings have no label value.
 type thumbs event.Rating
 
 func (t thumbs) String() string {
@@ -30,18 +30,19 @@ func (t thumbs) String() string {
 	return event.Rating(t).String()
 }
 
-// messageKinds are the kinds of events that are messages.
+// messageKinds lists the event kinds that represent chat messages.
 var messageKinds = []event.Kind{event.MessageUser, event.MessageBot, event.MessageOperator}
 
 var (
 	messageBuckets = []float64{1, 2, 3, 5, 8, 13, 21, 34, 55, 100}
-	// callBuckets are those of OpenTelemetry for calls of models.
+	// callBuckets are the histogram buckets that OpenTelemetry recommends for LLM call durations.
 	callBuckets = []float64{0.01, 0.02, 0.04, 0.08, 0.16, 0.32, 0.64, 1.28, 2.56, 5.12, 10.24, 20.48, 40.96, 81.92}
 )
 
 const day = 24 * time.Hour
 
-// WindowName is the value of the label window for a window in whole hours: in days where it can be.
+// WindowName returns the value of the window label for w, which must be a whole number of hours. It
+// uses days if possible, as in "7d", and hours otherwise.
 func WindowName(w time.Duration) string {
 	if w%day == 0 {
 		return strconv.Itoa(int(w/day)) + "d"
@@ -57,7 +58,7 @@ func windowNames(windows []time.Duration) []string {
 	return names
 }
 
-// NearestWindow returns which of the windows is most like a length of time, by their ratio.
+// NearestWindow returns the window whose ratio to length is closest to 1.
 func NearestWindow(windows []time.Duration, length time.Duration) time.Duration {
 	ratio := func(w time.Duration) float64 { return math.Abs(math.Log(w.Hours() / length.Hours())) }
 	return slices.MinFunc(windows, func(a, b time.Duration) int { return cmp.Compare(ratio(a), ratio(b)) })

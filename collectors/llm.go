@@ -8,7 +8,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
-// LLM: calls of language models, what they read and wrote, how long they took and what they cost.
+// Metrics of the llm module, which tracks LLM calls, their token usage, their duration and their
+// cost.
 var (
 	Provider = metric.Open("provider", 50, metric.PerBotAndChannel+", together with model")
 	Model    = metric.Open("model", 50, metric.PerBotAndChannel+", together with provider")
@@ -44,8 +45,8 @@ var (
 	FailedModelCalls = Ratio("Failed model calls", "Share of the calls of language models that failed.", Failed(LLMCalls), All(LLMCalls)).
 				within()
 	ModelDuration = Mean("Average duration of a call", "", UnitSeconds, All(LLMDuration))
-	// Cost is never added up over currencies.
-	Cost = KPI{Unit: UnitMoney, Says: "What the calls of language models cost.", Part: All(LLMCost)}.each("Cost by currency",
+	// Cost is grouped by currency, because amounts in different currencies cannot be added.
+	Cost = KPI{Unit: UnitMoney, Says: "What the calls of language models cost.", Part: All(LLMCost)}.groupBy("Cost by currency",
 		Currency).key()
 	UnpricedCalls = Number("Calls without a price", "Calls of language models that used tokens and came without a cost: the sums lack them.",
 		All(LLMUnpricedCalls))
@@ -98,11 +99,11 @@ func newLLM(d deps) *Module {
 			}
 		},
 		KPIs:      []KPI{ModelCalls, FailedModelCalls, ModelDuration, Cost, UnpricedCalls},
-		Headlines: []KPI{ModelCalls, Cost, UnpricedCalls, FailedModelCalls, ModelDuration, ModelCalls.each("Calls by model", Model)},
+		Headlines: []KPI{ModelCalls, Cost, UnpricedCalls, FailedModelCalls, ModelDuration, ModelCalls.groupBy("Calls by model", Model)},
 	}
 }
 
-// addTokens counts tokens; where there are none, no series begins.
+// addTokens adds tokens to a counter. It skips a count of zero so that no empty series is created.
 func addTokens(to *metric.OpenCounterVec, f *session.Fact, tokens uint64) {
 	if tokens > 0 {
 		to.Add(f.Pair, f.Clock, tokens, f.Provider, f.Model)

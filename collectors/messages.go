@@ -6,7 +6,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
-// Messages: how much is said, by whom, and how many messages each user sends.
+// Metrics of the messages module, which counts messages by sender, by input type and per user.
 var (
 	Messages = metric.Counter("bot_messages_total",
 		"Messages exchanged, by sender.", metric.Closed[event.Sender]("sender"))
@@ -22,7 +22,7 @@ var (
 	MessagesOfUsers      = Number("Messages of users", "Messages of users.", All(Messages).Is("sender", event.SenderUser))
 	MessagesOfBots       = Number("Messages of the assistant", "Messages of the assistant.", All(Messages).Is("sender", event.SenderBot))
 	MessagesOfOperators  = Number("Messages of operators", "Messages of operators.", All(Messages).Is("sender", event.SenderOperator))
-	MessagesByInput      = Number("", "", All(MessageInputs)).each("Messages of users by input", MessageInputs.Labels[2])
+	MessagesByInput      = Number("", "", All(MessageInputs)).groupBy("Messages of users by input", MessageInputs.Labels[2])
 	MessagesOfUserPerDay = Mean("Messages of a user on one day",
 		"Average number of messages that one user sent on one day, for the days that ended in the selected time range.", UnitMean,
 		All(UserMessages))

@@ -6,7 +6,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
-// Quality: what safety checks find in what users and models say, and how chats and answers are judged.
+// Metrics of the quality module, which tracks guardrail checks and evaluations of chats and
+// responses.
 var (
 	Guardrail       = metric.Open("guardrail", 50, metric.PerExporter)
 	GuardrailChecks = metric.Counter("bot_guardrail_checks_total",

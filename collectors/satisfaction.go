@@ -8,7 +8,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
-// Satisfaction: CSAT votes of 1 (very unsatisfied) to 5 (very satisfied). Votes on another scale are brought to this one.
+// Metrics of the satisfaction module, which tracks CSAT ratings from 1 (very unsatisfied) to 5
+// (very satisfied). Ratings on other scales are converted to this scale.
 var (
 	CSATScore = metric.Histogram("bot_csat_score",
 		"First CSAT vote in each chat, from 1 (very unsatisfied) to 5 (very satisfied).", []float64{1, 2, 3, 4, 5})
@@ -24,7 +25,7 @@ var (
 		"CSAT surveys shown to users.")
 )
 
-// score is a vote as a label.
+// score is a CSAT rating used as a label value.
 type score event.Score
 
 func (s score) String() string {
@@ -34,17 +35,17 @@ func (s score) String() string {
 	return strconv.Itoa(int(s))
 }
 
-// KPIs of satisfaction. Votes count as they stand: a corrected vote counts once, with the last score.
+// KPIs of satisfaction. A corrected CSAT rating is counted once, with its latest score.
 var (
 	AverageScore = KPI{Name: "CSAT score", Says: "Average of all CSAT ratings as they stand, from 1 to 5.", Unit: UnitScore,
-		Part: Standing(CSATPoints).atFirst(Mean("", "", UnitScore, All(CSATScore)).Part), Whole: allVotes}.bounded(1, 5).lowIsBad().key()
+		Part: NetChange(CSATPoints).withLegacy(Mean("", "", UnitScore, All(CSATScore)).Part), Whole: allVotes}.bounded(1, 5).lowIsBad().key()
 	Votes          = Number("Total number of votes", "CSAT ratings collected.", All(CSATScore))
 	SatisfiedUsers = Ratio("Satisfied users", "Share of votes that are 4 or 5.",
-		Standing(CSATVotes).Is("score", 4, 5).atFirst(All(CSATScore).Without(upTo(CSATScore, 3))), allVotes).bounded(0, 1).lowIsBad()
+		NetChange(CSATVotes).Is("score", 4, 5).withLegacy(All(CSATScore).Without(upTo(CSATScore, 3))), allVotes).bounded(0, 1).lowIsBad()
 	SurveysShown = Number("Surveys shown", "CSAT surveys shown at the end of a conversation.", All(CSATOffered))
 	ResponseRate = Ratio("Response rate of surveys", "Votes among the surveys that were shown.", All(CSATScore), All(CSATOffered)).lowIsBad()
 
-	allVotes = Standing(CSATVotes).atFirst(All(CSATScore))
+	allVotes = NetChange(CSATVotes).withLegacy(All(CSATScore))
 )
 
 func newSatisfaction(d deps) *Module {
@@ -52,12 +53,12 @@ func newSatisfaction(d deps) *Module {
 	changes := metric.NewCounterVec2[score, score](CSATChanges, d.pairs)
 	offered := metric.NewCounterVec(CSATOffered, d.pairs)
 	var value metric.HistogramValue
-	standing := func(p metric.Pair, v score) float64 { return float64(value.Classic[v-1]) + moved(changes, p, v) }
+	current := func(p metric.Pair, v score) float64 { return float64(value.Classic[v-1]) + netChanges(changes, p, v) }
 	votes := metric.NewStanding(CSATVotes, d.pairs, func(dst []float64, _ int64) []float64 {
 		for p := range metric.Pair(d.pairs.Len()) {
 			first.Read(int(p), &value)
 			for v := score(1); v.String() != ""; v++ {
-				dst = append(dst, standing(p, v))
+				dst = append(dst, current(p, v))
 			}
 		}
 		return dst
@@ -67,7 +68,7 @@ func newSatisfaction(d deps) *Module {
 			first.Read(int(p), &value)
 			sum := 0.0
 			for v := score(1); v.String() != ""; v++ {
-				sum += float64(v) * standing(p, v)
+				sum += float64(v) * current(p, v)
 			}
 			dst = append(dst, sum)
 		}

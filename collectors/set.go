@@ -6,8 +6,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
-// Set is the whole state: the sessions and every module. It is a function of the messages folded into it and of the
-// configuration. Not safe for concurrent use.
+// Set holds the complete KPI state, which consists of the session state and all modules. Its
+// content depends only on the configuration and the messages applied to it. It is not safe for
+// concurrent use.
 type Set struct {
 	cfg       Config
 	pairs     *metric.Pairs
@@ -15,25 +16,25 @@ type Set struct {
 	overflow  *metric.Rows
 	otherBot  metric.Row
 	otherChan metric.Row
-	stream    stream
+	stream    streamCounters
 	modules   []*Module
-	byKind    [][]*Module // those that count events of a kind
+	byKind    [][]*Module // modules by event kind; the entry for event.None lists all modules
 	families  []metric.Family
-	grow      []metric.Stateful
-	onClock   func(next int64)    // nil unless somebody keeps a history
-	onFact    func(*session.Fact) // nil unless somebody tells what events do
+	stateful  []metric.Stateful
+	onClock   func(next int64)    // optional; see OnClock
+	onFact    func(*session.Fact) // optional; see OnFact
 }
 
-// Fate is what became of a message.
-type Fate uint8
+// Disposition describes how [Set.Apply] handled a message.
+type Disposition uint8
 
-// Fates of messages.
+// Dispositions of a message.
 const (
-	Counted   Fate = iota + 1
-	Rejected       // it is no valid event
-	Ignored        // a valid event with env test
-	Duplicate      // an event that was counted before
-	Ticked         // no event; only its stored time counts
+	Counted   Disposition = iota + 1
+	Rejected              // not a valid event
+	Ignored               // a valid event whose env is "test"
+	Duplicate             // an event that was already counted
+	Ticked                // a tick, which only advances stream time
 )
 
 // New returns an empty Set.
@@ -45,7 +46,7 @@ func New(cfg Config) *Set {
 	return s
 }
 
-// Samples returns how many samples the text format has for all metrics.
+// Samples returns the number of samples that a scrape response contains for all metrics of the Set.
 func (s *Set) Samples() int { return metric.Samples(s.families) }
 
 func newSet(cfg Config) *Set {
@@ -64,16 +65,17 @@ func newSet(cfg Config) *Set {
 		s.families = append(s.families, m.families...)
 		for _, f := range m.families {
 			if f, ok := f.(metric.Stateful); ok {
-				s.grow = append(s.grow, f)
+				s.stateful = append(s.stateful, f)
 			}
 		}
 	}
 	return s
 }
 
-// Fold folds one message of the stream: its stored time in Unix nanoseconds, and what Decode made of it, an event
-// or a reject. It says what became of the message, and keeps nothing of the event.
-func (s *Set) Fold(stored int64, e *event.Event, reject *event.Reject) Fate {
+// Apply updates the state with one stream message and reports how the message was handled. stored
+// is the time at which NATS stored the message, in Unix nanoseconds. The message is either the
+// decoded event e or, if decoding failed, reject. Apply does not retain e.
+func (s *Set) Fold(stored int64, e *event.Event, reject *event.Reject) Disposition {
 	valid := e
 	if reject != nil {
 		valid = nil
@@ -101,15 +103,15 @@ func (s *Set) Fold(stored int64, e *event.Event, reject *event.Reject) Fate {
 		s.stream.duplicates.Inc(0)
 		return Duplicate
 	}
-	s.apply(e, stored)
+	s.applyEvent(e, stored)
 	return Counted
 }
 
-func (s *Set) apply(e *event.Event, stored int64) {
+func (s *Set) applyEvent(e *event.Event, stored int64) {
 	pairs := s.pairs.Len()
 	f := s.sessions.Apply(e, stored)
 	if s.pairs.Len() > pairs {
-		for _, g := range s.grow {
+		for _, g := range s.stateful {
 			g.Grow()
 		}
 	}
@@ -123,11 +125,11 @@ func (s *Set) apply(e *event.Event, stored int64) {
 }
 
 func (s *Set) count(f *session.Fact) {
-	who := s.byKind[f.Kind]
+	targets := s.byKind[f.Kind]
 	if len(f.Closed)+len(f.Days) > 0 {
-		who = s.byKind[event.None] // all
+		targets = s.byKind[event.None] // all modules
 	}
-	for _, m := range who {
+	for _, m := range targets {
 		m.count(f)
 	}
 	if s.onFact != nil {
@@ -135,18 +137,22 @@ func (s *Set) count(f *session.Fact) {
 	}
 }
 
-// Lost counts messages that the stream dropped before they were read.
+// AddLost records that n messages were removed from the stream before they were read.
 func (s *Set) Lost(n uint64) { s.stream.lost.Add(0, n) }
 
-// OnClock has f called each time before the fold clock moves, with the time that it is about to move to. All messages
-// stored before that time have been folded, and no other: f may read the numbers as of any moment since Clock.
+// OnClock registers f to be called just before stream time advances, with the new time as its
+// argument. At that point, exactly the messages stored before the new time have been applied. f may
+// therefore read the metrics as of any time between [Set.Clock] and next.
 func (s *Set) OnClock(f func(next int64)) { s.onClock = f }
 
-// OnFact has f called with each fact after the modules have counted it. f keeps nothing of it: the next call overwrites it.
+// OnFact registers f to be called with each fact after the modules have counted it. f must not
+// retain the fact, because it is reused.
 func (s *Set) OnFact(f func(*session.Fact)) { s.onFact = f }
 
-// Clock returns the fold clock: the largest stored time so far, in Unix nanoseconds; 0 before the first message.
+// Clock returns the stream time, which is the latest stored time of any message so far, in Unix
+// nanoseconds. It is 0 before the first message.
 func (s *Set) Clock() int64 { return s.sessions.Clock() }
 
-// Families returns all metrics, by module. They stay the same for the life of the Set.
+// Families returns all metric families, ordered by module. The list does not change during the
+// lifetime of the Set.
 func (s *Set) Families() []metric.Family { return s.families }

@@ -10,71 +10,76 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
-// moduleVersion changes whenever the bytes of a module's section change their meaning. Those of all released versions are
-// read: 1, 3 and 4.
+// moduleVersion must be incremented whenever the encoding of a module's checkpoint section changes.
+// All released versions (1, 3 and 4) can still be read.
 const (
-	moduleVersion = 4
-	namesLabels   = 4 // first version in which closed labels are saved by name
+	moduleVersion      = 4
+	namedLabelsVersion = 4 // first version that saves enum labels by name
 )
 
-// StateVersion is equal for programs that make the same bytes of the same messages.
+// StateVersion identifies the checkpoint encoding. Two builds with the same StateVersion produce
+// identical bytes from the same messages.
 const StateVersion = moduleVersion<<16 | session.StateVersion
 
 const pairsSection = "pairs"
 
-// apart are metrics whose state has a section of its own, by its name: replicas may differ in it, as the state of older versions
-// lacks it.
-var apart = map[string]*metric.Def{"last_event": LastEvent, "llm_month_cost": LLMMonthCost, "llm_unpriced_calls": LLMUnpricedCalls}
+// optionalSections maps section names to the metrics that are saved in their own checkpoint
+// section. Checkpoints from older releases lack these metrics, so replicas may legitimately differ
+// in them.
+var optionalSections = map[string]*metric.Def{"last_event": LastEvent, "llm_month_cost": LLMMonthCost, "llm_unpriced_calls": LLMUnpricedCalls}
 
-// IsApart reports whether replicas may differ in a section.
-func IsApart(section string) bool { return apart[section] != nil }
+// IsOptionalSection reports whether the named section may be missing from a checkpoint, and may
+// therefore differ between replicas.
+func IsApart(section string) bool { return optionalSections[section] != nil }
 
-// stateApart returns the metric of a section.
-func (s *Set) stateApart(section string) metric.Saver {
-	i := slices.IndexFunc(s.grow, func(f metric.Stateful) bool { return f.Def() == apart[section] })
-	return s.grow[i]
+// optionalState returns the metric that is saved in the named optional section.
+func (s *Set) optionalState(section string) metric.Saver {
+	i := slices.IndexFunc(s.stateful, func(f metric.Stateful) bool { return f.Def() == optionalSections[section] })
+	return s.stateful[i]
 }
 
-// Sections freezes the whole state for a checkpoint: a consistent cut after the last message folded. The large tables
-// are written later, as they were now; until then a change copies the part that it changes.
+// Sections takes a consistent snapshot of the state, as of the last applied message, for a
+// checkpoint. The large tables are copy-on-write, so their sections can be written later while the
+// Set continues to change.
 func (s *Set) Sections() []codec.Section {
-	return append(s.small(), s.sessions.Sections()...)
+	return append(s.smallSections(), s.sessions.Sections()...)
 }
 
-// small returns all but the large tables.
-func (s *Set) small() []codec.Section {
+// smallSections returns all sections except the session state, which holds the large tables.
+func (s *Set) smallSections() []codec.Section {
 	pairs := codec.NewWriter(nil)
 	s.pairs.Save(pairs)
-	list := []codec.Section{raw(pairsSection, pairs)}
-	for _, name := range slices.Sorted(maps.Keys(apart)) {
+	list := []codec.Section{encodedSection(pairsSection, pairs)}
+	for _, name := range slices.Sorted(maps.Keys(optionalSections)) {
 		w := codec.NewWriter(nil)
-		s.stateApart(name).Save(w)
-		list = append(list, raw(name, w))
+		s.optionalState(name).Save(w)
+		list = append(list, encodedSection(name, w))
 	}
 	for _, m := range s.modules {
 		w := codec.NewWriter(nil)
 		states := savers(m)
 		w.Uint(uint64(len(states)))
 		for _, name := range slices.Sorted(maps.Keys(states)) {
-			one := codec.NewWriter(nil)
-			states[name].Save(one)
+			part := codec.NewWriter(nil)
+			states[name].Save(part)
 			w.String(name)
-			w.String(string(one.Bytes()))
+			w.String(string(part.Bytes()))
 		}
-		list = append(list, raw(m.Name, w))
+		list = append(list, encodedSection(m.Name, w))
 	}
 	return list
 }
 
-func raw(name string, w *codec.Writer) codec.Section {
+func encodedSection(name string, w *codec.Writer) codec.Section {
 	return codec.Section{Name: name, Version: moduleVersion, Write: func(to *codec.Writer) { to.Raw(w.Bytes()) }}
 }
 
-// savers returns a module's state by name: its metrics, and the limits of their labels.
+// savers returns the stateful parts of a module by name. These are its metrics and its label
+// limits.
 func savers(m *Module) map[string]metric.Saver {
 	list := map[string]metric.Saver{}
 	for _, f := range m.families {
-		if f, ok := f.(metric.Stateful); ok && !slices.Contains(slices.Collect(maps.Values(apart)), f.Def()) {
+		if f, ok := f.(metric.Stateful); ok && !slices.Contains(slices.Collect(maps.Values(optionalSections)), f.Def()) {
 			list[f.Def().Name] = f
 		}
 		if f, ok := f.(interface{ Limits() []*metric.LabelLimit }); ok {
@@ -89,20 +94,20 @@ func savers(m *Module) map[string]metric.Saver {
 	return list
 }
 
-// RawSection is a section of a checkpoint as it was read back.
+// RawSection is a checkpoint section that has been read but not yet decoded.
 type RawSection struct {
 	Name    string
 	Version uint64
 	Data    []byte
 }
 
-// With returns the state with other settings, which hold from the next message on: what was counted stays. s must not be
-// used any more.
+// Reconfigure returns a Set that continues from the state of s with new settings. The settings
+// apply from the next message on, and existing counts are kept. s must not be used afterwards.
 func (s *Set) With(cfg Config) *Set {
 	next := New(cfg)
 	next.onClock, next.onFact = s.onClock, s.onFact
 	var saved []RawSection
-	for _, v := range s.small() {
+	for _, v := range s.smallSections() {
 		w := codec.NewWriter(nil)
 		v.Write(w)
 		saved = append(saved, RawSection{v.Name, v.Version, w.Bytes()})
@@ -117,13 +122,15 @@ func (s *Set) With(cfg Config) *Set {
 	return next
 }
 
-// Restore fills an empty Set with saved sections that were made with the same settings. A module or metric without a section
-// is new and starts at zero. The error names the section that does not fit.
+// Restore loads checkpoint sections into an empty Set, which must have the settings that the
+// sections were saved with. A module or metric that is missing from the checkpoint is assumed to be
+// new and starts at zero. An error names the section that could not be loaded.
 func (s *Set) Restore(saved []RawSection) error {
 	return s.restore(saved, func(read sectionReader) error { return s.sessions.Restore(read) })
 }
 
-// sectionReader finds a section of at most a version, and checks that get reads all of it.
+// sectionReader decodes the named section with get. It fails if the section is missing, if it is
+// newer than version, or if get does not consume all of its bytes.
 type sectionReader = func(name string, version uint64, get func(*codec.Reader)) error
 
 func (s *Set) restore(saved []RawSection, sessions func(sectionReader) error) error {
@@ -136,7 +143,7 @@ func (s *Set) restore(saved []RawSection, sessions func(sectionReader) error) er
 		switch {
 		case !ok:
 			return fmt.Errorf("section %s is missing", name)
-		case v.Version > version || v.Version == 0 || v.Version == 2: // 2 was never released
+		case v.Version > version || v.Version == 0 || v.Version == 2: // version 2 was never released
 			return fmt.Errorf("section %s has version %d, which this program does not read", v.Name, v.Version)
 		}
 		r := codec.NewVersionReader(v.Version, v.Data)
@@ -149,15 +156,15 @@ func (s *Set) restore(saved []RawSection, sessions func(sectionReader) error) er
 	if err := read(pairsSection, moduleVersion, s.pairs.Load); err != nil {
 		return err
 	}
-	for _, g := range s.grow {
+	for _, g := range s.stateful {
 		g.Grow()
 	}
 	if err := sessions(read); err != nil {
 		return err
 	}
-	for name, d := range apart {
+	for name, d := range optionalSections {
 		if _, ok := byName[name]; ok {
-			if err := read(name, moduleVersion, s.stateApart(name).Load); err != nil {
+			if err := read(name, moduleVersion, s.optionalState(name).Load); err != nil {
 				return err
 			}
 		} else if d == LastEvent {
@@ -174,15 +181,15 @@ func (s *Set) restore(saved []RawSection, sessions func(sectionReader) error) er
 				name, data := r.String(), r.String()
 				state, ok := states[name]
 				if !ok {
-					continue // a metric that was removed
+					continue // the metric no longer exists
 				}
-				one := codec.NewVersionReader(r.Version, []byte(data))
-				if family, ok := state.(unnamed); ok && r.Version < namesLabels {
-					loadFormer(family, one)
+				part := codec.NewVersionReader(r.Version, []byte(data))
+				if family, ok := state.(legacyLoader); ok && r.Version < namedLabelsVersion {
+					loadLegacy(family, part)
 				} else {
-					state.Load(one)
+					state.Load(part)
 				}
-				if one.Close() != nil {
+				if part.Close() != nil {
 					r.Fail()
 				}
 			}

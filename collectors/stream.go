@@ -6,7 +6,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
-// Stream: what became of each message of the stream. Nothing is dropped without a count.
+// Metrics of the stream module, which accounts for every message in the stream, so that no message
+// is dropped without being counted.
 var (
 	Events = metric.StreamCounter("bot_events_total",
 		"Events counted, by kind.", metric.Closed[event.Kind]("kind"))
@@ -16,7 +17,7 @@ var (
 	EventsDuplicate = metric.StreamCounter("bot_events_duplicate_total",
 		"Events left out because their source and id were already counted.")
 	EventsIgnored = metric.StreamCounter("bot_events_ignored_total",
-		"Valid events left out, by reason.", metric.Closed[ignored]("reason"))
+		"Valid events left out, by reason.", metric.Closed[ignoreReason]("reason"))
 	EventsClamped = metric.StreamCounter("bot_events_clamped_total",
 		"Events counted at their stored time because their own lies too far from it.",
 		metric.Closed[session.Clamp]("direction"))
@@ -45,32 +46,33 @@ var (
 	DelayOfEvents    = Mean("Average delay of events", "", UnitSeconds, All(EventDelay))
 )
 
-// ignored is why a valid event is not counted.
-type ignored uint8
+// ignoreReason is the reason why a valid event was not counted.
+type ignoreReason uint8
 
-const ignoredTest ignored = 1 // env is test
+const ignoredTest ignoreReason = 1 // the event's env is "test"
 
-func (i ignored) String() string { return [...]string{"", "test", ""}[min(i, 2)] }
+func (i ignoreReason) String() string { return [...]string{"", "test", ""}[min(i, 2)] }
 
-// stream counts what becomes of messages that are no facts.
-type stream struct {
+// streamCounters holds the stream metrics that the Set updates directly, mostly for messages that
+// produce no fact.
+type streamCounters struct {
 	rejected   *metric.Rows
 	duplicates *metric.CounterVec
-	ignored    *metric.CounterVec1[ignored]
+	ignored    *metric.CounterVec1[ignoreReason]
 	doubted    *metric.CounterVec
 	lost       *metric.CounterVec
 	last       *metric.LatestVec
 }
 
-func newStreamCounters(pairs *metric.Pairs) stream {
+func newStreamCounters(pairs *metric.Pairs) streamCounters {
 	rejected := metric.NewRows(EventsRejected, pairs)
 	for _, reason := range EventsRejected.Labels[0].Values {
 		rejected.Row(reason, event.None.String())
 	}
-	return stream{
+	return streamCounters{
 		rejected:   rejected,
 		duplicates: metric.NewCounterVec(EventsDuplicate, pairs),
-		ignored:    metric.NewCounterVec1[ignored](EventsIgnored, pairs),
+		ignored:    metric.NewCounterVec1[ignoreReason](EventsIgnored, pairs),
 		doubted:    metric.NewCounterVec(ClockDoubted, pairs),
 		lost:       metric.NewCounterVec(EventsLost, pairs),
 		last:       metric.NewLatestVec(LastEvent, pairs),
@@ -96,7 +98,7 @@ func newStream(d deps) *Module {
 				delay.ObserveNanos(f.Pair, max(0, f.Stored-f.At))
 			}
 		},
-		// No KPIs: these numbers are about the exporter, not about an assistant.
+		// KPIs is empty because these metrics describe the exporter rather than a bot.
 		Headlines: []KPI{CountedEvents, RejectedMessages, DuplicateEvents, LostMessages},
 	}
 }

@@ -6,7 +6,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
-// Tools: which tools, APIs and knowledge bases agents use, how often they fail and how long they take.
+// Metrics of the tools module, which tracks calls to tools, APIs and knowledge bases, including
+// their errors and duration.
 var (
 	Tool      = metric.Open("tool", 100, metric.PerBotAndChannel)
 	ToolCalls = metric.Counter("bot_tool_calls_total",
@@ -40,6 +41,6 @@ func newTools(d deps) *Module {
 			}
 		},
 		KPIs:      []KPI{CallsOfTools, FailedCallsOfTools},
-		Headlines: []KPI{CallsOfTools, FailedCallsOfTools, CallsOfTools.each("Calls by tool", Tool)},
+		Headlines: []KPI{CallsOfTools, FailedCallsOfTools, CallsOfTools.groupBy("Calls by tool", Tool)},
 	}
 }

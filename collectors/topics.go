@@ -5,7 +5,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
-// Topics: what chats are about, and how those of each topic end.
+// Metrics of the topics module, which counts closed chats by topic and outcome.
 var (
 	Topic      = metric.Open("topic", 100, metric.PerBotAndChannel)
 	TopicChats = metric.Counter("bot_topic_chats_total",
@@ -16,7 +16,7 @@ var (
 // KPIs of topics.
 var (
 	ChatsWithTopic = Number("Chats with a topic", "Closed chats in which a topic was named.", All(TopicChats))
-	ChatsByTopic   = ChatsWithTopic.each("Chats by topic", Topic)
+	ChatsByTopic   = ChatsWithTopic.groupBy("Chats by topic", Topic)
 )
 
 func newTopics(d deps) *Module {

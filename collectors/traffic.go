@@ -9,7 +9,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
-// Traffic counts messages by weekday and hour. Local hours are worked out here, since PromQL knows UTC only.
+// Traffic counts messages by weekday and hour. The local time is computed here because PromQL only
+// supports UTC.
 var Traffic = metric.Counter("bot_traffic_messages_total",
 	"Messages by weekday (1 is Monday) and hour in the configured time zone.",
 	metric.Closed[weekday]("weekday"), metric.Closed[dayHour]("hour"))
@@ -34,14 +35,14 @@ func (h dayHour) String() string {
 	return fmt.Sprintf("%02d", h-1)
 }
 
-// KPIs of traffic: which days of the week and which hours are busy.
+// KPIs of traffic, which show the busiest weekdays and hours.
 var (
-	MessagesByWeekday = Number("", "", All(Traffic)).each("Messages by weekday", Traffic.Labels[2]).spelled(weekdayName)
-	MessagesByHour    = Number("", "", All(Traffic)).each("Messages by hour of the day", Traffic.Labels[3]).spelled(hourName)
+	MessagesByWeekday = Number("", "", All(Traffic)).groupBy("Messages by weekday", Traffic.Labels[2]).formatWith(weekdayName)
+	MessagesByHour    = Number("", "", All(Traffic)).groupBy("Messages by hour of the day", Traffic.Labels[3]).formatWith(hourName)
 )
 
 func weekdayName(value string) string {
-	day, _ := strconv.Atoi(value) // of a closed list of numbers
+	day, _ := strconv.Atoi(value) // cannot fail, because the label is an enum of numbers
 	return time.Weekday(day % 7).String()
 }
 
@@ -49,7 +50,7 @@ func hourName(value string) string { return value + ":00" }
 
 func newTraffic(d deps) *Module {
 	messages := metric.NewCounterVec2[weekday, dayHour](Traffic, d.pairs)
-	local := localHour{zone: d.cfg.Session.Location, from: 1}
+	local := localHourCache{zone: d.cfg.Session.Location, from: 1}
 	return &Module{
 		Name: "traffic", Title: "Traffic",
 		families: []metric.Family{messages},
@@ -65,16 +66,17 @@ func newTraffic(d deps) *Module {
 	}
 }
 
-// localHour remembers the local hour of the minute asked for last: zone look-ups cost more than the rest of the fold
-// of a message, and most messages come in the same minute as the one before. It is a cache and not state.
-type localHour struct {
+// localHourCache caches the local weekday and hour for the most recently requested minute. A time
+// zone lookup costs more than the rest of applying a message, and most messages fall in the same
+// minute as the previous message. The cache is not saved in checkpoints.
+type localHourCache struct {
 	zone     *time.Location
 	from, to int64
 	day      weekday
 	hour     dayHour
 }
 
-func (l *localHour) at(t int64) (weekday, dayHour) {
+func (l *localHourCache) at(t int64) (weekday, dayHour) {
 	if t < l.from || t >= l.to {
 		local := time.Unix(0, t).In(l.zone)
 		into := int64(local.Second())*int64(time.Second) + int64(local.Nanosecond())

@@ -17,7 +17,7 @@ func TestLocalHour(t *testing.T) {
 		if rapid.Bool().Draw(t, "before 1970") {
 			at = at.AddDate(-60, 0, 0)
 		}
-		l := localHour{zone: zone, from: 1}
+		l := localHourCache{zone: zone, from: 1}
 		for range 50 {
 			at = at.Add(time.Duration(rapid.SampledFrom([]int64{0, 1, -1, 1e9, -1e9, 59e9, 60e9, 600e9, -600e9, 3600e9}).Draw(t, "step")))
 			day, hour := l.at(at.UnixNano())

@@ -6,7 +6,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
-// Users: how many people use the assistant, on which devices and browsers.
+// Metrics of the users module, which counts users by device and browser.
 var (
 	UsersActive = metric.Gauge("bot_users_active",
 		"Distinct users seen in the rolling window.", Device, Browser, Window)
@@ -17,22 +17,22 @@ var (
 // KPIs of users.
 var (
 	UniqueUsers     = Number("Unique users", "Users who interacted with the assistant.", All(UsersActive)).key()
-	UsersOfDevices  = UniqueUsers.each("Unique users by device", Device)
-	UsersOfBrowsers = UniqueUsers.each("Unique users by browser", Browser)
+	UsersOfDevices  = UniqueUsers.groupBy("Unique users by device", Device)
+	UsersOfBrowsers = UniqueUsers.groupBy("Unique users by browser", Browser)
 	FirstTimeUsers  = Number("Users seen for the first time", "Users who interacted for the first time in the selected time range.",
 		All(UsersNew))
 )
 
 func newUsers(d deps) *Module {
 	active := &activeUsers{d.pairs, d.sessions, windowNames(d.cfg.Session.Windows)}
-	fresh := metric.NewOpenCounterVec(UsersNew, d.pairs, d.overflow) // the sessions limit devices and browsers
+	firstSeen := metric.NewOpenCounterVec(UsersNew, d.pairs, d.overflow) // package session limits the device and browser labels
 	return &Module{
 		Name: "users", Title: "Users",
-		families: []metric.Family{active, fresh},
+		families: []metric.Family{active, firstSeen},
 		kinds:    event.With(event.SeesUser),
 		count: func(f *session.Fact) {
 			if f.NewUser {
-				fresh.Inc(f.Pair, f.Clock, f.Device, f.Browser)
+				firstSeen.Inc(f.Pair, f.Clock, f.Device, f.Browser)
 			}
 		},
 		KPIs:      []KPI{UniqueUsers, FirstTimeUsers, UsersOfDevices, UsersOfBrowsers},
@@ -40,7 +40,8 @@ func newUsers(d deps) *Module {
 	}
 }
 
-// activeUsers reads the sessions: one series for each group of users and window.
+// activeUsers is a metric family that reads the active users from the session state. It has one
+// series per user group and window.
 type activeUsers struct {
 	pairs    *metric.Pairs
 	sessions *session.State

@@ -2,10 +2,11 @@ package session
 
 import "github.com/bot-exporter/bot-exporter/collectors/event"
 
-// part notes a message of a sender, or reports that it is a further part of the sender's last one.
-func (c *chat) part(sender event.Sender, message uint64) bool {
+// trackMessage records the ID hash of a sender's message. It reports whether the ID matches the
+// sender's previous message, in which case the event is another part of that message.
+func (c *chat) trackMessage(sender event.Sender, message uint64) bool {
 	id := uint32(message)
-	last := &c.said[sender-1]
+	last := &c.lastMessage[sender-1]
 	if id != 0 && id == *last {
 		return true
 	}
@@ -13,32 +14,34 @@ func (c *chat) part(sender event.Sender, message uint64) bool {
 	return false
 }
 
-// ask counts a user message, and notes that it waits for its answer, unless that was stored before it.
-func (t *State) ask(f *Fact, c *chat) {
+// applyUserMessage counts a user message and marks it as unanswered, unless the bot's answer
+// arrived first.
+func (t *State) applyUserMessage(f *Fact, c *chat) {
 	c.messages++
-	if f.Input != event.InputButton { // the echo of a click is no action of its own
+	if f.Input != event.InputButton { // a button message only echoes a click, so it is not a separate action
 		c.set(flagOperatorButton, false)
 	}
 	if c.has(flagUnanswered) {
-		c.set(flagNextBegins, true)
+		c.set(flagNewReply, true)
 		return
 	}
 	if c.has(flagEarlyAnswer) && c.answer.recent(t.clock) && c.answer.at > f.At {
 		f.Answers, f.Response = true, c.answer.at-f.At
-		// It begins the last answer now: what was said before answered something else, and a click before does not end it.
-		c.set(flagEarlyAnswer|flagOperator|flagNextBegins, false)
+		// The early answer now starts the bot's latest reply. Earlier bot messages answered
+		// something else, and an earlier click does not end this reply.
+		c.set(flagEarlyAnswer|flagOperator|flagNewReply, false)
 		c.set(flagFallback, c.has(flagLastFallback))
 		return
 	}
 	c.unanswered = f.At
-	c.set(flagUnanswered|flagNextBegins, true)
+	c.set(flagUnanswered|flagNewReply, true)
 }
 
-// say applies a message of the bot.
-func (t *State) say(f *Fact, c *chat) {
-	c.set(flagSaidFallback|flagSaidReviewable, false)
-	c.set(flagSaidProactive, f.Proactive)
-	if f.Proactive { // it answers nobody
+// applyBotMessage applies the first part of a bot message.
+func (t *State) applyBotMessage(f *Fact, c *chat) {
+	c.set(flagMsgFallback|flagMsgReviewable, false)
+	c.set(flagMsgProactive, f.Proactive)
+	if f.Proactive { // a proactive message is not an answer
 		c.set(flagProactive, c.has(flagProactive) || !c.has(flagStarted))
 		return
 	}
@@ -46,28 +49,30 @@ func (t *State) say(f *Fact, c *chat) {
 	if c.set(flagEarlyAnswer, !f.Answers); !f.Answers {
 		c.answer = pending{f.At, t.clock}
 	}
-	if c.has(flagNextBegins) {
-		c.set(flagFallback|flagNextBegins, false)
+	if c.has(flagNewReply) {
+		c.set(flagFallback|flagNewReply, false)
 	}
 	c.set(flagLastFallback, false)
 }
 
-// mark notes what a part of the bot's last message says of all of it.
-func (c *chat) mark(f *Fact) {
-	if f.Fallback && !c.has(flagSaidFallback) {
+// applyBotFlags applies the fallback and reviewable flags. Any part of a bot message can set them
+// for the whole message, and each flag is counted only once.
+func (c *chat) applyBotFlags(f *Fact) {
+	if f.Fallback && !c.has(flagMsgFallback) {
 		f.NewFallback = true
-		c.set(flagSaidFallback, true)
-		if !c.has(flagSaidProactive) {
+		c.set(flagMsgFallback, true)
+		if !c.has(flagMsgProactive) {
 			c.set(flagFallback|flagLastFallback, true)
 		}
 	}
-	if f.Reviewable && !c.has(flagSaidReviewable) {
+	if f.Reviewable && !c.has(flagMsgReviewable) {
 		f.NewReviewable = true
-		c.set(flagSaidReviewable, true)
+		c.set(flagMsgReviewable, true)
 	}
 }
 
-// answer ends the wait of all user messages that had no answer. Where the bot gives it, the operator has left.
+// answer marks all unanswered user messages as answered. An answer from the bot implies that the
+// human agent has left the chat.
 func (t *State) answer(f *Fact, c *chat) {
 	if c.has(flagUnanswered) {
 		f.Answers, f.Response = true, max(0, f.At-c.unanswered)

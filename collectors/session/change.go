@@ -10,30 +10,32 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
-// Continue takes over the state of a State with other settings, which must not be used any more. The settings of t hold from
-// the next message on. Both have the same pairs and the same key.
-func (t *State) Continue(was *State) {
-	t.clock, t.doubted = was.clock, was.doubted
-	t.dedup.known = was.dedup.known
-	t.ratings.messages, t.ratings.votes = was.ratings.messages, was.ratings.votes
-	t.names, t.agents = was.names, was.agents
-	t.devices, t.browsers = was.devices.WithMax(t.cfg.MaxDevices), was.browsers.WithMax(t.cfg.MaxBrowsers)
-	t.users.take(&was.users, t.pairs.Len())
-	t.days.take(&was.days, t.clock)
-	t.ended = was.ended
-	t.chats.take(&was.chats, t.pairs)
-	t.strays = t.pairs.Overflow()
+// Continue moves the contents of old, a State with different settings, into t. The settings of t
+// apply from the next message on. Both states must have the same pairs and hash key, and old must
+// not be used afterwards.
+func (t *State) Continue(old *State) {
+	t.clock, t.doubted = old.clock, old.doubted
+	t.dedup.known = old.dedup.known
+	t.ratings.messages, t.ratings.csat = old.ratings.messages, old.ratings.csat
+	t.names, t.agents = old.names, old.agents
+	t.devices, t.browsers = old.devices.WithMax(t.cfg.MaxDevices), old.browsers.WithMax(t.cfg.MaxBrowsers)
+	t.users.adopt(&old.users, t.pairs.Len())
+	t.days.adopt(&old.days, t.clock)
+	t.ended = old.ended
+	t.chats.adopt(&old.chats, t.pairs)
+	t.mayChangePair = t.pairs.Overflow()
 }
 
-// take rebuilds the windows from what is known of each user: other windows may need hours that the old ones had dropped.
-func (u *users) take(was *users, pairs int) {
-	u.persons, u.known = was.persons, was.known
-	u.hour, u.sweep, u.next = was.hour, was.sweep, was.next
-	for i := range was.groups {
-		u.groupOf(was.groups[i].groupKey)
+// adopt takes over the users of old. It rebuilds the windows from the individual users, because the
+// new windows may need hours that the old windows had dropped.
+func (u *users) adopt(old *users, pairs int) {
+	u.persons, u.known = old.persons, old.known
+	u.hour, u.sweep, u.next = old.hour, old.sweep, old.next
+	for i := range old.groups {
+		u.groupOf(old.groups[i].groupKey)
 	}
 	u.grow(pairs)
-	for part := range u.known.Parts() {
+	for part := range u.known.Shards() {
 		u.known.DeleteIf(part, func(v *user) bool {
 			u.count(v)
 			return false
@@ -41,17 +43,17 @@ func (u *users) take(was *users, pairs int) {
 	}
 }
 
-// count adds a user to the windows.
+// count adds a user to the rolling windows.
 func (u *users) count(v *user) {
 	g := &u.groups[v.group()]
 	c := &u.cohorts[g.pair]
 	g.active.add(v.hour(), u)
 	c.fresh.add(v.first.hour(), u)
-	c.returned.add(v.returned.hour(), u) // 0, for never, is in no window
+	c.returned.add(v.returned.hour(), u) // hour 0, which means never, is outside all windows
 	c.asked.add(v.asked.hour(), u)
 }
 
-// uncount takes a user out of the windows.
+// uncount removes a user from the rolling windows.
 func (u *users) uncount(v *user) {
 	g := &u.groups[v.group()]
 	c := &u.cohorts[g.pair]
@@ -61,20 +63,21 @@ func (u *users) uncount(v *user) {
 	c.asked.remove(v.asked.hour())
 }
 
-// take lets the present day end where the zone of d has its next midnight.
-func (d *days) take(was *days, clock int64) {
-	d.sent, d.users, d.end = was.sent, was.users, was.end
-	if d.end != 0 && d.location.String() != was.location.String() {
+// adopt takes over the counts of old. If the time zone changed, the current day ends at the next
+// midnight in the new zone.
+func (d *days) adopt(old *days, clock int64) {
+	d.sent, d.users, d.end = old.sent, old.users, old.end
+	if d.end != 0 && d.location.String() != old.location.String() {
 		d.end = EndOfDay(time.Unix(0, clock).In(d.location)).UnixNano()
 	}
 }
 
-// take gives the open chats the timeouts of their channels.
-func (cs *chats) take(was *chats, pairs *metric.Pairs) {
-	cs.Keyed, cs.opened, cs.started, cs.waiting, cs.topics = was.Keyed, was.opened, was.started, was.waiting, was.topics
-	names := make([]string, len(was.timeouts)) // of channels, by former class
-	for _, channel := range slices.Sorted(maps.Keys(was.classes)) {
-		names[was.classes[channel]] = channel // lower case wins, as in newChats
+// adopt takes over the open chats of old and applies the new channel timeouts to them.
+func (cs *chats) adopt(old *chats, pairs *metric.Pairs) {
+	cs.Keyed, cs.opened, cs.started, cs.waiting, cs.topics = old.Keyed, old.opened, old.started, old.waiting, old.topics
+	names := make([]string, len(old.timeouts)) // channel names by old class
+	for _, channel := range slices.Sorted(maps.Keys(old.classes)) {
+		names[old.classes[channel]] = channel // a lower-case name takes precedence, as in newChats
 	}
 	for i, used := range cs.Used() {
 		if !used {
@@ -82,7 +85,7 @@ func (cs *chats) take(was *chats, pairs *metric.Pairs) {
 		}
 		c := cs.Edit(uint32(i))
 		_, channel := pairs.Labels(c.pair)
-		if channel == metric.Other && c.class != 0 { // beyond the limit, only a timeout of its own tells its name
+		if channel == metric.Other && c.class != 0 { // the label hides the channel name, but its timeout class reveals it
 			channel = names[c.class]
 		}
 		c.class = cs.classOf(channel)
@@ -90,11 +93,12 @@ func (cs *chats) take(was *chats, pairs *metric.Pairs) {
 			c.set(flagUserSession, cs.userSessions[strings.ToLower(channel)])
 		}
 	}
-	cs.reorder()
+	cs.rebuildTimers()
 }
 
-// follow moves a user to the bot and channel of an event: both had the overflow label until a limit was raised.
-func (t *State) follow(id table.Key, p metric.Pair) {
+// moveToPair moves a user to pair p. This is needed if the user was counted under the overflow
+// label until a limit was raised.
+func (t *State) moveToPair(id table.Key, p metric.Pair) {
 	u := &t.users
 	v, ok := u.known.Get(id)
 	if !ok || u.groups[v.group()].pair == p {
@@ -107,7 +111,7 @@ func (t *State) follow(id table.Key, p metric.Pair) {
 	kept, _ := u.known.Put(id)
 	*kept = v
 	if n, ok := t.days.sent.Get(id); ok {
-		t.days.leave(dayCell{from.pair, n})
+		t.days.decrement(dayCell{from.pair, n})
 		t.days.users[dayCell{p, n}]++
 	}
 }

@@ -12,70 +12,73 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
-// chat is one open chat. It holds no pointers and no ids: millions of them cost the garbage collector nothing. Times are
-// event times except where it says clock.
+// chat is the state of an open chat. It contains no pointers or strings, so the garbage collector
+// does not have to scan millions of chats. Times are event times unless noted otherwise.
 type chat struct {
-	user       table.Key // of the person last named; zero while unknown
-	start      int64     // of the earliest activity
-	last       int64     // of the latest activity
-	touched    int64     // clock at the last activity
-	unanswered int64     // of the first unanswered user message, while flagUnanswered
-	answer     pending   // the bot's last message, while flagEarlyAnswer
-	handover   pending   // the user who waits for an operator, or the operator who was there before the request
-	requested  int64     // of the first takeover request, while flagTakeover
-	messages   uint32    // of the user
-	session    uint32    // number of this chat among all that were opened
-	positive   uint32    // messages whose last rating given in this chat is positive
-	negative   uint32
-	said       [3]uint32 // hash of the id of the last message of each sender; 0 where it has none
-	device     name      // last named
-	browser    name
-	pair       metric.Pair
-	topic      topic // last named
-	flags      chatFlags
-	class      uint8 // its idle timeout
+	user        table.Key // most recently reported person; zero if unknown
+	start       int64     // time of the earliest activity
+	last        int64     // time of the latest activity
+	touched     int64     // stream time when the last activity was applied
+	unanswered  int64     // time of the first unanswered user message, if flagUnanswered is set
+	answer      pending   // the bot's last message, if flagEarlyAnswer is set
+	handover    pending   // the waiting takeover request, or an acceptance that arrived before its request
+	requested   int64     // time of the first takeover request, if flagTakeover is set
+	messages    uint32    // number of user messages
+	session     uint32    // sequence number that distinguishes this chat from all others ever opened
+	positive    uint32    // number of messages whose latest rating in this chat is positive
+	negative    uint32
+	lastMessage [3]uint32 // ID hash of each sender's last message; 0 if it had no ID
+	device      name      // most recently reported
+	browser     name
+	pair        metric.Pair
+	topic       topic // most recently reported
+	flags       chatFlags
+	class       uint8 // index into chats.timeouts
 }
 
-// pending is what somebody did and what still lacks its counterpart: a request for an operator, or an answer or an operator that
-// came first, since events overtake each other.
+// pending is an event that is waiting for its counterpart. It is either a takeover request that has
+// not been accepted, or an answer or acceptance that arrived out of order, before the event that it
+// responds to.
 type pending struct {
 	at    int64 // event time
-	clock int64 // when it was applied; 0 for a request, which waits however long it takes
+	clock int64 // stream time when it was applied; 0 for a request, which never expires
 }
 
-// overtaken is how long, in fold clock, something waits for an event that happened before it and is stored after it.
-const overtaken = int64(10 * time.Second)
+// reorderWindow is how long, in stream time, an event waits for an earlier event that arrives out
+// of order.
+const reorderWindow = int64(10 * time.Second)
 
-// recent reports whether an event that is applied now may have happened before it.
-func (p pending) recent(clock int64) bool { return clock-p.clock <= overtaken }
+// recent reports whether p was applied within the reorder window before clock.
+func (p pending) recent(clock int64) bool { return clock-p.clock <= reorderWindow }
 
 type chatFlags uint32
 
 const (
-	flagStarted        chatFlags = 1 << iota // by what a user did
-	flagProactive                            // a proactive message came before
+	flagStarted        chatFlags = 1 << iota // a user action has started the chat
+	flagProactive                            // the bot sent a proactive message before the chat started
 	flagUnanswered                           // a user message has no answer yet
-	flagEarlyAnswer                          // the bot's last message answered nothing: its question may still come
-	flagFallback                             // the bot's last answer holds a fallback
-	flagLastFallback                         // its last message is one
-	flagNextBegins                           // the bot's next message begins another answer: the user wrote or clicked
-	flagOperatorButton                       // the user's last action was a click on the operator button
-	flagRequested                            // a human was requested
-	flagTakeover                             // by takeover
-	flagWaiting                              // a takeover request is not accepted yet
-	// the operator's last act, an acceptance or a message, accepted nothing: its request may still come
+	flagEarlyAnswer                          // the bot's last message answered nothing, so its question may still arrive
+	flagFallback                             // the bot's latest reply, which can span several messages, contains a fallback
+	flagLastFallback                         // the bot's last message is a fallback
+	flagNewReply                             // the user wrote or clicked, so the bot's next message starts a new reply
+	flagOperatorButton                       // the user's last action was a click on the button for a human agent
+	flagRequested                            // a human agent was requested
+	flagTakeover                             // a takeover was requested
+	flagWaiting                              // a takeover request has not been accepted yet
+	// The human agent's last acceptance or message matched no request, so the request may still
+	// arrive.
 	flagEarlyOperator
-	flagResponded     // an operator wrote after the first takeover request
-	flagEscalated     // a human was requested, or took part
-	flagAskedUnknown  // somebody who is not known yet asked for a human
-	flagUserSession   // only what the user does is activity
-	flagOperator      // an operator has taken over, and the bot has answered no user since
-	flagOperatorWrote // the operator's last act was a message
+	flagResponded     // a human agent wrote after the first takeover request
+	flagEscalated     // a human agent was requested or took part
+	flagAskedUnknown  // a user who is not yet identified asked for a human agent
+	flagUserSession   // only user actions keep the chat open
+	flagOperator      // a human agent has taken over, and the bot has not answered the user since
+	flagOperatorWrote // the human agent's last action was a message
 
-	// Of the bot's last message, whose further parts may come.
-	flagSaidProactive
-	flagSaidFallback
-	flagSaidReviewable
+	// These flags describe the bot's last message, which may receive more parts.
+	flagMsgProactive
+	flagMsgFallback
+	flagMsgReviewable
 )
 
 func (c *chat) has(f chatFlags) bool { return c.flags&f != 0 }
@@ -88,20 +91,22 @@ func (c *chat) set(f chatFlags, on bool) {
 	}
 }
 
-// touch notes an activity. Event times may run backwards, the clock does not.
+// touch records activity at event time at. Event times can be out of order, but stream time (clock)
+// never decreases.
 func (c *chat) touch(at, clock int64) {
 	c.start, c.last, c.touched = min(c.start, at), max(c.last, at), clock
 }
 
-// outcome is that of a chat which the bot says it ended in a way, 0 for no way in particular.
-func (c *chat) outcome(said Outcome) Outcome {
+// outcome classifies the chat. reported is the outcome from the chat.ended event, or 0 if there is
+// none.
+func (c *chat) outcome(reported Outcome) Outcome {
 	switch {
 	case c.has(flagEscalated):
 		return Escalated
 	case c.messages == 0:
 		return Unengaged
-	case said != 0:
-		return said
+	case reported != 0:
+		return reported
 	case c.has(flagUnanswered | flagFallback):
 		return Abandoned
 	}
@@ -125,29 +130,30 @@ func (c *chat) mix() Mix {
 	return Balanced
 }
 
-// chats are the open chats, by the hash of bot, channel and chat.
+// chats holds the open chats, keyed by a hash of the bot, channel and chat ID.
 type chats struct {
 	table.Keyed[chat]
-	timers       timers
-	timeouts     []time.Duration     // by class
-	classes      map[string]uint8    // by channel, as the settings spell it and in lower case
-	operator     time.Duration       // the least timeout after a takeover request
-	userSessions map[string]bool     // channels, in lower case
-	opened       uint32              // sessions so far
-	started      []uint32            // open chats that a user started, by pair
-	waiting      map[uint32]struct{} // numbers of the chats that wait for an operator
-	topics       topics
+	timers          timers
+	timeouts        []time.Duration     // idle timeout by class
+	classes         map[string]uint8    // timeout class by channel name, both as configured and in lower case
+	operatorTimeout time.Duration       // minimum idle timeout after a takeover request
+	userSessions    map[string]bool     // Config.UserSessions, in lower case
+	opened          uint32              // number of chats opened so far
+	started         []uint32            // open chats that a user started, by pair
+	waiting         map[uint32]struct{} // indexes of the chats that are waiting for a human agent
+	topics          topics
 }
 
 func newChats(cfg Config) chats {
-	// Class 0 is that of all other channels. Classes are numbered in a fixed order: they are state.
+	// Class 0 is the default for channels without their own timeout. Classes are saved in
+	// checkpoints, so they must be numbered in a deterministic order.
 	c := chats{
-		timeouts: []time.Duration{cfg.IdleTimeout}, classes: map[string]uint8{}, operator: cfg.OperatorTimeout, userSessions: map[string]bool{},
+		timeouts: []time.Duration{cfg.IdleTimeout}, classes: map[string]uint8{}, operatorTimeout: cfg.OperatorTimeout, userSessions: map[string]bool{},
 		waiting: map[uint32]struct{}{}, topics: newTopics(),
 	}
 	for _, channel := range slices.Sorted(maps.Keys(cfg.IdleTimeouts)) {
 		class := uint8(len(c.timeouts))
-		c.classes[channel], c.classes[strings.ToLower(channel)] = class, class // lower case sorts last, and wins
+		c.classes[channel], c.classes[strings.ToLower(channel)] = class, class // a lower-case name sorts last, so it takes precedence
 		c.timeouts = append(c.timeouts, cfg.IdleTimeouts[channel])
 	}
 	for _, channel := range cfg.UserSessions {
@@ -156,7 +162,8 @@ func newChats(cfg Config) chats {
 	return c
 }
 
-// classOf goes by the exact name of a channel, then by any letter case.
+// classOf returns the timeout class of a channel. It prefers an exact match to a case-insensitive
+// match.
 func (cs *chats) classOf(channel string) uint8 {
 	if class, ok := cs.classes[channel]; ok {
 		return class
@@ -165,13 +172,14 @@ func (cs *chats) classOf(channel string) uint8 {
 }
 
 func (cs *chats) timeout(c *chat) time.Duration {
-	if t := cs.timeouts[c.class]; !c.has(flagTakeover) || t > cs.operator {
+	if t := cs.timeouts[c.class]; !c.has(flagTakeover) || t > cs.operatorTimeout {
 		return t
 	}
-	return cs.operator
+	return cs.operatorTimeout
 }
 
-// due is when the clock closes a chat: a timeout after its last activity, by event time or by clock, whichever is later.
+// due returns the deadline of a chat, which is the time of its last activity plus the idle timeout.
+// It uses the event time or the stream time of that activity, whichever is later.
 func (cs *chats) due(c *chat) int64 {
 	from, timeout := max(c.last, c.touched), int64(cs.timeout(c))
 	if from > math.MaxInt64-timeout {
@@ -180,14 +188,15 @@ func (cs *chats) due(c *chat) int64 {
 	return from + timeout
 }
 
-// isDue reports whether the clock closes a chat. The end of all time stands for never.
+// isDue reports whether a chat has timed out at clock. A deadline of math.MaxInt64 never expires.
 func (cs *chats) isDue(c *chat, clock int64) bool {
 	due := cs.due(c)
 	return due <= clock && due != math.MaxInt64
 }
 
-// over reports whether an event that happened at a time is too late to belong to a chat, whatever the clock says.
-func (cs *chats) over(c *chat, at int64) bool {
+// timedOutAt reports whether an event with the given event time is too late to belong to the chat,
+// regardless of stream time.
+func (cs *chats) timedOutAt(c *chat, at int64) bool {
 	return at > c.last && distance(at, c.last) >= uint64(cs.timeout(c))
 }
 
@@ -195,7 +204,7 @@ func (cs *chats) open(key uint64, p metric.Pair, channel string, at, clock int64
 	i := cs.Add(key)
 	c := cs.Edit(i)
 	if cs.opened++; cs.opened == 0 {
-		cs.opened = 1 // 0 is no session
+		cs.opened = 1 // 0 means no session
 	}
 	*c = chat{pair: p, start: at, last: at, touched: clock, session: cs.opened, class: cs.classOf(channel)}
 	c.set(flagUserSession, cs.userSessions[strings.ToLower(channel)])
@@ -203,12 +212,12 @@ func (cs *chats) open(key uint64, p metric.Pair, channel string, at, clock int64
 	return i
 }
 
-// isKnown reports whether a user has started the chat, and who that is.
+// isKnown reports whether the chat has started and its user is known.
 func (c *chat) isKnown() bool { return c.has(flagStarted) && c.user != (table.Key{}) }
 
-// starts notes the first thing that a user does in an open chat. It returns who wrote first, and whether the user replied to a
-// proactive message.
-func (cs *chats) starts(c *chat, kind event.Kind) (Initiator, ProactiveResult) {
+// markStarted records the first user action in an open chat. It returns who wrote first, and
+// whether the user replied to a proactive message.
+func (cs *chats) markStarted(c *chat, kind event.Kind) (Initiator, ProactiveResult) {
 	c.set(flagStarted, true)
 	for len(cs.started) <= int(c.pair) {
 		cs.started = append(cs.started, 0)
@@ -220,28 +229,28 @@ func (cs *chats) starts(c *chat, kind event.Kind) (Initiator, ProactiveResult) {
 	return UserInitiated, NotProactive
 }
 
-// close ends a chat before it is due.
-func (cs *chats) close(i uint32, why Reason, said Outcome) Chat {
+// close closes a chat that is still in the timer heap.
+func (cs *chats) close(i uint32, reason Reason, reported Outcome) Chat {
 	cs.timers.drop(cs, i)
-	return cs.end(i, why, said)
+	return cs.end(i, reason, reported)
 }
 
-// end forgets a chat that has left the heap.
-func (cs *chats) end(i uint32, why Reason, said Outcome) Chat {
+// end deletes a chat that has already been removed from the timer heap, and returns its summary.
+func (cs *chats) end(i uint32, reason Reason, reported Outcome) Chat {
 	c := cs.Edit(i)
 	ended := Chat{
-		Pair: c.pair, Session: c.session, Started: c.has(flagStarted), Reason: why, Outcome: c.outcome(said), Mix: c.mix(),
+		Pair: c.pair, Session: c.session, Started: c.has(flagStarted), Reason: reason, Outcome: c.outcome(reported), Mix: c.mix(),
 		Topic: cs.topics.text(c.topic), Duration: c.last - c.start, Messages: int64(c.messages), Unanswered: c.has(flagWaiting),
 		person: c.user, last: c.last,
 	}
-	cs.topics.drop(c.topic)
+	cs.topics.release(c.topic)
 	if ended.Started {
 		cs.started[c.pair]--
 	} else if c.has(flagProactive) {
 		ended.ProactiveResult = Ignored
 	}
 	if ended.Unanswered {
-		cs.served(i, c)
+		cs.endWait(i, c)
 	}
 	cs.Remove(i)
 	return ended

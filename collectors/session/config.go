@@ -8,43 +8,45 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
-// Config holds the settings for chats, users and time. All of them affect the numbers.
+// Config holds the settings for chats, users and time. All of them affect the metrics.
 type Config struct {
-	IdleTimeout     time.Duration            // of channels that IdleTimeouts does not name
-	IdleTimeouts    map[string]time.Duration // by channel: the exact name counts, then any letter case
-	OperatorTimeout time.Duration            // the least idle timeout of a chat in which a takeover was requested
-	UserSessions    []string                 // channels on which only what the user does keeps a chat open: messengers
-	// a chat that starts so soon after the last one of its user, in whole minutes, says that this did not hold
+	IdleTimeout     time.Duration            // for channels that are not in IdleTimeouts
+	IdleTimeouts    map[string]time.Duration // by channel; an exact match takes precedence over a case-insensitive match
+	OperatorTimeout time.Duration            // minimum idle timeout of a chat after a takeover request
+	UserSessions    []string                 // channels, typically messengers, on which only user actions keep a chat open
+	// A chat is a repeat contact if it starts within RecontactWindow of the user's previous chat.
+	// The value is in whole minutes.
 	RecontactWindow time.Duration
-	MaxChats        int // open at once; beyond, the least recently active is closed
+	MaxChats        int // maximum open chats; at the limit, the chat with the earliest deadline is evicted
 
-	FeedbackWindow time.Duration // how long a message or a vote is remembered after it was last touched, in fold clock
-	MaxMessages    int           // how many messages are remembered, and how many votes
+	FeedbackWindow time.Duration // how long a message or CSAT rating is remembered after its last use, in stream time
+	MaxMessages    int           // maximum remembered messages, and separately maximum CSAT ratings
 
-	Windows   []time.Duration // rolling windows of users, whole hours, ascending
-	Retention time.Duration   // users not seen for so long are forgotten; at least the longest window
-	VisitGap  time.Duration   // a user not seen for so long, in whole minutes, begins another visit
+	Windows   []time.Duration // rolling windows for user counts, in whole hours and ascending order
+	Retention time.Duration   // how long inactive users are remembered; at least the longest window
+	VisitGap  time.Duration   // inactivity after which a new visit starts, in whole minutes
 
-	DedupWindow time.Duration // how long the ids of events are remembered, in fold clock
-	DedupMax    int           // how many ids are remembered
+	DedupWindow time.Duration // how long event IDs are remembered, in stream time
+	DedupMax    int           // maximum remembered event IDs
 
-	MaxPast   time.Duration // how far event time may lie before stored time
-	MaxFuture time.Duration // and after it
-	MaxJump   time.Duration // how far one message may move the fold clock unless another time confirms it
+	MaxPast   time.Duration // how far the event time may be before the stored time
+	MaxFuture time.Duration // how far the event time may be after the stored time
+	MaxJump   time.Duration // how far one message may advance stream time without confirmation
 
-	MaxDevices  int // device labels
-	MaxBrowsers int // browser labels
+	MaxDevices  int // maximum values of the device label
+	MaxBrowsers int // maximum values of the browser label
 
-	Location *time.Location // in which days end
-	Key      [16]byte       // of the hashes that stand for users, chats, messages and events
+	Location *time.Location // time zone that determines when a day ends
+	Key      [16]byte       // key for hashing the IDs of users, chats, messages and events
 }
 
-// MaxEntries is the most that MaxChats and MaxMessages may be.
-const MaxEntries = table.MaxKeyed - 1 // a table has one more for a moment
+// MaxEntries is the largest allowed value of MaxChats and MaxMessages.
+const MaxEntries = table.MaxKeyed - 1 // a table briefly holds one extra entry before evicting
 
 const day = 24 * time.Hour
 
-// messengers are channels on which a chat goes on for as long as people take to reply.
+// messengers lists the asynchronous channels, on which users may take hours to reply within the
+// same chat.
 var messengers = []string{"whatsapp", "messenger", "instagram", "telegram", "viber", "line", "wechat", "rcs", "sms", "email"}
 
 func idleTimeouts() map[string]time.Duration {
@@ -74,8 +76,9 @@ func Defaults() Config {
 	}
 }
 
-// bound returns the event time, or the stored time where the event time is absent or too far from it.
-func (c *Config) bound(e *event.Event, stored int64) (int64, Clamp) {
+// eventTime returns the time of e. It returns the stored time instead if e has no time or its time
+// is out of bounds.
+func (c *Config) eventTime(e *event.Event, stored int64) (int64, Clamp) {
 	switch {
 	case !e.HasTime:
 		return stored, Unclamped
@@ -87,5 +90,6 @@ func (c *Config) bound(e *event.Event, stored int64) (int64, Clamp) {
 	return e.Time, Unclamped
 }
 
-// distance returns how far a is after b, which is not after it: more than a signed number can say, if need be.
+// distance returns a-b, which must not be negative. The result is unsigned because it may overflow
+// an int64.
 func distance(a, b int64) uint64 { return uint64(a) - uint64(b) }

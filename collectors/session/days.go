@@ -8,11 +8,11 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
-// days counts the messages of each user on the present local day of the fold clock. The distribution is kept up to
-// date with every message, so that the end of a day costs nothing for each user.
+// days counts each user's messages on the current local day of stream time. It updates the
+// distribution with every message, so that ending a day does not have to iterate over the users.
 type days struct {
 	location *time.Location
-	end      int64 // of the present day, Unix nanoseconds; 0 before the first message
+	end      int64 // end of the current day in Unix nanoseconds; 0 before the first message
 	sent     table.Map[uint32]
 	users    map[dayCell]uint64
 }
@@ -26,7 +26,8 @@ func newDays(l *time.Location) days { return days{location: l, users: map[dayCel
 
 func (d *days) due(clock int64) bool { return clock >= d.end }
 
-// advance ends the day when the clock has passed it, and appends what that day was to out.
+// advance ends the current day if clock has reached its end, and appends the day's distribution to
+// out.
 func (d *days) advance(clock int64, out []Day) []Day {
 	if clock < d.end {
 		return out
@@ -46,7 +47,7 @@ func (d *days) advance(clock int64, out []Day) []Day {
 	return out
 }
 
-// EndOfMonth returns the first moment of a later month.
+// EndOfMonth returns the first instant of the next month in t's time zone.
 func EndOfMonth(t time.Time) time.Time {
 	for month := t.Month(); t.Month() == month; {
 		t = EndOfDay(t)
@@ -54,14 +55,16 @@ func EndOfMonth(t time.Time) time.Time {
 	return t
 }
 
-// EndOfDay returns the first moment of a later date: a midnight, or a change of the zone's clocks that skips it. (time.Date
-// would return either of two moments for a midnight that is skipped or comes twice.)
+// EndOfDay returns the first instant of the next date in t's time zone. This is midnight, unless a
+// daylight saving transition skips midnight. EndOfDay avoids time.Date, which may return either of
+// two instants for a midnight that is skipped or repeated.
 func EndOfDay(t time.Time) time.Time {
 	date := func(t time.Time) int { return t.Year()*1000 + t.YearDay() }
 	for today := date(t); date(t) <= today; {
 		sinceMidnight := time.Duration(t.Hour()*3600+t.Minute()*60+t.Second())*time.Second + time.Duration(t.Nanosecond())
 		next := t.Add(24*time.Hour - sinceMidnight)
-		// On the last day of a leap year, ZoneBounds can return an end that has passed, where the zone's rule is all it has.
+		// On the last day of a leap year, ZoneBounds can return an end in the past if the zone only
+		// has a rule, and no explicit transitions, for that year.
 		if _, change := t.ZoneBounds(); change.After(t) && change.Before(next) {
 			next = change
 		}
@@ -70,16 +73,17 @@ func EndOfDay(t time.Time) time.Time {
 	return t
 }
 
-// add notes that a user sent so many messages more.
+// add adds messages to a user's count for the day.
 func (d *days) add(id table.Key, p metric.Pair, messages uint32) {
 	n, _ := d.sent.Put(id)
-	d.leave(dayCell{p, *n})
+	d.decrement(dayCell{p, *n})
 	*n += messages
 	d.users[dayCell{p, *n}]++
 }
 
-// leave takes a user out of a cell. There may be none: who was forgotten during the day did not follow to another label.
-func (d *days) leave(c dayCell) {
+// decrement removes one user from a cell. The cell may be empty, because a user who expired during
+// the day is not moved when the user's labels change.
+func (d *days) decrement(c dayCell) {
 	if d.users[c] > 1 {
 		d.users[c]--
 	} else {
@@ -87,10 +91,10 @@ func (d *days) leave(c dayCell) {
 	}
 }
 
-// rename hands the messages of the day over to another identity of the same person.
+// rename transfers the day's message count to another identity of the same person.
 func (d *days) rename(from, to table.Key, p metric.Pair) {
 	if n, ok := d.sent.Get(from); ok {
-		d.leave(dayCell{p, n})
+		d.decrement(dayCell{p, n})
 		d.sent.Delete(from)
 		d.add(to, p, n)
 	}

@@ -2,18 +2,19 @@ package session
 
 import "github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 
-// dedup remembers the ids of applied events for a time of the fold clock, and at most so many of them: the oldest is
-// forgotten first.
+// dedup remembers the IDs of applied events for a window of stream time. If it holds more than max
+// IDs, it evicts the oldest.
 type dedup struct {
 	window int64
 	max    int
 	known  table.Recent
 }
 
-// seen reports whether the id is remembered, and remembers it. A duplicate does not extend the time.
+// seen reports whether id is a duplicate, and remembers it if not. A duplicate does not extend the
+// window.
 func (d *dedup) seen(id table.Key, clock int64) bool {
 	for d.known.Len() > 0 && clock-d.known.Oldest() >= d.window {
-		d.known.Drop()
+		d.known.DropOldest()
 	}
 	if d.max <= 0 {
 		return false
@@ -22,7 +23,7 @@ func (d *dedup) seen(id table.Key, clock int64) bool {
 		return true
 	}
 	for d.known.Len() > d.max {
-		d.known.Drop()
+		d.known.DropOldest()
 	}
 	return false
 }

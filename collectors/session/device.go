@@ -9,17 +9,18 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// name is a device or browser that an event named: its index, from 1, among all that were ever named. It becomes a
-// label, and takes one of the places there are for labels, only when a user is seen with it.
+// name identifies an interned device or browser string by its 1-based index. A name only becomes a
+// label value, and counts against the label's limit, when a user is seen with it.
 type name uint32
 
-// maxNames bounds what is kept of names; further ones are all alike.
+// maxNames limits the number of interned names. All further names share the value maxNames+1.
 const maxNames = 1 << 16
 
-// Labels of a device or browser that has no name: none was given, or a user agent names one that is not known.
+// Label values for a device or browser that was not reported (unknown), or whose user agent was not
+// recognized (unrecognized).
 const (
-	unknown = "unknown"
-	unnamed = "other"
+	unknown      = "unknown"
+	unrecognized = "other"
 )
 
 func (t *State) name(s string) name {
@@ -50,18 +51,19 @@ func (t *State) label(l *metric.Limit, n name) label {
 	return 0
 }
 
-func text(l *metric.Limit, v label) string {
+func labelText(l *metric.Limit, v label) string {
 	if v == 0 {
 		return metric.Other
 	}
 	return l.Value(uint32(v - 1))
 }
 
-// given returns the device and browser that the event names, itself or by its user agent; 0 where it does not.
-func (t *State) given(e *event.Event) (device, browser name) {
+// reportedClient returns the device and browser that the event reports, either directly or through
+// its user agent. A missing value is 0.
+func (t *State) reportedClient(e *event.Event) (device, browser name) {
 	d, b := e.Device, e.Browser
 	if (d == "" || b == "") && e.UserAgent != "" {
-		ua := t.agentOf.parse(e.UserAgent)
+		ua := t.userAgents.parse(e.UserAgent)
 		if d == "" {
 			d = ua.device
 		}
@@ -72,18 +74,19 @@ func (t *State) given(e *event.Event) (device, browser name) {
 	return t.name(d), t.name(b)
 }
 
-// browsers are those that a user agent can name, as the parser spells them. Anybody can make up a user agent, and label
-// values stay for good: so the list is closed, and shorter than the limit.
+// browsers lists the browser names that may be derived from a user agent, spelled as the parser
+// returns them. Clients can send arbitrary user agents and label values are never removed, so the
+// list is fixed and shorter than the label's limit.
 var browsers = func() map[string]string {
 	known := map[string]string{}
 	for _, name := range []string{
-		// what the parser knows
+		// Names that the parser recognizes.
 		useragent.Chrome, useragent.Firefox, useragent.Safari, useragent.Edge, useragent.Opera, useragent.OperaMini, useragent.OperaTouch,
 		useragent.Vivaldi, useragent.InternetExplorer, useragent.SamsungBrowser, "Huawei Browser", "Miui Browser", "Android browser",
 		useragent.BlackBerry, useragent.NetFront, useragent.HeadlessChrome, useragent.FacebookApp, useragent.InstagramApp, useragent.TiktokApp,
 		useragent.Googlebot, useragent.GoogleAdsBot, useragent.Applebot, useragent.Bingbot, useragent.YandexBot, useragent.YandexAdNet,
 		useragent.Twitterbot, useragent.FacebookExternalHit, "Bytespider",
-		// what it takes from the header
+		// Names that the parser copies from the header.
 		"MicroMessenger", "Whale", "YaBrowser",
 	} {
 		known[name] = name
@@ -91,22 +94,23 @@ var browsers = func() map[string]string {
 	return known
 }()
 
-// userAgents remembers what user agents were parsed to. It is a cache and not state: the parser is a function.
-type userAgents map[string]parsed
+// userAgents caches parsed user agents. Parsing is deterministic, so the cache is not saved in
+// checkpoints.
+type userAgents map[string]clientInfo
 
-type parsed struct{ device, browser string }
+type clientInfo struct{ device, browser string }
 
 const (
 	maxUserAgents   = 4096
-	maxUserAgentLen = 1024 // real ones are shorter; anybody can send what would fill the memory
+	maxUserAgentLen = 1024 // real headers are shorter; longer headers are not cached, so that clients cannot exhaust memory
 )
 
-func (c *userAgents) parse(header string) parsed {
+func (c *userAgents) parse(header string) clientInfo {
 	if p, ok := (*c)[header]; ok {
 		return p
 	}
 	ua := useragent.Parse(header)
-	p := parsed{device: unnamed, browser: unnamed}
+	p := clientInfo{device: unrecognized, browser: unrecognized}
 	switch {
 	case ua.Tablet:
 		p.device = "tablet"
@@ -118,7 +122,7 @@ func (c *userAgents) parse(header string) parsed {
 		p.device = "bot"
 	}
 	if known, ok := browsers[ua.Name]; ok {
-		p.browser = known // not ua.Name, which holds on to the header
+		p.browser = known // ua.Name would keep the whole header in memory
 	}
 	if len(header) > maxUserAgentLen {
 		return p

@@ -8,19 +8,19 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
-// Erased counts the entries of one person that were found and removed.
+// Erased counts the records that were removed for one person.
 type Erased struct {
-	Users int // of a bot and channel, each on another device and browser
-	Days  int // counts of messages of the present day
-	Chats int // open chats that named the person as their user
+	Users int // user records, one per combination of channel, device and browser
+	Days  int // message counts for the current day
+	Chats int // open chats that referred to the person
 
-	Persons int // of a bot and channel, with the device and browser last named
+	Persons int // person records, one per channel, which hold the last device and browser
 }
 
-// Any reports whether there was anything.
+// Any reports whether any record was removed.
 func (e Erased) Any() bool { return e.Users+e.Days+e.Chats+e.Persons > 0 }
 
-// Add adds what was found elsewhere.
+// Add adds the counts of o to e.
 func (e *Erased) Add(o Erased) {
 	e.Users += o.Users
 	e.Days += o.Days
@@ -28,19 +28,20 @@ func (e *Erased) Add(o Erased) {
 	e.Persons += o.Persons
 }
 
-// Eraser removes users from a state that does not change otherwise. It has looked at the whole state once: what a user costs does not
-// depend on how many others there are.
+// Eraser removes users from a State, which must not be modified in any other way while the Eraser
+// is in use. It indexes the state once, so the cost of erasing a user does not depend on the number
+// of users.
 type Eraser struct {
-	state *State
-	kinds []kind // of the devices and browsers of all users
-	shift int
-	first []uint32 // open chats, by the first bits of the key of their user
-	next  []uint32 // by chat, another one of the same bits
+	state   *State
+	clients []client // all combinations of device and browser in use
+	shift   int
+	first   []uint32 // head of a linked list of open chats, by the top bits of the user's key
+	next    []uint32 // next chat in the same list, by chat index
 }
 
-type kind struct{ device, browser label }
+type client struct{ device, browser label }
 
-// Eraser returns an Eraser of the state.
+// Eraser indexes the state and returns an Eraser for it.
 func (t *State) Eraser() *Eraser {
 	used := t.chats.Used()
 	size := bits.Len(uint(len(used)))
@@ -54,21 +55,25 @@ func (t *State) Eraser() *Eraser {
 			r.next[i], *first = *first, uint32(i)
 		}
 	}
-	known := map[kind]bool{}
+	known := map[client]bool{}
 	for i := range t.users.groups {
-		known[kind{t.users.groups[i].device, t.users.groups[i].browser}] = true
+		known[client{t.users.groups[i].device, t.users.groups[i].browser}] = true
 	}
-	r.kinds = slices.Collect(maps.Keys(known))
+	r.clients = slices.Collect(maps.Keys(known))
 	return r
 }
 
-// Erase removes every entry of a user: the users on each device and browser, the device and browser last named, and the user of open
-// chats. Remembered messages and votes name nobody: they are hashes of chats. Counts that no longer relate to anybody stay: the users
-// of the day by number of messages, and the chats, which end like any other. Bot and channel are as in the events, not as in labels.
+// Erase removes a person's record, the person's user records on every device and browser, and all
+// references from open chats. The bot and channel names are the names used in events, which can
+// differ from the label values.
+//
+// Data that identifies no user is kept. This includes message ratings and CSAT ratings, which are
+// keyed by chat hashes, the day's distribution of messages per user, and the chats themselves,
+// which close as usual.
 func (r *Eraser) Erase(bot, channel, user string) (e Erased) {
 	t := r.state
-	key := t.hash.of('u', bot, channel, user)
-	for _, k := range r.kinds {
+	key := t.hash.hash('u', bot, channel, user)
+	for _, k := range r.clients {
 		id := t.hash.identity(key, k.device, k.browser)
 		if t.users.erase(id) {
 			e.Users++
@@ -99,9 +104,10 @@ func (u *users) erase(id table.Key) bool {
 	return u.known.Delete(id)
 }
 
-// Rekey continues with another key. It forgets users and their windows, persons, ids of events, remembered messages and
-// votes, since later ids cannot be compared with them: everybody is new. Open chats stay, but no event finds them any
-// more, and they end by their timeouts. No hash made with the old key remains.
+// Rekey switches to a new hash key and removes every hash made with the old key. New hashes cannot
+// be compared with old hashes, so it discards all users, rolling windows, persons, event IDs,
+// message ratings and CSAT ratings. Every user then counts as new. Open chats are kept, but events
+// no longer match them, so they close when they time out.
 func (t *State) Rekey(key [16]byte) {
 	t.cfg.Key = key
 	t.hash.key = key
@@ -117,13 +123,13 @@ func (t *State) Rekey(key [16]byte) {
 	t.days.sent.Reset()
 	t.dedup = dedup{window: t.dedup.window, max: t.dedup.max}
 	t.ratings.messages.Reset()
-	t.ratings.votes.Reset()
+	t.ratings.csat.Reset()
 	t.ended.Reset()
-	t.chats.Rekey(t.hash.again)
+	t.chats.Rekey(t.hash.rehash)
 	for i, used := range t.chats.Used() {
 		if used {
 			t.chats.Edit(uint32(i)).user = table.Key{}
 		}
 	}
-	t.chats.reorder()
+	t.chats.rebuildTimers()
 }

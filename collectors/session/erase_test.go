@@ -30,19 +30,19 @@ func talk(t *testing.T) (state *State, hashes []uint64) {
 			tt.Advance(clock)
 			require.False(t, tt.Duplicate(&e))
 			tt.Apply(&e, clock)
-			user := tt.hash.of('u', e.Bot, e.Channel, e.User)
+			user := tt.hash.hash('u', e.Bot, e.Channel, e.User)
 			add := func(k table.Key) { hashes = append(hashes, k.Hi, k.Lo) }
-			add(tt.hash.of('e', e.Source, e.ID))
+			add(tt.hash.hash('e', e.Source, e.ID))
 			add(user)
 			add(tt.hash.identity(user, 1, 1))
-			chat := tt.hash.of('c', e.Bot, e.Channel, e.Chat).Hi
+			chat := tt.hash.hash('c', e.Bot, e.Channel, e.Chat).Hi
 			hashes = append(hashes, chat, tt.hash.message(chat, e.Message))
 		}
 	}
 	for i, kind := range []event.Kind{event.MessageUser, event.ChatEnded} { // a chat that has just ended is remembered as such
 		tt.Apply(&event.Event{Kind: kind, ID: fmt.Sprint("end", i), Source: "/s", Bot: "b", Channel: "web", Chat: "over", User: "u0", Device: "mobile"}, clock)
 	}
-	return tt, append(hashes, tt.hash.of('c', "b", "web", "over").Hi)
+	return tt, append(hashes, tt.hash.hash('c', "b", "web", "over").Hi)
 }
 
 func bytesOf(t *State) []byte {
@@ -72,7 +72,7 @@ func TestRekeyLeavesNoHash(t *testing.T) {
 	require.Zero(t, found(bytesOf(state), hashes))
 	require.Equal(t, 50, state.chats.Len())
 	require.Zero(t, state.ratings.messages.Len())
-	require.Zero(t, state.ratings.votes.Len())
+	require.Zero(t, state.ratings.csat.Len())
 	require.Zero(t, state.users.persons.Len())
 	for i := range 50 {
 		require.NotZero(t, state.chats.Get(state.chats.Key(uint32(i+1))))
@@ -82,7 +82,7 @@ func TestRekeyLeavesNoHash(t *testing.T) {
 // TestEraseLeavesNoHash looks for the hashes of one user.
 func TestEraseLeavesNoHash(t *testing.T) {
 	state, _ := talk(t)
-	key := state.hash.of('u', "b", "web", "u7")
+	key := state.hash.hash('u', "b", "web", "u7")
 	id := state.hash.identity(key, 1, 1)
 	hashes := []uint64{key.Hi, key.Lo, id.Hi, id.Lo}
 	require.Equal(t, 4, found(bytesOf(state), hashes))

@@ -6,75 +6,78 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
-// Fact is what one message, or the passing of time before it, means. It is valid until the next call.
+// Fact is an event together with everything that the session state derives from it. A Fact can also
+// report only the effects of advancing stream time. It is valid until the next call to
+// [State.Apply] or [State.Advance].
 type Fact struct {
-	*event.Event             // Kind is event.None when only time has passed
-	Clock        int64       // fold clock, Unix nanoseconds
-	Stored       int64       // stored time that counts, Unix nanoseconds
-	At           int64       // event time, bounded, Unix nanoseconds
-	Clamped      Clamp       // how At differs from the time sent
+	*event.Event             // Kind is event.None if only time has advanced
+	Clock        int64       // stream time, in Unix nanoseconds
+	Stored       int64       // effective stored time, in Unix nanoseconds
+	At           int64       // event time after clamping, in Unix nanoseconds
+	Clamped      Clamp       // whether the reported event time was out of bounds, and in which direction
 	Pair         metric.Pair // bot and channel
-	OtherBot     bool        // the bot went to the overflow label
-	OtherChannel bool        // the channel went to the overflow label
-	Session      uint32      // number of the chat that the event met or opened; 0 where none was open
+	OtherBot     bool        // the bot is counted under the overflow label
+	OtherChannel bool        // the channel is counted under the overflow label
+	Session      uint32      // session number of the event's chat; 0 if the chat is not open
 
-	Closed []Chat // chats that ended, in the order of their due times
-	Days   []Day  // distribution of users by their messages, of a day that ended
+	Closed []Chat // chats that closed, ordered by deadline
+	Days   []Day  // distribution of messages per user, if a day ended
 
-	Initiator       Initiator       // who wrote first in the chat that starts with this event
-	ProactiveResult ProactiveResult // Replied when the chat that starts answers the bot
+	Initiator       Initiator       // who wrote first, if this event starts a chat
+	ProactiveResult ProactiveResult // Replied if this event starts a chat by replying to a proactive message
 
-	Seen    bool   // a user was seen
-	NewUser bool   // for the first time ever
-	Returns bool   // begins a visit after the first
-	Device  string // label of the user seen
-	Browser string // label of the user seen
+	Seen    bool   // the event counts as activity of a known user
+	NewUser bool   // the user was seen for the first time
+	Returns bool   // the event starts a return visit
+	Device  string // the user's device label
+	Browser string // the user's browser label
 
-	Part          bool // a further part of a message that was counted
-	NewFallback   bool // a message of the bot is a fallback, and was none before
-	NewReviewable bool // a message of the bot can be rated, and could not before
+	Part          bool // the event is another part of a message that was already counted
+	NewFallback   bool // the event is the first part of a bot message to mark it as a fallback
+	NewReviewable bool // the event is the first part of a bot message to mark it as reviewable
 
-	Answers  bool  // a user message and its first answer have met
-	Response int64 // nanoseconds from the first unanswered user message to this answer
+	Answers  bool  // the event matched a user message with its first answer
+	Response int64 // nanoseconds from the first unanswered user message to the answer
 
-	Recontacts Outcome // of the user's chat before, which did not hold, when this one starts soon after it
+	Recontacts Outcome // outcome of the user's previous chat, if this chat is a repeat contact
 
-	FirstRequest bool        // the chat's first request for a human
-	Cause        event.Cause // of a request for a human, derived when absent
-	Accepted     bool        // a takeover request and the operator who accepts it have met
-	Wait         int64       // nanoseconds of that wait
+	FirstRequest bool        // the event is the chat's first handover request
+	Cause        event.Cause // cause of a handover request; inferred if the event has none
+	Accepted     bool        // the event matched a takeover request with its acceptance
+	Wait         int64       // nanoseconds from the takeover request to its acceptance
 
-	Responds      bool  // the operator's first message after the chat's first takeover request
+	Responds      bool  // the human agent wrote for the first time after the chat's first takeover request
 	FirstResponse int64 // nanoseconds from that request to this message
 
-	FirstRating bool         // the message was not rated before, as far as is remembered
-	ChangedFrom event.Rating // the rating before, when this one differs
-	RatedAgent  event.Agent  // whom a first rating is for
+	FirstRating bool         // no earlier rating of the message is remembered
+	ChangedFrom event.Rating // the previous rating, if the event changed it
+	RatedAgent  event.Agent  // the agent that a first rating is attributed to
 
-	Vote      event.Score // on the scale from 1 to 5
-	FirstVote bool        // the chat had no vote before, as far as is remembered
-	VoteFrom  event.Score // the vote before, when this one differs
+	Vote      event.Score // CSAT rating on the scale from 1 to 5
+	FirstVote bool        // no earlier CSAT rating of the chat is remembered
+	VoteFrom  event.Score // the previous CSAT rating, if the event changed it
 }
 
-// Chat is a chat that ended.
+// Chat summarizes a closed chat.
 type Chat struct {
 	Pair            metric.Pair
-	Session         uint32          // number of the chat, as in Fact
-	Started         bool            // by a user; of other chats only ProactiveResult counts
-	ProactiveResult ProactiveResult // Ignored or none
+	Session         uint32          // see Fact.Session
+	Started         bool            // whether a user started the chat; if not, only ProactiveResult is counted
+	ProactiveResult ProactiveResult // Ignored or NotProactive
 	Reason          Reason
 	Outcome         Outcome
 	Mix             Mix
-	Topic           string // last named; empty when none was
+	Topic           string // most recently reported topic, or empty
 	Duration        int64  // nanoseconds
-	Messages        int64  // of the user
+	Messages        int64  // number of user messages
 	Unanswered      bool   // a takeover request was never accepted
 
-	person table.Key // last named; zero while unknown
-	last   int64     // of the latest activity
+	person table.Key // most recently reported user; zero if unknown
+	last   int64     // event time of the latest activity
 }
 
-// Day says that users of a pair sent a number of messages each on a day that ended.
+// Day is one entry in the distribution of a completed day. It gives the number of users of a pair
+// who each sent the given number of messages.
 type Day struct {
 	Pair     metric.Pair
 	Messages int64
@@ -109,7 +112,7 @@ func (i Initiator) String() string {
 	return [...]string{"", "user", "bot", ""}[min(i, 3)]
 }
 
-// ProactiveResult is what became of a chat in which the bot wrote first, unasked.
+// ProactiveResult is the result of a chat that the bot opened with a proactive message.
 type ProactiveResult uint8
 
 // Results of a proactive message.
@@ -126,7 +129,7 @@ func (o ProactiveResult) String() string {
 // Reason is why a chat ended.
 type Reason uint8
 
-// Reasons of an end.
+// Reasons why a chat ended.
 const (
 	ReasonExplicit Reason = iota + 1
 	ReasonIdle
@@ -137,24 +140,24 @@ func (r Reason) String() string {
 	return [...]string{"", "explicit", "idle", "evicted", ""}[min(r, 4)]
 }
 
-// Outcome is what became of a chat. The first that fits counts.
+// Outcome classifies a closed chat. The first matching constant takes precedence.
 type Outcome uint8
 
 // Outcomes of a chat.
 const (
-	Escalated   Outcome = iota + 1 // a human was requested, or took part
+	Escalated   Outcome = iota + 1 // a human agent was requested or took part
 	Unengaged                      // no user message
-	Resolved                       // ended as resolved
-	Transferred                    // passed on to another bot
+	Resolved                       // ended with resolved set to true
+	Transferred                    // transferred to another bot
 	Abandoned                      // the last user message got no answer, or the bot's last answer was a fallback
-	Contained                      // everything else: the bot did it alone
+	Contained                      // any other chat, which the bot handled on its own
 )
 
 func (o Outcome) String() string {
 	return [...]string{"", "escalated", "unengaged", "resolved", "transferred", "abandoned", "contained", ""}[min(o, 7)]
 }
 
-// Mix is how the rated messages of a chat were rated. Neutral ratings do not count.
+// Mix summarizes the ratings given in a chat. Neutral ratings are ignored.
 type Mix uint8
 
 // Mixes of ratings.

@@ -8,19 +8,21 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
-// This file reads version 1. It had no persons, and no ratings and votes beyond the open chat: these begin anew.
+// This file reads checkpoint version 1. That version had no persons and kept ratings only within
+// open chats, so those tables start empty.
 
-// former is a user of version 1: four hours, whose upper bytes hold the group in another order.
-func (u *user) former() user {
-	last := sharedHour(u.last)
-	now := *u
-	now.last = last.hour()*60 + 59
-	now.setGroup(last.upper() | u.first.upper()<<8 | u.returned.upper()<<16)
-	return now
+// fromV1 converts a user decoded from version 1. That version stored four hours, and spread the
+// group index over different upper bytes.
+func (u *user) fromV1() user {
+	last := packedHour(u.last)
+	converted := *u
+	converted.last = last.hour()*60 + 59
+	converted.setGroup(last.upper() | u.first.upper()<<8 | u.returned.upper()<<16)
+	return converted
 }
 
-// formerChat is an open chat of version 1.
-type formerChat struct {
+// legacyChat is an open chat in version 1.
+type legacyChat struct {
 	key, user                        table.Key
 	start, last, unanswered, waiting int64
 	messages                         uint32
@@ -30,17 +32,17 @@ type formerChat struct {
 	flags                            uint64
 }
 
-// flags of version 1
+// Chat flags in version 1.
 const (
-	formerUnanswered = 1 << iota
-	formerWaiting
-	formerRequested
-	formerFallback
-	formerOperatorButton
+	legacyUnanswered = 1 << iota
+	legacyWaiting
+	legacyRequested
+	legacyFallback
+	legacyOperatorButton
 )
 
-func getFormerChat(r *codec.Reader, c *formerChat) {
-	if c.key = (table.Key{Hi: r.Word(), Lo: r.Word()}); c.key == (table.Key{}) { // free
+func getLegacyChat(r *codec.Reader, c *legacyChat) {
+	if c.key = (table.Key{Hi: r.Word(), Lo: r.Word()}); c.key == (table.Key{}) { // unused record
 		return
 	}
 	c.user = table.Key{Hi: r.Word(), Lo: r.Word()}
@@ -53,10 +55,11 @@ func getFormerChat(r *codec.Reader, c *formerChat) {
 	_ = r.Uint() // timeout
 }
 
-// loadFormerChats goes on with the open chats. Each was counted as started when it was opened.
-func (t *State) loadFormerChats(r *codec.Reader) {
-	var slab table.Slab[formerChat]
-	slab.Restore(r, getFormerChat)
+// loadLegacyChats converts the open chats of version 1. They are all marked as started, because
+// version 1 counted a chat as started when it opened.
+func (t *State) loadLegacyChats(r *codec.Reader) {
+	var slab table.Slab[legacyChat]
+	slab.Restore(r, getLegacyChat)
 	for i, used := range slab.Used() {
 		if !used || r.Err() != nil {
 			continue
@@ -67,24 +70,24 @@ func (t *State) loadFormerChats(r *codec.Reader) {
 			return
 		}
 		_, channel := t.pairs.Labels(c.pair)
-		now := t.chats.Edit(t.chats.Add(c.key.Hi))
+		converted := t.chats.Edit(t.chats.Add(c.key.Hi))
 		t.chats.opened++
-		*now = chat{
+		*converted = chat{
 			user: c.user, start: min(c.start, c.last), last: c.last, touched: min(c.last, t.clock), unanswered: c.unanswered,
 			handover: pending{at: c.waiting}, requested: c.waiting, messages: c.messages, session: t.chats.opened, positive: c.positive,
 			negative: c.negative,
-			device:   c.device, browser: c.browser, pair: c.pair, flags: flagStarted | flagNextBegins,
+			device:   c.device, browser: c.browser, pair: c.pair, flags: flagStarted | flagNewReply,
 			class: t.chats.classes[strings.ToLower(channel)],
 		}
 		for flag, flags := range map[uint64]chatFlags{
-			formerUnanswered:     flagUnanswered,
-			formerWaiting:        flagWaiting | flagTakeover,
-			formerRequested:      flagRequested | flagEscalated,
-			formerFallback:       flagFallback | flagLastFallback,
-			formerOperatorButton: flagOperatorButton,
+			legacyUnanswered:     flagUnanswered,
+			legacyWaiting:        flagWaiting | flagTakeover,
+			legacyRequested:      flagRequested | flagEscalated,
+			legacyFallback:       flagFallback | flagLastFallback,
+			legacyOperatorButton: flagOperatorButton,
 		} {
-			now.set(flags, c.flags&flag != 0)
+			converted.set(flags, c.flags&flag != 0)
 		}
-		now.set(flagUserSession, t.chats.userSessions[strings.ToLower(channel)])
+		converted.set(flagUserSession, t.chats.userSessions[strings.ToLower(channel)])
 	}
 }

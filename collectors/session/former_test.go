@@ -14,7 +14,7 @@ import (
 )
 
 // putFormerChat writes a chat as version 1 did.
-func putFormerChat(w *codec.Writer, c *formerChat) {
+func putFormerChat(w *codec.Writer, c *legacyChat) {
 	for _, v := range []uint64{c.key.Hi, c.key.Lo, c.user.Hi, c.user.Lo} {
 		w.Word(v)
 	}
@@ -27,14 +27,14 @@ func putFormerChat(w *codec.Writer, c *formerChat) {
 }
 
 // formerState is a state of version 1 at a time, with one user, who was seen at its hour, and some chats.
-func formerState(t *testing.T, clock time.Time, list map[string]formerChat) *State {
+func formerState(t *testing.T, clock time.Time, list map[string]legacyChat) *State {
 	t.Helper()
 	pairs := metric.NewPairs(10, 10)
 	pairs.Origin = 1
 	pairs.Intern("shop", "web", 1)
 	pairs.Intern("shop", "whatsapp", 1)
 	now, hour := New(Defaults(), pairs), hourOf(clock.UnixNano())
-	user := now.hash.identity(now.hash.of('u', "shop", "web", "ada"), 1, 1)
+	user := now.hash.identity(now.hash.hash('u', "shop", "web", "ada"), 1, 1)
 
 	small := codec.NewWriter(nil)
 	small.Int(clock.UnixNano())
@@ -53,9 +53,9 @@ func formerState(t *testing.T, clock time.Time, list map[string]formerChat) *Sta
 	u, _ := users.Put(user)
 	*u = user1{uint64(hour) | uint64(hour)<<32, 0}
 	var days table.Map[uint32]
-	var chats table.Slab[formerChat]
+	var chats table.Slab[legacyChat]
 	for id, c := range list {
-		c.key = now.hash.of('c', "shop", "web", id)
+		c.key = now.hash.hash('c', "shop", "web", id)
 		*chats.Edit(chats.New()) = c
 	}
 	var dedup table.Recent
@@ -81,12 +81,12 @@ type user1 [2]uint64
 func TestFormerChats(t *testing.T) {
 	clock := time.Date(2026, 3, 2, 9, 30, 0, 0, time.UTC)
 	at := func(minutes int) int64 { return clock.Add(time.Duration(minutes) * time.Minute).UnixNano() }
-	state := formerState(t, clock, map[string]formerChat{
-		"asked":    {start: at(-20), last: at(-10), waiting: at(-15), messages: 2, flags: formerWaiting | formerRequested},
-		"ticket":   {start: at(-20), last: at(-9), messages: 1, flags: formerRequested},
-		"question": {start: at(-8), last: at(-8), unanswered: at(-8), messages: 1, positive: 2, negative: 1, flags: formerUnanswered},
-		"fallback": {start: at(-9), last: at(-7), messages: 3, flags: formerFallback},
-		"button":   {start: at(-7), last: at(-6), messages: 1, flags: formerOperatorButton},
+	state := formerState(t, clock, map[string]legacyChat{
+		"asked":    {start: at(-20), last: at(-10), waiting: at(-15), messages: 2, flags: legacyWaiting | legacyRequested},
+		"ticket":   {start: at(-20), last: at(-9), messages: 1, flags: legacyRequested},
+		"question": {start: at(-8), last: at(-8), unanswered: at(-8), messages: 1, positive: 2, negative: 1, flags: legacyUnanswered},
+		"fallback": {start: at(-9), last: at(-7), messages: 3, flags: legacyFallback},
+		"button":   {start: at(-7), last: at(-6), messages: 1, flags: legacyOperatorButton},
 		"quiet":    {start: at(-5), last: at(-5)},
 		"away":     {start: at(-65), last: at(-60), pair: 1},
 	})
@@ -140,19 +140,19 @@ func TestVersion3(t *testing.T) {
 	w.Uint(9) // session
 	w.Uint(1<<4 | uint64(event.KindWorkflow)<<2 | uint64(event.Neutral))
 	w.Word(500<<(2*nameBits) | 1<<nameBits | 2)
-	last := chat{user: id(1), start: 1, last: 2, session: 3, messages: 4, flags: flagStarted, said: [3]uint32{7, 8, 9}}
+	last := chat{user: id(1), start: 1, last: 2, session: 3, messages: 4, flags: flagStarted, lastMessage: [3]uint32{7, 8, 9}}
 	putChat(w, &last)
 
 	r := codec.NewVersionReader(3, w.Bytes())
 	var m ratedMessage
 	var p person
 	var c chat
-	state.getMark(r, &m)
+	state.getRatedMessage(r, &m)
 	state.getPerson(r, &p)
 	getChat(r, &c)
 	require.NoError(t, r.Err())
-	require.Equal(t, ratedMessage{9, markOf(1, event.KindWorkflow, event.Neutral)}, m)
+	require.Equal(t, ratedMessage{9, packRating(1, event.KindWorkflow, event.Neutral)}, m)
 	require.Equal(t, person{hour: 500, device: 1, browser: 2}, p)
-	last.said = [3]uint32{}
+	last.lastMessage = [3]uint32{}
 	require.Equal(t, last, c)
 }

@@ -7,11 +7,11 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// Gauges read the state as of a time, which lets windows, open chats and waits go on while no message moves the fold
-// clock. Reading changes nothing.
+// The methods in this file read the state as of a given time, so that gauges keep changing even if
+// no message advances stream time. They never modify the state.
 
-// OpenChats appends the number of open chats of each pair that a user started. Chats whose timeout has passed do not
-// count any more, though only the next message closes them.
+// OpenChats appends, for each pair, the number of open chats that a user started. It excludes chats
+// that have timed out by now, even though they are only closed when the next message arrives.
 func (t *State) OpenChats(dst []float64, now int64) []float64 {
 	first := len(dst)
 	for p := range t.pairs.Len() {
@@ -31,43 +31,49 @@ func (t *State) OpenChats(dst []float64, now int64) []float64 {
 	return dst
 }
 
-// Waiting appends the number of open chats of each pair in which nobody has accepted a takeover request.
+// Waiting appends, for each pair, the number of open chats with a takeover request that has not
+// been accepted.
 func (t *State) Waiting(dst []float64, now int64) []float64 {
-	return t.waits(dst, now, math.MaxInt64, func(n, _ float64) float64 { return n + 1 })
+	return t.aggregateWaits(dst, now, math.MaxInt64, func(n, _ float64) float64 { return n + 1 })
 }
 
-// OldestWait appends for how many seconds the chat of each pair that has waited longest has waited; 0 when none waits.
+// OldestWait appends, for each pair, the longest current wait for a human agent in seconds, or 0 if
+// no chat is waiting.
 func (t *State) OldestWait(dst []float64, now int64) []float64 {
-	return t.waits(dst, now, math.MaxInt64, math.Max)
+	return t.aggregateWaits(dst, now, math.MaxInt64, math.Max)
 }
 
-// patience is how long users wait for an operator, though their chats may stay open for a day.
-const patience = time.Hour
+// recentWaitLimit is how long a user is assumed to keep waiting for a human agent. The chat itself
+// may stay open for a day.
+const recentWaitLimit = time.Hour
 
-// WaitingRecently is Waiting for requests of the last hour.
+// WaitingRecently is like Waiting, but only includes requests from the last hour.
 func (t *State) WaitingRecently(dst []float64, now int64) []float64 {
-	return t.waits(dst, now, patience, func(n, _ float64) float64 { return n + 1 })
+	return t.aggregateWaits(dst, now, recentWaitLimit, func(n, _ float64) float64 { return n + 1 })
 }
 
-// OldestRecentWait is OldestWait for requests of the last hour.
+// OldestRecentWait is like OldestWait, but only includes requests from the last hour.
 func (t *State) OldestRecentWait(dst []float64, now int64) []float64 {
-	return t.waits(dst, now, patience, math.Max)
+	return t.aggregateWaits(dst, now, recentWaitLimit, math.Max)
 }
 
-// waits appends for each pair what add makes of the seconds that its chats have waited, as far as they are not longer than longest.
-func (t *State) waits(dst []float64, now int64, longest time.Duration, add func(sum, seconds float64) float64) []float64 {
+// aggregateWaits appends one value per pair, which it computes by combining the current wait times
+// in seconds with add. It skips waits that exceed longest.
+func (t *State) aggregateWaits(dst []float64, now int64, longest time.Duration, add func(sum, seconds float64) float64) []float64 {
 	first, at := len(dst), max(now, t.clock)
 	dst = append(dst, make([]float64, t.pairs.Len())...)
 	t.chats.eachWaiting(now, func(c *chat) {
 		if wait := time.Duration(at - c.handover.at); wait <= longest {
-			of := &dst[first+int(c.pair)]
-			*of = add(*of, wait.Seconds())
+			total := &dst[first+int(c.pair)]
+			*total = add(*total, wait.Seconds())
 		}
 	})
 	return dst
 }
 
-// LastSeen calls f with the hours in which users of a pair were last seen, as far as windows reach: their start in Unix nanoseconds.
+// LastSeen calls f for each pair and each hour in which a user of that pair was last seen. It
+// passes the start of the hour in Unix nanoseconds. Only the hours retained for the rolling windows
+// are available.
 func (t *State) LastSeen(f func(metric.Pair, int64)) {
 	for i := range t.users.groups {
 		for _, h := range t.users.groups[i].active.hours {

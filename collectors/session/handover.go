@@ -2,19 +2,21 @@ package session
 
 import "github.com/bot-exporter/bot-exporter/collectors/event"
 
-// respond notes the operator's first message after the first takeover request.
-func (t *State) respond(f *Fact, c *chat, at int64) {
+// recordFirstResponse records the human agent's first message after the chat's first takeover
+// request.
+func (t *State) recordFirstResponse(f *Fact, c *chat, at int64) {
 	if c.has(flagTakeover) && !c.has(flagResponded) {
 		c.set(flagResponded, true)
 		f.Responds, f.FirstResponse = true, max(0, at-c.requested)
 	}
 }
 
-// cause is why the user asks for a human: as said, else by what came before in the chat, if it is open.
-func (c *chat) cause(said event.Cause) event.Cause {
+// cause returns the cause of a handover request. If the event does not report a cause, it is
+// inferred from the preceding events in the chat. c is nil if the chat is not open.
+func (c *chat) cause(reported event.Cause) event.Cause {
 	switch {
-	case said != event.CauseAbsent:
-		return said
+	case reported != event.CauseAbsent:
+		return reported
 	case c != nil && c.has(flagOperatorButton):
 		return event.CauseOperatorButton
 	case c != nil && c.has(flagFallback):
@@ -23,8 +25,9 @@ func (c *chat) cause(said event.Cause) event.Cause {
 	return event.CauseDirect
 }
 
-// request notes a request for a human, and starts a wait for a takeover unless its acceptance was stored before it.
-func (t *State) request(f *Fact, i uint32, c *chat) {
+// applyHandoverRequest records a request for a human agent. A takeover request starts a wait,
+// unless a human agent is already present or the acceptance arrived first.
+func (t *State) applyHandoverRequest(f *Fact, i uint32, c *chat) {
 	f.FirstRequest = !c.has(flagRequested)
 	c.set(flagRequested|flagEscalated, true)
 	if f.Via != event.ViaTakeover {
@@ -41,23 +44,24 @@ func (t *State) request(f *Fact, i uint32, c *chat) {
 		c.set(flagEarlyOperator, false)
 		c.set(flagOperator, true)
 		if c.has(flagOperatorWrote) {
-			t.respond(f, c, c.handover.at)
+			t.recordFirstResponse(f, c, c.handover.at)
 		}
 	default:
 		c.handover = pending{at: f.At}
 		c.set(flagEarlyOperator, false)
-		t.chats.wait(i, c)
+		t.chats.startWait(i, c)
 	}
 }
 
-// accept notes that an operator is there, by an acceptance or a message, which ends the wait for one. When nobody waits, it may
-// have overtaken the request.
+// accept records that a human agent accepted the chat or wrote in it, which ends the user's wait.
+// If the user is not waiting, the event is remembered because the request may still arrive out of
+// order.
 func (t *State) accept(f *Fact, i uint32, c *chat) {
 	c.set(flagEscalated, true)
 	if c.has(flagWaiting) {
 		f.Accepted, f.Wait = true, max(0, f.At-c.handover.at)
 		c.set(flagOperator, true)
-		t.chats.served(i, c)
+		t.chats.endWait(i, c)
 		return
 	}
 	c.handover = pending{f.At, t.clock}
@@ -65,19 +69,20 @@ func (t *State) accept(f *Fact, i uint32, c *chat) {
 	c.set(flagOperatorWrote, f.Kind == event.MessageOperator)
 }
 
-// wait notes that a chat waits for an operator.
-func (cs *chats) wait(i uint32, c *chat) {
+// startWait marks a chat as waiting for a human agent.
+func (cs *chats) startWait(i uint32, c *chat) {
 	c.set(flagWaiting, true)
 	cs.waiting[i] = struct{}{}
 }
 
-// served ends the wait.
-func (cs *chats) served(i uint32, c *chat) {
+// endWait marks a chat as no longer waiting.
+func (cs *chats) endWait(i uint32, c *chat) {
 	c.set(flagWaiting, false)
 	delete(cs.waiting, i)
 }
 
-// eachWaiting calls f, in no order, for every chat that waits for an operator and that a clock would not close.
+// eachWaiting calls f for every chat that is waiting for a human agent and has not timed out at
+// clock. The order is unspecified.
 func (cs *chats) eachWaiting(clock int64, f func(*chat)) {
 	for i := range cs.waiting {
 		if c := cs.At(i); !cs.isDue(c, clock) {

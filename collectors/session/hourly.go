@@ -5,12 +5,12 @@ import (
 	"sort"
 )
 
-// hourly counts users by the hour in which something last happened to them, and keeps the sum over each rolling
-// window: at hour H a user is in a window of W hours when that hour is in (H-W, H].
+// hourly counts users by the hour of their latest activity, and maintains a running sum for each
+// rolling window. At hour H, a window of W hours covers the hours in (H-W, H].
 type hourly struct {
 	hours []hourCount // ascending; hours before the longest window are dropped
-	sums  []uint32    // for each window, at the hour of the fold clock
-	tails []int32     // for each window, the first of hours that is inside it
+	sums  []uint32    // sum of each window at the current stream time
+	tails []int32     // for each window, the index of the first entry of hours that it covers
 }
 
 type hourCount struct{ hour, n uint32 }
@@ -19,8 +19,9 @@ func newHourly(windows []uint32) hourly {
 	return hourly{sums: make([]uint32, len(windows)), tails: make([]int32, len(windows))}
 }
 
-// add counts one more at an hour that is not after that of the clock. An hour outside all windows is not kept:
-// which hours are kept must depend on roll alone, so that a restored state keeps the same ones.
+// add increments the count for an hour, which must not be after the current hour. It ignores hours
+// that are outside all windows. Only roll may decide which old hours are kept, so that a restored
+// state keeps the same hours as the original.
 func (h *hourly) add(hour uint32, u *users) {
 	if hour+u.windows[len(u.windows)-1] <= u.hour {
 		return
@@ -39,17 +40,17 @@ func (h *hourly) add(hour uint32, u *users) {
 		case hour+width > u.hour:
 			h.sums[w]++
 		case inserted:
-			h.tails[w]++ // it stands before all that are inside
+			h.tails[w]++ // the new entry precedes the window
 		}
 	}
 }
 
-// find returns the index of an hour, or the one where it belongs.
+// find returns the index at which hour is stored or would be inserted.
 func (h *hourly) find(hour uint32) int {
 	return sort.Search(len(h.hours), func(i int) bool { return h.hours[i].hour >= hour })
 }
 
-// remove takes one away from an hour; an hour that all windows have left is no longer there.
+// remove decrements the count for an hour. It does nothing if the hour has already been dropped.
 func (h *hourly) remove(hour uint32) {
 	i := h.find(hour)
 	if i == len(h.hours) || h.hours[i].hour != hour || h.hours[i].n == 0 {
@@ -63,7 +64,7 @@ func (h *hourly) remove(hour uint32) {
 	}
 }
 
-// roll moves the windows to an hour.
+// roll advances the windows to the given hour.
 func (h *hourly) roll(hour uint32, windows []uint32) {
 	left := len(h.hours)
 	for w, width := range windows {
@@ -83,7 +84,8 @@ func (h *hourly) roll(hour uint32, windows []uint32) {
 	}
 }
 
-// sum returns the number in a window at an hour that is not before that of the fold clock.
+// sum returns the total of a window at the given hour, which must not be before the current hour of
+// stream time.
 func (h *hourly) sum(window int, width, hour uint32) uint32 {
 	n := h.sums[window]
 	for i := int(h.tails[window]); i < len(h.hours) && h.hours[i].hour+width <= hour; i++ {

@@ -6,15 +6,17 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
-// person is what is remembered of somebody on whatever device.
+// person holds the data about a user ID that is shared across devices. In contrast, a [user] is a
+// person on one particular device and browser.
 type person struct {
-	hour            uint32 // in which they were last seen, on any device
-	device, browser name   // last named
-	left            lastChat
+	hour            uint32 // hour in which the person was last seen, on any device
+	device, browser name   // most recently reported
+	lastChat        lastChat
 }
 
-// lastChat is the chat of a person that closed last, of those that had started: the minute of its last activity, with its outcome
-// in the lower bits; 0 where there is none.
+// lastChat describes the most recently closed chat that a person started. The upper bits hold the
+// minute of its last activity and the lower bits hold its outcome. It is 0 if there is no such
+// chat.
 type lastChat uint32
 
 const outcomeBits = 3
@@ -22,55 +24,56 @@ const outcomeBits = 3
 func (l lastChat) minute() uint32   { return uint32(l >> outcomeBits) }
 func (l lastChat) outcome() Outcome { return Outcome(l & (1<<outcomeBits - 1)) }
 
-// touch notes that a person was seen in an hour.
+// touch records that a person was seen in the given hour.
 func (u *users) touch(key table.Key, hour uint32) {
 	p, fresh := u.persons.Put(key)
-	if fresh || u.forgottenPerson(p) {
+	if fresh || u.personExpired(p) {
 		*p = person{}
 	}
 	p.hour = max(p.hour, hour)
 }
 
-func (u *users) forgottenPerson(p *person) bool { return p.hour+u.retention <= u.hour }
+func (u *users) personExpired(p *person) bool { return p.hour+u.retention <= u.hour }
 
-// left notes a chat that has closed as the last one of its person.
-func (u *users) left(c *Chat, clock int64) {
+// recordClosedChat records c as the last chat of its person.
+func (u *users) recordClosedChat(c *Chat, clock int64) {
 	p, fresh := u.persons.Put(c.person)
-	if fresh || u.forgottenPerson(p) {
+	if fresh || u.personExpired(p) {
 		*p = person{hour: hourOf(min(c.last, clock))}
 	}
-	p.left = lastChat(minuteOf(c.last)<<outcomeBits | uint32(c.Outcome))
+	p.lastChat = lastChat(minuteOf(c.last)<<outcomeBits | uint32(c.Outcome))
 }
 
-// before returns the outcome of the last chat of a chat's person, if this one starts so soon after it that it did not hold.
-func (u *users) before(c *chat) Outcome {
+// recontactOutcome returns the outcome of the person's previous chat if c started within the
+// recontact window after it. Otherwise it returns 0.
+func (u *users) recontactOutcome(c *chat) Outcome {
 	p, ok := u.persons.Get(c.user)
-	if start := minuteOf(c.start); ok && !u.forgottenPerson(&p) && start >= p.left.minute() && start-p.left.minute() < u.recontact {
-		return p.left.outcome()
+	if start := minuteOf(c.start); ok && !u.personExpired(&p) && start >= p.lastChat.minute() && start-p.lastChat.minute() < u.recontact {
+		return p.lastChat.outcome()
 	}
 	return 0
 }
 
-// who is the person of an event, with the device and browser as far as they are known.
-type who struct {
-	key             table.Key // zero while the person is not known
+// identity is the person behind an event, with the device and browser if they are known.
+type identity struct {
+	key             table.Key // zero if the person is unknown
 	device, browser name
 }
 
-// identify finds out whose event it is, and remembers what the event names in its chat, if that is open, and for the
-// person.
-func (t *State) identify(f *Fact, c *chat) who {
-	var w who
+// identify determines the person, device and browser of an event. It also stores the values that
+// the event reports, both in the person's record and in c, which is nil if the chat is not open.
+func (t *State) identify(f *Fact, c *chat) identity {
+	var w identity
 	if f.User != "" {
-		w.key = t.hash.of('u', f.Bot, f.Channel, f.User)
+		w.key = t.hash.hash('u', f.Bot, f.Channel, f.User)
 	}
-	device, browser := t.given(f.Event)
+	device, browser := t.reportedClient(f.Event)
 	w.device, w.browser = device, browser
 	if c != nil {
 		another := w.key != (table.Key{}) && w.key != c.user
 		w.key = inherit(&c.user, w.key)
 		w.device, w.browser = inherit(&c.device, device), inherit(&c.browser, browser)
-		if another { // what the chat remembers is named for whoever is named in it
+		if another { // a newly identified person inherits the chat's device and browser
 			device, browser = w.device, w.browser
 		}
 	}
@@ -79,7 +82,7 @@ func (t *State) identify(f *Fact, c *chat) who {
 		return w
 	}
 	p, known := t.users.persons.Get(w.key)
-	if !known || t.users.forgottenPerson(&p) {
+	if !known || t.users.personExpired(&p) {
 		p = person{hour: hourOf(min(f.At, t.clock))}
 	}
 	w.device, w.browser = either(w.device, p.device), either(w.browser, p.browser)
@@ -95,7 +98,7 @@ func (t *State) identify(f *Fact, c *chat) who {
 	return w
 }
 
-// either returns the first name, else the second.
+// either returns named if it is set, and remembered otherwise.
 func either(named, remembered name) name {
 	if named != 0 {
 		return named
@@ -103,7 +106,7 @@ func either(named, remembered name) name {
 	return remembered
 }
 
-// inherit keeps a value that was given, and otherwise returns the one kept before.
+// inherit stores given in *kept unless it is the zero value, and returns *kept.
 func inherit[T comparable](kept *T, given T) T {
 	var none T
 	if given != none {
@@ -112,33 +115,35 @@ func inherit[T comparable](kept *T, given T) T {
 	return *kept
 }
 
-// rename gives a device or browser, or both, that are named for the first time to the user who had none. Labels are
-// taken only if there is such a user.
-func (t *State) rename(p metric.Pair, w who, device, browser bool) {
-	was := w
+// rename is called when a person's device or browser is reported for the first time. It moves the
+// user who was counted with an unknown device or browser to the new identity. The new label values
+// count against their limits only if such a user exists.
+func (t *State) rename(p metric.Pair, w identity, device, browser bool) {
+	old := w
 	if device {
-		was.device = 0
+		old.device = 0
 	}
 	if browser {
-		was.browser = 0
+		old.browser = 0
 	}
-	d, knownD := t.labelled(t.devices, was.device)
-	b, knownB := t.labelled(t.browsers, was.browser)
+	d, knownD := t.existingLabel(t.devices, old.device)
+	b, knownB := t.existingLabel(t.browsers, old.browser)
 	from := t.hash.identity(w.key, d, b)
 	if !knownD || !knownB || !t.users.knows(from) {
 		return
 	}
-	if t.strays {
-		t.follow(from, p)
+	if t.mayChangePair {
+		t.moveToPair(from, p)
 	}
-	g := t.within(groupKey{p, t.label(t.devices, w.device), t.label(t.browsers, w.browser)})
+	g := t.admitGroup(groupKey{p, t.label(t.devices, w.device), t.label(t.browsers, w.browser)})
 	if to := t.hash.identity(w.key, g.device, g.browser); t.users.rename(from, to, g) {
 		t.days.rename(from, to, p)
 	}
 }
 
-// labelled returns the label that a name already has, and false when it has none and could still get one.
-func (t *State) labelled(l *metric.Limit, n name) (label, bool) {
+// existingLabel looks up the label for n without admitting a new label value. It returns false if n
+// has no label yet and the limit has not been reached.
+func (t *State) existingLabel(l *metric.Limit, n name) (label, bool) {
 	if n > maxNames {
 		return 0, true
 	}

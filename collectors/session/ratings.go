@@ -6,66 +6,68 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
-// ratings remember messages that were or may be rated, and votes, whether or not their chat is open.
+// ratings remembers rated or ratable messages and CSAT ratings. Entries outlive their chats.
 type ratings struct {
 	window int64
-	max    int // of each
+	max    int // maximum size of each table
 
 	messages table.LRU[ratedMessage] // by bot, channel, chat and message
-	votes    table.LRU[vote]         // by bot, channel and chat
+	csat     table.LRU[csatRating]   // by bot, channel and chat
 }
 
-// ratedMessage is what is remembered of one message: its last rating and the agent that sent it.
+// ratedMessage holds the latest rating of a message and the agent that sent the message.
 type ratedMessage struct {
-	session uint32 // of the chat in which the rating was given; 0 for none that had started
-	agent   agentMark
+	session uint32 // session in which the rating was given; 0 if no chat had started
+	agent   agentRating
 }
 
-// agentMark is the index of an agent's label, from 1, with its kind and the rating of the message in the lower bits.
-type agentMark uint32
+// agentRating packs the 1-based index of an agent's name, the agent's kind (2 bits) and the
+// message's rating (lowest 3 bits).
+type agentRating uint32
 
-// vote is the last score.
-type vote struct{ score event.Score }
+// csatRating is the latest CSAT score of a chat.
+type csatRating struct{ score event.Score }
 
-// maxAgents bounds what is kept of the agents that messages named; further ones are all alike.
+// maxAgents limits the number of interned agent names. All further agents become otherAgent.
 const (
 	maxAgents  = 1 << 16
 	otherAgent = maxAgents + 1
 )
 
-func markOf(agent uint32, kind event.AgentKind, r event.Rating) agentMark {
-	return agentMark(agent<<5 | uint32(kind)<<3 | uint32(r))
+func packRating(agent uint32, kind event.AgentKind, r event.Rating) agentRating {
+	return agentRating(agent<<5 | uint32(kind)<<3 | uint32(r))
 }
 
-func (m agentMark) agent() uint32         { return uint32(m) >> 5 }
-func (m agentMark) kind() event.AgentKind { return event.AgentKind(m >> 3 & 3) }
-func (m agentMark) rating() event.Rating  { return event.Rating(m & 7) }
+func (m agentRating) agent() uint32         { return uint32(m) >> 5 }
+func (m agentRating) kind() event.AgentKind { return event.AgentKind(m >> 3 & 3) }
+func (m agentRating) rating() event.Rating  { return event.Rating(m & 7) }
 
-// sliceOfOld is how many old values one message drops at most.
-const sliceOfOld = 16
+// maxExpiredPerCall limits how many expired entries one message removes from each table.
+const maxExpiredPerCall = 16
 
-// advance gives back the memory of what is too old, in slices: what is still there but too old counts as forgotten.
+// advance incrementally removes expired entries. Expired entries that are still in a table are
+// treated as absent.
 func (r *ratings) advance(clock int64) {
-	for n := 0; n < sliceOfOld && r.messages.Len() > 0 && r.messages.Oldest() <= clock-r.window; n++ {
-		r.messages.Drop()
+	for n := 0; n < maxExpiredPerCall && r.messages.Len() > 0 && r.messages.Oldest() <= clock-r.window; n++ {
+		r.messages.DropOldest()
 	}
-	for n := 0; n < sliceOfOld && r.votes.Len() > 0 && r.votes.Oldest() <= clock-r.window; n++ {
-		r.votes.Drop()
+	for n := 0; n < maxExpiredPerCall && r.csat.Len() > 0 && r.csat.Oldest() <= clock-r.window; n++ {
+		r.csat.DropOldest()
 	}
 }
 
-// message returns what is remembered of a message, for writing.
+// message returns the record of a message for writing, and creates it if necessary.
 func (t *State) message(id uint64) *ratedMessage {
 	r := &t.ratings
 	m := r.messages.Touch(id, t.clock, t.clock-r.window)
 	for r.messages.Len() > r.max {
-		r.messages.Drop()
+		r.messages.DropOldest()
 	}
 	return m
 }
 
-// sent remembers a message that may be rated, and which agent sent it.
-func (t *State) sent(e *event.Event, message uint64) {
+// rememberMessage records a bot message that may be rated later, along with the agent that sent it.
+func (t *State) rememberMessage(e *event.Event, message uint64) {
 	if e.Message == "" || !e.Reviewable && e.Agent.ID == "" {
 		return
 	}
@@ -77,11 +79,11 @@ func (t *State) sent(e *event.Event, message uint64) {
 	if i, ok := t.agents.Index(e.Agent.Label()); ok {
 		agent = i + 1
 	}
-	m.agent = markOf(agent, e.Agent.Kind, m.agent.rating())
+	m.agent = packRating(agent, e.Agent.Kind, m.agent.rating())
 }
 
-// rate notes a rating as the first or a changed one, and counts it for the chat in which it is given; c is nil when that
-// is not open. Who takes back what was not given does nothing.
+// rate records a first or changed rating of a message, and adds it to the chat's rating mix. c is
+// nil if the chat is not open. Withdrawing a rating that was never given has no effect.
 func (t *State) rate(f *Fact, message uint64, c *chat) {
 	if f.Rating == event.Withdrawn {
 		if m, at, ok := t.ratings.messages.Get(message); !ok || at <= t.clock-t.ratings.window || m.agent.rating() == event.Unrated {
@@ -111,7 +113,7 @@ func (t *State) rate(f *Fact, message uint64, c *chat) {
 		}
 		c.count(f.Rating, 1)
 	}
-	*m = ratedMessage{session, markOf(m.agent.agent(), m.agent.kind(), f.Rating)}
+	*m = ratedMessage{session, packRating(m.agent.agent(), m.agent.kind(), f.Rating)}
 }
 
 func (c *chat) count(r event.Rating, by int32) {
@@ -123,16 +125,17 @@ func (c *chat) count(r event.Rating, by int32) {
 	}
 }
 
-// vote notes a vote as the first of its chat or a changed one. The chat is the last one that started.
-func (t *State) vote(f *Fact, chat uint64) {
+// applyCSAT records a first or changed CSAT rating. The rating belongs to the most recently started
+// session of the chat.
+func (t *State) applyCSAT(f *Fact, chat uint64) {
 	r := &t.ratings
-	v := r.votes.Touch(chat, t.clock, t.clock-r.window)
+	v := r.csat.Touch(chat, t.clock, t.clock-r.window)
 	f.Vote, f.FirstVote = f.Event.Vote(), v.score == 0
 	if !f.FirstVote && v.score != f.Vote {
 		f.VoteFrom = v.score
 	}
 	v.score = f.Vote
-	for r.votes.Len() > r.max {
-		r.votes.Drop()
+	for r.csat.Len() > r.max {
+		r.csat.DropOldest()
 	}
 }

@@ -1,8 +1,9 @@
 package session
 
-// within returns the group in which a user may be counted: this one, or that of the overflow values when another group is
-// beyond the limit on all series: a group has a gauge for each window, and a counter.
-func (t *State) within(g groupKey) groupKey {
+// admitGroup returns g if the group exists or fits within the total series limit. Otherwise it
+// returns the pair's overflow group. A new group needs one gauge series per window and one counter
+// series.
+func (t *State) admitGroup(g groupKey) groupKey {
 	if _, ok := t.users.index[g]; ok || t.pairs.Room(len(t.users.windows)+1) {
 		return g
 	}

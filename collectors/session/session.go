@@ -1,8 +1,12 @@
-// Package session is the only state that the KPI modules share: who was seen before, which chats are open, and how
-// the clock has closed them. It turns an event into a Fact, in which every question that needs memory is answered.
+// Package session holds the state that the KPI modules share, such as known users, open chats and
+// their timeouts. It turns each event into a [Fact], which answers every question that depends on
+// earlier events, so that the modules in package collectors only have to update counters. The
+// package defines no metrics itself.
 //
-// It counts nothing and exposes nothing. It reads no clock, takes no lock and does no I/O: the same messages give the
-// same facts, whatever happens between them.
+// The same messages must always produce the same facts, even if the state is saved and restored
+// between them. The package therefore reads no clock, takes no locks and does no I/O. All timeouts
+// run on stream time, which is the latest time at which NATS stored a message. A "pair" is a
+// combination of bot and channel.
 package session
 
 import (
@@ -11,13 +15,14 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
-// State is all that is remembered. Not safe for concurrent use.
+// State holds everything that is remembered about earlier events. It is not safe for concurrent
+// use.
 type State struct {
-	cfg     Config
-	clock   int64
-	doubted bool // the message before would have moved the clock too far, and did not
-	pairs   *metric.Pairs
-	strays  bool // the pair of a user may have changed since they were last seen
+	cfg           Config
+	clock         int64
+	doubted       bool // whether the previous message was an unconfirmed time jump
+	pairs         *metric.Pairs
+	mayChangePair bool // whether users may need to move from the overflow label to their own pair
 
 	hash    hasher
 	dedup   dedup
@@ -25,47 +30,50 @@ type State struct {
 	days    days
 	chats   chats
 	ratings ratings
-	ended   table.LRU[int64] // event time of the end, by chat: of those that just ended explicitly
+	ended   table.LRU[int64] // end times of recently and explicitly ended chats, by chat key
 
-	devices  *metric.Limit
-	browsers *metric.Limit
-	names    *metric.Limit // devices and browsers that were named
-	agents   *metric.Limit // agents of remembered messages
-	agentOf  userAgents
+	devices    *metric.Limit
+	browsers   *metric.Limit
+	names      *metric.Limit // interned device and browser names
+	agents     *metric.Limit // interned agent names for the messages in ratings
+	userAgents userAgents
 
 	none event.Event
 	fact Fact
 }
 
-// New returns an empty State over pairs, which the caller shares with the metrics.
+// New returns an empty State. The caller shares pairs with the metrics.
 func New(cfg Config, pairs *metric.Pairs) *State {
 	return &State{
 		cfg: cfg, pairs: pairs,
-		hash:     hasher{key: cfg.Key},
-		dedup:    dedup{window: cfg.DedupWindow.Nanoseconds(), max: cfg.DedupMax},
-		users:    newUsers(cfg),
-		days:     newDays(cfg.Location),
-		chats:    newChats(cfg),
-		ratings:  ratings{window: cfg.FeedbackWindow.Nanoseconds(), max: cfg.MaxMessages},
-		devices:  metric.NewLimit(cfg.MaxDevices),
-		browsers: metric.NewLimit(cfg.MaxBrowsers),
-		names:    metric.NewLimit(maxNames),
-		agents:   metric.NewLimit(maxAgents),
-		agentOf:  userAgents{},
+		hash:       hasher{key: cfg.Key},
+		dedup:      dedup{window: cfg.DedupWindow.Nanoseconds(), max: cfg.DedupMax},
+		users:      newUsers(cfg),
+		days:       newDays(cfg.Location),
+		chats:      newChats(cfg),
+		ratings:    ratings{window: cfg.FeedbackWindow.Nanoseconds(), max: cfg.MaxMessages},
+		devices:    metric.NewLimit(cfg.MaxDevices),
+		browsers:   metric.NewLimit(cfg.MaxBrowsers),
+		names:      metric.NewLimit(maxNames),
+		agents:     metric.NewLimit(maxAgents),
+		userAgents: userAgents{},
 	}
 }
 
-// Clock returns the fold clock: the largest stored time so far, in Unix nanoseconds.
+// Clock returns the stream time, which is the latest stored time of any message so far, in Unix
+// nanoseconds.
 func (t *State) Clock() int64 { return t.clock }
 
-// CheckClock returns the stored time that counts for a message, and whether its own is doubted. A stored time that would
-// move the clock too far must be confirmed: by the message's own event, nil where there is no valid one, or by the message
-// before, if that would have moved the clock too far as well. It is called once for every message, before Advance.
-func (t *State) CheckClock(stored int64, e *event.Event) (counts int64, doubted bool) {
+// CheckClock guards against jumps of the NATS server's clock. It returns the effective stored time
+// of a message, and reports whether the original stored time was doubted and replaced by the
+// current stream time. A jump of more than MaxJump is accepted only if the event's own time
+// confirms it, or if the previous message was doubted too. e is nil if the message is not a valid
+// event. CheckClock must be called exactly once per message, before Advance.
+func (t *State) CheckClock(stored int64, e *event.Event) (effective int64, doubted bool) {
 	far := t.pairs.Origin != 0 && stored > t.clock && distance(stored, t.clock) > uint64(t.cfg.MaxJump)
 	doubted = far && !t.doubted
 	if doubted && e != nil && e.HasTime {
-		_, clamped := t.cfg.bound(e, stored)
+		_, clamped := t.cfg.eventTime(e, stored)
 		doubted = clamped != Unclamped
 	}
 	if t.doubted = doubted; doubted {
@@ -74,16 +82,17 @@ func (t *State) CheckClock(stored int64, e *event.Event) (counts int64, doubted 
 	return stored, false
 }
 
-// Advance moves the fold clock to a stored time, never backwards. It closes the chats that are due and ends days; it
-// runs for every message, also for one that is rejected later. The Fact is nil when nothing came of it.
+// Advance moves stream time forward to stored, closes the chats that have timed out, and ends the
+// day if it is over. It must be called for every message, including rejected messages. It returns
+// nil if there is nothing to report.
 func (t *State) Advance(stored int64) *Fact {
 	if t.pairs.Origin == 0 {
 		t.pairs.Origin = stored
 	}
 	t.clock = max(t.clock, stored)
 	t.ratings.advance(t.clock)
-	for n := 0; n < sliceOfOld && t.ended.Len() > 0 && t.clock-t.ended.Oldest() > overtaken; n++ {
-		t.ended.Drop()
+	for n := 0; n < maxExpiredPerCall && t.ended.Len() > 0 && t.clock-t.ended.Oldest() > reorderWindow; n++ {
+		t.ended.DropOldest()
 	}
 	if !t.chats.anyDue(t.clock) && !t.days.due(t.clock) && !t.users.due(t.clock) {
 		return nil
@@ -92,7 +101,7 @@ func (t *State) Advance(stored int64) *Fact {
 	t.users.advance(t.clock)
 	f.Days = t.days.advance(t.clock, f.Days)
 	for _, e := range t.chats.takeDue(t.clock) {
-		t.closed(f, t.chats.end(e.chat, ReasonIdle, 0))
+		t.recordClosed(f, t.chats.end(e.chat, ReasonIdle, 0))
 	}
 	if len(f.Closed)+len(f.Days) == 0 {
 		return nil
@@ -100,9 +109,10 @@ func (t *State) Advance(stored int64) *Fact {
 	return f
 }
 
-// Duplicate reports whether an event with the same source and id is still remembered, and remembers it.
+// Duplicate reports whether an event with the same source and ID is still remembered. If not, it
+// remembers this event.
 func (t *State) Duplicate(e *event.Event) bool {
-	return t.dedup.seen(t.hash.of('e', e.Source, e.ID), t.clock)
+	return t.dedup.seen(t.hash.hash('e', e.Source, e.ID), t.clock)
 }
 
 func (t *State) reset(e *event.Event) *Fact {

@@ -9,11 +9,12 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
-// StateVersion changes whenever the bytes of a section change their meaning. Those of all released versions are read: 1 (former.go),
-// 3 and 4. Whoever adds a field writes it last and reads it if codec.Reader.Version has it.
+// StateVersion must be incremented whenever the encoding of a section changes. All released
+// versions can still be read: 1 (see legacy.go), 3 and 4. To add a field, write it last, and read
+// it only if codec.Reader.Version is recent enough.
 const StateVersion = 4
 
-// Sections freezes the state of this moment for a checkpoint.
+// Sections takes a snapshot of the current state for a checkpoint.
 func (t *State) Sections() []codec.Section {
 	small := codec.NewWriter(nil)
 	t.saveSmall(small)
@@ -26,20 +27,21 @@ func (t *State) Sections() []codec.Section {
 		section("session.days", t.days.sent.Freeze(func(w *codec.Writer, n *uint32) { w.Uint(uint64(*n)) })),
 		section("session.persons", t.users.persons.Freeze(putPerson)),
 		section("session.chats", t.chats.Freeze(putChat)),
-		section("session.messages", t.ratings.messages.Freeze(putMark)),
-		section("session.votes", t.ratings.votes.Freeze(func(w *codec.Writer, v *vote) { w.Uint(uint64(v.score)) })),
+		section("session.messages", t.ratings.messages.Freeze(putRatedMessage)),
+		section("session.votes", t.ratings.csat.Freeze(func(w *codec.Writer, v *csatRating) { w.Uint(uint64(v.score)) })),
 		section("session.dedup", t.dedup.known.Freeze()),
 		section("session.ended", t.ended.Freeze(func(w *codec.Writer, at *int64) { w.Int(*at) })),
 	}
 }
 
-// Restore fills an empty State with sections that were made with the same configuration and pairs.
+// Restore loads checkpoint sections into an empty State, which must have the configuration and
+// pairs that the sections were saved with.
 func (t *State) Restore(read func(section string, version uint64, get func(*codec.Reader)) error) error {
 	version := uint64(0)
 	for _, s := range []struct {
 		name  string
 		get   func(*codec.Reader)
-		since uint64 // version
+		since uint64 // first version that has the section
 	}{
 		{"session", func(r *codec.Reader) {
 			version = r.Version
@@ -51,8 +53,8 @@ func (t *State) Restore(read func(section string, version uint64, get func(*code
 		}, 1},
 		{"session.persons", func(r *codec.Reader) { t.users.persons.Restore(r, t.getPerson) }, 3},
 		{"session.chats", t.loadChats, 1},
-		{"session.messages", func(r *codec.Reader) { t.ratings.messages.Restore(r, t.getMark) }, 3},
-		{"session.votes", func(r *codec.Reader) { t.ratings.votes.Restore(r, getVote) }, 3},
+		{"session.messages", func(r *codec.Reader) { t.ratings.messages.Restore(r, t.getRatedMessage) }, 3},
+		{"session.votes", func(r *codec.Reader) { t.ratings.csat.Restore(r, getCSATRating) }, 3},
 		{"session.dedup", t.dedup.known.Restore, 1},
 		{"session.ended", func(r *codec.Reader) { t.ended.Restore(r, func(r *codec.Reader, at *int64) { *at = r.Int() }) }, 4},
 	} {
@@ -63,7 +65,7 @@ func (t *State) Restore(read func(section string, version uint64, get func(*code
 			return err
 		}
 	}
-	t.strays = t.pairs.Overflow()
+	t.mayChangePair = t.pairs.Overflow()
 	return nil
 }
 
@@ -124,7 +126,7 @@ func (t *State) loadSmall(r *codec.Reader) {
 	}
 	u := &t.users
 	u.hour, u.sweep, u.next = uint32(r.Uint()), uint32(r.Uint()), uint32(r.Uint())
-	if begun := u.hour > 0; t.clock < 0 || begun && u.hour != hourOf(t.clock) || int(u.next) >= u.known.Parts() {
+	if begun := u.hour > 0; t.clock < 0 || begun && u.hour != hourOf(t.clock) || int(u.next) >= u.known.Shards() {
 		r.Fail()
 		return
 	}
@@ -185,21 +187,21 @@ func putUser(w *codec.Writer, u *user) {
 
 func (t *State) getUser(r *codec.Reader, u *user) {
 	a, b := r.Word(), r.Word()
-	*u = user{uint32(a), sharedHour(a >> 32), sharedHour(b), sharedHour(b >> 32)}
+	*u = user{uint32(a), packedHour(a >> 32), packedHour(b), packedHour(b >> 32)}
 	if r.Version < 3 {
-		*u = u.former()
+		*u = u.fromV1()
 	}
 	if int(u.group()) >= len(t.users.groups) {
 		r.Fail()
 	}
 }
 
-// nameBits are those of a name in a saved person.
+// nameBits is the width of a name in an encoded person.
 const nameBits = 20
 
 func putPerson(w *codec.Writer, p *person) {
 	w.Word(uint64(p.hour)<<(2*nameBits) | uint64(p.device)<<nameBits | uint64(p.browser))
-	w.Uint(uint64(p.left))
+	w.Uint(uint64(p.lastChat))
 }
 
 func (t *State) getPerson(r *codec.Reader, p *person) {
@@ -207,39 +209,39 @@ func (t *State) getPerson(r *codec.Reader, p *person) {
 	v := r.Word()
 	*p = person{hour: uint32(v >> (2 * nameBits)), device: name(v >> nameBits & mask), browser: name(v & mask)}
 	if r.Version >= 4 {
-		p.left = lastChat(r.Uint())
+		p.lastChat = lastChat(r.Uint())
 	}
-	if !t.named(p.device) || !t.named(p.browser) || p.left.outcome() > Contained {
+	if !t.validName(p.device) || !t.validName(p.browser) || p.lastChat.outcome() > Contained {
 		r.Fail()
 	}
 }
 
-// named reports whether something has that name, or none.
-func (t *State) named(n name) bool { return int(n) <= t.names.Len() || n == maxNames+1 }
+// validName reports whether n is 0, an interned name or the overflow name.
+func (t *State) validName(n name) bool { return int(n) <= t.names.Len() || n == maxNames+1 }
 
-func putMark(w *codec.Writer, m *ratedMessage) {
+func putRatedMessage(w *codec.Writer, m *ratedMessage) {
 	w.Uint(uint64(m.session))
 	w.Uint(uint64(m.agent))
 }
 
-func (t *State) getMark(r *codec.Reader, m *ratedMessage) {
-	*m = ratedMessage{uint32(r.Uint()), agentMark(r.Uint())}
-	if r.Version < 4 { // a rating had one bit less
-		m.agent = markOf(uint32(m.agent>>4), event.AgentKind(m.agent>>2&3), event.Rating(m.agent&3))
+func (t *State) getRatedMessage(r *codec.Reader, m *ratedMessage) {
+	*m = ratedMessage{uint32(r.Uint()), agentRating(r.Uint())}
+	if r.Version < 4 { // the rating field was one bit narrower
+		m.agent = packRating(uint32(m.agent>>4), event.AgentKind(m.agent>>2&3), event.Rating(m.agent&3))
 	}
 	if agent := m.agent.agent(); int(agent) > t.agents.Len() && agent != otherAgent {
 		r.Fail()
 	}
 }
 
-func getVote(r *codec.Reader, v *vote) {
+func getCSATRating(r *codec.Reader, v *csatRating) {
 	if v.score = event.Score(r.Uint()); v.score < 1 || v.score > 5 {
 		r.Fail()
 	}
 }
 
 func putChat(w *codec.Writer, c *chat) {
-	if c.session == 0 { // free
+	if c.session == 0 { // unused record
 		w.Uint(0)
 		return
 	}
@@ -252,7 +254,7 @@ func putChat(w *codec.Writer, c *chat) {
 	}
 	for _, v := range []uint64{uint64(c.messages), uint64(c.positive), uint64(c.negative), uint64(c.device), uint64(c.browser),
 		uint64(c.topic),
-		uint64(c.pair), uint64(c.flags), uint64(c.class), uint64(c.said[0]), uint64(c.said[1]), uint64(c.said[2])} {
+		uint64(c.pair), uint64(c.flags), uint64(c.class), uint64(c.lastMessage[0]), uint64(c.lastMessage[1]), uint64(c.lastMessage[2])} {
 		w.Uint(v)
 	}
 }
@@ -270,15 +272,16 @@ func getChat(r *codec.Reader, c *chat) {
 	c.device, c.browser, c.topic, c.pair = name(r.Uint()), name(r.Uint()), topic(r.Uint()), metric.Pair(r.Uint())
 	c.flags, c.class = chatFlags(r.Uint()), uint8(r.Uint())
 	if r.Version >= 4 {
-		c.said = [3]uint32{uint32(r.Uint()), uint32(r.Uint()), uint32(r.Uint())}
+		c.lastMessage = [3]uint32{uint32(r.Uint()), uint32(r.Uint()), uint32(r.Uint())}
 	}
 }
 
-// loadChats reads the chats and rebuilds what is derived from them: counts, the set of those that wait, and the timers.
+// loadChats reads the chats and rebuilds the data derived from them, namely the counts, the set of
+// waiting chats and the timers.
 func (t *State) loadChats(r *codec.Reader) {
 	cs := &t.chats
 	if r.Version < 3 {
-		t.loadFormerChats(r)
+		t.loadLegacyChats(r)
 	} else {
 		cs.Restore(r, getChat)
 	}
@@ -291,8 +294,8 @@ func (t *State) loadChats(r *codec.Reader) {
 			continue
 		}
 		c := cs.Edit(uint32(i))
-		if c.session == 0 || int(c.pair) >= t.pairs.Len() || int(c.class) >= len(cs.timeouts) || !t.named(c.device) || !t.named(c.browser) ||
-			c.has(flagWaiting) && !c.has(flagTakeover) || c.touched > t.clock || c.start > c.last || !cs.topics.restored(c.topic) {
+		if c.session == 0 || int(c.pair) >= t.pairs.Len() || int(c.class) >= len(cs.timeouts) || !t.validName(c.device) || !t.validName(c.browser) ||
+			c.has(flagWaiting) && !c.has(flagTakeover) || c.touched > t.clock || c.start > c.last || !cs.topics.retain(c.topic) {
 			r.Fail()
 			return
 		}
@@ -300,9 +303,9 @@ func (t *State) loadChats(r *codec.Reader) {
 			cs.started[c.pair]++
 		}
 		if c.has(flagWaiting) {
-			c.handover.clock = 0 // version 3 could keep something else there
-			cs.wait(uint32(i), c)
+			c.handover.clock = 0 // version 3 could leave a stale value here
+			cs.startWait(uint32(i), c)
 		}
 	}
-	cs.reorder()
+	cs.rebuildTimers()
 }

@@ -5,20 +5,21 @@ import (
 	"slices"
 )
 
-// timers order the open chats by when they are due, and those that are due at the same time by key.
+// timers is a 4-ary min-heap of the open chats, ordered by deadline and then by key.
 //
-// An entry may be earlier than the chat is due: activity, which is frequent, does not touch the heap, and the entry is
-// corrected when it comes to the top. It is never later, since nothing brings a chat's end forward.
+// Chat activity is frequent, so it does not update the heap. An entry can therefore be earlier than
+// the chat's real deadline, and it is corrected when it reaches the top. An entry is never too
+// late, because deadlines only move later.
 type timers struct {
 	heap []entry
-	pos  []uint32 // of each chat in the heap, by its number
+	pos  []uint32 // position in the heap, by chat index
 
-	due  []entry  // scratch
-	late []uint32 // scratch
+	due        []entry  // scratch buffer for takeDue
+	candidates []uint32 // scratch buffer for takeDue
 }
 
-// entry holds the upper half of the chat's key, which nearly always decides between chats of the same time: looking at the
-// chats themselves costs a cache miss each.
+// entry is an element of the heap. It includes the upper half of the chat's key, which almost
+// always breaks ties between equal deadlines and so avoids a cache miss for loading the chat.
 type entry struct {
 	due  int64
 	key  uint32
@@ -37,8 +38,9 @@ func (cs *chats) before(a, b entry) bool {
 	return cs.Key(a.chat) < cs.Key(b.chat)
 }
 
-// compare orders chats that close. Many are due at once where the clock stood still, as in a backlog: then what happened last
-// decides which chat of a person is the last one.
+// compare defines the order in which chats are closed. Many chats share a deadline if stream time
+// stood still, as it does when a backlog is stored at once. In that case, the time of the last
+// activity decides which chat is recorded as a person's last chat.
 func (cs *chats) compare(a, b entry) int {
 	if a.due != b.due {
 		return cmp.Compare(a.due, b.due)
@@ -101,8 +103,8 @@ func (ts *timers) down(cs *chats, p int) {
 	ts.pos[e.chat] = uint32(p)
 }
 
-// reorder rebuilds the heap, after keys of chats or all of them have changed.
-func (cs *chats) reorder() {
+// rebuildTimers rebuilds the heap after chat keys or deadlines have changed.
+func (cs *chats) rebuildTimers() {
 	cs.timers = timers{}
 	for i, used := range cs.Used() {
 		if used {
@@ -111,7 +113,7 @@ func (cs *chats) reorder() {
 	}
 }
 
-// leastRecent returns the chat that is due first of all, 0 when none is open.
+// leastRecent returns the index of the chat with the earliest deadline, or 0 if no chat is open.
 func (cs *chats) leastRecent() uint32 {
 	for h := cs.timers.heap; len(h) > 0; {
 		e := &h[0]
@@ -130,27 +132,28 @@ func (cs *chats) anyDue(clock int64) bool {
 	return len(cs.timers.heap) > 0 && cs.timers.heap[0].due <= clock
 }
 
-// takeDue takes all chats that the clock closes out of the heap, and returns them in the order in which they close. They may
-// be all open chats: removing them from the last to the first costs far less than popping the first again and again.
+// takeDue removes all chats that have timed out at clock from the heap, and returns them in closing
+// order. This may be every open chat, so it removes them from last to first, which is much cheaper
+// than repeatedly popping the minimum.
 func (cs *chats) takeDue(clock int64) []entry {
 	ts := &cs.timers
-	due, late := ts.due[:0], ts.late[:0]
+	due, candidates := ts.due[:0], ts.candidates[:0]
 	if cs.anyDue(clock) {
-		late = append(late, 0)
+		candidates = append(candidates, 0)
 	}
-	for k := 0; k < len(late); k++ { // the places of entries that are due, unless they are too early
-		for c := 4*late[k] + 1; c <= 4*late[k]+4 && int(c) < len(ts.heap); c++ {
+	for k := 0; k < len(candidates); k++ { // collect the positions of entries that look due; some may be stale
+		for c := 4*candidates[k] + 1; c <= 4*candidates[k]+4 && int(c) < len(ts.heap); c++ {
 			if ts.heap[c].due <= clock {
-				late = append(late, c)
+				candidates = append(candidates, c)
 			}
 		}
 	}
-	for k := len(late) - 1; k >= 0; k-- { // from below, so that a corrected entry has a heap under it to move down in
-		e := ts.heap[late[k]]
+	for k := len(candidates) - 1; k >= 0; k-- { // go bottom-up, so that a corrected entry sifts down into a valid heap
+		e := ts.heap[candidates[k]]
 		c := cs.At(e.chat)
-		if right := cs.due(c); right != e.due {
-			e.due, ts.heap[late[k]].due = right, right
-			ts.down(cs, int(late[k]))
+		if actual := cs.due(c); actual != e.due {
+			e.due, ts.heap[candidates[k]].due = actual, actual
+			ts.down(cs, int(candidates[k]))
 		}
 		if cs.isDue(c, clock) {
 			due = append(due, e)
@@ -160,11 +163,11 @@ func (cs *chats) takeDue(clock int64) []entry {
 	for k := len(due) - 1; k >= 0; k-- {
 		ts.drop(cs, due[k].chat)
 	}
-	ts.due, ts.late = scratch(due), scratch(late)
+	ts.due, ts.candidates = scratch(due), scratch(candidates)
 	return due
 }
 
-// scratch keeps a list for the next time unless it is large.
+// scratch returns list for reuse, or nil if it is too large to keep.
 func scratch[T any](list []T) []T {
 	if cap(list) > 4096 {
 		return nil
@@ -172,7 +175,7 @@ func scratch[T any](list []T) []T {
 	return list
 }
 
-// overdue calls f for every chat that a later clock would close. It changes nothing.
+// overdue calls f for every chat that would have timed out at clock. It does not modify the state.
 func (cs *chats) overdue(clock int64, f func(*chat)) {
 	heap := cs.timers.heap
 	var walk func(p int)

@@ -112,8 +112,8 @@ func (p *plain) touch() {
 	}
 }
 
-func (p *plain) close(n int, why Reason) {
-	p.cs.close(p.list[n].index, why, 0)
+func (p *plain) close(n int, reason Reason) {
+	p.cs.close(p.list[n].index, reason, 0)
 	p.list = slices.Delete(p.list, n, n+1)
 }
 

@@ -7,15 +7,16 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// topic is what an open chat is about: the place of its text in topics, from 1; 0 while none was named.
+// topic identifies the topic of an open chat by its 1-based index in topics.list. It is 0 if no
+// topic was reported.
 type topic uint16
 
-// topics are the texts that open chats named, each kept once and only as long as a chat needs it. Which of them become
-// labels is decided when a chat ends.
+// topics interns the topic strings of open chats, with reference counting. Whether a topic becomes
+// a label value is only decided when a chat closes.
 type topics struct {
 	index map[string]topic
-	list  []topicText // from topic 1 on
-	free  []topic     // places without a text, the last one taken next
+	list  []topicText // topic t is at index t-1
+	free  []topic     // stack of unused slots
 }
 
 type topicText struct {
@@ -23,7 +24,8 @@ type topicText struct {
 	chats uint32
 }
 
-// maxTopics bounds the texts of all open chats together; further ones are all alike.
+// maxTopics limits the number of distinct topics across all open chats. All further topics become
+// otherTopic.
 const (
 	maxTopics  = 1<<16 - 2
 	otherTopic = topic(maxTopics + 1)
@@ -31,7 +33,7 @@ const (
 
 func newTopics() topics { return topics{index: map[string]topic{}} }
 
-// text returns what a topic is called; empty where there is none.
+// text returns the string for t, or "" if t is 0.
 func (ts *topics) text(t topic) string {
 	switch t {
 	case 0:
@@ -42,17 +44,17 @@ func (ts *topics) text(t topic) string {
 	return ts.list[t-1].text
 }
 
-// name gives a chat another topic than it had.
-func (ts *topics) name(had *topic, text string) {
-	if ts.text(*had) == text {
+// assign sets *current to the topic for text and releases the previous topic.
+func (ts *topics) assign(current *topic, text string) {
+	if ts.text(*current) == text {
 		return
 	}
-	ts.drop(*had)
-	*had = ts.take(text)
+	ts.release(*current)
+	*current = ts.acquire(text)
 }
 
-// take returns the topic of a text for one more chat.
-func (ts *topics) take(text string) topic {
+// acquire returns the topic for text and increments its reference count.
+func (ts *topics) acquire(text string) topic {
 	if t, ok := ts.index[text]; ok {
 		ts.list[t-1].chats++
 		return t
@@ -73,13 +75,13 @@ func (ts *topics) take(text string) topic {
 	return t
 }
 
-// drop says that a chat does not need its topic any more.
-func (ts *topics) drop(t topic) {
+// release decrements the reference count of t, and frees its slot when the count reaches zero.
+func (ts *topics) release(t topic) {
 	if t == 0 || t == otherTopic {
 		return
 	}
-	if of := &ts.list[t-1]; of.chats > 1 {
-		of.chats--
+	if slot := &ts.list[t-1]; slot.chats > 1 {
+		slot.chats--
 		return
 	}
 	delete(ts.index, ts.list[t-1].text)
@@ -97,15 +99,16 @@ func (ts *topics) save(w *codec.Writer) {
 	}
 }
 
-// load reads what save wrote; who needs a topic is known once the chats are there.
+// load reads the data written by save. The reference counts are rebuilt later, when the chats are
+// loaded.
 func (ts *topics) load(r *codec.Reader) {
 	free := 0
-	places := r.Len(1)
-	if places > maxTopics {
+	slots := r.Len(1)
+	if slots > maxTopics {
 		r.Fail()
 		return
 	}
-	for range places {
+	for range slots {
 		text := r.String()
 		ts.list = append(ts.list, topicText{text: text})
 		if text == "" {
@@ -127,8 +130,9 @@ func (ts *topics) load(r *codec.Reader) {
 	}
 }
 
-// restored notes that a restored chat needs its topic, and reports false where there is none such.
-func (ts *topics) restored(t topic) bool {
+// retain increments the reference count of t for a restored chat. It returns false if t does not
+// exist.
+func (ts *topics) retain(t topic) bool {
 	if t == 0 || t == otherTopic {
 		return true
 	}

@@ -7,32 +7,35 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
-// nanosPerHour is the step of rolling windows. Hours are those of UTC: a window of whole hours needs no zone.
+// Rolling windows advance in steps of one UTC hour. They are whole hours long, so they do not
+// depend on a time zone.
 const (
 	nanosPerHour   = int64(time.Hour)
 	nanosPerMinute = int64(time.Minute)
 )
 
-// Hours and minutes count from 1970; hours start at 1 and minutes at 60, so that 0 means never. Hours fit into 24 bits
-// until the year 3883, minutes into 32 for longer.
+// hourOf and minuteOf convert Unix nanoseconds to hours and minutes since 1970. Hours start at 1
+// and minutes at 60, so that 0 can mean "never". Hours fit in 24 bits until the year 3883, and
+// minutes fit in 32 bits for even longer.
 func hourOf(at int64) uint32   { return uint32(max(at, 0)/nanosPerHour) + 1 }
 func minuteOf(at int64) uint32 { return uint32(max(at, 0)/nanosPerMinute) + 60 }
 
-// user is the memory of one identity, packed into 16 bytes.
+// user is the state of one person on one device and browser, packed into 16 bytes.
 type user struct {
-	last                   uint32 // minute in which the user was last seen
-	first, returned, asked sharedHour
+	last                   uint32     // minute in which the user was last seen
+	first, returned, asked packedHour // hours of the first visit, the latest return and the latest handover request
 }
 
-// sharedHour is an hour in 24 bits. The upper byte belongs to the index of the user's group, which the three share.
-type sharedHour uint32
+// packedHour holds an hour in its lower 24 bits. The upper bytes of a user's three packedHour
+// fields together hold the index of the user's group.
+type packedHour uint32
 
 const hourMask = 1<<24 - 1
 
-func (h sharedHour) hour() uint32       { return uint32(h & hourMask) }
-func (h *sharedHour) setHour(to uint32) { *h = *h&^hourMask | sharedHour(to) }
-func (h sharedHour) upper() uint32      { return uint32(h >> 24) }
-func (h *sharedHour) setUpper(b uint32) { *h = *h&hourMask | sharedHour(b<<24) }
+func (h packedHour) hour() uint32       { return uint32(h & hourMask) }
+func (h *packedHour) setHour(to uint32) { *h = *h&^hourMask | packedHour(to) }
+func (h packedHour) upper() uint32      { return uint32(h >> 24) }
+func (h *packedHour) setUpper(b uint32) { *h = *h&hourMask | packedHour(b<<24) }
 
 func (u *user) hour() uint32  { return u.last / 60 }
 func (u *user) group() uint32 { return u.first.upper() | u.returned.upper()<<8 | u.asked.upper()<<16 }
@@ -43,7 +46,7 @@ func (u *user) setGroup(g uint32) {
 	u.asked.setUpper(g >> 16)
 }
 
-// group is the users of a bot and channel on one kind of device and browser.
+// group counts the active users who share a bot, channel, device and browser.
 type group struct {
 	groupKey
 	active hourly
@@ -54,24 +57,25 @@ type groupKey struct {
 	device, browser label
 }
 
-// cohort is the users of a bot and channel, by what they did and when.
+// cohort counts the users of one bot and channel who are new, who returned, and who asked for a
+// human agent.
 type cohort struct{ fresh, returned, asked hourly }
 
-// users is everybody seen within the retention, and how many of them are in each rolling window.
+// users tracks all users seen within the retention period, and counts them per rolling window.
 type users struct {
 	windows   []uint32 // hours
 	retention uint32   // hours
 	gap       uint32   // minutes
 	recontact uint32   // minutes
-	hour      uint32   // of the clock
+	hour      uint32   // current hour of stream time
 
 	persons table.Map[person]
 	known   table.Map[user]
 	groups  []group
 	index   map[groupKey]uint32
 	cohorts []cohort // by pair
-	sweep   uint32   // parts of both tables that are still to be searched for who is forgotten
-	next    uint32   // the part to search next
+	sweep   uint32   // number of shards of both tables that still have to be swept for expired entries
+	next    uint32   // next shard to sweep
 }
 
 func newUsers(cfg Config) users {
@@ -91,8 +95,9 @@ func (u *users) grow(pairs int) {
 
 func (u *users) due(clock int64) bool { return hourOf(clock) != u.hour || u.sweep > 0 }
 
-// advance rolls the windows into the hour of the clock, and forgets users in slices: a whole round takes a day, and one
-// message searches one part of each table at most, so that a sweep never stalls the fold.
+// advance moves the rolling windows to the hour of clock and deletes expired users incrementally. A
+// full sweep takes one day. Each call scans at most one shard of each table, so that the sweep
+// never stalls event processing.
 func (u *users) advance(clock int64) {
 	hour := hourOf(clock)
 	if hour != u.hour {
@@ -105,43 +110,45 @@ func (u *users) advance(clock int64) {
 			c.returned.roll(hour, u.windows)
 			c.asked.roll(hour, u.windows)
 		}
-		parts := uint32(u.known.Parts())
+		parts := uint32(u.known.Shards())
 		if u.hour > 0 {
 			u.sweep = min(parts, u.sweep+min(hour-u.hour, 24)*(parts/24+1))
 		}
 		u.hour = hour
 	}
 	if u.sweep > 0 {
-		u.known.DeleteIf(int(u.next), u.forgotten)
-		u.persons.DeleteIf(int(u.next), u.forgottenPerson)
-		u.next = (u.next + 1) % uint32(u.known.Parts())
+		u.known.DeleteIf(int(u.next), u.expired)
+		u.persons.DeleteIf(int(u.next), u.personExpired)
+		u.next = (u.next + 1) % uint32(u.known.Shards())
 		u.sweep--
 	}
 }
 
-// forgotten depends on the hour and not on the sweep: a user who comes back after it is new in any case.
-func (u *users) forgotten(v *user) bool { return v.hour()+u.retention <= u.hour }
+// expired reports whether a user was last seen before the retention period. It does not depend on
+// the progress of the sweep, so an expired user who returns is always counted as new.
+func (u *users) expired(v *user) bool { return v.hour()+u.retention <= u.hour }
 
-// seen is what it meant for a user to be seen.
-type seen struct {
-	fresh   bool   // the first one ever
-	returns bool   // begins a visit after the first
-	moves   bool   // the hour of the last one is another than before
-	last    uint32 // that hour
+// sighting is the result of recording a user's activity.
+type sighting struct {
+	fresh   bool   // the user is new
+	returns bool   // the activity starts a return visit
+	newHour bool   // the hour in which the user was last seen has changed
+	last    uint32 // hour in which the user was last seen
 }
 
-// see notes that a user was seen at a time that is not after the clock; asks says that a human was asked for. What comes late,
-// from before the user was last seen, begins no visit and changes no window but that of those who asked.
-func (u *users) see(id table.Key, g groupKey, at int64, asks bool) (s seen) {
+// see records that a user was active at the given time, which must not be after stream time. asks
+// indicates a handover request. Late activity, from before the user was last seen, starts no visit
+// and only affects the count of users who asked for a human agent.
+func (u *users) see(id table.Key, g groupKey, at int64, asks bool) (s sighting) {
 	minute, hour := minuteOf(at), hourOf(at)
 	v, fresh := u.known.Put(id)
 	c := &u.cohorts[g.pair]
-	if !fresh && u.forgotten(v) {
+	if !fresh && u.expired(v) {
 		*v, fresh = user{}, true
 	}
-	s = seen{fresh: fresh, moves: fresh}
+	s = sighting{fresh: fresh, newHour: fresh}
 	if fresh {
-		v.last, v.first = minute, sharedHour(hour)
+		v.last, v.first = minute, packedHour(hour)
 		v.setGroup(u.groupOf(g))
 		u.groups[v.group()].active.add(hour, u)
 		c.fresh.add(hour, u)
@@ -153,7 +160,7 @@ func (u *users) see(id table.Key, g groupKey, at int64, asks bool) (s seen) {
 			active := &u.groups[v.group()].active
 			active.remove(before)
 			active.add(hour, u)
-			s.moves = true
+			s.newHour = true
 		}
 		v.last = minute
 	}
@@ -164,8 +171,8 @@ func (u *users) see(id table.Key, g groupKey, at int64, asks bool) (s seen) {
 	return s
 }
 
-// move counts a user at an hour instead of the earlier hour noted before.
-func (u *users) move(h *hourly, noted *sharedHour, hour uint32) {
+// move moves a user's entry in h from the hour in *noted to the given hour, if that hour is later.
+func (u *users) move(h *hourly, noted *packedHour, hour uint32) {
 	before := noted.hour()
 	if before >= hour {
 		return
@@ -179,14 +186,15 @@ func (u *users) move(h *hourly, noted *sharedHour, hour uint32) {
 
 func (u *users) knows(id table.Key) bool {
 	v, ok := u.known.Get(id)
-	return ok && !u.forgotten(&v)
+	return ok && !u.expired(&v)
 }
 
-// rename gives a user who is known another identity and group, unless that one is known as well.
+// rename moves a known user to a new identity and group. It returns false and does nothing if the
+// new identity already exists.
 func (u *users) rename(from, to table.Key, g groupKey) bool {
 	v, _ := u.known.Get(from)
 	w, fresh := u.known.Put(to)
-	if !fresh && !u.forgotten(w) {
+	if !fresh && !u.expired(w) {
 		return false
 	}
 	u.groups[v.group()].active.remove(v.hour())
@@ -207,10 +215,11 @@ func (u *users) groupOf(k groupKey) uint32 {
 	return i
 }
 
-// Cohort is a way to count the users of a window.
+// Cohort selects a subset of the users in a rolling window.
 type Cohort uint8
 
-// Cohorts of the Engagement module, and those who asked for a human.
+// Cohorts of users. CohortAsked contains the users who asked for a human agent, and the engagement
+// module uses the others.
 const (
 	CohortNew Cohort = iota + 1
 	CohortReturning
@@ -222,22 +231,26 @@ func (c Cohort) String() string {
 	return [...]string{"", "new", "returning", "active", ""}[min(c, 4)]
 }
 
-// Groups returns the number of groups: bot, channel, device and browser together.
+// Groups returns the number of user groups. A group is a combination of bot, channel, device and
+// browser.
 func (t *State) Groups() int { return len(t.users.groups) }
 
-// Group returns the pair and the labels of a group, in the order in which the groups were first seen.
+// Group returns the pair and the labels of group i. Groups are numbered in the order in which they
+// were first seen.
 func (t *State) Group(i int) (p metric.Pair, device, browser string) {
 	g := &t.users.groups[i]
-	return g.pair, text(t.devices, g.device), text(t.browsers, g.browser)
+	return g.pair, labelText(t.devices, g.device), labelText(t.browsers, g.browser)
 }
 
-// GroupActive returns the users of a group that are active in a window as of now, in Unix nanoseconds.
+// GroupActive returns the number of active users in group i and the given window as of now, in Unix
+// nanoseconds.
 func (t *State) GroupActive(i, window int, now int64) uint32 {
 	return t.users.groups[i].active.sum(window, t.users.windows[window], t.hourAt(now))
 }
 
-// CohortSize returns the users of a pair and cohort in a window as of now. The caller adds up the active users
-// over the groups: they are not kept twice.
+// CohortSize returns the number of users in a pair's cohort and the given window as of now. It does
+// not support CohortActive, which is not stored separately. To get the active users, sum
+// [State.GroupActive] over the pair's groups.
 func (t *State) CohortSize(p metric.Pair, c Cohort, window int, now int64) uint32 {
 	if int(p) >= len(t.users.cohorts) {
 		return 0
@@ -252,5 +265,6 @@ func (t *State) CohortSize(p metric.Pair, c Cohort, window int, now int64) uint3
 	return h.sum(window, t.users.windows[window], t.hourAt(now))
 }
 
-// hourAt lets windows roll on while no message moves the fold clock, and never back behind it.
+// hourAt returns the hour at which to read the rolling windows. It can be ahead of stream time, so
+// that windows keep moving without messages, but it is never behind.
 func (t *State) hourAt(now int64) uint32 { return max(hourOf(max(now, 0)), t.users.hour) }

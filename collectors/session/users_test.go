@@ -151,15 +151,15 @@ func userID(n int) table.Key { return table.Key{Hi: uint64(n+1) * 0x9e3779b97f4a
 // TestHash: what differs in any way has another hash, and nobody without the key can make it.
 func TestHash(t *testing.T) {
 	h, other := hasher{key: [16]byte{1}}, hasher{key: [16]byte{2}}
-	user := h.of('u', "bot", "web", "ada")
+	user := h.hash('u', "bot", "web", "ada")
 	seen := map[table.Key]string{}
 	for what, key := range map[string]table.Key{
 		"user":                  user,
-		"of another domain":     h.of('c', "bot", "web", "ada"),
-		"cut at another place":  h.of('u', "bot", "weba", "da"),
-		"fewer parts":           h.of('u', "bot", "webada"),
-		"one part empty":        h.of('u', "", "botweb", "ada"),
-		"with another key":      other.of('u', "bot", "web", "ada"),
+		"of another domain":     h.hash('c', "bot", "web", "ada"),
+		"cut at another place":  h.hash('u', "bot", "weba", "da"),
+		"fewer parts":           h.hash('u', "bot", "webada"),
+		"one part empty":        h.hash('u', "", "botweb", "ada"),
+		"with another key":      other.hash('u', "bot", "web", "ada"),
 		"on a device":           h.identity(user, 1, 0),
 		"in a browser":          h.identity(user, 0, 1),
 		"on device 256":         h.identity(user, 256, 0),
@@ -171,12 +171,12 @@ func TestHash(t *testing.T) {
 		require.NotZero(t, key.Lo)
 		seen[key] = what
 	}
-	require.Equal(t, user, h.of('u', "bot", "web", "ada"), "always the same")
+	require.Equal(t, user, h.hash('u', "bot", "web", "ada"), "always the same")
 }
 
 func TestUserAgents(t *testing.T) {
 	var c userAgents
-	for header, want := range map[string]parsed{
+	for header, want := range map[string]clientInfo{
 		"Mozilla/5.0 (Windows NT 10.0; Win64; x64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/126.0.0.0 Safari/537.36":                                                             {"desktop", "Chrome"},
 		"Mozilla/5.0 (X11; Linux x86_64; rv:127.0) Gecko/20100101 Firefox/127.0":                                                                                                      {"desktop", "Firefox"},
 		"Mozilla/5.0 (iPhone; CPU iPhone OS 17_5 like Mac OS X) AppleWebKit/605.1.15 (KHTML, like Gecko) Version/17.5 Mobile/15E148 Safari/604.1":                                     {"mobile", "Safari"},
@@ -204,7 +204,7 @@ func TestUserAgents(t *testing.T) {
 	}
 	require.LessOrEqual(t, len(c), maxUserAgents)
 	long, n := "Mozilla/5.0 (X11; Linux x86_64; rv:127.0) Gecko/20100101 Firefox/127.0 "+strings.Repeat("x", maxUserAgentLen), len(c)
-	require.Equal(t, parsed{"desktop", "Firefox"}, c.parse(long))
+	require.Equal(t, clientInfo{"desktop", "Firefox"}, c.parse(long))
 	require.Len(t, c, n, "nobody fills the memory")
 }
 
@@ -219,12 +219,12 @@ func TestManyNames(t *testing.T) {
 	require.EqualValues(t, maxNames+1, state.name("one more"))
 	require.EqualValues(t, maxNames+1, state.name("and another"))
 	require.EqualValues(t, 7, state.name("device6"))
-	require.Equal(t, metric.Other, text(state.devices, state.label(state.devices, maxNames+1)))
-	require.Equal(t, unknown, text(state.devices, state.label(state.devices, 0)))
-	require.Equal(t, "device6", text(state.devices, state.label(state.devices, 7)))
-	require.Equal(t, metric.Other, text(state.devices, state.label(state.devices, 8)))
-	_, _ = state.given(&event.Event{Device: "phone", Browser: "x", UserAgent: "Firefox/1"})
-	require.Empty(t, state.agentOf, "not parsed where both are given")
+	require.Equal(t, metric.Other, labelText(state.devices, state.label(state.devices, maxNames+1)))
+	require.Equal(t, unknown, labelText(state.devices, state.label(state.devices, 0)))
+	require.Equal(t, "device6", labelText(state.devices, state.label(state.devices, 7)))
+	require.Equal(t, metric.Other, labelText(state.devices, state.label(state.devices, 8)))
+	_, _ = state.reportedClient(&event.Event{Device: "phone", Browser: "x", UserAgent: "Firefox/1"})
+	require.Empty(t, state.userAgents, "not parsed where both are given")
 }
 
 // TestMadeUpUserAgents: whatever they say, a known browser finds its place.
@@ -233,19 +233,19 @@ func TestMadeUpUserAgents(t *testing.T) {
 	state := New(cfg, metric.NewPairs(1, 1))
 	devices := map[string]bool{}
 	see := func(header string) string {
-		device, browser := state.given(&event.Event{UserAgent: header})
-		devices[text(state.devices, state.label(state.devices, device))] = true
-		return text(state.browsers, state.label(state.browsers, browser))
+		device, browser := state.reportedClient(&event.Event{UserAgent: header})
+		devices[labelText(state.devices, state.label(state.devices, device))] = true
+		return labelText(state.browsers, state.label(state.browsers, browser))
 	}
 	for i := range 3 * cfg.MaxBrowsers {
-		require.Equal(t, unnamed, see(fmt.Sprintf("App%d/1.0 (x%d)", i, i)))
+		require.Equal(t, unrecognized, see(fmt.Sprintf("App%d/1.0 (x%d)", i, i)))
 		see(fmt.Sprintf("robot%d/1.0 (%d; +http://example.com)", i, i))
 	}
 	for _, name := range browsers {
 		see(name + "/1.0")
-		require.NotEqual(t, metric.Other, text(state.browsers, state.label(state.browsers, state.name(name))), name)
+		require.NotEqual(t, metric.Other, labelText(state.browsers, state.label(state.browsers, state.name(name))), name)
 	}
 	require.Equal(t, "Firefox", see("Mozilla/5.0 (X11; Linux x86_64; rv:127.0) Gecko/20100101 Firefox/127.0"))
 	require.LessOrEqual(t, len(browsers)+2, cfg.MaxBrowsers, "with other and unknown")
-	require.Subset(t, []string{"desktop", "mobile", "tablet", "bot", unnamed}, slices.Collect(maps.Keys(devices)))
+	require.Subset(t, []string{"desktop", "mobile", "tablet", "bot", unrecognized}, slices.Collect(maps.Keys(devices)))
 }

@@ -6,14 +6,16 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
 )
 
-// MaxKeyed is the largest number of records in a Keyed: a record's number takes 24 bits, and 0 is none.
+// MaxKeyed is the maximum number of records in a Keyed. A record's index has 24 bits, and 0 is
+// reserved.
 const MaxKeyed = 1<<numberBits - 1
 
-// Keyed is a Slab whose records are found by a 64-bit hash. The index costs some 6 bytes a record: it holds no keys,
-// but for each record its number and eight bits of its key, which save nearly all looks at wrong records.
+// Keyed is a Slab whose records can be looked up by a 64-bit hash. The hash index takes about 6
+// bytes per record, because it stores only the record's position and eight bits of its key. Those
+// bits avoid almost all reads of non-matching records.
 type Keyed[V any] struct {
-	slab  Slab[record[V]]
-	parts [shards]indexPart
+	slab   Slab[record[V]]
+	shards [shards]indexShard
 }
 
 type record[V any] struct {
@@ -21,8 +23,9 @@ type record[V any] struct {
 	val V
 }
 
-// indexPart is an open hash table that is at most three quarters full. It grows on its own, by a quarter.
-type indexPart struct {
+// indexShard is an open-addressing hash table that is at most 75% full. Each shard grows
+// independently, in steps of 25%.
+type indexShard struct {
 	slots []uint32 // 0 is empty
 	n     int
 }
@@ -31,22 +34,22 @@ const numberBits = 24
 
 func slotFor(k uint64, i uint32) uint32 { return uint32(k)<<numberBits | i }
 
-func (x *indexPart) home(k uint64) int {
+func (x *indexShard) home(k uint64) int {
 	hi, _ := bits.Mul64(k<<shardBits, uint64(len(x.slots)))
 	return int(hi)
 }
 
-func (x *indexPart) after(p int) int {
+func (x *indexShard) nextSlot(p int) int {
 	if p++; p == len(x.slots) {
 		return 0
 	}
 	return p
 }
 
-func (x *indexPart) put(slot uint32, k uint64) {
+func (x *indexShard) put(slot uint32, k uint64) {
 	p := x.home(k)
 	for x.slots[p] != 0 {
-		p = x.after(p)
+		p = x.nextSlot(p)
 	}
 	x.slots[p] = slot
 }
@@ -63,17 +66,17 @@ func (t *Keyed[V]) Edit(i uint32) *V { return &t.slab.Edit(i).val }
 // Key returns the key of record i.
 func (t *Keyed[V]) Key(i uint32) uint64 { return t.slab.At(i).key }
 
-// Used reports, for every index ever given out, whether its record is in use.
+// Used reports, for every index ever allocated, whether its record is in use.
 func (t *Keyed[V]) Used() []bool { return t.slab.Used() }
 
-func (t *Keyed[V]) part(k uint64) *indexPart { return &t.parts[k>>(64-shardBits)] }
+func (t *Keyed[V]) shard(k uint64) *indexShard { return &t.shards[k>>(64-shardBits)] }
 
-// find returns the slot of k in its part.
-func (t *Keyed[V]) find(x *indexPart, k uint64) (p int, ok bool) {
+// find returns the position of k in shard x, and reports whether k is present.
+func (t *Keyed[V]) find(x *indexShard, k uint64) (p int, ok bool) {
 	if len(x.slots) == 0 {
 		return 0, false
 	}
-	for p = x.home(k); x.slots[p] != 0; p = x.after(p) {
+	for p = x.home(k); x.slots[p] != 0; p = x.nextSlot(p) {
 		if s := x.slots[p]; s>>numberBits == uint32(k)&0xff && t.Key(s&MaxKeyed) == k {
 			return p, true
 		}
@@ -81,16 +84,17 @@ func (t *Keyed[V]) find(x *indexPart, k uint64) (p int, ok bool) {
 	return p, false
 }
 
-// Get returns the index of the record of k, 0 when there is none.
+// Get returns the index of the record for k, or 0 if there is none.
 func (t *Keyed[V]) Get(k uint64) uint32 {
-	x := t.part(k)
+	x := t.shard(k)
 	if p, ok := t.find(x, k); ok {
 		return x.slots[p] & MaxKeyed
 	}
 	return 0
 }
 
-// Add returns the index of a new, zero record of k, which has none. There are fewer than MaxKeyed.
+// Add allocates a zero record for k and returns its index. k must not be present, and the table
+// must have fewer than MaxKeyed records.
 func (t *Keyed[V]) Add(k uint64) uint32 {
 	i := t.slab.New()
 	if i > MaxKeyed {
@@ -102,7 +106,7 @@ func (t *Keyed[V]) Add(k uint64) uint32 {
 }
 
 func (t *Keyed[V]) index(k uint64, i uint32) {
-	x := t.part(k)
+	x := t.shard(k)
 	if 4*(x.n+1) > 3*len(x.slots) {
 		old := x.slots
 		x.slots = make([]uint32, max(minSlots, len(old)+len(old)/4))
@@ -119,10 +123,10 @@ func (t *Keyed[V]) index(k uint64, i uint32) {
 // Remove removes record i.
 func (t *Keyed[V]) Remove(i uint32) {
 	k := t.Key(i)
-	x := t.part(k)
+	x := t.shard(k)
 	p, _ := t.find(x, k)
-	// Those behind the gap that a search would not reach any more move into it.
-	for q := x.after(p); x.slots[q] != 0; q = x.after(q) {
+	// Fill the gap with any later entries that a probe could no longer reach.
+	for q := x.nextSlot(p); x.slots[q] != 0; q = x.nextSlot(q) {
 		home, n := x.home(t.Key(x.slots[q]&MaxKeyed)), len(x.slots)
 		if (q-home+n)%n >= (q-p+n)%n {
 			x.slots[p] = x.slots[q]
@@ -134,19 +138,20 @@ func (t *Keyed[V]) Remove(i uint32) {
 	t.slab.Free(i)
 }
 
-// Rekey gives every record the key that again makes of its old one, which is new to the table.
-func (t *Keyed[V]) Rekey(again func(uint64) uint64) {
-	t.parts = [shards]indexPart{}
+// Rekey replaces the key of every record with rehash(key). The new keys must be unique.
+func (t *Keyed[V]) Rekey(rehash func(uint64) uint64) {
+	t.shards = [shards]indexShard{}
 	for i, used := range t.slab.Used() {
 		if used {
 			r := t.slab.Edit(uint32(i))
-			r.key = again(r.key)
+			r.key = rehash(r.key)
 			t.index(r.key, uint32(i))
 		}
 	}
 }
 
-// Freeze returns a function that writes the records of this moment; it may run while the table changes.
+// Freeze takes a snapshot and returns a function that writes it. The function may run while the
+// table is modified.
 func (t *Keyed[V]) Freeze(put func(*codec.Writer, *V)) func(*codec.Writer) {
 	return t.slab.Freeze(func(w *codec.Writer, r *record[V]) {
 		w.Word(r.key)
@@ -154,7 +159,8 @@ func (t *Keyed[V]) Freeze(put func(*codec.Writer, *V)) func(*codec.Writer) {
 	})
 }
 
-// Restore fills an empty table with what Freeze wrote, and fails on anything else.
+// Restore loads the output of Freeze into an empty table. It marks r as failed if the data is
+// invalid.
 func (t *Keyed[V]) Restore(r *codec.Reader, get func(*codec.Reader, *V)) {
 	*t = Keyed[V]{}
 	t.slab.Restore(r, func(r *codec.Reader, v *record[V]) {

@@ -105,13 +105,13 @@ func TestLRU(t *testing.T) {
 			}
 			switch rapid.IntRange(0, 9).Draw(t, "what") {
 			case 0:
-				if l.Forget(key); at >= 0 {
+				if l.Delete(key); at >= 0 {
 					list = append(list[:at:at], list[at+1:]...)
 				}
 			case 1:
 				if len(list) > 0 {
 					require.Equal(t, list[0].at, l.Oldest())
-					l.Drop()
+					l.DropOldest()
 					list = list[1:]
 				}
 			case 2:

@@ -2,13 +2,13 @@ package table
 
 import "github.com/bot-exporter/bot-exporter/collectors/codec"
 
-// LRU remembers values by a 64-bit hash, in the order in which they were last touched.
+// LRU stores values by a 64-bit hash, ordered by when they were last touched.
 type LRU[V any] struct {
-	keyed          Keyed[touched[V]]
+	keyed          Keyed[lruNode[V]]
 	oldest, newest uint32
 }
 
-type touched[V any] struct {
+type lruNode[V any] struct {
 	at           int64
 	older, newer uint32
 	val          V
@@ -17,7 +17,7 @@ type touched[V any] struct {
 // Len returns the number of values.
 func (l *LRU[V]) Len() int { return l.keyed.Len() }
 
-// Oldest returns when the least recently touched value was touched. There must be one.
+// Oldest returns when the least recently used value was touched. The table must not be empty.
 func (l *LRU[V]) Oldest() (at int64) { return l.keyed.At(l.oldest).at }
 
 // Get returns the value of k and when it was last touched, without touching it.
@@ -30,8 +30,9 @@ func (l *LRU[V]) Get(k uint64) (v V, at int64, ok bool) {
 	return r.val, r.at, true
 }
 
-// Touch returns the value of k for writing, and makes it the newest. A value last touched at since
-// or before counts as forgotten: it is zero then, as when k is new. The pointer is valid until the next call.
+// Touch marks k as most recently used at time at, and returns a pointer to its value. The value is
+// zero if k is new, or if k has expired because it was last touched at or before since. The pointer
+// is valid until the next call.
 func (l *LRU[V]) Touch(k uint64, at, since int64) *V {
 	i := l.keyed.Get(k)
 	if i == 0 {
@@ -68,27 +69,28 @@ func (l *LRU[V]) unlink(i uint32) {
 	}
 }
 
-// Forget removes the value of k, if there is one.
-func (l *LRU[V]) Forget(k uint64) {
+// Delete removes k if it is present.
+func (l *LRU[V]) Delete(k uint64) {
 	if i := l.keyed.Get(k); i != 0 {
 		l.remove(i)
 	}
 }
 
-// Drop removes the least recently touched value. There must be one.
-func (l *LRU[V]) Drop() { l.remove(l.oldest) }
+// DropOldest removes the least recently used value. The table must not be empty.
+func (l *LRU[V]) DropOldest() { l.remove(l.oldest) }
 
 func (l *LRU[V]) remove(i uint32) {
 	l.unlink(i)
 	l.keyed.Remove(i)
 }
 
-// Reset removes everything and gives the memory back.
+// Reset removes all values and releases their memory.
 func (l *LRU[V]) Reset() { *l = LRU[V]{} }
 
-// Freeze returns a function that writes the values of this moment from the oldest on; it may run while the table changes.
+// Freeze takes a snapshot and returns a function that writes it, oldest value first. The function
+// may run while the table is modified.
 func (l *LRU[V]) Freeze(put func(*codec.Writer, *V)) func(*codec.Writer) {
-	n, first, at := l.Len(), l.oldest, l.keyed.slab.reader()
+	n, first, at := l.Len(), l.oldest, l.keyed.slab.snapshot()
 	return func(w *codec.Writer) {
 		w.Uint(uint64(n))
 		for i := first; i != 0; {
@@ -101,7 +103,8 @@ func (l *LRU[V]) Freeze(put func(*codec.Writer, *V)) func(*codec.Writer) {
 	}
 }
 
-// Restore fills an empty table with what Freeze wrote, and fails on anything else.
+// Restore loads the output of Freeze into an empty table. It marks r as failed if the data is
+// invalid.
 func (l *LRU[V]) Restore(r *codec.Reader, get func(*codec.Reader, *V)) {
 	l.Reset()
 	for range r.Len(9) {

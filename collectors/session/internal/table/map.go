@@ -1,7 +1,11 @@
-// Package table holds large state without pointers: a Map from 128-bit hashes, a Slab of records that keep their index, a
-// Keyed that finds such records by a 64-bit hash, an LRU of values, and a Recent of hashes in the order of their coming. All
-// can be frozen for a checkpoint at the cost of a list of their parts; what the fold changes afterwards is copied first. None
-// reads a clock, locks or does I/O; one goroutine owns each.
+// Package table provides the containers for the large, pointer-free state of package session. [Map]
+// is keyed by 128-bit hashes, [Slab] stores records at stable indexes, [Keyed] adds a 64-bit hash
+// index to a Slab, [LRU] orders values by last use, and [Recent] is a FIFO set of hashes.
+//
+// Each container has a Freeze method that takes a snapshot for a checkpoint by copying only its
+// list of shards or chunks. A snapshot must not change while it is being written, so shared memory
+// is copied before it is modified. The containers read no clock, take no locks and do no I/O, and
+// each is owned by a single goroutine.
 package table
 
 import (
@@ -10,7 +14,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
 )
 
-// Key is a 128-bit hash. The zero Key stands for no entry and is never stored.
+// Key is a 128-bit hash. The zero Key marks an empty slot and is never stored.
 type Key struct{ Hi, Lo uint64 }
 
 func (k Key) less(o Key) bool { return k.Hi < o.Hi || k.Hi == o.Hi && k.Lo < o.Lo }
@@ -21,18 +25,18 @@ const (
 	minSlots  = 8
 )
 
-// Map is a hash table whose entries stand in the order of their keys with gaps between them, so that its layout is a
-// function of its entries and capacities alone, not of the order of their insertion. It is cut into 1,024 parts that
-// grow one at a time.
+// Map is an open-addressing hash table that keeps its entries sorted by key, with gaps between
+// them. Its layout therefore depends only on its entries and capacities, and not on the insertion
+// order. It consists of 1,024 shards that grow independently.
 type Map[V any] struct {
-	parts [shards]part[V]
-	n     int
+	shards [shards]shard[V]
+	n      int
 }
 
-type part[V any] struct {
+type shard[V any] struct {
 	slots  []slot[V]
 	n      int
-	frozen bool // slots are shared with a snapshot: copied before they are written
+	frozen bool // slots is shared with a snapshot and must be copied before it is modified
 }
 
 type slot[V any] struct {
@@ -43,19 +47,22 @@ type slot[V any] struct {
 // Len returns the number of entries.
 func (m *Map[V]) Len() int { return m.n }
 
-func (m *Map[V]) part(k Key) *part[V] { return &m.parts[k.Hi>>(64-shardBits)] }
+func (m *Map[V]) shard(k Key) *shard[V] { return &m.shards[k.Hi>>(64-shardBits)] }
 
-// home is monotone in the key: that is what keeps the entries of a part sorted.
-func (p *part[V]) home(k Key) int {
+// home returns the preferred slot of k. It is monotonic in k, which keeps the entries of a shard
+// sorted.
+func (p *shard[V]) home(k Key) int {
 	hi, _ := bits.Mul64(k.Hi<<shardBits|k.Lo>>(64-shardBits), uint64(p.homes()))
 	return int(hi)
 }
 
-// homes leaves a tail for entries that are pushed out of the last homes, so that no probe wraps around.
-func (p *part[V]) homes() int { return len(p.slots) - len(p.slots)/64 - 4 }
+// homes returns the number of slots that can be a key's preferred slot. The remaining slots at the
+// end absorb displaced entries, so that a probe never wraps around.
+func (p *shard[V]) homes() int { return len(p.slots) - len(p.slots)/64 - 4 }
 
-// find returns the position of k, or the one where it belongs.
-func (p *part[V]) find(k Key) (int, bool) {
+// find returns the position at which k is stored or would be inserted, and reports whether k is
+// present.
+func (p *shard[V]) find(k Key) (int, bool) {
 	if len(p.slots) == 0 {
 		return 0, false
 	}
@@ -73,7 +80,7 @@ func (p *part[V]) find(k Key) (int, bool) {
 
 // Get returns the value of k.
 func (m *Map[V]) Get(k Key) (V, bool) {
-	p := m.part(k)
+	p := m.shard(k)
 	if i, ok := p.find(k); ok {
 		return p.slots[i].val, true
 	}
@@ -81,9 +88,10 @@ func (m *Map[V]) Get(k Key) (V, bool) {
 	return none, false
 }
 
-// Put returns the value of k for writing, a zero one when k is new. The pointer is valid until the next call.
+// Put returns a pointer to the value of k, and inserts a zero value if k is new. The pointer is
+// valid until the next call.
 func (m *Map[V]) Put(k Key) (v *V, fresh bool) {
-	p := m.part(k)
+	p := m.shard(k)
 	p.thaw()
 	i, ok := p.find(k)
 	if ok {
@@ -97,9 +105,10 @@ func (m *Map[V]) Put(k Key) (v *V, fresh bool) {
 	return &p.slots[i].val, true
 }
 
-// insert makes room at i by shifting the run behind it to the right, and fails when the part is too full for that.
-func (p *part[V]) insert(i int, k Key) bool {
-	if p.n >= p.homes()-p.homes()/10 || i >= len(p.slots) { // at most nine of ten homes taken: runs stay short
+// insert stores k at position i by shifting the following entries to the right. It returns false if
+// the shard is too full.
+func (p *shard[V]) insert(i int, k Key) bool {
+	if p.n >= p.homes()-p.homes()/10 || i >= len(p.slots) { // a maximum load of 90% keeps probe sequences short
 		return false
 	}
 	j := i
@@ -115,19 +124,19 @@ func (p *part[V]) insert(i int, k Key) bool {
 	return true
 }
 
-func (p *part[V]) thaw() {
+func (p *shard[V]) thaw() {
 	if p.frozen {
 		p.slots = append([]slot[V](nil), p.slots...)
 		p.frozen = false
 	}
 }
 
-// grow makes the part a quarter larger: small steps keep the memory for an entry near its size.
-func (p *part[V]) grow() { p.resize(max(minSlots, len(p.slots)+len(p.slots)/4)) }
+// grow enlarges the shard by 25%. Small steps keep the memory overhead per entry low.
+func (p *shard[V]) grow() { p.resize(max(minSlots, len(p.slots)+len(p.slots)/4)) }
 
-func (p *part[V]) resize(size int) {
+func (p *shard[V]) resize(size int) {
 	for {
-		next := part[V]{slots: make([]slot[V], size)}
+		next := shard[V]{slots: make([]slot[V], size)}
 		if next.adopt(p.slots) {
 			*p = next
 			return
@@ -136,8 +145,9 @@ func (p *part[V]) resize(size int) {
 	}
 }
 
-// adopt places sorted entries, each at its home or right behind the one before it.
-func (p *part[V]) adopt(from []slot[V]) bool {
+// adopt fills the shard with sorted entries, placing each in its preferred slot or right after the
+// previous entry. It returns false if they do not fit.
+func (p *shard[V]) adopt(from []slot[V]) bool {
 	at := 0
 	for i := range from {
 		if from[i].key == (Key{}) {
@@ -154,9 +164,9 @@ func (p *part[V]) adopt(from []slot[V]) bool {
 	return true
 }
 
-// Delete removes k.
+// Delete removes k and reports whether it was present.
 func (m *Map[V]) Delete(k Key) bool {
-	p := m.part(k)
+	p := m.shard(k)
 	i, ok := p.find(k)
 	if !ok {
 		return false
@@ -168,18 +178,19 @@ func (m *Map[V]) Delete(k Key) bool {
 	return true
 }
 
-// sparse is the least part of its slots that a part of more than minSlots has entries in, as a divisor.
+// sparse is the maximum number of slots per entry in a shard that has more than minSlots slots.
 const sparse = 4
 
-// shrink gives memory back after most entries were removed.
-func (p *part[V]) shrink() {
+// shrink releases memory if most of the shard's slots are empty.
+func (p *shard[V]) shrink() {
 	if len(p.slots) > max(minSlots, sparse*p.n) {
 		p.resize(max(minSlots, 2*p.n))
 	}
 }
 
-// remove shifts the run behind i back to the left, up to the first entry that stands at its home.
-func (p *part[V]) remove(i int) {
+// remove deletes the entry at i and shifts the following entries to the left, up to the first entry
+// that is in its preferred slot.
+func (p *shard[V]) remove(i int) {
 	j := i + 1
 	for j < len(p.slots) && p.slots[j].key != (Key{}) && p.home(p.slots[j].key) < j {
 		j++
@@ -189,12 +200,13 @@ func (p *part[V]) remove(i int) {
 	p.n--
 }
 
-// Parts is the number of parts that DeleteIf can be called for.
-func (m *Map[V]) Parts() int { return shards }
+// Shards returns the number of shards that can be passed to DeleteIf.
+func (m *Map[V]) Shards() int { return shards }
 
-// DeleteIf removes the entries of one part for which drop returns true: a sweep of the whole map in small slices.
-func (m *Map[V]) DeleteIf(part int, drop func(*V) bool) {
-	p := &m.parts[part]
+// DeleteIf removes the entries of one shard for which drop returns true. This lets callers sweep
+// the map incrementally.
+func (m *Map[V]) DeleteIf(shardIndex int, drop func(*V) bool) {
+	p := &m.shards[shardIndex]
 	for i := 0; i < len(p.slots); {
 		if p.slots[i].key == (Key{}) || !drop(&p.slots[i].val) {
 			i++
@@ -207,15 +219,16 @@ func (m *Map[V]) DeleteIf(part int, drop func(*V) bool) {
 	p.shrink()
 }
 
-// Reset removes everything and gives the memory back.
+// Reset removes all entries and releases their memory.
 func (m *Map[V]) Reset() { *m = Map[V]{} }
 
-// Freeze returns a function that writes the entries of this moment; it may run while the map changes.
+// Freeze takes a snapshot and returns a function that writes it. The function may run while the map
+// is modified.
 func (m *Map[V]) Freeze(put func(*codec.Writer, *V)) func(*codec.Writer) {
 	var frozen [shards][]slot[V]
-	for i := range m.parts {
-		m.parts[i].frozen = len(m.parts[i].slots) > 0
-		frozen[i] = m.parts[i].slots
+	for i := range m.shards {
+		m.shards[i].frozen = len(m.shards[i].slots) > 0
+		frozen[i] = m.shards[i].slots
 	}
 	n := m.n
 	return func(w *codec.Writer) {
@@ -229,25 +242,26 @@ func (m *Map[V]) Freeze(put func(*codec.Writer, *V)) func(*codec.Writer) {
 					put(w, &slots[i].val)
 				}
 			}
-			w.Word(0) // no entry: the zero key ends the part
+			w.Word(0) // the zero key terminates the shard
 			w.Word(0)
 		}
 	}
 }
 
-// Restore fills an empty map with what Freeze wrote, and fails on anything else.
+// Restore loads the output of Freeze into an empty map. It marks r as failed if the data is
+// invalid.
 func (m *Map[V]) Restore(r *codec.Reader, get func(*codec.Reader, *V)) {
 	m.Reset()
 	n := r.Len(16)
-	room := uint64(shards*minSlots + sparse*n) // for the slots of all parts
-	for i := range m.parts {
-		p := &m.parts[i]
+	maxSlots := uint64(shards*minSlots + sparse*n) // upper bound on the total number of slots
+	for i := range m.shards {
+		p := &m.shards[i]
 		size := r.Uint()
-		if size > room || size > 0 && size < minSlots {
+		if size > maxSlots || size > 0 && size < minSlots {
 			r.Fail()
 			return
 		}
-		room -= size
+		maxSlots -= size
 		p.slots = make([]slot[V], size)
 		last := Key{}
 		for at := 0; ; at++ {
@@ -259,7 +273,7 @@ func (m *Map[V]) Restore(r *codec.Reader, get func(*codec.Reader, *V)) {
 			if size > 0 {
 				at = max(at, p.home(s.key))
 			}
-			if at >= len(p.slots) || m.part(s.key) != p || !last.less(s.key) {
+			if at >= len(p.slots) || m.shard(s.key) != p || !last.less(s.key) {
 				r.Fail()
 				return
 			}

@@ -45,9 +45,9 @@ func requireCanonical(t *rapid.T, want map[Key]value, m *Map[value]) {
 // rebuilt has the same entries, put in the order of a Go map, into parts of the same capacities.
 func rebuilt(entries map[Key]value, like *Map[value]) *Map[value] {
 	var m Map[value]
-	for i := range m.parts {
-		if n := len(like.parts[i].slots); n > 0 {
-			m.parts[i].slots = make([]slot[value], n)
+	for i := range m.shards {
+		if n := len(like.shards[i].slots); n > 0 {
+			m.shards[i].slots = make([]slot[value], n)
 		}
 	}
 	for k, v := range entries {
@@ -59,8 +59,8 @@ func rebuilt(entries map[Key]value, like *Map[value]) *Map[value] {
 
 func (m *Map[V]) capacities() []int {
 	var list []int
-	for i := range m.parts {
-		list = append(list, len(m.parts[i].slots))
+	for i := range m.shards {
+		list = append(list, len(m.shards[i].slots))
 	}
 	return list
 }
@@ -100,7 +100,7 @@ func TestMap(t *testing.T) {
 			},
 			"delete if": func(t *rapid.T) {
 				mod := rapid.Uint64Range(1, 3).Draw(t, "mod")
-				for part := range m.Parts() {
+				for part := range m.Shards() {
 					m.DeleteIf(part, func(v *value) bool { return v.a%mod == 0 })
 				}
 				maps.DeleteFunc(want, func(_ Key, v value) bool { return v.a%mod == 0 })
@@ -151,7 +151,7 @@ func TestMapMemory(t *testing.T) {
 			require.LessOrEqual(t, slots()*32, m.Len()*48, "at %d entries", m.Len())
 		}
 	}
-	for part := range m.Parts() {
+	for part := range m.Shards() {
 		m.DeleteIf(part, func(v *value) bool { return v.a%100 != 0 })
 	}
 	require.Equal(t, n/100, m.Len())

@@ -4,17 +4,18 @@ import "github.com/bot-exporter/bot-exporter/collectors/codec"
 
 const recentChunk = 4096
 
-// Recent is a set of keys in the order in which they came, each with the time of its arrival: the oldest leaves first.
+// Recent is a FIFO set of keys that records when each key was added.
 type Recent struct {
 	chunks []*[recentChunk]arrival
-	head   uint32 // number of the oldest key; keys are numbered in the order of their coming, modulo 2^32
-	tail   uint32 // number of the next one
-	base   uint32 // number of the first place of the first chunk
+	head   uint32 // sequence number of the oldest key, modulo 2^32
+	tail   uint32 // sequence number for the next key
+	base   uint32 // sequence number of the first element of the first chunk
 
-	// slots is an open hash table of numbers at most half full: the upper half of a slot is a part of the key, odd, and
-	// the lower half its number. One word nearly always shows that a key is not there.
+	// slots is an open-addressing index that is at most half full. The upper half of a slot holds
+	// bits of the key, forced to be odd so that the slot is never 0. The lower half holds the key's
+	// sequence number. Reading one word is almost always enough to rule out a missing key.
 	slots []uint64
-	shift uint8 // of a slot, to its home
+	shift uint8 // right shift that maps a slot's value to its preferred position
 }
 
 type arrival struct {
@@ -27,30 +28,31 @@ const minRecent = 64
 // Len returns the number of keys.
 func (r *Recent) Len() int { return int(r.tail - r.head) }
 
-// Oldest returns when the oldest key came. There must be one.
-func (r *Recent) Oldest() (at int64) { return r.place(r.head).at }
+// Oldest returns when the oldest key was added. The set must not be empty.
+func (r *Recent) Oldest() (at int64) { return r.entry(r.head).at }
 
-func (r *Recent) place(number uint32) *arrival {
+func (r *Recent) entry(number uint32) *arrival {
 	i := number - r.base
 	return &r.chunks[i/recentChunk][i%recentChunk]
 }
 
 func slotOf(k Key, number uint32) uint64 { return (k.Hi>>32|1)<<32 | uint64(number) }
 
-// find returns the slot of k, or the empty one where it belongs. There must be slots.
+// find returns the slot that holds k, or the empty slot in which to insert it. r.slots must not be
+// empty.
 func (r *Recent) find(k Key) (i uint32, ok bool) {
 	want := slotOf(k, 0)
-	for i = uint32(want >> r.shift); r.slots[i] != 0; i = r.after(i) {
-		if r.slots[i]>>32 == want>>32 && r.place(uint32(r.slots[i])).key == k {
+	for i = uint32(want >> r.shift); r.slots[i] != 0; i = r.nextSlot(i) {
+		if r.slots[i]>>32 == want>>32 && r.entry(uint32(r.slots[i])).key == k {
 			return i, true
 		}
 	}
 	return i, false
 }
 
-func (r *Recent) after(i uint32) uint32 { return (i + 1) & uint32(len(r.slots)-1) }
+func (r *Recent) nextSlot(i uint32) uint32 { return (i + 1) & uint32(len(r.slots)-1) }
 
-// Add adds k unless it is there, and reports whether it did. A key that is there keeps its time.
+// Add inserts k and reports whether it was new. An existing key keeps its original time.
 func (r *Recent) Add(k Key, at int64) bool {
 	if 2*r.Len() >= len(r.slots) {
 		r.resize(max(minRecent, 2*len(r.slots)))
@@ -62,18 +64,18 @@ func (r *Recent) Add(k Key, at int64) bool {
 	if int(r.tail-r.base) == len(r.chunks)*recentChunk {
 		r.chunks = append(r.chunks, new([recentChunk]arrival))
 	}
-	*r.place(r.tail) = arrival{k, at}
+	*r.entry(r.tail) = arrival{k, at}
 	r.slots[i] = slotOf(k, r.tail)
 	r.tail++
 	return true
 }
 
-// Drop removes the oldest key. There must be one.
-func (r *Recent) Drop() {
-	slot := slotOf(r.place(r.head).key, r.head)
+// DropOldest removes the oldest key. The set must not be empty.
+func (r *Recent) DropOldest() {
+	slot := slotOf(r.entry(r.head).key, r.head)
 	i := uint32(slot >> r.shift)
 	for r.slots[i] != slot {
-		i = r.after(i)
+		i = r.nextSlot(i)
 	}
 	r.remove(i)
 	r.head++
@@ -86,10 +88,10 @@ func (r *Recent) Drop() {
 	}
 }
 
-// remove empties a slot and moves those behind it that a search would not reach any more.
+// remove clears slot i and moves back any later entries that a probe could no longer reach.
 func (r *Recent) remove(i uint32) {
 	mask := uint32(len(r.slots) - 1)
-	for j := r.after(i); r.slots[j] != 0; j = r.after(j) {
+	for j := r.nextSlot(i); r.slots[j] != 0; j = r.nextSlot(j) {
 		home := uint32(r.slots[j] >> r.shift)
 		if (j-home)&mask >= (j-i)&mask {
 			r.slots[i] = r.slots[j]
@@ -111,20 +113,20 @@ func (r *Recent) resize(size int) {
 		}
 		i := uint32(s >> r.shift)
 		for r.slots[i] != 0 {
-			i = r.after(i)
+			i = r.nextSlot(i)
 		}
 		r.slots[i] = s
 	}
 }
 
-// Freeze returns a function that writes the keys of this moment; it may run while the set changes: places that hold a
-// key are never written again.
+// Freeze takes a snapshot and returns a function that writes it. The function may run while the set
+// is modified, because stored keys are never overwritten.
 func (r *Recent) Freeze() func(*codec.Writer) {
 	now := Recent{chunks: append([]*[recentChunk]arrival(nil), r.chunks...), head: r.head, tail: r.tail, base: r.base}
 	return func(w *codec.Writer) {
 		w.Uint(uint64(now.Len()))
 		for i := now.head; i != now.tail; i++ {
-			a := now.place(i)
+			a := now.entry(i)
 			w.Word(a.key.Hi)
 			w.Word(a.key.Lo)
 			w.Int(a.at)
@@ -132,7 +134,8 @@ func (r *Recent) Freeze() func(*codec.Writer) {
 	}
 }
 
-// Restore fills an empty set with what Freeze wrote, and fails on anything else.
+// Restore loads the output of Freeze into an empty set. It marks the reader as failed if the data
+// is invalid.
 func (r *Recent) Restore(from *codec.Reader) {
 	for range from.Len(17) {
 		k, at := Key{from.Word(), from.Word()}, from.Int()

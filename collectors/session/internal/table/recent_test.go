@@ -34,7 +34,7 @@ func TestRecent(t *testing.T) {
 					break
 				}
 				require.False(t, list[0].at != r.Oldest(), "%v is not the oldest", list[0])
-				r.Drop()
+				r.DropOldest()
 				require.False(t, has(&r, list[0].key), "%v is still there", list[0].key)
 				delete(there, list[0].key)
 				list = list[1:]

@@ -4,7 +4,8 @@ import "github.com/bot-exporter/bot-exporter/collectors/codec"
 
 const chunkSize = 512
 
-// Slab holds records under indexes that stay the same until they are freed. Index 0 is never given out.
+// Slab stores records at stable indexes, which remain valid until the record is freed. Index 0 is
+// never allocated.
 type Slab[T any] struct {
 	chunks []*chunk[T]
 	frozen []bool
@@ -22,7 +23,7 @@ func (s *Slab[T]) Len() int {
 	return int(s.next) - 1 - len(s.free)
 }
 
-// New returns the index of a zero record.
+// New allocates a zero record and returns its index.
 func (s *Slab[T]) New() uint32 {
 	if n := len(s.free); n > 0 {
 		i := s.free[n-1]
@@ -60,10 +61,11 @@ func (s *Slab[T]) Free(i uint32) {
 	s.free = append(s.free, i)
 }
 
-// Freeze returns a function that writes the records of this moment; it may run while the slab changes. Freed records
-// are written as the zero records that they are: an exact image keeps later indexes, and so later bytes, the same.
+// Freeze takes a snapshot and returns a function that writes it. The function may run while the
+// slab is modified. Freed records are written as zero records, so that a restored slab allocates
+// the same indexes as the original and produces identical checkpoints later.
 func (s *Slab[T]) Freeze(put func(*codec.Writer, *T)) func(*codec.Writer) {
-	at := s.reader()
+	at := s.snapshot()
 	free := append([]uint32(nil), s.free...)
 	next := s.next
 	return func(w *codec.Writer) {
@@ -78,8 +80,9 @@ func (s *Slab[T]) Freeze(put func(*codec.Writer, *T)) func(*codec.Writer) {
 	}
 }
 
-// reader returns a function that reads the records as they are now, while the slab changes.
-func (s *Slab[T]) reader() func(i uint32) *T {
+// snapshot returns a function that reads the records as they are now, even if the slab is modified
+// later.
+func (s *Slab[T]) snapshot() func(i uint32) *T {
 	chunks := append([]*chunk[T](nil), s.chunks...)
 	for i := range s.frozen {
 		s.frozen[i] = true
@@ -87,7 +90,8 @@ func (s *Slab[T]) reader() func(i uint32) *T {
 	return func(i uint32) *T { return &chunks[i/chunkSize][i%chunkSize] }
 }
 
-// Restore fills an empty slab with what Freeze wrote, and fails on anything else.
+// Restore loads the output of Freeze into an empty slab. It marks r as failed if the data is
+// invalid.
 func (s *Slab[T]) Restore(r *codec.Reader, get func(*codec.Reader, *T)) {
 	*s = Slab[T]{}
 	next := uint32(r.Len(1))
@@ -106,7 +110,7 @@ func (s *Slab[T]) Restore(r *codec.Reader, get func(*codec.Reader, *T)) {
 	}
 }
 
-// Used reports, for every index ever given out, whether its record is in use.
+// Used reports, for every index ever allocated, whether its record is in use.
 func (s *Slab[T]) Used() []bool {
 	used := make([]bool, s.next)
 	for i := range used {
