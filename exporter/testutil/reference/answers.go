@@ -2,41 +2,44 @@ package reference
 
 import "time"
 
-// overtaken is how long ago by the fold clock something may have been applied that an event stored now comes before.
-const overtaken = 10 * time.Second
+// reorderWindow is how long, in stream time, an event waits for an earlier event that arrives out
+// of order.
+const reorderWindow = 10 * time.Second
 
-// message is the last one of a sender in an open chat, of which further parts may come.
+// message is a sender's latest message in an open chat. More parts of it may follow.
 type message struct {
 	id                              string
 	proactive, fallback, reviewable bool
 }
 
-// answer is a message of the bot, not proactive.
+// answer is a bot message that is not proactive.
 type answer struct {
 	*message
 	at      time.Time // event time
-	applied time.Time // fold clock
-	used    bool      // it answered something
+	applied time.Time // stream time
+	used    bool      // whether it answered a user message
 }
 
-// acceptance is a handover.accepted, or an operator's message.
+// acceptance is a handover.accepted event or a message from a human agent.
 type acceptance struct {
 	at      time.Time // event time
-	applied time.Time // fold clock
-	used    bool      // it accepted something
+	applied time.Time // stream time
+	used    bool      // whether it accepted a request
 	message bool
 }
 
-// run is the bot's last answer: its latest messages, none of them proactive, with no message or click of the user between them.
-// One fallback among them makes it one. It stays the last answer until the bot's next message.
+// reply is the bot's latest sequence of non-proactive messages with no user message or click
+// between them. It is a fallback if any of its messages is a fallback. It remains the latest reply
+// until the bot sends another message.
 //
-// Decision: a proactive message neither belongs to a run nor ends one; messages of operators do not end one either.
-type run struct {
+// Decision: A proactive message is not part of a reply and does not end it. A message from a human
+// agent does not end it either.
+type reply struct {
 	messages []*message
-	ended    bool // the bot's next message begins another one
+	ended    bool // whether the bot's next message starts a new reply
 }
 
-func (r run) isFallback() bool {
+func (r reply) isFallback() bool {
 	for _, m := range r.messages {
 		if m.fallback {
 			return true
@@ -45,19 +48,20 @@ func (r run) isFallback() bool {
 	return false
 }
 
-// say counts a message. A further part of the sender's last one in the open chat is no message, and only says more of it.
-func (f *fold) say(ev happening, key ChatKey, c *chat, seen *seenUser, p pair, sender string) {
+// applyMessage applies a message event. Another part of the sender's previous message is not
+// counted as a new message, but it can set the fallback and reviewable flags.
+func (f *model) applyMessage(ev timedEvent, key ChatKey, c *chat, seen *seenUser, p pair, sender string) {
 	m := &message{id: ev.Message, proactive: ev.Proactive}
 	isPart := false
 	if c != nil {
-		if last := c.said[sender]; last != nil && last.id != "" && last.id == ev.Message {
+		if last := c.lastMessage[sender]; last != nil && last.id != "" && last.id == ev.Message {
 			m, isPart = last, true
 		}
-		c.said[sender] = m
+		c.lastMessage[sender] = m
 	}
 	if !isPart {
 		f.countMessage(ev, p, sender)
-		f.sayFirst(ev, c, m, seen, p, sender)
+		f.applyFirstPart(ev, c, m, seen, p, sender)
 	}
 	if ev.Fallback && !m.fallback {
 		m.fallback = true
@@ -68,21 +72,21 @@ func (f *fold) say(ev happening, key ChatKey, c *chat, seen *seenUser, p pair, s
 		f.series.add("bot_reviewable_responses_total", p.labels(nil), 1)
 	}
 	if sender == "bot" {
-		f.sent(key, ev)
+		f.rememberMessage(key, ev)
 	}
 }
 
-// sayFirst counts what a message means by its first part.
-func (f *fold) sayFirst(ev happening, c *chat, m *message, seen *seenUser, p pair, sender string) {
+// applyFirstPart applies the effects that only the first part of a message has.
+func (f *model) applyFirstPart(ev timedEvent, c *chat, m *message, seen *seenUser, p pair, sender string) {
 	if sender == "user" {
 		f.series.add("bot_message_inputs_total", p.labels(labels{"input": ev.Input.String()}), 1)
 		f.days[dayKey{seen.id, f.dayOf(), p}]++
 	}
 	switch {
-	case c == nil: // it is late for its chat
+	case c == nil: // the chat has already ended
 	case sender == "user":
 		f.userWrote(c, ev)
-		if ev.Input.String() != "button" { // the echo of a click is no action
+		if ev.Input.String() != "button" { // a button message only echoes a click, so it is not a separate action
 			c.clickedForHelp = false
 		}
 	case sender == "operator":
@@ -91,49 +95,52 @@ func (f *fold) sayFirst(ev happening, c *chat, m *message, seen *seenUser, p pai
 	case ev.Proactive:
 		c.proactive = c.proactive || !c.started
 	default:
-		if c.run.ended {
-			c.run = run{}
+		if c.reply.ended {
+			c.reply = reply{}
 		}
-		c.run.messages = append(c.run.messages, m)
+		c.reply.messages = append(c.reply.messages, m)
 		c.lastAnswer = &answer{message: m, at: ev.at, applied: f.clock, used: c.waitsForAnswer}
 		f.answer(c, ev, sender)
 	}
 }
 
-// answer: the first message after one or more unanswered messages of the user answers them all; the response time runs from the first
-// of them, the first that was applied.
-func (f *fold) answer(c *chat, ev happening, sender string) {
+// answer marks all unanswered user messages as answered. The response time is measured from the
+// unanswered message that was applied first.
+func (f *model) answer(c *chat, ev timedEvent, sender string) {
 	if c.waitsForAnswer {
 		f.respond(c, sender, c.unanswered, ev.at)
 		c.waitsForAnswer = false
 	}
 }
 
-// respond counts an answer. An operator is in the chat until the bot gives one.
-func (f *fold) respond(c *chat, sender string, from, to time.Time) {
-	f.series.observe("bot_response_seconds", f.now(c).labels(labels{"sender": sender}), secondsBetween(from, to))
+// respond records a response time. An answer from the bot implies that the human agent has left the
+// chat.
+func (f *model) respond(c *chat, sender string, from, to time.Time) {
+	f.series.observe("bot_response_seconds", f.currentPair(c).labels(labels{"sender": sender}), secondsBetween(from, to))
 	if sender == "bot" {
-		c.operatorIn = false
+		c.operatorPresent = false
 	}
 }
 
-// userWrote notes a message of the user, echoes of clicks too: it waits for an answer, unless that overtook it.
+// userWrote records a user message, which may be the echo of a click. The message waits for an
+// answer, unless the answer arrived first.
 //
-// Overtaking: when no user message waits, and the last answer answered nothing, was applied at most 10 s of fold clock ago and
-// has a later event time than this message, it answers this message, and alone begins the bot's last answer.
+// The bot's last message is taken as that early answer if no other user message is waiting, the
+// bot's message answered nothing, it was applied at most 10 s of stream time ago, and it has a
+// later event time. It then becomes the only message of the bot's latest reply.
 //
-// Decision: the last answer is the bot's, whatever an operator wrote since. It begins now, so a click before this message is
-// before it, too.
-func (f *fold) userWrote(c *chat, ev happening) {
+// Decision: Only the bot's last message is considered, even if a human agent has written since. The
+// reply starts now, so a click that came before the user message does not end it.
+func (f *model) userWrote(c *chat, ev timedEvent) {
 	c.userMessages++
-	c.run.ended = true
+	c.reply.ended = true
 	last := c.lastAnswer
 	switch {
-	case c.waitsForAnswer: // an earlier one is the first
-	case last != nil && !last.used && f.clock.Sub(last.applied) <= overtaken && last.at.After(ev.at):
+	case c.waitsForAnswer: // an earlier message is already waiting
+	case last != nil && !last.used && f.clock.Sub(last.applied) <= reorderWindow && last.at.After(ev.at):
 		f.respond(c, "bot", ev.at, last.at)
 		last.used = true
-		c.run = run{messages: []*message{last.message}}
+		c.reply = reply{messages: []*message{last.message}}
 	default:
 		c.waitsForAnswer, c.unanswered = true, ev.at
 	}

@@ -7,17 +7,17 @@ import (
 )
 
 var (
-	userActs = []string{"chat.started", "message.user", "element.clicked", "handover.requested"}
-	// opening kinds open a chat that is not open; no other kind does.
-	opening = append([]string{"message.bot", "message.operator", "agent.triggered"}, userActs...)
-	// activity is, on an open chat, every kind that can open one, and these.
-	activity = append([]string{"agent.finished", "handover.accepted"}, opening...)
-	// showUser are the kinds by which a user is seen.
-	showUser = append([]string{"feedback.given", "csat.submitted"}, userActs...)
+	userActionKinds = []string{"chat.started", "message.user", "element.clicked", "handover.requested"}
+	// openingKinds are the only event kinds that can open a chat.
+	openingKinds = append([]string{"message.bot", "message.operator", "agent.triggered"}, userActionKinds...)
+	// activityKinds are the event kinds that keep an open chat from timing out.
+	activityKinds = append([]string{"agent.finished", "handover.accepted"}, openingKinds...)
+	// userSeenKinds are the event kinds that count as seeing the user.
+	userSeenKinds = append([]string{"feedback.given", "csat.submitted"}, userActionKinds...)
 )
 
-// apply counts a valid event that is no duplicate.
-func (f *fold) apply(ev happening) {
+// apply counts a valid event that is not a duplicate.
+func (f *model) apply(ev timedEvent) {
 	f.series.add("bot_events_total", labels{"kind": ev.kind}, 1)
 	p := f.pairOf(ev.Bot, ev.Channel)
 	switch {
@@ -26,60 +26,63 @@ func (f *fold) apply(ev happening) {
 	case ev.HasTime:
 		f.series.observe("bot_event_delay_seconds", p.labels(nil), ev.delay.Seconds())
 	}
-	if ev.is(outside...) {
+	if ev.is(standaloneKinds...) {
 		return
 	}
 
 	key := ChatKey{ev.Bot, ev.Channel, ev.Chat}
-	c := f.chatOf(ev, key, p) // nil if it is not open
-	if c != nil && !c.started && ev.is(userActs...) {
+	c := f.chatOf(ev, key, p) // nil if the chat is not open
+	if c != nil && !c.started && ev.is(userActionKinds...) {
 		f.start(c, ev)
 	}
 	if c != nil && ev.Topic != "" {
 		c.topic = ev.Topic
 	}
-	who := f.identify(ev, c)
-	if c != nil && c.started && c.known.user != "" && !c.looked {
-		c.looked = true
-		f.lookBack(c)
+	id := f.identify(ev, c)
+	if c != nil && c.started && c.known.user != "" && !c.recontactChecked {
+		c.recontactChecked = true
+		f.countRecontact(c)
 	}
 	var seen *seenUser
-	if who.user != "" && ev.is(showUser...) {
-		seen = f.see(ev, c, who, p)
+	if id.user != "" && ev.is(userSeenKinds...) {
+		seen = f.see(ev, c, id, p)
 	}
 	if sender := senderOf(ev.kind); sender != "" {
-		f.say(ev, key, c, seen, p, sender)
+		f.applyMessage(ev, key, c, seen, p, sender)
 		return
 	}
 	f.count(ev, key, c, seen, p)
 }
 
-// chatOf finds the open chat of an event, closes it if it was over before the event, and opens one where the kind does.
-func (f *fold) chatOf(ev happening, key ChatKey, p pair) *chat {
+// chatOf returns the open chat of an event, or nil. It first closes the chat if it timed out before
+// the event, and it opens a new chat if the event's kind allows that.
+func (f *model) chatOf(ev timedEvent, key ChatKey, p pair) *chat {
 	c := f.find(key)
 	if c != nil && f.isTooLateFor(c, ev) {
 		f.closeChat(c, "idle", "")
 		c = nil
 	}
 	switch {
-	case c == nil && ev.is(opening...) && !f.isLateForItsChat(ev, key):
+	case c == nil && ev.is(openingKinds...) && !f.isLateForItsChat(ev, key):
 		return f.open(ev, key, p)
 	case c != nil && ev.is(f.activities(ev.Channel)...):
-		f.active(c, ev)
+		f.recordActivity(c, ev)
 	}
 	return c
 }
 
-// activities are the kinds that keep an open chat of a channel open: on messengers only user acts.
-func (f *fold) activities(channel string) []string {
+// activities returns the event kinds that keep a chat open on a channel. On messengers, only user
+// actions do.
+func (f *model) activities(channel string) []string {
 	if f.opt.isMessenger(channel) {
-		return userActs
+		return userActionKinds
 	}
-	return activity
+	return activityKinds
 }
 
-// count counts what an event other than a message means. The chat is nil if it is not open, the user if nobody was seen.
-func (f *fold) count(ev happening, key ChatKey, c *chat, seen *seenUser, p pair) {
+// count applies an event that is not a message. c is nil if the chat is not open, and seen is nil
+// if no user was seen.
+func (f *model) count(ev timedEvent, key ChatKey, c *chat, seen *seenUser, p pair) {
 	switch ev.kind {
 	case "chat.ended":
 		if c != nil {
@@ -96,10 +99,10 @@ func (f *fold) count(ev happening, key ChatKey, c *chat, seen *seenUser, p pair)
 	case "csat.offered":
 		f.series.add("bot_csat_offered_total", p.labels(nil), 1)
 	case "csat.submitted":
-		f.vote(key, ev, p)
+		f.applyCSAT(key, ev, p)
 	case "element.clicked":
 		if c != nil {
-			c.run.ended = true
+			c.reply.ended = true
 			c.clickedForHelp = ev.Operator
 		}
 	case "agent.triggered":
@@ -111,8 +114,8 @@ func (f *fold) count(ev happening, key ChatKey, c *chat, seen *seenUser, p pair)
 	}
 }
 
-// countMessage counts a message of any sender.
-func (f *fold) countMessage(ev happening, p pair, sender string) {
+// countMessage counts a message from any sender.
+func (f *model) countMessage(ev timedEvent, p pair, sender string) {
 	f.series.add("bot_messages_total", p.labels(labels{"sender": sender}), 1)
 	local := ev.at.In(f.opt.Location)
 	weekday := int(local.Weekday())
@@ -126,18 +129,18 @@ func trafficLabels(weekday, hour int) labels {
 	return labels{"weekday": fmt.Sprint(weekday), "hour": fmt.Sprintf("%02d", hour)}
 }
 
-// agent names an agent by its label.
+// agent holds the label values of an agent.
 type agent struct{ label, kind string }
 
-// agentOf is the agent of an event, nil if it names none.
-func agentOf(ev happening) *agent {
+// agentOf returns the event's agent, or nil if it has none.
+func agentOf(ev timedEvent) *agent {
 	if ev.Agent.ID == "" {
 		return nil
 	}
 	return &agent{firstOf(ev.Agent.Name, ev.Agent.ID), ev.Agent.Kind.String()}
 }
 
-func (f *fold) agentLabels(metric string, a *agent, p pair) labels {
+func (f *model) agentLabels(metric string, a *agent, p pair) labels {
 	name, over := f.limits.limited(p.scope("agent"), a.label, f.opt.MaxAgents)
 	if over {
 		f.overflow(metric, "agent")
@@ -145,34 +148,35 @@ func (f *fold) agentLabels(metric string, a *agent, p pair) labels {
 	return labels{"agent": name, "kind": a.kind}
 }
 
-// isLateForItsChat: what would open a chat opens none when it comes at most 10 s of fold clock after chat.ended closed one that had
-// started under its key, and is not later than that end.
+// isLateForItsChat reports whether an event belongs to a started chat that just ended, and
+// therefore must not open a new chat. This is the case if it arrives at most 10 s of stream time
+// after chat.ended and does not have a later event time.
 //
-// Decision: of several such ends, the last to arrive counts.
-func (f *fold) isLateForItsChat(ev happening, key ChatKey) bool {
+// Decision: If there are several chat.ended events, the last to arrive is used.
+func (f *model) isLateForItsChat(ev timedEvent, key ChatKey) bool {
 	end, ok := f.ended[key]
-	return ok && f.clock.Sub(end.applied) <= overtaken && !ev.at.After(end.at)
+	return ok && f.clock.Sub(end.applied) <= reorderWindow && !ev.at.After(end.at)
 }
 
-// end is a chat.ended that closed a chat which had started.
-type end struct {
+// chatEnd records a chat.ended event that closed a started chat.
+type chatEnd struct {
 	at      time.Time // event time
-	applied time.Time // fold clock
+	applied time.Time // stream time
 }
 
-// end closes a chat that is said to have ended.
-func (f *fold) end(c *chat, ev happening) {
+// end handles a chat.ended event by closing the chat.
+func (f *model) end(c *chat, ev timedEvent) {
 	if c.started {
-		f.ended[c.key] = end{ev.at, f.clock}
+		f.ended[c.key] = chatEnd{ev.at, f.clock}
 	}
-	said := ""
+	reported := ""
 	if ev.Transferred {
-		said = "transferred"
+		reported = "transferred"
 	}
 	if ev.Resolved {
-		said = "resolved"
+		reported = "resolved"
 	}
-	f.closeChat(c, "explicit", said)
+	f.closeChat(c, "explicit", reported)
 }
 
 func senderOf(kind string) string {

@@ -1,9 +1,10 @@
 package reference
 
-// change lets other settings hold from the next message on. What was counted stays, and so do label values that have a name.
+// reconfigure applies new settings from the next message on. Existing counts and admitted label
+// values are kept.
 //
-// Decision: the day that runs ends at the next midnight of a new time zone.
-func (f *fold) change(opt Options) {
+// Decision: If the time zone changes, the current day ends at the next midnight in the new zone.
+func (f *model) reconfigure(opt Options) {
 	f.opt = opt
 	for id, messages := range f.days {
 		delete(f.days, id)
@@ -12,9 +13,10 @@ func (f *fold) change(opt Options) {
 	}
 }
 
-// follow moves a user to the labels of a bot and channel that had none of their own until a limit was raised, with the messages of
-// the day. The user is nil if none is known.
-func (f *fold) follow(id userKey, u *user, p pair) {
+// moveToPair moves a user and the user's message count for the day to pair p. This is needed if the
+// user was counted under the overflow label until a limit was raised. u is nil if the user is
+// unknown.
+func (f *model) moveToPair(id userKey, u *user, p pair) {
 	if u != nil {
 		u.series.pair = p
 	}
@@ -27,10 +29,11 @@ func (f *fold) follow(id userKey, u *user, p pair) {
 	}
 }
 
-// now returns the labels that the bot and channel of a chat have now.
+// currentPair returns the current label values for the bot and channel of a chat.
 //
-// Decision: they hold for what happens in it. Its end is counted under those with which it opened.
-func (f *fold) now(c *chat) pair { return f.pairOf(c.key.Bot, c.key.Channel) }
+// Decision: Events within a chat use the current labels, but the chat's end is counted under the
+// labels it was opened with.
+func (f *model) currentPair(c *chat) pair { return f.pairOf(c.key.Bot, c.key.Channel) }
 
-// latest returns the last so many of a list, which begins with the oldest.
-func latest[T any](list []T, most int) []T { return list[max(0, len(list)-most):] }
+// latest returns the last limit elements of list.
+func latest[T any](list []T, limit int) []T { return list[max(0, len(list)-limit):] }

@@ -6,55 +6,55 @@ import (
 	"time"
 )
 
-// ChatKey names a chat as the events do.
+// ChatKey identifies a chat by the names used in its events.
 type ChatKey struct{ Bot, Channel, Chat string }
 
 func (k ChatKey) compare(other ChatKey) int {
 	return cmp.Or(cmp.Compare(k.Bot, other.Bot), cmp.Compare(k.Channel, other.Channel), cmp.Compare(k.Chat, other.Chat))
 }
 
-// identity is what an event or a chat names of its user; empty where it names nothing.
+// identity holds the user, device and browser of an event or chat. Unreported values are empty.
 type identity struct{ user, device, browser string }
 
-// chat is an open chat. Times are event times where nothing else is said.
+// chat is an open chat. Times are event times unless noted otherwise.
 type chat struct {
 	key     ChatKey
 	pair    pair
-	session int // no two chats that were ever opened have the same
+	session int // unique among all chats ever opened
 
 	first, last time.Time // earliest and latest activity
-	lastClock   time.Time // the clock when the last activity was applied
-	known       identity  // named on its events so far
+	lastClock   time.Time // stream time when the last activity was applied
+	known       identity  // values reported by the chat's events so far
 
-	started      bool // by a user act
-	looked       bool // for the chat before, which may not have held
-	proactive    bool // the bot wrote unasked before the first user act
-	userMessages int
+	started          bool // a user action has started the chat
+	recontactChecked bool // the chat has been checked for being a repeat contact
+	proactive        bool // the bot sent a proactive message before the chat started
+	userMessages     int
 
 	waitsForAnswer bool
-	unanswered     time.Time           // of the first user message nobody answered yet
-	said           map[string]*message // the last one of each sender
+	unanswered     time.Time           // time of the first unanswered user message
+	lastMessage    map[string]*message // latest message by sender
 	lastAnswer     *answer             // the bot's last message that is not proactive
-	run            run                 // the bot's last answer
-	clickedForHelp bool                // the user's last action was a click with operator
-	topic          string              // the last one named, empty if none was
+	reply          reply               // the bot's latest reply
+	clickedForHelp bool                // the user's last action was a click on the button for a human agent
+	topic          string              // most recently reported topic, or empty
 
-	asked           bool // for a human, in whatever way
-	askedForTaker   bool // takeover
-	askedUnknown    bool // by a user who is not known yet
-	operatorTook    bool // part
-	operatorReplied bool // to the first takeover request
-	firstTakeover   time.Time
-	waits           bool // for a takeover
-	waitingSince    time.Time
-	operatorIn      bool // the chat: accepted a request, and the bot answered no user message since
-	lastAcceptance  *acceptance
+	asked            bool // a human agent was requested by takeover or ticket
+	askedForTakeover bool
+	askedUnknown     bool // a user who is not yet identified asked for a human agent
+	operatorTookPart bool // a human agent took part
+	operatorReplied  bool // a human agent replied to the first takeover request
+	firstTakeover    time.Time
+	waits            bool // a takeover request has not been accepted yet
+	waitingSince     time.Time
+	operatorPresent  bool // a human agent accepted a request, and the bot has not answered the user since
+	lastAcceptance   *acceptance
 
-	positive, negative int // ratings, for the mix
+	positive, negative int // rating counts for the mix
 }
 
-// find returns the open chat of that key, nil if there is none.
-func (f *fold) find(key ChatKey) *chat {
+// find returns the open chat with the given key, or nil.
+func (f *model) find(key ChatKey) *chat {
 	for _, c := range f.chats {
 		if c.key == key {
 			return c
@@ -63,24 +63,25 @@ func (f *fold) find(key ChatKey) *chat {
 	return nil
 }
 
-// open opens a chat, after room has been made for it: beyond the most open chats the least recently active one is evicted,
-// which is the one with the smallest due time, then key.
+// open opens a chat. If the limit on open chats is reached, it first evicts the chat with the
+// earliest deadline, breaking ties by key.
 //
-// Decision: the new chat is never the one evicted, however short its timeout.
-func (f *fold) open(ev happening, key ChatKey, p pair) *chat {
+// Decision: The new chat is never evicted, even if it has the shortest timeout.
+func (f *model) open(ev timedEvent, key ChatKey, p pair) *chat {
 	for len(f.chats) >= f.opt.MaxChats {
 		f.closeChat(slices.MinFunc(f.chats, f.byDue), "evicted", "")
 	}
 	f.sessions++
-	c := &chat{key: key, pair: p, session: f.sessions, said: map[string]*message{}, first: ev.at, last: ev.at, lastClock: f.clock}
+	c := &chat{key: key, pair: p, session: f.sessions, lastMessage: map[string]*message{}, first: ev.at, last: ev.at, lastClock: f.clock}
 	f.chats = append(f.chats, c)
 	return c
 }
 
-// active notes an activity: start is the earliest event time of all, last activity the latest.
+// recordActivity extends the chat's first and last activity to include the event.
 //
-// Decision: the clock at the last activity is the clock when the last to arrive was applied, late as its event time may be.
-func (f *fold) active(c *chat, ev happening) {
+// Decision: lastClock is updated by every activity that arrives, even if its event time is earlier
+// than the last activity.
+func (f *model) recordActivity(c *chat, ev timedEvent) {
 	if ev.at.Before(c.first) {
 		c.first = ev.at
 	}
@@ -90,18 +91,19 @@ func (f *fold) active(c *chat, ev happening) {
 	c.lastClock = f.clock
 }
 
-// timeout of a chat: that of its channel, and from the first takeover request on at least the operator's.
-func (f *fold) timeout(c *chat) time.Duration {
+// timeout returns the idle timeout of the chat's channel. After a takeover request, the result is
+// at least OperatorTimeout.
+func (f *model) timeout(c *chat) time.Duration {
 	timeout := cmp.Or(timeoutOf(c.key.Channel), f.opt.IdleTimeout)
-	if c.askedForTaker {
+	if c.askedForTakeover {
 		timeout = max(timeout, f.opt.OperatorTimeout)
 	}
 	return timeout
 }
 
-// due is the moment at which the clock closes a chat as idle: the later of the event time of the last activity and the clock at
-// the last activity, plus the timeout.
-func (f *fold) due(c *chat) time.Time {
+// due returns the stream time at which a chat times out. The timeout is counted from the event time
+// or the stream time of the last activity, whichever is later.
+func (f *model) due(c *chat) time.Time {
 	from := c.last
 	if c.lastClock.After(from) {
 		from = c.lastClock
@@ -110,13 +112,14 @@ func (f *fold) due(c *chat) time.Time {
 }
 
 // byDue orders chats by due time, then key.
-func (f *fold) byDue(a, b *chat) int {
+func (f *model) byDue(a, b *chat) int {
 	return cmp.Or(f.due(a).Compare(f.due(b)), a.key.compare(b.key))
 }
 
-// closeIdleChats closes each chat that the clock has reached, by due time, last activity, then key: the order decides which topics
-// keep their name, and which chat of a person closed last.
-func (f *fold) closeIdleChats() {
+// closeIdleChats closes all chats that have timed out, ordered by deadline, last activity and key.
+// The order determines which topics are admitted as label values, and which chat is a person's last
+// chat.
+func (f *model) closeIdleChats() {
 	for _, c := range slices.SortedFunc(slices.Values(f.chats), func(a, b *chat) int {
 		return cmp.Or(f.due(a).Compare(f.due(b)), a.last.Compare(b.last), f.byDue(a, b))
 	}) {
@@ -126,28 +129,31 @@ func (f *fold) closeIdleChats() {
 	}
 }
 
-// isTooLateFor: an event whose event time is the timeout or more after that of the last activity closes its chat as idle first,
-// and then meets no open chat.
-func (f *fold) isTooLateFor(c *chat, ev happening) bool {
+// isTooLateFor reports whether the event happened at least one timeout after the chat's last
+// activity. In that case, the chat is closed as idle before the event is applied.
+func (f *model) isTooLateFor(c *chat, ev timedEvent) bool {
 	return ev.at.Sub(c.last) >= f.timeout(c)
 }
 
-// start counts a chat at its first user act. The vote of the chat before it is forgotten.
-func (f *fold) start(c *chat, ev happening) {
+// start counts a chat at its first user action. It discards the CSAT rating of the previous chat
+// with the same key.
+func (f *model) start(c *chat, ev timedEvent) {
 	c.started = true
-	f.votes = slices.DeleteFunc(f.votes, func(v *vote) bool { return v.key == c.key })
+	f.csat = slices.DeleteFunc(f.csat, func(v *csatRating) bool { return v.key == c.key })
 	initiator := "user"
-	// Started by the bot, and an outreach that was replied to: it wrote unasked before that act, which is not chat.started.
+	// The bot is the initiator if the user is replying to a proactive message. A chat.started event
+	// is not a reply.
 	if c.proactive && ev.kind != "chat.started" {
 		initiator = "bot"
-		f.series.add("bot_outreach_total", f.now(c).labels(labels{"result": "replied"}), 1)
+		f.series.add("bot_outreach_total", f.currentPair(c).labels(labels{"result": "replied"}), 1)
 	}
-	f.series.add("bot_chats_started_total", f.now(c).labels(labels{"initiator": initiator}), 1)
+	f.series.add("bot_chats_started_total", f.currentPair(c).labels(labels{"initiator": initiator}), 1)
 }
 
-// closeChat removes a chat and counts all that is known at its end, if it started: else it was no chat of a user, only an
-// outreach that nobody replied to, if anything. The outcome that chat.ended said is empty if it said none.
-func (f *fold) closeChat(c *chat, reason, said string) {
+// closeChat removes a chat and counts its results. A chat that never started is only counted as an
+// ignored outreach, and only if it had a proactive message. reported is the outcome from the
+// chat.ended event, or empty if there is none.
+func (f *model) closeChat(c *chat, reason, reported string) {
 	f.chats = slices.DeleteFunc(f.chats, func(one *chat) bool { return one == c })
 	if !c.started {
 		if c.proactive {
@@ -157,8 +163,8 @@ func (f *fold) closeChat(c *chat, reason, said string) {
 	}
 	l := c.pair.labels(nil)
 	f.series.add("bot_chats_ended_total", c.pair.labels(labels{"reason": reason}), 1)
-	f.series.add("bot_chats_outcome_total", c.pair.labels(labels{"outcome": c.outcome(said)}), 1)
-	f.countTopic(c, c.outcome(said))
+	f.series.add("bot_chats_outcome_total", c.pair.labels(labels{"outcome": c.outcome(reported)}), 1)
+	f.countTopic(c, c.outcome(reported))
 	f.series.add("bot_chats_feedback_total", c.pair.labels(labels{"mix": c.mix()}), 1)
 	f.series.observe("bot_chat_duration_seconds", l, secondsBetween(c.first, c.last))
 	f.series.observe("bot_chat_user_messages", l, float64(c.userMessages))
@@ -166,33 +172,34 @@ func (f *fold) closeChat(c *chat, reason, said string) {
 		f.series.add("bot_handover_unanswered_total", l, 1)
 	}
 	if c.known.user != "" {
-		f.personOf(personKey{c.key.Bot, c.key.Channel, c.known.user}, c.last).before = &closed{c.last, c.outcome(said)}
+		f.personOf(personKey{c.key.Bot, c.key.Channel, c.known.user}, c.last).lastChat = &closedChat{c.last, c.outcome(reported)}
 	}
 }
 
-// closed is what a person remembers of a chat.
-type closed struct {
-	last    time.Time // activity
+// closedChat summarizes a person's last chat.
+type closedChat struct {
+	last    time.Time // time of the last activity
 	outcome string
 }
 
-// lookBack counts, once the user of a chat that has started is known, whether that person came back: soon after the last activity of
-// the one of their chats that closed last, of those that had started.
+// countRecontact counts a repeat contact if c started soon after the last activity of the user's
+// previous chat. It is called once, as soon as c has started and its user is known.
 //
-// Decision: a chat starts, for this purpose, at its earliest activity so far.
-func (f *fold) lookBack(c *chat) {
+// Decision: For this purpose, a chat starts at its earliest activity so far.
+func (f *model) countRecontact(c *chat) {
 	p := f.known(personKey{c.key.Bot, c.key.Channel, c.known.user})
-	if p == nil || p.before == nil {
+	if p == nil || p.lastChat == nil {
 		return
 	}
-	since := minuteOf(c.first) - minuteOf(p.before.last)
+	since := minuteOf(c.first) - minuteOf(p.lastChat.last)
 	if since >= 0 && since < int64(f.opt.RecontactWindow/time.Minute) {
-		f.series.add("bot_chats_recontacted_total", f.now(c).labels(labels{"outcome": p.before.outcome}), 1)
+		f.series.add("bot_chats_recontacted_total", f.currentPair(c).labels(labels{"outcome": p.lastChat.outcome}), 1)
 	}
 }
 
-// countTopic counts a chat that named a topic. The topic takes its place under the limit here, not when it was named.
-func (f *fold) countTopic(c *chat, outcome string) {
+// countTopic counts a closed chat that has a topic. The topic counts against the label's limit now,
+// rather than when it was reported.
+func (f *model) countTopic(c *chat, outcome string) {
 	if c.topic == "" {
 		return
 	}
@@ -203,21 +210,21 @@ func (f *fold) countTopic(c *chat, outcome string) {
 	}
 }
 
-func (c *chat) outcome(said string) string {
+func (c *chat) outcome(reported string) string {
 	switch {
-	case c.asked || c.operatorTook:
+	case c.asked || c.operatorTookPart:
 		return "escalated"
 	case c.userMessages == 0:
 		return "unengaged"
-	case said != "":
-		return said
-	case c.waitsForAnswer || c.run.isFallback():
+	case reported != "":
+		return reported
+	case c.waitsForAnswer || c.reply.isFallback():
 		return "abandoned"
 	}
 	return "contained"
 }
 
-// mix of the ratings given while the chat was open; neutral does not count.
+// mix summarizes the ratings given while the chat was open. Neutral ratings are ignored.
 func (c *chat) mix() string {
 	switch {
 	case c.positive == 0 && c.negative == 0:
@@ -234,5 +241,5 @@ func (c *chat) mix() string {
 	return "balanced"
 }
 
-// secondsBetween two event times; negative waits and responses count as 0.
+// secondsBetween returns the seconds between two event times, or 0 if the difference is negative.
 func secondsBetween(from, to time.Time) float64 { return max(0, to.Sub(from).Seconds()) }

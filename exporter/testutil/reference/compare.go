@@ -8,8 +8,8 @@ import (
 	"strings"
 )
 
-// Differences lists the series that are not equal, in order. Sums of histograms are floating point additions, and may differ in the
-// last digits.
+// Differences returns a sorted description of the series that differ. Histogram sums are compared
+// with a small tolerance, because they are floating-point additions.
 func Differences(want, have map[string]float64) []string {
 	all := maps.Clone(want)
 	maps.Copy(all, have)
@@ -31,9 +31,10 @@ func Differences(want, have map[string]float64) []string {
 	return different
 }
 
-// Shrink makes a list on which two folds differ short: the shortest such prefix, and then as little of it as still differs. The
-// predicate reports whether they differ on a list; it must do so on the one given. It is called about as often as the result is
-// long, times the logarithm of that prefix.
+// Shrink minimizes a failing test input. It finds the shortest prefix of list for which differ
+// returns true, and then removes as many elements from that prefix as it can. differ must return
+// true for the whole list. The number of calls to differ is roughly the length of the result times
+// the logarithm of the prefix's length.
 func Shrink[T any](list []T, differ func([]T) bool) []T {
 	kept := slices.Clone(prefix(list, differ))
 	for size := len(kept); size > 0; {
@@ -47,25 +48,26 @@ func Shrink[T any](list []T, differ func([]T) bool) []T {
 			}
 		}
 		if size == 1 && removed {
-			continue // what was needed before may not be any more
+			continue // a removal may have made other elements unnecessary
 		}
 		size /= 2
 	}
 	return kept
 }
 
-// prefix finds the shortest prefix on which two folds differ, if they do on all that are longer.
+// prefix returns the shortest prefix for which differ returns true, assuming that it also does for
+// all longer prefixes.
 func prefix[T any](list []T, differ func([]T) bool) []T {
-	same, other := 0, min(64, len(list)) // they are the same on the first so many, and not on so many
-	for other < len(list) && !differ(list[:other]) {
-		same, other = other+1, min(2*other, len(list))
+	low, high := 0, min(64, len(list)) // the length of that prefix is between low and high
+	for high < len(list) && !differ(list[:high]) {
+		low, high = high+1, min(2*high, len(list))
 	}
-	for same < other {
-		if middle := (same + other) / 2; differ(list[:middle]) {
-			other = middle
+	for low < high {
+		if middle := (low + high) / 2; differ(list[:middle]) {
+			high = middle
 		} else {
-			same = middle + 1
+			low = middle + 1
 		}
 	}
-	return list[:other]
+	return list[:high]
 }

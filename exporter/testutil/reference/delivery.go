@@ -7,46 +7,46 @@ import (
 	"time"
 )
 
-// delivered is a line with the time at which the broker stored it.
+// delivered is an event with the time at which NATS stored it.
 type delivered struct {
 	stored time.Time
-	told   told
+	event  storyEvent
 	id     string
 }
 
-// deliver stores events in some order and writes them as lines. Wrong ticks of the broker's clock and events that are stored at
-// the same moment come only where chats may be due at the same moment.
-func (s *stories) deliver(events []told, lines int, ties bool) []byte {
+// deliver simulates unreliable delivery of events and returns them as NDJSON. If ties is false, it
+// avoids clock jumps and equal stored times, because both can give chats the same deadline.
+func (s *stories) deliver(events []storyEvent, lines int, ties bool) []byte {
 	var sent []delivered
 	outages := s.outages()
 	for i, ev := range events {
 		one := delivered{s.storedAt(ev, outages), ev, "e" + strconv.Itoa(i)}
 		sent = append(sent, one)
-		if s.chance(6) { // a retry, with the same id, within the window and at its end
+		if s.chance(6) { // a retry with the same ID, inside the deduplication window or near its end
 			one.stored = one.stored.Add(s.oneOf(0, time.Second, time.Minute, time.Hour-1, time.Hour, time.Hour+1, 2*time.Hour))
 			sent = append(sent, one)
 		}
 	}
-	for len(sent) > lines { // some are lost
+	for len(sent) > lines { // some events are lost
 		lost := s.IntN(len(sent))
 		sent = slices.Delete(sent, lost, lost+1)
 	}
 	slices.SortStableFunc(sent, func(a, b delivered) int { return a.stored.Compare(b.stored) })
-	s.overtake(sent)
+	s.swapSome(sent)
 	out := bytes.Buffer{}
 	clock := sent[0].stored
 	for i := range lines {
 		one := sent[i]
 		clock = s.latest(clock, one.stored)
-		stored, eventTime := one.stored, one.told.at
-		if !ties { // nothing else has these nanoseconds
-			mine := time.Duration(i)
-			stored, eventTime = one.stored.Truncate(time.Millisecond).Add(mine), one.told.at.Truncate(time.Millisecond).Add(mine)
+		stored, eventTime := one.stored, one.event.at
+		if !ties { // make the times unique
+			offset := time.Duration(i)
+			stored, eventTime = one.stored.Truncate(time.Millisecond).Add(offset), one.event.at.Truncate(time.Millisecond).Add(offset)
 		}
 		if ties && i > 0 && s.chance(1) {
 			stored = clock.Add(s.oneOf(24*time.Hour, 24*time.Hour+1, 25*time.Hour, 410*24*time.Hour))
-			if s.chance(70) { // or its own time confirms it
-				eventTime = one.told.at
+			if s.chance(70) { // otherwise the event's own time may confirm the jump
+				eventTime = one.event.at
 			} else {
 				eventTime = stored.Add(s.oneOf(0, 5*time.Minute, 5*time.Minute+1, -24*time.Hour, -24*time.Hour-1))
 			}
@@ -64,7 +64,7 @@ func (s *stories) latest(a, b time.Time) time.Time {
 	return a
 }
 
-// outage is a time in which nothing is stored; all comes in one burst at its end.
+// outage is a period in which no events are stored. They all arrive in one burst when it ends.
 type outage struct{ from, to time.Time }
 
 func (s *stories) outages() []outage {
@@ -76,9 +76,9 @@ func (s *stories) outages() []outage {
 	return list
 }
 
-// storedAt is when an event of that time is stored: at once, soon, late, after an outage, and rarely beyond what is believed, or
-// before it happened.
-func (s *stories) storedAt(ev told, outages []outage) time.Time {
+// storedAt picks the stored time of an event. Most events are stored promptly. Some are stored
+// late, after an outage, at the clamping limits, or before their event time.
+func (s *stories) storedAt(ev storyEvent, outages []outage) time.Time {
 	at := ev.at
 	stored := at
 	switch n := s.IntN(100); {
@@ -106,24 +106,25 @@ func (s *stories) storedAt(ev told, outages []outage) time.Time {
 	return stored
 }
 
-// overtake swaps some neighbours.
-func (s *stories) overtake(sent []delivered) {
+// swapSome swaps some adjacent events.
+func (s *stories) swapSome(sent []delivered) {
 	for i := 1; i < len(sent); i++ {
 		if a, b := &sent[i-1], &sent[i]; s.chance(6) {
-			a.told, b.told = b.told, a.told
+			a.event, b.event = b.event, a.event
 			a.id, b.id = b.id, a.id
 		}
 	}
 }
 
-// line writes one line: mostly the event as it was told, sometimes without its time, or one that is rejected.
+// line encodes one event. Occasionally it omits the event time, or uses an unknown type so that the
+// event is rejected.
 func (s *stories) line(i int, one delivered, stored, eventTime time.Time) []byte {
-	kind := one.told.kind
+	kind := one.event.kind
 	if i > 0 && s.chance(3) {
 		kind = "unheard"
 	}
 	envelope := members{
-		{"specversion", `"1.0"`}, {"id", quote(one.id)}, {"source", `"/bots/a"`}, {"type", quote("bot." + kind)}, {"data", one.told.data.json()},
+		{"specversion", `"1.0"`}, {"id", quote(one.id)}, {"source", `"/bots/a"`}, {"type", quote("bot." + kind)}, {"data", one.event.data.json()},
 		{"storedtime", quote(s.timestamp(stored))}, {"time", quote(s.timestamp(eventTime))},
 	}
 	if i > 0 && s.chance(3) {

@@ -8,21 +8,21 @@ import (
 )
 
 var (
-	// outside are the kinds that touch neither chats nor users, and need no chat.
-	outside = []string{"custom", "llm.called", "tool.called", "guardrail.checked", "evaluation.given"}
-	ratings = []string{"positive", "negative", "neutral"}
+	// standaloneKinds are the event kinds that need no chat and affect neither chats nor users.
+	standaloneKinds = []string{"custom", "llm.called", "tool.called", "guardrail.checked", "evaluation.given"}
+	ratings         = []string{"positive", "negative", "neutral"}
 )
 
-// happening is one valid event with its place in time.
-type happening struct {
+// timedEvent is a valid event with its effective event time.
+type timedEvent struct {
 	event.Event
 	kind    string
 	at      time.Time     // event time
-	clamped string        // past, future or empty
-	delay   time.Duration // stored time minus event time; of events with a time that was not clamped
+	clamped string        // "past", "future" or empty
+	delay   time.Duration // stored time minus event time; only set if the event has a time that was not clamped
 }
 
-// timeOf is the time as given, nil if there is none.
+// timeOf returns the time that e reports, or nil if it has none.
 func timeOf(e *event.Event) *time.Time {
 	if e == nil || !e.HasTime {
 		return nil
@@ -36,9 +36,10 @@ func isFuture(given, stored time.Time, opt Options) bool {
 	return given.After(stored.Add(opt.MaxFuture))
 }
 
-// place finds the event time: the time given if it is near enough to the stored time, else the stored time.
-func place(e event.Event, stored time.Time, opt Options) happening {
-	ev := happening{Event: e, kind: e.Kind.String(), at: stored}
+// resolveTime determines the effective event time. It uses the reported time if that is close
+// enough to the stored time, and the stored time otherwise.
+func resolveTime(e event.Event, stored time.Time, opt Options) timedEvent {
+	ev := timedEvent{Event: e, kind: e.Kind.String(), at: stored}
 	switch given := timeOf(&e); {
 	case given == nil:
 	case isPast(*given, stored, opt):
@@ -52,4 +53,4 @@ func place(e event.Event, stored time.Time, opt Options) happening {
 	return ev
 }
 
-func (ev *happening) is(kinds ...string) bool { return slices.Contains(kinds, ev.kind) }
+func (ev *timedEvent) is(kinds ...string) bool { return slices.Contains(kinds, ev.kind) }

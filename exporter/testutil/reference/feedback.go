@@ -7,32 +7,34 @@ import (
 	"time"
 )
 
-// ratedMessage is a rated or rateable message that is remembered. The slice that holds them begins with the least recently touched.
+// ratedMessage is a remembered message that was rated or can be rated. model.messages is ordered
+// from least to most recently touched.
 type ratedMessage struct {
 	chat    ChatKey
 	message string
 	agent   *agent
-	rating  string    // empty: not rated yet
-	session int       // of the chat that it was rated in, 0 where none was open
-	touched time.Time // sent or rated, fold clock
+	rating  string    // empty if not rated yet
+	session int       // session in which it was rated; 0 if no chat was open
+	touched time.Time // stream time when it was last sent or rated
 }
 
-// vote is what is remembered of the votes of a chat. The slice that holds them begins with the least recent.
-type vote struct {
+// csatRating is the remembered CSAT rating of a chat. model.csat is ordered from oldest to newest.
+type csatRating struct {
 	key   ChatKey
 	score int
-	last  time.Time // fold clock
+	last  time.Time // stream time
 }
 
-// forgetRatingsAndVotes: each is forgotten the feedback window after it was last touched, to the nanosecond.
-func (f *fold) forgetRatingsAndVotes() {
+// expireRatings removes message ratings and CSAT ratings exactly one feedback window after they
+// were last touched.
+func (f *model) expireRatings() {
 	f.messages = slices.DeleteFunc(f.messages, func(m *ratedMessage) bool { return f.hasPassed(m.touched, f.opt.FeedbackWindow) })
-	f.votes = slices.DeleteFunc(f.votes, func(v *vote) bool { return f.hasPassed(v.last, f.opt.FeedbackWindow) })
+	f.csat = slices.DeleteFunc(f.csat, func(v *csatRating) bool { return f.hasPassed(v.last, f.opt.FeedbackWindow) })
 }
 
-// touch returns what is remembered of a message, which becomes the most recently touched. Beyond the limit, the least recently
-// touched is forgotten.
-func (f *fold) touch(key ChatKey, message string) *ratedMessage {
+// touch returns the record of a message and marks it as most recently used. If the limit is
+// exceeded, it evicts the least recently used record.
+func (f *model) touch(key ChatKey, message string) *ratedMessage {
 	is := func(m *ratedMessage) bool { return m.chat == key && m.message == message }
 	m := &ratedMessage{chat: key, message: message}
 	if i := slices.IndexFunc(f.messages, is); i >= 0 {
@@ -45,11 +47,13 @@ func (f *fold) touch(key ChatKey, message string) *ratedMessage {
 	return m
 }
 
-// sent remembers a message of the bot that has an id and is reviewable or names an agent.
+// rememberMessage records a bot message that has an ID and is reviewable or has an agent.
 //
-// Decision: one that is neither touches nothing, even if its id is remembered.
-// Decision: of several messages with one id, the last that names an agent gives the agent. A rating outlives a message sent again.
-func (f *fold) sent(key ChatKey, ev happening) {
+// Decision: Other messages have no effect, even if their ID is already remembered.
+//
+// Decision: If several messages share an ID, the last message with an agent determines the
+// agent. Resending a message keeps its rating.
+func (f *model) rememberMessage(key ChatKey, ev timedEvent) {
 	if ev.Message == "" || !ev.Reviewable && ev.Agent.ID == "" {
 		return
 	}
@@ -59,27 +63,29 @@ func (f *fold) sent(key ChatKey, ev happening) {
 	}
 }
 
-// rate counts a rating: the first of a message, or a change if it differs from the one before; none is one of them, but of a message
-// that has no rating it does nothing. The chat is nil if it is not open.
+// rate counts the first rating of a message, or a change if the rating differs from the previous
+// rating. The rating "none" is a change like any other, but it has no effect on an unrated message.
+// c is nil if the chat is not open.
 //
-// Mix: a rating is given in the open chat if that has started, else in none, and adds to it. A different one takes the former out
-// only if that was given in the same chat; the same again adds to a chat that it was not given in before.
-func (f *fold) rate(key ChatKey, c *chat, ev happening, p pair) {
+// A rating is added to the chat's mix only if the chat is open and has started. The previous rating
+// is removed from the mix only if it was given in the same session. Repeating a rating in a later
+// session therefore adds it to that session's mix too.
+func (f *model) rate(key ChatKey, c *chat, ev timedEvent, p pair) {
 	rating := ev.Rating.String()
 	if rating == "none" && !f.isRated(key, ev.Message) {
 		return
 	}
 	m := f.touch(key, ev.Message)
 	before := m.rating
-	f.rated(p, before, -1)
-	f.rated(p, rating, 1)
+	f.addRating(p, before, -1)
+	f.addRating(p, rating, 1)
 	if before == "" {
 		f.series.add("bot_feedback_total", p.labels(labels{"rating": rating}), 1)
 		f.countAgentFeedback(m, ev, p)
 	} else if before != rating {
 		f.series.add("bot_feedback_changes_total", p.labels(labels{"from": before, "to": rating}), 1)
 	}
-	session := 0 // none
+	session := 0 // no session
 	if c != nil && c.started {
 		session = c.session
 		if m.session != session {
@@ -91,12 +97,12 @@ func (f *fold) rate(key ChatKey, c *chat, ev happening, p pair) {
 	m.rating, m.session = rating, session
 }
 
-func (f *fold) isRated(key ChatKey, message string) bool {
+func (f *model) isRated(key ChatKey, message string) bool {
 	return slices.ContainsFunc(f.messages, func(m *ratedMessage) bool { return m.chat == key && m.message == message && m.rating != "" })
 }
 
-// rated adds a rating to those that stand, or takes it out.
-func (f *fold) rated(p pair, rating string, n float64) {
+// addRating adds n to the gauge of current ratings.
+func (f *model) addRating(p pair, rating string, n float64) {
 	if slices.Contains(ratings, rating) {
 		f.series.add("bot_feedback_ratings", p.labels(labels{"rating": rating}), n)
 	}
@@ -111,8 +117,9 @@ func (c *chat) addToMix(rating string, n int) {
 	}
 }
 
-// countAgentFeedback counts a first rating for the agent of the event, else of the rated message while it is remembered.
-func (f *fold) countAgentFeedback(m *ratedMessage, ev happening, p pair) {
+// countAgentFeedback attributes a first rating to the event's agent or, failing that, to the
+// remembered agent of the rated message.
+func (f *model) countAgentFeedback(m *ratedMessage, ev timedEvent, p pair) {
 	a := agentOf(ev)
 	if a == nil {
 		a = m.agent
@@ -125,18 +132,19 @@ func (f *fold) countAgentFeedback(m *ratedMessage, ev happening, p pair) {
 	f.series.add("bot_agent_feedback_total", l, 1)
 }
 
-// vote counts a vote for the last chat that started under its key: the first of a chat, or a change if the score differs from the one
-// before. The same score again changes nothing but how long the vote is remembered. Scores are those of a scale from 1 to 5.
+// applyCSAT counts a CSAT rating for the most recently started chat with the given key. It counts
+// either a first rating or a changed score, after conversion to the scale from 1 to 5. Repeating
+// the same score only extends how long the rating is remembered.
 //
-// Decision: votes have a table of their own, with the same limit as the one of messages.
-func (f *fold) vote(key ChatKey, ev happening, p pair) {
+// Decision: CSAT ratings have their own table, with the same size limit as the table of messages.
+func (f *model) applyCSAT(key ChatKey, ev timedEvent, p pair) {
 	score := 1 + int(math.Floor(4*float64(ev.Score-1)/float64(ev.Scale-1)+0.5))
-	v := &vote{key: key, score: score}
-	f.stands(p, score, 1)
-	if i := slices.IndexFunc(f.votes, func(v *vote) bool { return v.key == key }); i >= 0 {
-		v = f.votes[i]
-		f.stands(p, v.score, -1)
-		f.votes = slices.Delete(f.votes, i, i+1)
+	v := &csatRating{key: key, score: score}
+	f.addCSAT(p, score, 1)
+	if i := slices.IndexFunc(f.csat, func(v *csatRating) bool { return v.key == key }); i >= 0 {
+		v = f.csat[i]
+		f.addCSAT(p, v.score, -1)
+		f.csat = slices.Delete(f.csat, i, i+1)
 		if v.score != score {
 			f.series.add("bot_csat_changes_total", p.labels(labels{"from": fmt.Sprint(v.score), "to": fmt.Sprint(score)}), 1)
 			v.score = score
@@ -145,12 +153,12 @@ func (f *fold) vote(key ChatKey, ev happening, p pair) {
 		f.series.observe("bot_csat_score", p.labels(nil), float64(score))
 	}
 	v.last = f.clock
-	f.votes = append(f.votes, v)
-	f.votes = latest(f.votes, f.opt.FeedbackMax)
+	f.csat = append(f.csat, v)
+	f.csat = latest(f.csat, f.opt.FeedbackMax)
 }
 
-// stands adds a vote to those that stand, or takes it out.
-func (f *fold) stands(p pair, score, n int) {
+// addCSAT adds n ratings with the given score to the CSAT gauges.
+func (f *model) addCSAT(p pair, score, n int) {
 	f.series.add("bot_csat_votes", p.labels(labels{"score": fmt.Sprint(score)}), float64(n))
 	f.series.add("bot_csat_points", p.labels(nil), float64(n*score))
 }

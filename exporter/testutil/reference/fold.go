@@ -1,10 +1,13 @@
-// Package reference is the slow, obvious implementation of the KPI definitions, against which tests compare the real one.
+// Package reference is a slow but simple implementation of the KPI definitions in
+// deploy/definitions.md. Differential tests compare package collectors and the exporter against it.
+// The package also generates the random event streams for those tests.
 //
-// It folds a whole stream of events into the series of all metrics that have rules; it leaves out what merely counts events. Maps
-// are plain, every step scans whatever there is, nothing is cached and nothing can be resumed. It takes events as they are decoded, and
-// shares no other code with the real
-// implementation: the worth of a comparison is that the two were written apart. "Decision:" marks each place where the definitions
-// leave room and says what was taken.
+// It computes every metric that involves a rule, and omits the metrics that merely count events. It
+// uses plain maps and linear scans, caches nothing and cannot resume from a checkpoint. The
+// comparison is only useful if the two implementations are independent, so this package must share
+// no code with the real implementation except for the event decoder. A comment that starts with
+// "Decision:" marks a case that the definitions leave open, and states the interpretation used
+// here.
 package reference
 
 import (
@@ -15,48 +18,50 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// fold is everything known after some messages.
-type fold struct {
+// model is the complete state after a sequence of messages.
+type model struct {
 	opt     Options
-	clock   time.Time // the fold clock
-	started bool      // false until the first message has set the clock
-	doubted bool      // the message before was
+	clock   time.Time // stream time
+	started bool      // false until the first message has set the stream time
+	doubted bool      // whether the previous message was an unconfirmed time jump
 
 	remembered []rememberedID
-	chats      []*chat         // that are open, in order of opening
-	sessions   int             // chats opened so far
-	ended      map[ChatKey]end // of chats that had started, the last one explicitly ended under a key
+	chats      []*chat             // open chats, in the order in which they opened
+	sessions   int                 // chats opened so far
+	ended      map[ChatKey]chatEnd // latest explicit end of a started chat, by key
 	messages   []*ratedMessage
-	votes      []*vote
+	csat       []*csatRating
 	persons    map[personKey]*person
 	users      map[userKey]*user
-	days       map[dayKey]int // user messages of days that have not ended
+	days       map[dayKey]int // message counts for days that have not ended
 	limits     limits
 	series     series
 }
 
-// eventID is what makes two events the same one.
+// eventID identifies an event for deduplication.
 type eventID struct{ source, id string }
 
 type rememberedID struct {
 	eventID
-	at time.Time // fold clock
+	at time.Time // stream time
 }
 
-// Fold reads NDJSON of structured CloudEvents, one message per line, as the replay command does, and returns the series.
-// Lines end with '\n' only; a last line without one counts, a trailing one does not begin another line. Keys are sample
-// identities of the text format with label names in order: bot_messages_total{bot="shop",channel="web",sender="user"}.
-// Sums of histograms are floating point additions in stream order: compare them with a tolerance.
-func Fold(ndjson []byte, opt Options) map[string]float64 {
+// Compute returns the series that result from NDJSON with one structured CloudEvent per line, read
+// as the replay command reads it. Only '\n' ends a line, and the final newline is optional.
+//
+// The keys use the Prometheus text format with sorted label names, such as
+// bot_messages_total{bot="shop",channel="web",sender="user"}. Histogram sums are floating-point
+// additions in stream order, so compare them with a tolerance.
+func Compute(ndjson []byte, opt Options) map[string]float64 {
 	return FoldMessages(Messages(ndjson), opt)
 }
 
-// FoldMessages is Fold for messages as a stream stores them. Gauges are read at the last fold clock. Messages can change to the later
-// settings.
+// ComputeMessages is like Compute, but takes stream messages. Gauges are read at the final stream
+// time. A message with Change set switches to one of the later settings.
 func FoldMessages(messages []Message, opt Options, later ...Options) map[string]float64 {
-	f := &fold{
+	f := &model{
 		opt:     opt,
-		ended:   map[ChatKey]end{},
+		ended:   map[ChatKey]chatEnd{},
 		persons: map[personKey]*person{},
 		users:   map[userKey]*user{},
 		days:    map[dayKey]int{},
@@ -66,7 +71,7 @@ func FoldMessages(messages []Message, opt Options, later ...Options) map[string]
 	decoder := event.NewDecoder(event.Config{MaxSize: f.opt.MaxEventSize})
 	for _, m := range messages {
 		if m.Change > 0 {
-			f.change(later[m.Change-1])
+			f.reconfigure(later[m.Change-1])
 			continue
 		}
 		var e event.Event
@@ -78,15 +83,16 @@ func FoldMessages(messages []Message, opt Options, later ...Options) map[string]
 	return f.series
 }
 
-// message does the work for one message in the defined order: decode and validate; the clock moves and due chats close; what
-// is not valid is rejected; env; the duplicate check; apply.
-func (f *fold) message(stored time.Time, e *event.Event, reject *event.Reject) {
+// message processes one decoded message in the order that the definitions specify. It advances
+// stream time, which closes timed-out chats. It then filters out invalid events, test events and
+// duplicates, in that order, and finally applies the event.
+func (f *model) message(stored time.Time, e *event.Event, reject *event.Reject) {
 	switch {
 	case reject != nil:
 		f.moveClock(stored, nil)
 		f.series.add("bot_events_rejected_total", labels{"reason": reject.Reason.String(), "kind": reject.Kind.String()}, 1)
 		return
-	case e.IsTick(): // moves the fold clock and nothing else: neither an event nor rejected
+	case e.IsTick(): // a tick only advances stream time, and is neither counted nor rejected
 		f.moveClock(stored, nil)
 		return
 	}
@@ -100,24 +106,27 @@ func (f *fold) message(stored time.Time, e *event.Event, reject *event.Reject) {
 		f.series.add("bot_events_duplicate_total", nil, 1)
 		return
 	}
-	// Decision: when the ids are at their limit, the one remembered first is forgotten.
+	// Decision: If the limit on IDs is exceeded, the oldest ID is evicted.
 	f.remembered = append(f.remembered, rememberedID{id, f.clock})
 	f.remembered = latest(f.remembered, f.opt.MaxIDs)
-	f.apply(place(*e, stored, f.opt))
+	f.apply(resolveTime(*e, stored, f.opt))
 }
 
-// moveClock moves the fold clock to a stored time, if that is later and believed, and does all that is due by then. It returns
-// the stored time that the message has from here on: that of a doubted message counts as the fold clock. The event is nil
-// where the message is no valid one.
+// moveClock advances stream time to stored, unless that is earlier or doubted, and handles
+// everything that has expired by then. It returns the message's effective stored time, which is the
+// current stream time for a doubted message. e is nil if the message is not a valid event.
 //
-// A message that would move the clock by more than the largest jump moves it only if it is a valid event whose own time is
-// within the bounds of event time of its stored time, or if the message before it would have moved it so far too.
+// A jump of more than MaxJump is doubted, unless the event's own time is within the allowed range
+// around the stored time, or the previous message attempted such a jump too.
 //
-// Decision: the message before would have moved it so far too if it was doubted itself. One that did move the clock confirms
-// no further jump.
-// Decision: an ignored event and a duplicate are valid events, and confirm a jump; a tick has no time of its own and can be doubted.
-// Decision: the first message of a stream sets the clock and jumps over nothing.
-func (f *fold) moveClock(stored time.Time, e *event.Event) time.Time {
+// Decision: The previous message only confirms a jump if it was doubted itself. A jump that was
+// accepted does not confirm the next jump.
+//
+// Decision: Ignored and duplicate events are valid, so they can confirm a jump. A tick has no event
+// time, so it can be doubted.
+//
+// Decision: The first message of a stream sets the stream time and is never a jump.
+func (f *model) moveClock(stored time.Time, e *event.Event) time.Time {
 	jumps := f.started && stored.Sub(f.clock) > f.opt.MaxJump
 	given := timeOf(e)
 	confirmed := f.doubted || given != nil && !isPast(*given, stored, f.opt) && !isFuture(*given, stored, f.opt)
@@ -130,20 +139,20 @@ func (f *fold) moveClock(stored time.Time, e *event.Event) time.Time {
 		f.clock = stored
 		f.started = true
 	}
-	f.forgetIDs()
-	f.forgetRatingsAndVotes()
+	f.expireIDs()
+	f.expireRatings()
 	f.closeIdleChats()
 	f.endDays()
-	f.forgetUsers()
+	f.expireUsers()
 	return stored
 }
 
-// forgetIDs: a remembered id is forgotten once the clock is the dedup window or more past the moment it was remembered.
-func (f *fold) forgetIDs() {
+// expireIDs removes the event IDs that have been remembered for at least the deduplication window.
+func (f *model) expireIDs() {
 	f.remembered = slices.DeleteFunc(f.remembered, func(r rememberedID) bool { return f.hasPassed(r.at, f.opt.DedupWindow) })
 }
 
-// hasPassed reports whether the clock is so long or more past a moment.
-func (f *fold) hasPassed(moment time.Time, length time.Duration) bool {
+// hasPassed reports whether stream time is at least length past moment.
+func (f *model) hasPassed(moment time.Time, length time.Duration) bool {
 	return f.clock.Sub(moment) >= length
 }

@@ -2,9 +2,9 @@ package reference
 
 import "time"
 
-// request counts a request for a human. The user is the one who asks, nil where nobody knows who that is; the chat is nil
-// where the request is late for it.
-func (f *fold) request(c *chat, ev happening, seen *seenUser, p pair) {
+// request counts a handover request. seen is nil if the requesting user is unknown. c is nil if the
+// chat has already ended.
+func (f *model) request(c *chat, ev timedEvent, seen *seenUser, p pair) {
 	via := ev.Via.String()
 	f.series.add("bot_handover_requests_total", p.labels(labels{"cause": c.cause(ev), "via": via}), 1)
 	if seen != nil {
@@ -13,20 +13,20 @@ func (f *fold) request(c *chat, ev happening, seen *seenUser, p pair) {
 	if c == nil {
 		return
 	}
-	if !c.asked { // chats with at least one request, by the way of the first
+	if !c.asked { // count each chat once, labeled by how its first request was made
 		c.asked = true
 		f.series.add("bot_handover_chats_total", p.labels(labels{"via": via}), 1)
 	}
 	if seen == nil {
-		c.askedUnknown = true // credited to the first user seen in the chat after it
+		c.askedUnknown = true // attributed to the next user who is seen in the chat
 	}
 	if via == "takeover" {
 		f.requestTakeover(c, ev)
 	}
 }
 
-// cause of a request, derived where it does not say.
-func (c *chat) cause(ev happening) string {
+// cause returns the cause of a handover request, and infers it if the event has none.
+func (c *chat) cause(ev timedEvent) string {
 	switch {
 	case ev.Cause.String() != "":
 		return ev.Cause.String()
@@ -34,23 +34,24 @@ func (c *chat) cause(ev happening) string {
 		return "direct"
 	case c.clickedForHelp:
 		return "operator_button"
-	case c.run.isFallback():
+	case c.reply.isFallback():
 		return "after_fallback"
 	}
 	return "direct"
 }
 
-// requestTakeover: a request waits unless one waits already or an operator is in the chat. Where it would wait, the last acceptance or
-// operator's message accepts it, if that accepted nothing, was applied at most 10 s ago and is not earlier than the request.
-func (f *fold) requestTakeover(c *chat, ev happening) {
-	if !c.askedForTaker {
-		c.askedForTaker, c.firstTakeover = true, ev.at
+// requestTakeover starts a wait, unless the chat is already waiting or a human agent is present.
+// The request is accepted immediately if the last acceptance matched no request, was applied at
+// most 10 s ago, and does not have an earlier event time.
+func (f *model) requestTakeover(c *chat, ev timedEvent) {
+	if !c.askedForTakeover {
+		c.askedForTakeover, c.firstTakeover = true, ev.at
 	}
-	if c.waits || c.operatorIn {
+	if c.waits || c.operatorPresent {
 		return
 	}
 	last := c.lastAcceptance
-	if last == nil || last.used || f.clock.Sub(last.applied) > overtaken || last.at.Before(ev.at) {
+	if last == nil || last.used || f.clock.Sub(last.applied) > reorderWindow || last.at.Before(ev.at) {
 		c.waits, c.waitingSince = true, ev.at
 		return
 	}
@@ -61,30 +62,30 @@ func (f *fold) requestTakeover(c *chat, ev happening) {
 	}
 }
 
-// accept notes an acceptance, or a message of an operator, who thereby takes over.
-func (f *fold) accept(c *chat, ev happening) {
-	c.operatorTook = true
+// accept records an acceptance or a message from a human agent. Either event takes over the chat.
+func (f *model) accept(c *chat, ev timedEvent) {
+	c.operatorTookPart = true
 	c.lastAcceptance = &acceptance{at: ev.at, applied: f.clock, used: c.waits, message: ev.kind == "message.operator"}
 	if c.waits {
 		c.waits = false
 		f.takeOver(c, c.waitingSince, ev.at)
 	}
-	if ev.kind == "message.operator" && c.askedForTaker {
+	if ev.kind == "message.operator" && c.askedForTakeover {
 		f.replied(c, ev.at)
 	}
 }
 
-// takeOver ends a wait: from here on an operator is in the chat.
-func (f *fold) takeOver(c *chat, from, to time.Time) {
-	f.series.observe("bot_handover_wait_seconds", f.now(c).labels(nil), secondsBetween(from, to))
-	c.operatorIn = true
+// takeOver records the wait time and marks the human agent as present.
+func (f *model) takeOver(c *chat, from, to time.Time) {
+	f.series.observe("bot_handover_wait_seconds", f.currentPair(c).labels(nil), secondsBetween(from, to))
+	c.operatorPresent = true
 }
 
-// replied: the first response runs from the first takeover request of the chat to the first operator's message that comes after it or
-// accepts it.
-func (f *fold) replied(c *chat, at time.Time) {
+// replied records the first response time once per chat. It is measured from the first takeover
+// request to the first message from a human agent that follows or accepts that request.
+func (f *model) replied(c *chat, at time.Time) {
 	if !c.operatorReplied {
 		c.operatorReplied = true
-		f.series.observe("bot_handover_first_response_seconds", f.now(c).labels(nil), secondsBetween(c.firstTakeover, at))
+		f.series.observe("bot_handover_first_response_seconds", f.currentPair(c).labels(nil), secondsBetween(c.firstTakeover, at))
 	}
 }

@@ -8,49 +8,55 @@ import (
 )
 
 const (
-	other         = "__other__" // stands for every value beyond a limit
+	other         = "__other__" // replaces every value beyond a limit
 	maxLabelBytes = 128
 )
 
-// limits holds, for each limited label, the values that came first.
+// limits holds the admitted values of each limited label. Values are admitted in order of arrival.
 //
-// Decision: what counts is the value as it would be shown (after cleaning), and it takes its place when a series is first
-// incremented or set with it: a device when a user is seen on it, an agent when it is viewed or rated, not merely named.
-// Decision: a value given as "__other__" takes a place like any other; a value that is empty after cleaning stays empty.
+// Decision: The limit applies to the cleaned value, and a value is admitted when a series first
+// uses it. For example, a device is admitted when a user is seen on it, and an agent when it is
+// triggered or rated. Merely appearing in an event is not enough.
+//
+// Decision: A literal "__other__" counts against the limit like any other value. A value that is
+// empty after cleaning stays empty.
 type limits map[string]map[string]bool
 
-// allow reports whether value may keep its name within the scope, of which the first so many values may.
-func (l limits) allow(scope, value string, most int) bool {
+// allow admits value to a scope that holds up to limit values. It returns false if the value is new
+// and the scope is full.
+func (l limits) allow(scope, value string, limit int) bool {
 	if l[scope] == nil {
 		l[scope] = map[string]bool{}
 	}
-	if l[scope][value] || len(l[scope]) < most {
+	if l[scope][value] || len(l[scope]) < limit {
 		l[scope][value] = true
 		return true
 	}
 	return false
 }
 
-// limited returns the label for a value; overflowed says that it is not the value's own.
-func (l limits) limited(scope, value string, most int) (label string, overflowed bool) {
+// limited returns the label value to use for value, and reports whether it was replaced by
+// "__other__".
+func (l limits) limited(scope, value string, limit int) (label string, overflowed bool) {
 	label = cleanLabel(value)
-	if l.allow(scope, label, most) {
+	if l.allow(scope, label, limit) {
 		return label, false
 	}
 	return other, true
 }
 
-// pair is a bot and a channel as labelled. Limits, zero series and gauges go by it; chats and users go by the names given.
+// pair holds the label values of a bot and channel. Limits and series use these label values,
+// whereas chats and users are keyed by the names in the events.
 type pair struct{ bot, channel string }
 
-func (f *fold) pairOf(bot, channel string) pair {
+func (f *model) pairOf(bot, channel string) pair {
 	var p pair
 	p.bot, _ = f.limits.limited("bot", bot, f.opt.MaxBots)
 	p.channel, _ = f.limits.limited("channel", channel, f.opt.MaxChannels)
 	return p
 }
 
-// scope names a limit that each bot and channel, as labelled, has of its own.
+// scope returns the scope of a limit that applies separately to each pair.
 func (p pair) scope(label string) string { return fmt.Sprintf("%s %q %q", label, p.bot, p.channel) }
 
 func (p pair) labels(more labels) labels {
@@ -61,15 +67,16 @@ func (p pair) labels(more labels) labels {
 	return all
 }
 
-// overflow counts an increment of a metric that went to __other__ because of one label.
-func (f *fold) overflow(metric, label string) {
+// overflow records that an increment of metric was counted under "__other__" because label reached
+// its limit.
+func (f *model) overflow(metric, label string) {
 	f.series.add("bot_label_overflow_total", labels{"metric": metric, "label": label}, 1)
 }
 
-// cleanLabel makes runs of white space and control characters one space, none at the ends, and cuts to 128 bytes between two
-// characters.
+// cleanLabel collapses whitespace and control characters into single spaces, trims both ends, and
+// truncates the result to 128 bytes at a character boundary.
 func cleanLabel(value string) string {
-	value = squeeze(value)
+	value = collapseSpace(value)
 	if len(value) <= maxLabelBytes {
 		return value
 	}
@@ -80,7 +87,7 @@ func cleanLabel(value string) string {
 	return strings.TrimSuffix(value[:end], " ")
 }
 
-func squeeze(value string) string {
+func collapseSpace(value string) string {
 	words := strings.FieldsFunc(value, func(r rune) bool { return unicode.IsSpace(r) || unicode.IsControl(r) })
 	return strings.Join(words, " ")
 }

@@ -11,21 +11,22 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// Message is one message of a stream. Without a header it is a structured event.
+// Message is one message in a stream. If it has no header, the payload is a structured CloudEvent.
 type Message struct {
 	Stored  time.Time
 	Header  map[string][]string
 	Payload []byte
 
-	// Change is no message: from here on, the later settings of that number hold, from 1.
+	// Change, if positive, makes this entry a change of settings instead of a message. It is a
+	// 1-based index into the later settings that are passed to [ComputeMessages].
 	Change int
 }
 
-// TickHeader on a message without payload makes it a tick.
+// TickHeader is the header that marks an empty message as a tick.
 const TickHeader = "Bot-Tick"
 
-// Messages gives the lines of NDJSON the stored times that the replay command gives them: a line that is malformed has that of the
-// one before.
+// Messages converts NDJSON to messages, and assigns stored times as the replay command does. A
+// malformed line gets the stored time of the previous line.
 func Messages(ndjson []byte) []Message {
 	messages := []Message{}
 	before := time.Unix(0, 0).UTC()
@@ -40,7 +41,7 @@ func Messages(ndjson []byte) []Message {
 	return messages
 }
 
-// Lines cuts NDJSON into lines; what follows the last line feed is a line unless it is empty.
+// Lines splits NDJSON into lines. The final newline is optional.
 func Lines(ndjson []byte) [][]byte {
 	if len(ndjson) == 0 {
 		return nil
@@ -48,7 +49,8 @@ func Lines(ndjson []byte) [][]byte {
 	return bytes.Split(bytes.TrimSuffix(ndjson, []byte("\n")), []byte("\n"))
 }
 
-// StoredTime of a line: the attribute storedtime, else time, else that of the line before. One that is no time is as if absent.
+// StoredTime returns the stored time of a line. It uses the storedtime attribute, or else the time
+// attribute, or else before. It ignores attributes that are not valid timestamps.
 func StoredTime(line []byte, before time.Time) time.Time {
 	var envelope map[string]jsontext.Value
 	if json.Unmarshal(line, &envelope) != nil {

@@ -6,39 +6,39 @@ import (
 	"time"
 )
 
-// Options is what an operator can configure.
+// Options holds the settings of the reference implementation.
 type Options struct {
-	Location     *time.Location // for weekday, hour and day ends
-	IncludeTest  bool           // apply events of env test
-	MaxEventSize int            // bytes of one message; 0: what the decoder allows
+	Location     *time.Location // time zone for weekdays, hours and the end of a day
+	IncludeTest  bool           // whether to count events whose env is "test"
+	MaxEventSize int            // maximum message size in bytes; 0 selects the decoder's default
 
-	MaxPast   time.Duration // event time before stored time
-	MaxFuture time.Duration // event time after stored time
-	MaxJump   time.Duration // of the clock that nothing confirms
+	MaxPast   time.Duration // how far the event time may be before the stored time
+	MaxFuture time.Duration // how far the event time may be after the stored time
+	MaxJump   time.Duration // how far one message may advance stream time without confirmation
 
 	DedupWindow time.Duration
-	MaxIDs      int // remembered ids
+	MaxIDs      int // maximum remembered event IDs
 
-	IdleTimeout     time.Duration // of channels for which the definitions name none
-	OperatorTimeout time.Duration // at least, once a takeover was requested
-	UserSessions    []string      // channels on which only user acts are activities; nil: messengers
-	RecontactWindow time.Duration // in which a user who starts another chat came back, whole minutes
-	MaxChats        int           // open at once
+	IdleTimeout     time.Duration // for channels that have no timeout in the definitions
+	OperatorTimeout time.Duration // minimum idle timeout after a takeover request
+	UserSessions    []string      // channels on which only user actions keep a chat open; nil selects the messengers
+	RecontactWindow time.Duration // period in which a new chat counts as a repeat contact, in whole minutes
+	MaxChats        int           // maximum open chats
 
-	FeedbackWindow time.Duration // for which ratings and votes are remembered
-	FeedbackMax    int           // remembered messages, and remembered votes
+	FeedbackWindow time.Duration // how long message ratings and CSAT ratings are remembered
+	FeedbackMax    int           // maximum remembered messages, and separately maximum CSAT ratings
 
 	VisitGap      time.Duration // whole minutes
 	UserRetention time.Duration // whole hours
 	Windows       []Window
 
-	// Limits of open labels: how many values keep their name.
+	// Cardinality limits of the free-form labels.
 	MaxBots     int
 	MaxChannels int
 	MaxDevices  int
 	MaxBrowsers int
-	MaxAgents   int // for each bot and channel
-	MaxTopics   int // for each bot and channel
+	MaxAgents   int // per bot and channel
+	MaxTopics   int // per bot and channel
 }
 
 // Window is a rolling window of whole hours.
@@ -49,7 +49,7 @@ type Window struct {
 
 const day = 24 * time.Hour
 
-// Defaults are what holds where nobody configures anything.
+// Defaults returns the default settings.
 func Defaults() Options {
 	return Options{
 		Location: time.UTC, MaxPast: day, MaxFuture: 5 * time.Minute, MaxJump: day, DedupWindow: time.Hour, MaxIDs: 1_000_000,
@@ -70,7 +70,8 @@ func (o Options) isMessenger(channel string) bool {
 	return slices.ContainsFunc(list, func(one string) bool { return strings.EqualFold(one, channel) })
 }
 
-// timeoutOf is the idle timeout of a channel by the definitions; 0 where it has none of its own.
+// timeoutOf returns the idle timeout that the definitions specify for a channel, or 0 if they
+// specify none.
 func timeoutOf(channel string) time.Duration {
 	switch channel = strings.ToLower(channel); {
 	case channel == "web":

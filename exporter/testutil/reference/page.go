@@ -7,23 +7,24 @@ import (
 	"strings"
 )
 
-var pairOfLabel = regexp.MustCompile(`\w+="(?:[^"\\]|\\.)*"`)
+var labelPattern = regexp.MustCompile(`\w+="(?:[^"\\]|\\.)*"`)
 
-// Page reads series in the text format. Those that are 0 are left out, and so are metrics of which the wanted series have none: they have
-// no rules.
+// ParseScrape parses a scrape response in the Prometheus text format, for comparison with wanted. It omits
+// series whose value is 0. It also omits metrics that do not occur in wanted, because the reference
+// does not implement them.
 func Page(text string, wanted map[string]float64) map[string]float64 {
-	ruled, all := map[string]bool{}, map[string]float64{}
+	implemented, all := map[string]bool{}, map[string]float64{}
 	for id := range wanted {
-		ruled[nameOf(id)] = true
+		implemented[nameOf(id)] = true
 	}
 	for line := range strings.Lines(text) {
 		i := strings.LastIndexByte(line, ' ')
-		if i < 0 || line[0] == '#' || !ruled[nameOf(line[:i])] {
+		if i < 0 || line[0] == '#' || !implemented[nameOf(line[:i])] {
 			continue
 		}
 		id, value := line[:i], strings.TrimSpace(line[i:])
 		if name := nameOf(id); name != id {
-			pairs := pairOfLabel.FindAllString(id[len(name):], -1)
+			pairs := labelPattern.FindAllString(id[len(name):], -1)
 			slices.Sort(pairs)
 			id = name + "{" + strings.Join(pairs, ",") + "}"
 		}

@@ -7,12 +7,13 @@ import (
 	"time"
 )
 
-// QuietStories are stories on a good day: all is stored when it happens, nothing is wrong, and each chat is of one person, whose
-// messages are in the list of the same place. Where nothing happens for long, ticks move the clock.
+// QuietStories is like Stories, but with perfect delivery. Every event is stored at its event time,
+// and each chat has a single user. users[i] is the user of messages[i]. Ticks advance stream time
+// during long gaps.
 func QuietStories(seed int64, lines int) (messages []Message, users []string) {
 	s := newStories(seed)
-	events := s.tell(lines)
-	slices.SortStableFunc(events, func(a, b told) int { return a.at.Compare(b.at) })
+	events := s.generate(lines)
+	slices.SortStableFunc(events, func(a, b storyEvent) int { return a.at.Compare(b.at) })
 	clock := events[0].at
 	for i, ev := range events {
 		for ; ev.at.Sub(clock) > 20*time.Hour; clock = clock.Add(20 * time.Hour) {
@@ -34,7 +35,7 @@ func QuietStories(seed int64, lines int) (messages []Message, users []string) {
 	return messages, users
 }
 
-// Tick is a message that moves the clock and does nothing else.
+// Tick returns an empty message that only advances stream time.
 func Tick(stored time.Time) Message {
 	return Message{Stored: stored, Header: map[string][]string{TickHeader: {"1"}}}
 }

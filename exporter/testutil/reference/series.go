@@ -8,16 +8,16 @@ import (
 	"strings"
 )
 
-// labels of one series, without le.
+// labels holds the labels of one series, excluding le.
 type labels map[string]string
 
-// series holds the value of every sample under its identity in the text format.
+// series maps each sample's name and labels, written as in the Prometheus text format, to its
+// value.
 type series map[string]float64
 
-// add adds to a sample.
 func (s series) add(name string, l labels, n float64) { s[key(name, l)] += n }
 
-// observe counts a value in a histogram.
+// observe adds an observation to a histogram.
 func (s series) observe(name string, l labels, value float64) {
 	for _, bound := range upperBounds(name) {
 		if value <= bound {
@@ -41,7 +41,7 @@ var (
 	waits = []float64{5, 15, 30, 60, 120, 300, 600, 1800, 3600}
 )
 
-// buckets of each histogram, without the last one.
+// buckets lists the upper bounds of each histogram's buckets, excluding +Inf.
 var buckets = map[string][]float64{
 	"bot_user_messages":                   {1, 2, 3, 5, 8, 13, 21, 34, 55, 100},
 	"bot_chat_duration_seconds":           {0, 10, 30, 60, 120, 300, 600, 1200, 1800, 3600, 7200},

@@ -9,84 +9,85 @@ import (
 	"time"
 )
 
-// Stories makes NDJSON in which people come, write, click, wait, rate and come back, as the definitions imagine it, at times that
-// lie on their boundaries more often than chance would have it. Delivery is as bad as it gets: late, in bursts after outages,
-// overtaking, twice, with bad lines and a broker whose clock ticks wrong between.
+// Stories generates NDJSON with realistic conversations, in which users write, click, wait, rate
+// and return. Event times often fall exactly on the boundaries of timeouts and windows. Delivery is
+// deliberately unreliable, with late, duplicate, invalid and out-of-order events, bursts after
+// outages, and jumps of the NATS server's clock.
 func Stories(seed int64, lines int) []byte {
 	s := newStories(seed)
-	return s.deliver(s.tell(lines), lines, true)
+	return s.deliver(s.generate(lines), lines, true)
 }
 
-// OrderedStories are Stories in which no two chats are ever due at the same moment, so that it does not matter how a fold orders
-// chats by key when it evicts one.
+// OrderedStories is like Stories, but no two chats ever have the same deadline. The result
+// therefore does not depend on how an implementation breaks ties when it evicts a chat.
 func OrderedStories(seed int64, lines int) []byte {
 	s := newStories(seed)
-	return s.deliver(s.tell(lines), lines, false)
+	return s.deliver(s.generate(lines), lines, false)
 }
 
-// told is an event as it happened.
-type told struct {
+// storyEvent is a generated event before it is delivered.
+type storyEvent struct {
 	at   time.Time
-	late time.Duration // by which it is stored, below 0 for whatever comes
+	late time.Duration // delay until the event is stored; negative for a random delay
 	kind string
 	data members
-	user string // whose chat it is
+	user string // the user of the event's chat
 }
 
 type stories struct {
 	generator
-	events []told
+	events []storyEvent
 	begin  time.Time
 	length time.Duration
 
-	// The chat that is being told.
-	at      time.Time
-	channel string
-	place   members
-	user    string
-	naming  int // 0: never; 1: each event; 2: the first; else now and then
-	said    int // messages so far, for their ids
-	asked   int // and those of users
+	// State of the chat that is being generated.
+	at           time.Time
+	channel      string
+	key          members
+	user         string
+	clientMode   int // which events report a device or browser: 0 none, 1 all, 2 only the first, otherwise a random few
+	botMessages  int // counter for the IDs of bot messages
+	userMessages int // counter for the IDs of user messages
 }
 
 func newStories(seed int64) *stories {
 	s := &stories{generator: generator{Rand: rand.New(rand.NewPCG(uint64(seed), 2)), calm: true}}
-	s.begin = time.Date(2026, 3, 27, 20, 0, 0, 0, time.UTC) // the night in which Berlin changes its clocks comes soon
+	s.begin = time.Date(2026, 3, 27, 20, 0, 0, 0, time.UTC) // shortly before a daylight saving transition in Berlin
 	s.length = []time.Duration{6 * time.Hour, 48 * time.Hour, 10 * 24 * time.Hour}[s.IntN(3)]
 	return s
 }
 
-// tell makes a little more than so many events.
-func (s *stories) tell(n int) []told {
+// generate returns slightly more than n events.
+func (s *stories) generate(n int) []storyEvent {
 	for len(s.events) <= n {
 		s.chatFrom(s.begin.Add(time.Duration(s.Int64N(int64(s.length)))))
 	}
 	return s.events
 }
 
-// chatFrom tells one chat, and what comes after it.
+// chatFrom generates one chat that starts at the given time, and any events that follow its end.
 func (s *stories) chatFrom(at time.Time) {
 	s.at = at.Truncate(time.Millisecond)
 	if s.chance(30) {
 		s.at = s.at.Truncate(time.Minute)
 	}
 	s.channel = s.pick("web", "web", "web", "whatsapp", "Telegram", "voice", "kiosk")
-	s.place = members{{"bot", s.quoted("shop", "shop", "bank")}, {"channel", quote(s.channel)}, {"chat", quote(fmt.Sprint("c", s.IntN(40)))}}
+	s.key = members{{"bot", s.quoted("shop", "shop", "bank")}, {"channel", quote(s.channel)}, {"chat", quote(fmt.Sprint("c", s.IntN(40)))}}
 	s.user = fmt.Sprint("u", s.IntN(12))
-	s.naming = s.IntN(6)
+	s.clientMode = s.IntN(6)
 	switch s.IntN(10) {
-	case 0: // an outreach, perhaps without a reply
-		s.say("message.bot", member{"proactive", "true"})
+	case 0: // a proactive message, which may get no reply
+		s.emit("message.bot", member{"proactive", "true"})
 		s.pause()
 		if s.chance(50) {
 			return
 		}
-	case 1: // the request is before the start
-		s.say("handover.requested")
+	case 1: // the handover request precedes chat.started
+		s.emit("handover.requested")
 		s.step(3 * time.Second)
 		s.start()
-	case 2: // the bot or an operator is first, perhaps the only one
-		s.say(s.pick("message.bot", "message.operator", "agent.triggered"), s.agentField()...)
+	case 2: // the bot or a human agent acts before the user
+		s.emit(s.pick("message.bot", "message.operator", "agent.triggered"), s.agentField()...)
 		s.wait()
 	case 3, 4:
 	default:
@@ -97,9 +98,9 @@ func (s *stories) chatFrom(at time.Time) {
 		s.pause()
 	}
 	if s.chance(60) {
-		s.say("chat.ended", member{"resolved", s.pick("true", "false", "null")}, member{"transferred", s.pick("true", "false", "null")})
-		if s.chance(25) { // the last words are stored after the end
-			s.overtaken()
+		s.emit("chat.ended", member{"resolved", s.pick("true", "false", "null")}, member{"transferred", s.pick("true", "false", "null")})
+		if s.chance(25) { // the last event before the end is stored after the end
+			s.reorderLastTwo()
 		}
 	}
 	if s.chance(40) {
@@ -107,16 +108,16 @@ func (s *stories) chatFrom(at time.Time) {
 	}
 }
 
-// scene tells what belongs together.
+// scene generates a short sequence of related events.
 func (s *stories) scene() {
 	switch s.IntN(20) {
-	case 18: // an answer that is streamed, or edited
+	case 18: // a streamed or edited answer
 		s.write("text")
 		for range 1 + s.IntN(4) {
 			s.wait()
 			s.part()
 		}
-	case 19: // a login
+	case 19: // the user logs in and gets a different ID
 		s.user = fmt.Sprint("u", s.IntN(12))
 		s.write("text")
 	case 0, 1, 2: // a question and its answer
@@ -124,7 +125,7 @@ func (s *stories) scene() {
 		s.wait()
 		s.answer(false)
 		if s.chance(25) {
-			s.overtaken()
+			s.reorderLastTwo()
 		}
 	case 3: // a fallback followed by buttons
 		s.write("text")
@@ -132,13 +133,13 @@ func (s *stories) scene() {
 		s.answer(true)
 		s.step(time.Duration(s.IntN(900)) * time.Millisecond)
 		s.answer(false)
-	case 4: // a click, and its echo
+	case 4: // a click and the message that echoes it
 		s.click()
 		if s.chance(60) {
 			s.step(time.Duration(s.IntN(300)) * time.Millisecond)
 			s.write("button")
 		}
-	case 5: // two questions, or more answers than questions
+	case 5: // two questions with one answer
 		s.write("voice")
 		s.wait()
 		s.write("attachment")
@@ -153,58 +154,61 @@ func (s *stories) scene() {
 	case 10, 11:
 		s.rate()
 	case 12:
-		s.say("csat.offered")
+		s.emit("csat.offered")
 		s.wait()
-		s.vote()
+		s.submitCSAT()
 	case 13:
-		s.say("message.bot", append(s.agentField(), member{"proactive", "true"}, member{"fallback", s.pick("true", "false")})...)
-	case 14: // a second window
-		here := s.place
-		s.place = members{here[0], here[1], {"chat", quote(fmt.Sprint("tab", s.IntN(20)))}}
+		s.emit("message.bot", append(s.agentField(), member{"proactive", "true"}, member{"fallback", s.pick("true", "false")})...)
+	case 14: // a second browser tab
+		here := s.key
+		s.key = members{here[0], here[1], {"chat", quote(fmt.Sprint("tab", s.IntN(20)))}}
 		s.start()
-		s.place = here
+		s.key = here
 	case 15, 16:
-		s.run()
+		s.agentRun()
 	default:
-		s.say(s.pick("message.operator", "handover.accepted", "agent.triggered", "custom", "chat.started", "csat.offered"),
+		s.emit(s.pick("message.operator", "handover.accepted", "agent.triggered", "custom", "chat.started", "csat.offered"),
 			append(s.agentField(), member{"event", `"order placed"`})...)
 	}
 }
 
-// run tells what an agent does between a question and its answer, and how that ends: perhaps hours later, or after the chat.
-func (s *stories) run() {
+// agentRun generates an agent's calls between a question and its answer. The run may finish hours
+// later, or after the chat has ended.
+func (s *stories) agentRun() {
 	agent := member{"agent", s.pick(`{"id":"a1"}`, `{"id":"a2","name":"Refunds","kind":"workflow"}`)}
 	s.write("text")
-	s.say("agent.triggered", agent)
+	s.emit("agent.triggered", agent)
 	for range 1 + s.IntN(3) {
-		s.report(s.pick("llm.called", "llm.called", "tool.called", "guardrail.checked"))
+		s.emitRandom(s.pick("llm.called", "llm.called", "tool.called", "guardrail.checked"))
 		s.wait()
 	}
 	s.answer(s.chance(20))
 	if s.chance(20) {
 		s.pause()
 	}
-	s.report("agent.finished", agent)
+	s.emitRandom("agent.finished", agent)
 	if s.chance(30) {
-		s.report("evaluation.given")
+		s.emitRandom("evaluation.given")
 	}
 }
 
-// report tells an event with fields of its kind that are drawn, but for those given.
-func (s *stories) report(kind string, given ...member) {
-	s.say(kind, append(given, s.fields("data", kind, slices.Concat(placing, telling)...)...)...)
+// emitRandom generates an event with the given fields, and random values for the other fields of
+// its kind.
+func (s *stories) emitRandom(kind string, given ...member) {
+	s.emit(kind, append(given, s.fields("data", kind, slices.Concat(chatKeyFields, contextFields)...)...)...)
 }
 
-// handover asks for a human, who comes soon, late, too late, unasked, before the request, or never.
+// handover generates a handover request. The human agent may arrive promptly, late, after the
+// timeout, before the request, or never.
 func (s *stories) handover() {
 	if s.chance(30) {
 		s.click()
 	}
 	if s.chance(15) {
-		s.say(s.pick("handover.accepted", "message.operator"))
+		s.emit(s.pick("handover.accepted", "message.operator"))
 		s.wait()
 	}
-	s.say("handover.requested", member{"via", s.pick("null", `"takeover"`, `"takeover"`, `"ticket"`)},
+	s.emit("handover.requested", member{"via", s.pick("null", `"takeover"`, `"takeover"`, `"ticket"`)},
 		member{"cause", s.pick(`""`, `""`, `"direct"`)})
 	switch s.IntN(4) {
 	case 0:
@@ -216,20 +220,22 @@ func (s *stories) handover() {
 	default:
 		s.step(s.near(4 * time.Hour))
 	}
-	s.say(s.pick("handover.accepted", "handover.accepted", "message.operator"))
+	s.emit(s.pick("handover.accepted", "handover.accepted", "message.operator"))
 	if s.chance(30) {
-		s.overtaken()
+		s.reorderLastTwo()
 	}
 	if s.chance(70) {
 		s.wait()
-		s.say("message.operator", member{"message", s.pick("null", `"o1"`, `"o2"`)})
+		s.emit("message.operator", member{"message", s.pick("null", `"o1"`, `"o2"`)})
 	}
 }
 
-// overtaken stores the last event but one so much later than the last as still counts as overtaking, to the nanosecond, or less.
-func (s *stories) overtaken() {
+// reorderLastTwo delays the second-to-last event so that it is stored after the last event. The
+// delay is often within a nanosecond of the reorder window.
+func (s *stories) reorderLastTwo() {
 	first, last := &s.events[len(s.events)-2], &s.events[len(s.events)-1]
-	first.late = max(0, last.at.Sub(first.at)) + s.oneOf(0, 600*time.Millisecond, overtaken-1, overtaken, overtaken, overtaken+1)
+	first.late = max(0, last.at.Sub(first.at)) +
+		s.oneOf(0, 600*time.Millisecond, reorderWindow-1, reorderWindow, reorderWindow, reorderWindow+1)
 	last.late = 0
 	if s.chance(10) {
 		first.at = last.at
@@ -237,7 +243,8 @@ func (s *stories) overtaken() {
 	}
 }
 
-// aftermath tells what comes after the end: a good-bye, ratings and votes, some of them days later, and somebody else's words.
+// aftermath generates events after the end of a chat, such as a closing message, ratings and
+// surveys. Some of them occur days later.
 func (s *stories) aftermath() {
 	for range 1 + s.IntN(4) {
 		s.step(s.oneOf(60*time.Millisecond, time.Minute, time.Hour, 7*24*time.Hour, 8*24*time.Hour))
@@ -247,31 +254,31 @@ func (s *stories) aftermath() {
 		case 1, 2:
 			s.rate()
 		case 3:
-			s.vote()
+			s.submitCSAT()
 		default:
-			s.say("csat.offered")
+			s.emit("csat.offered")
 		}
 	}
 }
 
-func (s *stories) start() { s.say("chat.started") }
+func (s *stories) start() { s.emit("chat.started") }
 
 func (s *stories) write(input string) {
-	s.asked += s.IntN(7) / 2 // seldom the same again: a part, or a correction
-	s.say("message.user", member{"message", s.pick("null", quote(fmt.Sprint("q", s.asked)))}, member{"input", quote(input)})
+	s.userMessages += s.IntN(7) / 2 // a repeated ID makes the message another part, or a correction, of the previous message
+	s.emit("message.user", member{"message", s.pick("null", quote(fmt.Sprint("q", s.userMessages)))}, member{"input", quote(input)})
 }
 
 func (s *stories) answer(fallback bool) {
-	s.said++
+	s.botMessages++
 	s.part(member{"fallback", fmt.Sprint(fallback)})
 }
 
-// part tells the bot's message, or one more part of it.
+// part generates the bot's current message, or another part of it.
 func (s *stories) part(more ...member) {
-	m := append(members(more), append(s.agentField(), member{"message", quote(fmt.Sprint("m", s.said%7))})...)
-	s.rarely(&m, 10, "fallback", "true")
-	s.rarely(&m, 70, "reviewable", s.pick("true", "true", "false", "null"))
-	s.say("message.bot", m...)
+	m := append(members(more), append(s.agentField(), member{"message", quote(fmt.Sprint("m", s.botMessages%7))})...)
+	s.maybeAdd(&m, 10, "fallback", "true")
+	s.maybeAdd(&m, 70, "reviewable", s.pick("true", "true", "false", "null"))
+	s.emit("message.bot", m...)
 }
 
 func (s *stories) agentField() members {
@@ -282,56 +289,57 @@ func (s *stories) agentField() members {
 }
 
 func (s *stories) click() {
-	s.report("element.clicked")
+	s.emitRandom("element.clicked")
 }
 
-// rate gives one or more ratings, of one message or of several.
+// rate generates one or more ratings, for the same message or for different messages.
 func (s *stories) rate() {
 	message := quote(fmt.Sprint("m", s.IntN(7)))
 	for range 1 + s.IntN(4) {
 		if s.chance(50) {
 			message = quote(fmt.Sprint("m", s.IntN(7)))
 		}
-		s.say("feedback.given", append(s.agentField(), member{"message", message},
+		s.emit("feedback.given", append(s.agentField(), member{"message", message},
 			member{"rating", s.quoted("negative", "negative", "negative", "positive", "neutral", "none")})...)
 		s.wait()
 	}
 }
 
-func (s *stories) vote() {
+func (s *stories) submitCSAT() {
 	for range 1 + s.IntN(3) {
-		s.say("csat.submitted", member{"score", s.pick("1", "2", "3", "4", "5", "5.0", "2e0", "30e-1")},
+		s.emit("csat.submitted", member{"score", s.pick("1", "2", "3", "4", "5", "5.0", "2e0", "30e-1")},
 			member{"scale", s.pick("null", "5", "5", "7", "11")})
 		s.wait()
 	}
 }
 
-// say tells one event. Who it is of is said where it must be, and now and then elsewhere.
-func (s *stories) say(kind string, more ...member) {
-	m := slices.Clone(s.place)
-	must := kind == "chat.started" || kind == "message.user"
-	outside := (kind == "feedback.given" || kind == "csat.submitted") && s.chance(50)
-	if must || outside || s.chance(8) {
+// emit generates one event. It includes the user if the event's kind requires it, and occasionally
+// otherwise.
+func (s *stories) emit(kind string, more ...member) {
+	m := slices.Clone(s.key)
+	required := kind == "chat.started" || kind == "message.user"
+	afterChat := (kind == "feedback.given" || kind == "csat.submitted") && s.chance(50)
+	if required || afterChat || s.chance(8) {
 		m = append(m, member{"user", quote(s.user)})
 	}
-	if s.naming == 1 || s.naming == 2 && must || s.naming > 2 && s.chance(12) {
-		m = append(m, s.names()...)
-		if s.naming == 2 {
-			s.naming = 0
+	if s.clientMode == 1 || s.clientMode == 2 && required || s.clientMode > 2 && s.chance(12) {
+		m = append(m, s.clientFields()...)
+		if s.clientMode == 2 {
+			s.clientMode = 0
 		}
 	}
-	s.rarely(&m, 10, "topic", s.pick(`"billing"`, `"delivery"`, `"returns"`, `"Returns"`, `""`, "null"))
-	s.rarely(&m, 2, "env", s.pick(`"test"`, `""`, "null", `"production"`))
+	s.maybeAdd(&m, 10, "topic", s.pick(`"billing"`, `"delivery"`, `"returns"`, `"Returns"`, `""`, "null"))
+	s.maybeAdd(&m, 2, "env", s.pick(`"test"`, `""`, "null", `"production"`))
 	if !strings.HasPrefix(kind, "agent.") || slices.ContainsFunc(more, func(one member) bool { return one.name == "agent" }) {
 		m = append(m, more...)
 	} else {
 		m = append(append(m, more...), member{"agent", `{"id":"a3"}`})
 	}
-	s.events = append(s.events, told{s.at, -1, kind, m.withoutRepeats(), s.user})
+	s.events = append(s.events, storyEvent{s.at, -1, kind, m.withoutRepeats(), s.user})
 }
 
-// names tells a device, a browser, both, or a user agent.
-func (s *stories) names() members {
+// clientFields returns a random combination of the device, browser and user agent fields.
+func (s *stories) clientFields() members {
 	device := member{"device", s.pick(`"desktop"`, `"mobile"`, `"tablet"`, `""`, "null")}
 	browser := member{"browser", s.pick(`"Firefox"`, `"Chrome"`, `"Safari"`, `""`, "null")}
 	switch s.IntN(5) {
@@ -349,10 +357,11 @@ func (s *stories) names() members {
 
 func (s *stories) step(d time.Duration) { s.at = s.at.Add(d) }
 
-// wait is the time in which somebody writes.
+// wait advances the time by the few seconds that it takes to write a message.
 func (s *stories) wait() { s.step(time.Duration(s.IntN(9000)) * time.Millisecond) }
 
-// pause is the time between two scenes: short mostly, but also what splits chats, visits and days, to the nanosecond.
+// pause advances the time between two scenes. Most pauses are short, but some end right at the
+// boundary of a chat, visit or day.
 func (s *stories) pause() {
 	timeout := cmp.Or(timeoutOf(s.channel), 30*time.Minute)
 	switch s.IntN(20) {
@@ -360,10 +369,10 @@ func (s *stories) pause() {
 		s.step(s.near(timeout))
 	case 1:
 		s.step(s.near(30 * time.Minute))
-	case 2: // to the minute before, at and after a visit's gap
+	case 2: // just before, at or just after the visit gap
 		s.at = s.at.Truncate(time.Minute).Add(30*time.Minute + s.oneOf(-time.Second, 0, time.Second, time.Minute))
 	case 3:
-		s.at = s.at.Truncate(time.Hour).Add(time.Hour) // the end of an hour, and of many a day
+		s.at = s.at.Truncate(time.Hour).Add(time.Hour) // the end of an hour, which may also end a day
 	case 4:
 		s.step(time.Duration(s.IntN(300)) * time.Minute)
 	case 5:
@@ -373,7 +382,7 @@ func (s *stories) pause() {
 	}
 }
 
-// near is a time, or a nanosecond before or after it.
+// near returns d, or d plus or minus one nanosecond.
 func (s *stories) near(d time.Duration) time.Duration { return d + s.oneOf(-1, 0, 0, 1) }
 
 func (s *stories) oneOf(values ...time.Duration) time.Duration { return values[s.IntN(len(values))] }

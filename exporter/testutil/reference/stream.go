@@ -11,26 +11,28 @@ import (
 	"time"
 )
 
-// Stream makes NDJSON for differential tests: the same seed and number of lines give the same bytes. Few bots, chats and users
-// make everything collide; most lines are valid, and each rule of the definitions is provoked now and then.
+// Stream generates random NDJSON for differential tests. The output is deterministic for a given
+// seed and number of lines. It uses few bots, chats and users, so that events interact. Most lines
+// are valid, and every rule in the definitions is triggered occasionally.
 func Stream(seed int64, lines int) []byte {
 	return newGenerator(seed, false).stream(lines)
 }
 
-// WideStream makes a stream in which bots, channels, devices, browsers and agents exceed their limits.
+// WideStream is like Stream, but the bots, channels, devices, browsers and agents exceed their
+// cardinality limits.
 func WideStream(seed int64, lines int) []byte {
 	return newGenerator(seed, true).stream(lines)
 }
 
-// generator knows just enough of what it wrote to hit boundaries exactly.
+// generator produces random events. It keeps just enough state to hit time boundaries exactly.
 type generator struct {
 	*rand.Rand
-	wide   bool
-	calm   bool // chats have time to grow: fewer jumps, less lateness
-	stored time.Time
-	wrong  time.Duration // how far ahead the next line is stored
-	ids    []eventID     // of earlier events
-	chat   members       // bot, channel and chat of the event before
+	wide       bool
+	calm       bool // fewer time jumps and late events, so that chats get longer
+	stored     time.Time
+	clockError time.Duration // clock error to add to the next line's stored time
+	ids        []eventID     // IDs of earlier events
+	chat       members       // bot, channel and chat of the previous event
 }
 
 func newGenerator(seed int64, wide bool) *generator {
@@ -60,7 +62,7 @@ func (g *generator) chance(percent int) bool { return g.IntN(100) < percent }
 
 func (g *generator) pick(values ...string) string { return values[g.IntN(len(values))] }
 
-// quoted picks one of the texts and writes it as JSON.
+// quoted picks one of the values and encodes it as a JSON string.
 func (g *generator) quoted(values ...string) string { return quote(g.pick(values...)) }
 
 func quote(text string) string {
@@ -71,13 +73,13 @@ func quote(text string) string {
 	return string(quoted)
 }
 
-// member is one name and value of an object, as JSON.
+// member is a member of a JSON object. The value is already encoded.
 type member struct{ name, value string }
 
 type members []member
 
-// rarely adds a member to some objects.
-func (g *generator) rarely(m *members, percent int, name, value string) {
+// maybeAdd appends a member with the given probability.
+func (g *generator) maybeAdd(m *members, percent int, name, value string) {
 	if g.chance(percent) {
 		*m = append(*m, member{name, value})
 	}
@@ -108,12 +110,13 @@ func (m members) json() string {
 	return "{" + strings.Join(parts, ",") + "}"
 }
 
-// line makes one message: an event, or now and then something that is rejected, for any of the reasons.
+// line generates one message. About 10% of the messages are corrupted, covering every reason for
+// rejection.
 func (g *generator) line(i int) []byte {
-	g.tick()
+	g.advanceTime()
 	kind := g.kind()
 	data, envelope := g.data(kind), g.envelope(i, kind)
-	if i == 0 { // the first line sets the clock, which is far from 1970
+	if i == 0 { // the first line must have a stored time, because it moves stream time away from 1970
 		return append(envelope[:4], member{"storedtime", quote(g.timestamp(g.stored))}, member{"data", data.json()}).line()
 	}
 	line := append(envelope, member{"data", data.json()}).line()
@@ -128,16 +131,17 @@ func (g *generator) line(i int) []byte {
 	case 2:
 		return append(line, strings.Repeat(" ", 65536)...)
 	}
-	wrong := data
+	corrupted := data
 	if g.chance(40) {
-		wrong = envelope[1:]
+		corrupted = envelope[1:]
 	}
-	wrong[g.IntN(len(wrong))].value = g.pick("7", "7", `""`, "null", `"nowhere"`)
+	corrupted[g.IntN(len(corrupted))].value = g.pick("7", "7", `""`, "null", `"nowhere"`)
 	return append(envelope, member{"data", data.json()}).line()
 }
 
-// tick moves the stored time: mostly a little, sometimes over timeouts, ends of days and windows, sometimes back.
-func (g *generator) tick() {
+// advanceTime moves the stored time, usually by a small step. Sometimes it crosses a timeout, a day
+// or a window, or moves backwards.
+func (g *generator) advanceTime() {
 	exact := []time.Duration{
 		30 * time.Minute, time.Hour, 24 * time.Hour, 7 * 24 * time.Hour, 30 * 24 * time.Hour, 400 * 24 * time.Hour,
 	}
@@ -146,7 +150,7 @@ func (g *generator) tick() {
 		n = g.IntN(800)
 	}
 	switch {
-	case n < 100: // the same moment
+	case n < 100: // no change
 	case n < 750:
 		g.stored = g.stored.Add(time.Duration(g.IntN(20_000)) * time.Millisecond)
 	case n < 900:
@@ -163,8 +167,8 @@ func (g *generator) tick() {
 		g.stored = g.stored.Add(time.Duration(g.IntN(32*24)) * time.Hour)
 	case n < 988:
 		g.stored = g.stored.Add(time.Duration(390*24+g.IntN(20*24)) * time.Hour)
-	case n < 991: // a wrong tick of the broker's clock: the next line goes on from here
-		g.wrong = time.Duration(g.IntN(500*24)) * time.Hour
+	case n < 991: // the NATS server's clock is wrong for one line only
+		g.clockError = time.Duration(g.IntN(500*24)) * time.Hour
 	default:
 		step := exact[g.IntN(len(exact)-1)]
 		if g.chance(3) {
@@ -174,7 +178,8 @@ func (g *generator) tick() {
 	}
 }
 
-// eventTime is RFC 3339 near the stored time: a little before, late, exactly at a limit or beyond, in the future.
+// eventTime returns an RFC 3339 time relative to the stored time. It can be slightly earlier, much
+// earlier, in the future, or at or beyond a clamping limit.
 func (g *generator) eventTime() string {
 	t := g.stored
 	second := time.Second
@@ -202,13 +207,13 @@ func (g *generator) eventTime() string {
 		t = t.Add(5*time.Minute + 1)
 	case n < 98:
 		t = t.AddDate(-3, 0, 0)
-	default: // not further: without a storedtime this moves the clock, and nothing stays open until the stream has caught up
+	default: // kept small, because without storedtime this advances stream time, and no chat stays open until later events catch up
 		t = t.Add(30 * time.Hour)
 	}
 	return g.timestamp(t)
 }
 
-// timestamp writes a time in UTC or with an offset.
+// timestamp formats t in UTC or with a random offset.
 func (g *generator) timestamp(t time.Time) string {
 	if g.chance(30) {
 		t = t.In(time.FixedZone("", []int{7200, -12600, 20700, 50400}[g.IntN(4)]))
@@ -216,7 +221,7 @@ func (g *generator) timestamp(t time.Time) string {
 	return t.Format(time.RFC3339Nano)
 }
 
-// envelope makes all attributes but data.
+// envelope generates all CloudEvents attributes except data.
 func (g *generator) envelope(i int, kind string) members {
 	id := eventID{g.pick("/bots/a", "/bots/b", "urn:ü"), "e" + strconv.Itoa(i)}
 	if len(g.ids) > 0 && g.chance(6) {
@@ -234,9 +239,9 @@ func (g *generator) envelope(i int, kind string) members {
 		{"source", quote(id.source)},
 		{"type", quote(typ)},
 	}
-	if g.wrong > 0 || g.chance(90) {
-		m = append(m, member{"storedtime", quote(g.timestamp(g.stored.Add(g.wrong)))})
-		g.wrong = 0
+	if g.clockError > 0 || g.chance(90) {
+		m = append(m, member{"storedtime", quote(g.timestamp(g.stored.Add(g.clockError)))})
+		g.clockError = 0
 	}
 	if g.chance(75) {
 		m = append(m, member{"time", quote(g.eventTime())})
@@ -244,7 +249,7 @@ func (g *generator) envelope(i int, kind string) members {
 	return m
 }
 
-// number makes a name that is one of a few, or of many in a wide stream.
+// number returns prefix followed by a random number below few, or below many in a wide stream.
 func (g *generator) number(prefix string, few, many int) string {
 	if g.wide {
 		return fmt.Sprint(prefix, g.IntN(many))

@@ -19,7 +19,8 @@ var userAgents = []string{
 	"curl/8.6.0", "nonsense", "", "\u0007(;)/ü", "ClientName" + strings.Repeat("é", 80) + "/1.0",
 }
 
-// texts are as people and programs write them.
+// texts are awkward strings, with unusual whitespace, control characters, multi-byte characters and
+// lengths around the label limit.
 var texts = []string{
 	"Yes", "No", "", " Yes", "Yes\n", "a  \t b", "a\u00a0b", "a\u2003\u0000b", "Größe \"XL\" \\ 20 €", "line\nbreak\ttab\u0000\u0085end",
 	"日本語のボタン", "\u0007",
@@ -27,7 +28,7 @@ var texts = []string{
 	"a\u2028b<&>",
 }
 
-// kind picks a kind: half of the time one that chats are made of.
+// kind picks an event kind. Half of the time it picks from the kinds that are most common in chats.
 func (g *generator) kind() string {
 	if g.chance(50) {
 		return g.pick("message.user", "message.user", "message.bot", "message.bot", "feedback.given", "handover.requested", "element.clicked")
@@ -35,8 +36,9 @@ func (g *generator) kind() string {
 	return event.Kinds()[g.IntN(len(event.Kinds()))].String()
 }
 
-// place picks bot, channel and chat: mostly those of the event before, so that chats have a course.
-func (g *generator) place() members {
+// chatKey picks the bot, channel and chat. It usually repeats the previous values, so that chats
+// have several events.
+func (g *generator) chatKey() members {
 	if g.chat != nil && g.chance(90) {
 		return g.chat
 	}
@@ -44,29 +46,30 @@ func (g *generator) place() members {
 	if g.wide {
 		channel = g.pick("web", "web", "whatsapp", g.number("channel", 1, 40))
 	}
-	if g.wide && g.chance(50) { // or most bots would have nothing but new chats
+	if g.wide && g.chance(50) { // otherwise most events would open a new chat
 		bot = "shop1"
 	}
 	g.chat = members{{"bot", quote(bot)}, {"channel", quote(channel)}, {"chat", quote(g.number("c", 4, 40))}}
 	return g.chat
 }
 
-// data makes the fields of an event.
+// data generates the data object of an event.
 func (g *generator) data(kind string) members {
-	m := slices.Clone(g.place())
-	if slices.Contains(outside, kind) && g.chance(50) {
+	m := slices.Clone(g.chatKey())
+	if slices.Contains(standaloneKinds, kind) && g.chance(50) {
 		m = m[:2]
 	}
-	return append(m, g.fields("data", kind, placing...)...)
+	return append(m, g.fields("data", kind, chatKeyFields...)...)
 }
 
-// placing are the fields that say where a chat is, telling those that say more of it or its user.
+// chatKeyFields identify a chat, and contextFields describe the chat or its user.
 var (
-	placing = []string{"bot", "channel", "chat"}
-	telling = []string{"user", "device", "browser", "user_agent", "topic", "env", "language"}
+	chatKeyFields = []string{"bot", "channel", "chat"}
+	contextFields = []string{"user", "device", "browser", "user_agent", "topic", "env", "language"}
 )
 
-// fields draws the fields of an object that events of a kind have, by the table of fields: those that it requires, and some others.
+// fields generates the members of the object named by in, based on the event schema. It includes
+// all fields that are required for the event kind, and a random subset of the optional fields.
 func (g *generator) fields(in, kind string, without ...string) (m members) {
 	k := event.Kinds()[slices.IndexFunc(event.Kinds(), func(k event.Kind) bool { return k.String() == kind })]
 	all := event.Fields()
@@ -75,7 +78,7 @@ func (g *generator) fields(in, kind string, without ...string) (m members) {
 		if f.In != in || !f.On(k) || slices.Contains(without, f.Name) {
 			continue
 		}
-		odds, ok := often[f.Name]
+		odds, ok := fieldPercent[f.Name]
 		if !ok {
 			odds = 50
 		}
@@ -86,12 +89,13 @@ func (g *generator) fields(in, kind string, without ...string) (m members) {
 	return m
 }
 
-// often is how many percent of the events have a field that is optional, where that is not half of them.
-var often = map[string]int{
+// fieldPercent is the percentage of events that include an optional field. The default is 50.
+var fieldPercent = map[string]int{
 	"user": 35, "device": 12, "browser": 12, "user_agent": 15, "topic": 12, "env": 4, "language": 10, "fallback": 30, "cause": 30, "error": 30,
 }
 
-// value draws what a field may be, as JSON. Few values make events meet; texts are as odd as people and programs write them.
+// value generates a JSON value for a field. It draws from few distinct values, so that events refer
+// to the same entities.
 func (g *generator) value(f *event.Field, kind string) string {
 	switch f.Type {
 	case event.TypeObject:
@@ -106,7 +110,7 @@ func (g *generator) value(f *event.Field, kind string) string {
 		return fmt.Sprint(4 + g.IntN(97))
 	case event.TypeTokens:
 		return fmt.Sprint(g.IntN(20_000))
-	case event.TypeSeconds: // at the edge of a bucket, too
+	case event.TypeSeconds: // includes values at bucket boundaries
 		return g.pick(fmt.Sprintf("%.9f", g.ExpFloat64()), "0", "0.01", "0.64", "2.56", "0.0200000004", "0.0200000005", "81.92", "81.9200000005")
 	case event.TypeCost:
 		return g.pick("0", "0.000001", "0.0004125", "0.0000002", "999999999.999999999", "123456789.000000001", "1.1", "2.5")

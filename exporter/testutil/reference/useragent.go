@@ -7,11 +7,12 @@ import (
 )
 
 const (
-	unknown     = "unknown" // nothing was named
-	otherClient = "other"   // a user agent told something that is not known
+	unknown     = "unknown" // no value was reported
+	otherClient = "other"   // the user agent was not recognized
 )
 
-// What a user agent can tell. The definitions ask for a closed list and leave open which.
+// The devices and browsers that can be derived from a user agent. The definitions require a fixed
+// list, but do not specify its contents.
 var (
 	knownDevices  = []string{"desktop", "mobile", "tablet", "bot"}
 	knownBrowsers = []string{
@@ -24,11 +25,13 @@ var (
 	}
 )
 
-// deviceAndBrowser that an event names: as given, else as its user agent tells, else empty. What a user agent tells is a name of a
-// closed list, else "other".
+// deviceAndBrowser returns the device and browser that the event reports. A missing value is
+// derived from the user agent, or is empty if there is no user agent. A derived value comes from a
+// fixed list, or is "other".
 //
-// Decision: names given in device and browser are free, and limited as labels only.
-func (ev happening) deviceAndBrowser() (device, browser string) {
+// Decision: Explicit device and browser values are free-form, and only the label limits apply to
+// them.
+func (ev timedEvent) deviceAndBrowser() (device, browser string) {
 	device, browser = ev.Device, ev.Browser
 	if ev.UserAgent == "" {
 		return device, browser

@@ -2,40 +2,42 @@ package reference
 
 import "time"
 
-// personKey is a person, whatever the device and browser.
+// personKey identifies a person across devices and browsers.
 type personKey struct{ bot, channel, user string }
 
-// person is what is remembered of one: the names given last.
+// person holds a person's most recently reported device and browser, and the person's last chat.
 type person struct {
 	device, browser string
-	last            int64   // hour in which last seen or named
-	before          *closed // the last one of their chats that had started; nil if there is none
+	last            int64       // hour in which the person was last seen or first reported
+	lastChat        *closedChat // most recently closed chat that had started; nil if there is none
 }
 
-// userKey is the identity of a user: bot, channel and user as given, device and browser as labelled.
+// userKey identifies a person on one device and browser. The device and browser are label values,
+// and the other fields are as given in the events.
 type userKey struct {
 	personKey
 	device, browser string
 }
 
-// user is what is known of one user. Hours and minutes are those in which the user was seen, since 1970; never if it did not happen.
+// user is the state of one user. Hours and minutes count from 1970, or have the constant value
+// never.
 type user struct {
 	series              activeSeries
 	firstHour, lastHour int64
 	lastMinute          int64
-	lastReturn          int64 // hour in which the latest visit after the first began
-	lastAsked           int64 // hour in which the user last asked for a human
+	lastReturn          int64 // hour in which the latest return visit started
+	lastAsked           int64 // hour of the latest handover request
 }
 
 const never = -1 << 62
 
-// activeSeries is one set of labels of bot_users_active, without the window.
+// activeSeries holds the labels of a bot_users_active series, except for the window.
 type activeSeries struct {
 	pair
 	device, browser string
 }
 
-// dayKey is a user on one local day, written 2006-01-02.
+// dayKey identifies a user on one local date, in the format 2006-01-02.
 type dayKey struct {
 	userKey
 	day  string
@@ -49,25 +51,27 @@ type seenUser struct {
 	at   time.Time
 }
 
-// seenAt is the smaller of event time and fold clock.
-func (f *fold) seenAt(ev happening) time.Time {
+// seenAt returns the event time or the stream time, whichever is earlier.
+func (f *model) seenAt(ev timedEvent) time.Time {
 	if ev.at.After(f.clock) {
 		return f.clock
 	}
 	return ev.at
 }
 
-// identify finds the user, device and browser of an event, and lets its open chat and its person remember what it names.
+// identify determines the user, device and browser of an event. It also stores the values that the
+// event reports in the open chat and in the person's record.
 //
-// The user is the one that the event names, else the chat's. Device and browser, each on its own, are what the event names or
-// its user agent tells; else what the open chat last named; else what was last named for this person; else unknown.
+// The user comes from the event, or else from the chat. The device and the browser each come from
+// the first source that has a value: the event, its user agent, the open chat, the person's record,
+// and finally "unknown".
 //
-// An event that names the first user of its chat, or another one, also names, for that person, what the chat remembers, unless it has
-// its own.
-func (f *fold) identify(ev happening, c *chat) identity {
+// If an event reports a new user for its chat, that person inherits the chat's device and browser,
+// unless the event reports its own.
+func (f *model) identify(ev timedEvent, c *chat) identity {
 	named := identity{user: ev.User}
 	named.device, named.browser = ev.deviceAndBrowser()
-	who := named
+	id := named
 	if c != nil {
 		if named.user != "" && named.user != c.known.user {
 			named.device, named.browser = firstOf(named.device, c.known.device), firstOf(named.browser, c.known.browser)
@@ -75,37 +79,39 @@ func (f *fold) identify(ev happening, c *chat) identity {
 		remember(&c.known.user, named.user)
 		remember(&c.known.device, named.device)
 		remember(&c.known.browser, named.browser)
-		who = c.known
+		id = c.known
 	}
-	if who.user == "" {
-		return who // nobody to look up, see or rename
+	if id.user == "" {
+		return id
 	}
-	key := personKey{ev.Bot, ev.Channel, who.user}
+	key := personKey{ev.Bot, ev.Channel, id.user}
 	before := person{last: never}
 	if p := f.known(key); p != nil {
 		before = *p
 	}
-	who.device = firstOf(who.device, before.device, unknown)
-	who.browser = firstOf(who.browser, before.browser, unknown)
+	id.device = firstOf(id.device, before.device, unknown)
+	id.browser = firstOf(id.browser, before.browser, unknown)
 	if named.device != "" || named.browser != "" {
 		now := before
 		remember(&now.device, named.device)
 		remember(&now.browser, named.browser)
-		// Decision: to be named is not to be seen; a person who was never seen is kept as long as one who was seen when first named.
+		// Decision: Reporting a device or browser does not count as being seen. A person who was
+		// never seen is retained as if they had been seen at the time of the first report.
 		if now.last == never {
 			now.last = hourOf(f.seenAt(ev))
 		}
 		f.persons[key] = &now
-		f.rename(key, before, named, who)
+		f.rename(key, before, named, id)
 	}
-	return who
+	return id
 }
 
-// personOf is what is remembered of a person, who was last there at a time if nothing is.
+// personOf returns a person's record. If there is none, it creates a record that was last active at
+// the given time.
 //
-// Decision: to be the user of a chat that closes is not to be seen; a person who was never seen is kept as long as one who was seen
-// at that chat's last activity.
-func (f *fold) personOf(key personKey, at time.Time) *person {
+// Decision: Closing a chat does not count as seeing its user. A person who was never seen is
+// retained as if they had been seen at the chat's last activity.
+func (f *model) personOf(key personKey, at time.Time) *person {
 	if f.known(key) == nil {
 		if at.After(f.clock) {
 			at = f.clock
@@ -115,9 +121,10 @@ func (f *fold) personOf(key personKey, at time.Time) *person {
 	return f.persons[key]
 }
 
-// known returns a person who was seen within the retention. One whom an event brings from longer ago is forgotten at once, though
-// the clock stands.
-func (f *fold) known(key personKey) *person {
+// known returns a person's record, or nil if the person was not seen within the retention period. A
+// person who only appears in an older event expires immediately, even if stream time does not
+// advance.
+func (f *model) known(key personKey) *person {
 	if p := f.persons[key]; p != nil && f.within(p.last, f.opt.UserRetention) {
 		return p
 	}
@@ -126,7 +133,7 @@ func (f *fold) known(key personKey) *person {
 
 func remember(known *string, named string) { *known = firstOf(named, *known) }
 
-// firstOf returns the first text that is not empty.
+// firstOf returns the first non-empty string.
 func firstOf(texts ...string) string {
 	for _, text := range texts {
 		if text != "" {
@@ -136,12 +143,12 @@ func firstOf(texts ...string) string {
 	return ""
 }
 
-// rename: when an event names a part, device or browser, of which nothing was remembered for this person, the user with unknown
-// there, and the other part as now labelled, becomes the user under the name, unless that one is known already. Both parts may
-// be named at once. It is not new again, and its messages of the day are those of the user under the name.
+// rename handles the first report of a person's device, browser or both. The user who was counted
+// with "unknown" in that label moves to the reported value, unless such a user already exists. The
+// user is not counted as new again and keeps the day's message count.
 //
-// Decision: a name takes its place under the limit here only if there is a user to rename.
-func (f *fold) rename(key personKey, before person, named, now identity) {
+// Decision: The reported value counts against the label's limit only if there is a user to move.
+func (f *model) rename(key personKey, before person, named, now identity) {
 	was := now
 	if named.device != "" && before.device == "" {
 		was.device = unknown
@@ -149,7 +156,7 @@ func (f *fold) rename(key personKey, before person, named, now identity) {
 	if named.browser != "" && before.browser == "" {
 		was.browser = unknown
 	}
-	from := userKey{key, f.labelIfPlaced("device", was.device, f.opt.MaxDevices), f.labelIfPlaced("browser", was.browser, f.opt.MaxBrowsers)}
+	from := userKey{key, f.peekLabel("device", was.device, f.opt.MaxDevices), f.peekLabel("browser", was.browser, f.opt.MaxBrowsers)}
 	u := f.users[from]
 	if u == nil || was == now {
 		return
@@ -160,7 +167,7 @@ func (f *fold) rename(key personKey, before person, named, now identity) {
 	if f.users[to] != nil {
 		return
 	}
-	f.follow(from, u, f.pairOf(key.bot, key.channel))
+	f.moveToPair(from, u, f.pairOf(key.bot, key.channel))
 	delete(f.users, from)
 	f.users[to] = u
 	u.series.device, u.series.browser = device, browser
@@ -173,60 +180,62 @@ func (f *fold) rename(key personKey, before person, named, now identity) {
 	}
 }
 
-// labelIfPlaced is the label that a value has, without giving it a place.
-func (f *fold) labelIfPlaced(scope, value string, most int) string {
+// peekLabel returns the label value that would be used for value, without admitting it.
+func (f *model) peekLabel(scope, value string, limit int) string {
 	label := cleanLabel(value)
-	if f.limits[scope][label] || len(f.limits[scope]) < most {
+	if f.limits[scope][label] || len(f.limits[scope]) < limit {
 		return label
 	}
 	return other
 }
 
-// see counts that a known user was seen.
-func (f *fold) see(ev happening, c *chat, who identity, p pair) *seenUser {
+// see records the activity of an identified user.
+func (f *model) see(ev timedEvent, c *chat, id identity, p pair) *seenUser {
 	at := f.seenAt(ev)
 	hour, minute := hourOf(at), minuteOf(at)
-	key := personKey{ev.Bot, ev.Channel, who.user}
+	key := personKey{ev.Bot, ev.Channel, id.user}
 	if f.known(key) == nil {
 		f.persons[key] = &person{last: never}
 	}
 	f.persons[key].last = max(f.persons[key].last, hour)
-	device, deviceOver := f.limits.limited("device", who.device, f.opt.MaxDevices)
-	browser, browserOver := f.limits.limited("browser", who.browser, f.opt.MaxBrowsers)
-	id := userKey{key, device, browser}
-	u := f.users[id]
-	f.follow(id, u, p)
+	device, deviceOver := f.limits.limited("device", id.device, f.opt.MaxDevices)
+	browser, browserOver := f.limits.limited("browser", id.browser, f.opt.MaxBrowsers)
+	uid := userKey{key, device, browser}
+	u := f.users[uid]
+	f.moveToPair(uid, u, p)
 	if u == nil {
 		u = &user{series: activeSeries{p, device, browser}, firstHour: hour, lastHour: hour, lastMinute: minute, lastReturn: never,
 			lastAsked: never}
-		f.users[id] = u
+		f.users[uid] = u
 		f.series.add("bot_users_new_total", p.labels(labels{"device": device, "browser": browser}), 1)
-		// Decision: overflow is counted for increments of the counter only; the gauge bot_users_active has none.
+		// Decision: Overflow is only counted for this counter, and not for the bot_users_active
+		// gauge.
 		if deviceOver {
 			f.overflow("bot_users_new_total", "device")
 		}
 		if browserOver {
 			f.overflow("bot_users_new_total", "browser")
 		}
-	} else if minute-u.lastMinute >= int64(f.opt.VisitGap/time.Minute) { // a visit after the first
+	} else if minute-u.lastMinute >= int64(f.opt.VisitGap/time.Minute) { // a return visit
 		u.lastReturn = hour
 		f.series.add("bot_user_returns_total", p.labels(nil), 1)
 	}
 	u.lastHour = max(u.lastHour, hour)
 	u.lastMinute = max(u.lastMinute, minute)
-	if c != nil && c.askedUnknown { // the first user seen in the chat after a request of somebody not known
+	if c != nil && c.askedUnknown { // attribute an earlier request from an unknown user to this user
 		c.askedUnknown = false
 		u.asked(at)
 	}
-	return &seenUser{u, id, at}
+	return &seenUser{u, uid, at}
 }
 
 func (u *user) asked(at time.Time) { u.lastAsked = max(u.lastAsked, hourOf(at)) }
 
-// forgetUsers drops users and persons not seen for the retention.
+// expireUsers removes the users and persons who were not seen within the retention period.
 //
-// Decision: in whole hours, as windows are: a user is known while the hour in which the user was last seen is in (H-retention, H].
-func (f *fold) forgetUsers() {
+// Decision: Retention uses whole hours, like the rolling windows. At hour H, a user is retained if
+// they were last seen in (H-retention, H].
+func (f *model) expireUsers() {
 	for id, u := range f.users {
 		if !f.within(u.lastHour, f.opt.UserRetention) {
 			delete(f.users, id)

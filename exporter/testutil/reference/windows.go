@@ -13,18 +13,18 @@ func floorDiv(n, d int64) int64 {
 	return q
 }
 
-// within reports whether hour is in (H-length, H] where H is the hour of the clock.
-func (f *fold) within(hour int64, length time.Duration) bool {
+// within reports whether hour is in (H-length, H], where H is the current hour of stream time.
+func (f *model) within(hour int64, length time.Duration) bool {
 	return hour > hourOf(f.clock)-int64(length/time.Hour)
 }
 
-// dayOf is the local day of the fold clock.
-func (f *fold) dayOf() string { return f.clock.In(f.opt.Location).Format(time.DateOnly) }
+// dayOf returns the local date of stream time.
+func (f *model) dayOf() string { return f.clock.In(f.opt.Location).Format(time.DateOnly) }
 
-// endDays observes the messages of users on days that the clock has left behind.
+// endDays records the number of messages per user for each day that has ended.
 //
-// Decision: a day has ended when the local date of the clock is a later one.
-func (f *fold) endDays() {
+// Decision: A day ends when stream time reaches a later local date.
+func (f *model) endDays() {
 	today := f.dayOf()
 	for id, messages := range f.days {
 		if id.day < today {
@@ -34,8 +34,9 @@ func (f *fold) endDays() {
 	}
 }
 
-// exposeGauges reads chats, waits and windows at the final fold clock.
-func (f *fold) exposeGauges() {
+// exposeGauges computes the gauges for open chats, waits and rolling windows at the final stream
+// time.
+func (f *model) exposeGauges() {
 	for _, c := range f.chats {
 		f.exposeChat(c)
 	}
@@ -46,8 +47,9 @@ func (f *fold) exposeGauges() {
 	}
 }
 
-// exposeChat counts an open chat that has started, and its wait for a human. A chat that waits has started: a request is a user act.
-func (f *fold) exposeChat(c *chat) {
+// exposeChat adds an open chat to the gauges. A waiting chat has always started, because a handover
+// request is a user action.
+func (f *model) exposeChat(c *chat) {
 	l := c.pair.labels(nil)
 	if c.started {
 		f.series.add("bot_chats_open", l, 1)
@@ -68,7 +70,7 @@ func (s activeSeries) labels(window Window) labels {
 	return s.pair.labels(labels{"device": s.device, "browser": s.browser, "window": window.Label})
 }
 
-func (f *fold) exposeUser(u *user, window Window) {
+func (f *model) exposeUser(u *user, window Window) {
 	p := u.series.pair
 	cohort := func(name string) labels { return p.labels(labels{"cohort": name, "window": window.Label}) }
 	if f.within(u.lastHour, window.Length) {
