@@ -8,11 +8,13 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
-// TestManyAgents: what open chats remember of agents is bounded; beyond, a rating counts for __other__ and is not lost.
-// Nor is that of an agent with this very name.
-func TestManyAgents(t *testing.T) {
+// The number of remembered agent names is limited. A rating for an agent beyond the limit is
+// counted under __other__, and so is a rating for an agent that is literally named __other__.
+func TestRatingsBeyondAgentLimitCountAsOther(t *testing.T) {
+	testutil.Slow(t)
 	s := New(Defaults())
 	say := func(id int, kind event.Kind, agent string) {
 		s.Fold(1, &event.Event{
@@ -32,6 +34,6 @@ func TestManyAgents(t *testing.T) {
 	require.Equal(t, 1.0, all[`bot_agent_feedback_total{agent="agent0",bot="b",channel="web",kind="agent",rating="positive"}`])
 	require.Equal(t, 2.0, all[`bot_agent_feedback_total{agent="__other__",bot="b",channel="web",kind="agent",rating="positive"}`])
 	require.Equal(t, 2.0, all[`bot_label_overflow_total{label="agent",metric="bot_agent_feedback_total"}`])
-	f := &folder{set: s}
-	sameState(t, s, f.reopened(t).set)
+	f := &replayer{set: s}
+	requireSameState(t, s, f.restarted(t).set)
 }

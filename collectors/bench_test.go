@@ -12,15 +12,17 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
-// Usual traffic: 600 chats at once, each of 12 events, by 7,200 users. A lap takes a little longer than ids are
-// remembered, so that it can be folded again and again.
+// The benchmarks simulate typical traffic from 7,200 users, with 600 concurrent chats of 12 events
+// each. One lap lasts slightly longer than the deduplication window, so the same events can be
+// applied repeatedly.
 const (
-	atOnce = 600
-	lap    = 12 * 12 * atOnce
-	pace   = 50 * time.Millisecond
+	concurrentChats = 600
+	lap             = 12 * 12 * concurrentChats
+	pace            = 50 * time.Millisecond
 )
 
-// script is what happens in a chat. The fields %u and %m are the user and the last message.
+// script lists the events of one chat. %u and %m are placeholders for the user and the latest
+// message ID.
 var script = [12]string{
 	`chat.started","data":{"user":"%u","user_agent":"Mozilla/5.0 (X11; Linux x86_64; rv:127.0) Gecko/20100101 Firefox/127.0",`,
 	`message.bot","data":{"message":"%m","proactive":true,`,
@@ -36,15 +38,15 @@ var script = [12]string{
 	`chat.ended","data":{"resolved":true,`,
 }
 
-// line is event i of a lap.
+// line returns event i of a lap as JSON.
 func line(i int) []byte {
-	chat, step := i%atOnce+i/(atOnce*len(script))*atOnce, i/atOnce%len(script)
+	chat, step := i%concurrentChats+i/(concurrentChats*len(script))*concurrentChats, i/concurrentChats%len(script)
 	text := fmt.Sprintf(`{"specversion":"1.0","id":"%016x","source":"/bots/shop","type":"bot.%s"bot":"shop-%d","channel":"%s","chat":"chat-%d"}}`,
 		i, script[step], chat%3, []string{"web", "whatsapp"}[chat%2], chat)
 	return []byte(strings.NewReplacer("%u", fmt.Sprint("user-", chat), "%m", fmt.Sprint("message-", step&^1)).Replace(text))
 }
 
-// runner folds laps of usual traffic. It has one event, as the exporter does, and fills in what differs.
+// runner applies laps of typical traffic. Like the exporter, it reuses a single Event.
 type runner struct {
 	set    *Set
 	events [6][12]event.Event // by bot and channel, and by step
@@ -62,7 +64,7 @@ func newRunner() *runner {
 	for chat := range r.events {
 		for step := range script {
 			e := &r.events[chat][step]
-			if err := decoder.Decode(nil, line(step*atOnce+chat), e); err != nil {
+			if err := decoder.Decode(nil, line(step*concurrentChats+chat), e); err != nil {
 				panic(err)
 			}
 			e.HasTime = true
@@ -72,7 +74,7 @@ func newRunner() *runner {
 	return r
 }
 
-// numbered returns strings that lie side by side.
+// numbered returns n formatted strings that are contiguous in memory.
 func numbered(n int, format string) []string {
 	var all strings.Builder
 	for i := range n {
@@ -86,7 +88,7 @@ func numbered(n int, format string) []string {
 }
 
 func (r *runner) next() *event.Event {
-	chat, step := r.i%atOnce+r.i/(atOnce*len(script))*atOnce, r.i/atOnce%len(script)
+	chat, step := r.i%concurrentChats+r.i/(concurrentChats*len(script))*concurrentChats, r.i/concurrentChats%len(script)
 	r.event = r.events[chat%6][step]
 	r.event.ID, r.event.Chat = r.ids[r.i], r.chats[chat]
 	if r.event.User != "" {
@@ -100,22 +102,23 @@ func (r *runner) next() *event.Event {
 	return &r.event
 }
 
-func (r *runner) fold(events int) {
+func (r *runner) apply(events int) {
 	for range events {
 		e := r.next()
 		r.set.Fold(r.stored, e, nil)
 	}
 }
 
-// TestFoldAllocatesNothing: usual events of users who are known, in a state that has its size.
-func TestFoldAllocatesNothing(t *testing.T) {
+// Applying typical events must not allocate once the users are known and the tables have reached
+// their final size.
+func TestApplyDoesNotAllocate(t *testing.T) {
 	r := newRunner()
-	r.fold(2 * lap)
+	r.apply(2 * lap)
 	all := series(r.set, r.set.Clock())
-	require.Zero(t, all[EventsDuplicate.Name], "every lap counts")
+	require.Zero(t, all[EventsDuplicate.Name], "no event of the second lap is a duplicate")
 	require.Equal(t, 2.0*lap/12/6, all[`bot_chats_ended_total{bot="shop-0",channel="web",reason="explicit"}`])
 	const events = 1000
-	require.Zero(t, testing.AllocsPerRun(20, func() { r.fold(events) }), "for %d events", events)
+	require.Zero(t, testing.AllocsPerRun(20, func() { r.apply(events) }), "for %d events", events)
 }
 
 func BenchmarkDecodeAndFold(b *testing.B) {
@@ -124,12 +127,12 @@ func BenchmarkDecodeAndFold(b *testing.B) {
 		lines = append(lines, line(i))
 	}
 	r := newRunner()
-	r.fold(lap)
+	r.apply(lap)
 	decoder := event.NewDecoder(event.Config{})
 	var e event.Event
 	b.ReportAllocs()
 	for i := 0; b.Loop(); i++ {
-		require.False(b, decoder.Decode(nil, lines[i%lap], &e) != nil, "rejected")
+		require.False(b, decoder.Decode(nil, lines[i%lap], &e) != nil, "the event was rejected")
 		r.stored += int64(pace)
 		r.set.Fold(r.stored, &e, nil)
 	}
@@ -137,7 +140,7 @@ func BenchmarkDecodeAndFold(b *testing.B) {
 
 func BenchmarkFold(b *testing.B) {
 	r := newRunner()
-	r.fold(lap)
+	r.apply(lap)
 	b.ReportAllocs()
 	for b.Loop() {
 		e := r.next()
@@ -147,7 +150,7 @@ func BenchmarkFold(b *testing.B) {
 
 func BenchmarkDuplicate(b *testing.B) {
 	r := newRunner()
-	r.fold(lap)
+	r.apply(lap)
 	b.ReportAllocs()
 	for b.Loop() {
 		e := r.next()
@@ -158,7 +161,7 @@ func BenchmarkDuplicate(b *testing.B) {
 
 func BenchmarkApply(b *testing.B) {
 	r := newRunner()
-	r.fold(lap)
+	r.apply(lap)
 	b.ReportAllocs()
 	for b.Loop() {
 		e := r.next()
@@ -167,16 +170,16 @@ func BenchmarkApply(b *testing.B) {
 	}
 }
 
-// BenchmarkModule folds the facts of one lap into each module alone.
+// BenchmarkModule measures each module separately on the facts of one lap.
 func BenchmarkModule(b *testing.B) {
 	r := newRunner()
-	r.fold(lap)
+	r.apply(lap)
 	facts := make([]session.Fact, lap)
 	for i := range facts {
 		e := r.next()
 		r.set.sessions.Advance(r.stored)
 		facts[i] = *r.set.sessions.Apply(e, r.stored)
-		facts[i].Event = &r.events[i%6][i/atOnce%len(script)]
+		facts[i].Event = &r.events[i%6][i/concurrentChats%len(script)]
 		facts[i].Closed = append([]session.Chat(nil), facts[i].Closed...)
 	}
 	for _, c := range r.set.modules {
@@ -191,7 +194,7 @@ func BenchmarkModule(b *testing.B) {
 
 func BenchmarkSections(b *testing.B) {
 	r := newRunner()
-	r.fold(lap)
+	r.apply(lap)
 	b.Run("freeze", func(b *testing.B) {
 		b.ReportAllocs()
 		for b.Loop() {
@@ -204,7 +207,7 @@ func BenchmarkSections(b *testing.B) {
 			if i%10_000 == 0 {
 				r.set.Sections()
 			}
-			r.fold(1)
+			r.apply(1)
 		}
 	})
 }

@@ -9,9 +9,10 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
-// flood is events with ever new values of every label.
+// flood returns events with many distinct values for every label.
 func flood(from, to int) (list []event.Event) {
 	for i := from; i < to; i++ {
 		e := event.Event{
@@ -46,8 +47,9 @@ func flood(from, to int) (list []event.Event) {
 	return list
 }
 
-// sums adds up each counter but that of overflows, and those separately.
-func sums(s *Set) (sums map[string]float64, overflows float64) {
+// counterTotals returns the total of each counter. It returns the total of the overflow counter
+// separately.
+func counterTotals(s *Set) (sums map[string]float64, overflows float64) {
 	sums = map[string]float64{}
 	for _, f := range s.Families() {
 		if f.Def().Type != metric.TypeCounter {
@@ -62,7 +64,7 @@ func sums(s *Set) (sums map[string]float64, overflows float64) {
 	return sums, overflows
 }
 
-// samplesOfOther counts the samples with a label that went to Other.
+// samplesOfOther counts the samples that have metric.Other as a label value.
 func samplesOfOther(s *Set) (n int) {
 	for _, f := range s.Families() {
 		for i := range f.Len() {
@@ -74,9 +76,11 @@ func samplesOfOther(s *Set) (n int) {
 	return n
 }
 
-// Beyond the limit on all series, new values of any label become Other; nothing is lost, and it is counted.
-func TestBudget(t *testing.T) {
-	fold := func(cfg Config) *Set {
+// At the series limit, new label values become metric.Other. No increment is lost, and the overflow
+// is counted.
+func TestSeriesLimitLosesNoIncrements(t *testing.T) {
+	testutil.Slow(t)
+	apply := func(cfg Config) *Set {
 		s := New(cfg)
 		for i, e := range flood(0, 20_000) {
 			s.Fold(int64(i)*1e6+1e18, &e, nil)
@@ -85,25 +89,24 @@ func TestBudget(t *testing.T) {
 	}
 	free := Defaults()
 	free.MaxSeries = 1e9
-	want, before := sums(fold(free))
+	want, before := counterTotals(apply(free))
 	for _, limit := range []int{1, 1_000, 5_000, 30_000, 60_000} {
 		t.Run(fmt.Sprint(limit), func(t *testing.T) {
 			cfg := Defaults()
 			cfg.MaxSeries = limit
-			s := fold(cfg)
-			require.LessOrEqual(t, s.Samples()-samplesOfOther(s), limit+New(cfg).Samples(), "only rows of Other come on top")
-			have, overflows := sums(s)
+			s := apply(cfg)
+			require.LessOrEqual(t, s.Samples()-samplesOfOther(s), limit+New(cfg).Samples(), "only overflow series may exceed the limit")
+			have, overflows := counterTotals(s)
 			require.Equal(t, want, have)
 			require.Greater(t, overflows, before)
 			if limit > 5_000 {
-				require.Greater(t, s.Samples(), limit-400, "the limit is made use of")
+				require.Greater(t, s.Samples(), limit-400, "nearly all allowed series are used")
 			}
 		})
 	}
 }
 
-// What is refused depends on the messages alone, not on where the state was saved and restored.
-func TestBudgetAcrossRestore(t *testing.T) {
+func TestSeriesLimitIsUnaffectedByRestarts(t *testing.T) {
 	cfg := Defaults()
 	cfg.MaxSeries = 20_000
 	events := flood(0, 6_000)
@@ -116,12 +119,12 @@ func TestBudgetAcrossRestore(t *testing.T) {
 		for i := range events {
 			if i == at {
 				next := New(cfg)
-				require.NoError(t, next.Restore(write(s.Sections())))
+				require.NoError(t, next.Restore(encodeSections(s.Sections())))
 				require.Equal(t, s.Samples(), next.Samples())
 				s = next
 			}
 			s.Fold(int64(i)*1e6+1e18, &events[i], nil)
 		}
-		require.Equal(t, write(whole.Sections()), write(s.Sections()))
+		require.Equal(t, encodeSections(whole.Sections()), encodeSections(s.Sections()))
 	}
 }

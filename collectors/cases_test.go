@@ -15,9 +15,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/reference"
 )
 
-// TestCases folds the cases that the definitions were written for: each says what must come of it, and the reference has to
+// Each case in the archive specifies its expected metrics. The reference implementation must also
 // agree on all metrics.
-func TestCases(t *testing.T) {
+func TestDefinitionCasesGiveExpectedMetrics(t *testing.T) {
 	archive, err := txtar.ParseFile("testdata/cases/cases.txtar")
 	require.NoError(t, err)
 	require.Greater(t, len(archive.Files), 2*20)
@@ -27,32 +27,32 @@ func TestCases(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			cfg := Defaults()
 			cfg.Session.Windows = []time.Duration{24 * time.Hour}
-			f := newFolder(cfg)
-			f.foldAll(lines(events.Data))
+			f := newReplayer(cfg)
+			f.applyAll(lines(events.Data))
 			have := series(f.set, f.set.Clock())
 			for _, line := range bytes.Split(bytes.TrimSpace(want.Data), []byte("\n")) {
 				id, value, _ := strings.Cut(string(line), "} ")
 				if !strings.Contains(id, "{") {
 					id, value, _ = strings.Cut(string(line), " ")
 				}
-				if name := metricOf.FindStringSubmatch(id)[2]; !slices.Contains(families(func(*metric.Def) bool { return true }), name) {
-					continue // of a module that is not there
+				if name := metricOf.FindStringSubmatch(id)[2]; !slices.Contains(metricNames(func(*metric.Def) bool { return true }), name) {
+					continue // the metric's module has been removed
 				}
 				number, err := strconv.ParseFloat(value, 64)
 				require.NoError(t, err, "%s", line)
 				require.InDelta(t, number, total(have, id), 1e-9, "%s", line)
 			}
-			compare(t, reference.Fold(events.Data, optionsOf(cfg)), have)
+			compare(t, reference.Compute(events.Data, optionsOf(cfg)), have)
 		})
 	}
 }
 
-// total adds up the series of a metric that have all the labels given.
+// total sums the series of a metric that have all the labels in id.
 func total(series map[string]float64, id string) (sum float64) {
 	name, labels, _ := strings.Cut(id, "{")
 	for full, v := range series {
-		its, rest, _ := strings.Cut(full, "{")
-		has := its == name
+		seriesName, rest, _ := strings.Cut(full, "{")
+		has := seriesName == name
 		for _, label := range strings.Split(labels, ",") {
 			has = has && strings.Contains(rest, label)
 		}

@@ -12,9 +12,10 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// TestEveryMetricIsDefined compares with the definitions.txt of each module's example, which is typed by hand: name, type with
-// buckets, and labels with the values of closed lists and the limits of open ones. All but the stream's metrics carry
-// bot and channel.
+// TestEveryMetricIsDefined compares each module's metrics with the manually maintained
+// definitions.txt in its example archive. That file lists each metric's name, type and buckets, the
+// values of its enum labels, and the limits of its free-form labels. It omits the bot and channel
+// labels, which all modules except stream have.
 func TestEveryMetricIsDefined(t *testing.T) {
 	for _, m := range Catalogue() {
 		var have []string
@@ -41,16 +42,18 @@ func TestEveryMetricIsDefined(t *testing.T) {
 			}
 			have = append(have, strings.Join(fields, " "))
 		}
-		g := readGolden(t, m.Name)
+		g := readExample(t, m.Name)
 		require.Equal(t, strings.TrimSpace(string(*g.file("definitions.txt"))), strings.Join(have, "\n"),
-			"write each metric of the module into definitions.txt of %s, and into its list of families", goldenFile(m.Name))
+			"add each metric of the module to definitions.txt in %s, and to the module's list of families", examplePath(m.Name))
 	}
 }
 
-// notReported are counters of bots without open labels that no report has, and why.
+// notReported lists the per-bot counters with only enum labels that no KPI uses, and gives the
+// reason for each.
 var notReported = map[*metric.Def]string{
-	ChatsEnded: "outcomes say more", ChatsRecontacted: "counts chats of an earlier time",
-	Feedback: "ratings are reported as they stand", FeedbackChanges: "likewise", CSATChanges: "likewise",
+	ChatsEnded: "outcomes are more informative", ChatsRecontacted: "refers to chats from an earlier period",
+	Feedback: "reports use the current ratings", FeedbackChanges: "reports use the current ratings",
+	CSATChanges: "reports use the current ratings",
 }
 
 func TestEveryCounterIsReported(t *testing.T) {
@@ -64,26 +67,25 @@ func TestEveryCounterIsReported(t *testing.T) {
 	}
 	for _, m := range Catalogue() {
 		for _, d := range m.Defs {
-			if d.Type == metric.TypeCounter && d.PerPair() && isClosed(d) {
+			if d.Type == metric.TypeCounter && d.PerPair() && hasOnlyEnumLabels(d) {
 				require.NotEqual(t, reported[d], notReported[d] != "",
-					"%s: write a KPI of it and put that into KPIs in collectors/%s.go, or say here why not", d.Name, m.Name)
+					"%s: define a KPI for it and add it to KPIs in collectors/%s.go, or list it in notReported", d.Name, m.Name)
 			}
 		}
 	}
 }
 
-// isClosed reports whether all labels of a metric beyond bot and channel have closed lists.
-func isClosed(d *metric.Def) bool {
+// hasOnlyEnumLabels reports whether all labels of a metric other than bot and channel are enums.
+func hasOnlyEnumLabels(d *metric.Def) bool {
 	return !slices.ContainsFunc(d.Labels, func(l metric.Label) bool {
 		return l.Limit > 0 && l.Name != metric.Bot.Name && l.Name != metric.Channel.Name
 	})
 }
 
-// TestDefaultLimits: the limits that labels announce are those that apply.
-func TestDefaultLimits(t *testing.T) {
+func TestLabelLimitsMatchDefaultSettings(t *testing.T) {
 	c := Defaults()
 	require.NoError(t, c.Validate())
-	limits := map[string][]int{ // by label; evaluators have one alone, and one together with labels
+	limits := map[string][]int{ // by label name; the evaluator label has two limits
 		"bot": {c.MaxBots}, "channel": {c.MaxChannels}, "device": {c.Session.MaxDevices}, "browser": {c.Session.MaxBrowsers},
 		"title": {c.MaxClicks}, "destination": {c.MaxClicks}, "agent": {c.MaxAgents}, "event": {c.MaxCustom}, "topic": {c.MaxTopics},
 		"tool": {c.MaxTools}, "error": {c.MaxErrors}, "provider": {c.MaxModels}, "model": {c.MaxModels}, "currency": {c.MaxCurrencies},
@@ -100,20 +102,21 @@ func TestDefaultLimits(t *testing.T) {
 	}
 }
 
-// counted matches the histograms whose unit is a number of things, or points; all others are in a base unit.
-var counted = regexp.MustCompile("_(messages|score)$")
+// unitless matches the names of histograms that measure a count or a score. All other histograms
+// must use a base unit.
+var unitless = regexp.MustCompile("_(messages|score)$")
 
-// TestCatalogue holds for every definition, also those of the process.
-func TestCatalogue(t *testing.T) {
+// This test includes the exporter's and the receiver's own metrics.
+func TestMetricsFollowNamingConventions(t *testing.T) {
 	seen := map[string]bool{}
-	for _, d := range catalogue() {
+	for _, d := range allDefs() {
 		require.False(t, seen[d.Name], "%s is defined twice", d.Name)
 		seen[d.Name] = true
 		require.Regexp(t, `^bot(_[a-z0-9]+)+$`, d.Name)
-		require.Regexp(t, `^[A-Z0-9].*[^.]\.$`, d.Help, "the help of %s is a sentence", d.Name)
+		require.Regexp(t, `^[A-Z0-9].*[^.]\.$`, d.Help, "the help of %s must be a sentence", d.Name)
 		require.Equal(t, d.Type == metric.TypeCounter, strings.HasSuffix(d.Name, "_total"), d.Name)
 		require.Equal(t, d.Type == metric.TypeHistogram, len(d.Buckets) > 0, d.Name)
-		if d.Type == metric.TypeHistogram && !counted.MatchString(d.Name) {
+		if d.Type == metric.TypeHistogram && !unitless.MatchString(d.Name) {
 			require.True(t, strings.HasSuffix(d.Name, "_seconds"), "%s has no unit", d.Name)
 		}
 		for i := 1; i < len(d.Buckets); i++ {
@@ -124,7 +127,9 @@ func TestCatalogue(t *testing.T) {
 			require.Regexp(t, `^[a-z_]+$`, l.Name, d.Name)
 			require.False(t, labels[l.Name], "label %s of %s", l.Name, d.Name)
 			labels[l.Name] = true
-			require.False(t, len(l.Values) > 0 && l.Limit > 0, "label %s of %s is closed and open", l.Name, d.Name)
+			if l.Limit > 0 {
+				require.Empty(t, l.Values, "label %s of %s is both an enum and free-form", l.Name, d.Name)
+			}
 			require.Equal(t, l.Limit > 0, l.Scope != "", "label %s of %s", l.Name, d.Name)
 		}
 	}

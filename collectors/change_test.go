@@ -17,45 +17,46 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/reference"
 )
 
-// foldWith folds lines and changes the settings before some of them.
-func foldWith(cfg Config, lines [][]byte, changes map[int]Config) *folder {
-	f := newFolder(cfg)
+// replayWithChanges applies lines, and switches to the settings changes[i] before line i.
+func replayWithChanges(cfg Config, lines [][]byte, changes map[int]Config) *replayer {
+	f := newReplayer(cfg)
 	for i, line := range lines {
 		if to, ok := changes[i]; ok {
 			f.set = f.set.With(to)
 		}
-		f.fold(line)
+		f.apply(line)
 	}
 	return f
 }
 
-// TestSpellingsThatStay: a channel that is set in two spellings keeps the timeout of its own, also where its name is beyond the limit.
-func TestSpellingsThatStay(t *testing.T) {
+// A channel that is configured in two spellings keeps its own timeout, even if its label has
+// overflowed.
+func TestReconfigureKeepsTimeoutOfChannelSpelling(t *testing.T) {
 	const event = `{"specversion":"1.0","id":"%d","source":"s","type":"bot.chat.started","time":"2026-03-02T%s:00:00Z","data":{"bot":"b","channel":"%s","chat":"c","user":"u"}}`
 	lines := [][]byte{fmt.Appendf(nil, event, 1, "09", "web"), fmt.Appendf(nil, event, 2, "09", "Kiosk"), fmt.Appendf(nil, event, 3, "11", "web")}
 	for _, channels := range []int{1, 20} {
 		cfg := Defaults()
 		cfg.MaxChannels, cfg.Session.IdleTimeouts = channels, map[string]time.Duration{"Kiosk": time.Hour, "kiosk": 20 * time.Hour}
-		want, have := foldWith(cfg, lines, nil), foldWith(cfg, lines, map[int]Config{2: cfg})
+		want, have := replayWithChanges(cfg, lines, nil), replayWithChanges(cfg, lines, map[int]Config{2: cfg})
 		require.Equal(t, series(want.set, want.set.Clock()), series(have.set, have.set.Clock()))
 	}
 }
 
-// TestWindowsChange: other windows show what they would have shown all along.
-func TestWindowsChange(t *testing.T) {
+func TestNewWindowsIncludeEarlierUsers(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		cfg, lines := someStream(t)
 		short, long := cfg, cfg
 		short.Session.Windows = []time.Duration{2 * time.Hour}
 		long.Session.Windows = []time.Duration{5 * time.Hour, day, 12 * day}
-		want := foldWith(long, lines, nil)
-		have := foldWith(short, lines, map[int]Config{rapid.IntRange(0, len(lines)-1).Draw(t, "change"): long})
+		want := replayWithChanges(long, lines, nil)
+		have := replayWithChanges(short, lines, map[int]Config{rapid.IntRange(0, len(lines)-1).Draw(t, "change"): long})
 		require.Equal(t, series(want.set, want.set.Clock()), series(have.set, have.set.Clock()))
 	})
 }
 
-// TestZoneChange: each message of a user is in one day, though a day may end sooner or later than it would have.
-func TestZoneChange(t *testing.T) {
+// Every user message is counted in exactly one day, although a time zone change can make that day
+// shorter or longer.
+func TestTimeZoneChangeLosesNoMessages(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		cfg, lines := someStream(t)
 		changes := map[int]Config{}
@@ -64,38 +65,38 @@ func TestZoneChange(t *testing.T) {
 			other.Session.Location = time.FixedZone(fmt.Sprint("zone", i), rapid.IntRange(-12, 14).Draw(t, "hours")*3600)
 			changes[i] = other
 		}
-		want, have := foldWith(cfg, lines, nil), foldWith(cfg, lines, changes)
-		for _, f := range []*folder{want, have} {
+		want, have := replayWithChanges(cfg, lines, nil), replayWithChanges(cfg, lines, changes)
+		for _, f := range []*replayer{want, have} {
 			for range 3 {
 				f.set.Fold(f.set.Clock()+int64(20*time.Hour), nil, &event.Reject{Reason: event.Malformed})
 			}
 		}
 		sent := UserMessages.Name + "_sum{[]}"
-		require.InDelta(t, overPairs(want.set)[sent], overPairs(have.set)[sent], 1e-9)
+		require.InDelta(t, sumOverPairs(want.set)[sent], sumOverPairs(have.set)[sent], 1e-9)
 	})
 }
 
-// TestDayOfNewZone: after a change, the day ends at the next midnight of the new zone; else where it would have ended.
-func TestDayOfNewZone(t *testing.T) {
+func TestDayEndsAtMidnightOfNewTimeZone(t *testing.T) {
 	for zone, midnight := range map[string]int{"Asia/Tokyo": 15, "Europe/London": 24, "UTC": 24} {
-		f, cfg := newFolder(Defaults()), Defaults()
-		f.fold(at("2026-03-02T09:00:00Z", "message.user", "c", `,"user":"u"`))
-		cfg.Session.Location = location(zone)
-		f.set = f.set.With(cfg)
-		end := time.Date(2026, 3, 2, midnight, 0, 0, 0, time.UTC).UnixNano()
-		for _, early := range []int64{1, 0} {
-			f.set.Fold(end-early, &event.Event{}, nil)
-			require.Equal(t, 1-float64(early), total(series(f.set, f.set.Clock()), UserMessages.Name+"_count"), "%s, %d ns early", zone, early)
-		}
+		t.Run(zone, func(t *testing.T) {
+			f, cfg := newReplayer(Defaults()), Defaults()
+			f.apply(eventAt("2026-03-02T09:00:00Z", "message.user", "c", `,"user":"u"`))
+			cfg.Session.Location = location(zone)
+			f.set = f.set.With(cfg)
+			end := time.Date(2026, 3, 2, midnight, 0, 0, 0, time.UTC).UnixNano()
+			for _, early := range []int64{1, 0} {
+				f.set.Fold(end-early, &event.Event{}, nil)
+				require.Equal(t, 1-float64(early), total(series(f.set, f.set.Clock()), UserMessages.Name+"_count"), "%d ns early", early)
+			}
+		})
 	}
 }
 
-// TestTimeoutsChange: open chats get the new timeouts of their channels.
-func TestTimeoutsChange(t *testing.T) {
-	f, cfg := newFolder(Defaults()), Defaults()
+func TestOpenChatsGetNewTimeouts(t *testing.T) {
+	f, cfg := newReplayer(Defaults()), Defaults()
 	minutes := map[string]int{"fax": 120, "voice": 30, "web": 10}
 	for channel := range minutes {
-		f.fold(bytes.Replace(at("2026-03-02T09:00:00Z", "chat.started", "c", `,"user":"u"`), []byte(`"web"`), []byte(`"`+channel+`"`), 1))
+		f.apply(bytes.Replace(eventAt("2026-03-02T09:00:00Z", "chat.started", "c", `,"user":"u"`), []byte(`"web"`), []byte(`"`+channel+`"`), 1))
 	}
 	begin := f.set.Clock()
 	cfg.Session.IdleTimeouts = map[string]time.Duration{"fax": 2 * time.Hour, "web": 10 * time.Minute}
@@ -109,19 +110,18 @@ func TestTimeoutsChange(t *testing.T) {
 	}
 }
 
-// TestListenersStay: who follows the clock and the facts does so after a change of settings, too.
-func TestListenersStay(t *testing.T) {
-	f, heard := newFolder(Defaults()), []string{}
-	f.set.OnClock(func(next int64) { heard = append(heard, time.Unix(0, next).UTC().Format(time.TimeOnly)) })
-	f.set.OnFact(func(fact *session.Fact) { heard = append(heard, fact.Kind.String()) })
-	f.fold(at("2026-03-02T09:00:00Z", "message.user", "c", `,"user":"u"`))
+func TestReconfigureKeepsCallbacks(t *testing.T) {
+	f, observed := newReplayer(Defaults()), []string{}
+	f.set.OnClock(func(next int64) { observed = append(observed, time.Unix(0, next).UTC().Format(time.TimeOnly)) })
+	f.set.OnFact(func(fact *session.Fact) { observed = append(observed, fact.Kind.String()) })
+	f.apply(eventAt("2026-03-02T09:00:00Z", "message.user", "c", `,"user":"u"`))
 	f.set = f.set.With(Defaults())
-	f.fold(at("2026-03-02T09:00:07Z", "chat.ended", "c", ""))
-	require.Equal(t, []string{"09:00:00", "message.user", "09:00:07", "chat.ended"}, heard)
+	f.apply(eventAt("2026-03-02T09:00:07Z", "chat.ended", "c", ""))
+	require.Equal(t, []string{"09:00:00", "message.user", "09:00:07", "chat.ended"}, observed)
 }
 
-// overPairs adds up the series of all bots and channels.
-func overPairs(s *Set) map[string]float64 {
+// sumOverPairs sums each series across all bots and channels.
+func sumOverPairs(s *Set) map[string]float64 {
 	sum := map[string]float64{}
 	var h metric.HistogramValue
 	for _, f := range s.Families() {
@@ -146,44 +146,47 @@ func overPairs(s *Set) map[string]float64 {
 			}
 		}
 	}
-	// A vote that is given under __other__ and corrected under the bot's own name is 1 there and -1 here.
+	// A CSAT rating that was given under __other__ and corrected under the bot's own label sums to
+	// 0.
 	maps.DeleteFunc(sum, func(_ string, v float64) bool { return v == 0 })
 	return sum
 }
 
-// TestMoreBots: who was counted for __other__ until the limits were raised goes along with the bot, and counts once.
-func TestMoreBots(t *testing.T) {
+// A user who was counted under __other__ moves to the bot's own label when the limit is raised, and
+// is counted only once.
+func TestRaisingBotLimitKeepsTotals(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		cfg, lines := someStream(t)
-		cfg.MaxAgents, cfg.MaxClicks, cfg.MaxTopics = 10_000, 10_000, 10_000 // they are for each bot and channel
+		cfg.MaxAgents, cfg.MaxClicks, cfg.MaxTopics = 10_000, 10_000, 10_000 // these limits apply per bot and channel
 		few, many := cfg, cfg
 		few.MaxBots, few.MaxChannels = 1, 1
 		many.MaxBots, many.MaxChannels = 100, 20
-		want := foldWith(many, lines, nil)
+		want := replayWithChanges(many, lines, nil)
 		at := rapid.IntRange(0, len(lines)-1).Draw(t, "change")
-		have := foldWith(few, lines, map[int]Config{at: many})
-		require.Empty(t, reference.Differences(overPairs(want.set), overPairs(have.set)))
-		restarted := foldWith(few, lines[:at+1], map[int]Config{at: many}).reopened(t)
-		restarted.foldAll(lines[at+1:])
+		have := replayWithChanges(few, lines, map[int]Config{at: many})
+		require.Empty(t, reference.Differences(sumOverPairs(want.set), sumOverPairs(have.set)))
+		restarted := replayWithChanges(few, lines[:at+1], map[int]Config{at: many}).restarted(t)
+		restarted.applyAll(lines[at+1:])
 		require.Equal(t, series(restarted.set, restarted.set.Clock()), series(have.set, have.set.Clock()))
 	})
 }
 
-// TestForgottenBeforeMoreBots: a person whose bot gets a label of its own was forgotten on the same day, as an event from long ago may be.
-func TestForgottenBeforeMoreBots(t *testing.T) {
+// A user from a very old event can expire on the same day on which the user's bot gets its own
+// label.
+func TestRaisingBotLimitHandlesExpiredUser(t *testing.T) {
 	few := Defaults()
 	few.MaxBots = 1
-	f := newFolder(few)
-	f.fold(at("2027-05-13T00:00:00Z", "csat.offered", "c", ""))
+	f := newReplayer(few)
+	f.apply(eventAt("2027-05-13T00:00:00Z", "csat.offered", "c", ""))
 	say := func(clock string) {
-		f.fold([]byte(fmt.Sprintf(`{"specversion":"1.0","id":%q,"source":"s","type":"bot.message.user","storedtime":%[1]q,"data":{"bot":"second","channel":"web","chat":"c","user":"u"}}`, clock)))
+		f.apply([]byte(fmt.Sprintf(`{"specversion":"1.0","id":%q,"source":"s","type":"bot.message.user","storedtime":%[1]q,"data":{"bot":"second","channel":"web","chat":"c","user":"u"}}`, clock)))
 	}
 	say("2026-03-01T00:00:00Z")
-	for i := range 2000 { // each searches a part of the users
-		f.fold([]byte(`{"storedtime":"2027-05-13T` + fmt.Sprintf("%02d", i/100) + `:00:00Z"}`))
+	for i := range 2000 { // each message sweeps one shard of the users
+		f.apply([]byte(`{"storedtime":"2027-05-13T` + fmt.Sprintf("%02d", i/100) + `:00:00Z"}`))
 	}
 	f.set = f.set.With(Defaults())
 	say("2027-05-13T20:00:00Z")
-	f.fold(at("2027-05-14T00:00:00Z", "csat.offered", "c", ""))
+	f.apply(eventAt("2027-05-14T00:00:00Z", "csat.offered", "c", ""))
 	require.Equal(t, 2.0, total(series(f.set, f.set.Clock()), UserMessages.Name+"_count"))
 }

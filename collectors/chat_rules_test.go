@@ -13,16 +13,16 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/reference"
 )
 
-// moment is a stored time: so many seconds after a Sunday noon.
+// moment returns the time that is the given number of seconds after noon on a fixed Sunday.
 func moment(seconds float64) time.Time {
 	return time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC).Add(time.Duration(seconds * float64(time.Second)))
 }
 
 var lastID int
 
-// on writes an event of bot b, chat c and a channel, stored after so many seconds and without a time of its own.
-// More is members of data.
-func on(channel string, seconds float64, kind, more string) string {
+// evOn returns an event for bot "b" and chat "c" on the given channel. It is stored at
+// moment(seconds) and has no event time. more holds additional members of the data object.
+func evOn(channel string, seconds float64, kind, more string) string {
 	lastID++
 	if more != "" {
 		more = "," + more
@@ -32,33 +32,35 @@ func on(channel string, seconds float64, kind, more string) string {
 		lastID, kind, moment(seconds).Format(time.RFC3339Nano), channel, more)
 }
 
-func ev(seconds float64, kind, more string) string { return on("web", seconds, kind, more) }
+func ev(seconds float64, kind, more string) string { return evOn("web", seconds, kind, more) }
 
 func userSays(seconds float64, user string) string {
 	return ev(seconds, "message.user", `"user":"`+user+`"`)
 }
 
-// withTime gives an event a time of its own.
+// withTime adds the event time moment(seconds) to an event.
 func withTime(seconds float64, line string) string {
 	return `{"time":"` + moment(seconds).Format(time.RFC3339Nano) + `",` + line[1:]
 }
 
-// foldLines folds events, and compares with the reference on the way. Nil settings are the defaults.
-func foldLines(t *testing.T, set func(*Config), events ...string) map[string]float64 {
+// applyAndCompare applies events, checks the result against the reference implementation, and
+// returns the series. set modifies the default settings and may be nil.
+func applyAndCompare(t *testing.T, set func(*Config), events ...string) map[string]float64 {
 	t.Helper()
 	cfg := Defaults()
 	if set != nil {
 		set(&cfg)
 	}
 	ndjson := []byte(strings.Join(events, "\n"))
-	f := newFolder(cfg)
-	f.foldAll(lines(ndjson))
+	f := newReplayer(cfg)
+	f.applyAll(lines(ndjson))
 	got := series(f.set, f.set.Clock())
-	compare(t, reference.Fold(ndjson, optionsOf(cfg)), maps.Clone(got))
+	compare(t, reference.Compute(ndjson, optionsOf(cfg)), maps.Clone(got))
 	return got
 }
 
-// nonZero lists what is not zero of the metrics named, buckets of histograms apart, leaving out bot="b" and channel="web".
+// nonZero lists the non-zero series of the given metrics. It omits histogram buckets and the labels
+// bot="b" and channel="web".
 func nonZero(got map[string]float64, metrics ...string) []string {
 	found := []string{}
 	for _, k := range slices.Sorted(maps.Keys(got)) {
@@ -78,8 +80,8 @@ func nonZero(got map[string]float64, metrics ...string) []string {
 	return found
 }
 
-// in moves an event to another chat.
-func in(chat, line string) string {
+// inChat moves an event to another chat.
+func inChat(chat, line string) string {
 	return strings.Replace(line, `"chat":"c"`, `"chat":"`+chat+`"`, 1)
 }
 
@@ -87,7 +89,8 @@ func storedAgain(line string, old, now time.Time) string {
 	return strings.Replace(line, `"storedtime":"`+old.Format(time.RFC3339Nano), `"storedtime":"`+now.Format(time.RFC3339Nano), 1)
 }
 
-// assertSeries compares series, written as nonZero writes them.
+// assertSeries checks that got contains the wanted series, which use the format of nonZero. A
+// wanted value of 0 also matches a missing series.
 func assertSeries(t *testing.T, got map[string]float64, want []string) {
 	t.Helper()
 	shown := map[string]bool{}
@@ -111,7 +114,7 @@ func assertSeries(t *testing.T, got map[string]float64, want []string) {
 	}
 }
 
-func TestIdleClosing(t *testing.T) {
+func TestIdleChatsCloseAtTimeout(t *testing.T) {
 	other := func(seconds float64) string {
 		return `{"storedtime":"` + moment(seconds).Format(time.RFC3339Nano) + `"}`
 	}
@@ -121,42 +124,42 @@ func TestIdleClosing(t *testing.T) {
 		lines []string
 		want  []string
 	}{
-		"a moment before":            {[]string{userSays(0, "u"), other(1799.999)}, []string{}},
-		"at the timeout":             {[]string{userSays(0, "u"), other(1800)}, closedWeb},
-		"feedback is no activity":    {[]string{userSays(0, "u"), ev(60, "feedback.given", `"message":"m","rating":"neutral"`), other(1800)}, closedWeb},
-		"acceptance is activity":     {[]string{userSays(0, "u"), ev(60, "handover.accepted", ""), other(1800)}, []string{}},
-		"a run's end is activity":    {[]string{userSays(0, "u"), ev(60, "agent.finished", `"agent":{"id":"a"},"result":"success"`), other(1800)}, []string{}},
-		"a late one arrived":         {[]string{userSays(0, "u"), withTime(-60, userSays(10, "u")), other(1809.999)}, []string{}},
-		"timeout after it arrived":   {[]string{userSays(0, "u"), withTime(-60, userSays(10, "u")), other(1810)}, closedWeb},
-		"an early one":               {[]string{withTime(60, userSays(0, "u")), other(1859.999)}, []string{}},
-		"timeout after its time":     {[]string{withTime(60, userSays(0, "u")), other(1860)}, closedWeb},
-		"late":                       {[]string{withTime(-7200, userSays(0, "u")), other(1799.999)}, []string{}},
-		"a session apart in a burst": {[]string{withTime(-7200, userSays(0, "u")), withTime(-5400, userSays(0, "u"))}, closedWeb},
-		"the same session":           {[]string{withTime(-7200, userSays(0, "u")), withTime(-5400.001, userSays(0, "u"))}, []string{}},
-		"a vote of later":            {[]string{withTime(-7200, userSays(0, "u")), withTime(0, ev(0, "csat.submitted", `"score":5`))}, closedWeb},
-		"an end of later":            {[]string{withTime(-7200, userSays(0, "u")), withTime(0, ev(0, "chat.ended", ``))}, closedWeb},
-		"custom closes nothing":      {[]string{withTime(-7200, userSays(0, "u")), withTime(0, ev(0, "custom", `"event":"e"`))}, []string{}},
-		"4 h for a takeover":         {[]string{userSays(0, "u"), ev(0, "handover.requested", ""), other(14399.999)}, []string{}},
-		"and no more":                {[]string{userSays(0, "u"), ev(0, "handover.requested", ""), other(14400)}, closedWeb},
-		"none for a ticket":          {[]string{userSays(0, "u"), ev(0, "handover.requested", `"via":"ticket"`), other(1800)}, closedWeb},
-		"late, but none came since":  {[]string{withTime(-7200, userSays(0, "u"))}, []string{}},
-		"clock does not go back":     {[]string{other(1800), withTime(0, userSays(0, "u")), other(-100), other(3599)}, []string{}},
-		"whatsapp after a day":       {[]string{on("whatsapp", 0, "message.user", `"user":"u"`), other(86400)}, closedWhatsapp},
-		"whatsapp not by the bot":    {[]string{on("whatsapp", 0, "message.user", `"user":"u"`), on("whatsapp", 9, "message.bot", ""), other(86400)}, closedWhatsapp},
-		"whatsapp by requests":       {[]string{on("whatsapp", 0, "message.user", `"user":"u"`), on("whatsapp", 9, "handover.requested", ""), other(86400)}, []string{}},
-		"whatsapp by clicks":         {[]string{on("whatsapp", 0, "message.user", `"user":"u"`), on("whatsapp", 9, "element.clicked", `"element":"link"`), other(86400)}, []string{}},
-		"the chat reopens":           {[]string{userSays(0, "u"), userSays(1800, "u"), other(3600)}, []string{`bot_chats_ended_total{reason="idle"} 2`}},
-		"starting again is activity": {[]string{userSays(0, "u"), ev(60, "chat.started", `"user":"v","device":"d"`), other(1800)}, []string{}},
-		"rejected events move clock": {[]string{userSays(0, "u"), ev(1800, "nonsense", "")}, closedWeb},
+		"just before the timeout":                       {[]string{userSays(0, "u"), other(1799.999)}, []string{}},
+		"at the timeout":                                {[]string{userSays(0, "u"), other(1800)}, closedWeb},
+		"feedback is not activity":                      {[]string{userSays(0, "u"), ev(60, "feedback.given", `"message":"m","rating":"neutral"`), other(1800)}, closedWeb},
+		"acceptance is activity":                        {[]string{userSays(0, "u"), ev(60, "handover.accepted", ""), other(1800)}, []string{}},
+		"agent.finished is activity":                    {[]string{userSays(0, "u"), ev(60, "agent.finished", `"agent":{"id":"a"},"result":"success"`), other(1800)}, []string{}},
+		"late event extends the chat":                   {[]string{userSays(0, "u"), withTime(-60, userSays(10, "u")), other(1809.999)}, []string{}},
+		"timeout counts from the late event's arrival":  {[]string{userSays(0, "u"), withTime(-60, userSays(10, "u")), other(1810)}, closedWeb},
+		"future event time extends the chat":            {[]string{withTime(60, userSays(0, "u")), other(1859.999)}, []string{}},
+		"timeout counts from the future event time":     {[]string{withTime(60, userSays(0, "u")), other(1860)}, closedWeb},
+		"late first event":                              {[]string{withTime(-7200, userSays(0, "u")), other(1799.999)}, []string{}},
+		"burst with events one timeout apart":           {[]string{withTime(-7200, userSays(0, "u")), withTime(-5400, userSays(0, "u"))}, closedWeb},
+		"burst with events within the timeout":          {[]string{withTime(-7200, userSays(0, "u")), withTime(-5400.001, userSays(0, "u"))}, []string{}},
+		"much later CSAT rating closes the chat":        {[]string{withTime(-7200, userSays(0, "u")), withTime(0, ev(0, "csat.submitted", `"score":5`))}, closedWeb},
+		"much later chat.ended closes the chat as idle": {[]string{withTime(-7200, userSays(0, "u")), withTime(0, ev(0, "chat.ended", ``))}, closedWeb},
+		"custom closes nothing":                         {[]string{withTime(-7200, userSays(0, "u")), withTime(0, ev(0, "custom", `"event":"e"`))}, []string{}},
+		"takeover request extends the timeout":          {[]string{userSays(0, "u"), ev(0, "handover.requested", ""), other(14399.999)}, []string{}},
+		"takeover timeout ends after 4 h":               {[]string{userSays(0, "u"), ev(0, "handover.requested", ""), other(14400)}, closedWeb},
+		"ticket does not extend the timeout":            {[]string{userSays(0, "u"), ev(0, "handover.requested", `"via":"ticket"`), other(1800)}, closedWeb},
+		"late event without a successor":                {[]string{withTime(-7200, userSays(0, "u"))}, []string{}},
+		"stream time does not go back":                  {[]string{other(1800), withTime(0, userSays(0, "u")), other(-100), other(3599)}, []string{}},
+		"whatsapp after a day":                          {[]string{evOn("whatsapp", 0, "message.user", `"user":"u"`), other(86400)}, closedWhatsapp},
+		"whatsapp is not extended by the bot":           {[]string{evOn("whatsapp", 0, "message.user", `"user":"u"`), evOn("whatsapp", 9, "message.bot", ""), other(86400)}, closedWhatsapp},
+		"whatsapp is extended by requests":              {[]string{evOn("whatsapp", 0, "message.user", `"user":"u"`), evOn("whatsapp", 9, "handover.requested", ""), other(86400)}, []string{}},
+		"whatsapp is extended by clicks":                {[]string{evOn("whatsapp", 0, "message.user", `"user":"u"`), evOn("whatsapp", 9, "element.clicked", `"element":"link"`), other(86400)}, []string{}},
+		"the chat reopens":                              {[]string{userSays(0, "u"), userSays(1800, "u"), other(3600)}, []string{`bot_chats_ended_total{reason="idle"} 2`}},
+		"starting again is activity":                    {[]string{userSays(0, "u"), ev(60, "chat.started", `"user":"v","device":"d"`), other(1800)}, []string{}},
+		"rejected events advance stream time":           {[]string{userSays(0, "u"), ev(1800, "nonsense", "")}, closedWeb},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
-			assert.Equal(t, test.want, nonZero(foldLines(t, nil, test.lines...), "bot_chats_ended_total"))
+			assert.Equal(t, test.want, nonZero(applyAndCompare(t, nil, test.lines...), "bot_chats_ended_total"))
 		})
 	}
 }
 
-func TestOutcomes(t *testing.T) {
+func TestChatOutcomeIsClassified(t *testing.T) {
 	start, end := ev(0, "chat.started", `"user":"u"`), ev(9, "chat.ended", "")
 	bot, fallback, says := ev(2, "message.bot", ""), ev(3, "message.bot", `"fallback":true`), userSays(1, "u")
 	again := userSays(4, "u")
@@ -165,26 +168,26 @@ func TestOutcomes(t *testing.T) {
 		lines []string
 		want  string
 	}{
-		"asked":                     {[]string{ev(1, "handover.requested", `"via":"ticket"`), resolved}, "escalated"},
-		"operator wrote":            {[]string{says, ev(4, "message.operator", ""), resolved}, "escalated"},
-		"operator took over":        {[]string{says, ev(4, "handover.accepted", ""), resolved}, "escalated"},
-		"operator wrote to nobody":  {[]string{start, ev(4, "message.operator", ""), end}, "escalated"},
-		"silent":                    {[]string{start, fallback, end}, "unengaged"},
-		"silent, resolved":          {[]string{start, resolved}, "unengaged"},
-		"resolved":                  {[]string{says, fallback, resolved}, "resolved"},
-		"unanswered":                {[]string{says, bot, again, end}, "abandoned"},
-		"fallback, then an answer":  {[]string{says, fallback, again, bot, ev(9, "chat.ended", `"resolved":false`)}, "contained"},
-		"fallback, then buttons":    {[]string{says, fallback, bot, end}, "abandoned"},
-		"buttons, then fallback":    {[]string{says, bot, fallback, end}, "abandoned"},
-		"a click between":           {[]string{says, fallback, ev(4, "element.clicked", `"element":"link"`), bot, end}, "contained"},
-		"an echo between":           {[]string{says, fallback, ev(4, "message.user", `"user":"u","input":"button"`), bot, end}, "contained"},
-		"proactive answers nothing": {[]string{says, ev(4, "message.bot", `"proactive":true`), end}, "abandoned"},
-		"proactive is no fallback":  {[]string{says, bot, ev(4, "message.bot", `"proactive":true,"fallback":true`), end}, "contained"},
-		"proactive ends no run":     {[]string{says, fallback, ev(4, "message.bot", `"proactive":true`), bot, end}, "abandoned"},
+		"ticket requested":                       {[]string{ev(1, "handover.requested", `"via":"ticket"`), resolved}, "escalated"},
+		"human agent wrote":                      {[]string{says, ev(4, "message.operator", ""), resolved}, "escalated"},
+		"human agent took over":                  {[]string{says, ev(4, "handover.accepted", ""), resolved}, "escalated"},
+		"human agent wrote to a silent user":     {[]string{start, ev(4, "message.operator", ""), end}, "escalated"},
+		"silent":                                 {[]string{start, fallback, end}, "unengaged"},
+		"silent, resolved":                       {[]string{start, resolved}, "unengaged"},
+		"resolved":                               {[]string{says, fallback, resolved}, "resolved"},
+		"unanswered":                             {[]string{says, bot, again, end}, "abandoned"},
+		"fallback, then an answer":               {[]string{says, fallback, again, bot, ev(9, "chat.ended", `"resolved":false`)}, "contained"},
+		"fallback, then buttons":                 {[]string{says, fallback, bot, end}, "abandoned"},
+		"buttons, then fallback":                 {[]string{says, bot, fallback, end}, "abandoned"},
+		"click after a fallback":                 {[]string{says, fallback, ev(4, "element.clicked", `"element":"link"`), bot, end}, "contained"},
+		"button message after a fallback":        {[]string{says, fallback, ev(4, "message.user", `"user":"u","input":"button"`), bot, end}, "contained"},
+		"proactive message is not an answer":     {[]string{says, ev(4, "message.bot", `"proactive":true`), end}, "abandoned"},
+		"proactive message is not a fallback":    {[]string{says, bot, ev(4, "message.bot", `"proactive":true,"fallback":true`), end}, "contained"},
+		"proactive message does not end a reply": {[]string{says, fallback, ev(4, "message.bot", `"proactive":true`), bot, end}, "abandoned"},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
-			got := nonZero(foldLines(t, nil, test.lines...), "bot_chats_outcome_total")
+			got := nonZero(applyAndCompare(t, nil, test.lines...), "bot_chats_outcome_total")
 			assert.Equal(t, []string{`bot_chats_outcome_total{outcome="` + test.want + `"} 1`}, got)
 		})
 	}

@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestReduce(t *testing.T) {
+func TestDestinationLosesQueryAndUserInfo(t *testing.T) {
 	for destination, want := range map[string]string{
 		"":                     "",
 		"https://example.com":  "https://example.com",
@@ -43,13 +43,14 @@ func TestReduce(t *testing.T) {
 		"?q":                                             "",
 		";":                                              "",
 	} {
-		require.Equal(t, want, sanitizeDestination(destination), destination)
+		t.Run(destination, func(t *testing.T) { require.Equal(t, want, sanitizeDestination(destination)) })
 	}
 }
 
-// TestClickLabels: the same text with other blanks is the same row, and a blank hides neither user info nor query.
-func TestClickLabels(t *testing.T) {
-	f := newFolder(Defaults())
+// Labels that differ only in whitespace share a series, and whitespace cannot hide user info or a
+// query from sanitization.
+func TestClickLabelsAreNormalized(t *testing.T) {
+	f := newReplayer(Defaults())
 	for i, click := range []string{
 		`"title":" Yes\n","destination":"https\u0007://ada:secret@example.com?q"`,
 		`"title":"Yes","destination":"https ://example.com "`,
@@ -57,7 +58,7 @@ func TestClickLabels(t *testing.T) {
 		`"title":null,"destination":null`,
 		`"title":" ","destination":"#"`,
 	} {
-		f.fold(at("2026-03-02T09:00:00Z", "element.clicked", fmt.Sprint("c", i), `,"element":"link",`+click))
+		f.apply(eventAt("2026-03-02T09:00:00Z", "element.clicked", fmt.Sprint("c", i), `,"element":"link",`+click))
 	}
 	got := series(f.set, 0)
 	const row = `bot_clicks_total{bot="b",channel="web",destination="%s",element="link",target="other",title="%s"}`

@@ -11,8 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// TestBounds: each number is taken up to its bounds, and refused beyond them.
-func TestBounds(t *testing.T) {
+func TestValidateChecksIntegerBounds(t *testing.T) {
 	type number struct {
 		of          func(*Config) *int
 		least, most int
@@ -38,23 +37,24 @@ func TestBounds(t *testing.T) {
 		"feedback.max_messages": {func(c *Config) *int { return &c.Session.MaxMessages }, 1, 1<<24 - 2},
 		"dedup.max_ids":         {func(c *Config) *int { return &c.Session.DedupMax }, 0, math.MaxInt},
 	} {
-		c := Defaults()
-		at := n.of(&c)
-		for _, ok := range []int{n.least, n.most} {
-			*at = ok
-			require.NoError(t, c.Validate(), name)
-		}
-		*at = n.least - 1
-		require.EqualError(t, c.Validate(), fmt.Sprintf("%s is %d; it must be at least %d", name, *at, n.least))
-		if n.most < math.MaxInt {
-			*at = n.most + 1
-			require.EqualError(t, c.Validate(), fmt.Sprintf("%s is %d; it must be at most %d", name, *at, n.most))
-		}
+		t.Run(name, func(t *testing.T) {
+			c := Defaults()
+			value := n.of(&c)
+			for _, ok := range []int{n.least, n.most} {
+				*value = ok
+				require.NoError(t, c.Validate())
+			}
+			*value = n.least - 1
+			require.EqualError(t, c.Validate(), fmt.Sprintf("%s is %d; it must be at least %d", name, *value, n.least))
+			if n.most < math.MaxInt {
+				*value = n.most + 1
+				require.EqualError(t, c.Validate(), fmt.Sprintf("%s is %d; it must be at most %d", name, *value, n.most))
+			}
+		})
 	}
 }
 
-// TestTimeBounds: so is each duration, of which two are in whole minutes.
-func TestTimeBounds(t *testing.T) {
+func TestValidateChecksDurationBounds(t *testing.T) {
 	const positive, minutes = "it must be positive", "it must be whole minutes, at least one"
 	for name, d := range map[string]struct {
 		of    func(*Config) *time.Duration
@@ -71,25 +71,26 @@ func TestTimeBounds(t *testing.T) {
 		"time.max_future":        {func(c *Config) *time.Duration { return &c.Session.MaxFuture }, 0, "it must not be negative"},
 		"dedup.window":           {func(c *Config) *time.Duration { return &c.Session.DedupWindow }, 0, "it must not be negative"},
 	} {
-		c := Defaults()
-		at := d.of(&c)
-		*at = d.least
-		require.NoError(t, c.Validate(), name)
-		*at = d.least + 1
-		wrong := []time.Duration{d.least - 1}
-		if d.says == minutes {
-			wrong = append(wrong, *at, 90*time.Second)
-		} else {
-			require.NoError(t, c.Validate(), name)
-		}
-		for _, *at = range wrong {
-			require.EqualError(t, c.Validate(), fmt.Sprintf("%s is %s; %s", name, *at, d.says))
-		}
+		t.Run(name, func(t *testing.T) {
+			c := Defaults()
+			value := d.of(&c)
+			*value = d.least
+			require.NoError(t, c.Validate())
+			*value = d.least + 1
+			invalid := []time.Duration{d.least - 1}
+			if d.says == minutes {
+				invalid = append(invalid, *value, 90*time.Second)
+			} else {
+				require.NoError(t, c.Validate())
+			}
+			for _, *value = range invalid {
+				require.EqualError(t, c.Validate(), fmt.Sprintf("%s is %s; %s", name, *value, d.says))
+			}
+		})
 	}
 }
 
-// TestValidate has what is no single number or duration.
-func TestValidate(t *testing.T) {
+func TestValidateChecksListsAndTimeZone(t *testing.T) {
 	channels := func(n int) map[string]time.Duration {
 		m := map[string]time.Duration{}
 		for i := range n {
@@ -131,13 +132,15 @@ func TestValidate(t *testing.T) {
 			c.MaxBots, c.Session.IdleTimeout = 0, 0
 		},
 	} {
-		c := Defaults()
-		change(&c)
-		require.EqualError(t, c.Validate(), want)
+		t.Run(want, func(t *testing.T) {
+			c := Defaults()
+			change(&c)
+			require.EqualError(t, c.Validate(), want)
+		})
 	}
 }
 
-// Each number and duration has a bound of its own, and is complained of alone.
+// Every numeric or duration setting has a lower bound, and violating it produces exactly one error.
 func TestEverySettingHasABound(t *testing.T) {
 	for _, in := range []func(*Config) reflect.Value{
 		func(c *Config) reflect.Value { return reflect.ValueOf(c).Elem() },

@@ -11,20 +11,22 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/reference"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
 )
 
-// checkpoint is a state with something in every table, and what comes after it.
+// checkpoint returns a checkpoint with entries in every table, its last stored time, and the lines
+// that follow it.
 func checkpoint() (saved []RawSection, stored int64, rest [][]byte) {
 	all := lines(reference.Stream(28, 600))
-	f := newFolder(Defaults())
-	f.foldAll(all[:501])
-	return write(f.set.Sections()), f.stored, all[501:]
+	f := newReplayer(Defaults())
+	f.applyAll(all[:501])
+	return encodeSections(f.set.Sections()), f.stored, all[501:]
 }
 
-// tryRestore restores sections that may be damaged: it must not panic, nor take memory that the bytes are not worth. A
-// state that was restored must be fit to go on.
+// tryRestore restores sections that may be corrupt. Restoring must not panic or allocate memory out
+// of proportion to the input. If it succeeds, the state must be usable.
 func tryRestore(t *testing.T, saved []RawSection, stored int64, rest [][]byte) error {
 	t.Helper()
 	size := 0
@@ -33,21 +35,21 @@ func tryRestore(t *testing.T, saved []RawSection, stored int64, rest [][]byte) e
 	}
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
-	f := newFolder(Defaults())
+	f := newReplayer(Defaults())
 	err := f.set.Restore(saved)
 	runtime.ReadMemStats(&after)
-	require.Less(t, after.TotalAlloc-before.TotalAlloc, uint64(64<<20+100*size), "memory")
+	require.Less(t, after.TotalAlloc-before.TotalAlloc, uint64(64<<20+100*size), "bytes allocated by Restore")
 	if err == nil {
 		f.stored = stored
-		f.foldAll(rest)
-		write(f.set.Sections())
+		f.applyAll(rest)
+		encodeSections(f.set.Sections())
 		var h metric.HistogramValue
 		for _, family := range f.set.Families() {
 			switch table := family.(type) {
 			case metric.Scalars:
 				table.Read(nil, f.set.Clock())
 			case metric.Histograms:
-				if table.Len() > 0 { // damage can leave none that is whole
+				if table.Len() > 0 { // corruption can leave the family empty
 					table.Read(0, &h)
 				}
 			}
@@ -60,7 +62,8 @@ func tryRestore(t *testing.T, saved []RawSection, stored int64, rest [][]byte) e
 	return err
 }
 
-// FuzzRestore replaces a piece of one section. The whole section as input would be too long for the fuzzer to minimise.
+// FuzzRestore replaces a few bytes in one section. A whole section would be too long an input for
+// the fuzzer to minimize.
 func FuzzRestore(f *testing.F) {
 	saved, stored, rest := checkpoint()
 	for i := range saved {
@@ -76,8 +79,8 @@ func FuzzRestore(f *testing.F) {
 	})
 }
 
-// TestRestoreDamaged damages one section at a time.
-func TestRestoreDamaged(t *testing.T) {
+func TestRestoreHandlesCorruptSections(t *testing.T) {
+	testutil.Slow(t)
 	saved, stored, rest := checkpoint()
 	require.NoError(t, tryRestore(t, saved, stored, rest))
 	random := rand.New(rand.NewPCG(5, 6))
@@ -85,12 +88,12 @@ func TestRestoreDamaged(t *testing.T) {
 	if testing.Short() {
 		times = 300
 	}
-	refused := 0
+	rejected := 0
 	for range times {
 		damaged := slices.Clone(saved)
 		s := &damaged[random.IntN(len(damaged))]
 		var what string
-		s.Data, what = damage(random, s.Data)
+		s.Data, what = corrupt(random, s.Data)
 		t.Run("", func(t *testing.T) {
 			defer func() {
 				if r := recover(); r != nil {
@@ -98,20 +101,20 @@ func TestRestoreDamaged(t *testing.T) {
 				}
 			}()
 			if tryRestore(t, damaged, stored, rest) != nil {
-				refused++
+				rejected++
 			}
 		})
 	}
-	require.Greater(t, refused, times/4)
+	require.Greater(t, rejected, times/4)
 }
 
-func damage(r *rand.Rand, b []byte) (damaged []byte, what string) {
+func corrupt(r *rand.Rand, b []byte) (damaged []byte, what string) {
 	b = slices.Clone(b)
 	i := r.IntN(len(b))
 	switch r.IntN(5) {
 	case 0:
 		b[i] ^= 1 << r.IntN(8)
-		return b, fmt.Sprintf("bit of byte %d", i)
+		return b, fmt.Sprintf("bit flipped in byte %d", i)
 	case 1:
 		b[i] = []byte{0, 1, 0x7f, 0x80, 0xff}[r.IntN(5)]
 		return b, fmt.Sprintf("byte %d is %x", i, b[i])
@@ -119,7 +122,7 @@ func damage(r *rand.Rand, b []byte) (damaged []byte, what string) {
 		return b[:i], fmt.Sprintf("cut at %d", i)
 	case 3:
 		n := min(len(b), i+1+r.IntN(20))
-		return slices.Delete(b, i, n), fmt.Sprintf("without %d to %d", i, n)
+		return slices.Delete(b, i, n), fmt.Sprintf("bytes %d to %d deleted", i, n)
 	}
 	big := binary.AppendUvarint(nil, 1<<r.IntN(64))
 	return slices.Replace(b, i, i+1, big...), fmt.Sprintf("byte %d is %x", i, big)

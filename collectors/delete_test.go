@@ -12,26 +12,30 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// checks are what has to pass when a module is gone. Dashboards and rules are generated anew.
-var checks = [][]string{{"vet", "./..."}, {"run", "./cmd/bot-dashboards", "generate", "--out", "deploy"}, {"test", "-short", "./collectors/...", "./dashboards", "./dashboards/promql"}}
+// deleteChecks are the go commands that must succeed after a module is deleted. They include
+// regenerating the dashboards and rules.
+var deleteChecks = [][]string{{"vet", "./..."}, {"run", "./cmd/bot-dashboards", "generate", "--out", "deploy"}, {"test", "-short", "./collectors/...", "./dashboards", "./dashboards/promql"}}
 
-// lists are the files that name every module in a line of its own, and tables those with a part for each.
+// moduleLists are the files that have one line per module, and moduleTables are the files that have
+// one block per module.
 var (
-	lists  = []string{"collectors/collectors.go", "dashboards/dashboards.go"}
-	tables = []string{"dashboards/rules/kpis.go", "dashboards/rules/records.go"}
+	moduleLists  = []string{"collectors/collectors.go", "dashboards/dashboards.go"}
+	moduleTables = []string{"dashboards/rules/kpis.go", "dashboards/rules/records.go"}
 )
 
-// TestDelete: without a module's files and its lines in the lists, the rest builds and passes. The session keeps the
-// facts that nobody reads then.
+// TestDelete checks that the repository still builds and passes its tests after a module's files
+// and list entries are deleted. Package session is left unchanged, even though some fields of its
+// facts are then unused.
 func TestDelete(t *testing.T) {
+	// testutil.Slow would let this test run itself recursively, because the checks set SLOW_TESTS.
 	if testing.Short() {
-		t.Skip("builds the repository anew for each module")
+		t.Skip("rebuilds the repository for each module")
 	}
 	files, err := exec.Command("git", "-C", "..", "ls-files", "-z").Output()
 	if err != nil {
 		t.Skip("not a git repository: ", err)
 	}
-	for _, m := range []string{"handover", "topics"} { // others refer to these most
+	for _, m := range []string{"handover", "topics"} { // the modules that other code refers to most
 		t.Run(m, func(t *testing.T) {
 			dir := t.TempDir()
 			own := regexp.MustCompile(`^(collectors|dashboards|dashboards/rules)/(testdata/)?` + m + `(_test)?\.(go|txtar)$`)
@@ -45,14 +49,14 @@ func TestDelete(t *testing.T) {
 				}
 				from, err := os.Lstat(filepath.Join("..", name))
 				if err != nil || !from.Mode().IsRegular() {
-					continue // removed and not yet committed, or a link
+					continue // deleted but not yet committed, or a symbolic link
 				}
 				data, err := os.ReadFile(filepath.Join("..", name))
 				require.NoError(t, err)
-				if slices.Contains(lists, name) {
+				if slices.Contains(moduleLists, name) {
 					data = line.ReplaceAll(data, nil)
 				}
-				if slices.Contains(tables, name) {
+				if slices.Contains(moduleTables, name) {
 					data = part.ReplaceAll(data, nil)
 				}
 				to := filepath.Join(dir, name)
@@ -60,9 +64,10 @@ func TestDelete(t *testing.T) {
 				require.NoError(t, os.WriteFile(to, data, from.Mode().Perm()))
 			}
 			require.GreaterOrEqual(t, gone, 3, "files of the module")
-			for _, args := range checks {
+			for _, args := range deleteChecks {
 				cmd := exec.Command("go", args...)
 				cmd.Dir = dir
+				cmd.Env = append(os.Environ(), "SLOW_TESTS=1") // also run the slow tests, with their reduced inputs
 				out, err := cmd.CombinedOutput()
 				require.NoError(t, err, "go %s:\n%s", strings.Join(args, " "), out)
 			}

@@ -13,10 +13,11 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/reference"
 )
 
-// person is a user as events name it.
+// person identifies a user by the names used in events.
 type person struct{ bot, channel, user string }
 
 func people(all [][]byte) (list []person) {
@@ -30,11 +31,13 @@ func people(all [][]byte) (list []person) {
 	return list
 }
 
-// isWindowed reports whether a metric is a gauge of the distinct users in a window, which erasure may lower.
+// isWindowed reports whether a metric is a gauge of distinct users in a rolling window. Erasure may
+// lower such gauges.
 func isWindowed(d *metric.Def) bool { return slices.Contains(d.LabelNames(), Window.Name) }
 
-// sameTotals requires that nothing but distinct users differs, and these only downwards.
-func sameTotals(t require.TestingT, before, after *Set) {
+// requireSameTotals checks that all metrics are unchanged, except that gauges of distinct users may
+// have decreased.
+func requireSameTotals(t require.TestingT, before, after *Set) {
 	for i, f := range before.Families() {
 		was, is := samples(f, before.Clock()), samples(after.Families()[i], after.Clock())
 		require.Len(t, is, len(was))
@@ -48,8 +51,8 @@ func sameTotals(t require.TestingT, before, after *Set) {
 	}
 }
 
-// balanced requires that each chat that began has ended or is open.
-func balanced(t require.TestingT, s *Set) {
+// requireChatsBalance checks that every started chat has either ended or is still open.
+func requireChatsBalance(t require.TestingT, s *Set) {
 	total := func(d *metric.Def) (sum float64) {
 		for _, f := range s.Families() {
 			if f.Def() == d {
@@ -63,67 +66,69 @@ func balanced(t require.TestingT, s *Set) {
 	require.Equal(t, total(ChatsStarted), total(ChatsEnded)+total(ChatsOpen))
 }
 
-// TestErase erases some people in the middle of a stream, and then all: the totals stay, nobody is left, and the state
-// is one to go on from.
-func TestErase(t *testing.T) {
+// The test erases a few users in the middle of a stream, and then all users. The totals must not
+// change, no user may remain, and the state must stay usable.
+func TestEraseRemovesUsersAndKeepsTotals(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		cfg, all := someStream(t)
 		cut := rapid.IntRange(0, len(all)).Draw(t, "cut")
-		f := newFolder(cfg)
-		f.foldAll(all[:cut])
+		f := newReplayer(cfg)
+		f.applyAll(all[:cut])
 		known := people(all[:cut])
-		before := f.reopened(t)
+		before := f.restarted(t)
 		if len(known) > 0 {
 			for range 3 {
 				p := rapid.SampledFrom(known).Draw(t, "person")
 				f.set.Eraser()(p.bot, []string{p.channel}, p.user)
-				require.False(t, f.set.Eraser()(p.bot, []string{p.channel}, p.user).Any(), "found again")
+				require.False(t, f.set.Eraser()(p.bot, []string{p.channel}, p.user).Any(), "the user was found again after erasure")
 			}
 		}
 		require.False(t, f.set.Eraser()("nobody", []string{"web"}, "nobody").Any())
-		sameTotals(t, before.set, f.set)
-		on := f.reopened(t)
-		on.foldAll(all[cut:])
-		balanced(t, on.set)
+		requireSameTotals(t, before.set, f.set)
+		resumed := f.restarted(t)
+		resumed.applyAll(all[cut:])
+		requireChatsBalance(t, resumed.set)
 
 		for _, p := range known {
 			f.set.Eraser()(p.bot, []string{p.channel}, p.user)
 		}
-		sameTotals(t, before.set, f.set)
-		nobody(t, f.set)
-		f.reopened(t).foldAll(all[cut:])
+		requireSameTotals(t, before.set, f.set)
+		requireNoUsers(t, f.set)
+		f.restarted(t).applyAll(all[cut:])
 	})
 }
 
-// TestEraseLater: whether a person who does not come back is erased now or later makes no difference to any number.
-func TestEraseLater(t *testing.T) {
+// If a user does not return, the metrics are the same whether the user is erased immediately or
+// later.
+func TestTimeOfErasureDoesNotAffectMetrics(t *testing.T) {
+	testutil.Slow(t)
 	rapid.Check(t, func(t *rapid.T) {
 		all := lines(reference.Stream(rapid.Int64Range(0, 1<<40).Draw(t, "seed"), rapid.IntRange(2, 400).Draw(t, "lines")))
 		if len(all) < 2 {
-			t.Skip("nothing comes later")
+			t.Skip("the stream is too short")
 		}
 		cut := rapid.IntRange(1, len(all)-1).Draw(t, "cut")
 		later := people(all[cut:])
 		gone := slices.DeleteFunc(people(all[:cut]), func(p person) bool { return slices.Contains(later, p) })
 		if len(gone) == 0 {
-			t.Skip("everybody comes back")
+			t.Skip("all users return")
 		}
 		p := rapid.SampledFrom(gone).Draw(t, "person")
-		erase := func(f *folder) session.Erased { return f.set.Eraser()(p.bot, []string{p.channel}, p.user) }
-		now, then := newFolder(Defaults()), newFolder(Defaults())
-		now.foldAll(all[:cut])
+		erase := func(f *replayer) session.Erased { return f.set.Eraser()(p.bot, []string{p.channel}, p.user) }
+		now, then := newReplayer(Defaults()), newReplayer(Defaults())
+		now.applyAll(all[:cut])
 		if erase(now).Chats > 0 {
-			t.Skip("the chat may go on without naming the person")
+			t.Skip("the chat may continue without identifying the user")
 		}
-		now.foldAll(all[cut:])
-		then.foldAll(all)
+		now.applyAll(all[cut:])
+		then.applyAll(all)
 		erase(then)
 		require.Equal(t, series(then.set, then.set.Clock()), series(now.set, now.set.Clock()))
 	})
 }
 
-// nobody requires that no user is in a window, nor in the tables of a checkpoint.
-func nobody(t require.TestingT, s *Set) {
+// requireNoUsers checks that no user remains in a rolling window or in the checkpoint's tables.
+func requireNoUsers(t require.TestingT, s *Set) {
 	for _, f := range s.Families() {
 		if isWindowed(f.Def()) {
 			for _, one := range samples(f, s.Clock()) {
@@ -131,7 +136,7 @@ func nobody(t require.TestingT, s *Set) {
 			}
 		}
 	}
-	for _, section := range write(s.Sections()) {
+	for _, section := range encodeSections(s.Sections()) {
 		if slices.Contains([]string{"session.users", "session.persons", "session.days"}, section.Name) {
 			n, _ := binary.Uvarint(section.Data)
 			require.Zero(t, n, section.Name)
@@ -139,11 +144,12 @@ func nobody(t require.TestingT, s *Set) {
 	}
 }
 
-// TestEraseOne: another device is another entry of the same person, another channel is another person.
-func TestEraseOne(t *testing.T) {
-	f := newFolder(Defaults())
+// A user on two devices has two records, but the same user ID on another channel is a different
+// person.
+func TestEraseCoversAllDevicesOfOneChannel(t *testing.T) {
+	f := newReplayer(Defaults())
 	say := func(second, channel, user, device string) {
-		f.fold([]byte(`{"specversion":"1.0","id":"` + second + `","source":"/s","type":"bot.message.user","time":"2026-03-02T09:00:` + second +
+		f.apply([]byte(`{"specversion":"1.0","id":"` + second + `","source":"/s","type":"bot.message.user","time":"2026-03-02T09:00:` + second +
 			`Z","data":{"bot":"b","channel":"` + channel + `","chat":"` + channel + user + device + `","user":"` + user + `","device":"` + device + `"}}`))
 	}
 	say("01", "web", "ann", "mobile")
@@ -166,16 +172,16 @@ func TestEraseOne(t *testing.T) {
 	}
 	require.Equal(t, 1.0, active(), "bob")
 	say("05", "web", "ann", "mobile")
-	require.Equal(t, 2.0, active(), "whoever comes back is new")
+	require.Equal(t, 2.0, active(), "an erased user who returns is new")
 	require.Equal(t, session.Erased{Users: 1, Days: 1, Chats: 1, Persons: 1}, f.set.Eraser()("b", names, "ann"))
 }
 
-func TestChannelsBeyondTheLimit(t *testing.T) {
+func TestEraseFindsUsersOnOverflowChannels(t *testing.T) {
 	cfg := Defaults()
 	cfg.MaxChannels = 1
-	f := newFolder(cfg)
-	f.fold(at("2026-03-02T09:00:00Z", "message.user", "c", `,"user":"u"`))
-	f.fold(bytes.ReplaceAll(at("2026-03-02T09:00:01Z", "message.user", "c", `,"user":"u"`), []byte(`"web"`), []byte(`"sms"`)))
+	f := newReplayer(cfg)
+	f.apply(eventAt("2026-03-02T09:00:00Z", "message.user", "c", `,"user":"u"`))
+	f.apply(bytes.ReplaceAll(eventAt("2026-03-02T09:00:01Z", "message.user", "c", `,"user":"u"`), []byte(`"web"`), []byte(`"sms"`)))
 	names, complete := f.set.Channels()
 	require.Equal(t, []string{"web"}, names)
 	require.False(t, complete)
@@ -185,11 +191,10 @@ func TestChannelsBeyondTheLimit(t *testing.T) {
 	require.Equal(t, session.Erased{Users: 1, Days: 1, Chats: 1, Persons: 1}, f.set.Eraser()("b", []string{"sms"}, "u"))
 }
 
-// TestEraseWithBlanks: white space around a name, or too much in it, names nobody else.
-func TestEraseWithBlanks(t *testing.T) {
-	f := newFolder(Defaults())
+func TestEraseNormalizesWhitespace(t *testing.T) {
+	f := newReplayer(Defaults())
 	for i, channel := range []string{`web`, `web `, `Facebook\u00a0Messenger`} {
-		f.fold(bytes.ReplaceAll(at("2026-03-02T09:00:0"+strconv.Itoa(i)+"Z", "message.user", "c", `,"user":"u  1"`), []byte(`"web"`), []byte(`"`+channel+`"`)))
+		f.apply(bytes.ReplaceAll(eventAt("2026-03-02T09:00:0"+strconv.Itoa(i)+"Z", "message.user", "c", `,"user":"u  1"`), []byte(`"web"`), []byte(`"`+channel+`"`)))
 	}
 	names, complete := f.set.Channels()
 	require.Equal(t, []string{"Facebook Messenger", "web"}, names)
@@ -198,12 +203,13 @@ func TestEraseWithBlanks(t *testing.T) {
 	require.Equal(t, session.Erased{Users: 1, Days: 1, Chats: 1, Persons: 1}, f.set.Eraser()(" b", names, " u  1"))
 }
 
-// TestEraseFormerNames: earlier versions knew people under names with white space, as they were sent. Who is erased is so under either.
-func TestEraseFormerNames(t *testing.T) {
+// Earlier releases did not normalize whitespace in names. Erasure must remove both the raw and the
+// normalized spelling.
+func TestEraseFindsLegacySpellings(t *testing.T) {
 	for i := range 3 {
-		f := newFolder(Defaults())
+		f := newReplayer(Defaults())
 		named := []string{"b", "web", "u"}
-		for k := range 2 { // as a decoder of today would not
+		for k := range 2 { // bypass the decoder, which would normalize the names
 			e := event.Event{Kind: event.CSATSubmitted, Source: "s", ID: strconv.Itoa(k), Bot: named[0], Channel: named[1], User: named[2], Chat: "c", Score: 1}
 			f.set.Fold(1, &e, nil)
 			named[i] += " "
@@ -213,27 +219,28 @@ func TestEraseFormerNames(t *testing.T) {
 	}
 }
 
-// TestRekey: the totals stay, the chats go on, and nothing remains that the old key had to do with.
-func TestRekey(t *testing.T) {
+// After a key change, the totals and open chats are kept, and no user hashed with the old key
+// remains.
+func TestRekeyRemovesUsersAndKeepsTotals(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		cfg, all := someStream(t)
 		cut := rapid.IntRange(0, len(all)).Draw(t, "cut")
-		f := newFolder(cfg)
-		f.foldAll(all[:cut])
-		before := f.reopened(t)
+		f := newReplayer(cfg)
+		f.applyAll(all[:cut])
+		before := f.restarted(t)
 		key := [16]byte{1, 2, 3}
 		f.set.Rekey(key)
-		sameTotals(t, before.set, f.set)
-		nobody(t, f.set)
+		requireSameTotals(t, before.set, f.set)
+		requireNoUsers(t, f.set)
 
 		cfg.Session.Key = key
-		on := &folder{set: New(cfg), decoder: f.decoder, stored: f.stored}
-		require.NoError(t, on.set.Restore(write(f.set.Sections())))
-		sameState(t, f.set, on.set)
-		balanced(t, on.set)
-		on.foldAll(all[cut:])
-		f.foldAll(all[cut:])
-		sameState(t, f.set, on.set)
-		balanced(t, on.set)
+		resumed := &replayer{set: New(cfg), decoder: f.decoder, stored: f.stored}
+		require.NoError(t, resumed.set.Restore(encodeSections(f.set.Sections())))
+		requireSameState(t, f.set, resumed.set)
+		requireChatsBalance(t, resumed.set)
+		resumed.applyAll(all[cut:])
+		f.applyAll(all[cut:])
+		requireSameState(t, f.set, resumed.set)
+		requireChatsBalance(t, resumed.set)
 	})
 }

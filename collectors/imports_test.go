@@ -18,13 +18,14 @@ import (
 
 const module = "github.com/bot-exporter/bot-exporter/"
 
-// source is one Go file that is part of the program: neither a test nor the module of a tool.
+// source is a parsed Go file. Tests and files in hidden directories, such as tool modules, are
+// excluded.
 type source struct {
 	*ast.File
-	path string // from the root of the repository
+	path string // relative to the repository root
 }
 
-// sources parses the repository.
+// sources parses all source files in the repository.
 func sources(t *testing.T) (*token.FileSet, []source) {
 	t.Helper()
 	var list []source
@@ -59,13 +60,13 @@ func (s source) imports() []string {
 	return list
 }
 
-// under reports whether a package is one of the folders, or below one.
-func under(pkg string, folders ...string) bool {
-	return slices.ContainsFunc(folders, func(f string) bool { return pkg == f || strings.HasPrefix(pkg, f+"/") })
+// under reports whether pkg is one of dirs or is inside one of them.
+func under(pkg string, dirs ...string) bool {
+	return slices.ContainsFunc(dirs, func(f string) bool { return pkg == f || strings.HasPrefix(pkg, f+"/") })
 }
 
-// below lists what each package of the pure core may import of ours: the arrow points down.
-var below = map[string][]string{
+// allowedInternal lists the packages of this module that each core package may import.
+var allowedInternal = map[string][]string{
 	"collectors":                        {"collectors/session", "collectors/metric", "collectors/codec", "collectors/event"},
 	"collectors/session":                {"collectors/metric", "collectors/session/internal/table", "collectors/codec", "collectors/event"},
 	"collectors/metric":                 {"collectors/codec"},
@@ -79,16 +80,18 @@ var below = map[string][]string{
 	"collectors/codec":                  {},
 }
 
-// foreign lists what the pure core may import that is neither ours nor of the standard library, and who may.
-var foreign = map[string][]string{
+// allowedExternal lists the third-party packages that the core may import, and the packages that
+// may import them.
+var allowedExternal = map[string][]string{
 	"github.com/dchest/siphash":          {"collectors/session"},
 	"github.com/mileusna/useragent":      {"collectors/session"},
 	"github.com/go-json-experiment/json": {"collectors/event"},
 	"go.yaml.in/yaml/v3":                 {"collectors/configfile"},
 }
 
-// impure are packages of the standard library that read a clock, share memory between goroutines, draw lots or do I/O.
-// Of time only some functions do, and below net only the parsing of URLs does none of this.
+// impure lists the standard packages that read a clock, synchronize goroutines, generate random
+// numbers or do I/O. net/url is exempt because it only parses. For package time, impureTime lists
+// the forbidden names.
 var impure = []string{
 	"context", "crypto/rand", "io/fs", "io/ioutil", "log", "math/rand", "net", "os", "plugin", "runtime", "sync", "syscall", "testing",
 }
@@ -97,7 +100,7 @@ var impureTime = []string{
 	"After", "AfterFunc", "LoadLocation", "Local", "NewTicker", "NewTimer", "Now", "Since", "Sleep", "Tick", "Until",
 }
 
-// TestImports: data flows one way, and imports with it.
+// TestImports enforces the direction of dependencies between packages.
 func TestImports(t *testing.T) {
 	_, all := sources(t)
 	for _, s := range all {
@@ -105,19 +108,27 @@ func TestImports(t *testing.T) {
 		for _, to := range s.imports() {
 			ours, own := strings.CutPrefix(to, module)
 			if own {
-				require.False(t, under(ours, "cmd") && !under(from, "cmd"), "%s imports %s", s.path, to)
-				require.False(t, under(ours, "exporter/testutil") && !under(from, "exporter/testutil"), "%s imports what is for tests only", s.path)
+				if !under(from, "cmd") {
+					require.False(t, under(ours, "cmd"), "%s imports %s", s.path, to)
+				}
+				if !under(from, "exporter/testutil") {
+					require.False(t, under(ours, "exporter/testutil"), "%s imports the test helper %s", s.path, to)
+				}
 			}
 			switch {
 			case under(from, "collectors"):
-				require.Contains(t, below, from, "a new package needs a place in the order")
+				require.Contains(t, allowedInternal, from, "add the new package to allowedInternal")
 				requirePure(t, s.path, from, to, ours, own)
 			case under(from, "exporter"):
-				require.False(t, own && !under(ours, "exporter", "collectors"), "%s imports %s", s.path, to)
+				if own {
+					require.True(t, under(ours, "exporter", "collectors"), "%s imports %s", s.path, to)
+				}
 			case under(from, "dashboards"):
-				require.False(t, own && !under(ours, "dashboards", "collectors"), "%s imports %s", s.path, to)
+				if own {
+					require.True(t, under(ours, "dashboards", "collectors"), "%s imports %s", s.path, to)
+				}
 			default:
-				require.True(t, under(from, "cmd", "deploy"), "%s is in no known room", s.path)
+				require.True(t, under(from, "cmd", "deploy"), "%s is not in a known top-level directory", s.path)
 			}
 		}
 	}
@@ -127,46 +138,47 @@ func requirePure(t *testing.T, file, from, to, ours string, own bool) {
 	t.Helper()
 	switch {
 	case own:
-		require.Contains(t, below[from], ours, "%s imports %s", file, to)
+		require.Contains(t, allowedInternal[from], ours, "%s imports %s", file, to)
 	case !strings.Contains(strings.Split(to, "/")[0], "."): // the standard library
-		require.False(t, under(to, impure...) && to != "net/url", "%s imports %s", file, to)
+		if to != "net/url" {
+			require.False(t, under(to, impure...), "%s imports %s", file, to)
+		}
 	default:
-		require.True(t, slices.ContainsFunc(slices.Collect(maps.Keys(foreign)), func(pkg string) bool {
-			return under(to, pkg) && under(from, foreign[pkg]...)
+		require.True(t, slices.ContainsFunc(slices.Collect(maps.Keys(allowedExternal)), func(pkg string) bool {
+			return under(to, pkg) && under(from, allowedExternal[pkg]...)
 		}), "%s imports %s", file, to)
 	}
 }
 
-// TestPure: nothing in the core reads a clock, starts a goroutine, uses a channel or hides work in init.
-func TestPure(t *testing.T) {
+// The core must not read a clock, start a goroutine, use a channel or define an init function.
+func TestCoreHasNoClocksOrConcurrency(t *testing.T) {
 	files, all := sources(t)
 	for _, s := range all {
 		if !under(s.path, "collectors") {
 			continue
 		}
 		ast.Inspect(s.File, func(n ast.Node) bool {
-			wrong := false
+			forbidden := false
 			switch n := n.(type) {
 			case *ast.GoStmt, *ast.ChanType, *ast.SelectStmt, *ast.SendStmt:
-				wrong = true
+				forbidden = true
 			case *ast.FuncDecl:
-				wrong = n.Recv == nil && n.Name.Name == "init"
+				forbidden = n.Recv == nil && n.Name.Name == "init"
 			case *ast.ImportSpec:
-				wrong = n.Name != nil && n.Path.Value == `"time"`
+				forbidden = n.Name != nil && n.Path.Value == `"time"`
 			case *ast.SelectorExpr:
 				pkg, ok := n.X.(*ast.Ident)
-				wrong = ok && pkg.Name == "time" && slices.Contains(impureTime, n.Sel.Name)
+				forbidden = ok && pkg.Name == "time" && slices.Contains(impureTime, n.Sel.Name)
 			}
-			if wrong {
-				t.Errorf("%s: not for the core", files.Position(n.Pos()))
+			if forbidden {
+				t.Errorf("%s: clocks, goroutines, channels and init functions are not allowed in the core", files.Position(n.Pos()))
 			}
 			return true
 		})
 	}
 }
 
-// TestDaemonWithoutDashboards: what runs in production does not link the dashboards and their SDK.
-func TestDaemonWithoutDashboards(t *testing.T) {
+func TestExporterDoesNotLinkDashboards(t *testing.T) {
 	_, all := sources(t)
 	imports := map[string][]string{}
 	for _, s := range all {

@@ -76,7 +76,7 @@ const (
 	UnitCount   Unit = iota + 1
 	UnitRatio        // a fraction from 0 to 1
 	UnitSeconds      // a duration
-	UnitScore        // points, 1 to 5
+	UnitScore        // a score, such as CSAT from 1 to 5
 	UnitMean         // an average count
 	UnitMoney        // an amount in some currency
 )

@@ -15,20 +15,21 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// elsewhere are KPIs that a module has beside those of its page.
-var elsewhere = map[string][]KPI{
+// unlistedKPIs holds the KPIs that a module defines but does not list in KPIs or Headlines.
+var unlistedKPIs = map[string][]KPI{
 	"messages": {MessagesOfUserPerDay}, "chats": {HeldChats}, "engagement": {ShareOfNewUsers, TotalUsers},
 	"feedback": {Reviewable, RatedShare, NegativeShare}, "satisfaction": {SurveysShown}, "stream": {RejectedEvents, DelayOfEvents},
 }
 
-// kpisOf writes what fills a module, and what its KPIs are made of, with a ! before headlines: a part of a whole, or a number of things,
-// as of the last event and in the shortest window. Of things as they stand, their counters are beside them. A difference may come out
-// below 0 here, where everybody shows 0.
-func kpisOf(s *Set, m *Module) string {
+// formatKPIs describes a module's inputs and KPIs for the golden file. Each line shows a KPI's
+// value, or its numerator and denominator, as of the last event and in the shortest window.
+// Headlines start with "!". A net change is followed by the value of its legacy counters. Unlike in
+// reports and dashboards, negative differences are not clamped to 0.
+func formatKPIs(s *Set, m *Module) string {
 	var out strings.Builder
 	fmt.Fprintf(&out, "%s, filled by %s, shown in %s\n", m.Title, strings.Join(m.Needs(), " "), m.Dashboard)
 	done := map[string]bool{}
-	for _, k := range slices.Concat(m.KPIs, m.Headlines, elsewhere[m.Name]) {
+	for _, k := range slices.Concat(m.KPIs, m.Headlines, unlistedKPIs[m.Name]) {
 		if done[k.Name] {
 			continue
 		}
@@ -36,30 +37,30 @@ func kpisOf(s *Set, m *Module) string {
 		if slices.ContainsFunc(m.Headlines, func(h KPI) bool { return h.Name == k.Name }) {
 			out.WriteString("! ")
 		}
-		fmt.Fprintf(&out, "%s (%s)", k.Name, strings.Join(natureOf(k), ", "))
-		sums, between := numbers{s}.count(k.Part, k.Each), ":"
+		fmt.Fprintf(&out, "%s (%s)", k.Name, strings.Join(attributesOf(k), ", "))
+		sums, between := sampleReader{s}.count(k.Part, k.Each), ":"
 		for _, item := range slices.Sorted(maps.Keys(sums)) {
 			if k.Each != nil {
 				fmt.Fprintf(&out, "%s %s", between, k.Item(strings.Split(item, "\x00")))
 				between = ";"
 			}
-			fmt.Fprintf(&out, " %s", short(sums[item]))
+			fmt.Fprintf(&out, " %s", formatShort(sums[item]))
 		}
 		if k.Whole.Series != nil {
-			fmt.Fprintf(&out, " of %s", short(numbers{s}.count(k.Whole, nil)[""]))
+			fmt.Fprintf(&out, " of %s", formatShort(sampleReader{s}.count(k.Whole, nil)[""]))
 		}
 		if first := k.Part.Series[0].First; first != nil {
-			fmt.Fprintf(&out, ", at first %s", short(numbers{s}.count(Count{first}, nil)[""]))
+			fmt.Fprintf(&out, ", at first %s", formatShort(sampleReader{s}.count(Count{first}, nil)[""]))
 		}
 		out.WriteByte('\n')
 	}
 	return out.String()
 }
 
-func short(v float64) string { return strconv.FormatFloat(v, 'g', 7, 64) }
+func formatShort(v float64) string { return strconv.FormatFloat(v, 'g', 7, 64) }
 
-// natureOf are the words for what a KPI is beside its number.
-func natureOf(k KPI) []string {
+// attributesOf returns the words that describe a KPI's unit and flags in the golden file.
+func attributesOf(k KPI) []string {
 	words := []string{k.Unit.String()}
 	for _, w := range []struct {
 		is   bool
@@ -78,8 +79,8 @@ func natureOf(k KPI) []string {
 	return words
 }
 
-// count adds up a count by the values of some labels.
-func (n numbers) count(c Count, each []metric.Label) map[string]float64 {
+// count evaluates c, grouped by the given labels.
+func (n sampleReader) count(c Count, each []metric.Label) map[string]float64 {
 	sums := map[string]float64{}
 	for _, s := range c.Series {
 		suffix, bucket := map[Read]string{ReadCount: "_count", ReadSum: "_sum"}[s.Read], ""
@@ -109,8 +110,9 @@ func (n numbers) count(c Count, each []metric.Label) map[string]float64 {
 	return sums
 }
 
-// TestChange: of few cases nothing is said. A difference counts as 1 where it is two and a half standard deviations of what chance does.
-func TestChange(t *testing.T) {
+// Small samples give NaN. Otherwise, a difference of 2.5 standard deviations gives a significance
+// of 1.
+func TestSignificanceScalesWithSampleSize(t *testing.T) {
 	require.True(t, math.IsNaN(Containment.Change(0.9, 0.1, 29, 1000)))
 	require.True(t, math.IsNaN(Containment.Change(0.9, 0.1, 1000, 29)))
 	require.True(t, math.IsNaN(Containment.Change(0.9, 0.1, math.NaN(), 1000)))
@@ -120,24 +122,27 @@ func TestChange(t *testing.T) {
 		least, most             float64
 	}{
 		{Containment, 0.5, 0.5, 30, 30, 0, 0},
-		{Containment, 0.55, 0.5, 1250, 1250, 0.99, 1.01},   // chance makes 0.02
-		{Containment, 0.5, 0.55, 1250, 1250, -1.01, -0.99}, // as much lower
-		{Containment, 0.55, 0.5, 2500, 1e9, 3.95, 4.05},    // 0.01 where the other share is known well
-		{Containment, 0.1, 0.07, 1e9, 625, 1.1, 1.2},       // less near an end
-		{AverageScore, 3.2, 3, 1e9, 625, 1.99, 2.02},       // 0.0566 of 1 to 5, as few votes are the best or the worst
-		{AverageScore, 3, 3.2, 1250, 1250, -2.02, -1.99},   // the same of twice as many in both
+		{Containment, 0.55, 0.5, 1250, 1250, 0.99, 1.01},   // the standard deviation is 0.02
+		{Containment, 0.5, 0.55, 1250, 1250, -1.01, -0.99}, // the same difference, as a decrease
+		{Containment, 0.55, 0.5, 2500, 1e9, 3.95, 4.05},    // the standard deviation is 0.01 if the other ratio is known precisely
+		{Containment, 0.1, 0.07, 1e9, 625, 1.1, 1.2},       // the standard deviation is smaller near 0 or 1
+		{AverageScore, 3.2, 3, 1e9, 625, 1.99, 2.02},       // the standard deviation is 0.0566 on the scale from 1 to 5
+		{AverageScore, 3, 3.2, 1250, 1250, -2.02, -1.99},   // the same standard deviation, with twice as many cases in both periods
 	} {
-		have := c.kpi.Change(c.now, c.before, c.cases, c.was)
-		require.True(t, c.least <= have && have <= c.most, "%s from %v of %v to %v of %v: %v", c.kpi.Name, c.before, c.was, c.now, c.cases, have)
+		t.Run(fmt.Sprintf("%s from %v (n=%v) to %v (n=%v)", c.kpi.Name, c.before, c.was, c.now, c.cases), func(t *testing.T) {
+			have := c.kpi.Change(c.now, c.before, c.cases, c.was)
+			require.GreaterOrEqual(t, have, c.least)
+			require.LessOrEqual(t, have, c.most)
+		})
 	}
 }
 
-func TestWindowNames(t *testing.T) {
+func TestWindowsAreNamedAndMatchedByLength(t *testing.T) {
 	windows := []time.Duration{12 * time.Hour, day, 36 * time.Hour, 7 * day, 30 * day}
 	require.Equal(t, []string{"12h", "1d", "36h", "7d", "30d"}, windowNames(windows))
 	for length, want := range map[time.Duration]string{
 		time.Hour: "12h", 16 * time.Hour: "12h", 18 * time.Hour: "1d", day: "1d", 31 * time.Hour: "36h", 3 * day: "36h", 4 * day: "7d", 14 * day: "7d", 15 * day: "30d", 365 * day: "30d",
 	} {
-		require.Equal(t, want, WindowName(NearestWindow(windows, length)), length)
+		t.Run(length.String(), func(t *testing.T) { require.Equal(t, want, WindowName(NearestWindow(windows, length))) })
 	}
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// TestCostIsExact: amounts that no float64 holds add up exactly, in any order.
+// Costs that a float64 cannot represent must still add up exactly, in any order.
 func TestCostIsExact(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	costs := []string{"0.1", "0.2", "0.7", "1e-9", "0.0000000005", "0.0000000004", "1234.000000012", "999.999999999"}
@@ -30,31 +30,33 @@ func TestCostIsExact(t *testing.T) {
 	require.Equal(t, float64(want)/1e9, series(s, 1)[`bot_llm_cost_total{bot="b",channel="web",currency="USD",model="m",provider="p"}`])
 }
 
-// TestCostOfLargeNumbers: a currency of large numbers leaves room for years.
-func TestCostOfLargeNumbers(t *testing.T) {
+// The counter must have enough range for years of costs in a currency with large nominal amounts.
+func TestLargeCostsDoNotOverflow(t *testing.T) {
 	s := New(Defaults())
 	for i := range 100 {
 		s.Fold(1, &event.Event{Kind: event.LLMCalled, ID: fmt.Sprint(i), Source: "s", Bot: "b", Channel: "web", Provider: "p", Model: "m",
 			Operation: event.OperationChat, Cost: event.MaxCost * 1e9, Currency: "VND"}, nil)
 	}
-	require.Equal(t, 100.0*event.MaxCost, numbers{s}.Sum(LLMCost))
+	require.Equal(t, 100.0*event.MaxCost, sampleReader{s}.Sum(LLMCost))
 }
 
-// TestTokensNeverWrap: a counter that began again at a small number would count everything twice.
+// A counter that wrapped around would look like a reset, and Prometheus would count its tokens
+// twice.
 func TestTokensNeverWrap(t *testing.T) {
 	s, last := New(Defaults()), 0.0
 	for i := range 3000 {
 		s.Fold(1, &event.Event{Kind: event.LLMCalled, ID: fmt.Sprint(i), Source: "s", Bot: "b", Channel: "web", Provider: "p", Model: "m",
 			Operation: event.OperationChat, Tokens: event.Tokens{Input: event.MaxTokens}}, nil)
-		now := numbers{s}.Sum(LLMInputTokens)
+		now := sampleReader{s}.Sum(LLMInputTokens)
 		require.GreaterOrEqual(t, now, last)
 		last = now
 	}
 	require.Equal(t, float64(math.MaxUint64), last)
 }
 
-// TestMonthCost: the cost of a month is what its calls cost, by the calendar of the time zone, and ends with it, though no message comes.
-func TestMonthCost(t *testing.T) {
+// The month's cost follows the calendar of the configured time zone, and resets at the end of the
+// month even if no message arrives.
+func TestMonthCostResetsAtLocalMonthEnd(t *testing.T) {
 	cfg := Defaults()
 	rome, err := time.LoadLocation("Europe/Rome")
 	require.NoError(t, err)
@@ -83,14 +85,14 @@ func TestMonthCost(t *testing.T) {
 			}
 			require.Equal(t, map[string]float64{"USD": 0, "EUR": 0}, month(last))
 			again := New(cfg)
-			require.NoError(t, again.Restore(write(s.Sections())))
+			require.NoError(t, again.Restore(encodeSections(s.Sections())))
 			s = again
-			next = last // the first call of a month comes at midnight
+			next = last // the first call of the next month is at midnight
 		}
 		at = next
 	}
 	require.Len(t, want, 6)
-	for of, nanos := range want {
-		require.InDelta(t, float64(nanos)/1e9, sums[of], 1e-6, of)
+	for key, nanos := range want {
+		require.InDelta(t, float64(nanos)/1e9, sums[key], 1e-6, key)
 	}
 }

@@ -14,8 +14,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 )
 
-// catalogue returns all definitions, also those of the process and of the receiver.
-func catalogue() []*metric.Def {
+// allDefs returns all metric definitions, including the exporter's and the receiver's own metrics.
+func allDefs() []*metric.Def {
 	var list []*metric.Def
 	for _, m := range Catalogue() {
 		list = append(list, m.Defs...)
@@ -25,11 +25,13 @@ func catalogue() []*metric.Def {
 
 var metricName = regexp.MustCompile(`\bbot_[a-z0-9_]+`)
 
-// TestOneName: a metric's name stands in one string of the program, its definition. Everything else refers to that, but for the names
-// in states of former versions, which stay whatever a metric is called now.
-func TestOneName(t *testing.T) {
-	known := map[string]string{} // with the suffixes of a histogram's samples
-	for _, d := range catalogue() {
+// Each metric name must appear in exactly one string literal, which is its definition. The
+// legacy.go files are exempt, because the names in old checkpoints stay the same even if a metric
+// is renamed.
+// The reference implementation is exempt too, because it must not share the definitions.
+func TestMetricNamesAreSpelledOnce(t *testing.T) {
+	known := map[string]string{} // also contains the histogram names with _bucket, _sum and _count
+	for _, d := range allDefs() {
 		known[d.Name] = d.Name
 		if d.Type == metric.TypeHistogram {
 			for _, suffix := range []string{"_bucket", "_sum", "_count"} {
@@ -40,7 +42,7 @@ func TestOneName(t *testing.T) {
 	places := map[string][]string{}
 	files, all := sources(t)
 	for _, s := range all {
-		if ast.IsGenerated(s.File) || strings.HasSuffix(files.Position(s.File.Pos()).Filename, "/former.go") {
+		if ast.IsGenerated(s.File) || strings.HasSuffix(s.path, "/former.go") || under(s.path, "exporter/testutil/reference") {
 			continue
 		}
 		ast.Inspect(s.File, func(n ast.Node) bool {
@@ -58,7 +60,7 @@ func TestOneName(t *testing.T) {
 			return true
 		})
 	}
-	for _, d := range catalogue() {
-		require.Len(t, places[d.Name], 1, "%s stands in %s", d.Name, places[d.Name])
+	for _, d := range allDefs() {
+		require.Len(t, places[d.Name], 1, "%s appears in %s", d.Name, places[d.Name])
 	}
 }

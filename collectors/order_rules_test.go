@@ -10,7 +10,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/reference"
 )
 
-func TestOvertaking(t *testing.T) {
+func TestAnswerMayArriveBeforeItsQuestion(t *testing.T) {
 	start := ev(0, "chat.started", `"user":"u"`)
 	says := `"user":"u"`
 	end := ev(99, "chat.ended", "")
@@ -25,48 +25,48 @@ func TestOvertaking(t *testing.T) {
 		lines []string
 		want  []string
 	}{
-		"10 s ago":            {[]string{start, ev(5, "message.bot", ""), withTime(3, ev(15, "message.user", says)), end}, append(answered("bot", 1, 2), contained)},
-		"a nanosecond more":   {[]string{start, ev(5, "message.bot", ""), withTime(3, nanos(15, 1, "message.user", says)), end}, append(answered("bot", 0, 0), abandoned)},
-		"of the same time":    {[]string{start, ev(5, "message.bot", ""), withTime(5, ev(6, "message.user", says)), end}, append(answered("bot", 0, 0), abandoned)},
-		"it answers one":      {[]string{start, ev(5, "message.bot", ""), withTime(3, ev(6, "message.user", says)), withTime(4, ev(6, "message.user", says)), end}, append(answered("bot", 1, 2), abandoned)},
-		"it had answered":     {[]string{userSays(1, "u"), ev(5, "message.bot", ""), withTime(3, ev(6, "message.user", says)), end}, append(answered("bot", 1, 4), abandoned)},
-		"the last of two":     {[]string{userSays(1, "u"), ev(4, "message.bot", ""), ev(5, "message.bot", ""), withTime(3, ev(6, "message.user", says)), end}, append(answered("bot", 2, 3+2), contained)},
-		"fallback alone":      {[]string{start, ev(1, "message.bot", `"fallback":true`), ev(5, "message.bot", ""), withTime(3, ev(6, "message.user", says)), end}, []string{contained}},
-		"fallback that did":   {[]string{start, ev(1, "message.bot", ""), ev(5, "message.bot", `"fallback":true`), withTime(3, ev(6, "message.user", says)), ev(7, "message.bot", ""), end}, []string{abandoned}},
-		"fallback, a click":   {[]string{start, ev(5, "message.bot", `"fallback":true`), withTime(2, ev(6, "element.clicked", `"element":"link"`)), withTime(3, ev(6, "message.user", says)), ev(7, "message.bot", ""), end}, []string{abandoned}},
-		"not by a template":   {[]string{start, ev(5, "message.bot", `"proactive":true`), withTime(3, ev(6, "message.user", says)), end}, append(answered("bot", 0, 0), abandoned)},
-		"not by an operator":  {[]string{start, ev(5, "message.operator", ""), withTime(3, ev(6, "message.user", says)), end}, answered("operator", 0, 0)},
-		"before the chat was": {[]string{ev(5, "message.bot", ""), withTime(3, ev(6, "message.user", says)), end}, append(answered("bot", 1, 2), contained, `bot_chat_duration_seconds_sum 2`)},
+		"question arrives 10 s after its answer":    {[]string{start, ev(5, "message.bot", ""), withTime(3, ev(15, "message.user", says)), end}, append(answered("bot", 1, 2), contained)},
+		"question arrives 1 ns too late":            {[]string{start, ev(5, "message.bot", ""), withTime(3, evWithOffset(15, 1, "message.user", says)), end}, append(answered("bot", 0, 0), abandoned)},
+		"equal event times do not match":            {[]string{start, ev(5, "message.bot", ""), withTime(5, ev(6, "message.user", says)), end}, append(answered("bot", 0, 0), abandoned)},
+		"early answer matches one question":         {[]string{start, ev(5, "message.bot", ""), withTime(3, ev(6, "message.user", says)), withTime(4, ev(6, "message.user", says)), end}, append(answered("bot", 1, 2), abandoned)},
+		"answer was already matched":                {[]string{userSays(1, "u"), ev(5, "message.bot", ""), withTime(3, ev(6, "message.user", says)), end}, append(answered("bot", 1, 4), abandoned)},
+		"second of two answers matches":             {[]string{userSays(1, "u"), ev(4, "message.bot", ""), ev(5, "message.bot", ""), withTime(3, ev(6, "message.user", says)), end}, append(answered("bot", 2, 3+2), contained)},
+		"earlier fallback is not part of the reply": {[]string{start, ev(1, "message.bot", `"fallback":true`), ev(5, "message.bot", ""), withTime(3, ev(6, "message.user", says)), end}, []string{contained}},
+		"early answer is a fallback":                {[]string{start, ev(1, "message.bot", ""), ev(5, "message.bot", `"fallback":true`), withTime(3, ev(6, "message.user", says)), ev(7, "message.bot", ""), end}, []string{abandoned}},
+		"late click does not end the fallback":      {[]string{start, ev(5, "message.bot", `"fallback":true`), withTime(2, ev(6, "element.clicked", `"element":"link"`)), withTime(3, ev(6, "message.user", says)), ev(7, "message.bot", ""), end}, []string{abandoned}},
+		"proactive message does not match":          {[]string{start, ev(5, "message.bot", `"proactive":true`), withTime(3, ev(6, "message.user", says)), end}, append(answered("bot", 0, 0), abandoned)},
+		"human agent's message does not match":      {[]string{start, ev(5, "message.operator", ""), withTime(3, ev(6, "message.user", says)), end}, answered("operator", 0, 0)},
+		"early answer opens the chat":               {[]string{ev(5, "message.bot", ""), withTime(3, ev(6, "message.user", says)), end}, append(answered("bot", 1, 2), contained, `bot_chat_duration_seconds_sum 2`)},
 	}
 	for name, test := range tests {
-		t.Run(name, func(t *testing.T) { assertSeries(t, foldLines(t, nil, test.lines...), test.want) })
+		t.Run(name, func(t *testing.T) { assertSeries(t, applyAndCompare(t, nil, test.lines...), test.want) })
 	}
 }
 
-// nanos writes an event stored so many nanoseconds after a second.
-func nanos(seconds float64, more time.Duration, kind, data string) string {
+// evWithOffset returns an event that is stored at moment(seconds) plus more.
+func evWithOffset(seconds float64, more time.Duration, kind, data string) string {
 	return storedAgain(ev(seconds, kind, data), moment(seconds), moment(seconds).Add(more))
 }
 
-func TestOutreach(t *testing.T) {
+func TestProactiveChatsCountAsRepliedOrIgnored(t *testing.T) {
 	template := ev(0, "message.bot", `"proactive":true,"user":"u"`)
-	idle := in("z", ev(hour, "csat.offered", ""))
+	idle := inChat("z", ev(hour, "csat.offered", ""))
 	tests := map[string]struct {
 		lines []string
 		want  []string
 	}{
-		"ignored":            {[]string{template, idle}, []string{`bot_outreach_total{result="ignored"} 1`, `bot_chats_started_total{initiator="bot"} 0`, `bot_chats_ended_total{reason="idle"} 0`, `bot_users_new_total{browser="unknown",device="unknown"} 0`}},
-		"closed, ignored":    {[]string{template, ev(1, "chat.ended", "")}, []string{`bot_outreach_total{result="ignored"} 1`, `bot_chats_ended_total{reason="explicit"} 0`}},
-		"not decided yet":    {[]string{template}, []string{`bot_outreach_total{result="ignored"} 0`, `bot_chats_open 0`}},
-		"a click":            {[]string{template, ev(1, "element.clicked", `"element":"link"`)}, []string{`bot_outreach_total{result="replied"} 1`, `bot_chats_started_total{initiator="bot"} 1`, `bot_chats_open 1`}},
-		"a start":            {[]string{template, ev(1, "chat.started", `"user":"u"`), userSays(2, "u"), idle}, []string{`bot_outreach_total{result="replied"} 0`, `bot_outreach_total{result="ignored"} 0`, `bot_chats_started_total{initiator="user"} 1`}},
-		"not the first":      {[]string{ev(0, "message.bot", ""), template, userSays(2, "u")}, []string{`bot_outreach_total{result="replied"} 1`}},
-		"after the start":    {[]string{userSays(0, "u"), template, userSays(2, "u")}, []string{`bot_outreach_total{result="replied"} 0`, `bot_chats_started_total{initiator="user"} 1`}},
-		"of a chat before":   {[]string{template, ev(1, "chat.ended", ""), userSays(2, "u")}, []string{`bot_outreach_total{result="replied"} 0`, `bot_outreach_total{result="ignored"} 1`, `bot_chats_started_total{initiator="user"} 1`}},
-		"an operator's word": {[]string{ev(0, "message.operator", ""), idle}, []string{`bot_outreach_total{result="ignored"} 0`, `bot_chats_started_total{initiator="user"} 0`, `bot_chats_outcome_total{outcome="escalated"} 0`}},
+		"ignored":                     {[]string{template, idle}, []string{`bot_outreach_total{result="ignored"} 1`, `bot_chats_started_total{initiator="bot"} 0`, `bot_chats_ended_total{reason="idle"} 0`, `bot_users_new_total{browser="unknown",device="unknown"} 0`}},
+		"closed, ignored":             {[]string{template, ev(1, "chat.ended", "")}, []string{`bot_outreach_total{result="ignored"} 1`, `bot_chats_ended_total{reason="explicit"} 0`}},
+		"not decided yet":             {[]string{template}, []string{`bot_outreach_total{result="ignored"} 0`, `bot_chats_open 0`}},
+		"click is a reply":            {[]string{template, ev(1, "element.clicked", `"element":"link"`)}, []string{`bot_outreach_total{result="replied"} 1`, `bot_chats_started_total{initiator="bot"} 1`, `bot_chats_open 1`}},
+		"chat.started is not a reply": {[]string{template, ev(1, "chat.started", `"user":"u"`), userSays(2, "u"), idle}, []string{`bot_outreach_total{result="replied"} 0`, `bot_outreach_total{result="ignored"} 0`, `bot_chats_started_total{initiator="user"} 1`}},
+		"proactive message after another bot message": {[]string{ev(0, "message.bot", ""), template, userSays(2, "u")}, []string{`bot_outreach_total{result="replied"} 1`}},
+		"after the start":                        {[]string{userSays(0, "u"), template, userSays(2, "u")}, []string{`bot_outreach_total{result="replied"} 0`, `bot_chats_started_total{initiator="user"} 1`}},
+		"proactive message in the previous chat": {[]string{template, ev(1, "chat.ended", ""), userSays(2, "u")}, []string{`bot_outreach_total{result="replied"} 0`, `bot_outreach_total{result="ignored"} 1`, `bot_chats_started_total{initiator="user"} 1`}},
+		"human agent's message is not proactive": {[]string{ev(0, "message.operator", ""), idle}, []string{`bot_outreach_total{result="ignored"} 0`, `bot_chats_started_total{initiator="user"} 0`, `bot_chats_outcome_total{outcome="escalated"} 0`}},
 	}
 	for name, test := range tests {
-		t.Run(name, func(t *testing.T) { assertSeries(t, foldLines(t, nil, test.lines...), test.want) })
+		t.Run(name, func(t *testing.T) { assertSeries(t, applyAndCompare(t, nil, test.lines...), test.want) })
 	}
 }
 
@@ -88,26 +88,26 @@ func TestRatingsAreRemembered(t *testing.T) {
 		lines []string
 		want  []string
 	}{
-		"a week less a moment": {nil, []string{rate(0, "m", "positive"), rate(week-0.001, "m", "positive")}, []string{first(1)}},
-		"a week":               {nil, []string{rate(0, "m", "positive"), rate(week, "m", "positive")}, []string{first(2)}},
-		"touched by a rating":  {nil, []string{rate(0, "m", "positive"), rate(week-1, "m", "positive"), rate(week+9, "m", "positive")}, []string{first(1)}},
-		"touched by sending":   {nil, []string{rate(0, "m", "positive"), sent(week-1, "m", `,"reviewable":true`), rate(week+9, "m", "positive")}, []string{first(1)}},
-		"not by a plain one":   {nil, []string{rate(0, "m", "positive"), sent(week-1, "m", ``), rate(week+9, "m", "positive")}, []string{first(2)}},
-		"agent of the message": {nil, []string{sent(0, "m", agent), rate(1, "m", "positive"), rate(2, "m", "negative")}, []string{byAgent + "1"}},
-		"agent a week later":   {nil, []string{sent(0, "m", agent), rate(week, "m", "positive")}, []string{byAgent + "0", first(1)}},
-		"agent of the last":    {nil, []string{sent(0, "m", `,"agent":{"id":"b"}`), sent(0, "m", agent), sent(0, "m", `,"reviewable":true`), rate(1, "m", "positive")}, []string{byAgent + "1"}},
-		"agent of the event":   {nil, []string{sent(0, "m", `,"agent":{"id":"b"}`), ev(1, "feedback.given", `"message":"m","rating":"positive"`+agent)}, []string{byAgent + "1"}},
-		"of the chat":          {nil, []string{rate(0, "m", "positive"), in("d", rate(0, "m", "positive"))}, []string{first(2)}},
-		"least recent goes":    {func(c *Config) { c.Session.MaxMessages = 2 }, []string{rate(0, "m", "positive"), rate(0, "n", "positive"), rate(0, "m", "positive"), rate(0, "o", "positive"), rate(0, "m", "positive"), rate(0, "n", "positive")}, []string{first(4)}},
-		"mix: changed":         {nil, []string{start, rate(1, "m", "positive"), rate(2, "m", "negative"), end}, []string{mix("only_negative")}},
-		"mix: to neutral":      {nil, []string{start, rate(1, "m", "positive"), rate(2, "m", "neutral"), end}, []string{mix("none")}},
-		"mix: twice the same":  {nil, []string{start, rate(1, "m", "positive"), rate(1, "m", "positive"), rate(2, "n", "negative"), end}, []string{mix("balanced")}},
-		"mix: of a session before": {
+		"just under a week later":                  {nil, []string{rate(0, "m", "positive"), rate(week-0.001, "m", "positive")}, []string{first(1)}},
+		"a week later":                             {nil, []string{rate(0, "m", "positive"), rate(week, "m", "positive")}, []string{first(2)}},
+		"rating extends the window":                {nil, []string{rate(0, "m", "positive"), rate(week-1, "m", "positive"), rate(week+9, "m", "positive")}, []string{first(1)}},
+		"reviewable message extends the window":    {nil, []string{rate(0, "m", "positive"), sent(week-1, "m", `,"reviewable":true`), rate(week+9, "m", "positive")}, []string{first(1)}},
+		"plain message does not extend the window": {nil, []string{rate(0, "m", "positive"), sent(week-1, "m", ``), rate(week+9, "m", "positive")}, []string{first(2)}},
+		"agent of the message":                     {nil, []string{sent(0, "m", agent), rate(1, "m", "positive"), rate(2, "m", "negative")}, []string{byAgent + "1"}},
+		"agent a week later":                       {nil, []string{sent(0, "m", agent), rate(week, "m", "positive")}, []string{byAgent + "0", first(1)}},
+		"last named agent is used":                 {nil, []string{sent(0, "m", `,"agent":{"id":"b"}`), sent(0, "m", agent), sent(0, "m", `,"reviewable":true`), rate(1, "m", "positive")}, []string{byAgent + "1"}},
+		"agent of the event":                       {nil, []string{sent(0, "m", `,"agent":{"id":"b"}`), ev(1, "feedback.given", `"message":"m","rating":"positive"`+agent)}, []string{byAgent + "1"}},
+		"message IDs are per chat":                 {nil, []string{rate(0, "m", "positive"), inChat("d", rate(0, "m", "positive"))}, []string{first(2)}},
+		"least recently used is evicted":           {func(c *Config) { c.Session.MaxMessages = 2 }, []string{rate(0, "m", "positive"), rate(0, "n", "positive"), rate(0, "m", "positive"), rate(0, "o", "positive"), rate(0, "m", "positive"), rate(0, "n", "positive")}, []string{first(4)}},
+		"mix: changed":                             {nil, []string{start, rate(1, "m", "positive"), rate(2, "m", "negative"), end}, []string{mix("only_negative")}},
+		"mix: to neutral":                          {nil, []string{start, rate(1, "m", "positive"), rate(2, "m", "neutral"), end}, []string{mix("none")}},
+		"mix: twice the same":                      {nil, []string{start, rate(1, "m", "positive"), rate(1, "m", "positive"), rate(2, "n", "negative"), end}, []string{mix("balanced")}},
+		"mix: changed in a later session": {
 			nil,
 			[]string{start, rate(1, "m", "positive"), end, ev(10, "chat.started", `"user":"u"`), rate(11, "m", "negative"), ev(12, "chat.ended", "")},
 			[]string{mix("only_positive"), mix("only_negative"), `bot_feedback_changes_total{from="positive",to="negative"} 1`},
 		},
-		"mix: the same in a session after": {
+		"mix: repeated in a later session": {
 			nil,
 			[]string{start, rate(1, "m", "positive"), end, ev(10, "chat.started", `"user":"u"`), rate(11, "m", "positive"), rate(12, "m", "negative"), rate(13, "n", "positive"), ev(14, "chat.ended", "")},
 			[]string{mix("only_positive"), mix("balanced")},
@@ -119,11 +119,11 @@ func TestRatingsAreRemembered(t *testing.T) {
 		},
 	}
 	for name, test := range tests {
-		t.Run(name, func(t *testing.T) { assertSeries(t, foldLines(t, test.set, test.lines...), test.want) })
+		t.Run(name, func(t *testing.T) { assertSeries(t, applyAndCompare(t, test.set, test.lines...), test.want) })
 	}
 }
 
-func TestVotes(t *testing.T) {
+func TestRepeatedCSATRatingsCountAsChanges(t *testing.T) {
 	const week = 7 * 24 * hour
 	vote := func(seconds float64, score string) string {
 		return withTime(seconds, ev(seconds, "csat.submitted", `"user":"u","score":`+score))
@@ -139,22 +139,22 @@ func TestVotes(t *testing.T) {
 		lines []string
 		want  []string
 	}{
-		"after the close":     {nil, []string{start(0), vote(1, "2"), end(2), vote(3, "5")}, append(votes(1, 2), change("2", "5"))},
-		"only after":          {nil, []string{start(0), end(2), vote(3, "5.0"), vote(4, "5")}, votes(1, 5)},
-		"of another session":  {nil, []string{start(0), vote(1, "2"), end(2), start(3), vote(4, "5")}, votes(2, 7)},
-		"opened by the bot":   {nil, []string{start(0), vote(1, "2"), end(2), ev(3, "message.bot", ""), vote(4, "5")}, append(votes(1, 2), change("2", "5"))},
-		"of other scales":     {nil, []string{vote(1, `10,"scale":11`), vote(2, `5`), in("d", vote(3, `2,"scale":3`))}, votes(2, 8)},
-		"three":               {nil, []string{vote(1, "2"), vote(2, "5"), vote(3, "1"), vote(4, "1")}, append(votes(1, 2), change("2", "5"), change("5", "1"))},
-		"a week later":        {nil, []string{vote(0, "2"), vote(week, "2")}, votes(2, 4)},
-		"after the last vote": {nil, []string{vote(0, "2"), vote(week-1, "2"), vote(week+9, "3")}, append(votes(1, 2), change("2", "3"))},
-		"least recent goes":   {func(c *Config) { c.Session.MaxMessages = 1 }, []string{vote(0, "2"), in("d", vote(1, "2")), vote(2, "2")}, votes(3, 6)},
+		"after the close":                    {nil, []string{start(0), vote(1, "2"), end(2), vote(3, "5")}, append(votes(1, 2), change("2", "5"))},
+		"first rating after the close":       {nil, []string{start(0), end(2), vote(3, "5.0"), vote(4, "5")}, votes(1, 5)},
+		"another session":                    {nil, []string{start(0), vote(1, "2"), end(2), start(3), vote(4, "5")}, votes(2, 7)},
+		"opened by the bot":                  {nil, []string{start(0), vote(1, "2"), end(2), ev(3, "message.bot", ""), vote(4, "5")}, append(votes(1, 2), change("2", "5"))},
+		"other scales":                       {nil, []string{vote(1, `10,"scale":11`), vote(2, `5`), inChat("d", vote(3, `2,"scale":3`))}, votes(2, 8)},
+		"two changes":                        {nil, []string{vote(1, "2"), vote(2, "5"), vote(3, "1"), vote(4, "1")}, append(votes(1, 2), change("2", "5"), change("5", "1"))},
+		"a week later":                       {nil, []string{vote(0, "2"), vote(week, "2")}, votes(2, 4)},
+		"window counts from the last rating": {nil, []string{vote(0, "2"), vote(week-1, "2"), vote(week+9, "3")}, append(votes(1, 2), change("2", "3"))},
+		"least recently used is evicted":     {func(c *Config) { c.Session.MaxMessages = 1 }, []string{vote(0, "2"), inChat("d", vote(1, "2")), vote(2, "2")}, votes(3, 6)},
 	}
 	for name, test := range tests {
-		t.Run(name, func(t *testing.T) { assertSeries(t, foldLines(t, test.set, test.lines...), test.want) })
+		t.Run(name, func(t *testing.T) { assertSeries(t, applyAndCompare(t, test.set, test.lines...), test.want) })
 	}
 }
 
-func TestShrink(t *testing.T) {
+func TestShrinkFindsMinimalInput(t *testing.T) {
 	list := []int{}
 	for n := range 100 {
 		list = append(list, n)
@@ -175,37 +175,39 @@ func TestShrink(t *testing.T) {
 	assert.Empty(t, reference.Shrink(list, func([]int) bool { return true }))
 }
 
-// TestClockCheck: what moves the clock by more than a day must be confirmed.
-func TestClockCheck(t *testing.T) {
+// A message that would advance stream time by more than a day needs confirmation.
+func TestTimeJumpsNeedConfirmation(t *testing.T) {
 	const jump = 25 * hour
 	tests := map[string]struct {
 		lines   []string
 		doubted float64
 		moved   bool // the chat has been closed as idle
 	}{
-		"a day":                  {[]string{ev(24*hour, "csat.offered", "")}, 0, true},
-		"without a time":         {[]string{ev(jump, "csat.offered", "")}, 1, false},
-		"with a time":            {[]string{withTime(jump, ev(jump, "csat.offered", ""))}, 0, true},
-		"time a day before":      {[]string{withTime(jump-24*hour, ev(jump, "csat.offered", ""))}, 0, true},
-		"time before that":       {[]string{withTime(jump-24*hour-0.001, ev(jump, "csat.offered", ""))}, 1, false},
-		"time 5 min ahead":       {[]string{withTime(jump+300, ev(jump, "csat.offered", ""))}, 0, true},
-		"time further ahead":     {[]string{withTime(jump+300.001, ev(jump, "csat.offered", ""))}, 1, false},
-		"of a rejected one":      {[]string{withTime(jump, ev(jump, "nonsense", ""))}, 1, false},
-		"of a test":              {[]string{withTime(jump, ev(jump, "csat.offered", `"env":"test"`))}, 0, true},
-		"two in a row":           {[]string{ev(jump, "csat.offered", ""), ev(jump+9, "nonsense", "")}, 1, true},
-		"two with one between":   {[]string{ev(jump, "csat.offered", ""), ev(1, "csat.offered", ""), ev(jump, "csat.offered", "")}, 2, false},
-		"two that do not agree":  {[]string{ev(jump, "csat.offered", ""), ev(9*jump, "csat.offered", "")}, 1, true},
-		"a third beyond":         {[]string{ev(jump, "csat.offered", ""), ev(jump, "csat.offered", ""), ev(3*jump, "csat.offered", "")}, 2, true},
-		"beyond a confirmed one": {[]string{withTime(jump, ev(jump, "csat.offered", "")), ev(3*jump, "csat.offered", "")}, 1, true},
+		"jump of exactly one day":       {[]string{ev(24*hour, "csat.offered", "")}, 0, true},
+		"without a time":                {[]string{ev(jump, "csat.offered", "")}, 1, false},
+		"with a time":                   {[]string{withTime(jump, ev(jump, "csat.offered", ""))}, 0, true},
+		"time a day before":             {[]string{withTime(jump-24*hour, ev(jump, "csat.offered", ""))}, 0, true},
+		"time more than a day before":   {[]string{withTime(jump-24*hour-0.001, ev(jump, "csat.offered", ""))}, 1, false},
+		"time 5 min ahead":              {[]string{withTime(jump+300, ev(jump, "csat.offered", ""))}, 0, true},
+		"time further ahead":            {[]string{withTime(jump+300.001, ev(jump, "csat.offered", ""))}, 1, false},
+		"rejected event cannot confirm": {[]string{withTime(jump, ev(jump, "nonsense", ""))}, 1, false},
+		"test event can confirm":        {[]string{withTime(jump, ev(jump, "csat.offered", `"env":"test"`))}, 0, true},
+		"two in a row":                  {[]string{ev(jump, "csat.offered", ""), ev(jump+9, "nonsense", "")}, 1, true},
+		"two with one between":          {[]string{ev(jump, "csat.offered", ""), ev(1, "csat.offered", ""), ev(jump, "csat.offered", "")}, 2, false},
+		"two that do not agree":         {[]string{ev(jump, "csat.offered", ""), ev(9*jump, "csat.offered", "")}, 1, true},
+		"third message jumps again":     {[]string{ev(jump, "csat.offered", ""), ev(jump, "csat.offered", ""), ev(3*jump, "csat.offered", "")}, 2, true},
+		"jump after a confirmed jump":   {[]string{withTime(jump, ev(jump, "csat.offered", "")), ev(3*jump, "csat.offered", "")}, 1, true},
 	}
 	for name, test := range tests {
-		got := foldLines(t, nil, append([]string{userSays(0, "u")}, test.lines...)...)
-		assert.Equal(t, test.doubted, got["bot_events_clock_doubted_total"], name)
-		assert.Equal(t, test.moved, got[`bot_chats_ended_total{bot="b",channel="web",reason="idle"}`] == 1, name)
+		t.Run(name, func(t *testing.T) {
+			got := applyAndCompare(t, nil, append([]string{userSays(0, "u")}, test.lines...)...)
+			assert.Equal(t, test.doubted, got["bot_events_clock_doubted_total"])
+			assert.Equal(t, test.moved, got[`bot_chats_ended_total{bot="b",channel="web",reason="idle"}`] == 1, "whether the chat timed out")
+		})
 	}
 }
 
-func TestDoubtedEventsAreStoredAtTheClock(t *testing.T) {
-	got := foldLines(t, nil, userSays(0, "u"), withTime(-30, userSays(25*hour, "u")))
+func TestDoubtedEventsUseStreamTime(t *testing.T) {
+	got := applyAndCompare(t, nil, userSays(0, "u"), withTime(-30, userSays(25*hour, "u")))
 	assertSeries(t, got, []string{`bot_event_delay_seconds_sum 30`, `bot_traffic_messages_total{hour="11",weekday="7"} 1`, `bot_traffic_messages_total{hour="12",weekday="7"} 1`})
 }

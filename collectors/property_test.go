@@ -16,8 +16,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/reference"
 )
 
-// foldQuiet folds messages of which some are ticks.
-func foldQuiet(messages []reference.Message, late time.Duration) *Set {
+// applyDelayed applies messages, which may include ticks, to a new Set. It adds late to every
+// stored time.
+func applyDelayed(messages []reference.Message, late time.Duration) *Set {
 	s, d := New(Defaults()), event.NewDecoder(event.Config{})
 	for _, m := range messages {
 		var e event.Event
@@ -28,9 +29,9 @@ func foldQuiet(messages []reference.Message, late time.Duration) *Set {
 	return s
 }
 
-// families returns the beginnings of the ids of the series of some metrics.
-func families(is func(*metric.Def) bool) (names []string) {
-	for _, d := range catalogue() {
+// metricNames returns the names of the metrics that match a predicate.
+func metricNames(is func(*metric.Def) bool) (names []string) {
+	for _, d := range allDefs() {
 		if is(d) {
 			names = append(names, d.Name)
 		}
@@ -38,37 +39,38 @@ func families(is func(*metric.Def) bool) (names []string) {
 	return names
 }
 
-// isDurationNow reports whether a metric is a gauge of a time that runs on, as the age of something is. Its parts do
-// not add up: the largest is that of the whole.
-func isDurationNow(d *metric.Def) bool {
+// isAgeGauge reports whether a metric is a gauge of elapsed time, such as an age. Partitions of
+// such a gauge combine by maximum rather than by sum.
+func isAgeGauge(d *metric.Def) bool {
 	return d.Type == metric.TypeGauge && strings.HasSuffix(d.Name, "_seconds")
 }
 
-// goesByArrival reports whether a metric goes by the time of arrival.
-func goesByArrival(d *metric.Def) bool {
-	return isDurationNow(d) || d == UserMessages || d == EventDelay || d == ClockDoubted || d == LLMMonthCost
+// dependsOnStoredTime reports whether a metric depends on when messages were stored, rather than on
+// their event times.
+func dependsOnStoredTime(d *metric.Def) bool {
+	return isAgeGauge(d) || d == UserMessages || d == EventDelay || d == ClockDoubted || d == LLMMonthCost
 }
 
-func of(id string, names []string) bool {
+func hasAnyPrefix(id string, names []string) bool {
 	return slices.ContainsFunc(names, func(name string) bool { return strings.HasPrefix(id, name) })
 }
 
-// TestLateDelivery: when everything is stored later by a constant, nothing else changes but what goes by arrival.
-func TestLateDelivery(t *testing.T) {
-	rolling, arriving := families(isWindowed), families(goesByArrival)
-	for seed := range int64(8) {
+// Delaying all messages by a constant must only affect the metrics that depend on the stored time.
+func TestConstantDelayKeepsEventTimeMetrics(t *testing.T) {
+	rolling, arriving := metricNames(isWindowed), metricNames(dependsOnStoredTime)
+	for seed := range scaled[int64](8, 3) {
 		messages, _ := reference.QuietStories(seed, 500)
-		punctual := foldQuiet(messages, 0)
+		punctual := applyDelayed(messages, 0)
 		for _, late := range []time.Duration{time.Second, 65 * time.Minute, 24 * time.Hour} {
 			t.Run(fmt.Sprintf("%d, %s", seed, late), func(t *testing.T) {
-				delayed := foldQuiet(messages, late)
+				delayed := applyDelayed(messages, late)
 				want, have := series(punctual, punctual.Clock()), series(delayed, delayed.Clock())
 				later := series(punctual, delayed.Clock())
 				for id := range want {
 					switch {
-					case of(id, rolling):
+					case hasAnyPrefix(id, rolling):
 						want[id] = later[id]
-					case of(id, arriving):
+					case hasAnyPrefix(id, arriving):
 						delete(want, id)
 						delete(have, id)
 					}
@@ -79,33 +81,35 @@ func TestLateDelivery(t *testing.T) {
 	}
 }
 
-// TestReadingAhead: at a later time, gauges read what they would read if a tick had moved the clock there.
-func TestReadingAhead(t *testing.T) {
-	gauges := families(func(d *metric.Def) bool { return d.Type == metric.TypeGauge })
+// Reading gauges at a later time must give the same values as advancing stream time to that point
+// with a tick.
+func TestReadingAheadEqualsTick(t *testing.T) {
+	gauges := metricNames(func(d *metric.Def) bool { return d.Type == metric.TypeGauge })
 	read := func(s *Set, now int64) map[string]float64 {
 		all := series(s, now)
-		maps.DeleteFunc(all, func(id string, _ float64) bool { return !of(id, gauges) })
+		maps.DeleteFunc(all, func(id string, _ float64) bool { return !hasAnyPrefix(id, gauges) })
 		return all
 	}
 	lead := []time.Duration{time.Second, 25 * time.Minute, 90 * time.Minute, 5 * time.Hour, 23 * time.Hour}
-	for seed := range int64(3) {
-		f := newFolder(Defaults())
+	for seed := range scaled[int64](3, 1) {
+		f := newReplayer(Defaults())
 		for i, line := range lines(reference.Stories(seed, 500)) {
-			if f.fold(line); i%40 != 39 {
+			if f.apply(line); i%40 != 39 {
 				continue
 			}
-			now, ticked := f.set.Clock()+int64(lead[i/40%len(lead)]), f.reopened(t).set
+			now, ticked := f.set.Clock()+int64(lead[i/40%len(lead)]), f.restarted(t).set
 			ticked.Fold(now, &event.Event{}, nil)
-			require.Equal(t, now, ticked.Clock())
-			require.Empty(t, reference.Differences(read(ticked, now), read(f.set, now)))
+			require.Equal(t, now, ticked.Clock(), "seed %d, line %d", seed, i)
+			require.Empty(t, reference.Differences(read(ticked, now), read(f.set, now)), "seed %d, line %d", seed, i)
 		}
 	}
 }
 
-// TestBurstChangesNothing: chats that come whole in one burst after an outage give the same chats, users, waits and ratings. Which
-// chat of a user closed last may change.
+// If whole chats arrive in one burst after an outage, the chats, users, waits and ratings must be
+// the same. Repeat contacts are excluded, because the order in which a user's chats close may
+// change.
 func TestBurstChangesNothing(t *testing.T) {
-	arriving := families(func(d *metric.Def) bool { return isWindowed(d) || goesByArrival(d) || d == ChatsRecontacted })
+	arriving := metricNames(func(d *metric.Def) bool { return isWindowed(d) || dependsOnStoredTime(d) || d == ChatsRecontacted })
 	for seed := range int64(6) {
 		onTime, _ := reference.QuietStories(seed, 300)
 		first, last := onTime[0].Stored, onTime[0].Stored.Add(20*time.Hour)
@@ -114,17 +118,19 @@ func TestBurstChangesNothing(t *testing.T) {
 		for i := range burst {
 			burst[i].Stored = first.Add(21 * time.Hour)
 		}
-		// Two ticks, as one alone would be doubted. Who waits longer than its timeout has then closed in both.
+		// A single tick would be doubted as a time jump, so send two. All chats have then timed out
+		// in both runs.
 		end := reference.Tick(last.Add(48 * time.Hour))
-		want, have := foldQuiet(append(onTime, end, end), 0), foldQuiet(append(burst, end, end), 0)
+		want, have := applyDelayed(append(onTime, end, end), 0), applyDelayed(append(burst, end, end), 0)
 		different := slices.DeleteFunc(reference.Differences(series(want, want.Clock()), series(have, have.Clock())),
-			func(line string) bool { return of(line, arriving) })
+			func(line string) bool { return hasAnyPrefix(line, arriving) })
 		require.Empty(t, different, "seed %d", seed)
 	}
 }
 
-// TestPartitionsAddUp: two partitions by person, which restart now and then, add up to the whole, families of distinct users too. So says
-// the reference.
+// TestPartitionsAddUp splits a stream into two partitions by user and restarts them periodically.
+// Their metrics, including the distinct users, must add up to the metrics of the whole stream and
+// match the reference implementation.
 func TestPartitionsAddUp(t *testing.T) {
 	for seed := range int64(5) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
@@ -139,27 +145,28 @@ func TestPartitionsAddUp(t *testing.T) {
 					}
 				}
 			}
-			whole := foldQuiet(messages, 0)
+			whole := applyDelayed(messages, 0)
 			want, sum := series(whole, whole.Clock()), map[string]float64{}
 			for _, part := range parts {
-				for id, v := range foldMessages(t, part, Defaults()) {
+				for id, v := range applyMessages(t, part, Defaults()) {
 					sum[id] += v
 				}
 			}
-			running := families(isDurationNow)
-			notAdded := func(id string, _ float64) bool { return of(id, running) }
+			running := metricNames(isAgeGauge)
+			notAdded := func(id string, _ float64) bool { return hasAnyPrefix(id, running) }
 			maps.DeleteFunc(want, notAdded)
 			maps.DeleteFunc(sum, notAdded)
 			require.Empty(t, reference.Differences(want, sum))
-			ruled := reference.FoldMessages(messages, optionsOf(Defaults()))
-			maps.DeleteFunc(ruled, notAdded)
-			compare(t, ruled, sum)
+			expected := reference.FoldMessages(messages, optionsOf(Defaults()))
+			maps.DeleteFunc(expected, notAdded)
+			compare(t, expected, sum)
 		})
 	}
 }
 
-// TestKinds: no module would count anything of the kinds of events that it leaves out.
-func TestKinds(t *testing.T) {
+// Sending every fact to every module must not change any metric. Otherwise, a module's list of
+// event kinds is incomplete.
+func TestModulesListAllKindsThatTheyCount(t *testing.T) {
 	for seed := range int64(4) {
 		some, all := New(Defaults()), New(Defaults())
 		for k := range all.byKind {
@@ -173,6 +180,6 @@ func TestKinds(t *testing.T) {
 			some.Fold(m.Stored.UnixNano(), &e, reject)
 			all.Fold(m.Stored.UnixNano(), &e, reject)
 		}
-		require.Equal(t, series(all, all.Clock()), series(some, some.Clock()))
+		require.Equal(t, series(all, all.Clock()), series(some, some.Clock()), "seed %d", seed)
 	}
 }

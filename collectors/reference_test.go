@@ -21,11 +21,11 @@ import (
 )
 
 var (
-	referenceSeeds = flag.Int64("reference.seeds", 10, "streams of each mode that are compared with the reference; 2 with -short")
-	referenceLines = flag.Int("reference.lines", 0, "lines of each of them; 0: more with each seed")
+	referenceSeeds = flag.Int64("reference.seeds", 10, "number of streams per mode to compare with the reference; at most 2 with -short")
+	referenceLines = flag.Int("reference.lines", 0, "number of lines per stream; 0 makes the length grow with the seed")
 )
 
-// referenceMode is a stream and the settings of both folds.
+// referenceMode combines a stream generator with the settings for both implementations.
 type referenceMode struct {
 	name   string
 	stream func(seed int64, lines int) []byte
@@ -38,13 +38,13 @@ func referenceModes() []referenceMode {
 		{"hostile", reference.Stream, func(*Config) {}},
 		{"stories", reference.Stories, func(*Config) {}},
 		{"wide", reference.WideStream, func(c *Config) { c.MaxAgents = 20 }},
-		// Topics take their places in the order of closing.
+		// Topics are admitted as label values in the order in which chats close.
 		{"few chats", reference.OrderedStories, func(c *Config) { c.Session.MaxChats, c.MaxTopics = 8, 2 }},
 		{"few ids", reference.Stories, func(c *Config) { c.Session.DedupMax = 20 }},
 		{"small limits, hostile", reference.Stream, smallLimits},
 		{"small limits", reference.Stories, smallLimits},
 		{"other times, hostile", reference.Stream, otherTimes},
-		{"other times", reference.OrderedStories, otherTimes}, // after a jump, the last chat of a user could be any of two
+		{"other times", reference.OrderedStories, otherTimes}, // after a time jump, a user's last chat would otherwise be ambiguous
 		{"berlin", reference.Stories, func(c *Config) { c.Session.Location = berlin }},
 		{"kathmandu", reference.Stream, func(c *Config) { c.Session.Location, c.IncludeTest = kathmandu, true }},
 		{"operator timeout", reference.Stories, func(c *Config) { c.Session.OperatorTimeout = 40 * time.Minute }},
@@ -67,7 +67,7 @@ func otherTimes(c *Config) {
 	s.Retention = 720 * time.Hour
 }
 
-// optionsOf are the same settings for the reference.
+// optionsOf converts settings to the options of the reference implementation.
 func optionsOf(c Config) reference.Options {
 	s := c.Session
 	o := reference.Options{
@@ -77,7 +77,7 @@ func optionsOf(c Config) reference.Options {
 		VisitGap: s.VisitGap, UserRetention: s.Retention, MaxBots: c.MaxBots, MaxChannels: c.MaxChannels, MaxDevices: s.MaxDevices,
 		MaxBrowsers: s.MaxBrowsers, MaxAgents: c.MaxAgents, MaxTopics: c.MaxTopics,
 	}
-	if !slices.Equal(s.UserSessions, Defaults().Session.UserSessions) { // the reference knows the messengers itself
+	if !slices.Equal(s.UserSessions, Defaults().Session.UserSessions) { // the reference has its own default list
 		o.UserSessions = s.UserSessions
 	}
 	for _, w := range s.Windows {
@@ -86,7 +86,7 @@ func optionsOf(c Config) reference.Options {
 	return o
 }
 
-func TestReferenceDefaults(t *testing.T) {
+func TestReferenceHasSameDefaults(t *testing.T) {
 	require.Equal(t, reference.Defaults(), optionsOf(Defaults()))
 }
 
@@ -98,9 +98,9 @@ func location(name string) *time.Location {
 	return l
 }
 
-// TestAgainstReference folds hostile streams and compares every series with the slow implementation that was written
-// from the definitions alone.
-func TestAgainstReference(t *testing.T) {
+// TestMatchesReference applies adversarial random streams and compares every series with the
+// reference implementation, which was written from the definitions alone.
+func TestMatchesReference(t *testing.T) {
 	seeds := *referenceSeeds
 	if testing.Short() {
 		seeds = min(seeds, 2)
@@ -114,16 +114,16 @@ func TestAgainstReference(t *testing.T) {
 					lines = *referenceLines
 				}
 				messages := reference.Messages(mode.stream(seed, lines))
-				if seed%2 > 0 { // settings change to the usual ones, and back
+				if seed%2 > 0 { // switch to the default settings and back
 					messages = slices.Insert(messages, lines*2/3, reference.Message{Change: 2})
 					messages = slices.Insert(messages, lines/3, reference.Message{Change: 1})
 				}
-				compareFolds(t, mode, messages)
+				compareWithReference(t, mode, messages)
 			})
 			t.Run(fmt.Sprintf("%s/ticks/%d", mode.name, seed), func(t *testing.T) {
 				t.Parallel()
 				if mode.name == "few chats" {
-					t.Skip("after a tick, many chats were last active at once, and any of them may be evicted")
+					t.Skip("after a tick, many chats share a deadline, so the choice of chat to evict is ambiguous")
 				}
 				var messages []reference.Message
 				for i, m := range reference.Messages(mode.stream(seed, 200)) {
@@ -132,56 +132,60 @@ func TestAgainstReference(t *testing.T) {
 					}
 					messages = append(messages, m)
 				}
-				compareFolds(t, mode, messages)
+				compareWithReference(t, mode, messages)
 			})
 		}
 	}
 }
 
-// differences of the two folds in what both know.
+// differences describes the series that differ, among the metrics that both implementations
+// compute.
 func differences(want, have map[string]float64) []string {
-	return reference.Differences(compared(want), compared(have))
+	return reference.Differences(keepComparable(want), keepComparable(have))
 }
 
 func compare(t *testing.T, want, have map[string]float64) {
 	t.Helper()
-	if wrong := differences(want, have); len(wrong) > 0 {
-		t.Errorf("%d series differ:\n%s", len(wrong), strings.Join(wrong, "\n"))
+	if diffs := differences(want, have); len(diffs) > 0 {
+		t.Errorf("%d series differ:\n%s", len(diffs), strings.Join(diffs, "\n"))
 	}
 }
 
-// shrinking is true once a failure has been made short: one at a time is enough, and each takes many folds.
+// shrinking is set once a failing input is being minimized. Minimizing is slow, so it is only done
+// for the first failure.
 var shrinking atomic.Bool
 
-// compareFolds fails with what the two folds differ in, the first time with the least of the messages on which they do.
-func compareFolds(t *testing.T, mode referenceMode, messages []reference.Message) {
+// compareWithReference fails the test if the two implementations disagree. For the first failure,
+// it also logs a minimized input.
+func compareWithReference(t *testing.T, mode referenceMode, messages []reference.Message) {
 	t.Helper()
-	wrongOf := func(messages []reference.Message) []string {
+	diff := func(messages []reference.Message) []string {
 		cfg, usual := Defaults(), Defaults()
 		mode.config(&cfg)
-		usual.Session.Retention = cfg.Session.Retention // users are forgotten little by little: a longer one finds some again
-		return differences(reference.FoldMessages(messages, optionsOf(cfg), optionsOf(usual), optionsOf(cfg)), foldMessages(t, messages, cfg, usual, cfg))
+		usual.Session.Retention = cfg.Session.Retention // users expire incrementally, so a longer retention would revive some of them
+		return differences(reference.FoldMessages(messages, optionsOf(cfg), optionsOf(usual), optionsOf(cfg)), applyMessages(t, messages, cfg, usual, cfg))
 	}
-	wrong := wrongOf(messages)
-	if len(wrong) == 0 {
+	diffs := diff(messages)
+	if len(diffs) == 0 {
 		return
 	}
-	t.Errorf("%d series differ:\n%s", len(wrong), strings.Join(wrong[:min(len(wrong), 20)], "\n"))
+	t.Errorf("%d series differ:\n%s", len(diffs), strings.Join(diffs[:min(len(diffs), 20)], "\n"))
 	if shrinking.Swap(true) {
 		return
 	}
-	least := reference.Shrink(messages, func(some []reference.Message) bool { return len(wrongOf(some)) > 0 })
-	t.Logf("%d of %d messages are enough:", len(least), len(messages))
-	for _, m := range least {
+	minimal := reference.Shrink(messages, func(some []reference.Message) bool { return len(diff(some)) > 0 })
+	t.Logf("%d of %d messages are enough:", len(minimal), len(messages))
+	for _, m := range minimal {
 		t.Logf("%s %v %.3000s", m.Stored.UTC().Format(time.RFC3339Nano), m.Header, m.Payload)
 	}
-	t.Log(strings.Join(wrongOf(least), "\n"))
+	t.Log(strings.Join(diff(minimal), "\n"))
 }
 
-// foldMessages folds messages as a stream stores them, and returns the series at the last clock. Restarts, and settings that stay as they
-// are, change no number.
-func foldMessages(t require.TestingT, messages []reference.Message, cfg Config, later ...Config) map[string]float64 {
-	f := newFolder(cfg)
+// applyMessages applies stream messages and returns the series at the final stream time. It
+// periodically restarts from a checkpoint and reapplies the current settings, neither of which may
+// change a metric.
+func applyMessages(t require.TestingT, messages []reference.Message, cfg Config, later ...Config) map[string]float64 {
+	f := newReplayer(cfg)
 	for i, m := range messages {
 		switch {
 		case m.Change > 0:
@@ -190,7 +194,7 @@ func foldMessages(t require.TestingT, messages []reference.Message, cfg Config, 
 		case i%128 == 63:
 			f.set = f.set.With(f.set.cfg)
 		case i%128 == 127:
-			f = f.reopened(t)
+			f = f.restarted(t)
 		}
 		var e event.Event
 		var reject *event.Reject
@@ -202,12 +206,13 @@ func foldMessages(t require.TestingT, messages []reference.Message, cfg Config, 
 	return series(f.set, f.set.Clock())
 }
 
-// metricOf matches the name of the metric in the id of a series, or that in the label of an overflow.
+// metricOf extracts the metric name from a series ID. For the overflow counter, it extracts the
+// value of the metric label instead.
 var metricOf = regexp.MustCompile(`^bot_label_overflow_total\{.*metric="(.*?)"|^(.*?)(?:_bucket|_sum|_count)?(?:\{|$)`)
 
-// ruled are the metrics of all modules that the reference names. All others only count what events say: there is no rule to write twice, and the
-// example of their module shows that they do.
-var ruled = func() map[string]bool {
+// referenceMetrics is the set of metrics that the reference implementation computes. The other
+// metrics simply count event fields, so the modules' examples are enough to test them.
+var referenceMetrics = func() map[string]bool {
 	names := map[string]bool{}
 	files, err := filepath.Glob("../exporter/testutil/reference/*.go")
 	if err != nil || len(files) == 0 {
@@ -222,31 +227,32 @@ var ruled = func() map[string]bool {
 			names[string(m[1])] = true
 		}
 	}
-	defined := catalogue()
-	maps.DeleteFunc(names, func(name string, _ bool) bool { // of a module that is no more
+	defined := allDefs()
+	maps.DeleteFunc(names, func(name string, _ bool) bool { // the metric's module has been removed
 		return !slices.ContainsFunc(defined, func(d *metric.Def) bool { return d.Name == name })
 	})
 	return names
 }()
 
-// compared drops what the reference does not know: other metrics, and series at zero, which the examples have.
-func compared(series map[string]float64) map[string]float64 {
+// keepComparable removes the metrics that the reference does not compute, and all series whose value is
+// 0. The examples cover those.
+func keepComparable(series map[string]float64) map[string]float64 {
 	maps.DeleteFunc(series, func(id string, v float64) bool {
 		if v == 0 {
 			return true
 		}
 		m := metricOf.FindStringSubmatch(id)
-		return !ruled[m[1]+m[2]]
+		return !referenceMetrics[m[1]+m[2]]
 	})
 	return series
 }
 
-// TestPrefixesAgainstReference compares after each few messages, in a stream short enough for it.
-func TestPrefixesAgainstReference(t *testing.T) {
+// The stream is short enough to compare the implementations after every few messages.
+func TestPrefixesMatchReference(t *testing.T) {
 	mode := referenceModes()[slices.IndexFunc(referenceModes(), func(m referenceMode) bool { return m.name == "stories" })]
 	messages := reference.Messages(mode.stream(99, 150))
-	for n := 1; n <= len(messages); n += 3 {
-		if compareFolds(t, mode, messages[:n]); t.Failed() {
+	for n := 1; n <= len(messages); n += scaled(3, 12) {
+		if compareWithReference(t, mode, messages[:n]); t.Failed() {
 			return
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"sort"
 	"strconv"
 	"strings"
+	"testing"
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
@@ -16,19 +17,27 @@ import (
 
 var lines = reference.Lines
 
-// folder folds lines with the stored times that the replay command gives them.
-type folder struct {
-	set     *Set
-	decoder *event.Decoder
-	stored  int64
-	fates   [Ticked + 1]float64 // how many messages had each
+// scaled returns short under -short, and full otherwise.
+func scaled[T any](full, short T) T {
+	if testing.Short() {
+		return short
+	}
+	return full
 }
 
-func newFolder(cfg Config) *folder {
-	return &folder{set: New(cfg), decoder: event.NewDecoder(event.Config{})}
+// replayer applies NDJSON lines to a Set, and assigns stored times as the replay command does.
+type replayer struct {
+	set          *Set
+	decoder      *event.Decoder
+	stored       int64
+	dispositions [Ticked + 1]float64 // number of messages by disposition
 }
 
-func (f *folder) fold(line []byte) {
+func newReplayer(cfg Config) *replayer {
+	return &replayer{set: New(cfg), decoder: event.NewDecoder(event.Config{})}
+}
+
+func (f *replayer) apply(line []byte) {
 	var e event.Event
 	var reject *event.Reject
 	if err := f.decoder.Decode(nil, line, &e); err != nil {
@@ -37,12 +46,12 @@ func (f *folder) fold(line []byte) {
 	if reject == nil || reject.Reason != event.Malformed {
 		f.stored = reference.StoredTime(line, time.Unix(0, f.stored)).UnixNano()
 	}
-	f.fates[f.set.Fold(f.stored, &e, reject)]++
+	f.dispositions[f.set.Fold(f.stored, &e, reject)]++
 }
 
-// sample is one line of the text format.
+// sample is one line of the Prometheus text format.
 type sample struct {
-	name   string   // with the suffix of a histogram's part
+	name   string   // includes the _bucket, _sum or _count suffix of a histogram
 	labels []string // name="value", sorted; le comes last
 	value  float64
 }
@@ -91,7 +100,8 @@ func (s sample) String() string {
 	return name + " " + strconv.FormatFloat(s.value, 'g', -1, 64)
 }
 
-// series returns every sample of a set as of now, keyed as in the text format with all labels sorted.
+// series returns all samples of a Set as of now. The keys use the Prometheus text format with
+// sorted labels.
 func series(s *Set, now int64) map[string]float64 {
 	out := map[string]float64{}
 	for _, f := range s.Families() {
@@ -104,8 +114,8 @@ func series(s *Set, now int64) map[string]float64 {
 	return out
 }
 
-// exposition writes one module's metrics in the text format, in the order of the client library. Overflows stand with
-// the module of the metric that they are for.
+// exposition formats one module's metrics in the Prometheus text format, in the same order as the
+// Prometheus client library. It includes the overflow counts of the module's metrics.
 func exposition(s *Set, module string) string {
 	var out strings.Builder
 	for _, c := range s.modules {
@@ -121,7 +131,7 @@ func exposition(s *Set, module string) string {
 				continue
 			}
 			fmt.Fprintf(&out, "# HELP %s %s\n# TYPE %[1]s %[3]s\n", f.Def().Name, f.Def().Help, f.Def().Type)
-			sort.SliceStable(list, func(i, j int) bool { return slices.Compare(own(list[i]), own(list[j])) < 0 })
+			sort.SliceStable(list, func(i, j int) bool { return slices.Compare(labelsWithoutLE(list[i]), labelsWithoutLE(list[j])) < 0 })
 			for _, one := range list {
 				fmt.Fprintln(&out, one)
 			}
@@ -130,18 +140,19 @@ func exposition(s *Set, module string) string {
 	return out.String()
 }
 
-// overflowsOf returns the overflows of a module's metrics; those of all metrics together are the stream's.
+// overflowsOf returns the overflow samples for a module's metrics. Overflows that apply to all
+// metrics belong to the stream module.
 func overflowsOf(s *Set, c *Module) []sample {
-	its := map[string]bool{`metric="*"`: c.Name == "stream"}
+	inModule := map[string]bool{`metric="*"`: c.Name == "stream"}
 	for _, f := range c.families {
-		its[`metric="`+f.Def().Name+`"`] = true
+		inModule[`metric="`+f.Def().Name+`"`] = true
 	}
 	return slices.DeleteFunc(samples(s.overflow, s.Clock()), func(o sample) bool {
-		return !slices.ContainsFunc(o.labels, func(l string) bool { return its[l] })
+		return !slices.ContainsFunc(o.labels, func(l string) bool { return inModule[l] })
 	})
 }
 
-// own returns the labels of the series, without le.
-func own(s sample) []string {
+// labelsWithoutLE returns a sample's labels, excluding le.
+func labelsWithoutLE(s sample) []string {
 	return slices.DeleteFunc(slices.Clone(s.labels), func(l string) bool { return strings.HasPrefix(l, "le=") })
 }

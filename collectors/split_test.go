@@ -12,11 +12,12 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/reference"
 )
 
-// write does what a checkpoint does with frozen sections.
-func write(sections []codec.Section) []RawSection {
+// encodeSections encodes a snapshot as writing a checkpoint would.
+func encodeSections(sections []codec.Section) []RawSection {
 	var list []RawSection
 	for _, s := range sections {
 		w := codec.NewWriter(nil)
@@ -26,26 +27,26 @@ func write(sections []codec.Section) []RawSection {
 	return list
 }
 
-// reopened is a folder that goes on from a checkpoint of f, as after a restart.
-func (f *folder) reopened(t require.TestingT) *folder {
-	next := &folder{set: New(f.set.cfg), decoder: f.decoder, stored: f.stored}
-	require.NoError(t, next.set.Restore(write(f.set.Sections())))
+// restarted returns a replayer that resumes from a checkpoint of f.
+func (f *replayer) restarted(t require.TestingT) *replayer {
+	next := &replayer{set: New(f.set.cfg), decoder: f.decoder, stored: f.stored}
+	require.NoError(t, next.set.Restore(encodeSections(f.set.Sections())))
 	return next
 }
 
-func (f *folder) foldAll(lines [][]byte) {
+func (f *replayer) applyAll(lines [][]byte) {
 	for _, line := range lines {
-		f.fold(line)
+		f.apply(line)
 	}
 }
 
-// sameState requires that two sets have the same bytes in every section, and show the same numbers.
-func sameState(t require.TestingT, want, have *Set) {
-	sameSections(t, write(want.Sections()), write(have.Sections()))
+// requireSameState checks that two Sets have identical checkpoint sections and identical metrics.
+func requireSameState(t require.TestingT, want, have *Set) {
+	requireSameSections(t, encodeSections(want.Sections()), encodeSections(have.Sections()))
 	require.Equal(t, series(want, want.Clock()), series(have, have.Clock()))
 }
 
-func sameSections(t require.TestingT, want, have []RawSection) {
+func requireSameSections(t require.TestingT, want, have []RawSection) {
 	require.Len(t, have, len(want))
 	for i := range want {
 		require.Equal(t, want[i].Name, have[i].Name)
@@ -54,30 +55,32 @@ func sameSections(t require.TestingT, want, have []RawSection) {
 	}
 }
 
-// TestSplitGolden restarts at every prefix of every golden, and, in another run, after every event.
-func TestSplitGolden(t *testing.T) {
+// The test restarts once after each prefix of each example. In a separate run, it restarts after
+// every event.
+func TestRestartsDoNotChangeExamples(t *testing.T) {
+	testutil.Slow(t)
 	for _, c := range Catalogue() {
 		t.Run(c.Name, func(t *testing.T) {
-			g := readGolden(t, c.Name)
-			whole := g.folder()
-			whole.foldAll(g.events)
-			restless, running := g.folder(), g.folder()
+			g := readExample(t, c.Name)
+			whole := g.replayer()
+			whole.applyAll(g.events)
+			alwaysRestarted, running := g.replayer(), g.replayer()
 			for i, line := range g.events {
-				split := running.reopened(t)
-				sameState(t, running.set, split.set)
-				split.foldAll(g.events[i:])
-				sameState(t, whole.set, split.set)
+				split := running.restarted(t)
+				requireSameState(t, running.set, split.set)
+				split.applyAll(g.events[i:])
+				requireSameState(t, whole.set, split.set)
 
-				running.fold(line)
-				restless.fold(line)
-				restless = restless.reopened(t)
+				running.apply(line)
+				alwaysRestarted.apply(line)
+				alwaysRestarted = alwaysRestarted.restarted(t)
 			}
-			sameState(t, whole.set, restless.set)
+			requireSameState(t, whole.set, alwaysRestarted.set)
 		})
 	}
 }
 
-// someStream draws a stream and settings that make it collide with every bound.
+// someStream draws a random stream, and settings under which the stream reaches the limits.
 func someStream(t *rapid.T) (Config, [][]byte) {
 	cfg := Defaults()
 	stream := rapid.SampledFrom([]func(int64, int) []byte{reference.Stream, reference.Stories}).Draw(t, "stream")
@@ -96,55 +99,55 @@ func someStream(t *rapid.T) (Config, [][]byte) {
 	return cfg, lines(stream(rapid.Int64Range(0, 1<<40).Draw(t, "seed"), n))
 }
 
-// TestSplit restarts at drawn points: the end is that of the uninterrupted run.
-func TestSplit(t *testing.T) {
+func TestRestartsDoNotChangeRandomStreams(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		cfg, all := someStream(t)
-		whole := newFolder(cfg)
-		whole.foldAll(all)
+		whole := newReplayer(cfg)
+		whole.applyAll(all)
 
 		cuts := rapid.SliceOfN(rapid.IntRange(0, len(all)), 0, 4).Draw(t, "cuts")
 		slices.Sort(cuts)
-		split, from := newFolder(cfg), 0
+		split, from := newReplayer(cfg), 0
 		for _, cut := range cuts {
-			split.foldAll(all[from:cut])
-			split, from = split.reopened(t), cut
+			split.applyAll(all[from:cut])
+			split, from = split.restarted(t), cut
 		}
-		split.foldAll(all[from:])
-		sameState(t, whole.set, split.set)
+		split.applyAll(all[from:])
+		requireSameState(t, whole.set, split.set)
 	})
 }
 
-// TestFreeze writes sections long after they were made, beside a twin that is never frozen.
-func TestFreeze(t *testing.T) {
+// The test writes snapshots after more events have been applied, and compares them with a second
+// Set that stopped at the same point.
+func TestSnapshotsAreUnaffectedByLaterEvents(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		cfg, all := someStream(t)
 		first := rapid.IntRange(0, len(all)).Draw(t, "first")
 		second := rapid.IntRange(first, len(all)).Draw(t, "second")
 
-		f, twin := newFolder(cfg), newFolder(cfg)
-		twin.foldAll(all[:first])
-		f.foldAll(all[:first])
+		f, twin := newReplayer(cfg), newReplayer(cfg)
+		twin.applyAll(all[:first])
+		f.applyAll(all[:first])
 		frozen := f.set.Sections()
-		f.foldAll(all[first:second])
+		f.applyAll(all[first:second])
 		later := f.set.Sections()
-		f.foldAll(all[second:])
+		f.applyAll(all[second:])
 
-		sameSections(t, write(twin.set.Sections()), write(frozen))
-		twin = newFolder(cfg)
-		twin.foldAll(all[:second])
-		sameSections(t, write(twin.set.Sections()), write(later))
-		twin = newFolder(cfg)
-		twin.foldAll(all)
-		sameState(t, twin.set, f.set)
-		sameSections(t, write(later), write(later))
+		requireSameSections(t, encodeSections(twin.set.Sections()), encodeSections(frozen))
+		twin = newReplayer(cfg)
+		twin.applyAll(all[:second])
+		requireSameSections(t, encodeSections(twin.set.Sections()), encodeSections(later))
+		twin = newReplayer(cfg)
+		twin.applyAll(all)
+		requireSameState(t, twin.set, f.set)
+		requireSameSections(t, encodeSections(later), encodeSections(later))
 	})
 }
 
-// TestSplitWhileForgetting restarts while users are forgotten, a few parts of their table with each message.
-func TestSplitWhileForgetting(t *testing.T) {
-	whole, split := newFolder(Defaults()), newFolder(Defaults())
-	seen := func(f *folder, user int, hour int64) {
+// The test restarts while expired users are being swept, which takes many messages.
+func TestRestartsDoNotChangeUserExpiry(t *testing.T) {
+	whole, split := newReplayer(Defaults()), newReplayer(Defaults())
+	seen := func(f *replayer, user int, hour int64) {
 		f.set.Fold(hour*int64(time.Hour), &event.Event{
 			Kind: event.CSATSubmitted, ID: fmt.Sprint(user, hour), Source: "s", Bot: "b", Channel: "web", Chat: "c",
 			User: fmt.Sprint(user), Score: 5,
@@ -156,14 +159,14 @@ func TestSplitWhileForgetting(t *testing.T) {
 	}
 	retention := int64(Defaults().Session.Retention / time.Hour)
 	for n := range int64(60) {
-		for user := range 30 { // fewer messages than the sweep of an hour takes, and more
+		for user := range 30 { // some hours have too few messages to finish their sweep
 			if user%(1+int(n%5)) == 0 {
 				seen(whole, user, 500_000+retention+n)
 				seen(split, user, 500_000+retention+n)
 			}
 		}
-		split = split.reopened(t)
+		split = split.restarted(t)
 	}
-	sameState(t, whole.set, split.set)
+	requireSameState(t, whole.set, split.set)
 	require.Equal(t, 30.0, series(whole.set, whole.set.Clock())[`bot_users_cohort{bot="b",channel="web",cohort="active",window="7d"}`])
 }

@@ -26,7 +26,9 @@ const pairsSection = "pairs"
 // optionalSections maps section names to the metrics that are saved in their own checkpoint
 // section. Checkpoints from older releases lack these metrics, so replicas may legitimately differ
 // in them.
-var optionalSections = map[string]*metric.Def{"last_event": LastEvent, "llm_month_cost": LLMMonthCost, "llm_unpriced_calls": LLMUnpricedCalls}
+var optionalSections = map[string]*metric.Def{
+	"last_event": LastEvent, "llm_month_cost": LLMMonthCost, "llm_unpriced_calls": LLMUnpricedCalls,
+}
 
 // IsOptionalSection reports whether the named section may be missing from a checkpoint, and may
 // therefore differ between replicas.

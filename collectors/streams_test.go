@@ -7,23 +7,24 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/reference"
 )
 
-// TestStreamsBalance checks what must hold of any stream.
-func TestStreamsBalance(t *testing.T) {
-	for seed := range int64(8) {
+func TestMetricsAreConsistentWithEachOther(t *testing.T) {
+	for seed := range scaled[int64](8, 4) {
+		t.Logf("seed %d", seed)
 		makers := []func(int64, int) []byte{reference.Stream, reference.Stories, reference.WideStream, reference.OrderedStories}
 		ndjson := makers[seed%4](seed, 700)
 		cfg := Defaults()
 		cfg.Session.MaxChats = 20
-		f := newFolder(cfg)
-		f.foldAll(lines(ndjson))
+		f := newReplayer(cfg)
+		f.applyAll(lines(ndjson))
 		got := series(f.set, f.set.Clock())
 		require.Equal(t, float64(len(lines(ndjson))), total(got, "bot_events_total")+total(got, "bot_events_rejected_total")+
 			total(got, "bot_events_duplicate_total")+total(got, "bot_events_ignored_total"))
 		require.Equal(t, [...]float64{Counted: total(got, "bot_events_total"), Rejected: total(got, "bot_events_rejected_total"),
-			Ignored: total(got, "bot_events_ignored_total"), Duplicate: total(got, "bot_events_duplicate_total"), Ticked: 0}, f.fates)
+			Ignored: total(got, "bot_events_ignored_total"), Duplicate: total(got, "bot_events_duplicate_total"), Ticked: 0}, f.dispositions)
 		started, ended := total(got, "bot_chats_started_total"), total(got, "bot_chats_ended_total")
 		require.Equal(t, started, ended+total(got, "bot_chats_open"))
 		require.Equal(t, ended, total(got, "bot_chats_outcome_total"))
@@ -58,31 +59,33 @@ func TestStreamsBalance(t *testing.T) {
 	}
 }
 
-// TestStreamsProvokeEverything makes sure that no series with closed labels stays zero over some streams, so that each is compared.
-func TestStreamsProvokeEverything(t *testing.T) {
+// The generated streams must make every series with enum labels non-zero. Otherwise, the comparison
+// with the reference would not cover it.
+func TestGeneratedStreamsCoverAllSeries(t *testing.T) {
+	testutil.Slow(t)
 	sums := map[string]float64{}
 	cfg := Defaults()
 	cfg.Session.MaxChats = 8
 	for seed := range int64(6) {
 		for _, ndjson := range [][]byte{reference.Stream(seed, 1500), reference.Stories(seed, 1500), reference.OrderedStories(seed, 300)} {
-			f := newFolder(cfg)
-			f.foldAll(lines(ndjson))
+			f := newReplayer(cfg)
+			f.applyAll(lines(ndjson))
 			for id, v := range series(f.set, f.set.Clock()) {
-				sums[pair.ReplaceAllString(id, "")] += v
+				sums[pairLabels.ReplaceAllString(id, "")] += v
 			}
 		}
 	}
 	for id, v := range sums {
 		m := metricOf.FindStringSubmatch(id)
-		if of(id, []string{UsersActive.Name, Traffic.Name, LabelOverflow.Name}) || !ruled[m[1]+m[2]] {
+		if hasAnyPrefix(id, []string{UsersActive.Name, Traffic.Name, LabelOverflow.Name}) || !referenceMetrics[m[1]+m[2]] {
 			continue
 		}
-		change := fromTo.FindStringSubmatch(id) // from a value to itself is none
+		change := fromTo.FindStringSubmatch(id) // a change from a value to itself never occurs
 		require.Equal(t, change != nil && change[1] == change[2], v == 0, id)
 	}
 }
 
 var (
-	pair   = regexp.MustCompile(`(bot|channel)="(\\.|[^"\\])*",?`)
-	fromTo = regexp.MustCompile(`from="(.*?)",to="(.*?)"`)
+	pairLabels = regexp.MustCompile(`(bot|channel)="(\\.|[^"\\])*",?`)
+	fromTo     = regexp.MustCompile(`from="(.*?)",to="(.*?)"`)
 )

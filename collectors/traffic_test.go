@@ -8,8 +8,8 @@ import (
 	"pgregory.net/rapid"
 )
 
-// TestLocalHour compares the remembered minute with a look-up each time, also where the zone's clocks change.
-func TestLocalHour(t *testing.T) {
+// The test includes daylight saving transitions.
+func TestLocalHourCacheMatchesZoneLookup(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		zone, err := time.LoadLocation(rapid.SampledFrom([]string{"UTC", "Europe/Berlin", "Asia/Kathmandu", "America/St_Johns", "Australia/Lord_Howe"}).Draw(t, "zone"))
 		require.NoError(t, err)

@@ -148,8 +148,8 @@ func newChats(cfg Config) chats {
 	// Class 0 is the default for channels without their own timeout. Classes are saved in
 	// checkpoints, so they must be numbered in a deterministic order.
 	c := chats{
-		timeouts: []time.Duration{cfg.IdleTimeout}, classes: map[string]uint8{}, operatorTimeout: cfg.OperatorTimeout, userSessions: map[string]bool{},
-		waiting: map[uint32]struct{}{}, topics: newTopics(),
+		timeouts: []time.Duration{cfg.IdleTimeout}, classes: map[string]uint8{}, operatorTimeout: cfg.OperatorTimeout,
+		userSessions: map[string]bool{}, waiting: map[uint32]struct{}{}, topics: newTopics(),
 	}
 	for _, channel := range slices.Sorted(maps.Keys(cfg.IdleTimeouts)) {
 		class := uint8(len(c.timeouts))

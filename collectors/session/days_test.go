@@ -13,8 +13,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
-// changes are days whose end is hard to find: the hours around a change of clocks, in UTC.
-var changes = []struct{ zone, at, what string }{
+// transitions lists UTC instants around which the end of a day is hard to compute, mostly because
+// of daylight saving transitions.
+var transitions = []struct{ zone, at, what string }{
 	{"UTC", "2026-03-02T00:00:00Z", "none"},
 	{"Asia/Kathmandu", "2026-03-01T18:15:00Z", "none, at a quarter past"},
 	{"Europe/Berlin", "2026-03-29T01:00:00Z", "02:00 to 03:00"},
@@ -32,11 +33,12 @@ var changes = []struct{ zone, at, what string }{
 	{"Pacific/Apia", "2011-12-30T10:00:00Z", "a day less"},
 }
 
-// TestDayEnds steps through the days around a change of clocks and looks at the local date of every step.
-func TestDayEnds(t *testing.T) {
-	for _, c := range changes {
+// The test steps through the days around each transition, and checks that a day ends exactly when
+// the local date changes.
+func TestDayEndsWhenLocalDateChanges(t *testing.T) {
+	for _, c := range transitions {
 		t.Run(c.zone+" "+c.what, func(t *testing.T) {
-			at, zone := change(t, c.zone, c.at)
+			at, zone := parseTransition(t, c.zone, c.at)
 			d := newDays(zone)
 			date := func(t time.Time) string { return t.In(zone).Format(time.DateOnly) }
 			before := at.Add(-50 * time.Hour)
@@ -52,7 +54,7 @@ func TestDayEnds(t *testing.T) {
 	}
 }
 
-func change(t require.TestingT, zone, at string) (time.Time, *time.Location) {
+func parseTransition(t require.TestingT, zone, at string) (time.Time, *time.Location) {
 	location, err := time.LoadLocation(zone)
 	require.NoError(t, err)
 	moment, err := time.Parse(time.RFC3339, at)
@@ -60,11 +62,11 @@ func change(t require.TestingT, zone, at string) (time.Time, *time.Location) {
 	return moment, location
 }
 
-// TestDays compares with a count by user and local date, around every change of clocks.
-func TestDays(t *testing.T) {
+// The model is a plain count by user and local date, tested around each transition.
+func TestDailyCountsMatchModel(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		c := rapid.SampledFrom(changes).Draw(t, "change")
-		at, zone := change(t, c.zone, c.at)
+		c := rapid.SampledFrom(transitions).Draw(t, "change")
+		at, zone := parseTransition(t, c.zone, c.at)
 		d := newDays(zone)
 		type sender struct {
 			user, pair int

@@ -15,8 +15,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
-// talk is a state with hashes of everything that is hashed, and the hashes.
-func talk(t *testing.T) (state *State, hashes []uint64) {
+// populatedState returns a State that contains every type of hash, and a list of those hashes.
+func populatedState(t *testing.T) (state *State, hashes []uint64) {
 	t.Helper()
 	tt := New(Defaults(), metric.NewPairs(100, 20))
 	clock := time.Date(2026, 3, 2, 9, 0, 0, 0, time.UTC).UnixNano()
@@ -39,7 +39,7 @@ func talk(t *testing.T) (state *State, hashes []uint64) {
 			hashes = append(hashes, chat, tt.hash.message(chat, e.Message))
 		}
 	}
-	for i, kind := range []event.Kind{event.MessageUser, event.ChatEnded} { // a chat that has just ended is remembered as such
+	for i, kind := range []event.Kind{event.MessageUser, event.ChatEnded} { // add an entry to the table of recently ended chats
 		tt.Apply(&event.Event{Kind: kind, ID: fmt.Sprint("end", i), Source: "/s", Bot: "b", Channel: "web", Chat: "over", User: "u0", Device: "mobile"}, clock)
 	}
 	return tt, append(hashes, tt.hash.hash('c', "b", "web", "over").Hi)
@@ -53,7 +53,7 @@ func bytesOf(t *State) []byte {
 	return w.Bytes()
 }
 
-func found(state []byte, hashes []uint64) (n int) {
+func countHashes(state []byte, hashes []uint64) (n int) {
 	for _, h := range hashes {
 		if bytes.Contains(state, binary.LittleEndian.AppendUint64(nil, h)) {
 			n++
@@ -62,14 +62,13 @@ func found(state []byte, hashes []uint64) (n int) {
 	return n
 }
 
-// TestRekeyLeavesNoHash looks for every hash of the old key in the bytes of the state.
 func TestRekeyLeavesNoHash(t *testing.T) {
-	state, hashes := talk(t)
+	state, hashes := populatedState(t)
 	require.Len(t, hashes, 50*4*8+1)
-	require.Equal(t, len(hashes), found(bytesOf(state), hashes))
+	require.Equal(t, len(hashes), countHashes(bytesOf(state), hashes))
 	require.Equal(t, 50, state.chats.Len())
 	state.Rekey([16]byte{1})
-	require.Zero(t, found(bytesOf(state), hashes))
+	require.Zero(t, countHashes(bytesOf(state), hashes))
 	require.Equal(t, 50, state.chats.Len())
 	require.Zero(t, state.ratings.messages.Len())
 	require.Zero(t, state.ratings.csat.Len())
@@ -79,16 +78,15 @@ func TestRekeyLeavesNoHash(t *testing.T) {
 	}
 }
 
-// TestEraseLeavesNoHash looks for the hashes of one user.
 func TestEraseLeavesNoHash(t *testing.T) {
-	state, _ := talk(t)
+	state, _ := populatedState(t)
 	key := state.hash.hash('u', "b", "web", "u7")
 	id := state.hash.identity(key, 1, 1)
 	hashes := []uint64{key.Hi, key.Lo, id.Hi, id.Lo}
-	require.Equal(t, 4, found(bytesOf(state), hashes))
+	require.Equal(t, 4, countHashes(bytesOf(state), hashes))
 	eraser := state.Eraser()
 	require.Equal(t, Erased{Users: 1, Days: 1, Chats: 1, Persons: 1}, eraser.Erase("b", "web", "u7"))
-	require.Zero(t, testing.AllocsPerRun(10, func() { eraser.Erase("b", "web", "u7") }), "no list of others is made for each user")
-	require.Zero(t, found(bytesOf(state), hashes))
+	require.Zero(t, testing.AllocsPerRun(10, func() { eraser.Erase("b", "web", "u7") }), "erasing a user must not allocate")
+	require.Zero(t, countHashes(bytesOf(state), hashes))
 	require.Equal(t, 49, state.users.known.Len())
 }

@@ -23,7 +23,7 @@ type Fact struct {
 	Closed []Chat // chats that closed, ordered by deadline
 	Days   []Day  // distribution of messages per user, if a day ended
 
-	Initiator       Initiator       // who wrote first, if this event starts a chat
+	Initiator       Initiator       // the chat's initiator, if this event starts a chat
 	ProactiveResult ProactiveResult // Replied if this event starts a chat by replying to a proactive message
 
 	Seen    bool   // the event counts as activity of a known user
@@ -47,7 +47,7 @@ type Fact struct {
 	Wait         int64       // nanoseconds from the takeover request to its acceptance
 
 	Responds      bool  // the human agent wrote for the first time after the chat's first takeover request
-	FirstResponse int64 // nanoseconds from that request to this message
+	FirstResponse int64 // nanoseconds from the first takeover request to that message
 
 	FirstRating bool         // no earlier rating of the message is remembered
 	ChangedFrom event.Rating // the previous rating, if the event changed it
@@ -87,7 +87,7 @@ type Day struct {
 // Clamp is the direction in which an event time was out of bounds.
 type Clamp uint8
 
-// Directions of a clamped event time.
+// Directions in which an event time can be clamped.
 const (
 	Unclamped Clamp = iota
 	ClampPast
@@ -98,7 +98,7 @@ func (c Clamp) String() string {
 	return [...]string{"", "past", "future", ""}[min(c, 3)]
 }
 
-// Initiator is who wrote first in a chat that a user started.
+// Initiator identifies the side that wrote first in a started chat.
 type Initiator uint8
 
 // Initiators of a chat.
@@ -160,7 +160,7 @@ func (o Outcome) String() string {
 // Mix summarizes the ratings given in a chat. Neutral ratings are ignored.
 type Mix uint8
 
-// Mixes of ratings.
+// Possible rating mixes of a chat.
 const (
 	OnlyPositive Mix = iota + 1
 	MorePositive

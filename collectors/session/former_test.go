@@ -13,8 +13,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
-// putFormerChat writes a chat as version 1 did.
-func putFormerChat(w *codec.Writer, c *legacyChat) {
+// putLegacyChat writes a chat in the format of version 1.
+func putLegacyChat(w *codec.Writer, c *legacyChat) {
 	for _, v := range []uint64{c.key.Hi, c.key.Lo, c.user.Hi, c.user.Lo} {
 		w.Word(v)
 	}
@@ -26,15 +26,16 @@ func putFormerChat(w *codec.Writer, c *legacyChat) {
 	}
 }
 
-// formerState is a state of version 1 at a time, with one user, who was seen at its hour, and some chats.
-func formerState(t *testing.T, clock time.Time, list map[string]legacyChat) *State {
+// legacyState restores a State from a version 1 checkpoint that contains the given chats and one
+// user, who was seen in the hour of clock.
+func legacyState(t *testing.T, clock time.Time, list map[string]legacyChat) *State {
 	t.Helper()
 	pairs := metric.NewPairs(10, 10)
 	pairs.Origin = 1
 	pairs.Intern("shop", "web", 1)
 	pairs.Intern("shop", "whatsapp", 1)
-	now, hour := New(Defaults(), pairs), hourOf(clock.UnixNano())
-	user := now.hash.identity(now.hash.hash('u', "shop", "web", "ada"), 1, 1)
+	state, hour := New(Defaults(), pairs), hourOf(clock.UnixNano())
+	user := state.hash.identity(state.hash.hash('u', "shop", "web", "ada"), 1, 1)
 
 	small := codec.NewWriter(nil)
 	small.Int(clock.UnixNano())
@@ -42,46 +43,47 @@ func formerState(t *testing.T, clock time.Time, list map[string]legacyChat) *Sta
 		small.Uint(1)
 		small.String(unknown)
 	}
-	// No names and agents; hour and sweep; a group with a user in this hour; cohorts of both pairs, in the first of which the user is new.
+	// The values encode, in order: no names and no agents, the hour and sweep position, one group
+	// with one user in this hour, and the cohorts of both pairs. The user is new in the first pair.
 	for _, v := range []uint64{0, 0, uint64(hour), 0, 0, 1, 0, 1, 1, 1, uint64(hour), 1, 2, 1, uint64(hour), 1, 0, 0, 0, 0, 0} {
 		small.Uint(v)
 	}
 	small.Int(EndOfDay(clock).UnixNano())
 	small.Uint(0)
 
-	var users table.Map[user1]
+	var users table.Map[userV1]
 	u, _ := users.Put(user)
-	*u = user1{uint64(hour) | uint64(hour)<<32, 0}
+	*u = userV1{uint64(hour) | uint64(hour)<<32, 0}
 	var days table.Map[uint32]
 	var chats table.Slab[legacyChat]
 	for id, c := range list {
-		c.key = now.hash.hash('c', "shop", "web", id)
+		c.key = state.hash.hash('c', "shop", "web", id)
 		*chats.Edit(chats.New()) = c
 	}
 	var dedup table.Recent
 	sections := map[string]func(*codec.Writer){
 		"session":       func(w *codec.Writer) { w.Raw(small.Bytes()) },
-		"session.users": users.Freeze(func(w *codec.Writer, u *user1) { w.Word(u[0]); w.Word(u[1]) }),
-		"session.days":  days.Freeze(nil), "session.chats": chats.Freeze(putFormerChat), "session.dedup": dedup.Freeze(),
+		"session.users": users.Freeze(func(w *codec.Writer, u *userV1) { w.Word(u[0]); w.Word(u[1]) }),
+		"session.days":  days.Freeze(nil), "session.chats": chats.Freeze(putLegacyChat), "session.dedup": dedup.Freeze(),
 	}
-	require.NoError(t, now.Restore(func(name string, _ uint64, get func(*codec.Reader)) error {
+	require.NoError(t, state.Restore(func(name string, _ uint64, get func(*codec.Reader)) error {
 		w := codec.NewWriter(nil)
 		sections[name](w)
 		r := codec.NewVersionReader(1, w.Bytes())
 		get(r)
 		return r.Close()
 	}))
-	return now
+	return state
 }
 
-// user1 is a user of version 1: the hours of the last time, the first, a return and a request for a human.
-type user1 [2]uint64
+// userV1 is a user in version 1. It holds the hours of the last activity, first visit, last return
+// and last handover request.
+type userV1 [2]uint64
 
-// TestFormerChats: chats that were open when the first version stopped go on as they were.
-func TestFormerChats(t *testing.T) {
+func TestVersion1ChatsContinueAfterRestore(t *testing.T) {
 	clock := time.Date(2026, 3, 2, 9, 30, 0, 0, time.UTC)
 	at := func(minutes int) int64 { return clock.Add(time.Duration(minutes) * time.Minute).UnixNano() }
-	state := formerState(t, clock, map[string]legacyChat{
+	state := legacyState(t, clock, map[string]legacyChat{
 		"asked":    {start: at(-20), last: at(-10), waiting: at(-15), messages: 2, flags: legacyWaiting | legacyRequested},
 		"ticket":   {start: at(-20), last: at(-9), messages: 1, flags: legacyRequested},
 		"question": {start: at(-8), last: at(-8), unanswered: at(-8), messages: 1, positive: 2, negative: 1, flags: legacyUnanswered},
@@ -102,7 +104,9 @@ func TestFormerChats(t *testing.T) {
 		return *state.Apply(&e, state.Clock())
 	}
 	seen := apply(event.MessageUser, "quiet", "ada")
-	require.False(t, seen.NewUser || seen.Returns || seen.Initiator != NotStarted, "known, in a chat that had started")
+	require.False(t, seen.NewUser, "the user was restored")
+	require.False(t, seen.Returns, "the visit continues")
+	require.Equal(t, NotStarted, seen.Initiator, "the chat had already started")
 	answer := apply(event.MessageBot, "question", "")
 	require.True(t, answer.Answers)
 	require.Equal(t, int64(8*time.Minute), answer.Response)
@@ -125,13 +129,14 @@ func TestFormerChats(t *testing.T) {
 		"30: after 08, contained, 1 messages, more_positive, unanswered false",
 		"30: after 09, escalated, 3 messages, none, unanswered false",
 		"30: after 20, escalated, 1 messages, none, unanswered false",
-		"230: after 10, escalated, 2 messages, none, unanswered true",   // an operator has four hours
-		"1380: after 05, unengaged, 0 messages, none, unanswered false", // and people on whatsapp have a day
+		"230: after 10, escalated, 2 messages, none, unanswered true",   // the timeout after a takeover request is four hours
+		"1380: after 05, unengaged, 0 messages, none, unanswered false", // the timeout on WhatsApp is one day
 	}, closed)
 }
 
-// TestVersion3: a rating had two bits, a person no last chat, and a chat no last messages.
-func TestVersion3(t *testing.T) {
+// In version 3, a rating had two bits, a person had no last chat, and a chat had no last message
+// IDs.
+func TestVersion3RecordsAreDecoded(t *testing.T) {
 	state := New(Defaults(), metric.NewPairs(1, 1))
 	state.name("phone")
 	state.name("Firefox")

@@ -294,7 +294,8 @@ func (t *State) loadChats(r *codec.Reader) {
 			continue
 		}
 		c := cs.Edit(uint32(i))
-		if c.session == 0 || int(c.pair) >= t.pairs.Len() || int(c.class) >= len(cs.timeouts) || !t.validName(c.device) || !t.validName(c.browser) ||
+		if c.session == 0 || int(c.pair) >= t.pairs.Len() || int(c.class) >= len(cs.timeouts) ||
+			!t.validName(c.device) || !t.validName(c.browser) ||
 			c.has(flagWaiting) && !c.has(flagTakeover) || c.touched > t.clock || c.start > c.last || !cs.topics.retain(c.topic) {
 			r.Fail()
 			return

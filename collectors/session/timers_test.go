@@ -16,8 +16,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
-// open is an open chat, as plainly as can be.
-type open struct {
+// modelChat is the test's model of an open chat.
+type modelChat struct {
 	index         uint32
 	key           uint64
 	channel       string
@@ -25,10 +25,10 @@ type open struct {
 	takeover      bool
 }
 
-// timeouts are a few nanoseconds: what matters is their order.
+// timeouts are in nanoseconds, because only their relative order matters.
 var timeouts = map[string]time.Duration{"web": 300, "whatsapp": 2000, "voice": 300, "": 500}
 
-func (o *open) due() int64 {
+func (o *modelChat) due() int64 {
 	timeout := timeouts[o.channel]
 	if o.takeover {
 		timeout = max(timeout, 700)
@@ -36,28 +36,30 @@ func (o *open) due() int64 {
 	return max(o.last, o.touched) + int64(timeout)
 }
 
-func byDue(a, b *open) int { return cmp.Or(cmp.Compare(a.due(), b.due()), cmp.Compare(a.key, b.key)) }
+func byDue(a, b *modelChat) int {
+	return cmp.Or(cmp.Compare(a.due(), b.due()), cmp.Compare(a.key, b.key))
+}
 
-// byEnd is the order in which chats close that the clock closes.
-func byEnd(a, b *open) int {
+// byClosingOrder is the order in which timed-out chats are closed.
+func byClosingOrder(a, b *modelChat) int {
 	return cmp.Or(cmp.Compare(a.due(), b.due()), cmp.Compare(a.last, b.last), cmp.Compare(a.key, b.key))
 }
 
-// plain is the chats as a list that is searched, beside the heap that is tested.
-type plain struct {
+// timerModel keeps the open chats both in the heap under test and in a plain list.
+type timerModel struct {
 	*rand.Rand
 	cs    chats
-	list  []*open
+	list  []*modelChat
 	clock int64
 	keys  int
 }
 
-// TestTimers compares the heap with a list: chats close in the order in which they are due, and the one that is
-// due first is known at any time.
-func TestTimers(t *testing.T) {
+// Chats must close in the order of their deadlines, and the earliest deadline must be known at all
+// times.
+func TestTimersMatchModel(t *testing.T) {
 	for seed := range uint64(10) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			p := plain{Rand: rand.New(rand.NewPCG(seed, 7)), cs: newChats(Config{IdleTimeouts: timeouts, IdleTimeout: timeouts[""], OperatorTimeout: 700, UserSessions: []string{"whatsapp"}}), clock: 10_000}
+			p := timerModel{Rand: rand.New(rand.NewPCG(seed, 7)), cs: newChats(Config{IdleTimeouts: timeouts, IdleTimeout: timeouts[""], OperatorTimeout: 700, UserSessions: []string{"whatsapp"}}), clock: 10_000}
 			for range 3000 {
 				switch n := p.IntN(100); {
 				case n < 30 || len(p.list) < 20:
@@ -69,7 +71,7 @@ func TestTimers(t *testing.T) {
 				case n < 90:
 					p.evict(t)
 				default:
-					p.pass(t)
+					p.advance(t)
 				}
 				require.Equal(t, len(p.list), p.cs.Len())
 			}
@@ -80,15 +82,15 @@ func TestTimers(t *testing.T) {
 	}
 }
 
-// at is an event time: mostly now, sometimes late.
-func (p *plain) at() int64 {
+// at returns a random event time, which is usually current and sometimes late.
+func (p *timerModel) at() int64 {
 	if p.IntN(5) == 0 {
 		return p.clock - p.Int64N(700)
 	}
 	return p.clock + p.Int64N(5)
 }
 
-func (p *plain) open(t *testing.T) {
+func (p *timerModel) open(t *testing.T) {
 	channel, at := []string{"web", "whatsapp", "voice", "fax"}[p.IntN(4)], p.at()
 	p.keys++
 	key := uint64(p.keys) * 0x9e3779b97f4a7c15
@@ -96,12 +98,12 @@ func (p *plain) open(t *testing.T) {
 	if _, known := timeouts[channel]; !known {
 		channel = ""
 	}
-	require.False(t, slices.ContainsFunc(p.list, func(o *open) bool { return o.index == i }))
-	p.list = append(p.list, &open{i, key, channel, at, p.clock, false})
+	require.False(t, slices.ContainsFunc(p.list, func(o *modelChat) bool { return o.index == i }))
+	p.list = append(p.list, &modelChat{i, key, channel, at, p.clock, false})
 }
 
-// touch has an event that is activity, now and then the request for a takeover.
-func (p *plain) touch() {
+// touch records activity in a random chat, and occasionally a takeover request.
+func (p *timerModel) touch() {
 	o, at := p.list[p.IntN(len(p.list))], p.at()
 	c := p.cs.Edit(o.index)
 	c.touch(at, p.clock)
@@ -112,52 +114,53 @@ func (p *plain) touch() {
 	}
 }
 
-func (p *plain) close(n int, reason Reason) {
+func (p *timerModel) close(n int, reason Reason) {
 	p.cs.close(p.list[n].index, reason, 0)
 	p.list = slices.Delete(p.list, n, n+1)
 }
 
-func (p *plain) evict(t *testing.T) {
+func (p *timerModel) evict(t *testing.T) {
 	least := slices.MinFunc(p.list, byDue)
 	require.Equal(t, least.index, p.cs.leastRecent())
 	p.close(slices.Index(p.list, least), ReasonEvicted)
 }
 
-// pass lets time pass, and closes what is due.
-func (p *plain) pass(t *testing.T) {
+// advance moves the clock forward and closes the chats that are due.
+func (p *timerModel) advance(t *testing.T) {
 	p.clock += []int64{0, 1, 5, 20, 60, 150}[p.IntN(6)]
-	var due []*open
+	var due []*modelChat
 	for _, o := range p.list {
 		if o.due() <= p.clock {
 			due = append(due, o)
 		}
 	}
-	slices.SortFunc(due, byEnd)
+	slices.SortFunc(due, byClosingOrder)
 	overdue := 0
 	p.cs.overdue(p.clock, func(*chat) { overdue++ })
-	require.Equal(t, len(due), overdue, "overdue for a reader")
-	require.True(t, p.cs.anyDue(p.clock) || len(due) == 0)
+	require.Equal(t, len(due), overdue, "number of overdue chats")
+	if len(due) > 0 {
+		require.True(t, p.cs.anyDue(p.clock))
+	}
 
 	taken := p.cs.takeDue(p.clock)
 	require.Len(t, taken, len(due))
 	for i, o := range due {
 		require.Equal(t, o.index, taken[i].chat)
 		p.cs.end(o.index, ReasonIdle, 0)
-		p.list = slices.DeleteFunc(p.list, func(other *open) bool { return other == o })
+		p.list = slices.DeleteFunc(p.list, func(other *modelChat) bool { return other == o })
 	}
 	require.Empty(t, p.cs.takeDue(p.clock))
 }
 
-// A channel may have a timeout for one of its spellings.
-func TestTimeoutsByName(t *testing.T) {
+func TestTimeoutPrefersExactChannelSpelling(t *testing.T) {
 	cs := newChats(Config{IdleTimeout: 1, IdleTimeouts: map[string]time.Duration{"WhatsApp": 2, "whatsapp": 3, "Fax": 4}})
 	for channel, want := range map[string]time.Duration{"WhatsApp": 2, "whatsapp": 3, "WHATSAPP": 3, "Fax": 4, "fax": 4, "FAX": 4, "web": 1} {
-		require.Equal(t, want, cs.timeouts[cs.classOf(channel)], channel)
+		t.Run(channel, func(t *testing.T) { require.Equal(t, want, cs.timeouts[cs.classOf(channel)]) })
 	}
 }
 
-// TestHourly compares the rolling windows with a list of users and an hour, which may come late.
-func TestHourly(t *testing.T) {
+// The model maps each user to the hour of their last activity, which may be reported late.
+func TestHourlyWindowsMatchModel(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		windows := rapid.SampledFrom([][]uint32{{1}, {1, 2, 5}, {3, 30}, {24, 168, 720}}).Draw(t, "windows")
 		longest := windows[len(windows)-1]
@@ -196,21 +199,21 @@ func requireReloaded(t *rapid.T, h hourly, hour uint32, windows []uint32) {
 	reloaded := newHourly(windows)
 	reloaded.load(codec.NewReader(w.Bytes()), &users{hour: hour, windows: windows})
 	if len(h.hours) == 0 {
-		h.hours = nil // as in one that never had any
+		h.hours = nil // a loaded hourly with no entries has a nil slice
 	}
 	require.Equal(t, h, reloaded)
 }
 
 func id(n int) table.Key { return table.Key{Hi: uint64(n) << 54, Lo: uint64(n)} }
 
-func TestDedupWindow(t *testing.T) {
+func TestDedupExpiresIDsAfterWindow(t *testing.T) {
 	hour := time.Hour.Nanoseconds()
 	d := dedup{window: hour, max: 10}
 	require.False(t, d.seen(id(1), 100))
 	require.True(t, d.seen(id(1), 100), "at the same moment")
 	require.True(t, d.seen(id(1), 100+hour-1), "1 ns before the window ends; a duplicate does not extend it")
 	require.False(t, d.seen(id(1), 100+hour), "exactly an hour later")
-	require.True(t, d.seen(id(1), 100+2*hour-1), "remembered anew")
+	require.True(t, d.seen(id(1), 100+2*hour-1), "the ID was remembered again")
 	for n := range 5 {
 		require.False(t, d.seen(id(n+2), 100+2*hour-1))
 	}
@@ -218,20 +221,22 @@ func TestDedupWindow(t *testing.T) {
 	require.Equal(t, 1, d.known.Len(), "all others are too old")
 }
 
-func TestDedupMax(t *testing.T) {
+func TestDedupEvictsOldestID(t *testing.T) {
 	d := dedup{window: 1000, max: 2}
 	for n := range 3 {
 		require.False(t, d.seen(id(n+1), 0))
 	}
-	require.True(t, d.seen(id(2), 0), "duplicates push nobody out")
+	require.True(t, d.seen(id(2), 0), "a duplicate evicts nothing")
 	require.True(t, d.seen(id(3), 0))
-	require.False(t, d.seen(id(1), 0), "the oldest was forgotten")
-	require.False(t, d.seen(id(2), 0), "which has now happened to this one")
+	require.False(t, d.seen(id(1), 0), "the oldest ID was evicted")
+	require.False(t, d.seen(id(2), 0), "adding ID 1 again evicted ID 2")
 
 	off := dedup{window: 1000}
 	require.False(t, off.seen(id(1), 0))
 	require.False(t, off.seen(id(1), 0), "a limit of 0 turns it off")
 }
 
-// TestChatSize: there may be a million open chats.
-func TestChatSize(t *testing.T) { require.LessOrEqual(t, unsafe.Sizeof(chat{}), uintptr(136)) }
+// The size matters because there may be a million open chats.
+func TestChatStructStaysSmall(t *testing.T) {
+	require.LessOrEqual(t, unsafe.Sizeof(chat{}), uintptr(136))
+}

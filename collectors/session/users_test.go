@@ -16,37 +16,38 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
-// seenUser is what there is to know of a user. Minutes and hours are those of the last time; 0 is never.
-type seenUser struct {
+// modelUser is the test's model of a user. The times refer to the latest occurrence, and 0 means
+// never.
+type modelUser struct {
 	group                  groupKey
 	last                   uint32 // minute
 	first, returned, asked uint32 // hours
 }
 
-// TestUsers compares with a plain map: who is new, who returns, and how many are in each window; also when they are seen
-// late, and when users are renamed or erased.
-func TestUsers(t *testing.T) {
+// The test compares new users, returns and window sizes with a model based on a plain map. It
+// includes late events, renames and erasures.
+func TestUsersMatchModel(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		u := newUsers(Config{
 			Windows: []time.Duration{day, 2 * day}, VisitGap: 30 * time.Minute,
 			Retention: rapid.SampledFrom([]time.Duration{2 * day, 5 * day}).Draw(t, "retention"),
 		})
 		u.grow(2)
-		people := map[int]*seenUser{}
+		people := map[int]*modelUser{}
 		clock := int64(1000 * day)
 		known := func(n int) bool { p := people[n]; return p != nil && p.last/60+u.retention > hourOf(clock) }
 		for range rapid.IntRange(1, 80).Draw(t, "times") {
 			clock += rapid.SampledFrom([]int64{0, 0, 0, 1, 29, 30, 31, 60, 300, 23 * 60, 24 * 60, 47 * 60, 48 * 60, 119 * 60, 120 * 60}).Draw(t, "minutes") * nanosPerMinute
 			u.advance(clock)
-			switch n := rapid.IntRange(1, 6).Draw(t, "one"); rapid.IntRange(0, 9).Draw(t, "what else") {
+			switch n := rapid.IntRange(1, 6).Draw(t, "one"); rapid.IntRange(0, 9).Draw(t, "operation") {
 			case 0:
-				if have := u.erase(id(n)); have != (people[n] != nil) && (have || known(n)) { // forgotten ones may be gone
+				if have := u.erase(id(n)); have != (people[n] != nil) && (have || known(n)) { // an expired user may already have been swept
 					require.Equal(t, people[n] != nil, have)
 				}
 				delete(people, n)
 				requireWindows(t, &u, people, hourOf(clock))
 			case 1:
-				to := rapid.IntRange(1, 6).Draw(t, "under another name")
+				to := rapid.IntRange(1, 6).Draw(t, "new identity")
 				if !known(n) {
 					break
 				}
@@ -67,7 +68,7 @@ func TestUsers(t *testing.T) {
 
 			p, fresh := people[n], !known(n)
 			if fresh {
-				p = &seenUser{group: groupKey{metric.Pair(n % 2), label(n % 3), 1}, first: hour, last: minute}
+				p = &modelUser{group: groupKey{metric.Pair(n % 2), label(n % 3), 1}, first: hour, last: minute}
 				people[n] = p
 			}
 			returns := minute >= p.last+30
@@ -87,7 +88,7 @@ func TestUsers(t *testing.T) {
 	})
 }
 
-func requireWindows(t *rapid.T, u *users, people map[int]*seenUser, now uint32) {
+func requireWindows(t *rapid.T, u *users, people map[int]*modelUser, now uint32) {
 	for w, width := range u.windows {
 		in := func(hour uint32) bool { return hour > 0 && hour+width > now }
 		active, fresh, returned, asked := map[groupKey]uint32{}, [2]uint32{}, [2]uint32{}, [2]uint32{}
@@ -116,8 +117,9 @@ func requireWindows(t *rapid.T, u *users, people map[int]*seenUser, now uint32) 
 	}
 }
 
-// TestUsersForgotten: within a day after their retention all are gone from memory, and no message sweeps all of it.
-func TestUsersForgotten(t *testing.T) {
+// Expired users must be removed from memory within a day, and no single message may sweep a large
+// share of them.
+func TestExpiredUsersAreSweptIncrementally(t *testing.T) {
 	u := newUsers(Config{Windows: []time.Duration{day}, Retention: 2 * day})
 	u.grow(1)
 	clock := int64(1000 * day)
@@ -138,43 +140,42 @@ func TestUsersForgotten(t *testing.T) {
 		for range 100 {
 			before := u.known.Len()
 			u.advance(clock)
-			require.LessOrEqual(t, before-u.known.Len(), n/200, "in small slices")
+			require.LessOrEqual(t, before-u.known.Len(), n/200, "one call removed too many users")
 		}
 	}
 	require.Zero(t, u.known.Len())
 	require.Zero(t, u.persons.Len())
 }
 
-// userID is spread over all parts of the table, as hashes are.
+// userID returns keys that are spread over all shards, as real hashes are.
 func userID(n int) table.Key { return table.Key{Hi: uint64(n+1) * 0x9e3779b97f4a7c15, Lo: uint64(n)} }
 
-// TestHash: what differs in any way has another hash, and nobody without the key can make it.
-func TestHash(t *testing.T) {
+func TestDifferentInputsHaveDifferentHashes(t *testing.T) {
 	h, other := hasher{key: [16]byte{1}}, hasher{key: [16]byte{2}}
 	user := h.hash('u', "bot", "web", "ada")
 	seen := map[table.Key]string{}
 	for what, key := range map[string]table.Key{
-		"user":                  user,
-		"of another domain":     h.hash('c', "bot", "web", "ada"),
-		"cut at another place":  h.hash('u', "bot", "weba", "da"),
-		"fewer parts":           h.hash('u', "bot", "webada"),
-		"one part empty":        h.hash('u', "", "botweb", "ada"),
-		"with another key":      other.hash('u', "bot", "web", "ada"),
-		"on a device":           h.identity(user, 1, 0),
-		"in a browser":          h.identity(user, 0, 1),
-		"on device 256":         h.identity(user, 256, 0),
-		"in both":               h.identity(user, 1, 1),
-		"in both, of other key": other.identity(user, 1, 1),
+		"user":                                user,
+		"another domain":                      h.hash('c', "bot", "web", "ada"),
+		"split differently":                   h.hash('u', "bot", "weba", "da"),
+		"fewer parts":                         h.hash('u', "bot", "webada"),
+		"one part empty":                      h.hash('u', "", "botweb", "ada"),
+		"with another key":                    other.hash('u', "bot", "web", "ada"),
+		"on a device":                         h.identity(user, 1, 0),
+		"in a browser":                        h.identity(user, 0, 1),
+		"on device 256":                       h.identity(user, 256, 0),
+		"on a device and browser":             h.identity(user, 1, 1),
+		"device and browser with another key": other.identity(user, 1, 1),
 	} {
 		require.NotContains(t, seen, key, "%s and %s", what, seen[key])
 		require.NotZero(t, key.Hi)
 		require.NotZero(t, key.Lo)
 		seen[key] = what
 	}
-	require.Equal(t, user, h.hash('u', "bot", "web", "ada"), "always the same")
+	require.Equal(t, user, h.hash('u', "bot", "web", "ada"), "the hash is deterministic")
 }
 
-func TestUserAgents(t *testing.T) {
+func TestUserAgentsAreParsedAndCached(t *testing.T) {
 	var c userAgents
 	for header, want := range map[string]clientInfo{
 		"Mozilla/5.0 (Windows NT 10.0; Win64; x64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/126.0.0.0 Safari/537.36":                                                             {"desktop", "Chrome"},
@@ -195,9 +196,10 @@ func TestUserAgents(t *testing.T) {
 		"chrome":                           {"other", "other"},
 		"?":                                {"other", "other"},
 	} {
-		for range 2 { // parsed, and remembered
-			require.Equal(t, want, c.parse(header), header)
-		}
+		t.Run(header, func(t *testing.T) {
+			require.Equal(t, want, c.parse(header), "first call")
+			require.Equal(t, want, c.parse(header), "cached result")
+		})
 	}
 	for i := range 2 * maxUserAgents {
 		c.parse(fmt.Sprint("client/", i))
@@ -205,11 +207,12 @@ func TestUserAgents(t *testing.T) {
 	require.LessOrEqual(t, len(c), maxUserAgents)
 	long, n := "Mozilla/5.0 (X11; Linux x86_64; rv:127.0) Gecko/20100101 Firefox/127.0 "+strings.Repeat("x", maxUserAgentLen), len(c)
 	require.Equal(t, clientInfo{"desktop", "Firefox"}, c.parse(long))
-	require.Len(t, c, n, "nobody fills the memory")
+	require.Len(t, c, n, "an overlong header must not be cached")
 }
 
-// TestManyNames: more devices than are kept of names are all alike, and unknown is a name like others.
-func TestManyNames(t *testing.T) {
+// All names beyond maxNames share one value. "unknown" counts against the label's limit like any
+// other value.
+func TestNamesBeyondLimitOverflow(t *testing.T) {
 	cfg := Defaults()
 	cfg.MaxDevices = 2
 	state := New(cfg, metric.NewPairs(1, 1))
@@ -224,11 +227,10 @@ func TestManyNames(t *testing.T) {
 	require.Equal(t, "device6", labelText(state.devices, state.label(state.devices, 7)))
 	require.Equal(t, metric.Other, labelText(state.devices, state.label(state.devices, 8)))
 	_, _ = state.reportedClient(&event.Event{Device: "phone", Browser: "x", UserAgent: "Firefox/1"})
-	require.Empty(t, state.userAgents, "not parsed where both are given")
+	require.Empty(t, state.userAgents, "the user agent is not parsed if the device and browser are given")
 }
 
-// TestMadeUpUserAgents: whatever they say, a known browser finds its place.
-func TestMadeUpUserAgents(t *testing.T) {
+func TestFakeUserAgentsCannotExhaustLabelLimit(t *testing.T) {
 	cfg := Defaults()
 	state := New(cfg, metric.NewPairs(1, 1))
 	devices := map[string]bool{}
@@ -246,6 +248,6 @@ func TestMadeUpUserAgents(t *testing.T) {
 		require.NotEqual(t, metric.Other, labelText(state.browsers, state.label(state.browsers, state.name(name))), name)
 	}
 	require.Equal(t, "Firefox", see("Mozilla/5.0 (X11; Linux x86_64; rv:127.0) Gecko/20100101 Firefox/127.0"))
-	require.LessOrEqual(t, len(browsers)+2, cfg.MaxBrowsers, "with other and unknown")
+	require.LessOrEqual(t, len(browsers)+2, cfg.MaxBrowsers, `the limit must also fit "other" and "unknown"`)
 	require.Subset(t, []string{"desktop", "mobile", "tablet", "bot", unrecognized}, slices.Collect(maps.Keys(devices)))
 }

@@ -9,11 +9,12 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
 )
 
-// crowded are keys of which many share a part, a home and the bits that the index keeps.
-func crowded(n int) uint64 { return uint64(n%3)<<62 | uint64(n/40)<<30 | uint64(n) }
+// collidingKey returns keys that often share a shard, a preferred slot and the key bits stored in
+// the index.
+func collidingKey(n int) uint64 { return uint64(n%3)<<62 | uint64(n/40)<<30 | uint64(n) }
 
-// TestKeyed compares with a Go map, also what was frozen at any time and what is restored.
-func TestKeyed(t *testing.T) {
+// The model is a Go map. The test also covers snapshots and restores.
+func TestKeyedMatchesModel(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var k Keyed[uint64]
 		want := map[uint64]uint64{}
@@ -24,7 +25,7 @@ func TestKeyed(t *testing.T) {
 			n := rapid.IntRange(0, 2000).Draw(t, "key")
 			for range rapid.SampledFrom([]int{1, 1, 300}).Draw(t, "in a row") {
 				n = (n + 1) % 2000
-				key := crowded(n)
+				key := collidingKey(n)
 				i := k.Get(key)
 				_, known := want[key]
 				require.Equal(t, known, i != 0)
@@ -67,8 +68,7 @@ func TestKeyed(t *testing.T) {
 	})
 }
 
-// TestKeyedRefuses has a key twice.
-func TestKeyedRefuses(t *testing.T) {
+func TestKeyedRejectsDuplicateKeys(t *testing.T) {
 	w := codec.NewWriter(nil)
 	w.Uint(3)
 	for range 2 {
@@ -82,8 +82,8 @@ func TestKeyedRefuses(t *testing.T) {
 	require.Error(t, r.Close())
 }
 
-// TestLRU compares with a list from the oldest to the newest.
-func TestLRU(t *testing.T) {
+// The model is a list ordered from oldest to newest.
+func TestLRUMatchesModel(t *testing.T) {
 	type entry struct {
 		key, value uint64
 		at         int64
@@ -96,7 +96,7 @@ func TestLRU(t *testing.T) {
 		clock := int64(100)
 		for step := range rapid.IntRange(1, 200).Draw(t, "steps") {
 			clock += rapid.SampledFrom([]int64{0, 0, 1, 5}).Draw(t, "time")
-			key := crowded(rapid.IntRange(0, 20).Draw(t, "key"))
+			key := collidingKey(rapid.IntRange(0, 20).Draw(t, "key"))
 			at := -1
 			for i := range list {
 				if list[i].key == key {
@@ -151,19 +151,20 @@ func TestLRU(t *testing.T) {
 	})
 }
 
-// TestLRURefuses: a key twice, and times that run backwards.
-func TestLRURefuses(t *testing.T) {
-	for name, list := range map[string][][2]int64{"twice": {{7, 1}, {7, 2}}, "backwards": {{7, 2}, {8, 1}}} {
-		w := codec.NewWriter(nil)
-		w.Uint(uint64(len(list)))
-		for _, e := range list {
-			w.Word(uint64(e[0]))
-			w.Int(e[1])
-			w.Uint(1)
-		}
-		var l LRU[uint64]
-		r := codec.NewReader(w.Bytes())
-		l.Restore(r, getWord)
-		require.Error(t, r.Close(), name)
+func TestLRURejectsInvalidData(t *testing.T) {
+	for name, list := range map[string][][2]int64{"duplicate key": {{7, 1}, {7, 2}}, "decreasing times": {{7, 2}, {8, 1}}} {
+		t.Run(name, func(t *testing.T) {
+			w := codec.NewWriter(nil)
+			w.Uint(uint64(len(list)))
+			for _, e := range list {
+				w.Word(uint64(e[0]))
+				w.Int(e[1])
+				w.Uint(1)
+			}
+			var l LRU[uint64]
+			r := codec.NewReader(w.Bytes())
+			l.Restore(r, getWord)
+			require.Error(t, r.Close())
+		})
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 type value struct{ a, b uint64 }
@@ -22,14 +23,16 @@ func written(freeze func(*codec.Writer)) []byte {
 	return w.Bytes()
 }
 
-// keys are few, stand in two parts, and crowd at the homes of some: every operation meets entries that were shifted.
+// keys generates a few keys that fall into two shards and share preferred slots, so that every
+// operation encounters displaced entries.
 var keys = rapid.Custom(func(t *rapid.T) Key {
 	part := rapid.SampledFrom([]uint64{7, shards - 1}).Draw(t, "part")
 	near := rapid.SampledFrom([]uint64{0, 1 << 53}).Draw(t, "near")
 	return Key{part<<(64-shardBits) | near | rapid.Uint64Range(0, 7).Draw(t, "hi"), rapid.Uint64Range(1, 2).Draw(t, "lo")}
 })
 
-// requireCanonical compares the layout with that of other insertions, and with what is restored.
+// requireCanonical checks that the layout of m is the same after inserting its entries in a
+// different order, and after a restore.
 func requireCanonical(t *rapid.T, want map[Key]value, m *Map[value]) {
 	bytes := written(m.Freeze(put))
 	require.Equal(t, bytes, written(rebuilt(want, m).Freeze(put)), "the layout depends on the order of insertions")
@@ -42,7 +45,8 @@ func requireCanonical(t *rapid.T, want map[Key]value, m *Map[value]) {
 	require.Equal(t, m.capacities(), restored.capacities())
 }
 
-// rebuilt has the same entries, put in the order of a Go map, into parts of the same capacities.
+// rebuilt returns a Map with the shard capacities of like, into which entries were inserted in
+// random order.
 func rebuilt(entries map[Key]value, like *Map[value]) *Map[value] {
 	var m Map[value]
 	for i := range m.shards {
@@ -65,8 +69,8 @@ func (m *Map[V]) capacities() []int {
 	return list
 }
 
-// TestMap compares a Map with a Go map, and what was frozen at any time with a copy of that.
-func TestMap(t *testing.T) {
+// The model is a Go map. Each snapshot is compared with a copy of the model from the same moment.
+func TestMapMatchesModel(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var m Map[value]
 		want := map[Key]value{}
@@ -132,8 +136,10 @@ func TestMap(t *testing.T) {
 	})
 }
 
-// TestMapMemory bounds what an entry of a key and 16 bytes takes, while the map grows and after most was deleted.
-func TestMapMemory(t *testing.T) {
+// The test bounds the memory per entry for 16-byte values, both while the map grows and after most
+// entries are deleted.
+func TestMapMemoryIsBounded(t *testing.T) {
+	testutil.Slow(t)
 	const n = 1_000_000
 	random := rand.New(rand.NewPCG(1, 2))
 	var m Map[value]
@@ -155,7 +161,7 @@ func TestMapMemory(t *testing.T) {
 		m.DeleteIf(part, func(v *value) bool { return v.a%100 != 0 })
 	}
 	require.Equal(t, n/100, m.Len())
-	require.LessOrEqual(t, slots(), 4*m.Len()+shards*minSlots, "memory that deleted entries took comes back")
+	require.LessOrEqual(t, slots(), 4*m.Len()+shards*minSlots, "the memory of deleted entries must be released")
 	require.NoError(t, restore(written(m.Freeze(put))))
 }
 
@@ -166,13 +172,12 @@ func restore(b []byte) error {
 	return r.Close()
 }
 
-// TestMapRefuses has bytes that no map writes.
-func TestMapRefuses(t *testing.T) {
+func TestMapRejectsInvalidData(t *testing.T) {
 	type part struct {
 		size uint64
 		keys []Key
 	}
-	made := func(n uint64, first part) []byte {
+	encode := func(n uint64, first part) []byte {
 		w := codec.NewWriter(nil)
 		w.Uint(n)
 		for i := range shards {
@@ -192,31 +197,30 @@ func TestMapRefuses(t *testing.T) {
 		return w.Bytes()
 	}
 	two := []Key{{1, 1}, {2, 1}}
-	require.NoError(t, restore(made(0, part{})))
-	require.NoError(t, restore(made(2, part{8, two})))
+	require.NoError(t, restore(encode(0, part{})))
+	require.NoError(t, restore(encode(2, part{8, two})))
 	for name, b := range map[string][]byte{
-		"more counted than there are": made(3, part{8, two}),
-		"fewer counted":               made(1, part{8, two}),
-		"no room at all":              made(2, part{0, two}),
-		"less room than any has":      made(0, part{3, nil}),
-		"too little room":             made(9, part{8, []Key{{1, 1}, {1, 2}, {1, 3}, {1, 4}, {1, 5}, {1, 6}, {1, 7}, {1, 8}, {1, 9}}}),
-		"more room than any has":      made(2, part{1 << 16, two}),
-		"room for the whole memory":   made(2, part{1 << 62, two}),
-		"descending":                  made(2, part{8, []Key{two[1], two[0]}}),
-		"twice":                       made(2, part{8, []Key{two[0], two[0]}}),
-		"of another part":             made(2, part{8, []Key{two[0], {1 << 63, 1}}}),
-		"cut short":                   made(2, part{8, two})[:5],
+		"count too high":          encode(3, part{8, two}),
+		"count too low":           encode(1, part{8, two}),
+		"no slots":                encode(2, part{0, two}),
+		"fewer than minSlots":     encode(0, part{3, nil}),
+		"more entries than slots": encode(9, part{8, []Key{{1, 1}, {1, 2}, {1, 3}, {1, 4}, {1, 5}, {1, 6}, {1, 7}, {1, 8}, {1, 9}}}),
+		"too many slots":          encode(2, part{1 << 16, two}),
+		"huge slot count":         encode(2, part{1 << 62, two}),
+		"descending":              encode(2, part{8, []Key{two[1], two[0]}}),
+		"duplicate key":           encode(2, part{8, []Key{two[0], two[0]}}),
+		"key of another shard":    encode(2, part{8, []Key{two[0], {1 << 63, 1}}}),
+		"truncated":               encode(2, part{8, two})[:5],
 	} {
-		require.Error(t, restore(b), name)
+		t.Run(name, func(t *testing.T) { require.Error(t, restore(b)) })
 	}
 }
 
 func putWord(w *codec.Writer, v *uint64) { w.Uint(*v) }
 func getWord(r *codec.Reader, v *uint64) { *v = r.Uint() }
 
-// TestSlabRefuses has bytes that no slab writes.
-func TestSlabRefuses(t *testing.T) {
-	refused := func(values ...uint64) error {
+func TestSlabRejectsInvalidData(t *testing.T) {
+	load := func(values ...uint64) error {
 		w := codec.NewWriter(nil)
 		for _, v := range values {
 			w.Uint(v)
@@ -226,19 +230,19 @@ func TestSlabRefuses(t *testing.T) {
 		s.Restore(r, getWord)
 		return r.Close()
 	}
-	require.NoError(t, refused(0, 0), "empty")
-	require.NoError(t, refused(3, 11, 12, 1, 2), "two records, the second free")
+	require.NoError(t, load(0, 0), "empty")
+	require.NoError(t, load(3, 11, 12, 1, 2), "two records, the second free")
 	for name, values := range map[string][]uint64{
-		"free beyond the end":      {3, 11, 12, 1, 3},
-		"index 0 free":             {3, 11, 12, 1, 0},
-		"free twice":               {3, 11, 12, 2, 1, 1},
-		"fewer records":            {9, 11, 12, 0},
-		"free list is too short":   {3, 11, 12, 2, 1},
-		"records without end":      {1 << 40, 11, 12, 0},
-		"more indexes than 32 bit": {1<<32 + 3, 11, 12, 0},
-		"more free than there are": {1, 1, 1},
-		"nothing":                  {},
+		"free beyond the end":        {3, 11, 12, 1, 3},
+		"index 0 free":               {3, 11, 12, 1, 0},
+		"free twice":                 {3, 11, 12, 2, 1, 1},
+		"fewer records":              {9, 11, 12, 0},
+		"free list is too short":     {3, 11, 12, 2, 1},
+		"huge record count":          {1 << 40, 11, 12, 0},
+		"count exceeds 32 bits":      {1<<32 + 3, 11, 12, 0},
+		"free index without records": {1, 1, 1},
+		"empty input":                {},
 	} {
-		require.Error(t, refused(values...), name)
+		t.Run(name, func(t *testing.T) { require.Error(t, load(values...)) })
 	}
 }

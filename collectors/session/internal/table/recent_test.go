@@ -9,13 +9,14 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
 )
 
-// TestRecent compares with a plain list. Keys crowd at few homes, and some differ only where the table does not look.
-func TestRecent(t *testing.T) {
+// The model is a plain list. Many keys share a preferred slot, and some differ only in bits that
+// the index does not store.
+func TestRecentMatchesModel(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		start := rapid.SampledFrom([]uint32{0, 1<<32 - 5000}).Draw(t, "first number") // numbers overflow
+		start := rapid.SampledFrom([]uint32{0, 1<<32 - 5000}).Draw(t, "first number") // sequence numbers wrap around
 		r := Recent{head: start, tail: start, base: start}
 		var list []arrival
-		there := map[Key]bool{}
+		present := map[Key]bool{}
 		var frozen []func(*codec.Writer)
 		var copies [][]byte
 		homes := rapid.SampledFrom([]int{1, 3, 1000}).Draw(t, "homes")
@@ -24,23 +25,32 @@ func TestRecent(t *testing.T) {
 			for range rapid.SampledFrom([]int{1, 1, 900}).Draw(t, "in a row") {
 				n = (n + 1) % 20_000
 				k := Key{Hi: uint64(n%homes)<<54 | uint64(n%7), Lo: uint64(n + 1)}
-				require.False(t, there[k] != has(&r, k) || there[k] == r.Add(k, int64(n)) || !has(&r, k), "%v is there: %t", k, there[k])
-				if !there[k] {
-					list, there[k] = append(list, arrival{k, int64(n)}), true
+				// Plain comparisons keep this hot loop fast.
+				if found := has(&r, k); found != present[k] {
+					t.Fatalf("lookup of %v returned %t, want %t", k, found, present[k])
+				}
+				if added := r.Add(k, int64(n)); added == present[k] {
+					t.Fatalf("Add(%v) returned %t, want %t", k, added, !present[k])
+				}
+				if !has(&r, k) {
+					t.Fatalf("%v is missing after Add", k)
+				}
+				if !present[k] {
+					list, present[k] = append(list, arrival{k, int64(n)}), true
 				}
 			}
 			for range rapid.SampledFrom([]int{0, 1, 800, 5000}).Draw(t, "drop") {
 				if len(list) == 0 {
 					break
 				}
-				require.False(t, list[0].at != r.Oldest(), "%v is not the oldest", list[0])
+				require.Equal(t, list[0].at, r.Oldest())
 				r.DropOldest()
 				require.False(t, has(&r, list[0].key), "%v is still there", list[0].key)
-				delete(there, list[0].key)
+				delete(present, list[0].key)
 				list = list[1:]
 			}
 			require.Equal(t, len(list), r.Len())
-			require.LessOrEqual(t, len(r.slots), max(minRecent, 16*r.Len()), "memory is given back")
+			require.LessOrEqual(t, len(r.slots), max(minRecent, 16*r.Len()), "unused memory must be released")
 			require.LessOrEqual(t, len(r.chunks), r.Len()/recentChunk+2)
 			for _, a := range list {
 				require.True(t, has(&r, a.key), "%v is gone", a.key)
@@ -76,8 +86,7 @@ func has(r *Recent, k Key) bool {
 	return ok
 }
 
-// TestRecentRefuses has what no set of keys holds.
-func TestRecentRefuses(t *testing.T) {
+func TestRecentRejectsInvalidData(t *testing.T) {
 	load := func(ids ...Key) error {
 		w := codec.NewWriter(nil)
 		w.Uint(uint64(len(ids)))
@@ -92,6 +101,6 @@ func TestRecentRefuses(t *testing.T) {
 		return r.Close()
 	}
 	require.NoError(t, load(Key{1, 1}, Key{2, 1}))
-	require.Error(t, load(Key{1, 1}, Key{}), "the key of no entry")
-	require.Error(t, load(Key{1, 1}, Key{2, 1}, Key{1, 1}), "twice")
+	require.Error(t, load(Key{1, 1}, Key{}), "zero key")
+	require.Error(t, load(Key{1, 1}, Key{2, 1}, Key{1, 1}), "duplicate key")
 }
