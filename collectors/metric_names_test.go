@@ -42,7 +42,7 @@ func TestMetricNamesAreSpelledOnce(t *testing.T) {
 	places := map[string][]string{}
 	files, all := sources(t)
 	for _, s := range all {
-		if ast.IsGenerated(s.File) || strings.HasSuffix(s.path, "/former.go") || under(s.path, "exporter/testutil/reference") {
+		if ast.IsGenerated(s.File) || strings.HasSuffix(s.path, "/legacy.go") || under(s.path, "exporter/testutil/reference") {
 			continue
 		}
 		ast.Inspect(s.File, func(n ast.Node) bool {
