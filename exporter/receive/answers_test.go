@@ -62,7 +62,7 @@ func TestWholeAnswers(t *testing.T) {
 		fmt.Fprintf(&got, "# %s\n%d\n", c.name, answer.Code)
 		writeHeader(&got, answer.Header())
 		fmt.Fprintf(&got, "%q\n", answer.Body)
-		stored := r.stored()
+		stored := r.Stored()
 		for _, m := range stored[known:] {
 			fmt.Fprintf(&got, "stored: %s\n", m.Subject)
 			writeHeader(&got, m.Header)
@@ -78,8 +78,8 @@ func TestWholeAnswers(t *testing.T) {
 		}
 	}
 	got.WriteString("\n# rejected events\n")
-	r.Handler.(*Receiver).server.store.tellAll(t.Context())
-	rejects := r.rejects()
+	r.Handler.(*Receiver).server.store.FlushDeadLetters(t.Context())
+	rejects := r.Rejections()
 	for _, why := range slices.Sorted(maps.Keys(rejects)) {
 		fmt.Fprintf(&got, "%s: %d\n", strings.TrimSpace(why), rejects[why])
 	}

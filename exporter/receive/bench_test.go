@@ -19,6 +19,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/receivetest"
 )
 
 // BenchmarkReceive compares events that are published with the same that come over HTTP: a hundred in a request, and one. The same
@@ -27,7 +28,7 @@ import (
 func BenchmarkReceive(b *testing.B) {
 	r := newReceiver(b, Config{})
 	b.Run("published", func(b *testing.B) {
-		p, err := jetstream.NewPublisher(r.nc)
+		p, err := jetstream.NewPublisher(r.Conn)
 		require.NoError(b, err)
 		for i := range b.N {
 			e := next(b, i)
@@ -39,10 +40,10 @@ func BenchmarkReceive(b *testing.B) {
 	b.Run("hundreds", func(b *testing.B) { send(b, r, 4, 100) })
 	b.Run("single", func(b *testing.B) { send(b, r, 64, 1) })
 	b.Run("synced", func(b *testing.B) {
-		r := newReceiverWith(b, Config{}, embedded.Config{})
+		r := newReceiverOn(receivetest.StartWith(b, embedded.Config{}), Config{})
 		b.Run("hundreds", func(b *testing.B) { send(b, r, 4, 100) })
 		b.Run("single", func(b *testing.B) { send(b, r, 64, 1) })
-		r.edit(func(c *api.StreamConfig) { c.AllowAtomicPublish = false })
+		r.EditStream(func(c *api.StreamConfig) { c.AllowAtomicPublish = false })
 		b.Run("alone", func(b *testing.B) { send(b, r, 4, 100) })
 	})
 	b.Run("nothing", func(b *testing.B) {

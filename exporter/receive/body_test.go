@@ -19,6 +19,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/publish"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -83,7 +84,7 @@ func TestPatience(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				s := &server{store: &store{}, Config: Config{Log: slog.New(slog.DiscardHandler)}, small: make(chan struct{}, 1), large: make(chan struct{}, 1), early: make(chan struct{}, 1)}
+				s := &server{store: &publish.Publisher{}, Config: Config{Log: slog.New(slog.DiscardHandler)}, small: make(chan struct{}, 1), large: make(chan struct{}, 1), early: make(chan struct{}, 1)}
 				s.count(prometheus.NewRegistry(), nil)
 				web := &http.Server{ReadTimeout: maxWait, Handler: s.take("cloudevents", maxBody, func(r *request) error {
 					r.status, r.answer = http.StatusOK, []byte("all")

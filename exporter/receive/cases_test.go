@@ -55,12 +55,12 @@ func TestCases(t *testing.T) {
 
 // summary adds up the stored events: a line for each model, tool and agent, with the bots where there are several.
 func (r *receiver) summary() string {
-	r.t.Helper()
+	r.T.Helper()
 	sums, order := map[string]map[string]float64{}, []string{"calls", "errors", "input", "output", "cached", "written", "reasoning", "cost"}
 	decoder := event.NewDecoder(event.Config{})
-	for _, m := range r.stored() {
+	for _, m := range r.Stored() {
 		var e event.Event
-		require.NoError(r.t, decoder.Decode(m.Header, m.Data, &e))
+		require.NoError(r.T, decoder.Decode(m.Header, m.Data, &e))
 		of := map[event.Kind]string{event.LLMCalled: "model " + e.Model, event.ToolCalled: "tool " + e.Tool, event.AgentTriggered: e.Agent.Kind.String() + " " + e.Agent.Label()}[e.Kind]
 		if of == "" {
 			continue

@@ -1,6 +1,7 @@
 package receive
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -9,8 +10,10 @@ import (
 	"testing"
 	"time"
 
+	api "github.com/nats-io/nats.go/jetstream"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/receivetest"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
@@ -45,7 +48,7 @@ func TestChatsThroughReceivers(t *testing.T) {
 	}
 	happened := func(kind string) int {
 		ids := map[string]bool{}
-		for _, m := range first.stored() {
+		for _, m := range first.Stored() {
 			if strings.Contains(string(m.Data), `"type":"bot.`+kind+`"`) {
 				ids[m.Header["Nats-Msg-Id"][0]] = true
 			}
@@ -63,9 +66,10 @@ func TestChatsThroughReceivers(t *testing.T) {
 
 // A turn with many spans is stored in several messages, and all its events go to the subject of its user.
 func TestLargeTurnIsPublishedForOneUser(t *testing.T) {
+	t.Parallel()
 	r := newReceiver(t, Config{Prices: "internal/prices/testdata/prices.json", Chats: Chats{Bots: []string{"parcels"}, HumanTools: traces.HumanTools}})
 	const tools = 60
-	request := strings.Replace(turn(""), `"boolValue": true`, `"boolValue": false`, 1)
+	request := strings.Replace(receivetest.TurnTrace(""), `"boolValue": true`, `"boolValue": false`, 1)
 	last := request[strings.LastIndex(request, `{"traceId"`):strings.LastIndex(request, "]}]}]}")]
 	for i := range tools - 1 {
 		request = strings.Replace(request, last, last+","+strings.Replace(last, `"0000000000000002"`, fmt.Sprintf(`"%016x"`, 3+i), 1), 1)
@@ -74,13 +78,15 @@ func TestLargeTurnIsPublishedForOneUser(t *testing.T) {
 		`"attributes": [`, `"attributes": [{"key": "gen_ai.usage.input_tokens", "value": {"intValue": 3}},`).Replace(last)
 	request = strings.Replace(request, last, last+","+call, 1)
 	require.Equal(t, http.StatusOK, r.send("/parcels/kiosk/v1/traces", request, "Content-Type", asJSON).Code)
-	require.Len(t, r.in("BOT_EVENTS_SPANS"), 3, "messages of spans are small")
+	require.Len(t, r.Messages("BOT_EVENTS_SPANS"), 3, "messages of spans are small")
 
-	require.NoError(t, r.openReader().process(t.Context(), r.spansThenTicks(time.Minute)))
+	stop := r.run()
+	r.awaitEvents(tools + 6)
+	stop()
 
 	require.EqualValues(t, tools+6, r.metric("bot_exporter_receive_events_total", `protocol="otlp"`))
 	kinds, persons := map[string]int{}, map[string]bool{}
-	for _, m := range r.stored() {
+	for _, m := range r.Stored() {
 		var e struct{ Type string }
 		require.NoError(t, json.Unmarshal(m.Data, &e))
 		kinds[strings.TrimPrefix(e.Type, "bot.")]++
@@ -88,5 +94,84 @@ func TestLargeTurnIsPublishedForOneUser(t *testing.T) {
 	}
 	require.Equal(t, map[string]int{"message.user": 1, "message.bot": 1, "agent.triggered": 1, "agent.finished": 1, "handover.requested": 1, "tool.called": tools, "llm.called": 1}, kinds)
 	require.Equal(t, map[string]bool{"bot.events.parcels.kiosk.a24a7f55f278dd49": true}, persons, "all are of one person")
-	require.Contains(t, r.payloads(), `{"cost":0.0000075,`)
+	require.Contains(t, r.Payloads(), `{"cost":0.0000075,`)
+}
+
+const spanStream = "BOT_EVENTS_SPANS"
+
+// receiverWithTurn returns a receiver whose span stream holds one turn that nobody has read.
+func receiverWithTurn(t *testing.T) *receiver {
+	t.Helper()
+	r := newReceiver(t, Config{Chats: Chats{HumanTools: traces.HumanTools}})
+	r.sendTurn("shop")
+	return r
+}
+
+// sendTurn stores a turn. Services with names of different lengths have different traces.
+func (r *receiver) sendTurn(service string) {
+	r.T.Helper()
+	require.Equal(r.T, http.StatusOK, r.send("/v1/traces", receivetest.TurnTrace(service), "Content-Type", asJSON).Code)
+}
+
+func (r *receiver) awaitEvents(n int) {
+	r.T.Helper()
+	proctest.Until(r.T, "the events of all turns are stored", func() bool { return len(r.Stored()) == n }, r.Payloads)
+}
+
+func TestReaderFindsSpanStreamThatAnotherReceiverCreates(t *testing.T) {
+	t.Parallel()
+	idle := newReceiver(t, Config{Chats: Chats{HumanTools: traces.HumanTools}})
+	lookups, err := idle.Conn.SubscribeSync("$JS.EVENT.ADVISORY.API")
+	require.NoError(t, err)
+	idle.run()
+	for found := 0; found < 2; { // the permission check, then the lookup itself
+		m, err := lookups.NextMsg(proctest.Patience)
+		require.NoError(t, err)
+		if strings.Contains(string(m.Data), "STREAM.INFO."+spanStream) {
+			found++
+		}
+	}
+
+	idle.again().sendTurn("shop")
+
+	idle.awaitEvents(receivetest.EventsPerTurn)
+}
+
+func TestReaderReplacesBrokenConsumer(t *testing.T) {
+	t.Parallel()
+	for name, breakConsumer := range map[string]func(context.Context, api.Stream, string) error{
+		"deleted": func(ctx context.Context, s api.Stream, name string) error { return s.DeleteConsumer(ctx, name) },
+		"delivers only heartbeats": func(ctx context.Context, s api.Stream, name string) error {
+			_, err := s.PauseConsumer(ctx, name, time.Now().Add(time.Hour))
+			return err
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r := receiverWithTurn(t)
+			r.run()
+			r.awaitEvents(receivetest.EventsPerTurn)
+			stream, err := r.JetStream().Stream(t.Context(), spanStream)
+			require.NoError(t, err)
+			consumers := 0
+			for name := range stream.ConsumerNames(t.Context()).Name() {
+				require.NoError(t, breakConsumer(t.Context(), stream, name))
+				consumers++
+			}
+			require.Positive(t, consumers)
+
+			r.sendTurn("other-shop")
+
+			r.awaitEvents(2 * receivetest.EventsPerTurn)
+		})
+	}
+}
+
+func TestEvictedTracesAreCounted(t *testing.T) {
+	r := newReceiver(t, Config{})
+
+	r.Handler.(*Receiver).server.spanHost().Evicted(traces.Evictions{Finished: 3, Recent: 2})
+
+	require.EqualValues(t, 3, r.metric("bot_exporter_receive_evicted_traces_total", `state="finished"`))
+	require.EqualValues(t, 2, r.metric("bot_exporter_receive_evicted_traces_total", `state="recent"`))
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/publish"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
 )
 
@@ -46,8 +47,8 @@ func (s *server) cloudEvents(r *request) error {
 			} else if decoder.Decode(header, payload, &e) != nil {
 				continue // it was valid
 			}
-			m := s.store.message(&e, header, s.pricer.priced(&e, header, payload, traces.Bill{}))
-			s.store.ids.send(m, e.Kind)
+			m := s.store.Message(&e, header, s.pricer.priced(&e, header, payload, traces.Bill{}))
+			s.store.TrackID(m, e.Kind)
 			if !e.HasTime {
 				s.date(m, header == nil, time.Now())
 			}
@@ -63,7 +64,7 @@ func (s *server) cloudEvents(r *request) error {
 		status: http.StatusRequestEntityTooLarge, reason: event.TooLarge.String(),
 		events: map[event.Reject]uint64{{Reason: event.TooLarge}: uint64(len(never))},
 		text: fmt.Sprintf("%d of %d events are not stored, such as %s: %s", len(never), len(payloads), never[0].Header.Get(nats.MsgIdHdr),
-			tooLargeText),
+			publish.TooLargeText),
 	}
 }
 

@@ -70,7 +70,7 @@ service:
 // for the disk.
 func BenchmarkCPU(b *testing.B) {
 	r := newReceiver(b, Config{})
-	program := proctest.Start(b, exec.Command(proctest.Program(b), "receive", "--nats.url="+r.server.URL(), "--web.listen-address=127.0.0.1:0"))
+	program := proctest.Start(b, exec.Command(proctest.Program(b), "receive", "--nats.url="+r.Server.URL(), "--web.listen-address=127.0.0.1:0"))
 	receiver := program.Find(regexp.MustCompile(`Listening on.*?address=(\S+)`))
 	decoder := proctest.Start(b, proctest.Self(decodingEnv+"=1"))
 	type server struct {

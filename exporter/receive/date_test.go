@@ -35,7 +35,7 @@ func TestEventsWithoutTime(t *testing.T) {
 			after := time.Now().UnixNano()
 			var e, want event.Event
 			decoder := event.NewDecoder(event.Config{})
-			stored := r.stored()
+			stored := r.Stored()
 			require.Len(t, stored, 1)
 			require.NoError(t, decoder.Decode(stored[0].Header, stored[0].Data, &e))
 			require.NoError(t, event.NewDecoder(event.Config{}).Decode(nil, []byte(one), &want))

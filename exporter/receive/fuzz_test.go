@@ -37,17 +37,17 @@ func headersOf(lines string) (pairs []string) {
 func newFuzzed(t testing.TB) *receiver {
 	t.Helper()
 	r := newReceiver(t, Config{Prices: "internal/prices/testdata/prices.json"})
-	r.edit(func(c *jetstream.StreamConfig) { c.MaxMsgs = 100 })
+	r.EditStream(func(c *jetstream.StreamConfig) { c.MaxMsgs = 100 })
 	return r
 }
 
 // answered sends a request, which ends with an answer that blames the sender, or nobody: there is a stream, and a fault of a
 // translator would be ours.
 func (r *receiver) answered(place uint8, header, body string) int {
-	r.t.Helper()
+	r.T.Helper()
 	defer watchdog.Watch(place, header, body)()
 	answer := r.send(paths[int(place)%len(paths)], body, headersOf(header)...)
-	require.Less(r.t, answer.Code, 500, "%q %q: %s", header, body, answer.Body)
+	require.Less(r.T, answer.Code, 500, "%q %q: %s", header, body, answer.Body)
 	return answer.Code
 }
 
@@ -69,7 +69,7 @@ func FuzzHandler(f *testing.F) {
 		if strings.Contains(strings.ToLower(header), "content-encoding") {
 			return
 		}
-		r.t = t
+		r.T = t
 		code := r.answered(place, header, body)
 		require.Equal(t, code, r.answered(place, header+"\nContent-Encoding: gzip", packed(t, body)))
 	})

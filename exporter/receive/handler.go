@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"net/http"
 	"runtime/debug"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -23,6 +24,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/prices"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/publish"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/spanlog"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
 )
 
@@ -30,7 +33,7 @@ const (
 	maxBody  = 4 << 20  // of a request of CloudEvents, unpacked too
 	maxSmall = 64 << 10 // of a request that waits for no larger ones
 	// Requests that are worked on at once, of either size; others wait. Those of CloudEvents lie in memory as a whole.
-	maxSmallAtOnce = 64
+	maxSmallAtOnce = publish.MaxCallers - maxLargeAtOnce
 	maxLargeAtOnce = 16
 	// maxEarly is how many requests may lie in memory, each with its first maxSmall bytes, before they are worked on.
 	maxEarly = 512
@@ -56,10 +59,10 @@ const DefaultMaxTelemetry = 64 << 20
 
 type server struct {
 	Config
-	store          *store
+	store          *publish.Publisher
 	tokens         *tokenFile // nil if no token is required
 	earlier        traces.Relations
-	conversations  *conversations
+	conversations  *spanlog.Store
 	decoders       sync.Pool     // of events
 	small, large   chan struct{} // one in it for each request that is worked on
 	early          chan struct{} // one in it for each that is on its way, or waits for the others
@@ -107,11 +110,11 @@ func (r *Receiver) Run(ctx context.Context) {
 	// The dead letter writer stops last, because the span reader can still reject events while it stops.
 	letters, stopLetters := context.WithCancel(context.WithoutCancel(ctx))
 	var telling sync.WaitGroup
-	telling.Go(func() { r.server.store.tellRefused(letters) })
+	telling.Go(func() { r.server.store.RunDeadLetters(letters) })
 	defer telling.Wait()
 	defer stopLetters()
-	if c := r.server.conversations; c.Conn != nil {
-		newSpanReader(c).run(ctx)
+	if r.server.Chats.Conn != nil {
+		r.server.conversations.Run(ctx)
 	}
 	<-ctx.Done()
 }
@@ -121,11 +124,10 @@ func (r *Receiver) Unreached() { r.server.refused.WithLabelValues(notStored).Inc
 
 // New returns a Receiver. The connections stay the caller's.
 func New(nc *nats.Conn, c Config) (*Receiver, error) {
-	store, err := newStore(nc, c.Subject)
+	store, err := publish.New(nc, c.Subject, c.Chats.API, c.Log)
 	if err != nil {
 		return nil, err
 	}
-	store.targets.api, store.targets.log = c.Chats.API, c.Log
 	c.MaxTelemetry = cmp.Or(c.MaxTelemetry, DefaultMaxTelemetry)
 	s := &server{Config: c, store: store, small: make(chan struct{}, maxSmallAtOnce), large: make(chan struct{}, maxLargeAtOnce),
 		early: make(chan struct{}, maxEarly)}
@@ -135,9 +137,9 @@ func New(nc *nats.Conn, c Config) (*Receiver, error) {
 			return nil, err
 		}
 	}
-	s.conversations = newConversations(s, c.Chats)
-	before := &recall{Chats: c.Chats, events: c.Events, began: time.Now()}
-	s.earlier.Began, s.earlier.Called = before.began, before.called
+	s.conversations = spanlog.New(c.Chats, s.spanHost())
+	s.earlier.Began = time.Now()
+	s.earlier.Called = spanlog.NewSeenTraces(c.Chats, c.Events, s.earlier.Began).HasCalls
 	s.pricer.log, s.pricer.maxSize = c.Log, cmp.Or(c.Events.MaxSize, event.DefaultMaxSize)
 	if c.Prices != "" {
 		if s.pricer.list, err = prices.Open(c.Prices, c.Log); err != nil {
@@ -263,7 +265,7 @@ func (s *server) guarded(in *request, store func(*request) error) (err error) {
 // put stores events, and returns those that JetStream will never take.
 func (s *server) put(r *request, events iter.Seq[*nats.Msg]) (never []*nats.Msg, err error) {
 	count := 0
-	never, err = s.store.put(r.Context(), func(yield func(*nats.Msg) bool) {
+	never, err = s.store.Publish(r.Context(), func(yield func(*nats.Msg) bool) {
 		for m := range events {
 			if count++; !yield(m) {
 				return
@@ -293,7 +295,7 @@ func (s *server) refuse(w http.ResponseWriter, r *http.Request, err error) {
 		w.Header().Set("Retry-After", retryAfter)
 	}
 	s.refused.WithLabelValues(no.reason).Inc()
-	s.store.letters.refuse(no)
+	s.deadLetter(no)
 	if isOTLP(r) {
 		w.Header().Set("Content-Type", contentType(r))
 		w.WriteHeader(no.status)
@@ -326,9 +328,37 @@ func agree(w http.ResponseWriter, r *http.Request) {
 }
 
 func (s *server) ready(w http.ResponseWriter, r *http.Request) {
-	if err := s.store.ready(r.Context()); err != nil {
+	if err := s.store.Ready(r.Context()); err != nil {
 		http.Error(w, "not ready: "+err.Error(), http.StatusServiceUnavailable)
 		return
 	}
 	fmt.Fprintln(w, "ready")
+}
+
+func (s *server) deadLetter(r refusal) {
+	for why, times := range r.events {
+		s.store.Reject(why, times)
+	}
+	if r.events == nil && r.status != http.StatusServiceUnavailable { // else it is sent again
+		if reason := event.ReasonOf(r.reason); reason != 0 {
+			s.store.Reject(event.Reject{Reason: reason}, 1)
+		}
+	}
+}
+
+// fields names what is wrong in a request, for the log.
+func (r refusal) fields() string {
+	var names []string
+	for why := range r.events {
+		names = append(names, cmp.Or(why.Field, "-"))
+	}
+	slices.Sort(names)
+	return strings.Join(slices.Compact(names), " ")
+}
+
+// refuseSpan leaves out a span, or one of its events.
+func (s *server) refuseSpan(why event.Reject) {
+	s.refused.WithLabelValues(why.Reason.String()).Inc()
+	s.store.Reject(why, 1)
+	s.Log.Warn("refused a span", "reason", why.Reason, "field", why.Field)
 }

@@ -18,7 +18,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/publish"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 	"github.com/bot-exporter/bot-exporter/exporter/web"
@@ -69,7 +69,7 @@ func TestRefusals(t *testing.T) {
 		require.Equal(t, c.status, answer.Code, c.path)
 		require.Contains(t, answer.Body.String(), c.want)
 	}
-	require.Empty(t, r.stored())
+	require.Empty(t, r.Stored())
 	for _, encoding := range []string{"gzip", "GZIP", "x-gzip"} {
 		require.Equal(t, http.StatusAccepted, r.send("/", packed(t, one), "Content-Encoding", encoding).Code, encoding)
 	}
@@ -114,7 +114,7 @@ func TestTokens(t *testing.T) {
 	require.Equal(t, http.StatusUnauthorized, status("Bearer first"))
 	write("\n")
 	require.Equal(t, http.StatusServiceUnavailable, status("Bearer "))
-	_, err := New(r.nc, Config{Tokens: path})
+	_, err := New(r.Conn, Config{Tokens: path})
 	require.ErrorContains(t, err, "is empty")
 }
 
@@ -129,41 +129,29 @@ func TestAway(t *testing.T) {
 		answer := r.send("/", one)
 		require.Equal(t, retryAfter, answer.Header().Get("Retry-After"))
 		require.Regexp(t, "not stored, send it again: (no stream takes other.events.>: create one, or set --nats.subjects|NATS is away)\n", answer.Body.String())
-		require.NoError(t, r.server.Close())
+		require.NoError(t, r.Server.Close())
 	}
 	require.Equal(t, http.StatusOK, r.ask(http.MethodGet, "/-/healthy", "").Code)
-}
-
-// edit changes the stream.
-func (r *receiver) edit(change func(*jetstream.StreamConfig)) {
-	r.t.Helper()
-	js, err := jetstream.New(r.nc)
-	require.NoError(r.t, err)
-	stream, err := js.Stream(r.t.Context(), "BOT_EVENTS")
-	require.NoError(r.t, err)
-	c := stream.CachedInfo().Config
-	change(&c)
-	_, err = js.UpdateStream(r.t.Context(), c)
-	require.NoError(r.t, err)
 }
 
 // An event that JetStream never takes is refused for good, and holds up no others.
 func TestNeverStored(t *testing.T) {
 	r := newReceiver(t, Config{})
-	r.edit(func(c *jetstream.StreamConfig) { c.MaxMsgSize = 400 })
+	r.EditStream(func(c *jetstream.StreamConfig) { c.MaxMsgSize = 400 })
 	long := strings.Replace(two, `"c-1"`, `"c-1", "note": "`+strings.Repeat("x", 400)+`"`, 1)
 	answer := r.send("/", "["+long+","+one+","+strings.Replace(long, `"2"`, `"3"`, 1)+"]")
 	require.Equal(t, http.StatusRequestEntityTooLarge, answer.Code)
-	require.Equal(t, "2 of 3 events are not stored, such as /b 2: "+tooLargeText+"\n", answer.Body.String())
-	require.Equal(t, map[event.Reject]uint64{{Reason: event.TooLarge}: 2}, r.Handler.(*Receiver).server.store.letters.refused)
-	require.Len(t, r.stored(), 1)
+	require.Equal(t, "2 of 3 events are not stored, such as /b 2: "+publish.TooLargeText+"\n", answer.Body.String())
+	require.Len(t, r.Stored(), 1)
+	r.Handler.(*Receiver).server.store.FlushDeadLetters(t.Context())
+	require.Equal(t, map[string]uint64{" too_large": 2}, r.Rejections())
 
 	model := `{"key": "gen_ai.request.model", "value": {"stringValue": "` + strings.Repeat("m", 128) + `"}},`
 	spans := strings.NewReplacer("RESOURCE", "", "SPAN", model).Replace(oneSpan)
 	answer = r.send("/v1/traces", spans, "Content-Type", asJSON)
 	require.Equal(t, http.StatusOK, answer.Code)
-	require.JSONEq(t, `{"partialSuccess": {"rejectedSpans": "1", "errorMessage": "`+tooLargeText+`"}}`, answer.Body.String())
-	require.Len(t, r.stored(), 1)
+	require.JSONEq(t, `{"partialSuccess": {"rejectedSpans": "1", "errorMessage": "`+publish.TooLargeText+`"}}`, answer.Body.String())
+	require.Len(t, r.Stored(), 2, "the first event and the dead letter")
 	require.Equal(t, http.StatusOK, r.ask(http.MethodGet, "/-/ready", "").Code, "it takes others")
 	page := r.ask(http.MethodGet, "/metrics", "").Body.String()
 	for _, line := range []string{`events_total{protocol="cloudevents"} 1`, `events_total{protocol="otlp"} 0`, `refused_total{reason="too_large"} 2`} {
@@ -174,7 +162,7 @@ func TestNeverStored(t *testing.T) {
 // While the stream is full, senders are told to come again, and the receiver is not ready.
 func TestFull(t *testing.T) {
 	r := newReceiver(t, Config{})
-	r.edit(func(c *jetstream.StreamConfig) { c.Discard, c.MaxMsgs = jetstream.DiscardNew, 1 })
+	r.EditStream(func(c *jetstream.StreamConfig) { c.Discard, c.MaxMsgs = jetstream.DiscardNew, 1 })
 	ready := func() int { return r.ask(http.MethodGet, "/-/ready", "").Code }
 	require.Equal(t, http.StatusAccepted, r.send("/", one).Code)
 	require.Equal(t, http.StatusOK, ready())
@@ -185,18 +173,17 @@ func TestFull(t *testing.T) {
 	for range 2 {
 		require.Equal(t, http.StatusServiceUnavailable, ready())
 	}
-	r.edit(func(c *jetstream.StreamConfig) { c.MaxMsgs = 10 })
+	r.EditStream(func(c *jetstream.StreamConfig) { c.MaxMsgs = 10 })
 	require.Equal(t, http.StatusOK, ready())
 	require.Equal(t, http.StatusAccepted, r.send("/", two).Code)
-	require.Len(t, r.stored(), 2, "the second one counts once")
+	require.Len(t, r.Stored(), 2, "the second one counts once")
 }
 
 // A thousand requests of each fate take no place from those that follow: none at once, no turn, and none of what spans may keep. A
 // fault in a translator costs the request that meets it.
 func TestNothingRemains(t *testing.T) {
 	r := newReceiver(t, Config{})
-	to, err := newStore(r.nc, "")
-	require.NoError(t, err)
+	to := r.newPublisher("")
 	s := &server{store: to, small: make(chan struct{}, maxSmallAtOnce), large: make(chan struct{}, maxLargeAtOnce), early: make(chan struct{}, maxEarly), Config: Config{Log: slog.New(slog.DiscardHandler)}}
 	s.count(prometheus.NewRegistry(), nil)
 	events, spans := s.take("cloudevents", maxBody, s.cloudEvents), s.take("otlp", maxBody, s.telemetry(traces.Spans))
@@ -217,7 +204,7 @@ func TestNothingRemains(t *testing.T) {
 	}
 	rounds(1, events, t.Context(), one, "", http.StatusAccepted)
 	rounds(1, spans, t.Context(), span, "", http.StatusOK)
-	r.edit(func(c *jetstream.StreamConfig) { c.Discard, c.MaxMsgs, c.MaxMsgSize = jetstream.DiscardNew, 2, 1000 })
+	r.EditStream(func(c *jetstream.StreamConfig) { c.Discard, c.MaxMsgs, c.MaxMsgSize = jetstream.DiscardNew, 2, 1000 })
 	before := runtime.NumGoroutine()
 	rounds(1000, events, t.Context(), one, "", http.StatusAccepted)
 	rounds(1000, events, t.Context(), packed(t, one), "gzip", http.StatusAccepted)
@@ -229,9 +216,7 @@ func TestNothingRemains(t *testing.T) {
 	rounds(1000, events, gone, one, "", 0)
 	rounds(1000, s.take("otlp", maxBody, func(*request) error { panic("fault") }), t.Context(), one, "", http.StatusInternalServerError)
 	proctest.Until(t, "nobody waits", func() bool {
-		to.mu.Lock()
-		defer to.mu.Unlock()
-		return len(to.turns)+to.underWay == 0 && runtime.NumGoroutine() <= before
+		return to.Idle() && runtime.NumGoroutine() <= before
 	}, nil)
 	rounds(1, events, t.Context(), one, "", http.StatusAccepted)
 }
@@ -265,7 +250,7 @@ func TestCloudEvents(t *testing.T) {
 			r := newReceiver(t, Config{})
 			answer := r.send("/", c.body, c.header...)
 			require.Equal(t, http.StatusAccepted, answer.Code, answer.Body)
-			stored := r.stored()
+			stored := r.Stored()
 			require.Len(t, stored, len(c.want))
 			for i, m := range stored {
 				require.Equal(t, c.want[i], string(m.Data))
@@ -287,7 +272,7 @@ func TestManyEvents(t *testing.T) {
 		all = append(all, strings.Replace(one, `"1"`, fmt.Sprintf(`"%d"`, i), 1))
 	}
 	require.Equal(t, http.StatusAccepted, r.send("/", strings.Join(all, "\n")).Code)
-	require.Equal(t, strings.Join(all, "\n")+"\n", r.payloads())
+	require.Equal(t, strings.Join(all, "\n")+"\n", r.Payloads())
 	for i := range maxSentences + 5 {
 		all[i*4+maxDecoded] = wrong
 	}
@@ -295,8 +280,8 @@ func TestManyEvents(t *testing.T) {
 	require.Len(t, answer, maxSentences+1) // the last line has ended
 	require.Contains(t, answer[0], "event 501: missing_field: data.channel is absent")
 	require.Contains(t, answer[1], "event 505: missing_field: data.channel is absent")
-	r.Handler.(*Receiver).server.store.tellAll(t.Context())
-	require.Equal(t, map[string]uint64{"custom missing_field: data.channel": maxSentences + 5}, r.rejects())
+	r.Handler.(*Receiver).server.store.FlushDeadLetters(t.Context())
+	require.Equal(t, map[string]uint64{"custom missing_field: data.channel": maxSentences + 5}, r.Rejections())
 }
 
 // One wrong event is enough to store none, and each is explained as check does.
@@ -315,5 +300,5 @@ func TestWrongEvents(t *testing.T) {
 		require.Equal(t, http.StatusBadRequest, answer.Code)
 		require.Equal(t, want, answer.Body.String())
 	}
-	require.Empty(t, r.stored())
+	require.Empty(t, r.Stored())
 }

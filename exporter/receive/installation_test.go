@@ -6,45 +6,22 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/stretchr/testify/require"
 
 	streams "github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/receivetest"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
-	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
-
-// turn is a trace of a service that asks for chats: an agent uses a tool for a user, and answers.
-func turn(service string) string {
-	text := func(name, value string) string {
-		return fmt.Sprintf(`{"key": %q, "value": {"stringValue": %q}}`, name, value)
-	}
-	span := func(id, parent string, attributes ...string) string {
-		return fmt.Sprintf(`{"traceId": "%032x", "spanId": "000000000000000%s", "parentSpanId": %q, "name": "x", "startTimeUnixNano": "%d", "endTimeUnixNano": "%d", "attributes": [%s]}`,
-			len(service), id, parent, time.Now().Add(-time.Second).UnixNano(), time.Now().UnixNano(), strings.Join(attributes, ","))
-	}
-	return `{"resourceSpans": [{"resource": {"attributes": [` + text("service.name", service) + `, {"key": "bot.chats", "value": {"boolValue": true}}]}, "scopeSpans": [{"spans": [` +
-		span("1", "", text("gen_ai.operation.name", "invoke_agent"), text("gen_ai.agent.name", "clerk"), text("gen_ai.conversation.id", "c-1"), text("user.id", "u-1")) + "," +
-		span("2", "0000000000000001", text("gen_ai.operation.name", "execute_tool"), text("gen_ai.tool.name", "transfer_to_human")) + `]}]}]}`
-}
-
-// in returns the messages of a stream.
-func (r *receiver) in(name string) (all []stream.Message) {
-	r.t.Helper()
-	err := streams.ReadLast(r.t.Context(), r.nc, streams.Options{Stream: name}, 1<<20, 0, func(m stream.Message) { all = append(all, m) })
-	require.NoError(r.t, err)
-	return all
-}
 
 // Where somebody deletes the stream of the spans, it is created again, and the receiver stays ready for events meanwhile.
 func TestSpansGone(t *testing.T) {
 	r := newReceiver(t, Config{})
-	send := func() int { return r.send("/v1/traces", turn("shop"), "Content-Type", asJSON).Code }
+	send := func() int { return r.send("/v1/traces", receivetest.TurnTrace("shop"), "Content-Type", asJSON).Code }
 	require.Equal(t, http.StatusOK, send())
-	js, err := jetstream.New(r.nc)
+	js, err := jetstream.New(r.Conn)
 	require.NoError(t, err)
 	require.NoError(t, js.DeleteStream(t.Context(), "BOT_EVENTS_SPANS"))
 	require.Equal(t, http.StatusServiceUnavailable, send())
@@ -57,7 +34,7 @@ func TestSpansGone(t *testing.T) {
 func TestInstallationsDoNotMix(t *testing.T) {
 	production := newReceiver(t, Config{Subject: "bot.events.http", Chats: Chats{HumanTools: traces.HumanTools}}) // BOT_EVENTS takes what is beside it, too
 	production.run()
-	_, err := streams.EnsureStream(t.Context(), production.nc, streams.StreamSettings{Name: "STAGING", Subjects: []string{"staging.events.>"}})
+	_, err := streams.EnsureStream(t.Context(), production.Conn, streams.StreamSettings{Name: "STAGING", Subjects: []string{"staging.events.>"}})
 	require.NoError(t, err)
 	production.config.Subject = "staging.events"
 	unnamed := production.again()
@@ -66,23 +43,23 @@ func TestInstallationsDoNotMix(t *testing.T) {
 	staging := production.again()
 
 	send := func(r *receiver, service string) *http.Response {
-		return r.send("/v1/traces", turn(service), "Content-Type", asJSON).Result()
+		return r.send("/v1/traces", receivetest.TurnTrace(service), "Content-Type", asJSON).Result()
 	}
 	require.Equal(t, http.StatusOK, send(production, "shop").StatusCode)
-	answer := unnamed.send("/v1/traces", turn("test-shop"), "Content-Type", asJSON)
+	answer := unnamed.send("/v1/traces", receivetest.TurnTrace("test-shop"), "Content-Type", asJSON)
 	require.Equal(t, http.StatusServiceUnavailable, answer.Code)
 	require.Contains(t, answer.Body.String(), "BOT_EVENTS_SPANS holds bot.events_spans; set --nats.stream to the stream that takes staging.events")
 	require.Equal(t, http.StatusOK, send(staging, "test-shop").StatusCode)
-	js, err := jetstream.New(production.nc)
+	js, err := jetstream.New(production.Conn)
 	require.NoError(t, err)
 	_, err = js.Publish(t.Context(), "staging.events_spans.marks", []byte(`{"done":0,"from":1}`)) // of a receiver that ended then
 	require.NoError(t, err)
 	staging.run()
 
 	for stream, bot := range map[string]string{"BOT_EVENTS": "shop", "STAGING": "test-shop"} {
-		proctest.Until(t, "the turn counts", func() bool { return len(production.in(stream)) == 6 }, func() string { return fmt.Sprint(len(production.in(stream))) })
+		proctest.Until(t, "the turn counts", func() bool { return len(production.Messages(stream)) == 6 }, func() string { return fmt.Sprint(len(production.Messages(stream))) })
 		persons := map[string]bool{}
-		for _, m := range production.in(stream) {
+		for _, m := range production.Messages(stream) {
 			require.Contains(t, string(m.Data), fmt.Sprintf(`"bot":%q`, bot))
 			persons[m.Subject[strings.LastIndexByte(m.Subject, '.'):]] = true
 		}

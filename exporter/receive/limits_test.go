@@ -39,6 +39,6 @@ func TestTokensAreLost(t *testing.T) {
 	answer := r.send("/", one, "Authorization", "Bearer first")
 	require.Equal(t, http.StatusServiceUnavailable, answer.Code)
 	require.Equal(t, retryAfter, answer.Header().Get("Retry-After"))
-	_, err := New(r.nc, Config{Tokens: path})
+	_, err := New(r.Conn, Config{Tokens: path})
 	require.ErrorContains(t, err, "read tokens: open "+path)
 }

@@ -121,8 +121,7 @@ func TestParts(t *testing.T) {
 	r := newReceiver(t, Config{})
 	const spans = 2000
 	send := func(subject string) (status int, events int) {
-		store, err := newStore(r.nc, subject)
-		require.NoError(t, err)
+		store := r.newPublisher(subject)
 		s := &server{Config: Config{Log: slog.New(slog.DiscardHandler)}, store: store, large: make(chan struct{}, 1), early: make(chan struct{}, 1)}
 		s.count(prometheus.NewRegistry(), nil)
 		s.kept.Add(maxKept)
@@ -141,7 +140,7 @@ func TestParts(t *testing.T) {
 		if w.Code == http.StatusOK {
 			require.InDelta(t, spans, testutil.ToFloat64(s.taken.WithLabelValues("otlp")), 0, "each part once")
 		}
-		return w.Code, len(r.stored())
+		return w.Code, len(r.Stored())
 	}
 	status, events := send("")
 	require.Equal(t, []int{http.StatusOK, spans}, []int{status, events})

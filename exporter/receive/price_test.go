@@ -54,9 +54,9 @@ func TestPrices(t *testing.T) {
 		}
 		want = append(want, c.want)
 	}
-	require.Equal(t, strings.Join(want, "\n")+"\n", r.payloads())
+	require.Equal(t, strings.Join(want, "\n")+"\n", r.Payloads())
 	decoder := event.NewDecoder(event.Config{})
-	for _, m := range r.stored() {
+	for _, m := range r.Stored() {
 		var e event.Event
 		require.NoError(t, decoder.Decode(m.Header, m.Data, &e))
 	}

@@ -45,7 +45,7 @@ func TestAgentAcrossRestart(t *testing.T) {
 			send(second, span(1, 1, 0, "invoke_agent", 200, begun, time.Now().Add(c.ended)))
 			send(second, span(2, 1, 0, "invoke_agent", 200, begun, time.Now().Add(c.ended)))
 			send(second, span(3, 1, 0, "invoke_agent", 200, time.Now(), time.Now().Add(time.Second)))
-			require.Equal(t, c.calls, strings.Count(r.payloads(), `"type":"bot.llm.called"`))
+			require.Equal(t, c.calls, strings.Count(r.Payloads(), `"type":"bot.llm.called"`))
 		})
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/publish"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
 )
 
@@ -75,7 +76,7 @@ func newTranslation(s *server, r *request) *translation {
 	t.Translator = traces.Translator{
 		Config: s.Events, Path: traces.Path{Bot: r.PathValue("bot"), Channel: r.PathValue("channel")},
 		Keep: func(one *traces.Step, e *event.Event, payload []byte) {
-			t.events = append(t.events, s.store.message(e, nil, s.pricer.priced(e, nil, payload, one.Bill())))
+			t.events = append(t.events, s.store.Message(e, nil, s.pricer.priced(e, nil, payload, one.Bill())))
 		},
 		Refuse: func(_ *traces.Step, why *event.Reject, text string) { t.refuse(*why, text) },
 	}
@@ -89,14 +90,14 @@ func (t *translation) translate(spans []*traces.Span) (err error) {
 	defer func() { err = from.Ends(t.Context(), err) }()
 	var chats []*traces.Span
 	spans = slices.DeleteFunc(spans, func(s *traces.Span) bool {
-		asked := t.conversations.asked(s, t.Path)
+		asked := t.conversations.OptedIn(s, t.Path)
 		if asked {
 			chats = append(chats, s)
 		}
 		return asked
 	})
 	if len(chats) > 0 {
-		if err := t.conversations.keep(t.Context(), chats, t.Path); err != nil {
+		if err := t.conversations.Append(t.Context(), chats, t.Path); err != nil {
 			return err
 		}
 	}
@@ -104,7 +105,7 @@ func (t *translation) translate(spans []*traces.Span) (err error) {
 	never, err := t.put(t.request, slices.Values(t.events))
 	t.events = nil
 	for range never {
-		t.refuse(event.Reject{Reason: event.TooLarge}, tooLargeText)
+		t.refuse(event.Reject{Reason: event.TooLarge}, publish.TooLargeText)
 	}
 	if err == nil { // else they come again
 		t.notices.hear(steps, nil)

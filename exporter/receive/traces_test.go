@@ -56,11 +56,11 @@ func TestTraces(t *testing.T) {
 			require.Equal(t, http.StatusOK, answer.Code, answer.Body)
 			require.Equal(t, "{}", answer.Body.String())
 			if *update {
-				want = r.payloads()
+				want = r.Payloads()
 				archive.Files[1].Data = []byte(want)
 				require.NoError(t, os.WriteFile(path, txtar.Format(archive), 0o600))
 			}
-			require.Equal(t, want, r.payloads())
+			require.Equal(t, want, r.Payloads())
 
 			together := r.happened()
 			r = newReceiver(t, Config{})
@@ -112,7 +112,7 @@ func TestBotAndChannel(t *testing.T) {
 	} {
 		r := newReceiver(t, Config{})
 		require.Equal(t, http.StatusOK, r.send(path+"/v1/traces", request, "Content-Type", asJSON).Code)
-		require.Contains(t, r.payloads(), want)
+		require.Contains(t, r.Payloads(), want)
 	}
 }
 
@@ -126,7 +126,7 @@ func TestPartialSuccess(t *testing.T) {
 	answer := r.send("/v1/traces", request, "Content-Type", asJSON)
 	require.Equal(t, http.StatusOK, answer.Code)
 	require.JSONEq(t, `{"partialSuccess": {"rejectedSpans": "1", "errorMessage": "`+why+`"}}`, answer.Body.String())
-	require.Len(t, r.stored(), strings.Count(string(archive.Files[1].Data), "\n")-1)
+	require.Len(t, r.Stored(), strings.Count(string(archive.Files[1].Data), "\n")-1)
 }
 
 // Spans that report nothing are counted by instrumentation, and each service hears once what its numbers lack.
@@ -228,12 +228,12 @@ func TestInstrumentations(t *testing.T) {
 // happened returns what the stored events say, but for names and times that each run has anew.
 func (r *receiver) happened() string {
 	var all []map[string]any
-	for _, m := range r.stored() {
+	for _, m := range r.Stored() {
 		var e struct {
 			Type string
 			Data map[string]any
 		}
-		require.NoError(r.t, json.Unmarshal(m.Data, &e))
+		require.NoError(r.T, json.Unmarshal(m.Data, &e))
 		if e.Type == "bot.agent.triggered" { // agent.finished says the same and more
 			continue
 		}
@@ -260,7 +260,7 @@ func (r *receiver) happened() string {
 		}
 		all = append(all, d)
 	}
-	return lines(r.t, all)
+	return lines(r.T, all)
 }
 
 // lines returns events as sorted text.
@@ -307,7 +307,7 @@ func TestPlaces(t *testing.T) {
 		require.Equal(t, http.StatusBadRequest, answer.Code, "%s %q", c.path, c.body)
 		require.Contains(t, answer.Body.String(), c.want)
 	}
-	require.Empty(t, r.stored())
+	require.Empty(t, r.Stored())
 }
 
 func text(name, value string) *common.KeyValue {
@@ -341,7 +341,7 @@ func TestTexts(t *testing.T) {
 				r := newReceiver(t, Config{})
 				answer := r.send("/v1/traces", body, "Content-Type", encoding)
 				require.Equal(t, http.StatusOK, answer.Code, answer.Body)
-				require.Contains(t, r.payloads(), `"model":"`+c.want+`"`, encoding)
+				require.Contains(t, r.Payloads(), `"model":"`+c.want+`"`, encoding)
 			}
 		})
 	}
@@ -356,8 +356,8 @@ func TestWrongFields(t *testing.T) {
 		`"endTimeUnixNano"`, `"kind": {}, "status": 5, "links": [{"traceId": 7}], "events": [{"attributes": [{"key": 1}]}], "endTimeUnixNano"`,
 	).Replace(oneSpan)
 	require.Equal(t, "{}", r.send("/v1/traces", request, "Content-Type", asJSON).Body.String())
-	require.Contains(t, r.payloads(), `"bot":"shop"`)
-	require.Contains(t, r.payloads(), `"model":"gpt`+"\uFFFD"+`"`)
+	require.Contains(t, r.Payloads(), `"bot":"shop"`)
+	require.Contains(t, r.Payloads(), `"model":"gpt`+"\uFFFD"+`"`)
 }
 
 // Evaluations come as log records, each with an id that stays when it is sent again. Others are left out.
@@ -387,7 +387,7 @@ func TestEvaluationRecords(t *testing.T) {
 			require.Contains(t, answer.Body.String(), c[2])
 			require.Contains(t, answer.Body.String(), "data.evaluator is absent")
 		}
-		got := r.payloads()
+		got := r.Payloads()
 		require.Equal(t, 2, strings.Count(got, "\n"), got)
 		require.Contains(t, got, `"data":{"bot":"shop","channel":"web","evaluator":"tone","label":"kind","score":0.5}`)
 		require.Contains(t, got, `"data":{"bot":"shop","channel":"web","chat":"c-1","evaluator":"relevance","score":0.5}`)

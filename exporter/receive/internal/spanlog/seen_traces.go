@@ -1,4 +1,4 @@
-package receive
+package spanlog
 
 import (
 	"context"
@@ -15,18 +15,23 @@ import (
 // maxRecalled is how many stored messages a receiver looks through for calls of before its start.
 const maxRecalled = 20_000
 
-// recall knows the traces of which calls were stored before the receiver began. An SDK sends the calls of an agent while that runs, and
+// SeenTraces knows the traces of which calls were stored before the receiver began. An SDK sends the calls of an agent while that runs, and
 // the sum of their tokens at its end: a receiver that began in between would take that for one more call.
-type recall struct {
-	Chats
+type SeenTraces struct {
+	Config
 	events event.Config
 	began  time.Time
 	once   sync.Once
 	calls  map[string]bool // by trace; nil where the stream cannot be read
 }
 
-// called reports whether calls of a trace count already. Where nobody can tell, they do for an agent that ran when the receiver began.
-func (r *recall) called(trace string, ended time.Time) bool {
+// NewSeenTraces returns the SeenTraces of a receiver that started at the given time. It reads the event stream on first use.
+func NewSeenTraces(c Config, events event.Config, started time.Time) *SeenTraces {
+	return &SeenTraces{Config: c, events: events, began: started}
+}
+
+// HasCalls reports whether calls of a trace count already. Where nobody can tell, they do for an agent that ran when the receiver began.
+func (r *SeenTraces) HasCalls(trace string, ended time.Time) bool {
 	r.once.Do(r.read)
 	if r.calls == nil {
 		return ended.After(r.began)
@@ -34,7 +39,7 @@ func (r *recall) called(trace string, ended time.Time) bool {
 	return r.calls[trace]
 }
 
-func (r *recall) read() {
+func (r *SeenTraces) read() {
 	if r.Conn == nil {
 		return
 	}

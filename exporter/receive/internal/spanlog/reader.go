@@ -1,4 +1,4 @@
-package receive
+package spanlog
 
 import (
 	"context"
@@ -30,7 +30,7 @@ var errStalled = errors.New("the consumer delivers nothing although the span str
 
 // spanReader follows the span stream and publishes the events of complete turns. One goroutine uses it.
 type spanReader struct {
-	*conversations
+	*Store
 	source *jetstream.Source
 	marks  markLog
 	turns  *turnAssembler // nil until the stream is found, and after it was replaced
@@ -45,11 +45,14 @@ type spanReader struct {
 	behind time.Time // since when the stream is known to have messages that do not arrive; zero if it has none
 }
 
-func newSpanReader(c *conversations) *spanReader { return &spanReader{conversations: c} }
+func newSpanReader(c *Store) *spanReader { return &spanReader{Store: c} }
+
+// Run follows the span stream and publishes the events of complete turns until the context ends. It requires Config.Conn.
+func (c *Store) Run(ctx context.Context) { newSpanReader(c).run(ctx) }
 
 // run reads until the context ends. It opens the stream again after any error.
 func (r *spanReader) run(ctx context.Context) {
-	log := r.server.Log
+	log := r.host.Log
 	if err := r.connect(); err != nil {
 		log.Error("no chats are counted from traces", "err", err)
 		return
@@ -88,12 +91,12 @@ func (r *spanReader) stop(ctx context.Context) {
 	ctx, cancel := withGrace(ctx, stopGrace)
 	defer cancel()
 	if err := r.retryMark(ctx); err != nil {
-		r.server.Log.Warn("failed to mark the events of chats as stored; they will be published again", "stream", r.stream.Name, "err", err)
+		r.host.Log.Warn("failed to mark the events of chats as stored; they will be published again", "stream", r.stream.Name, "err", err)
 	}
 }
 
 func (r *spanReader) connect() (err error) {
-	r.source, err = jetstream.NewSource(r.Conn, jetstream.Options{API: r.API, Stream: r.stream.Name, Logger: r.server.Log, Failed: r.Failed})
+	r.source, err = jetstream.NewSource(r.Conn, jetstream.Options{API: r.API, Stream: r.stream.Name, Logger: r.host.Log, Failed: r.Failed})
 	if err != nil {
 		return err
 	}
@@ -150,7 +153,7 @@ func (r *spanReader) open(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		r.turns, r.points, r.done = newTurnAssembler(r.server, traces.AsksForHuman(r.HumanTools)), nil, last.Done
+		r.turns, r.points, r.done = newTurnAssembler(&r.host, traces.AsksForHuman(r.HumanTools)), nil, last.Done
 		r.at = stream.Position{Applied: stream.Applied{Seq: max(last.From, 1) - 1}}
 	}
 	info, err := r.source.Open(ctx, r.at)

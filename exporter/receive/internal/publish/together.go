@@ -1,4 +1,4 @@
-package receive
+package publish
 
 import (
 	"context"
@@ -56,9 +56,9 @@ type part struct {
 	err   error
 }
 
-// put returns once JetStream has stored all messages but those that it will never take, which it returns. After an error it may
+// Publish returns once JetStream has stored all messages but those that it will never take, which it returns. After an error it may
 // have stored some: they have the same ids when they come again.
-func (s *store) put(ctx context.Context, messages iter.Seq[*nats.Msg]) (never []*nats.Msg, err error) {
+func (s *Publisher) Publish(ctx context.Context, messages iter.Seq[*nats.Msg]) (never []*nats.Msg, err error) {
 	s.mu.Lock()
 	gather := s.better || !time.Now().Before(s.compare)
 	s.mu.Unlock()
@@ -85,7 +85,7 @@ func (s *store) put(ctx context.Context, messages iter.Seq[*nats.Msg]) (never []
 }
 
 // join has a part stored, with those of others.
-func (s *store) join(p *part) {
+func (s *Publisher) join(p *part) {
 	s.mu.Lock()
 	if !s.better && !s.passing && len(p.messages) < minTogether && s.underWay < minTogether { // too few to compare
 		s.mu.Unlock()
@@ -112,7 +112,7 @@ func (s *store) join(p *part) {
 }
 
 // pass stores all that waits. Meanwhile more comes, which goes together next.
-func (s *store) pass() {
+func (s *Publisher) pass() {
 	for {
 		s.mu.Lock()
 		due := !time.Now().Before(s.compare)
@@ -152,7 +152,7 @@ func (s *store) pass() {
 }
 
 // take returns the next parts and how many messages they have. The lock is held.
-func (s *store) take(most int) (parts []*part, n int) {
+func (s *Publisher) take(most int) (parts []*part, n int) {
 	size := 0
 	for _, p := range s.parts {
 		if n > 0 && (n+len(p.messages) > most || size+p.size > maxTogetherSize) {
@@ -165,7 +165,7 @@ func (s *store) take(most int) (parts []*part, n int) {
 }
 
 // compared notes how long a message took.
-func (s *store) compared(together bool, took time.Duration, err error) {
+func (s *Publisher) compared(together bool, took time.Duration, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	switch {
@@ -180,7 +180,7 @@ func (s *store) compared(together bool, took time.Duration, err error) {
 }
 
 // alongside stores each message of the parts by itself.
-func (s *store) alongside(parts []*part) error {
+func (s *Publisher) alongside(parts []*part) error {
 	var all sync.WaitGroup
 	for _, p := range parts {
 		all.Go(func() {
@@ -199,7 +199,7 @@ func (s *store) alongside(parts []*part) error {
 
 // together stores the parts as a batch. The server takes none in which a message is too large or came before, and an old one knows no
 // batches: then each message goes alone, with the same id. The error says why.
-func (s *store) together(parts []*part) error {
+func (s *Publisher) together(parts []*part) error {
 	n := 0
 	for _, p := range parts {
 		n += len(p.messages)
@@ -231,14 +231,14 @@ var (
 )
 
 // batch stores messages as an atomic batch. After errUnknown some may be stored, and after errNoBatch. After other errors none is.
-func (s *store) batch(parts []*part) error {
+func (s *Publisher) batch(parts []*part) error {
 	nc := s.js.Conn()
 	lost := nc.StatusChanged(nats.RECONNECTING, nats.CLOSED)
 	defer nc.RemoveStatusListener(lost)
 	if !nc.IsConnected() {
 		return nats.ErrDisconnected
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), ackTimeout)
+	ctx, cancel := context.WithTimeout(context.Background(), AckTimeout)
 	defer cancel()
 	go func() {
 		if _, ok := <-lost; ok {

@@ -1,13 +1,9 @@
-package receive
+package publish
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"fmt"
-	"net/http"
-	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -36,6 +32,9 @@ const (
 	letterTimeout = 2 * time.Second
 )
 
+// Reject queues a dead letter for count events that were rejected for the same reason.
+func (s *Publisher) Reject(why event.Reject, count uint64) { s.letters.add(why, count) }
+
 func (l *letters) add(why event.Reject, times uint64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -45,40 +44,22 @@ func (l *letters) add(why event.Reject, times uint64) {
 	l.refused[why] += times
 }
 
-func (l *letters) refuse(r refusal) {
-	for why, times := range r.events {
-		l.add(why, times)
-	}
-	if r.events == nil && r.status != http.StatusServiceUnavailable { // else it is sent again
-		if reason := event.ReasonOf(r.reason); reason != 0 {
-			l.add(event.Reject{Reason: reason}, 1)
-		}
-	}
-}
-
-// fields names what is wrong in a request, for the log.
-func (r refusal) fields() string {
-	var names []string
-	for why := range r.events {
-		names = append(names, cmp.Or(why.Field, "-"))
-	}
-	slices.Sort(names)
-	return strings.Join(slices.Compact(names), " ")
-}
-
-// tellRefused stores letters until the context ends.
-func (s *store) tellRefused(ctx context.Context) {
+// RunDeadLetters stores letters until the context ends.
+func (s *Publisher) RunDeadLetters(ctx context.Context) {
 	for last := false; !last; {
-		pause(ctx, lettersEvery)
+		select {
+		case <-time.After(lettersEvery):
+		case <-ctx.Done():
+		}
 		last = ctx.Err() != nil
 		patience, done := context.WithTimeout(context.WithoutCancel(ctx), letterTimeout)
-		s.tellAll(patience)
+		s.FlushDeadLetters(patience)
 		done()
 	}
 }
 
-// tellAll stores a letter for each reason, field and kind. What cannot be stored is left for later.
-func (s *store) tellAll(ctx context.Context) {
+// FlushDeadLetters stores a letter for each reason, field and kind. What cannot be stored is left for later.
+func (s *Publisher) FlushDeadLetters(ctx context.Context) {
 	l := &s.letters
 	if l.source == "" {
 		l.source, l.sent, l.unacked = "/receive/"+rand.Text(), map[event.Reject]int{}, map[event.Reject]uint64{}
@@ -108,7 +89,7 @@ func (s *store) tellAll(ctx context.Context) {
 	}
 }
 
-func (s *store) tell(ctx context.Context, why event.Reject, times uint64, id string) error {
+func (s *Publisher) tell(ctx context.Context, why event.Reject, times uint64, id string) error {
 	why.Refused = times
 	payload, err := why.DeadLetter(s.letters.source, id)
 	if err != nil {
@@ -119,11 +100,4 @@ func (s *store) tell(ctx context.Context, why event.Reject, times uint64, id str
 	m.Header.Set(nats.MsgIdHdr, s.letters.source+" "+id)
 	_, err = s.js.PublishMsg(ctx, m)
 	return err
-}
-
-// refuseSpan leaves out a span, or one of its events.
-func (s *server) refuseSpan(why event.Reject) {
-	s.refused.WithLabelValues(why.Reason.String()).Inc()
-	s.store.letters.add(why, 1)
-	s.Log.Warn("refused a span", "reason", why.Reason, "field", why.Field)
 }

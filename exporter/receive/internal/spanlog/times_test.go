@@ -1,4 +1,4 @@
-package receive
+package spanlog
 
 import (
 	"testing"
@@ -13,8 +13,6 @@ func TestTimesFit(t *testing.T) {
 		short, long time.Duration
 		why         string
 	}{
-		{2 * time.Second, ackTimeout, "disks may be slow"},
-		{ackTimeout, 10 * time.Second, "SDKs of OpenTelemetry wait so long for an answer"},
 		{48 * time.Hour, spansAge, "a weekend without a receiver costs nothing"},
 		{spansAge, 7 * 24 * time.Hour, "spans hold more of people than events do"},
 		{time.Hour - 1, lookBack, "a span waits for half an hour, and that of a turn as long again"},

@@ -1,4 +1,4 @@
-package receive
+package spanlog
 
 import (
 	"context"
@@ -13,6 +13,7 @@ import (
 	api "github.com/nats-io/nats.go/jetstream"
 
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/publish"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
@@ -20,8 +21,8 @@ import (
 // maxPacked is how many bytes of spans go into a message, but for one that has more itself.
 const maxPacked = 32 << 10
 
-// keep stores spans. After an error some may be stored; they count once when they come again.
-func (c *conversations) keep(ctx context.Context, spans []*traces.Span, path traces.Path) error {
+// Append stores spans. After an error some may be stored; they count once when they come again.
+func (c *Store) Append(ctx context.Context, spans []*traces.Span, path traces.Path) error {
 	subject, err := c.prepare(ctx)
 	if err != nil {
 		return fmt.Errorf("chats from traces: %w", err)
@@ -44,7 +45,7 @@ func (c *conversations) keep(ctx context.Context, spans []*traces.Span, path tra
 		}
 		messages, spans = append(messages, m), spans[n:]
 	}
-	if _, err := c.server.store.put(ctx, slices.Values(messages)); err != nil {
+	if _, err := c.host.Publisher.Publish(ctx, slices.Values(messages)); err != nil {
 		c.place.Store(nil) // the stream may be gone
 		return fmt.Errorf("chats from traces: %w", err)
 	}
@@ -57,7 +58,7 @@ func (c *conversations) keep(ctx context.Context, spans []*traces.Span, path tra
 
 // prepare returns what subjects of spans begin with, once there is a stream for them and they may be published: what is refused there
 // would hold up events.
-func (c *conversations) prepare(ctx context.Context) (subject string, err error) {
+func (c *Store) prepare(ctx context.Context) (subject string, err error) {
 	if known := c.place.Load(); known != nil {
 		return *known, nil
 	}
@@ -92,12 +93,12 @@ func (c *conversations) prepare(ctx context.Context) (subject string, err error)
 }
 
 // create creates the stream.
-func (c *conversations) create(ctx context.Context) error {
+func (c *Store) create(ctx context.Context) error {
 	if err := c.API.Refusal(ctx, c.Conn, "STREAM.CREATE."+c.stream.Name); err != nil {
 		return err
 	}
 	if c.creator == nil {
-		source, err := jetstream.NewSource(c.Conn, jetstream.Options{API: c.API, Stream: c.stream.Name, Create: &c.stream, Logger: c.server.Log,
+		source, err := jetstream.NewSource(c.Conn, jetstream.Options{API: c.API, Stream: c.stream.Name, Create: &c.stream, Logger: c.host.Log,
 			Failed: c.Failed})
 		if err != nil {
 			return err
@@ -109,7 +110,7 @@ func (c *conversations) create(ctx context.Context) error {
 
 // find returns what subjects of spans begin with in the stream that is there. The error is stream.ErrNoStream if there is none, and
 // errOthers if it is that of another installation.
-func (c *conversations) find(ctx context.Context) (string, error) {
+func (c *Store) find(ctx context.Context) (string, error) {
 	if !c.Conn.IsConnected() {
 		return "", errors.New("NATS is away")
 	}
@@ -120,7 +121,7 @@ func (c *conversations) find(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	ctx, cancel := context.WithTimeout(ctx, ackTimeout)
+	ctx, cancel := context.WithTimeout(ctx, publish.AckTimeout)
 	defer cancel()
 	handle, err := js.Stream(ctx, c.stream.Name)
 	if errors.Is(err, api.ErrStreamNotFound) {
@@ -136,7 +137,7 @@ func (c *conversations) find(ctx context.Context) (string, error) {
 		}
 	}
 	return "", fmt.Errorf("%w: %s holds %s; set --nats.stream to the stream that takes %s",
-		errOthers, c.stream.Name, strings.ReplaceAll(strings.Join(has, " "), ".>", ""), c.server.store.subject)
+		errOthers, c.stream.Name, strings.ReplaceAll(strings.Join(has, " "), ".>", ""), c.host.Publisher.Subject())
 }
 
 var errOthers = errors.New("the stream for spans is that of other events")

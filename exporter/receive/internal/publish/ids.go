@@ -1,4 +1,4 @@
-package receive
+package publish
 
 import (
 	"hash/maphash"
@@ -23,6 +23,10 @@ type sent struct {
 }
 
 const idsKnown = 4096
+
+// TrackID records an event's ID and payload, so that the Publisher can report a different event that reuses the ID. Call it before
+// publishing the message and before adding a timestamp to it.
+func (s *Publisher) TrackID(m *nats.Msg, kind event.Kind) { s.ids.send(m, kind) }
 
 // send takes note of an event as its sender wrote it, before it is stored.
 func (k *ids) send(m *nats.Msg, kind event.Kind) {

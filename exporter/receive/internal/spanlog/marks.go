@@ -1,4 +1,4 @@
-package receive
+package spanlog
 
 import (
 	"context"
@@ -10,6 +10,7 @@ import (
 	api "github.com/nats-io/nats.go/jetstream"
 
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/publish"
 )
 
 // lookBack is how much of the span stream a starting receiver reads again. It is longer than a turn waits for its outermost span.
@@ -62,7 +63,7 @@ func (l *markLog) append(ctx context.Context, next, previous mark) error {
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, ackTimeout)
+	ctx, cancel := context.WithTimeout(ctx, publish.AckTimeout)
 	defer cancel()
 	_, err = l.js.Publish(ctx, l.subject, data, api.WithExpectLastSequencePerSubject(previous.seq))
 	switch {

@@ -1,8 +1,7 @@
-package receive
+package spanlog
 
 import (
 	"context"
-	"net/http"
 	"strings"
 	"sync"
 	"testing"
@@ -13,82 +12,47 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/receivetest"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-const (
-	spanStream = "BOT_EVENTS_SPANS"
-	// eventsPerTurn is how many events the trace of turn yields.
-	eventsPerTurn = 6
-)
-
-// receiverWithTurn returns a receiver whose span stream holds one turn that nobody has read.
-func receiverWithTurn(t *testing.T) *receiver {
-	t.Helper()
-	r := newReceiver(t, Config{Chats: Chats{HumanTools: traces.HumanTools}})
-	r.sendTurn("shop")
-	return r
-}
-
-// sendTurn stores a turn. Services with names of different lengths have different traces.
-func (r *receiver) sendTurn(service string) {
-	r.t.Helper()
-	require.Equal(r.t, http.StatusOK, r.send("/v1/traces", turn(service), "Content-Type", asJSON).Code)
-}
-
 // openReader returns a span reader that the test drives by calling process.
 func (r *receiver) openReader() *spanReader {
-	r.t.Helper()
-	reader := newSpanReader(r.Handler.(*Receiver).server.conversations)
-	require.NoError(r.t, reader.connect())
-	r.t.Cleanup(func() { assert.NoError(r.t, reader.source.Close()) })
-	require.NoError(r.t, reader.open(r.t.Context()))
+	r.T.Helper()
+	reader := newSpanReader(r.store)
+	require.NoError(r.T, reader.connect())
+	r.T.Cleanup(func() { assert.NoError(r.T, reader.source.Close()) })
+	require.NoError(r.T, reader.open(r.T.Context()))
 	return reader
 }
 
 // spansThenTicks stores one more message for each delay, and returns the span stream as if they had been stored that much later.
 func (r *receiver) spansThenTicks(delays ...time.Duration) []stream.Message {
-	r.t.Helper()
+	r.T.Helper()
 	for range delays {
-		_, err := r.jetStream().Publish(r.t.Context(), "bot.events_spans.tick", nil)
-		require.NoError(r.t, err)
+		_, err := r.JetStream().Publish(r.T.Context(), "bot.events_spans.tick", nil)
+		require.NoError(r.T, err)
 	}
-	messages := r.in(spanStream)
+	messages := r.Messages(spanStream)
 	for i, delay := range delays {
 		messages[len(messages)-len(delays)+i].Time = messages[0].Time + int64(delay)
 	}
 	return messages
 }
 
-func (r *receiver) jetStream() api.JetStream {
-	r.t.Helper()
-	js, err := api.New(r.nc)
-	require.NoError(r.t, err)
-	return js
-}
-
-func (r *receiver) metric(name string, labels ...string) float64 {
-	return proctest.Value(r.ask(http.MethodGet, "/metrics", "").Body.String(), name, labels...)
-}
-
 // watchPublishes returns a function that counts the events published from now on, including those that JetStream deduplicates.
 func (r *receiver) watchPublishes() func() int {
-	r.t.Helper()
-	sub, err := r.nc.SubscribeSync("bot.events.shop.>")
-	require.NoError(r.t, err)
+	r.T.Helper()
+	sub, err := r.Conn.SubscribeSync("bot.events.shop.>")
+	require.NoError(r.T, err)
 	return func() int {
-		require.NoError(r.t, r.nc.Flush())
+		require.NoError(r.T, r.Conn.Flush())
 		n, _, err := sub.Pending()
-		require.NoError(r.t, err)
+		require.NoError(r.T, err)
 		return n
 	}
-}
-
-func (r *receiver) awaitEvents(n int) {
-	r.t.Helper()
-	proctest.Until(r.t, "the events of all turns are stored", func() bool { return len(r.stored()) == n }, r.payloads)
 }
 
 func TestReaderThatFellBehindPublishesNothingAgain(t *testing.T) {
@@ -100,7 +64,7 @@ func TestReaderThatFellBehindPublishesNothingAgain(t *testing.T) {
 	require.NoError(t, ahead.process(t.Context(), messages))
 	require.NoError(t, behind.process(t.Context(), messages))
 
-	require.Equal(t, eventsPerTurn, published())
+	require.Equal(t, receivetest.EventsPerTurn, published())
 }
 
 func TestReaderThatFellBehindPublishesOnlyUnmarkedTurns(t *testing.T) {
@@ -115,8 +79,8 @@ func TestReaderThatFellBehindPublishesOnlyUnmarkedTurns(t *testing.T) {
 
 	require.NoError(t, behind.process(t.Context(), all))
 
-	require.Equal(t, eventsPerTurn, published(), "events of the first turn")
-	require.Len(t, r.stored(), 2*eventsPerTurn)
+	require.Equal(t, receivetest.EventsPerTurn, published(), "events of the first turn")
+	require.Len(t, r.Stored(), 2*receivetest.EventsPerTurn)
 }
 
 // The reader is left without any cleanup, as a crash leaves it.
@@ -128,7 +92,7 @@ func TestRestartedReaderPublishesNothingAgain(t *testing.T) {
 
 	require.NoError(t, r.again().openReader().process(t.Context(), messages))
 
-	require.Equal(t, eventsPerTurn, published())
+	require.Equal(t, receivetest.EventsPerTurn, published())
 }
 
 func TestStoppingReaderStoresEventsAndMarkOfItsBatch(t *testing.T) {
@@ -139,7 +103,7 @@ func TestStoppingReaderStoresEventsAndMarkOfItsBatch(t *testing.T) {
 
 	require.NoError(t, reader.process(stopped, r.spansThenTicks(time.Minute)))
 
-	require.Len(t, r.stored(), eventsPerTurn)
+	require.Len(t, r.Stored(), receivetest.EventsPerTurn)
 	last, err := reader.marks.last(t.Context())
 	require.NoError(t, err)
 	require.EqualValues(t, 2, last.Done)
@@ -147,10 +111,10 @@ func TestStoppingReaderStoresEventsAndMarkOfItsBatch(t *testing.T) {
 
 func TestRetryPublishesOnlyUnacknowledgedEvents(t *testing.T) {
 	r := receiverWithTurn(t)
-	r.edit(func(c *api.StreamConfig) { c.MaxMsgs, c.Discard = 2, api.DiscardNew })
+	r.EditStream(func(c *api.StreamConfig) { c.MaxMsgs, c.Discard = 2, api.DiscardNew })
 	var mu sync.Mutex
 	attempts := map[string]int{}
-	_, err := r.nc.Subscribe("bot.events.shop.>", func(m *nats.Msg) {
+	_, err := r.Conn.Subscribe("bot.events.shop.>", func(m *nats.Msg) {
 		mu.Lock()
 		defer mu.Unlock()
 		attempts[m.Header.Get(nats.MsgIdHdr)]++
@@ -169,11 +133,11 @@ func TestRetryPublishesOnlyUnacknowledgedEvents(t *testing.T) {
 		}
 		return false
 	}, nil)
-	r.edit(func(c *api.StreamConfig) { c.MaxMsgs = -1 })
+	r.EditStream(func(c *api.StreamConfig) { c.MaxMsgs = -1 })
 	processing.Wait()
 
-	stored := r.stored()
-	require.Len(t, stored, eventsPerTurn)
+	stored := r.Stored()
+	require.Len(t, stored, receivetest.EventsPerTurn)
 	mu.Lock()
 	defer mu.Unlock()
 	for _, m := range stored[:2] {
@@ -183,7 +147,7 @@ func TestRetryPublishesOnlyUnacknowledgedEvents(t *testing.T) {
 
 func TestOnlyOneReceiverCountsRejectedEvents(t *testing.T) {
 	r := receiverWithTurn(t)
-	r.edit(func(c *api.StreamConfig) { c.MaxMsgSize = 10 })
+	r.EditStream(func(c *api.StreamConfig) { c.MaxMsgSize = 10 })
 	other := r.again()
 	first, second := r.openReader(), other.openReader()
 	messages := r.spansThenTicks(time.Minute)
@@ -191,8 +155,8 @@ func TestOnlyOneReceiverCountsRejectedEvents(t *testing.T) {
 	require.NoError(t, first.process(t.Context(), messages))
 	require.NoError(t, second.process(t.Context(), messages))
 
-	require.EqualValues(t, eventsPerTurn, r.metric("bot_exporter_receive_refused_total", `reason="too_large"`))
-	require.Zero(t, other.metric("bot_exporter_receive_refused_total"))
+	require.Equal(t, map[event.Reject]int{{Reason: event.TooLarge}: receivetest.EventsPerTurn}, r.rejected)
+	require.Empty(t, other.rejected)
 }
 
 func TestMarkPointsAnHourBack(t *testing.T) {
@@ -223,7 +187,7 @@ func TestInvalidMarkCoversExactlyTheMessagesBeforeIt(t *testing.T) {
 			require.NoError(t, r.openReader().process(t.Context(), first))
 			published := r.watchPublishes()
 			r.sendTurn("other-shop")
-			_, err := r.jetStream().Publish(t.Context(), "bot.events_spans.marks", []byte(data))
+			_, err := r.JetStream().Publish(t.Context(), "bot.events_spans.marks", []byte(data))
 			require.NoError(t, err)
 			all := r.spansThenTicks(2 * time.Minute)
 			copy(all, first)
@@ -233,7 +197,7 @@ func TestInvalidMarkCoversExactlyTheMessagesBeforeIt(t *testing.T) {
 			require.NoError(t, restarted.process(t.Context(), all))
 
 			require.Zero(t, published(), "events of the first turn")
-			require.Len(t, r.stored(), 2*eventsPerTurn)
+			require.Len(t, r.Stored(), 2*receivetest.EventsPerTurn)
 		})
 	}
 }
@@ -242,16 +206,16 @@ func TestRefusedMarkIsWrittenLater(t *testing.T) {
 	r := receiverWithTurn(t)
 	reader, messages := r.openReader(), r.spansThenTicks(time.Minute)
 	limit := func(messages int64) {
-		stream, err := r.jetStream().Stream(t.Context(), spanStream)
+		stream, err := r.JetStream().Stream(t.Context(), spanStream)
 		require.NoError(t, err)
 		config := stream.CachedInfo().Config
 		config.MaxMsgs, config.Discard = messages, api.DiscardNew
-		_, err = r.jetStream().UpdateStream(t.Context(), config)
+		_, err = r.JetStream().UpdateStream(t.Context(), config)
 		require.NoError(t, err)
 	}
 	limit(2)
 	require.NoError(t, reader.process(t.Context(), messages), "a full span stream does not stop the reader")
-	require.Len(t, r.stored(), eventsPerTurn)
+	require.Len(t, r.Stored(), receivetest.EventsPerTurn)
 
 	limit(-1)
 	reader.stop(t.Context())
@@ -265,14 +229,14 @@ func TestRefusedMarkIsWrittenLater(t *testing.T) {
 func TestMarkCoversOnlyOldVotes(t *testing.T) {
 	vote := strings.NewReplacer(`"0000000000000002"`, `"0000000000000009"`, `"gen_ai.tool.name", "value": {"stringValue": "transfer_to_human"}`,
 		`"gen_ai.evaluation.name", "value": {"stringValue": "user_feedback"}`, `"gen_ai.operation.name", "value": {"stringValue": "execute_tool"}`,
-		`"gen_ai.evaluation.score.value", "value": {"intValue": 1}`).Replace(turn("shop"))
+		`"gen_ai.evaluation.score.value", "value": {"intValue": 1}`).Replace(receivetest.TurnTrace("shop"))
 	for name, c := range map[string]struct {
 		age  time.Duration
 		want int
 	}{"fresh": {-freshVote + time.Millisecond, 1}, "old": {time.Hour, 0}} {
 		t.Run(name, func(t *testing.T) {
 			r := receiverWithTurn(t)
-			require.Equal(t, http.StatusOK, r.send("/v1/traces", vote, "Content-Type", asJSON).Code)
+			r.sendSpans(vote)
 			reader, messages := r.openReader(), r.spansThenTicks(0)
 			require.NoError(t, reader.marks.append(t.Context(), mark{Done: 3}, mark{}))
 			now := time.Now().Add(-c.age)
@@ -282,8 +246,8 @@ func TestMarkCoversOnlyOldVotes(t *testing.T) {
 
 			require.NoError(t, reader.process(t.Context(), messages))
 
-			require.Len(t, r.stored(), c.want)
-			require.Equal(t, c.want, strings.Count(r.payloads(), `"bot.feedback.given"`))
+			require.Len(t, r.Stored(), c.want)
+			require.Equal(t, c.want, strings.Count(r.Payloads(), `"bot.feedback.given"`))
 		})
 	}
 }
@@ -291,67 +255,9 @@ func TestMarkCoversOnlyOldVotes(t *testing.T) {
 func TestCompleteTurnsAreStoredAfterSpanStreamIsDeleted(t *testing.T) {
 	r := receiverWithTurn(t)
 	reader, messages := r.openReader(), r.spansThenTicks(time.Minute)
-	require.NoError(t, r.jetStream().DeleteStream(t.Context(), spanStream))
+	require.NoError(t, r.JetStream().DeleteStream(t.Context(), spanStream))
 
 	require.NoError(t, reader.process(t.Context(), messages))
 
-	require.Len(t, r.stored(), eventsPerTurn)
-}
-
-func TestReaderFindsSpanStreamThatAnotherReceiverCreates(t *testing.T) {
-	t.Parallel()
-	idle := newReceiver(t, Config{Chats: Chats{HumanTools: traces.HumanTools}})
-	lookups, err := idle.nc.SubscribeSync("$JS.EVENT.ADVISORY.API")
-	require.NoError(t, err)
-	idle.run()
-	for found := 0; found < 2; { // the permission check, then the lookup itself
-		m, err := lookups.NextMsg(proctest.Patience)
-		require.NoError(t, err)
-		if strings.Contains(string(m.Data), "STREAM.INFO."+spanStream) {
-			found++
-		}
-	}
-
-	idle.again().sendTurn("shop")
-
-	idle.awaitEvents(eventsPerTurn)
-}
-
-func TestReaderReplacesBrokenConsumer(t *testing.T) {
-	t.Parallel()
-	for name, breakConsumer := range map[string]func(context.Context, api.Stream, string) error{
-		"deleted": func(ctx context.Context, s api.Stream, name string) error { return s.DeleteConsumer(ctx, name) },
-		"delivers only heartbeats": func(ctx context.Context, s api.Stream, name string) error {
-			_, err := s.PauseConsumer(ctx, name, time.Now().Add(time.Hour))
-			return err
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			r := receiverWithTurn(t)
-			r.run()
-			r.awaitEvents(eventsPerTurn)
-			stream, err := r.jetStream().Stream(t.Context(), spanStream)
-			require.NoError(t, err)
-			consumers := 0
-			for name := range stream.ConsumerNames(t.Context()).Name() {
-				require.NoError(t, breakConsumer(t.Context(), stream, name))
-				consumers++
-			}
-			require.Positive(t, consumers)
-
-			r.sendTurn("other-shop")
-
-			r.awaitEvents(2 * eventsPerTurn)
-		})
-	}
-}
-
-func TestEvictedTracesAreCounted(t *testing.T) {
-	r := newReceiver(t, Config{})
-
-	newTurnAssembler(r.Handler.(*Receiver).server, nil).countEvictions(traces.Evictions{Finished: 3, Recent: 2})
-
-	require.EqualValues(t, 3, r.metric("bot_exporter_receive_evicted_traces_total", `state="finished"`))
-	require.EqualValues(t, 2, r.metric("bot_exporter_receive_evicted_traces_total", `state="recent"`))
+	require.Len(t, r.Stored(), receivetest.EventsPerTurn)
 }

@@ -1,4 +1,4 @@
-package receive
+package publish
 
 import (
 	"context"
@@ -18,6 +18,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/receivetest"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
@@ -47,13 +48,12 @@ func (l *line) Read(b []byte) (int, error) {
 }
 
 // over returns a store that reaches the receiver's server over the line.
-func (r *receiver) over(l *line) *store {
-	r.t.Helper()
-	nc, err := nats.Connect(r.server.URL(), nats.SetCustomDialer(l))
-	require.NoError(r.t, err)
-	r.t.Cleanup(nc.Close)
-	s, err := newStore(nc, "")
-	require.NoError(r.t, err)
+func over(r receivetest.Broker, l *line) *Publisher {
+	r.T.Helper()
+	nc, err := nats.Connect(r.Server.URL(), nats.SetCustomDialer(l))
+	require.NoError(r.T, err)
+	r.T.Cleanup(nc.Close)
+	s := newPublisher(r.T, nc)
 	return s
 }
 
@@ -69,10 +69,10 @@ func messages(name string, n int) iter.Seq[*nats.Msg] {
 }
 
 // putAll stores all, or says why not.
-func putAll(ctx context.Context, s *store, messages iter.Seq[*nats.Msg]) error {
-	never, err := s.put(ctx, messages)
+func putAll(ctx context.Context, s *Publisher, messages iter.Seq[*nats.Msg]) error {
+	never, err := s.Publish(ctx, messages)
 	if err == nil && never != nil {
-		err = errors.New(tooLargeText)
+		err = errors.New(TooLargeText)
 	}
 	return err
 }
@@ -80,7 +80,7 @@ func putAll(ctx context.Context, s *store, messages iter.Seq[*nats.Msg]) error {
 // waiting counts the senders that wait: for the turn of a message, or for the end of another.
 func waiting() int {
 	stacks := make([]byte, 1<<20)
-	return len(regexp.MustCompile(`\[select.*\]:\n\S+\(\*store\)\.(begins|join|each\.func\d)\(`).FindAll(stacks[:runtime.Stack(stacks, true)], -1))
+	return len(regexp.MustCompile(`\[select.*\]:\n\S+\(\*Publisher\)\.(begins|join|each\.func\d)\(`).FindAll(stacks[:runtime.Stack(stacks, true)], -1))
 }
 
 // An event waits for at most 256 messages of others, however many these have. A busy machine can halt its sender between its turn and
@@ -96,9 +96,9 @@ func TestTurns(t *testing.T) {
 
 // placeAmongMany returns when an event is stored for which three large requests were there before.
 func placeAmongMany(t *testing.T) uint64 {
-	r := newReceiver(t, Config{})
+	r := receivetest.Start(t)
 	to := &line{}
-	s := r.over(to)
+	s := over(r, to)
 	s.compare = time.Now().Add(time.Hour) // so each message goes by itself
 	to.Lock()
 	var sending sync.WaitGroup
@@ -110,7 +110,7 @@ func placeAmongMany(t *testing.T) uint64 {
 	proctest.Until(t, "the single one waits, too", func() bool { return waiting() == 4 }, nil)
 	to.Unlock()
 	sending.Wait()
-	stored := r.stored()
+	stored := r.Stored()
 	require.Len(t, stored, 3001)
 	return stored[slices.IndexFunc(stored, func(m stream.Message) bool { return string(m.Data) == "single 0" })].Seq
 }
@@ -118,28 +118,28 @@ func placeAmongMany(t *testing.T) uint64 {
 // A server may take its time for many messages, as long as it goes on.
 func TestSlowServer(t *testing.T) {
 	t.Parallel()
-	r := newReceiver(t, Config{})
+	r := receivetest.Start(t)
 	to := &line{}
-	s := r.over(to)
+	s := over(r, to)
 	to.slow.Store(true)
 	begin := time.Now()
 	require.NoError(t, putAll(t.Context(), s, messages("m", 120)))
-	require.Greater(t, time.Since(begin), ackTimeout, "else this shows nothing")
+	require.Greater(t, time.Since(begin), AckTimeout, "else this shows nothing")
 }
 
 // One that stores nothing is given up, and found again.
 func TestSilentServer(t *testing.T) {
 	t.Parallel()
-	r := newReceiver(t, Config{})
+	r := receivetest.Start(t)
 	to := &line{}
-	s := r.over(to)
+	s := over(r, to)
 	to.Lock()
 	const says = "JetStream has stored nothing for 5s"
 	require.ErrorContains(t, putAll(t.Context(), s, messages("m", 100)), says)
-	require.ErrorContains(t, s.ready(t.Context()), says)
+	require.ErrorContains(t, s.Ready(t.Context()), says)
 	to.Unlock()
 	require.NoError(t, putAll(t.Context(), s, messages("m", 1000)))
-	require.NoError(t, s.ready(t.Context()))
+	require.NoError(t, s.Ready(t.Context()))
 }
 
 // The sender of a refused event has long had it stored elsewhere when a receiver returns, so a copy would count twice.
@@ -155,12 +155,17 @@ func TestReadinessCheckDoesNotResendOldEvent(t *testing.T) {
 		"sent without a connection": {nats.ErrReconnectBufExceeded, 0, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
-			r := newReceiver(t, Config{})
-			s := r.over(&line{})
+			r := receivetest.Start(t)
+			s := over(r, &line{})
 			s.ended(identified("refused", 1)[0], c.err)
 			s.refusedAt = s.refusedAt.Add(-c.age)
-			require.NoError(t, s.ready(t.Context()))
-			require.Len(t, r.stored(), c.resent)
+			require.NoError(t, s.Ready(t.Context()))
+			require.Len(t, r.Stored(), c.resent)
 		})
 	}
+}
+
+func TestAckTimeoutFitsDisksAndClients(t *testing.T) {
+	require.Greater(t, AckTimeout, 2*time.Second, "disks can be slow")
+	require.Less(t, AckTimeout, 10*time.Second, "OpenTelemetry SDKs stop waiting for a response after 10 s")
 }

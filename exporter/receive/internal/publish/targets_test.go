@@ -1,4 +1,4 @@
-package receive
+package publish
 
 import (
 	"log/slog"
@@ -12,23 +12,24 @@ import (
 	api "github.com/nats-io/nats.go/jetstream"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/receivetest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
 func TestRepublishedCopyGetsEveryEvent(t *testing.T) {
 	r, s := synced(t)
 	require.NoError(t, putAll(t.Context(), s, slices.Values(identified("before", 100))))
-	require.True(t, slices.ContainsFunc(r.stored(), inBatch), "batches are in use before the stream is edited")
+	require.True(t, slices.ContainsFunc(r.Stored(), receivetest.InBatch), "batches are in use before the stream is edited")
 
-	js, err := api.New(r.nc)
+	js, err := api.New(r.Conn)
 	require.NoError(t, err)
 	_, err = js.CreateStream(t.Context(), api.StreamConfig{Name: "COPY", Subjects: []string{"copy.>"}})
 	require.NoError(t, err)
-	r.edit(func(c *api.StreamConfig) { c.RePublish = &api.RePublish{Source: "bot.events.>", Destination: "copy.>"} })
+	r.EditStream(func(c *api.StreamConfig) { c.RePublish = &api.RePublish{Source: "bot.events.>", Destination: "copy.>"} })
 	require.NoError(t, putAll(t.Context(), s, slices.Values(identified("after", 100))))
 
-	require.False(t, slices.ContainsFunc(r.stored()[100:], inBatch))
-	proctest.Until(t, "the copy has every event", func() bool { return len(r.in("COPY")) == 100 }, nil)
+	require.False(t, slices.ContainsFunc(r.Stored()[100:], receivetest.InBatch))
+	proctest.Until(t, "the copy has every event", func() bool { return len(r.Messages("COPY")) == 100 }, nil)
 }
 
 func TestBatchesNeedPermissionToReadStreamConfiguration(t *testing.T) {
@@ -45,8 +46,7 @@ func TestBatchesNeedPermissionToReadStreamConfiguration(t *testing.T) {
 	broker.Start()
 	t.Cleanup(func() { broker.Shutdown(); broker.WaitForShutdown() })
 	require.True(t, broker.ReadyForConnections(proctest.Patience))
-	r := &receiver{t: t}
-	r.connect(broker.ClientURL(), Config{})
+	r := receivetest.Connect(t, broker.ClientURL())
 
 	for user, want := range map[string]struct {
 		batches  bool
@@ -56,11 +56,10 @@ func TestBatchesNeedPermissionToReadStreamConfiguration(t *testing.T) {
 			nc, err := nats.Connect(broker.ClientURL(), nats.UserInfo(user, ""), nats.ErrorHandler(func(*nats.Conn, *nats.Subscription, error) {}))
 			require.NoError(t, err)
 			defer nc.Close()
-			s, err := newStore(nc, "")
-			require.NoError(t, err)
+			s := newPublisher(t, nc)
 			var log proctest.Output
 			s.targets.log = slog.New(slog.NewTextHandler(&log, nil))
-			before := len(r.stored())
+			before := len(r.Stored())
 			require.NoError(t, putAll(t.Context(), s, slices.Values(identified(user+" first", 2))))
 
 			for _, round := range []string{"a", "b"} {
@@ -70,22 +69,25 @@ func TestBatchesNeedPermissionToReadStreamConfiguration(t *testing.T) {
 				require.NoError(t, putAll(t.Context(), s, slices.Values(identified(user+round, 100))))
 			}
 
-			stored := r.stored()[before:]
+			stored := r.Stored()[before:]
 			require.Len(t, stored, 202)
-			require.Equal(t, want.batches, slices.ContainsFunc(stored, inBatch))
+			require.Equal(t, want.batches, slices.ContainsFunc(stored, receivetest.InBatch))
 			require.Equal(t, want.logLines, strings.Count(log.String(), "$JS.API.STREAM.INFO.BOT_EVENTS"), log.String())
 		})
 	}
 }
 
 func TestAcknowledgedSpansDoNotVouchForEventStream(t *testing.T) {
-	r := receiverWithTurn(t)
-	s := r.Handler.(*Receiver).server.store
+	r := receivetest.Start(t)
+	_, err := r.JetStream().CreateStream(t.Context(), api.StreamConfig{Name: "BOT_EVENTS_SPANS", Subjects: []string{"bot.events_spans.>"}})
+	require.NoError(t, err)
+	s := newPublisher(t, r.Conn)
+	require.NoError(t, putAll(t.Context(), s, slices.Values([]*nats.Msg{nats.NewMsg("bot.events_spans.spans")})))
 	s.mu.Lock()
 	s.better, s.compare = true, time.Now().Add(time.Hour)
 	s.mu.Unlock()
 
 	require.NoError(t, putAll(t.Context(), s, slices.Values(identified("event", 100))))
 
-	require.False(t, slices.ContainsFunc(r.stored(), inBatch))
+	require.False(t, slices.ContainsFunc(r.Stored(), receivetest.InBatch))
 }

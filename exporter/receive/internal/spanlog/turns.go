@@ -1,4 +1,4 @@
-package receive
+package spanlog
 
 import (
 	"cmp"
@@ -16,15 +16,15 @@ import (
 // turnAssembler makes events from the messages of the span stream. Its clock is the stored time of those messages, so every receiver
 // completes a turn at the same sequence. That is why one sequence in a mark can say which events are stored.
 type turnAssembler struct {
-	server  *server
+	host    *Host
 	chats   *traces.Chats
 	earlier traces.Relations
 	human   func(tool string) bool
 	clock   int64 // Unix nanoseconds
 }
 
-func newTurnAssembler(s *server, human func(tool string) bool) *turnAssembler {
-	return &turnAssembler{server: s, chats: traces.NewChats(), human: human}
+func newTurnAssembler(host *Host, human func(tool string) bool) *turnAssembler {
+	return &turnAssembler{host: host, chats: traces.NewChats(), human: human}
 }
 
 // output is what a batch of messages has produced and the reader has yet to store, in the order of the stream.
@@ -65,7 +65,7 @@ func (a *turnAssembler) untilDue() (time.Duration, bool) {
 func (a *turnAssembler) add(m *stream.Message, out *output, done uint64) {
 	for due, ok := a.chats.Due(); ok && due <= m.Time; due, ok = a.chats.Due() {
 		whole := a.chats.Whole(due, a.human)
-		a.countEvictions(whole.Evicted)
+		a.host.Evicted(whole.Evicted)
 		a.translate(whole, m, out, done)
 	}
 	a.clock = max(a.clock, m.Time)
@@ -74,8 +74,8 @@ func (a *turnAssembler) add(m *stream.Message, out *output, done uint64) {
 	}
 	spans, err := traces.Unpack(m.Data)
 	if err != nil {
-		a.server.refused.WithLabelValues(event.Malformed.String()).Inc()
-		a.server.Log.Warn("left out spans of chats that cannot be read", "err", err, "message", m.Seq)
+		a.host.Unreadable()
+		a.host.Log.Warn("left out spans of chats that cannot be read", "err", err, "message", m.Seq)
 	}
 	header := nats.Header(m.Header)
 	a.chats.Take(spans, traces.Path{Bot: header.Get("Bot"), Channel: header.Get("Channel")}, m.Time)
@@ -83,9 +83,9 @@ func (a *turnAssembler) add(m *stream.Message, out *output, done uint64) {
 
 // translate adds the events of complete turns to out.
 func (a *turnAssembler) translate(whole *traces.Whole, m *stream.Message, out *output, done uint64) {
-	s, replayed := a.server, m.Seq <= done
+	replayed := m.Seq <= done
 	t := traces.Translator{
-		Config: s.Events,
+		Config: a.host.Events,
 		Keep: func(step *traces.Step, e *event.Event, payload []byte) {
 			next := sequenced[*nats.Msg]{seq: m.Seq}
 			if e.Kind == event.FeedbackGiven || e.Kind == event.CSATSubmitted {
@@ -94,9 +94,9 @@ func (a *turnAssembler) translate(whole *traces.Whole, m *stream.Message, out *o
 			if next.covered(done) {
 				return
 			}
-			payload = s.pricer.priced(e, nil, payload, step.Bill())
+			payload = a.host.AddCost(e, payload, step.Bill())
 			e.User = cmp.Or(e.User, step.Person()) // all events of a chat go to the same partition
-			next.value = s.store.message(e, nil, payload)
+			next.value = a.host.Publisher.Message(e, nil, payload)
 			out.events = append(out.events, next)
 		},
 		Refuse: func(_ *traces.Step, why *event.Reject, _ string) {
@@ -107,13 +107,6 @@ func (a *turnAssembler) translate(whole *traces.Whole, m *stream.Message, out *o
 	}
 	steps := t.TranslateWhole(whole, &a.earlier)
 	if !replayed {
-		s.notices.hear(steps, whole.Turns())
-	}
-}
-
-func (a *turnAssembler) countEvictions(e traces.Evictions) {
-	if e != (traces.Evictions{}) {
-		a.server.evicted.WithLabelValues("finished").Add(float64(e.Finished))
-		a.server.evicted.WithLabelValues("recent").Add(float64(e.Recent))
+		a.host.Translated(steps, whole.Turns())
 	}
 }

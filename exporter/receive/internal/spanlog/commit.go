@@ -1,4 +1,4 @@
-package receive
+package spanlog
 
 import (
 	"context"
@@ -9,6 +9,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/publish"
 )
 
 const (
@@ -40,11 +41,11 @@ func (r *spanReader) commit(ctx context.Context, out *output, seq uint64) error 
 		}
 		// A span stream that refuses writes must not keep the reader from counting the spans that it already holds.
 		if r.unmarked = err != nil; r.unmarked {
-			r.server.Log.Warn("failed to mark the events of chats as stored; retrying later", "stream", r.stream.Name, "err", err)
+			r.host.Log.Warn("failed to mark the events of chats as stored; retrying later", "stream", r.stream.Name, "err", err)
 		}
 		// Rejections have no ID to deduplicate by, so only the receiver that writes the mark counts them.
 		for _, reject := range out.rejects {
-			r.server.refuseSpan(reject.value)
+			r.host.Rejected(reject.value)
 		}
 		return nil
 	}
@@ -67,7 +68,7 @@ func (r *spanReader) publishUnmarked(ctx, attempt context.Context, out *output) 
 		case ctx.Err() != nil:
 			return mark{}, ctx.Err()
 		default:
-			r.server.Log.Warn("failed to store the events of chats; retrying", "err", err)
+			r.host.Log.Warn("failed to store the events of chats; retrying", "err", err)
 			pause(ctx, retry)
 		}
 	}
@@ -80,7 +81,7 @@ func (r *spanReader) publish(ctx context.Context, out *output) error {
 	}
 	// Compare wall clocks, because the monotonic clock stops while a machine is suspended.
 	start, sent := time.Now().Round(0), 0
-	never, err := r.server.store.put(ctx, func(yield func(*nats.Msg) bool) {
+	never, err := r.host.Publisher.Publish(ctx, func(yield func(*nats.Msg) bool) {
 		for _, e := range out.events {
 			if sent > 0 && time.Since(start) > markRecheck {
 				return
@@ -91,7 +92,7 @@ func (r *spanReader) publish(ctx context.Context, out *output) error {
 		}
 	})
 	if err != nil {
-		sent = settledBefore(err)
+		sent = publish.SettledBefore(err)
 	}
 	stored := 0
 	for _, e := range out.events[:sent] {
@@ -101,7 +102,7 @@ func (r *spanReader) publish(ctx context.Context, out *output) error {
 			stored++
 		}
 	}
-	r.server.taken.WithLabelValues("otlp").Add(float64(stored))
+	r.host.Published(stored)
 	out.events = out.events[sent:]
 	return err
 }

@@ -1,0 +1,73 @@
+package spanlog
+
+import (
+	"log/slog"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	"go.uber.org/goleak"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/publish"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/receivetest"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+)
+
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+
+const spanStream = "BOT_EVENTS_SPANS"
+
+// receiver is a Store with a minimal Host.
+type receiver struct {
+	receivetest.Broker
+	store    *Store
+	rejected map[event.Reject]int
+}
+
+func newReceiver(b receivetest.Broker) *receiver {
+	b.T.Helper()
+	log := slog.New(slog.NewTextHandler(b.T.Output(), nil))
+	publisher, err := publish.New(b.Conn, "", jetstream.API{}, log)
+	require.NoError(b.T, err)
+	r := &receiver{Broker: b, rejected: map[event.Reject]int{}}
+	r.store = New(Config{Conn: b.Conn, Events: "BOT_EVENTS", HumanTools: traces.HumanTools}, Host{
+		Publisher:  publisher,
+		Log:        log,
+		AddCost:    func(_ *event.Event, payload []byte, _ traces.Bill) []byte { return payload },
+		Published:  func(int) {},
+		Rejected:   func(why event.Reject) { r.rejected[why]++ },
+		Unreadable: func() {},
+		Evicted:    func(traces.Evictions) {},
+		Translated: func([]*traces.Step, []traces.Turn) {},
+	})
+	return r
+}
+
+// receiverWithTurn returns a receiver whose span stream holds one unread turn.
+func receiverWithTurn(t *testing.T) *receiver {
+	t.Helper()
+	r := newReceiver(receivetest.Start(t))
+	r.sendTurn("shop")
+	return r
+}
+
+// again returns another receiver that uses the same NATS server.
+func (r *receiver) again() *receiver { return newReceiver(r.Broker) }
+
+func (r *receiver) sendTurn(service string) {
+	r.T.Helper()
+	r.sendSpans(receivetest.TurnTrace(service))
+}
+
+// sendSpans appends the spans of an OTLP/JSON request to the span stream.
+func (r *receiver) sendSpans(request string) {
+	r.T.Helper()
+	var spans []*traces.Span
+	require.NoError(r.T, traces.Spans(strings.NewReader(request), true, func(s *traces.Span) error {
+		spans = append(spans, s)
+		return nil
+	}))
+	require.NoError(r.T, r.store.Append(r.T.Context(), spans, traces.Path{}))
+}

@@ -1,0 +1,39 @@
+package spanlog
+
+import (
+	"context"
+	"iter"
+	"log/slog"
+
+	"github.com/nats-io/nats.go"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+)
+
+// Host is the part of the receiver that this package uses. All fields are required.
+type Host struct {
+	Publisher Publisher
+	Log       *slog.Logger
+	Events    event.Config
+
+	// AddCost returns the payload of an event, with the cost filled in if the event lacks it.
+	AddCost func(e *event.Event, payload []byte, bill traces.Bill) []byte
+	// Published is called with the number of events that JetStream has acknowledged.
+	Published func(count int)
+	// Rejected is called for each derived event that is invalid or too large.
+	Rejected func(event.Reject)
+	// Unreadable is called for each message in the span stream that cannot be decoded.
+	Unreadable func()
+	// Evicted is called with the number of traces that were dropped from memory early, which may be zero.
+	Evicted func(traces.Evictions)
+	// Translated is called with the spans and turns that were translated, except during a replay.
+	Translated func([]*traces.Step, []traces.Turn)
+}
+
+// Publisher stores messages in JetStream. See [publish.Publisher] for the methods.
+type Publisher interface {
+	Subject() string
+	Message(e *event.Event, header map[string][]string, payload []byte) *nats.Msg
+	Publish(ctx context.Context, messages iter.Seq[*nats.Msg]) (oversized []*nats.Msg, err error)
+}
