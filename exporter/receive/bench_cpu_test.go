@@ -26,10 +26,11 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// decodingEnv makes the test binary a server that decodes requests, and does nothing else.
-const decodingEnv = "RECEIVE_DECODING"
+// decoderEnv is the environment variable that turns the test binary into an HTTP server that only
+// decodes requests.
+const decoderEnv = "RECEIVE_DECODING"
 
-func decoding() error {
+func serveDecoder() error {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return err
@@ -53,8 +54,8 @@ func decoding() error {
 	}))
 }
 
-// counting is the OpenTelemetry Collector where it counts spans and stores nothing.
-const counting = `
+// collectorConfig configures the OpenTelemetry Collector to count spans without storing them.
+const collectorConfig = `
 receivers: {otlp: {protocols: {http: {endpoint: "ADDRESS:4318"}}}}
 connectors: {spanmetrics: {}}
 exporters: {prometheus: {endpoint: "ADDRESS:9464"}}
@@ -65,14 +66,15 @@ service:
     metrics: {receivers: [spanmetrics], exporters: [prometheus]}
 `
 
-// BenchmarkCPU has the CPU time that the receiver takes for a span or an event, beside a server that only decodes the same requests, and
-// the OpenTelemetry Collector where COLLECTOR names it. All are processes of their own, as is the load. The NATS server does not wait
-// for the disk.
+// BenchmarkCPU measures the receiver's CPU time per span or event. It compares it with a server
+// that only decodes the same requests, and with the OpenTelemetry Collector if COLLECTOR holds the
+// path of its binary. Each server runs in its own process, separate from the load generator. NATS
+// does not sync its writes.
 func BenchmarkCPU(b *testing.B) {
 	r := newReceiver(b, Config{})
 	program := proctest.Start(b, exec.Command(proctest.Program(b), "receive", "--nats.url="+r.Server.URL(), "--web.listen-address=127.0.0.1:0"))
 	receiver := program.Find(regexp.MustCompile(`Listening on.*?address=(\S+)`))
-	decoder := proctest.Start(b, proctest.Self(decodingEnv+"=1"))
+	decoder := proctest.Start(b, proctest.Self(decoderEnv+"=1"))
 	type server struct {
 		*proctest.Process
 		address string
@@ -80,20 +82,20 @@ func BenchmarkCPU(b *testing.B) {
 	servers := map[string]server{"receiver": {program, receiver}, "decoder": {decoder, decoder.Find(regexp.MustCompile(`address=(\S+)`))}}
 	if path := os.Getenv("COLLECTOR"); path != "" {
 		address := proctest.Loopback()
-		collector := proctest.Start(b, exec.Command(path, "--config=yaml:"+strings.ReplaceAll(counting, "ADDRESS", address)))
+		collector := proctest.Start(b, exec.Command(path, "--config=yaml:"+strings.ReplaceAll(collectorConfig, "ADDRESS", address)))
 		collector.Find(regexp.MustCompile(`(Everything is ready)`))
 		servers["collector"] = server{collector, address + ":4318"}
 	}
 	for _, c := range []struct {
 		name  string
-		items int // in a request
+		items int // spans or events per request
 		path  string
 		body  func(n int) []byte
 	}{
 		{"spans", 100, "/v1/traces", func(n int) []byte { return agentSpans(b, n, 0) }},
 		{"spans with prompts", 100, "/v1/traces", func(n int) []byte { return agentSpans(b, n, 6<<10) }},
-		{"a hundred events", 100, "/", func(n int) []byte { return events(b, n, 100) }},
-		{"one event", 1, "/", func(n int) []byte { return events(b, n, 1) }},
+		{"a hundred events", 100, "/", func(n int) []byte { return benchEvents(b, n, 100) }},
+		{"one event", 1, "/", func(n int) []byte { return benchEvents(b, n, 1) }},
 	} {
 		b.Run(c.name, func(b *testing.B) {
 			took := map[string]float64{}
@@ -102,7 +104,7 @@ func BenchmarkCPU(b *testing.B) {
 					continue
 				}
 				before := cpuTime(b, to.Pid())
-				post(b, to.address, c.path, c.body)
+				benchPost(b, to.address, c.path, c.body)
 				took[name] = (cpuTime(b, to.Pid()) - before).Seconds() * 1e6 / float64(b.N*c.items)
 				b.ReportMetric(took[name], name+"-µs/item")
 			}
@@ -111,8 +113,8 @@ func BenchmarkCPU(b *testing.B) {
 	}
 }
 
-// post sends a request for each round of the benchmark, made before.
-func post(b *testing.B, address, path string, body func(n int) []byte) {
+// benchPost sends b.N requests from several concurrent clients.
+func benchPost(b *testing.B, address, path string, body func(n int) []byte) {
 	b.Helper()
 	const clients = 8
 	var next atomic.Int64
@@ -125,20 +127,20 @@ func post(b *testing.B, address, path string, body func(n int) []byte) {
 				return
 			}
 			defer conn.Close()
-			answers := bufio.NewReader(conn)
+			responses := bufio.NewReader(conn)
 			for n := int(next.Add(1)); n <= b.N; n = int(next.Add(1)) {
 				kind, text := "application/cloudevents+json", body(n)
 				if path != "/" {
-					kind = asProtobuf
+					kind = protobufType
 				}
 				fmt.Fprintf(conn, "POST %s HTTP/1.1\r\nHost: receiver\r\nContent-Type: %s\r\nContent-Length: %d\r\n\r\n%s", path, kind, len(text), text)
-				answer, err := http.ReadResponse(answers, nil)
-				if err != nil || answer.StatusCode >= http.StatusBadRequest {
-					b.Error(err, answer)
+				resp, err := http.ReadResponse(responses, nil)
+				if err != nil || resp.StatusCode >= http.StatusBadRequest {
+					b.Error(err, resp)
 					return
 				}
-				_, _ = io.Copy(io.Discard, answer.Body)
-				answer.Body.Close()
+				_, _ = io.Copy(io.Discard, resp.Body)
+				resp.Body.Close()
 			}
 		})
 	}
@@ -156,15 +158,16 @@ func cpuTime(b *testing.B, pid int) time.Duration {
 	return time.Duration(user+system) * 10 * time.Millisecond
 }
 
-func events(b *testing.B, n, count int) (body []byte) {
+func benchEvents(b *testing.B, n, count int) (body []byte) {
 	for i := range count {
-		e := next(b, n*count+i)
+		e := benchEvent(b, n*count+i)
 		body = append(e.AppendJSON(body, ""), '\n')
 	}
 	return body
 }
 
-// agentSpans returns a request of 100 spans from ten turns of an agent: 3 calls of a model, 2 tools, and what lies around them.
+// agentSpans returns an OTLP request with 100 spans from ten agent turns. Each turn has three LLM
+// calls, two tool calls, an agent span and four HTTP spans.
 func agentSpans(b *testing.B, n, prompt int) []byte {
 	number := func(name string, v int64) *common.KeyValue {
 		return &common.KeyValue{Key: name, Value: &common.AnyValue{Value: &common.AnyValue_IntValue{IntValue: v}}}
@@ -179,25 +182,25 @@ func agentSpans(b *testing.B, n, prompt int) []byte {
 				s.ParentSpanId = []byte{parent, 1, 2, 3, 4, 5, 6, 7}
 			}
 			if prompt > 0 && len(attributes) > 3 {
-				s.Attributes = append(s.Attributes, text("gen_ai.input.messages", strings.Repeat("p", prompt)))
+				s.Attributes = append(s.Attributes, stringAttribute("gen_ai.input.messages", strings.Repeat("p", prompt)))
 			}
 			list.Spans = append(list.Spans, s)
 		}
-		chat := text("gen_ai.conversation.id", fmt.Sprint("c-", turn))
+		chat := stringAttribute("gen_ai.conversation.id", fmt.Sprint("c-", turn))
 		for i := range byte(3) {
-			span(10+i, 2, "chat gpt-5", text("gen_ai.operation.name", "chat"), text("gen_ai.provider.name", "openai"), text("gen_ai.request.model", "gpt-5"), text("gen_ai.response.model", "gpt-5-2026-01-01"),
-				text("gen_ai.response.id", fmt.Sprintf("r-%d-%d-%d-%d", b.N, n, turn, i)), number("gen_ai.usage.input_tokens", 800), number("gen_ai.usage.output_tokens", 90), number("gen_ai.usage.cache_read.input_tokens", 500), number("gen_ai.request.max_tokens", 1000), chat)
+			span(10+i, 2, "chat gpt-5", stringAttribute("gen_ai.operation.name", "chat"), stringAttribute("gen_ai.provider.name", "openai"), stringAttribute("gen_ai.request.model", "gpt-5"), stringAttribute("gen_ai.response.model", "gpt-5-2026-01-01"),
+				stringAttribute("gen_ai.response.id", fmt.Sprintf("r-%d-%d-%d-%d", b.N, n, turn, i)), number("gen_ai.usage.input_tokens", 800), number("gen_ai.usage.output_tokens", 90), number("gen_ai.usage.cache_read.input_tokens", 500), number("gen_ai.request.max_tokens", 1000), chat)
 		}
 		for i := range byte(2) {
-			span(20+i, 2, "execute_tool search", text("gen_ai.operation.name", "execute_tool"), text("gen_ai.tool.name", "search"), text("gen_ai.tool.call.id", "call"), text("gen_ai.tool.type", "function"), chat)
+			span(20+i, 2, "execute_tool search", stringAttribute("gen_ai.operation.name", "execute_tool"), stringAttribute("gen_ai.tool.name", "search"), stringAttribute("gen_ai.tool.call.id", "call"), stringAttribute("gen_ai.tool.type", "function"), chat)
 		}
-		span(2, 1, "invoke_agent clerk", text("gen_ai.operation.name", "invoke_agent"), text("gen_ai.agent.name", "clerk"), text("gen_ai.agent.id", "7"), text("gen_ai.request.model", "gpt-5"), chat)
-		span(1, 0, "POST /chat", text("http.request.method", "POST"), text("url.path", "/chat"), number("http.response.status_code", 200))
+		span(2, 1, "invoke_agent clerk", stringAttribute("gen_ai.operation.name", "invoke_agent"), stringAttribute("gen_ai.agent.name", "clerk"), stringAttribute("gen_ai.agent.id", "7"), stringAttribute("gen_ai.request.model", "gpt-5"), chat)
+		span(1, 0, "POST /chat", stringAttribute("http.request.method", "POST"), stringAttribute("url.path", "/chat"), number("http.response.status_code", 200))
 		for i := range byte(3) {
-			span(30+i, 1, "http send", text("asgi.event.type", "http.response.body"))
+			span(30+i, 1, "http send", stringAttribute("asgi.event.type", "http.response.body"))
 		}
 	}
-	data, err := proto.Marshal(&trace.TracesData{ResourceSpans: []*trace.ResourceSpans{{Resource: &resource.Resource{Attributes: []*common.KeyValue{text("service.name", "shop")}}, ScopeSpans: []*trace.ScopeSpans{list}}}})
+	data, err := proto.Marshal(&trace.TracesData{ResourceSpans: []*trace.ResourceSpans{{Resource: &resource.Resource{Attributes: []*common.KeyValue{stringAttribute("service.name", "shop")}}, ScopeSpans: []*trace.ScopeSpans{list}}}})
 	if err != nil {
 		panic(err)
 	}

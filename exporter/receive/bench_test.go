@@ -22,46 +22,48 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/receivetest"
 )
 
-// BenchmarkReceive compares events that are published with the same that come over HTTP: a hundred in a request, and one. The same
-// goes to a server that syncs always, at last with each event by itself, as where the stream allows no batches. A handler that does
-// nothing shows what HTTP itself takes, with its clients on the same cores.
+// BenchmarkReceive compares publishing directly to NATS with sending events over HTTP, either 100
+// or one per request. The "synced" cases use a server that syncs every write, and "synced/alone"
+// also disables atomic batches. The "nothing" case uses an empty handler to measure the cost of
+// HTTP itself, with the clients on the same cores.
 func BenchmarkReceive(b *testing.B) {
 	r := newReceiver(b, Config{})
 	b.Run("published", func(b *testing.B) {
 		p, err := jetstream.NewPublisher(r.Conn)
 		require.NoError(b, err)
 		for i := range b.N {
-			e := next(b, i)
+			e := benchEvent(b, i)
 			require.NoError(b, p.Publish(e.Subject("x"), e.MessageID(), e.AppendJSON(nil, "")))
 		}
 		require.NoError(b, p.Flush(b.Context()))
 		b.ReportMetric(float64(b.N)/b.Elapsed().Seconds(), "events/s")
 	})
-	b.Run("hundreds", func(b *testing.B) { send(b, r, 4, 100) })
-	b.Run("single", func(b *testing.B) { send(b, r, 64, 1) })
+	b.Run("hundreds", func(b *testing.B) { benchSend(b, r, 4, 100) })
+	b.Run("single", func(b *testing.B) { benchSend(b, r, 64, 1) })
 	b.Run("synced", func(b *testing.B) {
 		r := newReceiverOn(receivetest.StartWith(b, embedded.Config{}), Config{})
-		b.Run("hundreds", func(b *testing.B) { send(b, r, 4, 100) })
-		b.Run("single", func(b *testing.B) { send(b, r, 64, 1) })
+		b.Run("hundreds", func(b *testing.B) { benchSend(b, r, 4, 100) })
+		b.Run("single", func(b *testing.B) { benchSend(b, r, 64, 1) })
 		r.EditStream(func(c *api.StreamConfig) { c.AllowAtomicPublish = false })
-		b.Run("alone", func(b *testing.B) { send(b, r, 4, 100) })
+		b.Run("alone", func(b *testing.B) { benchSend(b, r, 4, 100) })
 	})
 	b.Run("nothing", func(b *testing.B) {
-		send(b, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		benchSend(b, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			_, _ = io.Copy(io.Discard, r.Body)
 			w.WriteHeader(http.StatusAccepted)
 		}), 64, 1)
 	})
 }
 
-func next(b *testing.B, i int) event.Event {
+func benchEvent(b *testing.B, i int) event.Event {
 	e := event.New(event.MessageUser, "/bots/shop", fmt.Sprint(b.N, "-", i, "-", time.Now().UnixNano()), time.Now())
 	e.Bot, e.Channel, e.Chat, e.User = "shop", "web", fmt.Sprint("c-", i/10), fmt.Sprint("u-", i/20)
 	return e
 }
 
-// send has clients send their next request once the last one is answered. They do little, to leave the cores to the handler.
-func send(b *testing.B, h http.Handler, clients, events int) {
+// benchSend runs clients that each send a request as soon as they have the previous response. The
+// clients write raw HTTP, to leave as much CPU time as possible to the handler.
+func benchSend(b *testing.B, h http.Handler, clients, events int) {
 	server := httptest.NewServer(h)
 	defer server.Close()
 	var sent atomic.Int64
@@ -74,21 +76,21 @@ func send(b *testing.B, h http.Handler, clients, events int) {
 				return
 			}
 			defer conn.Close()
-			answers := bufio.NewReader(conn)
+			responses := bufio.NewReader(conn)
 			var body []byte
 			for end := int(sent.Add(int64(events))); end-events < b.N; end = int(sent.Add(int64(events))) {
 				body = body[:0]
 				for i := end - events; i < min(end, b.N); i++ {
-					e := next(b, i)
+					e := benchEvent(b, i)
 					body = append(e.AppendJSON(body, ""), '\n')
 				}
 				fmt.Fprintf(conn, "POST / HTTP/1.1\r\nHost: receiver\r\nContent-Type: application/cloudevents+json\r\nContent-Length: %d\r\n\r\n%s", len(body), body)
-				answer, err := http.ReadResponse(answers, nil)
-				if err != nil || answer.StatusCode != http.StatusAccepted {
-					b.Error(err, answer)
+				resp, err := http.ReadResponse(responses, nil)
+				if err != nil || resp.StatusCode != http.StatusAccepted {
+					b.Error(err, resp)
 					return
 				}
-				answer.Body.Close()
+				resp.Body.Close()
 			}
 		})
 	}
@@ -96,7 +98,8 @@ func send(b *testing.B, h http.Handler, clients, events int) {
 	b.ReportMetric(float64(b.N)/b.Elapsed().Seconds(), "events/s")
 }
 
-// BenchmarkRequest has what a hundred events allocate from their arrival until they are stored, with the NATS server's part.
+// BenchmarkRequest measures the allocations for receiving and storing 100 events, including the
+// allocations of the NATS server.
 func BenchmarkRequest(b *testing.B) {
 	r := newReceiver(b, Config{})
 	for name, each := range map[string]int{"together": 100, "alone": 1} {
@@ -105,7 +108,7 @@ func BenchmarkRequest(b *testing.B) {
 			for n := range b.N {
 				for i := range 100 / each {
 					b.StopTimer()
-					req := httptest.NewRequestWithContext(b.Context(), http.MethodPost, "/", bytes.NewReader(events(b, n*100+i, each)))
+					req := httptest.NewRequestWithContext(b.Context(), http.MethodPost, "/", bytes.NewReader(benchEvents(b, n*100+i, each)))
 					req.Header.Set("Content-Type", "application/cloudevents+json")
 					w := httptest.NewRecorder()
 					b.StartTimer()

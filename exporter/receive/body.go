@@ -20,21 +20,23 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/textfile"
 )
 
-// body is that of a request, unpacked. It may be read once. Its errors are refusals.
-type body struct {
+// requestBody reads the decompressed body of an HTTP request and enforces the size limit. It can be
+// read only once. Read errors other than io.EOF have the type rejection.
+type requestBody struct {
 	io.Reader
-	most, left int64 // bytes
-	remedy     string
-	packed     bool // what the reader has is still compressed
-	sender     *patient
+	limit, remaining int64  // in bytes
+	remedy           string // advice for the sender if the body is too large
+	compressed       bool   // true until decompress has wrapped Reader
+	source           *deadlineReader
 }
 
-// open returns the body of a request with at most so many bytes, packed and unpacked.
-func open(w http.ResponseWriter, r *http.Request, most int64) (*body, error) {
+// openBody returns the body of a request. The limit is in bytes and applies both before and after
+// decompression.
+func openBody(w http.ResponseWriter, r *http.Request, limit int64) (*requestBody, error) {
 	deadlines := http.NewResponseController(w)
-	_ = deadlines.SetWriteDeadline(time.Time{}) // to store many events takes long
-	sender := &patient{Reader: http.MaxBytesReader(w, r.Body, most), request: r.Context(), deadlines: deadlines, pause: maxWait}
-	b := &body{Reader: sender, most: most, left: most, remedy: "send fewer events in one", sender: sender}
+	_ = deadlines.SetWriteDeadline(time.Time{}) // publishing many events can take longer than the write timeout
+	source := &deadlineReader{Reader: http.MaxBytesReader(w, r.Body, limit), ctx: r.Context(), deadlines: deadlines, idleTimeout: timeoutPerMiB}
+	b := &requestBody{Reader: source, limit: limit, remaining: limit, remedy: "send fewer events in one", source: source}
 	if isOTLP(r) {
 		b.remedy = "send fewer spans in one (OTEL_BSP_MAX_EXPORT_BATCH_SIZE), or spans without prompts, or allow the receiver more " +
 			"(--otlp.max-bytes)"
@@ -42,60 +44,65 @@ func open(w http.ResponseWriter, r *http.Request, most int64) (*body, error) {
 	switch encoding := r.Header.Get("Content-Encoding"); strings.ToLower(encoding) {
 	case "", "identity":
 	case "gzip", "x-gzip":
-		b.packed = true
+		b.compressed = true
 	default:
-		return b, refusal{status: http.StatusUnsupportedMediaType, reason: event.Malformed.String(),
+		return b, rejection{status: http.StatusUnsupportedMediaType, reason: event.Malformed.String(),
 			text: "compress the request by gzip, or not at all; its Content-Encoding is " + encoding}
 	}
 	return b, nil
 }
 
-func (b *body) unpack() error {
-	if !b.packed {
+func (b *requestBody) decompress() error {
+	if !b.compressed {
 		return nil
 	}
-	unpacked, err := gzip.NewReader(b.Reader)
+	decompressed, err := gzip.NewReader(b.Reader)
 	if err != nil {
 		return malformed("the request is not compressed by gzip, as its Content-Encoding says: %s", err)
 	}
-	b.Reader, b.packed = unpacked, false
+	b.Reader, b.compressed = decompressed, false
 	return nil
 }
 
-// arrives waits until a small request is there as a whole, or the beginning of a larger one, and reports which.
-func (b *body) arrives() (small bool, err error) {
-	if small, err = b.ahead(); !small || !b.packed {
+// awaitStart waits until a small body has arrived completely, or until the first maxSmallBody bytes
+// of a large body have arrived. It reports whether the body is small, both before and after
+// decompression.
+func (b *requestBody) awaitStart() (small bool, err error) {
+	if small, err = b.prefetch(); !small || !b.compressed {
 		return small, err
 	}
-	if err := b.unpack(); err != nil {
+	if err := b.decompress(); err != nil {
 		return false, err
 	}
-	return b.ahead()
+	return b.prefetch()
 }
 
-// ahead reads what a small request may have, which is then read again, and reports whether that was all.
-func (b *body) ahead() (all bool, err error) {
-	var first bytes.Buffer
-	for err == nil && first.Len() <= maxSmall { // in steps, as most have a few hundred bytes, and some never send what they announce
-		_, err = io.CopyN(&first, b, 4<<10)
+// prefetch buffers the start of the body, until it exceeds maxSmallBody, and reports whether it
+// reached the end. Later reads return the buffered bytes first.
+func (b *requestBody) prefetch() (complete bool, err error) {
+	var prefix bytes.Buffer
+	// Grow the buffer in steps, because most bodies have a few hundred bytes and some senders never
+	// send the length that they announce.
+	for err == nil && prefix.Len() <= maxSmallBody {
+		_, err = io.CopyN(&prefix, b, 4<<10)
 	}
-	if all = errors.Is(err, io.EOF); all {
+	if complete = errors.Is(err, io.EOF); complete {
 		err = nil
 	}
-	b.left += int64(first.Len())
-	b.Reader = io.MultiReader(&first, b.Reader)
-	return all, err
+	b.remaining += int64(prefix.Len())
+	b.Reader = io.MultiReader(&prefix, b.Reader)
+	return complete, err
 }
 
-func (b *body) Read(p []byte) (int, error) {
+func (b *requestBody) Read(p []byte) (int, error) {
 	n, err := b.Reader.Read(p)
-	b.left -= int64(n)
-	switch known := (refusal{}); {
-	case b.left < 0 || errors.As(err, new(*http.MaxBytesError)):
-		return 0, refusal{status: http.StatusRequestEntityTooLarge, reason: event.TooLarge.String(),
-			text: fmt.Sprintf("the request has more than %d bytes; %s", b.most, b.remedy)}
+	b.remaining -= int64(n)
+	switch known := (rejection{}); {
+	case b.remaining < 0 || errors.As(err, new(*http.MaxBytesError)):
+		return 0, rejection{status: http.StatusRequestEntityTooLarge, reason: event.TooLarge.String(),
+			text: fmt.Sprintf("the request has more than %d bytes; %s", b.limit, b.remedy)}
 	case errors.Is(err, os.ErrDeadlineExceeded):
-		return 0, refusal{status: http.StatusServiceUnavailable, reason: event.Malformed.String(),
+		return 0, rejection{status: http.StatusServiceUnavailable, reason: event.Malformed.String(),
 			text: "the rest of the request did not come in time; send it again"}
 	case err != nil && !errors.Is(err, io.EOF) && !errors.As(err, &known):
 		return 0, malformed("the request ends too early: %s", err)
@@ -103,92 +110,98 @@ func (b *body) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// maxWindow is how much memory zstd may ask for to unpack a request: what its format recommends to allow.
-const maxWindow = 8 << 20
+// maxZstdWindow limits the memory that zstd may use to decompress a request. The zstd specification
+// recommends this limit.
+const maxZstdWindow = 8 << 20
 
-// text returns what a reader of the body has as UTF-8, however people saved it.
-func (b *body) text(in *bufio.Reader) (io.Reader, error) {
+// textReader returns the body, which in reads, as UTF-8 text. Users often post saved files, so it
+// handles the encodings and compression formats that package textfile detects.
+func (b *requestBody) textReader(in *bufio.Reader) (io.Reader, error) {
 	if first, err := in.Peek(1); err != nil || first[0] == '{' || first[0] == '[' {
-		return in, nil // which has the error, too
+		return in, nil // if Peek failed, the next read returns the error again
 	}
-	text, err := textfile.NewLimitedReader(in, maxWindow)
+	text, err := textfile.NewLimitedReader(in, maxZstdWindow)
 	if errors.Is(err, zstd.ErrWindowSizeExceeded) {
 		return nil, malformed("the request takes too much memory to unpack: compress it by zstd without --long and --ultra, or by gzip")
 	}
 	if err != nil {
 		return nil, malformed("the request cannot be read: %s", err)
 	}
-	return bufio.NewReader(&body{Reader: text, most: b.most, left: b.most, remedy: b.remedy}), nil
+	return bufio.NewReader(&requestBody{Reader: text, limit: b.limit, remaining: b.limit, remedy: b.remedy}), nil
 }
 
-// all returns the whole text of a request.
-func (r *request) all() ([]byte, error) {
-	in, err := r.body.text(bufio.NewReaderSize(r.body, 512))
+// readText returns the whole request body as UTF-8 text.
+func (r *request) readText() ([]byte, error) {
+	in, err := r.body.textReader(bufio.NewReaderSize(r.body, 512))
 	if err != nil {
 		return nil, err
 	}
 	var b bytes.Buffer
-	b.Grow(int(min(max(r.ContentLength, 0), r.body.most)) + bytes.MinRead)
+	b.Grow(int(min(max(r.ContentLength, 0), r.body.limit)) + bytes.MinRead)
 	_, err = b.ReadFrom(in)
 	return b.Bytes(), err
 }
 
-// otlp returns a request of OTLP, and whether it is JSON.
-func (r *request) otlp() (io.Reader, bool, error) {
+// otlpReader returns the body of an OTLP request and reports whether it is JSON rather than
+// protobuf.
+func (r *request) otlpReader() (io.Reader, bool, error) {
 	if isCloudEvent(r.Request) {
 		return nil, false, traces.Misplaced("specversion")
 	}
 	in := bufio.NewReader(r.body)
-	first, _ := in.Peek(1) // protobuf begins with another one than JSON
+	first, _ := in.Peek(1) // OTLP protobuf never starts with '{' or '['
 	if !isJSON(r.Request) && (len(first) == 0 || first[0] != '{' && first[0] != '[') {
 		return in, false, nil
 	}
-	text, err := r.body.text(in)
+	text, err := r.body.textReader(in)
 	return text, true, err
 }
 
 const (
-	maxWait = 15 * time.Second // for each MiB of a request
-	// maxPause is how long no byte may come of a request that has a place. Others that wait for one must be stored before their
-	// senders give up, after 10 s.
-	maxPause = 5 * time.Second
+	// timeoutPerMiB is the time that a sender may take to send each MiB of a request.
+	timeoutPerMiB = 15 * time.Second
+	// idleTimeout is how long a request that holds a slot may send nothing. It is short because the
+	// requests that wait for the slot must be stored before their senders time out after 10 s.
+	idleTimeout = 5 * time.Second
 )
 
-// patient gives a sender more time as long as bytes come: the server's own limit is for small requests. Only the time counts in
-// which a request is read, not that in which it waits for a place, or for JetStream.
-type patient struct {
+// deadlineReader extends the read deadline while a request body keeps arriving, because the HTTP
+// server's own timeout suits only small requests. Time spent waiting for a slot or for JetStream
+// does not count against the sender.
+type deadlineReader struct {
 	io.Reader
-	request   context.Context // ends early when the receiver does
-	deadlines *http.ResponseController
-	pause     time.Duration // that a sender may make
-	bytes     int           // that may come before left is as long as at first
-	left      time.Duration
-	ended     bool
+	ctx         context.Context // the request's context, which is also canceled when the receiver stops
+	deadlines   *http.ResponseController
+	idleTimeout time.Duration // timeout of a single read
+	bytesLeft   int           // bytes to read until timeLeft is reset to timeoutPerMiB
+	timeLeft    time.Duration
+	eof         bool
 }
 
-func (p *patient) Read(b []byte) (int, error) {
-	if p.ended {
+func (d *deadlineReader) Read(b []byte) (int, error) {
+	if d.eof {
 		return 0, io.EOF
 	}
-	if p.request.Err() != nil {
+	if d.ctx.Err() != nil {
 		return 0, os.ErrDeadlineExceeded
 	}
-	if p.bytes <= 0 {
-		p.bytes, p.left = 1<<20, maxWait
+	if d.bytesLeft <= 0 {
+		d.bytesLeft, d.timeLeft = 1<<20, timeoutPerMiB
 	}
 	start := time.Now()
-	_ = p.deadlines.SetReadDeadline(start.Add(min(p.left, p.pause)))
-	n, err := p.Reader.Read(b)
-	_ = p.deadlines.SetReadDeadline(time.Time{}) // it would end what is done with the request, too
-	p.bytes -= n
-	p.left -= time.Since(start)
-	p.ended = errors.Is(err, io.EOF)
+	_ = d.deadlines.SetReadDeadline(start.Add(min(d.timeLeft, d.idleTimeout)))
+	n, err := d.Reader.Read(b)
+	_ = d.deadlines.SetReadDeadline(time.Time{}) // an expired deadline would also cancel the request's processing
+	d.bytesLeft -= n
+	d.timeLeft -= time.Since(start)
+	d.eof = errors.Is(err, io.EOF)
 	return n, err
 }
 
-// refused is for a request that is refused: before the server answers, it reads some of what is left of it.
-func (p *patient) refused() {
-	if !p.ended {
-		_ = p.deadlines.SetReadDeadline(time.Now().Add(time.Second))
+// limitDrain sets a short read deadline for a rejected request, because net/http drains some of the
+// remaining body before it sends the response.
+func (d *deadlineReader) limitDrain() {
+	if !d.eof {
+		_ = d.deadlines.SetReadDeadline(time.Now().Add(time.Second))
 	}
 }

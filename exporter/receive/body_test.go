@@ -23,16 +23,17 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// Senders that lose their network in the middle of a request hold up no others, and are taken once the rest has come.
-func TestHalfRequests(t *testing.T) {
+// Senders stall in the middle of their requests. Other requests succeed meanwhile, and the stalled
+// requests succeed once they resume.
+func TestStalledRequestsDoNotBlockOthers(t *testing.T) {
 	for name, c := range map[string]struct {
 		body, encoding string
 		length         int64
 		halves         int
 	}{
-		"plain":      {one, "", int64(len(one)), maxSmallAtOnce},
-		"compressed": {packed(t, one), "gzip", int64(len(packed(t, one))), maxLargeAtOnce},
-		"chunked":    {one, "", -1, maxLargeAtOnce},
+		"plain":      {customEvent, "", int64(len(customEvent)), maxSmallRequests},
+		"compressed": {gzipped(t, customEvent), "gzip", int64(len(gzipped(t, customEvent))), maxLargeRequests},
+		"chunked":    {customEvent, "", -1, maxLargeRequests},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := newReceiver(t, Config{})
@@ -66,28 +67,29 @@ func TestHalfRequests(t *testing.T) {
 	}
 }
 
-// A sender may be slow, but not stop; least of all where others wait for its place. How long it waits for its own does not count.
-func TestPatience(t *testing.T) {
+// A sender may be slow but must not stall, and the timeout is shorter while it holds a slot. Time
+// spent waiting for a slot is not counted.
+func TestBodyReadTimeouts(t *testing.T) {
 	const late = "the rest of the request did not come in time; send it again"
 	for name, c := range map[string]struct {
-		size, sends int           // bytes that are announced, and come
+		size, sends int           // bytes announced and bytes actually sent
 		pause       time.Duration // after each 64 KiB
-		full        time.Duration // how long all places are taken
+		full        time.Duration // how long all slots are occupied
 		takes       time.Duration
-		answer      string
+		resp        string
 	}{
-		"half of a small one": {100, 50, 0, 0, maxWait, late},
-		"half of a large one": {1 << 20, 1 << 19, 0, 0, maxPause, late},
+		"half of a small one": {100, 50, 0, 0, timeoutPerMiB, late},
+		"half of a large one": {1 << 20, 1 << 19, 0, 0, idleTimeout, late},
 		"slow":                {4 << 20, 4 << 20, 800 * time.Millisecond, 0, 64 * 800 * time.Millisecond, "all"},
-		"too slow":            {4 << 20, 4 << 20, time.Second, 0, maxWait, late},
+		"too slow":            {4 << 20, 4 << 20, time.Second, 0, timeoutPerMiB, late},
 		"waits for a place":   {1 << 20, 1 << 20, 0, time.Minute, time.Minute, "all"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				s := &server{store: &publish.Publisher{}, Config: Config{Log: slog.New(slog.DiscardHandler)}, small: make(chan struct{}, 1), large: make(chan struct{}, 1), early: make(chan struct{}, 1)}
-				s.count(prometheus.NewRegistry(), nil)
-				web := &http.Server{ReadTimeout: maxWait, Handler: s.take("cloudevents", maxBody, func(r *request) error {
-					r.status, r.answer = http.StatusOK, []byte("all")
+				s := &server{publisher: &publish.Publisher{}, Config: Config{Log: slog.New(slog.DiscardHandler)}, smallSlots: make(chan struct{}, 1), largeSlots: make(chan struct{}, 1), prefetchSlots: make(chan struct{}, 1)}
+				s.registerMetrics(prometheus.NewRegistry(), nil)
+				web := &http.Server{ReadTimeout: timeoutPerMiB, Handler: s.ingestHandler("cloudevents", maxBody, func(r *request) error {
+					r.status, r.response = http.StatusOK, []byte("all")
 					_, err := io.Copy(io.Discard, r.body)
 					return err
 				})}
@@ -97,8 +99,8 @@ func TestPatience(t *testing.T) {
 				client, conn := net.Pipe()
 				defer client.Close()
 				l <- conn
-				s.large <- struct{}{}
-				time.AfterFunc(c.full, func() { <-s.large })
+				s.largeSlots <- struct{}{}
+				time.AfterFunc(c.full, func() { <-s.largeSlots })
 				go func() {
 					_, _ = fmt.Fprintf(client, "POST / HTTP/1.1\r\nHost: x\r\nContent-Length: %d\r\n\r\n", c.size)
 					for left := c.sends; left > 0; left -= 64 << 10 {
@@ -109,15 +111,15 @@ func TestPatience(t *testing.T) {
 					}
 				}()
 				start := time.Now()
-				answer, err := http.ReadResponse(bufio.NewReader(client), nil)
+				resp, err := http.ReadResponse(bufio.NewReader(client), nil)
 				require.NoError(t, err)
-				text, err := io.ReadAll(answer.Body)
+				text, err := io.ReadAll(resp.Body)
 				require.NoError(t, err)
-				require.Equal(t, c.answer, strings.TrimSpace(string(text)))
-				require.Equal(t, c.answer == late, answer.StatusCode == http.StatusServiceUnavailable)
+				require.Equal(t, c.resp, strings.TrimSpace(string(text)))
+				require.Equal(t, c.resp == late, resp.StatusCode == http.StatusServiceUnavailable)
 				require.InDelta(t, c.takes.Seconds(), time.Since(start).Seconds(), 1)
 				require.NoError(t, client.Close())
-				time.Sleep(time.Minute) // until all goroutines have ended
+				time.Sleep(time.Minute) // let all goroutines exit
 			})
 		})
 	}

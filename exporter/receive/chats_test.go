@@ -18,8 +18,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// The spans of chats come through two receivers, of which one ends in between, and each chat counts once.
-func TestChatsThroughReceivers(t *testing.T) {
+// The spans alternate between two receivers, and one receiver restarts halfway through.
+func TestChatsAreCountedOnceAcrossReceiversAndRestarts(t *testing.T) {
 	text, err := os.ReadFile("testdata/chats/openllmetry.json")
 	require.NoError(t, err)
 	var recorded struct {
@@ -31,22 +31,22 @@ func TestChatsThroughReceivers(t *testing.T) {
 	}
 	require.NoError(t, json.Unmarshal(text, &recorded))
 	first := newReceiver(t, Config{Chats: Chats{Bots: []string{"shop"}, HumanTools: []string{"transfer-to-human"}}})
-	second := first.again()
-	end := first.run()
+	second := first.another()
+	stop := first.run()
 	second.run()
 	for i, request := range recorded.Requests {
 		to := []*receiver{first, second}[i%2]
 		if i == len(recorded.Requests)/2 {
-			end()
-			first = first.again()
+			stop()
+			first = first.another()
 			first.run()
 		}
-		for range 2 { // an answer may get lost
-			answer := to.send(request.Path, string(request.Body), "Content-Type", asJSON)
-			require.Equal(t, http.StatusOK, answer.Code, answer.Body)
+		for range 2 { // senders retry if a response is lost
+			resp := to.post(request.Path, string(request.Body), "Content-Type", jsonType)
+			require.Equal(t, http.StatusOK, resp.Code, resp.Body)
 		}
 	}
-	happened := func(kind string) int {
+	countEvents := func(kind string) int {
 		ids := map[string]bool{}
 		for _, m := range first.Stored() {
 			if strings.Contains(string(m.Data), `"type":"bot.`+kind+`"`) {
@@ -55,12 +55,14 @@ func TestChatsThroughReceivers(t *testing.T) {
 		}
 		return len(ids)
 	}
-	proctest.Until(t, "all turns are counted", func() bool { return happened("message.user") >= recorded.Expected[`bot_messages_total{sender="user"}`] }, nil)
+	proctest.Until(t, "all turns are counted", func() bool {
+		return countEvents("message.user") >= recorded.Expected[`bot_messages_total{sender="user"}`]
+	}, nil)
 	for kind, series := range map[string]string{
 		"message.user": `bot_messages_total{sender="user"}`, "message.bot": `bot_messages_total{sender="bot"}`,
 		"llm.called": "bot_llm_calls_total", "tool.called": "bot_tool_calls_total", "handover.requested": "bot_handover_requests_total",
 	} {
-		require.Equal(t, recorded.Expected[series], happened(kind), kind)
+		require.Equal(t, recorded.Expected[series], countEvents(kind), kind)
 	}
 }
 
@@ -77,7 +79,7 @@ func TestLargeTurnIsPublishedForOneUser(t *testing.T) {
 	call := strings.NewReplacer(`"0000000000000002"`, `"00000000000000ff"`, "execute_tool", "chat", "gen_ai.tool.name", "gen_ai.request.model", "transfer_to_human", "plain",
 		`"attributes": [`, `"attributes": [{"key": "gen_ai.usage.input_tokens", "value": {"intValue": 3}},`).Replace(last)
 	request = strings.Replace(request, last, last+","+call, 1)
-	require.Equal(t, http.StatusOK, r.send("/parcels/kiosk/v1/traces", request, "Content-Type", asJSON).Code)
+	require.Equal(t, http.StatusOK, r.post("/parcels/kiosk/v1/traces", request, "Content-Type", jsonType).Code)
 	require.Len(t, r.Messages("BOT_EVENTS_SPANS"), 3, "messages of spans are small")
 
 	stop := r.run()
@@ -85,15 +87,15 @@ func TestLargeTurnIsPublishedForOneUser(t *testing.T) {
 	stop()
 
 	require.EqualValues(t, tools+6, r.metric("bot_exporter_receive_events_total", `protocol="otlp"`))
-	kinds, persons := map[string]int{}, map[string]bool{}
+	kinds, subjects := map[string]int{}, map[string]bool{}
 	for _, m := range r.Stored() {
 		var e struct{ Type string }
 		require.NoError(t, json.Unmarshal(m.Data, &e))
 		kinds[strings.TrimPrefix(e.Type, "bot.")]++
-		persons[m.Subject] = true
+		subjects[m.Subject] = true
 	}
 	require.Equal(t, map[string]int{"message.user": 1, "message.bot": 1, "agent.triggered": 1, "agent.finished": 1, "handover.requested": 1, "tool.called": tools, "llm.called": 1}, kinds)
-	require.Equal(t, map[string]bool{"bot.events.parcels.kiosk.a24a7f55f278dd49": true}, persons, "all are of one person")
+	require.Equal(t, map[string]bool{"bot.events.parcels.kiosk.a24a7f55f278dd49": true}, subjects, "all are of one person")
 	require.Contains(t, r.Payloads(), `{"cost":0.0000075,`)
 }
 
@@ -107,10 +109,11 @@ func receiverWithTurn(t *testing.T) *receiver {
 	return r
 }
 
-// sendTurn stores a turn. Services with names of different lengths have different traces.
+// sendTurn posts a trace with one turn. Service names of different lengths produce different trace
+// IDs.
 func (r *receiver) sendTurn(service string) {
 	r.T.Helper()
-	require.Equal(r.T, http.StatusOK, r.send("/v1/traces", receivetest.TurnTrace(service), "Content-Type", asJSON).Code)
+	require.Equal(r.T, http.StatusOK, r.post("/v1/traces", receivetest.TurnTrace(service), "Content-Type", jsonType).Code)
 }
 
 func (r *receiver) awaitEvents(n int) {
@@ -132,7 +135,7 @@ func TestReaderFindsSpanStreamThatAnotherReceiverCreates(t *testing.T) {
 		}
 	}
 
-	idle.again().sendTurn("shop")
+	idle.another().sendTurn("shop")
 
 	idle.awaitEvents(receivetest.EventsPerTurn)
 }

@@ -15,68 +15,70 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
 )
 
-// cloudEvents stores one event, in structured or binary mode, or several. One that breaks the contract is enough to refuse them
-// all.
-func (s *server) cloudEvents(r *request) error {
+// ingestCloudEvents publishes the events of a request, which holds either one CloudEvent in
+// structured or binary mode or a batch. If any event is invalid, the whole request is rejected.
+func (s *server) ingestCloudEvents(r *request) error {
 	r.status = http.StatusAccepted
 	if isProtobuf(r.Request) {
-		return traces.Misplaced("resourceSpans") // most likely
+		return traces.Misplaced("resourceSpans") // a protobuf body is most likely OTLP traces
 	}
-	text, err := r.all()
+	text, err := r.readText()
 	if err != nil {
 		return err
 	}
-	header, payloads := attributes(r.Header), [][]byte{text}
+	header, payloads := cloudEventHeaders(r.Header), [][]byte{text}
 	if event.Structured(header) {
-		header, payloads = nil, traces.Values(text) // a batch is stored as events
+		header, payloads = nil, traces.Values(text) // each event of a batch becomes a separate message
 	}
 	decoder, _ := s.decoders.Get().(*event.Decoder)
 	if decoder == nil {
 		decoder = event.NewDecoder(s.Events)
 	}
 	defer s.decoders.Put(decoder)
-	events, err := s.valid(decoder, header, payloads, text)
+	events, err := s.validate(decoder, header, payloads, text)
 	if err != nil {
 		return err
 	}
-	never, err := s.put(r, func(yield func(*nats.Msg) bool) {
+	oversized, err := s.publish(r, func(yield func(*nats.Msg) bool) {
 		for i, payload := range payloads {
 			var e event.Event
 			if i < len(events) {
 				e = events[i]
 			} else if decoder.Decode(header, payload, &e) != nil {
-				continue // it was valid
+				continue // cannot happen, because validate has decoded this payload
 			}
-			m := s.store.Message(&e, header, s.pricer.priced(&e, header, payload, traces.Bill{}))
-			s.store.TrackID(m, e.Kind)
+			m := s.publisher.Message(&e, header, s.pricer.addCost(&e, header, payload, traces.Bill{}))
+			s.publisher.TrackID(m, e.Kind)
 			if !e.HasTime {
-				s.date(m, header == nil, time.Now())
+				s.addTimestamp(m, header == nil, time.Now())
 			}
 			if !yield(m) {
 				return
 			}
 		}
 	})
-	if err != nil || len(never) == 0 {
+	if err != nil || len(oversized) == 0 {
 		return err
 	}
-	return refusal{
+	return rejection{
 		status: http.StatusRequestEntityTooLarge, reason: event.TooLarge.String(),
-		events: map[event.Reject]uint64{{Reason: event.TooLarge}: uint64(len(never))},
-		text: fmt.Sprintf("%d of %d events are not stored, such as %s: %s", len(never), len(payloads), never[0].Header.Get(nats.MsgIdHdr),
+		events: map[event.Reject]uint64{{Reason: event.TooLarge}: uint64(len(oversized))},
+		text: fmt.Sprintf("%d of %d events are not stored, such as %s: %s", len(oversized), len(payloads), oversized[0].Header.Get(nats.MsgIdHdr),
 			publish.TooLargeText),
 	}
 }
 
-// maxDecoded is how many events of a request are kept as they were decoded. More are decoded again: thousands would take more memory
-// than their text.
+// maxDecoded is the number of decoded events that a request keeps between validation and
+// publishing. Further events are decoded twice, because thousands of decoded events would use more
+// memory than their JSON.
 const maxDecoded = 500
 
-// valid returns the first events of a text, or a refusal unless all keep the contract.
-func (s *server) valid(decoder *event.Decoder, header map[string][]string, payloads [][]byte, text []byte) ([]event.Event, error) {
+// validate decodes all payloads and returns the first maxDecoded events. It returns a rejection if
+// any event violates the event schema.
+func (s *server) validate(decoder *event.Decoder, header map[string][]string, payloads [][]byte, text []byte) ([]event.Event, error) {
 	var first *event.Reject
-	var wrong []string
-	refused := map[event.Reject]uint64{}
+	var explanations []string
+	rejected := map[event.Reject]uint64{}
 	events := make([]event.Event, min(len(payloads), maxDecoded))
 	for i, payload := range payloads {
 		var other event.Event
@@ -91,34 +93,37 @@ func (s *server) valid(decoder *event.Decoder, header map[string][]string, paylo
 		}
 		if first == nil {
 			if first = reject; header == nil {
-				if err := telemetryIn(payload); err != nil {
+				if err := detectMisroutedOTLP(payload); err != nil {
 					return nil, err
 				}
-				if before, why := lint.Broken(text); before > 0 && why != "" { // what follows is no event, and no larger than others
+				// After a JSON syntax error, the rest of the body forms a single payload. Report
+				// the syntax error, because that payload is not an event and its size means
+				// nothing.
+				if before, why := lint.Broken(text); before > 0 && why != "" {
 					return nil, malformed("event %d: malformed: %s", before+1, why)
 				}
 			}
 		}
-		refused[*reject]++
-		if len(wrong) < maxSentences {
+		rejected[*reject]++
+		if len(explanations) < maxExplained {
 			sentence := lint.New(s.Events).Sentence(header, payload)
 			if len(payloads) > 1 {
 				sentence = fmt.Sprintf("event %d: %s", i+1, sentence)
 			}
-			wrong = append(wrong, sentence)
+			explanations = append(explanations, sentence)
 		}
 	}
 	if first != nil {
-		return nil, refusal{http.StatusBadRequest, first.Reason.String(), strings.Join(wrong, "\n"), refused}
+		return nil, rejection{http.StatusBadRequest, first.Reason.String(), strings.Join(explanations, "\n"), rejected}
 	}
 	return events, nil
 }
 
-// maxSentences is how many wrong events an answer explains.
-const maxSentences = 20
+// maxExplained is the maximum number of invalid events that a response explains.
+const maxExplained = 20
 
-// attributes returns the headers by which a message in binary mode has its attributes.
-func attributes(header map[string][]string) map[string][]string {
+// cloudEventHeaders returns the headers that carry the attributes of a CloudEvent in binary mode.
+func cloudEventHeaders(header map[string][]string) map[string][]string {
 	kept := map[string][]string{}
 	for name, values := range header {
 		if lower := strings.ToLower(name); lower == "content-type" || strings.HasPrefix(lower, "ce-") {

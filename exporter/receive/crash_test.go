@@ -20,10 +20,11 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// storingEnv makes the test binary a NATS server that syncs always, in the directory that it names.
-const storingEnv = "RECEIVE_STORING"
+// natsDirEnv is the environment variable that turns the test binary into a NATS server that syncs
+// every write. Its value is the data directory.
+const natsDirEnv = "RECEIVE_STORING"
 
-func storing(dir, address string) error {
+func serveNATS(dir, address string) error {
 	_, err := embedded.Start(context.Background(), embedded.Config{Address: address, StoreDir: dir})
 	if err == nil {
 		select {}
@@ -31,11 +32,11 @@ func storing(dir, address string) error {
 	return err
 }
 
-// The server is killed again and again while clients send a hundred events at a time, and send again what was not acknowledged: all
-// are there, once.
-func TestServerKilled(t *testing.T) {
+// The NATS server is killed repeatedly while clients send 100 events per request and retry failed
+// requests. Every acknowledged event must be stored exactly once.
+func TestAcknowledgedEventsSurviveServerKills(t *testing.T) {
 	dir, address := t.TempDir(), proctest.Loopback()+":23000"
-	start := func() *proctest.Process { return proctest.Start(t, proctest.Self(storingEnv+"="+dir, address)) }
+	start := func() *proctest.Process { return proctest.Start(t, proctest.Self(natsDirEnv+"="+dir, address)) }
 	server := start()
 	r := newReceiverOn(receivetest.Connect(t, "nats://"+address), Config{})
 	var acknowledged atomic.Int64
@@ -51,8 +52,8 @@ func TestServerKilled(t *testing.T) {
 					e.Bot, e.Channel, e.Chat, e.User = "shop", "web", "c", "u"
 					body = append(e.AppendJSON(body, ""), '\n')
 				}
-				for r.send("/", string(body)).Code != http.StatusAccepted {
-					time.Sleep(10 * time.Millisecond) // as clients do
+				for r.post("/", string(body)).Code != http.StatusAccepted {
+					time.Sleep(10 * time.Millisecond) // back off like a real client
 				}
 				acknowledged.Add(100)
 			}

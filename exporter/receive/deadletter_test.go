@@ -11,20 +11,21 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// What the receiver refuses stands in the stream, in few messages and without a value. Requests that may be anybody's do not.
-func TestRefusedIsTold(t *testing.T) {
+// Dead letters contain no values from the request, and requests to unknown paths produce no dead
+// letters.
+func TestRejectedEventsBecomeAggregatedDeadLetters(t *testing.T) {
 	r := newReceiver(t, Config{})
 	stop := r.run()
-	wrong := `{"specversion":"1.0","id":"1","source":"/b","type":"bot.message.user","data":{"bot":"secret","channel":"web","chat":7,"user":"secret"}}`
+	invalid := `{"specversion":"1.0","id":"1","source":"/b","type":"bot.message.user","data":{"bot":"secret","channel":"web","chat":7,"user":"secret"}}`
 	const times = 200
 	for range times {
-		require.Equal(t, http.StatusBadRequest, r.send("/", wrong).Code)
+		require.Equal(t, http.StatusBadRequest, r.post("/", invalid).Code)
 	}
-	for _, body := range []string{"secret", "[" + one + "," + wrong + `,{"specversion":"1.0","id":"1","source":"/b","type":"bot.mesage.user"}]`} {
-		require.Equal(t, http.StatusBadRequest, r.send("/", body).Code)
+	for _, body := range []string{"secret", "[" + customEvent + "," + invalid + `,{"specversion":"1.0","id":"1","source":"/b","type":"bot.mesage.user"}]`} {
+		require.Equal(t, http.StatusBadRequest, r.post("/", body).Code)
 	}
-	require.Equal(t, http.StatusNotFound, r.send("/wp-login.php", one).Code)
-	require.Equal(t, http.StatusNotFound, r.ask(http.MethodGet, "/", "").Code)
+	require.Equal(t, http.StatusNotFound, r.post("/wp-login.php", customEvent).Code)
+	require.Equal(t, http.StatusNotFound, r.do(http.MethodGet, "/", "").Code)
 	want := map[string]uint64{"message.user invalid_value: data.chat": times + 1, " unknown_type: type": 1, " malformed": 1}
 	proctest.Until(t, "all of it is told", func() bool { return len(r.Rejections()) == len(want) }, nil)
 	stop()
@@ -33,14 +34,15 @@ func TestRefusedIsTold(t *testing.T) {
 	require.NotContains(t, r.Payloads(), "secret")
 }
 
-// Events that JetStream drops, as they have the id of another one, are told. One that is sent again is not.
-func TestSameID(t *testing.T) {
+// An event that reuses the ID of a different event is reported, but a retry of the same event is
+// not.
+func TestIDCollisionsBecomeDeadLetters(t *testing.T) {
 	r := newReceiver(t, Config{})
-	undated := strings.NewReplacer(`"time":"2026-12-24T09:00:00Z",`, "", `"1"`, `"4"`).Replace(one)
-	for _, body := range []string{undated, undated, one, one, strings.Replace(one, "paid", "shipped", 1), "[" + one + "," + strings.Replace(one, "paid", "returned", 1) + "]"} {
-		require.Equal(t, http.StatusAccepted, r.send("/", body).Code)
+	undated := strings.NewReplacer(`"time":"2026-12-24T09:00:00Z",`, "", `"1"`, `"4"`).Replace(customEvent)
+	for _, body := range []string{undated, undated, customEvent, customEvent, strings.Replace(customEvent, "paid", "shipped", 1), "[" + customEvent + "," + strings.Replace(customEvent, "paid", "returned", 1) + "]"} {
+		require.Equal(t, http.StatusAccepted, r.post("/", body).Code)
 	}
-	r.Handler.(*Receiver).server.store.FlushDeadLetters(t.Context())
+	r.Handler.(*Receiver).server.publisher.FlushDeadLetters(t.Context())
 	require.Len(t, r.Stored(), 3)
 	require.Equal(t, map[string]uint64{"custom invalid_value: id": 2}, r.Rejections())
 }
@@ -48,8 +50,8 @@ func TestSameID(t *testing.T) {
 func TestRetryableRejectionLeavesNoDeadLetter(t *testing.T) {
 	r := newReceiver(t, Config{})
 	s := r.Handler.(*Receiver).server
-	s.deadLetter(refusal{status: http.StatusBadRequest, reason: event.Malformed.String()})
-	s.deadLetter(refusal{status: http.StatusServiceUnavailable, reason: event.Malformed.String()})
-	s.store.FlushDeadLetters(t.Context())
+	s.deadLetter(rejection{status: http.StatusBadRequest, reason: event.Malformed.String()})
+	s.deadLetter(rejection{status: http.StatusServiceUnavailable, reason: event.Malformed.String()})
+	s.publisher.FlushDeadLetters(t.Context())
 	require.Equal(t, map[string]uint64{" malformed": 1}, r.Rejections())
 }

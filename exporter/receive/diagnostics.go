@@ -19,123 +19,137 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
 )
 
-// notices counts spans that report nothing, and says once of each service what its numbers lack.
-type notices struct {
+// diagnostics counts the spans that produce no event, and warns about gaps in the instrumentation
+// of a service. Each warning is logged once per service.
+type diagnostics struct {
 	ignored *prometheus.CounterVec
 	log     *slog.Logger
 	now     func() time.Time
 
 	mu       sync.Mutex
 	scopes   *metric.Limit
-	services map[string]*service
+	services map[string]*serviceState
 }
 
 const (
-	maxServices = 1000 // whose names are known; of others nothing is said
-	// patience is how long a service may lack something: SDKs send the first spans while a slow call still runs.
-	patience = time.Minute
+	// maxServices is the number of services that are tracked. Further services get no warnings.
+	maxServices = 1000
+	// gracePeriod delays the warnings about missing spans and attributes, because an SDK exports
+	// the first spans while a slow call is still running.
+	gracePeriod = time.Minute
 )
 
-// service is what is known of one.
-type service struct {
-	since                      time.Time
-	instrumentations           map[string]bool // that report nothing
-	reports, agents, calls     bool
-	chats, conversation, users bool
-	sampling                   sampling
-	told                       map[string]bool
+// serviceState records what the spans of one service have contained so far.
+type serviceState struct {
+	firstSeen                          time.Time
+	instrumentations                   map[string]bool // up to 10 instrumentations whose spans were ignored
+	hasEvents, hasAgents, hasCalls     bool
+	optedIn, hasConversation, hasUsers bool
+	sampling                           samplingDetector
+	warned                             map[string]bool
 }
 
-// hear takes note of the spans of a request, and of the turns that were found in them.
-func (n *notices) hear(steps []*traces.Step, turns []traces.Turn) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	ignored, now := map[string]int{}, n.now()
-	heard := map[string]*service{}
+// observe records translated spans and the turns that were assembled from them, and logs any
+// warnings that are due.
+func (d *diagnostics) observe(steps []*traces.Step, turns []traces.Turn) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	ignored, now := map[string]int{}, d.now()
+	seen := map[string]*serviceState{}
 	for _, s := range steps {
-		of := n.service(s.Service(), now)
-		if of == nil {
+		state := d.service(s.Service(), now)
+		if state == nil {
 			continue
 		}
-		heard[s.Service()] = of
-		of.sampling.see(s.Trace())
-		of.reports = of.reports || !s.Ignored()
-		of.agents, of.calls, of.chats = of.agents || s.IsAgent(), of.calls || s.IsCall(), of.chats || s.InChats()
+		seen[s.Service()] = state
+		state.sampling.observe(s.Trace())
+		state.hasEvents = state.hasEvents || !s.Ignored()
+		state.hasAgents, state.hasCalls, state.optedIn = state.hasAgents || s.IsAgent(), state.hasCalls || s.IsCall(), state.optedIn || s.InChats()
 		if s.Ignored() {
 			ignored[s.Instrumentation()]++
-			if len(of.instrumentations) < 10 {
-				of.instrumentations[s.Instrumentation()] = true
+			if len(state.instrumentations) < 10 {
+				state.instrumentations[s.Instrumentation()] = true
 			}
 		}
 	}
 	for _, t := range turns {
-		if of := n.services[t.Service]; of != nil {
-			of.conversation, of.users = true, of.users || t.User
+		if state := d.services[t.Service]; state != nil {
+			state.hasConversation, state.hasUsers = true, state.hasUsers || t.User
 		}
 	}
 	for scope, count := range ignored {
-		n.ignored.WithLabelValues(n.scopes.Admit(traces.FitName(scope))).Add(float64(count))
+		d.ignored.WithLabelValues(d.scopes.Admit(traces.FitName(scope))).Add(float64(count))
 	}
-	for _, name := range slices.Sorted(maps.Keys(heard)) {
-		n.judge(name, heard[name], now)
+	for _, name := range slices.Sorted(maps.Keys(seen)) {
+		d.warn(name, seen[name], now)
 	}
 }
 
-func (n *notices) service(name string, now time.Time) *service {
-	if n.services == nil {
-		n.scopes, n.services = metric.NewLimit(self.IgnoredSpans.Labels[0].Limit), map[string]*service{}
+func (d *diagnostics) service(name string, now time.Time) *serviceState {
+	if d.services == nil {
+		d.scopes, d.services = metric.NewLimit(self.IgnoredSpans.Labels[0].Limit), map[string]*serviceState{}
 	}
-	of := n.services[name]
-	if of == nil && len(n.services) < maxServices {
-		of = &service{since: now, instrumentations: map[string]bool{}, told: map[string]bool{}}
-		n.services[name] = of
+	state := d.services[name]
+	if state == nil && len(d.services) < maxServices {
+		state = &serviceState{firstSeen: now, instrumentations: map[string]bool{}, warned: map[string]bool{}}
+		d.services[name] = state
 	}
-	return of
+	return state
 }
 
-// judge says what a service lacks.
-func (n *notices) judge(name string, of *service, now time.Time) {
-	tell := func(when bool, text string, more ...any) {
-		if when && !of.told[text] {
-			of.told[text] = true
-			n.log.Warn(text, append([]any{"service", name}, more...)...)
+// warn logs the warnings that apply to a service and have not been logged yet.
+func (d *diagnostics) warn(name string, state *serviceState, now time.Time) {
+	warnOnce := func(when bool, text string, more ...any) {
+		if when && !state.warned[text] {
+			state.warned[text] = true
+			d.log.Warn(text, append([]any{"service", name}, more...)...)
 		}
 	}
-	tell(strings.HasPrefix(name, traces.Unnamed), "a service has no name, and counts as a bot with others like it: set OTEL_SERVICE_NAME")
-	if one := of.sampling.oneIn(); one > 1 {
-		tell(true, "a service sends only some of its traces, so its numbers are too low: set OTEL_TRACES_SAMPLER=always_on, or "+
+	warnOnce(strings.HasPrefix(name, traces.Unnamed), "a service has no name, and counts as a bot with others like it: set OTEL_SERVICE_NAME")
+	if interval := state.sampling.oneIn(); interval > 1 {
+		warnOnce(true, "a service sends only some of its traces, so its numbers are too low: set OTEL_TRACES_SAMPLER=always_on, or "+
 			"management.tracing.sampling.probability=1 for Spring Boot",
-			"sends", fmt.Sprintf("one in %d", one))
+			"sends", fmt.Sprintf("one in %d", interval))
 	}
-	if now.Sub(of.since) < patience {
+	if now.Sub(state.firstSeen) < gracePeriod {
 		return
 	}
-	tell(!of.reports, "no span of a service reports a call, tool, agent or evaluation so far; bot-exporter check says of each span why",
-		"instrumentations", strings.Join(slices.Sorted(maps.Keys(of.instrumentations)), " "))
-	tell(of.agents && !of.calls, "agents of a service ran, but no call of a model came: instrument the SDK of its model, too, such as "+
-		"openai or anthropic")
-	tell(of.chats && of.reports && !of.conversation, "a service has bot.chats=true, but none of its spans names a conversation, so no chat "+
-		"counts: set gen_ai.conversation.id or session.id on the span of a turn")
-	tell(of.conversation && !of.users, "no span of a service names the user, so each chat counts as a new one, and nobody returns: set "+
-		"user.id on the span of a turn, or of the server's request")
+	warnOnce(!state.hasEvents,
+		"no span of a service reports a call, tool, agent or evaluation so far; bot-exporter check says of each span why",
+		"instrumentations", strings.Join(slices.Sorted(maps.Keys(state.instrumentations)), " "))
+	warnOnce(state.hasAgents && !state.hasCalls,
+		"agents of a service ran, but no call of a model came: instrument the SDK of its model, too, such as "+
+			"openai or anthropic")
+	warnOnce(state.optedIn && state.hasEvents && !state.hasConversation,
+		"a service has bot.chats=true, but none of its spans names a conversation, so no chat "+
+			"counts: set gen_ai.conversation.id or session.id on the span of a turn")
+	warnOnce(state.hasConversation && !state.hasUsers,
+		"no span of a service names the user, so each chat counts as a new one, and nobody returns: set "+
+			"user.id on the span of a turn, or of the server's request")
 }
 
-// sampling finds out whether a service sends all its traces. SDKs choose those whose ids are below a limit, and compare the last half
-// of the id: as it is (Go, Python), without its sign (Java), or with the other half mixed in (JavaScript).
-type sampling struct {
-	traces map[string]bool // nil once it is certain
-	most   [3]float64      // of all ids, from 0 to 1
-	done   bool
+// samplingDetector detects whether a service samples its traces. A ratio-based sampler derives a
+// number from the trace ID and keeps the trace if the number is below a threshold, so the highest
+// number seen reveals the ratio.
+//
+// SDKs derive the number in three ways. Go and Python use the last 8 bytes of the ID, Java uses
+// their absolute value as a signed integer, and JavaScript XORs the four 32-bit words of the ID.
+type samplingDetector struct {
+	traces  map[string]bool // distinct trace IDs; nil once samplingWindow traces have been seen
+	highest [3]float64      // highest number for each of the three methods, scaled to [0, 1]
+	done    bool
 }
 
 const (
-	// enough traces tell a sampler of 90 % from none.
-	enough = 200
-	// leastSampled is below what people sample. Ids that are so low are no random numbers.
-	leastSampled = 1e-4
+	// samplingWindow is the number of traces to examine. It is enough to distinguish a sampling
+	// ratio of 90% from no sampling.
+	samplingWindow = 200
+	// minSamplingRatio is lower than any realistic sampling ratio. If all trace IDs are below it,
+	// they are not random.
+	minSamplingRatio = 1e-4
 )
 
-func (s *sampling) see(trace string) {
+func (s *samplingDetector) observe(trace string) {
 	id, err := hex.DecodeString(trace)
 	if s.done || err != nil || len(id) != 16 || s.traces[trace] {
 		return
@@ -147,21 +161,21 @@ func (s *sampling) see(trace string) {
 	low := binary.BigEndian.Uint64(id[8:])
 	mixed := binary.BigEndian.Uint32(id) ^ binary.BigEndian.Uint32(id[4:]) ^ binary.BigEndian.Uint32(id[8:]) ^ binary.BigEndian.Uint32(id[12:])
 	for i, part := range [3]float64{float64(low) / (1 << 64), math.Abs(float64(int64(low))) / (1 << 63), float64(mixed) / (1 << 32)} {
-		s.most[i] = max(s.most[i], part)
+		s.highest[i] = max(s.highest[i], part)
 	}
-	if len(s.traces) == enough {
+	if len(s.traces) == samplingWindow {
 		s.oneIn()
 		s.done, s.traces = true, nil
 	}
 }
 
-// oneIn returns of how many traces one comes; 0 where all do, or nobody can tell. That ids of all traces are so low by chance happens
-// once in a billion services.
-func (s *sampling) oneIn() int {
-	if n := float64(len(s.traces)); n > 0 {
-		for _, most := range s.most {
-			if most > leastSampled && math.Pow(most, n) < 1e-9 {
-				return int(math.Round(1 / (most * (n + 1) / n)))
+// oneIn returns n if the service appears to send one in n traces. It returns 0 if there is no
+// evidence of sampling. The chance of a false positive is about one in a billion.
+func (s *samplingDetector) oneIn() int {
+	if d := float64(len(s.traces)); d > 0 {
+		for _, highest := range s.highest {
+			if highest > minSamplingRatio && math.Pow(highest, d) < 1e-9 {
+				return int(math.Round(1 / (highest * (d + 1) / d)))
 			}
 		}
 	}

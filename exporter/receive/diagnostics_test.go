@@ -15,49 +15,47 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
 )
 
-// A service hears what it lacks, once it has had the time to send it.
-func TestEveryNotice(t *testing.T) {
+// Warnings about missing spans and attributes appear only after the grace period.
+func TestEveryDiagnosticIsLoggedOnce(t *testing.T) {
 	for name, c := range map[string]struct {
-		is   service
-		want string // nothing where all is there
+		is   serviceState
+		want string // empty if no warning is expected
 	}{
-		"shop":            {service{reports: true}, ""},
-		"unknown_service": {service{reports: true}, "OTEL_SERVICE_NAME"},
-		"silent":          {service{}, "bot-exporter check says of each span why"},
-		"agents":          {service{reports: true, agents: true}, "no call of a model came"},
-		"agents, calls":   {service{reports: true, agents: true, calls: true}, ""},
-		"no conversation": {service{reports: true, chats: true}, "set gen_ai.conversation.id or session.id"},
-		"silent chats":    {service{chats: true}, "bot-exporter check says of each span why"},
-		"no users":        {service{reports: true, chats: true, conversation: true}, "names the user"},
-		"users":           {service{reports: true, chats: true, conversation: true, users: true}, ""},
+		"shop":            {serviceState{hasEvents: true}, ""},
+		"unknown_service": {serviceState{hasEvents: true}, "OTEL_SERVICE_NAME"},
+		"silent":          {serviceState{}, "bot-exporter check says of each span why"},
+		"agents":          {serviceState{hasEvents: true, hasAgents: true}, "no call of a model came"},
+		"agents, calls":   {serviceState{hasEvents: true, hasAgents: true, hasCalls: true}, ""},
+		"no conversation": {serviceState{hasEvents: true, optedIn: true}, "set gen_ai.conversation.id or session.id"},
+		"silent chats":    {serviceState{optedIn: true}, "bot-exporter check says of each span why"},
+		"no users":        {serviceState{hasEvents: true, optedIn: true, hasConversation: true}, "names the user"},
+		"users":           {serviceState{hasEvents: true, optedIn: true, hasConversation: true, hasUsers: true}, ""},
 	} {
 		var log bytes.Buffer
-		n := notices{log: slog.New(slog.NewTextHandler(&log, nil))}
-		c.is.told = map[string]bool{}
-		if n.judge(name, &c.is, c.is.since.Add(patience-1)); name != "unknown_service" { // which no span can mend
+		n := diagnostics{log: slog.New(slog.NewTextHandler(&log, nil))}
+		c.is.warned = map[string]bool{}
+		if n.warn(name, &c.is, c.is.firstSeen.Add(gracePeriod-1)); name != "unknown_service" { // a missing name is reported immediately
 			require.Empty(t, log.String(), name)
 		}
 		for range 2 {
-			n.judge(name, &c.is, c.is.since.Add(patience))
+			n.warn(name, &c.is, c.is.firstSeen.Add(gracePeriod))
 		}
 		require.Equal(t, min(1, len(c.want)), bytes.Count(log.Bytes(), []byte("\n")), "%s: %s", name, log.String())
 		require.Contains(t, log.String(), c.want)
 	}
 }
 
-// One turn with a user is enough to know that a service names them.
-func TestNoticesKnowUsers(t *testing.T) {
-	known := &service{}
-	n := notices{services: map[string]*service{"shop": known}, now: time.Now}
+func TestOneTurnWithUserSatisfiesDiagnostics(t *testing.T) {
+	known := &serviceState{}
+	n := diagnostics{services: map[string]*serviceState{"shop": known}, now: time.Now}
 	for _, user := range []bool{false, true, false} {
-		n.hear(nil, []traces.Turn{{Service: "shop", User: user}, {Service: "other"}})
-		require.True(t, known.conversation)
+		n.observe(nil, []traces.Turn{{Service: "shop", User: user}, {Service: "other"}})
+		require.True(t, known.hasConversation)
 	}
-	require.True(t, known.users)
+	require.True(t, known.hasUsers)
 }
 
-// Whatever language a service is written in, one that sends a share of its traces is known by their ids.
-func TestEverySampler(t *testing.T) {
+func TestEverySamplerIsDetectedFromTraceIDs(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	samplers := map[string]func(id []byte) float64{
 		"Go":   func(id []byte) float64 { return float64(binary.BigEndian.Uint64(id[8:])>>1) / (1 << 63) },
@@ -70,15 +68,15 @@ func TestEverySampler(t *testing.T) {
 			return float64(all) / (1 << 32)
 		},
 	}
-	for name, of := range samplers {
-		for share, want := range map[float64]int{1: 0, 0.5: 2, 0.1: 10, 0.01: 100} {
-			var s sampling
-			for seen := 0; seen < enough-1; {
+	for name, position := range samplers {
+		for ratio, want := range map[float64]int{1: 0, 0.5: 2, 0.1: 10, 0.01: 100} {
+			var s samplingDetector
+			for seen := 0; seen < samplingWindow-1; {
 				id := binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, random.Uint64()), random.Uint64())
-				if of(id) < share {
+				if position(id) < ratio {
 					seen++
 					for range 2 { // a trace has several spans
-						s.see(hex.EncodeToString(id))
+						s.observe(hex.EncodeToString(id))
 					}
 				}
 			}

@@ -14,15 +14,16 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// The page lists what the recordings of testdata have, with -update.
-func TestPage(t *testing.T) {
+// The list in the OpenTelemetry guide is generated from the recordings in
+// testdata/instrumentations.
+func TestInstrumentationListInDocsIsCurrent(t *testing.T) {
 	const page = "../../deploy/events/opentelemetry.md"
-	gives := []struct{ name, kind, field string }{
+	features := []struct{ name, kind, field string }{
 		{"calls", "llm.called", "model"}, {"tokens", "llm.called", "input_tokens"}, {"cached tokens", "llm.called", "cache_read_tokens"},
 		{"reasoning", "llm.called", "reasoning_tokens"}, {"cost", "llm.called", "cost"}, {"errors", "llm.called", "error"},
 		{"tools", "tool.called", "tool"}, {"agents", "agent.finished", "agent"},
 	}
-	by := map[string][]string{}
+	packagesByFeatures := map[string][]string{}
 	paths, err := filepath.Glob("testdata/instrumentations/*.json")
 	require.NoError(t, err)
 	for _, path := range paths {
@@ -33,24 +34,26 @@ func TestPage(t *testing.T) {
 			Events   []map[string]any
 		}
 		require.NoError(t, json.Unmarshal(text, &recorded))
-		for i, name := range recorded.Packages { // of npm, some under another name
+		for i, name := range recorded.Packages { // resolve npm aliases to the real package names
 			recorded.Packages[i] = regexp.MustCompile(`^\S+ npm:(.+)@`).ReplaceAllString(name, "$1 ")
 		}
 		var list []string
-		for _, g := range gives {
+		for _, g := range features {
 			if slices.ContainsFunc(recorded.Events, func(e map[string]any) bool { return e["type"] == g.kind && e[g.field] != nil }) {
 				list = append(list, g.name)
 			}
 		}
 		what := strings.Join(list, ", ")
-		if why := known[strings.TrimSuffix(filepath.Base(path), ".json")]; why != "" {
+		if why := knownGaps[strings.TrimSuffix(filepath.Base(path), ".json")]; why != "" {
 			what += ", " + why
 		}
-		by[what] = append(by[what], strings.Join(recorded.Packages, ", "))
+		packagesByFeatures[what] = append(packagesByFeatures[what], strings.Join(recorded.Packages, ", "))
 	}
 	var rows []string
-	for _, what := range slices.SortedFunc(maps.Keys(by), func(a, b string) int { return cmp.Or(len(by[b])-len(by[a]), cmp.Compare(a, b)) }) {
-		rows = append(rows, "* **"+what+"**: "+strings.Join(by[what], "; "))
+	for _, what := range slices.SortedFunc(maps.Keys(packagesByFeatures), func(a, b string) int {
+		return cmp.Or(len(packagesByFeatures[b])-len(packagesByFeatures[a]), cmp.Compare(a, b))
+	}) {
+		rows = append(rows, "* **"+what+"**: "+strings.Join(packagesByFeatures[what], "; "))
 	}
 	text, err := os.ReadFile(page)
 	require.NoError(t, err)

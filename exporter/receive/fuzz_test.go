@@ -21,11 +21,11 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
 )
 
-// places to which requests go, by the first argument of FuzzHandler.
-var paths = []string{"/", "/v1/traces", "/v1/logs", "/shop/web/v1/traces", "/shop/web/v1/logs"}
+// fuzzPaths are the request paths that the first argument of FuzzHandler selects from.
+var fuzzPaths = []string{"/", "/v1/traces", "/v1/logs", "/shop/web/v1/traces", "/shop/web/v1/logs"}
 
-// headersOf reads lines of "name: value".
-func headersOf(lines string) (pairs []string) {
+// parseHeaders converts lines of the form "name: value" into alternating names and values.
+func parseHeaders(lines string) (pairs []string) {
 	for line := range strings.Lines(lines) {
 		name, value, _ := strings.Cut(strings.TrimSpace(line), ":")
 		pairs = append(pairs, name, strings.TrimSpace(value))
@@ -33,54 +33,55 @@ func headersOf(lines string) (pairs []string) {
 	return pairs
 }
 
-// newFuzzed returns a receiver whose stream does not grow for ever.
-func newFuzzed(t testing.TB) *receiver {
+// newFuzzReceiver returns a receiver whose event stream keeps only the last 100 messages.
+func newFuzzReceiver(t testing.TB) *receiver {
 	t.Helper()
 	r := newReceiver(t, Config{Prices: "internal/prices/testdata/prices.json"})
 	r.EditStream(func(c *jetstream.StreamConfig) { c.MaxMsgs = 100 })
 	return r
 }
 
-// answered sends a request, which ends with an answer that blames the sender, or nobody: there is a stream, and a fault of a
-// translator would be ours.
-func (r *receiver) answered(place uint8, header, body string) int {
+// postWithoutServerError sends a request and returns the status code, which must be below 500. The
+// stream is available, so a server error would indicate a bug in the receiver.
+func (r *receiver) postWithoutServerError(pathIndex uint8, header, body string) int {
 	r.T.Helper()
-	defer watchdog.Watch(place, header, body)()
-	answer := r.send(paths[int(place)%len(paths)], body, headersOf(header)...)
-	require.Less(r.T, answer.Code, 500, "%q %q: %s", header, body, answer.Body)
-	return answer.Code
+	defer watchdog.Watch(pathIndex, header, body)()
+	resp := r.post(fuzzPaths[int(pathIndex)%len(fuzzPaths)], body, parseHeaders(header)...)
+	require.Less(r.T, resp.Code, 500, "%q %q: %s", header, body, resp.Body)
+	return resp.Code
 }
 
-// FuzzHandler sends any request, and again packed: the answer is the same.
+// FuzzHandler checks that a request gets the same status with and without gzip compression.
 func FuzzHandler(f *testing.F) {
 	f.Add(uint8(0), "", "]")
-	f.Add(uint8(0), "Content-Type: application/cloudevents-batch+json", "["+one+","+two+"]")
-	f.Add(uint8(0), "", one+"\n"+wrong+"\n"+two)
+	f.Add(uint8(0), "Content-Type: application/cloudevents-batch+json", "["+customEvent+","+messageEvent+"]")
+	f.Add(uint8(0), "", customEvent+"\n"+invalidEvent+"\n"+messageEvent)
 	f.Add(uint8(0), "Content-Type: application/json\nCe-Specversion: 1.0\nCe-Id: 1\nCe-Source: /b\nCe-Type: bot.custom", `{"bot":"shop","channel":"web","event":"paid"}`)
 	f.Add(uint8(0), "", `{"specversion":"1.0","id":"1","source":"/b","type":"bot.llm.called","data":{"bot":"shop","channel":"web","provider":"openai","model":"gpt-5","input_tokens":7}}`)
 	for _, name := range []string{"genai", "openinference", "traceloop", "vercel", "wrapped"} {
 		request := firstFile(f, "testdata/"+name+".txtar")
 		f.Add(uint8(1), "Content-Type: application/json", request)
-		f.Add(uint8(3), "Content-Type: application/x-protobuf", asWire(f, fromJSON(f, request)))
+		f.Add(uint8(3), "Content-Type: application/x-protobuf", marshalProto(f, parseOTLPJSON(f, request)))
 	}
 	f.Add(uint8(2), "Content-Type: application/json", `{"resourceLogs":[{"scopeLogs":[{"logRecords":[{"eventName":"gen_ai.evaluation.result","attributes":[{"key":"gen_ai.evaluation.name","value":{"stringValue":"x"}}]}]}]}]}`)
-	r := newFuzzed(f)
-	f.Fuzz(func(t *testing.T, place uint8, header, body string) {
+	r := newFuzzReceiver(f)
+	f.Fuzz(func(t *testing.T, pathIndex uint8, header, body string) {
 		if strings.Contains(strings.ToLower(header), "content-encoding") {
 			return
 		}
 		r.T = t
-		code := r.answered(place, header, body)
-		require.Equal(t, code, r.answered(place, header+"\nContent-Encoding: gzip", packed(t, body)))
+		code := r.postWithoutServerError(pathIndex, header, body)
+		require.Equal(t, code, r.postWithoutServerError(pathIndex, header+"\nContent-Encoding: gzip", gzipped(t, body)))
 	})
 }
 
-// FuzzTraces tells what becomes of saved spans, in any form. Both encodings of OTLP tell the same.
+// FuzzTraces runs traces.Explain on arbitrary input, and checks that both OTLP encodings give the
+// same result.
 func FuzzTraces(f *testing.F) {
 	for _, name := range []string{"genai", "openinference", "traceloop", "vercel", "wrapped"} {
 		request := firstFile(f, "testdata/"+name+".txtar")
 		f.Add([]byte(request))
-		f.Add([]byte(asWire(f, fromJSON(f, request))))
+		f.Add([]byte(marshalProto(f, parseOTLPJSON(f, request))))
 	}
 	f.Add([]byte("\x0a\x02\x12\x00"))
 	f.Fuzz(func(t *testing.T, saved []byte) {
@@ -95,12 +96,12 @@ func FuzzTraces(f *testing.F) {
 		if (proto.UnmarshalOptions{DiscardUnknown: true}).Unmarshal(saved, &data) != nil {
 			return
 		}
-		wire := []byte(asWire(t, &data))
+		wire := []byte(marshalProto(t, &data))
 		want, err := explain(wire)
-		if err != nil || !traces.IsTraces(wire) { // it is of metrics, or has nothing
+		if err != nil || !traces.IsTraces(wire) { // the input is empty or holds metrics
 			return
 		}
-		inJSON, ok := asOTLP(&data)
+		inJSON, ok := marshalOTLPJSON(&data)
 		if !ok {
 			return
 		}
@@ -110,8 +111,9 @@ func FuzzTraces(f *testing.F) {
 	})
 }
 
-// asOTLP returns spans in JSON, with their ids in hex as OTLP has them. It reports false for those that JSON cannot have.
-func asOTLP(data *trace.TracesData) ([]byte, bool) {
+// marshalOTLPJSON encodes spans as OTLP/JSON, which uses hexadecimal IDs. It returns false if JSON
+// cannot represent the spans.
+func marshalOTLPJSON(data *trace.TracesData) ([]byte, bool) {
 	for _, r := range data.ResourceSpans {
 		for _, scope := range r.ScopeSpans {
 			for _, s := range scope.Spans {
@@ -128,9 +130,8 @@ func asOTLP(data *trace.TracesData) ([]byte, bool) {
 	return text, err == nil
 }
 
-// Long requests take no more than their share of time.
-func TestLongRequests(t *testing.T) {
-	r := newFuzzed(t)
+func TestPathologicalRequestsFinishQuickly(t *testing.T) {
+	r := newFuzzReceiver(t)
 	const event, spans = `{"specversion":"1.0","id":"1","source":"/b","type":"bot.custom","data":{"bot":"shop",`, `{"resourceSpans":[{"scopeSpans":[{"spans":[{"attributes":[`
 	for _, body := range watchdog.Long(maxBody/8,
 		[3]string{"", "["}, [3]string{"", "]"}, [3]string{"", "[]"}, [3]string{"", "{}"}, [3]string{"", "0 "}, [3]string{"", "\n"}, [3]string{"", `{"a":`},
@@ -138,32 +139,32 @@ func TestLongRequests(t *testing.T) {
 		[3]string{spans, `{"key":"a"},`, `{}]}]}]}]}`}, [3]string{`{"resourceSpans":[`, `{"scopeSpans":[]},`, `{}]}`}, [3]string{spans, `[`, ``},
 		[3]string{"", "\x0a\x00", ""}, [3]string{"", "\x0a\x02\x12\x00", ""}, [3]string{"", "\x0a\x04\x12\x02\x12\x00", ""},
 	) {
-		r.answered(0, "", body)
-		for place := range uint8(2) {
-			r.answered(1+place, "Content-Type: "+asJSON, body)
-			r.answered(1+place, "Content-Type: "+asProtobuf, body)
+		r.postWithoutServerError(0, "", body)
+		for pathIndex := range uint8(2) {
+			r.postWithoutServerError(1+pathIndex, "Content-Type: "+jsonType, body)
+			r.postWithoutServerError(1+pathIndex, "Content-Type: "+protobufType, body)
 		}
 	}
-	require.Equal(t, http.StatusAccepted, r.answered(0, "", one))
+	require.Equal(t, http.StatusAccepted, r.postWithoutServerError(0, "", customEvent))
 }
 
-// Spans may lie in each other in any number, and come in any order.
-func TestDeepSpans(t *testing.T) {
+func TestDeeplyNestedSpansAreAcceptedInEitherOrder(t *testing.T) {
 	const span = `{"traceId":"0AF7651916CD43DD8448EB211C80319C","spanId":"%016x","parentSpanId":"%016x","endTimeUnixNano":"1800003600000000000","attributes":[` +
 		`{"key":"gen_ai.operation.name","value":{"stringValue":"chat"}}]}`
-	r := newFuzzed(t)
+	r := newFuzzReceiver(t)
 	var spans []string
 	for i := range 10_000 {
 		spans = append(spans, fmt.Sprintf(span, i+1, i))
 	}
 	for range 2 {
-		code := r.answered(1, "Content-Type: "+asJSON, `{"resourceSpans":[{"scopeSpans":[{"spans":[`+strings.Join(spans, ",")+`]}]}]}`)
+		code := r.postWithoutServerError(1, "Content-Type: "+jsonType, `{"resourceSpans":[{"scopeSpans":[{"spans":[`+strings.Join(spans, ",")+`]}]}]}`)
 		require.Equal(t, http.StatusOK, code)
 		slices.Reverse(spans)
 	}
 }
 
-// FuzzTokens reads any file of tokens. Each is one again in a file of its own, and so lets in who has it.
+// FuzzTokens checks that the tokens parsed from any file stay the same when they are written to a
+// new file and parsed again.
 func FuzzTokens(f *testing.F) {
 	f.Add("\n# shop\nabc-1\r\n\"abc-2\"\n\uFEFFabc-3")
 	f.Fuzz(func(t *testing.T, text string) {

@@ -30,242 +30,264 @@ import (
 )
 
 const (
-	maxBody  = 4 << 20  // of a request of CloudEvents, unpacked too
-	maxSmall = 64 << 10 // of a request that waits for no larger ones
-	// Requests that are worked on at once, of either size; others wait. Those of CloudEvents lie in memory as a whole.
-	maxSmallAtOnce = publish.MaxCallers - maxLargeAtOnce
-	maxLargeAtOnce = 16
-	// maxEarly is how many requests may lie in memory, each with its first maxSmall bytes, before they are worked on.
-	maxEarly = 512
-	// retryAfter is in seconds. Exporters of OpenTelemetry give up after 10 s, and NATS restarts in less.
+	// maxBody is the maximum size of a CloudEvents request in bytes, before and after
+	// decompression.
+	maxBody = 4 << 20
+	// maxSmallBody is the maximum size of a small request. Small requests have their own slots, so
+	// they do not wait for large requests.
+	maxSmallBody = 64 << 10
+	// maxSmallRequests and maxLargeRequests limit how many requests are processed concurrently. The
+	// limits bound memory use, because a CloudEvents request is held in memory in full.
+	maxSmallRequests = publish.MaxCallers - maxLargeRequests
+	maxLargeRequests = 16
+	// maxPrefetching limits how many requests may buffer their first maxSmallBody bytes before they
+	// have a slot.
+	maxPrefetching = 512
+	// retryAfter is the value of the Retry-After header, in seconds. OpenTelemetry exporters give
+	// up after 10 s, and NATS restarts faster than that.
 	retryAfter = "2"
 )
 
-// Config of a Handler.
+// Config configures a Receiver.
 type Config struct {
 	Events  event.Config
-	Subject string // before bot, channel and person; event.Subject's own when empty
-	Tokens  string // file with those that may send, one a line; when empty, anybody may
-	Prices  string // file with what models cost, by which to compute a cost that is missing; may be empty
+	Subject string // subject prefix, followed by bot, channel and user hash; "bot.events" if empty
+	Tokens  string // path of a file with one bearer token per line; empty disables authentication
+	Prices  string // path of a price list for LLM calls that have no cost; optional
 	Log     *slog.Logger
-	Metrics prometheus.Registerer // of a page that somebody else serves; nil to serve one at /metrics
+	Metrics prometheus.Registerer // where to register the metrics; if nil, the Receiver serves them at /metrics
 
 	Chats        Chats
-	MaxTelemetry int64 // bytes of a request of OpenTelemetry, unpacked too; DefaultMaxTelemetry when 0
+	MaxTelemetry int64 // maximum size of a decompressed OTLP request in bytes; DefaultMaxTelemetry if 0
 }
 
-// DefaultMaxTelemetry is what OTLP recommends.
+// DefaultMaxTelemetry is the request size limit that the OTLP specification recommends.
 const DefaultMaxTelemetry = 64 << 20
 
+// server holds the state that all requests share.
 type server struct {
 	Config
-	store          *publish.Publisher
-	tokens         *tokenFile // nil if no token is required
-	earlier        traces.Relations
-	conversations  *spanlog.Store
-	decoders       sync.Pool     // of events
-	small, large   chan struct{} // one in it for each request that is worked on
-	early          chan struct{} // one in it for each that is on its way, or waits for the others
-	kept           atomic.Int64  // bytes of spans that wait for others of their request
-	notices        notices
-	pricer         pricer
-	taken, refused *prometheus.CounterVec
-	evicted        *prometheus.CounterVec
+	publisher              *publish.Publisher
+	tokens                 *tokenFile // nil if no token is required
+	relations              traces.Relations
+	spans                  *spanlog.Store
+	decoders               sync.Pool     // pool of *event.Decoder
+	smallSlots, largeSlots chan struct{} // semaphores for the requests that are being processed
+	prefetchSlots          chan struct{} // semaphore for the requests that are prefetching or waiting for a slot
+	bufferedSpanBytes      atomic.Int64  // total size of the decoded spans that await translation
+	diagnostics            diagnostics
+	pricer                 pricer
+	received, rejected     *prometheus.CounterVec
+	evicted                *prometheus.CounterVec
 }
 
-// place waits until a request may be worked on, and returns what lets the next one in. A sender that loses its network in the middle of
-// a small request takes no place from others.
-func (s *server) place(ctx context.Context, b *body) (leave func(), err error) {
-	at := s.large
+// acquireSlot waits until the request may be processed, and returns a function that releases its
+// slot. It first waits for the start of the body, so a sender that loses its connection during a
+// small request does not occupy a slot.
+func (s *server) acquireSlot(ctx context.Context, b *requestBody) (release func(), err error) {
+	slots := s.largeSlots
 	select {
-	case s.early <- struct{}{}:
-		defer func() { <-s.early }()
-		small, err := b.arrives()
+	case s.prefetchSlots <- struct{}{}:
+		defer func() { <-s.prefetchSlots }()
+		small, err := b.awaitStart()
 		if err != nil {
 			return nil, err
 		}
 		if small {
-			at = s.small
+			slots = s.smallSlots
 		}
-	default: // there would be too many in memory
+	default: // too many bodies are buffered already, so treat the request as large
 	}
 	select {
-	case at <- struct{}{}:
-		b.sender.pause = maxPause
-		return func() { <-at }, nil
+	case slots <- struct{}{}:
+		b.source.idleTimeout = idleTimeout
+		return func() { <-slots }, nil
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
 }
 
-// Receiver takes events on POST /, and traces and logs on POST /v1/traces and /v1/logs, also below /BOT/CHANNEL. It also serves the
-// health checks and a status page.
+// Receiver is an HTTP handler that accepts CloudEvents on POST /, and OTLP on POST /v1/traces and
+// /v1/logs, optionally prefixed with /BOT/CHANNEL. It also serves the health checks and a status
+// page.
 type Receiver struct {
 	http.Handler
 	server *server
 }
 
-// Run counts the chats of services that ask for it, and tells the stream what was refused, until the context ends.
+// Run does the Receiver's background work until the context ends. It derives chat events from the
+// span stream and publishes dead letters for rejected events.
 func (r *Receiver) Run(ctx context.Context) {
 	// The dead letter writer stops last, because the span reader can still reject events while it stops.
-	letters, stopLetters := context.WithCancel(context.WithoutCancel(ctx))
-	var telling sync.WaitGroup
-	telling.Go(func() { r.server.store.RunDeadLetters(letters) })
-	defer telling.Wait()
-	defer stopLetters()
+	deadLetterCtx, stopDeadLetters := context.WithCancel(context.WithoutCancel(ctx))
+	var deadLetters sync.WaitGroup
+	deadLetters.Go(func() { r.server.publisher.RunDeadLetters(deadLetterCtx) })
+	defer deadLetters.Wait()
+	defer stopDeadLetters()
 	if r.server.Chats.Conn != nil {
-		r.server.conversations.Run(ctx)
+		r.server.spans.Run(ctx)
 	}
 	<-ctx.Done()
 }
 
-// Unreached counts an event that nobody could send. It makes the Receiver a web.Unreachable.
-func (r *Receiver) Unreached() { r.server.refused.WithLabelValues(notStored).Inc() }
+// Unreached implements web.Unreachable. It counts a request that failed because the web server's
+// own certificate or settings are invalid.
+func (r *Receiver) Unreached() { r.server.rejected.WithLabelValues(notStored).Inc() }
 
-// New returns a Receiver. The connections stay the caller's.
+// New returns a Receiver that publishes through nc. The caller remains responsible for closing the
+// NATS connections.
 func New(nc *nats.Conn, c Config) (*Receiver, error) {
-	store, err := publish.New(nc, c.Subject, c.Chats.API, c.Log)
+	publisher, err := publish.New(nc, c.Subject, c.Chats.API, c.Log)
 	if err != nil {
 		return nil, err
 	}
 	c.MaxTelemetry = cmp.Or(c.MaxTelemetry, DefaultMaxTelemetry)
-	s := &server{Config: c, store: store, small: make(chan struct{}, maxSmallAtOnce), large: make(chan struct{}, maxLargeAtOnce),
-		early: make(chan struct{}, maxEarly)}
+	s := &server{
+		Config:        c,
+		publisher:     publisher,
+		smallSlots:    make(chan struct{}, maxSmallRequests),
+		largeSlots:    make(chan struct{}, maxLargeRequests),
+		prefetchSlots: make(chan struct{}, maxPrefetching),
+	}
 	if c.Tokens != "" {
 		s.tokens = &tokenFile{path: c.Tokens, log: c.Log}
 		if _, err := s.tokens.read(); err != nil {
 			return nil, err
 		}
 	}
-	s.conversations = spanlog.New(c.Chats, s.spanHost())
-	s.earlier.Began = time.Now()
-	s.earlier.Called = spanlog.NewSeenTraces(c.Chats, c.Events, s.earlier.Began).HasCalls
+	s.spans = spanlog.New(c.Chats, s.spanHost())
+	s.relations.Began = time.Now()
+	s.relations.Called = spanlog.NewSeenTraces(c.Chats, c.Events, s.relations.Began).HasCalls
 	s.pricer.log, s.pricer.maxSize = c.Log, cmp.Or(c.Events.MaxSize, event.DefaultMaxSize)
 	if c.Prices != "" {
 		if s.pricer.list, err = prices.Open(c.Prices, c.Log); err != nil {
 			return nil, err
 		}
 	}
-	open, guarded := http.NewServeMux(), http.NewServeMux()
-	open.HandleFunc("GET /-/healthy", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprintln(w, "healthy") })
-	open.HandleFunc("GET /-/ready", s.ready)
-	open.HandleFunc("OPTIONS /{$}", agree)
-	open.Handle("/", s.authorized(guarded))
-	s.count(c.Metrics, guarded)
-	guarded.HandleFunc("GET /-/status", s.status)
-	guarded.HandleFunc("POST /{$}", s.take("cloudevents", maxBody, s.cloudEvents))
+	public, protected := http.NewServeMux(), http.NewServeMux()
+	public.HandleFunc("GET /-/healthy", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprintln(w, "healthy") })
+	public.HandleFunc("GET /-/ready", s.ready)
+	public.HandleFunc("OPTIONS /{$}", webhookHandshake)
+	public.Handle("/", s.requireToken(protected))
+	s.registerMetrics(c.Metrics, protected)
+	protected.HandleFunc("GET /-/status", s.status)
+	protected.HandleFunc("POST /{$}", s.ingestHandler("cloudevents", maxBody, s.ingestCloudEvents))
 	for signal, read := range map[string]traces.Reader{"traces": traces.Spans, "logs": traces.Evaluations} {
-		take := s.take("otlp", c.MaxTelemetry, s.telemetry(read))
-		guarded.HandleFunc("POST /v1/"+signal, take)
-		guarded.HandleFunc("POST /{bot}/{channel}/v1/"+signal, take)
-		guarded.HandleFunc("POST /api/public/otel/v1/"+signal, take)     // where the SDKs of Langfuse send them
-		guarded.HandleFunc("POST /v1/{channel}/v1/"+signal, s.elsewhere) // no bot is named v1: the path was given twice
+		handler := s.ingestHandler("otlp", c.MaxTelemetry, s.ingestOTLP(read))
+		protected.HandleFunc("POST /v1/"+signal, handler)
+		protected.HandleFunc("POST /{bot}/{channel}/v1/"+signal, handler)
+		protected.HandleFunc("POST /api/public/otel/v1/"+signal, handler)    // the path that the Langfuse SDKs use
+		protected.HandleFunc("POST /v1/{channel}/v1/"+signal, s.unknownPath) // a doubled path, not a bot named "v1"
 	}
-	guarded.HandleFunc("/", s.elsewhere)
-	return &Receiver{http.NewCrossOriginProtection().Handler(withoutEmpty(open)), s}, nil
+	protected.HandleFunc("/", s.unknownPath)
+	return &Receiver{http.NewCrossOriginProtection().Handler(collapseSlashes(public)), s}, nil
 }
 
-// count registers the metrics, or serves them.
-func (s *server) count(at prometheus.Registerer, pages *http.ServeMux) {
+// registerMetrics creates and registers the receiver's metrics. If registerer is nil, it serves
+// them on mux at /metrics instead.
+func (s *server) registerMetrics(registerer prometheus.Registerer, mux *http.ServeMux) {
 	vector := func(d *metric.Def) *prometheus.CounterVec {
 		v := prometheus.NewCounterVec(prometheus.CounterOpts{Name: d.Name, Help: d.Help}, d.LabelNames())
-		for _, value := range d.Labels[0].Values { // zero is a value, too
+		for _, value := range d.Labels[0].Values { // export the known series from the start, as 0
 			v.WithLabelValues(value)
 		}
 		return v
 	}
-	s.notices.log, s.notices.now = s.Log, time.Now
-	s.taken, s.refused, s.notices.ignored = vector(self.ReceivedEvents), vector(self.ReceiverRefused), vector(self.IgnoredSpans)
-	s.pricer.unpriced, s.pricer.models = vector(self.UnpricedCalls), metric.NewLimit(self.UnpricedCalls.Labels[0].Limit)
+	s.diagnostics.log, s.diagnostics.now = s.Log, time.Now
+	s.received, s.rejected, s.diagnostics.ignored = vector(self.ReceivedEvents), vector(self.ReceiverRefused), vector(self.IgnoredSpans)
+	s.pricer.unpriced, s.pricer.unpricedModels = vector(self.UnpricedCalls), metric.NewLimit(self.UnpricedCalls.Labels[0].Limit)
 	s.evicted = vector(self.EvictedTraces)
-	if at == nil {
+	if registerer == nil {
 		registry := prometheus.NewRegistry()
 		registry.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
-		pages.Handle("GET /metrics", promhttp.HandlerFor(registry, promhttp.HandlerOpts{}))
-		at = registry
+		mux.Handle("GET /metrics", promhttp.HandlerFor(registry, promhttp.HandlerOpts{}))
+		registerer = registry
 	}
-	at.MustRegister(s.taken, s.refused, s.notices.ignored, s.pricer.unpriced, s.evicted)
+	registerer.MustRegister(s.received, s.rejected, s.diagnostics.ignored, s.pricer.unpriced, s.evicted)
 }
 
-// Reasons for a refusal beside those of package event.
+// These rejection reasons supplement the reasons in package event.
 const (
 	notStored    = "not_stored"
 	notFound     = "not_found"
 	unauthorized = "unauthorized"
 )
 
-// refusal is an answer that is no success.
-type refusal struct {
+// rejection is an error that determines the HTTP response to a failed request.
+type rejection struct {
 	status       int
 	reason, text string
-	events       map[event.Reject]uint64 // how many events are refused for what; nil for one, or none, that nobody could read
+	events       map[event.Reject]uint64 // number of rejected events by cause; nil if no event could be read
 }
 
-func (r refusal) Error() string { return r.text }
+func (r rejection) Error() string { return r.text }
 
 func malformed(format string, args ...any) error {
-	return refusal{status: http.StatusBadRequest, reason: event.Malformed.String(), text: fmt.Sprintf(format, args...)}
+	return rejection{status: http.StatusBadRequest, reason: event.Malformed.String(), text: fmt.Sprintf(format, args...)}
 }
 
-// request is one that is worked on.
+// request holds the state of a request while it is processed.
 type request struct {
 	*http.Request
-	body   *body
-	events []*nats.Msg // to store
-	stored int
-	status int
-	answer []byte // may be nil
+	body     *requestBody
+	events   []*nats.Msg // translated events that have not been published yet
+	stored   int         // number of events that JetStream has acknowledged
+	status   int
+	response []byte // response body; may be nil
 }
 
-// take has a request stored, and answers.
-func (s *server) take(protocol string, most int64, store func(*request) error) http.HandlerFunc {
+// ingestHandler returns a handler that calls ingest to publish a request's events and then writes
+// the response. The protocol is a metric label, and limit is the maximum body size in bytes.
+func (s *server) ingestHandler(protocol string, limit int64, ingest func(*request) error) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		body, err := open(w, r, most)
+		body, err := openBody(w, r, limit)
 		in := &request{Request: r, body: body}
 		if err == nil {
-			err = s.work(in, store)
+			err = s.process(in, ingest)
 		}
-		s.taken.WithLabelValues(protocol).Add(float64(in.stored))
+		s.received.WithLabelValues(protocol).Add(float64(in.stored))
 		if err != nil {
-			body.sender.refused()
-			s.refuse(w, r, err)
+			body.source.limitDrain()
+			s.reject(w, r, err)
 			return
 		}
-		if in.answer != nil {
+		if in.response != nil {
 			w.Header().Set("Content-Type", contentType(r))
 		}
 		w.WriteHeader(in.status)
-		_, _ = w.Write(in.answer)
+		_, _ = w.Write(in.response)
 	}
 }
 
-func (s *server) work(in *request, store func(*request) error) error {
-	leave, err := s.place(in.Context(), in.body)
+func (s *server) process(in *request, ingest func(*request) error) error {
+	release, err := s.acquireSlot(in.Context(), in.body)
 	if err != nil {
 		return err
 	}
-	defer leave()
-	if err := in.body.unpack(); err != nil {
+	defer release()
+	if err := in.body.decompress(); err != nil {
 		return err
 	}
-	return s.guarded(in, store)
+	return s.callWithRecover(in, ingest)
 }
 
-// guarded sees to it that a panic costs one request.
-func (s *server) guarded(in *request, store func(*request) error) (err error) {
+// callWithRecover calls ingest and converts a panic into a 500 response, so that a bug fails only
+// one request.
+func (s *server) callWithRecover(in *request, ingest func(*request) error) (err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			s.Log.Error("translator panicked", "panic", p, "stack", string(debug.Stack()))
-			err = refusal{status: http.StatusInternalServerError, reason: event.Malformed.String(), text: "internal error; see the receiver's log"}
+			err = rejection{status: http.StatusInternalServerError, reason: event.Malformed.String(), text: "internal error; see the receiver's log"}
 		}
 	}()
-	return store(in)
+	return ingest(in)
 }
 
-// put stores events, and returns those that JetStream will never take.
-func (s *server) put(r *request, events iter.Seq[*nats.Msg]) (never []*nats.Msg, err error) {
+// publish publishes events and adds them to the request's count. It returns the messages that are
+// too large for JetStream.
+func (s *server) publish(r *request, events iter.Seq[*nats.Msg]) (oversized []*nats.Msg, err error) {
 	count := 0
-	never, err = s.store.Publish(r.Context(), func(yield func(*nats.Msg) bool) {
+	oversized, err = s.publisher.Publish(r.Context(), func(yield func(*nats.Msg) bool) {
 		for m := range events {
 			if count++; !yield(m) {
 				return
@@ -273,40 +295,41 @@ func (s *server) put(r *request, events iter.Seq[*nats.Msg]) (never []*nats.Msg,
 		}
 	})
 	if err == nil {
-		r.stored += count - len(never)
+		r.stored += count - len(oversized)
 	}
-	return never, err
+	return oversized, err
 }
 
-// refuse answers with an error, counts it, and logs it without a value of the request.
-func (s *server) refuse(w http.ResponseWriter, r *http.Request, err error) {
-	no, malformed := refusal{status: http.StatusServiceUnavailable, reason: notStored, text: "not stored, send it again: " + err.Error()},
+// reject writes an error response, and counts and logs the error. The log contains no values from
+// the request.
+func (s *server) reject(w http.ResponseWriter, r *http.Request, err error) {
+	rej, malformed := rejection{status: http.StatusServiceUnavailable, reason: notStored, text: "not stored, send it again: " + err.Error()},
 		traces.Malformed{}
-	known := errors.As(err, &no)
+	known := errors.As(err, &rej)
 	if !known && errors.As(err, &malformed) {
-		no, known = refusal{status: http.StatusBadRequest, reason: event.Malformed.String(), text: malformed.Error()}, true
+		rej, known = rejection{status: http.StatusBadRequest, reason: event.Malformed.String(), text: malformed.Error()}, true
 	}
 	if known {
-		s.Log.Warn("refused a request", "to", r.Pattern, "status", no.status, "reason", no.reason, "fields", no.fields())
+		s.Log.Warn("refused a request", "to", r.Pattern, "status", rej.status, "reason", rej.reason, "fields", rej.fields())
 	} else {
 		s.Log.Warn("cannot store events", "err", err)
 	}
-	if no.status == http.StatusServiceUnavailable {
+	if rej.status == http.StatusServiceUnavailable {
 		w.Header().Set("Retry-After", retryAfter)
 	}
-	s.refused.WithLabelValues(no.reason).Inc()
-	s.deadLetter(no)
+	s.rejected.WithLabelValues(rej.reason).Inc()
+	s.deadLetter(rej)
 	if isOTLP(r) {
 		w.Header().Set("Content-Type", contentType(r))
-		w.WriteHeader(no.status)
-		_, _ = w.Write(statusOf(r, no.text))
+		w.WriteHeader(rej.status)
+		_, _ = w.Write(encodeStatus(r, rej.text))
 		return
 	}
-	http.Error(w, no.text, no.status)
+	http.Error(w, rej.text, rej.status)
 }
 
-// elsewhere says where to send what.
-func (s *server) elsewhere(w http.ResponseWriter, r *http.Request) {
+// unknownPath responds with 404 and lists the correct paths.
+func (s *server) unknownPath(w http.ResponseWriter, r *http.Request) {
 	text := "send CloudEvents by POST to /, and traces of OpenTelemetry to /v1/traces or /BOT/CHANNEL/v1/traces"
 	switch {
 	case strings.HasSuffix(r.URL.Path, "/v1/metrics"):
@@ -314,12 +337,13 @@ func (s *server) elsewhere(w http.ResponseWriter, r *http.Request) {
 	case isOTLP(r):
 		text += "; an SDK adds /v1/traces itself to OTEL_EXPORTER_OTLP_ENDPOINT, but not to OTEL_EXPORTER_OTLP_TRACES_ENDPOINT"
 	}
-	s.refuse(w, r, refusal{status: http.StatusNotFound, reason: notFound, text: text})
+	s.reject(w, r, rejection{status: http.StatusNotFound, reason: notFound, text: text})
 }
 
-// agree answers what senders of webhooks ask before they send events, by section 4 of CloudEvents' HTTP webhook. Anybody may ask,
-// as those who do have no token for it; events need one.
-func agree(w http.ResponseWriter, r *http.Request) {
+// webhookHandshake responds to the validation request that a webhook sender makes before it sends
+// events (CloudEvents HTTP Webhook specification, section 4). It requires no token, because senders
+// do not include a token in the handshake.
+func webhookHandshake(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Allow", "OPTIONS, POST")
 	if origin := r.Header.Get("WebHook-Request-Origin"); origin != "" {
 		w.Header().Set("WebHook-Allowed-Origin", origin)
@@ -328,26 +352,28 @@ func agree(w http.ResponseWriter, r *http.Request) {
 }
 
 func (s *server) ready(w http.ResponseWriter, r *http.Request) {
-	if err := s.store.Ready(r.Context()); err != nil {
+	if err := s.publisher.Ready(r.Context()); err != nil {
 		http.Error(w, "not ready: "+err.Error(), http.StatusServiceUnavailable)
 		return
 	}
 	fmt.Fprintln(w, "ready")
 }
 
-func (s *server) deadLetter(r refusal) {
+// deadLetter queues dead letters for the events of a rejected request. Unauthorized requests and
+// requests to unknown paths produce no dead letters, because they can come from anyone.
+func (s *server) deadLetter(r rejection) {
 	for why, times := range r.events {
-		s.store.Reject(why, times)
+		s.publisher.Reject(why, times)
 	}
-	if r.events == nil && r.status != http.StatusServiceUnavailable { // else it is sent again
+	if r.events == nil && r.status != http.StatusServiceUnavailable { // after a 503 the sender retries, so no event is lost
 		if reason := event.ReasonOf(r.reason); reason != 0 {
-			s.store.Reject(event.Reject{Reason: reason}, 1)
+			s.publisher.Reject(event.Reject{Reason: reason}, 1)
 		}
 	}
 }
 
-// fields names what is wrong in a request, for the log.
-func (r refusal) fields() string {
+// fields returns the names of the invalid fields, for logging.
+func (r rejection) fields() string {
 	var names []string
 	for why := range r.events {
 		names = append(names, cmp.Or(why.Field, "-"))
@@ -356,9 +382,9 @@ func (r refusal) fields() string {
 	return strings.Join(slices.Compact(names), " ")
 }
 
-// refuseSpan leaves out a span, or one of its events.
-func (s *server) refuseSpan(why event.Reject) {
-	s.refused.WithLabelValues(why.Reason.String()).Inc()
-	s.store.Reject(why, 1)
+// rejectSpan counts, logs and queues a dead letter for a span that produced an invalid event.
+func (s *server) rejectSpan(why event.Reject) {
+	s.rejected.WithLabelValues(why.Reason.String()).Inc()
+	s.publisher.Reject(why, 1)
 	s.Log.Warn("refused a span", "reason", why.Reason, "field", why.Field)
 }

@@ -21,16 +21,16 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	if os.Getenv(decodingEnv) != "" {
-		panic(decoding())
+	if os.Getenv(decoderEnv) != "" {
+		panic(serveDecoder())
 	}
-	if dir := os.Getenv(storingEnv); dir != "" {
-		panic(storing(dir, os.Args[1]))
+	if dir := os.Getenv(natsDirEnv); dir != "" {
+		panic(serveNATS(dir, os.Args[1]))
 	}
 	goleak.VerifyTestMain(m)
 }
 
-// receiver is a Handler with a NATS server of its own.
+// receiver combines a Receiver with the NATS server that it publishes to.
 type receiver struct {
 	http.Handler
 	receivetest.Broker
@@ -58,8 +58,8 @@ func (r *receiver) newPublisher(subject string) *publish.Publisher {
 	return p
 }
 
-// again returns another receiver with the same NATS server.
-func (r *receiver) again() *receiver {
+// another returns a new receiver that uses the same NATS server and configuration.
+func (r *receiver) another() *receiver {
 	r.T.Helper()
 	other := *r
 	var err error
@@ -68,7 +68,7 @@ func (r *receiver) again() *receiver {
 	return &other
 }
 
-// run lets the receiver tell what it refused, and count chats, until the test ends or stop is called, as a kill does.
+// run runs Receiver.Run in the background until the test ends or stop is called.
 func (r *receiver) run() (stop func()) {
 	ctx, end := context.WithCancel(context.Background())
 	var running sync.WaitGroup
@@ -81,13 +81,13 @@ func (r *receiver) run() (stop func()) {
 	return stop
 }
 
-// send posts a body, with headers in pairs.
-func (r *receiver) send(path, body string, header ...string) *httptest.ResponseRecorder {
+// post sends a POST request. The header arguments are alternating names and values.
+func (r *receiver) post(path, body string, header ...string) *httptest.ResponseRecorder {
 	r.T.Helper()
-	return r.ask(http.MethodPost, path, body, header...)
+	return r.do(http.MethodPost, path, body, header...)
 }
 
-func (r *receiver) ask(method, path, body string, header ...string) *httptest.ResponseRecorder {
+func (r *receiver) do(method, path, body string, header ...string) *httptest.ResponseRecorder {
 	r.T.Helper()
 	req := httptest.NewRequestWithContext(r.T.Context(), method, path, strings.NewReader(body))
 	for i := 0; i < len(header); i += 2 {
@@ -98,7 +98,7 @@ func (r *receiver) ask(method, path, body string, header ...string) *httptest.Re
 	return w
 }
 
-// firstFile returns the request in an archive of testdata.
+// firstFile returns the first file of a txtar archive, which holds the request.
 func firstFile(t testing.TB, path string) string {
 	t.Helper()
 	archive, err := txtar.ParseFile(path)
@@ -107,5 +107,5 @@ func firstFile(t testing.TB, path string) string {
 }
 
 func (r *receiver) metric(name string, labels ...string) float64 {
-	return proctest.Value(r.ask(http.MethodGet, "/metrics", "").Body.String(), name, labels...)
+	return proctest.Value(r.do(http.MethodGet, "/metrics", "").Body.String(), name, labels...)
 }

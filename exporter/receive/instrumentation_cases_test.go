@@ -16,8 +16,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// What instrumentations report in ways of their own counts right: each file has requests as they were sent, and what happened.
-func TestCases(t *testing.T) {
+// Each archive holds recorded requests, followed by a summary of the expected events.
+func TestInstrumentationQuirksAreCountedCorrectlyInAnyOrder(t *testing.T) {
 	paths, err := filepath.Glob("testdata/cases/*.txtar")
 	require.NoError(t, err)
 	require.NotEmpty(t, paths)
@@ -26,7 +26,7 @@ func TestCases(t *testing.T) {
 			archive, err := txtar.ParseFile(path)
 			require.NoError(t, err)
 			var c Config
-			right := archive.Files[len(archive.Files)-1].Data
+			want := archive.Files[len(archive.Files)-1].Data
 			for _, f := range archive.Files {
 				if f.Name == "prices.json" {
 					c.Prices = filepath.Join(t.TempDir(), f.Name)
@@ -34,26 +34,27 @@ func TestCases(t *testing.T) {
 				}
 			}
 			requests := slices.DeleteFunc(slices.Clone(archive.Files[:len(archive.Files)-1]), func(f txtar.File) bool { return f.Name == "prices.json" })
-			for range len(requests) { // whichever comes first
+			for range len(requests) { // rotate the requests so that each is sent first once
 				r := newReceiver(t, c)
 				for _, f := range requests {
-					answer := r.send("/v1/traces", string(f.Data), "Content-Type", asJSON)
-					require.Equal(t, http.StatusOK, answer.Code)
-					require.Equal(t, "{}", answer.Body.String())
+					resp := r.post("/v1/traces", string(f.Data), "Content-Type", jsonType)
+					require.Equal(t, http.StatusOK, resp.Code)
+					require.Equal(t, "{}", resp.Body.String())
 				}
 				if *update {
 					archive.Files[len(archive.Files)-1].Data = []byte(r.summary())
 					require.NoError(t, os.WriteFile(path, txtar.Format(archive), 0o600))
 					return
 				}
-				require.Equal(t, string(right), r.summary())
+				require.Equal(t, string(want), r.summary())
 				requests = append(requests[1:], requests[0])
 			}
 		})
 	}
 }
 
-// summary adds up the stored events: a line for each model, tool and agent, with the bots where there are several.
+// summary returns the totals of the stored events, with one line for each model, tool and agent of
+// each bot.
 func (r *receiver) summary() string {
 	r.T.Helper()
 	sums, order := map[string]map[string]float64{}, []string{"calls", "errors", "input", "output", "cached", "written", "reasoning", "cost"}
@@ -61,31 +62,31 @@ func (r *receiver) summary() string {
 	for _, m := range r.Stored() {
 		var e event.Event
 		require.NoError(r.T, decoder.Decode(m.Header, m.Data, &e))
-		of := map[event.Kind]string{event.LLMCalled: "model " + e.Model, event.ToolCalled: "tool " + e.Tool, event.AgentTriggered: e.Agent.Kind.String() + " " + e.Agent.Label()}[e.Kind]
-		if of == "" {
+		key := map[event.Kind]string{event.LLMCalled: "model " + e.Model, event.ToolCalled: "tool " + e.Tool, event.AgentTriggered: e.Agent.Kind.String() + " " + e.Agent.Label()}[e.Kind]
+		if key == "" {
 			continue
 		}
 		if e.Chat != "" && e.Kind != event.AgentTriggered {
-			of += " in " + e.Chat
+			key += " in " + e.Chat
 		}
-		of = strings.Clone(e.Bot + ": " + of)
-		if sums[of] == nil {
-			sums[of] = map[string]float64{}
+		key = strings.Clone(e.Bot + ": " + key)
+		if sums[key] == nil {
+			sums[key] = map[string]float64{}
 		}
-		sums[of]["calls"]++
+		sums[key]["calls"]++
 		if e.Error != "" {
-			sums[of]["errors"]++
+			sums[key]["errors"]++
 		}
 		for name, n := range map[string]uint64{"input": e.Tokens.Input, "output": e.Tokens.Output, "cached": e.Tokens.CacheRead, "written": e.Tokens.CacheWrite, "reasoning": e.Tokens.Reasoning} {
-			sums[of][name] += float64(n)
+			sums[key][name] += float64(n)
 		}
-		sums[of]["cost"] += float64(e.Cost) / 1e9
+		sums[key]["cost"] += float64(e.Cost) / 1e9
 	}
 	var b strings.Builder
-	for _, of := range slices.Sorted(maps.Keys(sums)) {
-		b.WriteString(of)
+	for _, key := range slices.Sorted(maps.Keys(sums)) {
+		b.WriteString(key)
 		for _, name := range order {
-			if n := sums[of][name]; n != 0 {
+			if n := sums[key][name]; n != 0 {
 				fmt.Fprintf(&b, " %s=%.10g", name, n)
 			}
 		}

@@ -10,35 +10,33 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// A request may have as many bytes as the receiver says, packed and unpacked, and not one more.
-func TestLargestRequest(t *testing.T) {
-	const most = 300_000
-	r := newReceiver(t, Config{MaxTelemetry: most})
+func TestSizeLimitIsExactWithAndWithoutCompression(t *testing.T) {
+	const limit = 300_000
+	r := newReceiver(t, Config{MaxTelemetry: limit})
 	padded := func(text string, size int) string { return text + strings.Repeat(" ", size-len(text)) }
 	for _, c := range []struct {
-		path, text  string
-		most, taken int
+		path, text   string
+		limit, taken int
 	}{
-		{"/v1/traces", `{"resourceSpans": []}`, most, http.StatusOK},
-		{"/", one, maxBody, http.StatusAccepted},
+		{"/v1/traces", `{"resourceSpans": []}`, limit, http.StatusOK},
+		{"/", customEvent, maxBody, http.StatusAccepted},
 	} {
-		for size, want := range map[int]int{c.most: c.taken, c.most + 1: http.StatusRequestEntityTooLarge} {
+		for size, want := range map[int]int{c.limit: c.taken, c.limit + 1: http.StatusRequestEntityTooLarge} {
 			text := padded(c.text, size)
-			require.Equal(t, want, r.send(c.path, text, "Content-Type", "application/json").Code, "%s: %d bytes", c.path, size)
-			require.Equal(t, want, r.send(c.path, packed(t, text), "Content-Type", "application/json", "Content-Encoding", "gzip").Code, "%s: %d bytes, packed", c.path, size)
+			require.Equal(t, want, r.post(c.path, text, "Content-Type", "application/json").Code, "%s: %d bytes", c.path, size)
+			require.Equal(t, want, r.post(c.path, gzipped(t, text), "Content-Type", "application/json", "Content-Encoding", "gzip").Code, "%s: %d bytes, packed", c.path, size)
 		}
 	}
 }
 
-// Without its file of tokens, a receiver does not start; where the file is lost later, senders keep their events.
-func TestTokensAreLost(t *testing.T) {
+func TestMissingTokensFileFailsStartupAndMakesSendersRetry(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "tokens")
 	require.NoError(t, os.WriteFile(path, []byte("first"), 0o600))
 	r := newReceiver(t, Config{Tokens: path})
 	require.NoError(t, os.Remove(path))
-	answer := r.send("/", one, "Authorization", "Bearer first")
-	require.Equal(t, http.StatusServiceUnavailable, answer.Code)
-	require.Equal(t, retryAfter, answer.Header().Get("Retry-After"))
+	resp := r.post("/", customEvent, "Authorization", "Bearer first")
+	require.Equal(t, http.StatusServiceUnavailable, resp.Code)
+	require.Equal(t, retryAfter, resp.Header().Get("Retry-After"))
 	_, err := New(r.Conn, Config{Tokens: path})
 	require.ErrorContains(t, err, "read tokens: open "+path)
 }

@@ -21,13 +21,13 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
 )
 
-// repeated reads a text again and again.
-type repeated struct {
+// repeatReader returns its text in an endless loop.
+type repeatReader struct {
 	text string
 	at   int
 }
 
-func (r *repeated) Read(p []byte) (n int, err error) {
+func (r *repeatReader) Read(p []byte) (n int, err error) {
 	for n < len(p) {
 		some := copy(p[n:], r.text[r.at:])
 		n, r.at = n+some, (r.at+some)%len(r.text)
@@ -35,7 +35,8 @@ func (r *repeated) Read(p []byte) (n int, err error) {
 	return n, nil
 }
 
-// largeTraces returns a request of so many bytes, or a little less, in which each span has a prompt.
+// largeTraces returns an OTLP request of at most size bytes, in which each span has a prompt of the
+// given length.
 func largeTraces(t testing.TB, size, prompt int, inJSON bool) io.Reader {
 	long := `{"key": "gen_ai.input.messages", "value": {"stringValue": "` + strings.Repeat("p", prompt) + `"}}, {"key": "gen_ai.request.model", "value": {"stringValue": "gpt-5"}}, `
 	request := strings.NewReplacer("RESOURCE", `{"key": "service.name", "value": {"stringValue": "shop"}}`, "SPAN", long).Replace(oneSpan)
@@ -44,23 +45,22 @@ func largeTraces(t testing.TB, size, prompt int, inJSON bool) io.Reader {
 		span = `{"traceId"` + strings.TrimSuffix(span, "]}]}]}")
 		span += ","
 		n := int64((size - len(request)) / len(span))
-		return io.MultiReader(strings.NewReader(before+"["), io.LimitReader(&repeated{text: span}, n*int64(len(span))), strings.NewReader(strings.TrimSuffix(span, ",")+"]}]}]}"))
+		return io.MultiReader(strings.NewReader(before+"["), io.LimitReader(&repeatReader{text: span}, n*int64(len(span))), strings.NewReader(strings.TrimSuffix(span, ",")+"]}]}]}"))
 	}
-	data := fromJSON(t, request)
-	resource := asWire(t, data.ResourceSpans[0].Resource)
-	span := asWire(t, data.ResourceSpans[0].ScopeSpans[0].Spans[0])
+	data := parseOTLPJSON(t, request)
+	resource := marshalProto(t, data.ResourceSpans[0].Resource)
+	span := marshalProto(t, data.ResourceSpans[0].ScopeSpans[0].Spans[0])
 	field := func(n protowire.Number, size int) string {
 		return string(protowire.AppendVarint(protowire.AppendTag(nil, n, protowire.BytesType), uint64(size)))
 	}
 	span = field(2, len(span)) + span
 	spans := (size - 1<<10) / len(span) * len(span)
 	head := field(1, len(resource)) + resource + field(2, spans)
-	return io.MultiReader(strings.NewReader(field(1, len(head)+spans)+head), io.LimitReader(&repeated{text: span}, int64(spans)))
+	return io.MultiReader(strings.NewReader(field(1, len(head)+spans)+head), io.LimitReader(&repeatReader{text: span}, int64(spans)))
 }
 
-// Many of the largest requests at once take little memory.
-func TestMemory(t *testing.T) {
-	event := strings.Replace(one, `"paid"`, `"paid","note":"`+strings.Repeat("x", 60<<10)+`"`, 1)
+func TestConcurrentLargeRequestsUseBoundedMemory(t *testing.T) {
+	event := strings.Replace(customEvent, `"paid"`, `"paid","note":"`+strings.Repeat("x", 60<<10)+`"`, 1)
 	spans := func(size, prompt int, inJSON bool) func() io.Reader {
 		return func() io.Reader { return largeTraces(t, size, prompt, inJSON) }
 	}
@@ -69,11 +69,13 @@ func TestMemory(t *testing.T) {
 		body           func() io.Reader
 		requests       int
 	}{
-		"prompts":         {"/v1/traces", asProtobuf, spans(DefaultMaxTelemetry, 256<<10, false), 50},
-		"prompts in JSON": {"/v1/traces", asJSON, spans(DefaultMaxTelemetry/4, 64<<10, true), 16},
-		"small prompts":   {"/v1/traces", asProtobuf, spans(8<<20, 9<<10, false), 32},
-		"no prompts":      {"/v1/traces", asProtobuf, spans(1<<20, 0, false), 16},
-		"events":          {"/", "", func() io.Reader { return io.LimitReader(&repeated{text: event}, int64(maxBody/len(event)*len(event))) }, 64},
+		"prompts":         {"/v1/traces", protobufType, spans(DefaultMaxTelemetry, 256<<10, false), 50},
+		"prompts in JSON": {"/v1/traces", jsonType, spans(DefaultMaxTelemetry/4, 64<<10, true), 16},
+		"small prompts":   {"/v1/traces", protobufType, spans(8<<20, 9<<10, false), 32},
+		"no prompts":      {"/v1/traces", protobufType, spans(1<<20, 0, false), 16},
+		"events": {"/", "", func() io.Reader {
+			return io.LimitReader(&repeatReader{text: event}, int64(maxBody/len(event)*len(event)))
+		}, 64},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if testing.Short() {
@@ -116,15 +118,16 @@ func TestMemory(t *testing.T) {
 	}
 }
 
-// A request that goes on in parts gives the same events. What cannot be stored is to come again.
-func TestParts(t *testing.T) {
+// The span buffer is full, so the request is translated in chunks. If a chunk cannot be stored, the
+// sender is told to retry.
+func TestChunkedTranslationStoresAllEvents(t *testing.T) {
 	r := newReceiver(t, Config{})
 	const spans = 2000
 	send := func(subject string) (status int, events int) {
 		store := r.newPublisher(subject)
-		s := &server{Config: Config{Log: slog.New(slog.DiscardHandler)}, store: store, large: make(chan struct{}, 1), early: make(chan struct{}, 1)}
-		s.count(prometheus.NewRegistry(), nil)
-		s.kept.Add(maxKept)
+		s := &server{Config: Config{Log: slog.New(slog.DiscardHandler)}, publisher: store, largeSlots: make(chan struct{}, 1), prefetchSlots: make(chan struct{}, 1)}
+		s.registerMetrics(prometheus.NewRegistry(), nil)
+		s.bufferedSpanBytes.Add(maxBufferedSpanBytes)
 		var request strings.Builder
 		before, span, _ := strings.Cut(strings.NewReplacer("RESOURCE", `{"key": "service.name", "value": {"stringValue": "shop"}}`, "SPAN", "").Replace(oneSpan), "\n")
 		span = strings.TrimSuffix(span, "]}]}]}")
@@ -133,12 +136,12 @@ func TestParts(t *testing.T) {
 		}
 		body := before + strings.TrimSuffix(request.String(), ",") + "]}]}]}"
 		req := httptest.NewRequestWithContext(t.Context(), http.MethodPost, "/v1/traces", strings.NewReader(body))
-		req.Header.Set("Content-Type", asJSON)
+		req.Header.Set("Content-Type", jsonType)
 		w := httptest.NewRecorder()
-		s.take("otlp", DefaultMaxTelemetry, s.telemetry(traces.Spans))(w, req)
-		require.EqualValues(t, maxKept, s.kept.Load())
+		s.ingestHandler("otlp", DefaultMaxTelemetry, s.ingestOTLP(traces.Spans))(w, req)
+		require.EqualValues(t, maxBufferedSpanBytes, s.bufferedSpanBytes.Load())
 		if w.Code == http.StatusOK {
-			require.InDelta(t, spans, testutil.ToFloat64(s.taken.WithLabelValues("otlp")), 0, "each part once")
+			require.InDelta(t, spans, testutil.ToFloat64(s.received.WithLabelValues("otlp")), 0, "each part once")
 		}
 		return w.Code, len(r.Stored())
 	}

@@ -17,107 +17,114 @@ import (
 )
 
 const (
-	// maxKept is how many bytes of spans all requests keep before they make events of them. Beyond it, a request goes on in parts
-	// of fairPart: what two instrumentations report of one call may then lie in two of them, as it may in two requests.
-	maxKept  = 32 << 20
-	fairPart = 512 << 10
+	// maxBufferedSpanBytes limits the total size of the spans that all requests buffer before
+	// translation. Above the limit, a request is translated in chunks. If two instrumentations
+	// report the same call, their spans may then end up in different chunks, just as they may
+	// arrive in different requests.
+	maxBufferedSpanBytes = 32 << 20
+	// minChunkBytes is the size of the spans that a request may buffer even if maxBufferedSpanBytes
+	// is exceeded.
+	minChunkBytes = 512 << 10
 )
 
-// telemetry stores what a request reports. Spans that report no call, tool, agent or evaluation are left out; one that does, but
-// breaks the contract, is refused alone.
-func (s *server) telemetry(read traces.Reader) func(*request) error {
+// ingestOTLP returns a function that translates an OTLP request and publishes the events. Spans
+// that describe no LLM call, tool call, agent run or evaluation are ignored. A span that produces
+// an invalid event is rejected without failing the request.
+func (s *server) ingestOTLP(read traces.Reader) func(*request) error {
 	return func(r *request) error {
-		in, isJSON, err := r.otlp()
+		in, isJSON, err := r.otlpReader()
 		if err != nil {
 			return err
 		}
 		t := newTranslation(s, r)
 		var spans []*traces.Span
 		var size int64
-		defer func() { s.kept.Add(-size) }()
-		var failed error // to store them
-		pass := func() error {
-			failed = t.translate(spans)
-			s.kept.Add(-size)
+		defer func() { s.bufferedSpanBytes.Add(-size) }()
+		var flushErr error
+		flush := func() error {
+			flushErr = t.translate(spans)
+			s.bufferedSpanBytes.Add(-size)
 			spans, size = nil, 0
-			return failed
+			return flushErr
 		}
-		err = read(in, isJSON, func(one *traces.Span) error {
-			spans = append(spans, one)
-			size += one.Size()
-			if all := s.kept.Add(one.Size()); all > maxKept && size > fairPart {
-				return pass()
+		err = read(in, isJSON, func(span *traces.Span) error {
+			spans = append(spans, span)
+			size += span.Size()
+			if total := s.bufferedSpanBytes.Add(span.Size()); total > maxBufferedSpanBytes && size > minChunkBytes {
+				return flush()
 			}
 			return nil
 		})
 		switch {
-		case failed != nil:
-			return failed
+		case flushErr != nil:
+			return flushErr
 		case err != nil:
 			return err
 		}
-		r.status, err = http.StatusOK, pass()
-		r.answer = t.answer()
+		r.status, err = http.StatusOK, flush()
+		r.response = t.encodeResponse()
 		return err
 	}
 }
 
-// translation makes and stores the events of one request.
+// translation converts the spans of one request into events and publishes them.
 type translation struct {
 	traces.Translator
 	*server
 	*request
-	wrong int    // spans
-	why   string // the first of them is
+	rejectedSpans int
+	firstError    string // explanation for the first rejected span
 }
 
 func newTranslation(s *server, r *request) *translation {
 	t := &translation{server: s, request: r}
 	t.Translator = traces.Translator{
 		Config: s.Events, Path: traces.Path{Bot: r.PathValue("bot"), Channel: r.PathValue("channel")},
-		Keep: func(one *traces.Step, e *event.Event, payload []byte) {
-			t.events = append(t.events, s.store.Message(e, nil, s.pricer.priced(e, nil, payload, one.Bill())))
+		Keep: func(step *traces.Step, e *event.Event, payload []byte) {
+			t.events = append(t.events, s.publisher.Message(e, nil, s.pricer.addCost(e, nil, payload, step.Bill())))
 		},
-		Refuse: func(_ *traces.Step, why *event.Reject, text string) { t.refuse(*why, text) },
+		Refuse: func(_ *traces.Step, why *event.Reject, text string) { t.rejectInvalid(*why, text) },
 	}
 	return t
 }
 
-// translate stores the events of spans. Afterwards, spans of later requests may rely on them.
+// translate publishes the events for the spans. The spans of services that have opted in to chats
+// go to the span stream instead. Once translate succeeds, later requests may drop their duplicate
+// reports of the same calls.
 func (t *translation) translate(spans []*traces.Span) (err error) {
-	from := traces.NewDelivery()
-	err = errors.New("not translated") // unless it comes to an end
-	defer func() { err = from.Ends(t.Context(), err) }()
+	delivery := traces.NewDelivery()
+	err = errors.New("not translated") // marks the delivery as failed if this function panics
+	defer func() { err = delivery.Ends(t.Context(), err) }()
 	var chats []*traces.Span
 	spans = slices.DeleteFunc(spans, func(s *traces.Span) bool {
-		asked := t.conversations.OptedIn(s, t.Path)
-		if asked {
+		optedIn := t.spans.OptedIn(s, t.Path)
+		if optedIn {
 			chats = append(chats, s)
 		}
-		return asked
+		return optedIn
 	})
 	if len(chats) > 0 {
-		if err := t.conversations.Append(t.Context(), chats, t.Path); err != nil {
+		if err := t.spans.Append(t.Context(), chats, t.Path); err != nil {
 			return err
 		}
 	}
-	steps := t.Translate(spans, &t.earlier, from)
-	never, err := t.put(t.request, slices.Values(t.events))
+	steps := t.Translate(spans, &t.relations, delivery)
+	oversized, err := t.publish(t.request, slices.Values(t.events))
 	t.events = nil
-	for range never {
-		t.refuse(event.Reject{Reason: event.TooLarge}, publish.TooLargeText)
+	for range oversized {
+		t.rejectInvalid(event.Reject{Reason: event.TooLarge}, publish.TooLargeText)
 	}
-	if err == nil { // else they come again
-		t.notices.hear(steps, nil)
+	if err == nil { // after an error, the sender resends these spans
+		t.diagnostics.observe(steps, nil)
 	}
 	return err
 }
 
-// refuse leaves out a span.
-func (t *translation) refuse(why event.Reject, text string) {
-	t.wrong++
-	t.refuseSpan(why)
-	t.why = cmp.Or(t.why, text)
+// rejectInvalid rejects a span and records it for the partial success response.
+func (t *translation) rejectInvalid(why event.Reject, text string) {
+	t.rejectedSpans++
+	t.rejectSpan(why)
+	t.firstError = cmp.Or(t.firstError, text)
 }
 
 func contentType(r *http.Request) string {
@@ -127,29 +134,32 @@ func contentType(r *http.Request) string {
 	return "application/x-protobuf"
 }
 
-// answer says how many spans or log records were refused, in the encoding of the request: ExportTraceServiceResponse has its
-// partial_success in field 1, with rejected_spans in 1 and error_message in 2, and that for logs is alike.
-func (t *translation) answer() []byte {
+// encodeResponse returns an ExportTraceServiceResponse or ExportLogsServiceResponse in the
+// request's encoding. In both messages, field 1 is partial_success, which holds the number of
+// rejected items in field 1 and error_message in field 2.
+func (t *translation) encodeResponse() []byte {
 	switch {
-	case isJSON(t.Request) && t.wrong == 0:
+	case isJSON(t.Request) && t.rejectedSpans == 0:
 		return []byte("{}")
 	case isJSON(t.Request):
 		rejected := "rejectedSpans"
 		if strings.HasSuffix(t.URL.Path, "/logs") {
 			rejected = "rejectedLogRecords"
 		}
-		text, _ := json.Marshal(map[string]any{"partialSuccess": map[string]any{rejected: strconv.Itoa(t.wrong), "errorMessage": t.why}})
+		partial := map[string]any{rejected: strconv.Itoa(t.rejectedSpans), "errorMessage": t.firstError}
+		text, _ := json.Marshal(map[string]any{"partialSuccess": partial})
 		return text
-	case t.wrong == 0:
+	case t.rejectedSpans == 0:
 		return []byte{}
 	}
-	partial := protowire.AppendVarint(protowire.AppendTag(nil, 1, protowire.VarintType), uint64(t.wrong))
-	partial = protowire.AppendString(protowire.AppendTag(partial, 2, protowire.BytesType), t.why)
+	partial := protowire.AppendVarint(protowire.AppendTag(nil, 1, protowire.VarintType), uint64(t.rejectedSpans))
+	partial = protowire.AppendString(protowire.AppendTag(partial, 2, protowire.BytesType), t.firstError)
 	return protowire.AppendBytes(protowire.AppendTag(nil, 1, protowire.BytesType), partial)
 }
 
-// statusOf returns a google.rpc.Status, as OTLP has it for errors, in the encoding of the request. Its message is in field 2.
-func statusOf(r *http.Request, message string) []byte {
+// encodeStatus returns a google.rpc.Status, which is OTLP's error response, in the request's
+// encoding. The message is field 2.
+func encodeStatus(r *http.Request, message string) []byte {
 	if isJSON(r) {
 		text, _ := json.Marshal(map[string]string{"message": message})
 		return text

@@ -37,12 +37,12 @@ import (
 var update = flag.Bool("update", false, "rewrite the events in testdata")
 
 const (
-	asJSON     = "application/json"
-	asProtobuf = "application/x-protobuf"
+	jsonType     = "application/json"
+	protobufType = "application/x-protobuf"
 )
 
-// Spans of each convention become the same events in both encodings, and also where each comes in a request of its own.
-func TestTraces(t *testing.T) {
+// The events must also be the same if each span arrives in a separate request.
+func TestConventionsYieldSameEventsInBothEncodings(t *testing.T) {
 	paths, err := filepath.Glob("testdata/*.txtar")
 	require.NoError(t, err)
 	require.Len(t, paths, 5)
@@ -52,9 +52,9 @@ func TestTraces(t *testing.T) {
 			require.NoError(t, err)
 			request, want := string(archive.Files[0].Data), string(archive.Files[1].Data)
 			r := newReceiver(t, Config{})
-			answer := r.send("/v1/traces", request, "Content-Type", asJSON)
-			require.Equal(t, http.StatusOK, answer.Code, answer.Body)
-			require.Equal(t, "{}", answer.Body.String())
+			resp := r.post("/v1/traces", request, "Content-Type", jsonType)
+			require.Equal(t, http.StatusOK, resp.Code, resp.Body)
+			require.Equal(t, "{}", resp.Body.String())
 			if *update {
 				want = r.Payloads()
 				archive.Files[1].Data = []byte(want)
@@ -62,23 +62,23 @@ func TestTraces(t *testing.T) {
 			}
 			require.Equal(t, want, r.Payloads())
 
-			together := r.happened()
+			together := r.normalizedEvents()
 			r = newReceiver(t, Config{})
-			spans := fromJSON(t, request).ResourceSpans[0]
+			spans := parseOTLPJSON(t, request).ResourceSpans[0]
 			each := spans.ScopeSpans[0].Spans
 			for i := range each {
 				spans.ScopeSpans[0].Spans = each[i : i+1]
-				answer := r.send("/v1/traces", asWire(t, &trace.TracesData{ResourceSpans: []*trace.ResourceSpans{spans}}), "Content-Type", asProtobuf)
-				require.Equal(t, http.StatusOK, answer.Code)
-				require.Empty(t, answer.Body.String())
+				resp := r.post("/v1/traces", marshalProto(t, &trace.TracesData{ResourceSpans: []*trace.ResourceSpans{spans}}), "Content-Type", protobufType)
+				require.Equal(t, http.StatusOK, resp.Code)
+				require.Empty(t, resp.Body.String())
 			}
-			require.Equal(t, together, r.happened()) // but for chat and agent, which some have from the span around them
+			require.Equal(t, together, r.normalizedEvents()) // ignores chat and agent, which can be inherited from a parent span
 		})
 	}
 }
 
-// fromJSON reads OTLP with ids in hex, as it should be in protobuf.
-func fromJSON(t testing.TB, text string) *trace.TracesData {
+// parseOTLPJSON decodes an OTLP/JSON request, converting its hexadecimal IDs to bytes.
+func parseOTLPJSON(t testing.TB, text string) *trace.TracesData {
 	t.Helper()
 	var data trace.TracesData
 	require.NoError(t, protojson.Unmarshal([]byte(text), &data))
@@ -92,7 +92,7 @@ func fromJSON(t testing.TB, text string) *trace.TracesData {
 	return &data
 }
 
-func asWire(t testing.TB, m proto.Message) string {
+func marshalProto(t testing.TB, m proto.Message) string {
 	t.Helper()
 	b, err := proto.Marshal(m)
 	require.NoError(t, err)
@@ -103,55 +103,53 @@ const oneSpan = `{"resourceSpans": [{"resource": {"attributes": [RESOURCE]}, "sc
 {"traceId": "0AF7651916CD43DD8448EB211C80319C", "spanId": "0000000000000001", "endTimeUnixNano": "1800003600000000000", "attributes": [SPAN
 {"key": "gen_ai.operation.name", "value": {"stringValue": "chat"}}]}]}]}]}`
 
-// The assistant and its channel can stand in the path. Where they do not, the assistant is the service.
-func TestBotAndChannel(t *testing.T) {
+func TestBotAndChannelComeFromPathOrService(t *testing.T) {
 	request := strings.NewReplacer("RESOURCE", `{"key": "service.name", "value": {"stringValue": "service"}}`, "SPAN", "").Replace(oneSpan)
 	for path, want := range map[string]string{
 		"": `"bot":"service","channel":"web"`, "/": `"bot":"service","channel":"web"`, "/path/voice": `"bot":"path","channel":"voice"`, "/path//voice/": `"bot":"path","channel":"voice"`,
-		"/api/public/otel": `"bot":"service","channel":"web"`, // where Langfuse sends to
+		"/api/public/otel": `"bot":"service","channel":"web"`, // the path that Langfuse uses
 	} {
 		r := newReceiver(t, Config{})
-		require.Equal(t, http.StatusOK, r.send(path+"/v1/traces", request, "Content-Type", asJSON).Code)
+		require.Equal(t, http.StatusOK, r.post(path+"/v1/traces", request, "Content-Type", jsonType).Code)
 		require.Contains(t, r.Payloads(), want)
 	}
 }
 
-// A span that breaks the contract is refused alone, with the sentence of check.
-func TestPartialSuccess(t *testing.T) {
+// Only the invalid span is rejected, with the same explanation as in the check command.
+func TestInvalidSpanYieldsPartialSuccess(t *testing.T) {
 	r := newReceiver(t, Config{})
 	archive, err := txtar.ParseFile("testdata/wrapped.txtar")
 	require.NoError(t, err)
 	request := strings.Replace(string(archive.Files[0].Data), `"spanId": "000000000000000f"`, `"spanId": ""`, 1)
 	const why = `span \"x\": missing_field: id is absent; it must be a string of 1 to 128 bytes, not blank`
-	answer := r.send("/v1/traces", request, "Content-Type", asJSON)
-	require.Equal(t, http.StatusOK, answer.Code)
-	require.JSONEq(t, `{"partialSuccess": {"rejectedSpans": "1", "errorMessage": "`+why+`"}}`, answer.Body.String())
+	resp := r.post("/v1/traces", request, "Content-Type", jsonType)
+	require.Equal(t, http.StatusOK, resp.Code)
+	require.JSONEq(t, `{"partialSuccess": {"rejectedSpans": "1", "errorMessage": "`+why+`"}}`, resp.Body.String())
 	require.Len(t, r.Stored(), strings.Count(string(archive.Files[1].Data), "\n")-1)
 }
 
-// Spans that report nothing are counted by instrumentation, and each service hears once what its numbers lack.
-func TestNotices(t *testing.T) {
+func TestDiagnosticsCountIgnoredSpansAndWarnOncePerService(t *testing.T) {
 	var log bytes.Buffer
 	now := time.Now()
-	n := notices{
+	n := diagnostics{
 		ignored: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "ignored"}, []string{"instrumentation"}),
 		log:     slog.New(slog.NewTextHandler(&log, nil)), now: func() time.Time { return now },
 	}
 	ids := 0
-	hear := func(service string, scopes ...string) {
+	observe := func(service string, scopes ...string) {
 		var all []*traces.Step
 		for _, scope := range scopes {
-			name, operation, _ := strings.Cut(scope, " ") // what is done, or nothing
+			name, operation, _ := strings.Cut(scope, " ") // the operation is optional
 			ids++
-			s := trace.Span{TraceId: binary.BigEndian.AppendUint64(make([]byte, 8), uint64(ids)*0x9e3779b97f4a7c15), SpanId: []byte("12345678"), EndTimeUnixNano: 1, Attributes: []*common.KeyValue{text("gen_ai.operation.name", operation), text("gen_ai.agent.name", "a")}}
+			s := trace.Span{TraceId: binary.BigEndian.AppendUint64(make([]byte, 8), uint64(ids)*0x9e3779b97f4a7c15), SpanId: []byte("12345678"), EndTimeUnixNano: 1, Attributes: []*common.KeyValue{stringAttribute("gen_ai.operation.name", operation), stringAttribute("gen_ai.agent.name", "a")}}
 			switch service {
 			case "sampled":
 				s.TraceId[8] &= 0x0f
 			case "numbered":
 				s.TraceId = binary.BigEndian.AppendUint64(make([]byte, 8), uint64(ids))
 			}
-			request := asWire(t, &trace.TracesData{ResourceSpans: []*trace.ResourceSpans{{
-				Resource:   &resource.Resource{Attributes: []*common.KeyValue{text("service.name", service)}},
+			request := marshalProto(t, &trace.TracesData{ResourceSpans: []*trace.ResourceSpans{{
+				Resource:   &resource.Resource{Attributes: []*common.KeyValue{stringAttribute("service.name", service)}},
 				ScopeSpans: []*trace.ScopeSpans{{Scope: &common.InstrumentationScope{Name: name}, Spans: []*trace.Span{&s}}},
 			}}})
 			translator := traces.Translator{Keep: func(*traces.Step, *event.Event, []byte) {}}
@@ -160,22 +158,22 @@ func TestNotices(t *testing.T) {
 				return nil
 			}))
 		}
-		n.hear(all, nil)
+		n.observe(all, nil)
 	}
-	hear("once", "crewai invoke_agent")
+	observe("once", "crewai invoke_agent")
 	for range 3 {
-		hear("shop", "http", "openai chat")
-		hear("other", "http", "net")
-		hear("agents", "crewai invoke_agent")
-		hear("unknown_service:node", "openai chat")
-		now = now.Add(patience)
+		observe("shop", "http", "openai chat")
+		observe("other", "http", "net")
+		observe("agents", "crewai invoke_agent")
+		observe("unknown_service:node", "openai chat")
+		now = now.Add(gracePeriod)
 	}
-	hear("once", "net")
-	hear("shop", "crewai invoke_agent")
-	hear("shop", "net")
+	observe("once", "net")
+	observe("shop", "crewai invoke_agent")
+	observe("shop", "net")
 	for range 20 {
-		hear("sampled", "spring chat")
-		hear("numbered", "by-hand chat")
+		observe("sampled", "spring chat")
+		observe("numbered", "by-hand chat")
 	}
 	require.Equal(t, 5, strings.Count(log.String(), "\n"), log.String())
 	require.Contains(t, log.String(), `instrument the SDK of its model, too, such as openai or anthropic" service=once`)
@@ -185,18 +183,20 @@ func TestNotices(t *testing.T) {
 	require.Regexp(t, `OTEL_TRACES_SAMPLER=always_on.* service=sampled sends="one in 1\d"`, log.String())
 	require.InDelta(t, 6, testutil.ToFloat64(n.ignored.WithLabelValues("http")), 0)
 	for i := range 60 {
-		hear("shop", fmt.Sprintf("scope%d", i))
+		observe("shop", fmt.Sprintf("scope%d", i))
 	}
 	require.Equal(t, 51, testutil.CollectAndCount(n.ignored))
 	require.InDelta(t, 12, testutil.ToFloat64(n.ignored.WithLabelValues("__other__")), 0)
 }
 
-// known are the instrumentations of which something still comes out wrong, and why.
-var known = map[string]string{
+// knownGaps lists the instrumentations whose events are known to be incomplete, and describes what
+// is missing.
+var knownGaps = map[string]string{
 	"openai-langsmith": "but no streamed call within a traced function, and no embeddings",
 }
 
-// What instrumentations really sent becomes what really happened: each file has both. See .tools/instrumentations.
+// Each file holds the requests that a real instrumentation sent and the events that they should
+// produce. See .tools/instrumentations for how they are recorded.
 func TestInstrumentations(t *testing.T) {
 	paths, err := filepath.Glob("testdata/instrumentations/*.json")
 	require.NoError(t, err)
@@ -213,10 +213,10 @@ func TestInstrumentations(t *testing.T) {
 			require.NoError(t, json.Unmarshal(text, &recorded))
 			r := newReceiver(t, Config{})
 			for _, request := range recorded.Requests {
-				require.Equal(t, http.StatusOK, r.send("/v1/traces", string(request), "Content-Type", asJSON).Code)
+				require.Equal(t, http.StatusOK, r.post("/v1/traces", string(request), "Content-Type", jsonType).Code)
 			}
-			want, got := lines(t, recorded.Events), r.happened()
-			if why, wrong := known[name]; wrong {
+			want, got := sortedLines(t, recorded.Events), r.normalizedEvents()
+			if why, hasGap := knownGaps[name]; hasGap {
 				require.NotEqual(t, want, got, "it is right now, so known need not say %q", why)
 				t.Skip(why)
 			}
@@ -225,8 +225,9 @@ func TestInstrumentations(t *testing.T) {
 	}
 }
 
-// happened returns what the stored events say, but for names and times that each run has anew.
-func (r *receiver) happened() string {
+// normalizedEvents returns the stored events as sorted text, without the names and durations that
+// vary between runs.
+func (r *receiver) normalizedEvents() string {
 	var all []map[string]any
 	for _, m := range r.Stored() {
 		var e struct {
@@ -234,7 +235,7 @@ func (r *receiver) happened() string {
 			Data map[string]any
 		}
 		require.NoError(r.T, json.Unmarshal(m.Data, &e))
-		if e.Type == "bot.agent.triggered" { // agent.finished says the same and more
+		if e.Type == "bot.agent.triggered" { // agent.finished has the same fields and more
 			continue
 		}
 		d := e.Data
@@ -248,7 +249,7 @@ func (r *receiver) happened() string {
 		if cost, ok := d["cost"].(float64); ok {
 			d["cost"] = math.Round(cost*1e12) / 1e12
 		}
-		maps.DeleteFunc(d, func(_ string, v any) bool { return v == 0.0 }) // some say so of what there was none
+		maps.DeleteFunc(d, func(_ string, v any) bool { return v == 0.0 }) // some instrumentations report 0 instead of omitting a field
 		if d["provider"] == "unknown" {
 			delete(d, "provider")
 		}
@@ -260,11 +261,11 @@ func (r *receiver) happened() string {
 		}
 		all = append(all, d)
 	}
-	return lines(r.T, all)
+	return sortedLines(r.T, all)
 }
 
-// lines returns events as sorted text.
-func lines(t testing.TB, all []map[string]any) string {
+// sortedLines returns the events as JSON, one per line, in sorted order.
+func sortedLines(t testing.TB, all []map[string]any) string {
 	texts := make([]string, len(all))
 	for i, e := range all {
 		text, err := json.Marshal(e)
@@ -275,47 +276,47 @@ func lines(t testing.TB, all []map[string]any) string {
 	return strings.Join(texts, "\n")
 }
 
-// What does not belong where it is sent is not lost with an answer of success, and the sender is told where it belongs.
-func TestPlaces(t *testing.T) {
+// A success response would make the sender discard the data.
+func TestMisroutedRequestsAreRejectedWithCorrectPath(t *testing.T) {
 	r := newReceiver(t, Config{})
 	spans := strings.NewReplacer("RESOURCE", "", "SPAN", "").Replace(oneSpan)
-	// A metric in protobuf: field 7 of Metric is a sum, and that of a span its start.
+	// These are OTLP metrics in protobuf. Field 7 is the sum in a Metric, but the start time in a
+	// Span.
 	sum, gauge := "\x0a\x0d\x12\x0b\x12\x09\x0a\x03m.c\x3a\x02\x18\x01", "\x0a\x0b\x12\x09\x12\x07\x0a\x03m.c\x2a\x00"
 	for _, c := range []struct {
 		path, body string
 		header     []string
 		want       string
 	}{
-		{"/", spans, []string{"Content-Type", asJSON}, "these are traces of OpenTelemetry: send them to /v1/traces"},
-		{"/", asWire(t, fromJSON(t, spans)), []string{"Content-Type", asProtobuf}, "these are traces of OpenTelemetry: send them to /v1/traces"},
+		{"/", spans, []string{"Content-Type", jsonType}, "these are traces of OpenTelemetry: send them to /v1/traces"},
+		{"/", marshalProto(t, parseOTLPJSON(t, spans)), []string{"Content-Type", protobufType}, "these are traces of OpenTelemetry: send them to /v1/traces"},
 		{"/", `{"resource_logs": []}`, nil, "send them to /v1/logs"},
 		{"/", `{"resourceMetrics": []}`, nil, "OTEL_METRICS_EXPORTER=none"},
-		{"/v1/traces", one, []string{"Content-Type", asJSON}, "this is a CloudEvent: send it by POST to /"},
-		{"/v1/traces", one, nil, "this is a CloudEvent: send it by POST to /"},
-		{"/shop/web/v1/traces", "[" + one + "]", []string{"Content-Type", "application/cloudevents-batch+json"}, "this is a CloudEvent"},
+		{"/v1/traces", customEvent, []string{"Content-Type", jsonType}, "this is a CloudEvent: send it by POST to /"},
+		{"/v1/traces", customEvent, nil, "this is a CloudEvent: send it by POST to /"},
+		{"/shop/web/v1/traces", "[" + customEvent + "]", []string{"Content-Type", "application/cloudevents-batch+json"}, "this is a CloudEvent"},
 		{"/v1/logs", `{"bot":"shop"}`, []string{"Ce-Specversion", "1.0"}, "this is a CloudEvent"},
-		{"/v1/traces", "[" + one + "]", []string{"Content-Type", asJSON}, "CloudEvents to /"},
-		{"/v1/traces", `{"resourceLogs": []}`, []string{"Content-Type", asJSON}, "send them to /v1/logs"},
-		{"/v1/logs", spans, []string{"Content-Type", asJSON}, "send them to /v1/traces"},
-		{"/v1/logs", `{"resourceMetrics": []}`, []string{"Content-Type", asJSON}, "OTEL_METRICS_EXPORTER=none"},
-		{"/v1/traces", sum, []string{"Content-Type", asProtobuf}, "metrics are not taken"},
-		{"/v1/traces", gauge, []string{"Content-Type", asProtobuf}, "metrics are not taken"},
-		{"/v1/logs", gauge, []string{"Content-Type", asProtobuf}, "metrics are not taken"},
-		{"/v1/logs", asWire(t, fromJSON(t, spans)), []string{"Content-Type", asProtobuf}, "send traces to /v1/traces"},
+		{"/v1/traces", "[" + customEvent + "]", []string{"Content-Type", jsonType}, "CloudEvents to /"},
+		{"/v1/traces", `{"resourceLogs": []}`, []string{"Content-Type", jsonType}, "send them to /v1/logs"},
+		{"/v1/logs", spans, []string{"Content-Type", jsonType}, "send them to /v1/traces"},
+		{"/v1/logs", `{"resourceMetrics": []}`, []string{"Content-Type", jsonType}, "OTEL_METRICS_EXPORTER=none"},
+		{"/v1/traces", sum, []string{"Content-Type", protobufType}, "metrics are not taken"},
+		{"/v1/traces", gauge, []string{"Content-Type", protobufType}, "metrics are not taken"},
+		{"/v1/logs", gauge, []string{"Content-Type", protobufType}, "metrics are not taken"},
+		{"/v1/logs", marshalProto(t, parseOTLPJSON(t, spans)), []string{"Content-Type", protobufType}, "send traces to /v1/traces"},
 	} {
-		answer := r.send(c.path, c.body, c.header...)
-		require.Equal(t, http.StatusBadRequest, answer.Code, "%s %q", c.path, c.body)
-		require.Contains(t, answer.Body.String(), c.want)
+		resp := r.post(c.path, c.body, c.header...)
+		require.Equal(t, http.StatusBadRequest, resp.Code, "%s %q", c.path, c.body)
+		require.Contains(t, resp.Body.String(), c.want)
 	}
 	require.Empty(t, r.Stored())
 }
 
-func text(name, value string) *common.KeyValue {
+func stringAttribute(name, value string) *common.KeyValue {
 	return &common.KeyValue{Key: name, Value: &common.AnyValue{Value: &common.AnyValue_StringValue{StringValue: value}}}
 }
 
-// A prompt may be longer than anything else in a request, and any text may have lost half a character. Neither costs the span.
-func TestTexts(t *testing.T) {
+func TestLongPromptsAndInvalidUTF8AreAccepted(t *testing.T) {
 	long := strings.Repeat("ü\\\"", 200<<10)
 	for name, c := range map[string]struct{ prompt, model, want string }{
 		"long":                      {long, "gpt-5", "gpt-5"},
@@ -324,68 +325,69 @@ func TestTexts(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			data := &trace.TracesData{ResourceSpans: []*trace.ResourceSpans{{
-				Resource: &resource.Resource{Attributes: []*common.KeyValue{text("service.name", "shop")}},
+				Resource: &resource.Resource{Attributes: []*common.KeyValue{stringAttribute("service.name", "shop")}},
 				ScopeSpans: []*trace.ScopeSpans{{Spans: []*trace.Span{{
 					TraceId: bytes.Repeat([]byte{1}, 16), SpanId: bytes.Repeat([]byte{2}, 8), Name: "chat", EndTimeUnixNano: 1,
-					Attributes: []*common.KeyValue{text("gen_ai.operation.name", "chat"), text("gen_ai.input.messages", "PROMPT"), text("gen_ai.request.model", "MODEL")},
+					Attributes: []*common.KeyValue{stringAttribute("gen_ai.operation.name", "chat"), stringAttribute("gen_ai.input.messages", "PROMPT"), stringAttribute("gen_ai.request.model", "MODEL")},
 				}}}},
 			}}}
-			// Neither library writes what is no UTF-8, so it comes in place of texts of the same length.
-			stand := func(s string) string { return strings.Repeat("p", len(s)) }
+			// The marshalers do not write invalid UTF-8, so encode placeholders of the same length
+			// and replace them afterwards.
+			placeholder := func(s string) string { return strings.Repeat("p", len(s)) }
 			attributes := data.ResourceSpans[0].ScopeSpans[0].Spans[0].Attributes
-			attributes[1], attributes[2] = text("gen_ai.input.messages", stand(c.prompt)), text("gen_ai.request.model", strings.ToUpper(stand(c.model)))
-			inWire := strings.NewReplacer(stand(c.prompt), c.prompt, strings.ToUpper(stand(c.model)), c.model).Replace(asWire(t, data))
+			attributes[1], attributes[2] = stringAttribute("gen_ai.input.messages", placeholder(c.prompt)), stringAttribute("gen_ai.request.model", strings.ToUpper(placeholder(c.model)))
+			inWire := strings.NewReplacer(placeholder(c.prompt), c.prompt, strings.ToUpper(placeholder(c.model)), c.model).Replace(marshalProto(t, data))
 			inJSON := fmt.Sprintf(strings.NewReplacer("RESOURCE", "", "SPAN", `{"key": "gen_ai.input.messages", "value": {"stringValue": "%s"}}, {"key": "gen_ai.request.model", "value": {"stringValue": "%s"}},`).Replace(oneSpan),
 				strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(c.prompt), c.model)
-			for encoding, body := range map[string]string{asProtobuf: inWire, asJSON: inJSON} {
+			for encoding, body := range map[string]string{protobufType: inWire, jsonType: inJSON} {
 				r := newReceiver(t, Config{})
-				answer := r.send("/v1/traces", body, "Content-Type", encoding)
-				require.Equal(t, http.StatusOK, answer.Code, answer.Body)
+				resp := r.post("/v1/traces", body, "Content-Type", encoding)
+				require.Equal(t, http.StatusOK, resp.Code, resp.Body)
 				require.Contains(t, r.Payloads(), `"model":"`+c.want+`"`, encoding)
 			}
 		})
 	}
 }
 
-// What is wrong in JSON costs itself, such as half a character as an escape.
-func TestWrongFields(t *testing.T) {
+// The malformed values include wrong JSON types and an unpaired surrogate escape.
+func TestMalformedJSONFieldsDoNotRejectSpan(t *testing.T) {
 	r := newReceiver(t, Config{})
 	request := strings.NewReplacer(
 		"RESOURCE", `{"key": "service.name", "value": {"stringValue": "shop"}}, {"key": "x", "value": 5}`,
 		"SPAN", `{"key": "a", "value": {"intValue": 1.5}}, {"key": "b", "value": "text"}, {"key": "gen_ai.request.model", "value": {"stringValue": "gpt\ud83d"}},`,
 		`"endTimeUnixNano"`, `"kind": {}, "status": 5, "links": [{"traceId": 7}], "events": [{"attributes": [{"key": 1}]}], "endTimeUnixNano"`,
 	).Replace(oneSpan)
-	require.Equal(t, "{}", r.send("/v1/traces", request, "Content-Type", asJSON).Body.String())
+	require.Equal(t, "{}", r.post("/v1/traces", request, "Content-Type", jsonType).Body.String())
 	require.Contains(t, r.Payloads(), `"bot":"shop"`)
 	require.Contains(t, r.Payloads(), `"model":"gpt`+"\uFFFD"+`"`)
 }
 
-// Evaluations come as log records, each with an id that stays when it is sent again. Others are left out.
-func TestEvaluationRecords(t *testing.T) {
+// An evaluation gets the same ID when it is sent again. Other log records are ignored.
+func TestEvaluationLogRecordsAreStoredOnce(t *testing.T) {
 	score := &common.KeyValue{Key: "gen_ai.evaluation.score.value", Value: &common.AnyValue{Value: &common.AnyValue_DoubleValue{DoubleValue: 0.5}}}
 	record := func(name string, attributes ...*common.KeyValue) *logs.LogRecord {
 		return &logs.LogRecord{TimeUnixNano: 1_800_000_000_000_000_000, EventName: name, TraceId: make([]byte, 16), SpanId: make([]byte, 8), Attributes: attributes}
 	}
 	data := &logs.LogsData{ResourceLogs: []*logs.ResourceLogs{{
-		Resource: &resource.Resource{Attributes: []*common.KeyValue{text("service.name", "shop")}},
+		Resource: &resource.Resource{Attributes: []*common.KeyValue{stringAttribute("service.name", "shop")}},
 		ScopeLogs: []*logs.ScopeLogs{{LogRecords: []*logs.LogRecord{
-			record("", text("event.name", "gen_ai.evaluation.result"), text("gen_ai.evaluation.name", "tone"), text("gen_ai.evaluation.score.label", "kind"), score),
-			record("gen_ai.evaluation.result", text("gen_ai.evaluation.name", "relevance"), text("gen_ai.conversation.id", "c-1"), text("gen_ai.operation.name", "chat"), score),
-			record("gen_ai.client.inference.operation.details", text("gen_ai.operation.name", "chat"), text("gen_ai.request.model", "gpt-5")),
-			record("gen_ai.evaluation.result", text("gen_ai.evaluation.score.label", "kind")),
+			record("", stringAttribute("event.name", "gen_ai.evaluation.result"), stringAttribute("gen_ai.evaluation.name", "tone"), stringAttribute("gen_ai.evaluation.score.label", "kind"), score),
+			record("gen_ai.evaluation.result", stringAttribute("gen_ai.evaluation.name", "relevance"), stringAttribute("gen_ai.conversation.id", "c-1"), stringAttribute("gen_ai.operation.name", "chat"), score),
+			record("gen_ai.client.inference.operation.details", stringAttribute("gen_ai.operation.name", "chat"), stringAttribute("gen_ai.request.model", "gpt-5")),
+			record("gen_ai.evaluation.result", stringAttribute("gen_ai.evaluation.score.label", "kind")),
 		}}},
 	}}}
 	inWire, err := proto.Marshal(data)
 	require.NoError(t, err)
 	inJSON, err := protojson.Marshal(data)
 	require.NoError(t, err)
-	for _, c := range [][]string{{asJSON, string(inJSON), `"rejectedLogRecords":"1"`}, {asProtobuf, string(inWire), "\x08\x01\x12"}} {
+	for _, c := range [][]string{{jsonType, string(inJSON), `"rejectedLogRecords":"1"`}, {protobufType, string(inWire), "\x08\x01\x12"}} {
 		r := newReceiver(t, Config{})
 		for range 2 {
-			answer := r.send("/v1/logs", c[1], "Content-Type", c[0])
-			require.Equal(t, http.StatusOK, answer.Code)
-			require.Contains(t, answer.Body.String(), c[2])
-			require.Contains(t, answer.Body.String(), "data.evaluator is absent")
+			resp := r.post("/v1/logs", c[1], "Content-Type", c[0])
+			require.Equal(t, http.StatusOK, resp.Code)
+			require.Contains(t, resp.Body.String(), c[2])
+			require.Contains(t, resp.Body.String(), "data.evaluator is absent")
 		}
 		got := r.Payloads()
 		require.Equal(t, 2, strings.Count(got, "\n"), got)

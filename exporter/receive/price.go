@@ -18,19 +18,20 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
 )
 
-// pricer gives calls of models the cost that they lack.
+// pricer adds a cost to LLM call events that have none.
 type pricer struct {
-	list     *prices.File // nil for none
-	log      *slog.Logger
-	maxSize  int // of an event
-	unpriced *prometheus.CounterVec
-	mu       sync.Mutex
-	models   *metric.Limit // without a price
+	list           *prices.File // nil if no price list is configured
+	log            *slog.Logger
+	maxSize        int // maximum event size in bytes
+	unpriced       *prometheus.CounterVec
+	mu             sync.Mutex
+	unpricedModels *metric.Limit // limits the cardinality of the model label; guarded by mu
 }
 
-// priced returns the payload of an event with its cost, where it has none and the price is known. As the cost stands in the event,
-// it is the same whenever events are read again.
-func (p *pricer) priced(e *event.Event, header map[string][]string, payload []byte, bill traces.Bill) []byte {
+// addCost returns the event's payload with a cost added, if the event has no cost and the model's
+// price is known. Storing the cost in the event keeps it the same on a replay, even if prices have
+// changed.
+func (p *pricer) addCost(e *event.Event, header map[string][]string, payload []byte, bill traces.Bill) []byte {
 	if p.list == nil || e.Kind != event.LLMCalled || e.HasCost || e.Tokens.Input+e.Tokens.Output == 0 || e.Currency != event.DefaultCurrency {
 		return payload
 	}
@@ -40,47 +41,49 @@ func (p *pricer) priced(e *event.Event, header map[string][]string, payload []by
 		cost = strconv.FormatFloat(math.Round(m.Cost(e.Tokens, prices.Audio{Input: bill.AudioInput, Output: bill.AudioOutput})*1e9)/1e9, 'f',
 			-1, 64)
 	}
-	with, ok := withCost(payload, header == nil, cost)
+	patched, ok := withCost(payload, header == nil, cost)
 	if ok && m == nil {
-		p.miss(e)
+		p.countUnpriced(e)
 	}
-	if !ok || m == nil || len(with) > p.maxSize {
+	if !ok || m == nil || len(patched) > p.maxSize {
 		return payload
 	}
-	return with
+	return patched
 }
 
-// miss counts a call of a model without a price, and names the model once.
-func (p *pricer) miss(e *event.Event) {
+// countUnpriced counts a call to a model that has no price, and logs a warning the first time it
+// sees the model.
+func (p *pricer) countUnpriced(e *event.Event) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	before := p.models.Len()
-	p.unpriced.WithLabelValues(p.models.Admit(e.Model)).Inc()
-	if p.models.Len() > before {
+	before := p.unpricedModels.Len()
+	p.unpriced.WithLabelValues(p.unpricedModels.Admit(e.Model)).Inc()
+	if p.unpricedModels.Len() > before {
 		p.log.Warn("a model has no price in the list: its calls have no cost", "model", e.Model, "provider", e.Provider)
 	}
 }
 
-// withCost writes a cost into the data of an event that is valid. It returns false where there is one, even if it is 0.
+// withCost inserts a cost into the data of a valid event. It returns false if the event already has
+// a cost, even a cost of 0.
 func withCost(payload []byte, structured bool, cost string) ([]byte, bool) {
 	d := jsontext.NewDecoder(bytes.NewReader(payload))
 	_, _ = d.ReadToken()
 	inData := !structured
 	if structured {
-		_, end, found := member(d, "data")
-		inData = found && end == 0 // else it is null, beside data_base64
+		_, end, found := findMember(d, "data")
+		inData = found && end == 0 // otherwise data is absent or null, and data_base64 holds the data
 	}
 	if !inData {
 		d.Reset(bytes.NewReader(payload))
 		_, _ = d.ReadToken()
-		begin, end, _ := member(d, "data_base64")
+		begin, end, _ := findMember(d, "data_base64")
 		text, _ := jsontext.AppendUnquote(nil, payload[begin:end])
 		data, _ := base64.StdEncoding.AppendDecode(nil, text)
 		data, ok := withCost(data, false, cost)
 		return slices.Concat(payload[:begin], []byte(`"`+base64.StdEncoding.EncodeToString(data)+`"`), payload[end:]), ok
 	}
 	first := d.InputOffset()
-	begin, end, has := member(d, "cost")
+	begin, end, has := findMember(d, "cost")
 	switch {
 	case !has:
 		return slices.Concat(payload[:first], []byte(`"cost":`+cost+`,`), payload[first:]), true
@@ -90,11 +93,13 @@ func withCost(payload []byte, structured bool, cost string) ([]byte, bool) {
 	return nil, false
 }
 
-// member finds a value by its name, from where the decoder is in an object. Of an object it returns where that begins, and enters it.
-func member(d *jsontext.Decoder, name string) (begin, end int64, ok bool) {
+// findMember advances the decoder through the current JSON object to the named member, and returns
+// the byte range of its value. If the value is an object, findMember enters it and returns the
+// offset after the opening brace, with an end of 0.
+func findMember(d *jsontext.Decoder, name string) (begin, end int64, ok bool) {
 	for d.PeekKind() == '"' {
 		t, err := d.ReadToken()
-		if err != nil { // it would come again for ever
+		if err != nil { // the decoder would return the same error forever
 			return 0, 0, false
 		}
 		if found := t.String() == name; found && d.PeekKind() == '{' {

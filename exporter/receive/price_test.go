@@ -14,8 +14,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
 )
 
-// A call of a model gets the cost that it lacks, and is stored with it, however it comes.
-func TestPrices(t *testing.T) {
+func TestMissingCostIsAddedFromPriceList(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "prices.json")
 	require.NoError(t, os.WriteFile(path, []byte(`{"gpt-5": {"input_cost_per_token": 1e-6, "output_cost_per_token": 0.00001}, "free": {"input_cost_per_token": 0}}`), 0o600))
 	r := newReceiver(t, Config{Prices: path})
@@ -23,32 +22,32 @@ func TestPrices(t *testing.T) {
 	call := func(id, data string) string {
 		return `{"specversion":"1.0","id":"` + id + `","source":"/b","type":"bot.llm.called","time":"2026-12-24T09:00:00Z","data":` + data + `}`
 	}
-	of := func(model string) string { return strings.Replace(data, "MODEL", model, 1) }
-	inBase64 := base64.StdEncoding.EncodeToString([]byte(of("gpt-5")))
+	dataFor := func(model string) string { return strings.Replace(data, "MODEL", model, 1) }
+	inBase64 := base64.StdEncoding.EncodeToString([]byte(dataFor("gpt-5")))
 	var want []string
 	for _, c := range []struct {
 		name, body string
 		header     []string
-		want       string // that is stored; the same when empty
+		want       string // the stored payload; empty if it equals body
 	}{
-		{"structured", call("1", of("gpt-5")), nil, call("1", strings.Replace(of("gpt-5"), "{", `{"cost":0.0015,`, 1))},
-		{"binary", of("gpt-5"), []string{"Ce-Specversion", "1.0", "Ce-Id", "b", "Ce-Source", "/b", "Ce-Type", "bot.llm.called"}, strings.Replace(of("gpt-5"), "{", `{"cost":0.0015,`, 1)},
-		{"free", call("3", of("free")), nil, call("3", strings.Replace(of("free"), "{", `{"cost":0,`, 1))},
-		{"null", call("4", strings.Replace(of("gpt-5"), " }", `,"cost": null}`, 1)), nil, call("4", strings.Replace(of("gpt-5"), " }", `,"cost": 0.0015}`, 1))},
-		{"given", call("5", strings.Replace(of("gpt-5"), " }", `,"cost": 0}`, 1)), nil, ""},
+		{"structured", call("1", dataFor("gpt-5")), nil, call("1", strings.Replace(dataFor("gpt-5"), "{", `{"cost":0.0015,`, 1))},
+		{"binary", dataFor("gpt-5"), []string{"Ce-Specversion", "1.0", "Ce-Id", "b", "Ce-Source", "/b", "Ce-Type", "bot.llm.called"}, strings.Replace(dataFor("gpt-5"), "{", `{"cost":0.0015,`, 1)},
+		{"free", call("3", dataFor("free")), nil, call("3", strings.Replace(dataFor("free"), "{", `{"cost":0,`, 1))},
+		{"null", call("4", strings.Replace(dataFor("gpt-5"), " }", `,"cost": null}`, 1)), nil, call("4", strings.Replace(dataFor("gpt-5"), " }", `,"cost": 0.0015}`, 1))},
+		{"given", call("5", strings.Replace(dataFor("gpt-5"), " }", `,"cost": 0}`, 1)), nil, ""},
 		{"in base64", strings.Replace(call("6", `"`+inBase64+`"`), `"data"`, `"datacontenttype":"application/json","data_base64"`, 1), nil,
-			strings.Replace(call("6", `"`+base64.StdEncoding.EncodeToString([]byte(strings.Replace(of("gpt-5"), "{", `{"cost":0.0015,`, 1)))+`"`), `"data"`, `"datacontenttype":"application/json","data_base64"`, 1)},
+			strings.Replace(call("6", `"`+base64.StdEncoding.EncodeToString([]byte(strings.Replace(dataFor("gpt-5"), "{", `{"cost":0.0015,`, 1)))+`"`), `"data"`, `"datacontenttype":"application/json","data_base64"`, 1)},
 		{"null and base64", strings.Replace(call("6b", `"`+inBase64+`"`), `"data"`, `"data":null,"datacontenttype":"application/json","data_base64"`, 1), nil,
-			strings.Replace(call("6b", `"`+base64.StdEncoding.EncodeToString([]byte(strings.Replace(of("gpt-5"), "{", `{"cost":0.0015,`, 1)))+`"`), `"data"`, `"data":null,"datacontenttype":"application/json","data_base64"`, 1)},
-		{"no price", call("7", of("new")), nil, ""},
-		{"no price again", call("8", of("new")), nil, ""},
-		{"no tokens", call("9", strings.Replace(strings.Replace(of("gpt-5"), "1000", "0", 1), "50", "0", 1)), nil, ""},
-		{"other currency", call("10", strings.Replace(of("gpt-5"), " }", `,"currency":"EUR"}`, 1)), nil, ""},
-		{"something else", two, nil, ""},
-		{"no room for a cost", strings.Replace(call("11", of("gpt-5")), "{", `{"note":"`+strings.Repeat("x", event.DefaultMaxSize-len(call("11", of("gpt-5")))-len(`"note":"",`))+`",`, 1), nil, ""},
+			strings.Replace(call("6b", `"`+base64.StdEncoding.EncodeToString([]byte(strings.Replace(dataFor("gpt-5"), "{", `{"cost":0.0015,`, 1)))+`"`), `"data"`, `"data":null,"datacontenttype":"application/json","data_base64"`, 1)},
+		{"no price", call("7", dataFor("new")), nil, ""},
+		{"no price again", call("8", dataFor("new")), nil, ""},
+		{"no tokens", call("9", strings.Replace(strings.Replace(dataFor("gpt-5"), "1000", "0", 1), "50", "0", 1)), nil, ""},
+		{"other currency", call("10", strings.Replace(dataFor("gpt-5"), " }", `,"currency":"EUR"}`, 1)), nil, ""},
+		{"something else", messageEvent, nil, ""},
+		{"no room for a cost", strings.Replace(call("11", dataFor("gpt-5")), "{", `{"note":"`+strings.Repeat("x", event.DefaultMaxSize-len(call("11", dataFor("gpt-5")))-len(`"note":"",`))+`",`, 1), nil, ""},
 	} {
-		answer := r.send("/", c.body, c.header...)
-		require.Equal(t, http.StatusAccepted, answer.Code, "%s: %s", c.name, answer.Body)
+		resp := r.post("/", c.body, c.header...)
+		require.Equal(t, http.StatusAccepted, resp.Code, "%s: %s", c.name, resp.Body)
 		if c.want == "" {
 			c.want = c.body
 		}
@@ -60,10 +59,10 @@ func TestPrices(t *testing.T) {
 		var e event.Event
 		require.NoError(t, decoder.Decode(m.Header, m.Data, &e))
 	}
-	require.Contains(t, r.ask(http.MethodGet, "/metrics", "").Body.String(), `bot_exporter_receive_unpriced_calls_total{model="new"} 2`+"\n")
+	require.Contains(t, r.do(http.MethodGet, "/metrics", "").Body.String(), `bot_exporter_receive_unpriced_calls_total{model="new"} 2`+"\n")
 }
 
-// FuzzWithCost writes a cost into events of any form, and changes nothing else.
+// FuzzWithCost checks that withCost sets the cost of any valid event and changes no other field.
 func FuzzWithCost(f *testing.F) {
 	const data = `{"bot":"shop","channel":"web","provider":"openai","model":"gpt-5" , "note":{"cost":1,"data":[]}}`
 	f.Add(`{"specversion":"1.0","id":"1","source":"/b","type":"bot.llm.called", "data" : ` + data + `}`)
@@ -77,11 +76,11 @@ func FuzzWithCost(f *testing.F) {
 		if decoder.Decode(nil, []byte(payload), &e) != nil || e.Kind != event.LLMCalled {
 			return
 		}
-		with, ok := withCost([]byte(payload), true, "0.5")
+		patched, ok := withCost([]byte(payload), true, "0.5")
 		if !ok {
 			return
 		}
-		require.NoError(t, decoder.Decode(nil, with, &priced), string(with))
+		require.NoError(t, decoder.Decode(nil, patched, &priced), string(patched))
 		require.EqualValues(t, 5e8, priced.Cost)
 		priced.HasCost, priced.Cost = e.HasCost, e.Cost
 		require.Equal(t, e, priced)

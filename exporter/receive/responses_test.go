@@ -13,8 +13,9 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// Answers have the status, headers and text of testdata/answers.txt, and messages there are stored with the subject, headers and payload.
-func TestWholeAnswers(t *testing.T) {
+// The golden file has the status, headers and body of each response, and the subject, headers and
+// payload of each stored message.
+func TestResponsesAndStoredMessagesMatchGolden(t *testing.T) {
 	tokens := filepath.Join(t.TempDir(), "tokens")
 	require.NoError(t, os.WriteFile(tokens, []byte("t-1\nt-2"), 0o600))
 	r := newReceiver(t, Config{Tokens: tokens, Prices: "internal/prices/testdata/prices.json"})
@@ -30,38 +31,38 @@ func TestWholeAnswers(t *testing.T) {
 		name, to, body string
 		header         []string
 	}{
-		{"an event of nobody", "POST /", one, nil},
-		{"events of a user, and of a chat", "POST /", two + strings.NewReplacer(`"2"`, `"3"`, `,"user":"u-1"`, "", "message.user", "message.bot").Replace(two), nil},
-		{"an event in headers", "POST /", `{"bot":"a.b *","channel":"WhatsApp","event":"paid"}`, []string{"Content-Type", asJSON, "Ce-Specversion", "1.0", "Ce-Id", "4", "Ce-Source", "/b", "Ce-Type", "bot.custom",
+		{"an event of nobody", "POST /", customEvent, nil},
+		{"events of a user, and of a chat", "POST /", messageEvent + strings.NewReplacer(`"2"`, `"3"`, `,"user":"u-1"`, "", "message.user", "message.bot").Replace(messageEvent), nil},
+		{"an event in headers", "POST /", `{"bot":"a.b *","channel":"WhatsApp","event":"paid"}`, []string{"Content-Type", jsonType, "Ce-Specversion", "1.0", "Ce-Id", "4", "Ce-Source", "/b", "Ce-Type", "bot.custom",
 			"Ce-Time", "2026-12-24T09:00:00Z", "Ce-Subject", "x", "Nats-Expected-Stream", "x", "User-Agent", "x"}},
 		{"calls without a cost", "POST /", call("5", "embedder", 1) + call("6", "plain", 3) + call("7", "new", 3), nil},
-		{"some wrong events", "POST /", "[" + one + "," + wrong + "," + strings.Replace(one, "custom", "costum", 1) + "]", nil},
-		{"an event that ends too early", "POST /", one + "\n" + one[:40] + "\n" + one, nil},
-		{"a span in JSON", "POST /v1/traces", spans, []string{"Content-Type", asJSON}},
-		{"a span in protobuf", "POST /other/kiosk/v1/traces", asWire(t, fromJSON(t, spans)), []string{"Content-Type", asProtobuf}},
+		{"some wrong events", "POST /", "[" + customEvent + "," + invalidEvent + "," + strings.Replace(customEvent, "custom", "costum", 1) + "]", nil},
+		{"an event that ends too early", "POST /", customEvent + "\n" + customEvent[:40] + "\n" + customEvent, nil},
+		{"a span in JSON", "POST /v1/traces", spans, []string{"Content-Type", jsonType}},
+		{"a span in protobuf", "POST /other/kiosk/v1/traces", marshalProto(t, parseOTLPJSON(t, spans)), []string{"Content-Type", protobufType}},
 		{"a span that says nothing of its form", "POST /third/web/v1/traces", spans, nil},
 		{"an evaluation", "POST /third/kiosk/v1/logs", `{"resourceLogs": [{"scopeLogs": [{"logRecords": [{"traceId": "0AF7651916CD43DD8448EB211C80319C", "timeUnixNano": "1800003600000000000", "eventName": "gen_ai.evaluation.result", "attributes": [
-			{"key": "gen_ai.evaluation.name", "value": {"stringValue": "tone"}}, {"key": "gen_ai.evaluation.score.value", "value": {"doubleValue": 0.5}}]}]}]}]}`, []string{"Content-Type", asJSON}},
+			{"key": "gen_ai.evaluation.name", "value": {"stringValue": "tone"}}, {"key": "gen_ai.evaluation.score.value", "value": {"doubleValue": 0.5}}]}]}]}]}`, []string{"Content-Type", jsonType}},
 		{"wrong evaluations", "POST /v1/logs", `{"resourceLogs": [{"scopeLogs": [{"logRecords": [{"eventName": "gen_ai.evaluation.result"}, {"eventName": "gen_ai.evaluation.result", "attributes": [
-			{"key": "gen_ai.evaluation.name", "value": {"stringValue": "tone"}}]}]}]}]}`, []string{"Content-Type", asJSON}},
-		{"a wrong span in JSON", "POST /v1/traces", without, []string{"Content-Type", asJSON}},
-		{"a wrong span in protobuf", "POST /v1/traces", asWire(t, fromJSON(t, without)), []string{"Content-Type", asProtobuf}},
-		{"something else in protobuf", "POST /v1/traces", one, []string{"Content-Type", asProtobuf}},
-		{"something else in JSON", "POST /v1/logs", one, []string{"Content-Type", asJSON}},
-		{"no token", "POST /", one, []string{"Authorization", ""}},
-		{"an unknown token", "POST /v1/traces", spans, []string{"Authorization", "Bearer t-3", "Content-Type", asJSON}},
-		{"the other token", "POST /", one, []string{"Authorization", "bearer t-2"}},
-		{"no place", "POST /events", one, nil},
+			{"key": "gen_ai.evaluation.name", "value": {"stringValue": "tone"}}]}]}]}]}`, []string{"Content-Type", jsonType}},
+		{"a wrong span in JSON", "POST /v1/traces", without, []string{"Content-Type", jsonType}},
+		{"a wrong span in protobuf", "POST /v1/traces", marshalProto(t, parseOTLPJSON(t, without)), []string{"Content-Type", protobufType}},
+		{"something else in protobuf", "POST /v1/traces", customEvent, []string{"Content-Type", protobufType}},
+		{"something else in JSON", "POST /v1/logs", customEvent, []string{"Content-Type", jsonType}},
+		{"no token", "POST /", customEvent, []string{"Authorization", ""}},
+		{"an unknown token", "POST /v1/traces", spans, []string{"Authorization", "Bearer t-3", "Content-Type", jsonType}},
+		{"the other token", "POST /", customEvent, []string{"Authorization", "bearer t-2"}},
+		{"no place", "POST /events", customEvent, nil},
 		{"a question of a webhook, which has no token yet", "OPTIONS /", "", []string{"Authorization", "", "WebHook-Request-Origin", "example.com", "WebHook-Request-Rate", "120"}},
 		{"a question of a browser", "OPTIONS /", "", []string{"Authorization", "", "Origin", "https://example.com"}},
 		{"alive", "GET /-/healthy", "", nil},
 		{"ready", "GET /-/ready", "", nil},
 	} {
 		method, path, _ := strings.Cut(c.to, " ")
-		answer := r.ask(method, path, c.body, append([]string{"Authorization", "Bearer t-1"}, c.header...)...)
-		fmt.Fprintf(&got, "# %s\n%d\n", c.name, answer.Code)
-		writeHeader(&got, answer.Header())
-		fmt.Fprintf(&got, "%q\n", answer.Body)
+		resp := r.do(method, path, c.body, append([]string{"Authorization", "Bearer t-1"}, c.header...)...)
+		fmt.Fprintf(&got, "# %s\n%d\n", c.name, resp.Code)
+		writeHeader(&got, resp.Header())
+		fmt.Fprintf(&got, "%q\n", resp.Body)
 		stored := r.Stored()
 		for _, m := range stored[known:] {
 			fmt.Fprintf(&got, "stored: %s\n", m.Subject)
@@ -72,13 +73,13 @@ func TestWholeAnswers(t *testing.T) {
 		got.WriteByte('\n')
 	}
 	got.WriteString("# all metrics\n")
-	for line := range strings.Lines(r.ask(http.MethodGet, "/metrics", "", "Authorization", "Bearer t-1").Body.String()) {
+	for line := range strings.Lines(r.do(http.MethodGet, "/metrics", "", "Authorization", "Bearer t-1").Body.String()) {
 		if strings.HasPrefix(line, "bot_") {
 			got.WriteString(line)
 		}
 	}
 	got.WriteString("\n# rejected events\n")
-	r.Handler.(*Receiver).server.store.FlushDeadLetters(t.Context())
+	r.Handler.(*Receiver).server.publisher.FlushDeadLetters(t.Context())
 	rejects := r.Rejections()
 	for _, why := range slices.Sorted(maps.Keys(rejects)) {
 		fmt.Fprintf(&got, "%s: %d\n", strings.TrimSpace(why), rejects[why])

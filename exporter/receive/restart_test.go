@@ -10,8 +10,9 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// The tokens of an agent count once, also where the receiver was started again between its calls and its end.
-func TestAgentAcrossRestart(t *testing.T) {
+// The receiver restarts after an agent's LLM calls have arrived, but before the agent's own span
+// with the token total arrives.
+func TestAgentTokensAreCountedOnceAcrossRestart(t *testing.T) {
 	span := func(trace, id, parent int, operation string, tokens int, from, to time.Time) string {
 		return fmt.Sprintf(`{"resourceSpans": [{"resource": {"attributes": [{"key": "service.name", "value": {"stringValue": "shop"}}]}, "scopeSpans": [{"spans": [
 {"traceId": "%032x", "spanId": "%016x", "parentSpanId": "%016x", "name": "x", "startTimeUnixNano": "%d", "endTimeUnixNano": "%d", "attributes": [
@@ -21,8 +22,8 @@ func TestAgentAcrossRestart(t *testing.T) {
 	}
 	for name, c := range map[string]struct {
 		readable bool
-		ended    time.Duration // after the start of the second receiver
-		calls    int           // of the agent that had some before, of one without any, and of one that began later
+		ended    time.Duration // when the agents end, relative to the restart
+		calls    int           // expected total for three agents: with earlier calls, without calls, and started after the restart
 	}{
 		"the stream tells":                       {true, time.Second, 4},
 		"nobody tells, and it ran at the time":   {false, time.Second, 3},
@@ -31,7 +32,7 @@ func TestAgentAcrossRestart(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			r := newReceiver(t, Config{})
 			send := func(r *receiver, request string) {
-				require.Equal(t, http.StatusOK, r.send("/v1/traces", request, "Content-Type", asJSON).Code)
+				require.Equal(t, http.StatusOK, r.post("/v1/traces", request, "Content-Type", jsonType).Code)
 			}
 			begun := time.Now().Add(-time.Minute)
 			for i := range 2 {
@@ -41,7 +42,7 @@ func TestAgentAcrossRestart(t *testing.T) {
 			if !c.readable {
 				r.config.Chats.Conn = nil
 			}
-			second := r.again()
+			second := r.another()
 			send(second, span(1, 1, 0, "invoke_agent", 200, begun, time.Now().Add(c.ended)))
 			send(second, span(2, 1, 0, "invoke_agent", 200, begun, time.Now().Add(c.ended)))
 			send(second, span(3, 1, 0, "invoke_agent", 200, time.Now(), time.Now().Add(time.Second)))

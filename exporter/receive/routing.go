@@ -11,8 +11,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
 )
 
-// telemetryIn returns a refusal if JSON is a request of OpenTelemetry.
-func telemetryIn(text []byte) error {
+// detectMisroutedOTLP returns an error that names the correct path if text is an OTLP/JSON request.
+func detectMisroutedOTLP(text []byte) error {
 	d := jsontext.NewDecoder(bytes.NewReader(text))
 	if t, err := d.ReadToken(); err != nil || t.Kind() != '{' {
 		return nil
@@ -24,14 +24,14 @@ func telemetryIn(text []byte) error {
 	return traces.Misplaced(name.String())
 }
 
-// withoutEmpty leaves out empty parts of a path, as in //v1/traces, which SDKs make of an address that ends in a slash. Senders do not
-// follow the redirection by which a ServeMux answers.
-func withoutEmpty(next http.Handler) http.Handler {
+// collapseSlashes removes empty path segments, as in //v1/traces, which SDKs produce if their
+// endpoint ends in a slash. ServeMux would respond with a redirect, which senders do not follow.
+func collapseSlashes(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if strings.Contains(r.URL.Path, "//") {
 			plain := *r.URL
 			plain.Path, plain.RawPath = path.Clean(r.URL.Path), ""
-			r = r.WithContext(r.Context()) // which copies it
+			r = r.WithContext(r.Context()) // makes a shallow copy
 			r.URL = &plain
 		}
 		next.ServeHTTP(w, r)
@@ -44,7 +44,8 @@ func isProtobuf(r *http.Request) bool {
 	return strings.Contains(r.Header.Get("Content-Type"), "protobuf")
 }
 
-// isJSON tells the two encodings of OTLP apart.
+// isJSON reports whether the request declares a JSON content type, which distinguishes OTLP/JSON
+// from OTLP protobuf.
 func isJSON(r *http.Request) bool { return strings.Contains(r.Header.Get("Content-Type"), "json") }
 
 func isCloudEvent(r *http.Request) bool {

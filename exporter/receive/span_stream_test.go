@@ -16,54 +16,55 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// Where somebody deletes the stream of the spans, it is created again, and the receiver stays ready for events meanwhile.
-func TestSpansGone(t *testing.T) {
+// The receiver stays ready for events while the span stream is missing.
+func TestDeletedSpanStreamIsRecreated(t *testing.T) {
 	r := newReceiver(t, Config{})
-	send := func() int { return r.send("/v1/traces", receivetest.TurnTrace("shop"), "Content-Type", asJSON).Code }
+	send := func() int { return r.post("/v1/traces", receivetest.TurnTrace("shop"), "Content-Type", jsonType).Code }
 	require.Equal(t, http.StatusOK, send())
 	js, err := jetstream.New(r.Conn)
 	require.NoError(t, err)
 	require.NoError(t, js.DeleteStream(t.Context(), "BOT_EVENTS_SPANS"))
 	require.Equal(t, http.StatusServiceUnavailable, send())
-	require.Equal(t, http.StatusOK, r.ask(http.MethodGet, "/-/ready", "").Code)
+	require.Equal(t, http.StatusOK, r.do(http.MethodGet, "/-/ready", "").Code)
 	require.Equal(t, http.StatusOK, send())
 }
 
-// Two installations on one NATS server count their own chats: each has a stream for spans beside that of its events. One whose flags
-// leave it to chance is told so, instead of taking those of the other.
+// Two installations share a NATS server, and each has its own span stream. A receiver that is
+// configured with the other installation's stream name gets an error instead of reading the other
+// installation's spans.
 func TestInstallationsDoNotMix(t *testing.T) {
-	production := newReceiver(t, Config{Subject: "bot.events.http", Chats: Chats{HumanTools: traces.HumanTools}}) // BOT_EVENTS takes what is beside it, too
+	production := newReceiver(t, Config{Subject: "bot.events.http", Chats: Chats{HumanTools: traces.HumanTools}}) // BOT_EVENTS also captures bot.events.http_spans
 	production.run()
 	_, err := streams.EnsureStream(t.Context(), production.Conn, streams.StreamSettings{Name: "STAGING", Subjects: []string{"staging.events.>"}})
 	require.NoError(t, err)
 	production.config.Subject = "staging.events"
-	unnamed := production.again()
+	unnamed := production.another()
 	unnamed.run()
 	production.config.Chats.Events = "STAGING"
-	staging := production.again()
+	staging := production.another()
 
 	send := func(r *receiver, service string) *http.Response {
-		return r.send("/v1/traces", receivetest.TurnTrace(service), "Content-Type", asJSON).Result()
+		return r.post("/v1/traces", receivetest.TurnTrace(service), "Content-Type", jsonType).Result()
 	}
 	require.Equal(t, http.StatusOK, send(production, "shop").StatusCode)
-	answer := unnamed.send("/v1/traces", receivetest.TurnTrace("test-shop"), "Content-Type", asJSON)
-	require.Equal(t, http.StatusServiceUnavailable, answer.Code)
-	require.Contains(t, answer.Body.String(), "BOT_EVENTS_SPANS holds bot.events_spans; set --nats.stream to the stream that takes staging.events")
+	resp := unnamed.post("/v1/traces", receivetest.TurnTrace("test-shop"), "Content-Type", jsonType)
+	require.Equal(t, http.StatusServiceUnavailable, resp.Code)
+	require.Contains(t, resp.Body.String(), "BOT_EVENTS_SPANS holds bot.events_spans; set --nats.stream to the stream that takes staging.events")
 	require.Equal(t, http.StatusOK, send(staging, "test-shop").StatusCode)
 	js, err := jetstream.New(production.Conn)
 	require.NoError(t, err)
-	_, err = js.Publish(t.Context(), "staging.events_spans.marks", []byte(`{"done":0,"from":1}`)) // of a receiver that ended then
+	_, err = js.Publish(t.Context(), "staging.events_spans.marks", []byte(`{"done":0,"from":1}`)) // left by an earlier receiver
 	require.NoError(t, err)
 	staging.run()
 
 	for stream, bot := range map[string]string{"BOT_EVENTS": "shop", "STAGING": "test-shop"} {
 		proctest.Until(t, "the turn counts", func() bool { return len(production.Messages(stream)) == 6 }, func() string { return fmt.Sprint(len(production.Messages(stream))) })
-		persons := map[string]bool{}
+		subjects := map[string]bool{}
 		for _, m := range production.Messages(stream) {
 			require.Contains(t, string(m.Data), fmt.Sprintf(`"bot":%q`, bot))
-			persons[m.Subject[strings.LastIndexByte(m.Subject, '.'):]] = true
+			subjects[m.Subject[strings.LastIndexByte(m.Subject, '.'):]] = true
 		}
-		require.Len(t, persons, 1, "all events of a chat go to one partition")
+		require.Len(t, subjects, 1, "all events of a chat go to one partition")
 	}
 	var names []string
 	for name := range js.StreamNames(t.Context()).Name() {

@@ -9,9 +9,11 @@ import (
 	"github.com/nats-io/nats.go"
 )
 
-// date writes into a valid event without a time when it arrived. Exporters doubt when such an event was stored if it follows a day of
-// silence, and would count it at the time of the one before.
-func (s *server) date(m *nats.Msg, structured bool, now time.Time) {
+// addTimestamp sets the time of a valid event that has no time to now, unless the event would
+// become too large. Without a time, the exporter falls back on the JetStream timestamp. It
+// distrusts that timestamp after a day without events, and would count the event at the time of the
+// previous event.
+func (s *server) addTimestamp(m *nats.Msg, structured bool, now time.Time) {
 	at := now.UTC().Format(time.RFC3339Nano)
 	if !structured {
 		m.Header.Set("Ce-Time", at)
@@ -20,13 +22,13 @@ func (s *server) date(m *nats.Msg, structured bool, now time.Time) {
 	d := jsontext.NewDecoder(bytes.NewReader(m.Data))
 	_, _ = d.ReadToken()
 	first := d.InputOffset()
-	var with []byte
-	if begin, end, null := member(d, "time"); null {
-		with = slices.Concat(m.Data[:begin], []byte(`"`+at+`"`), m.Data[end:])
+	var patched []byte
+	if begin, end, null := findMember(d, "time"); null {
+		patched = slices.Concat(m.Data[:begin], []byte(`"`+at+`"`), m.Data[end:])
 	} else {
-		with = slices.Concat(m.Data[:first], []byte(`"time":"`+at+`",`), m.Data[first:])
+		patched = slices.Concat(m.Data[:first], []byte(`"time":"`+at+`",`), m.Data[first:])
 	}
-	if len(with) <= s.pricer.maxSize {
-		m.Data = with
+	if len(patched) <= s.pricer.maxSize {
+		m.Data = patched
 	}
 }

@@ -11,11 +11,11 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// An event without a time happened when it arrived. Whatever else it says stays.
-func TestEventsWithoutTime(t *testing.T) {
-	data := one[strings.Index(one, `{"bot"`) : len(one)-1]
-	bare := strings.Replace(one, `"time":"2026-12-24T09:00:00Z",`, "", 1)
-	require.NotEqual(t, one, bare)
+// All other fields stay unchanged.
+func TestEventWithoutTimeGetsArrivalTime(t *testing.T) {
+	data := customEvent[strings.Index(customEvent, `{"bot"`) : len(customEvent)-1]
+	bare := strings.Replace(customEvent, `"time":"2026-12-24T09:00:00Z",`, "", 1)
+	require.NotEqual(t, customEvent, bare)
 	binary := []string{"Content-Type", "application/json", "Ce-Specversion", "1.0", "Ce-Id", "1", "Ce-Source", "/b", "Ce-Type", "bot.custom"}
 	full := strings.Replace(bare, "{", `{"note":"`+strings.Repeat("x", event.DefaultMaxSize-len(bare)-len(`"note":"",`))+`",`, 1)
 	for name, c := range map[string]struct {
@@ -23,7 +23,7 @@ func TestEventsWithoutTime(t *testing.T) {
 		header []string
 	}{
 		"structured":         {body: bare},
-		"null":               {body: strings.Replace(one, `"time":"2026-12-24T09:00:00Z"`, `"t\u0069me" : null`, 1)},
+		"null":               {body: strings.Replace(customEvent, `"time":"2026-12-24T09:00:00Z"`, `"t\u0069me" : null`, 1)},
 		"binary":             {body: data, header: binary},
 		"batch":              {body: "[" + bare + "]"},
 		"no room for a time": {body: full},
@@ -31,14 +31,14 @@ func TestEventsWithoutTime(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			r := newReceiver(t, Config{})
 			before := time.Now().UnixNano()
-			require.Equal(t, http.StatusAccepted, r.send("/", c.body, c.header...).Code)
+			require.Equal(t, http.StatusAccepted, r.post("/", c.body, c.header...).Code)
 			after := time.Now().UnixNano()
 			var e, want event.Event
 			decoder := event.NewDecoder(event.Config{})
 			stored := r.Stored()
 			require.Len(t, stored, 1)
 			require.NoError(t, decoder.Decode(stored[0].Header, stored[0].Data, &e))
-			require.NoError(t, event.NewDecoder(event.Config{}).Decode(nil, []byte(one), &want))
+			require.NoError(t, event.NewDecoder(event.Config{}).Decode(nil, []byte(customEvent), &want))
 			want.Time = e.Time
 			if want.HasTime = name != "no room for a time"; want.HasTime {
 				require.GreaterOrEqual(t, e.Time, before)

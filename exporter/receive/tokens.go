@@ -17,7 +17,7 @@ import (
 // tokenList is the parsed contents of a tokens file.
 type tokenList struct {
 	tokens   [][]byte
-	warnings []string // They name line numbers, and never quote a line.
+	warnings []string // contain line numbers, but never a line's contents
 }
 
 // minStrongLength is the length of 128 random bits in hexadecimal.
@@ -38,7 +38,8 @@ func isStrong(token []byte) bool {
 	return len(token) >= minStrongLength && !bytes.ContainsFunc(token, unusual) && digitThenLetter.Match(token)
 }
 
-// parseTokens judges each line on its own, so adding a token never revokes another.
+// parseTokens parses a tokens file. It evaluates each line independently, so adding a token never
+// revokes another token.
 func parseTokens(text []byte) *tokenList {
 	list := &tokenList{}
 	var weak, ignored []int
@@ -119,8 +120,9 @@ func (f *tokenFile) read() (*tokenList, error) {
 	return f.list, nil
 }
 
-// authorized passes on only the requests that have one of the tokens. It reads the file for each request.
-func (s *server) authorized(next http.Handler) http.Handler {
+// requireToken wraps next so that it receives only requests with a valid bearer token. It rereads
+// the tokens file for each request.
+func (s *server) requireToken(next http.Handler) http.Handler {
 	if s.tokens == nil {
 		return next
 	}
@@ -130,7 +132,7 @@ func (s *server) authorized(next http.Handler) http.Handler {
 			s.Log.Error("nobody can send events", "err", err)
 		}
 		if err != nil || len(list.tokens) == 0 { // Senders retry after 503, but drop their events after 401.
-			s.refuse(w, r, refusal{status: http.StatusServiceUnavailable, reason: notStored, text: "the receiver has no tokens; see its log"})
+			s.reject(w, r, rejection{status: http.StatusServiceUnavailable, reason: notStored, text: "the receiver has no tokens; see its log"})
 			return
 		}
 		scheme, given, _ := strings.Cut(r.Header.Get("Authorization"), " ")
@@ -140,7 +142,7 @@ func (s *server) authorized(next http.Handler) http.Handler {
 		}
 		if known == 0 || !strings.EqualFold(scheme, "Bearer") {
 			w.Header().Set("WWW-Authenticate", "Bearer")
-			s.refuse(w, r, refusal{status: http.StatusUnauthorized, reason: unauthorized,
+			s.reject(w, r, rejection{status: http.StatusUnauthorized, reason: unauthorized,
 				text: "the header Authorization must be Bearer and one of the receiver's tokens"})
 			return
 		}

@@ -51,8 +51,8 @@ func TestEachLineOfTheTokensFileIsJudgedOnItsOwn(t *testing.T) {
 		for _, line := range group.lines {
 			t.Run(group.name+" "+line, func(t *testing.T) {
 				writeLines(t, path, "", strongToken, "  "+line+"\r")
-				require.Equal(t, group.status, r.send("/", one, "Authorization", "Bearer "+line).Code)
-				page := r.ask(http.MethodGet, "/-/status", "", "Authorization", "Bearer "+strongToken).Body.String()
+				require.Equal(t, group.status, r.post("/", customEvent, "Authorization", "Bearer "+line).Code)
+				page := r.do(http.MethodGet, "/-/status", "", "Authorization", "Bearer "+strongToken).Body.String()
 				require.Contains(t, page, group.warning)
 				require.NotContains(t, page, line)
 			})
@@ -91,7 +91,7 @@ func TestFileWithoutTokensStartsTheReceiverButAuthenticatesNobody(t *testing.T) 
 			writeLines(t, path, line)
 			r := newReceiver(t, Config{Tokens: path})
 			for _, header := range []string{"", "Bearer ", "Bearer " + line} {
-				require.Equal(t, http.StatusServiceUnavailable, r.send("/", one, "Authorization", header).Code, header)
+				require.Equal(t, http.StatusServiceUnavailable, r.post("/", customEvent, "Authorization", header).Code, header)
 			}
 			require.Contains(t, strings.Join(r.Handler.(*Receiver).Warnings(), "\n"), "no line is a token")
 		})
@@ -101,7 +101,7 @@ func TestFileWithoutTokensStartsTheReceiverButAuthenticatesNobody(t *testing.T) 
 func TestControlCharactersDoNotInvalidateOtherTokens(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "tokens")
 	writeLines(t, path, "a\x01b", strongToken)
-	require.Equal(t, http.StatusAccepted, newReceiver(t, Config{Tokens: path}).send("/", one, "Authorization", "Bearer "+strongToken).Code)
+	require.Equal(t, http.StatusAccepted, newReceiver(t, Config{Tokens: path}).post("/", customEvent, "Authorization", "Bearer "+strongToken).Code)
 }
 
 func TestCarriageReturnsCanEndLines(t *testing.T) {
@@ -111,9 +111,9 @@ func TestCarriageReturnsCanEndLines(t *testing.T) {
 func TestStatusPageRequiresAToken(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "tokens")
 	writeLines(t, path, "shop2")
-	answer := newReceiver(t, Config{Tokens: path}).ask(http.MethodGet, "/-/status", "")
-	require.Equal(t, http.StatusUnauthorized, answer.Code)
-	require.NotContains(t, answer.Body.String(), "weak")
+	resp := newReceiver(t, Config{Tokens: path}).do(http.MethodGet, "/-/status", "")
+	require.Equal(t, http.StatusUnauthorized, resp.Code)
+	require.NotContains(t, resp.Body.String(), "weak")
 }
 
 func TestTokenWarningsAreLoggedOncePerChange(t *testing.T) {

@@ -10,54 +10,55 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/textfile"
 )
 
-// File is a list that is read again when it changes.
+// File is a price list that is reloaded when its file changes. It is safe for concurrent use.
 type File struct {
 	path string
 	log  *slog.Logger
 
 	mu   sync.Mutex
 	list List
-	read fs.FileInfo // of what list, or the last error, came from
+	info fs.FileInfo // the file's state at the last attempt to load it; nil if it could not be opened
 }
 
-// Open reads the list in a file.
+// Open loads the price list at path.
 func Open(path string, log *slog.Logger) (*File, error) {
 	f := &File{path: path, log: log}
-	if err := f.again(); err != nil {
+	if err := f.reload(); err != nil {
 		return nil, err
 	}
 	return f, nil
 }
 
-// List returns the prices that hold now: those before, where the file has become unreadable.
+// List returns the current prices. If the file has become unreadable or invalid, it returns the
+// last valid list.
 func (f *File) List() List {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if err := f.again(); err != nil {
+	if err := f.reload(); err != nil {
 		f.log.Error("the earlier prices go on", "err", err)
 	}
 	return f.list
 }
 
-// again reads the file if it has changed.
-func (f *File) again() error {
+// reload reads the file if it has changed.
+func (f *File) reload() error {
 	file, err := os.Open(f.path)
 	if err != nil {
-		if f.read == nil && f.list != nil {
-			return nil // it was said
+		if f.info == nil && f.list != nil {
+			return nil // this failure has already been reported
 		}
-		f.read = nil
+		f.info = nil
 		return fmt.Errorf("read prices: %w", err)
 	}
 	defer file.Close()
-	is, err := file.Stat()
+	info, err := file.Stat()
 	if err != nil {
 		return fmt.Errorf("read prices: %w", err)
 	}
-	if f.read != nil && os.SameFile(f.read, is) && f.read.ModTime().Equal(is.ModTime()) && f.read.Size() == is.Size() {
+	if f.info != nil && os.SameFile(f.info, info) && f.info.ModTime().Equal(info.ModTime()) && f.info.Size() == info.Size() {
 		return nil
 	}
-	f.read = is
+	f.info = info
 	text, err := textfile.NewReader(file)
 	if err != nil {
 		return fmt.Errorf("read prices: %s: %w", f.path, err)

@@ -1,5 +1,9 @@
-// Package prices computes what calls of models cost, by a price list in the format of LiteLLM: model_prices_and_context_window.json
-// in github.com/BerriAI/litellm. Prices are in USD.
+// Package prices computes the cost of LLM calls in USD, for the receiver to add to events that have
+// no cost. It reads price lists in the format of model_prices_and_context_window.json from
+// github.com/BerriAI/litellm, and its results must match LiteLLM's.
+//
+// Model names are matched loosely, but a model whose entry is invalid must stay unpriced rather
+// than get the price of a similar name.
 package prices
 
 import (
@@ -21,30 +25,30 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// List holds the prices of models by their names, in lower case.
+// List maps lowercase model names to their prices.
 type List map[string]*Model
 
-// Model has what a token costs.
+// Model holds the token prices of one model.
 type Model struct {
 	rates
-	long  []step // for all tokens of a call that reads many; what a step lacks is as before
-	tiers []step // the same, but what a tier lacks costs as its input
+	longContext []priceStep // prices for all tokens of a call with a long input; missing prices are inherited
+	tiers       []priceStep // like longContext, but a missing cache price defaults to the tier's input price
 
 	// skipped says why the model's prices cannot be used. A skipped model stays in its List, so that Find does not match
 	// its name to another model.
 	skipped error
 }
 
-// step holds for calls that read more than some tokens.
-type step struct {
+// priceStep holds the prices for calls that have more than a given number of input tokens.
+type priceStep struct {
 	above float64
 	rates
 }
 
-// rates are prices of a token in USD, or nil.
+// rates holds prices in USD per token. A nil price is not set.
 type rates struct{ input, output, cacheRead, cacheWrite, reasoning, audioInput, audioOutput *float64 }
 
-func (r *rates) of(field string) **float64 {
+func (r *rates) field(field string) **float64 {
 	switch field {
 	case "input_cost_per_token":
 		return &r.input
@@ -64,36 +68,38 @@ func (r *rates) of(field string) **float64 {
 	return nil
 }
 
-// tooDear is a price of a token that only a price of a million can be: the dearest models of text cost a tenth of it.
-const tooDear = 0.005
+// maxPlausiblePrice is the price per token from which a price is assumed to be per million tokens
+// by mistake. The most expensive text models cost a tenth of it.
+const maxPlausiblePrice = 0.005
 
 var errImplausible = errors.New("prices are per token, so divide a price per million tokens by 1000000")
 
-// set takes a field of the list, unless it is about something else.
+// set parses a price field. It ignores null values and fields that are not token prices.
 func (r *rates) set(field string, v jsontext.Value) error {
-	to := r.of(field)
-	if to == nil || v.Kind() == 'n' {
+	target := r.field(field)
+	if target == nil || v.Kind() == 'n' {
 		return nil
 	}
-	price, err := strconv.ParseFloat(strings.Trim(string(v), `"`), 64) // people write 3e-7 as text, too
+	price, err := strconv.ParseFloat(strings.Trim(string(v), `"`), 64) // users also write prices as strings, such as "3e-7"
 	if err != nil || !(price >= 0) || math.IsInf(price, 0) {
 		return fmt.Errorf("%s is %s; it must be a price in USD", field, v)
 	}
-	if price >= tooDear {
+	if price >= maxPlausiblePrice {
 		return fmt.Errorf("%s is %s, which is %.0f USD per million tokens; %w", field, v, price*1e6, errImplausible)
 	}
-	*to = &price
+	*target = &price
 	return nil
 }
 
-// Read reads a list. It leaves out models without token prices, and skips models with a malformed or implausible price: see
-// List.Warnings. A malformed price is an error only if the list has no model whose prices are well-formed.
+// Read parses a price list. It omits models without token prices, and marks models with a malformed
+// or implausible price as skipped (see [List.Warnings]). A malformed price is an error only if the
+// list has no model whose prices are well-formed.
 func Read(in io.Reader) (List, error) {
 	text, err := io.ReadAll(in)
 	if err != nil {
 		return nil, err
 	}
-	text = withoutLastCommas(text)
+	text = blankTrailingCommas(text)
 	var all map[string]map[string]jsontext.Value
 	if err := json.Unmarshal(text, &all, jsontext.AllowDuplicateNames(true)); err != nil {
 		if syntax := (*jsontext.SyntacticError)(nil); errors.As(err, &syntax) {
@@ -132,7 +138,7 @@ func newModel(fields map[string]jsontext.Value) (*Model, error) {
 			return nil, err
 		}
 	}
-	slices.SortFunc(m.long, byTokens)
+	slices.SortFunc(m.longContext, byTokens)
 	slices.SortFunc(m.tiers, byTokens)
 	return m, nil
 }
@@ -164,8 +170,9 @@ func (l List) Warnings() []string {
 		len(names), len(l), strings.Join(listed, ", "), listed[0], l[names[0]].skipped)}
 }
 
-// withoutLastCommas blanks commas after the last item of an object or array, which people leave there.
-func withoutLastCommas(text []byte) []byte {
+// blankTrailingCommas replaces trailing commas in JSON objects and arrays with spaces, in place.
+// Hand-edited lists often have them.
+func blankTrailingCommas(text []byte) []byte {
 	comma, quoted := -1, false
 	for i := 0; i < len(text); i++ {
 		switch c := text[i]; {
@@ -186,7 +193,7 @@ func withoutLastCommas(text []byte) []byte {
 	return text
 }
 
-func byTokens(a, b step) int { return cmp.Compare(a.above, b.above) }
+func byTokens(a, b priceStep) int { return cmp.Compare(a.above, b.above) }
 
 func (m *Model) set(field string, v jsontext.Value) error {
 	if field == "tiered_pricing" {
@@ -195,11 +202,11 @@ func (m *Model) set(field string, v jsontext.Value) error {
 			return fmt.Errorf("%s: %w", field, err)
 		}
 		for _, tier := range tiers {
-			var of []float64
-			if json.Unmarshal(tier["range"], &of) != nil || len(of) != 2 {
-				continue // it is by something else than tokens
+			var bounds []float64
+			if json.Unmarshal(tier["range"], &bounds) != nil || len(bounds) != 2 {
+				continue // this tier does not depend on the token count
 			}
-			s := step{above: of[0]}
+			s := priceStep{above: bounds[0]}
 			for _, field := range slices.Sorted(maps.Keys(tier)) {
 				if err := s.set(field, tier[field]); err != nil {
 					return err
@@ -213,7 +220,7 @@ func (m *Model) set(field string, v jsontext.Value) error {
 	if !ok {
 		return m.rates.set(field, v)
 	}
-	above, ok = strings.CutSuffix(above, "_tokens") // as in 200k_tokens; others are of longer storage, batches and the like
+	above, ok = strings.CutSuffix(above, "_tokens") // as in 200k_tokens; other suffixes denote cache lifetimes, batches etc.
 	thousands, k := strings.CutSuffix(above, "k")
 	tokens, err := strconv.ParseFloat(thousands, 64)
 	if !ok || err != nil {
@@ -222,28 +229,29 @@ func (m *Model) set(field string, v jsontext.Value) error {
 	if k {
 		tokens *= 1000
 	}
-	s := step{above: tokens} // others may be above as many, each with a price of its own
+	s := priceStep{above: tokens} // each price field gets its own step, so thresholds can repeat
 	err = s.set(field, v)
-	m.long = append(m.long, s)
+	m.longContext = append(m.longContext, s)
 	return err
 }
 
-// Audio are tokens of sound among those of a call.
+// Audio holds the number of audio tokens in a call. They are included in the call's input and
+// output tokens.
 type Audio struct{ Input, Output uint64 }
 
-// Cost returns what a call cost, as LiteLLM computes it.
+// Cost returns the cost of a call in USD, computed in the same way as in LiteLLM.
 func (m *Model) Cost(t event.Tokens, audio Audio) float64 {
-	is, read := m.rates, float64(t.Input)
-	for _, s := range m.long {
-		if read > s.above {
-			is.input, is.output = cmp.Or(s.input, is.input), cmp.Or(s.output, is.output)
-			is.cacheRead, is.cacheWrite = cmp.Or(s.cacheRead, is.cacheRead), cmp.Or(s.cacheWrite, is.cacheWrite)
+	effective, input := m.rates, float64(t.Input)
+	for _, s := range m.longContext {
+		if input > s.above {
+			effective.input, effective.output = cmp.Or(s.input, effective.input), cmp.Or(s.output, effective.output)
+			effective.cacheRead, effective.cacheWrite = cmp.Or(s.cacheRead, effective.cacheRead), cmp.Or(s.cacheWrite, effective.cacheWrite)
 		}
 	}
 	for _, s := range m.tiers {
-		if read > s.above && s.input != nil {
-			is.input, is.output, is.reasoning = s.input, cmp.Or(s.output, m.output), cmp.Or(s.reasoning, s.output, m.reasoning)
-			is.cacheRead, is.cacheWrite = s.cacheRead, s.cacheWrite
+		if input > s.above && s.input != nil {
+			effective.input, effective.output, effective.reasoning = s.input, cmp.Or(s.output, m.output), cmp.Or(s.reasoning, s.output, m.reasoning)
+			effective.cacheRead, effective.cacheWrite = s.cacheRead, s.cacheWrite
 		}
 	}
 	cost := func(tokens uint64, rates ...*float64) float64 {
@@ -252,25 +260,26 @@ func (m *Model) Cost(t event.Tokens, audio Audio) float64 {
 		}
 		return 0
 	}
-	heard, spoken := min(audio.Input, t.Input-min(t.Input, t.CacheRead+t.CacheWrite)), min(audio.Output, t.Output-min(t.Output, t.Reasoning))
-	return cost(t.Input-min(t.Input, t.CacheRead+t.CacheWrite)-heard, is.input) + cost(heard, is.audioInput, is.input) +
-		cost(t.CacheRead, is.cacheRead, is.input) + cost(t.CacheWrite, is.cacheWrite, is.input) +
-		cost(t.Output-min(t.Output, t.Reasoning)-spoken, is.output) + cost(spoken, is.audioOutput, is.output) + cost(t.Reasoning, is.reasoning,
-		is.output)
+	uncached, visible := t.Input-min(t.Input, t.CacheRead+t.CacheWrite), t.Output-min(t.Output, t.Reasoning)
+	audioIn, audioOut := min(audio.Input, uncached), min(audio.Output, visible)
+	return cost(uncached-audioIn, effective.input) + cost(audioIn, effective.audioInput, effective.input) +
+		cost(t.CacheRead, effective.cacheRead, effective.input) + cost(t.CacheWrite, effective.cacheWrite, effective.input) +
+		cost(visible-audioOut, effective.output) + cost(audioOut, effective.audioOutput, effective.output) +
+		cost(t.Reasoning, effective.reasoning, effective.output)
 }
 
-// prefixes are what the list has before the models of a provider, by the provider's name in the conventions of OpenTelemetry,
-// where both differ.
-var prefixes = map[string]string{
+// providerPrefixes maps OpenTelemetry provider names to the prefixes of model names in the price
+// list, if the two differ.
+var providerPrefixes = map[string]string{
 	"aws.bedrock": "bedrock", "azure.ai.inference": "azure_ai", "azure.ai.openai": "azure", "fireworks": "fireworks_ai",
 	"gcp.gemini": "gemini", "gcp.gen_ai": "gemini", "gcp.vertex_ai": "vertex_ai", "ibm.watsonx.ai": "watsonx",
 	"mistral_ai": "mistral", "moonshot_ai": "moonshot", "x_ai": "xai",
 }
 
 var (
-	region  = regexp.MustCompile(`^(us|eu|apac|au|ca|jp|global|us-gov)\.`) // of Bedrock
-	release = regexp.MustCompile(`[-@]\d{3}$`)                             // of Vertex
-	tuned   = regexp.MustCompile(`^(ft:[^:]+):.*$`)                        // by OpenAI's users
+	regionPrefix  = regexp.MustCompile(`^(us|eu|apac|au|ca|jp|global|us-gov)\.`) // Amazon Bedrock regions
+	versionSuffix = regexp.MustCompile(`[-@]\d{3}$`)                             // Vertex AI model versions
+	fineTuned     = regexp.MustCompile(`^(ft:[^:]+):.*$`)                        // fine-tuned OpenAI models
 )
 
 // Find returns the prices for the first of a model's names that is in the list. It returns nil if none is, or if that entry was
@@ -293,14 +302,14 @@ func (l List) Find(provider string, names ...string) *Model {
 // lookup returns the entry that best matches a name, or nil. Both the name and the entry may have the provider as a prefix.
 func (l List) lookup(provider, name string) *Model {
 	provider, name = strings.ToLower(provider), strings.ToLower(name)
-	provider = cmp.Or(prefixes[provider], provider)
+	provider = cmp.Or(providerPrefixes[provider], provider)
 	for {
-		plain := tuned.ReplaceAllString(release.ReplaceAllString(region.ReplaceAllString(name, ""), ""), "$1")
+		plain := fineTuned.ReplaceAllString(versionSuffix.ReplaceAllString(regionPrefix.ReplaceAllString(name, ""), ""), "$1")
 		names := []string{provider + "/" + name, name, provider + "/" + plain, plain}
 		switch {
-		case strings.HasPrefix(name, provider+"/"): // it has its provider already
+		case strings.HasPrefix(name, provider+"/"): // the name already starts with the provider
 			names = append([]string{name}, names...)
-		case provider == "bedrock": // the models of its newer endpoint
+		case provider == "bedrock": // models on Bedrock's newer endpoint have a different prefix
 			names = append(names, "bedrock_mantle/"+name)
 		}
 		for _, name := range names {

@@ -19,8 +19,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
 )
 
-// What a call costs is what LiteLLM says with the same list.
-func TestCost(t *testing.T) {
+func TestCostMatchesLiteLLM(t *testing.T) {
 	f, err := Open("testdata/prices.json", slog.New(slog.DiscardHandler))
 	require.NoError(t, err)
 	tokens := func(input, output, cacheRead, cacheWrite, reasoning uint64) event.Tokens {
@@ -35,7 +34,7 @@ func TestCost(t *testing.T) {
 		{"unknown", "plain", tokens(1000, 200, 0, 0, 0), 0.0045},
 		{"openrouter", "openai/plain", tokens(1000, 200, 0, 0, 0), 0.0045},
 		{"azure.ai.openai", "Plain", tokens(1000, 200, 0, 0, 0), 0.009},
-		{"openai", "plain", tokens(1000, 200, 400, 0, 50), 0.0045}, // a kind of token without a price costs as the others
+		{"openai", "plain", tokens(1000, 200, 400, 0, 50), 0.0045}, // token types without a price use the input or output price
 		{"openai", "thinker", tokens(1000, 500, 600, 0, 400), 0.00206},
 		{"anthropic", "cached", tokens(10_000, 100, 6000, 1000, 0), 0.01605},
 		{"anthropic", "cached", tokens(300_000, 100, 200_000, 50_000, 0), 0.60975},
@@ -58,8 +57,8 @@ func TestCost(t *testing.T) {
 	}
 }
 
-// Models on Amazon Bedrock and Vertex have names for each region and release, and one price.
-func TestNamesOfClouds(t *testing.T) {
+// Amazon Bedrock and Vertex AI have a model name for each region or version, but only one price.
+func TestRegionPrefixesAndVersionSuffixesAreIgnored(t *testing.T) {
 	list, err := Read(strings.NewReader(`{"claude": {"output_cost_per_token": 1e-6}, "vertex_ai/gemini": {"output_cost_per_token": 1e-6}}`))
 	require.NoError(t, err)
 	for _, region := range []string{"us", "eu", "apac", "au", "ca", "jp", "global", "us-gov"} {
@@ -73,8 +72,9 @@ func TestNamesOfClouds(t *testing.T) {
 	}
 }
 
-// Each kind of token has a price of its own. Here each has a digit of its own in the cost, in billionths of a dollar.
-func TestEachPrice(t *testing.T) {
+// The prices are powers of ten, so each token type determines one digit of the cost in billionths
+// of a dollar.
+func TestEachTokenTypeUsesItsOwnPrice(t *testing.T) {
 	fields := map[string]float64{
 		"input_cost_per_token": 1, "output_cost_per_token": 10, "cache_read_input_token_cost": 100, "cache_creation_input_token_cost": 1000,
 		"output_cost_per_reasoning_token": 10_000, "input_cost_per_audio_token": 100_000, "output_cost_per_audio_token": 1_000_000,
@@ -94,13 +94,13 @@ func TestEachPrice(t *testing.T) {
 		return math.Round(list.Find("", "m").Cost(tokens, audio) * 1e9)
 	}
 	require.InDelta(t, 6_274_351, cost(nil), 0)
-	for name, want := range map[string]float64{ // without it, its tokens cost as the others
+	for name, want := range map[string]float64{ // a missing price falls back to the input or output price
 		"cache_read_input_token_cost": 6_274_051 + 3, "cache_creation_input_token_cost": 6_270_351 + 4, "output_cost_per_reasoning_token": 6_204_351 + 70,
 		"input_cost_per_audio_token": 6_074_351 + 2, "output_cost_per_audio_token": 274_351 + 60,
 	} {
 		require.InDelta(t, want, cost(map[string]any{name: nil}), 0, name)
 	}
-	for name, more := range map[string]float64{ // of a long call; others have one price
+	for name, more := range map[string]float64{ // only these prices can differ for long inputs
 		"input_cost_per_token": 1, "output_cost_per_token": 50, "cache_read_input_token_cost": 300, "cache_creation_input_token_cost": 4000,
 	} {
 		double := 2 * fields[name] / 1e9
@@ -124,8 +124,7 @@ func TestEachPrice(t *testing.T) {
 	}
 }
 
-// Each provider has its own price of a model, where the list names it otherwise than events do.
-func TestPrefixes(t *testing.T) {
+func TestProviderNamesMapToListPrefixes(t *testing.T) {
 	in := map[string]string{
 		"aws.bedrock": "bedrock", "azure.ai.inference": "azure_ai", "azure.ai.openai": "azure", "fireworks": "fireworks_ai", "gcp.gemini": "gemini", "gcp.gen_ai": "gemini",
 		"gcp.vertex_ai": "vertex_ai", "ibm.watsonx.ai": "watsonx", "mistral_ai": "mistral", "moonshot_ai": "moonshot", "x_ai": "xai", "openai": "openai",
@@ -136,20 +135,19 @@ func TestPrefixes(t *testing.T) {
 		require.InDelta(t, 2, list.Find(provider, "m").Cost(event.Tokens{Input: 1_000_000}, Audio{}), 0, provider)
 		require.InDelta(t, 1, list.Find("other", "m").Cost(event.Tokens{Input: 1_000_000}, Audio{}), 0, provider)
 	}
-	for provider, prefix := range prefixes {
+	for provider, prefix := range providerPrefixes {
 		require.Equal(t, in[provider], prefix, "%s needs a place here", provider)
 	}
 }
 
-// A new file holds at once, and a broken one changes nothing.
-func TestFile(t *testing.T) {
+func TestFileIsReloadedAndKeepsLastValidList(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "prices.json")
 	write := func(text string) { require.NoError(t, os.WriteFile(path, []byte(text), 0o600)) }
 	var log strings.Builder
 	open := func() (*File, error) { return Open(path, slog.New(slog.NewTextHandler(&log, nil))) }
 	_, err := open()
 	require.ErrorContains(t, err, "no such file")
-	for text, says := range map[string]string{
+	for text, wantErr := range map[string]string{
 		`{"m": {"input_cost_per_token": "cheap"}}`: `m: input_cost_per_token is "cheap"; it must be a price in USD`,
 		`{"m": {"output_cost_per_token": -1e-6}}`:  "m: output_cost_per_token is -1e-6; it must be a price in USD",
 		"{\n\"m\": {]":            "line 2: ",
@@ -159,7 +157,7 @@ func TestFile(t *testing.T) {
 	} {
 		write(text)
 		_, err := open()
-		require.ErrorContains(t, err, says)
+		require.ErrorContains(t, err, wantErr)
 	}
 	write(`{"m": {"input_cost_per_token": 1e-6}}`)
 	f, err := open()
@@ -179,18 +177,17 @@ func TestFile(t *testing.T) {
 	require.Equal(t, 2, strings.Count(log.String(), "the earlier prices go on"), log.String())
 	write(`{"m": {"input_cost_per_token": 3e-6}}`)
 	require.InDelta(t, 3, cost(), 1e-9)
-	write(`{"m": {"input_cost_per_token": 4e-6}}`) // which is as long
+	write(`{"m": {"input_cost_per_token": 4e-6}}`) // same size, so only the modification time differs
 	require.NoError(t, os.Chtimes(path, time.Time{}, time.Now().Add(time.Minute)))
 	require.InDelta(t, 4, cost(), 1e-9)
 	write(`{"m": {"input_cost_per_token": 40e-6}}`)
-	require.NoError(t, os.Chmod(path, 0)) // root reads it, too
+	require.NoError(t, os.Chmod(path, 0)) // has no effect if the test runs as root
 	cost()
 	require.NoError(t, os.Chmod(path, 0o600))
 	require.InDelta(t, 40, cost(), 1e-9)
 }
 
-// Lists have what people and their editors leave in them.
-func TestListAsSaved(t *testing.T) {
+func TestByteOrderMarkAndTrailingCommasAreAccepted(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "prices.json")
 	for _, text := range []string{"\uFEFF" + `{"m": {"input_cost_per_token": 1e-6}}`, `{"m": {"note": "a,}\",}", "modes": ["chat", "batch"], "tiers": [1, 2,], "input_cost_per_token": 1e-6, }, ` + "\n}"} {
 		require.NoError(t, os.WriteFile(path, []byte(text), 0o600))
@@ -200,8 +197,7 @@ func TestListAsSaved(t *testing.T) {
 	}
 }
 
-// A long list takes no more than its share of time, also where a model has very many prices.
-func TestLongList(t *testing.T) {
+func TestModelWithManyPricesIsReadQuickly(t *testing.T) {
 	var b strings.Builder
 	for i := range 100_000 {
 		_, _ = fmt.Fprintf(&b, `"input_cost_per_token_above_%d_tokens": 1e-6, `, i)
@@ -212,7 +208,7 @@ func TestLongList(t *testing.T) {
 	require.InDelta(t, 7e-6, list.Find("", "a").Cost(event.Tokens{Input: 7}, Audio{}), 1e-12)
 }
 
-// FuzzRead reads any text. No call costs less than nothing.
+// FuzzRead checks that no price list produces a negative cost.
 func FuzzRead(f *testing.F) {
 	list, err := os.ReadFile("testdata/prices.json")
 	require.NoError(f, err)

@@ -17,222 +17,248 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 )
 
-// A server that syncs always brings each message to disk before it takes the next. So what waits, of all requests, goes to it as an
-// atomic batch of JetStream (allow_atomic of the stream). The server stores that in files of its own, then in the stream, and
-// acknowledges it once both are on disk, which takes as long as about 16 single messages. Where the server does not wait for the disk,
-// batches are slower. It does not tell, so both ways are compared now and then. JetStream's fast batches (allow_batched) would save
-// nothing, as the server syncs each of their messages.
+// A NATS server that syncs every write flushes each message to disk before it accepts the next. To
+// reduce the number of syncs, the Publisher combines the queued messages of all requests into a
+// JetStream atomic batch, which requires allow_atomic on the stream. The server writes the batch to
+// staging files and then to the stream, and acknowledges it when both are on disk. That takes about
+// as long as 16 single messages.
+//
+// If the server does not sync every write, batches are slower than single messages. The server does
+// not reveal its sync mode, so the Publisher periodically times both methods and uses the faster
+// method. JetStream's fast batches (allow_batched) would not help, because the server syncs each of
+// their messages.
 const (
-	// minTogether is how many messages are faster together, where the server syncs always.
-	minTogether = 16
-	// maxTogether is how many messages of all requests go together. Others wait for them. A server takes 1000.
-	maxTogether = 500
-	// maxCompared is how many messages go one by one for a comparison, unless a request has more. A slow disk takes its time.
-	maxCompared = 100
-	// maxTogetherSize is how many bytes they have, unless one has more. The server holds them in memory.
-	maxTogetherSize = 1 << 20
-	// comparedFor is how long a comparison holds.
-	comparedFor = 30 * time.Second
+	// minBatchMessages is the size from which a batch is faster than single messages on a server
+	// that syncs every write.
+	minBatchMessages = 16
+	// maxBatchMessages is the maximum number of messages in a batch. It limits how long other
+	// requests wait. The server's own limit is 1000.
+	maxBatchMessages = 500
+	// maxComparisonMessages limits the number of messages that are published singly for a
+	// comparison, because that takes long on a slow disk. A single chunk may exceed it.
+	maxComparisonMessages = 100
+	// maxBatchBytes limits the payload size of a batch, because the server holds the batch in
+	// memory. A single message may exceed it.
+	maxBatchBytes = 1 << 20
+	// comparisonInterval is the time between comparisons of the two methods.
+	comparisonInterval = 30 * time.Second
 )
 
-// gathering is what waits to be stored together.
-type gathering struct {
-	parts   []*part
-	passing bool          // somebody passes them on
-	better  bool          // than one by one, by the last comparison
-	compare time.Time     // when the next one is due
-	alone   time.Duration // that a message took one by one, once the comparison has come so far
+// batcher holds the queued chunks and the choice between batches and single messages. Publisher.mu
+// guards it.
+type batcher struct {
+	queue          []*chunk
+	draining       bool          // whether a drainQueue goroutine is running
+	useBatches     bool          // whether batches were faster in the last comparison
+	nextComparison time.Time     // when to compare the two methods again
+	singleLatency  time.Duration // time per single message in the current comparison; 0 until measured
 }
 
-// part is what one request stores at a time.
-type part struct {
-	ctx      context.Context // of the request
+// chunk holds consecutive messages of one request, at most as many as fit in a batch.
+type chunk struct {
+	ctx      context.Context // the request's context
 	messages []*nats.Msg
-	size     int // bytes
+	size     int // total payload size in bytes
 	done     chan struct{}
 
-	// The result, once it is done.
-	never []*nats.Msg
-	err   error
+	// These results are valid after done is closed.
+	oversized []*nats.Msg
+	err       error
 }
 
-// Publish returns once JetStream has stored all messages but those that it will never take, which it returns. After an error it may
-// have stored some: they have the same ids when they come again.
-func (s *Publisher) Publish(ctx context.Context, messages iter.Seq[*nats.Msg]) (never []*nats.Msg, err error) {
-	s.mu.Lock()
-	gather := s.better || !time.Now().Before(s.compare)
-	s.mu.Unlock()
-	if !gather {
-		return s.each(ctx, messages)
+// Publish stores messages in JetStream and waits for the acknowledgements. It returns the messages
+// that JetStream rejected as too large. After an error, some messages may have been stored (see
+// [SettledBefore]). Retrying is safe, because JetStream deduplicates messages by ID.
+func (p *Publisher) Publish(ctx context.Context, messages iter.Seq[*nats.Msg]) (oversized []*nats.Msg, err error) {
+	p.mu.Lock()
+	useQueue := p.useBatches || !time.Now().Before(p.nextComparison)
+	p.mu.Unlock()
+	if !useQueue {
+		return p.publishEach(ctx, messages)
 	}
-	p, stored := &part{ctx: ctx}, 0
-	next := func() error {
-		s.join(p)
-		never, err = append(never, p.never...), failedAfter(stored, p.err)
-		p, stored = &part{ctx: ctx}, stored+len(p.messages)
+	c, stored := &chunk{ctx: ctx}, 0
+	flush := func() error {
+		p.enqueue(c)
+		oversized, err = append(oversized, c.oversized...), failedAfter(stored, c.err)
+		c, stored = &chunk{ctx: ctx}, stored+len(c.messages)
 		return err
 	}
 	for m := range messages {
-		if len(p.messages) == maxTogether || len(p.messages) > 0 && p.size+len(m.Data) > maxTogetherSize {
-			if err := next(); err != nil {
-				return never, err
+		if len(c.messages) == maxBatchMessages || len(c.messages) > 0 && c.size+len(m.Data) > maxBatchBytes {
+			if err := flush(); err != nil {
+				return oversized, err
 			}
 		}
-		p.messages, p.size = append(p.messages, m), p.size+len(m.Data)
+		c.messages, c.size = append(c.messages, m), c.size+len(m.Data)
 	}
-	err = next()
-	return never, err
+	err = flush()
+	return oversized, err
 }
 
-// join has a part stored, with those of others.
-func (s *Publisher) join(p *part) {
-	s.mu.Lock()
-	if !s.better && !s.passing && len(p.messages) < minTogether && s.underWay < minTogether { // too few to compare
-		s.mu.Unlock()
-		p.never, p.err = s.each(p.ctx, slices.Values(p.messages))
+// enqueue queues a chunk, waits until it has been published and stores the result in c.
+func (p *Publisher) enqueue(c *chunk) {
+	p.mu.Lock()
+	// Bypass the queue if batches are off and there are too few messages for a comparison.
+	if !p.useBatches && !p.draining && len(c.messages) < minBatchMessages && p.inFlight < minBatchMessages {
+		p.mu.Unlock()
+		c.oversized, c.err = p.publishEach(c.ctx, slices.Values(c.messages))
 		return
 	}
-	shared := *p // a request that is given up leaves its own behind
+	shared := *c // queue a copy, because drainQueue may still write to it after the request is canceled
 	shared.done = make(chan struct{})
-	s.parts = append(s.parts, &shared)
-	if !s.passing {
-		s.passing = true
-		go s.pass()
+	p.queue = append(p.queue, &shared)
+	if !p.draining {
+		p.draining = true
+		go p.drainQueue()
 	}
-	s.mu.Unlock()
+	p.mu.Unlock()
 	select {
 	case <-shared.done:
-		p.never, p.err = shared.never, shared.err
-	case <-p.ctx.Done():
-		p.err = p.ctx.Err()
-		s.mu.Lock()
-		s.parts = slices.DeleteFunc(s.parts, func(waiting *part) bool { return waiting == &shared })
-		s.mu.Unlock()
+		c.oversized, c.err = shared.oversized, shared.err
+	case <-c.ctx.Done():
+		c.err = c.ctx.Err()
+		p.mu.Lock()
+		p.queue = slices.DeleteFunc(p.queue, func(waiting *chunk) bool { return waiting == &shared })
+		p.mu.Unlock()
 	}
 }
 
-// pass stores all that waits. Meanwhile more comes, which goes together next.
-func (s *Publisher) pass() {
+// drainQueue publishes queued chunks until the queue is empty. Chunks that arrive during one round
+// are combined in the next. If a comparison is due, it times one round of single messages and then
+// one batch.
+func (p *Publisher) drainQueue() {
 	for {
-		s.mu.Lock()
-		due := !time.Now().Before(s.compare)
-		most := maxTogether
-		if due && s.alone == 0 {
-			most = maxCompared
+		p.mu.Lock()
+		due := !time.Now().Before(p.nextComparison)
+		limit := maxBatchMessages
+		if due && p.singleLatency == 0 {
+			limit = maxComparisonMessages
 		}
-		parts, n := s.take(most)
-		if len(parts) == 0 {
-			s.passing = false
-			s.mu.Unlock()
+		chunks, n := p.dequeue(limit)
+		if len(chunks) == 0 {
+			p.draining = false
+			p.mu.Unlock()
 			return
 		}
-		enough := n >= minTogether
-		compare := enough && due && s.underWay == 0
-		together := enough && s.better
+		enough := n >= minBatchMessages
+		compare := enough && due && p.inFlight == 0
+		batched := enough && p.useBatches
 		if compare {
-			together = s.alone > 0
+			batched = p.singleLatency > 0
 		}
-		s.mu.Unlock()
+		p.mu.Unlock()
 
 		begin := time.Now()
 		var err error
-		if together {
-			err = s.together(parts)
+		if batched {
+			err = p.publishBatched(chunks)
 		} else {
-			err = s.alongside(parts)
+			err = p.publishUnbatched(chunks)
 		}
 		took := time.Since(begin)
-		if compare || together && err != nil {
-			s.compared(together, took/time.Duration(n), err)
+		if compare || batched && err != nil {
+			p.recordTiming(batched, took/time.Duration(n), err)
 		}
-		if together {
-			time.Sleep(took / 8) // who was answered sends more at once, and another batch would cost as much as this one
+		if batched {
+			// Senders that just got a response send their next request immediately. Wait briefly to
+			// include those requests in the next batch, because a small batch takes as long as a
+			// large batch.
+			time.Sleep(took / 8)
 		}
 	}
 }
 
-// take returns the next parts and how many messages they have. The lock is held.
-func (s *Publisher) take(most int) (parts []*part, n int) {
+// dequeue removes the chunks for the next round from the queue, and returns them with their total
+// number of messages. The caller must hold p.mu.
+func (p *Publisher) dequeue(limit int) (chunks []*chunk, n int) {
 	size := 0
-	for _, p := range s.parts {
-		if n > 0 && (n+len(p.messages) > most || size+p.size > maxTogetherSize) {
+	for _, c := range p.queue {
+		if n > 0 && (n+len(c.messages) > limit || size+c.size > maxBatchBytes) {
 			break
 		}
-		parts, n, size = append(parts, p), n+len(p.messages), size+p.size
+		chunks, n, size = append(chunks, c), n+len(c.messages), size+c.size
 	}
-	s.parts = slices.Delete(s.parts, 0, len(parts))
-	return parts, n
+	p.queue = slices.Delete(p.queue, 0, len(chunks))
+	return chunks, n
 }
 
-// compared notes how long a message took.
-func (s *Publisher) compared(together bool, took time.Duration, err error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
+// recordTiming records the time per message of one round. After a batched round, it decides which
+// method to use until the next comparison.
+func (p *Publisher) recordTiming(batched bool, took time.Duration, err error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
 	switch {
-	case err != nil && (!together || errors.Is(err, errDuplicate) || errors.Is(err, errUnknown) || errors.Is(err, nats.ErrDisconnected)):
-		return // this says nothing
-	case !together:
-		s.alone = took
+	case err != nil && (!batched ||
+		errors.Is(err, errDuplicate) || errors.Is(err, errOutcomeUnknown) || errors.Is(err, nats.ErrDisconnected)):
+		return // these failures do not show whether batches work
+	case !batched:
+		p.singleLatency = took
 		return
 	}
-	s.better = err == nil && took < s.alone*2/3 // where both take about as long, a batch delays single events
-	s.alone, s.compare = 0, time.Now().Add(comparedFor)
+	// Batches must be clearly faster, because they delay requests that have a single event.
+	p.useBatches = err == nil && took < p.singleLatency*2/3
+	p.singleLatency, p.nextComparison = 0, time.Now().Add(comparisonInterval)
 }
 
-// alongside stores each message of the parts by itself.
-func (s *Publisher) alongside(parts []*part) error {
+// publishUnbatched publishes the chunks concurrently as single messages, and returns the first
+// error.
+func (p *Publisher) publishUnbatched(chunks []*chunk) error {
 	var all sync.WaitGroup
-	for _, p := range parts {
+	for _, c := range chunks {
 		all.Go(func() {
-			p.never, p.err = s.each(p.ctx, slices.Values(p.messages))
-			close(p.done)
+			c.oversized, c.err = p.publishEach(c.ctx, slices.Values(c.messages))
+			close(c.done)
 		})
 	}
 	all.Wait()
-	for _, p := range parts {
-		if p.err != nil {
-			return p.err
+	for _, c := range chunks {
+		if c.err != nil {
+			return c.err
 		}
 	}
 	return nil
 }
 
-// together stores the parts as a batch. The server takes none in which a message is too large or came before, and an old one knows no
-// batches: then each message goes alone, with the same id. The error says why.
-func (s *Publisher) together(parts []*part) error {
+// publishBatched publishes the chunks as one atomic batch. The server rejects a batch that contains
+// an oversized or duplicate message, and old servers do not support batches. In these cases, it
+// falls back to single messages with the same IDs. The returned error explains why the batch
+// failed, even if the fallback succeeded.
+func (p *Publisher) publishBatched(chunks []*chunk) error {
 	n := 0
-	for _, p := range parts {
-		n += len(p.messages)
+	for _, c := range chunks {
+		n += len(c.messages)
 	}
-	if n < minTogether {
-		return s.alongside(parts)
+	if n < minBatchMessages {
+		return p.publishUnbatched(chunks)
 	}
-	err := s.batch(parts)
-	switch half := len(parts) / 2; {
-	case errors.Is(err, errDuplicate) && half > 0: // one request that is sent again costs the others little
-		_, _ = s.together(parts[:half]), s.together(parts[half:])
-	case err != nil && !errors.Is(err, errUnknown):
-		_ = s.alongside(parts)
+	err := p.sendBatch(chunks)
+	switch half := len(chunks) / 2; {
+	case errors.Is(err, errDuplicate) && half > 0: // bisect, so that a retried request barely slows down the others
+		_, _ = p.publishBatched(chunks[:half]), p.publishBatched(chunks[half:])
+	case err != nil && !errors.Is(err, errOutcomeUnknown):
+		_ = p.publishUnbatched(chunks)
 	default:
-		for _, p := range parts {
+		for _, c := range chunks {
 			if err != nil {
-				p.err = s.explained(err)
+				c.err = p.explain(err)
 			}
-			close(p.done)
+			close(c.done)
 		}
 	}
 	return err
 }
 
 var (
-	errDuplicate = &jetstream.APIError{ErrorCode: 10201} // other errors of this code are the same
-	errNoBatch   = errors.New("the server knows no batches")
-	errUnknown   = errors.New("the server has not answered")
+	errDuplicate      = &jetstream.APIError{ErrorCode: 10201} // errors.Is compares only the error code
+	errNoBatch        = errors.New("the server knows no batches")
+	errOutcomeUnknown = errors.New("the server has not answered")
 )
 
-// batch stores messages as an atomic batch. After errUnknown some may be stored, and after errNoBatch. After other errors none is.
-func (s *Publisher) batch(parts []*part) error {
-	nc := s.js.Conn()
+// sendBatch sends the chunks as an atomic batch and waits for the acknowledgement. After
+// errOutcomeUnknown or errNoBatch, some messages may have been stored. After any other error, none
+// were stored.
+func (p *Publisher) sendBatch(chunks []*chunk) error {
+	nc := p.js.Conn()
 	lost := nc.StatusChanged(nats.RECONNECTING, nats.CLOSED)
 	defer nc.RemoveStatusListener(lost)
 	if !nc.IsConnected() {
@@ -246,38 +272,38 @@ func (s *Publisher) batch(parts []*part) error {
 		}
 	}()
 	var kinds messageKinds
-	for _, p := range parts {
-		if len(p.messages) > 0 { // the messages of a part are of one kind
-			kinds |= s.kindOf(p.messages[0])
+	for _, c := range chunks {
+		if len(c.messages) > 0 { // a chunk holds either events or spans, never both
+			kinds |= p.kindOf(c.messages[0])
 		}
 	}
-	if err := s.targets.allowBatch(ctx, kinds); err != nil {
+	if err := p.targets.allowBatch(ctx, kinds); err != nil {
 		return err
 	}
 	id := strconv.FormatUint(uint64(rand.Uint32()), 36)
 	name := []string{id}
 	var last *nats.Msg
 	i := 0
-	for _, p := range parts {
-		for _, m := range p.messages {
+	for _, c := range chunks {
+		for _, m := range c.messages {
 			if last != nil {
 				if err := nc.PublishMsg(last); err != nil {
 					return err
 				}
 			}
 			i++
-			last = &nats.Msg{Subject: m.Subject, Header: maps.Clone(m.Header), Data: m.Data} // m may go again
+			last = &nats.Msg{Subject: m.Subject, Header: maps.Clone(m.Header), Data: m.Data} // copy m, because the fallback may resend it
 			last.Header["Nats-Batch-Id"] = name
 			last.Header["Nats-Batch-Sequence"] = []string{strconv.Itoa(i)}
 		}
 	}
 	last.Header["Nats-Batch-Commit"] = []string{"1"}
-	answer, err := nc.RequestMsgWithContext(ctx, last)
+	reply, err := nc.RequestMsgWithContext(ctx, last)
 	switch {
 	case errors.Is(err, context.Canceled):
-		return fmt.Errorf("%w: %w", errUnknown, nats.ErrDisconnected)
+		return fmt.Errorf("%w: %w", errOutcomeUnknown, nats.ErrDisconnected)
 	case errors.Is(err, context.DeadlineExceeded):
-		return fmt.Errorf("%w: %w", errUnknown, err)
+		return fmt.Errorf("%w: %w", errOutcomeUnknown, err)
 	case err != nil:
 		return err
 	}
@@ -286,7 +312,7 @@ func (s *Publisher) batch(parts []*part) error {
 		Batch  string              `json:"batch"`
 		Error  *jetstream.APIError `json:"error"`
 	}
-	switch err := json.Unmarshal(answer.Data, &ack); {
+	switch err := json.Unmarshal(reply.Data, &ack); {
 	case err != nil:
 		return err
 	case ack.Error != nil:
@@ -294,6 +320,6 @@ func (s *Publisher) batch(parts []*part) error {
 	case ack.Batch != id:
 		return errNoBatch
 	}
-	s.targets.add(ack.Stream, kinds)
+	p.targets.add(ack.Stream, kinds)
 	return nil
 }

@@ -19,17 +19,18 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// synced returns a receiver whose server syncs always, and a store that knows it.
-func synced(t *testing.T) (receivetest.Broker, *Publisher) {
+// startBatching starts a NATS server that syncs every write, and returns it with a Publisher that
+// uses batches.
+func startBatching(t *testing.T) (receivetest.Broker, *Publisher) {
 	r := receivetest.StartWith(t, embedded.Config{})
-	s := newPublisher(t, r.Conn)
-	s.targets.add("BOT_EVENTS", eventMessages)
-	s.better, s.compare = true, time.Now().Add(time.Hour)
-	return r, s
+	p := newPublisher(t, r.Conn)
+	p.targets.add("BOT_EVENTS", eventMessages)
+	p.useBatches, p.nextComparison = true, time.Now().Add(time.Hour)
+	return r, p
 }
 
-// identified returns messages that the server knows again.
-func identified(name string, n int) []*nats.Msg {
+// messagesWithIDs returns messages that have IDs, so that JetStream deduplicates them.
+func messagesWithIDs(name string, n int) []*nats.Msg {
 	list := slices.Collect(messages(name, n))
 	for i, m := range list {
 		m.Header.Set(nats.MsgIdHdr, fmt.Sprint(name, i))
@@ -37,21 +38,24 @@ func identified(name string, n int) []*nats.Msg {
 	return list
 }
 
-// batches reports whether messages go together. It is known a moment after they are stored.
-func (s *Publisher) batches() bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.better
+// usesBatches reports whether the Publisher currently uses batches. The value is updated shortly
+// after Publish returns.
+func (p *Publisher) usesBatches() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.useBatches
 }
 
-// What many requests bring is stored once, in the order of each, also where some of it was there before.
-func TestTogether(t *testing.T) {
-	r, s := synced(t)
-	require.NoError(t, putAll(t.Context(), s, slices.Values(identified("0 ", 50))))
+// Order is preserved within each request, even if some of its messages are duplicates.
+func TestBatchesStoreEachMessageOnceAndInOrder(t *testing.T) {
+	r, p := startBatching(t)
+	require.NoError(t, publishAll(t.Context(), p, slices.Values(messagesWithIDs("0 ", 50))))
 	var sending sync.WaitGroup
 	for i := range 10 {
-		for range 2 { // each request comes twice
-			sending.Go(func() { assert.NoError(t, putAll(t.Context(), s, slices.Values(identified(fmt.Sprint(i, " "), 700)))) })
+		for range 2 { // send each request twice
+			sending.Go(func() {
+				assert.NoError(t, publishAll(t.Context(), p, slices.Values(messagesWithIDs(fmt.Sprint(i, " "), 700))))
+			})
 		}
 	}
 	sending.Wait()
@@ -65,54 +69,55 @@ func TestTogether(t *testing.T) {
 		require.Equal(t, fmt.Sprintf("%s  %d", name, next[name]), string(m.Data))
 		next[name]++
 	}
-	require.NoError(t, putAll(t.Context(), s, slices.Values(identified("none", 0))))
-	require.True(t, s.batches(), "what is there already does not tell against batches")
+	require.NoError(t, publishAll(t.Context(), p, slices.Values(messagesWithIDs("none", 0))))
+	require.True(t, p.usesBatches(), "what is there already does not tell against batches")
 }
 
-// A message that is never stored costs no other, nor does a stream that takes no batches.
-func TestTogetherRefused(t *testing.T) {
-	r, s := synced(t)
+// The first batches contain an oversized message, and the last batch goes to a stream that does not
+// allow batches.
+func TestRejectedBatchFallsBackToSingleMessages(t *testing.T) {
+	r, p := startBatching(t)
 	r.EditStream(func(c *api.StreamConfig) { c.MaxMsgSize = 1000 })
-	list := identified("large", 2*maxTogether+100)
-	large := []*nats.Msg{list[50], list[maxTogether+50], list[2*maxTogether+50]}
+	list := messagesWithIDs("large", 2*maxBatchMessages+100)
+	large := []*nats.Msg{list[50], list[maxBatchMessages+50], list[2*maxBatchMessages+50]}
 	for _, m := range large {
 		m.Data = make([]byte, 1000)
 	}
-	never, err := s.Publish(t.Context(), slices.Values(list))
+	oversized, err := p.Publish(t.Context(), slices.Values(list))
 	require.NoError(t, err)
-	require.Equal(t, large, never)
+	require.Equal(t, large, oversized)
 	require.Len(t, r.Stored(), len(list)-len(large))
-	proctest.Until(t, "batches are given up", func() bool { return !s.batches() }, nil)
+	proctest.Until(t, "batches are given up", func() bool { return !p.usesBatches() }, nil)
 
 	r.EditStream(func(c *api.StreamConfig) { c.AllowAtomicPublish = false })
-	s.mu.Lock()
-	s.better = true
-	s.mu.Unlock()
-	require.NoError(t, putAll(t.Context(), s, slices.Values(identified("alone", 100))))
+	p.mu.Lock()
+	p.useBatches = true
+	p.mu.Unlock()
+	require.NoError(t, publishAll(t.Context(), p, slices.Values(messagesWithIDs("alone", 100))))
 	stored := r.Stored()
 	require.Len(t, stored, len(list)-len(large)+100)
 	require.False(t, slices.ContainsFunc(stored, receivetest.InBatch))
-	proctest.Until(t, "batches are given up", func() bool { return !s.batches() }, nil)
+	proctest.Until(t, "batches are given up", func() bool { return !p.usesBatches() }, nil)
 }
 
-// Partitions are several streams, and a batch goes to one.
-func TestTogetherPartitions(t *testing.T) {
-	r, s := synced(t)
+// Each partition is a separate stream, but a batch must go to a single stream.
+func TestBatchAcrossPartitionsFallsBackToSingleMessages(t *testing.T) {
+	r, p := startBatching(t)
 	js, err := api.New(r.Conn)
 	require.NoError(t, err)
 	r.EditStream(func(c *api.StreamConfig) { c.Subjects = []string{"bot.events.shop.>"} })
 	other, err := js.CreateStream(t.Context(), api.StreamConfig{Name: "OTHER", Subjects: []string{"bot.events.other.>"}, AllowAtomicPublish: true})
 	require.NoError(t, err)
-	list := identified("m", 100)
+	list := messagesWithIDs("m", 100)
 	for i := range list {
 		if i%3 == 0 {
 			list[i].Subject = "bot.events.other.web"
 		}
 	}
-	require.NoError(t, putAll(t.Context(), s, slices.Values(list)))
+	require.NoError(t, publishAll(t.Context(), p, slices.Values(list)))
 	require.Len(t, r.Stored(), 66)
 	info, err := other.Info(t.Context())
 	require.NoError(t, err)
 	require.Equal(t, uint64(34), info.State.Msgs)
-	proctest.Until(t, "batches are given up", func() bool { return !s.batches() }, nil)
+	proctest.Until(t, "batches are given up", func() bool { return !p.usesBatches() }, nil)
 }

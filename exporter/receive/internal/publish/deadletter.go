@@ -12,92 +12,93 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// letters tell the stream which events were refused, so that exporters count them as rejected, and checks find them. However many
-// requests come, there is one message a second for each reason, field and kind.
-//
-// Requests that nobody may send, or to where nothing is, leave no message: these may be anybody's.
-type letters struct {
+// deadLetterQueue aggregates rejected events into dead letters. A dead letter is a message in the
+// event stream that lets exporters count the rejections and lets the check command find them.
+// Regardless of the request rate, at most one new dead letter per second is published for each
+// combination of reason, field and event type.
+type deadLetterQueue struct {
 	mu      sync.Mutex
-	refused map[event.Reject]uint64 // that are not stored yet
+	pending map[event.Reject]uint64 // rejections that have not been sent yet
 
-	// Only who stores them uses these.
+	// Only the goroutine that calls FlushDeadLetters uses the following fields.
 	source  string
-	sent    map[event.Reject]int
+	sent    map[event.Reject]int    // number of acknowledged dead letters, which is part of the next ID
 	unacked map[event.Reject]uint64 // counts of the dead letters that were sent but not acknowledged
 }
 
 const (
-	lettersEvery = time.Second
-	// letterTimeout is for the last ones, which a stop waits for.
-	letterTimeout = 2 * time.Second
+	deadLetterInterval = time.Second
+	// deadLetterTimeout limits each flush. It is short because shutdown waits for the final flush.
+	deadLetterTimeout = 2 * time.Second
 )
 
 // Reject queues a dead letter for count events that were rejected for the same reason.
-func (s *Publisher) Reject(why event.Reject, count uint64) { s.letters.add(why, count) }
+func (p *Publisher) Reject(why event.Reject, count uint64) { p.deadLetters.add(why, count) }
 
-func (l *letters) add(why event.Reject, times uint64) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.refused == nil {
-		l.refused = map[event.Reject]uint64{}
+func (q *deadLetterQueue) add(why event.Reject, count uint64) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if q.pending == nil {
+		q.pending = map[event.Reject]uint64{}
 	}
-	l.refused[why] += times
+	q.pending[why] += count
 }
 
-// RunDeadLetters stores letters until the context ends.
-func (s *Publisher) RunDeadLetters(ctx context.Context) {
+// RunDeadLetters flushes the dead letters every second, and once more when the context ends.
+func (p *Publisher) RunDeadLetters(ctx context.Context) {
 	for last := false; !last; {
 		select {
-		case <-time.After(lettersEvery):
+		case <-time.After(deadLetterInterval):
 		case <-ctx.Done():
 		}
 		last = ctx.Err() != nil
-		patience, done := context.WithTimeout(context.WithoutCancel(ctx), letterTimeout)
-		s.FlushDeadLetters(patience)
-		done()
+		flushCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), deadLetterTimeout)
+		p.FlushDeadLetters(flushCtx)
+		cancel()
 	}
 }
 
-// FlushDeadLetters stores a letter for each reason, field and kind. What cannot be stored is left for later.
-func (s *Publisher) FlushDeadLetters(ctx context.Context) {
-	l := &s.letters
-	if l.source == "" {
-		l.source, l.sent, l.unacked = "/receive/"+rand.Text(), map[event.Reject]int{}, map[event.Reject]uint64{}
+// FlushDeadLetters publishes one dead letter for each queued combination of reason, field and event
+// type. Dead letters that fail are retried in the next call. It must not be called concurrently.
+func (p *Publisher) FlushDeadLetters(ctx context.Context) {
+	q := &p.deadLetters
+	if q.source == "" {
+		q.source, q.sent, q.unacked = "/receive/"+rand.Text(), map[event.Reject]int{}, map[event.Reject]uint64{}
 	}
 	// A dead letter may be stored although its acknowledgement never arrives. It is therefore retried with the same ID and the same count,
 	// and later rejections wait for the next one. Otherwise deduplication would discard them.
-	send := func(why event.Reject, times uint64) {
-		l.unacked[why] = times
-		if s.tell(ctx, why, times, fmt.Sprintf("%v %s %d", &why, why.Kind, l.sent[why])) == nil {
-			delete(l.unacked, why)
-			l.sent[why]++
+	send := func(why event.Reject, count uint64) {
+		q.unacked[why] = count
+		if p.publishDeadLetter(ctx, why, count, fmt.Sprintf("%v %s %d", &why, why.Kind, q.sent[why])) == nil {
+			delete(q.unacked, why)
+			q.sent[why]++
 		}
 	}
-	for why, times := range l.unacked {
-		send(why, times)
+	for why, count := range q.unacked {
+		send(why, count)
 	}
-	l.mu.Lock()
-	refused := l.refused
-	l.refused = nil
-	l.mu.Unlock()
-	for why, times := range refused {
-		if _, waiting := l.unacked[why]; waiting {
-			l.add(why, times)
+	q.mu.Lock()
+	pending := q.pending
+	q.pending = nil
+	q.mu.Unlock()
+	for why, count := range pending {
+		if _, waiting := q.unacked[why]; waiting {
+			q.add(why, count)
 		} else {
-			send(why, times)
+			send(why, count)
 		}
 	}
 }
 
-func (s *Publisher) tell(ctx context.Context, why event.Reject, times uint64, id string) error {
-	why.Refused = times
-	payload, err := why.DeadLetter(s.letters.source, id)
+func (p *Publisher) publishDeadLetter(ctx context.Context, why event.Reject, count uint64, id string) error {
+	why.Refused = count
+	payload, err := why.DeadLetter(p.deadLetters.source, id)
 	if err != nil {
 		return err
 	}
-	m := nats.NewMsg(s.subject + ".dead.receive." + event.Token(id))
+	m := nats.NewMsg(p.subject + ".dead.receive." + event.Token(id))
 	m.Data = payload
-	m.Header.Set(nats.MsgIdHdr, s.letters.source+" "+id)
-	_, err = s.js.PublishMsg(ctx, m)
+	m.Header.Set(nats.MsgIdHdr, p.deadLetters.source+" "+id)
+	_, err = p.js.PublishMsg(ctx, m)
 	return err
 }

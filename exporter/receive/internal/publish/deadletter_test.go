@@ -12,39 +12,38 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// What is refused while nothing can be stored is told later, and once.
-func TestRefusedIsToldLater(t *testing.T) {
+func TestFailedDeadLetterIsRetriedAndStoredOnce(t *testing.T) {
 	r := receivetest.Start(t)
-	s := newPublisher(t, r.Conn)
-	s.subject = "other.events"
-	s.letters.add(event.Reject{Reason: event.Malformed}, 3)
-	s.FlushDeadLetters(t.Context())
-	require.Equal(t, map[event.Reject]uint64{{Reason: event.Malformed}: 3}, s.letters.unacked)
-	s.subject = "bot.events"
+	p := newPublisher(t, r.Conn)
+	p.subject = "other.events"
+	p.deadLetters.add(event.Reject{Reason: event.Malformed}, 3)
+	p.FlushDeadLetters(t.Context())
+	require.Equal(t, map[event.Reject]uint64{{Reason: event.Malformed}: 3}, p.deadLetters.unacked)
+	p.subject = "bot.events"
 	for range 2 {
-		s.FlushDeadLetters(t.Context())
+		p.FlushDeadLetters(t.Context())
 	}
-	require.Empty(t, s.letters.unacked)
+	require.Empty(t, p.deadLetters.unacked)
 	require.Equal(t, map[string]uint64{" malformed": 3}, r.Rejections())
 }
 
 func TestRejectionsAfterLostAcknowledgementAreCounted(t *testing.T) {
 	r := receivetest.Start(t)
-	acks := &line{}
-	s := over(r, acks)
+	acks := &faultyConn{}
+	p := publisherOver(r, acks)
 	malformed := event.Reject{Reason: event.Malformed}
 
 	acks.Lock()
-	s.letters.add(malformed, 3)
+	p.deadLetters.add(malformed, 3)
 	ctx, cancel := context.WithCancel(t.Context())
 	var sending sync.WaitGroup
-	sending.Go(func() { s.FlushDeadLetters(ctx) })
+	sending.Go(func() { p.FlushDeadLetters(ctx) })
 	proctest.Until(t, "the dead letter is stored", func() bool { return len(r.Stored()) == 1 }, nil)
 	cancel()
 	sending.Wait()
 	acks.Unlock()
 
-	s.letters.add(malformed, 2)
-	s.FlushDeadLetters(t.Context())
+	p.deadLetters.add(malformed, 2)
+	p.FlushDeadLetters(t.Context())
 	require.Equal(t, map[string]uint64{" malformed": 5}, r.Rejections())
 }

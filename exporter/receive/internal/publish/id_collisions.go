@@ -9,53 +9,55 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// ids finds events that JetStream drops because their id is that of another event. One that is sent again is the same.
-type ids struct {
-	mu    sync.Mutex
-	seed  maphash.Seed
-	first []sent // by hash of the id; a later one takes the place of an earlier one
+// idTracker detects events that JetStream drops as duplicates because they reuse the ID of a
+// different event. A retry has the same payload, so it is not a collision.
+type idTracker struct {
+	mu      sync.Mutex
+	seed    maphash.Seed
+	entries []idEntry // indexed by ID hash; a new ID overwrites the entry at its index
 }
 
-type sent struct {
+type idEntry struct {
 	id, payload uint64
 	kind        event.Kind
-	others      int // sent since with the same id, of which JetStream has not told yet
+	collisions  int // events with this ID and another payload that JetStream has not yet reported as duplicates
 }
 
-const idsKnown = 4096
+const trackedIDs = 4096
 
 // TrackID records an event's ID and payload, so that the Publisher can report a different event that reuses the ID. Call it before
 // publishing the message and before adding a timestamp to it.
-func (s *Publisher) TrackID(m *nats.Msg, kind event.Kind) { s.ids.send(m, kind) }
+func (p *Publisher) TrackID(m *nats.Msg, kind event.Kind) { p.ids.track(m, kind) }
 
-// send takes note of an event as its sender wrote it, before it is stored.
-func (k *ids) send(m *nats.Msg, kind event.Kind) {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	if k.first == nil {
-		k.seed, k.first = maphash.MakeSeed(), make([]sent, idsKnown)
+// track records hashes of the message's ID and payload.
+func (t *idTracker) track(m *nats.Msg, kind event.Kind) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.entries == nil {
+		t.seed, t.entries = maphash.MakeSeed(), make([]idEntry, trackedIDs)
 	}
-	id, payload := maphash.String(k.seed, m.Header.Get(nats.MsgIdHdr)), maphash.Bytes(k.seed, m.Data)
-	switch at := &k.first[id%idsKnown]; {
-	case at.id != id:
-		*at = sent{id: id, payload: payload, kind: kind}
-	case at.payload != payload:
-		at.others++
+	id, payload := maphash.String(t.seed, m.Header.Get(nats.MsgIdHdr)), maphash.Bytes(t.seed, m.Data)
+	switch entry := &t.entries[id%trackedIDs]; {
+	case entry.id != id:
+		*entry = idEntry{id: id, payload: payload, kind: kind}
+	case entry.payload != payload:
+		entry.collisions++
 	}
 }
 
-// dropped reports whether a message that JetStream had already was another event.
-func (k *ids) dropped(m *nats.Msg) (event.Kind, bool) {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	if k.first == nil {
+// isCollision reports whether a message that JetStream acknowledged as a duplicate was in fact a
+// different event. If so, it returns the kind of the event that first used the ID.
+func (t *idTracker) isCollision(m *nats.Msg) (event.Kind, bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.entries == nil {
 		return event.None, false
 	}
-	id := maphash.String(k.seed, m.Header.Get(nats.MsgIdHdr))
-	at := &k.first[id%idsKnown]
-	if at.id != id || at.others == 0 {
+	id := maphash.String(t.seed, m.Header.Get(nats.MsgIdHdr))
+	entry := &t.entries[id%trackedIDs]
+	if entry.id != id || entry.collisions == 0 {
 		return event.None, false
 	}
-	at.others--
-	return at.kind, true
+	entry.collisions--
+	return entry.kind, true
 }

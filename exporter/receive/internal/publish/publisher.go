@@ -21,121 +21,125 @@ import (
 )
 
 const (
-	// AckTimeout is how long no message may be acknowledged. It is less than senders wait.
+	// AckTimeout is how long the Publisher waits without any acknowledgement before it fails all
+	// messages in flight. It is shorter than the timeouts of senders.
 	AckTimeout = 5 * time.Second
-	// maxUnderWay is how many messages of all requests wait for their acks. A server may have to bring each to disk before the
-	// next: an event waits for these, and for one of each request that came before it.
-	maxUnderWay = 256 - MaxCallers
+	// maxInFlight limits the unacknowledged messages of all requests. The server may sync each
+	// message separately, so this bounds latency: a new event waits for these messages and for one
+	// message of each earlier caller, 256 in total.
+	maxInFlight = 256 - MaxCallers
 	// MaxCallers is the number of requests that the receiver may process concurrently.
 	MaxCallers = 80
 )
 
-// Publisher publishes events.
+// Publisher publishes events, spans and dead letters to JetStream. It is safe for concurrent use.
 type Publisher struct {
 	js      api.JetStream
 	subject string
-	turns   chan struct{} // one in it for each message under way; those who wait get theirs in turn
+	slots   chan struct{} // semaphore for the messages in flight; waiters are served in order
 
-	mu       sync.Mutex
-	underWay int
-	silence  *time.Timer // gives up all messages under way
-	refused  *nats.Msg   // the last event, unless JetStream has stored it, or never will
-	gathering
+	mu         sync.Mutex
+	inFlight   int
+	ackTimer   *time.Timer // fails all messages in flight after AckTimeout without progress
+	lastFailed *nats.Msg   // the most recent event if JetStream rejected it temporarily, otherwise nil
+	batcher
 
-	refusedAt time.Time // when JetStream last refused that event
-	targets   targetStreams
+	lastFailedAt time.Time // when JetStream last rejected lastFailed
+	targets      targetStreams
 
-	ids     ids
-	letters letters
+	ids         idTracker
+	deadLetters deadLetterQueue
 }
 
-// New returns a Publisher.
+// New returns a Publisher for events under the given subject prefix, which defaults to
+// "bot.events". It uses streamAPI to check whether the target streams are safe for atomic batches.
 func New(nc *nats.Conn, subject string, streamAPI jetstream.API, log *slog.Logger) (*Publisher, error) {
-	s := &Publisher{subject: cmp.Or(subject, defaultSubject), turns: make(chan struct{}, maxUnderWay)}
-	s.targets = targetStreams{nc: nc, api: streamAPI, log: log, streams: map[string]*targetStream{}}
+	p := &Publisher{subject: cmp.Or(subject, defaultSubject), slots: make(chan struct{}, maxInFlight)}
+	p.targets = targetStreams{nc: nc, api: streamAPI, log: log, streams: map[string]*targetStream{}}
 	js, err := api.New(nc, api.WithDefaultTimeout(AckTimeout),
 		api.WithPublishAsyncAckHandler(func(_ api.JetStream, m *nats.Msg, ack *api.PubAck) {
-			s.targets.add(ack.Stream, s.kindOf(m))
+			p.targets.add(ack.Stream, p.kindOf(m))
 			if ack.Duplicate {
-				if kind, lost := s.ids.dropped(m); lost {
-					s.letters.add(event.Reject{Reason: event.InvalidValue, Kind: kind, Field: "id"}, 1)
+				if kind, lost := p.ids.isCollision(m); lost {
+					p.deadLetters.add(event.Reject{Reason: event.InvalidValue, Kind: kind, Field: "id"}, 1)
 				}
 			}
-			s.ended(m, nil)
+			p.release(m, nil)
 		}),
-		api.WithPublishAsyncErrHandler(func(_ api.JetStream, m *nats.Msg, err error) { s.ended(m, err) }))
+		api.WithPublishAsyncErrHandler(func(_ api.JetStream, m *nats.Msg, err error) { p.release(m, err) }))
 	if err != nil {
 		return nil, err
 	}
-	s.js = js
-	s.silence = time.AfterFunc(AckTimeout, js.CleanupPublisher)
-	s.silence.Stop()
-	return s, nil
+	p.js = js
+	p.ackTimer = time.AfterFunc(AckTimeout, js.CleanupPublisher)
+	p.ackTimer.Stop()
+	return p, nil
 }
 
 // Subject returns the prefix of all event subjects.
-func (s *Publisher) Subject() string { return s.subject }
+func (p *Publisher) Subject() string { return p.subject }
 
 // Idle reports whether no message is waiting for its acknowledgement or holds a slot.
-func (s *Publisher) Idle() bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return len(s.turns)+s.underWay == 0
+func (p *Publisher) Idle() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return len(p.slots)+p.inFlight == 0
 }
 
-// begins waits for the turn of a message.
-func (s *Publisher) begins(ctx context.Context) error {
+// acquire waits for a slot for one message.
+func (p *Publisher) acquire(ctx context.Context) error {
 	select {
-	case s.turns <- struct{}{}:
+	case p.slots <- struct{}{}:
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.underWay++; s.underWay == 1 {
-		s.silence.Reset(AckTimeout)
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.inFlight++; p.inFlight == 1 {
+		p.ackTimer.Reset(AckTimeout)
 	}
 	return nil
 }
 
-// ended gives the turn to the next message.
-func (s *Publisher) ended(m *nats.Msg, err error) {
-	refused := err != nil && !final(err) && !disconnected(err)
-	s.mu.Lock()
-	if s.kindOf(m) == eventMessages { // spans have a stream of their own, which need not be there for events
-		if s.refused = nil; refused {
-			s.refused, s.refusedAt = m, time.Now()
+// release records the outcome of a message and frees its slot.
+func (p *Publisher) release(m *nats.Msg, err error) {
+	retryable := err != nil && !isTooLarge(err) && !isDisconnected(err)
+	p.mu.Lock()
+	if p.kindOf(m) == eventMessages { // a missing span stream must not affect readiness for events
+		if p.lastFailed = nil; retryable {
+			p.lastFailed, p.lastFailedAt = m, time.Now()
 		}
 	}
-	if s.underWay = max(s.underWay-1, 0); s.underWay == 0 {
-		s.silence.Stop()
+	if p.inFlight = max(p.inFlight-1, 0); p.inFlight == 0 {
+		p.ackTimer.Stop()
 	} else {
-		s.silence.Reset(AckTimeout)
+		p.ackTimer.Reset(AckTimeout)
 	}
-	s.mu.Unlock()
+	p.mu.Unlock()
 	select {
-	case <-s.turns:
+	case <-p.slots:
 	default: // the client may report a message twice while the connection breaks
 	}
 }
 
-// kindOf tells events from spans by their subject.
-func (s *Publisher) kindOf(m *nats.Msg) messageKinds {
-	if rest, ok := strings.CutPrefix(m.Subject, s.subject); ok && strings.HasPrefix(rest, ".") {
+// kindOf uses the subject to determine whether a message holds an event or spans.
+func (p *Publisher) kindOf(m *nats.Msg) messageKinds {
+	if rest, ok := strings.CutPrefix(m.Subject, p.subject); ok && strings.HasPrefix(rest, ".") {
 		return eventMessages
 	}
 	return spanMessages
 }
 
-// defaultSubject is that of event.Subject.
+// defaultSubject is the prefix of the subjects that event.Event.Subject returns.
 const defaultSubject = "bot.events"
 
-// Message returns what to publish for an event that stands in a payload. Of the header only the attributes go on: others
-// would be orders to JetStream.
-func (s *Publisher) Message(e *event.Event, header map[string][]string, payload []byte) *nats.Msg {
-	// The same for all events of a person, and the same as that of the bridges in deploy/bridges.
-	person := sha256.Sum256([]byte(cmp.Or(e.User, e.Chat, e.ID)))
-	m := nats.NewMsg(s.subject + strings.TrimPrefix(e.Subject(hex.EncodeToString(person[:8])), defaultSubject))
+// Message returns the NATS message for an event with the given payload. The header must contain
+// only CloudEvents attributes, because JetStream could interpret other headers as commands.
+func (p *Publisher) Message(e *event.Event, header map[string][]string, payload []byte) *nats.Msg {
+	// All events of a user get the same hash, and so the same partition. The bridges in
+	// deploy/bridges compute the same hash.
+	userHash := sha256.Sum256([]byte(cmp.Or(e.User, e.Chat, e.ID)))
+	m := nats.NewMsg(p.subject + strings.TrimPrefix(e.Subject(hex.EncodeToString(userHash[:8])), defaultSubject))
 	m.Data = payload
 	for name, values := range header {
 		m.Header[name] = values
@@ -144,55 +148,55 @@ func (s *Publisher) Message(e *event.Event, header map[string][]string, payload 
 	return m
 }
 
-// each does what put does, with one message at a time for the server, though many are under way.
-func (s *Publisher) each(ctx context.Context, messages iter.Seq[*nats.Msg]) (never []*nats.Msg, err error) {
-	var acks []api.PubAckFuture // to come
-	answered := 0
-	defer func() { err = failedAfter(answered, err) }()
+// publishEach is like Publish, but never uses batches. It pipelines up to maxInFlight messages.
+func (p *Publisher) publishEach(ctx context.Context, messages iter.Seq[*nats.Msg]) (oversized []*nats.Msg, err error) {
+	var acks []api.PubAckFuture // outstanding acknowledgements, oldest first
+	settled := 0
+	defer func() { err = failedAfter(settled, err) }()
 	wait := func() error {
 		select {
 		case <-acks[0].Ok():
 		case err := <-acks[0].Err():
-			if !final(err) {
-				return s.explained(err)
+			if !isTooLarge(err) {
+				return p.explain(err)
 			}
-			never = append(never, acks[0].Msg())
+			oversized = append(oversized, acks[0].Msg())
 		case <-ctx.Done():
 			return ctx.Err()
 		}
-		acks, answered = acks[1:], answered+1
+		acks, settled = acks[1:], settled+1
 		return nil
 	}
 	for m := range messages {
-		if len(acks) == maxUnderWay {
+		if len(acks) == maxInFlight {
 			if err := wait(); err != nil {
-				return never, err
+				return oversized, err
 			}
 		}
-		if err := s.begins(ctx); err != nil {
-			return never, err
+		if err := p.acquire(ctx); err != nil {
+			return oversized, err
 		}
-		ack, err := s.js.PublishMsgAsync(m)
+		ack, err := p.js.PublishMsgAsync(m)
 		switch {
 		case err == nil:
 			acks = append(acks, ack)
 			continue
-		case final(err):
-			never = append(never, m)
+		case isTooLarge(err):
+			oversized = append(oversized, m)
 		}
-		if s.ended(m, err); !final(err) {
-			return never, s.explained(err)
+		if p.release(m, err); !isTooLarge(err) {
+			return oversized, p.explain(err)
 		}
 	}
 	for len(acks) > 0 {
 		if err := wait(); err != nil {
-			return never, err
+			return oversized, err
 		}
 	}
-	return never, nil
+	return oversized, nil
 }
 
-// partialError is a failure to store messages, of which the first n need not be sent again.
+// partialError is a publishing error after which the first n messages need not be sent again.
 type partialError struct {
 	error
 	n int
@@ -200,7 +204,8 @@ type partialError struct {
 
 func (e partialError) Unwrap() error { return e.error }
 
-// failedAfter adds to an error that n more messages were settled before it. It returns nil for a nil error.
+// failedAfter wraps err to record that n more messages were stored or permanently rejected before
+// it occurred. It returns nil if err is nil.
 func failedAfter(n int, err error) error {
 	if err == nil {
 		return nil
@@ -208,78 +213,86 @@ func failedAfter(n int, err error) error {
 	return partialError{err, n + SettledBefore(err)}
 }
 
-// SettledBefore returns how many messages JetStream had stored, or refused for good, before put failed with err.
+// SettledBefore returns how many messages JetStream had stored or permanently rejected before
+// Publish failed with err.
 func SettledBefore(err error) int {
 	var partial partialError
 	errors.As(err, &partial)
 	return partial.n
 }
 
-// tooLarge is JetStream's error for a message that is larger than its stream allows.
-const tooLarge api.ErrorCode = 10054
+// errCodeTooLarge is JetStream's error for a message that is larger than its stream allows.
+const errCodeTooLarge api.ErrorCode = 10054
 
+// TooLargeText tells a sender why Publish returned a message as oversized, and how to fix it.
 const TooLargeText = "JetStream takes no event of this size; raise max_msg_size of the stream, or max_payload of the server"
 
-// final reports whether an error remains however often a message is sent.
-func final(err error) bool {
-	var answer *api.APIError
-	return errors.Is(err, nats.ErrMaxPayload) || errors.As(err, &answer) && answer.ErrorCode == tooLarge
+// isTooLarge reports whether a message exceeds the size limit of the server or the stream. Retrying
+// such a message is pointless.
+func isTooLarge(err error) bool {
+	var reply *api.APIError
+	return errors.Is(err, nats.ErrMaxPayload) || errors.As(err, &reply) && reply.ErrorCode == errCodeTooLarge
 }
 
-// disconnected reports whether an error comes from a broken connection, and so says nothing about JetStream.
-func disconnected(err error) bool {
+// isDisconnected reports whether an error comes from a broken connection, and so says nothing about JetStream.
+func isDisconnected(err error) bool {
 	return errors.Is(err, nats.ErrDisconnected) || errors.Is(err, nats.ErrReconnectBufExceeded) || errors.Is(err, nats.ErrHeadersNotSupported)
 }
 
-func (s *Publisher) explained(err error) error {
+func (p *Publisher) explain(err error) error {
 	switch {
-	case !s.js.Conn().IsConnected(): // the client itself says that a buffer is full, or that headers are not supported
+	case !p.js.Conn().IsConnected(): // the client's own errors (buffer full, headers not supported) would mislead
 		return errors.New("NATS is away")
 	case errors.Is(err, nats.ErrNoResponders), errors.Is(err, api.ErrNoStreamResponse):
-		if s.js.Conn().ConnectedClusterName() != "" { // only the leader of a stream takes messages, so both are the same to a client
+		if p.js.Conn().ConnectedClusterName() != "" { // in a cluster, a leaderless stream looks like a missing stream
 			return fmt.Errorf("the stream has no leader, which its cluster elects within seconds; or no stream takes %s.>: create one, or set "+
-				"--nats.subjects", s.subject)
+				"--nats.subjects", p.subject)
 		}
-		return fmt.Errorf("no stream takes %s.>: create one, or set --nats.subjects", s.subject)
+		return fmt.Errorf("no stream takes %s.>: create one, or set --nats.subjects", p.subject)
 	case errors.Is(err, api.ErrJetStreamPublisherClosed), errors.Is(err, context.DeadlineExceeded):
 		return fmt.Errorf("JetStream has stored nothing for %s; is its disk full, or very slow?", AckTimeout)
 	}
 	return fmt.Errorf("JetStream: %w", err)
 }
 
-// otherStream is JetStream's error for a message that another stream than its own should store.
-const otherStream api.ErrorCode = 10060
+// errCodeWrongStream is JetStream's error for a message whose expected stream is not the stream
+// that received it.
+const errCodeWrongStream api.ErrorCode = 10060
 
-// maxResendDelay is how long after its last refusal ready may send an event again. By then, its sender may have had it stored by another
-// receiver, and a copy is only deduplicated for a limited time.
+// maxResendDelay is how long after an event's last failure Ready may resend it. After that, the
+// sender may have stored the event through another receiver, and a copy is deduplicated only for a
+// limited time.
 const maxResendDelay = time.Minute
 
-// Ready returns an error unless JetStream would store an event now. It asks with a message for a stream of an impossible
-// name, which needs no further permission: a stream that is up refuses it, also where it is full. So it also sends again what
-// was refused last. Whoever sent that was told to do so, too, and it counts once.
-func (s *Publisher) Ready(ctx context.Context) error {
-	_, err := s.js.PublishMsg(ctx, nats.NewMsg(s.subject+"._._._"), api.WithExpectStream("."), api.WithRetryAttempts(0))
-	var answer *api.APIError
-	if !errors.As(err, &answer) || answer.ErrorCode != otherStream {
-		return s.explained(err)
+// Ready returns nil if JetStream would store an event now.
+//
+// It publishes a probe that expects a stream with an invalid name, which needs no extra permission.
+// A running stream rejects the probe with a known error, but it does so even when it is full. Ready
+// therefore also resends the most recent event if that event failed. Its sender was told to retry
+// too, and deduplication ensures that it is counted once.
+func (p *Publisher) Ready(ctx context.Context) error {
+	_, err := p.js.PublishMsg(ctx, nats.NewMsg(p.subject+"._._._"), api.WithExpectStream("."), api.WithRetryAttempts(0))
+	var reply *api.APIError
+	if !errors.As(err, &reply) || reply.ErrorCode != errCodeWrongStream {
+		return p.explain(err)
 	}
-	s.mu.Lock()
-	m, stale := s.refused, time.Since(s.refusedAt) > maxResendDelay
-	s.mu.Unlock()
+	p.mu.Lock()
+	m, stale := p.lastFailed, time.Since(p.lastFailedAt) > maxResendDelay
+	p.mu.Unlock()
 	if m == nil || stale {
 		return nil
 	}
-	again := nats.NewMsg(m.Subject)
-	again.Header, again.Data = m.Header, m.Data
-	_, err = s.js.PublishMsg(ctx, again, api.WithRetryAttempts(0))
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if err != nil && !final(err) {
-		s.refusedAt = time.Now()
-		return s.explained(err)
+	retry := nats.NewMsg(m.Subject)
+	retry.Header, retry.Data = m.Header, m.Data
+	_, err = p.js.PublishMsg(ctx, retry, api.WithRetryAttempts(0))
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if err != nil && !isTooLarge(err) {
+		p.lastFailedAt = time.Now()
+		return p.explain(err)
 	}
-	if s.refused == m {
-		s.refused = nil
+	if p.lastFailed == m {
+		p.lastFailed = nil
 	}
 	return nil
 }

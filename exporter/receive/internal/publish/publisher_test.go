@@ -23,22 +23,22 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// line is a connection to NATS. What the server sends stays on the way while the line is locked, and comes drop by drop where
-// it is slow.
-type line struct {
+// faultyConn is a connection to NATS that can delay the server's replies. Reads block while it is
+// locked, and return 64 bytes every 50 ms while slow is set.
+type faultyConn struct {
 	net.Conn
 	sync.RWMutex
 	slow atomic.Bool
 }
 
-func (l *line) Dial(network, address string) (_ net.Conn, err error) {
+func (l *faultyConn) Dial(network, address string) (_ net.Conn, err error) {
 	l.Conn, err = net.Dial(network, address)
 	return l, err
 }
 
-func (l *line) Read(b []byte) (int, error) {
+func (l *faultyConn) Read(b []byte) (int, error) {
 	if l.slow.Load() {
-		time.Sleep(50 * time.Millisecond) // the fault itself
+		time.Sleep(50 * time.Millisecond)
 		b = b[:min(len(b), 64)]
 	}
 	n, err := l.Conn.Read(b)
@@ -47,14 +47,14 @@ func (l *line) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// over returns a store that reaches the receiver's server over the line.
-func over(r receivetest.Broker, l *line) *Publisher {
+// publisherOver returns a Publisher that connects to the broker through l.
+func publisherOver(r receivetest.Broker, l *faultyConn) *Publisher {
 	r.T.Helper()
 	nc, err := nats.Connect(r.Server.URL(), nats.SetCustomDialer(l))
 	require.NoError(r.T, err)
 	r.T.Cleanup(nc.Close)
-	s := newPublisher(r.T, nc)
-	return s
+	p := newPublisher(r.T, nc)
+	return p
 }
 
 func messages(name string, n int) iter.Seq[*nats.Msg] {
@@ -68,46 +68,48 @@ func messages(name string, n int) iter.Seq[*nats.Msg] {
 	}
 }
 
-// putAll stores all, or says why not.
-func putAll(ctx context.Context, s *Publisher, messages iter.Seq[*nats.Msg]) error {
-	never, err := s.Publish(ctx, messages)
-	if err == nil && never != nil {
+// publishAll publishes messages and returns an error unless all of them were stored.
+func publishAll(ctx context.Context, p *Publisher, messages iter.Seq[*nats.Msg]) error {
+	oversized, err := p.Publish(ctx, messages)
+	if err == nil && oversized != nil {
 		err = errors.New(TooLargeText)
 	}
 	return err
 }
 
-// waiting counts the senders that wait: for the turn of a message, or for the end of another.
-func waiting() int {
+// blockedSenders counts the goroutines that are waiting for a slot, a batch or an acknowledgement.
+func blockedSenders() int {
 	stacks := make([]byte, 1<<20)
-	return len(regexp.MustCompile(`\[select.*\]:\n\S+\(\*Publisher\)\.(begins|join|each\.func\d)\(`).FindAll(stacks[:runtime.Stack(stacks, true)], -1))
+	return len(regexp.MustCompile(`\[select.*\]:\n\S+\(\*Publisher\)\.(acquire|enqueue|publishEach\.func\d)\(`).FindAll(stacks[:runtime.Stack(stacks, true)], -1))
 }
 
-// An event waits for at most 256 messages of others, however many these have. A busy machine can halt its sender between its turn and
-// its message, but not each time.
-func TestTurns(t *testing.T) {
+// An event waits for at most 256 messages of other requests, however large those requests are. The
+// test makes several attempts, because a busy machine can preempt the sender between acquiring its
+// slot and sending its message.
+func TestSmallRequestWaitsForLimitedNumberOfMessages(t *testing.T) {
 	for range 10 {
-		if placeAmongMany(t) <= 257 {
+		if sequenceBehindLargeRequests(t) <= 257 {
 			return
 		}
 	}
 	require.Fail(t, "the event waited longer")
 }
 
-// placeAmongMany returns when an event is stored for which three large requests were there before.
-func placeAmongMany(t *testing.T) uint64 {
+// sequenceBehindLargeRequests publishes one event after three large requests have started, and
+// returns the event's sequence number.
+func sequenceBehindLargeRequests(t *testing.T) uint64 {
 	r := receivetest.Start(t)
-	to := &line{}
-	s := over(r, to)
-	s.compare = time.Now().Add(time.Hour) // so each message goes by itself
+	to := &faultyConn{}
+	p := publisherOver(r, to)
+	p.nextComparison = time.Now().Add(time.Hour) // disables batching
 	to.Lock()
 	var sending sync.WaitGroup
 	for i := range 3 {
-		sending.Go(func() { assert.NoError(t, putAll(t.Context(), s, messages(fmt.Sprint("large", i), 1000))) })
+		sending.Go(func() { assert.NoError(t, publishAll(t.Context(), p, messages(fmt.Sprint("large", i), 1000))) })
 	}
-	proctest.Until(t, "all turns are taken", func() bool { return waiting() == 3 }, nil)
-	sending.Go(func() { assert.NoError(t, putAll(t.Context(), s, messages("single", 1))) })
-	proctest.Until(t, "the single one waits, too", func() bool { return waiting() == 4 }, nil)
+	proctest.Until(t, "all turns are taken", func() bool { return blockedSenders() == 3 }, nil)
+	sending.Go(func() { assert.NoError(t, publishAll(t.Context(), p, messages("single", 1))) })
+	proctest.Until(t, "the single one waits, too", func() bool { return blockedSenders() == 4 }, nil)
 	to.Unlock()
 	sending.Wait()
 	stored := r.Stored()
@@ -115,34 +117,33 @@ func placeAmongMany(t *testing.T) uint64 {
 	return stored[slices.IndexFunc(stored, func(m stream.Message) bool { return string(m.Data) == "single 0" })].Seq
 }
 
-// A server may take its time for many messages, as long as it goes on.
-func TestSlowServer(t *testing.T) {
+func TestSlowServerDoesNotTimeOutWhileItAcknowledges(t *testing.T) {
 	t.Parallel()
 	r := receivetest.Start(t)
-	to := &line{}
-	s := over(r, to)
+	to := &faultyConn{}
+	p := publisherOver(r, to)
 	to.slow.Store(true)
 	begin := time.Now()
-	require.NoError(t, putAll(t.Context(), s, messages("m", 120)))
+	require.NoError(t, publishAll(t.Context(), p, messages("m", 120)))
 	require.Greater(t, time.Since(begin), AckTimeout, "else this shows nothing")
 }
 
-// One that stores nothing is given up, and found again.
-func TestSilentServer(t *testing.T) {
+func TestSilentServerTimesOutAndRecovers(t *testing.T) {
 	t.Parallel()
 	r := receivetest.Start(t)
-	to := &line{}
-	s := over(r, to)
+	to := &faultyConn{}
+	p := publisherOver(r, to)
 	to.Lock()
 	const says = "JetStream has stored nothing for 5s"
-	require.ErrorContains(t, putAll(t.Context(), s, messages("m", 100)), says)
-	require.ErrorContains(t, s.Ready(t.Context()), says)
+	require.ErrorContains(t, publishAll(t.Context(), p, messages("m", 100)), says)
+	require.ErrorContains(t, p.Ready(t.Context()), says)
 	to.Unlock()
-	require.NoError(t, putAll(t.Context(), s, messages("m", 1000)))
-	require.NoError(t, s.Ready(t.Context()))
+	require.NoError(t, publishAll(t.Context(), p, messages("m", 1000)))
+	require.NoError(t, p.Ready(t.Context()))
 }
 
-// The sender of a refused event has long had it stored elsewhere when a receiver returns, so a copy would count twice.
+// When a receiver recovers from a long outage, the sender has already stored the failed event
+// through another receiver. A late copy would be counted twice.
 func TestReadinessCheckDoesNotResendOldEvent(t *testing.T) {
 	for name, c := range map[string]struct {
 		err    error
@@ -156,10 +157,10 @@ func TestReadinessCheckDoesNotResendOldEvent(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := receivetest.Start(t)
-			s := over(r, &line{})
-			s.ended(identified("refused", 1)[0], c.err)
-			s.refusedAt = s.refusedAt.Add(-c.age)
-			require.NoError(t, s.Ready(t.Context()))
+			p := publisherOver(r, &faultyConn{})
+			p.release(messagesWithIDs("refused", 1)[0], c.err)
+			p.lastFailedAt = p.lastFailedAt.Add(-c.age)
+			require.NoError(t, p.Ready(t.Context()))
 			require.Len(t, r.Stored(), c.resent)
 		})
 	}

@@ -26,7 +26,7 @@ type targetStreams struct {
 
 	mu      sync.Mutex
 	streams map[string]*targetStream
-	known   messageKinds // for which an acknowledgement has named a stream
+	known   messageKinds // the kinds of message whose target stream is known
 }
 
 // messageKinds is a set of the kinds of message that go to different streams.
@@ -40,7 +40,7 @@ const (
 // targetStream is used only by the goroutine that sends batches.
 type targetStream struct {
 	probed     bool   // whether the permission to read its configuration was tested
-	reconnects uint64 // of the connection at that time
+	reconnects uint64 // the connection's reconnect count at the time of that test
 	denied     error  // the result of that test
 	logged     bool   // whether the log says why batches are off
 }

@@ -17,8 +17,8 @@ import (
 )
 
 func TestRepublishedCopyGetsEveryEvent(t *testing.T) {
-	r, s := synced(t)
-	require.NoError(t, putAll(t.Context(), s, slices.Values(identified("before", 100))))
+	r, p := startBatching(t)
+	require.NoError(t, publishAll(t.Context(), p, slices.Values(messagesWithIDs("before", 100))))
 	require.True(t, slices.ContainsFunc(r.Stored(), receivetest.InBatch), "batches are in use before the stream is edited")
 
 	js, err := api.New(r.Conn)
@@ -26,7 +26,7 @@ func TestRepublishedCopyGetsEveryEvent(t *testing.T) {
 	_, err = js.CreateStream(t.Context(), api.StreamConfig{Name: "COPY", Subjects: []string{"copy.>"}})
 	require.NoError(t, err)
 	r.EditStream(func(c *api.StreamConfig) { c.RePublish = &api.RePublish{Source: "bot.events.>", Destination: "copy.>"} })
-	require.NoError(t, putAll(t.Context(), s, slices.Values(identified("after", 100))))
+	require.NoError(t, publishAll(t.Context(), p, slices.Values(messagesWithIDs("after", 100))))
 
 	require.False(t, slices.ContainsFunc(r.Stored()[100:], receivetest.InBatch))
 	proctest.Until(t, "the copy has every event", func() bool { return len(r.Messages("COPY")) == 100 }, nil)
@@ -56,17 +56,17 @@ func TestBatchesNeedPermissionToReadStreamConfiguration(t *testing.T) {
 			nc, err := nats.Connect(broker.ClientURL(), nats.UserInfo(user, ""), nats.ErrorHandler(func(*nats.Conn, *nats.Subscription, error) {}))
 			require.NoError(t, err)
 			defer nc.Close()
-			s := newPublisher(t, nc)
+			p := newPublisher(t, nc)
 			var log proctest.Output
-			s.targets.log = slog.New(slog.NewTextHandler(&log, nil))
+			p.targets.log = slog.New(slog.NewTextHandler(&log, nil))
 			before := len(r.Stored())
-			require.NoError(t, putAll(t.Context(), s, slices.Values(identified(user+" first", 2))))
+			require.NoError(t, publishAll(t.Context(), p, slices.Values(messagesWithIDs(user+" first", 2))))
 
 			for _, round := range []string{"a", "b"} {
-				s.mu.Lock()
-				s.better, s.compare = true, time.Now().Add(time.Hour)
-				s.mu.Unlock()
-				require.NoError(t, putAll(t.Context(), s, slices.Values(identified(user+round, 100))))
+				p.mu.Lock()
+				p.useBatches, p.nextComparison = true, time.Now().Add(time.Hour)
+				p.mu.Unlock()
+				require.NoError(t, publishAll(t.Context(), p, slices.Values(messagesWithIDs(user+round, 100))))
 			}
 
 			stored := r.Stored()[before:]
@@ -81,13 +81,13 @@ func TestAcknowledgedSpansDoNotVouchForEventStream(t *testing.T) {
 	r := receivetest.Start(t)
 	_, err := r.JetStream().CreateStream(t.Context(), api.StreamConfig{Name: "BOT_EVENTS_SPANS", Subjects: []string{"bot.events_spans.>"}})
 	require.NoError(t, err)
-	s := newPublisher(t, r.Conn)
-	require.NoError(t, putAll(t.Context(), s, slices.Values([]*nats.Msg{nats.NewMsg("bot.events_spans.spans")})))
-	s.mu.Lock()
-	s.better, s.compare = true, time.Now().Add(time.Hour)
-	s.mu.Unlock()
+	p := newPublisher(t, r.Conn)
+	require.NoError(t, publishAll(t.Context(), p, slices.Values([]*nats.Msg{nats.NewMsg("bot.events_spans.spans")})))
+	p.mu.Lock()
+	p.useBatches, p.nextComparison = true, time.Now().Add(time.Hour)
+	p.mu.Unlock()
 
-	require.NoError(t, putAll(t.Context(), s, slices.Values(identified("event", 100))))
+	require.NoError(t, publishAll(t.Context(), p, slices.Values(messagesWithIDs("event", 100))))
 
 	require.False(t, slices.ContainsFunc(r.Stored(), receivetest.InBatch))
 }

@@ -60,17 +60,18 @@ func (b *Broker) JetStream() api.JetStream {
 	return js
 }
 
-// Stored returns all messages of the stream.
+// Stored returns all messages in the event stream.
 func (b *Broker) Stored() (all []stream.Message) {
 	b.T.Helper()
-	err := jetstream.ReadLast(b.T.Context(), b.Conn, jetstream.Options{Stream: "BOT_EVENTS", Subjects: []string{"bot.events.>"}}, 1<<20, 0, func(m stream.Message) {
+	options := jetstream.Options{Stream: "BOT_EVENTS", Subjects: []string{"bot.events.>"}}
+	err := jetstream.ReadLast(b.T.Context(), b.Conn, options, 1<<20, 0, func(m stream.Message) {
 		all = append(all, m)
 	})
 	require.NoError(b.T, err)
 	return all
 }
 
-// Messages returns the messages of a stream.
+// Messages returns all messages in the named stream.
 func (b *Broker) Messages(name string) (all []stream.Message) {
 	b.T.Helper()
 	err := jetstream.ReadLast(b.T.Context(), b.Conn, jetstream.Options{Stream: name}, 1<<20, 0, func(m stream.Message) { all = append(all, m) })
@@ -88,7 +89,7 @@ func (b *Broker) Payloads() string {
 	return text.String()
 }
 
-// EditStream changes the stream.
+// EditStream changes the configuration of the event stream.
 func (b *Broker) EditStream(change func(*api.StreamConfig)) {
 	b.T.Helper()
 	js, err := api.New(b.Conn)
@@ -101,7 +102,8 @@ func (b *Broker) EditStream(change func(*api.StreamConfig)) {
 	require.NoError(b.T, err)
 }
 
-// Rejections returns how often the stream says which events are rejected.
+// Rejections adds up the dead letters in the event stream. The keys have the form "KIND REASON:
+// FIELD".
 func (b *Broker) Rejections() map[string]uint64 {
 	b.T.Helper()
 	found := map[string]uint64{}
@@ -117,5 +119,5 @@ func (b *Broker) Rejections() map[string]uint64 {
 	return found
 }
 
-// InBatch reports whether a message came with others.
+// InBatch reports whether a message was published in an atomic batch.
 func InBatch(m stream.Message) bool { return m.Header["Nats-Batch-Id"] != nil }

@@ -18,26 +18,28 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// maxPacked is how many bytes of spans go into a message, but for one that has more itself.
-const maxPacked = 32 << 10
+// maxMessageBytes limits the size of the spans that are packed into one message. A single span may
+// exceed it.
+const maxMessageBytes = 32 << 10
 
-// Append stores spans. After an error some may be stored; they count once when they come again.
-func (c *Store) Append(ctx context.Context, spans []*traces.Span, path traces.Path) error {
-	subject, err := c.prepare(ctx)
+// Append writes spans to the span stream, and creates the stream if necessary. After an error, some
+// spans may have been stored. Retrying is safe, because duplicate spans are counted once.
+func (s *Store) Append(ctx context.Context, spans []*traces.Span, path traces.Path) error {
+	subject, err := s.ensureStream(ctx)
 	if err != nil {
 		return fmt.Errorf("chats from traces: %w", err)
 	}
 	var messages []*nats.Msg
 	for len(spans) > 0 {
 		n, size := 1, spans[0].Size()
-		for n < len(spans) && size+spans[n].Size() <= maxPacked {
+		for n < len(spans) && size+spans[n].Size() <= maxMessageBytes {
 			size += spans[n].Size()
 			n++
 		}
 		m := nats.NewMsg(subject + ".spans")
 		m.Data = traces.Pack(spans[:n])
-		same := sha256.Sum256(m.Data)
-		m.Header.Set(nats.MsgIdHdr, hex.EncodeToString(same[:16]))
+		digest := sha256.Sum256(m.Data)
+		m.Header.Set(nats.MsgIdHdr, hex.EncodeToString(digest[:16]))
 		for name, v := range map[string]string{"Bot": path.Bot, "Channel": path.Channel} {
 			if v != "" {
 				m.Header.Set(name, traces.FitName(v))
@@ -45,41 +47,42 @@ func (c *Store) Append(ctx context.Context, spans []*traces.Span, path traces.Pa
 		}
 		messages, spans = append(messages, m), spans[n:]
 	}
-	if _, err := c.host.Publisher.Publish(ctx, slices.Values(messages)); err != nil {
-		c.place.Store(nil) // the stream may be gone
+	if _, err := s.host.Publisher.Publish(ctx, slices.Values(messages)); err != nil {
+		s.subjectPrefix.Store(nil) // look the stream up again next time, because it may have been deleted
 		return fmt.Errorf("chats from traces: %w", err)
 	}
 	select {
-	case c.wanted <- struct{}{}:
+	case s.appended <- struct{}{}:
 	default:
 	}
 	return nil
 }
 
-// prepare returns what subjects of spans begin with, once there is a stream for them and they may be published: what is refused there
-// would hold up events.
-func (c *Store) prepare(ctx context.Context) (subject string, err error) {
-	if known := c.place.Load(); known != nil {
+// ensureStream finds or creates the span stream and returns its subject prefix. It also checks the
+// permission to publish spans, because a forbidden message is never acknowledged and would delay
+// events until it times out.
+func (s *Store) ensureStream(ctx context.Context) (subject string, err error) {
+	if known := s.subjectPrefix.Load(); known != nil {
 		return *known, nil
 	}
 	select {
-	case c.creating <- struct{}{}:
-		defer func() { <-c.creating }()
+	case s.creating <- struct{}{}:
+		defer func() { <-s.creating }()
 	case <-ctx.Done():
 		return "", ctx.Err()
 	}
-	if known := c.place.Load(); known != nil {
+	if known := s.subjectPrefix.Load(); known != nil {
 		return *known, nil
 	}
-	if subject, err = c.find(ctx); errors.Is(err, stream.ErrNoStream) {
-		if err = c.create(ctx); err == nil {
-			subject, err = c.find(ctx)
+	if subject, err = s.findStream(ctx); errors.Is(err, stream.ErrNoStream) {
+		if err = s.createStream(ctx); err == nil {
+			subject, err = s.findStream(ctx)
 		}
 	}
 	if err == nil {
 		probe := nats.NewMsg(subject + ".spans")
-		probe.Header.Set(api.ExpectedStreamHeader, ".") // there is none, so it is not stored
-		err = jetstream.Refusal(ctx, c.Conn, probe)
+		probe.Header.Set(api.ExpectedStreamHeader, ".") // no stream has this name, so the probe is not stored
+		err = jetstream.Refusal(ctx, s.Conn, probe)
 	}
 	if errors.Is(err, nats.ErrPermissionViolation) {
 		err = fmt.Errorf("the receiver's NATS user lacks permissions for them, which deploy/nats/users.conf lists; without them, ask for no "+
@@ -88,56 +91,57 @@ func (c *Store) prepare(ctx context.Context) (subject string, err error) {
 	if err != nil {
 		return "", err
 	}
-	c.place.Store(&subject)
+	s.subjectPrefix.Store(&subject)
 	return subject, nil
 }
 
-// create creates the stream.
-func (c *Store) create(ctx context.Context) error {
-	if err := c.API.Refusal(ctx, c.Conn, "STREAM.CREATE."+c.stream.Name); err != nil {
+// createStream creates the span stream.
+func (s *Store) createStream(ctx context.Context) error {
+	if err := s.API.Refusal(ctx, s.Conn, "STREAM.CREATE."+s.stream.Name); err != nil {
 		return err
 	}
-	if c.creator == nil {
-		source, err := jetstream.NewSource(c.Conn, jetstream.Options{API: c.API, Stream: c.stream.Name, Create: &c.stream, Logger: c.host.Log,
-			Failed: c.Failed})
+	if s.creator == nil {
+		source, err := jetstream.NewSource(s.Conn, jetstream.Options{API: s.API, Stream: s.stream.Name, Create: &s.stream, Logger: s.host.Log,
+			Failed: s.Failed})
 		if err != nil {
 			return err
 		}
-		c.creator = source
+		s.creator = source
 	}
-	return c.creator.Ensure(ctx, stream.Position{})
+	return s.creator.Ensure(ctx, stream.Position{})
 }
 
-// find returns what subjects of spans begin with in the stream that is there. The error is stream.ErrNoStream if there is none, and
-// errOthers if it is that of another installation.
-func (c *Store) find(ctx context.Context) (string, error) {
-	if !c.Conn.IsConnected() {
+// findStream returns the subject prefix of the existing span stream. The error is
+// stream.ErrNoStream if the stream does not exist, and errForeignStream if it belongs to another
+// installation.
+func (s *Store) findStream(ctx context.Context) (string, error) {
+	if !s.Conn.IsConnected() {
 		return "", errors.New("NATS is away")
 	}
-	if err := c.API.Refusal(ctx, c.Conn, "STREAM.INFO."+c.stream.Name); err != nil {
+	if err := s.API.Refusal(ctx, s.Conn, "STREAM.INFO."+s.stream.Name); err != nil {
 		return "", err
 	}
-	js, err := c.API.Client(c.Conn)
+	js, err := s.API.Client(s.Conn)
 	if err != nil {
 		return "", err
 	}
 	ctx, cancel := context.WithTimeout(ctx, publish.AckTimeout)
 	defer cancel()
-	handle, err := js.Stream(ctx, c.stream.Name)
+	handle, err := js.Stream(ctx, s.stream.Name)
 	if errors.Is(err, api.ErrStreamNotFound) {
 		return "", stream.ErrNoStream
 	}
 	if err != nil {
-		return "", fmt.Errorf("look for stream %s: %w", c.stream.Name, err)
+		return "", fmt.Errorf("look for stream %s: %w", s.stream.Name, err)
 	}
-	has := handle.CachedInfo().Config.Subjects
-	for _, s := range append(slices.Clone(c.stream.Subjects), c.stream.Spare...) {
-		if slices.Contains(has, s) {
-			return strings.TrimSuffix(s, ".>"), nil
+	subjects := handle.CachedInfo().Config.Subjects
+	for _, subject := range append(slices.Clone(s.stream.Subjects), s.stream.Spare...) {
+		if slices.Contains(subjects, subject) {
+			return strings.TrimSuffix(subject, ".>"), nil
 		}
 	}
 	return "", fmt.Errorf("%w: %s holds %s; set --nats.stream to the stream that takes %s",
-		errOthers, c.stream.Name, strings.ReplaceAll(strings.Join(has, " "), ".>", ""), c.host.Publisher.Subject())
+		errForeignStream, s.stream.Name, strings.ReplaceAll(strings.Join(subjects, " "), ".>", ""), s.host.Publisher.Subject())
 }
 
-var errOthers = errors.New("the stream for spans is that of other events")
+var errForeignStream = errors.New("the stream for spans is that of other events")

@@ -19,10 +19,12 @@ const (
 	maxMarkConflicts = 100
 )
 
-// commit stores the output of the messages up to seq and marks them as done. It retries until the events are stored or the context ends.
+// commit publishes the events that the messages up to seq produced, and then writes a progress
+// mark. It retries until the events are stored or the context ends.
 //
-// JetStream and the exporter deduplicate events only for a limited time, so they cannot stop a receiver that was cut off or paused from
-// repeating the work of another one. Every attempt therefore begins by reading the newest mark, and drops what that covers.
+// JetStream and the exporter deduplicate events only for a limited time, so they cannot stop a
+// receiver that was disconnected or paused from repeating another receiver's work. Every attempt
+// therefore first reads the newest mark and drops the events that it covers.
 func (r *spanReader) commit(ctx context.Context, out *output, seq uint64) error {
 	if len(out.events)+len(out.rejects) == 0 {
 		return nil
@@ -39,7 +41,8 @@ func (r *spanReader) commit(ctx context.Context, out *output, seq uint64) error 
 		if errors.Is(err, errMarkOutdated) && conflicts < maxMarkConflicts {
 			continue
 		}
-		// A span stream that refuses writes must not keep the reader from counting the spans that it already holds.
+		// Continue without the mark, because a span stream that rejects writes must not keep the
+		// reader from processing the spans that it already holds.
 		if r.unmarked = err != nil; r.unmarked {
 			r.host.Log.Warn("failed to mark the events of chats as stored; retrying later", "stream", r.stream.Name, "err", err)
 		}
@@ -69,7 +72,7 @@ func (r *spanReader) publishUnmarked(ctx, attempt context.Context, out *output) 
 			return mark{}, ctx.Err()
 		default:
 			r.host.Log.Warn("failed to store the events of chats; retrying", "err", err)
-			pause(ctx, retry)
+			sleep(ctx, retryDelay)
 		}
 	}
 }
@@ -81,7 +84,7 @@ func (r *spanReader) publish(ctx context.Context, out *output) error {
 	}
 	// Compare wall clocks, because the monotonic clock stops while a machine is suspended.
 	start, sent := time.Now().Round(0), 0
-	never, err := r.host.Publisher.Publish(ctx, func(yield func(*nats.Msg) bool) {
+	oversized, err := r.host.Publisher.Publish(ctx, func(yield func(*nats.Msg) bool) {
 		for _, e := range out.events {
 			if sent > 0 && time.Since(start) > markRecheck {
 				return
@@ -96,7 +99,7 @@ func (r *spanReader) publish(ctx context.Context, out *output) error {
 	}
 	stored := 0
 	for _, e := range out.events[:sent] {
-		if slices.Contains(never, e.value) {
+		if slices.Contains(oversized, e.value) {
 			out.rejects = append(out.rejects, sequenced[event.Reject]{seq: e.seq, value: event.Reject{Reason: event.TooLarge}})
 		} else {
 			stored++
@@ -107,7 +110,7 @@ func (r *spanReader) publish(ctx context.Context, out *output) error {
 	return err
 }
 
-// retryMark writes the mark that commit could not write, if there is one.
+// retryMark writes the progress mark again if commit failed to write it.
 func (r *spanReader) retryMark(ctx context.Context) error {
 	if !r.unmarked {
 		return nil
@@ -120,11 +123,11 @@ func (r *spanReader) retryMark(ctx context.Context) error {
 	return err
 }
 
-// withGrace returns a context that ends some time after its parent.
+// withGrace returns a context that is canceled a grace period after its parent.
 func withGrace(parent context.Context, grace time.Duration) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(context.WithoutCancel(parent))
 	stop := context.AfterFunc(parent, func() {
-		pause(ctx, grace)
+		sleep(ctx, grace)
 		cancel()
 	})
 	return ctx, func() {

@@ -53,8 +53,8 @@ func receiverWithTurn(t *testing.T) *receiver {
 	return r
 }
 
-// again returns another receiver that uses the same NATS server.
-func (r *receiver) again() *receiver { return newReceiver(r.Broker) }
+// another returns another receiver that uses the same NATS server.
+func (r *receiver) another() *receiver { return newReceiver(r.Broker) }
 
 func (r *receiver) sendTurn(service string) {
 	r.T.Helper()

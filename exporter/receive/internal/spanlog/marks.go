@@ -13,16 +13,17 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/publish"
 )
 
-// lookBack is how much of the span stream a starting receiver reads again. It is longer than a turn waits for its outermost span.
+// lookBack is how much of the span stream a receiver replays on startup to rebuild incomplete
+// turns. It must exceed the longest wait for a turn's root span.
 const lookBack = time.Hour
 
-// mark is a progress mark, a message in the span stream by which receivers tell each other which events are stored. Its stored time also
-// advances the readers' clock while no spans arrive.
+// mark is a progress mark, a message in the span stream that tells all receivers which events have
+// been published. Its JetStream timestamp also advances the readers' clock while no spans arrive.
 type mark struct {
 	Done uint64 `json:"done"` // the events caused by all messages up to this sequence are stored
 	From uint64 `json:"from"` // a starting receiver reads from this sequence
 
-	seq uint64 // of the mark itself; 0 if the stream has no mark
+	seq uint64 // the mark's own sequence number; 0 if the stream has no mark
 }
 
 // markLog reads and writes the progress marks of one span stream.
@@ -56,8 +57,8 @@ func (l *markLog) last(ctx context.Context) (mark, error) {
 	return m, nil
 }
 
-// append writes a mark if previous is still the newest one, and returns errMarkOutdated otherwise. The condition keeps a delayed mark
-// from undoing the progress of other receivers.
+// append writes a mark if previous is still the newest mark, and returns errMarkOutdated otherwise.
+// The condition keeps a delayed mark from undoing the progress of other receivers.
 func (l *markLog) append(ctx context.Context, next, previous mark) error {
 	data, err := json.Marshal(next)
 	if err != nil {
@@ -70,7 +71,7 @@ func (l *markLog) append(ctx context.Context, next, previous mark) error {
 	case errors.Is(err, &api.APIError{ErrorCode: api.JSErrCodeStreamWrongLastSequence}):
 		return errMarkOutdated
 	case errors.Is(err, &api.APIError{ErrorCode: api.JSErrCodeStreamWrongLastSequenceConstant}):
-		pause(ctx, 10*time.Millisecond) // a cluster is still replicating the newer mark, so it cannot be read yet
+		sleep(ctx, 10*time.Millisecond) // a cluster is still replicating the newer mark, so it cannot be read yet
 		return errMarkOutdated
 	case err != nil:
 		return fmt.Errorf("write progress mark: %w", err)
@@ -78,15 +79,16 @@ func (l *markLog) append(ctx context.Context, next, previous mark) error {
 	return nil
 }
 
-// restartPoints remembers one sequence of the span stream per minute, to find the From of a mark.
+// restartPoints records one sequence number of the span stream per minute. It is used to compute
+// mark.From.
 type restartPoints []restartPoint
 
 type restartPoint struct {
-	time int64 // stored time in Unix nanoseconds
+	time int64 // JetStream timestamp in Unix nanoseconds
 	seq  uint64
 }
 
-// add records a message and forgets the points that are further back than needed.
+// add records a message and discards the points that are no longer needed to cover lookBack.
 func (p *restartPoints) add(stored int64, seq uint64) {
 	points := *p
 	if n := len(points); n == 0 || stored >= points[n-1].time+int64(time.Minute) {
@@ -98,7 +100,8 @@ func (p *restartPoints) add(stored int64, seq uint64) {
 	*p = points
 }
 
-// from returns the sequence from which at least lookBack is read again, or 0 if no message was recorded.
+// from returns the sequence number at which a replay must start to cover lookBack, or 0 if no
+// message was recorded.
 func (p *restartPoints) from() uint64 {
 	if len(*p) == 0 {
 		return 0

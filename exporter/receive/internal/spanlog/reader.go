@@ -14,12 +14,13 @@ import (
 )
 
 const (
-	// retry is the pause after a failed attempt to read or write.
-	retry = time.Second
+	// retryDelay is the pause after a failed attempt to read or write.
+	retryDelay = time.Second
 	// idleCheck is how often an idle reader asks the server about the span stream. It is longer than the consumer takes to notice missing
 	// heartbeats.
 	idleCheck = 5 * time.Second
-	// tickSilence is how long the span stream must be silent before a mark advances its clock. Steady traffic needs no such marks.
+	// tickSilence is how long the span stream must be idle before a reader writes a mark just to
+	// advance the clock. With steady traffic, the spans themselves advance it.
 	tickSilence = 250 * time.Millisecond
 	// stopGrace is how long a stopping reader may take to store the events and the mark of the batch that it has begun.
 	stopGrace = 5 * time.Second
@@ -28,27 +29,28 @@ const (
 // errStalled means that a consumer sends heartbeats but no messages, as it does on a server that has lost contact with its cluster.
 var errStalled = errors.New("the consumer delivers nothing although the span stream has new messages")
 
-// spanReader follows the span stream and publishes the events of complete turns. One goroutine uses it.
+// spanReader follows the span stream and publishes the events of complete turns. It is not safe for
+// concurrent use.
 type spanReader struct {
 	*Store
-	source *jetstream.Source
-	marks  markLog
-	turns  *turnAssembler // nil until the stream is found, and after it was replaced
-	at     stream.Position
-	points restartPoints
-	done   uint64 // the events caused by messages up to this sequence are stored, by this or another receiver
+	source   *jetstream.Source
+	marks    markLog
+	turns    *turnAssembler // nil until the stream is found, and after it was replaced
+	position stream.Position
+	points   restartPoints
+	done     uint64 // the events caused by messages up to this sequence are stored, by this or another receiver
 
 	unmarked bool // whether the mark for stored events could not be written
 
-	heard  time.Time // when the last message was processed
-	ticked time.Time // when tick was last called; zero if a message has arrived since
-	behind time.Time // since when the stream is known to have messages that do not arrive; zero if it has none
+	lastReadAt  time.Time // when the last message was processed
+	lastTickAt  time.Time // when tick was last called; zero if a message has arrived since
+	behindSince time.Time // when the reader first noticed undelivered messages; zero if there are none
 }
 
 func newSpanReader(c *Store) *spanReader { return &spanReader{Store: c} }
 
 // Run follows the span stream and publishes the events of complete turns until the context ends. It requires Config.Conn.
-func (c *Store) Run(ctx context.Context) { newSpanReader(c).run(ctx) }
+func (s *Store) Run(ctx context.Context) { newSpanReader(s).run(ctx) }
 
 // run reads until the context ends. It opens the stream again after any error.
 func (r *spanReader) run(ctx context.Context) {
@@ -69,8 +71,9 @@ func (r *spanReader) run(ctx context.Context) {
 			log.Debug("the span stream does not exist", "err", err)
 			r.awaitSpans(ctx, time.After(idleCheck)) // another receiver may create it
 			continue
-		case errors.Is(err, errOthers), errors.Is(err, nats.ErrPermissionViolation) && r.turns == nil:
-			// This is normal where nobody asks for chats, and asking again would fill the log of the NATS server.
+		case errors.Is(err, errForeignStream), errors.Is(err, nats.ErrPermissionViolation) && r.turns == nil:
+			// This is normal if no service has opted in to chats. Wait for spans instead of
+			// polling, which would fill the NATS server's log.
 			log.Debug("the span stream is not available to this receiver", "err", err)
 			r.awaitSpans(ctx, nil)
 			continue
@@ -78,11 +81,11 @@ func (r *spanReader) run(ctx context.Context) {
 			r.turns, r.unmarked = nil, false
 		}
 		level := slog.LevelWarn
-		if r.turns == nil && r.place.Load() == nil { // nothing shows yet that anybody asks for chats
+		if r.turns == nil && r.subjectPrefix.Load() == nil { // there is no sign yet that any service has opted in
 			level = slog.LevelDebug
 		}
 		log.Log(ctx, level, "failed to read the span stream; retrying", "stream", r.stream.Name, "err", err)
-		pause(ctx, retry)
+		sleep(ctx, retryDelay)
 	}
 }
 
@@ -108,13 +111,13 @@ func (r *spanReader) connect() (err error) {
 // awaitSpans returns when this receiver has stored spans, the timeout fires or the context ends.
 func (r *spanReader) awaitSpans(ctx context.Context, timeout <-chan time.Time) {
 	select {
-	case <-r.wanted:
+	case <-r.appended:
 	case <-timeout:
 	case <-ctx.Done():
 	}
 }
 
-func pause(ctx context.Context, d time.Duration) {
+func sleep(ctx context.Context, d time.Duration) {
 	select {
 	case <-time.After(d):
 	case <-ctx.Done():
@@ -144,7 +147,7 @@ func (r *spanReader) follow(ctx context.Context) error {
 // open starts a consumer after the last processed message. A reader without state starts at the From of the newest mark.
 func (r *spanReader) open(ctx context.Context) error {
 	if r.turns == nil {
-		subject, err := r.find(ctx)
+		subject, err := r.findStream(ctx)
 		if err != nil {
 			return err
 		}
@@ -154,13 +157,13 @@ func (r *spanReader) open(ctx context.Context) error {
 			return err
 		}
 		r.turns, r.points, r.done = newTurnAssembler(&r.host, traces.AsksForHuman(r.HumanTools)), nil, last.Done
-		r.at = stream.Position{Applied: stream.Applied{Seq: max(last.From, 1) - 1}}
+		r.position = stream.Position{Applied: stream.Applied{Seq: max(last.From, 1) - 1}}
 	}
-	info, err := r.source.Open(ctx, r.at)
+	info, err := r.source.Open(ctx, r.position)
 	if err != nil {
 		return err
 	}
-	r.at.Created, r.at.Stream, r.behind = info.Created, info.Name, time.Time{}
+	r.position.Created, r.position.Stream, r.behindSince = info.Created, info.Name, time.Time{}
 	return nil
 }
 
@@ -182,8 +185,8 @@ func (r *spanReader) next(ctx context.Context) ([]stream.Message, error) {
 // tickTime returns when a mark must advance the stream's clock so that a waiting turn is counted. It reports false if nothing waits.
 func (r *spanReader) tickTime() (time.Time, bool) {
 	wait, ok := r.turns.untilDue()
-	at := r.heard.Add(max(wait, tickSilence))
-	if again := r.ticked.Add(retry); again.After(at) {
+	at := r.lastReadAt.Add(max(wait, tickSilence))
+	if again := r.lastTickAt.Add(retryDelay); again.After(at) {
 		at = again
 	}
 	return at, ok
@@ -196,27 +199,28 @@ func (r *spanReader) idle(ctx context.Context) (err error) {
 		behind, err = r.tick(ctx)
 	} else {
 		var info stream.Info
-		if info, err = r.source.Check(ctx, r.at); err == nil {
+		if info, err = r.source.Check(ctx, r.position); err == nil {
 			err = r.retryMark(ctx)
 		}
 		behind = info.Pending > 0
 	}
 	switch {
 	case !behind:
-		r.behind = time.Time{}
-	case r.behind.IsZero(): // the message may be on its way
-		r.behind = time.Now()
-	case time.Since(r.behind) >= idleCheck:
+		r.behindSince = time.Time{}
+	case r.behindSince.IsZero(): // the message may be on its way
+		r.behindSince = time.Now()
+	case time.Since(r.behindSince) >= idleCheck:
 		return errStalled
 	}
 	return err
 }
 
-// tick writes a mark to advance the clock, unless the reader has yet to read an existing mark. It reports whether there is one.
+// tick writes a mark to advance the clock. If the stream has a mark that the reader has not
+// received yet, tick writes nothing and reports that the reader is behind.
 func (r *spanReader) tick(ctx context.Context) (behind bool, err error) {
-	defer func() { r.ticked = time.Now() }()
+	defer func() { r.lastTickAt = time.Now() }()
 	last, err := r.marks.last(ctx)
-	if behind = last.seq > r.at.Seq; behind || err != nil {
+	if behind = last.seq > r.position.Seq; behind || err != nil {
 		return behind, err
 	}
 	r.done = max(r.done, last.Done)
@@ -238,8 +242,8 @@ func (r *spanReader) process(ctx context.Context, messages []stream.Message) err
 	if err := r.commit(ctx, &out, last.Seq); err != nil {
 		return err
 	}
-	r.at.Applied = stream.NewApplied(last, r.at.Count+uint64(len(messages)))
+	r.position.Applied = stream.NewApplied(last, r.position.Count+uint64(len(messages)))
 	r.done = max(r.done, last.Seq)
-	r.heard, r.ticked, r.behind = time.Now(), time.Time{}, time.Time{}
+	r.lastReadAt, r.lastTickAt, r.behindSince = time.Now(), time.Time{}, time.Time{}
 	return nil
 }

@@ -28,7 +28,8 @@ func (r *receiver) openReader() *spanReader {
 	return reader
 }
 
-// spansThenTicks stores one more message for each delay, and returns the span stream as if they had been stored that much later.
+// spansThenTicks appends one empty message for each delay, and returns all messages of the span
+// stream. It sets the timestamp of each new message to that of the first message plus the delay.
 func (r *receiver) spansThenTicks(delays ...time.Duration) []stream.Message {
 	r.T.Helper()
 	for range delays {
@@ -58,7 +59,7 @@ func (r *receiver) watchPublishes() func() int {
 func TestReaderThatFellBehindPublishesNothingAgain(t *testing.T) {
 	r := receiverWithTurn(t)
 	published := r.watchPublishes()
-	ahead, behind := r.openReader(), r.again().openReader()
+	ahead, behind := r.openReader(), r.another().openReader()
 	messages := r.spansThenTicks(time.Minute)
 
 	require.NoError(t, ahead.process(t.Context(), messages))
@@ -70,7 +71,7 @@ func TestReaderThatFellBehindPublishesNothingAgain(t *testing.T) {
 func TestReaderThatFellBehindPublishesOnlyUnmarkedTurns(t *testing.T) {
 	r := receiverWithTurn(t)
 	published := r.watchPublishes()
-	ahead, behind := r.openReader(), r.again().openReader()
+	ahead, behind := r.openReader(), r.another().openReader()
 	first := r.spansThenTicks(time.Minute)
 	require.NoError(t, ahead.process(t.Context(), first))
 	r.sendTurn("other-shop")
@@ -83,14 +84,14 @@ func TestReaderThatFellBehindPublishesOnlyUnmarkedTurns(t *testing.T) {
 	require.Len(t, r.Stored(), 2*receivetest.EventsPerTurn)
 }
 
-// The reader is left without any cleanup, as a crash leaves it.
+// The first reader is abandoned without any cleanup, as in a crash.
 func TestRestartedReaderPublishesNothingAgain(t *testing.T) {
 	r := receiverWithTurn(t)
 	published := r.watchPublishes()
 	messages := r.spansThenTicks(time.Minute)
 	require.NoError(t, r.openReader().process(t.Context(), messages))
 
-	require.NoError(t, r.again().openReader().process(t.Context(), messages))
+	require.NoError(t, r.another().openReader().process(t.Context(), messages))
 
 	require.Equal(t, receivetest.EventsPerTurn, published())
 }
@@ -148,7 +149,7 @@ func TestRetryPublishesOnlyUnacknowledgedEvents(t *testing.T) {
 func TestOnlyOneReceiverCountsRejectedEvents(t *testing.T) {
 	r := receiverWithTurn(t)
 	r.EditStream(func(c *api.StreamConfig) { c.MaxMsgSize = 10 })
-	other := r.again()
+	other := r.another()
 	first, second := r.openReader(), other.openReader()
 	messages := r.spansThenTicks(time.Minute)
 
@@ -167,7 +168,7 @@ func TestMarkPointsAnHourBack(t *testing.T) {
 	last, err := reader.marks.last(t.Context())
 	require.NoError(t, err)
 	require.Equal(t, mark{Done: 5, From: 3, seq: 6}, last, "message 3 is the last one before minute 30")
-	require.EqualValues(t, 2, r.again().openReader().at.Seq, "a restarted reader continues after message 2")
+	require.EqualValues(t, 2, r.another().openReader().position.Seq, "a restarted reader continues after message 2")
 }
 
 func TestDelayedMarkDoesNotReplaceNewerOne(t *testing.T) {
@@ -193,7 +194,7 @@ func TestInvalidMarkCoversExactlyTheMessagesBeforeIt(t *testing.T) {
 			copy(all, first)
 
 			restarted := r.openReader()
-			require.Zero(t, restarted.at.Seq)
+			require.Zero(t, restarted.position.Seq)
 			require.NoError(t, restarted.process(t.Context(), all))
 
 			require.Zero(t, published(), "events of the first turn")
@@ -202,7 +203,7 @@ func TestInvalidMarkCoversExactlyTheMessagesBeforeIt(t *testing.T) {
 	}
 }
 
-func TestRefusedMarkIsWrittenLater(t *testing.T) {
+func TestRejectedMarkIsWrittenLater(t *testing.T) {
 	r := receiverWithTurn(t)
 	reader, messages := r.openReader(), r.spansThenTicks(time.Minute)
 	limit := func(messages int64) {
@@ -225,15 +226,16 @@ func TestRefusedMarkIsWrittenLater(t *testing.T) {
 	require.EqualValues(t, 2, last.Done)
 }
 
-// A receiver that has just started does not know an old turn, so its mark says nothing about a vote on that turn.
-func TestMarkCoversOnlyOldVotes(t *testing.T) {
+// A receiver that has just started does not know about old turns, so its mark does not prove that
+// feedback on such a turn was published.
+func TestMarkCoversOnlyOldFeedback(t *testing.T) {
 	vote := strings.NewReplacer(`"0000000000000002"`, `"0000000000000009"`, `"gen_ai.tool.name", "value": {"stringValue": "transfer_to_human"}`,
 		`"gen_ai.evaluation.name", "value": {"stringValue": "user_feedback"}`, `"gen_ai.operation.name", "value": {"stringValue": "execute_tool"}`,
 		`"gen_ai.evaluation.score.value", "value": {"intValue": 1}`).Replace(receivetest.TurnTrace("shop"))
 	for name, c := range map[string]struct {
 		age  time.Duration
 		want int
-	}{"fresh": {-freshVote + time.Millisecond, 1}, "old": {time.Hour, 0}} {
+	}{"fresh": {-freshFeedback + time.Millisecond, 1}, "old": {time.Hour, 0}} {
 		t.Run(name, func(t *testing.T) {
 			r := receiverWithTurn(t)
 			r.sendSpans(vote)

@@ -13,55 +13,56 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
 )
 
-// Config says how to count chats from the traces of services that ask for it, by bot.chats=true in their resource or by Bots.
-//
-// Their spans come in several requests, maybe through several receivers. So they are stored in a stream of their own, and each
-// receiver reads all of them: all find the same turns, and publish the same events, of which JetStream and the exporter keep one.
-// Progress marks in that stream keep a receiver that starts or falls behind from repeating events after the deduplication windows.
+// Config configures how chat events are derived from traces. A service opts in by setting the
+// resource attribute bot.chats=true, or by being listed in Bots.
 type Config struct {
-	Conn       *nats.Conn // beside that of the Handler, so that no request waits for what is read; nil to count no chats
+	Conn       *nats.Conn // separate from the publisher's, so that reading does not delay requests; nil disables chats
 	API        jetstream.API
-	Events     string   // name of the stream of events; that of the spans is like it
-	Bots       []string // whose traces are asked for here
-	HumanTools []string // by which a person is asked for
+	Events     string   // name of the event stream; the span stream is named Events + "_SPANS"
+	Bots       []string // bots that are opted in even without bot.chats=true
+	HumanTools []string // names of the tools whose calls count as handover requests
 	Failed     *jetstream.LastError
 }
 
 const (
-	// spansAge is how long spans are kept: over a weekend without a receiver.
-	spansAge = 72 * time.Hour
-	// spansSize is how many bytes of spans are kept where the account demands a limit, and reserves them.
-	spansSize = 256 << 20
+	// spanRetention is the span stream's retention period. It covers a weekend with all receivers
+	// down.
+	spanRetention = 72 * time.Hour
+	// spanStreamBytes is the span stream's size limit. It applies only if the NATS account requires
+	// a limit, because NATS reserves the space.
+	spanStreamBytes = 256 << 20
 )
 
-// Store stores the spans of chats in the span stream, from which a spanReader makes events.
+// Store writes spans to the span stream with Append, and turns them into events with Run.
 type Store struct {
 	Config
-	host     Host
-	stream   jetstream.StreamSettings
-	creating chan struct{}          // one in it while a request looks for the stream, or creates it
-	creator  *jetstream.Source      // knows for how long a cluster has had too few servers; nil until a stream is to be created
-	place    atomic.Pointer[string] // what subjects of spans begin with; nil until there is a stream for them
-	wanted   chan struct{}          // gets something when spans are stored
+	host          Host
+	stream        jetstream.StreamSettings
+	creating      chan struct{}          // semaphore held while a request looks up or creates the stream
+	creator       *jetstream.Source      // created on first use; tracks across attempts how long a cluster has lacked servers
+	subjectPrefix atomic.Pointer[string] // nil until the span stream is known to exist
+	appended      chan struct{}          // wakes the reader after Append has stored spans
 }
 
-// New returns a Store.
+// New returns a Store. It does not contact NATS.
 func New(c Config, host Host) *Store {
-	// Beside the events; further up where their stream takes all that is there.
+	// For events on bot.events.>, prefer bot.events_spans.>. Fall back to bot_spans.> if another
+	// stream already captures that subject.
 	var subjects []string
-	for of := host.Publisher.Subject(); of != ""; of = of[:max(strings.LastIndexByte(of, '.'), 0)] {
-		subjects = append(subjects, of+"_spans.>")
+	for prefix := host.Publisher.Subject(); prefix != ""; prefix = prefix[:max(strings.LastIndexByte(prefix, '.'), 0)] {
+		subjects = append(subjects, prefix+"_spans.>")
 	}
 	return &Store{
-		Config: c, host: host, creating: make(chan struct{}, 1), wanted: make(chan struct{}, 1),
+		Config: c, host: host, creating: make(chan struct{}, 1), appended: make(chan struct{}, 1),
 		stream: jetstream.StreamSettings{
 			API: c.API, Name: cmp.Or(c.Events, "BOT_EVENTS") + "_SPANS", Subjects: subjects[:1], Spare: subjects[1:],
-			MaxAge: spansAge, Size: spansSize, Description: "spans of chats, for receivers",
+			MaxAge: spanRetention, Size: spanStreamBytes, Description: "spans of chats, for receivers",
 		},
 	}
 }
 
-// OptedIn reports whether chats are counted from a span.
-func (c *Store) OptedIn(s *traces.Span, path traces.Path) bool {
-	return c != nil && c.Conn != nil && (s.AsksForChats() || len(c.Bots) > 0 && slices.Contains(c.Bots, s.Bot(path)))
+// OptedIn reports whether the service that sent the span has opted in to chat events. It returns
+// false for a nil Store.
+func (s *Store) OptedIn(span *traces.Span, path traces.Path) bool {
+	return s != nil && s.Conn != nil && (span.AsksForChats() || len(s.Bots) > 0 && slices.Contains(s.Bots, span.Bot(path)))
 }

@@ -13,21 +13,23 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// turnAssembler makes events from the messages of the span stream. Its clock is the stored time of those messages, so every receiver
-// completes a turn at the same sequence. That is why one sequence in a mark can say which events are stored.
+// turnAssembler derives events from the messages of the span stream. It uses their JetStream
+// timestamps as its clock, so every receiver completes a turn at the same sequence number. A single
+// sequence number in a mark can therefore identify the published events.
 type turnAssembler struct {
-	host    *Host
-	chats   *traces.Chats
-	earlier traces.Relations
-	human   func(tool string) bool
-	clock   int64 // Unix nanoseconds
+	host           *Host
+	chats          *traces.Chats
+	relations      traces.Relations
+	isHandoverTool func(tool string) bool
+	clock          int64 // Unix nanoseconds
 }
 
-func newTurnAssembler(host *Host, human func(tool string) bool) *turnAssembler {
-	return &turnAssembler{host: host, chats: traces.NewChats(), human: human}
+func newTurnAssembler(host *Host, isHandoverTool func(tool string) bool) *turnAssembler {
+	return &turnAssembler{host: host, chats: traces.NewChats(), isHandoverTool: isHandoverTool}
 }
 
-// output is what a batch of messages has produced and the reader has yet to store, in the order of the stream.
+// output holds the unpublished events and rejections that a batch of messages has produced, in
+// stream order.
 type output struct {
 	events  []sequenced[*nats.Msg]
 	rejects []sequenced[event.Reject]
@@ -35,21 +37,22 @@ type output struct {
 
 // sequenced is a value together with the sequence of the message that produced it.
 type sequenced[T any] struct {
-	seq    uint64
-	value  T
-	voteAt int64 // for a vote, the stored time of that message in Unix nanoseconds
+	seq        uint64
+	value      T
+	feedbackAt int64 // for user feedback, that message's JetStream timestamp in Unix nanoseconds; otherwise 0
 }
 
-// freshVote is how long a vote is published even if a mark covers it. The receiver that wrote the mark may have started too recently to
-// know the turn that the vote refers to. If it did publish the vote, the copy is recent enough to be deduplicated.
-const freshVote = 5 * time.Second
+// freshFeedback is how long a feedback or CSAT event is published even if a mark covers it. The
+// receiver that wrote the mark may have started too recently to know the turn that the feedback
+// refers to. If it did publish the event, the copy is recent enough to be deduplicated.
+const freshFeedback = 5 * time.Second
 
-// covered reports whether a mark that is done up to seq makes the value redundant.
+// covered reports whether a mark whose Done is seq makes the value redundant.
 func (s sequenced[T]) covered(seq uint64) bool {
-	return s.seq <= seq && (s.voteAt == 0 || time.Since(time.Unix(0, s.voteAt)).Abs() > freshVote)
+	return s.seq <= seq && (s.feedbackAt == 0 || time.Since(time.Unix(0, s.feedbackAt)).Abs() > freshFeedback)
 }
 
-// dropThrough removes what a mark that is done up to seq covers.
+// dropThrough removes the events and rejections that are covered by a mark whose Done is seq.
 func (o *output) dropThrough(seq uint64) {
 	o.events = slices.DeleteFunc(o.events, func(s sequenced[*nats.Msg]) bool { return s.covered(seq) })
 	o.rejects = slices.DeleteFunc(o.rejects, func(s sequenced[event.Reject]) bool { return s.covered(seq) })
@@ -61,12 +64,14 @@ func (a *turnAssembler) untilDue() (time.Duration, bool) {
 	return time.Duration(due - a.clock), ok
 }
 
-// add advances the clock to a message and reads its spans. A message up to the sequence done only restores the state.
+// add advances the clock to the message's timestamp, appends the events of the turns that this
+// completes to out, and reads the message's spans. Messages up to the sequence number done are a
+// replay, and only rebuild the state.
 func (a *turnAssembler) add(m *stream.Message, out *output, done uint64) {
 	for due, ok := a.chats.Due(); ok && due <= m.Time; due, ok = a.chats.Due() {
-		whole := a.chats.Whole(due, a.human)
-		a.host.Evicted(whole.Evicted)
-		a.translate(whole, m, out, done)
+		completed := a.chats.Whole(due, a.isHandoverTool)
+		a.host.Evicted(completed.Evicted)
+		a.translate(completed, m, out, done)
 	}
 	a.clock = max(a.clock, m.Time)
 	if m.Skip || !strings.HasSuffix(m.Subject, ".spans") {
@@ -82,14 +87,14 @@ func (a *turnAssembler) add(m *stream.Message, out *output, done uint64) {
 }
 
 // translate adds the events of complete turns to out.
-func (a *turnAssembler) translate(whole *traces.Whole, m *stream.Message, out *output, done uint64) {
+func (a *turnAssembler) translate(completed *traces.Whole, m *stream.Message, out *output, done uint64) {
 	replayed := m.Seq <= done
 	t := traces.Translator{
 		Config: a.host.Events,
 		Keep: func(step *traces.Step, e *event.Event, payload []byte) {
 			next := sequenced[*nats.Msg]{seq: m.Seq}
 			if e.Kind == event.FeedbackGiven || e.Kind == event.CSATSubmitted {
-				next.voteAt = m.Time
+				next.feedbackAt = m.Time
 			}
 			if next.covered(done) {
 				return
@@ -105,8 +110,8 @@ func (a *turnAssembler) translate(whole *traces.Whole, m *stream.Message, out *o
 			}
 		},
 	}
-	steps := t.TranslateWhole(whole, &a.earlier)
+	steps := t.TranslateWhole(completed, &a.relations)
 	if !replayed {
-		a.host.Translated(steps, whole.Turns())
+		a.host.Translated(steps, completed.Turns())
 	}
 }
