@@ -35,7 +35,9 @@ type requestBody struct {
 func openBody(w http.ResponseWriter, r *http.Request, limit int64) (*requestBody, error) {
 	deadlines := http.NewResponseController(w)
 	_ = deadlines.SetWriteDeadline(time.Time{}) // publishing many events can take longer than the write timeout
-	source := &deadlineReader{Reader: http.MaxBytesReader(w, r.Body, limit), ctx: r.Context(), deadlines: deadlines, idleTimeout: timeoutPerMiB}
+	source := &deadlineReader{
+		Reader: http.MaxBytesReader(w, r.Body, limit), ctx: r.Context(), deadlines: deadlines, idleTimeout: timeoutPerMiB,
+	}
 	b := &requestBody{Reader: source, limit: limit, remaining: limit, remedy: "send fewer events in one", source: source}
 	if isOTLP(r) {
 		b.remedy = "send fewer spans in one (OTEL_BSP_MAX_EXPORT_BATCH_SIZE), or spans without prompts, or allow the receiver more " +

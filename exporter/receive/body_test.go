@@ -78,11 +78,11 @@ func TestBodyReadTimeouts(t *testing.T) {
 		takes       time.Duration
 		resp        string
 	}{
-		"half of a small one": {100, 50, 0, 0, timeoutPerMiB, late},
-		"half of a large one": {1 << 20, 1 << 19, 0, 0, idleTimeout, late},
-		"slow":                {4 << 20, 4 << 20, 800 * time.Millisecond, 0, 64 * 800 * time.Millisecond, "all"},
-		"too slow":            {4 << 20, 4 << 20, time.Second, 0, timeoutPerMiB, late},
-		"waits for a place":   {1 << 20, 1 << 20, 0, time.Minute, time.Minute, "all"},
+		"small request stalls": {100, 50, 0, 0, timeoutPerMiB, late},
+		"large request stalls": {1 << 20, 1 << 19, 0, 0, idleTimeout, late},
+		"slow":                 {4 << 20, 4 << 20, 800 * time.Millisecond, 0, 64 * 800 * time.Millisecond, "all"},
+		"too slow":             {4 << 20, 4 << 20, time.Second, 0, timeoutPerMiB, late},
+		"waits for a slot":     {1 << 20, 1 << 20, 0, time.Minute, time.Minute, "all"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

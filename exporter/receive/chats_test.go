@@ -15,11 +15,13 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/receivetest"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
 // The spans alternate between two receivers, and one receiver restarts halfway through.
 func TestChatsAreCountedOnceAcrossReceiversAndRestarts(t *testing.T) {
+	testutil.Slow(t)
 	text, err := os.ReadFile("testdata/chats/openllmetry.json")
 	require.NoError(t, err)
 	var recorded struct {
@@ -62,12 +64,15 @@ func TestChatsAreCountedOnceAcrossReceiversAndRestarts(t *testing.T) {
 		"message.user": `bot_messages_total{sender="user"}`, "message.bot": `bot_messages_total{sender="bot"}`,
 		"llm.called": "bot_llm_calls_total", "tool.called": "bot_tool_calls_total", "handover.requested": "bot_handover_requests_total",
 	} {
-		require.Equal(t, recorded.Expected[series], countEvents(kind), kind)
+		t.Run(kind, func(t *testing.T) {
+			require.Equal(t, recorded.Expected[series], countEvents(kind), kind)
+		})
 	}
 }
 
 // A turn with many spans is stored in several messages, and all its events go to the subject of its user.
 func TestLargeTurnIsPublishedForOneUser(t *testing.T) {
+	testutil.Slow(t)
 	t.Parallel()
 	r := newReceiver(t, Config{Prices: "internal/prices/testdata/prices.json", Chats: Chats{Bots: []string{"parcels"}, HumanTools: traces.HumanTools}})
 	const tools = 60
@@ -80,7 +85,7 @@ func TestLargeTurnIsPublishedForOneUser(t *testing.T) {
 		`"attributes": [`, `"attributes": [{"key": "gen_ai.usage.input_tokens", "value": {"intValue": 3}},`).Replace(last)
 	request = strings.Replace(request, last, last+","+call, 1)
 	require.Equal(t, http.StatusOK, r.post("/parcels/kiosk/v1/traces", request, "Content-Type", jsonType).Code)
-	require.Len(t, r.Messages("BOT_EVENTS_SPANS"), 3, "messages of spans are small")
+	require.Len(t, r.Messages("BOT_EVENTS_SPANS"), 3, "the spans are split into several messages")
 
 	stop := r.run()
 	r.awaitEvents(tools + 6)
@@ -95,7 +100,7 @@ func TestLargeTurnIsPublishedForOneUser(t *testing.T) {
 		subjects[m.Subject] = true
 	}
 	require.Equal(t, map[string]int{"message.user": 1, "message.bot": 1, "agent.triggered": 1, "agent.finished": 1, "handover.requested": 1, "tool.called": tools, "llm.called": 1}, kinds)
-	require.Equal(t, map[string]bool{"bot.events.parcels.kiosk.a24a7f55f278dd49": true}, subjects, "all are of one person")
+	require.Equal(t, map[string]bool{"bot.events.parcels.kiosk.a24a7f55f278dd49": true}, subjects, "all events have the subject of one user")
 	require.Contains(t, r.Payloads(), `{"cost":0.0000075,`)
 }
 
@@ -122,6 +127,7 @@ func (r *receiver) awaitEvents(n int) {
 }
 
 func TestReaderFindsSpanStreamThatAnotherReceiverCreates(t *testing.T) {
+	testutil.Slow(t)
 	t.Parallel()
 	idle := newReceiver(t, Config{Chats: Chats{HumanTools: traces.HumanTools}})
 	lookups, err := idle.Conn.SubscribeSync("$JS.EVENT.ADVISORY.API")
@@ -141,6 +147,7 @@ func TestReaderFindsSpanStreamThatAnotherReceiverCreates(t *testing.T) {
 }
 
 func TestReaderReplacesBrokenConsumer(t *testing.T) {
+	testutil.Slow(t)
 	t.Parallel()
 	for name, breakConsumer := range map[string]func(context.Context, api.Stream, string) error{
 		"deleted": func(ctx context.Context, s api.Stream, name string) error { return s.DeleteConsumer(ctx, name) },

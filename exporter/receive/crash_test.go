@@ -17,6 +17,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/receivetest"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -35,6 +36,7 @@ func serveNATS(dir, address string) error {
 // The NATS server is killed repeatedly while clients send 100 events per request and retry failed
 // requests. Every acknowledged event must be stored exactly once.
 func TestAcknowledgedEventsSurviveServerKills(t *testing.T) {
+	testutil.Slow(t)
 	dir, address := t.TempDir(), proctest.Loopback()+":23000"
 	start := func() *proctest.Process { return proctest.Start(t, proctest.Self(natsDirEnv+"="+dir, address)) }
 	server := start()
@@ -73,6 +75,6 @@ func TestAcknowledgedEventsSurviveServerKills(t *testing.T) {
 		ids[m.Header[nats.MsgIdHdr][0]] = true
 	}
 	require.Len(t, ids, int(acknowledged.Load()))
-	require.Len(t, stored, len(ids), "each once")
+	require.Len(t, stored, len(ids), "no event is stored twice")
 	require.True(t, slices.ContainsFunc(stored, receivetest.InBatch))
 }

@@ -8,12 +8,14 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
 // Dead letters contain no values from the request, and requests to unknown paths produce no dead
 // letters.
 func TestRejectedEventsBecomeAggregatedDeadLetters(t *testing.T) {
+	testutil.Slow(t)
 	r := newReceiver(t, Config{})
 	stop := r.run()
 	invalid := `{"specversion":"1.0","id":"1","source":"/b","type":"bot.message.user","data":{"bot":"secret","channel":"web","chat":7,"user":"secret"}}`
@@ -27,7 +29,7 @@ func TestRejectedEventsBecomeAggregatedDeadLetters(t *testing.T) {
 	require.Equal(t, http.StatusNotFound, r.post("/wp-login.php", customEvent).Code)
 	require.Equal(t, http.StatusNotFound, r.do(http.MethodGet, "/", "").Code)
 	want := map[string]uint64{"message.user invalid_value: data.chat": times + 1, " unknown_type: type": 1, " malformed": 1}
-	proctest.Until(t, "all of it is told", func() bool { return len(r.Rejections()) == len(want) }, nil)
+	proctest.Until(t, "all dead letters are stored", func() bool { return len(r.Rejections()) == len(want) }, nil)
 	stop()
 	require.Equal(t, want, r.Rejections())
 	require.Less(t, len(r.Stored()), times)

@@ -64,7 +64,9 @@ func (d *diagnostics) observe(steps []*traces.Step, turns []traces.Turn) {
 		seen[s.Service()] = state
 		state.sampling.observe(s.Trace())
 		state.hasEvents = state.hasEvents || !s.Ignored()
-		state.hasAgents, state.hasCalls, state.optedIn = state.hasAgents || s.IsAgent(), state.hasCalls || s.IsCall(), state.optedIn || s.InChats()
+		state.hasAgents = state.hasAgents || s.IsAgent()
+		state.hasCalls = state.hasCalls || s.IsCall()
+		state.optedIn = state.optedIn || s.InChats()
 		if s.Ignored() {
 			ignored[s.Instrumentation()]++
 			if len(state.instrumentations) < 10 {

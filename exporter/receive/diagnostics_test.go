@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"encoding/hex"
+	"fmt"
 	"log/slog"
 	"math"
 	"math/rand/v2"
@@ -31,17 +32,19 @@ func TestEveryDiagnosticIsLoggedOnce(t *testing.T) {
 		"no users":        {serviceState{hasEvents: true, optedIn: true, hasConversation: true}, "names the user"},
 		"users":           {serviceState{hasEvents: true, optedIn: true, hasConversation: true, hasUsers: true}, ""},
 	} {
-		var log bytes.Buffer
-		n := diagnostics{log: slog.New(slog.NewTextHandler(&log, nil))}
-		c.is.warned = map[string]bool{}
-		if n.warn(name, &c.is, c.is.firstSeen.Add(gracePeriod-1)); name != "unknown_service" { // a missing name is reported immediately
-			require.Empty(t, log.String(), name)
-		}
-		for range 2 {
-			n.warn(name, &c.is, c.is.firstSeen.Add(gracePeriod))
-		}
-		require.Equal(t, min(1, len(c.want)), bytes.Count(log.Bytes(), []byte("\n")), "%s: %s", name, log.String())
-		require.Contains(t, log.String(), c.want)
+		t.Run(name, func(t *testing.T) {
+			var log bytes.Buffer
+			n := diagnostics{log: slog.New(slog.NewTextHandler(&log, nil))}
+			c.is.warned = map[string]bool{}
+			if n.warn(name, &c.is, c.is.firstSeen.Add(gracePeriod-1)); name != "unknown_service" { // a missing name is reported immediately
+				require.Empty(t, log.String(), name)
+			}
+			for range 2 {
+				n.warn(name, &c.is, c.is.firstSeen.Add(gracePeriod))
+			}
+			require.Equal(t, min(1, len(c.want)), bytes.Count(log.Bytes(), []byte("\n")), "%s: %s", name, log.String())
+			require.Contains(t, log.String(), c.want)
+		})
 	}
 }
 
@@ -56,7 +59,6 @@ func TestOneTurnWithUserSatisfiesDiagnostics(t *testing.T) {
 }
 
 func TestEverySamplerIsDetectedFromTraceIDs(t *testing.T) {
-	random := rand.New(rand.NewPCG(1, 2))
 	samplers := map[string]func(id []byte) float64{
 		"Go":   func(id []byte) float64 { return float64(binary.BigEndian.Uint64(id[8:])>>1) / (1 << 63) },
 		"Java": func(id []byte) float64 { return math.Abs(float64(int64(binary.BigEndian.Uint64(id[8:])))) / (1 << 63) },
@@ -70,17 +72,21 @@ func TestEverySamplerIsDetectedFromTraceIDs(t *testing.T) {
 	}
 	for name, position := range samplers {
 		for ratio, want := range map[float64]int{1: 0, 0.5: 2, 0.1: 10, 0.01: 100} {
-			var s samplingDetector
-			for seen := 0; seen < samplingWindow-1; {
-				id := binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, random.Uint64()), random.Uint64())
-				if position(id) < ratio {
-					seen++
-					for range 2 { // a trace has several spans
-						s.observe(hex.EncodeToString(id))
+			t.Run(fmt.Sprint(name, " ", ratio), func(t *testing.T) {
+				t.Log("random seed: 1, 2")
+				random := rand.New(rand.NewPCG(1, 2))
+				var s samplingDetector
+				for seen := 0; seen < samplingWindow-1; {
+					id := binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, random.Uint64()), random.Uint64())
+					if position(id) < ratio {
+						seen++
+						for range 2 { // a trace has several spans
+							s.observe(hex.EncodeToString(id))
+						}
 					}
 				}
-			}
-			require.InDelta(t, want, s.oneIn(), float64(want)/20, "%s, one in %d", name, want)
+				require.InDelta(t, want, s.oneIn(), float64(want)/20, "%s, one in %d", name, want)
+			})
 		}
 	}
 }

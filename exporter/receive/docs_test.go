@@ -12,7 +12,11 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
+
+//go:generate go test -count=1 -run ^TestInstrumentationListInDocsIsCurrent$ -generate .
 
 // The list in the OpenTelemetry guide is generated from the recordings in
 // testdata/instrumentations.
@@ -60,11 +64,7 @@ func TestInstrumentationListInDocsIsCurrent(t *testing.T) {
 	const begin, end = "<!-- instrumentations:begin -->\n", "\n<!-- instrumentations:end -->"
 	before, rest, _ := strings.Cut(string(text), begin)
 	_, after, found := strings.Cut(rest, end[1:])
-	require.True(t, found)
+	require.True(t, found, "the end marker is missing")
 	want := before + begin + strings.Join(rows, "\n") + end + after
-	if *update {
-		require.NoError(t, os.WriteFile(page, []byte(want), 0o600))
-		return
-	}
-	require.Equal(t, want, string(text), "go test ./exporter/receive -run TestPage -update writes it")
+	golden.Generated(t, page, want)
 }

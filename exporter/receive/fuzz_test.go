@@ -18,6 +18,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
 )
 
@@ -131,6 +132,7 @@ func marshalOTLPJSON(data *trace.TracesData) ([]byte, bool) {
 }
 
 func TestPathologicalRequestsFinishQuickly(t *testing.T) {
+	testutil.Slow(t)
 	r := newFuzzReceiver(t)
 	const event, spans = `{"specversion":"1.0","id":"1","source":"/b","type":"bot.custom","data":{"bot":"shop",`, `{"resourceSpans":[{"scopeSpans":[{"spans":[{"attributes":[`
 	for _, body := range watchdog.Long(maxBody/8,
@@ -149,6 +151,7 @@ func TestPathologicalRequestsFinishQuickly(t *testing.T) {
 }
 
 func TestDeeplyNestedSpansAreAcceptedInEitherOrder(t *testing.T) {
+	testutil.Slow(t)
 	const span = `{"traceId":"0AF7651916CD43DD8448EB211C80319C","spanId":"%016x","parentSpanId":"%016x","endTimeUnixNano":"1800003600000000000","attributes":[` +
 		`{"key":"gen_ai.operation.name","value":{"stringValue":"chat"}}]}`
 	r := newFuzzReceiver(t)

@@ -20,6 +20,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/publish"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 	"github.com/bot-exporter/bot-exporter/exporter/web"
 )
@@ -64,9 +65,11 @@ func TestBadRequestsAreRejectedWithAdviceAndCounted(t *testing.T) {
 		{"/v1/traces", `{"resourceSpans": [{"scopeSpans": [{"spans": 5}]}]}`, []string{"Content-Type", jsonType}, http.StatusBadRequest, "spans must be a list"},
 		{"/", customEvent, []string{"Sec-Fetch-Site", "cross-site"}, http.StatusForbidden, "cross-origin"},
 	} {
-		resp := r.post(c.path, c.body, c.header...)
-		require.Equal(t, c.status, resp.Code, c.path)
-		require.Contains(t, resp.Body.String(), c.want)
+		t.Run(c.want, func(t *testing.T) {
+			resp := r.post(c.path, c.body, c.header...)
+			require.Equal(t, c.status, resp.Code, c.path)
+			require.Contains(t, resp.Body.String(), c.want)
+		})
 	}
 	require.Empty(t, r.Stored())
 	for _, encoding := range []string{"gzip", "GZIP", "x-gzip"} {
@@ -118,6 +121,7 @@ func TestTokenIsRequiredAndFileIsReloaded(t *testing.T) {
 }
 
 func TestSendersMustRetryWithoutNATSOrStream(t *testing.T) {
+	testutil.Slow(t)
 	r := newReceiver(t, Config{Subject: "other.events"})
 	for range 2 {
 		for _, resp := range []*http.Response{r.post("/", customEvent).Result(), r.do(http.MethodGet, "/-/ready", "").Result()} {
@@ -149,7 +153,7 @@ func TestOversizedEventIsRejectedWithoutBlockingOthers(t *testing.T) {
 	require.Equal(t, http.StatusOK, resp.Code)
 	require.JSONEq(t, `{"partialSuccess": {"rejectedSpans": "1", "errorMessage": "`+publish.TooLargeText+`"}}`, resp.Body.String())
 	require.Len(t, r.Stored(), 2, "the first event and the dead letter")
-	require.Equal(t, http.StatusOK, r.do(http.MethodGet, "/-/ready", "").Code, "it takes others")
+	require.Equal(t, http.StatusOK, r.do(http.MethodGet, "/-/ready", "").Code, "the receiver stays ready for other events")
 	page := r.do(http.MethodGet, "/metrics", "").Body.String()
 	for _, line := range []string{`events_total{protocol="cloudevents"} 1`, `events_total{protocol="otlp"} 0`, `refused_total{reason="too_large"} 2`} {
 		require.Contains(t, page, "bot_exporter_receive_"+line+"\n")
@@ -172,12 +176,13 @@ func TestFullStreamMakesReceiverUnready(t *testing.T) {
 	r.EditStream(func(c *jetstream.StreamConfig) { c.MaxMsgs = 10 })
 	require.Equal(t, http.StatusOK, ready())
 	require.Equal(t, http.StatusAccepted, r.post("/", messageEvent).Code)
-	require.Len(t, r.Stored(), 2, "the second one counts once")
+	require.Len(t, r.Stored(), 2, "the second event is stored once")
 }
 
 // After 1,000 requests with each outcome, including a panic, no slot, span buffer or goroutine
 // remains in use.
 func TestRequestsLeakNoResources(t *testing.T) {
+	testutil.Slow(t)
 	r := newReceiver(t, Config{})
 	publisher := r.newPublisher("")
 	s := &server{publisher: publisher, smallSlots: make(chan struct{}, maxSmallRequests), largeSlots: make(chan struct{}, maxLargeRequests), prefetchSlots: make(chan struct{}, maxPrefetching), Config: Config{Log: slog.New(slog.DiscardHandler)}}
@@ -193,7 +198,9 @@ func TestRequestsLeakNoResources(t *testing.T) {
 			req.Header.Set("Content-Encoding", encoding)
 			w := httptest.NewRecorder()
 			handler(w, req)
-			require.True(t, status == w.Code || ctx == canceled, "%v: %v", w.Code, w.Body)
+			if ctx != canceled {
+				require.Equal(t, status, w.Code, w.Body)
+			}
 			require.Zero(t, len(s.smallSlots)+len(s.largeSlots)+len(s.prefetchSlots))
 			require.Zero(t, s.bufferedSpanBytes.Load())
 		}
@@ -211,7 +218,7 @@ func TestRequestsLeakNoResources(t *testing.T) {
 	rounds(1000, spans, t.Context(), span[:len(span)-2], "", http.StatusBadRequest)
 	rounds(1000, events, canceled, customEvent, "", 0)
 	rounds(1000, s.ingestHandler("otlp", maxBody, func(*request) error { panic("fault") }), t.Context(), customEvent, "", http.StatusInternalServerError)
-	proctest.Until(t, "nobody waits", func() bool {
+	proctest.Until(t, "all slots and goroutines are released", func() bool {
 		return publisher.Idle() && runtime.NumGoroutine() <= before
 	}, nil)
 	rounds(1, events, t.Context(), customEvent, "", http.StatusAccepted)
@@ -232,15 +239,15 @@ func TestCloudEventsAreAcceptedInAllModes(t *testing.T) {
 		body   string
 		want   []string
 	}{
-		"structured":          {structured, customEvent, []string{customEvent}},
-		"without a type":      {nil, customEvent, []string{customEvent}},
-		"byte-order mark":     {structured, "\uFEFF" + customEvent + "\r\n", []string{customEvent}},
-		"several lines":       {structured, "\r\n" + strings.ReplaceAll(customEvent, ",", ",\r\n  "), []string{strings.ReplaceAll(customEvent, ",", ",\r\n  ")}},
-		"batch":               {batch, "[" + customEvent + ",\n" + messageEvent + "]", []string{customEvent, messageEvent}},
-		"empty batch":         {batch, "[]", nil},
-		"lines":               {nil, customEvent + "\n\n" + messageEvent + "\n", []string{customEvent, messageEvent}},
-		"binary":              {[]string{"Content-Type", "application/json", "Ce-Specversion", "1.0", "Ce-Id", "1", "Ce-Source", "/b", "Ce-Type", "bot.custom"}, customEvent[strings.Index(customEvent, `{"bot"`) : len(customEvent)-1], []string{customEvent[strings.Index(customEvent, `{"bot"`) : len(customEvent)-1]}},
-		"orders to JetStream": {[]string{"Bot-Tick", "1", "Nats-Rollup", "all", "Nats-Expected-Stream", "X"}, customEvent, []string{customEvent}},
+		"structured":                {structured, customEvent, []string{customEvent}},
+		"no content type":           {nil, customEvent, []string{customEvent}},
+		"byte-order mark":           {structured, "\uFEFF" + customEvent + "\r\n", []string{customEvent}},
+		"several lines":             {structured, "\r\n" + strings.ReplaceAll(customEvent, ",", ",\r\n  "), []string{strings.ReplaceAll(customEvent, ",", ",\r\n  ")}},
+		"batch":                     {batch, "[" + customEvent + ",\n" + messageEvent + "]", []string{customEvent, messageEvent}},
+		"empty batch":               {batch, "[]", nil},
+		"lines":                     {nil, customEvent + "\n\n" + messageEvent + "\n", []string{customEvent, messageEvent}},
+		"binary":                    {[]string{"Content-Type", "application/json", "Ce-Specversion", "1.0", "Ce-Id", "1", "Ce-Source", "/b", "Ce-Type", "bot.custom"}, customEvent[strings.Index(customEvent, `{"bot"`) : len(customEvent)-1], []string{customEvent[strings.Index(customEvent, `{"bot"`) : len(customEvent)-1]}},
+		"JetStream control headers": {[]string{"Bot-Tick", "1", "Nats-Rollup", "all", "Nats-Expected-Stream", "X"}, customEvent, []string{customEvent}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := newReceiver(t, Config{})
@@ -291,9 +298,11 @@ func TestInvalidEventRejectsWholeRequest(t *testing.T) {
 		"hello":                                 "malformed: the payload is not valid JSON at line 1, column 1: invalid character 'h' at start of value\n",
 		"\x00\x01\x02\x03{":                     "the request cannot be read: it is not text; give it as UTF-8 text, plain or compressed by gzip or zstd\n",
 	} {
-		resp := r.post("/", body)
-		require.Equal(t, http.StatusBadRequest, resp.Code)
-		require.Equal(t, want, resp.Body.String())
+		t.Run(fmt.Sprintf("%.20q", body), func(t *testing.T) {
+			resp := r.post("/", body)
+			require.Equal(t, http.StatusBadRequest, resp.Code)
+			require.Equal(t, want, resp.Body.String())
+		})
 	}
 	require.Empty(t, r.Stored())
 }

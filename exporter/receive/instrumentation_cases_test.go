@@ -14,6 +14,7 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
 
 // Each archive holds recorded requests, followed by a summary of the expected events.
@@ -41,12 +42,12 @@ func TestInstrumentationQuirksAreCountedCorrectlyInAnyOrder(t *testing.T) {
 					require.Equal(t, http.StatusOK, resp.Code)
 					require.Equal(t, "{}", resp.Body.String())
 				}
-				if *update {
+				if golden.Updating() {
 					archive.Files[len(archive.Files)-1].Data = []byte(r.summary())
 					require.NoError(t, os.WriteFile(path, txtar.Format(archive), 0o600))
 					return
 				}
-				require.Equal(t, string(want), r.summary())
+				golden.Equal(t, path, string(want), r.summary())
 				requests = append(requests[1:], requests[0])
 			}
 		})

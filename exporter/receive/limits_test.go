@@ -1,6 +1,7 @@
 package receive
 
 import (
+	"fmt"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -22,9 +23,11 @@ func TestSizeLimitIsExactWithAndWithoutCompression(t *testing.T) {
 		{"/", customEvent, maxBody, http.StatusAccepted},
 	} {
 		for size, want := range map[int]int{c.limit: c.taken, c.limit + 1: http.StatusRequestEntityTooLarge} {
-			text := padded(c.text, size)
-			require.Equal(t, want, r.post(c.path, text, "Content-Type", "application/json").Code, "%s: %d bytes", c.path, size)
-			require.Equal(t, want, r.post(c.path, gzipped(t, text), "Content-Type", "application/json", "Content-Encoding", "gzip").Code, "%s: %d bytes, packed", c.path, size)
+			t.Run(fmt.Sprint(c.path, " ", size), func(t *testing.T) {
+				text := padded(c.text, size)
+				require.Equal(t, want, r.post(c.path, text, "Content-Type", "application/json").Code, "%s: %d bytes", c.path, size)
+				require.Equal(t, want, r.post(c.path, gzipped(t, text), "Content-Type", "application/json", "Content-Encoding", "gzip").Code, "%s: %d bytes, compressed", c.path, size)
+			})
 		}
 	}
 }

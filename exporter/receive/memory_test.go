@@ -13,12 +13,13 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/prometheus/client_golang/prometheus/testutil"
+	promtest "github.com/prometheus/client_golang/prometheus/testutil"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // repeatReader returns its text in an endless loop.
@@ -60,6 +61,7 @@ func largeTraces(t testing.TB, size, prompt int, inJSON bool) io.Reader {
 }
 
 func TestConcurrentLargeRequestsUseBoundedMemory(t *testing.T) {
+	testutil.Slow(t)
 	event := strings.Replace(customEvent, `"paid"`, `"paid","note":"`+strings.Repeat("x", 60<<10)+`"`, 1)
 	spans := func(size, prompt int, inJSON bool) func() io.Reader {
 		return func() io.Reader { return largeTraces(t, size, prompt, inJSON) }
@@ -106,7 +108,7 @@ func TestConcurrentLargeRequestsUseBoundedMemory(t *testing.T) {
 					req.Header.Set("Content-Type", c.encoding)
 					w := httptest.NewRecorder()
 					r.ServeHTTP(w, req)
-					assert.False(t, w.Code >= http.StatusBadRequest, "%v, %v", w.Code, w.Body)
+					assert.Less(t, w.Code, http.StatusBadRequest, w.Body)
 				})
 			}
 			sending.Wait()
@@ -121,6 +123,7 @@ func TestConcurrentLargeRequestsUseBoundedMemory(t *testing.T) {
 // The span buffer is full, so the request is translated in chunks. If a chunk cannot be stored, the
 // sender is told to retry.
 func TestChunkedTranslationStoresAllEvents(t *testing.T) {
+	testutil.Slow(t)
 	r := newReceiver(t, Config{})
 	const spans = 2000
 	send := func(subject string) (status int, events int) {
@@ -141,12 +144,13 @@ func TestChunkedTranslationStoresAllEvents(t *testing.T) {
 		s.ingestHandler("otlp", DefaultMaxTelemetry, s.ingestOTLP(traces.Spans))(w, req)
 		require.EqualValues(t, maxBufferedSpanBytes, s.bufferedSpanBytes.Load())
 		if w.Code == http.StatusOK {
-			require.InDelta(t, spans, testutil.ToFloat64(s.received.WithLabelValues("otlp")), 0, "each part once")
+			require.InDelta(t, spans, promtest.ToFloat64(s.received.WithLabelValues("otlp")), 0, "each chunk is counted once")
 		}
 		return w.Code, len(r.Stored())
 	}
 	status, events := send("")
-	require.Equal(t, []int{http.StatusOK, spans}, []int{status, events})
+	require.Equal(t, http.StatusOK, status)
+	require.Equal(t, spans, events)
 	status, _ = send("nowhere")
 	require.Equal(t, http.StatusServiceUnavailable, status)
 }

@@ -6,7 +6,6 @@ import (
 	"encoding/binary"
 	"encoding/hex"
 	"encoding/json"
-	"flag"
 	"fmt"
 	"log/slog"
 	"maps"
@@ -32,9 +31,8 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
-
-var update = flag.Bool("update", false, "rewrite the events in testdata")
 
 const (
 	jsonType     = "application/json"
@@ -55,12 +53,12 @@ func TestConventionsYieldSameEventsInBothEncodings(t *testing.T) {
 			resp := r.post("/v1/traces", request, "Content-Type", jsonType)
 			require.Equal(t, http.StatusOK, resp.Code, resp.Body)
 			require.Equal(t, "{}", resp.Body.String())
-			if *update {
+			if golden.Updating() {
 				want = r.Payloads()
 				archive.Files[1].Data = []byte(want)
 				require.NoError(t, os.WriteFile(path, txtar.Format(archive), 0o600))
 			}
-			require.Equal(t, want, r.Payloads())
+			golden.Equal(t, path, want, r.Payloads())
 
 			together := r.normalizedEvents()
 			r = newReceiver(t, Config{})
@@ -109,9 +107,11 @@ func TestBotAndChannelComeFromPathOrService(t *testing.T) {
 		"": `"bot":"service","channel":"web"`, "/": `"bot":"service","channel":"web"`, "/path/voice": `"bot":"path","channel":"voice"`, "/path//voice/": `"bot":"path","channel":"voice"`,
 		"/api/public/otel": `"bot":"service","channel":"web"`, // the path that Langfuse uses
 	} {
-		r := newReceiver(t, Config{})
-		require.Equal(t, http.StatusOK, r.post(path+"/v1/traces", request, "Content-Type", jsonType).Code)
-		require.Contains(t, r.Payloads(), want)
+		t.Run(path, func(t *testing.T) {
+			r := newReceiver(t, Config{})
+			require.Equal(t, http.StatusOK, r.post(path+"/v1/traces", request, "Content-Type", jsonType).Code)
+			require.Contains(t, r.Payloads(), want)
+		})
 	}
 }
 
@@ -217,7 +217,7 @@ func TestInstrumentations(t *testing.T) {
 			}
 			want, got := sortedLines(t, recorded.Events), r.normalizedEvents()
 			if why, hasGap := knownGaps[name]; hasGap {
-				require.NotEqual(t, want, got, "it is right now, so known need not say %q", why)
+				require.NotEqual(t, want, got, "the events are correct now, so remove %q from knownGaps", why)
 				t.Skip(why)
 			}
 			require.Equal(t, want, got)
@@ -305,9 +305,11 @@ func TestMisroutedRequestsAreRejectedWithCorrectPath(t *testing.T) {
 		{"/v1/logs", gauge, []string{"Content-Type", protobufType}, "metrics are not taken"},
 		{"/v1/logs", marshalProto(t, parseOTLPJSON(t, spans)), []string{"Content-Type", protobufType}, "send traces to /v1/traces"},
 	} {
-		resp := r.post(c.path, c.body, c.header...)
-		require.Equal(t, http.StatusBadRequest, resp.Code, "%s %q", c.path, c.body)
-		require.Contains(t, resp.Body.String(), c.want)
+		t.Run(c.path+" "+c.want, func(t *testing.T) {
+			resp := r.post(c.path, c.body, c.header...)
+			require.Equal(t, http.StatusBadRequest, resp.Code, "%s %q", c.path, c.body)
+			require.Contains(t, resp.Body.String(), c.want)
+		})
 	}
 	require.Empty(t, r.Stored())
 }
@@ -319,9 +321,9 @@ func stringAttribute(name, value string) *common.KeyValue {
 func TestLongPromptsAndInvalidUTF8AreAccepted(t *testing.T) {
 	long := strings.Repeat("ü\\\"", 200<<10)
 	for name, c := range map[string]struct{ prompt, model, want string }{
-		"long":                      {long, "gpt-5", "gpt-5"},
-		"a byte that is no UTF-8":   {"good morning", "gpt\xff-5", "gpt\uFFFD-5"},
-		"in a text that nobody has": {"caf\xc3", "gpt-5", "gpt-5"},
+		"long":                        {long, "gpt-5", "gpt-5"},
+		"invalid UTF-8 in the model":  {"good morning", "gpt\xff-5", "gpt\uFFFD-5"},
+		"invalid UTF-8 in the prompt": {"caf\xc3", "gpt-5", "gpt-5"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			data := &trace.TracesData{ResourceSpans: []*trace.ResourceSpans{{
@@ -340,10 +342,12 @@ func TestLongPromptsAndInvalidUTF8AreAccepted(t *testing.T) {
 			inJSON := fmt.Sprintf(strings.NewReplacer("RESOURCE", "", "SPAN", `{"key": "gen_ai.input.messages", "value": {"stringValue": "%s"}}, {"key": "gen_ai.request.model", "value": {"stringValue": "%s"}},`).Replace(oneSpan),
 				strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(c.prompt), c.model)
 			for encoding, body := range map[string]string{protobufType: inWire, jsonType: inJSON} {
-				r := newReceiver(t, Config{})
-				resp := r.post("/v1/traces", body, "Content-Type", encoding)
-				require.Equal(t, http.StatusOK, resp.Code, resp.Body)
-				require.Contains(t, r.Payloads(), `"model":"`+c.want+`"`, encoding)
+				t.Run(encoding, func(t *testing.T) {
+					r := newReceiver(t, Config{})
+					resp := r.post("/v1/traces", body, "Content-Type", encoding)
+					require.Equal(t, http.StatusOK, resp.Code, resp.Body)
+					require.Contains(t, r.Payloads(), `"model":"`+c.want+`"`, encoding)
+				})
 			}
 		})
 	}
@@ -382,16 +386,18 @@ func TestEvaluationLogRecordsAreStoredOnce(t *testing.T) {
 	inJSON, err := protojson.Marshal(data)
 	require.NoError(t, err)
 	for _, c := range [][]string{{jsonType, string(inJSON), `"rejectedLogRecords":"1"`}, {protobufType, string(inWire), "\x08\x01\x12"}} {
-		r := newReceiver(t, Config{})
-		for range 2 {
-			resp := r.post("/v1/logs", c[1], "Content-Type", c[0])
-			require.Equal(t, http.StatusOK, resp.Code)
-			require.Contains(t, resp.Body.String(), c[2])
-			require.Contains(t, resp.Body.String(), "data.evaluator is absent")
-		}
-		got := r.Payloads()
-		require.Equal(t, 2, strings.Count(got, "\n"), got)
-		require.Contains(t, got, `"data":{"bot":"shop","channel":"web","evaluator":"tone","label":"kind","score":0.5}`)
-		require.Contains(t, got, `"data":{"bot":"shop","channel":"web","chat":"c-1","evaluator":"relevance","score":0.5}`)
+		t.Run(c[0], func(t *testing.T) {
+			r := newReceiver(t, Config{})
+			for range 2 {
+				resp := r.post("/v1/logs", c[1], "Content-Type", c[0])
+				require.Equal(t, http.StatusOK, resp.Code)
+				require.Contains(t, resp.Body.String(), c[2])
+				require.Contains(t, resp.Body.String(), "data.evaluator is absent")
+			}
+			got := r.Payloads()
+			require.Equal(t, 2, strings.Count(got, "\n"), got)
+			require.Contains(t, got, `"data":{"bot":"shop","channel":"web","evaluator":"tone","label":"kind","score":0.5}`)
+			require.Contains(t, got, `"data":{"bot":"shop","channel":"web","chat":"c-1","evaluator":"relevance","score":0.5}`)
+		})
 	}
 }

@@ -43,8 +43,8 @@ func TestMissingCostIsAddedFromPriceList(t *testing.T) {
 		{"no price again", call("8", dataFor("new")), nil, ""},
 		{"no tokens", call("9", strings.Replace(strings.Replace(dataFor("gpt-5"), "1000", "0", 1), "50", "0", 1)), nil, ""},
 		{"other currency", call("10", strings.Replace(dataFor("gpt-5"), " }", `,"currency":"EUR"}`, 1)), nil, ""},
-		{"something else", messageEvent, nil, ""},
-		{"no room for a cost", strings.Replace(call("11", dataFor("gpt-5")), "{", `{"note":"`+strings.Repeat("x", event.DefaultMaxSize-len(call("11", dataFor("gpt-5")))-len(`"note":"",`))+`",`, 1), nil, ""},
+		{"not an LLM call", messageEvent, nil, ""},
+		{"cost would exceed the size limit", strings.Replace(call("11", dataFor("gpt-5")), "{", `{"note":"`+strings.Repeat("x", event.DefaultMaxSize-len(call("11", dataFor("gpt-5")))-len(`"note":"",`))+`",`, 1), nil, ""},
 	} {
 		resp := r.post("/", c.body, c.header...)
 		require.Equal(t, http.StatusAccepted, resp.Code, "%s: %s", c.name, resp.Body)

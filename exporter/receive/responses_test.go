@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
 
 // The golden file has the status, headers and body of each response, and the subject, headers and
@@ -84,13 +86,7 @@ func TestResponsesAndStoredMessagesMatchGolden(t *testing.T) {
 	for _, why := range slices.Sorted(maps.Keys(rejects)) {
 		fmt.Fprintf(&got, "%s: %d\n", strings.TrimSpace(why), rejects[why])
 	}
-	const file = "testdata/answers.txt"
-	if *update {
-		require.NoError(t, os.WriteFile(file, []byte(got.String()), 0o600))
-	}
-	right, err := os.ReadFile(file)
-	require.NoError(t, err)
-	require.Equal(t, string(right), got.String(), "-update writes %s", file)
+	golden.File(t, "testdata/answers.txt", got.String())
 }
 
 func writeHeader(b *strings.Builder, header map[string][]string) {

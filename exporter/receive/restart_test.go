@@ -25,9 +25,9 @@ func TestAgentTokensAreCountedOnceAcrossRestart(t *testing.T) {
 		ended    time.Duration // when the agents end, relative to the restart
 		calls    int           // expected total for three agents: with earlier calls, without calls, and started after the restart
 	}{
-		"the stream tells":                       {true, time.Second, 4},
-		"nobody tells, and it ran at the time":   {false, time.Second, 3},
-		"nobody tells, and it had ended by then": {false, -time.Second, 5},
+		"stream is readable": {true, time.Second, 4},
+		"stream is unreadable, agent ended after the restart":  {false, time.Second, 3},
+		"stream is unreadable, agent ended before the restart": {false, -time.Second, 5},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := newReceiver(t, Config{})

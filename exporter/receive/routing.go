@@ -11,7 +11,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
 )
 
-// detectMisroutedOTLP returns an error that names the correct path if text is an OTLP/JSON request.
+// detectMisroutedOTLP returns an error with the correct path if text is an OTLP/JSON request.
 func detectMisroutedOTLP(text []byte) error {
 	d := jsontext.NewDecoder(bytes.NewReader(text))
 	if t, err := d.ReadToken(); err != nil || t.Kind() != '{' {

@@ -13,6 +13,7 @@ import (
 	streams "github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/receivetest"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -33,6 +34,7 @@ func TestDeletedSpanStreamIsRecreated(t *testing.T) {
 // configured with the other installation's stream name gets an error instead of reading the other
 // installation's spans.
 func TestInstallationsDoNotMix(t *testing.T) {
+	testutil.Slow(t)
 	production := newReceiver(t, Config{Subject: "bot.events.http", Chats: Chats{HumanTools: traces.HumanTools}}) // BOT_EVENTS also captures bot.events.http_spans
 	production.run()
 	_, err := streams.EnsureStream(t.Context(), production.Conn, streams.StreamSettings{Name: "STAGING", Subjects: []string{"staging.events.>"}})
@@ -58,13 +60,15 @@ func TestInstallationsDoNotMix(t *testing.T) {
 	staging.run()
 
 	for stream, bot := range map[string]string{"BOT_EVENTS": "shop", "STAGING": "test-shop"} {
-		proctest.Until(t, "the turn counts", func() bool { return len(production.Messages(stream)) == 6 }, func() string { return fmt.Sprint(len(production.Messages(stream))) })
-		subjects := map[string]bool{}
-		for _, m := range production.Messages(stream) {
-			require.Contains(t, string(m.Data), fmt.Sprintf(`"bot":%q`, bot))
-			subjects[m.Subject[strings.LastIndexByte(m.Subject, '.'):]] = true
-		}
-		require.Len(t, subjects, 1, "all events of a chat go to one partition")
+		t.Run(stream, func(t *testing.T) {
+			proctest.Until(t, "the events of the turn are stored", func() bool { return len(production.Messages(stream)) == 6 }, func() string { return fmt.Sprint(len(production.Messages(stream))) })
+			subjects := map[string]bool{}
+			for _, m := range production.Messages(stream) {
+				require.Contains(t, string(m.Data), fmt.Sprintf(`"bot":%q`, bot))
+				subjects[m.Subject[strings.LastIndexByte(m.Subject, '.'):]] = true
+			}
+			require.Len(t, subjects, 1, "all events of a chat go to one partition")
+		})
 	}
 	var names []string
 	for name := range js.StreamNames(t.Context()).Name() {

@@ -48,9 +48,11 @@ func TestCostMatchesLiteLLM(t *testing.T) {
 		{"openai", "ft:plain:org:name:id", tokens(1000, 0, 0, 0, 0), 0.009},
 		{"openai", "embedder", tokens(1000, 0, 0, 0, 0), 0.00002},
 	} {
-		m := f.List().Find(c.provider, c.model)
-		require.NotNil(t, m, c.model)
-		require.InDelta(t, c.want, m.Cost(c.tokens, Audio{}), 1e-12, "%s/%s", c.provider, c.model)
+		t.Run(c.provider+" "+c.model, func(t *testing.T) {
+			m := f.List().Find(c.provider, c.model)
+			require.NotNil(t, m, c.model)
+			require.InDelta(t, c.want, m.Cost(c.tokens, Audio{}), 1e-12, "%s/%s", c.provider, c.model)
+		})
 	}
 	for _, name := range []string{"painter", "gpt", "", "/"} {
 		require.Nil(t, f.List().Find("openai", name))
@@ -98,29 +100,35 @@ func TestEachTokenTypeUsesItsOwnPrice(t *testing.T) {
 		"cache_read_input_token_cost": 6_274_051 + 3, "cache_creation_input_token_cost": 6_270_351 + 4, "output_cost_per_reasoning_token": 6_204_351 + 70,
 		"input_cost_per_audio_token": 6_074_351 + 2, "output_cost_per_audio_token": 274_351 + 60,
 	} {
-		require.InDelta(t, want, cost(map[string]any{name: nil}), 0, name)
+		t.Run("without "+name, func(t *testing.T) {
+			require.InDelta(t, want, cost(map[string]any{name: nil}), 0, name)
+		})
 	}
 	for name, more := range map[string]float64{ // only these prices can differ for long inputs
 		"input_cost_per_token": 1, "output_cost_per_token": 50, "cache_read_input_token_cost": 300, "cache_creation_input_token_cost": 4000,
 	} {
-		double := 2 * fields[name] / 1e9
-		require.InDelta(t, 6_274_351+more, cost(map[string]any{name + "_above_9_tokens": double}), 0, name)
-		require.InDelta(t, 6_274_351, cost(map[string]any{name + "_above_10_tokens": double}), 0, name)
-		require.InDelta(t, 6_274_351+2*more, cost(map[string]any{name + "_above_9_tokens": 1.5 * double, name + "_above_5_tokens": double}), 0, name)
+		t.Run("long input "+name, func(t *testing.T) {
+			double := 2 * fields[name] / 1e9
+			require.InDelta(t, 6_274_351+more, cost(map[string]any{name + "_above_9_tokens": double}), 0, name)
+			require.InDelta(t, 6_274_351, cost(map[string]any{name + "_above_10_tokens": double}), 0, name)
+			require.InDelta(t, 6_274_351+2*more, cost(map[string]any{name + "_above_9_tokens": 1.5 * double, name + "_above_5_tokens": double}), 0, name)
+		})
 	}
 	for name, c := range map[string]struct {
 		tier map[string]any
 		want float64
 	}{
-		"all":         {map[string]any{"input_cost_per_token": 2e-9, "output_cost_per_token": 20e-9, "cache_read_input_token_cost": 200e-9, "cache_creation_input_token_cost": 2000e-9, "output_cost_per_reasoning_token": 20_000e-9}, 6_200_000 + 148_702},
-		"input alone": {map[string]any{"input_cost_per_token": 2e-9}, 6_270_000 + 50 + 2*(1+3+4)},
-		"no thoughts": {map[string]any{"input_cost_per_token": 2e-9, "output_cost_per_token": 20e-9}, 6_200_000 + 20*(5+7) + 2*(1+3+4)},
-		"no input":    {map[string]any{"output_cost_per_token": 20e-9}, 6_274_351},
+		"all":                {map[string]any{"input_cost_per_token": 2e-9, "output_cost_per_token": 20e-9, "cache_read_input_token_cost": 200e-9, "cache_creation_input_token_cost": 2000e-9, "output_cost_per_reasoning_token": 20_000e-9}, 6_200_000 + 148_702},
+		"input alone":        {map[string]any{"input_cost_per_token": 2e-9}, 6_270_000 + 50 + 2*(1+3+4)},
+		"no reasoning price": {map[string]any{"input_cost_per_token": 2e-9, "output_cost_per_token": 20e-9}, 6_200_000 + 20*(5+7) + 2*(1+3+4)},
+		"no input":           {map[string]any{"output_cost_per_token": 20e-9}, 6_274_351},
 	} {
-		c.tier["range"] = []float64{9, 100}
-		require.InDelta(t, c.want, cost(map[string]any{"tiered_pricing": []any{c.tier}}), 0, name)
-		c.tier["range"] = []float64{10, 100}
-		require.InDelta(t, 6_274_351, cost(map[string]any{"tiered_pricing": []any{c.tier}}), 0, name)
+		t.Run("tier "+name, func(t *testing.T) {
+			c.tier["range"] = []float64{9, 100}
+			require.InDelta(t, c.want, cost(map[string]any{"tiered_pricing": []any{c.tier}}), 0, name)
+			c.tier["range"] = []float64{10, 100}
+			require.InDelta(t, 6_274_351, cost(map[string]any{"tiered_pricing": []any{c.tier}}), 0, name)
+		})
 	}
 }
 
@@ -130,13 +138,15 @@ func TestProviderNamesMapToListPrefixes(t *testing.T) {
 		"gcp.vertex_ai": "vertex_ai", "ibm.watsonx.ai": "watsonx", "mistral_ai": "mistral", "moonshot_ai": "moonshot", "x_ai": "xai", "openai": "openai",
 	}
 	for provider, prefix := range in {
-		list, err := Read(strings.NewReader(`{"m": {"input_cost_per_token": 1e-6}, "` + prefix + `/m": {"input_cost_per_token": 2e-6}}`))
-		require.NoError(t, err)
-		require.InDelta(t, 2, list.Find(provider, "m").Cost(event.Tokens{Input: 1_000_000}, Audio{}), 0, provider)
-		require.InDelta(t, 1, list.Find("other", "m").Cost(event.Tokens{Input: 1_000_000}, Audio{}), 0, provider)
+		t.Run(provider, func(t *testing.T) {
+			list, err := Read(strings.NewReader(`{"m": {"input_cost_per_token": 1e-6}, "` + prefix + `/m": {"input_cost_per_token": 2e-6}}`))
+			require.NoError(t, err)
+			require.InDelta(t, 2, list.Find(provider, "m").Cost(event.Tokens{Input: 1_000_000}, Audio{}), 0, provider)
+			require.InDelta(t, 1, list.Find("other", "m").Cost(event.Tokens{Input: 1_000_000}, Audio{}), 0, provider)
+		})
 	}
 	for provider, prefix := range providerPrefixes {
-		require.Equal(t, in[provider], prefix, "%s needs a place here", provider)
+		require.Equal(t, in[provider], prefix, "add %s to this test", provider)
 	}
 }
 
@@ -155,9 +165,11 @@ func TestFileIsReloadedAndKeepsLastValidList(t *testing.T) {
 		`[{"id": "m"}]`:           "it is no price list in the format of LiteLLM",
 		"":                        "it is no price list in the format of LiteLLM",
 	} {
-		write(text)
-		_, err := open()
-		require.ErrorContains(t, err, wantErr)
+		t.Run(text, func(t *testing.T) {
+			write(text)
+			_, err := open()
+			require.ErrorContains(t, err, wantErr)
+		})
 	}
 	write(`{"m": {"input_cost_per_token": 1e-6}}`)
 	f, err := open()

@@ -70,7 +70,7 @@ func TestBatchesStoreEachMessageOnceAndInOrder(t *testing.T) {
 		next[name]++
 	}
 	require.NoError(t, publishAll(t.Context(), p, slices.Values(messagesWithIDs("none", 0))))
-	require.True(t, p.usesBatches(), "what is there already does not tell against batches")
+	require.True(t, p.usesBatches(), "duplicates must not disable batches")
 }
 
 // The first batches contain an oversized message, and the last batch goes to a stream that does not
@@ -87,7 +87,7 @@ func TestRejectedBatchFallsBackToSingleMessages(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, large, oversized)
 	require.Len(t, r.Stored(), len(list)-len(large))
-	proctest.Until(t, "batches are given up", func() bool { return !p.usesBatches() }, nil)
+	proctest.Until(t, "batches are disabled", func() bool { return !p.usesBatches() }, nil)
 
 	r.EditStream(func(c *api.StreamConfig) { c.AllowAtomicPublish = false })
 	p.mu.Lock()
@@ -97,7 +97,7 @@ func TestRejectedBatchFallsBackToSingleMessages(t *testing.T) {
 	stored := r.Stored()
 	require.Len(t, stored, len(list)-len(large)+100)
 	require.False(t, slices.ContainsFunc(stored, receivetest.InBatch))
-	proctest.Until(t, "batches are given up", func() bool { return !p.usesBatches() }, nil)
+	proctest.Until(t, "batches are disabled", func() bool { return !p.usesBatches() }, nil)
 }
 
 // Each partition is a separate stream, but a batch must go to a single stream.
@@ -119,5 +119,5 @@ func TestBatchAcrossPartitionsFallsBackToSingleMessages(t *testing.T) {
 	info, err := other.Info(t.Context())
 	require.NoError(t, err)
 	require.Equal(t, uint64(34), info.State.Msgs)
-	proctest.Until(t, "batches are given up", func() bool { return !p.usesBatches() }, nil)
+	proctest.Until(t, "batches are disabled", func() bool { return !p.usesBatches() }, nil)
 }

@@ -20,6 +20,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/receivetest"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -92,7 +93,7 @@ func TestSmallRequestWaitsForLimitedNumberOfMessages(t *testing.T) {
 			return
 		}
 	}
-	require.Fail(t, "the event waited longer")
+	require.Fail(t, "in every attempt, the event waited for more than 256 messages")
 }
 
 // sequenceBehindLargeRequests publishes one event after three large requests have started, and
@@ -107,9 +108,9 @@ func sequenceBehindLargeRequests(t *testing.T) uint64 {
 	for i := range 3 {
 		sending.Go(func() { assert.NoError(t, publishAll(t.Context(), p, messages(fmt.Sprint("large", i), 1000))) })
 	}
-	proctest.Until(t, "all turns are taken", func() bool { return blockedSenders() == 3 }, nil)
+	proctest.Until(t, "all slots are in use", func() bool { return blockedSenders() == 3 }, nil)
 	sending.Go(func() { assert.NoError(t, publishAll(t.Context(), p, messages("single", 1))) })
-	proctest.Until(t, "the single one waits, too", func() bool { return blockedSenders() == 4 }, nil)
+	proctest.Until(t, "the single event is waiting too", func() bool { return blockedSenders() == 4 }, nil)
 	to.Unlock()
 	sending.Wait()
 	stored := r.Stored()
@@ -118,6 +119,7 @@ func sequenceBehindLargeRequests(t *testing.T) uint64 {
 }
 
 func TestSlowServerDoesNotTimeOutWhileItAcknowledges(t *testing.T) {
+	testutil.Slow(t)
 	t.Parallel()
 	r := receivetest.Start(t)
 	to := &faultyConn{}
@@ -125,10 +127,11 @@ func TestSlowServerDoesNotTimeOutWhileItAcknowledges(t *testing.T) {
 	to.slow.Store(true)
 	begin := time.Now()
 	require.NoError(t, publishAll(t.Context(), p, messages("m", 120)))
-	require.Greater(t, time.Since(begin), AckTimeout, "else this shows nothing")
+	require.Greater(t, time.Since(begin), AckTimeout, "the test must take longer than the timeout")
 }
 
 func TestSilentServerTimesOutAndRecovers(t *testing.T) {
+	testutil.Slow(t)
 	t.Parallel()
 	r := receivetest.Start(t)
 	to := &faultyConn{}
@@ -150,15 +153,15 @@ func TestReadinessCheckDoesNotResendOldEvent(t *testing.T) {
 		age    time.Duration
 		resent int
 	}{
-		"just refused by JetStream": {errors.New("disk full"), 0, 1},
-		"refused long ago":          {errors.New("disk full"), 2 * maxResendDelay, 0},
-		"lost with the connection":  {nats.ErrDisconnected, 0, 0},
-		"sent without a connection": {nats.ErrReconnectBufExceeded, 0, 0},
+		"just rejected by JetStream": {errors.New("disk full"), 0, 1},
+		"rejected long ago":          {errors.New("disk full"), 2 * maxResendDelay, 0},
+		"lost with the connection":   {nats.ErrDisconnected, 0, 0},
+		"sent without a connection":  {nats.ErrReconnectBufExceeded, 0, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := receivetest.Start(t)
 			p := publisherOver(r, &faultyConn{})
-			p.release(messagesWithIDs("refused", 1)[0], c.err)
+			p.release(messagesWithIDs("rejected", 1)[0], c.err)
 			p.lastFailedAt = p.lastFailedAt.Add(-c.age)
 			require.NoError(t, p.Ready(t.Context()))
 			require.Len(t, r.Stored(), c.resent)

@@ -53,6 +53,7 @@ func Connect(t testing.TB, url string) Broker {
 	return Broker{T: t, Conn: nc}
 }
 
+// JetStream returns a JetStream client for the connection.
 func (b *Broker) JetStream() api.JetStream {
 	b.T.Helper()
 	js, err := api.New(b.Conn)
@@ -74,11 +75,14 @@ func (b *Broker) Stored() (all []stream.Message) {
 // Messages returns all messages in the named stream.
 func (b *Broker) Messages(name string) (all []stream.Message) {
 	b.T.Helper()
-	err := jetstream.ReadLast(b.T.Context(), b.Conn, jetstream.Options{Stream: name}, 1<<20, 0, func(m stream.Message) { all = append(all, m) })
+	err := jetstream.ReadLast(b.T.Context(), b.Conn, jetstream.Options{Stream: name}, 1<<20, 0, func(m stream.Message) {
+		all = append(all, m)
+	})
 	require.NoError(b.T, err)
 	return all
 }
 
+// Payloads returns the payloads of all messages in the event stream, one per line.
 func (b *Broker) Payloads() string {
 	b.T.Helper()
 	var text strings.Builder

@@ -17,7 +17,7 @@ type Host struct {
 	Log       *slog.Logger
 	Events    event.Config
 
-	// AddCost returns the payload of an event, with the cost filled in if the event lacks it.
+	// AddCost returns the payload of an event, with the cost filled in if it is missing.
 	AddCost func(e *event.Event, payload []byte, bill traces.Bill) []byte
 	// Published is called with the number of events that JetStream has acknowledged.
 	Published func(count int)

@@ -15,6 +15,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/receivetest"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -29,7 +30,7 @@ func (r *receiver) openReader() *spanReader {
 }
 
 // spansThenTicks appends one empty message for each delay, and returns all messages of the span
-// stream. It sets the timestamp of each new message to that of the first message plus the delay.
+// stream. It sets the timestamp of each new message to the first message's timestamp plus the delay.
 func (r *receiver) spansThenTicks(delays ...time.Duration) []stream.Message {
 	r.T.Helper()
 	for range delays {
@@ -111,6 +112,7 @@ func TestStoppingReaderStoresEventsAndMarkOfItsBatch(t *testing.T) {
 }
 
 func TestRetryPublishesOnlyUnacknowledgedEvents(t *testing.T) {
+	testutil.Slow(t)
 	r := receiverWithTurn(t)
 	r.EditStream(func(c *api.StreamConfig) { c.MaxMsgs, c.Discard = 2, api.DiscardNew })
 	var mu sync.Mutex
@@ -124,7 +126,7 @@ func TestRetryPublishesOnlyUnacknowledgedEvents(t *testing.T) {
 	reader, messages := r.openReader(), r.spansThenTicks(time.Minute)
 	var processing sync.WaitGroup
 	processing.Go(func() { assert.NoError(t, reader.process(t.Context(), messages)) })
-	proctest.Until(t, "a refused event is retried", func() bool {
+	proctest.Until(t, "a rejected event is retried", func() bool {
 		mu.Lock()
 		defer mu.Unlock()
 		for _, n := range attempts {

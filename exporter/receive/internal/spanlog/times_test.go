@@ -12,13 +12,15 @@ func TestTimeoutsAreWithinBounds(t *testing.T) {
 		short, long time.Duration
 		why         string
 	}{
-		{48 * time.Hour, spanRetention, "a weekend without a receiver costs nothing"},
-		{spanRetention, 7 * 24 * time.Hour, "spans hold more of people than events do"},
-		{time.Hour - 1, lookBack, "a span waits for half an hour, and that of a turn as long again"},
-		{lookBack, 3 * time.Hour, "each start reads as much"},
-		{100 * time.Millisecond, min(tickSilence, retryDelay), "marks and attempts are few"},
-		{retryDelay, 5 * time.Second, "events wait meanwhile"},
+		{48 * time.Hour, spanRetention, "spans must survive a weekend without a receiver"},
+		{spanRetention, 7 * 24 * time.Hour, "spans contain more personal data than events"},
+		{time.Hour - 1, lookBack, "a span can wait 30 minutes, and its turn another 30"},
+		{lookBack, 3 * time.Hour, "every start replays this much"},
+		{100 * time.Millisecond, min(tickSilence, retryDelay), "marks and retries must be infrequent"},
+		{retryDelay, 5 * time.Second, "events are delayed until the retry"},
 	} {
-		require.Less(t, c.short, c.long, c.why)
+		t.Run(c.why, func(t *testing.T) {
+			require.Less(t, c.short, c.long)
+		})
 	}
 }
