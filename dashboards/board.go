@@ -13,103 +13,105 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards/rules"
 )
 
-// Dashboard is a finished dashboard and what it shows.
+// Dashboard is a finished dashboard together with information about its panels.
 type Dashboard struct {
 	UID     string
 	Title   string
-	Panels  []Panel // also those in closed rows
+	Panels  []Panel // includes the panels in collapsed rows
 	Classic *classic
 }
 
-// classic is a dashboard in the schema that every Grafana reads, also from files.
-type classic = dashboard.Dashboard //nolint:staticcheck // newer schemas are for newer Grafanas
+// classic is the dashboard schema that every Grafana version can read, including from provisioned
+// files.
+type classic = dashboard.Dashboard //nolint:staticcheck // the newer schemas require newer Grafana versions
 
-// board is a dashboard under construction: panels are laid out line by line, from left to right.
+// board is a dashboard under construction. Panels are laid out line by line, from left to right.
 type board struct {
 	Dashboard
-	cfg     Config
-	scope   promql.Scope
-	span    promql.Window       // over which quantiles of the selected range are read
-	y, id   uint32              // the id is that of the last panel, until identify gives them theirs
-	closed  *dashboard.RowPanel // that new panels are in until somebody opens it
-	queries strings.Builder     // all of them, which say what variables there must be
-	errs    []error
+	cfg            Config
+	scope          promql.Scope
+	quantileWindow promql.Window       // window for quantiles over the selected time range
+	y, id          uint32              // next free grid line, and the last provisional panel ID (see assignIDs)
+	collapsed      *dashboard.RowPanel // the collapsed row that receives new panels, or nil
+	queries        strings.Builder     // text of all queries and legends, used to find unused variables
+	errs           []error
 
-	alertLimits map[string]rules.Limit // of KPIs by their names
+	alertLimits map[string]rules.Limit // keyed by KPI name
 }
 
-// noData is the name of the link to what helps when there is nothing to see.
-const noData = "No data?"
+// noDataLinkTitle is the title of the link to the troubleshooting guide.
+const noDataLinkTitle = "No data?"
 
 func newBoard(cfg Config, m module, limits map[string]rules.Limit) *board {
-	const tag = "virtual-assistant"                   // of all dashboards, which the menu lists
+	const tag = "virtual-assistant"                   // the dashboard menu lists all dashboards with this tag
 	builder := dashboard.NewDashboardBuilder(m.title) //nolint:staticcheck // see classic
-	made, err := builder.Uid(m.uid).Description(m.description).Tags([]string{tag}).Readonly().Version(1).
+	built, err := builder.Uid(m.uid).Description(m.description).Tags([]string{tag}).Readonly().Version(1).
 		Tooltip(dashboard.DashboardCursorSyncCrosshair).Time("now-24h", "now").Refresh("5m").WeekStart("monday").Build()
 	help := strings.TrimSuffix(rules.Defaults().RunbookURL, "runbooks") + "troubleshooting.md#numbers"
-	made.Links = []dashboard.DashboardLink{{
+	built.Links = []dashboard.DashboardLink{{
 		Title: "Virtual assistant", Type: dashboard.DashboardLinkTypeDashboards, Tags: []string{tag}, AsDropdown: true, IncludeVars: true,
 		KeepTime: true,
 	}, {
-		Title: noData, Type: dashboard.DashboardLinkTypeLink, Icon: "question", Tags: []string{}, Url: &help, TargetBlank: true,
+		Title: noDataLinkTitle, Type: dashboard.DashboardLinkTypeLink, Icon: "question", Tags: []string{}, Url: &help, TargetBlank: true,
 	}}
 	b := &board{
-		Dashboard: Dashboard{UID: m.uid, Title: m.title, Classic: &made}, cfg: cfg,
-		scope: promql.Dashboard(cfg.matchers()...), span: promql.Range, errs: []error{err}, alertLimits: limits,
+		Dashboard: Dashboard{UID: m.uid, Title: m.title, Classic: &built}, cfg: cfg,
+		scope: promql.Dashboard(cfg.matchers()...), quantileWindow: promql.Range, errs: []error{err}, alertLimits: limits,
 	}
-	b.scope.Users, b.scope.Replicas, b.scope.Anchored = string(userWindow), cfg.Rules.ReplicaLabels(), cfg.Rules.Anchored
-	b.add(dashboard.VariableModel{Type: dashboard.VariableTypeDatasource, Name: "datasource", Label: new("Data source"),
-		Query: words("prometheus"), Current: option("default", "default")})
+	b.scope.UserWindow, b.scope.Replicas, b.scope.Anchored = string(userWindow), cfg.Rules.ReplicaLabels(), cfg.Rules.Anchored
+	b.addVariable(dashboard.VariableModel{Type: dashboard.VariableTypeDatasource, Name: "datasource", Label: new("Data source"),
+		Query: stringQuery("prometheus"), Current: option("default", "default")})
 	b.variable(promql.Job, "Job", self.BuildInfo)
 	if m.uid == healthUID {
-		b.scope = b.processes()
+		b.scope = b.processScope()
 	} else {
-		b.pairs()
+		b.addBotChannelVariables()
 	}
 	return b
 }
 
-// of selects a metric.
+// of selects a metric within the dashboard's scope.
 func (b *board) of(d *metric.Def) promql.Selector { return b.scope.Of(d) }
 
-// row begins a section with a heading.
+// row starts a section with a heading.
 func (b *board) row(title string) *dashboard.RowPanel {
 	row := &dashboard.RowPanel{Type: "row", Title: &title, Panels: []dashboard.Panel{}, GridPos: &dashboard.GridPos{Y: b.y, W: 24, H: 1}}
 	b.Classic.Panels = append(b.Classic.Panels, dashboard.PanelOrRowPanel{RowPanel: row})
 	b.y++
-	b.closed = nil
+	b.collapsed = nil
 	return row
 }
 
-// more begins a section that is closed until somebody opens it, and asks nothing before.
-func (b *board) more(title string) {
-	b.closed = b.row(title)
-	b.closed.Collapsed = true
+// collapsedRow starts a collapsed section. Its panels run no queries until a user expands it.
+func (b *board) collapsedRow(title string) {
+	b.collapsed = b.row(title)
+	b.collapsed.Collapsed = true
 }
 
-// grid lays out numbers in lines of equal height, as evenly as possible with so many in one.
-func (b *board) grid(height uint32, most int, panels ...*panel) {
-	for rows := (len(panels) + most - 1) / most; rows > 0; rows-- {
+// grid distributes panels as evenly as possible over lines of the given height, with at most
+// perLine panels in each.
+func (b *board) grid(height uint32, perLine int, panels ...*panel) {
+	for rows := (len(panels) + perLine - 1) / perLine; rows > 0; rows-- {
 		n := (len(panels) + rows - 1) / rows
 		b.line(height, panels[:n]...)
 		panels = panels[n:]
 	}
 }
 
-// line puts panels beside each other; those without a width share what is left.
+// line places panels side by side. Panels without an explicit width share the remaining space.
 func (b *board) line(height uint32, panels ...*panel) {
-	left, open := uint32(24), uint32(0)
+	remaining, flexible := uint32(24), uint32(0)
 	for _, p := range panels {
-		left -= p.width
+		remaining -= p.width
 		if p.width == 0 {
-			open++
+			flexible++
 		}
 	}
 	x := uint32(0)
 	for _, p := range panels {
 		if p.width == 0 {
-			p.width = (left + open - 1) / open
-			left, open = left-p.width, open-1
+			p.width = (remaining + flexible - 1) / flexible
+			remaining, flexible = remaining-p.width, flexible-1
 		}
 		b.place(p, x, b.y, height)
 		x += p.width
@@ -127,8 +129,8 @@ func (b *board) place(p *panel, x, y, height uint32) {
 		b.queries.WriteString(q.Expr + *q.LegendFormat)
 	}
 	b.Panels = append(b.Panels, p.Panel)
-	if b.closed != nil {
-		b.closed.Panels = append(b.closed.Panels, p.Panel.Panel)
+	if b.collapsed != nil {
+		b.collapsed.Panels = append(b.collapsed.Panels, p.Panel.Panel)
 	} else {
 		b.Classic.Panels = append(b.Classic.Panels, dashboard.PanelOrRowPanel{Panel: &p.Panel.Panel})
 	}
@@ -136,10 +138,10 @@ func (b *board) place(p *panel, x, y, height uint32) {
 
 func (b *board) build() (Dashboard, error) {
 	if b.UID != healthUID {
-		b.choices()
+		b.addCustomVariables()
 	}
-	b.annotate()
-	b.identify()
+	b.addAnnotations()
+	b.assignIDs()
 	if err := errors.Join(b.errs...); err != nil {
 		return Dashboard{}, fmt.Errorf("dashboard %s: %w", b.UID, err)
 	}

@@ -10,88 +10,93 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
-// Of a silent assistant, these many messages say something, and this share of them without an answer.
+// Thresholds for detecting a silent bot. A window needs a minimum number of user messages to be
+// meaningful, and the bot is highlighted if the share of unanswered messages reaches
+// unansweredThreshold.
 const (
-	fewInHour = 10
-	fewInDay  = 5
-	missed    = 0.5
+	minHourlyMessages   = 10
+	minDailyMessages    = 5
+	unansweredThreshold = 0.5
 )
 
 const week promql.Window = "7d"
 
-// assistants is a table with a line for each assistant and channel, the worst first.
-type assistants struct {
+// botTable is the overview's table with one row per bot and channel, sorted from worst to best.
+type botTable struct {
 	*panel
 	calculated []object
-	worst      []string // how many times its limit each value is
+	rankFields []string // calculated fields that hold each value divided by its threshold
 }
 
-// assistants shows what is wrong now: first where alerts fire, and then by how far a value is beyond its limit. Of a small assistant, only
-// a
-// day says something.
-func (b *board) assistants() *panel {
-	t := &assistants{panel: b.list("Assistants and channels, worst first",
+// botTable shows current problems. Rows with firing alerts come first, and the rest are sorted by
+// how far their worst value exceeds its threshold. Values cover the last hour, or the last day for
+// bots that have too little traffic in an hour.
+func (b *board) botTable() *panel {
+	t := &botTable{panel: b.table("Assistants and channels, worst first",
 		"Those with alerts first. Each number is of the last hour or, where that has too few cases, of the last day, whatever time range is "+
 			"selected; where that has too few, there is none. Orange is where an alert begins to look. \"Stopped\": nobody writes, though some did "+
 			"at this time a week ago. Click a number for its dashboard, with this assistant alone.").
-		key("Assistant", metric.Bot, minWidth(90), leadsTo("bot-chats")).key("Channel", metric.Channel, minWidth(84))}
+		key("Assistant", metric.Bot, minWidth(90), dashboardLink("bot-chats")).key("Channel", metric.Channel, minWidth(84))}
 	s, day := b.scope, promql.For(day)
-	wrote := func(w, ago promql.Window) promql.Expr {
-		return s.Count(collectors.MessagesOfUsers.Part, w, ago, pair...)
+	userMessages := func(w, ago promql.Window) promql.Expr {
+		return s.Count(collectors.MessagesOfUsers.Part, w, ago, botChannel...)
 	}
-	unheard := func(w promql.Window, least float64) promql.Expr {
-		answered := s.Count(collectors.All(collectors.ResponseTime), w, "", pair...)
-		return promql.Number(1).Sub(answered.Div(wrote(w, "").Where(">=", least))).Func("clamp_min", 0)
+	unanswered := func(w promql.Window, minCount float64) promql.Expr {
+		answered := s.Count(collectors.All(collectors.ResponseTime), w, "", botChannel...)
+		return promql.Number(1).Sub(answered.Div(userMessages(w, "").Where(">=", minCount))).Func("clamp_min", 0)
 	}
-	stopped := func(w promql.Window, least float64) promql.Expr {
-		return promql.Number(-1).Mul(wrote(w, week).Where(">=", least).Func("sgn")).Unless(wrote(w, "").Where(">", 0))
+	stopped := func(w promql.Window, minCount float64) promql.Expr {
+		return promql.Number(-1).Mul(userMessages(w, week).Where(">=", minCount).Func("sgn")).Unless(userMessages(w, "").Where(">", 0))
 	}
-	known := promql.Number(0).Mul(s.Of(collectors.ChatsStarted).Now().Sum(pair...))
+	zeroPerBot := promql.Number(0).Mul(s.Of(collectors.ChatsStarted).Now().Sum(botChannel...))
 
-	firing := t.hidden(b.alerts().Not(metric.Bot, "").Now().Max(alertName, metric.Bot, metric.Channel).Aggregate("count", pair...).Or(known))
-	t.head(firing, "Alerts", append(thresholds(neutral, step{1, negative}), mapped(text("0", "–")), colouredText()))
-	t.either("Messages/h", "min", -0.1, stopped(recent, fewInHour).Or(wrote(recent, "")), stopped(day, fewInDay),
-		append(thresholds(negative, step{0, plain}), mapped(text("-1", "stopped")), colouredText(), leadsTo("bot-traffic"))...)
-	t.either("Unanswered", "firstNotNull", missed, unheard(recent, fewInHour), unheard(day, fewInDay),
-		append(thresholds(plain, step{missed, negative}), unit(unitShare), decimals(0), colouredText(), leadsTo("bot-chats"))...)
+	firing := t.hiddenQuery(b.alertSelector().Not(metric.Bot, "").Now().Max(alertName, metric.Bot, metric.Channel).Aggregate("count", botChannel...).Or(zeroPerBot))
+	t.addColumn(firing, "Alerts", append(thresholds(neutral, thresholdStep{1, negative}), mapped(valueMapping("0", "–")), coloredText()))
+	t.rankedColumn("Messages/h", "min", -0.1, stopped(recentWindow, minHourlyMessages).Or(userMessages(recentWindow, "")), stopped(day, minDailyMessages),
+		append(thresholds(negative, thresholdStep{0, plain}), mapped(valueMapping("-1", "stopped")), coloredText(), dashboardLink("bot-traffic"))...)
+	t.rankedColumn("Unanswered", "firstNotNull", unansweredThreshold, unanswered(recentWindow, minHourlyMessages), unanswered(day, minDailyMessages),
+		append(thresholds(plain, thresholdStep{unansweredThreshold, negative}), unit(unitShare), decimals(0), coloredText(), dashboardLink("bot-chats"))...)
 	for _, c := range []struct {
-		title, kpi string // by its name, as its module can be taken out
+		title, kpi string // KPIs are looked up by name because their modules may be removed
 	}{{"Fallbacks", collectors.FallbackRate.Name}, {"Abandoned", collectors.AbandonedChats.Name}, {"Handover", "Handover rate of chats"},
 		{"Wait", "Average wait for an operator"}, {"AI errors", "Failed model calls"}} {
-		k, uid := kpiOf(c.kpi)
+		k, uid := findKPI(c.kpi)
 		if uid == "" {
 			continue
 		}
 		l := b.limitOf(k)
-		s.Least = l.least
+		s.MinCount = l.minCount
 		// Values are divided by their limit for ranking, so a limit of 0 is replaced by 1.
-		t.either(c.title, "firstNotNull", cmp.Or(l.Critical, 1), s.KPI(k, recent, "", pair...), s.KPI(k, day, "", pair...),
-			append(t.judged(k), decimals(0), minWidth(76), leadsTo(uid))...)
+		t.rankedColumn(c.title, "firstNotNull", cmp.Or(l.Critical, 1), s.KPI(k, recentWindow, "", botChannel...), s.KPI(k, day, "", botChannel...),
+			append(t.kpiFields(k), decimals(0), minWidth(76), dashboardLink(uid))...)
 	}
 
 	t.transform("merge", object{})
 	for _, c := range t.calculated {
 		t.transform("calculateField", c)
 	}
-	const beyondAll = 1e-6 // an alert counts more than any value without one
+	const inverseAlertWeight = 1e-6 // dividing by this makes one alert outweigh any value
 	return t.transform("calculateField", object{"mode": "reduceRow", "alias": "worst",
-		"reduce": object{"include": t.worst, "reducer": "max"}}).
+		"reduce": object{"include": t.rankFields, "reducer": "max"}}).
 		transform("calculateField", object{"mode": "binary", "alias": "alerts",
-			"binary": object{"left": firing, "operator": "/", "right": fmt.Sprint(beyondAll)}}).
+			"binary": object{"left": firing, "operator": "/", "right": fmt.Sprint(inverseAlertWeight)}}).
 		transform("calculateField", object{"mode": "reduceRow", "alias": "order",
 			"reduce": object{"include": []string{"alerts", "worst"}, "reducer": "sum"}}).
-		transform("sortBy", sorting("order", true)).
+		transform("sortBy", sortOptions("order", true)).
 		transform("filterByValue", object{"type": "include", "match": "all",
 			"filters": []object{{"fieldName": firing, "config": object{"id": "isNotNull", "options": object{}}}}}).
-		none("No assistant yet: either Prometheus does not scrape the exporter, or no bot sends events. \"" + noData +
+		noValue("No assistant yet: either Prometheus does not scrape the exporter, or no bot sends events. \"" + noDataLinkTitle +
 			"\" above tells how to find out")
 }
 
-// leadsTo opens a dashboard for the assistant and channel of a line alone.
-func leadsTo(uid string) field { return linked(linkTo("Open its dashboard", "/d/"+uid, alone...)) }
+// dashboardLink links a cell to a dashboard that is filtered to the row's bot and channel.
+func dashboardLink(uid string) field {
+	return linked(linkTo("Open its dashboard", "/d/"+uid, rowVariables...))
+}
 
-// kpiOf finds a KPI and its dashboard.
-func kpiOf(name string) (collectors.KPI, string) {
+// findKPI returns the KPI with the given name and the UID of its dashboard. The UID is empty if
+// there is no such KPI.
+func findKPI(name string) (collectors.KPI, string) {
 	for _, m := range collectors.Catalogue() {
 		if i := slices.IndexFunc(m.KPIs, func(k collectors.KPI) bool { return k.Name == name }); i >= 0 {
 			return m.KPIs[i], m.Dashboard
@@ -100,12 +105,13 @@ func kpiOf(name string) (collectors.KPI, string) {
 	return collectors.KPI{}, ""
 }
 
-// either adds a column with what a reducer makes of two queries, and ranks its lines by a limit.
-func (t *assistants) either(title, reducer string, limit float64, first, second promql.Expr, fields ...field) {
+// rankedColumn adds a column that combines two queries with a Grafana reducer. The result divided
+// by limit contributes to the row's rank.
+func (t *botTable) rankedColumn(title, reducer string, limit float64, first, second promql.Expr, fields ...field) {
 	name := title + " now"
 	t.calculated = append(t.calculated,
-		object{"mode": "reduceRow", "alias": name, "reduce": object{"include": []string{t.hidden(first), t.hidden(second)}, "reducer": reducer}},
+		object{"mode": "reduceRow", "alias": name, "reduce": object{"include": []string{t.hiddenQuery(first), t.hiddenQuery(second)}, "reducer": reducer}},
 		object{"mode": "binary", "alias": title + " worst", "binary": object{"left": name, "operator": "/", "right": fmt.Sprint(limit)}})
-	t.worst = append(t.worst, title+" worst")
-	t.head(name, title, fields)
+	t.rankFields = append(t.rankFields, title+" worst")
+	t.addColumn(name, title, fields)
 }

@@ -19,14 +19,14 @@ import (
 
 // The table of assistants sees who is silent without any alert: large ones within the hour, small ones within the day. Those with an alert
 // come first.
-func TestAssistants(t *testing.T) {
+func TestBotTableShowsSilentBotsAndRanksAlertsFirst(t *testing.T) {
 	const step, steps = 10 * time.Minute, 8 * 24 * 6
-	type assistant struct {
+	type bot struct {
 		messages, answers, chats float64 // in each step
 		stopped, mute            int     // steps ago
 		want                     string  // messages in the last hour, share without an answer, share of abandoned chats
 	}
-	assistants := map[string]assistant{
+	bots := map[string]bot{
 		"busy":        {40, 36, 12, 0, 0, "240 0.1 0.5"},
 		"mute":        {4, 4, 1, 0, 7, "24 1 0.5"},
 		"stopped":     {4, 4, 1, 8, 0, "-1 0 0.5"},
@@ -35,7 +35,7 @@ func TestAssistants(t *testing.T) {
 		"idle":        {0, 0, 0, 0, 0, "0 NaN NaN"},
 	}
 	var data promtest.History
-	for name, a := range assistants {
+	for name, a := range bots {
 		add := func(metric, label, value string, each float64, end int) {
 			s := promql.Series{Metric: labels.FromStrings("__name__", metric, "job", "x", "bot", name, "channel", "web", label, value)}
 			for i := range steps + 1 {
@@ -52,19 +52,19 @@ func TestAssistants(t *testing.T) {
 	end := time.Unix(0, 0).Add(steps * step)
 	data = append(data, promql.Series{Floats: []promql.FPoint{{T: end.UnixMilli(), F: 1}}, Metric: labels.FromStrings("__name__", "ALERTS", "alertname", "BotX",
 		"alertstate", "firing", "severity", "warning", "module", "llm", "job", "x", "bot", "small", "channel", "web")})
-	boards := all(t)
+	boards := allDashboards(t)
 	panels := boards[slices.IndexFunc(boards, func(d Dashboard) bool { return d.UID == overviewUID })].Panels
 	table := panels[slices.IndexFunc(panels, func(p Panel) bool { return strings.HasPrefix(*p.Title, "Assistants") })]
 	lines := map[string]map[string]float64{}
 	for i, q := range table.Queries() {
-		for name := range assistants {
+		for name := range bots {
 			if lines[name] == nil {
 				lines[name] = map[string]float64{}
 			}
-			lines[name]["Value #"+ref(i)] = math.NaN()
+			lines[name]["Value #"+refID(i)] = math.NaN()
 		}
 		for _, s := range data.At(t, view.Fill(q.Expr), end) {
-			lines[s.Metric.Get("bot")]["Value #"+ref(i)] = s.F
+			lines[s.Metric.Get("bot")]["Value #"+refID(i)] = s.F
 		}
 	}
 	var fields []object
@@ -73,15 +73,15 @@ func TestAssistants(t *testing.T) {
 			fields = append(fields, c.Options.(object))
 		}
 	}
-	for name, a := range assistants {
-		of := calculated(t, fields, lines[name])
-		var have []string
+	for name, a := range bots {
+		row := applyCalculations(t, fields, lines[name])
+		var got []string
 		for _, column := range []string{"Messages/h now", "Unanswered now", "Abandoned now"} {
-			have = append(have, fmt.Sprint(math.Round(10*of[column])/10))
+			got = append(got, fmt.Sprint(math.Round(10*row[column])/10))
 		}
-		require.Equal(t, a.want, strings.Join(have, " "), name)
+		require.Equal(t, a.want, strings.Join(got, " "), name)
 	}
-	order := slices.SortedFunc(maps.Keys(assistants), func(a, b string) int { return cmp.Compare(lines[b]["order"], lines[a]["order"]) })
+	order := slices.SortedFunc(maps.Keys(bots), func(a, b string) int { return cmp.Compare(lines[b]["order"], lines[a]["order"]) })
 	require.Equal(t, "small", order[0])
 	require.Equal(t, "idle", order[len(order)-1])
 }

@@ -8,8 +8,8 @@ var (
 	element = collectors.Clicks.Labels[2]
 	target  = collectors.Clicks.Labels[4]
 
-	elements = []named{{"quick_reply", "Quick reply button", primary}, {"link", "In-answer link", second}}
-	targets  = []named{{"answer", "Answer", primary}, {"url", "URL", primary}, {"phone", "Phone number", primary},
+	elements = []labelStyle{{"quick_reply", "Quick reply button", primary}, {"link", "In-answer link", second}}
+	targets  = []labelStyle{{"answer", "Answer", primary}, {"url", "URL", primary}, {"phone", "Phone number", primary},
 		{"email", "E-mail", primary}, {"other", "Other", primary}}
 )
 
@@ -29,19 +29,19 @@ func clicksBoard(b *board) {
 	b.filter(target, "Target", collectors.Clicks)
 	b.filter(destination, "Destination", collectors.Clicks)
 
-	table := b.list("Clickable elements", "Clicks on each element: how often, its type, its title, and where it leads to. Click a heading "+
+	table := b.table("Clickable elements", "Clicks on each element: how often, its type, its title, and where it leads to. Click a heading "+
 		"to sort; filter by the funnel of a heading, or at the top of the dashboard.").
-		key("Button title", title, append(open(), minWidth(130))...).
-		key("Click type", element, filterable(), mapped(spelled(elements)), cellWidth(140)).
+		key("Button title", title, append(freeFormColumn(), minWidth(130))...).
+		key("Click type", element, filterable(), mapped(nameMapping(elements)), cellWidth(140)).
 		column("Clicks", b.total(collectors.AllClicks, element, title, target, destination), bar(primary)...).
-		key("Target", target, filterable(), mapped(spelled(targets)), cellWidth(110)).
-		key("Destination", destination, append(open(), minWidth(160))...).
-		sortBy("Clicks").none(noClick)
-	b.opening()
+		key("Target", target, filterable(), mapped(nameMapping(targets)), cellWidth(110)).
+		key("Destination", destination, append(freeFormColumn(), minWidth(160))...).
+		sortBy("Clicks").noValue(noClick)
+	b.statusRow()
 	b.line(7,
-		b.barsOf("Clicks by type", "Clicks on quick reply buttons and on in-answer links.", table, element, elements).wide(8).none(noClick),
+		b.barsFromTable("Clicks by type", "Clicks on quick reply buttons and on in-answer links.", table, element, elements).withWidth(8).noValue(noClick),
 		b.bars("Clicks over time", "Clicks by type, and all clicks at the earlier time.").
-			partsOver(collectors.AllClicks, element, elements...).before(collectors.AllClicks).none(noClick),
+			partsOver(collectors.AllClicks, element, elements...).withComparison(collectors.AllClicks).noValue(noClick),
 	)
 	b.line(16, table)
 }

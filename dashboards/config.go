@@ -10,29 +10,32 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards/rules"
 )
 
-// Config is what users may change about generated files. Start from Defaults: the zero value is not usable.
+// Config holds the user's settings for the generated files. The zero value is not usable, so start
+// from [Defaults].
 type Config struct {
-	// Matchers for all queries, such as `namespace="bots"`, separated by commas. Empty by default.
+	// Selector is a comma-separated list of matchers that is added to all queries, such as
+	// `namespace="bots"`. It is empty by default.
 	Selector string `yaml:"selector"`
-	// Title of the Grafana folder.
+	// Folder is the title of the Grafana folder.
 	Folder string `yaml:"folder"`
-	// Where colours change on dashboards, for what has no alert.
+	// Thresholds sets the color thresholds of KPIs that have no alert.
 	Thresholds Thresholds `yaml:"thresholds"`
-	// Which evaluation says that the matter of a chat was settled.
+	// Verified identifies the evaluation result that confirms that a user's issue was resolved.
 	Verified Evaluation `yaml:"verified"`
-	// What a chat is worth that needed no human; off by default.
+	// Value is the monetary value of a chat that needed no human agent. It is unset by default.
 	Value Value `yaml:"value"`
-	// Recording rules and alerts. Their selector and folder are those above.
+	// Rules configures recording rules and alerts. They use the Selector and Folder above.
 	Rules rules.Config `yaml:"rules"`
 }
 
-// Limit is where a value begins to be a warning, and where it is critical. Shares are 0 to 1.
+// Limit holds the warning and critical thresholds of a value. Shares range from 0 to 1.
 type Limit struct {
 	Warning  float64 `yaml:"warning"`
 	Critical float64 `yaml:"critical"`
 }
 
-// UnmarshalYAML reads a limit over its default. Who gives only one side, beyond the default of the other, means that for both.
+// UnmarshalYAML decodes a limit on top of its defaults. If only one threshold is given and it lies
+// beyond the other's default, it is used for both.
 func (l *Limit) UnmarshalYAML(decode func(any) error) error {
 	type plain Limit
 	var given map[string]any
@@ -48,7 +51,7 @@ func (l *Limit) UnmarshalYAML(decode func(any) error) error {
 	return nil
 }
 
-// check warns about a limit that does not suit a share for which low values are bad.
+// check warns if l is unsuitable for a share whose low values are bad.
 func (l Limit) check(name string, w *rules.Warnings) {
 	for _, side := range []struct {
 		name  string
@@ -64,14 +67,14 @@ func (l Limit) check(name string, w *rules.Warnings) {
 	}
 }
 
-// Thresholds are the limits of what has no alert.
+// Thresholds holds the color thresholds of KPIs that have no alert.
 type Thresholds struct {
-	CSATResponseRate Limit          `yaml:"csat_response"` // votes of surveys shown; low is bad
+	CSATResponseRate Limit          `yaml:"csat_response"` // responses per survey shown; low is bad
 	Containment      Limit          `yaml:"containment"`   // share of engaged chats; low is bad
 	Least            map[string]any `yaml:"least_count" deprecated:"0.2.0"`
 }
 
-// Evaluation is a label that an evaluator gives.
+// Evaluation identifies an evaluator and one of the labels that it assigns.
 type Evaluation struct {
 	Evaluator string `yaml:"evaluator"`
 	Label     string `yaml:"label"`
@@ -87,8 +90,8 @@ func Defaults() Config {
 	}
 }
 
-// Load reads YAML over the defaults: what is absent keeps its default, what is unknown is an error.
-// It also returns warnings about doubtful settings.
+// Load reads a YAML configuration. Missing settings keep their defaults, and unknown settings are
+// errors. Load also returns warnings about settings that are probably mistakes.
 func Load(file io.Reader) (Config, rules.Warnings, error) {
 	c := Defaults()
 	b, err := io.ReadAll(file)
@@ -108,13 +111,14 @@ func Load(file io.Reader) (Config, rules.Warnings, error) {
 	return c, w, nil
 }
 
-// Deprecated names the settings that somebody changed although they have no effect, with the version since which.
+// Deprecated lists the deprecated settings that differ from their defaults, each with the version
+// since which it has had no effect.
 func (c Config) Deprecated() []string {
 	return append(c.Rules.Deprecated(), rules.Deprecated("thresholds.", c.Thresholds, Defaults().Thresholds)...)
 }
 
-// Matchers reads a selector as people write it, with or without braces and a last comma, and returns the matchers as queries
-// have them.
+// Matchers parses a user's selector, in which braces and a trailing comma are optional. It returns
+// the matchers in the form that queries use.
 func Matchers(selector string) (string, error) {
 	list, err := promql.Matchers(selector)
 	if err != nil {
@@ -139,7 +143,7 @@ func RepairSelector(selector string, w *rules.Warnings) string {
 
 var unquotedValue = regexp.MustCompile(`(=~|!~|!=|=)\s*([^\s,{}"'\x60“”~=]+)`)
 
-// matchers are those of all queries.
+// matchers returns the matchers that apply to all queries.
 func (c Config) matchers() []string {
 	if c.Selector == "" {
 		return nil

@@ -14,7 +14,7 @@ func customModule() module {
 		description: "Business events that the author of the assistant defined, such as an order or a booking.",
 		releases: func(s promql.Scope) promql.Expr {
 			s.Filters = nil
-			const step = 5 * time.Minute // the longest that Grafana takes for a month
+			const step = 5 * time.Minute // the longest step that Grafana uses for a range of a month
 			return s.Of(collectors.CustomEvents).Is(collectors.CustomKey, "release").Increase(promql.For(step)).Sum(metric.Bot).Where(">", 0)
 		},
 	}
@@ -23,10 +23,10 @@ func customModule() module {
 func customBoard(b *board) {
 	b.filter(collectors.CustomKey, "Event", collectors.CustomEvents)
 	const none = "No recent data on custom events"
-	b.opening()
+	b.statusRow()
 	b.line(8, b.bars("Custom events over time", "The seven most frequent custom events of the selected range, and all others.").
-		largest(b.of(collectors.CustomEvents), collectors.CustomKey).none(none))
-	b.line(14, b.list("Events by name", "How often each custom event happened. Search by the funnel of the heading.").
-		key("Event", collectors.CustomKey, append(open(), minWidth(140))...).kpi("Events", collectors.AllCustomEvents, bar(primary)...).
-		sortBy("Events").none(none))
+		topSeries(b.of(collectors.CustomEvents), collectors.CustomKey).noValue(none))
+	b.line(14, b.table("Events by name", "How often each custom event happened. Search by the funnel of the heading.").
+		key("Event", collectors.CustomKey, append(freeFormColumn(), minWidth(140))...).kpi("Events", collectors.AllCustomEvents, bar(primary)...).
+		sortBy("Events").noValue(none))
 }

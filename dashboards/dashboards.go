@@ -1,8 +1,11 @@
-// Package dashboards describes the Grafana dashboards of the KPIs, one file for each module of the Analytics page.
+// Package dashboards builds the Grafana dashboards for the KPIs, with one file per KPI module. The
+// command bot-dashboards writes the result to disk. The package does no I/O and does not depend on
+// the exporter's engine.
 //
-// It refers to metrics by their definitions and may not spell a name; it knows nothing of the exporter, and does no I/O.
-// A module's file holds all panels that read its metrics: also those that it lends to other dashboards, which know
-// nothing of them.
+// Queries refer to metrics through their definitions and never contain a metric name as a string. A
+// module's file holds all panels that read the module's metrics, including the panels that it
+// contributes to other dashboards. Those dashboards must not refer to the module, so that it can be
+// removed by deleting its files and its line in the list of modules.
 package dashboards
 
 import (
@@ -12,29 +15,31 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards/rules"
 )
 
-//go:generate go test -count=1 -run ^TestEveryPanelHasAnID$ -update .
+//go:generate go test -count=1 -run ^TestEveryPanelHasAnID$ -generate .
 //go:generate go run ../cmd/bot-dashboards generate --out ../deploy
 
-// module is a module of the Analytics page: its dashboard, and what it contributes to others.
+// module describes a KPI module's dashboard and the panels that the module contributes to other
+// dashboards.
 type module struct {
-	uid, title, description string // of its dashboard
+	uid, title, description string // identify and describe the module's dashboard
 
-	fill func(*board) // nil: all panels are lent
-	// headlines are the module's panels on the overview.
+	fill func(*board) // adds the panels; nil if the module has no dashboard of its own
+	// headlines builds the module's panels for the overview.
 	headlines func(*board) headlines
-	// lends are panels that belong to the subject of another dashboard, by its uid.
-	lends map[string]func(*board) []*panel
-	// releases is above 0 where a bot was released, which all charts mark.
+	// sharedPanels builds panels for other dashboards. It is keyed by dashboard UID.
+	sharedPanels map[string]func(*board) []*panel
+	// releases builds a query that is positive when a bot was released. All charts are annotated
+	// with these times.
 	releases func(promql.Scope) promql.Expr
 }
 
-// headlines is what the overview shows of a module. Each panel leads to the module's dashboard.
+// headlines holds a module's panels on the overview. Each panel links to the module's dashboard.
 type headlines struct {
 	numbers []*panel
-	trends  []*panel // over time
+	trends  []*panel // time series charts
 }
 
-// modules returns all dashboards, in the order of the Analytics page.
+// modules returns all modules in display order.
 func modules() []module {
 	return []module{
 		overviewModule(),
@@ -58,21 +63,21 @@ func modules() []module {
 	}
 }
 
-// lent returns the panels that modules lend to a dashboard.
-func lent(b *board) []*panel {
+// sharedPanelsFor returns the panels that other modules contribute to b.
+func sharedPanelsFor(b *board) []*panel {
 	var panels []*panel
 	for _, m := range modules() {
-		if lend := m.lends[b.UID]; lend != nil {
-			panels = append(panels, lend(b)...)
+		if build := m.sharedPanels[b.UID]; build != nil {
+			panels = append(panels, build(b)...)
 		}
 	}
 	return panels
 }
 
-// All returns the finished dashboards.
+// All builds all dashboards.
 func All(cfg Config) ([]Dashboard, error) {
 	var all []Dashboard
-	_, _, err := rules.Rules(cfg.Rules) // says which of their settings cannot work
+	_, _, err := rules.Rules(cfg.Rules) // validates the rule settings
 	errs, limits := []error{err}, rules.Limits(cfg.Rules)
 	for _, m := range modules() {
 		if m.fill == nil {

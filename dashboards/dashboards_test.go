@@ -25,13 +25,13 @@ import (
 
 // Dashboards and files of the defaults, which tests only read.
 var (
-	shipped = sync.OnceValues(func() ([]Dashboard, error) { return All(Defaults()) })
-	written = sync.OnceValues(func() (map[string][]byte, error) { return Generate(Defaults()) })
+	defaultDashboards = sync.OnceValues(func() ([]Dashboard, error) { return All(Defaults()) })
+	defaultFiles      = sync.OnceValues(func() (map[string][]byte, error) { return Generate(Defaults()) })
 )
 
-func all(t *testing.T) []Dashboard {
+func allDashboards(t *testing.T) []Dashboard {
 	t.Helper()
-	list, err := shipped()
+	list, err := defaultDashboards()
 	require.NoError(t, err)
 	return list
 }
@@ -40,7 +40,7 @@ var update = flag.Bool("update", false, "give new panels their ids")
 
 // Links lead to panels by their ids, so these stay. A new panel needs a line of its own.
 func TestEveryPanelHasAnID(t *testing.T) {
-	for _, d := range all(t) {
+	for _, d := range allDashboards(t) {
 		seen := map[uint32]bool{}
 		has := func(id uint32, title string) {
 			line := fmt.Sprintf("%s %d %s\n", d.UID, id, title)
@@ -67,8 +67,8 @@ func TestEveryPanelHasAnID(t *testing.T) {
 
 // Panels do not overlap, and leave no gap, where something would seem to be missing. A laptop has room for six numbers of 200 pixels, and
 // for the first words of their titles; on a phone, they stand below each other.
-func TestPanelsFit(t *testing.T) {
-	for _, d := range all(t) {
+func TestPanelsFillTheGridWithoutOverlap(t *testing.T) {
+	for _, d := range allDashboards(t) {
 		taken, titles, height := map[[2]uint32]string{}, map[string]bool{}, uint32(0)
 		place := func(title string, g *dashboard.GridPos) {
 			require.LessOrEqual(t, g.X+g.W, uint32(24), title)
@@ -100,8 +100,8 @@ func TestPanelsFit(t *testing.T) {
 }
 
 // Bars add up, and stand where their time is: Prometheus has what came before a moment. Lines stand for themselves.
-func TestBarsAndLines(t *testing.T) {
-	for _, d := range all(t) {
+func TestOnlyBarsAreStackedAndAlignedBefore(t *testing.T) {
+	for _, d := range allDashboards(t) {
 		for _, p := range d.Panels {
 			c, ok := p.FieldConfig.Defaults.Custom.(*timeseries.FieldConfig)
 			if !ok {
@@ -115,8 +115,8 @@ func TestBarsAndLines(t *testing.T) {
 }
 
 // A step has enough scrapes for what it shows: one for a gauge, five for what grew. A day has few steps, which people can tell apart.
-func TestSteps(t *testing.T) {
-	for _, d := range all(t) {
+func TestChartStepsCoverEnoughScrapes(t *testing.T) {
+	for _, d := range allDashboards(t) {
 		for _, p := range d.Panels {
 			for _, q := range p.Queries() {
 				if !strings.Contains(q.Expr, string(promql.Interval)) {
@@ -124,12 +124,12 @@ func TestSteps(t *testing.T) {
 				}
 				step, err := time.ParseDuration(*p.Interval)
 				require.NoError(t, err)
-				least, most := time.Minute, 360.0
+				minStep, maxDataPoints := time.Minute, 360.0
 				if strings.Contains(q.Expr, "increase(") {
-					least, most = 5*time.Minute, 48
+					minStep, maxDataPoints = 5*time.Minute, 48
 				}
-				require.GreaterOrEqual(t, step, least, *p.Title)
-				require.LessOrEqual(t, *p.MaxDataPoints, most, *p.Title)
+				require.GreaterOrEqual(t, step, minStep, *p.Title)
+				require.LessOrEqual(t, *p.MaxDataPoints, maxDataPoints, *p.Title)
 			}
 		}
 	}
@@ -137,9 +137,9 @@ func TestSteps(t *testing.T) {
 
 // What a panel shows is a sentence, and what it says when it has nothing to show is its own. A number has a fixed number of
 // decimals, but for times, which would be "919.7 ms"; a chart has no "15.000 ms" on its axis, and one unit.
-func TestEveryPanelSaysWhatItShows(t *testing.T) {
+func TestEveryPanelHasDescriptionAndValueFormat(t *testing.T) {
 	sentence := regexp.MustCompile(`^\p{Lu}.*\.$`)
-	for _, d := range all(t) {
+	for _, d := range allDashboards(t) {
 		for _, p := range d.Panels {
 			fields := p.FieldConfig.Defaults
 			require.Regexp(t, sentence, *p.Description)
@@ -167,9 +167,9 @@ func TestEveryPanelSaysWhatItShows(t *testing.T) {
 
 // Who looks at a dashboard in a hurry sees first whether its numbers are those of now, and then few panels. People praise sets of
 // dashboards that they can read to the end.
-func TestFewPanelsAreOpen(t *testing.T) {
+func TestDashboardsStartWithAlertsAndDataAge(t *testing.T) {
 	panels := 0
-	for _, d := range all(t) {
+	for _, d := range allDashboards(t) {
 		open, queries := 0, 0
 		panels += len(d.Panels)
 		var first []string
@@ -194,7 +194,7 @@ func TestFewPanelsAreOpen(t *testing.T) {
 }
 
 // Colours are legible on a panel of either theme of Grafana, by the contrast that WCAG defines, and no file has others.
-func TestColors(t *testing.T) {
+func TestColorsAreLegibleAndFromThePalette(t *testing.T) {
 	const onDark, onLight = 0.0105, 1 // luminance of #181B1F and of white
 	palette := []string{positive, negative, warning, neutral, primary, second, third}
 	for _, c := range palette {
@@ -208,7 +208,7 @@ func TestColors(t *testing.T) {
 		require.GreaterOrEqual(t, (onLight+0.05)/(luminance+0.05), 3.0, c)
 	}
 	palette = append(palette, plain, "transparent")
-	files, err := written()
+	files, err := defaultFiles()
 	require.NoError(t, err)
 	for path, b := range files {
 		for _, m := range regexp.MustCompile(`"(?:color|fixedColor)": "([^"]+)"`).FindAllSubmatch(b, -1) {
@@ -218,8 +218,8 @@ func TestColors(t *testing.T) {
 }
 
 // A heading has 8 pixels for each letter, beside the space around it and its funnel: Grafana would cut it off.
-func TestHeadingsFit(t *testing.T) {
-	for _, d := range all(t) {
+func TestColumnsAreWideEnoughForTheirHeadings(t *testing.T) {
+	for _, d := range allDashboards(t) {
 		for _, p := range d.Panels {
 			for _, o := range p.FieldConfig.Overrides {
 				set := map[string]any{}
@@ -234,9 +234,9 @@ func TestHeadingsFit(t *testing.T) {
 					need += 20
 				}
 				width, _ := set["custom.width"].(int)
-				least, _ := set["custom.minWidth"].(int)
-				assert.Zero(t, width*least, "%s: a narrow column has its width", *p.Title)
-				assert.GreaterOrEqual(t, max(width, least), need, "%s: %s: %s", d.UID, *p.Title, o.Matcher.Options)
+				minimum, _ := set["custom.minWidth"].(int)
+				assert.Zero(t, width*minimum, "%s: a narrow column has its width", *p.Title)
+				assert.GreaterOrEqual(t, max(width, minimum), need, "%s: %s: %s", d.UID, *p.Title, o.Matcher.Options)
 			}
 		}
 	}
@@ -244,23 +244,23 @@ func TestHeadingsFit(t *testing.T) {
 
 // Links lead to dashboards that there are, and keep names with &, # and +: cells are percent-encoded, variables as parameters.
 // A variable that a dashboard does not have would stay as it is written, and find nothing.
-func TestLinksAndVariables(t *testing.T) {
+func TestLinksAndVariablesResolve(t *testing.T) {
 	uids := []string{"${__dashboard.uid}", "bot-${__data.fields.module}"}
-	for _, d := range all(t) {
+	for _, d := range allDashboards(t) {
 		require.Regexp(t, `^bot-[a-z]+$`, d.UID)
 		require.NotContains(t, uids, d.UID)
 		uids = append(uids, d.UID)
 	}
-	for _, d := range all(t) {
-		b, err := encode(d.Classic)
+	for _, d := range allDashboards(t) {
+		b, err := encodeJSON(d.Classic)
 		require.NoError(t, err)
 		for _, m := range regexp.MustCompile(`"url": "/d/(.+?)\?(.*)"`).FindAllSubmatch(b, -1) {
 			require.Contains(t, uids, string(m[1]))
 			require.Regexp(t, `^\$\{__url_time_range\}(&\$\{(__all_variables|[a-z]+:queryparam)\}|&var-[a-z]+=\$\{__data\.fields\.[A-Z][a-z]+:percentencode\})+$`, string(m[2]))
 		}
-		var have []string
+		var got []string
 		for _, v := range d.Classic.Templating.List {
-			have = append(have, v.Name)
+			got = append(got, v.Name)
 			if v.Name == "channel" {
 				require.Contains(t, *v.Query.String, `bot=~"$bot"`, "those of the chosen assistants")
 			}
@@ -268,15 +268,15 @@ func TestLinksAndVariables(t *testing.T) {
 				require.True(t, regexp.MustCompile("^(?:"+*v.AllValue+")$").MatchString(""), "%s: %s", d.UID, v.Name)
 			}
 		}
-		require.Equal(t, []string{"datasource", "job"}, have[:2])
+		require.Equal(t, []string{"datasource", "job"}, got[:2])
 		for _, m := range regexp.MustCompile(`\$\{?([a-z]+)`).FindAllSubmatch(b, -1) {
-			require.Contains(t, have, string(m[1]), d.UID)
+			require.Contains(t, got, string(m[1]), d.UID)
 		}
 	}
 }
 
 // A table of assistants leads to their conversations on the platform, in the time range that is shown.
-func TestConversations(t *testing.T) {
+func TestBotTablesLinkToConversationsURL(t *testing.T) {
 	cfg := Defaults()
 	cfg.Rules.ConversationsURL = "https://bots.example/{bot}/{channel}?from={from}&to={to}"
 	files, err := Generate(cfg)
@@ -289,7 +289,7 @@ func TestConversations(t *testing.T) {
 func TestEveryAlertHasItsPanel(t *testing.T) {
 	records, list, err := rules.Rules(Defaults().Rules)
 	require.NoError(t, err)
-	boards := all(t)
+	boards := allDashboards(t)
 	panels := PanelsOf(boards, list)
 	for _, a := range list {
 		require.NotEmpty(t, panels[a.Name].Dashboard, "%s: the dashboard of module %s has no panel with %s", a.Name, a.Module, a.Expr.Defs()[0].Name)
@@ -305,17 +305,17 @@ func TestEveryAlertHasItsPanel(t *testing.T) {
 			}), "%s is not about %s", a.Name, *shown.Title)
 		}
 	}
-	for _, d := range all(t) {
+	for _, d := range allDashboards(t) {
 		for _, p := range d.Panels {
 			for _, name := range p.Alerts {
 				require.NotEmpty(t, panels[name].Dashboard, "no alert %s", name)
 			}
 		}
 	}
-	require.True(t, slices.ContainsFunc(records, func(r rules.Record) bool { return r.Name == evaluated.Name }))
+	require.True(t, slices.ContainsFunc(records, func(r rules.Record) bool { return r.Name == rulesEvaluated.Name }))
 }
 
-func TestConfig(t *testing.T) {
+func TestLoadMergesSettingsWithDefaults(t *testing.T) {
 	c, _, err := Load(strings.NewReader("folder: Bots\nthresholds:\n  containment: {warning: 0.7, critical: 0.5}\nrules:\n  alerts:\n    BotCSATLow: {below: 3.8}\n"))
 	require.NoError(t, err)
 	want := Defaults()
@@ -327,12 +327,12 @@ func TestConfig(t *testing.T) {
 	c, _, err = Load(strings.NewReader(""))
 	require.NoError(t, err)
 	require.Equal(t, Defaults(), c)
-	for file, says := range map[string]string{
+	for file, want := range map[string]string{
 		"value: {amount: 4, currency: Euro}": "value.currency is Euro; it must be three capital letters, such as USD",
 		"value: {bots: {shop: -1}}":          "value.bots.shop is -1; it must not be negative",
 	} {
 		_, _, err = Load(strings.NewReader(file))
-		require.ErrorContains(t, err, says, file)
+		require.ErrorContains(t, err, want, file)
 	}
 	c, _, err = Load(strings.NewReader("thresholds: {containment: {critical: 0.7}, csat_response: {warning: 0.03}}\nverified: {label: ' done '}\n---\n"))
 	require.NoError(t, err)

@@ -11,7 +11,7 @@ import (
 )
 
 // Grafana finds the dashboards where the shipped containers have them, in a folder of any name, and alerts find the data source.
-func TestProvisioning(t *testing.T) {
+func TestProvisioningMatchesComposeFileAndAlerts(t *testing.T) {
 	cfg := Defaults()
 	cfg.Folder = `Bots: "A" \ #1`
 	files, err := Generate(cfg)

@@ -14,8 +14,8 @@ import (
 )
 
 // Of an assistant whose requests are all tickets, as those from traces are, nobody knows who waits: no panel says that nobody does.
-func TestWaitingNow(t *testing.T) {
-	boards := all(t)
+func TestWaitingNowIsUnknownWithOnlyTickets(t *testing.T) {
+	boards := allDashboards(t)
 	panels := boards[slices.IndexFunc(boards, func(d Dashboard) bool { return d.UID == "bot-handover" })].Panels
 	waiting := panels[slices.IndexFunc(panels, func(p Panel) bool { return *p.Title == "Waiting now" })]
 	table := panels[slices.IndexFunc(panels, func(p Panel) bool { return *p.Title == "Assistants and channels" })]

@@ -17,168 +17,180 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
-// pair are the labels of every KPI.
-var pair = []metric.Label{metric.Bot, metric.Channel}
+// botChannel lists the labels that every KPI has.
+var botChannel = []metric.Label{metric.Bot, metric.Channel}
 
-// things is the number of all things that a metric counts; count is that of some of them.
-func things(d *metric.Def) collectors.KPI { return count(collectors.All(d)) }
+// countAll returns a KPI that sums all series of a metric.
+func countAll(d *metric.Def) collectors.KPI { return count(collectors.All(d)) }
 
+// count returns an unnamed KPI for c.
 func count(c collectors.Count) collectors.KPI { return collectors.Number("", "", c) }
 
-// mean is the average of a histogram of seconds.
+// mean returns a KPI for the average of a histogram of seconds.
 func mean(d *metric.Def) collectors.KPI {
 	return collectors.Mean("", "", collectors.UnitSeconds, collectors.All(d))
 }
 
-// share is what part of a whole lies within it.
-func share(name, says string, part, whole collectors.Count) collectors.KPI {
-	k := collectors.Ratio(name, says, part, whole)
+// share returns a ratio KPI whose numerator is a subset of its denominator.
+func share(name, description string, part, whole collectors.Count) collectors.KPI {
+	k := collectors.Ratio(name, description, part, whole)
 	k.Within = true
 	return k
 }
 
-// total is a KPI of the selected range, step that of each step of a chart.
+// total evaluates a KPI over the selected time range.
 func (b *board) total(k collectors.KPI, by ...metric.Label) promql.Expr {
 	return b.scope.KPI(k, promql.Range, "", by...)
 }
 
-func (b *board) step(k collectors.KPI, by ...metric.Label) promql.Expr {
-	return b.steps().KPI(k, promql.Interval, "", by...)
+// perStep evaluates a KPI over each step of a chart.
+func (b *board) perStep(k collectors.KPI, by ...metric.Label) promql.Expr {
+	return b.chartScope().KPI(k, promql.Interval, "", by...)
 }
 
-// steps is the scope of charts. At night, one call of one that failed would be a peak of 100%.
-func (b *board) steps() promql.Scope {
+// chartScope returns the scope for charts, which hides ratios of fewer than five events. Otherwise
+// a single failed call at night would show as a peak of 100%.
+func (b *board) chartScope() promql.Scope {
 	s := b.scope
-	s.Least = 5
+	s.MinCount = 5
 	return s
 }
 
-// kpi shows a KPI, and what it was at the earlier time.
+// kpi shows a KPI for the selected time range and for the comparison period.
 func (b *board) kpi(k collectors.KPI) *panel {
-	p := b.number(k.Name+window(k), k.Says)
+	p := b.stat(k.Name+windowSuffix(k), k.Says)
 	if k.Windowed() {
-		*p.Description += exactWindow
+		*p.Description += rollingWindowNote
 	}
 	s := b.scope
 	for _, l := range b.limits(k) {
-		p.watched(l.alerts...)
-		s.Least = l.least
+		p.watchedBy(l.alerts...)
+		s.MinCount = l.minCount
 	}
-	now, before := s.KPI(k, promql.Range, ""), s.KPI(k, promql.Range, earlier)
+	now, before := s.KPI(k, promql.Range, ""), s.KPI(k, promql.Range, compareOffset)
 	if k.Tested() {
-		if s.Least > 0 {
-			*p.Description += fmt.Sprintf(" \"Too few\": of fewer than %v cases, it would say little; choose a longer time range.", s.Least)
+		if s.MinCount > 0 {
+			*p.Description += fmt.Sprintf(" \"Too few\": of fewer than %v cases, it would say little; choose a longer time range.", s.MinCount)
 		}
-		p.tested(now, before, b.chance(k), k)
+		p.comparedWithSignificance(now, before, b.noiseFactor(k), k)
 	} else {
-		p.beside(now, before)
+		p.compared(now, before)
 	}
 	return p.set(units[k.Unit]...)
 }
 
-// beside shows a number, and the earlier one, of which a new assistant has none.
-func (p *panel) beside(now, before promql.Expr) *panel {
+// compared shows a value next to its value in the comparison period, which is missing for a new
+// bot.
+func (p *panel) compared(now, before promql.Expr) *panel {
 	unknown := mapped(ifNull("–", neutral))
 	return p.column(thisPeriod, now, unknown).column(periodBefore, before, color(neutral), unknown)
 }
 
-// tested shows a share, the earlier one, and whether they differ by more than chance. Grafana calculates that from both and from the
-// number of cases, as KPI.Change does: one query of all counts would be too long to read, and would count most things twice.
-func (p *panel) tested(now, before, cases promql.Expr, k collectors.KPI) {
+// comparedWithSignificance is like compared, but also shows whether the difference is statistically
+// significant. Grafana calculates this from the two values and the sample sizes, with the same
+// formula as KPI.Change. A single PromQL query would be too long to read and would evaluate most
+// counts twice.
+func (p *panel) comparedWithSignificance(now, before, cases promql.Expr, k collectors.KPI) {
 	*p.Description += " \"Within chance\": as many cases can differ so much without any cause."
 	higher, lower := warning, plain
 	if k.Low {
 		higher, lower = lower, higher
 	}
-	options[stat.Options](p).Text.ValueSize = new(20.0) // six such panels fit beside each other on a laptop
-	words := mapped(between(nil, new(-1.0), "clearly lower", lower), between(new(-1.0), new(1.0), "within chance", neutral),
-		between(new(1.0), nil, "clearly higher", higher), ifNull("–", neutral))
-	least, most := 0.0, 1.0
+	options[stat.Options](p).Text.ValueSize = new(20.0) // small enough for six panels side by side on a laptop
+	verdicts := mapped(rangeMapping(nil, new(-1.0), "clearly lower", lower), rangeMapping(new(-1.0), new(1.0), "within chance", neutral),
+		rangeMapping(new(1.0), nil, "clearly higher", higher), ifNull("–", neutral))
+	minValue, maxValue := 0.0, 1.0
 	if k.Bounds != nil {
-		least, most = k.Bounds[0], k.Bounds[1]
+		minValue, maxValue = k.Bounds[0], k.Bounds[1]
 	}
-	p.beside(now, before).override("byName", thisPeriod, mapped(ifNull("too few", neutral)))
-	// The square of a difference has no sign, so what is more and what is less are squared apart.
+	p.compared(now, before).override("byName", thisPeriod, mapped(ifNull("too few", neutral)))
+	// Squaring would lose the sign of the difference, so square its positive and negative parts
+	// separately.
 	p.derived("difference", "Value #A", "-", "Value #B").derived("none", "difference", "*", "0")
 	more, less := p.reduced("more", "max", "difference", "none"), p.reduced("less", "min", "difference", "none")
 	p.derived("more squared", more, "*", more).derived("less squared", less, "*", less).derived("squared", "more squared", "-", "less squared")
-	// The variance of a case follows from the mean of both shares, which lies between the limits of the KPI. One case more, as none may be
-	// bad.
-	chance := p.hidden(cases)
-	p.derived("sum", "Value #A", "+", "Value #B").derived("above", "sum", "-", fmt.Sprint(2*least)).derived("below", fmt.Sprint(2*most), "-",
+	// Estimate the variance of one observation from the mean of the two values and the KPI's
+	// bounds. Add about one observation, so that the variance is not 0 when no outcome is bad.
+	chance := p.hiddenQuery(cases)
+	p.derived("sum", "Value #A", "+", "Value #B").derived("above", "sum", "-", fmt.Sprint(2*minValue)).derived("below", fmt.Sprint(2*maxValue), "-",
 		"sum")
 	p.derived("variance", "above", "*", "below").derived("spread", "variance", "+", chance).derived("chance", "spread", "*", chance)
-	p.derived("change", "squared", "/", "chance").head("change", "change", []field{words})
+	p.derived("change", "squared", "/", "chance").addColumn("change", "change", []field{verdicts})
 }
 
-// sampled is the selected range, read at some moments only: for what need not be exact.
-const sampled = promql.Range + ":" + promql.Interval
+// sampledRange is the selected time range as a subquery that reads one sample per step. It is
+// cheaper than promql.Range but less exact.
+const sampledRange = promql.Range + ":" + promql.Interval
 
-// chance is by how much the square of a difference between two periods may exceed the variance of a single case without any cause.
-func (b *board) chance(k collectors.KPI) promql.Expr {
+// noiseFactor returns how large the squared difference between the two periods can be by chance, as
+// a multiple of the variance of one observation.
+func (b *board) noiseFactor(k collectors.KPI) promql.Expr {
 	one := promql.Number(k.Chance())
-	return one.Per(b.scope.Count(k.Whole, sampled, "")).Add(one.Per(b.scope.Count(k.Whole, sampled, earlier)))
+	return one.Per(b.scope.Count(k.Whole, sampledRange, "")).Add(one.Per(b.scope.Count(k.Whole, sampledRange, compareOffset)))
 }
 
-// window ends the title of what is counted in a rolling window.
-func window(k collectors.KPI) string {
+// windowSuffix returns the title suffix for a KPI that is counted in a rolling window, and "" for
+// other KPIs.
+func windowSuffix(k collectors.KPI) string {
 	if k.Windowed() {
-		return lastWindow
+		return userWindowSuffix
 	}
 	return ""
 }
 
-// volume is a KPI for the number of things that a dashboard is about. Beside an earlier time of which only a part is known, it would
-// seem to have grown.
+// volume shows a dashboard's main count. It hides the comparison value if the data covers only part
+// of the comparison period, because the count would then appear to have grown.
 func (b *board) volume(k collectors.KPI) *panel {
-	known := b.scope.Series(k.Part.Series[0]).AtStart(earlier).Latest(recent).Sum()
-	return b.number(k.Name, k.Says).beside(b.total(k), b.scope.KPI(k, promql.Range, earlier).And(known))
+	known := b.scope.Series(k.Part.Series[0]).AtStart(compareOffset).Latest(recentWindow).Sum()
+	return b.stat(k.Name, k.Says).compared(b.total(k), b.scope.KPI(k, promql.Range, compareOffset).And(known))
 }
 
-// several shows a few KPIs beside each other.
-func (b *board) several(title, description string, list ...collectors.KPI) *panel {
-	p := b.number(title, description)
+// multiStat shows several KPIs in one panel.
+func (b *board) multiStat(title, description string, list ...collectors.KPI) *panel {
+	p := b.stat(title, description)
 	for i := range list {
-		p.now(inText(list[i].Name), b.total(list[i]), units[list[i].Unit]...)
+		p.instant(lowerFirst(list[i].Name), b.total(list[i]), units[list[i].Unit]...)
 	}
 	return p
 }
 
-// inText is a name in the middle of a text.
-func inText(name string) string {
+// lowerFirst converts the first letter of a name to lower case, unless the name starts with an
+// acronym.
+func lowerFirst(name string) string {
 	if len(name) > 1 && name[1] >= 'a' {
 		return strings.ToLower(name[:1]) + name[1:]
 	}
 	return name
 }
 
-// trend shows a KPI over time, the earlier one, and a line at its limit.
+// trend charts a KPI, its values in the comparison period, and its threshold.
 func (b *board) trend(k collectors.KPI) *panel {
-	says, _, _ := strings.Cut(k.Says, ".")
-	title, says := k.Name+" over time"+window(k), says+", in each step and at the earlier time."
+	description, _, _ := strings.Cut(k.Says, ".")
+	title, description := k.Name+" over time"+windowSuffix(k), description+", in each step and at the earlier time."
 	p := b.bars
 	if k.Unit != collectors.UnitCount || k.Windowed() {
 		p = b.lines
 	}
 	if k.Windowed() {
-		says += exactWindow
+		description += rollingWindowNote
 	}
-	made := p(title, says).over(inText(k.Name), b.step(k), color(primary)).before(k).set(units[k.Unit]...)
+	built := p(title, description).series(lowerFirst(k.Name), b.perStep(k), color(primary)).withComparison(k).set(units[k.Unit]...)
 	for _, l := range b.limits(k) {
-		made.limitLine(l)
-		*made.Description += " The line is where its colour turns red"
+		built.limitLine(l)
+		*built.Description += " The line is where its colour turns red"
 		if len(l.alerts) > 0 {
-			*made.Description += ", and its alert begins"
+			*built.Description += ", and its alert begins"
 		}
-		*made.Description += "."
+		*built.Description += "."
 	}
 	if k.Bounds != nil {
-		made.set(from(k.Bounds[0]), upTo(k.Bounds[1]))
+		built.set(axisMin(k.Bounds[0]), axisMax(k.Bounds[1]))
 	}
-	return made
+	return built
 }
 
-// quantile is that of a histogram over a window. A chart has no value where nothing was observed: its lines go across NaN.
+// quantile estimates a quantile of a histogram over a window. For charts, it drops the NaN results
+// of steps without observations, because Grafana would draw a line across them.
 func quantile(q float64, s promql.Selector, w promql.Window, by ...metric.Label) promql.Expr {
 	e := s.Buckets().Increase(w).Sum(append([]metric.Label{promql.LE}, by...)...).Quantile(q)
 	if w == promql.Interval {
@@ -187,28 +199,30 @@ func quantile(q float64, s promql.Selector, w promql.Window, by ...metric.Label)
 	return e
 }
 
-// percentile is the name of a quantile: p95.
-func percentile(q float64) string {
+// percentileName returns the display name of a quantile, such as "p95" or "median".
+func percentileName(q float64) string {
 	if q == 0.5 {
 		return "median"
 	}
 	return fmt.Sprintf("p%g", 100*q)
 }
 
-// limit is where the colour of a value changes: for what has an alert, where that begins to look.
+// limit holds the thresholds at which a value changes color. If the value has an alert, they equal
+// the alert's threshold.
 type limit struct {
 	Limit
-	falling bool
-	alerts  []string
-	least   float64 // of how many things a share says something
+	lowIsBad bool
+	alerts   []string
+	minCount float64 // smallest sample size for which a ratio is meaningful
 }
 
-// rising is a limit that a value should stay below. There is no colour before an alert would begin to look.
-func rising(critical float64, alerts ...string) limit {
+// upperLimit returns a limit that a value should stay below. It has no separate warning level, so
+// the color changes only at the alert's threshold.
+func upperLimit(critical float64, alerts ...string) limit {
 	return limit{Limit: Limit{critical, critical}, alerts: alerts}
 }
 
-// limits returns the limit of a KPI, if it has one.
+// limits returns a slice with the KPI's limit, or nil if it has none.
 func (b *board) limits(k collectors.KPI) []limit {
 	l := b.limitOf(k)
 	if sum := l.Warning + l.Critical; l.Critical == 0 || math.IsNaN(sum) || math.IsInf(sum, 0) { // JSON has only finite numbers
@@ -219,12 +233,12 @@ func (b *board) limits(k collectors.KPI) []limit {
 
 // limitOf returns the limit of a KPI. Its critical value is 0 if the KPI has no limit.
 func (b *board) limitOf(k collectors.KPI) limit {
-	own := b.alertLimits[k.Name]
-	l := limit{Limit{own.At, own.At}, k.Low, own.Alerts, max(own.Least, enough)}
+	alert := b.alertLimits[k.Name]
+	l := limit{Limit{alert.At, alert.At}, k.Low, alert.Alerts, max(alert.MinCount, minSampleSize)}
 	switch k.Name {
-	case collectors.PositiveShare.Name: // its alert looks at the negative ones
-		of := b.alertLimits[collectors.NegativeShare.Name]
-		l.Limit, l.alerts, l.least = Limit{1 - of.At, 1 - of.At}, of.Alerts, of.Least
+	case collectors.PositiveShare.Name: // the alert is defined on the negative share
+		negative := b.alertLimits[collectors.NegativeShare.Name]
+		l.Limit, l.alerts, l.minCount = Limit{1 - negative.At, 1 - negative.At}, negative.Alerts, negative.MinCount
 	case collectors.Containment.Name:
 		l.Limit = b.cfg.Thresholds.Containment
 	case collectors.ResponseRate.Name:
@@ -233,22 +247,23 @@ func (b *board) limitOf(k collectors.KPI) limit {
 	return l
 }
 
-// fields colour a value by the limit. What is not bad has no colour: it would stay green when the exporter is gone.
+// fields returns the settings that color a value by the limit. Healthy values get no color, because
+// they would stay green when the exporter is down.
 func (l limit) fields() []field {
 	switch {
-	case l.falling && l.Warning == l.Critical:
-		return thresholds(negative, step{l.Critical, plain})
-	case l.falling:
-		return thresholds(negative, step{l.Critical, warning}, step{l.Warning, plain})
+	case l.lowIsBad && l.Warning == l.Critical:
+		return thresholds(negative, thresholdStep{l.Critical, plain})
+	case l.lowIsBad:
+		return thresholds(negative, thresholdStep{l.Critical, warning}, thresholdStep{l.Warning, plain})
 	}
-	return thresholds(plain, step{l.Critical, negative})
+	return thresholds(plain, thresholdStep{l.Critical, negative})
 }
 
-// inMinutes turns seconds into minutes: an axis of seconds has ticks at multiples of ten, which are 16.7 minutes and the
-// like.
+// inMinutes converts seconds to minutes. Grafana puts axis ticks at round numbers of seconds, which
+// gives labels such as 16.7 minutes.
 func inMinutes(e promql.Expr) promql.Expr { return e.Div(promql.Number(60)) }
 
-// units are those of KPIs.
+// units maps each KPI unit to its display settings.
 var units = map[collectors.Unit][]field{
 	collectors.UnitCount:   {unit(unitCount), decimals(0)},
 	collectors.UnitRatio:   {unit(unitShare), decimals(1)},
@@ -258,62 +273,67 @@ var units = map[collectors.Unit][]field{
 	collectors.UnitMoney:   {unit(unitPlain), decimals(2)},
 }
 
-// named is a value of a label as people call it, and its colour.
-type named struct{ value, name, color string }
+// labelStyle holds the display name and color of a label value.
+type labelStyle struct{ value, name, color string }
 
-// parts shows how much of a whole each value of a label has, partsOver the same over time.
-func (p *panel) parts(k collectors.KPI, l metric.Label, as ...named) *panel {
-	return p.now("{{"+l.Name+"}}", p.board.total(k, l)).called(as)
+// parts adds a query that breaks down a KPI by a label.
+func (p *panel) parts(k collectors.KPI, l metric.Label, styles ...labelStyle) *panel {
+	return p.instant("{{"+l.Name+"}}", p.board.total(k, l)).styled(styles)
 }
 
-func (p *panel) partsOver(k collectors.KPI, l metric.Label, as ...named) *panel {
-	return p.over("{{"+l.Name+"}}", p.board.step(k, l)).called(as)
+// partsOver is like parts for a time series chart.
+func (p *panel) partsOver(k collectors.KPI, l metric.Label, styles ...labelStyle) *panel {
+	return p.series("{{"+l.Name+"}}", p.board.perStep(k, l)).styled(styles)
 }
 
-// spelled shows values of a label as people call them.
-func spelled(as []named) dashboard.ValueMapping {
+// nameMapping returns a mapping from label values to their display names.
+func nameMapping(styles []labelStyle) dashboard.ValueMapping {
 	var words []string
-	for _, v := range as {
+	for _, v := range styles {
 		words = append(words, v.value, v.name)
 	}
-	return text(words...)
+	return valueMapping(words...)
 }
 
-func (p *panel) called(as []named) *panel {
-	for _, v := range as {
+// styled applies display names and colors to the series that are named after the label values.
+func (p *panel) styled(styles []labelStyle) *panel {
+	for _, v := range styles {
 		p.override("byName", v.value, displayName(v.name), color(v.color))
 	}
 	return p
 }
 
-// largest adds bars for the seven largest values of labels in the selected time range, and one for all others, so that
-// they add up to the total and keep their colours. Of one label, a variable holds the seven, so that each series is read once.
-func (p *panel) largest(s promql.Selector, by ...metric.Label) *panel {
+// topSeries adds the seven largest series in the selected time range, and one series for all
+// others. The bars therefore add up to the total and keep their colors from step to step. When
+// grouping by a single label, a hidden variable holds the top seven values so that each series is
+// read only once.
+func (p *panel) topSeries(s promql.Selector, by ...metric.Label) *panel {
 	var names []string
 	for _, l := range by {
 		names = append(names, "{{"+l.Name+"}}")
 	}
 	if len(by) == 1 {
-		p.board.chooseSeven(s, by[0])
-		return p.over(names[0], s.Like(by[0], string(seven)).In(promql.Interval, by...)).
-			over("others", s.Unlike(by[0], string(seven)).In(promql.Interval), color(neutral))
+		p.board.addTopSevenVariable(s, by[0])
+		return p.series(names[0], s.Like(by[0], string(topSevenVariable)).In(promql.Interval, by...)).
+			series("others", s.NotLike(by[0], string(topSevenVariable)).In(promql.Interval), color(neutral))
 	}
 	each, top := s.In(promql.Interval, by...), s.AtEnd().In(promql.Range, by...).Top(7)
-	return p.over(strings.Join(names, " "), each.And(top)).over("others", each.Unless(top).Sum(), color(neutral))
+	return p.series(strings.Join(names, " "), each.And(top)).series("others", each.Unless(top).Sum(), color(neutral))
 }
 
-// before adds a KPI at the earlier time to a chart.
-func (p *panel) before(k collectors.KPI) *panel {
+// withComparison adds a dashed line with the KPI's values in the comparison period.
+func (p *panel) withComparison(k collectors.KPI) *panel {
 	line := dashed()
 	if c, ok := p.FieldConfig.Defaults.Custom.(*timeseries.FieldConfig); ok && *c.DrawStyle == common.GraphDrawStyleBars {
-		line = append(line, custom("lineInterpolation", common.LineInterpolationStepBefore)) // as wide as the bars, which end where their time is
+		line = append(line, custom("lineInterpolation", common.LineInterpolationStepBefore)) // align with the bars, which end at their timestamps
 	}
-	return p.over(comparedWith, p.board.steps().KPI(k, promql.Interval, earlier), line...)
+	return p.series(comparedWith, p.board.chartScope().KPI(k, promql.Interval, compareOffset), line...)
 }
 
-// spread shows which share of what a histogram observed lies in each of its buckets, by names that say up to where.
-// Grafana's format for heat maps sorts the buckets and takes each from the next.
-func (p *panel) spread(d *metric.Def, name func(from, to float64) string) *panel {
+// distribution shows the share of a histogram's observations in each bucket, and calls name to
+// label the buckets. It uses Grafana's heatmap format, which sorts the buckets and makes them
+// non-cumulative.
+func (p *panel) distribution(d *metric.Def, name func(from, to float64) string) *panel {
 	s := p.board.of(d)
 	in := s.Buckets().Increase(promql.Range).Sum(promql.LE).Per(s.Count().Increase(promql.Range).Sum())
 	p.query("{{"+promql.LE.Name+"}}", true, prometheus.PromQueryFormatHeatmap, in).set(unit(unitShare), decimals(1))

@@ -17,17 +17,17 @@ import (
 
 // What a dashboard calls chance agrees with the test of two proportions, for what is rare and for what is usual: below two standard
 // deviations it is, above three it is not.
-func TestChance(t *testing.T) {
+func TestSignificanceAgreesWithTwoProportionZTest(t *testing.T) {
 	b := newBoard(Defaults(), chatsModule(), nil)
 	for _, k := range []collectors.KPI{collectors.AbandonedChats, collectors.Containment, collectors.PositiveShare, collectors.FailedModelCalls} {
 		p := b.kpi(k)
-		chance, err := b.chance(k).PromQL()
+		chance, err := b.noiseFactor(k).PromQL()
 		require.NoError(t, err)
 		for _, n := range []float64{30, 300, 5000, 100_000} {
 			for _, more := range []float64{0.5, 1, 2} { // as many before
 				text := chance
-				for ago, is := range map[promql.Window]float64{"": n, earlier: n * more} {
-					count, err := b.scope.Count(k.Whole, sampled, ago).PromQL()
+				for ago, is := range map[promql.Window]float64{"": n, compareOffset: n * more} {
+					count, err := b.scope.Count(k.Whole, sampledRange, ago).PromQL()
 					require.NoError(t, err)
 					text = strings.ReplaceAll(text, count, fmt.Sprintf("vector(%v)", is))
 				}
@@ -40,7 +40,7 @@ func TestChance(t *testing.T) {
 							continue // no test of proportions says anything
 						}
 						z := (now - before) / math.Sqrt(bad/all*(1-bad/all)*(1/n+1/n/more))
-						change := calculated(t, p.calc, map[string]float64{"Value #A": now, "Value #B": before, "Value #C": cases})["change"]
+						change := applyCalculations(t, p.calc, map[string]float64{"Value #A": now, "Value #B": before, "Value #C": cases})["change"]
 						if n*more >= collectors.Enough {
 							require.InDelta(t, change, k.Change(now, before, n, n*more), 1e-6*max(1, math.Abs(change)), "reports say the same")
 						}
@@ -54,8 +54,8 @@ func TestChance(t *testing.T) {
 	}
 }
 
-// calculated adds the fields that Grafana calculates.
-func calculated(t *testing.T, fields []object, values map[string]float64) map[string]float64 {
+// applyCalculations adds the fields that Grafana calculates.
+func applyCalculations(t *testing.T, fields []object, values map[string]float64) map[string]float64 {
 	t.Helper()
 	value := func(name any) float64 {
 		v, ok := values[name.(string)]
@@ -67,16 +67,16 @@ func calculated(t *testing.T, fields []object, values map[string]float64) map[st
 		return v
 	}
 	for _, f := range fields {
-		if of, ok := f["reduce"].(object); ok {
+		if options, ok := f["reduce"].(object); ok {
 			var list []float64
-			for _, name := range of["include"].([]string) {
+			for _, name := range options["include"].([]string) {
 				if v := value(name); !math.IsNaN(v) {
 					list = append(list, v)
 				}
 			}
 			result := math.NaN()
 			for i, v := range list {
-				switch reducer := of["reducer"]; {
+				switch reducer := options["reducer"]; {
 				case i == 0, reducer == "max" && v > result, reducer == "min" && v < result:
 					result = v
 				case reducer == "sum":
@@ -86,9 +86,9 @@ func calculated(t *testing.T, fields []object, values map[string]float64) map[st
 			values[f["alias"].(string)] = result
 			continue
 		}
-		of := f["binary"].(object)
-		left, right := value(of["left"]), value(of["right"])
-		values[f["alias"].(string)] = map[any]float64{"+": left + right, "-": left - right, "*": left * right, "/": left / right}[of["operator"]]
+		options := f["binary"].(object)
+		left, right := value(options["left"]), value(options["right"])
+		values[f["alias"].(string)] = map[any]float64{"+": left + right, "-": left - right, "*": left * right, "/": left / right}[options["operator"]]
 	}
 	return values
 }

@@ -12,7 +12,7 @@ func overviewModule() module {
 	}
 }
 
-// overviewBoard shows whether all is well, and then the headlines of all modules, whatever modules there are.
+// overviewBoard shows the current status, followed by the headline panels of all modules.
 func overviewBoard(b *board) {
 	var numbers, trends []*panel
 	for _, m := range modules() {
@@ -26,12 +26,12 @@ func overviewBoard(b *board) {
 		numbers, trends = append(numbers, h.numbers...), append(trends, h.trends...)
 	}
 	b.row("Is all well?")
-	b.place(b.alertList("Firing now").wide(18), 0, b.y, 7)
-	b.place(b.alertCount().wide(6), 18, b.y, 3)
-	b.place(b.dataAge().link("Exporter health", healthUID).wide(6), 18, b.y+3, 4)
+	b.place(b.alertList("Firing now").withWidth(18), 0, b.y, 7)
+	b.place(b.alertCount().withWidth(6), 18, b.y, 3)
+	b.place(b.dataAge().link("Exporter health", healthUID).withWidth(6), 18, b.y+3, 4)
 	b.y += 7
-	b.line(10, b.assistants())
+	b.line(10, b.botTable())
 	b.row("In the selected time range")
 	b.grid(4, 6, numbers...)
-	b.line(8, append(trends, b.alertHistory().wide(12))...)
+	b.line(8, append(trends, b.alertHistory().withWidth(12))...)
 }

@@ -22,15 +22,17 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
-// Panel is a panel and what it shows: metrics, and what alerts watch.
+// Panel is a Grafana panel together with the metrics that it reads and the names of the alerts that
+// are tied to it.
 type Panel struct {
 	dashboard.Panel
 	Metrics []*metric.Def
 	Alerts  []string
 }
 
-// Queries returns what the panel asks Prometheus: nothing where it shows what another panel has queried. An instant query is about
-// the end of the time range, others have steps.
+// Queries returns the panel's Prometheus queries. It returns nil if the panel reuses another
+// panel's results. Instant queries are evaluated at the end of the time range, and the others at
+// each step.
 func (p *Panel) Queries() []*prometheus.Dataquery {
 	var list []*prometheus.Dataquery
 	for _, t := range p.Targets {
@@ -44,28 +46,28 @@ func (p *Panel) Queries() []*prometheus.Dataquery {
 // panel is a panel under construction.
 type panel struct {
 	Panel
-	board     *board
-	width     uint32
-	noneColor string // of the text for no value
-	err       error
-	columns   // of a table
+	board        *board
+	width        uint32
+	noValueColor string // color of the text that is shown if there is no value
+	err          error
+	columns      // used by panels whose queries have the table format
 }
 
-var source = common.DataSourceRef{Type: new("prometheus"), Uid: new("${datasource}")}
+var promDatasource = common.DataSourceRef{Type: new("prometheus"), Uid: new("${datasource}")}
 
-func (b *board) panel(title, description string, of cog.Builder[dashboard.Panel], fields ...field) *panel {
+func (b *board) panel(title, description string, builder cog.Builder[dashboard.Panel], fields ...field) *panel {
 	b.id++
-	made, err := of.Build()
-	p := &panel{Panel: Panel{Panel: made}, board: b, noneColor: neutral, err: err}
-	p.Id, p.Title, p.Description, p.Datasource = new(b.id), &title, &description, &source
+	built, err := builder.Build()
+	p := &panel{Panel: Panel{Panel: built}, board: b, noValueColor: neutral, err: err}
+	p.Id, p.Title, p.Description, p.Datasource = new(b.id), &title, &description, &promDatasource
 	p.Transparent, p.RepeatDirection = nil, nil
 	if p.FieldConfig == nil {
 		p.FieldConfig = dashboard.NewFieldConfigSource()
 	}
-	return p.set(append([]field{unit(unitCount), decimals(0)}, fields...)...).none("")
+	return p.set(append([]field{unit(unitCount), decimals(0)}, fields...)...).noValue("")
 }
 
-// options are those of the panel's type.
+// options returns the panel's type-specific options. It panics if they are not of type T.
 func options[T any](p *panel) *T {
 	o, ok := p.Options.(*T)
 	if !ok {
@@ -74,7 +76,7 @@ func options[T any](p *panel) *T {
 	return o
 }
 
-func latest() *common.ReduceDataOptionsBuilder {
+func lastValue() *common.ReduceDataOptionsBuilder {
 	return common.NewReduceDataOptionsBuilder().Calcs([]string{"lastNotNull"})
 }
 
@@ -82,71 +84,74 @@ func textSize(title, value float64) *common.VizTextDisplayOptionsBuilder {
 	return common.NewVizTextDisplayOptionsBuilder().TitleSize(title).ValueSize(value)
 }
 
-// number shows one or a few large numbers.
-func (b *board) number(title, description string) *panel {
-	return b.panel(title, description, stat.NewPanelBuilder().ReduceOptions(latest()).Text(textSize(12, 24)).
+// stat creates a panel that shows one or a few large numbers.
+func (b *board) stat(title, description string) *panel {
+	return b.panel(title, description, stat.NewPanelBuilder().ReduceOptions(lastValue()).Text(textSize(12, 24)).
 		GraphMode(common.BigValueGraphModeNone).Orientation(common.VizOrientationHorizontal), color(plain))
 }
 
-// breakdown shows a bar for each part of a whole.
+// breakdown creates a bar gauge with one bar for each part of a total.
 func (b *board) breakdown(title, description string) *panel {
-	return b.panel(title, description, bargauge.NewPanelBuilder().ReduceOptions(latest()).Text(textSize(12, 18)).
+	return b.panel(title, description, bargauge.NewPanelBuilder().ReduceOptions(lastValue()).Text(textSize(12, 18)).
 		DisplayMode(common.BarGaugeDisplayModeBasic).ValueMode(common.BarGaugeValueModeText).MaxVizHeight(60).
-		Orientation(common.VizOrientationHorizontal), color(primary), from(0))
+		Orientation(common.VizOrientationHorizontal), color(primary), axisMin(0))
 }
 
-// list shows a table.
-func (b *board) list(title, description string) *panel {
+// table creates a table panel.
+func (b *board) table(title, description string) *panel {
 	return b.panel(title, description, table.NewPanelBuilder().MinWidth(64).
 		Footer(common.NewTableFooterOptionsBuilder().Reducer([]string{"sum"})), color(plain))
 }
 
-// maxPoints is the most steps of a chart, which ends with the last full step: three hours of a week, half an hour of a day, so that
-// it ends where things stand now. A step has at least five scrapes.
+// maxPoints is the maximum number of steps in a chart. A chart ends with the last complete step, so
+// steps must be short enough for it to look current. This value gives about three hours for a week
+// and half an hour for a day. A step always covers at least five scrapes.
 const maxPoints = 48
 
-// moments is the most at which a number is read that need not be exact: each hour of a day, twice a day of a week.
-const moments = 18.0
+// sampledPoints is the maximum number of samples read for a value that need not be exact. It gives
+// about one sample per hour for a day, and two per day for a week.
+const sampledPoints = 18.0
 
 func (b *board) overTime(title, description string, chart *timeseries.PanelBuilder, fields ...field) *panel {
 	return b.panel(title, description, chart.AxisSoftMin(0).Legend(common.NewVizLegendOptionsBuilder().ShowLegend(true)).
 		Tooltip(common.NewVizTooltipOptionsBuilder().Mode(common.TooltipDisplayModeMulti).Sort(common.SortOrderNone)),
-		append([]field{colors(dashboard.FieldColorModeIdPaletteClassic), from(0)}, fields...)...)
+		append([]field{colorMode(dashboard.FieldColorModeIdPaletteClassic), axisMin(0)}, fields...)...)
 }
 
-// bars shows counts over time, stacked; lines shows anything else over time.
+// bars creates a stacked bar chart, which suits counts over time.
 func (b *board) bars(title, description string) *panel {
 	return b.overTime(title, description, timeseries.NewPanelBuilder().MaxDataPoints(maxPoints).Interval("5m").
 		DrawStyle(common.GraphDrawStyleBars).BarAlignment(common.BarAlignmentBefore).BarWidthFactor(0.9).FillOpacity(80).LineWidth(0).
 		Stacking(common.NewStackingConfigBuilder().Mode(common.StackingModeNormal).Group("A")))
 }
 
+// lines creates a line chart, which suits values that cannot be added up.
 func (b *board) lines(title, description string) *panel {
-	const leastStep = "10m" // shares of what happens in less say little
-	return b.overTime(title, description, timeseries.NewPanelBuilder().MaxDataPoints(maxPoints).Interval(leastStep).
+	const minStep = "10m" // ratios over shorter steps are too noisy
+	return b.overTime(title, description, timeseries.NewPanelBuilder().MaxDataPoints(maxPoints).Interval(minStep).
 		DrawStyle(common.GraphDrawStyleLine).FillOpacity(8).LineWidth(2).ShowPoints(common.VisibilityModeAuto))
 }
 
-// A step of samples has at least one scrape.
+// Limits for charts of raw samples. Each step contains at least one scrape.
 const (
-	maxSamples = 360
-	leastStep  = "2m"
+	maxSamples    = 360
+	minSampleStep = "2m"
 )
 
-// samples shows values as they were scraped, or the worst of each step.
-func (b *board) samples(title, description string) *panel {
-	return b.overTime(title, description, timeseries.NewPanelBuilder().MaxDataPoints(maxSamples).Interval(leastStep).
+// sampleChart creates a chart for raw samples, or for the worst sample in each step.
+func (b *board) sampleChart(title, description string) *panel {
+	return b.overTime(title, description, timeseries.NewPanelBuilder().MaxDataPoints(maxSamples).Interval(minSampleStep).
 		DrawStyle(common.GraphDrawStyleLine).FillOpacity(0).LineWidth(1), shades(primary))
 }
 
-// states shows when something was so, in a line for each series.
-func (b *board) states(title, description string) *panel {
-	return b.panel(title, description, statetimeline.NewPanelBuilder().MaxDataPoints(maxSamples).Interval(leastStep).
+// stateTimeline creates a timeline of yes/no states with one row per series.
+func (b *board) stateTimeline(title, description string) *panel {
+	return b.panel(title, description, statetimeline.NewPanelBuilder().MaxDataPoints(maxSamples).Interval(minSampleStep).
 		ShowValue(common.VisibilityModeNever).RowHeight(0.8).FillOpacity(80).LineWidth(0).DisablePagination().
 		Tooltip(common.NewVizTooltipOptionsBuilder().Mode(common.TooltipDisplayModeSingle).Sort(common.SortOrderNone)), yesIsGood...)
 }
 
-// set changes settings of the whole panel.
+// set applies field settings to the whole panel.
 func (p *panel) set(fields ...field) *panel {
 	for _, f := range fields {
 		if f.set == nil {
@@ -158,7 +163,7 @@ func (p *panel) set(fields ...field) *panel {
 	return p
 }
 
-// chart changes what only charts over time have.
+// chart changes settings that only time series panels have.
 func (p *panel) chart(change func(*timeseries.FieldConfig)) *panel {
 	if c, ok := p.FieldConfig.Defaults.Custom.(*timeseries.FieldConfig); ok {
 		change(c)
@@ -168,45 +173,46 @@ func (p *panel) chart(change func(*timeseries.FieldConfig)) *panel {
 	return p
 }
 
-// limitLine draws a line across a chart where its alert begins to look.
+// limitLine draws a horizontal line at the critical threshold.
 func (p *panel) limitLine(l limit) *panel {
-	return p.set(thresholds("transparent", step{l.Critical, negative})[1]).watched(l.alerts...).chart(func(c *timeseries.FieldConfig) {
+	return p.set(thresholds("transparent", thresholdStep{l.Critical, negative})[1]).watchedBy(l.alerts...).chart(func(c *timeseries.FieldConfig) {
 		c.ThresholdsStyle = &common.GraphThresholdsStyleConfig{Mode: common.GraphThresholdsStyleModeDashed}
-		if !l.falling {
-			c.AxisSoftMax = new(1.1 * l.Critical) // in sight
+		if !l.lowIsBad {
+			c.AxisSoftMax = new(1.1 * l.Critical) // keep the line visible
 		}
 	})
 }
 
-// sharing shows what another panel has queried.
-func (p *panel) sharing(from *panel) *panel {
+// reuseQueriesOf makes p show another panel's query results.
+func (p *panel) reuseQueriesOf(from *panel) *panel {
 	p.Datasource, p.Metrics = &common.DataSourceRef{Type: new("datasource"), Uid: new("-- Dashboard --")}, from.Metrics
 	p.Targets = []variants.Dataquery{datasource.Dataquery{RefId: new("A"), PanelId: *from.Id, Datasource: p.Datasource}}
 	return p
 }
 
-// none is the text where there is no value.
-func (p *panel) none(text string) *panel { p.FieldConfig.Defaults.NoValue = &text; return p }
+// noValue sets the text that is shown if there is no value.
+func (p *panel) noValue(text string) *panel { p.FieldConfig.Defaults.NoValue = &text; return p }
 
-// noneIsBad makes the text for no value red: nothing to show is a fault here.
-func (p *panel) noneIsBad() *panel { p.noneColor = negative; return p }
+// noValueIsBad shows the noValue text in red, for panels where missing data indicates a failure.
+func (p *panel) noValueIsBad() *panel { p.noValueColor = negative; return p }
 
-// wide sets the width in 24ths.
-func (p *panel) wide(w uint32) *panel { p.width = w; return p }
+// withWidth sets the width in grid columns, of which a dashboard has 24.
+func (p *panel) withWidth(w uint32) *panel { p.width = w; return p }
 
-// watched says which alerts watch what the panel shows.
-func (p *panel) watched(names ...string) *panel { p.Alerts = append(p.Alerts, names...); return p }
+// watchedBy ties the named alerts to the panel.
+func (p *panel) watchedBy(names ...string) *panel { p.Alerts = append(p.Alerts, names...); return p }
 
-// now adds a value as of the end of the time range, over series over time.
-func (p *panel) now(name string, e promql.Expr, fields ...field) *panel {
+// instant adds a query that is evaluated at the end of the time range.
+func (p *panel) instant(name string, e promql.Expr, fields ...field) *panel {
 	return p.query(name, true, "", e, fields...)
 }
 
-func (p *panel) over(name string, e promql.Expr, fields ...field) *panel {
+// series adds a query that is evaluated at each step.
+func (p *panel) series(name string, e promql.Expr, fields ...field) *panel {
 	return p.query(name, false, "", e, fields...)
 }
 
-// query adds a query. Grafana takes no format for series over time.
+// query adds a query. The format is empty for time series, which are Grafana's default.
 func (p *panel) query(name string, instant bool, format prometheus.PromQueryFormat, e promql.Expr, fields ...field) *panel {
 	text, err := e.PromQL()
 	if err != nil && p.err == nil {
@@ -218,9 +224,9 @@ func (p *panel) query(name string, instant bool, format prometheus.PromQueryForm
 		}
 	}
 	if p.Interval == nil && strings.Contains(text, string(promql.Interval)) {
-		p.MaxDataPoints, p.Interval = new(moments), new("5m")
+		p.MaxDataPoints, p.Interval = new(sampledPoints), new("5m")
 	}
-	q := prometheus.Dataquery{RefId: new(ref(len(p.Targets))), Expr: text, LegendFormat: &name, Instant: &instant}
+	q := prometheus.Dataquery{RefId: new(refID(len(p.Targets))), Expr: text, LegendFormat: &name, Instant: &instant}
 	if format != "" {
 		q.Format = &format
 	}
@@ -229,16 +235,16 @@ func (p *panel) query(name string, instant bool, format prometheus.PromQueryForm
 		p.override("byFrameRefID", *q.RefId, fields...)
 	}
 	if p.Type != "stat" && strings.Contains(name, "{{"+metric.Channel.Name+"}}") {
-		p.called(channelColors)
+		p.styled(channelColors)
 	}
 	return p
 }
 
-// ref is how Grafana names the queries of a panel.
-func ref(i int) string { return string(rune('A' + i)) }
+// refID returns Grafana's name for a panel's i-th query: A, B, and so on.
+func refID(i int) string { return string(rune('A' + i)) }
 
-func (p *panel) override(matcher, of string, fields ...field) *panel {
-	o := dashboard.DashboardFieldConfigSourceOverrides{Matcher: dashboard.MatcherConfig{Id: matcher, Options: of}}
+func (p *panel) override(matcher, option string, fields ...field) *panel {
+	o := dashboard.DashboardFieldConfigSourceOverrides{Matcher: dashboard.MatcherConfig{Id: matcher, Options: option}}
 	for _, f := range fields {
 		o.Properties = append(o.Properties, f.DynamicConfigValue)
 	}

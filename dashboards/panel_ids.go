@@ -9,53 +9,55 @@ import (
 	"github.com/grafana/grafana-foundation-sdk/go/datasource"
 )
 
-// idList has a line for each panel: dashboard, id, title. Links lead to a panel by its id, so a panel keeps its id, and that of
-// one that is gone stays in the list for nobody else to get.
+// idList has one line per panel, with the dashboard's UID, the panel's ID and its title. Links
+// refer to panels by ID, so an ID must never change. The lines of removed panels stay in the list
+// so that their IDs are not reused.
 //
 //go:embed ids.txt
 var idList string
 
-// identify gives every panel and row its id. One that the list does not have gets a new one.
-func (b *board) identify() {
-	of, last := map[string][]uint32{}, uint32(0) // by title, in the order of the dashboard
+// assignIDs gives every panel and row its permanent ID from idList. Panels that are not listed get
+// new IDs.
+func (b *board) assignIDs() {
+	idsByTitle, last := map[string][]uint32{}, uint32(0) // panels with the same title get their IDs in dashboard order
 	for line := range strings.Lines(idList) {
 		uid, rest, _ := strings.Cut(strings.TrimSpace(line), " ")
 		text, title, _ := strings.Cut(rest, " ")
 		if id, err := strconv.ParseUint(text, 10, 32); err != nil {
 			panic("BUG: ids.txt: " + line)
 		} else if uid == b.UID {
-			of[title], last = append(of[title], uint32(id)), max(last, uint32(id))
+			idsByTitle[title], last = append(idsByTitle[title], uint32(id)), max(last, uint32(id))
 		}
 	}
 	next := func(title string) uint32 {
-		if known := of[title]; len(known) > 0 {
-			of[title] = known[1:]
+		if known := idsByTitle[title]; len(known) > 0 {
+			idsByTitle[title] = known[1:]
 			return known[0]
 		}
 		last++
 		return last
 	}
-	became := map[uint32]uint32{}
-	identify := func(p *dashboard.Panel) {
+	finalIDs := map[uint32]uint32{}
+	assign := func(p *dashboard.Panel) {
 		id := next(*p.Title)
-		became[*p.Id], *p.Id = id, id
+		finalIDs[*p.Id], *p.Id = id, id
 	}
 	for _, p := range b.Classic.Panels {
 		if p.Panel != nil {
-			identify(p.Panel)
+			assign(p.Panel)
 			continue
 		}
 		p.RowPanel.Id = next(*p.RowPanel.Title)
 		for i := range p.RowPanel.Panels {
-			identify(&p.RowPanel.Panels[i])
+			assign(&p.RowPanel.Panels[i])
 		}
 	}
 	for at := range b.Panels {
 		p := &b.Panels[at]
 		for i, target := range p.Targets {
-			if of, ok := target.(datasource.Dataquery); ok { // shows the numbers of another panel
-				of.PanelId = became[of.PanelId]
-				p.Targets[i] = of
+			if idsByTitle, ok := target.(datasource.Dataquery); ok { // the panel reuses another panel's queries
+				idsByTitle.PanelId = finalIDs[idsByTitle.PanelId]
+				p.Targets[i] = idsByTitle
 			}
 		}
 	}

@@ -20,30 +20,30 @@ func qualityBoard(b *board) {
 		"settled.", looked.Is(judgment.Name, v.Label), looked)
 	const noCheck, noEvaluation, scoreOnly = "No recent data on guardrails", "No recent data on evaluations", "(score only)"
 
-	checks := b.list("Guardrails", "Checks by each guardrail, on either side of the models, and the shares that flagged and blocked a "+
+	checks := b.table("Guardrails", "Checks by each guardrail, on either side of the models, and the shares that flagged and blocked a "+
 		"message.").
-		key("Guardrail", collectors.Guardrail, append(open(), minWidth(120))...).
-		key("Checks", side, filterable(), mapped(text("input", "What users say", "output", "What models say")), cellWidth(130))
-	flagged, blocked := checks.counted(collectors.FlaggedChecks.Part), checks.counted(collectors.BlockedChecks.Part)
-	number := checks.summed("number", flagged, blocked, checks.counted(collectors.Checks.Part.Is(verdict.Name, "passed")))
+		key("Guardrail", collectors.Guardrail, append(freeFormColumn(), minWidth(120))...).
+		key("Checks", side, filterable(), mapped(valueMapping("input", "What users say", "output", "What models say")), cellWidth(130))
+	flagged, blocked := checks.countQuery(collectors.FlaggedChecks.Part), checks.countQuery(collectors.BlockedChecks.Part)
+	number := checks.summed("number", flagged, blocked, checks.countQuery(collectors.Checks.Part.Is(verdict.Name, "passed")))
 
-	b.opening()
+	b.statusRow()
 	b.line(10,
-		checks.head(number, "Number", bar(primary)).divided("Flagged", flagged, number).divided("Blocked", blocked, number).sortBy("Number").
-			none(noCheck),
-		b.trend(collectors.BlockedChecks).none(noCheck),
+		checks.addColumn(number, "Number", bar(primary)).ratioColumn("Flagged", flagged, number).ratioColumn("Blocked", blocked, number).sortBy("Number").
+			noValue(noCheck),
+		b.trend(collectors.BlockedChecks).noValue(noCheck),
 	)
 	b.line(10,
-		b.several("Verified and contained", "Of the chats that were looked at afterwards, the share in which the matter of the user was "+
+		b.multiStat("Verified and contained", "Of the chats that were looked at afterwards, the share in which the matter of the user was "+
 			"settled; and containment: of the chats with a user message, the share that was resolved, passed on or contained.",
-			settled, collectors.Containment).none(noEvaluation).wide(6),
-		b.list("Judgements", "How often each evaluator gave each label, and its share of all that the evaluator judged.").
-			key("Evaluator", judge, append(open(), minWidth(120))...).
-			key("Label", judgment, filterable(), mapped(otherName(), text("", scoreOnly), ifNull(scoreOnly, neutral)), minWidth(100)).
+			settled, collectors.Containment).noValue(noEvaluation).withWidth(6),
+		b.table("Judgements", "How often each evaluator gave each label, and its share of all that the evaluator judged.").
+			key("Evaluator", judge, append(freeFormColumn(), minWidth(120))...).
+			key("Label", judgment, filterable(), mapped(otherMapping(), valueMapping("", scoreOnly), ifNull(scoreOnly, neutral)), minWidth(100)).
 			kpi("Number", all).
 			column("Share", b.total(all, judge, judgment).Per(b.total(all, judge)), units[collectors.UnitRatio]...).sortBy("Number").
-			none(noEvaluation).wide(9),
+			noValue(noEvaluation).withWidth(9),
 		b.lines("Average score over time", "Average score that each evaluator gave in each step, from 0, worst, to 1, best.").
-			partsOver(collectors.AverageGrade, collectors.Evaluator).set(unit(unitPlain), upTo(1)).none("No recent data on scores"),
+			partsOver(collectors.AverageGrade, collectors.Evaluator).set(unit(unitPlain), axisMax(1)).noValue("No recent data on scores"),
 	)
 }

@@ -24,8 +24,8 @@ import (
 // view is a day.
 var view = View{Range: 24 * time.Hour, Step: 5 * time.Minute}
 
-// queries calls check for the queries of all panels.
-func queries(t *testing.T, cfg Config, check func(where string, q prometheus.Dataquery)) {
+// forEachQuery calls check for the queries of all panels.
+func forEachQuery(t *testing.T, cfg Config, check func(where string, q prometheus.Dataquery)) {
 	t.Helper()
 	list, err := All(cfg)
 	require.NoError(t, err)
@@ -41,14 +41,14 @@ func queries(t *testing.T, cfg Config, check func(where string, q prometheus.Dat
 // A person can read, change and trust a query only if it is short.
 func TestQueriesAreShort(t *testing.T) {
 	var lengths []int
-	queries(t, Defaults(), func(where string, q prometheus.Dataquery) {
+	forEachQuery(t, Defaults(), func(where string, q prometheus.Dataquery) {
 		require.LessOrEqual(t, len(q.Expr), 400, where)
 		lengths = append(lengths, len(q.Expr))
 	})
 	slices.Sort(lengths)
 	require.LessOrEqual(t, lengths[len(lengths)/2], 190, "median")
 	require.LessOrEqual(t, len(lengths), 300)
-	files, err := written()
+	files, err := defaultFiles()
 	require.NoError(t, err)
 	size := 0
 	for path, b := range files {
@@ -60,14 +60,14 @@ func TestQueriesAreShort(t *testing.T) {
 }
 
 // What a person would take for the truth: a line through a night without data, or growth over a time of which only a part is known.
-func TestQueriesSayWhatIsUnknown(t *testing.T) {
-	files, err := written()
+func TestMissingDataIsNotShownAsValues(t *testing.T) {
+	files, err := defaultFiles()
 	require.NoError(t, err)
 	for path, b := range files {
 		require.False(t, strings.Contains(string(b), "spanNulls"), "%s: lines go across null", path)
 	}
 	volumes := 0
-	queries(t, Defaults(), func(where string, q prometheus.Dataquery) {
+	forEachQuery(t, Defaults(), func(where string, q prometheus.Dataquery) {
 		if !*q.Instant && strings.Contains(q.Expr, "histogram_quantile(") {
 			require.Contains(t, q.Expr, ") >= 0", "%s: lines go across NaN", where)
 		}
@@ -96,13 +96,13 @@ func selectors(t *testing.T, expr string) []*parser.VectorSelector {
 
 // What promql does not check: legends name labels of the result, and all queries have the selector of the settings, also with
 // replicas merged and increases anchored.
-func TestQueriesHaveTheSettings(t *testing.T) {
+func TestQueriesApplySelectorReplicasAndAnchoring(t *testing.T) {
 	cfg := Defaults()
 	cfg.Selector, cfg.Rules.Replicas, cfg.Rules.Anchored = `namespace="bots"`, []string{"node"}, true
 	anchored := 0
-	queries(t, cfg, func(where string, q prometheus.Dataquery) {
+	forEachQuery(t, cfg, func(where string, q prometheus.Dataquery) {
 		for _, s := range selectors(t, q.Expr) {
-			if s.Name != alerts.Name && s.Name != alertsSince.Name && s.Name != evaluated.Name && s.Name != self.BuildInfo.Name {
+			if s.Name != alerts.Name && s.Name != alertsActiveSince.Name && s.Name != rulesEvaluated.Name && s.Name != self.BuildInfo.Name {
 				require.True(t, slices.ContainsFunc(s.LabelMatchers, func(m *labels.Matcher) bool { return m.Name == "namespace" && m.Value == "bots" }), "%s: %s", where, q.Expr)
 			}
 			if s.Anchored {
@@ -127,13 +127,13 @@ func TestQueriesHaveTheSettings(t *testing.T) {
 }
 
 // A selector comes as people write it in files and shells.
-func TestSelectors(t *testing.T) {
+func TestMatchersNormalizesOrRejectsSelectors(t *testing.T) {
 	for text, want := range map[string]string{
 		"": "", ` namespace="bots" `: `namespace="bots"`, `{namespace="bots", job=~'a|b',}`: `namespace="bots",job=~"a|b"`,
 	} {
-		have, err := Matchers(text)
+		got, err := Matchers(text)
 		require.NoError(t, err)
-		require.Equal(t, want, have)
+		require.Equal(t, want, got)
 	}
 	for _, text := range []string{"namespace=bots", "namespace=“bots”", "bots"} {
 		_, err := Matchers(text)
@@ -157,7 +157,7 @@ var notShown = map[string]string{
 
 func TestEveryMetricIsShown(t *testing.T) {
 	shown := map[*metric.Def]bool{}
-	for _, d := range all(t) {
+	for _, d := range allDashboards(t) {
 		for _, p := range d.Panels {
 			for _, m := range p.Metrics {
 				shown[m] = true
@@ -174,8 +174,8 @@ func TestEveryMetricIsShown(t *testing.T) {
 	}
 }
 
-// otherwise are numbers that panels show in another way or not at all, by reason. They are in reports.
-var otherwise = map[string][]string{
+// shownDifferently are numbers that panels show in another way or not at all, by reason. They are in reports.
+var shownDifferently = map[string][]string{
 	"by a label":                {"Direct requests", "Requests after fallback", "Requests after operator button", "Chats by feedback", "Goals reached", "Failed tool calls", "Flagged", "Blocked", "Average score, 0 to 1", "Chats with a topic", "Chats by topic", "Tool calls", "Safety checks"},
 	"over time":                 {"Messages of operators", "Return visits"},
 	"by the hour of each day":   {"Messages by weekday", "Messages by hour of the day"},
@@ -186,10 +186,10 @@ var otherwise = map[string][]string{
 func TestEveryReportedNumberIsShown(t *testing.T) {
 	plain := regexp.MustCompile(`,(element|title|target|destination|kind|agent|event|topic|model|mix)=~"\$\w+"| (by|on) \([^)]*\)( group_left \(\))?|>=? \d+|\s`)
 	var panels strings.Builder
-	queries(t, Defaults(), func(_ string, q prometheus.Dataquery) { panels.WriteString(plain.ReplaceAllString(q.Expr, "") + ";") })
+	forEachQuery(t, Defaults(), func(_ string, q prometheus.Dataquery) { panels.WriteString(plain.ReplaceAllString(q.Expr, "") + ";") })
 	scope := promql.Dashboard()
-	scope.Users = string(userWindow)
-	hidden := slices.Concat(slices.Collect(maps.Values(otherwise))...)
+	scope.UserWindow = string(userWindow)
+	hidden := slices.Concat(slices.Collect(maps.Values(shownDifferently))...)
 	for _, m := range collectors.Catalogue() {
 		for _, k := range m.KPIs {
 			expr, err := scope.KPI(k, promql.Range, "", k.Each...).PromQL()
@@ -200,7 +200,7 @@ func TestEveryReportedNumberIsShown(t *testing.T) {
 }
 
 // What the Analytics page names, by module: bold words of the text, and what its sentences say beside. Each has a panel.
-var page = map[string]map[string]string{
+var analyticsPage = map[string]map[string]string{
 	"users": {
 		"number of unique users": "Unique users", "new users, distinct users (those who have interacted previously)": "New and distinct users (last $window)",
 		"broken down by the device": "Devices (last $window)", "browser used for interaction": "Browsers (last $window)",
@@ -231,12 +231,12 @@ var page = map[string]map[string]string{
 	"agents": {"most frequently triggered agents or workflows, number of views, Thumbs-up/down feedback": "Most frequently triggered"},
 }
 
-func TestThePageIsCovered(t *testing.T) {
-	boards := all(t)
+func TestAnalyticsPageFeaturesHavePanels(t *testing.T) {
+	boards := allDashboards(t)
 	for _, m := range collectors.Catalogue() { // a module that is taken out takes its part of the page with it
 		i := slices.IndexFunc(boards, func(d Dashboard) bool { return d.UID == m.Dashboard })
 		require.GreaterOrEqual(t, i, 0, "pages of the exporter link to the dashboard of %s", m.Name)
-		for words, title := range page[m.Name] {
+		for words, title := range analyticsPage[m.Name] {
 			require.True(t, slices.ContainsFunc(boards[i].Panels, func(p Panel) bool { return *p.Title == title && len(p.Metrics) > 0 }), "%s: %s", m.Name, words)
 		}
 	}

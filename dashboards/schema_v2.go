@@ -12,8 +12,9 @@ import (
 	"github.com/grafana/grafana-foundation-sdk/go/resource"
 )
 
-// manifest is a dashboard as a resource of Grafana's schema v2beta1, for tools that apply resources. It is derived from the
-// classic one, so that both show the same: options and fields of panels have the same form in both.
+// manifest converts a classic dashboard to a resource in Grafana's v2beta1 schema, for tools that
+// apply resources. Deriving one from the other keeps them in sync. Panel options and field settings
+// have the same structure in both schemas.
 func manifest(d *classic) (resource.Manifest, error) {
 	spec := v2.NewDashboard()
 	spec.Title, spec.Description, spec.Tags, spec.Editable, spec.CursorSync = *d.Title, d.Description, d.Tags, new(false),
@@ -22,9 +23,9 @@ func manifest(d *classic) (resource.Manifest, error) {
 	t := &spec.TimeSettings
 	t.From, t.To, t.AutoRefresh, t.WeekStart = d.Time.From, d.Time.To, *d.Refresh, new(v2.TimeSettingsSpecWeekStartMonday)
 	t.AutoRefreshIntervals = []string{"30s", "1m", "5m", "15m", "1h"}
-	errs := []error{same(d.Links, &spec.Links)}
+	errs := []error{convertJSON(d.Links, &spec.Links)}
 	for i := range d.Annotations.List {
-		spec.Annotations = append(spec.Annotations, markV2(&d.Annotations.List[i]))
+		spec.Annotations = append(spec.Annotations, annotationV2(&d.Annotations.List[i]))
 	}
 	for i := range d.Templating.List {
 		v, err := variableV2(&d.Templating.List[i])
@@ -42,7 +43,7 @@ func manifest(d *classic) (resource.Manifest, error) {
 		grid := layout.Spec.Rows[len(layout.Spec.Rows)-1].Spec.Layout.GridLayoutKind
 		grid.Spec.Items = append(grid.Spec.Items, *item)
 	}
-	for _, p := range d.Panels { // each below a row
+	for _, p := range d.Panels { // every panel follows a row
 		if p.Panel != nil {
 			add(p.Panel)
 			continue
@@ -61,8 +62,8 @@ func manifest(d *classic) (resource.Manifest, error) {
 	}, errors.Join(errs...)
 }
 
-// same copies what has the same form in both schemas.
-func same(from, to any) error {
+// convertJSON copies a value to another type that has the same JSON structure.
+func convertJSON(from, to any) error {
 	b, err := json.Marshal(from)
 	if err != nil {
 		return err
@@ -95,17 +96,18 @@ func panelV2(p *dashboard.Panel) (*v2.PanelKind, error) {
 	if data.QueryOptions.Interval = p.Interval; p.MaxDataPoints != nil {
 		data.QueryOptions.MaxDataPoints = new(int64(*p.MaxDataPoints))
 	}
-	return k, same(p.FieldConfig, &k.Spec.VizConfig.Spec.FieldConfig)
+	return k, convertJSON(p.FieldConfig, &k.Spec.VizConfig.Spec.FieldConfig)
 }
 
 func queryV2(spec any) v2.DataQueryKind {
 	q := v2.NewDataQueryKind()
-	q.Group, q.Datasource, q.Spec = *source.Type, &v2.Dashboardv2beta1DataQueryKindDatasource{Name: source.Uid}, spec
+	q.Group, q.Datasource, q.Spec = *promDatasource.Type, &v2.Dashboardv2beta1DataQueryKindDatasource{Name: promDatasource.Uid}, spec
 	return *q
 }
 
-// markV2 has everything but the query in the options of older schemas, where Grafana's data source for Prometheus reads it.
-func markV2(a *dashboard.AnnotationQuery) v2.AnnotationQueryKind {
+// annotationV2 converts an annotation. Everything except the query goes into the legacy options,
+// because Grafana's Prometheus data source reads it from there.
+func annotationV2(a *dashboard.AnnotationQuery) v2.AnnotationQueryKind {
 	k := v2.NewAnnotationQueryKind()
 	k.Spec.Name, k.Spec.Enable, k.Spec.IconColor = a.Name, a.Enable, a.IconColor
 	k.Spec.Query = queryV2(prometheus.Dataquery{RefId: &a.Name, Expr: *a.Expr})
@@ -125,11 +127,11 @@ func variableV2(v *dashboard.VariableModel) (v2.VariableKind, error) {
 	case dashboard.VariableTypeDatasource:
 		k := v2.NewDatasourceVariableKind()
 		k.Spec.Name, k.Spec.Label, k.Spec.PluginId = v.Name, v.Label, *v.Query.String
-		return v2.VariableKind{DatasourceVariableKind: k}, same(v.Current, &k.Spec.Current)
+		return v2.VariableKind{DatasourceVariableKind: k}, convertJSON(v.Current, &k.Spec.Current)
 	case dashboard.VariableTypeCustom:
 		k := v2.NewCustomVariableKind()
 		k.Spec.Name, k.Spec.Label, k.Spec.Query, k.Spec.Hide = v.Name, v.Label, *v.Query.String, hide
-		return v2.VariableKind{CustomVariableKind: k}, errors.Join(same(v.Options, &k.Spec.Options), same(v.Current, &k.Spec.Current))
+		return v2.VariableKind{CustomVariableKind: k}, errors.Join(convertJSON(v.Options, &k.Spec.Options), convertJSON(v.Current, &k.Spec.Current))
 	}
 	k := v2.NewQueryVariableKind()
 	k.Spec.Name, k.Spec.Label, k.Spec.Definition, k.Spec.AllValue, k.Spec.Hide = v.Name, v.Label, v.Definition, v.AllValue, hide
@@ -139,5 +141,5 @@ func variableV2(v *dashboard.VariableModel) (v2.VariableKind, error) {
 		k.Spec.Regex = *v.Regex
 	}
 	k.Spec.Refresh, k.Spec.Sort = v2.VariableRefreshOnTimeRangeChanged, v2.VariableSortAlphabeticalCaseInsensitiveAsc
-	return v2.VariableKind{QueryVariableKind: k}, same(v.Current, &k.Spec.Current)
+	return v2.VariableKind{QueryVariableKind: k}, convertJSON(v.Current, &k.Spec.Current)
 }

@@ -10,7 +10,7 @@ import (
 )
 
 // The newer schema says the same as the classic one: read back, it is that.
-func TestSchemasAgree(t *testing.T) {
+func TestV2SchemaConvertsBackToClassic(t *testing.T) {
 	cfg := Defaults()
 	cfg.Value.Amount = 4 // and all panels
 	files, err := Generate(cfg)
@@ -24,62 +24,62 @@ func TestSchemasAgree(t *testing.T) {
 		for _, key := range []string{"fiscalYearStartMonth", "graphTooltip", "schemaVersion", "timezone", "version"} {
 			delete(classic, key)
 		}
-		for _, p := range list(classic["panels"]) {
+		for _, p := range jsonList(classic["panels"]) {
 			if row := p.(object); row["type"] == "row" {
 				delete(row, "id")
 			}
 		}
-		back := older(modern)
+		back := toClassic(modern)
 		for _, key := range slices.Sorted(maps.Keys(classic)) {
 			require.Equal(t, classic[key], back[key], "%s: %s", d.UID, key)
 		}
 	}
 }
 
-// at follows keys into an object.
-func at(v any, keys ...string) any {
+// jsonPath follows keys into an object.
+func jsonPath(v any, keys ...string) any {
 	for _, key := range keys {
-		of, _ := v.(object)
-		v = of[key]
+		obj, _ := v.(object)
+		v = obj[key]
 	}
 	return v
 }
 
-func list(v any) []any { l, _ := v.([]any); return l }
+func jsonList(v any) []any { l, _ := v.([]any); return l }
 
-// some copies those values that there are.
-func some(from any, keys ...string) object {
+// pickNonZero copies those values that there are.
+func pickNonZero(from any, keys ...string) object {
 	to := object{}
 	for _, key := range keys {
-		if v := at(from, key); v != nil && v != "" && v != false {
+		if v := jsonPath(from, key); v != nil && v != "" && v != false {
 			to[key] = v
 		}
 	}
 	return to
 }
 
-// older reads a dashboard of the newer schema into the classic one.
-func older(d object) object {
-	spec, when := at(d, "spec"), at(d, "spec", "timeSettings")
+// toClassic reads a dashboard of the newer schema into the classic one.
+func toClassic(d object) object {
+	spec, when := jsonPath(d, "spec"), jsonPath(d, "spec", "timeSettings")
 	variables, marks, panels := []any{}, []any{}, []any{}
-	for _, v := range list(at(spec, "variables")) {
-		variables = append(variables, olderVariable(at(v, "kind"), at(v, "spec")))
+	for _, v := range jsonList(jsonPath(spec, "variables")) {
+		variables = append(variables, toClassicVariable(jsonPath(v, "kind"), jsonPath(v, "spec")))
 	}
-	for _, m := range list(at(spec, "annotations")) {
-		mark := some(at(m, "spec"), "name", "enable", "iconColor")
-		maps.Copy(mark, at(m, "spec", "legacyOptions").(object))
-		mark["datasource"], mark["expr"] = sourceOf(at(m, "spec", "query")), at(m, "spec", "query", "spec", "expr")
+	for _, m := range jsonList(jsonPath(spec, "annotations")) {
+		mark := pickNonZero(jsonPath(m, "spec"), "name", "enable", "iconColor")
+		maps.Copy(mark, jsonPath(m, "spec", "legacyOptions").(object))
+		mark["datasource"], mark["expr"] = datasourceOf(jsonPath(m, "spec", "query")), jsonPath(m, "spec", "query", "spec", "expr")
 		marks = append(marks, mark)
 	}
 	y := 0.0
-	for _, r := range list(at(spec, "layout", "spec", "rows")) {
-		row, inside := some(at(r, "spec"), "title"), []any{}
-		row["type"], row["collapsed"], row["gridPos"] = "row", at(r, "spec", "collapse"), object{"x": 0.0, "y": y, "w": 24.0, "h": 1.0}
+	for _, r := range jsonList(jsonPath(spec, "layout", "spec", "rows")) {
+		row, inside := pickNonZero(jsonPath(r, "spec"), "title"), []any{}
+		row["type"], row["collapsed"], row["gridPos"] = "row", jsonPath(r, "spec", "collapse"), object{"x": 0.0, "y": y, "w": 24.0, "h": 1.0}
 		top := y + 1
-		for _, item := range list(at(r, "spec", "layout", "spec", "items")) {
-			item := at(item, "spec")
-			p := olderPanel(at(spec, "elements", at(item, "element", "name").(string), "spec"))
-			place := object{"x": at(item, "x"), "y": top + at(item, "y").(float64), "w": at(item, "width"), "h": at(item, "height")}
+		for _, item := range jsonList(jsonPath(r, "spec", "layout", "spec", "items")) {
+			item := jsonPath(item, "spec")
+			p := toClassicPanel(jsonPath(spec, "elements", jsonPath(item, "element", "name").(string), "spec"))
+			place := object{"x": jsonPath(item, "x"), "y": top + jsonPath(item, "y").(float64), "w": jsonPath(item, "width"), "h": jsonPath(item, "height")}
 			p["gridPos"], y = place, max(y, place["y"].(float64)+place["h"].(float64))
 			inside = append(inside, p)
 		}
@@ -90,50 +90,50 @@ func older(d object) object {
 		}
 	}
 	return object{
-		"uid": at(d, "metadata", "name"), "title": at(spec, "title"), "description": at(spec, "description"), "tags": at(spec, "tags"),
-		"editable": at(spec, "editable"), "links": at(spec, "links"), "time": some(when, "from", "to"), "refresh": at(when, "autoRefresh"),
-		"weekStart": at(when, "weekStart"), "templating": object{"list": variables}, "annotations": object{"list": marks}, "panels": panels,
+		"uid": jsonPath(d, "metadata", "name"), "title": jsonPath(spec, "title"), "description": jsonPath(spec, "description"), "tags": jsonPath(spec, "tags"),
+		"editable": jsonPath(spec, "editable"), "links": jsonPath(spec, "links"), "time": pickNonZero(when, "from", "to"), "refresh": jsonPath(when, "autoRefresh"),
+		"weekStart": jsonPath(when, "weekStart"), "templating": object{"list": variables}, "annotations": object{"list": marks}, "panels": panels,
 	}
 }
 
-func sourceOf(query any) object {
-	return object{"type": at(query, "group"), "uid": at(query, "datasource", "name")}
+func datasourceOf(query any) object {
+	return object{"type": jsonPath(query, "group"), "uid": jsonPath(query, "datasource", "name")}
 }
 
-func olderVariable(kind, spec any) object {
-	v := some(spec, "name", "label", "current", "definition", "allValue", "regex", "multi", "includeAll")
-	if at(spec, "hide") == "hideVariable" {
+func toClassicVariable(kind, spec any) object {
+	v := pickNonZero(spec, "name", "label", "current", "definition", "allValue", "regex", "multi", "includeAll")
+	if jsonPath(spec, "hide") == "hideVariable" {
 		v["hide"] = 2.0
 	}
 	switch kind {
 	case "DatasourceVariable":
-		v["type"], v["query"] = "datasource", at(spec, "pluginId")
+		v["type"], v["query"] = "datasource", jsonPath(spec, "pluginId")
 	case "CustomVariable":
-		v["type"], v["query"], v["options"] = "custom", at(spec, "query"), at(spec, "options")
+		v["type"], v["query"], v["options"] = "custom", jsonPath(spec, "query"), jsonPath(spec, "options")
 	default:
-		v["type"], v["query"], v["datasource"] = "query", at(spec, "query", "spec", "query"), sourceOf(at(spec, "query"))
-		v["refresh"] = map[any]any{"onDashboardLoad": 1.0, "onTimeRangeChanged": 2.0}[at(spec, "refresh")]
-		v["sort"] = map[any]any{"alphabeticalAsc": 1.0, "alphabeticalCaseInsensitiveAsc": 5.0}[at(spec, "sort")]
+		v["type"], v["query"], v["datasource"] = "query", jsonPath(spec, "query", "spec", "query"), datasourceOf(jsonPath(spec, "query"))
+		v["refresh"] = map[any]any{"onDashboardLoad": 1.0, "onTimeRangeChanged": 2.0}[jsonPath(spec, "refresh")]
+		v["sort"] = map[any]any{"alphabeticalAsc": 1.0, "alphabeticalCaseInsensitiveAsc": 5.0}[jsonPath(spec, "sort")]
 	}
 	return v
 }
 
-func olderPanel(spec any) object {
-	p, data := some(spec, "id", "title", "description"), at(spec, "data", "spec")
-	maps.Copy(p, some(at(data, "queryOptions"), "interval", "maxDataPoints"))
-	p["type"], p["options"], p["fieldConfig"] = at(spec, "vizConfig", "group"), at(spec, "vizConfig", "spec", "options"), at(spec, "vizConfig", "spec", "fieldConfig")
+func toClassicPanel(spec any) object {
+	p, data := pickNonZero(spec, "id", "title", "description"), jsonPath(spec, "data", "spec")
+	maps.Copy(p, pickNonZero(jsonPath(data, "queryOptions"), "interval", "maxDataPoints"))
+	p["type"], p["options"], p["fieldConfig"] = jsonPath(spec, "vizConfig", "group"), jsonPath(spec, "vizConfig", "spec", "options"), jsonPath(spec, "vizConfig", "spec", "fieldConfig")
 	targets, changes := []any{}, []any{}
-	for _, q := range list(at(data, "queries")) {
-		query := at(q, "spec", "query")
-		target := maps.Clone(at(query, "spec").(object))
-		target["refId"], p["datasource"] = at(q, "spec", "refId"), sourceOf(query)
-		if at(query, "group") == "datasource" {
-			target["datasource"] = sourceOf(query)
+	for _, q := range jsonList(jsonPath(data, "queries")) {
+		query := jsonPath(q, "spec", "query")
+		target := maps.Clone(jsonPath(query, "spec").(object))
+		target["refId"], p["datasource"] = jsonPath(q, "spec", "refId"), datasourceOf(query)
+		if jsonPath(query, "group") == "datasource" {
+			target["datasource"] = datasourceOf(query)
 		}
 		targets = append(targets, target)
 	}
-	for _, c := range list(at(data, "transformations")) {
-		changes = append(changes, some(at(c, "spec"), "id", "options"))
+	for _, c := range jsonList(jsonPath(data, "transformations")) {
+		changes = append(changes, pickNonZero(jsonPath(c, "spec"), "id", "options"))
 	}
 	if p["targets"] = targets; len(changes) > 0 {
 		p["transformations"] = changes

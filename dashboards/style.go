@@ -7,28 +7,30 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// Colours after those of Okabe and Ito, which people with any colour vision tell apart, as bright as both themes of Grafana can
-// show them. What a colour means is the same everywhere: a rating, a cause or a sender keeps its colour on all dashboards.
+// The palette is based on Okabe and Ito's, which is safe for color-blind readers. Its brightness is
+// adjusted to be legible in both Grafana themes. A color has the same meaning on all dashboards, so
+// each rating, cause and sender keeps its color.
 const (
 	positive = "#009B70" // bluish green: good, thumbs up
 	negative = "#DB6100" // vermillion: bad, thumbs down, errors
-	warning  = "#C48700" // orange: worth a look
-	neutral  = "#8C9196" // grey: neither, unknown, an earlier time
-	primary  = "#3D95CF" // blue: what a panel is about
-	second   = "#C972A2" // reddish purple: beside it
-	third    = "#A1960D" // yellow
+	warning  = "#C48700" // orange: needs attention
+	neutral  = "#8C9196" // gray: neutral, unknown, or the comparison period
+	primary  = "#3D95CF" // blue: the panel's main series
+	second   = "#C972A2" // reddish purple: a second series
+	third    = "#A1960D" // yellow: a third series
 	plain    = "text"    // the theme's text colour: plain numbers
 )
 
-// channelColors are those of the usual channels; others get one of the palette.
-var channelColors = []named{{"web", "web", primary}, {"whatsapp", "whatsapp", second}, {"voice", "voice", third}}
+// channelColors fixes the colors of common channels. Other channels get colors from Grafana's
+// palette.
+var channelColors = []labelStyle{{"web", "web", primary}, {"whatsapp", "whatsapp", second}, {"voice", "voice", third}}
 
-// Units.
+// Grafana's identifiers for units.
 const (
-	unitCount   = "locale" // 12,345: a number of things, in full
+	unitCount   = "locale" // unabbreviated, such as 12,345
 	unitShare   = "percentunit"
 	unitSeconds = "s"
-	unitMinutes = "suffix:min" // on an axis
+	unitMinutes = "suffix:min" // for chart axes
 	unitHours   = "suffix:hours"
 	unitBytes   = "bytes"
 	unitRate    = "short"
@@ -36,71 +38,75 @@ const (
 	unitWhen    = "dateTimeFromNow"
 )
 
-// What a panel says of numbers that are not those of the selected time range, or not exact; a sentence of this ends its
-// description.
+// Sentences that are appended to a panel's description if its values are estimates or do not cover
+// the selected time range.
 const (
-	exactWindow = " Distinct users of the rolling window that ends with the selected time range."
-	exactNow    = " As of the end of the selected time range."
-	estimate    = " Estimated from buckets."
+	rollingWindowNote = " Distinct users of the rolling window that ends with the selected time range."
+	endOfRangeNote    = " As of the end of the selected time range."
+	estimateNote      = " Estimated from buckets."
 )
 
-// object is one of JSON, for which Grafana has no type.
+// object is a JSON object for which the Grafana SDK has no type.
 type object = map[string]any
 
-type config = dashboard.FieldConfig
+type fieldConfig = dashboard.FieldConfig
 
-// field is a setting of one series or column, by the name that Grafana gives it. What can also be one of a whole panel sets that.
+// field is a Grafana field setting for one series or column. If the setting can also apply to a
+// whole panel, set writes it to the panel's defaults. Otherwise set is nil.
 type field struct {
 	dashboard.DynamicConfigValue
-	set func(*config)
+	set func(*fieldConfig)
 }
 
-func setting(id string, v any, set func(*config)) field {
+func setting(id string, v any, set func(*fieldConfig)) field {
 	return field{dashboard.DynamicConfigValue{Id: id, Value: v}, set}
 }
 
-// custom is a setting that only one type of panel has.
+// custom returns a setting that is specific to one panel type.
 func custom(id string, v any) field { return setting("custom."+id, v, nil) }
 
-func unit(u string) field { return setting("unit", u, func(c *config) { c.Unit = &u }) }
+func unit(u string) field { return setting("unit", u, func(c *fieldConfig) { c.Unit = &u }) }
 func decimals(n int) field {
-	return setting("decimals", n, func(c *config) { c.Decimals = new(float64(n)) })
+	return setting("decimals", n, func(c *fieldConfig) { c.Decimals = new(float64(n)) })
 }
-func anyDecimals() field         { return setting("decimals", nil, func(c *config) { c.Decimals = nil }) }
-func from(v float64) field       { return setting("min", v, func(c *config) { c.Min = &v }) }
-func anyMinimum() field          { return setting("min", nil, func(c *config) { c.Min = nil }) }
-func upTo(v float64) field       { return setting("max", v, func(c *config) { c.Max = &v }) }
+func anyDecimals() field         { return setting("decimals", nil, func(c *fieldConfig) { c.Decimals = nil }) }
+func axisMin(v float64) field    { return setting("min", v, func(c *fieldConfig) { c.Min = &v }) }
+func anyMinimum() field          { return setting("min", nil, func(c *fieldConfig) { c.Min = nil }) }
+func axisMax(v float64) field    { return setting("max", v, func(c *fieldConfig) { c.Max = &v }) }
 func displayName(s string) field { return setting("displayName", s, nil) }
 func cellWidth(px int) field     { return custom("width", px) }
 func minWidth(px int) field      { return custom("minWidth", px) }
 func filterable() field          { return custom("filterable", true) }
-func open() []field              { return []field{filterable(), mapped(otherName())} } // of a label with any values
-func colouredText() field        { return custom("cellOptions", common.NewTableColorTextCellOptions()) }
+func freeFormColumn() []field    { return []field{filterable(), mapped(otherMapping())} } // for a column that shows a free-form label
+func coloredText() field         { return custom("cellOptions", common.NewTableColorTextCellOptions()) }
 
-// hide leaves out a column that links read. From Grafana 12.2 on, it goes by the second name.
+// hide hides a column but keeps it available to links. Grafana 12.2 and later use the second
+// property.
 func hide() []field { return []field{custom("hidden", true), custom("hideFrom.viz", true)} }
 
 func mapped(m ...dashboard.ValueMapping) field {
-	return setting("mappings", m, func(c *config) { c.Mappings = m })
+	return setting("mappings", m, func(c *fieldConfig) { c.Mappings = m })
 }
 
-func coloured(by dashboard.FieldColor) field {
-	return setting("color", by, func(c *config) { c.Color = &by })
+func colorSetting(by dashboard.FieldColor) field {
+	return setting("color", by, func(c *fieldConfig) { c.Color = &by })
 }
 
 func color(c string) field {
-	return coloured(dashboard.FieldColor{Mode: dashboard.FieldColorModeIdFixed, FixedColor: &c})
+	return colorSetting(dashboard.FieldColor{Mode: dashboard.FieldColorModeIdFixed, FixedColor: &c})
 }
 
-// shades tells a few series apart: none looks good or bad by chance.
-func shades(of string) field {
-	return coloured(dashboard.FieldColor{Mode: "shades", FixedColor: &of})
+// shades colors series in shades of one color, so that none of them looks good or bad by accident.
+func shades(base string) field {
+	return colorSetting(dashboard.FieldColor{Mode: "shades", FixedColor: &base})
 }
 
-// colors says how Grafana chooses them: by thresholds, by the place of a series, by how large a value is.
-func colors(mode dashboard.FieldColorModeId) field { return coloured(dashboard.FieldColor{Mode: mode}) }
+// colorMode sets how Grafana chooses colors, for example by threshold, by series index or by value.
+func colorMode(mode dashboard.FieldColorModeId) field {
+	return colorSetting(dashboard.FieldColor{Mode: mode})
+}
 
-// dashed draws a thin line without area: an earlier time.
+// dashed draws a series as a thin, unfilled, dashed line. It is used for the comparison period.
 func dashed() []field {
 	return []field{
 		color(neutral),
@@ -117,11 +123,11 @@ func dashed() []field {
 func bar(c string) []field {
 	gauge := common.NewTableBarGaugeCellOptions()
 	gauge.Mode, gauge.ValueDisplayMode = new(common.BarGaugeDisplayModeBasic), new(common.BarGaugeValueModeText)
-	return []field{custom("cellOptions", gauge), from(0), setting("fieldMinMax", true, nil), color(c), minWidth(90)}
+	return []field{custom("cellOptions", gauge), axisMin(0), setting("fieldMinMax", true, nil), color(c), minWidth(90)}
 }
 
-// text shows words in place of values: value, word, value, word.
-func text(words ...string) dashboard.ValueMapping {
+// valueMapping displays texts in place of values. The arguments alternate between value and text.
+func valueMapping(words ...string) dashboard.ValueMapping {
 	m := dashboard.ValueMap{Type: dashboard.MappingTypeValueToText, Options: map[string]dashboard.ValueMappingResult{}}
 	for i := 0; i < len(words); i += 2 {
 		m.Options[words[i]] = dashboard.ValueMappingResult{Text: &words[i+1], Index: new(int32(i / 2))}
@@ -129,15 +135,17 @@ func text(words ...string) dashboard.ValueMapping {
 	return dashboard.ValueMapping{ValueMap: &m}
 }
 
-// between shows a word in place of numbers in a range.
-func between(from, to *float64, word, color string) dashboard.ValueMapping {
+// rangeMapping displays a text in place of the numbers in a range. A nil bound leaves that end of
+// the range open.
+func rangeMapping(from, to *float64, word, color string) dashboard.ValueMapping {
 	return dashboard.ValueMapping{RangeMap: &dashboard.RangeMap{Type: dashboard.MappingTypeRangeToText,
 		Options: dashboard.DashboardRangeMapOptions{
 			From: from, To: to, Result: dashboard.ValueMappingResult{Text: &word, Color: &color},
 		}}}
 }
 
-// ifNull shows a text where there is no value, which would have the colour of the lowest threshold otherwise.
+// ifNull displays a text in place of a missing value, which would otherwise get the color of the
+// lowest threshold.
 func ifNull(text, color string) dashboard.ValueMapping {
 	return dashboard.ValueMapping{SpecialValueMap: &dashboard.SpecialValueMap{
 		Type: dashboard.MappingTypeSpecialValue,
@@ -147,20 +155,21 @@ func ifNull(text, color string) dashboard.ValueMapping {
 	}}
 }
 
-// otherName is shown for the value of a label beyond its limit.
-func otherName() dashboard.ValueMapping { return text(metric.Other, "(all others)") }
+// otherMapping gives a readable name to the value that replaces label values beyond the cardinality
+// limit.
+func otherMapping() dashboard.ValueMapping { return valueMapping(metric.Other, "(all others)") }
 
-// step is a colour from a value on.
-type step struct {
+// thresholdStep assigns a color to the values from a lower bound upward.
+type thresholdStep struct {
 	from  float64
 	color string
 }
 
-// thresholds colours a value: the first colour is that of all below the first limit.
-func thresholds(base string, more ...step) []field {
+// thresholds colors a value by the given steps. Values below the first step get the base color.
+func thresholds(base string, more ...thresholdStep) []field {
 	t := dashboard.ThresholdsConfig{Mode: dashboard.ThresholdsModeAbsolute, Steps: []dashboard.Threshold{{Color: base}}}
 	for _, s := range more {
 		t.Steps = append(t.Steps, dashboard.Threshold{Value: &s.from, Color: s.color})
 	}
-	return []field{colors(dashboard.FieldColorModeIdThresholds), setting("thresholds", t, func(c *config) { c.Thresholds = &t })}
+	return []field{colorMode(dashboard.FieldColorModeIdThresholds), setting("thresholds", t, func(c *fieldConfig) { c.Thresholds = &t })}
 }

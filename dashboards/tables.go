@@ -20,38 +20,41 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards/rules"
 )
 
-// columns are those of a table: keys, and after them values, in their order.
+// columns describes a table's columns in display order. Key columns hold labels, and value columns
+// hold query results.
 type columns struct {
-	keys   []metric.Label
-	names  []string // of the data
-	titles []string
-	calc   []object // fields that Grafana calculates from the data
-	fold   string   // the label whose values share a line
+	keys       []metric.Label
+	names      []string // field names in Grafana's data frame
+	titles     []string
+	calc       []object // options of Grafana's calculateField transformations
+	mergeLabel string   // rows that differ only in this label are merged
 }
 
-func (p *panel) head(name, title string, fields []field) *panel {
+// addColumn displays the field with the given name as a column.
+func (p *panel) addColumn(name, title string, fields []field) *panel {
 	p.names, p.titles = append(p.names, name), append(p.titles, title)
 	if p.Type == "table" {
-		fields = headed(title, fields)
+		fields = fitHeading(title, fields)
 	} else if len(fields) == 0 {
 		return p
 	}
 	return p.override("byName", title, fields...)
 }
 
-// key adds a column for a label; all keys come before all values.
+// key adds a column for a label. Add keys before the value columns that are grouped by them.
 func (p *panel) key(title string, l metric.Label, fields ...field) *panel {
 	p.keys = append(p.keys, l)
-	return p.head(l.Name, title, fields)
+	return p.addColumn(l.Name, title, fields)
 }
 
-// headed makes a column at least as wide as its heading, which Grafana would cut off on a narrow screen.
-func headed(title string, fields []field) []field {
+// fitHeading makes a column at least as wide as its heading, which Grafana would otherwise truncate
+// on narrow screens.
+func fitHeading(title string, fields []field) []field {
 	need := max(64, 24+8*utf8.RuneCountInString(title))
 	for _, f := range fields {
 		switch f.Id {
 		case "custom.filterable":
-			need += 20 // its funnel
+			need += 20 // width of the filter icon
 		case "custom.width", "custom.hidden":
 			return fields
 		case "custom.minWidth":
@@ -64,83 +67,92 @@ func headed(title string, fields []field) []field {
 	return append(fields, minWidth(need))
 }
 
-// column adds a column of values: one for each combination of the keys.
+// column adds a value column. The query must return one value per combination of keys.
 func (p *panel) column(title string, e promql.Expr, fields ...field) *panel {
-	return p.head(p.ask(title, e), title, fields)
+	return p.addColumn(p.tableQuery(title, e), title, fields)
 }
 
-// hidden asks for what only a derived field needs, and returns its name.
-func (p *panel) hidden(e promql.Expr) string { return p.ask("hidden", e) }
+// hiddenQuery adds a query that is only an input to calculated fields, and returns its field name.
+func (p *panel) hiddenQuery(e promql.Expr) string { return p.tableQuery("hidden", e) }
 
-// ask adds a query, and returns the name of its values.
-func (p *panel) ask(name string, e promql.Expr) string {
+// tableQuery adds an instant query in the table format and returns its field name.
+func (p *panel) tableQuery(name string, e promql.Expr) string {
 	p.query(name, true, prometheus.PromQueryFormatTable, e)
-	return "Value #" + ref(len(p.Targets)-1)
+	return "Value #" + refID(len(p.Targets)-1)
 }
 
-// derived adds a field that Grafana calculates from two others, for what would be too long in one query.
+// derived adds a field that Grafana calculates from two others. It avoids queries that would be too
+// long to read.
 func (p *panel) derived(name, left, operator, right string) *panel {
 	p.calc = append(p.calc, object{"mode": "binary", "alias": name, "binary": object{"left": left, "operator": operator, "right": right}})
 	return p
 }
 
-// counted asks for the number of some things, and returns its name. Where columns are sums and shares of parts that do not overlap,
-// Prometheus reads each once, and Grafana does the rest.
-func (p *panel) counted(c collectors.Count) string {
-	return p.hidden(p.board.total(count(c), p.keys...))
+// countQuery adds a hidden query for a count and returns its field name. If a table shows sums and
+// ratios of disjoint counts, this lets Prometheus read each count once and leaves the arithmetic to
+// Grafana.
+func (p *panel) countQuery(c collectors.Count) string {
+	return p.hiddenQuery(p.board.total(count(c), p.keys...))
 }
 
-// reduced adds a field that a reducer of Grafana makes of others, and returns its name.
-func (p *panel) reduced(name, reducer string, of ...string) string {
-	p.calc = append(p.calc, object{"mode": "reduceRow", "alias": name, "reduce": object{"include": of, "reducer": reducer}})
+// reduced adds a field that combines other fields with a Grafana reducer, and returns its name.
+func (p *panel) reduced(name, reducer string, fields ...string) string {
+	p.calc = append(p.calc, object{"mode": "reduceRow", "alias": name, "reduce": object{"include": fields, "reducer": reducer}})
 	return name
 }
 
-// summed adds up others; no value counts as 0.
-func (p *panel) summed(name string, of ...string) string { return p.reduced(name, "sum", of...) }
+// summed adds a field with the sum of other fields and returns its name. Missing values are treated
+// as 0.
+func (p *panel) summed(name string, fields ...string) string {
+	return p.reduced(name, "sum", fields...)
+}
 
-// divided adds a column with the share that a part has in a whole.
-func (p *panel) divided(title, part, whole string, fields ...field) *panel {
+// ratioColumn adds a column that shows part divided by whole.
+func (p *panel) ratioColumn(title, part, whole string, fields ...field) *panel {
 	if fields == nil {
 		fields = units[collectors.UnitRatio]
 	}
 	share := "share " + title
-	return p.derived(share, p.summed("number "+title, part), "/", whole).head(share, title, fields)
+	return p.derived(share, p.summed("number "+title, part), "/", whole).addColumn(share, title, fields)
 }
 
-// judged gives a value its unit, and the colour of its limit if it has one.
-func (p *panel) judged(k collectors.KPI) []field {
+// kpiFields returns the settings for a KPI's unit and threshold colors. It also ties the KPI's
+// alerts to the panel.
+func (p *panel) kpiFields(k collectors.KPI) []field {
 	fields := slices.Clone(units[k.Unit])
 	for _, l := range p.board.limits(k) {
-		fields = append(append(fields, l.fields()...), colouredText())
-		p.watched(l.alerts...)
+		fields = append(append(fields, l.fields()...), coloredText())
+		p.watchedBy(l.alerts...)
 	}
 	return fields
 }
 
-// kpi adds a column with a KPI. One with a limit is empty where there is less than its alert needs.
+// kpi adds a column for a KPI. If the KPI has a limit, a cell is empty when its sample is smaller
+// than the alert requires.
 func (p *panel) kpi(title string, k collectors.KPI, fields ...field) *panel {
 	if k.Unit != collectors.UnitCount {
-		fields = append(p.judged(k), fields...)
+		fields = append(p.kpiFields(k), fields...)
 	}
 	s := p.board.scope
 	for _, l := range p.board.limits(k) {
-		s.Least = l.least
+		s.MinCount = l.minCount
 	}
 	return p.column(title, s.KPI(k, promql.Range, "", p.keys...), fields...)
 }
 
-// slow adds a column with a quantile of the times of which a KPI is the average, which is empty in the same way.
-func (p *panel) slow(title string, q float64, k collectors.KPI) *panel {
-	e := quantile(q, p.board.of(k.Part.Series[0].Metric), p.board.span, p.keys...)
+// quantileColumn adds a column with a quantile of the histogram that k averages. As with kpi, cells
+// with too small a sample are empty.
+func (p *panel) quantileColumn(title string, q float64, k collectors.KPI) *panel {
+	e := quantile(q, p.board.of(k.Part.Series[0].Metric), p.board.quantileWindow, p.keys...)
 	for _, l := range p.board.limits(k) {
-		e = e.And(p.board.total(count(k.Whole), p.keys...).Where(">=", l.least))
+		e = e.And(p.board.total(count(k.Whole), p.keys...).Where(">=", l.minCount))
 	}
-	return p.column(title, e, p.judged(k)...)
+	return p.column(title, e, p.kpiFields(k)...)
 }
 
-// folded makes one line of those of a single query that differ in a label only: with all its values, and the least of theirs.
-func (p *panel) folded(l metric.Label) *panel { p.fold = l.Name; return p }
+// mergeRowsBy merges rows that differ only in the label l. A merged row lists all values of the
+// label and shows the smallest query result. The panel must have a single query.
+func (p *panel) mergeRowsBy(l metric.Label) *panel { p.mergeLabel = l.Name; return p }
 
 // sortBy sorts a table, largest first.
 func (p *panel) sortBy(title string) *panel {
@@ -148,14 +160,15 @@ func (p *panel) sortBy(title string) *panel {
 	return p
 }
 
-// finish joins the columns of a table, gives a text that stands for no value its colour, and an axis of counts room for
-// whole numbers: at 2.5, Grafana 10 writes the text for no value.
+// finish completes a panel before it is placed. It joins a table's columns, colors the text for
+// missing values, and extends count axes far enough to have only integer ticks. Grafana 10 would
+// label a tick such as 2.5 with the text for missing values.
 func (p *panel) finish() {
 	d := &p.FieldConfig.Defaults
 	if p.Type == "timeseries" {
-		p.none(strings.Replace(*d.NoValue, "No recent data on", "Not yet enough data on", 1))
+		p.noValue(strings.Replace(*d.NoValue, "No recent data on", "Not yet enough data on", 1))
 		if *d.Unit != unitCount {
-			p.set(anyDecimals()) // or else an axis has 0%, 1%, 1%, 2%
+			p.set(anyDecimals()) // otherwise an axis could read 0%, 1%, 1%, 2%
 		} else {
 			p.chart(func(c *timeseries.FieldConfig) {
 				if c.AxisSoftMax == nil || *c.AxisSoftMax < 20 {
@@ -166,8 +179,8 @@ func (p *panel) finish() {
 	}
 	null := ifNull("–", neutral)
 	if p.Type == "stat" {
-		null = ifNull(*d.NoValue, p.noneColor)
-		if len(p.Targets) > 1 { // or else the one that is left when the others have no value loses its name
+		null = ifNull(*d.NoValue, p.noValueColor)
+		if len(p.Targets) > 1 { // otherwise a value loses its name when the other queries return nothing
 			options[stat.Options](p).TextMode = common.BigValueTextModeValueAndName
 		}
 	}
@@ -185,10 +198,10 @@ func (p *panel) finish() {
 	for _, c := range p.calc {
 		p.transform("calculateField", c)
 	}
-	if p.fold != "" {
+	if p.mergeLabel != "" {
 		fields := object{"Time": object{"aggregations": []string{}, "operation": "groupby"}}
 		for i, name := range p.names {
-			reducer := map[string]string{p.fold: "uniqueValues", "Value": "min"}[name]
+			reducer := map[string]string{p.mergeLabel: "uniqueValues", "Value": "min"}[name]
 			if reducer == "" {
 				fields[name] = fields["Time"]
 				continue
@@ -204,34 +217,38 @@ func (p *panel) finish() {
 	}
 	p.transform("filterFieldsByName", object{"include": object{"names": append(slices.Sorted(maps.Keys(order)), "Time")}}).
 		transform("organize", object{"excludeByName": object{}, "indexByName": order, "renameByName": rename})
-	// All lines have the same time, so this makes one table of them, and none where there is no line: only then does
-	// Grafana 10 show the panel's own text rather than "No data".
+	// All rows have the same time, so partitioning by it returns one table, or no table if there
+	// are no rows. Only in the latter case does Grafana 10 show the panel's own text instead of "No
+	// data".
 	p.transform("partitionByValues", object{"fields": []string{"Time"}})
 }
 
-func sorting(name string, desc bool) object {
+func sortOptions(name string, desc bool) object {
 	return object{"fields": object{}, "sort": []object{{"field": name, "desc": desc}}}
 }
 
-// enough is how many things a share without an alert needs to be judged.
-const enough = collectors.Enough
+// minSampleSize is the smallest sample for which a ratio is compared with its thresholds, unless an
+// alert requires more.
+const minSampleSize = collectors.Enough
 
-// barsOf are bars of what a table with one query shows, added up by one of its labels, in the label's order. Grafana's bar chart
-// has a text of its own where there is nothing to show, which no panel can change.
-func (b *board) barsOf(title, description string, all *panel, l metric.Label, as []named) *panel {
-	p := b.breakdown(title, description).sharing(all).grouped(l).transform("sortBy", sorting(l.Name, false)).
-		override("byName", l.Name, mapped(spelled(as)))
+// barsFromTable creates a bar gauge that sums the results of a single-query table by one label,
+// sorted by that label. It avoids Grafana's bar chart panel, whose text for missing data cannot be
+// changed.
+func (b *board) barsFromTable(title, description string, all *panel, l metric.Label, styles []labelStyle) *panel {
+	p := b.breakdown(title, description).reuseQueriesOf(all).grouped(l).transform("sortBy", sortOptions(l.Name, false)).
+		override("byName", l.Name, mapped(nameMapping(styles)))
 	o := options[bargauge.Options](p)
-	o.ReduceOptions, o.NamePlacement, o.MinVizHeight = eachOf(len(l.Values)), common.BarGaugeNamePlacementLeft, 8
+	o.ReduceOptions, o.NamePlacement, o.MinVizHeight = perRowOptions(len(l.Values)), common.BarGaugeNamePlacementLeft, 8
 	return p
 }
 
-// eachOf shows the numbers of some lines, rather than the last of each column.
-func eachOf(lines int) common.ReduceDataOptions {
+// perRowOptions makes a panel show one value per row, up to the given number of rows, instead of
+// the last value of each column.
+func perRowOptions(lines int) common.ReduceDataOptions {
 	return common.ReduceDataOptions{Values: new(true), Limit: new(float64(lines)), Fields: new("/^Value/"), Calcs: []string{"lastNotNull"}}
 }
 
-// grouped adds up the values of a shared query by some of its labels.
+// grouped sums the results of a reused query by the given labels.
 func (p *panel) grouped(by ...metric.Label) *panel {
 	fields := object{"Value": object{"aggregations": []string{"sum"}, "operation": "aggregate"}}
 	for _, l := range by {
@@ -240,21 +257,22 @@ func (p *panel) grouped(by ...metric.Label) *panel {
 	return p.transform("groupBy", object{"fields": fields})
 }
 
-// perPair is a table with a line for each assistant and channel. Both lead to the same dashboard for that one alone.
-func (b *board) perPair(title, description string) *panel {
+// botChannelTable creates a table with one row per bot and channel. Each row links to the same
+// dashboard, filtered to that bot and channel.
+func (b *board) botChannelTable(title, description string) *panel {
 	links := []v2.DataLink{linkTo("Show this one alone", "/d/${__dashboard.uid}",
-		append([]string{"${window:queryparam}", "${compare:queryparam}"}, alone...)...)}
+		append([]string{"${window:queryparam}", "${compare:queryparam}"}, rowVariables...)...)}
 	if url := b.cfg.Rules.ConversationsURL; url != "" {
-		there := linkTo("Conversations", rules.Fill(url, func(name string) string {
+		link := linkTo("Conversations", rules.Fill(url, func(name string) string {
 			return map[string]string{
 				"bot": "${__data.fields.Assistant:percentencode}", "channel": "${__data.fields.Channel:percentencode}", "from": "${__from}",
 				"to": "${__to}",
 			}[name]
 		}))
-		there.TargetBlank = new(true)
-		links = append(links, there)
+		link.TargetBlank = new(true)
+		links = append(links, link)
 	}
-	return b.list(title, description+" Click an assistant to see it alone; the funnel of a heading searches.").
+	return b.table(title, description+" Click an assistant to see it alone; the funnel of a heading searches.").
 		key("Assistant", metric.Bot, minWidth(110), filterable(), linked(links...)).
 		key("Channel", metric.Channel, minWidth(64), filterable())
 }

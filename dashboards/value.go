@@ -13,14 +13,14 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards/rules"
 )
 
-// Value is what a chat is worth that needed no human.
+// Value is the monetary value of a chat that needed no human agent.
 type Value struct {
 	Amount   float64                `yaml:"amount"`
 	Currency string                 `yaml:"currency"`
-	Bots     map[rules.Name]float64 `yaml:"bots"` // amounts of those for which it is another one
+	Bots     map[rules.Name]float64 `yaml:"bots"` // overrides Amount for individual bots
 }
 
-// check returns an error that names what cannot be a value.
+// check returns an error that names the first invalid setting.
 func (v Value) check() error {
 	for _, bot := range slices.Sorted(maps.Keys(v.Bots)) {
 		if v.Bots[bot] < 0 {
@@ -36,38 +36,40 @@ func (v Value) check() error {
 	return nil
 }
 
-// valueModule has no dashboard: the overview says what assistants are worth, and leads to what models cost.
+// valueModule has no dashboard of its own. It adds the money saved to the overview, with a link to
+// the LLM costs on the AI dashboard.
 func valueModule() module {
 	m := llmModule()
 	return module{uid: m.uid, title: m.title, headlines: func(b *board) headlines {
 		if v := b.cfg.Value; v.Amount == 0 && len(v.Bots) == 0 {
 			return headlines{}
 		}
-		return headlines{numbers: []*panel{b.saved()}}
+		return headlines{numbers: []*panel{b.moneySaved()}}
 	}}
 }
 
-// saved is the value of chats without what models cost. Costs in other currencies stand beside it.
-func (b *board) saved() *panel {
-	own, in := cmp.Or(b.cfg.Value.Currency, event.DefaultCurrency), collectors.Currency
+// moneySaved shows the value of the chats minus the LLM cost in the same currency. Costs in other
+// currencies are listed separately.
+func (b *board) moneySaved() *panel {
+	currency, in := cmp.Or(b.cfg.Value.Currency, event.DefaultCurrency), collectors.Currency
 	none := promql.Number(0).Func("vector")
 	cost := func(ago promql.Window) promql.Expr {
-		return b.scope.Count(collectors.Cost.Part.Is(in.Name, own), promql.Range, ago).Or(none)
+		return b.scope.Count(collectors.Cost.Part.Is(in.Name, currency), promql.Range, ago).Or(none)
 	}
-	net := func(ago promql.Window) promql.Expr { return b.worth(ago).Sub(cost(ago)) }
-	known := b.of(collectors.ChatsOutcome).AtStart(earlier).Latest(recent).Sum() // or else it would seem to have grown
-	return b.number("Money saved", "What the chats are worth that ended without a human, and whose user did not come back within three "+
+	net := func(ago promql.Window) promql.Expr { return b.chatValue(ago).Sub(cost(ago)) }
+	known := b.of(collectors.ChatsOutcome).AtStart(compareOffset).Latest(recentWindow).Sum() // a partly covered comparison period would suggest growth
+	return b.stat("Money saved", "What the chats are worth that ended without a human, and whose user did not come back within three "+
 		"days, less what language models cost in the same currency; and what models cost for each of these chats.").
-		now(own, net("")).
-		now(own+", "+comparedWith, net(earlier).And(known), color(neutral)).
-		now("cost of such a chat", cost("").Per(b.total(collectors.HeldChats))).
-		now("not subtracted: {{"+in.Name+"}}", b.total(count(collectors.Cost.Part.Not(in.Name, own)), in).Where(">", 0)).
-		now("calls without a price", b.total(collectors.UnpricedCalls).Where(">", 0), units[collectors.UnitCount]...).
-		set(units[collectors.UnitMoney]...).none(noneClosed)
+		instant(currency, net("")).
+		instant(currency+", "+comparedWith, net(compareOffset).And(known), color(neutral)).
+		instant("cost of such a chat", cost("").Per(b.total(collectors.HeldChats))).
+		instant("not subtracted: {{"+in.Name+"}}", b.total(count(collectors.Cost.Part.Not(in.Name, currency)), in).Where(">", 0)).
+		instant("calls without a price", b.total(collectors.UnpricedCalls).Where(">", 0), units[collectors.UnitCount]...).
+		set(units[collectors.UnitMoney]...).noValue(noClosedChats)
 }
 
-// worth is the value of the chats that held.
-func (b *board) worth(ago promql.Window) promql.Expr {
+// chatValue returns the total value of the contained chats that had no repeat contact.
+func (b *board) chatValue(ago promql.Window) promql.Expr {
 	v := b.cfg.Value
 	if len(v.Bots) == 0 {
 		return promql.Number(v.Amount).Mul(b.scope.KPI(collectors.HeldChats, promql.Range, ago))
@@ -75,7 +77,7 @@ func (b *board) worth(ago promql.Window) promql.Expr {
 	bots := b.of(collectors.ChatsOpen).Latest(promql.Range).Sum(metric.Bot)
 	each := promql.Number(0).Mul(bots).Add(promql.Number(v.Amount))
 	for _, bot := range slices.Backward(slices.Sorted(maps.Keys(v.Bots))) {
-		each = promql.Number(v.Bots[bot]).Func("vector").Labelled(metric.Bot, string(bot)).Or(each)
+		each = promql.Number(v.Bots[bot]).Func("vector").WithLabel(metric.Bot, string(bot)).Or(each)
 	}
 	return b.scope.KPI(collectors.HeldChats, promql.Range, ago, metric.Bot).Mul(each).Sum()
 }

@@ -13,8 +13,8 @@ import (
 )
 
 // Of a day in which shop held 100 - 10 chats and bank 50 - 5, models cost 24 USD and 12 EUR. Two calls an hour have no price.
-func TestMoneySaved(t *testing.T) {
-	var past promtest.History
+func TestMoneySavedSubtractsLLMCostFromChatValue(t *testing.T) {
+	var history promtest.History
 	for series, hourly := range map[string]float64{
 		`bot_chats_outcome_total{bot="shop",outcome="contained"}`:     3.75,
 		`bot_chats_outcome_total{bot="shop",outcome="resolved"}`:      1.25,
@@ -29,7 +29,7 @@ func TestMoneySaved(t *testing.T) {
 		`bot_llm_cost_total{bot="bank",currency="EUR"}`:               0.5,
 		`bot_llm_unpriced_calls_total{bot="bank"}`:                    2,
 	} {
-		past.Load(t, time.Hour, fmt.Sprintf("%s 0+%vx216 %v+%vx23", strings.Replace(series, "{", `{job="j",instance="i",channel="web",`, 1), hourly/2, 109*hourly, hourly))
+		history.Load(t, time.Hour, fmt.Sprintf("%s 0+%vx216 %v+%vx23", strings.Replace(series, "{", `{job="j",instance="i",channel="web",`, 1), hourly/2, 109*hourly, hourly))
 	}
 	view := view
 	view.Compare = 24 * time.Hour
@@ -49,16 +49,16 @@ func TestMoneySaved(t *testing.T) {
 		if i < 0 {
 			continue
 		}
-		have := map[string]float64{}
+		got := map[string]float64{}
 		for _, q := range shown[i].Queries() {
-			for _, v := range past.At(t, view.Fill(q.Expr), time.Unix(0, 0).Add(240*time.Hour)) {
-				have[*q.LegendFormat] += v.F
+			for _, v := range history.At(t, view.Fill(q.Expr), time.Unix(0, 0).Add(240*time.Hour)) {
+				got[*q.LegendFormat] += v.F
 			}
 		}
 		for name, v := range want {
-			require.InDelta(t, v, have[name], 0.1, "%s: %s", settings, name)
+			require.InDelta(t, v, got[name], 0.1, "%s: %s", settings, name)
 			if len(name) == 3 { // a day before, all was half
-				require.InDelta(t, v/2, have[name+", "+comparedWith], 0.1, settings)
+				require.InDelta(t, v/2, got[name+", "+comparedWith], 0.1, settings)
 			}
 		}
 	}

@@ -29,22 +29,22 @@ const (
 	oneWeek = 7 * oneDay
 )
 
-// since is when simulated weeks begin: a Monday.
-var since = time.Date(2026, 1, 5, 0, 0, 0, 0, time.UTC)
+// simulationStart is when simulated weeks begin: a Monday.
+var simulationStart = time.Date(2026, 1, 5, 0, 0, 0, 0, time.UTC)
 
-// assistants have a tenth of their chats by phone, a quarter on WhatsApp and the rest on their page: there, users send 600 messages an hour,
+// chatsPerHourByBot have a tenth of their chats by phone, a quarter on WhatsApp and the rest on their page: there, users send 600 messages an hour,
 // or 30, or have 5 chats a day.
-var assistants = map[string]float64{"busy": 400, "small": 20, "tiny": 8. / 24}
+var chatsPerHourByBot = map[string]float64{"busy": 400, "small": 20, "tiny": 8. / 24}
 
-func nightly(t *testing.T) {
+func skipUnlessCheckAlerts(t *testing.T) {
 	t.Helper()
 	if os.Getenv("CHECK_ALERTS") == "" {
 		t.Skip("takes minutes: run by make check-alerts")
 	}
 }
 
-// live writes what alerts read of an assistant's simulated life.
-func live(t *testing.T, data string, alerts []*rules.Alert, name string, length time.Duration, adjust func(time.Time, *simulate.Behavior), incidents ...string) {
+// writeBotHistory writes what alerts read of an assistant's simulated life.
+func writeBotHistory(t *testing.T, data string, alerts []*rules.Alert, name string, length time.Duration, adjust func(time.Time, *simulate.Behavior), incidents ...string) {
 	t.Helper()
 	var list simulate.Incidents
 	for _, i := range incidents {
@@ -56,7 +56,7 @@ func live(t *testing.T, data string, alerts []*rules.Alert, name string, length 
 	}}, oneWeek, t.TempDir())
 	defer recorder.Close()
 	sim := simulate.New(simulate.Config{
-		Seed: 1, Start: since, ChatsPerHour: assistants[name], Bots: []simulate.Bot{{Name: name}}, Incidents: list,
+		Seed: 1, Start: simulationStart, ChatsPerHour: chatsPerHourByBot[name], Bots: []simulate.Bot{{Name: name}}, Incidents: list,
 		Adjust: func(at time.Time, _, _ string, b *simulate.Behavior) {
 			b.ModelErrorShare = 0.01
 			if adjust != nil {
@@ -64,7 +64,7 @@ func live(t *testing.T, data string, alerts []*rules.Alert, name string, length 
 			}
 		},
 	})
-	end := since.Add(length)
+	end := simulationStart.Add(length)
 	decoder := event.NewDecoder(event.Config{})
 	for at, e := sim.Next(); at.Before(end); at, e = sim.Next() {
 		var reject *event.Reject
@@ -81,29 +81,29 @@ func live(t *testing.T, data string, alerts []*rules.Alert, name string, length 
 	require.NoError(t, blocks.Write(ctx, history))
 }
 
-// message is what Alertmanager sends when an alert begins to fire, and nothing silences it.
-type message struct {
-	alert *rules.Alert
-	of    string
-	at    time.Time
+// notification is what Alertmanager sends when an alert begins to fire, and nothing silences it.
+type notification struct {
+	alert   *rules.Alert
+	subject string
+	at      time.Time
 }
 
-func (m message) String() string {
-	return fmt.Sprintf("%s %s %s of %s on %s", m.alert.Severity, m.alert.Name, m.alert.Suffix, m.of, m.at.Format(moment))
+func (m notification) String() string {
+	return fmt.Sprintf("%s %s %s of %s on %s", m.alert.Severity, m.alert.Name, m.alert.Suffix, m.subject, m.at.Format(timeLayout))
 }
 
-// messages are those of a time. Of the forms of one alert, which come in the order of their windows, an earlier one silences the later.
-func (c *checker) messages(t *testing.T, alerts []*rules.Alert) []message {
+// notifications are those of a time. Of the forms of one alert, which come in the order of their windows, an earlier one silences the later.
+func (c *checker) notifications(t *testing.T, alerts []*rules.Alert) []notification {
 	t.Helper()
-	var sent []message
-	firing := map[string][]spell{} // by alert and subject, with the time that alerts go on to fire
+	var sent []notification
+	firing := map[string][]firingPeriod{} // by alert and subject, with the time that alerts go on to fire
 	for _, a := range alerts {
 		found, err := c.firings(t.Context(), a)
 		require.NoError(t, err)
-		for _, of := range slices.Sorted(maps.Keys(found)) {
-			key := a.Name + " " + of
+		for _, subject := range slices.Sorted(maps.Keys(found)) {
+			key := a.Name + " " + subject
 			earlier := firing[key]
-			for _, s := range found[of].fired {
+			for _, s := range found[subject].fired {
 				s.until = s.until.Add(time.Duration(a.KeepFiring))
 				at := s.from
 				for _, e := range earlier {
@@ -112,35 +112,35 @@ func (c *checker) messages(t *testing.T, alerts []*rules.Alert) []message {
 					}
 				}
 				if !at.After(s.until) {
-					sent = append(sent, message{a, of, at})
+					sent = append(sent, notification{a, subject, at})
 				}
 				firing[key] = append(firing[key], s)
 			}
 		}
 	}
-	slices.SortFunc(sent, func(a, b message) int { return a.at.Compare(b.at) })
+	slices.SortFunc(sent, func(a, b notification) int { return a.at.Compare(b.at) })
 	return sent
 }
 
 // In ten healthy weeks with a public holiday and two restarts of the bot each week, nearly nothing is sent.
 func TestHealthyWeeks(t *testing.T) {
 	program := proctest.Tool(t, "PROMETHEUS")
-	nightly(t)
+	skipUnlessCheckAlerts(t)
 	_, alerts, err := rules.Rules(rules.Defaults())
 	require.NoError(t, err)
 	const weeks = 10
 	dir, data := t.TempDir(), t.TempDir()
 	ordinary := []string{"holiday@2026-02-05T00:00:00Z/24h"}
 	for w := range weeks {
-		ordinary = append(ordinary, "silent-bot@"+since.AddDate(0, 0, 7*w+1).Format(time.DateOnly)+"T14:00:00Z/4m",
-			"no-traffic@"+since.AddDate(0, 0, 7*w+3).Format(time.DateOnly)+"T10:00:00Z/4m")
+		ordinary = append(ordinary, "silent-bot@"+simulationStart.AddDate(0, 0, 7*w+1).Format(time.DateOnly)+"T14:00:00Z/4m",
+			"no-traffic@"+simulationStart.AddDate(0, 0, 7*w+3).Format(time.DateOnly)+"T10:00:00Z/4m")
 	}
-	for name := range assistants {
-		live(t, data, alerts, name, weeks*oneWeek, nil, ordinary...)
+	for name := range chatsPerHourByBot {
+		writeBotHistory(t, data, alerts, name, weeks*oneWeek, nil, ordinary...)
 	}
-	c := &checker{start(t, program, dir, data).api(t), since.Add(weeks * oneWeek), weeks * oneWeek}
+	c := &checker{startPrometheus(t, program, dir, data).api(t), simulationStart.Add(weeks * oneWeek), weeks * oneWeek}
 	count := map[string]int{}
-	for _, m := range c.messages(t, alerts) {
+	for _, m := range c.notifications(t, alerts) {
 		t.Log(m)
 		count[m.alert.Severity]++
 	}
@@ -150,27 +150,29 @@ func TestHealthyWeeks(t *testing.T) {
 
 // outage is noticed by an alert within a time, from the third week on.
 type outage struct {
-	of, alert string
-	day       int
-	length    time.Duration
-	within    time.Duration
-	incident  string // or:
-	behavior  func(*simulate.Behavior)
+	bot, alert string
+	day        int
+	length     time.Duration
+	within     time.Duration
+	incident   string // or:
+	behavior   func(*simulate.Behavior)
 }
 
-func (o outage) from() time.Time { return since.Add(time.Duration(o.day)*oneDay + 13*time.Hour) }
+func (o outage) from() time.Time {
+	return simulationStart.Add(time.Duration(o.day)*oneDay + 13*time.Hour)
+}
 
 var outages = []outage{
-	{of: "small", day: 14, length: 2 * time.Hour, incident: "silent-bot", alert: "critical BotSilent 45m", within: 50 * time.Minute},
-	{of: "small", day: 15, length: 5 * time.Hour, incident: "no-traffic", alert: "warning BotTrafficStopped 3h", within: 190 * time.Minute},
-	{of: "busy", day: 14, length: time.Hour, incident: "silent-bot", alert: "critical BotSilent 10m", within: 12 * time.Minute},
-	{of: "busy", day: 15, length: time.Hour, incident: "no-traffic", alert: "critical BotTrafficStopped 8m", within: 11 * time.Minute},
-	{of: "busy", day: 16, length: time.Hour, incident: "slow-answers", alert: "warning BotAnswersSlow", within: 20 * time.Minute},
-	{of: "busy", day: 17, length: 4 * time.Hour, incident: "no-handover", alert: "warning BotHandoverFell", within: 2 * time.Hour},
-	{of: "busy", day: 18, length: 2 * time.Hour, incident: "wrong-votes", alert: "warning BotEventsRejectedHigh 30m", within: time.Hour},
-	{of: "busy", day: 21, length: time.Hour, alert: "warning BotModelErrorsHigh 15m", within: 15 * time.Minute, behavior: func(b *simulate.Behavior) { b.ModelErrorShare = 0.9 }},
-	{of: "tiny", day: 14, length: 2 * oneDay, incident: "silent-bot", alert: "warning BotSilent 1d", within: 26 * time.Hour},
-	{of: "tiny", day: 18, length: 5 * oneDay, incident: "no-traffic", alert: "warning BotTrafficStopped 3d", within: 4 * oneDay},
+	{bot: "small", day: 14, length: 2 * time.Hour, incident: "silent-bot", alert: "critical BotSilent 45m", within: 50 * time.Minute},
+	{bot: "small", day: 15, length: 5 * time.Hour, incident: "no-traffic", alert: "warning BotTrafficStopped 3h", within: 190 * time.Minute},
+	{bot: "busy", day: 14, length: time.Hour, incident: "silent-bot", alert: "critical BotSilent 10m", within: 12 * time.Minute},
+	{bot: "busy", day: 15, length: time.Hour, incident: "no-traffic", alert: "critical BotTrafficStopped 8m", within: 11 * time.Minute},
+	{bot: "busy", day: 16, length: time.Hour, incident: "slow-answers", alert: "warning BotAnswersSlow", within: 20 * time.Minute},
+	{bot: "busy", day: 17, length: 4 * time.Hour, incident: "no-handover", alert: "warning BotHandoverFell", within: 2 * time.Hour},
+	{bot: "busy", day: 18, length: 2 * time.Hour, incident: "wrong-votes", alert: "warning BotEventsRejectedHigh 30m", within: time.Hour},
+	{bot: "busy", day: 21, length: time.Hour, alert: "warning BotModelErrorsHigh 15m", within: 15 * time.Minute, behavior: func(b *simulate.Behavior) { b.ModelErrorShare = 0.9 }},
+	{bot: "tiny", day: 14, length: 2 * oneDay, incident: "silent-bot", alert: "warning BotSilent 1d", within: 26 * time.Hour},
+	{bot: "tiny", day: 18, length: 5 * oneDay, incident: "no-traffic", alert: "warning BotTrafficStopped 3d", within: 4 * oneDay},
 }
 
 // Each outage is noticed in its time, and when it is over, nothing new is sent. In short form, this is about the small assistant.
@@ -184,40 +186,40 @@ func TestOutagesAreNoticed(t *testing.T) {
 		alerts = slices.DeleteFunc(alerts, func(a *rules.Alert) bool { return a.Name != "BotSilent" && a.Name != "BotTrafficStopped" })
 	}
 	dir, data := t.TempDir(), t.TempDir()
-	for name := range assistants {
+	for name := range chatsPerHourByBot {
 		if testing.Short() && name != "small" {
 			continue
 		}
 		var incidents []string
 		for _, o := range outages {
-			if o.of == name && o.incident != "" {
+			if o.bot == name && o.incident != "" {
 				incidents = append(incidents, fmt.Sprintf("%s@%s/%s", o.incident, o.from().Format(time.RFC3339), o.length))
 			}
 		}
-		live(t, data, alerts, name, time.Duration(last+1)*oneDay, func(at time.Time, b *simulate.Behavior) {
+		writeBotHistory(t, data, alerts, name, time.Duration(last+1)*oneDay, func(at time.Time, b *simulate.Behavior) {
 			for _, o := range outages {
-				if o.of == name && o.behavior != nil && !at.Before(o.from()) && at.Before(o.from().Add(o.length)) {
+				if o.bot == name && o.behavior != nil && !at.Before(o.from()) && at.Before(o.from().Add(o.length)) {
 					o.behavior(b)
 				}
 			}
 		}, incidents...)
 	}
-	c := &checker{start(t, program, dir, data).api(t), since.Add(time.Duration(last+1) * oneDay), time.Duration(last-13) * oneDay}
-	sent := c.messages(t, alerts)
+	c := &checker{startPrometheus(t, program, dir, data).api(t), simulationStart.Add(time.Duration(last+1) * oneDay), time.Duration(last-13) * oneDay}
+	sent := c.notifications(t, alerts)
 	for _, m := range sent {
 		t.Log(m)
 		if !slices.ContainsFunc(outages, func(o outage) bool {
-			return strings.HasPrefix(m.of, o.of) && !m.at.Before(o.from()) && m.at.Before(o.from().Add(o.length+30*time.Minute))
+			return strings.HasPrefix(m.subject, o.bot) && !m.at.Before(o.from()) && m.at.Before(o.from().Add(o.length+30*time.Minute))
 		}) {
 			t.Errorf("after all is well: %s", m)
 		}
 	}
 	for _, o := range outages {
-		if o.day > last || testing.Short() && o.of != "small" {
+		if o.day > last || testing.Short() && o.bot != "small" {
 			continue
 		}
-		i := slices.IndexFunc(sent, func(m message) bool {
-			return strings.HasPrefix(m.of, o.of) && !m.at.Before(o.from()) && strings.HasPrefix(m.String(), o.alert)
+		i := slices.IndexFunc(sent, func(m notification) bool {
+			return strings.HasPrefix(m.subject, o.bot) && !m.at.Before(o.from()) && strings.HasPrefix(m.String(), o.alert)
 		})
 		if i < 0 {
 			t.Errorf("nobody hears of %s", o.alert)
@@ -231,7 +233,7 @@ func TestOutagesAreNoticed(t *testing.T) {
 // Twenty servers begin after they were away for twenty minutes, each at another moment of its interval. The exporter was there all the time.
 func TestRestartsAreQuiet(t *testing.T) {
 	program, promtool := proctest.Tool(t, "PROMETHEUS"), proctest.Tool(t, "PROMTOOL")
-	nightly(t)
+	skipUnlessCheckAlerts(t)
 	exporter := proctest.Listening(proctest.Start(t, exec.Command(proctest.Program(t), "serve", "--nats.embedded", "--nats.embedded.address=127.0.0.1:0",
 		"--storage.path="+t.TempDir(), "--web.listen-address=127.0.0.1:0")))
 	exporter.Ready()
@@ -245,11 +247,11 @@ func TestRestartsAreQuiet(t *testing.T) {
 	shipped, err := filepath.Abs("../../deploy/prometheus/rules/bot-exporter.yml")
 	require.NoError(t, err)
 
-	var servers []server
+	var servers []promServer
 	for i := range 20 {
 		data := t.TempDir()
 		require.NoError(t, os.CopyFS(data, os.DirFS(before)))
-		servers = append(servers, start(t, program, t.TempDir(), data, fmt.Sprintf("global: {scrape_interval: 1m, evaluation_interval: 1m, external_labels: {server: '%d'}}", i),
+		servers = append(servers, startPrometheus(t, program, t.TempDir(), data, fmt.Sprintf("global: {scrape_interval: 1m, evaluation_interval: 1m, external_labels: {server: '%d'}}", i),
 			"rule_files: ["+shipped+"]", "scrape_configs: [{job_name: bot-exporter, static_configs: [{targets: ['"+exporter.Address+"']}]}]"))
 	}
 	pending := 0

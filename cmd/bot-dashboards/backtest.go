@@ -21,13 +21,13 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards/rules"
 )
 
-// rehearse says how often and when each alert would have fired, had its rule been loaded.
-func (c *checker) rehearse(ctx context.Context, cfg rules.Config, out io.Writer) error {
+// backtest prints how often and when each alert would have fired if its rule had been loaded.
+func (c *checker) backtest(ctx context.Context, cfg rules.Config, out io.Writer) error {
 	_, alerts, err := rules.Rules(cfg)
 	if err != nil {
 		return err
 	}
-	if err := c.scraped(ctx, cfg.Selector); err != nil {
+	if err := c.checkScraped(ctx, cfg.Selector); err != nil {
 		return err
 	}
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
@@ -44,16 +44,16 @@ func (c *checker) rehearse(ctx context.Context, cfg rules.Config, out io.Writer)
 		if len(found) == 0 {
 			quiet++
 		}
-		for _, of := range slices.Sorted(maps.Keys(found)) {
-			fmt.Fprintf(table, "%s\t%s\t%s\n", name, of, found[of])
+		for _, subject := range slices.Sorted(maps.Keys(found)) {
+			fmt.Fprintf(table, "%s\t%s\t%s\n", name, subject, found[subject])
 		}
 	}
-	fmt.Fprintf(table, "\n%d of %d rules would not have fired since %s.\n", quiet, len(alerts), c.now.Add(-c.span).Format(moment))
+	fmt.Fprintf(table, "\n%d of %d rules would not have fired since %s.\n", quiet, len(alerts), c.now.Add(-c.span).Format(timeLayout))
 	return errors.Join(append(errs, table.Flush())...)
 }
 
-// scraped returns an error if there is nothing to judge.
-func (c *checker) scraped(ctx context.Context, selector string) error {
+// checkScraped returns an error if Prometheus has no exporter data in the time range.
+func (c *checker) checkScraped(ctx context.Context, selector string) error {
 	var matchers []string
 	if selector != "" {
 		matchers = []string{selector}
@@ -62,27 +62,28 @@ func (c *checker) scraped(ctx context.Context, selector string) error {
 	if err != nil {
 		return err
 	}
-	found, err := c.ask(ctx, query)
+	found, err := c.firstQuery(ctx, query)
 	if err == nil && len(found) == 0 {
 		err = errors.New("this Prometheus has scraped no exporter in that time, or --selector matches none")
 	}
 	return err
 }
 
-// firings asks for the alert's expression, a thousand steps at a time, so that neither side needs much memory. The result has
-// the label values of each alert.
-func (c *checker) firings(ctx context.Context, a *rules.Alert) (map[string]*course, error) {
+// firings evaluates an alert over the time range and returns a timeline for each alertSubject that
+// fired. It queries maxSteps steps at a time to limit the memory use of both Prometheus and this
+// process.
+func (c *checker) firings(ctx context.Context, a *rules.Alert) (map[string]*alertTimeline, error) {
 	expr, err := a.Expr.PromQL()
 	if err != nil {
 		return nil, err
 	}
-	step, err := stepOf(expr, time.Duration(a.For))
+	step, err := backtestStep(expr, time.Duration(a.For))
 	if err != nil {
 		return nil, err
 	}
-	found := map[string]*course{}
-	for from := c.now.Add(-c.span); !from.After(c.now); from = from.Add(widest * step) {
-		until := from.Add((widest - 1) * step)
+	found := map[string]*alertTimeline{}
+	for from := c.now.Add(-c.span); !from.After(c.now); from = from.Add(maxSteps * step) {
+		until := from.Add((maxSteps - 1) * step)
 		if until.After(c.now) {
 			until = c.now
 		}
@@ -92,21 +93,22 @@ func (c *checker) firings(ctx context.Context, a *rules.Alert) (map[string]*cour
 		}
 		series, _ := value.(model.Matrix)
 		for _, s := range series {
-			of := subject(s.Metric)
-			if found[of] == nil {
-				found[of] = &course{step: step, wait: time.Duration(a.For), keep: time.Duration(a.KeepFiring)}
+			key := alertSubject(s.Metric)
+			if found[key] == nil {
+				found[key] = &alertTimeline{step: step, pendingFor: time.Duration(a.For), keepFiringFor: time.Duration(a.KeepFiring)}
 			}
 			for _, v := range s.Values {
-				found[of].holds(v.Timestamp.Time())
+				found[key].observe(v.Timestamp.Time())
 			}
 		}
 	}
-	maps.DeleteFunc(found, func(_ string, r *course) bool { return len(r.fired) == 0 })
+	maps.DeleteFunc(found, func(_ string, r *alertTimeline) bool { return len(r.fired) == 0 })
 	return found, nil
 }
 
-// stepOf returns a step that misses nothing which lasts, but is as long as that allows: a window of a week takes long to add up.
-func stepOf(expr string, wait time.Duration) (time.Duration, error) {
+// backtestStep returns the longest step that cannot miss a condition that holds for the alert's
+// pending period. Long steps matter because summing a week-long window is slow.
+func backtestStep(expr string, wait time.Duration) (time.Duration, error) {
 	const longest = 10 * time.Minute
 	parsed, err := dashboards.Parse(expr)
 	if err != nil {
@@ -125,8 +127,9 @@ func stepOf(expr string, wait time.Duration) (time.Duration, error) {
 	return max(step.Truncate(time.Minute), scrapeInterval), nil
 }
 
-// subject names what an alert is about: bot and channel first, and the job only where nothing else tells them apart.
-func subject(labels model.Metric) string {
+// alertSubject formats the labels of an alert. The values of job, bot and channel come first,
+// followed by the other labels as name=value.
+func alertSubject(labels model.Metric) string {
 	first := []model.LabelName{"job", "bot", "channel"}
 	var values []string
 	for _, l := range first {
@@ -142,44 +145,46 @@ func subject(labels model.Metric) string {
 	return strings.Join(values, " ")
 }
 
-// course is that of one alert over time.
-type course struct {
-	step, wait, keep time.Duration // wait and keep are for and keep_firing_for
-	since, last      time.Time     // the condition holds
-	fired            []spell
+// alertTimeline reconstructs when an alert fired from the times at which its condition was true.
+type alertTimeline struct {
+	step, pendingFor, keepFiringFor time.Duration // the query step, and the rule's for and keep_firing_for
+	since, last                     time.Time     // start and end of the latest period in which the condition was true
+	fired                           []firingPeriod
 }
 
-type spell struct{ from, until time.Time }
+type firingPeriod struct{ from, until time.Time }
 
-// holds takes the next moment at which the condition holds.
-func (r *course) holds(at time.Time) {
+// observe records that the condition was true at the given time. Calls must be in chronological
+// order.
+func (r *alertTimeline) observe(at time.Time) {
 	if at.Sub(r.last) > r.step {
 		r.since = at
 	}
 	r.last = at
-	if n := len(r.fired); n > 0 && at.Sub(r.fired[n-1].until) <= r.keep+r.step {
+	if n := len(r.fired); n > 0 && at.Sub(r.fired[n-1].until) <= r.keepFiringFor+r.step {
 		r.fired[n-1].until = at
-	} else if at.Sub(r.since) >= r.wait {
-		r.fired = append(r.fired, spell{at, at})
+	} else if at.Sub(r.since) >= r.pendingFor {
+		r.fired = append(r.fired, firingPeriod{at, at})
 	}
 }
 
-const moment = "Mon 2 Jan 15:04"
+const timeLayout = "Mon 2 Jan 15:04"
 
-// String tells how often, how long and when: the first few times tell when it happens.
-func (r *course) String() string {
-	const most = 5
-	var all time.Duration
+// String returns three tab-separated columns: the number of firings, their total duration, and the
+// times of the first few.
+func (r *alertTimeline) String() string {
+	const maxListed = 5
+	var total time.Duration
 	var when []string
 	for i, s := range r.fired {
-		length := s.until.Sub(s.from) + r.step + r.keep
-		all += length
-		if i < most {
-			when = append(when, fmt.Sprintf("%s for %s", s.from.Local().Format(moment), model.Duration(length)))
+		length := s.until.Sub(s.from) + r.step + r.keepFiringFor
+		total += length
+		if i < maxListed {
+			when = append(when, fmt.Sprintf("%s for %s", s.from.Local().Format(timeLayout), model.Duration(length)))
 		}
 	}
-	if more := len(r.fired) - most; more > 0 {
+	if more := len(r.fired) - maxListed; more > 0 {
 		when = append(when, fmt.Sprintf("%d more", more))
 	}
-	return fmt.Sprintf("%d\t%s\t%s", len(r.fired), model.Duration(all), strings.Join(when, ", "))
+	return fmt.Sprintf("%d\t%s\t%s", len(r.fired), model.Duration(total), strings.Join(when, ", "))
 }

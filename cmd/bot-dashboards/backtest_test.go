@@ -16,7 +16,7 @@ import (
 )
 
 // An alert fires after for, ends keep_firing_for after its condition, and goes on if that holds again before.
-func TestCourse(t *testing.T) {
+func TestTimelineAppliesForAndKeepFiringFor(t *testing.T) {
 	begin := time.Date(2026, 1, 8, 10, 0, 0, 0, time.UTC)
 	for minutes, want := range map[string][]int{ // in which the condition holds; from and until
 		"0 1 2":            nil,
@@ -27,38 +27,38 @@ func TestCourse(t *testing.T) {
 		"0 1 2 3 11 12 13": {3, 3},
 		"0 1 2 3 9 10 14":  {3, 14},
 	} {
-		r := course{step: time.Minute, wait: 3 * time.Minute, keep: 5 * time.Minute}
+		r := alertTimeline{step: time.Minute, pendingFor: 3 * time.Minute, keepFiringFor: 5 * time.Minute}
 		var got []int
 		at := func(n int) time.Time { return begin.Add(time.Duration(n) * time.Minute) }
 		for text := range strings.FieldsSeq(minutes) {
 			var n int
 			_, err := fmt.Sscan(text, &n)
 			require.NoError(t, err)
-			r.holds(at(n))
+			r.observe(at(n))
 		}
 		for _, s := range r.fired {
 			got = append(got, int(s.from.Sub(begin).Minutes()), int(s.until.Sub(begin).Minutes()))
 		}
 		require.Equal(t, want, got, minutes)
 	}
-	r := course{step: time.Minute, keep: 5 * time.Minute}
+	r := alertTimeline{step: time.Minute, keepFiringFor: 5 * time.Minute}
 	var five []string
 	for i := range 7 { // of two minutes each, with six to go on
 		for n := range 2 {
-			r.holds(begin.Add(time.Duration(i)*time.Hour + time.Duration(n)*time.Minute))
+			r.observe(begin.Add(time.Duration(i)*time.Hour + time.Duration(n)*time.Minute))
 		}
-		five = append(five, begin.Add(time.Duration(i)*time.Hour).Local().Format(moment)+" for 7m")
+		five = append(five, begin.Add(time.Duration(i)*time.Hour).Local().Format(timeLayout)+" for 7m")
 	}
 	require.Equal(t, "7\t49m\t"+strings.Join(five[:5], ", ")+", 2 more", r.String())
 	for expr, want := range map[string]time.Duration{"up": 3 * time.Minute, "rate(up[20m])": 2 * time.Minute} { // of a step that misses none of 3 minutes
-		step, err := stepOf(expr, 3*time.Minute)
+		step, err := backtestStep(expr, 3*time.Minute)
 		require.NoError(t, err)
 		require.Equal(t, want, step, expr)
 	}
 }
 
 // A bot answers nobody from two hours ago until one hour ago. The rehearsal says so from the numbers alone.
-func TestRehearse(t *testing.T) {
+func TestBacktestFindsASilentBot(t *testing.T) {
 	promtool, program := proctest.Tool(t, "PROMTOOL"), proctest.Tool(t, "PROMETHEUS")
 	dir := t.TempDir()
 	end := time.Now().Truncate(time.Minute)
@@ -79,27 +79,27 @@ func TestRehearse(t *testing.T) {
 	file, data := filepath.Join(dir, "history.txt"), filepath.Join(dir, "data")
 	require.NoError(t, os.WriteFile(file, []byte(text.String()+"# EOF\n"), 0o600))
 	proctest.Run(t, exec.Command(promtool, "tsdb", "create-blocks-from", "openmetrics", "--quiet", file, data))
-	p := start(t, program, dir, data)
-	rehearse := func(settings string, more ...string) (string, error) {
+	p := startPrometheus(t, program, dir, data)
+	backtest := func(settings string, more ...string) (string, error) {
 		config := filepath.Join(dir, "thresholds.yml")
 		require.NoError(t, os.WriteFile(config, []byte("rules: {alerts: {BotSilent: {"+settings+"}}}"), 0o600))
 		var out strings.Builder
 		err := run(t.Context(), append([]string{"check", "--alerts", "--range=4h", "--prometheus.url", p.URL(), "--config", config}, more...), &out, io.Discard)
 		return out.String(), err
 	}
-	out, err := rehearse("")
+	out, err := backtest("")
 	require.NoError(t, err)
 	var from []string // ten minutes after the last answer, by a scrape or two
 	for ago := 107; ago <= 112; ago++ {
-		from = append(from, end.Add(-time.Duration(ago)*time.Minute).Format(moment))
+		from = append(from, end.Add(-time.Duration(ago)*time.Minute).Format(timeLayout))
 	}
 	require.Regexp(t, `(?m)^BotSilent 10m +bots shop web +1 +1h\d+m +(`+strings.Join(from, "|")+`) for 1h\d+m$`, out)
 	require.NotContains(t, out, "another")
 	require.NotContains(t, out, "BotExporterDown")
 
-	out, err = rehearse("min_count: 50")
+	out, err = backtest("min_count: 50")
 	require.NoError(t, err)
 	require.NotContains(t, out, "BotSilent 10m")
-	_, err = rehearse("", `--selector=job="other"`)
+	_, err = backtest("", `--selector=job="other"`)
 	require.ErrorContains(t, err, "has scraped no exporter in that time, or --selector matches none")
 }

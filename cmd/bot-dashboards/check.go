@@ -18,21 +18,23 @@ import (
 )
 
 const (
-	atOnce         = 6           // requests that a browser has under way to one server
-	widest         = 1000        // steps of a chart that sets no limit: Grafana takes its width in pixels
-	scrapeInterval = time.Minute // as in the data source that is shipped
+	maxConcurrentQueries = 6           // a browser's limit on concurrent requests to one server
+	maxSteps             = 1000        // for a chart without a limit, Grafana uses its width in pixels
+	scrapeInterval       = time.Minute // matches the shipped data source
 )
 
-// checker asks a Prometheus what Grafana would ask to show dashboards of the last span of time.
+// checker sends Prometheus the queries that Grafana would send for the time range of length span
+// that ends at now.
 type checker struct {
 	api  v1.API
 	now  time.Time
 	span time.Duration
 }
 
-// check says how long each dashboard takes and which panels have no data. It fails if a query does, or if no panel has any.
+// check prints how long each dashboard takes to load and which of its panels have no data. It
+// returns an error if a query fails or if no panel has any data.
 func (c *checker) check(ctx context.Context, all []dashboards.Dashboard, out io.Writer) error {
-	if _, err := c.ask(ctx, "vector(1)"); err != nil {
+	if _, err := c.firstQuery(ctx, "vector(1)"); err != nil {
 		return err
 	}
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
@@ -52,8 +54,9 @@ func (c *checker) check(ctx context.Context, all []dashboards.Dashboard, out io.
 	return errors.Join(append(errs, table.Flush())...)
 }
 
-// ask runs the first query, whose error is most often one of the address.
-func (c *checker) ask(ctx context.Context, query string) (model.Vector, error) {
+// firstQuery runs an instant query. If a command's first query fails, the usual cause is the
+// server's address, so the error explains the connection flags.
+func (c *checker) firstQuery(ctx context.Context, query string) (model.Vector, error) {
 	value, _, _, err := c.api.Query(ctx, query, c.now)
 	if err != nil {
 		return nil, fmt.Errorf("ask Prometheus: %w; --prometheus.url must be its address as in a browser; a password goes into "+
@@ -63,13 +66,14 @@ func (c *checker) ask(ctx context.Context, query string) (model.Vector, error) {
 	return found, nil
 }
 
-// dashboard returns the number of panels that have queries, and the titles of those without data.
+// dashboard runs a dashboard's queries. It returns the number of panels that have queries, and the
+// titles of the panels without data.
 func (c *checker) dashboard(ctx context.Context, d dashboards.Dashboard) (panels int, empty []string, err error) {
 	var (
-		mu   sync.Mutex
-		wg   sync.WaitGroup
-		errs []error
-		free = make(chan struct{}, atOnce)
+		mu    sync.Mutex
+		wg    sync.WaitGroup
+		errs  []error
+		slots = make(chan struct{}, maxConcurrentQueries)
 	)
 	for i := range d.Panels {
 		p := &d.Panels[i]
@@ -77,10 +81,10 @@ func (c *checker) dashboard(ctx context.Context, d dashboards.Dashboard) (panels
 			continue
 		}
 		panels++
-		title, _, _ := strings.Cut(*p.Title, " (") // what follows is filled in by Grafana
-		free <- struct{}{}
+		title, _, _ := strings.Cut(*p.Title, " (") // the rest of the title contains Grafana variables
+		slots <- struct{}{}
 		wg.Go(func() {
-			defer func() { <-free }()
+			defer func() { <-slots }()
 			found, err := c.panel(ctx, p)
 			mu.Lock()
 			defer mu.Unlock()
@@ -97,19 +101,19 @@ func (c *checker) dashboard(ctx context.Context, d dashboards.Dashboard) (panels
 	return panels, empty, errors.Join(errs...)
 }
 
-// panel runs the queries of a panel one after the other, and returns whether any has a result.
+// panel runs a panel's queries sequentially and reports whether any of them returned data.
 func (c *checker) panel(ctx context.Context, p *dashboards.Panel) (found bool, err error) {
-	points := time.Duration(widest)
+	points := time.Duration(maxSteps)
 	if p.MaxDataPoints != nil {
 		points = time.Duration(*p.MaxDataPoints)
 	}
 	view := dashboards.View{Range: c.span, Step: max(c.span/points, scrapeInterval)}
 	if p.Interval != nil {
-		least, err := model.ParseDuration(*p.Interval)
+		minStep, err := model.ParseDuration(*p.Interval)
 		if err != nil {
 			return false, err
 		}
-		view.Step = max(view.Step, time.Duration(least))
+		view.Step = max(view.Step, time.Duration(minStep))
 	}
 	for _, q := range p.Queries() {
 		var value model.Value

@@ -22,9 +22,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-func TestCheck(t *testing.T) {
+func TestCheckReportsEmptyPanelsAndFailedQueries(t *testing.T) {
 	dir := t.TempDir()
-	p := start(t, proctest.Tool(t, "PROMETHEUS"), dir, filepath.Join(dir, "data"))
+	p := startPrometheus(t, proctest.Tool(t, "PROMETHEUS"), dir, filepath.Join(dir, "data"))
 	var out strings.Builder
 	require.ErrorContains(t, run(t.Context(), []string{"check", "--prometheus.url", p.URL()}, &out, io.Discard), "no panel has data")
 	require.Regexp(t, `(?m)^Users +8 +\d+\.\d  .*New users over time, `, out.String())
@@ -42,20 +42,20 @@ func TestCheck(t *testing.T) {
 // view is what the tests look at.
 var view = dashboards.View{Range: window, Step: time.Hour, Compare: window}
 
-// server is a Prometheus that scrapes nothing.
-type server struct{ *proctest.Server }
+// promServer is a Prometheus that scrapes nothing.
+type promServer struct{ *proctest.Server }
 
-func start(t *testing.T, program, dir, data string, settings ...string) server {
+func startPrometheus(t *testing.T, program, dir, data string, settings ...string) promServer {
 	t.Helper()
 	config := filepath.Join(dir, "prometheus.yml")
 	require.NoError(t, os.WriteFile(config, []byte(strings.Join(settings, "\n")), 0o600))
-	s := server{proctest.Listening(proctest.Start(t, exec.Command(program, "--config.file="+config, "--storage.tsdb.path="+data,
+	s := promServer{proctest.Listening(proctest.Start(t, exec.Command(program, "--config.file="+config, "--storage.tsdb.path="+data,
 		"--storage.tsdb.retention.time=1y", "--web.enable-remote-write-receiver", "--storage.tsdb.block-reload-interval=1s", "--web.listen-address=127.0.0.1:0")))}
 	s.Ready()
 	return s
 }
 
-func (s server) api(t *testing.T) v1.API {
+func (s promServer) api(t *testing.T) v1.API {
 	t.Helper()
 	api, err := httpclient.Prometheus(s.URL(), "")
 	require.NoError(t, err)
@@ -68,7 +68,7 @@ type series struct {
 	Values [][2]any          `json:"values"`
 }
 
-func (s server) query(t *testing.T, api, expr string, args ...any) []series {
+func (s promServer) query(t *testing.T, api, expr string, args ...any) []series {
 	t.Helper()
 	form := url.Values{"query": {expr}}
 	for i := 0; i < len(args); i += 2 {

@@ -27,14 +27,14 @@ var updateNeeds = flag.Bool("update-needs", false, "write what each event is goo
 
 const needsFile = "../internal/analysis/emptypanels/needs.json"
 
-// TestNeeds takes each kind of event and each optional field out of a day of traffic, and lists the panels that read
+// TestEmptyPanelListIsUpToDate takes each kind of event and each optional field out of a day of traffic, and lists the panels that read
 // something that is gone. So the list follows from the definitions of metrics and panels, and cannot rot.
-func TestNeeds(t *testing.T) {
+func TestEmptyPanelListIsUpToDate(t *testing.T) {
 	day := simulatedDay()
 	full, panels := day.without(emptypanels.Need{}), allPanels(t)
 	var needs []emptypanels.Need
 	for _, n := range candidates() {
-		if n.Boards = lacking(panels, full, day.without(n)); len(n.Boards) > 0 {
+		if n.Boards = degradedPanels(panels, full, day.without(n)); len(n.Boards) > 0 {
 			needs = append(needs, n)
 		}
 	}
@@ -48,8 +48,8 @@ func TestNeeds(t *testing.T) {
 	require.Equal(t, string(want), string(text)+"\n", "run make generate")
 }
 
-// derived are fields that another one can stand in for.
-var derived = map[string]string{"device": "user_agent", "browser": "user_agent"}
+// fallbackFields are fields that another one can stand in for.
+var fallbackFields = map[string]string{"device": "user_agent", "browser": "user_agent"}
 
 // candidates are all kinds, each before its optional fields, and the optional fields that all kinds have.
 func candidates() []emptypanels.Need {
@@ -63,7 +63,7 @@ func candidates() []emptypanels.Need {
 			}
 			if !slices.ContainsFunc(event.Kinds(), func(k event.Kind) bool { return !f.On(k) || f.Required(k) }) {
 				if k == event.ChatStarted {
-					common = append(common, emptypanels.Need{Field: path, Or: derived[path]})
+					common = append(common, emptypanels.Need{Field: path, Or: fallbackFields[path]})
 				}
 				continue
 			}
@@ -73,16 +73,16 @@ func candidates() []emptypanels.Need {
 	return append(list, common...)
 }
 
-// day is simulated traffic.
-type day struct {
+// simulatedTraffic is simulated traffic.
+type simulatedTraffic struct {
 	stored []int64
 	events []event.Event
 }
 
-func simulatedDay() day {
+func simulatedDay() simulatedTraffic {
 	start := time.Date(2026, 3, 2, 0, 0, 0, 0, time.UTC)
 	sim := simulate.New(simulate.Config{Seed: 1, Start: start, ChatsPerHour: 50})
-	var d day
+	var d simulatedTraffic
 	topics := map[string]string{} // of chats: what all events may tell is not the merit of one kind
 	for {
 		at, e := sim.Next()
@@ -97,13 +97,13 @@ func simulatedDay() day {
 	}
 }
 
-// shown is what there is to see of each metric: itself, and each value of its labels.
-type shown map[*metric.Def]map[[2]string]bool
+// visibleValues is what there is to see of each metric: itself, and each value of its labels.
+type visibleValues map[*metric.Def]map[[2]string]bool
 
 // without folds the day as if nobody sent what is needed, and returns what was ever to be seen of each metric. A metric
 // counts as seen where it is not 0.
-func (d day) without(n emptypanels.Need) shown {
-	set, all := collectors.New(collectors.Defaults()), shown{}
+func (d simulatedTraffic) without(n emptypanels.Need) visibleValues {
+	set, all := collectors.New(collectors.Defaults()), visibleValues{}
 	decoder := event.NewDecoder(event.Config{})
 	for i := range d.events {
 		e := d.events[i]
@@ -122,18 +122,18 @@ func (d day) without(n emptypanels.Need) shown {
 		}
 		set.Fold(d.stored[i], &e, nil)
 		if i%4096 == 0 {
-			all.look(set)
+			all.observe(set)
 		}
 	}
 	var tick event.Event
 	for range 2 { // all chats close, and the day ends
 		set.Fold(set.Clock()+int64(24*time.Hour), &tick, nil)
 	}
-	all.look(set)
+	all.observe(set)
 	return all
 }
 
-func (s shown) look(set *collectors.Set) {
+func (s visibleValues) observe(set *collectors.Set) {
 	for _, f := range set.Families() {
 		d := f.Def()
 		if s[d] == nil {
@@ -168,8 +168,8 @@ func counts(f metric.Family, now int64) []float64 {
 	return list
 }
 
-// shownPanel is a panel and what its queries read.
-type shownPanel struct {
+// panelInputs is a panel and what its queries read.
+type panelInputs struct {
 	board, title string
 	metrics      []*metric.Def
 	groups       []string   // labels
@@ -177,34 +177,34 @@ type shownPanel struct {
 }
 
 var (
-	grouped  = regexp.MustCompile(`by \(([^)]*)\)`)
-	selected = regexp.MustCompile(`\b([a-z_]+)=~?"([^"]+)"`)
+	groupingPattern = regexp.MustCompile(`by \(([^)]*)\)`)
+	matcherPattern  = regexp.MustCompile(`\b([a-z_]+)=~?"([^"]+)"`)
 )
 
-func (p *shownPanel) read(query string) {
-	for _, m := range grouped.FindAllStringSubmatch(query, -1) {
+func (p *panelInputs) addQuery(query string) {
+	for _, m := range groupingPattern.FindAllStringSubmatch(query, -1) {
 		p.groups = append(p.groups, strings.Split(m[1], ", ")...)
 	}
-	for _, m := range selected.FindAllStringSubmatch(query, -1) {
+	for _, m := range matcherPattern.FindAllStringSubmatch(query, -1) {
 		p.selects = append(p.selects, append([]string{m[1]}, strings.Split(m[2], "|")...))
 	}
 }
 
-func allPanels(t *testing.T) []shownPanel {
+func allPanels(t *testing.T) []panelInputs {
 	t.Helper()
 	all, err := dashboards.All(dashboards.Defaults())
 	require.NoError(t, err)
-	var list []shownPanel
+	var list []panelInputs
 	for _, d := range all {
 		if d.UID == "bot-overview" || d.UID == "bot-exporter" { // what others show, and what comes without events
 			continue
 		}
 		for _, p := range d.Panels {
-			one := shownPanel{board: d.Title, title: strings.ReplaceAll(*p.Title, " (last $window)", ""), metrics: p.Metrics}
+			inputs := panelInputs{board: d.Title, title: strings.ReplaceAll(*p.Title, " (last $window)", ""), metrics: p.Metrics}
 			for _, q := range p.Queries() {
-				one.read(q.Expr)
+				inputs.addQuery(q.Expr)
 			}
-			list = append(list, one)
+			list = append(list, inputs)
 		}
 	}
 	return list
@@ -212,7 +212,7 @@ func allPanels(t *testing.T) []shownPanel {
 
 // lacks reports whether a panel shows less of a metric: nothing at all, fewer values of a label by which it groups, or none
 // of the values that it selects.
-func (p *shownPanel) lacks(full, part map[[2]string]bool) bool {
+func (p *panelInputs) lacks(full, part map[[2]string]bool) bool {
 	gone := func(label string, values ...string) bool {
 		was, is := false, false
 		for _, v := range values {
@@ -231,8 +231,8 @@ func (p *shownPanel) lacks(full, part map[[2]string]bool) bool {
 	return slices.ContainsFunc(p.selects, func(s []string) bool { return gone(s[0], s[1:]...) })
 }
 
-// lacking lists the panels that show less in part than in full.
-func lacking(panels []shownPanel, full, part shown) []emptypanels.Board {
+// degradedPanels lists the panels that show less in part than in full.
+func degradedPanels(panels []panelInputs, full, part visibleValues) []emptypanels.Board {
 	var boards []emptypanels.Board
 	for i := range panels {
 		p := &panels[i]

@@ -30,43 +30,43 @@ import (
 
 // A history of scrapes: simulated events, folded, and exposed as OpenMetrics with timestamps.
 const (
-	every  = 4 * time.Minute
-	length = 20 * time.Hour
-	window = 6 * time.Hour // the range of panels; the one before lies in the history as well
+	scrapeStep    = 4 * time.Minute
+	historyLength = 20 * time.Hour
+	window        = 6 * time.Hour // the range of panels; the one before lies in the history as well
 )
 
-// truth is the value of every counter, added up, at the ends of windows.
-type truth map[string]float64
+// metricTotals is the value of every counter, added up, at the ends of windows.
+type metricTotals map[string]float64
 
-// history is what a Prometheus has of two partitions, of which one soon moves to another address, and of a replica of each that comes late,
+// simulateHistory is what a Prometheus has of two partitions, of which one soon moves to another address, and of a replica of each that comes late,
 // lags one scrape behind and never differs otherwise. It returns the truth at the end, one window before, and two.
-func history(end time.Time) (past promtest.History, known [3]truth) {
-	start := end.Add(-length)
+func simulateHistory(end time.Time) (past promtest.History, expected [3]metricTotals) {
+	start := end.Add(-historyLength)
 	sim := simulate.New(simulate.Config{
-		Seed: 1, Start: start.Add(every), ChatsPerHour: 90, Duplicates: 0.01, Bots: []simulate.Bot{{Name: "shop"}}, Location: afternoon(end),
+		Seed: 1, Start: start.Add(scrapeStep), ChatsPerHour: 90, Duplicates: 0.01, Bots: []simulate.Bot{{Name: "shop"}}, Location: afternoonZone(end),
 		Adjust: func(at time.Time, _, _ string, b *simulate.Behavior) {
 			if at.After(end.Add(-30 * time.Minute)) {
 				b.AcceptShare, b.HandoverShare = 0, 0.5 // some wait at the end
 			}
 		},
 	})
-	type placed struct {
+	type seriesKey struct {
 		series uint64
 		target string
 	}
-	places, scrapes := map[placed]int{}, map[string]int{}
+	indexes, scrapes := map[seriesKey]int{}, map[string]int{}
 	counter := regexp.MustCompile("_(total|bucket|count|sum)$")
 	store := func(scrape []promql.Sample, partition int, name string, at time.Time) {
 		target := fmt.Sprintf("%s-%d:9850", name, partition)
 		scrapes[target]++
 		for _, s := range scrape {
-			place := placed{s.Metric.Hash(), target}
-			i, ok := places[place]
+			key := seriesKey{s.Metric.Hash(), target}
+			i, ok := indexes[key]
 			if !ok {
 				i = len(past)
-				of := labels.NewBuilder(s.Metric).Set("partition", strconv.Itoa(partition)).Set("instance", target).Labels()
-				places[place], past = i, append(past, promql.Series{Metric: of})
-				if scrapes[target] > 1 && counter.MatchString(of.Get(model.MetricNameLabel)) {
+				seriesLabels := labels.NewBuilder(s.Metric).Set("partition", strconv.Itoa(partition)).Set("instance", target).Labels()
+				indexes[key], past = i, append(past, promql.Series{Metric: seriesLabels})
+				if scrapes[target] > 1 && counter.MatchString(seriesLabels.Get(model.MetricNameLabel)) {
 					s.F = 0 // as the exporter shows a new counter to Prometheus first
 				}
 			}
@@ -79,7 +79,7 @@ func history(end time.Time) (past promtest.History, known [3]truth) {
 		lagging         []promql.Sample
 	}{{Set: collectors.New(collectors.Defaults())}, {Set: collectors.New(collectors.Defaults())}}
 	next, e := sim.Next()
-	for at := start; !at.After(end); at = at.Add(every) {
+	for at := start; !at.After(end); at = at.Add(scrapeStep) {
 		for ; next.Before(at); next, e = sim.Next() {
 			if e.Kind == event.LLMCalled && next.After(end.Add(-time.Hour)) {
 				e.Error = "" // all is well at the end, though a provider is down for some minutes of each half day
@@ -90,7 +90,7 @@ func history(end time.Time) (past promtest.History, known [3]truth) {
 		}
 		for i := range parts {
 			p := &parts[i]
-			scrape := scraped(p.Set, at, at, p.first, p.messages)
+			scrape := scrapeSamples(p.Set, at, at, p.first, p.messages)
 			name := "a"
 			if i == 0 && at.After(end.Add(-2*window-time.Hour)) {
 				name = "b"
@@ -101,35 +101,35 @@ func history(end time.Time) (past promtest.History, known [3]truth) {
 			}
 			p.lagging = scrape
 		}
-		for i := range known {
+		for i := range expected {
 			if at.Equal(end.Add(-time.Duration(i) * window)) {
-				known[i] = totals(parts[0].Set, parts[1].Set)
+				expected[i] = totals(parts[0].Set, parts[1].Set)
 			}
 		}
 	}
-	return past, known
+	return past, expected
 }
 
-// worse are gauges of a bad day: in the middle of its last hour, and then.
-var worse = map[string][2]float64{
+// badDayGauges are gauges of a bad day: in the middle of its last hour, and then.
+var badDayGauges = map[string][2]float64{
 	self.Ready.Name: {1, 0}, self.Connected.Name: {1, 0}, self.ConfigReloaded.Name: {1, 0}, self.Mismatch.Name: {0, 1}, self.Lag.Name: {50_000, 20_000},
 	self.ResidentMemory.Name: {9e8, 4e8}, self.BrokerClock.Name: {90, -70}, self.CheckpointAge.Name: {60, 900}, self.Advice.Name: {1, 0},
 }
 
-// badDay is what a Prometheus has of an exporter for which all goes wrong: each counter that is 0 on a good day grows at a pace of its own.
+// badDayHistory is what a Prometheus has of an exporter for which all goes wrong: each counter that is 0 on a good day grows at a pace of its own.
 // Another exporter is gone.
-func badDay(end time.Time) (past promtest.History) {
+func badDayHistory(end time.Time) (past promtest.History) {
 	cfg := collectors.Defaults()
 	cfg.MaxAgents, cfg.MaxTopics = 1, 2
 	set, decoder := collectors.New(cfg), event.NewDecoder(event.Config{})
-	places, counters := map[uint64]int{}, map[string]float64{}
+	indexes, counters := map[uint64]int{}, map[string]float64{}
 	for i, d := range append(self.Defs(), self.Foreign()...) {
 		if d.Type == metric.TypeCounter {
 			counters[d.Name] = float64(i + 2)
 		}
 	}
 	messages, n := reference.Messages(reference.Stream(2, 900)), 0
-	for at := end.Add(-window - every); !at.After(end); at = at.Add(every) {
+	for at := end.Add(-window - scrapeStep); !at.After(end); at = at.Add(scrapeStep) {
 		for _, m := range messages[n : n+9] {
 			var e event.Event
 			var reject *event.Reject
@@ -138,33 +138,33 @@ func badDay(end time.Time) (past promtest.History) {
 		}
 		n += 9
 		set.Lost(7)
-		page := scraped(set, at, end.Add(-window), end.Add(-window).Unix(), int64(n))
+		scrape := scrapeSamples(set, at, end.Add(-window), end.Add(-window).Unix(), int64(n))
 		for i, d := range self.Receiver() {
-			page = append(page, promql.Sample{Metric: labels.FromStrings(model.MetricNameLabel, d.Name, "reason", "invalid"), F: float64(n * (i + 3))})
+			scrape = append(scrape, promql.Sample{Metric: labels.FromStrings(model.MetricNameLabel, d.Name, "reason", "invalid"), F: float64(n * (i + 3))})
 		}
-		for _, s := range page {
+		for _, s := range scrape {
 			name := s.Metric.Get(model.MetricNameLabel)
 			if pace := counters[name]; s.F == 0 && pace > 0 {
 				s.F = pace * float64(n)
 			}
-			if v, ok := worse[name]; ok && end.Sub(at) < 40*time.Minute {
+			if v, ok := badDayGauges[name]; ok && end.Sub(at) < 40*time.Minute {
 				s.F = v[0]
-				if end.Sub(at) < 2*every {
+				if end.Sub(at) < 2*scrapeStep {
 					s.F = v[1]
 				}
 			}
-			of := labels.NewBuilder(s.Metric).Set("instance", "a-1:9850").Set("partition", "1").Labels()
-			i, ok := places[of.Hash()]
+			seriesLabels := labels.NewBuilder(s.Metric).Set("instance", "a-1:9850").Set("partition", "1").Labels()
+			i, ok := indexes[seriesLabels.Hash()]
 			if !ok {
 				i = len(past)
-				places[of.Hash()], past = i, append(past, promql.Series{Metric: of})
+				indexes[seriesLabels.Hash()], past = i, append(past, promql.Series{Metric: seriesLabels})
 			}
 			past[i].Floats = append(past[i].Floats, promql.FPoint{T: at.UnixMilli(), F: s.F})
 		}
 	}
 	for name, v := range map[string]float64{self.Ready.Name: 1, self.Up.Name: 0} {
 		gone := promql.Series{Metric: labels.FromStrings(model.MetricNameLabel, name, "job", "bot-exporter", "instance", "b-1:9850", "partition", "1")}
-		for at := end.Add(-window); !at.After(end); at = at.Add(every) {
+		for at := end.Add(-window); !at.After(end); at = at.Add(scrapeStep) {
 			if v == 0 || end.Sub(at) > 2*time.Hour {
 				gone.Floats = append(gone.Floats, promql.FPoint{T: at.UnixMilli(), F: v})
 			}
@@ -174,13 +174,13 @@ func badDay(end time.Time) (past promtest.History) {
 	return past
 }
 
-// afternoon is a zone where it is four o'clock: by night there are few chats and no operators, and tests run at any hour.
-func afternoon(at time.Time) *time.Location {
+// afternoonZone is a zone where it is four o'clock: by night there are few chats and no operators, and tests run at any hour.
+func afternoonZone(at time.Time) *time.Location {
 	return time.FixedZone("", int((16*time.Hour - at.Sub(at.Truncate(24*time.Hour))).Seconds()))
 }
 
-// expose writes a scrape as OpenMetrics.
-func expose(out io.Writer, scrape []promql.Sample, address string, at time.Time) {
+// writeOpenMetrics writes a scrape as OpenMetrics.
+func writeOpenMetrics(out io.Writer, scrape []promql.Sample, address string, at time.Time) {
 	for _, s := range scrape {
 		s.Metric.Range(func(l labels.Label) {
 			if l.Name == model.MetricNameLabel {
@@ -196,28 +196,28 @@ func expose(out io.Writer, scrape []promql.Sample, address string, at time.Time)
 	}
 }
 
-// scraped returns all samples of an exporter.
-func scraped(set *collectors.Set, at, last time.Time, first, messages int64) []promql.Sample {
+// scrapeSamples returns all samples of an exporter.
+func scrapeSamples(set *collectors.Set, at, last time.Time, first, messages int64) []promql.Sample {
 	var list []promql.Sample
-	add := func(name string, v float64, of ...string) {
-		list = append(list, promql.Sample{Metric: labels.FromStrings(append(of, model.MetricNameLabel, name, "job", "bot-exporter")...), F: v})
+	add := func(name string, v float64, labelPairs ...string) {
+		list = append(list, promql.Sample{Metric: labels.FromStrings(append(labelPairs, model.MetricNameLabel, name, "job", "bot-exporter")...), F: v})
 	}
 	if messages > 0 { // before, the exporter was not there
-		var page bytes.Buffer
-		_ = pages.Of(set, at.UnixNano()).Render(&page, pages.Page{Format: expfmt.FmtText})
-		list = promtest.Samples(page.Bytes(), "job", "bot-exporter")
+		var response bytes.Buffer
+		_ = pages.Of(set, at.UnixNano()).Render(&response, pages.Page{Format: expfmt.FmtText})
+		list = promtest.Samples(response.Bytes(), "job", "bot-exporter")
 	}
 	for _, d := range append(self.Defs(), self.Foreign()...) {
-		var of []string
+		var labelPairs []string
 		for _, l := range d.Labels {
-			of = append(of, l.Name, append(l.Values, "x")[0])
+			labelPairs = append(labelPairs, l.Name, append(l.Values, "x")[0])
 		}
 		switch {
 		case d.Type == metric.TypeHistogram:
 			for i, b := range d.Buckets {
-				add(d.Name+"_bucket", float64(messages)*math.Min(1, float64(i)/5), append(of, "le", bound(b))...)
+				add(d.Name+"_bucket", float64(messages)*math.Min(1, float64(i)/5), append(labelPairs, "le", formatBound(b))...)
 			}
-			add(d.Name+"_bucket", float64(messages), append(of, "le", "+Inf")...)
+			add(d.Name+"_bucket", float64(messages), append(labelPairs, "le", "+Inf")...)
 		case d == self.FirstEvent:
 			add(d.Name, float64(first))
 		case d == self.LastEvent:
@@ -245,25 +245,25 @@ func scraped(set *collectors.Set, at, last time.Time, first, messages int64) []p
 				}
 				add(d.Name, v, d.Labels[0].Name, "5f0c93ab", d.Labels[1].Name, strconv.FormatInt(sequence>>16%16, 10))
 			}
-		case usual[d] != 0:
-			add(d.Name, usual[d])
+		case healthyValues[d] != 0:
+			add(d.Name, healthyValues[d])
 		case d == self.Mismatch || d == self.OriginLag || d == self.Epoch || d == self.ReplayRemaining || d == self.ReplayRate || d.Type == metric.TypeCounter:
-			add(d.Name, 0, of...)
+			add(d.Name, 0, labelPairs...)
 		default:
-			add(d.Name, 1, of...)
+			add(d.Name, 1, labelPairs...)
 		}
 	}
 	return list
 }
 
-// usual are values of an exporter in good health.
-var usual = map[*metric.Def]float64{
+// healthyValues are values of an exporter in good health.
+var healthyValues = map[*metric.Def]float64{
 	self.ResidentMemory: 120e6, self.MemoryLimit: 512e6, self.OpenFiles: 18, self.MaxFiles: 1024, self.Goroutines: 42,
 	self.CheckpointAge: 12, self.CheckpointDuration: 0.02, self.CheckpointSize: 4e6, self.Lag: 12, self.ReplayLeft: 90, self.BrokerClock: 0.002,
 }
 
-// bound writes a bucket's bound as Prometheus stores it.
-func bound(v float64) string {
+// formatBound writes a bucket's bound as Prometheus stores it.
+func formatBound(v float64) string {
 	s := strconv.FormatFloat(v, 'g', -1, 64)
 	if !strings.ContainsAny(s, ".e") {
 		s += ".0"
@@ -271,8 +271,8 @@ func bound(v float64) string {
 	return s
 }
 
-func totals(sets ...*collectors.Set) truth {
-	t := truth{}
+func totals(sets ...*collectors.Set) metricTotals {
+	t := metricTotals{}
 	for _, set := range sets {
 		for _, f := range set.Families() {
 			if s, ok := f.(metric.Scalars); ok {

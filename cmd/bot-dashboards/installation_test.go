@@ -22,14 +22,14 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// installation writes three hours of scrapes of an exporter that began with the first of its events, and is gone at the end.
-func installation(t *testing.T, path string, end time.Time) {
+// writeNewInstallation writes three hours of scrapes of an exporter that began with the first of its events, and is gone at the end.
+func writeNewInstallation(t *testing.T, path string, end time.Time) {
 	t.Helper()
 	file, err := os.Create(path)
 	require.NoError(t, err)
 	out := bufio.NewWriter(file)
 	start := end.Add(-3 * time.Hour)
-	sim := simulate.New(simulate.Config{Seed: 1, Start: start.Add(5 * time.Minute), ChatsPerHour: 90, Bots: []simulate.Bot{{Name: "shop"}}, Location: afternoon(end)})
+	sim := simulate.New(simulate.Config{Seed: 1, Start: start.Add(5 * time.Minute), ChatsPerHour: 90, Bots: []simulate.Bot{{Name: "shop"}}, Location: afternoonZone(end)})
 	set := collectors.New(collectors.Defaults())
 	var first, messages int64
 	next, e := sim.Next()
@@ -43,7 +43,7 @@ func installation(t *testing.T, path string, end time.Time) {
 			}
 			set.Fold(next.UnixNano(), e, nil)
 		}
-		expose(out, scraped(set, at, at, first, messages), "a:9850", at)
+		writeOpenMetrics(out, scrapeSamples(set, at, at, first, messages), "a:9850", at)
 	}
 	for ago := 15; ago >= 0; ago-- {
 		fmt.Fprintf(out, "up{job=\"bot-exporter\",instance=\"a:9850\"} 0 %d\n", end.Add(-time.Duration(ago)*time.Minute).Unix())
@@ -55,16 +55,16 @@ func installation(t *testing.T, path string, end time.Time) {
 
 // A new installation raises no alert but that it is gone, neither in Prometheus nor in VictoriaMetrics, where vmalert evaluates the
 // rules as they are shipped.
-func TestNewInstallation(t *testing.T) {
+func TestNewInstallationFiresNoFalseAlerts(t *testing.T) {
 	dir, end := t.TempDir(), time.Now().Truncate(time.Minute)
 	text := filepath.Join(dir, "history.txt")
-	installation(t, text, end)
+	writeNewInstallation(t, text, end)
 
 	t.Run("prometheus", func(t *testing.T) {
 		promtool, program := proctest.Tool(t, "PROMTOOL"), proctest.Tool(t, "PROMETHEUS")
 		data := filepath.Join(dir, "data")
 		proctest.Run(t, exec.Command(promtool, "tsdb", "create-blocks-from", "openmetrics", "--quiet", text, data))
-		p := start(t, program, dir, data)
+		p := startPrometheus(t, program, dir, data)
 		var out strings.Builder
 		require.NoError(t, run(t.Context(), []string{"check", "--alerts", "--range=3h", "--prometheus.url", p.URL()}, &out, io.Discard))
 		require.Equal(t, []string{"BotExporterDown"}, alertsIn(out.String()), out.String())
@@ -72,7 +72,7 @@ func TestNewInstallation(t *testing.T) {
 	t.Run("victoriametrics", func(t *testing.T) {
 		program, vmalert := proctest.Tool(t, "VICTORIA_METRICS"), proctest.Tool(t, "VMALERT")
 		p := proctest.Start(t, exec.Command(program, "-storageDataPath="+filepath.Join(dir, "victoria"), "-httpListenAddr=127.0.0.1:0"))
-		s := server{&proctest.Server{Process: p, Address: p.Find(regexp.MustCompile(`started server at http://([\d.:]+)`))}}
+		s := promServer{&proctest.Server{Process: p, Address: p.Find(regexp.MustCompile(`started server at http://([\d.:]+)`))}}
 		flush := func() {
 			status, _ := s.Get("/internal/force_flush") // else the last samples would be seen some seconds later
 			require.Equal(t, http.StatusOK, status)

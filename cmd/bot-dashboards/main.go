@@ -1,4 +1,10 @@
-// Command bot-dashboards writes the Grafana dashboards, rules and alerts of the bot exporter.
+// Command bot-dashboards generates the Grafana dashboards, recording rules and alerts for
+// bot-exporter. It can also run their queries against a Prometheus server to find empty panels and
+// to backtest alerts.
+//
+// The command does the I/O for the packages dashboards and rules. Users run it repeatedly on the
+// same output directory, so it must also remove the alerts and rules that earlier runs wrote and
+// that are now obsolete.
 package main
 
 import (
@@ -46,14 +52,14 @@ func run(ctx context.Context, args []string, out, stderr io.Writer) error {
 	gen := app.Command("generate", "Write dashboards, rules, alerts and provisioning files.")
 	dir := gen.Flag("out", "Folder to write to, such as deploy.").Required().String()
 	folder := gen.Flag("folder", "Title of the Grafana folder.").String()
-	stale := gen.Flag("check", "Write nothing; fail if a file would change.").Bool()
+	checkOnly := gen.Flag("check", "Write nothing; fail if a file would change.").Bool()
 
-	ask := app.Command("check", "Run the query of every panel against a Prometheus, or what speaks its API. Print how long each dashboard "+
+	check := app.Command("check", "Run the query of every panel against a Prometheus, or what speaks its API. Print how long each dashboard "+
 		"takes and which panels have no data. Fail if a query does, or if no panel has data.")
-	address := ask.Flag("prometheus.url", httpclient.URLHelp).Required().PlaceHolder("URL").String()
-	client := ask.Flag("prometheus.config.file", httpclient.ConfigHelp).String()
-	span := ask.Flag("range", "Time range to show, which ends now.").Default("7d").String()
-	rehearsal := ask.Flag("alerts", "Say instead how often and when each alert would have fired in that time, with the thresholds of "+
+	address := check.Flag("prometheus.url", httpclient.URLHelp).Required().PlaceHolder("URL").String()
+	client := check.Flag("prometheus.config.file", httpclient.ConfigHelp).String()
+	span := check.Flag("range", "Time range to show, which ends now.").Default("7d").String()
+	backtest := check.Flag("alerts", "Say instead how often and when each alert would have fired in that time, with the thresholds of "+
 		"--config. No rule has to be loaded.").Bool()
 	command, err := app.Parse(args)
 	if err != nil {
@@ -63,7 +69,7 @@ func run(ctx context.Context, args []string, out, stderr io.Writer) error {
 		}
 		return fmt.Errorf("%w; try --help", err)
 	}
-	cfg, warnings, err := config(*file)
+	cfg, warnings, err := loadConfig(*file)
 	if err != nil {
 		return err
 	}
@@ -75,7 +81,7 @@ func run(ctx context.Context, args []string, out, stderr io.Writer) error {
 	}
 	matchers, err := dashboards.Matchers(cfg.Selector)
 	if err != nil {
-		if command == ask.FullCommand() { // no release could query Prometheus with such a selector
+		if command == check.FullCommand() { // no release could query Prometheus with such a selector
 			return err
 		}
 		matchers = dashboards.RepairSelector(cfg.Selector, &warnings)
@@ -87,7 +93,7 @@ func run(ctx context.Context, args []string, out, stderr io.Writer) error {
 	if list := cfg.Deprecated(); len(list) > 0 {
 		fmt.Fprintln(out, "These settings are deprecated: they have no effect, and can go:", strings.Join(list, ", "))
 	}
-	if command == ask.FullCommand() {
+	if command == check.FullCommand() {
 		length, err := model.ParseDuration(*span)
 		if err != nil || length == 0 {
 			return fmt.Errorf("--range=%s is not a duration, such as 6h or 7d", *span)
@@ -97,9 +103,9 @@ func run(ctx context.Context, args []string, out, stderr io.Writer) error {
 			return err
 		}
 		c := &checker{server, time.Now(), time.Duration(length)}
-		if *rehearsal {
+		if *backtest {
 			cfg.Rules.Selector = cfg.Selector
-			return c.rehearse(ctx, cfg.Rules, out)
+			return c.backtest(ctx, cfg.Rules, out)
 		}
 		all, err := dashboards.All(cfg)
 		if err != nil {
@@ -107,15 +113,15 @@ func run(ctx context.Context, args []string, out, stderr io.Writer) error {
 		}
 		return c.check(ctx, all, out)
 	}
-	if cfg.Rules.Known, err = known(*dir); err != nil {
+	if cfg.Rules.Known, err = provisionedAlertUIDs(*dir); err != nil {
 		return err
 	}
 	files, err := generate(cfg)
 	if err != nil {
 		return err
 	}
-	emptied := former(files, *dir)
-	if err := write(files, *dir, *stale); err != nil {
+	emptied := emptyObsoleteRuleFiles(files, *dir)
+	if err := writeFiles(files, *dir, *checkOnly); err != nil {
 		return err
 	}
 	if cfg.Rules.GrafanaURL == rules.Defaults().GrafanaURL {
@@ -128,7 +134,7 @@ func run(ctx context.Context, args []string, out, stderr io.Writer) error {
 	return nil
 }
 
-func config(path string) (dashboards.Config, rules.Warnings, error) {
+func loadConfig(path string) (dashboards.Config, rules.Warnings, error) {
 	if path == "" {
 		return dashboards.Defaults(), nil, nil
 	}
@@ -153,7 +159,7 @@ func generate(cfg dashboards.Config) (dashboards.Files, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := parse(all, records, list); err != nil {
+	if err := checkExpressions(all, records, list); err != nil {
 		return nil, err
 	}
 	cfg.Rules.Panels = dashboards.PanelsOf(all, list)
@@ -165,8 +171,9 @@ func generate(cfg dashboards.Config) (dashboards.Files, error) {
 	return files, nil
 }
 
-// parse returns an error if Prometheus would refuse any expression.
-func parse(all []dashboards.Dashboard, records []rules.Record, alerts []*rules.Alert) error {
+// checkExpressions returns an error if Prometheus would reject any panel query, recording rule or
+// alert.
+func checkExpressions(all []dashboards.Dashboard, records []rules.Record, alerts []*rules.Alert) error {
 	expressions := map[string]string{}
 	view := dashboards.View{Range: time.Hour, Step: time.Minute}
 	for _, d := range all {
@@ -181,7 +188,7 @@ func parse(all []dashboards.Dashboard, records []rules.Record, alerts []*rules.A
 		expressions[r.Name] = r.Expr
 	}
 	for _, a := range alerts {
-		expressions[a.Name], _ = a.Expr.PromQL() // its error was returned before
+		expressions[a.Name], _ = a.Expr.PromQL() // rules.Rules has already reported any error
 	}
 	var errs []error
 	for _, name := range slices.Sorted(maps.Keys(expressions)) {
@@ -192,8 +199,9 @@ func parse(all []dashboards.Dashboard, records []rules.Record, alerts []*rules.A
 	return errors.Join(errs...)
 }
 
-// known returns the uids of alerts that the last run wrote for Grafana, which keeps them until a file deletes them.
-func known(dir string) (uids []string, err error) {
+// provisionedAlertUIDs returns the UIDs of the Grafana alerts that the previous run wrote to dir.
+// Grafana keeps a provisioned alert until a file deletes it explicitly.
+func provisionedAlertUIDs(dir string) (uids []string, err error) {
 	text, err := os.ReadFile(filepath.Join(dir, "grafana", "provisioning", "alerting", "bot-exporter.yaml"))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
@@ -206,10 +214,11 @@ func known(dir string) (uids []string, err error) {
 
 var alertUID = regexp.MustCompile(`(?m)\buid: (bot-[a-z0-9-]+)$`)
 
-// former finds files of rules that a former release wrote and this one does not need. A Prometheus that loads all files of the
-// folder would go on to evaluate them, so they become empty.
-// Files that cannot be read are skipped.
-func former(files dashboards.Files, dir string) (emptied []string) {
+// emptyObsoleteRuleFiles finds rule files in dir that an earlier release generated and that are no
+// longer needed, and adds an empty version of each to files. Otherwise a Prometheus that loads the
+// whole directory would keep evaluating them. It skips unreadable files, and returns the paths of
+// the files that were not empty yet.
+func emptyObsoleteRuleFiles(files dashboards.Files, dir string) (emptied []string) {
 	found, _ := fs.Glob(os.DirFS(filepath.Clean(dir)), "prometheus/rules/bot-*.yml") // the pattern is valid
 	for _, name := range found {
 		path := filepath.Join(dir, filepath.FromSlash(name))
@@ -222,7 +231,7 @@ func former(files dashboards.Files, dir string) (emptied []string) {
 		}
 		head, _, _ := bytes.Cut(text, []byte("\n"))
 		if !bytes.HasPrefix(head, []byte("# Generated from the metric definitions")) {
-			continue // a file of others
+			continue // not generated by this command
 		}
 		if files[name] = append(head, "\ngroups: []\n"...); !bytes.Equal(files[name], text) {
 			emptied = append(emptied, path)
@@ -231,7 +240,9 @@ func former(files dashboards.Files, dir string) (emptied []string) {
 	return emptied
 }
 
-func write(files dashboards.Files, dir string, check bool) error {
+// writeFiles writes the files whose content has changed. If check is true, it writes nothing and
+// reports those files as errors.
+func writeFiles(files dashboards.Files, dir string, check bool) error {
 	var stale []error
 	for _, name := range slices.Sorted(maps.Keys(files)) {
 		path := filepath.Join(dir, filepath.FromSlash(name))

@@ -31,18 +31,20 @@ func TestMain(m *testing.M) {
 	os.Exit(proctest.Main(m))
 }
 
-// made is what a command did: the files that it wrote, what it asked a Prometheus for and by which login, and what it said.
-type made struct {
-	files          map[string]string
-	asked          []string
-	login, printed string
+// commandResult is what a command did: the files that it wrote, what it asked a Prometheus for and by which login, and what it said.
+type commandResult struct {
+	files                  map[string]string
+	queries                []string
+	authorization, printed string
 }
 
-func (m made) says(file, text string) bool { return strings.Contains(m.files[file], text) }
+func (m commandResult) fileContains(file, text string) bool {
+	return strings.Contains(m.files[file], text)
+}
 
-// unselected are the expressions that read what is scraped, some of it without the selector.
-func (m made) unselected(t *testing.T) (list []string) {
-	asked := m.asked
+// queriesWithoutSelector are the expressions that read what is scraped, some of it without the selector.
+func (m commandResult) queriesWithoutSelector(t *testing.T) (list []string) {
+	queries := m.queries
 	for name, text := range m.files {
 		if strings.HasPrefix(name, "prometheus/rules/") {
 			var file struct {
@@ -51,13 +53,13 @@ func (m made) unselected(t *testing.T) (list []string) {
 			require.NoError(t, yaml.Unmarshal([]byte(text), &file))
 			for _, g := range file.Groups {
 				for _, r := range g.Rules {
-					asked = append(asked, r.Expr)
+					queries = append(queries, r.Expr)
 				}
 			}
 		}
 	}
-	require.NotEmpty(t, asked)
-	for _, text := range asked {
+	require.NotEmpty(t, queries)
+	for _, text := range queries {
 		expr, err := dashboards.Parse(text)
 		require.NoError(t, err)
 		parser.Inspect(expr, func(n parser.Node, _ []parser.Node) error {
@@ -71,10 +73,10 @@ func (m made) unselected(t *testing.T) (list []string) {
 }
 
 // Each flag does what it says: there is something to see with it, and not without. A new flag needs a row.
-func TestEveryFlag(t *testing.T) {
-	do := func(args ...string) (m made) {
+func TestEveryFlagHasAnEffect(t *testing.T) {
+	do := func(args ...string) (m commandResult) {
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			m.asked, m.login = append(m.asked, r.FormValue("query")), r.Header.Get("Authorization")
+			m.queries, m.authorization = append(m.queries, r.FormValue("query")), r.Header.Get("Authorization")
 			kind, result := "vector", `"value":[1,"1"]`
 			if strings.HasSuffix(r.URL.Path, "_range") {
 				kind, result = "matrix", `"values":[[1,"1"]]`
@@ -107,48 +109,50 @@ func TestEveryFlag(t *testing.T) {
 	const boards, alerts = "grafana/provisioning/dashboards/virtual-assistant.yaml", "grafana/provisioning/alerting/bot-exporter.yaml"
 	rows := []struct {
 		command, flag string
-		seen          func(m made) bool
+		seen          func(m commandResult) bool
 	}{
-		{"generate", `--selector=namespace="bots"`, func(m made) bool {
-			return len(m.unselected(t)) == 0 && m.says("grafana/dashboards/bot-chats.json", `{namespace=\"bots\",`) && m.says(alerts, `{namespace="bots"`)
+		{"generate", `--selector=namespace="bots"`, func(m commandResult) bool {
+			return len(m.queriesWithoutSelector(t)) == 0 && m.fileContains("grafana/dashboards/bot-chats.json", `{namespace=\"bots\",`) && m.fileContains(alerts, `{namespace="bots"`)
 		}},
-		{"check --alerts", `--selector=namespace="bots"`, func(m made) bool { return len(m.unselected(t)) == 0 }},
-		{"generate", "--config=" + file("rules: {alerts: {BotCSATLow: {below: 1.75}}}"), func(m made) bool { return m.says("prometheus/rules/bot-satisfaction.yml", "< 1.75") }},
-		{"generate", "--folder=Other", func(m made) bool { return m.says(boards, `folder: "Other"`) && m.says(alerts, "folder: Other") }},
-		{"generate", "--check", func(m made) bool {
+		{"check --alerts", `--selector=namespace="bots"`, func(m commandResult) bool { return len(m.queriesWithoutSelector(t)) == 0 }},
+		{"generate", "--config=" + file("rules: {alerts: {BotCSATLow: {below: 1.75}}}"), func(m commandResult) bool { return m.fileContains("prometheus/rules/bot-satisfaction.yml", "< 1.75") }},
+		{"generate", "--folder=Other", func(m commandResult) bool {
+			return m.fileContains(boards, `folder: "Other"`) && m.fileContains(alerts, "folder: Other")
+		}},
+		{"generate", "--check", func(m commandResult) bool {
 			return len(m.files) == 0 && strings.Contains(m.printed, "bot-overview.json is not up to date")
 		}},
-		{"check", "--prometheus.config.file=" + file("basic_auth: {username: a, password: b}"), func(m made) bool { return m.login != "" }},
-		{"check", "--range=3h", func(m made) bool { return strings.Contains(strings.Join(m.asked, "\n"), "[10800s") }},
-		{"check", "--alerts", func(m made) bool { return strings.Contains(m.printed, "rules would not have fired") }},
+		{"check", "--prometheus.config.file=" + file("basic_auth: {username: a, password: b}"), func(m commandResult) bool { return m.authorization != "" }},
+		{"check", "--range=3h", func(m commandResult) bool { return strings.Contains(strings.Join(m.queries, "\n"), "[10800s") }},
+		{"check", "--alerts", func(m commandResult) bool { return strings.Contains(m.printed, "rules would not have fired") }},
 	}
-	shown := []string{"--help", "--help-long", "--help-man", "--version", "--out", "--prometheus.url"} // all rows have the last two
+	tested := []string{"--help", "--help-long", "--help-man", "--version", "--out", "--prometheus.url"} // all rows have the last two
 	for _, row := range rows {
 		command := strings.Fields(row.command)
 		require.True(t, row.seen(do(append(command, row.flag)...)), "%s %s has no effect", row.command, row.flag)
 		require.False(t, row.seen(do(command...)), "%s: the same without %s", row.command, row.flag)
 		name, _, _ := strings.Cut(row.flag, "=")
-		shown = append(shown, name)
+		tested = append(tested, name)
 	}
 	help := proctest.Run(t, proctest.Self(asProgram+"=1", "--help-long"))
 	for _, m := range regexp.MustCompile(`(?m)^ +(?:-\w, )?(--)(?:\[no-\])?([a-z.-]+)`).FindAllStringSubmatch(help, -1) {
-		require.Contains(t, shown, m[1]+m[2], "show here what it does")
+		require.Contains(t, tested, m[1]+m[2], "show here what it does")
 	}
 }
 
-func TestMistypedArguments(t *testing.T) {
-	for args, says := range map[string]string{
+func TestMistypedArgumentsGetSuggestions(t *testing.T) {
+	for args, want := range map[string]string{
 		"generat":                    "did you mean generate?",
 		"generate --selecter=a":      "did you mean --selector?",
 		"check --prometheus-url=a":   "did you mean --prometheus.url?",
 		"generate":                   "required flag(s) '--out' not provided; try --help",
 		"generate --out=a --nothing": "unknown long flag '--nothing'; try --help",
 	} {
-		require.ErrorContains(t, run(t.Context(), strings.Fields(args), &bytes.Buffer{}, io.Discard), says, args)
+		require.ErrorContains(t, run(t.Context(), strings.Fields(args), &bytes.Buffer{}, io.Discard), want, args)
 	}
 }
 
-func TestWrongSettingsOfCheck(t *testing.T) {
+func TestCheckRejectsInvalidFlags(t *testing.T) {
 	for want, args := range map[string][]string{
 		"must look like http://prometheus:9090": {"--prometheus.url=localhost:9090"},
 		"connection refused; --prometheus.url":  {"--prometheus.url=http://127.0.0.1:1"},
@@ -159,7 +163,7 @@ func TestWrongSettingsOfCheck(t *testing.T) {
 }
 
 // Rules and dashboards together give the files that are committed: alerts link the panels that show them.
-func TestFilesAreCurrent(t *testing.T) {
+func TestCommittedFilesAreUpToDate(t *testing.T) {
 	require.NoError(t, run(t.Context(), []string{"generate", "--check", "--out", "../../deploy"}, &bytes.Buffer{}, io.Discard), "run make generate")
 	b, err := os.ReadFile("../../deploy/grafana/provisioning/alerting/bot-exporter.yaml")
 	require.NoError(t, err)

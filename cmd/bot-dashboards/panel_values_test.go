@@ -28,10 +28,10 @@ var update = flag.Bool("update", false, "write testdata/numbers.txt as panels an
 
 // What people read after a simulated day: the numbers of each panel with their units and limits, and those of each recorded series.
 // After a change of either, run this test with -update and read the difference.
-func TestNumbers(t *testing.T) {
+func TestPanelValuesMatchGoldenFile(t *testing.T) {
 	end := time.Date(2026, 3, 3, 2, 0, 0, 0, time.UTC) // a day ends within the window
-	past, known := history(end)
-	countersAreTrue(t, past, known, end)
+	past, expected := simulateHistory(end)
+	requireIncreasesMatchTotals(t, past, expected, end)
 	cfg := dashboards.Defaults()
 	cfg.Rules.Replicas = []string{"instance"}
 	records, alerts, err := rules.Rules(cfg.Rules)
@@ -41,11 +41,11 @@ func TestNumbers(t *testing.T) {
 			assert.Empty(t, past.At(t, text, end), "%s fires while all is well", a.Name)
 		}
 	}
-	past = append(past, alerting(end, "shop")...)
+	past = append(past, firingAlertSeries(end, "shop")...)
 	released := prom.Series{Metric: labels.FromStrings(model.MetricNameLabel, collectors.CustomEvents.Name, "job", "bot-exporter", "bot", "shop", "channel", "web",
 		collectors.CustomKey.Name, "release")}
 	for i := range 2 {
-		released.Floats = append(released.Floats, prom.FPoint{T: end.Add(time.Duration(i-1) * every).UnixMilli(), F: float64(i)})
+		released.Floats = append(released.Floats, prom.FPoint{T: end.Add(time.Duration(i-1) * scrapeStep).UnixMilli(), F: float64(i)})
 	}
 	past = append(past, released)
 	var text strings.Builder
@@ -53,17 +53,17 @@ func TestNumbers(t *testing.T) {
 	all, err := dashboards.All(cfg)
 	require.NoError(t, err)
 	for _, d := range all {
-		show(t, &text, d, past, end, seen)
+		renderDashboard(t, &text, d, past, end, seen)
 	}
-	bad := badDay(end)
+	bad := badDayHistory(end)
 	for _, d := range all {
 		if d.Title == "Exporter health" || d.Title == "AI" {
 			d.Panels = slices.DeleteFunc(slices.Clone(d.Panels), func(p dashboards.Panel) bool { return d.Title == "AI" && *p.Title != "AI cost" })
 			text.WriteString("On a bad day:\n")
-			show(t, &text, d, bad, end, seen)
+			renderDashboard(t, &text, d, bad, end, seen)
 		}
 	}
-	chosen(t, all, bad, end)
+	assertVariablesSelectOneBot(t, all, bad, end)
 	text.WriteString("# Recorded series\n")
 	for _, r := range records {
 		series := past.Over(t, r.Expr, end.Add(-25*time.Hour), end, time.Hour)
@@ -71,32 +71,32 @@ func TestNumbers(t *testing.T) {
 			series[i].Metric = labels.NewBuilder(series[i].Metric).Set(model.MetricNameLabel, r.Name).Labels()
 		}
 		past = append(past, series...)
-		if values := read(past.At(t, r.Name, end), func(of labels.Labels, v float64) string {
-			return fmt.Sprintf("%s: %.4g", values(of), math.Round(1e6*v)/1e6)
+		if values := formatVector(past.At(t, r.Name, end), func(base labels.Labels, v float64) string {
+			return fmt.Sprintf("%s: %.4g", labelValuesOf(base), math.Round(1e6*v)/1e6)
 		}); values != "" {
 			fmt.Fprintf(&text, "%s\n\t%s\n", r.Name, values)
 		}
-		for side, wrong := range map[string]string{"_lower": "> 1e-9", "_upper": "< -1e-9"} {
-			if of := strings.Replace(r.Name, side, "", 1); of != r.Name {
-				require.NotEmpty(t, past.At(t, of, end), of)
-				require.Empty(t, past.At(t, r.Name+" - "+of+wrong, end), r.Name)
+		for side, violation := range map[string]string{"_lower": "> 1e-9", "_upper": "< -1e-9"} {
+			if base := strings.Replace(r.Name, side, "", 1); base != r.Name {
+				require.NotEmpty(t, past.At(t, base, end), base)
+				require.Empty(t, past.At(t, r.Name+" - "+base+violation, end), r.Name)
 			}
 		}
 	}
-	have := palette.Replace(text.String())
+	got := palette.Replace(text.String())
 	if *update {
-		require.NoError(t, os.WriteFile("testdata/numbers.txt", []byte(have), 0o600))
+		require.NoError(t, os.WriteFile("testdata/numbers.txt", []byte(got), 0o600))
 	}
 	want, err := os.ReadFile("testdata/numbers.txt")
 	require.NoError(t, err)
-	require.Equal(t, string(want), have)
+	require.Equal(t, string(want), got)
 }
 
 var palette = strings.NewReplacer("#009B70", "green", "#DB6100", "red", "#C48700", "orange", "#8C9196", "grey", "#3D95CF", "blue", "#C972A2", "purple", "#A1960D",
 	"yellow")
 
-// alerting is what Prometheus writes of alerts that fire: two channels of one assistant, and the exporter.
-func alerting(end time.Time, bot string) (past promtest.History) {
+// firingAlertSeries is what Prometheus writes of alerts that fire: two channels of one assistant, and the exporter.
+func firingAlertSeries(end time.Time, bot string) (past promtest.History) {
 	for _, a := range []struct {
 		name, severity, module, bot, channel string
 		since                                time.Duration
@@ -109,7 +109,7 @@ func alerting(end time.Time, bot string) (past promtest.History) {
 		for name, value := range map[string]float64{"ALERTS": 1, "ALERTS_FOR_STATE": float64(end.Add(-a.since).Unix())} {
 			s := prom.Series{Metric: labels.FromStrings(model.MetricNameLabel, name, "alertname", a.name, "alertstate", "firing", "severity", a.severity,
 				"job", "bot-exporter", "module", a.module, "bot", a.bot, "channel", a.channel)}
-			for at := end.Add(-a.since); !at.After(end); at = at.Add(every) {
+			for at := end.Add(-a.since); !at.After(end); at = at.Add(scrapeStep) {
 				s.Floats = append(s.Floats, prom.FPoint{T: at.UnixMilli(), F: value})
 			}
 			past = append(past, s)
@@ -118,11 +118,11 @@ func alerting(end time.Time, bot string) (past promtest.History) {
 	return past
 }
 
-// read lists a result: of many values the first, and how many there are.
-func read(result prom.Vector, one func(of labels.Labels, v float64) string) string {
+// formatVector lists a result: of many values the first, and how many there are.
+func formatVector(result prom.Vector, format func(sampleLabels labels.Labels, v float64) string) string {
 	var list []string
 	for _, s := range result {
-		list = append(list, one(s.Metric, s.F))
+		list = append(list, format(s.Metric, s.F))
 	}
 	slices.Sort(list)
 	if n := len(list); n > 12 {
@@ -131,9 +131,9 @@ func read(result prom.Vector, one func(of labels.Labels, v float64) string) stri
 	return strings.Join(list, ", ")
 }
 
-func values(of labels.Labels) string {
+func labelValuesOf(sampleLabels labels.Labels) string {
 	var list []string
-	of.Range(func(l labels.Label) {
+	sampleLabels.Range(func(l labels.Label) {
 		if l.Name != model.MetricNameLabel {
 			list = append(list, l.Value)
 		}
@@ -141,8 +141,8 @@ func values(of labels.Labels) string {
 	return strings.Join(list, " ")
 }
 
-// countersAreTrue fails unless increases are what was counted.
-func countersAreTrue(t *testing.T, past promtest.History, known [3]truth, end time.Time) {
+// requireIncreasesMatchTotals fails unless increases are what was counted.
+func requireIncreasesMatchTotals(t *testing.T, past promtest.History, expected [3]metricTotals, end time.Time) {
 	t.Helper()
 	scope := promql.Rules()
 	scope.Replicas = []string{"instance"} // there is one, which lags
@@ -158,35 +158,35 @@ func countersAreTrue(t *testing.T, past promtest.History, known [3]truth, end ti
 			for i, e := range []promql.Expr{s.Increase(promql.For(window)).Sum(), s.Ago(promql.For(window)).Increase(promql.For(window)).Sum()} {
 				text, err := e.PromQL()
 				require.NoError(t, err)
-				have := 0.0
+				got := 0.0
 				for _, s := range past.At(t, text, end) {
-					have = s.F
+					got = s.F
 				}
-				want := known[i][d.Name] - known[i+1][d.Name]
-				require.InDelta(t, want, have, max(3, 0.05*want), "%s, %d windows ago", d.Name, i)
+				want := expected[i][d.Name] - expected[i+1][d.Name]
+				require.InDelta(t, want, got, max(3, 0.05*want), "%s, %d windows ago", d.Name, i)
 			}
 		}
 	}
 }
 
 // Who selects an assistant and a channel sees what there would be without any other, and alerts that are about neither.
-func chosen(t *testing.T, all []dashboards.Dashboard, whole promtest.History, end time.Time) {
+func assertVariablesSelectOneBot(t *testing.T, all []dashboards.Dashboard, whole promtest.History, end time.Time) {
 	t.Helper()
-	whole = append(whole, alerting(end, "shop1")...)
+	whole = append(whole, firingAlertSeries(end, "shop1")...)
 	var alone promtest.History
 	for _, s := range whole {
-		if of := s.Metric; slices.Contains([]string{"", "shop1"}, of.Get("bot")) && slices.Contains([]string{"", "web"}, of.Get("channel")) {
+		if seriesLabels := s.Metric; slices.Contains([]string{"", "shop1"}, seriesLabels.Get("bot")) && slices.Contains([]string{"", "web"}, seriesLabels.Get("channel")) {
 			alone = append(alone, s)
 		}
 	}
-	exact := func(of labels.Labels, v float64) string { return fmt.Sprintf("%s %.9g", of, v) }
+	exact := func(seriesLabels labels.Labels, v float64) string { return fmt.Sprintf("%s %.9g", seriesLabels, v) }
 	choose, shown := strings.NewReplacer("$bot", "shop1", "$channel", "web"), 0
 	for _, d := range all {
 		for _, p := range d.Panels {
 			for _, q := range p.Queries() {
 				if text := choose.Replace(q.Expr); text != q.Expr {
 					want := alone.At(t, view.Fill(q.Expr), end)
-					assert.Equal(t, read(want, exact), read(whole.At(t, view.Fill(text), end), exact), "%s: %s: %s", d.Title, *p.Title, text)
+					assert.Equal(t, formatVector(want, exact), formatVector(whole.At(t, view.Fill(text), end), exact), "%s: %s: %s", d.Title, *p.Title, text)
 					shown += len(want)
 				}
 			}

@@ -29,14 +29,14 @@ import (
 // partitionEvents says how many events to spread over partitions; make partitions-million sets it.
 const partitionEvents = "BOT_EXPORTER_PARTITION_EVENTS"
 
-// counting is an exporter that is started again.
-type counting struct {
+// exporterProcess is an exporter that is started again.
+type exporterProcess struct {
 	*proctest.Server
 	t    *testing.T
 	args []string
 }
 
-func (c *counting) up() *counting {
+func (c *exporterProcess) start() *exporterProcess {
 	c.t.Helper()
 	c.Server = proctest.Listening(proctest.Start(c.t, exec.Command(proctest.Program(c.t), c.args...)))
 	return c
@@ -60,18 +60,18 @@ func TestPartitionsAddUp(t *testing.T) {
 	broker, err := embedded.Start(t.Context(), embedded.Config{Address: "127.0.0.1:0", StoreDir: t.TempDir(), NoSync: true, Mappings: mappings})
 	require.NoError(t, err)
 	t.Cleanup(func() { _ = broker.Close() })
-	zone := "--time.zone=" + morning(time.Now().UTC()) // at midnight, each stream would end the day at another event
-	exporter := func(flags ...string) *counting {
+	zone := "--time.zone=" + morningZone(time.Now().UTC()) // at midnight, each stream would end the day at another event
+	exporter := func(flags ...string) *exporterProcess {
 		args := append([]string{"serve", zone, "--web.listen-address=127.0.0.1:0", "--nats.url=" + broker.URL(), "--nats.create-stream", "--checkpoint.interval=1s", "--storage.path=" + t.TempDir()}, flags...)
-		return (&counting{t: t, args: args}).up()
+		return (&exporterProcess{t: t, args: args}).start()
 	}
 	whole := exporter("--nats.stream=WHOLE", "--nats.subjects=whole.>")
-	var parts []*counting
+	var parts []*exporterProcess
 	for i := range count {
 		parts = append(parts, exporter(fmt.Sprintf("--partition=%d/%d", i, count)))
 	}
 	replica := exporter(fmt.Sprintf("--partition=0/%d", count))
-	for _, c := range append([]*counting{whole, replica}, parts...) {
+	for _, c := range append([]*exporterProcess{whole, replica}, parts...) {
 		c.Ready()
 	}
 	nc, err := jetstream.Connect(t.Context(), jetstream.Config{URLs: []string{broker.URL()}})
@@ -93,7 +93,7 @@ func TestPartitionsAddUp(t *testing.T) {
 		if (i+1)%max(events/40, 1250) == 0 {
 			c := parts[rand.IntN(count)]
 			require.Equal(t, -1, c.End(syscall.SIGKILL))
-			c.up()
+			c.start()
 		}
 	}
 	require.NoError(t, to.Flush(t.Context()))
@@ -105,29 +105,29 @@ func TestPartitionsAddUp(t *testing.T) {
 		}
 		return sum == float64(events) && whole.Value(self.AppliedSequence.Name) == sum && replica.Value(self.AppliedSequence.Name) == parts[0].Value(self.AppliedSequence.Name)
 	}, whole.String)
-	moment := regexp.MustCompile("^[^b]|bot_exporter_|oldest_wait|event_delay|last_event") // depends on when an event was stored, or a page read
+	timeDependent := regexp.MustCompile("^[^b]|bot_exporter_|oldest_wait|event_delay|last_event") // depends on when an event was stored, or a page read
 	// numbers adds up the pages of some exporters.
-	numbers := func(list ...*counting) map[string]float64 {
+	numbers := func(list ...*exporterProcess) map[string]float64 {
 		m := map[string]float64{}
 		for _, c := range list {
-			_, page := c.Get("/metrics")
-			for _, s := range promtest.Samples([]byte(page)) {
-				if !moment.MatchString(s.Metric.Get("__name__")) {
+			_, response := c.Get("/metrics")
+			for _, s := range promtest.Samples([]byte(response)) {
+				if !timeDependent.MatchString(s.Metric.Get("__name__")) {
 					m[labels.NewBuilder(s.Metric).Del("partition").Labels().String()] += s.F
 				}
 			}
 		}
 		return m
 	}
-	want, have := numbers(whole), numbers(parts...)
+	want, got := numbers(whole), numbers(parts...)
 	require.Greater(t, len(want), 1000)
-	require.Equal(t, slices.Sorted(maps.Keys(want)), slices.Sorted(maps.Keys(have)))
-	require.InDeltaMapValues(t, want, have, 1e-6)
+	require.Equal(t, slices.Sorted(maps.Keys(want)), slices.Sorted(maps.Keys(got)))
+	require.InDeltaMapValues(t, want, got, 1e-6)
 	require.Equal(t, numbers(parts[0]), numbers(replica))
 }
 
 // results returns the values of a query by their labels, all but job.
-func (s server) results(t *testing.T, expr string, at time.Time) map[string]float64 {
+func (s promServer) results(t *testing.T, expr string, at time.Time) map[string]float64 {
 	t.Helper()
 	m := map[string]float64{}
 	for _, r := range s.query(t, "query", expr, "time", at) {

@@ -18,24 +18,24 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards/rules"
 )
 
-// asked is a query, and for when.
-type asked struct {
+// recordedQuery is a query, and for when.
+type recordedQuery struct {
 	query      string
 	start, end time.Time
 	step       time.Duration
 }
 
-// always answers each query with 1, at each moment that it asks for, and notes them.
-func always(t *testing.T, now time.Time, span time.Duration) (*checker, *[]asked) {
+// fakePrometheus answers each query with 1, at each moment that it asks for, and notes them.
+func fakePrometheus(t *testing.T, now time.Time, span time.Duration) (*checker, *[]recordedQuery) {
 	t.Helper()
-	var list []asked
+	var list []recordedQuery
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		number := func(name string) float64 {
 			v, err := strconv.ParseFloat(r.FormValue(name), 64)
 			require.NoError(t, err)
 			return v
 		}
-		a := asked{query: r.FormValue("query")}
+		a := recordedQuery{query: r.FormValue("query")}
 		if !strings.HasSuffix(r.URL.Path, "_range") {
 			a.start = time.Unix(int64(number("time")), 0)
 			fmt.Fprintf(w, `{"status":"success","data":{"resultType":"vector","result":[{"metric":{},"value":[%.0f,"1"]}]}}`, number("time"))
@@ -57,14 +57,14 @@ func always(t *testing.T, now time.Time, span time.Duration) (*checker, *[]asked
 }
 
 // A check asks what Grafana would: a chart of a week has steps of three and a half hours, of an hour those of five minutes.
-func TestCheckAsksAsGrafana(t *testing.T) {
+func TestCheckUsesGrafanaRangesAndSteps(t *testing.T) {
 	all, err := dashboards.All(dashboards.Defaults())
 	require.NoError(t, err)
 	board := all[slices.IndexFunc(all, func(d dashboards.Dashboard) bool { return d.UID == "bot-custom" })]
 	board.Panels = slices.DeleteFunc(board.Panels, func(p dashboards.Panel) bool { return *p.Title != "Custom events over time" })
 	now := time.Unix(1_800_000_000, 0)
 	for span, step := range map[time.Duration]time.Duration{week: 210 * time.Minute, time.Hour: 5 * time.Minute} {
-		c, list := always(t, now, span)
+		c, list := fakePrometheus(t, now, span)
 		require.NoError(t, c.check(t.Context(), []dashboards.Dashboard{board, {Title: "Empty"}}, io.Discard))
 		require.Len(t, *list, 3) // the first is to see if there is a Prometheus
 		for _, a := range (*list)[1:] {
@@ -75,15 +75,15 @@ func TestCheckAsksAsGrafana(t *testing.T) {
 }
 
 // An alert that fires for weeks is one, though its queries are cut into pieces. It names what it is about.
-func TestLongAlertIsOne(t *testing.T) {
+func TestBacktestJoinsAFiringAcrossQueryChunks(t *testing.T) {
 	_, alerts, err := rules.Rules(rules.Defaults())
 	require.NoError(t, err)
 	i := slices.IndexFunc(alerts, func(a *rules.Alert) bool { return a.Name == "BotCheckpointStale" })
 	now := time.Unix(1_800_000_000, 0)
-	c, list := always(t, now, 2*week)
+	c, list := fakePrometheus(t, now, 2*week)
 	found, err := c.firings(t.Context(), alerts[i])
 	require.NoError(t, err)
 	require.Greater(t, len(*list), 4)
 	from := now.Add(-2*week + time.Duration(alerts[i].For))
-	require.Equal(t, "1\t13d23h56m\t"+from.Local().Format(moment)+" for 13d23h56m", found["j b c tool=t"].String())
+	require.Equal(t, "1\t13d23h56m\t"+from.Local().Format(timeLayout)+" for 13d23h56m", found["j b c tool=t"].String())
 }

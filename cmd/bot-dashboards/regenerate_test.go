@@ -11,7 +11,7 @@ import (
 )
 
 // Who generates files again gets what has changed: alerts that are gone go from Grafana, and rules of former releases are empty.
-func TestGenerateAgain(t *testing.T) {
+func TestRegeneratingRemovesObsoleteAlertsAndRules(t *testing.T) {
 	dir := t.TempDir()
 	path := func(name string) string { return filepath.Join(dir, filepath.FromSlash(name)) }
 	write := func(name, text string) string {
@@ -19,7 +19,7 @@ func TestGenerateAgain(t *testing.T) {
 		require.NoError(t, os.WriteFile(path(name), []byte(text), 0o600))
 		return path(name)
 	}
-	has := func(name string) string {
+	read := func(name string) string {
 		text, err := os.ReadFile(path(name))
 		require.NoError(t, err)
 		return string(text)
@@ -29,28 +29,28 @@ func TestGenerateAgain(t *testing.T) {
 		err := run(t.Context(), append([]string{"generate", "--out", dir}, args...), &out, io.Discard)
 		return out.String(), err
 	}
-	const alerts, of = "grafana/provisioning/alerting/bot-exporter.yaml", "uid: bot-csat-low-shop\n"
+	const alerts, overrideUID = "grafana/provisioning/alerting/bot-exporter.yaml", "uid: bot-csat-low-shop\n"
 	const head = "# Generated from the metric definitions; do not edit.\n"
 	old := write("prometheus/rules/bot-former.yml", head+"groups: [{name: former}]\n")
 	write("prometheus/rules/bot-mine.yml", "groups: [{name: mine}]\n")
 
-	said, err := generate("--config", write("settings.yml", "rules:\n  grafana_url: https://grafana.example.com\n  held_above: 7\n"+
+	output, err := generate("--config", write("settings.yml", "rules:\n  grafana_url: https://grafana.example.com\n  held_above: 7\n"+
 		"  overrides: [{bot: shop, alerts: {BotCSATLow: {below: 2}}}]\n"))
 	require.NoError(t, err)
 	require.Equal(t, "These settings are deprecated: they have no effect, and can go: rules.held_above (since 0.2.0)\n"+
-		"Emptied, since nothing needs it any more: "+old+"\n", said)
-	require.Equal(t, head+"groups: []\n", has("prometheus/rules/bot-former.yml"))
-	require.Equal(t, "groups: [{name: mine}]\n", has("prometheus/rules/bot-mine.yml"))
-	rules, gone, _ := strings.Cut(has(alerts), "\ndeleteRules:\n")
-	require.Contains(t, rules, of)
-	require.NotContains(t, gone, of)
+		"Emptied, since nothing needs it any more: "+old+"\n", output)
+	require.Equal(t, head+"groups: []\n", read("prometheus/rules/bot-former.yml"))
+	require.Equal(t, "groups: [{name: mine}]\n", read("prometheus/rules/bot-mine.yml"))
+	rules, deleted, _ := strings.Cut(read(alerts), "\ndeleteRules:\n")
+	require.Contains(t, rules, overrideUID)
+	require.NotContains(t, deleted, overrideUID)
 
-	said, err = generate()
+	output, err = generate()
 	require.NoError(t, err)
-	require.Equal(t, "Alerts link to http://localhost:3000. If people reach your Grafana elsewhere, set rules.grafana_url in the file of --config.\n", said)
-	rules, gone, _ = strings.Cut(has(alerts), "\ndeleteRules:\n")
-	require.NotContains(t, rules, of)
-	require.Contains(t, gone, of)
+	require.Equal(t, "Alerts link to http://localhost:3000. If people reach your Grafana elsewhere, set rules.grafana_url in the file of --config.\n", output)
+	rules, deleted, _ = strings.Cut(read(alerts), "\ndeleteRules:\n")
+	require.NotContains(t, rules, overrideUID)
+	require.Contains(t, deleted, overrideUID)
 	_, err = generate("--check") // what was deleted goes on to be
 	require.NoError(t, err)
 }

@@ -21,33 +21,33 @@ import (
 // grid is a table between two transformations of Grafana.
 type grid struct {
 	columns []string
-	lines   []map[string]any // by column: a number, a text, or nothing
+	rows    []map[string]any // by column: a number, a text, or nothing
 }
 
 // table writes what the transformations of a panel make of its queries.
-func (s *page) table(p *dashboards.Panel) {
+func (s *renderer) table(p *dashboards.Panel) {
 	s.t.Helper()
-	asked := p
-	if of, ok := p.Targets[0].(datasource.Dataquery); ok {
-		asked = &s.board.Panels[slices.IndexFunc(s.board.Panels, func(p dashboards.Panel) bool { return *p.Id == of.PanelId })]
+	source := p
+	if shared, ok := p.Targets[0].(datasource.Dataquery); ok {
+		source = &s.board.Panels[slices.IndexFunc(s.board.Panels, func(p dashboards.Panel) bool { return *p.Id == shared.PanelId })]
 	}
 	var results []grid
-	for _, q := range asked.Queries() {
+	for _, q := range source.Queries() {
 		value := "Value #" + *q.RefId
-		if len(asked.Queries()) == 1 {
+		if len(source.Queries()) == 1 {
 			value = "Value"
 		}
 		var g grid
-		for _, found := range s.ask(q.Expr) {
+		for _, found := range s.query(q.Expr) {
 			line := map[string]any{"Time": "now", value: found.F}
 			found.Metric.Range(func(l labels.Label) { line[l.Name] = l.Value })
-			g.lines = append(g.lines, line)
+			g.rows = append(g.rows, line)
 		}
-		if len(g.lines) > 0 { // Grafana leaves out the others
+		if len(g.rows) > 0 { // Grafana leaves out the others
 			results = append(results, g)
 		}
 	}
-	g := merged(results)
+	g := mergeResults(results)
 	for _, tr := range p.Transformations {
 		var o transformation
 		text, err := json.Marshal(tr.Options)
@@ -62,23 +62,23 @@ func (s *page) table(p *dashboards.Panel) {
 	}
 	if o, ok := p.Options.(*bargauge.Options); ok { // a bar for each line, or for the last one
 		if o.ReduceOptions.Values != nil && *o.ReduceOptions.Values {
-			g.lines = g.lines[:min(len(g.lines), int(*o.ReduceOptions.Limit))]
+			g.rows = g.rows[:min(len(g.rows), int(*o.ReduceOptions.Limit))]
 		} else {
-			g.lines = g.lines[max(0, len(g.lines)-1):]
+			g.rows = g.rows[max(0, len(g.rows)-1):]
 		}
 	}
 	s.write(p, g)
 }
 
-func (s *page) write(p *dashboards.Panel, g grid) {
-	if len(g.lines) == 0 {
+func (s *renderer) write(p *dashboards.Panel, g grid) {
+	if len(g.rows) == 0 {
 		return
 	}
 	var links []string
-	whole := lookOf(p, "", "")
-	heads, lines := []string{}, make([][]string, min(len(g.lines), 24))
+	whole := styleOf(p, "", "")
+	heads, lines := []string{}, make([][]string, min(len(g.rows), 24))
 	for _, c := range g.columns {
-		l := lookOf(p, "", c)
+		l := styleOf(p, "", c)
 		head := c + l.limits()
 		if l.hidden {
 			head = "hidden: " + head
@@ -87,32 +87,32 @@ func (s *page) write(p *dashboards.Panel, g grid) {
 		}
 		heads = append(heads, head)
 		for i := range lines {
-			lines[i] = append(lines[i], l.write(g.lines[i][c]))
+			lines[i] = append(lines[i], l.format(g.rows[i][c]))
 		}
 		if slices.Equal(l.links, whole.links) {
 			continue
 		}
 		for _, to := range l.links {
-			links = append(links, c+": "+s.follow(to, c, g.lines[0]))
+			links = append(links, c+": "+s.resolveLink(to, c, g.rows[0]))
 		}
 	}
 	for _, line := range append([][]string{heads}, lines...) {
 		fmt.Fprintf(s.out, "\t%s\n", strings.Join(line, " | "))
 	}
-	if len(lines) < len(g.lines) {
-		fmt.Fprintf(s.out, "\t%d lines in all\n", len(g.lines))
+	if len(lines) < len(g.rows) {
+		fmt.Fprintf(s.out, "\t%d lines in all\n", len(g.rows))
 	}
 	for _, to := range links {
 		fmt.Fprintf(s.out, "\tclick %s\n", to)
 	}
 }
 
-// merged joins lines that differ in no column that both have. One without labels joins all others.
-func merged(results []grid) (g grid) {
+// mergeResults joins lines that differ in no column that both have. One without labels joins all others.
+func mergeResults(results []grid) (g grid) {
 	for _, r := range results {
-		for _, line := range r.lines {
+		for _, line := range r.rows {
 			found := false
-			for _, existing := range g.lines {
+			for _, existing := range g.rows {
 				fits := true
 				for c, v := range line {
 					fits = fits && (existing[c] == nil || existing[c] == v)
@@ -125,11 +125,11 @@ func merged(results []grid) (g grid) {
 				}
 			}
 			if !found {
-				g.lines = append(g.lines, line)
+				g.rows = append(g.rows, line)
 			}
 		}
 	}
-	slices.SortStableFunc(g.lines, func(a, b map[string]any) int { return cmp.Compare(keyOf(a), keyOf(b)) })
+	slices.SortStableFunc(g.rows, func(a, b map[string]any) int { return cmp.Compare(keyOf(a), keyOf(b)) })
 	return g
 }
 
@@ -168,7 +168,7 @@ type transformation struct {
 func (g *grid) transform(id string, o transformation) {
 	switch id {
 	case "calculateField":
-		for _, line := range g.lines {
+		for _, line := range g.rows {
 			if v := o.calculated(line); !math.IsNaN(v) {
 				line[o.Alias] = v
 			}
@@ -176,20 +176,20 @@ func (g *grid) transform(id string, o transformation) {
 	case "sortBy":
 		g.sort(o.Sort[0].Field, o.Sort[0].Desc)
 	case "filterByValue":
-		g.lines = slices.DeleteFunc(g.lines, func(line map[string]any) bool { return line[o.Filters[0].FieldName] == nil })
+		g.rows = slices.DeleteFunc(g.rows, func(line map[string]any) bool { return line[o.Filters[0].FieldName] == nil })
 	case "groupBy":
 		g.group(o)
 	case "groupingToMatrix":
 		g.matrix(o)
 	case "filterFieldsByName":
 		g.columns = slices.DeleteFunc(o.Include.Names, func(name string) bool {
-			return name == "Time" || !slices.ContainsFunc(g.lines, func(line map[string]any) bool { return line[name] != nil })
+			return name == "Time" || !slices.ContainsFunc(g.rows, func(line map[string]any) bool { return line[name] != nil })
 		})
 	case "organize":
 		slices.SortStableFunc(g.columns, func(a, b string) int { return cmp.Compare(o.IndexByName[a], o.IndexByName[b]) })
 		for i, name := range g.columns {
 			g.columns[i] = cmp.Or(o.RenameByName[name], name)
-			for _, line := range g.lines {
+			for _, line := range g.rows {
 				line[g.columns[i]] = line[name]
 			}
 		}
@@ -226,7 +226,7 @@ func (o *transformation) calculated(line map[string]any) float64 {
 
 // sort has lines without a value last.
 func (g *grid) sort(name string, desc bool) {
-	slices.SortStableFunc(g.lines, func(a, b map[string]any) int {
+	slices.SortStableFunc(g.rows, func(a, b map[string]any) int {
 		if a[name] == nil || b[name] == nil {
 			return cmp.Compare(fmt.Sprint(a[name] == nil), fmt.Sprint(b[name] == nil))
 		}
@@ -247,7 +247,7 @@ func (g *grid) group(o transformation) {
 	groups := map[string]map[string]any{}
 	var lines []map[string]any
 	g.columns = nil
-	for _, line := range g.lines {
+	for _, line := range g.rows {
 		key := ""
 		for name, f := range fields {
 			if f.Operation == "groupby" && line[name] != nil {
@@ -279,7 +279,7 @@ func (g *grid) group(o transformation) {
 			into[to] = v
 		}
 	}
-	g.lines = lines
+	g.rows = lines
 	for name, f := range fields {
 		if f.Operation != "groupby" {
 			name += " (" + f.Aggregations[0] + ")"
@@ -296,7 +296,7 @@ func (g *grid) matrix(o transformation) {
 	byRow := map[any]map[string]any{}
 	var lines []map[string]any
 	g.columns = []string{first}
-	for _, line := range g.lines {
+	for _, line := range g.rows {
 		row, column := line[o.RowField], fmt.Sprint(line[o.ColumnField])
 		if byRow[row] == nil {
 			byRow[row] = map[string]any{first: row}
@@ -307,5 +307,5 @@ func (g *grid) matrix(o transformation) {
 		}
 		byRow[row][column] = line[o.ValueField]
 	}
-	g.lines = lines
+	g.rows = lines
 }

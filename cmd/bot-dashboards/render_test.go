@@ -26,8 +26,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
 
-// page is a dashboard as a person sees it: what Grafana makes of it and of a past, as far as our dashboards need it.
-type page struct {
+// renderer is a dashboard as a person sees it: what Grafana makes of it and of a past, as far as our dashboards need it.
+type renderer struct {
 	t     *testing.T
 	out   *strings.Builder // of one part
 	board dashboards.Dashboard
@@ -36,10 +36,10 @@ type page struct {
 	all   []string // variables and their values when all are selected
 }
 
-// show writes a page: its variables, marks and panels. Panels that were seen as they are on another page are only named.
-func show(t *testing.T, out io.Writer, d dashboards.Dashboard, past promtest.History, end time.Time, seen map[string]bool) {
+// renderDashboard writes a page: its variables, marks and panels. Panels that were seen as they are on another page are only named.
+func renderDashboard(t *testing.T, out io.Writer, d dashboards.Dashboard, past promtest.History, end time.Time, seen map[string]bool) {
 	t.Helper()
-	s := page{t: t, out: &strings.Builder{}, board: d, past: past, end: end}
+	s := renderer{t: t, out: &strings.Builder{}, board: d, past: past, end: end}
 	fmt.Fprintf(out, "# %s, from %s to %s, again after %s\n", d.Title, d.Classic.Time.From, d.Classic.Time.To, *d.Classic.Refresh)
 	for _, l := range d.Classic.Links {
 		to := "all boards with the tag " + strings.Join(l.Tags, ", ")
@@ -54,25 +54,25 @@ func show(t *testing.T, out io.Writer, d dashboards.Dashboard, past promtest.His
 	fmt.Fprint(out, s.out)
 	s.out = &strings.Builder{}
 	for _, m := range d.Classic.Annotations.List {
-		for _, found := range s.ask(*m.Expr) {
+		for _, found := range s.query(*m.Expr) {
 			when := end
 			if *m.UseValueForTime {
 				when = time.UnixMilli(int64(found.F)).UTC()
 			}
-			fmt.Fprintf(s.out, "\t%s at %s: %s; %s %s\n", m.Name, when.Format(time.TimeOnly), fill(*m.TitleFormat, found.Metric), fill(*m.TextFormat, found.Metric),
+			fmt.Fprintf(s.out, "\t%s at %s: %s; %s %s\n", m.Name, when.Format(time.TimeOnly), fillLegend(*m.TitleFormat, found.Metric), fillLegend(*m.TextFormat, found.Metric),
 				m.IconColor)
 		}
 	}
-	once(out, "Marks\n", s.out, seen)
+	writeOnce(out, "Marks\n", s.out, seen)
 	for i := range d.Panels {
 		s.out = &strings.Builder{}
 		s.panel(&d.Panels[i])
-		once(out, *d.Panels[i].Title, s.out, seen)
+		writeOnce(out, *d.Panels[i].Title, s.out, seen)
 	}
 }
 
-// once writes what was not written before.
-func once(out io.Writer, title string, part fmt.Stringer, seen map[string]bool) {
+// writeOnce writes what was not written before.
+func writeOnce(out io.Writer, title string, part fmt.Stringer, seen map[string]bool) {
 	text := title + part.String()
 	if seen[text] {
 		text = strings.TrimSpace(title) + ", as above\n"
@@ -81,8 +81,8 @@ func once(out io.Writer, title string, part fmt.Stringer, seen map[string]bool) 
 	fmt.Fprint(out, text)
 }
 
-// ask returns the result of a query when all is selected.
-func (s *page) ask(expr string) prom.Vector {
+// query returns the result of a query when all is selected.
+func (s *renderer) query(expr string) prom.Vector {
 	s.t.Helper()
 	expr = view.Fill(strings.NewReplacer(s.all...).Replace(expr))
 	require.Empty(s.t, promtest.History{}.At(s.t, expr, s.end), "there is data where there is none")
@@ -95,15 +95,15 @@ var (
 )
 
 // variable shows what there is to choose.
-func (s *page) variable(v *dashboard.VariableModel) {
+func (s *renderer) variable(v *dashboard.VariableModel) {
 	var values []string
 	query := *v.Query.String
 	if m := labelValues.FindStringSubmatch(query); m != nil {
-		for _, found := range s.ask("group by (" + m[2] + ") (last_over_time(" + m[1] + "[$__range]))") {
+		for _, found := range s.query("group by (" + m[2] + ") (last_over_time(" + m[1] + "[$__range]))") {
 			values = append(values, found.Metric.Get(m[2]))
 		}
 	} else if m := queryResult.FindStringSubmatch(query); m != nil {
-		for _, found := range s.ask(m[1]) {
+		for _, found := range s.query(m[1]) {
 			values = append(values, regexp.MustCompile(strings.Trim(*v.Regex, "/")).FindStringSubmatch(found.Metric.String())[1])
 		}
 	} else {
@@ -128,9 +128,9 @@ func (s *page) variable(v *dashboard.VariableModel) {
 	}
 }
 
-func (s *page) panel(p *dashboards.Panel) {
+func (s *renderer) panel(p *dashboards.Panel) {
 	s.t.Helper()
-	whole, kind := lookOf(p, "", ""), p.Type
+	whole, kind := styleOf(p, "", ""), p.Type
 	if c, ok := p.FieldConfig.Defaults.Custom.(*timeseries.FieldConfig); ok {
 		if kind = string(*c.DrawStyle); c.Stacking != nil && *c.Stacking.Mode == common.StackingModeNormal {
 			kind = "stacked " + kind
@@ -141,10 +141,10 @@ func (s *page) panel(p *dashboards.Panel) {
 		s.table(p)
 	} else {
 		for _, q := range p.Queries() {
-			values := read(s.ask(q.Expr), func(of labels.Labels, v float64) string {
-				name := fill(*q.LegendFormat, of)
-				l := lookOf(p, *q.RefId, name)
-				return strings.TrimSpace(cmp.Or(l.name, name) + ": " + l.write(v) + " " + l.color)
+			values := formatVector(s.query(q.Expr), func(sampleLabels labels.Labels, v float64) string {
+				name := fillLegend(*q.LegendFormat, sampleLabels)
+				l := styleOf(p, *q.RefId, name)
+				return strings.TrimSpace(cmp.Or(l.name, name) + ": " + l.format(v) + " " + l.color)
 			})
 			fmt.Fprintf(s.out, "\t%s\n", cmp.Or(values, *q.LegendFormat+": –"))
 		}
@@ -155,28 +155,28 @@ func (s *page) panel(p *dashboards.Panel) {
 	fmt.Fprintf(s.out, "\tor else: %s\n", *p.FieldConfig.Defaults.NoValue)
 }
 
-var ofLabel = regexp.MustCompile(`\{\{(\w+)\}\}`)
+var legendPlaceholder = regexp.MustCompile(`\{\{(\w+)\}\}`)
 
-// fill puts values of labels into a text.
-func fill(text string, of labels.Labels) string {
-	return ofLabel.ReplaceAllStringFunc(text, func(l string) string { return of.Get(ofLabel.FindStringSubmatch(l)[1]) })
+// fillLegend puts values of labels into a text.
+func fillLegend(text string, sampleLabels labels.Labels) string {
+	return legendPlaceholder.ReplaceAllStringFunc(text, func(l string) string { return sampleLabels.Get(legendPlaceholder.FindStringSubmatch(l)[1]) })
 }
 
-// look is how a column or a series is shown.
-type look struct {
+// fieldStyle is how a column or a series is shown.
+type fieldStyle struct {
 	name, unit, color string
 	digits            int // after the point; -1: as many as there are
 	from, to          *float64
 	thresholds        *dashboard.ThresholdsConfig
-	words             []dashboard.ValueMapping
+	mappings          []dashboard.ValueMapping
 	links             []string
 	hidden            bool
 }
 
-// lookOf is that of a panel, changed by the settings of one column or series.
-func lookOf(p *dashboards.Panel, ref, name string) look {
+// styleOf is that of a panel, changed by the settings of one column or series.
+func styleOf(p *dashboards.Panel, ref, name string) fieldStyle {
 	d := p.FieldConfig.Defaults
-	l := look{unit: *d.Unit, digits: -1, from: d.Min, to: d.Max, thresholds: d.Thresholds, words: d.Mappings}
+	l := fieldStyle{unit: *d.Unit, digits: -1, from: d.Min, to: d.Max, thresholds: d.Thresholds, mappings: d.Mappings}
 	if d.Decimals != nil {
 		l.digits = int(*d.Decimals)
 	}
@@ -187,8 +187,8 @@ func lookOf(p *dashboards.Panel, ref, name string) look {
 		l.links = append(l.links, to.Title+" "+*to.Url)
 	}
 	for _, o := range p.FieldConfig.Overrides {
-		of, _ := o.Matcher.Options.(string)
-		if o.Matcher.Id == "byFrameRefID" && of == ref || o.Matcher.Id == "byName" && of == name || o.Matcher.Id == "byRegexp" && pattern(of).MatchString(name) {
+		option, _ := o.Matcher.Options.(string)
+		if o.Matcher.Id == "byFrameRefID" && option == ref || o.Matcher.Id == "byName" && option == name || o.Matcher.Id == "byRegexp" && grafanaRegexp(option).MatchString(name) {
 			for _, f := range o.Properties {
 				l.set(f)
 			}
@@ -197,7 +197,7 @@ func lookOf(p *dashboards.Panel, ref, name string) look {
 	return l
 }
 
-func (l *look) set(f dashboard.DynamicConfigValue) {
+func (l *fieldStyle) set(f dashboard.DynamicConfigValue) {
 	switch v := f.Value.(type) {
 	case string:
 		if f.Id == "unit" {
@@ -212,7 +212,7 @@ func (l *look) set(f dashboard.DynamicConfigValue) {
 	case dashboard.ThresholdsConfig:
 		l.thresholds = &v
 	case []dashboard.ValueMapping:
-		l.words = v
+		l.mappings = v
 	case []v2.DataLink:
 		l.links = nil
 		for _, to := range v {
@@ -231,8 +231,8 @@ func (l *look) set(f dashboard.DynamicConfigValue) {
 	}
 }
 
-// pattern is one as Grafana reads it: /with flags/i, or of a whole name.
-func pattern(text string) *regexp.Regexp {
+// grafanaRegexp is one as Grafana reads it: /with flags/i, or of a whole name.
+func grafanaRegexp(text string) *regexp.Regexp {
 	if end := strings.LastIndexByte(text, '/'); end > 0 && text[0] == '/' {
 		if strings.Contains(text[end:], "i") {
 			text = "/(?i)" + text[1:]
@@ -243,13 +243,13 @@ func pattern(text string) *regexp.Regexp {
 	return regexp.MustCompile("^" + text + "$")
 }
 
-// write is a value as it is read: a word where it has one.
-func (l *look) write(v any) string {
+// format is a value as it is read: a word where it has one.
+func (l *fieldStyle) format(v any) string {
 	number, ok := v.(float64)
 	text := fmt.Sprint(v)
 	if none := v == nil || math.IsNaN(number); none || ok {
-		text = l.spell(number)
-		for _, m := range l.words {
+		text = l.formatNumber(number)
+		for _, m := range l.mappings {
 			if s := m.SpecialValueMap; none && s != nil {
 				return *s.Options.Result.Text
 			}
@@ -258,7 +258,7 @@ func (l *look) write(v any) string {
 			return ""
 		}
 	}
-	for _, m := range l.words {
+	for _, m := range l.mappings {
 		switch {
 		case m.ValueMap != nil:
 			if word, ok := m.ValueMap.Options[fmt.Sprint(v)]; ok {
@@ -270,8 +270,8 @@ func (l *look) write(v any) string {
 			}
 		case m.RegexMap != nil && !ok:
 			o := m.RegexMap.Options // Go cannot look ahead: where capitals end stands a mark
-			if of, marked := pattern(strings.ReplaceAll(o.Pattern, "(?![a-z])", `\b`)), capitals.ReplaceAllString(text, "$1\x00$2"); of.MatchString(marked) {
-				return strings.TrimSpace(strings.ReplaceAll(of.ReplaceAllString(marked, *o.Result.Text), "\x00", ""))
+			if re, marked := grafanaRegexp(strings.ReplaceAll(o.Pattern, "(?![a-z])", `\b`)), capitals.ReplaceAllString(text, "$1\x00$2"); re.MatchString(marked) {
+				return strings.TrimSpace(strings.ReplaceAll(re.ReplaceAllString(marked, *o.Result.Text), "\x00", ""))
 			}
 		}
 	}
@@ -287,8 +287,8 @@ func colorOf(r dashboard.ValueMappingResult) string {
 	return *r.Color
 }
 
-// spell writes a number in its unit.
-func (l *look) spell(v float64) string {
+// formatNumber writes a number in its unit.
+func (l *fieldStyle) formatNumber(v float64) string {
 	after := strings.TrimPrefix(strings.NewReplacer("locale", "", "none", "").Replace(l.unit), "suffix:")
 	switch {
 	case l.unit == "s":
@@ -306,34 +306,34 @@ func (l *look) spell(v float64) string {
 }
 
 // scale is the ends of an axis or a bar that do not follow from the values.
-func (l *look) scale() (text string) {
+func (l *fieldStyle) scale() (text string) {
 	if l.from != nil {
-		text += " from " + l.spell(*l.from)
+		text += " from " + l.formatNumber(*l.from)
 	}
 	if l.to != nil {
-		text += " to " + l.spell(*l.to)
+		text += " to " + l.formatNumber(*l.to)
 	}
 	return text
 }
 
 // limits says from which values on a colour is another.
-func (l *look) limits() string {
+func (l *fieldStyle) limits() string {
 	if l.thresholds == nil || len(l.thresholds.Steps) < 2 {
 		return ""
 	}
 	list := []string{l.thresholds.Steps[0].Color}
 	for _, s := range l.thresholds.Steps[1:] {
-		list = append(list, s.Color+" from "+l.spell(*s.Value))
+		list = append(list, s.Color+" from "+l.formatNumber(*s.Value))
 	}
 	return " (" + strings.Join(list, ", ") + ")"
 }
 
-var ofLine = regexp.MustCompile(`\$\{__(?:data\.fields\.(\w+)(:percentencode)?|value\.raw)\}`)
+var rowPlaceholder = regexp.MustCompile(`\$\{__(?:data\.fields\.(\w+)(:percentencode)?|value\.raw)\}`)
 
-// follow is where a link in a column leads from a line.
-func (s *page) follow(link, column string, line map[string]any) string {
-	link = ofLine.ReplaceAllStringFunc(link, func(hole string) string {
-		m := ofLine.FindStringSubmatch(hole)
+// resolveLink is where a link in a column leads from a line.
+func (s *renderer) resolveLink(link, column string, line map[string]any) string {
+	link = rowPlaceholder.ReplaceAllStringFunc(link, func(variable string) string {
+		m := rowPlaceholder.FindStringSubmatch(variable)
 		value := fmt.Sprint(line[cmp.Or(m[1], column)])
 		if m[2] != "" {
 			value = url.PathEscape(value)

@@ -16,8 +16,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 )
 
-// state is a situation that dashboards are looked at in: deploy/grafana/pictures takes a picture of each.
-type state struct {
+// scenario is a situation that dashboards are looked at in: deploy/grafana/pictures takes a picture of each.
+type scenario struct {
 	bots         int
 	chatsPerHour float64 // of all bots together
 	past, every  time.Duration
@@ -27,11 +27,11 @@ type state struct {
 }
 
 const (
-	ahead = 3 * time.Hour // histories go on so long after the present, for pictures that are taken later
-	week  = 7 * 24 * time.Hour
+	futureSpan = 3 * time.Hour // histories go on so long after the present, for pictures that are taken later
+	week       = 7 * 24 * time.Hour
 )
 
-var states = map[string]state{
+var scenarios = map[string]scenario{
 	"two-weeks":     {bots: 3, chatsPerHour: 120, past: 2*week + 24*time.Hour, every: 20 * time.Minute, alert: "BotHandoverRateHigh"},
 	"two-months":    {bots: 3, chatsPerHour: 60, past: 61 * 24 * time.Hour, every: time.Hour, alert: "BotHandoverRateHigh"},
 	"one-hour":      {bots: 1, chatsPerHour: 40, past: time.Hour, every: time.Minute},
@@ -48,7 +48,7 @@ func TestStates(t *testing.T) {
 		t.Skip("STATES or PROMTOOL is not set")
 	}
 	only := os.Getenv("STATE")
-	for name, s := range states {
+	for name, s := range scenarios {
 		if only != "" && only != name {
 			continue
 		}
@@ -69,7 +69,7 @@ func TestStates(t *testing.T) {
 }
 
 // write simulates the state as it is now.
-func (s state) write(file *os.File, now time.Time) {
+func (s scenario) write(file *os.File, now time.Time) {
 	out := bufio.NewWriterSize(file, 1<<20)
 	start := now.Add(-s.past)
 	cfg := simulate.Config{Seed: 1, Start: start.Add(s.every), ChatsPerHour: s.chatsPerHour, Duplicates: 0.01}
@@ -82,7 +82,7 @@ func (s state) write(file *os.File, now time.Time) {
 	next, e := sim.Next()
 	var first, messages int64
 	var last time.Time
-	for at := start; !at.After(now.Add(ahead)); at = at.Add(s.every) {
+	for at := start; !at.After(now.Add(futureSpan)); at = at.Add(s.every) {
 		dead := s.died > 0 && at.After(now.Add(-s.died))
 		for ; !dead && next.Before(at) && (s.events == 0 || messages < int64(s.events)); next, e = sim.Next() {
 			if first == 0 {
@@ -96,7 +96,7 @@ func (s state) write(file *os.File, now time.Time) {
 		if dead {
 			fmt.Fprintf(out, "%s{%s} 0 %d\n", self.Up.Name, target, at.Unix())
 		} else {
-			expose(out, scraped(set, at, last, first, messages), "a:9850", at)
+			writeOpenMetrics(out, scrapeSamples(set, at, last, first, messages), "a:9850", at)
 			fmt.Fprintf(out, "job:%s:min{job=\"bot-exporter\"} 1 %d\n", self.Ready.Name, at.Unix())
 		}
 		if s.alert != "" && (s.died == 0 || dead) && (at.After(now.Add(-2*time.Hour)) || at.YearDay()%3 == 0 && at.Hour() < 3) {

@@ -34,15 +34,15 @@ import (
 )
 
 const (
-	step     = 4 * time.Minute  // of what stands for scrapes
-	shortest = 10 * time.Second // of queries
+	backfillStep = 4 * time.Minute  // of what stands for scrapes
+	minQueryStep = 10 * time.Second // of queries
 )
 
-// upgrading is an exporter that is upgraded.
-type upgrading struct{ job, instance, partition, storage, address string }
+// upgradedExporter is an exporter that is upgraded.
+type upgradedExporter struct{ job, instance, partition, storage, address string }
 
-func exporters(t *testing.T) []*upgrading {
-	list := []*upgrading{
+func exporters(t *testing.T) []*upgradedExporter {
+	list := []*upgradedExporter{
 		{job: "one", instance: "a"},
 		{job: "replicas", instance: "a"}, {job: "replicas", instance: "b"},
 		{job: "partitions", instance: "a", partition: "0/2"}, {job: "partitions", instance: "b", partition: "1/2"},
@@ -67,18 +67,18 @@ func TestUpgradeOverPrometheus(t *testing.T) {
 }
 
 func testUpgrade(t *testing.T, program, released string) {
-	now := time.Now().UTC().Truncate(step)
-	zone := morning(now)
+	now := time.Now().UTC().Truncate(backfillStep)
+	zone := morningZone(now)
 	location, err := time.LoadLocation(zone)
 	require.NoError(t, err)
 	run := func(program string, args ...string) string {
 		t.Helper()
 		return proctest.Run(t, exec.Command(program, append(args, "--time.zone="+zone)...))
 	}
-	events := simulated(t, now.Add(-37*time.Hour)) // before all that is asked for
-	backfill := func(program string, of *upgrading, to, output string, more ...string) {
+	events := simulatedStreams(t, now.Add(-37*time.Hour)) // before all that is asked for
+	backfill := func(program string, of *upgradedExporter, to, output string, more ...string) {
 		t.Helper()
-		run(program, append([]string{"backfill", "--nats.url=" + events.url, "--partition=" + of.partition, "--step=" + step.String(),
+		run(program, append([]string{"backfill", "--nats.url=" + events.url, "--partition=" + of.partition, "--step=" + backfillStep.String(),
 			"--label=job=" + of.job, "--label=instance=" + of.instance, "--to=" + to, "--output=" + output}, more...)...)
 	}
 	all := exporters(t)
@@ -96,7 +96,7 @@ func testUpgrade(t *testing.T, program, released string) {
 		return list
 	}
 
-	events.until(now.Add(-10 * time.Minute))
+	events.storeUntil(now.Add(-10 * time.Minute))
 	const late = "storage: {tsdb: {out_of_order_time_window: 2d}}"
 	data, config := t.TempDir(), []string{late, "global: {scrape_interval: 1s, scrape_timeout: 1s}", "scrape_configs:", "- job_name: bots", "  static_configs:"}
 	old := serve(released)
@@ -112,7 +112,7 @@ func testUpgrade(t *testing.T, program, released string) {
 			return strings.Count(page, " 0\n") == strings.Count(all, " 0\n")
 		})
 	}
-	upgraded := start(t, program, t.TempDir(), data, config...)
+	upgraded := startPrometheus(t, program, t.TempDir(), data, config...)
 	scraped := func() {
 		for _, e := range all {
 			query := fmt.Sprintf("%s{job=%q,instance=%q} == %d", self.AppliedSequence.Name, e.job, e.instance, events.stored[e.partition])
@@ -127,7 +127,7 @@ func testUpgrade(t *testing.T, program, released string) {
 		require.Equal(t, 0, s.End(syscall.SIGTERM))
 	}
 	until := time.Now()
-	events.until(now)
+	events.storeUntil(now)
 	serve(proctest.Program(t))
 	scraped()
 	// A new series is 0 in its first scrape, and Prometheus extrapolates an increase by about one scrape interval. With only two samples,
@@ -139,19 +139,19 @@ func testUpgrade(t *testing.T, program, released string) {
 		query := fmt.Sprintf("count_over_time(%s[%dms]) >= %d", self.AppliedSequence.Name, since, samples)
 		return len(upgraded.query(t, "query", query)) == len(all)
 	})
-	end := time.Now().Add(shortest).Truncate(shortest) // a step of the queries, or they miss what came last
+	end := time.Now().Add(minQueryStep).Truncate(minQueryStep) // a step of the queries, or they miss what came last
 	counters := `label_replace({__name__=~"bot_.+_(total|count|sum|bucket)",__name__!~"bot_exporter_.+"}, "of", "$1", "__name__", "(.+)")`
 	live := fmt.Sprintf("(%s)[%ds:1s]", counters, int(end.Sub(now).Seconds()))
 	require.Greater(t, len(upgraded.results(t, "count_over_time("+live+") > 1", end)), 1000)
 	require.Empty(t, upgraded.results(t, "resets("+live+") > 0", end))
 
-	was, is := start(t, program, t.TempDir(), t.TempDir(), late), start(t, program, t.TempDir(), t.TempDir(), late)
+	was, is := startPrometheus(t, program, t.TempDir(), t.TempDir(), late), startPrometheus(t, program, t.TempDir(), t.TempDir(), late)
 	for _, e := range all {
 		backfill(released, e, "remote-write", was.URL()+"/api/v1/write")
 		backfill(proctest.Program(t), e, "remote-write", is.URL()+"/api/v1/write")
 	}
 
-	report := func(of server, job, from, to string) map[string]float64 {
+	report := func(of promServer, job, from, to string) map[string]float64 {
 		values := map[string]float64{}
 		for line := range strings.Lines(run(proctest.Program(t), "report", "--format=csv", "--from="+from, "--to="+to, "--prometheus.url="+of.URL(), "--prometheus.selector=job='"+job+"'")) {
 			if columns := strings.Split(line, ","); len(columns) == 5 {
@@ -169,7 +169,7 @@ func testUpgrade(t *testing.T, program, released string) {
 		for from, to := range map[string]string{yesterday: yesterday, today.Format(time.DateOnly): end.Format(time.RFC3339)} {
 			was, is := report(was, job, from, to), report(is, job, from, to)
 			reports = append(reports, func(when string) {
-				require.Greater(t, between(t, job+", report since "+from+", "+when, was, is, report(upgraded, job, from, to)), 50)
+				require.Greater(t, assertBetweenReleases(t, job+", report since "+from+", "+when, was, is, report(upgraded, job, from, to)), 50)
 			})
 		}
 	}
@@ -191,8 +191,8 @@ func testUpgrade(t *testing.T, program, released string) {
 	before := now.Add(-11 * time.Hour)
 	theDayBefore := dashboards.View{Range: length, Step: length, Compare: length}
 	// Of the others, the last sample is as old as the last event.
-	theDay := dashboards.View{Range: length + end.Sub(now), Step: shortest, Compare: length + end.Sub(now)}
-	known := dashboards.View{Range: length, Step: shortest, Compare: length}
+	theDay := dashboards.View{Range: length + end.Sub(now), Step: minQueryStep, Compare: length + end.Sub(now)}
+	known := dashboards.View{Range: length, Step: minQueryStep, Compare: length}
 	for _, job := range jobs {
 		cfg := dashboards.Defaults()
 		cfg.Selector = `job="` + job + `"`
@@ -213,7 +213,7 @@ func testUpgrade(t *testing.T, program, released string) {
 				return // the release did not count the month's cost, so it starts at the upgrade
 			}
 			expr = view.Fill(expr)
-			asked += between(t, job+", "+what+": "+expr, was.results(t, known, last), is.results(t, known, last), upgraded.results(t, expr, at))
+			asked += assertBetweenReleases(t, job+", "+what+": "+expr, was.results(t, known, last), is.results(t, known, last), upgraded.results(t, expr, at))
 		}
 		boards, err := dashboards.All(cfg)
 		require.NoError(t, err)
@@ -246,21 +246,21 @@ func testUpgrade(t *testing.T, program, released string) {
 	}
 }
 
-// past has simulated events in streams that stored each when it happened: the whole one, and those of two partitions.
-type past struct {
-	url    string
-	until  func(time.Time) // stores events
-	stored map[string]int  // by partition
+// eventStreams has simulated events in streams that stored each when it happened: the whole one, and those of two partitions.
+type eventStreams struct {
+	url        string
+	storeUntil func(time.Time) // stores events
+	stored     map[string]int  // by partition
 }
 
-func simulated(t *testing.T, from time.Time) *past {
+func simulatedStreams(t *testing.T, from time.Time) *eventStreams {
 	t.Helper()
 	broker, err := nats.NewServer(&nats.Options{Host: "127.0.0.1", Port: nats.RANDOM_PORT, JetStream: true, StoreDir: t.TempDir(), NoSigs: true, NoLog: true})
 	require.NoError(t, err)
 	broker.Start()
 	t.Cleanup(broker.Shutdown)
 	require.True(t, broker.ReadyForConnections(proctest.Patience))
-	p := &past{url: broker.ClientURL(), stored: map[string]int{}}
+	p := &eventStreams{url: broker.ClientURL(), stored: map[string]int{}}
 	streams := map[string]nats.StreamStore{}
 	for partition, name := range map[string]string{"": "", "0/2": "_0", "1/2": "_1"} {
 		var backup bytes.Buffer // a stream that is restored takes messages with their time
@@ -277,10 +277,10 @@ func simulated(t *testing.T, from time.Time) *past {
 	}
 	sim := simulate.New(simulate.Config{Seed: 3, Start: from, ChatsPerHour: 60, Flat: true})
 	next, e := sim.Next()
-	p.until = func(end time.Time) {
+	p.storeUntil = func(end time.Time) {
 		for ; next.Before(end); next, e = sim.Next() {
-			of := crc32.ChecksumIEEE([]byte(sim.Person())) % 2
-			for partition, prefix := range map[string]string{"": "bot.events", fmt.Sprintf("%d/2", of): fmt.Sprintf("bot.p.%d", of)} {
+			index := crc32.ChecksumIEEE([]byte(sim.Person())) % 2
+			for partition, prefix := range map[string]string{"": "bot.events", fmt.Sprintf("%d/2", index): fmt.Sprintf("bot.p.%d", index)} {
 				p.stored[partition]++
 				subject := strings.Replace(simulate.Subject(e.Bot, e.Channel), "bot.events", prefix, 1) + "." + event.Token(sim.Person())
 				require.NoError(t, streams[partition].StoreRawMsg(subject, nil, e.AppendJSON(nil, ""), uint64(p.stored[partition]), next.UnixNano(), 0, false))
@@ -290,27 +290,27 @@ func simulated(t *testing.T, from time.Time) *past {
 	return p
 }
 
-// morning names a zone where it is about eleven o'clock: a backfill leaves out the last hours, which are not of the day before.
-func morning(at time.Time) string {
+// morningZone names a zone where it is about eleven o'clock: a backfill leaves out the last hours, which are not of the day before.
+func morningZone(at time.Time) string {
 	return fmt.Sprintf("Etc/GMT%+d", at.Hour()-11) // west is positive there
 }
 
-// between checks that the values after an upgrade lie between those before and after, but for the estimates of Prometheus, and that
+// assertBetweenReleases checks that the values after an upgrade lie between those before and after, but for the estimates of Prometheus, and that
 // none is missing. It returns their number.
-func between(t *testing.T, what string, was, is, have map[string]float64) int {
+func assertBetweenReleases(t *testing.T, what string, before, after, got map[string]float64) int {
 	t.Helper()
-	expected := was
-	if len(was) == 0 {
-		expected = is
+	expected := before
+	if len(before) == 0 {
+		expected = after
 	}
 	for labels := range expected {
-		if _, ok := have[labels]; !ok && !strings.Contains(what, "topk") { // which keeps any of equal ones
+		if _, ok := got[labels]; !ok && !strings.Contains(what, "topk") { // which keeps any of equal ones
 			assert.Fail(t, "missing", "%s %s", what, labels)
 		}
 	}
-	for labels, v := range have {
+	for labels, v := range got {
 		var list []float64
-		for _, m := range []map[string]float64{was, is} {
+		for _, m := range []map[string]float64{before, after} {
 			if v, ok := m[labels]; ok && !math.IsNaN(v) {
 				list = append(list, v)
 			}
@@ -318,23 +318,23 @@ func between(t *testing.T, what string, was, is, have map[string]float64) int {
 		if len(list) == 0 || math.IsNaN(v) {
 			continue
 		}
-		if _, known := was[labels]; !known && len(was) > 0 {
+		if _, known := before[labels]; !known && len(before) > 0 {
 			list = append(list, 0) // of a value that the released version has no name for
 		}
-		least, most := slices.Min(list), slices.Max(list)
-		slack := 0.05 * most
+		low, high := slices.Min(list), slices.Max(list)
+		slack := 0.05 * high
 		if strings.Contains(what, "[1h]") {
-			slack = most * float64(step) / float64(time.Hour) // Prometheus guesses what came before the first sample
+			slack = high * float64(backfillStep) / float64(time.Hour) // Prometheus guesses what came before the first sample
 		}
 		if strings.Contains(what, "the day of the upgrade") && strings.Contains(what, "histogram_quantile") {
 			// The steps of a subquery can miss the single scrape in which a new series is 0, and with it the series' first events. Among
 			// few observations, that moves a quantile within its bucket.
-			slack = most / 2
+			slack = high / 2
 		}
-		if most > 3 {
+		if high > 3 {
 			slack = max(slack, 3)
 		}
-		assert.True(t, v >= least-slack && v <= most+slack, "%s %s: %v is not between %v and %v", what, labels, v, least, most)
+		assert.True(t, v >= low-slack && v <= high+slack, "%s %s: %v is not between %v and %v", what, labels, v, low, high)
 	}
-	return len(have)
+	return len(got)
 }

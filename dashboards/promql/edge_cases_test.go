@@ -16,7 +16,7 @@ import (
 )
 
 // What a total of 24 hours says when something happens, where two chats begin in each minute: 2,880 in a day.
-func TestTotalsAtEdges(t *testing.T) {
+func TestDailyTotalSurvivesScrapeGapsAndRestarts(t *testing.T) {
 	moves := make([]string, 10) // each to another address, with two minutes without a scrape
 	for i := range moves {
 		moves[i] = fmt.Sprintf(`instance="%d": _x%d %d+2x120`, i, 1440+i*123, 10_000+i*246)
@@ -30,7 +30,7 @@ func TestTotalsAtEdges(t *testing.T) {
 	for i := 0; i < 2880; i += 3 {
 		fmt.Fprintf(&everyThird, "%d %d _ ", 2*i, 2*i+2)
 	}
-	for what, c := range map[string]struct {
+	for name, c := range map[string]struct {
 		series   []string
 		min, max int
 	}{
@@ -53,26 +53,26 @@ func TestTotalsAtEdges(t *testing.T) {
 		"the state was lost, and the stream has nothing old":   {[]string{"50000+2x2280 0+2x600"}, 2870, 2885},
 		"the state was lost, and the stream holds a part":      {[]string{"50000+2x2280 24000+2x600"}, 26_000, 27_500}, // the alert BotCountedAnew says so
 	} {
-		t.Run(what, func(t *testing.T) {
+		t.Run(name, func(t *testing.T) {
 			text, err := Rules().Of(collectors.ChatsStarted).Increase(For(24 * time.Hour)).Sum().PromQL()
 			require.NoError(t, err)
-			within(t, text, collectors.ChatsStarted, c.series, c.min, c.max)
+			requireResultBetween(t, text, collectors.ChatsStarted, c.series, c.min, c.max)
 		})
 	}
 }
 
 // Replicas are known as such also if they were down at the end; an exporter that moved is none.
-func TestReplicated(t *testing.T) {
+func TestReplicatedFindsReplicasButNotMovedExporters(t *testing.T) {
 	text, err := Rules().Replicated()
 	require.NoError(t, err)
 	for series, count := range map[[2]string]int{{"5x2880", "5x2880"}: 2, {"5x2880", "5x2820"}: 2, {"5x2820", "5x2820"}: 2, {"5x2000", "_x2002 5x877"}: 0} {
-		within(t, text+" or vector(0)", self.FirstEvent, []string{`instance="a": ` + series[0], `instance="b": ` + series[1]}, count, count)
+		requireResultBetween(t, text+" or vector(0)", self.FirstEvent, []string{`instance="a": ` + series[0], `instance="b": ` + series[1]}, count, count)
 	}
 }
 
 // What a report and a table say of users when an exporter with 20 of them was not scraped at the end of the period.
-func TestUsersAtTheEnd(t *testing.T) {
-	for what, c := range map[string]struct {
+func TestUniqueUsersSurviveDowntimeAtEndOfPeriod(t *testing.T) {
+	for name, c := range map[string]struct {
 		series []string
 		users  int
 	}{
@@ -83,7 +83,7 @@ func TestUsersAtTheEnd(t *testing.T) {
 		"moved, and down at the end":   {[]string{`instance="a": 20x2700`, `instance="b": _x2703 20x100`}, 20},
 		"up again, with fewer in view": {[]string{"30x2700 _x60 20x119"}, 20},
 	} {
-		t.Run(what, func(t *testing.T) {
+		t.Run(name, func(t *testing.T) {
 			text, err := Rules().Report(collectors.UniqueUsers, 24*time.Hour, "1d")
 			require.NoError(t, err)
 			for i, s := range c.series {
@@ -93,16 +93,16 @@ func TestUsersAtTheEnd(t *testing.T) {
 					c.series[i] = `window="1d": ` + s
 				}
 			}
-			within(t, text, collectors.UsersActive, c.series, c.users, c.users)
+			requireResultBetween(t, text, collectors.UsersActive, c.series, c.users, c.users)
 		})
 	}
 }
 
 // What reports and dashboards say of a day of ratings when the exporter did not have their gauge all the time. Counters have two in each
 // minute; of those that the gauge knows, one is taken back.
-func TestRatingsBeforeTheirGauge(t *testing.T) {
+func TestRatingsWhenGaugeCoversOnlyPartOfPeriod(t *testing.T) {
 	const none = -9
-	for what, c := range map[string]struct {
+	for name, c := range map[string]struct {
 		first, standing string
 		report, shown   int
 	}{
@@ -114,56 +114,56 @@ func TestRatingsBeforeTheirGauge(t *testing.T) {
 		"more taken back than given":        {"0x2880", "5000-1x2880", 0, 0},
 		"installed and upgraded in the day": {"_x1600 0+2x1280", "_x2160 1000+1x720", 2560, 720},
 	} {
-		t.Run(what, func(t *testing.T) {
+		t.Run(name, func(t *testing.T) {
 			report, err := Rules().Report(collectors.RatedResponses, 24*time.Hour, "1d")
 			require.NoError(t, err)
 			shown, err := Rules().KPI(collectors.RatedResponses, Range, "").PromQL()
 			require.NoError(t, err)
 			shown = "(" + strings.NewReplacer("@ "+Start, "offset 1d", string(Range), "1d").Replace(shown) + fmt.Sprintf(" or vector(%d))", none)
 			for text, ratings := range map[string]int{report: c.report, shown: c.shown} {
-				within(t, text, &metric.Def{}, []string{`__name__="bot_feedback_total": ` + c.first, `__name__="bot_feedback_ratings": ` + c.standing}, ratings-2, ratings+2)
+				requireResultBetween(t, text, &metric.Def{}, []string{`__name__="bot_feedback_total": ` + c.first, `__name__="bot_feedback_ratings": ` + c.standing}, ratings-2, ratings+2)
 			}
 		})
 	}
 }
 
 // How long and how often an alert fired on a day: on two channels at once, and again; others, and what is pending, do not count.
-func TestAlertsOfADay(t *testing.T) {
-	var past promtest.History
+func TestAlertsReportsFiringTimeAndCount(t *testing.T) {
+	var history promtest.History
 	for labels, values := range map[string]string{
 		`alertname="BotSilent",alertstate="firing",bot="shop",channel="web"`:   "1x60 stale _x1438 1x32 stale _x66 1x13 stale",
 		`alertname="BotSilent",alertstate="firing",bot="shop",channel="voice"`: "_x1505 1x15 stale",
 		`alertname="BotSilent",alertstate="pending",bot="shop",channel="web"`:  "_x1490 1x9 stale",
 		`alertname="Watchdog",alertstate="firing"`:                             "1x2880",
 	} {
-		past.Load(t, time.Minute, "ALERTS{"+labels+"} "+values)
+		history.Load(t, time.Minute, "ALERTS{"+labels+"} "+values)
 	}
 	for began, want := range map[bool]string{false: `{alertname="BotSilent", bot="shop"} => 3000 `, true: `{alertname="BotSilent", bot="shop"} => 2 `} {
 		text, err := Rules().Alerts(24*time.Hour, began)
 		require.NoError(t, err)
 		ask := func() string {
-			return strings.ReplaceAll(past.At(t, text, time.Unix(0, 0).Add(48*time.Hour)).String(), "@[172800000]", "")
+			return strings.ReplaceAll(history.At(t, text, time.Unix(0, 0).Add(48*time.Hour)).String(), "@[172800000]", "")
 		}
 		require.Equal(t, want, ask())
-		rules := past
-		past.Load(t, time.Minute, "job:bot_exporter_ready:min 1x2880") // without it, nobody knows that none fired
+		rules := history
+		history.Load(t, time.Minute, "job:bot_exporter_ready:min 1x2880") // without it, nobody knows that none fired
 		require.Equal(t, want+"\n{} => 0 ", ask())
-		past = rules
+		history = rules
 	}
 }
 
-// within fails unless a query over two days of series has one result, from min to max.
-func within(t *testing.T, text string, of *metric.Def, series []string, least, most int) {
+// requireResultBetween fails unless a query over two days of series has one result, from min to max.
+func requireResultBetween(t *testing.T, text string, def *metric.Def, series []string, least, most int) {
 	t.Helper()
-	var past promtest.History
+	var history promtest.History
 	for _, s := range series {
 		labels, values, ok := strings.Cut(s, ": ")
 		if !ok {
 			labels, values = `instance="i"`, s
 		}
-		past.Load(t, time.Minute, of.Name+"{"+labels+"} "+values)
+		history.Load(t, time.Minute, def.Name+"{"+labels+"} "+values)
 	}
-	result := past.At(t, text, time.Unix(0, 0).Add(48*time.Hour))
+	result := history.At(t, text, time.Unix(0, 0).Add(48*time.Hour))
 	require.Len(t, result, 1)
 	require.True(t, result[0].F >= float64(least) && result[0].F <= float64(most), "%v is not from %d to %d", result[0].F, least, most)
 }

@@ -1,10 +1,11 @@
-// Package promql writes PromQL as a person would, from metric definitions: a metric or label that is not in the catalogue
-// is an error when dashboards and rules are generated, and a renamed one does not compile.
+// Package promql builds readable PromQL from metric definitions. Dashboards, rules and reports all
+// use it. An unknown label or enum value causes an error at generation time, and a reference to a
+// removed metric does not compile. The package knows nothing about thresholds, panels or rules, and
+// does no I/O.
 //
-// Counters are read by increase, which estimates: over a day it is right to about a thousandth. Exporters are added up.
-// Where several read the same stream, Scope.Replicas merges them.
-//
-// The package knows no thresholds, panels or rules, and does no I/O.
+// Counters are read with increase, which extrapolates and is accurate to about 0.1% over a day.
+// Queries sum over all exporters, so replicas that read the same stream must be merged with
+// [Scope.Replicas] or they are counted twice.
 package promql
 
 import (
@@ -16,29 +17,30 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// Expr is an expression. Its error, if any, is that of the first part that does not fit.
+// Expr is a PromQL expression. If any subexpression is invalid, the error propagates and is
+// returned by [Expr.PromQL].
 type Expr struct {
 	text   string
-	bind   binding
+	prec   precedence
 	labels []string // sorted
 	scalar bool
 	defs   []*metric.Def
 	err    error
 }
 
-// binding is how strongly the outermost operator binds.
-type binding int
+// precedence is the precedence of an expression's outermost operator.
+type precedence int
 
 const (
-	bindOr binding = iota
-	bindAnd
-	bindCompare
-	bindAdd
-	bindMul
-	bindAtom
+	precOr precedence = iota
+	precAnd
+	precCompare
+	precAdd
+	precMul
+	precAtom
 )
 
-// PromQL returns the text of the expression.
+// PromQL returns the text of the expression, or the error that occurred while building it.
 func (e Expr) PromQL() (string, error) { return e.text, e.err }
 
 // Labels returns the labels of the result.
@@ -47,32 +49,33 @@ func (e Expr) Labels() []string { return e.labels }
 // Defs returns the metrics that the expression reads.
 func (e Expr) Defs() []*metric.Def { return e.defs }
 
-// Number is a constant.
-func Number(v float64) Expr { return Expr{text: fmt.Sprint(v), bind: bindAtom, scalar: true} }
+// Number returns a scalar constant.
+func Number(v float64) Expr { return Expr{text: fmt.Sprint(v), prec: precAtom, scalar: true} }
 
-// Time is the time of evaluation, as Unix time in seconds.
-func Time() Expr { return Expr{text: "time()", bind: bindAtom, scalar: true} }
+// Time returns the evaluation time in Unix seconds.
+func Time() Expr { return Expr{text: "time()", prec: precAtom, scalar: true} }
 
-// DayOfMonth is the day of the time of evaluation, from 1, in UTC.
-func DayOfMonth() Expr { return Expr{text: "day_of_month()", bind: bindAtom} }
+// DayOfMonth returns the day of the month at the evaluation time in UTC, starting at 1.
+func DayOfMonth() Expr { return Expr{text: "day_of_month()", prec: precAtom} }
 
-// RestOfMonth is how many days the month goes on after the time of evaluation, in UTC.
-func RestOfMonth() Expr {
-	return Expr{text: "scalar(days_in_month() + 1 - day_of_month() - hour() / 24)", bind: bindAtom, scalar: true}
+// DaysLeftInMonth returns the number of days from the evaluation time to the end of the month in
+// UTC.
+func DaysLeftInMonth() Expr {
+	return Expr{text: "scalar(days_in_month() + 1 - day_of_month() - hour() / 24)", prec: precAtom, scalar: true}
 }
 
 func fail(format string, args ...any) Expr { return Expr{err: fmt.Errorf(format, args...)} }
 
-// Sum adds up everything that has the same values of these labels. Max, Min and Aggregate read the same way.
+// Sum returns the sum, grouped by the given labels.
 func (e Expr) Sum(by ...metric.Label) Expr { return e.Aggregate("sum", by...) }
 
-// Max keeps the largest value.
+// Max returns the maximum, grouped by the given labels.
 func (e Expr) Max(by ...metric.Label) Expr { return e.Aggregate("max", by...) }
 
-// Min keeps the smallest value.
+// Min returns the minimum, grouped by the given labels.
 func (e Expr) Min(by ...metric.Label) Expr { return e.Aggregate("min", by...) }
 
-// Aggregate applies an aggregation such as count.
+// Aggregate applies an aggregation operator such as count, grouped by the given labels.
 func (e Expr) Aggregate(op string, by ...metric.Label) Expr {
 	if e.err != nil {
 		return e
@@ -86,14 +89,14 @@ func (e Expr) Aggregate(op string, by ...metric.Label) Expr {
 	if len(names) > 0 {
 		op += " by (" + strings.Join(names, ", ") + ") "
 	}
-	e.text, e.bind, e.labels = op+"("+e.text+")", bindAtom, slices.Sorted(slices.Values(names))
+	e.text, e.prec, e.labels = op+"("+e.text+")", precAtom, slices.Sorted(slices.Values(names))
 	return e
 }
 
-// Top keeps the n largest.
+// Top keeps the n series with the largest values.
 func (e Expr) Top(n int) Expr { return e.wrap(fmt.Sprintf("topk(%d, ", n), ")") }
 
-// Func applies a function of one vector, such as clamp_min, with further scalar arguments.
+// Func calls a function such as clamp_min with e and any further scalar arguments.
 func (e Expr) Func(function string, args ...float64) Expr {
 	end := ""
 	for _, a := range args {
@@ -102,22 +105,22 @@ func (e Expr) Func(function string, args ...float64) Expr {
 	return e.wrap(function+"(", end+")")
 }
 
-// Over applies a function such as max_over_time to the expression as of each step of a window.
+// Over applies a function such as max_over_time to a subquery with the given window and step.
 func (e Expr) Over(function string, w, step Window) Expr {
-	if e.bind == bindAtom && strings.HasSuffix(e.text, ")") {
+	if e.prec == precAtom && strings.HasSuffix(e.text, ")") {
 		return e.wrap(function+"(", "["+string(w)+":"+string(step)+"])")
 	}
 	return e.wrap(function+"((", ")["+string(w)+":"+string(step)+"])")
 }
 
-// OverAgo is Over for a window that ended some time ago.
+// OverAgo is like [Expr.Over], but offsets the subquery by ago.
 func (e Expr) OverAgo(function string, w, step, ago Window) Expr {
 	e = e.Over(function, w, step)
 	e.text = strings.TrimSuffix(e.text, ")") + " offset " + string(ago) + ")"
 	return e
 }
 
-// Without aggregates over these labels only.
+// Without applies an aggregation operator that removes the given labels and keeps all others.
 func (e Expr) Without(op string, labels ...metric.Label) Expr {
 	names := make([]string, len(labels))
 	for i, l := range labels {
@@ -129,11 +132,11 @@ func (e Expr) Without(op string, labels ...metric.Label) Expr {
 }
 
 func (e Expr) wrap(before, after string) Expr {
-	e.text, e.bind = before+e.text+after, bindAtom
+	e.text, e.prec = before+e.text+after, precAtom
 	return e
 }
 
-// Quantile estimates a quantile from the buckets of a histogram, after Sum(LE, …).
+// Quantile estimates a quantile from histogram buckets. The expression must have the label [LE].
 func (e Expr) Quantile(q float64) Expr {
 	i := slices.Index(e.labels, LE.Name)
 	if e.err == nil && i < 0 {
@@ -146,19 +149,20 @@ func (e Expr) Quantile(q float64) Expr {
 	return e
 }
 
-// Labelled adds a label with a fixed value.
-func (e Expr) Labelled(l metric.Label, value string) Expr {
-	value = strings.ReplaceAll(value, "$", "$$") // else it would name a part of what matches
+// WithLabel adds a label with a fixed value.
+func (e Expr) WithLabel(l metric.Label, value string) Expr {
+	value = strings.ReplaceAll(value, "$", "$$") // label_replace would treat $ as a group reference
 	e = e.wrap("label_replace(", fmt.Sprintf(`, %s, %s, "", "")`, quote(l.Name), quote(value)))
 	e.labels = slices.Sorted(slices.Values(append(slices.Clone(e.labels), l.Name)))
 	return e
 }
 
-// Copied adds a label with the value of another.
-func (e Expr) Copied(from, to metric.Label) Expr { return e.Written(from, to, "(.*)", "$1") }
+// CopyLabel copies the value of one label to another.
+func (e Expr) CopyLabel(from, to metric.Label) Expr { return e.ReplaceLabel(from, to, "(.*)", "$1") }
 
-// Written gives a label a text with $1 in it, a part of the value of another label, where that matches as a whole.
-func (e Expr) Written(from, to metric.Label, pattern, text string) Expr {
+// ReplaceLabel sets the label to to text if pattern matches the entire value of the label from. The
+// text may refer to capture groups, such as $1.
+func (e Expr) ReplaceLabel(from, to metric.Label, pattern, text string) Expr {
 	e = e.wrap("label_replace(", fmt.Sprintf(`, %s, %s, %s, %s)`, quote(to.Name), quote(text), quote(from.Name), quote(pattern)))
 	if !slices.Contains(e.labels, to.Name) {
 		e.labels = slices.Sorted(slices.Values(append(slices.Clone(e.labels), to.Name)))
@@ -166,70 +170,73 @@ func (e Expr) Written(from, to metric.Label, pattern, text string) Expr {
 	return e
 }
 
-// Filled gives a label a value where it has none.
-func (e Expr) Filled(l metric.Label, value string) Expr {
+// DefaultLabel sets a label to value in the series where it is empty.
+func (e Expr) DefaultLabel(l metric.Label, value string) Expr {
 	return e.wrap("label_replace(", fmt.Sprintf(`, %s, %s, %[1]s, "")`, quote(l.Name), quote(value)))
 }
 
-// Add adds an expression with the same labels, or a Number. So do the others.
-func (e Expr) Add(o Expr) Expr { return binary(e, "+", o, bindAdd) }
+// Add returns e + o. As with all arithmetic methods, the operands must have the same labels unless
+// one of them is a scalar.
+func (e Expr) Add(o Expr) Expr { return binary(e, "+", o, precAdd) }
 
-// Sub subtracts.
-func (e Expr) Sub(o Expr) Expr { return binary(e, "-", o, bindAdd) }
+// Sub returns e - o.
+func (e Expr) Sub(o Expr) Expr { return binary(e, "-", o, precAdd) }
 
-// Mul multiplies.
-func (e Expr) Mul(o Expr) Expr { return binary(e, "*", o, bindMul) }
+// Mul returns e * o.
+func (e Expr) Mul(o Expr) Expr { return binary(e, "*", o, precMul) }
 
-// Div divides; see Per for what may be 0.
-func (e Expr) Div(o Expr) Expr { return binary(e, "/", o, bindMul) }
+// Div returns e / o. Use [Expr.Per] if the divisor can be 0.
+func (e Expr) Div(o Expr) Expr { return binary(e, "/", o, precMul) }
 
-// Per divides, and has no result where the divisor is 0. The divisor may lack labels, as the number of chats does for the
-// cost in each currency.
+// Per returns e / o, with no result if the divisor is 0. The divisor may have fewer labels than e,
+// for example when the cost per currency is divided by the number of chats.
 func (e Expr) Per(o Expr) Expr { return e.per(o, 0) }
 
-func (e Expr) per(o Expr, least float64) Expr {
-	if least > 0 {
-		o = o.Where(">=", least)
+func (e Expr) per(o Expr, minDivisor float64) Expr {
+	if minDivisor > 0 {
+		o = o.Where(">=", minDivisor)
 	} else {
 		o = o.Where(">", 0)
 	}
 	if e.err != nil || o.err != nil || slices.Equal(e.labels, o.labels) {
-		return binary(e, "/", o, bindMul)
+		return binary(e, "/", o, precMul)
 	}
-	return e.match("/ on ("+strings.Join(o.labels, ", ")+") group_left ()", o, bindMul, o.labels)
+	return e.match("/ on ("+strings.Join(o.labels, ", ")+") group_left ()", o, precMul, o.labels)
 }
 
-// Where keeps what compares (">", "<=", …) with a number.
+// Where keeps the series whose values satisfy a comparison with v, such as ">" or "<=".
 func (e Expr) Where(op string, v float64) Expr { return e.Compare(op, Number(v)) }
 
-// Compare keeps what compares with its counterpart in o.
-func (e Expr) Compare(op string, o Expr) Expr { return binary(e, op, o, bindCompare) }
+// Compare keeps the series whose values satisfy a comparison with the matching series in o.
+func (e Expr) Compare(op string, o Expr) Expr { return binary(e, op, o, precCompare) }
 
-// Or is o where e has no result. The two may differ in labels.
-func (e Expr) Or(o Expr) Expr { return e.match("or", o, bindOr, nil) }
+// Or returns the series of e, and the series of o that have no match in e. The operands may have
+// different labels.
+func (e Expr) Or(o Expr) Expr { return e.match("or", o, precOr, nil) }
 
-// And keeps what has a counterpart in o with the same values of these labels, or of all that both have.
+// And keeps the series that have a match in o. It matches on the given labels, or on all labels if
+// none are given.
 func (e Expr) And(o Expr, on ...metric.Label) Expr { return e.filter("and", o, on) }
 
-// Unless keeps what has no such counterpart.
+// Unless keeps the series that have no match in o. It matches like [Expr.And].
 func (e Expr) Unless(o Expr, on ...metric.Label) Expr { return e.filter("unless", o, on) }
 
-// UnlessAny keeps nothing where o has any result, else everything.
-func (e Expr) UnlessAny(o Expr) Expr { return e.match("unless on ()", o, bindAnd, nil) }
+// UnlessAny returns e if o is empty, and no series otherwise.
+func (e Expr) UnlessAny(o Expr) Expr { return e.match("unless on ()", o, precAnd, nil) }
 
 func (e Expr) filter(op string, o Expr, on []metric.Label) Expr {
 	if len(on) == 0 {
-		return binary(e, op, o, bindAnd)
+		return binary(e, op, o, precAnd)
 	}
 	names := make([]string, len(on))
 	for i, l := range on {
 		names[i] = l.Name
 	}
-	return e.match(op+" on ("+strings.Join(names, ", ")+")", o, bindAnd, names)
+	return e.match(op+" on ("+strings.Join(names, ", ")+")", o, precAnd, names)
 }
 
-// match joins expressions that need not have the same labels, but both have those named.
-func (e Expr) match(op string, o Expr, bind binding, on []string) Expr {
+// match combines two expressions whose labels may differ. Both must have the labels in on.
+func (e Expr) match(op string, o Expr, prec precedence, on []string) Expr {
 	if err := errors.Join(e.err, o.err); err != nil {
 		return Expr{err: err}
 	}
@@ -238,26 +245,26 @@ func (e Expr) match(op string, o Expr, bind binding, on []string) Expr {
 			return fail("%s: labels %v and %v", op, e.labels, o.labels)
 		}
 	}
-	return join(e, op, o, bind)
+	return join(e, op, o, prec)
 }
 
-func binary(a Expr, op string, b Expr, bind binding) Expr {
+func binary(a Expr, op string, b Expr, prec precedence) Expr {
 	if err := errors.Join(a.err, b.err); err != nil {
 		return Expr{err: err}
 	}
 	if !a.scalar && !b.scalar && !slices.Equal(a.labels, b.labels) {
 		return fail("%s: labels %v and %v differ:\n%s\n%s", op, a.labels, b.labels, a.text, b.text)
 	}
-	e := join(a, op, b, bind)
+	e := join(a, op, b, prec)
 	if a.scalar {
 		e.labels, e.scalar = b.labels, b.scalar
 	}
 	return e
 }
 
-// join writes long operands on lines of their own.
-func join(a Expr, op string, b Expr, bind binding) Expr {
-	left, right := a.operand(bind, false), b.operand(bind, true)
+// join writes a binary expression. It puts long operands on separate lines.
+func join(a Expr, op string, b Expr, prec precedence) Expr {
+	left, right := a.operand(prec, false), b.operand(prec, true)
 	space := " "
 	if !a.scalar && !b.scalar && len(left+right) > 100 {
 		space = "\n"
@@ -268,12 +275,12 @@ func join(a Expr, op string, b Expr, bind binding) Expr {
 			defs = append(defs, d)
 		}
 	}
-	return Expr{text: left + space + op + " " + right, bind: bind, labels: a.labels, defs: defs}
+	return Expr{text: left + space + op + " " + right, prec: prec, labels: a.labels, defs: defs}
 }
 
-// operand puts parentheses where the operator around binds more strongly.
-func (e Expr) operand(around binding, right bool) string {
-	if e.bind > around || e.bind == around && !right {
+// operand returns the text of e, in parentheses if the outer operator's precedence requires them.
+func (e Expr) operand(outer precedence, right bool) string {
+	if e.prec > outer || e.prec == outer && !right {
 		return e.text
 	}
 	return "(" + e.text + ")"

@@ -10,29 +10,33 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 )
 
-// In is what a window brought: the growth of a counter, and what there is of a gauge at its end.
+// In returns a counter's increase over a window, or a gauge's value at the end of the window,
+// summed by the given labels.
 func (s Selector) In(w Window, by ...metric.Label) Expr {
 	switch {
 	case s.def.Type != metric.TypeGauge:
 		return s.Increase(w).Sum(by...)
-	case s.scope.Past && collectors.Series{Metric: s.def}.Windowed():
+	case s.scope.Historical && collectors.Series{Metric: s.def}.Windowed():
 		return s.Newest(by...)
 	default:
 		return s.Now().Sum(by...)
 	}
 }
 
-// KPI is a number of the Analytics page over a window that may lie some time ago. Where there is nothing to divide by, there
-// is no result. On a dashboard, a number of ratings or votes has none where their gauge began within the selected range, and their counter
-// before.
+// KPI returns a KPI over the window w, offset by ago unless that is empty. A ratio has no result if
+// its denominator is 0.
+//
+// Counts of feedback and CSAT ratings come from gauges that older releases lacked. On a dashboard,
+// such a count has no result if the feedback counter existed at the start of the selected range but
+// its gauge did not.
 func (s Scope) KPI(k collectors.KPI, w, ago Window, by ...metric.Label) Expr {
 	e := s.kpi(k, w, ago, by)
-	if w != Range || !k.Part.Changes() || k.Whole.Changes() { // shares are those of the ratings that are known
+	if w != Range || !k.Part.Changes() || k.Whole.Changes() { // a ratio is valid for whichever ratings are known
 		return e
 	}
-	s.Pair = nil
-	part := s.Of(collectors.Feedback).AtStart(ago).Each().Unless(s.unselected().Of(collectors.FeedbackRatings).AtStart(ago).Each())
-	part.defs = nil // the number does not need them
+	s.BotChannel = nil
+	part := s.Of(collectors.Feedback).AtStart(ago).Each().Unless(s.withoutVariables().Of(collectors.FeedbackRatings).AtStart(ago).Each())
+	part.defs = nil // these metrics only guard the KPI and are not its inputs
 	return e.UnlessAny(part)
 }
 
@@ -47,29 +51,31 @@ func (s Scope) kpi(k collectors.KPI, w, ago Window, by []metric.Label) Expr {
 	if k.Within {
 		part = part.Or(s.zero(k.Part.Series[0].Metric, by))
 	}
-	e := part.per(s.Count(k.Whole, w, ago, by...), s.Least)
+	e := part.per(s.Count(k.Whole, w, ago, by...), s.MinCount)
 	if k.Bounds != nil {
 		e = e.Func("clamp", k.Bounds...)
 	}
 	return e
 }
 
-// zero is 0 for all values of labels that a metric has now, whatever the variables of a dashboard select.
+// zero returns 0 for each combination of the by labels that a metric currently has, regardless of
+// the dashboard's variables.
 func (s Scope) zero(d *metric.Def, by []metric.Label) Expr {
 	if len(by) == 0 {
-		return Expr{text: "vector(0)", bind: bindAtom}
+		return Expr{text: "vector(0)", prec: precAtom}
 	}
-	return Number(0).Mul(s.unselected().Of(d).Now().Sum(by...))
+	return Number(0).Mul(s.withoutVariables().Of(d).Now().Sum(by...))
 }
 
-// unselected is the scope without the variables of a dashboard, for what is matched with series that they select.
-func (s Scope) unselected() Scope {
-	s.Pair, s.Filters = nil, nil
+// withoutVariables returns the scope without matchers for dashboard variables. It is for operands
+// that are matched against series that the variables already filter.
+func (s Scope) withoutVariables() Scope {
+	s.BotChannel, s.Filters = nil, nil
 	s.Target = slices.DeleteFunc(slices.Clone(s.Target), func(m string) bool { return strings.Contains(m, `"$`) })
 	return s
 }
 
-// Count is a number of things.
+// Count returns the value of c over the window w, offset by ago unless that is empty.
 func (s Scope) Count(c collectors.Count, w, ago Window, by ...metric.Label) Expr {
 	var sum Expr
 	for i, from := range c.Series {
@@ -80,8 +86,8 @@ func (s Scope) Count(c collectors.Count, w, ago Window, by ...metric.Label) Expr
 		var e Expr
 		if from.Read == collectors.ReadChange {
 			e = series.Delta(w).Sum(by...)
-			if s.Past && from.First != nil {
-				e = e.Unless(s.upgraded(w, by)).Or(s.Count(collectors.Count{Series: from.First}, w, ago, by...))
+			if s.Historical && from.First != nil {
+				e = e.Unless(s.upgradedWithin(w, by)).Or(s.Count(collectors.Count{Series: from.First}, w, ago, by...))
 			}
 		} else {
 			e = series.In(w, by...)
@@ -98,16 +104,17 @@ func (s Scope) Count(c collectors.Count, w, ago Window, by ...metric.Label) Expr
 	return sum
 }
 
-// upgraded has a result where first ratings are known for longer than ratings as they stand. The gauges of votes are as old. An hour
-// suffices, and a month of
-// it fits the memory of a query.
-func (s Scope) upgraded(w Window, by []metric.Label) Expr {
+// upgradedWithin has a result if the window has more samples of the counter of first ratings than
+// of the gauge of current ratings, which means that the exporter was upgraded. The CSAT gauges were
+// added in the same release. One sample per hour is precise enough, and keeps a month's query
+// within Prometheus's memory limit.
+func (s Scope) upgradedWithin(w Window, by []metric.Label) Expr {
 	hours := func(d *metric.Def) Expr { return s.Of(d).EachOver("count_over_time", w+":1h").Sum(by...) }
 	first := hours(collectors.Feedback)
 	return first.Unless(first.Compare("<=", hours(collectors.FeedbackRatings)))
 }
 
-// Series selects what a KPI counts.
+// Series returns a selector for one of the series that a KPI counts.
 func (s Scope) Series(from collectors.Series) Selector {
 	series := s.Of(from.Metric)
 	for _, m := range from.Where {
@@ -117,8 +124,8 @@ func (s Scope) Series(from collectors.Series) Selector {
 			series = series.Is(m.Label, m.Values...)
 		}
 	}
-	if s.Users != "" && from.Windowed() {
-		series = series.Like(collectors.Window, s.Users)
+	if s.UserWindow != "" && from.Windowed() {
+		series = series.Like(collectors.Window, s.UserWindow)
 	}
 	switch {
 	case from.UpTo > 0:
@@ -132,29 +139,32 @@ func (s Scope) Series(from collectors.Series) Selector {
 	}
 }
 
-// Buckets selects the histogram of which a KPI is the average.
+// Buckets selects the buckets of the histogram that k averages.
 func (s Scope) Buckets(k collectors.KPI) Selector {
-	of := k.Part.Series[0]
-	of.Read = collectors.ReadValue
-	return s.Series(of).Buckets()
+	series := k.Part.Series[0]
+	series.Read = collectors.ReadValue
+	return s.Series(series).Buckets()
 }
 
-// Report writes a KPI of a report: for a period of this length that ends at the time of evaluation, with distinct users of a
-// rolling window.
+// Report returns a query for a KPI over the period of the given length that ends at the evaluation
+// time. The users argument is the rolling window for unique users.
 func (s Scope) Report(k collectors.KPI, length time.Duration, users string, by ...metric.Label) (string, error) {
-	s.Users, s.Past = users, true
+	s.UserWindow, s.Historical = users, true
 	return s.KPI(k, For(length), "", by...).PromQL()
 }
 
-// Counted has a result if an exporter had KPIs at the time of evaluation, or so long before.
+// Counted returns a query that has a result if an exporter exposed KPIs within the given duration
+// before the evaluation time.
 func (s Scope) Counted(before time.Duration) (string, error) {
 	return s.Of(self.FirstEvent).EachOver("last_over_time", For(before)).Min().PromQL()
 }
 
-// Replicated has a result where there are several exporters of the same partition, also in what backfill wrote, and if some were down
-// at the time of evaluation. One that moved is there twice for as long as Prometheus shows a last sample.
+// Replicated returns a query that has a result if a partition had several exporters within the last
+// day. This includes backfilled data and exporters that are down at the evaluation time. The
+// overlap must last ten minutes, because an exporter that changed its address appears twice until
+// its old series goes stale.
 func (s Scope) Replicated() (string, error) {
-	there := s.Of(self.FirstEvent).Each().Without("count", Instance, metric.Label{Name: "pod"}).Over("min_over_time", For(10*time.Minute),
+	exporters := s.Of(self.FirstEvent).Each().Without("count", Instance, metric.Label{Name: "pod"}).Over("min_over_time", For(10*time.Minute),
 		For(time.Minute))
-	return there.Over("max_over_time", For(24*time.Hour), For(time.Minute)).Where(">", 1).PromQL()
+	return exporters.Over("max_over_time", For(24*time.Hour), For(time.Minute)).Where(">", 1).PromQL()
 }

@@ -14,7 +14,7 @@ import (
 
 var sender = metric.Label{Name: "sender"}
 
-func TestExpressions(t *testing.T) {
+func TestExpressionsRenderAsPromQL(t *testing.T) {
 	d, r := Dashboard(), Rules()
 	day, perBot := For(24*time.Hour), []metric.Label{Job, metric.Bot, metric.Channel}
 	merged := r
@@ -39,8 +39,8 @@ func TestExpressions(t *testing.T) {
 		{`sum by (channel) (bot_chats_open) / on () group_left () (sum(bot_chats_open) > 0)`, r.Of(collectors.ChatsOpen).Now().Sum(metric.Channel).Per(open)},
 		{`100 * (sum(bot_chats_open) or vector(1))`, Number(100).Mul(open.Or(Number(1).Func("vector")))},
 		{`max_over_time(sum(bot_chats_open)[1d:5m])`, open.Over("max_over_time", day, For(5*time.Minute))},
-		{`label_replace(sum by (channel) (bot_chats_open), "channel", "All", "channel", "")`, r.Of(collectors.ChatsOpen).Now().Sum(metric.Channel).Filled(metric.Channel, "All")},
-		{`label_replace(sum(bot_chats_open), "bot", "a$$b", "", "")`, open.Labelled(metric.Bot, "a$b")},
+		{`label_replace(sum by (channel) (bot_chats_open), "channel", "All", "channel", "")`, r.Of(collectors.ChatsOpen).Now().Sum(metric.Channel).DefaultLabel(metric.Channel, "All")},
+		{`label_replace(sum(bot_chats_open), "bot", "a$$b", "", "")`, open.WithLabel(metric.Bot, "a$b")},
 		{`bot_users_active{bot="a\"\u000a"}`, r.Of(collectors.UsersActive).Is(metric.Bot, "a\"\n").Now()},
 		{`max by (job) (bot_exporter_ready) < 1 unless on (job) max by (job) (bot_exporter_lag_messages) > 5`,
 			r.Of(self.Ready).Now().Max(Job).Where("<", 1).Unless(r.Of(self.Lag).Now().Max(Job).Where(">", 5), Job)},
@@ -53,7 +53,7 @@ func TestExpressions(t *testing.T) {
 	}
 }
 
-func TestErrorsNameThePart(t *testing.T) {
+func TestErrorsNameTheInvalidSubexpression(t *testing.T) {
 	d, hour := Dashboard(), For(time.Hour)
 	chats := d.Of(collectors.ChatsStarted).Increase(Range)
 	for want, is := range map[string]Expr{

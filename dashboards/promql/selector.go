@@ -14,7 +14,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// Labels that are not part of a definition: LE is that of a histogram's buckets, the others are those of the target.
+// Labels that metric definitions do not declare. LE is the bucket label of histograms, and the
+// others identify the scrape target.
 var (
 	LE        = metric.Label{Name: "le"}
 	Job       = metric.Label{Name: "job"}
@@ -22,31 +23,34 @@ var (
 	Partition = metric.Label{Name: "partition"}
 )
 
-// Scope is where metrics are looked for, and how.
+// Scope holds the matchers and options that apply to all queries built from it.
 type Scope struct {
-	Target   []string       // matchers for all metrics, such as `job=~"$job"`
-	Pair     []string       // further matchers for metrics with bot and channel
-	Filters  []metric.Label // which variables of these names select, on metrics that have them
-	Replicas []string       // target labels that tell replicas of one exporter apart; without them all exporters are added up
-	Anchored bool           // for a Prometheus with extended range selectors: increases are whole numbers
-	Least    float64        // KPIs: a quotient of fewer things than that has no result
-	Users    string         // rolling window of distinct users, for KPIs
-	// for a report, which cannot be asked again: it knows distinct users though an exporter was down, and ratings before an upgrade
-	Past bool
+	Target     []string       // matchers for all metrics, such as `job=~"$job"`
+	BotChannel []string       // additional matchers for metrics with the labels bot and channel
+	Filters    []metric.Label // labels that are matched against the dashboard variable of the same name
+	Replicas   []string       // target labels in which replicas differ; if empty, all exporters are summed
+	Anchored   bool           // use anchored range selectors, which give whole numbers but need a Prometheus feature flag
+	MinCount   float64        // a KPI ratio with a smaller denominator has no result
+	UserWindow string         // rolling window for unique users
+	// Historical is for reports, whose readers cannot rerun the query. It finds unique users even
+	// if an exporter was down at the end of the period, and ratings from before an upgrade.
+	Historical bool
 }
 
-// Dashboard is the scope of a panel: what the variables of the dashboard select. Further matchers come first.
+// Dashboard returns the scope for panels. It applies the given matchers, followed by the
+// dashboard's variables.
 func Dashboard(matchers ...string) Scope {
 	return Scope{
-		Target: append(slices.Clone(matchers), `job=~"$job"`),
-		Pair:   []string{metric.Bot.Name + `=~"$bot"`, metric.Channel.Name + `=~"$channel"`},
+		Target:     append(slices.Clone(matchers), `job=~"$job"`),
+		BotChannel: []string{metric.Bot.Name + `=~"$bot"`, metric.Channel.Name + `=~"$channel"`},
 	}
 }
 
-// Rules is the scope of rules: everything, or what the matchers select.
+// Rules returns the scope for rules. It applies only the given matchers.
 func Rules(matchers ...string) Scope { return Scope{Target: matchers} }
 
-// Matchers reads matchers as people write them, with or without braces and a last comma, and returns them as queries have them.
+// Matchers parses a user's label matchers, in which braces and a trailing comma are optional. It
+// returns them as a comma-separated list without braces.
 func Matchers(text string) (string, error) {
 	if text = strings.TrimSpace(text); text == "" {
 		return "", nil
@@ -58,27 +62,28 @@ func Matchers(text string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	var written []string
+	var formatted []string
 	for _, m := range list {
 		if m.Name != model.MetricNameLabel {
-			written = append(written, m.String())
+			formatted = append(formatted, m.String())
 		}
 	}
-	return strings.Join(written, ","), nil
+	return strings.Join(formatted, ","), nil
 }
 
-// Window is a length of time as PromQL has it.
+// Window is a duration in PromQL syntax, or a Grafana variable that expands to one.
 type Window string
 
-// Windows that Grafana fills in.
+// Built-in Grafana variables.
 const (
 	Range    Window = "$__range"    // the selected time range
 	Interval Window = "$__interval" // one step of a chart
 
-	Start = "${__from:date:seconds}" // of the selected time range
+	Start = "${__from:date:seconds}" // the start of the selected time range
 )
 
-// For is a fixed window of whole milliseconds, with the largest unit that fits: 5m, 1h, 7d.
+// For formats a duration with the largest unit that divides it, such as 5m, 1h or 7d. It truncates
+// to milliseconds.
 func For(d time.Duration) Window {
 	for _, u := range []struct {
 		name string
@@ -91,29 +96,31 @@ func For(d time.Duration) Window {
 	return Window(fmt.Sprintf("%dms", d.Milliseconds()))
 }
 
-// Selector is the series of one metric.
+// Selector selects series of one metric.
 type Selector struct {
-	scope  Scope
-	def    *metric.Def
-	suffix string
-	own    []string // matchers
-	offset string
-	err    error
+	scope    Scope
+	def      *metric.Def
+	suffix   string
+	matchers []string // in addition to the scope's matchers
+	offset   string
+	err      error
 }
 
 // Of selects a metric.
 func (s Scope) Of(d *metric.Def) Selector { return Selector{scope: s, def: d} }
 
-// Def returns the metric.
+// Def returns the definition of the selected metric.
 func (s Selector) Def() *metric.Def { return s.def }
 
 // Is keeps series whose label has one of the values.
-func (s Selector) Is(l metric.Label, values ...string) Selector { return s.values(l, "=", values) }
+func (s Selector) Is(l metric.Label, values ...string) Selector { return s.matchValues(l, "=", values) }
 
-// Not leaves out series whose label has one of the values.
-func (s Selector) Not(l metric.Label, values ...string) Selector { return s.values(l, "!", values) }
+// Not excludes series whose label has one of the values.
+func (s Selector) Not(l metric.Label, values ...string) Selector {
+	return s.matchValues(l, "!", values)
+}
 
-func (s Selector) values(l metric.Label, op string, values []string) Selector {
+func (s Selector) matchValues(l metric.Label, op string, values []string) Selector {
 	quoted := make([]string, len(values))
 	for i, v := range values {
 		if j := slices.Index(s.def.LabelNames(), l.Name); j >= 0 && s.def.Labels[j].Values != nil && !slices.Contains(s.def.Labels[j].Values, v) {
@@ -127,17 +134,18 @@ func (s Selector) values(l metric.Label, op string, values []string) Selector {
 	return s.match(l, op+"~", strings.Join(quoted, "|"))
 }
 
-// Like keeps series whose label matches a regular expression, such as a variable of a dashboard.
+// Like keeps series whose label matches a regular expression, which may contain a dashboard
+// variable.
 func (s Selector) Like(l metric.Label, regex string) Selector { return s.match(l, "=~", regex) }
 
-// Unlike keeps the others.
-func (s Selector) Unlike(l metric.Label, regex string) Selector { return s.match(l, "!~", regex) }
+// NotLike keeps series whose label does not match a regular expression.
+func (s Selector) NotLike(l metric.Label, regex string) Selector { return s.match(l, "!~", regex) }
 
 func (s Selector) match(l metric.Label, op, value string) Selector {
 	if !slices.Contains(s.def.LabelNames(), l.Name) {
 		return s.fail("no label %q", l.Name)
 	}
-	s.own = append(slices.Clone(s.own), l.Name+op+quote(value))
+	s.matchers = append(slices.Clone(s.matchers), l.Name+op+quote(value))
 	return s
 }
 
@@ -148,23 +156,24 @@ func (s Selector) fail(format string, args ...any) Selector {
 	return s
 }
 
-// Sum is the sum of all observations of a histogram.
-func (s Selector) Sum() Selector { return s.part("_sum") }
+// Sum selects a histogram's _sum series.
+func (s Selector) Sum() Selector { return s.withSuffix("_sum") }
 
-// Count is the number of observations of a histogram.
-func (s Selector) Count() Selector { return s.part("_count") }
+// Count selects a histogram's _count series.
+func (s Selector) Count() Selector { return s.withSuffix("_count") }
 
-// Buckets are the cumulative counts of a histogram, with the label LE.
-func (s Selector) Buckets() Selector { return s.part("_bucket") }
+// Buckets selects a histogram's cumulative _bucket series, which have the label [LE].
+func (s Selector) Buckets() Selector { return s.withSuffix("_bucket") }
 
-// UpTo is the number of observations of a histogram up to the bound of a bucket. Prometheus 3 stores a bound of 3 as "3.0".
+// UpTo selects the histogram bucket with the given upper bound. It matches both "3" and "3.0",
+// because Prometheus 3 stores the latter.
 func (s Selector) UpTo(bound float64) Selector {
 	s = s.Buckets()
-	s.own = append(slices.Clone(s.own), fmt.Sprintf(`%s=~"%v(\\.0)?"`, LE.Name, bound))
+	s.matchers = append(slices.Clone(s.matchers), fmt.Sprintf(`%s=~"%v(\\.0)?"`, LE.Name, bound))
 	return s
 }
 
-func (s Selector) part(suffix string) Selector {
+func (s Selector) withSuffix(suffix string) Selector {
 	if s.def.Type != metric.TypeHistogram || s.suffix != "" {
 		return s.fail("has no %s", suffix)
 	}
@@ -172,19 +181,20 @@ func (s Selector) part(suffix string) Selector {
 	return s
 }
 
-// Ago is what was selected one window earlier.
+// Ago offsets the selector by w.
 func (s Selector) Ago(w Window) Selector {
 	s.offset = " offset " + string(w)
 	return s
 }
 
-// AtEnd is what was selected as of the end of a chart, at each of its steps.
+// AtEnd evaluates the selector at the end of a chart's time range, for every step.
 func (s Selector) AtEnd() Selector {
 	s.offset = " @ end()"
 	return s
 }
 
-// AtStart is what was selected at the start of the time range of a dashboard, or one window before it.
+// AtStart evaluates the selector at the start of the dashboard's time range, offset by ago unless
+// that is empty.
 func (s Selector) AtStart(ago Window) Selector {
 	s.offset = " @ " + string(Start)
 	if ago != "" {
@@ -193,17 +203,19 @@ func (s Selector) AtStart(ago Window) Selector {
 	return s
 }
 
-// Now is the present value.
-func (s Selector) Now() Expr { return s.merged(s.series() + s.offset) }
+// Now returns the current values, with replicas merged.
+func (s Selector) Now() Expr { return s.mergeReplicas(s.series() + s.offset) }
 
-// Latest is the value that was last scraped within a window: also that of an exporter that has gone.
+// Latest returns the last value of each series within a window, so it includes exporters that have
+// since stopped.
 func (s Selector) Latest(w Window) Expr {
-	return s.merged("last_over_time(" + s.series() + "[" + string(w) + "]" + s.offset + ")")
+	return s.mergeReplicas("last_over_time(" + s.series() + "[" + string(w) + "]" + s.offset + ")")
 }
 
-// Newest adds up the newest values of the last hours, as an exporter may be down at the very moment that is asked for. One that has moved
-// to another address counts once: its series are joined at each minute, and then the last minute is taken. That reads 360 times as
-// much as Now, so panels do without.
+// Newest sums the most recent values from the last six hours, because an exporter may be down at
+// the evaluation time. To count an exporter that changed its address only once, it sums over
+// instances at each minute and takes the last minute that has a result. This reads 360 times as
+// many samples as [Selector.Now], so panels do not use it.
 func (s Selector) Newest(by ...metric.Label) Expr {
 	offset := s.offset
 	s.offset = ""
@@ -214,7 +226,7 @@ func (s Selector) Newest(by ...metric.Label) Expr {
 	return e.wrap("last_over_time(", "[6h:1m]"+offset+")").Sum(by...)
 }
 
-// Increase is how much a counter grew over a window.
+// Increase returns a counter's increase over a window.
 func (s Selector) Increase(w Window) Expr {
 	if s.def.Type == metric.TypeGauge {
 		s = s.fail("a gauge may fall; use Delta")
@@ -222,7 +234,7 @@ func (s Selector) Increase(w Window) Expr {
 	return s.over("increase", w)
 }
 
-// Delta is how much a gauge changed over a window.
+// Delta returns a gauge's change over a window.
 func (s Selector) Delta(w Window) Expr { return s.over("delta", w) }
 
 func (s Selector) over(function string, w Window) Expr {
@@ -230,12 +242,13 @@ func (s Selector) over(function string, w Window) Expr {
 	if s.scope.Anchored && !strings.Contains(string(w), ":") {
 		anchored = " anchored"
 	}
-	return s.merged(function + "(" + s.series() + "[" + string(w) + "]" + anchored + s.offset + ")")
+	return s.mergeReplicas(function + "(" + s.series() + "[" + string(w) + "]" + anchored + s.offset + ")")
 }
 
-// merged counts replicas once: the most advanced one.
-func (s Selector) merged(text string) Expr {
-	e := s.read(text)
+// mergeReplicas counts replicas once by taking their maximum, which is the value of the most
+// advanced replica.
+func (s Selector) mergeReplicas(text string) Expr {
+	e := s.toExpr(text)
 	if e.err != nil || len(s.scope.Replicas) == 0 {
 		return e
 	}
@@ -248,15 +261,15 @@ func (s Selector) merged(text string) Expr {
 	return e
 }
 
-// Each is the present value in every process, replicas included.
-func (s Selector) Each() Expr { return s.read(s.series() + s.offset) }
+// Each returns the current value for every process, without merging replicas.
+func (s Selector) Each() Expr { return s.toExpr(s.series() + s.offset) }
 
-// EachOver is Each for a function of a window, such as max_over_time.
+// EachOver is like [Selector.Each], but applies a function such as max_over_time to a window.
 func (s Selector) EachOver(function string, w Window) Expr {
-	return s.read(function + "(" + s.series() + "[" + string(w) + "]" + s.offset + ")")
+	return s.toExpr(function + "(" + s.series() + "[" + string(w) + "]" + s.offset + ")")
 }
 
-func (s Selector) read(text string) Expr {
+func (s Selector) toExpr(text string) Expr {
 	if s.err != nil {
 		return Expr{err: s.err}
 	}
@@ -268,28 +281,28 @@ func (s Selector) read(text string) Expr {
 		labels = append(labels, LE.Name)
 	}
 	slices.Sort(labels)
-	return Expr{text: text, bind: bindAtom, labels: slices.Compact(labels), defs: []*metric.Def{s.def}}
+	return Expr{text: text, prec: precAtom, labels: slices.Compact(labels), defs: []*metric.Def{s.def}}
 }
 
-// series writes the selector without window and offset.
+// series returns the selector's text without a window or an offset.
 func (s Selector) series() string {
 	matchers := slices.Clone(s.scope.Target)
 	if s.def.PerPair() {
-		matchers = append(matchers, s.scope.Pair...)
+		matchers = append(matchers, s.scope.BotChannel...)
 	}
 	for _, l := range s.scope.Filters {
 		if slices.Contains(s.def.LabelNames(), l.Name) {
 			matchers = append(matchers, l.Name+`=~"$`+l.Name+`"`)
 		}
 	}
-	matchers = append(matchers, s.own...)
+	matchers = append(matchers, s.matchers...)
 	if len(matchers) == 0 {
 		return s.def.Name + s.suffix
 	}
 	return s.def.Name + s.suffix + "{" + strings.Join(matchers, ",") + "}"
 }
 
-// quote writes a string literal of PromQL.
+// quote returns s as a PromQL string literal.
 func quote(s string) string {
 	var b strings.Builder
 	for _, r := range s {

@@ -13,74 +13,75 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
-// Alert is an alerting rule, before it takes the form of Prometheus or Grafana.
+// Alert is an alerting rule in a form that is independent of Prometheus and Grafana.
 type Alert struct {
 	Name     string
-	Key      string   // the name of its settings
-	Window   string   // distinguishes rules of one name, and is a label
-	Suffix   string   // the same, but for the label
-	Module   string   // whose dashboard shows it; that of the first metric by default
-	Settings settings // those of the row by default
-	Common            // from the settings
+	Key      string   // key of the alert's settings in the configuration
+	Window   string   // distinguishes rules with the same name, and becomes a label
+	Suffix   string   // also distinguishes rules with the same name, but does not become a label
+	Module   string   // module whose dashboard shows the alert; defaults to the first metric's module
+	Settings settings // defaults to the settings configured under Key
+	Common            // copied from Settings
 
 	KeepFiring Duration
-	OnError    bool // fires, too, when Grafana cannot ask Prometheus
+	OnError    bool // also fire if Grafana cannot query Prometheus
 	Labels     map[string]string
 
-	Expr promql.Expr // fires for each result
+	Expr promql.Expr // the alert fires for each series in the result
 
-	// Text. $value is the value, $labels its labels.
+	// The annotation texts are templates that can use $value and $labels.
 	Summary     string
 	Description string
-	Cause       string         // more of the description, which only Prometheus can fill in
-	Dashboard   []metric.Label // which the link to the dashboard selects; bot and channel by default, or the job
+	Cause       string         // appended to the description in Prometheus only, because it runs queries
+	Dashboard   []metric.Label // labels that the dashboard link selects; defaults to job, plus bot and channel if present
 
-	// For the table of alerts.
+	// Meaning and Threshold describe the alert in the generated documentation.
 	Meaning, Threshold string
 
 	expr string
 }
 
-// Labels of alerts and records: KPIs have bot and channel, the rest only a job.
+// Grouping labels for alerts and recording rules. KPIs are grouped by job, bot and channel, and
+// other metrics by job only.
 var (
 	perJob = []metric.Label{promql.Job}
 	perBot = []metric.Label{promql.Job, metric.Bot, metric.Channel}
 )
 
-// onChannel is the subject of most texts.
-const onChannel = "{{ $labels.bot }} on {{ $labels.channel }}"
+// botChannelText names the bot and channel in alert texts.
+const botChannelText = "{{ $labels.bot }} on {{ $labels.channel }}"
 
-type labelled struct {
+type labelWithValue struct {
 	metric.Label
 	value string
 }
 
-// labels are those that an override names.
-func (o *Override) labels() []labelled {
-	return slices.DeleteFunc([]labelled{{metric.Bot, o.Bot}, {metric.Channel, o.Channel}},
-		func(l labelled) bool { return l.value == "" })
+// labels returns the labels that the override matches on, with their values.
+func (o *Override) labels() []labelWithValue {
+	return slices.DeleteFunc([]labelWithValue{{metric.Bot, o.Bot}, {metric.Channel, o.Channel}},
+		func(l labelWithValue) bool { return l.value == "" })
 }
 
-// meets reports whether a bot and channel can match both overrides.
-func (o *Override) meets(other *Override) bool {
+// overlaps reports whether some bot and channel can match both overrides.
+func (o *Override) overlaps(other *Override) bool {
 	same := func(a, b string) bool { return a == "" || b == "" || a == b }
 	return same(o.Bot, other.Bot) && same(o.Channel, other.Channel)
 }
 
-// alert adds a rule.
-func (sel selection) alert(a Alert) {
+// addAlert fills in the defaults of a and adds it as a rule, unless it is disabled.
+func (sel selection) addAlert(a Alert) {
 	if a.Settings == nil {
 		a.Settings = sel.settings
 	}
-	if a.Key, a.Name, a.Common = sel.row.key, cmp.Or(sel.row.name, sel.row.key), a.Settings.common(); a.Disabled {
+	if a.Key, a.Name, a.Common = sel.spec.key, cmp.Or(sel.spec.name, sel.spec.key), a.Settings.common(); a.Disabled {
 		return
 	}
-	a.Suffix = strings.Join(strings.Fields(a.Window+a.Suffix+" "+sel.of), " ")
+	a.Suffix = strings.Join(strings.Fields(a.Window+a.Suffix+" "+sel.override), " ")
 	a.Module = cmp.Or(a.Module, moduleOf(a.Expr))
-	// By this label, dashboards find the alerts, and an alert its dashboard.
+	// The module label connects an alert and its dashboard in both directions.
 	own := a.Labels
 	a.Labels = map[string]string{"module": strings.TrimPrefix(collectors.DashboardOf(a.Module), "bot-"), "window": a.Window,
-		"override": sel.of}
+		"override": sel.override}
 	maps.Copy(a.Labels, own)
 	maps.DeleteFunc(a.Labels, func(_, value string) bool { return value == "" })
 	by := perJob
@@ -91,15 +92,15 @@ func (sel selection) alert(a Alert) {
 		a.Dashboard = by
 	}
 	for _, o := range sel.except {
-		these, on := promql.Number(1).Func("vector"), []metric.Label{}
+		overridden, on := promql.Number(1).Func("vector"), []metric.Label{}
 		for _, l := range o.labels() {
-			these, on = these.Labelled(l.Label, l.value), append(on, l.Label)
+			overridden, on = overridden.WithLabel(l.Label, l.value), append(on, l.Label)
 		}
-		a.Expr = a.Expr.Unless(these, on...)
+		a.Expr = a.Expr.Unless(overridden, on...)
 	}
 	for _, text := range []*string{&a.Summary, &a.Description, &a.Threshold} {
-		// few cases say no more
-		*text = strings.ReplaceAll(written(*text, a.Settings), "| humanizePercentage", `| printf "%.2g" | humanizePercentage`)
+		// Round percentages to two digits, because small samples do not support more.
+		*text = strings.ReplaceAll(expandSettings(*text, a.Settings), "| humanizePercentage", `| printf "%.2g" | humanizePercentage`)
 	}
 	var err error
 	if a.expr, err = a.Expr.PromQL(); err != nil {
@@ -108,39 +109,41 @@ func (sel selection) alert(a Alert) {
 	sel.alerts = append(sel.alerts, &a)
 }
 
-// Limit is where alerts on a KPI begin to look, for some of them at a quantile, and how many things they need.
+// Limit describes the alerts on a KPI for dashboards. At is the threshold, Quantile is set if the
+// threshold applies to a quantile, and MinCount is the smallest sample that the alert requires.
 type Limit struct {
-	At, Quantile, Least float64
-	Alerts              []string
+	At, Quantile, MinCount float64
+	Alerts                 []string
 }
 
-// Limits returns those of KPIs by their names, also where the alert is disabled.
+// Limits returns the alert thresholds by KPI name. It includes disabled alerts.
 func Limits(cfg Config) map[string]Limit {
 	b := newBuilder(cfg)
-	for _, r := range rows() {
-		r.rules(b, r)
+	for _, r := range alertSpecs() {
+		r.addRules(b, r)
 	}
 	return b.limits
 }
 
-// limit notes where the alert on a KPI begins to look, for most bots; at 0 if it compares with earlier values.
-func (sel selection) limit(k collectors.KPI, at, quantile, least float64) {
+// recordLimit ties the current alert to a KPI and records its threshold for bots without overrides.
+// Alerts that compare with earlier values have no fixed threshold and pass 0.
+func (sel selection) recordLimit(k collectors.KPI, at, quantile, minCount float64) {
 	l := sel.limits[k.Name]
-	if sel.of == "" && at > 0 {
-		l.At, l.Quantile, l.Least = at, quantile, least
+	if sel.override == "" && at > 0 {
+		l.At, l.Quantile, l.MinCount = at, quantile, minCount
 	}
-	if !slices.Contains(l.Alerts, sel.row.key) {
-		l.Alerts = append(l.Alerts, sel.row.key)
+	if !slices.Contains(l.Alerts, sel.spec.key) {
+		l.Alerts = append(l.Alerts, sel.spec.key)
 	}
 	sel.limits[k.Name] = l
 }
 
-// catalogue is made once: that takes some milliseconds.
-var catalogue = sync.OnceValue(collectors.Catalogue)
+// catalog caches the metric catalog, which takes a few milliseconds to build.
+var catalog = sync.OnceValue(collectors.Catalogue)
 
-// moduleOf returns the module of the first metric of an expression, that of the part in a share.
+// moduleOf returns the module of an expression's first metric, which for a ratio is the numerator.
 func moduleOf(e promql.Expr) string {
-	for _, m := range catalogue() {
+	for _, m := range catalog() {
 		if len(e.Defs()) > 0 && slices.Contains(m.Defs, e.Defs()[0]) {
 			return m.Name
 		}

@@ -11,176 +11,186 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
-// by are the labels that tell apart what a count is about: each bot and channel, or each job.
-func by(c collectors.Count, per []metric.Label) []metric.Label {
+// groupLabels returns the grouping labels for a count, followed by per. It groups by job, and also
+// by bot and channel if the metric has these labels.
+func groupLabels(c collectors.Count, per []metric.Label) []metric.Label {
 	if c.Series[0].Metric.PerPair() {
 		return slices.Concat(perBot, per)
 	}
 	return slices.Concat(perJob, per)
 }
 
-// count is how much was counted in a window that ended some time ago.
+// count returns the value of c over the window w, offset by ago.
 func (sel selection) count(c collectors.Count, w, ago Duration, per ...metric.Label) promql.Expr {
 	var before promql.Window
 	if ago > 0 {
 		before = ago.window()
 	}
-	return sel.scope.Count(c, w.window(), before, by(c, per)...)
+	return sel.scope.Count(c, w.window(), before, groupLabels(c, per)...)
 }
 
 func (sel selection) ratio(k collectors.KPI, w, ago Duration, per ...metric.Label) promql.Expr {
 	return sel.count(k.Part, w, ago, per...).Div(sel.count(k.Whole, w, ago, per...))
 }
 
-// times is a multiple of the ratio.
-func (sel selection) times(factor float64, k collectors.KPI, w, ago Duration) promql.Expr {
+// scaledRatio returns a KPI's ratio multiplied by factor.
+func (sel selection) scaledRatio(factor float64, k collectors.KPI, w, ago Duration) promql.Expr {
 	return promql.Number(factor).Mul(sel.count(k.Part, w, ago)).Div(sel.count(k.Whole, w, ago))
 }
 
-// enough demands a least count of something in a window.
-func (sel selection) enough(e promql.Expr, c collectors.Count, w, ago Duration, least float64, per ...metric.Label) promql.Expr {
-	return e.And(sel.count(c, w, ago, per...).Where(">=", least))
+// withMinCount keeps the series of e for which c reaches minCount in the window.
+func (sel selection) withMinCount(e promql.Expr, c collectors.Count, w, ago Duration, minCount float64, per ...metric.Label) promql.Expr {
+	return e.And(sel.count(c, w, ago, per...).Where(">=", minCount))
 }
 
-// both demands a least count of the whole, now and in the earlier window.
-func (sel selection) both(e promql.Expr, k collectors.KPI, w, before Duration, least float64, per ...metric.Label) promql.Expr {
-	return sel.enough(sel.enough(e, k.Whole, w, 0, least, per...), k.Whole, before, w, least, per...)
+// withMinCountInBoth keeps the series of e for which the KPI's denominator reaches minCount in both
+// the window w and the preceding window of length before.
+func (sel selection) withMinCountInBoth(e promql.Expr, k collectors.KPI, w, before Duration, minCount float64, per ...metric.Label) promql.Expr {
+	return sel.withMinCount(sel.withMinCount(e, k.Whole, w, 0, minCount, per...), k.Whole, before, w, minCount, per...)
 }
 
-// there has a result if something was counted some time ago already: a part of a day is no day.
-func (sel selection) there(c collectors.Count, ago Duration, per ...metric.Label) promql.Expr {
-	return sel.scope.Series(c.Series[0]).Ago(ago.window()).EachOver("last_over_time", hour.window()).Sum(by(c, per)...)
+// existedAgo has a result if the series of c already existed at the given offset. It keeps a partly
+// covered window from being treated as complete.
+func (sel selection) existedAgo(c collectors.Count, ago Duration, per ...metric.Label) promql.Expr {
+	return sel.scope.Series(c.Series[0]).Ago(ago.window()).EachOver("last_over_time", hour.window()).Sum(groupLabels(c, per)...)
 }
 
-// around is the least that was counted in windows that ended an hour and a half before to after the same time some days ago: a
-// change of clocks shifts what people do by an hour.
-func (sel selection) around(c collectors.Count, w, ago Duration) promql.Expr {
+// minCountAround returns the smallest count among the windows that end within 90 minutes of the
+// given offset. The margin is needed because daylight saving time shifts user activity by an hour.
+func (sel selection) minCountAround(c collectors.Count, w, ago Duration) promql.Expr {
 	return sel.count(c, w, 0).OverAgo("min_over_time", (3 * hour).window(), (30 * minute).window(), (ago - 90*minute).window())
 }
 
-// share is the form of alerts on a part of a whole.
-type share struct {
-	of      collectors.KPI
-	rate    string // what the ratio is called: "Handover rate"
-	parts   string // "asked for a human"
-	wholes  string // "chats"
-	summary string // "many chats ask for a human"
+// shareAlert builds alerts on a ratio KPI.
+type shareAlert struct {
+	kpi     collectors.KPI
+	rate    string // name of the ratio, such as "Handover rate"
+	parts   string // describes the numerator, such as "asked for a human"
+	wholes  string // describes the denominator, such as "chats"
+	summary string // ends the summary, such as "many chats ask for a human"
 	meaning string
 	cause   cause
 
-	per     []metric.Label   // further labels that tell subjects apart
-	subject string           // with them
-	enough  collectors.Count // of what there must be a least count, if not of the whole
+	per        []metric.Label   // additional grouping labels
+	subject    string           // template that names the subject, including the labels in per
+	minCountOf collectors.Count // the count that must reach the minimum; defaults to the denominator
 }
 
-// high adds alerts on a share that is high, one for each window. The long ones also look at their last quarter, and at the shortest window,
-// so that they do not outlive their cause.
-func (a share) high(sel selection, s Share) {
-	sel.limit(a.of, s.Above, 0, s.MinCount)
-	of, enough := cmp.Or(a.subject, onChannel), a.enough
-	if enough.Series == nil {
-		enough = a.of.Whole
+// high adds one rule per window that fires if the ratio is above its threshold. Rules with long
+// windows also check the last quarter of the window and the shortest window, so that they resolve
+// soon after the problem ends.
+func (a shareAlert) high(sel selection, s Share) {
+	sel.recordLimit(a.kpi, s.Above, 0, s.MinCount)
+	subject, minCountOf := cmp.Or(a.subject, botChannelText), a.minCountOf
+	if minCountOf.Series == nil {
+		minCountOf = a.kpi.Whole
 	}
 	for _, w := range s.Windows {
-		e, lately := sel.ratio(a.of, w, 0, a.per...).Where(">", s.Above), ""
+		e, lately := sel.ratio(a.kpi, w, 0, a.per...).Where(">", s.Above), ""
 		if last := w / 4; w >= 6*hour {
-			recent := sel.ratio(a.of, last, 0, a.per...)
+			recent := sel.ratio(a.kpi, last, 0, a.per...)
 			if w < day {
-				e = sel.enough(e.And(recent.Where(">", s.Above)), enough, last, 0, s.MinCount/4, a.per...)
-			} else { // small bots have no chats at night
-				e = e.Unless(recent.Where("<=", s.Above)).And(sel.there(a.of.Whole, w, a.per...))
+				e = sel.withMinCount(e.And(recent.Where(">", s.Above)), minCountOf, last, 0, s.MinCount/4, a.per...)
+			} else { // small bots have no chats at night, so do not require recent data
+				e = e.Unless(recent.Where("<=", s.Above)).And(sel.existedAgo(a.kpi.Whole, w, a.per...))
 			}
 			lately = ", and the last " + last.words() + " are no better"
 		}
 		if short := slices.Min(s.Windows); w > short {
-			e = e.Unless(sel.enough(sel.ratio(a.of, short, 0, a.per...).Where("<=", s.Above), enough, short, 0, s.MinCount/4, a.per...))
+			e = e.Unless(sel.withMinCount(sel.ratio(a.kpi, short, 0, a.per...).Where("<=", s.Above), minCountOf, short, 0, s.MinCount/4, a.per...))
 		}
-		sel.alert(Alert{
-			Window: w.String(), Expr: sel.enough(e, enough, w, 0, s.MinCount, a.per...),
-			Summary: a.rate + " of " + of + " is {{ $value | humanizePercentage }}: " + a.summary + ".",
+		sel.addAlert(Alert{
+			Window: w.String(), Expr: sel.withMinCount(e, minCountOf, w, 0, s.MinCount, a.per...),
+			Summary: a.rate + " of " + subject + " is {{ $value | humanizePercentage }}: " + a.summary + ".",
 			Description: fmt.Sprintf("In the last %s, {{ $value | humanizePercentage }} of the %s of %s %s. The limit is %s%s.",
-				w.words(), a.wholes, of, a.parts, percent(s.Above), lately),
+				w.words(), a.wholes, subject, a.parts, formatPercent(s.Above), lately),
 			Cause: a.cause.annotation(sel.scope, w), Meaning: a.meaning,
-			Threshold: fmt.Sprintf("more than %s of at least %s %s in %s%s", percent(s.Above), number(s.MinCount), a.wholes, w, lately),
+			Threshold: fmt.Sprintf("more than %s of at least %s %s in %s%s", formatPercent(s.Above), formatNumber(s.MinCount), a.wholes, w, lately),
 		})
 	}
 }
 
-// rose adds an alert on a share that rose. It compares with a whole week: of the same hours a week ago, chance would make more, and an
-// incident at that time would make today look bad. It ends when the last sixth of the window has far less than its part.
-func (a share) rose(sel selection, s LastWeek) {
-	limit := sel.times(s.Factor, a.of, week, s.Window).Add(promql.Number(s.Points))
-	over := promql.Number(6*s.Factor).Mul(sel.count(a.of.Part, s.Window/6, 0)).Compare("<", sel.count(a.of.Part, s.Window, 0))
-	sel.alert(Alert{
-		Window: "last week", Expr: sel.both(sel.ratio(a.of, s.Window, 0).Compare(">", limit).Unless(over), a.of, s.Window, week, s.MinCount),
-		Summary: a.rate + " of " + onChannel + " rose to {{ $value | humanizePercentage }}: " + a.summary + ".",
+// aboveLastWeek adds a rule that fires if the ratio is well above its value over the previous week.
+// The baseline is the whole week, because the same hours a week ago would be noisier, and an
+// incident during them would distort the comparison. The alert resolves when the last sixth of the
+// window holds far less than a sixth of the numerator.
+func (a shareAlert) aboveLastWeek(sel selection, s LastWeek) {
+	limit := sel.scaledRatio(s.Factor, a.kpi, week, s.Window).Add(promql.Number(s.Points))
+	recovered := promql.Number(6*s.Factor).Mul(sel.count(a.kpi.Part, s.Window/6, 0)).Compare("<", sel.count(a.kpi.Part, s.Window, 0))
+	sel.addAlert(Alert{
+		Window: "last week", Expr: sel.withMinCountInBoth(sel.ratio(a.kpi, s.Window, 0).Compare(">", limit).Unless(recovered), a.kpi, s.Window, week, s.MinCount),
+		Summary: a.rate + " of " + botChannelText + " rose to {{ $value | humanizePercentage }}: " + a.summary + ".",
 		Description: fmt.Sprintf("In the last %s, the %s of %s was {{ $value | humanizePercentage }}. The limit is %s times that of the week "+
 			"before, and %s more.",
-			s.Window.words(), strings.ToLower(a.rate[:1])+a.rate[1:], onChannel, number(s.Factor), percent(s.Points)),
+			s.Window.words(), strings.ToLower(a.rate[:1])+a.rate[1:], botChannelText, formatNumber(s.Factor), formatPercent(s.Points)),
 		Meaning: a.meaning,
 		Threshold: fmt.Sprintf("in %s, more than %s times the rate of the week before and %s percentage points, with at least %s %s",
-			s.Window, number(s.Factor), number(100*s.Points), number(s.MinCount), a.wholes),
+			s.Window, formatNumber(s.Factor), formatNumber(100*s.Points), formatNumber(s.MinCount), a.wholes),
 	})
 }
 
-// quantile is the form of alerts on a quantile of times.
-type quantile struct {
-	of      collectors.KPI // their average
-	what    string         // "wait for an operator"
-	counted string         // "waits"
-	summary string         // "users wait long"
+// quantileAlert builds alerts on a quantile of durations.
+type quantileAlert struct {
+	kpi     collectors.KPI // the average of the durations
+	what    string         // name of the duration, such as "wait for an operator"
+	counted string         // name of the observations, such as "waits"
+	summary string         // ends the summary, such as "users wait long"
 	meaning string
 }
 
-// high adds an alert on a high quantile. It needs a least number of observations.
-func (a quantile) high(sel selection, s Quantile) {
-	sel.limit(a.of, s.Above.seconds(), s.Quantile, s.MinCount)
+// high adds a rule that fires if the quantile is above its threshold and there are enough
+// observations.
+func (a quantileAlert) high(sel selection, s Quantile) {
+	sel.recordLimit(a.kpi, s.Above.seconds(), s.Quantile, s.MinCount)
 	p := fmt.Sprintf("p%v", round(100*s.Quantile))
-	what := fmt.Sprintf("The %s %s of %s", p, a.what, onChannel)
-	times := sel.scope.Buckets(a.of).Increase(s.Window.window()).Sum(slices.Concat(perBot, []metric.Label{promql.LE})...)
-	sel.alert(Alert{
-		Expr:    sel.enough(times.Quantile(s.Quantile).Where(">", s.Above.seconds()), a.of.Whole, s.Window, 0, s.MinCount),
+	what := fmt.Sprintf("The %s %s of %s", p, a.what, botChannelText)
+	times := sel.scope.Buckets(a.kpi).Increase(s.Window.window()).Sum(slices.Concat(perBot, []metric.Label{promql.LE})...)
+	sel.addAlert(Alert{
+		Expr:    sel.withMinCount(times.Quantile(s.Quantile).Where(">", s.Above.seconds()), a.kpi.Whole, s.Window, 0, s.MinCount),
 		Summary: what + " is {{ $value | humanizeDuration }}: " + a.summary + ".",
 		Description: fmt.Sprintf("%s was {{ $value | humanizeDuration }} in the last %s. The limit is %s.", what, s.Window.words(),
 			s.Above.amount()),
 		Meaning:   a.meaning,
-		Threshold: fmt.Sprintf("%s of at least %s %s in %s above %s", p, number(s.MinCount), a.counted, s.Window, s.Above),
+		Threshold: fmt.Sprintf("%s of at least %s %s in %s above %s", p, formatNumber(s.MinCount), a.counted, s.Window, s.Above),
 	})
 }
 
-// more is the condition of alerts on a number of things.
-func more(of collectors.Count, per ...metric.Label) func(selection, Count) promql.Expr {
+// countAbove returns an alert condition that is true if a count exceeds its threshold.
+func countAbove(count collectors.Count, per ...metric.Label) func(selection, Count) promql.Expr {
 	return func(sel selection, s Count) promql.Expr {
-		return sel.count(of, s.Window, 0, per...).Where(">", s.Above)
+		return sel.count(count, s.Window, 0, per...).Where(">", s.Above)
 	}
 }
 
-// cause finds what moved a number most: of which value of a label there is more than a day before.
+// cause describes how to find the likely cause of an alert, which is the label value whose count
+// grew most compared with the previous day.
 type cause struct {
-	of    collectors.Count
+	count collectors.Count
 	label metric.Label
-	text  string // "Most of the additional requests are about %s."
+	text  string // format string, such as "Most of the additional requests are about %s."
 }
 
-// annotation asks Prometheus when the alert fires. Where nothing stands out, it says nothing.
+// annotation returns a template that queries the cause when the alert fires. It expands to nothing
+// if no count grew.
 func (c cause) annotation(s promql.Scope, w Duration) string {
 	if c.text == "" {
 		return ""
 	}
 	s.Target = slices.Clone(s.Target)
-	for i, matchers := range s.Target { // they are text to printf, between backquotes
+	for i, matchers := range s.Target { // the matchers become part of a backquoted printf format
 		s.Target[i] = strings.NewReplacer("%", "%%", "`", `\x60`).Replace(matchers)
 	}
-	s.Pair = []string{metric.Bot.Name + "=%[1]q", metric.Channel.Name + "=%[2]q"}
-	now := s.Count(c.of, w.window(), "", c.label)
-	more := now.Sub(s.Count(c.of, w.window(), day.window(), c.label).Or(promql.Number(0).Mul(now))).Where(">", 0).Top(1)
-	return fmt.Sprintf("{{ with query (printf `%s` $labels.bot $labels.channel) }} "+c.text+"{{ end }}", text(more),
+	s.BotChannel = []string{metric.Bot.Name + "=%[1]q", metric.Channel.Name + "=%[2]q"}
+	now := s.Count(c.count, w.window(), "", c.label)
+	more := now.Sub(s.Count(c.count, w.window(), day.window(), c.label).Or(promql.Number(0).Mul(now))).Where(">", 0).Top(1)
+	return fmt.Sprintf("{{ with query (printf `%s` $labels.bot $labels.channel) }} "+c.text+"{{ end }}", mustPromQL(more),
 		"{{ . | first | label \""+c.label.Name+"\" }}")
 }
 
-// topics finds the topic of which more chats than usual had an outcome. Without the module of topics there is none.
-func topics(outcome fmt.Stringer) cause {
-	for _, m := range catalogue() {
+// topicCause blames the topic with the largest increase in chats that had the given outcome. It
+// returns the zero cause if the topics module was removed.
+func topicCause(outcome fmt.Stringer) cause {
+	for _, m := range catalog() {
 		if m.Name == "topics" {
 			labels := m.Defs[0].Labels
 			return cause{collectors.All(m.Defs[0]).Is(labels[3].Name, outcome), labels[2], "Most of the additional ones are about %s."}

@@ -10,66 +10,71 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
-// row is a row of a table of alerts.
-type row struct {
-	key      string   // the name of its settings
-	defaults settings // of them
-	name     string   // of the alert; that of its settings by default
-	perBot   bool     // overrides may change it
-	rules    func(*builder, row)
+// alertSpec declares an alert's settings and how its rules are built.
+type alertSpec struct {
+	key      string // key of the alert's settings in the configuration
+	defaults settings
+	name     string // name of the alert; defaults to key
+	perBot   bool   // whether overrides can change the settings
+	addRules func(*builder, alertSpec)
 }
 
-// rows are all alerts, in the order of their files.
-func rows() []row {
-	list := onKPIs()
+// alertSpecs returns all alerts in the order in which they appear in generated files.
+func alertSpecs() []alertSpec {
+	list := kpiAlerts()
 	for i := range list {
 		list[i].perBot = true
 	}
-	return slices.Concat(list, onBudgets(), onStream(), onExporter(),
-		[]row{removed("BotModelLatencyHigh", true), removed("BotMemoryNearLimit", false)})
+	return slices.Concat(list, budgetAlerts(), streamAlerts(), exporterAlerts(),
+		[]alertSpec{removed("BotModelLatencyHigh", true), removed("BotMemoryNearLimit", false)})
 }
 
-// alert is an alert by the name of its settings, with their defaults, and the form that makes rules of them.
-func alert[S settings](key string, defaults S, form func(selection, S)) row {
-	return row{key: key, defaults: defaults, rules: func(b *builder, r row) { each(b, r, form) }}
+// alert declares an alert with a settings key, default settings, and a function that builds rules
+// from the settings.
+func alert[S settings](key string, defaults S, form func(selection, S)) alertSpec {
+	return alertSpec{key: key, defaults: defaults, addRules: func(b *builder, r alertSpec) { addWithOverrides(b, r, form) }}
 }
 
-// single is an alert of one rule: when it fires, and its words.
-func single[S settings](key string, defaults S, fires func(selection, S) promql.Expr, words Alert) row {
+// singleRule declares an alert that has one rule with the given condition and texts. No rule is
+// added if the condition is empty.
+func singleRule[S settings](key string, defaults S, fires func(selection, S) promql.Expr, texts Alert) alertSpec {
 	return alert(key, defaults, func(sel selection, s S) {
-		if words.Expr = fires(sel, s); len(words.Expr.Defs()) > 0 {
-			sel.alert(words)
+		if texts.Expr = fires(sel, s); len(texts.Expr.Defs()) > 0 {
+			sel.addAlert(texts)
 		}
 	})
 }
 
-// removed is an alert that former versions had. Files that name it are still read.
-func removed(key string, perBot bool) row {
-	return row{key: key, defaults: Removed{}, perBot: perBot, rules: func(*builder, row) {}}
+// removed declares an alert that only earlier releases had, so that configuration files that
+// mention it still load.
+func removed(key string, perBot bool) alertSpec {
+	return alertSpec{key: key, defaults: Removed{}, perBot: perBot, addRules: func(*builder, alertSpec) {}}
 }
 
-// named gives an alert the name of another one, with which it is also disabled.
-func (r row) named(name string) row {
+// namedAs makes the alert fire under another alert's name. Disabling the other alert also disables
+// this one.
+func (r alertSpec) namedAs(name string) alertSpec {
 	r.name = name
 	return r
 }
 
-// Alerts are the settings of alerts by their names, each of the type that its row has.
+// Alerts maps each alert's key to its settings, which have the same type as the alert's defaults.
 type Alerts map[string]settings
 
-// Settings returns those of one alert.
-func Settings[S settings](of Alerts, key string) S {
-	s, ok := of[key].(S)
+// Settings returns the settings of one alert. It panics if they are missing or not of type S.
+func Settings[S settings](alerts Alerts, key string) S {
+	s, ok := alerts[key].(S)
 	if !ok {
 		panic("BUG: no such settings: " + key)
 	}
 	return s
 }
 
-// file returns a struct that has a field for each alert, in their order, as the YAML library needs it.
-func (a Alerts) file() reflect.Value {
+// asStruct returns a struct with one field per alert, in declaration order, so that the YAML
+// library can check keys and types.
+func (a Alerts) asStruct() reflect.Value {
 	var fields []reflect.StructField
-	for _, r := range rows() {
+	for _, r := range alertSpecs() {
 		if s := a[r.key]; s != nil {
 			tag := r.key
 			if _, ok := s.(Removed); ok {
@@ -85,9 +90,9 @@ func (a Alerts) file() reflect.Value {
 	return v
 }
 
-// UnmarshalYAML reads settings over those that are there.
+// UnmarshalYAML decodes settings on top of the existing ones.
 func (a *Alerts) UnmarshalYAML(decode func(any) error) error {
-	v := a.file()
+	v := a.asStruct()
 	if err := decode(v.Addr().Interface()); err != nil {
 		return err
 	}
@@ -100,17 +105,18 @@ func (a *Alerts) UnmarshalYAML(decode func(any) error) error {
 }
 
 func settingsIn(v reflect.Value) settings {
-	s, _ := v.Interface().(settings) // of which all fields are made
+	s, _ := v.Interface().(settings) // asStruct creates only fields that implement settings
 	return s
 }
 
-// MarshalYAML writes the settings in the order of the alerts.
-func (a Alerts) MarshalYAML() (any, error) { return a.file().Interface(), nil }
+// MarshalYAML returns the settings in declaration order.
+func (a Alerts) MarshalYAML() (any, error) { return a.asStruct().Interface(), nil }
 
-// withNamed disables what has settings of its own with the alert whose name it has.
-func (a Alerts) withNamed() Alerts {
+// propagateDisabled returns a copy in which each alert declared with namedAs is disabled if the
+// alert whose name it uses is disabled.
+func (a Alerts) propagateDisabled() Alerts {
 	a = maps.Clone(a)
-	for _, r := range rows() {
+	for _, r := range alertSpecs() {
 		if r.name != "" && a[r.key] != nil && a[r.name].common().Disabled {
 			s := reflect.New(reflect.TypeOf(a[r.key])).Elem()
 			s.Set(reflect.ValueOf(a[r.key]))
@@ -121,23 +127,25 @@ func (a Alerts) withNamed() Alerts {
 	return a
 }
 
-// selection is what a rule is about: everything, the bots and channels of an override, or all but those with a rule of their own.
+// selection is the context in which an alert's rules are built. It covers either the bots and
+// channels of one override, or all that have no override for the alert.
 type selection struct {
 	*builder
-	row      row
+	spec     alertSpec
 	settings settings
 	scope    promql.Scope
-	of       string // bot and channel of the override
+	override string // the override's bot and channel, or empty
 	except   []*Override
 }
 
-// each makes rules once with the settings of all bots, and once for each override that changes them.
-func each[S settings](b *builder, r row, form func(selection, S)) {
-	rest := selection{builder: b, row: r, scope: b.scope}
+// addWithOverrides builds an alert's rules once with the general settings, and once for each
+// override that changes them.
+func addWithOverrides[S settings](b *builder, r alertSpec, form func(selection, S)) {
+	rest := selection{builder: b, spec: r, scope: b.scope}
 	all := Settings[S](b.cfg.Alerts, r.key)
 	var own []func()
 	add := func(sel selection, where string, s S) {
-		if err := check(s); err != nil {
+		if err := checkSettings(s); err != nil {
 			b.errs = append(b.errs, fmt.Errorf("%s%s: %w", where, r.key, err))
 			return
 		}
@@ -150,14 +158,14 @@ func each[S settings](b *builder, r row, form func(selection, S)) {
 		if !ok || reflect.DeepEqual(changed, all) {
 			continue
 		}
-		sel := selection{builder: b, row: r, scope: b.scope, of: strings.TrimSpace(o.Bot + " " + o.Channel)}
+		sel := selection{builder: b, spec: r, scope: b.scope, override: strings.TrimSpace(o.Bot + " " + o.Channel)}
 		for _, earlier := range rest.except {
-			if o.meets(earlier) {
+			if o.overlaps(earlier) {
 				sel.except = append(sel.except, earlier)
 			}
 		}
 		for _, l := range o.labels() {
-			sel.scope.Pair = append(sel.scope.Pair, fmt.Sprintf("%s=%q", l.Name, l.value))
+			sel.scope.BotChannel = append(sel.scope.BotChannel, fmt.Sprintf("%s=%q", l.Name, l.value))
 		}
 		own = append(own, func() { add(sel, fmt.Sprintf("overrides[%d]: ", i), changed) })
 		rest.except = append(rest.except, o)

@@ -38,12 +38,12 @@ func (m *matchers) UnmarshalYAML(node *yaml.Node) (err error) {
 	return err
 }
 
-func (m matchers) meet(of map[string]string) bool {
-	return !slices.ContainsFunc(m, func(m *labels.Matcher) bool { return !m.Matches(of[m.Name]) })
+func (m matchers) match(labelSet map[string]string) bool {
+	return !slices.ContainsFunc(m, func(m *labels.Matcher) bool { return !m.Matches(labelSet[m.Name]) })
 }
 
-// kindOf is the kind of window that an alert looks at: minutes, up to an hour, hours, and days.
-func kindOf(window string) int {
+// windowClass is the kind of window that an alert looks at: minutes, up to an hour, hours, and days.
+func windowClass(window string) int {
 	d, err := model.ParseDuration(window)
 	switch {
 	case window == "last week":
@@ -59,13 +59,13 @@ func kindOf(window string) int {
 	}
 }
 
-// wakes has the alerts for which somebody gets up at night, by the ids that Grafana has for them.
-const wakes = `bot-events-all-rejected bot-events-lost bot-exporter-down bot-exporter-not-ready bot-partition-missing bot-receiver-down bot-silent-10m
+// pagingAlerts has the alerts for which somebody gets up at night, by the ids that Grafana has for them.
+const pagingAlerts = `bot-events-all-rejected bot-events-lost bot-exporter-down bot-exporter-not-ready bot-partition-missing bot-receiver-down bot-silent-10m
 	bot-silent-45m bot-stream-identity-broken bot-stream-unread bot-traffic-stopped-50m bot-traffic-stopped-8m`
 
 // Who hears of an alert, and what silences it. Those on the exporter, its stream, silence, and on models and tools that fail go to those who
 // run them, KPIs to the others, and critical ones also wake somebody.
-func TestAlertmanager(t *testing.T) {
+func TestAlertmanagerRoutesAndInhibitsAlerts(t *testing.T) {
 	b, err := os.ReadFile(deploy + "/alertmanager/alertmanager.yml")
 	require.NoError(t, err)
 	var file struct {
@@ -79,9 +79,9 @@ func TestAlertmanager(t *testing.T) {
 	require.NoError(t, yaml.Unmarshal(b, &file))
 	require.Equal(t, []string{"alertname", "job", "bot"}, file.Route.GroupBy)
 	require.True(t, file.Route.Wait > 0 && file.Route.Wait < file.Route.Interval && file.Route.Interval < file.Route.Repeat, "each of them is longer than the one before")
-	silences := func(source, target map[string]string) bool {
+	inhibits := func(source, target map[string]string) bool {
 		for _, r := range file.Inhibit {
-			if r.Source.meet(source) && r.Target.meet(target) && !slices.ContainsFunc(r.Equal, func(l string) bool { return source[l] != target[l] }) {
+			if r.Source.match(source) && r.Target.match(target) && !slices.ContainsFunc(r.Equal, func(l string) bool { return source[l] != target[l] }) {
 				return true
 			}
 		}
@@ -92,40 +92,40 @@ func TestAlertmanager(t *testing.T) {
 	require.NoError(t, err)
 	var all []map[string]string
 	for _, a := range alerts {
-		of := maps.Clone(a.rule(Defaults()).Labels)
-		of["alertname"] = a.Name
+		labelSet := maps.Clone(a.prometheusRule(Defaults()).Labels)
+		labelSet["alertname"] = a.Name
 		for _, label := range a.Expr.Labels() {
-			of[label] = "one"
+			labelSet[label] = "one"
 		}
-		all = append(all, of)
+		all = append(all, labelSet)
 
 		var receivers, want []string
 		for _, r := range file.Route.Routes {
-			if r.Matchers.meet(of) {
+			if r.Matchers.match(labelSet) {
 				receivers = append(receivers, r.Receiver)
 				if !r.Continue {
 					break
 				}
 			}
 		}
-		if slices.Contains(strings.Fields(wakes), a.uid()) {
+		if slices.Contains(strings.Fields(pagingAlerts), a.uid()) {
 			want = append(want, "pager")
 		}
 		operations := slices.Contains([]string{"exporter", "stream", "traffic", "llm", "tools"}, a.Module)
 		want = append(want, map[bool]string{true: "operations", false: "assistant"}[operations])
 		require.Equal(t, want, receivers, a.Name)
 	}
-	blind := []string{"BotExporterDown", "BotExporterNotReady", "BotExporterLagging", "BotStreamIdentityBroken"}
+	exporterOutages := []string{"BotExporterDown", "BotExporterNotReady", "BotExporterLagging", "BotStreamIdentityBroken"}
 	for _, source := range all {
 		for _, target := range all {
-			want := slices.Contains(blind, source["alertname"]) && target["module"] != "exporter" ||
-				source["alertname"] == target["alertname"] && source["window"] != "" && kindOf(source["window"]) < kindOf(target["window"])
-			require.Equal(t, want, silences(source, target), "%s silences %s", source, target)
+			want := slices.Contains(exporterOutages, source["alertname"]) && target["module"] != "exporter" ||
+				source["alertname"] == target["alertname"] && source["window"] != "" && windowClass(source["window"]) < windowClass(target["window"])
+			require.Equal(t, want, inhibits(source, target), "%s silences %s", source, target)
 			for label, value := range target {
 				if value == "one" && source[label] == "one" { // both have it
 					other := maps.Clone(target)
 					other[label] = "another"
-					require.Equal(t, want && label != "job" && slices.Contains(blind, source["alertname"]), silences(source, other), "%s silences %s", source, other)
+					require.Equal(t, want && label != "job" && slices.Contains(exporterOutages, source["alertname"]), inhibits(source, other), "%s silences %s", source, other)
 				}
 			}
 		}

@@ -15,15 +15,15 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// firing is when an alert fires and when it does not, for series in the notation of promtool. Series without a job are those of
+// firingCase is when an alert fires and when it does not, for series in the notation of promtool. Series without a job are those of
 // one exporter; with bot metrics, of one bot. After the name of an alert, a severity may follow: then only that counts.
-type firing struct {
+type firingCase struct {
 	alert, interval, series string
 	quiet, fires            []string
 }
 
-// through writes a counter that grows by so much in an hour, of days and hours since the start; interval is that of the samples.
-func through(days int, interval time.Duration, hourly func(day, hour int) float64) string {
+// counterSeries writes a counter that grows by so much in an hour, of days and hours since the start; interval is that of the samples.
+func counterSeries(days int, interval time.Duration, hourly func(day, hour int) float64) string {
 	var values strings.Builder
 	sum := 0.0
 	for at := time.Duration(0); at < time.Duration(days)*24*time.Hour; at += interval {
@@ -34,8 +34,8 @@ func through(days int, interval time.Duration, hourly func(day, hour int) float6
 	return values.String()
 }
 
-// office is a help desk that is open from 8 to 18, with so many messages an hour; on some days it is closed.
-func office(messages float64, closed ...int) func(day, hour int) float64 {
+// officeHours is a help desk that is open from 8 to 18, with so many messages an hour; on some days it is closed.
+func officeHours(messages float64, closed ...int) func(day, hour int) float64 {
 	return func(day, hour int) float64 {
 		if slices.Contains(closed, day) || hour < 8 || hour >= 18 {
 			return 0
@@ -48,14 +48,14 @@ func office(messages float64, closed ...int) func(day, hour int) float64 {
 func holidays(quiet float64) func(day, hour int) float64 {
 	return func(day, hour int) float64 {
 		if day >= 7 && day < 21 {
-			return quiet * office(10)(day, hour)
+			return quiet * officeHours(10)(day, hour)
 		}
-		return office(10)(day, hour)
+		return officeHours(10)(day, hour)
 	}
 }
 
-// spent is what models cost by the chats that began: each has three calls and costs a dollar, and after three weeks so many.
-func spent(then float64, chats string) string {
+// costSeries is what models cost by the chats that began: each has three calls and costs a dollar, and after three weeks so many.
+func costSeries(then float64, chats string) string {
 	var calls, cost strings.Builder
 	sum, last := 0.0, 0.0
 	for i, v := range strings.Fields(chats) {
@@ -72,8 +72,8 @@ func spent(then float64, chats string) string {
 	return "bot_chats_started_total " + chats + "; bot_llm_calls_total " + calls.String() + `; bot_llm_cost_total{currency="USD"} ` + cost.String()
 }
 
-// until stops at a moment.
-func until(day, hour int, f func(day, hour int) float64) func(day, hour int) float64 {
+// stoppingAt stops at a moment.
+func stoppingAt(day, hour int, f func(day, hour int) float64) func(day, hour int) float64 {
 	return func(d, h int) float64 {
 		if d > day || d == day && h >= hour {
 			return 0
@@ -82,20 +82,20 @@ func until(day, hour int, f func(day, hour int) float64) func(day, hour int) flo
 	}
 }
 
-const users = `bot_messages_total{sender="user"} `
+const userMessages = `bot_messages_total{sender="user"} `
 
-var usual = `bot_exporter_ready 1x3000`
+var readyExporter = `bot_exporter_ready 1x3000`
 
-// budget is of a model that costs 4.80 a day, with a budget of 100; a tenth of its calls have no price.
-const budget = `bot_llm_cost_total{currency="USD",model="gpt-5"} 0+0.2x600; bot_llm_month_cost{currency="USD",model="gpt-5"} 0+0.2x600; bot_llm_calls_total 0+10x600; bot_llm_unpriced_calls_total 0+1x600`
+// budgetSeries is of a model that costs 4.80 a day, with a budget of 100; a tenth of its calls have no price.
+const budgetSeries = `bot_llm_cost_total{currency="USD",model="gpt-5"} 0+0.2x600; bot_llm_month_cost{currency="USD",model="gpt-5"} 0+0.2x600; bot_llm_calls_total 0+10x600; bot_llm_unpriced_calls_total 0+1x600`
 
-var firings = []firing{
+var firingCases = []firingCase{
 	// The bot only greets from the second hour on, and a producer never says what the bot writes.
 	{"BotSilent", "1m", `bot_messages_total{sender="user"} 0+2x300; bot_chats_started_total 0+0.5x300; bot_messages_total{sender="bot"} 0+1x300; bot_response_seconds_count{sender="bot"} 0+2x120 240x60 240+2x120`, []string{"121m", "200m"}, []string{"132m", "175m"}},
 	{"BotSilent", "1m", `bot_messages_total{sender="user"} 0+0.34x400; bot_chats_started_total 0+0.1x400; bot_response_seconds_count{sender="bot"} 0+0.34x240 82x160`, []string{"240m"}, []string{"300m"}},
 	{"BotSilent", "1m", `bot_messages_total{sender="user"} 0+2x300; bot_chats_started_total 0+0.5x300; bot_response_seconds_count{sender="bot"} 0x300`, []string{"2h", "4h"}, nil},
-	{"BotSilent", "1m", `bot_messages_total{sender="user"} 0+2x300; bot_chats_started_total 50x300; bot_response_seconds_count{sender="bot"} 0+2x120 240x180`, []string{"132m", "3h"}, nil}, // users talk to operators
-	{"BotSilent warning", "30m", users + `0+0.25x480; bot_chats_started_total 0+0.1x480; bot_response_seconds_count{sender="bot"} 0+0.25x240 60x240`, []string{"130h"}, []string{"145h"}},   // 5 chats a day
+	{"BotSilent", "1m", `bot_messages_total{sender="user"} 0+2x300; bot_chats_started_total 50x300; bot_response_seconds_count{sender="bot"} 0+2x120 240x180`, []string{"132m", "3h"}, nil},      // users talk to operators
+	{"BotSilent warning", "30m", userMessages + `0+0.25x480; bot_chats_started_total 0+0.1x480; bot_response_seconds_count{sender="bot"} 0+0.25x240 60x240`, []string{"130h"}, []string{"145h"}}, // 5 chats a day
 	{"BotAnswersSlow", "1m", `bot_response_seconds_bucket{sender="bot",le="10"} 0+4x120 480x180; bot_response_seconds_bucket{sender="bot",le="30"} 0+4x300; bot_response_seconds_bucket{sender="bot",le="+Inf"} 0+4x300; ` +
 		`bot_response_seconds_count{sender="bot"} 0+4x300; bot_response_seconds_bucket{sender="operator",le="+Inf"} 0+90x300`, []string{"2h", "134m"}, []string{"140m"}},
 	{"BotHandoverFell", "10m", `bot_chats_started_total 0+20x400; bot_handover_chats_total 0+2.4x200 480x200`, []string{"33h"}, []string{"2120m"}},
@@ -105,13 +105,13 @@ var firings = []firing{
 	{"BotTrafficStopped", "30m", `bot_messages_total{sender="user"} 0x16 30+30x19 600x28 630+30x19 1200x400`, []string{"34h", "48h", "60h"}, nil},
 	{"BotTrafficStopped", "30m", `bot_messages_total{sender="user"} 0+90x340 30600x60`, []string{"169h"}, []string{"171h", "180h"}},
 	// A public holiday, told as a warning; and outages.
-	{"BotTrafficStopped critical", "15m", users + through(9, 15*time.Minute, office(90, 8)), []string{"202h30m", "204h", "209h"}, nil},
-	{"BotTrafficStopped warning", "15m", users + through(9, 15*time.Minute, office(90, 8)), []string{"200h"}, []string{"203h"}},
-	{"BotTrafficStopped critical", "15m", users + through(9, 15*time.Minute, until(8, 12, office(90))), []string{"204h"}, []string{"205h"}},
+	{"BotTrafficStopped critical", "15m", userMessages + counterSeries(9, 15*time.Minute, officeHours(90, 8)), []string{"202h30m", "204h", "209h"}, nil},
+	{"BotTrafficStopped warning", "15m", userMessages + counterSeries(9, 15*time.Minute, officeHours(90, 8)), []string{"200h"}, []string{"203h"}},
+	{"BotTrafficStopped critical", "15m", userMessages + counterSeries(9, 15*time.Minute, stoppingAt(8, 12, officeHours(90))), []string{"204h"}, []string{"205h"}},
 	// A few chats a day, also from Monday to Friday only: after three days that usually have some.
-	{"BotTrafficStopped warning", "1h", users + through(16, time.Hour, until(11, 12, func(int, int) float64 { return 0.5 })), []string{"335h"}, []string{"361h"}},
-	{"BotTrafficStopped warning", "1h", users + through(20, time.Hour, until(10, 12, office(1, 5, 6, 12, 13))), []string{"335h"}, []string{"385h"}},
-	{"BotTrafficStopped", "1h", users + through(20, time.Hour, office(1, 5, 6, 11, 12, 13, 14, 19)), []string{"300h", "320h", "350h", "375h"}, nil}, // and a long weekend
+	{"BotTrafficStopped warning", "1h", userMessages + counterSeries(16, time.Hour, stoppingAt(11, 12, func(int, int) float64 { return 0.5 })), []string{"335h"}, []string{"361h"}},
+	{"BotTrafficStopped warning", "1h", userMessages + counterSeries(20, time.Hour, stoppingAt(10, 12, officeHours(1, 5, 6, 12, 13))), []string{"335h"}, []string{"385h"}},
+	{"BotTrafficStopped", "1h", userMessages + counterSeries(20, time.Hour, officeHours(1, 5, 6, 11, 12, 13, 14, 19)), []string{"300h", "320h", "350h", "375h"}, nil}, // and a long weekend
 	{"BotEventsAllRejected", "1m", `bot_events_total{kind="custom"} 0+9x20 180x100; bot_events_rejected_total{kind="",reason="unknown_type"} 0x20 0+4x100`, []string{"25m"}, []string{"50m"}},
 	{"BotEventsRejectedHigh", "1m", `bot_events_total{kind="csat.submitted"} 0+1x200; bot_events_total{kind="message.bot"} 0+500x200; bot_events_rejected_total{kind="csat.submitted",reason="invalid_value"} 0x60 0+1x140`,
 		[]string{"60m"}, []string{"90m"}},
@@ -140,12 +140,12 @@ var firings = []firing{
 	{"BotModelCostHigh", "30m", `bot_llm_calls_total 0+9x600; bot_llm_cost_total{currency="USD",model="gpt-5"} 0+0.9x600; bot_llm_cost_total{currency="USD",model="gpt-6"} 0+0.1x360 36+3.1x240`, []string{"179h"}, []string{"204h"}},
 	{"BotModelCostHigh", "30m", `bot_llm_calls_total 0+9x600; bot_llm_cost_total{currency="USD"} 0+1x48 48x48 48+1x400`, []string{"216h"}, nil}, // a week after a holiday
 	// The first ordinary days after two quiet weeks, and after two in which nobody was there; an agent that runs in a loop then; and as many chats that cost more.
-	{"BotModelCostHigh", "1h", spent(1, through(28, time.Hour, holidays(0.1))), []string{"20h", "300h", "512h", "520h", "530h", "544h", "568h", "600h", "660h"}, nil},
-	{"BotModelCostHigh", "1h", spent(1, through(28, time.Hour, holidays(0))), []string{"512h", "520h", "530h", "544h", "568h", "600h", "660h"}, nil},
-	{"BotModelCostHigh", "1h", spent(3, through(28, time.Hour, holidays(0.1))), []string{"300h", "500h"}, []string{"520h", "530h"}},
-	{"BotBudgetRunningOut", "1h", budget, []string{"100h"}, []string{"200h"}},
+	{"BotModelCostHigh", "1h", costSeries(1, counterSeries(28, time.Hour, holidays(0.1))), []string{"20h", "300h", "512h", "520h", "530h", "544h", "568h", "600h", "660h"}, nil},
+	{"BotModelCostHigh", "1h", costSeries(1, counterSeries(28, time.Hour, holidays(0))), []string{"512h", "520h", "530h", "544h", "568h", "600h", "660h"}, nil},
+	{"BotModelCostHigh", "1h", costSeries(3, counterSeries(28, time.Hour, holidays(0.1))), []string{"300h", "500h"}, []string{"520h", "530h"}},
+	{"BotBudgetRunningOut", "1h", budgetSeries, []string{"100h"}, []string{"200h"}},
 	{"BotBudgetRunningOut info", "1h", `bot_llm_calls_total 0+10x400; bot_llm_unpriced_calls_total{model="gpt-6"} 0x200 0+5x200`, []string{"200h"}, []string{"300h"}},
-	{"BotBudgetExceeded", "1h", budget, []string{"400h"}, []string{"520h"}},
+	{"BotBudgetExceeded", "1h", budgetSeries, []string{"400h"}, []string{"520h"}},
 	{"BotToolErrorsHigh", "1m", `bot_tool_calls_total{tool="a",error=""} 0+1x300; bot_tool_calls_total{tool="a",error="timeout"} 0+1x300; bot_tool_calls_total{tool="b",error=""} 0+99x300`, []string{"5m"}, []string{"2h"}},
 	{"BotBlocksAboveLastWeek", "30m", `bot_guardrail_checks_total{result="passed"} 0+100x600; bot_guardrail_checks_total{result="blocked"} 0+2x360 720+30x240`, []string{"179h"}, []string{"190h"}},
 	{"BotEvaluationScoreDropped", "1h", `bot_evaluation_score_sum{evaluator="e"} 0+80x200 16069+69x100; bot_evaluation_score_count{evaluator="e"} 0+100x300`, []string{"200h"}, []string{"225h"}},
@@ -191,20 +191,20 @@ var update = flag.Bool("update", false, "write testdata/messages.txt as alerts a
 // Each alert fires and ends, and needs nothing that is recorded. testdata/messages.txt has what people read then: after a change of words or
 // limits, run this test with -update and read the difference.
 func TestEveryAlertFires(t *testing.T) {
-	_, alerts, err := Rules(Defaults().budgeted())
+	_, alerts, err := Rules(Defaults().withExampleBudget())
 	require.NoError(t, err)
 	rules, fire, messages := map[string][]rule{}, map[string]bool{}, map[string]string{}
 	for _, a := range alerts {
-		rules[a.Name] = append(rules[a.Name], a.rule(Defaults()))
+		rules[a.Name] = append(rules[a.Name], a.prometheusRule(Defaults()))
 	}
-	for _, f := range firings {
+	for _, f := range firingCases {
 		name, severity, _ := strings.Cut(f.alert, " ")
 		fire[name] = fire[name] || len(f.fires) > 0
 		t.Run(f.alert, func(t *testing.T) {
-			every, past := span(t, f.interval), f.history(t)
+			every, past := parseDuration(t, f.interval), f.history(t)
 			on, until := map[time.Duration]bool{}, time.Duration(0)
 			for _, at := range append(f.quiet, f.fires...) {
-				until = max(until, span(t, at))
+				until = max(until, parseDuration(t, at))
 			}
 			for _, r := range rules[name] {
 				if strings.HasPrefix(r.Labels["severity"], severity) {
@@ -214,20 +214,20 @@ func TestEveryAlertFires(t *testing.T) {
 						on[at] = true
 					}
 					if title := fmt.Sprint(name, " after ", r.For, " ", r.Labels); len(f.fires) > 0 && messages[title] == "" {
-						for _, of := range firing[span(t, f.fires[0]).Truncate(every)] {
+						for _, sample := range firing[parseDuration(t, f.fires[0]).Truncate(every)] {
 							messages[title] = title + "\n"
 							for _, text := range []string{"summary", "description", "dashboard_url"} {
-								messages[title] += "\t" + strings.ReplaceAll(past.read(t, r.Annotations[text], of), "\n", "\n\t") + "\n"
+								messages[title] += "\t" + strings.ReplaceAll(past.expandAnnotation(t, r.Annotations[text], sample), "\n", "\n\t") + "\n"
 							}
 						}
 					}
 				}
 			}
 			for _, at := range f.quiet {
-				assert.False(t, on[span(t, at).Truncate(every)], "fires after %s: %s", at, f.series)
+				assert.False(t, on[parseDuration(t, at).Truncate(every)], "fires after %s: %s", at, f.series)
 			}
 			for _, at := range f.fires {
-				assert.True(t, on[span(t, at).Truncate(every)], "quiet after %s: %s", at, f.series)
+				assert.True(t, on[parseDuration(t, at).Truncate(every)], "quiet after %s: %s", at, f.series)
 			}
 		})
 	}
@@ -246,7 +246,7 @@ func TestEveryAlertFires(t *testing.T) {
 	require.Equal(t, string(want), text.String())
 }
 
-func span(t *testing.T, text string) time.Duration {
+func parseDuration(t *testing.T, text string) time.Duration {
 	t.Helper()
 	d, err := time.ParseDuration(text)
 	require.NoError(t, err)
@@ -254,11 +254,11 @@ func span(t *testing.T, text string) time.Duration {
 }
 
 // history has the series, with the labels that they leave out.
-func (f firing) history(t *testing.T) (h history) {
+func (f firingCase) history(t *testing.T) (h history) {
 	t.Helper()
 	series := f.series
 	if !strings.Contains(series, "bot_exporter_ready") && series != "" {
-		series += "; " + usual
+		series += "; " + readyExporter
 	}
 	for s := range strings.SplitSeq(series, ";") {
 		name, values, ok := strings.Cut(strings.TrimSpace(s), " ")
@@ -276,7 +276,7 @@ func (f firing) history(t *testing.T) (h history) {
 		if strings.HasPrefix(name, "bot_") && !strings.HasPrefix(name, "bot_exporter_") && !strings.HasPrefix(name, "bot_events_") {
 			all = append(all, `bot="b",channel="c & d"`)
 		}
-		h.Load(t, span(t, f.interval), fmt.Sprintf("%s{%s} %s", name, strings.Join(all, ","), values))
+		h.Load(t, parseDuration(t, f.interval), fmt.Sprintf("%s{%s} %s", name, strings.Join(all, ","), values))
 	}
 	return h
 }

@@ -14,7 +14,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
-// Budget is what language models may cost in a calendar month: those of a bot, or of all that match.
+// Budget limits the LLM cost per calendar month, either for one bot or for all series that Match
+// selects.
 type Budget struct {
 	Bot      Name    `yaml:"bot,omitempty"`
 	Match    string  `yaml:"match,omitempty"`
@@ -24,49 +25,54 @@ type Budget struct {
 
 var currencyCode = regexp.MustCompile(`^([A-Z]{3})?$`)
 
-// CheckCurrency returns an error unless a setting is a currency, or empty for that of events without one.
+// CheckCurrency returns an error unless code is a three-letter currency code or empty. An empty
+// code means the default currency of events.
 func CheckCurrency(code string) error {
-	return wrong("currency", code, !currencyCode.MatchString(code), "must be three capital letters, such as USD")
+	return errorIf("currency", code, !currencyCode.MatchString(code), "must be three capital letters, such as USD")
 }
 
-// same reports whether two budgets are for the same cost.
-func (b Budget) same(o Budget) bool {
+// coversSameCost reports whether two budgets differ at most in their amounts.
+func (b Budget) coversSameCost(o Budget) bool {
 	b.Amount, b.Currency = o.Amount, cmp.Or(b.Currency, event.DefaultCurrency)
 	o.Currency = cmp.Or(o.Currency, event.DefaultCurrency)
 	return b == o
 }
 
-// validate returns an error that names what cannot be a budget.
+// validate returns an error that names the first invalid setting.
 func (b Budget) validate() error {
 	match, err := promql.Matchers(b.Match)
 	return cmp.Or(
-		wrong("amount", b.Amount, b.Amount <= 0, "must be above 0, such as 500"),
+		errorIf("amount", b.Amount, b.Amount <= 0, "must be above 0, such as 500"),
 		CheckCurrency(b.Currency),
-		wrong("match", b.Match, err != nil || b.Bot == "" && match == "", `must be matchers such as 'provider="openai"', where there is no bot`),
-		wrong("match", b.Match, b.Bot != "" && match != "", fmt.Sprintf("cannot stand beside bot: write bot=%q into it", b.Bot)),
+		errorIf("match", b.Match, err != nil || b.Bot == "" && match == "", `must be matchers such as 'provider="openai"', where there is no bot`),
+		errorIf("match", b.Match, b.Bot != "" && match != "", fmt.Sprintf("cannot stand beside bot: write bot=%q into it", b.Bot)),
 	)
 }
 
-// budgeted is the configuration with a budget, for pages that explain the alerts on it.
-func (c Config) budgeted() Config {
+// withExampleBudget adds a budget if c has none, so that the generated documentation includes the
+// budget alerts.
+func (c Config) withExampleBudget() Config {
 	if len(c.Budgets) == 0 {
 		c.Budgets = []Budget{{Bot: "b", Amount: 100}}
 	}
 	return c
 }
 
-// onBudgets are the alerts on budgets. The one on the rate needs a week of which all belongs to the bot, and to the month: what was dear in
-// the last one may be over. Where many calls have no price, it could not see anything, and says so.
-func onBudgets() []row {
-	return []row{
-		ofEach("BotBudgetRunningOut", Common{Severity: warning, For: hour}, func(s spending) []Alert {
+// budgetAlerts returns the alerts on LLM budgets.
+//
+// The forecast needs a full week of the bot's data within the current month, because the cause of
+// high costs in the previous month may be gone. If many calls have no price, the forecast is
+// unreliable, and a separate rule reports that.
+func budgetAlerts() []alertSpec {
+	return []alertSpec{
+		perBudget("BotBudgetRunningOut", Common{Severity: warning, For: hour}, func(s spending) []Alert {
 			perDay := s.scope.Count(s.cost, week.window(), "", s.by...).Div(promql.Number(7))
 			known := s.scope.Series(s.cost.Series[0]).Ago(week.window()).EachOver("last_over_time", hour.window()).Sum(s.by...)
 			days := promql.Number(s.Amount).Sub(s.spent(s.by...)).Per(perDay)
 			unpriced := s.settings.common()
-			unpriced.Severity = lower(unpriced.Severity)
+			unpriced.Severity = lowerSeverity(unpriced.Severity)
 			return []Alert{{
-				Expr: days.Where(">", 0).Compare("<", promql.RestOfMonth()).And(known).UnlessAny(promql.DayOfMonth().Where("<=", 7)),
+				Expr: days.Where(">", 0).Compare("<", promql.DaysLeftInMonth()).And(known).UnlessAny(promql.DayOfMonth().Where("<=", 7)),
 				Summary: "The budget of SUBJECT for this month lasts {{ $value | printf \"%.1f\" }} more days: language models cost too much for " +
 					"it.",
 				Description: "At the rate of the last 7 days, the language models of SUBJECT will have cost AMOUNT in {{ $value | printf \"%.1f\" }} " +
@@ -80,13 +86,13 @@ func onBudgets() []row {
 					"AMOUNT lasts.",
 				Description: "In the last 7 days, {{ $value | humanizePercentage }} of the model calls of SUBJECT came without a cost. They are " +
 					"missing in the sum that is compared with the budget of AMOUNT.",
-				Cause: ask(s.scope.Count(collectors.All(collectors.LLMUnpricedCalls), week.window(), "", collectors.Model).Top(1),
+				Cause: queryTemplate(s.scope.Count(collectors.All(collectors.LLMUnpricedCalls), week.window(), "", collectors.Model).Top(1),
 					"Most of them are of "+firstModel+"."),
 				Meaning:   "At this rate, language models will cost more than the budget of the month.",
 				Threshold: "more than 20% of the calls in 7d have no price",
 			}}
 		}),
-		ofEach("BotBudgetExceeded", Common{Severity: warning}, func(s spending) []Alert {
+		perBudget("BotBudgetExceeded", Common{Severity: warning}, func(s spending) []Alert {
 			return []Alert{{
 				Expr: s.spent(s.by...).Where(">", s.Amount),
 				Summary: "Language models of SUBJECT cost {{ $value | printf \"%.2f\" }} {{ $labels.currency }} this month: the budget of AMOUNT " +
@@ -100,7 +106,7 @@ func onBudgets() []row {
 	}
 }
 
-// spending is the cost that a budget is for.
+// spending builds queries for the cost that a budget covers.
 type spending struct {
 	selection
 	Budget
@@ -108,19 +114,19 @@ type spending struct {
 	by   []metric.Label
 }
 
-// spent is the cost since the month began.
+// spent returns the cost since the start of the month.
 func (s spending) spent(by ...metric.Label) promql.Expr {
 	return s.scope.Of(collectors.LLMMonthCost).Is(collectors.Currency, s.Currency).Now().Sum(by...)
 }
 
-// unpriced is the share of the calls of the last 7 days that have no price.
+// unpriced returns the share of calls in the last 7 days that have no price.
 func (s spending) unpriced(by ...metric.Label) promql.Expr {
 	count := func(d *metric.Def) promql.Expr { return s.scope.Count(collectors.All(d), week.window(), "", by...) }
 	return count(collectors.LLMUnpricedCalls).Per(count(collectors.LLMCalls))
 }
 
-// ofEach are alerts on each budget.
-func ofEach(key string, defaults Common, form func(spending) []Alert) row {
+// perBudget declares an alert whose rules are repeated for each configured budget.
+func perBudget(key string, defaults Common, form func(spending) []Alert) alertSpec {
 	return alert(key, defaults, func(sel selection, _ Common) {
 		for _, b := range sel.cfg.Budgets {
 			s := sel.spending(b)
@@ -128,43 +134,45 @@ func ofEach(key string, defaults Common, form func(spending) []Alert) row {
 			if b.Bot == "" {
 				subject = "{{ $labels.budget }}"
 			}
-			words := strings.NewReplacer("SUBJECT", subject, "AMOUNT", strconv.FormatFloat(b.Amount, 'f', -1, 64)+" "+s.Currency)
+			placeholders := strings.NewReplacer("SUBJECT", subject, "AMOUNT", strconv.FormatFloat(b.Amount, 'f', -1, 64)+" "+s.Currency)
 			list := form(s)
 			for i := range list {
 				a := &list[i]
 				if b.Bot == "" {
-					a.Expr = a.Expr.Labelled(metric.Label{Name: "budget"}, b.Match)
+					a.Expr = a.Expr.WithLabel(metric.Label{Name: "budget"}, b.Match)
 				}
-				a.Summary, a.Description, a.Cause = words.Replace(a.Summary), words.Replace(a.Description), cmp.Or(a.Cause, s.details())
+				a.Summary, a.Description, a.Cause = placeholders.Replace(a.Summary), placeholders.Replace(a.Description), cmp.Or(a.Cause, s.details())
 				a.Suffix, a.Labels, a.Dashboard = " "+name, map[string]string{"budget": name}, s.by[:len(s.by)-1]
-				sel.alert(*a)
+				sel.addAlert(*a)
 			}
 		}
 	})
 }
 
-// spending returns the cost that a budget is for.
+// spending returns the query builder for a budget.
 func (sel selection) spending(b Budget) spending {
 	b.Currency = cmp.Or(b.Currency, event.DefaultCurrency)
 	s := spending{sel, b, collectors.Cost.Part.Is(collectors.Currency.Name, b.Currency), []metric.Label{collectors.Currency}}
-	match, _ := promql.Matchers(b.Match) // which validate has read
+	match, _ := promql.Matchers(b.Match) // validate has already checked the syntax
 	if b.Bot != "" {
 		match, s.by = fmt.Sprintf("%s=%q", metric.Bot.Name, b.Bot), []metric.Label{metric.Bot, collectors.Currency}
 	}
-	s.scope.Pair = append(slices.Clone(s.scope.Pair), match)
+	s.scope.BotChannel = append(slices.Clone(s.scope.BotChannel), match)
 	return s
 }
 
 var firstModel = "{{ . | first | label \"" + collectors.Model.Name + "\" }}"
 
-// ask is a text for the result of a query, and nothing where there is none.
-func ask(e promql.Expr, then string) string {
-	return "{{ with query `" + strings.ReplaceAll(text(e), "`", `\x60`) + "` }} " + then + "{{ end }}"
+// queryTemplate returns an annotation template that runs e. It expands to then if the query has a
+// result, and to nothing otherwise.
+func queryTemplate(e promql.Expr, then string) string {
+	return "{{ with query `" + strings.ReplaceAll(mustPromQL(e), "`", `\x60`) + "` }} " + then + "{{ end }}"
 }
 
-// details name the model that costs most, and say when many calls are not in the sum.
+// details returns an annotation template that names the most expensive model and warns if many
+// calls have no price.
 func (s spending) details() string {
-	return ask(s.spent(collectors.Model).Where(">", 0).Top(1), "The model that costs most is "+firstModel+".") +
-		ask(s.unpriced().Where(">", 0.05),
+	return queryTemplate(s.spent(collectors.Model).Where(">", 0).Top(1), "The model that costs most is "+firstModel+".") +
+		queryTemplate(s.unpriced().Where(">", 0.05),
 			"{{ . | first | value | printf \"%.2g\" | humanizePercentage }} of the last week's calls have no price, and are missing in the cost.")
 }

@@ -37,7 +37,7 @@ func (h *history) spend(t *testing.T, model, currency, from, until string, daily
 }
 
 // Budgets of 500 in a month: on which days their alerts fire at noon.
-func TestBudgets(t *testing.T) {
+func TestBudgetAlertsFireOnTheExpectedDays(t *testing.T) {
 	type costs = func(*history)
 	steady := func(currency, from, until string, daily float64) costs {
 		return func(h *history) { h.spend(t, "m", currency, from, until, daily) }
@@ -60,7 +60,7 @@ func TestBudgets(t *testing.T) {
 		"of another bot": {"bot: bank", []costs{steady("USD", "1970-03-01", "1970-04-01", 20)}, "", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			cfg, err := read("budgets: [{amount: 500, " + c.budget + "}]")
+			cfg, err := decodeConfig("budgets: [{amount: 500, " + c.budget + "}]")
 			require.NoError(t, err)
 			_, alerts, err := Rules(cfg)
 			require.NoError(t, err)
@@ -74,7 +74,7 @@ func TestBudgets(t *testing.T) {
 				if !strings.HasPrefix(a.Name, "BotBudget") {
 					continue
 				}
-				firing, before := past.fires(t, a.rule(cfg), time.Hour, until), ""
+				firing, before := past.fires(t, a.prometheusRule(cfg), time.Hour, until), ""
 				for at := 12 * time.Hour; at <= until; at += 24 * time.Hour {
 					if len(firing[at]) == 0 {
 						before = ""

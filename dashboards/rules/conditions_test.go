@@ -16,55 +16,57 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// limit says once more, without PromQL, when the condition of an alert holds. A value of a label tells alerts of one name apart.
-type limit struct {
+// condition says once more, without PromQL, when the condition of an alert holds. A value of a label tells alerts of one name apart.
+type condition struct {
 	alert, interval string
-	things          string // that happen, and about how often in an interval
+	rates           string // that happen, and about how often in an interval
 	series          string // that count them, or with := are gauges of them
-	holds           func(p *past) bool
+	holds           func(p *randomHistory) bool
 }
 
-// past is what happened to one bot on one channel until a sample.
-type past struct {
+// randomHistory is what happened to one bot on one channel until a sample.
+type randomHistory struct {
 	t        *testing.T
 	interval time.Duration
 	sums     map[string][]float64 // of each thing, by sample
 	now      int
 }
 
-// in is how often something happened in a time that ended some time ago, as Prometheus estimates it: the first sample of that time does not
+// increase is how often something happened in a time that ended some time ago, as Prometheus estimates it: the first sample of that time does not
 // know what came right before it.
-func (p *past) in(window, thing string, ago ...string) float64 {
+func (p *randomHistory) increase(window, quantity string, ago ...string) float64 {
 	end := p.now
 	for _, a := range ago {
 		end -= p.samples(a)
 	}
 	n := p.samples(window)
-	return (p.sums[thing][end] - p.sums[thing][end-n+1]) * float64(n) / float64(n-1)
+	return (p.sums[quantity][end] - p.sums[quantity][end-n+1]) * float64(n) / float64(n-1)
 }
 
-func (p *past) samples(text string) int { return int(span(p.t, text) / p.interval) }
+func (p *randomHistory) samples(text string) int { return int(parseDuration(p.t, text) / p.interval) }
 
-// is is the last value of a gauge.
-func (p *past) is(thing string) float64 { return p.sums[thing][p.now] - p.sums[thing][p.now-1] }
+// gauge is the last value of a gauge.
+func (p *randomHistory) gauge(quantity string) float64 {
+	return p.sums[quantity][p.now] - p.sums[quantity][p.now-1]
+}
 
 // lowest is how often something happened in the worst window of a time, of those that end with a half hour.
-func (p *past) lowest(window, thing, within, ago string) float64 {
-	return slices.Min(p.over(window, thing, within, "30m", ago))
+func (p *randomHistory) lowest(window, quantity, within, ago string) float64 {
+	return slices.Min(p.over(window, quantity, within, "30m", ago))
 }
 
 // highest is the same for the best window until now, of those that end with an hour.
-func (p *past) highest(window, thing, within string) float64 {
-	return slices.Max(p.over(window, thing, within, "1h", "0s"))
+func (p *randomHistory) highest(window, quantity, within string) float64 {
+	return slices.Max(p.over(window, quantity, within, "1h", "0s"))
 }
 
 // over returns how often something happened in each window of a time that ends with a step.
-func (p *past) over(window, thing, within, step, ago string) (list []float64) {
+func (p *randomHistory) over(window, quantity, within, step, ago string) (list []float64) {
 	for end := p.now - p.samples(ago); end > p.now-p.samples(ago)-p.samples(within); end-- {
 		if end%p.samples(step) == 0 {
 			at := *p
 			at.now = end
-			list = append(list, at.in(window, thing))
+			list = append(list, at.increase(window, quantity))
 		}
 	}
 	return list
@@ -78,171 +80,177 @@ const (
 	messages  = `bot_messages_total{sender="user"}=written`
 )
 
-var limits = []limit{
-	{"BotHandoverRateHigh 1h", "5m", "chats 5, asked 1.5", handovers, func(p *past) bool {
-		return p.in("1h", "asked")/p.in("1h", "chats") > 0.3 && p.in("1h", "chats") >= 50
+var conditions = []condition{
+	{"BotHandoverRateHigh 1h", "5m", "chats 5, asked 1.5", handovers, func(p *randomHistory) bool {
+		return p.increase("1h", "asked")/p.increase("1h", "chats") > 0.3 && p.increase("1h", "chats") >= 50
 	}},
 	// For a day, unless it is over.
-	{"BotHandoverRateHigh 1d", "15m", "chats 0.7, asked 0.25", handovers, func(p *past) bool {
-		return p.in("24h", "asked")/p.in("24h", "chats") > 0.3 && p.in("24h", "chats") >= 50 && !(p.in("6h", "asked")/p.in("6h", "chats") <= 0.3) &&
-			!(p.in("1h", "asked")/p.in("1h", "chats") <= 0.3 && p.in("1h", "chats") >= 12.5)
+	{"BotHandoverRateHigh 1d", "15m", "chats 0.7, asked 0.25", handovers, func(p *randomHistory) bool {
+		return p.increase("24h", "asked")/p.increase("24h", "chats") > 0.3 && p.increase("24h", "chats") >= 50 && !(p.increase("6h", "asked")/p.increase("6h", "chats") <= 0.3) &&
+			!(p.increase("1h", "asked")/p.increase("1h", "chats") <= 0.3 && p.increase("1h", "chats") >= 12.5)
 	}},
-	{"BotHandoverRateHigh last week", "30m", "chats 20, asked 5", handovers, func(p *past) bool {
-		before := p.in(day7, "asked", "6h") / p.in(day7, "chats", "6h")
-		return p.in("6h", "asked")/p.in("6h", "chats") > 1.5*before+0.05 && p.in("6h", "chats") >= 200 && p.in(day7, "chats", "6h") >= 200 && 9*p.in("1h", "asked") >= p.in("6h", "asked")
+	{"BotHandoverRateHigh last week", "30m", "chats 20, asked 5", handovers, func(p *randomHistory) bool {
+		before := p.increase(day7, "asked", "6h") / p.increase(day7, "chats", "6h")
+		return p.increase("6h", "asked")/p.increase("6h", "chats") > 1.5*before+0.05 && p.increase("6h", "chats") >= 200 && p.increase(day7, "chats", "6h") >= 200 && 9*p.increase("1h", "asked") >= p.increase("6h", "asked")
 	}},
-	{"BotHandoverFell", "20m", "chats 40, asked 8", handovers, func(p *past) bool {
+	{"BotHandoverFell", "20m", "chats 40, asked 8", handovers, func(p *randomHistory) bool {
 		usual := func(ago string) float64 {
-			return p.in("2h", "asked", ago) / p.in("2h", "chats", ago) * p.in("2h", "chats")
+			return p.increase("2h", "asked", ago) / p.increase("2h", "chats", ago) * p.increase("2h", "chats")
 		}
-		asked := p.in("2h", "asked")
-		return asked < 0.33*usual("24h") && usual("24h") >= 20 && !(asked >= 0.33*usual(day7)) && p.in("2h", "asked", "24h") >= 20
+		asked := p.increase("2h", "asked")
+		return asked < 0.33*usual("24h") && usual("24h") >= 20 && !(asked >= 0.33*usual(day7)) && p.increase("2h", "asked", "24h") >= 20
 	}},
 	{"BotHandoverWaitLong", "5m", "soon 1.5, late 0.5", `bot_handover_wait_seconds_bucket{le="300"}=soon; bot_handover_wait_seconds_bucket{le="600"}=soon+late; ` +
-		`bot_handover_wait_seconds_bucket{le="+Inf"}=soon+late; bot_handover_wait_seconds_count=soon+late`, func(p *past) bool {
-		all := p.in("1h", "soon") + p.in("1h", "late")
-		return p.in("1h", "late")/all > 0.25 && all >= 20
+		`bot_handover_wait_seconds_bucket{le="+Inf"}=soon+late; bot_handover_wait_seconds_count=soon+late`, func(p *randomHistory) bool {
+		all := p.increase("1h", "soon") + p.increase("1h", "late")
+		return p.increase("1h", "late")/all > 0.25 && all >= 20
 	}},
 	{"BotHandoverWaitLong now", "10m", "longest 900, asked 4, accepted 5", `bot_handover_oldest_recent_wait_seconds:=longest; ` +
-		`bot_handover_requests_total{via="takeover"}=asked; bot_handover_wait_seconds_count=accepted`, func(p *past) bool {
-		return p.is("longest") > 600 && p.in("30m", "asked") >= 5 && p.in("30m", "accepted") == 0 && p.in("6h", "accepted") > 0 &&
+		`bot_handover_requests_total{via="takeover"}=asked; bot_handover_wait_seconds_count=accepted`, func(p *randomHistory) bool {
+		return p.gauge("longest") > 600 && p.increase("30m", "asked") >= 5 && p.increase("30m", "accepted") == 0 && p.increase("6h", "accepted") > 0 &&
 			p.lowest("30m", "accepted", "3h", "1350m") >= 5 && p.lowest("30m", "accepted", "3h", "9990m") != 0
 	}},
-	{"BotHandoverUnanswered", "1h", "accepted 1.4, left 1.5", "bot_handover_wait_seconds_count=accepted; bot_handover_unanswered_total=left", func(p *past) bool {
+	{"BotHandoverUnanswered", "1h", "accepted 1.4, left 1.5", "bot_handover_wait_seconds_count=accepted; bot_handover_unanswered_total=left", func(p *randomHistory) bool {
 		share := func(window string) float64 {
-			return p.in(window, "left") / (p.in(window, "left") + p.in(window, "accepted"))
+			return p.increase(window, "left") / (p.increase(window, "left") + p.increase(window, "accepted"))
 		}
-		return share("24h") > 0.5 && !(share("6h") <= 0.5) && p.in("24h", "left")+p.in("24h", "accepted") >= 50
+		return share("24h") > 0.5 && !(share("6h") <= 0.5) && p.increase("24h", "left")+p.increase("24h", "accepted") >= 50
 	}},
-	{"BotSilent 10m", "2m", "asked 5, chats 1, answered 1", silence, func(p *past) bool {
-		return p.in("10m", "asked") >= 20 && p.in("10m", "chats") >= 3 && p.in("10m", "answered") == 0 && p.in("24h", "answered") > 0
+	{"BotSilent 10m", "2m", "asked 5, chats 1, answered 1", silence, func(p *randomHistory) bool {
+		return p.increase("10m", "asked") >= 20 && p.increase("10m", "chats") >= 3 && p.increase("10m", "answered") == 0 && p.increase("24h", "answered") > 0
 	}},
-	{"BotSilent 45m", "5m", "asked 2, chats 0.4, answered 1", silence, func(p *past) bool {
-		return p.in("45m", "asked") >= 15 && p.in("45m", "chats") >= 3 && p.in("45m", "answered") == 0 && p.in("24h", "answered") > 0
+	{"BotSilent 45m", "5m", "asked 2, chats 0.4, answered 1", silence, func(p *randomHistory) bool {
+		return p.increase("45m", "asked") >= 15 && p.increase("45m", "chats") >= 3 && p.increase("45m", "answered") == 0 && p.increase("24h", "answered") > 0
 	}},
-	{"BotSilent 1d", "6h", "asked 1.5, chats 0.4, answered 1", silence, func(p *past) bool {
-		return p.in("24h", "asked") >= 5 && p.in("24h", "chats") >= 1 && p.in("24h", "answered") == 0 && p.in(day7, "answered") > 0
+	{"BotSilent 1d", "6h", "asked 1.5, chats 0.4, answered 1", silence, func(p *randomHistory) bool {
+		return p.increase("24h", "asked") >= 5 && p.increase("24h", "chats") >= 1 && p.increase("24h", "answered") == 0 && p.increase(day7, "answered") > 0
 	}},
 	{"BotAnswersSlow", "2m", "soon 9, late 1", `bot_response_seconds_bucket{sender="bot",le="10"}=soon; bot_response_seconds_bucket{sender="bot",le="30"}=soon+late; ` +
-		`bot_response_seconds_bucket{sender="bot",le="+Inf"}=soon+late; bot_response_seconds_count{sender="bot"}=soon+late`, func(p *past) bool {
-		all := p.in("10m", "soon") + p.in("10m", "late")
-		return p.in("10m", "late")/all > 0.1 && all >= 30
+		`bot_response_seconds_bucket{sender="bot",le="+Inf"}=soon+late; bot_response_seconds_count{sender="bot"}=soon+late`, func(p *randomHistory) bool {
+		all := p.increase("10m", "soon") + p.increase("10m", "late")
+		return p.increase("10m", "late")/all > 0.1 && all >= 30
 	}},
-	{"BotFallbackRateHigh", "5m", "answers 10, fallbacks 2", `bot_messages_total{sender="bot"}=answers; bot_fallbacks_total=fallbacks`, func(p *past) bool {
-		return p.in("1h", "fallbacks")/p.in("1h", "answers") > 0.2 && p.in("1h", "answers") >= 100
+	{"BotFallbackRateHigh", "5m", "answers 10, fallbacks 2", `bot_messages_total{sender="bot"}=answers; bot_fallbacks_total=fallbacks`, func(p *randomHistory) bool {
+		return p.increase("1h", "fallbacks")/p.increase("1h", "answers") > 0.2 && p.increase("1h", "answers") >= 100
 	}},
 	{"BotChatsAbandoned", "15m", "good 2, abandoned 1, silent 3", `bot_chats_outcome_total{outcome="contained"}=good; bot_chats_outcome_total{outcome="abandoned"}=abandoned; ` +
-		`bot_chats_outcome_total{outcome="unengaged"}=silent`, func(p *past) bool {
-		all := func(window string) float64 { return p.in(window, "good") + p.in(window, "abandoned") }
-		share := func(window string) float64 { return p.in(window, "abandoned") / all(window) }
+		`bot_chats_outcome_total{outcome="unengaged"}=silent`, func(p *randomHistory) bool {
+		all := func(window string) float64 { return p.increase(window, "good") + p.increase(window, "abandoned") }
+		share := func(window string) float64 { return p.increase(window, "abandoned") / all(window) }
 		return share("6h") > 0.3 && share("90m") > 0.3 && all("90m") >= 15 && all("6h") >= 60
 	}},
-	{"BotNegativeFeedbackHigh", "1h", "good 2.6, bad 1.8, neither 2", `bot_feedback_ratings{rating="positive"}=good; bot_feedback_ratings{rating="negative"}=bad; bot_feedback_ratings{rating="neutral"}=neither`, func(p *past) bool {
-		all := func(window string) float64 { return p.in(window, "good") + p.in(window, "bad") }
-		return p.in("24h", "bad")/all("24h") > 0.4 && !(p.in("6h", "bad")/all("6h") <= 0.4) && all("24h") >= 100
+	{"BotNegativeFeedbackHigh", "1h", "good 2.6, bad 1.8, neither 2", `bot_feedback_ratings{rating="positive"}=good; bot_feedback_ratings{rating="negative"}=bad; bot_feedback_ratings{rating="neutral"}=neither`, func(p *randomHistory) bool {
+		all := func(window string) float64 { return p.increase(window, "good") + p.increase(window, "bad") }
+		return p.increase("24h", "bad")/all("24h") > 0.4 && !(p.increase("6h", "bad")/all("6h") <= 0.4) && all("24h") >= 100
 	}},
-	{"BotCSATLow", "12h", "two 2, five 2", "bot_csat_votes=two+five; bot_csat_points=two+two+five+five+five+five+five", func(p *past) bool {
-		all := p.in(day7, "two") + p.in(day7, "five")
-		return (2*p.in(day7, "two")+5*p.in(day7, "five"))/all < 3.5 && all >= 50
+	{"BotCSATLow", "12h", "two 2, five 2", "bot_csat_votes=two+five; bot_csat_points=two+two+five+five+five+five+five", func(p *randomHistory) bool {
+		all := p.increase(day7, "two") + p.increase(day7, "five")
+		return (2*p.increase(day7, "two")+5*p.increase(day7, "five"))/all < 3.5 && all >= 50
 	}},
-	{"BotCSATDropped", "12h", "two 8, five 8", "bot_csat_votes=two+five; bot_csat_points=two+two+five+five+five+five+five", func(p *past) bool {
-		all := func(ago string) float64 { return p.in(day7, "two", ago) + p.in(day7, "five", ago) }
-		score := func(ago string) float64 { return (2*p.in(day7, "two", ago) + 5*p.in(day7, "five", ago)) / all(ago) }
+	{"BotCSATDropped", "12h", "two 8, five 8", "bot_csat_votes=two+five; bot_csat_points=two+two+five+five+five+five+five", func(p *randomHistory) bool {
+		all := func(ago string) float64 { return p.increase(day7, "two", ago) + p.increase(day7, "five", ago) }
+		score := func(ago string) float64 {
+			return (2*p.increase(day7, "two", ago) + 5*p.increase(day7, "five", ago)) / all(ago)
+		}
 		return score(day7)-score("0s") > 0.4 && all("0s") >= 200 && all(day7) >= 200
 	}},
-	{"BotCSATResponseCollapsed", "4h", "offered 20, voted 6", "bot_csat_offered_total=offered; bot_csat_score_count=voted", func(p *past) bool {
-		return p.in("24h", "voted")/p.in("24h", "offered") < 0.5*p.in(day7, "voted", "24h")/p.in(day7, "offered", "24h") && p.in("24h", "offered") >= 100 && p.in(day7, "offered", "24h") >= 100
+	{"BotCSATResponseCollapsed", "4h", "offered 20, voted 6", "bot_csat_offered_total=offered; bot_csat_score_count=voted", func(p *randomHistory) bool {
+		return p.increase("24h", "voted")/p.increase("24h", "offered") < 0.5*p.increase(day7, "voted", "24h")/p.increase(day7, "offered", "24h") && p.increase("24h", "offered") >= 100 && p.increase(day7, "offered", "24h") >= 100
 	}},
-	{"BotTrafficStopped 8m", "2m", "written 25", messages, func(p *past) bool {
+	{"BotTrafficStopped 8m", "2m", "written 25", messages, func(p *randomHistory) bool {
 		return (p.lowest("1h", "written", "3h", "9990m") > 500 && p.highest("6h", "written", "6h") > 1500 ||
-			p.lowest("1h", "written", "3h", "1350m") > 500 && p.in("6h", "written") > 1500) && p.in("8m", "written") == 0
+			p.lowest("1h", "written", "3h", "1350m") > 500 && p.increase("6h", "written") > 1500) && p.increase("8m", "written") == 0
 	}},
-	{"BotTrafficStopped 50m", "10m", "written 12", messages, func(p *past) bool {
+	{"BotTrafficStopped 50m", "10m", "written 12", messages, func(p *randomHistory) bool {
 		return (p.lowest("1h", "written", "3h", "9990m") > 50 && p.highest("6h", "written", "6h") > 150 ||
-			p.lowest("1h", "written", "3h", "1350m") > 50 && p.in("6h", "written") > 150) && p.in("50m", "written") == 0
+			p.lowest("1h", "written", "3h", "1350m") > 50 && p.increase("6h", "written") > 150) && p.increase("50m", "written") == 0
 	}},
-	{"BotTrafficStopped 3h", "30m", "written 12", messages, func(p *past) bool {
-		return (p.lowest("1h", "written", "3h", "9990m") > 15 || p.lowest("1h", "written", "3h", "1350m") > 15 && p.in("6h", "written") > 15) && p.in("3h", "written") == 0
+	{"BotTrafficStopped 3h", "30m", "written 12", messages, func(p *randomHistory) bool {
+		return (p.lowest("1h", "written", "3h", "9990m") > 15 || p.lowest("1h", "written", "3h", "1350m") > 15 && p.increase("6h", "written") > 15) && p.increase("3h", "written") == 0
 	}},
-	{"BotTrafficStopped 3d", "8h", "written 3", messages, func(p *past) bool {
+	{"BotTrafficStopped 3d", "8h", "written 3", messages, func(p *randomHistory) bool {
 		weekAgo, missing := p.over("24h", "written", "120h", "24h", day7), 0
 		for i, n := range p.over("24h", "written", "120h", "24h", "0s") {
 			if weekAgo[i] > 4 && n == 0 {
 				missing++
 			}
 		}
-		return missing >= 3 && p.in("72h", "written") == 0
+		return missing >= 3 && p.increase("72h", "written") == 0
 	}},
-	{"BotModelErrorsHigh 15m", "3m", "fine 14, failed 1.5", calls, func(p *past) bool {
-		all := p.in("15m", "fine") + p.in("15m", "failed")
-		return p.in("15m", "failed")/all > 0.1 && all >= 50
+	{"BotModelErrorsHigh 15m", "3m", "fine 14, failed 1.5", calls, func(p *randomHistory) bool {
+		all := p.increase("15m", "fine") + p.increase("15m", "failed")
+		return p.increase("15m", "failed")/all > 0.1 && all >= 50
 	}},
-	{"BotModelErrorsHigh 6h", "5m", "fine 0.9, failed 0.1", calls, func(p *past) bool {
-		all := func(window string) float64 { return p.in(window, "fine") + p.in(window, "failed") }
-		share := func(window string) float64 { return p.in(window, "failed") / all(window) }
+	{"BotModelErrorsHigh 6h", "5m", "fine 0.9, failed 0.1", calls, func(p *randomHistory) bool {
+		all := func(window string) float64 { return p.increase(window, "fine") + p.increase(window, "failed") }
+		share := func(window string) float64 { return p.increase(window, "failed") / all(window) }
 		return share("6h") > 0.1 && share("90m") > 0.1 && all("90m") >= 12.5 && !(share("15m") <= 0.1 && all("15m") >= 12.5) && all("6h") >= 50
 	}},
-	{"BotModelCostHigh", "4h", "cost 3, calls 20, chats 1", `bot_llm_cost_total{currency="USD"}=cost; bot_llm_calls_total=calls; bot_chats_started_total=chats`, func(p *past) bool {
-		cost, part := p.in("24h", "cost"), 1.0/7
-		if chats := p.in("24h", "chats"); chats > 0 { // as many chats may cost as much
-			part = max(part, chats/p.in(day7, "chats", "24h"))
+	{"BotModelCostHigh", "4h", "cost 3, calls 20, chats 1", `bot_llm_cost_total{currency="USD"}=cost; bot_llm_calls_total=calls; bot_chats_started_total=chats`, func(p *randomHistory) bool {
+		cost, part := p.increase("24h", "cost"), 1.0/7
+		if chats := p.increase("24h", "chats"); chats > 0 { // as many chats may cost as much
+			part = max(part, chats/p.increase(day7, "chats", "24h"))
 		}
-		return cost > 2*p.in("24h", "cost", day7)+5 && cost > 2*p.in(day7, "cost", "24h")*part+5 && p.in("24h", "calls") >= 100
+		return cost > 2*p.increase("24h", "cost", day7)+5 && cost > 2*p.increase(day7, "cost", "24h")*part+5 && p.increase("24h", "calls") >= 100
 	}},
-	{"BotToolErrorsHigh", "5m", "fine 3, failed 0.8", `bot_tool_calls_total{tool="a",error=""}=fine; bot_tool_calls_total{tool="a",error="timeout"}=failed`, func(p *past) bool {
-		all := p.in("1h", "fine") + p.in("1h", "failed")
-		return p.in("1h", "failed")/all > 0.2 && all >= 40
+	{"BotToolErrorsHigh", "5m", "fine 3, failed 0.8", `bot_tool_calls_total{tool="a",error=""}=fine; bot_tool_calls_total{tool="a",error="timeout"}=failed`, func(p *randomHistory) bool {
+		all := p.increase("1h", "fine") + p.increase("1h", "failed")
+		return p.increase("1h", "failed")/all > 0.2 && all >= 40
 	}},
-	{"BotBlocksAboveLastWeek", "5m", "fine 9, blocked 1.2", `bot_guardrail_checks_total{result="passed"}=fine; bot_guardrail_checks_total{result="blocked"}=blocked`, func(p *past) bool {
-		all := func(window, ago string) float64 { return p.in(window, "fine", ago) + p.in(window, "blocked", ago) }
-		return p.in("1h", "blocked")/all("1h", "0s") > 2*p.in(day7, "blocked", "1h")/all(day7, "1h")+0.05 && all("1h", "0s") >= 100 && all(day7, "1h") >= 100 &&
-			12*p.in("10m", "blocked") >= p.in("1h", "blocked")
+	{"BotBlocksAboveLastWeek", "5m", "fine 9, blocked 1.2", `bot_guardrail_checks_total{result="passed"}=fine; bot_guardrail_checks_total{result="blocked"}=blocked`, func(p *randomHistory) bool {
+		all := func(window, ago string) float64 {
+			return p.increase(window, "fine", ago) + p.increase(window, "blocked", ago)
+		}
+		return p.increase("1h", "blocked")/all("1h", "0s") > 2*p.increase(day7, "blocked", "1h")/all(day7, "1h")+0.05 && all("1h", "0s") >= 100 && all(day7, "1h") >= 100 &&
+			12*p.increase("10m", "blocked") >= p.increase("1h", "blocked")
 	}},
-	{"BotEvaluationScoreDropped", "4h", "good 5, bad 5", `bot_evaluation_score_sum{evaluator="e"}=good; bot_evaluation_score_count{evaluator="e"}=good+bad`, func(p *past) bool {
-		all := func(window, ago string) float64 { return p.in(window, "good", ago) + p.in(window, "bad", ago) }
-		return p.in("24h", "good")/all("24h", "0s") < p.in(day7, "good", "24h")/all(day7, "24h")-0.1 && all("24h", "0s") >= 50 && all(day7, "24h") >= 50
+	{"BotEvaluationScoreDropped", "4h", "good 5, bad 5", `bot_evaluation_score_sum{evaluator="e"}=good; bot_evaluation_score_count{evaluator="e"}=good+bad`, func(p *randomHistory) bool {
+		all := func(window, ago string) float64 {
+			return p.increase(window, "good", ago) + p.increase(window, "bad", ago)
+		}
+		return p.increase("24h", "good")/all("24h", "0s") < p.increase(day7, "good", "24h")/all(day7, "24h")-0.1 && all("24h", "0s") >= 50 && all(day7, "24h") >= 50
 	}},
 	{"BotEventsLate", "3m", "soon 5, late 0.6", `bot_event_delay_seconds_bucket{le="900"}=soon; bot_event_delay_seconds_bucket{le="3600"}=soon+late; ` +
-		`bot_event_delay_seconds_bucket{le="+Inf"}=soon+late; bot_event_delay_seconds_count=soon+late`, func(p *past) bool {
-		all := p.in("15m", "soon") + p.in("15m", "late")
-		return p.in("15m", "late")/all > 0.1 && all >= 20
+		`bot_event_delay_seconds_bucket{le="+Inf"}=soon+late; bot_event_delay_seconds_count=soon+late`, func(p *randomHistory) bool {
+		all := p.increase("15m", "soon") + p.increase("15m", "late")
+		return p.increase("15m", "late")/all > 0.1 && all >= 20
 	}},
-	{"BotEventsAllRejected", "2m", "good 1, wrong 5", `bot_events_total{kind="custom"}=good; bot_events_rejected_total{kind=""}=wrong`, func(p *past) bool {
-		return p.in("10m", "wrong") > 20 && p.in("10m", "good") == 0
+	{"BotEventsAllRejected", "2m", "good 1, wrong 5", `bot_events_total{kind="custom"}=good; bot_events_rejected_total{kind=""}=wrong`, func(p *randomHistory) bool {
+		return p.increase("10m", "wrong") > 20 && p.increase("10m", "good") == 0
 	}},
-	{"BotEventsRejectedHigh", "5m", "good 17, wrong 2", `bot_events_total{kind="custom"}=good; bot_events_rejected_total{kind="custom"}=wrong`, func(p *past) bool {
-		return p.in("30m", "wrong")/(p.in("30m", "wrong")+p.in("30m", "good")) > 0.1 && p.in("30m", "wrong") >= 10
+	{"BotEventsRejectedHigh", "5m", "good 17, wrong 2", `bot_events_total{kind="custom"}=good; bot_events_rejected_total{kind="custom"}=wrong`, func(p *randomHistory) bool {
+		return p.increase("30m", "wrong")/(p.increase("30m", "wrong")+p.increase("30m", "good")) > 0.1 && p.increase("30m", "wrong") >= 10
 	}},
-	{"BotEventsLost critical", "5m", "lost 9", "bot_events_lost_total=lost", func(p *past) bool { return p.in("1h", "lost") > 100 }},
-	{"BotEventsLost warning", "5m", "lost 9", "bot_events_lost_total=lost", func(p *past) bool { return p.in("1h", "lost") > 0 && p.in("1h", "lost") <= 100 }},
-	{"BotExporterLagging", "3m", "lag 9000, applied 5", "bot_exporter_lag_messages:=lag; bot_exporter_applied_sequence=applied", func(p *past) bool {
-		return p.is("lag") > 10_000 || p.is("lag") > 0 && p.in("15m", "applied") == 0
+	{"BotEventsLost critical", "5m", "lost 9", "bot_events_lost_total=lost", func(p *randomHistory) bool { return p.increase("1h", "lost") > 100 }},
+	{"BotEventsLost warning", "5m", "lost 9", "bot_events_lost_total=lost", func(p *randomHistory) bool { return p.increase("1h", "lost") > 0 && p.increase("1h", "lost") <= 100 }},
+	{"BotExporterLagging", "3m", "lag 9000, applied 5", "bot_exporter_lag_messages:=lag; bot_exporter_applied_sequence=applied", func(p *randomHistory) bool {
+		return p.gauge("lag") > 10_000 || p.gauge("lag") > 0 && p.increase("15m", "applied") == 0
 	}},
-	{"BotCheckpointStale", "1m", "age 300", "bot_exporter_checkpoint_age_seconds:=age", func(p *past) bool { return p.is("age") > 300 }},
-	{"BotBrokerClockOff", "1m", "off 60", "bot_exporter_broker_clock_offset_seconds:=off", func(p *past) bool { return p.is("off") > 60 }},
-	{"BotSeriesNearLimit", "1m", "used 90, limit 100", "bot_exporter_series:=used; bot_exporter_series_limit:=limit", func(p *past) bool { return p.is("used")/p.is("limit") > 0.9 }},
+	{"BotCheckpointStale", "1m", "age 300", "bot_exporter_checkpoint_age_seconds:=age", func(p *randomHistory) bool { return p.gauge("age") > 300 }},
+	{"BotBrokerClockOff", "1m", "off 60", "bot_exporter_broker_clock_offset_seconds:=off", func(p *randomHistory) bool { return p.gauge("off") > 60 }},
+	{"BotSeriesNearLimit", "1m", "used 90, limit 100", "bot_exporter_series:=used; bot_exporter_series_limit:=limit", func(p *randomHistory) bool { return p.gauge("used")/p.gauge("limit") > 0.9 }},
 }
 
 // random draws a past, in which things happen more often for some time, and then less, and the series that count them.
-func (l *limit) random(t *testing.T, samples int, dice *rand.Rand) (*past, history) {
+func (l *condition) random(t *testing.T, samples int, rng *rand.Rand) (*randomHistory, history) {
 	t.Helper()
-	p := &past{t: t, interval: span(t, l.interval), sums: map[string][]float64{}}
-	begins, pace := 0, []int{3, 10, 30}[dice.IntN(3)]
-	if dice.IntN(3) == 0 { // a new bot
-		begins = dice.IntN(samples)
+	p := &randomHistory{t: t, interval: parseDuration(t, l.interval), sums: map[string][]float64{}}
+	begins, pace := 0, []int{3, 10, 30}[rng.IntN(3)]
+	if rng.IntN(3) == 0 { // a new bot
+		begins = rng.IntN(samples)
 	}
-	for thing := range strings.SplitSeq(l.things, ", ") {
+	for quantity := range strings.SplitSeq(l.rates, ", ") {
 		var name string
 		var often float64
-		_, err := fmt.Sscan(thing, &name, &often)
+		_, err := fmt.Sscan(quantity, &name, &often)
 		require.NoError(t, err)
 		sum, now := 1e6, often
 		for i := range samples {
-			if dice.IntN(pace) == 0 {
-				now = often * []float64{0, 0, 0.3, 0.6, 0.8, 1, 1.25, 1.6, 3}[dice.IntN(9)]
+			if rng.IntN(pace) == 0 {
+				now = often * []float64{0, 0, 0.3, 0.6, 0.8, 1, 1.25, 1.6, 3}[rng.IntN(9)]
 			}
 			if i >= begins {
-				sum += now * (0.9 + 0.2*dice.Float64())
+				sum += now * (0.9 + 0.2*rng.Float64())
 			}
 			p.sums[name] = append(p.sums[name], sum)
 		}
@@ -251,40 +259,40 @@ func (l *limit) random(t *testing.T, samples int, dice *rand.Rand) (*past, histo
 	for s := range strings.SplitSeq(l.series, "; ") {
 		i, last := strings.LastIndex(s, "="), 0.0
 		id, gauge := strings.CutSuffix(s[:i], ":")
-		f := firing{interval: l.interval, series: id + " 0"}
-		of := f.history(t).History[0]
-		of.Floats = nil
+		f := firingCase{interval: l.interval, series: id + " 0"}
+		series := f.history(t).History[0]
+		series.Floats = nil
 		for at := range samples {
 			v := 0.0
-			for thing := range strings.SplitSeq(s[i+1:], "+") {
-				v += p.sums[thing][at]
+			for quantity := range strings.SplitSeq(s[i+1:], "+") {
+				v += p.sums[quantity][at]
 			}
 			if gauge {
 				v, last = v-last, v
 			}
-			of.Floats = append(of.Floats, promql.FPoint{T: int64(at) * p.interval.Milliseconds(), F: v})
+			series.Floats = append(series.Floats, promql.FPoint{T: int64(at) * p.interval.Milliseconds(), F: v})
 		}
-		h.History = append(h.History, of)
+		h.History = append(h.History, series)
 	}
-	ready := firing{interval: l.interval, series: fmt.Sprintf("bot_exporter_ready 1x%d", samples)}
+	ready := firingCase{interval: l.interval, series: fmt.Sprintf("bot_exporter_ready 1x%d", samples)}
 	h.History = append(h.History, ready.history(t).History...)
 	return p, h
 }
 
-var looksBack = regexp.MustCompile(`\[(\w+)|offset (\w+)`)
+var lookbackPattern = regexp.MustCompile(`\[(\w+)|offset (\w+)`)
 
 // compare counts how often the condition holds and does not, and returns when an expression says something else.
-func (l *limit) compare(t *testing.T, expr string, sides map[bool]int, dice *rand.Rand) (wrong []time.Duration) {
+func (l *condition) compare(t *testing.T, expr string, sides map[bool]int, rng *rand.Rand) (mismatches []time.Duration) {
 	t.Helper()
 	back := map[byte]time.Duration{}
-	for _, m := range looksBack.FindAllStringSubmatch(expr, -1) {
+	for _, m := range lookbackPattern.FindAllStringSubmatch(expr, -1) {
 		d, err := model.ParseDuration(m[1] + m[2])
 		require.NoError(t, err)
 		back[m[0][0]] = max(back[m[0][0]], time.Duration(d))
 	}
 	const samples = 150
-	first := int((back['[']+back['o'])/span(t, l.interval)) + 1
-	p, h := l.random(t, first+samples, dice)
+	first := int((back['[']+back['o'])/parseDuration(t, l.interval)) + 1
+	p, h := l.random(t, first+samples, rng)
 	at := func(i int) time.Time { return time.Unix(0, 0).Add(time.Duration(i) * p.interval) }
 	holds := map[int64]bool{}
 	for _, s := range h.Over(t, expr, at(first), at(first+samples-1), p.interval) {
@@ -296,31 +304,31 @@ func (l *limit) compare(t *testing.T, expr string, sides map[bool]int, dice *ran
 		want := l.holds(p)
 		sides[want]++
 		if holds[at(p.now).UnixMilli()] != want {
-			wrong = append(wrong, time.Duration(p.now)*p.interval)
+			mismatches = append(mismatches, time.Duration(p.now)*p.interval)
 		}
 	}
-	return wrong
+	return mismatches
 }
 
-// TestEveryLimit compares the condition of each alert with what is said here, on random pasts that are on both sides of its limits.
-func TestEveryLimit(t *testing.T) {
+// TestEveryAlertMatchesItsReferenceCondition compares the condition of each alert with what is said here, on random pasts that are on both sides of its limits.
+func TestEveryAlertMatchesItsReferenceCondition(t *testing.T) {
 	_, alerts, err := Rules(Defaults())
 	require.NoError(t, err)
 	for _, a := range alerts {
-		r := a.rule(Defaults())
-		i := slices.IndexFunc(limits, func(l limit) bool { return l.is(r) })
+		r := a.prometheusRule(Defaults())
+		i := slices.IndexFunc(conditions, func(l condition) bool { return l.matches(r) })
 		if i < 0 {
 			if !slices.Contains([]string{"BotExporterDown", "BotReceiverDown", "BotCountedTwice"}, r.Alert) { // which count processes
 				assert.NotRegexp(t, `[<>]=? [0-9.]*[1-9]`, r.Expr, "%s %s has a limit: say in limits when it holds", r.Alert, r.Labels)
 			}
 			continue
 		}
-		t.Run(limits[i].alert, func(t *testing.T) {
-			sides, dice := map[bool]int{}, rand.New(rand.NewPCG(1, 1))
-			for pasts := range 30 {
-				wrong := limits[i].compare(t, r.Expr, sides, dice)
-				require.Empty(t, wrong)
-				if pasts >= 5 && min(sides[true], sides[false]) >= 20 {
+		t.Run(conditions[i].alert, func(t *testing.T) {
+			sides, rng := map[bool]int{}, rand.New(rand.NewPCG(1, 1))
+			for round := range 30 {
+				mismatches := conditions[i].compare(t, r.Expr, sides, rng)
+				require.Empty(t, mismatches)
+				if round >= 5 && min(sides[true], sides[false]) >= 20 {
 					return
 				}
 			}
@@ -329,9 +337,9 @@ func TestEveryLimit(t *testing.T) {
 	}
 }
 
-// is reports whether a rule is that of an alert.
-func (l *limit) is(r rule) bool {
-	name, of, _ := strings.Cut(l.alert, " ")
+// matches reports whether a rule is that of an alert.
+func (l *condition) matches(r rule) bool {
+	name, labelValue, _ := strings.Cut(l.alert, " ")
 	metric := l.series[:strings.IndexAny(l.series, "{:=")]
-	return r.Alert == name && strings.Contains(r.Expr, metric) && (of == "" || slices.Contains(slices.Collect(maps.Values(r.Labels)), of))
+	return r.Alert == name && strings.Contains(r.Expr, metric) && (labelValue == "" || slices.Contains(slices.Collect(maps.Values(r.Labels)), labelValue))
 }

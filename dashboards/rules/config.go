@@ -14,13 +14,14 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// Config is what users may change about rules and alerts. The zero value is not usable; start from Defaults.
+// Config holds the user's settings for recording rules and alerts. The zero value is not usable, so
+// start from [Defaults].
 type Config struct {
-	Selector string `yaml:"-"` // matchers for all metrics, separated by commas; the same as for the dashboards
-	Folder   string `yaml:"-"` // title of the Grafana folder; the same as for the dashboards
+	Selector string `yaml:"-"` // comma-separated matchers for all metrics, shared with the dashboards
+	Folder   string `yaml:"-"` // title of the Grafana folder, shared with the dashboards
 
-	Panels map[string]Panel `yaml:"-"` // where alerts are shown, by their names
-	Known  []string         `yaml:"-"` // uids of alerts that a Grafana may have from former files
+	Panels map[string]Panel `yaml:"-"` // the panel that shows each alert, keyed by alert name
+	Known  []string         `yaml:"-"` // UIDs of alerts that earlier runs may have provisioned in Grafana
 
 	Replicas         []string `yaml:"replica_labels" doc:"merges replicas: labels of targets, beside instance and pod, in which they differ; [instance] if there is no other"`
 	Anchored         bool     `yaml:"anchored" doc:"whole numbers instead of estimates; Prometheus needs the feature promql-extended-range-selectors"`
@@ -43,9 +44,9 @@ type Config struct {
 	Overrides []Override `yaml:"overrides" doc:"other alert settings for one bot, one channel or both; the first that matches counts"`
 }
 
-// Panel is a panel of a dashboard.
+// Panel identifies a dashboard panel.
 type Panel struct {
-	Dashboard string // its uid
+	Dashboard string // the dashboard's UID
 	ID        uint32
 }
 
@@ -53,19 +54,19 @@ type Panel struct {
 type Override struct {
 	Bot     string `yaml:"bot"`
 	Channel string `yaml:"channel"`
-	Alerts  Alerts `yaml:"alerts"` // all that it may change: what it does not name is as for the others
+	Alerts  Alerts `yaml:"alerts"` // all alerts that can be overridden; omitted settings are inherited
 
 	decode func(any) error
 }
 
-// Name is a name as events have it.
+// Name is a bot name, normalized like the names in events.
 type Name string
 
-// UnmarshalYAML reads a name as configfile does.
+// UnmarshalYAML decodes a name with [configfile.Name].
 func (s *Name) UnmarshalYAML(n *yaml.Node) error {
 	name, ok := configfile.Name(n)
 	if !ok {
-		return unfitFor(n, "name")
+		return newTypeError(n, "name")
 	}
 	*s = Name(name)
 	return nil
@@ -92,14 +93,15 @@ func Defaults() Config {
 		Alerts:     Alerts{},
 		Overrides:  []Override{},
 	}
-	for _, r := range rows() {
+	for _, r := range alertSpecs() {
 		c.Alerts[r.key] = r.defaults
 	}
 	return c
 }
 
-// UnmarshalYAML reads the overrides after all the rest, over a copy of the alerts that they change. It takes a function
-// rather than a node, since a node forgets whether unknown fields are errors.
+// UnmarshalYAML decodes the general settings first, and then decodes each override on top of a copy
+// of the general alert settings. It takes a function instead of a node, because decoding a node
+// would lose the option that rejects unknown fields.
 func (c *Config) UnmarshalYAML(decode func(any) error) error {
 	type plain Config
 	alerts := c.Alerts
@@ -113,7 +115,7 @@ func (c *Config) UnmarshalYAML(decode func(any) error) error {
 		type plain Override
 		o := &c.Overrides[i]
 		o.Alerts = Alerts{}
-		for _, r := range rows() {
+		for _, r := range alertSpecs() {
 			if r.perBot {
 				o.Alerts[r.key] = c.Alerts[r.key]
 			}
@@ -126,24 +128,26 @@ func (c *Config) UnmarshalYAML(decode func(any) error) error {
 	return nil
 }
 
-// UnmarshalYAML leaves the work to Config.
+// UnmarshalYAML saves the decode function, which [Config.UnmarshalYAML] calls once the general
+// settings are known.
 func (o *Override) UnmarshalYAML(decode func(any) error) error {
 	o.decode = decode
 	return nil
 }
 
-// MarshalYAML writes what was read, rather than all settings.
+// MarshalYAML returns the override as the user wrote it, without the inherited settings.
 func (o Override) MarshalYAML() (any, error) {
-	var written struct {
+	var original struct {
 		Bot     string    `yaml:"bot,omitempty"`
 		Channel string    `yaml:"channel,omitempty"`
 		Alerts  yaml.Node `yaml:"alerts"`
 	}
-	err := o.decode(&written)
-	return written, err
+	err := o.decode(&original)
+	return original, err
 }
 
-// Deprecated names the settings that somebody changed although they have no effect, with the version since which.
+// Deprecated lists the deprecated settings that differ from their defaults, each with the version
+// since which it has had no effect.
 func (c Config) Deprecated() []string {
 	d := Defaults()
 	list := Deprecated("rules.", c, d)
@@ -156,12 +160,13 @@ func (c Config) Deprecated() []string {
 	return list
 }
 
-// Deprecated names the fields with the tag deprecated that are not as by default.
+// Deprecated lists the fields of the struct settings that have a "deprecated" tag and differ from
+// defaults.
 func Deprecated(prefix string, settings, defaults any) (list []string) {
-	is, was := reflect.ValueOf(settings), reflect.ValueOf(defaults)
-	for i := range is.NumField() {
-		f := is.Type().Field(i)
-		if since := f.Tag.Get("deprecated"); since != "" && !reflect.DeepEqual(is.Field(i).Interface(), was.Field(i).Interface()) {
+	current, initial := reflect.ValueOf(settings), reflect.ValueOf(defaults)
+	for i := range current.NumField() {
+		f := current.Type().Field(i)
+		if since := f.Tag.Get("deprecated"); since != "" && !reflect.DeepEqual(current.Field(i).Interface(), initial.Field(i).Interface()) {
 			name, _, _ := strings.Cut(f.Tag.Get("yaml"), ",")
 			list = append(list, prefix+name+" (since "+since+")")
 		}
@@ -169,7 +174,8 @@ func Deprecated(prefix string, settings, defaults any) (list []string) {
 	return list
 }
 
-// validate returns an error that names the first setting that cannot work. Alerts are checked where they are added.
+// validate returns an error that names the first invalid setting. Alert settings are checked later,
+// when their rules are built.
 func (c Config) validate() error {
 	for i := range c.Overrides {
 		if o := &c.Overrides[i]; o.Bot == "" && o.Channel == "" {
@@ -180,10 +186,10 @@ func (c Config) validate() error {
 		if err := b.validate(); err != nil {
 			return fmt.Errorf("budgets[%d]: %w", i, err)
 		}
-		if slices.ContainsFunc(c.Budgets[:i], b.same) {
+		if slices.ContainsFunc(c.Budgets[:i], b.coversSameCost) {
 			return fmt.Errorf("budgets[%d] is for the same cost as another; keep one", i)
 		}
 	}
-	return cmp.Or(windows(c.Windows), wrong("held_above", c.HeldAbove, c.HeldAbove < 0, "must not be negative"),
-		wrong("confidence", c.Confidence, c.Confidence <= 0 || c.Confidence >= 1, "must be between 0 and 1"))
+	return cmp.Or(checkWindows(c.Windows), errorIf("held_above", c.HeldAbove, c.HeldAbove < 0, "must not be negative"),
+		errorIf("confidence", c.Confidence, c.Confidence <= 0 || c.Confidence >= 1, "must be between 0 and 1"))
 }

@@ -14,7 +14,7 @@ import (
 )
 
 // thresholds.yml holds the defaults: reading it changes nothing.
-func TestThresholdsFileIsTheDefaults(t *testing.T) {
+func TestThresholdsFileHoldsTheDefaults(t *testing.T) {
 	files, err := Generate(Defaults())
 	require.NoError(t, err)
 	doc := struct{ Rules Config }{Config{Folder: Defaults().Folder, Alerts: Alerts{}}}
@@ -26,7 +26,7 @@ func TestThresholdsFileIsTheDefaults(t *testing.T) {
 }
 
 // Whoever has changed a setting that has no effect any more is told so.
-func TestSettingsWithoutEffectAreNamed(t *testing.T) {
+func TestChangedDeprecatedSettingsAreReported(t *testing.T) {
 	files, err := Generate(Defaults())
 	require.NoError(t, err)
 	text := string(files[thresholdsFile])
@@ -41,8 +41,8 @@ func TestSettingsWithoutEffectAreNamed(t *testing.T) {
 	}
 }
 
-// read decodes settings over the defaults, as the dashboards do: an unknown field is an error.
-func read(text string) (Config, error) {
+// decodeConfig decodes settings over the defaults, as the dashboards do: an unknown field is an error.
+func decodeConfig(text string) (Config, error) {
 	cfg := Defaults()
 	d := yaml.NewDecoder(strings.NewReader(text))
 	d.KnownFields(true)
@@ -50,17 +50,17 @@ func read(text string) (Config, error) {
 }
 
 // A number has a scale, or counts things: one in percent is told.
-func TestEveryNumberHasItsScale(t *testing.T) {
+func TestEveryNumberIsACountOrHasAnUpperBound(t *testing.T) {
 	counts := regexp.MustCompile(`^(\w*min_count|\w+_above|many|low_volume)$`)
 	for name, defaults := range Defaults().Alerts {
-		things := false
+		aboveIsCount := false
 		switch defaults.(type) {
-		case Count, Loss, Spend, Lag, Silence:
-			things = true
+		case Count, Loss, Spend, Lag, NoTraffic:
+			aboveIsCount = true
 		}
 		for _, f := range reflect.VisibleFields(reflect.TypeOf(defaults)) {
 			key := f.Tag.Get("yaml")
-			if f.Type.Kind() == reflect.Float64 && !counts.MatchString(key) && !(key == "above" && things) {
+			if f.Type.Kind() == reflect.Float64 && !counts.MatchString(key) && !(key == "above" && aboveIsCount) {
 				require.NotEmpty(t, f.Tag.Get("most"), "%s.%s", name, key)
 			}
 		}
@@ -73,7 +73,7 @@ func TestEverySettingIsChecked(t *testing.T) {
 		if _, ok := defaults.(Removed); ok {
 			continue
 		}
-		require.NoError(t, check(defaults), name)
+		require.NoError(t, checkSettings(defaults), name)
 		for _, f := range reflect.VisibleFields(reflect.TypeOf(defaults)) {
 			if f.Name == "For" { // any length that a file can name
 				continue
@@ -92,14 +92,14 @@ func TestEverySettingIsChecked(t *testing.T) {
 			default:
 				continue
 			}
-			require.ErrorContains(t, check(s.Interface().(settings)), f.Tag.Get("yaml")+" is ", name)
+			require.ErrorContains(t, checkSettings(s.Interface().(settings)), f.Tag.Get("yaml")+" is ", name)
 		}
 	}
 }
 
 // An override changes what it names, wherever it stands in the file; all else is as for the other bots.
-func TestOverridesAreReadOverTheAlerts(t *testing.T) {
-	cfg, err := read(`
+func TestOverridesInheritAlertSettings(t *testing.T) {
+	cfg, err := decodeConfig(`
 overrides:
 - {bot: shop, alerts: {BotFallbackRateHigh: {above: 0.5}, BotEventsLate: {disabled: true}}}
 - {channel: voice}
@@ -112,19 +112,19 @@ alerts: {BotFallbackRateHigh: {above: 0.4, min_count: 99}, BotTrafficStopped: {m
 	want.Above = 0.5
 	require.Equal(t, want, cfg.Overrides[0].Alerts["BotFallbackRateHigh"])
 	require.Equal(t, cfg.Alerts["BotSilent"], cfg.Overrides[0].Alerts["BotSilent"])
-	require.Equal(t, []Date{{2026, time.April, 6}, {0, time.December, 25}}, Settings[Silence](cfg.Alerts, "BotTrafficStopped").MuteDays)
+	require.Equal(t, []Date{{2026, time.April, 6}, {0, time.December, 25}}, Settings[NoTraffic](cfg.Alerts, "BotTrafficStopped").MuteDays)
 
 	// What is written is what was read.
 	text, err := yaml.Marshal(cfg)
 	require.NoError(t, err)
 	require.Contains(t, string(text), "{BotFallbackRateHigh: {above: 0.5}, BotEventsLate: {disabled: true}}")
-	again, err := read(string(text))
+	again, err := decodeConfig(string(text))
 	require.NoError(t, err)
 	require.Equal(t, cfg.Overrides[0].Alerts, again.Overrides[0].Alerts)
 	require.Equal(t, cfg.Alerts, again.Alerts)
 }
 
-const custom = `
+const customSettings = `
 replica_labels: [node]
 windows: [30m, 2h, 12h]
 alerts:
@@ -138,8 +138,8 @@ overrides:
 `
 
 // An override replaces the alert for its bots and channels, and for nothing else.
-func TestOverrides(t *testing.T) {
-	cfg, err := read(custom)
+func TestOverridesApplyOnlyToTheirBotsAndChannels(t *testing.T) {
+	cfg, err := decodeConfig(customSettings)
 	require.NoError(t, err)
 	cfg.Selector = `namespace="bots"`
 	_, alerts, err := Rules(cfg)
@@ -157,10 +157,10 @@ func TestOverrides(t *testing.T) {
 	var uids, firing []string
 	for _, a := range alerts {
 		if a.Name == "BotFallbackRateHigh" {
-			r := a.rule(cfg)
+			r := a.prometheusRule(cfg)
 			uids = append(uids, a.uid())
-			for _, of := range past.fires(t, r, time.Minute, 3*time.Hour)[3*time.Hour] {
-				firing = append(firing, r.Labels["severity"]+" "+r.Labels["override"]+of.Metric.String())
+			for _, sample := range past.fires(t, r, time.Minute, 3*time.Hour)[3*time.Hour] {
+				firing = append(firing, r.Labels["severity"]+" "+r.Labels["override"]+sample.Metric.String())
 			}
 		}
 	}
@@ -170,7 +170,7 @@ func TestOverrides(t *testing.T) {
 	require.Equal(t, 0.25, Limits(cfg)["Fallback rate"].At, "dashboards show that of most bots")
 
 	// No series matches two bots, so that the rules grow with the overrides and not with their square.
-	cfg, err = read("overrides: [{bot: shop, alerts: {BotCSATLow: {below: 4}}}, {bot: bank, alerts: {BotCSATLow: {below: 3}}}]")
+	cfg, err = decodeConfig("overrides: [{bot: shop, alerts: {BotCSATLow: {below: 4}}}, {bot: bank, alerts: {BotCSATLow: {below: 3}}}]")
 	require.NoError(t, err)
 	_, alerts, err = Rules(cfg)
 	require.NoError(t, err)

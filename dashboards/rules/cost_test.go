@@ -9,7 +9,7 @@ import (
 )
 
 func TestCostFactorZeroIsAFixedDailyLimit(t *testing.T) {
-	cfg, err := read("alerts: {BotModelCostHigh: {factor: 0, above: 50}}")
+	cfg, err := decodeConfig("alerts: {BotModelCostHigh: {factor: 0, above: 50}}")
 	require.NoError(t, err)
 	_, alerts, err := Rules(cfg)
 	require.NoError(t, err)
@@ -30,7 +30,7 @@ func TestCostFactorZeroIsAFixedDailyLimit(t *testing.T) {
 			var past history
 			past.Load(t, time.Hour, `bot_llm_calls_total{`+labels+`} 0+100x240`)
 			past.Load(t, time.Hour, `bot_llm_cost_total{`+labels+`,currency="USD"} `+c.hourlyCost)
-			require.Equal(t, c.fires, len(past.fires(t, alert.rule(cfg), time.Hour, end)[end]) > 0)
+			require.Equal(t, c.fires, len(past.fires(t, alert.prometheusRule(cfg), time.Hour, end)[end]) > 0)
 		})
 	}
 }

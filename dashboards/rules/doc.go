@@ -1,20 +1,25 @@
-// Package rules generates recording rules and alerts from the metric definitions: as rule files for Prometheus, as a
-// PrometheusRule for the Prometheus operator, and as alerts that Grafana manages.
+// Package rules generates recording rules and alerts from the metric definitions. It produces
+// Prometheus rule files, a PrometheusRule for the Prometheus Operator, and Grafana-managed alerts.
 //
-// Start from Defaults, and write what Generate returns:
+// Start from [Defaults], and write the files that [Generate] returns:
 //
-//	files, err := rules.Generate(cfg) // path below deploy, with slashes -> content
+//	files, err := rules.Generate(cfg) // slash-separated path below deploy -> content
 //
-// Config is part of the configuration of the dashboards. YAML decoded into a value of Defaults keeps what the document
-// does not name. All thresholds are in Config and nowhere else, so that dashboards can draw them:
-// Config.Alerts.HandoverWaitLong.Quantile, for example. Generated files are never edited.
+// [Config] is part of the dashboards' configuration. Decoding YAML into the defaults keeps every
+// setting that the document omits. All thresholds are defined in Config and nowhere else, so that
+// dashboards can draw them; see [Settings] and [Limits]. Generated files are never edited by hand.
 //
 // # Alerts
 //
-// An alert is a row: the name of its settings, their defaults, and a form (a high share, a slow quantile, ...) with a KPI and words.
-// Those on KPIs stand in kpis.go. Its settings are a field of BotAlerts, or of Alerts if they are not of a bot. Recorded series stand in
-// records.go; no alert reads one, so that alerts work on the first day, and in Grafana without our rules.
+// Each alert is declared by an alertSpec, which holds the key of its settings, their defaults, and
+// a function that builds its rules. Common forms, such as a high ratio or a slow quantile, need
+// only a KPI and some texts. The KPI alerts are in kpis.go, and the recording rules are in
+// records.go.
 //
-// The package spells no metric name, does no I/O and knows no panel. Alerts find their dashboard by convention: "bot-"
-// and the label module.
+// No alert may read a recorded series. This lets alerts work on the first day, and in Grafana
+// without our recording rules.
+//
+// The package contains no metric names as strings, does no I/O and knows nothing about the layout
+// of dashboards. By convention, the UID of an alert's dashboard is "bot-" followed by the alert's
+// module label.
 package rules

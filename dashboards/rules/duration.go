@@ -11,7 +11,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
-// Duration is a time.Duration that YAML writes as 90s, 30m, 6h or 7d.
+// Duration is a time.Duration that is written in YAML as 90s, 30m, 6h or 7d.
 type Duration time.Duration
 
 const (
@@ -29,10 +29,10 @@ func (d Duration) String() string {
 	return string(d.window())
 }
 
-// words is the duration after "the last": hour, 6 hours.
+// words formats the duration for use after "the last", such as "hour" or "6 hours".
 func (d Duration) words() string { return strings.TrimPrefix(d.amount(), "1 ") }
 
-// amount is the duration in any other place of a sentence: 1 hour, 6 hours.
+// amount formats the duration for use elsewhere in a sentence, such as "1 hour" or "6 hours".
 func (d Duration) amount() string {
 	for _, u := range []struct {
 		name string
@@ -52,15 +52,15 @@ func (d Duration) seconds() float64 { return time.Duration(d).Seconds() }
 
 func (d Duration) window() promql.Window { return promql.For(time.Duration(d)) }
 
-// UnmarshalYAML reads a duration as Prometheus does.
+// UnmarshalYAML parses a duration in Prometheus syntax.
 func (d *Duration) UnmarshalYAML(n *yaml.Node) error {
 	v, err := model.ParseDuration(n.Value)
 	if err != nil {
-		return unfitFor(n, "duration")
+		return newTypeError(n, "duration")
 	}
 	*d = Duration(v)
 	return nil
 }
 
-// MarshalYAML writes the duration as Prometheus reads it.
+// MarshalYAML formats the duration in Prometheus syntax.
 func (d Duration) MarshalYAML() (any, error) { return d.String(), nil }

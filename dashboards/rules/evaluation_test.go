@@ -54,16 +54,16 @@ func (h history) fires(t *testing.T, r rule, every, until time.Duration) map[tim
 	return firing
 }
 
-// read is a text of an alert as people read it.
-func (h history) read(t *testing.T, text string, of promql.Sample) string {
+// expandAnnotation is a text of an alert as people read it.
+func (h history) expandAnnotation(t *testing.T, text string, sample promql.Sample) string {
 	t.Helper()
 	const variables = "{{ $labels := .Labels }}{{ $value := .Value }}"
-	at := time.UnixMilli(of.T)
-	ask := func(_ context.Context, expr string, at time.Time) (promql.Vector, error) {
+	at := time.UnixMilli(sample.T)
+	query := func(_ context.Context, expr string, at time.Time) (promql.Vector, error) {
 		return h.At(t, expr, at), nil
 	}
-	data := template.AlertTemplateData(of.Metric.Map(), nil, "", of)
-	words, err := template.NewTemplateExpander(t.Context(), variables+text, "", data, model.TimeFromUnixNano(at.UnixNano()), ask, &url.URL{}, nil).Expand()
+	data := template.AlertTemplateData(sample.Metric.Map(), nil, "", sample)
+	expanded, err := template.NewTemplateExpander(t.Context(), variables+text, "", data, model.TimeFromUnixNano(at.UnixNano()), query, &url.URL{}, nil).Expand()
 	require.NoError(t, err, text)
-	return words
+	return expanded
 }

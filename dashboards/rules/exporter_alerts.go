@@ -9,40 +9,43 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
-// ofJob is the job of an alert, with the partition if there are several; onInstance is the subject of alerts on one process.
+// Template fragments for alert texts. jobText names the job and any partition, and instanceText
+// names a single process.
 const (
-	ofJob      = `{{ with index $labels "partition" }}partition {{ . }} of {{ end }}{{ $labels.job }}`
-	onInstance = "{{ $labels.instance }} of " + ofJob
+	jobText      = `{{ with index $labels "partition" }}partition {{ . }} of {{ end }}{{ $labels.job }}`
+	instanceText = "{{ $labels.instance }} of " + jobText
 )
 
-// gap is how long the last value of a gauge holds when scrapes fail: one that fails must not end an alert.
-const gap = 5 * minute
+// scrapeGapTolerance is how long a gauge keeps its last value when scrapes fail, so that a failed
+// scrape does not resolve an alert.
+const scrapeGapTolerance = 5 * minute
 
-// last is a gauge of each process, over failed scrapes.
+// last returns a gauge's latest value for each process, tolerating failed scrapes.
 func (sel selection) last(d *metric.Def) promql.Expr {
-	return sel.scope.Of(d).EachOver("last_over_time", gap.window())
+	return sel.scope.Of(d).EachOver("last_over_time", scrapeGapTolerance.window())
 }
 
-// gone finds jobs that had such a process, in less than half of the last minutes: each start of one that crashes again and
-// again must not end the alert. A new one is there often enough before it fires, and so is one that a restarted Prometheus scrapes again:
-// that takes up to five minutes.
-func gone(process promql.Selector, s Recent) promql.Expr {
-	there := process.Each().Aggregate("group", promql.Job).Over("count_over_time", promql.For(10*time.Minute), promql.For(time.Minute))
+// disappearedJobs finds jobs that used to have a process but had one in at most three of the last
+// ten minutes. Counting minutes keeps the alert firing while a process is in a crash loop. A new
+// process passes that count before the alert fires. So does a process that a restarted Prometheus
+// scrapes again, which takes up to five minutes.
+func disappearedJobs(process promql.Selector, s Recent) promql.Expr {
+	presentMinutes := process.Each().Aggregate("group", promql.Job).Over("count_over_time", promql.For(10*time.Minute), promql.For(time.Minute))
 	before := process.Ago(promql.For(10*time.Minute)).EachOver("last_over_time", s.Lookback.window()).Aggregate("group", promql.Job)
-	return before.Unless(there.Where(">", 3))
+	return before.Unless(presentMinutes.Where(">", 3))
 }
 
-// onExporter are the alerts on the exporter itself.
-func onExporter() []row {
-	return []row{
-		single("BotExporterDown", Recent{
+// exporterAlerts returns the alerts on the exporter itself.
+func exporterAlerts() []alertSpec {
+	return []alertSpec{
+		singleRule("BotExporterDown", Recent{
 			Common: Common{Severity: critical, For: 5 * minute}, Lookback: day,
 		}, func(sel selection, s Recent) promql.Expr {
 			ready := sel.scope.Of(self.Ready)
-			return gone(ready, s).Or(ready.EachOver("last_over_time", s.Lookback.window()).Aggregate("absent"))
+			return disappearedJobs(ready, s).Or(ready.EachOver("last_over_time", s.Lookback.window()).Aggregate("absent"))
 		}, Alert{
-			OnError:   true,             // one alert is enough when Prometheus does not answer
-			Dashboard: []metric.Label{}, // absent() has no job
+			OnError:   true,             // one alert is enough if Prometheus is down
+			Dashboard: []metric.Label{}, // the result of absent() has no job label
 			Summary: "No exporter{{ if index $labels \"job\" }} of {{ index $labels \"job\" }}{{ end }} can be scraped: there are no KPIs, " +
 				"and no alerts on them.",
 			Description: "Prometheus gets no metrics from any exporter{{ if index $labels \"job\" }} of {{ index $labels \"job\" }}, although it " +
@@ -50,33 +53,34 @@ func onExporter() []row {
 			Meaning:   "Prometheus cannot scrape any exporter of a job.",
 			Threshold: "no exporter in most of the last 10 minutes",
 		}),
-		single("BotExporterNotReady", Common{Severity: critical, For: 10 * minute}, func(sel selection, s Common) promql.Expr {
-			return sel.scope.Of(self.Ready).EachOver("max_over_time", gap.window()).Max(promql.Job, promql.Partition).Where("==", 0)
+		singleRule("BotExporterNotReady", Common{Severity: critical, For: 10 * minute}, func(sel selection, s Common) promql.Expr {
+			return sel.scope.Of(self.Ready).EachOver("max_over_time", scrapeGapTolerance.window()).Max(promql.Job, promql.Partition).Where("==", 0)
 		}, Alert{
-			Summary: "No exporter of " + ofJob + " has been ready for {for:amount}: KPIs are missing or stand still.",
-			Description: "For {for:amount}, each exporter of " + ofJob +
+			Summary: "No exporter of " + jobText + " has been ready for {for:amount}: KPIs are missing or stand still.",
+			Description: "For {for:amount}, each exporter of " + jobText +
 				" has been connecting, catching up or without a stream. KPIs are missing or stand still, and KPI alerts do not start.",
 			Meaning:   "No replica follows the stream.",
 			Threshold: "no replica is ready",
 		}),
-		// A receiver that is part of an exporter goes with it, which has an alert.
-		single("BotReceiverDown", Recent{
+		// Receivers that run inside an exporter are excluded, because BotExporterDown covers them.
+		singleRule("BotReceiverDown", Recent{
 			Common: Common{Severity: critical, For: 5 * minute}, Lookback: day,
 		}, func(sel selection, s Recent) promql.Expr {
 			received := sel.scope.Of(self.ReceivedEvents)
 			exporter := sel.scope.Of(self.Ready).EachOver("last_over_time", s.Lookback.window()).Aggregate("group", promql.Job)
 			refused := sel.scope.Of(self.ReceiverRefused).Is(self.ReceiverRefused.Labels[0], "not_stored")
-			return gone(received, s).Unless(exporter).
-				Or(refused.Increase(gap.window()).Sum(promql.Job).Where(">", 0).Unless(received.Increase(gap.window()).Sum(promql.Job).Where(">", 0)))
+			return disappearedJobs(received, s).Unless(exporter).
+				Or(refused.Increase(scrapeGapTolerance.window()).Sum(promql.Job).Where(">", 0).Unless(received.Increase(scrapeGapTolerance.window()).Sum(promql.Job).Where(">", 0)))
 		}, Alert{
-			Dashboard:   []metric.Label{}, // which has exporters to select
+			Dashboard:   []metric.Label{}, // the dashboard's job variable lists only exporters
 			Summary:     "{{ $labels.job }} takes no events: what bots send over HTTP is missing from all KPIs.",
 			Description: "Prometheus cannot scrape the receiver of {{ $labels.job }}, or it stores none of the events that it gets.",
 			Meaning:     "Bots cannot send events over HTTP.",
 			Threshold:   "no receiver in most of the last 10 minutes, or one that stores nothing of what it gets",
 		}),
-		// It fires when partitions are not scraped at all, too: those that are tell how many there should be.
-		single("BotPartitionMissing", Common{Severity: critical, For: 10 * minute}, func(sel selection, s Common) promql.Expr {
+		// This also fires if a partition is not scraped at all, because the other exporters report
+		// how many partitions there should be.
+		singleRule("BotPartitionMissing", Common{Severity: critical, For: 10 * minute}, func(sel selection, s Common) promql.Expr {
 			ready := sel.last(self.Ready).Max(promql.Job, promql.Partition).Sum(promql.Job)
 			return sel.last(self.Partitions).Max(promql.Job).Sub(ready).Where(">", 0)
 		}, Alert{
@@ -86,8 +90,9 @@ func onExporter() []row {
 			Meaning:   "Fewer partitions are counted than there are.",
 			Threshold: "a partition has no exporter that is ready",
 		}),
-		// It fires when old and new partitions, or partitions and an exporter of the whole stream, are one job.
-		single("BotPartitionsMixed", Common{Severity: warning, For: 10 * minute}, func(sel selection, s Common) promql.Expr {
+		// This fires if one job mixes old and new partitions, or partitions and an exporter that
+		// reads the whole stream.
+		singleRule("BotPartitionsMixed", Common{Severity: warning, For: 10 * minute}, func(sel selection, s Common) promql.Expr {
 			return sel.last(self.Partitions).Max(promql.Job).Compare(">", sel.last(self.Partitions).Min(promql.Job))
 		}, Alert{
 			Summary: "The exporters of {{ $labels.job }} expect different numbers of partitions: KPIs are too low.",
@@ -96,9 +101,9 @@ func onExporter() []row {
 			Meaning:   "Exporters of one job expect different numbers of partitions.",
 			Threshold: "exporters of one job expect different numbers of partitions",
 		}),
-		single("BotEventsMisplaced", Count{
+		singleRule("BotEventsMisplaced", Count{
 			Common: Common{Severity: warning}, Window: hour, Above: 0,
-		}, more(collectors.All(self.Misplaced)), Alert{
+		}, countAbove(collectors.All(self.Misplaced)), Alert{
 			Summary: "About {{ $value | printf \"%.0f\" }} events of {{ $labels.job }} were counted in the wrong partition: people may count twice.",
 			Description: "In the last {window:words}, about {{ $value | printf \"%.0f\" }} events of {{ $labels.job }} were in another partition " +
 				"than the one where they belong. Each counts, but users and chats that are spread over two partitions count twice. " +
@@ -106,8 +111,9 @@ func onExporter() []row {
 			Meaning:   "Events are in another partition than the one where they belong.",
 			Threshold: "more than {above} in {window}",
 		}),
-		// It finds targets that differ in nothing but their address: replicas of one exporter, whose numbers are added up.
-		single("BotCountedTwice", Common{Severity: warning, For: 5 * minute}, func(sel selection, s Common) promql.Expr {
+		// Targets that differ only in their address are replicas, and without replica_labels their
+		// values are summed.
+		singleRule("BotCountedTwice", Common{Severity: warning, For: 5 * minute}, func(sel selection, s Common) promql.Expr {
 			if len(sel.scope.Replicas) > 0 {
 				return promql.Expr{}
 			}
@@ -119,21 +125,21 @@ func onExporter() []row {
 			Meaning:   "Replicas are counted as often as there are.",
 			Threshold: "more than one exporter with the same target labels",
 		}),
-		single("BotCountedAnew", Recent{
+		singleRule("BotCountedAnew", Recent{
 			Common: Common{Severity: warning}, Lookback: day,
 		}, func(sel selection, s Recent) promql.Expr {
 			began := func(function string) promql.Expr {
 				return sel.scope.Of(self.FirstEvent).Each().Where(">", 0).Over(function, s.Lookback.window(), promql.For(time.Minute))
 			}
-			return began("max_over_time").Compare(">", began("min_over_time")) // changes() counts the first value in VictoriaMetrics
+			return began("max_over_time").Compare(">", began("min_over_time")) // avoids changes(), which counts the first sample in VictoriaMetrics
 		}, Alert{
-			Summary: onInstance + " lost its state and counted the stream anew: totals over this moment may be far too high.",
-			Description: "In the last {lookback:words}, " + onInstance +
+			Summary: instanceText + " lost its state and counted the stream anew: totals over this moment may be far too high.",
+			Description: "In the last {lookback:words}, " + instanceText +
 				" began to count at another event than before. Its counters fell, which Prometheus takes for a restart from zero.",
 			Meaning:   "The state was lost, and the stream no longer holds all that was counted.",
 			Threshold: "counters began anew in {lookback}",
 		}),
-		single("BotStreamIdentityBroken", Common{Severity: critical, For: minute}, func(sel selection, s Common) promql.Expr {
+		singleRule("BotStreamIdentityBroken", Common{Severity: critical, For: minute}, func(sel selection, s Common) promql.Expr {
 			field := self.Mismatch.Labels[0]
 			return sel.last(self.Mismatch).Max(promql.Job, field).Where(">", 0)
 		}, Alert{
@@ -144,9 +150,9 @@ func onExporter() []row {
 			Meaning:   "The stream was deleted, replaced, restored or rewound.",
 			Threshold: "the stream is another one than the one counted",
 		}),
-		single("BotBrokerLostMessages", Count{
+		singleRule("BotBrokerLostMessages", Count{
 			Common: Common{Severity: warning}, Window: hour, Above: 0,
-		}, more(collectors.All(self.BrokerLost)), Alert{
+		}, countAbove(collectors.All(self.BrokerLost)), Alert{
 			Summary: "The NATS server of {{ $labels.job }} lost about {{ $value | printf \"%.0f\" }} counted messages: others may be missing for " +
 				"good.",
 			Description: "In the last {window:words}, the NATS server of {{ $labels.job }} lost the last messages of the stream, about {{ $value " +
@@ -155,32 +161,33 @@ func onExporter() []row {
 			Meaning:   "The stream lost its last messages, and the exporter resumed after the last one that both have.",
 			Threshold: "more than {above} in {window}",
 		}),
-		single("BotExporterLagging", Lag{
+		singleRule("BotExporterLagging", Lag{
 			Common: Common{Severity: warning, For: 10 * minute}, Above: 10_000, Stuck: 15 * minute,
 		}, func(sel selection, s Lag) promql.Expr {
 			stuck := sel.scope.Of(self.AppliedSequence).EachOver("changes", s.Stuck.window()).Where("==", 0)
 			return sel.last(self.Lag).Where(">", s.Above).Or(sel.last(self.Lag).Where(">", 0).And(stuck))
 		}, Alert{
-			Summary: onInstance + " is {{ $value | humanize }} messages behind the stream: KPIs are out of date.",
-			Description: onInstance + " still has to apply {{ $value | humanize }} messages. The limit is {above}, or any number if nothing was " +
+			Summary: instanceText + " is {{ $value | humanize }} messages behind the stream: KPIs are out of date.",
+			Description: instanceText + " still has to apply {{ $value | humanize }} messages. The limit is {above}, or any number if nothing was " +
 				"applied for {stuck:amount}.",
 			Meaning:   "Messages on the stream wait to be counted.",
 			Threshold: "more than {above} messages, or any without progress in {stuck}",
 		}),
-		single("BotCheckpointStale", Age{
+		singleRule("BotCheckpointStale", Age{
 			Common: Common{Severity: warning, For: 5 * minute}, Above: 5 * minute,
 		}, func(sel selection, s Age) promql.Expr {
 			return sel.last(self.CheckpointAge).Where(">", s.Above.seconds())
 		}, Alert{
-			Summary: "The last checkpoint of " + onInstance + " is {{ $value | humanizeDuration }} old: its state is not being saved.",
-			Description: onInstance + " saved its state {{ $value | humanizeDuration }} ago. The limit is {above:amount}. After a crash it would " +
+			Summary: "The last checkpoint of " + instanceText + " is {{ $value | humanizeDuration }} old: its state is not being saved.",
+			Description: instanceText + " saved its state {{ $value | humanizeDuration }} ago. The limit is {above:amount}. After a crash it would " +
 				"replay the stream since then, if the stream still has it.",
 			Meaning:   "Checkpoints are not being written.",
 			Threshold: "older than {above}",
 		}),
-		// It compares digests of the same message only: replicas need not reach a mark at the same time. Each slot of a
-		// digest lasts until fifteen more marks have passed, so that scrapes of both replicas see it.
-		single("BotReplicasDiverged", Common{Severity: warning}, func(sel selection, s Common) promql.Expr {
+		// Compare only digests for the same sequence number, because replicas reach it at different
+		// times. A digest stays in its slot until fifteen more have been computed, so that scrapes
+		// of both replicas can see it.
+		singleRule("BotReplicasDiverged", Common{Severity: warning}, func(sel selection, s Common) promql.Expr {
 			slot := append([]metric.Label{promql.Job}, self.Digest.Labels...)
 			digests, sequences := sel.scope.Of(self.Digest).Each(), sel.scope.Of(self.DigestSequence).Each()
 			differ := digests.Aggregate("stddev", slot...).Where(">", 0)
@@ -193,10 +200,10 @@ func onExporter() []row {
 			Meaning:   "Two replicas that should have the same state do not.",
 			Threshold: "two digests of one sequence",
 		}),
-		single("BotConfigReloadFailed", Common{Severity: warning, For: 5 * minute},
+		singleRule("BotConfigReloadFailed", Common{Severity: warning, For: 5 * minute},
 			func(sel selection, s Common) promql.Expr { return sel.last(self.ConfigReloaded).Where("==", 0) }, Alert{
-				Summary: onInstance + " could not reload its configuration file: it may not start again.",
-				Description: onInstance + " could not read or apply its configuration file, and keeps the previous configuration. " +
+				Summary: instanceText + " could not reload its configuration file: it may not start again.",
+				Description: instanceText + " could not read or apply its configuration file, and keeps the previous configuration. " +
 					"With the file as it is, it may not start again.",
 				Meaning:   "The configuration file could not be reloaded.",
 				Threshold: "the last reload failed",
@@ -206,27 +213,27 @@ func onExporter() []row {
 		}, func(sel selection, s Age) {
 			a := Alert{
 				Expr: sel.last(self.BrokerClock).Func("abs").Where(">", s.Above.seconds()),
-				Summary: "The clocks of the NATS server and of " + onInstance +
+				Summary: "The clocks of the NATS server and of " + instanceText +
 					" are {{ $value | humanizeDuration }} apart: times of events are not reliable.",
-				Description: "The clock of the NATS server and that of " + onInstance +
+				Description: "The clock of the NATS server and that of " + instanceText +
 					" are {{ $value | humanizeDuration }} apart. The limit is {above:amount}.",
 				Meaning:   "The clock of the NATS server or of the exporter is wrong, or was.",
 				Threshold: "more than {above} apart",
 			}
-			sel.alert(a)
-			s.For = 0 // it is certain at once
+			sel.addAlert(a)
+			s.For = 0 // a stalled clock is certain, so fire immediately
 			a.Suffix, a.Settings, a.Labels = "stalled", s, map[string]string{"state": "stalled"}
 			a.Expr = sel.last(self.StalledUntil).Compare(">", promql.Time().Add(promql.Number(s.Above.seconds())))
-			a.Summary = "Chats, days and windows of " + onInstance +
+			a.Summary = "Chats, days and windows of " + instanceText +
 				" stand still until {{ $value | humanizeTimestamp }}: the clock of the NATS server was ahead."
 			a.Description = "NATS stored messages with a time ahead, and now stores them with the right one. Until {{ $value | humanizeTimestamp " +
-				"}}, no chat or day of " + onInstance + " ends, and no user leaves a window. Totals of messages go on."
+				"}}, no chat or day of " + instanceText + " ends, and no user leaves a window. Totals of messages go on."
 			a.Threshold = "at once when its times go back, and are more than {above} behind"
-			sel.alert(a)
+			sel.addAlert(a)
 		}),
-		single("BotStreamUnread", Common{Severity: critical, For: 5 * minute}, func(sel selection, s Common) promql.Expr {
+		singleRule("BotStreamUnread", Common{Severity: critical, For: 5 * minute}, func(sel selection, s Common) promql.Expr {
 			setting := self.Advice.Labels[0]
-			return sel.scope.Of(self.Advice).Is(setting, "subjects", "origin").EachOver("last_over_time", gap.window()).Max(promql.Job, setting).
+			return sel.scope.Of(self.Advice).Is(setting, "subjects", "origin").EachOver("last_over_time", scrapeGapTolerance.window()).Max(promql.Job, setting).
 				Where(">", 0)
 		}, Alert{
 			Summary: "{{ $labels.job }} does not get what bots publish ({{ $labels.setting }}): KPIs stand still or are too low.",
@@ -235,14 +242,14 @@ func onExporter() []row {
 			Meaning:   "The stream has no messages on the subjects that the exporter reads, or does not copy all of its origin.",
 			Threshold: "the stream does not get what the exporter is to read",
 		}),
-		single("BotSeriesNearLimit", Usage{
+		singleRule("BotSeriesNearLimit", Usage{
 			Common: Common{Severity: warning, For: 15 * minute}, Above: 0.9,
 		}, func(sel selection, s Usage) promql.Expr {
 			return sel.last(self.Series).Div(sel.last(self.SeriesLimit)).Where(">", s.Above)
 		}, Alert{
-			Summary: onInstance + " has used {{ $value | humanizePercentage }} of limits.series: new label values will soon be counted as " +
+			Summary: instanceText + " has used {{ $value | humanizePercentage }} of limits.series: new label values will soon be counted as " +
 				"__other__.",
-			Description: onInstance + " has {{ $value | humanizePercentage }} of the samples that limits.series allows. The limit of the alert is " +
+			Description: instanceText + " has {{ $value | humanizePercentage }} of the samples that limits.series allows. The limit of the alert is " +
 				"{above:percent}. At 100%, new bots, channels and other label values are counted as __other__.",
 			Meaning:   "The KPIs have nearly as many samples as they may.",
 			Threshold: "more than {above:percent} of `limits.series`",

@@ -33,7 +33,7 @@ func FuzzDecode(f *testing.F) {
 }
 
 // Long settings take no more than their share of time, also where all is wrong.
-func TestLongSettings(t *testing.T) {
+func TestDecodeHandlesLargeInvalidInputInTime(t *testing.T) {
 	for _, text := range watchdog.Long(200_000,
 		[3]string{"windows: [", "x, ", "]"}, [3]string{"windows: [", "[x], ", "]"}, [3]string{"", "a: 1\n", ""}, [3]string{"overrides: [", "{bot: 1, alerts: x}, ", "]"},
 		[3]string{"overrides: [", "{}, ", "]"}, [3]string{"a: ", "{above: ", ""}, [3]string{"a: ", "{a_count: 1.000, b: ", ""},

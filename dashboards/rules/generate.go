@@ -12,7 +12,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
-// Files below deploy.
+// Paths of the generated files, relative to the output directory.
 const (
 	rulesDir       = "prometheus/rules/"
 	thresholdsFile = "prometheus/thresholds.yml"
@@ -21,10 +21,10 @@ const (
 	grafanaFile    = "grafana/provisioning/alerting/bot-exporter.yaml"
 )
 
-// First lines of files.
+// Header lines of the generated files.
 const (
-	generated = "# Generated from the metric definitions; do not edit. To change thresholds, see %sREADME.md.\n"
-	defaults  = "# All settings of rules and alerts with their defaults. Generated: copy what you want to change into your own file, see " +
+	generatedHeader  = "# Generated from the metric definitions; do not edit. To change thresholds, see %sREADME.md.\n"
+	thresholdsHeader = "# All settings of rules and alerts with their defaults. Generated: copy what you want to change into your own file, see " +
 		"README.md.\n"
 )
 
@@ -35,14 +35,14 @@ type builder struct {
 	module  string
 	records []Record
 	alerts  []*Alert
-	limits  map[string]Limit // of KPIs
+	limits  map[string]Limit // keyed by KPI name
 	errs    []error
 }
 
 func newBuilder(cfg Config) *builder {
-	cfg.Alerts, cfg.Overrides = cfg.Alerts.withNamed(), slices.Clone(cfg.Overrides)
+	cfg.Alerts, cfg.Overrides = cfg.Alerts.propagateDisabled(), slices.Clone(cfg.Overrides)
 	for i := range cfg.Overrides {
-		cfg.Overrides[i].Alerts = cfg.Overrides[i].Alerts.withNamed()
+		cfg.Overrides[i].Alerts = cfg.Overrides[i].Alerts.propagateDisabled()
 	}
 	b := &builder{cfg: cfg, scope: promql.Rules(), limits: map[string]Limit{}}
 	if s := strings.TrimSpace(cfg.Selector); s != "" {
@@ -52,7 +52,8 @@ func newBuilder(cfg Config) *builder {
 	return b
 }
 
-// ReplicaLabels returns the target labels in which replicas differ; none where exporters are added up.
+// ReplicaLabels returns the target labels in which replicas differ, or nil if all exporters are
+// summed.
 func (c Config) ReplicaLabels() []string {
 	if len(c.Replicas) == 0 {
 		return nil
@@ -73,14 +74,14 @@ func (b *builder) build() ([]Record, []*Alert, error) {
 	return b.records, b.alerts, nil
 }
 
-// Rules returns all rules.
+// Rules builds all recording rules and alerts.
 func Rules(cfg Config) ([]Record, []*Alert, error) {
 	if err := cfg.validate(); err != nil {
 		return nil, nil, err
 	}
 	b := newBuilder(cfg)
-	for _, r := range rows() {
-		r.rules(b, r)
+	for _, r := range alertSpecs() {
+		r.addRules(b, r)
 	}
 	for _, m := range records {
 		b.module = m.module
@@ -89,7 +90,7 @@ func Rules(cfg Config) ([]Record, []*Alert, error) {
 	return b.build()
 }
 
-// modules are those of alerts, in their order.
+// modules returns the modules of the alerts in order of first appearance.
 func modules(alerts []*Alert) []string {
 	var list []string
 	for _, a := range alerts {
@@ -100,67 +101,68 @@ func modules(alerts []*Alert) []string {
 	return list
 }
 
-// Generate returns the content of all files by their paths below deploy. Recorded series have a file of their own, which nothing needs:
-// but for those of the exporter, by which dashboards know that rules are evaluated.
+// Generate returns the contents of all rule files, keyed by their paths relative to the output
+// directory. Recording rules go into a separate, optional file. The exporter's recording rules are
+// the exception, because dashboards use them to detect that rules are being evaluated.
 func Generate(cfg Config) (map[string][]byte, error) {
 	list, alerts, err := Rules(cfg)
 	if err != nil {
 		return nil, fmt.Errorf("rules: %w", err)
 	}
 	out := map[string][]byte{}
-	w := writer{out: out}
+	w := fileWriter{out: out}
 	var all, recorded []group
 	add := func(file string, whole []group) {
 		var groups []group
 		for _, g := range whole {
-			groups = append(groups, split(g)...)
+			groups = append(groups, splitGroup(g)...)
 		}
-		w.yaml(rulesDir+"bot-"+file+".yml", fmt.Sprintf(generated, "../"), ruleFile{groups})
+		w.yaml(rulesDir+"bot-"+file+".yml", fmt.Sprintf(generatedHeader, "../"), ruleFile{groups})
 		all = append(all, groups...)
 	}
 	for _, m := range modules(alerts) {
-		groups := alerting(cfg, m, alerts)
+		groups := alertGroups(cfg, m, alerts)
 		if m == "exporter" {
-			groups = append(recording(m, list), groups...)
+			groups = append(recordingGroups(m, list), groups...)
 		}
 		add(m, groups)
 	}
 	for _, m := range records {
 		if m.module != "exporter" {
-			recorded = append(recorded, recording(m.module, list)...)
+			recorded = append(recorded, recordingGroups(m.module, list)...)
 		}
 	}
 	add("recorded", recorded)
-	w.yaml(operatorFile, fmt.Sprintf(generated, "../prometheus/"), operator(cfg, all))
-	w.yaml(grafanaFile, fmt.Sprintf(generated, "../../../prometheus/"), grafana(cfg, alerts))
-	_, explained, err := Rules(cfg.budgeted())
+	w.yaml(operatorFile, fmt.Sprintf(generatedHeader, "../prometheus/"), operatorManifest(cfg, all))
+	w.yaml(grafanaFile, fmt.Sprintf(generatedHeader, "../../../prometheus/"), grafanaProvisioning(cfg, alerts))
+	_, documentedAlerts, err := Rules(cfg.withExampleBudget())
 	if err != nil {
 		return nil, fmt.Errorf("rules: %w", err)
 	}
-	settings, err := documented(cfg, explained)
+	settings, err := documentedConfig(cfg, documentedAlerts)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", thresholdsFile, err)
 	}
-	w.yaml(thresholdsFile, defaults, settings)
-	text, err := readme(cfg, explained)
+	w.yaml(thresholdsFile, thresholdsHeader, settings)
+	text, err := readme(cfg, documentedAlerts)
 	w.put(readmeFile, text, err)
 	return out, w.err
 }
 
-// writer writes files and keeps the first error.
-type writer struct {
+// fileWriter collects generated files and keeps the first error.
+type fileWriter struct {
 	out map[string][]byte
 	err error
 }
 
-func (w *writer) yaml(path, head string, v any) {
+func (w *fileWriter) yaml(path, head string, v any) {
 	b := bytes.NewBufferString(head)
 	e := yaml.NewEncoder(b)
 	e.SetIndent(2)
 	w.put(path, b, e.Encode(v))
 }
 
-func (w *writer) put(path string, b *bytes.Buffer, err error) {
+func (w *fileWriter) put(path string, b *bytes.Buffer, err error) {
 	if err != nil && w.err == nil {
 		w.err = fmt.Errorf("%s: %w", path, err)
 	}

@@ -9,12 +9,13 @@ import (
 	"strings"
 )
 
-// released has the uids of all alerts that any release had for Grafana, which keeps what no file has any more.
+// releasedUIDs lists the Grafana alert UIDs of all releases. Grafana keeps an alert that disappears
+// from its provisioning files, so obsolete alerts must be deleted explicitly.
 //
 //go:embed uids.txt
-var released string
+var releasedUIDs string
 
-// Shapes of Grafana's file provisioning, which are not those of its HTTP API.
+// provisioning is a Grafana alert provisioning file. Its schema differs from Grafana's HTTP API.
 type provisioning struct {
 	APIVersion  int            `yaml:"apiVersion"`
 	Groups      []grafanaGroup `yaml:"groups"`
@@ -42,8 +43,8 @@ type grafanaRule struct {
 	NoDataState   string            `yaml:"noDataState"`
 	ExecErrState  string            `yaml:"execErrState"`
 	For           string            `yaml:"for"`
-	KeepFiringFor string            `yaml:"keepFiringFor,omitempty"`         // older Grafana ignores it
-	MissingEvals  int               `yaml:"missing_series_evals_to_resolve"` // and this
+	KeepFiringFor string            `yaml:"keepFiringFor,omitempty"`         // ignored by older Grafana versions
+	MissingEvals  int               `yaml:"missing_series_evals_to_resolve"` // ignored by older Grafana versions
 	Annotations   map[string]string `yaml:"annotations"`
 	Labels        map[string]string `yaml:"labels"`
 	IsPaused      bool              `yaml:"isPaused"`
@@ -61,9 +62,9 @@ type timeRange struct {
 	To   int `yaml:"to"`
 }
 
-const expressions = "__expr__" // Grafana's own data source
+const expressionDatasource = "__expr__" // Grafana's built-in data source for expressions
 
-func grafana(cfg Config, alerts []*Alert) provisioning {
+func grafanaProvisioning(cfg Config, alerts []*Alert) provisioning {
 	p, taken := provisioning{APIVersion: 1}, map[string]bool{}
 	for _, m := range modules(alerts) {
 		g := grafanaGroup{OrgID: 1, Name: "bot-" + m, Folder: cfg.Folder, Interval: interval}
@@ -71,18 +72,18 @@ func grafana(cfg Config, alerts []*Alert) provisioning {
 			if a.Module != m {
 				continue
 			}
-			r := a.grafana(cfg)
-			for n := 2; taken[r.UID]; n++ { // bots whose names differ only in what a uid cannot have
+			r := a.grafanaRule(cfg)
+			for n := 2; taken[r.UID]; n++ { // bot names can differ only in characters that UIDs do not allow
 				next := *a
 				next.Suffix += fmt.Sprint(" ", n)
-				r = next.grafana(cfg)
+				r = next.grafanaRule(cfg)
 			}
 			taken[r.UID] = true
 			g.Rules = append(g.Rules, r)
 		}
 		p.Groups = append(p.Groups, g)
 	}
-	known := append(strings.Fields(released), cfg.Known...)
+	known := append(strings.Fields(releasedUIDs), cfg.Known...)
 	slices.Sort(known)
 	for _, uid := range slices.Compact(known) {
 		if !taken[uid] {
@@ -92,10 +93,13 @@ func grafana(cfg Config, alerts []*Alert) provisioning {
 	return p
 }
 
-// grafana makes three steps of an alert: A asks Prometheus, which gives only what fires, B takes the value, and C lets each
-// value pass, as none is negative. No data is no alert. What still fires beside another alert of the rule that has ended is missing from A:
-// Grafana keeps it for so many evaluations, and not for KeepFiringFor.
-func (a *Alert) grafana(cfg Config) grafanaRule {
+// grafanaRule converts an alert to a Grafana rule with three steps. A queries Prometheus, which
+// returns only the series that meet the condition. B reduces each series to its value. C accepts
+// every value, because none is negative. An empty result means that nothing fires.
+//
+// If one instance of a rule recovers while others still fire, its series disappears from A. Grafana
+// then keeps it firing for MissingEvals evaluations instead of for KeepFiringFor.
+func (a *Alert) grafanaRule(cfg Config) grafanaRule {
 	r := grafanaRule{
 		UID: a.uid(), Title: strings.TrimSpace(a.Name + " " + a.Suffix), Condition: "C",
 		NoDataState: "OK", ExecErrState: "KeepLast", MissingEvals: max(1, int(a.KeepFiring/minute)),
@@ -106,22 +110,22 @@ func (a *Alert) grafana(cfg Config) grafanaRule {
 				"datasource": map[string]any{"type": "prometheus", "uid": cfg.Datasource},
 				"intervalMs": 60000, "maxDataPoints": 43200,
 			}},
-			{"B", timeRange{0, 0}, expressions, map[string]any{
+			{"B", timeRange{0, 0}, expressionDatasource, map[string]any{
 				"refId": "B", "type": "reduce", "expression": "A", "reducer": "last",
-				"datasource": map[string]any{"type": expressions, "uid": expressions},
+				"datasource": map[string]any{"type": expressionDatasource, "uid": expressionDatasource},
 			}},
-			{"C", timeRange{0, 0}, expressions, map[string]any{
+			{"C", timeRange{0, 0}, expressionDatasource, map[string]any{
 				"refId": "C", "type": "threshold", "expression": "B",
-				"datasource": map[string]any{"type": expressions, "uid": expressions},
+				"datasource": map[string]any{"type": expressionDatasource, "uid": expressionDatasource},
 				"conditions": []any{map[string]any{
 					"evaluator": map[string]any{"type": "gt", "params": []float64{-1}},
 				}},
 			}},
 		},
 	}
-	r.Title = literal(r.Title)
+	r.Title = escapeDollars(r.Title)
 	for name, value := range r.Labels {
-		r.Labels[name] = literal(value)
+		r.Labels[name] = escapeDollars(value)
 	}
 	if a.OnError {
 		r.ExecErrState = "Error"
@@ -129,29 +133,33 @@ func (a *Alert) grafana(cfg Config) grafanaRule {
 	if a.KeepFiring > 0 {
 		r.KeepFiringFor = a.KeepFiring.String()
 	}
-	if p, ok := cfg.Panels[a.Name]; ok { // Grafana shows the alert on this panel, and links it
+	if p, ok := cfg.Panels[a.Name]; ok { // Grafana shows the alert on this panel and links to it
 		r.Annotations["__dashboardUid__"], r.Annotations["__panelId__"] = p.Dashboard, fmt.Sprint(p.ID)
 	}
 	return r
 }
 
-// grafanaText translates a text of Prometheus. Provisioning replaces $names by environment variables, so the text reads
-// the fields behind them. Grafana fills it in without data as well, when there is no value.
+// grafanaText converts a Prometheus annotation template to Grafana's syntax. Provisioning would
+// replace $value and $labels with environment variables, so the result uses the underlying fields
+// instead. It also guards against a missing value, because Grafana expands the template even if
+// there is no data.
 func grafanaText(text string) string {
-	text = valueOf.ReplaceAllString(text, "{{ with .Values.B }}{{ .Value$1 }}{{ end }}")
+	text = valueAction.ReplaceAllString(text, "{{ with .Values.B }}{{ .Value$1 }}{{ end }}")
 	return strings.ReplaceAll(text, "$labels", ".Labels")
 }
 
-// literal keeps provisioning from replacing what follows a $ in the name of a bot. It leaves expressions as they are.
-func literal(text string) string { return strings.ReplaceAll(text, "$", "$$") }
+// escapeDollars keeps provisioning from treating a $ in a bot name as an environment variable.
+// Query expressions need no escaping, because provisioning does not expand them.
+func escapeDollars(text string) string { return strings.ReplaceAll(text, "$", "$$") }
 
 var (
-	valueOf   = regexp.MustCompile(`\{\{ \$value( \|[^}]*)? \}\}`)
-	wordStart = regexp.MustCompile(`([a-z0-9])([A-Z])|([A-Z])([A-Z][a-z])`)
-	notInUID  = regexp.MustCompile(`[^a-z0-9]+`)
+	valueAction = regexp.MustCompile(`\{\{ \$value( \|[^}]*)? \}\}`)
+	wordStart   = regexp.MustCompile(`([a-z0-9])([A-Z])|([A-Z])([A-Z][a-z])`)
+	notInUID    = regexp.MustCompile(`[^a-z0-9]+`)
 )
 
-// uid is BotCSATLow as bot-csat-low. Grafana allows 40 characters: of longer ones, a hash is the end.
+// uid returns the alert's Grafana UID, such as bot-csat-low for BotCSATLow. Grafana allows 40
+// characters, so longer UIDs are truncated and end in a hash.
 func (a *Alert) uid() string {
 	s := strings.ToLower(wordStart.ReplaceAllString(a.Name+" "+a.Suffix, "$1$3-$2$4"))
 	s = strings.Trim(notInUID.ReplaceAllString(s, "-"), "-")

@@ -12,13 +12,13 @@ import (
 func (c *Config) checkLinks(w *Warnings) error {
 	const needsHost = "must begin with https:// or http:// and a host"
 	if !isAbsolute(Fill(c.ConversationsURL, func(string) string { return "0" })) {
-		return wrong("conversations_url", c.ConversationsURL, true, needsHost)
+		return errorIf("conversations_url", c.ConversationsURL, true, needsHost)
 	}
-	if m := unknownHole.FindStringSubmatch(placeholder.ReplaceAllString(c.ConversationsURL, "")); m != nil {
+	if m := unknownPlaceholder.FindStringSubmatch(placeholder.ReplaceAllString(c.ConversationsURL, "")); m != nil {
 		w.Add("rules.conversations_url", c.ConversationsURL,
 			m[1]+" is not replaced; use only {bot}, {channel}, {from} and {to}, and write other braces as %7B and %7D")
 	}
-	if !isTemplate(filled(c.ConversationsURL)) {
+	if !isTemplate(withLabelTemplates(c.ConversationsURL)) {
 		w.Add("rules.conversations_url", c.ConversationsURL, invalidTemplate)
 		c.ConversationsURL = placeholderOrBrace.ReplaceAllStringFunc(c.ConversationsURL, func(match string) string {
 			if len(match) > 1 {
@@ -77,32 +77,35 @@ func isTemplate(text string) bool {
 	return err == nil
 }
 
-// Placeholders of an address, as people write them, and what looks like one.
+// Patterns for the supported URL placeholders, which may vary in case, spacing and braces, and for
+// unsupported ones.
 var (
-	placeholder = regexp.MustCompile(`(?i)\{+ *(bot|channel|from|to) *\}+`)
-	unknownHole = regexp.MustCompile(`(?:^|[^{$])(\{[A-Za-z_]+\})`)
+	placeholder        = regexp.MustCompile(`(?i)\{+ *(bot|channel|from|to) *\}+`)
+	unknownPlaceholder = regexp.MustCompile(`(?:^|[^{$])(\{[A-Za-z_]+\})`)
 )
 
-// Fill puts values in for the placeholders of an address: bot, channel, from and to.
+// Fill replaces the placeholders {bot}, {channel}, {from} and {to} in a URL with the results of
+// value.
 func Fill(address string, value func(name string) string) string {
-	return placeholder.ReplaceAllStringFunc(address, func(hole string) string { return value(strings.ToLower(strings.Trim(hole, "{ }"))) })
+	return placeholder.ReplaceAllStringFunc(address, func(match string) string { return value(strings.ToLower(strings.Trim(match, "{ }"))) })
 }
 
-// filled is an address with what Prometheus puts in for the placeholders.
-func filled(address string) string {
+// withLabelTemplates replaces the placeholders in a URL with Prometheus templates.
+func withLabelTemplates(address string) string {
 	return Fill(address, func(name string) string {
 		switch name {
 		case "from":
-			return at(-3 * hour)
+			return timeTemplate(-3 * hour)
 		case "to":
-			return at(hour)
+			return timeTemplate(hour)
 		default:
 			return "{{ $labels." + name + " | urlquery }}"
 		}
 	})
 }
 
-// at writes a moment near the time of evaluation, in Unix milliseconds.
-func at(after Duration) string {
-	return fmt.Sprintf(`{{ with query "1000 * vector(time() + %v)" }}{{ . | first | value | printf "%%.0f" }}{{ end }}`, after.seconds())
+// timeTemplate returns a template that expands to the evaluation time plus offset, in Unix
+// milliseconds.
+func timeTemplate(offset Duration) string {
+	return fmt.Sprintf(`{{ with query "1000 * vector(time() + %v)" }}{{ . | first | value | printf "%%.0f" }}{{ end }}`, offset.seconds())
 }

@@ -19,8 +19,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event/spelling"
 )
 
-// Decode reads settings over the defaults that to holds: what is absent keeps its default, what is unknown is an error.
-// Errors name the setting and what it may be, without types of Go. Doubtful values that can be read are added to the warnings.
+// Decode decodes YAML into to, which must already hold the defaults. Missing settings keep their
+// defaults, and unknown settings are errors. Errors name the setting and its valid values instead
+// of Go types. Values that are readable but probably mistakes are added to w.
 func Decode(text string, to any, w *Warnings) error {
 	file, parseErr := configfile.Parse([]byte(text))
 	if parseErr != nil {
@@ -29,38 +30,39 @@ func Decode(text string, to any, w *Warnings) error {
 			return parseErr
 		}
 	}
-	if err := keys(file); err != nil {
+	if err := checkDuplicateKeys(file); err != nil {
 		return err
 	}
 	d := yaml.NewDecoder(strings.NewReader(text))
 	d.KnownFields(true)
 	err := d.Decode(to)
-	var wrong *yaml.TypeError
+	var typeErr *yaml.TypeError
 	switch {
 	case err == nil, errors.Is(err, io.EOF):
 		if parseErr != nil {
 			*w = append(*w, "only the first YAML document is used, exactly as written: "+parseErr.Error())
 		}
 		warnAboutNames(file, w)
-		return thousands(file, w)
+		return checkThousandsSeparators(file, w)
 	case parseErr != nil:
 		return parseErr
-	case !errors.As(err, &wrong):
-		wrong = &yaml.TypeError{Errors: []string{err.Error()}}
+	case !errors.As(err, &typeErr):
+		typeErr = &yaml.TypeError{Errors: []string{err.Error()}}
 	}
 	var errs []error
-	for i, e := range wrong.Errors {
+	for i, e := range typeErr.Errors {
 		if i == maxErrors {
-			errs = append(errs, fmt.Errorf("and %d more", len(wrong.Errors)-i))
+			errs = append(errs, fmt.Errorf("and %d more", len(typeErr.Errors)-i))
 			break
 		}
-		errs = append(errs, errors.New(inWords(e, file, reflect.TypeOf(to))))
+		errs = append(errs, errors.New(explainYAMLError(e, file, reflect.TypeOf(to))))
 	}
 	return errors.Join(errs...)
 }
 
-// keys refuses duplicate keys. The YAML library does so too, but it returns an error for every pair of duplicates.
-func keys(n *yaml.Node) error {
+// checkDuplicateKeys returns an error for the first duplicate key. The YAML library also rejects
+// duplicates, but it returns an error for every pair of them.
+func checkDuplicateKeys(n *yaml.Node) error {
 	seen := map[string]bool{}
 	for i, item := range n.Content {
 		if n.Kind == yaml.MappingNode && i%2 == 0 {
@@ -69,39 +71,41 @@ func keys(n *yaml.Node) error {
 			}
 			seen[item.Value] = true
 		}
-		if err := keys(item); err != nil {
+		if err := checkDuplicateKeys(item); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// maxErrors is how many errors are told of a file, which is looked through for each.
+// maxErrors limits the number of errors reported for a file, because explaining each error searches
+// the whole file.
 const maxErrors = 20
 
-// Messages of the library, and of unfitFor.
+// Patterns for the error messages of the YAML library and of newTypeError.
 var (
-	unknown = regexp.MustCompile(`(?s)^line (\d+): field (.*?) not found in type .*$`)
-	unfit   = regexp.MustCompile("(?s)^line (\\d+): cannot unmarshal (!!\\w+)(?: `(.*?)(?:\\.\\.\\.)?`)? into (.+)$")
+	unknownFieldError = regexp.MustCompile(`(?s)^line (\d+): field (.*?) not found in type .*$`)
+	typeMismatchError = regexp.MustCompile("(?s)^line (\\d+): cannot unmarshal (!!\\w+)(?: `(.*?)(?:\\.\\.\\.)?`)? into (.+)$")
 )
 
-// unfitFor is the error of a value that a type of ours refuses, as the library writes those of its own.
-func unfitFor(n *yaml.Node, kind string) error {
+// newTypeError returns an error in the YAML library's format for a value that one of our types
+// rejects.
+func newTypeError(n *yaml.Node, kind string) error {
 	return &yaml.TypeError{Errors: []string{fmt.Sprintf("line %d: cannot unmarshal %s `%s` into %s", n.Line, n.ShortTag(), n.Value, kind)}}
 }
 
-// thousands reports numbers such as 1.000, which YAML reads as 1. They are an error only in amounts of money, where no release accepted
-// them.
-func thousands(file *yaml.Node, w *Warnings) (err error) {
-	find(file, "", func(path string, n *yaml.Node) bool {
-		if !thousand.MatchString(n.Value) {
+// checkThousandsSeparators reports numbers such as 1.000, which YAML reads as 1. They are errors
+// only in amounts of money, where no release accepted them, and warnings in counts.
+func checkThousandsSeparators(file *yaml.Node, w *Warnings) (err error) {
+	walkYAML(file, "", func(path string, n *yaml.Node) bool {
+		if !dottedThousands.MatchString(n.Value) {
 			return false
 		}
 		whole, decimal := strings.ReplaceAll(n.Value, ".", ""), strings.TrimRight(strings.TrimRight(n.Value, "0"), ".")
 		switch {
 		case moneySetting.MatchString(path):
 			err = fmt.Errorf("line %d: %s is %s; write %s or %s", n.Line, path, n.Value, whole, decimal)
-		case counted.MatchString(path):
+		case countSetting.MatchString(path):
 			w.Add(path, n.Value, fmt.Sprintf("it is read as %s; write %s if the point separates thousands", decimal, whole))
 		}
 		return err != nil
@@ -110,15 +114,15 @@ func thousands(file *yaml.Node, w *Warnings) (err error) {
 }
 
 var (
-	counted      = regexp.MustCompile(`(_count|above)$`)
-	moneySetting = regexp.MustCompile(`(budgets\[\d+\]|^value)\.amount$`)
-	thousand     = regexp.MustCompile(`^[1-9][0-9]{0,2}(\.[0-9]{3})+$`)
-	nameSetting  = regexp.MustCompile(`overrides\[\d+\]\.(bot|channel)$|^verified\.(evaluator|label)$`)
+	countSetting    = regexp.MustCompile(`(_count|above)$`)
+	moneySetting    = regexp.MustCompile(`(budgets\[\d+\]|^value)\.amount$`)
+	dottedThousands = regexp.MustCompile(`^[1-9][0-9]{0,2}(\.[0-9]{3})+$`)
+	nameSetting     = regexp.MustCompile(`overrides\[\d+\]\.(bot|channel)$|^verified\.(evaluator|label)$`)
 )
 
 // warnAboutNames warns about names that are empty, or that look like a list or a pattern.
 func warnAboutNames(file *yaml.Node, w *Warnings) {
-	find(file, "", func(path string, n *yaml.Node) bool {
+	walkYAML(file, "", func(path string, n *yaml.Node) bool {
 		n = cmp.Or(n.Alias, n)
 		if !nameSetting.MatchString(path) || n.ShortTag() == "!!null" {
 			return false
@@ -133,15 +137,16 @@ func warnAboutNames(file *yaml.Node, w *Warnings) {
 	})
 }
 
-func inWords(text string, file *yaml.Node, settings reflect.Type) string {
-	if m := unknown.FindStringSubmatch(text); m != nil {
+// explainYAMLError rewrites an error message from the YAML library in terms of the user's settings.
+func explainYAMLError(text string, file *yaml.Node, settings reflect.Type) string {
+	if m := unknownFieldError.FindStringSubmatch(text); m != nil {
 		hint := "thresholds.yml has those of rules"
-		if to := meant(m[1], m[2], file, settings); to != "" {
+		if to := suggestSetting(m[1], m[2], file, settings); to != "" {
 			hint = "did you mean " + to + "?"
 		}
 		return fmt.Sprintf("line %s: there is no setting %s here; %s", m[1], m[2], hint)
 	}
-	m := unfit.FindStringSubmatch(text)
+	m := typeMismatchError.FindStringSubmatch(text)
 	if m == nil {
 		return text
 	}
@@ -162,7 +167,7 @@ func inWords(text string, file *yaml.Node, settings reflect.Type) string {
 		must = "be a list, such as [1h, 1d]"
 	}
 	name := ""
-	find(file, "", func(path string, n *yaml.Node) bool {
+	walkYAML(file, "", func(path string, n *yaml.Node) bool {
 		found := fmt.Sprint(n.Line) == line && strings.HasPrefix(n.Value, value) && (tag == "" || n.ShortTag() == tag)
 		if found {
 			name, value = path, n.Value
@@ -175,11 +180,12 @@ func inWords(text string, file *yaml.Node, settings reflect.Type) string {
 	return fmt.Sprintf("line %s: %s%s must %s", line, cmp.Or(name, "the file"), value, must)
 }
 
-// alertsType has a field for each alert.
-var alertsType = sync.OnceValue(func() reflect.Type { return Defaults().Alerts.file().Type() })
+// alertsType returns a struct type that has one field per alert.
+var alertsType = sync.OnceValue(func() reflect.Type { return Defaults().Alerts.asStruct().Type() })
 
-// meant returns what an unknown setting in a line may be a misspelling of, among those that a type has in its place.
-func meant(line, name string, n *yaml.Node, t reflect.Type) string {
+// suggestSetting finds the unknown key name on the given line, and returns a similar key that is
+// valid in that position. It returns "" if there is none.
+func suggestSetting(line, name string, n *yaml.Node, t reflect.Type) string {
 	for t.Kind() == reflect.Pointer || t.Kind() == reflect.Slice {
 		t = t.Elem()
 	}
@@ -194,7 +200,7 @@ func meant(line, name string, n *yaml.Node, t reflect.Type) string {
 		}
 	}
 	for i, item := range n.Content {
-		of := t
+		itemType := t
 		if n.Kind == yaml.MappingNode {
 			if i%2 == 0 {
 				if item.Value == name && strconv.Itoa(item.Line) == line {
@@ -202,19 +208,20 @@ func meant(line, name string, n *yaml.Node, t reflect.Type) string {
 				}
 				continue
 			}
-			if of = fields[n.Content[i-1].Value]; of == nil {
+			if itemType = fields[n.Content[i-1].Value]; itemType == nil {
 				continue
 			}
 		}
-		if to := meant(line, name, item, of); to != "" {
+		if to := suggestSetting(line, name, item, itemType); to != "" {
 			return to
 		}
 	}
 	return ""
 }
 
-// find calls f with the values below a node and their names, until it returns true.
-func find(n *yaml.Node, path string, f func(path string, n *yaml.Node) bool) bool {
+// walkYAML calls f with n and each value below it, along with their paths. It stops and returns
+// true as soon as f does.
+func walkYAML(n *yaml.Node, path string, f func(path string, n *yaml.Node) bool) bool {
 	if n.Kind != yaml.DocumentNode && f(path, n) {
 		return true
 	}
@@ -229,7 +236,7 @@ func find(n *yaml.Node, path string, f func(path string, n *yaml.Node) bool) boo
 		case yaml.SequenceNode:
 			to = fmt.Sprintf("%s[%d]", path, i)
 		}
-		if find(item, to, f) {
+		if walkYAML(item, to, f) {
 			return true
 		}
 	}

@@ -10,8 +10,8 @@ import (
 )
 
 // What is wrong with a file gives one line for each mistake, with the setting, and no type of Go.
-func TestMistakesInFiles(t *testing.T) {
-	for text, says := range map[string]string{
+func TestInvalidSettingsGiveReadableErrors(t *testing.T) {
+	for text, want := range map[string]string{
 		"alerts:\n  BotFallbackRateHigh: {above: high}":               "line 2: alerts.BotFallbackRateHigh.above is high; it must be a number, such as 0.3 or 100",
 		"alerts: {BotFallbackRateHigh: {above: quite a lot}}":         "line 1: alerts.BotFallbackRateHigh.above is quite a lot; it must be a number, such as 0.3 or 100",
 		"alerts: {BotFallbackRateHigh: {under: 1}}":                   "line 1: there is no setting under here; thresholds.yml has those of rules",
@@ -62,7 +62,7 @@ func TestMistakesInFiles(t *testing.T) {
 		if err == nil {
 			err = c.Check(new(Warnings))
 		}
-		require.EqualError(t, err, says, text)
+		require.EqualError(t, err, want, text)
 	}
 	c := Defaults()
 	require.NoError(t, Decode("\ufeffgrafana_url: https://grafana.example.com/monitoring\r\n", &c, new(Warnings)))
@@ -70,7 +70,7 @@ func TestMistakesInFiles(t *testing.T) {
 }
 
 // What a person means is read: names as events have them, any letter case of placeholders and time zones.
-func TestMeaningIsCertain(t *testing.T) {
+func TestNamesPlaceholdersAndZonesAreNormalized(t *testing.T) {
 	c := Defaults()
 	require.NoError(t, Decode(`
 conversations_url: "https://chat.example.com/?b={Bot}&c={{ channel }}&p={{ $labels.job }}"
@@ -79,6 +79,6 @@ overrides:
 - {bot: " shop  assistant ", channel: "“web”, or fax"}
 `, &c, new(Warnings)))
 	require.NoError(t, c.Check(new(Warnings)))
-	require.Equal(t, []labelled{{metric.Bot, "shop assistant"}, {metric.Channel, "“web”, or fax"}}, c.Overrides[0].labels())
-	require.Equal(t, "https://chat.example.com/?b={{ $labels.bot | urlquery }}&c={{ $labels.channel | urlquery }}&p={{ $labels.job }}", filled(c.ConversationsURL))
+	require.Equal(t, []labelWithValue{{metric.Bot, "shop assistant"}, {metric.Channel, "“web”, or fax"}}, c.Overrides[0].labels())
+	require.Equal(t, "https://chat.example.com/?b={{ $labels.bot | urlquery }}&c={{ $labels.channel | urlquery }}&p={{ $labels.job }}", withLabelTemplates(c.ConversationsURL))
 }

@@ -14,9 +14,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 )
 
-// names is every metric that an expression may use, with its labels: the catalogue, the exporter's own and what is recorded. A label that
+// knownNames is every metric that an expression may use, with its labels: the catalogue, the exporter's own and what is recorded. A label that
 // has certain values is there with them, as in name{label}.
-func names(t *testing.T) map[string][]string {
+func knownNames(t *testing.T) map[string][]string {
 	t.Helper()
 	known := map[string][]string{"up": {}, "ALERTS": {"alertname", "alertstate", "bot", "channel", "severity"}}
 	defs := append(append(self.Defs(), self.Receiver()...), self.ResidentMemory, self.MemoryLimit)
@@ -50,8 +50,8 @@ func names(t *testing.T) map[string][]string {
 	return known
 }
 
-// targets are labels that every series has.
-var targets = []string{"job", "instance", "pod", "partition", "__name__"}
+// targetLabels are labels that every series has.
+var targetLabels = []string{"job", "instance", "pod", "partition", "__name__"}
 
 // checkNames finds metrics that do not exist, and labels that their metric does not have, or not with such a value, or, of an aggregation or
 // a match, no metric of the expression.
@@ -61,7 +61,7 @@ func checkNames(expr string, known map[string][]string) error {
 		return err
 	}
 	var metrics, listed []string
-	labels := slices.Clone(targets)
+	labels := slices.Clone(targetLabels)
 	parser.Inspect(parsed, func(n parser.Node, _ []parser.Node) error {
 		switch n := n.(type) {
 		case *parser.VectorSelector:
@@ -70,7 +70,7 @@ func checkNames(expr string, known map[string][]string) error {
 			}
 			labels = append(labels, known[n.Name]...)
 			for _, m := range n.LabelMatchers {
-				if !slices.Contains(known[n.Name], m.Name) && !slices.Contains(targets, m.Name) {
+				if !slices.Contains(known[n.Name], m.Name) && !slices.Contains(targetLabels, m.Name) {
 					listed = append(listed, n.Name+"{"+m.Name+"}")
 				} else if values := known[n.Name+"{"+m.Name+"}"]; len(values) > 0 && !slices.ContainsFunc(values, m.Matches) {
 					listed = append(listed, n.Name+"{"+m.String()+"}")
@@ -92,9 +92,9 @@ func checkNames(expr string, known map[string][]string) error {
 	return nil
 }
 
-func TestExpressionsUseTheCatalogue(t *testing.T) {
-	known := names(t)
-	records, alerts, err := Rules(Defaults().budgeted())
+func TestExpressionsUseOnlyKnownMetricsAndLabels(t *testing.T) {
+	known := knownNames(t)
+	records, alerts, err := Rules(Defaults().withExampleBudget())
 	require.NoError(t, err)
 	for _, r := range records {
 		require.NoError(t, checkNames(r.Expr, known), r.Name)
@@ -105,7 +105,7 @@ func TestExpressionsUseTheCatalogue(t *testing.T) {
 	require.NotEmpty(t, records)
 }
 
-func TestCheckNames(t *testing.T) {
+func TestCheckNamesFindsUnknownMetricsAndLabels(t *testing.T) {
 	known := map[string][]string{"a": {"x"}, "b_total": {"y"}, "b_total{y}": {"one", "two"}, "job:c:sum": {"job"}}
 	for expr, want := range map[string]string{
 		`sum by (x) (rate(a{x="y"}[5m] offset 1h)) / on (job) group_left (y) b_total > 1e3`: "",

@@ -11,7 +11,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 )
 
-// ruleFile is a rule file of Prometheus.
+// ruleFile is a Prometheus rule file.
 type ruleFile struct {
 	Groups []group `yaml:"groups"`
 }
@@ -32,15 +32,16 @@ type rule struct {
 	Annotations   map[string]string `yaml:"annotations,omitempty"`
 }
 
-// Intervals of evaluation. The slow one is well below the five minutes after which a value is stale, so that one missed
-// evaluation leaves no gap.
+// Evaluation intervals. The slow interval is less than half of the five minutes after which a
+// sample goes stale, so that one missed evaluation leaves no gap.
 const (
 	interval     = "1m"
 	slowInterval = "2m"
 )
 
-// recording returns the recorded series of a module: those of short windows, and those of long ones.
-func recording(module string, records []Record) []group {
+// recordingGroups returns a module's recording rules, in one group for short windows and a slower
+// group for long windows.
+func recordingGroups(module string, records []Record) []group {
 	fast, slow := group{Name: "bot-" + module + ".rules", Interval: interval},
 		group{Name: "bot-" + module + ".rules.slow", Interval: slowInterval}
 	for _, r := range records {
@@ -55,15 +56,17 @@ func recording(module string, records []Record) []group {
 	return slices.DeleteFunc([]group{fast, slow}, func(g group) bool { return len(g.Rules) == 0 })
 }
 
-// Mimir, and Grafana Cloud and Amazon with it, refuse groups with more rules unless an administrator allows them.
-const groupSize = 20
+// maxGroupSize is the default limit on rules per group in Mimir, Grafana Cloud and Amazon Managed
+// Service for Prometheus.
+const maxGroupSize = 20
 
-// split makes groups of that size at most. A rule stays with the ones that it reads where that is possible: those of another group may
-// be an evaluation older.
-func split(g group) (list []group) {
+// splitGroup splits g into groups of at most maxGroupSize rules. If possible, it keeps a rule in
+// the same group as the rules that it reads, because results from another group may be one
+// evaluation old.
+func splitGroup(g group) (list []group) {
 	name := g.Name
-	for len(g.Rules) > groupSize {
-		at := groupSize
+	for len(g.Rules) > maxGroupSize {
+		at := maxGroupSize
 		for n := at; n > 0; n-- {
 			if !slices.ContainsFunc(g.Rules[n:], func(r rule) bool { return r.reads(g.Rules[:n]) }) {
 				at = n
@@ -80,25 +83,26 @@ func (r rule) reads(others []rule) bool {
 	return slices.ContainsFunc(others, func(o rule) bool { return o.Record != "" && strings.Contains(r.Expr, o.Record) })
 }
 
-// alerting returns the alerts of a module.
-func alerting(cfg Config, module string, alerts []*Alert) []group {
+// alertGroups returns the rule groups for a module's alerts.
+func alertGroups(cfg Config, module string, alerts []*Alert) []group {
 	g := group{Name: "bot-" + module + ".alerts", Interval: interval}
 	for _, a := range alerts {
 		if a.Module == module {
-			g.Rules = append(g.Rules, a.rule(cfg))
+			g.Rules = append(g.Rules, a.prometheusRule(cfg))
 		}
 	}
 	return []group{g}
 }
 
-func (a *Alert) rule(cfg Config) rule {
+func (a *Alert) prometheusRule(cfg Config) rule {
 	r := rule{Alert: a.Name, Expr: a.expr, Labels: a.labels(),
 		Annotations: a.annotations(cfg, "$labels", func(text string) string { return text })}
-	r.Annotations["description"] += a.Cause + a.why()
-	// Grafana's own alerts link to their panel at the time when they fire.
-	r.Annotations["dashboard_url"] += map[bool]string{true: "?", false: "&"}[len(a.Dashboard) == 0] + "from=" + at(-3*hour) + "&to=now"
+	r.Annotations["description"] += a.Cause + a.whyCommand()
+	// Only Prometheus alerts need a time range in the link. Grafana-managed alerts already link to
+	// their panel at the time of firing.
+	r.Annotations["dashboard_url"] += map[bool]string{true: "?", false: "&"}[len(a.Dashboard) == 0] + "from=" + timeTemplate(-3*hour) + "&to=now"
 	if cfg.ConversationsURL != "" && len(a.Dashboard) == len(perBot) {
-		r.Annotations["conversations_url"] = filled(cfg.ConversationsURL)
+		r.Annotations["conversations_url"] = withLabelTemplates(cfg.ConversationsURL)
 	}
 	if a.For > 0 {
 		r.For = a.For.String()
@@ -112,15 +116,17 @@ func (a *Alert) rule(cfg Config) rule {
 func (a *Alert) labels() map[string]string {
 	labels := maps.Clone(a.Labels)
 	labels["severity"] = a.Severity
-	for _, name := range []string{"override", "budget"} { // of people, while labels are templates
-		if of, ok := labels[name]; ok {
-			labels[name] = strings.ReplaceAll(of, "{{", `{{ "{{" }}`)
+	for _, name := range []string{"override", "budget"} { // these values come from users, and Prometheus expands labels as templates
+		if value, ok := labels[name]; ok {
+			labels[name] = strings.ReplaceAll(value, "{{", `{{ "{{" }}`)
 		}
 	}
 	return labels
 }
 
-// annotations returns the annotations, in the template language that text translates to, where labels are read as labels.
+// annotations returns the alert's annotations for Prometheus or Grafana. The function text converts
+// a Prometheus template to the target's syntax, and labels is the target's template expression for
+// the alert's labels.
 func (a *Alert) annotations(cfg Config, labels string, text func(string) string) map[string]string {
 	link := strings.TrimSuffix(cfg.GrafanaURL, "/") + "/d/" + collectors.DashboardOf(a.Module)
 	for i, l := range a.Dashboard {
@@ -138,7 +144,7 @@ func (a *Alert) annotations(cfg Config, labels string, text func(string) string)
 	}
 }
 
-// prometheusRule is the manifest of the Prometheus operator.
+// prometheusRule is the Prometheus Operator's PrometheusRule resource.
 type prometheusRule struct {
 	APIVersion string   `yaml:"apiVersion"`
 	Kind       string   `yaml:"kind"`
@@ -152,7 +158,7 @@ type metadata struct {
 	Labels    map[string]string `yaml:"labels,omitempty"`
 }
 
-func operator(cfg Config, groups []group) prometheusRule {
+func operatorManifest(cfg Config, groups []group) prometheusRule {
 	return prometheusRule{
 		APIVersion: "monitoring.coreos.com/v1", Kind: "PrometheusRule",
 		Metadata: metadata{Name: "bot-exporter", Namespace: cfg.Namespace, Labels: cfg.Labels},

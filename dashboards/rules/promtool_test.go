@@ -40,7 +40,7 @@ func glob(t *testing.T, pattern string) []string {
 }
 
 // The command on the page makes one file of all rules, which are as promtool wants them.
-func TestOneFile(t *testing.T) {
+func TestREADMECommandMergesAllRulesIntoOneFile(t *testing.T) {
 	page, err := os.ReadFile(deploy + "/" + readmeFile)
 	require.NoError(t, err)
 	command := regexp.MustCompile("`(sed .*) > bot-exporter.yml`").FindSubmatch(page)
@@ -57,8 +57,8 @@ func TestOneFile(t *testing.T) {
 }
 
 // Names of bots may be any text, also that of templates, beside all other settings.
-func TestPromtoolNames(t *testing.T) {
-	cfg, err := read(custom + `
+func TestSpecialCharactersInNamesGiveValidRules(t *testing.T) {
+	cfg, err := decodeConfig(customSettings + `
   - {bot: "{{", alerts: {BotFallbackRateHigh: {above: 0.41}}}
   - {bot: "{{ $value }}", alerts: {BotFallbackRateHigh: {above: 0.42}}}
   - {bot: "a\"b\\c $HOME", alerts: {BotFallbackRateHigh: {above: 0.43}}}
@@ -77,8 +77,8 @@ budgets: [{bot: "a\"b\\c $HOME {{ \x60", amount: 1}, {match: "model=~\"a$|{{ \x6
 		for _, r := range g.Rules {
 			require.False(t, uids[r.UID], r.Title)
 			uids[r.UID] = true
-			if of := r.Labels["override"]; of != "" {
-				names = append(names, expand(t, os.Expand(of, func(string) string { return "$" }))) // $$ is the only variable
+			if override := r.Labels["override"]; override != "" {
+				names = append(names, expand(t, os.Expand(override, func(string) string { return "$" }))) // $$ is the only variable
 			}
 		}
 	}

@@ -14,8 +14,9 @@ import (
 //go:embed readme.tmpl
 var readmeText string
 
-// unique returns an alert for each key: rules with the same settings become one, which begins with the worst.
-func unique(alerts []*Alert) (seen []*Alert) {
+// mergeByKey returns one alert per settings key. It merges consecutive rules with the same key into
+// the first, which is the most severe, and joins their threshold descriptions.
+func mergeByKey(alerts []*Alert) (seen []*Alert) {
 	for _, a := range alerts {
 		if len(seen) > 0 && seen[len(seen)-1].Key == a.Key {
 			or := "; or "
@@ -25,15 +26,15 @@ func unique(alerts []*Alert) (seen []*Alert) {
 			seen[len(seen)-1].Threshold += or + a.Threshold
 			continue
 		}
-		once := *a
-		seen = append(seen, &once)
+		merged := *a
+		seen = append(seen, &merged)
 	}
 	return seen
 }
 
-// readme is the page with the list of alerts.
+// readme renders the README that lists all alerts.
 func readme(cfg Config, alerts []*Alert) (*bytes.Buffer, error) {
-	t, err := template.New("").Funcs(template.FuncMap{"percent": percent}).Parse(readmeText)
+	t, err := template.New("").Funcs(template.FuncMap{"percent": formatPercent}).Parse(readmeText)
 	if err != nil {
 		return &bytes.Buffer{}, err
 	}
@@ -41,25 +42,26 @@ func readme(cfg Config, alerts []*Alert) (*bytes.Buffer, error) {
 	err = t.Execute(&b, struct {
 		Config
 		List []*Alert
-	}{cfg, unique(alerts)})
+	}{cfg, mergeByKey(alerts)})
 	return &b, err
 }
 
-// documented returns the configuration with a comment on each setting, and above each alert its meaning and when it fires.
-func documented(cfg Config, alerts []*Alert) (*yaml.Node, error) {
+// documentedConfig returns the configuration as commented YAML. Each setting has a line comment,
+// and the comment above each alert explains what it means and when it fires.
+func documentedConfig(cfg Config, alerts []*Alert) (*yaml.Node, error) {
 	var n yaml.Node
 	if err := n.Encode(cfg); err != nil {
 		return nil, err
 	}
-	if err := comment(&n, reflect.TypeOf(cfg)); err != nil {
+	if err := addDocComments(&n, reflect.TypeOf(cfg)); err != nil {
 		return nil, err
 	}
 	meaning := map[string]string{}
-	for _, a := range unique(alerts) {
+	for _, a := range mergeByKey(alerts) {
 		meaning[a.Key] = a.Meaning + "\nFires when: " + a.Threshold
 	}
-	settings := value(&n, "alerts")
-	if err := comment(settings, cfg.Alerts.file().Type()); err != nil {
+	settings := mappingValue(&n, "alerts")
+	if err := addDocComments(settings, cfg.Alerts.asStruct().Type()); err != nil {
 		return nil, err
 	}
 	for i := 0; i < len(settings.Content); i += 2 {
@@ -69,21 +71,21 @@ func documented(cfg Config, alerts []*Alert) (*yaml.Node, error) {
 	return root, nil
 }
 
-// comment writes the doc tags beside the settings of a mapping.
-func comment(n *yaml.Node, t reflect.Type) error {
+// addDocComments copies the "doc" tags of the struct type t into line comments on the mapping n.
+func addDocComments(n *yaml.Node, t reflect.Type) error {
 	for i := range t.NumField() {
 		f := t.Field(i)
 		if f.Anonymous {
-			if err := comment(n, f.Type); err != nil {
+			if err := addDocComments(n, f.Type); err != nil {
 				return err
 			}
 			continue
 		}
 		name, option, _ := strings.Cut(f.Tag.Get("yaml"), ",")
-		if name == "-" || option == "omitempty" { // of former versions
+		if name == "-" || option == "omitempty" { // omitempty marks alerts that only earlier releases had
 			continue
 		}
-		v := value(n, name)
+		v := mappingValue(n, name)
 		if v == nil {
 			return fmt.Errorf("no setting %q", name)
 		}
@@ -97,7 +99,7 @@ func comment(n *yaml.Node, t reflect.Type) error {
 				v.Style = yaml.FlowStyle
 			}
 		case f.Type.Kind() == reflect.Struct:
-			if err := comment(v, f.Type); err != nil {
+			if err := addDocComments(v, f.Type); err != nil {
 				return err
 			}
 		}
@@ -105,8 +107,8 @@ func comment(n *yaml.Node, t reflect.Type) error {
 	return nil
 }
 
-// value returns the value of a key of a mapping.
-func value(n *yaml.Node, key string) *yaml.Node {
+// mappingValue returns the value of a key in a YAML mapping, or nil if the key is missing.
+func mappingValue(n *yaml.Node, key string) *yaml.Node {
 	for i := 0; i+1 < len(n.Content); i += 2 {
 		if n.Content[i].Value == key {
 			return n.Content[i+1]

@@ -11,24 +11,25 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
-// Record is a recording rule. No alert reads one, and one panel does: they are for the queries of users, who may rely on their names.
+// Record is a recording rule. Recorded series exist for users' own queries, so their names are a
+// stable interface. No alert reads them, and only one panel does.
 type Record struct {
 	Name   string
 	Expr   string
 	Module string
-	Slow   bool // of a long window, which need not be evaluated every minute
+	Slow   bool // the window is long, so the rule need not be evaluated every minute
 }
 
-// recorded is a count under the name that it has in recorded series.
-type recorded struct {
-	name string
-	of   collectors.Count
-	by   []metric.Label
-	in   *recorded // what it is a part of, where it has no series before it counts
+// recordedCount is a count together with its name in recorded series.
+type recordedCount struct {
+	name  string
+	count collectors.Count
+	by    []metric.Label
+	whole *recordedCount // if set, its series supply zeros until this count has series of its own
 }
 
-// count names a count by its metric, and by the part of it that counts.
-func count(c collectors.Count, per ...metric.Label) recorded {
+// count derives the recorded name of a count from its metric and its label filters.
+func count(c collectors.Count, per ...metric.Label) recordedCount {
 	s := c.Series[0]
 	name := strings.TrimSuffix(s.Metric.Name, "_total") + [...]string{collectors.ReadCount: "_count", collectors.ReadSum: "_sum"}[s.Read]
 	for _, m := range s.Where {
@@ -38,50 +39,52 @@ func count(c collectors.Count, per ...metric.Label) recorded {
 		}
 		name += "_" + part
 	}
-	return recorded{name: name, of: c, by: by(c, per)}
+	return recordedCount{name: name, count: c, by: groupLabels(c, per)}
 }
 
-// as gives a count another name, after that of a metric.
-func (c recorded) as(d *metric.Def, name string) recorded {
+// as renames the count to the name of the metric d, without _total, followed by name.
+func (c recordedCount) as(d *metric.Def, name string) recordedCount {
 	c.name = strings.TrimSuffix(d.Name, "_total") + name
 	return c
 }
 
-// ratio records a part, its whole and the ratio for each window, and returns the name of the ratio. For the windows in lower, it also
-// records the lower end of the Wilson interval: few events prove little.
-func (b *builder) ratio(windows []Duration, part, whole recorded, lower ...Duration) string {
-	name := part.name + "_per_" + short(whole.name)
+// ratio records a numerator, a denominator and their ratio for each window, and returns the ratio's
+// name. For the windows in lower, it also records the lower bound of the Wilson score interval,
+// because a ratio of few events is unreliable.
+func (b *builder) ratio(windows []Duration, part, whole recordedCount, lower ...Duration) string {
+	name := part.name + "_per_" + withoutPrefix(whole.name)
 	for _, w := range windows {
 		b.derived(whole.by, name, "ratio", w, "%s / (%s > 0)", b.increase(part, w), b.increase(whole, w))
 	}
 	for _, w := range lower {
-		b.interval(part, whole, name, "ratio_lower", "-", w)
+		b.wilsonBound(part, whole, name, "ratio_lower", "-", w)
 	}
 	return name
 }
 
-// kpi is ratio for a KPI whose part and whole have names of their own.
+// kpi calls ratio for a KPI whose numerator and denominator get distinct names from count.
 func (b *builder) kpi(k collectors.KPI, lower ...Duration) {
 	part, whole := count(k.Part), count(k.Whole)
 	if k.Within {
-		part.in = &whole
+		part.whole = &whole
 	}
 	b.ratio(b.cfg.Windows, part, whole, lower...)
 }
 
-// interval is (k + z²/2 ± z √(k (n-k)/n + z²/4)) / (n + z²) for k of n.
-func (b *builder) interval(part, whole recorded, name, op, side string, w Duration) {
-	z := b.deviations()
+// wilsonBound records one bound of the Wilson score interval for k out of n, which is (k + z²/2 ± z
+// √(k (n-k)/n + z²/4)) / (n + z²). The side is "+" or "-".
+func (b *builder) wilsonBound(part, whole recordedCount, name, op, side string, w Duration) {
+	z := b.zScore()
 	b.derived(whole.by, name, op, w, "(%[1]s + %[3]v %[4]s %[5]v * sqrt(clamp_min(%[1]s * (1 - %[1]s / (%[2]s > 0)), 0) + %[6]v)) / (%[2]s "+
 		"+ %[7]v)",
 		b.increase(part, w), b.increase(whole, w), round(z*z/2), side, z, round(z*z/4), round(z*z))
 }
 
-// deviations is half the width of an interval of the chosen confidence, in standard deviations.
-func (b *builder) deviations() float64 { return round(math.Sqrt2 * math.Erfinv(b.cfg.Confidence)) }
+// zScore returns the half-width of the configured confidence interval in standard deviations.
+func (b *builder) zScore() float64 { return round(math.Sqrt2 * math.Erfinv(b.cfg.Confidence)) }
 
-// increases records how much was counted in each window.
-func (b *builder) increases(windows []Duration, list ...recorded) {
+// increases records the increase of each count over each window.
+func (b *builder) increases(windows []Duration, list ...recordedCount) {
 	for _, c := range list {
 		for _, w := range windows {
 			b.increase(c, w)
@@ -89,20 +92,22 @@ func (b *builder) increases(windows []Duration, list ...recorded) {
 	}
 }
 
-// increase records how much was counted in a window, and returns the name. Over more than a day, the hours are added up: a
-// hundredth of the samples.
-func (b *builder) increase(c recorded, w Duration) string {
+// increase records a count's increase over a window and returns the name of the series. For windows
+// longer than a day, it sums the recorded hourly increases, which reads about a hundredth of the
+// samples.
+func (b *builder) increase(c recordedCount, w Duration) string {
 	if w > day && slices.Contains(b.cfg.Windows, hour) {
 		return b.derived(c.by, c.name, "increase", w, "sum_over_time(%s["+w.String()+":1h])", b.increase(c, hour))
 	}
-	e := b.scope.Count(c.of, w.window(), "", c.by...)
-	if c.in != nil {
-		return b.derived(c.by, c.name, "increase", w, "%s or 0 * %s", text(e), b.increase(*c.in, w))
+	e := b.scope.Count(c.count, w.window(), "", c.by...)
+	if c.whole != nil {
+		return b.derived(c.by, c.name, "increase", w, "%s or 0 * %s", mustPromQL(e), b.increase(*c.whole, w))
 	}
 	return b.record(c.by, c.name, "increase", w, e)
 }
 
-// quantile records that of the times of which a KPI is the average, with their number and buckets.
+// quantile records a quantile of the histogram that k averages, along with the histogram's count
+// and buckets.
 func (b *builder) quantile(k collectors.KPI, q float64, w Duration) {
 	b.increase(count(k.Whole), w)
 	name := k.Whole.Series[0].Metric.Name
@@ -118,22 +123,24 @@ func (b *builder) buckets(k collectors.KPI, w Duration) string {
 	return b.record(by, name, "increase", w, s.Increase(w.window()).Sum(by...))
 }
 
-// users records distinct users of each rolling window, and their share of all.
-func (b *builder) users(some collectors.Count) {
-	by, part := slices.Concat(perBot, []metric.Label{collectors.Window}), count(some)
+// users records the number of unique users in a subset for each rolling window, and the subset's
+// share of all users.
+func (b *builder) users(subset collectors.Count) {
+	by, part := slices.Concat(perBot, []metric.Label{collectors.Window}), count(subset)
 	module := b.module
 	b.module = "engagement"
 	active := b.record(by, collectors.UsersActive.Name, "sum", 0, b.scope.Of(collectors.UsersActive).Now().Sum(by...))
 	b.module = module
-	name := b.record(by, part.name, "sum", 0, b.scope.Series(some.Series[0]).Now().Sum(by...))
-	b.derived(by, part.name+"_per_"+short(collectors.UsersActive.Name), "ratio", 0, "%s / (%s > 0)", name, active)
+	name := b.record(by, part.name, "sum", 0, b.scope.Series(subset.Series[0]).Now().Sum(by...))
+	b.derived(by, part.name+"_per_"+withoutPrefix(collectors.UsersActive.Name), "ratio", 0, "%s / (%s > 0)", name, active)
 }
 
 func (b *builder) record(by []metric.Label, name, op string, w Duration, e promql.Expr) string {
-	return b.derived(by, name, op, w, "%s", text(e))
+	return b.derived(by, name, op, w, "%s", mustPromQL(e))
 }
 
-// derived records an expression of other recorded series, unless there is one of this name: level:metric:operation.
+// derived records a formatted expression under the conventional name level:metric:operation, and
+// returns that name. It adds nothing if a rule with that name exists.
 func (b *builder) derived(by []metric.Label, name, op string, w Duration, format string, args ...any) string {
 	level := make([]string, len(by))
 	for i, l := range by {
@@ -153,8 +160,8 @@ func (b *builder) add(r Record) {
 	}
 }
 
-// text is an expression that is known to fit.
-func text(e promql.Expr) string {
+// mustPromQL returns the text of e. It panics if e is invalid.
+func mustPromQL(e promql.Expr) string {
 	t, err := e.PromQL()
 	if err != nil {
 		panic("BUG: " + err.Error())
@@ -162,8 +169,9 @@ func text(e promql.Expr) string {
 	return t
 }
 
-// short is a name without the prefix of all metrics, to follow _per_.
-func short(name string) string {
+// withoutPrefix removes the prefix that all metric names share, so that the name can follow
+// "_per_".
+func withoutPrefix(name string) string {
 	_, s, _ := strings.Cut(name, "_")
 	return s
 }

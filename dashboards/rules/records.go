@@ -12,7 +12,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
-// records are the recorded series of each module. Released ones stay.
+// records defines the recording rules of each module. A series must not be removed once it has been
+// released.
 var records = []struct {
 	module string
 	record func(b *builder, windows []Duration)
@@ -32,7 +33,7 @@ var records = []struct {
 		b.kpi(collectors.FallbackRate, hour)
 		b.kpi(collectors.AbandonedChats, 6*hour)
 		b.kpi(collectors.Containment)
-		ended := collectors.All(collectors.ChatsOutcome).Is("outcome", session.Contained, session.Resolved) // without those passed on
+		ended := collectors.All(collectors.ChatsOutcome).Is("outcome", session.Contained, session.Resolved) // excludes transferred chats
 		b.ratio(windows, count(ended), count(collectors.Containment.Whole))
 	}},
 	{"messages", func(b *builder, windows []Duration) {
@@ -42,7 +43,7 @@ var records = []struct {
 		for _, w := range windows {
 			if slices.Contains(collectors.Window.Values, w.String()) {
 				active := b.scope.Of(collectors.UsersActive).Is(collectors.Window, w.String()).Now().Sum(perBot...)
-				b.derived(perBot, sent.name+"_per_"+short(collectors.UsersActive.Name), "ratio", w, "%s / (%s > 0)", b.increase(sent, w), text(active))
+				b.derived(perBot, sent.name+"_per_"+withoutPrefix(collectors.UsersActive.Name), "ratio", w, "%s / (%s > 0)", b.increase(sent, w), mustPromQL(active))
 			}
 		}
 	}},
@@ -65,7 +66,7 @@ var records = []struct {
 	{"llm", func(b *builder, windows []Duration) {
 		calls, cost := count(collectors.ModelCalls.Part), count(collectors.Cost.Part, collectors.Currency)
 		failed := count(collectors.FailedModelCalls.Part)
-		failed.in = &calls
+		failed.whole = &calls
 		b.ratio(append([]Duration{15 * minute}, windows...), failed, calls, 15*minute, 6*hour)
 		b.increases(windows, cost)
 		b.quantile(collectors.ModelDuration, 0.95, hour)
@@ -74,7 +75,7 @@ var records = []struct {
 	{"tools", func(b *builder, _ []Duration) {
 		b.kpi(collectors.FailedCallsOfTools)
 		calls, failed := count(collectors.CallsOfTools.Part, collectors.Tool), count(collectors.FailedCallsOfTools.Part, collectors.Tool)
-		failed.in = &calls
+		failed.whole = &calls
 		b.ratio([]Duration{hour}, failed, calls, hour)
 	}},
 	{"quality", func(b *builder, windows []Duration) {
@@ -84,7 +85,7 @@ var records = []struct {
 		for _, w := range windows {
 			b.derived(n.by, name, "mean", w, "%s / (%s > 0)", b.increase(sum, w), b.increase(n, w))
 		}
-		b.interval(sum, n, name, "mean_upper", "+", day)
+		b.wilsonBound(sum, n, name, "mean_upper", "+", day)
 	}},
 	{"stream", func(b *builder, windows []Duration) {
 		events, rejected := count(collectors.All(collectors.Events)), count(collectors.RejectedEvents.Part)
@@ -112,29 +113,29 @@ func (b *builder) satisfaction(windows []Duration) {
 		b.buckets(given, w)
 		b.derived(perBot, name, "mean", w, "%s / (%s > 0)", b.increase(standing, w), b.increase(votes, w))
 		b.derived(perBot, name+"_top_two", "ratio", w, "%s / (%s > 0)",
-			text(b.scope.Count(collectors.SatisfiedUsers.Part, w.window(), "", perBot...)), b.increase(votes, w))
+			mustPromQL(b.scope.Count(collectors.SatisfiedUsers.Part, w.window(), "", perBot...)), b.increase(votes, w))
 	}
 	var squares []string
 	for _, v := range collectors.CSATVotes.Labels[2].Values {
-		squares = append(squares, v+"^2 * "+text(b.scope.Count(collectors.AverageScore.Whole.Is(score, v), week.window(), "", perBot...)))
+		squares = append(squares, v+"^2 * "+mustPromQL(b.scope.Count(collectors.AverageScore.Whole.Is(score, v), week.window(), "", perBot...)))
 	}
 	n, mean := b.increase(votes, week), "job_bot_channel:"+name+":mean"+week.String()
 	variance := b.derived(perBot, name, "variance", week, "clamp_min((%s) / (%s > 0) - %s^2, 0)", strings.Join(squares, " + "), n, mean)
-	b.derived(perBot, name, "mean_upper", week, "%s + %v * sqrt(%s / (%s - 1 > 0))", mean, b.deviations(), variance, n)
+	b.derived(perBot, name, "mean_upper", week, "%s + %v * sqrt(%s / (%s - 1 > 0))", mean, b.zScore(), variance, n)
 	b.derived(perBot, name, "mean_before2x", week, "(%[1]s offset 7d + %[1]s offset 14d) / (%[2]s offset 7d + %[2]s offset 14d > 0) or "+
 		"%[3]s offset 7d", b.increase(standing, week), n, mean)
-	b.interval(votes, offered, response, "ratio_upper", "+", day)
+	b.wilsonBound(votes, offered, response, "ratio_upper", "+", day)
 }
 
-// firstSeen records the first values of what Prometheus did not know ten minutes before.
+// firstSeen records the initial values of series that did not exist ten minutes earlier.
 func (b *builder) firstSeen([]Duration) {
 	const newFor promql.Window = "10m"
 	add := func(s promql.Selector, name string) {
 		e := s.EachOver("min_over_time", newFor).Unless(s.Ago(newFor).Each())
-		b.add(Record{Name: "instance:" + name + ":new", Expr: text(e), Slow: true})
+		b.add(Record{Name: "instance:" + name + ":new", Expr: mustPromQL(e), Slow: true})
 	}
 	add(b.scope.Of(self.FirstEvent), self.FirstEvent.Name)
-	for _, m := range catalogue() {
+	for _, m := range catalog() {
 		for _, d := range m.Defs {
 			switch s := b.scope.Of(d); d.Type {
 			case metric.TypeCounter:

@@ -40,7 +40,7 @@ func (c *Config) checkReplicaLabels(w *Warnings) {
 // separatesKPIs reports whether queries group by a label, or add up the series that differ in it.
 func separatesKPIs(label string) bool {
 	names := []string{promql.Job.Name, promql.LE.Name, promql.Partition.Name}
-	for _, module := range catalogue() {
+	for _, module := range catalog() {
 		for _, def := range module.Defs {
 			names = append(names, def.LabelNames()...)
 		}

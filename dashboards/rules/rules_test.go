@@ -17,9 +17,9 @@ import (
 const deploy = "../../deploy"
 
 // Mimir takes the rules with its limits, and Amazon the one file, also with overrides that repeat alerts.
-func TestGroupsAreTaken(t *testing.T) {
+func TestRuleGroupsFitMimirAndAmazonLimits(t *testing.T) {
 	const rules, groups, bytes = 20, 70, 1e6 // ruler.max-rules-per-rule-group and ruler.max-rule-groups-per-tenant; Amazon's size of a file
-	cfg, err := read(`overrides: [{bot: a}, {bot: b}, {bot: c}, {bot: d}, {bot: e}]`)
+	cfg, err := decodeConfig(`overrides: [{bot: a}, {bot: b}, {bot: c}, {bot: d}, {bot: e}]`)
 	require.NoError(t, err)
 	for name, cfg := range map[string]Config{"default": Defaults(), "overrides": cfg} {
 		files, err := Generate(cfg)
@@ -56,7 +56,7 @@ func TestGroupsAreTaken(t *testing.T) {
 }
 
 // The package spells no metric name.
-func TestNoMetricNameIsSpelled(t *testing.T) {
+func TestSourceContainsNoMetricNameLiterals(t *testing.T) {
 	sources, err := filepath.Glob("*.go")
 	require.NoError(t, err)
 	spelled := regexp.MustCompile("[\"`]bot_[a-z]")
@@ -72,7 +72,7 @@ func TestNoMetricNameIsSpelled(t *testing.T) {
 
 // Every setting has an alert, and every alert says what a person needs.
 func TestEveryAlertIsComplete(t *testing.T) {
-	_, alerts, err := Rules(Defaults().budgeted())
+	_, alerts, err := Rules(Defaults().withExampleBudget())
 	require.NoError(t, err)
 	var settings, keys []string
 	names := map[string]bool{}
@@ -104,21 +104,21 @@ func TestEveryAlertIsComplete(t *testing.T) {
 }
 
 // The names of what was ever recorded stay.
-func TestRecordedNamesStay(t *testing.T) {
+func TestReleasedRecordingRulesAreKept(t *testing.T) {
 	b, err := os.ReadFile("testdata/recorded.txt")
 	require.NoError(t, err)
 	records, _, err := Rules(Defaults())
 	require.NoError(t, err)
-	var have []string
+	var got []string
 	for _, r := range records {
-		have = append(have, r.Name)
+		got = append(got, r.Name)
 	}
-	require.Subset(t, have, strings.Split(strings.TrimSpace(string(b)), "\n"))
+	require.Subset(t, got, strings.Split(strings.TrimSpace(string(b)), "\n"))
 }
 
 // Nobody can read a rule that does not fit on a screen.
-func TestExpressionsAreShort(t *testing.T) {
-	_, alerts, err := Rules(Defaults().budgeted())
+func TestAlertsReadRawMetricsAndGroupsRunOften(t *testing.T) {
+	_, alerts, err := Rules(Defaults().withExampleBudget())
 	require.NoError(t, err)
 	for _, a := range alerts {
 		require.LessOrEqual(t, strings.Count(a.expr, "\n"), 10, a.Name)
@@ -135,8 +135,8 @@ func TestExpressionsAreShort(t *testing.T) {
 	}
 }
 
-func TestGrafanaShape(t *testing.T) {
-	files, err := Generate(Defaults().budgeted())
+func TestGrafanaProvisioningFileIsValid(t *testing.T) {
+	files, err := Generate(Defaults().withExampleBudget())
 	require.NoError(t, err)
 	text := string(files[grafanaFile])
 	require.NotContains(t, text, "$", "provisioning replaces it by environment variables")
@@ -173,18 +173,18 @@ func TestGrafanaShape(t *testing.T) {
 			}
 		}
 	}
-	_, alerts, err := Rules(Defaults().budgeted())
+	_, alerts, err := Rules(Defaults().withExampleBudget())
 	require.NoError(t, err)
 	require.Equal(t, len(alerts), n)
 }
 
 // expand fills in an annotation as Grafana does: what it does not know is an error.
 func expand(t *testing.T, text string, value ...float64) string {
-	return expandOf(t, text, map[string]string{"job": "j", "bot": "b&c", "channel": "web", "instance": "i", "field": "created", "metric": "m", "label": "l",
+	return expandWithLabels(t, text, map[string]string{"job": "j", "bot": "b&c", "channel": "web", "instance": "i", "field": "created", "metric": "m", "label": "l",
 		"setting": "subjects", "sequence": "65536", "currency": "USD", "tool": "t", "evaluator": "e"}, value...)
 }
 
-func expandOf(t *testing.T, text string, labels map[string]string, value ...float64) string {
+func expandWithLabels(t *testing.T, text string, labels map[string]string, value ...float64) string {
 	format := func(float64) string { return "12" }
 	tmpl, err := template.New("").Option("missingkey=error").Funcs(template.FuncMap{
 		"humanize": format, "humanizePercentage": func(string) string { return "12%" }, "humanizeDuration": format, "humanizeTimestamp": format,
@@ -200,13 +200,13 @@ func expandOf(t *testing.T, text string, labels map[string]string, value ...floa
 }
 
 // Grafana takes no more than 40 characters. uids.txt has the shorter ones.
-func TestLongUIDs(t *testing.T) {
+func TestLongUIDsAreShortenedAndStayUnique(t *testing.T) {
 	long := &Alert{Name: "BotHandoverRateAboveLastWeek", Suffix: "a long name of a bot"}
 	require.Len(t, long.uid(), 40)
 	require.NotEqual(t, long.uid(), (&Alert{Name: long.Name, Suffix: long.Suffix + " 2"}).uid())
 }
 
-func TestDurations(t *testing.T) {
+func TestDurationsAreFormattedAndParsed(t *testing.T) {
 	for d, words := range map[Duration]string{hour: "hour", 6 * hour: "6 hours", day: "day", 14 * day: "14 days", 5 * minute: "5 minutes",
 		Duration(90 * time.Second): "90 seconds", 90 * minute: "90 minutes"} {
 		require.Equal(t, words, d.words())
@@ -217,8 +217,8 @@ func TestDurations(t *testing.T) {
 }
 
 // An alert that is disabled goes in all its forms, and from Grafana, which keeps what vanishes from a file.
-func TestDisabledAlertsGo(t *testing.T) {
-	cfg, err := read(`
+func TestDisabledAlertsAreRemovedAndDeletedFromGrafana(t *testing.T) {
+	cfg, err := decodeConfig(`
 alerts: {BotHandoverRateHigh: {disabled: true}, BotSeriesNearLimit: {disabled: true}}
 overrides:
 - {bot: shop, alerts: {BotHandoverWaitLong: {disabled: true}}}
@@ -241,11 +241,11 @@ overrides:
 	}
 	require.True(t, written["bot-handover-rate-high-last-week-bank"])
 	deleted := map[string]bool{}
-	for _, r := range grafana(cfg, alerts).DeleteRules {
+	for _, r := range grafanaProvisioning(cfg, alerts).DeleteRules {
 		require.False(t, written[r.UID], r.UID)
 		deleted[r.UID] = true
 	}
-	for _, uid := range append(strings.Fields(released), cfg.Known...) {
+	for _, uid := range append(strings.Fields(releasedUIDs), cfg.Known...) {
 		require.True(t, written[uid] || deleted[uid], uid)
 	}
 	require.True(t, deleted["bot-handover-rate-high-last-week"] && deleted["bot-series-near-limit-label"])
@@ -253,6 +253,6 @@ overrides:
 	_, alerts, err = Rules(Defaults())
 	require.NoError(t, err)
 	for _, a := range alerts {
-		require.Contains(t, strings.Fields(released), a.uid(), "add it to uids.txt, from which none ever goes")
+		require.Contains(t, strings.Fields(releasedUIDs), a.uid(), "add it to uids.txt, from which none ever goes")
 	}
 }

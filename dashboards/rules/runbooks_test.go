@@ -11,9 +11,9 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// former are the names of alerts that other alerts took over, with those. Links to their pages must work: people keep old
+// legacyAlerts are the names of alerts that other alerts took over, with those. Links to their pages must work: people keep old
 // rules and old messages.
-var former = map[string]string{
+var legacyAlerts = map[string]string{
 	"BotHandoverRateAboveLastWeek": "BotHandoverRateHigh",
 	"BotHandoverWaitingNow":        "BotHandoverWaitLong",
 	"BotLabelOverflow":             "BotSeriesNearLimit",
@@ -22,18 +22,18 @@ var former = map[string]string{
 }
 
 var (
-	code     = regexp.MustCompile("(?s)```.*?```|`[^`]*`")
-	capitals = regexp.MustCompile(`\b[A-Z]{1,}\b`) // what the reader puts in
-	fence    = regexp.MustCompile("(?s)```(\\w+)\n(.*?)\n```")
-	form     = regexp.MustCompile(`(?s)^# (\w+)\n\n\*\*Means\*\* .*\n\n\*\*\[Look\]\(README\.md\)\*\* .*\n\n\*\*Do\*\*[ \n]`)
+	codeSpan        = regexp.MustCompile("(?s)```.*?```|`[^`]*`")
+	placeholderWord = regexp.MustCompile(`\b[A-Z]{1,}\b`) // what the reader puts in
+	codeFence       = regexp.MustCompile("(?s)```(\\w+)\n(.*?)\n```")
+	runbookLayout   = regexp.MustCompile(`(?s)^# (\w+)\n\n\*\*Means\*\* .*\n\n\*\*\[Look\]\(README\.md\)\*\* .*\n\n\*\*Do\*\*[ \n]`)
 )
 
 // Each alert has a short runbook, all of one form. There are no others but those of former alerts. Queries read metrics, not
 // recorded series, so that they work wherever the exporter is scraped.
 func TestEveryAlertHasItsRunbook(t *testing.T) {
-	_, alerts, err := Rules(Defaults().budgeted())
+	_, alerts, err := Rules(Defaults().withExampleBudget())
 	require.NoError(t, err)
-	known := names(t)
+	known := knownNames(t)
 	maps.DeleteFunc(known, func(name string, _ []string) bool { return strings.Contains(name, ":") })
 	wanted := map[string]bool{"README": true}
 	b, err := os.ReadFile(filepath.Join(deploy, "runbooks", "README.md"))
@@ -47,7 +47,7 @@ func TestEveryAlertHasItsRunbook(t *testing.T) {
 		b, err := os.ReadFile(path)
 		require.NoError(t, err)
 		text := string(b)
-		if now, ok := former[name]; ok {
+		if now, ok := legacyAlerts[name]; ok {
 			require.True(t, strings.HasPrefix(text, "# "+name+"\n"), name)
 			require.Contains(t, text, now+".md", name)
 			require.False(t, wanted[name], "%s is an alert", name)
@@ -57,18 +57,18 @@ func TestEveryAlertHasItsRunbook(t *testing.T) {
 		if delete(wanted, name); name == "README" {
 			continue
 		}
-		m := form.FindStringSubmatch(text)
+		m := runbookLayout.FindStringSubmatch(text)
 		require.NotNil(t, m, "%s is not a title, then **Means**, **[Look](README.md)**, which explains the words in capitals, and **Do**", name)
 		require.Equal(t, name, m[1])
-		require.LessOrEqual(t, len(strings.Fields(fence.ReplaceAllString(text, ""))), 140, "%s is too long for the middle of the night", name)
-		for _, word := range capitals.FindAllString(strings.Join(code.FindAllString(text, -1), " "), -1) {
+		require.LessOrEqual(t, len(strings.Fields(codeFence.ReplaceAllString(text, ""))), 140, "%s is too long for the middle of the night", name)
+		for _, word := range placeholderWord.FindAllString(strings.Join(codeSpan.FindAllString(text, -1), " "), -1) {
 			if word == "NATS" {
 				continue
 			}
 			require.Contains(t, key, "`"+word+"`", "%s: explain %s in deploy/runbooks/README.md", name, word)
 		}
 		queries := 0
-		for _, block := range fence.FindAllStringSubmatch(text, -1) {
+		for _, block := range codeFence.FindAllStringSubmatch(text, -1) {
 			if block[1] != "promql" {
 				continue
 			}

@@ -10,10 +10,10 @@ import (
 	"strconv"
 )
 
-// settings are those of one alert.
+// settings is implemented by the settings struct of every alert.
 type settings interface {
 	common() Common
-	validate() error // of what check does not see
+	validate() error // checks constraints that checkSettings cannot derive from field types and tags
 }
 
 // Severities of alerts.
@@ -23,7 +23,7 @@ const (
 	info     = "info"
 )
 
-// Common are the settings that every alert has.
+// Common holds the settings that every alert has.
 type Common struct {
 	Disabled bool     `yaml:"disabled" doc:"true removes the alert"`
 	Severity string   `yaml:"severity" doc:"critical, warning or info"`
@@ -32,16 +32,16 @@ type Common struct {
 
 func (c Common) common() Common { return c }
 
-// lower is the next severity.
-func lower(severity string) string {
+// lowerSeverity returns the next lower severity. The lowest is info.
+func lowerSeverity(severity string) string {
 	return map[string]string{critical: warning, warning: info, info: info}[severity]
 }
 
 func (c Common) validate() error {
-	return wrong("severity", c.Severity, !slices.Contains([]string{critical, warning, info}, c.Severity), "must be critical, warning or info")
+	return errorIf("severity", c.Severity, !slices.Contains([]string{critical, warning, info}, c.Severity), "must be critical, warning or info")
 }
 
-// Share is an alert on a share: part of a whole.
+// Share configures an alert on a high ratio.
 type Share struct {
 	Common   `yaml:",inline"`
 	Windows  []Duration `yaml:"windows" doc:"one alert for each"`
@@ -49,7 +49,7 @@ type Share struct {
 	MinCount float64    `yaml:"min_count" doc:"least size of the whole in the window"`
 }
 
-// Quantile is an alert on a quantile of durations.
+// Quantile configures an alert on a quantile of durations.
 type Quantile struct {
 	Common   `yaml:",inline"`
 	Window   Duration `yaml:"window"`
@@ -60,18 +60,18 @@ type Quantile struct {
 
 func (s Quantile) validate() error {
 	return cmp.Or(s.Common.validate(),
-		wrong("above", s.Above, s.Above <= 0, "must be longer than nothing"),
-		wrong("quantile", s.Quantile, s.Quantile <= 0 || s.Quantile >= 1, "must be between 0 and 1"))
+		errorIf("above", s.Above, s.Above <= 0, "must be longer than nothing"),
+		errorIf("quantile", s.Quantile, s.Quantile <= 0 || s.Quantile >= 1, "must be between 0 and 1"))
 }
 
-// Count is an alert on a number of events in a window.
+// Count configures an alert on the number of events in a window.
 type Count struct {
 	Common `yaml:",inline"`
 	Window Duration `yaml:"window"`
 	Above  float64  `yaml:"above" doc:"limit of the number in the window"`
 }
 
-// Loss is an alert on a number of events that are lost.
+// Loss configures an alert on the number of lost events.
 type Loss struct {
 	Common `yaml:",inline"`
 	Window Duration `yaml:"window"`
@@ -79,13 +79,13 @@ type Loss struct {
 	Many   float64  `yaml:"many" doc:"up to this number, the severity is one lower"`
 }
 
-// Age is an alert on a length of time: an age, a wait or a distance.
+// Age configures an alert on a duration, such as an age, a wait or a clock offset.
 type Age struct {
 	Common `yaml:",inline"`
 	Above  Duration `yaml:"above" doc:"limit"`
 }
 
-// LastWeek is an alert on a share that is higher than in the week before.
+// LastWeek configures an alert on a ratio that is higher than in the previous week.
 type LastWeek struct {
 	Common   `yaml:",inline"`
 	Window   Duration `yaml:"window"`
@@ -94,16 +94,17 @@ type LastWeek struct {
 	MinCount float64  `yaml:"min_count" doc:"least size of the whole in the window, and in the week before"`
 }
 
-// Fell is an alert on a share that fell to a part of what it was.
-type Fell struct {
+// ShareDrop configures an alert on a ratio that fell to a fraction of its value yesterday and last
+// week.
+type ShareDrop struct {
 	Common   `yaml:",inline"`
 	Window   Duration `yaml:"window"`
 	Factor   float64  `yaml:"factor" most:"1" lenient:"true" doc:"limit: this part of the share of yesterday, and of last week where that is known"`
 	MinCount float64  `yaml:"min_count" doc:"fewest chats with a request yesterday, and today if the rate were the same"`
 }
 
-// Silent is an alert on a bot that does not answer.
-type Silent struct {
+// NoAnswers configures the alert on a bot that does not answer.
+type NoAnswers struct {
 	Common    `yaml:",inline"`
 	Window    Duration `yaml:"window" doc:"how long the bot answered nothing"`
 	MinCount  float64  `yaml:"min_count" doc:"fewest messages of users in that time"`
@@ -114,7 +115,7 @@ type Silent struct {
 	QuietCount float64  `yaml:"quiet_min_count"`
 }
 
-// Score is an alert on an average score.
+// Score configures an alert on a low average CSAT rating.
 type Score struct {
 	Common   `yaml:",inline"`
 	Window   Duration `yaml:"window"`
@@ -122,8 +123,8 @@ type Score struct {
 	MinCount float64  `yaml:"min_count" doc:"fewest votes in the window"`
 }
 
-// Drop is an alert on an average score that fell.
-type Drop struct {
+// ScoreDrop configures an alert on a drop in the average CSAT rating.
+type ScoreDrop struct {
 	Common   `yaml:",inline"`
 	Window   Duration `yaml:"window"`
 	Before   int      `yaml:"before" deprecated:"0.2.0" doc:"the window before this one counts"`
@@ -131,8 +132,9 @@ type Drop struct {
 	MinCount float64  `yaml:"min_count" doc:"fewest votes in each of the two windows"`
 }
 
-// Collapse is an alert on a share that fell to a part of what it was.
-type Collapse struct {
+// ResponseDrop configures an alert on a survey response rate that fell to a fraction of its earlier
+// value.
+type ResponseDrop struct {
 	Common   `yaml:",inline"`
 	Window   Duration `yaml:"window"`
 	Before   Duration `yaml:"before" doc:"the earlier window to compare with"`
@@ -140,8 +142,8 @@ type Collapse struct {
 	MinCount float64  `yaml:"min_count" doc:"fewest surveys in each of the two windows"`
 }
 
-// Fall is an alert on a score from 0 to 1 that fell.
-type Fall struct {
+// GradeDrop configures an alert on a drop in an evaluation score, which ranges from 0 to 1.
+type GradeDrop struct {
 	Common   `yaml:",inline"`
 	Window   Duration `yaml:"window"`
 	Before   Duration `yaml:"before" doc:"the earlier window to compare with"`
@@ -149,7 +151,7 @@ type Fall struct {
 	MinCount float64  `yaml:"min_count" doc:"fewest scores in each of the two windows"`
 }
 
-// Spend is an alert on a cost that is far above that of a week before.
+// Spend configures an alert on a cost that is far higher than a week earlier.
 type Spend struct {
 	Common   `yaml:",inline"`
 	Window   Duration `yaml:"window"`
@@ -162,20 +164,20 @@ type Spend struct {
 // fixed reports whether the limit is a fixed amount, which does not depend on earlier costs.
 func (s Spend) fixed() bool { return s.Factor == 0 }
 
-// Lag is an alert on messages that are not applied yet.
+// Lag configures an alert on messages that have not been applied yet.
 type Lag struct {
 	Common `yaml:",inline"`
 	Above  float64  `yaml:"above" doc:"limit of the number of messages"`
 	Stuck  Duration `yaml:"stuck" doc:"any lag counts if nothing was applied for this long"`
 }
 
-// Usage is an alert on how much of a limit is used.
+// Usage configures an alert on the used fraction of a limit.
 type Usage struct {
 	Common `yaml:",inline"`
 	Above  float64 `yaml:"above" most:"1" doc:"part of the limit, 0 to 1"`
 }
 
-// Recent is an alert that compares with recent values.
+// Recent configures an alert that compares the current state with recent values.
 type Recent struct {
 	Common   `yaml:",inline"`
 	Lookback Duration `yaml:"lookback" doc:"how far back to look"`
@@ -196,13 +198,15 @@ func (r *Removed) UnmarshalYAML(decode func(any) error) error {
 // MarshalYAML writes the value that was read.
 func (r Removed) MarshalYAML() (any, error) { return r.Value, nil }
 
-// hole is the place of a setting in a text: {window} is 1h, {window:words} "hour", {window:amount} "1 hour" and {above:percent} 30%.
-var hole = regexp.MustCompile(`\{([a-z_]+)(?::([a-z]+))?\}`)
+// settingPlaceholder matches a reference to a setting in an alert text. For example, {window}
+// expands to "1h", {window:words} to "hour", {window:amount} to "1 hour" and {above:percent} to
+// "30%".
+var settingPlaceholder = regexp.MustCompile(`\{([a-z_]+)(?::([a-z]+))?\}`)
 
-// written fills the settings of an alert into its texts.
-func written(text string, s settings) string {
-	return hole.ReplaceAllStringFunc(text, func(place string) string {
-		m, v := hole.FindStringSubmatch(place), reflect.ValueOf(s)
+// expandSettings replaces the setting placeholders in an alert text.
+func expandSettings(text string, s settings) string {
+	return settingPlaceholder.ReplaceAllStringFunc(text, func(match string) string {
+		m, v := settingPlaceholder.FindStringSubmatch(match), reflect.ValueOf(s)
 		for _, f := range reflect.VisibleFields(v.Type()) {
 			if f.Tag.Get("yaml") != m[1] {
 				continue
@@ -211,25 +215,25 @@ func written(text string, s settings) string {
 			case Duration:
 				return map[string]string{"": value.String(), "words": value.words(), "amount": value.amount()}[m[2]]
 			case float64:
-				return map[string]string{"": number(value), "percent": percent(value)}[m[2]]
+				return map[string]string{"": formatNumber(value), "percent": formatPercent(value)}[m[2]]
 			}
 		}
-		panic("BUG: no setting " + place)
+		panic("BUG: no setting " + match)
 	})
 }
 
-// round keeps four decimals, enough for a threshold.
+// round rounds to four decimals, which is precise enough for a threshold.
 func round(v float64) float64 { return math.Round(v*1e4) / 1e4 }
 
-// number writes a threshold for people.
-func number(v float64) string { return fmt.Sprint(round(v)) }
+// formatNumber formats a threshold for alert texts.
+func formatNumber(v float64) string { return fmt.Sprint(round(v)) }
 
-// percent writes a share for people.
-func percent(v float64) string { return fmt.Sprint(round(100*v)) + "%" }
+// formatPercent formats a ratio as a percentage for alert texts.
+func formatPercent(v float64) string { return fmt.Sprint(round(100*v)) + "%" }
 
-// check returns an error for the first setting of an alert that cannot work. Windows are at least a minute and numbers not negative,
-// unless a tag says otherwise.
-func check(s settings) error {
+// checkSettings returns an error for the first invalid setting of an alert. Unless a struct tag
+// specifies otherwise, durations must be at least a minute and numbers must not be negative.
+func checkSettings(s settings) error {
 	err := s.validate()
 	v := reflect.ValueOf(s)
 	for i := 0; i < v.NumField() && err == nil; i++ {
@@ -237,59 +241,61 @@ func check(s settings) error {
 		name := f.Tag.Get("yaml")
 		switch value := v.Field(i).Interface().(type) {
 		case Duration:
-			err = wrong(name, value, value < minute && f.Tag.Get("least") == "", "must be at least a minute")
+			err = errorIf(name, value, value < minute && f.Tag.Get("least") == "", "must be at least a minute")
 		case []Duration:
-			err = windows(value)
+			err = checkWindows(value)
 		case int:
-			err = wrong(name, value, value < 1, "must be at least 1")
+			err = errorIf(name, value, value < 1, "must be at least 1")
 		case float64:
-			err = scaleOf(f).check(name, value)
+			err = rangeOf(f).check(name, value)
 		}
 	}
 	return err
 }
 
-// scale is the range of a numeric setting, which the tags least and most define.
-type scale struct {
-	least, most float64
-	lenient     bool // earlier releases accepted any value from 0 up, so such a value causes only a warning
+// valueRange is the valid range of a numeric setting, as defined by the struct tags "least" and
+// "most".
+type valueRange struct {
+	min, max float64
+	lenient  bool // earlier releases accepted any value from 0 up, so such a value causes only a warning
 }
 
-func scaleOf(f reflect.StructField) scale {
-	s := scale{most: math.Inf(1), lenient: f.Tag.Get("lenient") != ""}
-	s.least, _ = strconv.ParseFloat(f.Tag.Get("least"), 64) // 0 if there is no tag
+func rangeOf(f reflect.StructField) valueRange {
+	s := valueRange{max: math.Inf(1), lenient: f.Tag.Get("lenient") != ""}
+	s.min, _ = strconv.ParseFloat(f.Tag.Get("least"), 64) // 0 if there is no tag
 	if most, err := strconv.ParseFloat(f.Tag.Get("most"), 64); err == nil {
-		s.most = most
+		s.max = most
 	}
 	return s
 }
 
-// excludes reports whether a value is outside the scale. It is false for NaN.
-func (s scale) excludes(value float64) bool { return value < s.least || value > s.most }
+// excludes reports whether a value is outside the range. It returns false for NaN.
+func (s valueRange) excludes(value float64) bool { return value < s.min || value > s.max }
 
-func (s scale) String() string {
-	if s.least == 0 && s.most == 1 {
+func (s valueRange) String() string {
+	if s.min == 0 && s.max == 1 {
 		return "between 0 and 1, such as 0.3 for 30%"
 	}
-	return fmt.Sprintf("between %v and %v", s.least, s.most)
+	return fmt.Sprintf("between %v and %v", s.min, s.max)
 }
 
 // check returns an error for a value that no release accepted.
-func (s scale) check(name string, value float64) error {
-	if math.IsInf(s.most, 1) {
-		return wrong(name, value, value < 0, "must not be negative")
+func (s valueRange) check(name string, value float64) error {
+	if math.IsInf(s.max, 1) {
+		return errorIf(name, value, value < 0, "must not be negative")
 	}
-	return wrong(name, value, value < 0 || !s.lenient && s.excludes(value), "must be "+s.String())
+	return errorIf(name, value, value < 0 || !s.lenient && s.excludes(value), "must be "+s.String())
 }
 
-// wrong returns an error that names a setting, its value and what it must be.
-func wrong(setting string, value any, is bool, must string) error {
-	if !is {
+// errorIf returns nil unless invalid is true. The error names the setting, its value and the
+// requirement that it violates.
+func errorIf(setting string, value any, invalid bool, must string) error {
+	if !invalid {
 		return nil
 	}
 	return fmt.Errorf("%s is %v; it %s", setting, value, must)
 }
 
-func windows(list []Duration) error {
-	return wrong("windows", list, len(list) == 0 || slices.Min(list) < minute, "must list windows of at least a minute")
+func checkWindows(list []Duration) error {
+	return errorIf("windows", list, len(list) == 0 || slices.Min(list) < minute, "must list windows of at least a minute")
 }

@@ -18,8 +18,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// changed is another value that a setting may have.
-func changed(v reflect.Value) {
+// changeValue is another value that a setting may have.
+func changeValue(v reflect.Value) {
 	switch is := v.Interface().(type) {
 	case bool:
 		v.SetBool(!is)
@@ -40,16 +40,16 @@ func changed(v reflect.Value) {
 
 // Each setting of an alert changes that alert, and one that has its name only when both are disabled.
 func TestEverySettingHasItsEffect(t *testing.T) {
-	list := rows()
+	list := alertSpecs()
 	written := func(cfg Config, name string) map[string]string {
-		b, rules := newBuilder(cfg.budgeted()), map[string]string{}
+		b, rules := newBuilder(cfg.withExampleBudget()), map[string]string{}
 		for _, r := range list {
 			if r.key == name || r.name == name {
-				r.rules(b, r)
+				r.addRules(b, r)
 			}
 		}
 		for _, a := range b.alerts {
-			rules[a.Key] += fmt.Sprintf("%+v %s\n", a.rule(cfg), a.Threshold)
+			rules[a.Key] += fmt.Sprintf("%+v %s\n", a.prometheusRule(cfg), a.Threshold)
 		}
 		return rules
 	}
@@ -58,7 +58,7 @@ func TestEverySettingHasItsEffect(t *testing.T) {
 			continue
 		}
 		before := Defaults()
-		if s, ok := defaults.(Silence); ok {
+		if s, ok := defaults.(NoTraffic); ok {
 			s.MuteDays = []Date{{Month: 4, Day: 6}} // or else a zone is without effect
 			defaults, before.Alerts[name] = s, s
 		}
@@ -69,7 +69,7 @@ func TestEverySettingHasItsEffect(t *testing.T) {
 			}
 			s, cfg := reflect.New(reflect.TypeOf(defaults)).Elem(), Defaults()
 			s.Set(reflect.ValueOf(defaults))
-			changed(s.FieldByIndex(f.Index))
+			changeValue(s.FieldByIndex(f.Index))
 			cfg.Alerts[name] = settingsIn(s)
 			is := written(cfg, name)
 			for _, r := range list {
@@ -81,7 +81,7 @@ func TestEverySettingHasItsEffect(t *testing.T) {
 }
 
 // Each setting that is not of an alert changes the files that it is about.
-func TestEveryGeneralSetting(t *testing.T) {
+func TestEveryGeneralSettingChangesTheExpectedFiles(t *testing.T) {
 	const rules, recorded, operator, managed = "prometheus/rules", "prometheus/rules/bot-recorded.yml", operatorFile, grafanaFile
 	files := map[string]struct {
 		value string
@@ -110,11 +110,11 @@ func TestEveryGeneralSetting(t *testing.T) {
 		}
 		want, ok := files[name]
 		require.True(t, ok, "say which files %s changes", name)
-		cfg, err := read(name + ": " + want.value)
+		cfg, err := decodeConfig(name + ": " + want.value)
 		require.NoError(t, err)
 		is, err := Generate(cfg)
 		require.NoError(t, err)
-		var have []string
+		var got []string
 		for file, text := range is {
 			if file == thresholdsFile {
 				require.Contains(t, string(text), "\n  "+name+":")
@@ -122,18 +122,18 @@ func TestEveryGeneralSetting(t *testing.T) {
 				if strings.HasPrefix(file, rules) && file != recorded {
 					file = rules
 				}
-				have = append(have, file)
+				got = append(got, file)
 			}
 		}
-		slices.Sort(have)
+		slices.Sort(got)
 		slices.Sort(want.files)
-		assert.Equal(t, want.files, slices.Compact(have), name)
+		assert.Equal(t, want.files, slices.Compact(got), name)
 	}
 }
 
 // Grafana's own alerts are those of Prometheus: they fire for the same, after the same time, and lead to the same pages.
-func TestManagedAlertsAreTheSame(t *testing.T) {
-	cfg, err := read(`
+func TestGrafanaAlertsMatchPrometheusAlerts(t *testing.T) {
+	cfg, err := decodeConfig(`
 grafana_url: https://grafana.example.com/
 conversations_url: https://chat.example.com/{bot}/{channel}?from={from}&to={to}
 budgets: [{bot: shop, amount: 5}, {match: 'provider="openai"', amount: 9}]
@@ -142,37 +142,37 @@ overrides: [{bot: "a & b", channel: web, alerts: {BotCSATLow: {below: 2, severit
 	require.NoError(t, err)
 	_, alerts, err := Rules(cfg)
 	require.NoError(t, err)
-	of := map[string]string{"job": "j", "bot": "a & b", "channel": "#1", "instance": "i"}
+	labelSet := map[string]string{"job": "j", "bot": "a & b", "channel": "#1", "instance": "i"}
 	for _, a := range alerts {
-		r, g := a.rule(cfg), a.grafana(cfg)
+		r, g := a.prometheusRule(cfg), a.grafanaRule(cfg)
 		require.Equal(t, r.Expr, g.Data[0].Model["expr"])
 		require.Equal(t, r.Labels, g.Labels)
 		require.Equal(t, cmp.Or(r.For, "0s"), g.For, a.Name)
 		require.Equal(t, r.KeepFiringFor, g.KeepFiringFor, a.Name)
-		require.Equal(t, span(t, cmp.Or(r.KeepFiringFor, interval)), time.Duration(g.MissingEvals)*span(t, interval), a.Name)
+		require.Equal(t, parseDuration(t, cmp.Or(r.KeepFiringFor, interval)), time.Duration(g.MissingEvals)*parseDuration(t, interval), a.Name)
 		require.Equal(t, r.Annotations["runbook_url"], g.Annotations["runbook_url"])
 		_, err := os.Stat(deploy + "/runbooks/" + path.Base(r.Annotations["runbook_url"]))
 		require.NoError(t, err)
 		read := func(name string) string {
-			return history{}.read(t, r.Annotations[name], promql.Sample{Metric: labels.FromMap(of)})
+			return history{}.expandAnnotation(t, r.Annotations[name], promql.Sample{Metric: labels.FromMap(labelSet)})
 		}
 		if chats := read("conversations_url"); slices.Contains(a.Expr.Labels(), "channel") { // from three hours before the alert
 			require.Equal(t, "https://chat.example.com/a+%26+b/%231?from=-10800000&to=3600000", chats)
 		} else {
 			require.Empty(t, chats, a.Name)
 		}
-		there := read("dashboard_url")
-		to := expandOf(t, g.Annotations["dashboard_url"], of)
-		require.True(t, strings.HasPrefix(there, to), "%s is not %s", to, there)
-		require.Regexp(t, `^https://grafana\.example\.com/d/bot-[a-z]+(\?var-job=j(&var-bot=a\+%26\+b&var-channel=%231)?|\?var-bot=a\+%26\+b)?$`, to, a.Name)
+		prometheusURL := read("dashboard_url")
+		grafanaURL := expandWithLabels(t, g.Annotations["dashboard_url"], labelSet)
+		require.True(t, strings.HasPrefix(prometheusURL, grafanaURL), "%s is not %s", grafanaURL, prometheusURL)
+		require.Regexp(t, `^https://grafana\.example\.com/d/bot-[a-z]+(\?var-job=j(&var-bot=a\+%26\+b&var-channel=%231)?|\?var-bot=a\+%26\+b)?$`, grafanaURL, a.Name)
 	}
 }
 
 // The page and the file of settings have each alert once, with all that makes it fire, and each setting with its meaning.
-func TestAlertsAreExplained(t *testing.T) {
+func TestAlertsAndSettingsAreDocumented(t *testing.T) {
 	files, err := Generate(Defaults())
 	require.NoError(t, err)
-	_, alerts, err := Rules(Defaults().budgeted())
+	_, alerts, err := Rules(Defaults().withExampleBudget())
 	require.NoError(t, err)
 	byKey := map[string][]*Alert{}
 	for _, a := range alerts {

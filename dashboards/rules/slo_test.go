@@ -14,7 +14,7 @@ import (
 )
 
 // The budget of each objective goes on through hours in which nothing happens. Sloth divides the queries, and takes the mean over the period.
-func TestBudgetsOutliveQuietHours(t *testing.T) {
+func TestSLOErrorRatiosSurviveQuietPeriods(t *testing.T) {
 	b, err := os.ReadFile(deploy + "/prometheus/slo.yaml")
 	require.NoError(t, err)
 	var file struct {

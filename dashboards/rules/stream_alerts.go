@@ -4,15 +4,15 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 )
 
-// onStream are the alerts on events that are not counted, or late.
-func onStream() []row {
+// streamAlerts returns the alerts on rejected events, lost events and label overflow.
+func streamAlerts() []alertSpec {
 	rejected := collectors.RejectedEvents
-	return []row{
+	return []alertSpec{
 		alert("BotEventsAllRejected", Count{
 			Common: Common{Severity: critical, For: 10 * minute}, Window: 10 * minute, Above: 20,
 		}, func(sel selection, s Count) {
-			sel.limit(rejected, 0, 0, 0)
-			sel.alert(Alert{
+			sel.recordLimit(rejected, 0, 0, 0)
+			sel.addAlert(Alert{
 				KeepFiring: sel.cfg.KeepFiring,
 				Expr: sel.count(rejected.Part, s.Window, 0).Where(">", s.Above).
 					Unless(sel.count(collectors.All(collectors.Events), s.Window, 0).Where(">", 0)),
@@ -25,8 +25,8 @@ func onStream() []row {
 		}),
 		alert("BotEventsRejectedHigh", Share{
 			Common: Common{Severity: warning, For: 5 * minute}, Windows: []Duration{30 * minute}, Above: 0.1, MinCount: 10,
-		}, share{
-			of: rejected, enough: rejected.Part, per: collectors.Events.Labels[:1], // their kind
+		}, shareAlert{
+			kpi: rejected, minCountOf: rejected.Part, per: collectors.Events.Labels[:1], // group by event kind
 			subject: "{{ with index $labels \"kind\" }}kind {{ . }}{{ else }}no known kind{{ end }} in {{ $labels.job }}",
 			rate:    "Share of rejected events", parts: "cannot be counted", wholes: "events",
 			summary: "a producer sends them in a wrong form", meaning: "Part of the events of one kind are rejected.",
@@ -43,18 +43,18 @@ func onStream() []row {
 				Meaning:   "The stream dropped messages that the exporter had not read.",
 				Threshold: "more than {many} in {window}",
 			}
-			sel.alert(a)
-			s.Severity = lower(s.Severity)
+			sel.addAlert(a)
+			s.Severity = lowerSeverity(s.Severity)
 			a.Suffix, a.Settings = "few", s
 			a.Expr = lost.Where(">", s.Above).Where("<=", s.Many)
 			a.Threshold = "more than {above}"
 			if s.Above < s.Many {
-				sel.alert(a)
+				sel.addAlert(a)
 			}
 		}),
-		single("BotLabelOverflow", Count{
+		singleRule("BotLabelOverflow", Count{
 			Common: Common{Severity: info}, Window: day, Above: 0,
-		}, more(collectors.All(collectors.LabelOverflow), collectors.LabelOverflow.Labels...), Alert{
+		}, countAbove(collectors.All(collectors.LabelOverflow), collectors.LabelOverflow.Labels...), Alert{
 			Suffix: "label",
 			Summary: "{{ $value | printf \"%.0f\" }} increments of {{ $labels.metric }} went to __other__: label {{ $labels.label }} has reached " +
 				"its limit.",
@@ -62,6 +62,6 @@ func onStream() []row {
 				"label {{ $labels.label }}, beyond its limit. Totals are exact; the breakdown lacks the newest values.",
 			Meaning:   "A label has reached its limit, so new values are counted together.",
 			Threshold: "more than {above} increments beyond the limit of a label in {window}",
-		}).named("BotSeriesNearLimit"),
+		}).namedAs("BotSeriesNearLimit"),
 	}
 }

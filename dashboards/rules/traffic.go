@@ -13,8 +13,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
-// Silence is an alert on nothing where there was something at the same time before.
-type Silence struct {
+// NoTraffic configures the alert on missing user messages at a time that usually has some.
+type NoTraffic struct {
 	Common     `yaml:",inline"`
 	Window     Duration `yaml:"window" doc:"how long there were no messages"`
 	Above      float64  `yaml:"above" doc:"usually there are more messages than this in an hour"`
@@ -32,60 +32,67 @@ type Silence struct {
 	TimeZone  string  `yaml:"time_zone" doc:"IANA zone of mute_days, such as Europe/Rome"`
 }
 
-func (s Silence) validate() error {
+func (s NoTraffic) validate() error {
 	_, err := configfile.Zone(s.TimeZone, time.LoadLocation)
-	return cmp.Or(s.Common.validate(), wrong("quiet_window", s.QuietWindow, s.QuietWindow%day != 0, "must be whole days, such as 3d"),
-		wrong("time_zone", s.TimeZone, err != nil, "must be a zone such as Europe/Rome"))
+	return cmp.Or(s.Common.validate(), errorIf("quiet_window", s.QuietWindow, s.QuietWindow%day != 0, "must be whole days, such as 3d"),
+		errorIf("time_zone", s.TimeZone, err != nil, "must be a zone such as Europe/Rome"))
 }
 
-// stopped finds bots that usually have more than some messages in an hour: a week ago, or yesterday. It is certain only if about as many
-// as usual wrote earlier today, since a public holiday looks like a fault of the night: that one is told with the severity one lower.
-func (sel selection) stopped(s Silence) {
+// trafficStopped adds the rules for BotTrafficStopped. They find bots without user messages that
+// had a minimum hourly volume at the same time yesterday or a week ago.
+//
+// A public holiday looks the same as an outage that began overnight. The rules with full severity
+// therefore also require that traffic was roughly normal earlier today. The remaining cases are
+// reported with the next lower severity.
+func (sel selection) trafficStopped(s NoTraffic) {
 	messages := collectors.MessagesOfUsers.Part
-	before := func(d Duration, more float64) promql.Expr { return sel.around(messages, hour, d).Where(">", more) }
-	lately := func(more float64) promql.Expr { return sel.count(messages, 6*hour, 0).Where(">", more) }
-	today := func(more float64) promql.Expr { // also when it has lasted for hours
-		return sel.count(messages, 6*hour, 0).Over("max_over_time", (6*hour).window(), hour.window()).Where(">", more)
+	before := func(d Duration, threshold float64) promql.Expr {
+		return sel.minCountAround(messages, hour, d).Where(">", threshold)
 	}
-	certain := func(more float64) promql.Expr {
-		return before(week, more).And(today(3 * more)).Or(before(day, more).And(lately(3 * more)))
+	lately := func(threshold float64) promql.Expr { return sel.count(messages, 6*hour, 0).Where(">", threshold) }
+	today := func(threshold float64) promql.Expr { // also when it has lasted for hours
+		return sel.count(messages, 6*hour, 0).Over("max_over_time", (6*hour).window(), hour.window()).Where(">", threshold)
+	}
+	certain := func(threshold float64) promql.Expr {
+		return before(week, threshold).And(today(3 * threshold)).Or(before(day, threshold).And(lately(3 * threshold)))
 	}
 	add := func(w Duration, e promql.Expr, usual, threshold string) {
-		e = e.Unless(sel.count(messages, w, 0).Where(">", 0)). // no series at all is as silent as zero
-									And(sel.scope.Of(self.Ready).Now().Max(promql.Job).Where("==", 1), promql.Job) // without an exporter, nobody knows
+		// A missing series counts as no messages, but only while an exporter is ready.
+		e = e.Unless(sel.count(messages, w, 0).Where(">", 0)).
+			And(sel.scope.Of(self.Ready).Now().Max(promql.Job).Where("==", 1), promql.Job)
 		for _, d := range s.MuteDays {
 			e = e.UnlessAny(d.during(s.TimeZone, 0)).UnlessAny(d.during(s.TimeZone, max(w, s.Window)))
 		}
-		sel.alert(Alert{
+		sel.addAlert(Alert{
 			Window: w.String(), Module: "traffic", Settings: s, Expr: e,
-			Summary:     "No user of " + onChannel + " has written for " + w.amount() + ": users or their messages do not get through.",
-			Description: fmt.Sprintf("No user of %s sent a message in the last %s. %s", onChannel, w.words(), usual),
+			Summary:     "No user of " + botChannelText + " has written for " + w.amount() + ": users or their messages do not get through.",
+			Description: fmt.Sprintf("No user of %s sent a message in the last %s. %s", botChannelText, w.words(), usual),
 			Meaning:     "No user messages, although there usually are some at this time.",
 			Threshold:   fmt.Sprintf("none in %s, %s", w, threshold),
 		})
 	}
-	hourly := func(w Duration, more float64, e promql.Expr) {
+	hourly := func(w Duration, threshold float64, e promql.Expr) {
 		add(w, e, "At this time of the day there are usually at least {{ $value | printf \"%.0f\" }} in an hour.",
-			fmt.Sprintf("where more than %s in an hour are usual", number(more)))
+			fmt.Sprintf("where more than %s in an hour are usual", formatNumber(threshold)))
 	}
 	hourly(s.BusyWindow, s.BusyAbove, certain(s.BusyAbove))
 	hourly(s.Window, s.Above, certain(s.Above))
-	s.Severity = lower(s.Severity)
+	s.Severity = lowerSeverity(s.Severity)
 	hourly(s.SmallWindow, s.SmallAbove, before(week, s.SmallAbove).Or(before(day, s.SmallAbove).And(lately(s.SmallAbove))))
 	missed := sel.count(messages, day, week).Where(">", s.QuietAbove).Unless(sel.count(messages, day, 0).Where(">", 0))
 	weekend := 2 * day
 	add(s.QuietWindow, missed.Over("count_over_time", (s.QuietWindow+weekend).window(), day.window()).Where(">=", float64(s.QuietWindow/day)),
-		"A week ago, {{ $value }} of these days had some.", fmt.Sprintf("where all these days usually have more than %s", number(s.QuietAbove)))
+		"A week ago, {{ $value }} of these days had some.", fmt.Sprintf("where all these days usually have more than %s", formatNumber(s.QuietAbove)))
 }
 
-// Date is a day of one year, or of every year if the year is 0.
+// Date is a calendar date. If Year is 0, the date recurs every year.
 type Date struct {
 	Year  int
 	Month time.Month
 	Day   int
 }
 
-// UnmarshalYAML reads 2026-04-06 or 12-25.
+// UnmarshalYAML parses a date such as 2026-04-06, or a recurring date such as 12-25.
 func (d *Date) UnmarshalYAML(n *yaml.Node) error {
 	t, err := time.Parse(time.DateOnly, n.Value)
 	if err != nil {
@@ -98,7 +105,7 @@ func (d *Date) UnmarshalYAML(n *yaml.Node) error {
 	return nil
 }
 
-// MarshalYAML writes the day as it is read.
+// MarshalYAML formats the date in the syntax that UnmarshalYAML accepts.
 func (d Date) MarshalYAML() (any, error) {
 	if d.Year == 0 {
 		return fmt.Sprintf("%02d-%02d", d.Month, d.Day), nil
@@ -106,12 +113,13 @@ func (d Date) MarshalYAML() (any, error) {
 	return fmt.Sprintf("%04d-%02d-%02d", d.Year, d.Month, d.Day), nil
 }
 
-// during has a result while a moment some time ago lies on the day. PromQL knows only UTC, so the difference of the zone
-// is that at noon; for every year, that of a recent one.
+// during returns an expression that has a result while the evaluation time minus ago falls on the
+// date in the given zone. PromQL supports only UTC, so it applies the zone's offset at noon on that
+// date. For a recurring date, it uses the offset in 2024.
 func (d Date) during(zone string, ago Duration) promql.Expr {
 	location, err := configfile.Zone(zone, time.LoadLocation)
 	if err != nil {
-		return promql.Expr{} // the settings are not valid
+		return promql.Expr{} // validate reports the invalid zone
 	}
 	year := cmp.Or(d.Year, 2024)
 	_, offset := time.Date(year, d.Month, d.Day, 12, 0, 0, 0, location).Zone()

@@ -9,8 +9,8 @@ import (
 
 // On a muted day nothing fires, from the first moment of the day in its zone until the window after it is over: three hours for what nobody
 // wrote to before.
-func TestMutedDays(t *testing.T) {
-	cfg, err := read(`
+func TestTrafficAlertsDoNotFireOnMutedDays(t *testing.T) {
+	cfg, err := decodeConfig(`
 alerts: {BotTrafficStopped: {mute_days: [1970-01-08, 1971-01-10], time_zone: Europe/Rome}}
 overrides:
 - {bot: every year, alerts: {BotTrafficStopped: {mute_days: [01-08]}}}
@@ -28,10 +28,10 @@ overrides:
 	firing := map[time.Duration]map[string]bool{noon: {}, night: {}, morning: {}}
 	for _, a := range alerts {
 		if a.Name == "BotTrafficStopped" {
-			fires := past.fires(t, a.rule(cfg), 10*time.Minute, morning)
+			fires := past.fires(t, a.prometheusRule(cfg), 10*time.Minute, morning)
 			for at := range firing {
-				for _, of := range fires[at] {
-					firing[at][of.Metric.Get("bot")] = true
+				for _, sample := range fires[at] {
+					firing[at][sample.Metric.Get("bot")] = true
 				}
 			}
 		}
@@ -40,7 +40,7 @@ overrides:
 }
 
 // In summer, Rome is two hours ahead of UTC.
-func TestMutedInSummer(t *testing.T) {
+func TestMutedDaysUseDaylightSavingOffset(t *testing.T) {
 	summer, err := Date{2026, time.April, 6}.during("Europe/Rome", 0).PromQL()
 	require.NoError(t, err)
 	require.Equal(t, "month(vector(time() + 7200)) == 4 and day_of_month(vector(time() + 7200)) == 6 and year(vector(time() + 7200)) == 2026", summer)

@@ -28,7 +28,7 @@ func (c *Config) Check(w *Warnings) error {
 	if _, _, err := Rules(*c); err != nil {
 		return err
 	}
-	for _, r := range rows() {
+	for _, r := range alertSpecs() {
 		warnAboutNumbers(w, "rules.alerts."+r.key, c.Alerts[r.key], r.defaults)
 		for i, o := range c.Overrides {
 			if s := o.Alerts[r.key]; s != nil {
@@ -39,11 +39,11 @@ func (c *Config) Check(w *Warnings) error {
 	return nil
 }
 
-// warnAboutNumbers warns about the numbers of an alert that are outside their scale. It skips inherited values, so that each mistake is
-// reported once.
+// warnAboutNumbers warns about an alert's numeric settings that are out of range. It skips
+// inherited values, so that each mistake is reported once.
 func warnAboutNumbers(w *Warnings, path string, s, inherited settings) {
 	if spend, ok := s.(Spend); ok && spend.fixed() {
-		spend.Factor = 1 // the factor 0 is outside the scale, but it is documented
+		spend.Factor = 1 // the factor 0 is out of range, but has a documented meaning
 		s = spend
 	}
 	v, parent := reflect.ValueOf(s), reflect.ValueOf(inherited)
@@ -52,7 +52,7 @@ func warnAboutNumbers(w *Warnings, path string, s, inherited settings) {
 		if f.Type.Kind() != reflect.Float64 || f.Tag.Get("deprecated") != "" {
 			continue
 		}
-		value, name, allowed := v.Field(i).Float(), path+"."+f.Tag.Get("yaml"), scaleOf(f)
+		value, name, allowed := v.Field(i).Float(), path+"."+f.Tag.Get("yaml"), rangeOf(f)
 		switch {
 		case math.Float64bits(value) == math.Float64bits(parent.Field(i).Float()): // NaN is not equal to itself
 		case math.IsNaN(value):

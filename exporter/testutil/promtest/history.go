@@ -1,4 +1,6 @@
-// Package promtest evaluates queries as Prometheus does, by its own engine, over what a test says that it has scraped.
+// Package promtest evaluates PromQL over in-memory series, so that tests can check dashboards and
+// alerts without a Prometheus server. It uses Prometheus's own query engine, because results must
+// match a real server's, including the extrapolation of increase and the handling of stale series.
 package promtest
 
 import (
@@ -17,21 +19,22 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// History is what a Prometheus has scraped.
+// History is a set of scraped series that queries can run against.
 type History []promql.Series
 
 var (
-	syntax = parser.NewParser(parser.Options{EnableExtendedRangeSelectors: true})
-	engine = promql.NewEngine(promql.EngineOpts{MaxSamples: 1e8, Timeout: time.Hour, EnableAtModifier: true, EnableNegativeOffset: true,
-		Parser: syntax})
+	queryParser = parser.NewParser(parser.Options{EnableExtendedRangeSelectors: true})
+	engine      = promql.NewEngine(promql.EngineOpts{MaxSamples: 1e8, Timeout: time.Hour, EnableAtModifier: true, EnableNegativeOffset: true,
+		Parser: queryParser})
 )
 
-// Load adds a series in the notation of promtool, with a value at each interval since 1970.
+// Load adds a series written in promtool's test notation. Its samples start at the Unix epoch and
+// are one interval apart.
 func (h *History) Load(t testing.TB, interval time.Duration, series string) {
 	t.Helper()
-	of, values, err := syntax.ParseSeriesDesc(series)
+	seriesLabels, values, err := queryParser.ParseSeriesDesc(series)
 	require.NoError(t, err, series)
-	s := promql.Series{Metric: of}
+	s := promql.Series{Metric: seriesLabels}
 	for i, v := range values {
 		if !v.Omitted {
 			s.Floats = append(s.Floats, promql.FPoint{T: int64(i) * interval.Milliseconds(), F: v.Value})
@@ -40,9 +43,10 @@ func (h *History) Load(t testing.TB, interval time.Duration, series string) {
 	*h = append(*h, s)
 }
 
-// Samples reads a page of metrics, and adds labels of its target: names and values in turn.
-func Samples(page []byte, target ...string) (list []promql.Sample) {
-	p := textparse.NewPromParser(page, labels.NewSymbolTable(), false)
+// Samples parses a scrape response and adds the target labels, which are given as alternating names
+// and values. It panics if the response is invalid.
+func Samples(response []byte, target ...string) (list []promql.Sample) {
+	p := textparse.NewPromParser(response, labels.NewSymbolTable(), false)
 	for {
 		entry, err := p.Next()
 		if errors.Is(err, io.EOF) {
@@ -52,19 +56,19 @@ func Samples(page []byte, target ...string) (list []promql.Sample) {
 			panic(err)
 		}
 		if entry == textparse.EntrySeries {
-			var of labels.Labels
-			p.Labels(&of)
-			all := labels.NewBuilder(of)
+			var seriesLabels labels.Labels
+			p.Labels(&seriesLabels)
+			builder := labels.NewBuilder(seriesLabels)
 			for i := 0; i < len(target); i += 2 {
-				all.Set(target[i], target[i+1])
+				builder.Set(target[i], target[i+1])
 			}
 			_, _, v := p.Series()
-			list = append(list, promql.Sample{Metric: all.Labels(), F: v})
+			list = append(list, promql.Sample{Metric: builder.Labels(), F: v})
 		}
 	}
 }
 
-// At returns the result of a query at a moment.
+// At runs an instant query. A scalar result is returned as a single sample without labels.
 func (h History) At(t testing.TB, expr string, at time.Time) promql.Vector {
 	t.Helper()
 	q, err := engine.NewInstantQuery(t.Context(), h, nil, expr, at)
@@ -78,22 +82,22 @@ func (h History) At(t testing.TB, expr string, at time.Time) promql.Vector {
 	return vector
 }
 
-// Over returns the results of a query at each step of a time.
-func (h History) Over(t testing.TB, expr string, from, until time.Time, every time.Duration) promql.Matrix {
+// Over runs a range query.
+func (h History) Over(t testing.TB, expr string, from, until time.Time, step time.Duration) promql.Matrix {
 	t.Helper()
-	q, err := engine.NewRangeQuery(t.Context(), h, nil, expr, from, until, every)
+	q, err := engine.NewRangeQuery(t.Context(), h, nil, expr, from, until, step)
 	require.NoError(t, err, expr)
 	matrix, err := q.Exec(t.Context()).Matrix()
 	require.NoError(t, err, expr)
 	return matrix
 }
 
-// Querier makes a History what the engine reads.
+// Querier implements [storage.Queryable].
 func (h History) Querier(_, _ int64) (storage.Querier, error) {
 	return &storage.MockQuerier{SelectMockFunction: func(_ bool, _ *storage.SelectHints, matchers ...*labels.Matcher) storage.SeriesSet {
 		matchers = slices.Clone(matchers)
-		slices.Reverse(matchers) // the name comes last, and most series have another
-		found := &selected{at: -1}
+		slices.Reverse(matchers) // check the metric name first, because it rules out most series
+		found := &seriesSet{index: -1}
 		for _, s := range h {
 			if !slices.ContainsFunc(matchers, func(m *labels.Matcher) bool { return !m.Matches(s.Metric.Get(m.Name)) }) {
 				found.series = append(found.series, s)
@@ -103,12 +107,12 @@ func (h History) Querier(_, _ int64) (storage.Querier, error) {
 	}}, nil
 }
 
-type selected struct {
+type seriesSet struct {
 	series History
-	at     int
+	index  int
 }
 
-func (s *selected) Next() bool                      { s.at++; return s.at < len(s.series) }
-func (s *selected) At() storage.Series              { return promql.NewStorageSeries(s.series[s.at]) }
-func (*selected) Err() error                        { return nil }
-func (*selected) Warnings() annotations.Annotations { return nil }
+func (s *seriesSet) Next() bool                      { s.index++; return s.index < len(s.series) }
+func (s *seriesSet) At() storage.Series              { return promql.NewStorageSeries(s.series[s.index]) }
+func (*seriesSet) Err() error                        { return nil }
+func (*seriesSet) Warnings() annotations.Annotations { return nil }
