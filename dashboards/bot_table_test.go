@@ -17,14 +17,14 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
 
-// The table of assistants sees who is silent without any alert: large ones within the hour, small ones within the day. Those with an alert
-// come first.
+// The table detects silent bots without any alert, within an hour for busy bots and within a day
+// for small ones. Bots with alerts come first.
 func TestBotTableShowsSilentBotsAndRanksAlertsFirst(t *testing.T) {
 	const step, steps = 10 * time.Minute, 8 * 24 * 6
 	type bot struct {
-		messages, answers, chats float64 // in each step
-		stopped, mute            int     // steps ago
-		want                     string  // messages in the last hour, share without an answer, share of abandoned chats
+		messages, answers, chats float64 // per step
+		stopped, mute            int     // how many steps ago all traffic stopped, and answers stopped
+		want                     string  // messages in the last hour, unanswered share, abandoned share
 	}
 	bots := map[string]bot{
 		"busy":        {40, 36, 12, 0, 0, "240 0.1 0.5"},

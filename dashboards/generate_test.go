@@ -10,7 +10,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards/rules"
 )
 
-// Grafana finds the dashboards where the shipped containers have them, in a folder of any name, and alerts find the data source.
+// The provisioned dashboard path matches the Compose file, the folder title may contain any
+// characters, and the data source has the UID that alerts use.
 func TestProvisioningMatchesComposeFileAndAlerts(t *testing.T) {
 	cfg := Defaults()
 	cfg.Folder = `Bots: "A" \ #1`

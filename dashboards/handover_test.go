@@ -13,31 +13,34 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
 
-// Of an assistant whose requests are all tickets, as those from traces are, nobody knows who waits: no panel says that nobody does.
+// If all of a bot's handover requests are tickets, as with events derived from traces, the number
+// of waiting users is unknown. No panel may show it as 0.
 func TestWaitingNowIsUnknownWithOnlyTickets(t *testing.T) {
 	boards := allDashboards(t)
 	panels := boards[slices.IndexFunc(boards, func(d Dashboard) bool { return d.UID == "bot-handover" })].Panels
 	waiting := panels[slices.IndexFunc(panels, func(p Panel) bool { return *p.Title == "Waiting now" })]
 	table := panels[slices.IndexFunc(panels, func(p Panel) bool { return *p.Title == "Assistants and channels" })]
 	for via, want := range map[string][]float64{"takeover": {0}, "ticket": nil} {
-		var data promtest.History
-		for name, value := range map[string]float64{"bot_handover_requests_total": 5, "bot_handover_waiting_recent": 0, "bot_handover_oldest_recent_wait_seconds": 0} {
-			set := []string{"__name__", name, "job", "x", "bot", "shop", "channel", "web"}
-			if value > 0 {
-				set = append(set, "cause", "direct", "via", via)
+		t.Run(via, func(t *testing.T) {
+			var data promtest.History
+			for name, value := range map[string]float64{"bot_handover_requests_total": 5, "bot_handover_waiting_recent": 0, "bot_handover_oldest_recent_wait_seconds": 0} {
+				set := []string{"__name__", name, "job", "x", "bot", "shop", "channel", "web"}
+				if value > 0 {
+					set = append(set, "cause", "direct", "via", via)
+				}
+				data = append(data, promql.Series{Metric: labels.FromStrings(set...), Floats: []promql.FPoint{{T: 0, F: value}}})
 			}
-			data = append(data, promql.Series{Metric: labels.FromStrings(set...), Floats: []promql.FPoint{{T: 0, F: value}}})
-		}
-		shown := func(query string) (values []float64) {
-			for _, s := range data.At(t, view.Fill(query), time.Unix(1, 0)) {
-				values = append(values, s.F)
+			shown := func(query string) (values []float64) {
+				for _, s := range data.At(t, view.Fill(query), time.Unix(1, 0)) {
+					values = append(values, s.F)
+				}
+				return values
 			}
-			return values
-		}
-		for _, q := range waiting.Queries() {
-			require.Equal(t, want, shown(q.Expr), "%s: %s", via, q.Expr)
-		}
-		column := slices.IndexFunc(table.Queries(), func(q *prometheus.Dataquery) bool { return *q.LegendFormat == "Waiting now" })
-		require.Equal(t, want, shown(table.Queries()[column].Expr), via)
+			for _, q := range waiting.Queries() {
+				require.Equal(t, want, shown(q.Expr), "%s: %s", via, q.Expr)
+			}
+			column := slices.IndexFunc(table.Queries(), func(q *prometheus.Dataquery) bool { return *q.LegendFormat == "Waiting now" })
+			require.Equal(t, want, shown(table.Queries()[column].Expr), via)
+		})
 	}
 }

@@ -325,7 +325,8 @@ func (p *panel) topSeries(s promql.Selector, by ...metric.Label) *panel {
 func (p *panel) withComparison(k collectors.KPI) *panel {
 	line := dashed()
 	if c, ok := p.FieldConfig.Defaults.Custom.(*timeseries.FieldConfig); ok && *c.DrawStyle == common.GraphDrawStyleBars {
-		line = append(line, custom("lineInterpolation", common.LineInterpolationStepBefore)) // align with the bars, which end at their timestamps
+		// Align the line with the bars, which end at their timestamps.
+		line = append(line, custom("lineInterpolation", common.LineInterpolationStepBefore))
 	}
 	return p.series(comparedWith, p.board.chartScope().KPI(k, promql.Interval, compareOffset), line...)
 }

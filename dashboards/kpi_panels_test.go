@@ -15,8 +15,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
 
-// What a dashboard calls chance agrees with the test of two proportions, for what is rare and for what is usual: below two standard
-// deviations it is, above three it is not.
+// The dashboards' significance test agrees with a two-proportion z-test, for both rare and common
+// outcomes. Differences below two standard deviations are not significant, and differences above
+// three are.
 func TestSignificanceAgreesWithTwoProportionZTest(t *testing.T) {
 	b := newBoard(Defaults(), chatsModule(), nil)
 	for _, k := range []collectors.KPI{collectors.AbandonedChats, collectors.Containment, collectors.PositiveShare, collectors.FailedModelCalls} {
@@ -24,7 +25,7 @@ func TestSignificanceAgreesWithTwoProportionZTest(t *testing.T) {
 		chance, err := b.noiseFactor(k).PromQL()
 		require.NoError(t, err)
 		for _, n := range []float64{30, 300, 5000, 100_000} {
-			for _, more := range []float64{0.5, 1, 2} { // as many before
+			for _, more := range []float64{0.5, 1, 2} { // relative sample size of the comparison period
 				text := chance
 				for ago, is := range map[promql.Window]float64{"": n, compareOffset: n * more} {
 					count, err := b.scope.Count(k.Whole, sampledRange, ago).PromQL()
@@ -37,12 +38,12 @@ func TestSignificanceAgreesWithTwoProportionZTest(t *testing.T) {
 					for _, now := range shares {
 						bad, all := n*(now+more*before), n*(1+more)
 						if min(bad, all-bad) < 10 {
-							continue // no test of proportions says anything
+							continue // too few outcomes for a z-test
 						}
 						z := (now - before) / math.Sqrt(bad/all*(1-bad/all)*(1/n+1/n/more))
 						change := applyCalculations(t, p.calc, map[string]float64{"Value #A": now, "Value #B": before, "Value #C": cases})["change"]
 						if n*more >= collectors.Enough {
-							require.InDelta(t, change, k.Change(now, before, n, n*more), 1e-6*max(1, math.Abs(change)), "reports say the same")
+							require.InDelta(t, change, k.Change(now, before, n, n*more), 1e-6*max(1, math.Abs(change)), "reports must compute the same value")
 						}
 						if math.Abs(z) < 2 && math.Abs(change) >= 1 || math.Abs(z) > 3 && change*math.Copysign(1, z) < 1 {
 							t.Errorf("%s: %.3f of %v after %.3f of %v: change is %.2f, z %.1f", k.Name, now, n, before, n*more, change, z)
@@ -54,7 +55,8 @@ func TestSignificanceAgreesWithTwoProportionZTest(t *testing.T) {
 	}
 }
 
-// applyCalculations adds the fields that Grafana calculates.
+// applyCalculations emulates Grafana's calculateField transformations. It adds their results to
+// values and returns that map.
 func applyCalculations(t *testing.T, fields []object, values map[string]float64) map[string]float64 {
 	t.Helper()
 	value := func(name any) float64 {

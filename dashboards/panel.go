@@ -43,7 +43,7 @@ func (p *Panel) Queries() []*prometheus.Dataquery {
 	return list
 }
 
-// panel is a panel under construction.
+// panel builds a Panel.
 type panel struct {
 	Panel
 	board        *board

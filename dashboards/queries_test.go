@@ -21,10 +21,10 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
-// view is a day.
+// view is a time range of one day.
 var view = View{Range: 24 * time.Hour, Step: 5 * time.Minute}
 
-// forEachQuery calls check for the queries of all panels.
+// forEachQuery calls check for every query of every panel.
 func forEachQuery(t *testing.T, cfg Config, check func(where string, q prometheus.Dataquery)) {
 	t.Helper()
 	list, err := All(cfg)
@@ -38,7 +38,7 @@ func forEachQuery(t *testing.T, cfg Config, check func(where string, q prometheu
 	}
 }
 
-// A person can read, change and trust a query only if it is short.
+// Users can only read, adapt and trust a query if it is short.
 func TestQueriesAreShort(t *testing.T) {
 	var lengths []int
 	forEachQuery(t, Defaults(), func(where string, q prometheus.Dataquery) {
@@ -59,17 +59,18 @@ func TestQueriesAreShort(t *testing.T) {
 	require.Less(t, size, 1_000_000)
 }
 
-// What a person would take for the truth: a line through a night without data, or growth over a time of which only a part is known.
+// Missing data must not look like real values. A chart must not draw a line across a gap, and a
+// count must not be compared with a partly covered period.
 func TestMissingDataIsNotShownAsValues(t *testing.T) {
 	files, err := defaultFiles()
 	require.NoError(t, err)
 	for path, b := range files {
-		require.False(t, strings.Contains(string(b), "spanNulls"), "%s: lines go across null", path)
+		require.False(t, strings.Contains(string(b), "spanNulls"), "%s: lines must not span null values", path)
 	}
 	volumes := 0
 	forEachQuery(t, Defaults(), func(where string, q prometheus.Dataquery) {
 		if !*q.Instant && strings.Contains(q.Expr, "histogram_quantile(") {
-			require.Contains(t, q.Expr, ") >= 0", "%s: lines go across NaN", where)
+			require.Contains(t, q.Expr, ") >= 0", "%s: lines must not span NaN values", where)
 		}
 		if strings.Contains(q.Expr, "@ ${__from:date:seconds} offset $compare") {
 			require.Equal(t, periodBefore, *q.LegendFormat)
@@ -79,7 +80,7 @@ func TestMissingDataIsNotShownAsValues(t *testing.T) {
 	require.Positive(t, volumes)
 }
 
-// selectors returns what an expression reads.
+// selectors returns the vector selectors in an expression.
 func selectors(t *testing.T, expr string) []*parser.VectorSelector {
 	t.Helper()
 	parsed, err := Parse(view.Fill(expr))
@@ -94,8 +95,8 @@ func selectors(t *testing.T, expr string) []*parser.VectorSelector {
 	return list
 }
 
-// What promql does not check: legends name labels of the result, and all queries have the selector of the settings, also with
-// replicas merged and increases anchored.
+// This covers what package promql cannot check. Legends use only labels that the result has, and
+// all queries apply the configured selector, replica labels and anchoring.
 func TestQueriesApplySelectorReplicasAndAnchoring(t *testing.T) {
 	cfg := Defaults()
 	cfg.Selector, cfg.Rules.Replicas, cfg.Rules.Anchored = `namespace="bots"`, []string{"node"}, true
@@ -121,38 +122,44 @@ func TestQueriesApplySelectorReplicasAndAnchoring(t *testing.T) {
 	require.NoError(t, err)
 	for _, d := range list {
 		for _, v := range d.Classic.Templating.List {
-			require.True(t, v.Type != dashboard.VariableTypeQuery || strings.Contains(*v.Query.String, `{namespace="bots"`), v.Name)
+			if v.Type == dashboard.VariableTypeQuery {
+				require.Contains(t, *v.Query.String, `{namespace="bots"`, v.Name)
+			}
 		}
 	}
 }
 
-// A selector comes as people write it in files and shells.
 func TestMatchersNormalizesOrRejectsSelectors(t *testing.T) {
 	for text, want := range map[string]string{
 		"": "", ` namespace="bots" `: `namespace="bots"`, `{namespace="bots", job=~'a|b',}`: `namespace="bots",job=~"a|b"`,
 	} {
-		got, err := Matchers(text)
-		require.NoError(t, err)
-		require.Equal(t, want, got)
+		t.Run(text, func(t *testing.T) {
+			got, err := Matchers(text)
+			require.NoError(t, err)
+			require.Equal(t, want, got)
+		})
 	}
 	for _, text := range []string{"namespace=bots", "namespace=“bots”", "bots"} {
-		_, err := Matchers(text)
-		require.ErrorContains(t, err, `put single quotes around them: --selector='namespace="bots"'`)
+		t.Run(text, func(t *testing.T) {
+			_, err := Matchers(text)
+			require.ErrorContains(t, err, `put single quotes around them: --selector='namespace="bots"'`)
+		})
 	}
 }
 
-// notShown are metrics that are on no panel, by reason. They are at /metrics.
+// notShown lists the metrics that no panel shows, keyed by the reason. They are still available at
+// /metrics.
 var notShown = map[string]string{
-	"another metric says it better":    "bot_feedback_total bot_feedback_changes_total bot_csat_changes_total bot_chats_ended_total bot_handover_waiting bot_handover_oldest_wait_seconds",
-	"an alert says it":                 self.StalledUntil.Name,
-	"messages of the last hour say it": collectors.LastEvent.Name,
-	"lag says it":                      "bot_exporter_applied_sequence bot_exporter_replay_remaining_messages bot_exporter_replay_rate bot_exporter_stream_origin_lag_messages",
-	"the age of the state says it": "bot_exporter_checkpoint_duration_seconds bot_exporter_checkpoint_size_bytes bot_exporter_checkpoint_failures_total " +
+	"another metric is more useful":      "bot_feedback_total bot_feedback_changes_total bot_csat_changes_total bot_chats_ended_total bot_handover_waiting bot_handover_oldest_wait_seconds",
+	"an alert covers it":                 self.StalledUntil.Name,
+	"the hourly message count covers it": collectors.LastEvent.Name,
+	"the lag covers it":                  "bot_exporter_applied_sequence bot_exporter_replay_remaining_messages bot_exporter_replay_rate bot_exporter_stream_origin_lag_messages",
+	"the checkpoint age covers it": "bot_exporter_checkpoint_duration_seconds bot_exporter_checkpoint_size_bytes bot_exporter_checkpoint_failures_total " +
 		"bot_exporter_checkpoint_rejected_total bot_exporter_mark_failures_total",
-	"the cost has it": "bot_llm_cache_write_tokens_total bot_llm_reasoning_tokens_total",
-	"nobody decides by it": "bot_chats_open bot_exporter_stream_epoch bot_exporter_redelivered_messages_total bot_exporter_config_last_reload_success_timestamp_seconds " +
+	"the cost includes it": "bot_llm_cache_write_tokens_total bot_llm_reasoning_tokens_total",
+	"not actionable": "bot_chats_open bot_exporter_stream_epoch bot_exporter_redelivered_messages_total bot_exporter_config_last_reload_success_timestamp_seconds " +
 		"bot_exporter_fold_duration_seconds bot_exporter_scrape_duration_seconds bot_events_clock_doubted_total",
-	"titles say it": self.TimeZone.Name,
+	"shown in panel titles": self.TimeZone.Name,
 }
 
 func TestEveryMetricIsShown(t *testing.T) {
@@ -170,19 +177,21 @@ func TestEveryMetricIsShown(t *testing.T) {
 	}
 	hidden := strings.Fields(strings.Join(slices.Collect(maps.Values(notShown)), " "))
 	for _, d := range defs {
-		assert.NotEqual(t, shown[d], slices.Contains(hidden, d.Name), "%s: show it on a panel of its module, or say in notShown why not", d.Name)
+		assert.NotEqual(t, shown[d], slices.Contains(hidden, d.Name), "%s: show it on a panel of its module, or add it to notShown with a reason", d.Name)
 	}
 }
 
-// shownDifferently are numbers that panels show in another way or not at all, by reason. They are in reports.
+// shownDifferently lists the report KPIs that panels show in another form or not at all, keyed by
+// the reason.
 var shownDifferently = map[string][]string{
-	"by a label":                {"Direct requests", "Requests after fallback", "Requests after operator button", "Chats by feedback", "Goals reached", "Failed tool calls", "Flagged", "Blocked", "Average score, 0 to 1", "Chats with a topic", "Chats by topic", "Tool calls", "Safety checks"},
-	"over time":                 {"Messages of operators", "Return visits"},
-	"by the hour of each day":   {"Messages by weekday", "Messages by hour of the day"},
-	"as a median, or 95% of it": {"Average time to the assistant's answer", "Average duration of a call"},
+	"by a label":              {"Direct requests", "Requests after fallback", "Requests after operator button", "Chats by feedback", "Goals reached", "Failed tool calls", "Flagged", "Blocked", "Average score, 0 to 1", "Chats with a topic", "Chats by topic", "Tool calls", "Safety checks"},
+	"over time":               {"Messages of operators", "Return visits"},
+	"by the hour of each day": {"Messages by weekday", "Messages by hour of the day"},
+	"as a median or p95":      {"Average time to the assistant's answer", "Average duration of a call"},
 }
 
-// Every number of a report is on a panel, from the same expression, perhaps by a label.
+// Every KPI in reports appears on a panel with the same expression, apart from grouping and
+// filters.
 func TestEveryReportedNumberIsShown(t *testing.T) {
 	plain := regexp.MustCompile(`,(element|title|target|destination|kind|agent|event|topic|model|mix)=~"\$\w+"| (by|on) \([^)]*\)( group_left \(\))?|>=? \d+|\s`)
 	var panels strings.Builder
@@ -199,7 +208,8 @@ func TestEveryReportedNumberIsShown(t *testing.T) {
 	}
 }
 
-// What the Analytics page names, by module: bold words of the text, and what its sentences say beside. Each has a panel.
+// analyticsPage lists, by module, the features of the Analytics page that the dashboards reproduce.
+// It maps phrases from the description of that page to the title of the panel that covers them.
 var analyticsPage = map[string]map[string]string{
 	"users": {
 		"number of unique users": "Unique users", "new users, distinct users (those who have interacted previously)": "New and distinct users (last $window)",
@@ -233,9 +243,9 @@ var analyticsPage = map[string]map[string]string{
 
 func TestAnalyticsPageFeaturesHavePanels(t *testing.T) {
 	boards := allDashboards(t)
-	for _, m := range collectors.Catalogue() { // a module that is taken out takes its part of the page with it
+	for _, m := range collectors.Catalogue() { // removed modules are not required to have panels
 		i := slices.IndexFunc(boards, func(d Dashboard) bool { return d.UID == m.Dashboard })
-		require.GreaterOrEqual(t, i, 0, "pages of the exporter link to the dashboard of %s", m.Name)
+		require.GreaterOrEqual(t, i, 0, "the exporter links to the dashboard of %s, which is missing", m.Name)
 		for words, title := range analyticsPage[m.Name] {
 			require.True(t, slices.ContainsFunc(boards[i].Panels, func(p Panel) bool { return *p.Title == title && len(p.Metrics) > 0 }), "%s: %s", m.Name, words)
 		}

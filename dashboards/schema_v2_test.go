@@ -9,10 +9,9 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// The newer schema says the same as the classic one: read back, it is that.
 func TestV2SchemaConvertsBackToClassic(t *testing.T) {
 	cfg := Defaults()
-	cfg.Value.Amount = 4 // and all panels
+	cfg.Value.Amount = 4 // enables the optional panel
 	files, err := Generate(cfg)
 	require.NoError(t, err)
 	boards, err := All(cfg)
@@ -36,7 +35,7 @@ func TestV2SchemaConvertsBackToClassic(t *testing.T) {
 	}
 }
 
-// jsonPath follows keys into an object.
+// jsonPath returns the value at a path of keys in decoded JSON, or nil if there is none.
 func jsonPath(v any, keys ...string) any {
 	for _, key := range keys {
 		obj, _ := v.(object)
@@ -47,7 +46,7 @@ func jsonPath(v any, keys ...string) any {
 
 func jsonList(v any) []any { l, _ := v.([]any); return l }
 
-// pickNonZero copies those values that there are.
+// pickNonZero copies the given keys, except those whose values are missing, empty or false.
 func pickNonZero(from any, keys ...string) object {
 	to := object{}
 	for _, key := range keys {
@@ -58,7 +57,7 @@ func pickNonZero(from any, keys ...string) object {
 	return to
 }
 
-// toClassic reads a dashboard of the newer schema into the classic one.
+// toClassic converts a dashboard from the v2 schema to the classic schema.
 func toClassic(d object) object {
 	spec, when := jsonPath(d, "spec"), jsonPath(d, "spec", "timeSettings")
 	variables, marks, panels := []any{}, []any{}, []any{}

@@ -18,7 +18,7 @@ const (
 	primary  = "#3D95CF" // blue: the panel's main series
 	second   = "#C972A2" // reddish purple: a second series
 	third    = "#A1960D" // yellow: a third series
-	plain    = "text"    // the theme's text colour: plain numbers
+	plain    = "text"    // the theme's text color: plain numbers
 )
 
 // channelColors fixes the colors of common channels. Other channels get colors from Grafana's

@@ -20,7 +20,7 @@ type Value struct {
 	Bots     map[rules.Name]float64 `yaml:"bots"` // overrides Amount for individual bots
 }
 
-// check returns an error that names the first invalid setting.
+// check returns an error that identifies the first invalid setting.
 func (v Value) check() error {
 	for _, bot := range slices.Sorted(maps.Keys(v.Bots)) {
 		if v.Bots[bot] < 0 {
@@ -57,7 +57,8 @@ func (b *board) moneySaved() *panel {
 		return b.scope.Count(collectors.Cost.Part.Is(in.Name, currency), promql.Range, ago).Or(none)
 	}
 	net := func(ago promql.Window) promql.Expr { return b.chatValue(ago).Sub(cost(ago)) }
-	known := b.of(collectors.ChatsOutcome).AtStart(compareOffset).Latest(recentWindow).Sum() // a partly covered comparison period would suggest growth
+	// A partly covered comparison period would make the value appear to have grown.
+	known := b.of(collectors.ChatsOutcome).AtStart(compareOffset).Latest(recentWindow).Sum()
 	return b.stat("Money saved", "What the chats are worth that ended without a human, and whose user did not come back within three "+
 		"days, less what language models cost in the same currency; and what models cost for each of these chats.").
 		instant(currency, net("")).

@@ -12,7 +12,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
 
-// Of a day in which shop held 100 - 10 chats and bank 50 - 5, models cost 24 USD and 12 EUR. Two calls an hour have no price.
+// The test simulates two bots whose contained chats partly lead to repeat contacts. On the last
+// day, LLM calls cost 24 USD and 12 EUR, and two calls per hour have no price.
 func TestMoneySavedSubtractsLLMCostFromChatValue(t *testing.T) {
 	var history promtest.History
 	for series, hourly := range map[string]float64{
@@ -39,27 +40,29 @@ func TestMoneySavedSubtractsLLMCostFromChatValue(t *testing.T) {
 		"value: {amount: 4, bots: {bank: 2}, currency: EUR}": {"EUR": (4*4.5+2*2.25)*24 - 12, "cost of such a chat": 12 / (6.75 * 24), "not subtracted: {{currency}}": 24, "calls without a price": 48},
 		"value: {bots: {bank: 2, shop: 1}, currency: CHF}":   {"CHF": (4.5 + 2*2.25) * 24, "cost of such a chat": 0, "not subtracted: {{currency}}": 36, "calls without a price": 48},
 	} {
-		cfg, _, err := Load(strings.NewReader(settings))
-		require.NoError(t, err)
-		boards, err := All(cfg)
-		require.NoError(t, err)
-		shown := boards[slices.IndexFunc(boards, func(d Dashboard) bool { return d.UID == overviewUID })].Panels
-		i := slices.IndexFunc(shown, func(p Panel) bool { return *p.Title == "Money saved" })
-		require.Equal(t, want != nil, i >= 0, settings)
-		if i < 0 {
-			continue
-		}
-		got := map[string]float64{}
-		for _, q := range shown[i].Queries() {
-			for _, v := range history.At(t, view.Fill(q.Expr), time.Unix(0, 0).Add(240*time.Hour)) {
-				got[*q.LegendFormat] += v.F
+		t.Run(settings, func(t *testing.T) {
+			cfg, _, err := Load(strings.NewReader(settings))
+			require.NoError(t, err)
+			boards, err := All(cfg)
+			require.NoError(t, err)
+			shown := boards[slices.IndexFunc(boards, func(d Dashboard) bool { return d.UID == overviewUID })].Panels
+			i := slices.IndexFunc(shown, func(p Panel) bool { return *p.Title == "Money saved" })
+			require.Equal(t, want != nil, i >= 0, settings)
+			if i < 0 {
+				return
 			}
-		}
-		for name, v := range want {
-			require.InDelta(t, v, got[name], 0.1, "%s: %s", settings, name)
-			if len(name) == 3 { // a day before, all was half
-				require.InDelta(t, v/2, got[name+", "+comparedWith], 0.1, settings)
+			got := map[string]float64{}
+			for _, q := range shown[i].Queries() {
+				for _, v := range history.At(t, view.Fill(q.Expr), time.Unix(0, 0).Add(240*time.Hour)) {
+					got[*q.LegendFormat] += v.F
+				}
 			}
-		}
+			for name, v := range want {
+				require.InDelta(t, v, got[name], 0.1, "%s: %s", settings, name)
+				if len(name) == 3 { // a currency; all rates were half as high on the previous day
+					require.InDelta(t, v/2, got[name+", "+comparedWith], 0.1, settings)
+				}
+			}
+		})
 	}
 }

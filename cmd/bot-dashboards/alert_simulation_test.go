@@ -29,11 +29,12 @@ const (
 	oneWeek = 7 * oneDay
 )
 
-// simulationStart is when simulated weeks begin: a Monday.
+// simulationStart is a Monday.
 var simulationStart = time.Date(2026, 1, 5, 0, 0, 0, 0, time.UTC)
 
-// chatsPerHourByBot have a tenth of their chats by phone, a quarter on WhatsApp and the rest on their page: there, users send 600 messages an hour,
-// or 30, or have 5 chats a day.
+// chatsPerHourByBot sets the traffic of the simulated bots. A tenth of their chats are by phone, a
+// quarter on WhatsApp and the rest on the web. On the web, the busy bot gets 600 user messages per
+// hour, the small bot gets 30, and the tiny bot has 5 chats per day.
 var chatsPerHourByBot = map[string]float64{"busy": 400, "small": 20, "tiny": 8. / 24}
 
 func skipUnlessCheckAlerts(t *testing.T) {
@@ -43,7 +44,8 @@ func skipUnlessCheckAlerts(t *testing.T) {
 	}
 }
 
-// writeBotHistory writes what alerts read of an assistant's simulated life.
+// writeBotHistory simulates a bot and writes the metrics that the alerts read as Prometheus blocks
+// into the directory data.
 func writeBotHistory(t *testing.T, data string, alerts []*rules.Alert, name string, length time.Duration, adjust func(time.Time, *simulate.Behavior), incidents ...string) {
 	t.Helper()
 	var list simulate.Incidents
@@ -68,7 +70,7 @@ func writeBotHistory(t *testing.T, data string, alerts []*rules.Alert, name stri
 	decoder := event.NewDecoder(event.Config{})
 	for at, e := sim.Next(); at.Before(end); at, e = sim.Next() {
 		var reject *event.Reject
-		if e.Kind == event.CSATSubmitted { // no others are wrong
+		if e.Kind == event.CSATSubmitted { // the only kind that the simulator makes invalid
 			var read event.Event
 			errors.As(decoder.Decode(nil, e.AppendJSON(nil, ""), &read), &reject)
 		}
@@ -81,7 +83,8 @@ func writeBotHistory(t *testing.T, data string, alerts []*rules.Alert, name stri
 	require.NoError(t, blocks.Write(ctx, history))
 }
 
-// notification is what Alertmanager sends when an alert begins to fire, and nothing silences it.
+// notification is the message that Alertmanager sends when an alert starts firing and is not
+// inhibited.
 type notification struct {
 	alert   *rules.Alert
 	subject string
@@ -92,11 +95,12 @@ func (m notification) String() string {
 	return fmt.Sprintf("%s %s %s of %s on %s", m.alert.Severity, m.alert.Name, m.alert.Suffix, m.subject, m.at.Format(timeLayout))
 }
 
-// notifications are those of a time. Of the forms of one alert, which come in the order of their windows, an earlier one silences the later.
+// notifications returns the notifications for the checker's time range. Rules with the same alert
+// name are ordered by window, and an earlier rule inhibits the later ones.
 func (c *checker) notifications(t *testing.T, alerts []*rules.Alert) []notification {
 	t.Helper()
 	var sent []notification
-	firing := map[string][]firingPeriod{} // by alert and subject, with the time that alerts go on to fire
+	firing := map[string][]firingPeriod{} // by alert name and subject; includes keep_firing_for
 	for _, a := range alerts {
 		found, err := c.firings(t.Context(), a)
 		require.NoError(t, err)
@@ -122,7 +126,8 @@ func (c *checker) notifications(t *testing.T, alerts []*rules.Alert) []notificat
 	return sent
 }
 
-// In ten healthy weeks with a public holiday and two restarts of the bot each week, nearly nothing is sent.
+// Ten healthy weeks, with a public holiday and two bot restarts per week, cause almost no
+// notifications.
 func TestHealthyWeeks(t *testing.T) {
 	program := proctest.Tool(t, "PROMETHEUS")
 	skipUnlessCheckAlerts(t)
@@ -148,13 +153,14 @@ func TestHealthyWeeks(t *testing.T) {
 	require.LessOrEqual(t, count["warning"], 5)
 }
 
-// outage is noticed by an alert within a time, from the third week on.
+// outage is a simulated incident and the alert that must report it within a deadline. Outages start
+// in the third week or later, so that alerts have a baseline.
 type outage struct {
 	bot, alert string
 	day        int
 	length     time.Duration
 	within     time.Duration
-	incident   string // or:
+	incident   string // either incident or behavior is set
 	behavior   func(*simulate.Behavior)
 }
 
@@ -175,7 +181,8 @@ var outages = []outage{
 	{bot: "tiny", day: 18, length: 5 * oneDay, incident: "no-traffic", alert: "warning BotTrafficStopped 3d", within: 4 * oneDay},
 }
 
-// Each outage is noticed in its time, and when it is over, nothing new is sent. In short form, this is about the small assistant.
+// Each outage causes a notification within its deadline, and none after it has ended. With -short,
+// only the small bot is simulated.
 func TestOutagesAreNoticed(t *testing.T) {
 	program := proctest.Tool(t, "PROMETHEUS")
 	_, alerts, err := rules.Rules(rules.Defaults())
@@ -211,7 +218,7 @@ func TestOutagesAreNoticed(t *testing.T) {
 		if !slices.ContainsFunc(outages, func(o outage) bool {
 			return strings.HasPrefix(m.subject, o.bot) && !m.at.Before(o.from()) && m.at.Before(o.from().Add(o.length+30*time.Minute))
 		}) {
-			t.Errorf("after all is well: %s", m)
+			t.Errorf("notification outside any outage: %s", m)
 		}
 	}
 	for _, o := range outages {
@@ -222,15 +229,16 @@ func TestOutagesAreNoticed(t *testing.T) {
 			return strings.HasPrefix(m.subject, o.bot) && !m.at.Before(o.from()) && strings.HasPrefix(m.String(), o.alert)
 		})
 		if i < 0 {
-			t.Errorf("nobody hears of %s", o.alert)
+			t.Errorf("no notification for %s", o.alert)
 			continue
 		}
 		t.Log(o.alert, "after", sent[i].at.Sub(o.from()))
-		assert.False(t, sent[i].at.Sub(o.from()) > o.within, "%s comes late", o.alert)
+		assert.LessOrEqual(t, sent[i].at.Sub(o.from()), o.within, "%s fires too late", o.alert)
 	}
 }
 
-// Twenty servers begin after they were away for twenty minutes, each at another moment of its interval. The exporter was there all the time.
+// Twenty Prometheus servers restart after twenty minutes of downtime, each at a different offset
+// within its scrape interval. The exporter was up the whole time, so no alert may fire.
 func TestRestartsAreQuiet(t *testing.T) {
 	program, promtool := proctest.Tool(t, "PROMETHEUS"), proctest.Tool(t, "PROMTOOL")
 	skipUnlessCheckAlerts(t)
@@ -256,7 +264,7 @@ func TestRestartsAreQuiet(t *testing.T) {
 	}
 	pending := 0
 	for _, s := range servers {
-		for _, minutes := range []float64{2, 4, 6, 8} { // no more than anything may take
+		for _, minutes := range []float64{2, 4, 6, 8} { // wait in stages so that each stays within the timeout
 			s.Until("the rules were evaluated", func() bool {
 				return s.Value("prometheus_rule_group_iterations_total", `rule_group="`+shipped+`;bot-exporter.alerts"`) >= minutes
 			})

@@ -15,49 +15,55 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// An alert fires after for, ends keep_firing_for after its condition, and goes on if that holds again before.
+// An alert starts firing once its condition has been true for the pending period. It keeps firing
+// if the condition becomes true again within keep_firing_for.
 func TestTimelineAppliesForAndKeepFiringFor(t *testing.T) {
 	begin := time.Date(2026, 1, 8, 10, 0, 0, 0, time.UTC)
-	for minutes, want := range map[string][]int{ // in which the condition holds; from and until
+	for minutes, want := range map[string][]int{ // minutes with a true condition -> start and end of the firing
 		"0 1 2":            nil,
 		"0 1 2 3":          {3, 3},
-		"0 1 2 4 5 6":      nil, // a gap begins anew
+		"0 1 2 4 5 6":      nil, // a gap restarts the pending period
 		"0 1 2 3 4 9":      {3, 9},
 		"0 1 2 3 4 11":     {3, 4},
 		"0 1 2 3 11 12 13": {3, 3},
 		"0 1 2 3 9 10 14":  {3, 14},
 	} {
-		r := alertTimeline{step: time.Minute, pendingFor: 3 * time.Minute, keepFiringFor: 5 * time.Minute}
-		var got []int
-		at := func(n int) time.Time { return begin.Add(time.Duration(n) * time.Minute) }
-		for text := range strings.FieldsSeq(minutes) {
-			var n int
-			_, err := fmt.Sscan(text, &n)
-			require.NoError(t, err)
-			r.observe(at(n))
-		}
-		for _, s := range r.fired {
-			got = append(got, int(s.from.Sub(begin).Minutes()), int(s.until.Sub(begin).Minutes()))
-		}
-		require.Equal(t, want, got, minutes)
+		t.Run(minutes, func(t *testing.T) {
+			r := alertTimeline{step: time.Minute, pendingFor: 3 * time.Minute, keepFiringFor: 5 * time.Minute}
+			var got []int
+			at := func(n int) time.Time { return begin.Add(time.Duration(n) * time.Minute) }
+			for text := range strings.FieldsSeq(minutes) {
+				var n int
+				_, err := fmt.Sscan(text, &n)
+				require.NoError(t, err)
+				r.observe(at(n))
+			}
+			for _, s := range r.fired {
+				got = append(got, int(s.from.Sub(begin).Minutes()), int(s.until.Sub(begin).Minutes()))
+			}
+			require.Equal(t, want, got, minutes)
+		})
 	}
 	r := alertTimeline{step: time.Minute, keepFiringFor: 5 * time.Minute}
 	var five []string
-	for i := range 7 { // of two minutes each, with six to go on
+	for i := range 7 { // each firing has two steps plus keep_firing_for
 		for n := range 2 {
 			r.observe(begin.Add(time.Duration(i)*time.Hour + time.Duration(n)*time.Minute))
 		}
 		five = append(five, begin.Add(time.Duration(i)*time.Hour).Local().Format(timeLayout)+" for 7m")
 	}
 	require.Equal(t, "7\t49m\t"+strings.Join(five[:5], ", ")+", 2 more", r.String())
-	for expr, want := range map[string]time.Duration{"up": 3 * time.Minute, "rate(up[20m])": 2 * time.Minute} { // of a step that misses none of 3 minutes
-		step, err := backtestStep(expr, 3*time.Minute)
-		require.NoError(t, err)
-		require.Equal(t, want, step, expr)
+	for expr, want := range map[string]time.Duration{"up": 3 * time.Minute, "rate(up[20m])": 2 * time.Minute} { // the step must not miss a condition that lasts 3 minutes
+		t.Run(expr, func(t *testing.T) {
+			step, err := backtestStep(expr, 3*time.Minute)
+			require.NoError(t, err)
+			require.Equal(t, want, step, expr)
+		})
 	}
 }
 
-// A bot answers nobody from two hours ago until one hour ago. The rehearsal says so from the numbers alone.
+// A bot answers no messages between two hours and one hour ago. The backtest must find this without
+// any rules loaded.
 func TestBacktestFindsASilentBot(t *testing.T) {
 	promtool, program := proctest.Tool(t, "PROMTOOL"), proctest.Tool(t, "PROMETHEUS")
 	dir := t.TempDir()
@@ -89,7 +95,7 @@ func TestBacktestFindsASilentBot(t *testing.T) {
 	}
 	out, err := backtest("")
 	require.NoError(t, err)
-	var from []string // ten minutes after the last answer, by a scrape or two
+	var from []string // ten minutes after the last answer, give or take a few scrapes
 	for ago := 107; ago <= 112; ago++ {
 		from = append(from, end.Add(-time.Duration(ago)*time.Minute).Format(timeLayout))
 	}

@@ -39,10 +39,10 @@ func TestCheckReportsEmptyPanelsAndFailedQueries(t *testing.T) {
 	require.ErrorContains(t, c.check(t.Context(), all[:2], &out), "Users: New users over time: bad_data")
 }
 
-// view is what the tests look at.
+// view is the time range and step with which the tests evaluate panels.
 var view = dashboards.View{Range: window, Step: time.Hour, Compare: window}
 
-// promServer is a Prometheus that scrapes nothing.
+// promServer is a running Prometheus or a compatible server.
 type promServer struct{ *proctest.Server }
 
 func startPrometheus(t *testing.T, program, dir, data string, settings ...string) promServer {

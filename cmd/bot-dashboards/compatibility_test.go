@@ -14,10 +14,11 @@ import (
 	"github.com/stretchr/testify/require"
 	"go.yaml.in/yaml/v3"
 
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// Generated files in which settings have an effect.
+// Paths of the generated files that the test cases inspect.
 const (
 	rulesManifest     = "kubernetes/prometheusrule.yaml"
 	chatsDashboard    = "grafana/dashboards/bot-chats.json"
@@ -28,8 +29,8 @@ const (
 // releasedSettings are configuration files that at least one release accepted.
 var releasedSettings = []struct {
 	name, config string
-	warning      string // a part of the only warning; empty if there must be no warning
-	file         string // where the effect shows; rulesManifest by default
+	warning      string // substring of the only expected warning; empty if none is expected
+	file         string // generated file to inspect; defaults to rulesManifest
 	has, lacks   string
 }{
 	{name: "fixed cost limit", config: "rules: {alerts: {BotModelCostHigh: {factor: 0, above: 50}}}", has: "(increase(bot_llm_cost_total[1d])) > 50\n"},
@@ -120,8 +121,11 @@ func numberedLabels(n int) string {
 }
 
 func TestSettingsThatAReleaseAcceptedStillWork(t *testing.T) {
-	for _, c := range releasedSettings {
+	for i, c := range releasedSettings {
 		t.Run(c.name, func(t *testing.T) {
+			if i%8 != 0 { // each case generates all files, so -short runs only a sample
+				testutil.Slow(t)
+			}
 			dir := t.TempDir()
 			var stderr strings.Builder
 			require.NoError(t, run(t.Context(), []string{"generate", "--config", configFile(t, c.config), "--out", dir}, io.Discard, &stderr))

@@ -3,8 +3,6 @@ package main
 import (
 	"bytes"
 	"encoding/json"
-	"flag"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -19,17 +17,19 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/dashboards"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
 
-//go:generate go test -count=1 -run ^TestNeeds$ -update-needs .
-
-var updateNeeds = flag.Bool("update-needs", false, "write what each event is good for")
+//go:generate go test -count=1 -run ^TestEmptyPanelListIsUpToDate$ -generate .
 
 const needsFile = "../internal/analysis/emptypanels/needs.json"
 
-// TestEmptyPanelListIsUpToDate takes each kind of event and each optional field out of a day of traffic, and lists the panels that read
-// something that is gone. So the list follows from the definitions of metrics and panels, and cannot rot.
+// The test removes each event kind and each optional field in turn from a day of traffic, and lists
+// the panels that lose data as a result. Deriving needs.json this way keeps it in sync with the
+// definitions of metrics and panels.
 func TestEmptyPanelListIsUpToDate(t *testing.T) {
+	testutil.Slow(t)
 	day := simulatedDay()
 	full, panels := day.without(emptypanels.Need{}), allPanels(t)
 	var needs []emptypanels.Need
@@ -40,25 +40,21 @@ func TestEmptyPanelListIsUpToDate(t *testing.T) {
 	}
 	text, err := json.MarshalIndent(needs, "", " ")
 	require.NoError(t, err)
-	if *updateNeeds {
-		require.NoError(t, os.WriteFile(needsFile, append(text, '\n'), 0o644))
-	}
-	want, err := os.ReadFile(needsFile)
-	require.NoError(t, err)
-	require.Equal(t, string(want), string(text)+"\n", "run make generate")
+	golden.Generated(t, needsFile, string(text)+"\n")
 }
 
-// fallbackFields are fields that another one can stand in for.
+// fallbackFields maps a field to another field from which it can be derived.
 var fallbackFields = map[string]string{"device": "user_agent", "browser": "user_agent"}
 
-// candidates are all kinds, each before its optional fields, and the optional fields that all kinds have.
+// candidates returns everything that the test removes: each event kind followed by its optional
+// fields, and then the fields that are optional in all kinds.
 func candidates() []emptypanels.Need {
 	var list, common []emptypanels.Need
 	for _, k := range event.Kinds() {
 		list = append(list, emptypanels.Need{Kind: k.String()})
 		for _, f := range event.Fields() {
 			path, ok := strings.CutPrefix(f.Path(), "data.")
-			if !ok || !f.On(k) || f.Required(k) || path == "scale" { // without its scale, a vote is another one
+			if !ok || !f.On(k) || f.Required(k) || path == "scale" { // removing the scale would change the rating's meaning
 				continue
 			}
 			if !slices.ContainsFunc(event.Kinds(), func(k event.Kind) bool { return !f.On(k) || f.Required(k) }) {
@@ -73,7 +69,7 @@ func candidates() []emptypanels.Need {
 	return append(list, common...)
 }
 
-// simulatedTraffic is simulated traffic.
+// simulatedTraffic holds simulated events and the times at which they were stored.
 type simulatedTraffic struct {
 	stored []int64
 	events []event.Event
@@ -83,7 +79,7 @@ func simulatedDay() simulatedTraffic {
 	start := time.Date(2026, 3, 2, 0, 0, 0, 0, time.UTC)
 	sim := simulate.New(simulate.Config{Seed: 1, Start: start, ChatsPerHour: 50})
 	var d simulatedTraffic
-	topics := map[string]string{} // of chats: what all events may tell is not the merit of one kind
+	topics := map[string]string{} // by chat; copied to later events so that topics depend on no single kind
 	for {
 		at, e := sim.Next()
 		if at.Sub(start) >= 24*time.Hour {
@@ -97,11 +93,12 @@ func simulatedDay() simulatedTraffic {
 	}
 }
 
-// visibleValues is what there is to see of each metric: itself, and each value of its labels.
+// visibleValues records which label pairs of each metric had a nonzero value. The empty pair stands
+// for the metric as a whole.
 type visibleValues map[*metric.Def]map[[2]string]bool
 
-// without folds the day as if nobody sent what is needed, and returns what was ever to be seen of each metric. A metric
-// counts as seen where it is not 0.
+// without applies the traffic with the kind or field n removed, and returns the values that were
+// visible at any point.
 func (d simulatedTraffic) without(n emptypanels.Need) visibleValues {
 	set, all := collectors.New(collectors.Defaults()), visibleValues{}
 	decoder := event.NewDecoder(event.Config{})
@@ -117,7 +114,7 @@ func (d simulatedTraffic) without(n emptypanels.Need) visibleValues {
 				text = bytes.Replace(text, []byte(key), []byte(`"no `+key[1:]), 1)
 			}
 			if decoder.Decode(nil, text, &e) != nil {
-				continue // an evaluation with neither label nor score
+				continue // an evaluation needs a label or a score
 			}
 		}
 		set.Fold(d.stored[i], &e, nil)
@@ -126,7 +123,7 @@ func (d simulatedTraffic) without(n emptypanels.Need) visibleValues {
 		}
 	}
 	var tick event.Event
-	for range 2 { // all chats close, and the day ends
+	for range 2 { // close all chats and end the day
 		set.Fold(set.Clock()+int64(24*time.Hour), &tick, nil)
 	}
 	all.observe(set)
@@ -150,7 +147,7 @@ func (s visibleValues) observe(set *collectors.Set) {
 				case len(label.Values) > 0:
 					s[d][[2]string{label.Name, value}] = true
 				case value != "" && value != "unknown":
-					s[d][[2]string{label.Name}] = true // whatever it is
+					s[d][[2]string{label.Name}] = true // all values of a free-form label are equivalent
 				}
 			}
 		}
@@ -168,12 +165,12 @@ func counts(f metric.Family, now int64) []float64 {
 	return list
 }
 
-// panelInputs is a panel and what its queries read.
+// panelInputs describes the data that a panel's queries read.
 type panelInputs struct {
 	board, title string
 	metrics      []*metric.Def
-	groups       []string   // labels
-	selects      [][]string // a label and some of its values
+	groups       []string   // labels that the queries group by
+	selects      [][]string // each entry is a label followed by the values that a matcher selects
 }
 
 var (
@@ -196,7 +193,7 @@ func allPanels(t *testing.T) []panelInputs {
 	require.NoError(t, err)
 	var list []panelInputs
 	for _, d := range all {
-		if d.UID == "bot-overview" || d.UID == "bot-exporter" { // what others show, and what comes without events
+		if d.UID == "bot-overview" || d.UID == "bot-exporter" { // these repeat other dashboards or need no events
 			continue
 		}
 		for _, p := range d.Panels {
@@ -210,8 +207,9 @@ func allPanels(t *testing.T) []panelInputs {
 	return list
 }
 
-// lacks reports whether a panel shows less of a metric: nothing at all, fewer values of a label by which it groups, or none
-// of the values that it selects.
+// lacks reports whether the panel shows less of a metric in part than in full. That is the case if
+// the whole metric is missing, if a value of a grouping label is missing, or if all values that a
+// matcher selects are missing.
 func (p *panelInputs) lacks(full, part map[[2]string]bool) bool {
 	gone := func(label string, values ...string) bool {
 		was, is := false, false
@@ -231,7 +229,7 @@ func (p *panelInputs) lacks(full, part map[[2]string]bool) bool {
 	return slices.ContainsFunc(p.selects, func(s []string) bool { return gone(s[0], s[1:]...) })
 }
 
-// degradedPanels lists the panels that show less in part than in full.
+// degradedPanels lists the panels that show less with the data in part than with the data in full.
 func degradedPanels(panels []panelInputs, full, part visibleValues) []emptypanels.Board {
 	var boards []emptypanels.Board
 	for i := range panels {

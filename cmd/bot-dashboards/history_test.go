@@ -28,25 +28,27 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/reference"
 )
 
-// A history of scrapes: simulated events, folded, and exposed as OpenMetrics with timestamps.
+// Parameters of the simulated scrape history.
 const (
 	scrapeStep    = 4 * time.Minute
 	historyLength = 20 * time.Hour
-	window        = 6 * time.Hour // the range of panels; the one before lies in the history as well
+	window        = 6 * time.Hour // the panels' time range; the history also covers the comparison period
 )
 
-// metricTotals is the value of every counter, added up, at the ends of windows.
+// metricTotals maps each metric name to the sum of its series at one point in time.
 type metricTotals map[string]float64
 
-// simulateHistory is what a Prometheus has of two partitions, of which one soon moves to another address, and of a replica of each that comes late,
-// lags one scrape behind and never differs otherwise. It returns the truth at the end, one window before, and two.
+// simulateHistory returns the series that Prometheus would have scraped from two partitions. One
+// partition's exporter changes its address early on. Each partition also has a replica that starts
+// later and lags one scrape behind. The second result holds the true totals at the end, one window
+// earlier and two windows earlier.
 func simulateHistory(end time.Time) (past promtest.History, expected [3]metricTotals) {
 	start := end.Add(-historyLength)
 	sim := simulate.New(simulate.Config{
 		Seed: 1, Start: start.Add(scrapeStep), ChatsPerHour: 90, Duplicates: 0.01, Bots: []simulate.Bot{{Name: "shop"}}, Location: afternoonZone(end),
 		Adjust: func(at time.Time, _, _ string, b *simulate.Behavior) {
 			if at.After(end.Add(-30 * time.Minute)) {
-				b.AcceptShare, b.HandoverShare = 0, 0.5 // some wait at the end
+				b.AcceptShare, b.HandoverShare = 0, 0.5 // leave some users waiting at the end
 			}
 		},
 	})
@@ -67,7 +69,7 @@ func simulateHistory(end time.Time) (past promtest.History, expected [3]metricTo
 				seriesLabels := labels.NewBuilder(s.Metric).Set("partition", strconv.Itoa(partition)).Set("instance", target).Labels()
 				indexes[key], past = i, append(past, promql.Series{Metric: seriesLabels})
 				if scrapes[target] > 1 && counter.MatchString(seriesLabels.Get(model.MetricNameLabel)) {
-					s.F = 0 // as the exporter shows a new counter to Prometheus first
+					s.F = 0 // the exporter exposes a new counter as 0 in its first scrape
 				}
 			}
 			past[i].Floats = append(past[i].Floats, promql.FPoint{T: at.UnixMilli(), F: s.F})
@@ -82,7 +84,7 @@ func simulateHistory(end time.Time) (past promtest.History, expected [3]metricTo
 	for at := start; !at.After(end); at = at.Add(scrapeStep) {
 		for ; next.Before(at); next, e = sim.Next() {
 			if e.Kind == event.LLMCalled && next.After(end.Add(-time.Hour)) {
-				e.Error = "" // all is well at the end, though a provider is down for some minutes of each half day
+				e.Error = "" // keep the simulator's twice-daily provider outage out of the last hour
 			}
 			p := &parts[partition.Of(len(parts), event.Token(sim.Person()))]
 			p.first, p.messages = cmp.Or(p.first, next.Unix()), p.messages+1
@@ -110,14 +112,15 @@ func simulateHistory(end time.Time) (past promtest.History, expected [3]metricTo
 	return past, expected
 }
 
-// badDayGauges are gauges of a bad day: in the middle of its last hour, and then.
+// badDayGauges holds two values for each gauge in badDayHistory. The first applies from 40 minutes
+// before the end, and the second to the last two scrapes.
 var badDayGauges = map[string][2]float64{
 	self.Ready.Name: {1, 0}, self.Connected.Name: {1, 0}, self.ConfigReloaded.Name: {1, 0}, self.Mismatch.Name: {0, 1}, self.Lag.Name: {50_000, 20_000},
 	self.ResidentMemory.Name: {9e8, 4e8}, self.BrokerClock.Name: {90, -70}, self.CheckpointAge.Name: {60, 900}, self.Advice.Name: {1, 0},
 }
 
-// badDayHistory is what a Prometheus has of an exporter for which all goes wrong: each counter that is 0 on a good day grows at a pace of its own.
-// Another exporter is gone.
+// badDayHistory returns the series of an exporter on which everything goes wrong, and of a second
+// exporter that is down. Each counter that is normally 0 grows at a different rate.
 func badDayHistory(end time.Time) (past promtest.History) {
 	cfg := collectors.Defaults()
 	cfg.MaxAgents, cfg.MaxTopics = 1, 2
@@ -174,12 +177,13 @@ func badDayHistory(end time.Time) (past promtest.History) {
 	return past
 }
 
-// afternoonZone is a zone where it is four o'clock: by night there are few chats and no operators, and tests run at any hour.
+// afternoonZone returns a time zone in which at is 16:00. Tests run at any hour, but the simulator
+// has few chats and no human agents at night.
 func afternoonZone(at time.Time) *time.Location {
 	return time.FixedZone("", int((16*time.Hour - at.Sub(at.Truncate(24*time.Hour))).Seconds()))
 }
 
-// writeOpenMetrics writes a scrape as OpenMetrics.
+// writeOpenMetrics writes the samples of a scrape in the OpenMetrics format, with timestamps.
 func writeOpenMetrics(out io.Writer, scrape []promql.Sample, address string, at time.Time) {
 	for _, s := range scrape {
 		s.Metric.Range(func(l labels.Label) {
@@ -196,13 +200,14 @@ func writeOpenMetrics(out io.Writer, scrape []promql.Sample, address string, at 
 	}
 }
 
-// scrapeSamples returns all samples of an exporter.
+// scrapeSamples returns the samples of one scrape, which are the real KPIs and synthetic values for
+// the exporter's own metrics.
 func scrapeSamples(set *collectors.Set, at, last time.Time, first, messages int64) []promql.Sample {
 	var list []promql.Sample
 	add := func(name string, v float64, labelPairs ...string) {
 		list = append(list, promql.Sample{Metric: labels.FromStrings(append(labelPairs, model.MetricNameLabel, name, "job", "bot-exporter")...), F: v})
 	}
-	if messages > 0 { // before, the exporter was not there
+	if messages > 0 { // there are no KPIs before the first message
 		var response bytes.Buffer
 		_ = pages.Of(set, at.UnixNano()).Render(&response, pages.Page{Format: expfmt.FmtText})
 		list = promtest.Samples(response.Bytes(), "job", "bot-exporter")
@@ -237,7 +242,7 @@ func scrapeSamples(set *collectors.Set, at, last time.Time, first, messages int6
 		case d == self.Advice:
 			add(d.Name, 1, d.Labels[0].Name, "replicas")
 		case d == self.Digest || d == self.DigestSequence:
-			for i := range int64(4) { // as if others had come before
+			for i := range int64(4) { // pretend that earlier digests exist
 				sequence := (messages>>16 + 4 - i) << 16
 				v := float64(sequence)
 				if d == self.Digest {
@@ -256,13 +261,13 @@ func scrapeSamples(set *collectors.Set, at, last time.Time, first, messages int6
 	return list
 }
 
-// healthyValues are values of an exporter in good health.
+// healthyValues holds typical metric values of a healthy exporter.
 var healthyValues = map[*metric.Def]float64{
 	self.ResidentMemory: 120e6, self.MemoryLimit: 512e6, self.OpenFiles: 18, self.MaxFiles: 1024, self.Goroutines: 42,
 	self.CheckpointAge: 12, self.CheckpointDuration: 0.02, self.CheckpointSize: 4e6, self.Lag: 12, self.ReplayLeft: 90, self.BrokerClock: 0.002,
 }
 
-// formatBound writes a bucket's bound as Prometheus stores it.
+// formatBound formats a bucket bound as Prometheus stores it.
 func formatBound(v float64) string {
 	s := strconv.FormatFloat(v, 'g', -1, 64)
 	if !strings.ContainsAny(s, ".e") {

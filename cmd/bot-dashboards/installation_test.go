@@ -19,10 +19,12 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// writeNewInstallation writes three hours of scrapes of an exporter that began with the first of its events, and is gone at the end.
+// writeNewInstallation writes three hours of scrapes to an OpenMetrics file. The exporter starts
+// without history and is down for the last 15 minutes.
 func writeNewInstallation(t *testing.T, path string, end time.Time) {
 	t.Helper()
 	file, err := os.Create(path)
@@ -39,7 +41,7 @@ func writeNewInstallation(t *testing.T, path string, end time.Time) {
 				first = next.Unix()
 			}
 			if e.Kind == event.LLMCalled {
-				e.Error = "" // a provider is down for some minutes of each half day
+				e.Error = "" // suppress the simulator's twice-daily provider outage
 			}
 			set.Fold(next.UnixNano(), e, nil)
 		}
@@ -53,9 +55,10 @@ func writeNewInstallation(t *testing.T, path string, end time.Time) {
 	require.NoError(t, file.Close())
 }
 
-// A new installation raises no alert but that it is gone, neither in Prometheus nor in VictoriaMetrics, where vmalert evaluates the
-// rules as they are shipped.
+// On a new installation, the only alert is the one for the exporter going down at the end. The test
+// checks this in Prometheus, and in VictoriaMetrics with vmalert evaluating the shipped rule files.
 func TestNewInstallationFiresNoFalseAlerts(t *testing.T) {
+	testutil.Slow(t)
 	dir, end := t.TempDir(), time.Now().Truncate(time.Minute)
 	text := filepath.Join(dir, "history.txt")
 	writeNewInstallation(t, text, end)
@@ -74,7 +77,7 @@ func TestNewInstallationFiresNoFalseAlerts(t *testing.T) {
 		p := proctest.Start(t, exec.Command(program, "-storageDataPath="+filepath.Join(dir, "victoria"), "-httpListenAddr=127.0.0.1:0"))
 		s := promServer{&proctest.Server{Process: p, Address: p.Find(regexp.MustCompile(`started server at http://([\d.:]+)`))}}
 		flush := func() {
-			status, _ := s.Get("/internal/force_flush") // else the last samples would be seen some seconds later
+			status, _ := s.Get("/internal/force_flush") // otherwise new samples take a few seconds to appear
 			require.Equal(t, http.StatusOK, status)
 		}
 		samples, err := os.Open(text)
@@ -98,7 +101,7 @@ func TestNewInstallationFiresNoFalseAlerts(t *testing.T) {
 	})
 }
 
-// alertsIn returns the names of alerts that a rehearsal lists.
+// alertsIn returns the sorted names of the alerts in a backtest's output.
 func alertsIn(text string) []string {
 	names := regexp.MustCompile(`(?m)^Bot\w+`).FindAllString(text, -1)
 	slices.Sort(names)

@@ -21,7 +21,7 @@ import (
 	"slices"
 	"strings"
 	"time"
-	_ "time/tzdata" // zones where the system has none
+	_ "time/tzdata" // fallback for systems without a time zone database
 
 	"github.com/alecthomas/kingpin/v2"
 	"github.com/prometheus/common/model"

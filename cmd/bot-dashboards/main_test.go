@@ -18,10 +18,11 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/bot-exporter/bot-exporter/dashboards"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-const asProgram = "TEST_AS_BOT_DASHBOARDS" // makes the test binary the program
+const asProgram = "TEST_AS_BOT_DASHBOARDS" // if this variable is set, the test binary runs main
 
 func TestMain(m *testing.M) {
 	if os.Getenv(asProgram) != "" {
@@ -31,7 +32,8 @@ func TestMain(m *testing.M) {
 	os.Exit(proctest.Main(m))
 }
 
-// commandResult is what a command did: the files that it wrote, what it asked a Prometheus for and by which login, and what it said.
+// commandResult records the effects of a command: the files that it wrote, its queries and
+// Authorization header, and its output.
 type commandResult struct {
 	files                  map[string]string
 	queries                []string
@@ -42,7 +44,8 @@ func (m commandResult) fileContains(file, text string) bool {
 	return strings.Contains(m.files[file], text)
 }
 
-// queriesWithoutSelector are the expressions that read what is scraped, some of it without the selector.
+// queriesWithoutSelector returns the queries and rule expressions that read a scraped metric
+// without the test's selector.
 func (m commandResult) queriesWithoutSelector(t *testing.T) (list []string) {
 	queries := m.queries
 	for name, text := range m.files {
@@ -72,8 +75,10 @@ func (m commandResult) queriesWithoutSelector(t *testing.T) (list []string) {
 	return list
 }
 
-// Each flag does what it says: there is something to see with it, and not without. A new flag needs a row.
+// Each flag must have an effect that is visible with the flag and absent without it. A new flag
+// needs a new row.
 func TestEveryFlagHasAnEffect(t *testing.T) {
+	testutil.Slow(t)
 	do := func(args ...string) (m commandResult) {
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			m.queries, m.authorization = append(m.queries, r.FormValue("query")), r.Header.Get("Authorization")
@@ -126,17 +131,17 @@ func TestEveryFlagHasAnEffect(t *testing.T) {
 		{"check", "--range=3h", func(m commandResult) bool { return strings.Contains(strings.Join(m.queries, "\n"), "[10800s") }},
 		{"check", "--alerts", func(m commandResult) bool { return strings.Contains(m.printed, "rules would not have fired") }},
 	}
-	tested := []string{"--help", "--help-long", "--help-man", "--version", "--out", "--prometheus.url"} // all rows have the last two
+	tested := []string{"--help", "--help-long", "--help-man", "--version", "--out", "--prometheus.url"} // every row uses one of the last two
 	for _, row := range rows {
 		command := strings.Fields(row.command)
 		require.True(t, row.seen(do(append(command, row.flag)...)), "%s %s has no effect", row.command, row.flag)
-		require.False(t, row.seen(do(command...)), "%s: the same without %s", row.command, row.flag)
+		require.False(t, row.seen(do(command...)), "%s has the same effect without %s", row.command, row.flag)
 		name, _, _ := strings.Cut(row.flag, "=")
 		tested = append(tested, name)
 	}
 	help := proctest.Run(t, proctest.Self(asProgram+"=1", "--help-long"))
 	for _, m := range regexp.MustCompile(`(?m)^ +(?:-\w, )?(--)(?:\[no-\])?([a-z.-]+)`).FindAllStringSubmatch(help, -1) {
-		require.Contains(t, tested, m[1]+m[2], "show here what it does")
+		require.Contains(t, tested, m[1]+m[2], "add a row that tests this flag")
 	}
 }
 
@@ -148,7 +153,9 @@ func TestMistypedArgumentsGetSuggestions(t *testing.T) {
 		"generate":                   "required flag(s) '--out' not provided; try --help",
 		"generate --out=a --nothing": "unknown long flag '--nothing'; try --help",
 	} {
-		require.ErrorContains(t, run(t.Context(), strings.Fields(args), &bytes.Buffer{}, io.Discard), want, args)
+		t.Run(args, func(t *testing.T) {
+			require.ErrorContains(t, run(t.Context(), strings.Fields(args), &bytes.Buffer{}, io.Discard), want, args)
+		})
 	}
 }
 
@@ -158,11 +165,13 @@ func TestCheckRejectsInvalidFlags(t *testing.T) {
 		"connection refused; --prometheus.url":  {"--prometheus.url=http://127.0.0.1:1"},
 		"--range=0 is not a duration":           {"--prometheus.url=http://127.0.0.1:1", "--range=0"},
 	} {
-		require.ErrorContains(t, run(t.Context(), append([]string{"check"}, args...), &bytes.Buffer{}, io.Discard), want)
+		t.Run(want, func(t *testing.T) {
+			require.ErrorContains(t, run(t.Context(), append([]string{"check"}, args...), &bytes.Buffer{}, io.Discard), want)
+		})
 	}
 }
 
-// Rules and dashboards together give the files that are committed: alerts link the panels that show them.
+// The committed files match the generator's output, and every Grafana alert links to a panel.
 func TestCommittedFilesAreUpToDate(t *testing.T) {
 	require.NoError(t, run(t.Context(), []string{"generate", "--check", "--out", "../../deploy"}, &bytes.Buffer{}, io.Discard), "run make generate")
 	b, err := os.ReadFile("../../deploy/grafana/provisioning/alerting/bot-exporter.yaml")

@@ -1,10 +1,8 @@
 package main
 
 import (
-	"flag"
 	"fmt"
 	"math"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -21,15 +19,16 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 	"github.com/bot-exporter/bot-exporter/dashboards/rules"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
 
-var update = flag.Bool("update", false, "write testdata/numbers.txt as panels and recorded series are")
-
-// What people read after a simulated day: the numbers of each panel with their units and limits, and those of each recorded series.
-// After a change of either, run this test with -update and read the difference.
+// The test renders every panel and recorded series after a simulated day, including units and
+// thresholds, and compares the result with testdata/numbers.txt.
 func TestPanelValuesMatchGoldenFile(t *testing.T) {
-	end := time.Date(2026, 3, 3, 2, 0, 0, 0, time.UTC) // a day ends within the window
+	testutil.Slow(t)
+	end := time.Date(2026, 3, 3, 2, 0, 0, 0, time.UTC) // the time range includes a midnight
 	past, expected := simulateHistory(end)
 	requireIncreasesMatchTotals(t, past, expected, end)
 	cfg := dashboards.Defaults()
@@ -37,8 +36,8 @@ func TestPanelValuesMatchGoldenFile(t *testing.T) {
 	records, alerts, err := rules.Rules(cfg.Rules)
 	require.NoError(t, err)
 	for _, a := range alerts {
-		if text, err := a.Expr.PromQL(); assert.NoError(t, err) && a.Name != "BotHandoverWaitLong" { // nobody answers at night
-			assert.Empty(t, past.At(t, text, end), "%s fires while all is well", a.Name)
+		if text, err := a.Expr.PromQL(); assert.NoError(t, err) && a.Name != "BotHandoverWaitLong" { // no human agents work at night
+			assert.Empty(t, past.At(t, text, end), "%s fires on healthy data", a.Name)
 		}
 	}
 	past = append(past, firingAlertSeries(end, "shop")...)
@@ -83,19 +82,14 @@ func TestPanelValuesMatchGoldenFile(t *testing.T) {
 			}
 		}
 	}
-	got := palette.Replace(text.String())
-	if *update {
-		require.NoError(t, os.WriteFile("testdata/numbers.txt", []byte(got), 0o600))
-	}
-	want, err := os.ReadFile("testdata/numbers.txt")
-	require.NoError(t, err)
-	require.Equal(t, string(want), got)
+	golden.File(t, "testdata/numbers.txt", palette.Replace(text.String()))
 }
 
 var palette = strings.NewReplacer("#009B70", "green", "#DB6100", "red", "#C48700", "orange", "#8C9196", "grey", "#3D95CF", "blue", "#C972A2", "purple", "#A1960D",
 	"yellow")
 
-// firingAlertSeries is what Prometheus writes of alerts that fire: two channels of one assistant, and the exporter.
+// firingAlertSeries returns the series that Prometheus would write for firing alerts on two
+// channels of a bot and on the exporter.
 func firingAlertSeries(end time.Time, bot string) (past promtest.History) {
 	for _, a := range []struct {
 		name, severity, module, bot, channel string
@@ -118,7 +112,8 @@ func firingAlertSeries(end time.Time, bot string) (past promtest.History) {
 	return past
 }
 
-// formatVector lists a result: of many values the first, and how many there are.
+// formatVector formats a query result in sorted order. If there are more than 12 samples, it lists
+// the first 12 and the total number.
 func formatVector(result prom.Vector, format func(sampleLabels labels.Labels, v float64) string) string {
 	var list []string
 	for _, s := range result {
@@ -141,11 +136,11 @@ func labelValuesOf(sampleLabels labels.Labels) string {
 	return strings.Join(list, " ")
 }
 
-// requireIncreasesMatchTotals fails unless increases are what was counted.
+// requireIncreasesMatchTotals checks that the increases that PromQL computes match the true totals.
 func requireIncreasesMatchTotals(t *testing.T, past promtest.History, expected [3]metricTotals, end time.Time) {
 	t.Helper()
 	scope := promql.Rules()
-	scope.Replicas = []string{"instance"} // there is one, which lags
+	scope.Replicas = []string{"instance"} // the history includes lagging replicas
 	for _, m := range collectors.Catalogue() {
 		for _, d := range m.Defs {
 			if d.Type == metric.TypeGauge {
@@ -169,7 +164,9 @@ func requireIncreasesMatchTotals(t *testing.T, past promtest.History, expected [
 	}
 }
 
-// Who selects an assistant and a channel sees what there would be without any other, and alerts that are about neither.
+// assertVariablesSelectOneBot checks that selecting a bot and a channel gives the same results as
+// having data for only that bot and channel. Series without these labels, such as exporter alerts,
+// stay visible.
 func assertVariablesSelectOneBot(t *testing.T, all []dashboards.Dashboard, whole promtest.History, end time.Time) {
 	t.Helper()
 	whole = append(whole, firingAlertSeries(end, "shop1")...)

@@ -26,10 +26,11 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
 
-// partitionEvents says how many events to spread over partitions; make partitions-million sets it.
+// partitionEvents names the environment variable that sets the number of events. "make
+// partitions-million" uses it.
 const partitionEvents = "BOT_EXPORTER_PARTITION_EVENTS"
 
-// exporterProcess is an exporter that is started again.
+// exporterProcess is an exporter that can be restarted with the same arguments.
 type exporterProcess struct {
 	*proctest.Server
 	t    *testing.T
@@ -42,8 +43,9 @@ func (c *exporterProcess) start() *exporterProcess {
 	return c
 }
 
-// The server spreads a stream over four partitions, whose exporters are killed at random; one of them has a replica. Added up, they have
-// the numbers of one exporter that counted all events.
+// NATS splits a stream into four partitions, one of which has a replica, and their exporters are
+// killed at random. The sums of their metrics must equal the metrics of a single exporter that read
+// all events.
 func TestPartitionsAddUp(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes long; run by make check")
@@ -60,7 +62,7 @@ func TestPartitionsAddUp(t *testing.T) {
 	broker, err := embedded.Start(t.Context(), embedded.Config{Address: "127.0.0.1:0", StoreDir: t.TempDir(), NoSync: true, Mappings: mappings})
 	require.NoError(t, err)
 	t.Cleanup(func() { _ = broker.Close() })
-	zone := "--time.zone=" + morningZone(time.Now().UTC()) // at midnight, each stream would end the day at another event
+	zone := "--time.zone=" + morningZone(time.Now().UTC()) // avoid midnight, where streams could end the day at different events
 	exporter := func(flags ...string) *exporterProcess {
 		args := append([]string{"serve", zone, "--web.listen-address=127.0.0.1:0", "--nats.url=" + broker.URL(), "--nats.create-stream", "--checkpoint.interval=1s", "--storage.path=" + t.TempDir()}, flags...)
 		return (&exporterProcess{t: t, args: args}).start()
@@ -91,7 +93,9 @@ func TestPartitionsAddUp(t *testing.T) {
 			require.NoError(t, to.Flush(t.Context()))
 		}
 		if (i+1)%max(events/40, 1250) == 0 {
-			c := parts[rand.IntN(count)]
+			victim := rand.IntN(count)
+			t.Logf("killing the exporter of partition %d after %d events", victim, i+1)
+			c := parts[victim]
 			require.Equal(t, -1, c.End(syscall.SIGKILL))
 			c.start()
 		}
@@ -105,8 +109,9 @@ func TestPartitionsAddUp(t *testing.T) {
 		}
 		return sum == float64(events) && whole.Value(self.AppliedSequence.Name) == sum && replica.Value(self.AppliedSequence.Name) == parts[0].Value(self.AppliedSequence.Name)
 	}, whole.String)
-	timeDependent := regexp.MustCompile("^[^b]|bot_exporter_|oldest_wait|event_delay|last_event") // depends on when an event was stored, or a page read
-	// numbers adds up the pages of some exporters.
+	// These metrics depend on when events were stored or scraped, so they differ between exporters.
+	timeDependent := regexp.MustCompile("^[^b]|bot_exporter_|oldest_wait|event_delay|last_event")
+	// numbers sums the scrape responses of the given exporters.
 	numbers := func(list ...*exporterProcess) map[string]float64 {
 		m := map[string]float64{}
 		for _, c := range list {
@@ -126,7 +131,7 @@ func TestPartitionsAddUp(t *testing.T) {
 	require.Equal(t, numbers(parts[0]), numbers(replica))
 }
 
-// results returns the values of a query by their labels, all but job.
+// results runs an instant query and returns the values keyed by their labels, excluding job.
 func (s promServer) results(t *testing.T, expr string, at time.Time) map[string]float64 {
 	t.Helper()
 	m := map[string]float64{}

@@ -18,14 +18,15 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards/rules"
 )
 
-// recordedQuery is a query, and for when.
+// recordedQuery is a query that fakePrometheus received, with its time range.
 type recordedQuery struct {
 	query      string
 	start, end time.Time
 	step       time.Duration
 }
 
-// fakePrometheus answers each query with 1, at each moment that it asks for, and notes them.
+// fakePrometheus starts a server that returns 1 for every requested timestamp. It returns a checker
+// that uses the server, and the list in which the server records its queries.
 func fakePrometheus(t *testing.T, now time.Time, span time.Duration) (*checker, *[]recordedQuery) {
 	t.Helper()
 	var list []recordedQuery
@@ -56,7 +57,8 @@ func fakePrometheus(t *testing.T, now time.Time, span time.Duration) (*checker, 
 	return &checker{api, now, span}, &list
 }
 
-// A check asks what Grafana would: a chart of a week has steps of three and a half hours, of an hour those of five minutes.
+// Like Grafana, the check uses steps of 3.5 hours for a range of a week, and of 5 minutes for a
+// range of an hour.
 func TestCheckUsesGrafanaRangesAndSteps(t *testing.T) {
 	all, err := dashboards.All(dashboards.Defaults())
 	require.NoError(t, err)
@@ -64,17 +66,20 @@ func TestCheckUsesGrafanaRangesAndSteps(t *testing.T) {
 	board.Panels = slices.DeleteFunc(board.Panels, func(p dashboards.Panel) bool { return *p.Title != "Custom events over time" })
 	now := time.Unix(1_800_000_000, 0)
 	for span, step := range map[time.Duration]time.Duration{week: 210 * time.Minute, time.Hour: 5 * time.Minute} {
-		c, list := fakePrometheus(t, now, span)
-		require.NoError(t, c.check(t.Context(), []dashboards.Dashboard{board, {Title: "Empty"}}, io.Discard))
-		require.Len(t, *list, 3) // the first is to see if there is a Prometheus
-		for _, a := range (*list)[1:] {
-			require.Contains(t, a.query, fmt.Sprintf("[%ds]", int(step.Seconds())))
-			require.Equal(t, []any{now.Add(-span), now, step}, []any{a.start, a.end, a.step})
-		}
+		t.Run(span.String(), func(t *testing.T) {
+			c, list := fakePrometheus(t, now, span)
+			require.NoError(t, c.check(t.Context(), []dashboards.Dashboard{board, {Title: "Empty"}}, io.Discard))
+			require.Len(t, *list, 3) // the first query only tests the connection
+			for _, a := range (*list)[1:] {
+				require.Contains(t, a.query, fmt.Sprintf("[%ds]", int(step.Seconds())))
+				require.Equal(t, []any{now.Add(-span), now, step}, []any{a.start, a.end, a.step})
+			}
+		})
 	}
 }
 
-// An alert that fires for weeks is one, though its queries are cut into pieces. It names what it is about.
+// An alert that fires for two weeks is reported as a single firing with its labels, although the
+// range is split into several queries.
 func TestBacktestJoinsAFiringAcrossQueryChunks(t *testing.T) {
 	_, alerts, err := rules.Rules(rules.Defaults())
 	require.NoError(t, err)

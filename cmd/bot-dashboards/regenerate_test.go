@@ -10,7 +10,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// Who generates files again gets what has changed: alerts that are gone go from Grafana, and rules of former releases are empty.
+// Running generate again deletes obsolete alerts from Grafana and empties the rule files that only
+// earlier releases needed.
 func TestRegeneratingRemovesObsoleteAlertsAndRules(t *testing.T) {
 	dir := t.TempDir()
 	path := func(name string) string { return filepath.Join(dir, filepath.FromSlash(name)) }
@@ -51,6 +52,6 @@ func TestRegeneratingRemovesObsoleteAlertsAndRules(t *testing.T) {
 	rules, deleted, _ = strings.Cut(read(alerts), "\ndeleteRules:\n")
 	require.NotContains(t, rules, overrideUID)
 	require.Contains(t, deleted, overrideUID)
-	_, err = generate("--check") // what was deleted goes on to be
+	_, err = generate("--check") // the deletion must stay in the file on later runs
 	require.NoError(t, err)
 }

@@ -18,13 +18,13 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards"
 )
 
-// grid is a table between two transformations of Grafana.
+// grid is the table that one Grafana transformation passes to the next.
 type grid struct {
 	columns []string
-	rows    []map[string]any // by column: a number, a text, or nothing
+	rows    []map[string]any // keyed by column; a cell is a number, a string or nil
 }
 
-// table writes what the transformations of a panel make of its queries.
+// table runs a panel's queries, applies its transformations and writes the resulting table.
 func (s *renderer) table(p *dashboards.Panel) {
 	s.t.Helper()
 	source := p
@@ -43,7 +43,7 @@ func (s *renderer) table(p *dashboards.Panel) {
 			found.Metric.Range(func(l labels.Label) { line[l.Name] = l.Value })
 			g.rows = append(g.rows, line)
 		}
-		if len(g.rows) > 0 { // Grafana leaves out the others
+		if len(g.rows) > 0 { // Grafana drops empty results
 			results = append(results, g)
 		}
 	}
@@ -60,7 +60,7 @@ func (s *renderer) table(p *dashboards.Panel) {
 			g.sort(by.DisplayName, *by.Desc)
 		}
 	}
-	if o, ok := p.Options.(*bargauge.Options); ok { // a bar for each line, or for the last one
+	if o, ok := p.Options.(*bargauge.Options); ok { // one bar per row, or only one for the last row
 		if o.ReduceOptions.Values != nil && *o.ReduceOptions.Values {
 			g.rows = g.rows[:min(len(g.rows), int(*o.ReduceOptions.Limit))]
 		} else {
@@ -107,7 +107,8 @@ func (s *renderer) write(p *dashboards.Panel, g grid) {
 	}
 }
 
-// mergeResults joins lines that differ in no column that both have. One without labels joins all others.
+// mergeResults emulates Grafana's merge transformation. It joins rows that agree in all shared
+// columns, so a row without labels joins every other row.
 func mergeResults(results []grid) (g grid) {
 	for _, r := range results {
 		for _, line := range r.rows {
@@ -133,7 +134,8 @@ func mergeResults(results []grid) (g grid) {
 	return g
 }
 
-// keyOf is all texts of a line. Prometheus gives lines in no certain order.
+// keyOf returns a sort key made of a row's strings, because Prometheus returns series in no fixed
+// order.
 func keyOf(line map[string]any) string {
 	var texts []string
 	for c, v := range line {
@@ -145,7 +147,7 @@ func keyOf(line map[string]any) string {
 	return strings.Join(texts, " ")
 }
 
-// transformation has the options of all those that our panels use.
+// transformation holds the options of all transformations that our panels use.
 type transformation struct {
 	Alias  string
 	Binary struct{ Left, Operator, Right string }
@@ -224,7 +226,7 @@ func (o *transformation) calculated(line map[string]any) float64 {
 	return v
 }
 
-// sort has lines without a value last.
+// sort sorts the rows by a column and puts rows without a value last.
 func (g *grid) sort(name string, desc bool) {
 	slices.SortStableFunc(g.rows, func(a, b map[string]any) int {
 		if a[name] == nil || b[name] == nil {
@@ -243,7 +245,7 @@ func (g *grid) group(o transformation) {
 		Aggregations []string
 		Operation    string
 	}
-	_ = json.Unmarshal(o.Fields, &fields) // it has been written so
+	_ = json.Unmarshal(o.Fields, &fields) // the caller has just marshaled these options
 	groups := map[string]map[string]any{}
 	var lines []map[string]any
 	g.columns = nil
@@ -287,7 +289,7 @@ func (g *grid) group(o transformation) {
 		g.columns = append(g.columns, name)
 	}
 	slices.Sort(g.columns)
-	slices.Reverse(g.columns) // labels before Value
+	slices.Reverse(g.columns) // put the label columns before Value
 	g.columns = slices.DeleteFunc(g.columns, func(c string) bool { return c == "Time" })
 }
 

@@ -26,17 +26,19 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
 
-// renderer is a dashboard as a person sees it: what Grafana makes of it and of a past, as far as our dashboards need it.
+// renderer renders a dashboard as text. It emulates only the Grafana features that our dashboards
+// use.
 type renderer struct {
 	t     *testing.T
-	out   *strings.Builder // of one part
+	out   *strings.Builder // output of the panel or section being rendered
 	board dashboards.Dashboard
 	past  promtest.History
 	end   time.Time
-	all   []string // variables and their values when all are selected
+	all   []string // alternating variable names and their values for "All"
 }
 
-// renderDashboard writes a page: its variables, marks and panels. Panels that were seen as they are on another page are only named.
+// renderDashboard writes a dashboard's variables, annotations and panels. If an identical panel was
+// rendered before, it writes only the title.
 func renderDashboard(t *testing.T, out io.Writer, d dashboards.Dashboard, past promtest.History, end time.Time, seen map[string]bool) {
 	t.Helper()
 	s := renderer{t: t, out: &strings.Builder{}, board: d, past: past, end: end}
@@ -71,7 +73,7 @@ func renderDashboard(t *testing.T, out io.Writer, d dashboards.Dashboard, past p
 	}
 }
 
-// writeOnce writes what was not written before.
+// writeOnce writes a section, or only its title if the same section was written before.
 func writeOnce(out io.Writer, title string, part fmt.Stringer, seen map[string]bool) {
 	text := title + part.String()
 	if seen[text] {
@@ -81,11 +83,12 @@ func writeOnce(out io.Writer, title string, part fmt.Stringer, seen map[string]b
 	fmt.Fprint(out, text)
 }
 
-// query returns the result of a query when all is selected.
+// query evaluates an expression with "All" selected in every variable. It also checks that the
+// expression returns nothing if there is no data.
 func (s *renderer) query(expr string) prom.Vector {
 	s.t.Helper()
 	expr = view.Fill(strings.NewReplacer(s.all...).Replace(expr))
-	require.Empty(s.t, promtest.History{}.At(s.t, expr, s.end), "there is data where there is none")
+	require.Empty(s.t, promtest.History{}.At(s.t, expr, s.end), "the query returns a result without any data")
 	return s.past.At(s.t, expr, s.end)
 }
 
@@ -94,7 +97,7 @@ var (
 	queryResult = regexp.MustCompile(`^query_result\((.+)\)$`)
 )
 
-// variable shows what there is to choose.
+// variable writes a variable's options and its default selection.
 func (s *renderer) variable(v *dashboard.VariableModel) {
 	var values []string
 	query := *v.Query.String
@@ -157,15 +160,15 @@ func (s *renderer) panel(p *dashboards.Panel) {
 
 var legendPlaceholder = regexp.MustCompile(`\{\{(\w+)\}\}`)
 
-// fillLegend puts values of labels into a text.
+// fillLegend replaces the {{label}} placeholders in a text.
 func fillLegend(text string, sampleLabels labels.Labels) string {
 	return legendPlaceholder.ReplaceAllStringFunc(text, func(l string) string { return sampleLabels.Get(legendPlaceholder.FindStringSubmatch(l)[1]) })
 }
 
-// fieldStyle is how a column or a series is shown.
+// fieldStyle holds the display settings of a column or a series.
 type fieldStyle struct {
 	name, unit, color string
-	digits            int // after the point; -1: as many as there are
+	digits            int // decimal places; -1 for automatic
 	from, to          *float64
 	thresholds        *dashboard.ThresholdsConfig
 	mappings          []dashboard.ValueMapping
@@ -173,7 +176,7 @@ type fieldStyle struct {
 	hidden            bool
 }
 
-// styleOf is that of a panel, changed by the settings of one column or series.
+// styleOf returns the panel's default style with the overrides for one column or series applied.
 func styleOf(p *dashboards.Panel, ref, name string) fieldStyle {
 	d := p.FieldConfig.Defaults
 	l := fieldStyle{unit: *d.Unit, digits: -1, from: d.Min, to: d.Max, thresholds: d.Thresholds, mappings: d.Mappings}
@@ -231,7 +234,8 @@ func (l *fieldStyle) set(f dashboard.DynamicConfigValue) {
 	}
 }
 
-// grafanaRegexp is one as Grafana reads it: /with flags/i, or of a whole name.
+// grafanaRegexp compiles a pattern as Grafana does. It is either /delimited/ with optional flags,
+// or must match the entire name.
 func grafanaRegexp(text string) *regexp.Regexp {
 	if end := strings.LastIndexByte(text, '/'); end > 0 && text[0] == '/' {
 		if strings.Contains(text[end:], "i") {
@@ -243,7 +247,7 @@ func grafanaRegexp(text string) *regexp.Regexp {
 	return regexp.MustCompile("^" + text + "$")
 }
 
-// format is a value as it is read: a word where it has one.
+// format returns a value as it is displayed, after value mappings.
 func (l *fieldStyle) format(v any) string {
 	number, ok := v.(float64)
 	text := fmt.Sprint(v)
@@ -269,7 +273,7 @@ func (l *fieldStyle) format(v any) string {
 				return text + " " + *o.Result.Text + " " + colorOf(o.Result)
 			}
 		case m.RegexMap != nil && !ok:
-			o := m.RegexMap.Options // Go cannot look ahead: where capitals end stands a mark
+			o := m.RegexMap.Options // Go has no lookahead, so mark the end of each acronym with NUL
 			if re, marked := grafanaRegexp(strings.ReplaceAll(o.Pattern, "(?![a-z])", `\b`)), capitals.ReplaceAllString(text, "$1\x00$2"); re.MatchString(marked) {
 				return strings.TrimSpace(strings.ReplaceAll(re.ReplaceAllString(marked, *o.Result.Text), "\x00", ""))
 			}
@@ -287,7 +291,7 @@ func colorOf(r dashboard.ValueMappingResult) string {
 	return *r.Color
 }
 
-// formatNumber writes a number in its unit.
+// formatNumber formats a number with its unit.
 func (l *fieldStyle) formatNumber(v float64) string {
 	after := strings.TrimPrefix(strings.NewReplacer("locale", "", "none", "").Replace(l.unit), "suffix:")
 	switch {
@@ -305,7 +309,7 @@ func (l *fieldStyle) formatNumber(v float64) string {
 	return strings.TrimSpace(fmt.Sprintf("%.*f %s", l.digits, v, after))
 }
 
-// scale is the ends of an axis or a bar that do not follow from the values.
+// scale describes the fixed bounds of an axis or a bar, if any.
 func (l *fieldStyle) scale() (text string) {
 	if l.from != nil {
 		text += " from " + l.formatNumber(*l.from)
@@ -316,7 +320,7 @@ func (l *fieldStyle) scale() (text string) {
 	return text
 }
 
-// limits says from which values on a colour is another.
+// limits describes the thresholds at which the color changes.
 func (l *fieldStyle) limits() string {
 	if l.thresholds == nil || len(l.thresholds.Steps) < 2 {
 		return ""
@@ -330,7 +334,7 @@ func (l *fieldStyle) limits() string {
 
 var rowPlaceholder = regexp.MustCompile(`\$\{__(?:data\.fields\.(\w+)(:percentencode)?|value\.raw)\}`)
 
-// resolveLink is where a link in a column leads from a line.
+// resolveLink returns the URL that a column's link has in the given row.
 func (s *renderer) resolveLink(link, column string, line map[string]any) string {
 	link = rowPlaceholder.ReplaceAllStringFunc(link, func(variable string) string {
 		m := rowPlaceholder.FindStringSubmatch(variable)

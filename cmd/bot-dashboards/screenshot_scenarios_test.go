@@ -16,18 +16,19 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 )
 
-// scenario is a situation that dashboards are looked at in: deploy/grafana/pictures takes a picture of each.
+// scenario describes a data set from which deploy/grafana/pictures takes screenshots of the
+// dashboards.
 type scenario struct {
 	bots         int
-	chatsPerHour float64 // of all bots together
+	chatsPerHour float64 // total over all bots
 	past, every  time.Duration
-	events       int           // that ever came; 0: no limit
+	events       int           // maximum number of events; 0 for no limit
 	died         time.Duration // how long ago the exporter died
-	alert        string        // that fires
+	alert        string        // name of a firing alert
 }
 
 const (
-	futureSpan = 3 * time.Hour // histories go on so long after the present, for pictures that are taken later
+	futureSpan = 3 * time.Hour // histories extend into the future so that screenshots can be taken later
 	week       = 7 * 24 * time.Hour
 )
 
@@ -41,7 +42,8 @@ var scenarios = map[string]scenario{
 	"dead-exporter": {bots: 2, chatsPerHour: 60, past: week, every: 10 * time.Minute, died: 40 * time.Minute, alert: "BotExporterDown"},
 }
 
-// TestStates writes blocks of Prometheus for each state below the folder STATES, for people who want to look at it.
+// TestStates writes Prometheus blocks for each scenario below the directory $STATES, for viewing
+// the dashboards manually. Set $STATE to write only one scenario.
 func TestStates(t *testing.T) {
 	dir, promtool := os.Getenv("STATES"), os.Getenv("PROMTOOL")
 	if dir == "" || promtool == "" {
@@ -68,7 +70,7 @@ func TestStates(t *testing.T) {
 	}
 }
 
-// write simulates the state as it is now.
+// write writes the scenario's history up to now plus futureSpan in the OpenMetrics format.
 func (s scenario) write(file *os.File, now time.Time) {
 	out := bufio.NewWriterSize(file, 1<<20)
 	start := now.Add(-s.past)

@@ -34,11 +34,11 @@ import (
 )
 
 const (
-	backfillStep = 4 * time.Minute  // of what stands for scrapes
-	minQueryStep = 10 * time.Second // of queries
+	backfillStep = 4 * time.Minute // interval of the backfilled samples that stand in for scrapes
+	minQueryStep = 10 * time.Second
 )
 
-// upgradedExporter is an exporter that is upgraded.
+// upgradedExporter identifies an exporter that the test runs with both versions.
 type upgradedExporter struct{ job, instance, partition, storage, address string }
 
 func exporters(t *testing.T) []*upgradedExporter {
@@ -53,9 +53,10 @@ func exporters(t *testing.T) []*upgradedExporter {
 	return list
 }
 
-// Prometheus scrapes a released version, then this one on the same storage, and gets what it lacks by the command that
-// deploy/backfill.md gives. No counter falls, and panels, alerts and reports have numbers between those of a Prometheus that
-// knows only the released version and those of one that knows only this.
+// Prometheus scrapes a released exporter and then the current one with the same data directory. The
+// missing history is then added with the command from deploy/backfill.md. No counter may decrease.
+// The values of panels, alerts and reports must lie between those from a Prometheus with only the
+// release's data and those from a Prometheus with only the current version's data.
 func TestUpgradeOverPrometheus(t *testing.T) {
 	program := proctest.Tool(t, "PROMETHEUS")
 	if os.Getenv("UPGRADE_CHECK") == "" {
@@ -75,7 +76,7 @@ func testUpgrade(t *testing.T, program, released string) {
 		t.Helper()
 		return proctest.Run(t, exec.Command(program, append(args, "--time.zone="+zone)...))
 	}
-	events := simulatedStreams(t, now.Add(-37*time.Hour)) // before all that is asked for
+	events := simulatedStreams(t, now.Add(-37*time.Hour)) // earlier than any query looks back
 	backfill := func(program string, of *upgradedExporter, to, output string, more ...string) {
 		t.Helper()
 		run(program, append([]string{"backfill", "--nats.url=" + events.url, "--partition=" + of.partition, "--step=" + backfillStep.String(),
@@ -101,10 +102,12 @@ func testUpgrade(t *testing.T, program, released string) {
 	data, config := t.TempDir(), []string{late, "global: {scrape_interval: 1s, scrape_timeout: 1s}", "scrape_configs:", "- job_name: bots", "  static_configs:"}
 	old := serve(released)
 	for _, e := range all {
-		backfill(released, e, "blocks", data) // stands for the scrapes of the day
+		backfill(released, e, "blocks", data) // stands in for the day's scrapes
 		config = append(config, fmt.Sprintf("  - {targets: ['%s'], labels: {job: '%s', instance: '%s'}}", e.address, e.job, e.instance))
 	}
-	for _, s := range old { // to a scraper, series of 0.2.0 begin at 0 for two minutes: a fall here, where Prometheus has their past
+	// Release 0.2.0 exposes new series to scrapers as 0 for two minutes. Wait for that to end,
+	// because it would look like a counter reset after the backfilled samples.
+	for _, s := range old {
 		scrape := &http.Request{URL: &url.URL{Scheme: "http", Host: s.Address, Path: "/metrics"}, Header: http.Header{"X-Prometheus-Scrape-Timeout-Seconds": {"1"}}}
 		s.Until("a scraper gets all numbers", func() bool {
 			_, all := s.Get("/metrics")
@@ -119,7 +122,7 @@ func testUpgrade(t *testing.T, program, released string) {
 			upgraded.Until(query, func() bool { return len(upgraded.query(t, "query", query)) > 0 })
 		}
 	}
-	for _, e := range all { // blocks may lack the last three hours
+	for _, e := range all { // blocks may omit the last three hours
 		backfill(released, e, "remote-write", upgraded.URL()+"/api/v1/write", "--from="+now.Add(-4*time.Hour).Format(time.RFC3339))
 	}
 	scraped()
@@ -139,7 +142,7 @@ func testUpgrade(t *testing.T, program, released string) {
 		query := fmt.Sprintf("count_over_time(%s[%dms]) >= %d", self.AppliedSequence.Name, since, samples)
 		return len(upgraded.query(t, "query", query)) == len(all)
 	})
-	end := time.Now().Add(minQueryStep).Truncate(minQueryStep) // a step of the queries, or they miss what came last
+	end := time.Now().Add(minQueryStep).Truncate(minQueryStep) // align with the query step, or the last samples are missed
 	counters := `label_replace({__name__=~"bot_.+_(total|count|sum|bucket)",__name__!~"bot_exporter_.+"}, "of", "$1", "__name__", "(.+)")`
 	live := fmt.Sprintf("(%s)[%ds:1s]", counters, int(end.Sub(now).Seconds()))
 	require.Greater(t, len(upgraded.results(t, "count_over_time("+live+") > 1", end)), 1000)
@@ -186,11 +189,12 @@ func testUpgrade(t *testing.T, program, released string) {
 		check("after it")
 	}
 
-	// Ranges begin at a sample: Prometheus guesses what came before the first, which decides shares of few events. Charts have one step.
+	// Start ranges at a sample, because Prometheus extrapolates before the first sample, which
+	// distorts ratios of few events. Charts get a single step.
 	const length = 10*time.Hour + time.Second
 	before := now.Add(-11 * time.Hour)
 	theDayBefore := dashboards.View{Range: length, Step: length, Compare: length}
-	// Of the others, the last sample is as old as the last event.
+	// In the two reference servers, the last sample is as old as the last event.
 	theDay := dashboards.View{Range: length + end.Sub(now), Step: minQueryStep, Compare: length + end.Sub(now)}
 	known := dashboards.View{Range: length, Step: minQueryStep, Compare: length}
 	for _, job := range jobs {
@@ -202,11 +206,13 @@ func testUpgrade(t *testing.T, program, released string) {
 		asked := 0
 		ask := func(what, expr string, at time.Time, view, others dashboards.View, last time.Time) {
 			t.Helper()
-			if strings.Contains(expr, "bot_exporter_") || strings.Contains(expr, collectors.LastEvent.Name) { // of which old state knows the hour
+			// Skip the exporter's own metrics, and the time of the last event, which legacy
+			// checkpoints know only to the hour.
+			if strings.Contains(expr, "bot_exporter_") || strings.Contains(expr, collectors.LastEvent.Name) {
 				return
 			}
 			if strings.Contains(released, "8fec5d7") && strings.Contains(expr, "bot_topic_chats_total") {
-				return // it had other outcomes, whose first chats only the Prometheus that got their 0 by the command can see
+				return // 0.1.0 had other outcomes, so only a Prometheus with backfilled zeros sees the first chats of the new ones
 			}
 			known := others.Fill(expr)
 			if strings.Contains(expr, collectors.LLMMonthCost.Name) && len(was.results(t, collectors.LLMMonthCost.Name, now)) == 0 {
@@ -225,7 +231,7 @@ func testUpgrade(t *testing.T, program, released string) {
 					}
 					ask("the day before, "+*panel.Title, q.Expr, before, theDayBefore, theDayBefore, before)
 					last := now
-					if known.Fill(q.Expr) == theDay.Fill(q.Expr) { // the last hour, whatever the range, has to be the same one
+					if known.Fill(q.Expr) == theDay.Fill(q.Expr) { // a query with a fixed window must cover the same period everywhere
 						last = end
 					}
 					if *q.Instant {
@@ -246,11 +252,12 @@ func testUpgrade(t *testing.T, program, released string) {
 	}
 }
 
-// eventStreams has simulated events in streams that stored each when it happened: the whole one, and those of two partitions.
+// eventStreams holds simulated events in one unpartitioned stream and in two partitions. Each
+// message's stored time is the time of its event.
 type eventStreams struct {
 	url        string
-	storeUntil func(time.Time) // stores events
-	stored     map[string]int  // by partition
+	storeUntil func(time.Time) // stores the events up to the given time
+	stored     map[string]int  // number of messages by partition
 }
 
 func simulatedStreams(t *testing.T, from time.Time) *eventStreams {
@@ -263,7 +270,7 @@ func simulatedStreams(t *testing.T, from time.Time) *eventStreams {
 	p := &eventStreams{url: broker.ClientURL(), stored: map[string]int{}}
 	streams := map[string]nats.StreamStore{}
 	for partition, name := range map[string]string{"": "", "0/2": "_0", "1/2": "_1"} {
-		var backup bytes.Buffer // a stream that is restored takes messages with their time
+		var backup bytes.Buffer // a restored stream accepts messages with explicit timestamps
 		packed := s2.NewWriter(&backup)
 		files := archive.NewWriter(packed)
 		state := []byte(`{"first_seq": 1}`)
@@ -290,13 +297,15 @@ func simulatedStreams(t *testing.T, from time.Time) *eventStreams {
 	return p
 }
 
-// morningZone names a zone where it is about eleven o'clock: a backfill leaves out the last hours, which are not of the day before.
+// morningZone returns the name of a time zone in which at is about 11:00. Backfill omits the last
+// few hours, and they must not reach into the previous day.
 func morningZone(at time.Time) string {
-	return fmt.Sprintf("Etc/GMT%+d", at.Hour()-11) // west is positive there
+	return fmt.Sprintf("Etc/GMT%+d", at.Hour()-11) // positive offsets are west of GMT in these names
 }
 
-// assertBetweenReleases checks that the values after an upgrade lie between those before and after, but for the estimates of Prometheus, and that
-// none is missing. It returns their number.
+// assertBetweenReleases checks that got has no missing values, and that each value lies between its
+// values in before and after, with a tolerance for Prometheus's extrapolation. It returns the
+// number of values in got.
 func assertBetweenReleases(t *testing.T, what string, before, after, got map[string]float64) int {
 	t.Helper()
 	expected := before
@@ -304,7 +313,7 @@ func assertBetweenReleases(t *testing.T, what string, before, after, got map[str
 		expected = after
 	}
 	for labels := range expected {
-		if _, ok := got[labels]; !ok && !strings.Contains(what, "topk") { // which keeps any of equal ones
+		if _, ok := got[labels]; !ok && !strings.Contains(what, "topk") { // topk breaks ties arbitrarily
 			assert.Fail(t, "missing", "%s %s", what, labels)
 		}
 	}
@@ -319,12 +328,12 @@ func assertBetweenReleases(t *testing.T, what string, before, after, got map[str
 			continue
 		}
 		if _, known := before[labels]; !known && len(before) > 0 {
-			list = append(list, 0) // of a value that the released version has no name for
+			list = append(list, 0) // the release does not have this label value
 		}
 		low, high := slices.Min(list), slices.Max(list)
 		slack := 0.05 * high
 		if strings.Contains(what, "[1h]") {
-			slack = high * float64(backfillStep) / float64(time.Hour) // Prometheus guesses what came before the first sample
+			slack = high * float64(backfillStep) / float64(time.Hour) // Prometheus extrapolates before the first sample
 		}
 		if strings.Contains(what, "the day of the upgrade") && strings.Contains(what, "histogram_quantile") {
 			// The steps of a subquery can miss the single scrape in which a new series is 0, and with it the series' first events. Among
@@ -334,7 +343,8 @@ func assertBetweenReleases(t *testing.T, what string, before, after, got map[str
 		if high > 3 {
 			slack = max(slack, 3)
 		}
-		assert.True(t, v >= low-slack && v <= high+slack, "%s %s: %v is not between %v and %v", what, labels, v, low, high)
+		assert.GreaterOrEqual(t, v, low-slack, "%s %s: expected between %v and %v", what, labels, low, high)
+		assert.LessOrEqual(t, v, high+slack, "%s %s: expected between %v and %v", what, labels, low, high)
 	}
 	return len(got)
 }

@@ -15,9 +15,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
 
-// What a total of 24 hours says when something happens, where two chats begin in each minute: 2,880 in a day.
+// Two chats start per minute, so the true total for 24 hours is 2,880.
 func TestDailyTotalSurvivesScrapeGapsAndRestarts(t *testing.T) {
-	moves := make([]string, 10) // each to another address, with two minutes without a scrape
+	moves := make([]string, 10) // each address change causes two minutes without scrapes
 	for i := range moves {
 		moves[i] = fmt.Sprintf(`instance="%d": _x%d %d+2x120`, i, 1440+i*123, 10_000+i*246)
 	}
@@ -35,23 +35,23 @@ func TestDailyTotalSurvivesScrapeGapsAndRestarts(t *testing.T) {
 		min, max int
 	}{
 		"counted since before the range":                       {[]string{"0+2x2880"}, 2879, 2881},
-		"met three hours ago, with a long past":                {[]string{"_x2700 50000+2x180"}, 359, 362},
+		"first scraped three hours ago, with a long history":   {[]string{"_x2700 50000+2x180"}, 359, 362},
 		"installed with the stream three hours ago":            {[]string{"_x2700 0+2x180"}, 359, 362},
 		"down for ten minutes":                                 {[]string{"0+2x2000 _x10 4022+2x870"}, 2879, 2881},
 		"down for two hours":                                   {[]string{"0+2x2000 _x120 4242+2x760"}, 2879, 2881},
-		"down for ten minutes where the range begins":          {[]string{"0+2x1435 _x10 2892+2x1435"}, 2865, 2885},
-		"down for two hours where the range begins":            {[]string{"0+2x1380 _x120 3002+2x1380"}, 2755, 2770},
+		"down for ten minutes at the start of the range":       {[]string{"0+2x1435 _x10 2892+2x1435"}, 2865, 2885},
+		"down for two hours at the start of the range":         {[]string{"0+2x1380 _x120 3002+2x1380"}, 2755, 2770},
 		"down now, for two hours":                              {[]string{"0+2x2760"}, 2640, 2645},
 		"moved to another address":                             {[]string{`instance="a": 0+2x2000`, `instance="b": _x2002 4004+2x880`}, 2870, 2880},
 		"moved ten times":                                      {append(moves, `instance="x": _x2670 12460+2x210`), 2820, 2885},
 		"a label of the target changed at an upgrade":          {[]string{`node="a": 0+2x2582`, `node="b": _x2584 5168+2x300`}, 2870, 2880},
 		"two replicas, added up":                               {[]string{`instance="a": 0+2x2880`, `instance="b": 0+2x2880`}, 5758, 5762},
-		"three partitions, one down where the range begins":    {[]string{`partition="0": 0+2x2880`, `partition="1": 0+2x2880`, `partition="2": 0+2x1420 _x40 2920+2x1420`}, 8590, 8645},
-		"crashes again and again for five hours":               {[]string{crashes}, 2870, 2885},
+		"three partitions, one down at the start of the range": {[]string{`partition="0": 0+2x2880`, `partition="1": 0+2x2880`, `partition="2": 0+2x1420 _x40 2920+2x1420`}, 8590, 8645},
+		"crash loop for five hours":                            {[]string{crashes}, 2870, 2885},
 		"every third scrape fails":                             {[]string{everyThird.String()}, 2870, 2885},
-		"a new assistant whose first three chats come at once": {[]string{"0+2x2880", `bot="new": _x2000 0 0 3x880`}, 2882, 2884},
+		"a new bot whose first three chats arrive at once":     {[]string{"0+2x2880", `bot="new": _x2000 0 0 3x880`}, 2882, 2884},
 		"the state was lost, and the stream has nothing old":   {[]string{"50000+2x2280 0+2x600"}, 2870, 2885},
-		"the state was lost, and the stream holds a part":      {[]string{"50000+2x2280 24000+2x600"}, 26_000, 27_500}, // the alert BotCountedAnew says so
+		"the state was lost, and the stream holds a part":      {[]string{"50000+2x2280 24000+2x600"}, 26_000, 27_500}, // BotCountedAnew reports this case
 	} {
 		t.Run(name, func(t *testing.T) {
 			text, err := Rules().Of(collectors.ChatsStarted).Increase(For(24 * time.Hour)).Sum().PromQL()
@@ -61,27 +61,29 @@ func TestDailyTotalSurvivesScrapeGapsAndRestarts(t *testing.T) {
 	}
 }
 
-// Replicas are known as such also if they were down at the end; an exporter that moved is none.
 func TestReplicatedFindsReplicasButNotMovedExporters(t *testing.T) {
 	text, err := Rules().Replicated()
 	require.NoError(t, err)
 	for series, count := range map[[2]string]int{{"5x2880", "5x2880"}: 2, {"5x2880", "5x2820"}: 2, {"5x2820", "5x2820"}: 2, {"5x2000", "_x2002 5x877"}: 0} {
-		requireResultBetween(t, text+" or vector(0)", self.FirstEvent, []string{`instance="a": ` + series[0], `instance="b": ` + series[1]}, count, count)
+		t.Run(series[0]+" and "+series[1], func(t *testing.T) {
+			requireResultBetween(t, text+" or vector(0)", self.FirstEvent, []string{`instance="a": ` + series[0], `instance="b": ` + series[1]}, count, count)
+		})
 	}
 }
 
-// What a report and a table say of users when an exporter with 20 of them was not scraped at the end of the period.
+// The exporter has 20 unique users, which reports must find even if it was not scraped at the end
+// of the period.
 func TestUniqueUsersSurviveDowntimeAtEndOfPeriod(t *testing.T) {
 	for name, c := range map[string]struct {
 		series []string
 		users  int
 	}{
-		"scraped":                      {[]string{"20x2880"}, 20},
-		"down for an hour":             {[]string{"20x2820"}, 20},
-		"one of two partitions down":   {[]string{`partition="0": 20x2880`, `partition="1": 20x2820`}, 40},
-		"moved to another address":     {[]string{`instance="a": 20x2700`, `instance="b": _x2703 20x177`}, 20},
-		"moved, and down at the end":   {[]string{`instance="a": 20x2700`, `instance="b": _x2703 20x100`}, 20},
-		"up again, with fewer in view": {[]string{"30x2700 _x60 20x119"}, 20},
+		"scraped":                    {[]string{"20x2880"}, 20},
+		"down for an hour":           {[]string{"20x2820"}, 20},
+		"one of two partitions down": {[]string{`partition="0": 20x2880`, `partition="1": 20x2820`}, 40},
+		"moved to another address":   {[]string{`instance="a": 20x2700`, `instance="b": _x2703 20x177`}, 20},
+		"moved, and down at the end": {[]string{`instance="a": 20x2700`, `instance="b": _x2703 20x100`}, 20},
+		"up again, with fewer users": {[]string{"30x2700 _x60 20x119"}, 20},
 	} {
 		t.Run(name, func(t *testing.T) {
 			text, err := Rules().Report(collectors.UniqueUsers, 24*time.Hour, "1d")
@@ -98,8 +100,8 @@ func TestUniqueUsersSurviveDowntimeAtEndOfPeriod(t *testing.T) {
 	}
 }
 
-// What reports and dashboards say of a day of ratings when the exporter did not have their gauge all the time. Counters have two in each
-// minute; of those that the gauge knows, one is taken back.
+// The counter of ratings grows by two per minute. The gauge grows by one per minute, because every
+// other rating is withdrawn.
 func TestRatingsWhenGaugeCoversOnlyPartOfPeriod(t *testing.T) {
 	const none = -9
 	for name, c := range map[string]struct {
@@ -111,7 +113,7 @@ func TestRatingsWhenGaugeCoversOnlyPartOfPeriod(t *testing.T) {
 		"upgraded after the day":            {"0+2x2880", "_x2881", 2880, none},
 		"upgraded a moment ago":             {"0+2x2880", "_x2870 7000+1x10", 2880, none},
 		"upgraded in the day":               {"0+2x2880", "_x2160 7000+1x720", 2880, none},
-		"more taken back than given":        {"0x2880", "5000-1x2880", 0, 0},
+		"more withdrawn than given":         {"0x2880", "5000-1x2880", 0, 0},
 		"installed and upgraded in the day": {"_x1600 0+2x1280", "_x2160 1000+1x720", 2560, 720},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -127,7 +129,8 @@ func TestRatingsWhenGaugeCoversOnlyPartOfPeriod(t *testing.T) {
 	}
 }
 
-// How long and how often an alert fired on a day: on two channels at once, and again; others, and what is pending, do not count.
+// The alert fires on two channels at once, and again later. Pending alerts and other programs'
+// alerts are ignored.
 func TestAlertsReportsFiringTimeAndCount(t *testing.T) {
 	var history promtest.History
 	for labels, values := range map[string]string{
@@ -139,20 +142,23 @@ func TestAlertsReportsFiringTimeAndCount(t *testing.T) {
 		history.Load(t, time.Minute, "ALERTS{"+labels+"} "+values)
 	}
 	for began, want := range map[bool]string{false: `{alertname="BotSilent", bot="shop"} => 3000 `, true: `{alertname="BotSilent", bot="shop"} => 2 `} {
-		text, err := Rules().Alerts(24*time.Hour, began)
-		require.NoError(t, err)
-		ask := func() string {
-			return strings.ReplaceAll(history.At(t, text, time.Unix(0, 0).Add(48*time.Hour)).String(), "@[172800000]", "")
-		}
-		require.Equal(t, want, ask())
-		rules := history
-		history.Load(t, time.Minute, "job:bot_exporter_ready:min 1x2880") // without it, nobody knows that none fired
-		require.Equal(t, want+"\n{} => 0 ", ask())
-		history = rules
+		t.Run(fmt.Sprint("countStarts=", began), func(t *testing.T) {
+			text, err := Rules().Alerts(24*time.Hour, began)
+			require.NoError(t, err)
+			ask := func() string {
+				return strings.ReplaceAll(history.At(t, text, time.Unix(0, 0).Add(48*time.Hour)).String(), "@[172800000]", "")
+			}
+			require.Equal(t, want, ask())
+			rules := history
+			history.Load(t, time.Minute, "job:bot_exporter_ready:min 1x2880") // shows that rules are evaluated
+			require.Equal(t, want+"\n{} => 0 ", ask())
+			history = rules
+		})
 	}
 }
 
-// requireResultBetween fails unless a query over two days of series has one result, from min to max.
+// requireResultBetween loads two days of series and checks that the query returns one value in the
+// given inclusive range.
 func requireResultBetween(t *testing.T, text string, def *metric.Def, series []string, least, most int) {
 	t.Helper()
 	var history promtest.History
@@ -165,5 +171,6 @@ func requireResultBetween(t *testing.T, text string, def *metric.Def, series []s
 	}
 	result := history.At(t, text, time.Unix(0, 0).Add(48*time.Hour))
 	require.Len(t, result, 1)
-	require.True(t, result[0].F >= float64(least) && result[0].F <= float64(most), "%v is not from %d to %d", result[0].F, least, most)
+	require.GreaterOrEqual(t, result[0].F, float64(least))
+	require.LessOrEqual(t, result[0].F, float64(most))
 }

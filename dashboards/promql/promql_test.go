@@ -47,9 +47,11 @@ func TestExpressionsRenderAsPromQL(t *testing.T) {
 		{"sum by (job, bot, channel) (increase(bot_chats_recontacted_total[1d]))\n/ sum by (job, bot, channel) (increase(bot_chats_started_total[1d])) > 0.3",
 			r.Of(collectors.ChatsRecontacted).Increase(day).Sum(perBot...).Div(r.Of(collectors.ChatsStarted).Increase(day).Sum(perBot...)).Where(">", 0.3)},
 	} {
-		text, err := c.is.PromQL()
-		require.NoError(t, err)
-		require.Equal(t, c.want, text)
+		t.Run(c.want, func(t *testing.T) {
+			text, err := c.is.PromQL()
+			require.NoError(t, err)
+			require.Equal(t, c.want, text)
+		})
 	}
 }
 
@@ -67,7 +69,9 @@ func TestErrorsNameTheInvalidSubexpression(t *testing.T) {
 		`differ`:                                                chats.Sum().Div(chats.Sum(metric.Channel)),
 		`/ on (channel) group_left (): labels`:                  chats.Sum().Per(chats.Sum(metric.Channel)),
 	} {
-		_, err := is.PromQL()
-		require.ErrorContains(t, err, want)
+		t.Run(want, func(t *testing.T) {
+			_, err := is.PromQL()
+			require.ErrorContains(t, err, want)
+		})
 	}
 }

@@ -26,7 +26,7 @@ type route struct {
 	Routes   []route
 }
 
-// matchers are written as in PromQL.
+// matchers is a list of Alertmanager matchers, which use PromQL syntax.
 type matchers []*labels.Matcher
 
 func (m *matchers) UnmarshalYAML(node *yaml.Node) (err error) {
@@ -42,7 +42,8 @@ func (m matchers) match(labelSet map[string]string) bool {
 	return !slices.ContainsFunc(m, func(m *labels.Matcher) bool { return !m.Matches(labelSet[m.Name]) })
 }
 
-// windowClass is the kind of window that an alert looks at: minutes, up to an hour, hours, and days.
+// windowClass classifies an alert's window as a few minutes (0), up to an hour (1), hours (2) or
+// days (3).
 func windowClass(window string) int {
 	d, err := model.ParseDuration(window)
 	switch {
@@ -59,12 +60,13 @@ func windowClass(window string) int {
 	}
 }
 
-// pagingAlerts has the alerts for which somebody gets up at night, by the ids that Grafana has for them.
+// pagingAlerts lists the Grafana UIDs of the alerts that page the on-call engineer.
 const pagingAlerts = `bot-events-all-rejected bot-events-lost bot-exporter-down bot-exporter-not-ready bot-partition-missing bot-receiver-down bot-silent-10m
 	bot-silent-45m bot-stream-identity-broken bot-stream-unread bot-traffic-stopped-50m bot-traffic-stopped-8m`
 
-// Who hears of an alert, and what silences it. Those on the exporter, its stream, silence, and on models and tools that fail go to those who
-// run them, KPIs to the others, and critical ones also wake somebody.
+// Alerts on the exporter, the stream, missing traffic, LLMs and tools go to the operations team,
+// and the other KPI alerts go to the bot's team. Critical alerts also go to the pager. The test
+// also checks which alerts inhibit each other.
 func TestAlertmanagerRoutesAndInhibitsAlerts(t *testing.T) {
 	b, err := os.ReadFile(deploy + "/alertmanager/alertmanager.yml")
 	require.NoError(t, err)
@@ -78,7 +80,9 @@ func TestAlertmanagerRoutesAndInhibitsAlerts(t *testing.T) {
 	}
 	require.NoError(t, yaml.Unmarshal(b, &file))
 	require.Equal(t, []string{"alertname", "job", "bot"}, file.Route.GroupBy)
-	require.True(t, file.Route.Wait > 0 && file.Route.Wait < file.Route.Interval && file.Route.Interval < file.Route.Repeat, "each of them is longer than the one before")
+	require.Positive(t, file.Route.Wait)
+	require.Less(t, file.Route.Wait, file.Route.Interval)
+	require.Less(t, file.Route.Interval, file.Route.Repeat)
 	inhibits := func(source, target map[string]string) bool {
 		for _, r := range file.Inhibit {
 			if r.Source.match(source) && r.Target.match(target) && !slices.ContainsFunc(r.Equal, func(l string) bool { return source[l] != target[l] }) {
@@ -120,12 +124,12 @@ func TestAlertmanagerRoutesAndInhibitsAlerts(t *testing.T) {
 		for _, target := range all {
 			want := slices.Contains(exporterOutages, source["alertname"]) && target["module"] != "exporter" ||
 				source["alertname"] == target["alertname"] && source["window"] != "" && windowClass(source["window"]) < windowClass(target["window"])
-			require.Equal(t, want, inhibits(source, target), "%s silences %s", source, target)
+			require.Equal(t, want, inhibits(source, target), "%s inhibits %s", source, target)
 			for label, value := range target {
-				if value == "one" && source[label] == "one" { // both have it
+				if value == "one" && source[label] == "one" { // both alerts have this label
 					other := maps.Clone(target)
 					other[label] = "another"
-					require.Equal(t, want && label != "job" && slices.Contains(exporterOutages, source["alertname"]), inhibits(source, other), "%s silences %s", source, other)
+					require.Equal(t, want && label != "job" && slices.Contains(exporterOutages, source["alertname"]), inhibits(source, other), "%s inhibits %s", source, other)
 				}
 			}
 		}

@@ -1,10 +1,8 @@
 package rules
 
 import (
-	"flag"
 	"fmt"
 	"maps"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,16 +11,20 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
 
-// firingCase is when an alert fires and when it does not, for series in the notation of promtool. Series without a job are those of
-// one exporter; with bot metrics, of one bot. After the name of an alert, a severity may follow: then only that counts.
+// firingCase lists the times at which an alert must and must not fire for the given series, which
+// use promtool's notation. The series get default labels for one exporter and one bot. The alert's
+// name may be followed by a severity, which restricts the case to rules with that severity.
 type firingCase struct {
 	alert, interval, series string
 	quiet, fires            []string
 }
 
-// counterSeries writes a counter that grows by so much in an hour, of days and hours since the start; interval is that of the samples.
+// counterSeries returns the samples of a counter, one per interval. The function hourly gives the
+// counter's increase per hour for each day and hour since the start.
 func counterSeries(days int, interval time.Duration, hourly func(day, hour int) float64) string {
 	var values strings.Builder
 	sum := 0.0
@@ -34,7 +36,8 @@ func counterSeries(days int, interval time.Duration, hourly func(day, hour int) 
 	return values.String()
 }
 
-// officeHours is a help desk that is open from 8 to 18, with so many messages an hour; on some days it is closed.
+// officeHours models a help desk that gets the given number of messages per hour from 8:00 to
+// 18:00, except on the closed days.
 func officeHours(messages float64, closed ...int) func(day, hour int) float64 {
 	return func(day, hour int) float64 {
 		if slices.Contains(closed, day) || hour < 8 || hour >= 18 {
@@ -44,7 +47,7 @@ func officeHours(messages float64, closed ...int) func(day, hour int) float64 {
 	}
 }
 
-// holidays are two quiet weeks of an office, after one as usual.
+// holidays models a normal week followed by two weeks in which traffic is multiplied by quiet.
 func holidays(quiet float64) func(day, hour int) float64 {
 	return func(day, hour int) float64 {
 		if day >= 7 && day < 21 {
@@ -54,7 +57,8 @@ func holidays(quiet float64) func(day, hour int) float64 {
 	}
 }
 
-// costSeries is what models cost by the chats that began: each has three calls and costs a dollar, and after three weeks so many.
+// costSeries returns the series of chats, LLM calls and LLM cost. Each chat makes three calls. It
+// costs one dollar in the first three weeks, and the amount then afterward.
 func costSeries(then float64, chats string) string {
 	var calls, cost strings.Builder
 	sum, last := 0.0, 0.0
@@ -72,7 +76,7 @@ func costSeries(then float64, chats string) string {
 	return "bot_chats_started_total " + chats + "; bot_llm_calls_total " + calls.String() + `; bot_llm_cost_total{currency="USD"} ` + cost.String()
 }
 
-// stoppingAt stops at a moment.
+// stoppingAt returns a rate that follows f until the given day and hour, and is 0 from then on.
 func stoppingAt(day, hour int, f func(day, hour int) float64) func(day, hour int) float64 {
 	return func(d, h int) float64 {
 		if d > day || d == day && h >= hour {
@@ -86,37 +90,41 @@ const userMessages = `bot_messages_total{sender="user"} `
 
 var readyExporter = `bot_exporter_ready 1x3000`
 
-// budgetSeries is of a model that costs 4.80 a day, with a budget of 100; a tenth of its calls have no price.
+// budgetSeries models an LLM that costs 4.80 per day, against a budget of 100. A tenth of its calls
+// have no price.
 const budgetSeries = `bot_llm_cost_total{currency="USD",model="gpt-5"} 0+0.2x600; bot_llm_month_cost{currency="USD",model="gpt-5"} 0+0.2x600; bot_llm_calls_total 0+10x600; bot_llm_unpriced_calls_total 0+1x600`
 
 var firingCases = []firingCase{
-	// The bot only greets from the second hour on, and a producer never says what the bot writes.
+	// The cases include a bot that only sends greetings after two hours, and a producer that never
+	// reports bot messages.
 	{"BotSilent", "1m", `bot_messages_total{sender="user"} 0+2x300; bot_chats_started_total 0+0.5x300; bot_messages_total{sender="bot"} 0+1x300; bot_response_seconds_count{sender="bot"} 0+2x120 240x60 240+2x120`, []string{"121m", "200m"}, []string{"132m", "175m"}},
 	{"BotSilent", "1m", `bot_messages_total{sender="user"} 0+0.34x400; bot_chats_started_total 0+0.1x400; bot_response_seconds_count{sender="bot"} 0+0.34x240 82x160`, []string{"240m"}, []string{"300m"}},
 	{"BotSilent", "1m", `bot_messages_total{sender="user"} 0+2x300; bot_chats_started_total 0+0.5x300; bot_response_seconds_count{sender="bot"} 0x300`, []string{"2h", "4h"}, nil},
-	{"BotSilent", "1m", `bot_messages_total{sender="user"} 0+2x300; bot_chats_started_total 50x300; bot_response_seconds_count{sender="bot"} 0+2x120 240x180`, []string{"132m", "3h"}, nil},      // users talk to operators
+	{"BotSilent", "1m", `bot_messages_total{sender="user"} 0+2x300; bot_chats_started_total 50x300; bot_response_seconds_count{sender="bot"} 0+2x120 240x180`, []string{"132m", "3h"}, nil},      // users talk to human agents
 	{"BotSilent warning", "30m", userMessages + `0+0.25x480; bot_chats_started_total 0+0.1x480; bot_response_seconds_count{sender="bot"} 0+0.25x240 60x240`, []string{"130h"}, []string{"145h"}}, // 5 chats a day
 	{"BotAnswersSlow", "1m", `bot_response_seconds_bucket{sender="bot",le="10"} 0+4x120 480x180; bot_response_seconds_bucket{sender="bot",le="30"} 0+4x300; bot_response_seconds_bucket{sender="bot",le="+Inf"} 0+4x300; ` +
 		`bot_response_seconds_count{sender="bot"} 0+4x300; bot_response_seconds_bucket{sender="operator",le="+Inf"} 0+90x300`, []string{"2h", "134m"}, []string{"140m"}},
 	{"BotHandoverFell", "10m", `bot_chats_started_total 0+20x400; bot_handover_chats_total 0+2.4x200 480x200`, []string{"33h"}, []string{"2120m"}},
-	// Busy, and from the second day on; usual; a weekend in the first week; a bot that is open from 8 to 18.
+	// A busy bot and an ordinary bot that stop on their second day, a bot that is quiet at night
+	// and on its first weekend, and a bot that stops after a week.
 	{"BotTrafficStopped", "1m", `bot_messages_total{sender="user"} 0+10x1800 18000x200`, []string{"30h"}, []string{"1810m"}},
 	{"BotTrafficStopped", "5m", `bot_messages_total{sender="user"} 0+5x360 1800x100`, []string{"1830m"}, []string{"1860m"}},
 	{"BotTrafficStopped", "30m", `bot_messages_total{sender="user"} 0x16 30+30x19 600x28 630+30x19 1200x400`, []string{"34h", "48h", "60h"}, nil},
 	{"BotTrafficStopped", "30m", `bot_messages_total{sender="user"} 0+90x340 30600x60`, []string{"169h"}, []string{"171h", "180h"}},
-	// A public holiday, told as a warning; and outages.
+	// A public holiday causes only a warning, but an outage during the day is critical.
 	{"BotTrafficStopped critical", "15m", userMessages + counterSeries(9, 15*time.Minute, officeHours(90, 8)), []string{"202h30m", "204h", "209h"}, nil},
 	{"BotTrafficStopped warning", "15m", userMessages + counterSeries(9, 15*time.Minute, officeHours(90, 8)), []string{"200h"}, []string{"203h"}},
 	{"BotTrafficStopped critical", "15m", userMessages + counterSeries(9, 15*time.Minute, stoppingAt(8, 12, officeHours(90))), []string{"204h"}, []string{"205h"}},
-	// A few chats a day, also from Monday to Friday only: after three days that usually have some.
+	// Bots with a few chats per day, including weekday-only bots, fire after three silent days that
+	// usually have chats.
 	{"BotTrafficStopped warning", "1h", userMessages + counterSeries(16, time.Hour, stoppingAt(11, 12, func(int, int) float64 { return 0.5 })), []string{"335h"}, []string{"361h"}},
 	{"BotTrafficStopped warning", "1h", userMessages + counterSeries(20, time.Hour, stoppingAt(10, 12, officeHours(1, 5, 6, 12, 13))), []string{"335h"}, []string{"385h"}},
-	{"BotTrafficStopped", "1h", userMessages + counterSeries(20, time.Hour, officeHours(1, 5, 6, 11, 12, 13, 14, 19)), []string{"300h", "320h", "350h", "375h"}, nil}, // and a long weekend
+	{"BotTrafficStopped", "1h", userMessages + counterSeries(20, time.Hour, officeHours(1, 5, 6, 11, 12, 13, 14, 19)), []string{"300h", "320h", "350h", "375h"}, nil}, // a long weekend
 	{"BotEventsAllRejected", "1m", `bot_events_total{kind="custom"} 0+9x20 180x100; bot_events_rejected_total{kind="",reason="unknown_type"} 0x20 0+4x100`, []string{"25m"}, []string{"50m"}},
 	{"BotEventsRejectedHigh", "1m", `bot_events_total{kind="csat.submitted"} 0+1x200; bot_events_total{kind="message.bot"} 0+500x200; bot_events_rejected_total{kind="csat.submitted",reason="invalid_value"} 0x60 0+1x140`,
 		[]string{"60m"}, []string{"90m"}},
 	{"BotFallbackRateHigh", "1m", `bot_messages_total{sender="bot"} 0+5x400; bot_fallbacks_total 0x120 0+2x60 120x220`, []string{"2h", "5h"}, []string{"3h"}},
-	// A topic of which as many are lost as yesterday, and one that is new.
+	// One topic has as many abandoned chats as yesterday, and another topic is new.
 	{"BotChatsAbandoned", "30m", `bot_chats_outcome_total{outcome="contained"} 0+12x120; bot_chats_outcome_total{outcome="abandoned"} 0+4x96 384+12x24; ` +
 		`bot_topic_chats_total{topic="hours",outcome="abandoned"} 0+4x120; bot_topic_chats_total{topic="refunds",outcome="abandoned"} 0x96 0+3x24; ` +
 		`bot_topic_chats_total{topic="delivery",outcome="contained"} 0x96 0+9x24`, []string{"47h"}, []string{"55h"}},
@@ -125,7 +133,7 @@ var firingCases = []firingCase{
 	{"BotHandoverRateHigh", "30m", `bot_chats_started_total 0+20x800; bot_handover_chats_total 0+2x360 720+6x200`, []string{"170h"}, []string{"192h"}},
 	{"BotHandoverWaitLong", "1m", `bot_handover_wait_seconds_bucket{le="300"} 0x400; bot_handover_wait_seconds_bucket{le="600"} 0+1x400; bot_handover_wait_seconds_bucket{le="+Inf"} 0+1x400; bot_handover_wait_seconds_count 0+1x400`,
 		[]string{"5m"}, []string{"2h"}},
-	// Nobody accepts any more; nobody ever does; one user of many left.
+	// Human agents stop accepting requests, never accept any, or miss only one of many users.
 	{"BotHandoverWaitLong", "1m", `bot_handover_oldest_recent_wait_seconds 0x1500 0+60x200; bot_handover_requests_total{via="takeover"} 0+0.5x1700; bot_handover_wait_seconds_count 0+0.5x1500 750x60 750+0.5x100`,
 		[]string{"25h15m", "26h30m"}, []string{"25h40m"}},
 	{"BotHandoverWaitLong", "1m", `bot_handover_oldest_recent_wait_seconds 0+60x1700; bot_handover_requests_total{via="takeover"} 0+0.5x1700; bot_handover_wait_seconds_count 0x1700`, []string{"1h", "25h40m"}, nil},
@@ -136,10 +144,11 @@ var firingCases = []firingCase{
 	{"BotCSATDropped", "1h", `bot_csat_votes{score="4"} 0+2x400; bot_csat_points 0+9x168 1512+8x232`, []string{"168h"}, []string{"330h"}},
 	{"BotCSATResponseCollapsed", "1h", `bot_csat_offered_total 0+100x300; bot_csat_score_count 0+40x200 8019+19x100`, []string{"200h"}, []string{"225h"}},
 	{"BotModelErrorsHigh", "1m", `bot_llm_calls_total{error=""} 0+9x200; bot_llm_calls_total{error="timeout",model="gpt-5"} _x60 0+2x30 60x110`, []string{"60m", "150m"}, []string{"85m"}},
-	{"BotModelErrorsHigh", "1m", `bot_llm_calls_total{error=""} 0+1x400; bot_llm_calls_total{error="timeout"} 0x60 0+9x10 90x330`, []string{"60m", "4h"}, []string{"75m"}}, // and is over
+	{"BotModelErrorsHigh", "1m", `bot_llm_calls_total{error=""} 0+1x400; bot_llm_calls_total{error="timeout"} 0x60 0+9x10 90x330`, []string{"60m", "4h"}, []string{"75m"}}, // resolves after a short outage
 	{"BotModelCostHigh", "30m", `bot_llm_calls_total 0+9x600; bot_llm_cost_total{currency="USD",model="gpt-5"} 0+0.9x600; bot_llm_cost_total{currency="USD",model="gpt-6"} 0+0.1x360 36+3.1x240`, []string{"179h"}, []string{"204h"}},
 	{"BotModelCostHigh", "30m", `bot_llm_calls_total 0+9x600; bot_llm_cost_total{currency="USD"} 0+1x48 48x48 48+1x400`, []string{"216h"}, nil}, // a week after a holiday
-	// The first ordinary days after two quiet weeks, and after two in which nobody was there; an agent that runs in a loop then; and as many chats that cost more.
+	// The first normal days after two quiet weeks or two weeks without traffic must not fire. A
+	// higher cost per chat at that time, as from an agent stuck in a loop, must fire.
 	{"BotModelCostHigh", "1h", costSeries(1, counterSeries(28, time.Hour, holidays(0.1))), []string{"20h", "300h", "512h", "520h", "530h", "544h", "568h", "600h", "660h"}, nil},
 	{"BotModelCostHigh", "1h", costSeries(1, counterSeries(28, time.Hour, holidays(0))), []string{"512h", "520h", "530h", "544h", "568h", "600h", "660h"}, nil},
 	{"BotModelCostHigh", "1h", costSeries(3, counterSeries(28, time.Hour, holidays(0.1))), []string{"300h", "500h"}, []string{"520h", "530h"}},
@@ -156,15 +165,15 @@ var firingCases = []firingCase{
 	{"BotSeriesNearLimit", "30m", `bot_label_overflow_total{metric="m",label="l"} 0x30 7x200`, []string{"10h", "41h"}, []string{"20h"}},
 
 	{"BotExporterDown", "1m", `bot_exporter_ready 1x30 stale`, []string{"32m"}, []string{"42m", "20h"}},
-	{"BotExporterDown", "1m", `bot_exporter_ready 1x200`, []string{"1m", "2m", "3m", "4m", "5m"}, nil},                                                         // a new one
+	{"BotExporterDown", "1m", `bot_exporter_ready 1x200`, []string{"1m", "2m", "3m", "4m", "5m"}, nil},                                                         // a new exporter
 	{"BotExporterDown", "1m", `bot_exporter_ready 1x30 stale _x2 1x200`, []string{"32m", "35m", "60m"}, nil},                                                   // a restart
-	{"BotExporterDown", "1m", `bot_exporter_ready 1x30 stale _x4 0 stale _x4 0 stale _x4 0 stale _x4 0 stale`, []string{"30m"}, []string{"45m", "50m", "55m"}}, // starts again and again
-	{"BotExporterDown", "1m", `bot_exporter_ready _x20 1x100`, []string{"24m", "26m", "30m"}, nil},                                                             // new
+	{"BotExporterDown", "1m", `bot_exporter_ready 1x30 stale _x4 0 stale _x4 0 stale _x4 0 stale _x4 0 stale`, []string{"30m"}, []string{"45m", "50m", "55m"}}, // a crash loop
+	{"BotExporterDown", "1m", `bot_exporter_ready _x20 1x100`, []string{"24m", "26m", "30m"}, nil},                                                             // first scraped later
 	{"BotExporterDown", "1m", ``, []string{"1m"}, []string{"5m"}},                                                                                              // never seen
 	{"BotExporterNotReady", "1m", `bot_exporter_ready 1x20 0x30 1x100`, []string{"30m", "55m"}, []string{"40m"}},
-	{"BotExporterNotReady", "1m", `bot_exporter_ready 1x20 0x8 stale 0x8 stale 0x8 stale`, []string{"30m"}, []string{"40m"}}, // one scrape that fails does not end it
+	{"BotExporterNotReady", "1m", `bot_exporter_ready 1x20 0x8 stale 0x8 stale 0x8 stale`, []string{"30m"}, []string{"40m"}}, // a failed scrape does not resolve the alert
 	{"BotReceiverDown", "1m", `bot_exporter_receive_events_total 0x30 stale; bot_exporter_ready _x9`, []string{"32m"}, []string{"42m", "20h"}},
-	{"BotReceiverDown", "1m", `bot_exporter_receive_events_total 0x30 stale; bot_exporter_ready 1x30 stale`, []string{"42m"}, nil}, // part of an exporter
+	{"BotReceiverDown", "1m", `bot_exporter_receive_events_total 0x30 stale; bot_exporter_ready 1x30 stale`, []string{"42m"}, nil}, // the receiver runs inside an exporter
 	{"BotReceiverDown", "1m", `bot_exporter_receive_refused_total{reason="not_stored"} 0x20 0+1x30 30x60; bot_exporter_receive_events_total 0+1x20 20x90`, []string{"20m", "70m"}, []string{"40m"}},
 	{"BotReceiverDown", "1m", `bot_exporter_receive_refused_total{reason="not_stored"} 0+1x90; bot_exporter_receive_events_total 0+9x90`, []string{"40m"}, nil},
 	{"BotPartitionMissing", "1m", `bot_exporter_ready{partition="0"} 1x100; bot_exporter_ready{partition="0",instance="replica"} 1x100; bot_exporter_ready{partition="1"} 1x20 0x30 1x50; bot_exporter_partitions{partition="0"} 2x100`, []string{"25m", "70m"}, []string{"45m"}},
@@ -186,10 +195,8 @@ var firingCases = []firingCase{
 	{"BotSeriesNearLimit", "1m", `bot_exporter_series 10+10x60; bot_exporter_series_limit 400x60`, []string{"30m"}, []string{"55m"}},
 }
 
-var update = flag.Bool("update", false, "write testdata/messages.txt as alerts are")
-
-// Each alert fires and ends, and needs nothing that is recorded. testdata/messages.txt has what people read then: after a change of words or
-// limits, run this test with -update and read the difference.
+// Each alert fires and resolves as expected without any recorded series. The resulting
+// notifications are compared with testdata/messages.txt.
 func TestEveryAlertFires(t *testing.T) {
 	_, alerts, err := Rules(Defaults().withExampleBudget())
 	require.NoError(t, err)
@@ -210,7 +217,7 @@ func TestEveryAlertFires(t *testing.T) {
 				if strings.HasPrefix(r.Labels["severity"], severity) {
 					firing := past.fires(t, r, every, until)
 					for at := range firing {
-						assert.False(t, on[at] && r.Labels["window"] == "", "after %s, two severities fire, and Alertmanager silences none", at)
+						assert.False(t, on[at] && r.Labels["window"] == "", "after %s, two severities fire and neither inhibits the other", at)
 						on[at] = true
 					}
 					if title := fmt.Sprint(name, " after ", r.For, " ", r.Labels); len(f.fires) > 0 && messages[title] == "" {
@@ -227,23 +234,18 @@ func TestEveryAlertFires(t *testing.T) {
 				assert.False(t, on[parseDuration(t, at).Truncate(every)], "fires after %s: %s", at, f.series)
 			}
 			for _, at := range f.fires {
-				assert.True(t, on[parseDuration(t, at).Truncate(every)], "quiet after %s: %s", at, f.series)
+				assert.True(t, on[parseDuration(t, at).Truncate(every)], "does not fire after %s: %s", at, f.series)
 			}
 		})
 	}
 	for name := range rules {
-		require.True(t, fire[name], "%s never fires: write series to firings in which it does", name)
+		require.True(t, fire[name], "%s never fires: add a case to firingCases", name)
 	}
 	var text strings.Builder
 	for _, title := range slices.Sorted(maps.Keys(messages)) {
 		text.WriteString(messages[title])
 	}
-	if *update {
-		require.NoError(t, os.WriteFile("testdata/messages.txt", []byte(text.String()), 0o600))
-	}
-	want, err := os.ReadFile("testdata/messages.txt")
-	require.NoError(t, err)
-	require.Equal(t, string(want), text.String())
+	golden.File(t, "testdata/messages.txt", text.String())
 }
 
 func parseDuration(t *testing.T, text string) time.Duration {
@@ -253,7 +255,7 @@ func parseDuration(t *testing.T, text string) time.Duration {
 	return d
 }
 
-// history has the series, with the labels that they leave out.
+// history loads the case's series and adds the default labels.
 func (f firingCase) history(t *testing.T) (h history) {
 	t.Helper()
 	series := f.series

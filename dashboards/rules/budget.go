@@ -38,7 +38,7 @@ func (b Budget) coversSameCost(o Budget) bool {
 	return b == o
 }
 
-// validate returns an error that names the first invalid setting.
+// validate returns an error that identifies the first invalid setting.
 func (b Budget) validate() error {
 	match, err := promql.Matchers(b.Match)
 	return cmp.Or(

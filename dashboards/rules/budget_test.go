@@ -13,7 +13,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// spend adds a model that costs so much each day, from one date to another, as an exporter in UTC shows it.
+// spend adds the cost series of a model with a constant daily cost between two dates, as an
+// exporter in UTC would expose them.
 func (h *history) spend(t *testing.T, model, currency, from, until string, daily float64) {
 	t.Helper()
 	date := func(text string) time.Time {
@@ -36,7 +37,7 @@ func (h *history) spend(t *testing.T, model, currency, from, until string, daily
 	}
 }
 
-// Budgets of 500 in a month: on which days their alerts fire at noon.
+// Each case has a monthly budget of 500, and lists the days on which each alert is firing at noon.
 func TestBudgetAlertsFireOnTheExpectedDays(t *testing.T) {
 	type costs = func(*history)
 	steady := func(currency, from, until string, daily float64) costs {
@@ -53,11 +54,11 @@ func TestBudgetAlertsFireOnTheExpectedDays(t *testing.T) {
 		"enough for 28 days":     {"bot: shop", []costs{steady("USD", "1971-01-20", "1971-03-01", 17.7)}, "", ""},
 		"but not for a leap day": {"bot: shop", []costs{steady("USD", "1972-01-20", "1972-03-01", 17.7)}, "1972-02-08..1972-02-28", "1972-02-29"},
 		"a new bot":              {"bot: shop", []costs{steady("USD", "1970-03-10", "1970-04-01", 30)}, "1970-03-17..1970-03-26", "1970-03-27..1970-03-31"},
-		"the end of a month was dear": {"bot: shop", []costs{steady("USD", "1970-03-01", "1970-05-01", 9),
+		"the end of a month was expensive": {"bot: shop", []costs{steady("USD", "1970-03-01", "1970-05-01", 9),
 			func(h *history) { h.spend(t, "l", "USD", "1970-03-27", "1970-04-01", 40) }}, "", ""},
-		"two currencies": {"bot: shop, currency: EUR", []costs{steady("USD", "1970-03-01", "1970-04-01", 90), steady("EUR", "1970-03-01", "1970-04-01", 15)}, "", ""},
-		"of a provider":  {`match: 'provider="openai"'`, []costs{steady("USD", "1970-03-01", "1970-04-01", 20)}, "1970-03-08..1970-03-25", "1970-03-26..1970-03-31"},
-		"of another bot": {"bot: bank", []costs{steady("USD", "1970-03-01", "1970-04-01", 20)}, "", ""},
+		"two currencies":         {"bot: shop, currency: EUR", []costs{steady("USD", "1970-03-01", "1970-04-01", 90), steady("EUR", "1970-03-01", "1970-04-01", 15)}, "", ""},
+		"budget for a provider":  {`match: 'provider="openai"'`, []costs{steady("USD", "1970-03-01", "1970-04-01", 20)}, "1970-03-08..1970-03-25", "1970-03-26..1970-03-31"},
+		"budget for another bot": {"bot: bank", []costs{steady("USD", "1970-03-01", "1970-04-01", 20)}, "", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			cfg, err := decodeConfig("budgets: [{amount: 500, " + c.budget + "}]")

@@ -16,24 +16,26 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// condition says once more, without PromQL, when the condition of an alert holds. A value of a label tells alerts of one name apart.
+// condition is an independent Go implementation of an alert's condition. The alert's name may be
+// followed by a label value that selects one of its rules.
 type condition struct {
 	alert, interval string
-	rates           string // that happen, and about how often in an interval
-	series          string // that count them, or with := are gauges of them
+	rates           string // simulated quantities and their approximate increases per interval
+	series          string // "series=quantity" defines a counter, and "series:=quantity" a gauge
 	holds           func(p *randomHistory) bool
 }
 
-// randomHistory is what happened to one bot on one channel until a sample.
+// randomHistory holds the simulated quantities for one bot and channel. The field now is the index
+// of the current sample.
 type randomHistory struct {
 	t        *testing.T
 	interval time.Duration
-	sums     map[string][]float64 // of each thing, by sample
+	sums     map[string][]float64 // cumulative value of each quantity at each sample
 	now      int
 }
 
-// increase is how often something happened in a time that ended some time ago, as Prometheus estimates it: the first sample of that time does not
-// know what came right before it.
+// increase returns a quantity's increase over a window with optional offsets. Like Prometheus, it
+// extrapolates over the interval before the window's first sample.
 func (p *randomHistory) increase(window, quantity string, ago ...string) float64 {
 	end := p.now
 	for _, a := range ago {
@@ -45,22 +47,25 @@ func (p *randomHistory) increase(window, quantity string, ago ...string) float64
 
 func (p *randomHistory) samples(text string) int { return int(parseDuration(p.t, text) / p.interval) }
 
-// gauge is the last value of a gauge.
+// gauge returns the current value of a quantity that is used as a gauge.
 func (p *randomHistory) gauge(quantity string) float64 {
 	return p.sums[quantity][p.now] - p.sums[quantity][p.now-1]
 }
 
-// lowest is how often something happened in the worst window of a time, of those that end with a half hour.
+// lowest returns the smallest increase among the windows that end on a half hour within the given
+// period.
 func (p *randomHistory) lowest(window, quantity, within, ago string) float64 {
 	return slices.Min(p.over(window, quantity, within, "30m", ago))
 }
 
-// highest is the same for the best window until now, of those that end with an hour.
+// highest returns the largest increase among the windows that end on a full hour within the given
+// period up to now.
 func (p *randomHistory) highest(window, quantity, within string) float64 {
 	return slices.Max(p.over(window, quantity, within, "1h", "0s"))
 }
 
-// over returns how often something happened in each window of a time that ends with a step.
+// over emulates a subquery. It returns the increase for each window that ends on a multiple of step
+// within the given period.
 func (p *randomHistory) over(window, quantity, within, step, ago string) (list []float64) {
 	for end := p.now - p.samples(ago); end > p.now-p.samples(ago)-p.samples(within); end-- {
 		if end%p.samples(step) == 0 {
@@ -84,7 +89,7 @@ var conditions = []condition{
 	{"BotHandoverRateHigh 1h", "5m", "chats 5, asked 1.5", handovers, func(p *randomHistory) bool {
 		return p.increase("1h", "asked")/p.increase("1h", "chats") > 0.3 && p.increase("1h", "chats") >= 50
 	}},
-	// For a day, unless it is over.
+	// The daily rule does not fire if the shorter windows show that the problem has ended.
 	{"BotHandoverRateHigh 1d", "15m", "chats 0.7, asked 0.25", handovers, func(p *randomHistory) bool {
 		return p.increase("24h", "asked")/p.increase("24h", "chats") > 0.3 && p.increase("24h", "chats") >= 50 && !(p.increase("6h", "asked")/p.increase("6h", "chats") <= 0.3) &&
 			!(p.increase("1h", "asked")/p.increase("1h", "chats") <= 0.3 && p.increase("1h", "chats") >= 12.5)
@@ -188,7 +193,7 @@ var conditions = []condition{
 	}},
 	{"BotModelCostHigh", "4h", "cost 3, calls 20, chats 1", `bot_llm_cost_total{currency="USD"}=cost; bot_llm_calls_total=calls; bot_chats_started_total=chats`, func(p *randomHistory) bool {
 		cost, part := p.increase("24h", "cost"), 1.0/7
-		if chats := p.increase("24h", "chats"); chats > 0 { // as many chats may cost as much
+		if chats := p.increase("24h", "chats"); chats > 0 { // the baseline scales with the number of chats
 			part = max(part, chats/p.increase(day7, "chats", "24h"))
 		}
 		return cost > 2*p.increase("24h", "cost", day7)+5 && cost > 2*p.increase(day7, "cost", "24h")*part+5 && p.increase("24h", "calls") >= 100
@@ -231,7 +236,8 @@ var conditions = []condition{
 	{"BotSeriesNearLimit", "1m", "used 90, limit 100", "bot_exporter_series:=used; bot_exporter_series_limit:=limit", func(p *randomHistory) bool { return p.gauge("used")/p.gauge("limit") > 0.9 }},
 }
 
-// random draws a past, in which things happen more often for some time, and then less, and the series that count them.
+// random generates a history in which the rates change at random times, and the corresponding
+// series.
 func (l *condition) random(t *testing.T, samples int, rng *rand.Rand) (*randomHistory, history) {
 	t.Helper()
 	p := &randomHistory{t: t, interval: parseDuration(t, l.interval), sums: map[string][]float64{}}
@@ -281,7 +287,8 @@ func (l *condition) random(t *testing.T, samples int, rng *rand.Rand) (*randomHi
 
 var lookbackPattern = regexp.MustCompile(`\[(\w+)|offset (\w+)`)
 
-// compare counts how often the condition holds and does not, and returns when an expression says something else.
+// compare evaluates the expression and the reference condition on a random history, and returns the
+// times at which they disagree. It also counts in sides how often the condition was true and false.
 func (l *condition) compare(t *testing.T, expr string, sides map[bool]int, rng *rand.Rand) (mismatches []time.Duration) {
 	t.Helper()
 	back := map[byte]time.Duration{}
@@ -310,7 +317,8 @@ func (l *condition) compare(t *testing.T, expr string, sides map[bool]int, rng *
 	return mismatches
 }
 
-// TestEveryAlertMatchesItsReferenceCondition compares the condition of each alert with what is said here, on random pasts that are on both sides of its limits.
+// The test compares each alert's PromQL with its reference condition, on random histories that fall
+// on both sides of the thresholds.
 func TestEveryAlertMatchesItsReferenceCondition(t *testing.T) {
 	_, alerts, err := Rules(Defaults())
 	require.NoError(t, err)
@@ -318,8 +326,8 @@ func TestEveryAlertMatchesItsReferenceCondition(t *testing.T) {
 		r := a.prometheusRule(Defaults())
 		i := slices.IndexFunc(conditions, func(l condition) bool { return l.matches(r) })
 		if i < 0 {
-			if !slices.Contains([]string{"BotExporterDown", "BotReceiverDown", "BotCountedTwice"}, r.Alert) { // which count processes
-				assert.NotRegexp(t, `[<>]=? [0-9.]*[1-9]`, r.Expr, "%s %s has a limit: say in limits when it holds", r.Alert, r.Labels)
+			if !slices.Contains([]string{"BotExporterDown", "BotReceiverDown", "BotCountedTwice"}, r.Alert) { // these only count processes
+				assert.NotRegexp(t, `[<>]=? [0-9.]*[1-9]`, r.Expr, "%s %s has a threshold: add a reference implementation to conditions", r.Alert, r.Labels)
 			}
 			continue
 		}
@@ -327,17 +335,17 @@ func TestEveryAlertMatchesItsReferenceCondition(t *testing.T) {
 			sides, rng := map[bool]int{}, rand.New(rand.NewPCG(1, 1))
 			for round := range 30 {
 				mismatches := conditions[i].compare(t, r.Expr, sides, rng)
-				require.Empty(t, mismatches)
+				require.Empty(t, mismatches, "PromQL and the reference disagree at these times in round %d (PCG seed 1, 1)", round)
 				if round >= 5 && min(sides[true], sides[false]) >= 20 {
 					return
 				}
 			}
-			require.Fail(t, "it is hardly ever on both sides", sides)
+			require.Fail(t, "the random histories rarely fall on both sides of the threshold", sides)
 		})
 	}
 }
 
-// matches reports whether a rule is that of an alert.
+// matches reports whether the condition belongs to the rule.
 func (l *condition) matches(r rule) bool {
 	name, labelValue, _ := strings.Cut(l.alert, " ")
 	metric := l.series[:strings.IndexAny(l.series, "{:=")]

@@ -174,7 +174,7 @@ func Deprecated(prefix string, settings, defaults any) (list []string) {
 	return list
 }
 
-// validate returns an error that names the first invalid setting. Alert settings are checked later,
+// validate returns an error that identifies the first invalid setting. Alert settings are checked later,
 // when their rules are built.
 func (c Config) validate() error {
 	for i := range c.Overrides {

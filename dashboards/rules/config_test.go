@@ -13,7 +13,6 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// thresholds.yml holds the defaults: reading it changes nothing.
 func TestThresholdsFileHoldsTheDefaults(t *testing.T) {
 	files, err := Generate(Defaults())
 	require.NoError(t, err)
@@ -25,7 +24,6 @@ func TestThresholdsFileHoldsTheDefaults(t *testing.T) {
 	require.Equal(t, Defaults(), doc.Rules)
 }
 
-// Whoever has changed a setting that has no effect any more is told so.
 func TestChangedDeprecatedSettingsAreReported(t *testing.T) {
 	files, err := Generate(Defaults())
 	require.NoError(t, err)
@@ -41,7 +39,7 @@ func TestChangedDeprecatedSettingsAreReported(t *testing.T) {
 	}
 }
 
-// decodeConfig decodes settings over the defaults, as the dashboards do: an unknown field is an error.
+// decodeConfig decodes settings on top of the defaults and rejects unknown fields.
 func decodeConfig(text string) (Config, error) {
 	cfg := Defaults()
 	d := yaml.NewDecoder(strings.NewReader(text))
@@ -49,7 +47,8 @@ func decodeConfig(text string) (Config, error) {
 	return cfg, d.Decode(&cfg)
 }
 
-// A number has a scale, or counts things: one in percent is told.
+// A setting that is not a count needs an upper bound, so that a value mistakenly given in percent
+// is reported.
 func TestEveryNumberIsACountOrHasAnUpperBound(t *testing.T) {
 	counts := regexp.MustCompile(`^(\w*min_count|\w+_above|many|low_volume)$`)
 	for name, defaults := range Defaults().Alerts {
@@ -67,7 +66,7 @@ func TestEveryNumberIsACountOrHasAnUpperBound(t *testing.T) {
 	}
 }
 
-// No setting of any alert can be what makes no sense, and the error names it.
+// Every alert setting rejects an invalid value with an error that identifies the setting.
 func TestEverySettingIsChecked(t *testing.T) {
 	for name, defaults := range Defaults().Alerts {
 		if _, ok := defaults.(Removed); ok {
@@ -75,7 +74,7 @@ func TestEverySettingIsChecked(t *testing.T) {
 		}
 		require.NoError(t, checkSettings(defaults), name)
 		for _, f := range reflect.VisibleFields(reflect.TypeOf(defaults)) {
-			if f.Name == "For" { // any length that a file can name
+			if f.Name == "For" { // every duration that YAML can express is valid
 				continue
 			}
 			s := reflect.New(reflect.TypeOf(defaults)).Elem()
@@ -97,7 +96,8 @@ func TestEverySettingIsChecked(t *testing.T) {
 	}
 }
 
-// An override changes what it names, wherever it stands in the file; all else is as for the other bots.
+// An override changes only the settings that it lists, even if it precedes the general settings in
+// the file.
 func TestOverridesInheritAlertSettings(t *testing.T) {
 	cfg, err := decodeConfig(`
 overrides:
@@ -114,7 +114,7 @@ alerts: {BotFallbackRateHigh: {above: 0.4, min_count: 99}, BotTrafficStopped: {m
 	require.Equal(t, cfg.Alerts["BotSilent"], cfg.Overrides[0].Alerts["BotSilent"])
 	require.Equal(t, []Date{{2026, time.April, 6}, {0, time.December, 25}}, Settings[NoTraffic](cfg.Alerts, "BotTrafficStopped").MuteDays)
 
-	// What is written is what was read.
+	// Marshaling preserves the overrides as they were written.
 	text, err := yaml.Marshal(cfg)
 	require.NoError(t, err)
 	require.Contains(t, string(text), "{BotFallbackRateHigh: {above: 0.5}, BotEventsLate: {disabled: true}}")
@@ -137,7 +137,6 @@ overrides:
   - {bot: bank, alerts: {BotTrafficStopped: {disabled: true}}}
 `
 
-// An override replaces the alert for its bots and channels, and for nothing else.
 func TestOverridesApplyOnlyToTheirBotsAndChannels(t *testing.T) {
 	cfg, err := decodeConfig(customSettings)
 	require.NoError(t, err)
@@ -145,7 +144,7 @@ func TestOverridesApplyOnlyToTheirBotsAndChannels(t *testing.T) {
 	_, alerts, err := Rules(cfg)
 	require.NoError(t, err)
 	var past history
-	for _, c := range []struct{ namespace, job, bot, channel, fallbacks string }{ // in 100 answers
+	for _, c := range []struct{ namespace, job, bot, channel, fallbacks string }{ // fallbacks per 100 bot messages
 		{"bots", "j", "shop", "web", "65"}, {"bots", "j", "shop", "voice", "55"}, {"bots", "k", "shop", "voice", "65"},
 		{"bots", "j", "bank", "web", "20"}, {"bots", "j", "bank", "voice", "65"}, {"bots", "j", "mail", "voice", "40"},
 		{"tests", "j", "shop", "voice", "99"}, {"tests", "j", "bank", "web", "99"}, {"tests", "j", "mail", "voice", "99"},
@@ -167,9 +166,10 @@ func TestOverridesApplyOnlyToTheirBotsAndChannels(t *testing.T) {
 	require.Equal(t, []string{"bot-fallback-rate-high-2h", "bot-fallback-rate-high-2h-shop-voice", "bot-fallback-rate-high-2h-voice"}, uids)
 	require.Equal(t, []string{`warning {bot="shop", channel="web", job="j"}`, `warning shop voice{bot="shop", channel="voice", job="k"}`,
 		`info voice{bot="bank", channel="voice", job="j"}`}, firing)
-	require.Equal(t, 0.25, Limits(cfg)["Fallback rate"].At, "dashboards show that of most bots")
+	require.Equal(t, 0.25, Limits(cfg)["Fallback rate"].At, "dashboards show the threshold without overrides")
 
-	// No series matches two bots, so that the rules grow with the overrides and not with their square.
+	// An override's rule need not exclude other bots, so the size of the rules grows linearly with
+	// the number of overrides.
 	cfg, err = decodeConfig("overrides: [{bot: shop, alerts: {BotCSATLow: {below: 4}}}, {bot: bank, alerts: {BotCSATLow: {below: 3}}}]")
 	require.NoError(t, err)
 	_, alerts, err = Rules(cfg)

@@ -15,10 +15,11 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
 
-// history is what a Prometheus has scraped since 1970, by which it evaluates rules.
+// history evaluates rules against series that start at the Unix epoch.
 type history struct{ promtest.History }
 
-// fires returns for what a rule fires, by the moment of its evaluation.
+// fires emulates Prometheus's alert evaluation. It returns the firing series for each evaluation
+// time.
 func (h history) fires(t *testing.T, r rule, every, until time.Duration) map[time.Duration][]promql.Sample {
 	t.Helper()
 	duration := func(text string) time.Duration {
@@ -29,7 +30,7 @@ func (h history) fires(t *testing.T, r rule, every, until time.Duration) map[tim
 	wait, keep := duration(r.For), duration(r.KeepFiringFor)
 	firing := map[time.Duration][]promql.Sample{}
 	for _, s := range h.Over(t, r.Expr, time.Unix(0, 0), time.Unix(0, 0).Add(until), every) {
-		var since, gone time.Duration = -1, -1 // when the condition began, and ended
+		var since, gone time.Duration = -1, -1 // when the condition became true and false; -1 if unset
 		points, on, last := s.Floats, false, 0.0
 		for at := time.Duration(0); at <= until; at += every {
 			holds := len(points) > 0 && points[0].T == at.Milliseconds()
@@ -54,7 +55,7 @@ func (h history) fires(t *testing.T, r rule, every, until time.Duration) map[tim
 	return firing
 }
 
-// expandAnnotation is a text of an alert as people read it.
+// expandAnnotation expands an annotation template for a firing series as Prometheus does.
 func (h history) expandAnnotation(t *testing.T, text string, sample promql.Sample) string {
 	t.Helper()
 	const variables = "{{ $labels := .Labels }}{{ $value := .Value }}"

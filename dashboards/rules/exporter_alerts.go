@@ -131,7 +131,8 @@ func exporterAlerts() []alertSpec {
 			began := func(function string) promql.Expr {
 				return sel.scope.Of(self.FirstEvent).Each().Where(">", 0).Over(function, s.Lookback.window(), promql.For(time.Minute))
 			}
-			return began("max_over_time").Compare(">", began("min_over_time")) // avoids changes(), which counts the first sample in VictoriaMetrics
+			// Avoid changes(), because VictoriaMetrics counts the first sample as a change.
+			return began("max_over_time").Compare(">", began("min_over_time"))
 		}, Alert{
 			Summary: instanceText + " lost its state and counted the stream anew: totals over this moment may be far too high.",
 			Description: "In the last {lookback:words}, " + instanceText +

@@ -6,10 +6,12 @@ import (
 	"github.com/stretchr/testify/require"
 	"go.yaml.in/yaml/v3"
 
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
 )
 
-// FuzzDecode reads any settings. What is accepted is accepted again as written by us, and stays the same.
+// FuzzDecode checks that any accepted configuration survives a round trip through marshaling and
+// decoding.
 func FuzzDecode(f *testing.F) {
 	written := func(t testing.TB, c Config) string {
 		t.Helper()
@@ -32,8 +34,8 @@ func FuzzDecode(f *testing.F) {
 	})
 }
 
-// Long settings take no more than their share of time, also where all is wrong.
 func TestDecodeHandlesLargeInvalidInputInTime(t *testing.T) {
+	testutil.Slow(t)
 	for _, text := range watchdog.Long(200_000,
 		[3]string{"windows: [", "x, ", "]"}, [3]string{"windows: [", "[x], ", "]"}, [3]string{"", "a: 1\n", ""}, [3]string{"overrides: [", "{bot: 1, alerts: x}, ", "]"},
 		[3]string{"overrides: [", "{}, ", "]"}, [3]string{"a: ", "{above: ", ""}, [3]string{"a: ", "{a_count: 1.000, b: ", ""},

@@ -1,7 +1,7 @@
 package rules
 
 import (
-	_ "embed" // the uids of released alerts
+	_ "embed" // for uids.txt
 	"fmt"
 	"hash/fnv"
 	"regexp"

@@ -9,7 +9,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// What is wrong with a file gives one line for each mistake, with the setting, and no type of Go.
+// Each mistake gives a one-line error that identifies the setting and no Go type.
 func TestInvalidSettingsGiveReadableErrors(t *testing.T) {
 	for text, want := range map[string]string{
 		"alerts:\n  BotFallbackRateHigh: {above: high}":               "line 2: alerts.BotFallbackRateHigh.above is high; it must be a number, such as 0.3 or 100",
@@ -44,7 +44,7 @@ func TestInvalidSettingsGiveReadableErrors(t *testing.T) {
 		"held_above: -1": "held_above is -1; it must not be negative",
 		"overrides: [{alerts: {BotFallbackRateHigh: {above: 0.3}}}]":     "overrides[0] names neither bot nor channel",
 		"overrides: [{bot: b, alerts: {BotCSATLow: {below: -1}}}]":       "overrides[0]: BotCSATLow: below is -1; it must be between 1 and 5",
-		"overrides:\n- bot: b\n  alerts:\n    BotEventsLost: {above: 1}": "line 4: there is no setting BotEventsLost here; thresholds.yml has those of rules", // of the stream, not of a bot
+		"overrides:\n- bot: b\n  alerts:\n    BotEventsLost: {above: 1}": "line 4: there is no setting BotEventsLost here; thresholds.yml has those of rules", // this alert is not per bot
 
 		"conversations_url: chat.example.com/{bot}":                           "conversations_url is chat.example.com/{bot}; it must begin with https:// or http:// and a host",
 		"budgets: [{bot: b, amount: 1.000}]":                                  "line 1: budgets[0].amount is 1.000; write 1000 or 1",
@@ -57,19 +57,21 @@ func TestInvalidSettingsGiveReadableErrors(t *testing.T) {
 		"budgets: [{bot: b, match: 'model=\"m\"', amount: 5}]":                "budgets[0]: match is model=\"m\"; it cannot stand beside bot: write bot=\"b\" into it",
 		"budgets: [{bot: b, amount: 5, currency: €}]":                         "budgets[0]: currency is €; it must be three capital letters, such as USD",
 	} {
-		c := Defaults()
-		err := Decode(text, &c, new(Warnings))
-		if err == nil {
-			err = c.Check(new(Warnings))
-		}
-		require.EqualError(t, err, want, text)
+		t.Run(text, func(t *testing.T) {
+			c := Defaults()
+			err := Decode(text, &c, new(Warnings))
+			if err == nil {
+				err = c.Check(new(Warnings))
+			}
+			require.EqualError(t, err, want, text)
+		})
 	}
 	c := Defaults()
 	require.NoError(t, Decode("\ufeffgrafana_url: https://grafana.example.com/monitoring\r\n", &c, new(Warnings)))
 	require.NoError(t, c.Check(new(Warnings)))
 }
 
-// What a person means is read: names as events have them, any letter case of placeholders and time zones.
+// Names are normalized as in events, and placeholders and time zones are case-insensitive.
 func TestNamesPlaceholdersAndZonesAreNormalized(t *testing.T) {
 	c := Defaults()
 	require.NoError(t, Decode(`

@@ -14,8 +14,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 )
 
-// knownNames is every metric that an expression may use, with its labels: the catalogue, the exporter's own and what is recorded. A label that
-// has certain values is there with them, as in name{label}.
+// knownNames maps every metric that an expression may use to its labels. It includes the catalog,
+// the exporter's own metrics and the recorded series. Keys of the form name{label} hold the values
+// of enum labels.
 func knownNames(t *testing.T) map[string][]string {
 	t.Helper()
 	known := map[string][]string{"up": {}, "ALERTS": {"alertname", "alertstate", "bot", "channel", "severity"}}
@@ -41,7 +42,7 @@ func knownNames(t *testing.T) map[string][]string {
 	for _, r := range records {
 		level, rest, _ := strings.Cut(r.Name, ":")
 		require.NotContains(t, known, r.Name, "recorded twice")
-		if seen, ok := strings.CutSuffix(rest, ":new"); ok { // all labels are left
+		if seen, ok := strings.CutSuffix(rest, ":new"); ok { // these series keep all labels
 			known[r.Name] = known[seen]
 			continue
 		}
@@ -50,11 +51,11 @@ func knownNames(t *testing.T) map[string][]string {
 	return known
 }
 
-// targetLabels are labels that every series has.
+// targetLabels lists the labels that any series may have.
 var targetLabels = []string{"job", "instance", "pod", "partition", "__name__"}
 
-// checkNames finds metrics that do not exist, and labels that their metric does not have, or not with such a value, or, of an aggregation or
-// a match, no metric of the expression.
+// checkNames returns an error if an expression uses an unknown metric, label or enum value. Labels
+// in grouping and matching clauses must belong to at least one of the expression's metrics.
 func checkNames(expr string, known map[string][]string) error {
 	parsed, err := parser.NewParser(parser.Options{}).ParseExpr(expr)
 	if err != nil {
@@ -117,11 +118,13 @@ func TestCheckNamesFindsUnknownMetricsAndLabels(t *testing.T) {
 		`sum by (z) (a)`:               `no metric [], no label ["z"]`,
 		`a / on (z) b_total`:           `no metric [], no label ["z"]`,
 	} {
-		err := checkNames(expr, known)
-		if want == "" {
-			require.NoError(t, err, expr)
-		} else {
-			require.EqualError(t, err, want, expr)
-		}
+		t.Run(expr, func(t *testing.T) {
+			err := checkNames(expr, known)
+			if want == "" {
+				require.NoError(t, err, expr)
+			} else {
+				require.EqualError(t, err, want, expr)
+			}
+		})
 	}
 }

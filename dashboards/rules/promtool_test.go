@@ -11,11 +11,14 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"go.yaml.in/yaml/v3"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
-// promtool runs promtool, or skips the test.
+// promtool runs promtool and returns its output. It skips the test if PROMTOOL is not set.
 func promtool(t *testing.T, args ...string) string {
 	t.Helper()
+	testutil.Slow(t)
 	tool := os.Getenv("PROMTOOL")
 	if tool == "" {
 		t.Skip("PROMTOOL is not set")
@@ -25,7 +28,7 @@ func promtool(t *testing.T, args ...string) string {
 	return string(out)
 }
 
-// lint returns what promtool says of good rules.
+// lint requires the rule files to pass promtool's checks, and returns promtool's output.
 func lint(t *testing.T, files ...string) string {
 	t.Helper()
 	return promtool(t, append([]string{"check", "rules", "--lint=all", "--lint-fatal"}, files...)...)
@@ -39,7 +42,6 @@ func glob(t *testing.T, pattern string) []string {
 	return list
 }
 
-// The command on the page makes one file of all rules, which are as promtool wants them.
 func TestREADMECommandMergesAllRulesIntoOneFile(t *testing.T) {
 	page, err := os.ReadFile(deploy + "/" + readmeFile)
 	require.NoError(t, err)
@@ -56,7 +58,8 @@ func TestREADMECommandMergesAllRulesIntoOneFile(t *testing.T) {
 	require.Contains(t, lint(t, file), fmt.Sprintf("SUCCESS: %d rules found", len(list)+len(alerts)))
 }
 
-// Names of bots may be any text, also that of templates, beside all other settings.
+// Bot names may contain any text, including template syntax, and must work in combination with the
+// other settings.
 func TestSpecialCharactersInNamesGiveValidRules(t *testing.T) {
 	cfg, err := decodeConfig(customSettings + `
   - {bot: "{{", alerts: {BotFallbackRateHigh: {above: 0.41}}}
@@ -78,7 +81,7 @@ budgets: [{bot: "a\"b\\c $HOME {{ \x60", amount: 1}, {match: "model=~\"a$|{{ \x6
 			require.False(t, uids[r.UID], r.Title)
 			uids[r.UID] = true
 			if override := r.Labels["override"]; override != "" {
-				names = append(names, expand(t, os.Expand(override, func(string) string { return "$" }))) // $$ is the only variable
+				names = append(names, expand(t, os.Expand(override, func(string) string { return "$" }))) // unescape $$ as provisioning does
 			}
 		}
 	}

@@ -2,7 +2,7 @@ package rules
 
 import (
 	"bytes"
-	_ "embed" // the text around the table of alerts
+	_ "embed" // for readme.tmpl
 	"fmt"
 	"reflect"
 	"strings"

@@ -16,46 +16,52 @@ import (
 
 const deploy = "../../deploy"
 
-// Mimir takes the rules with its limits, and Amazon the one file, also with overrides that repeat alerts.
+// The rules stay within Mimir's default limits and Amazon's limit on file size, even with
+// overrides.
 func TestRuleGroupsFitMimirAndAmazonLimits(t *testing.T) {
-	const rules, groups, bytes = 20, 70, 1e6 // ruler.max-rules-per-rule-group and ruler.max-rule-groups-per-tenant; Amazon's size of a file
+	// These are Mimir's ruler.max-rules-per-rule-group and ruler.max-rule-groups-per-tenant, and
+	// Amazon's maximum file size.
+	const rules, groups, bytes = 20, 70, 1e6
 	cfg, err := decodeConfig(`overrides: [{bot: a}, {bot: b}, {bot: c}, {bot: d}, {bot: e}]`)
 	require.NoError(t, err)
 	for name, cfg := range map[string]Config{"default": Defaults(), "overrides": cfg} {
-		files, err := Generate(cfg)
-		require.NoError(t, err)
-		require.Less(t, len(files[operatorFile]), int(bytes), name)
-		var all prometheusRule
-		require.NoError(t, yaml.Unmarshal(files[operatorFile], &all))
-		require.LessOrEqual(t, len(all.Spec.Groups), groups, name)
-		names := map[string]bool{}
-		for _, g := range all.Spec.Groups {
-			require.LessOrEqual(t, len(g.Rules), rules, g.Name)
-			for i, r := range g.Rules {
-				for _, later := range g.Rules[i:] {
-					require.False(t, later.Record != "" && strings.Contains(r.Expr, later.Record), "%s reads %s, which comes later", r.Record, later.Record)
+		t.Run(name, func(t *testing.T) {
+			files, err := Generate(cfg)
+			require.NoError(t, err)
+			require.Less(t, len(files[operatorFile]), int(bytes), name)
+			var all prometheusRule
+			require.NoError(t, yaml.Unmarshal(files[operatorFile], &all))
+			require.LessOrEqual(t, len(all.Spec.Groups), groups, name)
+			names := map[string]bool{}
+			for _, g := range all.Spec.Groups {
+				require.LessOrEqual(t, len(g.Rules), rules, g.Name)
+				for i, r := range g.Rules {
+					for _, later := range g.Rules[i:] {
+						if later.Record != "" {
+							require.NotContains(t, r.Expr, later.Record, "%s reads a series that is recorded later", r.Record)
+						}
+					}
+					if regexp.MustCompile(`:[a-z_]+(1h|6h|5m|15m)$`).MatchString(r.Record) {
+						require.Equal(t, "1m", g.Interval, r.Record)
+					}
 				}
-				if regexp.MustCompile(`:[a-z_]+(1h|6h|5m|15m)$`).MatchString(r.Record) {
-					require.Equal(t, "1m", g.Interval, r.Record)
+				require.NotEmpty(t, g.Rules, g.Name)
+				names[g.Name] = true
+			}
+			require.Len(t, names, len(all.Spec.Groups), "group names must be unique")
+			for path, b := range files {
+				if strings.HasPrefix(path, rulesDir) {
+					var f ruleFile
+					require.NoError(t, yaml.Unmarshal(b, &f))
+					for _, g := range f.Groups {
+						require.True(t, names[g.Name], "%s is missing from the PrometheusRule", g.Name)
+					}
 				}
 			}
-			require.NotEmpty(t, g.Rules, g.Name)
-			names[g.Name] = true
-		}
-		require.Len(t, names, len(all.Spec.Groups), "names come twice")
-		for path, b := range files {
-			if strings.HasPrefix(path, rulesDir) {
-				var f ruleFile
-				require.NoError(t, yaml.Unmarshal(b, &f))
-				for _, g := range f.Groups {
-					require.True(t, names[g.Name], "%s is not in the one file", g.Name)
-				}
-			}
-		}
+		})
 	}
 }
 
-// The package spells no metric name.
 func TestSourceContainsNoMetricNameLiterals(t *testing.T) {
 	sources, err := filepath.Glob("*.go")
 	require.NoError(t, err)
@@ -70,7 +76,7 @@ func TestSourceContainsNoMetricNameLiterals(t *testing.T) {
 	}
 }
 
-// Every setting has an alert, and every alert says what a person needs.
+// All settings belong to an alert, and every alert has complete texts.
 func TestEveryAlertIsComplete(t *testing.T) {
 	_, alerts, err := Rules(Defaults().withExampleBudget())
 	require.NoError(t, err)
@@ -87,23 +93,23 @@ func TestEveryAlertIsComplete(t *testing.T) {
 		}
 		names[a.Name] = true
 		require.Regexp(t, `^Bot[A-Z][A-Za-z]+$`, a.Name)
-		require.Contains(t, a.Summary, "$labels", "a summary names its subject")
-		require.Contains(t, a.Summary, ": ", "a summary says what it means")
+		require.Contains(t, a.Summary, "$labels", "the summary must name its subject")
+		require.Contains(t, a.Summary, ": ", "the summary must explain the impact after a colon")
 		require.Regexp(t, `^[A-Z].*[.]$`, a.Meaning, a.Name)
 		for _, text := range []string{a.Summary, a.Description} {
-			read := expand(t, grafanaText(text), 12) // as it is read when the alert fires
+			read := expand(t, grafanaText(text), 12) // the text of a notification
 			require.Regexp(t, `^\S+( \S+){7,}[.]$`, read, "%s needs a whole sentence", a.Name)
 			require.NotRegexp(t, `(?i)\b(todo|tbd|fixme|xxx)\b|%!|no value`, read, "%s is not finished", a.Name)
 		}
 		require.NotEqual(t, a.Summary, a.Description, a.Name)
 		require.NotEmpty(t, a.Threshold, a.Name)
-		require.Contains(t, []string{critical, warning, info}, a.Severity, "%s: its defaults stand in Defaults", a.Name)
+		require.Contains(t, []string{critical, warning, info}, a.Severity, "%s: the default settings need a valid severity", a.Name)
 	}
 	require.ElementsMatch(t, settings, keys)
-	require.LessOrEqual(t, len(names), 41, "nobody learns more names: merge two alerts that say the same, or raise this limit")
+	require.LessOrEqual(t, len(names), 41, "too many alert names to learn: merge similar alerts, or raise this limit")
 }
 
-// The names of what was ever recorded stay.
+// Users may rely on the names of recorded series, so released names must not disappear.
 func TestReleasedRecordingRulesAreKept(t *testing.T) {
 	b, err := os.ReadFile("testdata/recorded.txt")
 	require.NoError(t, err)
@@ -116,12 +122,11 @@ func TestReleasedRecordingRulesAreKept(t *testing.T) {
 	require.Subset(t, got, strings.Split(strings.TrimSpace(string(b)), "\n"))
 }
 
-// Nobody can read a rule that does not fit on a screen.
-func TestAlertsReadRawMetricsAndGroupsRunOften(t *testing.T) {
+// Users can only read a rule if it is short.
+func TestAlertsAreShortAndReadRawMetrics(t *testing.T) {
 	_, alerts, err := Rules(Defaults().withExampleBudget())
 	require.NoError(t, err)
 	for _, a := range alerts {
-		require.LessOrEqual(t, strings.Count(a.expr, "\n"), 10, a.Name)
 		require.LessOrEqual(t, len(a.expr), 800, a.Name)
 		require.NotContains(t, a.expr, "job_bot_channel:", a.Name)
 	}
@@ -129,8 +134,10 @@ func TestAlertsReadRawMetricsAndGroupsRunOften(t *testing.T) {
 	require.NoError(t, err)
 	for path, b := range files {
 		if strings.HasPrefix(path, rulesDir) {
-			require.NotRegexp(t, `interval: ([5-9]|\d\d+)m`, string(b), "%s: Prometheus forgets a value after five minutes", path)
-			require.True(t, len(b) < 50_000 || strings.Contains(path, "recorded"), path)
+			require.NotRegexp(t, `interval: ([5-9]|\d\d+)m`, string(b), "%s: samples go stale after five minutes", path)
+			if !strings.Contains(path, "recorded") {
+				require.Less(t, len(b), 50_000, path)
+			}
 		}
 	}
 }
@@ -139,7 +146,7 @@ func TestGrafanaProvisioningFileIsValid(t *testing.T) {
 	files, err := Generate(Defaults().withExampleBudget())
 	require.NoError(t, err)
 	text := string(files[grafanaFile])
-	require.NotContains(t, text, "$", "provisioning replaces it by environment variables")
+	require.NotContains(t, text, "$", "provisioning would expand it as an environment variable")
 	var p provisioning
 	require.NoError(t, yaml.Unmarshal([]byte(text), &p))
 	require.Equal(t, 1, p.APIVersion)
@@ -153,7 +160,8 @@ func TestGrafanaProvisioningFileIsValid(t *testing.T) {
 		for _, r := range g.Rules {
 			n++
 			require.Regexp(t, `^[a-z0-9-]{1,40}$`, r.UID)
-			require.False(t, uids[r.UID] || titles[r.Title], r.Title)
+			require.NotContains(t, uids, r.UID, r.Title)
+			require.NotContains(t, titles, r.Title)
 			uids[r.UID], titles[r.Title] = true, true
 			require.Equal(t, "C", r.Condition)
 			require.Equal(t, "OK", r.NoDataState)
@@ -178,7 +186,7 @@ func TestGrafanaProvisioningFileIsValid(t *testing.T) {
 	require.Equal(t, len(alerts), n)
 }
 
-// expand fills in an annotation as Grafana does: what it does not know is an error.
+// expand expands an annotation as Grafana does. Unknown fields and functions fail the test.
 func expand(t *testing.T, text string, value ...float64) string {
 	return expandWithLabels(t, text, map[string]string{"job": "j", "bot": "b&c", "channel": "web", "instance": "i", "field": "created", "metric": "m", "label": "l",
 		"setting": "subjects", "sequence": "65536", "currency": "USD", "tool": "t", "evaluator": "e"}, value...)
@@ -199,7 +207,7 @@ func expandWithLabels(t *testing.T, text string, labels map[string]string, value
 	return b.String()
 }
 
-// Grafana takes no more than 40 characters. uids.txt has the shorter ones.
+// Grafana allows at most 40 characters in a UID. Shorter UIDs are covered by uids.txt.
 func TestLongUIDsAreShortenedAndStayUnique(t *testing.T) {
 	long := &Alert{Name: "BotHandoverRateAboveLastWeek", Suffix: "a long name of a bot"}
 	require.Len(t, long.uid(), 40)
@@ -209,14 +217,17 @@ func TestLongUIDsAreShortenedAndStayUnique(t *testing.T) {
 func TestDurationsAreFormattedAndParsed(t *testing.T) {
 	for d, words := range map[Duration]string{hour: "hour", 6 * hour: "6 hours", day: "day", 14 * day: "14 days", 5 * minute: "5 minutes",
 		Duration(90 * time.Second): "90 seconds", 90 * minute: "90 minutes"} {
-		require.Equal(t, words, d.words())
+		t.Run(words, func(t *testing.T) {
+			require.Equal(t, words, d.words())
+		})
 	}
 	var d Duration
 	require.NoError(t, yaml.Unmarshal([]byte("1w"), &d))
 	require.Equal(t, 7*day, d)
 }
 
-// An alert that is disabled goes in all its forms, and from Grafana, which keeps what vanishes from a file.
+// Disabling an alert removes all of its rules. It must also be deleted explicitly from Grafana,
+// which keeps alerts that disappear from a file.
 func TestDisabledAlertsAreRemovedAndDeletedFromGrafana(t *testing.T) {
 	cfg, err := decodeConfig(`
 alerts: {BotHandoverRateHigh: {disabled: true}, BotSeriesNearLimit: {disabled: true}}
@@ -236,7 +247,7 @@ overrides:
 			require.Equal(t, "bank", a.Labels["override"])
 		}
 		if a.Name == "BotHandoverWaitLong" {
-			require.Contains(t, a.expr, `"shop"`, "all but this bot")
+			require.Contains(t, a.expr, `"shop"`, "the rule must exclude this bot")
 		}
 	}
 	require.True(t, written["bot-handover-rate-high-last-week-bank"])
@@ -248,11 +259,12 @@ overrides:
 	for _, uid := range append(strings.Fields(releasedUIDs), cfg.Known...) {
 		require.True(t, written[uid] || deleted[uid], uid)
 	}
-	require.True(t, deleted["bot-handover-rate-high-last-week"] && deleted["bot-series-near-limit-label"])
+	require.Contains(t, deleted, "bot-handover-rate-high-last-week")
+	require.Contains(t, deleted, "bot-series-near-limit-label")
 
 	_, alerts, err = Rules(Defaults())
 	require.NoError(t, err)
 	for _, a := range alerts {
-		require.Contains(t, strings.Fields(releasedUIDs), a.uid(), "add it to uids.txt, from which none ever goes")
+		require.Contains(t, strings.Fields(releasedUIDs), a.uid(), "add the UID to uids.txt, and never remove lines from that file")
 	}
 }

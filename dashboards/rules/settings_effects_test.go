@@ -18,7 +18,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// changeValue is another value that a setting may have.
+// changeValue sets a setting to a different valid value.
 func changeValue(v reflect.Value) {
 	switch is := v.Interface().(type) {
 	case bool:
@@ -30,7 +30,7 @@ func changeValue(v reflect.Value) {
 	case float64:
 		v.SetFloat(is*0.9 + map[bool]float64{true: 7}[is == 0])
 	case Duration:
-		v.SetInt(int64(is + max(is, minute))) // also of whole days
+		v.SetInt(int64(is + max(is, minute))) // doubling keeps whole days valid
 	case []Duration:
 		v.Set(reflect.ValueOf([]Duration{2 * hour}))
 	case []Date:
@@ -38,7 +38,8 @@ func changeValue(v reflect.Value) {
 	}
 }
 
-// Each setting of an alert changes that alert, and one that has its name only when both are disabled.
+// Each setting changes its own alert and no other. The exception is "disabled", which also applies
+// to alerts that share the name.
 func TestEverySettingHasItsEffect(t *testing.T) {
 	list := alertSpecs()
 	written := func(cfg Config, name string) map[string]string {
@@ -59,7 +60,7 @@ func TestEverySettingHasItsEffect(t *testing.T) {
 		}
 		before := Defaults()
 		if s, ok := defaults.(NoTraffic); ok {
-			s.MuteDays = []Date{{Month: 4, Day: 6}} // or else a zone is without effect
+			s.MuteDays = []Date{{Month: 4, Day: 6}} // the time zone only affects muted days
 			defaults, before.Alerts[name] = s, s
 		}
 		was := written(before, name)
@@ -80,7 +81,6 @@ func TestEverySettingHasItsEffect(t *testing.T) {
 	}
 }
 
-// Each setting that is not of an alert changes the files that it is about.
 func TestEveryGeneralSettingChangesTheExpectedFiles(t *testing.T) {
 	const rules, recorded, operator, managed = "prometheus/rules", "prometheus/rules/bot-recorded.yml", operatorFile, grafanaFile
 	files := map[string]struct {
@@ -109,7 +109,7 @@ func TestEveryGeneralSettingChangesTheExpectedFiles(t *testing.T) {
 			continue
 		}
 		want, ok := files[name]
-		require.True(t, ok, "say which files %s changes", name)
+		require.True(t, ok, "list the files that %s changes", name)
 		cfg, err := decodeConfig(name + ": " + want.value)
 		require.NoError(t, err)
 		is, err := Generate(cfg)
@@ -131,7 +131,7 @@ func TestEveryGeneralSettingChangesTheExpectedFiles(t *testing.T) {
 	}
 }
 
-// Grafana's own alerts are those of Prometheus: they fire for the same, after the same time, and lead to the same pages.
+// Grafana-managed alerts have the same conditions, timing and links as the Prometheus alerts.
 func TestGrafanaAlertsMatchPrometheusAlerts(t *testing.T) {
 	cfg, err := decodeConfig(`
 grafana_url: https://grafana.example.com/
@@ -156,7 +156,7 @@ overrides: [{bot: "a & b", channel: web, alerts: {BotCSATLow: {below: 2, severit
 		read := func(name string) string {
 			return history{}.expandAnnotation(t, r.Annotations[name], promql.Sample{Metric: labels.FromMap(labelSet)})
 		}
-		if chats := read("conversations_url"); slices.Contains(a.Expr.Labels(), "channel") { // from three hours before the alert
+		if chats := read("conversations_url"); slices.Contains(a.Expr.Labels(), "channel") { // starts three hours before the alert
 			require.Equal(t, "https://chat.example.com/a+%26+b/%231?from=-10800000&to=3600000", chats)
 		} else {
 			require.Empty(t, chats, a.Name)
@@ -168,7 +168,8 @@ overrides: [{bot: "a & b", channel: web, alerts: {BotCSATLow: {below: 2, severit
 	}
 }
 
-// The page and the file of settings have each alert once, with all that makes it fire, and each setting with its meaning.
+// The README and thresholds.yml describe each alert once. The latter also lists all of its
+// conditions and explains each setting.
 func TestAlertsAndSettingsAreDocumented(t *testing.T) {
 	files, err := Generate(Defaults())
 	require.NoError(t, err)

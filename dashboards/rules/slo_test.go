@@ -13,7 +13,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
 
-// The budget of each objective goes on through hours in which nothing happens. Sloth divides the queries, and takes the mean over the period.
+// An SLO's error budget must stay defined across periods without traffic. Sloth divides the error
+// query by the total query and averages the ratio over the SLO period.
 func TestSLOErrorRatiosSurviveQuietPeriods(t *testing.T) {
 	b, err := os.ReadFile(deploy + "/prometheus/slo.yaml")
 	require.NoError(t, err)
@@ -30,8 +31,8 @@ func TestSLOErrorRatiosSurviveQuietPeriods(t *testing.T) {
 	}
 	require.NoError(t, yaml.Unmarshal(b, &file))
 	require.Len(t, file.SLOs, 3)
-	const tenth, rest, all = " 0+1x120 120x20 120+1x600", " 0+9x120 1080x20 1080+9x600", " 0+10x120 1200x20 1200+10x600" // with 20 quiet minutes
-	for _, bound := range []string{`"`, `.0"`} {                                                                         // of buckets, until Prometheus 3 and since
+	const tenth, rest, all = " 0+1x120 120x20 120+1x600", " 0+9x120 1080x20 1080+9x600", " 0+10x120 1200x20 1200+10x600" // each has 20 minutes without traffic
+	for _, bound := range []string{`"`, `.0"`} {                                                                         // bucket bounds before and since Prometheus 3
 		var past promtest.History
 		for _, series := range []string{
 			`bot_response_seconds_count{sender="bot"}` + all, `bot_response_seconds_bucket{sender="bot",le="10` + bound + `}` + rest,

@@ -50,7 +50,7 @@ func (sel selection) trafficStopped(s NoTraffic) {
 		return sel.minCountAround(messages, hour, d).Where(">", threshold)
 	}
 	lately := func(threshold float64) promql.Expr { return sel.count(messages, 6*hour, 0).Where(">", threshold) }
-	today := func(threshold float64) promql.Expr { // also when it has lasted for hours
+	today := func(threshold float64) promql.Expr { // still true hours into an outage
 		return sel.count(messages, 6*hour, 0).Over("max_over_time", (6*hour).window(), hour.window()).Where(">", threshold)
 	}
 	certain := func(threshold float64) promql.Expr {

@@ -7,8 +7,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// On a muted day nothing fires, from the first moment of the day in its zone until the window after it is over: three hours for what nobody
-// wrote to before.
+// Muting starts at midnight in the configured zone. It lasts until the alert's window no longer
+// overlaps the muted day, which is three hours for a bot that had no messages earlier that day.
 func TestTrafficAlertsDoNotFireOnMutedDays(t *testing.T) {
 	cfg, err := decodeConfig(`
 alerts: {BotTrafficStopped: {mute_days: [1970-01-08, 1971-01-10], time_zone: Europe/Rome}}
@@ -24,7 +24,7 @@ overrides:
 	for _, bot := range []string{"once", "every year", "open"} { // 120 messages an hour for a week, then none
 		past.Load(t, 10*time.Minute, `bot_messages_total{job="j",instance="a",bot="`+bot+`",channel="web",sender="user"} 0+20x1000 20000x170`)
 	}
-	noon, night, morning := 180*time.Hour, 191*time.Hour+40*time.Minute, 195*time.Hour // of 1970-01-08, and after midnight in Rome
+	noon, night, morning := 180*time.Hour, 191*time.Hour+40*time.Minute, 195*time.Hour // noon on 1970-01-08, then after midnight in Rome
 	firing := map[time.Duration]map[string]bool{noon: {}, night: {}, morning: {}}
 	for _, a := range alerts {
 		if a.Name == "BotTrafficStopped" {

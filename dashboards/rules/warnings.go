@@ -17,7 +17,7 @@ func (w *Warnings) Add(setting string, value any, advice string) {
 	*w = append(*w, fmt.Sprintf("%s is %v; %s", setting, value, advice))
 }
 
-// Check returns an error that names the first setting that no release accepted. It adds a warning for each doubtful setting, and
+// Check returns an error that identifies the first setting that no release accepted. It adds a warning for each doubtful setting, and
 // replaces values that would keep Prometheus or Kubernetes from loading the generated files.
 func (c *Config) Check(w *Warnings) error {
 	if err := c.checkLinks(w); err != nil {
