@@ -110,10 +110,10 @@ func (b *board) alertList(title string) *panel {
 		"description for what it means. \"Help\" is its runbook, which says what to do.").alertKeys().
 		key("Severity", severity, cellWidth(82), coloredText(), mapped(severityMapping)).
 		key("Channels", metric.Channel, minWidth(70))
-	since := promql.Scope{}.Of(alertsActiveSince).Now().And(b.firingAlerts(), alertLabels...).Min(alertName, severity, metric.Bot, metric.Channel,
-		alertModule)
-	p.column("Since", promql.Number(1000).Mul(since).DefaultLabel(metric.Bot, "All").CopyLabel(alertName, runbookLabel), unit("time:MMM D, HH:mm"),
-		minWidth(105)).
+	since := promql.Scope{}.Of(alertsActiveSince).Now().And(b.firingAlerts(), alertLabels...).
+		Min(alertName, severity, metric.Bot, metric.Channel, alertModule)
+	p.column("Since", promql.Number(1000).Mul(since).DefaultLabel(metric.Bot, "All").CopyLabel(alertName, runbookLabel),
+		unit("time:MMM D, HH:mm"), minWidth(105)).
 		mergeRowsBy(metric.Channel).noValue("No alert fires on what this page shows")
 	o := options[table.Options](p)
 	o.ShowHeader = b.UID == overviewUID
@@ -167,7 +167,8 @@ func (b *board) addAnnotations() {
 		if m.releases != nil && b.UID != healthUID {
 			// Bot names come from events and could contain a shell command, so only safe names are
 			// put into the suggested command line.
-			released := m.releases(b.scope).WithLabel(verdictArgs, "verdict").ReplaceLabel(metric.Bot, verdictArgs, "([A-Za-z0-9._-]+)", "verdict --bot=$1")
+			released := m.releases(b.scope).WithLabel(verdictArgs, "verdict").
+				ReplaceLabel(metric.Bot, verdictArgs, "([A-Za-z0-9._-]+)", "verdict --bot=$1")
 			add("Purple: releases", released, second, "Release of {{bot}}", "To see if it may stay: bot-exporter {{verdict}}", "bot")
 		}
 	}

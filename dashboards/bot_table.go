@@ -50,12 +50,17 @@ func (b *board) botTable() *panel {
 	}
 	zeroPerBot := promql.Number(0).Mul(s.Of(collectors.ChatsStarted).Now().Sum(botChannel...))
 
-	firing := t.hiddenQuery(b.alertSelector().Not(metric.Bot, "").Now().Max(alertName, metric.Bot, metric.Channel).Aggregate("count", botChannel...).Or(zeroPerBot))
+	firing := t.hiddenQuery(b.alertSelector().Not(metric.Bot, "").Now().Max(alertName, metric.Bot, metric.Channel).
+		Aggregate("count", botChannel...).Or(zeroPerBot))
 	t.addColumn(firing, "Alerts", append(thresholds(neutral, thresholdStep{1, negative}), mapped(valueMapping("0", "–")), coloredText()))
-	t.rankedColumn("Messages/h", "min", -0.1, stopped(recentWindow, minHourlyMessages).Or(userMessages(recentWindow, "")), stopped(day, minDailyMessages),
-		append(thresholds(negative, thresholdStep{0, plain}), mapped(valueMapping("-1", "stopped")), coloredText(), dashboardLink("bot-traffic"))...)
-	t.rankedColumn("Unanswered", "firstNotNull", unansweredThreshold, unanswered(recentWindow, minHourlyMessages), unanswered(day, minDailyMessages),
-		append(thresholds(plain, thresholdStep{unansweredThreshold, negative}), unit(unitShare), decimals(0), coloredText(), dashboardLink("bot-chats"))...)
+	t.rankedColumn("Messages/h", "min", -0.1,
+		stopped(recentWindow, minHourlyMessages).Or(userMessages(recentWindow, "")), stopped(day, minDailyMessages),
+		append(thresholds(negative, thresholdStep{0, plain}), mapped(valueMapping("-1", "stopped")),
+			coloredText(), dashboardLink("bot-traffic"))...)
+	t.rankedColumn("Unanswered", "firstNotNull", unansweredThreshold,
+		unanswered(recentWindow, minHourlyMessages), unanswered(day, minDailyMessages),
+		append(thresholds(plain, thresholdStep{unansweredThreshold, negative}), unit(unitShare),
+			decimals(0), coloredText(), dashboardLink("bot-chats"))...)
 	for _, c := range []struct {
 		title, kpi string // KPIs are looked up by name because their modules may be removed
 	}{{"Fallbacks", collectors.FallbackRate.Name}, {"Abandoned", collectors.AbandonedChats.Name}, {"Handover", "Handover rate of chats"},
@@ -67,7 +72,8 @@ func (b *board) botTable() *panel {
 		l := b.limitOf(k)
 		s.MinCount = l.minCount
 		// Values are divided by their limit for ranking, so a limit of 0 is replaced by 1.
-		t.rankedColumn(c.title, "firstNotNull", cmp.Or(l.Critical, 1), s.KPI(k, recentWindow, "", botChannel...), s.KPI(k, day, "", botChannel...),
+		t.rankedColumn(c.title, "firstNotNull", cmp.Or(l.Critical, 1),
+			s.KPI(k, recentWindow, "", botChannel...), s.KPI(k, day, "", botChannel...),
 			append(t.kpiFields(k), decimals(0), minWidth(76), dashboardLink(uid))...)
 	}
 
@@ -110,7 +116,8 @@ func findKPI(name string) (collectors.KPI, string) {
 func (t *botTable) rankedColumn(title, reducer string, limit float64, first, second promql.Expr, fields ...field) {
 	name := title + " now"
 	t.calculated = append(t.calculated,
-		object{"mode": "reduceRow", "alias": name, "reduce": object{"include": []string{t.hiddenQuery(first), t.hiddenQuery(second)}, "reducer": reducer}},
+		object{"mode": "reduceRow", "alias": name,
+			"reduce": object{"include": []string{t.hiddenQuery(first), t.hiddenQuery(second)}, "reducer": reducer}},
 		object{"mode": "binary", "alias": title + " worst", "binary": object{"left": name, "operator": "/", "right": fmt.Sprint(limit)}})
 	t.rankFields = append(t.rankFields, title+" worst")
 	t.addColumn(name, title, fields)

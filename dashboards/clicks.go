@@ -39,7 +39,8 @@ func clicksBoard(b *board) {
 		sortBy("Clicks").noValue(noClick)
 	b.statusRow()
 	b.line(7,
-		b.barsFromTable("Clicks by type", "Clicks on quick reply buttons and on in-answer links.", table, element, elements).withWidth(8).noValue(noClick),
+		b.barsFromTable("Clicks by type", "Clicks on quick reply buttons and on in-answer links.", table, element, elements).
+			withWidth(8).noValue(noClick),
 		b.bars("Clicks over time", "Clicks by type, and all clicks at the earlier time.").
 			partsOver(collectors.AllClicks, element, elements...).withComparison(collectors.AllClicks).noValue(noClick),
 	)

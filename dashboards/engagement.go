@@ -25,8 +25,9 @@ func engagementBoard(b *board) {
 	b.statusRow()
 	b.line(7,
 		b.kpi(collectors.ReturningRate).noValue(noUser).withWidth(6),
-		b.multiStat("Users in numbers"+userWindowSuffix, "All unique users of the window, the new ones, and those who returned. A new user can have "+
-			"returned, too: the bars beside tell them apart."+rollingWindowNote,
+		b.multiStat("Users in numbers"+userWindowSuffix,
+			"All unique users of the window, the new ones, and those who returned. A new user can have "+
+				"returned, too: the bars beside tell them apart."+rollingWindowNote,
 			collectors.TotalUsers, collectors.NewUsers, collectors.ReturningUsers).noValue(noUser).withWidth(6),
 		b.breakdown("New and returning users"+userWindowSuffix,
 			"All unique users of the window in three parts, which add up to 100%. The returning rate is the last two, new users are the first "+
@@ -38,7 +39,8 @@ func engagementBoard(b *board) {
 	)
 	b.line(12,
 		b.trend(collectors.ReturnVisits).noValue("No recent data on return visits"),
-		b.botChannelTable("Assistants and channels"+userWindowSuffix, "New and returning users for each assistant and channel."+rollingWindowNote).withWidth(16).
+		b.botChannelTable("Assistants and channels"+userWindowSuffix,
+			"New and returning users for each assistant and channel."+rollingWindowNote).withWidth(16).
 			kpi("Users", collectors.TotalUsers, bar(primary)...).
 			kpi("New", collectors.NewUsers).
 			kpi("Returning", collectors.ReturningUsers).

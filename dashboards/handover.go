@@ -55,7 +55,8 @@ func handoverBoard(b *board) {
 	)
 	b.line(8,
 		b.bars("Requests over time", "Requests for a human, by cause.").partsOver(requests, cause, causes...).noValue(noRequest),
-		b.lines("Wait over time", "Median and "+percentileName(q)+" of the wait for an operator. The line is where the alert on "+percentileName(q)+
+		b.lines("Wait over time", "Median and "+percentileName(q)+
+			" of the wait for an operator. The line is where the alert on "+percentileName(q)+
 			" begins."+estimateNote).
 			series("median", inMinutes(wait(0.5)), color(primary)).
 			series(percentileName(q), inMinutes(wait(q)), color(second)).

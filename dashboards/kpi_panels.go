@@ -112,8 +112,8 @@ func (p *panel) comparedWithSignificance(now, before, cases promql.Expr, k colle
 	// Estimate the variance of one observation from the mean of the two values and the KPI's
 	// bounds. Add about one observation, so that the variance is not 0 when no outcome is bad.
 	chance := p.hiddenQuery(cases)
-	p.derived("sum", "Value #A", "+", "Value #B").derived("above", "sum", "-", fmt.Sprint(2*minValue)).derived("below", fmt.Sprint(2*maxValue), "-",
-		"sum")
+	p.derived("sum", "Value #A", "+", "Value #B").derived("above", "sum", "-", fmt.Sprint(2*minValue)).
+		derived("below", fmt.Sprint(2*maxValue), "-", "sum")
 	p.derived("variance", "above", "*", "below").derived("spread", "variance", "+", chance).derived("chance", "spread", "*", chance)
 	p.derived("change", "squared", "/", "chance").addColumn("change", "change", []field{verdicts})
 }

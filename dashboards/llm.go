@@ -42,7 +42,8 @@ func llmBoard(b *board) {
 		b.stat("Duration of a call", "How long 95% of the calls of language models took at most, and until the first part of an answer came, "+
 			"where answers are streamed."+estimateNote).
 			instant("p95", quantile(0.95, b.of(collectors.LLMDuration), b.quantileWindow)).
-			instant("first words, p95", quantile(0.95, b.of(collectors.LLMFirstChunk), b.quantileWindow)).set(units[collectors.UnitSeconds]...).noValue(noModelCall),
+			instant("first words, p95", quantile(0.95, b.of(collectors.LLMFirstChunk), b.quantileWindow)).
+			set(units[collectors.UnitSeconds]...).noValue(noModelCall),
 		b.cost().instant("{{"+currency.Name+"}}, this month", b.of(collectors.LLMMonthCost).Now().Sum(currency)),
 		b.stat("Tokens", "Tokens that language models read and wrote, and which share of those read came from a provider's cache, which "+
 			"costs less.").
@@ -72,11 +73,13 @@ func llmBoard(b *board) {
 			kpi("Cost", cost, decimals(2)).column("No price", b.total(collectors.UnpricedCalls, collectors.Model)).sortBy("Cost").noValue(noCost),
 	)
 	b.line(10, append(sharedPanelsFor(b),
-		b.botChannelTable("Cost by assistant", "What calls of language models cost for each assistant and channel, in each currency, and for every "+
-			"1,000 chats that users started. Calls without a price are missing in it.").
+		b.botChannelTable("Cost by assistant",
+			"What calls of language models cost for each assistant and channel, in each currency, and for every "+
+				"1,000 chats that users started. Calls without a price are missing in it.").
 			key("Currency", currency, append(freeFormColumn(), cellWidth(115))...).
 			kpi("Cost", cost, decimals(2)).
-			column("Of 1,000 chats", promql.Number(1000).Mul(b.total(cost, append(botChannel, currency)...)).Per(b.total(collectors.Chats, botChannel...)),
+			column("Of 1,000 chats", promql.Number(1000).Mul(b.total(cost, append(botChannel, currency)...)).
+				Per(b.total(collectors.Chats, botChannel...)),
 				decimals(2)).
 			column("No price", b.total(collectors.UnpricedCalls, botChannel...)).sortBy("Cost").noValue(noCost))...)
 }

@@ -175,12 +175,14 @@ func (p *panel) chart(change func(*timeseries.FieldConfig)) *panel {
 
 // limitLine draws a horizontal line at the critical threshold.
 func (p *panel) limitLine(l limit) *panel {
-	return p.set(thresholds("transparent", thresholdStep{l.Critical, negative})[1]).watchedBy(l.alerts...).chart(func(c *timeseries.FieldConfig) {
-		c.ThresholdsStyle = &common.GraphThresholdsStyleConfig{Mode: common.GraphThresholdsStyleModeDashed}
-		if !l.lowIsBad {
-			c.AxisSoftMax = new(1.1 * l.Critical) // keep the line visible
-		}
-	})
+	return p.set(thresholds("transparent", thresholdStep{l.Critical, negative})[1]).
+		watchedBy(l.alerts...).
+		chart(func(c *timeseries.FieldConfig) {
+			c.ThresholdsStyle = &common.GraphThresholdsStyleConfig{Mode: common.GraphThresholdsStyleModeDashed}
+			if !l.lowIsBad {
+				c.AxisSoftMax = new(1.1 * l.Critical) // keep the line visible
+			}
+		})
 }
 
 // reuseQueriesOf makes p show another panel's query results.

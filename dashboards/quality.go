@@ -29,7 +29,8 @@ func qualityBoard(b *board) {
 
 	b.statusRow()
 	b.line(10,
-		checks.addColumn(number, "Number", bar(primary)).ratioColumn("Flagged", flagged, number).ratioColumn("Blocked", blocked, number).sortBy("Number").
+		checks.addColumn(number, "Number", bar(primary)).ratioColumn("Flagged", flagged, number).
+			ratioColumn("Blocked", blocked, number).sortBy("Number").
 			noValue(noCheck),
 		b.trend(collectors.BlockedChecks).noValue(noCheck),
 	)

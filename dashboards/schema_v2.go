@@ -131,7 +131,8 @@ func variableV2(v *dashboard.VariableModel) (v2.VariableKind, error) {
 	case dashboard.VariableTypeCustom:
 		k := v2.NewCustomVariableKind()
 		k.Spec.Name, k.Spec.Label, k.Spec.Query, k.Spec.Hide = v.Name, v.Label, *v.Query.String, hide
-		return v2.VariableKind{CustomVariableKind: k}, errors.Join(convertJSON(v.Options, &k.Spec.Options), convertJSON(v.Current, &k.Spec.Current))
+		return v2.VariableKind{CustomVariableKind: k},
+			errors.Join(convertJSON(v.Options, &k.Spec.Options), convertJSON(v.Current, &k.Spec.Current))
 	}
 	k := v2.NewQueryVariableKind()
 	k.Spec.Name, k.Spec.Label, k.Spec.Definition, k.Spec.AllValue, k.Spec.Hide = v.Name, v.Label, v.Definition, v.AllValue, hide

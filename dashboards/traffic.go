@@ -63,10 +63,11 @@ func trafficBoard(b *board) {
 	b.statusRow()
 	b.line(7, b.bars("Messages over time", "Messages by channel, and all messages at the earlier time, in the time zone of your browser.").
 		partsOver(collectors.AllMessages, metric.Channel).withComparison(collectors.AllMessages).noValue(noMessage))
-	b.place(b.barsFromTable("By day of the week"+zoneSuffix, "Messages on Mondays, Tuesdays and so on. Over 7 or 28 days, each weekday counts equally.",
+	b.place(b.barsFromTable("By day of the week"+zoneSuffix,
+		"Messages on Mondays, Tuesdays and so on. Over 7 or 28 days, each weekday counts equally.",
 		week, weekday, weekdays).noValue(noMessage).withWidth(10), 14, b.y, 9)
-	b.place(b.barsFromTable("By hour of the day"+zoneSuffix, "Messages in each hour of the day.", week, hour, hours()).noValue(noMessage).withWidth(10), 14,
-		b.y+9, 17)
+	b.place(b.barsFromTable("By hour of the day"+zoneSuffix, "Messages in each hour of the day.", week, hour, hours()).
+		noValue(noMessage).withWidth(10), 14, b.y+9, 17)
 	b.line(26, week)
 }
 

@@ -35,8 +35,9 @@ func usersBoard(b *board) {
 	b.line(12,
 		by("Devices", "the device they used", collectors.Device).withWidth(6),
 		by("Browsers", "the browser they used, the twelve most frequent", collectors.Browser).withWidth(6),
-		b.botChannelTable("Assistants and channels"+userWindowSuffix, "Unique users of the window, and new users of the selected time range, for each "+
-			"assistant and channel.").
+		b.botChannelTable("Assistants and channels"+userWindowSuffix,
+			"Unique users of the window, and new users of the selected time range, for each "+
+				"assistant and channel.").
 			kpi("Unique users", collectors.UniqueUsers, bar(primary)...).
 			kpi("New in range", collectors.FirstTimeUsers).sortBy("Unique users").noValue(noUser),
 	)

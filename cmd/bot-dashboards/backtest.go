@@ -106,7 +106,7 @@ func (c *checker) firings(ctx context.Context, a *rules.Alert) (map[string]*aler
 	return found, nil
 }
 
-// backtestStep returns the longest step that cannot miss a condition that holds for the alert's
+// backtestStep returns the longest step that cannot miss a condition that lasts for the alert's
 // pending period. Long steps matter because summing a week-long window is slow.
 func backtestStep(expr string, wait time.Duration) (time.Duration, error) {
 	const longest = 10 * time.Minute

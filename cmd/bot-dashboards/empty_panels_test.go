@@ -221,8 +221,8 @@ func (p *panelInputs) lacks(full, part map[[2]string]bool) bool {
 	if gone("", "") {
 		return true
 	}
-	for what := range full {
-		if slices.Contains(p.groups, what[0]) && gone(what[0], what[1]) {
+	for pair := range full {
+		if slices.Contains(p.groups, pair[0]) && gone(pair[0], pair[1]) {
 			return true
 		}
 	}

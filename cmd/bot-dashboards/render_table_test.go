@@ -67,15 +67,15 @@ func (s *renderer) table(p *dashboards.Panel) {
 			g.rows = g.rows[max(0, len(g.rows)-1):]
 		}
 	}
-	s.write(p, g)
+	s.writeGrid(p, g)
 }
 
-func (s *renderer) write(p *dashboards.Panel, g grid) {
+func (s *renderer) writeGrid(p *dashboards.Panel, g grid) {
 	if len(g.rows) == 0 {
 		return
 	}
 	var links []string
-	whole := styleOf(p, "", "")
+	panelStyle := styleOf(p, "", "")
 	heads, lines := []string{}, make([][]string, min(len(g.rows), 24))
 	for _, c := range g.columns {
 		l := styleOf(p, "", c)
@@ -89,7 +89,7 @@ func (s *renderer) write(p *dashboards.Panel, g grid) {
 		for i := range lines {
 			lines[i] = append(lines[i], l.format(g.rows[i][c]))
 		}
-		if slices.Equal(l.links, whole.links) {
+		if slices.Equal(l.links, panelStyle.links) {
 			continue
 		}
 		for _, to := range l.links {

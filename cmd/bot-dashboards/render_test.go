@@ -133,13 +133,13 @@ func (s *renderer) variable(v *dashboard.VariableModel) {
 
 func (s *renderer) panel(p *dashboards.Panel) {
 	s.t.Helper()
-	whole, kind := styleOf(p, "", ""), p.Type
+	panelStyle, kind := styleOf(p, "", ""), p.Type
 	if c, ok := p.FieldConfig.Defaults.Custom.(*timeseries.FieldConfig); ok {
 		if kind = string(*c.DrawStyle); c.Stacking != nil && *c.Stacking.Mode == common.StackingModeNormal {
 			kind = "stacked " + kind
 		}
 	}
-	fmt.Fprintf(s.out, ": %s%s%s\n", kind, whole.scale(), whole.limits())
+	fmt.Fprintf(s.out, ": %s%s%s\n", kind, panelStyle.scale(), panelStyle.limits())
 	if len(p.Transformations) > 0 {
 		s.table(p)
 	} else {
@@ -152,7 +152,7 @@ func (s *renderer) panel(p *dashboards.Panel) {
 			fmt.Fprintf(s.out, "\t%s\n", cmp.Or(values, *q.LegendFormat+": –"))
 		}
 	}
-	for _, l := range whole.links {
+	for _, l := range panelStyle.links {
 		fmt.Fprintf(s.out, "\tclick: %s\n", l)
 	}
 	fmt.Fprintf(s.out, "\tor else: %s\n", *p.FieldConfig.Defaults.NoValue)

@@ -204,7 +204,7 @@ func (e Expr) per(o Expr, minDivisor float64) Expr {
 	return e.match("/ on ("+strings.Join(o.labels, ", ")+") group_left ()", o, precMul, o.labels)
 }
 
-// Where keeps the series whose values satisfy a comparison with v, such as ">" or "<=".
+// Where filters the series by comparing their values with v, using an operator such as ">" or "<=".
 func (e Expr) Where(op string, v float64) Expr { return e.Compare(op, Number(v)) }
 
 // Compare keeps the series whose values satisfy a comparison with the matching series in o.

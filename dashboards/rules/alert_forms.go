@@ -45,7 +45,8 @@ func (sel selection) withMinCount(e promql.Expr, c collectors.Count, w, ago Dura
 
 // withMinCountInBoth keeps the series of e for which the KPI's denominator reaches minCount in both
 // the window w and the preceding window of length before.
-func (sel selection) withMinCountInBoth(e promql.Expr, k collectors.KPI, w, before Duration, minCount float64, per ...metric.Label) promql.Expr {
+func (sel selection) withMinCountInBoth(e promql.Expr, k collectors.KPI, w, before Duration,
+	minCount float64, per ...metric.Label) promql.Expr {
 	return sel.withMinCount(sel.withMinCount(e, k.Whole, w, 0, minCount, per...), k.Whole, before, w, minCount, per...)
 }
 
@@ -72,7 +73,7 @@ type shareAlert struct {
 	cause   cause
 
 	per        []metric.Label   // additional grouping labels
-	subject    string           // template that names the subject, including the labels in per
+	subject    string           // template for the subject, including the labels in per
 	minCountOf collectors.Count // the count that must reach the minimum; defaults to the denominator
 }
 
@@ -118,7 +119,9 @@ func (a shareAlert) aboveLastWeek(sel selection, s LastWeek) {
 	limit := sel.scaledRatio(s.Factor, a.kpi, week, s.Window).Add(promql.Number(s.Points))
 	recovered := promql.Number(6*s.Factor).Mul(sel.count(a.kpi.Part, s.Window/6, 0)).Compare("<", sel.count(a.kpi.Part, s.Window, 0))
 	sel.addAlert(Alert{
-		Window: "last week", Expr: sel.withMinCountInBoth(sel.ratio(a.kpi, s.Window, 0).Compare(">", limit).Unless(recovered), a.kpi, s.Window, week, s.MinCount),
+		Window: "last week",
+		Expr: sel.withMinCountInBoth(sel.ratio(a.kpi, s.Window, 0).Compare(">", limit).Unless(recovered),
+			a.kpi, s.Window, week, s.MinCount),
 		Summary: a.rate + " of " + botChannelText + " rose to {{ $value | humanizePercentage }}: " + a.summary + ".",
 		Description: fmt.Sprintf("In the last %s, the %s of %s was {{ $value | humanizePercentage }}. The limit is %s times that of the week "+
 			"before, and %s more.",
@@ -132,7 +135,7 @@ func (a shareAlert) aboveLastWeek(sel selection, s LastWeek) {
 // quantileAlert builds alerts on a quantile of durations.
 type quantileAlert struct {
 	kpi     collectors.KPI // the average of the durations
-	what    string         // name of the duration, such as "wait for an operator"
+	name    string         // name of the duration, such as "wait for an operator"
 	counted string         // name of the observations, such as "waits"
 	summary string         // ends the summary, such as "users wait long"
 	meaning string
@@ -143,12 +146,12 @@ type quantileAlert struct {
 func (a quantileAlert) high(sel selection, s Quantile) {
 	sel.recordLimit(a.kpi, s.Above.seconds(), s.Quantile, s.MinCount)
 	p := fmt.Sprintf("p%v", round(100*s.Quantile))
-	what := fmt.Sprintf("The %s %s of %s", p, a.what, botChannelText)
+	subject := fmt.Sprintf("The %s %s of %s", p, a.name, botChannelText)
 	times := sel.scope.Buckets(a.kpi).Increase(s.Window.window()).Sum(slices.Concat(perBot, []metric.Label{promql.LE})...)
 	sel.addAlert(Alert{
 		Expr:    sel.withMinCount(times.Quantile(s.Quantile).Where(">", s.Above.seconds()), a.kpi.Whole, s.Window, 0, s.MinCount),
-		Summary: what + " is {{ $value | humanizeDuration }}: " + a.summary + ".",
-		Description: fmt.Sprintf("%s was {{ $value | humanizeDuration }} in the last %s. The limit is %s.", what, s.Window.words(),
+		Summary: subject + " is {{ $value | humanizeDuration }}: " + a.summary + ".",
+		Description: fmt.Sprintf("%s was {{ $value | humanizeDuration }} in the last %s. The limit is %s.", subject, s.Window.words(),
 			s.Above.amount()),
 		Meaning:   a.meaning,
 		Threshold: fmt.Sprintf("%s of at least %s %s in %s above %s", p, formatNumber(s.MinCount), a.counted, s.Window, s.Above),

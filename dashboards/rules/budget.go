@@ -44,7 +44,8 @@ func (b Budget) validate() error {
 	return cmp.Or(
 		errorIf("amount", b.Amount, b.Amount <= 0, "must be above 0, such as 500"),
 		CheckCurrency(b.Currency),
-		errorIf("match", b.Match, err != nil || b.Bot == "" && match == "", `must be matchers such as 'provider="openai"', where there is no bot`),
+		errorIf("match", b.Match, err != nil || b.Bot == "" && match == "",
+			`must be matchers such as 'provider="openai"', where there is no bot`),
 		errorIf("match", b.Match, b.Bot != "" && match != "", fmt.Sprintf("cannot stand beside bot: write bot=%q into it", b.Bot)),
 	)
 }
@@ -169,7 +170,7 @@ func queryTemplate(e promql.Expr, then string) string {
 	return "{{ with query `" + strings.ReplaceAll(mustPromQL(e), "`", `\x60`) + "` }} " + then + "{{ end }}"
 }
 
-// details returns an annotation template that names the most expensive model and warns if many
+// details returns an annotation template that reports the most expensive model and warns if many
 // calls have no price.
 func (s spending) details() string {
 	return queryTemplate(s.spent(collectors.Model).Where(">", 0).Top(1), "The model that costs most is "+firstModel+".") +

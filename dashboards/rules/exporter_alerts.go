@@ -30,7 +30,8 @@ func (sel selection) last(d *metric.Def) promql.Expr {
 // process passes that count before the alert fires. So does a process that a restarted Prometheus
 // scrapes again, which takes up to five minutes.
 func disappearedJobs(process promql.Selector, s Recent) promql.Expr {
-	presentMinutes := process.Each().Aggregate("group", promql.Job).Over("count_over_time", promql.For(10*time.Minute), promql.For(time.Minute))
+	presentMinutes := process.Each().Aggregate("group", promql.Job).
+		Over("count_over_time", promql.For(10*time.Minute), promql.For(time.Minute))
 	before := process.Ago(promql.For(10*time.Minute)).EachOver("last_over_time", s.Lookback.window()).Aggregate("group", promql.Job)
 	return before.Unless(presentMinutes.Where(">", 3))
 }
@@ -70,7 +71,8 @@ func exporterAlerts() []alertSpec {
 			exporter := sel.scope.Of(self.Ready).EachOver("last_over_time", s.Lookback.window()).Aggregate("group", promql.Job)
 			refused := sel.scope.Of(self.ReceiverRefused).Is(self.ReceiverRefused.Labels[0], "not_stored")
 			return disappearedJobs(received, s).Unless(exporter).
-				Or(refused.Increase(scrapeGapTolerance.window()).Sum(promql.Job).Where(">", 0).Unless(received.Increase(scrapeGapTolerance.window()).Sum(promql.Job).Where(">", 0)))
+				Or(refused.Increase(scrapeGapTolerance.window()).Sum(promql.Job).Where(">", 0).
+					Unless(received.Increase(scrapeGapTolerance.window()).Sum(promql.Job).Where(">", 0)))
 		}, Alert{
 			Dashboard:   []metric.Label{}, // the dashboard's job variable lists only exporters
 			Summary:     "{{ $labels.job }} takes no events: what bots send over HTTP is missing from all KPIs.",
@@ -180,8 +182,8 @@ func exporterAlerts() []alertSpec {
 			return sel.last(self.CheckpointAge).Where(">", s.Above.seconds())
 		}, Alert{
 			Summary: "The last checkpoint of " + instanceText + " is {{ $value | humanizeDuration }} old: its state is not being saved.",
-			Description: instanceText + " saved its state {{ $value | humanizeDuration }} ago. The limit is {above:amount}. After a crash it would " +
-				"replay the stream since then, if the stream still has it.",
+			Description: instanceText + " saved its state {{ $value | humanizeDuration }} ago. The limit is {above:amount}. After a crash " +
+				"it would replay the stream since then, if the stream still has it.",
 			Meaning:   "Checkpoints are not being written.",
 			Threshold: "older than {above}",
 		}),
@@ -234,7 +236,8 @@ func exporterAlerts() []alertSpec {
 		}),
 		singleRule("BotStreamUnread", Common{Severity: critical, For: 5 * minute}, func(sel selection, s Common) promql.Expr {
 			setting := self.Advice.Labels[0]
-			return sel.scope.Of(self.Advice).Is(setting, "subjects", "origin").EachOver("last_over_time", scrapeGapTolerance.window()).Max(promql.Job, setting).
+			return sel.scope.Of(self.Advice).Is(setting, "subjects", "origin").
+				EachOver("last_over_time", scrapeGapTolerance.window()).Max(promql.Job, setting).
 				Where(">", 0)
 		}, Alert{
 			Summary: "{{ $labels.job }} does not get what bots publish ({{ $labels.setting }}): KPIs stand still or are too low.",
@@ -250,8 +253,9 @@ func exporterAlerts() []alertSpec {
 		}, Alert{
 			Summary: instanceText + " has used {{ $value | humanizePercentage }} of limits.series: new label values will soon be counted as " +
 				"__other__.",
-			Description: instanceText + " has {{ $value | humanizePercentage }} of the samples that limits.series allows. The limit of the alert is " +
-				"{above:percent}. At 100%, new bots, channels and other label values are counted as __other__.",
+			Description: instanceText + " has {{ $value | humanizePercentage }} of the samples that limits.series allows. " +
+				"The limit of the alert is {above:percent}. At 100%, new bots, channels and other label values are counted " +
+				"as __other__.",
 			Meaning:   "The KPIs have nearly as many samples as they may.",
 			Threshold: "more than {above:percent} of `limits.series`",
 		}),

@@ -24,8 +24,8 @@ const (
 // Header lines of the generated files.
 const (
 	generatedHeader  = "# Generated from the metric definitions; do not edit. To change thresholds, see %sREADME.md.\n"
-	thresholdsHeader = "# All settings of rules and alerts with their defaults. Generated: copy what you want to change into your own file, see " +
-		"README.md.\n"
+	thresholdsHeader = "# All settings of rules and alerts with their defaults. Generated: copy what you want to change " +
+		"into your own file, see README.md.\n"
 )
 
 // builder collects the rules of all modules.

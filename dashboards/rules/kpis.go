@@ -50,7 +50,7 @@ func kpiAlerts() []alertSpec {
 		alert("BotHandoverWaitLong", Quantile{
 			Common: Common{Severity: warning, For: 10 * minute}, Window: hour, Quantile: 0.75, Above: 5 * minute, MinCount: 20,
 		}, quantileAlert{
-			kpi: collectors.WaitForOperator, what: "wait for an operator", counted: "waits",
+			kpi: collectors.WaitForOperator, name: "wait for an operator", counted: "waits",
 			summary: "users wait long for a human", meaning: "Operators accept requests late.",
 		}.high),
 		// This checks the longest current wait. A long wait alone proves little, because a user who
@@ -93,7 +93,7 @@ func kpiAlerts() []alertSpec {
 		alert("BotAnswersSlow", Quantile{
 			Common: Common{Severity: warning, For: 15 * minute}, Window: 10 * minute, Quantile: 0.9, Above: 10 * second, MinCount: 30,
 		}, quantileAlert{
-			kpi: collectors.TimeToAnswer, what: "time to an answer", counted: "answers",
+			kpi: collectors.TimeToAnswer, name: "time to an answer", counted: "answers",
 			summary: "users wait for the bot", meaning: "The bot answers slowly.",
 		}.high),
 		alert("BotFallbackRateHigh", Share{
@@ -153,8 +153,8 @@ func kpiAlerts() []alertSpec {
 		}, func(sel selection, s ResponseDrop) promql.Expr {
 			rate := collectors.ResponseRate
 			sel.recordLimit(rate, 0, 0, 0)
-			return sel.withMinCountInBoth(sel.ratio(rate, s.Window, 0).Compare("<", sel.scaledRatio(s.Factor, rate, s.Before, s.Window)), rate, s.Window, s.Before,
-				s.MinCount)
+			return sel.withMinCountInBoth(sel.ratio(rate, s.Window, 0).Compare("<", sel.scaledRatio(s.Factor, rate, s.Before, s.Window)),
+				rate, s.Window, s.Before, s.MinCount)
 		}, Alert{
 			Summary: "CSAT response rate of " + botChannelText + " fell to {{ $value | humanizePercentage }}: the survey may be broken.",
 			Description: "In the last {window:words}, users of " + botChannelText +
@@ -205,7 +205,8 @@ func kpiAlerts() []alertSpec {
 		}, func(sel selection, s GradeDrop) promql.Expr {
 			score, evaluator := collectors.AverageGrade, collectors.Evaluator
 			before := sel.ratio(score, s.Before, s.Window, evaluator).Sub(promql.Number(s.Points))
-			return sel.withMinCountInBoth(sel.ratio(score, s.Window, 0, evaluator).Compare("<", before), score, s.Window, s.Before, s.MinCount, evaluator)
+			return sel.withMinCountInBoth(sel.ratio(score, s.Window, 0, evaluator).Compare("<", before),
+				score, s.Window, s.Before, s.MinCount, evaluator)
 		}, Alert{
 			Summary: "Average score that {{ $labels.evaluator }} gives " + botChannelText +
 				" fell to {{ $value | printf \"%.2f\" }}: answers got worse, or are judged otherwise.",
@@ -219,7 +220,7 @@ func kpiAlerts() []alertSpec {
 		alert("BotEventsLate", Quantile{
 			Common: Common{Severity: warning, For: 30 * minute}, Window: 15 * minute, Quantile: 0.9, Above: 15 * minute, MinCount: 20,
 		}, quantileAlert{
-			kpi: collectors.DelayOfEvents, what: "delay of events", counted: "events",
+			kpi: collectors.DelayOfEvents, name: "delay of events", counted: "events",
 			summary: "KPIs lag behind what happens", meaning: "Events reach the stream long after they happened.",
 		}.high),
 	}
@@ -267,7 +268,8 @@ func (sel selection) costHigh(s Spend) {
 	e := above(sel.count(cost, s.Window, week, in)).And(above(sel.count(cost, week, s.Window, in).Per(part)))
 	a := Alert{
 		Expr: e.And(calls.Where(">=", s.MinCount), perBot...),
-		Summary: "Language models of " + botChannelText + " cost {{ $value | printf \"%.2f\" }} {{ $labels.currency }} in {window:amount}, far more " +
+		Summary: "Language models of " + botChannelText +
+			" cost {{ $value | printf \"%.2f\" }} {{ $labels.currency }} in {window:amount}, far more " +
 			"than a week ago: something calls them more, or with more text.",
 		Description: "In the last {window:words}, the language models of " + botChannelText +
 			" cost {{ $value | printf \"%.2f\" }} {{ $labels.currency }}. " +

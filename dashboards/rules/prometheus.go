@@ -100,7 +100,8 @@ func (a *Alert) prometheusRule(cfg Config) rule {
 	r.Annotations["description"] += a.Cause + a.whyCommand()
 	// Only Prometheus alerts need a time range in the link. Grafana-managed alerts already link to
 	// their panel at the time of firing.
-	r.Annotations["dashboard_url"] += map[bool]string{true: "?", false: "&"}[len(a.Dashboard) == 0] + "from=" + timeTemplate(-3*hour) + "&to=now"
+	r.Annotations["dashboard_url"] += map[bool]string{true: "?", false: "&"}[len(a.Dashboard) == 0] +
+		"from=" + timeTemplate(-3*hour) + "&to=now"
 	if cfg.ConversationsURL != "" && len(a.Dashboard) == len(perBot) {
 		r.Annotations["conversations_url"] = withLabelTemplates(cfg.ConversationsURL)
 	}

@@ -43,7 +43,8 @@ var records = []struct {
 		for _, w := range windows {
 			if slices.Contains(collectors.Window.Values, w.String()) {
 				active := b.scope.Of(collectors.UsersActive).Is(collectors.Window, w.String()).Now().Sum(perBot...)
-				b.derived(perBot, sent.name+"_per_"+withoutPrefix(collectors.UsersActive.Name), "ratio", w, "%s / (%s > 0)", b.increase(sent, w), mustPromQL(active))
+				b.derived(perBot, sent.name+"_per_"+withoutPrefix(collectors.UsersActive.Name), "ratio",
+					w, "%s / (%s > 0)", b.increase(sent, w), mustPromQL(active))
 			}
 		}
 	}},

@@ -38,7 +38,8 @@ func lowerSeverity(severity string) string {
 }
 
 func (c Common) validate() error {
-	return errorIf("severity", c.Severity, !slices.Contains([]string{critical, warning, info}, c.Severity), "must be critical, warning or info")
+	return errorIf("severity", c.Severity, !slices.Contains([]string{critical, warning, info}, c.Severity),
+		"must be critical, warning or info")
 }
 
 // Share configures an alert on a high ratio.

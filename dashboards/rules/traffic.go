@@ -82,7 +82,8 @@ func (sel selection) trafficStopped(s NoTraffic) {
 	missed := sel.count(messages, day, week).Where(">", s.QuietAbove).Unless(sel.count(messages, day, 0).Where(">", 0))
 	weekend := 2 * day
 	add(s.QuietWindow, missed.Over("count_over_time", (s.QuietWindow+weekend).window(), day.window()).Where(">=", float64(s.QuietWindow/day)),
-		"A week ago, {{ $value }} of these days had some.", fmt.Sprintf("where all these days usually have more than %s", formatNumber(s.QuietAbove)))
+		"A week ago, {{ $value }} of these days had some.",
+		fmt.Sprintf("where all these days usually have more than %s", formatNumber(s.QuietAbove)))
 }
 
 // Date is a calendar date. If Year is 0, the date recurs every year.
