@@ -14,8 +14,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// stored makes up messages as the broker would deliver them.
-func stored(n int) []stream.Message {
+// simulatedMessages makes up messages as the broker would deliver them.
+func simulatedMessages(n int) []stream.Message {
 	sim := simulate.New(simulate.Config{Seed: 1, Start: time.Unix(1_800_000_000, 0)})
 	list := make([]stream.Message, n)
 	for i := range list {
@@ -25,36 +25,36 @@ func stored(n int) []stream.Message {
 	return list
 }
 
-// memory is a stream whose messages are at hand.
-type memory struct {
+// sliceSource is a stream whose messages are at hand.
+type sliceSource struct {
 	stream.Source
-	left []stream.Message
+	remaining []stream.Message
 }
 
-func (m *memory) Open(context.Context, stream.Position) (stream.Info, error) {
-	return stream.Info{First: 1, Last: uint64(len(m.left)), Pending: uint64(len(m.left))}, nil
+func (m *sliceSource) Open(context.Context, stream.Position) (stream.Info, error) {
+	return stream.Info{First: 1, Last: uint64(len(m.remaining)), Pending: uint64(len(m.remaining))}, nil
 }
 
-func (m *memory) Ahead(context.Context, stream.Position) (*stream.Message, stream.Info, error) {
+func (m *sliceSource) Ahead(context.Context, stream.Position) (*stream.Message, stream.Info, error) {
 	return nil, stream.Info{}, io.EOF
 }
 
-func (m *memory) Next(context.Context) (b stream.Batch, err error) {
-	b.Messages = m.left[:min(len(m.left), 512)]
-	if m.left = m.left[len(b.Messages):]; len(b.Messages) == 0 {
+func (m *sliceSource) Next(context.Context) (b stream.Batch, err error) {
+	b.Messages = m.remaining[:min(len(m.remaining), 512)]
+	if m.remaining = m.remaining[len(b.Messages):]; len(b.Messages) == 0 {
 		return b, io.EOF
 	}
-	b.Pending = uint64(len(m.left))
+	b.Pending = uint64(len(m.remaining))
 	return b, nil
 }
 
 // BenchmarkCatchUp is how fast an exporter counts that does not wait for messages.
 func BenchmarkCatchUp(b *testing.B) {
-	messages := stored(300_000)
+	messages := simulatedMessages(300_000)
 	for b.Loop() {
-		e, err := New(config.Defaults(), &shelf{}, slog.New(slog.DiscardHandler))
+		e, err := New(config.Defaults(), &memoryStore{}, slog.New(slog.DiscardHandler))
 		require.NoError(b, err)
-		e.source = &memory{left: messages}
+		e.source = &sliceSource{remaining: messages}
 		require.ErrorIs(b, e.follow(b.Context(), &backoff{}), io.EOF)
 		require.EqualValues(b, len(messages), e.Position().Seq)
 	}

@@ -10,27 +10,29 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// Checkpoint is the state together with the position that led to it. Both are written, or neither.
+// Checkpoint holds the KPI state and the stream position that the state corresponds to. The two are
+// always written atomically.
 type Checkpoint struct {
 	stream.Position
-	Fingerprint string // of the settings that affect the numbers
-	KeyID       string // names the key of the pseudonyms without revealing it
+	Fingerprint string // encodes the settings that affect the metrics
+	KeyID       string // identifies the pseudonymization key without revealing it
 
-	History []stream.Applied // some of the messages applied, oldest first: where the stream differs from them, the broker lost its tail
-	Gate    uint64           // sequence up to which nothing may be shown, because pages showed as many messages before the stream lost some
-	Lost    uint64           // messages that were applied or shown before the broker lost them
+	History []stream.Applied // a sample of the applied messages, oldest first; compared with the stream to detect a lost tail
+	Gate    uint64           // KPIs are withheld until this sequence number, to make up for scraped messages that the stream lost
+	Lost    uint64           // number of messages that the broker lost after they had been applied or scraped
 
-	Sections []codec.Section         // for Save to write
-	Raw      []collectors.RawSection // read by Load
+	Sections []codec.Section         // the state to be written by Save
+	Raw      []collectors.RawSection // the state as read by Load
 	Size     int64                   // bytes written by Save or read by Load
 }
 
-// open returns the state, and the settings that it was made with. It fails when the checkpoint is of another partition or key:
-// continuing would mix numbers with different meanings.
-func (cp *Checkpoint) open(c config.Config) (*collectors.Set, config.Config, error) {
-	if was := config.PartitionOf(cp.Fingerprint).String(); was != c.Partition.String() {
+// restoreState returns the checkpoint's state and the settings that produced it. It fails if the
+// checkpoint belongs to another partition or pseudonymization key, because continuing would mix
+// incompatible data.
+func (cp *Checkpoint) restoreState(c config.Config) (*collectors.Set, config.Config, error) {
+	if saved := config.PartitionOf(cp.Fingerprint).String(); saved != c.Partition.String() {
 		return nil, c, fmt.Errorf("checkpoint does not fit: --partition is %s, the checkpoint has %s; give each partition a storage path of "+
-			"its own; another number of partitions needs new streams, too: see deploy/partitions.md", c.Partition, was)
+			"its own; another number of partitions needs new streams, too: see deploy/partitions.md", c.Partition, saved)
 	}
 	if cp.KeyID != c.KeyID {
 		return nil, c, fmt.Errorf("checkpoint does not fit: key id is %s, the checkpoint has %s; if --users.key-file is new here, leave it "+
@@ -42,40 +44,44 @@ func (cp *Checkpoint) open(c config.Config) (*collectors.Set, config.Config, err
 	c = c.WithFingerprint(cp.Fingerprint)
 	set := collectors.New(c.KPIs)
 	if err := set.Restore(cp.Raw); err != nil {
-		return nil, c, unreadable(err)
+		return nil, c, wrapRestoreError(err)
 	}
 	return set, c, nil
 }
 
-func unreadable(err error) error {
-	return fmt.Errorf("checkpoint does not fit: %w; start the version of the program that wrote it; or, %s", err, CountAgain)
+func wrapRestoreError(err error) error {
+	return fmt.Errorf("checkpoint does not fit: %w; start the version of the program that wrote it; or, %s", err, RecountHint)
 }
 
-// CountAgain says how to start without the checkpoints, and what that costs. Other files and folders of the storage path are
-// still needed: the key of the users, and the streams of an embedded NATS server.
-const CountAgain = "to count again what the stream still holds, move the files checkpoint-* out of the folder checkpoints in " +
+// RecountHint tells the user how to start without the checkpoints and which data that loses. It
+// names only the checkpoint files, because the storage path also holds the pseudonymization key and
+// the streams of an embedded NATS server, which are still needed.
+const RecountHint = "to count again what the stream still holds, move the files checkpoint-* out of the folder checkpoints in " +
 	"--storage.path: what only they know is lost, such as the totals of messages that the stream has dropped"
 
-// Store keeps checkpoints and what pages showed. One goroutine at a time calls its methods, except SetShown, which may run
-// concurrently with the others.
+// Store persists checkpoints and the scrape watermark. SetWatermark may run concurrently with the
+// other methods, but those must be called by one goroutine at a time.
 type Store interface {
-	// Load returns the newest intact checkpoint, ErrNoCheckpoint, or ErrDamaged when none is intact. Any other error
-	// must stop the start: a state that cannot be read is not an empty state.
+	// Load returns the newest intact checkpoint. It returns ErrNoCheckpoint if there are no
+	// checkpoints, and ErrDamaged if all are damaged. Any other error must abort startup, so that
+	// an unreadable state is not mistaken for an empty state.
 	Load() (*Checkpoint, error)
-	// Save writes a checkpoint so that a crash at any moment leaves either it or the previous one.
+	// Save writes a checkpoint atomically. After a crash, Load returns either the new checkpoint or
+	// the previous checkpoint.
 	Save(*Checkpoint) error
-	// Shown returns the position of the last page, of the message only sequence and count; zero when there was none.
-	// After a power cut it may be older, or damaged, which is an error.
+	// Watermark returns the stream position of the last scrape, or a zero position if there was no
+	// scrape. Of the Applied fields, only Seq and Count are set. After a power failure, the
+	// watermark may be out of date, or it may be damaged, which is an error.
 	Shown() (stream.Position, error)
-	// SetShown replaces it so that it survives the end of the process. It runs for every page, so it must not wait for the
-	// disk.
+	// SetWatermark replaces the scrape watermark so that it survives a process crash. It is called
+	// for every scrape, so it must not wait for the disk to sync.
 	SetShown(stream.Position) error
-	// Close releases the storage for another process.
+	// Close releases the storage so that another process can use it.
 	Close() error
 }
 
-// Errors of Load.
+// Errors returned by Store.Load.
 var (
-	ErrNoCheckpoint = errors.New("no checkpoint")           // none was ever saved
-	ErrDamaged      = errors.New("no checkpoint is intact") // there are some, all damaged
+	ErrNoCheckpoint = errors.New("no checkpoint")           // no checkpoint has ever been saved
+	ErrDamaged      = errors.New("no checkpoint is intact") // checkpoints exist, but all are damaged
 )

@@ -13,31 +13,32 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 )
 
-// checkpointer decides when a checkpoint is due and writes it concurrently with the fold, one at a time. The fold waits
-// only while the state is frozen.
+// checkpointer decides when a checkpoint is due and writes checkpoints one at a time in the
+// background. The engine stops applying messages only while the state is being frozen.
 //
-// restored comes before start. All other methods but start and stop may be called at any time from any goroutine, setInterval
-// from one at a time.
+// If restored is called, it must be called before start. All other methods except start and stop
+// are safe for concurrent use, but calls to setInterval must not overlap each other.
 type checkpointer struct {
 	store       Store
 	log         *slog.Logger
 	metrics     *selfMetrics
-	maxMessages uint64  // between two checkpoints
-	engine      *Engine // whose state it saves
+	maxMessages uint64 // maximum number of messages between two checkpoints
+	engine      *Engine
 	due         chan struct{}
-	interval    chan time.Duration // takes a new interval
+	interval    chan time.Duration // delivers a new checkpoint interval to loop
 	done        chan struct{}
 	wg          sync.WaitGroup
 
-	writing  sync.Mutex    // held while a checkpoint is written; guards exists, epoch and counters
-	exists   bool          // there is a last checkpoint
-	epoch    uint64        // of the last checkpoint
-	counters *counters     // of the last checkpoint
-	seq      atomic.Uint64 // position of the last checkpoint
-	tried    atomic.Uint64 // position of the last attempt, which may have failed
-	failures atomic.Int32  // consecutive failures that a restart might cure
-	unsaved  atomic.Bool   // the last attempt failed
-	// When the state was last the one of the checkpoint, or the start. It has the monotonic clock, which nobody sets.
+	writing      sync.Mutex       // held while a checkpoint is written; guards exists, epoch and counters
+	exists       bool             // whether a checkpoint has been saved or restored
+	epoch        uint64           // epoch of the last checkpoint
+	counters     *counterSnapshot // counter values in the last checkpoint
+	seq          atomic.Uint64    // sequence number of the last checkpoint
+	attemptedSeq atomic.Uint64    // sequence number of the last attempt, even if it failed
+	failures     atomic.Int32     // consecutive failures that a restart might fix
+	unsaved      atomic.Bool      // whether the last attempt failed
+	// savedAt is the last time at which the checkpoint was known to be up to date, or the start
+	// time. It includes a monotonic clock reading, so changes to the system clock do not affect it.
 	savedAt atomic.Pointer[time.Time]
 }
 
@@ -53,22 +54,22 @@ func newCheckpointer(cfg config.Config, store Store, log *slog.Logger, metrics *
 }
 
 // restored records the checkpoint that the state was restored from.
-func (c *checkpointer) restored(cp *Checkpoint, state *counters) {
+func (c *checkpointer) restored(cp *Checkpoint, state *counterSnapshot) {
 	c.exists, c.epoch, c.counters = true, cp.Epoch, state
 	c.seq.Store(cp.Seq)
-	c.tried.Store(cp.Seq)
+	c.attemptedSeq.Store(cp.Seq)
 	c.metrics.checkpointSize.Set(float64(cp.Size))
 }
 
 func (c *checkpointer) start() { c.wg.Go(c.loop) }
 
-// stop waits for a checkpoint that is being written.
+// stop ends the background loop and waits for any checkpoint in progress.
 func (c *checkpointer) stop() {
 	close(c.done)
 	c.wg.Wait()
 }
 
-// trigger requests a checkpoint. It does not wait.
+// trigger requests a checkpoint without blocking.
 func (c *checkpointer) trigger() {
 	select {
 	case c.due <- struct{}{}:
@@ -76,19 +77,20 @@ func (c *checkpointer) trigger() {
 	}
 }
 
-// setInterval changes the time between two checkpoints. It does not wait.
+// setInterval changes the checkpoint interval without blocking.
 func (c *checkpointer) setInterval(d time.Duration) {
 	select {
-	case <-c.interval: // drop one that the loop has not read yet
+	case <-c.interval: // discard a previous interval that loop has not read yet
 	default:
 	}
 	c.interval <- d
 }
 
-// applied triggers a checkpoint when enough messages were applied since the last attempt. It counts from the attempt,
-// not the last success: a failing disk must not be tried with every batch.
+// applied triggers a checkpoint if enough messages have been applied since the last attempt. It
+// counts from the last attempt rather than the last success, so that a failing disk is not retried
+// after every batch.
 func (c *checkpointer) applied(seq uint64) {
-	if seq-min(seq, c.tried.Load()) >= c.maxMessages {
+	if seq-min(seq, c.attemptedSeq.Load()) >= c.maxMessages {
 		c.trigger()
 	}
 }
@@ -106,31 +108,32 @@ func (c *checkpointer) loop() {
 		case <-tick.C:
 		case <-c.due:
 		}
-		_ = c.save() // counted and logged there; the next tick retries
+		_ = c.save() // save counts and logs the error, and the next tick retries
 	}
 }
 
-// age returns the time since the state was the one of the checkpoint, or since the start if there is none.
+// age returns the time since the checkpoint was last known to be up to date, or since startup if
+// there is no checkpoint.
 func (c *checkpointer) age() time.Duration { return time.Since(*c.savedAt.Load()) }
 
 // save writes a checkpoint unless nothing has changed since the last one.
 func (c *checkpointer) save() error {
 	c.writing.Lock()
 	defer c.writing.Unlock()
-	looked := time.Now()
-	if at := c.engine.Position(); at.Created.IsZero() || c.exists && c.seq.Load() == at.Seq && c.epoch == at.Epoch && !c.engine.mustSave() {
-		c.savedAt.Store(&looked)
+	checkedAt := time.Now()
+	if at := c.engine.Position(); at.Created.IsZero() || c.exists && c.seq.Load() == at.Seq && c.epoch == at.Epoch && !c.engine.hasUnsavedSettings() {
+		c.savedAt.Store(&checkedAt)
 		return nil
 	}
-	cp, now, err := c.engine.freeze(c.counters)
+	cp, current, err := c.engine.freeze(c.counters)
 	start := time.Now()
-	c.tried.Store(cp.Seq)
+	c.attemptedSeq.Store(cp.Seq)
 	if err == nil {
 		err = c.store.Save(cp)
 	}
 	c.unsaved.Store(err != nil)
 	if err != nil {
-		if cannotWrite(err) {
+		if isFullOrReadOnly(err) {
 			c.failures.Store(0)
 		} else {
 			c.failures.Add(1)
@@ -139,28 +142,31 @@ func (c *checkpointer) save() error {
 		c.log.Error("cannot write checkpoint", "sequence", cp.Seq, "err", err)
 		return fmt.Errorf("save checkpoint: %w", err)
 	}
-	took := time.Since(start)
-	c.exists, c.epoch, c.counters = true, cp.Epoch, now
+	elapsed := time.Since(start)
+	c.exists, c.epoch, c.counters = true, cp.Epoch, current
 	c.seq.Store(cp.Seq)
 	c.failures.Store(0)
-	c.metrics.checkpointDuration.Set(took.Seconds())
+	c.metrics.checkpointDuration.Set(elapsed.Seconds())
 	c.metrics.checkpointSize.Set(float64(cp.Size))
-	c.savedAt.Store(&looked)
-	c.log.Debug("wrote checkpoint", "sequence", cp.Seq, "bytes", cp.Size, "took", took)
-	c.engine.saved(cp)
+	c.savedAt.Store(&checkedAt)
+	c.log.Debug("wrote checkpoint", "sequence", cp.Seq, "bytes", cp.Size, "took", elapsed)
+	c.engine.checkpointSaved(cp)
 	return nil
 }
 
-// maxCheckpointFailures consecutive failures, such as of fsync or rename, make the process unhealthy: a restart may find
-// another disk. Failures that no restart cures do not count (cannotWrite).
+// maxCheckpointFailures is the number of consecutive failures, such as fsync or rename errors,
+// after which the process reports itself unhealthy, because a restart may move it to another disk.
+// Errors that match isFullOrReadOnly are not counted.
 const maxCheckpointFailures = 3
 
-// healthy reports whether checkpoints work, apart from failures that a restart cannot cure.
+// healthy reports whether checkpoints can be written. It ignores failures that a restart cannot
+// fix.
 func (c *checkpointer) healthy() bool { return c.failures.Load() < maxCheckpointFailures }
 
-// cannotWrite reports whether the storage is full or not writable. A restart does not cure that, and it would throw away
-// the newest state, which exists only in memory. The next interval tries again.
-func cannotWrite(err error) bool {
+// isFullOrReadOnly reports whether err means that the storage is full or not writable. A restart
+// would not fix that, and it would discard the newest state, which exists only in memory. The
+// checkpointer retries at the next interval instead.
+func isFullOrReadOnly(err error) bool {
 	return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) || errors.Is(err, syscall.EROFS) ||
 		errors.Is(err, fs.ErrPermission)
 }

@@ -18,125 +18,125 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-func often(c *config.Config) { c.CheckpointInterval = 3 * time.Millisecond }
+func frequentCheckpoints(c *config.Config) { c.CheckpointInterval = 3 * time.Millisecond }
 
 // Checkpoints are made on time, after so many messages, after catching up and at the end, and not when nothing changed.
-func TestWhenCheckpointsAreMade(t *testing.T) {
-	all, store := stored(5000), &shelf{}
+func TestCheckpointTriggers(t *testing.T) {
+	all, store := simulatedMessages(5000), &memoryStore{}
 	b := newBroker(all[:1000])
-	r := run(t, quick(func(c *config.Config) { c.CheckpointMessages = 1500 }), b, store)
+	r := run(t, testConfig(func(c *config.Config) { c.CheckpointMessages = 1500 }), b, store)
 	saved := func(least uint64) {
 		t.Helper()
-		r.until("checkpoint is there", func() bool { return store.newest().Seq >= least })
+		r.waitFor("checkpoint is there", func() bool { return store.newest().Seq >= least })
 	}
 	saved(1000) // caught up
 	b.publish(all[1000:2000]...)
-	r.live(2000)
+	r.waitLive(2000)
 	require.EqualValues(t, 1000, store.newest().Seq)
 	b.publish(all[2000:4000]...)
 	saved(2500)
 	b.publish(all[4000:]...)
-	r.live(5000)
+	r.waitLive(5000)
 	require.NoError(t, r.close())
 	require.EqualValues(t, 5000, store.newest().Seq)
-	require.Equal(t, written(oracle(quick(), all).Sections()), store.newest().Raw)
+	require.Equal(t, encodeSections(oracle(testConfig(), all).Sections()), store.newest().Raw)
 	require.Positive(t, store.newest().Size)
 
 	tries := store.attempts()
-	r = run(t, quick(often), b, store)
-	r.live(5000)
+	r = run(t, testConfig(frequentCheckpoints), b, store)
+	r.waitLive(5000)
 	require.Contains(t, r.checkpointer.savedAt.Load().String(), " m=", "without the monotonic clock, the age jumps when somebody sets the clock")
 	age, size := r.value(self.CheckpointAge), r.value(self.CheckpointSize)
-	r.until("age is that of the last look", func() bool { a := r.value(self.CheckpointAge); ok := a < age; age = a; return ok })
+	r.waitFor("age is that of the last look", func() bool { a := r.value(self.CheckpointAge); ok := a < age; age = a; return ok })
 	require.NoError(t, r.close())
 	require.Equal(t, tries, store.attempts(), "nothing changed")
 	require.EqualValues(t, store.newest().Size, size, "of the checkpoint that was restored")
 	b.publish(stream.Message{Seq: 5001, Time: all[4999].Time, Data: []byte("{")})
-	r = run(t, quick(often), b, store)
+	r = run(t, testConfig(frequentCheckpoints), b, store)
 	saved(5001)
 }
 
 // Three failures in a row are a reason to restart the process, unless a restart cannot cure them.
-func TestHealthAfterFailures(t *testing.T) {
-	of := func(op string, err error) error {
+func TestRepeatedCheckpointFailuresMakeEngineUnhealthy(t *testing.T) {
+	saveError := func(op string, err error) error {
 		return fmt.Errorf("save checkpoint: %w", &fs.PathError{Op: op, Path: "checkpoint.tmp", Err: err})
 	}
-	b, store := newBroker(stored(10)), &shelf{}
-	r := run(t, quick(), b, store)
-	r.live(10)
-	r.until("a checkpoint is there", func() bool { return store.newest().Seq == 10 })
-	b.publish(stored(20)[10:]...)
-	r.live(20)
-	broken, renaming := of("sync", syscall.EIO), of("rename", syscall.EIO)
+	b, store := newBroker(simulatedMessages(10)), &memoryStore{}
+	r := run(t, testConfig(), b, store)
+	r.waitLive(10)
+	r.waitFor("a checkpoint is there", func() bool { return store.newest().Seq == 10 })
+	b.publish(simulatedMessages(20)[10:]...)
+	r.waitLive(20)
+	broken, renaming := saveError("sync", syscall.EIO), saveError("rename", syscall.EIO)
 	for _, v := range []struct {
 		fails []error
 		ok    bool
 	}{
 		{[]error{broken, renaming}, true},
 		{[]error{errors.New("no")}, false},
-		{[]error{of("write", syscall.ENOSPC)}, true},
+		{[]error{saveError("write", syscall.ENOSPC)}, true},
 		{[]error{broken, broken}, true},
-		{[]error{of("write", syscall.EDQUOT), broken, broken}, true},
-		{[]error{of("open", syscall.EROFS), broken, broken}, true},
-		{[]error{of("open", syscall.EACCES), broken, broken}, true},
-		{[]error{of("open", syscall.EPERM), broken, broken}, true},
+		{[]error{saveError("write", syscall.EDQUOT), broken, broken}, true},
+		{[]error{saveError("open", syscall.EROFS), broken, broken}, true},
+		{[]error{saveError("open", syscall.EACCES), broken, broken}, true},
+		{[]error{saveError("open", syscall.EPERM), broken, broken}, true},
 		{[]error{broken}, false},
 	} {
 		for _, err := range v.fails {
-			store.failing(err)
+			store.failSaves(err)
 			require.ErrorIs(t, r.checkpointer.save(), err)
 		}
 		require.Equal(t, v.ok, r.Healthy(), v.fails)
 	}
-	store.failing(nil)
+	store.failSaves(nil)
 	require.NoError(t, r.checkpointer.save())
-	require.False(t, r.checkpointer.savedAt.Load().After(store.began), "the age is that of the state, however long the disk takes")
+	require.False(t, r.checkpointer.savedAt.Load().After(store.lastAttempt), "the age is that of the state, however long the disk takes")
 	require.True(t, r.Healthy(), "recovers alone")
 	require.False(t, r.Status().Unsaved)
 	require.NoError(t, r.close())
 }
 
 // A disk that is full is tried again after as many messages as ever, and not with every batch.
-func TestFailedCheckpointIsNotTriedWithEveryBatch(t *testing.T) {
-	b, store := newBroker(stored(20_000)), &shelf{fail: syscall.ENOSPC}
+func TestFailedCheckpointIsNotRetriedWithEveryBatch(t *testing.T) {
+	b, store := newBroker(simulatedMessages(20_000)), &memoryStore{saveErr: syscall.ENOSPC}
 	b.batch = 10
-	r := run(t, quick(func(c *config.Config) { c.CheckpointMessages = 10_000 }), b, store)
-	r.live(20_000)
+	r := run(t, testConfig(func(c *config.Config) { c.CheckpointMessages = 10_000 }), b, store)
+	r.waitLive(20_000)
 	require.LessOrEqual(t, store.attempts(), 2*(2+1), "at each mark and when it has caught up, and once more when that was on its way")
 	require.ErrorIs(t, r.close(), syscall.ENOSPC, "what cannot be saved at the end is told")
 }
 
 // Without a stream there is nothing to save: an empty checkpoint would hide the first message from the next start.
-func TestNothingToSave(t *testing.T) {
-	b, store := newBroker(nil), &shelf{}
+func TestNoCheckpointIsSavedWithoutStream(t *testing.T) {
+	b, store := newBroker(nil), &memoryStore{}
 	b.gone = true
-	r := run(t, quick(often), b, store)
-	r.phase(PhaseNoStream)
+	r := run(t, testConfig(frequentCheckpoints), b, store)
+	r.waitPhase(PhaseNoStream)
 	require.NoError(t, r.close())
 	require.Zero(t, store.attempts())
 }
 
-func TestCheckpointThatDoesNotFit(t *testing.T) {
-	good := func() *shelf {
-		store := &shelf{}
-		r := run(t, quick(), newBroker(stored(50)), store)
-		r.live(50)
+func TestIncompatibleCheckpointPreventsStart(t *testing.T) {
+	good := func() *memoryStore {
+		store := &memoryStore{}
+		r := run(t, testConfig(), newBroker(simulatedMessages(50)), store)
+		r.waitLive(50)
 		require.NoError(t, r.close())
 		return store
 	}
 	for name, v := range map[string]struct {
 		cfg    func(*config.Config)
-		change func(*shelf)
+		change func(*memoryStore)
 		says   []string
 	}{
 		"key id":        {cfg: func(c *config.Config) { c.KeyID = "other" }, says: []string{"key id is other", "has key;", "put the key"}},
-		"newer section": {change: func(s *shelf) { s.kept[len(s.kept)-1].Raw[1].Version++ }, says: []string{"has version", "start the version of the program"}},
-		"older version": {func(c *config.Config) { c.KPIs.Session.VisitGap = time.Hour }, func(s *shelf) { s.kept[len(s.kept)-1].Raw[0].Version = 2 },
+		"newer section": {change: func(s *memoryStore) { s.checkpoints[len(s.checkpoints)-1].Raw[1].Version++ }, says: []string{"has version", "start the version of the program"}},
+		"older version": {func(c *config.Config) { c.KPIs.Session.VisitGap = time.Hour }, func(s *memoryStore) { s.checkpoints[len(s.checkpoints)-1].Raw[0].Version = 2 },
 			[]string{"section pairs has version 2", "start the version of the program", "checkpoint-*", "folder checkpoints"}},
-		"unreadable": {change: func(s *shelf) { s.load = errors.New("permission denied") }, says: []string{"load checkpoint: permission denied"}},
+		"unreadable": {change: func(s *memoryStore) { s.loadErr = errors.New("permission denied") }, says: []string{"load checkpoint: permission denied"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			store, cfg := good(), quick()
+			store, cfg := good(), testConfig()
 			if v.change != nil {
 				v.change(store)
 			}
@@ -151,29 +151,29 @@ func TestCheckpointThatDoesNotFit(t *testing.T) {
 	}
 }
 
-func TestSourceThatCannotBeClosed(t *testing.T) {
-	b, store := newBroker(stored(10)), &shelf{}
+func TestSourceCloseErrorIsOnlyLogged(t *testing.T) {
+	b, store := newBroker(simulatedMessages(10)), &memoryStore{}
 	b.closeErr = errors.New("no answer")
-	r := run(t, quick(), b, store)
-	r.live(10)
+	r := run(t, testConfig(), b, store)
+	r.waitLive(10)
 	require.NoError(t, r.close(), "the broker tidies up what remains")
 	require.Equal(t, uint64(10), store.newest().Seq)
 	require.Contains(t, r.log.String(), "no answer")
 }
 
 // A state in which a counter fell does not replace the checkpoint: a restart goes back to it, and is right again.
-func TestCounterThatFalls(t *testing.T) {
-	all, store := stored(600), &shelf{}
+func TestStateWithDecreasedCounterIsNotSaved(t *testing.T) {
+	all, store := simulatedMessages(600), &memoryStore{}
 	b := newBroker(all[:500])
-	r := run(t, quick(), b, store)
-	r.live(500)
-	r.until("checkpoint is there", func() bool { return store.newest().Seq == 500 })
+	r := run(t, testConfig(), b, store)
+	r.waitLive(500)
+	r.waitFor("checkpoint is there", func() bool { return store.newest().Seq == 500 })
 
 	r.mu.Lock()
-	*r.set = *oracle(quick(), all[:400]) // memory went wrong
+	*r.set = *oracle(testConfig(), all[:400]) // memory went wrong
 	r.mu.Unlock()
 	b.publish(all[500])
-	r.live(501)
+	r.waitLive(501)
 	for range 3 {
 		require.ErrorContains(t, r.checkpointer.save(), "BUG: bot_")
 	}
@@ -184,15 +184,15 @@ func TestCounterThatFalls(t *testing.T) {
 	require.Error(t, r.close())
 
 	b.publish(all[501:]...)
-	r = run(t, quick(), b, store)
-	r.live(600)
-	r.equals(oracle(quick(), all))
+	r = run(t, testConfig(), b, store)
+	r.waitLive(600)
+	r.requireState(oracle(testConfig(), all))
 	require.NoError(t, r.close())
 }
 
 // The comparison sees every counter and histogram, also those of a checkpoint that was restored.
-func TestEveryCounterIsWatched(t *testing.T) {
-	full := oracle(quick(), stored(20_000))
+func TestEveryCounterIsCheckedForDecrease(t *testing.T) {
+	full := oracle(testConfig(), simulatedMessages(20_000))
 	was := readCounters(full)
 	require.NoError(t, readCounters(full).decreased(was))
 	for i, f := range full.Families() {
@@ -212,17 +212,17 @@ func TestEveryCounterIsWatched(t *testing.T) {
 			require.Error(t, now.decreased(was), f.Def().Name)
 		}
 	}
-	other := readCounters(collectors.New(quick().KPIs))
+	other := readCounters(collectors.New(testConfig().KPIs))
 	require.NoError(t, other.decreased(was), "another state begins anew")
 
-	store := &shelf{}
-	r := run(t, quick(), newBroker(stored(500)), store)
-	r.live(500)
+	store := &memoryStore{}
+	r := run(t, testConfig(), newBroker(simulatedMessages(500)), store)
+	r.waitLive(500)
 	require.NoError(t, r.close())
-	r = run(t, quick(), newBroker(stored(500)), store)
-	r.live(500)
+	r = run(t, testConfig(), newBroker(simulatedMessages(500)), store)
+	r.waitLive(500)
 	r.mu.Lock()
-	*r.set = *collectors.New(quick().KPIs)
+	*r.set = *collectors.New(testConfig().KPIs)
 	r.position.Seq++
 	r.mu.Unlock()
 	require.ErrorContains(t, r.checkpointer.save(), "BUG: bot_")
@@ -231,25 +231,25 @@ func TestEveryCounterIsWatched(t *testing.T) {
 
 // When no checkpoint is whole, everything is counted anew if the stream has everything. If it does not, nothing is
 // shown or counted until a person decides.
-func TestAllCheckpointsDamaged(t *testing.T) {
-	all := stored(100)
-	store := &shelf{load: fmt.Errorf("three files: %w", ErrDamaged)}
-	r := run(t, quick(), newBroker(all), store)
-	r.live(100)
-	require.True(t, r.shown())
-	r.equals(oracle(quick(), all))
+func TestDamagedCheckpointsRequireCompleteStream(t *testing.T) {
+	all := simulatedMessages(100)
+	store := &memoryStore{loadErr: fmt.Errorf("three files: %w", ErrDamaged)}
+	r := run(t, testConfig(), newBroker(all), store)
+	r.waitLive(100)
+	require.True(t, r.servesKPIs())
+	r.requireState(oracle(testConfig(), all))
 	require.NoError(t, r.close())
 	require.EqualValues(t, 100, store.newest().Seq)
 
-	store = &shelf{load: fmt.Errorf("three files: %w", ErrDamaged)}
+	store = &memoryStore{loadErr: fmt.Errorf("three files: %w", ErrDamaged)}
 	b := newBroker(all[20:])
 	b.first = 21
-	r = run(t, quick(often), b, store)
-	r.until("it says why it is not ready", func() bool {
+	r = run(t, testConfig(frequentCheckpoints), b, store)
+	r.waitFor("it says why it is not ready", func() bool {
 		_, text := r.Status().Ready()
-		return contains(text, "begins at message 21", "no checkpoint is intact")
+		return containsAll(text, "begins at message 21", "no checkpoint is intact")
 	})
-	require.False(t, r.shown())
+	require.False(t, r.servesKPIs())
 	require.Zero(t, r.Position().Seq)
 	require.NoError(t, r.close())
 	require.Zero(t, store.attempts(), "what is damaged may be all that is left")

@@ -11,73 +11,76 @@ import (
 )
 
 const (
-	// lateFrom is how old an event is that looks like one of a wrong clock or time zone.
-	lateFrom = time.Hour
-	// lateInRow is how many such events must come without one in time: phones send some late.
-	lateInRow = 10
-	// clocksFor is how long the first page tells of an assistant, after its last event of a wrong time.
-	clocksFor = time.Hour
-	maxClocks = 100 // assistants
+	// lateThreshold is the event age that suggests a wrong clock or time zone.
+	lateThreshold = time.Hour
+	// minConsecutiveLate is the number of consecutive late events needed for a warning. A few late
+	// events are normal, because phones sometimes deliver events late.
+	minConsecutiveLate = 10
+	// skewWarningTTL is how long the status page warns about a bot after its last suspicious event.
+	skewWarningTTL = time.Hour
+	maxSkewedBots  = 100 // maximum number of bots tracked
 )
 
-// clocks finds assistants whose events have times that cannot be right. It is in no checkpoint.
-type clocks map[string]*clock
+// clockSkewDetector finds bots whose events have implausible timestamps. It is keyed by bot name
+// and is not saved in checkpoints.
+type clockSkewDetector map[string]*botSkew
 
-type clock struct {
-	stored int64         // when the last event of a wrong time was
-	late   time.Duration // how old that was; negative for one of the future
-	row    int           // late ones since the last that was in time
-	beyond bool          // it counted as of when it was stored
+type botSkew struct {
+	stored      int64         // when the broker stored the last suspicious event, in Unix nanoseconds
+	age         time.Duration // age of that event when it was stored; negative if its timestamp was in the future
+	consecutive int           // number of suspicious events since the last timely event
+	outOfBounds bool          // whether an event exceeded time.max_past or time.max_future, and so was counted at its stored time
 }
 
-// hear takes an event that was counted.
-func (c *clocks) hear(e *event.Event, stored int64, past, future time.Duration) {
+// observe records the timestamp of an event that was counted.
+func (c *clockSkewDetector) observe(e *event.Event, stored int64, past, future time.Duration) {
 	if !e.HasTime {
 		return
 	}
-	late := time.Unix(0, stored).Sub(time.Unix(0, e.Time)) // as much as fits
-	beyond := late > past || late < -future
-	of := (*c)[e.Bot]
+	age := time.Unix(0, stored).Sub(time.Unix(0, e.Time)) // Sub saturates instead of overflowing
+	outOfBounds := age > past || age < -future
+	skew := (*c)[e.Bot]
 	switch {
-	case of == nil && (!beyond && late < lateFrom || len(*c) == maxClocks):
+	case skew == nil && (!outOfBounds && age < lateThreshold || len(*c) == maxSkewedBots):
 		return
-	case of == nil:
+	case skew == nil:
 		if *c == nil {
-			*c = clocks{}
+			*c = clockSkewDetector{}
 		}
-		of = &clock{}
-		(*c)[strings.Clone(e.Bot)] = of
-	case !beyond && late < lateFrom:
-		if of.row = 0; !of.beyond {
+		skew = &botSkew{}
+		(*c)[strings.Clone(e.Bot)] = skew
+	case !outOfBounds && age < lateThreshold:
+		if skew.consecutive = 0; !skew.outOfBounds {
 			delete(*c, e.Bot)
 		}
 		return
 	}
-	of.stored, of.late, of.beyond = stored, late, of.beyond || beyond
-	of.row++
+	skew.stored, skew.age, skew.outOfBounds = stored, age, skew.outOfBounds || outOfBounds
+	skew.consecutive++
 }
 
-// now returns a sentence for each assistant of which it was seen lately.
-func (c clocks) now(at int64) (told []string) {
+// warnings returns a warning for each bot that has recently sent events with implausible
+// timestamps.
+func (c clockSkewDetector) warnings(now int64) (warnings []string) {
 	for _, bot := range slices.Sorted(maps.Keys(c)) {
-		of := c[bot]
-		if at-of.stored >= int64(clocksFor) || !of.beyond && of.row < lateInRow {
+		skew := c[bot]
+		if now-skew.stored >= int64(skewWarningTTL) || !skew.outOfBounds && skew.consecutive < minConsecutiveLate {
 			continue
 		}
-		text := fmt.Sprintf("%s sends events that are %s old", bot, about(of.late))
-		if of.late < 0 {
-			text = fmt.Sprintf("%s sends events that are %s ahead", bot, about(of.late.Abs()))
+		text := fmt.Sprintf("%s sends events that are %s old", bot, formatApproximate(skew.age))
+		if skew.age < 0 {
+			text = fmt.Sprintf("%s sends events that are %s ahead", bot, formatApproximate(skew.age.Abs()))
 		}
-		if of.beyond {
+		if skew.outOfBounds {
 			text += ", and count as of when they came"
 		}
-		told = append(told, text+": check its clock and time zone")
+		warnings = append(warnings, text+": check its clock and time zone")
 	}
-	return told
+	return warnings
 }
 
-// about writes a time as people say it.
-func about(d time.Duration) string {
+// formatApproximate formats d as a rounded number of days, hours or minutes.
+func formatApproximate(d time.Duration) string {
 	switch hours := d.Round(time.Hour).Hours(); {
 	case hours >= 48:
 		return fmt.Sprintf("%.0f days", hours/24)

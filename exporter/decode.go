@@ -7,32 +7,33 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// decoded is a batch with what its messages mean by some settings. It is used again for later batches.
-type decoded struct {
+// decodedBatch is a batch of messages and their decoded events. Its buffers are reused for later
+// batches.
+type decodedBatch struct {
 	stream.Batch
-	by       *event.Config
-	decoder  *event.Decoder
-	meanings []meaning // of each message; undefined for one to skip
+	config  *event.Config
+	decoder *event.Decoder
+	results []decodeResult // one result per message; undefined if the message has Skip set
 }
 
-type meaning struct {
+type decodeResult struct {
 	event  event.Event
 	reject *event.Reject // nil for a valid event
 }
 
-func (b *decoded) decode(by *event.Config) {
-	if b.by != by {
-		b.by, b.decoder = by, event.NewDecoder(*by)
+func (b *decodedBatch) decode(cfg *event.Config) {
+	if b.config != cfg {
+		b.config, b.decoder = cfg, event.NewDecoder(*cfg)
 	}
-	b.meanings = slices.Grow(b.meanings[:0], len(b.Messages))[:len(b.Messages)]
+	b.results = slices.Grow(b.results[:0], len(b.Messages))[:len(b.Messages)]
 	for i, m := range b.Messages {
 		if m.Skip {
 			continue
 		}
-		is := &b.meanings[i]
-		is.reject = nil
-		if err := b.decoder.Decode(m.Header, m.Data, &is.event); err != nil {
-			is.reject = err.(*event.Reject) //nolint:errorlint,errcheck // Decode returns nothing else
+		result := &b.results[i]
+		result.reject = nil
+		if err := b.decoder.Decode(m.Header, m.Data, &result.event); err != nil {
+			result.reject = err.(*event.Reject) //nolint:errorlint,errcheck // Decode only returns *event.Reject
 		}
 	}
 }

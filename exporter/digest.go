@@ -18,35 +18,36 @@ import (
 )
 
 const (
-	digestEvery      = 65_536 // sequences
-	digestRestFactor = 9      // pause after a digest, in multiples of the time it took: at most a tenth of one core
-	digestsKept      = 16
+	digestInterval    = 65_536 // sequence numbers between two digests
+	digestPauseFactor = 9      // pause for 9 times as long as a digest took, so that digests use at most a tenth of a core
+	digestsKept       = 16
 )
 
-// Digest identifies the state right after a message. Exporters with the same configuration and key that read the same
-// stream have equal digests.
+// Digest is a hash of the state right after a given message. Exporters that read the same stream
+// with the same configuration and pseudonymization key have equal digests.
 type Digest struct {
 	Sequence uint64 `json:"sequence"`
 	SHA256   string `json:"sha256"`
 }
 
-// digester computes a digest of the state at every multiple of a number of sequences, concurrently with the fold, which
-// waits only while the state is frozen. It skips boundaries while the engine catches up, which would take longer
-// otherwise, and boundaries that come too soon after the previous digest.
+// digester computes a digest of the state at each boundary, which is a sequence number that is a
+// multiple of every. Hashing runs in the background, so the engine only waits while the state is
+// being frozen. The digester skips boundaries while the engine is catching up, to avoid slowing it
+// down, and also skips boundaries that follow the previous digest too closely.
 type digester struct {
-	every      uint64        // sequences between two boundaries
-	restFactor time.Duration // pause after a digest, in multiples of the time it took
-	next       uint64        // next boundary; guarded by Engine.mu
-	wg         sync.WaitGroup
+	every       uint64        // distance between two boundaries
+	pauseFactor time.Duration // pause after a digest, as a multiple of the time that the digest took
+	next        uint64        // next boundary; guarded by Engine.mu
+	wg          sync.WaitGroup
 
 	mu         sync.Mutex
 	busy       bool
 	notBefore  time.Time // earliest time of the next digest
-	generation int       // of the state; a reset starts another
+	generation int       // incremented by reset, so that a digest of the old state is discarded when it completes
 	list       []Digest
 }
 
-// skipTo sets the next boundary to the first one after a sequence.
+// skipTo sets the next boundary to the first boundary after seq.
 func (d *digester) skipTo(seq uint64) { d.next = seq - seq%d.every + d.every }
 
 // reset discards the digests of the previous state.
@@ -57,8 +58,9 @@ func (d *digester) reset() {
 	d.list = nil
 }
 
-// take computes the digest at the last boundary up to seq, if wanted. The state must be the one right after it.
-func (d *digester) take(seq uint64, set *collectors.Set, wanted bool) {
+// compute starts hashing the state for the last boundary at or before seq, unless wanted is false
+// or the digester is busy or pausing. The set must not contain any message after that boundary.
+func (d *digester) compute(seq uint64, set *collectors.Set, wanted bool) {
 	d.skipTo(seq)
 	boundary, start := seq-seq%d.every, time.Now()
 	d.mu.Lock()
@@ -72,7 +74,7 @@ func (d *digester) take(seq uint64, set *collectors.Set, wanted bool) {
 		sum := digestOf(sections)
 		d.mu.Lock()
 		defer d.mu.Unlock()
-		d.busy, d.notBefore = false, time.Now().Add(d.restFactor*time.Since(start))
+		d.busy, d.notBefore = false, time.Now().Add(d.pauseFactor*time.Since(start))
 		if d.generation == generation {
 			d.list = append(d.list, Digest{boundary, sum})
 			d.list = slices.Delete(d.list, 0, max(0, len(d.list)-digestsKept))
@@ -98,16 +100,16 @@ func digestOf(sections []codec.Section) string {
 func (d *digester) all() []Digest {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return append([]Digest{}, d.list...) // never nil: JSON would have null
+	return append([]Digest{}, d.list...) // never nil, which JSON would encode as null
 }
 
-// Digests are the digests of an engine, oldest first, with everything that must be equal in another engine for its
-// digests to be comparable.
+// Digests lists an engine's digests, oldest first. Digests from two engines are comparable only if
+// all the other fields are equal.
 type Digests struct {
 	Stream   string            `json:"stream"`
 	Created  time.Time         `json:"created"`
 	Epoch    uint64            `json:"epoch"`
-	Subjects []string          `json:"subjects"` // filter; empty for the whole stream
+	Subjects []string          `json:"subjects"` // subject filter; empty for the whole stream
 	KeyID    string            `json:"key_id"`
 	Version  int               `json:"state_version"`
 	Config   map[string]string `json:"configuration"`
@@ -121,11 +123,12 @@ func (e *Engine) Digests() Digests {
 	at := e.position
 	return Digests{
 		at.Stream, at.Created, at.Epoch, append([]string{}, at.Subjects...), e.cfg.KeyID, collectors.StateVersion,
-		e.counting.CountingSettings(), e.digests.all(),
+		e.active.CountingSettings(), e.digests.all(),
 	}
 }
 
-// digestCollector gives each digest that is kept in a slot of its own, so that the series are always the same ones.
+// digestCollector exports the retained digests as metrics. Each digest is assigned to one of a
+// fixed number of slots, so that new digests do not create new series.
 type digestCollector struct {
 	engine          *Engine
 	value, sequence *prometheus.Desc
@@ -142,12 +145,12 @@ func (c *digestCollector) Describe(ch chan<- *prometheus.Desc) { ch <- c.value; 
 // Collect implements prometheus.Collector.
 func (c *digestCollector) Collect(ch chan<- prometheus.Metric) {
 	slots := map[uint64]Digest{}
-	for _, d := range c.engine.digests.all() { // where marks were left out, two may have the same slot: the later stays
+	for _, d := range c.engine.digests.all() { // if boundaries were skipped, two digests may share a slot, and the later wins
 		slots[d.Sequence/c.engine.digests.every%digestsKept] = d
 	}
-	basis := c.engine.basis()
+	basis := c.engine.digestBasis()
 	for slot, d := range slots {
-		bits, err := strconv.ParseUint(d.SHA256[:12], 16, 64) // as many as a float64 holds exactly
+		bits, err := strconv.ParseUint(d.SHA256[:12], 16, 64) // 48 bits, which a float64 represents exactly
 		if err != nil {
 			panic("BUG: a digest is no hexadecimal number: " + err.Error())
 		}
@@ -157,8 +160,9 @@ func (c *digestCollector) Collect(ch chan<- prometheus.Metric) {
 	}
 }
 
-// basis is a short hash of everything that must be equal for digests to be comparable.
-func (e *Engine) basis() string {
+// digestBasis returns a short hash of everything that must be equal for two digests to be
+// comparable.
+func (e *Engine) digestBasis() string {
 	e.mu.Lock()
 	at, fingerprint := e.position, e.fingerprint
 	e.mu.Unlock()

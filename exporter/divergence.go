@@ -9,33 +9,36 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// divergence searches for the point where the stream departs from the messages applied.
-type divergence struct {
+// divergenceSearch finds the point at which the stream stops matching the messages that the engine
+// has applied.
+type divergenceSearch struct {
 	source  stream.Source
 	at      stream.Position
-	applied []stream.Applied // as far as they are known, oldest first
-	info    stream.Info      // as last seen
-	common  stream.Applied   // last message in both
+	applied []stream.Applied // the applied messages that the history remembers, oldest first
+	info    stream.Info      // the most recently fetched stream information
+	common  stream.Applied   // the last applied message that is also in the stream
 }
 
-// lost returns how many of the messages applied the stream no longer has.
-func (d *divergence) lost() uint64 {
+// lost returns the number of messages that were applied after the common message.
+func (d *divergenceSearch) lost() uint64 {
 	newest := d.applied[len(d.applied)-1]
 	return newest.Count - min(newest.Count, d.common.Count)
 }
 
-type verdict int
+// comparison is the result of comparing an applied message with the stream's message at the same
+// sequence number.
+type comparison int
 
 const (
-	same verdict = iota
+	same comparison = iota
 	different
-	gone // deleted, or dropped by the stream's limits: proves nothing
+	gone // the message was deleted or dropped by the stream's limits, so the comparison is inconclusive
 )
 
-// find sets common. Two histories share a beginning and differ from there on, so a binary search finds the last known
-// message that the stream still has.
-func (d *divergence) find(ctx context.Context) error {
-	lo, hi := -1, len(d.applied) // same up to lo, different from hi on
+// find sets d.common. The old and new histories share a prefix and differ after it, so a binary
+// search finds the last remembered message that the stream still has.
+func (d *divergenceSearch) find(ctx context.Context) error {
+	lo, hi := -1, len(d.applied) // messages up to index lo match, and messages from index hi on differ
 	missing := map[int]bool{}
 	for {
 		i, v, err := d.probe(ctx, lo, hi, missing)
@@ -43,7 +46,7 @@ func (d *divergence) find(ctx context.Context) error {
 		case err != nil:
 			return err
 		case v == gone:
-			return d.settle(ctx, lo, hi)
+			return d.resolveGap(ctx, lo, hi)
 		case v == same:
 			lo = i
 		default:
@@ -52,8 +55,9 @@ func (d *divergence) find(ctx context.Context) error {
 	}
 }
 
-// probe compares the known message nearest to the middle between lo and hi that is not gone.
-func (d *divergence) probe(ctx context.Context, lo, hi int, missing map[int]bool) (int, verdict, error) {
+// probe compares the remembered message that is closest to the midpoint of lo and hi, skipping
+// messages that are gone.
+func (d *divergenceSearch) probe(ctx context.Context, lo, hi int, missing map[int]bool) (int, comparison, error) {
 	middle := (lo + hi) / 2
 	for step := range hi - lo {
 		for _, i := range []int{middle - step, middle + step} {
@@ -70,10 +74,11 @@ func (d *divergence) probe(ctx context.Context, lo, hi int, missing map[int]bool
 	return 0, gone, nil
 }
 
-// newest compares the newest known message that the stream still has; the verdict is gone if there is none.
-func (d *divergence) newest(ctx context.Context) (stream.Applied, verdict, error) {
+// compareNewest compares the newest remembered message that the stream still has. It returns gone
+// if there is no such message.
+func (d *divergenceSearch) compareNewest(ctx context.Context) (stream.Applied, comparison, error) {
 	for _, k := range slices.Backward(d.applied) {
-		if k.Seq < d.info.First { // and so are older ones
+		if k.Seq < d.info.First { // all older messages have been dropped too
 			break
 		}
 		if v, err := d.compare(ctx, k); err != nil || v != gone {
@@ -83,7 +88,7 @@ func (d *divergence) newest(ctx context.Context) (stream.Applied, verdict, error
 	return stream.Applied{}, gone, nil
 }
 
-func (d *divergence) compare(ctx context.Context, k stream.Applied) (verdict, error) {
+func (d *divergenceSearch) compare(ctx context.Context, k stream.Applied) (comparison, error) {
 	m, err := d.next(ctx, k.Seq-1)
 	switch {
 	case err != nil:
@@ -96,32 +101,34 @@ func (d *divergence) compare(ctx context.Context, k stream.Applied) (verdict, er
 	return gone, nil
 }
 
-// next returns the first message after a sequence.
-func (d *divergence) next(ctx context.Context, seq uint64) (m *stream.Message, err error) {
+// next returns the first message after seq.
+func (d *divergenceSearch) next(ctx context.Context, seq uint64) (m *stream.Message, err error) {
 	at := d.at
 	at.Seq = seq
 	m, d.info, err = d.source.Ahead(ctx, at)
 	return m, err
 }
 
-// settle handles the messages between the last known one that is the same and the first that differs.
-func (d *divergence) settle(ctx context.Context, lo, hi int) error {
+// resolveGap sets d.common, given the indexes of the last remembered message that matches and the
+// first that differs. The history may have omitted messages between those two.
+func (d *divergenceSearch) resolveGap(ctx context.Context, lo, hi int) error {
 	if lo < 0 {
-		return unrelated{fmt.Errorf("the stream has none of the %d messages that the checkpoint can identify", len(d.applied))}
+		return unrelatedStreamError{fmt.Errorf("the stream has none of the %d messages that the checkpoint can identify", len(d.applied))}
 	}
 	d.common = d.applied[lo]
 	if hi == len(d.applied) || d.applied[hi].Count-d.common.Count == uint64(hi-lo) {
-		return nil // everything applied in between is gone
+		return nil // the history omits nothing between lo and hi, and all those messages are gone
 	}
-	return d.narrow(ctx, d.common, d.applied[hi])
+	return d.bisectByTime(ctx, d.common, d.applied[hi])
 }
 
-// narrow finds the last common message between two known ones by stored time: anything stored later than every message
-// applied is new. If the broker's clock went back, a new message would look old; where that can be seen, it is an error.
-func (d *divergence) narrow(ctx context.Context, lo, hi stream.Applied) error {
+// bisectByTime finds the last common message between lo and hi by comparing stored times. A message
+// that was stored after the newest applied message must be new. If the broker's clock went
+// backwards, a new message would look old, so bisectByTime returns an error when it detects that.
+func (d *divergenceSearch) bisectByTime(ctx context.Context, lo, hi stream.Applied) error {
 	newest := d.applied[len(d.applied)-1].Time
-	back := func(m *stream.Message) error {
-		return unrelated{fmt.Errorf("between messages %d and %d the stored times go back, at message %d to %s", lo.Seq, hi.Seq, m.Seq,
+	clockError := func(m *stream.Message) error {
+		return unrelatedStreamError{fmt.Errorf("between messages %d and %d the stored times go back, at message %d to %s", lo.Seq, hi.Seq, m.Seq,
 			time.Unix(0, m.Time).UTC())}
 	}
 	m, err := d.next(ctx, hi.Seq-1)
@@ -129,9 +136,9 @@ func (d *divergence) narrow(ctx context.Context, lo, hi stream.Applied) error {
 	case err != nil:
 		return err
 	case m != nil && m.Time <= newest:
-		return back(m)
+		return clockError(m)
 	}
-	common, end := lo, hi.Seq // common is old; the message at end is new or was never stored
+	common, end := lo, hi.Seq // common is an old message; the message at end is new or was never stored
 	for end-common.Seq > 1 {
 		middle := common.Seq + (end-common.Seq)/2
 		m, err := d.next(ctx, middle-1)
@@ -141,7 +148,7 @@ func (d *divergence) narrow(ctx context.Context, lo, hi stream.Applied) error {
 		case m == nil || m.Seq >= end || m.Time > newest:
 			end = middle
 		case m.Time < common.Time:
-			return back(m)
+			return clockError(m)
 		default:
 			common = stream.NewApplied(m, lo.Count+m.Seq-lo.Seq)
 		}

@@ -1,13 +1,18 @@
-// Package exporter runs the fold: it reads messages from a source, folds them into the state of the collectors, and
-// keeps state and position in checkpoints.
+// Package exporter contains the engine, which reads messages from a stream, applies them to the KPI
+// state, and saves the state and the stream position in checkpoints. It contains no HTTP handling
+// and no KPI rules.
 //
-// The path of a message: a Source delivers it (package jetstream). One goroutine has its batch
-// decoded (package event) while another folds the one before: Engine.fold passes what was decoded to collectors.Set.Fold, whose
-// modules count it. Engine.Read shows the state between two batches to a scrape (package web), which renders it (package
-// expose). One mutex, held for a batch, lets scrapes and checkpoints read. Nothing here knows HTTP or the rules of a KPI.
+// A [stream.Source], implemented by package jetstream, delivers messages in batches. One goroutine
+// decodes the next batch while another passes the events of the current batch to
+// collectors.Set.Apply, whose modules count them. The engine holds a single mutex for the duration
+// of a batch. Checkpoints and scrapes take the same mutex, so they always see the state between two
+// batches. Package web reads the state through [Engine.Read], and package expose renders it.
 //
-// Exactly-once counting rests on three rules. State and position are in one checkpoint, so a restart continues right
-// after the last message in the state. Nothing is shown until everything stored at the start is folded, so no scrape
-// sees a counter lower than before a crash. And a stream other than the checkpoint's is never folded into the state
-// unless a policy says so.
+// The hard invariant is that every message is counted exactly once and that no scraped counter ever
+// decreases. Three rules ensure this. First, the state and the position are saved in the same
+// checkpoint, so a restart continues right after the last message in the state. Second, KPIs are
+// withheld until the engine has caught up. This means that it has applied every message that was in
+// the stream at startup, and has reached the scrape watermark, which is the persisted position of
+// the last scrape. Third, messages from a stream other than the checkpoint's stream are applied
+// only if the mismatch policy allows it.
 package exporter

@@ -11,66 +11,70 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// TracedSource begins the source of events that a receiver made of traces.
+// TraceSourcePrefix is the prefix of the source attribute of events that a receiver derived from
+// traces.
 const TracedSource = "/opentelemetry/"
 
 const (
-	// chatsCompared is how many chats are known: the two messages of a turn come within seconds.
-	chatsCompared = 4096
-	// doubledFor is how long the first page says so, after the last message that came twice.
-	doubledFor = time.Hour
-	maxDoubled = 100 // assistants
+	// trackedChats is the size of the table of recent chats. It can be small, because the two
+	// copies of a message arrive within seconds of each other.
+	trackedChats = 4096
+	// doubleCountWarningTTL is how long the status page warns about a bot after its last
+	// double-counted message.
+	doubleCountWarningTTL = time.Hour
+	maxDoubleCountedBots  = 100 // maximum number of bots tracked
 )
 
-// doubles finds assistants whose chats come from traces and as events of their own, which counts each message twice. It is in no
-// checkpoint, and does nothing until users' messages come from traces.
-type doubles struct {
-	seed  maphash.Seed
-	chats []heardFrom      // by hash; a later chat takes the place of an earlier one
-	found map[string]int64 // when it was last seen of an assistant, in stored time
+// doubleCountDetector finds bots whose chats arrive both as traces and as events, which causes each
+// message to be counted twice. It stays inactive until it sees a user message derived from traces,
+// and it is not saved in checkpoints.
+type doubleCountDetector struct {
+	seed     maphash.Seed
+	chats    []chatSources    // indexed by hash; on a collision, the newer chat replaces the older chat
+	lastSeen map[string]int64 // stored time of each bot's last double-counted message
 }
 
-// heardFrom is a chat and where messages of its user came from.
-type heardFrom struct {
+// chatSources records whether a chat's user messages have arrived as traces, as events, or both.
+type chatSources struct {
 	chat           uint64
 	traces, events bool
 }
 
-// hear takes a message of a user that was counted.
-func (d *doubles) hear(e *event.Event, stored int64, log *slog.Logger) {
+// observe records the source of a user message that was counted.
+func (d *doubleCountDetector) observe(e *event.Event, stored int64, log *slog.Logger) {
 	traced := strings.HasPrefix(e.Source, TracedSource)
 	if d.chats == nil {
 		if !traced {
 			return
 		}
-		d.seed, d.chats, d.found = maphash.MakeSeed(), make([]heardFrom, chatsCompared), map[string]int64{}
+		d.seed, d.chats, d.lastSeen = maphash.MakeSeed(), make([]chatSources, trackedChats), map[string]int64{}
 	}
 	chat := maphash.Comparable(d.seed, [2]string{e.Bot, e.Chat})
-	at := &d.chats[chat%chatsCompared]
-	if at.chat != chat {
-		*at = heardFrom{chat: chat}
+	slot := &d.chats[chat%trackedChats]
+	if slot.chat != chat {
+		*slot = chatSources{chat: chat}
 	}
-	at.traces, at.events = at.traces || traced, at.events || !traced
-	if !at.traces || !at.events {
+	slot.traces, slot.events = slot.traces || traced, slot.events || !traced
+	if !slot.traces || !slot.events {
 		return
 	}
-	if _, known := d.found[e.Bot]; !known {
-		if len(d.found) == maxDoubled {
+	if _, known := d.lastSeen[e.Bot]; !known {
+		if len(d.lastSeen) == maxDoubleCountedBots {
 			return
 		}
 		log.Warn("chats count twice: "+DoubledCure, "bot", e.Bot)
 	}
-	d.found[strings.Clone(e.Bot)] = stored
+	d.lastSeen[strings.Clone(e.Bot)] = stored
 }
 
-// DoubledCure follows the name of an assistant whose chats count twice.
+// DoubleCountHint explains why a bot's chats are counted twice and how to fix it.
 const DoubledCure = "users' messages come from traces and as events; send no events of these chats, or take them no longer from traces, " +
 	"by bot.chats=true or --chats"
 
-// now returns the assistants of which it was seen lately.
-func (d *doubles) now(clock int64) (bots []string) {
-	for _, bot := range slices.Sorted(maps.Keys(d.found)) {
-		if clock-d.found[bot] < int64(doubledFor) {
+// recentBots returns the bots whose messages have recently been counted twice.
+func (d *doubleCountDetector) recentBots(now int64) (bots []string) {
+	for _, bot := range slices.Sorted(maps.Keys(d.lastSeen)) {
+		if now-d.lastSeen[bot] < int64(doubleCountWarningTTL) {
 			bots = append(bots, bot)
 		}
 	}

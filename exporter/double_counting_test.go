@@ -15,55 +15,55 @@ import (
 )
 
 // An assistant is named once when users' messages of a chat come both from traces and as events, and for as long as that goes on.
-func TestDoubles(t *testing.T) {
+func TestDoubleCountedChatsAreReportedPerBot(t *testing.T) {
 	start := time.Unix(1_800_000_000, 0)
 	b := newBroker(nil)
-	r := run(t, quick(), b, &shelf{})
+	r := run(t, testConfig(), b, &memoryStore{})
 	seq := uint64(0)
-	says := func(source, bot, chat string, after time.Duration) {
+	send := func(source, bot, chat string, after time.Duration) {
 		t.Helper()
 		seq++
 		e := event.Event{
 			Kind: event.MessageUser, ID: fmt.Sprint(seq), Source: source, Bot: bot, Channel: "web", Chat: chat, User: "u-" + chat,
 		}
 		b.publish(stream.Message{Seq: seq, Time: start.Add(after).UnixNano(), Data: e.AppendJSON(nil, "")})
-		r.live(seq)
+		r.waitLive(seq)
 	}
-	says("/bots/shop", "shop", "c-1", 0)
-	says("/opentelemetry/bank", "bank", "c-1", time.Second) // another chat, though it has the same id
+	send("/bots/shop", "shop", "c-1", 0)
+	send("/opentelemetry/bank", "bank", "c-1", time.Second) // another chat, though it has the same id
 	for i := range 3 {
-		says("/bots/shop", "shop", "c-2", 2*time.Second)
-		says("/opentelemetry/bank", "bank", fmt.Sprint(i), 2*time.Second)
+		send("/bots/shop", "shop", "c-2", 2*time.Second)
+		send("/opentelemetry/bank", "bank", fmt.Sprint(i), 2*time.Second)
 	}
 	require.Empty(t, r.Status().Doubled)
 	require.NotContains(t, r.log.String(), "count twice")
 
-	says("/opentelemetry/shop", "shop", "c-2", 3*time.Second)
+	send("/opentelemetry/shop", "shop", "c-2", 3*time.Second)
 	require.Equal(t, []string{"shop"}, r.Status().Doubled)
-	says("/opentelemetry/bank", "bank", "c-3", 3*time.Second)
-	says("/bots/bank", "bank", "c-3", 3*time.Second)
-	says("/bots/shop", "shop", "c-2", 30*time.Minute)
+	send("/opentelemetry/bank", "bank", "c-3", 3*time.Second)
+	send("/bots/bank", "bank", "c-3", 3*time.Second)
+	send("/bots/shop", "shop", "c-2", 30*time.Minute)
 	require.Equal(t, []string{"bank", "shop"}, r.Status().Doubled)
-	says("/bots/shop", "shop", "c-4", 62*time.Minute)
+	send("/bots/shop", "shop", "c-4", 62*time.Minute)
 	require.Equal(t, []string{"shop"}, r.Status().Doubled, "that of the other one has ended")
 	require.Equal(t, 1, strings.Count(r.log.String(), "bot=shop"))
 	require.Equal(t, 1, strings.Count(r.log.String(), "bot=bank"))
 }
 
 // However many chats there are, none is taken for another, and no more assistants are remembered than a page can name.
-func TestManyChatsAreNoDoubles(t *testing.T) {
-	var d doubles
+func TestDoubleCountDetectorIsBoundedWithoutFalsePositives(t *testing.T) {
+	var d doubleCountDetector
 	log := slog.New(slog.DiscardHandler)
-	hear := func(source, bot string, chat int) {
-		d.hear(&event.Event{Source: source, Bot: bot, Chat: strconv.Itoa(chat)}, 1, log)
+	observe := func(source, bot string, chat int) {
+		d.observe(&event.Event{Source: source, Bot: bot, Chat: strconv.Itoa(chat)}, 1, log)
 	}
-	for i := range 4 * chatsCompared {
-		hear([]string{TracedSource + "shop", "/shop"}[i%2], "shop", i)
+	for i := range 4 * trackedChats {
+		observe([]string{TracedSource + "shop", "/shop"}[i%2], "shop", i)
 	}
-	require.Empty(t, d.now(1))
-	for i := range 2 * maxDoubled {
-		hear(TracedSource+"x", fmt.Sprint("bot", i), 1)
-		hear("/x", fmt.Sprint("bot", i), 1)
+	require.Empty(t, d.recentBots(1))
+	for i := range 2 * maxDoubleCountedBots {
+		observe(TracedSource+"x", fmt.Sprint("bot", i), 1)
+		observe("/x", fmt.Sprint("bot", i), 1)
 	}
-	require.Len(t, d.now(1), maxDoubled)
+	require.Len(t, d.recentBots(1), maxDoubleCountedBots)
 }

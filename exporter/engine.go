@@ -14,54 +14,55 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// Engine owns the state. It folds the messages of a source into it, keeps checkpoints, and lets scrapes read it between
-// two batches.
+// Engine owns the KPI state. It applies the messages from a source to the state, writes
+// checkpoints, and lets scrapes read the state between two batches.
 type Engine struct {
 	cfg          config.Config
-	source       stream.Source // since Run
+	source       stream.Source // set by Run
 	store        Store
 	log          *slog.Logger
 	metrics      *selfMetrics
-	partition    *partitionCheck // only the folding goroutine uses it; nil without partitions
+	partition    *partitionCheck // used only by the goroutine that applies messages; nil if the stream is not partitioned
 	checkpointer *checkpointer
-	shown        lastPage
+	watermark    scrapeWatermark
 	digests      digester
-	shortSince   time.Time // when a replicated stream was first seen to end too early; zero while it does not
+	shortSince   time.Time // when a replicated stream was first seen to be missing its tail; zero if it is complete
 	reloading    sync.Mutex
-	damaged      error // why no checkpoint could be read; nil once counting has started again
-	anew         bool  // there was no checkpoint to go on from
+	loadErr      error // why no checkpoint could be loaded; reset to nil once recounting has started
+	freshStart   bool  // whether the engine started without a checkpoint
 
-	decodeBy atomic.Pointer[event.Config] // as counting has it: what is read ahead takes no lock
+	decoderConfig atomic.Pointer[event.Config] // mirrors active.Events, so that the prefetch goroutine needs no lock
 
-	mu          sync.Mutex    // guards the fields below; held for a batch, a copy for a scrape, or a freeze for a checkpoint
-	counting    config.Config // settings that the state is made with: at first those of the checkpoint
-	fingerprint string        // of counting
-	changing    bool          // the configured settings are others, and not in force
-	kept        bool          // a checkpoint says since when the settings hold
-	set         *collectors.Set
-	position    stream.Position
-	history     history
-	rejects     rejects
-	doubles     doubles
-	clocks      clocks
-	gate        uint64 // messages that must be applied before anything is shown, because pages showed as many before
-	lost        uint64 // messages that were applied or shown before the broker lost them
-	status      Status
+	mu              sync.Mutex    // guards the fields below; held while applying a batch or copying the state
+	active          config.Config // the settings in effect, which are initially the checkpoint's settings
+	fingerprint     string        // fingerprint of active
+	settingsPending bool          // whether cfg differs from active and has yet to take effect
+	settingsSaved   bool          // whether a checkpoint records the last settings change
+	set             *collectors.Set
+	position        stream.Position
+	history         history
+	rejects         rejectHistory
+	doubleCounts    doubleCountDetector
+	clockSkew       clockSkewDetector
+	gate            uint64 // KPIs are withheld until position.Count reaches this value, which earlier scrapes had reached
+	lost            uint64 // number of messages that the broker lost after they had been applied or scraped
+	status          Status
 }
 
-// New returns an Engine that continues from the newest checkpoint of the store. It fails when that checkpoint does not
-// fit the configuration: continuing would mix numbers with different meanings.
+// New returns an Engine that continues from the newest checkpoint in the store. It fails if that
+// checkpoint is incompatible with the configuration, because continuing would mix incompatible
+// data.
 func New(cfg config.Config, store Store, log *slog.Logger) (*Engine, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
 	e := &Engine{
-		cfg: cfg, store: store, log: log, kept: true,
+		cfg: cfg, store: store, log: log, settingsSaved: true,
 		set:     collectors.New(cfg.KPIs),
 		status:  Status{Phase: PhaseConnecting},
-		digests: digester{every: digestEvery, restFactor: digestRestFactor},
+		digests: digester{every: digestInterval, pauseFactor: digestPauseFactor},
 	}
-	e.countBy(cfg)
+	e.activate(cfg)
 	e.metrics = newSelfMetrics(e)
 	if cfg.Partition.Any() {
 		e.partition = &partitionCheck{partition: cfg.Partition, misplaced: e.metrics.misplaced, log: log}
@@ -70,7 +71,7 @@ func New(cfg config.Config, store Store, log *slog.Logger) (*Engine, error) {
 	if err := e.restore(); err != nil {
 		return nil, err
 	}
-	e.restoreShown()
+	e.restoreWatermark()
 	return e, nil
 }
 
@@ -78,26 +79,26 @@ func (e *Engine) restore() error {
 	cp, err := e.store.Load()
 	switch {
 	case errors.Is(err, ErrNoCheckpoint):
-		e.anew = true
+		e.freshStart = true
 		return nil
 	case errors.Is(err, ErrDamaged):
-		e.anew, e.damaged = true, err
+		e.freshStart, e.loadErr = true, err
 		e.log.Error("found no intact checkpoint", "err", err)
 		return nil
 	}
 	if err != nil {
 		return fmt.Errorf("load checkpoint: %w", err)
 	}
-	set, counting, err := cp.open(e.cfg)
+	set, counting, err := cp.restoreState(e.cfg)
 	if err != nil {
 		return err
 	}
 	e.set = set
-	e.countBy(counting)
-	if e.cfg = e.cfg.WithLegacyDefaults(e.counting.Former); e.cfg.Former {
+	e.activate(counting)
+	if e.cfg = e.cfg.WithLegacyDefaults(e.active.Legacy); e.cfg.Legacy {
 		e.log.Info("the settings of messengers stay as they were; to have those of a new installation, configure them", "new", config.MessengerDefaults())
 	}
-	e.changing = e.cfg.ChangesFrom(e.counting) != ""
+	e.settingsPending = e.cfg.ChangesFrom(e.active) != ""
 	e.position, e.lost = cp.Position, cp.Lost
 	e.gate = cp.Count + max(cp.Gate, cp.Seq) - cp.Seq
 	e.history.restore(cp.History)
@@ -106,14 +107,15 @@ func (e *Engine) restore() error {
 	return nil
 }
 
-// countBy makes the state with these settings from now on.
-func (e *Engine) countBy(c config.Config) {
-	e.counting, e.fingerprint = c, c.Fingerprint()
-	e.decodeBy.Store(&c.Events)
+// activate makes c the settings in effect for all subsequent messages.
+func (e *Engine) activate(c config.Config) {
+	e.active, e.fingerprint = c, c.Fingerprint()
+	e.decoderConfig.Store(&c.Events)
 }
 
-// fold applies one batch. State and position change together.
-func (e *Engine) fold(b *decoded) {
+// applyBatch applies a batch of messages. It holds the lock throughout, so that the state and the
+// position change atomically.
+func (e *Engine) applyBatch(b *decodedBatch) {
 	start := time.Now()
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -123,49 +125,49 @@ func (e *Engine) fold(b *decoded) {
 			e.metrics.redelivered.Inc()
 			continue
 		}
-		if e.changing && e.owed() == 0 {
-			e.change()
+		if e.settingsPending && e.behindWatermark() == 0 {
+			e.applyPendingSettings()
 		}
-		if by := e.decodeBy.Load(); b.by != by { // the settings have changed since
-			b.decode(by)
+		if decoderCfg := e.decoderConfig.Load(); b.config != decoderCfg { // the settings changed after the batch was decoded
+			b.decode(decoderCfg)
 		}
-		if m.Seq > e.digests.next { // no message at the boundary
-			e.digests.take(m.Seq-1, e.set, e.status.CaughtUp)
+		if m.Seq > e.digests.next { // the digest boundary fell in a gap between messages
+			e.digests.compute(m.Seq-1, e.set, e.status.CaughtUp)
 		}
 		if lost := m.Seq - e.position.Seq - 1; lost > 0 && len(e.status.stream.Subjects) == 0 {
 			e.set.Lost(lost)
 		}
-		if e.apply(m, &b.meanings[i]); m.Seq <= e.status.shown {
+		if e.applyMessage(m, &b.results[i]); m.Seq <= e.status.watermarkSeq {
 			e.status.ShownBefore = e.set.Clock()
 		}
 		if m.Seq == e.digests.next {
-			e.digests.take(m.Seq, e.set, e.status.CaughtUp)
+			e.digests.compute(m.Seq, e.set, e.status.CaughtUp)
 		}
 	}
-	e.progress(b.Batch)
+	e.recordProgress(b.Batch)
 	e.checkpointer.applied(e.position.Seq)
-	e.metrics.fold.Observe(time.Since(start).Seconds())
+	e.metrics.batchDuration.Observe(time.Since(start).Seconds())
 }
 
-func (e *Engine) apply(m *stream.Message, is *meaning) {
+func (e *Engine) applyMessage(m *stream.Message, result *decodeResult) {
 	counted := false
 	if !m.Skip {
-		if is.reject != nil {
-			e.rejects.add(m, *is.reject, e.log)
-		} else if e.partition != nil && !is.event.IsTick() {
-			e.partition.check(m, &is.event)
+		if result.reject != nil {
+			e.rejects.add(m, *result.reject, e.log)
+		} else if e.partition != nil && !result.event.IsTick() {
+			e.partition.check(m, &result.event)
 		}
-		counted = e.set.Fold(m.Time, &is.event, is.reject) == collectors.Counted
+		counted = e.set.Fold(m.Time, &result.event, result.reject) == collectors.Counted
 		if counted {
-			s := &e.counting.KPIs.Session
-			e.clocks.hear(&is.event, m.Time, s.MaxPast, s.MaxFuture)
+			s := &e.active.KPIs.Session
+			e.clockSkew.observe(&result.event, m.Time, s.MaxPast, s.MaxFuture)
 		}
-		if counted && is.event.Kind == event.MessageUser {
-			e.doubles.hear(&is.event, m.Time, e.log)
+		if counted && result.event.Kind == event.MessageUser {
+			e.doubleCounts.observe(&result.event, m.Time, e.log)
 		}
 	}
-	if !counted && e.owed() > 0 && m.Seq > e.status.shown {
-		e.gate++ // only an event takes the place of one that was shown
+	if !counted && e.behindWatermark() > 0 && m.Seq > e.status.watermarkSeq {
+		e.gate++ // only a counted event can make up for a scraped message that is missing
 	}
 	e.position.Applied = stream.NewApplied(m, e.history.count+1)
 	e.history.add(e.position.Applied)
@@ -178,25 +180,27 @@ func (e *Engine) Position() stream.Position {
 	return e.position
 }
 
-// Read calls f with the state between two batches, unless KPIs may not be shown, and returns the status of that moment. The
-// fold waits meanwhile: f must be quick, and must not retain the state.
+// Read calls f with the state between two batches and returns the status at that moment. It does
+// not call f while KPIs are withheld. No messages are applied while f runs, so f must be fast. It
+// must not retain the state.
 func (e *Engine) Read(f func(*collectors.Set)) Status {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	s := e.current()
+	s := e.statusLocked()
 	if s.Shows() {
 		f(e.set)
 	}
 	return s
 }
 
-// freeze returns the state as a checkpoint, with its counters. It fails when a counter is lower than in since.
-func (e *Engine) freeze(since *counters) (*Checkpoint, *counters, error) {
+// freeze returns a checkpoint of the current state and a snapshot of its counters. It returns an
+// error if any counter is lower than in since.
+func (e *Engine) freeze(since *counterSnapshot) (*Checkpoint, *counterSnapshot, error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	now := readCounters(e.set)
 	cp := &Checkpoint{
-		Position: e.position, Fingerprint: e.fingerprint, KeyID: e.cfg.KeyID, Gate: e.position.Seq + e.owed(), Lost: e.lost,
+		Position: e.position, Fingerprint: e.fingerprint, KeyID: e.cfg.KeyID, Gate: e.position.Seq + e.behindWatermark(), Lost: e.lost,
 		Sections: e.set.Sections(), History: e.history.list(),
 	}
 	err := now.decreased(since)

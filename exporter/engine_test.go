@@ -20,12 +20,12 @@ import (
 )
 
 // No KPI is shown, and the exporter is not ready, until everything that was stored before the start is applied.
-func TestCatchUpGate(t *testing.T) {
-	all := stored(1200)
+func TestKPIsAreWithheldUntilCaughtUp(t *testing.T) {
+	all := simulatedMessages(1200)
 	b := newBroker(all[:1000])
-	b.hold = 500
-	r := run(t, quick(), b, &shelf{})
-	r.applied(500)
+	b.deliverUpTo = 500
+	r := run(t, testConfig(), b, &memoryStore{})
+	r.waitApplied(500)
 	gated := func() {
 		t.Helper()
 		ok, text := r.Status().Ready()
@@ -33,7 +33,7 @@ func TestCatchUpGate(t *testing.T) {
 		require.Regexp(t, `catching_up: \d+ messages remain, about \d+`, text)
 		require.Positive(t, r.value(self.ReplayRate))
 		require.Positive(t, r.value(self.ReplayLeft))
-		require.False(t, r.shown())
+		require.False(t, r.servesKPIs())
 		require.Zero(t, r.value(self.Ready))
 	}
 	gated()
@@ -41,124 +41,124 @@ func TestCatchUpGate(t *testing.T) {
 	require.EqualValues(t, 500, r.value(self.Lag))
 
 	b.publish(all[1000:]...) // which the gate need not wait for
-	b.change(func(b *broker) { b.hold = 999 })
-	r.applied(999)
+	b.change(func(b *fakeBroker) { b.deliverUpTo = 999 })
+	r.waitApplied(999)
 	gated()
 	require.EqualValues(t, 1, r.value(self.ReplayRemaining))
 
-	b.change(func(b *broker) { b.hold = 1000 })
-	r.live(1000)
+	b.change(func(b *fakeBroker) { b.deliverUpTo = 1000 })
+	r.waitLive(1000)
 	require.True(t, r.ready())
-	require.True(t, r.shown())
+	require.True(t, r.servesKPIs())
 	require.EqualValues(t, 1, r.value(self.Ready))
 	require.Zero(t, r.value(self.ReplayRemaining))
 	require.Zero(t, r.value(self.ReplayLeft))
-	b.change(func(b *broker) { b.hold = 0 })
-	r.live(1200)
-	r.equals(oracle(quick(), all))
+	b.change(func(b *fakeBroker) { b.deliverUpTo = 0 })
+	r.waitLive(1200)
+	r.requireState(oracle(testConfig(), all))
 	require.NoError(t, r.close())
 }
 
 // A restart goes on from the checkpoint behind the same gate.
-func TestCatchUpGateAfterRestart(t *testing.T) {
-	all, store := stored(600), &shelf{}
-	r := run(t, quick(), newBroker(all[:300]), store)
-	r.live(300)
+func TestKPIsAreWithheldAfterRestartUntilCaughtUp(t *testing.T) {
+	all, store := simulatedMessages(600), &memoryStore{}
+	r := run(t, testConfig(), newBroker(all[:300]), store)
+	r.waitLive(300)
 	require.NoError(t, r.close())
 	b := newBroker(all)
-	b.hold = 599
-	r = run(t, quick(), b, store)
-	r.applied(599)
-	require.False(t, r.shown())
-	b.change(func(b *broker) { b.hold = 0 })
-	r.live(600)
-	require.True(t, r.shown())
-	r.equals(oracle(quick(), all))
+	b.deliverUpTo = 599
+	r = run(t, testConfig(), b, store)
+	r.waitApplied(599)
+	require.False(t, r.servesKPIs())
+	b.change(func(b *fakeBroker) { b.deliverUpTo = 0 })
+	r.waitLive(600)
+	require.True(t, r.servesKPIs())
+	r.requireState(oracle(testConfig(), all))
 	require.Equal(t, uint64(300), b.opens[0].Seq)
 }
 
 // The gate opens where it did at the start, also when the source was opened again in between.
-func TestCatchUpGateStays(t *testing.T) {
-	all := stored(300)
+func TestCatchUpTargetSurvivesReconnect(t *testing.T) {
+	all := simulatedMessages(300)
 	b := newBroker(all[:200])
-	b.hold = 100
-	r := run(t, quick(), b, &shelf{})
-	r.applied(100)
-	b.change(func(b *broker) { b.messages, b.nextErr = all, errors.New("broken pipe") })
-	r.until("opened again", func() bool { b.mu.Lock(); defer b.mu.Unlock(); return b.opened == 2 })
-	require.False(t, r.shown())
-	b.change(func(b *broker) { b.hold = 200 })
-	r.live(200)
-	require.True(t, r.shown())
+	b.deliverUpTo = 100
+	r := run(t, testConfig(), b, &memoryStore{})
+	r.waitApplied(100)
+	b.change(func(b *fakeBroker) { b.messages, b.nextErr = all, errors.New("broken pipe") })
+	r.waitFor("opened again", func() bool { b.mu.Lock(); defer b.mu.Unlock(); return b.opened == 2 })
+	require.False(t, r.servesKPIs())
+	b.change(func(b *fakeBroker) { b.deliverUpTo = 200 })
+	r.waitLive(200)
+	require.True(t, r.servesKPIs())
 }
 
 // An empty stream has been caught up with, and so has one whose last messages are not for us.
-func TestNothingToCatchUpWith(t *testing.T) {
-	r := run(t, quick(), newBroker(nil), &shelf{})
-	r.live(0)
-	require.True(t, r.shown())
+func TestEmptyOrFilteredStreamIsCaughtUp(t *testing.T) {
+	r := run(t, testConfig(), newBroker(nil), &memoryStore{})
+	r.waitLive(0)
+	require.True(t, r.servesKPIs())
 	require.NoError(t, r.close())
 
-	b := newBroker(stored(100))
+	b := newBroker(simulatedMessages(100))
 	b.filter = []string{"bot.events.a"}
 	b.messages, b.end = b.messages[:60], 100
-	r = run(t, quick(), b, &shelf{})
-	r.live(60)
-	require.True(t, r.shown())
+	r = run(t, testConfig(), b, &memoryStore{})
+	r.waitLive(60)
+	require.True(t, r.servesKPIs())
 }
 
-func TestGaps(t *testing.T) {
-	all, store := stored(100), &shelf{}
+func TestSequenceGapsAreCountedAsLost(t *testing.T) {
+	all, store := simulatedMessages(100), &memoryStore{}
 	b := newBroker(slices.Clone(all[10:40]))
 	b.first = 11 // what the stream dropped before the first start was never ours
-	r := run(t, quick(), b, store)
-	r.live(40)
+	r := run(t, testConfig(), b, store)
+	r.waitLive(40)
 	require.Zero(t, r.value(collectors.EventsLost))
 
 	b.publish(all[45:60]...) // 41 to 45 are deleted
-	r.live(60)
+	r.waitLive(60)
 	require.EqualValues(t, 5, r.value(collectors.EventsLost))
 	require.NoError(t, r.close())
 
 	b = newBroker(slices.Clone(all[75:]))
 	b.first = 73 // 61 to 72 are purged, 73 to 75 deleted
-	r = run(t, quick(), b, store)
-	r.live(100)
+	r = run(t, testConfig(), b, store)
+	r.waitLive(100)
 	require.EqualValues(t, 5+12+3, r.value(collectors.EventsLost))
-	want := oracle(quick(), all[10:40], all[45:60], all[75:])
+	want := oracle(testConfig(), all[10:40], all[45:60], all[75:])
 	want.Lost(20)
-	r.equals(want)
+	r.requireState(want)
 }
 
 // A purge of everything is a gap as well, also when nothing comes after it.
-func TestPurgedToTheEnd(t *testing.T) {
-	store := &shelf{}
-	r := run(t, quick(), newBroker(stored(40)), store)
-	r.live(40)
+func TestFullPurgeIsCountedAsLostOnce(t *testing.T) {
+	store := &memoryStore{}
+	r := run(t, testConfig(), newBroker(simulatedMessages(40)), store)
+	r.waitLive(40)
 	require.NoError(t, r.close())
 	b := newBroker(nil)
 	b.first = 91
-	r = run(t, quick(), b, store)
-	r.live(90)
+	r = run(t, testConfig(), b, store)
+	r.waitLive(90)
 	require.EqualValues(t, 50, r.value(collectors.EventsLost))
 	require.NoError(t, r.close())
 	require.Equal(t, uint64(90), store.newest().Seq)
-	r = run(t, quick(), b, store)
-	r.live(90)
+	r = run(t, testConfig(), b, store)
+	r.waitLive(90)
 	require.EqualValues(t, 50, r.value(collectors.EventsLost), "counted once")
 }
 
 // What a shared stream dropped since the last message with our subjects may have been others'.
-func TestOthersGaps(t *testing.T) {
-	store := &shelf{}
+func TestDroppedMessagesOfFilteredStreamAreNotLost(t *testing.T) {
+	store := &memoryStore{}
 	for _, first := range []uint64{1, 10_001} {
 		b := newBroker(nil)
 		b.first, b.filter = first, []string{"bot.events.a"}
 		if first == 1 {
-			b.messages = stored(40)
+			b.messages = simulatedMessages(40)
 		}
-		r := run(t, quick(), b, store)
-		r.live(max(first-1, 40))
+		r := run(t, testConfig(), b, store)
+		r.waitLive(max(first-1, 40))
 		require.Zero(t, r.value(collectors.EventsLost))
 		require.NoError(t, r.close())
 	}
@@ -166,17 +166,17 @@ func TestOthersGaps(t *testing.T) {
 
 // The rest of the stream is deleted before it is read: it counts as lost soon after a look, and not with the next message.
 // An edit that asks for another filter is followed.
-func TestDeletedTailInTime(t *testing.T) {
-	b := newBroker(stored(40))
-	r := run(t, quick(watchful), b, &shelf{})
-	r.live(40)
+func TestDeletedTailIsCountedAsLostPromptly(t *testing.T) {
+	b := newBroker(simulatedMessages(40))
+	r := run(t, testConfig(fastWatch), b, &memoryStore{})
+	r.waitLive(40)
 	for _, end := range []uint64{90, 95} {
-		b.change(func(b *broker) { b.end = end })
-		r.live(end)
+		b.change(func(b *fakeBroker) { b.end = end })
+		r.waitLive(end)
 		require.EqualValues(t, end-40, r.value(collectors.EventsLost), "counted once")
 	}
-	b.change(func(b *broker) { b.end, b.filter = 99, []string{"bot.events.a"} })
-	r.until("read with the filter", func() bool { return len(r.Position().Subjects) > 0 })
+	b.change(func(b *fakeBroker) { b.end, b.filter = 99, []string{"bot.events.a"} })
+	r.waitFor("read with the filter", func() bool { return len(r.Position().Subjects) > 0 })
 	require.EqualValues(t, 55, r.value(collectors.EventsLost), "it may not have been ours")
 	var checks progressChecks
 	require.Equal(t, time.Minute, checks.next(time.Minute))
@@ -186,66 +186,68 @@ func TestDeletedTailInTime(t *testing.T) {
 
 // With a filter, holes are messages of others.
 func TestFilteredStreamHasNoGaps(t *testing.T) {
-	all := stored(50)
+	all := simulatedMessages(50)
 	b := newBroker(append(all[:10:10], all[20:]...))
 	b.filter = []string{"bot.events.a"}
-	r := run(t, quick(), b, &shelf{})
-	r.live(50)
+	r := run(t, testConfig(), b, &memoryStore{})
+	r.waitLive(50)
 	require.Zero(t, r.value(collectors.EventsLost))
 	require.NoError(t, r.close())
 	require.Equal(t, []string{"bot.events.a"}, r.Position().Subjects)
 }
 
-func TestRedeliveredMessagesAreLeftOut(t *testing.T) {
-	all := stored(300)
+func TestRedeliveredMessagesAreSkipped(t *testing.T) {
+	all := simulatedMessages(300)
 	b := newBroker(all[:200])
 	b.batch = 50
-	r := run(t, quick(), b, &shelf{})
-	r.live(200)
-	b.change(func(b *broker) { b.repeat = 20 })
+	r := run(t, testConfig(), b, &memoryStore{})
+	r.waitLive(200)
+	b.change(func(b *fakeBroker) { b.repeat = 20 })
 	b.publish(all[200:]...)
-	r.live(300)
+	r.waitLive(300)
 	require.EqualValues(t, 20, r.value(self.Redelivered))
-	r.equals(oracle(quick(), all))
+	r.requireState(oracle(testConfig(), all))
 }
 
 // Markers that the server puts into a stream move the position and nothing else.
-func TestSkippedMessages(t *testing.T) {
-	all := stored(30)
-	want := oracle(quick(), all[:10], all[11:])
+func TestServerMarkersOnlyAdvancePosition(t *testing.T) {
+	all := simulatedMessages(30)
+	want := oracle(testConfig(), all[:10], all[11:])
 	all[10].Skip = true
-	r := run(t, quick(), newBroker(all), &shelf{})
-	r.live(30)
-	r.equals(want)
+	r := run(t, testConfig(), newBroker(all), &memoryStore{})
+	r.waitLive(30)
+	r.requireState(want)
 }
 
 // A source that fails is opened again, at the position, and KPIs stay on show.
-func TestInterruptedSource(t *testing.T) {
-	all := stored(200)
+func TestFailedSourceIsReopenedWhileKPIsAreServed(t *testing.T) {
+	all := simulatedMessages(200)
 	b := newBroker(all[:100])
-	r := run(t, quick(), b, &shelf{})
-	r.live(100)
-	b.change(func(b *broker) { b.nextErr, b.openErr = errors.New("broken pipe"), errors.New("connection refused") })
-	r.phase(PhaseInterrupted)
-	r.until("reason is told", func() bool {
+	r := run(t, testConfig(), b, &memoryStore{})
+	r.waitLive(100)
+	b.change(func(b *fakeBroker) {
+		b.nextErr, b.openErr = errors.New("broken pipe"), errors.New("connection refused")
+	})
+	r.waitPhase(PhaseInterrupted)
+	r.waitFor("reason is told", func() bool {
 		ok, text := r.Status().Ready()
 		return !ok && text == "interrupted: connection refused"
 	})
-	require.True(t, r.shown())
+	require.True(t, r.servesKPIs())
 	b.publish(all[100:]...)
-	b.change(func(b *broker) { b.openErr = nil })
-	r.live(200)
-	r.equals(oracle(quick(), all))
+	b.change(func(b *fakeBroker) { b.openErr = nil })
+	r.waitLive(200)
+	r.requireState(oracle(testConfig(), all))
 	require.Equal(t, uint64(100), b.opens[len(b.opens)-1].Seq)
 }
 
-func TestStreamDeleted(t *testing.T) {
-	b := newBroker(stored(100))
-	r := run(t, quick(watchful), b, &shelf{})
-	r.live(100)
+func TestKPIsAreServedAfterStreamIsDeleted(t *testing.T) {
+	b := newBroker(simulatedMessages(100))
+	r := run(t, testConfig(fastWatch), b, &memoryStore{})
+	r.waitLive(100)
 	before := r.metrics()
-	b.change(func(b *broker) { b.gone = true })
-	r.phase(PhaseNoStream)
+	b.change(func(b *fakeBroker) { b.gone = true })
+	r.waitPhase(PhaseNoStream)
 	ok, text := r.Status().Ready()
 	require.False(t, ok)
 	require.Contains(t, text, "no_stream")
@@ -254,20 +256,20 @@ func TestStreamDeleted(t *testing.T) {
 }
 
 // What is for others at the end of the stream is no reason to open the source again and again, nor not to be ready.
-func TestNothingMoreForUs(t *testing.T) {
-	b := newBroker(stored(10))
+func TestFilteredTailDoesNotRestartConsumer(t *testing.T) {
+	b := newBroker(simulatedMessages(10))
 	b.filter = []string{"bot.events.a"}
-	r := run(t, quick(watchful), b, &shelf{})
-	r.live(10)
+	r := run(t, testConfig(fastWatch), b, &memoryStore{})
+	r.waitLive(10)
 	for _, last := range []uint64{25, 40} {
-		b.change(func(b *broker) { b.end, b.checks = last, 0 })
-		r.until("it was looked at often", func() bool { b.mu.Lock(); defer b.mu.Unlock(); return b.checks > 20 })
+		b.change(func(b *fakeBroker) { b.end, b.checks = last, 0 })
+		r.waitFor("it was looked at often", func() bool { b.mu.Lock(); defer b.mu.Unlock(); return b.checks > 20 })
 		asked := 0
-		b.change(func(b *broker) { asked, b.checks = b.asked, 0 })
-		r.until("and again", func() bool { b.mu.Lock(); defer b.mu.Unlock(); return b.checks > 20 })
-		b.change(func(b *broker) {
+		b.change(func(b *fakeBroker) { asked, b.checks = b.aheadCalls, 0 })
+		r.waitFor("and again", func() bool { b.mu.Lock(); defer b.mu.Unlock(); return b.checks > 20 })
+		b.change(func(b *fakeBroker) {
 			require.Equal(t, 1, b.opened)
-			require.Equal(t, asked, b.asked, "the leader is asked once for the same messages")
+			require.Equal(t, asked, b.aheadCalls, "the leader is asked once for the same messages")
 		})
 	}
 	require.Equal(t, PhaseLive, r.Status().Phase)
@@ -276,8 +278,8 @@ func TestNothingMoreForUs(t *testing.T) {
 }
 
 // An event in the wrong partition counts, and is told.
-func TestMisplaced(t *testing.T) {
-	all, d := stored(10), event.NewDecoder(event.Config{})
+func TestMisplacedEventsAreCountedAndLogged(t *testing.T) {
+	all, d := simulatedMessages(10), event.NewDecoder(event.Config{})
 	for i := range all {
 		var e event.Event
 		require.NoError(t, d.Decode(nil, all[i].Data, &e))
@@ -286,27 +288,27 @@ func TestMisplaced(t *testing.T) {
 			all[i].Subject = "bot.p.0.another.web.k"
 		}
 	}
-	r := run(t, quick(func(c *config.Config) { c.Partition = partition.Partition{Count: 1, Prefix: partition.DefaultPrefix} }), newBroker(all), &shelf{})
-	r.live(10)
+	r := run(t, testConfig(func(c *config.Config) { c.Partition = partition.Partition{Count: 1, Prefix: partition.DefaultPrefix} }), newBroker(all), &memoryStore{})
+	r.waitLive(10)
 	require.EqualValues(t, 5, r.value(self.Misplaced))
 	require.Equal(t, 1, strings.Count(r.log.String(), "event is in the wrong partition"), "one line a minute")
 }
 
 // Each line on rejected events says how many had none since the one before.
-func TestRejectsLogged(t *testing.T) {
+func TestRejectLogReportsSuppressedLines(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		r, log := rejects{}, &strings.Builder{}
+		r, log := rejectHistory{}, &strings.Builder{}
 		for i := range uint64(7) {
 			r.add(&stream.Message{}, event.Reject{Refused: i}, slog.New(slog.NewTextHandler(log, nil)))
-			time.Sleep(rejectLogged / 3)
+			time.Sleep(rejectLogInterval / 3)
 		}
 		require.Regexp(t, `^.*not_logged=0\n.*not_logged=2\n.*not_logged=2\n$`, log)
 	})
 }
 
 // What a look at the stream finds is shown until a look does not find it any more.
-func TestWhatLooksFind(t *testing.T) {
-	r := run(t, quick(), newBroker(nil), &shelf{})
+func TestAdviceIsExportedUntilResolved(t *testing.T) {
+	r := run(t, testConfig(), newBroker(nil), &memoryStore{})
 	for _, settings := range [][]string{{"mirror", "origin", "origin", "max_age"}, {"max_age", "origin", "subjects"}, {"max_age"}, {"origin"}} {
 		var list []stream.Advice
 		for _, s := range settings {
@@ -321,17 +323,17 @@ func TestWhatLooksFind(t *testing.T) {
 }
 
 // The broker's clock was ahead for some messages. Chats and days stand still until a message is stored later than these.
-func TestStalledClock(t *testing.T) {
-	all := stored(6)
+func TestStalledStreamTimeIsExported(t *testing.T) {
+	all := simulatedMessages(6)
 	start := time.Unix(0, all[0].Time).Truncate(time.Second)
 	for i, at := range []time.Duration{0, 6 * time.Hour, 6*time.Hour + time.Millisecond, time.Second, 2 * time.Second, 7 * time.Hour} {
 		all[i].Time = start.Add(at).UnixNano()
 	}
 	b := newBroker(nil)
-	r := run(t, quick(), b, &shelf{})
+	r := run(t, testConfig(), b, &memoryStore{})
 	for i, until := range []time.Duration{0, 0, 0, 6*time.Hour + time.Second, 6*time.Hour + time.Second, 0} {
 		b.publish(all[i])
-		r.live(uint64(i + 1))
+		r.waitLive(uint64(i + 1))
 		want := 0.0
 		if until > 0 {
 			want = float64(start.Add(until).Unix())
@@ -341,12 +343,12 @@ func TestStalledClock(t *testing.T) {
 }
 
 // A tick moves the position and the clock; the last event remains what it was.
-func TestLastEventIsNoTick(t *testing.T) {
-	all := stored(1)
+func TestTicksDoNotChangeLastEventTime(t *testing.T) {
+	all := simulatedMessages(1)
 	at := all[0].Time
 	b := newBroker(append(all, stream.Message{Seq: 2, Time: at + 60e9, Header: map[string][]string{event.TickHeader: {"2027-01-15T08:01:00Z"}}}))
-	r := run(t, quick(), b, &shelf{})
-	r.live(2)
+	r := run(t, testConfig(), b, &memoryStore{})
+	r.waitLive(2)
 	s := r.Status()
 	require.Equal(t, []int64{at, at + 60e9, at + 60e9, at}, []int64{s.LastEvent, s.Position.Time, s.Clock.UnixNano(), s.Began})
 	require.Zero(t, sum(r.metrics(), collectors.EventsRejected))

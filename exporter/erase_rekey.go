@@ -14,80 +14,85 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 )
 
-// Generations is a Store that gives access to older checkpoints.
-type Generations interface {
+// GenerationStore is a Store that also gives access to older checkpoints.
+type GenerationStore interface {
 	Store
-	// Older yields the checkpoints before the one that Load returns, newest first, or why one cannot be read.
+	// Older yields the checkpoints that precede the checkpoint returned by Load, newest first. It
+	// yields an error for each checkpoint that cannot be read.
 	Older() iter.Seq2[*Checkpoint, error]
-	// Forget removes all but the newest checkpoint. It fails if one cannot be removed.
-	Forget() error
+	// RemoveOlder removes all checkpoints except the newest. It returns an error if any of them
+	// cannot be removed.
+	RemoveOlder() error
 }
 
-// Person is a user as named by events.
+// UserRef identifies a user by the values that appear in events.
 type Person struct {
 	Bot      string
-	Channels []string // every channel seen if empty
+	Channels []string // if empty, all known channels are searched
 	User     string
 	Found    bool // set by Erase
 }
 
-// ErrUnnamed says that a search of every channel missed some: the names of channels beyond the limit are not kept.
-var ErrUnnamed = errors.New("more channels were seen than limits.channels, and their names are not kept; name the channels to search")
+// ErrUnknownChannels means that a search of all channels was incomplete, because the names of
+// channels beyond limits.channels are not stored.
+var ErrUnknownChannels = errors.New("more channels were seen than limits.channels, and their names are not kept; name the channels to search")
 
-// Erase removes persons from the newest checkpoint of a storage that no engine uses. It writes a new checkpoint at the
-// same position and removes the older ones. If no checkpoint has any of the persons, nothing changes. Totals stay. Erase calls
-// begin before it changes anything, and ends if that fails.
-func Erase(cfg config.Config, store Generations, persons []Person, begin func() error) (session.Erased, error) {
+// Erase removes users from the newest checkpoint, and keeps the totals. The store must not be in
+// use by an engine. Erase writes a new checkpoint at the same position and removes the older
+// checkpoints. If no checkpoint contains any of the users, nothing changes. Erase calls begin
+// before its first change, and stops if begin returns an error.
+func Erase(cfg config.Config, store GenerationStore, users []Person, begin func() error) (session.Erased, error) {
 	set, cp, err := loadNewest(cfg, store)
 	if err != nil {
 		return session.Erased{}, err
 	}
-	before, unseen := readCounters(set), neverSeen(set, persons)
-	erased, unnamed := eraseFrom(set, persons)
+	before, unknownNameErr := readCounters(set), checkNamesKnown(set, users)
+	erased, unnamedErr := eraseFrom(set, users)
 	if erased.Any() {
 		if err := begin(); err != nil {
 			return session.Erased{}, err
 		}
-		return erased, errors.Join(rewrite(cfg, store, cp, set, before), unnamed)
+		return erased, errors.Join(rewrite(cfg, store, cp, set, before), unnamedErr)
 	}
-	var unread error
-	for old, err := range store.Older() { // an earlier attempt may have failed to remove them
+	var readErr error
+	for old, err := range store.Older() { // an earlier attempt may have failed to remove the older checkpoints
 		if err == nil {
 			set, err = openCheckpoint(cfg, old)
 		}
 		if err != nil {
-			unread = errors.Join(unread, fmt.Errorf("search older checkpoint: %w", err))
+			readErr = errors.Join(readErr, fmt.Errorf("search older checkpoint: %w", err))
 			continue
 		}
-		if erased, _ = eraseFrom(set, persons); erased.Any() {
+		if erased, _ = eraseFrom(set, users); erased.Any() {
 			if err := begin(); err != nil {
 				return session.Erased{}, err
 			}
-			return erased, errors.Join(store.Forget(), unnamed)
+			return erased, errors.Join(store.RemoveOlder(), unnamedErr)
 		}
 	}
-	return erased, errors.Join(unread, unnamed, unseen)
+	return erased, errors.Join(readErr, unnamedErr, unknownNameErr)
 }
 
-func eraseFrom(set *collectors.Set, persons []Person) (erased session.Erased, unnamed error) {
+func eraseFrom(set *collectors.Set, users []Person) (erased session.Erased, unnamedErr error) {
 	seen, all := set.Channels()
 	erase := set.Eraser()
-	for i, p := range persons {
+	for i, p := range users {
 		channels := p.Channels
 		if len(channels) == 0 {
 			if channels = seen; !all {
-				unnamed = ErrUnnamed
+				unnamedErr = ErrUnknownChannels
 			}
 		}
 		e := erase(p.Bot, channels, p.User)
-		persons[i].Found = e.Any()
+		users[i].Found = e.Any()
 		erased.Add(e)
 	}
-	return erased, unnamed
+	return erased, unnamedErr
 }
 
-// neverSeen returns an error that names the first bot or channel of the persons that no event had.
-func neverSeen(set *collectors.Set, persons []Person) error {
+// checkNamesKnown returns an error for the first bot or channel in users that has never appeared in
+// an event.
+func checkNamesKnown(set *collectors.Set, users []Person) error {
 	bots, allBots := set.Bots()
 	channels, allChannels := set.Channels()
 	missing := func(what, name string, seen []string, all bool) error {
@@ -96,7 +101,7 @@ func neverSeen(set *collectors.Set, persons []Person) error {
 		}
 		return fmt.Errorf("no event had the %s %q, but %s", what, name, strings.Join(seen, ", "))
 	}
-	for _, p := range persons {
+	for _, p := range users {
 		if err := missing("bot", p.Bot, bots, allBots); err != nil {
 			return err
 		}
@@ -109,10 +114,12 @@ func neverSeen(set *collectors.Set, persons []Person) error {
 	return nil
 }
 
-// Rekey switches the newest checkpoint of a storage that no engine uses to another key of the pseudonyms. It discards
-// all pseudonyms, writes a new checkpoint at the same position and removes the older ones. Totals stay. The old key is
-// not needed. Rekey calls next once only the storage can fail, because next may replace the stored key.
-func Rekey(cfg config.Config, store Generations, next func() (key [16]byte, id string, err error)) (id string, err error) {
+// Rekey switches the newest checkpoint to a new pseudonymization key, and keeps the totals. The
+// store must not be in use by an engine, and the old key is not needed. Rekey discards all
+// pseudonyms, writes a new checkpoint at the same position and removes the older checkpoints.
+// Because next may overwrite the stored key, Rekey calls it only after the checkpoint has been
+// restored successfully.
+func Rekey(cfg config.Config, store GenerationStore, next func() (key [16]byte, id string, err error)) (id string, err error) {
 	cp, err := store.Load()
 	if err != nil {
 		return "", fmt.Errorf("load checkpoint: %w", err)
@@ -127,9 +134,9 @@ func Rekey(cfg config.Config, store Generations, next func() (key [16]byte, id s
 		return "", err
 	}
 	if id == cp.KeyID {
-		for old, err := range store.Older() { // an earlier attempt may have failed to remove them
+		for old, err := range store.Older() { // an earlier attempt may have failed to remove the older checkpoints
 			if err != nil || old.KeyID != id {
-				return id, store.Forget()
+				return id, store.RemoveOlder()
 			}
 		}
 		return "", fmt.Errorf("the checkpoint already has key %s; give another key", id)
@@ -140,9 +147,9 @@ func Rekey(cfg config.Config, store Generations, next func() (key [16]byte, id s
 	return id, rewrite(cfg, store, cp, set, before)
 }
 
-// rewrite saves a changed state as the newest checkpoint at its old position, reads it back, and removes the older ones.
-// It first checks that no counter changed.
-func rewrite(cfg config.Config, store Generations, cp *Checkpoint, set *collectors.Set, before *counters) error {
+// rewrite checks that no counter has changed, saves the modified state as a new checkpoint at the
+// same position, reads it back, and then removes the older checkpoints.
+func rewrite(cfg config.Config, store GenerationStore, cp *Checkpoint, set *collectors.Set, before *counterSnapshot) error {
 	after := readCounters(set)
 	if err := errors.Join(after.decreased(before), before.decreased(after)); err != nil {
 		return err
@@ -152,11 +159,11 @@ func rewrite(cfg config.Config, store Generations, cp *Checkpoint, set *collecto
 		return err
 	}
 	cp.Sections = nil
-	runtime.GC() // there may be no room for two states
+	runtime.GC() // there may not be enough memory for two copies of the state
 	if _, _, err := loadNewest(cfg, store); err != nil {
 		return fmt.Errorf("read back new checkpoint (the older ones are still there): %w", err)
 	}
-	return store.Forget()
+	return store.RemoveOlder()
 }
 
 // loadNewest returns the state of the newest checkpoint.
@@ -169,10 +176,11 @@ func loadNewest(c config.Config, store Store) (*collectors.Set, *Checkpoint, err
 	return set, cp, err
 }
 
-// openCheckpoint returns the state of a checkpoint that was made with this key, of whatever settings and partition.
+// openCheckpoint restores the state of a checkpoint. It accepts any settings and partition, but the
+// pseudonymization key must match.
 func openCheckpoint(c config.Config, cp *Checkpoint) (*collectors.Set, error) {
 	c.Partition = config.PartitionOf(cp.Fingerprint)
-	set, _, err := cp.open(c)
-	cp.Raw = nil // as large as the state
+	set, _, err := cp.restoreState(c)
+	cp.Raw = nil // free the encoded sections, which are as large as the state
 	return set, err
 }

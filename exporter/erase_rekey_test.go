@@ -14,42 +14,42 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 )
 
-// archive is a shelf whose older checkpoints can be seen and removed.
-type archive struct {
-	shelf
-	stuck  error // of Forget
-	unread error // of the oldest
+// generationStore is a shelf whose older checkpoints can be seen and removed.
+type generationStore struct {
+	memoryStore
+	forgetErr error // of Forget
+	olderErr  error // of the oldest
 }
 
-func (a *archive) Older() iter.Seq2[*Checkpoint, error] {
+func (a *generationStore) Older() iter.Seq2[*Checkpoint, error] {
 	return func(yield func(*Checkpoint, error) bool) {
-		for _, cp := range slices.Backward(a.kept[:len(a.kept)-1]) {
-			if cp := *cp; !yield(&cp, a.unread) {
+		for _, cp := range slices.Backward(a.checkpoints[:len(a.checkpoints)-1]) {
+			if cp := *cp; !yield(&cp, a.olderErr) {
 				return
 			}
 		}
 	}
 }
 
-func (a *archive) Forget() error {
-	if a.stuck == nil {
-		a.kept = a.kept[len(a.kept)-1:]
+func (a *generationStore) RemoveOlder() error {
+	if a.forgetErr == nil {
+		a.checkpoints = a.checkpoints[len(a.checkpoints)-1:]
 	}
-	return a.stuck
+	return a.forgetErr
 }
 
-// archived holds two checkpoints, and returns a person of both.
-func archived(t *testing.T, cfg config.Config) (*archive, []Person) {
+// storeWithHistory holds two checkpoints, and returns a person of both.
+func storeWithHistory(t *testing.T, cfg config.Config) (*generationStore, []Person) {
 	t.Helper()
-	a, all := &archive{}, stored(2000)
+	a, all := &generationStore{}, simulatedMessages(2000)
 	b := newBroker(all[:1000])
 	for range 2 {
 		r := run(t, cfg, b, a)
-		r.live(b.last())
+		r.waitLive(b.last())
 		require.NoError(t, r.close())
 		b.publish(all[1000:]...)
 	}
-	require.GreaterOrEqual(t, len(a.kept), 2)
+	require.GreaterOrEqual(t, len(a.checkpoints), 2)
 	d := event.NewDecoder(cfg.Events)
 	var e event.Event
 	for i := range all[:500] {
@@ -60,115 +60,115 @@ func archived(t *testing.T, cfg config.Config) (*archive, []Person) {
 	panic("nobody said a thing")
 }
 
-func (a *archive) totals(t *testing.T, cfg config.Config) *counters {
+func (a *generationStore) totals(t *testing.T, cfg config.Config) *counterSnapshot {
 	t.Helper()
 	set, _, err := loadNewest(cfg, a)
 	require.NoError(t, err)
 	return readCounters(set)
 }
 
-func free() error { return nil }
+func noopBegin() error { return nil }
 
-func TestErase(t *testing.T) {
-	cfg := quick()
-	a, who := archived(t, cfg)
+func TestEraseRemovesUsersAndKeepsTotals(t *testing.T) {
+	cfg := testConfig()
+	a, users := storeWithHistory(t, cfg)
 	was, totals := a.newest(), a.totals(t, cfg)
-	who = append(who, Person{Bot: who[0].Bot + " ", User: "nobody"}) // blanks around a name do not count
-	erased, err := Erase(cfg, a, who, free)
+	users = append(users, Person{Bot: users[0].Bot + " ", User: "nobody"}) // blanks around a name do not count
+	erased, err := Erase(cfg, a, users, noopBegin)
 	require.NoError(t, err)
 	require.Positive(t, erased.Users)
-	require.Equal(t, []bool{true, false}, []bool{who[0].Found, who[1].Found})
-	require.Len(t, a.kept, 1, "older ones are gone")
+	require.Equal(t, []bool{true, false}, []bool{users[0].Found, users[1].Found})
+	require.Len(t, a.checkpoints, 1, "older ones are gone")
 	require.Equal(t, was.Position, a.newest().Position)
 	require.Equal(t, totals.values, a.totals(t, cfg).values)
 	tries := a.attempts()
-	erased, err = Erase(cfg, a, who, free)
+	erased, err = Erase(cfg, a, users, noopBegin)
 	require.NoError(t, err)
 	require.Equal(t, session.Erased{}, erased)
 	require.Equal(t, tries, a.attempts(), "nothing changed")
 
-	b := newBroker(stored(3000))
+	b := newBroker(simulatedMessages(3000))
 	r := run(t, cfg, b, a)
-	r.live(3000)
+	r.waitLive(3000)
 	require.NoError(t, r.close())
 }
 
 // What is left over of an attempt that did not get to its end is found by the next.
-func TestEraseAgain(t *testing.T) {
-	cfg := quick()
-	a, who := archived(t, cfg)
-	n := len(a.kept)
-	a.stuck = errors.New("cannot be removed")
-	erased, err := Erase(cfg, a, who, free)
-	require.ErrorIs(t, err, a.stuck)
+func TestEraseCompletesInterruptedAttempt(t *testing.T) {
+	cfg := testConfig()
+	a, users := storeWithHistory(t, cfg)
+	n := len(a.checkpoints)
+	a.forgetErr = errors.New("cannot be removed")
+	erased, err := Erase(cfg, a, users, noopBegin)
+	require.ErrorIs(t, err, a.forgetErr)
 	require.True(t, erased.Any())
-	require.Len(t, a.kept, n+1)
-	a.stuck, a.unread = nil, errors.New("damaged")
-	erased, err = Erase(cfg, a, who, free)
+	require.Len(t, a.checkpoints, n+1)
+	a.forgetErr, a.olderErr = nil, errors.New("damaged")
+	erased, err = Erase(cfg, a, users, noopBegin)
 	require.False(t, erased.Any())
 	require.ErrorContains(t, err, "search older checkpoint: damaged")
-	require.Len(t, a.kept, n+1)
-	a.unread = nil
-	erased, err = Erase(cfg, a, who, free)
+	require.Len(t, a.checkpoints, n+1)
+	a.olderErr = nil
+	erased, err = Erase(cfg, a, users, noopBegin)
 	require.NoError(t, err)
 	require.True(t, erased.Any(), "in an older one")
-	require.Len(t, a.kept, 1)
+	require.Len(t, a.checkpoints, 1)
 }
 
-func TestEraseRefuses(t *testing.T) {
-	cfg := quick()
-	a, who := archived(t, cfg)
-	for _, p := range []Person{{Bot: "“a”", User: "u"}, {Bot: who[0].Bot, Channels: []string{"web, voice"}, User: "u"}} {
-		_, err := Erase(cfg, a, []Person{p}, free)
+func TestEraseFailureLeavesCheckpointsUnchanged(t *testing.T) {
+	cfg := testConfig()
+	a, users := storeWithHistory(t, cfg)
+	for _, p := range []Person{{Bot: "“a”", User: "u"}, {Bot: users[0].Bot, Channels: []string{"web, voice"}, User: "u"}} {
+		_, err := Erase(cfg, a, []Person{p}, noopBegin)
 		require.ErrorContains(t, err, "no event had the ")
 	}
 	other := cfg
 	other.KeyID = "another"
-	_, err := Erase(other, a, who, free)
+	_, err := Erase(other, a, users, noopBegin)
 	require.ErrorContains(t, err, "key id is another")
-	_, err = Erase(cfg, &archive{}, who, free)
+	_, err = Erase(cfg, &generationStore{}, users, noopBegin)
 	require.ErrorIs(t, err, ErrNoCheckpoint)
-	n := len(a.kept)
+	n := len(a.checkpoints)
 	tries := a.attempts()
-	_, err = Erase(cfg, a, who, func() error { return errors.New("stopped") })
+	_, err = Erase(cfg, a, users, func() error { return errors.New("stopped") })
 	require.ErrorContains(t, err, "stopped")
 	require.Equal(t, tries, a.attempts())
-	a.failing(errors.New("no room"))
-	_, err = Erase(cfg, a, who, free)
+	a.failSaves(errors.New("no room"))
+	_, err = Erase(cfg, a, users, noopBegin)
 	require.ErrorContains(t, err, "no room")
-	require.Len(t, a.kept, n, "the older ones are still there")
+	require.Len(t, a.checkpoints, n, "the older ones are still there")
 }
 
 // Channels beyond the limit are not known by their names.
-func TestEraseUnnamed(t *testing.T) {
-	cfg := quick(func(c *config.Config) { c.KPIs.MaxChannels = 1 })
-	a, who := archived(t, cfg)
-	who[0].User = "nobody"
-	_, err := Erase(cfg, a, who, free)
-	require.ErrorIs(t, err, ErrUnnamed)
-	who[0].Channels = []string{"web"}
-	_, err = Erase(cfg, a, who, free)
+func TestEraseReportsChannelsBeyondLimit(t *testing.T) {
+	cfg := testConfig(func(c *config.Config) { c.KPIs.MaxChannels = 1 })
+	a, users := storeWithHistory(t, cfg)
+	users[0].User = "nobody"
+	_, err := Erase(cfg, a, users, noopBegin)
+	require.ErrorIs(t, err, ErrUnknownChannels)
+	users[0].Channels = []string{"web"}
+	_, err = Erase(cfg, a, users, noopBegin)
 	require.NoError(t, err)
 }
 
-func TestRekey(t *testing.T) {
-	cfg := quick()
-	a, who := archived(t, cfg)
+func TestRekeyForgetsUsersAndKeepsTotals(t *testing.T) {
+	cfg := testConfig()
+	a, users := storeWithHistory(t, cfg)
 	was, totals := a.newest(), a.totals(t, cfg)
 	key := func() ([16]byte, string, error) { return [16]byte{9}, "nine", nil }
 	_, err := Rekey(cfg, a, func() ([16]byte, string, error) { return [16]byte{}, "", errors.New("no key") })
 	require.ErrorContains(t, err, "no key")
-	_, err = Rekey(cfg, &archive{}, key)
+	_, err = Rekey(cfg, &generationStore{}, key)
 	require.ErrorIs(t, err, ErrNoCheckpoint)
 
-	a.stuck = errors.New("cannot be removed")
+	a.forgetErr = errors.New("cannot be removed")
 	_, err = Rekey(cfg, a, key)
-	require.ErrorIs(t, err, a.stuck)
-	a.stuck = nil
+	require.ErrorIs(t, err, a.forgetErr)
+	a.forgetErr = nil
 	id, err := Rekey(cfg, a, key)
 	require.NoError(t, err, "an attempt that did not get to its end")
 	require.Equal(t, "nine", id)
-	require.Len(t, a.kept, 1)
+	require.Len(t, a.checkpoints, 1)
 	_, err = Rekey(cfg, a, key)
 	require.ErrorContains(t, err, "the checkpoint already has key nine")
 
@@ -176,13 +176,13 @@ func TestRekey(t *testing.T) {
 	require.Equal(t, was.Position, a.newest().Position)
 	cfg.KeyID, cfg.KPIs.Session.Key = "nine", [16]byte{9}
 	require.Equal(t, totals.values, a.totals(t, cfg).values)
-	erased, err := Erase(cfg, a, who, free)
+	erased, err := Erase(cfg, a, users, noopBegin)
 	require.NoError(t, err)
 	require.False(t, erased.Any())
 
-	b := newBroker(stored(3000))
+	b := newBroker(simulatedMessages(3000))
 	r := run(t, cfg, b, a)
-	r.live(3000)
+	r.waitLive(3000)
 	require.Equal(t, sum(r.metrics(), collectors.ChatsStarted), sum(r.metrics(), collectors.ChatsEnded)+sum(r.metrics(), collectors.ChatsOpen), "each chat once")
 	require.NoError(t, r.close())
 }

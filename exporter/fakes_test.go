@@ -13,27 +13,27 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// broker is a stream in memory, and the source that reads it.
-type broker struct {
-	mu       sync.Mutex
-	changed  chan struct{} // closed at each change
-	created  time.Time
-	first    uint64
-	messages []stream.Message
-	hold     uint64 // no message after it is delivered; 0 for no limit
-	end      uint64 // last sequence when nothing is left after the last message, or nothing for us
-	lags     bool   // the consumer's server knows of no message after hold
-	replicas int
-	askErr   error // returned by Ahead as long as it is set
-	asked    int
-	gone     bool
-	nextErr  error // returned once by Next
-	openErr  error // returned by Open as long as it is set
-	closeErr error
-	repeat   int // messages that the next batch repeats
-	filter   []string
-	stuck    bool // Next delivers nothing, as a paused consumer does
-	orphan   bool // so does a consumer whose stream is no more
+// fakeBroker is a stream in memory, and the source that reads it.
+type fakeBroker struct {
+	mu          sync.Mutex
+	changed     chan struct{} // closed at each change
+	created     time.Time
+	first       uint64
+	messages    []stream.Message
+	deliverUpTo uint64 // no message after it is delivered; 0 for no limit
+	end         uint64 // last sequence when nothing is left after the last message, or nothing for us
+	lags        bool   // the consumer's server knows of no message after hold
+	replicas    int
+	aheadErr    error // returned by Ahead as long as it is set
+	aheadCalls  int
+	gone        bool
+	nextErr     error // returned once by Next
+	openErr     error // returned by Open as long as it is set
+	closeErr    error
+	repeat      int // messages that the next batch repeats
+	filter      []string
+	stuck       bool // Next delivers nothing, as a paused consumer does
+	orphan      bool // so does a consumer whose stream is no more
 
 	cursor  uint64 // of the consumer: the last sequence delivered
 	opened  int
@@ -43,12 +43,12 @@ type broker struct {
 	serving bool
 }
 
-func newBroker(messages []stream.Message) *broker {
-	return &broker{changed: make(chan struct{}), created: time.Unix(1_700_000_000, 1), first: 1, messages: messages, batch: 100, replicas: 1}
+func newBroker(messages []stream.Message) *fakeBroker {
+	return &fakeBroker{changed: make(chan struct{}), created: time.Unix(1_700_000_000, 1), first: 1, messages: messages, batch: 100, replicas: 1}
 }
 
 // change does something to the broker and wakes whoever waits.
-func (b *broker) change(f func(b *broker)) {
+func (b *fakeBroker) change(f func(b *fakeBroker)) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	f(b)
@@ -56,26 +56,26 @@ func (b *broker) change(f func(b *broker)) {
 	b.changed = make(chan struct{})
 }
 
-func (b *broker) publish(m ...stream.Message) {
-	b.change(func(b *broker) { b.messages = append(b.messages, m...) })
+func (b *fakeBroker) publish(m ...stream.Message) {
+	b.change(func(b *fakeBroker) { b.messages = append(b.messages, m...) })
 }
 
 // recreate replaces the stream by another one of the same name.
-func (b *broker) recreate(messages []stream.Message) {
-	b.change(func(b *broker) {
+func (b *fakeBroker) recreate(messages []stream.Message) {
+	b.change(func(b *fakeBroker) {
 		b.created, b.messages, b.first, b.gone = b.created.Add(time.Hour), messages, 1, false
 		b.orphan = true
 	})
 }
 
-func (b *broker) last() uint64 {
+func (b *fakeBroker) last() uint64 {
 	if len(b.messages) == 0 {
 		return max(b.end, b.first-1)
 	}
 	return max(b.end, b.messages[len(b.messages)-1].Seq)
 }
 
-func (b *broker) verify(at stream.Position) (stream.Info, error) {
+func (b *fakeBroker) verify(at stream.Position) (stream.Info, error) {
 	switch {
 	case b.openErr != nil:
 		return stream.Info{}, b.openErr
@@ -85,7 +85,7 @@ func (b *broker) verify(at stream.Position) (stream.Info, error) {
 	info := stream.Info{Name: "TEST", Created: b.created, First: b.first, Last: b.last(), Filter: b.filter, Subjects: b.filter, Replicas: b.replicas}
 	info.Gone = at.Seq > 0 && !slices.ContainsFunc(b.messages, func(m stream.Message) bool { return m.Seq == at.Seq })
 	for _, m := range b.messages {
-		if m.Seq > at.Seq && (!b.lags || m.Seq <= b.hold) {
+		if m.Seq > at.Seq && (!b.lags || m.Seq <= b.deliverUpTo) {
 			info.Pending++
 		}
 		if m.Seq == at.Seq && !at.Created.IsZero() && at.Created.Equal(b.created) && !at.Is(&m) {
@@ -102,7 +102,7 @@ func (b *broker) verify(at stream.Position) (stream.Info, error) {
 	return info, nil
 }
 
-func (b *broker) Open(_ context.Context, at stream.Position) (stream.Info, error) {
+func (b *fakeBroker) Open(_ context.Context, at stream.Position) (stream.Info, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.opens = append(b.opens, at)
@@ -113,7 +113,7 @@ func (b *broker) Open(_ context.Context, at stream.Position) (stream.Info, error
 	return info, err
 }
 
-func (b *broker) Check(_ context.Context, at stream.Position) (stream.Info, error) {
+func (b *fakeBroker) Check(_ context.Context, at stream.Position) (stream.Info, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.checks++
@@ -121,14 +121,14 @@ func (b *broker) Check(_ context.Context, at stream.Position) (stream.Info, erro
 }
 
 // Ahead answers as the leader does: also for what the consumer's server does not have yet.
-func (b *broker) Ahead(_ context.Context, at stream.Position) (*stream.Message, stream.Info, error) {
+func (b *fakeBroker) Ahead(_ context.Context, at stream.Position) (*stream.Message, stream.Info, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.asked++
+	b.aheadCalls++
 	info := stream.Info{Name: "TEST", Created: b.created, First: b.first, Last: b.last(), Replicas: b.replicas}
 	switch {
-	case b.askErr != nil:
-		return nil, info, b.askErr
+	case b.aheadErr != nil:
+		return nil, info, b.aheadErr
 	case !at.Created.IsZero() && !at.Created.Equal(b.created):
 		return nil, info, &stream.Mismatch{Field: "created", Want: at.Created.String(), Have: b.created.String()}
 	}
@@ -140,10 +140,10 @@ func (b *broker) Ahead(_ context.Context, at stream.Position) (*stream.Message, 
 	return nil, info, nil
 }
 
-func (b *broker) Next(ctx context.Context) (stream.Batch, error) {
+func (b *fakeBroker) Next(ctx context.Context) (stream.Batch, error) {
 	for {
 		b.mu.Lock()
-		batch, err := b.take()
+		batch, err := b.nextBatch()
 		changed := b.changed
 		b.mu.Unlock()
 		if err != nil || len(batch.Messages) > 0 {
@@ -157,7 +157,7 @@ func (b *broker) Next(ctx context.Context) (stream.Batch, error) {
 	}
 }
 
-func (b *broker) take() (stream.Batch, error) {
+func (b *fakeBroker) nextBatch() (stream.Batch, error) {
 	if !b.serving {
 		return stream.Batch{}, errors.New("source is not open")
 	}
@@ -173,8 +173,8 @@ func (b *broker) take() (stream.Batch, error) {
 	for _, m := range b.messages {
 		switch {
 		case m.Seq <= from:
-		case len(out.Messages) == b.batch || b.hold > 0 && m.Seq > b.hold:
-			if !b.lags || m.Seq <= b.hold {
+		case len(out.Messages) == b.batch || b.deliverUpTo > 0 && m.Seq > b.deliverUpTo:
+			if !b.lags || m.Seq <= b.deliverUpTo {
 				out.Pending++
 			}
 		default:
@@ -185,98 +185,98 @@ func (b *broker) take() (stream.Batch, error) {
 	return out, nil
 }
 
-func (b *broker) Close() error {
+func (b *fakeBroker) Close() error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.serving = false
 	return b.closeErr
 }
 
-// shelf is a Store in memory.
-type shelf struct {
-	mu    sync.Mutex
-	kept  []*Checkpoint // as Load returns them
-	fail  error
-	tries int
-	began time.Time // the last try
-	load  error
-	page  stream.Position // that was shown last
-	blind error           // of the pages
-	pages int
+// memoryStore is a Store in memory.
+type memoryStore struct {
+	mu              sync.Mutex
+	checkpoints     []*Checkpoint // as Load returns them
+	saveErr         error
+	saveAttempts    int
+	lastAttempt     time.Time // the last try
+	loadErr         error
+	watermark       stream.Position // that was shown last
+	watermarkErr    error           // of the pages
+	watermarkWrites int
 }
 
-func (s *shelf) Save(cp *Checkpoint) error {
+func (s *memoryStore) Save(cp *Checkpoint) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.tries++
-	s.began = time.Now()
-	if s.fail != nil {
-		return s.fail
+	s.saveAttempts++
+	s.lastAttempt = time.Now()
+	if s.saveErr != nil {
+		return s.saveErr
 	}
-	one := *cp
-	one.Sections, one.Raw = nil, written(cp.Sections)
-	for _, w := range one.Raw {
+	saved := *cp
+	saved.Sections, saved.Raw = nil, encodeSections(cp.Sections)
+	for _, w := range saved.Raw {
 		cp.Size += int64(len(w.Data))
 	}
-	one.Size = cp.Size
-	s.kept = append(s.kept, &one)
+	saved.Size = cp.Size
+	s.checkpoints = append(s.checkpoints, &saved)
 	return nil
 }
 
-func (s *shelf) Load() (*Checkpoint, error) {
+func (s *memoryStore) Load() (*Checkpoint, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	switch {
-	case s.load != nil:
-		return nil, s.load
-	case len(s.kept) == 0:
+	case s.loadErr != nil:
+		return nil, s.loadErr
+	case len(s.checkpoints) == 0:
 		return nil, ErrNoCheckpoint
 	}
-	cp := *s.kept[len(s.kept)-1]
+	cp := *s.checkpoints[len(s.checkpoints)-1]
 	return &cp, nil
 }
 
-func (s *shelf) Shown() (stream.Position, error) {
+func (s *memoryStore) Shown() (stream.Position, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.page, s.blind
+	return s.watermark, s.watermarkErr
 }
 
-func (s *shelf) SetShown(at stream.Position) error {
+func (s *memoryStore) SetShown(at stream.Position) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.blind == nil {
-		s.page = at
-		s.pages++
+	if s.watermarkErr == nil {
+		s.watermark = at
+		s.watermarkWrites++
 	}
-	return s.blind
+	return s.watermarkErr
 }
 
-func (s *shelf) Close() error { return nil }
+func (s *memoryStore) Close() error { return nil }
 
-func (s *shelf) newest() *Checkpoint {
+func (s *memoryStore) newest() *Checkpoint {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if len(s.kept) == 0 {
+	if len(s.checkpoints) == 0 {
 		return &Checkpoint{}
 	}
-	return s.kept[len(s.kept)-1]
+	return s.checkpoints[len(s.checkpoints)-1]
 }
 
-func (s *shelf) failing(err error) {
+func (s *memoryStore) failSaves(err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.fail = err
+	s.saveErr = err
 }
 
-func (s *shelf) attempts() int {
+func (s *memoryStore) attempts() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.tries
+	return s.saveAttempts
 }
 
-// written renders sections as a checkpoint keeps them.
-func written(sections []codec.Section) []collectors.RawSection {
+// encodeSections renders sections as a checkpoint keeps them.
+func encodeSections(sections []codec.Section) []collectors.RawSection {
 	var list []collectors.RawSection
 	for _, s := range sections {
 		w := codec.NewWriter(nil)

@@ -27,8 +27,8 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// quick is the default configuration with shorter waits.
-func quick(change ...func(*config.Config)) config.Config {
+// testConfig is the default configuration with shorter waits.
+func testConfig(change ...func(*config.Config)) config.Config {
 	c := config.Defaults()
 	c.KeyID = "key"
 	c.WatchInterval, c.CheckpointInterval = time.Hour, time.Hour
@@ -38,79 +38,79 @@ func quick(change ...func(*config.Config)) config.Config {
 	return c
 }
 
-func watchful(c *config.Config) { c.WatchInterval = 5 * time.Millisecond }
+func fastWatch(c *config.Config) { c.WatchInterval = 5 * time.Millisecond }
 
-// inTime is for tests that hold the clock: a stream that was replaced may deliver nothing that would tell, so that it is looked at.
-func inTime(c *config.Config) { c.WatchInterval = config.Defaults().WatchInterval }
+// defaultWatch is for tests that hold the clock: a stream that was replaced may deliver nothing that would tell, so that it is looked at.
+func defaultWatch(c *config.Config) { c.WatchInterval = config.Defaults().WatchInterval }
 
-const inTimeWatch = 14 * time.Second
+const defaultWatchInterval = 14 * time.Second
 
-// running is an engine that runs.
-type running struct {
+// runningEngine is an engine that runs.
+type runningEngine struct {
 	*Engine
-	t    *testing.T
-	log  *proctest.Output
-	done chan error
-	end  context.CancelFunc
-	once sync.Once
+	t      *testing.T
+	log    *proctest.Output
+	done   chan error
+	cancel context.CancelFunc
+	once   sync.Once
 }
 
-func run(t *testing.T, cfg config.Config, source stream.Source, store Store) *running {
+func run(t *testing.T, cfg config.Config, source stream.Source, store Store) *runningEngine {
 	t.Helper()
 	return runWith(t, cfg, source, store, func(*Engine) {})
 }
 
-func runWith(t *testing.T, cfg config.Config, source stream.Source, store Store, change func(*Engine)) *running {
+func runWith(t *testing.T, cfg config.Config, source stream.Source, store Store, change func(*Engine)) *runningEngine {
 	t.Helper()
 	log := &proctest.Output{}
 	e, err := New(cfg, store, slog.New(slog.NewTextHandler(log, nil)))
 	require.NoError(t, err)
 	change(e)
 	ctx, cancel := context.WithCancel(t.Context())
-	r := &running{Engine: e, t: t, log: log, done: make(chan error, 1), end: cancel}
+	r := &runningEngine{Engine: e, t: t, log: log, done: make(chan error, 1), cancel: cancel}
 	go func() { r.done <- e.Run(ctx, source) }()
 	t.Cleanup(func() { r.close() })
 	return r
 }
 
 // close ends the run in order.
-func (r *running) close() (err error) {
+func (r *runningEngine) close() (err error) {
 	r.once.Do(func() {
-		r.end()
+		r.cancel()
 		err = <-r.done
 	})
 	return err
 }
 
-// until waits for something to become true.
-func (r *running) until(what string, ok func() bool) {
+// waitFor waits for something to become true.
+func (r *runningEngine) waitFor(what string, ok func() bool) {
 	r.t.Helper()
 	proctest.Until(r.t, what, ok, r.log.String)
 }
 
-func (r *running) applied(seq uint64) {
+func (r *runningEngine) waitApplied(seq uint64) {
 	r.t.Helper()
-	r.until("message is applied", func() bool { return r.Position().Seq >= seq })
+	r.waitFor("message is applied", func() bool { return r.Position().Seq >= seq })
 }
 
-// live waits until everything up to seq is folded and the engine says so.
-func (r *running) live(seq uint64) {
+// waitLive waits until everything up to seq is folded and the engine says so.
+func (r *runningEngine) waitLive(seq uint64) {
 	r.t.Helper()
-	r.until("engine is live", func() bool { s := r.Status(); return s.Phase == PhaseLive && s.Position.Seq >= seq })
+	r.waitFor("engine is live", func() bool { s := r.Status(); return s.Phase == PhaseLive && s.Position.Seq >= seq })
 }
 
-func (r *running) phase(p Phase) {
+func (r *runningEngine) waitPhase(p Phase) {
 	r.t.Helper()
-	r.until("phase is "+string(p), func() bool { return r.Status().Phase == p })
+	r.waitFor("phase is "+string(p), func() bool { return r.Status().Phase == p })
 }
 
-func (r *running) ready() bool {
+func (r *runningEngine) ready() bool {
 	ok, _ := r.Status().Ready()
 	return ok
 }
 
 // metrics are those of the process, and the KPIs if they are shown, as a page would have them.
-func (r *running) metrics() map[string]*dto.MetricFamily {
+func (r *runningEngine) metrics() map[string]*dto.MetricFamily {
 	r.t.Helper()
 	var kpis bytes.Buffer
 	var err error
@@ -123,14 +123,14 @@ func (r *running) metrics() map[string]*dto.MetricFamily {
 	}
 	list, err := r.Gather(status)
 	require.NoError(r.t, err)
-	families := parsed(r.t, kpis.String())
+	families := parseMetrics(r.t, kpis.String())
 	for _, f := range list {
 		families[f.GetName()] = f
 	}
 	return families
 }
 
-func parsed(t *testing.T, text string) map[string]*dto.MetricFamily {
+func parseMetrics(t *testing.T, text string) map[string]*dto.MetricFamily {
 	t.Helper()
 	p := expfmt.NewTextParser(model.LegacyValidation)
 	families, err := p.TextToMetricFamilies(strings.NewReader(text))
@@ -167,15 +167,15 @@ func label(m *dto.Metric, name string) string {
 }
 
 // value returns a series of the process's own metrics.
-func (r *running) value(d *metric.Def, labels ...string) float64 {
+func (r *runningEngine) value(d *metric.Def, labels ...string) float64 {
 	r.t.Helper()
 	families := r.metrics()
 	require.True(r.t, families[d.Name] != nil, d.Name)
 	return sum(families, d, labels...)
 }
 
-// shown reports whether a scrape has KPIs. The process's own metrics must be there in any case.
-func (r *running) shown() bool {
+// servesKPIs reports whether a scrape has KPIs. The process's own metrics must be there in any case.
+func (r *runningEngine) servesKPIs() bool {
 	r.t.Helper()
 	families, found := r.metrics(), false
 	require.True(r.t, families[self.AppliedSequence.Name] != nil)
@@ -186,7 +186,7 @@ func (r *running) shown() bool {
 	return found
 }
 
-func contains(text string, parts ...string) bool {
+func containsAll(text string, parts ...string) bool {
 	for _, p := range parts {
 		if !strings.Contains(text, p) {
 			return false
@@ -196,11 +196,11 @@ func contains(text string, parts ...string) bool {
 }
 
 // state returns the canonical bytes of the whole state.
-func (r *running) state() []collectors.RawSection {
+func (r *runningEngine) state() []collectors.RawSection {
 	r.mu.Lock()
 	sections := r.set.Sections()
 	r.mu.Unlock()
-	return written(sections)
+	return encodeSections(sections)
 }
 
 // oracle folds the messages in one go.
@@ -219,8 +219,8 @@ func oracle(cfg config.Config, messages ...[]stream.Message) *collectors.Set {
 	return set
 }
 
-// equals requires the very state of another fold.
-func (r *running) equals(want *collectors.Set) {
+// requireState requires the very state of another fold.
+func (r *runningEngine) requireState(want *collectors.Set) {
 	r.t.Helper()
-	require.Equal(r.t, written(want.Sections()), r.state())
+	require.Equal(r.t, encodeSections(want.Sections()), r.state())
 }

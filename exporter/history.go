@@ -11,20 +11,22 @@ import (
 
 const (
 	historyRecent = 1024
-	historyLevels = 64 - 10 // beyond the recent ones: every 1,024th message, and half as many with each level
+	historyLevels = 64 - 10 // level n keeps messages whose count is a multiple of 1,024 << n
 )
 
-// history remembers some of the messages applied: the last 1,024, two for each power of two further back (so that one lies
-// between any distance and its double), the first, and the last with a payload.
+// history remembers a sample of the applied messages, so that the engine can compare them with the
+// stream. It keeps the last 1,024 messages, the first message, and the last message that had a
+// payload. It also keeps two older messages for each power of two, so that for any distance d, it
+// has a message between d and 2d messages back.
 type history struct {
-	count  uint64
-	first  stream.Applied
-	event  stream.Applied                   // the last that was no tick
-	recent [historyRecent]stream.Applied    // by Count
-	older  [historyLevels][2]stream.Applied // the latest two whose Count is a multiple of 1,024, 2,048, ...; the latest comes last
+	count     uint64
+	first     stream.Applied
+	lastEvent stream.Applied                   // the last message that was not a tick
+	recent    [historyRecent]stream.Applied    // ring buffer indexed by Count
+	older     [historyLevels][2]stream.Applied // for each level, the latest two messages, oldest first
 }
 
-// noPayload is the hash of ticks, and of nothing that could be an event.
+// noPayload is the hash of an empty payload. Ticks have an empty payload, and events never do.
 var noPayload = xxhash.Sum64(nil)
 
 // add appends a message.
@@ -33,7 +35,7 @@ func (h *history) add(a stream.Applied) {
 		h.first = a
 	}
 	if a.Hash != noPayload {
-		h.event = a
+		h.lastEvent = a
 	}
 	h.count = a.Count
 	h.recent[a.Count%historyRecent] = a
@@ -44,7 +46,7 @@ func (h *history) add(a stream.Applied) {
 
 // list returns the messages remembered, oldest first.
 func (h *history) list() []stream.Applied {
-	all := []stream.Applied{h.first, h.event}
+	all := []stream.Applied{h.first, h.lastEvent}
 	for _, pair := range &h.older {
 		all = append(all, pair[:]...)
 	}
@@ -54,7 +56,7 @@ func (h *history) list() []stream.Applied {
 	return slices.CompactFunc(all, func(a, b stream.Applied) bool { return a.Count == b.Count })
 }
 
-// restore replaces the history by a list.
+// restore replaces the history with the messages in list.
 func (h *history) restore(list []stream.Applied) {
 	*h = history{}
 	for _, a := range list {
@@ -62,8 +64,8 @@ func (h *history) restore(list []stream.Applied) {
 	}
 }
 
-// cut forgets all messages after last, which becomes the newest.
-func (h *history) cut(last stream.Applied) {
+// truncate discards all messages after last, which becomes the newest message.
+func (h *history) truncate(last stream.Applied) {
 	list := slices.DeleteFunc(h.list(), func(a stream.Applied) bool { return a.Count >= last.Count })
 	h.restore(append(list, last))
 }

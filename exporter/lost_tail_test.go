@@ -17,26 +17,26 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// rewritten returns a history that has the first messages in common with another, and then n new ones, stored later.
-func rewritten(all []stream.Message, common, n int) []stream.Message {
+// divergedHistory returns a history that has the first messages in common with another, and then n new ones, stored later.
+func divergedHistory(all []stream.Message, common, n int) []stream.Message {
 	list := slices.Clone(all[:common])
 	last := all[len(all)-1].Time
-	for i, m := range stored(5000 + n)[5000:] {
+	for i, m := range simulatedMessages(5000 + n)[5000:] {
 		m.Seq, m.Time = uint64(common+i+1), max(m.Time, last+1+int64(i))
 		list = append(list, m)
 	}
 	return list
 }
 
-// lostTail replaces the history of the broker, as a power cut does.
-func (b *broker) lostTail(messages []stream.Message) {
-	b.change(func(b *broker) { b.messages, b.orphan = messages, true })
+// replaceHistory replaces the history of the broker, as a power cut does.
+func (b *fakeBroker) replaceHistory(messages []stream.Message) {
+	b.change(func(b *fakeBroker) { b.messages, b.orphan = messages, true })
 }
 
 // What was counted of messages that the broker lost stays counted, and what came after them is counted once.
-func TestResume(t *testing.T) {
+func TestResumeAfterLostTailCountsOnce(t *testing.T) {
 	const n = 3000
-	all := stored(n)
+	all := simulatedMessages(n)
 	for _, live := range []bool{true, false} {
 		for _, v := range []struct{ common, fresh int }{
 			{n - 1, 0}, {n - 1, 1}, {n - 10, 3}, {n - 10, 10}, {n - 10, 500}, {n - 1023, 20}, {n - 1023, 2000}, // known one by one
@@ -47,32 +47,32 @@ func TestResume(t *testing.T) {
 			}
 			t.Run(fmt.Sprint(live, v), func(t *testing.T) {
 				t.Parallel()
-				store := &shelf{}
+				store := &memoryStore{}
 				b := newBroker(all)
-				r := run(t, quick(watchful), b, store)
-				r.live(n)
+				r := run(t, testConfig(fastWatch), b, store)
+				r.waitLive(n)
 				if !live {
 					require.NoError(t, r.close())
 				}
-				now := rewritten(all, v.common, v.fresh)
-				b.lostTail(now)
+				now := divergedHistory(all, v.common, v.fresh)
+				b.replaceHistory(now)
 				if !live {
-					r = run(t, quick(watchful), b, store)
+					r = run(t, testConfig(fastWatch), b, store)
 				}
-				r.until("new history is followed", func() bool { s := r.Status(); return s.Position.Epoch == 1 && s.Phase == PhaseLive })
-				r.live(uint64(len(now)))
-				r.equals(oracle(quick(), all, now[v.common:]))
+				r.waitFor("new history is followed", func() bool { s := r.Status(); return s.Position.Epoch == 1 && s.Phase == PhaseLive })
+				r.waitLive(uint64(len(now)))
+				r.requireState(oracle(testConfig(), all, now[v.common:]))
 				require.EqualValues(t, n-v.common, r.value(self.BrokerLost))
 				require.Zero(t, r.value(self.Mismatch))
 				require.Zero(t, r.value(collectors.EventsLost))
 				require.Contains(t, r.log.String(), "NATS lost its last messages")
 				require.NoError(t, r.close())
 
-				r = run(t, quick(), b, store) // a restart resumes not again
-				r.live(uint64(len(now)))
+				r = run(t, testConfig(), b, store) // a restart resumes not again
+				r.waitLive(uint64(len(now)))
 				require.EqualValues(t, 1, r.value(self.Epoch))
 				require.EqualValues(t, n-v.common, r.value(self.BrokerLost), "kept")
-				r.equals(oracle(quick(), all, now[v.common:]))
+				r.requireState(oracle(testConfig(), all, now[v.common:]))
 				require.NoError(t, r.close())
 			})
 		}
@@ -81,11 +81,11 @@ func TestResume(t *testing.T) {
 
 // A tail is lost time and again, at random places, with deleted messages and a reader that is killed in between. The
 // oracle knows what was counted.
-func TestResumeAgainAndAgain(t *testing.T) {
+func TestResumeAfterRepeatedRandomTailLoss(t *testing.T) {
 	seed := rand.Uint64()
 	t.Logf("seed %d", seed)
 	random := rand.New(rand.NewPCG(seed, 0))
-	pool := stored(32_000)
+	pool := simulatedMessages(32_000)
 	clock := pool[0].Time
 	fresh := func(after uint64, n int) (list []stream.Message) {
 		for range n {
@@ -98,13 +98,13 @@ func TestResumeAgainAndAgain(t *testing.T) {
 	}
 	history := fresh(0, 2000)
 	counted := slices.Clone(history)
-	b, store, lost := newBroker(history), &shelf{}, 0
+	b, store, lost := newBroker(history), &memoryStore{}, 0
 	for range 12 {
-		r := run(t, quick(), b, store)
+		r := run(t, testConfig(), b, store)
 		end := history[len(history)-1].Seq
-		r.live(end)
+		r.waitLive(end)
 		require.NoError(t, r.close())
-		require.Equal(t, written(oracle(quick(), counted).Sections()), store.newest().Raw)
+		require.Equal(t, encodeSections(oracle(testConfig(), counted).Sections()), store.newest().Raw)
 		require.EqualValues(t, lost, store.newest().Lost)
 
 		keep := len(history) - 1 - random.IntN(min(1500, len(history)-1))
@@ -112,34 +112,34 @@ func TestResumeAgainAndAgain(t *testing.T) {
 		more := fresh(uint64(keep), 1+random.IntN(2500))
 		history = append(slices.Clone(history[:keep]), more...)
 		counted = append(counted, more...)
-		b.lostTail(history)
+		b.replaceHistory(history)
 	}
 }
 
 // Deleted messages are no evidence, and neither is what retention dropped.
-func TestResumeAmongDeleted(t *testing.T) {
-	all := stored(2000)
-	for name, change := range map[string]func(b *broker, now []stream.Message){
-		"around the divergence": func(b *broker, now []stream.Message) { b.messages = slices.Delete(now, 1880, 1960) },
-		"every second": func(b *broker, now []stream.Message) {
+func TestResumeIgnoresDeletedMessages(t *testing.T) {
+	all := simulatedMessages(2000)
+	for name, change := range map[string]func(b *fakeBroker, now []stream.Message){
+		"around the divergence": func(b *fakeBroker, now []stream.Message) { b.messages = slices.Delete(now, 1880, 1960) },
+		"every second": func(b *fakeBroker, now []stream.Message) {
 			b.messages = slices.DeleteFunc(now, func(m stream.Message) bool { return m.Seq%2 == 0 })
 		},
-		"all but few": func(b *broker, now []stream.Message) { b.messages, b.first = now[1895:], 1896 },
+		"all but few": func(b *fakeBroker, now []stream.Message) { b.messages, b.first = now[1895:], 1896 },
 	} {
 		t.Run(name, func(t *testing.T) {
-			store := &shelf{}
+			store := &memoryStore{}
 			b := newBroker(all)
-			r := run(t, quick(), b, store)
-			r.live(2000)
+			r := run(t, testConfig(), b, store)
+			r.waitLive(2000)
 			require.NoError(t, r.close())
-			now := rewritten(all, 1900, 300)
-			b.change(func(b *broker) { change(b, slices.Clone(now)) })
+			now := divergedHistory(all, 1900, 300)
+			b.change(func(b *fakeBroker) { change(b, slices.Clone(now)) })
 			left := slices.DeleteFunc(slices.Clone(b.messages), func(m stream.Message) bool { return m.Seq <= 1900 })
-			r = run(t, quick(), b, store)
-			r.live(left[len(left)-1].Seq)
-			set := oracle(quick(), all, left)
+			r = run(t, testConfig(), b, store)
+			r.waitLive(left[len(left)-1].Seq)
+			set := oracle(testConfig(), all, left)
 			r.mu.Lock()
-			want := eventsOf(set)
+			want := totalEvents(set)
 			r.mu.Unlock()
 			require.Equal(t, want, r.value(collectors.Events), "counted once")
 			require.NotZero(t, r.value(self.BrokerLost))
@@ -148,23 +148,23 @@ func TestResumeAmongDeleted(t *testing.T) {
 }
 
 // Further back than the last messages, a clock of the broker that went back leaves the place of the divergence open.
-func TestResumeRefusesWhatItCannotKnow(t *testing.T) {
-	all, store := stored(3000), &shelf{}
+func TestResumeFailsIfBrokerClockWentBack(t *testing.T) {
+	all, store := simulatedMessages(3000), &memoryStore{}
 	b := newBroker(all)
-	r := run(t, quick(), b, store)
-	r.live(3000)
+	r := run(t, testConfig(), b, store)
+	r.waitLive(3000)
 	require.NoError(t, r.close())
-	now := rewritten(all, 1500, 2000)
+	now := divergedHistory(all, 1500, 2000)
 	for i := range now[1500:] {
 		now[1500+i].Time = all[1400].Time + int64(i)
 	}
-	b.lostTail(now)
-	r = run(t, quick(), b, store)
-	r.until("reason is told", func() bool {
+	b.replaceHistory(now)
+	r = run(t, testConfig(), b, store)
+	r.waitFor("reason is told", func() bool {
 		_, text := r.Status().Ready()
-		return contains(text, "cannot resume", "stored times go back")
+		return containsAll(text, "cannot resume", "stored times go back")
 	})
-	r.equals(oracle(quick(), all))
+	r.requireState(oracle(testConfig(), all))
 	require.NoError(t, r.close())
 	require.EqualValues(t, 3000, store.newest().Seq)
 }
@@ -172,50 +172,50 @@ func TestResumeRefusesWhatItCannotKnow(t *testing.T) {
 // Where several servers hold the stream, one that ends too early is given time at each change of its leader: the new one may not
 // have everything yet. What comes back was never lost.
 func TestResumeWaitsForReplicas(t *testing.T) {
-	all := stored(200)
+	all := simulatedMessages(200)
 	synctest.Test(t, func(t *testing.T) {
 		b := newBroker(all)
 		b.replicas = 3
-		r := run(t, quick(inTime), b, &shelf{})
-		ends := func(at int) { b.change(func(b *broker) { b.messages = all[:at] }) }
+		r := run(t, testConfig(defaultWatch), b, &memoryStore{})
+		ends := func(at int) { b.change(func(b *fakeBroker) { b.messages = all[:at] }) }
 		for range 3 { // a change an hour
-			r.live(200)
+			r.waitLive(200)
 			ends(150)
-			time.Sleep(leaderPatience - time.Second)
+			time.Sleep(leaderGracePeriod - time.Second)
 			require.Equal(t, PhaseMismatch, r.Status().Phase)
 			ends(200)
 			time.Sleep(time.Hour)
 		}
-		r.live(200)
+		r.waitLive(200)
 		require.Zero(t, r.value(self.Epoch))
 		require.Zero(t, r.value(self.BrokerLost))
 		ends(150)
-		time.Sleep(inTimeWatch + leaderPatience + 11*time.Second) // with two more attempts
+		time.Sleep(defaultWatchInterval + leaderGracePeriod + 11*time.Second) // with two more attempts
 		require.EqualValues(t, 50, r.Status().Lost)
 	})
 	b := newBroker(all)
 	b.replicas = 3
-	r := run(t, quick(watchful), b, &shelf{})
-	r.live(200)
-	b.lostTail(rewritten(all, 150, 60)) // another message in its place is proof enough
-	r.until("new history is followed", func() bool { return r.Position().Epoch == 1 })
-	r.live(210)
+	r := run(t, testConfig(fastWatch), b, &memoryStore{})
+	r.waitLive(200)
+	b.replaceHistory(divergedHistory(all, 150, 60)) // another message in its place is proof enough
+	r.waitFor("new history is followed", func() bool { return r.Position().Epoch == 1 })
+	r.waitLive(210)
 	require.EqualValues(t, 50, r.value(self.BrokerLost))
 }
 
 // However often the source fails, the next attempt comes at once when messages came meanwhile, and nothing of the earlier ones
 // remains. One look that finds messages and sees none arrive is harmless; the second one in a row has the source opened again.
-func TestFollowingAgainAndAgain(t *testing.T) {
-	all := stored(1100)
+func TestRepeatedReconnectsAreFastAndLeakNothing(t *testing.T) {
+	all := simulatedMessages(1100)
 	synctest.Test(t, func(t *testing.T) {
 		b := newBroker(nil)
-		r := run(t, quick(inTime), b, &shelf{})
-		r.live(0)
+		r := run(t, testConfig(defaultWatch), b, &memoryStore{})
+		r.waitLive(0)
 		opens := func() int { b.mu.Lock(); defer b.mu.Unlock(); return b.opened }
 		synctest.Wait()
 		before := runtime.NumGoroutine()
 		for i := range 1000 {
-			b.change(func(b *broker) { b.nextErr = errors.New("no") })
+			b.change(func(b *fakeBroker) { b.nextErr = errors.New("no") })
 			time.Sleep(100 * time.Millisecond)
 			b.publish(all[i])
 			synctest.Wait()
@@ -223,14 +223,14 @@ func TestFollowingAgainAndAgain(t *testing.T) {
 		}
 		for i := 1000; i < len(all); i++ {
 			opened := opens()
-			b.change(func(b *broker) { b.stuck, b.messages = true, all[:i+1] })
-			for look := range 2 {
-				time.Sleep(inTimeWatch)
+			b.change(func(b *fakeBroker) { b.stuck, b.messages = true, all[:i+1] })
+			for check := range 2 {
+				time.Sleep(defaultWatchInterval)
 				synctest.Wait()
-				require.Equal(t, opened+look, opens())
+				require.Equal(t, opened+check, opens())
 			}
-			b.change(func(b *broker) { b.stuck = false })
-			r.live(uint64(i + 1))
+			b.change(func(b *fakeBroker) { b.stuck = false })
+			r.waitLive(uint64(i + 1))
 		}
 		synctest.Wait()
 		require.LessOrEqual(t, runtime.NumGoroutine(), before)
@@ -238,29 +238,29 @@ func TestFollowingAgainAndAgain(t *testing.T) {
 }
 
 // A consumer that is slow, but goes on from look to look, is not one that stands.
-func TestSlowIsNotStuck(t *testing.T) {
+func TestSlowConsumerIsNotRestarted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		b := newBroker(stored(100))
-		b.hold = 10
-		r := run(t, quick(inTime), b, &shelf{})
-		time.Sleep(inTimeWatch / 2) // so that a batch comes between two looks
+		b := newBroker(simulatedMessages(100))
+		b.deliverUpTo = 10
+		r := run(t, testConfig(defaultWatch), b, &memoryStore{})
+		time.Sleep(defaultWatchInterval / 2) // so that a batch comes between two looks
 		for hold := uint64(20); hold <= 100; hold += 10 {
-			time.Sleep(inTimeWatch)
-			b.change(func(b *broker) { b.hold = hold })
+			time.Sleep(defaultWatchInterval)
+			b.change(func(b *fakeBroker) { b.deliverUpTo = hold })
 		}
-		r.live(100)
-		b.change(func(b *broker) { require.Equal(t, 1, b.opened) })
+		r.waitLive(100)
+		b.change(func(b *fakeBroker) { require.Equal(t, 1, b.opened) })
 	})
 }
 
 // However long the broker was away, counting goes on within seconds of its return, and it was not asked all the time.
-func TestBackAfterALongOutage(t *testing.T) {
+func TestReconnectsPromptlyAfterLongOutage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		b := newBroker(stored(10))
+		b := newBroker(simulatedMessages(10))
 		b.openErr = errors.New("connection refused")
-		r := run(t, quick(inTime), b, &shelf{})
+		r := run(t, testConfig(defaultWatch), b, &memoryStore{})
 		time.Sleep(time.Hour)
-		b.change(func(b *broker) {
+		b.change(func(b *fakeBroker) {
 			require.InDelta(t, 1000, len(b.opens), 100)
 			b.openErr = nil
 		})
@@ -272,41 +272,41 @@ func TestBackAfterALongOutage(t *testing.T) {
 
 // What was shown after the last checkpoint, and then lost by the broker, is in no state any more. It is told, and as many
 // messages have to come before anything is shown.
-func TestShownAndLost(t *testing.T) {
-	all, store := stored(400), &shelf{}
+func TestScrapedMessagesLostByBrokerMustBeReplaced(t *testing.T) {
+	all, store := simulatedMessages(400), &memoryStore{}
 	for _, v := range []struct{ common, lost uint64 }{{300, 100}, {280, 120}, {350, 50}} {
 		t.Run(fmt.Sprint(v.common), func(t *testing.T) {
-			*store = shelf{}
+			*store = memoryStore{}
 			b := newBroker(all[:300])
-			r := run(t, quick(), b, store)
-			r.live(300)
-			r.until("checkpoint is there", func() bool { return store.newest().Seq == 300 })
+			r := run(t, testConfig(), b, store)
+			r.waitLive(300)
+			r.waitFor("checkpoint is there", func() bool { return store.newest().Seq == 300 })
 			b.publish(all[300:]...)
-			r.live(400)
+			r.waitLive(400)
 			before := r.value(collectors.Events)
-			killed := &shelf{kept: store.kept[:1], page: store.page}
+			killed := &memoryStore{checkpoints: store.checkpoints[:1], watermark: store.watermark}
 			require.NoError(t, r.close())
 
-			b.lostTail(all[:v.common])
+			b.replaceHistory(all[:v.common])
 			for range 2 { // it stays so over restarts
-				r = run(t, quick(watchful), b, killed)
-				r.until("loss is noticed", func() bool { return r.Status().Position.Epoch == 1 })
-				r.applied(v.common)
-				require.False(t, r.shown())
-				r.until("it is told", func() bool {
+				r = run(t, testConfig(fastWatch), b, killed)
+				r.waitFor("loss is noticed", func() bool { return r.Status().Position.Epoch == 1 })
+				r.waitApplied(v.common)
+				require.False(t, r.servesKPIs())
+				r.waitFor("it is told", func() bool {
 					_, text := r.Status().Ready()
-					return contains(text, "shown again after", "that the stream no longer has")
+					return containsAll(text, "shown again after", "that the stream no longer has")
 				})
 				require.EqualValues(t, v.lost, r.value(self.BrokerLost))
 				require.NoError(t, r.close())
 			}
-			r = run(t, quick(), b, &shelf{kept: slices.Clip(killed.kept)}) // somebody who cannot wait removed the mark
-			r.until("shown", r.shown)
+			r = run(t, testConfig(), b, &memoryStore{checkpoints: slices.Clip(killed.checkpoints)}) // somebody who cannot wait removed the mark
+			r.waitFor("shown", r.servesKPIs)
 			require.NoError(t, r.close())
 
-			r = run(t, quick(), b, killed)
-			b.publish(rewritten(all, int(v.common), 130)[v.common:]...)
-			r.until("shown", r.shown)
+			r = run(t, testConfig(), b, killed)
+			b.publish(divergedHistory(all, int(v.common), 130)[v.common:]...)
+			r.waitFor("shown", r.servesKPIs)
 			require.GreaterOrEqual(t, r.value(collectors.Events), before)
 			require.EqualValues(t, v.lost, r.value(self.BrokerLost), "counted once")
 		})
@@ -314,7 +314,7 @@ func TestShownAndLost(t *testing.T) {
 }
 
 // However many ticks follow, the last event is known, also after a restart.
-func TestLastEventBeforeTicks(t *testing.T) {
+func TestHistoryKeepsLastEventAfterManyTicks(t *testing.T) {
 	var seen history
 	for i := range uint64(5000) {
 		seen.add(stream.NewApplied(&stream.Message{Seq: i + 1, Time: int64(i + 1), Data: []byte("event")}, i+1))
@@ -324,12 +324,12 @@ func TestLastEventBeforeTicks(t *testing.T) {
 	}
 	var restored history
 	restored.restore(seen.list())
-	require.EqualValues(t, 5000, seen.event.Time)
-	require.Equal(t, seen.event, restored.event)
+	require.EqualValues(t, 5000, seen.lastEvent.Time)
+	require.Equal(t, seen.lastEvent, restored.lastEvent)
 }
 
 // What is known of the messages applied has one between every distance and its double, and little of it.
-func TestHistory(t *testing.T) {
+func TestHistoryIsExponentiallySpaced(t *testing.T) {
 	var h history
 	const n = 1 << 21
 	for i := range uint64(n) {
@@ -352,8 +352,8 @@ func TestHistory(t *testing.T) {
 	var again history
 	again.restore(list)
 	require.Equal(t, list, again.list())
-	again.cut(list[100])
+	again.truncate(list[100])
 	require.Equal(t, list[:101], again.list())
-	again.cut(stream.Applied{Seq: list[4].Seq + 1, Count: list[4].Count + 1})
+	again.truncate(stream.Applied{Seq: list[4].Seq + 1, Count: list[4].Count + 1})
 	require.Equal(t, append(list[:5:5], stream.Applied{Seq: list[4].Seq + 1, Count: list[4].Count + 1}), again.list())
 }

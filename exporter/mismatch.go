@@ -11,20 +11,24 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// leaderPatience is how long a replicated stream may end too early before its tail counts as lost: a new leader may not
-// yet have applied what the old one delivered.
-const leaderPatience = 30 * time.Second
+// leaderGracePeriod is how long the engine waits before it treats the missing tail of a replicated
+// stream as lost. A newly elected leader may not yet have applied all the messages that the old
+// leader delivered.
+const leaderGracePeriod = 30 * time.Second
 
-// unrelated says that the stream does not go on from what was counted, so that only a person can tell what to do.
-type unrelated struct{ error }
+// unrelatedStreamError means that the stream is not a continuation of the messages that were
+// counted, so an administrator must decide how to proceed.
+type unrelatedStreamError struct{ error }
 
-func (u unrelated) Unwrap() error { return u.error }
+func (u unrelatedStreamError) Unwrap() error { return u.error }
 
-// resolve continues with a stream that differs from the one of the state. Rebase and Reset are for an unrelated stream only:
-// they may still be set when the broker loses its last messages, and would then count the others twice or forget them.
-func (e *Engine) resolve(ctx context.Context, m *stream.Mismatch) (stream.Info, error) {
+// resolveMismatch handles a stream that does not match the state, and reopens the source. The
+// Rebase and Reset policies apply only to unrelated streams. They may still be configured when the
+// broker later loses its tail, and they would then count the surviving messages twice or discard
+// the totals.
+func (e *Engine) resolveMismatch(ctx context.Context, m *stream.Mismatch) (stream.Info, error) {
 	err := e.reconcile(ctx, m)
-	if policy := e.cfg.OnMismatch; errors.As(err, new(unrelated)) && (policy == config.Rebase || policy == config.Reset) {
+	if policy := e.cfg.OnMismatch; errors.As(err, new(unrelatedStreamError)) && (policy == config.Rebase || policy == config.Reset) {
 		e.startOver(m)
 		err = nil
 	}
@@ -34,8 +38,9 @@ func (e *Engine) resolve(ctx context.Context, m *stream.Mismatch) (stream.Info, 
 	return e.source.Open(ctx, e.Position())
 }
 
-// reconcile moves to where the stream goes on from what was counted. Before the first message there is nothing to protect:
-// whoever corrects a setting after a first start, or makes the stream anew, need not care for the storage.
+// reconcile moves the position to the point where the stream continues from the counted messages.
+// If nothing has been counted yet, it accepts any stream, so that users can correct a setting or
+// recreate the stream after a first start without clearing the storage.
 func (e *Engine) reconcile(ctx context.Context, m *stream.Mismatch) error {
 	switch {
 	case e.set.Clock() == 0:
@@ -44,27 +49,29 @@ func (e *Engine) reconcile(ctx context.Context, m *stream.Mismatch) error {
 	case e.cfg.OnMismatch == config.Halt:
 		return m
 	case m.Field == "created":
-		return e.adopt(ctx, m)
+		return e.adoptRestoredStream(ctx, m)
 	case m.Field == "last_sequence", m.Field == "anchor":
-		return e.resume(ctx, m)
+		return e.resumeAfterLostTail(ctx, m)
 	}
-	return unrelated{m}
+	return unrelatedStreamError{m}
 }
 
-// adopt continues with a stream that was created anew but holds the same messages, as a restored backup does. While the
-// server restores it, messages are missing at the end, and it must not pass for one that lost them.
-func (e *Engine) adopt(ctx context.Context, m *stream.Mismatch) error {
+// adoptRestoredStream continues with a stream that was recreated with the same messages, as happens
+// when a backup is restored. While the restore is in progress, the stream's last messages are
+// missing. Such a stream is reported as unrelated, so that it is not mistaken for a stream that
+// lost its tail.
+func (e *Engine) adoptRestoredStream(ctx context.Context, m *stream.Mismatch) error {
 	e.mu.Lock()
 	at, applied := e.position, e.history.list()
 	e.mu.Unlock()
-	d := divergence{source: e.source, at: at, applied: applied}
+	d := divergenceSearch{source: e.source, at: at, applied: applied}
 	d.at.Created = time.Time{}
-	_, v, err := d.newest(ctx)
+	_, v, err := d.compareNewest(ctx)
 	if err != nil {
 		return fmt.Errorf("%w; cannot compare messages: %w", m, err)
 	}
-	if v != same || d.info.Last < max(at.Seq, e.shownTo(at).Seq) {
-		return unrelated{m}
+	if v != same || d.info.Last < max(at.Seq, e.watermarkIn(at).Seq) {
+		return unrelatedStreamError{m}
 	}
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -76,7 +83,7 @@ func (e *Engine) adopt(ctx context.Context, m *stream.Mismatch) error {
 	return nil
 }
 
-// startOver continues with another stream from its first message.
+// startOver switches to another stream and reads it from its first message.
 func (e *Engine) startOver(m *stream.Mismatch) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -86,37 +93,37 @@ func (e *Engine) startOver(m *stream.Mismatch) {
 	}
 	e.log.Warn("switching to another stream", "field", m.Field, "have", m.Have, "want", m.Want)
 	if e.cfg.OnMismatch == config.Reset {
-		e.countBy(e.cfg)
-		e.set, e.changing, e.kept, e.lost, e.gate = collectors.New(e.cfg.KPIs), false, true, 0, 0
+		e.activate(e.cfg)
+		e.set, e.settingsPending, e.settingsSaved, e.lost, e.gate = collectors.New(e.cfg.KPIs), false, true, 0, 0
 	}
 	e.history, e.status.ShownBefore = history{}, 0
 	e.restartAt(to)
 }
 
-// restartAt moves to a position in another stream, or in another history of the same stream.
+// restartAt moves to a position in another stream, or in a new history of the same stream.
 func (e *Engine) restartAt(at stream.Position) {
-	e.gate = at.Count + e.owed()
+	e.gate = at.Count + e.behindWatermark()
 	e.position = at
 	e.digests.reset()
 	e.status.CaughtUp, e.status.target, e.status.emptyTo = false, 0, 0
 }
 
-// holdsShown returns a *Mismatch when the stream ends before what pages showed: then it lost its tail, though it may have all
-// that was applied.
-func holdsShown(info stream.Info, shown uint64) error {
-	if info.Last < shown {
-		return &stream.Mismatch{Field: "last_sequence", Want: fmt.Sprintf("%d or more", shown), Have: fmt.Sprint(info.Last)}
+// checkCoversWatermark returns a *stream.Mismatch if the stream ends before the scrape watermark.
+// Such a stream has lost its tail, even if it still has every message in the restored state.
+func checkCoversWatermark(info stream.Info, watermarkSeq uint64) error {
+	if info.Last < watermarkSeq {
+		return &stream.Mismatch{Field: "last_sequence", Want: fmt.Sprintf("%d or more", watermarkSeq), Have: fmt.Sprint(info.Last)}
 	}
 	return nil
 }
 
-// verifyHistory compares the newest known message that the stream still has. It is for when the message of the position
-// itself is gone.
+// verifyHistory checks that the newest remembered message that is still in the stream is unchanged.
+// It is used when the message at the current position is gone and so cannot be compared.
 func (e *Engine) verifyHistory(ctx context.Context, info stream.Info) error {
 	e.mu.Lock()
-	d := divergence{source: e.source, at: e.position, applied: e.history.list(), info: info}
+	d := divergenceSearch{source: e.source, at: e.position, applied: e.history.list(), info: info}
 	e.mu.Unlock()
-	switch k, v, err := d.newest(ctx); {
+	switch k, v, err := d.compareNewest(ctx); {
 	case err != nil:
 		return err
 	case v == different:
@@ -125,42 +132,43 @@ func (e *Engine) verifyHistory(ctx context.Context, info stream.Info) error {
 	return nil
 }
 
-// resume goes back to the last message that the state and a stream without its old tail have in common. What was counted
-// after it stays counted, since it happened. What the stream holds after it is new.
-func (e *Engine) resume(ctx context.Context, m *stream.Mismatch) error {
+// resumeAfterLostTail moves back to the last message that the state and the stream have in common.
+// Events that were counted after that message stay counted, because they really happened. The
+// messages that follow it in the stream are treated as new.
+func (e *Engine) resumeAfterLostTail(ctx context.Context, m *stream.Mismatch) error {
 	e.mu.Lock()
 	at := e.position
-	d := divergence{source: e.source, at: at, applied: e.history.list()}
+	d := divergenceSearch{source: e.source, at: at, applied: e.history.list()}
 	e.mu.Unlock()
-	shown := e.shownTo(at)
+	watermark := e.watermarkIn(at)
 	if err := d.find(ctx); err != nil {
 		return fmt.Errorf("%w; cannot resume: %w", m, err)
 	}
 	switch {
-	case d.common.Seq == at.Seq && d.info.Last >= max(at.Seq, shown.Seq): // the tail came back
+	case d.common.Seq == at.Seq && d.info.Last >= max(at.Seq, watermark.Seq): // the tail has reappeared
 		return nil
-	case d.info.Replicas > 1 && d.info.Last < max(at.Seq, shown.Seq):
+	case d.info.Replicas > 1 && d.info.Last < max(at.Seq, watermark.Seq):
 		if e.shortSince.IsZero() {
 			e.shortSince = time.Now()
 		}
-		if time.Since(e.shortSince) < leaderPatience {
+		if time.Since(e.shortSince) < leaderGracePeriod {
 			return m
 		}
 	}
 	e.shortSince = time.Time{}
 
 	lost := d.lost()
-	switch { // what was shown and is in no checkpoint is lost, too
+	switch { // messages that were scraped but not checkpointed are lost too
 	case d.common.Seq < at.Seq:
-		lost += max(at.Count, shown.Count) - at.Count
-	case shown.Seq > d.info.Last:
-		lost += shown.Seq - max(at.Seq, d.info.Last)
+		lost += max(at.Count, watermark.Count) - at.Count
+	case watermark.Seq > d.info.Last:
+		lost += watermark.Seq - max(at.Seq, d.info.Last)
 	}
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.log.Warn("NATS lost its last messages; resuming after the last common one", "sequence", d.common.Seq,
 		"stored", time.Unix(0, d.common.Time).UTC(), "lost", lost, "field", m.Field, "have", m.Have, "want", m.Want)
-	e.history.cut(d.common)
+	e.history.truncate(d.common)
 	e.lost += lost
 	e.restartAt(stream.Position{Stream: at.Stream, Created: at.Created, Subjects: at.Subjects, Epoch: at.Epoch + 1, Applied: d.common})
 	e.checkpointer.trigger()

@@ -7,15 +7,17 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// counters are the values of all counters of a state, by family and series. Both lists only ever grow.
-type counters struct {
+// counterSnapshot holds the values of all counters in a state, indexed by family and series. The
+// indexes are stable, because families and series are only ever appended.
+type counterSnapshot struct {
 	set    *collectors.Set
 	values [][]float64
 }
 
-// readCounters reads all counters. It must not run concurrently with the fold.
-func readCounters(set *collectors.Set) *counters {
-	c := &counters{set: set}
+// readCounters returns a snapshot of all counters and histogram counts. It must not run while
+// messages are being applied.
+func readCounters(set *collectors.Set) *counterSnapshot {
+	c := &counterSnapshot{set: set}
 	var h metric.HistogramValue
 	for _, f := range set.Families() {
 		var v []float64
@@ -35,16 +37,17 @@ func readCounters(set *collectors.Set) *counters {
 	return c
 }
 
-// decreased returns an error that names the first counter lower than before. No message lowers a counter, so the state
-// is broken and must not replace the existing checkpoint. It must not run concurrently with the fold.
-func (c *counters) decreased(was *counters) error {
-	if was == nil || was.set != c.set {
+// decreased returns an error that names the first counter that is lower than in previous. No
+// message can lower a counter, so such a state is corrupt and must not replace the existing
+// checkpoint. It must not run while messages are being applied.
+func (c *counterSnapshot) decreased(previous *counterSnapshot) error {
+	if previous == nil || previous.set != c.set {
 		return nil
 	}
 	for i, f := range c.set.Families() {
-		for k, old := range was.values[i] {
+		for k, old := range previous.values[i] {
 			if k >= len(c.values[i]) {
-				return fmt.Errorf("BUG: %s had %d series and has %d", f.Def().Name, len(was.values[i]), len(c.values[i]))
+				return fmt.Errorf("BUG: %s had %d series and has %d", f.Def().Name, len(previous.values[i]), len(c.values[i]))
 			}
 			if now := c.values[i][k]; now < old {
 				return fmt.Errorf("BUG: %s%q fell from %v to %v", f.Def().Name, f.Labels(nil, k), old, now)

@@ -11,8 +11,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// partitionCheck counts events that are not in the partition where they belong. They count all the same, but their person
-// may be known to several partitions.
+// partitionCheck counts events that arrive in the wrong partition. Such events are still applied,
+// but their user may then be counted in several partitions.
 type partitionCheck struct {
 	partition partition.Partition
 	misplaced prometheus.Counter
@@ -21,14 +21,14 @@ type partitionCheck struct {
 }
 
 func (c *partitionCheck) check(m *stream.Message, e *event.Event) {
-	why := c.partition.Misplaced(m.Subject, e.Bot, e.Channel)
-	if why == "" {
+	reason := c.partition.Misplaced(m.Subject, e.Bot, e.Channel)
+	if reason == "" {
 		return
 	}
 	c.misplaced.Inc()
-	if now := time.Now(); now.Sub(c.logged) >= rejectLogged {
+	if now := time.Now(); now.Sub(c.logged) >= rejectLogInterval {
 		c.logged = now
 		c.log.Warn("event is in the wrong partition; bot-exporter partitions --check says what is wrong with the server's mapping", "reason",
-			why, "sequence", m.Seq)
+			reason, "sequence", m.Seq)
 	}
 }

@@ -19,9 +19,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/reference"
 )
 
-// TestReplicasAgainstReference: an exporter that restarts, is killed, gets other settings, and has a replica of its second backup shows
+// TestReplicasMatchReferenceImplementation: an exporter that restarts, is killed, gets other settings, and has a replica of its second backup shows
 // what the slow implementation of the rules counts in one go. So does the replica.
-func TestReplicasAgainstReference(t *testing.T) {
+func TestReplicasMatchReferenceImplementation(t *testing.T) {
 	const step, changed = 100, 300 // messages
 	settings := func(c *config.Config) {
 		c.KPIs.IncludeTest, c.KPIs.Session.VisitGap, c.KPIs.Session.FeedbackWindow = true, 5*time.Minute, time.Hour
@@ -33,38 +33,38 @@ func TestReplicasAgainstReference(t *testing.T) {
 			t.Parallel()
 			all := reference.Messages(reference.Stories(seed, 6*step))
 			rules := slices.Insert(slices.Clone(all), changed, reference.Message{Change: 1})
-			b, first, second := newBroker(nil), &shelf{}, &shelf{}
+			b, first, second := newBroker(nil), &memoryStore{}, &memoryStore{}
 			for n := step; n <= len(all); n += step {
 				for i, m := range all[n-step : n] {
 					b.publish(stream.Message{Seq: uint64(n - step + i + 1), Time: m.Stored.UnixNano(), Header: m.Header, Data: m.Payload})
 				}
-				cfg, until := quick(), n
+				cfg, until := testConfig(), n
 				if n > changed {
 					settings(&cfg)
 					until++
 				}
 				want := reference.FoldMessages(rules[:until], reference.Defaults(), options)
 				maps.DeleteFunc(want, func(_ string, v float64) bool { return v == 0 })
-				replicas := []*shelf{first}
+				replicas := []*memoryStore{first}
 				if n > 2*step {
 					replicas = append(replicas, second)
 				}
 				for i, store := range replicas {
 					r := run(t, cfg, b, store)
-					r.live(uint64(n))
-					var page bytes.Buffer
+					r.waitLive(uint64(n))
+					var response bytes.Buffer
 					r.Showing(r.Read(func(set *collectors.Set) {
-						require.NoError(t, expose.Of(set, set.Clock()).Render(&page, expose.Page{Format: expfmt.FmtText}))
+						require.NoError(t, expose.Of(set, set.Clock()).Render(&response, expose.Page{Format: expfmt.FmtText}))
 					}).Position)
-					require.Empty(t, reference.Differences(want, reference.Page(page.String(), want)), "replica %d, after %d", i, n)
+					require.Empty(t, reference.Differences(want, reference.Page(response.String(), want)), "replica %d, after %d", i, n)
 					if n%(2*step) > 0 {
-						store.failing(errors.New("it was killed"))
+						store.failSaves(errors.New("it was killed"))
 					}
 					_ = r.close()
-					store.failing(nil)
+					store.failSaves(nil)
 				}
 				if n == 2*step {
-					second.kept = first.kept
+					second.checkpoints = first.checkpoints
 				}
 			}
 		})

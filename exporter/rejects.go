@@ -9,60 +9,61 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// Rejected names a message that could not be applied, and why. It holds no value of the message.
+// Rejected identifies a message that could not be applied and gives the reason. It contains no
+// values from the message's payload.
 type Rejected struct {
-	Time     time.Time `json:"time"` // when the broker stored it
+	Time     time.Time `json:"time"` // when the broker stored the message
 	Subject  string    `json:"subject"`
 	Sequence uint64    `json:"sequence"`
 	Reason   string    `json:"reason"`
 	Field    string    `json:"field,omitempty"`
-	Kind     string    `json:"kind,omitempty"`    // that the type names
-	Refused  uint64    `json:"refused,omitempty"` // by a receiver: so many events are not in the stream, and the message tells of them
+	Kind     string    `json:"kind,omitempty"`    // the event kind that the type attribute names
+	Refused  uint64    `json:"refused,omitempty"` // if the message is a receiver's report, the number of events that the receiver rejected
 }
 
 const (
-	rejectsKept  = 20
-	rejectLogged = time.Minute // between two log lines of one reason and field
+	rejectsKept       = 20
+	rejectLogInterval = time.Minute // minimum time between two log lines for the same reason and field
 )
 
-// rejects keeps the last rejected messages, and logs each reason and field at most once per rejectLogged. The owner
-// serialises all calls.
-type rejects struct {
+// rejectHistory keeps the most recently rejected messages, and logs each combination of reason and
+// field at most once per rejectLogInterval. It is not safe for concurrent use.
+type rejectHistory struct {
 	list []Rejected // oldest first
 	logs map[event.Reject]*rejectLog
 }
 
-// rejectLog is what was logged of one reason and field.
+// rejectLog holds the rate-limiting state for one combination of reason and field.
 type rejectLog struct {
-	at    time.Time
-	since uint64 // rejects that were not logged since
+	at         time.Time
+	suppressed uint64 // rejections that have not been logged since the last log line
 }
 
-func (r *rejects) add(m *stream.Message, why event.Reject, log *slog.Logger) {
-	one := Rejected{time.Unix(0, m.Time).UTC(), m.Subject, m.Seq, why.Reason.String(), why.Field, why.Kind.String(), why.Refused}
-	why.Refused = 0 // the rest are closed lists
+func (r *rejectHistory) add(m *stream.Message, reject event.Reject, log *slog.Logger) {
+	entry := Rejected{time.Unix(0, m.Time).UTC(), m.Subject, m.Seq, reject.Reason.String(), reject.Field, reject.Kind.String(), reject.Refused}
+	reject.Refused = 0 // the other fields have a fixed set of values, which bounds the size of r.logs
 	if len(r.list) == rejectsKept {
 		r.list = slices.Delete(r.list, 0, 1)
 	}
-	r.list = append(r.list, one)
-	s := r.logs[why]
+	r.list = append(r.list, entry)
+	s := r.logs[reject]
 	if s == nil {
 		s = &rejectLog{}
 		if r.logs == nil {
 			r.logs = map[event.Reject]*rejectLog{}
 		}
-		r.logs[why] = s
+		r.logs[reject] = s
 	}
 	now := time.Now()
-	if now.Sub(s.at) < rejectLogged {
-		s.since++
+	if now.Sub(s.at) < rejectLogInterval {
+		s.suppressed++
 		return
 	}
-	log.Info("rejected event", "reason", one.Reason, "field", one.Field, "sequence", one.Sequence, "kind", one.Kind, "not_logged", s.since)
-	s.at, s.since = now, 0
+	log.Info("rejected event", "reason", entry.Reason, "field", entry.Field, "sequence", entry.Sequence, "kind", entry.Kind, "not_logged", s.suppressed)
+	s.at, s.suppressed = now, 0
 }
 
-// Rejects returns the last messages that could not be applied, newest first.
+// Rejects returns the most recently rejected messages, newest first.
 func (e *Engine) Rejects() []Rejected {
 	e.mu.Lock()
 	defer e.mu.Unlock()

@@ -4,10 +4,11 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 )
 
-// Reload reads the configuration again and applies the settings that may change while the engine runs. It calls apply, for
-// the settings outside the engine, once nothing can fail any more. After an error nothing has changed. later names the
-// settings that hold from the next start on.
-func (e *Engine) Reload(read func() (config.Config, error), apply func(config.Config)) (later string, err error) {
+// Reload calls read to get a new configuration and applies the settings that can change at run
+// time. Once the configuration is known to be valid, it calls apply so that the caller can update
+// settings outside the engine. If Reload returns an error, nothing has changed. The result
+// pendingChanges describes the changed settings that only take effect after a restart.
+func (e *Engine) Reload(read func() (config.Config, error), apply func(config.Config)) (pendingChanges string, err error) {
 	e.reloading.Lock()
 	defer e.reloading.Unlock()
 	cfg, err := read()
@@ -22,8 +23,8 @@ func (e *Engine) Reload(read func() (config.Config, error), apply func(config.Co
 	e.checkpointer.setInterval(cfg.CheckpointInterval)
 	apply(cfg)
 	e.log.Info("reloaded configuration", "checkpoint_interval", cfg.CheckpointInterval)
-	if later = cfg.WithLegacyDefaults(e.cfg.Former).ChangesFrom(e.cfg); later != "" {
-		e.log.Warn("some settings can only change at a start: restart the exporter, and they hold from then on", "changes", later)
+	if pendingChanges = cfg.WithLegacyDefaults(e.cfg.Legacy).ChangesFrom(e.cfg); pendingChanges != "" {
+		e.log.Warn("some settings can only change at a start: restart the exporter, and they hold from then on", "changes", pendingChanges)
 	}
-	return later, nil
+	return pendingChanges, nil
 }

@@ -13,24 +13,24 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// Run folds what the source delivers until the context ends, and then saves a last checkpoint. It returns nil after an
-// orderly stop.
+// Run applies messages from source until ctx is canceled, and then saves a final checkpoint. It
+// returns nil after a clean shutdown.
 func (e *Engine) Run(ctx context.Context, source stream.Source) error {
 	e.source = source
 	e.checkpointer.start()
-	retry := backoff{least: 100 * time.Millisecond, most: 5 * time.Second}
+	retry := backoff{initial: 100 * time.Millisecond, limit: 5 * time.Second}
 	for ctx.Err() == nil {
 		err := e.follow(ctx, &retry)
 		if ctx.Err() != nil {
 			break
 		}
 		if errors.Is(err, errStalled) || errors.Is(err, errFilterChanged) {
-			continue // opening the source again is the cure
+			continue // reopening the source fixes these errors, so retry immediately
 		}
-		e.interrupted(err)
+		e.recordInterruption(err)
 		retry.wait(ctx)
 	}
-	if err := e.source.Close(); err != nil { // the broker removes an abandoned consumer by itself
+	if err := e.source.Close(); err != nil { // the broker eventually removes an abandoned consumer
 		e.log.Warn("cannot close source", "err", err)
 	}
 	e.checkpointer.stop()
@@ -38,55 +38,56 @@ func (e *Engine) Run(ctx context.Context, source stream.Source) error {
 	return e.checkpointer.save()
 }
 
-// follow opens the source and folds until something goes wrong.
+// follow opens the source and applies its messages until an error occurs.
 func (e *Engine) follow(ctx context.Context, retry *backoff) error {
 	at := e.Position()
 	info, err := e.source.Open(ctx, at)
 	if err == nil {
-		err = holdsShown(info, e.shownTo(at).Seq)
+		err = checkCoversWatermark(info, e.watermarkIn(at).Seq)
 	}
 	if err == nil && info.Gone {
 		err = e.verifyHistory(ctx, info)
 	}
 	var mismatch *stream.Mismatch
 	if errors.As(err, &mismatch) {
-		info, err = e.resolve(ctx, mismatch)
+		info, err = e.resolveMismatch(ctx, mismatch)
 	}
 	if err != nil {
 		return err
 	}
-	if e.damaged != nil && info.First > 1 {
-		return fmt.Errorf("%w, and the stream begins at message %d; restore a copy of the checkpoints if there is one; or, %s", e.damaged,
-			info.First, CountAgain)
+	if e.loadErr != nil && info.First > 1 {
+		return fmt.Errorf("%w, and the stream begins at message %d; restore a copy of the checkpoints if there is one; or, %s", e.loadErr,
+			info.First, RecountHint)
 	}
-	e.damaged, e.shortSince = nil, time.Time{}
-	e.opened(info)
+	e.loadErr, e.shortSince = nil, time.Time{}
+	e.streamOpened(info)
 	ctx, cancel := context.WithCancelCause(ctx)
 	var watching sync.WaitGroup
 	defer watching.Wait()
 	defer cancel(nil)
 	watching.Go(func() { e.watch(ctx, cancel) })
-	err = prefetch.Each(func(b *decoded) (err error) {
+	err = prefetch.Each(func(b *decodedBatch) (err error) {
 		if b.Batch, err = e.source.Next(ctx); err == nil {
-			b.decode(e.decodeBy.Load())
+			b.decode(e.decoderConfig.Load())
 		}
 		return err
-	}, func(b *decoded) {
+	}, func(b *decodedBatch) {
 		retry.reset()
-		e.fold(b)
+		e.applyBatch(b)
 	})
 	return cmp.Or(context.Cause(ctx), err)
 }
 
-// backoff waits longer after each consecutive failure, with jitter so that replicas do not return all at once.
+// backoff implements exponential backoff. It adds jitter so that replicas do not all reconnect at
+// once.
 type backoff struct {
-	least, most, next time.Duration
+	initial, limit, next time.Duration
 }
 
 func (b *backoff) reset() { b.next = 0 }
 
 func (b *backoff) wait(ctx context.Context) {
-	b.next = min(max(2*b.next, b.least), b.most)
+	b.next = min(max(2*b.next, b.initial), b.limit)
 	t := time.NewTimer(b.next/2 + rand.N(b.next/2+1)) //nolint:gosec // jitter needs no secure randomness
 	defer t.Stop()
 	select {

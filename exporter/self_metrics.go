@@ -14,7 +14,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// selfMetrics are the metrics of the process itself. They are in no checkpoint.
+// selfMetrics holds the metrics that describe the exporter itself. They are not saved in
+// checkpoints.
 type selfMetrics struct {
 	registry           Registry
 	redelivered        prometheus.Counter
@@ -23,8 +24,8 @@ type selfMetrics struct {
 	checkpointSize     prometheus.Gauge
 	checkpointFailures prometheus.Counter
 	checkpointRejected *prometheus.CounterVec
-	markFailures       prometheus.Counter
-	fold               prometheus.Histogram
+	watermarkFailures  prometheus.Counter
+	batchDuration      prometheus.Histogram
 	connected          prometheus.Gauge
 	reloaded           prometheus.Gauge
 	reloadedAt         prometheus.Gauge
@@ -36,11 +37,11 @@ func newSelfMetrics(e *Engine) *selfMetrics {
 	m := &selfMetrics{registry: newRegistry(e.cfg.Labels())}
 	m.redelivered, m.misplaced = m.counter(self.Redelivered), m.counter(self.Misplaced)
 	m.checkpointDuration, m.checkpointSize = m.gauge(self.CheckpointDuration), m.gauge(self.CheckpointSize)
-	m.checkpointFailures, m.markFailures = m.counter(self.CheckpointFailures), m.counter(self.MarkFailures)
+	m.checkpointFailures, m.watermarkFailures = m.counter(self.CheckpointFailures), m.counter(self.MarkFailures)
 	m.connected, m.brokerClock, m.originLag = m.gauge(self.Connected), m.gauge(self.BrokerClock), m.gauge(self.OriginLag)
 	m.reloaded, m.reloadedAt = m.gauge(self.ConfigReloaded), m.gauge(self.ConfigReloadTime)
-	fold := self.FoldDuration
-	m.fold = prometheus.NewHistogram(prometheus.HistogramOpts{Name: fold.Name, Help: fold.Help, Buckets: fold.Buckets})
+	def := self.FoldDuration
+	m.batchDuration = prometheus.NewHistogram(prometheus.HistogramOpts{Name: def.Name, Help: def.Help, Buckets: def.Buckets})
 	m.checkpointRejected = prometheus.NewCounterVec(prometheus.CounterOpts(opts(self.CheckpointRejected)),
 		self.CheckpointRejected.LabelNames())
 	for _, v := range self.CheckpointRejected.Labels[0].Values {
@@ -53,7 +54,7 @@ func newSelfMetrics(e *Engine) *selfMetrics {
 		processes.NewGoCollector(),
 		processes.NewProcessCollector(processes.ProcessCollectorOpts{}),
 		version.NewCollector("bot_exporter"),
-		m.fold, m.checkpointRejected, zones, newDigestCollector(e),
+		m.batchDuration, m.checkpointRejected, zones, newDigestCollector(e),
 	)
 	m.setReloaded(true)
 	return m
@@ -93,7 +94,7 @@ var statusMetrics = []struct {
 	{self.StalledUntil, func(_ *Engine, s Status) float64 { return float64(s.stalledUntil()) }},
 	{self.ReplayRemaining, func(_ *Engine, s Status) float64 { return float64(s.Remaining) }},
 	{self.ReplayRate, func(_ *Engine, s Status) float64 { return s.Rate }},
-	{self.ReplayLeft, func(_ *Engine, s Status) float64 { return s.Left().Seconds() }},
+	{self.ReplayLeft, func(_ *Engine, s Status) float64 { return s.TimeLeft().Seconds() }},
 	{self.Epoch, func(_ *Engine, s Status) float64 { return float64(s.Position.Epoch) }},
 	{self.Partitions, func(e *Engine, _ Status) float64 { return float64(e.cfg.Partition.Count) }},
 	{self.BrokerLost, func(_ *Engine, s Status) float64 { return float64(s.Lost) }},
@@ -102,14 +103,15 @@ var statusMetrics = []struct {
 	{self.CheckpointAge, func(e *Engine, _ Status) float64 { return e.checkpointer.age().Seconds() }},
 }
 
-// statusCollector exports one status of the engine.
+// statusCollector exports a Status as metrics.
 type statusCollector struct {
 	engine *Engine
 	status Status
 }
 
-// Describe implements prometheus.Collector. It describes nothing, since each page has a collector of its own: to check it first
-// would collect everything twice.
+// Describe implements prometheus.Collector. It sends no descriptions, which makes the collector
+// unchecked. Each scrape registers a new statusCollector, and describing its metrics would mean
+// collecting them twice.
 func (statusCollector) Describe(chan<- *prometheus.Desc) {}
 
 // Collect implements prometheus.Collector.
@@ -124,14 +126,14 @@ func (c statusCollector) Collect(ch chan<- prometheus.Metric) {
 	}
 	for _, m := range statusMetrics {
 		if m.def == self.FirstEvent && !s.Shows() {
-			continue // queries take it as a sign of KPIs
+			continue // queries use the presence of this metric to tell whether KPIs are being served
 		}
 		send(m.def, m.value(c.engine, s))
 	}
 	for _, field := range self.Mismatch.Labels[0].Values {
 		send(self.Mismatch, oneIf(s.Mismatch != nil && s.Mismatch.Field == field), field)
 	}
-	settings := map[string]bool{} // several origins may have the same advice
+	settings := map[string]bool{} // several origin streams may have the same advice
 	for _, a := range s.Advice {
 		settings[a.Setting] = true
 	}
@@ -140,7 +142,8 @@ func (c statusCollector) Collect(ch chan<- prometheus.Metric) {
 	}
 }
 
-// Registry holds the metrics of the process. Each metric that is registered gets the labels that all series have.
+// Registry holds the exporter's own metrics. It adds the constant labels from [Engine.Labels] to
+// every registered metric.
 type Registry struct {
 	prometheus.Registerer
 	prometheus.Gatherer
@@ -154,22 +157,23 @@ func newRegistry(labels map[string]string) Registry {
 	return Registry{prometheus.WrapRegistererWith(labels, r), r}
 }
 
-// Registry returns the registry of the process's own metrics, without those of its status.
+// Registry returns the registry of the exporter's own metrics. The metrics derived from Status are
+// not in it.
 func (e *Engine) Registry() Registry { return e.metrics.registry }
 
-// Gather returns all metrics of the process. The status is that of the moment when the KPIs of the page were read, so that the
-// page does not contradict itself.
+// Gather returns all of the exporter's own metrics. The caller passes the status that Read returned
+// with the KPIs, so that the scrape response is consistent.
 func (e *Engine) Gather(s Status) ([]*dto.MetricFamily, error) {
 	r := newRegistry(e.cfg.Labels())
 	r.MustRegister(statusCollector{e, s})
 	return prometheus.Gatherers{e.metrics.registry, r}.Gather()
 }
 
-// Labels returns the labels that all series have beside their own.
+// Labels returns the constant labels that are added to every series.
 func (e *Engine) Labels() map[string]string { return e.cfg.Labels() }
 
-// Healthy reports whether the process can do its work. It is false after checkpoints failed in a way that a restart
-// might cure.
+// Healthy reports whether the engine can do its work. It returns false after repeated checkpoint
+// failures that a restart might fix.
 func (e *Engine) Healthy() bool { return e.checkpointer.healthy() }
 
 func oneIf(b bool) float64 {
@@ -179,10 +183,11 @@ func oneIf(b bool) float64 {
 	return 0
 }
 
-// Connected records whether the connection to the broker is up.
+// SetConnected records whether the connection to the broker is up.
 func (e *Engine) Connected(up bool) { e.metrics.connected.Set(oneIf(up)) }
 
-// Advise replaces the list of stream and broker settings that put messages at risk, and logs those that were not in it.
+// SetAdvice replaces the list of stream and broker settings that put messages at risk, and logs the
+// new entries.
 func (e *Engine) Advise(list []stream.Advice) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -194,10 +199,10 @@ func (e *Engine) Advise(list []stream.Advice) {
 	e.status.Advice = list
 }
 
-// BrokerClock records how far the broker's clock is ahead of ours.
+// SetBrokerClockOffset records how far the broker's clock is ahead of the local clock.
 func (e *Engine) BrokerClock(ahead time.Duration) { e.metrics.brokerClock.Set(ahead.Seconds()) }
 
-// Origins records how many messages the stream has yet to copy from its origin.
+// SetOriginLag records how many messages the stream has yet to copy from its origin streams.
 func (e *Engine) Origins(lag uint64) { e.metrics.originLag.Set(float64(lag)) }
 
 // CheckpointRejected counts a damaged checkpoint file.

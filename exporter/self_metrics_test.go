@@ -18,10 +18,10 @@ import (
 )
 
 // Each metric of the exporter itself shows its own number. A new one needs a row.
-func TestEveryOwnMetric(t *testing.T) {
+func TestEverySelfMetricExportsItsValue(t *testing.T) {
 	cfg := config.Defaults()
 	cfg.Partition = partition.Partition{Count: 2, Prefix: "p"}
-	e, err := New(cfg, &shelf{}, slog.New(slog.DiscardHandler))
+	e, err := New(cfg, &memoryStore{}, slog.New(slog.DiscardHandler))
 	require.NoError(t, err)
 	status := Status{
 		Phase: PhaseLive, CaughtUp: true, Pending: 3, Remaining: 5, Rate: 0.5, Began: 11e9, LastEvent: 13e9, Samples: 17, Lost: 19, Clock: time.Unix(23, 0),
@@ -31,12 +31,12 @@ func TestEveryOwnMetric(t *testing.T) {
 	e.Origins(41)
 	e.Connected(true)
 	for i, c := range []interface{ Add(float64) }{
-		e.metrics.redelivered, e.metrics.misplaced, e.metrics.checkpointDuration, e.metrics.checkpointSize, e.metrics.checkpointFailures, e.metrics.markFailures,
+		e.metrics.redelivered, e.metrics.misplaced, e.metrics.checkpointDuration, e.metrics.checkpointSize, e.metrics.checkpointFailures, e.metrics.watermarkFailures,
 	} {
 		c.Add(float64(101 + i))
 	}
 	e.CheckpointRejected("checksum")
-	e.metrics.fold.Observe(0.25)
+	e.metrics.batchDuration.Observe(0.25)
 	saved := time.Now().Add(-time.Hour)
 	e.checkpointer.savedAt.Store(&saved)
 	want := map[string]float64{
@@ -52,7 +52,7 @@ func TestEveryOwnMetric(t *testing.T) {
 		// With what follows, all that is not 0.
 		"bot_exporter_checkpoint_age_seconds": 3600, "bot_exporter_config_last_reload_success_timestamp_seconds": float64(time.Now().Unix()),
 	}
-	require.Equal(t, want, ownNumbers(t, e, status, want))
+	require.Equal(t, want, nonZeroSelfMetrics(t, e, status, want))
 
 	e.metrics.setReloaded(false)
 	e.Connected(false)
@@ -61,11 +61,11 @@ func TestEveryOwnMetric(t *testing.T) {
 		delete(want, name)
 	}
 	want["bot_exporter_first_event_timestamp_seconds"] = 11
-	require.Equal(t, want, ownNumbers(t, e, status, want))
+	require.Equal(t, want, nonZeroSelfMetrics(t, e, status, want))
 }
 
-// ownNumbers returns what is not 0, by name and labels. Where a time is about right, it is that of want.
-func ownNumbers(t *testing.T, e *Engine, s Status, want map[string]float64) map[string]float64 {
+// nonZeroSelfMetrics returns what is not 0, by name and labels. Where a time is about right, it is that of want.
+func nonZeroSelfMetrics(t *testing.T, e *Engine, s Status, want map[string]float64) map[string]float64 {
 	t.Helper()
 	families, err := e.Gather(s)
 	require.NoError(t, err)
@@ -93,22 +93,25 @@ func ownNumbers(t *testing.T, e *Engine, s Status, want map[string]float64) map[
 	return numbers
 }
 
-// slow is a storage that takes two seconds for a checkpoint.
-type slow struct{ *shelf }
+// slowStore is a storage that takes two seconds for a checkpoint.
+type slowStore struct{ *memoryStore }
 
-func (s slow) Save(cp *Checkpoint) error { time.Sleep(2 * time.Second); return s.shelf.Save(cp) }
+func (s slowStore) Save(cp *Checkpoint) error {
+	time.Sleep(2 * time.Second)
+	return s.memoryStore.Save(cp)
+}
 
 // What takes time is measured in seconds.
-func TestDurationsAreMeasured(t *testing.T) {
+func TestDurationsAreExportedInSeconds(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		b := newBroker(stored(300))
+		b := newBroker(simulatedMessages(300))
 		b.batch = 100
-		r := run(t, quick(), b, slow{&shelf{}})
+		r := run(t, testConfig(), b, slowStore{&memoryStore{}})
 		time.Sleep(3 * time.Second)
 		synctest.Wait()
-		page := r.metrics()
-		require.EqualValues(t, 2, sum(page, self.CheckpointDuration))
-		require.EqualValues(t, 3, sum(page, self.CheckpointAge))
-		require.EqualValues(t, 3, page[self.FoldDuration.Name].Metric[0].GetHistogram().GetSampleCount(), "one for each batch")
+		families := r.metrics()
+		require.EqualValues(t, 2, sum(families, self.CheckpointDuration))
+		require.EqualValues(t, 3, sum(families, self.CheckpointAge))
+		require.EqualValues(t, 3, families[self.FoldDuration.Name].Metric[0].GetHistogram().GetSampleCount(), "one for each batch")
 	})
 }

@@ -1,33 +1,37 @@
 package exporter
 
-// change lets the configured settings hold from the next message on, where the state was made with others. It comes once all
-// messages that a page showed are folded: by other settings these might give lower counters. Nothing is shown before a
-// checkpoint says which message that was, since it must be the same one after a crash.
-func (e *Engine) change() {
-	e.changing, e.kept = false, false
-	changes := e.cfg.ChangesFrom(e.counting)
-	e.countBy(e.cfg.RecordChange(e.counting, e.position.Seq))
+// applyPendingSettings switches from the checkpoint's settings to the configured settings, starting
+// with the next message. It must not be called until the engine has reached the scrape watermark,
+// because replaying scraped messages with other settings could produce lower counters. KPIs are
+// then withheld until a checkpoint records where the switch happened, because it must happen at the
+// same message after a crash.
+func (e *Engine) applyPendingSettings() {
+	e.settingsPending, e.settingsSaved = false, false
+	description := e.cfg.ChangesFrom(e.active)
+	e.activate(e.cfg.RecordChange(e.active, e.position.Seq))
 	e.set = e.set.With(e.cfg.KPIs)
 	e.digests.reset()
 	e.checkpointer.trigger()
-	e.log.Info("settings changed; what was counted stays", "changes", changes, "from_message", e.position.Seq+1)
+	e.log.Info("settings changed; what was counted stays", "changes", description, "from_message", e.position.Seq+1)
 }
 
-// mustSave reports whether a checkpoint is needed though no message came.
-func (e *Engine) mustSave() bool {
+// hasUnsavedSettings reports whether a settings change requires a checkpoint even though no message
+// has arrived.
+func (e *Engine) hasUnsavedSettings() bool {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	return !e.kept
+	return !e.settingsSaved
 }
 
-// saved says that a checkpoint is written.
-func (e *Engine) saved(cp *Checkpoint) {
+// checkpointSaved is called after cp has been written. If cp records a pending settings change, the
+// engine may finish catching up.
+func (e *Engine) checkpointSaved(cp *Checkpoint) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if e.kept || cp.Fingerprint != e.fingerprint {
+	if e.settingsSaved || cp.Fingerprint != e.fingerprint {
 		return
 	}
-	if e.kept = true; e.status.Phase == PhaseCatchingUp {
-		e.advance(e.status.Pending)
+	if e.settingsSaved = true; e.status.Phase == PhaseCatchingUp {
+		e.updateCatchUp(e.status.Pending)
 	}
 }

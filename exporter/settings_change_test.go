@@ -34,7 +34,7 @@ func TestSettingsChange(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			values, ok := scenario.AlternativeSettings[name]
 			require.True(t, ok, "there are no values to change it to")
-			store, next := &shelf{}, all
+			store, next := &memoryStore{}, all
 			b := newBroker(nil)
 			publish := func() {
 				b.publish(next[:100]...)
@@ -42,9 +42,9 @@ func TestSettingsChange(t *testing.T) {
 			}
 			publish()
 			var before map[string]float64
-			was, changed := quick(), 0
+			was, changed := testConfig(), 0
 			for _, value := range []string{"", values[0], values[1], ""} {
-				cfg := quick()
+				cfg := testConfig()
 				if value != "" {
 					section, key, _ := strings.Cut(name, ".")
 					require.NoError(t, cfg.Load(strings.NewReader(fmt.Sprintf("%s: {%s: %s}", section, key, value))))
@@ -55,15 +55,15 @@ func TestSettingsChange(t *testing.T) {
 					changed++
 				}
 				r := run(t, cfg, b, store)
-				r.live(b.last())
-				require.Equal(t, changes, contains(r.log.String(), "settings changed", name, fmt.Sprint("from_message=", b.last()-99)), r.log)
+				r.waitLive(b.last())
+				require.Equal(t, changes, containsAll(r.log.String(), "settings changed", name, fmt.Sprint("from_message=", b.last()-99)), r.log)
 				require.Len(t, config.ChangesOf(store.newest().Fingerprint), changed)
-				before = r.notLower(before)
-				r.until("checkpoint is there", func() bool { return store.newest().Seq > 0 })
+				before = r.requireNoDecrease(before)
+				r.waitFor("checkpoint is there", func() bool { return store.newest().Seq > 0 })
 				publish()
-				r.live(b.last())
-				before = r.notLower(before)
-				left := &shelf{kept: store.kept, page: store.page}
+				r.waitLive(b.last())
+				before = r.requireNoDecrease(before)
+				left := &memoryStore{checkpoints: store.checkpoints, watermark: store.watermark}
 				require.NoError(t, r.close())
 				store = left
 			}
@@ -72,43 +72,43 @@ func TestSettingsChange(t *testing.T) {
 }
 
 // Numbers by new settings are not shown before a checkpoint says since when these hold: after a crash they might fall.
-func TestChangeThatCannotBeSaved(t *testing.T) {
-	all, store := stored(300), &shelf{}
+func TestKPIsAreWithheldUntilSettingsChangeIsSaved(t *testing.T) {
+	all, store := simulatedMessages(300), &memoryStore{}
 	b := newBroker(all[:200])
-	r := run(t, quick(), b, store)
-	r.live(200)
+	r := run(t, testConfig(), b, store)
+	r.waitLive(200)
 	require.NoError(t, r.close())
 
-	store.failing(errors.New("no room"))
-	r = run(t, quick(often, func(c *config.Config) { c.KPIs.MaxAgents = 1 }), b, store)
-	r.until("it says what it waits for", func() bool { _, text := r.Status().Ready(); return contains(text, "once a checkpoint says so") })
+	store.failSaves(errors.New("no room"))
+	r = run(t, testConfig(frequentCheckpoints, func(c *config.Config) { c.KPIs.MaxAgents = 1 }), b, store)
+	r.waitFor("it says what it waits for", func() bool { _, text := r.Status().Ready(); return containsAll(text, "once a checkpoint says so") })
 	b.publish(all[200:]...)
-	r.applied(300)
-	require.False(t, r.shown())
-	store.failing(nil)
-	r.live(300)
-	require.True(t, r.shown())
+	r.waitApplied(300)
+	require.False(t, r.servesKPIs())
+	store.failSaves(nil)
+	r.waitLive(300)
+	require.True(t, r.servesKPIs())
 	require.Len(t, config.ChangesOf(store.newest().Fingerprint), 1)
 }
 
 // Settings change within a batch, and while later ones are decoded.
-func TestChangeWithinABatch(t *testing.T) {
-	all, store := stored(1000), &shelf{}
+func TestSettingsChangeTakesEffectWithinBatch(t *testing.T) {
+	all, store := simulatedMessages(1000), &memoryStore{}
 	b := newBroker(all[:50])
-	r := run(t, quick(), b, store)
-	r.live(50)
-	r.until("checkpoint is there", func() bool { return store.newest().Seq > 0 })
+	r := run(t, testConfig(), b, store)
+	r.waitLive(50)
+	r.waitFor("checkpoint is there", func() bool { return store.newest().Seq > 0 })
 	b.publish(all[50:250]...)
-	r.live(250)
-	r.notLower(nil)
-	left := &shelf{kept: store.kept, page: store.page}
+	r.waitLive(250)
+	r.requireNoDecrease(nil)
+	left := &memoryStore{checkpoints: store.checkpoints, watermark: store.watermark}
 	require.NoError(t, r.close())
 
 	b.publish(all[250:]...)
-	r = run(t, quick(func(c *config.Config) { c.Events.TypePrefix = "com.acme." }), b, left)
-	r.live(1000)
+	r = run(t, testConfig(func(c *config.Config) { c.Events.TypePrefix = "com.acme." }), b, left)
+	r.waitLive(1000)
 	rejected := 0.0
-	for id, v := range r.notLower(nil) {
+	for id, v := range r.requireNoDecrease(nil) {
 		if strings.HasPrefix(id, collectors.EventsRejected.Name) {
 			rejected += v
 		}
@@ -116,8 +116,8 @@ func TestChangeWithinABatch(t *testing.T) {
 	require.EqualValues(t, 750, rejected)
 }
 
-// notLower requires a page whose counters are at least those of the page before, and returns them by series.
-func (r *running) notLower(before map[string]float64) map[string]float64 {
+// requireNoDecrease requires a page whose counters are at least those of the page before, and returns them by series.
+func (r *runningEngine) requireNoDecrease(before map[string]float64) map[string]float64 {
 	r.t.Helper()
 	now := map[string]float64{}
 	status := r.Read(func(set *collectors.Set) {
@@ -137,43 +137,43 @@ func (r *running) notLower(before map[string]float64) map[string]float64 {
 	return now
 }
 
-func reading(c config.Config, err error) func() (config.Config, error) {
+func configReader(c config.Config, err error) func() (config.Config, error) {
 	return func() (config.Config, error) { return c, err }
 }
 
 // The interval of checkpoints changes while the engine runs. What decides about the numbers waits for the next start, and is
 // named.
-func TestReload(t *testing.T) {
-	b, store := newBroker(stored(10)), &shelf{}
-	r := run(t, quick(), b, store)
-	r.live(10)
-	r.until("caught up and saved", func() bool { return store.newest().Seq == 10 })
-	b.publish(stored(20)[10:]...)
-	r.live(20)
+func TestReloadAppliesLiveSettingsAndReportsTheRest(t *testing.T) {
+	b, store := newBroker(simulatedMessages(10)), &memoryStore{}
+	r := run(t, testConfig(), b, store)
+	r.waitLive(10)
+	r.waitFor("caught up and saved", func() bool { return store.newest().Seq == 10 })
+	b.publish(simulatedMessages(20)[10:]...)
+	r.waitLive(20)
 	require.EqualValues(t, 10, store.newest().Seq, "the next one is due in an hour")
 	applied := config.Config{}
-	later, err := r.Reload(reading(quick(often, func(c *config.Config) {
+	later, err := r.Reload(configReader(testConfig(frequentCheckpoints, func(c *config.Config) {
 		c.LogLevel, c.KPIs.MaxAgents, c.KPIs.Session.IdleTimeouts["web"] = "debug", 3, time.Hour
 	}), nil), func(c config.Config) { applied = c })
 	require.NoError(t, err)
 	require.Regexp(t, `^chats.idle_timeouts: {.* web: 30m, .*} -> {.* web: 1h, .*}, limits.agents: 500 -> 3$`, later)
 	require.Contains(t, r.log.String(), "restart the exporter")
-	r.until("a checkpoint is there", func() bool { return store.newest().Seq == 20 })
+	r.waitFor("a checkpoint is there", func() bool { return store.newest().Seq == 20 })
 	require.Equal(t, "debug", applied.LogLevel)
 	require.Contains(t, r.log.String(), "reloaded configuration")
 	for range 2 { // taken up or not
-		later, err = r.Reload(reading(quick(), nil), func(config.Config) {})
+		later, err = r.Reload(configReader(testConfig(), nil), func(config.Config) {})
 		require.NoError(t, err)
 		require.Empty(t, later)
 	}
 }
 
 // A configuration that cannot be applied changes nothing at all.
-func TestReloadRefused(t *testing.T) {
-	b, store := newBroker(stored(10)), &shelf{}
-	r := run(t, quick(), b, store)
-	r.live(10)
-	r.until("caught up and saved", func() bool { return store.newest().Seq == 10 })
+func TestInvalidReloadChangesNothing(t *testing.T) {
+	b, store := newBroker(simulatedMessages(10)), &memoryStore{}
+	r := run(t, testConfig(), b, store)
+	r.waitLive(10)
+	r.waitFor("caught up and saved", func() bool { return store.newest().Seq == 10 })
 	since := r.value(self.ConfigReloadTime)
 	require.InDelta(t, float64(time.Now().Unix()), since, 60)
 	require.EqualValues(t, 1, r.value(self.ConfigReloaded))
@@ -182,12 +182,12 @@ func TestReloadRefused(t *testing.T) {
 		err  error
 		says []string
 	}{
-		{quick(often), errors.New("no such file"), []string{"no such file"}},
-		{quick(often, func(c *config.Config) { c.LogLevel = "loud" }), nil, []string{`log.level is "loud"`}},
-		{quick(func(c *config.Config) { c.CheckpointInterval = 0 }), nil, []string{"interval is 0s"}},
-		{quick(often, func(c *config.Config) { c.KPIs.MaxBots = 0 }), nil, []string{"limits.bots is 0"}},
+		{testConfig(frequentCheckpoints), errors.New("no such file"), []string{"no such file"}},
+		{testConfig(frequentCheckpoints, func(c *config.Config) { c.LogLevel = "loud" }), nil, []string{`log.level is "loud"`}},
+		{testConfig(func(c *config.Config) { c.CheckpointInterval = 0 }), nil, []string{"interval is 0s"}},
+		{testConfig(frequentCheckpoints, func(c *config.Config) { c.KPIs.MaxBots = 0 }), nil, []string{"limits.bots is 0"}},
 	} {
-		_, err := r.Reload(reading(v.cfg, v.err), func(config.Config) { require.Fail(t, "applied") })
+		_, err := r.Reload(configReader(v.cfg, v.err), func(config.Config) { require.Fail(t, "applied") })
 		for _, s := range v.says {
 			require.ErrorContains(t, err, s)
 		}
@@ -195,38 +195,38 @@ func TestReloadRefused(t *testing.T) {
 		require.Zero(t, r.value(self.ConfigReloaded))
 		require.Equal(t, since, r.value(self.ConfigReloadTime))
 	}
-	b.publish(stored(20)[10:]...)
-	r.live(20)
+	b.publish(simulatedMessages(20)[10:]...)
+	r.waitLive(20)
 	require.Empty(t, r.checkpointer.interval, "the interval is the old one")
 	require.EqualValues(t, 10, store.newest().Seq)
-	_, err := r.Reload(reading(quick(), nil), func(config.Config) {})
+	_, err := r.Reload(configReader(testConfig(), nil), func(config.Config) {})
 	require.NoError(t, err)
 	require.EqualValues(t, 1, r.value(self.ConfigReloaded))
 	require.Greater(t, r.value(self.ConfigReloadTime), since)
 }
 
-func TestReloadsAtOnce(t *testing.T) {
-	r := run(t, quick(), newBroker(stored(10)), &shelf{})
+func TestConcurrentReloadsSucceed(t *testing.T) {
+	r := run(t, testConfig(), newBroker(simulatedMessages(10)), &memoryStore{})
 	var all sync.WaitGroup
 	for range 50 {
-		all.Go(func() { _, _ = r.Reload(reading(quick(), nil), func(config.Config) {}) })
+		all.Go(func() { _, _ = r.Reload(configReader(testConfig(), nil), func(config.Config) {}) })
 	}
 	all.Wait()
 	require.EqualValues(t, 1, r.value(self.ConfigReloaded))
 }
 
 // The exporter of a state that began when whatsapp was the only messenger goes on with that. It says so once, and changes nothing.
-func TestStateOfFormerMessengers(t *testing.T) {
-	b, store := newBroker(stored(10)), &shelf{}
-	r := run(t, quick().WithLegacyDefaults(true), b, store)
-	r.live(10)
+func TestLegacyStateKeepsMessengerDefaults(t *testing.T) {
+	b, store := newBroker(simulatedMessages(10)), &memoryStore{}
+	r := run(t, testConfig().WithLegacyDefaults(true), b, store)
+	r.waitLive(10)
 	require.NoError(t, r.close())
 
-	r = run(t, quick(), b, store)
-	r.live(10)
+	r = run(t, testConfig(), b, store)
+	r.waitLive(10)
 	require.Contains(t, r.log.String(), `the settings of messengers stay as they were; to have those of a new installation, configure them" new="chats.user_sessions: [whatsapp, messenger, `)
 	require.NotContains(t, r.log.String(), "settings changed")
-	later, err := r.Reload(reading(quick(), nil), func(config.Config) {})
+	later, err := r.Reload(configReader(testConfig(), nil), func(config.Config) {})
 	require.NoError(t, err)
 	require.Empty(t, later)
 }

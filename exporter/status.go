@@ -10,56 +10,57 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// Phase says what the engine is doing.
+// Phase describes what the engine is currently doing.
 type Phase string
 
 // Phases of an engine.
 const (
 	PhaseConnecting  Phase = "connecting"  // the source is not open and the engine has not caught up
-	PhaseNoStream    Phase = "no_stream"   // the broker has no such stream
-	PhaseCatchingUp  Phase = "catching_up" // folding messages from before the start
-	PhaseLive        Phase = "live"        // following the stream
-	PhaseInterrupted Phase = "interrupted" // was live; opening the source again
-	PhaseMismatch    Phase = "mismatch"    // the stream is not the one that the state was made from
+	PhaseNoStream    Phase = "no_stream"   // the stream does not exist
+	PhaseCatchingUp  Phase = "catching_up" // applying messages that were stored before startup
+	PhaseLive        Phase = "live"        // caught up and applying new messages
+	PhaseInterrupted Phase = "interrupted" // reopening the source after having been live
+	PhaseMismatch    Phase = "mismatch"    // the stream does not match the state
 )
 
 // Status describes the engine at one moment.
 type Status struct {
 	Phase     Phase
-	Reason    string          // why the phase is not live, for people
-	CaughtUp  bool            // everything stored before the start is folded
-	Position  stream.Position // of the last message applied
-	Last      uint64          // last sequence of the stream, as far as known
-	Pending   uint64          // messages not yet folded
-	Remaining uint64          // of Pending, those that must be folded before KPIs are shown
-	Rate      float64         // messages folded per second while catching up
-	Clock     time.Time       // fold clock
-	Began     int64           // stored time of the first message ever applied, Unix nanoseconds; 0 before it
-	LastEvent int64           // stored time of the last message applied that was no tick, Unix nanoseconds; 0 before it
-	Samples   int             // samples of all KPIs
+	Reason    string          // human-readable reason why the engine is not live
+	CaughtUp  bool            // whether all messages stored before startup have been applied
+	Position  stream.Position // position of the last applied message
+	Last      uint64          // last known sequence number of the stream
+	Pending   uint64          // messages not yet applied
+	Remaining uint64          // messages that must still be applied before KPIs are served
+	Rate      float64         // messages applied per second while catching up
+	Clock     time.Time       // stream time
+	Began     int64           // stored time of the first message ever applied, in Unix nanoseconds; 0 if none
+	LastEvent int64           // stored time of the last applied message other than a tick, in Unix nanoseconds; 0 if none
+	Samples   int             // total number of samples in all KPIs
 
-	// ShownBefore is the fold clock of the last page before the start, in Unix nanoseconds: what began later is new to those who
-	// saw it. 0 when there was none.
+	// LastScrapeTime is the stream time of the last scrape before startup, in Unix nanoseconds, or
+	// 0 if there was none. Scrapers have not yet seen any series that started after this time.
 	ShownBefore int64
 
-	Lost     uint64           // messages that were applied or shown before the broker lost them
+	Lost     uint64           // number of messages that the broker lost after they had been applied or scraped
 	Mismatch *stream.Mismatch // set in PhaseMismatch
-	Advice   []stream.Advice  // what was last found wrong with settings of the stream; nobody changes it
-	Doubled  []string         // assistants whose chats came twice within the last hour, from traces and as events
-	Clocks   []string         // a sentence for each assistant whose events have had unlikely times within the last hour
-	Unsaved  bool             // the last checkpoint could not be written
+	Advice   []stream.Advice  // problems found by the last check of the stream's settings; must not be modified
+	Doubled  []string         // bots whose chats arrived both as traces and as events within the last hour
+	Clocks   []string         // a warning for each bot that sent implausible timestamps within the last hour
+	Unsaved  bool             // whether the last attempt to write a checkpoint failed
 
-	stream      stream.Info
-	emptyTo     uint64 // up to this sequence nothing is left to read, according to the stream leader
-	target      uint64 // last sequence at the start, according to the leader: reaching it means caught up
-	replaySince time.Time
-	replayFrom  uint64    // position at replaySince
-	loggedAt    time.Time // last progress report
-	shown       uint64    // last sequence that a page had shown when the stream was opened
-	short       bool      // the log says that the stream lacks messages that pages showed
+	stream          stream.Info
+	emptyTo         uint64 // the stream leader has confirmed that nothing is left to read up to this sequence number
+	target          uint64 // the leader's last sequence number at startup, which the engine must reach to catch up
+	replaySince     time.Time
+	replayFrom      uint64    // sequence number at replaySince
+	loggedAt        time.Time // when progress was last logged
+	watermarkSeq    uint64    // sequence number of the scrape watermark when the stream was opened
+	shortfallLogged bool      // whether the warning about missing scraped messages has been logged
 }
 
-// Ready reports whether the numbers are complete and up to date, and if not, why.
+// Ready reports whether the KPIs are complete and up to date. If they are not, it also returns the
+// reason.
 func (s Status) Ready() (bool, string) {
 	if s.Phase == PhaseLive {
 		return true, ""
@@ -71,18 +72,20 @@ func (s Status) Ready() (bool, string) {
 		return false, fmt.Sprintf("%s: %d messages remain", s.Phase, s.Remaining)
 	}
 	if s.Remaining > 0 {
-		return false, fmt.Sprintf("%s: %d messages remain, about %s", s.Phase, s.Remaining, s.Left().Round(time.Second))
+		return false, fmt.Sprintf("%s: %d messages remain, about %s", s.Phase, s.Remaining, s.TimeLeft().Round(time.Second))
 	}
 	return false, string(s.Phase)
 }
 
-// Left estimates how long catching up will take, from the rate so far.
-func (s Status) Left() time.Duration {
+// TimeLeft estimates how long catching up will take, based on the rate so far.
+func (s Status) TimeLeft() time.Duration {
 	return time.Duration(float64(s.Remaining) / max(s.Rate, 1) * float64(time.Second))
 }
 
-// stalledUntil returns the fold clock as Unix time, rounded up, if the last message was stored with an earlier time: until one
-// has a later time, no chat or day ends. It returns 0 otherwise.
+// stalledUntil reports when stream time will start to advance again. If the last message was stored
+// with a time earlier than stream time, no chat or day can end until a message with a later time
+// arrives. In that case, stalledUntil returns stream time in Unix seconds, rounded up. Otherwise it
+// returns 0.
 func (s Status) stalledUntil() int64 {
 	if s.Position.Time < s.Clock.UnixNano() {
 		return s.Clock.Unix() + 1
@@ -90,30 +93,30 @@ func (s Status) stalledUntil() int64 {
 	return 0
 }
 
-// Shows reports whether KPIs may be shown: not before the engine has caught up, since a counter would go down, and not
-// while the stream is another one than the state's.
+// ServesKPIs reports whether KPIs may be served. They are withheld until the engine has caught up,
+// because counters would appear to decrease, and also while the stream does not match the state.
 func (s Status) Shows() bool { return s.CaughtUp && s.Mismatch == nil }
 
 // Status returns the current status.
 func (e *Engine) Status() Status {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	return e.current()
+	return e.statusLocked()
 }
 
-// current returns the status. Callers hold the lock.
-func (e *Engine) current() Status {
+// statusLocked returns the current status. The caller must hold e.mu.
+func (e *Engine) statusLocked() Status {
 	s := e.status
 	s.Position, s.Lost = e.position, e.lost
-	s.Clock, s.Began, s.Samples = time.Unix(0, e.set.Clock()), e.began(), e.set.Samples()
-	s.LastEvent, s.Doubled, s.Clocks = e.history.event.Time, e.doubles.now(e.set.Clock()), e.clocks.now(e.set.Clock())
+	s.Clock, s.Began, s.Samples = time.Unix(0, e.set.Clock()), e.firstMessageTime(), e.set.Samples()
+	s.LastEvent, s.Doubled, s.Clocks = e.history.lastEvent.Time, e.doubleCounts.recentBots(e.set.Clock()), e.clockSkew.warnings(e.set.Clock())
 	s.Last = max(s.Last, s.Position.Seq)
 	s.Unsaved = e.checkpointer.unsaved.Load()
 	return s
 }
 
-// began returns the stored time of the first message ever applied, in Unix nanoseconds.
-func (e *Engine) began() int64 {
+// firstMessageTime returns the stored time of the first message ever applied, in Unix nanoseconds.
+func (e *Engine) firstMessageTime() int64 {
 	for _, f := range e.set.Families() {
 		if f.Def() == collectors.Events {
 			return f.Start(0)
@@ -122,29 +125,29 @@ func (e *Engine) began() int64 {
 	panic("BUG: " + collectors.Events.Name + " is no family")
 }
 
-// opened starts to follow a verified stream.
-func (e *Engine) opened(info stream.Info) {
+// streamOpened updates the position and status after the stream has been opened and verified.
+func (e *Engine) streamOpened(info stream.Info) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	s := &e.status
 	if e.position.Stream == "" || e.position.Created.IsZero() {
-		// First start: messages dropped before it are no loss.
+		// Messages that the stream dropped before the very first start are not counted as lost.
 		e.position.Seq = max(e.position.Seq, info.First-min(1, info.First))
 	}
 	e.position.Stream, e.position.Created, e.position.Subjects = info.Name, info.Created, info.Filter
 	if len(info.Subjects) > 0 {
-		e.filterShown(e.position)
+		e.dropEstimatedCount(e.position)
 	}
-	shown := e.shownTo(e.position)
-	s.shown = shown.Seq
-	if e.gate = max(e.gate, shown.Count); e.gate > 0 && !s.CaughtUp {
-		s.ShownBefore = e.set.Clock() // unless messages that were shown follow
+	watermark := e.watermarkIn(e.position)
+	s.watermarkSeq = watermark.Seq
+	if e.gate = max(e.gate, watermark.Count); e.gate > 0 && !s.CaughtUp {
+		s.ShownBefore = e.set.Clock() // applyBatch advances this value while it replays scraped messages
 	}
-	e.forgetShown(e.position)
+	e.dropForeignWatermark(e.position)
 	s.stream, s.Mismatch, s.Reason = info, nil, ""
 	s.Last, s.Pending = info.Last, info.Pending
-	if info.First > e.position.Seq+1 { // dropped before they were read
-		if len(info.Subjects) == 0 { // else they may have been others'
+	if info.First > e.position.Seq+1 { // the stream dropped messages before they were read
+		if len(info.Subjects) == 0 { // with a filter, the dropped messages may have had other subjects
 			e.set.Lost(info.First - 1 - e.position.Seq)
 		}
 		e.position.Seq = info.First - 1
@@ -152,42 +155,43 @@ func (e *Engine) opened(info stream.Info) {
 	switch {
 	case s.CaughtUp:
 	case s.target == 0:
-		s.target, s.replaySince, s.replayFrom = max(info.Last, shown.Seq), time.Now(), e.position.Seq
-	case info.Replicas < 2: // with more, a new leader may briefly know less
+		s.target, s.replaySince, s.replayFrom = max(info.Last, watermark.Seq), time.Now(), e.position.Seq
+	case info.Replicas < 2: // with several replicas, a new leader may briefly report too few messages
 		s.target = min(s.target, info.Last)
 	}
 	e.digests.skipTo(e.position.Seq)
 	s.Phase = PhaseCatchingUp
-	e.advance(info.Pending)
+	e.updateCatchUp(info.Pending)
 	e.log.Info("following stream", "stream", info.Name, "after_sequence", e.position.Seq, "last_sequence", info.Last, "pending", info.Pending)
 }
 
-// progress updates the status after a batch.
-func (e *Engine) progress(b stream.Batch) {
+// recordProgress updates the status after a batch.
+func (e *Engine) recordProgress(b stream.Batch) {
 	if len(b.Messages) == 0 {
 		return
 	}
 	e.status.Last = max(e.status.Last, e.position.Seq)
-	e.advance(b.Pending)
+	e.updateCatchUp(b.Pending)
 }
 
-// advance declares the engine caught up once it has folded everything that the leader had at the start, and as much as was
-// shown before. A consumer without more messages proves nothing: its server may be behind.
-func (e *Engine) advance(pending uint64) {
-	s, seq, owed := &e.status, e.position.Seq, e.owed()
+// updateCatchUp marks the engine as caught up once it has applied everything that the stream leader
+// had at startup and has reached the scrape watermark. It is not enough that the consumer has no
+// pending messages, because the consumer's server may lag behind the leader.
+func (e *Engine) updateCatchUp(pending uint64) {
+	s, seq, owed := &e.status, e.position.Seq, e.behindWatermark()
 	s.Pending = pending
 	ended := max(seq, s.emptyTo) >= s.target
 	reached := ended && owed == 0
-	if reached && e.changing {
-		e.change()
+	if reached && e.settingsPending {
+		e.applyPendingSettings()
 	}
-	if !s.CaughtUp && reached && e.kept {
+	if !s.CaughtUp && reached && e.settingsSaved {
 		s.CaughtUp, s.Remaining = true, 0
 		e.gate = 0
 		e.checkpointer.trigger() // so that a crash does not repeat the replay
 		e.log.Info("caught up", "sequence", seq, "messages", seq-min(s.replayFrom, seq), "took",
 			time.Since(s.replaySince).Round(time.Millisecond))
-		if lines := e.counting.FormerLines(e.set); e.anew && lines != "" {
+		if lines := e.active.FormerLines(e.set); e.freshStart && lines != "" {
 			e.log.Warn(config.FormerHint, "configuration", lines)
 		}
 	}
@@ -203,14 +207,14 @@ func (e *Engine) advance(pending uint64) {
 	if ended {
 		s.Remaining = owed
 		s.Reason = fmt.Sprintf("numbers are shown again after %d more events: scrapes returned as many that the stream no longer has", owed)
-		if !s.short {
-			s.short = true
+		if !s.shortfallLogged {
+			s.shortfallLogged = true
 			e.log.Warn("stream no longer has messages that scrapes returned; hiding KPIs until as many new events are counted", "messages", owed,
 				"after_sequence", seq)
 		}
 	} else {
 		s.Remaining, s.Reason = s.target-seq, ""
-		if pending > 0 && len(s.stream.Subjects) > 0 { // the filter may leave out the rest
+		if pending > 0 && len(s.stream.Subjects) > 0 { // the filter may exclude the remaining messages
 			s.Remaining = min(s.Remaining, pending)
 		}
 	}
@@ -218,12 +222,12 @@ func (e *Engine) advance(pending uint64) {
 	s.Rate = float64(seq-min(s.replayFrom, seq)) / max(took.Seconds(), 1e-3)
 	if time.Since(s.loggedAt) > 5*time.Second && took > 5*time.Second {
 		s.loggedAt = time.Now()
-		e.log.Info("catching up", "remaining", s.Remaining, "per_second", int(s.Rate), "left", s.Left().Round(time.Second))
+		e.log.Info("catching up", "remaining", s.Remaining, "per_second", int(s.Rate), "left", s.TimeLeft().Round(time.Second))
 	}
 }
 
-// interrupted records why the engine stopped following the stream.
-func (e *Engine) interrupted(err error) {
+// recordInterruption records why the engine stopped following the stream.
+func (e *Engine) recordInterruption(err error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	s := &e.status
@@ -232,7 +236,7 @@ func (e *Engine) interrupted(err error) {
 	switch {
 	case errors.As(err, &mismatch):
 		s.Phase, s.Mismatch = PhaseMismatch, mismatch
-	case s.Mismatch != nil: // stays until a stream is verified
+	case s.Mismatch != nil: // a mismatch is cleared only after a stream has been verified
 	case errors.Is(err, stream.ErrNoStream):
 		s.Phase = PhaseNoStream
 	case s.CaughtUp:

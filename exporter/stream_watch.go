@@ -9,21 +9,23 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// errStalled says that the stream has messages but two checks in a row saw none arrive, or could not ask for them.
+// errStalled means that the stream has unread messages, but two consecutive checks found that none
+// had arrived or could not query the leader.
 var errStalled = errors.New("no progress")
 
-// errFilterChanged says that the stream was edited and now needs another filter, so it must be opened again.
+// errFilterChanged means that the stream's configuration changed and now requires a different
+// filter, so the source must be reopened.
 var errFilterChanged = errors.New("stream was edited")
 
 const (
-	endInterval  = 100 * time.Millisecond // between two checks for the end of the stream while KPIs are withheld
-	recheckDelay = 500 * time.Millisecond // after a check that found nothing left: batches under way get folded meanwhile
+	endCheckInterval = 100 * time.Millisecond // how often to check for the end of the stream while catching up
+	recheckDelay     = 500 * time.Millisecond // delay before confirming that nothing is left, so that batches in flight are applied
 )
 
-// watch checks the stream from time to time: a consumer may stay silent forever when its stream was replaced or its
-// server is behind.
+// watch periodically checks the stream, because a consumer may stay silent forever if its stream
+// was replaced or its server is lagging.
 func (e *Engine) watch(ctx context.Context, stop context.CancelCauseFunc) {
-	end, check := time.NewTicker(endInterval), time.NewTicker(e.cfg.WatchInterval)
+	end, check := time.NewTicker(endCheckInterval), time.NewTicker(e.cfg.WatchInterval)
 	defer end.Stop()
 	defer check.Stop()
 	var progress progressChecks
@@ -46,8 +48,9 @@ func (e *Engine) watch(ctx context.Context, stop context.CancelCauseFunc) {
 	}
 }
 
-// checkEnd asks the leader what is left when the consumer has nothing more but the engine has not caught up: the
-// remaining messages may be deleted, or filtered out. It reports whether the engine has caught up.
+// checkEnd reports whether the engine has caught up. If it has not, but the consumer has no pending
+// messages, checkEnd asks the stream leader whether anything is left to read, because the remaining
+// messages may have been deleted or excluded by the filter.
 func (e *Engine) checkEnd(ctx context.Context) (caughtUp bool) {
 	e.mu.Lock()
 	s, at := e.status, e.position
@@ -69,17 +72,17 @@ func (e *Engine) checkEnd(ctx context.Context) (caughtUp bool) {
 		if next == nil {
 			e.status.emptyTo = max(e.status.emptyTo, info.Last)
 		}
-		e.advance(e.status.Pending)
+		e.updateCatchUp(e.status.Pending)
 	}
 	return e.status.CaughtUp
 }
 
-// progressChecks counts what consecutive checks found. It takes two to act on a finding, because messages that were
-// already delivered at the first may still be waiting to be folded.
+// progressChecks counts the results of consecutive stream checks. The engine acts only after two
+// checks agree, because at the first check, messages may have been delivered but not yet applied.
 type progressChecks struct {
-	seq     uint64 // position at the last check that saw no progress
-	stalled int    // checks in a row that found messages but saw none arrive
-	empty   int    // checks in a row that found nothing left to read
+	seq     uint64 // sequence number at the last check
+	stalled int    // consecutive checks that found unread messages but no progress
+	empty   int    // consecutive checks that found nothing left to read
 }
 
 // next returns the time until the next check.
@@ -90,26 +93,26 @@ func (c *progressChecks) next(interval time.Duration) time.Duration {
 	return interval
 }
 
-// checkStream checks that the stream is still the same and that its messages arrive. After an error the source must be
-// opened again.
+// checkStream verifies that the stream has not been replaced and that its messages are being
+// delivered. If it returns an error, the source must be reopened.
 func (e *Engine) checkStream(ctx context.Context, c *progressChecks) error {
 	at := e.Position()
-	shown := e.shownTo(at).Seq // before the stream is asked: pages go on while the answer is on its way
+	watermark := e.watermarkIn(at).Seq // read this first, because scrapes can advance the watermark while Check is in flight
 	info, err := e.source.Check(ctx, at)
 	if err == nil {
-		err = holdsShown(info, shown)
+		err = checkCoversWatermark(info, watermark)
 	}
 	var mismatch *stream.Mismatch
 	switch {
 	case errors.As(err, &mismatch), errors.Is(err, stream.ErrNoStream):
 		return err
-	case err != nil: // Next will report it
+	case err != nil: // the source's Next method will report the error
 		return nil
 	}
 	if e.filterChanged(info) {
 		return errFilterChanged
 	}
-	behind := e.behind(at, info)
+	behind := e.isBehind(at, info)
 	if !behind || at.Seq != c.seq {
 		*c = progressChecks{seq: at.Seq}
 	}
@@ -132,16 +135,16 @@ func (e *Engine) checkStream(ctx context.Context, c *progressChecks) error {
 	return nil
 }
 
-// filterChanged reports whether the stream needs another filter than the one it was opened with.
+// filterChanged reports whether the stream now requires a different filter than when it was opened.
 func (e *Engine) filterChanged(info stream.Info) bool {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return !slices.Equal(info.Subjects, e.status.stream.Subjects)
 }
 
-// behind records the end of the stream. It reports whether there may be messages after the position and none arrived
-// during the check.
-func (e *Engine) behind(at stream.Position, info stream.Info) bool {
+// isBehind reports whether the stream may have unread messages although none arrived during the
+// check. It also records the stream's last sequence number in the status.
+func (e *Engine) isBehind(at stream.Position, info stream.Info) bool {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	s := &e.status
@@ -153,8 +156,9 @@ func (e *Engine) behind(at stream.Position, info stream.Info) bool {
 	return info.Last > known && e.position.Seq == at.Seq
 }
 
-// skipToEnd moves past the end of the stream once the leader has nothing more to read. Without a filter, the skipped
-// messages were deleted before they were read.
+// skipToEnd moves the position to the end of the stream after the leader has confirmed that nothing
+// is left to read. If there is no filter, the skipped messages must have been deleted before they
+// were read, so they are counted as lost.
 func (e *Engine) skipToEnd(at stream.Position, last uint64) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -168,5 +172,5 @@ func (e *Engine) skipToEnd(at stream.Position, last uint64) {
 		e.position.Seq = last
 		e.digests.skipTo(last)
 	}
-	e.advance(0)
+	e.updateCatchUp(0)
 }

@@ -10,7 +10,7 @@ import (
 )
 
 // What the pages promise of time is so.
-func TestTimesFit(t *testing.T) {
+func TestTimeoutsMatchDocumentedBounds(t *testing.T) {
 	for _, c := range []struct {
 		short, long time.Duration
 		why         string
@@ -18,14 +18,14 @@ func TestTimesFit(t *testing.T) {
 		{10 * time.Second, config.Defaults().WatchInterval, "each check asks the server"},
 		{config.Defaults().WatchInterval + recheckDelay, 15 * time.Second, "deleted messages are counted as lost within 15 s"},
 		{100 * time.Millisecond, recheckDelay, "a batch is folded meanwhile"},
-		{10 * time.Millisecond, endInterval, "each check asks the server"},
-		{endInterval, time.Second, "people wait for the first numbers"},
-		{10 * time.Second, leaderPatience, "a cluster elects a leader, and it learns what others have"},
-		{leaderPatience, 2 * time.Minute, "nothing counts meanwhile"},
-		{30 * time.Second, rejectLogged, "a bot may send nothing else"},
-		{rejectLogged, 5 * time.Minute, "who mends it wants to see that"},
-		{30 * time.Minute, doubledFor, "people look at the page now and then"},
-		{doubledFor, 3 * time.Hour, "what is mended goes"},
+		{10 * time.Millisecond, endCheckInterval, "each check asks the server"},
+		{endCheckInterval, time.Second, "people wait for the first numbers"},
+		{10 * time.Second, leaderGracePeriod, "a cluster elects a leader, and it learns what others have"},
+		{leaderGracePeriod, 2 * time.Minute, "nothing counts meanwhile"},
+		{30 * time.Second, rejectLogInterval, "a bot may send nothing else"},
+		{rejectLogInterval, 5 * time.Minute, "who mends it wants to see that"},
+		{30 * time.Minute, doubleCountWarningTTL, "people look at the page now and then"},
+		{doubleCountWarningTTL, 3 * time.Hour, "what is mended goes"},
 	} {
 		require.Less(t, c.short, c.long, c.why)
 	}

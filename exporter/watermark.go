@@ -6,78 +6,88 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// lastPage is the position of the last page, as it is stored. It is kept beside the checkpoints, which are older, so that after
-// a crash no counter is shown lower, whatever the broker says.
-type lastPage struct {
-	mu      sync.Mutex // held while it is written
-	at      stream.Position
-	guessed bool // an earlier release kept only the sequence: the count is right if every message up to it is read
+// scrapeWatermark is the persisted stream position of the last scrape. It is usually ahead of the
+// last checkpoint. After a crash, the engine withholds KPIs until it reaches the watermark, so that
+// no counter appears to decrease, no matter where the broker says the stream ends.
+type scrapeWatermark struct {
+	mu             sync.Mutex // held while the watermark is being written
+	at             stream.Position
+	countEstimated bool // at.Count is an estimate, because an earlier release stored only Seq; it is exact if no message is skipped
 }
 
-// Showing stores the position of a page that is about to be sent, so that after a crash no counter is shown lower. If that
-// fails the page is sent all the same: no numbers are worse than numbers that might go down after a crash.
+// RecordScrape persists the position of a scrape response that is about to be sent, so that no
+// counter appears to decrease after a crash. If that fails, the response should still be sent,
+// because serving no metrics is worse than serving metrics that might decrease after a crash.
 func (e *Engine) Showing(at stream.Position) {
-	e.shown.mu.Lock()
-	defer e.shown.mu.Unlock()
-	if last := e.shown.at; at.Epoch < last.Epoch || last.SameStream(at) && at.Seq <= last.Seq {
+	e.watermark.mu.Lock()
+	defer e.watermark.mu.Unlock()
+	if last := e.watermark.at; at.Epoch < last.Epoch || last.SameStream(at) && at.Seq <= last.Seq {
 		return
 	}
 	if err := e.store.SetShown(at); err != nil {
-		e.metrics.markFailures.Inc()
+		e.metrics.watermarkFailures.Inc()
 		e.log.Warn("cannot store what scrapes returned; counters may go down after a crash", "err", err)
 		return
 	}
-	e.shown.at, e.shown.guessed = at, false
+	e.watermark.at, e.watermark.countEstimated = at, false
 }
 
-// restoreShown reads what pages showed before the start, once the state is restored.
-func (e *Engine) restoreShown() {
+// restoreWatermark loads the scrape watermark of the previous process. The state must already have
+// been restored.
+func (e *Engine) restoreWatermark() {
 	at, err := e.store.Shown()
 	if err != nil {
 		e.log.Error("cannot read what scrapes returned; counters may go down", "err", err)
 	}
 	switch {
-	case err == nil && at.Stream == "": // no page was ever sent, or the operator does not want to wait for events
+	case err == nil && at.Stream == "": // there was no scrape, or an administrator deleted the watermark to avoid waiting
 		e.gate = 0
-	case e.set.Clock() == 0: // counters begin at zero, and that is what Prometheus expects of a restart
+	case e.set.Clock() == 0: // the state is empty, so Prometheus sees an ordinary counter reset
 		at.Count = 0
 	case at.Count == 0:
-		e.shown.guessed = true
+		e.watermark.countEstimated = true
 		at.Count = e.position.Count + max(at.Seq, e.position.Seq) - e.position.Seq
 	}
-	e.shown.at = at
-	e.gate = max(e.gate, e.shownTo(e.position).Count)
+	e.watermark.at = at
+	e.gate = max(e.gate, e.watermarkIn(e.position).Count)
 }
 
-// owed returns how many messages more pages showed than the state has. After a crash these are stored after the checkpoint,
-// unless the stream has dropped or lost them: then as many new ones take their place, so that no total goes down.
-func (e *Engine) owed() uint64 { return max(e.gate, e.position.Count) - e.position.Count }
+// behindWatermark returns how many more messages must be applied before the state catches up with
+// earlier scrapes. After a crash, these are normally the messages that follow the checkpoint. If
+// the stream has dropped or lost them, the same number of new events must arrive instead, so that
+// no total decreases.
+func (e *Engine) behindWatermark() uint64 { return max(e.gate, e.position.Count) - e.position.Count }
 
-// shownTo returns the last message that a page showed, in the stream of the position: its sequence and count.
-func (e *Engine) shownTo(at stream.Position) stream.Applied {
-	e.shown.mu.Lock()
-	defer e.shown.mu.Unlock()
-	if e.shown.at.SameStream(at) {
-		return e.shown.at.Applied
+// watermarkIn returns the sequence number and count of the scrape watermark. It returns zero if the
+// watermark belongs to a different stream or epoch than at.
+func (e *Engine) watermarkIn(at stream.Position) stream.Applied {
+	e.watermark.mu.Lock()
+	defer e.watermark.mu.Unlock()
+	if e.watermark.at.SameStream(at) {
+		return e.watermark.at.Applied
 	}
 	return stream.Applied{}
 }
 
-// filterShown drops a guess that took the messages of others for events. The sequence remains, and the engine catches up with it.
-func (e *Engine) filterShown(at stream.Position) {
-	e.shown.mu.Lock()
-	defer e.shown.mu.Unlock()
-	if e.shown.guessed && e.shown.at.SameStream(at) {
-		e.shown.at.Count, e.gate = 0, 0 // the gate of a checkpoint is as old as the mark
+// dropEstimatedCount discards the watermark's count if it was estimated. It is called for filtered
+// streams, for which the estimate wrongly includes the messages that the filter excludes. The
+// engine still catches up to the watermark's sequence number.
+func (e *Engine) dropEstimatedCount(at stream.Position) {
+	e.watermark.mu.Lock()
+	defer e.watermark.mu.Unlock()
+	if e.watermark.countEstimated && e.watermark.at.SameStream(at) {
+		e.watermark.at.Count, e.gate = 0, 0 // the checkpoint's gate was written by the same earlier release
 	}
 }
 
-// forgetShown drops what was shown of another stream or history. One of a later epoch, left by checkpoints that are gone,
-// would keep all new ones from being stored, and would be taken for this history once it reached that epoch.
-func (e *Engine) forgetShown(at stream.Position) {
-	e.shown.mu.Lock()
-	defer e.shown.mu.Unlock()
-	if !e.shown.at.SameStream(at) {
-		e.shown.at = stream.Position{Stream: at.Stream, Created: at.Created, Epoch: at.Epoch}
+// dropForeignWatermark resets the watermark if it belongs to a different stream or epoch than at.
+// Deleted checkpoints can leave behind a watermark with a later epoch. It would prevent new
+// watermarks from being stored, and it would be mistaken for a valid watermark once the engine
+// reached that epoch.
+func (e *Engine) dropForeignWatermark(at stream.Position) {
+	e.watermark.mu.Lock()
+	defer e.watermark.mu.Unlock()
+	if !e.watermark.at.SameStream(at) {
+		e.watermark.at = stream.Position{Stream: at.Stream, Created: at.Created, Epoch: at.Epoch}
 	}
 }

@@ -1,4 +1,9 @@
-// Package config defines the settings of the exporter, reads the configuration file, and records the settings in a fingerprint.
+// Package config defines the exporter's settings and loads them from flags and the configuration
+// file.
+//
+// The settings that affect the metrics are encoded in a fingerprint, which the engine stores in
+// each checkpoint. An upgrade must never stop an exporter or change how it counts, so the
+// fingerprint format must stay stable, and any value that a release has accepted must remain valid.
 package config
 
 import (
@@ -15,18 +20,18 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/partition"
 )
 
-// Policy says what to do when the stream is not the one that the state was made from.
+// Policy determines what the engine does when the stream does not match the checkpoint.
 type Policy string
 
 // Policies for a stream mismatch.
 const (
-	Resume Policy = "resume" // go on after the last message that stream and state have in common; if there is none, halt
-	Halt   Policy = "halt"   // fold nothing, show no KPIs, and wait for a person
-	Rebase Policy = "rebase" // as Resume, but if there is none, keep the totals and count the stream from its first message
-	Reset  Policy = "reset"  // the same, but discard the state before
+	Resume Policy = "resume" // continue after the last message that the stream and the state share; halt if there is none
+	Halt   Policy = "halt"   // apply nothing, withhold KPIs, and wait for an administrator
+	Rebase Policy = "rebase" // like Resume, but if no message is shared, keep the totals and count the stream from the start
+	Reset  Policy = "reset"  // like Rebase, but discard the state instead of keeping the totals
 )
 
-// Policies lists the policies.
+// Policies returns the names of all policies.
 func Policies() []string {
 	return []string{string(Resume), string(Halt), string(Rebase), string(Reset)}
 }
@@ -35,20 +40,20 @@ func Policies() []string {
 type Config struct {
 	KPIs       collectors.Config
 	Events     event.Config
-	KeyID      string // names the key in KPIs.Session.Key
+	KeyID      string // identifies the pseudonymization key in KPIs.Session.Key
 	OnMismatch Policy
-	Partition  partition.Partition // that the stream is
-	Changes    []string            // how the settings changed while the state was made; checkpoints keep them
-	Former     bool                // the state began when whatsapp was the only messenger, and keeps that default
-	named      []string            // settings that the operator has set
+	Partition  partition.Partition // the partition that the stream holds
+	Changes    []string            // history of settings changes, which is saved in checkpoints
+	Legacy     bool                // whether the state keeps the old default of whatsapp as the only messenger
+	explicit   []string            // names of the settings that the user has set explicitly
 	Warnings   []string            // values in the configuration file that are accepted but probably mistakes
 
-	// A reload may change these.
+	// These settings can be changed by a reload.
 	LogLevel           string        // lowest level to log
 	CheckpointInterval time.Duration // longest time between two checkpoints while messages arrive
 
-	CheckpointMessages uint64        // most messages between two checkpoints
-	WatchInterval      time.Duration // between two checks that the stream is still the same
+	CheckpointMessages uint64        // maximum number of messages between two checkpoints
+	WatchInterval      time.Duration // how often to check that the stream has not been replaced or stalled
 }
 
 // Defaults returns the default configuration.
@@ -61,11 +66,12 @@ func Defaults() Config {
 		LogLevel:           "info",
 		CheckpointInterval: 30 * time.Second,
 		CheckpointMessages: 5_000_000,
-		WatchInterval:      14 * time.Second, // so that a recheck still falls within 15 s
+		WatchInterval:      14 * time.Second, // leaves time for a second, confirming check within 15 s
 	}
 }
 
-// Labels returns the labels that all series have beside their own: none, unless the stream is a partition.
+// Labels returns the constant labels that are added to every series. There are none unless the
+// stream is a partition.
 func (c Config) Labels() map[string]string {
 	if !c.Partition.Any() {
 		return nil
@@ -73,33 +79,35 @@ func (c Config) Labels() map[string]string {
 	return map[string]string{"partition": strconv.Itoa(c.Partition.Index)}
 }
 
-// minMaxBytes leaves room for an event with every field.
+// minMaxBytes is the lowest allowed value of events.max_bytes. It is large enough for an event that
+// has every field.
 const minMaxBytes = 1024
 
-// Validate returns an error for each setting that cannot work, joined. The text of each begins with the setting's name.
+// Validate returns the joined errors for all invalid settings. Each error message starts with the
+// name of the setting.
 func (c Config) Validate() error {
 	var errs []error
-	wrong := func(format string, args ...any) { errs = append(errs, fmt.Errorf(format, args...)) }
+	addError := func(format string, args ...any) { errs = append(errs, fmt.Errorf(format, args...)) }
 	if !slices.Contains(Policies(), string(c.OnMismatch)) {
-		wrong("on-stream-mismatch is %q; it must be one of %v", c.OnMismatch, Policies())
+		addError("on-stream-mismatch is %q; it must be one of %v", c.OnMismatch, Policies())
 	}
 	if c.Events.TypePrefix == "" {
-		wrong("events.type_prefix is empty; remove it to use the default")
+		addError("events.type_prefix is empty; remove it to use the default")
 	}
 	if c.Events.MaxSize < minMaxBytes {
-		wrong("events.max_bytes is %d; it must be at least %d, or some valid events do not fit", c.Events.MaxSize, minMaxBytes)
+		addError("events.max_bytes is %d; it must be at least %d, or some valid events do not fit", c.Events.MaxSize, minMaxBytes)
 	}
 	if c.CheckpointInterval <= 0 {
-		wrong("checkpoint.interval is %s; it must be positive", c.CheckpointInterval)
+		addError("checkpoint.interval is %s; it must be positive", c.CheckpointInterval)
 	}
 	if !slices.Contains(promslog.LevelFlagOptions, c.LogLevel) {
-		wrong("log.level is %q; it must be one of %v", c.LogLevel, promslog.LevelFlagOptions)
+		addError("log.level is %q; it must be one of %v", c.LogLevel, promslog.LevelFlagOptions)
 	}
 	if c.CheckpointMessages == 0 {
-		wrong("CheckpointMessages is 0; it must be positive")
+		addError("CheckpointMessages is 0; it must be positive")
 	}
 	if c.WatchInterval <= 0 {
-		wrong("WatchInterval is %s; it must be positive", c.WatchInterval)
+		addError("WatchInterval is %s; it must be positive", c.WatchInterval)
 	}
 	return errors.Join(append(errs, c.KPIs.Validate())...)
 }

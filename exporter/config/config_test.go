@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestValidate(t *testing.T) {
+func TestValidateRejectsInvalidSettings(t *testing.T) {
 	for want, change := range map[string]func(*Config){
 		`on-stream-mismatch is "maybe"; it must be one of [resume halt rebase reset]`:                         func(c *Config) { c.OnMismatch = "maybe" },
 		"events.type_prefix is empty; remove it to use the default":                                           func(c *Config) { c.Events.TypePrefix = "" },

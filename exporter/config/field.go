@@ -20,35 +20,36 @@ import (
 type field interface {
 	// decode reads the value from YAML and reports whether it was valid.
 	decode(n *yaml.Node) bool
-	// form describes valid values, as the end of "it must be".
-	form() string
+	// expected describes the valid values in a phrase that follows "it must be".
+	expected() string
 	// yaml formats the value for a configuration file.
 	yaml() string
-	// String formats the value for the fingerprint, and parse reads it back. Checkpoints store it: the format must not change.
+	// String formats the value for the fingerprint, and parse reads it back. The format must not
+	// change, because it is stored in checkpoints.
 	String() string
 	parse(s string) bool
 }
 
-type text struct{ p *string }
+type stringField struct{ p *string }
 
-func (f text) decode(n *yaml.Node) bool {
+func (f stringField) decode(n *yaml.Node) bool {
 	if n.Kind != yaml.ScalarNode || n.Value == "" {
 		return false
 	}
 	*f.p = n.Value
 	return true
 }
-func (f text) form() string   { return "non-empty text" }
-func (f text) yaml() string   { return flow(*scalar(*f.p)) }
-func (f text) String() string { return *f.p }
-func (f text) parse(s string) bool {
+func (f stringField) expected() string { return "non-empty text" }
+func (f stringField) yaml() string     { return flowYAML(*scalar(*f.p)) }
+func (f stringField) String() string   { return *f.p }
+func (f stringField) parse(s string) bool {
 	*f.p = s
 	return true
 }
 
-type integer struct{ p *int }
+type intField struct{ p *int }
 
-func (f integer) decode(n *yaml.Node) bool {
+func (f intField) decode(n *yaml.Node) bool {
 	v, err := strconv.Atoi(strings.ReplaceAll(n.Value, "_", ""))
 	if n.Kind != yaml.ScalarNode || err != nil {
 		return false
@@ -56,14 +57,14 @@ func (f integer) decode(n *yaml.Node) bool {
 	*f.p = v
 	return true
 }
-func (f integer) form() string   { return "a whole number such as 100" }
-func (f integer) yaml() string   { return f.String() }
-func (f integer) String() string { return strconv.Itoa(*f.p) }
-func (f integer) parse(s string) bool {
+func (f intField) expected() string { return "a whole number such as 100" }
+func (f intField) yaml() string     { return f.String() }
+func (f intField) String() string   { return strconv.Itoa(*f.p) }
+func (f intField) parse(s string) bool {
 	return parseAs(f.p, s, strconv.Atoi)
 }
 
-// parseAs sets a value unless it cannot be read.
+// parseAs parses s into *p and reports whether it succeeded. On failure, *p is unchanged.
 func parseAs[T any](p *T, s string, parse func(string) (T, error)) bool {
 	v, err := parse(s)
 	if err == nil {
@@ -72,27 +73,29 @@ func parseAs[T any](p *T, s string, parse func(string) (T, error)) bool {
 	return err == nil
 }
 
-type boolean struct{ p *bool }
+type boolField struct{ p *bool }
 
-func (f boolean) decode(n *yaml.Node) bool { return n.Kind == yaml.ScalarNode && n.Decode(f.p) == nil }
-func (f boolean) form() string             { return "true or false" }
-func (f boolean) yaml() string             { return f.String() }
-func (f boolean) String() string           { return strconv.FormatBool(*f.p) }
-func (f boolean) parse(s string) bool      { return parseAs(f.p, s, strconv.ParseBool) }
+func (f boolField) decode(n *yaml.Node) bool {
+	return n.Kind == yaml.ScalarNode && n.Decode(f.p) == nil
+}
+func (f boolField) expected() string    { return "true or false" }
+func (f boolField) yaml() string        { return f.String() }
+func (f boolField) String() string      { return strconv.FormatBool(*f.p) }
+func (f boolField) parse(s string) bool { return parseAs(f.p, s, strconv.ParseBool) }
 
-type duration struct{ p *time.Duration }
+type durationField struct{ p *time.Duration }
 
-func (f duration) decode(n *yaml.Node) bool {
+func (f durationField) decode(n *yaml.Node) bool {
 	v, ok := parseDuration(n)
 	if ok {
 		*f.p = v
 	}
 	return ok
 }
-func (f duration) form() string   { return "a duration such as 90s, 30m, 24h or 7d" }
-func (f duration) yaml() string   { return inDays(*f.p) }
-func (f duration) String() string { return f.p.String() }
-func (f duration) parse(s string) bool {
+func (f durationField) expected() string { return "a duration such as 90s, 30m, 24h or 7d" }
+func (f durationField) yaml() string     { return formatDuration(*f.p) }
+func (f durationField) String() string   { return f.p.String() }
+func (f durationField) parse(s string) bool {
 	return parseAs(f.p, s, time.ParseDuration)
 }
 
@@ -104,9 +107,9 @@ func parseDuration(n *yaml.Node) (time.Duration, bool) {
 	return time.Duration(v), n.Kind == yaml.ScalarNode && err == nil
 }
 
-type durations struct{ p *[]time.Duration }
+type durationListField struct{ p *[]time.Duration }
 
-func (f durations) decode(n *yaml.Node) bool {
+func (f durationListField) decode(n *yaml.Node) bool {
 	if n.Kind != yaml.SequenceNode {
 		return false
 	}
@@ -121,16 +124,16 @@ func (f durations) decode(n *yaml.Node) bool {
 	*f.p = list
 	return true
 }
-func (f durations) form() string { return "a list of durations such as [1d, 7d, 30d]" }
-func (f durations) yaml() string {
+func (f durationListField) expected() string { return "a list of durations such as [1d, 7d, 30d]" }
+func (f durationListField) yaml() string {
 	n := yaml.Node{Kind: yaml.SequenceNode}
 	for _, d := range *f.p {
-		n.Content = append(n.Content, scalar(inDays(d)))
+		n.Content = append(n.Content, scalar(formatDuration(d)))
 	}
-	return flow(n)
+	return flowYAML(n)
 }
-func (f durations) String() string { return fmt.Sprint(*f.p) }
-func (f durations) parse(s string) bool {
+func (f durationListField) String() string { return fmt.Sprint(*f.p) }
+func (f durationListField) parse(s string) bool {
 	list := []time.Duration{}
 	for _, item := range strings.Fields(strings.Trim(s, "[]")) {
 		d, err := time.ParseDuration(item)
@@ -143,12 +146,15 @@ func (f durations) parse(s string) bool {
 	return true
 }
 
-// durationByName overrides single entries: a file adds to the defaults.
-type durationByName struct{ m map[string]time.Duration }
+// durationMapField is a map from channel names to durations. Entries in the configuration file are
+// merged into the defaults.
+type durationMapField struct{ m map[string]time.Duration }
 
-// decode reads names that differ only in blanks or letter case, too: the exact one wins, then the first. The lower-case name stands
-// for all that the file does not have.
-func (f durationByName) decode(n *yaml.Node) bool {
+// decode accepts names that differ only in whitespace or case. If several entries normalize to the
+// same name, an entry that is already spelled that way wins, and otherwise the first entry wins.
+// Each name is also stored in lower case, as the fallback for spellings that the file does not
+// list.
+func (f durationMapField) decode(n *yaml.Node) bool {
 	if n.Kind != yaml.MappingNode {
 		return false
 	}
@@ -176,30 +182,31 @@ func (f durationByName) decode(n *yaml.Node) bool {
 			}
 		}
 	}
-	maps.DeleteFunc(found, func(name string, v time.Duration) bool { // what no event has, or says nothing new
+	maps.DeleteFunc(found, func(name string, v time.Duration) bool { // drop names that no event can have, and redundant entries
 		return name != event.Normal(name) || name != strings.ToLower(name) && v == found[strings.ToLower(name)]
 	})
 	maps.Copy(f.m, found)
 	return true
 }
-func (f durationByName) form() string {
+func (f durationMapField) expected() string {
 	return "durations by name such as {web: 30m, voice: 2h}, each name once"
 }
-func (f durationByName) yaml() string {
+func (f durationMapField) yaml() string {
 	n := yaml.Node{Kind: yaml.MappingNode}
 	for _, name := range slices.Sorted(maps.Keys(f.m)) {
-		n.Content = append(n.Content, scalar(name), scalar(inDays(f.m[name])))
+		n.Content = append(n.Content, scalar(name), scalar(formatDuration(f.m[name])))
 	}
-	return flow(n)
+	return flowYAML(n)
 }
-func (f durationByName) String() string { return fmt.Sprint(f.m) }
+func (f durationMapField) String() string { return fmt.Sprint(f.m) }
 
-// named finds a name and its duration in what String wrote. Names may hold spaces and colons.
-var named = regexp.MustCompile(`(?s)(.*?):([0-9.hmµn]+s)(?: |$)`)
+// mapEntryPattern matches a name and its duration in the output of durationMapField.String. Names
+// may contain spaces and colons.
+var mapEntryPattern = regexp.MustCompile(`(?s)(.*?):([0-9.hmµn]+s)(?: |$)`)
 
-func (f durationByName) parse(s string) bool {
+func (f durationMapField) parse(s string) bool {
 	clear(f.m)
-	for _, pair := range named.FindAllStringSubmatch(strings.TrimSuffix(strings.TrimPrefix(s, "map["), "]"), -1) {
+	for _, pair := range mapEntryPattern.FindAllStringSubmatch(strings.TrimSuffix(strings.TrimPrefix(s, "map["), "]"), -1) {
 		d, err := time.ParseDuration(pair[2])
 		if err != nil {
 			return false
@@ -209,9 +216,9 @@ func (f durationByName) parse(s string) bool {
 	return true
 }
 
-type names struct{ p *[]string }
+type nameListField struct{ p *[]string }
 
-func (f names) decode(n *yaml.Node) bool {
+func (f nameListField) decode(n *yaml.Node) bool {
 	if n.Kind != yaml.SequenceNode {
 		return false
 	}
@@ -227,16 +234,16 @@ func (f names) decode(n *yaml.Node) bool {
 	*f.p = list
 	return true
 }
-func (f names) form() string { return "a list of names such as [whatsapp]" }
-func (f names) yaml() string {
+func (f nameListField) expected() string { return "a list of names such as [whatsapp]" }
+func (f nameListField) yaml() string {
 	n := yaml.Node{Kind: yaml.SequenceNode}
 	for _, name := range *f.p {
 		n.Content = append(n.Content, scalar(name))
 	}
-	return flow(n)
+	return flowYAML(n)
 }
-func (f names) String() string { return fmt.Sprintf("%q", *f.p) }
-func (f names) parse(s string) bool {
+func (f nameListField) String() string { return fmt.Sprintf("%q", *f.p) }
+func (f nameListField) parse(s string) bool {
 	list := []string{}
 	for rest := strings.TrimPrefix(s, "["); rest != "]"; {
 		quoted, err := strconv.QuotedPrefix(rest)
@@ -261,8 +268,8 @@ func scalar(s string) *yaml.Node {
 	return n
 }
 
-// flow formats a node on one line.
-func flow(n yaml.Node) string {
+// flowYAML formats a node on one line, in YAML flow style.
+func flowYAML(n yaml.Node) string {
 	n.Style = yaml.FlowStyle
 	b, err := yaml.Marshal(&n)
 	if err != nil {
@@ -271,17 +278,17 @@ func flow(n yaml.Node) string {
 	return strings.TrimSuffix(string(b), "\n")
 }
 
-// inDays formats a duration as Prometheus does, but never in weeks.
-func inDays(d time.Duration) string {
+// formatDuration formats a duration as Prometheus does, except that it uses days instead of weeks.
+func formatDuration(d time.Duration) string {
 	if day := 24 * time.Hour; d > 0 && d%day == 0 {
 		return strconv.Itoa(int(d/day)) + "d"
 	}
 	return model.Duration(d).String()
 }
 
-type zone struct{ p **time.Location }
+type zoneField struct{ p **time.Location }
 
-func (f zone) decode(n *yaml.Node) bool {
+func (f zoneField) decode(n *yaml.Node) bool {
 	z, err := configfile.Zone(n.Value, time.LoadLocation)
 	if n.Kind != yaml.ScalarNode || event.Normal(n.Value) == "" || err != nil || z == time.Local {
 		return false
@@ -289,9 +296,9 @@ func (f zone) decode(n *yaml.Node) bool {
 	*f.p = z
 	return true
 }
-func (f zone) form() string   { return "an IANA time zone such as Europe/Rome" }
-func (f zone) yaml() string   { return f.String() }
-func (f zone) String() string { return (*f.p).String() }
-func (f zone) parse(s string) bool {
+func (f zoneField) expected() string { return "an IANA time zone such as Europe/Rome" }
+func (f zoneField) yaml() string     { return f.String() }
+func (f zoneField) String() string   { return (*f.p).String() }
+func (f zoneField) parse(s string) bool {
 	return parseAs(f.p, s, time.LoadLocation)
 }

@@ -10,17 +10,17 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/partition"
 )
 
-// Entries of a fingerprint that are no settings of the file.
+// Fingerprint keys that do not correspond to settings in the configuration file.
 const (
 	partitionEntry = "partition"
-	changesEntry   = "changes" // lines that say which settings changed, and from which message on
-	formerEntry    = "former"  // there where the state keeps former defaults
+	changesEntry   = "changes" // one line per settings change, with the message at which it took effect
+	legacyEntry    = "former"  // present if the state keeps the legacy messenger defaults
 )
 
 // maxChanges limits how many changes a fingerprint remembers.
 const maxChanges = 20
 
-// CountingSettings returns everything that decides about the numbers, by name.
+// CountingSettings returns all settings that affect the metrics, keyed by name.
 func (c Config) CountingSettings() map[string]string {
 	m := map[string]string{}
 	if c.Partition.Any() {
@@ -29,19 +29,20 @@ func (c Config) CountingSettings() map[string]string {
 	if len(c.Changes) > 0 {
 		m[changesEntry] = strings.Join(c.Changes, "\n")
 	}
-	if c.Former {
-		m[formerEntry] = "messengers"
+	if c.Legacy {
+		m[legacyEntry] = "messengers"
 	}
 	for _, s := range settings {
 		if !s.live {
-			m[s.name] = s.of(&c).String()
+			m[s.name] = s.field(&c).String()
 		}
 	}
 	return m
 }
 
-// Fingerprint is equal for configurations that give the same numbers for the same stream. It leaves out the key, which
-// has an id of its own.
+// Fingerprint encodes the settings that affect the metrics. Configurations with equal fingerprints
+// produce the same metrics from the same stream. The pseudonymization key is not included, because
+// it has a separate ID.
 func (c Config) Fingerprint() string {
 	b, err := json.Marshal(c.CountingSettings())
 	if err != nil {
@@ -50,56 +51,61 @@ func (c Config) Fingerprint() string {
 	return string(b)
 }
 
-// entriesOf returns the settings of a fingerprint by name; none where it was made by something else.
-func entriesOf(fingerprint string) map[string]string {
+// parseFingerprint returns the settings in a fingerprint, keyed by name. It returns nil if the
+// fingerprint is not valid JSON.
+func parseFingerprint(fingerprint string) map[string]string {
 	var entries map[string]string
 	_ = json.Unmarshal([]byte(fingerprint), &entries)
 	return entries
 }
 
-// ChangesOf returns the changes of settings that a fingerprint remembers, oldest first.
+// ChangesOf returns the settings changes that are recorded in a fingerprint, oldest first.
 func ChangesOf(fingerprint string) []string {
-	lines := entriesOf(fingerprint)[changesEntry]
+	lines := parseFingerprint(fingerprint)[changesEntry]
 	if lines == "" {
 		return nil
 	}
 	return strings.Split(lines, "\n")
 }
 
-// PartitionOf returns the partition of a fingerprint, without its prefix.
+// PartitionOf returns the partition that is recorded in a fingerprint. The Prefix field is left
+// empty.
 func PartitionOf(fingerprint string) partition.Partition {
-	p, _ := partition.Parse(entriesOf(fingerprint)[partitionEntry], "") // String wrote it; the empty text is no partition
+	p, _ := partition.Parse(parseFingerprint(fingerprint)[partitionEntry], "") // an absent entry means no partition
 	return p
 }
 
-// WithFingerprint returns c with the settings of a fingerprint. A setting that the fingerprint does not have, or that means nothing here,
-// such as a time zone that is no more, keeps its value.
+// WithFingerprint returns a copy of c with the settings from a fingerprint. A setting keeps its
+// current value if the fingerprint lacks it or has a value that cannot be parsed, such as a time
+// zone that no longer exists.
 func (c Config) WithFingerprint(fingerprint string) Config {
-	entries := entriesOf(fingerprint)
+	entries := parseFingerprint(fingerprint)
 	c.KPIs.Session.IdleTimeouts = maps.Clone(c.KPIs.Session.IdleTimeouts)
 	for _, s := range settings {
 		if value, ok := entries[s.name]; ok && !s.live {
-			s.of(&c).parse(value)
+			s.field(&c).parse(value)
 		}
 	}
-	c.Changes, c.Former = ChangesOf(fingerprint), isFormer(entries)
+	c.Changes, c.Legacy = ChangesOf(fingerprint), isLegacy(entries)
 	return c
 }
 
-// ChangesFrom lists the settings that decide about the numbers and differ from another configuration, for people.
-func (c Config) ChangesFrom(was Config) string {
+// ChangesFrom returns a human-readable list of the settings that affect the metrics and differ from
+// previous.
+func (c Config) ChangesFrom(previous Config) string {
 	var list []string
 	for _, s := range settings {
-		if from, to := s.of(&was), s.of(&c); !s.live && from.String() != to.String() {
+		if from, to := s.field(&previous), s.field(&c); !s.live && from.String() != to.String() {
 			list = append(list, fmt.Sprintf("%s: %s -> %s", s.name, from.yaml(), to.yaml()))
 		}
 	}
 	return strings.Join(list, ", ")
 }
 
-// RecordChange returns the settings as they hold from a message on, and remembers what changed.
-func (c Config) RecordChange(was Config, seq uint64) Config {
-	c.Changes = append(slices.Clone(was.Changes), fmt.Sprintf("from message %d on: %s", seq+1, c.ChangesFrom(was)))
+// RecordChange returns a copy of c whose change history records that c replaced previous after
+// message seq.
+func (c Config) RecordChange(previous Config, seq uint64) Config {
+	c.Changes = append(slices.Clone(previous.Changes), fmt.Sprintf("from message %d on: %s", seq+1, c.ChangesFrom(previous)))
 	c.Changes = c.Changes[max(0, len(c.Changes)-maxChanges):]
 	return c
 }

@@ -34,7 +34,7 @@ func FuzzLoad(f *testing.F) {
 }
 
 // Long files take no more than their share of time, also where all is wrong.
-func TestLongConfiguration(t *testing.T) {
+func TestLargeFilesLoadInBoundedTime(t *testing.T) {
 	for _, text := range watchdog.Long(200_000,
 		[3]string{"", "a: 1\n", ""}, [3]string{"limits:\n", " bots: 1\n", ""}, [3]string{"limits: {", "a: 1, ", "}"}, [3]string{"", "#\n", ""}, [3]string{"", "\n", ""},
 		[3]string{"", "---\n", ""}, [3]string{"a: ", "[", ""}, [3]string{"a: ", "{a: ", ""}, [3]string{"", "- ", ""}, [3]string{"", "? ", ""}, [3]string{"", "\t", "x"},

@@ -13,84 +13,91 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// Until others were messengers by default, whatsapp was the only one. A state that began then keeps this, so that an upgrade does not
-// make other chats of the same events, unless the operator has set something else.
+// In releases up to 0.1.0, whatsapp was the only channel that was treated as a messenger by
+// default. A state created by those releases keeps that default unless the user overrides it, so
+// that an upgrade does not change how events are grouped into chats.
 const (
 	userSessions    = "chats.user_sessions"
 	idleTimeouts    = "chats.idle_timeouts"
-	formerMessenger = "whatsapp"
+	legacyMessenger = "whatsapp"
 )
 
-// isFormer reports whether the state of a fingerprint began then.
-func isFormer(entries map[string]string) bool {
-	_, since := entries["chats.recontact_window"]
-	return entries[userSessions] != "" && !since || entries[formerEntry] != ""
+// isLegacy reports whether a fingerprint belongs to a state that keeps the legacy messenger
+// defaults.
+func isLegacy(entries map[string]string) bool {
+	_, hasRecontactWindow := entries["chats.recontact_window"]
+	return entries[userSessions] != "" && !hasRecontactWindow || entries[legacyEntry] != ""
 }
 
-// name notes that the operator has set a setting, and of which names.
-func (c *Config) name(setting string, value *yaml.Node) {
-	c.named = append(c.named, setting)
+// markExplicit records that the user has set a setting. If the value is a mapping, it also records
+// each key.
+func (c *Config) markExplicit(setting string, value *yaml.Node) {
+	c.explicit = append(c.explicit, setting)
 	for i := 0; value.Kind == yaml.MappingNode && i < len(value.Content); i += 2 {
-		c.named = append(c.named, setting+"."+strings.ToLower(event.Normal(value.Content[i].Value)))
+		c.explicit = append(c.explicit, setting+"."+strings.ToLower(event.Normal(value.Content[i].Value)))
 	}
-	if slices.Contains(c.named, idleTimeout) && !slices.Contains(c.named, idleTimeouts+"."+web) {
+	if slices.Contains(c.explicit, idleTimeout) && !slices.Contains(c.explicit, idleTimeouts+"."+web) {
 		delete(c.KPIs.Session.IdleTimeouts, web)
 	}
 }
 
-// Who sets the timeout of all other channels means the web: the default of both is the same.
+// If the user sets idle_timeout, it also applies to the web channel, because the two have the same
+// default.
 const (
 	idleTimeout = "chats.idle_timeout"
 	web         = "web"
 )
 
-// WithLegacyDefaults returns the settings of a state that keeps the former default, where it does.
-func (c Config) WithLegacyDefaults(former bool) Config {
-	if c.Former = former; !former {
+// WithLegacyDefaults returns a copy of c with Legacy set to legacy. If legacy is true, it also
+// restores the legacy messenger defaults for all settings that the user has not set explicitly.
+func (c Config) WithLegacyDefaults(legacy bool) Config {
+	if c.Legacy = legacy; !legacy {
 		return c
 	}
 	s := &c.KPIs.Session
 	s.IdleTimeouts = maps.Clone(s.IdleTimeouts)
 	for _, channel := range Defaults().KPIs.Session.UserSessions {
-		if channel != formerMessenger && !slices.Contains(c.named, idleTimeouts+"."+channel) {
+		if channel != legacyMessenger && !slices.Contains(c.explicit, idleTimeouts+"."+channel) {
 			delete(s.IdleTimeouts, channel)
 		}
 	}
-	if !slices.Contains(c.named, userSessions) {
-		s.UserSessions = []string{formerMessenger}
+	if !slices.Contains(c.explicit, userSessions) {
+		s.UserSessions = []string{legacyMessenger}
 	}
 	return c
 }
 
-// MessengerDefaults writes the settings of a new installation.
+// MessengerDefaults formats the default messenger settings of a new installation.
 func MessengerDefaults() string {
 	c := Defaults()
-	return fmt.Sprintf("%s: %s, %s: %s", userSessions, settingOf(userSessions).of(&c).yaml(), idleTimeouts,
-		settingOf(idleTimeouts).of(&c).yaml())
+	return fmt.Sprintf("%s: %s, %s: %s", userSessions, settingOf(userSessions).field(&c).yaml(), idleTimeouts,
+		settingOf(idleTimeouts).field(&c).yaml())
 }
 
-// By returns the settings by which the exporter of a fingerprint counts: those of its state, but for what the operator has set.
+// InheritFrom returns a copy of c in which the settings that affect the metrics are taken from an
+// exporter's fingerprint, except for those that the user has set explicitly.
 func (c Config) By(fingerprint string) Config {
-	was := Defaults().WithFingerprint(fingerprint)
-	c = c.WithLegacyDefaults(was.Former)
+	previous := Defaults().WithFingerprint(fingerprint)
+	c = c.WithLegacyDefaults(previous.Legacy)
 	c.KPIs.Session.IdleTimeouts = maps.Clone(c.KPIs.Session.IdleTimeouts)
 	for _, s := range settings {
-		if !s.live && !slices.Contains(c.named, s.name) {
-			s.of(&c).parse(s.of(&was).String())
+		if !s.live && !slices.Contains(c.explicit, s.name) {
+			s.field(&c).parse(s.field(&previous).String())
 		}
 	}
 	return c
 }
 
-// FormerHint goes with FormerLines.
+// LegacyHint is the message that introduces the result of LegacyConfig.
 const FormerHint = "chats on messengers count as in a new installation; an exporter that was upgraded from 0.1.0 or before counts them " +
 	"by this configuration"
 
-// FormerLines returns the lines of configuration by which the chats of a Set would be those of a state that keeps the former
-// default. It is empty where they are.
+// LegacyConfig returns the YAML configuration that would make the channels in set count their chats
+// as under the legacy messenger defaults. It returns "" if the legacy defaults would make no
+// difference.
 func (c Config) FormerLines(set *collectors.Set) string {
-	former := c.WithLegacyDefaults(true)
-	if c.Former {
+	legacy := c.WithLegacyDefaults(true)
+	if c.Legacy {
 		return ""
 	}
 	timeouts, sessions := map[string]time.Duration{}, false
@@ -100,19 +107,19 @@ func (c Config) FormerLines(set *collectors.Set) string {
 		}
 		for i := range f.Len() {
 			channel := strings.ToLower(f.Labels(nil, i)[1])
-			if _, was := former.KPIs.Session.IdleTimeouts[channel]; !was && c.KPIs.Session.IdleTimeouts[channel] > 0 {
+			if _, inLegacy := legacy.KPIs.Session.IdleTimeouts[channel]; !inLegacy && c.KPIs.Session.IdleTimeouts[channel] > 0 {
 				timeouts[channel] = c.KPIs.Session.IdleTimeout
 			}
 			sessions = sessions || slices.Contains(c.KPIs.Session.UserSessions, channel) &&
-				!slices.Contains(former.KPIs.Session.UserSessions, channel)
+				!slices.Contains(legacy.KPIs.Session.UserSessions, channel)
 		}
 	}
 	var lines []string
 	if sessions {
-		lines = append(lines, "user_sessions: "+names{&former.KPIs.Session.UserSessions}.yaml())
+		lines = append(lines, "user_sessions: "+nameListField{&legacy.KPIs.Session.UserSessions}.yaml())
 	}
 	if len(timeouts) > 0 {
-		lines = append(lines, "idle_timeouts: "+durationByName{timeouts}.yaml())
+		lines = append(lines, "idle_timeouts: "+durationMapField{timeouts}.yaml())
 	}
 	if len(lines) == 0 {
 		return ""

@@ -14,7 +14,7 @@ import (
 
 // Who counts again what an upgraded exporter counts is told the lines by which chats are the same: of channels that there are, and whose
 // chats would differ.
-func TestFormerLines(t *testing.T) {
+func TestLegacyConfigReproducesLegacyChats(t *testing.T) {
 	seen := func(c Config, channels ...string) *collectors.Set {
 		set := collectors.New(c.KPIs)
 		for i, channel := range channels {
@@ -32,7 +32,7 @@ func TestFormerLines(t *testing.T) {
 	} {
 		cfg := Defaults()
 		require.NoError(t, cfg.Load(strings.NewReader(c.file)))
-		former := cfg.WithLegacyDefaults(true)
+		legacy := cfg.WithLegacyDefaults(true)
 		lines := cfg.FormerLines(seen(cfg, strings.Fields(c.channels)...))
 		require.Equal(t, c.want, lines, c)
 		if lines == "" {
@@ -41,9 +41,9 @@ func TestFormerLines(t *testing.T) {
 		again := cfg
 		require.NoError(t, again.Load(strings.NewReader(lines)))
 		for _, channel := range strings.Fields(strings.ToLower(c.channels)) {
-			require.Equal(t, timeoutOf(former, channel), timeoutOf(again, channel), channel)
+			require.Equal(t, timeoutOf(legacy, channel), timeoutOf(again, channel), channel)
 		}
-		require.Empty(t, former.FormerLines(seen(cfg, "telegram")), "it keeps them")
+		require.Empty(t, legacy.FormerLines(seen(cfg, "telegram")), "it keeps them")
 	}
 }
 
@@ -55,15 +55,15 @@ func timeoutOf(c Config, channel string) time.Duration {
 }
 
 // Commands count by the settings of the exporter's state, but for those that their own flags and file set.
-func TestBySettingsOfState(t *testing.T) {
+func TestExplicitSettingsOverrideFingerprint(t *testing.T) {
 	state := Defaults()
 	require.NoError(t, state.Load(strings.NewReader("time: {zone: Europe/Rome}\nlimits: {bots: 7, tools: 8}\nchats: {idle_timeouts: {fax: 3h}}")))
 	given := Defaults()
 	require.NoError(t, given.Load(strings.NewReader("limits: {tools: 9}\nlog: {level: debug}")))
 	by := given.By(state.Fingerprint())
 	require.Equal(t, "time.zone: UTC -> Europe/Rome, limits.bots: 100 -> 7, limits.tools: 100 -> 9",
-		strings.TrimPrefix(by.ChangesFrom(Defaults()), "chats.idle_timeouts: "+durationByName{Defaults().KPIs.Session.IdleTimeouts}.yaml()+" -> "+
-			durationByName{by.KPIs.Session.IdleTimeouts}.yaml()+", "))
+		strings.TrimPrefix(by.ChangesFrom(Defaults()), "chats.idle_timeouts: "+durationMapField{Defaults().KPIs.Session.IdleTimeouts}.yaml()+" -> "+
+			durationMapField{by.KPIs.Session.IdleTimeouts}.yaml()+", "))
 	require.Equal(t, 3*time.Hour, by.KPIs.Session.IdleTimeouts["fax"])
 	require.Equal(t, "debug", by.LogLevel)
 	require.NotContains(t, given.KPIs.Session.IdleTimeouts, "fax")
@@ -73,7 +73,7 @@ func TestBySettingsOfState(t *testing.T) {
 }
 
 // The web has the timeout of all other channels, unless it has its own.
-func TestTimeoutOfWeb(t *testing.T) {
+func TestWebInheritsIdleTimeoutUnlessSet(t *testing.T) {
 	for text, want := range map[string]time.Duration{
 		"": 30 * time.Minute, "idle_timeout: 45m": 45 * time.Minute, "idle_timeouts: {web: 5m}": 5 * time.Minute,
 		"idle_timeout: 45m, idle_timeouts: {Web: 5m}": 5 * time.Minute, "idle_timeouts: {web: 5m}, idle_timeout: 45m": 5 * time.Minute,

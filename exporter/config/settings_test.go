@@ -14,9 +14,9 @@ import (
 )
 
 // Every setting that decides about the numbers is in the fingerprint; only the key has an id of its own.
-func TestFingerprintKnowsEverySetting(t *testing.T) {
-	was := Defaults().Fingerprint()
-	require.Equal(t, was, Defaults().Fingerprint())
+func TestFingerprintCoversEverySetting(t *testing.T) {
+	previous := Defaults().Fingerprint()
+	require.Equal(t, previous, Defaults().Fingerprint())
 	fields := 0
 	var walk func(path string, at func(*Config) reflect.Value)
 	walk = func(path string, at func(*Config) reflect.Value) {
@@ -35,7 +35,7 @@ func TestFingerprintKnowsEverySetting(t *testing.T) {
 			fields++
 			c := Defaults()
 			alter(t, field(&c))
-			require.NotEqual(t, was, c.Fingerprint(), name)
+			require.NotEqual(t, previous, c.Fingerprint(), name)
 			require.NotEmpty(t, c.ChangesFrom(Defaults()), name)
 			require.Equal(t, c.Fingerprint(), Defaults().WithFingerprint(c.Fingerprint()).Fingerprint(), "it is read back")
 		}
@@ -46,8 +46,8 @@ func TestFingerprintKnowsEverySetting(t *testing.T) {
 }
 
 // A setting changes the field that it is named after, and no other.
-func TestEachSettingHasItsField(t *testing.T) {
-	named := map[string]string{ // where field and setting are called otherwise
+func TestEachSettingChangesOnlyItsField(t *testing.T) {
+	fieldNames := map[string]string{ // where field and setting are called otherwise
 		"events.max_bytes": "MaxSize", "chats.max_open": "MaxChats", "feedback.window": "FeedbackWindow", "dedup.window": "DedupWindow", "dedup.max_ids": "DedupMax",
 		"time.zone": "Location", "limits.custom_events": "MaxCustom", "log.level": "LogLevel", "checkpoint.interval": "CheckpointInterval",
 	}
@@ -59,34 +59,34 @@ func TestEachSettingHasItsField(t *testing.T) {
 		case "checkpoint.interval":
 			value = "7m"
 		}
-		was, is := Defaults(), Defaults()
-		require.NoError(t, is.Load(strings.NewReader(strings.Replace(s.name, ".", ": {", 1)+": "+value+"}")))
-		is.named = nil
+		previous, changed := Defaults(), Defaults()
+		require.NoError(t, changed.Load(strings.NewReader(strings.Replace(s.name, ".", ": {", 1)+": "+value+"}")))
+		changed.explicit = nil
 		if s.name == "chats.idle_timeout" { // that of the web goes with it
-			delete(was.KPIs.Session.IdleTimeouts, web)
+			delete(previous.KPIs.Session.IdleTimeouts, web)
 		}
 		_, key, _ := strings.Cut(s.name, ".")
 		want := strings.ReplaceAll(key, "_", "")
 		if strings.HasPrefix(s.name, "limits.") {
 			want = "max" + want
 		}
-		if name, ok := named[s.name]; ok {
+		if name, ok := fieldNames[s.name]; ok {
 			want = strings.ToLower(name)
 		}
-		require.Equal(t, []string{want}, changedFields(reflect.ValueOf(was), reflect.ValueOf(is)), s.name)
+		require.Equal(t, []string{want}, changedFields(reflect.ValueOf(previous), reflect.ValueOf(changed)), s.name)
 	}
 }
 
 // changedFields returns the lower-case names of the fields that differ.
-func changedFields(was, is reflect.Value) (names []string) {
-	for i := range was.NumField() {
-		a, b := was.Field(i), is.Field(i)
+func changedFields(previous, current reflect.Value) (names []string) {
+	for i := range previous.NumField() {
+		a, b := previous.Field(i), current.Field(i)
 		switch {
-		case !was.Type().Field(i).IsExported():
+		case !previous.Type().Field(i).IsExported():
 		case a.Kind() == reflect.Struct:
 			names = append(names, changedFields(a, b)...)
 		case !reflect.DeepEqual(a.Interface(), b.Interface()):
-			names = append(names, strings.ToLower(was.Type().Field(i).Name))
+			names = append(names, strings.ToLower(previous.Type().Field(i).Name))
 		}
 	}
 	return names
@@ -118,7 +118,7 @@ func alter(t *testing.T, v reflect.Value) {
 }
 
 // Names are read as events have them, and time zones in any letter case. A file may spell a channel in several ways.
-func TestSettingsAsPeopleWriteThem(t *testing.T) {
+func TestNamesAndTimeZonesAreNormalized(t *testing.T) {
 	c := Defaults()
 	clear(c.KPIs.Session.IdleTimeouts)
 	require.NoError(t, c.Load(strings.NewReader(`
@@ -139,7 +139,7 @@ time: {zone: europe/rome}
 }
 
 // Names of channels may be any text.
-func TestFingerprintOfNames(t *testing.T) {
+func TestFingerprintRoundTripsArbitraryChannelNames(t *testing.T) {
 	c := Defaults()
 	c.KPIs.Session.IdleTimeouts = map[string]time.Duration{"a b": time.Hour, "c:1h x]": 1, "": 1500 * time.Millisecond, "d\n\"": time.Minute}
 	c.KPIs.Session.UserSessions = []string{"a b", "]", "\"\n"}
@@ -149,20 +149,20 @@ func TestFingerprintOfNames(t *testing.T) {
 	require.Equal(t, Defaults().KPIs.Session.IdleTimeouts, Defaults().WithFingerprint("{}").KPIs.Session.IdleTimeouts)
 }
 
-// TestFormerMessengers: a state that began when whatsapp was the only messenger keeps that, but for what the operator has set.
-func TestFormerMessengers(t *testing.T) {
+// TestLegacyDefaultsApplyUnlessOverridden: a state that began when whatsapp was the only messenger keeps that, but for what the operator has set.
+func TestLegacyDefaultsApplyUnlessOverridden(t *testing.T) {
 	released := `{"chats.idle_timeouts":"map[voice:2h0m0s web:30m0s whatsapp:24h0m0s]","chats.user_sessions":"[\"whatsapp\"]"}`
-	was := Defaults().WithFingerprint(released)
-	require.True(t, was.Former)
-	require.False(t, Defaults().WithFingerprint(Defaults().Fingerprint()).Former, "a new installation")
+	previous := Defaults().WithFingerprint(released)
+	require.True(t, previous.Legacy)
+	require.False(t, Defaults().WithFingerprint(Defaults().Fingerprint()).Legacy, "a new installation")
 
-	unset := Defaults().WithLegacyDefaults(was.Former)
-	require.Equal(t, was.KPIs, unset.KPIs)
-	require.True(t, Defaults().WithFingerprint(unset.Fingerprint()).Former, "after the next start, too")
+	unset := Defaults().WithLegacyDefaults(previous.Legacy)
+	require.Equal(t, previous.KPIs, unset.KPIs)
+	require.True(t, Defaults().WithFingerprint(unset.Fingerprint()).Legacy, "after the next start, too")
 
 	c := Defaults()
 	require.NoError(t, c.Load(strings.NewReader("chats: {idle_timeouts: {Telegram: 1h}, user_sessions: [sms]}")))
-	c = c.WithLegacyDefaults(was.Former)
+	c = c.WithLegacyDefaults(previous.Legacy)
 	require.Equal(t, []string{"sms"}, c.KPIs.Session.UserSessions)
 	require.Equal(t, map[string]time.Duration{"web": 30 * time.Minute, "whatsapp": 24 * time.Hour, "voice": 2 * time.Hour, "telegram": time.Hour}, c.KPIs.Session.IdleTimeouts)
 	require.Len(t, Defaults().KPIs.Session.IdleTimeouts, 12)
@@ -184,8 +184,8 @@ func TestExampleConfigurationIsCurrent(t *testing.T) {
 	require.Equal(t, want.String(), string(have), "run make generate")
 }
 
-// TestWrongFile has a mistake of every kind. Each is told with its line, what is wrong, and what to write instead.
-func TestWrongFile(t *testing.T) {
+// TestLoadReportsEveryErrorWithLineAndRemedy has a mistake of every kind. Each is told with its line, what is wrong, and what to write instead.
+func TestLoadReportsEveryErrorWithLineAndRemedy(t *testing.T) {
 	const text = `events: {type_prefix: "", max_bytes: 1_000, include_test: maybe}
 chats:
   idle_timeout: 30
@@ -236,6 +236,6 @@ func TestSettingsRoundTrip(t *testing.T) {
 	have.KPIs.Session.IdleTimeouts = map[string]time.Duration{}
 	require.NoError(t, have.Load(strings.NewReader(file.String())))
 	require.Equal(t, want.Fingerprint(), have.Fingerprint())
-	want.named = have.named
+	want.explicit = have.explicit
 	require.Equal(t, want, have)
 }

@@ -18,8 +18,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// messages returns all KPIs as messages of the client library, made from the tables alone.
-func messages(set *collectors.Set, now int64) (list []*dto.MetricFamily) {
+// libraryFamilies returns all KPIs as messages of the client library, made from the tables alone.
+func libraryFamilies(set *collectors.Set, now int64) (list []*dto.MetricFamily) {
 	for _, t := range set.Families() {
 		d := t.Def()
 		mf := &dto.MetricFamily{Name: proto.String(d.Name), Help: proto.String(d.Help), Type: kindOf(d.Type).Enum()}
@@ -66,8 +66,8 @@ func messages(set *collectors.Set, now int64) (list []*dto.MetricFamily) {
 	return list
 }
 
-// labelled adds a label to all series.
-func labelled(families []*dto.MetricFamily, name, value string) []*dto.MetricFamily {
+// withLabel adds a label to all series.
+func withLabel(families []*dto.MetricFamily, name, value string) []*dto.MetricFamily {
 	for _, mf := range families {
 		for _, m := range mf.Metric {
 			m.Label = append(m.Label, &dto.LabelPair{Name: proto.String(name), Value: proto.String(value)})
@@ -87,7 +87,7 @@ func histogramMessage(d *metric.Def, v *metric.HistogramValue, start *timestampp
 		sum += v.Classic[i]
 		h.Bucket = append(h.Bucket, &dto.Bucket{UpperBound: proto.Float64(b), CumulativeCount: proto.Uint64(sum)})
 	}
-	var shape histShape
+	var shape histogramEncoder
 	shape.encode(v)
 	for _, s := range shape.spans {
 		h.PositiveSpan = append(h.PositiveSpan, &dto.BucketSpan{Offset: proto.Int32(int32(s.offset)), Length: proto.Uint32(uint32(s.length))})
@@ -96,8 +96,8 @@ func histogramMessage(d *metric.Def, v *metric.HistogramValue, start *timestampp
 	return h
 }
 
-// library renders messages with the client library.
-func library(t require.TestingT, families []*dto.MetricFamily, format expfmt.Format) string {
+// encodeWithLibrary renders messages with the client library.
+func encodeWithLibrary(t require.TestingT, families []*dto.MetricFamily, format expfmt.Format) string {
 	var b bytes.Buffer
 	e := expfmt.NewEncoder(&b, format)
 	for _, mf := range families {
@@ -107,7 +107,7 @@ func library(t require.TestingT, families []*dto.MetricFamily, format expfmt.For
 	return b.String()
 }
 
-func rendered(t require.TestingT, c *Snapshot, p Page) string {
+func render(t require.TestingT, c *Snapshot, p Page) string {
 	var b bytes.Buffer
 	require.NoError(t, c.Render(&b, p))
 	return b.String()

@@ -19,19 +19,20 @@ const (
 	spanOffset, spanLength = 1, 2
 )
 
-// histShape writes histograms with classic and native buckets. The client library has no constructor for both at once.
-type histShape struct {
+// histogramEncoder writes protobuf histograms that have both classic and native buckets. The client
+// library has no constructor for such histograms.
+type histogramEncoder struct {
 	bounds []float64
 	spans  []span
 	deltas []int64
 }
 
-func newHistShape(bounds []float64) histShape {
-	return histShape{bounds: append(append([]float64(nil), bounds...), math.Inf(1))}
+func newHistogramEncoder(bounds []float64) histogramEncoder {
+	return histogramEncoder{bounds: append(append([]float64(nil), bounds...), math.Inf(1))}
 }
 
-// append adds the fields of a histogram message.
-func (s *histShape) append(b []byte, h *metric.HistogramValue, start int64) []byte {
+// append appends the fields of a Histogram message to b.
+func (s *histogramEncoder) append(b []byte, h *metric.HistogramValue, start int64) []byte {
 	b = appendDouble(appendNumber(b, histogramCount, h.Count), histogramSum, h.Sum)
 	total := uint64(0)
 	for i, bound := range s.bounds {
@@ -54,19 +55,20 @@ func (s *histShape) append(b []byte, h *metric.HistogramValue, start int64) []by
 	return appendTime(b, histogramCreated, start)
 }
 
-// span is a run of native buckets.
+// span is a run of consecutive native buckets.
 type span struct {
-	offset int // from the end of the run before
+	offset int // distance from the end of the previous span
 	length int
 }
 
-// maxGap is the longest run of empty buckets that is written out: a new span costs as much as two of them.
+// maxGap is the longest run of empty buckets that is encoded within a span. Starting a new span
+// costs as many bytes as two empty buckets.
 const maxGap = 2
 
-// encode makes the spans of the native buckets and the differences of their counts.
-func (s *histShape) encode(h *metric.HistogramValue) {
+// encode computes the spans of the native buckets and the deltas between their counts.
+func (s *histogramEncoder) encode(h *metric.HistogramValue) {
 	s.spans, s.deltas = s.spans[:0], s.deltas[:0]
-	next, before := 0, int64(0) // first bucket after the last span; count of the last bucket
+	next, before := 0, int64(0) // index of the first bucket after the last span, and count of the last bucket
 	add := func(n uint64) {
 		s.spans[len(s.spans)-1].length++
 		s.deltas = append(s.deltas, int64(n)-before)
@@ -87,7 +89,7 @@ func (s *histShape) encode(h *metric.HistogramValue) {
 		}
 		add(n)
 	}
-	if len(s.spans) == 0 { // marks a native histogram without observations, which would else pass for a classic one
+	if len(s.spans) == 0 { // an empty span distinguishes an empty native histogram from a classic histogram
 		s.spans = append(s.spans, span{})
 	}
 }

@@ -5,22 +5,22 @@ import (
 	"strings"
 )
 
-// words interns label values. Ids are handed out in the order of arrival and never change, so that a reader may keep
-// the slices it was given while more are appended.
-type words struct {
+// interner assigns IDs to label values. IDs are assigned in order of arrival and never change, so
+// readers can keep using their slices while more values are appended.
+type interner struct {
 	ids     map[string]uint32
 	values  []string
-	escaped []string // as the text formats write them; mostly the same strings
-	sorted  []uint32 // ids in the order of their values
-	ranks   []uint32 // the place in sorted, by id
+	escaped []string // values escaped for the text formats, which mostly share memory with values
+	sorted  []uint32 // IDs sorted by their values
+	ranks   []uint32 // for each ID, its index in sorted
 }
 
 var escaper = strings.NewReplacer(`\`, `\\`, "\n", `\n`, `"`, `\"`)
 
-// Escape writes a label value or a help as OpenMetrics does.
+// Escape escapes a label value or help text for OpenMetrics.
 func Escape(text string) string { return escaper.Replace(text) }
 
-func (w *words) id(v string) uint32 {
+func (w *interner) id(v string) uint32 {
 	if id, ok := w.ids[v]; ok {
 		return id
 	}
@@ -34,8 +34,8 @@ func (w *words) id(v string) uint32 {
 	return id
 }
 
-// rank puts new values into their places.
-func (w *words) rank() {
+// rank updates sorted and ranks to include newly interned values.
+func (w *interner) rank() {
 	if len(w.sorted) == len(w.values) {
 		return
 	}
@@ -52,7 +52,7 @@ func (w *words) rank() {
 	}
 }
 
-// merge returns two sorted lists as one. Neither is changed: readers may hold them.
+// merge merges two sorted lists. It does not modify them, because readers may still be using them.
 func merge(a, b []uint32, compare func(a, b uint32) int) []uint32 {
 	if len(a) == 0 {
 		return b

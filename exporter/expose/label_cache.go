@@ -2,22 +2,23 @@ package expose
 
 import "slices"
 
-// prefix is the labels of a series as a format has them. Series that follow each other share most of them: what was
-// written is kept up to the first that differs.
-type prefix struct {
+// labelCache holds the encoded labels of the previous series. Consecutive series share most of
+// their labels, so only the labels from the first difference onward have to be encoded again.
+type labelCache struct {
 	write func(dst []byte, label int, id uint32) []byte // appends one label
 	b     []byte
-	ends  []int // of each label in b
+	ends  []int // end offset of each label in b
 	ids   []uint32
 }
 
-// start begins a family.
-func (p *prefix) start(labels int, write func(dst []byte, label int, id uint32) []byte) {
+// start resets the cache for a new family.
+func (p *labelCache) start(labels int, write func(dst []byte, label int, id uint32) []byte) {
 	p.write, p.b, p.ends, p.ids = write, p.b[:0], slices.Grow(p.ends[:0], labels)[:labels], nil
 }
 
-// of returns the labels with these values, until the next call.
-func (p *prefix) of(ids []uint32) []byte {
+// encode returns the encoded labels for the given value IDs. The result is valid until the next
+// call.
+func (p *labelCache) encode(ids []uint32) []byte {
 	same := 0
 	for same < len(p.ids) && p.ids[same] == ids[same] {
 		same++

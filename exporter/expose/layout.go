@@ -1,9 +1,13 @@
-// Package expose renders the numbers of a Set as Prometheus reads them: text, OpenMetrics and protobuf, byte for byte as
-// the client library would. It knows no HTTP, no engine and no lock.
+// Package expose renders the KPIs of a collectors.Set in the Prometheus text, OpenMetrics and
+// protobuf formats. Package web uses it to answer scrapes, but expose itself does no HTTP handling
+// or locking and does not depend on the engine.
 //
-// A Layout holds what never changes of a series once it exists: labels, start, place in the page. A Snapshot holds the
-// numbers as of one moment, as flat lists. A page is rendered from the two in pieces, into any number of writers at once,
-// and no page is kept.
+// A [Layout] holds the parts of each series that never change, namely its labels, its start time
+// and its sort order. A [Snapshot] holds the values at one moment in flat slices. Responses are
+// streamed from the two to any number of concurrent writers, and are never buffered in full.
+//
+// The package has its own encoders for speed. Their output must stay byte for byte identical to the
+// output of the Prometheus client library.
 package expose
 
 import (
@@ -16,116 +20,122 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// Layout is what is known of the series of a Set. Series are only ever appended, and so are the lists here: a Snapshot keeps
-// using the part that it was made with. A Layout is not safe for concurrent use, but Snapshots made from it may be read
-// meanwhile.
+// Layout indexes the series of a Set. Series are only ever appended, and so are the slices here, so
+// a Snapshot can keep using the part that existed when it was taken. A Layout is not safe for
+// concurrent use, but its Snapshots may be read while it is being updated.
 type Layout struct {
-	Constant map[string]string // labels that all series have beside their own
-	Shown    int64             // fold clock of the last page before the first copy of a Set; 0 when there was none
+	Constant map[string]string // constant labels that are added to every series
+	Shown    int64             // stream time of the last scrape before the Set was first copied; 0 if none
 
-	set      *collectors.Set
-	constant []string // their values, in the order of their names
-	words    words
-	families []*family // in the order of their names
-	labels   []string  // read but not yet learned, by family and series
-	starts   []int64
-	copies   uint64 // whole ones so far
-	before   uint64 // copies of earlier Sets
+	set            *collectors.Set
+	constant       []string // values of the constant labels, sorted by label name
+	interner       interner
+	families       []*family // sorted by name
+	labels         []string  // label values that Copy has read but Intern has not yet processed, by family and series
+	starts         []int64
+	copies         uint64 // number of completed snapshots
+	previousCopies uint64 // number of snapshots that were taken of earlier Sets
 }
 
 // family is the layout of one metric.
 type family struct {
 	source metric.Family
-	form   *form
-	read   int // series whose labels were read
+	format *familyFormat
+	read   int // number of series whose labels have been read
 
-	series
+	seriesIndex
 }
 
-// series is a part of a layout that no longer changes.
-type series struct {
-	rows  []uint32 // for each: an id for each label, in the order of their names, and an index in born
-	born  []birth  // without repetitions in a row
-	order []uint32 // indexes in the order of their labels
+// seriesIndex lists the series of a family. Existing elements of its slices are never modified.
+type seriesIndex struct {
+	rows    []uint32 // for each series, its label value IDs in label name order, followed by an index into origins
+	origins []origin // consecutive series with the same origin share an entry
+	order   []uint32 // series indexes, sorted by label values
 }
 
-// birth is when a series began, in Unix nanoseconds, and the first copy that has it; 0 where it was shown before all copies.
-type birth struct {
+// origin records when a series started, in Unix nanoseconds, and the number of the first snapshot
+// that contains it. That number is 0 if the series had already been scraped before the first
+// snapshot.
+type origin struct {
 	start int64
 	copy  uint64
 }
 
-// bornAt returns the birth of a series that the next copy has first. What does not begin at zero has no start, and is never new.
-func (l *Layout) bornAt(start int64) birth {
-	if start == 0 || l.copies == l.before && (l.Shown == 0 || start <= l.Shown) {
-		return birth{start: start}
+// originOf returns the origin of a series that first appears in the next snapshot. A series that
+// does not count up from zero has no start time and is never treated as new.
+func (l *Layout) originOf(start int64) origin {
+	if start == 0 || l.copies == l.previousCopies && (l.Shown == 0 || start <= l.Shown) {
+		return origin{start: start}
 	}
-	return birth{start, l.copies + 1}
+	return origin{start, l.copies + 1}
 }
 
-// form is what all series of a family have in common.
-type form struct {
-	def    *metric.Def
-	names  []string // of labels, in their order
-	places []int    // of each name among the labels as they are read
-	before []string // what a text format writes before each value: `{bot="`, `",channel="`, ...
-	fields []string // the name of each label as a field of protobuf
-	none   []uint64 // classic buckets without observations
+// familyFormat holds the precomputed encoding data that all series of a family share.
+type familyFormat struct {
+	def          *metric.Def
+	names        []string // label names, sorted
+	positions    []int    // for each sorted name, its index in the labels as the Set returns them
+	textPrefixes []string // the text that precedes each label value in the text formats, such as `{bot="` and `",channel="`
+	fields       []string // each label name, encoded as a protobuf field
+	emptyBuckets []uint64 // all-zero classic buckets
 }
 
-// newForm returns the form of a metric whose series have further labels after their own.
-func newForm(d *metric.Def, further ...string) *form {
-	f := &form{def: d, names: append(d.LabelNames(), further...), none: make([]uint64, len(d.Buckets)+1)}
+// newFamilyFormat returns the format of a metric whose series have extraLabels in addition to the
+// metric's own labels.
+func newFamilyFormat(d *metric.Def, extraLabels ...string) *familyFormat {
+	f := &familyFormat{def: d, names: append(d.LabelNames(), extraLabels...), emptyBuckets: make([]uint64, len(d.Buckets)+1)}
 	for i := range f.names {
-		f.places = append(f.places, i)
+		f.positions = append(f.positions, i)
 	}
-	slices.SortFunc(f.places, func(a, b int) int { return cmp.Compare(f.names[a], f.names[b]) })
+	slices.SortFunc(f.positions, func(a, b int) int { return cmp.Compare(f.names[a], f.names[b]) })
 	slices.Sort(f.names)
 	start := "{"
 	for _, name := range f.names {
-		f.before = append(f.before, start+name+`="`)
+		f.textPrefixes = append(f.textPrefixes, start+name+`="`)
 		f.fields = append(f.fields, string(appendText(nil, labelName, name)))
 		start = `",`
 	}
 	return f
 }
 
-// width is the length of a row.
-func (f *form) width() int { return len(f.names) + 1 }
+// width returns the number of elements per series in seriesIndex.rows.
+func (f *familyFormat) width() int { return len(f.names) + 1 }
 
-func (l *Layout) follow(set *collectors.Set) {
+func (l *Layout) attach(set *collectors.Set) {
 	if l.set == set {
 		return
 	}
-	*l = Layout{Constant: l.Constant, Shown: l.Shown, set: set, copies: l.copies, before: l.copies}
+	*l = Layout{Constant: l.Constant, Shown: l.Shown, set: set, copies: l.copies, previousCopies: l.copies}
 	names := slices.Sorted(maps.Keys(l.Constant))
 	for _, name := range names {
 		l.constant = append(l.constant, l.Constant[name])
 	}
 	for _, t := range set.Families() {
-		l.families = append(l.families, &family{source: t, form: newForm(t.Def(), names...)})
+		l.families = append(l.families, &family{source: t, format: newFamilyFormat(t.Def(), names...)})
 	}
-	slices.SortFunc(l.families, func(a, b *family) int { return strings.Compare(a.form.def.Name, b.form.def.Name) })
+	slices.SortFunc(l.families, func(a, b *family) int { return strings.Compare(a.format.def.Name, b.format.def.Name) })
 }
 
-// atOnce is how many series are read before the fold goes on: about a millisecond.
-const atOnce = 1 << 14
+// maxNewSeriesPerCopy limits how many new series one call to Copy reads, so that it blocks the
+// engine for only about a millisecond.
+const maxNewSeriesPerCopy = 1 << 14
 
-// Copy reads all numbers of a Set as of now, in Unix nanoseconds, into a Snapshot. It must not run concurrently with the fold.
-// When many series are new it reads the labels of some of them instead, and returns false: call Learn, let the fold go on,
-// and call Copy again.
+// Copy reads the values of a Set at time now, in Unix nanoseconds, into a Snapshot. It must not run
+// while events are being applied. If there are too many new series, Copy only reads the labels of
+// some of them and returns false. The caller must then release the Set, call Intern, and call Copy
+// again.
 func (l *Layout) Copy(c *Snapshot, set *collectors.Set, now int64) bool {
-	l.follow(set)
-	room := atOnce
+	l.attach(set)
+	budget := maxNewSeriesPerCopy
 	for _, f := range l.families {
-		if len(f.born) > 0 && f.born[0].start == 0 && f.source.Start(0) != 0 { // the stream has begun meanwhile
-			f.born = []birth{{start: f.source.Start(0)}}
+		if len(f.origins) > 0 && f.origins[0].start == 0 && f.source.Start(0) != 0 { // the first message has arrived since the last copy
+			f.origins = []origin{{start: f.source.Start(0)}}
 		}
 		for n := f.source.Len(); f.read < n; f.read++ {
-			if room == 0 {
+			if budget == 0 {
 				return false
 			}
-			room--
+			budget--
 			l.labels = append(f.source.Labels(l.labels, f.read), l.constant...)
 			l.starts = append(l.starts, f.source.Start(f.read))
 		}
@@ -134,45 +144,46 @@ func (l *Layout) Copy(c *Snapshot, set *collectors.Set, now int64) bool {
 	return true
 }
 
-// Learn takes in the labels that Copy read. It may run concurrently with the fold.
+// Intern adds the labels that Copy read to the layout. It may run while events are being applied.
 func (l *Layout) Learn() {
 	labels, starts := l.labels, l.starts
 	for _, f := range l.families {
-		width := f.form.width()
+		width := f.format.width()
 		n := f.read - len(f.rows)/width
 		f.rows = slices.Grow(f.rows, n*width)
 		for range n {
-			for _, place := range f.form.places {
-				f.rows = append(f.rows, l.words.id(labels[place]))
+			for _, place := range f.format.positions {
+				f.rows = append(f.rows, l.interner.id(labels[place]))
 			}
-			if b := l.bornAt(starts[0]); len(f.born) == 0 || f.born[len(f.born)-1] != b {
-				f.born = append(f.born, b)
+			if b := l.originOf(starts[0]); len(f.origins) == 0 || f.origins[len(f.origins)-1] != b {
+				f.origins = append(f.origins, b)
 			}
-			f.rows = append(f.rows, uint32(len(f.born)-1))
-			labels, starts = labels[len(f.form.places):], starts[1:]
+			f.rows = append(f.rows, uint32(len(f.origins)-1))
+			labels, starts = labels[len(f.format.positions):], starts[1:]
 		}
 	}
 	clear(l.labels)
 	l.labels, l.starts = l.labels[:0], l.starts[:0]
 }
 
-// Hide leaves all KPIs out of a Snapshot.
+// Hide removes all KPIs from a Snapshot.
 func (l *Layout) Hide(c *Snapshot) { c.Copy, c.families = l.copies, c.families[:0] }
 
-// Place sorts the series of a whole Snapshot by their labels. It may run concurrently with the fold.
+// Finish completes a Snapshot for which Copy returned true, by sorting its series by their labels.
+// It may run while events are being applied.
 func (l *Layout) Place(c *Snapshot) {
-	l.words.rank()
+	l.interner.rank()
 	l.copies++
 	c.Copy = l.copies
-	c.words, c.escaped = l.words.values, l.words.escaped
+	c.labelValues, c.escaped = l.interner.values, l.interner.escaped
 	for i, f := range l.families {
-		f.sort(l.words.ranks)
-		c.families[i].series = f.series
+		f.sort(l.interner.ranks)
+		c.families[i].seriesIndex = f.seriesIndex
 	}
 }
 
 func (f *family) sort(ranks []uint32) {
-	width := f.form.width()
+	width := f.format.width()
 	n := len(f.rows) / width
 	if len(f.order) == n {
 		return

@@ -9,7 +9,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// Field numbers of metrics.proto in the client model. Fields are written in the order of their numbers, as by the library.
+// Field numbers from metrics.proto in the Prometheus client model. Like the client library, the
+// encoder writes fields in numerical order.
 const (
 	familyName, familyHelp, familyType, familyMetric = 1, 2, 3, 4
 
@@ -22,25 +23,26 @@ const (
 	timestampSeconds, timestampNanos = 1, 2
 )
 
-// protobufEncoder writes one family in the delimited protobuf format. A message begins with its length, so that each is
-// measured before it is written.
+// protobufEncoder writes one family in the length-delimited protobuf format. Each message is
+// preceded by its length, so the encoder computes the size of a message before writing it.
 //
-// It writes fields itself because Prometheus scrapes in this format by default, and the library needs a message for each
-// series: it takes 40 times as long, with 577,000 allocations for a page of 24,000 series. TestRenderingEqualsLibrary holds
-// the bytes to those of the library.
+// The encoder is hand-written because Prometheus scrapes in this format by default and the client
+// library allocates a message for each series. For 24,000 series, the library takes 40 times as
+// long and makes 577,000 allocations. TestRenderingEqualsLibrary checks that both produce the same
+// bytes.
 type protobufEncoder struct {
-	*pageWriter
-	n       *figures
-	shape   histShape
-	born    birth
-	created []byte // the field with the start
-	message []byte // the current histogram
+	*responseWriter
+	family    *familyValues
+	histogram histogramEncoder
+	origin    origin
+	created   []byte // the encoded created_timestamp field of the current counter
+	message   []byte // the encoded current histogram
 }
 
-func (c *Snapshot) protobuf(to *pageWriter, n *figures) error {
-	w := &protobufEncoder{pageWriter: to, n: n, shape: newHistShape(n.def.Buckets)}
+func (c *Snapshot) protobuf(to *responseWriter, n *familyValues) error {
+	w := &protobufEncoder{responseWriter: to, family: n, histogram: newHistogramEncoder(n.def.Buckets)}
 	w.labels.start(len(n.fields), func(dst []byte, label int, id uint32) []byte {
-		name, value := n.fields[label], c.words[id]
+		name, value := n.fields[label], c.labelValues[id]
 		dst = append(appendHead(dst, metricLabel, len(name)+sizeOf(len(value))), name...)
 		return appendText(dst, labelValue, value)
 	})
@@ -57,10 +59,10 @@ func (c *Snapshot) protobuf(to *pageWriter, n *figures) error {
 		b = append(appendHead(b, familyMetric, length), labels...)
 		switch n.def.Type {
 		case metric.TypeCounter:
-			b = appendDouble(appendHead(b, metricCounter, value), scalarValue, w.value(n, i, w.born))
+			b = appendDouble(appendHead(b, metricCounter, value), scalarValue, w.value(n, i, w.origin))
 			b = append(b, w.created...)
 		case metric.TypeGauge:
-			b = appendDouble(appendHead(b, metricGauge, value), scalarValue, w.value(n, i, w.born))
+			b = appendDouble(appendHead(b, metricGauge, value), scalarValue, w.value(n, i, w.origin))
 		case metric.TypeHistogram:
 			b = append(appendHead(b, metricHistogram, value), w.message...)
 		}
@@ -72,21 +74,22 @@ func (c *Snapshot) protobuf(to *pageWriter, n *figures) error {
 	return nil
 }
 
-// series prepares a series. It returns its labels, the length of its message, and the length of the message of its value.
+// series prepares series i for writing. It returns the encoded labels, the size of the Metric
+// message, and the size of the nested value message.
 func (w *protobufEncoder) series(i uint32) (labels []byte, length, value int) {
-	ids, born := w.n.row(i)
-	labels = w.labels.of(ids)
-	switch w.n.def.Type {
+	ids, org := w.family.row(i)
+	labels = w.labels.encode(ids)
+	switch w.family.def.Type {
 	case metric.TypeCounter:
-		if born != w.born {
-			w.born, w.created = born, appendTime(w.created[:0], counterCreated, born.start)
+		if org != w.origin {
+			w.origin, w.created = org, appendTime(w.created[:0], counterCreated, org.start)
 		}
 		value = sizeOfScalar + len(w.created)
 	case metric.TypeGauge:
-		w.born, value = born, sizeOfScalar
+		w.origin, value = org, sizeOfScalar
 	case metric.TypeHistogram:
-		h := w.hist(w.n, i, born)
-		w.message = w.shape.append(w.message[:0], &h, born.start)
+		h := w.hist(w.family, i, org)
+		w.message = w.histogram.append(w.message[:0], &h, org.start)
 		value = len(w.message)
 	}
 	return labels, len(labels) + sizeOf(value), value
@@ -102,10 +105,11 @@ func kindOf(t metric.Type) dto.MetricType {
 	return dto.MetricType_HISTOGRAM
 }
 
-// sizeOfScalar is the length of the field with the value of a counter or gauge.
+// sizeOfScalar is the encoded size of the value field of a counter or gauge.
 const sizeOfScalar = 1 + 8
 
-// sizeOf returns the length of a field that holds a message or text of the given length. All field numbers are below 16.
+// sizeOf returns the encoded size of a field that holds a message or string of the given length.
+// The tag takes one byte, because all field numbers are below 16.
 func sizeOf(length int) int { return 1 + protowire.SizeBytes(length) }
 
 func appendTag(b []byte, field protowire.Number, kind protowire.Type) []byte {
@@ -128,7 +132,7 @@ func appendDouble(b []byte, field protowire.Number, v float64) []byte {
 	return protowire.AppendFixed64(appendTag(b, field, protowire.Fixed64Type), math.Float64bits(v))
 }
 
-func lengthOfTime(ns int64) (n int) {
+func sizeOfTimestamp(ns int64) (n int) {
 	if s := ns / 1e9; s > 0 {
 		n += 1 + protowire.SizeVarint(uint64(s))
 	}
@@ -138,12 +142,13 @@ func lengthOfTime(ns int64) (n int) {
 	return n
 }
 
-// appendTime adds a field with a time in Unix nanoseconds; 0, unknown, is left out.
+// appendTime appends a Timestamp field for a time in Unix nanoseconds. It omits the field if the
+// time is 0, which means unknown.
 func appendTime(b []byte, field protowire.Number, ns int64) []byte {
 	if ns <= 0 {
 		return b
 	}
-	b = appendHead(b, field, lengthOfTime(ns))
+	b = appendHead(b, field, sizeOfTimestamp(ns))
 	if s := ns / 1e9; s > 0 {
 		b = appendNumber(b, timestampSeconds, uint64(s))
 	}

@@ -17,14 +17,16 @@ func Formats() []expfmt.Format {
 	return []expfmt.Format{expfmt.FmtOpenMetrics_1_0_0, expfmt.FmtOpenMetrics_0_0_1, expfmt.FmtProtoDelim, expfmt.FmtText}
 }
 
-// Page is what one client asked for.
+// Options describes the scrape response to render for one client.
 type Page struct {
 	Format expfmt.Format
-	Own    []*dto.MetricFamily // of the process, sorted by name
-	Names  []string            // the families to show; nil for all
+	Own    []*dto.MetricFamily // the exporter's own metrics, sorted by name
+	Names  []string            // the families to include; nil for all
 
-	// Since is the number of the first copy that has what is new to the client: such counters and histograms show 0, since
-	// Prometheus sees a first count only as a step from a sample before it. 0 when nothing is new.
+	// Since is the number of the first snapshot that the client has not seen, or 0 to treat no
+	// series as new. Counters and histograms that first appeared in that snapshot or later are
+	// rendered as 0, because Prometheus can only see their first increase if it has an earlier
+	// sample.
 	Since uint64
 }
 
@@ -32,16 +34,17 @@ func (p *Page) wants(name string) bool {
 	return p.Names == nil || slices.Contains(p.Names, name)
 }
 
-// pageWriter is a page that is being written, in pieces. It keeps the first error of the client.
-type pageWriter struct {
+// responseWriter streams a scrape response. It retains the first write error.
+type responseWriter struct {
 	*bufio.Writer
-	since  uint64 // as in Page
-	labels prefix // of the family at hand
+	since  uint64     // see Options.Since
+	labels labelCache // label cache for the current family
 }
 
-// Render writes a page. The error is that of the writer, or of a family of the process that cannot be encoded.
+// Render writes a scrape response. It returns an error if writing fails or if one of the exporter's
+// own metrics cannot be encoded.
 func (c *Snapshot) Render(to io.Writer, p Page) error {
-	w := &pageWriter{Writer: bufio.NewWriterSize(to, 32<<10), since: p.Since}
+	w := &responseWriter{Writer: bufio.NewWriterSize(to, 32<<10), since: p.Since}
 	format, process := p.Format.FormatType(), expfmt.NewEncoder(w, p.Format)
 	render := (*Snapshot).text
 	switch format {
@@ -55,9 +58,9 @@ func (c *Snapshot) Render(to io.Writer, p Page) error {
 			return nil
 		}
 		if format == expfmt.TypeOpenMetrics {
-			mf = unique(mf, p.Own)
+			mf = avoidNameCollision(mf, p.Own)
 		}
-		return process.Encode(mf) // none of our names needs the escaping that a format asks for
+		return process.Encode(mf) // none of our metric names needs escaping
 	}
 	own := p.Own
 	for i := range c.families {
@@ -80,32 +83,35 @@ func (c *Snapshot) Render(to io.Writer, p Page) error {
 		}
 	}
 	if format == expfmt.TypeOpenMetrics {
-		_, _ = w.WriteString("# EOF\n") // Flush returns its error
+		_, _ = w.WriteString("# EOF\n") // Flush returns any error
 	}
 	return w.Flush()
 }
 
-func (w *pageWriter) isNew(b birth) bool { return w.since > 0 && b.copy >= w.since }
+func (w *responseWriter) isNew(b origin) bool { return w.since > 0 && b.copy >= w.since }
 
-// value returns the number of a counter or gauge as the page shows it.
-func (w *pageWriter) value(n *figures, i uint32, born birth) float64 {
-	if w.isNew(born) {
+// value returns the value to render for a counter or gauge, which is 0 if the series is new to the
+// client.
+func (w *responseWriter) value(n *familyValues, i uint32, org origin) float64 {
+	if w.isNew(org) {
 		return 0
 	}
 	return n.values[i]
 }
 
-// hist returns the numbers of a histogram as the page shows them.
-func (w *pageWriter) hist(n *figures, i uint32, born birth) metric.HistogramValue {
-	if w.isNew(born) {
-		return metric.HistogramValue{Classic: n.none}
+// hist returns the value to render for a histogram, which is empty if the series is new to the
+// client.
+func (w *responseWriter) hist(n *familyValues, i uint32, org origin) metric.HistogramValue {
+	if w.isNew(org) {
+		return metric.HistogramValue{Classic: n.emptyBuckets}
 	}
 	return n.hist(i)
 }
 
-// unique returns a counter without its type where another family has its name without _total, as two of Go's heap have:
-// OpenMetrics, which leaves _total out, would have two families of one name.
-func unique(mf *dto.MetricFamily, all []*dto.MetricFamily) *dto.MetricFamily {
+// avoidNameCollision converts a counter to an untyped metric if another family has the same name
+// without the _total suffix, as happens with two of Go's heap metrics. OpenMetrics strips _total
+// from the family names of counters, so the two names would collide.
+func avoidNameCollision(mf *dto.MetricFamily, all []*dto.MetricFamily) *dto.MetricFamily {
 	bare, counter := strings.CutSuffix(mf.GetName(), "_total")
 	if !counter || !slices.ContainsFunc(all, func(other *dto.MetricFamily) bool { return other.GetName() == bare }) {
 		return mf

@@ -25,22 +25,22 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 )
 
-// follower reads one Set again and again, as an engine does.
-type follower struct {
+// scraper reads one Set again and again, as an engine does.
+type scraper struct {
 	layout   Layout
 	snapshot Snapshot
 }
 
-func (f *follower) read(set *collectors.Set, now int64) *Snapshot {
-	for whole := false; !whole; f.layout.Learn() {
-		whole = f.layout.Copy(&f.snapshot, set, now)
+func (f *scraper) read(set *collectors.Set, now int64) *Snapshot {
+	for done := false; !done; f.layout.Learn() {
+		done = f.layout.Copy(&f.snapshot, set, now)
 	}
 	f.layout.Place(&f.snapshot)
 	return &f.snapshot
 }
 
-// numbers is what families have, by the name of the metric: of each series the labels, the start and the number.
-func numbers(families []metric.Family, now int64) map[string][]string {
+// describeSeries is what families have, by the name of the metric: of each series the labels, the start and the number.
+func describeSeries(families []metric.Family, now int64) map[string][]string {
 	all := map[string][]string{}
 	for _, f := range families {
 		var values []float64
@@ -65,19 +65,19 @@ func numbers(families []metric.Family, now int64) map[string][]string {
 // What is rendered here has the same bytes as what the client library writes, from one scrape to the next.
 func TestRenderingEqualsLibrary(t *testing.T) {
 	set := collectors.New(collectors.Defaults())
-	var f follower
-	part := follower{layout: Layout{Constant: map[string]string{"partition": "3"}}}
-	fold := func(e event.Event) { e.Source = "s"; set.Fold(1e18, &e, nil) }
+	var f scraper
+	part := scraper{layout: Layout{Constant: map[string]string{"partition": "3"}}}
+	apply := func(e event.Event) { e.Source = "s"; set.Fold(1e18, &e, nil) }
 	next := 0
 	same := func() {
 		t.Helper()
 		c := f.read(set, set.Clock())
 		for _, format := range Formats() {
-			require.Equal(t, library(t, messages(set, set.Clock()), format), rendered(t, c, Page{Format: format}))
+			require.Equal(t, encodeWithLibrary(t, libraryFamilies(set, set.Clock()), format), render(t, c, Page{Format: format}))
 		}
 		c = part.read(set, set.Clock())
 		for _, format := range Formats() {
-			require.Equal(t, library(t, labelled(messages(set, set.Clock()), "partition", "3"), format), rendered(t, c, Page{Format: format}))
+			require.Equal(t, encodeWithLibrary(t, withLabel(libraryFamilies(set, set.Clock()), "partition", "3"), format), render(t, c, Page{Format: format}))
 		}
 	}
 	same()
@@ -90,68 +90,68 @@ func TestRenderingEqualsLibrary(t *testing.T) {
 		}
 	}
 	for i, text := range []string{`a "quoted" \ title`, "a title with spaces ", "line\nfeed", "", "né # {}"} {
-		fold(event.Event{Kind: event.ElementClicked, ID: fmt.Sprint(i), Bot: "bot " + text, Channel: "web", Chat: "c", User: "u",
+		apply(event.Event{Kind: event.ElementClicked, ID: fmt.Sprint(i), Bot: "bot " + text, Channel: "web", Chat: "c", User: "u",
 			Element: event.Link, Target: event.TargetURL, Title: text, Destination: text})
 		same()
 	}
-	require.Equal(t, numbers(set.Families(), set.Clock()), numbers(part.read(set, set.Clock()).Families(), 0), "for who wants no page")
+	require.Equal(t, describeSeries(set.Families(), set.Clock()), describeSeries(part.read(set, set.Clock()).Families(), 0), "for who wants no page")
 }
 
 // A Snapshot shows the moment at which it was made, whatever is folded and learned afterwards.
-func TestSnapshotStays(t *testing.T) {
+func TestSnapshotIsImmutable(t *testing.T) {
 	set := collectors.New(collectors.Defaults())
-	fold := func(from, to int) {
+	apply := func(from, to int) {
 		for i := from; i < to; i++ {
 			e := event.Event{Kind: event.AgentTriggered, Source: "s", ID: fmt.Sprint(i), Bot: fmt.Sprint("bot", i%7), Channel: "web", Chat: "c",
 				Agent: event.Agent{ID: fmt.Sprint("agent ", i*7919%1000), Kind: event.KindAgent}}
 			set.Fold(int64(i)+1e18, &e, nil)
 		}
 	}
-	fold(0, 200)
-	var f follower
+	apply(0, 200)
+	var f scraper
 	c := f.read(set, set.Clock())
 	var want []string
 	for _, format := range Formats() {
-		want = append(want, rendered(t, c, Page{Format: format}))
+		want = append(want, render(t, c, Page{Format: format}))
 	}
 	first := *c
 	f.snapshot = Snapshot{}
-	fold(200, 600)
+	apply(200, 600)
 	f.read(set, set.Clock())
 	for i, format := range Formats() {
-		require.Equal(t, want[i], rendered(t, &first, Page{Format: format}))
+		require.Equal(t, want[i], render(t, &first, Page{Format: format}))
 	}
 }
 
 // The labels of many new series are read in parts, between which the fold may go on.
-func TestManyNewSeries(t *testing.T) {
+func TestManyNewSeriesAreCopiedIncrementally(t *testing.T) {
 	cfg := collectors.Defaults()
 	set := collectors.New(cfg)
-	fold := func(n int) {
+	apply := func(n int) {
 		e := event.Event{Kind: event.MessageUser, Source: "s", ID: fmt.Sprint(n), Bot: fmt.Sprint("bot", n/20), Channel: fmt.Sprint("c", n%20), Chat: "c", User: "u", Input: event.InputText}
 		set.Fold(int64(n)+1e18, &e, nil)
 	}
 	n, parts := 0, 0
 	for ; n < 200; n++ {
-		fold(n)
+		apply(n)
 	}
-	var f follower
-	for whole := false; !whole; f.layout.Learn() {
-		whole = f.layout.Copy(&f.snapshot, set, set.Clock())
-		require.LessOrEqual(t, len(f.layout.starts), atOnce)
-		if !whole {
+	var f scraper
+	for done := false; !done; f.layout.Learn() {
+		done = f.layout.Copy(&f.snapshot, set, set.Clock())
+		require.LessOrEqual(t, len(f.layout.starts), maxNewSeriesPerCopy)
+		if !done {
 			parts++
-			fold(n)
+			apply(n)
 			n++
 		}
 	}
 	f.layout.Place(&f.snapshot)
 	require.Positive(t, parts)
 	format := expfmt.NewFormat(expfmt.TypeTextPlain)
-	require.Equal(t, library(t, messages(set, set.Clock()), format), rendered(t, &f.snapshot, Page{Format: format}))
+	require.Equal(t, encodeWithLibrary(t, libraryFamilies(set, set.Clock()), format), render(t, &f.snapshot, Page{Format: format}))
 }
 
-func TestNumbersEqualLibrary(t *testing.T) {
+func TestNumberFormattingEqualsLibrary(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		v := rapid.OneOf(
 			rapid.Float64Range(0, math.MaxFloat64),
@@ -161,7 +161,7 @@ func TestNumbersEqualLibrary(t *testing.T) {
 		).Draw(t, "value")
 		set := collectors.New(collectors.Defaults())
 		set.Lost(1)
-		c, want := Of(set, 0), messages(set, 0)
+		c, want := Of(set, 0), libraryFamilies(set, 0)
 		c.family(collectors.EventsLost).values[0] = v
 		for _, mf := range want {
 			if mf.GetName() == collectors.EventsLost.Name {
@@ -169,13 +169,13 @@ func TestNumbersEqualLibrary(t *testing.T) {
 			}
 		}
 		for _, format := range Formats() {
-			require.Equal(t, library(t, want, format), rendered(t, c, Page{Format: format}))
+			require.Equal(t, encodeWithLibrary(t, want, format), render(t, c, Page{Format: format}))
 		}
 	})
 }
 
 // The families of the process stand among the others, and names choose from both.
-func TestOwnFamiliesAndNames(t *testing.T) {
+func TestProcessMetricsAreMergedAndFilteredByName(t *testing.T) {
 	set := collectors.New(collectors.Defaults())
 	e := event.Event{Kind: event.MessageUser, Source: "s", ID: "1", Bot: "b", Channel: "web", Chat: "c", User: "u", Input: event.InputText}
 	set.Fold(1e18, &e, nil)
@@ -183,7 +183,7 @@ func TestOwnFamiliesAndNames(t *testing.T) {
 	for _, name := range []string{"aaa", "bot_exporter_x", "bot_messages_totals", "zzz"} {
 		own = append(own, &dto.MetricFamily{Name: &name, Type: dto.MetricType_GAUGE.Enum(), Metric: []*dto.Metric{{Gauge: &dto.Gauge{Value: proto.Float64(1)}}}})
 	}
-	all := slices.Concat(messages(set, 1e18), own)
+	all := slices.Concat(libraryFamilies(set, 1e18), own)
 	slices.SortFunc(all, func(a, b *dto.MetricFamily) int {
 		if a.GetName() < b.GetName() {
 			return -1
@@ -193,13 +193,13 @@ func TestOwnFamiliesAndNames(t *testing.T) {
 	for _, names := range [][]string{nil, {}, {"zzz", "bot_messages_total", "bot_chat_duration_seconds"}, {"up"}} {
 		want := slices.DeleteFunc(slices.Clone(all), func(mf *dto.MetricFamily) bool { return names != nil && !slices.Contains(names, mf.GetName()) })
 		for _, format := range Formats() {
-			require.Equal(t, library(t, want, format), rendered(t, Of(set, 1e18), Page{Format: format, Own: own, Names: names}))
+			require.Equal(t, encodeWithLibrary(t, want, format), render(t, Of(set, 1e18), Page{Format: format, Own: own, Names: names}))
 		}
 	}
 }
 
 // A writer that fails ends the rendering.
-func TestWriterThatFails(t *testing.T) {
+func TestWriteErrorStopsRendering(t *testing.T) {
 	set := collectors.New(collectors.Defaults())
 	for i := range 100 {
 		e := event.Event{Kind: event.MessageUser, Source: "s", ID: fmt.Sprint(i), Bot: fmt.Sprint(i), Channel: "web", Chat: "c", User: "u", Input: event.InputText}
@@ -207,18 +207,18 @@ func TestWriterThatFails(t *testing.T) {
 	}
 	gone := errors.New("gone")
 	for _, format := range Formats() {
-		w := &failing{err: gone}
+		w := &failingWriter{err: gone}
 		require.ErrorIs(t, Of(set, 1e18).Render(w, Page{Format: format}), gone)
 		require.Equal(t, 1, w.calls)
 	}
 }
 
-type failing struct {
+type failingWriter struct {
 	calls int
 	err   error
 }
 
-func (f *failing) Write([]byte) (int, error) { f.calls++; return 0, f.err }
+func (f *failingWriter) Write([]byte) (int, error) { f.calls++; return 0, f.err }
 
 // toolCalled makes a new series with a count, unless the tool was called before.
 func toolCalled(set *collectors.Set, stored int64, id int, tool string) {
@@ -233,8 +233,8 @@ func TestNewSeriesAreZero(t *testing.T) {
 	toolCalled(set, 1e18, 1, "search")
 	set.Fold(1e18, &event.Event{Kind: event.CSATSubmitted, Source: "s", ID: "2", Bot: "shop", Channel: "web", Chat: "c", Score: 5}, nil)
 	set.Fold(1e18, &event.Event{Kind: event.FeedbackGiven, Source: "s", ID: "3", Bot: "shop", Channel: "web", Chat: "c", Message: "m", Rating: event.Positive}, nil)
-	standing := []string{collectors.FeedbackRatings.Name, collectors.CSATVotes.Name, collectors.CSATPoints.Name}
-	full, zero := messages(set, 1e18), messages(set, 1e18)
+	cumulativeGauges := []string{collectors.FeedbackRatings.Name, collectors.CSATVotes.Name, collectors.CSATPoints.Name}
+	full, zero := libraryFamilies(set, 1e18), libraryFamilies(set, 1e18)
 	defs := map[string]*metric.Def{}
 	for _, f := range set.Families() {
 		defs[f.Def().Name] = f.Def()
@@ -244,7 +244,7 @@ func TestNewSeriesAreZero(t *testing.T) {
 			switch {
 			case m.Counter != nil:
 				m.Counter.Value = proto.Float64(0)
-			case m.Gauge != nil && slices.Contains(standing, mf.GetName()):
+			case m.Gauge != nil && slices.Contains(cumulativeGauges, mf.GetName()):
 				m.Gauge.Value = proto.Float64(0)
 			case m.Histogram != nil:
 				d := defs[mf.GetName()]
@@ -252,38 +252,38 @@ func TestNewSeriesAreZero(t *testing.T) {
 			}
 		}
 	}
-	f := follower{layout: Layout{Shown: 1e18 - 1}}
+	f := scraper{layout: Layout{Shown: 1e18 - 1}}
 	c := f.read(set, 1e18)
 	for _, format := range Formats() {
-		require.Equal(t, library(t, zero, format), rendered(t, c, Page{Format: format, Since: c.Copy}))
-		require.Equal(t, library(t, full, format), rendered(t, c, Page{Format: format, Since: c.Copy + 1}))
-		require.Equal(t, library(t, full, format), rendered(t, c, Page{Format: format}))
+		require.Equal(t, encodeWithLibrary(t, zero, format), render(t, c, Page{Format: format, Since: c.Copy}))
+		require.Equal(t, encodeWithLibrary(t, full, format), render(t, c, Page{Format: format, Since: c.Copy + 1}))
+		require.Equal(t, encodeWithLibrary(t, full, format), render(t, c, Page{Format: format}))
 	}
 }
 
 // What was shown before the first copy is new to nobody, also in a state that takes the place of another.
-func TestShownSeriesAreNotNew(t *testing.T) {
-	f := follower{layout: Layout{Shown: 1e18}}
-	for i, shown := range []int64{1e18, 0} {
-		f.layout.Shown = shown
+func TestPreviouslyScrapedSeriesAreNotNew(t *testing.T) {
+	f := scraper{layout: Layout{Shown: 1e18}}
+	for i, lastScrape := range []int64{1e18, 0} {
+		f.layout.Shown = lastScrape
 		set := collectors.New(collectors.Defaults())
 		toolCalled(set, 1e18, 1, "search")
 		toolCalled(set, 1e18+1, 2, "orders")
-		page := rendered(t, f.read(set, 1e18+1), Page{Format: expfmt.FmtText, Since: 1, Names: []string{collectors.ToolCalls.Name}})
-		require.Regexp(t, `tool="search"} 1\n`, page)
-		require.Regexp(t, fmt.Sprintf(`tool="orders"} %d\n`, i), page)
+		text := render(t, f.read(set, 1e18+1), Page{Format: expfmt.FmtText, Since: 1, Names: []string{collectors.ToolCalls.Name}})
+		require.Regexp(t, `tool="search"} 1\n`, text)
+		require.Regexp(t, fmt.Sprintf(`tool="orders"} %d\n`, i), text)
 	}
 }
 
 // In every text format each family of the process has a name of its own, also without _total, and all samples are there.
-func TestNamesOfProcessAreUnique(t *testing.T) {
+func TestProcessMetricNamesAreUnique(t *testing.T) {
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(processes.NewGoCollector())
 	own, err := registry.Gather()
 	require.NoError(t, err)
 	for _, format := range Formats() {
 		seen := map[string]bool{}
-		text := rendered(t, &Snapshot{}, Page{Format: format, Own: own})
+		text := render(t, &Snapshot{}, Page{Format: format, Own: own})
 		for _, m := range regexp.MustCompile(`(?m)^# TYPE (\S+)`).FindAllStringSubmatch(text, -1) {
 			require.False(t, seen[m[1]], "%s: %s", format, m[1])
 			seen[m[1]] = true
@@ -302,8 +302,8 @@ var nanos = rapid.Custom(func(t *rapid.T) int64 {
 	return rapid.Int64Range(0, 1<<rapid.IntRange(0, 52).Draw(t, "bits")).Draw(t, "nanos")
 })
 
-// TestHistogramsLikeTheLibrary compares a histogram, classic and native buckets, with that of the client library.
-func TestHistogramsLikeTheLibrary(t *testing.T) {
+// TestHistogramsEqualLibrary compares a histogram, classic and native buckets, with that of the client library.
+func TestHistogramsEqualLibrary(t *testing.T) {
 	def := metric.Histogram("bot_test_seconds", "Test.", []float64{0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60})
 	rapid.Check(t, func(t *rapid.T) {
 		pairs := metric.NewPairs(1, 1)
@@ -328,7 +328,7 @@ func TestHistogramsLikeTheLibrary(t *testing.T) {
 
 		var value metric.HistogramValue
 		ours.Read(int(pair), &value)
-		shape, have := newHistShape(def.Buckets), &dto.Histogram{}
+		shape, have := newHistogramEncoder(def.Buckets), &dto.Histogram{}
 		require.NoError(t, proto.Unmarshal(shape.append(nil, &value, 0), have))
 		var written dto.Metric
 		require.NoError(t, theirs.Write(&written))

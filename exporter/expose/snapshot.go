@@ -7,40 +7,42 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// Snapshot is the numbers of all KPIs as of one moment. It may be read concurrently until it is used for another copy.
+// Snapshot holds the values of all KPIs at one moment. It is safe for concurrent reading until it
+// is passed to Layout.Copy again.
 type Snapshot struct {
-	Copy uint64 // its number among those of a Layout
+	Copy uint64 // serial number among the snapshots of its Layout
 
-	words, escaped []string // label values by id
-	families       []figures
-	scratch        metric.HistogramValue
+	labelValues, escaped []string // label values, indexed by ID
+	families             []familyValues
+	scratch              metric.HistogramValue
 }
 
-// figures are the numbers of one family, by series.
-type figures struct {
-	*form
-	series
+// familyValues holds the values of one family, indexed by series.
+type familyValues struct {
+	*familyFormat
+	seriesIndex
 	values []float64 // counters and gauges
-	hists  []uint64  // histograms: the classic buckets and a head for each
+	hists  []uint64  // for each histogram, its classic buckets followed by histHead summary fields
 	native []uint64  // native buckets of all histograms
 }
 
-// The head of a histogram, after its classic buckets.
+// Offsets of the summary fields that follow a histogram's classic buckets.
 const (
 	histCount = iota
 	histSum   // bits of a float64
 	histZero
-	histFirst // native index of the first of its native buckets
-	histFrom  // where they begin in the list
+	histFirst // bucket index of the first native bucket
+	histFrom  // start of the histogram's buckets in familyValues.native
 	histTo
 	histHead
 )
 
-// Of returns the numbers of a Set that nobody changes meanwhile, as of now, in Unix nanoseconds.
+// NewSnapshot returns the values of a Set at time now, in Unix nanoseconds. The Set must not be
+// modified during the call.
 func Of(set *collectors.Set, now int64) *Snapshot {
 	l, c := Layout{}, &Snapshot{}
-	for whole := false; !whole; l.Learn() {
-		whole = l.Copy(c, set, now)
+	for done := false; !done; l.Learn() {
+		done = l.Copy(c, set, now)
 	}
 	l.Place(c)
 	return c
@@ -48,12 +50,12 @@ func Of(set *collectors.Set, now int64) *Snapshot {
 
 func (c *Snapshot) copy(l *Layout, now int64) {
 	if cap(c.families) < len(l.families) {
-		c.families = make([]figures, len(l.families))
+		c.families = make([]familyValues, len(l.families))
 	}
 	c.families = c.families[:len(l.families)]
 	for i, f := range l.families {
 		n := &c.families[i]
-		n.form = f.form
+		n.familyFormat = f.format
 		switch t := f.source.(type) {
 		case metric.Scalars:
 			n.values = t.Read(n.values[:0], now)
@@ -67,7 +69,7 @@ func (c *Snapshot) copy(l *Layout, now int64) {
 	}
 }
 
-func (n *figures) add(h *metric.HistogramValue) {
+func (n *familyValues) add(h *metric.HistogramValue) {
 	from := len(n.native)
 	n.native = append(n.native, h.Native...)
 	n.hists = append(n.hists, h.Classic...)
@@ -75,7 +77,7 @@ func (n *figures) add(h *metric.HistogramValue) {
 }
 
 // hist returns the value of series i of a histogram.
-func (n *figures) hist(i uint32) metric.HistogramValue {
+func (n *familyValues) hist(i uint32) metric.HistogramValue {
 	classic := len(n.def.Buckets) + 1
 	at := n.hists[int(i)*(classic+histHead):][:classic+histHead]
 	head := at[classic:]
@@ -85,19 +87,20 @@ func (n *figures) hist(i uint32) metric.HistogramValue {
 	}
 }
 
-// row returns the ids of the label values of series i, and its birth.
-func (n *figures) row(i uint32) (ids []uint32, born birth) {
+// row returns the label value IDs and the origin of series i.
+func (n *familyValues) row(i uint32) (ids []uint32, org origin) {
 	width := n.width()
 	row := n.rows[int(i)*width:][:width]
-	return row[:width-1], n.born[row[width-1]]
+	return row[:width-1], n.origins[row[width-1]]
 }
 
-// family returns the figures of a metric; none when it is not shown.
-func (c *Snapshot) family(d *metric.Def) *figures {
+// family returns the values of a metric. The result is empty if the snapshot does not contain the
+// metric.
+func (c *Snapshot) family(d *metric.Def) *familyValues {
 	for i := range c.families {
 		if c.families[i].def == d {
 			return &c.families[i]
 		}
 	}
-	return &figures{form: newForm(d)}
+	return &familyValues{familyFormat: newFamilyFormat(d)}
 }

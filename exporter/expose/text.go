@@ -10,20 +10,21 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// textFormat writes numbers, which OpenMetrics has in another way.
-type textFormat struct{ open bool }
+// textFormat writes the Prometheus text format or OpenMetrics, which formats numbers and headers
+// differently.
+type textFormat struct{ openMetrics bool }
 
-func (c *Snapshot) text(w *pageWriter, n *figures) error { return c.lines(w, n, textFormat{}) }
-func (c *Snapshot) openMetrics(w *pageWriter, n *figures) error {
-	return c.lines(w, n, textFormat{open: true})
+func (c *Snapshot) text(w *responseWriter, n *familyValues) error { return c.lines(w, n, textFormat{}) }
+func (c *Snapshot) openMetrics(w *responseWriter, n *familyValues) error {
+	return c.lines(w, n, textFormat{openMetrics: true})
 }
 
-func (c *Snapshot) lines(w *pageWriter, n *figures, f textFormat) error {
-	if _, err := w.WriteString(f.head(n.def)); err != nil {
+func (c *Snapshot) lines(w *responseWriter, n *familyValues, f textFormat) error {
+	if _, err := w.WriteString(f.header(n.def)); err != nil {
 		return err
 	}
-	w.labels.start(len(n.before), func(dst []byte, label int, id uint32) []byte { // `{bot="shop`, `",channel="web`, ...
-		return append(append(dst, n.before[label]...), c.escaped[id]...)
+	w.labels.start(len(n.textPrefixes), func(dst []byte, label int, id uint32) []byte { // `{bot="shop`, `",channel="web`, ...
+		return append(append(dst, n.textPrefixes[label]...), c.escaped[id]...)
 	})
 	if n.def.Type == metric.TypeHistogram {
 		return f.histograms(w, n)
@@ -33,9 +34,9 @@ func (c *Snapshot) lines(w *pageWriter, n *figures, f textFormat) error {
 		end = `"} `
 	}
 	for _, i := range n.order {
-		ids, born := n.row(i)
-		line := append(append(append(w.AvailableBuffer(), n.def.Name...), w.labels.of(ids)...), end...)
-		if _, err := w.Write(f.float(line, w.value(n, i, born))); err != nil {
+		ids, org := n.row(i)
+		line := append(append(append(w.AvailableBuffer(), n.def.Name...), w.labels.encode(ids)...), end...)
+		if _, err := w.Write(f.float(line, w.value(n, i, org))); err != nil {
 			return err
 		}
 	}
@@ -44,10 +45,10 @@ func (c *Snapshot) lines(w *pageWriter, n *figures, f textFormat) error {
 
 var helpEscaper = strings.NewReplacer(`\`, `\\`, "\n", `\n`)
 
-// head returns what comes before the first line.
-func (f textFormat) head(d *metric.Def) string {
+// header returns the HELP and TYPE lines of a metric.
+func (f textFormat) header(d *metric.Def) string {
 	name, help := d.Name, helpEscaper.Replace(d.Help)
-	if f.open {
+	if f.openMetrics {
 		help = escaper.Replace(d.Help)
 		if d.Type == metric.TypeCounter {
 			name = strings.TrimSuffix(name, "_total")
@@ -56,7 +57,7 @@ func (f textFormat) head(d *metric.Def) string {
 	return "# HELP " + name + " " + help + "\n# TYPE " + name + " " + d.Type.String() + "\n"
 }
 
-func (f textFormat) histograms(w *pageWriter, n *figures) error {
+func (f textFormat) histograms(w *responseWriter, n *familyValues) error {
 	before, end := "{", " "
 	if len(n.names) > 0 {
 		before, end = `",`, `"} `
@@ -67,9 +68,9 @@ func (f textFormat) histograms(w *pageWriter, n *figures) error {
 	}
 	bucket, sum, count := n.def.Name+"_bucket", n.def.Name+"_sum", n.def.Name+"_count"
 	for _, i := range n.order {
-		ids, born := n.row(i)
-		labels := w.labels.of(ids)
-		h, total, b := w.hist(n, i, born), uint64(0), w.AvailableBuffer()
+		ids, org := n.row(i)
+		labels := w.labels.encode(ids)
+		h, total, b := w.hist(n, i, org), uint64(0), w.AvailableBuffer()
 		for k, v := range h.Classic {
 			total += v
 			b = f.count(append(append(append(b, bucket...), labels...), bounds[k]...), total)
@@ -83,7 +84,7 @@ func (f textFormat) histograms(w *pageWriter, n *figures) error {
 	return nil
 }
 
-// bound writes the upper bound of a bucket.
+// bound formats the upper bound of a bucket.
 func (f textFormat) bound(v float64) string {
 	if math.IsInf(v, 1) {
 		return "+Inf"
@@ -94,14 +95,14 @@ func (f textFormat) bound(v float64) string {
 func (f textFormat) float(dst []byte, v float64) []byte {
 	at := len(dst)
 	dst = appendFloat(dst, v)
-	if f.open && !bytes.ContainsAny(dst[at:], "e.") {
+	if f.openMetrics && !bytes.ContainsAny(dst[at:], "e.") {
 		dst = append(dst, '.', '0')
 	}
 	return append(dst, '\n')
 }
 
 func (f textFormat) count(dst []byte, n uint64) []byte {
-	if f.open {
+	if f.openMetrics {
 		dst = strconv.AppendUint(dst, n, 10)
 	} else {
 		dst = appendFloat(dst, float64(n))
@@ -111,7 +112,7 @@ func (f textFormat) count(dst []byte, n uint64) []byte {
 
 // appendFloat writes a finite number as the client library does.
 func appendFloat(dst []byte, v float64) []byte {
-	if v >= 0 && v < 1e6 && v == math.Trunc(v) { // most values, and several times faster
+	if v >= 0 && v < 1e6 && v == math.Trunc(v) { // fast path for small integers, which are the most common values
 		return strconv.AppendUint(dst, uint64(v), 10)
 	}
 	return strconv.AppendFloat(dst, v, 'g', -1, 64)

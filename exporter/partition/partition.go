@@ -1,5 +1,9 @@
-// Package partition says how events are spread over several streams, one for each exporter. The NATS server places them:
-// an account mapping hashes tokens of the subject before a message is stored. The package connects to no server.
+// Package partition describes how events are distributed over several streams, each of which is
+// read by its own exporter.
+//
+// The NATS server does the routing, using an account mapping that hashes tokens of the subject
+// before the message is stored. This package generates that mapping and checks its results without
+// connecting to a server. Its hash function must therefore match the server's exactly.
 package partition
 
 import (
@@ -9,18 +13,19 @@ import (
 	"strings"
 )
 
-// DefaultPrefix begins the subjects of all partitions.
+// DefaultPrefix is the default prefix of the subjects of all partitions.
 const DefaultPrefix = "bot.p"
 
-// Partition is one of several streams that share the events. The zero value is the only stream.
+// Partition identifies one of several streams that events are distributed over. The zero value
+// means that partitioning is disabled.
 type Partition struct {
-	Index  int    // from 0
-	Count  int    // of all partitions; 0 when there are none
-	Prefix string // of the subjects of all partitions
+	Index  int    // zero-based
+	Count  int    // total number of partitions; 0 if partitioning is disabled
+	Prefix string // subject prefix that all partitions share
 }
 
-// Parse reads I/N, such as 0/4. In auto/N the partition is the number at the end of the host name: the ordinal of a
-// StatefulSet's pod.
+// Parse parses a partition in the form I/N, such as 0/4. With auto/N, the index is the number at
+// the end of the host name, which is the ordinal of a pod in a StatefulSet.
 func Parse(text, prefix string) (Partition, error) {
 	index, count, _ := strings.Cut(text, "/")
 	n, err := strconv.Atoi(count)
@@ -55,10 +60,10 @@ func ordinal(host string) (string, error) {
 	return number, nil
 }
 
-// Any reports whether there are partitions at all.
+// Enabled reports whether partitioning is in use.
 func (p Partition) Any() bool { return p.Count > 0 }
 
-// String returns I/N, or none.
+// String returns the partition as I/N, or "none" if partitioning is disabled.
 func (p Partition) String() string {
 	if !p.Any() {
 		return "none"
@@ -66,14 +71,15 @@ func (p Partition) String() string {
 	return fmt.Sprintf("%d/%d", p.Index, p.Count)
 }
 
-// Stream returns the name of the partition's stream. base is that of the whole.
+// Stream returns the name of the partition's stream, given the name of the unpartitioned stream.
 func (p Partition) Stream(base string) string { return fmt.Sprintf("%s_%d", base, p.Index) }
 
 // Subjects returns the pattern of all subjects in the partition's stream.
 func (p Partition) Subjects() string { return fmt.Sprintf("%s.%d.>", p.Prefix, p.Index) }
 
-// Mappings returns the account mappings that spread what is published over count partitions, by the subjects that they
-// map. published are patterns such as bot.events.>: publishers put bot, channel and a key in the place of the >.
+// Mappings returns the NATS account mappings that distribute events over count partitions, keyed by
+// source subject. Each element of published is a pattern such as bot.events.>, in which publishers
+// replace the > with the bot, the channel and a partition key.
 func Mappings(published []string, prefix string, count int) (map[string]string, error) {
 	m := map[string]string{}
 	for _, p := range published {

@@ -14,7 +14,7 @@ import (
 )
 
 // The server's own function puts each event where Of says, under a subject that the check accepts there and nowhere else.
-func TestPlaceEqualsServer(t *testing.T) {
+func TestPlacementMatchesNATSServer(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		count := rapid.IntRange(1, 70).Draw(t, "count")
 		name := rapid.OneOf(rapid.StringMatching(`[a-zA-Z0-9_-]{1,12}`), rapid.StringN(1, 12, 40))
@@ -32,15 +32,15 @@ func TestPlaceEqualsServer(t *testing.T) {
 		if count > 1 {
 			other := Partition{(at.Index + 1) % count, count, DefaultPrefix}
 			require.NotEmpty(t, other.Misplaced(subject, bot, channel))
-			wandered := strings.TrimSuffix(other.Subjects(), ">") + strings.Join(tokens, ".")
-			require.Equal(t, "its subject belongs to another partition", other.Misplaced(wandered, bot, channel))
+			misrouted := strings.TrimSuffix(other.Subjects(), ">") + strings.Join(tokens, ".")
+			require.Equal(t, "its subject belongs to another partition", other.Misplaced(misrouted, bot, channel))
 		}
 	})
 }
 
-func TestWrongSubjects(t *testing.T) {
+func TestMisplacedExplainsWrongSubjects(t *testing.T) {
 	p := Partition{0, 1, "bot.p"}
-	for subject, says := range map[string]string{
+	for subject, wantText := range map[string]string{
 		"bot.p.0.shop.web.k":     "",
 		"bot.p.0.store.web.k":    "another bot",
 		"bot.p.0.shop.voice.k":   "another channel",
@@ -52,10 +52,10 @@ func TestWrongSubjects(t *testing.T) {
 		"bot.p.0.....":           "does not end in",
 		"bot.p.0.web.shop.mixed": "another bot",
 	} {
-		if says == "" {
+		if wantText == "" {
 			require.Empty(t, p.Misplaced(subject, "shop", "web"))
 		} else {
-			require.Contains(t, p.Misplaced(subject, "shop", "web"), says, subject)
+			require.Contains(t, p.Misplaced(subject, "shop", "web"), wantText, subject)
 		}
 	}
 }
@@ -67,12 +67,12 @@ func TestParse(t *testing.T) {
 	require.Equal(t, "3/4", p.String())
 	require.Equal(t, "BOT_EVENTS_3", p.Stream("BOT_EVENTS"))
 	require.Equal(t, "x.3.>", p.Subjects())
-	for text, says := range map[string]string{
+	for text, wantText := range map[string]string{
 		"4/4": "from 0 to 3", "-1/4": "from 0 to 3", "a/4": "from 0 to 3", "/4": "from 0 to 3",
 		"4": "is not valid", "": "is not valid", "0/0": "is not valid", "0/-1": "is not valid", "0/4/4": "is not valid",
 	} {
 		_, err := Parse(text, "x")
-		require.ErrorContains(t, err, says, text)
+		require.ErrorContains(t, err, wantText, text)
 	}
 }
 
@@ -89,7 +89,7 @@ func TestOrdinal(t *testing.T) {
 }
 
 // A pod takes its partition from its name.
-func TestParseAuto(t *testing.T) {
+func TestParseAutoUsesHostNameOrdinal(t *testing.T) {
 	host, err := os.Hostname()
 	require.NoError(t, err)
 	_, want := ordinal(host)

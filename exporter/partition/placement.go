@@ -6,8 +6,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// Of returns the partition in which the server puts a subject whose hashed tokens are these: partition(N, 1, 2, 3) in a
-// mapping. It is the FNV-1a hash of the tokens without their dots, modulo N.
+// Of returns the partition that the NATS mapping function partition(count, 1, 2, 3) chooses for the
+// given subject tokens. It is the FNV-1a hash of the concatenated tokens, modulo count.
 func Of(count int, tokens ...string) int {
 	const offset, prime = 2166136261, 16777619
 	h := uint32(offset)
@@ -19,28 +19,30 @@ func Of(count int, tokens ...string) int {
 	return int(h % uint32(count))
 }
 
-// Misplaced says why an event does not belong in the partition, or "" when it does. subject is that of the stored message:
-// <prefix>.<partition>.<bot>.<channel>.<key>. It runs for every event.
+// Misplaced returns the reason why an event does not belong in the partition, or "" if it does
+// belong. The subject is the stored message's subject, in the form
+// <prefix>.<partition>.<bot>.<channel>.<key>. Misplaced is called for every event, so it must be
+// fast.
 func (p Partition) Misplaced(subject, bot, channel string) string {
-	own := len(p.Prefix) + 1 // where the partition stands
+	indexStart := len(p.Prefix) + 1 // offset of the partition index in subject
 	dots, n := [4]int{}, 0
-	for i := own; i < len(subject) && n < len(dots); i++ {
+	for i := indexStart; i < len(subject) && n < len(dots); i++ {
 		if subject[i] == '.' {
 			dots[n] = i
 			n++
 		}
 	}
 	switch {
-	case n == 0 || subject[:own-1] != p.Prefix || subject[own-1] != '.' || subject[own:dots[0]] != strconv.Itoa(p.Index):
+	case n == 0 || subject[:indexStart-1] != p.Prefix || subject[indexStart-1] != '.' || subject[indexStart:dots[0]] != strconv.Itoa(p.Index):
 		return "its subject is not one of the partition"
 	case n != 3:
 		return "its subject does not end in bot, channel and key"
 	}
 	first, second, key := subject[dots[0]+1:dots[1]], subject[dots[1]+1:dots[2]], subject[dots[2]+1:]
 	switch {
-	case !names(first, bot):
+	case !tokenMatches(first, bot):
 		return "its subject names another bot"
-	case !names(second, channel):
+	case !tokenMatches(second, channel):
 		return "its subject names another channel"
 	case Of(p.Count, first, second, key) != p.Index:
 		return "its subject belongs to another partition"
@@ -48,4 +50,4 @@ func (p Partition) Misplaced(subject, bot, channel string) string {
 	return ""
 }
 
-func names(token, value string) bool { return token == value || token == event.Token(value) }
+func tokenMatches(token, value string) bool { return token == value || token == event.Token(value) }

@@ -1,15 +1,18 @@
-// Package prefetch lets a second core prepare what comes next.
+// Package prefetch overlaps reading a value with processing the previous value, so that the work is
+// spread over two cores. The engine uses it to decode the next batch while it applies the current
+// batch. A buffer is never refilled while it is still in use.
 package prefetch
 
-// Each calls use with each value that read fills in, in order, and returns the error of read. While use works, read fills in the next
-// value on another goroutine. There are two, which take turns: use keeps nothing of them.
+// Each repeatedly calls read to fill a value and then calls use with that value, in order, until
+// read returns an error, which Each returns. While use is running, read fills the next value on
+// another goroutine. The two buffers are reused, so use must not retain its argument.
 func Each[T any](read func(*T) error, use func(*T)) (err error) {
-	var turns [2]T
-	values := make(chan *T) // without room: a value is taken once use is done with the one before
+	var buffers [2]T
+	values := make(chan *T) // unbuffered, so that a send completes only after use has finished with the other buffer
 	go func() {
 		defer close(values)
 		for i := 0; ; i++ {
-			v := &turns[i%2]
+			v := &buffers[i%2]
 			if err = read(v); err != nil {
 				return
 			}

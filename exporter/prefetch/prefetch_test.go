@@ -8,13 +8,13 @@ import (
 )
 
 // Each value is used in its turn, and stays what it is while the next one is filled in.
-func TestEach(t *testing.T) {
+func TestEachKeepsValueStableWhileNextIsRead(t *testing.T) {
 	const all = 100
-	over := errors.New("there is no more")
+	errDone := errors.New("there is no more")
 	filled, read, used := make(chan struct{}, all), 0, 0
 	err := Each(func(v *int) error {
 		if read == all {
-			return over
+			return errDone
 		}
 		*v = read
 		read++
@@ -30,6 +30,6 @@ func TestEach(t *testing.T) {
 		require.Equal(t, used, *v)
 		used++
 	})
-	require.ErrorIs(t, err, over)
+	require.ErrorIs(t, err, errDone)
 	require.Equal(t, all, used)
 }

@@ -15,20 +15,21 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter"
 )
 
-// Backup writes the newest whole checkpoint of a directory as a tar archive, behind the key of its pseudonyms. Without is true if
-// that key is not in the directory. An exporter may go on there, and hardly any memory is needed beside it. Damaged files are
-// skipped, as Load does, and reported to rejected.
-func Backup(dir string, to io.Writer, rejected func(error)) (without bool, err error) {
+// Backup writes a tar archive with the pseudonymization key and the newest intact checkpoint in
+// dir. If the checkpoint's key is not in dir, the archive omits it and keyMissing is true. Backup
+// uses very little memory and is safe to run while an exporter is using dir. Like Load, it skips
+// damaged files, and it calls rejected for each of them.
+func Backup(dir string, to io.Writer, rejected func(error)) (keyMissing bool, err error) {
 	paths, err := List(dir)
 	if err != nil {
 		return false, err
 	}
 	damaged := exporter.ErrNoCheckpoint
 	for _, path := range paths {
-		without, err = backup(dir, path, to)
+		keyMissing, err = backup(dir, path, to)
 		var d *DamageError
 		if !errors.As(err, &d) || errors.Is(err, fs.ErrPermission) {
-			return without, err
+			return keyMissing, err
 		}
 		rejected(err)
 		damaged = ErrDamaged
@@ -36,8 +37,8 @@ func Backup(dir string, to io.Writer, rejected func(error)) (without bool, err e
 	return false, damaged
 }
 
-// backup writes nothing if the file is damaged.
-func backup(dir, file string, to io.Writer) (without bool, err error) {
+// backup archives one checkpoint file. It writes nothing if the file is damaged.
+func backup(dir, file string, to io.Writer) (keyMissing bool, err error) {
 	f, size, err := open(OS, file)
 	if err != nil {
 		return false, err
@@ -59,7 +60,7 @@ func backup(dir, file string, to io.Writer) (without bool, err error) {
 		return err
 	}
 	key, id, err := StoredKey(dir)
-	if without = err != nil || id != l.header.KeyID; !without { // first, so that half an archive has no checkpoint that lacks its key
+	if keyMissing = err != nil || id != l.header.KeyID; !keyMissing { // key first, so a truncated archive never lacks only the key
 		text := hex.EncodeToString(key[:]) + "\n"
 		if err := add(keyName, int64(len(text)), strings.NewReader(text)); err != nil {
 			return false, fmt.Errorf("backup: %w", err)
@@ -68,11 +69,13 @@ func backup(dir, file string, to io.Writer) (without bool, err error) {
 	if err := errors.Join(add(filepath.Base(file), size, io.NewSectionReader(f, 0, size)), archive.Close()); err != nil {
 		return false, fmt.Errorf("backup: %w", err)
 	}
-	return without, nil
+	return keyMissing, nil
 }
 
-// Restore makes a checkpoint, or that of a backup with its key, the newest generation of a directory that no process uses, and
-// returns its path. The next start goes on from there. Name says in errors where it came from.
+// Restore installs a checkpoint as the newest generation in dir and returns its path, so that the
+// next start continues from it. The input is either a checkpoint file or a backup archive, whose
+// key is installed too. The directory must not be in use. The name identifies the input in error
+// messages.
 func Restore(dir, name string, from io.Reader) (string, error) {
 	b, key, err := unpack(from)
 	if err != nil {
@@ -89,9 +92,9 @@ func Restore(dir, name string, from io.Reader) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("restore checkpoint: %w", err)
 	}
-	made := ""
+	created := ""
 	if err = switchKey(dir, c.KeyID, key); err == nil {
-		made, err = s.add(c.Seq, func(w io.Writer) error {
+		created, err = s.add(c.Seq, func(w io.Writer) error {
 			_, err := w.Write(b)
 			return err
 		})
@@ -102,11 +105,11 @@ func Restore(dir, name string, from io.Reader) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("restore checkpoint: %w", err)
 	}
-	return made, nil
+	return created, nil
 }
 
-// unpack returns the checkpoint in what starts as one, or else the newest in an archive of files of a storage directory, and the
-// key if that has one.
+// unpack reads either a checkpoint file or a tar archive of a storage directory. For an archive, it
+// returns the newest checkpoint, and the key if the archive contains a key.
 func unpack(from io.Reader) (checkpoint []byte, key *[16]byte, err error) {
 	in := bufio.NewReader(from)
 	if start, _ := in.Peek(len(magic)); string(start) == magic {
@@ -150,7 +153,8 @@ func fromArchive(in io.Reader) (checkpoint []byte, key *[16]byte, err error) {
 	}
 }
 
-// isSparse reports whether a file of an archive may be longer than the archive.
+// isSparse reports whether h describes a sparse file, which can be much larger than the archive
+// that contains it.
 func isSparse(h *tar.Header) bool {
 	return h.Typeflag == tar.TypeGNUSparse || h.PAXRecords["GNU.sparse.major"] != "" || h.PAXRecords["GNU.sparse.map"] != ""
 }

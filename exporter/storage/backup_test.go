@@ -16,8 +16,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 )
 
-// keyed makes a storage directory with a key and checkpoints of it.
-func keyed(t *testing.T, numbers ...uint64) (dir, id string) {
+// storageWithKey makes a storage directory with a key and checkpoints of it.
+func storageWithKey(t *testing.T, numbers ...uint64) (dir, id string) {
 	t.Helper()
 	dir = t.TempDir()
 	_, id, err := storage.LoadOrCreateKey(dir)
@@ -32,8 +32,8 @@ func keyed(t *testing.T, numbers ...uint64) (dir, id string) {
 	return dir, id
 }
 
-// archived puts files of a directory into an archive, in this order.
-func archived(t *testing.T, dir string, names ...string) *bytes.Buffer {
+// tarOf puts files of a directory into an archive, in this order.
+func tarOf(t *testing.T, dir string, names ...string) *bytes.Buffer {
 	t.Helper()
 	var b bytes.Buffer
 	w := tar.NewWriter(&b)
@@ -48,8 +48,8 @@ func archived(t *testing.T, dir string, names ...string) *bytes.Buffer {
 	return &b
 }
 
-// is requires that the next start goes on from a checkpoint with the key that it was made with.
-func is(t *testing.T, dir string, seq uint64, id string) {
+// requireNewest requires that the next start goes on from a checkpoint with the key that it was made with.
+func requireNewest(t *testing.T, dir string, seq uint64, id string) {
 	t.Helper()
 	s := open(t, dir)
 	cp := load(t, s)
@@ -60,21 +60,21 @@ func is(t *testing.T, dir string, seq uint64, id string) {
 }
 
 // A backup has the newest whole checkpoint and its key, and can take the place of another state, with another key, and be taken back.
-func TestBackupAndBack(t *testing.T) {
-	dir, id := keyed(t, 1, 2, 3)
+func TestBackupRoundTrip(t *testing.T) {
+	dir, id := storageWithKey(t, 1, 2, 3)
 	paths, err := storage.List(dir)
 	must(t, err)
 	backup := func(rejects int, names ...string) *bytes.Buffer {
 		t.Helper()
 		var b bytes.Buffer
 		rejected := 0
-		without, err := storage.Backup(dir, &b, func(err error) {
+		keyMissing, err := storage.Backup(dir, &b, func(err error) {
 			rejected++
 			require.ErrorContains(t, err, paths[0])
 		})
 		must(t, err)
 		require.Equal(t, rejects, rejected)
-		require.Equal(t, !strings.HasSuffix(names[0], ".key"), without)
+		require.Equal(t, !strings.HasSuffix(names[0], ".key"), keyMissing)
 		in := tar.NewReader(bytes.NewReader(b.Bytes()))
 		for _, name := range names {
 			h, err := in.Next()
@@ -102,18 +102,18 @@ func TestBackupAndBack(t *testing.T) {
 	plain.Path = file
 	require.Equal(t, plain, info)
 
-	other, otherID := keyed(t, 7)
+	other, otherID := storageWithKey(t, 7)
 	before, err := storage.List(other)
 	must(t, err)
 	_, err = storage.Restore(other, "backup.tar", newest)
 	must(t, err)
-	is(t, other, 3, id)
+	requireNewest(t, other, 3, id)
 	_, err = restore(other, before[0])
 	must(t, err)
-	is(t, other, 7, otherID)
+	requireNewest(t, other, 7, otherID)
 	_, err = restore(other, paths[1]) // whose key was kept, too
 	must(t, err)
-	is(t, other, 2, id)
+	requireNewest(t, other, 2, id)
 
 	must(t, os.Truncate(paths[0], 100))
 	backup(1, "users.key", filepath.Base(paths[1]))
@@ -129,38 +129,38 @@ func TestBackupAndBack(t *testing.T) {
 }
 
 // An archive of the whole directory has its files in any order.
-func TestRestoreArchive(t *testing.T) {
-	dir, id := keyed(t, 1, 2, 3)
-	foreign, _ := keyed(t, 4)
+func TestRestoreAcceptsArchiveInAnyOrder(t *testing.T) {
+	dir, id := storageWithKey(t, 1, 2, 3)
+	foreign, _ := storageWithKey(t, 4)
 	paths, err := storage.List(dir)
 	must(t, err)
 	one, two, three := filepath.Base(paths[2]), filepath.Base(paths[1]), filepath.Base(paths[0])
 	for _, names := range [][]string{{one, two, three, "lock", "users.key"}, {"users.key", three, two, one}, {two, "lock", three, "users.key", one}} {
 		to := t.TempDir()
-		_, err := storage.Restore(to, "all.tar", archived(t, dir, names...))
+		_, err := storage.Restore(to, "all.tar", tarOf(t, dir, names...))
 		must(t, err)
-		is(t, to, 3, id)
+		requireNewest(t, to, 3, id)
 	}
-	mixed := archived(t, dir, three)
+	mixed := tarOf(t, dir, three)
 	mixed.Truncate(mixed.Len() - 1024) // its end
-	_, err = mixed.ReadFrom(archived(t, foreign, "users.key"))
+	_, err = mixed.ReadFrom(tarOf(t, foreign, "users.key"))
 	must(t, err)
 	to := t.TempDir()
-	for says, from := range map[string]io.Reader{
+	for wantErr, from := range map[string]io.Reader{
 		"the key in it is not that of the checkpoint":                mixed,
-		"restore x: there is no checkpoint in it, or it was cut off": archived(t, dir, "lock", "users.key"),
+		"restore x: there is no checkpoint in it, or it was cut off": tarOf(t, dir, "lock", "users.key"),
 		"restore x: it is neither a checkpoint nor a backup":         strings.NewReader(strings.Repeat("text ", 200)),
-		"restore x: gone":                 io.MultiReader(strings.NewReader("BOTXSNAP"), failing{}),
+		"restore x: gone":                 io.MultiReader(strings.NewReader("BOTXSNAP"), failingReader{}),
 		"restore checkpoint x: truncated": strings.NewReader("BOTXSNAP"),
 	} {
 		_, err := storage.Restore(to, "x", from)
-		require.ErrorContains(t, err, says)
+		require.ErrorContains(t, err, wantErr)
 	}
 	left, err := os.ReadDir(to)
 	must(t, err)
 	require.Empty(t, left)
 }
 
-type failing struct{}
+type failingReader struct{}
 
-func (failing) Read([]byte) (int, error) { return 0, errors.New("gone") }
+func (failingReader) Read([]byte) (int, error) { return 0, errors.New("gone") }

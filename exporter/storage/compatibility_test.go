@@ -22,9 +22,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 )
 
-// TestReleasedVersions goes on from checkpoints that released versions wrote. No counter is lower than on their last page.
+// TestCheckpointsOfEarlierReleasesLoad goes on from checkpoints that released versions wrote. No counter is lower than on their last page.
 // 8d05edc wrote format 1, and 8fec5d7 format 2.
-func TestReleasedVersions(t *testing.T) {
+func TestCheckpointsOfEarlierReleasesLoad(t *testing.T) {
 	for _, format := range []string{"format1", "format2"} {
 		t.Run(format, func(t *testing.T) {
 			from := filepath.Join("testdata", format)
@@ -32,7 +32,7 @@ func TestReleasedVersions(t *testing.T) {
 			for _, name := range []string{"checkpoint-00000000000000000001-00000000000000000410.snap", "users.key"} {
 				b, err := os.ReadFile(filepath.Join(from, name))
 				if err != nil {
-					b = unpacked(t, filepath.Join(from, "checkpoint.gz"))
+					b = gunzip(t, filepath.Join(from, "checkpoint.gz"))
 				}
 				require.NoError(t, os.WriteFile(filepath.Join(dir, name), b, 0o600))
 			}
@@ -45,12 +45,12 @@ func TestReleasedVersions(t *testing.T) {
 			cfg.Session.Key = key
 			set := collectors.New(cfg)
 			require.NoError(t, set.Restore(cp.Raw))
-			was := samples(string(unpacked(t, filepath.Join(from, "metrics.gz"))))
+			was := samples(string(gunzip(t, filepath.Join(from, "metrics.gz"))))
 			require.Greater(t, len(was), 40)
-			opened := samples(page(t, set))
+			opened := samples(renderText(t, set))
 			for name, list := range was {
 				for _, s := range list {
-					require.InDelta(t, s.value, sumLike(s, opened[name]), 1e-9, s.id)
+					require.InDelta(t, s.value, sumMatching(s, opened[name]), 1e-9, s.id)
 				}
 			}
 
@@ -61,24 +61,24 @@ func TestReleasedVersions(t *testing.T) {
 				require.NoError(t, decoder.Decode(nil, e.AppendJSON(nil, ""), &read))
 				set.Fold(at.UnixNano(), &read, nil)
 			}
-			now := samples(page(t, set))
+			now := samples(renderText(t, set))
 			for name, list := range was {
 				for _, s := range list {
-					require.GreaterOrEqual(t, sumLike(s, now[name]), s.value, s.id)
+					require.GreaterOrEqual(t, sumMatching(s, now[name]), s.value, s.id)
 				}
 			}
 		})
 	}
 }
 
-func page(t *testing.T, set *collectors.Set) string {
+func renderText(t *testing.T, set *collectors.Set) string {
 	t.Helper()
 	var b bytes.Buffer
 	require.NoError(t, expose.Of(set, set.Clock()).Render(&b, expose.Page{Format: expfmt.FmtText}))
 	return b.String()
 }
 
-func unpacked(t *testing.T, path string) []byte {
+func gunzip(t *testing.T, path string) []byte {
 	t.Helper()
 	f, err := os.Open(path)
 	require.NoError(t, err)
@@ -100,11 +100,11 @@ type sample struct {
 var pair = regexp.MustCompile(`(\w+)="((?:[^"\\]|\\.)*)"`)
 
 // samples reads the counters and histograms of a page, by name.
-func samples(page string) map[string][]sample {
+func samples(text string) map[string][]sample {
 	all, counts := map[string][]sample{}, false
-	for line := range strings.Lines(page) {
-		if of, ok := strings.CutPrefix(line, "# TYPE "); ok {
-			counts = !strings.HasSuffix(of, " gauge\n")
+	for line := range strings.Lines(text) {
+		if typeLine, ok := strings.CutPrefix(line, "# TYPE "); ok {
+			counts = !strings.HasSuffix(typeLine, " gauge\n")
 		}
 		if !counts || line[0] == '#' {
 			continue
@@ -121,8 +121,8 @@ func samples(page string) map[string][]sample {
 	return all
 }
 
-// sumLike adds up the samples of a metric that have the labels of s, and maybe others: a later version may have more.
-func sumLike(s sample, all []sample) (sum float64) {
+// sumMatching adds up the samples of a metric that have the labels of s, and maybe others: a later version may have more.
+func sumMatching(s sample, all []sample) (sum float64) {
 	for _, other := range all {
 		like := true
 		for name, value := range s.labels {

@@ -8,38 +8,38 @@ import (
 )
 
 const (
-	consumerName = "consumer"
-	consumerMost = 256 // bytes
+	consumerName        = "consumer"
+	maxConsumerNameSize = 256 // bytes
 )
 
-// Consumer returns the name that KeepConsumer kept last, or "" when none can be read: then the broker deletes the consumer
-// by itself, later.
+// Consumer returns the name last saved by SaveConsumer, or "" if it cannot be read. An unreadable
+// name is harmless, because the broker eventually deletes abandoned consumers.
 func (s *Store) Consumer() string {
 	f, err := s.cfg.FS.Open(filepath.Join(s.cfg.Dir, consumerName))
 	if err != nil {
 		return ""
 	}
 	defer func() { _ = f.Close() }()
-	b, err := io.ReadAll(io.NewSectionReader(f, 0, consumerMost))
+	b, err := io.ReadAll(io.NewSectionReader(f, 0, maxConsumerNameSize))
 	if err != nil {
 		return ""
 	}
 	name := strings.TrimSpace(string(b))
 	if name == "" || strings.ContainsFunc(name, func(c rune) bool { return c <= ' ' || c > '~' || strings.ContainsRune(".*>/\\", c) }) {
-		return "" // the broker allows no such name
+		return "" // not a valid NATS consumer name
 	}
 	return name
 }
 
-// KeepConsumer keeps the name of the broker's consumer, so that the next process can delete it when this one is killed.
-// It may run concurrently with Save.
+// SaveConsumer saves the name of the NATS consumer, so that the next process can delete the
+// consumer if this process is killed. It may run concurrently with Save.
 func (s *Store) KeepConsumer(name string) error {
-	if err := s.held(); err != nil {
+	if err := s.checkLock(); err != nil {
 		return fmt.Errorf("keep name of consumer: %w", err)
 	}
 	path := filepath.Join(s.cfg.Dir, consumerName)
-	_ = remove(s.cfg.FS, []string{path + tempSuffix}) // of a process that was killed; else Create says what is wrong
-	_, err := install(s.cfg.FS, s.cfg.Dir, path, func(w io.Writer) error {
+	_ = remove(s.cfg.FS, []string{path + tempSuffix}) // a killed process may have left it; if removal fails, Create reports it
+	_, err := writeAtomically(s.cfg.FS, s.cfg.Dir, path, func(w io.Writer) error {
 		_, err := io.WriteString(w, name+"\n")
 		return err
 	})

@@ -17,8 +17,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 )
 
-// victim is a directory with two generations, of which the newer is to be damaged.
-type victim struct {
+// damageFixture is a directory with two generations, of which the newer is to be damaged.
+type damageFixture struct {
 	store    *storage.Store
 	rejected []*storage.DamageError
 	path     string // of the newer
@@ -26,8 +26,8 @@ type victim struct {
 	content  []byte
 }
 
-func newVictim(t *testing.T, size int) *victim {
-	v := &victim{old: checkpoint(1, 100), new: checkpoint(2, size)}
+func newDamageFixture(t *testing.T, size int) *damageFixture {
+	v := &damageFixture{old: checkpoint(1, 100), new: checkpoint(2, size)}
 	dir := t.TempDir()
 	s, err := storage.Open(storage.Config{Dir: dir, Rejected: func(d *storage.DamageError) { v.rejected = append(v.rejected, d) }})
 	require.NoError(t, err)
@@ -42,13 +42,13 @@ func newVictim(t *testing.T, size int) *victim {
 	return v
 }
 
-// fallsBack fails unless the newer file is rejected and the older one is loaded.
-func (v *victim) fallsBack(t *testing.T, reasons ...storage.Reason) {
+// requireFallback fails unless the newer file is rejected and the older one is loaded.
+func (v *damageFixture) requireFallback(t *testing.T, reasons ...storage.Reason) {
 	t.Helper()
 	v.rejected = nil
 	got, err := v.store.Load()
 	require.NoError(t, err)
-	same(t, got, v.old)
+	requireSame(t, got, v.old)
 	require.False(t, len(v.rejected) != 1 || v.rejected[0].Path != v.path, "rejected %v", v.rejected)
 	for _, r := range reasons {
 		if v.rejected[0].Reason == r {
@@ -59,23 +59,23 @@ func (v *victim) fallsBack(t *testing.T, reasons ...storage.Reason) {
 }
 
 // Only cut below the magic is it no checkpoint at all.
-func TestTruncation(t *testing.T) {
+func TestAnyTruncationIsDetected(t *testing.T) {
 	t.Parallel()
-	v := newVictim(t, 3800)
+	v := newDamageFixture(t, 3800)
 	for _, tail := range [][]byte{{0}, make([]byte, 5000), v.content} {
 		must(t, os.WriteFile(v.path, append(bytes.Clone(v.content), tail...), 0o600))
-		v.fallsBack(t, storage.Truncated, storage.Malformed)
+		v.requireFallback(t, storage.Truncated, storage.Malformed)
 	}
 	for n := len(v.content) - 1; n >= 0; n-- {
 		must(t, os.Truncate(v.path, int64(n)))
-		v.fallsBack(t, storage.Truncated)
+		v.requireFallback(t, storage.Truncated)
 	}
 }
 
 // Every flipped bit is found.
-func TestBitFlips(t *testing.T) {
+func TestAnyBitFlipIsDetected(t *testing.T) {
 	t.Parallel()
-	v := newVictim(t, 800)
+	v := newDamageFixture(t, 800)
 	f, err := os.OpenFile(v.path, os.O_RDWR, 0)
 	must(t, err)
 	defer f.Close()
@@ -83,12 +83,12 @@ func TestBitFlips(t *testing.T) {
 		for bit := range 8 {
 			_, err := f.WriteAt([]byte{b ^ 1<<bit}, int64(i))
 			must(t, err)
-			v.fallsBack(t, flipReasons(i, len(v.content))...)
+			v.requireFallback(t, flipReasons(i, len(v.content))...)
 		}
 		_, err := f.WriteAt([]byte{b}, int64(i))
 		must(t, err)
 	}
-	same(t, load(t, v.store), v.new)
+	requireSame(t, load(t, v.store), v.new)
 }
 
 // flipReasons returns how a wrong byte may be reported: as what it is, unless it is part of a length.
@@ -106,24 +106,24 @@ func flipReasons(i, size int) []storage.Reason {
 
 // Each kind of checksum alone finds damage: neither is only decoration.
 func TestChecksumsAreIndependent(t *testing.T) {
-	v := newVictim(t, 5000)
+	v := newDamageFixture(t, 5000)
 	header, data, table := storage.Parts(v.content)
 	whole := storage.Seal(storage.FormatVersion, header, data, table)
 	require.True(t, bytes.Equal(whole, v.content), "the parts do not make the whole")
 	b := bytes.Clone(v.content)
 	b[len(b)/2] ^= 1 // in a section; the digest is made right again
 	must(t, os.WriteFile(v.path, storage.Digest(b), 0o600))
-	v.fallsBack(t, storage.Checksum)
+	v.requireFallback(t, storage.Checksum)
 	require.False(t, !strings.Contains(v.rejected[0].Error(), "section part"), v.rejected[0])
 	b = bytes.Clone(v.content)
 	b[len(b)-1] ^= 1 // only the digest is wrong
 	must(t, os.WriteFile(v.path, b, 0o600))
-	v.fallsBack(t, storage.Checksum)
+	v.requireFallback(t, storage.Checksum)
 	require.False(t, !strings.Contains(v.rejected[0].Error(), "digest"), v.rejected[0])
 }
 
-func TestForeignFiles(t *testing.T) {
-	v := newVictim(t, 5000)
+func TestMalformedFilesAreRejected(t *testing.T) {
+	v := newDamageFixture(t, 5000)
 	header, data, table := storage.Parts(v.content)
 	count := codec.NewWriter(nil)
 	count.Uint(1 << 40)
@@ -180,7 +180,7 @@ func TestForeignFiles(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			must(t, os.WriteFile(v.path, c.content, 0o600))
-			v.fallsBack(t, c.want)
+			v.requireFallback(t, c.want)
 			if _, err := storage.Inspect(v.path); err == nil {
 				t.Fatal("verified")
 			}
@@ -190,20 +190,20 @@ func TestForeignFiles(t *testing.T) {
 		must(t, os.Truncate(v.path, 0))
 		must(t, os.WriteFile(v.path, v.content[:storage.PrefixSize+8+len(header)], 0o600))
 		must(t, os.Truncate(v.path, 1<<42)) // takes no space, and reading it whole would take all memory
-		v.fallsBack(t, storage.Truncated)
+		v.requireFallback(t, storage.Truncated)
 	})
 	t.Run("directory", func(t *testing.T) {
 		must(t, os.Remove(v.path))
 		must(t, os.Mkdir(v.path, 0o700))
-		v.fallsBack(t, storage.Unreadable)
+		v.requireFallback(t, storage.Unreadable)
 		must(t, os.Remove(v.path))
 	})
 	t.Run("pipe", func(t *testing.T) {
 		must(t, syscall.Mkfifo(v.path, 0o600))
-		v.fallsBack(t, storage.Unreadable)
+		v.requireFallback(t, storage.Unreadable)
 		must(t, os.Remove(v.path))
 	})
-	t.Run("gone", func(t *testing.T) { v.fallsBack(t, storage.Unreadable) })
+	t.Run("gone", func(t *testing.T) { v.requireFallback(t, storage.Unreadable) })
 }
 
 func reopen(t *testing.T, s *storage.Store, dir string) *storage.Store {
@@ -218,8 +218,8 @@ func must(t testing.TB, err error) {
 }
 
 // A file of another version is no reason to go on silently from an older state.
-func TestOtherVersion(t *testing.T) {
-	v := newVictim(t, 5000)
+func TestUnsupportedVersionPreventsFallback(t *testing.T) {
+	v := newDamageFixture(t, 5000)
 	header, data, table := storage.Parts(v.content)
 	for _, version := range []uint32{0, storage.FormatVersion + 1, 1 << 31} {
 		must(t, os.WriteFile(v.path, storage.Seal(version, append(header, "more"...), data, table[1:]), 0o600))
@@ -237,11 +237,11 @@ func TestOtherVersion(t *testing.T) {
 	s := reopen(t, v.store, filepath.Dir(v.path))
 	got, err := s.Load()
 	must(t, err)
-	same(t, got, v.old)
+	requireSame(t, got, v.old)
 }
 
-func TestAllDamaged(t *testing.T) {
-	v := newVictim(t, 100)
+func TestLoadFailsIfAllCheckpointsAreDamaged(t *testing.T) {
+	v := newDamageFixture(t, 100)
 	paths, err := storage.List(filepath.Dir(v.path))
 	must(t, err)
 	for _, p := range paths {
@@ -255,7 +255,7 @@ func TestAllDamaged(t *testing.T) {
 }
 
 // Damaged files must not push whole ones out.
-func TestPruneKeepsWhatIsWhole(t *testing.T) {
+func TestPruneKeepsThreeIntactCheckpoints(t *testing.T) {
 	dir := t.TempDir()
 	s := open(t, dir)
 	for n := range uint64(3) {
@@ -267,7 +267,7 @@ func TestPruneKeepsWhatIsWhole(t *testing.T) {
 	must(t, os.Truncate(paths[1], 10))
 	got, err := s.Load()
 	must(t, err)
-	same(t, got, checkpoint(1, 100))
+	requireSame(t, got, checkpoint(1, 100))
 	for n, want := range []string{"4 3 2 1", "5 4 3 2 1", "6 5 4", "7 6 5"} {
 		save(t, s, checkpoint(uint64(n+4), 100))
 		left, err := storage.List(dir)

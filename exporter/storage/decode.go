@@ -15,14 +15,14 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// layout says where everything lies in a file, according to its header and table.
+// layout describes the structure of a checkpoint file, as read from its header and section table.
 type layout struct {
 	header   *exporter.Checkpoint // without sections
-	sections []place
+	sections []sectionEntry
 	size     int64
 }
 
-type place struct {
+type sectionEntry struct {
 	name    string
 	version uint64
 	off     int64
@@ -30,8 +30,9 @@ type place struct {
 	crc     uint32
 }
 
-// parse reads header and table and checks their checksums; check covers the rest. Neither allocates more than the tables
-// can hold, whatever the file claims.
+// parse reads the header and the section table and verifies their checksums. Use check to verify
+// the rest of the file. Whatever lengths the file claims, neither function allocates more than the
+// size limits of the header and table allow.
 func parse(r io.ReaderAt, size int64) (*layout, error) {
 	_, header, start, err := parseHeader(r, size)
 	if err != nil {
@@ -48,8 +49,8 @@ func parse(r io.ReaderAt, size int64) (*layout, error) {
 	if total != uint64(size) {
 		return nil, damage(Truncated, "the file has %d bytes and does not end as one", size)
 	}
-	room := size - int64(trailerSize) - crcSize - start
-	if tableSize > maxTable || int64(tableSize) > room {
+	available := size - int64(trailerSize) - crcSize - start
+	if tableSize > maxTable || int64(tableSize) > available {
 		return nil, damage(Checksum, "table of %d bytes in a file of %d", tableSize, size)
 	}
 	table, err := readChecked(r, size-int64(trailerSize)-crcSize-int64(tableSize), int(tableSize), "table")
@@ -57,13 +58,14 @@ func parse(r io.ReaderAt, size int64) (*layout, error) {
 		return nil, err
 	}
 	l := &layout{header: header, size: size}
-	if l.sections, err = parseTable(table, start, room-int64(tableSize)); err != nil {
+	if l.sections, err = parseTable(table, start, available-int64(tableSize)); err != nil {
 		return nil, err
 	}
 	return l, nil
 }
 
-// parseHeader also returns the version of the format, 0 when it cannot be read, and where the data starts.
+// parseHeader returns the format version, the header, and the offset of the section data. The
+// version is 0 if it cannot be read.
 func parseHeader(r io.ReaderAt, size int64) (version uint32, h *exporter.Checkpoint, start int64, err error) {
 	prefix, err := readAt(r, 0, int(min(size, int64(prefixSize)+4)))
 	if err != nil {
@@ -145,30 +147,31 @@ func readHistory(r *codec.Reader) (list []stream.Applied) {
 	return list
 }
 
-func parseTable(b []byte, off, room int64) ([]place, error) {
+func parseTable(b []byte, off, available int64) ([]sectionEntry, error) {
 	r := codec.NewReader(b)
-	var list []place
+	var list []sectionEntry
 	names := map[string]bool{}
 	for range r.Len(4) {
-		p := place{name: r.String(), version: r.Uint(), off: off}
+		p := sectionEntry{name: r.String(), version: r.Uint(), off: off}
 		size := r.Uint()
 		p.crc = uint32(r.Uint())
-		if size > uint64(room) || names[p.name] {
+		if size > uint64(available) || names[p.name] {
 			r.Fail()
 			break
 		}
 		names[p.name] = true
 		p.size = int64(size)
-		off, room = off+p.size, room-p.size
+		off, available = off+p.size, available-p.size
 		list = append(list, p)
 	}
-	if err := r.Close(); err != nil || room != 0 {
+	if err := r.Close(); err != nil || available != 0 {
 		return nil, damage(Malformed, "table: sections and file do not fit")
 	}
 	return list, nil
 }
 
-// check compares every byte with the checksums. The quick ones come first.
+// check verifies every byte of the file. It verifies the fast section checksums before the SHA-256
+// digest.
 func (l *layout) check(r io.ReaderAt) error {
 	buf := make([]byte, min(1<<18, l.size))
 	sum := func(h hash.Hash, off, n int64) ([]byte, error) {

@@ -1,15 +1,14 @@
-// Package storage keeps what the exporter must find again after a restart, as files in one directory that one process
-// locks:
+// Package storage implements exporter.Store. It keeps the data that must survive a restart in one directory, which one process locks:
 //
-//   - checkpoints: the newest three generations, each the whole state of the fold and the position that led to it
-//     (format.go). A generation is written beside the others and renamed once it is durable, so that a crash, a full
-//     disk or a failing one costs the newest at most;
-//   - the mark (shown.go): which message the last page was made at. Checkpoints are older than that, and after a crash no
-//     page may show less;
-//   - the key of the users' pseudonyms (key.go), which is made once and never replaced unasked;
-//   - the name of the consumer at the broker (consumer.go), so that the next process can delete one left behind by a kill.
+//   - The newest three checkpoints, called generations. Each holds the complete KPI state and its stream position (format.go). A new
+//     checkpoint is written to a temporary file and renamed once it is durable, so a crash or a full or failing disk loses at most
+//     the newest checkpoint.
+//   - The scrape watermark, which is the stream position of the last scrape (watermark.go). It is usually ahead of the checkpoints,
+//     and it prevents the engine from serving lower counters after a crash.
+//   - The pseudonymization key (key.go), which is created once and replaced only on request.
+//   - The name of the NATS consumer (consumer.go), so that the next process can delete a consumer that a killed process left behind.
 //
-// A Store returns the bytes that were written, or none: every byte is covered by a checksum, and nothing damaged is ever
-// returned. It must not look into the sections of a checkpoint, decide whether one fits the stream or the configuration,
-// read a clock, start a goroutine or log: it returns errors and calls Config.Rejected and Config.Warn.
+// The hard invariant is that a Store never returns damaged data, so every byte of a checkpoint is covered by a checksum. The package
+// must not interpret the sections of a checkpoint or decide whether a checkpoint matches the stream or the configuration. It must not
+// read a clock, start goroutines or log either. It reports problems through errors, Config.Rejected and Config.Warn.
 package storage

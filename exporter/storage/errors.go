@@ -7,33 +7,35 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter"
 )
 
-// ErrLocked says that another process uses the directory.
+// ErrLocked means that another process is using the directory.
 var ErrLocked = errors.New("in use by another process")
 
-// ErrReplaced says that the directory is no longer the one that was locked: it was removed, moved away or mounted over, and
-// another process may use the one in its place.
+// ErrReplaced means that the locked directory was removed, moved or mounted over. Another process
+// may be using the directory that is now at its path.
 var ErrReplaced = errors.New("the directory was replaced while it was in use: stop the exporter, put the right one in its place, and " +
 	"start it again")
 
-// ErrUnlocked says that the file of the lock was deleted or replaced, and nothing else: another process may use the directory, too.
+// ErrUnlocked means that the lock file was deleted or replaced, although the directory is
+// unchanged. Another process may now be using the directory too.
 var ErrUnlocked = errors.New("the file was deleted while it was in use: stop all exporters that use its directory, and start one again")
 
-// ErrDamaged says that there are checkpoints, and none is whole.
+// ErrDamaged means that checkpoints exist, but none of them is intact.
 var ErrDamaged = exporter.ErrDamaged
 
-// Reason says what is wrong with a file. The set is closed: it is the value of a label.
+// Reason describes how a file is damaged. It is used as a label value, so the set of reasons is
+// fixed.
 type Reason string
 
 // The reasons for which a file is rejected.
 const (
-	Unreadable Reason = "unreadable" // the file system cannot read it
-	Truncated  Reason = "truncated"  // its length is not the one it states
-	Magic      Reason = "magic"      // it does not start as a checkpoint does
-	Checksum   Reason = "checksum"   // its bytes are not those that were written
-	Malformed  Reason = "malformed"  // its checksums are right and its structure is wrong
+	Unreadable Reason = "unreadable" // the file system returned an error
+	Truncated  Reason = "truncated"  // the file's size differs from the size recorded in it
+	Magic      Reason = "magic"      // the file does not start with the expected magic bytes
+	Checksum   Reason = "checksum"   // a checksum does not match
+	Malformed  Reason = "malformed"  // the checksums match, but the structure is invalid
 )
 
-// DamageError says that a file is not a whole checkpoint.
+// DamageError reports that a file is not an intact checkpoint.
 type DamageError struct {
 	Path   string
 	Reason Reason
@@ -51,8 +53,9 @@ func damage(reason Reason, format string, args ...any) error {
 	return &DamageError{Reason: reason, Err: fmt.Errorf(format, args...)}
 }
 
-// VersionError says that a file was written by another version of this program, in a format that this one cannot
-// read. That is not damage: an older checkpoint must not silently take its place.
+// VersionError reports that a file was written in a format version that this program cannot read.
+// It is distinct from DamageError, because Load must not silently fall back to an older checkpoint
+// in this case.
 type VersionError struct {
 	Path    string
 	Version uint32
@@ -63,7 +66,7 @@ func (e *VersionError) Error() string {
 		"move the file away to go on from an older checkpoint; the stream must still hold what came after that", e.Path, e.Version, formatVersion)
 }
 
-// withPath adds the path to an error of parse or check.
+// withPath sets the path in an error returned by parse or check.
 func withPath(path string, err error) error {
 	var d *DamageError
 	var v *VersionError

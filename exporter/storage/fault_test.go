@@ -29,9 +29,9 @@ func openOn(t *testing.T, disk *faultfs.Disk) *storage.Store {
 
 // The n-th call fails, before or after it took effect, or writes half. What was saved is never lost, the next Save succeeds,
 // in the same process or in another, and no file is written in place or synced twice.
-func TestFailingCalls(t *testing.T) {
+func TestSaveSurvivesFileSystemErrors(t *testing.T) {
 	t.Parallel()
-	refused := 0
+	failures := 0
 	for kind, fail := range map[string]faultfs.Hook{
 		"EIO":  func(*faultfs.Call, func() error) error { return syscall.EIO },
 		"late": func(_ *faultfs.Call, do func() error) error { _ = do(); return syscall.EIO },
@@ -49,7 +49,7 @@ func TestFailingCalls(t *testing.T) {
 		},
 	} {
 		for n := 1; n <= 20; n++ {
-			for _, goesOn := range []bool{false, true} {
+			for _, sameProcess := range []bool{false, true} {
 				name := fmt.Sprintf("%s at call %d", kind, n)
 				disk, calls, synced := faultfs.NewDisk(1), 0, map[string]int{}
 				s := openOn(t, disk)
@@ -73,9 +73,9 @@ func TestFailingCalls(t *testing.T) {
 						saved = next
 						continue
 					}
-					refused++
+					failures++
 					require.False(t, !strings.Contains(err.Error(), "save checkpoint"), "%s: %v", name, err)
-					if !goesOn {
+					if !sameProcess {
 						break
 					}
 					next++
@@ -86,24 +86,24 @@ func TestFailingCalls(t *testing.T) {
 				s = openOn(t, disk)
 				got := load(t, s)
 				require.False(t, got.Seq < saved, "%s: loaded %d after %d was saved", name, got.Seq, saved)
-				same(t, got, checkpoint(got.Seq, 2000))
+				requireSame(t, got, checkpoint(got.Seq, 2000))
 				save(t, s, checkpoint(9, 2000))
-				onlyFiles(t, disk, 3)
+				requireFileCount(t, disk, 3)
 			}
 		}
 	}
-	require.False(t, refused < 40, "only %d calls of Save failed", refused)
+	require.False(t, failures < 40, "only %d calls of Save failed", failures)
 }
 
-// onlyFiles fails unless the disk has as many files, none of them half written.
-func onlyFiles(t *testing.T, disk *faultfs.Disk, n int) {
+// requireFileCount fails unless the disk has as many files, none of them half written.
+func requireFileCount(t *testing.T, disk *faultfs.Disk, n int) {
 	t.Helper()
 	names, err := disk.ReadDir("/d")
 	must(t, err)
 	require.False(t, len(names) != n || strings.Contains(fmt.Sprint(names), "tmp"), "files are left:", names)
 }
 
-func onlyGenerations(t *testing.T, dir string, n int) {
+func requireGenerations(t *testing.T, dir string, n int) {
 	t.Helper()
 	entries, err := os.ReadDir(dir)
 	must(t, err)
@@ -119,7 +119,7 @@ func onlyGenerations(t *testing.T, dir string, n int) {
 }
 
 // A read that fails costs a generation or the start, and never passes for an empty directory.
-func TestFailingReads(t *testing.T) {
+func TestReadErrorIsNotMistakenForEmptyDirectory(t *testing.T) {
 	for n := 1; ; n++ {
 		disk, calls := faultfs.NewDisk(1), 0
 		s := openOn(t, disk)
@@ -142,7 +142,7 @@ func TestFailingReads(t *testing.T) {
 		for _, d := range rejected {
 			require.False(t, d.Reason != storage.Unreadable || !errors.Is(d, syscall.EIO), d)
 		}
-		same(t, c, checkpoint(uint64(2-len(rejected)), 100))
+		requireSame(t, c, checkpoint(uint64(2-len(rejected)), 100))
 		if calls < n {
 			return
 		}
@@ -151,13 +151,13 @@ func TestFailingReads(t *testing.T) {
 
 // A failed save whose leavings cannot be removed must not fill the disk: it is told, and the next one that succeeds removes
 // them.
-func TestLeavingsAreRemovedLater(t *testing.T) {
+func TestLeftoverFilesAreRemovedLater(t *testing.T) {
 	disk, warned := faultfs.NewDisk(1), 0
 	s, err := storage.Open(storage.Config{Dir: "/d", FS: disk, Warn: func(error) { warned++ }})
 	must(t, err)
-	refuse := []faultfs.Op{faultfs.SyncDir, faultfs.Remove}
+	failOn := []faultfs.Op{faultfs.SyncDir, faultfs.Remove}
 	disk.Hook = func(c *faultfs.Call, do func() error) error {
-		if slices.Contains(refuse, c.Op) {
+		if slices.Contains(failOn, c.Op) {
 			return syscall.EIO
 		}
 		return do()
@@ -165,17 +165,17 @@ func TestLeavingsAreRemovedLater(t *testing.T) {
 	for range 4 { // of the same state: a void file and the next one must not share a name
 		require.ErrorIs(t, s.Save(checkpoint(4, 10)), syscall.EIO)
 	}
-	refuse = refuse[1:]
+	failOn = failOn[1:]
 	save(t, s, checkpoint(4, 10))
 	require.False(t, warned != 1, warned)
-	refuse = nil
+	failOn = nil
 	save(t, s, checkpoint(4, 10))
-	onlyFiles(t, disk, 2)
+	requireFileCount(t, disk, 2)
 }
 
 // A thousand starts, checkpoints and marks, whichever of their calls fail, leave no file open, and none but three generations and
 // the mark. Neither does what is refused.
-func TestNothingRemains(t *testing.T) {
+func TestNoFilesOrDescriptorsLeak(t *testing.T) {
 	disk, opened, calls := faultfs.NewDisk(1), 0, 0
 	disk.Hook = func(c *faultfs.Call, do func() error) error {
 		err := do()
@@ -195,7 +195,7 @@ func TestNothingRemains(t *testing.T) {
 		require.NotErrorIs(t, err, storage.ErrLocked)
 		if err == nil {
 			_, _ = s.Load()
-			_, _ = s.Save(checkpoint(n+1, 100)), s.SetShown(mark(n))
+			_, _ = s.Save(checkpoint(n+1, 100)), s.SetShown(watermark(n))
 			_, _ = s.Shown()
 			_ = s.Close()
 		}
@@ -203,7 +203,7 @@ func TestNothingRemains(t *testing.T) {
 	}
 	disk.Hook = nil
 	save(t, openOn(t, disk), checkpoint(1001, 100))
-	onlyFiles(t, disk, 4)
+	requireFileCount(t, disk, 4)
 
 	dir := t.TempDir()
 	_, _, err := storage.LoadOrCreateKey(dir)
@@ -222,8 +222,8 @@ func TestNothingRemains(t *testing.T) {
 	require.LessOrEqual(t, proctest.OpenFiles(t), before)
 }
 
-// life is a store on a simulated disk over several power cuts.
-type life struct {
+// powerCutRun is a store on a simulated disk over several power cuts.
+type powerCutRun struct {
 	disk   *faultfs.Disk
 	rng    *rand.Rand
 	faults bool   // calls fail at random
@@ -234,7 +234,7 @@ type life struct {
 func size(n uint64) int { return int(n*2654435761) % 14_000 }
 
 // run opens the store, verifies what it loads, saves, and loses power at a random call.
-func (l *life) run() error {
+func (l *powerCutRun) run() error {
 	killAt, calls := 1+l.rng.IntN(90), 0
 	l.disk.Hook = func(c *faultfs.Call, do func() error) error {
 		calls++
@@ -279,7 +279,7 @@ func (l *life) run() error {
 	return nil
 }
 
-func (l *life) fault(c *faultfs.Call, do func() error) error {
+func (l *powerCutRun) fault(c *faultfs.Call, do func() error) error {
 	switch {
 	case c.Op == faultfs.Sync:
 		return l.disk.LoseDirty(c.Path)
@@ -294,7 +294,7 @@ func (l *life) fault(c *faultfs.Call, do func() error) error {
 }
 
 // validate returns an error unless Load gave what it has to give.
-func (l *life) validate(c *exporter.Checkpoint, err error, rejected []error, dead bool) error {
+func (l *powerCutRun) validate(c *exporter.Checkpoint, err error, rejected []error, dead bool) error {
 	if dead && err != nil {
 		return nil
 	}
@@ -313,11 +313,11 @@ func (l *life) validate(c *exporter.Checkpoint, err error, rejected []error, dea
 	if c.Seq > l.tried || c.Seq < l.acked && len(rejected) == 0 {
 		return fmt.Errorf("loaded %d; %d was saved and %d begun", c.Seq, l.acked, l.tried)
 	}
-	return differ(c, checkpoint(c.Seq, size(c.Seq)))
+	return compareCheckpoints(c, checkpoint(c.Seq, size(c.Seq)))
 }
 
 // final is run without faults after the last power cut: everything must be in order again.
-func (l *life) final() error {
+func (l *powerCutRun) final() error {
 	l.disk.Hook = nil
 	var rejected []error
 	s, err := storage.Open(storage.Config{Dir: "/d", FS: l.disk, Rejected: func(d *storage.DamageError) { rejected = append(rejected, d) }})
@@ -343,14 +343,14 @@ func (l *life) final() error {
 }
 
 // Power is lost at random calls: what was not synced is lost in part, in another order, with torn pages.
-func TestPowerCuts(t *testing.T) {
+func TestSavedCheckpointsSurvivePowerCuts(t *testing.T) {
 	t.Parallel()
 	runs := 5000
 	if testing.Short() {
 		runs = 1000
 	}
 	for seed := range uint64(runs) {
-		l := &life{disk: faultfs.NewDisk(seed), rng: random(seed)}
+		l := &powerCutRun{disk: faultfs.NewDisk(seed), rng: random(seed)}
 		l.faults = seed%2 == 0
 		for range 1 + l.rng.IntN(4) {
 			if err := l.run(); err != nil {

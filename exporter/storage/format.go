@@ -13,26 +13,26 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// A file, all numbers little-endian:
+// A checkpoint file has the following layout. All fixed-size numbers are little-endian.
 //
 //	magic     8 bytes
-//	version   4 bytes, of the format
-//	checksum  4 bytes, CRC32C of the 12 before: what lies here is the same in every version
-//	length    4 bytes, of the header
-//	header    stream, created, subjects, last message, epoch, gate, lost, history, fingerprint, key id;
-//	          format 1 has another hash of the last message, and neither gate nor lost nor history
-//	checksum  4 bytes, CRC32C of length and header
-//	data      of the sections, one after the other
-//	table     of the sections: name, version, length, CRC32C
+//	version   4 bytes, the format version
+//	checksum  4 bytes, CRC32C of the preceding 12 bytes; the layout up to here is the same in every version
+//	length    4 bytes, the size of the header
+//	header    stream, created, subjects, last message, epoch, gate, lost, history, fingerprint, key ID;
+//	          format 1 uses a different hash of the last message and has no gate, lost or history
+//	checksum  4 bytes, CRC32C of the length and the header
+//	data      the concatenated sections
+//	table     the name, version, length and CRC32C of each section
 //	checksum  4 bytes, CRC32C of the table
-//	length    8 bytes, of the table
-//	length    8 bytes, of the whole file
+//	length    8 bytes, the size of the table
+//	length    8 bytes, the size of the whole file
 //	digest    32 bytes, SHA-256 of everything before it
 //
-// The table comes last since a section's length is known only once it is written.
+// The table follows the data, because the length of a section is known only after the section has been written.
 //
-// Sections have versions of their own, so that a new field needs no new format. Format 3 has the bytes of format 2: it says that
-// the sections are newer than the programs that write format 2 can read, which then name the format, and not a section.
+// Each section has its own version, so adding a field does not require a new format version. Formats 2 and 3 have the same layout. The
+// version was raised so that releases that cannot read the newer sections report an unsupported format instead of a section error.
 const (
 	magic         = "BOTXSNAP"
 	formatVersion = 3
@@ -47,9 +47,9 @@ const (
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-const appliedSize = 3 + 8 // bytes of a message in the history at least
+const appliedSize = 3 + 8 // minimum encoded size of a history entry, in bytes
 
-// sumWriter counts and digests what goes through it.
+// sumWriter computes the length, CRC32C and SHA-256 of the bytes that are written through it.
 type sumWriter struct {
 	w   io.Writer
 	n   uint64
@@ -74,7 +74,8 @@ func (s *sumWriter) Write(p []byte) (int, error) {
 	return n, nil
 }
 
-// encode streams a checkpoint, and holds no more of it than a codec.Writer's buffer.
+// encode streams a checkpoint to w. It buffers no more section data than fits in a codec.Writer's
+// buffer.
 func encode(w io.Writer, c *exporter.Checkpoint) error {
 	out := &sumWriter{w: w, sha: sha256.New()}
 	header := encodeHeader(c)
@@ -120,7 +121,7 @@ func encode(w io.Writer, c *exporter.Checkpoint) error {
 func encodeHeader(h *exporter.Checkpoint) []byte {
 	fields := codec.NewWriter(nil)
 	fields.String(h.Stream)
-	fields.Int(h.Created.Unix()) // not UnixNano, which has no room for the zero time
+	fields.Int(h.Created.Unix()) // UnixNano cannot represent the zero time
 	fields.Uint(uint64(h.Created.Nanosecond()))
 	fields.Uint(uint64(len(h.Subjects)))
 	for _, s := range h.Subjects {
@@ -128,13 +129,13 @@ func encodeHeader(h *exporter.Checkpoint) []byte {
 	}
 	fields.Uint(h.Seq)
 	fields.Int(h.Time)
-	fields.Word(h.Hash) // at full width: as a varint most would be longer
+	fields.Word(h.Hash) // fixed width, because most hashes would be longer as varints
 	fields.Uint(h.Epoch)
 	fields.Uint(h.Gate)
 	fields.Uint(h.Lost)
 	fields.Uint(uint64(len(h.History)))
 	var last stream.Applied
-	for _, a := range h.History { // as differences from the one before, which are small
+	for _, a := range h.History { // delta-encoded, because the differences are small
 		fields.Uint(a.Seq - last.Seq)
 		fields.Uint(a.Count - last.Count)
 		fields.Int(a.Time - last.Time)

@@ -2,32 +2,36 @@ package storage
 
 import "io"
 
-// FS is what a Store needs of a file system; tests inject faults here. Names are paths. Errors name operation and path.
+// FS is the file system interface that a Store uses, which allows tests to inject faults. All names
+// are paths, and errors include the operation and the path.
 type FS interface {
-	// MkdirAll makes a directory that only its owner may enter, durably, with the ones above it. It may exist already.
+	// MkdirAll durably creates a directory and any missing parents, accessible only to the owner.
+	// The directory may already exist.
 	MkdirAll(dir string) error
-	// Lock takes an exclusive lock, which the death of the process releases, or returns ErrLocked at once.
+	// Lock acquires an exclusive lock that is released when the process exits. It returns ErrLocked
+	// instead of blocking.
 	Lock(name string) (Lock, error)
 	// ReadDir returns the names in a directory.
 	ReadDir(dir string) ([]string, error)
-	// Create makes a new file to write; an existing file is an error.
+	// Create creates a file for writing. It fails if the file exists.
 	Create(name string) (File, error)
 	// Open opens a regular file for reading, without blocking.
 	Open(name string) (File, error)
-	// Update opens a file to overwrite it in place, and makes it if it is missing.
+	// Update opens a file for overwriting in place, and creates it if it does not exist.
 	Update(name string) (Slot, error)
-	// Rename gives a file another name in the same directory.
+	// Rename renames a file within its directory.
 	Rename(from, to string) error
 	// Remove deletes a file.
 	Remove(name string) error
-	// SyncDir makes the names in a directory durable: a rename alone can be lost.
+	// SyncDir makes a directory's entries durable. Without it, a power failure can undo a rename.
 	SyncDir(dir string) error
 }
 
-// Lock is a lock on a file. Closing releases it.
+// Lock is a lock on a file. Close releases it.
 type Lock interface {
 	io.Closer
-	// Held returns ErrReplaced or ErrUnlocked when the name now stands for another file, or for none: then the lock keeps nobody out.
+	// Held returns ErrReplaced or ErrUnlocked if the lock file has been deleted or replaced, in
+	// which case the lock no longer excludes other processes.
 	Held() error
 }
 
@@ -38,26 +42,27 @@ type File interface {
 	io.Closer
 	// Size returns the length in bytes.
 	Size() (int64, error)
-	// Sync makes the content durable. After a failure it must not be called again: the kernel may have thrown the
-	// unwritten pages away and would report success.
+	// Sync makes the contents durable. It must not be retried after a failure, because the kernel
+	// may have discarded the dirty pages and would then report success.
 	Sync() error
 }
 
-// Slot is an open file that is overwritten in place. What is written survives the end of the process; a power cut may
-// undo it, or a part of it.
+// Slot is an open file that is overwritten in place. Writes survive a process crash, but a power
+// failure may undo all or part of them.
 type Slot interface {
 	io.WriterAt
 	io.Closer
 }
 
-// install writes a new file so that its name, once it exists, stands for the whole content, even after a power cut. After
-// an error the file is not to be used; left lists the paths that could not be removed.
-func install(fsys FS, dir, path string, fill func(io.Writer) error) (left []string, err error) {
+// writeAtomically creates the file at path so that it is either complete or absent, even after a
+// power failure. After an error, the file must not be used, and leftover lists the files that could
+// not be removed.
+func writeAtomically(fsys FS, dir, path string, fill func(io.Writer) error) (leftover []string, err error) {
 	temp := path + tempSuffix
-	void := []string{temp}
+	discard := []string{temp}
 	f, err := fsys.Create(temp)
 	if err != nil {
-		return remove(fsys, void), err
+		return remove(fsys, discard), err
 	}
 	if err = fill(f); err == nil {
 		err = f.Sync()
@@ -66,7 +71,7 @@ func install(fsys FS, dir, path string, fill func(io.Writer) error) (left []stri
 		err = e
 	}
 	if err == nil {
-		void = append(void, path) // a rename that reports failure may have taken effect
+		discard = append(discard, path) // a rename that reports failure may have taken effect
 		err = fsys.Rename(temp, path)
 	}
 	if err == nil {
@@ -75,10 +80,10 @@ func install(fsys FS, dir, path string, fill func(io.Writer) error) (left []stri
 	if err == nil {
 		return nil, nil
 	}
-	return remove(fsys, void), err
+	return remove(fsys, discard), err
 }
 
-// remove deletes files and returns those that are still there.
+// remove deletes files and returns the paths that it could not delete.
 func remove(fsys FS, paths []string) (left []string) {
 	for _, path := range paths {
 		if err := fsys.Remove(path); err != nil && !notExist(err) {

@@ -49,7 +49,7 @@ func decode(t *testing.T, b []byte) {
 	}
 	again, err := storage.Decode(encode(t, c))
 	must(t, err)
-	same(t, again, c)
+	requireSame(t, again, c)
 }
 
 // FuzzDecode loads any bytes.
@@ -100,7 +100,7 @@ func FuzzUnpack(f *testing.F) {
 }
 
 // An archive of one block may say that it holds 8 GB of zeros.
-func TestBackupWithHoles(t *testing.T) {
+func TestSparseArchiveIsRejected(t *testing.T) {
 	header := make([]byte, 3*512)
 	for at, text := range map[int]string{
 		0: "checkpoint-00000000000000000007-00000000000000000001.snap", 100: "0000600", 124: "00000000000", 148: "        ", 156: "S", 257: "ustar  ",
@@ -118,7 +118,7 @@ func TestBackupWithHoles(t *testing.T) {
 }
 
 // A checkpoint that could not be read back is not written.
-func TestTooLarge(t *testing.T) {
+func TestOversizedHeaderOrTableIsNotWritten(t *testing.T) {
 	for _, c := range []*exporter.Checkpoint{
 		{Fingerprint: string(make([]byte, 1<<20))},
 		{Sections: []codec.Section{{Name: string(make([]byte, 1<<20)), Write: func(*codec.Writer) {}}}},
@@ -128,11 +128,11 @@ func TestTooLarge(t *testing.T) {
 	c := &exporter.Checkpoint{Fingerprint: string(make([]byte, 1<<19))}
 	got, err := storage.Decode(encode(t, c))
 	must(t, err)
-	same(t, got, c)
+	requireSame(t, got, c)
 }
 
 // Equal checkpoints are equal files, and the format stays what it is until its version changes.
-func TestFormatStays(t *testing.T) {
+func TestFormatIsDeterministicAndStable(t *testing.T) {
 	b := encode(t, checkpoint(7, 40))
 	require.False(t, !bytes.Equal(b, encode(t, checkpoint(7, 40))), "two encodings differ")
 	golden(t, "testdata/format3.snap", b)
@@ -148,5 +148,5 @@ func golden(t *testing.T, path string, b []byte) {
 	require.True(t, bytes.Equal(b, want), "the file differs from %s, which programs in use can read: a change needs a new version", path)
 	got, err := storage.Decode(want)
 	must(t, err)
-	same(t, got, checkpoint(7, 40))
+	requireSame(t, got, checkpoint(7, 40))
 }

@@ -15,11 +15,11 @@ import (
 // Info describes a checkpoint file.
 type Info struct {
 	Path     string
-	Size     int64               // of the file, in bytes
-	Version  uint32              // of the format; 0 when it cannot be read
+	Size     int64               // size of the checkpoint in bytes
+	Version  uint32              // format version; 0 if it cannot be read
 	Header   exporter.Checkpoint // without sections
 	Sections []SectionInfo
-	Err      error // nil when every byte is as it was written
+	Err      error // nil if the checkpoint is intact
 }
 
 // SectionInfo describes one section.
@@ -29,8 +29,10 @@ type SectionInfo struct {
 	Size    int64 // in bytes
 }
 
-// Inspect describes a file, or the checkpoint in a backup, without the lock, and a file with little memory. Of a damaged file it
-// describes what can still be read: the error is in the result too, and Header and Sections may be missing.
+// Inspect describes a checkpoint file, or the checkpoint in a backup archive. It does not lock the
+// directory, and it needs little memory unless the file is an archive. If the file is damaged,
+// Inspect returns whatever it could read, so Header and Sections may be empty. The damage is
+// returned as the error and also in Info.Err.
 func Inspect(path string) (Info, error) {
 	info := Info{Path: path}
 	f, size, err := open(OS, path)

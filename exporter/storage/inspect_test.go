@@ -18,7 +18,7 @@ import (
 )
 
 func TestInspect(t *testing.T) {
-	v := newVictim(t, 5001)
+	v := newDamageFixture(t, 5001)
 	info, err := storage.Inspect(v.path)
 	must(t, err)
 	want := storage.Info{
@@ -77,14 +77,14 @@ func TestRestore(t *testing.T) {
 	path, err := restore(dir, paths[2]) // which is then the fourth and pruned
 	must(t, err)
 	require.Equal(t, "checkpoint-00000000000000000005-00000000000000000002.snap", filepath.Base(path))
-	onlyGenerations(t, dir, 3)
+	requireGenerations(t, dir, 3)
 	if now, err := storage.List(dir); err != nil || now[0] != path || now[1] != paths[0] || now[2] != paths[1] {
 		t.Fatal(now, err)
 	}
 	s = open(t, dir)
 	got, err := s.Load()
 	must(t, err)
-	same(t, got, checkpoint(2, 1000))
+	requireSame(t, got, checkpoint(2, 1000))
 	must(t, s.Close())
 
 	other := filepath.Join(t.TempDir(), "new")
@@ -93,7 +93,7 @@ func TestRestore(t *testing.T) {
 }
 
 // What a crash left behind is removed; what is not ours stays.
-func TestOpenTidiesUp(t *testing.T) {
+func TestOpenRemovesOnlyItsOwnTemporaryFiles(t *testing.T) {
 	dir := t.TempDir()
 	s := open(t, dir)
 	save(t, s, checkpoint(1, 10))
@@ -109,7 +109,7 @@ func TestOpenTidiesUp(t *testing.T) {
 	defer s.Close()
 	c, err := s.Load()
 	must(t, err)
-	same(t, c, checkpoint(1, 10))
+	requireSame(t, c, checkpoint(1, 10))
 	save(t, s, checkpoint(2, 10))
 	entries, err := os.ReadDir(dir)
 	must(t, err)
@@ -138,7 +138,7 @@ func TestOpenErrors(t *testing.T) {
 }
 
 // Forget leaves the checkpoint that Load returned, whatever stands around it.
-func TestForget(t *testing.T) {
+func TestForgetKeepsOnlyLoadedCheckpoint(t *testing.T) {
 	dir := t.TempDir()
 	s := open(t, dir)
 	for n := range uint64(4) {
@@ -151,7 +151,7 @@ func TestForget(t *testing.T) {
 	s = reopen(t, s, dir)
 	newest, err := s.Load()
 	must(t, err)
-	same(t, newest, checkpoint(3, 100))
+	requireSame(t, newest, checkpoint(3, 100))
 	var older []uint64
 	var damaged int
 	for cp, err := range s.Older() {
@@ -165,7 +165,7 @@ func TestForget(t *testing.T) {
 	for range s.Older() {
 		break
 	}
-	must(t, s.Forget())
+	must(t, s.RemoveOlder())
 	left, err := os.ReadDir(dir)
 	must(t, err)
 	require.False(t, len(left) != 2 || left[0].Name() != filepath.Base(paths[1]) || left[1].Name() != "lock", left)
@@ -173,7 +173,7 @@ func TestForget(t *testing.T) {
 		t.Fatal("there is an older one")
 	}
 	save(t, s, checkpoint(9, 100))
-	same(t, load(t, reopen(t, s, dir)), checkpoint(9, 100))
+	requireSame(t, load(t, reopen(t, s, dir)), checkpoint(9, 100))
 }
 
 func load(t *testing.T, s *storage.Store) *exporter.Checkpoint {
@@ -184,26 +184,26 @@ func load(t *testing.T, s *storage.Store) *exporter.Checkpoint {
 }
 
 // What is still there is told: somebody asked for it to be gone.
-func TestForgetFails(t *testing.T) {
-	disk, refuse := faultfs.NewDisk(1), faultfs.Op("")
+func TestForgetReportsFilesItCannotRemove(t *testing.T) {
+	disk, failOn := faultfs.NewDisk(1), faultfs.Op("")
 	disk.Hook = func(c *faultfs.Call, do func() error) error {
-		if c.Op == refuse {
+		if c.Op == failOn {
 			return syscall.EIO
 		}
 		return do()
 	}
 	s := openOn(t, disk)
-	require.ErrorIs(t, s.Forget(), exporter.ErrNoCheckpoint)
+	require.ErrorIs(t, s.RemoveOlder(), exporter.ErrNoCheckpoint)
 	save(t, s, checkpoint(1, 100))
 	save(t, s, checkpoint(2, 100))
-	refuse = faultfs.Remove
-	require.ErrorContains(t, s.Forget(), "cannot be removed, the first is /d/")
-	refuse = faultfs.SyncDir
-	require.ErrorIs(t, s.Forget(), syscall.EIO)
-	refuse = ""
-	must(t, s.Forget())
+	failOn = faultfs.Remove
+	require.ErrorContains(t, s.RemoveOlder(), "cannot be removed, the first is /d/")
+	failOn = faultfs.SyncDir
+	require.ErrorIs(t, s.RemoveOlder(), syscall.EIO)
+	failOn = ""
+	must(t, s.RemoveOlder())
 	must(t, s.Close())
-	require.Error(t, s.Forget(), "after Close")
+	require.Error(t, s.RemoveOlder(), "after Close")
 }
 
 func TestReplaceKey(t *testing.T) {

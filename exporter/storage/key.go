@@ -21,8 +21,10 @@ const (
 	nextSuffix = ".next"
 )
 
-// LoadOrCreateKey returns the key of the pseudonyms in the storage directory, which must be locked, and its id. A key
-// that is there and cannot be used is an error and never replaced: without it every user would count as new.
+// LoadOrCreateKey returns the pseudonymization key in dir and its ID, and creates the key if it
+// does not exist. The caller must hold the directory's lock. An existing key that is unusable
+// causes an error and is never replaced, because every user would be counted as new under another
+// key.
 func LoadOrCreateKey(dir string) (key [16]byte, id string, err error) {
 	if _, err := os.Lstat(filepath.Join(dir, keyName)); notExist(err) {
 		return createKey(OS, filepath.Join(dir, keyName))
@@ -30,27 +32,29 @@ func LoadOrCreateKey(dir string) (key [16]byte, id string, err error) {
 	return StoredKey(dir)
 }
 
-// StoredKey returns the key in the storage directory and its id. A missing key is an error.
+// StoredKey returns the pseudonymization key in dir and its ID. It returns an error if there is no
+// key.
 func StoredKey(dir string) (key [16]byte, id string, err error) {
 	path := filepath.Join(dir, keyName)
-	// root may run this in a directory of others
+	// Do not follow symlinks, because root may be running this in another user's directory.
 	if f, err := os.OpenFile(path, os.O_RDONLY|syscall.O_NONBLOCK|syscall.O_NOFOLLOW, 0); err == nil {
 		if info, err := f.Stat(); err == nil && info.Mode().IsRegular() && info.Mode()&0o007 == 0 {
-			_ = f.Chmod(0o600) // Kubernetes opens a volume's files to its group at every start; LoadKey refuses others
+			_ = f.Chmod(0o600) // Kubernetes grants group access to volumes at every start, which LoadKey would reject
 		}
 		_ = f.Close()
 	}
 	return LoadKey(path)
 }
 
-// ReplaceKey replaces the key in the storage directory, which must be locked, by a new one, and returns that and its id.
-// After an error either the old one or the new one is there.
+// ReplaceKey replaces the key in dir with a new random key, and returns the new key and its ID. The
+// caller must hold the directory's lock. After an error, dir holds either the old key or the new
+// key.
 func ReplaceKey(dir string) (key [16]byte, id string, err error) {
 	names, err := OS.ReadDir(dir)
 	if err != nil {
 		return key, "", fmt.Errorf("users key: %w", err)
 	}
-	for _, name := range names { // those of restored checkpoints: pseudonyms of before must belong to nobody
+	for _, name := range names { // remove the keys that Restore archived, so that old pseudonyms cannot be linked to users
 		if !strings.HasPrefix(name, keyName+".") {
 			continue
 		}
@@ -67,7 +71,7 @@ func ReplaceKey(dir string) (key [16]byte, id string, err error) {
 	return key, KeyID(key), nil
 }
 
-// setKey gives the storage directory another key.
+// setKey atomically replaces the key in dir.
 func setKey(dir string, key [16]byte) error {
 	path := filepath.Join(dir, keyName)
 	next := path + nextSuffix
@@ -87,31 +91,33 @@ func setKey(dir string, key [16]byte) error {
 	return nil
 }
 
-// switchKey gives the storage directory the key with an id, which a backup may bring. The one that was there stays beside it, so
-// that older checkpoints can be restored, too. A key that is nowhere here comes from elsewhere at the next start.
-func switchKey(dir, id string, brought *[16]byte) error {
-	beside := func(id string) string { return filepath.Join(dir, keyName+"."+id) }
+// switchKey makes the key with the given ID the current key in dir. It uses key if a backup
+// supplied it, and otherwise looks for an archived key. It archives the previous key, so that older
+// checkpoints can still be restored. If the key is not available, switchKey does nothing, and the
+// key must be supplied at the next start.
+func switchKey(dir, id string, key *[16]byte) error {
+	archivedPath := func(id string) string { return filepath.Join(dir, keyName+"."+id) }
 	old, oldID, err := StoredKey(dir)
 	if err == nil && oldID == id {
 		return nil
 	}
-	if brought == nil {
-		key, keptID, err := LoadKey(beside(id))
+	if key == nil {
+		archived, keptID, err := LoadKey(archivedPath(id))
 		if err != nil || keptID != id {
 			return nil
 		}
-		brought = &key
+		key = &archived
 	}
 	if err == nil {
-		if left := remove(OS, []string{beside(oldID)}); left != nil {
+		if left := remove(OS, []string{archivedPath(oldID)}); left != nil {
 			return fmt.Errorf("users key: %s cannot be removed", left[0])
 		}
-		err = writeKey(OS, beside(oldID), old)
+		err = writeKey(OS, archivedPath(oldID), old)
 	}
 	if err != nil && !notExist(err) {
 		return err
 	}
-	return setKey(dir, *brought)
+	return setKey(dir, *key)
 }
 
 func createKey(fsys FS, path string) (key [16]byte, id string, err error) {
@@ -128,15 +134,16 @@ func writeKey(fsys FS, path string, key [16]byte) error {
 	if left := remove(fsys, []string{path + tempSuffix}); left != nil {
 		return fmt.Errorf("%s cannot be removed", left[0])
 	}
-	_, err := install(fsys, filepath.Dir(path), path, func(w io.Writer) error {
+	_, err := writeAtomically(fsys, filepath.Dir(path), path, func(w io.Writer) error {
 		_, err := io.WriteString(w, hex.EncodeToString(key[:])+"\n")
 		return err
 	})
 	return err
 }
 
-// LoadKey returns the key in a file, 32 hexadecimal digits, and its id. Nobody but the owner may be able to read the
-// file; a group may when it belongs to root, as secrets that Kubernetes mounts do.
+// LoadKey reads a key of 32 hexadecimal digits from a file, and returns the key and its ID. Only
+// the file's owner may have access to it. As an exception, a file owned by root may be readable by
+// its group, because Kubernetes mounts secrets that way.
 func LoadKey(path string) (key [16]byte, id string, err error) {
 	f, err := os.OpenFile(path, os.O_RDONLY|syscall.O_NONBLOCK, 0)
 	if err != nil {
@@ -147,13 +154,13 @@ func LoadKey(path string) (key [16]byte, id string, err error) {
 	if err != nil {
 		return key, "", fmt.Errorf("users key: %w", err)
 	}
-	if err := private(path, info); err != nil {
+	if err := checkKeyPermissions(path, info); err != nil {
 		return key, "", err
 	}
 	return readKey(path, f)
 }
 
-// readKey returns the key in the text of a file, and its id.
+// readKey parses the contents of a key file, and returns the key and its ID.
 func readKey(path string, text io.Reader) (key [16]byte, id string, err error) {
 	digits, err := textfile.Secret(io.LimitReader(text, 256))
 	if err != nil {
@@ -164,18 +171,18 @@ func readKey(path string, text io.Reader) (key [16]byte, id string, err error) {
 			len(key))
 	}
 	if _, err := hex.Decode(key[:], digits); err != nil {
-		// The cause would quote the key.
+		// Do not wrap err, because it would quote part of the key.
 		return [16]byte{}, "", fmt.Errorf("users key: %s must hold %d hexadecimal digits, such as openssl rand -hex %d prints", path,
 			2*len(key), len(key))
 	}
-	if bytes.Count(key[:], key[:1]) == len(key) { // zeros above all: a placeholder that was never filled in
+	if bytes.Count(key[:], key[:1]) == len(key) { // probably a placeholder, such as all zeros
 		return [16]byte{}, "", fmt.Errorf("users key: %s holds one byte over and over, which anybody can guess; make one with: openssl rand "+
 			"-hex %d", path, len(key))
 	}
 	return key, KeyID(key), nil
 }
 
-func private(path string, info fs.FileInfo) error {
+func checkKeyPermissions(path string, info fs.FileInfo) error {
 	if !info.Mode().IsRegular() {
 		return fmt.Errorf("users key: %s is not a regular file", path)
 	}
@@ -189,7 +196,7 @@ func private(path string, info fs.FileInfo) error {
 	return nil
 }
 
-// KeyID names a key without giving it away.
+// KeyID returns a short identifier for a key that does not reveal the key.
 func KeyID(key [16]byte) string {
 	sum := sha256.Sum256(append([]byte("bot-exporter key id"), key[:]...))
 	return hex.EncodeToString(sum[:4])

@@ -14,7 +14,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/faultfs"
 )
 
-func TestKey(t *testing.T) {
+func TestKeyIsCreatedOnceAndReloaded(t *testing.T) {
 	dir := t.TempDir()
 	key, id, err := storage.LoadOrCreateKey(dir)
 	must(t, err)
@@ -37,7 +37,7 @@ func TestKey(t *testing.T) {
 }
 
 // A key that cannot be used is never replaced, and no error quotes it.
-func TestUnusableKey(t *testing.T) {
+func TestInvalidKeyIsNeverReplacedOrQuoted(t *testing.T) {
 	const digits = "00112233445566778899aabbccddeeff"
 	for name, c := range map[string]struct {
 		content string
@@ -84,7 +84,7 @@ func TestUnusableKey(t *testing.T) {
 	}
 }
 
-func TestKeyOfGroup(t *testing.T) {
+func TestGroupAccessToKeyIsRejectedOrRemoved(t *testing.T) {
 	dir := t.TempDir()
 	key, _, err := storage.LoadOrCreateKey(dir)
 	must(t, err)
@@ -104,7 +104,7 @@ func TestKeyOfGroup(t *testing.T) {
 }
 
 // A new key is used only when it is durable; one that is not leaves nothing behind that could be taken for it.
-func TestKeyFailingCalls(t *testing.T) {
+func TestFailedKeyCreationLeavesNoKey(t *testing.T) {
 	const path = "/d/users.key"
 	for n := 1; ; n++ {
 		disk, ops := faultfs.NewDisk(1), []string(nil)

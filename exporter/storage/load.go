@@ -12,9 +12,10 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter"
 )
 
-// Load returns the newest checkpoint that is whole, and calls Config.Rejected for each newer one that is not. The error is
-// ErrNoCheckpoint when there are no files, ErrDamaged when none is whole, a *VersionError when the newest undamaged one was
-// written by another version of the program, and fs.ErrPermission when this user may not read it.
+// Load returns the newest intact checkpoint, and calls Config.Rejected for each newer checkpoint
+// that is damaged. It returns exporter.ErrNoCheckpoint if there are no checkpoints, and ErrDamaged
+// if all are damaged. If the newest undamaged checkpoint has an unsupported format, it returns a
+// *VersionError. If the process may not read that checkpoint, it returns fs.ErrPermission.
 func (s *Store) Load() (*exporter.Checkpoint, error) {
 	if s.lock == nil {
 		return nil, errClosed
@@ -27,10 +28,10 @@ func (s *Store) Load() (*exporter.Checkpoint, error) {
 			return c, nil
 		}
 		var d *DamageError
-		if !errors.As(err, &d) || errors.Is(err, fs.ErrPermission) { // an older one must not take its place
+		if !errors.As(err, &d) || errors.Is(err, fs.ErrPermission) { // the file may be intact, so do not fall back to an older file
 			return nil, err
 		}
-		g.bad = true
+		g.damaged = true
 		rejected = append(rejected, d)
 		s.cfg.Rejected(d)
 	}
@@ -40,12 +41,13 @@ func (s *Store) Load() (*exporter.Checkpoint, error) {
 	return nil, exporter.ErrNoCheckpoint
 }
 
-// Older yields the checkpoints before the one that Load returns, newest first, or why one cannot be read.
+// Older yields all checkpoints except the checkpoint that Load returns, newest first. It yields an
+// error for each checkpoint that cannot be read.
 func (s *Store) Older() iter.Seq2[*exporter.Checkpoint, error] {
 	return func(yield func(*exporter.Checkpoint, error) bool) {
 		newest := true
 		for _, g := range slices.Backward(slices.Clone(s.gens)) {
-			if newest && !g.bad {
+			if newest && !g.damaged {
 				newest = false
 				continue
 			}
@@ -56,7 +58,7 @@ func (s *Store) Older() iter.Seq2[*exporter.Checkpoint, error] {
 	}
 }
 
-// load's errors are of type DamageError or VersionError.
+// load reads and verifies one checkpoint file. Any error is a *DamageError or a *VersionError.
 func load(fsys FS, path string) (*exporter.Checkpoint, error) {
 	b, err := read(fsys, path)
 	if err != nil {
@@ -66,14 +68,15 @@ func load(fsys FS, path string) (*exporter.Checkpoint, error) {
 	return c, withPath(path, err)
 }
 
-// read returns the bytes of a file without checking them: decode checks the very bytes that are then used.
+// read returns the contents of a file without verifying the sections. That is left to decode, so
+// that the bytes that are verified are the same bytes that are used.
 func read(fsys FS, path string) ([]byte, error) {
 	f, size, err := open(fsys, path)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { _ = f.Close() }()
-	if _, err := parse(f, size); err != nil { // before a damaged length asks for all memory
+	if _, err := parse(f, size); err != nil { // validate the size first, so that a damaged file cannot cause a huge allocation
 		return nil, withPath(path, err)
 	}
 	b, err := readAt(f, 0, int(size))
@@ -93,7 +96,7 @@ func open(fsys FS, path string) (File, int64, error) {
 	return f, size, nil
 }
 
-// decode checks every byte and returns a checkpoint whose sections are parts of b.
+// decode verifies every byte of b and returns the checkpoint. Its sections share memory with b.
 func decode(b []byte) (*exporter.Checkpoint, error) {
 	file := bytes.NewReader(b)
 	l, err := parse(file, file.Size())

@@ -41,7 +41,7 @@ func TestMain(m *testing.M) {
 func child(dir string) ([]byte, error) { return proctest.Self(childEnv + "=" + dir).CombinedOutput() }
 
 // The second process on a directory is told so at once; the death of the first frees it.
-func TestLock(t *testing.T) {
+func TestLockExcludesOtherProcesses(t *testing.T) {
 	dir := t.TempDir()
 	s := open(t, dir)
 	save(t, s, checkpoint(1, 10))
@@ -55,42 +55,42 @@ func TestLock(t *testing.T) {
 	}
 	c, err := open(t, dir).Load() // the child died without Close
 	must(t, err)
-	same(t, c, checkpoint(1, 10))
+	requireSame(t, c, checkpoint(1, 10))
 }
 
 // The directory is moved away and another process begins one in its place: neither writes into the other's.
-func TestDirectoryReplaced(t *testing.T) {
+func TestWritesFailAfterDirectoryIsReplaced(t *testing.T) {
 	for name, replace := range map[string]func(dir string) error{
 		"moved":   func(dir string) error { return os.Rename(dir, dir+".old") },
 		"removed": os.RemoveAll,
 		"lock":    func(dir string) error { return os.Remove(filepath.Join(dir, "lock")) },
 	} {
 		t.Run(name, func(t *testing.T) {
-			dir, why := filepath.Join(t.TempDir(), "checkpoints"), storage.ErrReplaced
+			dir, wantErr := filepath.Join(t.TempDir(), "checkpoints"), storage.ErrReplaced
 			if name == "lock" {
-				why = storage.ErrUnlocked
+				wantErr = storage.ErrUnlocked
 			}
 			s := open(t, dir)
 			save(t, s, checkpoint(1, 10))
 			must(t, replace(dir))
-			if err := s.Save(checkpoint(2, 10)); !errors.Is(err, why) || !strings.Contains(err.Error(), dir) {
+			if err := s.Save(checkpoint(2, 10)); !errors.Is(err, wantErr) || !strings.Contains(err.Error(), dir) {
 				t.Fatal(err)
 			}
 			next := open(t, dir)
 			save(t, next, checkpoint(3, 10))
-			for _, err := range []error{s.Save(checkpoint(4, 10)), s.Forget(), s.KeepConsumer("c")} {
-				require.ErrorIs(t, err, why)
+			for _, err := range []error{s.Save(checkpoint(4, 10)), s.RemoveOlder(), s.KeepConsumer("c")} {
+				require.ErrorIs(t, err, wantErr)
 			}
 			c, err := next.Load()
 			must(t, err)
-			same(t, c, checkpoint(3, 10))
+			requireSame(t, c, checkpoint(3, 10))
 			must(t, s.Close())
 		})
 	}
 }
 
 // What is kept of the consumer survives the process; what cannot be its name is left alone.
-func TestConsumerIsKept(t *testing.T) {
+func TestConsumerNameSurvivesRestart(t *testing.T) {
 	dir := t.TempDir()
 	s := open(t, dir)
 	require.Equal(t, "", s.Consumer())
@@ -112,7 +112,7 @@ func TestConsumerIsKept(t *testing.T) {
 }
 
 // What root writes into somebody's storage is theirs.
-func TestOwner(t *testing.T) {
+func TestFilesCreatedByRootInheritDirectoryOwner(t *testing.T) {
 	if os.Geteuid() != 0 {
 		t.Skip("needs root")
 	}
@@ -137,20 +137,20 @@ func TestOwner(t *testing.T) {
 	}
 }
 
-// forbidding is a file system in which checkpoints belong to somebody else.
-type forbidding struct{ storage.FS }
+// permissionDeniedFS is a file system in which checkpoints belong to somebody else.
+type permissionDeniedFS struct{ storage.FS }
 
-func (forbidding) Open(name string) (storage.File, error) {
+func (permissionDeniedFS) Open(name string) (storage.File, error) {
 	return nil, &fs.PathError{Op: "open", Path: name, Err: fs.ErrPermission}
 }
 
 // A checkpoint that may not be read is whole: neither an older one nor an empty state may take its place.
-func TestForbidden(t *testing.T) {
+func TestPermissionErrorPreventsFallback(t *testing.T) {
 	dir := t.TempDir()
 	s := open(t, dir)
 	save(t, s, checkpoint(1, 100))
 	must(t, s.Close())
-	s, err := storage.Open(storage.Config{Dir: dir, FS: forbidding{storage.OS}, Rejected: func(d *storage.DamageError) { t.Error(d) }})
+	s, err := storage.Open(storage.Config{Dir: dir, FS: permissionDeniedFS{storage.OS}, Rejected: func(d *storage.DamageError) { t.Error(d) }})
 	must(t, err)
 	defer s.Close()
 	if _, err := s.Load(); !errors.Is(err, fs.ErrPermission) || errors.Is(err, storage.ErrDamaged) {

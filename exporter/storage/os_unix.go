@@ -35,13 +35,13 @@ func (osFS) MkdirAll(dir string) error {
 		return err
 	}
 	defer func() { _ = made.Close() }()
-	return errors.Join(inherit(made), OS.SyncDir(filepath.Dir(dir)))
+	return errors.Join(inheritOwner(made), OS.SyncDir(filepath.Dir(dir)))
 }
 
-// Lock leaves the file behind on purpose: if it were removed, a process that has it open and another that creates a new one
-// could both hold the lock.
+// Lock deliberately leaves the lock file in place after it is released. If the file were removed, a
+// process that still had it open and a process that created a new file could both hold the lock.
 func (osFS) Lock(name string) (Lock, error) {
-	f, err := owned(name, os.O_CREATE|syscall.O_NOFOLLOW)
+	f, err := openForWriting(name, os.O_CREATE|syscall.O_NOFOLLOW)
 	if err != nil {
 		return nil, err
 	}
@@ -68,7 +68,7 @@ func (osFS) Lock(name string) (Lock, error) {
 
 type osLock struct {
 	*os.File
-	dir *os.File // that has it; while it is open, no other directory is taken for it
+	dir *os.File // the lock file's directory, kept open so that its inode number cannot be reused
 }
 
 func (l osLock) Close() error { return errors.Join(l.File.Close(), l.dir.Close()) }
@@ -109,31 +109,35 @@ func (osFS) ReadDir(dir string) ([]string, error) {
 }
 
 func (osFS) Create(name string) (File, error) {
-	f, err := owned(name, os.O_CREATE|os.O_EXCL)
+	f, err := openForWriting(name, os.O_CREATE|os.O_EXCL)
 	if err != nil {
 		return nil, err
 	}
 	return osFile{f}, nil
 }
 
-func (osFS) Update(name string) (Slot, error) { return owned(name, os.O_CREATE|syscall.O_NOFOLLOW) }
+func (osFS) Update(name string) (Slot, error) {
+	return openForWriting(name, os.O_CREATE|syscall.O_NOFOLLOW)
+}
 
-// owned opens a file to write, and makes it as the flags say.
-func owned(name string, flags int) (*os.File, error) {
+// openForWriting opens a file for writing with the given additional flags, and calls inheritOwner
+// on it.
+func openForWriting(name string, flags int) (*os.File, error) {
 	f, err := os.OpenFile(name, os.O_WRONLY|flags, 0o600)
 	if err != nil {
 		return nil, err
 	}
-	if err := inherit(f); err != nil {
+	if err := inheritOwner(f); err != nil {
 		_ = f.Close()
 		return nil, err
 	}
 	return f, nil
 }
 
-// inherit gives a new file or directory that root made to the owner of the one that it is in: a command that an administrator
-// runs must not leave anything that the exporter cannot read.
-func inherit(f *os.File) error {
+// inheritOwner changes the owner of f to the owner of its parent directory if the process is
+// running as root. This ensures that commands run by an administrator do not leave files that the
+// exporter cannot read.
+func inheritOwner(f *os.File) error {
 	if os.Geteuid() != 0 {
 		return nil
 	}
@@ -144,14 +148,14 @@ func inherit(f *os.File) error {
 	if owner, ok := dir.Sys().(*syscall.Stat_t); ok && owner.Uid != 0 {
 		err = f.Chown(int(owner.Uid), int(owner.Gid))
 	}
-	if errors.Is(err, syscall.EPERM) { // root without CAP_CHOWN: then nobody else is meant to read it
+	if errors.Is(err, syscall.EPERM) { // root without CAP_CHOWN, in which case no other user is expected to read the file
 		return nil
 	}
 	return err
 }
 
 func (osFS) Open(name string) (File, error) {
-	f, err := os.OpenFile(name, os.O_RDONLY|syscall.O_NONBLOCK, 0) // else a named pipe would block until there is a writer
+	f, err := os.OpenFile(name, os.O_RDONLY|syscall.O_NONBLOCK, 0) // without O_NONBLOCK, opening a named pipe would block
 	if err != nil {
 		return nil, err
 	}
@@ -193,7 +197,8 @@ func (f osFile) Size() (int64, error) {
 
 func notExist(err error) bool { return errors.Is(err, fs.ErrNotExist) }
 
-// Free returns how many bytes the disk of a directory has left for this process.
+// FreeSpace returns the number of bytes available to this process on the file system that contains
+// dir.
 func Free(dir string) (int64, error) {
 	var disk syscall.Statfs_t
 	if err := syscall.Statfs(dir, &disk); err != nil {

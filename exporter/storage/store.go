@@ -14,34 +14,34 @@ import (
 )
 
 const (
-	keep       = 3 // generations
-	lockName   = "lock"
-	tempSuffix = ".tmp"
+	generationsKept = 3
+	lockName        = "lock"
+	tempSuffix      = ".tmp"
 )
 
-// Config says where checkpoints are kept.
+// Config configures a Store.
 type Config struct {
-	Dir      string             // made if it is missing
-	FS       FS                 // nil for the operating system's
+	Dir      string             // created if it does not exist
+	FS       FS                 // defaults to OS
 	Rejected func(*DamageError) // called for each file that Load skips
-	Warn     func(error)        // called for failures that do no harm, such as a file that cannot be removed
+	Warn     func(error)        // called for harmless failures, such as an old file that cannot be removed
 }
 
-// Store is an exporter.Store over one directory, which it locks.
+// Store is an exporter.Store that keeps its files in one locked directory.
 type Store struct {
-	cfg   Config
-	lock  Lock
-	last  uint64       // number of the newest generation, also of one that failed
-	gens  []generation // oldest first
-	trash []string     // files that could not be removed yet
-	shown shownFile
+	cfg       Config
+	lock      Lock
+	last      uint64       // highest generation number used so far, including failed attempts
+	gens      []generation // oldest first
+	trash     []string     // files that could not be removed yet
+	watermark watermarkFile
 }
 
-var _ exporter.Generations = (*Store)(nil)
+var _ exporter.GenerationStore = (*Store)(nil)
 
 type generation struct {
-	path string
-	bad  bool // Load rejected it
+	path    string
+	damaged bool // whether Load rejected the file
 }
 
 // Open locks the directory and lists its generations. The error is ErrLocked when another process holds the lock.
@@ -92,8 +92,9 @@ func (s *Store) scan() error {
 	return nil
 }
 
-// Names sort by generation, not by sequence: after a change to another stream the newer checkpoint may have the lower
-// sequence.
+// fileName returns the name of a checkpoint file. Names sort by generation rather than by sequence
+// number, because a newer checkpoint may have a lower sequence number after a switch to another
+// stream.
 func fileName(generation, seq uint64) string {
 	return fmt.Sprintf("checkpoint-%020d-%020d.snap", generation, seq)
 }
@@ -108,9 +109,10 @@ func parseName(name string) (generation uint64, ok bool) {
 	return generation, err1 == nil && err2 == nil && name == fileName(generation, seq)
 }
 
-// Save writes a new generation. After an error the earlier ones are untouched, and the new one is removed.
+// Save writes a checkpoint as a new generation. If it fails, it removes the new file and leaves the
+// earlier generations untouched.
 func (s *Store) Save(c *exporter.Checkpoint) error {
-	var size counter
+	var size byteCounter
 	if _, err := s.add(c.Seq, func(w io.Writer) error { return encode(io.MultiWriter(w, &size), c) }); err != nil {
 		return fmt.Errorf("save checkpoint: %w", err)
 	}
@@ -118,60 +120,61 @@ func (s *Store) Save(c *exporter.Checkpoint) error {
 	return nil
 }
 
-// counter counts the bytes written to it.
-type counter int64
+// byteCounter counts the bytes written to it.
+type byteCounter int64
 
-func (c *counter) Write(p []byte) (int, error) {
-	*c += counter(len(p))
+func (c *byteCounter) Write(p []byte) (int, error) {
+	*c += byteCounter(len(p))
 	return len(p), nil
 }
 
 func (s *Store) add(seq uint64, fill func(io.Writer) error) (path string, err error) {
-	if err := s.held(); err != nil {
+	if err := s.checkLock(); err != nil {
 		return "", err
 	}
 	if s.last == math.MaxUint64 {
 		return "", fmt.Errorf("no generation after %d", s.last)
 	}
-	s.last++ // also when it fails: a name is never used twice
+	s.last++ // even if the write fails, so that a name is never reused
 	path = filepath.Join(s.cfg.Dir, fileName(s.last, seq))
-	left, err := install(s.cfg.FS, s.cfg.Dir, path, fill)
+	left, err := writeAtomically(s.cfg.FS, s.cfg.Dir, path, fill)
 	s.trash = append(s.trash, left...)
 	if err != nil {
 		return "", err
 	}
 	s.gens = append(s.gens, generation{path: path})
-	s.prune() // not before: until now the older ones were all there was
+	s.prune() // only now is it safe to remove older generations
 	return path, nil
 }
 
-// prune keeps the newest three whole generations, and damaged ones among them for whoever wants to know why.
+// prune removes everything older than the newest three intact generations. Damaged files that are
+// newer than that are kept for diagnosis.
 func (s *Store) prune() {
-	whole := 0
+	intact := 0
 	for i := len(s.gens) - 1; i >= 0; i-- {
-		if whole == keep {
+		if intact == generationsKept {
 			for _, g := range s.gens[:i+1] {
 				s.trash = append(s.trash, g.path)
 			}
 			s.gens = slices.Delete(s.gens, 0, i+1)
 			break
 		}
-		if !s.gens[i].bad {
-			whole++
+		if !s.gens[i].damaged {
+			intact++
 		}
 	}
 	s.sweep()
 }
 
-// Forget durably removes all generations but the newest that Load or Save found whole. An error names the first file that
-// is still there.
-func (s *Store) Forget() error {
-	if err := s.held(); err != nil {
+// RemoveOlder durably removes all generations except the newest that Load has not rejected. If any
+// file cannot be removed, the error names the first such file.
+func (s *Store) RemoveOlder() error {
+	if err := s.checkLock(); err != nil {
 		return fmt.Errorf("storage: %w", err)
 	}
 	kept := -1
 	for i, g := range s.gens {
-		if !g.bad {
+		if !g.damaged {
 			kept = i
 		}
 	}
@@ -202,8 +205,8 @@ func (s *Store) sweep() {
 
 var errClosed = errors.New("the storage is closed")
 
-// held returns an error unless this process still holds the lock.
-func (s *Store) held() error {
+// checkLock returns an error unless this process still holds the lock.
+func (s *Store) checkLock() error {
 	if s.lock == nil {
 		return errClosed
 	}
@@ -217,7 +220,7 @@ func (s *Store) Close() error {
 	}
 	lock := s.lock
 	s.lock = nil
-	if err := errors.Join(s.shown.close(), lock.Close()); err != nil {
+	if err := errors.Join(s.watermark.close(), lock.Close()); err != nil {
 		return fmt.Errorf("storage: %w", err)
 	}
 	return nil

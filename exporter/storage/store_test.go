@@ -49,13 +49,13 @@ func pattern(n uint64, size int) []byte {
 	return b[:size]
 }
 
-// same fails unless what was loaded is byte for byte what was saved.
-func same(t testing.TB, got, want *exporter.Checkpoint) {
+// requireSame fails unless what was loaded is byte for byte what was saved.
+func requireSame(t testing.TB, got, want *exporter.Checkpoint) {
 	t.Helper()
-	require.NoError(t, differ(got, want))
+	require.NoError(t, compareCheckpoints(got, want))
 }
 
-func differ(got, want *exporter.Checkpoint) error {
+func compareCheckpoints(got, want *exporter.Checkpoint) error {
 	if !reflect.DeepEqual(got.Position, want.Position) || got.Fingerprint != want.Fingerprint || got.KeyID != want.KeyID ||
 		!slices.Equal(got.History, want.History) || got.Gate != want.Gate || got.Lost != want.Lost {
 		return fmt.Errorf("loaded %+v, want %+v", got.Position, want.Position)
@@ -96,7 +96,7 @@ func TestRoundTrip(t *testing.T) {
 		save(t, s, c)
 		got, err := s.Load()
 		require.NoError(t, err)
-		same(t, got, c)
+		requireSame(t, got, c)
 		paths, err := storage.List(dir)
 		require.False(t, err != nil || len(paths) != min(i+1, 3), "%v, %v", paths, err)
 		if info, err := os.Stat(paths[0]); err != nil || c.Size != info.Size() || got.Size != info.Size() {
@@ -117,5 +117,5 @@ func TestRoundTrip(t *testing.T) {
 	require.Error(t, s.Save(zero), "a closed store saves")
 	got, err := open(t, dir).Load()
 	require.NoError(t, err)
-	same(t, got, checkpoint(6, 10))
+	requireSame(t, got, checkpoint(6, 10))
 }

@@ -12,38 +12,39 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// The position of the last page is one sector that is overwritten in place and never synced: it must
-// survive the end of the process, not that of the machine, and it is written for each page. All numbers are little-endian:
+// The scrape watermark is stored in a single disk sector that is overwritten in place. It is never synced, because it is written for
+// every scrape and only has to survive a process crash, not a power failure. All numbers are little-endian.
 //
 //	magic     8 bytes
 //	version   4 bytes
-//	length    4 bytes, of the name
+//	length    4 bytes, the length of the stream name
 //	sequence  8 bytes
 //	epoch     8 bytes
-//	created   8 bytes, seconds of Unix time, and 4 bytes, nanoseconds
-//	name      of the stream, 255 bytes at most as servers have it; then zeros
-//	count     8 bytes, of the messages applied; 0 in marks of earlier releases
-//	checksum  4 bytes, CRC32C of everything before
+//	created   8 bytes of Unix seconds and 4 bytes of nanoseconds
+//	name      the stream name, which NATS limits to 255 bytes, padded with zeros
+//	count     8 bytes, the number of messages applied; 0 if written by an earlier release
+//	checksum  4 bytes, CRC32C of everything before it
 const (
-	shownName    = "shown"
-	shownMagic   = "BOTXMARK"
-	shownVersion = 1
-	shownSize    = 512
-	shownStart   = len(shownMagic) + 4 + 4 + 8 + 8 + 8 + 4 // of the name
-	shownEnd     = shownSize - crcSize - 8                 // of the name and the zeros
+	watermarkName    = "shown"
+	watermarkMagic   = "BOTXMARK"
+	watermarkVersion = 1
+	watermarkSize    = 512
+	streamNameStart  = len(watermarkMagic) + 4 + 4 + 8 + 8 + 8 + 4 // offset of the stream name
+	streamNameEnd    = watermarkSize - crcSize - 8                 // end of the stream name's padding
 )
 
-// shownFile holds it. It stays open.
-type shownFile struct {
+// watermarkFile is the file that holds the scrape watermark. It stays open between writes.
+type watermarkFile struct {
 	mu     sync.Mutex
-	slot   Slot // nil until it is written
+	slot   Slot // nil until the first write
 	closed bool
 }
 
-// Shown returns the position that was set last, without subjects and what identifies the message, the zero Position when there
-// is none, and a *DamageError when it cannot be read.
+// Watermark returns the last position passed to SetWatermark, without its subjects, time and hash.
+// It returns a zero Position if there is no watermark, and a *DamageError if the watermark cannot
+// be read.
 func (s *Store) Shown() (stream.Position, error) {
-	path := filepath.Join(s.cfg.Dir, shownName)
+	path := filepath.Join(s.cfg.Dir, watermarkName)
 	f, size, err := open(s.cfg.FS, path)
 	if notExist(err) {
 		return stream.Position{}, nil
@@ -52,34 +53,34 @@ func (s *Store) Shown() (stream.Position, error) {
 		return stream.Position{}, err
 	}
 	defer func() { _ = f.Close() }()
-	if size != shownSize {
+	if size != watermarkSize {
 		return stream.Position{}, withPath(path, damage(Truncated, "it has %d bytes", size))
 	}
-	b, err := readAt(f, 0, shownSize)
+	b, err := readAt(f, 0, watermarkSize)
 	if err != nil {
 		return stream.Position{}, withPath(path, err)
 	}
-	m, err := decodeShown(b)
+	m, err := decodeWatermark(b)
 	return m, withPath(path, err)
 }
 
-// SetShown replaces that position. It may run concurrently with all other methods.
+// SetWatermark replaces the scrape watermark. It may run concurrently with all other methods.
 func (s *Store) SetShown(at stream.Position) error {
-	s.shown.mu.Lock()
-	defer s.shown.mu.Unlock()
-	if s.shown.closed {
+	s.watermark.mu.Lock()
+	defer s.watermark.mu.Unlock()
+	if s.watermark.closed {
 		return errClosed
 	}
-	if s.shown.slot == nil {
-		slot, err := s.cfg.FS.Update(filepath.Join(s.cfg.Dir, shownName))
+	if s.watermark.slot == nil {
+		slot, err := s.cfg.FS.Update(filepath.Join(s.cfg.Dir, watermarkName))
 		if err != nil {
 			return fmt.Errorf("store position of the last scrape: %w", err)
 		}
-		s.shown.slot = slot
+		s.watermark.slot = slot
 	}
-	b, err := encodeShown(at)
+	b, err := encodeWatermark(at)
 	if err == nil {
-		_, err = s.shown.slot.WriteAt(b, 0)
+		_, err = s.watermark.slot.WriteAt(b, 0)
 	}
 	if err != nil {
 		return fmt.Errorf("store position of the last scrape: %w", err)
@@ -87,7 +88,7 @@ func (s *Store) SetShown(at stream.Position) error {
 	return nil
 }
 
-func (f *shownFile) close() error {
+func (f *watermarkFile) close() error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.closed = true
@@ -97,36 +98,36 @@ func (f *shownFile) close() error {
 	return f.slot.Close()
 }
 
-func encodeShown(at stream.Position) ([]byte, error) {
-	if len(at.Stream) > shownEnd-shownStart {
+func encodeWatermark(at stream.Position) ([]byte, error) {
+	if len(at.Stream) > streamNameEnd-streamNameStart {
 		return nil, errors.New("name of the stream is too long")
 	}
-	b := append(make([]byte, 0, shownSize), shownMagic...)
-	b = binary.LittleEndian.AppendUint32(b, shownVersion)
+	b := append(make([]byte, 0, watermarkSize), watermarkMagic...)
+	b = binary.LittleEndian.AppendUint32(b, watermarkVersion)
 	b = binary.LittleEndian.AppendUint32(b, uint32(len(at.Stream)))
 	b = binary.LittleEndian.AppendUint64(b, at.Seq)
 	b = binary.LittleEndian.AppendUint64(b, at.Epoch)
 	b = binary.LittleEndian.AppendUint64(b, uint64(at.Created.Unix()))
 	b = binary.LittleEndian.AppendUint32(b, uint32(at.Created.Nanosecond()))
 	b = append(b, at.Stream...)
-	b = binary.LittleEndian.AppendUint64(b[:shownEnd], at.Count)
+	b = binary.LittleEndian.AppendUint64(b[:streamNameEnd], at.Count)
 	return appendCRC(b, 0), nil
 }
 
-func decodeShown(b []byte) (stream.Position, error) {
+func decodeWatermark(b []byte) (stream.Position, error) {
 	n := binary.LittleEndian.Uint32(b[12:])
 	switch {
-	case string(b[:len(shownMagic)]) != shownMagic:
+	case string(b[:len(watermarkMagic)]) != watermarkMagic:
 		return stream.Position{}, damage(Magic, "it does not start as such a file")
-	case crc32.Checksum(b[:shownSize-crcSize], castagnoli) != binary.LittleEndian.Uint32(b[shownSize-crcSize:]):
+	case crc32.Checksum(b[:watermarkSize-crcSize], castagnoli) != binary.LittleEndian.Uint32(b[watermarkSize-crcSize:]):
 		return stream.Position{}, damage(Checksum, "position of the last scrape")
-	case binary.LittleEndian.Uint32(b[8:]) != shownVersion || int64(n) > int64(shownEnd-shownStart):
+	case binary.LittleEndian.Uint32(b[8:]) != watermarkVersion || int64(n) > int64(streamNameEnd-streamNameStart):
 		return stream.Position{}, damage(Malformed, "position of another version")
 	}
 	return stream.Position{
-		Stream:  string(b[shownStart : shownStart+int(n)]),
+		Stream:  string(b[streamNameStart : streamNameStart+int(n)]),
 		Created: time.Unix(int64(binary.LittleEndian.Uint64(b[32:])), int64(binary.LittleEndian.Uint32(b[40:]))).UTC(),
 		Epoch:   binary.LittleEndian.Uint64(b[24:]),
-		Applied: stream.Applied{Seq: binary.LittleEndian.Uint64(b[16:]), Count: binary.LittleEndian.Uint64(b[shownEnd:])},
+		Applied: stream.Applied{Seq: binary.LittleEndian.Uint64(b[16:]), Count: binary.LittleEndian.Uint64(b[streamNameEnd:])},
 	}, nil
 }

@@ -6,35 +6,39 @@ import (
 	"github.com/cespare/xxhash/v2"
 )
 
-// Position is a place in a stream: right after the last message applied. Each checkpoint has the one that led to its state.
+// Position is the point in a stream right after the last applied message. Each checkpoint stores
+// the position that its state corresponds to.
 type Position struct {
-	Stream   string    // name
-	Created  time.Time // when the stream was created: a later stream of the same name is another one
-	Subjects []string  // filter as configured; empty for the whole stream
-	Epoch    uint64    // how often the state continued with another stream, or with one that had lost its tail
-	Applied            // the last message; Seq is 0 before the first, and later than it where the stream has a gap at its end
+	Stream   string    // stream name
+	Created  time.Time // creation time, which distinguishes a recreated stream from the original
+	Subjects []string  // configured subject filter; empty for the whole stream
+	Epoch    uint64    // incremented whenever the engine switches streams or resumes after a lost tail
+	Applied            // the last message; Seq is 0 if there is none, and is higher than its sequence number after a trailing gap
 }
 
-// SameStream reports whether both are in the same history of the same stream, so that their sequences compare.
+// SameStream reports whether both positions are in the same epoch of the same stream, so that their
+// sequence numbers are comparable.
 func (p Position) SameStream(other Position) bool {
 	return p.Stream == other.Stream && p.Created.Equal(other.Created) && p.Epoch == other.Epoch
 }
 
-// Applied identifies a message that was applied: a broker that lost its tail gives the same sequences to other messages.
+// Applied identifies a message that was applied. The sequence number alone is not enough, because a
+// broker that has lost its tail reuses sequence numbers for other messages.
 type Applied struct {
-	Seq   uint64 // in the stream
-	Count uint64 // messages applied up to and including it; strictly increasing, may skip numbers
-	Time  int64  // when it was stored, Unix nanoseconds
-	Hash  uint64 // xxHash of the payload; 0 in format 1 of checkpoints, which has none that could be compared
+	Seq   uint64 // stream sequence number
+	Count uint64 // messages applied up to and including this message; strictly increasing, but may skip values
+	Time  int64  // when the broker stored the message, in Unix nanoseconds
+	Hash  uint64 // xxHash of the payload; 0 if loaded from checkpoint format 1, which has no comparable hash
 }
 
-// NewApplied returns what identifies a message. It runs for every message. The hash is no security measure and the stored
-// time alone identifies nearly all messages, so a fast hash will do: it adds no measurable time to the fold.
+// NewApplied returns the identity of a message. It is called for every message, so it uses a fast
+// hash that adds no measurable processing time. That is sufficient because the hash is not a
+// security measure, and the stored time alone identifies nearly all messages.
 func NewApplied(m *Message, count uint64) Applied {
 	return Applied{m.Seq, count, m.Time, xxhash.Sum64(m.Data)}
 }
 
-// Is reports whether a message that the stream holds under the same sequence is this one.
+// Is reports whether m, which must have the same sequence number, is the message that a identifies.
 func (a Applied) Is(m *Message) bool {
 	return a.Time == m.Time && (a.Hash == 0 || a.Hash == xxhash.Sum64(m.Data))
 }

@@ -1,4 +1,8 @@
-// Package stream defines the messages, positions and source interface that the engine, the checkpoints and NATS share.
+// Package stream defines the types that the engine, the checkpoint storage and the NATS source
+// share. It lets the engine read a stream without depending on NATS.
+//
+// Sequence numbers alone do not identify messages, because a stream can be recreated or lose its
+// tail. Two positions are therefore comparable only if [Position.SameStream] is true.
 package stream
 
 import (
@@ -7,75 +11,83 @@ import (
 	"time"
 )
 
-// Message is one stored message of the stream. The receiver owns its header and data.
+// Message is a message stored in the stream. The caller that receives it owns its header and data.
 type Message struct {
-	Seq     uint64 // stream sequence
-	Subject string // on which it was published
-	Time    int64  // when the server stored it, Unix nanoseconds
+	Seq     uint64 // stream sequence number
+	Subject string
+	Time    int64 // when the server stored the message, in Unix nanoseconds
 	Header  map[string][]string
 	Data    []byte
-	Skip    bool // not an event but a marker of the server: only the position moves
+	Skip    bool // the message is a server marker rather than an event, so it only advances the position
 }
 
 // Info describes the stream when the source was opened or checked.
 type Info struct {
 	Name     string
 	Created  time.Time
-	First    uint64   // sequence of the first message in the stream
-	Last     uint64   // sequence of the last message; First-1 when the stream is empty
-	Pending  uint64   // messages after the position that match the filter; an upper bound from Check
-	Filter   []string // as configured; kept in the Position
-	Subjects []string // filter in force; empty when the whole stream is read, so that every gap is a loss
-	Replicas int      // servers that hold the stream
+	First    uint64   // sequence number of the first message in the stream
+	Last     uint64   // sequence number of the last message; First-1 if the stream is empty
+	Pending  uint64   // messages after the position that match the filter; Check returns only an upper bound
+	Filter   []string // the configured filter, which is saved in Position.Subjects
+	Subjects []string // the effective filter; empty if the whole stream is read, in which case every gap is a loss
+	Replicas int      // number of servers that store the stream
 
-	// Gone means that the message of the position could not be compared: it was deleted, or dropped by the stream's limits.
+	// AnchorGone is true if the message at the position could not be verified, because it was
+	// deleted or dropped by the stream's limits.
 	Gone bool
 }
 
-// Batch is a run of messages in stream order.
+// Batch is a list of messages in stream order.
 type Batch struct {
 	Messages []Message
-	Pending  uint64 // messages after the last one, according to the server
+	Pending  uint64 // number of messages after this batch, according to the server
 }
 
-// Source is a stream to read from. One goroutine calls Open, Next and Close. While the source is open, another may call Check
-// and Ahead, one at a time, and has ended before Open is called again.
+// Source is a stream to read from. Open, Next and Close must not be called concurrently. While the
+// source is open, another goroutine may call Check and Peek, one at a time, but it must finish
+// before Open is called again.
 type Source interface {
-	// Open verifies that the stream is the one of the position and still holds everything applied. Next then
-	// starts after the position. A zero position means any stream, from its first message. The error is a *Mismatch if
-	// it is another stream, and ErrNoStream if there is none. Open may be called again after any error.
+	// Open verifies that the stream matches the position and has not lost any applied messages.
+	// Next then starts after the position. A zero position accepts any stream and starts at its
+	// first message. Open returns a *Mismatch if the stream does not match, and ErrNoStream if it
+	// does not exist. It may be called again after any error.
 	Open(ctx context.Context, at Position) (Info, error)
-	// Next returns the next messages: at least one, and as many as are at hand. It returns the context's error when the
-	// context ends. After any other error the source must be opened again.
+	// Next blocks until at least one message is available, and returns the available messages. If
+	// ctx is canceled, it returns the context's error. After any other error, the source must be
+	// reopened.
 	Next(ctx context.Context) (Batch, error)
-	// Check compares the stream with the position, as Open does, while Next waits.
+	// Check verifies the stream against the position as Open does, but may be called while Next is
+	// blocked.
 	Check(ctx context.Context, at Position) (Info, error)
-	// Ahead returns the first message to read after the position, or nil if there is none, and the bounds of the stream
-	// from just before. It asks the stream leader, because a consumer knows only what its server has, which may be
-	// behind. The error is a *Mismatch if the stream was created at another time, unless the position has none. The
-	// rest of the position need not match the stream.
+	// Peek returns the first message to read after the position, or nil if there is none. It also
+	// returns the stream's bounds as they were just before the lookup. It queries the stream
+	// leader, because the consumer's server may be lagging. It returns a *Mismatch if at.Created is
+	// set and differs from the stream's creation time. The other fields of the position need not
+	// match the stream.
 	Ahead(ctx context.Context, at Position) (*Message, Info, error)
 	// Close releases the consumer. It waits only briefly for the server.
 	Close() error
 }
 
-// Advice names a setting of the stream or broker that puts messages at risk, or keeps them from being counted.
+// Advice describes a stream or broker setting that puts messages at risk or prevents them from
+// being counted.
 type Advice struct {
-	Setting string // as the server calls it; one of a small closed set
-	Reason  string // for a person
+	Setting string // the server's name for the setting, from a small fixed set
+	Reason  string // human-readable explanation
 }
 
-// AdviceSubjects is the setting of an Advice that the stream holds nothing under the subjects that are read.
+// AdviceSubjects is the Advice.Setting that is reported if the stream has no messages on the
+// subjects being read.
 const AdviceSubjects = "subjects"
 
-// ErrNoStream says that the broker has no stream of that name.
+// ErrNoStream means that the broker has no stream with the configured name.
 var ErrNoStream = fmt.Errorf("stream does not exist")
 
-// Mismatch says that the stream is not the one that the state was made from.
+// Mismatch is the error returned when the stream does not match the checkpoint.
 type Mismatch struct {
 	Field string // created, last_sequence, anchor or subjects
-	Want  string // what the checkpoint says
-	Have  string // what the stream says
+	Want  string // the value in the checkpoint
+	Have  string // the value in the stream
 }
 
 func (m *Mismatch) Error() string {

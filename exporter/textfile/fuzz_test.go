@@ -14,8 +14,8 @@ import (
 func FuzzNewReader(f *testing.F) {
 	for _, text := range []string{"{}\n", "\xff\xfe{\x00}\x00", "\xfe\xff\x00{\x00", "PK\x03\x04", "\x00\x00{}"} {
 		f.Add([]byte(text))
-		for _, by := range []func(io.Writer) io.WriteCloser{byGzip, byZstd} {
-			f.Add([]byte(compressed(f, text, by)))
+		for _, newWriter := range []func(io.Writer) io.WriteCloser{gzipWriter, zstdWriter} {
+			f.Add([]byte(compressed(f, text, newWriter)))
 		}
 	}
 	read := func(file string) (text []byte, err error) {
@@ -29,12 +29,12 @@ func FuzzNewReader(f *testing.F) {
 		defer watchdog.Watch(file)()
 		_, _ = Secret(strings.NewReader(string(file)))
 		want, err := read(string(file))
-		if strings.HasPrefix(string(file), gzipped) || strings.HasPrefix(string(file), zstded) {
+		if strings.HasPrefix(string(file), gzipMagic) || strings.HasPrefix(string(file), zstdMagic) {
 			return
 		}
-		for _, by := range []func(io.Writer) io.WriteCloser{byGzip, byZstd} {
-			got, wrong := read(compressed(t, string(file), by))
-			require.Equal(t, err, wrong)
+		for _, newWriter := range []func(io.Writer) io.WriteCloser{gzipWriter, zstdWriter} {
+			got, gotErr := read(compressed(t, string(file), newWriter))
+			require.Equal(t, err, gotErr)
 			require.Equal(t, want, got)
 		}
 	})

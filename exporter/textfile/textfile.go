@@ -1,4 +1,6 @@
-// Package textfile reads text as people save it: with a byte-order mark, in UTF-16, or compressed.
+// Package textfile reads text files that may have a byte-order mark, be encoded in UTF-16, or be
+// compressed with gzip or zstd. XX.
+// Format detection must not wait for more input than it needs, because the input may be a pipe.
 package textfile
 
 import (
@@ -16,28 +18,30 @@ import (
 )
 
 const (
-	gzipped = "\x1f\x8b"
-	zstded  = "\x28\xb5\x2f\xfd"
+	gzipMagic = "\x1f\x8b"
+	zstdMagic = "\x28\xb5\x2f\xfd"
 )
 
-// others are formats that people take for text, by how they begin.
-var others = [][2]string{
-	{gzipped, "compressed twice"}, {zstded, "compressed twice"}, {"\xfd7zXZ", "compressed by xz"}, {"BZh91AY&SY", "compressed by bzip2"},
+// unsupportedFormats lists the leading bytes and descriptions of formats that users might mistake
+// for supported input.
+var unsupportedFormats = [][2]string{
+	{gzipMagic, "compressed twice"}, {zstdMagic, "compressed twice"}, {"\xfd7zXZ", "compressed by xz"}, {"BZh91AY&SY", "compressed by bzip2"},
 	{"PK\x03\x04", "a zip archive"}, {"{\x00", "UTF-16 without a byte-order mark"}, {"\x00{\x00", "UTF-16 without a byte-order mark"},
 }
 
-// NewReader returns the text of a file as UTF-8. It unpacks what gzip or zstd compressed. For a file that holds no text, the
-// error says what it is. A byte-order mark is left out; joined files have more of them, which are Invisible.
+// NewReader returns a reader for the contents of file as UTF-8, and decompresses gzip and zstd. If
+// the file is not text, the error names its format. A leading byte-order mark is removed.
+// Concatenated files may contain further byte-order marks, which callers can trim with [Invisible].
 func NewReader(file io.Reader) (io.Reader, error) { return NewLimitedReader(file, zstd.MaxWindowSize) }
 
-// NewLimitedReader is NewReader for what strangers send: a few bytes of zstd may ask for half a gigabyte of memory, and get no more
-// than so many bytes.
-func NewLimitedReader(file io.Reader, memory uint64) (io.Reader, error) {
-	file, err := unpack(file, memory)
+// NewLimitedReader is like NewReader, but limits the zstd window to maxWindow bytes. Use it for
+// untrusted input, because a few bytes of zstd can otherwise demand half a gigabyte of memory.
+func NewLimitedReader(file io.Reader, maxWindow uint64) (io.Reader, error) {
+	file, err := decompress(file, maxWindow)
 	if err != nil {
 		return nil, err
 	}
-	in := bufio.NewReaderSize(decode(file), bufferSize)
+	in := bufio.NewReaderSize(decodeUTF16(file), bufferSize)
 	if _, err := in.Peek(1); err != nil && !errors.Is(err, io.EOF) {
 		return nil, err
 	}
@@ -46,16 +50,16 @@ func NewLimitedReader(file io.Reader, memory uint64) (io.Reader, error) {
 			_, _ = in.Discard(len(mark))
 		}
 	}
-	first, _ := in.Peek(in.Buffered()) // no more: a pipe would wait
-	for _, f := range others {
+	first, _ := in.Peek(in.Buffered()) // peek only at buffered bytes, because reading more from a pipe could block
+	for _, f := range unsupportedFormats {
 		if bytes.HasPrefix(first, []byte(f[0])) {
-			return nil, notText(f[1])
+			return nil, unsupportedFormatError(f[1])
 		}
 	}
-	// A log that was emptied while its writer went on begins with zeros.
+	// A log file starts with zero bytes if it was truncated while its writer kept writing.
 	beforeJSON, _, _ := bytes.Cut(bytes.TrimLeft(first, "\x00"), []byte("{"))
 	if bytes.ContainsFunc(beforeJSON, func(r rune) bool { return r < '\t' }) {
-		return nil, notText("not text")
+		return nil, unsupportedFormatError("not text")
 	}
 	return in, nil
 }
@@ -65,29 +69,30 @@ const (
 	byteOrderMark = "\uFEFF"
 )
 
-// Unpack returns what a file holds that gzip or zstd may have compressed.
-func Unpack(file io.Reader) (io.Reader, error) { return unpack(file, zstd.MaxWindowSize) }
+// Decompress returns a reader that decompresses file if it is compressed with gzip or zstd, and
+// otherwise returns its contents unchanged.
+func Unpack(file io.Reader) (io.Reader, error) { return decompress(file, zstd.MaxWindowSize) }
 
-func unpack(file io.Reader, memory uint64) (io.Reader, error) {
+func decompress(file io.Reader, maxWindow uint64) (io.Reader, error) {
 	in := bufio.NewReaderSize(file, bufferSize)
-	first, err := in.Peek(len(zstded)) // a shorter file is judged by what there is
+	first, err := in.Peek(len(zstdMagic)) // a shorter file returns fewer bytes and io.EOF
 	switch {
-	case bytes.HasPrefix(first, []byte(gzipped)):
+	case bytes.HasPrefix(first, []byte(gzipMagic)):
 		return gzip.NewReader(in)
-	case string(first) == zstded:
-		return zstd.NewReader(in, zstd.WithDecoderMaxWindow(memory), zstd.WithDecoderConcurrency(1)) // which starts no goroutine
+	case string(first) == zstdMagic:
+		return zstd.NewReader(in, zstd.WithDecoderMaxWindow(maxWindow), zstd.WithDecoderConcurrency(1)) // starts no goroutines
 	case err != nil && !errors.Is(err, io.EOF):
 		return nil, err
 	}
 	return in, nil
 }
 
-func notText(what string) error {
+func unsupportedFormatError(what string) error {
 	return fmt.Errorf("it is %s; give it as UTF-8 text, plain or compressed by gzip or zstd", what)
 }
 
-// decode turns UTF-16 into UTF-8.
-func decode(file io.Reader) io.Reader {
+// decodeUTF16 converts the input to UTF-8 if it starts with a UTF-16 byte-order mark.
+func decodeUTF16(file io.Reader) io.Reader {
 	in := bufio.NewReaderSize(file, bufferSize)
 	if mark, _ := in.Peek(2); string(mark) == "\xff\xfe" || string(mark) == "\xfe\xff" {
 		return encoding.UTF16(encoding.LittleEndian, encoding.ExpectBOM).NewDecoder().Reader(in)
@@ -107,16 +112,17 @@ func ReadAll(path string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return io.ReadAll(decode(unpacked))
+	return io.ReadAll(decodeUTF16(unpacked))
 }
 
-// Secret returns the password, token, key or certificate that a file holds, without what is Invisible around it.
+// Secret reads a password, token, key or certificate, and trims leading and trailing [Invisible]
+// characters.
 func Secret(file io.Reader) ([]byte, error) {
-	text, err := io.ReadAll(decode(file))
+	text, err := io.ReadAll(decodeUTF16(file))
 	return bytes.TrimFunc(text, Invisible), err
 }
 
-// ReadSecret returns the Secret in the file of a path.
+// ReadSecret is like [Secret], but reads the file at path.
 func ReadSecret(path string) ([]byte, error) {
 	f, err := os.Open(path)
 	if err != nil {
@@ -126,5 +132,6 @@ func ReadSecret(path string) ([]byte, error) {
 	return Secret(f)
 }
 
-// Invisible reports whether nobody sees a character at the end of a line: blanks, line ends, controls and marks.
+// Invisible reports whether r is whitespace, a control character, or a format character such as a
+// byte-order mark.
 func Invisible(r rune) bool { return unicode.In(r, unicode.White_Space, unicode.Cc, unicode.Cf) }

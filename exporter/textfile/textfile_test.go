@@ -21,19 +21,19 @@ func utf16(t *testing.T, text string, order unicode.Endianness, mark unicode.BOM
 	return text
 }
 
-func compressed(t testing.TB, text string, by func(io.Writer) io.WriteCloser) string {
+func compressed(t testing.TB, text string, newWriter func(io.Writer) io.WriteCloser) string {
 	t.Helper()
 	var b bytes.Buffer
-	w := by(&b)
+	w := newWriter(&b)
 	_, err := io.WriteString(w, text)
 	require.NoError(t, err)
 	require.NoError(t, w.Close())
 	return b.String()
 }
 
-func byGzip(w io.Writer) io.WriteCloser { return gzip.NewWriter(w) }
+func gzipWriter(w io.Writer) io.WriteCloser { return gzip.NewWriter(w) }
 
-func byZstd(w io.Writer) io.WriteCloser {
+func zstdWriter(w io.Writer) io.WriteCloser {
 	z, err := zstd.NewWriter(w)
 	if err != nil {
 		panic(err)
@@ -41,13 +41,13 @@ func byZstd(w io.Writer) io.WriteCloser {
 	return z
 }
 
-func TestForms(t *testing.T) {
+func TestSupportedEncodingsAreDecoded(t *testing.T) {
 	text := strings.Repeat(`{"user":"Zoë 👩‍🔬"}`+"\n", 10_000)
 	little := utf16(t, text, unicode.LittleEndian, unicode.UseBOM)
 	for name, file := range map[string]string{
 		"plain": text, "little endian": little, "big endian": utf16(t, text, unicode.BigEndian, unicode.UseBOM),
-		"gzip": compressed(t, text, byGzip), "gzip in parts": compressed(t, text[:50], byGzip) + compressed(t, text[50:], byGzip),
-		"zstd": compressed(t, text, byZstd), "both": compressed(t, little, byGzip),
+		"gzip": compressed(t, text, gzipWriter), "gzip in parts": compressed(t, text[:50], gzipWriter) + compressed(t, text[50:], gzipWriter),
+		"zstd": compressed(t, text, zstdWriter), "both": compressed(t, little, gzipWriter),
 	} {
 		in, err := NewReader(strings.NewReader(file))
 		require.NoError(t, err, name)
@@ -64,24 +64,24 @@ func TestForms(t *testing.T) {
 	}
 }
 
-func TestOtherFormats(t *testing.T) {
-	for file, says := range map[string]string{
+func TestUnsupportedFormatsAreNamedInError(t *testing.T) {
+	for file, wantErr := range map[string]string{
 		"\xfd7zXZ\x00\x00\x04":  "compressed by xz",
 		"BZh91AY&SY\x00":        "compressed by bzip2",
 		"PK\x03\x04\x14":        "a zip archive",
 		"events.ndjson\x00\x00": "not text", // tar
 		utf16(t, "{}", unicode.LittleEndian, unicode.IgnoreBOM):     "UTF-16 without a byte-order mark",
 		utf16(t, "{}", unicode.BigEndian, unicode.IgnoreBOM):        "UTF-16 without a byte-order mark",
-		compressed(t, compressed(t, "{}", byZstd), byGzip):          "compressed twice",
-		compressed(t, strings.Repeat("text", 100), byGzip)[:10]:     "EOF",
+		compressed(t, compressed(t, "{}", zstdWriter), gzipWriter):  "compressed twice",
+		compressed(t, strings.Repeat("text", 100), gzipWriter)[:10]: "EOF",
 		"\x1f\x8b nonsense that begins as what gzip has compressed": "gzip: invalid header",
 	} {
 		_, err := NewReader(strings.NewReader(file))
-		require.ErrorContains(t, err, says, "%q", file)
+		require.ErrorContains(t, err, wantErr, "%q", file)
 	}
 }
 
-func TestSecret(t *testing.T) {
+func TestSecretIsTrimmed(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "secret")
 	for _, text := range []string{"s3 crét", "s3 crét\r\n", "\uFEFFs3 crét\n", "\n s3 crét \n\n", utf16(t, "s3 crét\r\n", unicode.LittleEndian, unicode.UseBOM)} {
 		require.NoError(t, os.WriteFile(path, []byte(text), 0o600))
@@ -94,7 +94,7 @@ func TestSecret(t *testing.T) {
 }
 
 // What strangers send gets no more memory than it may have, whatever it asks for.
-func TestLimitedReader(t *testing.T) {
+func TestLimitedReaderCapsZstdWindow(t *testing.T) {
 	text := strings.Repeat("0123456789", 100_000)
 	greedy := compressed(t, text, func(w io.Writer) io.WriteCloser {
 		z, err := zstd.NewWriter(w, zstd.WithWindowSize(8<<20))
