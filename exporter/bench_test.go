@@ -14,7 +14,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// simulatedMessages makes up messages as the broker would deliver them.
+// simulatedMessages returns n simulated events as the broker would deliver them.
 func simulatedMessages(n int) []stream.Message {
 	sim := simulate.New(simulate.Config{Seed: 1, Start: time.Unix(1_800_000_000, 0)})
 	list := make([]stream.Message, n)
@@ -25,7 +25,7 @@ func simulatedMessages(n int) []stream.Message {
 	return list
 }
 
-// sliceSource is a stream whose messages are at hand.
+// sliceSource is a source that delivers messages from a slice without waiting.
 type sliceSource struct {
 	stream.Source
 	remaining []stream.Message
@@ -48,7 +48,7 @@ func (m *sliceSource) Next(context.Context) (b stream.Batch, err error) {
 	return b, nil
 }
 
-// BenchmarkCatchUp is how fast an exporter counts that does not wait for messages.
+// BenchmarkCatchUp measures the engine's throughput when it never has to wait for messages.
 func BenchmarkCatchUp(b *testing.B) {
 	messages := simulatedMessages(300_000)
 	for b.Loop() {

@@ -121,7 +121,8 @@ func (c *checkpointer) save() error {
 	c.writing.Lock()
 	defer c.writing.Unlock()
 	checkedAt := time.Now()
-	if at := c.engine.Position(); at.Created.IsZero() || c.exists && c.seq.Load() == at.Seq && c.epoch == at.Epoch && !c.engine.hasUnsavedSettings() {
+	at := c.engine.Position()
+	if at.Created.IsZero() || c.exists && c.seq.Load() == at.Seq && c.epoch == at.Epoch && !c.engine.hasUnsavedSettings() {
 		c.savedAt.Store(&checkedAt)
 		return nil
 	}

@@ -20,14 +20,15 @@ import (
 
 func frequentCheckpoints(c *config.Config) { c.CheckpointInterval = 3 * time.Millisecond }
 
-// Checkpoints are made on time, after so many messages, after catching up and at the end, and not when nothing changed.
+// Checkpoints are written periodically, after a number of messages, after catching up and at
+// shutdown, but not if nothing has changed.
 func TestCheckpointTriggers(t *testing.T) {
 	all, store := simulatedMessages(5000), &memoryStore{}
 	b := newBroker(all[:1000])
 	r := run(t, testConfig(func(c *config.Config) { c.CheckpointMessages = 1500 }), b, store)
 	saved := func(least uint64) {
 		t.Helper()
-		r.waitFor("checkpoint is there", func() bool { return store.newest().Seq >= least })
+		r.waitFor("a checkpoint is saved", func() bool { return store.newest().Seq >= least })
 	}
 	saved(1000) // caught up
 	b.publish(all[1000:2000]...)
@@ -45,18 +46,18 @@ func TestCheckpointTriggers(t *testing.T) {
 	tries := store.attempts()
 	r = run(t, testConfig(frequentCheckpoints), b, store)
 	r.waitLive(5000)
-	require.Contains(t, r.checkpointer.savedAt.Load().String(), " m=", "without the monotonic clock, the age jumps when somebody sets the clock")
+	require.Contains(t, r.checkpointer.savedAt.Load().String(), " m=", "without a monotonic reading, the age jumps when the system clock changes")
 	age, size := r.value(self.CheckpointAge), r.value(self.CheckpointSize)
-	r.waitFor("age is that of the last look", func() bool { a := r.value(self.CheckpointAge); ok := a < age; age = a; return ok })
+	r.waitFor("the age is reset although nothing is saved", func() bool { a := r.value(self.CheckpointAge); ok := a < age; age = a; return ok })
 	require.NoError(t, r.close())
 	require.Equal(t, tries, store.attempts(), "nothing changed")
-	require.EqualValues(t, store.newest().Size, size, "of the checkpoint that was restored")
+	require.EqualValues(t, store.newest().Size, size, "size of the restored checkpoint")
 	b.publish(stream.Message{Seq: 5001, Time: all[4999].Time, Data: []byte("{")})
 	r = run(t, testConfig(frequentCheckpoints), b, store)
 	saved(5001)
 }
 
-// Three failures in a row are a reason to restart the process, unless a restart cannot cure them.
+// Three consecutive failures make the engine unhealthy, unless a restart cannot fix them.
 func TestRepeatedCheckpointFailuresMakeEngineUnhealthy(t *testing.T) {
 	saveError := func(op string, err error) error {
 		return fmt.Errorf("save checkpoint: %w", &fs.PathError{Op: op, Path: "checkpoint.tmp", Err: err})
@@ -64,7 +65,7 @@ func TestRepeatedCheckpointFailuresMakeEngineUnhealthy(t *testing.T) {
 	b, store := newBroker(simulatedMessages(10)), &memoryStore{}
 	r := run(t, testConfig(), b, store)
 	r.waitLive(10)
-	r.waitFor("a checkpoint is there", func() bool { return store.newest().Seq == 10 })
+	r.waitFor("a checkpoint is saved", func() bool { return store.newest().Seq == 10 })
 	b.publish(simulatedMessages(20)[10:]...)
 	r.waitLive(20)
 	broken, renaming := saveError("sync", syscall.EIO), saveError("rename", syscall.EIO)
@@ -90,23 +91,23 @@ func TestRepeatedCheckpointFailuresMakeEngineUnhealthy(t *testing.T) {
 	}
 	store.failSaves(nil)
 	require.NoError(t, r.checkpointer.save())
-	require.False(t, r.checkpointer.savedAt.Load().After(store.lastAttempt), "the age is that of the state, however long the disk takes")
-	require.True(t, r.Healthy(), "recovers alone")
+	require.False(t, r.checkpointer.savedAt.Load().After(store.lastAttempt), "the age must be measured from before the write")
+	require.True(t, r.Healthy(), "a successful checkpoint restores health")
 	require.False(t, r.Status().Unsaved)
 	require.NoError(t, r.close())
 }
 
-// A disk that is full is tried again after as many messages as ever, and not with every batch.
+// A full disk is retried only after the usual number of messages.
 func TestFailedCheckpointIsNotRetriedWithEveryBatch(t *testing.T) {
 	b, store := newBroker(simulatedMessages(20_000)), &memoryStore{saveErr: syscall.ENOSPC}
 	b.batch = 10
 	r := run(t, testConfig(func(c *config.Config) { c.CheckpointMessages = 10_000 }), b, store)
 	r.waitLive(20_000)
-	require.LessOrEqual(t, store.attempts(), 2*(2+1), "at each mark and when it has caught up, and once more when that was on its way")
-	require.ErrorIs(t, r.close(), syscall.ENOSPC, "what cannot be saved at the end is told")
+	require.LessOrEqual(t, store.attempts(), 2*(2+1), "two threshold triggers and one after catching up, each possibly repeated while a save is in progress")
+	require.ErrorIs(t, r.close(), syscall.ENOSPC, "Run must return the error of the final checkpoint")
 }
 
-// Without a stream there is nothing to save: an empty checkpoint would hide the first message from the next start.
+// An empty checkpoint would make the next start skip the stream's first message.
 func TestNoCheckpointIsSavedWithoutStream(t *testing.T) {
 	b, store := newBroker(nil), &memoryStore{}
 	b.gone = true
@@ -125,15 +126,15 @@ func TestIncompatibleCheckpointPreventsStart(t *testing.T) {
 		return store
 	}
 	for name, v := range map[string]struct {
-		cfg    func(*config.Config)
-		change func(*memoryStore)
-		says   []string
+		cfg     func(*config.Config)
+		change  func(*memoryStore)
+		wantErr []string
 	}{
-		"key id":        {cfg: func(c *config.Config) { c.KeyID = "other" }, says: []string{"key id is other", "has key;", "put the key"}},
-		"newer section": {change: func(s *memoryStore) { s.checkpoints[len(s.checkpoints)-1].Raw[1].Version++ }, says: []string{"has version", "start the version of the program"}},
+		"key id":        {cfg: func(c *config.Config) { c.KeyID = "other" }, wantErr: []string{"key id is other", "has key;", "put the key"}},
+		"newer section": {change: func(s *memoryStore) { s.checkpoints[len(s.checkpoints)-1].Raw[1].Version++ }, wantErr: []string{"has version", "start the version of the program"}},
 		"older version": {func(c *config.Config) { c.KPIs.Session.VisitGap = time.Hour }, func(s *memoryStore) { s.checkpoints[len(s.checkpoints)-1].Raw[0].Version = 2 },
 			[]string{"section pairs has version 2", "start the version of the program", "checkpoint-*", "folder checkpoints"}},
-		"unreadable": {change: func(s *memoryStore) { s.loadErr = errors.New("permission denied") }, says: []string{"load checkpoint: permission denied"}},
+		"unreadable": {change: func(s *memoryStore) { s.loadErr = errors.New("permission denied") }, wantErr: []string{"load checkpoint: permission denied"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			store, cfg := good(), testConfig()
@@ -144,7 +145,7 @@ func TestIncompatibleCheckpointPreventsStart(t *testing.T) {
 				v.cfg(&cfg)
 			}
 			_, err := New(cfg, store, slog.New(slog.NewTextHandler(io.Discard, nil)))
-			for _, s := range v.says {
+			for _, s := range v.wantErr {
 				require.ErrorContains(t, err, s)
 			}
 		})
@@ -156,21 +157,21 @@ func TestSourceCloseErrorIsOnlyLogged(t *testing.T) {
 	b.closeErr = errors.New("no answer")
 	r := run(t, testConfig(), b, store)
 	r.waitLive(10)
-	require.NoError(t, r.close(), "the broker tidies up what remains")
+	require.NoError(t, r.close(), "the broker removes the consumer eventually")
 	require.Equal(t, uint64(10), store.newest().Seq)
 	require.Contains(t, r.log.String(), "no answer")
 }
 
-// A state in which a counter fell does not replace the checkpoint: a restart goes back to it, and is right again.
+// The previous checkpoint is kept, so a restart recovers the correct state.
 func TestStateWithDecreasedCounterIsNotSaved(t *testing.T) {
 	all, store := simulatedMessages(600), &memoryStore{}
 	b := newBroker(all[:500])
 	r := run(t, testConfig(), b, store)
 	r.waitLive(500)
-	r.waitFor("checkpoint is there", func() bool { return store.newest().Seq == 500 })
+	r.waitFor("a checkpoint is saved", func() bool { return store.newest().Seq == 500 })
 
 	r.mu.Lock()
-	*r.set = *oracle(testConfig(), all[:400]) // memory went wrong
+	*r.set = *oracle(testConfig(), all[:400]) // simulate memory corruption
 	r.mu.Unlock()
 	b.publish(all[500])
 	r.waitLive(501)
@@ -180,7 +181,7 @@ func TestStateWithDecreasedCounterIsNotSaved(t *testing.T) {
 	require.EqualValues(t, 500, store.newest().Seq)
 	require.EqualValues(t, 3, r.value(self.CheckpointFailures))
 	require.Contains(t, r.log.String(), "BUG: bot_")
-	require.False(t, r.Healthy(), "so that it is started again")
+	require.False(t, r.Healthy(), "the process must be restarted")
 	require.Error(t, r.close())
 
 	b.publish(all[501:]...)
@@ -190,7 +191,7 @@ func TestStateWithDecreasedCounterIsNotSaved(t *testing.T) {
 	require.NoError(t, r.close())
 }
 
-// The comparison sees every counter and histogram, also those of a checkpoint that was restored.
+// The check covers every counter and histogram, including those restored from a checkpoint.
 func TestEveryCounterIsCheckedForDecrease(t *testing.T) {
 	full := oracle(testConfig(), simulatedMessages(20_000))
 	was := readCounters(full)
@@ -213,7 +214,7 @@ func TestEveryCounterIsCheckedForDecrease(t *testing.T) {
 		}
 	}
 	other := readCounters(collectors.New(testConfig().KPIs))
-	require.NoError(t, other.decreased(was), "another state begins anew")
+	require.NoError(t, other.decreased(was), "snapshots of different states are not compared")
 
 	store := &memoryStore{}
 	r := run(t, testConfig(), newBroker(simulatedMessages(500)), store)
@@ -229,8 +230,8 @@ func TestEveryCounterIsCheckedForDecrease(t *testing.T) {
 	require.Error(t, r.close())
 }
 
-// When no checkpoint is whole, everything is counted anew if the stream has everything. If it does not, nothing is
-// shown or counted until a person decides.
+// If no checkpoint is intact, the engine recounts the stream, provided that the stream still has
+// every message. Otherwise it counts nothing and withholds KPIs until an administrator intervenes.
 func TestDamagedCheckpointsRequireCompleteStream(t *testing.T) {
 	all := simulatedMessages(100)
 	store := &memoryStore{loadErr: fmt.Errorf("three files: %w", ErrDamaged)}
@@ -245,12 +246,12 @@ func TestDamagedCheckpointsRequireCompleteStream(t *testing.T) {
 	b := newBroker(all[20:])
 	b.first = 21
 	r = run(t, testConfig(frequentCheckpoints), b, store)
-	r.waitFor("it says why it is not ready", func() bool {
+	r.waitFor("the status explains why the engine is not ready", func() bool {
 		_, text := r.Status().Ready()
 		return containsAll(text, "begins at message 21", "no checkpoint is intact")
 	})
 	require.False(t, r.servesKPIs())
 	require.Zero(t, r.Position().Seq)
 	require.NoError(t, r.close())
-	require.Zero(t, store.attempts(), "what is damaged may be all that is left")
+	require.Zero(t, store.attempts(), "damaged checkpoints must not be overwritten")
 }

@@ -11,7 +11,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// An assistant is named for an hour after its last event of an impossible time, or while all its events are late.
+// A bot is reported for an hour after its last event with an out-of-bounds timestamp, or for as
+// long as all its events are late.
 func TestClockSkewIsReportedPerBot(t *testing.T) {
 	const past, future = 24 * time.Hour, 5 * time.Minute
 	now := time.Unix(1_800_000_000, 0)
@@ -42,28 +43,31 @@ func TestClockSkewIsReportedPerBot(t *testing.T) {
 		observe(fmt.Sprint("bot", i), 1, 48*time.Hour)
 	}
 	observe("mixed", 1, 25*time.Hour)
-	require.Len(t, c, maxSkewedBots, "however many bots there are")
+	require.Len(t, c, maxSkewedBots, "the number of tracked bots is limited")
 	warnings := c.warnings(now.UnixNano())
 	require.Contains(t, warnings[len(warnings)-1], "mixed sends events that are 25 hours old, and count as of")
 	for late, text := range map[time.Duration]string{
 		61 * time.Minute: "61 minutes", 89 * time.Minute: "89 minutes", 90 * time.Minute: "2 hours", 47 * time.Hour: "47 hours", 48 * time.Hour: "2 days",
 		180 * time.Hour: "8 days",
 	} {
-		require.Equal(t, text, formatApproximate(late))
+		t.Run(text, func(t *testing.T) { require.Equal(t, text, formatApproximate(late)) })
 	}
 }
 
-// Bounds are those of the settings, and an hour for what still counts at its time.
+// The thresholds are time.max_past and time.max_future, and one hour for late events that are
+// within those bounds.
 func TestClockSkewThresholds(t *testing.T) {
 	const past, future = 24 * time.Hour, 5 * time.Minute
 	for late, want := range map[time.Duration]bool{lateThreshold - 1: false, lateThreshold: true, past: true, -future: false, -future - 1: true} {
-		var c clockSkewDetector
-		for range minConsecutiveLate {
-			c.observe(&event.Event{Bot: "b", Time: int64(1e18) - int64(late), HasTime: true}, 1e18, past, future)
-		}
-		require.Equal(t, want, c.warnings(1e18) != nil, late)
-		if want {
-			require.Equal(t, late < 0, strings.Contains(c.warnings(1e18)[0], "count as of when they came"), late)
-		}
+		t.Run(late.String(), func(t *testing.T) {
+			var c clockSkewDetector
+			for range minConsecutiveLate {
+				c.observe(&event.Event{Bot: "b", Time: int64(1e18) - int64(late), HasTime: true}, 1e18, past, future)
+			}
+			require.Equal(t, want, c.warnings(1e18) != nil)
+			if want {
+				require.Equal(t, late < 0, strings.Contains(c.warnings(1e18)[0], "count as of when they came"))
+			}
+		})
 	}
 }

@@ -15,7 +15,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// runWithDigests is an engine with its marks closer together than usual, and none left out for its pace.
+// runWithDigests starts an engine that computes a digest every few messages, without pausing
+// between digests.
 func runWithDigests(t *testing.T, every uint64, source stream.Source, store Store) *runningEngine {
 	t.Helper()
 	return runWith(t, testConfig(frequentCheckpoints), source, store, func(e *Engine) { e.digests.every, e.digests.pauseFactor = every, 0 })
@@ -28,7 +29,7 @@ func TestDigestsMatchStateAtBoundaries(t *testing.T) {
 	r := runWithDigests(t, 100, b, &memoryStore{})
 	at := func(boundary uint64) (found Digest) {
 		t.Helper()
-		r.waitFor("digest is there", func() bool {
+		r.waitFor("the digest is available", func() bool {
 			i := slices.IndexFunc(r.digests.all(), func(d Digest) bool { return d.Sequence == boundary })
 			if i >= 0 {
 				found = r.digests.all()[i]
@@ -38,17 +39,17 @@ func TestDigestsMatchStateAtBoundaries(t *testing.T) {
 		return found
 	}
 	r.waitLive(150)
-	require.Empty(t, r.digests.all(), "none of a replay")
+	require.Empty(t, r.digests.all(), "no digests are computed while catching up")
 	b.publish(all[150:250]...)
 	require.Equal(t, Digest{200, digestOf(oracle(testConfig(), all[:200]).Sections())}, at(200))
 	b.publish(all[250:300]...)
-	require.Equal(t, Digest{300, digestOf(oracle(testConfig(), all[:300]).Sections())}, at(300), "as soon as the message at the mark is folded")
+	require.Equal(t, Digest{300, digestOf(oracle(testConfig(), all[:300]).Sections())}, at(300), "the digest is computed as soon as the boundary message is applied")
 	require.NotEqual(t, at(200).SHA256, at(300).SHA256)
 
-	b.publish(all[300:390]...) // 391 to 499 are deleted
+	b.publish(all[300:390]...) // messages 391 to 499 have been deleted
 	b.publish(all[499])
 	want := Digest{400, digestOf(oracle(testConfig(), all[:390]).Sections())}
-	require.Equal(t, want, at(400), "the state as it was before the message that comes next")
+	require.Equal(t, want, at(400), "a boundary in a gap uses the state before the next message")
 	r.waitLive(500)
 	r.waitForDigest()
 
@@ -76,15 +77,18 @@ func TestDigestsMatchStateAtBoundaries(t *testing.T) {
 		"epoch":         func(e *Engine) { e.position.Epoch++ },
 		"subjects":      func(e *Engine) { e.position.Subjects = []string{"x"} },
 	} {
-		other := &Engine{cfg: r.cfg, position: r.Position()}
-		other.activate(r.active)
-		require.Equal(t, basis, other.digestBasis())
-		change(other)
-		require.NotEqual(t, basis, other.digestBasis(), name)
+		t.Run("basis depends on "+name, func(t *testing.T) {
+			other := &Engine{cfg: r.cfg, position: r.Position()}
+			other.activate(r.active)
+			require.Equal(t, basis, other.digestBasis())
+			change(other)
+			require.NotEqual(t, basis, other.digestBasis())
+		})
 	}
 }
 
-// Replicas agree, though one goes on from the state of a version that did not keep the last event.
+// Replicas have equal digests even if a replica was upgraded from a release that did not save some
+// sections, such as the last event.
 func TestDigestIsUnchangedByUpgrade(t *testing.T) {
 	set, upgraded := oracle(testConfig(), simulatedMessages(200)), collectors.New(testConfig().KPIs)
 	legacy := slices.DeleteFunc(encodeSections(set.Sections()), func(s collectors.RawSection) bool { return collectors.IsApart(s.Name) })
@@ -93,7 +97,6 @@ func TestDigestIsUnchangedByUpgrade(t *testing.T) {
 	require.Equal(t, digestOf(set.Sections()), digestOf(upgraded.Sections()))
 }
 
-// Only the last few are kept, and they do not follow one another without a rest.
 func TestDigestsAreLimitedInNumberAndRate(t *testing.T) {
 	all := simulatedMessages(300)
 	for _, v := range []struct {
@@ -114,19 +117,18 @@ func TestDigestsAreLimitedInNumberAndRate(t *testing.T) {
 	}
 }
 
-// waitForDigest waits for a digest that is being made.
+// waitForDigest waits until no digest is being computed.
 func (r *runningEngine) waitForDigest() {
 	r.t.Helper()
-	r.waitFor("digest is made", func() bool { r.digests.mu.Lock(); defer r.digests.mu.Unlock(); return !r.digests.busy })
+	r.waitFor("the digest is complete", func() bool { r.digests.mu.Lock(); defer r.digests.mu.Unlock(); return !r.digests.busy })
 }
 
-// The digest of another state is not kept over a reset.
 func TestResetDiscardsDigests(t *testing.T) {
 	b := newBroker(nil)
 	r := runWith(t, testConfig(fastWatch, onMismatch(config.Reset)), b, &memoryStore{}, func(e *Engine) { e.digests.every, e.digests.pauseFactor = 10, 0 })
 	r.waitLive(0)
 	b.publish(simulatedMessages(100)...)
-	r.waitFor("there is one", func() bool { return len(r.digests.all()) > 0 })
+	r.waitFor("a digest is available", func() bool { return len(r.digests.all()) > 0 })
 	b.recreate(otherMessages(15))
 	r.waitFor("new stream is followed", func() bool {
 		s := r.Status()
@@ -134,6 +136,6 @@ func TestResetDiscardsDigests(t *testing.T) {
 	})
 	require.Empty(t, r.digests.all())
 	b.publish(otherMessages(25)[15:]...)
-	r.waitFor("and has one", func() bool { return len(r.digests.all()) > 0 })
+	r.waitFor("the new state has a digest", func() bool { return len(r.digests.all()) > 0 })
 	require.Equal(t, []Digest{{20, digestOf(oracle(testConfig(), otherMessages(20)).Sections())}}, r.digests.all())
 }

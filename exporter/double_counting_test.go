@@ -14,7 +14,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// An assistant is named once when users' messages of a chat come both from traces and as events, and for as long as that goes on.
+// If the user messages of a chat arrive both as traces and as events, the bot is logged once, and
+// it stays in the status while that continues.
 func TestDoubleCountedChatsAreReportedPerBot(t *testing.T) {
 	start := time.Unix(1_800_000_000, 0)
 	b := newBroker(nil)
@@ -30,7 +31,7 @@ func TestDoubleCountedChatsAreReportedPerBot(t *testing.T) {
 		r.waitLive(seq)
 	}
 	send("/bots/shop", "shop", "c-1", 0)
-	send("/opentelemetry/bank", "bank", "c-1", time.Second) // another chat, though it has the same id
+	send("/opentelemetry/bank", "bank", "c-1", time.Second) // same chat ID, but a different bot
 	for i := range 3 {
 		send("/bots/shop", "shop", "c-2", 2*time.Second)
 		send("/opentelemetry/bank", "bank", fmt.Sprint(i), 2*time.Second)
@@ -45,12 +46,12 @@ func TestDoubleCountedChatsAreReportedPerBot(t *testing.T) {
 	send("/bots/shop", "shop", "c-2", 30*time.Minute)
 	require.Equal(t, []string{"bank", "shop"}, r.Status().Doubled)
 	send("/bots/shop", "shop", "c-4", 62*time.Minute)
-	require.Equal(t, []string{"shop"}, r.Status().Doubled, "that of the other one has ended")
+	require.Equal(t, []string{"shop"}, r.Status().Doubled, "the warning for bank has expired")
 	require.Equal(t, 1, strings.Count(r.log.String(), "bot=shop"))
 	require.Equal(t, 1, strings.Count(r.log.String(), "bot=bank"))
 }
 
-// However many chats there are, none is taken for another, and no more assistants are remembered than a page can name.
+// Hash collisions between chats cause no warnings, and the number of tracked bots is limited.
 func TestDoubleCountDetectorIsBoundedWithoutFalsePositives(t *testing.T) {
 	var d doubleCountDetector
 	log := slog.New(slog.DiscardHandler)

@@ -96,7 +96,8 @@ func (e *Engine) restore() error {
 	e.set = set
 	e.activate(counting)
 	if e.cfg = e.cfg.WithLegacyDefaults(e.active.Legacy); e.cfg.Legacy {
-		e.log.Info("the settings of messengers stay as they were; to have those of a new installation, configure them", "new", config.MessengerDefaults())
+		e.log.Info("the settings of messengers stay as they were; to have those of a new installation, configure them",
+			"new", config.MessengerDefaults())
 	}
 	e.settingsPending = e.cfg.ChangesFrom(e.active) != ""
 	e.position, e.lost = cp.Position, cp.Lost

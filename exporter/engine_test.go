@@ -19,7 +19,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// No KPI is shown, and the exporter is not ready, until everything that was stored before the start is applied.
+// The engine serves no KPIs and is not ready until it has applied every message that was stored
+// before startup.
 func TestKPIsAreWithheldUntilCaughtUp(t *testing.T) {
 	all := simulatedMessages(1200)
 	b := newBroker(all[:1000])
@@ -40,7 +41,7 @@ func TestKPIsAreWithheldUntilCaughtUp(t *testing.T) {
 	require.EqualValues(t, 500, r.value(self.ReplayRemaining))
 	require.EqualValues(t, 500, r.value(self.Lag))
 
-	b.publish(all[1000:]...) // which the gate need not wait for
+	b.publish(all[1000:]...) // messages published after startup do not delay catching up
 	b.change(func(b *fakeBroker) { b.deliverUpTo = 999 })
 	r.waitApplied(999)
 	gated()
@@ -59,7 +60,6 @@ func TestKPIsAreWithheldUntilCaughtUp(t *testing.T) {
 	require.NoError(t, r.close())
 }
 
-// A restart goes on from the checkpoint behind the same gate.
 func TestKPIsAreWithheldAfterRestartUntilCaughtUp(t *testing.T) {
 	all, store := simulatedMessages(600), &memoryStore{}
 	r := run(t, testConfig(), newBroker(all[:300]), store)
@@ -77,7 +77,8 @@ func TestKPIsAreWithheldAfterRestartUntilCaughtUp(t *testing.T) {
 	require.Equal(t, uint64(300), b.opens[0].Seq)
 }
 
-// The gate opens where it did at the start, also when the source was opened again in between.
+// The engine still catches up to the stream's end at startup, even if the source is reopened in the
+// meantime.
 func TestCatchUpTargetSurvivesReconnect(t *testing.T) {
 	all := simulatedMessages(300)
 	b := newBroker(all[:200])
@@ -92,7 +93,7 @@ func TestCatchUpTargetSurvivesReconnect(t *testing.T) {
 	require.True(t, r.servesKPIs())
 }
 
-// An empty stream has been caught up with, and so has one whose last messages are not for us.
+// The engine catches up if the stream is empty, or if the filter excludes its last messages.
 func TestEmptyOrFilteredStreamIsCaughtUp(t *testing.T) {
 	r := run(t, testConfig(), newBroker(nil), &memoryStore{})
 	r.waitLive(0)
@@ -110,7 +111,7 @@ func TestEmptyOrFilteredStreamIsCaughtUp(t *testing.T) {
 func TestSequenceGapsAreCountedAsLost(t *testing.T) {
 	all, store := simulatedMessages(100), &memoryStore{}
 	b := newBroker(slices.Clone(all[10:40]))
-	b.first = 11 // what the stream dropped before the first start was never ours
+	b.first = 11 // messages dropped before the first start are not counted as lost
 	r := run(t, testConfig(), b, store)
 	r.waitLive(40)
 	require.Zero(t, r.value(collectors.EventsLost))
@@ -130,7 +131,7 @@ func TestSequenceGapsAreCountedAsLost(t *testing.T) {
 	r.requireState(want)
 }
 
-// A purge of everything is a gap as well, also when nothing comes after it.
+// A purge is counted even if no message follows it.
 func TestFullPurgeIsCountedAsLostOnce(t *testing.T) {
 	store := &memoryStore{}
 	r := run(t, testConfig(), newBroker(simulatedMessages(40)), store)
@@ -148,7 +149,7 @@ func TestFullPurgeIsCountedAsLostOnce(t *testing.T) {
 	require.EqualValues(t, 50, r.value(collectors.EventsLost), "counted once")
 }
 
-// What a shared stream dropped since the last message with our subjects may have been others'.
+// In a shared stream, the dropped messages may have had other subjects.
 func TestDroppedMessagesOfFilteredStreamAreNotLost(t *testing.T) {
 	store := &memoryStore{}
 	for _, first := range []uint64{1, 10_001} {
@@ -164,8 +165,9 @@ func TestDroppedMessagesOfFilteredStreamAreNotLost(t *testing.T) {
 	}
 }
 
-// The rest of the stream is deleted before it is read: it counts as lost soon after a look, and not with the next message.
-// An edit that asks for another filter is followed.
+// If the end of the stream is deleted before it is read, the loss is counted soon after a stream
+// check, without waiting for the next message. The engine also follows a change to the stream that
+// requires a different filter.
 func TestDeletedTailIsCountedAsLostPromptly(t *testing.T) {
 	b := newBroker(simulatedMessages(40))
 	r := run(t, testConfig(fastWatch), b, &memoryStore{})
@@ -177,14 +179,14 @@ func TestDeletedTailIsCountedAsLostPromptly(t *testing.T) {
 	}
 	b.change(func(b *fakeBroker) { b.end, b.filter = 99, []string{"bot.events.a"} })
 	r.waitFor("read with the filter", func() bool { return len(r.Position().Subjects) > 0 })
-	require.EqualValues(t, 55, r.value(collectors.EventsLost), "it may not have been ours")
+	require.EqualValues(t, 55, r.value(collectors.EventsLost), "filtered messages are not counted as lost")
 	var checks progressChecks
 	require.Equal(t, time.Minute, checks.next(time.Minute))
 	checks.empty = 1
 	require.LessOrEqual(t, config.Defaults().WatchInterval+checks.next(time.Minute), 15*time.Second)
 }
 
-// With a filter, holes are messages of others.
+// With a filter, gaps in the sequence numbers are messages with other subjects.
 func TestFilteredStreamHasNoGaps(t *testing.T) {
 	all := simulatedMessages(50)
 	b := newBroker(append(all[:10:10], all[20:]...))
@@ -209,7 +211,6 @@ func TestRedeliveredMessagesAreSkipped(t *testing.T) {
 	r.requireState(oracle(testConfig(), all))
 }
 
-// Markers that the server puts into a stream move the position and nothing else.
 func TestServerMarkersOnlyAdvancePosition(t *testing.T) {
 	all := simulatedMessages(30)
 	want := oracle(testConfig(), all[:10], all[11:])
@@ -219,7 +220,6 @@ func TestServerMarkersOnlyAdvancePosition(t *testing.T) {
 	r.requireState(want)
 }
 
-// A source that fails is opened again, at the position, and KPIs stay on show.
 func TestFailedSourceIsReopenedWhileKPIsAreServed(t *testing.T) {
 	all := simulatedMessages(200)
 	b := newBroker(all[:100])
@@ -229,7 +229,7 @@ func TestFailedSourceIsReopenedWhileKPIsAreServed(t *testing.T) {
 		b.nextErr, b.openErr = errors.New("broken pipe"), errors.New("connection refused")
 	})
 	r.waitPhase(PhaseInterrupted)
-	r.waitFor("reason is told", func() bool {
+	r.waitFor("the status gives the reason", func() bool {
 		ok, text := r.Status().Ready()
 		return !ok && text == "interrupted: connection refused"
 	})
@@ -255,7 +255,8 @@ func TestKPIsAreServedAfterStreamIsDeleted(t *testing.T) {
 	require.Equal(t, sum(before, collectors.Messages), r.value(collectors.Messages))
 }
 
-// What is for others at the end of the stream is no reason to open the source again and again, nor not to be ready.
+// Excluded messages at the end of the stream neither make the engine reopen the source nor make it
+// unready.
 func TestFilteredTailDoesNotRestartConsumer(t *testing.T) {
 	b := newBroker(simulatedMessages(10))
 	b.filter = []string{"bot.events.a"}
@@ -263,10 +264,10 @@ func TestFilteredTailDoesNotRestartConsumer(t *testing.T) {
 	r.waitLive(10)
 	for _, last := range []uint64{25, 40} {
 		b.change(func(b *fakeBroker) { b.end, b.checks = last, 0 })
-		r.waitFor("it was looked at often", func() bool { b.mu.Lock(); defer b.mu.Unlock(); return b.checks > 20 })
+		r.waitFor("the stream has been checked many times", func() bool { b.mu.Lock(); defer b.mu.Unlock(); return b.checks > 20 })
 		asked := 0
 		b.change(func(b *fakeBroker) { asked, b.checks = b.aheadCalls, 0 })
-		r.waitFor("and again", func() bool { b.mu.Lock(); defer b.mu.Unlock(); return b.checks > 20 })
+		r.waitFor("the stream has been checked many more times", func() bool { b.mu.Lock(); defer b.mu.Unlock(); return b.checks > 20 })
 		b.change(func(b *fakeBroker) {
 			require.Equal(t, 1, b.opened)
 			require.Equal(t, asked, b.aheadCalls, "the leader is asked once for the same messages")
@@ -277,7 +278,6 @@ func TestFilteredTailDoesNotRestartConsumer(t *testing.T) {
 	require.Zero(t, r.value(collectors.EventsLost))
 }
 
-// An event in the wrong partition counts, and is told.
 func TestMisplacedEventsAreCountedAndLogged(t *testing.T) {
 	all, d := simulatedMessages(10), event.NewDecoder(event.Config{})
 	for i := range all {
@@ -291,10 +291,9 @@ func TestMisplacedEventsAreCountedAndLogged(t *testing.T) {
 	r := run(t, testConfig(func(c *config.Config) { c.Partition = partition.Partition{Count: 1, Prefix: partition.DefaultPrefix} }), newBroker(all), &memoryStore{})
 	r.waitLive(10)
 	require.EqualValues(t, 5, r.value(self.Misplaced))
-	require.Equal(t, 1, strings.Count(r.log.String(), "event is in the wrong partition"), "one line a minute")
+	require.Equal(t, 1, strings.Count(r.log.String(), "event is in the wrong partition"), "at most one log line per minute")
 }
 
-// Each line on rejected events says how many had none since the one before.
 func TestRejectLogReportsSuppressedLines(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r, log := rejectHistory{}, &strings.Builder{}
@@ -306,7 +305,6 @@ func TestRejectLogReportsSuppressedLines(t *testing.T) {
 	})
 }
 
-// What a look at the stream finds is shown until a look does not find it any more.
 func TestAdviceIsExportedUntilResolved(t *testing.T) {
 	r := run(t, testConfig(), newBroker(nil), &memoryStore{})
 	for _, settings := range [][]string{{"mirror", "origin", "origin", "max_age"}, {"max_age", "origin", "subjects"}, {"max_age"}, {"origin"}} {
@@ -319,10 +317,11 @@ func TestAdviceIsExportedUntilResolved(t *testing.T) {
 			require.Equal(t, slices.Contains(settings, s), r.value(self.Advice, "setting", s) == 1, "%s in %v", s, settings)
 		}
 	}
-	require.Equal(t, 6, strings.Count(r.log.String(), "puts messages at risk"), "at the first look, and when it is back")
+	require.Equal(t, 6, strings.Count(r.log.String(), "puts messages at risk"), "advice is logged when it appears or reappears")
 }
 
-// The broker's clock was ahead for some messages. Chats and days stand still until a message is stored later than these.
+// The broker's clock was ahead for some messages. No chat or day can end until a message is stored
+// with a later time.
 func TestStalledStreamTimeIsExported(t *testing.T) {
 	all := simulatedMessages(6)
 	start := time.Unix(0, all[0].Time).Truncate(time.Second)
@@ -342,7 +341,7 @@ func TestStalledStreamTimeIsExported(t *testing.T) {
 	}
 }
 
-// A tick moves the position and the clock; the last event remains what it was.
+// A tick advances the position and stream time, but it is not an event.
 func TestTicksDoNotChangeLastEventTime(t *testing.T) {
 	all := simulatedMessages(1)
 	at := all[0].Time

@@ -35,7 +35,8 @@ type Person struct {
 
 // ErrUnknownChannels means that a search of all channels was incomplete, because the names of
 // channels beyond limits.channels are not stored.
-var ErrUnknownChannels = errors.New("more channels were seen than limits.channels, and their names are not kept; name the channels to search")
+var ErrUnknownChannels = errors.New(
+	"more channels were seen than limits.channels, and their names are not kept; name the channels to search")
 
 // Erase removes users from the newest checkpoint, and keeps the totals. The store must not be in
 // use by an engine. Erase writes a new checkpoint at the same position and removes the older

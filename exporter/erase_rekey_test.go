@@ -14,11 +14,11 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 )
 
-// generationStore is a shelf whose older checkpoints can be seen and removed.
+// generationStore is an in-memory GenerationStore.
 type generationStore struct {
 	memoryStore
-	forgetErr error // of Forget
-	olderErr  error // of the oldest
+	forgetErr error // returned by RemoveOlder
+	olderErr  error // yielded by Older
 }
 
 func (a *generationStore) Older() iter.Seq2[*Checkpoint, error] {
@@ -38,7 +38,8 @@ func (a *generationStore) RemoveOlder() error {
 	return a.forgetErr
 }
 
-// storeWithHistory holds two checkpoints, and returns a person of both.
+// storeWithHistory returns a store with at least two checkpoints, and a user who appears in all of
+// them.
 func storeWithHistory(t *testing.T, cfg config.Config) (*generationStore, []Person) {
 	t.Helper()
 	a, all := &generationStore{}, simulatedMessages(2000)
@@ -57,7 +58,7 @@ func storeWithHistory(t *testing.T, cfg config.Config) (*generationStore, []Pers
 			return a, []Person{{Bot: e.Bot, User: e.User}}
 		}
 	}
-	panic("nobody said a thing")
+	panic("the simulated messages contain no user message")
 }
 
 func (a *generationStore) totals(t *testing.T, cfg config.Config) *counterSnapshot {
@@ -73,12 +74,12 @@ func TestEraseRemovesUsersAndKeepsTotals(t *testing.T) {
 	cfg := testConfig()
 	a, users := storeWithHistory(t, cfg)
 	was, totals := a.newest(), a.totals(t, cfg)
-	users = append(users, Person{Bot: users[0].Bot + " ", User: "nobody"}) // blanks around a name do not count
+	users = append(users, Person{Bot: users[0].Bot + " ", User: "nobody"}) // whitespace around a name is ignored
 	erased, err := Erase(cfg, a, users, noopBegin)
 	require.NoError(t, err)
 	require.Positive(t, erased.Users)
 	require.Equal(t, []bool{true, false}, []bool{users[0].Found, users[1].Found})
-	require.Len(t, a.checkpoints, 1, "older ones are gone")
+	require.Len(t, a.checkpoints, 1, "older checkpoints must be removed")
 	require.Equal(t, was.Position, a.newest().Position)
 	require.Equal(t, totals.values, a.totals(t, cfg).values)
 	tries := a.attempts()
@@ -93,7 +94,6 @@ func TestEraseRemovesUsersAndKeepsTotals(t *testing.T) {
 	require.NoError(t, r.close())
 }
 
-// What is left over of an attempt that did not get to its end is found by the next.
 func TestEraseCompletesInterruptedAttempt(t *testing.T) {
 	cfg := testConfig()
 	a, users := storeWithHistory(t, cfg)
@@ -111,7 +111,7 @@ func TestEraseCompletesInterruptedAttempt(t *testing.T) {
 	a.olderErr = nil
 	erased, err = Erase(cfg, a, users, noopBegin)
 	require.NoError(t, err)
-	require.True(t, erased.Any(), "in an older one")
+	require.True(t, erased.Any(), "the user must be found in an older checkpoint")
 	require.Len(t, a.checkpoints, 1)
 }
 
@@ -133,13 +133,12 @@ func TestEraseFailureLeavesCheckpointsUnchanged(t *testing.T) {
 	_, err = Erase(cfg, a, users, func() error { return errors.New("stopped") })
 	require.ErrorContains(t, err, "stopped")
 	require.Equal(t, tries, a.attempts())
-	a.failSaves(errors.New("no room"))
+	a.failSaves(errors.New("disk full"))
 	_, err = Erase(cfg, a, users, noopBegin)
-	require.ErrorContains(t, err, "no room")
-	require.Len(t, a.checkpoints, n, "the older ones are still there")
+	require.ErrorContains(t, err, "disk full")
+	require.Len(t, a.checkpoints, n, "older checkpoints must be kept")
 }
 
-// Channels beyond the limit are not known by their names.
 func TestEraseReportsChannelsBeyondLimit(t *testing.T) {
 	cfg := testConfig(func(c *config.Config) { c.KPIs.MaxChannels = 1 })
 	a, users := storeWithHistory(t, cfg)
@@ -166,7 +165,7 @@ func TestRekeyForgetsUsersAndKeepsTotals(t *testing.T) {
 	require.ErrorIs(t, err, a.forgetErr)
 	a.forgetErr = nil
 	id, err := Rekey(cfg, a, key)
-	require.NoError(t, err, "an attempt that did not get to its end")
+	require.NoError(t, err, "Rekey must complete the interrupted attempt")
 	require.Equal(t, "nine", id)
 	require.Len(t, a.checkpoints, 1)
 	_, err = Rekey(cfg, a, key)
@@ -183,6 +182,6 @@ func TestRekeyForgetsUsersAndKeepsTotals(t *testing.T) {
 	b := newBroker(simulatedMessages(3000))
 	r := run(t, cfg, b, a)
 	r.waitLive(3000)
-	require.Equal(t, sum(r.metrics(), collectors.ChatsStarted), sum(r.metrics(), collectors.ChatsEnded)+sum(r.metrics(), collectors.ChatsOpen), "each chat once")
+	require.Equal(t, sum(r.metrics(), collectors.ChatsStarted), sum(r.metrics(), collectors.ChatsEnded)+sum(r.metrics(), collectors.ChatsOpen), "each started chat is either ended or open")
 	require.NoError(t, r.close())
 }

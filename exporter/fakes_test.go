@@ -13,33 +13,33 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// fakeBroker is a stream in memory, and the source that reads it.
+// fakeBroker is an in-memory stream that implements stream.Source.
 type fakeBroker struct {
 	mu          sync.Mutex
-	changed     chan struct{} // closed at each change
+	changed     chan struct{} // closed and replaced on every change
 	created     time.Time
 	first       uint64
 	messages    []stream.Message
-	deliverUpTo uint64 // no message after it is delivered; 0 for no limit
-	end         uint64 // last sequence when nothing is left after the last message, or nothing for us
-	lags        bool   // the consumer's server knows of no message after hold
+	deliverUpTo uint64 // later messages are not delivered; 0 for no limit
+	end         uint64 // the stream's last sequence number, if its last messages were deleted or filtered out
+	lags        bool   // the consumer's server does not know about messages after deliverUpTo
 	replicas    int
-	aheadErr    error // returned by Ahead as long as it is set
+	aheadErr    error // returned by Peek while it is set
 	aheadCalls  int
 	gone        bool
 	nextErr     error // returned once by Next
-	openErr     error // returned by Open as long as it is set
+	openErr     error // returned by Open while it is set
 	closeErr    error
-	repeat      int // messages that the next batch repeats
+	repeat      int // number of messages that the next batch redelivers
 	filter      []string
-	stuck       bool // Next delivers nothing, as a paused consumer does
-	orphan      bool // so does a consumer whose stream is no more
+	stuck       bool // Next delivers nothing, like a paused consumer
+	orphan      bool // Next delivers nothing, like a consumer whose stream was deleted
 
-	cursor  uint64 // of the consumer: the last sequence delivered
+	cursor  uint64 // last sequence number delivered to the consumer
 	opened  int
 	checks  int
 	opens   []stream.Position
-	batch   int // most messages of a batch
+	batch   int // maximum batch size
 	serving bool
 }
 
@@ -47,7 +47,7 @@ func newBroker(messages []stream.Message) *fakeBroker {
 	return &fakeBroker{changed: make(chan struct{}), created: time.Unix(1_700_000_000, 1), first: 1, messages: messages, batch: 100, replicas: 1}
 }
 
-// change does something to the broker and wakes whoever waits.
+// change calls f with the lock held, and wakes any blocked call to Next.
 func (b *fakeBroker) change(f func(b *fakeBroker)) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -60,7 +60,7 @@ func (b *fakeBroker) publish(m ...stream.Message) {
 	b.change(func(b *fakeBroker) { b.messages = append(b.messages, m...) })
 }
 
-// recreate replaces the stream by another one of the same name.
+// recreate replaces the stream with a new stream of the same name.
 func (b *fakeBroker) recreate(messages []stream.Message) {
 	b.change(func(b *fakeBroker) {
 		b.created, b.messages, b.first, b.gone = b.created.Add(time.Hour), messages, 1, false
@@ -120,7 +120,8 @@ func (b *fakeBroker) Check(_ context.Context, at stream.Position) (stream.Info, 
 	return b.verify(at)
 }
 
-// Ahead answers as the leader does: also for what the consumer's server does not have yet.
+// Peek answers as the stream leader does, so it also sees messages that the consumer's server does
+// not have yet.
 func (b *fakeBroker) Ahead(_ context.Context, at stream.Position) (*stream.Message, stream.Info, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -192,16 +193,16 @@ func (b *fakeBroker) Close() error {
 	return b.closeErr
 }
 
-// memoryStore is a Store in memory.
+// memoryStore is an in-memory Store.
 type memoryStore struct {
 	mu              sync.Mutex
-	checkpoints     []*Checkpoint // as Load returns them
+	checkpoints     []*Checkpoint // in the form that Load returns
 	saveErr         error
 	saveAttempts    int
-	lastAttempt     time.Time // the last try
+	lastAttempt     time.Time
 	loadErr         error
-	watermark       stream.Position // that was shown last
-	watermarkErr    error           // of the pages
+	watermark       stream.Position
+	watermarkErr    error // returned by Watermark and SetWatermark
 	watermarkWrites int
 }
 
@@ -275,7 +276,7 @@ func (s *memoryStore) attempts() int {
 	return s.saveAttempts
 }
 
-// encodeSections renders sections as a checkpoint keeps them.
+// encodeSections serializes sections as a checkpoint stores them.
 func encodeSections(sections []codec.Section) []collectors.RawSection {
 	var list []collectors.RawSection
 	for _, s := range sections {

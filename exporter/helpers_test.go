@@ -27,7 +27,8 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// testConfig is the default configuration with shorter waits.
+// testConfig returns the default configuration with periodic checkpoints and stream checks
+// effectively disabled, and then applies the given changes.
 func testConfig(change ...func(*config.Config)) config.Config {
 	c := config.Defaults()
 	c.KeyID = "key"
@@ -40,12 +41,14 @@ func testConfig(change ...func(*config.Config)) config.Config {
 
 func fastWatch(c *config.Config) { c.WatchInterval = 5 * time.Millisecond }
 
-// defaultWatch is for tests that hold the clock: a stream that was replaced may deliver nothing that would tell, so that it is looked at.
+// defaultWatch restores the default stream check interval, for tests that use a fake clock. They
+// need stream checks, because a replaced stream may never deliver a message that reveals the
+// change.
 func defaultWatch(c *config.Config) { c.WatchInterval = config.Defaults().WatchInterval }
 
 const defaultWatchInterval = 14 * time.Second
 
-// runningEngine is an engine that runs.
+// runningEngine is an Engine that runs in the background during a test.
 type runningEngine struct {
 	*Engine
 	t      *testing.T
@@ -73,7 +76,7 @@ func runWith(t *testing.T, cfg config.Config, source stream.Source, store Store,
 	return r
 }
 
-// close ends the run in order.
+// close stops the engine cleanly and returns the result of Run.
 func (r *runningEngine) close() (err error) {
 	r.once.Do(func() {
 		r.cancel()
@@ -82,7 +85,7 @@ func (r *runningEngine) close() (err error) {
 	return err
 }
 
-// waitFor waits for something to become true.
+// waitFor waits until ok returns true. On a timeout, it fails the test and prints the engine's log.
 func (r *runningEngine) waitFor(what string, ok func() bool) {
 	r.t.Helper()
 	proctest.Until(r.t, what, ok, r.log.String)
@@ -93,7 +96,7 @@ func (r *runningEngine) waitApplied(seq uint64) {
 	r.waitFor("message is applied", func() bool { return r.Position().Seq >= seq })
 }
 
-// waitLive waits until everything up to seq is folded and the engine says so.
+// waitLive waits until the engine is live and has applied all messages up to seq.
 func (r *runningEngine) waitLive(seq uint64) {
 	r.t.Helper()
 	r.waitFor("engine is live", func() bool { s := r.Status(); return s.Phase == PhaseLive && s.Position.Seq >= seq })
@@ -109,7 +112,8 @@ func (r *runningEngine) ready() bool {
 	return ok
 }
 
-// metrics are those of the process, and the KPIs if they are shown, as a page would have them.
+// metrics simulates a scrape. It returns the exporter's own metrics, and the KPIs unless they are
+// withheld.
 func (r *runningEngine) metrics() map[string]*dto.MetricFamily {
 	r.t.Helper()
 	var kpis bytes.Buffer
@@ -166,23 +170,24 @@ func label(m *dto.Metric, name string) string {
 	return ""
 }
 
-// value returns a series of the process's own metrics.
+// value returns the sum of the matching series of a metric, which must be present in a scrape.
 func (r *runningEngine) value(d *metric.Def, labels ...string) float64 {
 	r.t.Helper()
 	families := r.metrics()
-	require.True(r.t, families[d.Name] != nil, d.Name)
+	require.NotNil(r.t, families[d.Name], d.Name)
 	return sum(families, d, labels...)
 }
 
-// servesKPIs reports whether a scrape has KPIs. The process's own metrics must be there in any case.
+// servesKPIs reports whether a scrape contains KPIs. It also checks that the exporter's own metrics
+// are present either way.
 func (r *runningEngine) servesKPIs() bool {
 	r.t.Helper()
 	families, found := r.metrics(), false
-	require.True(r.t, families[self.AppliedSequence.Name] != nil)
+	require.NotNil(r.t, families[self.AppliedSequence.Name])
 	for name := range families {
 		found = found || strings.HasPrefix(name, "bot_") && !strings.HasPrefix(name, "bot_exporter_")
 	}
-	require.Equal(r.t, found, families[self.FirstEvent.Name] != nil, "queries tell by it whether there are KPIs")
+	require.Equal(r.t, found, families[self.FirstEvent.Name] != nil, "queries use this metric to detect whether KPIs are served")
 	return found
 }
 
@@ -203,7 +208,7 @@ func (r *runningEngine) state() []collectors.RawSection {
 	return encodeSections(sections)
 }
 
-// oracle folds the messages in one go.
+// oracle returns the expected state, by applying the messages to a new Set without an engine.
 func oracle(cfg config.Config, messages ...[]stream.Message) *collectors.Set {
 	set, d := collectors.New(cfg.KPIs), event.NewDecoder(cfg.Events)
 	var ev event.Event
@@ -211,7 +216,7 @@ func oracle(cfg config.Config, messages ...[]stream.Message) *collectors.Set {
 		for i := range list {
 			var reject *event.Reject
 			if err := d.Decode(list[i].Header, list[i].Data, &ev); err != nil {
-				reject = err.(*event.Reject) //nolint:errorlint // Decode returns nothing else
+				reject = err.(*event.Reject) //nolint:errorlint // Decode only returns *event.Reject
 			}
 			set.Fold(list[i].Time, &ev, reject)
 		}
@@ -219,7 +224,7 @@ func oracle(cfg config.Config, messages ...[]stream.Message) *collectors.Set {
 	return set
 }
 
-// requireState requires the very state of another fold.
+// requireState checks that the engine's state is byte for byte equal to want.
 func (r *runningEngine) requireState(want *collectors.Set) {
 	r.t.Helper()
 	require.Equal(r.t, encodeSections(want.Sections()), r.state())

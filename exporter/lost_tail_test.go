@@ -17,7 +17,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// divergedHistory returns a history that has the first messages in common with another, and then n new ones, stored later.
+// divergedHistory returns the first common messages of all, followed by n new messages with later
+// stored times.
 func divergedHistory(all []stream.Message, common, n int) []stream.Message {
 	list := slices.Clone(all[:common])
 	last := all[len(all)-1].Time
@@ -28,21 +29,22 @@ func divergedHistory(all []stream.Message, common, n int) []stream.Message {
 	return list
 }
 
-// replaceHistory replaces the history of the broker, as a power cut does.
+// replaceHistory replaces the broker's messages, as happens when a power failure loses the tail of
+// the stream.
 func (b *fakeBroker) replaceHistory(messages []stream.Message) {
 	b.change(func(b *fakeBroker) { b.messages, b.orphan = messages, true })
 }
 
-// What was counted of messages that the broker lost stays counted, and what came after them is counted once.
+// Messages that the broker lost stay counted, and the messages that replace them are counted once.
 func TestResumeAfterLostTailCountsOnce(t *testing.T) {
 	const n = 3000
 	all := simulatedMessages(n)
 	for _, live := range []bool{true, false} {
 		for _, v := range []struct{ common, fresh int }{
-			{n - 1, 0}, {n - 1, 1}, {n - 10, 3}, {n - 10, 10}, {n - 10, 500}, {n - 1023, 20}, {n - 1023, 2000}, // known one by one
-			{n - 1024, 5}, {n - 1500, 700}, {n - 1500, 3000}, {2000, 0}, {1900, 50}, // by stored times
+			{n - 1, 0}, {n - 1, 1}, {n - 10, 3}, {n - 10, 10}, {n - 10, 500}, {n - 1023, 20}, {n - 1023, 2000}, // within the last 1,024 messages
+			{n - 1024, 5}, {n - 1500, 700}, {n - 1500, 3000}, {2000, 0}, {1900, 50}, // found by bisecting stored times
 		} {
-			if live && v.fresh%100 != 0 { // the same, but for how it is noticed
+			if live && v.fresh%100 != 0 { // a live engine differs only in how it notices the loss, so a few cases suffice
 				continue
 			}
 			t.Run(fmt.Sprint(live, v), func(t *testing.T) {
@@ -68,10 +70,10 @@ func TestResumeAfterLostTailCountsOnce(t *testing.T) {
 				require.Contains(t, r.log.String(), "NATS lost its last messages")
 				require.NoError(t, r.close())
 
-				r = run(t, testConfig(), b, store) // a restart resumes not again
+				r = run(t, testConfig(), b, store) // a restart must not resume a second time
 				r.waitLive(uint64(len(now)))
 				require.EqualValues(t, 1, r.value(self.Epoch))
-				require.EqualValues(t, n-v.common, r.value(self.BrokerLost), "kept")
+				require.EqualValues(t, n-v.common, r.value(self.BrokerLost), "the loss must survive a restart")
 				r.requireState(oracle(testConfig(), all, now[v.common:]))
 				require.NoError(t, r.close())
 			})
@@ -79,8 +81,8 @@ func TestResumeAfterLostTailCountsOnce(t *testing.T) {
 	}
 }
 
-// A tail is lost time and again, at random places, with deleted messages and a reader that is killed in between. The
-// oracle knows what was counted.
+// The broker repeatedly loses its tail at a random point while the engine is stopped. The oracle
+// computes the expected state.
 func TestResumeAfterRepeatedRandomTailLoss(t *testing.T) {
 	seed := rand.Uint64()
 	t.Logf("seed %d", seed)
@@ -116,7 +118,8 @@ func TestResumeAfterRepeatedRandomTailLoss(t *testing.T) {
 	}
 }
 
-// Deleted messages are no evidence, and neither is what retention dropped.
+// Messages that were deleted or dropped by retention are no evidence of where the histories
+// diverge.
 func TestResumeIgnoresDeletedMessages(t *testing.T) {
 	all := simulatedMessages(2000)
 	for name, change := range map[string]func(b *fakeBroker, now []stream.Message){
@@ -147,7 +150,8 @@ func TestResumeIgnoresDeletedMessages(t *testing.T) {
 	}
 }
 
-// Further back than the last messages, a clock of the broker that went back leaves the place of the divergence open.
+// Beyond the last 1,024 messages, the divergence can only be found by stored time, which fails if
+// the broker's clock went backwards.
 func TestResumeFailsIfBrokerClockWentBack(t *testing.T) {
 	all, store := simulatedMessages(3000), &memoryStore{}
 	b := newBroker(all)
@@ -160,7 +164,7 @@ func TestResumeFailsIfBrokerClockWentBack(t *testing.T) {
 	}
 	b.replaceHistory(now)
 	r = run(t, testConfig(), b, store)
-	r.waitFor("reason is told", func() bool {
+	r.waitFor("the status gives the reason", func() bool {
 		_, text := r.Status().Ready()
 		return containsAll(text, "cannot resume", "stored times go back")
 	})
@@ -169,8 +173,9 @@ func TestResumeFailsIfBrokerClockWentBack(t *testing.T) {
 	require.EqualValues(t, 3000, store.newest().Seq)
 }
 
-// Where several servers hold the stream, one that ends too early is given time at each change of its leader: the new one may not
-// have everything yet. What comes back was never lost.
+// A replicated stream that is missing its tail gets a grace period after each leader change,
+// because the new leader may not have every message yet. Messages that reappear are not counted as
+// lost.
 func TestResumeWaitsForReplicas(t *testing.T) {
 	all := simulatedMessages(200)
 	synctest.Test(t, func(t *testing.T) {
@@ -178,7 +183,7 @@ func TestResumeWaitsForReplicas(t *testing.T) {
 		b.replicas = 3
 		r := run(t, testConfig(defaultWatch), b, &memoryStore{})
 		ends := func(at int) { b.change(func(b *fakeBroker) { b.messages = all[:at] }) }
-		for range 3 { // a change an hour
+		for range 3 { // one leader change per hour
 			r.waitLive(200)
 			ends(150)
 			time.Sleep(leaderGracePeriod - time.Second)
@@ -190,21 +195,22 @@ func TestResumeWaitsForReplicas(t *testing.T) {
 		require.Zero(t, r.value(self.Epoch))
 		require.Zero(t, r.value(self.BrokerLost))
 		ends(150)
-		time.Sleep(defaultWatchInterval + leaderGracePeriod + 11*time.Second) // with two more attempts
+		time.Sleep(defaultWatchInterval + leaderGracePeriod + 11*time.Second) // allow for two more reconnection attempts
 		require.EqualValues(t, 50, r.Status().Lost)
 	})
 	b := newBroker(all)
 	b.replicas = 3
 	r := run(t, testConfig(fastWatch), b, &memoryStore{})
 	r.waitLive(200)
-	b.replaceHistory(divergedHistory(all, 150, 60)) // another message in its place is proof enough
+	b.replaceHistory(divergedHistory(all, 150, 60)) // a different message proves the loss without a grace period
 	r.waitFor("new history is followed", func() bool { return r.Position().Epoch == 1 })
 	r.waitLive(210)
 	require.EqualValues(t, 50, r.value(self.BrokerLost))
 }
 
-// However often the source fails, the next attempt comes at once when messages came meanwhile, and nothing of the earlier ones
-// remains. One look that finds messages and sees none arrive is harmless; the second one in a row has the source opened again.
+// The backoff is reset whenever messages arrive between two failures, and reconnecting leaks no
+// goroutines. A single check that finds unread messages but no progress is tolerated, and a second
+// consecutive check reopens the source.
 func TestRepeatedReconnectsAreFastAndLeakNothing(t *testing.T) {
 	all := simulatedMessages(1100)
 	synctest.Test(t, func(t *testing.T) {
@@ -237,13 +243,12 @@ func TestRepeatedReconnectsAreFastAndLeakNothing(t *testing.T) {
 	})
 }
 
-// A consumer that is slow, but goes on from look to look, is not one that stands.
 func TestSlowConsumerIsNotRestarted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := newBroker(simulatedMessages(100))
 		b.deliverUpTo = 10
 		r := run(t, testConfig(defaultWatch), b, &memoryStore{})
-		time.Sleep(defaultWatchInterval / 2) // so that a batch comes between two looks
+		time.Sleep(defaultWatchInterval / 2) // so that each batch arrives between two checks
 		for hold := uint64(20); hold <= 100; hold += 10 {
 			time.Sleep(defaultWatchInterval)
 			b.change(func(b *fakeBroker) { b.deliverUpTo = hold })
@@ -253,7 +258,8 @@ func TestSlowConsumerIsNotRestarted(t *testing.T) {
 	})
 }
 
-// However long the broker was away, counting goes on within seconds of its return, and it was not asked all the time.
+// After a long outage, counting resumes within seconds, although the engine backs off while the
+// broker is down.
 func TestReconnectsPromptlyAfterLongOutage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := newBroker(simulatedMessages(10))
@@ -270,8 +276,9 @@ func TestReconnectsPromptlyAfterLongOutage(t *testing.T) {
 	})
 }
 
-// What was shown after the last checkpoint, and then lost by the broker, is in no state any more. It is told, and as many
-// messages have to come before anything is shown.
+// If the broker loses messages that were scraped after the last checkpoint, they are in no state
+// anymore. The engine reports the loss, and withholds KPIs until the same number of new messages
+// has arrived.
 func TestScrapedMessagesLostByBrokerMustBeReplaced(t *testing.T) {
 	all, store := simulatedMessages(400), &memoryStore{}
 	for _, v := range []struct{ common, lost uint64 }{{300, 100}, {280, 120}, {350, 50}} {
@@ -280,7 +287,7 @@ func TestScrapedMessagesLostByBrokerMustBeReplaced(t *testing.T) {
 			b := newBroker(all[:300])
 			r := run(t, testConfig(), b, store)
 			r.waitLive(300)
-			r.waitFor("checkpoint is there", func() bool { return store.newest().Seq == 300 })
+			r.waitFor("a checkpoint is saved", func() bool { return store.newest().Seq == 300 })
 			b.publish(all[300:]...)
 			r.waitLive(400)
 			before := r.value(collectors.Events)
@@ -288,32 +295,32 @@ func TestScrapedMessagesLostByBrokerMustBeReplaced(t *testing.T) {
 			require.NoError(t, r.close())
 
 			b.replaceHistory(all[:v.common])
-			for range 2 { // it stays so over restarts
+			for range 2 { // a restart changes nothing
 				r = run(t, testConfig(fastWatch), b, killed)
 				r.waitFor("loss is noticed", func() bool { return r.Status().Position.Epoch == 1 })
 				r.waitApplied(v.common)
 				require.False(t, r.servesKPIs())
-				r.waitFor("it is told", func() bool {
+				r.waitFor("the status gives the reason", func() bool {
 					_, text := r.Status().Ready()
 					return containsAll(text, "shown again after", "that the stream no longer has")
 				})
 				require.EqualValues(t, v.lost, r.value(self.BrokerLost))
 				require.NoError(t, r.close())
 			}
-			r = run(t, testConfig(), b, &memoryStore{checkpoints: slices.Clip(killed.checkpoints)}) // somebody who cannot wait removed the mark
-			r.waitFor("shown", r.servesKPIs)
+			r = run(t, testConfig(), b, &memoryStore{checkpoints: slices.Clip(killed.checkpoints)}) // the watermark was deleted to avoid waiting
+			r.waitFor("KPIs are served", r.servesKPIs)
 			require.NoError(t, r.close())
 
 			r = run(t, testConfig(), b, killed)
 			b.publish(divergedHistory(all, int(v.common), 130)[v.common:]...)
-			r.waitFor("shown", r.servesKPIs)
+			r.waitFor("KPIs are served", r.servesKPIs)
 			require.GreaterOrEqual(t, r.value(collectors.Events), before)
 			require.EqualValues(t, v.lost, r.value(self.BrokerLost), "counted once")
 		})
 	}
 }
 
-// However many ticks follow, the last event is known, also after a restart.
+// The last event is also kept across a restart.
 func TestHistoryKeepsLastEventAfterManyTicks(t *testing.T) {
 	var seen history
 	for i := range uint64(5000) {
@@ -328,7 +335,7 @@ func TestHistoryKeepsLastEventAfterManyTicks(t *testing.T) {
 	require.Equal(t, seen.lastEvent, restored.lastEvent)
 }
 
-// What is known of the messages applied has one between every distance and its double, and little of it.
+// The history is small, but for every distance d, it has a message between d and 2d messages back.
 func TestHistoryIsExponentiallySpaced(t *testing.T) {
 	var h history
 	const n = 1 << 21
@@ -340,7 +347,9 @@ func TestHistoryIsExponentiallySpaced(t *testing.T) {
 	back := map[uint64]bool{}
 	for i, k := range list {
 		require.Equal(t, stream.Applied{Seq: 2*(k.Count-1) + 1, Count: k.Count, Time: int64(k.Count - 1), Hash: k.Count - 1}, k)
-		require.True(t, i == 0 || list[i-1].Count < k.Count)
+		if i > 0 {
+			require.Less(t, list[i-1].Count, k.Count)
+		}
 		back[n-k.Count] = true
 	}
 	for i := range uint64(1024) {

@@ -127,7 +127,9 @@ func (e *Engine) verifyHistory(ctx context.Context, info stream.Info) error {
 	case err != nil:
 		return err
 	case v == different:
-		return &stream.Mismatch{Field: "anchor", Want: fmt.Sprintf("message %d stored %s", k.Seq, time.Unix(0, k.Time).UTC()), Have: "another message"}
+		return &stream.Mismatch{
+			Field: "anchor", Want: fmt.Sprintf("message %d stored %s", k.Seq, time.Unix(0, k.Time).UTC()), Have: "another message",
+		}
 	}
 	return nil
 }

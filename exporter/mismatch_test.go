@@ -18,7 +18,7 @@ func onMismatch(p config.Policy) func(*config.Config) {
 	return func(c *config.Config) { c.OnMismatch = p }
 }
 
-// otherMessages makes up messages that differ from those of stored.
+// otherMessages returns n messages that differ from the first messages of simulatedMessages.
 func otherMessages(n int) []stream.Message {
 	list := simulatedMessages(500 + n)[500:]
 	for i := range list {
@@ -27,7 +27,8 @@ func otherMessages(n int) []stream.Message {
 	return list
 }
 
-// recreatedSizes are the messages of another stream, where the old one had 100.
+// recreatedSizes lists message counts for a recreated stream that are below and above the original
+// stream's 100 messages.
 var recreatedSizes = []int{0, 200}
 
 func TestRecreatedStreamHaltsEngine(t *testing.T) {
@@ -40,7 +41,7 @@ func TestRecreatedStreamHaltsEngine(t *testing.T) {
 			halted := func() {
 				t.Helper()
 				r.waitPhase(PhaseMismatch)
-				r.waitFor("metric tells", func() bool { return r.value(self.Mismatch, "field", "created") == 1 })
+				r.waitFor("the mismatch metric is set", func() bool { return r.value(self.Mismatch, "field", "created") == 1 })
 				require.EqualValues(t, 1, r.value(self.Mismatch))
 				ok, text := r.Status().Ready()
 				require.False(t, ok)
@@ -52,7 +53,7 @@ func TestRecreatedStreamHaltsEngine(t *testing.T) {
 			halted()
 			require.NoError(t, r.close())
 
-			r = run(t, testConfig(), b, store) // and so does one that starts on it
+			r = run(t, testConfig(), b, store) // a restarted engine halts too
 			halted()
 			require.NoError(t, r.close())
 			require.EqualValues(t, 100, store.newest().Seq)
@@ -60,8 +61,9 @@ func TestRecreatedStreamHaltsEngine(t *testing.T) {
 	}
 }
 
-// A stream that was restored from a backup has another creation time and the same messages: counting goes on, also with a
-// policy that was left from an earlier decision. While it is restored, its end is missing.
+// A stream that was restored from a backup has a new creation time but the same messages. Counting
+// continues, even if Rebase or Reset is still configured from an earlier incident. While the
+// restore is in progress, the stream's last messages are missing.
 func TestStreamRestoredFromBackupIsAdopted(t *testing.T) {
 	all := simulatedMessages(150)
 	for _, p := range []config.Policy{config.Resume, config.Rebase, config.Reset} {
@@ -85,13 +87,14 @@ func TestStreamRestoredFromBackupIsAdopted(t *testing.T) {
 		require.EqualValues(t, 1, r.value(self.Epoch))
 		r.requireState(oracle(testConfig(), all))
 		b.recreate(all)
-		r.waitFor("it is followed again", func() bool { return r.Position().Epoch == 2 })
+		r.waitFor("the stream is adopted again", func() bool { return r.Position().Epoch == 2 })
 		require.NoError(t, r.close())
-		require.EqualValues(t, 2, store.newest().Epoch, "saved, though no message came")
+		require.EqualValues(t, 2, store.newest().Epoch, "the epoch must be saved even without new messages")
 	}
 }
 
-// Where a new stream has dropped everything that could be compared, the leader is asked once, and not for each known message.
+// If a new stream has dropped every message that could be compared, the engine queries the leader
+// once, not once per remembered message.
 func TestDroppedHistoryNeedsOneLeaderQuery(t *testing.T) {
 	b := newBroker(simulatedMessages(100))
 	r := run(t, testConfig(), b, &memoryStore{})
@@ -103,7 +106,8 @@ func TestDroppedHistoryNeedsOneLeaderQuery(t *testing.T) {
 	require.Equal(t, 1, b.aheadCalls)
 }
 
-// The broker loses its last messages while a policy for another stream is still set.
+// The broker loses its last messages while a policy that was meant for a replaced stream is still
+// configured.
 func TestLostTailIgnoresRebaseAndResetPolicies(t *testing.T) {
 	all := simulatedMessages(100)
 	for _, p := range []config.Policy{config.Rebase, config.Reset} {
@@ -119,8 +123,8 @@ func TestLostTailIgnoresRebaseAndResetPolicies(t *testing.T) {
 	}
 }
 
-// Before the first message there is nothing to protect, whatever the policy: a stream that is made anew is followed, and
-// so is one with other subjects, which somebody corrected after the first start.
+// Before the first message is counted, the engine follows a recreated stream under every policy. It
+// also accepts a subject filter that was corrected after the first start.
 func TestEmptyStateFollowsAnyStream(t *testing.T) {
 	for _, p := range []config.Policy{config.Halt, config.Resume, config.Rebase, config.Reset} {
 		b, store := newBroker(nil), &memoryStore{}
@@ -135,13 +139,13 @@ func TestEmptyStateFollowsAnyStream(t *testing.T) {
 		b = newBroker(otherMessages(20))
 		r = run(t, testConfig(onMismatch(p)), b, store)
 		r.waitLive(20)
-		require.Zero(t, r.value(self.Epoch), "the state is that of one stream")
+		require.Zero(t, r.value(self.Epoch), "the epoch must not change while the state is empty")
 		r.requireState(oracle(testConfig(), otherMessages(20)))
 	}
 }
 
-// The tail of the stream is lost, and its sequences come again with other messages. When that is to be decided by a
-// person, or the stream has nothing in common with the state, nothing is folded.
+// The stream loses its tail and reuses the sequence numbers for other messages. Nothing is applied
+// if the policy is Halt, or if the stream has no message in common with the state.
 func TestHaltOnLostTail(t *testing.T) {
 	for _, v := range []struct {
 		field string
@@ -155,9 +159,9 @@ func TestHaltOnLostTail(t *testing.T) {
 				require.NoError(t, r.close())
 				r = run(t, testConfig(onMismatch(p)), newBroker(otherMessages(v.n)), store)
 				r.waitPhase(PhaseMismatch)
-				r.waitFor("metric tells", func() bool { return r.value(self.Mismatch, "field", v.field) == 1 })
+				r.waitFor("the mismatch metric is set", func() bool { return r.value(self.Mismatch, "field", v.field) == 1 })
 				if p == config.Resume {
-					r.waitFor("reason is told", func() bool {
+					r.waitFor("the status gives the reason", func() bool {
 						_, text := r.Status().Ready()
 						return containsAll(text, "cannot resume: the stream has none of the 100 messages")
 					})
@@ -168,7 +172,6 @@ func TestHaltOnLostTail(t *testing.T) {
 	}
 }
 
-// Halt ends when the stream is again the one it was.
 func TestHaltEndsWhenOriginalStreamReturns(t *testing.T) {
 	all := simulatedMessages(150)
 	b := newBroker(all[:100])
@@ -197,9 +200,9 @@ func TestRebaseKeepsTotals(t *testing.T) {
 			require.EqualValues(t, 1, r.value(self.Epoch))
 			require.Zero(t, r.value(self.Mismatch))
 			require.Zero(t, r.value(collectors.EventsLost))
-			require.Equal(t, began, r.value(self.FirstEvent), "counting began where it did")
+			require.Equal(t, began, r.value(self.FirstEvent), "the time of the first event must not change")
 			require.NoError(t, r.close())
-			require.EqualValues(t, 1, store.newest().Epoch, "saved, also when no message came")
+			require.EqualValues(t, 1, store.newest().Epoch, "the epoch must be saved even without new messages")
 
 			r = run(t, testConfig(onMismatch(config.Rebase)), b, store)
 			r.waitLive(uint64(n))
@@ -209,7 +212,6 @@ func TestRebaseKeepsTotals(t *testing.T) {
 	}
 }
 
-// So it is when the stream is replaced while it is followed.
 func TestKPIsAreWithheldWhileReplacementStreamIsReplayed(t *testing.T) {
 	for _, p := range []config.Policy{config.Rebase, config.Reset} {
 		b := newBroker(simulatedMessages(100))
@@ -217,10 +219,10 @@ func TestKPIsAreWithheldWhileReplacementStreamIsReplayed(t *testing.T) {
 		r.waitLive(100)
 		b.change(func(b *fakeBroker) { b.deliverUpTo = 40 })
 		b.recreate(otherMessages(80))
-		r.waitFor("half is folded", func() bool { s := r.Status(); return s.Position.Epoch == 1 && s.Position.Seq == 40 })
+		r.waitFor("half of the messages are applied", func() bool { s := r.Status(); return s.Position.Epoch == 1 && s.Position.Seq == 40 })
 		require.False(t, r.servesKPIs())
 		b.change(func(b *fakeBroker) { b.deliverUpTo = 0 })
-		r.waitFor("all is folded", func() bool { s := r.Status(); return s.Phase == PhaseLive && s.Position.Seq == 80 })
+		r.waitFor("all messages are applied", func() bool { s := r.Status(); return s.Phase == PhaseLive && s.Position.Seq == 80 })
 		require.True(t, r.servesKPIs())
 	}
 }
@@ -229,7 +231,7 @@ func TestResetDiscardsState(t *testing.T) {
 	b, store := newBroker(simulatedMessages(100)), &memoryStore{}
 	r := run(t, testConfig(fastWatch, onMismatch(config.Reset)), b, store)
 	r.waitLive(100)
-	require.True(t, r.servesKPIs()) // views of the old state exist
+	require.True(t, r.servesKPIs()) // scrape the old state before it is discarded
 	b.recreate(otherMessages(60))
 	r.waitFor("new stream is followed", func() bool { s := r.Status(); return s.Position.Epoch == 1 && s.Phase == PhaseLive })
 	r.waitLive(60)
@@ -251,11 +253,13 @@ func totalEvents(set *collectors.Set) (sum float64) {
 	return sum
 }
 
-// Who reads the log learns what the stream is, what it was, and how to go on.
 func TestMismatchErrorNamesRemedy(t *testing.T) {
 	for field, remedy := range map[string]string{
 		"created": "--on-stream-mismatch says how to go on", "subjects": "restore --nats.subjects, or start over with --on-stream-mismatch=reset",
 	} {
-		require.EqualError(t, &stream.Mismatch{Field: field, Want: "old", Have: "new"}, "the stream is not the one of the checkpoint: "+field+" is new, expected old; "+remedy)
+		t.Run(field, func(t *testing.T) {
+			err := &stream.Mismatch{Field: field, Want: "old", Have: "new"}
+			require.EqualError(t, err, "the stream is not the one of the checkpoint: "+field+" is new, expected old; "+remedy)
+		})
 	}
 }

@@ -13,7 +13,6 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 )
 
-// TestMetricDefinitionsPassPromlint: the conventions of Prometheus have nothing against any definition.
 func TestMetricDefinitionsPassPromlint(t *testing.T) {
 	kinds := map[metric.Type]dto.MetricType{
 		metric.TypeCounter: dto.MetricType_COUNTER, metric.TypeGauge: dto.MetricType_GAUGE, metric.TypeHistogram: dto.MetricType_HISTOGRAM,

@@ -19,8 +19,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/reference"
 )
 
-// TestReplicasMatchReferenceImplementation: an exporter that restarts, is killed, gets other settings, and has a replica of its second backup shows
-// what the slow implementation of the rules counts in one go. So does the replica.
+// An exporter is restarted, killed and reconfigured, and a replica is started from its second
+// backup. Both must report the same metrics as the slow reference implementation, which counts all
+// messages in a single pass.
 func TestReplicasMatchReferenceImplementation(t *testing.T) {
 	const step, changed = 100, 300 // messages
 	settings := func(c *config.Config) {

@@ -59,7 +59,8 @@ func (r *rejectHistory) add(m *stream.Message, reject event.Reject, log *slog.Lo
 		s.suppressed++
 		return
 	}
-	log.Info("rejected event", "reason", entry.Reason, "field", entry.Field, "sequence", entry.Sequence, "kind", entry.Kind, "not_logged", s.suppressed)
+	log.Info("rejected event", "reason", entry.Reason, "field", entry.Field, "sequence", entry.Sequence, "kind", entry.Kind,
+		"not_logged", s.suppressed)
 	s.at, s.suppressed = now, 0
 }
 

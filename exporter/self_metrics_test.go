@@ -17,7 +17,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// Each metric of the exporter itself shows its own number. A new one needs a row.
+// Each metric is given a distinct value, so that mixing up two metrics fails the test. Add every
+// new metric to want.
 func TestEverySelfMetricExportsItsValue(t *testing.T) {
 	cfg := config.Defaults()
 	cfg.Partition = partition.Partition{Count: 2, Prefix: "p"}
@@ -49,7 +50,7 @@ func TestEverySelfMetricExportsItsValue(t *testing.T) {
 		"bot_exporter_fold_duration_seconds": 0.25, "bot_exporter_broker_clock_offset_seconds": 1.5, "bot_exporter_clock_stalled_until_timestamp_seconds": 24,
 		"bot_exporter_stream_origin_lag_messages": 41, "bot_exporter_series": 17, "bot_exporter_series_limit": 500000, "bot_exporter_time_zone_info UTC UTC": 1,
 		"bot_exporter_stream_advice replicas": 1, "bot_exporter_stream_advice max_age": 1,
-		// With what follows, all that is not 0.
+		// These two values depend on the current time. All metrics that are not listed must be 0.
 		"bot_exporter_checkpoint_age_seconds": 3600, "bot_exporter_config_last_reload_success_timestamp_seconds": float64(time.Now().Unix()),
 	}
 	require.Equal(t, want, nonZeroSelfMetrics(t, e, status, want))
@@ -64,7 +65,8 @@ func TestEverySelfMetricExportsItsValue(t *testing.T) {
 	require.Equal(t, want, nonZeroSelfMetrics(t, e, status, want))
 }
 
-// nonZeroSelfMetrics returns what is not 0, by name and labels. Where a time is about right, it is that of want.
+// nonZeroSelfMetrics returns the exporter's own non-zero metrics, keyed by name and label values. A
+// time that is only slightly later than its value in want is replaced with that value.
 func nonZeroSelfMetrics(t *testing.T, e *Engine, s Status, want map[string]float64) map[string]float64 {
 	t.Helper()
 	families, err := e.Gather(s)
@@ -93,7 +95,7 @@ func nonZeroSelfMetrics(t *testing.T, e *Engine, s Status, want map[string]float
 	return numbers
 }
 
-// slowStore is a storage that takes two seconds for a checkpoint.
+// slowStore is a Store that takes two seconds to save a checkpoint.
 type slowStore struct{ *memoryStore }
 
 func (s slowStore) Save(cp *Checkpoint) error {
@@ -101,7 +103,6 @@ func (s slowStore) Save(cp *Checkpoint) error {
 	return s.memoryStore.Save(cp)
 }
 
-// What takes time is measured in seconds.
 func TestDurationsAreExportedInSeconds(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := newBroker(simulatedMessages(300))

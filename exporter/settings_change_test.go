@@ -20,8 +20,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/scenario"
 )
 
-// TestSettingsChange changes each setting up, down and back while messages arrive, after crashes that leave nothing but an
-// old checkpoint and the mark. No page shows a lower counter than the one before.
+// TestSettingsChange raises, lowers and restores each setting while messages arrive. Each change
+// follows a crash that leaves only an old checkpoint and the scrape watermark. No scrape may return
+// a lower counter than the previous scrape.
 func TestSettingsChange(t *testing.T) {
 	var all []stream.Message
 	for i, m := range reference.Messages(reference.Stories(1, 1000)) {
@@ -33,7 +34,7 @@ func TestSettingsChange(t *testing.T) {
 		}
 		t.Run(name, func(t *testing.T) {
 			values, ok := scenario.AlternativeSettings[name]
-			require.True(t, ok, "there are no values to change it to")
+			require.True(t, ok, "scenario.AlternativeSettings has no values for this setting")
 			store, next := &memoryStore{}, all
 			b := newBroker(nil)
 			publish := func() {
@@ -49,7 +50,7 @@ func TestSettingsChange(t *testing.T) {
 					section, key, _ := strings.Cut(name, ".")
 					require.NoError(t, cfg.Load(strings.NewReader(fmt.Sprintf("%s: {%s: %s}", section, key, value))))
 				}
-				publish() // by the time of the start, more has come than was ever shown
+				publish() // at startup, the stream extends beyond the scrape watermark
 				changes := cfg.ChangesFrom(was) != ""
 				if was = cfg; changes {
 					changed++
@@ -59,7 +60,7 @@ func TestSettingsChange(t *testing.T) {
 				require.Equal(t, changes, containsAll(r.log.String(), "settings changed", name, fmt.Sprint("from_message=", b.last()-99)), r.log)
 				require.Len(t, config.ChangesOf(store.newest().Fingerprint), changed)
 				before = r.requireNoDecrease(before)
-				r.waitFor("checkpoint is there", func() bool { return store.newest().Seq > 0 })
+				r.waitFor("a checkpoint is saved", func() bool { return store.newest().Seq > 0 })
 				publish()
 				r.waitLive(b.last())
 				before = r.requireNoDecrease(before)
@@ -71,7 +72,8 @@ func TestSettingsChange(t *testing.T) {
 	}
 }
 
-// Numbers by new settings are not shown before a checkpoint says since when these hold: after a crash they might fall.
+// If KPIs were served before a checkpoint recorded the settings change, counters could decrease
+// after a crash.
 func TestKPIsAreWithheldUntilSettingsChangeIsSaved(t *testing.T) {
 	all, store := simulatedMessages(300), &memoryStore{}
 	b := newBroker(all[:200])
@@ -79,9 +81,9 @@ func TestKPIsAreWithheldUntilSettingsChangeIsSaved(t *testing.T) {
 	r.waitLive(200)
 	require.NoError(t, r.close())
 
-	store.failSaves(errors.New("no room"))
+	store.failSaves(errors.New("disk full"))
 	r = run(t, testConfig(frequentCheckpoints, func(c *config.Config) { c.KPIs.MaxAgents = 1 }), b, store)
-	r.waitFor("it says what it waits for", func() bool { _, text := r.Status().Ready(); return containsAll(text, "once a checkpoint says so") })
+	r.waitFor("the status explains why KPIs are withheld", func() bool { _, text := r.Status().Ready(); return containsAll(text, "once a checkpoint says so") })
 	b.publish(all[200:]...)
 	r.waitApplied(300)
 	require.False(t, r.servesKPIs())
@@ -91,13 +93,14 @@ func TestKPIsAreWithheldUntilSettingsChangeIsSaved(t *testing.T) {
 	require.Len(t, config.ChangesOf(store.newest().Fingerprint), 1)
 }
 
-// Settings change within a batch, and while later ones are decoded.
+// The settings change in the middle of a batch, while the next batch has already been decoded with
+// the old settings.
 func TestSettingsChangeTakesEffectWithinBatch(t *testing.T) {
 	all, store := simulatedMessages(1000), &memoryStore{}
 	b := newBroker(all[:50])
 	r := run(t, testConfig(), b, store)
 	r.waitLive(50)
-	r.waitFor("checkpoint is there", func() bool { return store.newest().Seq > 0 })
+	r.waitFor("a checkpoint is saved", func() bool { return store.newest().Seq > 0 })
 	b.publish(all[50:250]...)
 	r.waitLive(250)
 	r.requireNoDecrease(nil)
@@ -116,7 +119,8 @@ func TestSettingsChangeTakesEffectWithinBatch(t *testing.T) {
 	require.EqualValues(t, 750, rejected)
 }
 
-// requireNoDecrease requires a page whose counters are at least those of the page before, and returns them by series.
+// requireNoDecrease simulates a scrape, checks that no counter is lower than in before, and returns
+// the counters by series.
 func (r *runningEngine) requireNoDecrease(before map[string]float64) map[string]float64 {
 	r.t.Helper()
 	now := map[string]float64{}
@@ -132,7 +136,8 @@ func (r *runningEngine) requireNoDecrease(before map[string]float64) map[string]
 	r.Showing(status.Position)
 	for id, v := range before {
 		have, ok := now[id]
-		require.True(r.t, ok && have >= v, "%s was %v and is %v", id, v, have)
+		require.True(r.t, ok, "%s has disappeared", id)
+		require.GreaterOrEqual(r.t, have, v, id)
 	}
 	return now
 }
@@ -141,8 +146,8 @@ func configReader(c config.Config, err error) func() (config.Config, error) {
 	return func() (config.Config, error) { return c, err }
 }
 
-// The interval of checkpoints changes while the engine runs. What decides about the numbers waits for the next start, and is
-// named.
+// The checkpoint interval changes immediately. Settings that affect the metrics are reported and
+// wait for a restart.
 func TestReloadAppliesLiveSettingsAndReportsTheRest(t *testing.T) {
 	b, store := newBroker(simulatedMessages(10)), &memoryStore{}
 	r := run(t, testConfig(), b, store)
@@ -150,7 +155,7 @@ func TestReloadAppliesLiveSettingsAndReportsTheRest(t *testing.T) {
 	r.waitFor("caught up and saved", func() bool { return store.newest().Seq == 10 })
 	b.publish(simulatedMessages(20)[10:]...)
 	r.waitLive(20)
-	require.EqualValues(t, 10, store.newest().Seq, "the next one is due in an hour")
+	require.EqualValues(t, 10, store.newest().Seq, "the next checkpoint is due in an hour")
 	applied := config.Config{}
 	later, err := r.Reload(configReader(testConfig(frequentCheckpoints, func(c *config.Config) {
 		c.LogLevel, c.KPIs.MaxAgents, c.KPIs.Session.IdleTimeouts["web"] = "debug", 3, time.Hour
@@ -158,17 +163,16 @@ func TestReloadAppliesLiveSettingsAndReportsTheRest(t *testing.T) {
 	require.NoError(t, err)
 	require.Regexp(t, `^chats.idle_timeouts: {.* web: 30m, .*} -> {.* web: 1h, .*}, limits.agents: 500 -> 3$`, later)
 	require.Contains(t, r.log.String(), "restart the exporter")
-	r.waitFor("a checkpoint is there", func() bool { return store.newest().Seq == 20 })
+	r.waitFor("a checkpoint is saved", func() bool { return store.newest().Seq == 20 })
 	require.Equal(t, "debug", applied.LogLevel)
 	require.Contains(t, r.log.String(), "reloaded configuration")
-	for range 2 { // taken up or not
+	for range 2 { // the second reload must not block if the first interval has not been read yet
 		later, err = r.Reload(configReader(testConfig(), nil), func(config.Config) {})
 		require.NoError(t, err)
 		require.Empty(t, later)
 	}
 }
 
-// A configuration that cannot be applied changes nothing at all.
 func TestInvalidReloadChangesNothing(t *testing.T) {
 	b, store := newBroker(simulatedMessages(10)), &memoryStore{}
 	r := run(t, testConfig(), b, store)
@@ -178,9 +182,9 @@ func TestInvalidReloadChangesNothing(t *testing.T) {
 	require.InDelta(t, float64(time.Now().Unix()), since, 60)
 	require.EqualValues(t, 1, r.value(self.ConfigReloaded))
 	for _, v := range []struct {
-		cfg  config.Config
-		err  error
-		says []string
+		cfg     config.Config
+		err     error
+		wantErr []string
 	}{
 		{testConfig(frequentCheckpoints), errors.New("no such file"), []string{"no such file"}},
 		{testConfig(frequentCheckpoints, func(c *config.Config) { c.LogLevel = "loud" }), nil, []string{`log.level is "loud"`}},
@@ -188,7 +192,7 @@ func TestInvalidReloadChangesNothing(t *testing.T) {
 		{testConfig(frequentCheckpoints, func(c *config.Config) { c.KPIs.MaxBots = 0 }), nil, []string{"limits.bots is 0"}},
 	} {
 		_, err := r.Reload(configReader(v.cfg, v.err), func(config.Config) { require.Fail(t, "applied") })
-		for _, s := range v.says {
+		for _, s := range v.wantErr {
 			require.ErrorContains(t, err, s)
 		}
 		require.Contains(t, r.log.String(), "keeping the old one")
@@ -197,7 +201,7 @@ func TestInvalidReloadChangesNothing(t *testing.T) {
 	}
 	b.publish(simulatedMessages(20)[10:]...)
 	r.waitLive(20)
-	require.Empty(t, r.checkpointer.interval, "the interval is the old one")
+	require.Empty(t, r.checkpointer.interval, "the interval must not change")
 	require.EqualValues(t, 10, store.newest().Seq)
 	_, err := r.Reload(configReader(testConfig(), nil), func(config.Config) {})
 	require.NoError(t, err)
@@ -215,7 +219,8 @@ func TestConcurrentReloadsSucceed(t *testing.T) {
 	require.EqualValues(t, 1, r.value(self.ConfigReloaded))
 }
 
-// The exporter of a state that began when whatsapp was the only messenger goes on with that. It says so once, and changes nothing.
+// A state that was created when whatsapp was the only messenger keeps that default. The engine logs
+// this and records no settings change.
 func TestLegacyStateKeepsMessengerDefaults(t *testing.T) {
 	b, store := newBroker(simulatedMessages(10)), &memoryStore{}
 	r := run(t, testConfig().WithLegacyDefaults(true), b, store)

@@ -9,23 +9,22 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 )
 
-// What the pages promise of time is so.
 func TestTimeoutsMatchDocumentedBounds(t *testing.T) {
 	for _, c := range []struct {
 		short, long time.Duration
 		why         string
 	}{
-		{10 * time.Second, config.Defaults().WatchInterval, "each check asks the server"},
+		{10 * time.Second, config.Defaults().WatchInterval, "each check queries the server"},
 		{config.Defaults().WatchInterval + recheckDelay, 15 * time.Second, "deleted messages are counted as lost within 15 s"},
-		{100 * time.Millisecond, recheckDelay, "a batch is folded meanwhile"},
-		{10 * time.Millisecond, endCheckInterval, "each check asks the server"},
-		{endCheckInterval, time.Second, "people wait for the first numbers"},
-		{10 * time.Second, leaderGracePeriod, "a cluster elects a leader, and it learns what others have"},
-		{leaderGracePeriod, 2 * time.Minute, "nothing counts meanwhile"},
-		{30 * time.Second, rejectLogInterval, "a bot may send nothing else"},
-		{rejectLogInterval, 5 * time.Minute, "who mends it wants to see that"},
-		{30 * time.Minute, doubleCountWarningTTL, "people look at the page now and then"},
-		{doubleCountWarningTTL, 3 * time.Hour, "what is mended goes"},
+		{100 * time.Millisecond, recheckDelay, "a batch in flight must be applied before the second check"},
+		{10 * time.Millisecond, endCheckInterval, "each check queries the server"},
+		{endCheckInterval, time.Second, "users are waiting for the first KPIs"},
+		{10 * time.Second, leaderGracePeriod, "a cluster needs time to elect a leader and bring it up to date"},
+		{leaderGracePeriod, 2 * time.Minute, "nothing is counted during the grace period"},
+		{30 * time.Second, rejectLogInterval, "a bot may send only invalid events"},
+		{rejectLogInterval, 5 * time.Minute, "a developer who fixes the events needs prompt feedback"},
+		{30 * time.Minute, doubleCountWarningTTL, "users look at the status page only occasionally"},
+		{doubleCountWarningTTL, 3 * time.Hour, "the warning must disappear soon after a fix"},
 	} {
 		require.Less(t, c.short, c.long, c.why)
 	}

@@ -18,7 +18,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// A consumer on a server that is behind says that nothing is left. The leader of the stream knows better.
+// A consumer on a lagging server reports that nothing is pending, so the engine must ask the stream
+// leader.
 func TestLaggingConsumerDoesNotEndCatchUp(t *testing.T) {
 	all := simulatedMessages(1000)
 	b := newBroker(all)
@@ -38,7 +39,7 @@ func TestLaggingConsumerDoesNotEndCatchUp(t *testing.T) {
 	r.waitApplied(999)
 	gated()
 	b.change(func(b *fakeBroker) { b.aheadErr = errors.New("no answer; is publishing permitted?") })
-	r.waitFor("it is told", func() bool { _, text := r.Status().Ready(); return containsAll(text, "catching_up", "permitted?") })
+	r.waitFor("the status gives the reason", func() bool { _, text := r.Status().Ready(); return containsAll(text, "catching_up", "permitted?") })
 	b.change(func(b *fakeBroker) { b.aheadErr = nil })
 	gated()
 	b.change(func(b *fakeBroker) { b.deliverUpTo = 1000 })
@@ -47,7 +48,7 @@ func TestLaggingConsumerDoesNotEndCatchUp(t *testing.T) {
 	r.requireState(oracle(testConfig(), all))
 }
 
-// So it is while the stream is followed: messages that the consumer's server lacks are no deleted ones.
+// Messages that the consumer's server does not have yet must not be counted as deleted.
 func TestLaggingConsumerCausesNoLoss(t *testing.T) {
 	all := simulatedMessages(300)
 	b := newBroker(all[:100])
@@ -62,25 +63,26 @@ func TestLaggingConsumerCausesNoLoss(t *testing.T) {
 	r.requireState(oracle(testConfig(), all))
 }
 
-// What a page showed is not taken back after a crash, whatever the broker says is the end of its stream.
+// After a crash, the engine waits for the scrape watermark, even if the broker reports an earlier
+// end of the stream.
 func TestKPIsAreWithheldBelowWatermark(t *testing.T) {
 	all, store := simulatedMessages(500), &memoryStore{}
 	b := newBroker(all[:300])
 	r := run(t, testConfig(), b, store)
 	r.waitLive(300)
-	r.waitFor("checkpoint is there", func() bool { return store.newest().Seq == 300 })
+	r.waitFor("a checkpoint is saved", func() bool { return store.newest().Seq == 300 })
 	b.publish(all[300:]...)
 	r.waitLive(500)
 	before := r.metrics()
 	require.EqualValues(t, 500, store.watermark.Seq)
 	writes := store.watermarkWrites
 	r.metrics()
-	require.Equal(t, writes, store.watermarkWrites, "nothing has moved")
-	killed := &memoryStore{checkpoints: store.checkpoints[:1], watermark: store.watermark} // what the process leaves behind
+	require.Equal(t, writes, store.watermarkWrites, "an unchanged watermark must not be rewritten")
+	killed := &memoryStore{checkpoints: store.checkpoints[:1], watermark: store.watermark} // the files that a crash would leave behind
 	require.NoError(t, r.close())
 
 	b.change(func(b *fakeBroker) { b.deliverUpTo, b.lags, b.end = 400, true, 500 })
-	r = run(t, testConfig(), &truncatingBroker{fakeBroker: b, last: 400}, killed) // the leader, too, knows of 400 only
+	r = run(t, testConfig(), &truncatingBroker{fakeBroker: b, last: 400}, killed) // even the leader knows only 400 messages
 	r.waitApplied(400)
 	require.False(t, r.servesKPIs())
 	_, text := r.Status().Ready()
@@ -91,13 +93,13 @@ func TestKPIsAreWithheldBelowWatermark(t *testing.T) {
 	require.Equal(t, sum(before, collectors.Events), sum(after, collectors.Events))
 }
 
-// After a crash, what the last page had is new to nobody, and what came after it is.
+// After a crash, only the series that started after the last scrape are new to scrapers.
 func TestLastScrapeTimeIsRestoredAfterCrash(t *testing.T) {
 	all, store := simulatedMessages(60), &memoryStore{}
 	b := newBroker(all[:30:30])
 	r := run(t, testConfig(), b, store)
 	r.waitLive(30)
-	r.waitFor("checkpoint is there", func() bool { return store.newest().Seq == 30 })
+	r.waitFor("a checkpoint is saved", func() bool { return store.newest().Seq == 30 })
 	b.publish(all[30:50]...)
 	r.waitLive(50)
 	require.True(t, r.servesKPIs())
@@ -109,7 +111,7 @@ func TestLastScrapeTimeIsRestoredAfterCrash(t *testing.T) {
 	require.Equal(t, oracle(testConfig(), all[:50]).Clock(), r.Status().ShownBefore)
 }
 
-// truncatingBroker is a broker whose every answer ends at a message, though there are more.
+// truncatingBroker reports that the stream ends at last, even though it has more messages.
 type truncatingBroker struct {
 	*fakeBroker
 	last uint64
@@ -129,21 +131,21 @@ func (f *truncatingBroker) Ahead(ctx context.Context, at stream.Position) (*stre
 	return m, info, err
 }
 
-// Pages go on while the stream is asked for its end. What they show meanwhile does not make it another stream.
+// A scrape can advance the watermark beyond the stream end that an in-flight check reports.
 func TestScrapeDuringStreamCheckCausesNoMismatch(t *testing.T) {
 	all := simulatedMessages(300)
 	b := &slowCheckBroker{fakeBroker: newBroker(all[:200]), check: make(chan string)}
 	r := run(t, testConfig(fastWatch), b, &memoryStore{})
-	require.Equal(t, "answer is on its way", <-b.check)
+	require.Equal(t, "response in flight", <-b.check)
 	b.publish(all[200:]...)
 	r.waitLive(300)
 	require.True(t, r.servesKPIs())
-	require.Equal(t, "answer is there", <-b.check)
-	<-b.check // the first was judged
+	require.Equal(t, "response delivered", <-b.check)
+	<-b.check // the second check has started, so the first has been evaluated
 	require.NotContains(t, r.log.String(), "stopped following stream")
 }
 
-// slowCheckBroker is a broker whose answers to a check take as long as the test wants.
+// slowCheckBroker blocks in Check until the test receives from the check channel.
 type slowCheckBroker struct {
 	*fakeBroker
 	check chan string
@@ -151,7 +153,7 @@ type slowCheckBroker struct {
 
 func (d *slowCheckBroker) Check(ctx context.Context, at stream.Position) (stream.Info, error) {
 	info, err := d.fakeBroker.Check(ctx, at)
-	for _, step := range []string{"answer is on its way", "answer is there"} {
+	for _, step := range []string{"response in flight", "response delivered"} {
 		select {
 		case d.check <- step:
 		case <-ctx.Done():
@@ -160,12 +162,11 @@ func (d *slowCheckBroker) Check(ctx context.Context, at stream.Position) (stream
 	return info, err
 }
 
-// Before the first checkpoint only the mark knows what was shown.
 func TestWatermarkAppliesWithoutCheckpoint(t *testing.T) {
 	all := simulatedMessages(200)
 	b := newBroker(all[:150])
 	watermark := func(name string, created time.Time, epoch, seq uint64) stream.Position {
-		return stream.Position{Stream: name, Created: created, Epoch: epoch, Applied: stream.Applied{Seq: seq, Count: 1e6}} // of a former count
+		return stream.Position{Stream: name, Created: created, Epoch: epoch, Applied: stream.Applied{Seq: seq, Count: 1e6}} // counted by an earlier state
 	}
 	store := &memoryStore{watermark: watermark("TEST", b.created, 0, 180)}
 	r := run(t, testConfig(), b, store)
@@ -178,15 +179,16 @@ func TestWatermarkAppliesWithoutCheckpoint(t *testing.T) {
 
 	for _, p := range []stream.Position{watermark("OTHER", b.created, 0, 900), watermark("TEST", b.created.Add(1), 0, 900), watermark("TEST", b.created, 1, 900)} {
 		store = &memoryStore{watermark: p}
-		r = run(t, testConfig(), b, store) // of another stream
+		r = run(t, testConfig(), b, store) // the watermark belongs to another stream or epoch
 		r.waitLive(200)
 		require.True(t, r.servesKPIs())
-		require.True(t, store.watermark.SameStream(r.Position()) && store.watermark.Seq == 200, "a foreign one keeps no other out")
+		require.True(t, store.watermark.SameStream(r.Position()), "a foreign watermark must be replaced")
+		require.EqualValues(t, 200, store.watermark.Seq)
 		require.NoError(t, r.close())
 	}
 }
 
-// A mark that cannot be kept is counted and told, and the page goes out.
+// A failure to store the watermark is counted and logged.
 func TestWatermarkFailureDoesNotBlockScrape(t *testing.T) {
 	store := &memoryStore{watermarkErr: errors.New("input/output error")}
 	r := run(t, testConfig(), newBroker(simulatedMessages(10)), store)
@@ -197,16 +199,17 @@ func TestWatermarkFailureDoesNotBlockScrape(t *testing.T) {
 	require.Contains(t, r.log.String(), "cannot read what scrapes returned")
 }
 
-// A page showed what came after the last checkpoint, and the stream drops it before the exporter is back after a crash. As many
-// new events have to come before anything is shown, or the counters would be lower.
+// A scrape included messages after the last checkpoint, and the stream dropped them before the
+// exporter restarted after a crash. The same number of new events must arrive before KPIs are
+// served, because the counters would otherwise be lower.
 func TestScrapedMessagesDroppedByStreamMustBeReplaced(t *testing.T) {
-	all := slices.DeleteFunc(simulatedMessages(200), func(m stream.Message) bool { return bytes.Contains(m.Data, []byte(`"env":"test"`)) }) // is not counted
+	all := slices.DeleteFunc(simulatedMessages(200), func(m stream.Message) bool { return bytes.Contains(m.Data, []byte(`"env":"test"`)) }) // test events are not counted
 	for i := range all {
 		all[i].Seq = uint64(i + 1)
 	}
 	for name, v := range map[string]struct {
-		drop func(*fakeBroker)
-		owed int // events
+		drop    func(*fakeBroker)
+		missing int // number of new events needed
 	}{
 		"purge":          {func(b *fakeBroker) { b.messages, b.first = nil, 101 }, 20},
 		"limit":          {func(b *fakeBroker) { b.messages, b.first = all[95:100:100], 96 }, 15},
@@ -215,21 +218,21 @@ func TestScrapedMessagesDroppedByStreamMustBeReplaced(t *testing.T) {
 		"deleted inside": {func(b *fakeBroker) { b.messages = slices.Delete(slices.Clone(all[:100]), 84, 88) }, 4},
 		"another stream": {func(b *fakeBroker) { b.messages, b.created = nil, b.created.Add(time.Hour) }, 20},
 	} {
-		for _, variant := range []string{"", "of a filtered stream", "by an earlier release"} {
+		for _, variant := range []string{"", "with a filter", "with a legacy watermark"} {
 			t.Run(name+" "+variant, func(t *testing.T) {
 				store := &memoryStore{}
 				b := newBroker(all[:80:80])
-				if variant == "of a filtered stream" {
+				if variant == "with a filter" {
 					b.filter = []string{"bot.events.a"}
 				}
 				r := run(t, testConfig(), b, store)
 				r.waitLive(80)
-				r.waitFor("checkpoint is there", func() bool { return store.newest().Seq == 80 })
+				r.waitFor("a checkpoint is saved", func() bool { return store.newest().Seq == 80 })
 				b.publish(all[80:100]...)
 				r.waitLive(100)
 				before := r.value(collectors.Events)
 				store = &memoryStore{checkpoints: store.checkpoints[:1], watermark: store.watermark}
-				if variant == "by an earlier release" {
+				if variant == "with a legacy watermark" {
 					store.watermark.Count = 0
 				}
 				require.NoError(t, r.close())
@@ -237,11 +240,11 @@ func TestScrapedMessagesDroppedByStreamMustBeReplaced(t *testing.T) {
 				b.change(v.drop)
 				b.publish(stream.Message{Seq: b.last() + 1, Time: all[99].Time, Data: []byte("no event")})
 				next := all[110:]
-				for left := v.owed; left > 0; left-- {
-					if left == v.owed || left == 2 { // a restart changes nothing
+				for left := v.missing; left > 0; left-- {
+					if left == v.missing || left == 2 { // a restart must not change the number
 						r = run(t, testConfig(fastWatch, onMismatch(config.Rebase)), b, store)
 					}
-					r.waitFor("it says what it waits for", func() bool {
+					r.waitFor("the status explains why KPIs are withheld", func() bool {
 						_, text := r.Status().Ready()
 						return containsAll(text, fmt.Sprintf("shown again after %d more events", left))
 					})
@@ -262,8 +265,10 @@ func TestScrapedMessagesDroppedByStreamMustBeReplaced(t *testing.T) {
 	}
 }
 
-// Before an upgrade from a release that kept only the sequence of a page, the process was killed. Between the events are messages
-// that a filter leaves out: nothing is missing, and nothing has to be waited for, also where a checkpoint has the sequence as its gate.
+// The process was killed before an upgrade from a release whose watermark had only a sequence
+// number. The gaps between events are messages that the filter excludes, so nothing is missing and
+// the engine must not wait. That also holds if the checkpoint's gate is set to that sequence
+// number.
 func TestLegacyWatermarkDoesNotBlockFilteredStream(t *testing.T) {
 	all := simulatedMessages(100)
 	for i := range all {
@@ -273,7 +278,7 @@ func TestLegacyWatermarkDoesNotBlockFilteredStream(t *testing.T) {
 	b.filter = []string{"bot.events.a"}
 	r := run(t, testConfig(), b, store)
 	r.waitLive(800)
-	r.waitFor("checkpoint is there", func() bool { return store.newest().Seq == 800 })
+	r.waitFor("a checkpoint is saved", func() bool { return store.newest().Seq == 800 })
 	b.publish(all[80:]...)
 	r.waitLive(1000)
 	before := r.value(collectors.Events)

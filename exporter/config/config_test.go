@@ -16,10 +16,12 @@ func TestValidateRejectsInvalidSettings(t *testing.T) {
 		"WatchInterval is 0s; it must be positive":                                                            func(c *Config) { c.WatchInterval = 0 },
 		"events.type_prefix is empty; remove it to use the default\nWatchInterval is 0s; it must be positive": func(c *Config) { c.WatchInterval, c.Events.TypePrefix = 0, "" },
 	} {
-		c := Defaults()
-		require.NoError(t, c.Validate())
-		change(&c)
-		require.EqualError(t, c.Validate(), want)
+		t.Run(want, func(t *testing.T) {
+			c := Defaults()
+			require.NoError(t, c.Validate())
+			change(&c)
+			require.EqualError(t, c.Validate(), want)
+		})
 	}
 	least := Defaults()
 	least.Events.MaxSize = 1024

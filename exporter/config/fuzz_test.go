@@ -7,11 +7,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
 )
 
-// FuzzLoad reads any configuration file. What is accepted is accepted again as written by us, and as a fingerprint, with the same
-// settings.
+// FuzzLoad checks that any accepted configuration keeps its settings after a round trip through
+// WriteYAML or through a fingerprint.
 func FuzzLoad(f *testing.F) {
 	var defaults strings.Builder
 	require.NoError(f, Defaults().WriteYAML(&defaults))
@@ -33,8 +34,9 @@ func FuzzLoad(f *testing.F) {
 	})
 }
 
-// Long files take no more than their share of time, also where all is wrong.
+// The time limit also applies to files in which every entry is invalid.
 func TestLargeFilesLoadInBoundedTime(t *testing.T) {
+	testutil.Slow(t)
 	for _, text := range watchdog.Long(200_000,
 		[3]string{"", "a: 1\n", ""}, [3]string{"limits:\n", " bots: 1\n", ""}, [3]string{"limits: {", "a: 1, ", "}"}, [3]string{"", "#\n", ""}, [3]string{"", "\n", ""},
 		[3]string{"", "---\n", ""}, [3]string{"a: ", "[", ""}, [3]string{"a: ", "{a: ", ""}, [3]string{"", "- ", ""}, [3]string{"", "? ", ""}, [3]string{"", "\t", "x"},

@@ -12,8 +12,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// Who counts again what an upgraded exporter counts is told the lines by which chats are the same: of channels that there are, and whose
-// chats would differ.
+// A user who recounts the stream of an upgraded exporter is given the configuration that produces
+// the same chats. It mentions only the channels that have been seen and whose chats would differ.
 func TestLegacyConfigReproducesLegacyChats(t *testing.T) {
 	seen := func(c Config, channels ...string) *collectors.Set {
 		set := collectors.New(c.KPIs)
@@ -43,7 +43,7 @@ func TestLegacyConfigReproducesLegacyChats(t *testing.T) {
 		for _, channel := range strings.Fields(strings.ToLower(c.channels)) {
 			require.Equal(t, timeoutOf(legacy, channel), timeoutOf(again, channel), channel)
 		}
-		require.Empty(t, legacy.FormerLines(seen(cfg, "telegram")), "it keeps them")
+		require.Empty(t, legacy.FormerLines(seen(cfg, "telegram")), "a legacy configuration needs no extra settings")
 	}
 }
 
@@ -54,7 +54,8 @@ func timeoutOf(c Config, channel string) time.Duration {
 	return c.KPIs.Session.IdleTimeout
 }
 
-// Commands count by the settings of the exporter's state, but for those that their own flags and file set.
+// Commands use the settings of the exporter's state, unless their own flags or configuration file
+// override them.
 func TestExplicitSettingsOverrideFingerprint(t *testing.T) {
 	state := Defaults()
 	require.NoError(t, state.Load(strings.NewReader("time: {zone: Europe/Rome}\nlimits: {bots: 7, tools: 8}\nchats: {idle_timeouts: {fax: 3h}}")))
@@ -72,20 +73,22 @@ func TestExplicitSettingsOverrideFingerprint(t *testing.T) {
 	require.Equal(t, []string{"whatsapp"}, released.KPIs.Session.UserSessions)
 }
 
-// The web has the timeout of all other channels, unless it has its own.
 func TestWebInheritsIdleTimeoutUnlessSet(t *testing.T) {
 	for text, want := range map[string]time.Duration{
 		"": 30 * time.Minute, "idle_timeout: 45m": 45 * time.Minute, "idle_timeouts: {web: 5m}": 5 * time.Minute,
 		"idle_timeout: 45m, idle_timeouts: {Web: 5m}": 5 * time.Minute, "idle_timeouts: {web: 5m}, idle_timeout: 45m": 5 * time.Minute,
 		"idle_timeouts: {fax: 5m}, idle_timeout: 45m": 45 * time.Minute,
 	} {
-		c := Defaults()
-		require.NoError(t, c.Load(strings.NewReader("chats: {"+text+"}")))
-		require.Equal(t, want, timeoutOf(c, "web"), text)
+		t.Run(text, func(t *testing.T) {
+			c := Defaults()
+			require.NoError(t, c.Load(strings.NewReader("chats: {"+text+"}")))
+			require.Equal(t, want, timeoutOf(c, "web"))
+		})
 	}
 }
 
-// Of the changes of settings, the latest are remembered, each with its first message.
+// The fingerprint keeps the most recent settings changes, each with the first message that it
+// applied to.
 func TestLatestChangesAreKept(t *testing.T) {
 	c := Defaults()
 	for i := range 2 * maxChanges {

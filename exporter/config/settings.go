@@ -29,8 +29,10 @@ type setting struct {
 var settings = []setting{
 	{name: "events.type_prefix", help: "Prefix of an event's type attribute, before the kind.",
 		field: func(c *Config) field { return stringField{&c.Events.TypePrefix} }, check: checkTypePrefix},
-	{name: "events.max_bytes", help: "Largest payload accepted, in bytes.", field: func(c *Config) field { return intField{&c.Events.MaxSize} }},
-	{name: "events.include_test", help: "Count events with env: test.", field: func(c *Config) field { return boolField{&c.KPIs.IncludeTest} }},
+	{name: "events.max_bytes", help: "Largest payload accepted, in bytes.",
+		field: func(c *Config) field { return intField{&c.Events.MaxSize} }},
+	{name: "events.include_test", help: "Count events with env: test.",
+		field: func(c *Config) field { return boolField{&c.KPIs.IncludeTest} }},
 
 	{name: "chats.idle_timeout", help: "Time without activity after which a chat closes, on channels not in idle_timeouts. Once it is set, " +
 		"it also holds for the web, unless that is named there.",
@@ -260,7 +262,9 @@ func entries(n *yaml.Node, what string) (list []entry, err error) {
 }
 
 // removedSettings maps settings that no longer exist to advice on what to use instead.
-var removedSettings = map[string]string{"chats.max_tracked_messages": "feedback.max_messages limits the remembered messages of all chats together"}
+var removedSettings = map[string]string{
+	"chats.max_tracked_messages": "feedback.max_messages limits the remembered messages of all chats together",
+}
 
 // suggestion returns the end of the error message for an unknown setting or section. The key is the
 // last component of name.

@@ -1,8 +1,6 @@
 package config
 
 import (
-	"flag"
-	"os"
 	"reflect"
 	"strings"
 	"testing"
@@ -10,10 +8,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/scenario"
 )
 
-// Every setting that decides about the numbers is in the fingerprint; only the key has an id of its own.
+// Every setting that affects the metrics is in the fingerprint, except for the pseudonymization
+// key, which has its own ID.
 func TestFingerprintCoversEverySetting(t *testing.T) {
 	previous := Defaults().Fingerprint()
 	require.Equal(t, previous, Defaults().Fingerprint())
@@ -37,7 +37,7 @@ func TestFingerprintCoversEverySetting(t *testing.T) {
 			alter(t, field(&c))
 			require.NotEqual(t, previous, c.Fingerprint(), name)
 			require.NotEmpty(t, c.ChangesFrom(Defaults()), name)
-			require.Equal(t, c.Fingerprint(), Defaults().WithFingerprint(c.Fingerprint()).Fingerprint(), "it is read back")
+			require.Equal(t, c.Fingerprint(), Defaults().WithFingerprint(c.Fingerprint()).Fingerprint(), "the fingerprint must round-trip")
 		}
 	}
 	walk("KPIs", func(c *Config) reflect.Value { return reflect.ValueOf(&c.KPIs).Elem() })
@@ -45,9 +45,8 @@ func TestFingerprintCoversEverySetting(t *testing.T) {
 	require.Equal(t, fields, len(Defaults().CountingSettings()))
 }
 
-// A setting changes the field that it is named after, and no other.
 func TestEachSettingChangesOnlyItsField(t *testing.T) {
-	fieldNames := map[string]string{ // where field and setting are called otherwise
+	fieldNames := map[string]string{ // settings whose field has a different name
 		"events.max_bytes": "MaxSize", "chats.max_open": "MaxChats", "feedback.window": "FeedbackWindow", "dedup.window": "DedupWindow", "dedup.max_ids": "DedupMax",
 		"time.zone": "Location", "limits.custom_events": "MaxCustom", "log.level": "LogLevel", "checkpoint.interval": "CheckpointInterval",
 	}
@@ -62,7 +61,7 @@ func TestEachSettingChangesOnlyItsField(t *testing.T) {
 		previous, changed := Defaults(), Defaults()
 		require.NoError(t, changed.Load(strings.NewReader(strings.Replace(s.name, ".", ": {", 1)+": "+value+"}")))
 		changed.explicit = nil
-		if s.name == "chats.idle_timeout" { // that of the web goes with it
+		if s.name == "chats.idle_timeout" { // this setting also replaces the default timeout of the web channel
 			delete(previous.KPIs.Session.IdleTimeouts, web)
 		}
 		_, key, _ := strings.Cut(s.name, ".")
@@ -117,7 +116,8 @@ func alter(t *testing.T, v reflect.Value) {
 	}
 }
 
-// Names are read as events have them, and time zones in any letter case. A file may spell a channel in several ways.
+// Channel names are normalized as they are in events, and time zones are case-insensitive. A file
+// may spell a channel in several ways.
 func TestNamesAndTimeZonesAreNormalized(t *testing.T) {
 	c := Defaults()
 	clear(c.KPIs.Session.IdleTimeouts)
@@ -138,18 +138,16 @@ time: {zone: europe/rome}
 	require.Error(t, c.Set("time.zone", "local"))
 }
 
-// Names of channels may be any text.
 func TestFingerprintRoundTripsArbitraryChannelNames(t *testing.T) {
 	c := Defaults()
 	c.KPIs.Session.IdleTimeouts = map[string]time.Duration{"a b": time.Hour, "c:1h x]": 1, "": 1500 * time.Millisecond, "d\n\"": time.Minute}
 	c.KPIs.Session.UserSessions = []string{"a b", "]", "\"\n"}
 	read := Defaults().WithFingerprint(c.Fingerprint())
 	require.Equal(t, c.KPIs, read.KPIs)
-	require.Equal(t, Defaults(), Defaults().WithFingerprint("?"), "made by something else")
+	require.Equal(t, Defaults(), Defaults().WithFingerprint("?"), "an invalid fingerprint must be ignored")
 	require.Equal(t, Defaults().KPIs.Session.IdleTimeouts, Defaults().WithFingerprint("{}").KPIs.Session.IdleTimeouts)
 }
 
-// TestLegacyDefaultsApplyUnlessOverridden: a state that began when whatsapp was the only messenger keeps that, but for what the operator has set.
 func TestLegacyDefaultsApplyUnlessOverridden(t *testing.T) {
 	released := `{"chats.idle_timeouts":"map[voice:2h0m0s web:30m0s whatsapp:24h0m0s]","chats.user_sessions":"[\"whatsapp\"]"}`
 	previous := Defaults().WithFingerprint(released)
@@ -158,7 +156,7 @@ func TestLegacyDefaultsApplyUnlessOverridden(t *testing.T) {
 
 	unset := Defaults().WithLegacyDefaults(previous.Legacy)
 	require.Equal(t, previous.KPIs, unset.KPIs)
-	require.True(t, Defaults().WithFingerprint(unset.Fingerprint()).Legacy, "after the next start, too")
+	require.True(t, Defaults().WithFingerprint(unset.Fingerprint()).Legacy, "the legacy flag must survive a restart")
 
 	c := Defaults()
 	require.NoError(t, c.Load(strings.NewReader("chats: {idle_timeouts: {Telegram: 1h}, user_sessions: [sms]}")))
@@ -168,23 +166,15 @@ func TestLegacyDefaultsApplyUnlessOverridden(t *testing.T) {
 	require.Len(t, Defaults().KPIs.Session.IdleTimeouts, 12)
 }
 
-//go:generate go test -count=1 -run TestExampleConfigurationIsCurrent -update-documentation .
-
-var updateDocumentation = flag.Bool("update-documentation", false, "write the generated parts of the documentation")
+//go:generate go test -count=1 -run ^TestExampleConfigurationIsCurrent$ -generate .
 
 func TestExampleConfigurationIsCurrent(t *testing.T) {
-	const path = "../../deploy/bot-exporter.yml"
-	var want strings.Builder
-	require.NoError(t, Defaults().WriteYAML(&want))
-	if *updateDocumentation {
-		require.NoError(t, os.WriteFile(path, []byte(want.String()), 0o644))
-	}
-	have, err := os.ReadFile(path)
-	require.NoError(t, err)
-	require.Equal(t, want.String(), string(have), "run make generate")
+	var content strings.Builder
+	require.NoError(t, Defaults().WriteYAML(&content))
+	golden.Generated(t, "../../deploy/bot-exporter.yml", content.String())
 }
 
-// TestLoadReportsEveryErrorWithLineAndRemedy has a mistake of every kind. Each is told with its line, what is wrong, and what to write instead.
+// The file contains every kind of mistake.
 func TestLoadReportsEveryErrorWithLineAndRemedy(t *testing.T) {
 	const text = `events: {type_prefix: "", max_bytes: 1_000, include_test: maybe}
 chats:
@@ -226,7 +216,6 @@ line 13: log.level is "loud"; it must be one of [debug info warn error]
 line 17: limits.bots is -5; it must be at least 1`)
 }
 
-// What is written as a file reads as the same configuration.
 func TestSettingsRoundTrip(t *testing.T) {
 	want := Defaults()
 	require.NoError(t, want.Load(strings.NewReader("{chats: {user_sessions: ['no', 'a, b'], idle_timeouts: {'x: y': 5m, '“a”': 8h, 'my  app ': 5h, FAX: 6h, Fax: 7h}}, time: {zone: Europe/Rome}, log: {level: debug}}")))

@@ -18,7 +18,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// libraryFamilies returns all KPIs as messages of the client library, made from the tables alone.
+// libraryFamilies converts all KPIs to client library messages, without using Layout or Snapshot.
 func libraryFamilies(set *collectors.Set, now int64) (list []*dto.MetricFamily) {
 	for _, t := range set.Families() {
 		d := t.Def()
@@ -96,7 +96,7 @@ func histogramMessage(d *metric.Def, v *metric.HistogramValue, start *timestampp
 	return h
 }
 
-// encodeWithLibrary renders messages with the client library.
+// encodeWithLibrary encodes metric families with the client library.
 func encodeWithLibrary(t require.TestingT, families []*dto.MetricFamily, format expfmt.Format) string {
 	var b bytes.Buffer
 	e := expfmt.NewEncoder(&b, format)

@@ -25,7 +25,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 )
 
-// scraper reads one Set again and again, as an engine does.
+// scraper takes repeated snapshots of a Set with the same Layout, as the web server does.
 type scraper struct {
 	layout   Layout
 	snapshot Snapshot
@@ -39,7 +39,7 @@ func (f *scraper) read(set *collectors.Set, now int64) *Snapshot {
 	return &f.snapshot
 }
 
-// describeSeries is what families have, by the name of the metric: of each series the labels, the start and the number.
+// describeSeries returns the labels, start time and value of each series, keyed by metric name.
 func describeSeries(families []metric.Family, now int64) map[string][]string {
 	all := map[string][]string{}
 	for _, f := range families {
@@ -62,7 +62,7 @@ func describeSeries(families []metric.Family, now int64) map[string][]string {
 	return all
 }
 
-// What is rendered here has the same bytes as what the client library writes, from one scrape to the next.
+// The output is byte for byte identical to the client library's output, across successive scrapes.
 func TestRenderingEqualsLibrary(t *testing.T) {
 	set := collectors.New(collectors.Defaults())
 	var f scraper
@@ -94,10 +94,9 @@ func TestRenderingEqualsLibrary(t *testing.T) {
 			Element: event.Link, Target: event.TargetURL, Title: text, Destination: text})
 		same()
 	}
-	require.Equal(t, describeSeries(set.Families(), set.Clock()), describeSeries(part.read(set, set.Clock()).Families(), 0), "for who wants no page")
+	require.Equal(t, describeSeries(set.Families(), set.Clock()), describeSeries(part.read(set, set.Clock()).Families(), 0), "Snapshot.Families must match the Set")
 }
 
-// A Snapshot shows the moment at which it was made, whatever is folded and learned afterwards.
 func TestSnapshotIsImmutable(t *testing.T) {
 	set := collectors.New(collectors.Defaults())
 	apply := func(from, to int) {
@@ -123,7 +122,8 @@ func TestSnapshotIsImmutable(t *testing.T) {
 	}
 }
 
-// The labels of many new series are read in parts, between which the fold may go on.
+// The labels of many new series are read in several steps, and events may be applied between the
+// steps.
 func TestManyNewSeriesAreCopiedIncrementally(t *testing.T) {
 	cfg := collectors.Defaults()
 	set := collectors.New(cfg)
@@ -174,7 +174,6 @@ func TestNumberFormattingEqualsLibrary(t *testing.T) {
 	})
 }
 
-// The families of the process stand among the others, and names choose from both.
 func TestProcessMetricsAreMergedAndFilteredByName(t *testing.T) {
 	set := collectors.New(collectors.Defaults())
 	e := event.Event{Kind: event.MessageUser, Source: "s", ID: "1", Bot: "b", Channel: "web", Chat: "c", User: "u", Input: event.InputText}
@@ -198,7 +197,6 @@ func TestProcessMetricsAreMergedAndFilteredByName(t *testing.T) {
 	}
 }
 
-// A writer that fails ends the rendering.
 func TestWriteErrorStopsRendering(t *testing.T) {
 	set := collectors.New(collectors.Defaults())
 	for i := range 100 {
@@ -220,14 +218,15 @@ type failingWriter struct {
 
 func (f *failingWriter) Write([]byte) (int, error) { f.calls++; return 0, f.err }
 
-// toolCalled makes a new series with a count, unless the tool was called before.
+// toolCalled applies a tool call event, which creates a new series if the tool has not been called
+// before.
 func toolCalled(set *collectors.Set, stored int64, id int, tool string) {
 	set.Fold(stored, &event.Event{Kind: event.ToolCalled, Source: "s", ID: strconv.Itoa(id), Bot: "shop", Channel: "web", Tool: tool,
 		HasDuration: true, Duration: 1e9}, nil)
 }
 
-// To a scraper that has not seen them, counters and histograms have the bytes of those that have counted nothing, and the
-// start time that they keep. So have gauges of which the change is read.
+// For a scraper that has not seen them yet, counters and histograms are rendered as zero, with
+// their real start time. The same applies to gauges that are queried for their change over time.
 func TestNewSeriesAreZero(t *testing.T) {
 	set := collectors.New(collectors.Defaults())
 	toolCalled(set, 1e18, 1, "search")
@@ -261,7 +260,8 @@ func TestNewSeriesAreZero(t *testing.T) {
 	}
 }
 
-// What was shown before the first copy is new to nobody, also in a state that takes the place of another.
+// Series that were scraped before the first snapshot are not new to any scraper, even after the Set
+// has been replaced.
 func TestPreviouslyScrapedSeriesAreNotNew(t *testing.T) {
 	f := scraper{layout: Layout{Shown: 1e18}}
 	for i, lastScrape := range []int64{1e18, 0} {
@@ -275,7 +275,8 @@ func TestPreviouslyScrapedSeriesAreNotNew(t *testing.T) {
 	}
 }
 
-// In every text format each family of the process has a name of its own, also without _total, and all samples are there.
+// In every text format, the exporter's own families have distinct names, even without the _total
+// suffix, and no sample is dropped.
 func TestProcessMetricNamesAreUnique(t *testing.T) {
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(processes.NewGoCollector())
@@ -294,7 +295,8 @@ func TestProcessMetricNamesAreUnique(t *testing.T) {
 	}
 }
 
-// nanos are durations of every magnitude, and those on the bounds of buckets.
+// nanos generates durations of every magnitude, and durations that are exactly on a bucket
+// boundary.
 var nanos = rapid.Custom(func(t *rapid.T) int64 {
 	if rapid.Bool().Draw(t, "on a bound") {
 		return rapid.SampledFrom([]int64{0, 1e8, 25e7, 5e8, 1e9, 2e9, 4e9, 5e9, 10e9, 30e9, 60e9, 64e9}).Draw(t, "nanos")
@@ -302,7 +304,7 @@ var nanos = rapid.Custom(func(t *rapid.T) int64 {
 	return rapid.Int64Range(0, 1<<rapid.IntRange(0, 52).Draw(t, "bits")).Draw(t, "nanos")
 })
 
-// TestHistogramsEqualLibrary compares a histogram, classic and native buckets, with that of the client library.
+// Both the classic and the native buckets are compared.
 func TestHistogramsEqualLibrary(t *testing.T) {
 	def := metric.Histogram("bot_test_seconds", "Test.", []float64{0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60})
 	rapid.Check(t, func(t *rapid.T) {
@@ -335,8 +337,8 @@ func TestHistogramsEqualLibrary(t *testing.T) {
 		want := written.Histogram
 		require.InEpsilon(t, 1+want.GetSampleSum(), 1+have.GetSampleSum(), 1e-12)
 		want.SampleSum, want.CreatedTimestamp = have.SampleSum, nil
-		want.Bucket = append(want.Bucket, have.Bucket[len(have.Bucket)-1]) // theirs has no bucket for infinity
-		if value.Count == value.Zero {                                     // ours has a span of no buckets, which says no more than the zero threshold does
+		want.Bucket = append(want.Bucket, have.Bucket[len(have.Bucket)-1]) // the library omits the +Inf bucket
+		if value.Count == value.Zero {                                     // our empty span adds no information to the zero threshold
 			want.PositiveSpan = []*dto.BucketSpan{{Offset: proto.Int32(0), Length: proto.Uint32(0)}}
 		}
 		require.Equal(t, have.GetSampleCount(), have.Bucket[len(have.Bucket)-1].GetCumulativeCount())

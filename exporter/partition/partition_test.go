@@ -13,7 +13,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// The server's own function puts each event where Of says, under a subject that the check accepts there and nowhere else.
+// The NATS server's subject transform routes each event to the partition that Of returns. Misplaced
+// accepts the resulting subject in that partition only.
 func TestPlacementMatchesNATSServer(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		count := rapid.IntRange(1, 70).Draw(t, "count")
@@ -52,11 +53,13 @@ func TestMisplacedExplainsWrongSubjects(t *testing.T) {
 		"bot.p.0.....":           "does not end in",
 		"bot.p.0.web.shop.mixed": "another bot",
 	} {
-		if wantText == "" {
-			require.Empty(t, p.Misplaced(subject, "shop", "web"))
-		} else {
-			require.Contains(t, p.Misplaced(subject, "shop", "web"), wantText, subject)
-		}
+		t.Run(subject, func(t *testing.T) {
+			if wantText == "" {
+				require.Empty(t, p.Misplaced(subject, "shop", "web"))
+			} else {
+				require.Contains(t, p.Misplaced(subject, "shop", "web"), wantText)
+			}
+		})
 	}
 }
 
@@ -71,16 +74,20 @@ func TestParse(t *testing.T) {
 		"4/4": "from 0 to 3", "-1/4": "from 0 to 3", "a/4": "from 0 to 3", "/4": "from 0 to 3",
 		"4": "is not valid", "": "is not valid", "0/0": "is not valid", "0/-1": "is not valid", "0/4/4": "is not valid",
 	} {
-		_, err := Parse(text, "x")
-		require.ErrorContains(t, err, wantText, text)
+		t.Run(text, func(t *testing.T) {
+			_, err := Parse(text, "x")
+			require.ErrorContains(t, err, wantText)
+		})
 	}
 }
 
 func TestOrdinal(t *testing.T) {
 	for host, want := range map[string]string{"bot-exporter-12": "12", "b-0.bots.svc.cluster.local": "0", "a-3-b-7": "7"} {
-		have, err := ordinal(host)
-		require.NoError(t, err)
-		require.Equal(t, want, have)
+		t.Run(host, func(t *testing.T) {
+			got, err := ordinal(host)
+			require.NoError(t, err)
+			require.Equal(t, want, got)
+		})
 	}
 	for _, host := range []string{"", "7", "bot-exporter", "bot-exporter-", "bot-exporter-7f9c", "b.x-7"} {
 		_, err := ordinal(host)
@@ -88,7 +95,6 @@ func TestOrdinal(t *testing.T) {
 	}
 }
 
-// A pod takes its partition from its name.
 func TestParseAutoUsesHostNameOrdinal(t *testing.T) {
 	host, err := os.Hostname()
 	require.NoError(t, err)

@@ -7,10 +7,9 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// Each value is used in its turn, and stays what it is while the next one is filled in.
 func TestEachKeepsValueStableWhileNextIsRead(t *testing.T) {
 	const all = 100
-	errDone := errors.New("there is no more")
+	errDone := errors.New("end of input")
 	filled, read, used := make(chan struct{}, all), 0, 0
 	err := Each(func(v *int) error {
 		if read == all {
@@ -22,10 +21,10 @@ func TestEachKeepsValueStableWhileNextIsRead(t *testing.T) {
 		return nil
 	}, func(v *int) {
 		if used == 0 {
-			<-filled // it is there
+			<-filled // wait until the first value has been read
 		}
 		if used < all-1 {
-			<-filled // and so is the next
+			<-filled // wait until the next value has been read
 		}
 		require.Equal(t, used, *v)
 		used++

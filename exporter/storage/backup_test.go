@@ -16,7 +16,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 )
 
-// storageWithKey makes a storage directory with a key and checkpoints of it.
+// storageWithKey creates a storage directory with a key and a checkpoint for each of the given
+// sequence numbers.
 func storageWithKey(t *testing.T, numbers ...uint64) (dir, id string) {
 	t.Helper()
 	dir = t.TempDir()
@@ -32,7 +33,7 @@ func storageWithKey(t *testing.T, numbers ...uint64) (dir, id string) {
 	return dir, id
 }
 
-// tarOf puts files of a directory into an archive, in this order.
+// tarOf returns a tar archive of the named files in dir, in the given order.
 func tarOf(t *testing.T, dir string, names ...string) *bytes.Buffer {
 	t.Helper()
 	var b bytes.Buffer
@@ -48,7 +49,8 @@ func tarOf(t *testing.T, dir string, names ...string) *bytes.Buffer {
 	return &b
 }
 
-// requireNewest requires that the next start goes on from a checkpoint with the key that it was made with.
+// requireNewest checks that the next start would load the checkpoint at seq, and that both it and
+// dir have the key with the given ID.
 func requireNewest(t *testing.T, dir string, seq uint64, id string) {
 	t.Helper()
 	s := open(t, dir)
@@ -59,7 +61,8 @@ func requireNewest(t *testing.T, dir string, seq uint64, id string) {
 	require.Equal(t, []any{seq, id, id}, []any{cp.Seq, cp.KeyID, has})
 }
 
-// A backup has the newest whole checkpoint and its key, and can take the place of another state, with another key, and be taken back.
+// A backup contains the newest intact checkpoint and its key. It can replace a state that has a
+// different key, and that replacement can be undone.
 func TestBackupRoundTrip(t *testing.T) {
 	dir, id := storageWithKey(t, 1, 2, 3)
 	paths, err := storage.List(dir)
@@ -111,7 +114,7 @@ func TestBackupRoundTrip(t *testing.T) {
 	_, err = restore(other, before[0])
 	must(t, err)
 	requireNewest(t, other, 7, otherID)
-	_, err = restore(other, paths[1]) // whose key was kept, too
+	_, err = restore(other, paths[1]) // the key of this checkpoint was archived too
 	must(t, err)
 	requireNewest(t, other, 2, id)
 
@@ -128,7 +131,6 @@ func TestBackupRoundTrip(t *testing.T) {
 	require.ErrorIs(t, err, exporter.ErrNoCheckpoint)
 }
 
-// An archive of the whole directory has its files in any order.
 func TestRestoreAcceptsArchiveInAnyOrder(t *testing.T) {
 	dir, id := storageWithKey(t, 1, 2, 3)
 	foreign, _ := storageWithKey(t, 4)
@@ -142,7 +144,7 @@ func TestRestoreAcceptsArchiveInAnyOrder(t *testing.T) {
 		requireNewest(t, to, 3, id)
 	}
 	mixed := tarOf(t, dir, three)
-	mixed.Truncate(mixed.Len() - 1024) // its end
+	mixed.Truncate(mixed.Len() - 1024) // remove the end-of-archive marker
 	_, err = mixed.ReadFrom(tarOf(t, foreign, "users.key"))
 	must(t, err)
 	to := t.TempDir()
@@ -153,8 +155,10 @@ func TestRestoreAcceptsArchiveInAnyOrder(t *testing.T) {
 		"restore x: gone":                 io.MultiReader(strings.NewReader("BOTXSNAP"), failingReader{}),
 		"restore checkpoint x: truncated": strings.NewReader("BOTXSNAP"),
 	} {
-		_, err := storage.Restore(to, "x", from)
-		require.ErrorContains(t, err, wantErr)
+		t.Run(wantErr, func(t *testing.T) {
+			_, err := storage.Restore(to, "x", from)
+			require.ErrorContains(t, err, wantErr)
+		})
 	}
 	left, err := os.ReadDir(to)
 	must(t, err)

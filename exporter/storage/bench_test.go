@@ -9,7 +9,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 )
 
-// users is a section as the one of the known users, 32 bytes for each.
+// users returns a checkpoint with a section that resembles the table of known users, with 32 bytes
+// for each of n users.
 func users(n int) *exporter.Checkpoint {
 	return &exporter.Checkpoint{Sections: []codec.Section{{Name: "users", Write: func(w *codec.Writer) {
 		for i := range uint64(n) {

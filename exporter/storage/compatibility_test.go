@@ -22,8 +22,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 )
 
-// TestCheckpointsOfEarlierReleasesLoad goes on from checkpoints that released versions wrote. No counter is lower than on their last page.
-// 8d05edc wrote format 1, and 8fec5d7 format 2.
+// Counting continues from checkpoints that earlier versions wrote, and no counter is lower than in
+// their last scrape. Commit 8d05edc wrote format 1, and release 0.1.0 wrote format 2.
 func TestCheckpointsOfEarlierReleasesLoad(t *testing.T) {
 	for _, format := range []string{"format1", "format2"} {
 		t.Run(format, func(t *testing.T) {
@@ -90,7 +90,7 @@ func gunzip(t *testing.T, path string) []byte {
 	return b
 }
 
-// sample is a line of a page.
+// sample is one line of a scrape response.
 type sample struct {
 	id     string
 	labels map[string]string
@@ -99,7 +99,7 @@ type sample struct {
 
 var pair = regexp.MustCompile(`(\w+)="((?:[^"\\]|\\.)*)"`)
 
-// samples reads the counters and histograms of a page, by name.
+// samples parses the counter and histogram samples in a scrape response, keyed by name.
 func samples(text string) map[string][]sample {
 	all, counts := map[string][]sample{}, false
 	for line := range strings.Lines(text) {
@@ -121,7 +121,8 @@ func samples(text string) map[string][]sample {
 	return all
 }
 
-// sumMatching adds up the samples of a metric that have the labels of s, and maybe others: a later version may have more.
+// sumMatching adds up the samples that have all the labels of s. It allows extra labels, because
+// later releases may add labels.
 func sumMatching(s sample, all []sample) (sum float64) {
 	for _, other := range all {
 		like := true

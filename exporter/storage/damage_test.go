@@ -2,7 +2,6 @@ package storage_test
 
 import (
 	"bytes"
-	"errors"
 	"os"
 	"path/filepath"
 	"slices"
@@ -17,11 +16,11 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 )
 
-// damageFixture is a directory with two generations, of which the newer is to be damaged.
+// damageFixture is a store with two checkpoints. Tests damage the newer checkpoint.
 type damageFixture struct {
 	store    *storage.Store
 	rejected []*storage.DamageError
-	path     string // of the newer
+	path     string // path of the newer checkpoint
 	old, new *exporter.Checkpoint
 	content  []byte
 }
@@ -42,23 +41,19 @@ func newDamageFixture(t *testing.T, size int) *damageFixture {
 	return v
 }
 
-// requireFallback fails unless the newer file is rejected and the older one is loaded.
+// requireFallback checks that Load rejects the newer checkpoint for one of the given reasons and
+// returns the older checkpoint.
 func (v *damageFixture) requireFallback(t *testing.T, reasons ...storage.Reason) {
 	t.Helper()
 	v.rejected = nil
 	got, err := v.store.Load()
 	require.NoError(t, err)
 	requireSame(t, got, v.old)
-	require.False(t, len(v.rejected) != 1 || v.rejected[0].Path != v.path, "rejected %v", v.rejected)
-	for _, r := range reasons {
-		if v.rejected[0].Reason == r {
-			return
-		}
-	}
-	t.Fatalf("rejected as %v, want %v", v.rejected[0], reasons)
+	require.Len(t, v.rejected, 1)
+	require.Equal(t, v.path, v.rejected[0].Path)
+	require.Contains(t, reasons, v.rejected[0].Reason, v.rejected[0])
 }
 
-// Only cut below the magic is it no checkpoint at all.
 func TestAnyTruncationIsDetected(t *testing.T) {
 	t.Parallel()
 	v := newDamageFixture(t, 3800)
@@ -72,7 +67,6 @@ func TestAnyTruncationIsDetected(t *testing.T) {
 	}
 }
 
-// Every flipped bit is found.
 func TestAnyBitFlipIsDetected(t *testing.T) {
 	t.Parallel()
 	v := newDamageFixture(t, 800)
@@ -91,35 +85,36 @@ func TestAnyBitFlipIsDetected(t *testing.T) {
 	requireSame(t, load(t, v.store), v.new)
 }
 
-// flipReasons returns how a wrong byte may be reported: as what it is, unless it is part of a length.
+// flipReasons returns the acceptable reasons for rejecting a file of the given size in which byte i
+// is corrupt.
 func flipReasons(i, size int) []storage.Reason {
 	switch trailer := size - storage.TrailerSize; {
 	case i < 8:
 		return []storage.Reason{storage.Magic}
-	case i >= storage.PrefixSize && i < storage.PrefixSize+4: // of the header
+	case i >= storage.PrefixSize && i < storage.PrefixSize+4: // the header's length
 		return []storage.Reason{storage.Checksum, storage.Truncated}
-	case i >= trailer+8 && i < trailer+16: // of the file
+	case i >= trailer+8 && i < trailer+16: // the file's length
 		return []storage.Reason{storage.Truncated}
 	}
 	return []storage.Reason{storage.Checksum}
 }
 
-// Each kind of checksum alone finds damage: neither is only decoration.
+// The section checksums and the file digest each detect damage on their own.
 func TestChecksumsAreIndependent(t *testing.T) {
 	v := newDamageFixture(t, 5000)
 	header, data, table := storage.Parts(v.content)
 	whole := storage.Seal(storage.FormatVersion, header, data, table)
-	require.True(t, bytes.Equal(whole, v.content), "the parts do not make the whole")
+	require.Equal(t, v.content, whole, "Seal must reverse Parts")
 	b := bytes.Clone(v.content)
-	b[len(b)/2] ^= 1 // in a section; the digest is made right again
+	b[len(b)/2] ^= 1 // damage a section, and then recompute the digest
 	must(t, os.WriteFile(v.path, storage.Digest(b), 0o600))
 	v.requireFallback(t, storage.Checksum)
-	require.False(t, !strings.Contains(v.rejected[0].Error(), "section part"), v.rejected[0])
+	require.ErrorContains(t, v.rejected[0], "section part")
 	b = bytes.Clone(v.content)
-	b[len(b)-1] ^= 1 // only the digest is wrong
+	b[len(b)-1] ^= 1 // damage only the digest
 	must(t, os.WriteFile(v.path, b, 0o600))
 	v.requireFallback(t, storage.Checksum)
-	require.False(t, !strings.Contains(v.rejected[0].Error(), "digest"), v.rejected[0])
+	require.ErrorContains(t, v.rejected[0], "digest")
 }
 
 func TestMalformedFilesAreRejected(t *testing.T) {
@@ -127,7 +122,7 @@ func TestMalformedFilesAreRejected(t *testing.T) {
 	header, data, table := storage.Parts(v.content)
 	count := codec.NewWriter(nil)
 	count.Uint(1 << 40)
-	tableOf := func(name string, size uint64) []byte { // of two sections
+	tableOf := func(name string, size uint64) []byte { // returns a table with two sections
 		w := codec.NewWriter(nil)
 		w.Uint(2)
 		for _, s := range []uint64{size, uint64(len(data)) - size} {
@@ -139,7 +134,7 @@ func TestMalformedFilesAreRejected(t *testing.T) {
 		}
 		return w.Bytes()
 	}
-	known := func(seq, count uint64) []byte { // a header with a known message, and another that many after it
+	known := func(seq, count uint64) []byte { // returns a header whose two history entries differ by seq and count
 		w := codec.NewWriter(nil)
 		for _, v := range []uint64{2, 5, 6} {
 			w.Uint(v)
@@ -150,10 +145,10 @@ func TestMalformedFilesAreRejected(t *testing.T) {
 		w.Uint(count)
 		w.Int(1)
 		w.Word(9)
-		before, after, ok := bytes.Cut(header, []byte{3, 3}) // epoch and floor
-		require.True(t, ok, "the header has another form")
+		before, after, ok := bytes.Cut(header, []byte{3, 3}) // the epoch and the gate
+		require.True(t, ok, "unexpected header layout")
 		_, after, ok = bytes.Cut(after, []byte("\x04f00d"))
-		require.True(t, ok, "the header has another form")
+		require.True(t, ok, "unexpected header layout")
 		return slices.Concat(before, []byte{3, 3, 4}, w.Bytes(), []byte("\x04f00d"), after)
 	}
 	_, err := storage.Decode(storage.Seal(storage.FormatVersion, known(1, 1), data, table))
@@ -181,15 +176,14 @@ func TestMalformedFilesAreRejected(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			must(t, os.WriteFile(v.path, c.content, 0o600))
 			v.requireFallback(t, c.want)
-			if _, err := storage.Inspect(v.path); err == nil {
-				t.Fatal("verified")
-			}
+			_, err := storage.Inspect(v.path)
+			require.Error(t, err)
 		})
 	}
 	t.Run("huge and empty", func(t *testing.T) {
 		must(t, os.Truncate(v.path, 0))
 		must(t, os.WriteFile(v.path, v.content[:storage.PrefixSize+8+len(header)], 0o600))
-		must(t, os.Truncate(v.path, 1<<42)) // takes no space, and reading it whole would take all memory
+		must(t, os.Truncate(v.path, 1<<42)) // a sparse file, which would exhaust memory if it were read in full
 		v.requireFallback(t, storage.Truncated)
 	})
 	t.Run("directory", func(t *testing.T) {
@@ -217,7 +211,6 @@ func must(t testing.TB, err error) {
 	require.NoError(t, err)
 }
 
-// A file of another version is no reason to go on silently from an older state.
 func TestUnsupportedVersionPreventsFallback(t *testing.T) {
 	v := newDamageFixture(t, 5000)
 	header, data, table := storage.Parts(v.content)
@@ -225,13 +218,12 @@ func TestUnsupportedVersionPreventsFallback(t *testing.T) {
 		must(t, os.WriteFile(v.path, storage.Seal(version, append(header, "more"...), data, table[1:]), 0o600))
 		_, err := v.store.Load()
 		var e *storage.VersionError
-		require.False(t, !errors.As(err, &e) || e.Version != version || e.Path != v.path, err)
-		if msg := err.Error(); !strings.Contains(msg, "format version") || !strings.Contains(msg, v.path) || !strings.Contains(msg, "move the file away") {
-			t.Fatal(msg)
-		}
-		if info, err := storage.Inspect(v.path); info.Version != version || !errors.As(err, &e) {
-			t.Fatal(info, err)
-		}
+		require.ErrorAs(t, err, &e)
+		require.Equal(t, &storage.VersionError{Path: v.path, Version: version}, e)
+		requireErrorContains(t, err, "format version", v.path, "move the file away")
+		info, err := storage.Inspect(v.path)
+		require.ErrorAs(t, err, &e)
+		require.Equal(t, version, info.Version)
 	}
 	must(t, os.Rename(v.path, v.path+".away"))
 	s := reopen(t, v.store, filepath.Dir(v.path))
@@ -248,13 +240,13 @@ func TestLoadFailsIfAllCheckpointsAreDamaged(t *testing.T) {
 		must(t, os.Truncate(p, 50))
 	}
 	_, err = v.store.Load()
-	require.False(t, !errors.Is(err, storage.ErrDamaged) || errors.Is(err, exporter.ErrNoCheckpoint) || len(v.rejected) != 2, "%v, %v", err, v.rejected)
-	for _, p := range paths {
-		require.False(t, !strings.Contains(err.Error(), p), "%v does not name %s", err, p)
-	}
+	require.ErrorIs(t, err, storage.ErrDamaged)
+	require.NotErrorIs(t, err, exporter.ErrNoCheckpoint)
+	require.Len(t, v.rejected, 2)
+	requireErrorContains(t, err, paths...)
 }
 
-// Damaged files must not push whole ones out.
+// Damaged files do not count toward the three generations that are kept.
 func TestPruneKeepsThreeIntactCheckpoints(t *testing.T) {
 	dir := t.TempDir()
 	s := open(t, dir)
@@ -276,8 +268,6 @@ func TestPruneKeepsThreeIntactCheckpoints(t *testing.T) {
 		for _, p := range left {
 			have = append(have, strings.TrimLeft(strings.Split(filepath.Base(p), "-")[1], "0"))
 		}
-		if h := strings.Join(have, " "); h != want {
-			t.Fatalf("kept %s, want %s", h, want)
-		}
+		require.Equal(t, want, strings.Join(have, " "))
 	}
 }

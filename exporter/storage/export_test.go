@@ -21,7 +21,7 @@ const (
 	TrailerSize = trailerSize
 )
 
-// Seal makes a file of parts that need not make sense, with right checksums.
+// Seal assembles a checkpoint file with valid checksums from parts that may be malformed.
 func Seal(version uint32, header, data, table []byte) []byte {
 	b := binary.LittleEndian.AppendUint32([]byte(magic), version)
 	b = appendCRC(b, 0)
@@ -36,14 +36,14 @@ func Seal(version uint32, header, data, table []byte) []byte {
 	return Digest(append(b, make([]byte, sha256.Size)...))
 }
 
-// Digest makes the digest of a file right again.
+// Digest recomputes the SHA-256 digest at the end of a checkpoint file.
 func Digest(b []byte) []byte {
 	body := b[:len(b)-sha256.Size]
 	sum := sha256.Sum256(body)
 	return append(body, sum[:]...)
 }
 
-// Parts takes a whole file apart for Seal.
+// Parts splits an intact checkpoint file into the arguments of Seal.
 func Parts(b []byte) (header, data, table []byte) {
 	start := prefixSize + 4 + int(binary.LittleEndian.Uint32(b[prefixSize:]))
 	end := len(b) - trailerSize - crcSize

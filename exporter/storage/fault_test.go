@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"syscall"
@@ -18,7 +19,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// openOn opens the storage of a new process on a simulated disk.
+// openOn simulates a process restart and opens a store on the simulated disk.
 func openOn(t *testing.T, disk *faultfs.Disk) *storage.Store {
 	t.Helper()
 	disk.Restart()
@@ -27,8 +28,9 @@ func openOn(t *testing.T, disk *faultfs.Disk) *storage.Store {
 	return s
 }
 
-// The n-th call fails, before or after it took effect, or writes half. What was saved is never lost, the next Save succeeds,
-// in the same process or in another, and no file is written in place or synced twice.
+// The nth file system call fails before or after it takes effect, or writes only half of its data.
+// A saved checkpoint must never be lost, and the next Save must succeed, whether in the same
+// process or after a restart. No file may be written in place or synced twice.
 func TestSaveSurvivesFileSystemErrors(t *testing.T) {
 	t.Parallel()
 	failures := 0
@@ -61,7 +63,10 @@ func TestSaveSurvivesFileSystemErrors(t *testing.T) {
 					if c.Op == faultfs.Sync {
 						synced[c.Path]++
 					}
-					require.False(t, synced[c.Path] > 1 || c.Op == faultfs.Create && !strings.HasSuffix(c.Path, ".tmp"), "%s: %s of %s", name, c.Op, c.Path)
+					require.LessOrEqual(t, synced[c.Path], 1, "%s: %s was synced twice", name, c.Path)
+					if c.Op == faultfs.Create {
+						require.Equal(t, ".tmp", filepath.Ext(c.Path), name)
+					}
 					if calls++; calls == n {
 						return fail(c, do)
 					}
@@ -74,7 +79,7 @@ func TestSaveSurvivesFileSystemErrors(t *testing.T) {
 						continue
 					}
 					failures++
-					require.False(t, !strings.Contains(err.Error(), "save checkpoint"), "%s: %v", name, err)
+					require.ErrorContains(t, err, "save checkpoint", name)
 					if !sameProcess {
 						break
 					}
@@ -85,22 +90,23 @@ func TestSaveSurvivesFileSystemErrors(t *testing.T) {
 				disk.Hook = nil
 				s = openOn(t, disk)
 				got := load(t, s)
-				require.False(t, got.Seq < saved, "%s: loaded %d after %d was saved", name, got.Seq, saved)
+				require.GreaterOrEqual(t, got.Seq, saved, name)
 				requireSame(t, got, checkpoint(got.Seq, 2000))
 				save(t, s, checkpoint(9, 2000))
 				requireFileCount(t, disk, 3)
 			}
 		}
 	}
-	require.False(t, failures < 40, "only %d calls of Save failed", failures)
+	require.GreaterOrEqual(t, failures, 40, "too few calls to Save failed")
 }
 
-// requireFileCount fails unless the disk has as many files, none of them half written.
+// requireFileCount checks that the disk has exactly n files and that none of them is temporary.
 func requireFileCount(t *testing.T, disk *faultfs.Disk, n int) {
 	t.Helper()
 	names, err := disk.ReadDir("/d")
 	must(t, err)
-	require.False(t, len(names) != n || strings.Contains(fmt.Sprint(names), "tmp"), "files are left:", names)
+	require.Len(t, names, n)
+	require.NotContains(t, fmt.Sprint(names), "tmp")
 }
 
 func requireGenerations(t *testing.T, dir string, n int) {
@@ -113,12 +119,11 @@ func requireGenerations(t *testing.T, dir string, n int) {
 	}
 	paths, err := storage.List(dir)
 	must(t, err)
-	if len(paths) != n || len(names) != n+1 { // and the lock
-		t.Fatalf("files are left: %v", names)
-	}
+	require.Len(t, paths, n)
+	require.Len(t, names, n+1, "only the checkpoints and the lock file may remain")
 }
 
-// A read that fails costs a generation or the start, and never passes for an empty directory.
+// A read error either makes Open fail or makes Load fall back to an older checkpoint.
 func TestReadErrorIsNotMistakenForEmptyDirectory(t *testing.T) {
 	for n := 1; ; n++ {
 		disk, calls := faultfs.NewDisk(1), 0
@@ -135,12 +140,14 @@ func TestReadErrorIsNotMistakenForEmptyDirectory(t *testing.T) {
 		var rejected []*storage.DamageError
 		s, err := storage.Open(storage.Config{Dir: "/d", FS: disk, Rejected: func(d *storage.DamageError) { rejected = append(rejected, d) }})
 		if err != nil {
-			require.False(t, !errors.Is(err, syscall.EIO) || !strings.Contains(err.Error(), "storage"), err)
+			require.ErrorIs(t, err, syscall.EIO)
+			require.ErrorContains(t, err, "storage")
 			continue
 		}
 		c := load(t, s)
 		for _, d := range rejected {
-			require.False(t, d.Reason != storage.Unreadable || !errors.Is(d, syscall.EIO), d)
+			require.Equal(t, storage.Unreadable, d.Reason, d)
+			require.ErrorIs(t, d, syscall.EIO)
 		}
 		requireSame(t, c, checkpoint(uint64(2-len(rejected)), 100))
 		if calls < n {
@@ -149,8 +156,8 @@ func TestReadErrorIsNotMistakenForEmptyDirectory(t *testing.T) {
 	}
 }
 
-// A failed save whose leavings cannot be removed must not fill the disk: it is told, and the next one that succeeds removes
-// them.
+// If the files from a failed Save cannot be removed, they must not fill the disk. The store warns
+// about them, and a later Save removes them.
 func TestLeftoverFilesAreRemovedLater(t *testing.T) {
 	disk, warned := faultfs.NewDisk(1), 0
 	s, err := storage.Open(storage.Config{Dir: "/d", FS: disk, Warn: func(error) { warned++ }})
@@ -162,19 +169,19 @@ func TestLeftoverFilesAreRemovedLater(t *testing.T) {
 		}
 		return do()
 	}
-	for range 4 { // of the same state: a void file and the next one must not share a name
+	for range 4 { // same state each time, so names collide unless generation numbers are unique
 		require.ErrorIs(t, s.Save(checkpoint(4, 10)), syscall.EIO)
 	}
 	failOn = failOn[1:]
 	save(t, s, checkpoint(4, 10))
-	require.False(t, warned != 1, warned)
+	require.Equal(t, 1, warned)
 	failOn = nil
 	save(t, s, checkpoint(4, 10))
 	requireFileCount(t, disk, 2)
 }
 
-// A thousand starts, checkpoints and marks, whichever of their calls fail, leave no file open, and none but three generations and
-// the mark. Neither does what is refused.
+// After a thousand restarts with injected errors, no file is left open, and only three checkpoints
+// and the watermark remain on disk. Calls that are rejected leak no file descriptors either.
 func TestNoFilesOrDescriptorsLeak(t *testing.T) {
 	disk, opened, calls := faultfs.NewDisk(1), 0, 0
 	disk.Hook = func(c *faultfs.Call, do func() error) error {
@@ -222,18 +229,19 @@ func TestNoFilesOrDescriptorsLeak(t *testing.T) {
 	require.LessOrEqual(t, proctest.OpenFiles(t), before)
 }
 
-// powerCutRun is a store on a simulated disk over several power cuts.
+// powerCutRun simulates a store that goes through several power cuts.
 type powerCutRun struct {
 	disk   *faultfs.Disk
 	rng    *rand.Rand
-	faults bool   // calls fail at random
-	acked  uint64 // the last checkpoint that Save called durable
-	tried  uint64 // the last one that Save was called for
+	faults bool   // whether calls also fail at random
+	acked  uint64 // the last checkpoint for which Save succeeded
+	tried  uint64 // the last checkpoint passed to Save
 }
 
 func size(n uint64) int { return int(n*2654435761) % 14_000 }
 
-// run opens the store, verifies what it loads, saves, and loses power at a random call.
+// run opens the store, validates the loaded checkpoint, and saves new checkpoints until the power
+// fails at a random call.
 func (l *powerCutRun) run() error {
 	killAt, calls := 1+l.rng.IntN(90), 0
 	l.disk.Hook = func(c *faultfs.Call, do func() error) error {
@@ -288,12 +296,12 @@ func (l *powerCutRun) fault(c *faultfs.Call, do func() error) error {
 		_ = do()
 		return syscall.ENOSPC
 	case l.rng.IntN(2) == 0:
-		_ = do() // it happened, and an error is returned all the same
+		_ = do() // the call takes effect, but still returns an error
 	}
 	return syscall.EIO
 }
 
-// validate returns an error unless Load gave what it has to give.
+// validate returns an error if the result of Load is not acceptable.
 func (l *powerCutRun) validate(c *exporter.Checkpoint, err error, rejected []error, dead bool) error {
 	if dead && err != nil {
 		return nil
@@ -316,7 +324,7 @@ func (l *powerCutRun) validate(c *exporter.Checkpoint, err error, rejected []err
 	return compareCheckpoints(c, checkpoint(c.Seq, size(c.Seq)))
 }
 
-// final is run without faults after the last power cut: everything must be in order again.
+// final checks that the store recovers completely after the last power cut, with no further faults.
 func (l *powerCutRun) final() error {
 	l.disk.Hook = nil
 	var rejected []error
@@ -342,7 +350,7 @@ func (l *powerCutRun) final() error {
 	return err
 }
 
-// Power is lost at random calls: what was not synced is lost in part, in another order, with torn pages.
+// The power fails at random calls. Unsynced writes are then partly lost, reordered or torn.
 func TestSavedCheckpointsSurvivePowerCuts(t *testing.T) {
 	t.Parallel()
 	runs := 5000

@@ -5,7 +5,6 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
-	"os"
 	"runtime"
 	"testing"
 
@@ -14,6 +13,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
 	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
 )
 
@@ -24,21 +24,21 @@ func encode(t testing.TB, c *exporter.Checkpoint) []byte {
 	return b.Bytes()
 }
 
-// decode is Decode with what must hold for any input: no panic, one of the known errors, memory in proportion, and
-// sections that lie in the input. What can be read is written again as the same.
+// decode calls Decode and checks the properties that must hold for any input. Decode must not
+// panic, must return only known error types, and must use memory in proportion to the input. Any
+// checkpoint that it accepts must survive a round trip.
 func decode(t *testing.T, b []byte) {
 	defer watchdog.Watch(b)()
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
 	c, err := storage.Decode(b)
 	runtime.ReadMemStats(&after)
-	if n := after.TotalAlloc - before.TotalAlloc; n > uint64(64*len(b)+1<<19) {
-		t.Fatalf("%d bytes of memory for %d bytes", n, len(b))
-	}
+	require.LessOrEqual(t, after.TotalAlloc-before.TotalAlloc, uint64(64*len(b)+1<<19), "bytes allocated for %d bytes of input", len(b))
 	if err != nil {
-		var d *storage.DamageError
-		var v *storage.VersionError
-		require.False(t, c != nil || !errors.As(err, &d) && !errors.As(err, &v), "%v %T: %v", c, err, err)
+		require.Nil(t, c)
+		if !errors.As(err, new(*storage.VersionError)) {
+			require.ErrorAs(t, err, new(*storage.DamageError))
+		}
 		return
 	}
 	names := map[string]bool{}
@@ -52,7 +52,7 @@ func decode(t *testing.T, b []byte) {
 	requireSame(t, again, c)
 }
 
-// FuzzDecode loads any bytes.
+// FuzzDecode decodes arbitrary bytes.
 func FuzzDecode(f *testing.F) {
 	whole := encode(f, checkpoint(7, 300))
 	f.Add(whole)
@@ -62,7 +62,7 @@ func FuzzDecode(f *testing.F) {
 	f.Fuzz(decode)
 }
 
-// FuzzStructure loads files whose checksums are right and whose contents are not.
+// FuzzStructure decodes files that have valid checksums but arbitrary contents.
 func FuzzStructure(f *testing.F) {
 	for _, c := range []*exporter.Checkpoint{checkpoint(7, 300), {}} {
 		header, data, table := storage.Parts(encode(f, c))
@@ -73,7 +73,8 @@ func FuzzStructure(f *testing.F) {
 	})
 }
 
-// FuzzUnpack reads any backup. No file in it is longer than all of it.
+// FuzzUnpack checks that a checkpoint extracted from an arbitrary archive is never larger than the
+// archive.
 func FuzzUnpack(f *testing.F) {
 	archive := func(headers ...*tar.Header) []byte {
 		var b bytes.Buffer
@@ -99,7 +100,7 @@ func FuzzUnpack(f *testing.F) {
 	})
 }
 
-// An archive of one block may say that it holds 8 GB of zeros.
+// A single tar block can claim to hold a sparse file of 8 GB.
 func TestSparseArchiveIsRejected(t *testing.T) {
 	header := make([]byte, 3*512)
 	for at, text := range map[int]string{
@@ -117,13 +118,13 @@ func TestSparseArchiveIsRejected(t *testing.T) {
 	require.ErrorContains(t, err, "make the archive without --sparse")
 }
 
-// A checkpoint that could not be read back is not written.
+// Such a checkpoint could not be read back.
 func TestOversizedHeaderOrTableIsNotWritten(t *testing.T) {
 	for _, c := range []*exporter.Checkpoint{
 		{Fingerprint: string(make([]byte, 1<<20))},
 		{Sections: []codec.Section{{Name: string(make([]byte, 1<<20)), Write: func(*codec.Writer) {}}}},
 	} {
-		require.Error(t, storage.Encode(&bytes.Buffer{}, c), "no error")
+		require.Error(t, storage.Encode(&bytes.Buffer{}, c))
 	}
 	c := &exporter.Checkpoint{Fingerprint: string(make([]byte, 1<<19))}
 	got, err := storage.Decode(encode(t, c))
@@ -131,22 +132,12 @@ func TestOversizedHeaderOrTableIsNotWritten(t *testing.T) {
 	requireSame(t, got, c)
 }
 
-// Equal checkpoints are equal files, and the format stays what it is until its version changes.
+// Deployed releases read this format, so any change to the golden file requires a new format version.
 func TestFormatIsDeterministicAndStable(t *testing.T) {
 	b := encode(t, checkpoint(7, 40))
-	require.False(t, !bytes.Equal(b, encode(t, checkpoint(7, 40))), "two encodings differ")
-	golden(t, "testdata/format3.snap", b)
-}
-
-func golden(t *testing.T, path string, b []byte) {
-	t.Helper()
-	if os.Getenv("STORAGE_GOLDEN") != "" {
-		must(t, os.WriteFile(path, b, 0o644))
-	}
-	want, err := os.ReadFile(path)
-	must(t, err)
-	require.True(t, bytes.Equal(b, want), "the file differs from %s, which programs in use can read: a change needs a new version", path)
-	got, err := storage.Decode(want)
+	require.Equal(t, b, encode(t, checkpoint(7, 40)), "equal checkpoints must have equal encodings")
+	golden.File(t, "testdata/format3.snap", string(b))
+	got, err := storage.Decode(b)
 	must(t, err)
 	requireSame(t, got, checkpoint(7, 40))
 }

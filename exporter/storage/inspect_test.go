@@ -1,11 +1,9 @@
 package storage_test
 
 import (
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
-	"reflect"
 	"strings"
 	"syscall"
 	"testing"
@@ -29,31 +27,29 @@ func TestInspect(t *testing.T) {
 	want.Header.Sections, want.Header.Size = nil, 0
 	equal := func(info storage.Info) {
 		t.Helper()
-		if got, want := fmt.Sprintf("%+v", info), fmt.Sprintf("%+v", want); got != want {
-			t.Fatalf("got %s, want %s", got, want)
-		}
+		require.Equal(t, fmt.Sprintf("%+v", want), fmt.Sprintf("%+v", info))
 	}
 	equal(info)
 	b := append([]byte(nil), v.content...)
-	b[3000] ^= 1 // what it is can still be told
+	b[3000] ^= 1 // a damaged section does not prevent describing the file
 	must(t, os.WriteFile(v.path, b, 0o600))
-	var d *storage.DamageError
 	info, err = storage.Inspect(v.path)
-	require.False(t, !errors.As(err, &d) || info.Err == nil || d.Reason != storage.Checksum || !strings.Contains(err.Error(), v.path), err)
+	requireDamage(t, err, v.path, storage.Checksum)
+	require.Error(t, info.Err)
 	info.Err = nil
 	equal(info)
-	must(t, os.WriteFile(v.path, b[:3000], 0o600)) // and the header of half a file
-	if info, err = storage.Inspect(v.path); !errors.As(err, &d) || d.Reason != storage.Truncated || !reflect.DeepEqual(info.Header, want.Header) {
-		t.Fatal(info, err)
-	}
-	if _, err := storage.Inspect(v.path + "x"); !errors.Is(err, os.ErrNotExist) || !errors.As(err, &d) || !strings.Contains(err.Error(), v.path+"x") {
-		t.Fatal(err)
-	}
+	must(t, os.WriteFile(v.path, b[:3000], 0o600)) // the header of a truncated file is still readable
+	info, err = storage.Inspect(v.path)
+	requireDamage(t, err, v.path, storage.Truncated)
+	require.Equal(t, want.Header, info.Header)
+	_, err = storage.Inspect(v.path + "x")
+	requireDamage(t, err, v.path+"x", storage.Unreadable)
+	require.ErrorIs(t, err, os.ErrNotExist)
 	_, err = storage.List(v.path + "x")
 	require.ErrorIs(t, err, os.ErrNotExist)
 }
 
-// restore restores a file.
+// restore restores the file at path into dir.
 func restore(dir, path string) (string, error) {
 	f, err := os.Open(path)
 	if err != nil {
@@ -74,13 +70,13 @@ func TestRestore(t *testing.T) {
 	_, err = restore(dir, paths[2])
 	require.ErrorIs(t, err, storage.ErrLocked)
 	must(t, s.Close())
-	path, err := restore(dir, paths[2]) // which is then the fourth and pruned
+	path, err := restore(dir, paths[2]) // the source becomes the fourth newest generation and is pruned
 	must(t, err)
 	require.Equal(t, "checkpoint-00000000000000000005-00000000000000000002.snap", filepath.Base(path))
 	requireGenerations(t, dir, 3)
-	if now, err := storage.List(dir); err != nil || now[0] != path || now[1] != paths[0] || now[2] != paths[1] {
-		t.Fatal(now, err)
-	}
+	now, err := storage.List(dir)
+	must(t, err)
+	require.Equal(t, []string{path, paths[0], paths[1]}, now)
 	s = open(t, dir)
 	got, err := s.Load()
 	must(t, err)
@@ -92,7 +88,6 @@ func TestRestore(t *testing.T) {
 	must(t, err)
 }
 
-// What a crash left behind is removed; what is not ours stays.
 func TestOpenRemovesOnlyItsOwnTemporaryFiles(t *testing.T) {
 	dir := t.TempDir()
 	s := open(t, dir)
@@ -119,10 +114,10 @@ func TestOpenRemovesOnlyItsOwnTemporaryFiles(t *testing.T) {
 	}
 	want := []string{
 		"checkpoint-00000000000000000001-00000000000000000001.snap", "checkpoint-00000000000000000001-00000000000000000001.snap.bak",
-		"checkpoint-00000000000000000010-00000000000000000002.snap", // a number is used once
+		"checkpoint-00000000000000000010-00000000000000000002.snap", // generation 9 is not reused
 		"checkpoint-1-2.snap", "checkpoint-notes.txt", "lock", "x.tmp",
 	}
-	require.True(t, reflect.DeepEqual(names, want), names)
+	require.Equal(t, want, names)
 }
 
 func TestOpenErrors(t *testing.T) {
@@ -131,14 +126,13 @@ func TestOpenErrors(t *testing.T) {
 	link := file + ".link"
 	must(t, os.Symlink(file+".gone", link))
 	for _, dir := range []string{"", file, filepath.Join(file, "below"), link, filepath.Join("/proc", "none")} {
-		if _, err := storage.Open(storage.Config{Dir: dir}); err == nil || !strings.Contains(err.Error(), "storage: ") || !strings.Contains(err.Error(), dir) {
-			t.Fatalf("%s: %v", dir, err)
-		}
+		_, err := storage.Open(storage.Config{Dir: dir})
+		requireErrorContains(t, err, "storage: ", dir)
 	}
 }
 
-// Forget leaves the checkpoint that Load returned, whatever stands around it.
-func TestForgetKeepsOnlyLoadedCheckpoint(t *testing.T) {
+// Newer damaged files and temporary files are removed along with the older checkpoints.
+func TestRemoveOlderKeepsOnlyLoadedCheckpoint(t *testing.T) {
 	dir := t.TempDir()
 	s := open(t, dir)
 	for n := range uint64(4) {
@@ -161,16 +155,19 @@ func TestForgetKeepsOnlyLoadedCheckpoint(t *testing.T) {
 			older = append(older, cp.Seq)
 		}
 	}
-	require.False(t, damaged != 1 || len(older) != 1 || older[0] != 2, "%v, %v", damaged, older)
+	require.Equal(t, 1, damaged)
+	require.Equal(t, []uint64{2}, older)
 	for range s.Older() {
 		break
 	}
 	must(t, s.RemoveOlder())
 	left, err := os.ReadDir(dir)
 	must(t, err)
-	require.False(t, len(left) != 2 || left[0].Name() != filepath.Base(paths[1]) || left[1].Name() != "lock", left)
+	require.Len(t, left, 2)
+	require.Equal(t, filepath.Base(paths[1]), left[0].Name())
+	require.Equal(t, "lock", left[1].Name())
 	for range s.Older() {
-		t.Fatal("there is an older one")
+		t.Fatal("an older checkpoint remains")
 	}
 	save(t, s, checkpoint(9, 100))
 	requireSame(t, load(t, reopen(t, s, dir)), checkpoint(9, 100))
@@ -183,8 +180,9 @@ func load(t *testing.T, s *storage.Store) *exporter.Checkpoint {
 	return cp
 }
 
-// What is still there is told: somebody asked for it to be gone.
-func TestForgetReportsFilesItCannotRemove(t *testing.T) {
+// The caller relies on the data being gone, so a failure to remove a file is an error rather than a
+// warning.
+func TestRemoveOlderReportsFilesItCannotRemove(t *testing.T) {
 	disk, failOn := faultfs.NewDisk(1), faultfs.Op("")
 	disk.Hook = func(c *faultfs.Call, do func() error) error {
 		if c.Op == failOn {
@@ -216,13 +214,15 @@ func TestReplaceKey(t *testing.T) {
 	must(t, os.WriteFile(filepath.Join(dir, "users.key."+first), []byte("of a restored checkpoint"), 0o600))
 	key, second, err := storage.ReplaceKey(dir)
 	must(t, err)
-	require.False(t, first == second, "the same key")
+	require.NotEqual(t, first, second)
 	again, id, err := storage.LoadOrCreateKey(dir)
 	must(t, err)
-	require.False(t, again != key || id != second || storage.KeyID(key) != second, "%v, %v", id, second)
+	require.Equal(t, key, again)
+	require.Equal(t, second, id)
+	require.Equal(t, second, storage.KeyID(key))
 	left, err := os.ReadDir(dir)
 	must(t, err)
-	require.False(t, len(left) != 1, left)
+	require.Len(t, left, 1)
 	_, _, err = storage.ReplaceKey(filepath.Join(dir, "nothing"))
-	require.Error(t, err, "made where there is no storage")
+	require.Error(t, err, "ReplaceKey must not create the directory")
 }

@@ -18,31 +18,32 @@ func TestKeyIsCreatedOnceAndReloaded(t *testing.T) {
 	dir := t.TempDir()
 	key, id, err := storage.LoadOrCreateKey(dir)
 	must(t, err)
-	require.False(t, key == [16]byte{} || len(id) != 8 || id != storage.KeyID(key), "%v, %v", key, id)
+	require.NotZero(t, key)
+	require.Len(t, id, 8)
+	require.Equal(t, storage.KeyID(key), id)
 	path := filepath.Join(dir, "users.key")
-	if info, err := os.Stat(path); err != nil || info.Mode() != 0o600 {
-		t.Fatal(info, err)
-	}
+	require.Equal(t, os.FileMode(0o600), stat(t, path).Mode())
 	for _, load := range []func(string) ([16]byte, string, error){
 		func(string) ([16]byte, string, error) { return storage.LoadOrCreateKey(dir) }, storage.LoadKey,
 	} {
-		if again, sameID, err := load(path); err != nil || again != key || sameID != id {
-			t.Fatal(again, sameID, err)
-		}
+		again, againID, err := load(path)
+		must(t, err)
+		require.Equal(t, key, again)
+		require.Equal(t, id, againID)
 	}
-	if other, otherID, err := storage.LoadOrCreateKey(t.TempDir()); err != nil || other == key || otherID == id {
-		t.Fatal("two keys are equal", err)
-	}
-	require.Equal(t, "595bcf10", storage.KeyID([16]byte{15: 1})) // it is in checkpoints: it must stay what it is
+	other, otherID, err := storage.LoadOrCreateKey(t.TempDir())
+	must(t, err)
+	require.NotEqual(t, key, other)
+	require.NotEqual(t, id, otherID)
+	require.Equal(t, "595bcf10", storage.KeyID([16]byte{15: 1})) // key IDs are stored in checkpoints, so they must never change
 }
 
-// A key that cannot be used is never replaced, and no error quotes it.
 func TestInvalidKeyIsNeverReplacedOrQuoted(t *testing.T) {
 	const digits = "00112233445566778899aabbccddeeff"
 	for name, c := range map[string]struct {
 		content string
 		mode    os.FileMode
-		want    string // in the error; none when the key is good
+		want    string // expected in the error; empty if the key is valid
 	}{
 		"good":            {digits, 0o600, ""},
 		"new line":        {digits + "\r\n", 0o400, ""},
@@ -68,18 +69,19 @@ func TestInvalidKeyIsNeverReplacedOrQuoted(t *testing.T) {
 				func() ([16]byte, string, error) { return storage.LoadOrCreateKey(dir) },
 			} {
 				key, id, err := load()
-				switch {
-				case c.want == "" && (err != nil || key[1] != 0x11 || id != storage.KeyID(key)):
-					t.Fatal(key, id, err)
-				case c.want != "" && (err == nil || key != [16]byte{} || !strings.Contains(err.Error(), c.want) || !strings.Contains(err.Error(), path)):
-					t.Fatal(key, id, err)
-				case err != nil && strings.Contains(err.Error(), digits[:8]):
-					t.Fatalf("%v gives the key away", err)
+				if c.want == "" {
+					must(t, err)
+					require.EqualValues(t, 0x11, key[1])
+					require.Equal(t, storage.KeyID(key), id)
+					continue
 				}
+				requireErrorContains(t, err, c.want, path)
+				require.NotContains(t, err.Error(), digits[:8], "the error reveals the key")
+				require.Zero(t, key)
 			}
-			if b, err := os.ReadFile(path); err != nil || string(b) != c.content {
-				t.Fatal("the file was changed", err)
-			}
+			b, err := os.ReadFile(path)
+			must(t, err)
+			require.True(t, string(b) == c.content, "the key file was modified")
 		})
 	}
 }
@@ -91,24 +93,24 @@ func TestGroupAccessToKeyIsRejectedOrRemoved(t *testing.T) {
 	path := filepath.Join(dir, "users.key")
 	must(t, os.Chmod(path, 0o660))
 	_, _, err = storage.LoadKey(path)
-	require.Error(t, err, "a given file that a group can read is taken")
-	again, _, err := storage.LoadOrCreateKey(dir) // its own one is closed to the group again
+	require.Error(t, err, "LoadKey must reject a file that its group can read")
+	again, _, err := storage.LoadOrCreateKey(dir) // removes the group's access
 	must(t, err)
-	if info, err := os.Stat(path); err != nil || again != key || info.Mode() != 0o600 {
-		t.Fatal(info, err)
-	}
+	require.Equal(t, key, again)
+	require.Equal(t, os.FileMode(0o600), stat(t, path).Mode())
 	must(t, os.Remove(path))
 	must(t, syscall.Mkfifo(path, 0o600))
 	_, _, err = storage.LoadOrCreateKey(dir)
 	require.ErrorContains(t, err, "regular")
 }
 
-// A new key is used only when it is durable; one that is not leaves nothing behind that could be taken for it.
+// A new key is returned only once it is durable. After a failure, no file remains that could be
+// mistaken for the key.
 func TestFailedKeyCreationLeavesNoKey(t *testing.T) {
 	const path = "/d/users.key"
 	for n := 1; ; n++ {
 		disk, ops := faultfs.NewDisk(1), []string(nil)
-		_, err := disk.Create(path + ".tmp") // left over
+		_, err := disk.Create(path + ".tmp") // left behind by a crash
 		must(t, err)
 		disk.Hook = func(c *faultfs.Call, do func() error) error {
 			if ops = append(ops, string(c.Op)); len(ops) == n {
@@ -124,9 +126,10 @@ func TestFailedKeyCreationLeavesNoKey(t *testing.T) {
 			return
 		}
 		disk.Hook = nil
-		if _, there := disk.Open(path); err == nil || key != [16]byte{} || there == nil {
-			t.Fatal(n, key, err, there)
-		}
+		require.Error(t, err, "call %d failed", n)
+		require.Zero(t, key, "call %d failed", n)
+		_, err = disk.Open(path)
+		require.Error(t, err, "the key file exists although call %d failed", n)
 		_, _, err = storage.CreateKey(disk, path)
 		must(t, err)
 	}

@@ -1,7 +1,6 @@
 package storage_test
 
 import (
-	"errors"
 	"fmt"
 	"io/fs"
 	"os"
@@ -18,10 +17,10 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-const childEnv = "STORAGE_DIR" // makes this binary a process that loads a checkpoint from there
+const childEnv = "STORAGE_DIR" // if set, the test binary only loads a checkpoint from this directory
 
 func TestMain(m *testing.M) {
-	debug.SetGCPercent(1000) // nearly nothing lives long here, and half of the time went into looking for it
+	debug.SetGCPercent(1000) // the live heap is tiny, so garbage collection took half of the test time
 	dir := os.Getenv(childEnv)
 	if dir == "" {
 		os.Exit(m.Run())
@@ -40,7 +39,7 @@ func TestMain(m *testing.M) {
 
 func child(dir string) ([]byte, error) { return proctest.Self(childEnv + "=" + dir).CombinedOutput() }
 
-// The second process on a directory is told so at once; the death of the first frees it.
+// A second process fails immediately, and the lock is released when its holder exits.
 func TestLockExcludesOtherProcesses(t *testing.T) {
 	dir := t.TempDir()
 	s := open(t, dir)
@@ -48,17 +47,20 @@ func TestLockExcludesOtherProcesses(t *testing.T) {
 	_, err := storage.Open(storage.Config{Dir: dir})
 	require.ErrorIs(t, err, storage.ErrLocked)
 	out, err := child(dir)
-	require.False(t, err != nil || !strings.Contains(string(out), "in use by another process") || !strings.Contains(string(out), dir), "%v\n%s", err, out)
+	require.NoError(t, err, "%s", out)
+	require.Contains(t, string(out), "in use by another process")
+	require.Contains(t, string(out), dir)
 	must(t, s.Close())
-	if out, err := child(dir); err != nil || !strings.Contains(string(out), "loaded 1") {
-		t.Fatalf("%v\n%s", err, out)
-	}
-	c, err := open(t, dir).Load() // the child died without Close
+	out, err = child(dir)
+	require.NoError(t, err, "%s", out)
+	require.Contains(t, string(out), "loaded 1")
+	c, err := open(t, dir).Load() // the child exited without calling Close
 	must(t, err)
 	requireSame(t, c, checkpoint(1, 10))
 }
 
-// The directory is moved away and another process begins one in its place: neither writes into the other's.
+// If another process creates a new directory at the same path, the first process must not write
+// into it.
 func TestWritesFailAfterDirectoryIsReplaced(t *testing.T) {
 	for name, replace := range map[string]func(dir string) error{
 		"moved":   func(dir string) error { return os.Rename(dir, dir+".old") },
@@ -73,9 +75,9 @@ func TestWritesFailAfterDirectoryIsReplaced(t *testing.T) {
 			s := open(t, dir)
 			save(t, s, checkpoint(1, 10))
 			must(t, replace(dir))
-			if err := s.Save(checkpoint(2, 10)); !errors.Is(err, wantErr) || !strings.Contains(err.Error(), dir) {
-				t.Fatal(err)
-			}
+			err := s.Save(checkpoint(2, 10))
+			require.ErrorIs(t, err, wantErr)
+			require.ErrorContains(t, err, dir)
 			next := open(t, dir)
 			save(t, next, checkpoint(3, 10))
 			for _, err := range []error{s.Save(checkpoint(4, 10)), s.RemoveOlder(), s.KeepConsumer("c")} {
@@ -89,7 +91,7 @@ func TestWritesFailAfterDirectoryIsReplaced(t *testing.T) {
 	}
 }
 
-// What is kept of the consumer survives the process; what cannot be its name is left alone.
+// A file that does not hold a valid consumer name is ignored.
 func TestConsumerNameSurvivesRestart(t *testing.T) {
 	dir := t.TempDir()
 	s := open(t, dir)
@@ -103,15 +105,13 @@ func TestConsumerNameSurvivesRestart(t *testing.T) {
 	}
 	for _, bad := range []string{"", "\n", "a.b", "a b", "*", ">", "\xff", strings.Repeat("x", 1<<20) + " "} {
 		must(t, os.WriteFile(filepath.Join(dir, "consumer"), []byte(bad), 0o600))
-		if name := s.Consumer(); len(name) > 256 || strings.ContainsAny(name, ".*> ") {
-			t.Fatalf("%q", name)
-		}
+		require.LessOrEqual(t, len(s.Consumer()), 256)
+		require.NotRegexp(t, `[.*> ]`, s.Consumer())
 	}
 	must(t, s.Close())
 	require.Error(t, s.KeepConsumer("c"), "closed")
 }
 
-// What root writes into somebody's storage is theirs.
 func TestFilesCreatedByRootInheritDirectoryOwner(t *testing.T) {
 	if os.Geteuid() != 0 {
 		t.Skip("needs root")
@@ -119,9 +119,9 @@ func TestFilesCreatedByRootInheritDirectoryOwner(t *testing.T) {
 	above := t.TempDir()
 	const owner, group = 12345, 54321
 	if err := os.Chown(above, owner, group); err != nil {
-		t.Skip(err) // root of a namespace without other users
+		t.Skip(err) // root in a user namespace that has no other users
 	}
-	dir := filepath.Join(above, "checkpoints") // made by open
+	dir := filepath.Join(above, "checkpoints") // created by open
 	s := open(t, dir)
 	save(t, s, checkpoint(1, 100))
 	_, _, err := storage.ReplaceKey(dir)
@@ -129,22 +129,23 @@ func TestFilesCreatedByRootInheritDirectoryOwner(t *testing.T) {
 	paths, err := storage.List(dir)
 	must(t, err)
 	for _, path := range append(paths, dir, filepath.Join(dir, "users.key"), filepath.Join(dir, "lock")) {
-		info, err := os.Stat(path)
-		must(t, err)
-		if st := info.Sys().(*syscall.Stat_t); st.Uid != owner || st.Gid != group || info.Mode().Perm()&^0o100 != 0o600 {
-			t.Fatal(path, st.Uid, st.Gid, info.Mode())
-		}
+		info := stat(t, path)
+		st := info.Sys().(*syscall.Stat_t)
+		require.EqualValues(t, owner, st.Uid, path)
+		require.EqualValues(t, group, st.Gid, path)
+		require.Equal(t, os.FileMode(0o600), info.Mode().Perm()&^0o100, path)
 	}
 }
 
-// permissionDeniedFS is a file system in which checkpoints belong to somebody else.
+// permissionDeniedFS is a file system on which every attempt to read a file is denied.
 type permissionDeniedFS struct{ storage.FS }
 
 func (permissionDeniedFS) Open(name string) (storage.File, error) {
 	return nil, &fs.PathError{Op: "open", Path: name, Err: fs.ErrPermission}
 }
 
-// A checkpoint that may not be read is whole: neither an older one nor an empty state may take its place.
+// An unreadable checkpoint may be intact, so neither an older checkpoint nor an empty state may be
+// used instead.
 func TestPermissionErrorPreventsFallback(t *testing.T) {
 	dir := t.TempDir()
 	s := open(t, dir)
@@ -153,7 +154,7 @@ func TestPermissionErrorPreventsFallback(t *testing.T) {
 	s, err := storage.Open(storage.Config{Dir: dir, FS: permissionDeniedFS{storage.OS}, Rejected: func(d *storage.DamageError) { t.Error(d) }})
 	must(t, err)
 	defer s.Close()
-	if _, err := s.Load(); !errors.Is(err, fs.ErrPermission) || errors.Is(err, storage.ErrDamaged) {
-		t.Fatal(err)
-	}
+	_, err = s.Load()
+	require.ErrorIs(t, err, fs.ErrPermission)
+	require.NotErrorIs(t, err, storage.ErrDamaged)
 }

@@ -18,7 +18,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// checkpoint returns the n-th checkpoint of a run; its sections are size bytes in all, and no two n are alike.
+// checkpoint returns a checkpoint at sequence number n whose sections have a total of size bytes.
+// Each n gives different contents.
 func checkpoint(n uint64, size int) *exporter.Checkpoint {
 	c := &exporter.Checkpoint{
 		Position: stream.Position{
@@ -49,7 +50,8 @@ func pattern(n uint64, size int) []byte {
 	return b[:size]
 }
 
-// requireSame fails unless what was loaded is byte for byte what was saved.
+// requireSame checks that a loaded checkpoint is byte for byte equal to the checkpoint that was
+// saved.
 func requireSame(t testing.TB, got, want *exporter.Checkpoint) {
 	t.Helper()
 	require.NoError(t, compareCheckpoints(got, want))
@@ -86,6 +88,30 @@ func save(t testing.TB, s *storage.Store, c *exporter.Checkpoint) {
 	require.NoError(t, s.Save(c))
 }
 
+func stat(t *testing.T, path string) os.FileInfo {
+	t.Helper()
+	info, err := os.Stat(path)
+	require.NoError(t, err)
+	return info
+}
+
+func requireErrorContains(t *testing.T, err error, parts ...string) {
+	t.Helper()
+	for _, part := range parts {
+		require.ErrorContains(t, err, part)
+	}
+}
+
+// requireDamage checks that err is a *DamageError with the given path and reason.
+func requireDamage(t *testing.T, err error, path string, reason storage.Reason) {
+	t.Helper()
+	var d *storage.DamageError
+	require.ErrorAs(t, err, &d)
+	require.Equal(t, reason, d.Reason, err)
+	require.Equal(t, path, d.Path)
+	require.ErrorContains(t, err, path)
+}
+
 func TestRoundTrip(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "a", "b")
 	s := open(t, dir)
@@ -98,23 +124,19 @@ func TestRoundTrip(t *testing.T) {
 		require.NoError(t, err)
 		requireSame(t, got, c)
 		paths, err := storage.List(dir)
-		require.False(t, err != nil || len(paths) != min(i+1, 3), "%v, %v", paths, err)
-		if info, err := os.Stat(paths[0]); err != nil || c.Size != info.Size() || got.Size != info.Size() {
-			t.Fatalf("saved %d bytes, loaded %d: %v", c.Size, got.Size, err)
-		}
+		must(t, err)
+		require.Len(t, paths, min(i+1, 3))
+		require.Equal(t, stat(t, paths[0]).Size(), c.Size, "size reported by Save")
+		require.Equal(t, stat(t, paths[0]).Size(), got.Size, "size reported by Load")
 		for _, p := range paths {
-			if info, err := os.Stat(p); err != nil || info.Mode() != 0o600 {
-				t.Fatal(info.Mode(), err)
-			}
+			require.Equal(t, os.FileMode(0o600), stat(t, p).Mode(), p)
 			_, err := storage.Inspect(p)
 			must(t, err)
 		}
 	}
-	if info, err := os.Stat(dir); err != nil || info.Mode().Perm() != 0o700 {
-		t.Fatal(info.Mode(), err)
-	}
+	require.Equal(t, os.FileMode(0o700), stat(t, dir).Mode().Perm())
 	s.Close()
-	require.Error(t, s.Save(zero), "a closed store saves")
+	require.Error(t, s.Save(zero), "a closed store must not save")
 	got, err := open(t, dir).Load()
 	require.NoError(t, err)
 	requireSame(t, got, checkpoint(6, 10))

@@ -1,10 +1,8 @@
 package storage_test
 
 import (
-	"errors"
 	"os"
 	"path/filepath"
-	"reflect"
 	"strings"
 	"syscall"
 	"testing"
@@ -26,31 +24,25 @@ func watermark(n uint64) stream.Position {
 func TestWatermarkRoundTripsAndDetectsDamage(t *testing.T) {
 	dir := t.TempDir()
 	s := open(t, dir)
+	requireWatermark(t, s, stream.Position{})
 	for n := range uint64(300) {
-		if got, err := s.Shown(); err != nil || n == 0 && !reflect.DeepEqual(got, stream.Position{}) || n > 0 && !reflect.DeepEqual(got, watermark(n)) {
-			t.Fatal(n, got, err)
-		}
 		must(t, s.SetShown(watermark(n+1)))
+		requireWatermark(t, s, watermark(n+1))
 	}
-	save(t, s, checkpoint(1, 10)) // neither disturbs the other
+	save(t, s, checkpoint(1, 10)) // checkpoints and the watermark must not interfere
 	must(t, s.Close())
-	require.Error(t, s.SetShown(watermark(1)), "a closed store keeps a mark")
+	require.Error(t, s.SetShown(watermark(1)), "a closed store must not write the watermark")
 	s = open(t, dir)
-	if got, err := s.Shown(); err != nil || !reflect.DeepEqual(got, watermark(300)) {
-		t.Fatal(got, err)
-	}
-	if c, err := s.Load(); err != nil || c.Seq != 1 {
-		t.Fatal(c, err)
-	}
+	requireWatermark(t, s, watermark(300))
+	require.EqualValues(t, 1, load(t, s).Seq)
 	path := filepath.Join(dir, "shown")
-	if info, err := os.Stat(path); err != nil || info.Mode() != 0o600 || info.Size() != 512 {
-		t.Fatal(info, err)
-	}
-	require.Error(t, s.SetShown(stream.Position{Stream: strings.Repeat("S", 500)}), "no error")
+	require.Equal(t, os.FileMode(0o600), stat(t, path).Mode())
+	require.EqualValues(t, 512, stat(t, path).Size())
+	require.Error(t, s.SetShown(stream.Position{Stream: strings.Repeat("S", 500)}), "the stream name is too long")
 
 	b, err := os.ReadFile(path)
 	must(t, err)
-	for i := range b { // a damaged mark is told, never taken for another or for none
+	for i := range b { // damage must be reported, not mistaken for a different or missing watermark
 		damaged := append([]byte(nil), b...)
 		damaged[i] ^= 0x10
 		must(t, os.WriteFile(path, damaged, 0o600))
@@ -60,28 +52,34 @@ func TestWatermarkRoundTripsAndDetectsDamage(t *testing.T) {
 		must(t, os.WriteFile(path, content, 0o600))
 		requireDamagedWatermark(t, s, path)
 	}
-	must(t, s.SetShown(watermark(7))) // and is replaced
+	must(t, s.SetShown(watermark(7))) // a damaged watermark can be overwritten
 	must(t, os.Truncate(path, 512))
-	if got, err := s.Shown(); err != nil || !reflect.DeepEqual(got, watermark(7)) {
-		t.Fatal(got, err)
-	}
+	requireWatermark(t, s, watermark(7))
+}
+
+func requireWatermark(t *testing.T, s *storage.Store, want stream.Position) {
+	t.Helper()
+	got, err := s.Shown()
+	must(t, err)
+	require.Equal(t, want, got)
 }
 
 func requireDamagedWatermark(t *testing.T, s *storage.Store, path string) {
 	t.Helper()
 	var d *storage.DamageError
-	if got, err := s.Shown(); !errors.As(err, &d) || d.Path != path || !reflect.DeepEqual(got, stream.Position{}) {
-		t.Fatal(got, err)
-	}
+	got, err := s.Shown()
+	require.ErrorAs(t, err, &d)
+	require.Equal(t, path, d.Path)
+	require.Zero(t, got)
 }
 
-// The mark outlives the process without a sync, and takes no place on a full disk once it is there. After a power cut it is an
-// older one, or known to be damaged.
+// The watermark survives a crash without being synced, and it can be updated on a full disk once
+// its file exists. After a power cut, it is current, missing, or detectably damaged.
 func TestWatermarkSurvivesCrashAndFullDisk(t *testing.T) {
 	for seed := range uint64(50) {
 		disk, full := faultfs.NewDisk(seed), false
 		disk.Hook = func(c *faultfs.Call, do func() error) error {
-			require.False(t, c.Op == faultfs.Sync || c.Op == faultfs.SyncDir, c.Op)
+			require.NotContains(t, []faultfs.Op{faultfs.Sync, faultfs.SyncDir}, c.Op)
 			if full && (c.Op == faultfs.Create || c.Op == faultfs.Update) {
 				return syscall.ENOSPC
 			}
@@ -95,14 +93,16 @@ func TestWatermarkSurvivesCrashAndFullDisk(t *testing.T) {
 		require.ErrorIs(t, s.SetShown(watermark(3)), faultfs.ErrDead)
 		disk.Hook = nil
 		s = openOn(t, disk)
-		if got, err := s.Shown(); err != nil || !reflect.DeepEqual(got, watermark(2)) {
-			t.Fatal(got, err)
-		}
-		save(t, s, checkpoint(1, 10)) // the directory is synced
+		requireWatermark(t, s, watermark(2))
+		save(t, s, checkpoint(1, 10)) // this syncs the directory
 		must(t, s.SetShown(watermark(4)))
 		disk.PowerCut()
 		s = openOn(t, disk)
 		got, err := s.Shown()
-		require.False(t, err != nil && !errors.As(err, new(*storage.DamageError)) || err == nil && !reflect.DeepEqual(got, stream.Position{}) && !reflect.DeepEqual(got, watermark(4)), "%v %v", got, err)
+		if err != nil {
+			require.ErrorAs(t, err, new(*storage.DamageError), "seed %d", seed)
+		} else {
+			require.Contains(t, []stream.Position{{}, watermark(4)}, got, "seed %d", seed)
+		}
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
 )
 
-// FuzzNewReader reads any file, and again compressed: the text is the same.
+// FuzzNewReader checks that any input yields the same text whether or not it is compressed.
 func FuzzNewReader(f *testing.F) {
 	for _, text := range []string{"{}\n", "\xff\xfe{\x00}\x00", "\xfe\xff\x00{\x00", "PK\x03\x04", "\x00\x00{}"} {
 		f.Add([]byte(text))
@@ -21,7 +21,7 @@ func FuzzNewReader(f *testing.F) {
 	read := func(file string) (text []byte, err error) {
 		in, err := NewReader(strings.NewReader(file))
 		if err == nil {
-			text, err = io.ReadAll(io.LimitReader(in, 1<<20)) // a few bytes may stand for any number
+			text, err = io.ReadAll(io.LimitReader(in, 1<<20)) // a few compressed bytes can expand to any size
 		}
 		return text, err
 	}

@@ -2,6 +2,7 @@ package textfile
 
 import (
 	"bytes"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -49,11 +50,13 @@ func TestSupportedEncodingsAreDecoded(t *testing.T) {
 		"gzip": compressed(t, text, gzipWriter), "gzip in parts": compressed(t, text[:50], gzipWriter) + compressed(t, text[50:], gzipWriter),
 		"zstd": compressed(t, text, zstdWriter), "both": compressed(t, little, gzipWriter),
 	} {
-		in, err := NewReader(strings.NewReader(file))
-		require.NoError(t, err, name)
-		got, err := io.ReadAll(in)
-		require.NoError(t, err, name)
-		require.Equal(t, text, string(got), name)
+		t.Run(name, func(t *testing.T) {
+			in, err := NewReader(strings.NewReader(file))
+			require.NoError(t, err)
+			got, err := io.ReadAll(in)
+			require.NoError(t, err)
+			require.Equal(t, text, string(got))
+		})
 	}
 	for _, short := range []string{"", "5", "{}\n", strings.Repeat("\x00", 5000) + "{}"} {
 		in, err := NewReader(strings.NewReader(short))
@@ -76,8 +79,10 @@ func TestUnsupportedFormatsAreNamedInError(t *testing.T) {
 		compressed(t, strings.Repeat("text", 100), gzipWriter)[:10]: "EOF",
 		"\x1f\x8b nonsense that begins as what gzip has compressed": "gzip: invalid header",
 	} {
-		_, err := NewReader(strings.NewReader(file))
-		require.ErrorContains(t, err, wantErr, "%q", file)
+		t.Run(wantErr, func(t *testing.T) {
+			_, err := NewReader(strings.NewReader(file))
+			require.ErrorContains(t, err, wantErr, "%q", file)
+		})
 	}
 }
 
@@ -93,7 +98,6 @@ func TestSecretIsTrimmed(t *testing.T) {
 	require.ErrorIs(t, err, os.ErrNotExist)
 }
 
-// What strangers send gets no more memory than it may have, whatever it asks for.
 func TestLimitedReaderCapsZstdWindow(t *testing.T) {
 	text := strings.Repeat("0123456789", 100_000)
 	greedy := compressed(t, text, func(w io.Writer) io.WriteCloser {
@@ -102,12 +106,14 @@ func TestLimitedReaderCapsZstdWindow(t *testing.T) {
 		return z
 	})
 	for memory, ok := range map[uint64]bool{8 << 20: true, 4 << 20: false} {
-		in, err := NewLimitedReader(strings.NewReader(greedy), memory)
-		var got []byte
-		if err == nil {
-			got, err = io.ReadAll(in)
-		}
-		require.Equal(t, ok, err == nil, err)
-		require.Equal(t, ok, string(got) == text)
+		t.Run(fmt.Sprintf("%d MiB", memory>>20), func(t *testing.T) {
+			in, err := NewLimitedReader(strings.NewReader(greedy), memory)
+			var got []byte
+			if err == nil {
+				got, err = io.ReadAll(in)
+			}
+			require.Equal(t, ok, err == nil, err)
+			require.Equal(t, ok, string(got) == text)
+		})
 	}
 }
