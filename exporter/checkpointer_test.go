@@ -23,6 +23,7 @@ func frequentCheckpoints(c *config.Config) { c.CheckpointInterval = 3 * time.Mil
 // Checkpoints are written periodically, after a number of messages, after catching up and at
 // shutdown, but not if nothing has changed.
 func TestCheckpointTriggers(t *testing.T) {
+	t.Parallel()
 	all, store := simulatedMessages(5000), &memoryStore{}
 	b := newBroker(all[:1000])
 	r := run(t, testConfig(func(c *config.Config) { c.CheckpointMessages = 1500 }), b, store)
@@ -59,6 +60,7 @@ func TestCheckpointTriggers(t *testing.T) {
 
 // Three consecutive failures make the engine unhealthy, unless a restart cannot fix them.
 func TestRepeatedCheckpointFailuresMakeEngineUnhealthy(t *testing.T) {
+	t.Parallel()
 	saveError := func(op string, err error) error {
 		return fmt.Errorf("save checkpoint: %w", &fs.PathError{Op: op, Path: "checkpoint.tmp", Err: err})
 	}
@@ -99,6 +101,7 @@ func TestRepeatedCheckpointFailuresMakeEngineUnhealthy(t *testing.T) {
 
 // A full disk is retried only after the usual number of messages.
 func TestFailedCheckpointIsNotRetriedWithEveryBatch(t *testing.T) {
+	t.Parallel()
 	b, store := newBroker(simulatedMessages(20_000)), &memoryStore{saveErr: syscall.ENOSPC}
 	b.batch = 10
 	r := run(t, testConfig(func(c *config.Config) { c.CheckpointMessages = 10_000 }), b, store)
@@ -109,6 +112,7 @@ func TestFailedCheckpointIsNotRetriedWithEveryBatch(t *testing.T) {
 
 // An empty checkpoint would make the next start skip the stream's first message.
 func TestNoCheckpointIsSavedWithoutStream(t *testing.T) {
+	t.Parallel()
 	b, store := newBroker(nil), &memoryStore{}
 	b.gone = true
 	r := run(t, testConfig(frequentCheckpoints), b, store)
@@ -118,6 +122,7 @@ func TestNoCheckpointIsSavedWithoutStream(t *testing.T) {
 }
 
 func TestIncompatibleCheckpointPreventsStart(t *testing.T) {
+	t.Parallel()
 	good := func() *memoryStore {
 		store := &memoryStore{}
 		r := run(t, testConfig(), newBroker(simulatedMessages(50)), store)
@@ -153,6 +158,7 @@ func TestIncompatibleCheckpointPreventsStart(t *testing.T) {
 }
 
 func TestSourceCloseErrorIsOnlyLogged(t *testing.T) {
+	t.Parallel()
 	b, store := newBroker(simulatedMessages(10)), &memoryStore{}
 	b.closeErr = errors.New("no answer")
 	r := run(t, testConfig(), b, store)
@@ -164,6 +170,7 @@ func TestSourceCloseErrorIsOnlyLogged(t *testing.T) {
 
 // The previous checkpoint is kept, so a restart recovers the correct state.
 func TestStateWithDecreasedCounterIsNotSaved(t *testing.T) {
+	t.Parallel()
 	all, store := simulatedMessages(600), &memoryStore{}
 	b := newBroker(all[:500])
 	r := run(t, testConfig(), b, store)
@@ -193,6 +200,7 @@ func TestStateWithDecreasedCounterIsNotSaved(t *testing.T) {
 
 // The check covers every counter and histogram, including those restored from a checkpoint.
 func TestEveryCounterIsCheckedForDecrease(t *testing.T) {
+	t.Parallel()
 	full := oracle(testConfig(), simulatedMessages(20_000))
 	was := readCounters(full)
 	require.NoError(t, readCounters(full).decreased(was))
@@ -233,6 +241,7 @@ func TestEveryCounterIsCheckedForDecrease(t *testing.T) {
 // If no checkpoint is intact, the engine recounts the stream, provided that the stream still has
 // every message. Otherwise it counts nothing and withholds KPIs until an administrator intervenes.
 func TestDamagedCheckpointsRequireCompleteStream(t *testing.T) {
+	t.Parallel()
 	all := simulatedMessages(100)
 	store := &memoryStore{loadErr: fmt.Errorf("three files: %w", ErrDamaged)}
 	r := run(t, testConfig(), newBroker(all), store)

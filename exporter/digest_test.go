@@ -23,6 +23,7 @@ func runWithDigests(t *testing.T, every uint64, source stream.Source, store Stor
 }
 
 func TestDigestsMatchStateAtBoundaries(t *testing.T) {
+	t.Parallel()
 	all := simulatedMessages(1000)
 	b := newBroker(all[:150])
 	b.batch = 7
@@ -98,6 +99,7 @@ func TestDigestIsUnchangedByUpgrade(t *testing.T) {
 }
 
 func TestDigestsAreLimitedInNumberAndRate(t *testing.T) {
+	t.Parallel()
 	all := simulatedMessages(300)
 	for _, v := range []struct {
 		rest time.Duration
@@ -124,6 +126,7 @@ func (r *runningEngine) waitForDigest() {
 }
 
 func TestResetDiscardsDigests(t *testing.T) {
+	t.Parallel()
 	b := newBroker(nil)
 	r := runWith(t, testConfig(fastWatch, onMismatch(config.Reset)), b, &memoryStore{}, func(e *Engine) { e.digests.every, e.digests.pauseFactor = 10, 0 })
 	r.waitLive(0)

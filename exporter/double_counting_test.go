@@ -17,6 +17,7 @@ import (
 // If the user messages of a chat arrive both as traces and as events, the bot is logged once, and
 // it stays in the status while that continues.
 func TestDoubleCountedChatsAreReportedPerBot(t *testing.T) {
+	t.Parallel()
 	start := time.Unix(1_800_000_000, 0)
 	b := newBroker(nil)
 	r := run(t, testConfig(), b, &memoryStore{})

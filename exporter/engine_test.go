@@ -17,11 +17,13 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/partition"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // The engine serves no KPIs and is not ready until it has applied every message that was stored
 // before startup.
 func TestKPIsAreWithheldUntilCaughtUp(t *testing.T) {
+	t.Parallel()
 	all := simulatedMessages(1200)
 	b := newBroker(all[:1000])
 	b.deliverUpTo = 500
@@ -61,6 +63,7 @@ func TestKPIsAreWithheldUntilCaughtUp(t *testing.T) {
 }
 
 func TestKPIsAreWithheldAfterRestartUntilCaughtUp(t *testing.T) {
+	t.Parallel()
 	all, store := simulatedMessages(600), &memoryStore{}
 	r := run(t, testConfig(), newBroker(all[:300]), store)
 	r.waitLive(300)
@@ -80,6 +83,7 @@ func TestKPIsAreWithheldAfterRestartUntilCaughtUp(t *testing.T) {
 // The engine still catches up to the stream's end at startup, even if the source is reopened in the
 // meantime.
 func TestCatchUpTargetSurvivesReconnect(t *testing.T) {
+	t.Parallel()
 	all := simulatedMessages(300)
 	b := newBroker(all[:200])
 	b.deliverUpTo = 100
@@ -95,6 +99,7 @@ func TestCatchUpTargetSurvivesReconnect(t *testing.T) {
 
 // The engine catches up if the stream is empty, or if the filter excludes its last messages.
 func TestEmptyOrFilteredStreamIsCaughtUp(t *testing.T) {
+	t.Parallel()
 	r := run(t, testConfig(), newBroker(nil), &memoryStore{})
 	r.waitLive(0)
 	require.True(t, r.servesKPIs())
@@ -109,6 +114,7 @@ func TestEmptyOrFilteredStreamIsCaughtUp(t *testing.T) {
 }
 
 func TestSequenceGapsAreCountedAsLost(t *testing.T) {
+	t.Parallel()
 	all, store := simulatedMessages(100), &memoryStore{}
 	b := newBroker(slices.Clone(all[10:40]))
 	b.first = 11 // messages dropped before the first start are not counted as lost
@@ -133,6 +139,7 @@ func TestSequenceGapsAreCountedAsLost(t *testing.T) {
 
 // A purge is counted even if no message follows it.
 func TestFullPurgeIsCountedAsLostOnce(t *testing.T) {
+	t.Parallel()
 	store := &memoryStore{}
 	r := run(t, testConfig(), newBroker(simulatedMessages(40)), store)
 	r.waitLive(40)
@@ -151,6 +158,7 @@ func TestFullPurgeIsCountedAsLostOnce(t *testing.T) {
 
 // In a shared stream, the dropped messages may have had other subjects.
 func TestDroppedMessagesOfFilteredStreamAreNotLost(t *testing.T) {
+	t.Parallel()
 	store := &memoryStore{}
 	for _, first := range []uint64{1, 10_001} {
 		b := newBroker(nil)
@@ -169,6 +177,7 @@ func TestDroppedMessagesOfFilteredStreamAreNotLost(t *testing.T) {
 // check, without waiting for the next message. The engine also follows a change to the stream that
 // requires a different filter.
 func TestDeletedTailIsCountedAsLostPromptly(t *testing.T) {
+	t.Parallel()
 	b := newBroker(simulatedMessages(40))
 	r := run(t, testConfig(fastWatch), b, &memoryStore{})
 	r.waitLive(40)
@@ -188,6 +197,7 @@ func TestDeletedTailIsCountedAsLostPromptly(t *testing.T) {
 
 // With a filter, gaps in the sequence numbers are messages with other subjects.
 func TestFilteredStreamHasNoGaps(t *testing.T) {
+	t.Parallel()
 	all := simulatedMessages(50)
 	b := newBroker(append(all[:10:10], all[20:]...))
 	b.filter = []string{"bot.events.a"}
@@ -199,6 +209,7 @@ func TestFilteredStreamHasNoGaps(t *testing.T) {
 }
 
 func TestRedeliveredMessagesAreSkipped(t *testing.T) {
+	t.Parallel()
 	all := simulatedMessages(300)
 	b := newBroker(all[:200])
 	b.batch = 50
@@ -212,6 +223,7 @@ func TestRedeliveredMessagesAreSkipped(t *testing.T) {
 }
 
 func TestServerMarkersOnlyAdvancePosition(t *testing.T) {
+	t.Parallel()
 	all := simulatedMessages(30)
 	want := oracle(testConfig(), all[:10], all[11:])
 	all[10].Skip = true
@@ -221,6 +233,7 @@ func TestServerMarkersOnlyAdvancePosition(t *testing.T) {
 }
 
 func TestFailedSourceIsReopenedWhileKPIsAreServed(t *testing.T) {
+	t.Parallel()
 	all := simulatedMessages(200)
 	b := newBroker(all[:100])
 	r := run(t, testConfig(), b, &memoryStore{})
@@ -242,6 +255,7 @@ func TestFailedSourceIsReopenedWhileKPIsAreServed(t *testing.T) {
 }
 
 func TestKPIsAreServedAfterStreamIsDeleted(t *testing.T) {
+	t.Parallel()
 	b := newBroker(simulatedMessages(100))
 	r := run(t, testConfig(fastWatch), b, &memoryStore{})
 	r.waitLive(100)
@@ -258,6 +272,8 @@ func TestKPIsAreServedAfterStreamIsDeleted(t *testing.T) {
 // Excluded messages at the end of the stream neither make the engine reopen the source nor make it
 // unready.
 func TestFilteredTailDoesNotRestartConsumer(t *testing.T) {
+	testutil.Slow(t)
+	t.Parallel()
 	b := newBroker(simulatedMessages(10))
 	b.filter = []string{"bot.events.a"}
 	r := run(t, testConfig(fastWatch), b, &memoryStore{})
@@ -279,6 +295,7 @@ func TestFilteredTailDoesNotRestartConsumer(t *testing.T) {
 }
 
 func TestMisplacedEventsAreCountedAndLogged(t *testing.T) {
+	t.Parallel()
 	all, d := simulatedMessages(10), event.NewDecoder(event.Config{})
 	for i := range all {
 		var e event.Event
@@ -306,6 +323,7 @@ func TestRejectLogReportsSuppressedLines(t *testing.T) {
 }
 
 func TestAdviceIsExportedUntilResolved(t *testing.T) {
+	t.Parallel()
 	r := run(t, testConfig(), newBroker(nil), &memoryStore{})
 	for _, settings := range [][]string{{"mirror", "origin", "origin", "max_age"}, {"max_age", "origin", "subjects"}, {"max_age"}, {"origin"}} {
 		var list []stream.Advice
@@ -323,6 +341,7 @@ func TestAdviceIsExportedUntilResolved(t *testing.T) {
 // The broker's clock was ahead for some messages. No chat or day can end until a message is stored
 // with a later time.
 func TestStalledStreamTimeIsExported(t *testing.T) {
+	t.Parallel()
 	all := simulatedMessages(6)
 	start := time.Unix(0, all[0].Time).Truncate(time.Second)
 	for i, at := range []time.Duration{0, 6 * time.Hour, 6*time.Hour + time.Millisecond, time.Second, 2 * time.Second, 7 * time.Hour} {
@@ -343,6 +362,7 @@ func TestStalledStreamTimeIsExported(t *testing.T) {
 
 // A tick advances the position and stream time, but it is not an event.
 func TestTicksDoNotChangeLastEventTime(t *testing.T) {
+	t.Parallel()
 	all := simulatedMessages(1)
 	at := all[0].Time
 	b := newBroker(append(all, stream.Message{Seq: 2, Time: at + 60e9, Header: map[string][]string{event.TickHeader: {"2027-01-15T08:01:00Z"}}}))

@@ -71,6 +71,7 @@ func (a *generationStore) totals(t *testing.T, cfg config.Config) *counterSnapsh
 func noopBegin() error { return nil }
 
 func TestEraseRemovesUsersAndKeepsTotals(t *testing.T) {
+	t.Parallel()
 	cfg := testConfig()
 	a, users := storeWithHistory(t, cfg)
 	was, totals := a.newest(), a.totals(t, cfg)
@@ -95,6 +96,7 @@ func TestEraseRemovesUsersAndKeepsTotals(t *testing.T) {
 }
 
 func TestEraseCompletesInterruptedAttempt(t *testing.T) {
+	t.Parallel()
 	cfg := testConfig()
 	a, users := storeWithHistory(t, cfg)
 	n := len(a.checkpoints)
@@ -116,6 +118,7 @@ func TestEraseCompletesInterruptedAttempt(t *testing.T) {
 }
 
 func TestEraseFailureLeavesCheckpointsUnchanged(t *testing.T) {
+	t.Parallel()
 	cfg := testConfig()
 	a, users := storeWithHistory(t, cfg)
 	for _, p := range []Person{{Bot: "“a”", User: "u"}, {Bot: users[0].Bot, Channels: []string{"web, voice"}, User: "u"}} {
@@ -140,6 +143,7 @@ func TestEraseFailureLeavesCheckpointsUnchanged(t *testing.T) {
 }
 
 func TestEraseReportsChannelsBeyondLimit(t *testing.T) {
+	t.Parallel()
 	cfg := testConfig(func(c *config.Config) { c.KPIs.MaxChannels = 1 })
 	a, users := storeWithHistory(t, cfg)
 	users[0].User = "nobody"
@@ -151,6 +155,7 @@ func TestEraseReportsChannelsBeyondLimit(t *testing.T) {
 }
 
 func TestRekeyForgetsUsersAndKeepsTotals(t *testing.T) {
+	t.Parallel()
 	cfg := testConfig()
 	a, users := storeWithHistory(t, cfg)
 	was, totals := a.newest(), a.totals(t, cfg)

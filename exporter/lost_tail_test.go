@@ -15,6 +15,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // divergedHistory returns the first common messages of all, followed by n new messages with later
@@ -37,6 +38,7 @@ func (b *fakeBroker) replaceHistory(messages []stream.Message) {
 
 // Messages that the broker lost stay counted, and the messages that replace them are counted once.
 func TestResumeAfterLostTailCountsOnce(t *testing.T) {
+	t.Parallel()
 	const n = 3000
 	all := simulatedMessages(n)
 	for _, live := range []bool{true, false} {
@@ -84,6 +86,8 @@ func TestResumeAfterLostTailCountsOnce(t *testing.T) {
 // The broker repeatedly loses its tail at a random point while the engine is stopped. The oracle
 // computes the expected state.
 func TestResumeAfterRepeatedRandomTailLoss(t *testing.T) {
+	testutil.Slow(t)
+	t.Parallel()
 	seed := rand.Uint64()
 	t.Logf("seed %d", seed)
 	random := rand.New(rand.NewPCG(seed, 0))
@@ -121,6 +125,7 @@ func TestResumeAfterRepeatedRandomTailLoss(t *testing.T) {
 // Messages that were deleted or dropped by retention are no evidence of where the histories
 // diverge.
 func TestResumeIgnoresDeletedMessages(t *testing.T) {
+	t.Parallel()
 	all := simulatedMessages(2000)
 	for name, change := range map[string]func(b *fakeBroker, now []stream.Message){
 		"around the divergence": func(b *fakeBroker, now []stream.Message) { b.messages = slices.Delete(now, 1880, 1960) },
@@ -153,6 +158,7 @@ func TestResumeIgnoresDeletedMessages(t *testing.T) {
 // Beyond the last 1,024 messages, the divergence can only be found by stored time, which fails if
 // the broker's clock went backwards.
 func TestResumeFailsIfBrokerClockWentBack(t *testing.T) {
+	t.Parallel()
 	all, store := simulatedMessages(3000), &memoryStore{}
 	b := newBroker(all)
 	r := run(t, testConfig(), b, store)
@@ -177,6 +183,7 @@ func TestResumeFailsIfBrokerClockWentBack(t *testing.T) {
 // because the new leader may not have every message yet. Messages that reappear are not counted as
 // lost.
 func TestResumeWaitsForReplicas(t *testing.T) {
+	t.Parallel()
 	all := simulatedMessages(200)
 	synctest.Test(t, func(t *testing.T) {
 		b := newBroker(all)
@@ -244,6 +251,7 @@ func TestRepeatedReconnectsAreFastAndLeakNothing(t *testing.T) {
 }
 
 func TestSlowConsumerIsNotRestarted(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		b := newBroker(simulatedMessages(100))
 		b.deliverUpTo = 10
@@ -261,6 +269,7 @@ func TestSlowConsumerIsNotRestarted(t *testing.T) {
 // After a long outage, counting resumes within seconds, although the engine backs off while the
 // broker is down.
 func TestReconnectsPromptlyAfterLongOutage(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		b := newBroker(simulatedMessages(10))
 		b.openErr = errors.New("connection refused")
@@ -280,6 +289,7 @@ func TestReconnectsPromptlyAfterLongOutage(t *testing.T) {
 // anymore. The engine reports the loss, and withholds KPIs until the same number of new messages
 // has arrived.
 func TestScrapedMessagesLostByBrokerMustBeReplaced(t *testing.T) {
+	t.Parallel()
 	all, store := simulatedMessages(400), &memoryStore{}
 	for _, v := range []struct{ common, lost uint64 }{{300, 100}, {280, 120}, {350, 50}} {
 		t.Run(fmt.Sprint(v.common), func(t *testing.T) {

@@ -12,6 +12,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 func onMismatch(p config.Policy) func(*config.Config) {
@@ -32,6 +33,7 @@ func otherMessages(n int) []stream.Message {
 var recreatedSizes = []int{0, 200}
 
 func TestRecreatedStreamHaltsEngine(t *testing.T) {
+	t.Parallel()
 	for _, n := range recreatedSizes {
 		t.Run(fmt.Sprint(n), func(t *testing.T) {
 			b, store := newBroker(simulatedMessages(100)), &memoryStore{}
@@ -65,6 +67,8 @@ func TestRecreatedStreamHaltsEngine(t *testing.T) {
 // continues, even if Rebase or Reset is still configured from an earlier incident. While the
 // restore is in progress, the stream's last messages are missing.
 func TestStreamRestoredFromBackupIsAdopted(t *testing.T) {
+	testutil.Slow(t)
+	t.Parallel()
 	all := simulatedMessages(150)
 	for _, p := range []config.Policy{config.Resume, config.Rebase, config.Reset} {
 		b, store := newBroker(all[:100]), &memoryStore{}
@@ -96,6 +100,7 @@ func TestStreamRestoredFromBackupIsAdopted(t *testing.T) {
 // If a new stream has dropped every message that could be compared, the engine queries the leader
 // once, not once per remembered message.
 func TestDroppedHistoryNeedsOneLeaderQuery(t *testing.T) {
+	t.Parallel()
 	b := newBroker(simulatedMessages(100))
 	r := run(t, testConfig(), b, &memoryStore{})
 	r.waitLive(100)
@@ -109,6 +114,7 @@ func TestDroppedHistoryNeedsOneLeaderQuery(t *testing.T) {
 // The broker loses its last messages while a policy that was meant for a replaced stream is still
 // configured.
 func TestLostTailIgnoresRebaseAndResetPolicies(t *testing.T) {
+	t.Parallel()
 	all := simulatedMessages(100)
 	for _, p := range []config.Policy{config.Rebase, config.Reset} {
 		b := newBroker(all)
@@ -126,6 +132,7 @@ func TestLostTailIgnoresRebaseAndResetPolicies(t *testing.T) {
 // Before the first message is counted, the engine follows a recreated stream under every policy. It
 // also accepts a subject filter that was corrected after the first start.
 func TestEmptyStateFollowsAnyStream(t *testing.T) {
+	t.Parallel()
 	for _, p := range []config.Policy{config.Halt, config.Resume, config.Rebase, config.Reset} {
 		b, store := newBroker(nil), &memoryStore{}
 		b.filter = []string{"wrong"}
@@ -147,6 +154,7 @@ func TestEmptyStateFollowsAnyStream(t *testing.T) {
 // The stream loses its tail and reuses the sequence numbers for other messages. Nothing is applied
 // if the policy is Halt, or if the stream has no message in common with the state.
 func TestHaltOnLostTail(t *testing.T) {
+	t.Parallel()
 	for _, v := range []struct {
 		field string
 		n     int
@@ -173,6 +181,7 @@ func TestHaltOnLostTail(t *testing.T) {
 }
 
 func TestHaltEndsWhenOriginalStreamReturns(t *testing.T) {
+	t.Parallel()
 	all := simulatedMessages(150)
 	b := newBroker(all[:100])
 	r := run(t, testConfig(fastWatch), b, &memoryStore{})
@@ -187,6 +196,7 @@ func TestHaltEndsWhenOriginalStreamReturns(t *testing.T) {
 }
 
 func TestRebaseKeepsTotals(t *testing.T) {
+	t.Parallel()
 	for _, n := range recreatedSizes {
 		t.Run(fmt.Sprint(n), func(t *testing.T) {
 			b, store := newBroker(simulatedMessages(100)), &memoryStore{}
@@ -213,6 +223,7 @@ func TestRebaseKeepsTotals(t *testing.T) {
 }
 
 func TestKPIsAreWithheldWhileReplacementStreamIsReplayed(t *testing.T) {
+	t.Parallel()
 	for _, p := range []config.Policy{config.Rebase, config.Reset} {
 		b := newBroker(simulatedMessages(100))
 		r := run(t, testConfig(fastWatch, onMismatch(p)), b, &memoryStore{})
@@ -228,6 +239,7 @@ func TestKPIsAreWithheldWhileReplacementStreamIsReplayed(t *testing.T) {
 }
 
 func TestResetDiscardsState(t *testing.T) {
+	t.Parallel()
 	b, store := newBroker(simulatedMessages(100)), &memoryStore{}
 	r := run(t, testConfig(fastWatch, onMismatch(config.Reset)), b, store)
 	r.waitLive(100)

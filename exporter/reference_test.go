@@ -23,6 +23,7 @@ import (
 // backup. Both must report the same metrics as the slow reference implementation, which counts all
 // messages in a single pass.
 func TestReplicasMatchReferenceImplementation(t *testing.T) {
+	t.Parallel()
 	const step, changed = 100, 300 // messages
 	settings := func(c *config.Config) {
 		c.KPIs.IncludeTest, c.KPIs.Session.VisitGap, c.KPIs.Session.FeedbackWindow = true, 5*time.Minute, time.Hour

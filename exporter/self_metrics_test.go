@@ -104,6 +104,7 @@ func (s slowStore) Save(cp *Checkpoint) error {
 }
 
 func TestDurationsAreExportedInSeconds(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		b := newBroker(simulatedMessages(300))
 		b.batch = 100

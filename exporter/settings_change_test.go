@@ -16,6 +16,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/reference"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/scenario"
 )
@@ -24,6 +25,8 @@ import (
 // follows a crash that leaves only an old checkpoint and the scrape watermark. No scrape may return
 // a lower counter than the previous scrape.
 func TestSettingsChange(t *testing.T) {
+	testutil.Slow(t)
+	t.Parallel()
 	var all []stream.Message
 	for i, m := range reference.Messages(reference.Stories(1, 1000)) {
 		all = append(all, stream.Message{Seq: uint64(i + 1), Time: m.Stored.UnixNano(), Header: m.Header, Data: m.Payload})
@@ -75,6 +78,7 @@ func TestSettingsChange(t *testing.T) {
 // If KPIs were served before a checkpoint recorded the settings change, counters could decrease
 // after a crash.
 func TestKPIsAreWithheldUntilSettingsChangeIsSaved(t *testing.T) {
+	t.Parallel()
 	all, store := simulatedMessages(300), &memoryStore{}
 	b := newBroker(all[:200])
 	r := run(t, testConfig(), b, store)
@@ -96,6 +100,7 @@ func TestKPIsAreWithheldUntilSettingsChangeIsSaved(t *testing.T) {
 // The settings change in the middle of a batch, while the next batch has already been decoded with
 // the old settings.
 func TestSettingsChangeTakesEffectWithinBatch(t *testing.T) {
+	t.Parallel()
 	all, store := simulatedMessages(1000), &memoryStore{}
 	b := newBroker(all[:50])
 	r := run(t, testConfig(), b, store)
@@ -149,6 +154,7 @@ func configReader(c config.Config, err error) func() (config.Config, error) {
 // The checkpoint interval changes immediately. Settings that affect the metrics are reported and
 // wait for a restart.
 func TestReloadAppliesLiveSettingsAndReportsTheRest(t *testing.T) {
+	t.Parallel()
 	b, store := newBroker(simulatedMessages(10)), &memoryStore{}
 	r := run(t, testConfig(), b, store)
 	r.waitLive(10)
@@ -174,6 +180,7 @@ func TestReloadAppliesLiveSettingsAndReportsTheRest(t *testing.T) {
 }
 
 func TestInvalidReloadChangesNothing(t *testing.T) {
+	t.Parallel()
 	b, store := newBroker(simulatedMessages(10)), &memoryStore{}
 	r := run(t, testConfig(), b, store)
 	r.waitLive(10)
@@ -210,6 +217,7 @@ func TestInvalidReloadChangesNothing(t *testing.T) {
 }
 
 func TestConcurrentReloadsSucceed(t *testing.T) {
+	t.Parallel()
 	r := run(t, testConfig(), newBroker(simulatedMessages(10)), &memoryStore{})
 	var all sync.WaitGroup
 	for range 50 {
@@ -222,6 +230,7 @@ func TestConcurrentReloadsSucceed(t *testing.T) {
 // A state that was created when whatsapp was the only messenger keeps that default. The engine logs
 // this and records no settings change.
 func TestLegacyStateKeepsMessengerDefaults(t *testing.T) {
+	t.Parallel()
 	b, store := newBroker(simulatedMessages(10)), &memoryStore{}
 	r := run(t, testConfig().WithLegacyDefaults(true), b, store)
 	r.waitLive(10)

@@ -16,11 +16,13 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // A consumer on a lagging server reports that nothing is pending, so the engine must ask the stream
 // leader.
 func TestLaggingConsumerDoesNotEndCatchUp(t *testing.T) {
+	t.Parallel()
 	all := simulatedMessages(1000)
 	b := newBroker(all)
 	b.deliverUpTo, b.lags = 100, true
@@ -50,6 +52,7 @@ func TestLaggingConsumerDoesNotEndCatchUp(t *testing.T) {
 
 // Messages that the consumer's server does not have yet must not be counted as deleted.
 func TestLaggingConsumerCausesNoLoss(t *testing.T) {
+	t.Parallel()
 	all := simulatedMessages(300)
 	b := newBroker(all[:100])
 	r := run(t, testConfig(fastWatch), b, &memoryStore{})
@@ -66,6 +69,7 @@ func TestLaggingConsumerCausesNoLoss(t *testing.T) {
 // After a crash, the engine waits for the scrape watermark, even if the broker reports an earlier
 // end of the stream.
 func TestKPIsAreWithheldBelowWatermark(t *testing.T) {
+	t.Parallel()
 	all, store := simulatedMessages(500), &memoryStore{}
 	b := newBroker(all[:300])
 	r := run(t, testConfig(), b, store)
@@ -95,6 +99,7 @@ func TestKPIsAreWithheldBelowWatermark(t *testing.T) {
 
 // After a crash, only the series that started after the last scrape are new to scrapers.
 func TestLastScrapeTimeIsRestoredAfterCrash(t *testing.T) {
+	t.Parallel()
 	all, store := simulatedMessages(60), &memoryStore{}
 	b := newBroker(all[:30:30])
 	r := run(t, testConfig(), b, store)
@@ -133,6 +138,7 @@ func (f *truncatingBroker) Ahead(ctx context.Context, at stream.Position) (*stre
 
 // A scrape can advance the watermark beyond the stream end that an in-flight check reports.
 func TestScrapeDuringStreamCheckCausesNoMismatch(t *testing.T) {
+	t.Parallel()
 	all := simulatedMessages(300)
 	b := &slowCheckBroker{fakeBroker: newBroker(all[:200]), check: make(chan string)}
 	r := run(t, testConfig(fastWatch), b, &memoryStore{})
@@ -163,6 +169,7 @@ func (d *slowCheckBroker) Check(ctx context.Context, at stream.Position) (stream
 }
 
 func TestWatermarkAppliesWithoutCheckpoint(t *testing.T) {
+	t.Parallel()
 	all := simulatedMessages(200)
 	b := newBroker(all[:150])
 	watermark := func(name string, created time.Time, epoch, seq uint64) stream.Position {
@@ -190,6 +197,7 @@ func TestWatermarkAppliesWithoutCheckpoint(t *testing.T) {
 
 // A failure to store the watermark is counted and logged.
 func TestWatermarkFailureDoesNotBlockScrape(t *testing.T) {
+	t.Parallel()
 	store := &memoryStore{watermarkErr: errors.New("input/output error")}
 	r := run(t, testConfig(), newBroker(simulatedMessages(10)), store)
 	r.waitLive(10)
@@ -203,6 +211,8 @@ func TestWatermarkFailureDoesNotBlockScrape(t *testing.T) {
 // exporter restarted after a crash. The same number of new events must arrive before KPIs are
 // served, because the counters would otherwise be lower.
 func TestScrapedMessagesDroppedByStreamMustBeReplaced(t *testing.T) {
+	testutil.Slow(t)
+	t.Parallel()
 	all := slices.DeleteFunc(simulatedMessages(200), func(m stream.Message) bool { return bytes.Contains(m.Data, []byte(`"env":"test"`)) }) // test events are not counted
 	for i := range all {
 		all[i].Seq = uint64(i + 1)
@@ -270,6 +280,7 @@ func TestScrapedMessagesDroppedByStreamMustBeReplaced(t *testing.T) {
 // the engine must not wait. That also holds if the checkpoint's gate is set to that sequence
 // number.
 func TestLegacyWatermarkDoesNotBlockFilteredStream(t *testing.T) {
+	t.Parallel()
 	all := simulatedMessages(100)
 	for i := range all {
 		all[i].Seq = uint64(10 * (i + 1))

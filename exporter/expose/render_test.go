@@ -82,7 +82,11 @@ func TestRenderingEqualsLibrary(t *testing.T) {
 	}
 	same()
 	sim := simulate.New(simulate.Config{Seed: 1, Start: time.Unix(1_800_000_000, 0)})
-	for range 3000 {
+	events := 3000
+	if testing.Short() {
+		events = 600
+	}
+	for range events {
 		at, e := sim.Next()
 		set.Fold(at.UnixNano(), e, nil)
 		if next++; next%500 == 1 {
