@@ -202,8 +202,8 @@ func TestStateWithDecreasedCounterIsNotSaved(t *testing.T) {
 func TestEveryCounterIsCheckedForDecrease(t *testing.T) {
 	t.Parallel()
 	full := oracle(testConfig(), simulatedMessages(20_000))
-	was := readCounters(full)
-	require.NoError(t, readCounters(full).decreased(was))
+	baseline := readCounters(full)
+	require.NoError(t, readCounters(full).decreased(baseline))
 	for i, f := range full.Families() {
 		if f.Def().Type.String() == "gauge" {
 			continue
@@ -213,16 +213,16 @@ func TestEveryCounterIsCheckedForDecrease(t *testing.T) {
 		for k := range now.values[i] {
 			before := now.values[i][k]
 			now.values[i][k]--
-			require.ErrorContains(t, now.decreased(was), fmt.Sprintf("%s%q", f.Def().Name, f.Labels(nil, k)))
+			require.ErrorContains(t, now.decreased(baseline), fmt.Sprintf("%s%q", f.Def().Name, f.Labels(nil, k)))
 			now.values[i][k] = before
 		}
 		if n := f.Len(); n > 0 {
 			now.values[i] = now.values[i][:n-1]
-			require.Error(t, now.decreased(was), f.Def().Name)
+			require.Error(t, now.decreased(baseline), f.Def().Name)
 		}
 	}
 	other := readCounters(collectors.New(testConfig().KPIs))
-	require.NoError(t, other.decreased(was), "snapshots of different states are not compared")
+	require.NoError(t, other.decreased(baseline), "snapshots of different states are not compared")
 
 	store := &memoryStore{}
 	r := run(t, testConfig(), newBroker(simulatedMessages(500)), store)

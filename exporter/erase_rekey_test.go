@@ -74,14 +74,14 @@ func TestEraseRemovesUsersAndKeepsTotals(t *testing.T) {
 	t.Parallel()
 	cfg := testConfig()
 	a, users := storeWithHistory(t, cfg)
-	was, totals := a.newest(), a.totals(t, cfg)
+	before, totals := a.newest(), a.totals(t, cfg)
 	users = append(users, Person{Bot: users[0].Bot + " ", User: "nobody"}) // whitespace around a name is ignored
 	erased, err := Erase(cfg, a, users, noopBegin)
 	require.NoError(t, err)
 	require.Positive(t, erased.Users)
 	require.Equal(t, []bool{true, false}, []bool{users[0].Found, users[1].Found})
 	require.Len(t, a.checkpoints, 1, "older checkpoints must be removed")
-	require.Equal(t, was.Position, a.newest().Position)
+	require.Equal(t, before.Position, a.newest().Position)
 	require.Equal(t, totals.values, a.totals(t, cfg).values)
 	tries := a.attempts()
 	erased, err = Erase(cfg, a, users, noopBegin)
@@ -158,7 +158,7 @@ func TestRekeyForgetsUsersAndKeepsTotals(t *testing.T) {
 	t.Parallel()
 	cfg := testConfig()
 	a, users := storeWithHistory(t, cfg)
-	was, totals := a.newest(), a.totals(t, cfg)
+	before, totals := a.newest(), a.totals(t, cfg)
 	key := func() ([16]byte, string, error) { return [16]byte{9}, "nine", nil }
 	_, err := Rekey(cfg, a, func() ([16]byte, string, error) { return [16]byte{}, "", errors.New("no key") })
 	require.ErrorContains(t, err, "no key")
@@ -177,7 +177,7 @@ func TestRekeyForgetsUsersAndKeepsTotals(t *testing.T) {
 	require.ErrorContains(t, err, "the checkpoint already has key nine")
 
 	require.Equal(t, "nine", a.newest().KeyID)
-	require.Equal(t, was.Position, a.newest().Position)
+	require.Equal(t, before.Position, a.newest().Position)
 	cfg.KeyID, cfg.KPIs.Session.Key = "nine", [16]byte{9}
 	require.Equal(t, totals.values, a.totals(t, cfg).values)
 	erased, err := Erase(cfg, a, users, noopBegin)

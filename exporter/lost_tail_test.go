@@ -58,14 +58,14 @@ func TestResumeAfterLostTailCountsOnce(t *testing.T) {
 				if !live {
 					require.NoError(t, r.close())
 				}
-				now := divergedHistory(all, v.common, v.fresh)
-				b.replaceHistory(now)
+				diverged := divergedHistory(all, v.common, v.fresh)
+				b.replaceHistory(diverged)
 				if !live {
 					r = run(t, testConfig(fastWatch), b, store)
 				}
 				r.waitFor("new history is followed", func() bool { s := r.Status(); return s.Position.Epoch == 1 && s.Phase == PhaseLive })
-				r.waitLive(uint64(len(now)))
-				r.requireState(oracle(testConfig(), all, now[v.common:]))
+				r.waitLive(uint64(len(diverged)))
+				r.requireState(oracle(testConfig(), all, diverged[v.common:]))
 				require.EqualValues(t, n-v.common, r.value(self.BrokerLost))
 				require.Zero(t, r.value(self.Mismatch))
 				require.Zero(t, r.value(collectors.EventsLost))
@@ -73,10 +73,10 @@ func TestResumeAfterLostTailCountsOnce(t *testing.T) {
 				require.NoError(t, r.close())
 
 				r = run(t, testConfig(), b, store) // a restart must not resume a second time
-				r.waitLive(uint64(len(now)))
+				r.waitLive(uint64(len(diverged)))
 				require.EqualValues(t, 1, r.value(self.Epoch))
 				require.EqualValues(t, n-v.common, r.value(self.BrokerLost), "the loss must survive a restart")
-				r.requireState(oracle(testConfig(), all, now[v.common:]))
+				r.requireState(oracle(testConfig(), all, diverged[v.common:]))
 				require.NoError(t, r.close())
 			})
 		}

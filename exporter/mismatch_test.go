@@ -71,29 +71,31 @@ func TestStreamRestoredFromBackupIsAdopted(t *testing.T) {
 	t.Parallel()
 	all := simulatedMessages(150)
 	for _, p := range []config.Policy{config.Resume, config.Rebase, config.Reset} {
-		b, store := newBroker(all[:100]), &memoryStore{}
-		r := run(t, testConfig(fastWatch, onMismatch(p)), b, store)
-		r.waitLive(100)
-		if p == config.Resume {
-			b.recreate(all[:60])
-			r.waitPhase(PhaseMismatch)
-		}
-		b.recreate(all)
-		r.waitLive(150)
-		r.requireState(oracle(testConfig(), all))
-		require.EqualValues(t, 1, r.value(self.Epoch))
-		require.Zero(t, r.value(self.Mismatch))
-		require.Zero(t, r.value(self.BrokerLost))
-		require.NoError(t, r.close())
+		t.Run(string(p), func(t *testing.T) {
+			b, store := newBroker(all[:100]), &memoryStore{}
+			r := run(t, testConfig(fastWatch, onMismatch(p)), b, store)
+			r.waitLive(100)
+			if p == config.Resume {
+				b.recreate(all[:60])
+				r.waitPhase(PhaseMismatch)
+			}
+			b.recreate(all)
+			r.waitLive(150)
+			r.requireState(oracle(testConfig(), all))
+			require.EqualValues(t, 1, r.value(self.Epoch))
+			require.Zero(t, r.value(self.Mismatch))
+			require.Zero(t, r.value(self.BrokerLost))
+			require.NoError(t, r.close())
 
-		r = run(t, testConfig(fastWatch, onMismatch(p)), b, store)
-		r.waitLive(150)
-		require.EqualValues(t, 1, r.value(self.Epoch))
-		r.requireState(oracle(testConfig(), all))
-		b.recreate(all)
-		r.waitFor("the stream is adopted again", func() bool { return r.Position().Epoch == 2 })
-		require.NoError(t, r.close())
-		require.EqualValues(t, 2, store.newest().Epoch, "the epoch must be saved even without new messages")
+			r = run(t, testConfig(fastWatch, onMismatch(p)), b, store)
+			r.waitLive(150)
+			require.EqualValues(t, 1, r.value(self.Epoch))
+			r.requireState(oracle(testConfig(), all))
+			b.recreate(all)
+			r.waitFor("the stream is adopted again", func() bool { return r.Position().Epoch == 2 })
+			require.NoError(t, r.close())
+			require.EqualValues(t, 2, store.newest().Epoch, "the epoch must be saved even without new messages")
+		})
 	}
 }
 
@@ -117,15 +119,17 @@ func TestLostTailIgnoresRebaseAndResetPolicies(t *testing.T) {
 	t.Parallel()
 	all := simulatedMessages(100)
 	for _, p := range []config.Policy{config.Rebase, config.Reset} {
-		b := newBroker(all)
-		r := run(t, testConfig(fastWatch, onMismatch(p)), b, &memoryStore{})
-		r.waitLive(100)
-		now := divergedHistory(all, 90, 30)
-		b.replaceHistory(now)
-		r.waitFor("new history is followed", func() bool { s := r.Status(); return s.Position.Epoch == 1 && s.Phase == PhaseLive })
-		r.waitLive(120)
-		r.requireState(oracle(testConfig(), all, now[90:]))
-		require.EqualValues(t, 10, r.value(self.BrokerLost))
+		t.Run(string(p), func(t *testing.T) {
+			b := newBroker(all)
+			r := run(t, testConfig(fastWatch, onMismatch(p)), b, &memoryStore{})
+			r.waitLive(100)
+			now := divergedHistory(all, 90, 30)
+			b.replaceHistory(now)
+			r.waitFor("new history is followed", func() bool { s := r.Status(); return s.Position.Epoch == 1 && s.Phase == PhaseLive })
+			r.waitLive(120)
+			r.requireState(oracle(testConfig(), all, now[90:]))
+			require.EqualValues(t, 10, r.value(self.BrokerLost))
+		})
 	}
 }
 
@@ -134,20 +138,22 @@ func TestLostTailIgnoresRebaseAndResetPolicies(t *testing.T) {
 func TestEmptyStateFollowsAnyStream(t *testing.T) {
 	t.Parallel()
 	for _, p := range []config.Policy{config.Halt, config.Resume, config.Rebase, config.Reset} {
-		b, store := newBroker(nil), &memoryStore{}
-		b.filter = []string{"wrong"}
-		r := run(t, testConfig(fastWatch, onMismatch(p)), b, store)
-		r.waitLive(0)
-		b.recreate(nil)
-		r.waitFor("new stream is followed", func() bool { return r.Position().Created.Equal(b.created) })
-		r.waitLive(0)
-		require.NoError(t, r.close())
+		t.Run(string(p), func(t *testing.T) {
+			b, store := newBroker(nil), &memoryStore{}
+			b.filter = []string{"wrong"}
+			r := run(t, testConfig(fastWatch, onMismatch(p)), b, store)
+			r.waitLive(0)
+			b.recreate(nil)
+			r.waitFor("new stream is followed", func() bool { return r.Position().Created.Equal(b.created) })
+			r.waitLive(0)
+			require.NoError(t, r.close())
 
-		b = newBroker(otherMessages(20))
-		r = run(t, testConfig(onMismatch(p)), b, store)
-		r.waitLive(20)
-		require.Zero(t, r.value(self.Epoch), "the epoch must not change while the state is empty")
-		r.requireState(oracle(testConfig(), otherMessages(20)))
+			b = newBroker(otherMessages(20))
+			r = run(t, testConfig(onMismatch(p)), b, store)
+			r.waitLive(20)
+			require.Zero(t, r.value(self.Epoch), "the epoch must not change while the state is empty")
+			r.requireState(oracle(testConfig(), otherMessages(20)))
+		})
 	}
 }
 
@@ -225,16 +231,18 @@ func TestRebaseKeepsTotals(t *testing.T) {
 func TestKPIsAreWithheldWhileReplacementStreamIsReplayed(t *testing.T) {
 	t.Parallel()
 	for _, p := range []config.Policy{config.Rebase, config.Reset} {
-		b := newBroker(simulatedMessages(100))
-		r := run(t, testConfig(fastWatch, onMismatch(p)), b, &memoryStore{})
-		r.waitLive(100)
-		b.change(func(b *fakeBroker) { b.deliverUpTo = 40 })
-		b.recreate(otherMessages(80))
-		r.waitFor("half of the messages are applied", func() bool { s := r.Status(); return s.Position.Epoch == 1 && s.Position.Seq == 40 })
-		require.False(t, r.servesKPIs())
-		b.change(func(b *fakeBroker) { b.deliverUpTo = 0 })
-		r.waitFor("all messages are applied", func() bool { s := r.Status(); return s.Phase == PhaseLive && s.Position.Seq == 80 })
-		require.True(t, r.servesKPIs())
+		t.Run(string(p), func(t *testing.T) {
+			b := newBroker(simulatedMessages(100))
+			r := run(t, testConfig(fastWatch, onMismatch(p)), b, &memoryStore{})
+			r.waitLive(100)
+			b.change(func(b *fakeBroker) { b.deliverUpTo = 40 })
+			b.recreate(otherMessages(80))
+			r.waitFor("half of the messages are applied", func() bool { s := r.Status(); return s.Position.Epoch == 1 && s.Position.Seq == 40 })
+			require.False(t, r.servesKPIs())
+			b.change(func(b *fakeBroker) { b.deliverUpTo = 0 })
+			r.waitFor("all messages are applied", func() bool { s := r.Status(); return s.Phase == PhaseLive && s.Position.Seq == 80 })
+			require.True(t, r.servesKPIs())
+		})
 	}
 }
 

@@ -37,7 +37,7 @@ func readCounters(set *collectors.Set) *counterSnapshot {
 	return c
 }
 
-// decreased returns an error that names the first counter that is lower than in previous. No
+// decreased returns an error for the first counter that is lower than in previous. No
 // message can lower a counter, so such a state is corrupt and must not replace the existing
 // checkpoint. It must not run while messages are being applied.
 func (c *counterSnapshot) decreased(previous *counterSnapshot) error {

@@ -20,12 +20,12 @@ func TestMetricDefinitionsPassPromlint(t *testing.T) {
 	var families []*dto.MetricFamily
 	for _, m := range append(collectors.Catalogue(), &collectors.Module{Defs: self.Defs()}) {
 		for _, d := range m.Defs {
-			one := &dto.Metric{}
+			sample := &dto.Metric{}
 			for _, l := range d.LabelNames() {
-				one.Label = append(one.Label, &dto.LabelPair{Name: proto.String(l), Value: proto.String("x")})
+				sample.Label = append(sample.Label, &dto.LabelPair{Name: proto.String(l), Value: proto.String("x")})
 			}
 			families = append(families, &dto.MetricFamily{
-				Name: proto.String(d.Name), Help: proto.String(d.Help), Type: kinds[d.Type].Enum(), Metric: []*dto.Metric{one},
+				Name: proto.String(d.Name), Help: proto.String(d.Help), Type: kinds[d.Type].Enum(), Metric: []*dto.Metric{sample},
 			})
 		}
 	}

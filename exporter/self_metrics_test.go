@@ -84,8 +84,8 @@ func nonZeroSelfMetrics(t *testing.T, e *Engine, s Status, want map[string]float
 					name += " " + l.GetValue()
 				}
 			}
-			if about := want[name]; strings.HasSuffix(name, "_seconds") && n > about && n < about+600 && n > 100 {
-				n = about
+			if expected := want[name]; strings.HasSuffix(name, "_seconds") && n > expected && n < expected+600 && n > 100 {
+				n = expected
 			}
 			if n != 0 {
 				numbers[name] = n

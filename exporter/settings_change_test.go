@@ -46,7 +46,7 @@ func TestSettingsChange(t *testing.T) {
 			}
 			publish()
 			var before map[string]float64
-			was, changed := testConfig(), 0
+			previous, changed := testConfig(), 0
 			for _, value := range []string{"", values[0], values[1], ""} {
 				cfg := testConfig()
 				if value != "" {
@@ -54,8 +54,8 @@ func TestSettingsChange(t *testing.T) {
 					require.NoError(t, cfg.Load(strings.NewReader(fmt.Sprintf("%s: {%s: %s}", section, key, value))))
 				}
 				publish() // at startup, the stream extends beyond the scrape watermark
-				changes := cfg.ChangesFrom(was) != ""
-				if was = cfg; changes {
+				changes := cfg.ChangesFrom(previous) != ""
+				if previous = cfg; changes {
 					changed++
 				}
 				r := run(t, cfg, b, store)
@@ -67,9 +67,9 @@ func TestSettingsChange(t *testing.T) {
 				publish()
 				r.waitLive(b.last())
 				before = r.requireNoDecrease(before)
-				left := &memoryStore{checkpoints: store.checkpoints, watermark: store.watermark}
+				crashed := &memoryStore{checkpoints: store.checkpoints, watermark: store.watermark}
 				require.NoError(t, r.close())
-				store = left
+				store = crashed
 			}
 		})
 	}
@@ -109,11 +109,11 @@ func TestSettingsChangeTakesEffectWithinBatch(t *testing.T) {
 	b.publish(all[50:250]...)
 	r.waitLive(250)
 	r.requireNoDecrease(nil)
-	left := &memoryStore{checkpoints: store.checkpoints, watermark: store.watermark}
+	crashed := &memoryStore{checkpoints: store.checkpoints, watermark: store.watermark}
 	require.NoError(t, r.close())
 
 	b.publish(all[250:]...)
-	r = run(t, testConfig(func(c *config.Config) { c.Events.TypePrefix = "com.acme." }), b, left)
+	r = run(t, testConfig(func(c *config.Config) { c.Events.TypePrefix = "com.acme." }), b, crashed)
 	r.waitLive(1000)
 	rejected := 0.0
 	for id, v := range r.requireNoDecrease(nil) {

@@ -172,8 +172,9 @@ func TestWatermarkAppliesWithoutCheckpoint(t *testing.T) {
 	t.Parallel()
 	all := simulatedMessages(200)
 	b := newBroker(all[:150])
+	// The count is left over from an earlier state.
 	watermark := func(name string, created time.Time, epoch, seq uint64) stream.Position {
-		return stream.Position{Stream: name, Created: created, Epoch: epoch, Applied: stream.Applied{Seq: seq, Count: 1e6}} // counted by an earlier state
+		return stream.Position{Stream: name, Created: created, Epoch: epoch, Applied: stream.Applied{Seq: seq, Count: 1e6}}
 	}
 	store := &memoryStore{watermark: watermark("TEST", b.created, 0, 180)}
 	r := run(t, testConfig(), b, store)
@@ -213,7 +214,8 @@ func TestWatermarkFailureDoesNotBlockScrape(t *testing.T) {
 func TestScrapedMessagesDroppedByStreamMustBeReplaced(t *testing.T) {
 	testutil.Slow(t)
 	t.Parallel()
-	all := slices.DeleteFunc(simulatedMessages(200), func(m stream.Message) bool { return bytes.Contains(m.Data, []byte(`"env":"test"`)) }) // test events are not counted
+	// Remove test events, because they are not counted.
+	all := slices.DeleteFunc(simulatedMessages(200), func(m stream.Message) bool { return bytes.Contains(m.Data, []byte(`"env":"test"`)) })
 	for i := range all {
 		all[i].Seq = uint64(i + 1)
 	}

@@ -76,7 +76,7 @@ func PartitionOf(fingerprint string) partition.Partition {
 }
 
 // WithFingerprint returns a copy of c with the settings from a fingerprint. A setting keeps its
-// current value if the fingerprint lacks it or has a value that cannot be parsed, such as a time
+// current value if the fingerprint omits it or has a value that cannot be parsed, such as a time
 // zone that no longer exists.
 func (c Config) WithFingerprint(fingerprint string) Config {
 	entries := parseFingerprint(fingerprint)

@@ -27,20 +27,20 @@ func (f snapshotFamily) Def() *metric.Def { return f.def }
 func (f snapshotFamily) Len() int         { return len(f.order) }
 
 func (f snapshotFamily) Labels(dst []string, i int) []string {
-	at, own := len(dst), len(f.def.Labels)
-	dst = append(dst, make([]string, own)...)
+	at, ownLabels := len(dst), len(f.def.Labels)
+	dst = append(dst, make([]string, ownLabels)...)
 	ids, _ := f.row(uint32(i))
 	for k, id := range ids {
-		if place := f.positions[k]; place < own { // skip the constant labels, which follow the family's own labels
-			dst[at+place] = f.snapshot.labelValues[id]
+		if position := f.positions[k]; position < ownLabels { // skip the constant labels, which follow the family's own labels
+			dst[at+position] = f.snapshot.labelValues[id]
 		}
 	}
 	return dst
 }
 
 func (f snapshotFamily) Start(i int) int64 {
-	_, org := f.row(uint32(i))
-	return org.start
+	_, origin := f.row(uint32(i))
+	return origin.start
 }
 
 type snapshotScalars struct{ snapshotFamily }

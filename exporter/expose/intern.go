@@ -39,13 +39,13 @@ func (w *interner) rank() {
 	if len(w.sorted) == len(w.values) {
 		return
 	}
-	fresh := make([]uint32, 0, len(w.values)-len(w.sorted))
+	added := make([]uint32, 0, len(w.values)-len(w.sorted))
 	for id := len(w.sorted); id < len(w.values); id++ {
-		fresh = append(fresh, uint32(id))
+		added = append(added, uint32(id))
 	}
 	compare := func(a, b uint32) int { return strings.Compare(w.values[a], w.values[b]) }
-	slices.SortFunc(fresh, compare)
-	w.sorted = merge(w.sorted, fresh, compare)
+	slices.SortFunc(added, compare)
+	w.sorted = merge(w.sorted, added, compare)
 	w.ranks = make([]uint32, len(w.values))
 	for i, id := range w.sorted {
 		w.ranks[id] = uint32(i)

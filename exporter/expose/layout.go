@@ -152,8 +152,8 @@ func (l *Layout) Learn() {
 		n := f.read - len(f.rows)/width
 		f.rows = slices.Grow(f.rows, n*width)
 		for range n {
-			for _, place := range f.format.positions {
-				f.rows = append(f.rows, l.interner.id(labels[place]))
+			for _, position := range f.format.positions {
+				f.rows = append(f.rows, l.interner.id(labels[position]))
 			}
 			if b := l.originOf(starts[0]); len(f.origins) == 0 || f.origins[len(f.origins)-1] != b {
 				f.origins = append(f.origins, b)
@@ -197,10 +197,10 @@ func (f *family) sort(ranks []uint32) {
 		}
 		return 0
 	}
-	fresh := make([]uint32, 0, n-len(f.order))
+	added := make([]uint32, 0, n-len(f.order))
 	for i := len(f.order); i < n; i++ {
-		fresh = append(fresh, uint32(i))
+		added = append(added, uint32(i))
 	}
-	slices.SortFunc(fresh, compare)
-	f.order = merge(f.order, fresh, compare)
+	slices.SortFunc(added, compare)
+	f.order = merge(f.order, added, compare)
 }

@@ -77,19 +77,19 @@ func (c *Snapshot) protobuf(to *responseWriter, n *familyValues) error {
 // series prepares series i for writing. It returns the encoded labels, the size of the Metric
 // message, and the size of the nested value message.
 func (w *protobufEncoder) series(i uint32) (labels []byte, length, value int) {
-	ids, org := w.family.row(i)
+	ids, origin := w.family.row(i)
 	labels = w.labels.encode(ids)
 	switch w.family.def.Type {
 	case metric.TypeCounter:
-		if org != w.origin {
-			w.origin, w.created = org, appendTime(w.created[:0], counterCreated, org.start)
+		if origin != w.origin {
+			w.origin, w.created = origin, appendTime(w.created[:0], counterCreated, origin.start)
 		}
 		value = sizeOfScalar + len(w.created)
 	case metric.TypeGauge:
-		w.origin, value = org, sizeOfScalar
+		w.origin, value = origin, sizeOfScalar
 	case metric.TypeHistogram:
-		h := w.hist(w.family, i, org)
-		w.message = w.histogram.append(w.message[:0], &h, org.start)
+		h := w.hist(w.family, i, origin)
+		w.message = w.histogram.append(w.message[:0], &h, origin.start)
 		value = len(w.message)
 	}
 	return labels, len(labels) + sizeOf(value), value

@@ -45,7 +45,7 @@ type responseWriter struct {
 // own metrics cannot be encoded.
 func (c *Snapshot) Render(to io.Writer, p Page) error {
 	w := &responseWriter{Writer: bufio.NewWriterSize(to, 32<<10), since: p.Since}
-	format, process := p.Format.FormatType(), expfmt.NewEncoder(w, p.Format)
+	format, encoder := p.Format.FormatType(), expfmt.NewEncoder(w, p.Format)
 	render := (*Snapshot).text
 	switch format {
 	case expfmt.TypeOpenMetrics:
@@ -53,23 +53,23 @@ func (c *Snapshot) Render(to io.Writer, p Page) error {
 	case expfmt.TypeProtoDelim:
 		render = (*Snapshot).protobuf
 	}
-	writeOwn := func(mf *dto.MetricFamily) error {
+	writeProcess := func(mf *dto.MetricFamily) error {
 		if !p.wants(mf.GetName()) {
 			return nil
 		}
 		if format == expfmt.TypeOpenMetrics {
 			mf = avoidNameCollision(mf, p.Own)
 		}
-		return process.Encode(mf) // none of our metric names needs escaping
+		return encoder.Encode(mf) // none of our metric names needs escaping
 	}
-	own := p.Own
+	remaining := p.Own
 	for i := range c.families {
 		n := &c.families[i]
-		for len(own) > 0 && own[0].GetName() < n.def.Name {
-			if err := writeOwn(own[0]); err != nil {
+		for len(remaining) > 0 && remaining[0].GetName() < n.def.Name {
+			if err := writeProcess(remaining[0]); err != nil {
 				return err
 			}
-			own = own[1:]
+			remaining = remaining[1:]
 		}
 		if len(n.order) > 0 && p.wants(n.def.Name) {
 			if err := render(c, w, n); err != nil {
@@ -77,8 +77,8 @@ func (c *Snapshot) Render(to io.Writer, p Page) error {
 			}
 		}
 	}
-	for _, mf := range own {
-		if err := writeOwn(mf); err != nil {
+	for _, mf := range remaining {
+		if err := writeProcess(mf); err != nil {
 			return err
 		}
 	}
@@ -92,8 +92,8 @@ func (w *responseWriter) isNew(b origin) bool { return w.since > 0 && b.copy >= 
 
 // value returns the value to render for a counter or gauge, which is 0 if the series is new to the
 // client.
-func (w *responseWriter) value(n *familyValues, i uint32, org origin) float64 {
-	if w.isNew(org) {
+func (w *responseWriter) value(n *familyValues, i uint32, origin origin) float64 {
+	if w.isNew(origin) {
 		return 0
 	}
 	return n.values[i]
@@ -101,8 +101,8 @@ func (w *responseWriter) value(n *familyValues, i uint32, org origin) float64 {
 
 // hist returns the value to render for a histogram, which is empty if the series is new to the
 // client.
-func (w *responseWriter) hist(n *familyValues, i uint32, org origin) metric.HistogramValue {
-	if w.isNew(org) {
+func (w *responseWriter) hist(n *familyValues, i uint32, origin origin) metric.HistogramValue {
+	if w.isNew(origin) {
 		return metric.HistogramValue{Classic: n.emptyBuckets}
 	}
 	return n.hist(i)

@@ -88,7 +88,7 @@ func (n *familyValues) hist(i uint32) metric.HistogramValue {
 }
 
 // row returns the label value IDs and the origin of series i.
-func (n *familyValues) row(i uint32) (ids []uint32, org origin) {
+func (n *familyValues) row(i uint32) (ids []uint32, origin origin) {
 	width := n.width()
 	row := n.rows[int(i)*width:][:width]
 	return row[:width-1], n.origins[row[width-1]]

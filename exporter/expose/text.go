@@ -34,9 +34,9 @@ func (c *Snapshot) lines(w *responseWriter, n *familyValues, f textFormat) error
 		end = `"} `
 	}
 	for _, i := range n.order {
-		ids, org := n.row(i)
+		ids, origin := n.row(i)
 		line := append(append(append(w.AvailableBuffer(), n.def.Name...), w.labels.encode(ids)...), end...)
-		if _, err := w.Write(f.float(line, w.value(n, i, org))); err != nil {
+		if _, err := w.Write(f.float(line, w.value(n, i, origin))); err != nil {
 			return err
 		}
 	}
@@ -68,9 +68,9 @@ func (f textFormat) histograms(w *responseWriter, n *familyValues) error {
 	}
 	bucket, sum, count := n.def.Name+"_bucket", n.def.Name+"_sum", n.def.Name+"_count"
 	for _, i := range n.order {
-		ids, org := n.row(i)
+		ids, origin := n.row(i)
 		labels := w.labels.encode(ids)
-		h, total, b := w.hist(n, i, org), uint64(0), w.AvailableBuffer()
+		h, total, b := w.hist(n, i, origin), uint64(0), w.AvailableBuffer()
 		for k, v := range h.Classic {
 			total += v
 			b = f.count(append(append(append(b, bucket...), labels...), bounds[k]...), total)

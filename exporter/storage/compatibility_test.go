@@ -45,10 +45,10 @@ func TestCheckpointsOfEarlierReleasesLoad(t *testing.T) {
 			cfg.Session.Key = key
 			set := collectors.New(cfg)
 			require.NoError(t, set.Restore(cp.Raw))
-			was := samples(string(gunzip(t, filepath.Join(from, "metrics.gz"))))
-			require.Greater(t, len(was), 40)
+			released := samples(string(gunzip(t, filepath.Join(from, "metrics.gz"))))
+			require.Greater(t, len(released), 40)
 			opened := samples(renderText(t, set))
-			for name, list := range was {
+			for name, list := range released {
 				for _, s := range list {
 					require.InDelta(t, s.value, sumMatching(s, opened[name]), 1e-9, s.id)
 				}
@@ -62,7 +62,7 @@ func TestCheckpointsOfEarlierReleasesLoad(t *testing.T) {
 				set.Fold(at.UnixNano(), &read, nil)
 			}
 			now := samples(renderText(t, set))
-			for name, list := range was {
+			for name, list := range released {
 				for _, s := range list {
 					require.GreaterOrEqual(t, sumMatching(s, now[name]), s.value, s.id)
 				}

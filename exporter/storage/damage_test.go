@@ -103,8 +103,8 @@ func flipReasons(i, size int) []storage.Reason {
 func TestChecksumsAreIndependent(t *testing.T) {
 	v := newDamageFixture(t, 5000)
 	header, data, table := storage.Parts(v.content)
-	whole := storage.Seal(storage.FormatVersion, header, data, table)
-	require.Equal(t, v.content, whole, "Seal must reverse Parts")
+	sealed := storage.Seal(storage.FormatVersion, header, data, table)
+	require.Equal(t, v.content, sealed, "Seal must reverse Parts")
 	b := bytes.Clone(v.content)
 	b[len(b)/2] ^= 1 // damage a section, and then recompute the digest
 	must(t, os.WriteFile(v.path, storage.Digest(b), 0o600))
@@ -134,7 +134,7 @@ func TestMalformedFilesAreRejected(t *testing.T) {
 		}
 		return w.Bytes()
 	}
-	known := func(seq, count uint64) []byte { // returns a header whose two history entries differ by seq and count
+	withHistory := func(seq, count uint64) []byte { // returns a header whose two history entries differ by seq and count
 		w := codec.NewWriter(nil)
 		for _, v := range []uint64{2, 5, 6} {
 			w.Uint(v)
@@ -151,7 +151,7 @@ func TestMalformedFilesAreRejected(t *testing.T) {
 		require.True(t, ok, "unexpected header layout")
 		return slices.Concat(before, []byte{3, 3, 4}, w.Bytes(), []byte("\x04f00d"), after)
 	}
-	_, err := storage.Decode(storage.Seal(storage.FormatVersion, known(1, 1), data, table))
+	_, err := storage.Decode(storage.Seal(storage.FormatVersion, withHistory(1, 1), data, table))
 	must(t, err)
 	for name, c := range map[string]struct {
 		content []byte
@@ -167,8 +167,8 @@ func TestMalformedFilesAreRejected(t *testing.T) {
 		"header left over": {storage.Seal(storage.FormatVersion, append(header, 1), data, table), storage.Malformed},
 		"header missing":   {storage.Seal(storage.FormatVersion, header[:len(header)-1], data, table), storage.Malformed},
 		"huge header":      {storage.Seal(storage.FormatVersion, make([]byte, 1<<20+1), data, table), storage.Checksum},
-		"sequence twice":   {storage.Seal(storage.FormatVersion, known(0, 1), data, table), storage.Malformed},
-		"count goes back":  {storage.Seal(storage.FormatVersion, known(1, 1<<64-1), data, table), storage.Malformed},
+		"sequence twice":   {storage.Seal(storage.FormatVersion, withHistory(0, 1), data, table), storage.Malformed},
+		"count goes back":  {storage.Seal(storage.FormatVersion, withHistory(1, 1<<64-1), data, table), storage.Malformed},
 		"negative section": {storage.Seal(storage.FormatVersion, header, data, tableOf("a", 1<<64-8)), storage.Malformed},
 		"one name twice":   {storage.Seal(storage.FormatVersion, header, data, tableOf("b", 8)), storage.Malformed},
 		"twice":            {append(bytes.Clone(v.content), v.content...), storage.Truncated},

@@ -91,9 +91,9 @@ type Mismatch struct {
 }
 
 func (m *Mismatch) Error() string {
-	way := "--on-stream-mismatch says how to go on"
+	remedy := "--on-stream-mismatch says how to go on"
 	if m.Field == "subjects" {
-		way = "restore --nats.subjects, or start over with --on-stream-mismatch=reset"
+		remedy = "restore --nats.subjects, or start over with --on-stream-mismatch=reset"
 	}
-	return fmt.Sprintf("the stream is not the one of the checkpoint: %s is %s, expected %s; %s", m.Field, m.Have, m.Want, way)
+	return fmt.Sprintf("the stream is not the one of the checkpoint: %s is %s, expected %s; %s", m.Field, m.Have, m.Want, remedy)
 }
