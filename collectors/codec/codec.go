@@ -1,7 +1,10 @@
-// Package codec is the encoding of state in a checkpoint: unsigned and signed varints, fixed 64-bit words and
-// length-prefixed strings, one after the other, without names or padding. Equal state gives equal bytes.
+// Package codec implements the binary encoding of checkpointed state: unsigned and signed varints,
+// fixed 64-bit words and length-prefixed strings, written in sequence without field names or
+// padding.
 //
-// It knows nothing of what it encodes; versions belong to the sections that are made with it.
+// The encoding is deterministic, so equal state produces equal bytes. It is not self-describing, so
+// callers must read values in the order in which they were written. Each [Section] has its own
+// format version.
 package codec
 
 import (
@@ -10,34 +13,35 @@ import (
 	"io"
 )
 
-// Section is one named and versioned part of a checkpoint. Write may run while the fold goes on: it writes what was
-// frozen when the section was made.
+// Section is a named, versioned part of a checkpoint. Write may run concurrently with event
+// processing, so it must write a snapshot taken when the Section was created.
 type Section struct {
 	Name    string
 	Version uint64
 	Write   func(*Writer)
 }
 
-// Writer encodes values into an io.Writer. The first error sticks and is returned by Flush.
+// Writer encodes values to an io.Writer. It remembers the first write error, which Flush returns.
 type Writer struct {
 	w   io.Writer
 	buf []byte
 	err error
 }
 
-const flushAt = 1 << 16
+const flushThreshold = 1 << 16
 
-// NewWriter returns a Writer into w; without w the bytes are kept and Bytes returns them.
+// NewWriter returns a Writer that writes to w. If w is nil, the output stays in memory and is
+// available from Bytes.
 func NewWriter(w io.Writer) *Writer { return &Writer{w: w} }
 
 // Uint appends an unsigned varint.
-func (w *Writer) Uint(v uint64) { w.buf = binary.AppendUvarint(w.buf, v); w.spill() }
+func (w *Writer) Uint(v uint64) { w.buf = binary.AppendUvarint(w.buf, v); w.flushIfFull() }
 
 // Int appends a signed varint.
-func (w *Writer) Int(v int64) { w.buf = binary.AppendVarint(w.buf, v); w.spill() }
+func (w *Writer) Int(v int64) { w.buf = binary.AppendVarint(w.buf, v); w.flushIfFull() }
 
 // Word appends eight bytes, little-endian.
-func (w *Writer) Word(v uint64) { w.buf = binary.LittleEndian.AppendUint64(w.buf, v); w.spill() }
+func (w *Writer) Word(v uint64) { w.buf = binary.LittleEndian.AppendUint64(w.buf, v); w.flushIfFull() }
 
 // Bool appends one byte, 0 or 1.
 func (w *Writer) Bool(v bool) {
@@ -52,22 +56,23 @@ func (w *Writer) Bool(v bool) {
 func (w *Writer) String(s string) {
 	w.Uint(uint64(len(s)))
 	w.buf = append(w.buf, s...)
-	w.spill()
+	w.flushIfFull()
 }
 
-// Raw appends b as it is.
-func (w *Writer) Raw(b []byte) { w.buf = append(w.buf, b...); w.spill() }
+// Raw appends b without a length prefix.
+func (w *Writer) Raw(b []byte) { w.buf = append(w.buf, b...); w.flushIfFull() }
 
-// Bytes returns what has not been flushed: everything, for a Writer without an io.Writer.
+// Bytes returns the bytes that have not been flushed. If the Writer has no io.Writer, that is the
+// entire output.
 func (w *Writer) Bytes() []byte { return w.buf }
 
-func (w *Writer) spill() {
-	if w.w != nil && len(w.buf) >= flushAt {
+func (w *Writer) flushIfFull() {
+	if w.w != nil && len(w.buf) >= flushThreshold {
 		_ = w.Flush()
 	}
 }
 
-// Flush hands the buffered bytes to the io.Writer and returns the first error of any write.
+// Flush writes the buffered bytes to the io.Writer and returns the first error from any write.
 func (w *Writer) Flush() error {
 	if w.err == nil && w.w != nil {
 		_, w.err = w.w.Write(w.buf)
@@ -78,26 +83,27 @@ func (w *Writer) Flush() error {
 	return w.err
 }
 
-// ErrCorrupt means that the bytes do not hold what a Writer wrote.
+// ErrCorrupt indicates that a section is truncated or contains invalid data.
 var ErrCorrupt = errors.New("corrupt or truncated section")
 
-// Reader decodes what a Writer wrote. After the first error every read returns zero, and Err returns the error.
+// Reader decodes the output of a Writer. After the first error, every read returns a zero value and
+// Err returns the error.
 type Reader struct {
-	Version uint64 // of the section: what a later one added is not there
+	Version uint64 // format version of the section, which determines the fields that it contains
 	b       []byte
 	err     error
 }
 
-// NewReader returns a Reader of b, which it does not change.
+// NewReader returns a Reader that decodes b without modifying it.
 func NewReader(b []byte) *Reader { return &Reader{b: b} }
 
-// NewVersionReader returns a Reader of b, which belongs to a section of a version.
+// NewVersionReader returns a Reader for a section with the given format version.
 func NewVersionReader(version uint64, b []byte) *Reader { return &Reader{Version: version, b: b} }
 
-// Err returns ErrCorrupt once a read went wrong.
+// Err returns ErrCorrupt if any read has failed.
 func (r *Reader) Err() error { return r.err }
 
-// Close returns an error unless all bytes were read without one.
+// Close returns an error if a read failed or if unread bytes remain.
 func (r *Reader) Close() error {
 	if r.err == nil && len(r.b) > 0 {
 		r.err = ErrCorrupt
@@ -105,10 +111,11 @@ func (r *Reader) Close() error {
 	return r.err
 }
 
-// More reports whether anything is left to read: a later version may have added it at the end.
+// More reports whether unread bytes remain. Callers use it to detect trailing fields that newer
+// versions append.
 func (r *Reader) More() bool { return len(r.b) > 0 }
 
-// Fail marks the section as corrupt: the values read are not valid.
+// Fail marks the section as corrupt. Callers use it when a decoded value is invalid.
 func (r *Reader) Fail() { r.b, r.err = nil, ErrCorrupt }
 
 // Uint reads an unsigned varint.
@@ -147,8 +154,9 @@ func (r *Reader) Word() uint64 {
 // Bool reads one byte.
 func (r *Reader) Bool() bool { return r.Uint() == 1 }
 
-// Len reads a count of things that take at least size bytes each, so that a corrupt count cannot ask for more memory
-// than the section could fill.
+// Len reads the length of a list whose elements occupy at least size bytes each. It fails if the
+// remaining bytes cannot hold that many elements, so a corrupt length cannot cause a huge
+// allocation.
 func (r *Reader) Len(size int) int {
 	n := r.Uint()
 	if n > uint64(len(r.b)/max(size, 1)) {

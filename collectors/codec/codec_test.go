@@ -115,12 +115,12 @@ func (f *full) Write(p []byte) (int, error) {
 
 // TestWriteError: the first error stays, and what comes after it needs no memory.
 func TestWriteError(t *testing.T) {
-	disk := &full{left: 2 * flushAt}
+	disk := &full{left: 2 * flushThreshold}
 	w := NewWriter(disk)
-	for range flushAt {
+	for range flushThreshold {
 		w.Word(1)
 	}
-	require.Less(t, cap(w.buf), 4*flushAt)
+	require.Less(t, cap(w.buf), 4*flushThreshold)
 	disk.left = 1 << 30
 	require.EqualError(t, w.Flush(), "no space left")
 	require.EqualError(t, w.Flush(), "no space left")

@@ -1,5 +1,8 @@
-// Package configfile reads configuration files as people write them: names as they count in events, and errors that say in which
-// line what is wrong, and how to mend it. It opens no files and knows no settings.
+// Package configfile provides helpers for parsing hand-written YAML configuration files. Its errors
+// give the line number and suggest a fix. It normalizes names exactly as package event does,
+// because a configured name would otherwise never match an event.
+//
+// The package does no I/O and knows nothing about individual settings.
 package configfile
 
 import (
@@ -13,19 +16,21 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// slips are what people do not see, or do not take for a mistake, where YAML cannot be read.
-var slips = []struct {
+// commonMistakes lists easily overlooked causes of YAML syntax errors, each with a hint for the
+// error message.
+var commonMistakes = []struct {
 	find *regexp.Regexp
-	says string
+	hint string
 }{
 	{regexp.MustCompile(`(?m)^ *\t+[^\s#]`), "begins with a tab; indent with spaces"},
 	{regexp.MustCompile(`\x{a0}`), "has a no-break space, which looks like a space; type it anew"},
 	{regexp.MustCompile("(?m)^```"), "belongs to Markdown; remove it"},
 }
 
-// Parse returns the YAML document of a file, which has no content if there are only comments.
+// Parse parses text as a single YAML document. The returned node is empty if text contains only
+// comments.
 func Parse(text []byte) (*yaml.Node, error) {
-	if !bytes.HasPrefix(text, []byte("\xff\xfe")) && !bytes.HasPrefix(text, []byte("\xfe\xff")) { // UTF-16, which YAML knows
+	if !bytes.HasPrefix(text, []byte("\xff\xfe")) && !bytes.HasPrefix(text, []byte("\xfe\xff")) { // YAML also supports UTF-16
 		for i, line := range bytes.Split(text, []byte("\n")) {
 			if !utf8.Valid(line) {
 				return nil, fmt.Errorf("line %d is not UTF-8, as an umlaut is in a file saved as ANSI; save it as UTF-8", i+1)
@@ -36,39 +41,40 @@ func Parse(text []byte) (*yaml.Node, error) {
 	d := yaml.NewDecoder(bytes.NewReader(text))
 	err := d.Decode(&file)
 	for err == nil {
-		var more yaml.Node
-		if err = d.Decode(&more); err == nil && more.Content[0].ShortTag() != "!!null" {
-			return nil, fmt.Errorf("line %d begins another YAML document, after ---; keep one", more.Content[0].Line)
+		var extra yaml.Node
+		if err = d.Decode(&extra); err == nil && extra.Content[0].ShortTag() != "!!null" {
+			return nil, fmt.Errorf("line %d begins another YAML document, after ---; keep one", extra.Content[0].Line)
 		}
 	}
 	if errors.Is(err, io.EOF) {
-		return &file, splitNumber(&file)
+		return &file, checkCommasInNumbers(&file)
 	}
-	for _, s := range slips {
+	for _, s := range commonMistakes {
 		if at := s.find.FindIndex(text); at != nil {
-			return nil, fmt.Errorf("%w: line %d %s", err, 1+bytes.Count(text[:at[0]], []byte("\n")), s.says)
+			return nil, fmt.Errorf("%w: line %d %s", err, 1+bytes.Count(text[:at[0]], []byte("\n")), s.hint)
 		}
 	}
 	return nil, err
 }
 
-// splitNumber returns an error where braces hold 0,6: to YAML, that is 0 and a setting named 6.
-func splitNumber(n *yaml.Node) error {
+// checkCommasInNumbers returns an error if a flow mapping contains a number with a comma, such as
+// {limit: 0,6}. YAML would read that as the value 0 followed by a key named 6.
+func checkCommasInNumbers(n *yaml.Node) error {
 	for i, item := range n.Content {
 		if n.Kind == yaml.MappingNode && n.Style&yaml.FlowStyle != 0 && i%2 == 0 && i > 0 {
-			before, none := n.Content[i-1].Value, n.Content[i+1]
-			if none.ShortTag() == "!!null" && none.Value == "" && number.MatchString(before) &&
-				number.MatchString(item.Value[:min(1, len(item.Value))]) {
+			previous, value := n.Content[i-1].Value, n.Content[i+1]
+			if value.ShortTag() == "!!null" && value.Value == "" && integerPattern.MatchString(previous) &&
+				integerPattern.MatchString(item.Value[:min(1, len(item.Value))]) {
 				return fmt.Errorf("line %d: %s,%s is two settings, as a comma ends the first; write a point before decimals, and nothing between "+
 					"thousands",
-					item.Line, before, item.Value)
+					item.Line, previous, item.Value)
 			}
 		}
-		if err := splitNumber(item); err != nil {
+		if err := checkCommasInNumbers(item); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-var number = regexp.MustCompile(`^-?[0-9]+$`)
+var integerPattern = regexp.MustCompile(`^-?[0-9]+$`)

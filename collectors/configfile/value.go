@@ -11,34 +11,37 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// NameForm describes a name that Name accepts.
+// NameForm describes the names that Name accepts, for use in error messages.
 const NameForm = `without a comma, a pattern such as shop* or the quotes of a word processor; if these belong to the name, put it in "straight quotes"`
 
-// Name returns the name in a node as events have it. It refuses what looks like a list or a pattern, or stands in the quotes of a
-// word processor, unless it is quoted: a name may be any text.
+// Name returns the name in a scalar node, normalized like the names in events. It rejects an
+// unquoted value that looks like a list or a pattern, or that is enclosed in typographic quotes. A
+// quoted value may contain any text.
 func Name(n *yaml.Node) (name string, ok bool) {
 	name = event.Normal(n.Value)
 	plain := n.Style&(yaml.DoubleQuotedStyle|yaml.SingleQuotedStyle) == 0
-	return name, n.Kind == yaml.ScalarNode && name != "" && !(plain && (several.MatchString(name) || isQuoted(name)))
+	return name, n.Kind == yaml.ScalarNode && name != "" && !(plain && (listOrPattern.MatchString(name) || hasTypographicQuotes(name)))
 }
 
-// several finds what separates names, or stands for many, in settings of other programs.
-var several = regexp.MustCompile(`[,;|*]|\.\+|^\^|\$$`)
+// listOrPattern matches the list separators, wildcards and regular expression syntax that other
+// programs accept in their settings.
+var listOrPattern = regexp.MustCompile(`[,;|*]|\.\+|^\^|\$$`)
 
-func isQuoted(name string) bool {
+func hasTypographicQuotes(name string) bool {
 	first, _ := utf8.DecodeRuneInString(name)
 	last, _ := utf8.DecodeLastRuneInString(name)
 	const quotes = "“”„‟‘’‚‛«»‹›"
 	return strings.ContainsRune(quotes, first) && strings.ContainsRune(quotes, last)
 }
 
-// Zone returns the time zone of a name in any letter case. Few names differ from all forms that it tries.
+// Zone loads a time zone by name. If the name is not found as written, Zone tries it in upper case
+// and in title case, which covers all but a few zone names.
 func Zone(name string, load func(string) (*time.Location, error)) (*time.Location, error) {
 	name = event.Normal(name)
 	zone, err := load(name)
-	for _, form := range []string{strings.ToUpper(name), title(name)} {
+	for _, form := range []string{strings.ToUpper(name), titleCase(name)} {
 		if err != nil {
-			if found, wrong := load(form); wrong == nil {
+			if found, loadErr := load(form); loadErr == nil {
 				return found, nil
 			}
 		}
@@ -46,8 +49,8 @@ func Zone(name string, load func(string) (*time.Location, error)) (*time.Locatio
 	return zone, err
 }
 
-// title is europe/rome as Europe/Rome.
-func title(name string) string {
+// titleCase converts a name such as europe/rome to Europe/Rome.
+func titleCase(name string) string {
 	b := []byte(strings.ToLower(name))
 	for i := range b {
 		if (i == 0 || b[i-1] == '/' || b[i-1] == '_') && 'a' <= b[i] && b[i] <= 'z' {

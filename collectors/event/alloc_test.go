@@ -86,7 +86,7 @@ func TestValidFilesTakeTheFastPath(t *testing.T) {
 		for _, shape := range []string{"minimal", "full"} {
 			payload, err := os.ReadFile(fmt.Sprintf("testdata/valid/%s-%s.json", k, shape))
 			require.NoError(t, err)
-			assert.False(t, !parseFast(payload, attributeNames, new(raw)), "%s-%s does not", k, shape)
+			assert.False(t, !parseFast(payload, attributeNames, new(rawMessage)), "%s-%s does not", k, shape)
 		}
 	}
 }

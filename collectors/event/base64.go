@@ -5,25 +5,27 @@ import (
 	"strings"
 )
 
-// unpack puts what data_base64 holds where data would be (CloudEvents JSON format, 3.1): where data itself is absent,
-// and the content type is JSON. A value that is not one JSON value in base64 becomes an invalid one.
-func (d *Decoder) unpack() {
+// decodeBase64Data decodes data_base64 and uses the result as the event's data (CloudEvents JSON
+// format, section 3.1). It does so only if data is absent and the content type is JSON. If
+// data_base64 does not decode to exactly one JSON value, it is marked as invalid.
+func (d *Decoder) decodeBase64Data() {
 	r := &d.raw
-	packed := r.get(fDataBase64)
-	if packed.kind != '"' || packed.s == "" || !r.get(fData).isNone() || !isJSON(r.get(fDataContentType)) {
+	encoded := r.get(fDataBase64)
+	if encoded.kind != '"' || encoded.s == "" || !r.get(fData).isAbsent() || !isJSON(r.get(fDataContentType)) {
 		return
 	}
 	root := r.root
 	r.seen &^= 1 << fData
-	if data, ok := decodeBase64(packed.s); !ok || !d.parse(data, dataNames) {
-		r.values[fDataBase64].kind = invalid
+	if data, ok := decodeBase64(encoded.s); !ok || !d.parse(data, dataNames) {
+		r.values[fDataBase64].kind = invalidKind
 	} else {
-		r.put(fData, value{kind: r.root})
+		r.put(fData, rawValue{kind: r.root})
 	}
 	r.root = root
 }
 
-// decodeBase64 is strict where the standard library skips line ends (RFC 4648, 3.1).
+// decodeBase64 decodes standard base64. Unlike the standard library, it rejects line breaks (RFC
+// 4648, section 3.1).
 func decodeBase64(s string) ([]byte, bool) {
 	if strings.ContainsAny(s, "\r\n") {
 		return nil, false
@@ -32,8 +34,9 @@ func decodeBase64(s string) ([]byte, bool) {
 	return b, err == nil
 }
 
-// isJSON reports whether a datacontenttype is that of JSON, as an absent one is.
-func isJSON(v value) bool {
+// isJSON reports whether the datacontenttype v is a JSON media type. An absent content type implies
+// JSON.
+func isJSON(v rawValue) bool {
 	if v.isEmpty() {
 		return true
 	}

@@ -6,29 +6,29 @@ import (
 	"slices"
 )
 
-// Config is what an operator may set about decoding. The zero value has the defaults.
+// Config configures a Decoder. The zero value selects the defaults.
 type Config struct {
-	TypePrefix string // what stands before the kind in the attribute type; "bot." when empty
-	MaxSize    int    // limit of a payload in bytes; 64 KiB when not positive
+	TypePrefix string // precedes the kind in the type attribute; "bot." if empty
+	MaxSize    int    // maximum payload size in bytes; 64 KiB if not positive
 }
 
-// Defaults of Config.
+// Default values for Config.
 const (
 	DefaultTypePrefix = "bot."
 	DefaultMaxSize    = 64 << 10
 )
 
-// Decoder turns messages into events. It keeps nothing from one message to the next but scratch space; it is not safe
-// for concurrent use.
+// Decoder decodes NATS messages into events. It reuses scratch space between messages, so it is not
+// safe for concurrent use.
 type Decoder struct {
 	prefix  string
 	maxSize int
 	header  attributes
-	raw     raw
+	raw     rawMessage
 	slow    slowParser
 }
 
-// NewDecoder returns a decoder. It panics on no value of c.
+// NewDecoder returns a Decoder. Every value of c is valid.
 func NewDecoder(c Config) *Decoder {
 	d := &Decoder{prefix: c.TypePrefix, maxSize: c.MaxSize}
 	if d.prefix == "" {
@@ -40,15 +40,16 @@ func NewDecoder(c Config) *Decoder {
 	return d
 }
 
-// Decode fills e from one NATS message: a CloudEvent in structured mode, or in binary mode where header says so (see
-// the package comment). header may be nil and is a nats.Header otherwise. Every error is a *Reject; e is undefined then.
-// Of a tick it makes an event of no kind.
+// Decode decodes one NATS message into e. The message is a CloudEvent in structured or binary mode,
+// as described in the package comment. The header is a nats.Header or nil. A tick decodes to an
+// event of kind None. Every error is a *Reject, and e is undefined after an error.
 //
-// An event without escapes in its strings, nested unknown fields or more than 8 unknown fields in one object is decoded
-// without allocation. The strings of e may alias header and payload, which must not be changed as long as e is in use.
+// Decode does not allocate unless the event has escape sequences, nested unknown fields or more
+// than 8 unknown fields in one object. The strings in e may alias header and payload, so the caller
+// must not modify either while e is in use.
 func (d *Decoder) Decode(header map[string][]string, payload []byte, e *Event) error {
 	*e = Event{}
-	// Not "return d.decode(...)": a nil *Reject in an error is not nil.
+	// Returning d.decode(...) directly would wrap a nil *Reject in a non-nil error.
 	if r := d.decode(header, payload, e); r != nil {
 		return r
 	}
@@ -64,21 +65,21 @@ func (d *Decoder) decode(header map[string][]string, payload []byte, e *Event) *
 	}
 	d.raw.seen, d.raw.unknown, d.raw.slow = 0, d.raw.unknown[:0], false
 	switch d.header.read(header) {
-	case inStructured:
+	case structuredMode:
 		if !d.parse(payload, attributeNames) {
 			return &Reject{Reason: Malformed}
 		}
-		d.unpack()
-	case inBinary:
-		if len(payload) > 0 { // an empty one is no data, not empty data
+		d.decodeBase64Data()
+	case binaryMode:
+		if len(payload) > 0 { // an empty payload means that data is absent
 			if !d.parse(payload, dataNames) {
 				return &Reject{Reason: Malformed}
 			}
-			d.raw.put(fData, value{kind: d.raw.root})
+			d.raw.put(fData, rawValue{kind: d.raw.root})
 		}
 		d.raw.root = '{'
-		d.header.put(&d.raw)
-	case inBatch:
+		d.header.copyTo(&d.raw)
+	case batchMode:
 		if !d.parse(payload, attributeNames) {
 			return &Reject{Reason: Malformed}
 		}
@@ -86,15 +87,15 @@ func (d *Decoder) decode(header map[string][]string, payload []byte, e *Event) *
 	}
 	r := d.raw.validate(d.prefix, e)
 	if r != nil && r.Reason == UnknownType && d.raw.get(fType).s == DeadLetter {
-		if told := refusal(payload); told != nil {
-			return told
+		if reported := parseDeadLetter(payload); reported != nil {
+			return reported
 		}
 	}
 	return r
 }
 
-// parse adds the values of a payload to raw. It reports false for a malformed one.
-func (d *Decoder) parse(payload []byte, scope *names) bool {
+// parse parses payload into d.raw and reports whether it is well-formed.
+func (d *Decoder) parse(payload []byte, scope *nameTable) bool {
 	seen := d.raw.seen
 	if parseFast(payload, scope, &d.raw) {
 		return true
@@ -103,20 +104,22 @@ func (d *Decoder) parse(payload []byte, scope *names) bool {
 	return d.slow.parse(payload, scope, &d.raw)
 }
 
-// Shape appends what tells which keys the last message had, whatever their values: those of fields that are not null, and the
-// unknown ones with the object they stand in. It returns nil for messages that are seldom alike, such as those with escapes.
+// Shape appends a fingerprint of the keys in the most recently decoded message to dst. The
+// fingerprint covers the known fields that are not null, and each unknown key together with its
+// enclosing object. Shape returns nil if the message needed the slow parser, for example because it
+// contains escape sequences.
 func (d *Decoder) Shape(dst []byte) []byte {
 	if d.raw.slow {
 		return nil
 	}
-	there := d.raw.seen
-	for rest := there; rest != 0; rest &= rest - 1 {
-		if f := bits.TrailingZeros64(rest); d.raw.values[f].isNone() {
-			there &^= 1 << f
+	present := d.raw.seen
+	for rest := present; rest != 0; rest &= rest - 1 {
+		if f := bits.TrailingZeros64(rest); d.raw.values[f].isAbsent() {
+			present &^= 1 << f
 		}
 	}
-	scopes := []*names{attributeNames, dataNames, agentNames}
-	dst = binary.LittleEndian.AppendUint64(dst, there)
+	scopes := []*nameTable{attributeNames, dataNames, agentNames}
+	dst = binary.LittleEndian.AppendUint64(dst, present)
 	for _, u := range d.raw.unknown {
 		dst = append(dst, byte(slices.Index(scopes, u.in)))
 		dst = append(dst, u.key...)

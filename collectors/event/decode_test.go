@@ -169,7 +169,7 @@ func TestEveryByteEverywhere(t *testing.T) {
 				payload[len(`{"id":"`)+at] = byte(c)
 				compareParsers(t, payload, attributeNames)
 				legal := c >= ' ' && c < del && c != '"' && c != '\\'
-				if got := parseFast(payload, attributeNames, new(raw)); got != legal {
+				if got := parseFast(payload, attributeNames, new(rawMessage)); got != legal {
 					t.Errorf("byte %#x at %d: got %v", c, at, got)
 				}
 			}
@@ -181,7 +181,7 @@ func TestEveryByteEverywhere(t *testing.T) {
 func TestEveryCut(t *testing.T) {
 	for n := range len(typical) {
 		cut := []byte(typical[:n])
-		assert.False(t, parseFast(cut[:n:n], attributeNames, new(raw)) || new(slowParser).parse(cut, attributeNames, new(raw)), "%s is accepted", cut)
+		assert.False(t, parseFast(cut[:n:n], attributeNames, new(rawMessage)) || new(slowParser).parse(cut, attributeNames, new(rawMessage)), "%s is accepted", cut)
 	}
 }
 

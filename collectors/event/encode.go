@@ -8,9 +8,10 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 )
 
-// AppendJSON appends e to dst as a CloudEvent in structured mode without line breaks, which Decode turns into e again;
-// prefix is Config.TypePrefix, "bot." when empty. Time is written in UTC, empty fields and those that events of e's
-// kind do not have are left out, invalid UTF-8 becomes U+FFFD. It does not validate.
+// AppendJSON appends e to dst as a single-line, structured-mode CloudEvent that Decode turns back
+// into e. The prefix corresponds to Config.TypePrefix and defaults to "bot.". The time is written
+// in UTC, and invalid UTF-8 is replaced with U+FFFD. Empty fields and fields that do not apply to
+// e's kind are omitted. AppendJSON does not validate e.
 func (e *Event) AppendJSON(dst []byte, prefix string) []byte {
 	if prefix == "" {
 		prefix = DefaultTypePrefix
@@ -33,8 +34,8 @@ func (e *Event) AppendJSON(dst []byte, prefix string) []byte {
 	return append(dst, '}')
 }
 
-// AppendData appends what AppendJSON writes as data: the payload of a CloudEvent in binary mode, whose attributes are
-// headers.
+// AppendData appends only the data object of e to dst. This is the payload of a binary-mode
+// CloudEvent.
 func (e *Event) AppendData(dst []byte) []byte {
 	if int(e.Kind) >= numKinds {
 		return append(dst, "{}"...)
@@ -61,11 +62,11 @@ func (e *Event) appendObject(dst []byte, plan []step) []byte {
 		case TypeBool:
 			dst = append(dst, "true"...)
 		case TypeChoice:
-			dst = appendText(dst, name(f.Values, *f.code(e)))
+			dst = appendText(dst, enumName(f.Values, *f.code(e)))
 		case TypeScore, TypeScale:
 			dst = strconv.AppendUint(dst, uint64(*f.code(e)), 10)
 		case TypeTokens, TypeSeconds, TypeCost, TypeGrade:
-			dst = appendScaled(dst, *f.count(e), f.Type.unit().places)
+			dst = appendFixedPoint(dst, *f.count(e), f.Type.fixedPoint().places)
 		case TypeObject:
 			dst = e.appendObject(dst, agentPlan)
 		}
@@ -73,10 +74,12 @@ func (e *Event) appendObject(dst []byte, plan []step) []byte {
 	return append(dst, '}')
 }
 
-// Given reports whether an event says something in a field of data that it would not say without it.
+// IsSet reports whether the data field f applies to e's kind and has a value other than its
+// default.
 func (f *Field) Given(e *Event) bool { return f.On(e.Kind) && !f.empty(e) }
 
-// empty reports whether leaving the field out says the same. The field is one of data, or below it.
+// empty reports whether f can be omitted from e without changing its meaning. The field must be
+// inside data.
 func (f *Field) empty(e *Event) bool {
 	switch f.Type {
 	case TypeName, TypeText:
@@ -91,7 +94,7 @@ func (f *Field) empty(e *Event) bool {
 	case TypeScale:
 		return *f.code(e) == 0 || *f.code(e) == DefaultScale
 	case TypeTokens, TypeSeconds, TypeCost, TypeGrade:
-		return *f.count(e) == 0 && (f.given == nil || !*f.given(e))
+		return *f.count(e) == 0 && (f.present == nil || !*f.present(e))
 	case TypeCurrency:
 		return *f.text(e) == "" || *f.text(e) == DefaultCurrency
 	}
@@ -101,7 +104,7 @@ func (f *Field) empty(e *Event) bool {
 func appendText(dst []byte, s string) []byte {
 	for i := range len(s) {
 		if c := s[i]; c < ' ' || c == '"' || c == '\\' || c >= utf8.RuneSelf {
-			dst, _ = jsontext.AppendQuote(dst, s) // the error says that U+FFFD was put in
+			dst, _ = jsontext.AppendQuote(dst, s) // the only possible error reports that invalid UTF-8 was replaced
 			return dst
 		}
 	}

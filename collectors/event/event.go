@@ -2,40 +2,42 @@ package event
 
 import "cmp"
 
-// Event is one decoded event of any kind. Fields that the kind does not have, or that were absent, are zero;
-// defaults of the contract (Input, Via, Target, Agent.Kind) are filled in by Decode.
+// Event is a decoded event of any kind. Fields that were absent, or that do not apply to the kind,
+// are zero, except that Decode fills in the schema's defaults, for example for Input, Via, Target
+// and Agent.Kind. A field comment that starts with a kind means that the field applies only to that
+// kind.
 //
-// Strings may alias the decoded payload: clone one to keep it longer than the payload.
+// Strings may alias the decoded payload. Clone a string that must outlive the payload.
 type Event struct {
 	Kind   Kind
 	ID     string // unique within Source
-	Source string // names the producer; Source and ID together identify the event
-	Time   int64  // event time as sent, in Unix nanoseconds; meaningless unless HasTime
+	Source string // the producer; Source and ID together identify the event
+	Time   int64  // event time in Unix nanoseconds; valid only if HasTime
 
-	Bot       string // the assistant's id
+	Bot       string // bot ID
 	Channel   string // web, whatsapp, voice, ...
-	Chat      string // id of the chat; may be empty for kinds that are Standalone only
-	User      string // id of the end user as the channel knows it; personal data
+	Chat      string // chat ID; may be empty only for Standalone kinds
+	User      string // the channel's ID for the end user; personal data
 	Device    string
 	Browser   string
-	UserAgent string // raw header, from which Device and Browser are derived when they are absent
-	Env       string // "test" marks traffic of testers
-	Topic     string // what the chat is about
+	UserAgent string // raw User-Agent header, used to derive Device and Browser if they are absent
+	Env       string // "test" marks test traffic
+	Topic     string // subject of the chat
 	Language  string
 
-	Message     string // id of the message sent, or rated
-	Agent       Agent  // who answered, was rated or ran; zero when absent
+	Message     string // ID of the message that was sent or rated
+	Agent       Agent  // the AI agent that replied, was rated or ran; zero if absent
 	Title       string // text of the clicked element
-	Destination string // where the clicked element leads to
+	Destination string // where the clicked element leads
 	Key         string // the custom event's key (field "event")
 
 	HasTime     bool
-	Resolved    bool // ChatEnded: the user's matter was resolved
-	Transferred bool // ChatEnded: the chat was passed on to another bot
+	Resolved    bool // ChatEnded: the user's issue was resolved
+	Transferred bool // ChatEnded: the chat was transferred to another bot
 	Fallback    bool // MessageBot: the bot did not understand
-	Reviewable  bool // MessageBot: the user is offered thumbs
-	Proactive   bool // MessageBot: the bot writes first; answers nothing, starts no chat
-	Operator    bool // ElementClicked: the button that asks for a human
+	Reviewable  bool // MessageBot: the user can rate the reply
+	Proactive   bool // MessageBot: an unprompted message, which is not a reply and does not start a chat
+	Operator    bool // ElementClicked: the element is the button that requests a human agent
 
 	Input   Input
 	Cause   Cause // CauseAbsent unless sent
@@ -56,41 +58,43 @@ type Event struct {
 	HasFirstChunk bool
 	HasGrade      bool
 
-	Provider   string // LLMCalled: who serves the model
+	Provider   string // LLMCalled: the service that hosts the model
 	Model      string // LLMCalled
 	Tool       string // ToolCalled
 	Guardrail  string // GuardrailChecked
-	Evaluator  string // EvaluationGiven: who or what judged
-	Label      string // EvaluationGiven: the judgement in a word
-	Error      string // LLMCalled, ToolCalled: what went wrong; empty when nothing did
-	Currency   string // LLMCalled: that of Cost, ISO 4217
-	Cost       uint64 // LLMCalled: in billionths of Currency; 0 is a cost only with HasCost
-	Duration   uint64 // LLMCalled, ToolCalled: in nanoseconds; 0 is a duration only with HasDuration
-	FirstChunk uint64 // LLMCalled: nanoseconds until the answer began; 0 is one only with HasFirstChunk
-	Grade      uint64 // EvaluationGiven: in billionths, up to 1e9; 0 is one only with HasGrade
+	Evaluator  string // EvaluationGiven: the reviewer or automated check
+	Label      string // EvaluationGiven: a one-word verdict
+	Error      string // LLMCalled, ToolCalled: the error type; empty on success
+	Currency   string // LLMCalled: ISO 4217 currency code for Cost
+	Cost       uint64 // LLMCalled: in billionths of Currency; valid only if HasCost
+	Duration   uint64 // LLMCalled, ToolCalled: in nanoseconds; valid only if HasDuration
+	FirstChunk uint64 // LLMCalled: time to the first response chunk in nanoseconds; valid only if HasFirstChunk
+	Grade      uint64 // EvaluationGiven: in billionths, up to 1e9; valid only if HasGrade
 	Tokens     Tokens // LLMCalled
 }
 
-// Tokens are what a call of a language model read and wrote. Cache reads and writes are part of the input, reasoning is
-// part of the output.
+// Tokens holds the token usage of an LLM call. Input includes CacheRead and CacheWrite, and Output
+// includes Reasoning.
 type Tokens struct {
 	Input, Output, CacheRead, CacheWrite, Reasoning uint64
 }
 
-// Vote returns the score of a vote on the scale from 1 to 5, rounded half up.
+// CSATRating converts the survey score from the event's own scale to the scale from 1 to 5,
+// rounding half up.
 func (e *Event) Vote() Score {
 	steps := cmp.Or(int(e.Scale), DefaultScale) - 1
 	return Score(1 + (8*(int(e.Score)-1)+steps)/(2*steps))
 }
 
-// Agent names an AI agent or a workflow of the bot.
+// Agent identifies one of a bot's AI agents or workflows.
 type Agent struct {
 	ID   string
 	Name string
 	Kind AgentKind
 }
 
-// Label is what dashboards show: the name, else the id. Empty when there is no agent.
+// Label returns the agent's display name, which is Name if that is set and ID otherwise. It is
+// empty if there is no agent.
 func (a Agent) Label() string {
 	if a.Name != "" {
 		return a.Name
@@ -98,13 +102,13 @@ func (a Agent) Label() string {
 	return a.ID
 }
 
-// Closed lists: a type, its values, their names and String. The zero value of each type means absent, and every list starts at 1.
-// String gives the value as it stands in an event and in a label.
+// The types below are enums. Their values start at 1, and the zero value means absent. String
+// returns the name that is used in events and in label values.
 
 // Input is how a user message was entered.
 type Input uint8
 
-// Kinds of input; text is the default.
+// Input methods. The default is InputText.
 const (
 	InputText Input = iota + 1
 	InputButton
@@ -113,10 +117,10 @@ const (
 	InputOther
 )
 
-// Cause is why a user asked for a human.
+// Cause is the reason for a handover request.
 type Cause uint8
 
-// Causes of a handover request; CauseAbsent is derived from the chat.
+// Causes of a handover request. For CauseAbsent, the cause is inferred from the chat.
 const (
 	CauseAbsent Cause = iota
 	CauseDirect
@@ -124,19 +128,20 @@ const (
 	CauseOperatorButton
 )
 
-// Via is what the user asked for: a person in the chat, or a ticket.
+// Via is the type of handover that the user requested: a human agent who joins the chat, or a
+// ticket.
 type Via uint8
 
-// Ways of a handover; takeover is the default.
+// Handover types. The default is ViaTakeover.
 const (
 	ViaTakeover Via = iota + 1
 	ViaTicket
 )
 
-// Rating is thumbs up, thumbs down or neither on one response, or that they were taken back.
+// Rating is a user's feedback on one bot reply: thumbs up, thumbs down, neutral or withdrawn.
 type Rating uint8
 
-// Ratings of a response; Unrated is no rating.
+// Ratings of a reply. Unrated means that the event has no rating.
 const (
 	Unrated Rating = iota
 	Positive
@@ -145,7 +150,7 @@ const (
 	Withdrawn
 )
 
-// Score is a CSAT vote on the scale that all votes are counted on: 1 (very unsatisfied) to 5 (very satisfied).
+// Score is a CSAT rating on the normalized scale from 1 (very unsatisfied) to 5 (very satisfied).
 type Score uint8
 
 // Element is the kind of a clicked element.
@@ -157,10 +162,10 @@ const (
 	Link
 )
 
-// Target is what a clicked element leads to.
+// Target is the type of destination that a clicked element leads to.
 type Target uint8
 
-// Targets of clicks; other is the default.
+// Click targets. The default is TargetOther.
 const (
 	TargetAnswer Target = iota + 1
 	TargetURL
@@ -169,10 +174,10 @@ const (
 	TargetOther
 )
 
-// AgentKind is what an agent is: an AI agent, or a workflow.
+// AgentKind distinguishes AI agents from workflows.
 type AgentKind uint8
 
-// Kinds of agents; agent is the default.
+// Agent kinds. The default is KindAgent.
 const (
 	KindAgent AgentKind = iota + 1
 	KindWorkflow
@@ -183,16 +188,16 @@ type Result uint8
 
 // Results of a run.
 const (
-	Success  Result = iota + 1 // it reached its goal
-	Failed                     // it gave up, or broke
-	Switched                   // it was left for another agent
+	Success  Result = iota + 1 // the agent reached its goal
+	Failed                     // the agent gave up or hit an error
+	Switched                   // another agent took over
 	Dropped                    // the user left
 )
 
-// Operation is what a language model was asked for, as OpenTelemetry names it.
+// Operation is the type of an LLM call. The names follow OpenTelemetry.
 type Operation uint8
 
-// Operations of language models; chat is the default.
+// LLM operations. The default is OperationChat.
 const (
 	OperationChat Operation = iota + 1
 	OperationTextCompletion
@@ -201,16 +206,16 @@ const (
 	OperationOther
 )
 
-// Side is what a guardrail looked at.
+// Side indicates whether a guardrail checked the model's input or its output.
 type Side uint8
 
-// Sides of a model.
+// Sides that a guardrail can check.
 const (
-	InputSide  Side = iota + 1 // what the user said
-	OutputSide                 // what the model said
+	InputSide  Side = iota + 1 // the user's message
+	OutputSide                 // the model's response
 )
 
-// Verdict is what a guardrail found.
+// Verdict is the outcome of a guardrail check.
 type Verdict uint8
 
 // Verdicts of a guardrail.
@@ -234,19 +239,19 @@ var (
 	verdicts   = []string{"passed", "flagged", "blocked"}
 )
 
-func (i Input) String() string     { return name(inputs, uint8(i)) }
-func (c Cause) String() string     { return name(causes, uint8(c)) }
-func (v Via) String() string       { return name(vias, uint8(v)) }
-func (r Rating) String() string    { return name(ratings, uint8(r)) }
-func (e Element) String() string   { return name(elements, uint8(e)) }
-func (t Target) String() string    { return name(targets, uint8(t)) }
-func (k AgentKind) String() string { return name(agentKinds, uint8(k)) }
-func (r Result) String() string    { return name(results, uint8(r)) }
-func (o Operation) String() string { return name(operations, uint8(o)) }
-func (s Side) String() string      { return name(sides, uint8(s)) }
-func (v Verdict) String() string   { return name(verdicts, uint8(v)) }
+func (i Input) String() string     { return enumName(inputs, uint8(i)) }
+func (c Cause) String() string     { return enumName(causes, uint8(c)) }
+func (v Via) String() string       { return enumName(vias, uint8(v)) }
+func (r Rating) String() string    { return enumName(ratings, uint8(r)) }
+func (e Element) String() string   { return enumName(elements, uint8(e)) }
+func (t Target) String() string    { return enumName(targets, uint8(t)) }
+func (k AgentKind) String() string { return enumName(agentKinds, uint8(k)) }
+func (r Result) String() string    { return enumName(results, uint8(r)) }
+func (o Operation) String() string { return enumName(operations, uint8(o)) }
+func (s Side) String() string      { return enumName(sides, uint8(s)) }
+func (v Verdict) String() string   { return enumName(verdicts, uint8(v)) }
 
-func name(list []string, v uint8) string {
+func enumName(list []string, v uint8) string {
 	if v == 0 || int(v) > len(list) {
 		return ""
 	}

@@ -10,13 +10,16 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 )
 
-// parseFast parses a payload whose keys are those of scope. It handles only what producers usually send: no escapes, no
-// nested values except the known ones, at most maxUnknown unknown keys in an object. On everything else, malformed
-// JSON included, it reports false and slowParser decides. So it may give up at any point, but what it accepts must be
-// what slowParser accepts, with the same values. FuzzDecode checks that.
+// parseFast parses a typical payload into r, looking up its top-level keys in scope. It does not
+// support escape sequences, nested values other than the known objects, or more than maxUnknown
+// unknown keys per object. For those payloads and for malformed JSON, it returns false, and the
+// caller falls back to slowParser.
 //
-// The strings of r alias the payload.
-func parseFast(payload []byte, scope *names, r *raw) bool {
+// parseFast may give up on any input, but slowParser must accept every payload that parseFast
+// accepts and produce the same values. FuzzDecode checks this.
+//
+// The strings in r alias the payload.
+func parseFast(payload []byte, scope *nameTable, r *rawMessage) bool {
 	s := scanner{b: payload, r: r}
 	if s.peek() != '{' || bytes.IndexByte(payload, del) >= 0 {
 		return false
@@ -24,21 +27,21 @@ func parseFast(payload []byte, scope *names, r *raw) bool {
 	r.root = '{'
 	s.i++
 	return s.object(scope) && s.peek() == 0 && s.i == len(s.b) &&
-		(s.wide == 0 || utf8.Valid(payload)) // outside of strings there is ASCII only
+		(s.nonASCII == 0 || utf8.Valid(payload)) // non-ASCII bytes can occur only inside strings
 }
 
 const maxUnknown = 8
 
-const del = 0x7f // the one control character that JSON does not escape
+const del = 0x7f // the only ASCII control character that JSON allows unescaped
 
 type scanner struct {
-	b    []byte
-	i    int    // next byte
-	wide uint64 // not 0 once a string had a byte outside of ASCII
-	r    *raw
+	b        []byte
+	i        int    // index of the next byte
+	nonASCII uint64 // nonzero if any string so far contained a non-ASCII byte
+	r        *rawMessage
 }
 
-// peek skips white space and gives the next byte, or 0 at the end.
+// peek skips whitespace and returns the next byte, or 0 at the end of the input.
 func (s *scanner) peek() byte {
 	for s.i < len(s.b) {
 		c := s.b[s.i]
@@ -50,8 +53,8 @@ func (s *scanner) peek() byte {
 	return 0
 }
 
-// object reads an object behind its brace.
-func (s *scanner) object(scope *names) bool {
+// object reads an object whose opening brace has already been consumed.
+func (s *scanner) object(scope *nameTable) bool {
 	var unknown [maxUnknown]string
 	n := 0
 	c := s.peek()
@@ -63,7 +66,7 @@ func (s *scanner) object(scope *names) bool {
 		if c != '"' {
 			return false
 		}
-		key, _, ok := s.text()
+		key, _, ok := s.readString()
 		if !ok || s.peek() != ':' {
 			return false
 		}
@@ -100,11 +103,11 @@ func (s *scanner) object(scope *names) bool {
 
 // value reads the value of field f into r.
 func (s *scanner) value(f uint8) bool {
-	v, ok := value{}, false
+	v, ok := rawValue{}, false
 	c := s.peek()
 	switch c {
 	case '"':
-		v.s, v.blank, ok = s.text()
+		v.s, v.maybeSpace, ok = s.readString()
 	case 't':
 		ok = s.literal("true")
 	case 'f':
@@ -112,12 +115,12 @@ func (s *scanner) value(f uint8) bool {
 	case 'n':
 		ok = s.literal("null")
 	case '{':
-		scope := inner(f)
+		scope := nestedNames(f)
 		if scope == nil {
 			return false
 		}
 		s.i++
-		return s.r.put(f, value{kind: '{'}) && s.object(scope)
+		return s.r.put(f, rawValue{kind: '{'}) && s.object(scope)
 	default:
 		v.s, ok = s.number()
 		c = '0'
@@ -134,7 +137,8 @@ func (s *scanner) literal(l string) bool {
 	return true
 }
 
-// number reads a number's literal. What follows it is up to the caller, who finds the 1 of "01" there.
+// number reads a number literal. The caller must check the next byte, because for "01" number
+// consumes only the 0.
 func (s *scanner) number() (string, bool) {
 	from := s.i
 	if s.at('-') {
@@ -178,34 +182,35 @@ const (
 	highs = 0x8080808080808080
 )
 
-// text reads a string, from its opening to behind its closing quote, eight bytes at a time. It says whether the string may hold
-// white space or control characters, which is so of each that has a space or a byte outside of ASCII.
-func (s *scanner) text() (text string, blank, ok bool) {
+// readString reads a quoted string, eight bytes at a time. It sets maybeSpace if the string
+// contains a space or a non-ASCII byte, and so may need to be normalized.
+func (s *scanner) readString() (text string, maybeSpace, ok bool) {
 	b, from := s.b, s.i+1
-	odd := uint64(0) // high bits of what is not ASCII, and the lowest bit for a space
+	special := uint64(0) // collects the high bits of non-ASCII bytes; bit 0 records a space
 	for i := from; ; {
 		if len(b)-i < 8 {
-			s.wide |= odd & highs
-			return s.textEnd(from, i, odd != 0)
+			s.nonASCII |= special & highs
+			return s.readStringTail(from, i, special != 0)
 		}
 		x := binary.LittleEndian.Uint64(b[i:])
-		// The high bit of each byte below #, where the quote, the space and the control characters are, and of a backslash. A
-		// borrow may set further bits, but above the lowest true one only, and the lowest is all that is used.
+		// Set the high bit of each byte that is a backslash or is below '#', which covers the
+		// quote, the space and the control characters. A borrow can set spurious bits, but only
+		// above the first real match, and only the first match is used.
 		stop := ((x - ones*'#') | ((x ^ ones*'\\') - ones)) &^ x & highs
 		if stop == 0 {
-			odd |= x & highs
+			special |= x & highs
 			i += 8
 			continue
 		}
-		odd |= x & highs & (stop&-stop - 1)
+		special |= x & highs & (stop&-stop - 1)
 		i += bits.TrailingZeros64(stop) / 8
 		if b[i] == '"' {
 			s.i = i + 1
-			s.wide |= odd & highs
-			return alias(b[from:i]), odd != 0, true
+			s.nonASCII |= special & highs
+			return alias(b[from:i]), special != 0, true
 		}
 		if b[i] == ' ' {
-			odd |= 1
+			special |= 1
 		} else if b[i] != '!' {
 			return "", false, false
 		}
@@ -213,23 +218,25 @@ func (s *scanner) text() (text string, blank, ok bool) {
 	}
 }
 
-// textEnd is text for the last bytes of the payload, one at a time from i on.
-func (s *scanner) textEnd(from, i int, blank bool) (string, bool, bool) {
+// readStringTail continues readString byte by byte from index i, when fewer than eight bytes of the
+// payload remain.
+func (s *scanner) readStringTail(from, i int, maybeSpace bool) (string, bool, bool) {
 	for ; i < len(s.b); i++ {
 		switch c := s.b[i]; {
 		case c == '"':
 			s.i = i + 1
-			return alias(s.b[from:i]), blank, true
+			return alias(s.b[from:i]), maybeSpace, true
 		case c < ' ' || c == '\\':
 			return "", false, false
 		case c >= utf8.RuneSelf:
-			s.wide, blank = 1, true
+			s.nonASCII, maybeSpace = 1, true
 		case c == ' ':
-			blank = true
+			maybeSpace = true
 		}
 	}
 	return "", false, false
 }
 
-// alias makes a string without a copy: it lives as long as b, and b must not change.
+// alias returns a string that shares b's memory. The caller must not modify b while the string is
+// in use.
 func alias(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) } //nolint:gosec // callers keep b unchanged

@@ -15,9 +15,9 @@ type tester interface {
 }
 
 // compareParsers checks that what the fast parser accepts is what the slow one makes of it.
-func compareParsers(t tester, payload []byte, scope *names) {
+func compareParsers(t tester, payload []byte, scope *nameTable) {
 	t.Helper()
-	var fast, slow raw
+	var fast, slow rawMessage
 	if !parseFast(payload, scope, &fast) {
 		return
 	}
@@ -28,7 +28,7 @@ func compareParsers(t tester, payload []byte, scope *names) {
 		t.Fatalf("the parsers differ on %q", payload)
 	}
 	for f := range fields {
-		if a, b := fast.get(uint8(f)), slow.get(uint8(f)); a.s != b.s || a.kind != b.kind || a.kind == '"' && !a.blank && a.s != Normal(a.s) {
+		if a, b := fast.get(uint8(f)), slow.get(uint8(f)); a.s != b.s || a.kind != b.kind || a.kind == '"' && !a.maybeSpace && a.s != Normal(a.s) {
 			t.Fatalf("the parsers differ on %s of %q: %v and %v", fields[f].Path(), payload, a, b)
 		}
 	}

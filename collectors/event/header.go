@@ -6,32 +6,35 @@ import (
 	"unicode/utf8"
 )
 
-// mode is how a CloudEvent stands in a message.
-type mode uint8
+// contentMode is the way in which a CloudEvent is encoded in a message.
+type contentMode uint8
 
 const (
-	inStructured mode = iota // the whole event is the payload
-	inBinary                 // attributes are headers, data is the payload
-	inBatch                  // many events in one payload, which the NATS binding does not have
+	structuredMode contentMode = iota // the payload is the entire event
+	binaryMode                        // attributes are headers, data is the payload
+	batchMode                         // the payload holds several events, which the NATS binding does not support
 )
 
-// attribute is a header that carries one.
+// attribute is a header that carries a CloudEvents attribute.
 type attribute struct {
-	key   string // as spelled in the message; empty where there is no such header
+	key   string // header name as spelled in the message; empty if the header is absent
 	value string // undecoded
 }
 
 type attributes [numAttributes]attribute
 
-// messageID is the header by which JetStream knows duplicates. It carries no attribute.
-const messageID = "Nats-Msg-Id"
+// messageIDHeader is the header that JetStream uses for deduplication. It is not a CloudEvents
+// attribute.
+const messageIDHeader = "Nats-Msg-Id"
 
-// read sorts out a NATS header. Producers follow two dialects, the draft of CloudEvents 1.0.3 and the Go SDK, that
-// differ in how they mark the mode: a Content-Type of application/cloudevents makes a message structured, else a
-// ce-specversion makes it binary, and a message with neither is structured (the binding of CloudEvents 1.0.2).
-func (a *attributes) read(header map[string][]string) mode {
-	if _, ok := header[messageID]; len(header) == 0 || len(header) == 1 && ok {
-		return inStructured // nearly every message; to walk a map costs several times as much as to ask it
+// read collects the attributes from a NATS header and returns the content mode.
+//
+// The CloudEvents 1.0.3 draft and the Go SDK signal the mode differently, and read supports both. A
+// Content-Type of application/cloudevents means structured mode. Otherwise, a ce-specversion header
+// means binary mode. A message with neither is structured, as in the CloudEvents 1.0.2 binding.
+func (a *attributes) read(header map[string][]string) contentMode {
+	if _, ok := header[messageIDHeader]; len(header) == 0 || len(header) == 1 && ok {
+		return structuredMode // the common case; a map lookup is several times cheaper than iterating
 	}
 	*a = attributes{}
 	var contentType attribute
@@ -51,8 +54,9 @@ func (a *attributes) read(header map[string][]string) mode {
 		default:
 			continue
 		}
-		// NATS keeps the case of names, so that one header may be there in several spellings, in the random order of a
-		// map. The greatest in byte order counts: all lower case, where there is one.
+		// NATS preserves the case of header names, so a header can appear in several spellings, and
+		// map order is random. To be deterministic, use the spelling that sorts last, which is the
+		// lower-case spelling if it is present.
 		if key > to.key {
 			*to = attribute{key, values[0]}
 		}
@@ -61,38 +65,40 @@ func (a *attributes) read(header map[string][]string) mode {
 	switch t := strings.Trim(contentType.value, " \t"); {
 	case len(t) >= len(media) && strings.EqualFold(t[:len(media)], media):
 		if t = t[len(media):]; len(t) >= 6 && strings.EqualFold(t[:6], "-batch") {
-			return inBatch
+			return batchMode
 		}
-		return inStructured
+		return structuredMode
 	case a[fSpecVersion].key != "":
-		return inBinary
+		return binaryMode
 	}
-	return inStructured
+	return structuredMode
 }
 
-// Structured reports whether the whole event, or a batch of them, is the payload, and not its data alone.
+// IsStructured reports whether the payload of a message with this header is an entire event or a
+// batch, rather than only event data.
 func Structured(header map[string][]string) bool {
 	var a attributes
-	return a.read(header) != inBinary
+	return a.read(header) != binaryMode
 }
 
-// put moves the attributes of a message in binary mode to r.
-func (a *attributes) put(r *raw) {
+// copyTo stores the attributes of a binary-mode message in r.
+func (a *attributes) copyTo(r *rawMessage) {
 	for f := range a {
 		if a[f].key == "" {
 			continue
 		}
-		v := value{plain(a[f].value), '"', true}
+		v := rawValue{decodeHeaderValue(a[f].value), '"', true}
 		if !utf8.ValidString(v.s) {
-			v.kind = invalid
+			v.kind = invalidKind
 		}
 		r.put(uint8(f), v)
 	}
 }
 
-// plain undoes the encoding of a header value: quotes of earlier drafts, then percent-encoding. The Go SDK encodes
-// nothing, so what is not a valid encoding stands for itself.
-func plain(s string) string {
+// decodeHeaderValue removes the quoting used by earlier CloudEvents drafts, and then
+// percent-decodes the value. The Go SDK does not encode values, so a value that is not validly
+// encoded is returned without decoding.
+func decodeHeaderValue(s string) string {
 	s = strings.Trim(s, " \t")
 	if len(s) >= 2 && s[0] == '"' && s[len(s)-1] == '"' {
 		s = unquote(s[1 : len(s)-1])

@@ -5,9 +5,9 @@ import "slices"
 // Kind is the event's type without its prefix.
 type Kind uint8
 
-// All kinds of events. New ones go to the end: the numbers are part of saved states.
+// Event kinds. Add new kinds at the end, because checkpoints store the numeric values.
 const (
-	None Kind = iota // no event: time has passed
+	None Kind = iota // a tick, which only advances stream time
 	ChatStarted
 	ChatEnded
 	MessageUser
@@ -28,26 +28,27 @@ const (
 	EvaluationGiven
 )
 
-// Role is what a kind of event means for the chat and the user that it names.
+// Role is a set of flags that describe how an event kind affects the event's chat and user.
 type Role uint8
 
-// Roles of a kind.
+// Roles that an event kind can have.
 const (
-	UserActs      Role = 1 << iota // a user does it: the chat counts as started
-	OpensChat                      // it opens a chat that is not open
-	KeepsChatOpen                  // it is activity, on channels where not only users keep a chat open
-	SeesUser                       // the user is seen
-	Standalone                     // it touches neither chats nor users, and needs no chat
+	UserActs      Role = 1 << iota // the event is a user action, so the chat counts as started
+	OpensChat                      // the event opens the chat if it is not already open
+	KeepsChatOpen                  // the event keeps the chat open, unless the channel counts only user activity
+	SeesUser                       // the event marks the user as seen
+	Standalone                     // the event affects neither chats nor users, and needs no chat ID
 
 	opens  = OpensChat | KeepsChatOpen
 	byUser = UserActs | SeesUser | opens
 )
 
-// kinds holds all that is said of a kind in general. Which fields it has stands in the table of fields.
+// kinds holds the name, roles and description of each kind. The fields of each kind are defined in
+// fields.go.
 var kinds = [...]struct {
 	name  string
 	roles Role
-	doc   string // one sentence without its full stop: what happened
+	doc   string // one sentence without the final period
 }{
 	None:              {},
 	ChatStarted:       {"chat.started", byUser, "A user opened a chat; a second window is a second chat id"},
@@ -71,7 +72,7 @@ var kinds = [...]struct {
 	EvaluationGiven:  {"evaluation.given", Standalone, "A grader, a reviewer or a check judged a chat or an answer"},
 }
 
-// numKinds counts None too.
+// numKinds is the number of kinds, including None.
 const numKinds = len(kinds)
 
 func (k Kind) String() string {
@@ -81,10 +82,10 @@ func (k Kind) String() string {
 	return kinds[k].name
 }
 
-// Has reports whether the kind has a role.
+// Has reports whether k has any of the roles in r.
 func (k Kind) Has(r Role) bool { return int(k) < numKinds && kinds[k].roles&r != 0 }
 
-// Sender is who sends messages of the kind; 0 where it is no message.
+// Sender returns the sender of messages of kind k, or 0 if k is not a message.
 func (k Kind) Sender() Sender {
 	switch k {
 	case MessageUser:
@@ -97,7 +98,7 @@ func (k Kind) Sender() Sender {
 	return 0
 }
 
-// Sender is who sent a message.
+// Sender identifies the party that sent a message.
 type Sender uint8
 
 // Senders of messages.
@@ -109,9 +110,9 @@ const (
 
 var senders = []string{"user", "bot", "operator"}
 
-func (s Sender) String() string { return name(senders, uint8(s)) }
+func (s Sender) String() string { return enumName(senders, uint8(s)) }
 
-// Doc says in one sentence, without its full stop, what happened; empty for None.
+// Doc returns a one-sentence description of k without the final period. It is empty for None.
 func (k Kind) Doc() string {
 	if int(k) >= numKinds {
 		return ""
@@ -119,7 +120,7 @@ func (k Kind) Doc() string {
 	return kinds[k].doc
 }
 
-// Kinds lists the kinds of events in their order.
+// Kinds returns all event kinds except None, in numeric order.
 func Kinds() []Kind {
 	all := make([]Kind, numKinds-1)
 	for i := range all {
@@ -128,7 +129,7 @@ func Kinds() []Kind {
 	return all
 }
 
-// With lists the kinds that have a role.
+// KindsWithRole returns the kinds that have any of the roles in r.
 func With(r Role) []Kind {
 	return slices.DeleteFunc(Kinds(), func(k Kind) bool { return !k.Has(r) })
 }

@@ -2,10 +2,12 @@ package event
 
 import "strconv"
 
-// names maps the keys of one object, or the kinds, to their places: a perfect hash, made once at start from the table of
-// fields, so that each key is written in one place only. Decoding runs at 0.95 of its speed with an open hash table
-// instead, and decoding and folding as a whole at 0.93 with a Go map.
-type names struct {
+// nameTable is a perfect hash table that maps field names or kind names to their indexes. The
+// tables are built at startup from fields and kinds, so each name is spelled in only one place.
+//
+// In benchmarks, an ordinary hash table made decoding 5% slower, and a Go map made decoding and
+// applying events 7% slower overall.
+type nameTable struct {
 	mul  uint32
 	slot [256]struct {
 		name string
@@ -13,12 +15,12 @@ type names struct {
 	}
 }
 
-// Keys of the three objects of an event, and the kinds.
+// Lookup tables for the keys of an event's three objects, and for the kind names.
 var (
 	attributeNames = fieldNames("")
 	dataNames      = fieldNames("data")
 	agentNames     = fieldNames("data.agent")
-	kindNames      = newNames(func(yield func(string, uint8)) {
+	kindNames      = newNameTable(func(yield func(string, uint8)) {
 		for _, k := range Kinds() {
 			yield(k.String(), uint8(k))
 		}
@@ -27,9 +29,10 @@ var (
 	fAgent = dataNames.find("agent")
 )
 
-// fieldNames leads each key to the first of the fields of that name: what the key stands for depends on the kind.
-func fieldNames(in string) *names {
-	return newNames(func(yield func(string, uint8)) {
+// fieldNames returns the lookup table for the object at path in. If different kinds define fields
+// with the same name, the name maps to the first of these fields.
+func fieldNames(in string) *nameTable {
+	return newNameTable(func(yield func(string, uint8)) {
 		seen := map[string]bool{}
 		for i := 1; i < len(fields); i++ {
 			if f := &fields[i]; f.In == in && !seen[f.Name] {
@@ -40,27 +43,27 @@ func fieldNames(in string) *names {
 	})
 }
 
-// newNames tries multipliers until no two names share a slot.
-func newNames(each func(yield func(name string, at uint8))) *names {
+// newNameTable builds a table by trying multipliers until no two names share a slot.
+func newNameTable(each func(yield func(name string, at uint8))) *nameTable {
 	var keys []uint32
-	each(func(name string, _ uint8) { keys = append(keys, key(name)) })
+	each(func(name string, _ uint8) { keys = append(keys, hashKey(name)) })
 	const golden = 0x9e3779b1
-	n := &names{mul: golden}
-	for tried := 1; !n.distinct(keys); tried++ {
+	n := &nameTable{mul: golden}
+	for tried := 1; !n.collisionFree(keys); tried++ {
 		if tried == 1<<20 {
 			panic("BUG: two names have the same length and the same first, middle and last byte, multipliers tried: " + strconv.Itoa(tried))
 		}
 		n.mul = uint32(2*tried+1) * golden
 	}
 	each(func(name string, at uint8) {
-		s := &n.slot[key(name)*n.mul>>24]
+		s := &n.slot[hashKey(name)*n.mul>>24]
 		s.name, s.at = name, at
 	})
 	return n
 }
 
-// distinct reports whether each key has a slot of its own.
-func (n *names) distinct(keys []uint32) bool {
+// collisionFree reports whether every key hashes to a different slot.
+func (n *nameTable) collisionFree(keys []uint32) bool {
 	var taken [len(n.slot)]bool
 	for _, k := range keys {
 		slot := k * n.mul >> 24
@@ -72,18 +75,19 @@ func (n *names) distinct(keys []uint32) bool {
 	return true
 }
 
-// key looks at four things only; name is not empty. That they tell all names apart is checked when the table is made.
-func key(name string) uint32 {
+// hashKey combines the length and the first, middle and last bytes of a non-empty name.
+// newNameTable panics if these do not distinguish all names.
+func hashKey(name string) uint32 {
 	l := len(name)
 	return uint32(l) | uint32(name[0])<<8 | uint32(name[l/2])<<16 | uint32(name[l-1])<<24
 }
 
-// find gives the name's position, or 0.
-func (n *names) find(name string) uint8 {
+// find returns the index for name, or 0 if name is unknown.
+func (n *nameTable) find(name string) uint8 {
 	if name == "" {
 		return 0
 	}
-	if s := &n.slot[key(name)*n.mul>>24]; s.name == name {
+	if s := &n.slot[hashKey(name)*n.mul>>24]; s.name == name {
 		return s.at
 	}
 	return 0

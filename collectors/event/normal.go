@@ -5,26 +5,27 @@ import (
 	"unicode"
 )
 
-// Normal returns a free text as it counts, so that "shop" and "shop " are one bot: runs of white space and control characters
-// are one space, and there is none at the ends. It may leave nothing.
+// Normalize trims whitespace and control characters from s and replaces each inner run of them with
+// one space, so that "shop" and "shop " are the same bot. The result may be empty.
 func Normal(s string) string {
-	if isNormal(s) {
+	if isNormalized(s) {
 		return s
 	}
-	return strings.Join(strings.FieldsFunc(s, isBlank), " ")
+	return strings.Join(strings.FieldsFunc(s, isSpaceOrControl), " ")
 }
 
-func isBlank(r rune) bool { return unicode.IsSpace(r) || unicode.IsControl(r) }
+func isSpaceOrControl(r rune) bool { return unicode.IsSpace(r) || unicode.IsControl(r) }
 
-// isNormal reports whether s has no blanks but single spaces between others. Nearly all texts are so: it allocates nothing.
-func isNormal(s string) bool {
-	blank := true // before the first
+// isNormalized reports whether Normalize would leave s unchanged. Almost all values are already
+// normalized, and this check does not allocate.
+func isNormalized(s string) bool {
+	blank := true // so that a leading space fails the check
 	for _, r := range s {
 		if r > ' ' && r < 0x7f {
 			blank = false
 			continue
 		}
-		if r != ' ' && isBlank(r) || r == ' ' && blank {
+		if r != ' ' && isSpaceOrControl(r) || r == ' ' && blank {
 			return false
 		}
 		blank = r == ' '

@@ -123,8 +123,8 @@ func (o *fieldReader) field(f *Field, required bool, e *Event) {
 		}
 	case TypeSeconds, TypeCost, TypeGrade:
 		most := map[Type]int64{TypeSeconds: 1e6, TypeCost: 1e9, TypeGrade: 1}[f.Type]
-		if given, _ := o.number(f.count(e), f.Name, 1e9, most); f.given != nil {
-			*f.given(e) = given
+		if given, _ := o.number(f.count(e), f.Name, 1e9, most); f.present != nil {
+			*f.present(e) = given
 		}
 	case TypeCurrency:
 		currency := cmp.Or(o.text(f.Name, required), "USD")

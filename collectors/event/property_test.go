@@ -65,9 +65,9 @@ func drawEvent(t *rapid.T) Event {
 		case f.Type == TypeScore:
 			*f.code(&e) = rapid.Uint8Range(1, DefaultScale).Draw(t, f.Name)
 		case f.count != nil:
-			*f.count(&e) = rapid.Uint64Max(f.Type.unit().most).Draw(t, f.Name)
-			if f.given != nil {
-				*f.given(&e) = true
+			*f.count(&e) = rapid.Uint64Max(f.Type.fixedPoint().max).Draw(t, f.Name)
+			if f.present != nil {
+				*f.present(&e) = true
 			}
 		}
 	}

@@ -5,23 +5,26 @@ import (
 	"time"
 )
 
-// New returns an event with what events of all kinds have. The id must be new, and stay the same when the event is
-// published again. The caller sets the fields of the kind, and publishes AppendJSON to Subject with MessageID as Nats-Msg-Id.
+// New returns an event with its CloudEvents attributes set. The id must be unique, and must be
+// reused if publishing is retried. The caller sets the data fields, and then publishes the output
+// of AppendJSON to Subject, with MessageID in the Nats-Msg-Id header.
 func New(kind Kind, source, id string, at time.Time) Event {
 	return Event{Kind: kind, Source: source, ID: id, Time: at.UnixNano(), HasTime: true}
 }
 
-// Subject returns where to publish the event: bot.events.<bot>.<channel>.<key>. The key must be the same for all events of a
-// person, such as a hash of the user id: where several exporters share the stream, it decides which one counts them.
+// Subject returns the NATS subject for the event, bot.events.<bot>.<channel>.<key>. The key must be
+// the same for all events of a user, for example a hash of the user ID. If the stream is
+// partitioned, the key determines which exporter counts the events.
 func (e *Event) Subject(key string) string {
 	return "bot.events." + Token(e.Bot) + "." + Token(e.Channel) + "." + Token(key)
 }
 
-// MessageID returns the value of the header Nats-Msg-Id, by which the server drops an event that is published again soon.
+// MessageID returns the value for the Nats-Msg-Id header, which JetStream uses to drop duplicates
+// within its deduplication window.
 func (e *Event) MessageID() string { return e.Source + " " + e.ID }
 
-// Token returns the token of a subject that stands for a bot, channel or key: a letter, digit, - or _ stands for itself,
-// and _ for every other character.
+// SubjectToken converts a bot, channel or key to a NATS subject token. It replaces every character
+// other than an ASCII letter, a digit, - and _ with an underscore.
 func Token(s string) string {
 	if s == "" {
 		return "_"

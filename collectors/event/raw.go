@@ -2,44 +2,45 @@ package event
 
 import "github.com/go-json-experiment/json/jsontext"
 
-// value is a JSON value of a known field as it stood in the message. Nothing has been checked yet but its syntax.
-type value struct {
-	s     string        // a string's content or a number's literal; empty for all others
-	kind  jsontext.Kind // 0 for an absent field
-	blank bool          // the string may hold white space or control characters
+// rawValue is the JSON value of a known field. Only its syntax has been checked.
+type rawValue struct {
+	s          string        // content of a string or literal of a number; otherwise empty
+	kind       jsontext.Kind // 0 for an absent field
+	maybeSpace bool          // the string may contain whitespace or control characters
 }
 
-// isNone reports whether v counts as absent.
-func (v value) isNone() bool { return v.kind == 0 || v.kind == 'n' }
+// isAbsent reports whether v is missing or null.
+func (v rawValue) isAbsent() bool { return v.kind == 0 || v.kind == 'n' }
 
-// isEmpty is isNone for a text: an empty one counts as absent, too.
-func (v value) isEmpty() bool { return v.isNone() || v.kind == '"' && v.s == "" }
+// isEmpty reports whether v is missing, null or the empty string.
+func (v rawValue) isEmpty() bool { return v.isAbsent() || v.kind == '"' && v.s == "" }
 
-// invalid is the kind of an attribute that cannot be read, such as a header that is not UTF-8: like one of the wrong
-// JSON type.
-const invalid jsontext.Kind = '['
+// invalidKind marks an attribute that cannot be decoded, such as a header that is not UTF-8. No
+// field accepts an array, so validation rejects the attribute like a value of the wrong JSON type.
+const invalidKind jsontext.Kind = '['
 
-// raw is a parsed message. The fast and the slow parser produce it and only validate evaluates it, so that a rule exists once
-// and the order of keys in the JSON cannot matter.
-type raw struct {
-	root   jsontext.Kind // kind of the whole payload
-	seen   uint64        // bit f: field f is there; other elements of values are left from earlier messages
-	values [len(fields)]value
+// rawMessage is a message that has been parsed but not validated. Both parsers produce it and only
+// validate interprets it, so each rule is implemented once and the order of JSON keys cannot affect
+// the result.
+type rawMessage struct {
+	root   jsontext.Kind // JSON kind of the top-level value
+	seen   uint64        // bit f is set if field f is present; other elements of values are stale
+	values [len(fields)]rawValue
 
-	unknown []unknownKey // keys that no field has
-	slow    bool         // slowParser read it, and kept none of them
+	unknown []unknownKey // keys that match no field
+	slow    bool         // set if slowParser was used, which does not record unknown keys
 }
 
 type unknownKey struct {
-	in  *names
+	in  *nameTable
 	key string
 }
 
-// One bit of raw.seen for each field.
+// This fails to compile if there are more fields than bits in rawMessage.seen.
 const _ = uint(64 - len(fields))
 
-// put reports false for a field that is already there.
-func (r *raw) put(f uint8, v value) bool {
+// put stores the value of field f. It returns false if the field is a duplicate.
+func (r *rawMessage) put(f uint8, v rawValue) bool {
 	if r.seen>>f&1 != 0 {
 		return false
 	}
@@ -48,15 +49,16 @@ func (r *raw) put(f uint8, v value) bool {
 	return true
 }
 
-func (r *raw) get(f uint8) value {
+func (r *rawMessage) get(f uint8) rawValue {
 	if r.seen>>f&1 == 0 {
-		return value{}
+		return rawValue{}
 	}
 	return r.values[f]
 }
 
-// inner gives the keys of the object in field f, or nil where nothing in it is of interest.
-func inner(f uint8) *names {
+// nestedNames returns the lookup table for the keys inside field f, or nil if f has no known nested
+// fields.
+func nestedNames(f uint8) *nameTable {
 	switch f {
 	case fData:
 		return dataNames

@@ -6,38 +6,42 @@ import (
 	"github.com/go-json-experiment/json"
 )
 
-// DeadLetter is the type under which the stream has what could not be made an event. Bridges say why in data.error, in words.
-// Receivers say it as a Reject, and how many events they refused for it.
+// DeadLetter is the CloudEvents type of messages that report input which could not be converted to
+// an event. A bridge describes the problem as text in data.error. A receiver also includes the
+// fields of a Reject and the number of events that it rejected.
 const DeadLetter = "bot.dead_letter"
 
 type deadLetter struct {
-	SpecVersion string      `json:"specversion"`
-	ID          string      `json:"id"`
-	Source      string      `json:"source"`
-	Type        string      `json:"type"`
-	Data        refusedData `json:"data"`
+	SpecVersion string         `json:"specversion"`
+	ID          string         `json:"id"`
+	Source      string         `json:"source"`
+	Type        string         `json:"type"`
+	Data        deadLetterData `json:"data"`
 }
 
-type refusedData struct {
-	Error  string `json:"error"` // for exporters that read no more
+type deadLetterData struct {
+	Error  string `json:"error"` // for older exporters, which read only this field
 	Reason string `json:"reason"`
 	Kind   string `json:"kind,omitzero"`
 	Field  string `json:"field,omitzero"`
 	Times  uint64 `json:"times"`
 }
 
-// maxRefused is how many events a dead letter may stand for: a wrong number would stay in the counters.
-const maxRefused = 1_000_000
+// maxRejectedEvents limits the number of events that one dead letter can report, because a bogus
+// count would stay in the counters forever.
+const maxRejectedEvents = 1_000_000
 
-// DeadLetter returns the message by which a receiver tells that it refused events for this reason.
+// DeadLetter returns the message that a receiver publishes to report the events that it rejected
+// with r.
 func (r *Reject) DeadLetter(source, id string) ([]byte, error) {
-	data := refusedData{Error: "refused by the receiver: " + r.Error(), Reason: r.Reason.String(), Kind: r.Kind.String(), Field: r.Field,
-		Times: min(r.Refused, maxRefused)}
+	data := deadLetterData{Error: "refused by the receiver: " + r.Error(), Reason: r.Reason.String(), Kind: r.Kind.String(), Field: r.Field,
+		Times: min(r.Refused, maxRejectedEvents)}
 	return json.Marshal(deadLetter{"1.0", id, source, DeadLetter, data})
 }
 
-// refusal returns why a receiver refused what a dead letter stands for, or nil for any other message.
-func refusal(payload []byte) *Reject {
+// parseDeadLetter returns the rejection that a receiver's dead letter reports, or nil if payload is
+// not a valid dead letter from a receiver.
+func parseDeadLetter(payload []byte) *Reject {
 	var letter deadLetter
 	if json.Unmarshal(payload, &letter) != nil || letter.Type != DeadLetter {
 		return nil
@@ -47,7 +51,7 @@ func refusal(payload []byte) *Reject {
 	if at := slices.Index(paths[:], d.Field); at >= 0 {
 		r.Field = paths[at]
 	}
-	if r.Reason == 0 || r.Kind.String() != d.Kind || r.Field != d.Field || d.Times == 0 || d.Times > maxRefused {
+	if r.Reason == 0 || r.Kind.String() != d.Kind || r.Field != d.Field || d.Times == 0 || d.Times > maxRejectedEvents {
 		return nil
 	}
 	return r

@@ -2,14 +2,14 @@ package event
 
 import "slices"
 
-// Reject is the error of Decode: why a message cannot be applied, and which field is to blame. It never holds a
-// value of the message, so that it can be logged.
+// Reject is the error that Decode returns. It records why a message was rejected and which field is
+// at fault. It never contains values from the message, so it is safe to log.
 type Reject struct {
 	Reason Reason
-	Kind   Kind   // that type names; None for the reasons before UnknownType
-	Field  string // path of the field, such as "data.bot"; empty where there is none
+	Kind   Kind   // the kind named by the type attribute; None for reasons up to UnknownType
+	Field  string // path of the field, such as "data.bot"; empty if no field is at fault
 
-	Refused uint64 // events that a receiver refused for this, where the message is a DeadLetter that tells of them; else 0
+	Refused uint64 // number of rejected events if the message is a receiver's DeadLetter; otherwise 0
 }
 
 func (r *Reject) Error() string {
@@ -19,22 +19,22 @@ func (r *Reject) Error() string {
 	return r.Reason.String() + ": " + r.Field
 }
 
-// Reason is why a message cannot be applied. The list is closed: it is a label.
+// Reason is the reason for rejecting a message. It is an enum because it is used as a metric label.
 type Reason uint8
 
-// Reasons for a reject, in the order in which they are checked.
+// Reject reasons, in the order in which they are checked.
 const (
-	TooLarge      Reason = iota + 1 // payload above the size limit
-	Malformed                       // not one strict JSON value: syntax, UTF-8, duplicate names, depth
+	TooLarge      Reason = iota + 1 // the payload exceeds the size limit
+	Malformed                       // not exactly one valid JSON value: bad syntax or UTF-8, duplicate keys, or too deep
 	NotCloudEvent                   // not an object, or specversion is not 1.0
-	UnknownType                     // type is none of the kinds
+	UnknownType                     // the type attribute names no known kind
 	MissingField                    // a required field is absent or empty
 	InvalidValue                    // wrong JSON type, length or value
 )
 
 var reasons = []string{"too_large", "malformed", "not_cloudevent", "unknown_type", "missing_field", "invalid_value"}
 
-func (r Reason) String() string { return name(reasons, uint8(r)) }
+func (r Reason) String() string { return enumName(reasons, uint8(r)) }
 
-// ReasonOf returns the Reason of a name, or 0.
+// ParseReason returns the Reason with the given name, or 0 if there is none.
 func ReasonOf(name string) Reason { return Reason(slices.Index(reasons, name) + 1) }

@@ -5,40 +5,42 @@ import (
 	"time"
 )
 
-// ParseTime reads an RFC 3339 date-time, as the attribute time holds it, as Unix nanoseconds. Digits behind the ninth
-// of a fraction are cut off; the leap second :60 is the first of the next minute; a time outside of what an int64 holds
-// (years 1677 to 2262) becomes the nearest that it does, which no clock will find plausible.
+// ParseTime parses an RFC 3339 timestamp and returns it in Unix nanoseconds. It truncates fractions
+// to nine digits, and reads the leap second :60 as the first second of the next minute. A time
+// outside the int64 range (years 1677 to 2262) is clamped to that range, so it still fails later
+// plausibility checks.
 //
-// time.Parse accepts more (a comma before the fraction, an hour of one digit) and less (t and z, leap seconds). With checks
-// for these around it, it takes 2.7 times as long, and decoding and folding as a whole run at 0.96 of the speed.
+// time.Parse is unsuitable because it accepts invalid forms (a decimal comma, a one-digit hour) and
+// rejects valid forms (lower-case t and z, leap seconds). Wrapped in checks for these cases, it
+// takes 2.7 times as long, which makes decoding and applying events 4% slower overall.
 func ParseTime(s string) (int64, bool) {
 	// 2006-01-02T15:04:05
 	if len(s) < 20 || s[4] != '-' || s[7] != '-' || s[10]|0x20 != 't' || s[13] != ':' || s[16] != ':' {
 		return 0, false
 	}
-	century, year, month, day := number(s[0:2]), number(s[2:4]), number(s[5:7]), number(s[8:10])
-	hour, minute, second := number(s[11:13]), number(s[14:16]), number(s[17:19])
+	century, year, month, day := parseTwoDigits(s[0:2]), parseTwoDigits(s[2:4]), parseTwoDigits(s[5:7]), parseTwoDigits(s[8:10])
+	hour, minute, second := parseTwoDigits(s[11:13]), parseTwoDigits(s[14:16]), parseTwoDigits(s[17:19])
 	if century < 0 || year < 0 || month < 1 || month > 12 || day < 1 ||
 		hour < 0 || hour > 23 || minute < 0 || minute > 59 || second < 0 || second > 60 {
 		return 0, false
 	}
 	midnight := time.Date(100*century+year, time.Month(month), day, 0, 0, 0, 0, time.UTC)
-	if midnight.Day() != day { // the month is not as long
+	if midnight.Day() != day { // the month has fewer days
 		return 0, false
 	}
-	nanos, rest, ok := fraction(s[19:])
+	nanos, rest, ok := parseFraction(s[19:])
 	if !ok {
 		return 0, false
 	}
-	offset, ok := zone(rest)
+	offset, ok := parseOffset(rest)
 	if !ok {
 		return 0, false
 	}
 	return saturate(midnight.Unix()+int64(hour*3600+minute*60+second-offset), nanos), true
 }
 
-// number reads two digits, or gives a negative number.
-func number(s string) int {
+// parseTwoDigits parses two decimal digits. It returns -1 if either byte is not a digit.
+func parseTwoDigits(s string) int {
 	a, b := s[0]-'0', s[1]-'0'
 	if a > 9 || b > 9 {
 		return -1
@@ -46,8 +48,8 @@ func number(s string) int {
 	return int(a)*10 + int(b)
 }
 
-// fraction reads the optional fraction of a second before the zone.
-func fraction(s string) (nanos int64, rest string, ok bool) {
+// parseFraction parses the optional fractional seconds at the start of s.
+func parseFraction(s string) (nanos int64, rest string, ok bool) {
 	if s == "" || s[0] != '.' {
 		return 0, s, true
 	}
@@ -59,15 +61,15 @@ func fraction(s string) (nanos int64, rest string, ok bool) {
 	return nanos, s[i:], i > 1
 }
 
-// zone reads the offset from UTC in seconds.
-func zone(s string) (seconds int, ok bool) {
+// parseOffset parses a UTC offset and returns it in seconds.
+func parseOffset(s string) (seconds int, ok bool) {
 	if len(s) == 1 {
 		return 0, s[0]|0x20 == 'z'
 	}
 	if len(s) != 6 || s[0] != '+' && s[0] != '-' || s[3] != ':' {
 		return 0, false
 	}
-	h, m := number(s[1:3]), number(s[4:6])
+	h, m := parseTwoDigits(s[1:3]), parseTwoDigits(s[4:6])
 	if h < 0 || h > 23 || m < 0 || m > 59 {
 		return 0, false
 	}
@@ -86,5 +88,5 @@ func saturate(seconds, nanos int64) int64 {
 	case seconds < math.MinInt64/e9-1 || seconds == math.MinInt64/e9-1 && nanos < e9+math.MinInt64%e9:
 		return math.MinInt64
 	}
-	return seconds*e9 + nanos // may pass through an overflow that nanos takes back
+	return seconds*e9 + nanos // the product may overflow, but adding nanos wraps it back into range
 }

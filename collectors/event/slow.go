@@ -8,44 +8,46 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 )
 
-// maxDepth is how deep objects and arrays may be nested, the outermost counted.
+// maxDepth is the maximum nesting depth of objects and arrays, including the top-level value.
 const maxDepth = 64
 
 var errSyntax = errors.New("event: malformed JSON")
 
-// slowParser parses any payload with the tokenizer of encoding/json/v2, which is strict on its own: invalid UTF-8,
-// lone surrogates, duplicate names at any depth. It has the last word on what is malformed.
+// slowParser parses arbitrary payloads with the encoding/json/v2 tokenizer, which rejects invalid
+// UTF-8, lone surrogates and duplicate keys at any depth. A payload is malformed if and only if
+// slowParser rejects it.
 type slowParser struct {
-	in   bytes.Buffer
-	text *jsontext.Decoder
-	r    *raw
-	own  []byte // contents of strings
+	in     bytes.Buffer
+	tokens *jsontext.Decoder
+	r      *rawMessage
+	arena  []byte // backing storage for the parsed strings
 }
 
-// parse reports false for a malformed payload. The strings of r are a copy of their own.
-func (p *slowParser) parse(payload []byte, scope *names, r *raw) bool {
-	// Not scratch space: an event may be kept as long as its payload, beyond the next call.
-	p.own = make([]byte, 0, len(payload))
+// parse parses payload into r and reports whether it is well-formed. The strings in r do not alias
+// the payload.
+func (p *slowParser) parse(payload []byte, scope *nameTable, r *rawMessage) bool {
+	// The arena cannot be reused, because callers may keep an event after the next call.
+	p.arena = make([]byte, 0, len(payload))
 	p.r = r
 	p.in = *bytes.NewBuffer(payload)
-	if p.text == nil {
-		p.text = new(jsontext.Decoder)
+	if p.tokens == nil {
+		p.tokens = new(jsontext.Decoder)
 	}
-	p.text.Reset(&p.in)
-	r.root = p.text.PeekKind()
+	p.tokens.Reset(&p.in)
+	r.root = p.tokens.PeekKind()
 	if err := p.value(fUnknown, scope); err != nil {
 		return false
 	}
-	_, err := p.text.ReadToken()
+	_, err := p.tokens.ReadToken()
 	return errors.Is(err, io.EOF)
 }
 
-// value reads the value of field f, whose object, if it is one, has the keys of scope.
-func (p *slowParser) value(f uint8, scope *names) error {
-	v := value{kind: p.text.PeekKind()}
+// value reads the value of field f. If the value is an object, its keys are looked up in scope.
+func (p *slowParser) value(f uint8, scope *nameTable) error {
+	v := rawValue{kind: p.tokens.PeekKind()}
 	switch v.kind {
 	case '{', '[':
-		if !p.keep(f, v) {
+		if !p.store(f, v) {
 			return errSyntax
 		}
 		if v.kind == '{' && scope != nil {
@@ -53,47 +55,47 @@ func (p *slowParser) value(f uint8, scope *names) error {
 		}
 		return p.skip()
 	}
-	b, err := p.text.ReadValue()
+	b, err := p.tokens.ReadValue()
 	if err != nil {
 		return err
 	}
 	switch v.kind {
 	case '"':
-		v.s, v.blank = p.unquote(b), true
+		v.s, v.maybeSpace = p.unquote(b), true
 	case '0':
 		v.s = p.copy(b)
 	}
-	if !p.keep(f, v) {
+	if !p.store(f, v) {
 		return errSyntax
 	}
 	return nil
 }
 
-func (p *slowParser) object(scope *names) error {
-	if _, err := p.text.ReadToken(); err != nil {
+func (p *slowParser) object(scope *nameTable) error {
+	if _, err := p.tokens.ReadToken(); err != nil {
 		return err
 	}
-	for p.text.PeekKind() != '}' {
-		b, err := p.text.ReadValue() // an error of PeekKind comes out here
+	for p.tokens.PeekKind() != '}' {
+		b, err := p.tokens.ReadValue() // also returns any error that PeekKind encountered
 		if err != nil {
 			return err
 		}
 		f := scope.find(p.unquote(b))
-		if err := p.value(f, inner(f)); err != nil {
+		if err := p.value(f, nestedNames(f)); err != nil {
 			return err
 		}
 	}
-	_, err := p.text.ReadToken()
+	_, err := p.tokens.ReadToken()
 	return err
 }
 
-// skip reads a value of no interest, for its syntax.
+// skip consumes an unneeded value, checking only its syntax and depth.
 func (p *slowParser) skip() error {
-	for depth := p.text.StackDepth(); ; {
-		if _, err := p.text.ReadToken(); err != nil {
+	for depth := p.tokens.StackDepth(); ; {
+		if _, err := p.tokens.ReadToken(); err != nil {
 			return err
 		}
-		switch d := p.text.StackDepth(); {
+		switch d := p.tokens.StackDepth(); {
 		case d > maxDepth:
 			return errSyntax
 		case d == depth:
@@ -102,17 +104,18 @@ func (p *slowParser) skip() error {
 	}
 }
 
-func (p *slowParser) keep(f uint8, v value) bool { return f == fUnknown || p.r.put(f, v) }
+func (p *slowParser) store(f uint8, v rawValue) bool { return f == fUnknown || p.r.put(f, v) }
 
-// unquote gives the content of a string. It never grows p.own: valid JSON is no shorter than what it stands for.
+// unquote returns the content of a JSON string. It never reallocates p.arena, because unescaping
+// cannot make a string longer.
 func (p *slowParser) unquote(b []byte) string {
-	from := len(p.own)
-	p.own, _ = jsontext.AppendUnquote(p.own, b)
-	return alias(p.own[from:])
+	from := len(p.arena)
+	p.arena, _ = jsontext.AppendUnquote(p.arena, b)
+	return alias(p.arena[from:])
 }
 
 func (p *slowParser) copy(b []byte) string {
-	from := len(p.own)
-	p.own = append(p.own, b...)
-	return alias(p.own[from:])
+	from := len(p.arena)
+	p.arena = append(p.arena, b...)
+	return alias(p.arena[from:])
 }

@@ -6,52 +6,53 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 )
 
-// step is a field to check in an event of one kind, with what has to be known of one that is absent: most are, and their
-// places in the table of fields are not looked at.
+// step is one field to validate for a given event kind. It caches everything needed to handle an
+// absent field, so that this common case does not have to read the fields table.
 type step struct {
-	field    uint8
-	at       uint8         // where raw has the value: with the first field of that name
-	want     jsontext.Kind // of the value; true stands for both booleans
-	required bool
-	preset   bool // absent, it has a value all the same
+	field      uint8
+	slot       uint8         // index into rawMessage.values; fields with the same name share the first field's slot
+	want       jsontext.Kind // expected JSON kind; 't' stands for both true and false
+	required   bool
+	hasDefault bool // the field gets a default value if it is absent
 }
 
-func stepOf(i uint8, k Kind) step {
+func newStep(i uint8, k Kind) step {
 	f := &fields[i]
-	s := step{i, i, f.Type.kind(), f.Required(k), f.Default != 0 || f.Type == TypeCurrency || f.Type == TypeScale}
+	s := step{i, i, f.Type.jsonKind(), f.Required(k), f.Default != 0 || f.Type == TypeCurrency || f.Type == TypeScale}
 	if f.In == "data" {
-		s.at = dataNames.find(f.Name)
+		s.slot = dataNames.find(f.Name)
 	}
 	return s
 }
 
-func stepsIn(in string, k Kind) (plan []step) {
+func newPlan(in string, k Kind) (plan []step) {
 	for i := range fields {
 		if f := &fields[i]; f.In == in && f.On(k) {
-			plan = append(plan, stepOf(uint8(i), k))
+			plan = append(plan, newStep(uint8(i), k))
 		}
 	}
 	return plan
 }
 
-// Each plan holds fields in the order in which they are checked: those of data by kind, and those of an agent, which are
-// the same for all kinds that have one. The attributes stand around the check of the kind.
+// A plan lists fields in validation order. The attributes are validated partly before and partly
+// after the kind. Each kind has its own plan for data, and all kinds share the plan for data.agent.
 var (
-	beforeKind = []step{stepOf(fID, None), stepOf(fSource, None), stepOf(fType, None)}
-	afterKind  = []step{stepOf(fTime, None), stepOf(fDataBase64, None), stepOf(fData, None)}
+	beforeKind = []step{newStep(fID, None), newStep(fSource, None), newStep(fType, None)}
+	afterKind  = []step{newStep(fTime, None), newStep(fDataBase64, None), newStep(fData, None)}
 	plans      = func() (plans [numKinds][]step) {
 		for _, k := range Kinds() {
-			plans[k] = stepsIn("data", k)
+			plans[k] = newPlan("data", k)
 		}
 		return plans
 	}()
-	agentPlan = stepsIn("data.agent", AgentTriggered)
+	agentPlan = newPlan("data.agent", AgentTriggered)
 
 	fLabel = dataNames.find("label")
 	fScore = dataNames.find("score")
 )
 
-// paths saves a reject the allocation of Field.Path: a producer that sends one bad event sends many.
+// paths caches Field.Path to save an allocation per rejection, because a producer that sends one
+// invalid event usually sends many.
 var paths = func() (paths [len(fields)]string) {
 	for i := range fields {
 		paths[i] = fields[i].Path()
@@ -59,15 +60,16 @@ var paths = func() (paths [len(fields)]string) {
 	return paths
 }()
 
-// validate fills e from a well-formed message, or returns the first reason against it in the order of the contract.
-func (r *raw) validate(prefix string, e *Event) *Reject {
+// validate fills e from a well-formed message, or returns the first failed check in the order given
+// in the package comment.
+func (r *rawMessage) validate(prefix string, e *Event) *Reject {
 	if r.root != '{' {
 		return &Reject{Reason: NotCloudEvent}
 	}
 	if v := r.get(fSpecVersion); v.kind != '"' || v.s != "1.0" {
 		return reject(NotCloudEvent, fSpecVersion)
 	}
-	e.Kind = r.named(prefix)
+	e.Kind = r.eventKind(prefix)
 	rej := r.fill(e)
 	if rej != nil {
 		rej.Kind = e.Kind
@@ -75,8 +77,9 @@ func (r *raw) validate(prefix string, e *Event) *Reject {
 	return rej
 }
 
-// named is the kind that type names, whatever else is wrong with the message.
-func (r *raw) named(prefix string) Kind {
+// eventKind returns the kind that the type attribute names, or None. It works even if the rest of
+// the message is invalid.
+func (r *rawMessage) eventKind(prefix string) Kind {
 	v := r.get(fType)
 	name, ok := strings.CutPrefix(v.s, prefix)
 	if !ok || v.kind != '"' {
@@ -85,18 +88,19 @@ func (r *raw) named(prefix string) Kind {
 	return Kind(kindNames.find(name))
 }
 
-// fill fills e, whose kind is known.
-func (r *raw) fill(e *Event) *Reject {
-	if rej := r.takeAll(beforeKind, e); rej != nil {
+// fill validates the attributes and data fields and stores them in e. The caller must have set
+// e.Kind.
+func (r *rawMessage) fill(e *Event) *Reject {
+	if rej := r.applyPlan(beforeKind, e); rej != nil {
 		return rej
 	}
 	if e.Kind == None {
 		return reject(UnknownType, fType)
 	}
-	if rej := r.takeAll(afterKind, e); rej != nil {
+	if rej := r.applyPlan(afterKind, e); rej != nil {
 		return rej
 	}
-	if rej := r.takeAll(plans[e.Kind], e); rej != nil {
+	if rej := r.applyPlan(plans[e.Kind], e); rej != nil {
 		return rej
 	}
 	switch {
@@ -108,18 +112,18 @@ func (r *raw) fill(e *Event) *Reject {
 	return nil
 }
 
-func (r *raw) takeAll(plan []step, e *Event) *Reject {
+func (r *rawMessage) applyPlan(plan []step, e *Event) *Reject {
 	for i := range plan {
 		s := &plan[i]
-		v := r.get(s.at)
+		v := r.get(s.slot)
 		var rej *Reject
 		switch {
-		case !v.isNone() && (s.want != '"' || !v.isEmpty()):
-			rej = r.take(s, v, e)
+		case !v.isAbsent() && (s.want != '"' || !v.isEmpty()):
+			rej = r.applyField(s, v, e)
 		case s.required:
 			rej = reject(MissingField, s.field)
-		case s.preset:
-			fields[s.field].preset(e)
+		case s.hasDefault:
+			fields[s.field].setDefault(e)
 		}
 		if rej != nil {
 			return rej
@@ -128,8 +132,8 @@ func (r *raw) takeAll(plan []step, e *Event) *Reject {
 	return nil
 }
 
-// preset gives an absent field the value that it has all the same.
-func (f *Field) preset(e *Event) {
+// setDefault stores the default value of f in e.
+func (f *Field) setDefault(e *Event) {
 	switch f.Type {
 	case TypeCurrency:
 		*f.text(e) = DefaultCurrency
@@ -140,8 +144,8 @@ func (f *Field) preset(e *Event) {
 	}
 }
 
-// take checks the value of a field that is there, and puts it into e.
-func (r *raw) take(s *step, v value, e *Event) *Reject {
+// applyField validates the value of a field that is present, and stores it in e.
+func (r *rawMessage) applyField(s *step, v rawValue, e *Event) *Reject {
 	id := s.field
 	f := &fields[id]
 	if v.kind != s.want && !(s.want == 't' && v.kind == 'f') {
@@ -151,7 +155,7 @@ func (r *raw) take(s *step, v value, e *Event) *Reject {
 	switch f.Type {
 	case TypeName, TypeText:
 		ok = len(v.s) <= MaxName || f.Type == TypeText
-		if v.blank {
+		if v.maybeSpace {
 			if v.s = Normal(v.s); v.s == "" && s.required && ok {
 				return reject(MissingField, id)
 			}
@@ -160,26 +164,26 @@ func (r *raw) take(s *step, v value, e *Event) *Reject {
 	case TypeBool:
 		*f.flag(e) = v.kind == 't'
 	case TypeChoice:
-		*f.code(e), ok = choose(f.Values, v.s)
+		*f.code(e), ok = enumIndex(f.Values, v.s)
 	case TypeScore, TypeScale:
 		var n uint64
 		var exact bool
-		n, exact, ok = scaled(v.s, 0, MaxScale)
-		*f.code(e), ok = uint8(n), ok && exact && n >= f.Type.least()
+		n, exact, ok = parseFixedPoint(v.s, 0, MaxScale)
+		*f.code(e), ok = uint8(n), ok && exact && n >= f.Type.minValue()
 	case TypeTime:
 		e.Time, ok = ParseTime(v.s)
 		e.HasTime = ok
 	case TypeObject:
 		if id == fAgent {
-			return r.takeAll(agentPlan, e)
+			return r.applyPlan(agentPlan, e)
 		}
 	case TypeTokens, TypeSeconds, TypeCost, TypeGrade:
 		var exact bool
-		unit := f.Type.unit()
-		*f.count(e), exact, ok = scaled(v.s, unit.places, unit.most)
+		unit := f.Type.fixedPoint()
+		*f.count(e), exact, ok = parseFixedPoint(v.s, unit.places, unit.max)
 		ok = ok && (exact || unit.places > 0)
-		if f.given != nil {
-			*f.given(e) = true
+		if f.present != nil {
+			*f.present(e) = true
 		}
 	case TypeCurrency:
 		*f.text(e), ok = v.s, isCurrency(v.s)
@@ -190,8 +194,9 @@ func (r *raw) take(s *step, v value, e *Event) *Reject {
 	return nil
 }
 
-// kind is the JSON kind of values of the type; true stands for both booleans.
-func (t Type) kind() jsontext.Kind {
+// jsonKind returns the JSON kind that values of type t must have. The kind 't' stands for both true
+// and false.
+func (t Type) jsonKind() jsontext.Kind {
 	switch t {
 	case TypeBool:
 		return 't'
@@ -203,26 +208,27 @@ func (t Type) kind() jsontext.Kind {
 	return '"'
 }
 
-// unit is what a count of the type counts: 10^-places of what stands in the message, and how many at most.
-type unit struct {
+// fixedPoint describes how a numeric type is stored: as an integer in units of 10^-places, no
+// larger than max.
+type fixedPoint struct {
 	places int
-	most   uint64
+	max    uint64
 }
 
-func (t Type) unit() unit {
+func (t Type) fixedPoint() fixedPoint {
 	switch t {
 	case TypeSeconds:
-		return unit{9, MaxSeconds * 1e9}
+		return fixedPoint{9, MaxSeconds * 1e9}
 	case TypeCost:
-		return unit{9, MaxCost * 1e9}
+		return fixedPoint{9, MaxCost * 1e9}
 	case TypeGrade:
-		return unit{9, 1e9}
+		return fixedPoint{9, 1e9}
 	}
-	return unit{0, MaxTokens}
+	return fixedPoint{0, MaxTokens}
 }
 
-// least is the least score, or number of scores.
-func (t Type) least() uint64 {
+// minValue returns the smallest valid value of a TypeScore or TypeScale field.
+func (t Type) minValue() uint64 {
 	if t == TypeScale {
 		return 2
 	}
@@ -238,7 +244,7 @@ func isCurrency(s string) bool {
 	return len(s) == 3
 }
 
-func choose(values []string, s string) (uint8, bool) {
+func enumIndex(values []string, s string) (uint8, bool) {
 	for i, v := range values {
 		if v == s {
 			return uint8(i + 1), true

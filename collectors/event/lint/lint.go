@@ -1,5 +1,8 @@
-// Package lint says in words why package event rejects a message, and what looks like a mistake in one that it
-// accepts. It is for those who wire a bot: it shows values of the message, which logs and metrics must never do.
+// Package lint explains why package event rejects a message, and points out likely mistakes in
+// messages that it accepts. It helps developers who are integrating a bot.
+//
+// Findings quote values from the message, which may be personal data, so they must never be written
+// to logs or metrics.
 package lint
 
 import (
@@ -20,12 +23,12 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event/spelling"
 )
 
-// Finding is one thing to say about a message.
+// Finding is an error or a hint about a message.
 type Finding struct {
-	Reason  event.Reason // why the message is rejected; 0 for a hint about one that is accepted
-	Field   string       // path of the field, such as data.bot; empty where there is none
-	Text    string       // a sentence without its full stop
-	Refused uint64       // events of which the message tells, as event.Reject has it
+	Reason  event.Reason // why the message is rejected; 0 for a hint
+	Field   string       // path of the field, such as data.bot; empty if no field is at fault
+	Text    string       // a sentence without the final period
+	Refused uint64       // for a dead letter, the number of rejected events that it reports
 }
 
 func (f Finding) String() string {
@@ -39,69 +42,70 @@ func (f Finding) String() string {
 	return kind + ": " + f.Field + " " + f.Text
 }
 
-// Linter explains messages one after another. It is not safe for concurrent use.
+// Linter checks a sequence of messages. It is not safe for concurrent use.
 type Linter struct {
-	cfg     event.Config
-	decoder *event.Decoder
-	seen    map[string]first // by source and id
-	read    map[string]bool  // keys of messages of which all are read; each is parsed into a tree once
-	shape   []byte
+	cfg         event.Config
+	decoder     *event.Decoder
+	seen        map[string]firstSeen // keyed by event source and ID
+	cleanShapes map[string]bool      // message shapes known to need no hints about ignored fields, cached to avoid reparsing
+	shape       []byte
 }
 
-// first is what is kept of the first event with an id.
-type first struct {
-	where string
-	kind  event.Kind
-	time  int64
+// firstSeen describes the first event that had a given source and ID.
+type firstSeen struct {
+	location string
+	kind     event.Kind
+	time     int64
 }
 
-// maxSeen bounds the memory for ids.
+// maxSeen limits the number of event IDs that a Linter remembers.
 const maxSeen = 1_000_000
 
-// New returns an Linter for a configuration.
+// New returns a Linter that decodes messages with cfg.
 func New(cfg event.Config) *Linter {
-	return &Linter{cfg: cfg, decoder: event.NewDecoder(cfg), seen: map[string]first{}, read: map[string]bool{}}
+	return &Linter{cfg: cfg, decoder: event.NewDecoder(cfg), seen: map[string]firstSeen{}, cleanShapes: map[string]bool{}}
 }
 
-// Message returns what there is to say about a message: why it is rejected, or hints. where names the message in
-// hints about later ones. The header is a nats.Header or nil. The event is valid when no finding has a reason.
-func (x *Linter) Message(where string, header map[string][]string, payload []byte) (event.Event, []Finding) {
+// Message decodes a message and returns the event and any findings. The event is valid if no
+// finding has a Reason. The location identifies this message in hints about later duplicates. The
+// header is a nats.Header or nil.
+func (x *Linter) Message(location string, header map[string][]string, payload []byte) (event.Event, []Finding) {
 	var e event.Event
 	var reject *event.Reject
 	if errors.As(x.decoder.Decode(header, payload, &e), &reject) {
 		if reject.Refused > 0 {
-			return e, []Finding{refused(reject)}
+			return e, []Finding{deadLetterFinding(reject)}
 		}
-		m := read(header, payload)
-		if list := m.list(); list != "" {
+		m := parseMessage(header, payload)
+		if list := m.eventListKey(); list != "" {
 			return e, []Finding{{Reason: reject.Reason, Text: fmt.Sprintf("this object has events in its list %q; give the list alone, or one "+
 				"event in each message", list)}}
 		}
-		findings := []Finding{{Reason: reject.Reason, Field: reject.Field, Text: x.why(reject, m, payload)}}
-		return e, append(findings, m.unread(reject.Kind)...)
+		findings := []Finding{{Reason: reject.Reason, Field: reject.Field, Text: x.explain(reject, m, payload)}}
+		return e, append(findings, m.ignoredFields(reject.Kind)...)
 	}
 	if e.IsTick() {
 		return e, nil
 	}
-	hints := append(x.unread(e.Kind, header, payload), doubts(&e)...)
-	before, ok := x.seen[e.MessageID()]
+	hints := append(x.ignoredFields(e.Kind, header, payload), suspiciousValues(&e)...)
+	previous, ok := x.seen[e.MessageID()]
 	switch {
 	case !ok && len(x.seen) < maxSeen:
-		x.seen[e.MessageID()] = first{where, e.Kind, e.Time}
-	case ok && (before.kind != e.Kind || before.time != e.Time):
+		x.seen[e.MessageID()] = firstSeen{location, e.Kind, e.Time}
+	case ok && (previous.kind != e.Kind || previous.time != e.Time):
 		hints = append(hints, Finding{Field: "id", Text: fmt.Sprintf("and source are those of %s, which has another type or time: only one of "+
-			"them is counted; give each event an id of its own", before.where)})
+			"them is counted; give each event an id of its own", previous.location)})
 	case ok:
 		hints = append(hints, Finding{Field: "id", Text: fmt.Sprintf("and source are those of %s: it is the same event and is counted once",
-			before.where)})
+			previous.location)})
 	}
 	return e, hints
 }
 
-// maxShapes bounds the memory for keys of messages.
+// maxShapes limits the size of Linter.cleanShapes.
 const maxShapes = 10_000
 
-// Sentence returns all that is found in a message, in a line.
+// Summary returns all findings for a message on a single line.
 func (x *Linter) Sentence(header map[string][]string, payload []byte) string {
 	_, findings := x.Message("", header, payload)
 	texts := make([]string, len(findings))
@@ -111,63 +115,67 @@ func (x *Linter) Sentence(header map[string][]string, payload []byte) string {
 	return strings.Join(texts, "; ")
 }
 
-// unread finds fields of a valid message that nobody reads and that look as if somebody should.
-func (x *Linter) unread(k event.Kind, header map[string][]string, payload []byte) []Finding {
+// ignoredFields returns hints about fields of a valid message that the decoder ignores but that
+// were probably meant to be read.
+func (x *Linter) ignoredFields(k event.Kind, header map[string][]string, payload []byte) []Finding {
 	x.shape = x.decoder.Shape(append(x.shape[:0], byte(k)))
-	if len(header) == 0 && x.read[string(x.shape)] {
+	if len(header) == 0 && x.cleanShapes[string(x.shape)] {
 		return nil
 	}
-	hints := read(header, payload).unread(k)
-	if len(header) == 0 && x.shape != nil && hints == nil && len(x.read) < maxShapes {
-		x.read[string(x.shape)] = true
+	hints := parseMessage(header, payload).ignoredFields(k)
+	if len(header) == 0 && x.shape != nil && hints == nil && len(x.cleanShapes) < maxShapes {
+		x.cleanShapes[string(x.shape)] = true
 	}
 	return hints
 }
 
-// longCall is more than a call takes, and less than most take when they are measured in milliseconds.
-const longCall = 10 * time.Minute
+// maxPlausibleDuration is longer than any realistic call, but shorter than most durations that were
+// sent in milliseconds by mistake.
+const maxPlausibleDuration = 10 * time.Minute
 
-// noError are texts with which bots say that a call succeeded.
-var noError = []string{"none", "null", "nil", "undefined", "ok", "success", "false", "0"}
+// successWords are values that bots mistakenly put in data.error to indicate success.
+var successWords = []string{"none", "null", "nil", "undefined", "ok", "success", "false", "0"}
 
-// noID are texts that programs write where they have no value.
-var noID = []string{"undefined", "null", "none", "nil", "<nil>", "nan", "[object object]", "(null)"}
+// placeholderIDs are strings that programs produce when they format a missing value.
+var placeholderIDs = []string{"undefined", "null", "none", "nil", "<nil>", "nan", "[object object]", "(null)"}
 
-// ids returns what tells assistants, chats, people and messages apart.
-func ids(e *event.Event) iter.Seq2[string, string] {
+// idFields yields the path and value of each field that identifies a bot, channel, chat, user or
+// message.
+func idFields(e *event.Event) iter.Seq2[string, string] {
 	return func(yield func(field, value string) bool) {
 		_ = yield("data.bot", e.Bot) && yield("data.channel", e.Channel) && yield("data.chat", e.Chat) && yield("data.user", e.User) &&
 			yield("data.message", e.Message)
 	}
 }
 
-// doubts are valid values that hardly say what the bot means.
-func doubts(e *event.Event) (found []Finding) {
-	doubt := func(field, format string, args ...any) {
+// suspiciousValues returns hints about values that are valid but probably not what the sender
+// intended.
+func suspiciousValues(e *event.Event) (found []Finding) {
+	hint := func(field, format string, args ...any) {
 		found = append(found, Finding{Field: field, Text: fmt.Sprintf(format, args...)})
 	}
-	for field, value := range ids(e) {
-		if says := strings.ToLower(value); slices.Contains(noID, says) || strings.Contains(value, "{{") || strings.HasPrefix(value, "${") {
-			doubt(field, "is %q: the sender had nothing to put there, and all such events count as one", value)
+	for field, value := range idFields(e) {
+		if lower := strings.ToLower(value); slices.Contains(placeholderIDs, lower) || strings.Contains(value, "{{") || strings.HasPrefix(value, "${") {
+			hint(field, "is %q: the sender had nothing to put there, and all such events count as one", value)
 		}
 	}
-	if took := time.Duration(e.Duration); e.HasDuration && took > longCall {
-		doubt("data.duration", "is in seconds: this call took %s; are these milliseconds?", took.Round(time.Second))
+	if took := time.Duration(e.Duration); e.HasDuration && took > maxPlausibleDuration {
+		hint("data.duration", "is in seconds: this call took %s; are these milliseconds?", took.Round(time.Second))
 	}
 	if e.HasDuration && e.HasFirstChunk && e.FirstChunk > e.Duration {
-		doubt("data.time_to_first_chunk", "is longer than data.duration; both are in seconds, from the start of the call")
+		hint("data.time_to_first_chunk", "is longer than data.duration; both are in seconds, from the start of the call")
 	}
-	if slices.Contains(noError, strings.ToLower(e.Error)) {
-		doubt("data.error", "is %q, so the call counts as failed; leave it out when the call succeeded", e.Error)
+	if slices.Contains(successWords, strings.ToLower(e.Error)) {
+		hint("data.error", "is %q, so the call counts as failed; leave it out when the call succeeded", e.Error)
 	}
 	if cached := e.Tokens.CacheRead + e.Tokens.CacheWrite; cached > e.Tokens.Input {
-		doubt("data.input_tokens", "is less than the tokens read from and written to the cache, which are a part of it; add them up")
+		hint("data.input_tokens", "is less than the tokens read from and written to the cache, which are a part of it; add them up")
 	}
 	if e.Tokens.Reasoning > e.Tokens.Output {
-		doubt("data.output_tokens", "is less than data.reasoning_tokens, which are a part of it; add them up")
+		hint("data.output_tokens", "is less than data.reasoning_tokens, which are a part of it; add them up")
 	}
 	if e.Env != "test" && strings.HasPrefix(strings.ToLower(e.Env), "test") {
-		doubt("data.env", "is %q, and the event counts; only test, in lower case, is left out", e.Env)
+		hint("data.env", "is %q, and the event counts; only test, in lower case, is left out", e.Env)
 	}
 	return found
 }
@@ -179,8 +187,8 @@ func (x *Linter) prefix() string {
 	return x.cfg.TypePrefix
 }
 
-// why says what was met, and what is allowed.
-func (x *Linter) why(r *event.Reject, m message, payload []byte) string {
+// explain describes the value that caused a rejection, and the values that are allowed.
+func (x *Linter) explain(r *event.Reject, m message, payload []byte) string {
 	switch r.Reason {
 	case event.TooLarge:
 		limit := x.cfg.MaxSize
@@ -189,30 +197,31 @@ func (x *Linter) why(r *event.Reject, m message, payload []byte) string {
 		}
 		return fmt.Sprintf("the payload has %d bytes; at most %d are accepted (events.max_bytes)", len(payload), limit)
 	case event.Malformed:
-		return where(payload)
+		return explainMalformed(payload)
 	case event.UnknownType:
-		return x.unknownType(m)
+		return x.explainUnknownType(m)
 	case event.NotCloudEvent:
 		if r.Field == "" {
 			if jsontext.Value(payload).Kind() == '{' {
 				return "the content type says that the message is a batch; send one CloudEvent in each message"
 			}
-			return fmt.Sprintf("the message is not a JSON object but %s; send one CloudEvent in each message", kindOf(payload))
+			return fmt.Sprintf("the message is not a JSON object but %s; send one CloudEvent in each message", describeJSONKind(payload))
 		}
 	}
-	f := fieldOf(r.Kind, r.Field)
+	f := lookupField(r.Kind, r.Field)
 	if f.Path() == "data.label" && r.Reason == event.MissingField {
 		return "and data.score are absent; one of them is required"
 	}
-	if _, packed := m.value("data_base64").(string); packed && f.Path() == "data" && r.Reason == event.MissingField {
-		return "is absent, and data_base64 is not read, as datacontenttype is " + m.shown("datacontenttype") + "; that must be " +
-			Allowed(fieldOf(event.None, "datacontenttype"))
+	if _, encoded := m.value("data_base64").(string); encoded && f.Path() == "data" && r.Reason == event.MissingField {
+		return "is absent, and data_base64 is not read, as datacontenttype is " + m.formatValue("datacontenttype") + "; that must be " +
+			AllowedValues(lookupField(event.None, "datacontenttype"))
 	}
-	return "is " + m.shown(r.Field) + "; it must be " + Allowed(f)
+	return "is " + m.formatValue(r.Field) + "; it must be " + AllowedValues(f)
 }
 
-// refused says what a receiver tells of events that it did not store. Their values stand in its answers alone.
-func refused(r *event.Reject) Finding {
+// deadLetterFinding describes the rejected events that a receiver's dead letter reports. It cannot
+// quote their values, because those appear only in the receiver's HTTP responses.
+func deadLetterFinding(r *event.Reject) Finding {
 	f := Finding{Reason: r.Reason, Field: r.Field, Refused: r.Refused}
 	events := fmt.Sprintf("%d events", r.Refused)
 	if r.Kind != event.None {
@@ -221,8 +230,8 @@ func refused(r *event.Reject) Finding {
 	f.Text = "a receiver refused " + events
 	if r.Field != "" {
 		f.Text = "is wrong in " + events + " that a receiver refused"
-		if field := fieldOf(r.Kind, r.Field); field.Type != event.TypeKind {
-			f.Text += "; it must be " + Allowed(field)
+		if field := lookupField(r.Kind, r.Field); field.Type != event.TypeKind {
+			f.Text += "; it must be " + AllowedValues(field)
 		}
 	}
 	if r.Field == "id" {
@@ -232,25 +241,26 @@ func refused(r *event.Reject) Finding {
 	return f
 }
 
-func (x *Linter) unknownType(m message) string {
+func (x *Linter) explainUnknownType(m message) string {
 	var all []string
 	for _, k := range event.Kinds() {
 		all = append(all, x.prefix()+k.String())
 	}
-	met, _ := m.value("type").(string)
-	if why, ok := m.value("data.error").(string); ok && met == event.DeadLetter {
+	got, _ := m.value("type").(string)
+	if why, ok := m.value("data.error").(string); ok && got == event.DeadLetter {
 		return "is that of a message that a bridge could not translate: " + why
 	}
 	for _, name := range all {
-		if spelling.Similar(met, name) || met == strings.TrimPrefix(name, x.prefix()) {
-			return fmt.Sprintf("is %s; did you mean %s?", m.shown("type"), name)
+		if spelling.Similar(got, name) || got == strings.TrimPrefix(name, x.prefix()) {
+			return fmt.Sprintf("is %s; did you mean %s?", m.formatValue("type"), name)
 		}
 	}
-	return fmt.Sprintf("is %s; it must be one of %s", m.shown("type"), strings.Join(all, ", "))
+	return fmt.Sprintf("is %s; it must be one of %s", m.formatValue("type"), strings.Join(all, ", "))
 }
 
-// where says at which line and column a payload is malformed.
-func where(payload []byte) string {
+// explainMalformed describes why payload is malformed. For a syntax error, it includes the line and
+// column.
+func explainMalformed(payload []byte) string {
 	values := jsontext.NewDecoder(bytes.NewReader(payload))
 	if _, err := values.ReadValue(); err == nil {
 		if _, err := values.ReadValue(); err == nil {
@@ -259,13 +269,14 @@ func where(payload []byte) string {
 	}
 	var v jsontext.Value
 	if err := json.Unmarshal(payload, &v); err != nil {
-		return invalid(payload, err)
+		return explainSyntaxError(payload, err)
 	}
 	return "the payload is nested too deeply"
 }
 
-// Broken says where a text of several values, in lines or an array, is no valid JSON, and how many values are before that. It returns
-// no text where all of it is.
+// FindSyntaxError checks text that holds several JSON values, either one per line or in an array.
+// It returns the number of values before the first syntax error and a description of that error.
+// The description is empty if the text is valid.
 func Broken(text []byte) (before int, why string) {
 	for d := jsontext.NewDecoder(bytes.NewReader(text)); ; {
 		var err error
@@ -281,12 +292,12 @@ func Broken(text []byte) (before int, why string) {
 		case errors.Is(err, io.EOF) && d.StackDepth() == 0:
 			return before, ""
 		case err != nil:
-			return before, invalid(text, err)
+			return before, explainSyntaxError(text, err)
 		}
 	}
 }
 
-func invalid(payload []byte, err error) string {
+func explainSyntaxError(payload []byte, err error) string {
 	at := len(payload)
 	if syntax := (*jsontext.SyntacticError)(nil); errors.As(err, &syntax) {
 		at = min(int(syntax.ByteOffset), at)
@@ -301,7 +312,7 @@ func invalid(payload []byte, err error) string {
 	return fmt.Sprintf("the payload is not valid JSON at line %d, column %d: %s", line, column, strings.TrimPrefix(err.Error(), "jsontext: "))
 }
 
-func kindOf(payload []byte) string {
+func describeJSONKind(payload []byte) string {
 	switch jsontext.Value(payload).Kind() {
 	case '[':
 		return "an array"
@@ -315,8 +326,9 @@ func kindOf(payload []byte) string {
 	return "null"
 }
 
-// fieldOf returns the field at a path, which may be another one for another kind.
-func fieldOf(k event.Kind, path string) event.Field {
+// lookupField returns the field with the given path. It needs the kind because a path can refer to
+// different fields in different kinds.
+func lookupField(k event.Kind, path string) event.Field {
 	all := event.Fields()
 	i := slices.IndexFunc(all, func(f event.Field) bool { return f.Path() == path && (f.On(k) || k == event.None) })
 	if i < 0 {
@@ -325,8 +337,8 @@ func fieldOf(k event.Kind, path string) event.Field {
 	return all[i]
 }
 
-// Allowed names the values of a field.
-func Allowed(f event.Field) string {
+// AllowedValues describes the valid values of f for use in error messages.
+func AllowedValues(f event.Field) string {
 	switch f.Type {
 	case event.TypeName:
 		return fmt.Sprintf("a string of 1 to %d bytes, not blank", event.MaxName)

@@ -16,11 +16,11 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event/spelling"
 )
 
-// message is a message as a tree of JSON, with the headers of a binary one as attributes. It is empty where it cannot be
-// read.
+// message is a message parsed into a generic JSON tree. In binary mode, the ce- headers appear as
+// top-level attributes. The tree is empty if the message cannot be parsed.
 type message struct{ root map[string]any }
 
-func read(header map[string][]string, payload []byte) message {
+func parseMessage(header map[string][]string, payload []byte) message {
 	var v any
 	if json.Unmarshal(payload, &v, numbersAsWritten, jsontext.AllowDuplicateNames(true)) != nil {
 		v = nil
@@ -45,7 +45,8 @@ func read(header map[string][]string, payload []byte) message {
 	return message{root}
 }
 
-// numbersAsWritten keeps the text of a number: as a float64, 1e400 cannot be read, and one just above a limit looks allowed.
+// numbersAsWritten preserves number literals. Converting to float64 would fail for 1e400, and would
+// make a number slightly above a limit look valid.
 var numbersAsWritten = json.WithUnmarshalers(json.UnmarshalFromFunc(func(d *jsontext.Decoder, v *any) error {
 	if d.PeekKind() != '0' {
 		return errors.ErrUnsupported
@@ -55,7 +56,7 @@ var numbersAsWritten = json.WithUnmarshalers(json.UnmarshalFromFunc(func(d *json
 	return err
 }))
 
-// absent stands for a field that is not there.
+// absent is the value of a missing field.
 type absent struct{}
 
 // value returns the value at a path such as data.agent.id.
@@ -73,8 +74,9 @@ func (m message) value(path string) any {
 	return v
 }
 
-// list returns the name of a list of events, which many programs write into an object.
-func (m message) list() string {
+// eventListKey returns the top-level key that holds an array of events, or "" if there is none.
+// Many programs wrap a batch this way.
+func (m message) eventListKey() string {
 	for name, v := range m.root {
 		if items, ok := v.([]any); ok && len(items) > 0 {
 			if first, ok := items[0].(map[string]any); ok && first["specversion"] != nil {
@@ -85,10 +87,10 @@ func (m message) list() string {
 	return ""
 }
 
-const maxShown = 60 // bytes of a value
+const maxValueBytes = 60 // longer values are truncated in findings
 
-// shown writes the value at a path for a person.
-func (m message) shown(path string) string {
+// formatValue formats the value at path for display, shortening it if necessary.
+func (m message) formatValue(path string) string {
 	v := m.value(path)
 	if _, ok := v.(absent); ok {
 		return "absent"
@@ -100,8 +102,8 @@ func (m message) shown(path string) string {
 	text := string(b)
 	if s, ok := v.(string); ok && len(s) > event.MaxName {
 		text = fmt.Sprintf("a string of %d bytes", len(s))
-	} else if len(text) > maxShown {
-		cut := maxShown
+	} else if len(text) > maxValueBytes {
+		cut := maxValueBytes
 		for !utf8.RuneStart(text[cut]) {
 			cut--
 		}
@@ -110,8 +112,9 @@ func (m message) shown(path string) string {
 	return text
 }
 
-// unread finds fields that nobody reads and that look as if somebody should.
-func (m message) unread(k event.Kind) (hints []Finding) {
+// ignoredFields returns hints about keys that belong to another event kind or that look like
+// misspelled field names.
+func (m message) ignoredFields(k event.Kind) (hints []Finding) {
 	fields := event.Fields()
 	for _, in := range []string{"", "data", "data.agent"} {
 		object := m.root

@@ -12,8 +12,8 @@ import (
 //go:embed asyncapi.tmpl
 var asyncAPITemplate string
 
-// asyncAPI renders the AsyncAPI 3 document. It refers to the schemas and has the examples within, as JSON, which is
-// YAML too.
+// asyncAPI renders the AsyncAPI 3 document. The document references the schema files and embeds the
+// examples as JSON, which is valid YAML.
 func asyncAPI() []byte {
 	type message struct {
 		Kind, Doc, Example string

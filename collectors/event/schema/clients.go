@@ -13,10 +13,11 @@ import (
 //go:embed events.ts.tmpl events.py.tmpl
 var clientTemplates embed.FS
 
-// record is the type of an object: the data of a kind, what all kinds have in common, or an agent.
+// record describes an object type in a generated client: the data of one kind, the fields common to
+// all kinds, or an agent.
 type record struct {
-	Kind   string // of the event; empty for others
-	Name   string // of the type
+	Kind   string // event kind; empty for the common and agent records
+	Name   string // name of the generated type
 	Doc    string
 	Fields []property
 }
@@ -25,11 +26,12 @@ type property struct {
 	Name     string
 	Doc      string
 	Required bool
-	TS, Py   string // its type in TypeScript and Python
+	TS, Py   string // the property's type in TypeScript and in Python
 }
 
-// client renders a template with the types of all data: helpers for those who publish events in another language.
-func client(name string) []byte {
+// renderClient renders the named client template, which provides types and helpers for publishing
+// events from another language.
+func renderClient(name string) []byte {
 	data := struct {
 		Prefix        string
 		Agent, Common record
@@ -37,10 +39,10 @@ func client(name string) []byte {
 	}{
 		Prefix: event.DefaultTypePrefix,
 		Agent:  record{Name: "Agent", Doc: "An AI agent or a workflow of the bot", Fields: properties(event.AgentTriggered, "data.agent", nil)},
-		Common: record{Name: "Common", Doc: "What events of all kinds have", Fields: properties(event.ChatEnded, "data", common)},
+		Common: record{Name: "Common", Doc: "What events of all kinds have", Fields: properties(event.ChatEnded, "data", isCommon)},
 	}
 	for _, k := range event.Kinds() {
-		own := properties(k, "data", func(f *event.Field) bool { return !common(f) })
+		own := properties(k, "data", func(f *event.Field) bool { return !isCommon(f) })
 		data.Kinds = append(data.Kinds, record{k.String(), typeName(k), k.Doc(), own})
 	}
 	var b bytes.Buffer
@@ -51,7 +53,7 @@ func client(name string) []byte {
 	return b.Bytes()
 }
 
-// typeName is that of a kind's data: MessageUser for message.user.
+// typeName returns the name of the generated data type for k, such as MessageUser for message.user.
 func typeName(k event.Kind) string {
 	name := ""
 	for word := range strings.SplitSeq(k.String(), ".") {
@@ -60,17 +62,19 @@ func typeName(k event.Kind) string {
 	return name
 }
 
-// common reports whether a field is the same for all kinds.
-func common(f *event.Field) bool {
+// isCommon reports whether every kind has f, and f is either required by all kinds or optional in
+// all kinds.
+func isCommon(f *event.Field) bool {
 	return !slices.ContainsFunc(event.Kinds(), func(k event.Kind) bool { return !f.On(k) || f.Required(k) != f.Required(event.ChatEnded) })
 }
 
-// properties are the fields of an object of a kind that pass.
-func properties(k event.Kind, in string, pass func(*event.Field) bool) []property {
+// properties returns the fields that kind k has in the object at path in. If include is not nil, it
+// filters the fields.
+func properties(k event.Kind, in string, include func(*event.Field) bool) []property {
 	var list []property
 	fields := event.Fields()
 	for i := range fields {
-		if f := &fields[i]; f.In == in && f.On(k) && (pass == nil || pass(f)) {
+		if f := &fields[i]; f.In == in && f.On(k) && (include == nil || include(f)) {
 			ts, py := typesOf(f)
 			list = append(list, property{f.Name, f.Doc, f.Required(k), ts, py})
 		}
@@ -78,7 +82,7 @@ func properties(k event.Kind, in string, pass func(*event.Field) bool) []propert
 	return list
 }
 
-// typesOf gives the type of a field in TypeScript and Python.
+// typesOf returns the TypeScript and Python types of f.
 func typesOf(f *event.Field) (ts, py string) {
 	switch f.Type {
 	case event.TypeBool:

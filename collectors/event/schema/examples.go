@@ -2,20 +2,21 @@ package schema
 
 import "github.com/bot-exporter/bot-exporter/collectors/event"
 
-// examples tell one chat: a customer looks for a parcel, does not get along with the bot and talks to an operator.
+// examples form a single chat, in which a customer looks for a parcel, is unhappy with the bot's
+// reply and talks to a human agent.
 var examples = []event.Event{
 	{Kind: event.ChatStarted, UserAgent: "Mozilla/5.0 (Android 16; Mobile; rv:145.0) Gecko/145.0 Firefox/145.0", Language: "en"},
 	{Kind: event.MessageUser, Message: "m-1", Input: event.InputText},
 	{Kind: event.GuardrailChecked, Guardrail: "prompt_injection", Side: event.InputSide, Verdict: event.Passed},
-	{Kind: event.AgentTriggered, Agent: tracking},
-	{Kind: event.ToolCalled, Tool: "parcel_lookup", HasDuration: true, Duration: 320e6, Agent: tracking},
+	{Kind: event.AgentTriggered, Agent: trackingAgent},
+	{Kind: event.ToolCalled, Tool: "parcel_lookup", HasDuration: true, Duration: 320e6, Agent: trackingAgent},
 	{Kind: event.LLMCalled, Provider: "openai", Model: "gpt-5-mini", Operation: event.OperationChat,
 		Tokens:      event.Tokens{Input: 1820, Output: 214, CacheRead: 1536, Reasoning: 96},
 		HasDuration: true, Duration: 1_732e6, HasFirstChunk: true, FirstChunk: 410e6, HasCost: true, Cost: 1_234_000, Currency: "USD",
-		Agent: tracking},
-	{Kind: event.MessageBot, Message: "m-2", Reviewable: true, Agent: tracking},
-	{Kind: event.FeedbackGiven, Message: "m-2", Rating: event.Negative, Agent: tracking},
-	{Kind: event.AgentFinished, Agent: tracking, Result: event.Failed},
+		Agent: trackingAgent},
+	{Kind: event.MessageBot, Message: "m-2", Reviewable: true, Agent: trackingAgent},
+	{Kind: event.FeedbackGiven, Message: "m-2", Rating: event.Negative, Agent: trackingAgent},
+	{Kind: event.AgentFinished, Agent: trackingAgent, Result: event.Failed},
 	{Kind: event.ElementClicked, Element: event.QuickReply, Title: "Talk to a human", Target: event.TargetOther, Operator: true},
 	{Kind: event.HandoverRequested, Cause: event.CauseOperatorButton, Via: event.ViaTakeover},
 	{Kind: event.HandoverAccepted},
@@ -27,9 +28,9 @@ var examples = []event.Event{
 	{Kind: event.EvaluationGiven, Evaluator: "grader", Label: "correct", HasGrade: true, Grade: 850e6},
 }
 
-var tracking = event.Agent{ID: "parcel-tracking", Name: "Parcel tracking", Kind: event.KindWorkflow}
+var trackingAgent = event.Agent{ID: "parcel-tracking", Name: "Parcel tracking", Kind: event.KindWorkflow}
 
-// example is a structured event of kind k without line breaks.
+// example returns the example for kind k as a single-line structured event.
 func example(k event.Kind) []byte {
 	for i := range examples {
 		e := examples[i]

@@ -9,7 +9,8 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 )
 
-// object is a JSON object that keeps the order of its members, so that files read like the field table.
+// object is a JSON object that preserves the order of its members, so that generated files list
+// fields in the order of the field table.
 type object []member
 
 type member struct {
@@ -48,11 +49,11 @@ func indent(b []byte) []byte {
 	if err := v.Indent(jsontext.WithIndent("  ")); err != nil {
 		panic("BUG: " + err.Error())
 	}
-	return append(escaped(v), '\n')
+	return append(escapeInvisible(v), '\n')
 }
 
-// escaped writes characters that nobody sees as escapes.
-func escaped(text []byte) []byte {
+// escapeInvisible replaces non-printable characters other than newlines with JSON escape sequences.
+func escapeInvisible(text []byte) []byte {
 	var b []byte
 	for _, r := range string(text) {
 		if unicode.IsPrint(r) || r == '\n' {

@@ -1,8 +1,10 @@
-// Package schema renders the contract of package event for other languages and tools: a JSON Schema of each kind of
-// event, an AsyncAPI document of the channel, examples, and helpers for those who publish in TypeScript or Python.
-// Everything comes from event.Fields.
+// Package schema renders the event schema for other languages and tools: a JSON Schema and an
+// example for each event kind, an AsyncAPI document, a field reference, and publishing helpers for
+// TypeScript and Python. All output derives from event.Fields. The JSON Schemas must accept the
+// same events as the decoder, apart from the differences listed at kindSchema.
 //
-// It writes no files, its test does ("go generate"), and the daemon does not import it.
+// The package writes no files itself. A test writes them during "go generate", and the daemon does
+// not import the package.
 package schema
 
 //go:generate go test . -run ^TestFiles$ -update
@@ -13,14 +15,15 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// home is where the files are published; schemas are named after it.
-const home = "https://github.com/bot-exporter/bot-exporter/deploy/events/"
+// baseURL is the location of the published files. It is the prefix of each schema's $id.
+const baseURL = "https://github.com/bot-exporter/bot-exporter/deploy/events/"
 
-// Files returns the content of deploy/events by path: <kind>.schema.json and examples/<kind>.json for each kind,
-// asyncapi.yaml, fields.md, events.ts and events.py. Types have the default prefix.
+// Files returns the generated files of deploy/events, keyed by relative path. They are
+// asyncapi.yaml, fields.md, events.ts and events.py, plus <kind>.schema.json and
+// examples/<kind>.json for each kind. Event types use the default prefix.
 func Files() map[string][]byte {
-	files := map[string][]byte{"asyncapi.yaml": asyncAPI(), "fields.md": fieldTable(), "events.ts": client("events.ts"),
-		"events.py": client("events.py")}
+	files := map[string][]byte{"asyncapi.yaml": asyncAPI(), "fields.md": fieldTable(), "events.ts": renderClient("events.ts"),
+		"events.py": renderClient("events.py")}
 	for _, k := range event.Kinds() {
 		files[k.String()+".schema.json"] = marshal(kindSchema(k))
 		files["examples/"+k.String()+".json"] = indent(example(k))
@@ -28,20 +31,22 @@ func Files() map[string][]byte {
 	return files
 }
 
-// kindSchema describes a structured event of kind k. It says what event.Decode does except that lengths are in characters
-// here, in bytes there, that a score is not compared with its scale, and that what data_base64 holds is looked at only by validators that
-// assert content. Names
-// given twice and the depth of nesting are no business of a schema.
+// kindSchema returns the JSON Schema for a structured event of kind k.
+//
+// The schema differs from the decoder in four ways. It measures lengths in characters rather than
+// bytes. It does not compare a score with its scale. The content of data_base64 is checked only by
+// validators that enable content assertions. Finally, JSON Schema cannot detect duplicate keys or
+// excessive nesting.
 func kindSchema(k event.Kind) object {
 	return object{
 		{"$schema", "https://json-schema.org/draft/2020-12/schema"},
-		{"$id", home + k.String() + ".schema.json"},
+		{"$id", baseURL + k.String() + ".schema.json"},
 		{"title", event.DefaultTypePrefix + k.String()},
 		{"description", k.Doc() + ". A CloudEvent in structured mode; unknown fields are ignored, null counts as absent."},
 	}.join(objectSchema(k, "")).join(object{{"anyOf", []object{inData, inBase64}}})
 }
 
-// An event has its data in one of two places.
+// An event must carry its data either in data or in data_base64.
 var (
 	inData = object{
 		{"required", []string{"data"}},
@@ -59,8 +64,8 @@ var (
 	}
 )
 
-// Patterns keep to what regular expressions of ECMA 262, Go and Python have in common. The $ of Python also matches before
-// a line end that is last, so line ends are ruled out by lineEnd.
+// These patterns use only the regular expression syntax that ECMA 262, Go and Python share.
+// Python's $ also matches before a trailing newline, so lineEnd excludes line breaks separately.
 const (
 	date = `(([0-9]{4}-((0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|(0[469]|11)-(0[1-9]|[12][0-9]|30)|02-(0[1-9]|1[0-9]|2[0-8])))|` +
 		`([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)`
@@ -73,10 +78,12 @@ const (
 
 var lineEnd = object{{"type", "string"}, {"pattern", `[\r\n]`}}
 
-// notBlank matches what is neither white space nor a control character, in full: \s and \p differ from language to language.
+// notBlank matches any character other than whitespace and control characters. It lists the ranges
+// explicitly because \s and \p differ between languages.
 const notBlank = `[^\x00-\x20\x7f-\xa0` + "\u1680\u2000-\u200a\u2028\u2029\u202f\u205f\u3000]"
 
-// objectSchema describes the object at path in: "" for the event itself, "data" or "data.agent".
+// objectSchema returns the schema for the object at path in, which is "data", "data.agent", or ""
+// for the event itself.
 func objectSchema(k event.Kind, in string) object {
 	var required []string
 	var properties object
@@ -86,7 +93,7 @@ func objectSchema(k event.Kind, in string) object {
 		if f.In != in || !f.On(k) {
 			continue
 		}
-		if f.Required(k) && f.Path() != "data" { // which inData and inBase64 require
+		if f.Required(k) && f.Path() != "data" { // inData and inBase64 express the requirement for data
 			required = append(required, f.Name)
 		}
 		properties = append(properties, member{f.Name, fieldSchema(k, f)})
@@ -143,22 +150,22 @@ func fieldSchema(k event.Kind, f *event.Field) object {
 		o := objectSchema(k, f.Path())
 		o[0] = typeOf("object", optional || f.Path() == "data")
 		if k == event.EvaluationGiven && f.Path() == "data" {
-			o = append(o, judged)
+			o = append(o, requireLabelOrScore)
 		}
 		return s.join(o)
 	}
 	panic(fmt.Sprintf("BUG: no schema for fields of type %d", f.Type))
 }
 
-// judged: an evaluation has at least one of its two results.
-var judged = member{"anyOf", []object{
+// requireLabelOrScore requires an evaluation to have a label, a score or both.
+var requireLabelOrScore = member{"anyOf", []object{
 	{{"required", []string{"label"}}, {"properties", object{{"label", object{{"type", "string"}, {"pattern", notBlank}}}}}},
 	{{"required", []string{"score"}}, {"properties", object{{"score", object{{"type", "number"}}}}}},
 }}
 
-// numberSchema is that of an optional number from 0 on.
-func numberSchema(name string, most int) object {
-	return object{typeOf(name, true), {"minimum", 0}, {"maximum", most}}
+// numberSchema returns the schema for an optional, non-negative number.
+func numberSchema(name string, maximum int) object {
+	return object{typeOf(name, true), {"minimum", 0}, {"maximum", maximum}}
 }
 
 func choiceSchema(f *event.Field, optional bool) object {
@@ -176,7 +183,7 @@ func choiceSchema(f *event.Field, optional bool) object {
 	return s
 }
 
-// typeOf gives the JSON type of a field. That of an optional one may be null.
+// typeOf returns the "type" keyword for a field. An optional field may also be null.
 func typeOf(name string, optional bool) member {
 	if optional {
 		return member{"type", []string{name, "null"}}

@@ -7,7 +7,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-const fieldsHead = `# Fields of events
+const fieldsHeader = `# Fields of events
 
 Every kind needs ` + "`bot` and `channel`. All but %s need `chat`, too; `chat.started` and `message.user` also need `user`" + `.
 Kinds that need no ` + "`chat`" + ` touch neither chats nor users.
@@ -17,14 +17,14 @@ Bold fields are required. %s may be in every event. ` + "`null`" + ` and the emp
 A *name* has 1 to %d bytes, and white space at its ends does not count. A *count* is a whole number, at most %d; *seconds* are at most %d.
 `
 
-// fieldTable describes every kind and field for people.
+// fieldTable renders fields.md, the Markdown reference of all kinds and fields.
 func fieldTable() []byte {
 	var b strings.Builder
 	all := event.Fields()
 	var common []string
 	paths := map[string]int{}
 	for i := range all {
-		if f := &all[i]; f.In == "data" && everywhere(f) && !f.Required(event.ChatStarted) {
+		if f := &all[i]; f.In == "data" && inAllKinds(f) && !f.Required(event.ChatStarted) {
 			common = append(common, f.Name)
 		}
 		paths[all[i].Path()]++
@@ -33,13 +33,13 @@ func fieldTable() []byte {
 	for _, k := range event.With(event.Standalone) {
 		standalone = append(standalone, k.String())
 	}
-	fmt.Fprintf(&b, fieldsHead, enumerated(standalone), enumerated(common), event.MaxName, event.MaxTokens, event.MaxSeconds)
+	fmt.Fprintf(&b, fieldsHeader, joinNames(standalone), joinNames(common), event.MaxName, event.MaxTokens, event.MaxSeconds)
 	b.WriteString("\n## Kinds\n\n")
 	for _, k := range event.Kinds() {
 		fmt.Fprintf(&b, "* [`%s`](examples/%[1]s.json): %s.", k, k.Doc())
 		for i := range all {
-			if f := &all[i]; f.In == "data" && f.On(k) && !everywhere(f) {
-				b.WriteString(" " + styled(f, f.Required(k)))
+			if f := &all[i]; f.In == "data" && f.On(k) && !inAllKinds(f) {
+				b.WriteString(" " + formatName(f, f.Required(k)))
 			}
 		}
 		b.WriteString("\n")
@@ -52,30 +52,30 @@ func fieldTable() []byte {
 			title := map[string]string{"": "Attributes of the CloudEvent", "data": "data", "data.agent": "data.agent"}[in]
 			fmt.Fprintf(&b, "\n## %s\n\n", title)
 		}
-		name := styled(f, in != "data" && f.Required(event.AgentTriggered)) // in data, kinds differ
+		name := formatName(f, in != "data" && f.Required(event.AgentTriggered)) // whether a data field is required depends on the kind
 		if paths[f.Path()] > 1 {
-			name += " of `" + firstWith(f).String() + "`"
+			name += " of `" + firstKindWith(f).String() + "`"
 		}
-		fmt.Fprintf(&b, "* %s, %s: %s\n", name, value(f), f.Doc)
+		fmt.Fprintf(&b, "* %s, %s: %s\n", name, describeValues(f), f.Doc)
 	}
 	return []byte(b.String())
 }
 
-// enumerated writes names as a list within a sentence.
-func enumerated(names []string) string {
+// joinNames formats names as an English list, such as "`a`, `b` and `c`".
+func joinNames(names []string) string {
 	last := len(names) - 1
 	return "`" + strings.Join(names[:last], "`, `") + "` and `" + names[last] + "`"
 }
 
-func styled(f *event.Field, required bool) string {
+func formatName(f *event.Field, required bool) string {
 	if required {
 		return "**`" + f.Name + "`**"
 	}
 	return "`" + f.Name + "`"
 }
 
-// everywhere reports whether all kinds of events have a field.
-func everywhere(f *event.Field) bool {
+// inAllKinds reports whether every event kind has f.
+func inAllKinds(f *event.Field) bool {
 	for _, k := range event.Kinds() {
 		if !f.On(k) {
 			return false
@@ -84,7 +84,7 @@ func everywhere(f *event.Field) bool {
 	return true
 }
 
-func firstWith(f *event.Field) event.Kind {
+func firstKindWith(f *event.Field) event.Kind {
 	for _, k := range event.Kinds() {
 		if f.On(k) {
 			return k
@@ -93,8 +93,8 @@ func firstWith(f *event.Field) event.Kind {
 	return event.None
 }
 
-// value says in a few words what a field can be.
-func value(f *event.Field) string {
+// describeValues returns a short description of the values that f accepts.
+func describeValues(f *event.Field) string {
 	switch f.Type {
 	case event.TypeName:
 		return "name"

@@ -1,4 +1,5 @@
-// Package spelling finds what a misspelt name may mean.
+// Package spelling detects likely misspellings of known names, for "did you mean" hints in error
+// messages.
 package spelling
 
 import (
@@ -7,7 +8,8 @@ import (
 	"strings"
 )
 
-// Meant returns the name that another may be a misspelling of; empty when there is none, or nothing is misspelt.
+// Suggest returns the first element of names that is similar to name. It returns "" if none is
+// similar or if name is already in names.
 func Meant(name string, names []string) string {
 	if i := slices.IndexFunc(names, func(n string) bool { return Similar(name, n) }); i >= 0 && !slices.Contains(names, name) {
 		return names[i]
@@ -15,10 +17,11 @@ func Meant(name string, names []string) string {
 	return ""
 }
 
-// Similar reports whether one name may be a misspelling of the other: by case, by separators, by an id at its end, or by one
-// letter that is missing, added, replaced or swapped with the next.
+// Similar reports whether a may be a misspelling of b. It ignores letter case and separators. It
+// also allows either an extra "id" suffix on a, or one missing, added, replaced or transposed
+// letter.
 func Similar(a, b string) bool {
-	a, b = bare(a), bare(b)
+	a, b = normalize(a), normalize(b)
 	if a == b || a == b+"id" {
 		return true
 	}
@@ -38,7 +41,7 @@ func Similar(a, b string) bool {
 	return a[i+1:] == b[i+1:] || i+1 < len(a) && a[i] == b[i+1] && a[i+1] == b[i] && a[i+2:] == b[i+2:]
 }
 
-func bare(s string) string {
+func normalize(s string) string {
 	return string(bytes.Map(func(r rune) rune {
 		if strings.ContainsRune("_-. ", r) {
 			return -1
