@@ -2,23 +2,25 @@ package metric
 
 import "github.com/bot-exporter/bot-exporter/collectors/codec"
 
-// OpenAmountVec is a counter of amounts, such as costs, with open labels. It adds up whole units and billionths, so that sums are
-// exact in any order, and neither small amounts are lost nor large ones overflow.
-type OpenAmountVec struct {
-	open
+// FreeFormAmountVec is a counter of fractional amounts, such as costs, with free-form labels. It
+// stores whole units and billionths as separate integers, so sums are exact regardless of order,
+// small amounts are not lost and large totals do not overflow.
+type FreeFormAmountVec struct {
+	freeFormFamily
 	v []amount
 }
 
 type amount struct{ whole, nano uint64 }
 
-// NewOpenAmountVec returns the series of a counter of amounts with at least one open label, limited as those of NewOpenCounterVec.
-func NewOpenAmountVec(d *Def, p *Pairs, overflow *Rows, limits ...*LabelLimit) *OpenAmountVec {
-	return &OpenAmountVec{open: newOpen(d, p, overflow, limits)}
+// NewFreeFormAmountVec returns an amount counter with at least one free-form label. The limits work
+// as in NewFreeFormCounterVec.
+func NewOpenAmountVec(d *Def, p *Pairs, overflow *Rows, limits ...*LabelLimit) *FreeFormAmountVec {
+	return &FreeFormAmountVec{freeFormFamily: newFreeFormFamily(d, p, overflow, limits)}
 }
 
-// AddNanos adds billionths to the series with these values of the labels beyond bot and channel. It returns them as the limits
-// leave them.
-func (c *OpenAmountVec) AddNanos(p Pair, clock int64, nanos uint64, values ...string) []string {
+// AddNanos adds an amount in billionths to the series with the given extra label values. It returns
+// the values after limits have been applied.
+func (c *FreeFormAmountVec) AddNanos(p Pair, clock int64, nanos uint64, values ...string) []string {
 	i := c.series(p, clock, values)
 	if i == len(c.v) {
 		c.v = append(c.v, amount{})
@@ -31,10 +33,10 @@ func (c *OpenAmountVec) AddNanos(p Pair, clock int64, nanos uint64, values ...st
 }
 
 // Read appends the values of all series, in whole units.
-func (c *OpenAmountVec) Read(dst []float64, _ int64) []float64 {
+func (c *FreeFormAmountVec) Read(dst []float64, _ int64) []float64 {
 	for _, v := range c.v {
 		n := float64(v.whole) + float64(v.nano)/1e9
-		if v.whole < 9e6 { // all billionths are a number, and divided the nearest one to the amount
+		if v.whole < 9e6 { // the total in billionths is exact in a float64, so a single division rounds correctly
 			n = float64(v.whole*1e9+v.nano) / 1e9
 		}
 		dst = append(dst, n)
@@ -42,19 +44,19 @@ func (c *OpenAmountVec) Read(dst []float64, _ int64) []float64 {
 	return dst
 }
 
-// Save writes the series in their order.
-func (c *OpenAmountVec) Save(w *codec.Writer) {
+// Save writes the series in creation order.
+func (c *FreeFormAmountVec) Save(w *codec.Writer) {
 	c.save(w, func(i int) {
 		w.Uint(c.v[i].whole)
 		w.Uint(c.v[i].nano)
 	})
 }
 
-// Load reads what Save wrote.
-func (c *OpenAmountVec) Load(r *codec.Reader) {
+// Load restores the state written by Save.
+func (c *FreeFormAmountVec) Load(r *codec.Reader) {
 	c.load(r, func(int) {
 		var v amount
-		if r.Version < 4 { // millionths
+		if r.Version < 4 { // older versions stored millionths
 			n := r.Uint()
 			v = amount{n / 1e6, n % 1e6 * 1e3}
 		} else {

@@ -1,6 +1,7 @@
 package metric
 
-// Samples returns how many samples the text format has for one series of the metric.
+// Samples returns the number of samples that one series of the metric produces in the Prometheus
+// text format.
 func (d *Def) Samples() int {
 	if d.Type == TypeHistogram {
 		return len(d.Buckets) + 3 // +Inf, _sum and _count
@@ -8,7 +9,7 @@ func (d *Def) Samples() int {
 	return 1
 }
 
-// Samples returns how many samples the text format has for some families.
+// Samples returns the total number of samples that families produce in the Prometheus text format.
 func Samples(families []Family) (n int) {
 	for _, f := range families {
 		n += f.Len() * f.Def().Samples()
@@ -16,29 +17,34 @@ func Samples(families []Family) (n int) {
 	return n
 }
 
-// Budget limits the samples of all metrics together: the limits of single labels multiply. Before a series is made,
-// Room is asked; what is refused goes to a series of Other, which is always allowed, so that nothing is lost.
-// Series never disappear, so that what was refused once is refused for good. The Budget has no state of its own.
+// Budget limits the total number of samples across all metrics. Per-label limits are not enough,
+// because they multiply.
+//
+// Families call Pairs.HasCapacity before creating a series. If there is no capacity, the
+// observation goes to a series labeled Other, which is always allowed, so nothing is lost. Series
+// are never removed, so a rejected series stays rejected and the Budget needs no state of its own.
 type Budget struct {
-	max      int
-	pair     int // samples that a new pair brings
-	families []Family
+	max         int
+	pairSamples int // number of samples that a new pair adds
+	families    []Family
 }
 
-// NewBudget returns a Budget of max samples for all the families there are; each new pair takes pair of them.
+// NewBudget returns a Budget that allows max samples across families. Each new bot and channel pair
+// uses pair samples.
 func NewBudget(max, pair int, families []Family) *Budget { return &Budget{max, pair, families} }
 
-// Room reports whether so many samples more are within the limit on all of them.
+// HasCapacity reports whether the budget allows the given number of additional samples.
 func (p *Pairs) Room(samples int) bool {
 	return p.budget == nil || Samples(p.budget.families)+samples <= p.budget.max
 }
 
-// SetBudget limits the series of all families over these Pairs from now on.
+// SetBudget applies b to all series that are subsequently created in the families that use p.
 func (p *Pairs) SetBudget(b *Budget) { p.budget = b }
 
-// fits returns the key that may be a pair: itself, or that of Other.
-func (p *Pairs) fits(key [2]string) [2]string {
-	if _, ok := p.known[key]; ok || p.budget == nil || p.Room(p.budget.pair) {
+// withinBudget returns key if the pair already exists or fits in the budget. Otherwise, it returns
+// Other for both bot and channel.
+func (p *Pairs) withinBudget(key [2]string) [2]string {
+	if _, ok := p.known[key]; ok || p.budget == nil || p.Room(p.budget.pairSamples) {
 		return key
 	}
 	return [2]string{Other, Other}

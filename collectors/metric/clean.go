@@ -6,12 +6,12 @@ import (
 	"unicode/utf8"
 )
 
-// MaxValue is the longest label value, in bytes.
+// MaxValue is the maximum length of a label value in bytes.
 const MaxValue = 128
 
-// Fit makes a text of an event fit for a label: what is longer than MaxValue bytes is cut between two characters, without a space
-// at its end.
-func Fit(s string) string {
+// Truncate shortens s to at most MaxValue bytes for use as a label value. It cuts at a character
+// boundary and drops a trailing space that the cut leaves.
+func Truncate(s string) string {
 	if len(s) <= MaxValue {
 		return s
 	}
@@ -22,7 +22,8 @@ func Fit(s string) string {
 	return strings.TrimSuffix(s[:cut], " ")
 }
 
-// Printable replaces a character that would break a line on a terminal, turn its direction or command the terminal. It is for strings.Map.
+// Printable is a mapping function for strings.Map that makes text safe to print on a terminal. It
+// replaces line breaks, text direction overrides and control characters with U+FFFD.
 func Printable(r rune) rune {
 	const nonJoiner, joiner = '\u200c', '\u200d' // Persian words and emoji need them
 	if unicode.IsGraphic(r) || r == nonJoiner || r == joiner {

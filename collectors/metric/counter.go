@@ -2,19 +2,19 @@ package metric
 
 import "github.com/bot-exporter/bot-exporter/collectors/codec"
 
-// counters is a closed family of counters.
+// counters is a family of counters whose extra labels are all enums.
 type counters struct {
-	closed
+	enumFamily
 	v []uint64
 }
 
 func newCounters(d *Def, p *Pairs, sizes ...int) counters {
-	c := counters{closed: closed{d, p, d.sizes(sizes...)}}
+	c := counters{enumFamily: enumFamily{d, p, d.combinations(sizes...)}}
 	c.Grow()
 	return c
 }
 
-// Grow adds the series of new pairs, at zero.
+// Grow adds zero-valued series for new pairs.
 func (c *counters) Grow() {
 	for len(c.v) < c.series() {
 		c.v = append(c.v, 0)
@@ -29,7 +29,7 @@ func (c *counters) Read(dst []float64, _ int64) []float64 {
 	return dst
 }
 
-// Save writes the labels and the values.
+// Save writes the label definitions and the values.
 func (c *counters) Save(w *codec.Writer) {
 	c.saveLabels(w)
 	w.Uint(uint64(len(c.v)))
@@ -38,52 +38,53 @@ func (c *counters) Save(w *codec.Writer) {
 	}
 }
 
-// Load reads what Save wrote, also where the labels were others.
+// Load restores the state written by Save, even if the metric's labels have changed since.
 func (c *counters) Load(r *codec.Reader) { c.LoadAs(loadLabels(r), r) }
 
-// LoadAs reads values that were saved without their labels.
+// LoadAs restores values that were saved without label definitions, using labels to interpret them.
 func (c *counters) LoadAs(labels []Label, r *codec.Reader) {
-	n, each := r.Len(1), 1 // for each bot and channel
+	n, perPair := r.Len(1), 1 // total number of values, and number of values per pair
 	for _, l := range labels {
-		each = min(each*len(l.Values), n+1) // more is wrong, and might be far more
+		perPair = min(perPair*len(l.Values), n+1) // capped so that corrupt input cannot overflow the product
 	}
-	if n != c.series()/c.stride*each {
+	if n != c.series()/c.stride*perPair {
 		r.Fail()
 		return
 	}
-	places := []int(nil)
+	offsets := []int(nil)
 	if n > 0 {
-		places = c.places(labels)
+		offsets = c.migratedOffsets(labels)
 	}
 	for i := range n {
 		v := r.Uint()
-		if at := places[i%len(places)]; at >= 0 {
-			c.v[i/len(places)*c.stride+at] += v
+		if at := offsets[i%len(offsets)]; at >= 0 {
+			c.v[i/len(offsets)*c.stride+at] += v
 		}
 	}
 }
 
-// CounterVec is a counter without labels beyond bot and channel.
+// CounterVec is a counter without extra labels.
 type CounterVec struct{ counters }
 
-// NewCounterVec returns the series of a counter without further labels.
+// NewCounterVec returns a counter without extra labels.
 func NewCounterVec(d *Def, p *Pairs) *CounterVec { return &CounterVec{newCounters(d, p)} }
 
-// Add adds n; the pair of a stream counter is 0.
+// Add adds n. For a stream counter, p must be 0.
 func (c *CounterVec) Add(p Pair, n uint64) { c.v[p] += n }
 
 // Inc adds one.
 func (c *CounterVec) Inc(p Pair) { c.v[p]++ }
 
-// CounterVec1 is a counter with one closed label.
+// CounterVec1 is a counter with one enum label.
 type CounterVec1[A Enum] struct{ counters }
 
-// NewCounterVec1 returns the series of a counter with one closed label.
+// NewCounterVec1 returns a counter with one enum label.
 func NewCounterVec1[A Enum](d *Def, p *Pairs) *CounterVec1[A] {
-	return &CounterVec1[A]{newCounters(d, p, size[A]())}
+	return &CounterVec1[A]{newCounters(d, p, enumSize[A]())}
 }
 
-// Inc adds one, and nothing where the value is absent; the pair of a stream counter is 0.
+// Inc adds one. It does nothing if a is zero, which means absent. For a stream counter, p must be
+// 0.
 func (c *CounterVec1[A]) Inc(p Pair, a A) {
 	if a != 0 {
 		c.v[int(p)*c.stride+int(a)-1]++
@@ -93,27 +94,27 @@ func (c *CounterVec1[A]) Inc(p Pair, a A) {
 // Value returns the count of one series.
 func (c *CounterVec1[A]) Value(p Pair, a A) uint64 { return c.v[int(p)*c.stride+int(a)-1] }
 
-// CounterVec2 is a counter with two closed labels.
+// CounterVec2 is a counter with two enum labels.
 type CounterVec2[A, B Enum] struct {
 	counters
-	b int // values of the second label
+	b int // number of values of the second label
 }
 
-// NewCounterVec2 returns the series of a counter with two closed labels.
+// NewCounterVec2 returns a counter with two enum labels.
 func NewCounterVec2[A, B Enum](d *Def, p *Pairs) *CounterVec2[A, B] {
-	return &CounterVec2[A, B]{newCounters(d, p, size[A](), size[B]()), size[B]()}
+	return &CounterVec2[A, B]{newCounters(d, p, enumSize[A](), enumSize[B]()), enumSize[B]()}
 }
 
-// Inc adds one, and nothing where a value is absent.
+// Inc adds one. It does nothing if a or b is zero, which means absent.
 func (c *CounterVec2[A, B]) Inc(p Pair, a A, b B) {
 	if a != 0 && b != 0 {
-		c.v[c.at(p, a, b)]++
+		c.v[c.index(p, a, b)]++
 	}
 }
 
 // Value returns the count of one series.
-func (c *CounterVec2[A, B]) Value(p Pair, a A, b B) uint64 { return c.v[c.at(p, a, b)] }
+func (c *CounterVec2[A, B]) Value(p Pair, a A, b B) uint64 { return c.v[c.index(p, a, b)] }
 
-func (c *CounterVec2[A, B]) at(p Pair, a A, b B) int {
+func (c *CounterVec2[A, B]) index(p Pair, a A, b B) int {
 	return int(p)*c.stride + (int(a)-1)*c.b + int(b) - 1
 }

@@ -48,24 +48,24 @@ func TestOtherLabels(t *testing.T) {
 		saved []uint64 // of both channels
 		want  []float64
 	}{
-		"the same":           {now.own(), []uint64{1, 2, 3, 4, 5, 6, 7, 8}, []float64{1, 2, 3, 4, 5, 6, 7, 8}},
+		"the same":           {now.extraLabels(), []uint64{1, 2, 3, 4, 5, 6, 7, 8}, []float64{1, 2, 3, 4, 5, 6, 7, 8}},
 		"another order":      {[]Label{OneOf("rank", "second", "first"), OneOf("kind", "first", "second")}, []uint64{1, 2, 3, 4, 0, 0, 0, 9}, []float64{3, 1, 4, 2, 0, 0, 9, 0}},
-		"a value was added":  {[]Label{OneOf("kind", "second"), now.own()[1]}, []uint64{1, 2, 3, 4}, []float64{0, 0, 1, 2, 0, 0, 3, 4}},
-		"a value is no more": {[]Label{OneOf("kind", "zeroth", "first"), now.own()[1]}, []uint64{9, 9, 1, 2, 9, 9, 3, 4}, []float64{1, 2, 0, 0, 3, 4, 0, 0}},
-		"a label was added":  {now.own()[1:], []uint64{1, 2, 3, 4}, []float64{1, 2, 0, 0, 3, 4, 0, 0}},
-		"a label is no more": {[]Label{OneOf("size", "s", "l"), now.own()[1]}, []uint64{1, 2, 3, 4, 5, 6, 7, 8}, []float64{4, 6, 0, 0, 12, 14, 0, 0}},
+		"a value was added":  {[]Label{OneOf("kind", "second"), now.extraLabels()[1]}, []uint64{1, 2, 3, 4}, []float64{0, 0, 1, 2, 0, 0, 3, 4}},
+		"a value is no more": {[]Label{OneOf("kind", "zeroth", "first"), now.extraLabels()[1]}, []uint64{9, 9, 1, 2, 9, 9, 3, 4}, []float64{1, 2, 0, 0, 3, 4, 0, 0}},
+		"a label was added":  {now.extraLabels()[1:], []uint64{1, 2, 3, 4}, []float64{1, 2, 0, 0, 3, 4, 0, 0}},
+		"a label is no more": {[]Label{OneOf("size", "s", "l"), now.extraLabels()[1]}, []uint64{1, 2, 3, 4, 5, 6, 7, 8}, []float64{4, 6, 0, 0, 12, 14, 0, 0}},
 		"no labels":          {nil, []uint64{1, 2}, []float64{1, 0, 0, 0, 2, 0, 0, 0}},
 	} {
 		w := codec.NewWriter(nil)
-		(&closed{def: &Def{Labels: v.was}}).saveLabels(w)
-		saveAll(w, v.saved)
+		(&enumFamily{def: &Def{Labels: v.was}}).saveLabels(w)
+		saveUints(w, v.saved)
 		r, c := codec.NewReader(w.Bytes()), NewCounterVec2[two, two](now, p)
 		c.Load(r)
 		require.NoError(t, r.Close(), name)
 		require.Equal(t, v.want, c.Read(nil, 0), name)
 
 		w = codec.NewWriter(nil)
-		saveAll(w, append(v.saved, 1))
+		saveUints(w, append(v.saved, 1))
 		r, c = codec.NewReader(w.Bytes()), NewCounterVec2[two, two](now, p)
 		c.LoadAs(v.was, r)
 		require.Error(t, r.Close(), "%s, with a value too many", name)
@@ -86,7 +86,7 @@ func TestFit(t *testing.T) {
 		strings.Repeat("😀", 33):         strings.Repeat("😀", 32),
 		"é" + strings.Repeat("😀", 32):   "é" + strings.Repeat("😀", 31),
 	} {
-		require.Equal(t, want, Fit(in), "%q", in)
+		require.Equal(t, want, Truncate(in), "%q", in)
 	}
 }
 
@@ -102,8 +102,8 @@ func TestHistogramRefuses(t *testing.T) {
 		w.Int(1)
 		w.Int(0)
 		w.Int(first)
-		saveAll(w, make([]uint64, native))
-		saveAll(w, make([]uint64, classic))
+		saveUints(w, make([]uint64, native))
+		saveUints(w, make([]uint64, classic))
 		r := codec.NewReader(w.Bytes())
 		NewHistogramVec(Histogram("bot_test_seconds", "Test.", []float64{1, 2}), pairs).Load(r)
 		return r.Close()
@@ -161,7 +161,7 @@ func TestPairs(t *testing.T) {
 	_, otherBot, otherChannel = p.Intern("bank", "voice", 300)
 	require.True(t, !otherBot && otherChannel)
 	var other Pair
-	for i := range maxRaw + 10 {
+	for i := range maxCachedPairs + 10 {
 		pair, bot, channel := p.Intern(fmt.Sprint("bot", i), "web", 400)
 		require.True(t, bot && !channel)
 		if i == 0 {
@@ -169,7 +169,7 @@ func TestPairs(t *testing.T) {
 		}
 		require.Equal(t, other, pair)
 	}
-	require.Len(t, p.index, maxRaw)
+	require.Len(t, p.index, maxCachedPairs)
 	bot, channel := p.Labels(other)
 	require.Equal(t, [2]string{Other, "web"}, [2]string{bot, channel})
 	require.Equal(t, 3, p.Len())

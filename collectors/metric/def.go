@@ -1,8 +1,15 @@
-// Package metric defines metrics as values and keeps their numbers: typed families of counters, gauges and histograms
-// over interned bot and channel pairs, with limits on open labels.
+// Package metric defines metrics as Go values and stores their series in typed families of
+// counters, gauges and histograms.
 //
-// A Def is declared once, in the file of its module; everything else (exposition, documentation, dashboards, rules)
-// refers to that value. The package knows no Prometheus, no clock, no lock and no I/O.
+// Each KPI module declares its metrics once as Def values, and the exposition code, documentation,
+// dashboards and rules all refer to those values. The package does not depend on Prometheus and
+// uses no clock, lock or I/O.
+//
+// Every KPI has the labels bot and channel, which are interned together as a Pair. Any other label
+// is called an extra label. An enum label has a fixed list of values. A free-form label takes its
+// values from events, so it has a cardinality limit, beyond which values become Other. Admission
+// must depend only on stream order, and a series must never be removed or relabeled. Otherwise, a
+// replay would produce different metrics.
 package metric
 
 import (
@@ -13,7 +20,7 @@ import (
 // Type is the type of a metric.
 type Type uint8
 
-// Types of metrics.
+// Metric types.
 const (
 	TypeCounter Type = iota + 1
 	TypeGauge
@@ -22,41 +29,42 @@ const (
 
 func (t Type) String() string { return [...]string{"", "counter", "gauge", "histogram"}[t] }
 
-// Label is a label of a metric. Its values are a closed list, or open and limited: the first Limit values in stream
-// order are admitted for good, later ones become Other.
+// Label describes an enum label or a free-form label. A free-form label permanently admits the
+// first Limit distinct values in stream order, and replaces later values with Other.
 type Label struct {
 	Name   string
-	Values []string // closed list, in the order of their indexes; nil for an open label
-	Limit  int      // default limit of an open label
-	Scope  string   // what an open label's limit is counted for, in words
-	None   bool     // an open label's empty value says that there is none: no limit applies to it
+	Values []string // values of an enum label in index order; nil for a free-form label
+	Limit  int      // default cardinality limit of a free-form label
+	Scope  string   // human-readable scope of the limit, such as PerExporter
+	None   bool     // the empty value means "none" and is exempt from the limit
 }
 
-// Scopes of the limits of open labels.
+// Scopes for the limits of free-form labels.
 const (
 	PerExporter      = "exporter"
 	PerBotAndChannel = "bot and channel"
 )
 
-// Other is the value of an open label beyond its limit.
+// Other replaces label values that exceed a limit.
 const Other = "__other__"
 
 // Def is the definition of one metric.
 type Def struct {
 	Name    string
-	Help    string // one sentence: what is counted, and when; ends with a full stop
+	Help    string // one sentence, ending in a period, that states what is counted and when
 	Type    Type
-	Labels  []Label   // in their order
+	Labels  []Label
 	Buckets []float64 // upper bounds of a histogram's classic buckets, without +Inf
 }
 
-// Enum is a closed list of the contract: its zero value means absent, its values count from 1.
+// Enum is the constraint for the types of enum labels. Values start at 1, and the zero value means
+// absent.
 type Enum interface {
 	~uint8
 	fmt.Stringer
 }
 
-// Closed is a label whose values are those of T.
+// EnumLabel returns an enum label with the values of T.
 func Closed[T Enum](name string) Label {
 	l := Label{Name: name}
 	for v := T(1); v.String() != ""; v++ {
@@ -65,15 +73,16 @@ func Closed[T Enum](name string) Label {
 	return l
 }
 
-// OneOf is a label with the given values.
+// OneOf returns an enum label with the given values.
 func OneOf(name string, values ...string) Label { return Label{Name: name, Values: values} }
 
-// Open is a label whose first limit values are admitted, counted for each scope.
+// FreeFormLabel returns a free-form label that admits limit distinct values per scope.
 func Open(name string, limit int, scope string) Label {
 	return Label{Name: name, Limit: limit, Scope: scope}
 }
 
-// OrNone returns an open label whose empty value says that there is none.
+// OrNone returns a copy of the free-form label l in which the empty value means "none" and is
+// exempt from the limit.
 func (l Label) OrNone() Label {
 	l.None = true
 	return l
@@ -100,27 +109,27 @@ func Histogram(name, help string, buckets []float64, labels ...Label) *Def {
 	return &Def{Name: name, Help: help, Type: TypeHistogram, Labels: perPair(labels), Buckets: buckets}
 }
 
-// StreamCounter defines a counter of the stream as a whole, without bot and channel.
+// StreamCounter defines a counter for the whole stream, without the labels bot and channel.
 func StreamCounter(name, help string, labels ...Label) *Def {
 	return &Def{Name: name, Help: help, Type: TypeCounter, Labels: labels}
 }
 
 func perPair(labels []Label) []Label { return append([]Label{Bot, Channel}, labels...) }
 
-// own returns the labels beyond bot and channel.
-func (d *Def) own() []Label {
+// extraLabels returns the labels other than bot and channel.
+func (d *Def) extraLabels() []Label {
 	if d.PerPair() {
 		return d.Labels[2:]
 	}
 	return d.Labels
 }
 
-// PerPair reports whether the metric is kept for each bot and channel.
+// PerPair reports whether the metric has the labels bot and channel.
 func (d *Def) PerPair() bool {
 	return len(d.Labels) >= 2 && d.Labels[0].Name == Bot.Name && d.Labels[1].Name == Channel.Name
 }
 
-// LabelNames returns the names of the labels in their order.
+// LabelNames returns the label names in order.
 func (d *Def) LabelNames() []string {
 	names := make([]string, len(d.Labels))
 	for i, l := range d.Labels {
@@ -131,9 +140,10 @@ func (d *Def) LabelNames() []string {
 
 func (d *Def) String() string { return d.Name + "{" + strings.Join(d.LabelNames(), ",") + "}" }
 
-// sizes checks that the metric's own labels are closed lists and returns the number of their combinations.
-func (d *Def) sizes(want ...int) int {
-	own, n := d.own(), 1
+// combinations returns the number of value combinations of the extra labels. It panics unless they
+// are enums with the sizes in want.
+func (d *Def) combinations(want ...int) int {
+	own, n := d.extraLabels(), 1
 	if len(own) != len(want) {
 		panic(fmt.Sprintf("BUG: %s has %d labels beyond bot and channel, its family has %d", d, len(own), len(want)))
 	}
@@ -146,7 +156,7 @@ func (d *Def) sizes(want ...int) int {
 	return n
 }
 
-func size[T Enum]() int {
+func enumSize[T Enum]() int {
 	n := 0
 	for v := T(1); v.String() != ""; v++ {
 		n++

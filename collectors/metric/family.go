@@ -6,73 +6,79 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
 )
 
-// Family is the series of one metric. They are appended in stream order; a series keeps its index and its labels for
-// good. Not safe for concurrent use: the owner of the state serialises every call.
+// Family holds the series of one metric. Series are appended in stream order, and the index and
+// labels of a series never change. A Family is not safe for concurrent use.
 type Family interface {
 	Def() *Def
 	Len() int                            // number of series
 	Labels(dst []string, i int) []string // appends the label values of series i, in the order of Def().Labels
-	Start(i int) int64                   // fold clock in Unix nanoseconds when series i was created; 0 when unknown
+	Start(i int) int64                   // stream time at which series i was created, in Unix nanoseconds; 0 if unknown
 }
 
 // Scalars is a Family of counters or gauges.
 type Scalars interface {
 	Family
-	// Read appends the value of every series as of now, in Unix nanoseconds. Only gauges depend on now.
+	// Read appends the value of every series at time now, which is in Unix nanoseconds. Only gauges
+	// depend on now.
 	Read(dst []float64, now int64) []float64
 }
 
 // Histograms is a Family of histograms.
 type Histograms interface {
 	Family
-	// Read copies the value of series i into dst, whose slices are used again.
+	// Read copies the value of series i into dst, reusing the slices of dst.
 	Read(i int, dst *HistogramValue)
-	// Count returns how many observations series i has. While that is the same, so is the rest of the value.
+	// Count returns the number of observations in series i. If the count has not changed, neither
+	// has the series.
 	Count(i int) uint64
 }
 
-// Saver is state that goes into a checkpoint. Load reads what Save wrote into an empty state.
+// Saver is state that is stored in checkpoints. Load restores the output of Save, and must be
+// called on an empty value.
 type Saver interface {
 	Save(*codec.Writer)
 	Load(*codec.Reader)
 }
 
-// Stateful is a Family whose numbers are state of its own. Grow adds the series of pairs that were added since.
+// Stateful is a Family that stores its own values rather than deriving them. Grow adds the series
+// for newly interned pairs.
 type Stateful interface {
 	Family
 	Saver
 	Grow()
 }
 
-// closed is the index arithmetic of a family whose labels beyond the pair are closed lists.
-type closed struct {
+// enumFamily maps between series indexes and label values for a family whose extra labels are all
+// enums.
+type enumFamily struct {
 	def    *Def
 	pairs  *Pairs
-	stride int // series for each pair
+	stride int // number of series per pair
 }
 
-func (c *closed) Def() *Def { return c.def }
+func (c *enumFamily) Def() *Def { return c.def }
 
-func (c *closed) series() int {
+func (c *enumFamily) series() int {
 	if c.def.PerPair() {
 		return c.pairs.Len() * c.stride
 	}
 	return c.stride
 }
 
-func (c *closed) Len() int { return c.series() }
+func (c *enumFamily) Len() int { return c.series() }
 
-func (c *closed) Start(i int) int64 {
+func (c *enumFamily) Start(i int) int64 {
 	if c.def.PerPair() {
 		return c.pairs.Start(Pair(i / c.stride))
 	}
 	return c.pairs.Origin
 }
 
-// saveLabels writes the labels beyond bot and channel with their values, which later versions may know in another order.
-func (c *closed) saveLabels(w *codec.Writer) {
-	w.Uint(uint64(len(c.def.own())))
-	for _, l := range c.def.own() {
+// saveLabels writes the names and values of the extra labels, so that a later release can load the
+// series even if the labels have changed.
+func (c *enumFamily) saveLabels(w *codec.Writer) {
+	w.Uint(uint64(len(c.def.extraLabels())))
+	for _, l := range c.def.extraLabels() {
 		w.String(l.Name)
 		w.Uint(uint64(len(l.Values)))
 		for _, v := range l.Values {
@@ -81,7 +87,7 @@ func (c *closed) saveLabels(w *codec.Writer) {
 	}
 }
 
-// loadLabels reads what saveLabels wrote.
+// loadLabels reads the labels written by saveLabels.
 func loadLabels(r *codec.Reader) []Label {
 	list := make([]Label, r.Len(2))
 	for i := range list {
@@ -93,50 +99,54 @@ func loadLabels(r *codec.Reader) []Label {
 	return list
 }
 
-// places returns where the series of one bot and channel belong that were saved with some labels. A label that is new has its
-// first value, of one that is no more the series add up, and a value that is no more has no place: -1.
-func (c *closed) places(saved []Label) []int {
-	places := []int{0}
+// migratedOffsets maps each of a pair's series, as saved with the given labels, to its offset under
+// the current labels. A newly added label gets its first value. Series that differ only in a
+// removed label map to the same offset, so they are summed. A series with a removed value maps to
+// -1.
+func (c *enumFamily) migratedOffsets(saved []Label) []int {
+	offsets := []int{0}
 	for _, l := range saved {
-		i := slices.IndexFunc(c.def.own(), func(own Label) bool { return own.Name == l.Name })
+		i := slices.IndexFunc(c.def.extraLabels(), func(own Label) bool { return own.Name == l.Name })
 		var next []int
-		for _, place := range places {
+		for _, offset := range offsets {
 			for _, v := range l.Values {
-				next = append(next, c.place(place, i, v))
+				next = append(next, c.addOffset(offset, i, v))
 			}
 		}
-		places = next
+		offsets = next
 	}
-	return places
+	return offsets
 }
 
-// place moves on from a place to that with a value of label i, -1 for no label.
-func (c *closed) place(from, i int, value string) int {
-	if i < 0 || from < 0 {
-		return from
+// addOffset adds the offset of value within extra label i to offset. It returns offset unchanged if
+// i is -1, meaning that the label was removed. It returns -1 if the value was removed or offset is
+// already -1.
+func (c *enumFamily) addOffset(offset, i int, value string) int {
+	if i < 0 || offset < 0 {
+		return offset
 	}
-	k := slices.Index(c.def.own()[i].Values, value)
+	k := slices.Index(c.def.extraLabels()[i].Values, value)
 	if k < 0 {
 		return -1
 	}
-	for _, after := range c.def.own()[i+1:] {
+	for _, after := range c.def.extraLabels()[i+1:] {
 		k *= len(after.Values)
 	}
-	return from + k
+	return offset + k
 }
 
-func (c *closed) Labels(dst []string, i int) []string {
+func (c *enumFamily) Labels(dst []string, i int) []string {
 	if c.def.PerPair() {
 		bot, channel := c.pairs.Labels(Pair(i / c.stride))
 		dst = append(dst, bot, channel)
 	}
 	rest := i % c.stride
-	own := c.def.own()
+	extra := c.def.extraLabels()
 	at := len(dst)
-	dst = append(dst, make([]string, len(own))...)
-	for k := len(own) - 1; k >= 0; k-- {
-		n := len(own[k].Values)
-		dst[at+k] = own[k].Values[rest%n]
+	dst = append(dst, make([]string, len(extra))...)
+	for k := len(extra) - 1; k >= 0; k-- {
+		n := len(extra[k].Values)
+		dst[at+k] = extra[k].Values[rest%n]
 		rest /= n
 	}
 	return dst

@@ -1,32 +1,35 @@
 package metric
 
-// GaugeFunc is a gauge with closed labels whose values a function reads, as of the time of a scrape.
+// GaugeFunc is a gauge with enum labels whose values are computed by a function at scrape time.
 type GaugeFunc struct {
-	closed
-	read     func(dst []float64, now int64) []float64
-	standing bool
+	enumFamily
+	read         func(dst []float64, now int64) []float64
+	startsAtZero bool
 }
 
-// NewGaugeFunc returns a gauge of what read appends: the values of each pair in turn, as of now in Unix nanoseconds.
+// NewGaugeFunc returns a gauge backed by read. The function must append the values of each pair in
+// order, as of the time now in Unix nanoseconds.
 func NewGaugeFunc(d *Def, p *Pairs, read func(dst []float64, now int64) []float64) *GaugeFunc {
 	stride := 1
-	for _, l := range d.own() {
+	for _, l := range d.extraLabels() {
 		stride *= len(l.Values)
 	}
-	return &GaugeFunc{closed: closed{d, p, stride}, read: read}
+	return &GaugeFunc{enumFamily: enumFamily{d, p, stride}, read: read}
 }
 
-// NewStanding returns a gauge of things as they stand. It begins at zero, as a counter does, so that its change includes the first.
+// NewRunningTotal returns a gauge for a total that can also decrease, such as the number of current
+// ratings. Like a counter, each series starts at zero, so that a query for its change includes the
+// first update.
 func NewStanding(d *Def, p *Pairs, read func(dst []float64, now int64) []float64) *GaugeFunc {
 	g := NewGaugeFunc(d, p, read)
-	g.standing = true
+	g.startsAtZero = true
 	return g
 }
 
-// Start returns 0 for a gauge that does not begin at zero.
+// Start returns the creation time of series i for a running total, and 0 for other gauges.
 func (g *GaugeFunc) Start(i int) int64 {
-	if g.standing {
-		return g.closed.Start(i)
+	if g.startsAtZero {
+		return g.enumFamily.Start(i)
 	}
 	return 0
 }

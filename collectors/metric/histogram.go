@@ -7,14 +7,15 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
 )
 
-// Schema is the resolution of native buckets: each is 2^(2^-3) = 1.09 times as wide as the one before, the coarsest
-// standard schema that a growth factor of 1.1 allows.
+// Schema is the resolution of native histograms. Each bucket is 2^(2^-3) = 1.09 times as wide as
+// the previous bucket. This is the coarsest standard schema with a growth factor of at most 1.1.
 const Schema = 3
 
 // ZeroThreshold is the width of the native zero bucket.
 const ZeroThreshold = 0x1p-128
 
-// fractions are the upper bounds of native buckets in [0.5, 1), as every client of this schema has them.
+// fractions are the upper bounds of the native buckets in [0.5, 1). They must match the bounds in
+// the Prometheus client libraries.
 var fractions = [...]float64{0.5, 0.5452538663326288, 0.5946035575013605, 0.6484197773255048,
 	0.7071067811865475, 0.7711054127039704, 0.8408964152537144, 0.9170040432046711}
 
@@ -25,16 +26,17 @@ func nativeBucket(v float64) int {
 
 // HistogramValue is the value of one histogram series.
 type HistogramValue struct {
-	Classic []uint64 // observations in each classic bucket and, last, above them; not cumulative
+	Classic []uint64 // non-cumulative count per classic bucket; the last element is the +Inf bucket
 	Count   uint64
 	Sum     float64
-	Zero    uint64   // native observations of 0
-	First   int      // native index of Native[0]
-	Native  []uint64 // observations by native bucket, a dense run
+	Zero    uint64   // count of the native zero bucket
+	First   int      // native bucket index of Native[0]
+	Native  []uint64 // counts of consecutive native buckets
 }
 
-// histogram is one series. It keeps the sum as whole units and billionths, so that the sum does not depend on the order
-// of observations and small values are not lost beside a large total.
+// histogram is one series. It stores the sum as whole units and billionths, so that the sum does
+// not depend on the order of observations and small values are not lost when added to a large
+// total.
 type histogram struct {
 	count, zero uint64
 	whole, nano int64
@@ -67,16 +69,16 @@ func (h *histogram) observe(whole, nano int64, times uint64) {
 	h.native[i-h.first] += times
 }
 
-// histograms are the values of a family's series.
+// histograms stores the values of all series in a histogram family.
 type histograms struct {
 	bounds  []float64
 	h       []histogram
-	classic []uint64 // by series and bucket
+	classic []uint64 // width() bucket counts for each series in turn
 }
 
 func (t *histograms) width() int { return len(t.bounds) + 1 }
 
-// grow adds series without observations until there are n.
+// grow adds empty series until there are n.
 func (t *histograms) grow(n int) {
 	for len(t.h) < n {
 		t.h = append(t.h, histogram{})
@@ -84,7 +86,7 @@ func (t *histograms) grow(n int) {
 	}
 }
 
-// observe adds a number, in whole units and billionths, as often as times says.
+// observe records times observations of a value, given in whole units and billionths, in series i.
 func (t *histograms) observe(i int, whole, nano int64, times uint64) {
 	t.h[i].observe(whole, nano, times)
 	v := float64(whole) + float64(nano)/1e9
@@ -95,10 +97,10 @@ func (t *histograms) observe(i int, whole, nano int64, times uint64) {
 	t.classic[i*t.width()+b] += times
 }
 
-// Count returns how many observations series i has.
+// Count returns the number of observations in series i.
 func (t *histograms) Count(i int) uint64 { return t.h[i].count }
 
-// Read copies the value of series i into dst, whose slices are used again.
+// Read copies the value of series i into dst, reusing the slices of dst.
 func (t *histograms) Read(i int, dst *HistogramValue) {
 	h := &t.h[i]
 	dst.Classic = append(dst.Classic[:0], t.classic[i*t.width():(i+1)*t.width()]...)
@@ -117,18 +119,18 @@ func (t *histograms) save(w *codec.Writer, i int) {
 	w.Int(h.whole)
 	w.Int(h.nano)
 	w.Int(int64(h.first))
-	saveAll(w, h.native)
-	saveAll(w, t.classic[i*t.width():(i+1)*t.width()])
+	saveUints(w, h.native)
+	saveUints(w, t.classic[i*t.width():(i+1)*t.width()])
 }
 
-func saveAll(w *codec.Writer, list []uint64) {
+func saveUints(w *codec.Writer, list []uint64) {
 	w.Uint(uint64(len(list)))
 	for _, v := range list {
 		w.Uint(v)
 	}
 }
 
-// load reads what save wrote.
+// load restores series i from the output of save.
 func (t *histograms) load(r *codec.Reader, i int) {
 	h := &t.h[i]
 	if h.count = r.Uint(); h.count == 0 {
@@ -152,31 +154,31 @@ func (t *histograms) load(r *codec.Reader, i int) {
 	}
 }
 
-// closedHistograms is a closed family of histograms.
-type closedHistograms struct {
-	closed
+// enumHistograms is a family of histograms whose extra labels are all enums.
+type enumHistograms struct {
+	enumFamily
 	histograms
 }
 
-func newClosedHistograms(d *Def, p *Pairs, sizes ...int) closedHistograms {
-	t := closedHistograms{closed{d, p, d.sizes(sizes...)}, histograms{bounds: d.Buckets}}
+func newEnumHistograms(d *Def, p *Pairs, sizes ...int) enumHistograms {
+	t := enumHistograms{enumFamily{d, p, d.combinations(sizes...)}, histograms{bounds: d.Buckets}}
 	t.Grow()
 	return t
 }
 
-// Grow adds the series of new pairs, without observations.
-func (t *closedHistograms) Grow() { t.grow(t.series()) }
+// Grow adds empty series for new pairs.
+func (t *enumHistograms) Grow() { t.grow(t.series()) }
 
 // Save writes the values.
-func (t *closedHistograms) Save(w *codec.Writer) {
+func (t *enumHistograms) Save(w *codec.Writer) {
 	w.Uint(uint64(len(t.h)))
 	for i := range t.h {
 		t.save(w, i)
 	}
 }
 
-// Load reads what Save wrote.
-func (t *closedHistograms) Load(r *codec.Reader) {
+// Load restores the state written by Save.
+func (t *enumHistograms) Load(r *codec.Reader) {
 	if r.Len(1) != len(t.h) {
 		r.Fail()
 		return
@@ -186,29 +188,30 @@ func (t *closedHistograms) Load(r *codec.Reader) {
 	}
 }
 
-// HistogramVec is a histogram without labels beyond bot and channel.
-type HistogramVec struct{ closedHistograms }
+// HistogramVec is a histogram without extra labels.
+type HistogramVec struct{ enumHistograms }
 
-// NewHistogramVec returns the series of a histogram without further labels.
+// NewHistogramVec returns a histogram without extra labels.
 func NewHistogramVec(d *Def, p *Pairs) *HistogramVec {
-	return &HistogramVec{newClosedHistograms(d, p)}
+	return &HistogramVec{newEnumHistograms(d, p)}
 }
 
-// Observe adds a number, as often as times says.
+// Observe records the value n the given number of times.
 func (t *HistogramVec) Observe(p Pair, n int64, times uint64) { t.observe(int(p), n, 0, times) }
 
-// ObserveNanos adds a duration, exposed in seconds.
+// ObserveNanos records a duration in nanoseconds, which is exposed in seconds.
 func (t *HistogramVec) ObserveNanos(p Pair, ns int64) { t.observe(int(p), ns/1e9, ns%1e9, 1) }
 
-// HistogramVec1 is a histogram with one closed label.
-type HistogramVec1[A Enum] struct{ closedHistograms }
+// HistogramVec1 is a histogram with one enum label.
+type HistogramVec1[A Enum] struct{ enumHistograms }
 
-// NewHistogramVec1 returns the series of a histogram with one closed label.
+// NewHistogramVec1 returns a histogram with one enum label.
 func NewHistogramVec1[A Enum](d *Def, p *Pairs) *HistogramVec1[A] {
-	return &HistogramVec1[A]{newClosedHistograms(d, p, size[A]())}
+	return &HistogramVec1[A]{newEnumHistograms(d, p, enumSize[A]())}
 }
 
-// ObserveNanos adds a duration, exposed in seconds, and nothing where the value is absent.
+// ObserveNanos records a duration in nanoseconds, which is exposed in seconds. It does nothing if a
+// is zero, which means absent.
 func (t *HistogramVec1[A]) ObserveNanos(p Pair, a A, ns int64) {
 	if a != 0 {
 		t.observe(int(p)*t.stride+int(a)-1, ns/1e9, ns%1e9, 1)

@@ -1,13 +1,14 @@
 package metric
 
-// LatestVec is a gauge of when something last happened, in whole Unix seconds.
+// LatestVec is a gauge that holds the time of the most recent occurrence of something, in whole
+// Unix seconds.
 type LatestVec struct{ counters }
 
-// NewLatestVec returns the series of a gauge without labels beyond bot and channel.
+// NewLatestVec returns a LatestVec without extra labels.
 func NewLatestVec(d *Def, p *Pairs) *LatestVec { return &LatestVec{newCounters(d, p)} }
 
-// At notes that something happened, in Unix nanoseconds.
+// Observe records an occurrence at time ns, in Unix nanoseconds. The gauge never moves backwards.
 func (l *LatestVec) At(p Pair, ns int64) { l.v[p] = max(l.v[p], uint64(max(0, ns))/1e9) }
 
-// Start returns 0: the gauge does not begin at zero.
+// Start returns 0, because a timestamp gauge must not be exposed with an initial zero.
 func (*LatestVec) Start(int) int64 { return 0 }

@@ -7,23 +7,24 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
 )
 
-// Limit admits the first max different values in the order in which they come, for good.
+// Limit is a cardinality limit. It permanently admits the first max distinct values that it sees.
 type Limit struct {
 	max      int
 	admitted map[string]uint32
 	values   []string
 }
 
-// NewLimit returns a Limit of max values.
+// NewLimit returns a Limit that admits max values.
 func NewLimit(max int) *Limit { return &Limit{max: max, admitted: map[string]uint32{}} }
 
-// WithMax returns the limit with another number of values. What was admitted stays.
+// WithMax changes the maximum and returns l. Values that were already admitted stay admitted.
 func (l *Limit) WithMax(max int) *Limit {
 	l.max = max
 	return l
 }
 
-// Index returns the index of a clean value, and false when the limit keeps it out. The string is not kept.
+// Index admits v if possible and returns its index, or false if v exceeds the limit. The value must
+// already be normalized and truncated. Index stores a copy of v, so v may alias a payload.
 func (l *Limit) Index(v string) (uint32, bool) {
 	if i, ok := l.admitted[v]; ok {
 		return i, true
@@ -38,16 +39,16 @@ func (l *Limit) Index(v string) (uint32, bool) {
 	return i, true
 }
 
-// Find returns the index of a value that was admitted.
+// Find returns the index of v if it has been admitted. It never admits a new value.
 func (l *Limit) Find(v string) (uint32, bool) {
 	i, ok := l.admitted[v]
 	return i, ok
 }
 
-// Full reports whether no further value is admitted.
+// Full reports whether the limit has been reached.
 func (l *Limit) Full() bool { return len(l.values) >= l.max }
 
-// Admit returns the value itself, or Other when the limit keeps it out.
+// Admit admits v if possible and returns it, or returns Other if v exceeds the limit.
 func (l *Limit) Admit(v string) string {
 	if i, ok := l.Index(v); ok {
 		return l.values[i]
@@ -58,10 +59,10 @@ func (l *Limit) Admit(v string) string {
 // Len returns the number of admitted values.
 func (l *Limit) Len() int { return len(l.values) }
 
-// Value returns the value with an index.
+// Value returns the value with index i.
 func (l *Limit) Value(i uint32) string { return l.values[i] }
 
-// Save writes the admitted values in their order.
+// Save writes the admitted values in admission order.
 func (l *Limit) Save(w *codec.Writer) {
 	w.Uint(uint64(len(l.values)))
 	for _, v := range l.values {
@@ -69,7 +70,7 @@ func (l *Limit) Save(w *codec.Writer) {
 	}
 }
 
-// Load reads what Save wrote.
+// Load restores the state written by Save.
 func (l *Limit) Load(r *codec.Reader) {
 	for i := range r.Len(1) {
 		v := r.String()
@@ -78,43 +79,45 @@ func (l *Limit) Load(r *codec.Reader) {
 	}
 }
 
-// LabelLimit admits the first max different values of an open label in the order in which they come, for good; of two
-// labels that are limited together, the first max pairs of values. The families of a module may share one.
+// LabelLimit is a cardinality limit for one free-form label, or for the combination of two. It
+// permanently admits the first max distinct values or combinations. Several families in a module
+// may share a LabelLimit.
 type LabelLimit struct {
 	name    string
 	max     int
 	labels  []Label
 	perPair bool
-	seen    map[admitted]int // place in order
-	order   []admitted
+	seen    map[admittedKey]int // index into order
+	order   []admittedKey
 	used    map[Pair]int
-	last    int // place of the values admitted last: no state, it only saves time
+	last    int // index of the most recent match; only a cache, so it is not saved
 }
 
-type admitted struct {
+type admittedKey struct {
 	pair Pair
 	a, b string
 }
 
-// NewLabelLimit returns a limit of max values for one label, or for two together. It is counted for each bot and
-// channel if that is the scope of the label. The name is that of its state, within the module.
+// NewLabelLimit returns a limit of max values for one label, or max combinations for two. If the
+// label's scope is PerBotAndChannel, each pair has its own allowance. The name identifies the limit
+// within its module's checkpoint section.
 func NewLabelLimit(name string, max int, labels ...Label) *LabelLimit {
 	if len(labels) < 1 || len(labels) > 2 {
 		panic("BUG: limit " + name + " is not for one label or two")
 	}
 	return &LabelLimit{
 		name: name, max: max, labels: labels, perPair: strings.HasPrefix(labels[0].Scope, PerBotAndChannel),
-		seen: map[admitted]int{}, used: map[Pair]int{},
+		seen: map[admittedKey]int{}, used: map[Pair]int{},
 	}
 }
 
-// Name returns the name of the limit's state.
+// Name returns the name under which the limit is saved in checkpoints.
 func (l *LabelLimit) Name() string { return l.name }
 
-// places returns where the limit's labels are among those of a metric beyond bot and channel.
-func (l *LabelLimit) places(d *Def) (list []int) {
+// positions returns the indexes of the limit's labels among the extra labels of d.
+func (l *LabelLimit) positions(d *Def) (list []int) {
 	for _, label := range l.labels {
-		i := slices.IndexFunc(d.own(), func(own Label) bool { return own.Name == label.Name })
+		i := slices.IndexFunc(d.extraLabels(), func(own Label) bool { return own.Name == label.Name })
 		if i < 0 {
 			panic("BUG: " + d.String() + " has no label " + label.Name)
 		}
@@ -123,18 +126,20 @@ func (l *LabelLimit) places(d *Def) (list []int) {
 	return list
 }
 
-// admit makes the values at these places fit for a label, and reports whether they may be labels. An event that counts in several
-// families asks for the same values again and again: the last answer is at hand, which saves a quarter of the fold of a
-// call of a model.
-func (l *LabelLimit) admit(k *openKey, places []int) bool {
-	a := l.key(k, places)
+// admit truncates the label values at the given positions in k and reports whether they are within
+// the limit.
+//
+// An event that updates several families checks the same values repeatedly, so admit tries the most
+// recent match first. That cuts the time to apply an LLM call by a quarter.
+func (l *LabelLimit) admit(k *seriesKey, positions []int) bool {
+	a := l.key(k, positions)
 	if l.last < len(l.order) && a == l.order[l.last] {
 		return true
 	}
-	for _, i := range places {
-		k.values[i] = Fit(k.values[i])
+	for _, i := range positions {
+		k.values[i] = Truncate(k.values[i])
 	}
-	a = l.key(k, places)
+	a = l.key(k, positions)
 	if i, ok := l.seen[a]; ok {
 		l.last = i
 		return true
@@ -145,28 +150,28 @@ func (l *LabelLimit) admit(k *openKey, places []int) bool {
 	if l.used[a.pair] >= l.max || a.a == Other {
 		return false
 	}
-	l.add(admitted{a.pair, strings.Clone(a.a), strings.Clone(a.b)})
+	l.add(admittedKey{a.pair, strings.Clone(a.a), strings.Clone(a.b)})
 	return true
 }
 
-func (l *LabelLimit) key(k *openKey, places []int) (a admitted) {
+func (l *LabelLimit) key(k *seriesKey, positions []int) (a admittedKey) {
 	if l.perPair {
 		a.pair = k.pair
 	}
-	a.a = k.values[places[0]]
-	if len(places) > 1 {
-		a.b = k.values[places[1]]
+	a.a = k.values[positions[0]]
+	if len(positions) > 1 {
+		a.b = k.values[positions[1]]
 	}
 	return a
 }
 
-func (l *LabelLimit) add(a admitted) {
+func (l *LabelLimit) add(a admittedKey) {
 	l.seen[a] = len(l.order)
 	l.order = append(l.order, a)
 	l.used[a.pair]++
 }
 
-// Save writes the admitted values in their order.
+// Save writes the admitted values in admission order.
 func (l *LabelLimit) Save(w *codec.Writer) {
 	w.Uint(uint64(len(l.order)))
 	for _, a := range l.order {
@@ -176,9 +181,9 @@ func (l *LabelLimit) Save(w *codec.Writer) {
 	}
 }
 
-// Load reads what Save wrote.
+// Load restores the state written by Save.
 func (l *LabelLimit) Load(r *codec.Reader) {
 	for range r.Len(3) {
-		l.add(admitted{Pair(r.Uint()), r.String(), r.String()})
+		l.add(admittedKey{Pair(r.Uint()), r.String(), r.String()})
 	}
 }

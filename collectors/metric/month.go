@@ -2,46 +2,48 @@ package metric
 
 import "github.com/bot-exporter/bot-exporter/collectors/codec"
 
-// MonthVec is a gauge of amounts since the calendar month began, with open labels.
+// MonthVec is a gauge of month-to-date amounts with free-form labels.
 type MonthVec struct {
-	*OpenAmountVec
-	end   func(clock int64) int64 // of a month, in Unix nanoseconds
-	until int64                   // the end of the month that the amounts are of
+	*FreeFormAmountVec
+	monthEnd func(clock int64) int64 // returns the end of the month that contains clock, in Unix nanoseconds
+	until    int64                   // end of the month that the stored amounts belong to
 }
 
-// NewMonthVec returns the series of a gauge whose values of labels another family has returned.
+// NewMonthVec returns a MonthVec. It applies no label limits, so callers must pass it label values
+// that another family has already limited.
 func NewMonthVec(d *Def, p *Pairs, end func(clock int64) int64) *MonthVec {
-	return &MonthVec{OpenAmountVec: &OpenAmountVec{open: newBeside(d, p)}, end: end}
+	return &MonthVec{FreeFormAmountVec: &FreeFormAmountVec{freeFormFamily: newCompanionFamily(d, p)}, monthEnd: end}
 }
 
-// AddNanos adds billionths to a series of the month of the clock.
+// AddNanos adds an amount in billionths to a series. If clock is in a new month, it first resets
+// all series to zero.
 func (m *MonthVec) AddNanos(p Pair, clock int64, nanos uint64, values ...string) {
 	if clock >= m.until {
 		clear(m.v)
-		m.until = m.end(clock)
+		m.until = m.monthEnd(clock)
 	}
-	m.OpenAmountVec.AddNanos(p, clock, nanos, values...)
+	m.FreeFormAmountVec.AddNanos(p, clock, nanos, values...)
 }
 
-// Start returns 0: the gauge begins again each month.
+// Start returns 0, because the gauge resets every month and has no meaningful creation time.
 func (*MonthVec) Start(int) int64 { return 0 }
 
-// Read appends the values of all series. After the month, nothing has been added yet.
+// Read appends the values of all series. They are all zero if the stored month ended before now.
 func (m *MonthVec) Read(dst []float64, now int64) []float64 {
 	if now >= m.until {
 		return append(dst, make([]float64, m.Len())...)
 	}
-	return m.OpenAmountVec.Read(dst, now)
+	return m.FreeFormAmountVec.Read(dst, now)
 }
 
-// Save writes the month and its series in their order.
+// Save writes the end of the month, followed by the series in creation order.
 func (m *MonthVec) Save(w *codec.Writer) {
 	w.Int(m.until)
-	m.OpenAmountVec.Save(w)
+	m.FreeFormAmountVec.Save(w)
 }
 
-// Load reads what Save wrote.
+// Load restores the state written by Save.
 func (m *MonthVec) Load(r *codec.Reader) {
 	m.until = r.Int()
-	m.OpenAmountVec.Load(r)
+	m.FreeFormAmountVec.Load(r)
 }

@@ -8,85 +8,86 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
 )
 
-// maxOpen is the largest number of labels beyond bot and channel in a family with open labels.
-const maxOpen = 4
+// maxExtraLabels is the maximum number of extra labels in a family with free-form labels.
+const maxExtraLabels = 4
 
-// open finds the series of a family with open labels; each exists from its first use. It applies the limits of the
-// labels, and counts what goes to Other.
-type open struct {
-	def       *Def
-	pairs     *Pairs
-	limits    []limited
-	elsewhere []int // open labels without a limit here: their values have been limited before
-	overflow  *Rows
-	rows      [maxOpen]Row // of the open labels
-	index     map[openKey]uint32
-	keys      []openKey
-	start     []int64
+// freeFormFamily indexes the series of a family with free-form labels, creating each series on
+// first use. It applies the label limits and counts the values that are replaced with Other.
+type freeFormFamily struct {
+	def        *Def
+	pairs      *Pairs
+	limits     []boundLimit
+	preLimited []int // positions of the free-form labels that the caller has already limited
+	overflow   *Rows
+	rows       [maxExtraLabels]Row // overflow counter for each free-form label
+	index      map[seriesKey]uint32
+	keys       []seriesKey
+	start      []int64
 }
 
-// limited are the labels of one limit, by their place in the key.
-type limited struct {
+// boundLimit is a LabelLimit together with the positions of its labels in seriesKey.values.
+type boundLimit struct {
 	*LabelLimit
-	places []int
+	positions []int
 }
 
-type openKey struct {
+type seriesKey struct {
 	pair   Pair
-	values [maxOpen]string
+	values [maxExtraLabels]string
 }
 
-func newOpen(d *Def, p *Pairs, overflow *Rows, limits []*LabelLimit) open {
-	own := d.own()
-	if len(own) > maxOpen {
+func newFreeFormFamily(d *Def, p *Pairs, overflow *Rows, limits []*LabelLimit) freeFormFamily {
+	extra := d.extraLabels()
+	if len(extra) > maxExtraLabels {
 		panic("BUG: too many labels: " + d.String())
 	}
-	o := open{def: d, pairs: p, overflow: overflow, index: map[openKey]uint32{}}
+	o := freeFormFamily{def: d, pairs: p, overflow: overflow, index: map[seriesKey]uint32{}}
 	for _, l := range limits {
-		o.limits = append(o.limits, limited{l, l.places(d)})
+		o.limits = append(o.limits, boundLimit{l, l.positions(d)})
 	}
-	for i, l := range own {
+	for i, l := range extra {
 		if l.Values != nil {
 			continue
 		}
 		o.rows[i] = overflow.Row(d.Name, l.Name)
 		if !o.limitsLabel(i) {
-			o.elsewhere = append(o.elsewhere, i)
+			o.preLimited = append(o.preLimited, i)
 		}
 	}
 	return o
 }
 
-// newBeside returns series that count beside those of another family, which has limited their labels, and counted what went to Other.
-func newBeside(d *Def, p *Pairs) open {
-	return open{def: d, pairs: p, index: map[openKey]uint32{}}
+// newCompanionFamily returns a family that mirrors the series of another family. It has no limits
+// or overflow counters, because the other family has already handled both.
+func newCompanionFamily(d *Def, p *Pairs) freeFormFamily {
+	return freeFormFamily{def: d, pairs: p, index: map[seriesKey]uint32{}}
 }
 
-func (o *open) limitsLabel(place int) bool {
-	return slices.ContainsFunc(o.limits, func(l limited) bool { return slices.Contains(l.places, place) })
+func (o *freeFormFamily) limitsLabel(position int) bool {
+	return slices.ContainsFunc(o.limits, func(l boundLimit) bool { return slices.Contains(l.positions, position) })
 }
 
-// series returns the index of the series with these values of the labels beyond bot and channel, and makes it when it
-// is new. The values may be too long where a limit of the family applies.
-func (o *open) series(p Pair, clock int64, values []string) int {
-	k := openKey{pair: p}
+// series returns the index of the series with the given extra label values, creating the series if
+// necessary. It truncates only the values that one of the family's own limits covers.
+func (o *freeFormFamily) series(p Pair, clock int64, values []string) int {
+	k := seriesKey{pair: p}
 	copy(k.values[:], values)
 	for _, l := range o.limits {
-		if !l.admit(&k, l.places) {
-			for _, i := range l.places {
+		if !l.admit(&k, l.positions) {
+			for _, i := range l.positions {
 				k.values[i] = Other
 				o.overflow.Inc(o.rows[i])
 			}
 		}
 	}
-	for _, i := range o.elsewhere {
+	for _, i := range o.preLimited {
 		if k.values[i] == Other {
 			o.overflow.Inc(o.rows[i])
 		}
 	}
 	i, ok := o.index[k]
 	if !ok && o.overflow != nil && !o.pairs.Room(o.def.Samples()) {
-		o.refuse(&k)
+		o.collapseToOther(&k)
 		i, ok = o.index[k]
 	}
 	if !ok {
@@ -95,9 +96,10 @@ func (o *open) series(p Pair, clock int64, values []string) int {
 	return int(i)
 }
 
-// refuse sends all open labels to Other: there is no room for another series.
-func (o *open) refuse(k *openKey) {
-	for i, l := range o.def.own() {
+// collapseToOther replaces the free-form label values in k with Other. It is used when the sample
+// budget does not allow a new series.
+func (o *freeFormFamily) collapseToOther(k *seriesKey) {
+	for i, l := range o.def.extraLabels() {
 		if l.Values == nil && k.values[i] != Other && (k.values[i] != "" || !l.None) {
 			k.values[i] = Other
 			o.overflow.Inc(o.rows[i])
@@ -105,7 +107,7 @@ func (o *open) refuse(k *openKey) {
 	}
 }
 
-func (o *open) add(k openKey, clock int64) int {
+func (o *freeFormFamily) add(k seriesKey, clock int64) int {
 	for i, v := range k.values {
 		k.values[i] = strings.Clone(v)
 	}
@@ -117,25 +119,25 @@ func (o *open) add(k openKey, clock int64) int {
 }
 
 // Def returns the metric's definition.
-func (o *open) Def() *Def { return o.def }
+func (o *freeFormFamily) Def() *Def { return o.def }
 
 // Len returns the number of series.
-func (o *open) Len() int { return len(o.keys) }
+func (o *freeFormFamily) Len() int { return len(o.keys) }
 
-// Start returns the fold clock at the first use of series i.
-func (o *open) Start(i int) int64 { return o.start[i] }
+// Start returns the stream time at which series i was created.
+func (o *freeFormFamily) Start(i int) int64 { return o.start[i] }
 
 // Labels appends the label values of series i.
-func (o *open) Labels(dst []string, i int) []string {
+func (o *freeFormFamily) Labels(dst []string, i int) []string {
 	bot, channel := o.pairs.Labels(o.keys[i].pair)
 	return append(append(dst, bot, channel), o.values(i)...)
 }
 
-// values are the labels of series i beyond bot and channel.
-func (o *open) values(i int) []string { return o.keys[i].values[:len(o.def.own())] }
+// values returns the extra label values of series i.
+func (o *freeFormFamily) values(i int) []string { return o.keys[i].values[:len(o.def.extraLabels())] }
 
-// Limits returns the limits that the family applies, which are state as well.
-func (o *open) Limits() []*LabelLimit {
+// Limits returns the family's label limits, which must be checkpointed along with the family.
+func (o *freeFormFamily) Limits() []*LabelLimit {
 	var list []*LabelLimit
 	for _, l := range o.limits {
 		list = append(list, l.LabelLimit)
@@ -143,11 +145,11 @@ func (o *open) Limits() []*LabelLimit {
 	return list
 }
 
-// Grow does nothing: a new pair has no series yet.
-func (o *open) Grow() {}
+// Grow does nothing, because series are created on first use.
+func (o *freeFormFamily) Grow() {}
 
-// save writes the series in their order, each with the value that write adds.
-func (o *open) save(w *codec.Writer, write func(i int)) {
+// save writes the series in creation order, calling write to encode the value of each.
+func (o *freeFormFamily) save(w *codec.Writer, write func(i int)) {
 	w.Uint(uint64(len(o.keys)))
 	for i, k := range o.keys {
 		w.Uint(uint64(k.pair))
@@ -159,11 +161,11 @@ func (o *open) save(w *codec.Writer, write func(i int)) {
 	}
 }
 
-// load reads what save wrote; read appends the value of series i.
-func (o *open) load(r *codec.Reader, read func(i int)) {
+// load restores the series written by save, calling read to decode and append the value of each.
+func (o *freeFormFamily) load(r *codec.Reader, read func(i int)) {
 	for range r.Len(3) {
-		k := openKey{pair: Pair(r.Uint())}
-		for i := range o.def.own() {
+		k := seriesKey{pair: Pair(r.Uint())}
+		for i := range o.def.extraLabels() {
 			k.values[i] = r.String()
 		}
 		i := len(o.keys)
@@ -177,36 +179,38 @@ func (o *open) load(r *codec.Reader, read func(i int)) {
 	}
 }
 
-// OpenCounterVec is a counter with open labels.
+// FreeFormCounterVec is a counter with free-form labels.
 type OpenCounterVec struct {
-	open
+	freeFormFamily
 	v []uint64
 }
 
-// NewOpenCounterVec returns the series of a counter with at least one open label. Labels without one of the limits get
-// values that have been limited before.
+// NewFreeFormCounterVec returns a counter with at least one free-form label. If a free-form label
+// is not covered by limits, the caller must limit its values.
 func NewOpenCounterVec(d *Def, p *Pairs, overflow *Rows, limits ...*LabelLimit) *OpenCounterVec {
-	return &OpenCounterVec{open: newOpen(d, p, overflow, limits)}
+	return &OpenCounterVec{freeFormFamily: newFreeFormFamily(d, p, overflow, limits)}
 }
 
-// NewCounterBeside returns the series of a counter whose values of labels another family has returned.
+// NewCompanionCounterVec returns a counter without label limits. Callers must pass it label values
+// that another family has already limited.
 func NewCounterBeside(d *Def, p *Pairs) *OpenCounterVec {
-	return &OpenCounterVec{open: newBeside(d, p)}
+	return &OpenCounterVec{freeFormFamily: newCompanionFamily(d, p)}
 }
 
-// Inc adds one to the series with these values of the labels beyond bot and channel. It returns them as the limits leave them.
+// Inc adds one to the series with the given extra label values. It returns the values after limits
+// have been applied.
 func (c *OpenCounterVec) Inc(p Pair, clock int64, values ...string) []string {
 	return c.Add(p, clock, 1, values...)
 }
 
-// Add is Inc for n.
+// Add is like Inc but adds n.
 func (c *OpenCounterVec) Add(p Pair, clock int64, n uint64, values ...string) []string {
 	i := c.series(p, clock, values)
 	if i == len(c.v) {
 		c.v = append(c.v, 0)
 	}
 	if c.v[i] += n; c.v[i] < n {
-		c.v[i] = math.MaxUint64 // a counter that wraps around would look as if it had started again
+		c.v[i] = math.MaxUint64 // saturate, because wrapping around would look like a counter reset
 	}
 	return c.values(i)
 }
@@ -219,50 +223,50 @@ func (c *OpenCounterVec) Read(dst []float64, _ int64) []float64 {
 	return dst
 }
 
-// Save writes the series in their order.
+// Save writes the series in creation order.
 func (c *OpenCounterVec) Save(w *codec.Writer) { c.save(w, func(i int) { w.Uint(c.v[i]) }) }
 
-// Load reads what Save wrote.
+// Load restores the state written by Save.
 func (c *OpenCounterVec) Load(r *codec.Reader) {
 	c.load(r, func(int) { c.v = append(c.v, r.Uint()) })
 }
 
-// OpenHistogramVec is a histogram with open labels.
-type OpenHistogramVec struct {
-	open
+// FreeFormHistogramVec is a histogram with free-form labels.
+type FreeFormHistogramVec struct {
+	freeFormFamily
 	histograms
 }
 
-// NewOpenHistogramVec returns the series of a histogram with at least one open label. Labels without one of the limits
-// get values that have been limited before.
-func NewOpenHistogramVec(d *Def, p *Pairs, overflow *Rows, limits ...*LabelLimit) *OpenHistogramVec {
-	return &OpenHistogramVec{newOpen(d, p, overflow, limits), histograms{bounds: d.Buckets}}
+// NewFreeFormHistogramVec returns a histogram with at least one free-form label. If a free-form
+// label is not covered by limits, the caller must limit its values.
+func NewOpenHistogramVec(d *Def, p *Pairs, overflow *Rows, limits ...*LabelLimit) *FreeFormHistogramVec {
+	return &FreeFormHistogramVec{newFreeFormFamily(d, p, overflow, limits), histograms{bounds: d.Buckets}}
 }
 
-// Observe adds a number to the series with these values of the labels beyond bot and channel.
-func (t *OpenHistogramVec) Observe(p Pair, clock, n int64, values ...string) {
-	t.at(p, clock, values, n, 0)
+// Observe records n in the series with the given extra label values.
+func (t *FreeFormHistogramVec) Observe(p Pair, clock, n int64, values ...string) {
+	t.record(p, clock, values, n, 0)
 }
 
-// ObserveNanos adds a duration, exposed in seconds.
-func (t *OpenHistogramVec) ObserveNanos(p Pair, clock, ns int64, values ...string) {
-	t.at(p, clock, values, ns/1e9, ns%1e9)
+// ObserveNanos records a duration in nanoseconds, which is exposed in seconds.
+func (t *FreeFormHistogramVec) ObserveNanos(p Pair, clock, ns int64, values ...string) {
+	t.record(p, clock, values, ns/1e9, ns%1e9)
 }
 
-func (t *OpenHistogramVec) at(p Pair, clock int64, values []string, whole, nano int64) {
+func (t *FreeFormHistogramVec) record(p Pair, clock int64, values []string, whole, nano int64) {
 	i := t.series(p, clock, values)
 	t.grow(i + 1)
 	t.observe(i, whole, nano, 1)
 }
 
-// Save writes the series in their order.
-func (t *OpenHistogramVec) Save(w *codec.Writer) {
-	t.open.save(w, func(i int) { t.histograms.save(w, i) })
+// Save writes the series in creation order.
+func (t *FreeFormHistogramVec) Save(w *codec.Writer) {
+	t.freeFormFamily.save(w, func(i int) { t.histograms.save(w, i) })
 }
 
-// Load reads what Save wrote.
-func (t *OpenHistogramVec) Load(r *codec.Reader) {
-	t.open.load(r, func(i int) {
+// Load restores the state written by Save.
+func (t *FreeFormHistogramVec) Load(r *codec.Reader) {
+	t.freeFormFamily.load(r, func(i int) {
 		t.grow(i + 1)
 		t.histograms.load(r, i)
 	})

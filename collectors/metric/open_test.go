@@ -21,7 +21,7 @@ type opened struct {
 	pairs    *Pairs
 	overflow *Rows
 	calls    *OpenCounterVec
-	seconds  *OpenHistogramVec
+	seconds  *FreeFormHistogramVec
 	limits   []*LabelLimit
 }
 
@@ -127,7 +127,7 @@ func TestLabelLimit(t *testing.T) {
 		first, second := Open("first", 2, scope+", together with second"), Open("second", 2, scope+", together with first")
 		fresh := func() *LabelLimit { return NewLabelLimit("both", 2, first, second) }
 		admit := func(l *LabelLimit, p Pair, a, b string) bool {
-			return l.admit(&openKey{pair: p, values: [maxOpen]string{a, b}}, []int{0, 1})
+			return l.admit(&seriesKey{pair: p, values: [maxExtraLabels]string{a, b}}, []int{0, 1})
 		}
 		l := fresh()
 		require.True(t, admit(l, 1, "a", "x"))

@@ -10,18 +10,18 @@ import (
 // Pair is the index of an interned bot and channel.
 type Pair uint16
 
-// Pairs interns the label values of bots and channels. Every family of a Set shares one, so that a closed metric's
-// series of a new pair exist from zero in all of them at once.
+// Pairs interns combinations of bot and channel. All families in a collectors.Set share one Pairs,
+// so a new pair gets zero-valued series in every family with enum labels at the same time.
 type Pairs struct {
-	Origin int64 // fold clock in Unix nanoseconds at the first message of the stream: the start of stream counters
+	Origin int64 // stream time of the first message in Unix nanoseconds, used as the start time of stream counters
 
-	bots     *Limit
-	channels *Limit
-	index    map[[2]string]Pair // by values as sent
-	known    map[[2]string]Pair // by label values
-	list     []pairInfo
-	former   *Limit  // names of channels with white space, under which earlier versions knew people
-	budget   *Budget // nil without a limit
+	bots           *Limit
+	channels       *Limit
+	index          map[[2]string]Pair // cache keyed by the values in events
+	known          map[[2]string]Pair // keyed by label values, after limits have been applied
+	list           []pairInfo
+	legacyChannels *Limit  // unnormalized channel names that older releases used to identify users
+	budget         *Budget // nil if the number of samples is unlimited
 }
 
 type pairInfo struct {
@@ -29,11 +29,11 @@ type pairInfo struct {
 	start        int64
 }
 
-// NewPairs returns an empty list with the given limits.
+// NewPairs returns an empty Pairs with the given cardinality limits.
 func NewPairs(maxBots, maxChannels int) *Pairs {
 	return &Pairs{
 		bots: NewLimit(maxBots), channels: NewLimit(maxChannels),
-		index: map[[2]string]Pair{}, known: map[[2]string]Pair{}, former: NewLimit(0),
+		index: map[[2]string]Pair{}, known: map[[2]string]Pair{}, legacyChannels: NewLimit(0),
 	}
 }
 
@@ -43,31 +43,34 @@ func (p *Pairs) Len() int { return len(p.list) }
 // Labels returns the label values of a pair.
 func (p *Pairs) Labels(i Pair) (bot, channel string) { return p.list[i].bot, p.list[i].channel }
 
-// Overflow reports whether some pair stands for bots or channels beyond the limits.
+// Overflow reports whether any bot or channel has been replaced with Other.
 func (p *Pairs) Overflow() bool {
 	return slices.ContainsFunc(p.list, func(i pairInfo) bool { return i.bot == Other || i.channel == Other })
 }
 
-// Start returns the fold clock, in Unix nanoseconds, at the first event of the pair.
+// Start returns the stream time of the pair's first event, in Unix nanoseconds.
 func (p *Pairs) Start(i Pair) int64 { return p.list[i].start }
 
-// maxRaw bounds the cache of values as sent: beyond it a lookup admits again, with the same result.
-const maxRaw = 1 << 14
+// maxCachedPairs limits the size of Pairs.index. A lookup that misses the cache is slower but gives
+// the same result.
+const maxCachedPairs = 1 << 14
 
-// Channels returns the names of all channels, the former ones too, and whether these are all: names beyond the limits are not kept.
+// Channels returns the sorted channel names, including legacy names. The result all is false if
+// some names exceeded a limit and were not stored.
 func (p *Pairs) Channels() (names []string, all bool) {
-	return p.names(p.former.values, func(i pairInfo) string { return i.channel })
+	return p.names(p.legacyChannels.values, func(i pairInfo) string { return i.channel })
 }
 
-// Bots returns the names of all bots, and whether these are all.
+// Bots returns the sorted bot names. The result all is false if some names exceeded a limit and
+// were not stored.
 func (p *Pairs) Bots() (names []string, all bool) {
 	return p.names(nil, func(i pairInfo) string { return i.bot })
 }
 
-func (p *Pairs) names(former []string, of func(pairInfo) string) (names []string, all bool) {
-	names, all = slices.Clone(former), true
+func (p *Pairs) names(legacy []string, label func(pairInfo) string) (names []string, all bool) {
+	names, all = slices.Clone(legacy), true
 	for _, i := range p.list {
-		if name := of(i); name != Other {
+		if name := label(i); name != Other {
 			names = append(names, name)
 		} else {
 			all = false
@@ -77,17 +80,18 @@ func (p *Pairs) names(former []string, of func(pairInfo) string) (names []string
 	return slices.Compact(names), all
 }
 
-// Intern returns the pair of a bot and a channel, and which of the two went to Other. The strings are not kept.
+// Intern returns the Pair for a bot and a channel, and reports whether each was replaced with
+// Other. It copies the strings that it stores, so they may alias a payload.
 func (p *Pairs) Intern(bot, channel string, clock int64) (pair Pair, otherBot, otherChannel bool) {
 	pair, ok := p.index[[2]string{bot, channel}]
 	if !ok {
-		key := p.fits([2]string{p.bots.Admit(bot), p.channels.Admit(channel)})
+		key := p.withinBudget([2]string{p.bots.Admit(bot), p.channels.Admit(channel)})
 		if pair, ok = p.known[key]; !ok {
 			pair = Pair(len(p.list))
 			p.list = append(p.list, pairInfo{key[0], key[1], clock})
 			p.known[key] = pair
 		}
-		if len(p.index) < maxRaw {
+		if len(p.index) < maxCachedPairs {
 			p.index[[2]string{strings.Clone(bot), strings.Clone(channel)}] = pair
 		}
 	}
@@ -106,16 +110,16 @@ func (p *Pairs) Save(w *codec.Writer) {
 		w.String(i.channel)
 		w.Int(i.start)
 	}
-	p.former.Save(w)
+	p.legacyChannels.Save(w)
 }
 
-// Load reads what Save wrote into empty Pairs.
+// Load restores the state written by Save. It must be called on an empty Pairs.
 func (p *Pairs) Load(r *codec.Reader) {
 	p.Origin = r.Int()
 	p.bots.Load(r)
 	p.channels.Load(r)
 	n := r.Len(3)
-	if n > (p.bots.Len()+1)*(p.channels.Len()+1) { // each costs far more memory than its bytes here
+	if n > (p.bots.Len()+1)*(p.channels.Len()+1) { // reject a corrupt count, because a pair costs far more memory than its encoding
 		r.Fail()
 		return
 	}
@@ -125,6 +129,6 @@ func (p *Pairs) Load(r *codec.Reader) {
 		p.known[[2]string{info.bot, info.channel}] = Pair(i)
 	}
 	if r.More() {
-		p.former.Load(r)
+		p.legacyChannels.Load(r)
 	}
 }

@@ -6,7 +6,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
 )
 
-// Rows is a stream counter of two labels whose series are a list, and not a product of the values: each is declared.
+// Rows is a stream counter with two labels. It has a series only for each explicitly declared
+// combination of values, rather than for every possible combination.
 type Rows struct {
 	def   *Def
 	pairs *Pairs
@@ -14,13 +15,13 @@ type Rows struct {
 	v     []uint64
 }
 
-// NewRows returns the series of a stream counter with two labels.
+// NewRows returns a Rows without any series.
 func NewRows(d *Def, p *Pairs) *Rows { return &Rows{def: d, pairs: p} }
 
 // Row is one series of Rows.
 type Row int
 
-// Row declares the series of two values, at zero, unless it is there.
+// Row returns the series with the label values a and b, creating it at zero if necessary.
 func (o *Rows) Row(a, b string) Row {
 	if i := slices.Index(o.rows, [2]string{a, b}); i >= 0 {
 		return Row(i)
@@ -33,7 +34,7 @@ func (o *Rows) Row(a, b string) Row {
 // Inc adds one.
 func (o *Rows) Inc(r Row) { o.v[r]++ }
 
-// Add adds a number.
+// Add adds n.
 func (o *Rows) Add(r Row, n uint64) { o.v[r] += n }
 
 // Def returns the metric's definition.
@@ -42,7 +43,7 @@ func (o *Rows) Def() *Def { return o.def }
 // Len returns the number of series.
 func (o *Rows) Len() int { return len(o.rows) }
 
-// Start returns the fold clock at the first message of the stream.
+// Start returns the stream time of the first message.
 func (o *Rows) Start(int) int64 { return o.pairs.Origin }
 
 // Labels appends the label values of series i.
@@ -58,7 +59,7 @@ func (o *Rows) Read(dst []float64, _ int64) []float64 {
 	return dst
 }
 
-// Grow does nothing: the rows do not depend on bots and channels.
+// Grow does nothing, because rows do not depend on bots and channels.
 func (o *Rows) Grow() {}
 
 // Save writes the rows with their values.
@@ -71,7 +72,7 @@ func (o *Rows) Save(w *codec.Writer) {
 	}
 }
 
-// Load reads what Save wrote, and declares rows that are not there.
+// Load restores the state written by Save, creating any rows that have not been declared.
 func (o *Rows) Load(r *codec.Reader) {
 	for range r.Len(3) {
 		row := o.Row(r.String(), r.String())
@@ -79,7 +80,8 @@ func (o *Rows) Load(r *codec.Reader) {
 	}
 }
 
-// LoadAs reads the values of a family that had the first of the two labels alone.
+// LoadAs restores values from a legacy family that had only the first of the two labels. For any
+// other labels, it calls Load.
 func (o *Rows) LoadAs(labels []Label, r *codec.Reader) {
 	if len(labels) != 1 {
 		o.Load(r)

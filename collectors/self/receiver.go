@@ -5,7 +5,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// Metrics of what takes events over HTTP: on the exporter's page with --receive, and on its own of the command receive.
+// Metrics of the HTTP receiver. They appear in the exporter's /metrics if --receive is set, and in
+// the /metrics of the standalone receive command.
 var (
 	ReceivedEvents = metric.StreamCounter("bot_exporter_receive_events_total",
 		"Events stored, by the protocol they came in.",
@@ -25,7 +26,7 @@ var (
 		metric.OneOf("state", "finished", "recent"))
 )
 
-// Receiver lists these definitions.
+// Receiver returns the definitions of the receiver's metrics.
 func Receiver() []*metric.Def {
 	return []*metric.Def{ReceivedEvents, ReceiverRefused, IgnoredSpans, UnpricedCalls, EvictedTraces}
 }

@@ -1,10 +1,12 @@
-// Package self defines the metrics of the exporter's own process. They are not a function of the stream: the exporter
-// keeps them in vectors of the client library. Dashboards and rules refer to them here, as they do to the KPIs.
+// Package self defines the metrics that describe the exporter process itself. Unlike KPIs, they are
+// not derived from the stream, so the exporter stores their values in Prometheus client library
+// collectors and does not checkpoint them. Dashboards and rules refer to these definitions instead
+// of spelling out metric names.
 package self
 
 import "github.com/bot-exporter/bot-exporter/collectors/metric"
 
-// Metrics of the process.
+// Metrics of the exporter process.
 var (
 	BuildInfo = gauge("bot_exporter_build_info",
 		"Always 1. The labels hold the version and build of the exporter.",
@@ -72,7 +74,7 @@ var (
 		"Samples of all KPIs together.")
 	TimeZone = gauge("bot_exporter_time_zone_info",
 		"Always 1. Both labels are the time zone of all KPIs.",
-		metric.Label{Name: "zone"}, metric.Label{Name: "time_zone"}) // clouds label targets with a zone of their own, which hides the first
+		metric.Label{Name: "zone"}, metric.Label{Name: "time_zone"}) // duplicated because a cloud's "zone" target label overrides ours
 	SeriesLimit = gauge("bot_exporter_series_limit",
 		"Limit on the samples of all KPIs together.")
 	Advice = gauge("bot_exporter_stream_advice",
@@ -86,7 +88,8 @@ var (
 		metric.Label{Name: "basis"}, metric.Label{Name: "slot"})
 )
 
-// Metrics of the client library that alerts read. They are in the page by its collectors and not defined here.
+// Metrics that the Prometheus client library exposes. They are declared here only so that
+// dashboards and rules can refer to them.
 var (
 	ResidentMemory = gauge("process_resident_memory_bytes", "Resident memory size in bytes.")
 	MemoryLimit    = gauge("go_gc_gomemlimit_bytes", "Go runtime memory limit configured by the user.")
@@ -97,20 +100,22 @@ var (
 	Goroutines     = gauge("go_goroutines", "Number of goroutines that currently exist.")
 )
 
-// Up is written by Prometheus itself for each target that it scrapes.
+// Up is the series that Prometheus records for each scrape target.
 var Up = gauge("up", "1 when the last scrape of the target succeeded, else 0.")
 
-// Defs lists the definitions.
+// Defs returns the definitions of the exporter's own metrics.
 func Defs() []*metric.Def {
-	return []*metric.Def{BuildInfo, Ready, Connected, Lag, AppliedSequence, FirstEvent, LastEvent, ReplayRemaining, ReplayRate, ReplayLeft,
-		Mismatch,
-		Epoch, BrokerLost, Redelivered, Partitions, Misplaced, CheckpointAge, CheckpointDuration, CheckpointSize, CheckpointFailures,
-		CheckpointRejected, MarkFailures,
-		ConfigReloaded, ConfigReloadTime, FoldDuration, ScrapeDuration, BrokerClock, StalledUntil, OriginLag, TimeZone, Series, SeriesLimit,
-		Advice, Digest, DigestSequence}
+	return []*metric.Def{
+		BuildInfo, Ready, Connected, Lag, AppliedSequence, FirstEvent, LastEvent, ReplayRemaining, ReplayRate, ReplayLeft,
+		Mismatch, Epoch, BrokerLost, Redelivered, Partitions, Misplaced,
+		CheckpointAge, CheckpointDuration, CheckpointSize, CheckpointFailures, CheckpointRejected, MarkFailures,
+		ConfigReloaded, ConfigReloadTime, FoldDuration, ScrapeDuration, BrokerClock, StalledUntil, OriginLag, TimeZone,
+		Series, SeriesLimit, Advice, Digest, DigestSequence,
+	}
 }
 
-// Foreign lists what dashboards and rules read beside Defs: metrics of the client library, and of Prometheus.
+// External returns the metrics that dashboards and rules use but that the client library or
+// Prometheus defines.
 func Foreign() []*metric.Def {
 	return []*metric.Def{ResidentMemory, MemoryLimit, CPU, OpenFiles, MaxFiles, StartTime, Goroutines, Up}
 }

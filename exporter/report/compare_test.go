@@ -83,7 +83,7 @@ func TestPartsAreNotComparedWithAll(t *testing.T) {
 		{"2026-11-02 00:00:00", "2026-11-15 22:00:00", 165, 168, "Previous: 2 to 8 November 2026."}, // nobody misses three hours of a week
 	} {
 		r := made(t, hourly(c.from, c.to), "2026-11-09", "2026-11-15", "UTC")
-		require.Equal(t, c.says, r.compared())
+		require.Equal(t, c.says, r.comparisonNote())
 		row := messages(r)[0]
 		require.Equal(t, c.value, row[0], c)
 		require.Equal(t, math.IsNaN(c.before), math.IsNaN(row[1]), c)
@@ -103,7 +103,7 @@ func TestPartsAreNotComparedWithAll(t *testing.T) {
 	once := hourly("2026-11-02 00:00:00", "2026-11-12 12:00:00")
 	once.Once = true
 	r := made(t, once, "2026-11-09", "2026-11-15", "UTC")
-	require.Equal(t, "Earlier numbers are missing: there are no events after 12 November 2026, 11:00.", r.compared())
+	require.Equal(t, "Earlier numbers are missing: there are no events after 12 November 2026, 11:00.", r.comparisonNote())
 	require.True(t, math.IsNaN(messages(r)[0][1]))
 }
 
@@ -114,7 +114,7 @@ func TestBeginsWithEvents(t *testing.T) {
 		set.Fold(stored.UnixNano(), &event.Event{Kind: event.MessageUser, Bot: "shop", Channel: "web", Chat: "c", ID: "1", Source: "/", Time: stored.Add(-20 * time.Hour).UnixNano(), HasTime: true}, nil)
 		return stored.AddDate(0, 0, 9), nil
 	}}
-	require.Equal(t, "Earlier numbers are missing: there are no events before 9 November 2026, 12:00.", made(t, late, "2026-11-09", "2026-11-15", "UTC").compared())
+	require.Equal(t, "Earlier numbers are missing: there are no events before 9 November 2026, 12:00.", made(t, late, "2026-11-09", "2026-11-15", "UTC").comparisonNote())
 }
 
 // People subtract what they read.
@@ -141,9 +141,9 @@ func TestChanges(t *testing.T) {
 // One number alone has no chart. Bars of counts begin at 0, and shares use the height between the lowest and the highest.
 func TestCharts(t *testing.T) {
 	day := time.Date(2026, 12, 7, 0, 0, 0, 0, time.UTC)
-	r := &Report{Course: []Span{{From: day}, {From: day.AddDate(0, 0, 1)}}}
+	r := &Report{ChartSpans: []Span{{From: day}, {From: day.AddDate(0, 0, 1)}}}
 	heights := func(unit collectors.Unit, course ...float64) (list []float64) {
-		for _, b := range r.bars(&Row{Unit: unit, Course: course}) {
+		for _, b := range r.bars(&Row{Unit: unit, ChartValues: course}) {
 			list = append(list, b.Y)
 		}
 		return list
@@ -164,7 +164,9 @@ func TestMeanings(t *testing.T) {
 	r := made(t, simulated(6, 20, nil), "2026-03-23", "2026-03-24", "UTC", "bot")
 	for _, m := range collectors.Catalogue() {
 		for _, k := range m.KPIs {
-			there := slices.ContainsFunc(r.Rows, func(row Row) bool { return row.Module == m.Title && (row.says == k.Says || k.Says == k.Name+".") })
+			there := slices.ContainsFunc(r.Rows, func(row Row) bool {
+				return row.Module == m.Title && (row.description == k.Says || k.Says == k.Name+".")
+			})
 			require.True(t, there, k.Name)
 		}
 	}

@@ -8,8 +8,8 @@ import (
 	"strings"
 )
 
-// CSV writes a sheet as RFC 4180 has it, in UTF-8, with a line of names first. A missing number is empty. Ratios are from 0 to 1,
-// durations in seconds, dates as in ISO 8601.
+// CSV writes the sheet as RFC 4180 CSV in UTF-8, with a header row. Missing values are empty.
+// Ratios range from 0 to 1, durations are in seconds and dates are in ISO 8601 format.
 func (s *Sheet) CSV(w io.Writer) error {
 	out := csv.NewWriter(w)
 	out.UseCRLF = true
@@ -20,7 +20,7 @@ func (s *Sheet) CSV(w io.Writer) error {
 		var line []string
 		for _, cell := range s.cells(&s.Rows[i]) {
 			if v, ok := cell.(float64); ok {
-				line = append(line, plain(v))
+				line = append(line, formatPlain(v))
 			} else {
 				line = append(line, Harmless(fmt.Sprint(cell)))
 			}
@@ -33,19 +33,23 @@ func (s *Sheet) CSV(w io.Writer) error {
 	return out.Error()
 }
 
-const formula = "=+@＝＋－＠-"
+const formulaChars = "=+@＝＋－＠-"
 
-// inner is a formula after what some countries' spreadsheets take for the end of a cell.
-var inner = regexp.MustCompile(`([;\t]\s*)([` + formula + `])`)
+// embeddedFormula matches a formula after a semicolon or tab, which spreadsheets in some locales
+// treat as cell separators.
+var embeddedFormula = regexp.MustCompile(`([;\t]\s*)([` + formulaChars + `])`)
 
-// telephone is a number that begins like a formula, but is none: messengers name chats so.
-var telephone = regexp.MustCompile(`^\+[0-9]+$`)
+// phoneNumber matches an international phone number, which starts like a formula but is safe.
+// Messaging apps use phone numbers as chat IDs.
+var phoneNumber = regexp.MustCompile(`^\+[0-9]+$`)
 
-// Harmless puts an apostrophe before a text that a spreadsheet would run as a formula: names come from whoever publishes events.
-// See CWE-1236; some spreadsheets take the wide forms of the characters as well.
+// EscapeFormula prevents CSV injection (CWE-1236) by putting an apostrophe before text that a
+// spreadsheet would evaluate as a formula. This is necessary because anyone who publishes events
+// controls the names in a report. Some spreadsheets also accept the full-width forms of the formula
+// characters, so those are escaped too.
 func Harmless(text string) string {
-	if strings.IndexAny(text, formula+"\t\r\n") == 0 && !telephone.MatchString(text) {
+	if strings.IndexAny(text, formulaChars+"\t\r\n") == 0 && !phoneNumber.MatchString(text) {
 		text = "'" + text
 	}
-	return inner.ReplaceAllString(text, "$1'$2")
+	return embeddedFormula.ReplaceAllString(text, "$1'$2")
 }

@@ -1,9 +1,12 @@
-// Package report writes KPIs for people without Grafana: as a table, CSV, JSON or a page of HTML.
+// Package report renders KPIs as a text table, CSV, JSON or an HTML page, for readers who do not use Grafana.
 //
-//  1. A Period is cut into spans: days, weeks or months, and those before them (period.go)
-//  2. A Source has the numbers of KPIs for spans: Prometheus (prometheus.go), or the events themselves (events.go)
-//  3. Make puts them side by side in a Sheet (make.go), which has a writer for each format (csv.go, json.go, table.go, html.go)
-//  4. Those for people begin with one page about each assistant (front.go, value.go)
+// A report is built in four steps:
 //
-// The package knows no KPI and no metric: what there is stands in the catalogue of package collectors.
+//  1. A Period is split into days, weeks or months, and each span is paired with a span of the previous period (period.go).
+//  2. A Source computes the KPIs for each span, either by querying Prometheus (prometheus.go) or by replaying events (events.go).
+//  3. Make arranges the values in a Sheet (make.go), which is rendered by csv.go, json.go, table.go or html.go.
+//  4. The table and the HTML page start with a one-page summary by bot (summary.go, savings.go).
+//
+// KPI definitions come from the catalog in package collectors. Both sources must give the same report for the same events, and a
+// period with incomplete data must never be compared with a complete period.
 package report

@@ -13,20 +13,21 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
-// Events is a Source that counts events itself.
+// Events is a Source that computes KPIs by replaying events.
 type Events struct {
 	Config collectors.Config
-	// Run counts all events in a Set. It returns the time until which there would be events; zero means the last one.
+	// Run applies all events to the Set. It returns the time up to which the events are known to be
+	// complete, or the zero time to use the time of the last event.
 	Run  func(context.Context, *collectors.Set) (until time.Time, err error)
-	Once bool // Run cannot be called again
+	Once bool // Run can be called only once
 }
 
 // Read implements Source.
-func (f *Events) Read(ctx context.Context, q *Question) (*Answer, error) {
+func (f *Events) Read(ctx context.Context, q *Query) (*Result, error) {
 	set, first := collectors.New(f.Config), int64(math.MaxInt64)
-	l, front := newLedger(set.Families(), q), newLedger(set.Families(), q.Front)
-	l.clock, front.clock = set.Clock, set.Clock
-	set.OnClock(func(next int64) { l.before(next); front.before(next) })
+	l, summary := newLedger(set.Families(), q), newLedger(set.Families(), q.Summary)
+	l.clock, summary.clock = set.Clock, set.Clock
+	set.OnClock(func(next int64) { l.snapshotUntil(next); summary.snapshotUntil(next) })
 	set.OnFact(func(fact *session.Fact) {
 		if fact.Kind != event.None {
 			first = min(first, fact.At)
@@ -39,105 +40,107 @@ func (f *Events) Read(ctx context.Context, q *Question) (*Answer, error) {
 	if set.Clock() == 0 {
 		return nil, errors.New("there are no events to report on")
 	}
-	l.before(math.MaxInt64)
-	front.before(math.MaxInt64)
+	l.snapshotUntil(math.MaxInt64)
+	summary.snapshotUntil(math.MaxInt64)
 	if until.IsZero() {
 		until = time.Unix(0, set.Clock())
 	}
-	a := &Answer{Once: f.Once, First: time.Unix(0, first)}
+	a := &Result{Once: f.Once, First: time.Unix(0, first)}
 	for _, family := range set.Families() {
 		if family.Def() == collectors.Events {
-			a.Known = []Span{{time.Unix(0, family.Start(0)), until}}
+			a.Coverage = []Span{{time.Unix(0, family.Start(0)), until}}
 		}
 	}
-	a.Front = &Answer{Known: a.Known}
-	l.answers(a)
-	front.answers(a.Front)
+	a.Summary = &Result{Coverage: a.Coverage}
+	l.evaluateAll(a)
+	summary.evaluateAll(a.Summary)
 	return a, nil
 }
 
-// ledger has the sums that KPIs are made of, as of the ends of all spans.
+// ledger takes a snapshot of the sums behind the KPIs at each span boundary during a replay.
 type ledger struct {
-	clock  func() int64 // of the fold
-	q      *Question
-	terms  []term
-	parts  [][2][]int // of each KPI, the terms of its part and its whole
-	adders []*adder
-	marks  []int64 // the ends of spans in Unix nanoseconds, ascending
-	pages  []page  // for those marks that the clock has passed
+	clock       func() int64 // returns the current stream time
+	q           *Query
+	terms       []term
+	parts       [][2][]int // for each KPI, the indexes in terms of its numerator and its denominator
+	aggregators []*aggregator
+	boundaries  []int64    // start and end times of the spans in Unix nanoseconds, sorted
+	snapshots   []snapshot // one for each boundary that stream time has passed
 }
 
-// page has the sum of each term by group.
-type page []map[string]float64
+// snapshot holds the value of each term, keyed by group.
+type snapshot []map[string]float64
 
-func newLedger(families []metric.Family, q *Question) *ledger {
+func newLedger(families []metric.Family, q *Query) *ledger {
 	l := &ledger{q: q, parts: make([][2][]int, len(q.KPIs))}
 	for i := range q.KPIs {
 		k := &q.KPIs[i]
 		for side, c := range []collectors.Count{k.Part, k.Whole} {
 			for _, s := range c.Series {
 				l.parts[i][side] = append(l.parts[i][side], len(l.terms))
-				l.terms = append(l.terms, newTerm(s, q.labels(k), q.Users))
+				l.terms = append(l.terms, newTerm(s, q.labels(k), q.UserWindow))
 			}
 		}
 	}
 	for _, f := range families {
-		t := &adder{family: f}
+		t := &aggregator{family: f}
 		for i := range l.terms {
-			if l.terms[i].from.Metric == f.Def() {
+			if l.terms[i].series.Metric == f.Def() {
 				t.terms = append(t.terms, i)
 			}
 		}
 		if t.terms != nil {
-			l.adders = append(l.adders, t)
+			l.aggregators = append(l.aggregators, t)
 		}
 	}
 	for _, s := range q.Spans {
-		l.marks = append(l.marks, s.From.UnixNano(), s.To.UnixNano())
+		l.boundaries = append(l.boundaries, s.From.UnixNano(), s.To.UnixNano())
 	}
-	slices.Sort(l.marks)
-	l.marks = slices.Compact(l.marks)
+	slices.Sort(l.boundaries)
+	l.boundaries = slices.Compact(l.boundaries)
 	return l
 }
 
-// before reads the numbers at every mark that the fold clock is about to pass.
-func (l *ledger) before(next int64) {
-	for len(l.pages) < len(l.marks) && l.marks[len(l.pages)] < next {
-		// What there is at midnight belongs to the next day.
-		l.pages = append(l.pages, l.read(max(l.clock(), l.marks[len(l.pages)]-1)))
+// snapshotUntil takes a snapshot at every boundary that stream time will pass when it advances to
+// next.
+func (l *ledger) snapshotUntil(next int64) {
+	for len(l.snapshots) < len(l.boundaries) && l.boundaries[len(l.snapshots)] < next {
+		// Read just before the boundary, because midnight belongs to the next day.
+		l.snapshots = append(l.snapshots, l.read(max(l.clock(), l.boundaries[len(l.snapshots)]-1)))
 	}
 }
 
-// read returns the numbers as of a moment.
-func (l *ledger) read(at int64) page {
-	p := make(page, len(l.terms))
+// read returns a snapshot of the terms at the given time.
+func (l *ledger) read(at int64) snapshot {
+	p := make(snapshot, len(l.terms))
 	for i := range p {
 		p[i] = map[string]float64{}
 	}
-	for _, t := range l.adders {
+	for _, t := range l.aggregators {
 		t.read(l.terms, at, p)
 	}
 	return p
 }
 
-func (l *ledger) at(t time.Time) page {
-	i, _ := slices.BinarySearch(l.marks, t.UnixNano())
-	return l.pages[i]
+func (l *ledger) at(t time.Time) snapshot {
+	i, _ := slices.BinarySearch(l.boundaries, t.UnixNano())
+	return l.snapshots[i]
 }
 
-// answers works out all KPIs for all spans.
-func (l *ledger) answers(a *Answer) {
+// evaluateAll computes every KPI for every span and stores the values in a.
+func (l *ledger) evaluateAll(a *Result) {
 	for kpi := range l.q.KPIs {
 		for i, s := range l.q.Spans {
 			if s.From.Before(s.To) {
-				l.answer(kpi, i, l.at(s.From), l.at(s.To), a)
+				l.evaluate(kpi, i, l.at(s.From), l.at(s.To), a)
 			}
 		}
 	}
 }
 
-// answer works out a KPI for a span from the numbers at its ends; from is nil where counting began.
-func (l *ledger) answer(kpi, span int, from, to page, a *Answer) {
+// evaluate computes one KPI for one span from the snapshots at the span's start and end. If from is
+// nil, the span starts when counting began.
+func (l *ledger) evaluate(kpi, span int, from, to snapshot, a *Result) {
 	k := &l.q.KPIs[kpi]
 	labels := len(l.q.labels(k))
 	if k.AtEnd() {
@@ -161,13 +164,14 @@ func (l *ledger) answer(kpi, span int, from, to page, a *Answer) {
 			v = min(max(v, k.Bounds[0]), k.Bounds[1])
 		}
 		if ok {
-			a.put(kpi, span, split(group, labels), v)
+			a.put(kpi, span, splitLabels(group, labels), v)
 		}
 	}
 }
 
-// sum adds up the terms of a count. Without one of them there is no sum, as in PromQL.
-func (l *ledger) sum(terms []int, group string, from, to page) (sum float64, ok bool) {
+// sum adds up the changes of the given terms between two snapshots. As in PromQL, there is no
+// result if any term lacks the group.
+func (l *ledger) sum(terms []int, group string, from, to snapshot) (sum float64, ok bool) {
 	for _, i := range terms {
 		v, ok := to[i][group]
 		if !ok {
@@ -176,7 +180,7 @@ func (l *ledger) sum(terms []int, group string, from, to page) (sum float64, ok 
 		if from != nil {
 			v -= from[i][group]
 		}
-		if l.terms[i].from.Minus {
+		if l.terms[i].series.Minus {
 			v = -v
 		}
 		sum += v

@@ -15,23 +15,25 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 )
 
-// block is a part of the first page: a table, or a sentence alone.
+// block is a section of the summary page. It has a table, a note or both.
 type block struct {
-	Title, Says string
-	Columns     []string // the first is that of names
+	Title, Note string
+	Columns     []string // the first column holds the row names
 	Lines       [][]string
 }
 
-// numbers are those of a KPI for each assistant, whatever the report is grouped by.
-type numbers struct {
+// kpiByBot holds the rows of one KPI grouped by bot, regardless of how the report itself is
+// grouped.
+type kpiByBot struct {
 	collectors.KPI
 	rows []Row
 }
 
-// ofAssistants lists what the first page needs. The number of cases follows each KPI for which chance is known.
-func ofAssistants(catalogue []*collectors.Module, v Value) *collectors.Module {
+// summaryKPIs returns the KPIs that the summary page needs. Each KPI that supports a significance
+// test is directly followed by a KPI for its sample size.
+func summaryKPIs(catalog []*collectors.Module, v ChatValue) *collectors.Module {
 	m := &collectors.Module{}
-	for _, from := range catalogue {
+	for _, from := range catalog {
 		for i := range from.KPIs {
 			k := &from.KPIs[i]
 			if k.Key || k.Tested() {
@@ -48,73 +50,74 @@ func ofAssistants(catalogue []*collectors.Module, v Value) *collectors.Module {
 	return m
 }
 
-// assistants reads the answer to the question about them.
-func (m *maker) assistants() (list []numbers) {
-	m.groups = m.found()
-	for kpi, k := range m.question.KPIs { //nolint:gocritic // a few copies
+// botRows returns the per-bot rows of each KPI in the summary query.
+func (m *builder) botRows() (list []kpiByBot) {
+	m.groups = m.findGroups()
+	for kpi, k := range m.query.KPIs { //nolint:gocritic // a few copies
 		first := len(m.Rows)
-		m.add("", kpi)
-		list = append(list, numbers{k, m.Rows[first:]})
+		m.addKPI("", kpi)
+		list = append(list, kpiByBot{k, m.Rows[first:]})
 	}
 	return list
 }
 
-// How many lines a sheet of A4 or Letter has below its title, how many of them the heading of a table takes with what it says, and how many
-// changes and alerts leave room for assistants.
+// Layout limits that keep the summary on one sheet of A4 or Letter paper.
 const (
-	linesOfPage = 44
-	linesOfHead = 4
-	mostOfFront = 8
+	linesPerPage    = 44 // lines available below the title
+	headingLines    = 4  // lines used by a block's heading and note
+	maxSummaryItems = 8  // changes or alerts to list, leaving space for the bot table
 )
 
-// front is the first page: what is clearly worse or better, the alerts, a line for each assistant, and what they are worth.
-func (r *Report) front() []block {
-	if r.each == nil {
+// summary returns the blocks of the summary page: significant changes, alerts, the main KPIs of
+// each bot, and the money saved.
+func (r *Report) summary() []block {
+	if r.perBot == nil {
 		return nil
 	}
-	list := r.changes()
-	if r.answer.Ruled {
+	list := r.significantChanges()
+	if r.result.RulesEvaluated {
 		list = append(list, r.alerts())
 	}
 	at := len(list)
 	if r.value.Amount > 0 {
-		list = append(list, r.saved())
+		list = append(list, r.moneySaved())
 	}
-	room := linesOfPage - linesOfHead
+	linesLeft := linesPerPage - headingLines
 	for _, b := range list {
-		room -= len(b.Lines) + linesOfHead
+		linesLeft -= len(b.Lines) + headingLines
 	}
-	return slices.Insert(list, at, r.lineEach(room))
+	return slices.Insert(list, at, r.botTable(linesLeft))
 }
 
-// changes are shares and scores of assistants that differ by more than chance, the clearest first.
-func (r *Report) changes() (list []block) {
-	found := map[*Row]float64{} // how clear it is; above 0 is better
-	for i := range r.each {
-		k := &r.each[i]
+// significantChanges returns the statistically significant changes in the bots' ratios and scores,
+// with the most significant first.
+func (r *Report) significantChanges() (list []block) {
+	scores := map[*Row]float64{} // the magnitude is the significance, and a positive sign means an improvement
+	for i := range r.perBot {
+		k := &r.perBot[i]
 		for n := range k.rows {
 			if row := &k.rows[n]; k.Tested() {
-				cases := &r.each[i+1].rows[n]
-				by := k.Change(row.Value, row.Previous, cases.Value, cases.Previous)
+				cases := &r.perBot[i+1].rows[n]
+				score := k.Change(row.Value, row.Previous, cases.Value, cases.Previous)
 				if !k.Low {
-					by = -by
+					score = -score
 				}
-				if math.Abs(by) >= 1 {
-					found[row] = by
+				if math.Abs(score) >= 1 {
+					scores[row] = score
 				}
 			}
 		}
 	}
-	rows := slices.SortedFunc(maps.Keys(found), func(a, b *Row) int {
-		return cmp.Or(cmp.Compare(math.Abs(found[b]), math.Abs(found[a])), strings.Compare(a.Group[0]+a.KPI, b.Group[0]+b.KPI))
+	rows := slices.SortedFunc(maps.Keys(scores), func(a, b *Row) int {
+		return cmp.Or(cmp.Compare(math.Abs(scores[b]), math.Abs(scores[a])), strings.Compare(a.Group[0]+a.KPI, b.Group[0]+b.KPI))
 	})
-	rows = rows[:min(len(rows), mostOfFront)]
+	rows = rows[:min(len(rows), maxSummaryItems)]
 	for _, title := range []string{"Clearly worse", "Clearly better"} {
-		b := block{Title: title, Columns: compared}
+		b := block{Title: title, Columns: comparisonColumns}
 		for _, row := range rows {
-			if found[row] > 0 == (title == "Clearly better") {
-				b.Lines = append(b.Lines, []string{row.Group[0] + ": " + row.KPI, Spell(row.Unit, row.Value), Spell(row.Unit, row.Previous),
-					row.change()})
+			if scores[row] > 0 == (title == "Clearly better") {
+				b.Lines = append(b.Lines, []string{row.Group[0] + ": " + row.KPI,
+					Spell(row.Unit, row.Value), Spell(row.Unit, row.Previous), row.change()})
 			}
 		}
 		if b.Lines != nil {
@@ -122,51 +125,53 @@ func (r *Report) changes() (list []block) {
 		}
 	}
 	if len(list) > 0 {
-		list[len(list)-1].Says = ofAll("clearest changes", len(rows), len(found))
-	} else if _, missing := r.missing(); !missing {
+		list[len(list)-1].Note = truncationNote("clearest changes", len(rows), len(scores))
+	} else if _, missing := r.comparisonGap(); !missing {
 		list = []block{{Title: "Clearly better or worse",
-			Says: "Nothing: shares and scores of all assistants are within chance of the time before."}}
+			Note: "Nothing: shares and scores of all assistants are within chance of the time before."}}
 	}
 	return list
 }
 
-var compared = []string{"", "value", "previous", "change"}
+var comparisonColumns = []string{"", "value", "previous", "change"}
 
-// Alert is one that fired for an assistant, or for none.
+// Alert summarizes how often and for how long an alert fired. Bot is empty if the alert is not
+// specific to a bot.
 type Alert struct {
 	Name, Bot      string
 	Times, Seconds float64
 }
 
-// spoken are alerts that people call otherwise, and inside finds where a word of a name begins.
+// alertTitles overrides the display names of some alerts. Other names are split into words at each
+// match of wordBoundary.
 var (
-	spoken = map[string]string{"BotSilent": "Does not answer", "BotCountedAnew": "State was lost"}
-	inside = regexp.MustCompile(`([a-z])([A-Z])|([A-Z])([A-Z][a-z])`)
+	alertTitles  = map[string]string{"BotSilent": "Does not answer", "BotCountedAnew": "State was lost"}
+	wordBoundary = regexp.MustCompile(`([a-z])([A-Z])|([A-Z])([A-Z][a-z])`)
 )
 
-// alerts are those that fired, the longest first.
+// alerts returns the block that lists fired alerts, longest first.
 func (r *Report) alerts() block {
 	b := block{Title: "Alerts", Columns: []string{"", "times", "lasted"}}
-	for _, a := range r.answer.Alerts[:min(len(r.answer.Alerts), mostOfFront)] {
-		name := cmp.Or(spoken[a.Name], inside.ReplaceAllString(strings.TrimPrefix(a.Name, "Bot"), "$1$3 $2$4"))
+	for _, a := range r.result.Alerts[:min(len(r.result.Alerts), maxSummaryItems)] {
+		name := cmp.Or(alertTitles[a.Name], wordBoundary.ReplaceAllString(strings.TrimPrefix(a.Name, "Bot"), "$1$3 $2$4"))
 		if a.Bot != "" {
 			name = a.Bot + ": " + name
 		}
-		// one may have begun before
-		b.Lines = append(b.Lines, []string{name, grouped(max(1, a.Times)), model.Duration(a.Seconds * float64(time.Second)).String()})
+		// Times is 0 if the alert started firing before the period, so show at least 1.
+		b.Lines = append(b.Lines, []string{name, formatInteger(max(1, a.Times)), model.Duration(a.Seconds * float64(time.Second)).String()})
 	}
-	if b.Says = ofAll("longest", len(b.Lines), len(r.answer.Alerts)); b.Lines == nil {
-		b.Says = "None fired."
+	if b.Note = truncationNote("longest", len(b.Lines), len(r.result.Alerts)); b.Lines == nil {
+		b.Note = "None fired."
 	}
 	return b
 }
 
-// lineEach has the main numbers of each assistant, the largest first.
-func (r *Report) lineEach(room int) block {
+// botTable returns the block with the key KPIs of up to maxLines bots, largest first.
+func (r *Report) botTable(maxLines int) block {
 	b := block{Title: "Assistants", Columns: []string{""}}
 	size, lines := map[string]float64{}, map[string][]string{}
-	for i := range r.each {
-		k := &r.each[i]
+	for i := range r.perBot {
+		k := &r.perBot[i]
 		if !k.Key {
 			continue
 		}
@@ -176,7 +181,7 @@ func (r *Report) lineEach(room int) block {
 		for n := range k.rows {
 			if row := &k.rows[n]; !math.IsNaN(row.Value) {
 				cells[row.Group[0]] = append(cells[row.Group[0]], strings.TrimSpace(Spell(row.Unit, row.Value)+" "+row.Item))
-				size[row.Group[0]] += row.Value // most of it is that of users and chats
+				size[row.Group[0]] += row.Value // this rough measure of size is dominated by users and chats
 			}
 		}
 		for _, bot := range r.bots {
@@ -184,15 +189,15 @@ func (r *Report) lineEach(room int) block {
 		}
 	}
 	bots := slices.SortedStableFunc(slices.Values(r.bots), func(a, b string) int { return cmp.Compare(size[b], size[a]) })
-	for _, bot := range bots[:min(len(bots), room)] {
+	for _, bot := range bots[:min(len(bots), maxLines)] {
 		b.Lines = append(b.Lines, append([]string{bot}, lines[bot]...))
 	}
-	b.Says = ofAll("largest", len(b.Lines), len(bots))
+	b.Note = truncationNote("largest", len(b.Lines), len(bots))
 	return b
 }
 
-// ofAll says that a list is not complete.
-func ofAll(which string, shown, all int) string {
+// truncationNote returns a note that a list was truncated, or "" if all items are shown.
+func truncationNote(which string, shown, all int) string {
 	if shown == all {
 		return ""
 	}

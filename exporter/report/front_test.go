@@ -19,28 +19,28 @@ type ruled struct {
 	alerts []Alert
 }
 
-func (s ruled) Read(ctx context.Context, q *Question) (*Answer, error) {
+func (s ruled) Read(ctx context.Context, q *Query) (*Result, error) {
 	a, err := s.Source.Read(ctx, q)
 	if err == nil {
-		a.Ruled, a.Alerts = true, s.alerts
+		a.RulesEvaluated, a.Alerts = true, s.alerts
 	}
 	return a, err
 }
 
 // firstPage returns the blocks of the first page as text, by their titles.
-func firstPage(t *testing.T, from Source, first, last string, v Value) map[string]string {
+func firstPage(t *testing.T, from Source, first, last string, v ChatValue) map[string]string {
 	t.Helper()
 	p, err := ParsePeriod(first, last, time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC), time.UTC)
 	require.NoError(t, err)
 	r, err := Make(t.Context(), from, Options{Period: p, Value: v})
 	require.NoError(t, err)
 	blocks := map[string]string{}
-	for _, b := range r.front() {
+	for _, b := range r.summary() {
 		var lines []string
 		for _, l := range b.Lines {
 			lines = append(lines, strings.ReplaceAll(strings.Join(l, " | "), "\u202f", " "))
 		}
-		blocks[b.Title] = strings.Join(lines, "\n") + b.Says
+		blocks[b.Title] = strings.Join(lines, "\n") + b.Note
 	}
 	return blocks
 }
@@ -57,7 +57,7 @@ func TestFirstPage(t *testing.T) {
 		}
 	})
 	alerts := []Alert{{"BotCSATLow", "shop", 0, 7 * 24 * 3600}, {"BotModelErrorsHigh", "bank", 3, 7500}, {"BotSilent", "", 1, 300}}
-	page := firstPage(t, ruled{worse, alerts}, "2026-03-27", "2026-04-02", Value{})
+	page := firstPage(t, ruled{worse, alerts}, "2026-03-27", "2026-04-02", ChatValue{})
 	require.Regexp(t, `^bank: Failed model calls \| 2\d\.\d % \| 0\.0 % \| \+2\d\.\d pp$`, page["Clearly worse"])
 	require.Equal(t, "shop: CSAT Low | 1 | 1w\nbank: Model Errors High | 3 | 2h5m\nDoes not answer | 1 | 5m", page["Alerts"])
 	require.Regexp(t, `^(bank|shop) \| .* USD, .* EUR\n(bank|shop) \| .* EUR$`, page["Assistants"])
@@ -74,11 +74,11 @@ func TestFirstPageIsOne(t *testing.T) {
 			e.Error = "timeout"
 		}
 	})
-	page, lines := firstPage(t, ruled{many, alerts}, "2026-03-22", "2026-03-23", Value{4, "EUR"}), 0
+	page, lines := firstPage(t, ruled{many, alerts}, "2026-03-22", "2026-03-23", ChatValue{4, "EUR"}), 0
 	for _, text := range page {
-		lines += linesOfHead + strings.Count(text, " | ")/max(1, strings.Count(strings.SplitN(text, "\n", 2)[0], " | "))
+		lines += headingLines + strings.Count(text, " | ")/max(1, strings.Count(strings.SplitN(text, "\n", 2)[0], " | "))
 	}
-	require.LessOrEqual(t, lines, linesOfPage)
+	require.LessOrEqual(t, lines, linesPerPage)
 	require.Contains(t, page["Clearly worse"], "These are the 8 clearest changes of ")
 	require.Contains(t, page["Alerts"], "These are the 8 longest of 30.")
 	require.Regexp(t, `These are the \d+ largest of 30\.$`, page["Assistants"])
@@ -113,14 +113,14 @@ func TestMoneySaved(t *testing.T) {
 		}
 		return at.AddDate(0, 0, 9), nil
 	}}
-	page := firstPage(t, source, "2026-11-09", "2026-11-15", Value{4, "EUR"})
+	page := firstPage(t, source, "2026-11-09", "2026-11-15", ChatValue{4, "EUR"})
 	lines := strings.Split(page["Money saved"], "\n")
 	require.Equal(t, []string{"EUR | 10.50 | – | ", "cost of such a chat | 0.50 | – | ", "not subtracted: USD | 2.00 | – | "}, lines[:3])
 	require.True(t, strings.HasPrefix(lines[3], "calls without a price | 1 | – | "), lines[3])
 }
 
 func TestParseValue(t *testing.T) {
-	for text, want := range map[string]Value{"": {}, "4 EUR": {4, "EUR"}, "0.35USD": {0.35, "USD"}} {
+	for text, want := range map[string]ChatValue{"": {}, "4 EUR": {4, "EUR"}, "0.35USD": {0.35, "USD"}} {
 		v, err := ParseValue(text)
 		require.NoError(t, err)
 		require.Equal(t, want, v)

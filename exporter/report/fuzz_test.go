@@ -76,7 +76,7 @@ func FuzzPeriod(f *testing.F) {
 			return
 		}
 		at := p.From
-		for _, s := range p.Cut([]Step{Day, Week, Month}[step%3]) {
+		for _, s := range p.Split([]Step{Day, Week, Month}[step%3]) {
 			require.True(t, s.From.Equal(at))
 			require.True(t, s.To.After(at))
 			at = s.To

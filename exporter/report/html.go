@@ -19,14 +19,16 @@ var pageHTML string
 
 var document = template.Must(template.New("report").Parse(pageHTML))
 
-// HTML writes a report as one page that needs nothing else: no script, no font, no picture. People read it on a phone, from a mail:
-// it begins with what changed, says below each number what it means, and fits any screen. Charts show the course of a number. On paper, the
-// front is a page of its own.
+// HTML writes the report as a self-contained page without scripts, external fonts or images. The
+// page is designed to be emailed and read on a phone, so it starts with the changes, explains each
+// KPI in place and fits any screen width. Small charts show each value over time. In print, the
+// summary gets a page of its own.
 func (r *Report) HTML(w io.Writer) error {
-	p := pageData{Title: r.Period.inWords(), Compared: r.compared(), Front: r.front(), Notes: r.notes(),
+	p := pageData{Title: r.Period.displayName(), Compared: r.comparisonNote(), Front: r.summary(), Notes: r.notes(),
 		Sections: []sectionData{{Title: "At a glance"}}}
-	if len(r.Course) > 1 {
-		p.Notes = append(p.Notes, fmt.Sprintf("Charts are by %s. Bars begin at 0; dashes lie between the lowest and the highest number.", r.step))
+	if len(r.ChartSpans) > 1 {
+		p.Notes = append(p.Notes, fmt.Sprintf("Charts are by %s. Bars begin at 0; dashes lie between the lowest and the highest number.",
+			r.chartStep))
 	}
 	for rows := r.Rows; len(rows) > 0; {
 		n := slices.IndexFunc(rows, func(row Row) bool { return row.Module != rows[0].Module || row.KPI != rows[0].KPI })
@@ -60,16 +62,17 @@ type sectionData struct {
 }
 
 type lineData struct {
-	Above                         string // heading of this line and those after it
+	Heading                       string // heading for this line and the following lines
 	Name, Value, Previous, Change string
-	Says                          string // what the number means
-	Item                          bool   // of a list
+	Description                   string // explanation of the KPI
+	Item                          bool   // the line is an item of a list, such as a topic
 	Bars                          []bar
 }
 
-// lines are those of one KPI: of one group after the other, and of long lists the largest items of each.
+// lines converts the rows of one KPI to table lines, ordered by group. For a long list, it keeps
+// only the largest items of each group.
 func (r *Report) lines(rows []Row) (list []lineData) {
-	says := rows[0].says
+	description := rows[0].description
 	long := slices.ContainsFunc(rows, func(row Row) bool { return row.rank > 0 })
 	rows = slices.Clone(rows)
 	slices.SortStableFunc(rows, func(a, b Row) int {
@@ -84,84 +87,87 @@ func (r *Report) lines(rows []Row) (list []lineData) {
 		if inGroup++; i > 0 && !slices.Equal(row.Group, rows[i-1].Group) {
 			inGroup = 1
 		}
-		if long && inGroup > listed {
+		if long && inGroup > maxListItems {
 			continue
 		}
-		l := lineData{Name: row.KPI, Value: Spell(row.Unit, row.Value), Previous: Spell(row.Unit, row.Previous), Change: row.change(),
-			Item: row.Item != "", Bars: r.bars(row)}
+		l := lineData{Name: row.KPI, Value: Spell(row.Unit, row.Value), Previous: Spell(row.Unit, row.Previous),
+			Change: row.change(), Item: row.Item != "", Bars: r.bars(row)}
 		switch group := strings.Join(row.Group, ", "); {
 		case row.Item != "":
 			if l.Name = row.Item; inGroup == 1 {
-				l.Above = strings.TrimSuffix(row.KPI+": "+group, ": ")
+				l.Heading = strings.TrimSuffix(row.KPI+": "+group, ": ")
 			}
 		case group != "":
 			if l.Name = group; i == 0 {
-				l.Above = row.KPI
+				l.Heading = row.KPI
 			}
 		}
 		list = append(list, l)
 	}
 	if len(list) > 0 {
-		list[0].Says = says
+		list[0].Description = description
 	}
 	return list
 }
 
-// bar is one of a chart, in a box of chartWidth by chartHeight.
+// bar is a rectangle in a chart that measures chartWidth by chartHeight.
 type bar struct {
 	X, Y, Width, Height float64
-	Says                string
+	Tooltip             string
 }
 
-const chartWidth, chartHeight, dash = 160.0, 28.0, 5.0
+const chartWidth, chartHeight, dashHeight = 160.0, 28.0, 5.0
 
-// bars shows the course of a number or, for the items of a list, how large each is beside the largest. One alone shows nothing.
+// bars returns the chart for a row. For a list item, that is one bar scaled to the largest item.
+// For other rows, it shows the value over time. There is no chart if there are fewer than two
+// values to compare.
 func (r *Report) bars(row *Row) []bar {
 	if row.Item != "" {
-		most, n := r.largest(row.KPI)
-		width := tenth(chartWidth * row.Value / most)
-		if !(width > 0) || n < 2 { // nor NaN
+		highest, n := r.largest(row.KPI)
+		width := roundToTenth(chartWidth * row.Value / highest)
+		if !(width > 0) || n < 2 { // the negation also catches NaN
 			return nil
 		}
 		return []bar{{Y: chartHeight / 4, Width: width, Height: chartHeight / 2}}
 	}
-	least, most, n := math.Inf(1), 0.0, 0
-	for _, v := range row.Course {
+	lowest, highest, n := math.Inf(1), 0.0, 0
+	for _, v := range row.ChartValues {
 		if !math.IsNaN(v) {
-			least, most, n = min(least, v), max(most, v), n+1
+			lowest, highest, n = min(lowest, v), max(highest, v), n+1
 		}
 	}
-	if most == 0 || n < 2 {
+	if highest == 0 || n < 2 {
 		return nil
 	}
-	slot := chartWidth / float64(len(row.Course))
+	slot := chartWidth / float64(len(row.ChartValues))
 	var list []bar
-	for i, v := range row.Course {
+	for i, v := range row.ChartValues {
 		if math.IsNaN(v) {
 			continue
 		}
-		height := max(0.5, chartHeight*v/most)
+		height := max(0.5, chartHeight*v/highest)
 		b := bar{X: slot * float64(i), Y: chartHeight - height, Width: slot * 0.85, Height: height}
-		if row.Unit != collectors.UnitCount && row.Unit != collectors.UnitMoney { // above 0, all days of a share or an average look alike
-			b.Height = dash
-			b.Y = (chartHeight - dash) * (0.5 + ((most+least)/2-v)/max(most-least, most/20))
+		// Draw ratios and averages as dashes, because bars starting at 0 would all look alike.
+		if row.Unit != collectors.UnitCount && row.Unit != collectors.UnitMoney {
+			b.Height = dashHeight
+			b.Y = (chartHeight - dashHeight) * (0.5 + ((highest+lowest)/2-v)/max(highest-lowest, highest/20))
 		}
 		list = append(list, bar{
-			X: tenth(b.X), Y: tenth(b.Y), Width: tenth(b.Width), Height: tenth(b.Height),
-			Says: r.Course[i].From.Format(time.DateOnly) + ": " + Spell(row.Unit, v),
+			X: roundToTenth(b.X), Y: roundToTenth(b.Y), Width: roundToTenth(b.Width), Height: roundToTenth(b.Height),
+			Tooltip: r.ChartSpans[i].From.Format(time.DateOnly) + ": " + Spell(row.Unit, v),
 		})
 	}
 	return list
 }
 
-// largest returns the largest number of a list, and how many there are.
-func (r *Report) largest(kpi string) (most float64, n int) {
+// largest returns the largest value among the rows of a KPI, and the number of positive values.
+func (r *Report) largest(kpi string) (highest float64, n int) {
 	for i := range r.Rows {
 		if r.Rows[i].KPI == kpi && r.Rows[i].Value > 0 {
-			most, n = max(most, r.Rows[i].Value), n+1
+			highest, n = max(highest, r.Rows[i].Value), n+1
 		}
 	}
-	return most, n
+	return highest, n
 }
 
-func tenth(v float64) float64 { return math.Round(10*v) / 10 }
+func roundToTenth(v float64) float64 { return math.Round(10*v) / 10 }

@@ -9,14 +9,15 @@ import (
 	"github.com/go-json-experiment/json"
 )
 
-// JSON writes a sheet as an array with an object for each row. Its members are the columns of CSV; a missing number is null.
+// JSON writes the sheet as an array with one object per row. The keys match the CSV columns, and
+// missing values are null.
 func (s *Sheet) JSON(w io.Writer) error {
 	names, rows := s.header(), make([]string, len(s.Rows))
 	for i := range s.Rows {
 		members := make([]string, len(names))
 		for k, cell := range s.cells(&s.Rows[i]) {
 			if v, ok := cell.(float64); ok {
-				members[k] = fmt.Sprintf("%q:%s", names[k], cmp.Or(plain(v), "null"))
+				members[k] = fmt.Sprintf("%q:%s", names[k], cmp.Or(formatPlain(v), "null"))
 				continue
 			}
 			text, err := json.Marshal(cell)

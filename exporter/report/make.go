@@ -13,40 +13,44 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// Options say what a report shows.
+// Options select the contents of a report.
 type Options struct {
 	Period Period
-	// By are the columns that numbers are grouped by, in their order: a Step, and labels of all KPIs.
+	// By lists the columns to group by, in order. See Groupings for the valid names.
 	By []string
-	// Course adds the course of each number over the period, in such steps.
-	Course Step
-	// Windows are the rolling windows of users that there are; empty means those of a default configuration.
+	// ChartStep, if set, adds each value's time series over the period at this resolution.
+	ChartStep Step
+	// Windows lists the configured rolling windows for unique users. If it is empty, the default
+	// windows are used.
 	Windows []time.Duration
-	// Value is what a chat is worth; without one, the report says nothing of it.
-	Value Value
+	// Value is the monetary value of a chat that needed no human agent. If it is zero, the report
+	// omits the money saved.
+	Value ChatValue
 
-	headlines bool // of modules, rather than all of their KPIs
+	headlines bool // report only each module's headline KPIs
 }
 
-// Groupings are what Options.By can name. Only one of the steps can be in it.
+// Groupings returns the valid elements of Options.By. At most one of them may be a Step.
 func Groupings() []string {
 	return []string{string(Day), string(Week), string(Month), metric.Bot.Name, metric.Channel.Name}
 }
 
-// Charted takes the step out of By, and shows the numbers over time instead: in such steps, or in a few dozen at most.
+// Charted returns options that chart values over time instead of grouping rows by time. If By
+// contains a step, it is moved to ChartStep. Otherwise, Charted picks a step that gives at most a
+// few dozen bars.
 func (o Options) Charted() Options {
-	o.Course = Day
+	o.ChartStep = Day
 	switch days := o.Period.Length() / (24 * time.Hour); {
 	case days > 366:
-		o.Course = Month
+		o.ChartStep = Month
 	case days > 62:
-		o.Course = Week
+		o.ChartStep = Week
 	}
 	by := o.By
 	o.By = nil
 	for _, name := range by {
 		if IsStep(name) {
-			o.Course = Step(name)
+			o.ChartStep = Step(name)
 		} else {
 			o.By = append(o.By, name)
 		}
@@ -54,170 +58,172 @@ func (o Options) Charted() Options {
 	return o
 }
 
-// Report is a sheet of a period, compared with the one before.
+// Report is a Sheet that compares a period with the previous period.
 type Report struct {
 	Sheet
-	Period Period
-	Course []Span // of the numbers in Row.Course
-	step   Step   // of the course
-	answer *Answer
-	early  bool   // the numbers end before the period that was asked for
-	gaps   []Span // for which parts of the period are not compared
-	value  Value
-	bots   []string
-	each   []numbers // of each of the bots; nil of a source that does not know them
+	Period     Period
+	ChartSpans []Span // the span of each element of Row.ChartValues
+	chartStep  Step
+	result     *Result
+	truncated  bool   // the period was shortened because the data ends early
+	gaps       []Span // gaps in the data that prevented some spans from being compared
+	value      ChatValue
+	bots       []string
+	perBot     []kpiByBot // data for the summary page; nil if the source does not provide it
 }
 
-// Make makes a report of all modules that have KPIs, in the order of the Analytics page. If the numbers end before the period does, it is
-// about the part that is known, and compared with the same part of the period before.
-func Make(ctx context.Context, from Source, o Options) (*Report, error) {
-	catalogue := collectors.Catalogue()
-	for i := range catalogue {
+// Make builds a report of all modules that have KPIs, in catalog order. If the data ends before the
+// period does, the report covers only the part that has data, and compares it with the same part of
+// the previous period.
+func Make(ctx context.Context, source Source, o Options) (*Report, error) {
+	catalog := collectors.Catalogue()
+	for i := range catalog {
 		if o.headlines {
-			catalogue[i].KPIs = catalogue[i].Headlines
+			catalog[i].KPIs = catalog[i].Headlines
 		}
 	}
-	m := maker{Report: &Report{Sheet: Sheet{By: o.By, Compared: true}, value: o.Value}}
-	each, front := maker{Report: &Report{Sheet: Sheet{By: []string{metric.Bot.Name}}}}, ofAssistants(catalogue, o.Value)
+	m := builder{Report: &Report{Sheet: Sheet{By: o.By, Compared: true}, value: o.Value}}
+	perBot, summary := builder{Report: &Report{Sheet: Sheet{By: []string{metric.Bot.Name}}}}, summaryKPIs(catalog, o.Value)
 	for {
-		m.ask(o, catalogue)
-		each.ask(Options{Period: o.Period, By: each.By, Windows: o.Windows}, []*collectors.Module{front})
-		m.question.Front = &each.question
+		m.buildQuery(o, catalog)
+		perBot.buildQuery(Options{Period: o.Period, By: perBot.By, Windows: o.Windows}, []*collectors.Module{summary})
+		m.query.Summary = &perBot.query
 		var err error
-		if m.answer, err = from.Read(ctx, &m.question); err != nil {
+		if m.result, err = source.Read(ctx, &m.query); err != nil {
 			return nil, err
 		}
-		end, early := m.question.ends(m.answer)
+		end, early := m.query.earlyEnd(m.result)
 		if !early {
 			break
 		}
-		o.Period.To, m.early = end.In(o.Period.To.Location()), true
+		o.Period.To, m.truncated = end.In(o.Period.To.Location()), true
 	}
-	if err := m.answer.covers(o.Period.Span); err != nil {
+	if err := m.result.checkCoverage(o.Period.Span); err != nil {
 		return nil, err
 	}
-	if each.answer = m.answer.Front; each.answer != nil {
-		m.each, m.bots = each.assistants(), each.groups
+	if perBot.result = m.result.Summary; perBot.result != nil {
+		m.perBot, m.bots = perBot.botRows(), perBot.groups
 	}
-	m.groups = m.found()
+	m.groups = m.findGroups()
 	kpi := 0
-	for i := range catalogue {
-		for range catalogue[i].KPIs {
-			m.add(catalogue[i].Title, kpi)
+	for i := range catalog {
+		for range catalog[i].KPIs {
+			m.addKPI(catalog[i].Title, kpi)
 			kpi++
 		}
 	}
 	return m.Report, nil
 }
 
-type maker struct {
+type builder struct {
 	*Report
-	question Question // its spans are the earlier ones, those of the report, and those of the course
-	cut      Step
-	spans    []Span
-	groups   []string // bots and channels
+	query     Query // its Spans are the previous spans, then the current spans, then the chart spans
+	groupStep Step
+	spans     []Span
+	groups    []string // combinations of bot and channel, encoded by joinLabels
 }
 
-// ask writes the question.
-func (m *maker) ask(o Options, catalogue []*collectors.Module) {
+// buildQuery sets m.query and the spans that it covers.
+func (m *builder) buildQuery(o Options, catalog []*collectors.Module) {
 	m.Period = o.Period
-	m.question = Question{Period: o.Period.Span, Before: o.Period.Before(o.Period.Span)}
+	m.query = Query{Period: o.Period.Span, Previous: o.Period.Previous(o.Period.Span)}
 	for _, by := range o.By {
 		switch by {
 		case metric.Bot.Name:
-			m.question.By = append(m.question.By, metric.Bot)
+			m.query.By = append(m.query.By, metric.Bot)
 		case metric.Channel.Name:
-			m.question.By = append(m.question.By, metric.Channel)
+			m.query.By = append(m.query.By, metric.Channel)
 		default:
-			m.cut = Step(by)
+			m.groupStep = Step(by)
 		}
 	}
-	m.spans = o.Period.Cut(m.cut)
+	m.spans = o.Period.Split(m.groupStep)
 	if len(o.Windows) == 0 {
 		o.Windows = collectors.Defaults().Session.Windows
 	}
 	longest := slices.MaxFunc(m.spans, func(a, b Span) int { return cmp.Compare(a.Length(), b.Length()) })
-	m.question.Users = collectors.WindowName(collectors.NearestWindow(o.Windows, longest.Length()))
+	m.query.UserWindow = collectors.WindowName(collectors.NearestWindow(o.Windows, longest.Length()))
 	for _, s := range m.spans {
-		m.question.Spans = append(m.question.Spans, o.Period.Before(s))
+		m.query.Spans = append(m.query.Spans, o.Period.Previous(s))
 	}
-	m.question.Spans = append(m.question.Spans, m.spans...)
-	if o.Course != "" {
-		m.Course, m.step = o.Period.Cut(o.Course), o.Course
-		m.question.Spans = append(m.question.Spans, m.Course...)
+	m.query.Spans = append(m.query.Spans, m.spans...)
+	if o.ChartStep != "" {
+		m.ChartSpans, m.chartStep = o.Period.Split(o.ChartStep), o.ChartStep
+		m.query.Spans = append(m.query.Spans, m.ChartSpans...)
 	}
-	for i := range catalogue {
-		m.question.KPIs = append(m.question.KPIs, catalogue[i].KPIs...)
+	for i := range catalog {
+		m.query.KPIs = append(m.query.KPIs, catalog[i].KPIs...)
 	}
 }
 
-// found returns all groups that any KPI has a number for.
-func (m *maker) found() []string {
-	by := len(m.question.By)
+// findGroups returns the groups for which at least one KPI has a value.
+func (m *builder) findGroups() []string {
+	by := len(m.query.By)
 	if by == 0 {
 		return []string{""}
 	}
 	all := map[string]bool{}
-	for c := range m.answer.numbers {
-		all[join(split(c.group, by+1)[:by])] = true
+	for c := range m.result.values {
+		all[joinLabels(splitLabels(c.group, by+1)[:by])] = true
 	}
 	return slices.Sorted(maps.Keys(all))
 }
 
-// add adds the rows of a KPI.
-func (m *maker) add(module string, kpi int) {
-	k := &m.question.KPIs[kpi]
+// addKPI appends the rows of one KPI.
+func (m *builder) addKPI(module string, kpi int) {
+	k := &m.query.KPIs[kpi]
 	row := Row{Module: module, KPI: k.Name, Unit: k.Unit, key: k.Key}
 	if k.Windowed() {
-		row.KPI += " (last " + m.question.Users + ")"
+		row.KPI += " (last " + m.query.UserWindow + ")"
 	}
-	// A name that says it all needs no more, nor do lists after their total.
-	if k.Says != k.Name+"." && !slices.ContainsFunc(m.Rows, func(r Row) bool { return r.Module == module && r.says == k.Says }) {
-		row.says = k.Says
+	// Omit a description that only repeats the name or that already appears in the module, as it
+	// does for a list after its total.
+	if k.Says != k.Name+"." && !slices.ContainsFunc(m.Rows, func(r Row) bool { return r.Module == module && r.description == k.Says }) {
+		row.description = k.Says
 	}
-	defer func(first int) { // a number of rows have one meaning
+	defer func(first int) { // keep the description only on the first row
 		for i := first + 1; i < len(m.Rows); i++ {
-			m.Rows[i].says = ""
+			m.Rows[i].description = ""
 		}
 	}(len(m.Rows))
 	if len(k.Each) == 0 {
-		m.rows(row, kpi, m.groups, "")
+		m.addRows(row, kpi, m.groups, "")
 		return
 	}
 	for i, item := range m.items(kpi) {
-		row.Item, row.rank = k.Item(split(item.values, len(k.Each))), i
+		row.Item, row.rank = k.Item(splitLabels(item.values, len(k.Each))), i
 		if !k.Open() {
 			row.rank = 0
 		}
-		m.rows(row, kpi, item.groups, item.values)
+		m.addRows(row, kpi, item.groups, item.values)
 	}
 }
 
-// rows adds a row for each group and span.
-func (m *maker) rows(row Row, kpi int, groups []string, item string) {
+// addRows appends a row for each group and span.
+func (m *builder) addRows(row Row, kpi int, groups []string, item string) {
 	first := len(m.Rows)
 	for _, group := range groups {
 		key := cell{kpi: kpi, group: group}
-		if len(m.question.KPIs[kpi].Each) > 0 {
-			key.group = join(append(split(group, len(m.question.By)), item))
+		if len(m.query.KPIs[kpi].Each) > 0 {
+			key.group = joinLabels(append(splitLabels(group, len(m.query.By)), item))
 		}
 		number := func(span int) float64 {
 			key.span = span
-			if v, ok := m.answer.numbers[key]; ok {
+			if v, ok := m.result.values[key]; ok {
 				return v
 			}
 			return math.NaN()
 		}
-		row.Course = nil
-		for i := range m.Course {
+		row.ChartValues = nil
+		for i := range m.ChartSpans {
 			if item == "" {
-				row.Course = append(row.Course, number(2*len(m.spans)+i))
+				row.ChartValues = append(row.ChartValues, number(2*len(m.spans)+i))
 			}
 		}
 		for i, s := range m.spans {
-			row.Group = m.group(s, split(group, len(m.question.By)))
+			row.Group = m.groupColumns(s, splitLabels(group, len(m.query.By)))
 			row.Value, row.Previous = number(len(m.spans)+i), number(i)
-			if !m.comparable(s, m.question.Spans[i]) {
+			if !m.comparable(s, m.query.Spans[i]) {
 				row.Previous = math.NaN()
 			}
 			m.Rows = append(m.Rows, row)
@@ -226,10 +232,11 @@ func (m *maker) rows(row Row, kpi int, groups []string, item string) {
 	slices.SortStableFunc(m.Rows[first:], func(a, b Row) int { return slices.Compare(a.Group, b.Group) })
 }
 
-// comparable reports whether two spans are known from end to end.
-func (m *maker) comparable(spans ...Span) bool {
+// comparable reports whether the data covers all the spans. If it does not, comparable records the
+// gap in m.gaps.
+func (m *builder) comparable(spans ...Span) bool {
 	for _, s := range spans {
-		if gap, ok := m.answer.gap(s); ok {
+		if gap, ok := m.result.gap(s); ok {
 			if !slices.Contains(m.gaps, gap) {
 				m.gaps = append(m.gaps, gap)
 			}
@@ -239,11 +246,11 @@ func (m *maker) comparable(spans ...Span) bool {
 	return true
 }
 
-// group returns the values of the columns.
-func (m *maker) group(s Span, labels []string) []string {
+// groupColumns returns a row's values for the columns in By.
+func (m *builder) groupColumns(s Span, labels []string) []string {
 	var list []string
 	for _, by := range m.By {
-		if by == string(m.cut) {
+		if by == string(m.groupStep) {
 			list = append(list, s.From.Format(time.DateOnly))
 		} else {
 			list, labels = append(list, labels[0]), labels[1:]
@@ -252,23 +259,24 @@ func (m *maker) group(s Span, labels []string) []string {
 	return list
 }
 
-// item is one combination of values of the labels in KPI.Each.
+// item is one entry of a list KPI, identified by its values for the labels in KPI.Each.
 type item struct {
 	values string
-	groups []string // that have it
+	groups []string // groups in which the item occurs
 	total  float64
 }
 
-// items returns those that have a number: the largest first, or in the order of the label if that is closed.
-func (m *maker) items(kpi int) []item {
-	k, by := &m.question.KPIs[kpi], len(m.question.By)
+// items returns the items of a list KPI that have data. Items of a free-form label are sorted by
+// descending total, and items of an enum label are in enum order.
+func (m *builder) items(kpi int) []item {
+	k, by := &m.query.KPIs[kpi], len(m.query.By)
 	all := map[string]*item{}
-	for c, v := range m.answer.numbers {
+	for c, v := range m.result.values {
 		if c.kpi != kpi || c.span >= 2*len(m.spans) {
 			continue
 		}
-		labels := split(c.group, by+len(k.Each))
-		values, group := join(labels[by:]), join(labels[:by])
+		labels := splitLabels(c.group, by+len(k.Each))
+		values, group := joinLabels(labels[by:]), joinLabels(labels[:by])
 		if all[values] == nil {
 			all[values] = &item{values: values}
 		}

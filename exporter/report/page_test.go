@@ -15,12 +15,12 @@ import (
 // told is a source of invented numbers, by KPI and then by the values of its labels: before the period, in it, and on each of its days.
 type told map[string]map[string][]float64
 
-func (s told) Read(_ context.Context, q *Question) (*Answer, error) {
-	a := &Answer{Front: &Answer{}}
-	for of, a := range map[*Question]*Answer{q: a, q.Front: a.Front} {
+func (s told) Read(_ context.Context, q *Query) (*Result, error) {
+	a := &Result{Summary: &Result{}}
+	for of, a := range map[*Query]*Result{q: a, q.Summary: a.Summary} {
 		for kpi, k := range of.KPIs {
 			name := k.Name
-			if of == q.Front && k.Says == "" { // see ofAssistants
+			if of == q.Summary && k.Says == "" { // see ofAssistants
 				name = "cases of " + name
 			}
 			for labels, numbers := range s[name] {
@@ -62,7 +62,7 @@ func TestPage(t *testing.T) {
 	}
 	p, err := ParsePeriod("2026-12-07", "2026-12-09", time.Date(2026, 12, 16, 0, 0, 0, 0, time.UTC), in(t, "Europe/Rome"))
 	require.NoError(t, err)
-	r, err := Make(t.Context(), ruled{source, alerts}, Options{Period: p, By: []string{"bot"}, Course: Day, Value: Value{4, "EUR"}})
+	r, err := Make(t.Context(), ruled{source, alerts}, Options{Period: p, By: []string{"bot"}, ChartStep: Day, Value: ChatValue{4, "EUR"}})
 	require.NoError(t, err)
 	r.Rows = slices.DeleteFunc(r.Rows, func(row Row) bool { return source[strings.TrimSuffix(row.KPI, " (last 1d)")] == nil })
 	_, body, _ := strings.Cut(written(t, r.HTML), "<body>")
@@ -90,7 +90,7 @@ func TestGapBeforeThePeriod(t *testing.T) {
 		text += row.Group[0] + " " + Spell(row.Unit, row.Value) + " " + Spell(row.Unit, row.Previous) + "\n"
 	}
 	require.Equal(t, "2026-12-07 4 1\n2026-12-08 5 –\n2026-12-09 6 3\n", text)
-	require.Equal(t, "Previous: 4 to 6 December 2026.", r.compared())
+	require.Equal(t, "Previous: 4 to 6 December 2026.", r.comparisonNote())
 	require.Equal(t, "Some earlier numbers are missing: there are no events from 5 December 2026, 00:00 to 6 December 2026, 00:00.", r.notes()[1])
 }
 
@@ -100,10 +100,10 @@ type knowing struct {
 	known []Span
 }
 
-func (s knowing) Read(ctx context.Context, q *Question) (*Answer, error) {
+func (s knowing) Read(ctx context.Context, q *Query) (*Result, error) {
 	a, err := s.Source.Read(ctx, q)
 	if err == nil {
-		a.Known = s.known
+		a.Coverage = s.known
 	}
 	return a, err
 }
@@ -126,13 +126,13 @@ func TestPeriodsForPeople(t *testing.T) {
 	} {
 		p, err := ParsePeriod(c.from, c.to, time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC), time.UTC)
 		require.NoError(t, err)
-		require.Equal(t, c.words, p.inWords())
-		require.Equal(t, c.course, Options{Period: p, By: []string{"bot"}}.Charted().Course, c.words)
+		require.Equal(t, c.words, p.displayName())
+		require.Equal(t, c.course, Options{Period: p, By: []string{"bot"}}.Charted().ChartStep, c.words)
 		r, err := Make(t.Context(), told{}, Options{Period: p}.Charted())
 		require.NoError(t, err)
 		require.Equal(t, c.from != c.to, strings.Contains(written(t, r.HTML), "Charts are by "+string(c.course)), "one day has no chart")
 		wished := Options{Period: p, By: []string{"bot", "month", "channel"}}.Charted()
-		require.Equal(t, Month, wished.Course)
+		require.Equal(t, Month, wished.ChartStep)
 		require.Equal(t, []string{"bot", "channel"}, wished.By)
 	}
 }

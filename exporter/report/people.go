@@ -9,10 +9,11 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 )
 
-// None stands for a missing number where people read.
+// None is the placeholder for a missing value in human-readable output.
 const None = "–"
 
-// Spell writes a number for people, with narrow spaces between thousands.
+// FormatValue formats v for human readers according to its unit. Counts use narrow spaces as
+// thousands separators.
 func Spell(u collectors.Unit, v float64) string {
 	switch {
 	case math.IsNaN(v) || math.IsInf(v, 0):
@@ -24,11 +25,11 @@ func Spell(u collectors.Unit, v float64) string {
 	case u == collectors.UnitScore || u == collectors.UnitMean || u == collectors.UnitMoney:
 		return fmt.Sprintf("%.2f", v)
 	default:
-		return grouped(v)
+		return formatInteger(v)
 	}
 }
 
-// precision is the last digit that people see of a number.
+// precision returns the step to which v is rounded for display.
 func precision(u collectors.Unit, v float64) float64 {
 	switch {
 	case u == collectors.UnitRatio:
@@ -42,8 +43,8 @@ func precision(u collectors.Unit, v float64) float64 {
 	}
 }
 
-// grouped writes a whole number.
-func grouped(v float64) string {
+// formatInteger formats v as an integer with thousands separators.
+func formatInteger(v float64) string {
 	s := strconv.FormatFloat(v, 'f', 0, 64)
 	for i := len(s) - 3; i > 0; i -= 3 {
 		s = s[:i] + "\u202f" + s[i:]
@@ -51,26 +52,27 @@ func grouped(v float64) string {
 	return s
 }
 
-// change writes by how much a row differs from its earlier number, as people see both: a ratio in percentage points, a score in points,
-// anything else in percent.
+// change formats the difference between the row's value and its previous value. It is in percentage
+// points for ratios, in points for scores, and in percent otherwise. It is computed from the
+// rounded values, so that it matches the numbers that the reader sees.
 func (r *Row) change() string {
-	seen := func(v float64) float64 { return math.Round(v/precision(r.Unit, v)) * precision(r.Unit, v) }
-	previous := seen(r.Previous)
-	switch d := seen(r.Value) - previous; {
+	displayed := func(v float64) float64 { return math.Round(v/precision(r.Unit, v)) * precision(r.Unit, v) }
+	previous := displayed(r.Previous)
+	switch d := displayed(r.Value) - previous; {
 	case math.IsNaN(d) || math.IsInf(d, 0):
 		return ""
 	case r.Unit == collectors.UnitRatio:
-		return signed(100*d, 1) + "\u202fpp"
+		return formatSigned(100*d, 1) + "\u202fpp"
 	case r.Unit == collectors.UnitScore:
-		return signed(d, 2)
+		return formatSigned(d, 2)
 	case previous == 0:
 		return ""
 	default:
-		return signed(100*d/math.Abs(previous), 0) + "\u202f%"
+		return formatSigned(100*d/math.Abs(previous), 0) + "\u202f%"
 	}
 }
 
-func signed(v float64, digits int) string {
+func formatSigned(v float64, digits int) string {
 	text := strconv.FormatFloat(v, 'f', digits, 64)
 	if zero := strconv.FormatFloat(0, 'f', digits, 64); text == zero || text == "-"+zero {
 		return "±" + zero
@@ -81,17 +83,18 @@ func signed(v float64, digits int) string {
 	return text
 }
 
-// listed is how many items of a list people see: the largest. CSV and JSON have all.
-const listed = 10
+// maxListItems is the number of items that the table and the HTML page show per list. CSV and JSON
+// contain all items.
+const maxListItems = 10
 
-// inWords writes a period as people say it.
-func (s Span) inWords() string {
+// displayName formats the span in natural language, such as "7 to 13 December 2026".
+func (s Span) displayName() string {
 	const day = "2 January 2006"
 	from, to := s.From, s.To
-	if !from.Equal(begin(from, Day)) || !to.Equal(begin(to, Day)) {
+	if !from.Equal(startOf(from, Day)) || !to.Equal(startOf(to, Day)) {
 		return from.Format(day+", 15:04") + " to " + to.Format(day+", 15:04")
 	}
-	switch to = date(to, 0, -1); {
+	switch to = startOfDate(to, 0, -1); {
 	case to.Equal(from):
 		return from.Format("Monday, " + day)
 	case to.Year() != from.Year():
@@ -103,10 +106,11 @@ func (s Span) inWords() string {
 	}
 }
 
-// missing returns the time without numbers for which the periods cannot be compared.
-func (r *Report) missing() (gap Span, ok bool) {
-	if gap, ok = r.answer.gap(r.Period.Before(r.Period.Span)); !ok {
-		gap, ok = r.answer.gap(r.Period.Span)
+// comparisonGap returns the gap in the data that prevents comparing the two periods, if there is
+// such a gap.
+func (r *Report) comparisonGap() (gap Span, ok bool) {
+	if gap, ok = r.result.gap(r.Period.Previous(r.Period.Span)); !ok {
+		gap, ok = r.result.gap(r.Period.Span)
 	}
 	return gap, ok
 }
@@ -114,33 +118,33 @@ func (r *Report) missing() (gap Span, ok bool) {
 // CutNote explains that the periods were cut short because the data ends early. It is empty if they were not. CSV and JSON have no
 // place for this note, so the caller must show it.
 func (r *Report) CutNote() string {
-	if !r.early {
+	if !r.truncated {
 		return ""
 	}
 	return fmt.Sprintf("both periods were cut short because %s; the report compares %s with %s",
-		r.none(Span{From: r.Period.To}), r.Period.inWords(), r.Period.Before(r.Period.Span).inWords())
+		r.describeGap(Span{From: r.Period.To}), r.Period.displayName(), r.Period.Previous(r.Period.Span).displayName())
 }
 
-// compared says what the earlier numbers are, or why there are none.
-func (r *Report) compared() string {
-	if gap, ok := r.missing(); ok {
-		return "Earlier numbers are missing: " + r.none(gap) + "."
+// comparisonNote names the previous period, or explains why there are no previous values.
+func (r *Report) comparisonNote() string {
+	if gap, ok := r.comparisonGap(); ok {
+		return "Earlier numbers are missing: " + r.describeGap(gap) + "."
 	}
-	text := "Previous: " + r.Period.Before(r.Period.Span).inWords() + "."
-	if r.early {
-		text += " Both end where the numbers do: " + r.none(Span{From: r.Period.To}) + "."
+	text := "Previous: " + r.Period.Previous(r.Period.Span).displayName() + "."
+	if r.truncated {
+		text += " Both end where the numbers do: " + r.describeGap(Span{From: r.Period.To}) + "."
 	}
 	return text
 }
 
-// none says when there are no numbers.
-func (r *Report) none(gap Span) string {
+// describeGap returns a phrase that describes a gap in the data.
+func (r *Report) describeGap(gap Span) string {
 	moment := func(t time.Time) string { return t.In(r.Period.From.Location()).Format("2 January 2006, 15:04") }
 	text := "there are no events "
-	if r.answer.Estimated {
+	if r.result.Estimated {
 		text = "Prometheus has no numbers "
 	}
-	if first := r.answer.First; gap.From.IsZero() && first.After(time.Time{}) && first.Before(gap.To) {
+	if first := r.result.First; gap.From.IsZero() && first.After(time.Time{}) && first.Before(gap.To) {
 		gap.To = first
 	}
 	switch {
@@ -153,17 +157,17 @@ func (r *Report) none(gap Span) string {
 	}
 }
 
-// notes say how to read a report.
+// notes returns the remarks that explain how to read the report.
 func (r *Report) notes() []string {
 	list := []string{fmt.Sprintf("Days are those of %s. Of long lists, the %d largest are shown. pp are percentage points.",
-		r.Period.From.Location(), listed)}
-	if r.answer.Estimated {
+		r.Period.From.Location(), maxListItems)}
+	if r.result.Estimated {
 		list = append(list, "Numbers are estimates: a small one can be off by a few.")
 	}
-	told, _ := r.missing()
+	reported, _ := r.comparisonGap()
 	for _, gap := range r.gaps {
-		if gap != told {
-			list = append(list, "Some earlier numbers are missing: "+r.none(gap)+".")
+		if gap != reported {
+			list = append(list, "Some earlier numbers are missing: "+r.describeGap(gap)+".")
 		}
 	}
 	return list

@@ -8,16 +8,16 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
-// Period is what a report is about, in local time. The end is not part of it.
+// Period is the time range of a report, in the report's time zone.
 type Period struct {
 	Span
-	whole Span // with a part that is still to come
+	requested Span // the range as requested, which may extend into the future
 }
 
-// Span is a stretch of time without its end.
+// Span is a time interval that includes From and excludes To.
 type Span struct{ From, To time.Time }
 
-// Length is how long it is, to the second.
+// Length returns the duration of s, rounded to the second.
 func (s Span) Length() time.Duration { return s.To.Sub(s.From).Round(time.Second) }
 
 func (s Span) String() string {
@@ -25,30 +25,31 @@ func (s Span) String() string {
 	return "from " + s.From.Format(layout) + " to " + s.To.Format(layout)
 }
 
-// Step is what a period is cut into.
+// Step is a calendar unit into which a period can be split.
 type Step string
 
-// Steps. Weeks begin on Monday.
+// The available steps. Weeks start on Monday.
 const (
 	Day   Step = "day"
 	Week  Step = "week"
 	Month Step = "month"
 )
 
-// IsStep reports whether a grouping is one over time.
+// IsStep reports whether name is a Step rather than a label.
 func IsStep(name string) bool {
 	return name == string(Day) || name == string(Week) || name == string(Month)
 }
 
-// ParsePeriod reads the first and the last day, month or moment of a period: 2026-12-01, 2026-12 or 2026-12-01T09:00:00Z. Without a
-// last one, the period lasts until now; without both, it is the last week from Monday to Sunday.
+// ParsePeriod parses the inclusive bounds of a period. Each bound is a day (2026-12-01), a month
+// (2026-12) or a timestamp (2026-12-01T09:00:00Z). If to is empty, the period ends now. If both are
+// empty, the period is the last complete week from Monday to Sunday.
 func ParsePeriod(from, to string, now time.Time, zone *time.Location) (Period, error) {
 	now = now.In(zone).Truncate(time.Second)
 	var p Period
 	if from == "" && to == "" {
-		monday := begin(now, Week)
-		p.whole = Span{date(monday, 0, -7), monday}
-		p.Span = p.whole
+		monday := startOf(now, Week)
+		p.requested = Span{startOfDate(monday, 0, -7), monday}
+		p.Span = p.requested
 		return p, nil
 	}
 	if from == "" {
@@ -58,17 +59,17 @@ func ParsePeriod(from, to string, now time.Time, zone *time.Location) (Period, e
 	if err != nil {
 		return p, fmt.Errorf("--from: %w", err)
 	}
-	last := Span{To: next(now, Day)}
-	if !first.From.Equal(begin(first.From, Day)) {
-		last.To = now // the period before is as long, and not of whole days
+	last := Span{To: startOfNext(now, Day)}
+	if !first.From.Equal(startOf(first.From, Day)) {
+		last.To = now // so that the previous period has the same length, rather than ending at midnight
 	}
 	if to != "" {
 		if last, err = ParseSpan(to, zone); err != nil {
 			return p, fmt.Errorf("--to: %w", err)
 		}
 	}
-	p.whole = Span{first.From, last.To}
-	p.Span = p.whole
+	p.requested = Span{first.From, last.To}
+	p.Span = p.requested
 	if p.To.After(now) {
 		p.To = now
 	}
@@ -81,15 +82,15 @@ func ParsePeriod(from, to string, now time.Time, zone *time.Location) (Period, e
 	return p, nil
 }
 
-// ParseSpan returns what a text means: a day, a month or a moment.
+// ParseSpan parses a day, a month or a timestamp. A timestamp gives an empty span.
 func ParseSpan(text string, zone *time.Location) (Span, error) {
 	if t, err := time.Parse(time.DateOnly, text); err == nil {
-		first := date(noon(t, zone), 0, 0)
-		return Span{first, next(first, Day)}, nil
+		first := startOfDate(noon(t, zone), 0, 0)
+		return Span{first, startOfNext(first, Day)}, nil
 	}
 	if t, err := time.Parse("2006-01", text); err == nil {
-		first := date(noon(t, zone), 0, 0)
-		return Span{first, next(first, Month)}, nil
+		first := startOfDate(noon(t, zone), 0, 0)
+		return Span{first, startOfNext(first, Month)}, nil
 	}
 	if t, err := time.ParseInLocation("2006-01-02 15:04", text, zone); err == nil {
 		return Span{t, t}, nil
@@ -101,14 +102,15 @@ func ParseSpan(text string, zone *time.Location) (Span, error) {
 	return Span{t.In(zone), t.In(zone)}, nil
 }
 
-// Cut returns the spans of a period: whole days, weeks or months but for the first and the last, or the period itself without a step.
-func (p Period) Cut(by Step) []Span {
+// Split divides the period into days, weeks or months. The first and last spans may be partial. If
+// by is empty, the only span is the period itself.
+func (p Period) Split(by Step) []Span {
 	if by == "" {
 		return []Span{p.Span}
 	}
 	var list []Span
 	for at := p.From; at.Before(p.To); {
-		end := next(at, by)
+		end := startOfNext(at, by)
 		if end.After(p.To) {
 			end = p.To
 		}
@@ -118,78 +120,79 @@ func (p Period) Cut(by Step) []Span {
 	return list
 }
 
-// Before returns what a span of the period is compared with: the same days of the period before it. That is as many months earlier
-// if the period consists of whole months, else as many days. Where the earlier months lack some of the days, there is nothing to
-// compare with, and the span is empty.
-func (p Period) Before(s Span) Span {
-	b := Span{p.earlier(s.From), p.earlier(s.To)}
-	whole := func(t time.Time) bool { return t.Equal(begin(t, Month)) }
-	if !p.months() || s.From.Equal(p.From) && s.To.Equal(p.To) || whole(s.From) && whole(s.To) {
+// Previous returns the span of the previous period that corresponds to s. If the period consists of
+// whole months, s is shifted back by that many months. Otherwise, it is shifted back by the
+// period's length. The result is empty if the earlier month lacks some of the days of s.
+func (p Period) Previous(s Span) Span {
+	b := Span{p.shiftBack(s.From), p.shiftBack(s.To)}
+	isMonthStart := func(t time.Time) bool { return t.Equal(startOf(t, Month)) }
+	if !p.wholeMonths() || s.From.Equal(p.From) && s.To.Equal(p.To) || isMonthStart(s.From) && isMonthStart(s.To) {
 		return b
 	}
-	last := begin(s.To, Day)
-	b.To = date(b.From, 0, days(s.From, last)).Add(s.To.Sub(last))
+	last := startOf(s.To, Day)
+	b.To = startOfDate(b.From, 0, daysBetween(s.From, last)).Add(s.To.Sub(last))
 	if b.From.Day() != s.From.Day() || b.To.After(p.From) {
 		return Span{b.From, b.From}
 	}
 	return b
 }
 
-// months reports whether the period consists of whole months.
-func (p Period) months() bool {
-	return p.whole.From.Equal(begin(p.whole.From, Month)) && p.whole.To.Equal(begin(p.whole.To, Month))
+// wholeMonths reports whether the period consists of whole months.
+func (p Period) wholeMonths() bool {
+	return p.requested.From.Equal(startOf(p.requested.From, Month)) && p.requested.To.Equal(startOf(p.requested.To, Month))
 }
 
-func (p Period) earlier(t time.Time) time.Time {
-	from, to := p.whole.From, p.whole.To
-	if !from.Equal(begin(from, Day)) || !to.Equal(begin(to, Day)) {
+func (p Period) shiftBack(t time.Time) time.Time {
+	from, to := p.requested.From, p.requested.To
+	if !from.Equal(startOf(from, Day)) || !to.Equal(startOf(to, Day)) {
 		return t.Add(-to.Sub(from))
 	}
-	today := begin(t, Day)
-	if !p.months() {
-		return date(today, 0, -days(from, to)).Add(t.Sub(today))
+	today := startOf(t, Day)
+	if !p.wholeMonths() {
+		return startOfDate(today, 0, -daysBetween(from, to)).Add(t.Sub(today))
 	}
 	months := 12*(to.Year()-from.Year()) + int(to.Month()-from.Month())
-	first := date(begin(t, Month), -months, 0)
-	end := next(first, Month)
-	if day := date(first, 0, t.Day()-1).Add(t.Sub(today)); day.Before(end) {
+	first := startOfDate(startOf(t, Month), -months, 0)
+	end := startOfNext(first, Month)
+	if day := startOfDate(first, 0, t.Day()-1).Add(t.Sub(today)); day.Before(end) {
 		return day
 	}
 	return end
 }
 
-// days counts the dates from one to another.
-func days(from, to time.Time) int {
+// daysBetween returns the number of calendar days between two dates.
+func daysBetween(from, to time.Time) int {
 	utc := func(t time.Time) time.Time { return time.Date(t.Year(), t.Month(), t.Day(), 0, 0, 0, 0, time.UTC) }
 	return int(utc(to).Sub(utc(from)) / (24 * time.Hour))
 }
 
-// begin returns the first moment of the day, week or month of a time.
-func begin(t time.Time, of Step) time.Time {
-	switch of {
+// startOf returns the start of the day, week or month that contains t.
+func startOf(t time.Time, step Step) time.Time {
+	switch step {
 	case Week:
-		return date(t, 0, -(int(t.Weekday())+6)%7)
+		return startOfDate(t, 0, -(int(t.Weekday())+6)%7)
 	case Month:
-		return date(t, 0, 1-t.Day())
+		return startOfDate(t, 0, 1-t.Day())
 	default:
-		return date(t, 0, 0)
+		return startOfDate(t, 0, 0)
 	}
 }
 
-// next returns the first moment of the next day, week or month.
-func next(t time.Time, of Step) time.Time {
-	switch first := begin(t, of); of {
+// startOfNext returns the start of the day, week or month that follows t.
+func startOfNext(t time.Time, step Step) time.Time {
+	switch first := startOf(t, step); step {
 	case Week:
-		return date(first, 0, 7)
+		return startOfDate(first, 0, 7)
 	case Month:
-		return date(first, 1, 0)
+		return startOfDate(first, 1, 0)
 	default:
-		return date(first, 0, 1)
+		return startOfDate(first, 0, 1)
 	}
 }
 
-// date returns the first moment of the date so many months and days away, which is not midnight where that is skipped.
-func date(t time.Time, months, days int) time.Time {
+// startOfDate returns the start of the day that is the given number of months and days after t.
+// That is not midnight if a clock change skips midnight.
+func startOfDate(t time.Time, months, days int) time.Time {
 	before := time.Date(t.Year(), t.Month()+time.Month(months), t.Day()+days-1, 12, 0, 0, 0, t.Location())
 	return session.EndOfDay(before)
 }

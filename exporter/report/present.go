@@ -8,16 +8,18 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// Present is a sheet of the numbers of now, for each bot and channel: totals since counting began, and the users of the last
-// day, or of the rolling window that is most like it. Nobody may change the families meanwhile.
-func Present(families []metric.Family, now time.Time, windows []time.Duration) (*Sheet, error) {
-	return ofNow(families, now, Options{Windows: windows, By: []string{metric.Bot.Name, metric.Channel.Name}})
+// Current returns the current KPIs for each bot and channel. Counts are totals since counting
+// began. Unique users are for the rolling window that is closest to one day. The families must not
+// be modified during the call.
+func Current(families []metric.Family, now time.Time, windows []time.Duration) (*Sheet, error) {
+	return currentSheet(families, now, Options{Windows: windows, By: []string{metric.Bot.Name, metric.Channel.Name}})
 }
 
-// Headlines is the sheet of the few numbers of now that a reader of each module looks for first, over all bots and channels. Of a list, it
-// has the largest, and of money each currency.
+// Headlines returns the current headline KPIs of each module, aggregated over all bots and
+// channels. For a list, it keeps only the largest item, except that it keeps every currency of an
+// amount of money.
 func Headlines(families []metric.Family, now time.Time, windows []time.Duration) (*Sheet, error) {
-	s, err := ofNow(families, now, Options{Windows: windows, headlines: true})
+	s, err := currentSheet(families, now, Options{Windows: windows, headlines: true})
 	if err != nil {
 		return nil, err
 	}
@@ -34,10 +36,10 @@ func Headlines(families []metric.Family, now time.Time, windows []time.Duration)
 	return s, nil
 }
 
-func ofNow(families []metric.Family, now time.Time, o Options) (*Sheet, error) {
+func currentSheet(families []metric.Family, now time.Time, o Options) (*Sheet, error) {
 	day := Span{now.Add(-24 * time.Hour), now}
-	o.Period = Period{Span: day, whole: day}
-	r, err := Make(context.Background(), present{families, now}, o)
+	o.Period = Period{Span: day, requested: day}
+	r, err := Make(context.Background(), currentSource{families, now}, o)
 	if err != nil {
 		return nil, err
 	}
@@ -45,17 +47,17 @@ func ofNow(families []metric.Family, now time.Time, o Options) (*Sheet, error) {
 	return &r.Sheet, nil
 }
 
-// present is a Source that knows nothing of the past.
-type present struct {
+// currentSource is a Source that has only the current totals and no history.
+type currentSource struct {
 	families []metric.Family
 	now      time.Time
 }
 
-func (p present) Read(_ context.Context, q *Question) (*Answer, error) {
+func (p currentSource) Read(_ context.Context, q *Query) (*Result, error) {
 	l := newLedger(p.families, q)
-	totals, a := l.read(p.now.UnixNano()), &Answer{}
+	totals, a := l.read(p.now.UnixNano()), &Result{}
 	for kpi := range q.KPIs {
-		l.answer(kpi, len(q.Spans)-1, nil, totals, a)
+		l.evaluate(kpi, len(q.Spans)-1, nil, totals, a)
 	}
 	return a, nil
 }

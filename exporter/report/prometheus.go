@@ -17,53 +17,58 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// Prometheus is a Source of estimates: it has the counters at each scrape only.
+// Prometheus is a Source that queries a Prometheus server. Its values are estimates, because
+// Prometheus knows the counters only at scrape times.
 type Prometheus struct {
 	API    v1.API
-	Writer Writer
-	Merged Writer // for where replicas count the same stream
+	Writer QueryWriter
+	Merged QueryWriter // used instead of Writer if several replicas count the same stream
 }
 
-// Writer writes what Prometheus is asked, in PromQL.
-type Writer interface {
-	// Report is a KPI for a period of this length that ends at the time of evaluation, with distinct users of a rolling window.
+// QueryWriter builds the PromQL queries for a report.
+type QueryWriter interface {
+	// Report returns a query for a KPI over a period of the given length that ends at the
+	// evaluation time. The users argument names the rolling window for unique users.
 	Report(k collectors.KPI, length time.Duration, users string, by ...metric.Label) (string, error)
-	// Counted has a result if an exporter had KPIs at the time of evaluation or so long before.
+	// Counted returns a query that has a result if an exporter exposed KPIs within the given
+	// duration before the evaluation time.
 	Counted(before time.Duration) (string, error)
-	// Replicated has a result where replicas count the same stream.
+	// Replicated returns a query that has a result if several replicas count the same stream.
 	Replicated() (string, error)
-	// Alerts is for how many seconds each alert fired in such a period, or how often it began to, by name and assistant. Where rules are
-	// evaluated, there is a result without a name as well.
+	// Alerts returns a query, by alert name and bot, for the number of seconds that each alert
+	// fired during the period. If began is true, it returns the number of times that each alert
+	// started firing instead. If rules are being evaluated, the result also includes a series
+	// without an alert name.
 	Alerts(length time.Duration, began bool) (string, error)
 }
 
 // Read implements Source.
-func (p *Prometheus) Read(ctx context.Context, q *Question) (*Answer, error) {
-	a := &Answer{Estimated: true}
+func (p *Prometheus) Read(ctx context.Context, q *Query) (*Result, error) {
+	a := &Result{Estimated: true}
 	var err error
-	if a.Known, err = p.known(ctx, Span{q.Before.From, q.Period.To}); err != nil {
+	if a.Coverage, err = p.coverage(ctx, Span{q.Previous.From, q.Period.To}); err != nil {
 		return nil, err
 	}
-	if _, early := q.ends(a); early || a.covers(q.Period) != nil {
+	if _, early := q.earlyEnd(a); early || a.checkCoverage(q.Period) != nil {
 		return a, nil
 	}
 	writer := p.Writer
-	if replicas, err := p.now(ctx, p.Writer.Replicated, q.Period.To); err != nil {
+	if replicas, err := p.queryInstant(ctx, p.Writer.Replicated, q.Period.To); err != nil {
 		return nil, err
 	} else if len(replicas) > 0 {
 		writer = p.Merged
 	}
-	a.Front = &Answer{Known: a.Known}
-	if err := p.askAll(ctx, writer, q, a); err != nil {
+	a.Summary = &Result{Coverage: a.Coverage}
+	if err := p.queryAll(ctx, writer, q, a); err != nil {
 		return nil, err
 	}
-	if err := p.askAll(ctx, writer, q.Front, a.Front); err != nil {
+	if err := p.queryAll(ctx, writer, q.Summary, a.Summary); err != nil {
 		return nil, err
 	}
 	if err := p.alerts(ctx, q.Period, a); err != nil {
 		return nil, err
 	}
-	for c := range a.numbers {
+	for c := range a.values {
 		if !q.KPIs[c.kpi].AtEnd() {
 			return a, nil
 		}
@@ -71,15 +76,15 @@ func (p *Prometheus) Read(ctx context.Context, q *Question) (*Answer, error) {
 	return nil, errors.New("Prometheus has not two samples of the period. Choose a longer one, or fill it with bot-exporter backfill")
 }
 
-// askAll reads all KPIs for all spans.
-func (p *Prometheus) askAll(ctx context.Context, writer Writer, q *Question, a *Answer) error {
+// queryAll queries every KPI for every span.
+func (p *Prometheus) queryAll(ctx context.Context, writer QueryWriter, q *Query, a *Result) error {
 	runs, err := p.runs(ctx, q.Spans)
 	if err != nil {
 		return err
 	}
 	for i := range q.KPIs {
 		for _, r := range runs {
-			if err := p.ask(ctx, writer, q, i, r, a); err != nil {
+			if err := p.queryKPI(ctx, writer, q, i, r, a); err != nil {
 				return err
 			}
 		}
@@ -87,17 +92,17 @@ func (p *Prometheus) askAll(ctx context.Context, writer Writer, q *Question, a *
 	return nil
 }
 
-// alerts reads which fired.
-func (p *Prometheus) alerts(ctx context.Context, s Span, a *Answer) error {
+// alerts queries the alerts that fired during s and stores them in a.
+func (p *Prometheus) alerts(ctx context.Context, s Span, a *Result) error {
 	times := map[string]float64{}
 	for _, began := range []bool{true, false} {
-		list, err := p.now(ctx, func() (string, error) { return p.Writer.Alerts(s.Length(), began) }, s.To)
+		list, err := p.queryInstant(ctx, func() (string, error) { return p.Writer.Alerts(s.Length(), began) }, s.To)
 		if err != nil {
 			return err
 		}
 		for _, v := range list {
 			id, name, bot := v.Metric.String(), string(v.Metric[model.AlertNameLabel]), string(v.Metric[model.LabelName(metric.Bot.Name)])
-			if a.Ruled = true; began {
+			if a.RulesEvaluated = true; began {
 				times[id] = float64(v.Value)
 			} else if name != "" {
 				a.Alerts = append(a.Alerts, Alert{name, bot, times[id], float64(v.Value)})
@@ -110,19 +115,20 @@ func (p *Prometheus) alerts(ctx context.Context, s Span, a *Answer) error {
 	return nil
 }
 
-// known finds out when Prometheus had numbers: it may have been added late, keep fewer days, or have been down.
-func (p *Prometheus) known(ctx context.Context, s Span) ([]Span, error) {
-	const steps = 5000 // servers refuse more than 11,000
+// coverage returns the parts of s for which Prometheus has data. There can be gaps because
+// Prometheus was set up late, has a short retention period or was down.
+func (p *Prometheus) coverage(ctx context.Context, s Span) ([]Span, error) {
+	const steps = 5000 // servers reject queries with more than 11,000 points
 	step := max(s.Length()/steps, time.Minute).Round(time.Minute)
-	list, err := p.samples(ctx, s, step)
+	list, err := p.sampledSpans(ctx, s, step)
 	if err != nil {
 		return nil, err
 	}
 	if len(list) == 0 {
-		return nil, p.nothing(ctx, s.To)
+		return nil, p.explainNoData(ctx, s.To)
 	}
-	if first := list[0].From; first.After(s.From) { // a report names it
-		exact, err := p.samples(ctx, Span{first.Add(-step), first}, max(step/steps, time.Second))
+	if first := list[0].From; first.After(s.From) { // refine the start, because the report prints it
+		exact, err := p.sampledSpans(ctx, Span{first.Add(-step), first}, max(step/steps, time.Second))
 		if err != nil {
 			return nil, err
 		}
@@ -133,19 +139,19 @@ func (p *Prometheus) known(ctx context.Context, s Span) ([]Span, error) {
 	return list, nil
 }
 
-// samples returns when there were samples, looking so often.
-func (p *Prometheus) samples(ctx context.Context, s Span, step time.Duration) (list []Span, err error) {
-	const fresh = 5 * time.Minute // as queries have it
-	text, err := p.Writer.Counted(max(step, fresh))
+// sampledSpans returns the parts of s that contain samples, at a resolution of step.
+func (p *Prometheus) sampledSpans(ctx context.Context, s Span, step time.Duration) (list []Span, err error) {
+	const lookback = 5 * time.Minute // Prometheus's default lookback delta
+	text, err := p.Writer.Counted(max(step, lookback))
 	if err != nil {
 		return nil, err
 	}
-	for end, at := s.To, s.To.Add(-(s.Length()+step-1)/step*step); !at.After(end); at = at.Add(longest/step*step + step) {
-		last := at.Add(longest / step * step)
+	for end, at := s.To, s.To.Add(-(s.Length()+step-1)/step*step); !at.After(end); at = at.Add(maxQueryRange/step*step + step) {
+		last := at.Add(maxQueryRange / step * step)
 		if last.After(end) {
 			last = end
 		}
-		matrix, err := p.course(ctx, text, v1.Range{Start: at, End: last, Step: step})
+		matrix, err := p.queryRange(ctx, text, v1.Range{Start: at, End: last, Step: step})
 		if err != nil {
 			return nil, err
 		}
@@ -163,27 +169,30 @@ func (p *Prometheus) samples(ctx context.Context, s Span, step time.Duration) (l
 	return list, nil
 }
 
-// now asks for something as of a moment.
-func (p *Prometheus) now(ctx context.Context, write func() (string, error), at time.Time) (model.Vector, error) {
+// queryInstant evaluates the query that write returns at the given time.
+func (p *Prometheus) queryInstant(ctx context.Context, write func() (string, error), at time.Time) (model.Vector, error) {
 	text, err := write()
 	if err != nil {
 		return nil, err
 	}
 	value, warnings, _, err := p.API.Query(ctx, text, at)
 	vector, _ := value.(model.Vector)
-	return slices.DeleteFunc(vector, func(s *model.Sample) bool { return s == nil }), whole(warnings, err) // JSON may have null
+	// The JSON response may contain null samples.
+	return slices.DeleteFunc(vector, func(s *model.Sample) bool { return s == nil }), checkResponse(warnings, err)
 }
 
-// nothing says what Prometheus has instead.
-func (p *Prometheus) nothing(ctx context.Context, end time.Time) error {
+// explainNoData returns an error that explains why Prometheus has no KPIs for the period, based on
+// the data that it does have.
+func (p *Prometheus) explainNoData(ctx context.Context, end time.Time) error {
 	now := time.Now().In(end.Location())
-	if first, err := p.now(ctx, func() (string, error) { return p.Writer.Counted(24 * time.Hour) }, now); err == nil && len(first) > 0 {
-		// Today alone may be minutes old.
+	first, err := p.queryInstant(ctx, func() (string, error) { return p.Writer.Counted(24 * time.Hour) }, now)
+	if err == nil && len(first) > 0 {
+		// Suggest starting yesterday, because today may be only minutes old.
 		return fmt.Errorf("Prometheus has no KPIs as of %s, the end of the period, but it has them now. Try --from=%s",
 			end.Format(time.DateTime), now.AddDate(0, 0, -1).Format(time.DateOnly))
 	}
 	jobs, warnings, _, err := p.API.LabelValues(ctx, model.JobLabel, nil, end.Add(-24*time.Hour), end)
-	if err := whole(warnings, err); err != nil {
+	if err := checkResponse(warnings, err); err != nil {
 		return err
 	}
 	if len(jobs) == 0 {
@@ -198,8 +207,9 @@ func (p *Prometheus) nothing(ctx context.Context, end time.Time) error {
 		"--prometheus.selector match it?", end.Format(time.DateTime), strings.Join(names, ", "))
 }
 
-// whole returns an error unless an answer is complete.
-func whole(warnings v1.Warnings, err error) error {
+// checkResponse returns an error with advice if a query failed, or if it returned warnings and may
+// therefore be incomplete.
+func checkResponse(warnings v1.Warnings, err error) error {
 	if err == nil && len(warnings) > 0 {
 		return fmt.Errorf("the answer of Prometheus may lack numbers: %s", strings.Join(warnings, "; "))
 	}
@@ -219,44 +229,48 @@ func whole(warnings v1.Warnings, err error) error {
 	}
 }
 
-// run are spans of equal length that follow each other: one query gives the numbers of all.
-type run struct {
-	Span // the first
-	at   []int
+// spanRun is a sequence of adjacent spans of equal length, which a single range query can cover.
+type spanRun struct {
+	Span          // the first span
+	indexes []int // index of each span in Query.Spans
 }
 
-// during returns the times of evaluation. Those of a number that is as of the end of a span are just before it, as what there is at
-// midnight belongs to the next day.
-func (r *run) during(atEnd bool) v1.Range {
+// queryRange returns the evaluation times for the run. If atEnd is true, the KPI is a gauge read at
+// the end of each span, and the times are one millisecond earlier because midnight belongs to the
+// next day.
+func (r *spanRun) queryRange(atEnd bool) v1.Range {
 	end := r.To
 	if atEnd {
 		end = end.Add(-time.Millisecond)
 	}
-	return v1.Range{Start: end, End: end.Add(time.Duration(len(r.at)-1) * r.Length()), Step: r.Length()}
+	return v1.Range{Start: end, End: end.Add(time.Duration(len(r.indexes)-1) * r.Length()), Step: r.Length()}
 }
 
-// longest is how much time a query over many moments is about: Mimir may refuse more than 32 days, and VictoriaMetrics a subquery over 70.
-const longest = 30 * 24 * time.Hour
+// maxQueryRange limits the time range of a range query. Mimir may reject ranges over 32 days, and
+// VictoriaMetrics rejects subqueries over 70 days.
+const maxQueryRange = 30 * 24 * time.Hour
 
-// runs puts spans together.
-func (p *Prometheus) runs(ctx context.Context, spans []Span) ([]run, error) {
-	var list []run
+// runs groups spans into runs. If the server would shift a run's evaluation times, each span gets a
+// run of its own.
+func (p *Prometheus) runs(ctx context.Context, spans []Span) ([]spanRun, error) {
+	var list []spanRun
 	for i, s := range spans {
 		if !s.From.Before(s.To) {
 			continue
 		}
 		if n := len(list) - 1; n >= 0 {
 			last, length := &list[n], s.Length()
-			if before := time.Duration(len(last.at)) * length; last.Length() == length && last.From.Add(before).Equal(s.From) && before < longest {
-				last.at = append(last.at, i)
+			covered := time.Duration(len(last.indexes)) * length
+			if last.Length() == length && last.From.Add(covered).Equal(s.From) && covered < maxQueryRange {
+				last.indexes = append(last.indexes, i)
 				continue
 			}
 		}
-		list = append(list, run{s, []int{i}})
+		list = append(list, spanRun{s, []int{i}})
 	}
-	var exact []run
+	var exact []spanRun
 	for _, r := range list {
-		ok, err := p.answers(ctx, r.during(true))
+		ok, err := p.keepsTimestamps(ctx, r.queryRange(true))
 		if err != nil {
 			return nil, err
 		}
@@ -264,28 +278,30 @@ func (p *Prometheus) runs(ctx context.Context, spans []Span) ([]run, error) {
 			exact = append(exact, r)
 			continue
 		}
-		for _, i := range r.at {
-			exact = append(exact, run{spans[i], []int{i}})
+		for _, i := range r.indexes {
+			exact = append(exact, spanRun{spans[i], []int{i}})
 		}
 	}
 	return exact, nil
 }
 
-// answers reports whether a server gives numbers of the times that it is asked for. Some frontends of Thanos and Mimir move them to
-// multiples of the step, and give the numbers of other days.
-func (p *Prometheus) answers(ctx context.Context, times v1.Range) (bool, error) {
+// keepsTimestamps reports whether the server evaluates a range query at the requested times. Some
+// Thanos and Mimir query frontends align the times to multiples of the step, which would return
+// values for the wrong days.
+func (p *Prometheus) keepsTimestamps(ctx context.Context, times v1.Range) (bool, error) {
 	if times.Start.Equal(times.End) {
 		return true, nil
 	}
-	matrix, err := p.course(ctx, "vector(0)", times)
+	matrix, err := p.queryRange(ctx, "vector(0)", times)
 	if err != nil || len(matrix) == 0 || len(matrix[0].Values) == 0 {
 		return false, err
 	}
 	return matrix[0].Values[0].Timestamp.Time().Equal(times.Start), nil
 }
 
-// course asks for something over time. At one moment, servers move nothing.
-func (p *Prometheus) course(ctx context.Context, text string, times v1.Range) (matrix model.Matrix, err error) {
+// queryRange evaluates a range query. For a single timestamp, it uses an instant query, which
+// servers never realign.
+func (p *Prometheus) queryRange(ctx context.Context, text string, times v1.Range) (matrix model.Matrix, err error) {
 	var value model.Value
 	var warnings v1.Warnings
 	if times.Start.Equal(times.End) {
@@ -293,7 +309,7 @@ func (p *Prometheus) course(ctx context.Context, text string, times v1.Range) (m
 	} else {
 		value, warnings, _, err = p.API.QueryRange(ctx, text, times)
 	}
-	if err := whole(warnings, err); err != nil {
+	if err := checkResponse(warnings, err); err != nil {
 		return nil, err
 	}
 	switch value := value.(type) {
@@ -308,19 +324,19 @@ func (p *Prometheus) course(ctx context.Context, text string, times v1.Range) (m
 	default:
 		return nil, fmt.Errorf("the answer of Prometheus has no numbers but %v; is there a proxy that answers for it?", value)
 	}
-	return slices.DeleteFunc(matrix, func(s *model.SampleStream) bool { return s == nil }), nil // JSON may have null
+	return slices.DeleteFunc(matrix, func(s *model.SampleStream) bool { return s == nil }), nil // the JSON response may contain null
 }
 
-// ask reads a KPI for a run of spans.
-func (p *Prometheus) ask(ctx context.Context, writer Writer, q *Question, kpi int, r run, a *Answer) error {
+// queryKPI queries one KPI for a run of spans and stores the values in a.
+func (p *Prometheus) queryKPI(ctx context.Context, writer QueryWriter, q *Query, kpi int, r spanRun, a *Result) error {
 	k := &q.KPIs[kpi]
 	by := q.labels(k)
-	text, err := writer.Report(*k, r.Length(), q.Users, by...)
+	text, err := writer.Report(*k, r.Length(), q.UserWindow, by...)
 	if err != nil {
 		return err
 	}
-	times := r.during(k.AtEnd())
-	matrix, err := p.course(ctx, text, times)
+	times := r.queryRange(k.AtEnd())
+	matrix, err := p.queryRange(ctx, text, times)
 	if err != nil {
 		return err
 	}
@@ -332,7 +348,7 @@ func (p *Prometheus) ask(ctx context.Context, writer Writer, q *Question, kpi in
 		for _, v := range s.Values {
 			after := v.Timestamp.Time().Sub(times.Start)
 			step := int(after.Round(r.Length()) / r.Length())
-			if off := after - time.Duration(step)*r.Length(); step < 0 || step >= len(r.at) || off.Abs() > time.Second {
+			if off := after - time.Duration(step)*r.Length(); step < 0 || step >= len(r.indexes) || off.Abs() > time.Second {
 				return fmt.Errorf("the answer of Prometheus has numbers of %s, for which nobody asked; is there a proxy that answers for it?",
 					v.Timestamp.Time().In(r.To.Location()).Format(time.DateTime))
 			}
@@ -340,7 +356,7 @@ func (p *Prometheus) ask(ctx context.Context, writer Writer, q *Question, kpi in
 			if k.Unit == collectors.UnitCount {
 				number = math.Round(number)
 			}
-			a.put(kpi, r.at[step], group, number)
+			a.put(kpi, r.indexes[step], group, number)
 		}
 	}
 	return nil

@@ -65,10 +65,10 @@ func sample(value float64, labels ...string) *model.Sample {
 }
 
 // learn takes in the answers to a question.
-func (s *server) learn(q *Question, a *Answer) {
-	for c, v := range a.numbers {
+func (s *server) learn(q *Query, a *Result) {
+	for c, v := range a.values {
 		k, span := q.KPIs[c.kpi], q.Spans[c.span]
-		query, _ := writer("").Report(k, span.Length(), q.Users, q.labels(&k)...)
+		query, _ := writer("").Report(k, span.Length(), q.UserWindow, q.labels(&k)...)
 		end := span.To
 		if k.AtEnd() {
 			end = end.Add(-time.Millisecond) // what there is at midnight belongs to the next day
@@ -77,7 +77,7 @@ func (s *server) learn(q *Question, a *Answer) {
 			v += 0.3 // as estimates are
 		}
 		one := sample(v)
-		for i, value := range split(c.group, len(q.labels(&k))) {
+		for i, value := range splitLabels(c.group, len(q.labels(&k))) {
 			one.Metric[model.LabelName(q.labels(&k)[i].Name)] = model.LabelValue(value)
 		}
 		id := at(query, end)
@@ -145,11 +145,11 @@ type teaching struct {
 	server *server
 }
 
-func (s teaching) Read(ctx context.Context, q *Question) (*Answer, error) {
+func (s teaching) Read(ctx context.Context, q *Query) (*Result, error) {
 	a, err := s.Source.Read(ctx, q)
 	if err == nil {
 		s.server.learn(q, a)
-		s.server.learn(q.Front, a.Front)
+		s.server.learn(q.Summary, a.Summary)
 		a.Estimated = true
 	}
 	return a, err
@@ -157,7 +157,7 @@ func (s teaching) Read(ctx context.Context, q *Question) (*Answer, error) {
 
 // all is everything that a report says.
 func all(r *Report) string {
-	return strings.ReplaceAll(fmt.Sprintf("%s\n%v\n%+v\n%+v", r.compared(), r.notes(), r.front(), r.Rows), "} {", "}\n{")
+	return strings.ReplaceAll(fmt.Sprintf("%s\n%v\n%+v\n%+v", r.comparisonNote(), r.notes(), r.summary(), r.Rows), "} {", "}\n{")
 }
 
 // A report from Prometheus is the one from the events themselves, whatever is in its place: replicas, or a server that moves the times
@@ -166,7 +166,7 @@ func TestSameFromPrometheus(t *testing.T) {
 	events := simulated(14, 2, nil)
 	p, err := ParsePeriod("2026-03-27", "2026-04-01", time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC), in(t, "Europe/Rome")) // the 29th has 23 hours
 	require.NoError(t, err)
-	o := Options{Period: p, By: []string{"channel", "day"}, Course: Day, Value: Value{4, "EUR"}}
+	o := Options{Period: p, By: []string{"channel", "day"}, ChartStep: Day, Value: ChatValue{4, "EUR"}}
 	alerts := []Alert{{"BotSilent", "", 2, 900}, {"BotCSATLow", "shop", 1, 300}, {"BotModelErrorsHigh", "bank", 0, 300}, {"BotModelErrorsHigh", "shop", 3, 300}}
 	known := &server{numbers: map[string]model.Vector{}}
 	want, err := Make(t.Context(), teaching{ruled{events, []Alert{alerts[0], alerts[2], alerts[1], alerts[3]}}, known}, o)
@@ -210,7 +210,7 @@ func TestKnownToPrometheus(t *testing.T) {
 		{Span{day(1), day(8)}, []Span{{begins, day(4)}, {day(5), day(6)}}, []Span{{begins, day(4)}, {day(5), day(6)}}, 5 * time.Minute},
 		{Span{day(1), day(100)}, []Span{{begins, day(60)}, {day(61), day(200)}}, []Span{{begins, day(60)}, {day(61), day(100)}}, 30 * time.Minute},
 	} {
-		have, err := (&Prometheus{API: &server{scraped: c.scraped}, Writer: writer("")}).known(t.Context(), c.asked)
+		have, err := (&Prometheus{API: &server{scraped: c.scraped}, Writer: writer("")}).coverage(t.Context(), c.asked)
 		require.NoError(t, err)
 		require.Len(t, have, len(c.want))
 		require.Equal(t, c.want[0].From, have[0].From)
@@ -225,19 +225,19 @@ func TestKnownToPrometheus(t *testing.T) {
 func TestRunsOfSpans(t *testing.T) {
 	p, err := ParsePeriod("2026-01-01", "2026-04-10", time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC), in(t, "Europe/Rome"))
 	require.NoError(t, err)
-	spans := append(p.Cut(Day), Span{p.From, p.From}) // the last has nothing to be compared with
+	spans := append(p.Split(Day), Span{p.From, p.From}) // the last has nothing to be compared with
 	runs, err := (&Prometheus{API: &server{}}).runs(t.Context(), spans)
 	require.NoError(t, err)
 	var lengths []int
 	next := 0
 	for _, r := range runs {
-		lengths = append(lengths, len(r.at))
-		for i, at := range r.at {
+		lengths = append(lengths, len(r.indexes))
+		for i, at := range r.indexes {
 			require.Equal(t, next, at)
-			require.True(t, r.during(false).Start.Add(time.Duration(i)*r.during(false).Step).Equal(spans[at].To))
+			require.True(t, r.queryRange(false).Start.Add(time.Duration(i)*r.queryRange(false).Step).Equal(spans[at].To))
 			next++
 		}
-		require.True(t, r.during(false).End.Equal(spans[next-1].To))
+		require.True(t, r.queryRange(false).End.Equal(spans[next-1].To))
 	}
 	require.Equal(t, []int{30, 30, 27, 1, 12}, lengths, "29 March has 23 hours")
 }

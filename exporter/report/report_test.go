@@ -112,7 +112,7 @@ func TestPlainNumbers(t *testing.T) {
 	for v, want := range map[float64]string{
 		1200: "1200", 0.1234567: "0.123457", -1e-9: "0", -2.50: "-2.5", 1e21: "1000000000000000000000", math.Inf(1): "", math.NaN(): "",
 	} {
-		require.Equal(t, want, plain(v))
+		require.Equal(t, want, formatPlain(v))
 	}
 }
 
@@ -131,7 +131,7 @@ func TestSameRows(t *testing.T) {
 			case nil:
 				require.Empty(t, lines[i+1][k])
 			case float64:
-				require.Equal(t, plain(v), lines[i+1][k])
+				require.Equal(t, formatPlain(v), lines[i+1][k])
 			default:
 				require.Equal(t, v, lines[i+1][k])
 			}
@@ -272,7 +272,7 @@ func TestPeriods(t *testing.T) {
 		p, err := ParsePeriod(c.from, c.to, now, rome)
 		require.NoError(t, err)
 		require.Equal(t, c.period, p.From.Format(hours)+" to "+p.To.Format(hours))
-		b := p.Before(p.Span)
+		b := p.Previous(p.Span)
 		require.Equal(t, c.before, b.From.Format(hours)+" to "+b.To.Format(hours))
 	}
 	for text, says := range map[[2]string]string{
@@ -300,15 +300,15 @@ func TestCut(t *testing.T) {
 			r.Fatal(err)
 		}
 		by := rapid.SampledFrom([]Step{"", Day, Week, Month}).Draw(r, "step")
-		at, before := p.From, p.Before(p.Span).From
-		for i, s := range p.Cut(by) {
+		at, before := p.From, p.Previous(p.Span).From
+		for i, s := range p.Split(by) {
 			if !s.From.Equal(at) || !s.From.Before(s.To) {
 				r.Fatalf("span %d is %v, after %v", i, s, at)
 			}
-			if by != "" && i > 0 && !begin(s.From, by).Equal(s.From) {
+			if by != "" && i > 0 && !startOf(s.From, by).Equal(s.From) {
 				r.Fatalf("%v begins no %s", s.From, by)
 			}
-			b := p.Before(s)
+			b := p.Previous(s)
 			if !b.From.Equal(before) || b.To.Before(b.From) {
 				r.Fatalf("span %d is compared with %v, after %v", i, b, before)
 			}

@@ -7,29 +7,29 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 )
 
-// Sheet is a list of KPIs in lines and columns.
+// Sheet is a table of KPI values.
 type Sheet struct {
-	By       []string // what the numbers are grouped by, such as day, bot and channel
-	Compared bool     // each row has the number of an earlier period beside its own
+	By       []string // grouping columns, such as day, bot and channel
+	Compared bool     // the rows include values for the previous period
 	Rows     []Row
 }
 
-// Row is one number.
+// Row holds the value of one KPI for one group.
 type Row struct {
-	Module   string // title
-	KPI      string
-	Item     string // of a KPI that is a list, such as a topic
-	Unit     collectors.Unit
-	Group    []string  // a value for each of the sheet's By
-	Value    float64   // NaN when there is none
-	Previous float64   // the same; of a compared sheet
-	Course   []float64 // the number over time, for a chart
-	rank     int       // in a list that can be long, from the largest on
-	key      bool      // of a key KPI
-	says     string    // what the KPI counts
+	Module      string // title of the KPI module
+	KPI         string
+	Item        string // list item, such as a topic; empty if the KPI is not a list
+	Unit        collectors.Unit
+	Group       []string  // one value for each column in Sheet.By
+	Value       float64   // NaN if missing
+	Previous    float64   // value for the previous period if Sheet.Compared; NaN if missing
+	ChartValues []float64 // the value over time, for a chart
+	rank        int       // position in a free-form list, with 0 for the largest item
+	key         bool      // the KPI is a key KPI, which is also shown in the overview
+	description string    // explanation of the KPI
 }
 
-// Name is that of the KPI and, in a list, of the item.
+// Name returns the name of the KPI, followed by the list item if there is one.
 func (r *Row) Name() string {
 	if r.Item == "" {
 		return r.KPI
@@ -37,7 +37,7 @@ func (r *Row) Name() string {
 	return r.KPI + ": " + r.Item
 }
 
-// header names the columns, in the order of the fields of a Row.
+// header returns the column names for CSV and JSON.
 func (s *Sheet) header() []string {
 	names := append([]string{"module", "kpi", "unit"}, s.By...)
 	names = append(names, "value")
@@ -47,7 +47,7 @@ func (s *Sheet) header() []string {
 	return names
 }
 
-// cells returns the texts and numbers of a row, in the order of the header.
+// cells returns the values of a row in the order of the header.
 func (s *Sheet) cells(r *Row) []any {
 	list := []any{r.Module, r.Name(), r.Unit.String()}
 	for _, v := range r.Group {
@@ -60,19 +60,20 @@ func (s *Sheet) cells(r *Row) []any {
 	return list
 }
 
-// plain writes a number for programs, without zeros at its end. It is empty when there is none.
-func plain(v float64) string {
+// formatPlain formats v for machine-readable output, without trailing zeros. It returns "" for a
+// missing value.
+func formatPlain(v float64) string {
 	if math.IsNaN(v) || math.IsInf(v, 0) {
 		return ""
 	}
 	return strconv.FormatFloat(rounded(v), 'f', -1, 64)
 }
 
-// rounded keeps six decimals: amounts of money are counted in millionths.
+// rounded rounds v to six decimal places, so that amounts of money are kept to a millionth.
 func rounded(v float64) float64 {
 	const scale = 1e6
 	if math.Abs(v) > 1<<53/scale {
 		return v
 	}
-	return math.Round(v*scale)/scale + 0 // no negative zero
+	return math.Round(v*scale)/scale + 0 // adding 0 turns negative zero into zero
 }

@@ -11,46 +11,47 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// Source has the numbers of the past.
+// Source provides historical KPI values.
 type Source interface {
-	Read(ctx context.Context, q *Question) (*Answer, error)
+	Read(ctx context.Context, q *Query) (*Result, error)
 }
 
-// Question is what a report wants to know: each KPI for each span, grouped by labels.
-type Question struct {
-	Period Span // of the report
-	Before Span // the one before it
-	KPIs   []collectors.KPI
-	Spans  []Span
-	By     []metric.Label // what every KPI has: bot and channel
-	Users  string         // rolling window of distinct users
-	Front  *Question      // another one about the same period, which the same reading answers
+// Query requests the value of each KPI for each span, grouped by labels.
+type Query struct {
+	Period     Span // the period of the report
+	Previous   Span // the period that it is compared with
+	KPIs       []collectors.KPI
+	Spans      []Span
+	By         []metric.Label // labels to group every KPI by: bot, channel, both or neither
+	UserWindow string         // rolling window for unique users, such as 7d
+	Summary    *Query         // query for the summary page, which the same Read call answers
 }
 
-// labels are those of the groups of a KPI.
-func (q *Question) labels(k *collectors.KPI) []metric.Label {
+// labels returns the labels by which k is grouped.
+func (q *Query) labels(k *collectors.KPI) []metric.Label {
 	return append(q.By[:len(q.By):len(q.By)], k.Each...)
 }
 
-// Answer has the numbers that there are. Where nothing was counted, there is none.
-type Answer struct {
-	Known     []Span    // when there were numbers, in order; nil means always
-	First     time.Time // of the first event, which may have been stored later; zero when unknown
-	Estimated bool      // from samples, rather than counted
-	Once      bool      // the source cannot be read again
-	Front     *Answer   // to Question.Front
-	Ruled     bool      // alert rules were evaluated
-	Alerts    []Alert   // that fired in the period, the longest first
-	numbers   map[cell]float64
+// Result holds the values for a Query. It has no entry for a span and group in which nothing was
+// counted.
+type Result struct {
+	Coverage       []Span    // time ranges that have data, in order; nil means all times
+	First          time.Time // time of the first event, which may precede the time it was stored; zero if unknown
+	Estimated      bool      // the values are estimated from samples rather than counted exactly
+	Once           bool      // the source cannot be read again
+	Summary        *Result   // result for Query.Summary
+	RulesEvaluated bool      // alerting rules were evaluated during the period
+	Alerts         []Alert   // alerts that fired during the period, longest first
+	values         map[cell]float64
 }
 
-// covers returns an error if there are no numbers of a period.
-func (a *Answer) covers(s Span) error {
-	if len(a.Known) == 0 {
+// checkCoverage returns an error if s lies entirely outside the range of the data.
+func (a *Result) checkCoverage(s Span) error {
+	if len(a.Coverage) == 0 {
 		return nil
 	}
 	zone := s.From.Location()
-	known := Span{a.Known[0].From.In(zone), a.Known[len(a.Known)-1].To.In(zone)}
+	known := Span{a.Coverage[0].From.In(zone), a.Coverage[len(a.Coverage)-1].To.In(zone)}
 	if known.From.After(s.To) || known.To.Before(s.From) {
 		return fmt.Errorf("there are no events %s: they are %s. Try --from=%s --to=%s", s, known, known.From.Format(time.DateOnly),
 			known.To.Format(time.DateOnly))
@@ -58,26 +59,29 @@ func (a *Answer) covers(s Span) error {
 	return nil
 }
 
-// slack is how much may be missing at an end of a span that counts as whole.
-func (s Span) slack() time.Duration { return s.Length() / 50 }
+// tolerance returns how much data may be missing at either end of s for s to still count as
+// complete.
+func (s Span) tolerance() time.Duration { return s.Length() / 50 }
 
-// gap returns when there are no numbers around an end of a span: since ever without From, and for good without To. It is ok if there is
-// such a time. What has none in between is whole, as the next sample brings it.
-func (a *Answer) gap(s Span) (gap Span, ok bool) {
-	if a.Known == nil {
+// gap returns a gap in the data that overlaps the start or end of s by more than the tolerance, and
+// reports whether there is one. A zero From or To means that the gap is unbounded on that side.
+// Gaps in the middle of s do not matter, because counters are cumulative and the next sample
+// includes the missed increase.
+func (a *Result) gap(s Span) (gap Span, ok bool) {
+	if a.Coverage == nil {
 		return gap, false
 	}
-	for i := range len(a.Known) + 1 {
+	for i := range len(a.Coverage) + 1 {
 		gap = Span{}
 		if i > 0 {
-			gap.From = a.Known[i-1].To
+			gap.From = a.Coverage[i-1].To
 		}
-		if i < len(a.Known) {
-			gap.To = a.Known[i].From
+		if i < len(a.Coverage) {
+			gap.To = a.Coverage[i].From
 		}
 		endless := gap.To.IsZero()
-		begin := !gap.From.After(s.From) && (endless || gap.To.Sub(s.From) > s.slack())
-		end := (endless || !gap.To.Before(s.To)) && s.To.Sub(gap.From) > s.slack()
+		begin := !gap.From.After(s.From) && (endless || gap.To.Sub(s.From) > s.tolerance())
+		end := (endless || !gap.To.Before(s.To)) && s.To.Sub(gap.From) > s.tolerance()
 		if begin || end {
 			return gap, true
 		}
@@ -85,37 +89,40 @@ func (a *Answer) gap(s Span) (gap Span, ok bool) {
 	return Span{}, false
 }
 
-// ends returns when the numbers of a period end, if they end early and the same part of the period before is known.
-func (q *Question) ends(a *Answer) (at time.Time, early bool) {
-	if len(a.Known) == 0 || a.Once {
+// earlyEnd returns the time at which the data ends, and reports whether the period should be
+// shortened to that time. That is the case if the data ends during the period and the same part of
+// the previous period has data.
+func (q *Query) earlyEnd(a *Result) (at time.Time, early bool) {
+	if len(a.Coverage) == 0 || a.Once {
 		return at, false
 	}
-	at = a.Known[len(a.Known)-1].To
-	if !at.After(q.Period.From) || q.Period.To.Sub(at) <= q.Period.slack() {
+	at = a.Coverage[len(a.Coverage)-1].To
+	if !at.After(q.Period.From) || q.Period.To.Sub(at) <= q.Period.tolerance() {
 		return at, false
 	}
-	_, missing := a.gap(Span{q.Before.From, at})
-	return at, a.Estimated || !missing // Prometheus knows no users at a time without numbers
+	_, missing := a.gap(Span{q.Previous.From, at})
+	return at, a.Estimated || !missing // Prometheus cannot report unique users at a time without samples, so always shorten
 }
 
 type cell struct {
 	kpi, span int
-	group     string // values of the labels, see join
+	group     string // label values, encoded by joinLabels
 }
 
-func (a *Answer) put(kpi, span int, group []string, v float64) {
-	if a.numbers == nil {
-		a.numbers = map[cell]float64{}
+func (a *Result) put(kpi, span int, group []string, v float64) {
+	if a.values == nil {
+		a.values = map[cell]float64{}
 	}
 	if !math.IsNaN(v) {
-		a.numbers[cell{kpi, span, join(group)}] = v
+		a.values[cell{kpi, span, joinLabels(group)}] = v
 	}
 }
 
-// join and split: values of labels have no control characters.
-func join(values []string) string { return strings.Join(values, "\x00") }
+// joinLabels encodes label values as one map key. NUL is a safe separator because label values
+// contain no control characters.
+func joinLabels(values []string) string { return strings.Join(values, "\x00") }
 
-func split(group string, n int) []string {
+func splitLabels(group string, n int) []string {
 	if n == 0 {
 		return nil
 	}

@@ -10,38 +10,40 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// Table writes a report for a terminal: a block for each module, with what its numbers mean below.
+// Table writes the report as plain text for a terminal. Each module has a section with its values,
+// followed by their descriptions.
 func (r *Report) Table(w io.Writer) error {
-	var lines, meanings [][]string
+	var lines, descriptions [][]string
 	module := ""
 	for i := range r.Rows {
 		row := &r.Rows[i]
-		if row.rank >= listed {
+		if row.rank >= maxListItems {
 			continue
 		}
 		if row.Module != module {
 			module = row.Module
-			lines, meanings = append(lines, meanings...), nil
+			lines, descriptions = append(lines, descriptions...), nil
 			lines = append(lines, nil, r.line(strings.ToUpper(module), r.By, "value", "previous", "change"))
 		}
-		lines = append(lines, r.line("  "+short(row.Name()), row.Group, Spell(row.Unit, row.Value), Spell(row.Unit, row.Previous), row.change()))
-		if row.says != "" {
-			meanings = append(meanings, []string{"  " + row.KPI + ": " + row.says})
+		lines = append(lines, r.line("  "+truncateName(row.Name()), row.Group,
+			Spell(row.Unit, row.Value), Spell(row.Unit, row.Previous), row.change()))
+		if row.description != "" {
+			descriptions = append(descriptions, []string{"  " + row.KPI + ": " + row.description})
 		}
 	}
-	lines = append(lines, meanings...)
+	lines = append(lines, descriptions...)
 	out := bufio.NewWriter(w)
-	fmt.Fprintln(out, r.Period.inWords())
-	for _, note := range append([]string{r.compared()}, r.notes()...) {
+	fmt.Fprintln(out, r.Period.displayName())
+	for _, note := range append([]string{r.comparisonNote()}, r.notes()...) {
 		fmt.Fprintln(out, note)
 	}
-	for _, b := range r.front() {
+	for _, b := range r.summary() {
 		page := [][]string{nil, append([]string{strings.ToUpper(b.Title)}, b.Columns[min(1, len(b.Columns)):]...)}
 		for _, l := range b.Lines {
-			page = append(page, append([]string{"  " + short(l[0])}, l[1:]...))
+			page = append(page, append([]string{"  " + truncateName(l[0])}, l[1:]...))
 		}
-		if b.Says != "" {
-			page = append(page, []string{"  " + b.Says})
+		if b.Note != "" {
+			page = append(page, []string{"  " + b.Note})
 		}
 		align(out, page, 1)
 	}
@@ -49,11 +51,11 @@ func (r *Report) Table(w io.Writer) error {
 	return out.Flush()
 }
 
-// short cuts a name that would push the numbers off the screen.
-func short(name string) string {
-	const most = 60
-	if letters := []rune(name); len(letters) > most {
-		return string(letters[:most-1]) + "…"
+// truncateName shortens a name that would push the values off the screen.
+func truncateName(name string) string {
+	const maxRunes = 60
+	if runes := []rune(name); len(runes) > maxRunes {
+		return string(runes[:maxRunes-1]) + "…"
 	}
 	return name
 }
@@ -62,12 +64,13 @@ func (r *Report) line(name string, group []string, numbers ...string) []string {
 	return append(append([]string{name}, group...), numbers...)
 }
 
-// align writes lines in columns: the first so many begin at the left, the others end at the right. A line of one text is written as it is.
+// align writes lines as aligned columns. The first left columns are left-aligned, and the rest are
+// right-aligned. Lines with a single cell do not affect the column widths.
 func align(out io.Writer, lines [][]string, left int) {
 	widths := map[int]int{}
 	for _, l := range lines {
 		if len(l) == 1 {
-			continue // a sentence
+			continue // free text rather than a table row
 		}
 		for i, text := range l {
 			widths[i] = max(widths[i], utf8.RuneCountInString(text))

@@ -7,14 +7,14 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// term is one of the sums that KPIs are made of: some series of a metric, added up by some labels.
+// term is one summand of a KPI: the sum of the matching series of a metric, grouped by some labels.
 type term struct {
-	from  collectors.Series
-	match []match
-	by    []int // indexes of labels
+	series   collectors.Series
+	matchers []matcher
+	by       []int // indexes of the labels to group by
 }
 
-type match struct {
+type matcher struct {
 	label  int
 	not    bool
 	values []string
@@ -22,22 +22,23 @@ type match struct {
 
 func newTerm(s collectors.Series, by []metric.Label, users string) term {
 	index := func(l metric.Label) int { return slices.Index(s.Metric.LabelNames(), l.Name) }
-	t := term{from: s}
+	t := term{series: s}
 	for _, l := range by {
 		t.by = append(t.by, index(l))
 	}
 	for _, m := range s.Where {
-		t.match = append(t.match, match{index(m.Label), m.Not, m.Values})
+		t.matchers = append(t.matchers, matcher{index(m.Label), m.Not, m.Values})
 	}
 	if s.Windowed() {
-		t.match = append(t.match, match{index(collectors.Window), false, []string{users}})
+		t.matchers = append(t.matchers, matcher{index(collectors.Window), false, []string{users}})
 	}
 	return t
 }
 
-// group returns where a series with these labels counts, if it does.
-func (t *term) group(labels []string) (group string, counts bool) {
-	for _, m := range t.match {
+// group returns the group for a series with the given label values, and reports whether the series
+// matches the term.
+func (t *term) group(labels []string) (group string, matches bool) {
+	for _, m := range t.matchers {
 		if slices.Contains(m.values, labels[m.label]) == m.not {
 			return "", false
 		}
@@ -46,38 +47,38 @@ func (t *term) group(labels []string) (group string, counts bool) {
 	for i, k := range t.by {
 		by[i] = labels[k]
 	}
-	return join(by), true
+	return joinLabels(by), true
 }
 
-// adder adds up the series of one metric.
-type adder struct {
+// aggregator sums the series of one metric into the terms that use the metric.
+type aggregator struct {
 	family metric.Family
 	terms  []int
-	series [][]place // where each series counts
+	series [][]termGroup // for each series, the terms and groups that it contributes to
 }
 
-type place struct {
+type termGroup struct {
 	term  int
 	group string
 }
 
-// learn takes in new series.
-func (t *adder) learn(terms []term) {
+// indexNewSeries extends t.series to cover the series that were created since the last call.
+func (t *aggregator) indexNewSeries(terms []term) {
 	for i := len(t.series); i < t.family.Len(); i++ {
 		labels := t.family.Labels(nil, i)
-		var places []place
+		var places []termGroup
 		for _, k := range t.terms {
-			if group, counts := terms[k].group(labels); counts {
-				places = append(places, place{k, group})
+			if group, matches := terms[k].group(labels); matches {
+				places = append(places, termGroup{k, group})
 			}
 		}
 		t.series = append(t.series, places)
 	}
 }
 
-// read adds the numbers of all series to a page.
-func (t *adder) read(terms []term, at int64, to page) {
-	t.learn(terms)
+// read adds the values of all series at the given time to a snapshot.
+func (t *aggregator) read(terms []term, at int64, to snapshot) {
+	t.indexNewSeries(terms)
 	switch f := t.family.(type) {
 	case metric.Scalars:
 		for i, v := range f.Read(nil, at) {
@@ -90,15 +91,15 @@ func (t *adder) read(terms []term, at int64, to page) {
 		for i, places := range t.series {
 			f.Read(i, &h)
 			for _, p := range places {
-				to[p.term][p.group] += terms[p.term].of(&h)
+				to[p.term][p.group] += terms[p.term].histogramValue(&h)
 			}
 		}
 	}
 }
 
-// of returns the number of a histogram that counts.
-func (t *term) of(h *metric.HistogramValue) float64 {
-	if t.from.Read == collectors.ReadSum {
+// histogramValue returns the sum or the count of h, whichever the term uses.
+func (t *term) histogramValue(h *metric.HistogramValue) float64 {
+	if t.series.Read == collectors.ReadSum {
 		return h.Sum
 	}
 	return float64(h.Count)

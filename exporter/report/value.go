@@ -11,20 +11,22 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 )
 
-// Value is what a chat is worth that needed no human. Dashboards have the same setting.
-type Value struct {
+// ChatValue is the monetary value of a chat that needed no human agent. The dashboards have an
+// equivalent setting.
+type ChatValue struct {
 	Amount   float64
 	Currency string
 }
 
-var amount = regexp.MustCompile(`^(\d+(?:\.\d+)?) ?([A-Z]{3})$`)
+var valuePattern = regexp.MustCompile(`^(\d+(?:\.\d+)?) ?([A-Z]{3})$`)
 
-// ParseValue reads a value such as 4 EUR. Without a text, there is none.
-func ParseValue(text string) (v Value, err error) {
+// ParseValue parses an amount and a currency, such as "4 EUR". It returns the zero value for an
+// empty string.
+func ParseValue(text string) (v ChatValue, err error) {
 	if text == "" {
 		return v, nil
 	}
-	if m := amount.FindStringSubmatch(text); m != nil {
+	if m := valuePattern.FindStringSubmatch(text); m != nil {
 		v.Currency = m[2]
 		v.Amount, err = strconv.ParseFloat(m[1], 64)
 	}
@@ -34,12 +36,14 @@ func ParseValue(text string) (v Value, err error) {
 	return v, nil
 }
 
-// saved is the value of chats without what models cost. Costs in other currencies stand beside it.
-func (r *Report) saved() block {
-	b := block{Title: "Money saved", Columns: compared,
-		Says: "What the chats are worth that ended without a human, and whose user did not come back within three days, " +
+// moneySaved returns the block that shows the value of the chats that needed no human agent and had
+// no repeat contact, minus the LLM cost. Costs in other currencies are listed separately and are
+// not subtracted.
+func (r *Report) moneySaved() block {
+	b := block{Title: "Money saved", Columns: comparisonColumns,
+		Note: "What the chats are worth that ended without a human, and whose user did not come back within three days, " +
 			"less what language models cost in the same currency; and what models cost for each of these chats."}
-	_, missing := r.missing()
+	_, missing := r.comparisonGap()
 	add := func(name string, u collectors.Unit, now, before float64) {
 		if missing {
 			before = math.NaN()
@@ -47,26 +51,27 @@ func (r *Report) saved() block {
 		row := Row{Unit: u, Value: now, Previous: before}
 		b.Lines = append(b.Lines, []string{name, Spell(u, now), Spell(u, before), row.change()})
 	}
-	held, costs, own := r.sums(collectors.HeldChats)[""], r.sums(collectors.Cost), r.value.Currency
-	add(own, collectors.UnitMoney, held[0]*r.value.Amount-costs[own][0], held[1]*r.value.Amount-costs[own][1])
-	add("cost of such a chat", collectors.UnitMoney, costs[own][0]/held[0], costs[own][1]/held[1])
+	resolved, costs, own := r.totals(collectors.HeldChats)[""], r.totals(collectors.Cost), r.value.Currency
+	add(own, collectors.UnitMoney, resolved[0]*r.value.Amount-costs[own][0], resolved[1]*r.value.Amount-costs[own][1])
+	add("cost of such a chat", collectors.UnitMoney, costs[own][0]/resolved[0], costs[own][1]/resolved[1])
 	for _, currency := range slices.Sorted(maps.Keys(costs)) {
 		if currency != own {
 			add("not subtracted: "+currency, collectors.UnitMoney, costs[currency][0], costs[currency][1])
 		}
 	}
-	if calls := r.sums(collectors.UnpricedCalls)[""]; calls[0] > 0 {
+	if calls := r.totals(collectors.UnpricedCalls)[""]; calls[0] > 0 {
 		add("calls without a price", collectors.UnitCount, calls[0], calls[1])
 	}
 	return b
 }
 
-// sums adds up each item of a KPI over all assistants: in the period, and in the one before.
-func (r *Report) sums(k collectors.KPI) map[string][2]float64 {
+// totals sums each item of a KPI over all bots. Element 0 is for the current period, and element 1
+// is for the previous period.
+func (r *Report) totals(k collectors.KPI) map[string][2]float64 {
 	sums := map[string][2]float64{}
-	for i := range r.each {
-		for n := range r.each[i].rows {
-			if row := &r.each[i].rows[n]; r.each[i].Name == k.Name {
+	for i := range r.perBot {
+		for n := range r.perBot[i].rows {
+			if row := &r.perBot[i].rows[n]; r.perBot[i].Name == k.Name {
 				sum := sums[row.Item]
 				for at, v := range []float64{row.Value, row.Previous} {
 					if !math.IsNaN(v) {

@@ -7,19 +7,20 @@ import (
 	"time"
 )
 
-// maxConnections leaves file descriptors for the checkpoints and the broker under a usual limit of 1,024.
+// maxConnections leaves enough file descriptors for checkpoints and the broker under the common
+// limit of 1,024.
 const maxConnections = 512
 
-// connections closes the connection that has been idle for longest when there are too many. Clients that keep theirs open
-// would otherwise use up the file descriptors, also those that checkpoints need.
-type connections struct {
+// connLimiter closes the longest-idle connection when more than maxConnections are open. Otherwise,
+// clients that keep connections open could exhaust the file descriptors and make checkpoints fail.
+type connLimiter struct {
 	mu   sync.Mutex
 	open int
-	idle map[net.Conn]time.Time // since when
+	idle map[net.Conn]time.Time // time at which each connection became idle
 }
 
-// changed is for http.Server.ConnState.
-func (c *connections) changed(conn net.Conn, state http.ConnState) {
+// onStateChange is the http.Server.ConnState hook.
+func (c *connLimiter) onStateChange(conn net.Conn, state http.ConnState) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	delete(c.idle, conn)
@@ -37,7 +38,7 @@ func (c *connections) changed(conn net.Conn, state http.ConnState) {
 					oldest = other
 				}
 			}
-			_ = oldest.Close() // the server then reports it as closed
+			_ = oldest.Close() // the server will call this hook again with StateClosed
 		}
 	case http.StateClosed, http.StateHijacked:
 		c.open--

@@ -1,7 +1,12 @@
-// Package web serves the exporter's pages: /metrics, health checks, the landing page, digests, reloads and, on a separate
-// address, Go's profiles and the last rejected events.
+// Package web serves the exporter's HTTP endpoints: /metrics, health checks, the status page,
+// current KPIs, state digests and configuration reloads. A separate debug server provides Go
+// profiles and recently rejected events.
 //
-// The path of a page: Handler routes a request, gatherer lends it a copy of the state that several requests may share,
-// and package expose renders the copy into the response. The package imports the engine, never the reverse. It knows no
-// KPI: modules say which are their headlines.
+// Handler routes each request, gatherer provides a snapshot of the engine's state that concurrent
+// requests can share, and package expose renders the snapshot into the response. This package
+// imports the engine, but the engine does not import it. It has no KPI logic, because each module
+// declares its own headline KPIs.
+//
+// A scraper must never see a counter decrease, so the scrape watermark is persisted before a
+// snapshot is served. Slow clients must not be able to block the engine or use unbounded memory.
 package web

@@ -16,63 +16,64 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/expose"
 )
 
-// Limits on copies of the KPIs. A copy takes about 16 bytes per sample.
+// Limits on KPI snapshots. A snapshot uses about 16 bytes per sample.
 const (
-	maxCopies = 4               // that readers hold at once
-	maxAge    = 5 * time.Second // of a copy that a scrape may share once there are maxCopies
+	maxSnapshots = 4               // number of snapshots that can be in use at once
+	maxAge       = 5 * time.Second // age up to which a scrape reuses the newest snapshot if all maxSnapshots are in use
 )
 
-// gatherer lends copies of the KPIs. Readers who ask while a copy is being made share the next one, so that none sees a
-// state older than its request.
+// gatherer hands out snapshots of the KPIs. Requests that arrive while a snapshot is being taken
+// share the next snapshot, so that they do not see state that is older than the request.
 type gatherer struct {
-	engine  Engine
-	log     *slog.Logger
-	seconds prometheus.Histogram
+	engine   Engine
+	log      *slog.Logger
+	duration prometheus.Histogram
 
-	mu     sync.Mutex    // held while a copy is made; guards the fields below
+	mu     sync.Mutex    // held while a snapshot is taken; guards the fields below
 	layout expose.Layout // series known so far
-	leases []*lease      // at most maxCopies, oldest first
+	leases []*lease      // at most maxSnapshots, oldest first
 }
 
 func newGatherer(e Engine, log *slog.Logger) *gatherer {
 	d := self.ScrapeDuration
 	g := &gatherer{engine: e, log: log, layout: expose.Layout{Constant: e.Labels()},
-		seconds: prometheus.NewHistogram(prometheus.HistogramOpts{Name: d.Name, Help: d.Help, Buckets: d.Buckets})}
-	e.Registry().MustRegister(g.seconds)
+		duration: prometheus.NewHistogram(prometheus.HistogramOpts{Name: d.Name, Help: d.Help, Buckets: d.Buckets})}
+	e.Registry().MustRegister(g.duration)
 	return g
 }
 
-// lease is a copy together with its readers. Its context ends when they must stop reading.
+// lease is a reference-counted snapshot. Its context is canceled when its readers must stop.
 type lease struct {
 	*expose.Snapshot
-	status exporter.Status // when it was made; the copy is empty if that does not show KPIs
+	status exporter.Status // engine status at the time of the snapshot, which is empty if KPIs were not being served
 	context.Context
 	revoke  context.CancelFunc
-	made    time.Time    // before anything was copied
-	readers atomic.Int32 // without any, the next copy takes the place of this one
+	created time.Time    // time just before copying started
+	readers atomic.Int32 // at zero, the next snapshot may reuse the memory
 }
 
 func (l *lease) release() { l.readers.Add(-1) }
 
-// acquire returns a copy that was made after it was asked for. Callers must release it. When slow readers hold maxCopies,
-// it returns the newest of them if that is at most maxAge old, and otherwise cuts off the readers of the oldest.
-func (g *gatherer) acquire(asked time.Time, maxAge time.Duration) *lease {
+// acquire returns a snapshot taken after the requested time. The caller must release it. If slow
+// readers already hold maxSnapshots, acquire returns the newest snapshot if that is at most maxAge
+// old. Otherwise, it revokes the oldest snapshot and takes a new one.
+func (g *gatherer) acquire(requested time.Time, maxAge time.Duration) *lease {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if n := len(g.leases); n > 0 && g.leases[n-1].made.After(asked) {
+	if n := len(g.leases); n > 0 && g.leases[n-1].created.After(requested) {
 		g.leases[n-1].readers.Add(1)
 		return g.leases[n-1]
 	}
-	l := &lease{Snapshot: &expose.Snapshot{}, made: time.Now()}
+	l := &lease{Snapshot: &expose.Snapshot{}, created: time.Now()}
 	g.leases = slices.DeleteFunc(g.leases, func(old *lease) bool {
 		if old.readers.Load() > 0 {
 			return false
 		}
-		l.Snapshot = old.Snapshot // for its memory
+		l.Snapshot = old.Snapshot // reuse its memory
 		return true
 	})
-	if n := len(g.leases); n == maxCopies {
-		if newest := g.leases[n-1]; time.Since(newest.made) <= maxAge {
+	if n := len(g.leases); n == maxSnapshots {
+		if newest := g.leases[n-1]; time.Since(newest.created) <= maxAge {
 			newest.readers.Add(1)
 			return newest
 		}
@@ -86,21 +87,22 @@ func (g *gatherer) acquire(asked time.Time, maxAge time.Duration) *lease {
 	return l
 }
 
-// fill copies the state, and returns the status of that moment. It first reads new series, in parts, so that the fold never
-// waits for long. It stores the mark of the copy before anybody reads it.
+// fill copies the KPIs into c and returns the engine status at that moment. It reads the labels of
+// new series in several short passes first, so that event processing is never blocked for long. It
+// persists the scrape watermark before any reader can see the snapshot.
 func (g *gatherer) fill(c *expose.Snapshot) exporter.Status {
 	for start := time.Now(); ; {
-		whole := false
-		status := g.engine.Read(func(set *collectors.Set) { whole = g.layout.Copy(c, set, time.Now().UnixNano()) })
+		complete := false
+		status := g.engine.Read(func(set *collectors.Set) { complete = g.layout.Copy(c, set, time.Now().UnixNano()) })
 		if !status.Shows() {
 			g.layout.Hide(c)
 			return status
 		}
 		g.layout.Shown = status.ShownBefore
-		if g.layout.Learn(); whole {
+		if g.layout.Learn(); complete {
 			g.layout.Place(c)
 			g.engine.Showing(status.Position)
-			g.seconds.Observe(time.Since(start).Seconds())
+			g.duration.Observe(time.Since(start).Seconds())
 			return status
 		}
 	}

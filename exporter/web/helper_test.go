@@ -221,7 +221,7 @@ func (r *running) live(seq uint64) {
 
 // bare is a gatherer beside that of the pages.
 func bare(r *running) *gatherer {
-	return &gatherer{engine: r, log: slog.New(slog.NewTextHandler(r.log, nil)), seconds: prometheus.NewHistogram(prometheus.HistogramOpts{})}
+	return &gatherer{engine: r, log: slog.New(slog.NewTextHandler(r.log, nil)), duration: prometheus.NewHistogram(prometheus.HistogramOpts{})}
 }
 
 func manyBots(c *config.Config) { c.KPIs.MaxBots, c.KPIs.MaxSeries = 2000, 10_000_000 }

@@ -8,16 +8,17 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
 
-// newKPIs serves the present numbers of each bot and channel, for spreadsheets and status pages.
-func newKPIs(g *gatherer, windows []time.Duration, contentType string, write func(*report.Sheet, io.Writer) error) http.Handler {
-	return forVisitors(g.log, contentType, func(w io.Writer) error {
-		kpis := g.acquire(time.Now(), time.Hour) // any copy will do, as on the landing page
+// newKPIHandler returns a handler that serves the current KPIs of each bot and channel, for use in
+// spreadsheets and external status pages.
+func newKPIHandler(g *gatherer, windows []time.Duration, contentType string, write func(*report.Sheet, io.Writer) error) http.Handler {
+	return cachedPage(g.log, contentType, func(w io.Writer) error {
+		kpis := g.acquire(time.Now(), time.Hour) // accept an old snapshot rather than cut off a scrape
 		defer kpis.release()
 		if !kpis.status.Shows() {
 			_, why := kpis.status.Ready()
-			return notReady(why)
+			return notReadyError(why)
 		}
-		sheet, err := report.Present(kpis.Families(), time.Now(), windows)
+		sheet, err := report.Current(kpis.Families(), time.Now(), windows)
 		if err != nil {
 			return err
 		}

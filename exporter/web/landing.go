@@ -22,84 +22,88 @@ import (
 )
 
 //go:embed landing.html
-var landingHTML string
+var statusPageHTML string
 
-var landingPage = template.Must(template.New("landing").Funcs(template.FuncMap{"spell": report.Spell}).Parse(landingHTML))
+var statusPageTemplate = template.Must(template.New("landing").Funcs(template.FuncMap{"formatValue": report.Spell}).Parse(statusPageHTML))
 
-type landingData struct {
-	Status  exporter.Status
-	Ready   bool
-	Reason  string
-	Version string
-	Now     time.Time
-	Modules []moduleData
-	From    string // first day of a report; empty for last week
-	Rejects []exporter.Rejected
-	Cure    string // of chats that count twice
-	Reach   string // flags by which commands find the stream, each after a blank
-	Refused string // requests that may be anybody's
+type statusPageData struct {
+	Status           exporter.Status
+	Ready            bool
+	Reason           string
+	Version          string
+	Now              time.Time
+	Modules          []moduleData
+	From             string // --from date for the suggested report command; empty to use the default of last week
+	Rejects          []exporter.Rejected
+	DoubleCountFix   string // advice for chats that are counted twice
+	ConnectionFlags  string // flags that suggested commands need to reach the stream, each preceded by a space
+	RejectedRequests string // summary of the receiver's unauthorized and misaddressed requests
 
 	Warnings []string
 }
 
-// moduleData are the headlines of one module.
+// moduleData holds the headline KPIs of one module.
 type moduleData struct {
 	Title     string
-	Dashboard string // its address in Grafana; may be empty
+	Dashboard string // URL of the module's Grafana dashboard; may be empty
 	Figures   []*report.Row
-	Lacks     []string // kinds or fields of events that would fill it, while it is empty
+	Missing   []string // if the module has no data, the event kinds or fields that it needs
 }
 
-// newLanding shows people what Prometheus would scrape: the current headline KPIs of every module. The options are those of a Handler.
-func newLanding(g *gatherer, o Options) http.Handler {
+// newStatusPage returns the handler for the status page, which shows the exporter's state and the
+// headline KPIs of every module.
+func newStatusPage(g *gatherer, o Options) http.Handler {
 	modules := collectors.Catalogue()
-	return forVisitors(g.log, "text/html; charset=utf-8", func(w io.Writer) error {
-		kpis := g.acquire(time.Now(), time.Hour) // any copy will do: a visitor must not cut off a scrape
+	return cachedPage(g.log, "text/html; charset=utf-8", func(w io.Writer) error {
+		kpis := g.acquire(time.Now(), time.Hour) // accept an old snapshot rather than cut off a scrape
 		defer kpis.release()
-		data := landingData{Status: kpis.status, Version: program(), Now: time.Now(), Cure: exporter.DoubledCure,
-			Refused: refused(g.engine.Registry())}
+		data := statusPageData{Status: kpis.status, Version: versionString(), Now: time.Now(), DoubleCountFix: exporter.DoubledCure,
+			RejectedRequests: describeRejectedRequests(g.engine.Registry())}
 		if o.Warnings != nil {
 			data.Warnings = o.Warnings()
 		}
 		for _, flag := range o.Reach {
-			data.Reach += " " + flag
+			data.ConnectionFlags += " " + flag
 		}
 		data.Ready, data.Reason = data.Status.Ready()
 		if data.Status.Shows() {
 			data.Rejects = g.engine.Rejects()
-			if began := time.Unix(0, data.Status.Began); time.Since(began) < 14*24*time.Hour { // last week is not whole
-				data.From = began.Add(-12 * time.Hour).UTC().Format(time.DateOnly) // has begun in the time zone of any report
+			if began := time.Unix(0, data.Status.Began); time.Since(began) < 14*24*time.Hour { // last week may be incomplete
+				// Go back 12 hours, so that the date has already started in every time zone.
+				data.From = began.Add(-12 * time.Hour).UTC().Format(time.DateOnly)
 			}
 			headlines, err := report.Headlines(kpis.Families(), time.Now(), o.Windows)
 			if err != nil {
 				return err
 			}
-			came := kinds(kpis.Families())
+			seen := seenKinds(kpis.Families())
 			for _, m := range modules {
-				of, empty := moduleData{Title: m.Title}, true
+				module, empty := moduleData{Title: m.Title}, true
 				for i := range headlines.Rows {
 					if r := &headlines.Rows[i]; r.Module == m.Title {
-						of.Figures = append(of.Figures, r)
-						empty = empty && !(r.Value > 0) // nor NaN
+						module.Figures = append(module.Figures, r)
+						empty = empty && !(r.Value > 0) // the negation also treats NaN as empty
 					}
 				}
 				if empty {
-					of.Lacks = slices.DeleteFunc(m.Needs(), func(name string) bool { return came[name] })
-					of.Lacks = of.Lacks[:min(3, len(of.Lacks))] // before the first event, chats lack a dozen
+					module.Missing = slices.DeleteFunc(m.Needs(), func(name string) bool { return seen[name] })
+					module.Missing = module.Missing[:min(3, len(module.Missing))] // before the first event, a module can lack a dozen kinds
 				}
 				if o.Grafana != nil {
-					of.Dashboard = o.Grafana.JoinPath("d", m.Dashboard).String()
+					module.Dashboard = o.Grafana.JoinPath("d", m.Dashboard).String()
 				}
-				data.Modules = append(data.Modules, of)
+				data.Modules = append(data.Modules, module)
 			}
 		}
-		return landingPage.Execute(w, data)
+		return statusPageTemplate.Execute(w, data)
 	})
 }
 
-// refused counts requests to a receiver in this process of which the stream says nothing.
-func refused(of prometheus.Gatherer) string {
-	families, _ := of.Gather() // with an error, too
+// describeRejectedRequests summarizes the requests that a receiver in this process rejected as
+// unauthorized or misaddressed. Such requests produce no dead letters, so they appear only in the
+// receiver's metrics.
+func describeRejectedRequests(registry prometheus.Gatherer) string {
+	families, _ := registry.Gather() // partial results are good enough
 	var list []string
 	for _, f := range families {
 		if f.GetName() != self.ReceiverRefused.Name {
@@ -118,21 +122,22 @@ func refused(of prometheus.Gatherer) string {
 	return strings.Join(list, ", ")
 }
 
-// kinds are those of the events that were counted.
-func kinds(families []metric.Family) map[string]bool {
-	came := map[string]bool{}
+// seenKinds reports, by name, which event kinds have been counted at least once.
+func seenKinds(families []metric.Family) map[string]bool {
+	seen := map[string]bool{}
 	for _, f := range families {
 		if s, ok := f.(metric.Scalars); ok && f.Def() == collectors.Events {
 			for i, n := range s.Read(nil, 0) {
-				came[f.Labels(nil, i)[0]] = n > 0
+				seen[f.Labels(nil, i)[0]] = n > 0
 			}
 		}
 	}
-	return came
+	return seen
 }
 
-// program names the version. One that was built without a release has that of its checkout, if that is known.
-func program() string {
+// versionString describes the running version. For a build that is not a release, it gives the VCS
+// revision if that is known.
+func versionString() string {
 	if version.Version != "" {
 		return "bot-exporter " + version.Info()
 	}

@@ -102,7 +102,7 @@ func TestNumbersOnPages(t *testing.T) {
 			return w.Body.String()
 		}
 		_, page, _ := strings.Cut(get("/"), "<main>\n")
-		page = strings.Replace(page, program(), "VERSION", 1)
+		page = strings.Replace(page, versionString(), "VERSION", 1)
 		page += regexp.MustCompile(`(?m)^.*,0?\n`).ReplaceAllString(strings.ReplaceAll(get("/kpis.csv"), "\r", ""), "") // without what is 0 or missing
 		require.Contains(t, get("/metrics"), "\n"+self.ScrapeDuration.Name+"_count 3\n", "one for each page")
 		const path = "testdata/landing.txt"
@@ -131,7 +131,7 @@ func TestNothingRefused(t *testing.T) {
 		for reason, n := range counted {
 			r.MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{Name: self.ReceiverRefused.Name, ConstLabels: prometheus.Labels{"reason": reason}}, func() float64 { return n }))
 		}
-		require.Equal(t, want, refused(r))
+		require.Equal(t, want, describeRejectedRequests(r))
 	}
 }
 

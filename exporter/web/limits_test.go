@@ -29,7 +29,7 @@ func TestRequestsAtOnce(t *testing.T) {
 		r.pages.ServeHTTP(w, httptest.NewRequest(http.MethodGet, path, nil))
 		return w
 	}
-	for path, most := range map[string]int{"/metrics": maxScrapes, "/": maxVisitors} {
+	for path, most := range map[string]int{"/metrics": maxScrapes, "/": maxPageRequests} {
 		answers := make(chan *httptest.ResponseRecorder, most+1)
 		release := r.held()
 		for range most + 1 {
@@ -61,7 +61,7 @@ func TestRequestsAtOnce(t *testing.T) {
 func TestVisitorsShareAPage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		made, start := 0, time.Now()
-		page := forVisitors(slog.New(slog.DiscardHandler), "", func(io.Writer) error { made++; time.Sleep(3 * time.Second); return nil })
+		page := cachedPage(slog.New(slog.DiscardHandler), "", func(io.Writer) error { made++; time.Sleep(3 * time.Second); return nil })
 		for time.Since(start) < 10*time.Minute {
 			page.ServeHTTP(httptest.NewRecorder(), httptest.NewRequest(http.MethodGet, "/", http.NoBody))
 			time.Sleep(time.Second)
@@ -111,8 +111,8 @@ func TestServerLimits(t *testing.T) {
 // A thousand pages that were read, refused or cut off leave nothing behind.
 func TestNothingRemains(t *testing.T) {
 	r := run(t, newStream(stored(100)...), nowhere{})
-	lends, counted := bare(r), &connections{idle: map[net.Conn]time.Time{}}
-	metrics, kpis := newScrape(lends), newKPIs(lends, nil, "", (*report.Sheet).CSV)
+	lends, counted := bare(r), &connLimiter{idle: map[net.Conn]time.Time{}}
+	metrics, kpis := newScrapeHandler(lends), newKPIHandler(lends, nil, "", (*report.Sheet).CSV)
 	server := httptest.NewUnstartedServer(nil)
 	server.Config = NewServer(http.HandlerFunc(func(w http.ResponseWriter, q *http.Request) {
 		if q.URL.Path == "/metrics" {
@@ -125,7 +125,7 @@ func TestNothingRemains(t *testing.T) {
 		}
 		r.pages.ServeHTTP(w, q)
 	}), slog.New(slog.DiscardHandler))
-	server.Config.ConnState = counted.changed
+	server.Config.ConnState = counted.onStateChange
 	server.Start()
 	defer server.Close()
 	back := proctest.GivenBack(t, func() []int {

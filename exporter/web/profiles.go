@@ -12,8 +12,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter"
 )
 
-// NewDebugServer returns a server of Go's profiles at /debug/pprof/, and of the last rejected events at /debug/rejects.
-// Its clients can slow the process down and look inside it: serve it on ListenLoopback, never on the port of the metrics.
+// NewDebugServer returns a server for Go profiles at /debug/pprof/ and recently rejected events at
+// /debug/rejects. Its clients can slow down the process and inspect its internals, so serve it only
+// on a listener from ListenLoopback and never on the metrics port.
 func NewDebugServer(log *slog.Logger, rejects func() []exporter.Rejected) *http.Server {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /debug/pprof/", pprof.Index)
@@ -27,7 +28,7 @@ func NewDebugServer(log *slog.Logger, rejects func() []exporter.Rejected) *http.
 		_ = json.NewEncoder(w).Encode(rejects())
 	})
 	local := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if foreign(r.Host, nil) { // a page in a browser that points a name of its own here
+		if isUntrustedHost(r.Host, nil) { // protects against DNS rebinding
 			http.Error(w, "use an IP address or a name without dots", http.StatusForbidden)
 			return
 		}
@@ -36,7 +37,7 @@ func NewDebugServer(log *slog.Logger, rejects func() []exporter.Rejected) *http.
 	return NewServer(local, log) // pprof extends the write deadline by the length of a profile
 }
 
-// ListenLoopback listens on host:port. It refuses an address that other machines could reach.
+// ListenLoopback listens on host:port. It rejects addresses that other machines could reach.
 func ListenLoopback(address string) (net.Listener, error) {
 	host, _, err := net.SplitHostPort(address)
 	if err != nil {

@@ -7,40 +7,42 @@ import (
 	"strings"
 )
 
-// reload reads the configuration again, as SIGHUP does. It refuses requests from other sites' pages in a browser.
-func reload(reload func() (later string, err error), hosts []string) http.Handler {
+// reloadHandler returns a handler that reloads the configuration, like SIGHUP. It rejects
+// cross-origin browser requests.
+func reloadHandler(reload func() (needsRestart string, err error), hosts []string) http.Handler {
 	return http.NewCrossOriginProtection().Handler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch {
 		case reload == nil:
 			http.Error(w, "reload is not enabled; start the exporter with --web.enable-lifecycle", http.StatusForbidden)
 			return
-		case foreign(r.Host, hosts):
+		case isUntrustedHost(r.Host, hosts):
 			http.Error(w, "reload is not allowed under this host name; use an IP address, a name without dots, or a name given by "+
 				"--web.reload-host", http.StatusForbidden)
 			return
 		}
-		later, err := reload()
+		needsRestart, err := reload()
 		if err != nil {
 			http.Error(w, "cannot reload configuration: "+err.Error(), http.StatusInternalServerError)
 			return
 		}
-		if later != "" {
-			later = "; restart the exporter to change " + later
+		if needsRestart != "" {
+			needsRestart = "; restart the exporter to change " + needsRestart
 		}
-		answer(w, "reloaded"+later)
+		writeText(w, "reloaded"+needsRestart)
 	}))
 }
 
-// foreign reports whether a Host header may name another site. Attackers can point a name of their own at our address,
-// and a browser then treats their page as ours (DNS rebinding). They cannot do that with an address or a name without
-// dots.
-func foreign(header string, hosts []string) bool {
+// isUntrustedHost reports whether a Host header could come from a DNS rebinding attack, in which an
+// attacker points their own domain at our address so that a browser treats their page as
+// same-origin. IP addresses, names without dots, subdomains of localhost and the names in hosts are
+// trusted.
+func isUntrustedHost(header string, hosts []string) bool {
 	name := header
 	if host, _, err := net.SplitHostPort(header); err == nil {
 		name = host
 	}
 	name = strings.TrimSuffix(strings.TrimSuffix(strings.TrimPrefix(name, "["), "]"), ".")
-	address, _, _ := strings.Cut(name, "%") // without the zone
+	address, _, _ := strings.Cut(name, "%") // strip the IPv6 zone
 	switch {
 	case name == "":
 		return true

@@ -14,23 +14,25 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/expose"
 )
 
-// scrapeTimeout is a header that Prometheus and its kin send, and no browser or curl.
-const scrapeTimeout = "X-Prometheus-Scrape-Timeout-Seconds"
+// scrapeTimeoutHeader identifies scrapers. Prometheus and compatible agents send it, but browsers
+// and curl do not.
+const scrapeTimeoutHeader = "X-Prometheus-Scrape-Timeout-Seconds"
 
-// scrape serves /metrics: the KPIs and the metrics of the process, sorted together. It renders straight into the
-// response, so a large page takes no memory. Requests for an unknown format get text.
-type scrape struct {
+// scrapeHandler serves /metrics, with the KPIs and the process metrics merged in sorted order. It
+// streams the output, so a large response needs no extra memory. It falls back to the text format
+// if the requested format is unknown.
+type scrapeHandler struct {
 	*gatherer
-	scrapers *scrapers
+	scrapers *scraperTracker
 }
 
-func newScrape(g *gatherer) http.Handler {
-	return atMost(maxScrapes, compressed(&scrape{g, newScrapers()}))
+func newScrapeHandler(g *gatherer) http.Handler {
+	return limitConcurrency(maxScrapes, compressed(&scrapeHandler{g, newScraperTracker()}))
 }
 
-// compressed compresses the answers of a handler for clients that accept it.
+// compressed wraps a handler to compress its responses for clients that accept compression.
 func compressed(next http.Handler) http.Handler {
-	// Lines are so repetitive that the fastest level compresses nearly as well as the best.
+	// The output is so repetitive that the fastest level compresses almost as well as the best.
 	wrap, err := gzhttp.NewWrapper(gzhttp.MinSize(1024), gzhttp.CompressionLevel(gzip.BestSpeed), gzhttp.EnableZstd(true))
 	if err != nil {
 		panic("BUG: " + err.Error())
@@ -38,19 +40,19 @@ func compressed(next http.Handler) http.Handler {
 	return wrap(next)
 }
 
-func (s *scrape) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+func (s *scrapeHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	page := expose.Page{Format: expfmt.NegotiateAccept(r.Header, expose.Formats()...), Names: r.URL.Query()["name[]"]}
-	scraper := r.Header.Get(scrapeTimeout) != ""
+	scraper := r.Header.Get(scrapeTimeoutHeader) != ""
 	if scraper {
-		page.Since = s.scrapers.since(remote(r))
+		page.Since = s.scrapers.since(scraperID(r))
 	}
-	w.Header().Add("Vary", "Accept, "+scrapeTimeout)
+	w.Header().Add("Vary", "Accept, "+scrapeTimeoutHeader)
 	w.Header().Set("Content-Type", string(page.Format))
 	if r.Method == http.MethodHead {
 		return
 	}
 	var kpis *lease
-	err := s.guarded(func() (err error) {
+	err := s.catchPanic(func() (err error) {
 		kpis = s.acquire(time.Now(), maxAge)
 		page.Own, err = s.engine.Gather(kpis.status)
 		return err
@@ -64,17 +66,17 @@ func (s *scrape) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	defer context.AfterFunc(kpis, func() { _ = http.NewResponseController(w).SetWriteDeadline(time.Now()) })()
-	if err := s.guarded(func() error { return kpis.Render(w, page) }); err != nil {
+	if err := s.catchPanic(func() error { return kpis.Render(w, page) }); err != nil {
 		s.log.Debug("cut off scrape", "err", err)
-		panic(http.ErrAbortHandler) // a partial page must not pass for a whole one
+		panic(http.ErrAbortHandler) // abort so that the client cannot mistake a partial response for a complete one
 	}
 	if scraper && r.Context().Err() == nil {
-		s.scrapers.got(remote(r), kpis.Copy)
+		s.scrapers.record(scraperID(r), kpis.Copy)
 	}
 }
 
-// guarded calls f. It logs a panic and returns it as an error.
-func (s *scrape) guarded(f func() error) (err error) {
+// catchPanic calls f. If f panics, catchPanic logs the panic and returns an error.
+func (s *scrapeHandler) catchPanic(f func() error) (err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			s.log.Error("scrape panicked", "panic", p, "stack", string(debug.Stack()))

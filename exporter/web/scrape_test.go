@@ -163,15 +163,15 @@ func TestCopiesHeld(t *testing.T) {
 		c := newGatherer(idle(t), slog.New(slog.DiscardHandler))
 		ask := func() *lease { time.Sleep(time.Millisecond); return c.acquire(time.Now(), maxAge) }
 		held := []*lease{ask(), ask(), ask(), ask()}
-		require.Len(t, held, maxCopies)
+		require.Len(t, held, maxSnapshots)
 		for range 3 {
 			time.Sleep(4 * time.Second)
-			require.Same(t, held[maxCopies-1], ask())
+			require.Same(t, held[maxSnapshots-1], ask())
 			require.NoError(t, held[0].Err())
 			time.Sleep(time.Second)
 			fresh := ask()
 			require.NotContains(t, held, fresh)
-			require.Len(t, c.leases, maxCopies)
+			require.Len(t, c.leases, maxSnapshots)
 			require.Error(t, held[0].Err())
 			held = append(held[1:], fresh)
 			for _, l := range held {
@@ -184,7 +184,7 @@ func TestCopiesHeld(t *testing.T) {
 // Whoever reads slowly is cut off when others need the memory, and never takes a part of a page for the whole.
 func TestSlowReaderLosesItsCopy(t *testing.T) {
 	c := bare(run(t, newStream(wide(100_000)...), nowhere{}, manyBots))
-	server := httptest.NewServer(newScrape(c))
+	server := httptest.NewServer(newScrapeHandler(c))
 	defer server.Close()
 	slow, err := net.Dial("tcp", server.Listener.Addr().String())
 	require.NoError(t, err)
@@ -195,12 +195,12 @@ func TestSlowReaderLosesItsCopy(t *testing.T) {
 	_, err = slow.Read(make([]byte, 1))
 	require.NoError(t, err)
 	its := c.leases[0]
-	for range maxCopies {
+	for range maxSnapshots {
 		c.acquire(time.Now(), 0)
 	}
 	require.Eventually(t, func() bool { return its.readers.Load() == 0 }, patience, tick)
 	require.PanicsWithValue(t, http.ErrAbortHandler, func() {
-		newScrape(c).ServeHTTP(gone{}, httptest.NewRequest(http.MethodGet, "/", http.NoBody))
+		newScrapeHandler(c).ServeHTTP(gone{}, httptest.NewRequest(http.MethodGet, "/", http.NoBody))
 	})
 }
 
@@ -261,7 +261,7 @@ func (s *scraper) scrape(t *testing.T, pages http.Handler, lost bool) map[string
 	}
 	r := httptest.NewRequestWithContext(ctx, http.MethodGet, "/metrics?name[]="+collectors.ToolCalls.Name, http.NoBody)
 	r.RemoteAddr = fmt.Sprintf("%s:%d", s.host, s.port)
-	r.Header.Set(scrapeTimeout, "10")
+	r.Header.Set(scrapeTimeoutHeader, "10")
 	if s.via != nil {
 		r.RemoteAddr = fmt.Sprintf("10.0.1.%d:%d", s.via.IntN(2), s.via.IntN(2))
 		r.Header.Set("X-Forwarded-For", s.host)
@@ -344,19 +344,19 @@ func TestScrapersSeeZeroOnceAndNoFall(t *testing.T) {
 
 // Who comes late sees all numbers at once, and not those of days as the work of a moment.
 func TestLateScraper(t *testing.T) {
-	s := newScrapers()
+	s := newScraperTracker()
 	require.EqualValues(t, 1, s.since("10.0.0.1:1"), "it may have been there before a restart")
-	s.started = s.started.Add(-comeback)
+	s.started = s.started.Add(-restartGracePeriod)
 	require.Zero(t, s.since("10.0.0.1:1"))
-	s.got("10.0.0.3:1", 5)
-	s.got("10.0.0.3:1", 3)
+	s.record("10.0.0.3:1", 5)
+	s.record("10.0.0.3:1", 3)
 	require.EqualValues(t, 6, s.since("10.0.0.3:1"), "of two pages at once, the newer")
 	for i := range uint64(2 * maxScrapers) {
-		s.got(fmt.Sprintf("10.0.0.1:%d", i), i)
+		s.record(fmt.Sprintf("10.0.0.1:%d", i), i)
 	}
 	require.Len(t, s.last, maxScrapers)
 	require.EqualValues(t, 2*maxScrapers, s.since("10.0.0.1:9999"), "by a new connection")
 	require.Zero(t, s.since("10.0.0.2:1"))
-	s.last["10.0.0.1:999"] = seen{copy: 1, at: time.Now().Add(-idleTimeout)}
+	s.last["10.0.0.1:999"] = lastScrape{snapshot: 1, at: time.Now().Add(-idleTimeout)}
 	require.EqualValues(t, 2*maxScrapers, s.since("10.0.0.1:999"), "by a new connection from a port that was used before")
 }

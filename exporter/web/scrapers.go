@@ -9,31 +9,37 @@ import (
 )
 
 const (
-	maxScrapers = 256             // connections that are remembered
-	comeback    = 2 * time.Minute // within which those who scraped before a restart come again
+	maxScrapers        = 256             // number of connections to track
+	restartGracePeriod = 2 * time.Minute // time after startup within which existing scrapers are expected to reconnect
 )
 
-// scrapers remembers the last copy that each scraper got, so that what began since then begins at 0 for it. Nobody sees a
-// counter fall: whoever might have seen a series gets its number.
+// scraperTracker records the last snapshot that each scraper received. A series created after that
+// snapshot is first exposed to the scraper as 0, so that Prometheus sees its initial increase. A
+// scraper that may already have seen the series gets the real value, because a counter must never
+// decrease.
 //
-// A connection is a scraper, since two of them may share an address. One that comes by a new connection, as after a scrape
-// that failed, goes on from the newest page of its address. Proxies are one scraper, since they use any of their connections.
-type scrapers struct {
+// Scrapers are identified by connection, because several can share an IP address. A new connection,
+// for example after a failed scrape, resumes from the newest snapshot sent to its address. All
+// proxied requests count as one scraper, because a proxy can use any of its connections.
+type scraperTracker struct {
 	started time.Time
 	mu      sync.Mutex
-	last    map[string]seen // by remote address and port
+	last    map[string]lastScrape // keyed by scraperID
 }
 
-// seen is the last copy that a scraper got, and when.
-type seen struct {
-	copy uint64
-	at   time.Time
+// lastScrape records the number of the last snapshot that a scraper received, and when it did so.
+type lastScrape struct {
+	snapshot uint64
+	at       time.Time
 }
 
-func newScrapers() *scrapers { return &scrapers{started: time.Now(), last: map[string]seen{}} }
+func newScraperTracker() *scraperTracker {
+	return &scraperTracker{started: time.Now(), last: map[string]lastScrape{}}
+}
 
-// remote names the scraper of a request.
-func remote(r *http.Request) string {
+// scraperID returns the remote address and port of a request, or "proxy" if the request came
+// through a proxy.
+func scraperID(r *http.Request) string {
 	for name := range r.Header {
 		if strings.HasPrefix(name, "X-Forwarded-") || name == "Forwarded" || name == "Via" {
 			return "proxy"
@@ -42,19 +48,24 @@ func remote(r *http.Request) string {
 	return r.RemoteAddr
 }
 
-// since returns the first copy that has what is new to a scraper, or 0. To one that was never here nothing is new, or it
-// would take the numbers of days for those of a moment; unless it comes so soon that it was there before the start.
-func (s *scrapers) since(remote string) uint64 {
+// since returns the number of the first snapshot that the scraper has not seen, or 0 if no series
+// should be treated as new.
+//
+// An unknown scraper gets 0, because it would otherwise record days of accumulated counts as one
+// sudden increase. The exception is a scraper that arrives soon after startup, which was probably
+// scraping before the restart.
+func (s *scraperTracker) since(remote string) uint64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if last := s.last[remote]; time.Since(last.at) < idleTimeout { // else that connection is closed, and the port is another's
-		return last.copy + 1
+	// After idleTimeout, the connection has been closed and another client may have the port.
+	if last := s.last[remote]; time.Since(last.at) < idleTimeout {
+		return last.snapshot + 1
 	}
 	var newest uint64
-	known := time.Since(s.started) < comeback
+	known := time.Since(s.started) < restartGracePeriod
 	for other, last := range s.last {
 		if host(other) == host(remote) {
-			newest, known = max(newest, last.copy), true
+			newest, known = max(newest, last.snapshot), true
 		}
 	}
 	if !known {
@@ -63,17 +74,17 @@ func (s *scrapers) since(remote string) uint64 {
 	return newest + 1
 }
 
-// got remembers that a scraper has read a whole page.
-func (s *scrapers) got(remote string, number uint64) {
+// record notes that a scraper received a complete response from the given snapshot.
+func (s *scraperTracker) record(remote string, snapshot uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.last[remote] = seen{max(s.last[remote].copy, number), time.Now()}
+	s.last[remote] = lastScrape{max(s.last[remote].snapshot, snapshot), time.Now()}
 	if len(s.last) <= maxScrapers {
 		return
 	}
 	oldest := remote
 	for other, last := range s.last {
-		if last.copy < s.last[oldest].copy {
+		if last.snapshot < s.last[oldest].snapshot {
 			oldest = other
 		}
 	}

@@ -18,18 +18,18 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// Limits of the HTTP server. exporter-toolkit sets none of them.
+// Limits for the HTTP server. exporter-toolkit does not set any of them.
 const (
 	readHeaderTimeout = 5 * time.Second
 	readTimeout       = 15 * time.Second
 	writeTimeout      = 60 * time.Second
 	idleTimeout       = 2 * time.Minute
 	maxHeaderBytes    = 16 << 10
-	maxScrapes        = 64  // at once
-	maxVisitors       = 256 // of each page for people at once
+	maxScrapes        = 64  // concurrent requests to /metrics
+	maxPageRequests   = 256 // concurrent requests to each cached page
 )
 
-// Engine is the part of *exporter.Engine that the pages use. See there for its methods.
+// Engine is the subset of *exporter.Engine that the handlers use. The methods are documented there.
 type Engine interface {
 	Read(f func(*collectors.Set)) exporter.Status
 	Showing(at stream.Position)
@@ -39,41 +39,42 @@ type Engine interface {
 	Rejects() []exporter.Rejected
 	Registry() exporter.Registry
 	Gather(s exporter.Status) ([]*dto.MetricFamily, error)
-	// Labels are those that all series have beside their own.
+	// Labels returns the constant labels that are added to every series.
 	Labels() map[string]string
 }
 
 // Options configure a Handler.
 type Options struct {
 	Log         *slog.Logger
-	Reload      func() (later string, err error) // reads the configuration again, and names what needs a restart; nil forbids it
-	ReloadHosts []string                         // host names with dots under which a reload is allowed; see foreign
-	Grafana     *url.URL                         // that has the dashboards, for links to them; may be nil
-	Windows     []time.Duration                  // rolling windows of users; those of a default configuration by default
-	Reach       []string                         // flags by which other commands find the stream; none with the defaults
-	Warnings    func() []string                  // returns warnings to show on the landing page; may be nil
+	Reload      func() (needsRestart string, err error) // reloads the configuration and lists changes that need a restart; nil disables it
+	ReloadHosts []string                                // additional host names that may request a reload; see isUntrustedHost
+	Grafana     *url.URL                                // base URL for links to dashboards; may be nil
+	Windows     []time.Duration                         // rolling windows for unique users; empty selects the defaults
+	Reach       []string                                // non-default flags that other commands need to reach the stream
+	Warnings    func() []string                         // returns warnings to show on the status page; may be nil
 }
 
-// Handler serves /metrics, the health checks, the landing page, the present KPIs as CSV and JSON, digests and reloads. Call it once per
-// engine: it
-// registers the duration of scrapes in the engine's registry.
+// Handler returns the handler for /metrics, the health checks, the status page, the current KPIs as
+// CSV and JSON, digests and reloads. Call it only once per engine, because it registers the scrape
+// duration metric in the engine's registry.
 func Handler(e Engine, o Options) http.Handler {
 	g := newGatherer(e, o.Log)
 	mux := http.NewServeMux()
-	mux.Handle("GET /metrics", newScrape(g))
+	mux.Handle("GET /metrics", newScrapeHandler(g))
 	mux.HandleFunc("GET /-/healthy", healthy(e))
 	mux.HandleFunc("GET /-/ready", ready(e))
 	mux.HandleFunc("GET /-/digests", digests(e))
 	for _, method := range []string{http.MethodPost, http.MethodPut} {
-		mux.Handle(method+" /-/reload", reload(o.Reload, o.ReloadHosts))
+		mux.Handle(method+" /-/reload", reloadHandler(o.Reload, o.ReloadHosts))
 	}
-	mux.Handle("GET /kpis.csv", newKPIs(g, o.Windows, "text/csv; charset=utf-8; header=present", (*report.Sheet).CSV))
-	mux.Handle("GET /kpis.json", newKPIs(g, o.Windows, "application/json", (*report.Sheet).JSON))
-	mux.Handle("GET /{$}", newLanding(g, o))
-	return recovered(mux, o.Log)
+	mux.Handle("GET /kpis.csv", newKPIHandler(g, o.Windows, "text/csv; charset=utf-8; header=present", (*report.Sheet).CSV))
+	mux.Handle("GET /kpis.json", newKPIHandler(g, o.Windows, "application/json", (*report.Sheet).JSON))
+	mux.Handle("GET /{$}", newStatusPage(g, o))
+	return recoverPanics(mux, o.Log)
 }
 
-// NewServer returns a server with timeouts and size limits. The handler may be an Unreachable; the server then takes one listener.
+// NewServer returns a server with timeouts and size limits. If h implements ConfigErrorCounter, the
+// server must be used with only one listener.
 func NewServer(h http.Handler, log *slog.Logger) *http.Server {
 	s := &http.Server{
 		Handler:           h,
@@ -82,33 +83,34 @@ func NewServer(h http.Handler, log *slog.Logger) *http.Server {
 		WriteTimeout:      writeTimeout,
 		IdleTimeout:       idleTimeout,
 		MaxHeaderBytes:    maxHeaderBytes,
-		ConnState:         (&connections{idle: map[net.Conn]time.Time{}}).changed,
+		ConnState:         (&connLimiter{idle: map[net.Conn]time.Time{}}).onStateChange,
 	}
-	unreached := func() {}
+	onConfigError := func() {}
 	if u, ok := h.(Unreachable); ok {
-		unreached = u.Unreached
-		s.Handler = reached(h)
-		s.BaseContext = func(net.Listener) context.Context { // exporter-toolkit has put its handler before ours now
-			s.Handler = settled(s.Handler, unreached)
+		onConfigError = u.Unreached
+		s.Handler = endInterception(h)
+		s.BaseContext = func(net.Listener) context.Context { // by now, exporter-toolkit has wrapped s.Handler
+			s.Handler = interceptConfigErrors(s.Handler, onConfigError)
 			return context.Background()
 		}
 	}
-	s.ErrorLog = stdlog.New(errorLog{s, log, unreached}, "", 0)
+	s.ErrorLog = stdlog.New(errorLog{s, log, onConfigError}, "", 0)
 	return s
 }
 
-// healthy answers 200 while the process can do its work.
+// healthy returns the liveness handler, which responds with 200 while the process is able to work.
 func healthy(e Engine) http.HandlerFunc {
 	return func(w http.ResponseWriter, _ *http.Request) {
 		if !e.Healthy() {
 			http.Error(w, "cannot write to its storage; see the exporter's log", http.StatusServiceUnavailable)
 			return
 		}
-		answer(w, "healthy")
+		writeText(w, "healthy")
 	}
 }
 
-// ready answers 200 while the KPIs are complete and up to date.
+// ready returns the readiness handler, which responds with 200 while the KPIs are complete and up
+// to date.
 func ready(e Engine) http.HandlerFunc {
 	return func(w http.ResponseWriter, _ *http.Request) {
 		status := e.Status()
@@ -118,11 +120,11 @@ func ready(e Engine) http.HandlerFunc {
 		}
 		text := "ready"
 		for _, a := range status.Advice {
-			if a.Setting == stream.AdviceSubjects { // never healthy without numbers
+			if a.Setting == stream.AdviceSubjects { // a plain "ready" would hide that no events can arrive
 				text += "\nbut no events can come: " + a.Reason
 			}
 		}
-		answer(w, text)
+		writeText(w, text)
 	}
 }
 
@@ -134,18 +136,19 @@ func digests(e Engine) http.HandlerFunc {
 	}
 }
 
-func answer(w http.ResponseWriter, text string) {
+func writeText(w http.ResponseWriter, text string) {
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 	_, _ = w.Write([]byte(text + "\n"))
 }
 
-// recovered answers 500 when a handler panics. The cause goes to the log only.
-func recovered(next http.Handler, log *slog.Logger) http.Handler {
+// recoverPanics responds with 500 if next panics. The panic value is logged but not sent to the
+// client.
+func recoverPanics(next http.Handler, log *slog.Logger) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		defer func() {
 			switch p := recover(); p {
 			case nil:
-			case http.ErrAbortHandler: // the server cuts the connection
+			case http.ErrAbortHandler: // let the server close the connection
 				panic(p)
 			default:
 				log.Error("handler panicked", "path", r.URL.Path, "panic", p)

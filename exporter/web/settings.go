@@ -7,29 +7,32 @@ import (
 	"net/http"
 )
 
-// Unreachable is a handler that counts what cannot reach it because the server's own certificate or settings are wrong.
+// ConfigErrorCounter is implemented by handlers that count the requests and connections that fail
+// because the server's own certificate or web configuration is invalid.
 type Unreachable interface{ Unreached() }
 
-// errorLog takes what an HTTP server says. That is about strangers, such as port scanners, unless the files are wrong that
-// exporter-toolkit reads anew for each TLS connection: then nobody gets in.
+// errorLog receives the HTTP server's error log. Most entries are caused by clients such as port
+// scanners and are logged at debug level. However, exporter-toolkit rereads its TLS files for every
+// connection, and no client can connect while those are invalid, so that case is logged as an
+// error.
 type errorLog struct {
-	server    *http.Server
-	log       *slog.Logger
-	unreached func()
+	server        *http.Server
+	log           *slog.Logger
+	onConfigError func()
 }
 
 func (l errorLog) Write(text []byte) (int, error) {
-	if err := l.wrongFiles(); err != nil {
-		l.unreached()
+	if err := l.tlsConfigError(); err != nil {
+		l.onConfigError()
 		l.log.Error("nobody can connect by TLS; put a certificate and its own key where the web configuration names them, which needs no "+
 			"restart", "err", err)
 	} else {
-		l.log.Debug(string(text[:len(text)-1])) // without its line break
+		l.log.Debug(string(text[:len(text)-1])) // strip the trailing newline
 	}
 	return len(text), nil
 }
 
-func (l errorLog) wrongFiles() error {
+func (l errorLog) tlsConfigError() error {
 	c := l.server.TLSConfig
 	if c == nil || c.GetConfigForClient == nil {
 		return nil
@@ -38,47 +41,50 @@ func (l errorLog) wrongFiles() error {
 	return err
 }
 
-// retryAfter is in seconds.
+// retryAfter is the value of the Retry-After header, in seconds.
 const retryAfter = "2"
 
-// settled answers for exporter-toolkit, whose own handler comes before ours and reads the web configuration for each request. While that
-// file is wrong it answers 500, after which exporters of OpenTelemetry do not send again.
-func settled(toolkit http.Handler, unreached func()) http.Handler {
+// interceptConfigErrors turns exporter-toolkit's 500 responses into 503 with Retry-After. The
+// toolkit rereads the web configuration for every request and responds with 500 while the file is
+// invalid. OpenTelemetry exporters retry after a 503, but drop their data after a 500.
+func interceptConfigErrors(toolkit http.Handler, onConfigError func()) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		toolkit.ServeHTTP(&early{ResponseWriter: w, unreached: unreached}, r)
+		toolkit.ServeHTTP(&configErrorWriter{ResponseWriter: w, onConfigError: onConfigError}, r)
 	})
 }
 
-// reached takes a request from exporter-toolkit: the answer is the handler's own from here on.
-func reached(h http.Handler) http.Handler {
+// endInterception undoes interceptConfigErrors once a request has passed exporter-toolkit, so that
+// responses from h are not rewritten.
+func endInterception(h http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if e, ok := w.(*early); ok {
+		if e, ok := w.(*configErrorWriter); ok {
 			w = e.ResponseWriter
 		}
 		h.ServeHTTP(w, r)
 	})
 }
 
-// early is an answer that no handler of ours has given.
-type early struct {
+// configErrorWriter is the ResponseWriter that exporter-toolkit's handler writes to. It replaces a
+// 500 response with a 503.
+type configErrorWriter struct {
 	http.ResponseWriter
-	unreached func()
-	replaced  bool
+	onConfigError func()
+	replaced      bool
 }
 
-func (e *early) WriteHeader(status int) {
+func (e *configErrorWriter) WriteHeader(status int) {
 	if status != http.StatusInternalServerError {
 		e.ResponseWriter.WriteHeader(status)
 		return
 	}
-	e.unreached()
+	e.onConfigError()
 	e.replaced = true
 	e.Header().Set("Retry-After", retryAfter)
 	e.ResponseWriter.WriteHeader(http.StatusServiceUnavailable)
 	_, _ = io.WriteString(e.ResponseWriter, "the web configuration of this server is wrong; see its log, and come again\n")
 }
 
-func (e *early) Write(text []byte) (int, error) {
+func (e *configErrorWriter) Write(text []byte) (int, error) {
 	if e.replaced {
 		return len(text), nil
 	}

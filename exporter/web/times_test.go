@@ -23,8 +23,8 @@ func TestTimesFit(t *testing.T) {
 		{idleTimeout, 5 * minute, "others want one"},
 		{second, maxAge, "scrapes come together"},
 		{maxAge, 15 * second, "a page is that of now"},
-		{minute, comeback, "who scrapes each minute comes again"},
-		{comeback, 5 * minute, "who comes later has no use for zeros"},
+		{minute, restartGracePeriod, "who scrapes each minute comes again"},
+		{restartGracePeriod, 5 * minute, "who comes later has no use for zeros"},
 	} {
 		require.Less(t, c.short, c.long, c.why)
 	}

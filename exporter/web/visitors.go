@@ -10,27 +10,28 @@ import (
 	"time"
 )
 
-// forVisitors serves a page that people open. They share it for a second, and for longer if it takes long to make, so that
-// they cannot keep a core busy.
-func forVisitors(log *slog.Logger, contentType string, write func(io.Writer) error) http.Handler {
-	var mu sync.Mutex // held while a page is made
+// cachedPage returns a handler that serves the output of write. The output is cached for one second
+// or for 20 times as long as it took to render, whichever is longer, so that clients cannot keep a
+// CPU core busy.
+func cachedPage(log *slog.Logger, contentType string, write func(io.Writer) error) http.Handler {
+	var mu sync.Mutex // held while the page is rendered
 	var page []byte
-	var ends time.Time
+	var expires time.Time
 	current := func() ([]byte, error) {
 		mu.Lock()
 		defer mu.Unlock()
-		if start := time.Now(); start.After(ends) {
+		if start := time.Now(); start.After(expires) {
 			var b bytes.Buffer
 			if err := write(&b); err != nil {
 				return nil, err
 			}
-			page, ends = b.Bytes(), time.Now().Add(max(time.Second, 20*time.Since(start)))
+			page, expires = b.Bytes(), time.Now().Add(max(time.Second, 20*time.Since(start)))
 		}
 		return page, nil
 	}
-	return atMost(maxVisitors, compressed(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+	return limitConcurrency(maxPageRequests, compressed(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		page, err := current()
-		if why := notReady(""); errors.As(err, &why) {
+		if why := notReadyError(""); errors.As(err, &why) {
 			http.Error(w, why.Error(), http.StatusServiceUnavailable)
 			return
 		}
@@ -46,14 +47,14 @@ func forVisitors(log *slog.Logger, contentType string, write func(io.Writer) err
 	})))
 }
 
-// notReady is the error of a page that has no numbers yet, and says why.
-type notReady string
+// notReadyError indicates that KPIs are not available yet. Its value is the reason.
+type notReadyError string
 
-func (why notReady) Error() string { return "not ready: " + string(why) }
+func (why notReadyError) Error() string { return "not ready: " + string(why) }
 
-// atMost serves up to n requests at once and answers further ones with 503. A client that does not read its answer is
-// cut off after writeTimeout.
-func atMost(n int, next http.Handler) http.Handler {
+// limitConcurrency serves up to n requests at once and rejects further requests with 503. A client
+// that does not read its response holds its slot until writeTimeout.
+func limitConcurrency(n int, next http.Handler) http.Handler {
 	slots := make(chan struct{}, n)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		select {
@@ -61,7 +62,7 @@ func atMost(n int, next http.Handler) http.Handler {
 			defer func() { <-slots }()
 			next.ServeHTTP(w, r)
 		default:
-			w.Header().Set("Connection", "close") // idle connections would pile up, each with its buffers
+			w.Header().Set("Connection", "close") // otherwise idle connections and their buffers would pile up
 			http.Error(w, "too many requests at once; try again later", http.StatusServiceUnavailable)
 		}
 	})

@@ -155,7 +155,8 @@ func suspiciousValues(e *event.Event) (found []Finding) {
 		found = append(found, Finding{Field: field, Text: fmt.Sprintf(format, args...)})
 	}
 	for field, value := range idFields(e) {
-		if lower := strings.ToLower(value); slices.Contains(placeholderIDs, lower) || strings.Contains(value, "{{") || strings.HasPrefix(value, "${") {
+		lower := strings.ToLower(value)
+		if slices.Contains(placeholderIDs, lower) || strings.Contains(value, "{{") || strings.HasPrefix(value, "${") {
 			hint(field, "is %q: the sender had nothing to put there, and all such events count as one", value)
 		}
 	}
