@@ -21,7 +21,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
 
-//go:embed landing.html
+//go:embed status_page.html
 var statusPageHTML string
 
 var statusPageTemplate = template.Must(template.New("landing").Funcs(template.FuncMap{"formatValue": report.Spell}).Parse(statusPageHTML))
