@@ -9,9 +9,8 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// What YAML does not take, or takes for something else, is said with its line and how to mend it.
-func TestMistakes(t *testing.T) {
-	for text, says := range map[string]string{
+func TestParseExplainsCommonMistakes(t *testing.T) {
+	for text, wantErr := range map[string]string{
 		"a: 1\nb: M\xfcnchen\n":    "line 2 is not UTF-8, as an umlaut is in a file saved as ANSI; save it as UTF-8",
 		"a: 1\n---\nb: 2\n":        "line 3 begins another YAML document, after ---; keep one",
 		"a: 1\n---\n- b\n":         "line 3 begins another YAML document",
@@ -23,8 +22,10 @@ func TestMistakes(t *testing.T) {
 		"b: {c: {limit: 10,000}}":  "line 1: 10,000 is two settings",
 		"b: [{c: 1}, {min: -1,5}]": "line 1: -1,5 is two settings",
 	} {
-		_, err := Parse([]byte(text))
-		require.ErrorContains(t, err, says, text)
+		t.Run(text, func(t *testing.T) {
+			_, err := Parse([]byte(text))
+			require.ErrorContains(t, err, wantErr)
+		})
 	}
 	for text, items := range map[string]int{
 		"":                                    0,
@@ -41,33 +42,36 @@ func TestMistakes(t *testing.T) {
 		"\xfe\xff\x00a\x00:\x00 \x001\x00\n":  2,
 		"a: \"tab\\t\" # and a real one:\t\n": 2,
 	} {
-		n, err := Parse([]byte(text))
-		require.NoError(t, err, text)
-		have := 0
-		if len(n.Content) > 0 {
-			have = len(n.Content[0].Content)
-		}
-		require.Equal(t, items, have, text)
+		t.Run(text, func(t *testing.T) {
+			n, err := Parse([]byte(text))
+			require.NoError(t, err)
+			got := 0
+			if len(n.Content) > 0 {
+				got = len(n.Content[0].Content)
+			}
+			require.Equal(t, items, got)
+		})
 	}
 }
 
-// A name is what events have, whatever it looks like, as long as nobody can have meant something else.
-func TestNames(t *testing.T) {
+func TestNameRejectsAmbiguousUnquotedValues(t *testing.T) {
 	for text, want := range map[string]string{
 		`shop`: "shop", `" shop "`: "shop", `"a, b"`: "a, b", `'“shop”'`: "“shop”", `12`: "12", `“shop`: "“shop", `the “shop”`: "the “shop”",
 		`a, b`: "", `“shop”`: "", `«shop»`: "", `‘shop’`: "", `""`: "", `[shop]`: "", `{shop: 1}`: "",
 	} {
-		var file yaml.Node
-		require.NoError(t, yaml.Unmarshal([]byte(text), &file))
-		name, ok := Name(file.Content[0])
-		require.Equal(t, want != "", ok, text)
-		if ok {
-			require.Equal(t, want, name)
-		}
+		t.Run(text, func(t *testing.T) {
+			var file yaml.Node
+			require.NoError(t, yaml.Unmarshal([]byte(text), &file))
+			name, ok := Name(file.Content[0])
+			require.Equal(t, want != "", ok)
+			if ok {
+				require.Equal(t, want, name)
+			}
+		})
 	}
 }
 
-func TestZones(t *testing.T) {
+func TestZoneIgnoresLetterCase(t *testing.T) {
 	unknown := errors.New("unknown")
 	load := func(name string) (*time.Location, error) {
 		if name == "UTC" || name == "Europe/Rome" || name == "America/New_York" || name == "Etc/GMT+1" {
@@ -78,9 +82,11 @@ func TestZones(t *testing.T) {
 	for name, want := range map[string]string{
 		"Europe/Rome": "Europe/Rome", " europe/ROME ": "Europe/Rome", "america/new_york": "America/New_York", "utc": "UTC", "Etc/GMT+1": "Etc/GMT+1",
 	} {
-		zone, err := Zone(name, load)
-		require.NoError(t, err, name)
-		require.Equal(t, want, zone.String())
+		t.Run(name, func(t *testing.T) {
+			zone, err := Zone(name, load)
+			require.NoError(t, err)
+			require.Equal(t, want, zone.String())
+		})
 	}
 	_, err := Zone("Mars/Phobos", load)
 	require.Equal(t, unknown, err)

@@ -24,7 +24,8 @@ var (
 	binaryPayload = typical[strings.Index(typical, `{"bot"`) : len(typical)-1]
 )
 
-// shapes are what producers send, with the allocations that each may cost.
+// shapes lists typical forms of messages, each with the maximum number of allocations for decoding
+// it.
 var shapes = []struct {
 	name    string
 	header  map[string][]string
@@ -65,7 +66,7 @@ func BenchmarkAppendJSON(b *testing.B) {
 	}
 }
 
-func TestAllocs(t *testing.T) {
+func TestDecodeAndEncodeStayWithinAllocationLimits(t *testing.T) {
 	var e Event
 	for _, s := range shapes {
 		d, payload := NewDecoder(Config{}), []byte(s.payload)
@@ -80,19 +81,17 @@ func TestAllocs(t *testing.T) {
 	}
 }
 
-// TestValidFilesTakeTheFastPath for all shapes of a kind that an SDK would write.
 func TestValidFilesTakeTheFastPath(t *testing.T) {
 	for _, k := range Kinds() {
 		for _, shape := range []string{"minimal", "full"} {
 			payload, err := os.ReadFile(fmt.Sprintf("testdata/valid/%s-%s.json", k, shape))
 			require.NoError(t, err)
-			assert.False(t, !parseFast(payload, attributeNames, new(rawMessage)), "%s-%s does not", k, shape)
+			assert.True(t, parseFast(payload, attributeNames, new(rawMessage)), "%s-%s needs the slow parser", k, shape)
 		}
 	}
 }
 
-// TestHostilePayloads of the largest size must cost memory in proportion only.
-func TestHostilePayloads(t *testing.T) {
+func TestHostilePayloadsUseBoundedMemory(t *testing.T) {
 	var keys strings.Builder
 	for i := range DefaultMaxSize / 13 {
 		fmt.Fprintf(&keys, `"%07x":1,`, i)
@@ -108,21 +107,21 @@ func TestHostilePayloads(t *testing.T) {
 		"open string": `{"` + strings.Repeat("x", DefaultMaxSize-2),
 		"bad UTF-8":   `{"` + strings.Repeat("\xff", DefaultMaxSize-4) + `"}`,
 	} {
-		d, p := NewDecoder(Config{}), []byte(payload)
-		require.False(t, len(p) > DefaultMaxSize, "%s has %d bytes", name, len(p))
-		var e Event
-		if err := d.Decode(nil, p, &e); err == nil {
-			t.Errorf("%s is accepted", name)
-		}
-		const runs = 10
-		var before, after runtime.MemStats
-		runtime.ReadMemStats(&before)
-		for range runs {
-			_ = d.Decode(nil, p, &e)
-		}
-		runtime.ReadMemStats(&after)
-		perRun := (after.TotalAlloc - before.TotalAlloc) / runs
-		t.Logf("%s: %d KiB", name, perRun>>10)
-		assert.False(t, perRun > 16*DefaultMaxSize, "%s: %d bytes allocated", name, perRun)
+		t.Run(name, func(t *testing.T) {
+			d, p := NewDecoder(Config{}), []byte(payload)
+			require.LessOrEqual(t, len(p), DefaultMaxSize)
+			var e Event
+			assert.Error(t, d.Decode(nil, p, &e))
+			const runs = 10
+			var before, after runtime.MemStats
+			runtime.ReadMemStats(&before)
+			for range runs {
+				_ = d.Decode(nil, p, &e)
+			}
+			runtime.ReadMemStats(&after)
+			perRun := (after.TotalAlloc - before.TotalAlloc) / runs
+			t.Logf("%d KiB", perRun>>10)
+			assert.LessOrEqual(t, perRun, uint64(16*DefaultMaxSize), "bytes allocated")
+		})
 	}
 }

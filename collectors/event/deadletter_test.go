@@ -7,8 +7,9 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// A reject comes out of its letter as it was, whatever its field and kind. A letter that says anything else is one of an unknown type.
-func TestDeadLetter(t *testing.T) {
+// Decoding a dead letter returns the original Reject for any field and kind. A dead letter with
+// invalid contents is rejected as an unknown type.
+func TestDeadLetterRoundTripsRejects(t *testing.T) {
 	decode := func(payload string) *Reject {
 		var e Event
 		var r *Reject
@@ -24,7 +25,7 @@ func TestDeadLetter(t *testing.T) {
 	}
 	many, err := (&Reject{Reason: Malformed, Refused: 3e9}).DeadLetter("/receive", "1")
 	require.NoError(t, err)
-	require.Equal(t, &Reject{Reason: Malformed, Refused: 1e6}, decode(string(many)), "as many as a letter can stand for")
+	require.Equal(t, &Reject{Reason: Malformed, Refused: 1e6}, decode(string(many)), "the count is capped")
 	text, err := (&Reject{Reason: Malformed, Refused: 7}).DeadLetter("/receive", "1")
 	require.NoError(t, err)
 	for _, change := range [][2]string{{`"malformed"`, `"bad"`}, {`"times":7`, `"times":0`}, {`"times":7`, `"times":1e15`}, {`"times":7`, `"times":-1`}, {`"times":7`, `"field":"secret","times":7`}, {`"times":7`, `"kind":"secret","times":7`}} {

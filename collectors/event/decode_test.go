@@ -14,25 +14,27 @@ import (
 	"pgregory.net/rapid"
 )
 
-// message is one test case: the header in the form that parseHeader reads, and the payload.
+// message is one test case. The header is in the format that parseHeader reads.
 type message struct {
 	name    string
 	header  string
 	payload []byte
-	want    string // beginning of the verdict, "" for an accepted event
+	want    string // expected error text; "" for a valid event
 }
 
-// messages gives the files of testdata, whose names say the verdict, and the messages with headers.
+// messages returns the test cases in testdata, whose file names encode the expected error, followed
+// by the cases that need headers.
 func messages(t testing.TB) (all []message) {
 	for _, pattern := range []string{"testdata/valid/*.json", "testdata/invalid/*.json"} {
 		paths, err := filepath.Glob(pattern)
-		require.False(t, err != nil || len(paths) == 0, "no files:", pattern, err)
+		require.NoError(t, err)
+		require.NotEmpty(t, paths, "no files match %s", pattern)
 		for _, path := range paths {
 			payload, err := os.ReadFile(path)
 			require.NoError(t, err)
 			m := message{name: path, payload: payload}
 			if strings.Contains(path, "invalid") {
-				// reason-what.json or reason-field-what.json
+				// The file name is REASON-CASE.json or REASON-FIELD-CASE.json.
 				part := strings.Split(strings.TrimSuffix(filepath.Base(path), ".json"), "-")
 				m.want = strings.Join(part[:len(part)-1], ": ")
 			}
@@ -42,33 +44,33 @@ func messages(t testing.TB) (all []message) {
 	return append(all, headerMessages()...)
 }
 
-func TestDecode(t *testing.T) {
+func TestDecodeAcceptsOrRejectsEachTestMessage(t *testing.T) {
 	for _, m := range messages(t) {
 		t.Run(m.name, func(t *testing.T) {
 			_, got := checkDecode(t, parseHeader(m.header), m.payload)
-			assert.False(t, got != m.want, "%s%s\n got %q\nwant %q", m.header, m.payload, got, m.want)
+			assert.Equal(t, m.want, got, "%s%s", m.header, m.payload)
 		})
 	}
 }
 
 func headerMessages() []message {
 	const (
-		event  = `{"specversion":"1.0","id":"e","source":"s","type":"bot.custom","data":{"bot":"b","channel":"web","event":"x"}}`
-		data   = `{"bot":"b","channel":"web","event":"x"}`
-		start  = `{"bot":"b","channel":"web","chat":"c","user":"u"}`
-		spec   = "ce-specversion:1.0\nce-id:e\nce-source:/s\nce-type:bot.custom\n"
-		median = "Content-Type:application/cloudevents"
+		event       = `{"specversion":"1.0","id":"e","source":"s","type":"bot.custom","data":{"bot":"b","channel":"web","event":"x"}}`
+		data        = `{"bot":"b","channel":"web","event":"x"}`
+		start       = `{"bot":"b","channel":"web","chat":"c","user":"u"}`
+		spec        = "ce-specversion:1.0\nce-id:e\nce-source:/s\nce-type:bot.custom\n"
+		cloudEvents = "Content-Type:application/cloudevents"
 	)
 	return []message{
-		{"structured by content type", median + "+json; charset=UTF-8\n", []byte(event), ""},
+		{"structured by content type", cloudEvents + "+json; charset=UTF-8\n", []byte(event), ""},
 		{"content type in capitals", "CONTENT-TYPE: Application/CloudEvents+JSON\n", []byte(event), ""},
-		{"content type wins over ce-specversion", spec + median + "\n", []byte(event), ""},
-		{"so it does in lower case", spec + strings.ToLower(median) + "\n", []byte(event), ""},
+		{"content type wins over ce-specversion", spec + cloudEvents + "\n", []byte(event), ""},
+		{"lower-case content type wins over ce-specversion", spec + strings.ToLower(cloudEvents) + "\n", []byte(event), ""},
 		{"content type of data", "content-type:application/json\n", []byte(event), ""},
-		{"header of no interest", "Nats-Msg-Id:e\nce-\nce-id\n", []byte(event), ""},
-		{"batch", median + "-batch+json\n", []byte("[" + event + "]"), "not_cloudevent"},
-		{"batch of an object", median + "-BATCH\n", []byte(event), "not_cloudevent"},
-		{"malformed batch", median + "-batch+json\n", []byte("[" + event), "malformed"},
+		{"irrelevant headers", "Nats-Msg-Id:e\nce-\nce-id\n", []byte(event), ""},
+		{"batch", cloudEvents + "-batch+json\n", []byte("[" + event + "]"), "not_cloudevent"},
+		{"batch of an object", cloudEvents + "-BATCH\n", []byte(event), "not_cloudevent"},
+		{"malformed batch", cloudEvents + "-batch+json\n", []byte("[" + event), "malformed"},
 		{"binary", spec, []byte(data), ""},
 		{"binary with a message id", spec + "Nats-Msg-Id:e\n", []byte(data), ""},
 		{"binary with content-type", spec + "content-type:application/json\n", []byte(data), ""},
@@ -80,7 +82,7 @@ func headerMessages() []message {
 		{"not percent-encoded", "ce-specversion:1.0\nce-id:100%\nce-source:/s?%zz%C0%A0\nce-type:bot.custom\n", []byte(data), ""},
 		{"quoted", "ce-specversion: \"1.0\" \nce-id:\"a\\\"\\\\%20b\"\nce-source:/s\nce-type:bot.custom\n", []byte(data), ""},
 		{"binary with escapes", spec, []byte(`{"bot":"\u0062","channel":"web","event":"x","agent":{"a":[]}}`), ""},
-		{"fields of an attribute's name", spec, []byte(`{"bot":"b","channel":"web","event":"x","id":1,"data":2,"specversion":3}`), ""},
+		{"data fields named like attributes", spec, []byte(`{"bot":"b","channel":"web","event":"x","id":1,"data":2,"specversion":3}`), ""},
 
 		{"binary, old version", "ce-specversion:0.3\n", []byte(data), "not_cloudevent: specversion"},
 		{"binary, empty version", "ce-specversion:\n", []byte(event), "not_cloudevent: specversion"},
@@ -102,56 +104,54 @@ func headerMessages() []message {
 		{"binary, field of data", spec, []byte(`{"bot":"b","channel":"web"}`), "missing_field: data.event"},
 		{"data without attributes", "", []byte(start), "not_cloudevent: specversion"},
 		{"too large", "", []byte(event + strings.Repeat(" ", DefaultMaxSize)), "too_large"},
-		{"just not too large", "", []byte(event + strings.Repeat(" ", DefaultMaxSize-len(event))), ""},
+		{"exactly at the size limit", "", []byte(event + strings.Repeat(" ", DefaultMaxSize-len(event))), ""},
 	}
 }
 
-func TestBinaryValues(t *testing.T) {
+func TestBinaryModeDecodesHeaderValues(t *testing.T) {
 	for _, m := range []struct{ header, id, source string }{
 		{"ce-id:Euro%20%E2%82%AC\nce-source:/s\n", "Euro €", "/s"},
 		{"ce-id:100%\nce-source:%C0%A0\n", "100%", "%C0%A0"},
 		{"Ce-Id:later\nce-id:lower\nCE-ID:capitals\nCE-SOURCE:a\nCe-Source:b\n", "lower", "b"},
 	} {
-		for range 20 { // the order of a map is random
+		for range 20 { // repeat because map iteration order is random
 			e, verdict := checkDecode(t, parseHeader("ce-specversion:1.0\nce-type:bot.custom\n"+m.header), []byte(`{"bot":"b","channel":"web","event":"x"}`))
-			assert.False(t, verdict != "" || e.ID != m.id || e.Source != m.source, "%q gives %q %q %q", m.header, verdict, e.ID, e.Source)
+			assert.Empty(t, verdict, "%q", m.header)
+			assert.Equal(t, m.id, e.ID, "%q", m.header)
+			assert.Equal(t, m.source, e.Source, "%q", m.header)
 		}
 	}
 }
 
-func TestConfig(t *testing.T) {
+func TestDecoderHonorsPrefixAndSizeLimit(t *testing.T) {
 	d := NewDecoder(Config{TypePrefix: "com.acme.bot.", MaxSize: 200})
 	want := Event{Kind: Custom, ID: "e", Source: "s", Bot: "b", Channel: "web", Key: "x"}
 	var e Event
-	if err := d.Decode(nil, want.AppendJSON(nil, "com.acme.bot."), &e); err != nil || e != want {
-		t.Errorf("got %+v %v", e, err)
-	}
-	if err := d.Decode(nil, want.AppendJSON(nil, ""), &e); err == nil || err.Error() != "unknown_type: type" {
-		t.Errorf("another prefix gives %v", err)
-	}
-	if err := d.Decode(nil, make([]byte, 201), &e); err == nil || err.Error() != "too_large" {
-		t.Errorf("201 bytes give %v", err)
-	}
+	require.NoError(t, d.Decode(nil, want.AppendJSON(nil, "com.acme.bot."), &e))
+	assert.Equal(t, want, e)
+	assert.EqualError(t, d.Decode(nil, want.AppendJSON(nil, ""), &e), "unknown_type: type")
+	assert.EqualError(t, d.Decode(nil, make([]byte, 201), &e), "too_large")
 }
 
-// Nothing is ever unpacked, whatever a header says of it, so that a bomb is no more than its bytes.
-func TestCompressed(t *testing.T) {
-	pack := func(b []byte) []byte {
+// The decoder never decompresses a payload, regardless of its headers, so decompression bombs are
+// harmless.
+func TestCompressedPayloadsAreMalformed(t *testing.T) {
+	compress := func(b []byte) []byte {
 		var packed bytes.Buffer
 		w := gzip.NewWriter(&packed)
-		if _, err := w.Write(b); err != nil || w.Close() != nil {
-			t.Fatal(err)
-		}
+		_, err := w.Write(b)
+		require.NoError(t, err)
+		require.NoError(t, w.Close())
 		return packed.Bytes()
 	}
-	event := pack((&Event{Kind: Custom, ID: "e", Source: "s", Bot: "b", Channel: "web", Key: "x"}).AppendJSON(nil, ""))
+	event := compress((&Event{Kind: Custom, ID: "e", Source: "s", Bot: "b", Channel: "web", Key: "x"}).AppendJSON(nil, ""))
 	const gzipped = "Content-Encoding:gzip\n"
 	for _, m := range []message{
 		{"event", "", event, "malformed"},
 		{"event with its encoding", gzipped, event, "malformed"},
 		{"event as CloudEvent", gzipped + "Content-Type:application/cloudevents+json\n", event, "malformed"},
-		{"binary", gzipped + "ce-specversion:1.0\nce-id:e\nce-source:/s\nce-type:bot.custom\n", pack([]byte(`{"bot":"b","channel":"web","event":"x"}`)), "malformed"},
-		{"bomb", gzipped, pack(make([]byte, 8<<20)), "malformed"},
+		{"binary", gzipped + "ce-specversion:1.0\nce-id:e\nce-source:/s\nce-type:bot.custom\n", compress([]byte(`{"bot":"b","channel":"web","event":"x"}`)), "malformed"},
+		{"bomb", gzipped, compress(make([]byte, 8<<20)), "malformed"},
 	} {
 		if _, got := checkDecode(t, parseHeader(m.header), m.payload); got != m.want {
 			t.Errorf("%s of %d bytes: got %q want %q", m.name, len(m.payload), got, m.want)
@@ -159,9 +159,9 @@ func TestCompressed(t *testing.T) {
 	}
 }
 
-// TestEveryByteEverywhere puts each byte at each place of a string, before and behind the part of the payload that the
-// fast parser reads eight bytes at a time.
-func TestEveryByteEverywhere(t *testing.T) {
+// The fast parser reads eight bytes at a time except at the end of the payload. The optional
+// padding exercises both code paths.
+func TestEveryByteAtEveryStringPosition(t *testing.T) {
 	for _, tail := range []string{"", strings.Repeat(" ", 20)} {
 		for c := range 256 {
 			for at := range 20 {
@@ -177,16 +177,15 @@ func TestEveryByteEverywhere(t *testing.T) {
 	}
 }
 
-// TestEveryCut takes each valid message apart that ends too early: never valid, never out of bounds.
-func TestEveryCut(t *testing.T) {
+func TestEveryTruncationIsRejected(t *testing.T) {
 	for n := range len(typical) {
 		cut := []byte(typical[:n])
-		assert.False(t, parseFast(cut[:n:n], attributeNames, new(rawMessage)) || new(slowParser).parse(cut, attributeNames, new(rawMessage)), "%s is accepted", cut)
+		assert.False(t, parseFast(cut[:n:n], attributeNames, new(rawMessage)), "the fast parser accepts %s", cut)
+		assert.False(t, new(slowParser).parse(cut, attributeNames, new(rawMessage)), "the slow parser accepts %s", cut)
 	}
 }
 
-// TestUnknownNames: what only looks like a field is none.
-func TestUnknownNames(t *testing.T) {
+func TestNameTableRejectsSimilarNames(t *testing.T) {
 	for _, unknown := range []string{"", "i", "ID", "idd", "specversioN", "botx", "chat.started"} {
 		if got := attributeNames.find(unknown); got != 0 {
 			t.Errorf("%q is found at %d", unknown, got)
@@ -194,7 +193,7 @@ func TestUnknownNames(t *testing.T) {
 	}
 }
 
-func TestAppendJSON(t *testing.T) {
+func TestAppendJSONEscapesTextAndOmitsDefaults(t *testing.T) {
 	const ids = `{"specversion":"1.0","id":"e","source":"s","type":"bot.`
 	for _, c := range []struct {
 		e    Event
@@ -216,7 +215,7 @@ func TestAppendJSON(t *testing.T) {
 	}
 }
 
-func TestNormal(t *testing.T) {
+func TestNormalizeCollapsesWhitespace(t *testing.T) {
 	for in, want := range map[string]string{
 		"":                                    "",
 		"two words":                           "two words",
@@ -225,29 +224,26 @@ func TestNormal(t *testing.T) {
 		"\x00a\tb\u0085c\x7f\n":               "a b c",
 		"line\u2028separator\u00a0\u3000wide": "line separator wide",
 		" \t\u0000 ":                          "",
-		"\u200bYes":                           "\u200bYes", // no white space
+		"\u200bYes":                           "\u200bYes", // a zero-width space is not whitespace
 	} {
-		if got := Normal(in); got != want {
-			t.Errorf("%q becomes %q, want %q", in, got, want)
-		}
+		t.Run(in, func(t *testing.T) { assert.Equal(t, want, Normal(in)) })
 	}
 	if n := testing.AllocsPerRun(100, func() { Normal("Wo ist mein Päckchen?") }); n > 0 {
-		t.Errorf("a normal text costs %v allocations", n)
+		t.Errorf("normalized text costs %v allocations", n)
 	}
 }
 
-// TestNormalAll: a normal text is its words with one space between them.
-func TestNormalAll(t *testing.T) {
+func TestNormalizeMatchesRegexpReference(t *testing.T) {
 	piece := rapid.OneOf(rapid.StringN(0, 30, -1), rapid.SampledFrom([]string{" ", "  ", "\n", "\u00a0", "\u2003", "\u0000", "x"}))
 	rapid.Check(t, func(t *rapid.T) {
 		in := strings.Join(rapid.SliceOfN(piece, 0, 12).Draw(t, "pieces"), "")
-		if got, want := Normal(in), strings.Trim(blanks.ReplaceAllString(in, " "), " "); got != want {
+		if got, want := Normal(in), strings.Trim(whitespaceRun.ReplaceAllString(in, " "), " "); got != want {
 			t.Fatalf("%q becomes %q, want %q", in, got, want)
 		}
 	})
 }
 
-func TestVote(t *testing.T) {
+func TestCSATRatingConvertsToFivePointScale(t *testing.T) {
 	for _, v := range []struct{ score, scale, want uint8 }{
 		{1, 5, 1}, {3, 5, 3}, {5, 5, 5}, {4, 0, 4}, {1, 2, 1}, {2, 2, 5}, {2, 3, 3}, {2, 4, 2}, {3, 4, 4}, {1, 11, 1}, {2, 11, 1}, {3, 11, 2},
 		{5, 11, 3}, {8, 11, 4}, {9, 11, 4}, {10, 11, 5}, {11, 11, 5}, {4, 7, 3}, {2, 9, 2}, {8, 9, 5}, {100, 100, 5}, {13, 100, 1}, {14, 100, 2},
@@ -258,8 +254,7 @@ func TestVote(t *testing.T) {
 	}
 }
 
-// Only a message without payload is a tick, whatever else its header says.
-func TestTick(t *testing.T) {
+func TestTickNeedsHeaderAndEmptyPayload(t *testing.T) {
 	d := NewDecoder(Config{})
 	tick := map[string][]string{TickHeader: {"2026-01-31T03:00:00Z"}}
 	for name, c := range map[string]struct {
@@ -275,14 +270,16 @@ func TestTick(t *testing.T) {
 		"payload":             {header: tick, payload: "{}", reason: NotCloudEvent},
 		"event with a header": {header: tick, payload: `{"specversion":"1.0","id":"1","source":"s","type":"bot.custom","data":{"bot":"b","channel":"c","event":"e"}}`},
 	} {
-		e := Event{Kind: Custom}
-		err := d.Decode(c.header, []byte(c.payload), &e)
-		var reject *Reject
-		if errors.As(err, &reject) {
-			require.Equal(t, c.reason, reject.Reason, name)
-			continue
-		}
-		require.Zero(t, c.reason, name)
-		require.Equal(t, c.tick, e.IsTick(), name)
+		t.Run(name, func(t *testing.T) {
+			e := Event{Kind: Custom}
+			err := d.Decode(c.header, []byte(c.payload), &e)
+			var reject *Reject
+			if errors.As(err, &reject) {
+				require.Equal(t, c.reason, reject.Reason)
+				return
+			}
+			require.Zero(t, c.reason)
+			require.Equal(t, c.tick, e.IsTick())
+		})
 	}
 }

@@ -7,7 +7,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// A bot publishes with any client of NATS. In production the id is a UUID, and the time is now.
+// A bot can publish the event with any NATS client. In production, use a UUID as the ID and the
+// current time.
 func ExampleNew() {
 	e := event.New(event.MessageUser, "/bots/shop", "e-1", time.Date(2026, 3, 2, 9, 0, 0, 0, time.UTC))
 	e.Bot, e.Channel, e.Chat, e.User = "shop", "web", "c-17", "ada@example.com"

@@ -1,7 +1,6 @@
 package event
 
 import (
-	"flag"
 	"fmt"
 	"os"
 	"reflect"
@@ -12,41 +11,38 @@ import (
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
 
-var update = flag.Bool("update", false, "write what testdata/kinds.txt says below each event")
-
-// TestFields reads an event of each kind that has all fields of the kind. Where each value goes, and which fields the kind requires, stands
-// below it. The event is written as it was, and a field that is left out changes nothing else.
-func TestFields(t *testing.T) {
+// The golden file has one event of each kind with all of the kind's fields. Below each event, it
+// lists the required fields and the decoded values. Encoding the decoded event must reproduce the
+// input.
+func TestFieldsOfEachKindMatchGoldenFile(t *testing.T) {
 	const file = "testdata/kinds.txt"
-	golden, err := os.ReadFile(file)
+	content, err := os.ReadFile(file)
 	require.NoError(t, err)
 	var have strings.Builder
 	kinds := map[Kind]bool{}
-	for block := range strings.SplitSeq(strings.TrimSpace(string(golden)), "\n\n") {
+	for block := range strings.SplitSeq(strings.TrimSpace(string(content)), "\n\n") {
 		line, _, _ := strings.Cut(block, "\n")
 		var e Event
 		require.NoError(t, NewDecoder(Config{}).Decode(nil, []byte(line), &e), line)
 		kinds[e.Kind] = true
-		require.Equal(t, line, string(e.AppendJSON(nil, "")), "written again")
-		fmt.Fprintf(&have, "%s\nrequires %s\nis%s\n\n", line, strings.Join(required(t, line), " "), notZero("", reflect.ValueOf(e)))
+		require.Equal(t, line, string(e.AppendJSON(nil, "")), "encoding must reproduce the input")
+		fmt.Fprintf(&have, "%s\nrequires %s\nis%s\n\n", line, strings.Join(requiredFields(t, line), " "), formatNonZeroFields("", reflect.ValueOf(e)))
 	}
 	require.Len(t, kinds, len(Kinds()), "write an event of each kind into %s", file)
-	if *update {
-		golden = []byte(have.String())
-		require.NoError(t, os.WriteFile(file, golden, 0o644))
-	}
-	require.Equal(t, string(golden), have.String(), "is it right? Then write it with go test ./collectors/event -run TestFields -update")
+	golden.File(t, file, have.String())
 }
 
-// notZero writes the fields of a structure that are not zero.
-func notZero(path string, v reflect.Value) (text string) {
+// formatNonZeroFields lists the non-zero fields of a struct, including nested structs.
+func formatNonZeroFields(path string, v reflect.Value) (text string) {
 	for i := range v.NumField() {
 		name, f := path+v.Type().Field(i).Name, v.Field(i)
 		switch {
 		case f.Kind() == reflect.Struct:
-			text += notZero(name+".", f)
+			text += formatNonZeroFields(name+".", f)
 		case !f.IsZero():
 			text += fmt.Sprintf(" %s=%v", name, f)
 		}
@@ -54,8 +50,9 @@ func notZero(path string, v reflect.Value) (text string) {
 	return text
 }
 
-// required lists the fields without which an event is rejected, in its order.
-func required(t *testing.T, line string) (paths []string) {
+// requiredFields returns the paths of the fields whose removal makes the decoder reject the event,
+// in validation order.
+func requiredFields(t *testing.T, line string) (paths []string) {
 	t.Helper()
 	for _, f := range Fields() {
 		var e map[string]any

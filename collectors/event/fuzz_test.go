@@ -14,7 +14,8 @@ type tester interface {
 	Fatalf(format string, args ...any)
 }
 
-// compareParsers checks that what the fast parser accepts is what the slow one makes of it.
+// compareParsers checks that if the fast parser accepts a payload, the slow parser accepts it too
+// and produces the same values.
 func compareParsers(t tester, payload []byte, scope *nameTable) {
 	t.Helper()
 	var fast, slow rawMessage
@@ -22,7 +23,7 @@ func compareParsers(t tester, payload []byte, scope *nameTable) {
 		return
 	}
 	if !new(slowParser).parse(payload, scope, &slow) {
-		t.Fatalf("the fast parser alone accepts %q", payload)
+		t.Fatalf("only the fast parser accepts %q", payload)
 	}
 	if fast.root != slow.root || fast.seen != slow.seen {
 		t.Fatalf("the parsers differ on %q", payload)
@@ -34,7 +35,7 @@ func compareParsers(t tester, payload []byte, scope *nameTable) {
 	}
 }
 
-// decode gives the verdict as Reject.Error does, "" for an accepted event.
+// decode returns the decoded event and a verdict, which is the error text, or "" for a valid event.
 func decode(t tester, header map[string][]string, payload []byte) (e Event, verdict string) {
 	t.Helper()
 	err := NewDecoder(Config{}).Decode(header, payload, &e)
@@ -48,8 +49,8 @@ func decode(t tester, header map[string][]string, payload []byte) (e Event, verd
 	return Event{}, err.Error()
 }
 
-// rejected gives the kind of the reject, None where there is none.
-func rejected(header map[string][]string, payload []byte) Kind {
+// rejectedKind returns Reject.Kind for a rejected message, or None for a valid message.
+func rejectedKind(header map[string][]string, payload []byte) Kind {
 	var r *Reject
 	if errors.As(NewDecoder(Config{}).Decode(header, payload, new(Event)), &r) {
 		return r.Kind
@@ -57,7 +58,8 @@ func rejected(header map[string][]string, payload []byte) Kind {
 	return None
 }
 
-// checkDecode compares with the oracle, and that an accepted event survives AppendJSON.
+// checkDecode checks that the decoder agrees with the oracle, and that a valid event survives a
+// round trip through AppendJSON.
 func checkDecode(t tester, header map[string][]string, payload []byte) (Event, string) {
 	t.Helper()
 	compareParsers(t, payload, attributeNames)
@@ -67,8 +69,8 @@ func checkDecode(t tester, header map[string][]string, payload []byte) (Event, s
 	if verdict != wantVerdict {
 		t.Fatalf("%q %q\n got %q\nwant %q", header, payload, verdict, wantVerdict)
 	}
-	if kind := oracleKind(header, payload, verdict); rejected(header, payload) != kind {
-		t.Fatalf("%q %q is rejected as kind %q, want %q", header, payload, rejected(header, payload), kind)
+	if kind := oracleKind(header, payload, verdict); rejectedKind(header, payload) != kind {
+		t.Fatalf("%q %q is rejected as kind %q, want %q", header, payload, rejectedKind(header, payload), kind)
 	}
 	if verdict != "" {
 		return e, verdict
@@ -77,7 +79,7 @@ func checkDecode(t tester, header map[string][]string, payload []byte) (Event, s
 		t.Fatalf("%q %q\n got %+v\nwant %+v", header, payload, e, want)
 	}
 	again, verdict2 := decode(t, nil, e.AppendJSON(nil, ""))
-	// Escapes may make it too large.
+	// Escaping can push the encoded event over the size limit.
 	if verdict2 != "" && verdict2 != "too_large" || verdict2 == "" && again != e {
 		t.Fatalf("%+v\nbecame %q\n%+v %q", e, e.AppendJSON(nil, ""), again, verdict2)
 	}
@@ -86,7 +88,7 @@ func checkDecode(t tester, header map[string][]string, payload []byte) (Event, s
 
 func FuzzDecode(f *testing.F) {
 	for _, m := range messages(f) {
-		if len(m.payload) < 4096 { // long ones slow the fuzzer down
+		if len(m.payload) < 4096 { // long seeds slow down the fuzzer
 			f.Add(m.header, m.payload)
 		}
 	}
@@ -96,7 +98,8 @@ func FuzzDecode(f *testing.F) {
 	})
 }
 
-// parseHeader reads lines of "name: value"; a line without a colon has no values.
+// parseHeader parses lines of the form "name:value". A line without a colon gives a header without
+// values.
 func parseHeader(s string) map[string][]string {
 	var h map[string][]string
 	for line := range strings.Lines(s) {

@@ -15,9 +15,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// TestCloudEventsSDK decodes what the CloudEvents SDK for Go makes of an event, after the header has gone over the wire
-// as NATS writes and reads it. (A test of the exporter does it with a broker.)
-func TestCloudEventsSDK(t *testing.T) {
+// The test serializes and parses the header in the NATS wire format. A test in the exporter covers
+// the same path with a real broker.
+func TestDecodeAcceptsCloudEventsSDKMessages(t *testing.T) {
 	at := time.Date(2026, 3, 2, 9, 0, 0, 123456789, time.FixedZone("", 3600))
 	want := event.Event{
 		Kind: event.MessageBot, ID: `50% of "é" <&>`, Source: "/bots/shop?x=%zz", Time: at.UnixNano(), HasTime: true,
@@ -48,7 +48,7 @@ func TestCloudEventsSDK(t *testing.T) {
 			var payload bytes.Buffer
 			h, err := sdk.WriteMsg(binding.WithForceBinary(t.Context()), binding.ToMessage(&e), &payload)
 			require.NoError(t, err)
-			require.False(t, h.Get("ce-specversion") != "1.0", "not in binary mode: %v", h)
+			require.Equal(t, "1.0", h.Get("ce-specversion"), "not in binary mode: %v", h)
 			return h, payload.Bytes()
 		},
 	} {
@@ -56,7 +56,7 @@ func TestCloudEventsSDK(t *testing.T) {
 			header, payload := with(t)
 			var got event.Event
 			require.NoError(t, event.NewDecoder(event.Config{}).Decode(overTheWire(t, header), payload, &got), "%v\n%s", header, payload)
-			assert.False(t, got != want, "got %+v\nwant %+v", got, want)
+			assert.Equal(t, want, got)
 		})
 	}
 }

@@ -10,9 +10,10 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// TestEveryListHasNames counts in the source: each closed list has a name for each of its constants.
-func TestEveryListHasNames(t *testing.T) {
-	constants, names, listOf := map[string]int{}, map[string]int{}, map[string]string{} // of a type, of a list, and the list of a type
+// The test parses the source code to compare the number of constants of each enum with the length
+// of its list of names.
+func TestEveryEnumValueHasAName(t *testing.T) {
+	constants, names, listOf := map[string]int{}, map[string]int{}, map[string]string{} // keyed by type, by list name, and by type
 	for _, file := range []string{"event.go", "kinds.go", "reject.go"} {
 		parsed, err := parser.ParseFile(token.NewFileSet(), file, nil, parser.SkipObjectResolution)
 		require.NoError(t, err)
@@ -50,11 +51,12 @@ func TestEveryListHasNames(t *testing.T) {
 	require.Empty(t, Input(0).String()+Input(len(inputs)+1).String()+Reason(0).String())
 }
 
-// TestKinds: the table says everything of each kind, and its roles fit together.
-func TestKinds(t *testing.T) {
+func TestKindsHaveUniqueNamesAndConsistentRoles(t *testing.T) {
 	seen := map[string]bool{}
 	for _, k := range Kinds() {
-		assert.False(t, seen[k.String()] || k.String() == "" || k.Doc() == "", "kind %d has the name %q and the sentence %q", k, k, k.Doc())
+		assert.NotEmpty(t, k.String(), "name of kind %d", k)
+		assert.NotContains(t, seen, k.String(), "duplicate name")
+		assert.NotEmpty(t, k.Doc(), "description of %s", k)
 		seen[k.String()] = true
 		for _, rule := range []struct{ has, also, not Role }{
 			{has: UserActs, also: OpensChat},
@@ -63,12 +65,14 @@ func TestKinds(t *testing.T) {
 			{has: Standalone, not: UserActs | OpensChat | KeepsChatOpen | SeesUser},
 		} {
 			if k.Has(rule.has) && (rule.also != 0 && !k.Has(rule.also) || k.Has(rule.not)) {
-				t.Errorf("%s has %b and not %b, or %b", k, rule.has, rule.also, rule.not)
+				t.Errorf("%s has role %b, so it must have role %b and must not have roles %b", k, rule.has, rule.also, rule.not)
 			}
 		}
 	}
 	for _, k := range []Kind{None, Kind(numKinds), 255} {
-		assert.False(t, k.String() != "" || k.Doc() != "" || k.Has(^Role(0)), "%d is no kind", k)
+		assert.Empty(t, k.String(), "name of invalid kind %d", k)
+		assert.Empty(t, k.Doc(), "description of invalid kind %d", k)
+		assert.False(t, k.Has(^Role(0)), "invalid kind %d has a role", k)
 	}
 }
 
@@ -79,8 +83,7 @@ func kindNamesInOrder() (list []string) {
 	return list
 }
 
-// TestSubject: whatever a name has, it is one token, without what NATS takes for more.
-func TestSubject(t *testing.T) {
+func TestSubjectSanitizesTokens(t *testing.T) {
 	e := Event{Bot: "My Shop.de", Channel: ""}
 	require.Equal(t, "bot.events.My_Shop_de._.a-Z_0-9____", e.Subject("a-Z_0-9*>ü/"))
 }

@@ -16,8 +16,9 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 )
 
-// oracle is the contract once more, written from its text and sharing no code with the decoder but the table of fields: slow, but short.
-// It gives the verdict as Reject.Error does, "" for an accepted event.
+// oracle is a slow but simple reference decoder, written from the package comment. It shares only
+// the field table with the real decoder. Its verdict is the expected error text, or "" for a valid
+// event.
 func oracle(header map[string][]string, payload []byte) (e Event, verdict string) {
 	if len(payload) > 65536 {
 		return e, "too_large"
@@ -40,7 +41,7 @@ func oracle(header map[string][]string, payload []byte) (e Event, verdict string
 	}
 	unpackable := true
 	if len(data) == 0 && mode == "structured" && oracleIsJSON(attr["datacontenttype"]) {
-		data, unpackable = oracleUnpack(attr["data_base64"])
+		data, unpackable = oracleDecodeBase64(attr["data_base64"])
 	}
 	if v, ok := oracleString(attr["specversion"]); !ok || v != "1.0" {
 		return e, "not_cloudevent: specversion"
@@ -83,8 +84,8 @@ func oracle(header map[string][]string, payload []byte) (e Event, verdict string
 	return e, d.verdict
 }
 
-// oracleData reads the fields that events of the kind have, by the table of fields: which there are is declared once. What a value
-// of each type may be, and means, is written anew here.
+// oracleData decodes the data fields of e's kind. It takes the list of fields from the field table,
+// but implements the rules for each type independently.
 func oracleData(d *fieldReader, e *Event) {
 	d.fields("data", e)
 	switch {
@@ -108,15 +109,15 @@ func (o *fieldReader) field(f *Field, required bool, e *Event) {
 	case TypeName:
 		o.name(f.text(e), f.Name, required)
 	case TypeText:
-		*f.text(e) = o.free(f.Name, required)
+		*f.text(e) = o.normalizedText(f.Name, required)
 	case TypeBool:
 		*f.flag(e) = o.bool(f.Name)
 	case TypeChoice:
 		*f.code(e) = o.choice(f, required)
 	case TypeScore:
-		*f.code(e) = o.whole(f.Name, required, 1, 0)
+		*f.code(e) = o.integer(f.Name, required, 1, 0)
 	case TypeScale:
-		*f.code(e) = o.whole(f.Name, required, 2, 5)
+		*f.code(e) = o.integer(f.Name, required, 2, 5)
 	case TypeTokens:
 		if given, exact := o.number(f.count(e), f.Name, 1, 1<<53); given && !exact {
 			o.fail("invalid_value", f.Name)
@@ -139,7 +140,7 @@ func (o *fieldReader) field(f *Field, required bool, e *Event) {
 	}
 }
 
-// fieldReader reads one object and keeps the first complaint.
+// fieldReader reads the fields of one object and records the first error.
 type fieldReader struct {
 	object  map[string]jsontext.Value
 	path    string
@@ -152,7 +153,7 @@ func (o *fieldReader) fail(reason, name string) {
 	}
 }
 
-// get gives the value in a field, of which null is none.
+// get returns the value of a field, treating null as absent.
 func (o *fieldReader) get(name string) (v jsontext.Value, found bool) {
 	v, found = o.object[name]
 	return v, found && string(v) != "null"
@@ -170,11 +171,11 @@ func (o *fieldReader) text(name string, required bool) string {
 	return s
 }
 
-// free reads a free text.
-func (o *fieldReader) free(name string, required bool) string {
+// normalizedText reads a string and normalizes its whitespace.
+func (o *fieldReader) normalizedText(name string, required bool) string {
 	s := o.text(name, required)
 	if s != "" {
-		if s = strings.Trim(blanks.ReplaceAllString(s, " "), " "); s == "" && required {
+		if s = strings.Trim(whitespaceRun.ReplaceAllString(s, " "), " "); s == "" && required {
 			o.fail("missing_field", name)
 		}
 	}
@@ -185,7 +186,7 @@ func (o *fieldReader) name(to *string, name string, required bool) {
 	if len(o.text(name, required)) > 128 {
 		o.fail("invalid_value", name)
 	}
-	*to = o.free(name, required)
+	*to = o.normalizedText(name, required)
 }
 
 func (o *fieldReader) bool(name string) bool {
@@ -196,8 +197,8 @@ func (o *fieldReader) bool(name string) bool {
 	return string(v) == "true"
 }
 
-// whole reads a whole number up to 100.
-func (o *fieldReader) whole(name string, required bool, least, def uint64) uint8 {
+// integer reads an integer between least and 100. It returns def if the field is absent.
+func (o *fieldReader) integer(name string, required bool, least, def uint64) uint8 {
 	n := def
 	switch given, exact := o.number(&n, name, 1, 100); {
 	case !given && required:
@@ -208,13 +209,13 @@ func (o *fieldReader) whole(name string, required bool, least, def uint64) uint8
 	return uint8(n)
 }
 
-// number reads a number from 0 to most, and gives it in units of a part, rounded half up.
+// number reads a number between 0 and most, multiplies it by parts and rounds half up.
 func (o *fieldReader) number(to *uint64, name string, parts, most int64) (given, exact bool) {
 	v, found := o.get(name)
 	if !found {
 		return false, false
 	}
-	// The exponent by hand: big.Rat would write out all its zeros.
+	// Handle the exponent separately, because big.Rat would expand a huge exponent in full.
 	mantissa, exponent, _ := strings.Cut(strings.ToLower(string(v)), "e")
 	n, err := strconv.Atoi(cmp.Or(exponent, "0"))
 	r, ok := new(big.Rat).SetString(mantissa)
@@ -226,7 +227,7 @@ func (o *fieldReader) number(to *uint64, name string, parts, most int64) (given,
 		*to = 0
 		return true, true
 	}
-	if err != nil || n > 1e5 || n < -1e5 { // far from all that is allowed, but for small ones
+	if err != nil || n > 1e5 || n < -1e5 { // an extreme exponent is valid only if it makes a positive number tiny
 		if n > 0 || r.Sign() < 0 {
 			o.fail("invalid_value", name)
 		}
@@ -249,7 +250,7 @@ func (o *fieldReader) number(to *uint64, name string, parts, most int64) (given,
 	return true, exact
 }
 
-// choice gives the place of a value in its list, counted from 1.
+// choice returns the 1-based index of the field's value in f.Values.
 func (o *fieldReader) choice(f *Field, required bool) uint8 {
 	v, found := o.get(f.Name)
 	s, ok := oracleString(v)
@@ -285,14 +286,15 @@ func (o *fieldReader) agent(e *Event, required bool) {
 	}
 }
 
-// oracleIsJSON judges the value of datacontenttype.
+// oracleIsJSON reports whether the datacontenttype v implies JSON.
 func oracleIsJSON(v jsontext.Value) bool {
 	s, ok := oracleString(v)
 	return len(v) == 0 || string(v) == "null" || ok && (s == "" || jsonMedia.MatchString(s))
 }
 
-// oracleUnpack gives what data_base64 stands for: nothing where there is none or it is of the wrong type.
-func oracleUnpack(v jsontext.Value) (data jsontext.Value, ok bool) {
+// oracleDecodeBase64 decodes the data_base64 value v. It returns no data if v is absent or is not a
+// string.
+func oracleDecodeBase64(v jsontext.Value) (data jsontext.Value, ok bool) {
 	s, isString := oracleString(v)
 	if !isString || s == "" {
 		return nil, true
@@ -315,10 +317,10 @@ func oracleString(v jsontext.Value) (s string, ok bool) {
 }
 
 var (
-	blanks     = regexp.MustCompile(`[\p{Z}\p{Cc}]+`)
-	jsonMedia  = regexp.MustCompile(`^[^;]*[/+][Jj][Ss][Oo][Nn][ \t]*(;|$)`)
-	jsonString = regexp.MustCompile(`"(\\.|[^"\\])*"`)
-	dateTime   = regexp.MustCompile(`^(\d{4}-\d\d-\d\d)[Tt](\d\d:\d\d):(\d\d)(\.\d+)?([Zz]|[+-]\d\d:\d\d)$`)
+	whitespaceRun = regexp.MustCompile(`[\p{Z}\p{Cc}]+`)
+	jsonMedia     = regexp.MustCompile(`^[^;]*[/+][Jj][Ss][Oo][Nn][ \t]*(;|$)`)
+	jsonString    = regexp.MustCompile(`"(\\.|[^"\\])*"`)
+	dateTime      = regexp.MustCompile(`^(\d{4}-\d\d-\d\d)[Tt](\d\d:\d\d):(\d\d)(\.\d+)?([Zz]|[+-]\d\d:\d\d)$`)
 )
 
 func oracleDepth(payload []byte) (deepest int) {
@@ -364,7 +366,7 @@ func oracleTime(s string) (int64, bool) {
 	return t.UnixNano(), true
 }
 
-// oracleKind gives the kind that type names, of a message with a verdict that knows it.
+// oracleKind returns the expected Reject.Kind for a message with the given verdict.
 func oracleKind(header map[string][]string, payload []byte, verdict string) Kind {
 	if !strings.HasPrefix(verdict, "missing_field") && !strings.HasPrefix(verdict, "invalid_value") {
 		return None
@@ -381,7 +383,7 @@ func oracleKind(header map[string][]string, payload []byte, verdict string) Kind
 	return Kind(slices.Index(kindNamesInOrder(), name) + 1)
 }
 
-// oracleHeader gives the attributes of a message in binary mode as JSON strings.
+// oracleHeader returns the content mode and, in binary mode, the attributes as JSON strings.
 func oracleHeader(header map[string][]string) (attr map[string]jsontext.Value, mode string) {
 	values := map[string]string{}
 	for _, key := range slices.Sorted(func(yield func(string) bool) {
@@ -417,7 +419,7 @@ func oracleHeader(header map[string][]string) (attr map[string]jsontext.Value, m
 		if u, err := url.PathUnescape(v); err == nil && utf8.ValidString(u) {
 			v = u
 		}
-		attr[name] = jsontext.Value("[]") // of the wrong type, unless it is UTF-8
+		attr[name] = jsontext.Value("[]") // invalid UTF-8 counts as a value of the wrong type
 		if q, err := jsontext.AppendQuote(nil, v); err == nil {
 			attr[name] = q
 		}

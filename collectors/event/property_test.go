@@ -11,16 +11,17 @@ import (
 	"pgregory.net/rapid"
 )
 
-// TestRoundTrip: whatever a producer can say comes back from AppendJSON and Decode unchanged.
-func TestRoundTrip(t *testing.T) {
+func TestEventsSurviveEncodeAndDecode(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		e := drawEvent(t)
 		got, verdict := checkDecode(t, nil, e.AppendJSON(nil, ""))
-		require.False(t, verdict != "" || got != e, "%+v\nbecame %q\n%+v", e, verdict, got)
+		require.Empty(t, verdict, "%+v", e)
+		require.Equal(t, e, got)
 	})
 }
 
-// drawEvent draws a valid event as Decode would give it: defaults filled in, no fields of other kinds.
+// drawEvent generates a valid event in the form that Decode returns, with defaults filled in and
+// without fields of other kinds.
 func drawEvent(t *rapid.T) Event {
 	text := rapid.OneOf(rapid.StringMatching(`[a-z0-9-]{1,20}`), rapid.Map(rapid.String(), Normal))
 	name := rapid.OneOf(rapid.StringMatching(`[a-z0-9-]{1,20}`), rapid.Map(rapid.StringN(1, 32, MaxName), Normal).Filter(func(s string) bool { return s != "" }))
@@ -77,8 +78,9 @@ func drawEvent(t *rapid.T) Event {
 	return e
 }
 
-// TestAgainstOracle draws messages that have the shape of an event, where FuzzDecode breaks the syntax mostly.
-func TestAgainstOracle(t *testing.T) {
+// This test generates messages that are structured like events. It complements FuzzDecode, whose
+// mutations mostly break the JSON syntax.
+func TestDecodeAgreesWithOracle(t *testing.T) {
 	count := map[string]int{}
 	rapid.Check(t, func(t *rapid.T) {
 		_, verdict := checkDecode(t, nil, []byte(drawMessage(t)))
@@ -88,8 +90,8 @@ func TestAgainstOracle(t *testing.T) {
 	t.Log(count)
 }
 
-// drawMessage draws each field of the table, of any kind: absent, right or wrong, keys in any order, strings escaped
-// or not.
+// drawMessage generates a message with the fields of all kinds. Each field is randomly absent,
+// valid or invalid. The key order and the escaping of strings are random too.
 func drawMessage(t *rapid.T) string {
 	kind := rapid.SampledFrom(kindNamesInOrder()).Draw(t, "kind")
 	hostile := rapid.SampledFrom([]int{0, 0, 1, 3, 10}).Draw(t, "hostile")
@@ -100,7 +102,8 @@ func drawMessage(t *rapid.T) string {
 	})
 }
 
-// drawObject draws an object of which hostile percent of the fields are absent, and as many wrong.
+// drawObject generates an object in which each field is absent with a probability of hostile
+// percent, and is an arbitrary value with the same probability.
 func drawObject(t *rapid.T, in string, hostile int, usual map[string]string) string {
 	var members []string
 	for _, f := range Fields() {
@@ -112,9 +115,9 @@ func drawObject(t *rapid.T, in string, hostile int, usual map[string]string) str
 		case odds < hostile:
 			continue
 		case odds < 2*hostile:
-			v = drawWrong(t, hostile)
+			v = drawArbitraryValue(t, hostile)
 		case !found:
-			v = drawRight(t, &f)
+			v = drawValidValue(t, &f)
 		}
 		members = append(members, drawString(t, f.Name)+rapid.SampledFrom([]string{":", ": ", " :\n"}).Draw(t, "colon")+v)
 	}
@@ -123,13 +126,13 @@ func drawObject(t *rapid.T, in string, hostile int, usual map[string]string) str
 		if hostile > 1 {
 			key = rapid.StringMatching(`[a-z]{0,3}`).Draw(t, "key")
 		}
-		members = append(members, drawString(t, key)+":"+drawWrong(t, hostile))
+		members = append(members, drawString(t, key)+":"+drawArbitraryValue(t, hostile))
 	}
 	members = rapid.Permutation(members).Draw(t, "members")
 	return "{" + strings.Join(members, rapid.SampledFrom([]string{",", " , "}).Draw(t, "comma")) + "}"
 }
 
-func drawRight(t *rapid.T, f *Field) string {
+func drawValidValue(t *rapid.T, f *Field) string {
 	switch f.Type {
 	case TypeChoice:
 		return drawString(t, rapid.SampledFrom(f.Values).Draw(t, "value"))
@@ -157,7 +160,7 @@ func drawRight(t *rapid.T, f *Field) string {
 	return drawString(t, rapid.OneOf(rapid.StringMatching(`[a-z]{1,9}`), rapid.StringN(1, 32, MaxName)).Draw(t, "value"))
 }
 
-func drawWrong(t *rapid.T, hostile int) string {
+func drawArbitraryValue(t *rapid.T, hostile int) string {
 	if hostile > 1 && rapid.IntRange(0, 19).Draw(t, "malformed") == 0 {
 		return rapid.SampledFrom([]string{`{"a":1,"a":1}`, `[`, `"\ud800"`, "\"\xff\"", `01`, `tru`, ``, `"\x"`}).Draw(t, "value")
 	}
@@ -171,7 +174,7 @@ func drawWrong(t *rapid.T, hostile int) string {
 	}).Draw(t, "value")
 }
 
-// drawString quotes s, with some characters escaped that need not be.
+// drawString quotes s as a JSON string, randomly adding unnecessary escapes.
 func drawString(t *rapid.T, s string) string {
 	escape := rapid.SampledFrom([]int{0, 0, 0, 0, 1, 3}).Draw(t, "escape")
 	var b strings.Builder
@@ -188,17 +191,20 @@ func drawString(t *rapid.T, s string) string {
 	return b.String()
 }
 
-// TestTime compares with the oracle, which is the time package behind a regular expression.
-func TestTime(t *testing.T) {
+// The oracle validates the format with a regular expression and then uses package time.
+func TestParseTimeAgreesWithOracle(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		s := drawTime(t)
 		got, ok := ParseTime(s)
 		want, wantOK := oracleTime(s)
-		require.False(t, ok != wantOK || ok && got != want, "%q: got %d %v, want %d %v", s, got, ok, want, wantOK)
+		require.Equal(t, wantOK, ok, "%q", s)
+		if ok {
+			require.Equal(t, want, got, "%q", s)
+		}
 	})
 }
 
-// drawTime draws times of which about half are valid.
+// drawTime generates timestamps, about half of which are valid.
 func drawTime(t *rapid.T) string {
 	num := func(name, format string, usual, least, most int) string {
 		n := rapid.OneOf(rapid.IntRange(1, usual), rapid.IntRange(1, usual), rapid.IntRange(least, most)).Draw(t, name)
@@ -215,7 +221,7 @@ func drawTime(t *rapid.T) string {
 		pick("offset", "", "", num("offset hour", "%02d", 23, 0, 25)+":"+num("offset minute", "%02d", 59, 0, 61), "1:00", "0100", "+1:00")
 }
 
-func TestTimeTable(t *testing.T) {
+func TestParseTimeHandlesEdgeCases(t *testing.T) {
 	for s, want := range map[string]int64{
 		"1970-01-01T00:00:00Z":                     0,
 		"1969-12-31T23:59:59.999999999Z":           -1,
@@ -230,8 +236,10 @@ func TestTimeTable(t *testing.T) {
 		"2000-02-29T12:00:00.0000000009999999999z": 951825600e9,
 		"2000-02-29t12:00:00.000000001" + "-00:00": 951825600e9 + 1,
 	} {
-		if got, ok := ParseTime(s); !ok || got != want {
-			t.Errorf("%s: got %d %v, want %d", s, got, ok, want)
-		}
+		t.Run(s, func(t *testing.T) {
+			got, ok := ParseTime(s)
+			require.True(t, ok)
+			require.Equal(t, want, got)
+		})
 	}
 }

@@ -10,20 +10,20 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
 )
 
-type two uint8
+type testEnum uint8
 
-func (v two) String() string { return [...]string{"", "first", "second", ""}[min(v, 3)] }
+func (v testEnum) String() string { return [...]string{"", "first", "second", ""}[min(v, 3)] }
 
-// TestAbsentValues: an event without the value of a label counts in no series, neither of its pair nor of the one before.
-func TestAbsentValues(t *testing.T) {
+// An off-by-one index for the absent value would increment a series of the previous pair.
+func TestAbsentEnumValuesAreNotCounted(t *testing.T) {
 	p := NewPairs(1, 2)
 	p.Intern("shop", "web", 1)
 	p.Intern("shop", "voice", 1)
-	one := NewCounterVec1[two](Counter("bot_one_total", "Test.", Closed[two]("kind")), p)
-	both := NewCounterVec2[two, two](Counter("bot_two_total", "Test.", Closed[two]("kind"), Closed[two]("rank")), p)
-	times := NewHistogramVec1[two](Histogram("bot_test_seconds", "Test.", []float64{1}, Closed[two]("kind")), p)
+	one := NewCounterVec1[testEnum](Counter("bot_one_total", "Test.", Closed[testEnum]("kind")), p)
+	both := NewCounterVec2[testEnum, testEnum](Counter("bot_two_total", "Test.", Closed[testEnum]("kind"), Closed[testEnum]("rank")), p)
+	times := NewHistogramVec1[testEnum](Histogram("bot_test_seconds", "Test.", []float64{1}, Closed[testEnum]("kind")), p)
 	for pair := range Pair(2) {
-		for v := range two(3) {
+		for v := range testEnum(3) {
 			one.Inc(pair, v)
 			both.Inc(pair, v, 2)
 			both.Inc(pair, 2, v)
@@ -37,42 +37,43 @@ func TestAbsentValues(t *testing.T) {
 	}
 }
 
-// TestOtherLabels: a family reads what it counted when its labels were others.
-func TestOtherLabels(t *testing.T) {
+func TestLoadMigratesChangedLabels(t *testing.T) {
 	p := NewPairs(1, 2)
 	p.Intern("shop", "web", 1)
 	p.Intern("shop", "voice", 1)
-	now := Counter("bot_test_total", "Test.", Closed[two]("kind"), Closed[two]("rank"))
+	now := Counter("bot_test_total", "Test.", Closed[testEnum]("kind"), Closed[testEnum]("rank"))
 	for name, v := range map[string]struct {
 		was   []Label
-		saved []uint64 // of both channels
+		saved []uint64 // values for both channels
 		want  []float64
 	}{
-		"the same":           {now.extraLabels(), []uint64{1, 2, 3, 4, 5, 6, 7, 8}, []float64{1, 2, 3, 4, 5, 6, 7, 8}},
-		"another order":      {[]Label{OneOf("rank", "second", "first"), OneOf("kind", "first", "second")}, []uint64{1, 2, 3, 4, 0, 0, 0, 9}, []float64{3, 1, 4, 2, 0, 0, 9, 0}},
-		"a value was added":  {[]Label{OneOf("kind", "second"), now.extraLabels()[1]}, []uint64{1, 2, 3, 4}, []float64{0, 0, 1, 2, 0, 0, 3, 4}},
-		"a value is no more": {[]Label{OneOf("kind", "zeroth", "first"), now.extraLabels()[1]}, []uint64{9, 9, 1, 2, 9, 9, 3, 4}, []float64{1, 2, 0, 0, 3, 4, 0, 0}},
-		"a label was added":  {now.extraLabels()[1:], []uint64{1, 2, 3, 4}, []float64{1, 2, 0, 0, 3, 4, 0, 0}},
-		"a label is no more": {[]Label{OneOf("size", "s", "l"), now.extraLabels()[1]}, []uint64{1, 2, 3, 4, 5, 6, 7, 8}, []float64{4, 6, 0, 0, 12, 14, 0, 0}},
-		"no labels":          {nil, []uint64{1, 2}, []float64{1, 0, 0, 0, 2, 0, 0, 0}},
+		"the same":            {now.extraLabels(), []uint64{1, 2, 3, 4, 5, 6, 7, 8}, []float64{1, 2, 3, 4, 5, 6, 7, 8}},
+		"another order":       {[]Label{OneOf("rank", "second", "first"), OneOf("kind", "first", "second")}, []uint64{1, 2, 3, 4, 0, 0, 0, 9}, []float64{3, 1, 4, 2, 0, 0, 9, 0}},
+		"a value was added":   {[]Label{OneOf("kind", "second"), now.extraLabels()[1]}, []uint64{1, 2, 3, 4}, []float64{0, 0, 1, 2, 0, 0, 3, 4}},
+		"a value was removed": {[]Label{OneOf("kind", "zeroth", "first"), now.extraLabels()[1]}, []uint64{9, 9, 1, 2, 9, 9, 3, 4}, []float64{1, 2, 0, 0, 3, 4, 0, 0}},
+		"a label was added":   {now.extraLabels()[1:], []uint64{1, 2, 3, 4}, []float64{1, 2, 0, 0, 3, 4, 0, 0}},
+		"a label was removed": {[]Label{OneOf("size", "s", "l"), now.extraLabels()[1]}, []uint64{1, 2, 3, 4, 5, 6, 7, 8}, []float64{4, 6, 0, 0, 12, 14, 0, 0}},
+		"no labels":           {nil, []uint64{1, 2}, []float64{1, 0, 0, 0, 2, 0, 0, 0}},
 	} {
-		w := codec.NewWriter(nil)
-		(&enumFamily{def: &Def{Labels: v.was}}).saveLabels(w)
-		saveUints(w, v.saved)
-		r, c := codec.NewReader(w.Bytes()), NewCounterVec2[two, two](now, p)
-		c.Load(r)
-		require.NoError(t, r.Close(), name)
-		require.Equal(t, v.want, c.Read(nil, 0), name)
+		t.Run(name, func(t *testing.T) {
+			w := codec.NewWriter(nil)
+			(&enumFamily{def: &Def{Labels: v.was}}).saveLabels(w)
+			saveUints(w, v.saved)
+			r, c := codec.NewReader(w.Bytes()), NewCounterVec2[testEnum, testEnum](now, p)
+			c.Load(r)
+			require.NoError(t, r.Close())
+			require.Equal(t, v.want, c.Read(nil, 0))
 
-		w = codec.NewWriter(nil)
-		saveUints(w, append(v.saved, 1))
-		r, c = codec.NewReader(w.Bytes()), NewCounterVec2[two, two](now, p)
-		c.LoadAs(v.was, r)
-		require.Error(t, r.Close(), "%s, with a value too many", name)
+			w = codec.NewWriter(nil)
+			saveUints(w, append(v.saved, 1))
+			r, c = codec.NewReader(w.Bytes()), NewCounterVec2[testEnum, testEnum](now, p)
+			c.LoadAs(v.was, r)
+			require.Error(t, r.Close(), "an extra value must be rejected")
+		})
 	}
 }
 
-func TestFit(t *testing.T) {
+func TestTruncateCutsAtCharacterBoundary(t *testing.T) {
 	for in, want := range map[string]string{
 		"":                              "",
 		"two words":                     "two words",
@@ -86,12 +87,13 @@ func TestFit(t *testing.T) {
 		strings.Repeat("😀", 33):         strings.Repeat("😀", 32),
 		"é" + strings.Repeat("😀", 32):   "é" + strings.Repeat("😀", 31),
 	} {
-		require.Equal(t, want, Truncate(in), "%q", in)
+		t.Run(fmt.Sprint(len(in), " bytes"), func(t *testing.T) { require.Equal(t, want, Truncate(in), "%q", in) })
 	}
 }
 
-// TestHistogramRefuses has what no histogram saves. That its buckets are right is tested against the client library.
-func TestHistogramRefuses(t *testing.T) {
+// This test covers only corrupt input. Other tests compare the bucket counts with the Prometheus
+// client library.
+func TestHistogramLoadRejectsInvalidBuckets(t *testing.T) {
 	pairs := NewPairs(1, 1)
 	pairs.Intern("shop", "web", 1)
 	load := func(first int64, native, classic int) error {
@@ -109,23 +111,23 @@ func TestHistogramRefuses(t *testing.T) {
 		return r.Close()
 	}
 	require.NoError(t, load(0, 1, 3))
-	require.NoError(t, load(-1000, 2000, 3), "all that there are, nearly")
+	require.NoError(t, load(-1000, 2000, 3), "almost all possible buckets")
 	require.Error(t, load(-1100, 1, 3), "below the zero threshold")
 	require.Error(t, load(8200, 1, 3), "above the largest number")
-	require.Error(t, load(0, 8200, 3), "reaches above it")
+	require.Error(t, load(0, 8200, 3), "extends beyond the largest number")
 	require.Error(t, load(1<<40, 1, 3))
 	require.Error(t, load(-1<<40, 1, 3))
-	require.Error(t, load(0, 1, 2), "of other classic buckets")
+	require.Error(t, load(0, 1, 2), "wrong number of classic buckets")
 }
 
-func TestLimit(t *testing.T) {
+func TestLimitAdmitsFirstValuesPermanently(t *testing.T) {
 	l := NewLimit(2)
 	buf := []byte("first")
 	require.Equal(t, "first", l.Admit(string(buf)))
-	require.Equal(t, Other, l.Admit(Other), "takes no place")
+	require.Equal(t, Other, l.Admit(Other), "Other must not use up the limit")
 	require.Equal(t, "second", l.Admit("second"))
 	require.Equal(t, Other, l.Admit("third"))
-	require.Equal(t, "first", l.Admit("first"), "for good")
+	require.Equal(t, "first", l.Admit("first"), "an admitted value stays admitted")
 	i, ok := l.Index("second")
 	require.True(t, ok)
 	require.EqualValues(t, 1, i)
@@ -150,20 +152,23 @@ func reload(t *testing.T, from, to Saver) {
 	require.Equal(t, w.Bytes(), again.Bytes())
 }
 
-// TestPairs: beyond the limits all share __other__, also when there are more names than the cache holds.
-func TestPairs(t *testing.T) {
+// The test uses more bot names than the cache can hold.
+func TestPairsBeyondLimitsShareOther(t *testing.T) {
 	p := NewPairs(2, 1)
 	shop, otherBot, otherChannel := p.Intern("shop", "web", 100)
-	require.False(t, otherBot || otherChannel)
+	require.False(t, otherBot)
+	require.False(t, otherChannel)
 	again, _, _ := p.Intern("shop", "web", 200)
 	require.Equal(t, shop, again)
 	require.EqualValues(t, 100, p.Start(shop))
 	_, otherBot, otherChannel = p.Intern("bank", "voice", 300)
-	require.True(t, !otherBot && otherChannel)
+	require.False(t, otherBot)
+	require.True(t, otherChannel)
 	var other Pair
 	for i := range maxCachedPairs + 10 {
 		pair, bot, channel := p.Intern(fmt.Sprint("bot", i), "web", 400)
-		require.True(t, bot && !channel)
+		require.True(t, bot)
+		require.False(t, channel)
 		if i == 0 {
 			other = pair
 		}

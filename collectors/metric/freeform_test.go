@@ -10,14 +10,14 @@ import (
 )
 
 var (
-	model = Open("model", 2, PerBotAndChannel)
-	tool  = Open("tool", 2, PerExporter)
-	kind  = OneOf("kind", "in", "out")
-	test  = StreamCounter("bot_test_overflow_total", "Test.", Label{Name: "metric"}, Label{Name: "label"})
+	model       = Open("model", 2, PerBotAndChannel)
+	tool        = Open("tool", 2, PerExporter)
+	kind        = OneOf("kind", "in", "out")
+	overflowDef = StreamCounter("bot_test_overflow_total", "Test.", Label{Name: "metric"}, Label{Name: "label"})
 )
 
-// opened are two families with two limits of their own, of which they share one.
-type opened struct {
+// freeFormFixture has two families and two label limits. Both families share the limit on models.
+type freeFormFixture struct {
 	pairs    *Pairs
 	overflow *Rows
 	calls    *OpenCounterVec
@@ -25,9 +25,9 @@ type opened struct {
 	limits   []*LabelLimit
 }
 
-func newOpened() *opened {
+func newFreeFormFixture() *freeFormFixture {
 	p := NewPairs(10, 10)
-	o := &opened{pairs: p, overflow: NewRows(test, p)}
+	o := &freeFormFixture{pairs: p, overflow: NewRows(overflowDef, p)}
 	models, tools := NewLabelLimit("models", 2, model), NewLabelLimit("tools", 2, tool)
 	o.calls = NewOpenCounterVec(Counter("bot_test_total", "Test.", model, kind, tool), p, o.overflow, models, tools)
 	o.seconds = NewOpenHistogramVec(Histogram("bot_test_seconds", "Test.", []float64{1, 2}, model), p, o.overflow, models)
@@ -35,7 +35,7 @@ func newOpened() *opened {
 	return o
 }
 
-func (o *opened) overflowed() map[string]float64 {
+func (o *freeFormFixture) overflowed() map[string]float64 {
 	m := map[string]float64{}
 	for i, v := range o.overflow.Read(nil, 0) {
 		l := o.overflow.Labels(nil, i)
@@ -44,7 +44,7 @@ func (o *opened) overflowed() map[string]float64 {
 	return m
 }
 
-func rows(f Scalars) map[string]float64 {
+func valuesByLabels(f Scalars) map[string]float64 {
 	m := map[string]float64{}
 	for i, v := range f.Read(nil, 0) {
 		m[fmt.Sprint(f.Labels(nil, i))] = v
@@ -52,18 +52,17 @@ func rows(f Scalars) map[string]float64 {
 	return m
 }
 
-// TestOpen: each limit goes by itself, families share what a limit has admitted, and what goes to Other is counted by
-// metric and label. A restart changes nothing.
-func TestOpen(t *testing.T) {
-	o := newOpened()
+// Each limit applies independently, and overflows are counted by metric and label.
+func TestFreeFormLimitsAreSharedAndSurviveRestart(t *testing.T) {
+	o := newFreeFormFixture()
 	web, _, _ := o.pairs.Intern("shop", "web", 1)
 	app, _, _ := o.pairs.Intern("shop", "app", 2)
 	o.calls.Inc(web, 10, "small", "in", "search")
 	o.calls.Add(web, 11, 5, "small", "in", "search")
 	o.seconds.ObserveNanos(web, 12, 1_500_000_000, "large")
-	o.calls.Inc(web, 13, "third", "out", "search") // small and large have the places
-	o.calls.Inc(app, 14, "third", "out", "mail")   // another bot and channel; the second tool
-	o.calls.Inc(app, 15, "third", "out", "chart")  // the third tool of the exporter
+	o.calls.Inc(web, 13, "third", "out", "search") // small and large have used up this pair's limit
+	o.calls.Inc(app, 14, "third", "out", "mail")   // this pair has its own model limit; mail is the second tool
+	o.calls.Inc(app, 15, "third", "out", "chart")  // the third tool exceeds the exporter-wide limit
 	o.seconds.Observe(web, 16, 3, "third")
 	want := map[string]float64{
 		"[shop web small in search]":      6,
@@ -71,18 +70,18 @@ func TestOpen(t *testing.T) {
 		"[shop app third out mail]":       1,
 		"[shop app third out __other__]":  1,
 	}
-	require.Equal(t, want, rows(o.calls))
+	require.Equal(t, want, valuesByLabels(o.calls))
 	require.Equal(t, map[string]float64{"bot_test_total model": 1, "bot_test_total tool": 1, "bot_test_seconds model": 1}, o.overflowed())
 	require.EqualValues(t, 10, o.calls.Start(0))
 
-	next := newOpened()
+	next := newFreeFormFixture()
 	reload(t, o.pairs, next.pairs)
 	reload(t, o.calls, next.calls)
 	reload(t, o.seconds, next.seconds)
 	for i := range o.limits {
 		reload(t, o.limits[i], next.limits[i])
 	}
-	require.Equal(t, want, rows(next.calls))
+	require.Equal(t, want, valuesByLabels(next.calls))
 	var h, again HistogramValue
 	require.Equal(t, 2, next.seconds.Len())
 	o.seconds.Read(0, &h)
@@ -91,13 +90,12 @@ func TestOpen(t *testing.T) {
 	require.Equal(t, HistogramValue{Classic: []uint64{0, 1, 0}, Count: 1, Sum: 1.5, First: h.First, Native: []uint64{1}}, h)
 	require.Equal(t, []string{"shop", "web", Other}, next.seconds.Labels(nil, 1))
 	next.calls.Inc(web, 20, "fourth", "in", "chart")
-	require.Equal(t, 1.0, rows(next.calls)["[shop web __other__ in __other__]"])
+	require.Equal(t, 1.0, valuesByLabels(next.calls)["[shop web __other__ in __other__]"])
 }
 
-// TestOpenLimitedElsewhere: a family without a limit counts what somebody else has sent to Other.
-func TestOpenLimitedElsewhere(t *testing.T) {
+func TestPreLimitedOtherCountsAsOverflow(t *testing.T) {
 	p := NewPairs(1, 1)
-	overflow := NewRows(test, p)
+	overflow := NewRows(overflowDef, p)
 	c := NewOpenCounterVec(Counter("bot_test_total", "Test.", model, tool), p, overflow)
 	pair, _, _ := p.Intern("shop", "web", 1)
 	c.Inc(pair, 1, "small", Other)
@@ -105,9 +103,9 @@ func TestOpenLimitedElsewhere(t *testing.T) {
 	require.Equal(t, []float64{0, 1}, overflow.Read(nil, 0))
 }
 
-// TestOpenWithoutRoom: a series beyond the limit on all of them goes to Other; a histogram takes more room than a counter.
-func TestOpenWithoutRoom(t *testing.T) {
-	o := newOpened()
+// A histogram series uses more of the sample budget than a counter series.
+func TestSeriesBeyondBudgetBecomeOther(t *testing.T) {
+	o := newFreeFormFixture()
 	pair, _, _ := o.pairs.Intern("shop", "web", 1)
 	o.pairs.SetBudget(NewBudget(6, 1, []Family{o.calls, o.seconds}))
 	o.seconds.Observe(pair, 1, 1, "small") // 5 samples: two buckets, +Inf, sum and count
@@ -115,14 +113,13 @@ func TestOpenWithoutRoom(t *testing.T) {
 	o.calls.Inc(pair, 1, "small", "in", "mail")
 	o.calls.Inc(pair, 1, "small", "in", "mail")
 	o.seconds.Observe(pair, 1, 1, "large")
-	o.calls.Inc(pair, 1, "third", "in", "search") // its model is beyond the limit, too, and counts as such once
-	require.Equal(t, map[string]float64{"[shop web small in search]": 1, "[shop web __other__ in __other__]": 3}, rows(o.calls))
+	o.calls.Inc(pair, 1, "third", "in", "search") // also exceeds the model limit, but overflows only once
+	require.Equal(t, map[string]float64{"[shop web small in search]": 1, "[shop web __other__ in __other__]": 3}, valuesByLabels(o.calls))
 	require.Equal(t, []string{"shop", "web", Other}, o.seconds.Labels(nil, 1))
 	require.Equal(t, map[string]float64{"bot_test_total model": 3, "bot_test_total tool": 3, "bot_test_seconds model": 1}, o.overflowed())
 }
 
-// TestLabelLimit: two labels together, for each bot and channel or for all.
-func TestLabelLimit(t *testing.T) {
+func TestLabelLimitCountsCombinationsPerScope(t *testing.T) {
 	for _, scope := range []string{PerBotAndChannel, PerExporter} {
 		first, second := Open("first", 2, scope+", together with second"), Open("second", 2, scope+", together with first")
 		fresh := func() *LabelLimit { return NewLabelLimit("both", 2, first, second) }
@@ -132,11 +129,11 @@ func TestLabelLimit(t *testing.T) {
 		l := fresh()
 		require.True(t, admit(l, 1, "a", "x"))
 		require.True(t, admit(l, 1, "a", "y"), "another pair of values")
-		require.False(t, admit(l, 1, "ax", ""), "the third; not the first, run together")
-		require.True(t, admit(l, 1, "a", "x"), "for good")
-		require.False(t, admit(l, 3, Other, ""), "takes no place")
+		require.False(t, admit(l, 1, "ax", ""), "a third combination, distinct from (a, x) despite the same concatenation")
+		require.True(t, admit(l, 1, "a", "x"), "an admitted combination stays admitted")
+		require.False(t, admit(l, 3, Other, ""), "Other is never admitted")
 		require.Equal(t, scope == PerBotAndChannel, admit(l, 2, "b", ""), "another bot and channel")
-		require.True(t, admit(l, 2, "a", "x"), "its second, or known already")
+		require.True(t, admit(l, 2, "a", "x"), "either the second combination of this pair, or already admitted globally")
 		again := fresh()
 		reload(t, l, again)
 		require.False(t, admit(again, 1, "c", ""))
@@ -144,11 +141,10 @@ func TestLabelLimit(t *testing.T) {
 	}
 }
 
-// TestNone: where a label may say that there is none, the empty value takes no place, and never becomes Other.
-func TestNone(t *testing.T) {
+func TestEmptyValueOfOrNoneLabelIsExemptFromLimits(t *testing.T) {
 	p := NewPairs(1, 1)
 	fault := Open("fault", 1, PerBotAndChannel).OrNone()
-	c := NewOpenCounterVec(Counter("bot_test_total", "Test.", model, fault), p, NewRows(test, p),
+	c := NewOpenCounterVec(Counter("bot_test_total", "Test.", model, fault), p, NewRows(overflowDef, p),
 		NewLabelLimit("models", 1, model), NewLabelLimit("faults", 1, fault))
 	pair, _, _ := p.Intern("shop", "web", 1)
 	for _, v := range []string{"", "late", "", "broken", ""} {
@@ -158,11 +154,11 @@ func TestNone(t *testing.T) {
 	c.Inc(pair, 1, "large", "")
 	require.Equal(t, map[string]float64{
 		"[shop web small ]": 3, "[shop web small late]": 1, "[shop web small __other__]": 1, "[shop web __other__ ]": 1,
-	}, rows(c))
+	}, valuesByLabels(c))
 }
 
-// TestMillionths: before version 4, amounts were saved in millionths.
-func TestMillionths(t *testing.T) {
+// Before section version 4, amounts were saved in millionths.
+func TestLegacyAmountsLoadFromMillionths(t *testing.T) {
 	p := NewPairs(1, 1)
 	p.Intern("shop", "web", 1)
 	w := codec.NewWriter(nil)
@@ -171,12 +167,12 @@ func TestMillionths(t *testing.T) {
 	w.String("small")
 	w.Uint(12_345_678)
 	w.Int(7) // start
-	c := NewOpenAmountVec(Counter("bot_test_total", "Test.", model), p, NewRows(test, p), NewLabelLimit("models", 1, model))
+	c := NewOpenAmountVec(Counter("bot_test_total", "Test.", model), p, NewRows(overflowDef, p), NewLabelLimit("models", 1, model))
 	r := codec.NewVersionReader(3, w.Bytes())
 	c.Load(r)
 	require.NoError(t, r.Close())
-	require.Equal(t, map[string]float64{"[shop web small]": 12.345678}, rows(c))
+	require.Equal(t, map[string]float64{"[shop web small]": 12.345678}, valuesByLabels(c))
 	c.AddNanos(0, 8, 654_322_001, "small")
-	require.Equal(t, map[string]float64{"[shop web small]": 13.000000001}, rows(c))
+	require.Equal(t, map[string]float64{"[shop web small]": 13.000000001}, valuesByLabels(c))
 	require.EqualValues(t, 7, c.Start(0))
 }

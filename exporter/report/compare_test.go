@@ -15,7 +15,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// hourly has a message of a user each hour.
+// hourly returns a source with one user message per hour.
 func hourly(from, to string) *Events {
 	first, _ := time.Parse(time.DateTime, from)
 	last, _ := time.Parse(time.DateTime, to)
@@ -28,7 +28,7 @@ func hourly(from, to string) *Events {
 	}}
 }
 
-// messages are the numbers of a report, and the earlier ones.
+// messages returns the current and previous values of each row that counts user messages.
 func messages(r *Report) (list [][2]float64) {
 	for _, row := range r.Rows {
 		if row.KPI == "Messages of users" && row.Item == "" {
@@ -38,12 +38,13 @@ func messages(r *Report) (list [][2]float64) {
 	return list
 }
 
-// Each day is compared with its own date alone, and a week with as many days. What an earlier month has more belongs to its total only,
-// and with what it lacks nothing is compared.
-func TestMonthsDifferInLength(t *testing.T) {
+// A day is compared with the same day of the previous month, and a week with the same number of
+// days. If the previous month is longer, its extra days count only toward the monthly total. If it
+// is shorter, the extra days of this month have no previous value.
+func TestMonthsOfDifferentLengthAreComparedByDate(t *testing.T) {
 	for _, c := range []struct {
 		from, to, by string
-		last         [2]float64 // row
+		last         [2]float64 // value and previous value of the last row
 	}{
 		{"2026-11", "2026-11", "day", [2]float64{24, 24}},
 		{"2026-02", "2026-02", "week", [2]float64{144, 144}},
@@ -52,7 +53,7 @@ func TestMonthsDifferInLength(t *testing.T) {
 		{"2026-10", "2026-10", "week", [2]float64{144, math.NaN()}},
 		{"2026-04", "2026-06", "month", [2]float64{30 * 24, 31 * 24}},
 	} {
-		all := messages(made(t, hourly("2025-10-01 00:00:00", "2026-12-01 01:00:00"), c.from, c.to, "UTC", c.by))
+		all := messages(makeReport(t, hourly("2025-10-01 00:00:00", "2026-12-01 01:00:00"), c.from, c.to, "UTC", c.by))
 		last := all[len(all)-1]
 		require.Equal(t, c.last[0], last[0], c)
 		if math.IsNaN(c.last[1]) {
@@ -68,22 +69,23 @@ func TestMonthsDifferInLength(t *testing.T) {
 	}
 }
 
-// A period that is not known from end to end is compared with the same part of the one before, or not at all, and the report says so.
-func TestPartsAreNotComparedWithAll(t *testing.T) {
+// An incomplete period is compared with the same part of the previous period or is not compared at
+// all, and the report explains which.
+func TestPartialPeriodIsNotComparedWithCompletePeriod(t *testing.T) {
 	for _, c := range []struct {
 		from, to      string
 		value, before float64
-		says          string
+		wantNote      string
 	}{
 		{"2026-11-02 00:00:00", "2026-11-16 01:00:00", 168, 168, "Previous: 2 to 8 November 2026."},
 		{"2026-11-04 06:00:00", "2026-11-16 01:00:00", 168, math.NaN(), "Earlier numbers are missing: there are no events before 4 November 2026, 06:00."},
 		{"2026-11-11 06:00:00", "2026-11-16 01:00:00", 115, math.NaN(), "Earlier numbers are missing: there are no events before 11 November 2026, 06:00."},
 		{"2026-11-02 00:00:00", "2026-11-12 12:00:00", 83, 83, "Previous: 2 November 2026, 00:00 to 5 November 2026, 11:00. Both end where the numbers do: there are no events after 12 November 2026, 11:00."},
 		{"2026-11-02 00:00:00", "2026-11-15 07:00:00", 150, 150, "Previous: 2 November 2026, 00:00 to 8 November 2026, 06:00. Both end where the numbers do: there are no events after 15 November 2026, 06:00."},
-		{"2026-11-02 00:00:00", "2026-11-15 22:00:00", 165, 168, "Previous: 2 to 8 November 2026."}, // nobody misses three hours of a week
+		{"2026-11-02 00:00:00", "2026-11-15 22:00:00", 165, 168, "Previous: 2 to 8 November 2026."}, // three missing hours in a week are within the tolerance
 	} {
-		r := made(t, hourly(c.from, c.to), "2026-11-09", "2026-11-15", "UTC")
-		require.Equal(t, c.says, r.comparisonNote())
+		r := makeReport(t, hourly(c.from, c.to), "2026-11-09", "2026-11-15", "UTC")
+		require.Equal(t, c.wantNote, r.comparisonNote())
 		row := messages(r)[0]
 		require.Equal(t, c.value, row[0], c)
 		require.Equal(t, math.IsNaN(c.before), math.IsNaN(row[1]), c)
@@ -99,26 +101,27 @@ func TestPartsAreNotComparedWithAll(t *testing.T) {
 		set.Fold(last.UnixNano(), &event.Event{Kind: event.MessageUser, Bot: "shop", Channel: "web", Chat: "c", ID: "last", Source: "/"}, nil)
 		return end, err
 	}
-	require.Equal(t, [2]float64{84, 84}, messages(made(t, half, "2026-11-09", "2026-11-15", "UTC"))[0], "the last event counts, too")
+	require.Equal(t, [2]float64{84, 84}, messages(makeReport(t, half, "2026-11-09", "2026-11-15", "UTC"))[0], "the last event counts, too")
 	once := hourly("2026-11-02 00:00:00", "2026-11-12 12:00:00")
 	once.Once = true
-	r := made(t, once, "2026-11-09", "2026-11-15", "UTC")
+	r := makeReport(t, once, "2026-11-09", "2026-11-15", "UTC")
 	require.Equal(t, "Earlier numbers are missing: there are no events after 12 November 2026, 11:00.", r.comparisonNote())
 	require.True(t, math.IsNaN(messages(r)[0][1]))
 }
 
-// Events are there since their own time, which is earlier than that of their storing where a bot sends them late.
-func TestBeginsWithEvents(t *testing.T) {
+// If a bot sends events late, the data starts at the event's own time rather than the time at which
+// it was stored.
+func TestCoverageStartsAtFirstEventTime(t *testing.T) {
 	late := &Events{Config: collectors.Defaults(), Run: func(_ context.Context, set *collectors.Set) (end time.Time, err error) {
 		stored := time.Date(2026, 11, 10, 8, 0, 0, 0, time.UTC)
 		set.Fold(stored.UnixNano(), &event.Event{Kind: event.MessageUser, Bot: "shop", Channel: "web", Chat: "c", ID: "1", Source: "/", Time: stored.Add(-20 * time.Hour).UnixNano(), HasTime: true}, nil)
 		return stored.AddDate(0, 0, 9), nil
 	}}
-	require.Equal(t, "Earlier numbers are missing: there are no events before 9 November 2026, 12:00.", made(t, late, "2026-11-09", "2026-11-15", "UTC").comparisonNote())
+	require.Equal(t, "Earlier numbers are missing: there are no events before 9 November 2026, 12:00.", makeReport(t, late, "2026-11-09", "2026-11-15", "UTC").comparisonNote())
 }
 
-// People subtract what they read.
-func TestChanges(t *testing.T) {
+// The change must match the difference between the two rounded numbers that the reader sees.
+func TestChangeIsComputedFromDisplayedValues(t *testing.T) {
 	for _, c := range []struct {
 		unit            collectors.Unit
 		value, previous float64
@@ -138,8 +141,9 @@ func TestChanges(t *testing.T) {
 	}
 }
 
-// One number alone has no chart. Bars of counts begin at 0, and shares use the height between the lowest and the highest.
-func TestCharts(t *testing.T) {
+// Bars for counts start at 0, whereas ratios are scaled between their lowest and highest values. A
+// single value has no chart.
+func TestChartsScaleByUnit(t *testing.T) {
 	day := time.Date(2026, 12, 7, 0, 0, 0, 0, time.UTC)
 	r := &Report{ChartSpans: []Span{{From: day}, {From: day.AddDate(0, 0, 1)}}}
 	heights := func(unit collectors.Unit, course ...float64) (list []float64) {
@@ -159,9 +163,8 @@ func TestCharts(t *testing.T) {
 	require.Equal(t, []bar{{Y: 7, Width: 80, Height: 14}}, r.bars(&one))
 }
 
-// Each KPI is explained where it stands, unless its name says it all.
-func TestMeanings(t *testing.T) {
-	r := made(t, simulated(6, 20, nil), "2026-03-23", "2026-03-24", "UTC", "bot")
+func TestKPIsAreDescribedUnlessSelfExplanatory(t *testing.T) {
+	r := makeReport(t, simulated(6, 20, nil), "2026-03-23", "2026-03-24", "UTC", "bot")
 	for _, m := range collectors.Catalogue() {
 		for _, k := range m.KPIs {
 			there := slices.ContainsFunc(r.Rows, func(row Row) bool {
@@ -172,8 +175,9 @@ func TestMeanings(t *testing.T) {
 	}
 }
 
-// The page on definitions has shares, scores and users by the names that reports have.
-func TestNamesOfDefinitions(t *testing.T) {
+// deploy/definitions.md must mention each ratio, score and user count under the name that reports
+// use.
+func TestDefinitionsPageUsesReportNames(t *testing.T) {
 	page, err := os.ReadFile("../../deploy/definitions.md")
 	require.NoError(t, err)
 	text := strings.ToLower(string(page))

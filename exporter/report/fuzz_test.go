@@ -17,29 +17,30 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
 )
 
-// answers stands for a server that gives the same answers whatever is asked, and for who asks.
-type answers struct{ now, course string }
+// cannedClient is a Prometheus client that returns fixed responses to instant and range queries. It
+// is also a stub QueryWriter.
+type cannedClient struct{ instant, ranged string }
 
-func (a answers) URL(path string, _ map[string]string) *url.URL { return &url.URL{Path: path} }
+func (a cannedClient) URL(path string, _ map[string]string) *url.URL { return &url.URL{Path: path} }
 
-func (a answers) Do(_ context.Context, r *http.Request) (*http.Response, []byte, error) {
-	text := a.now
+func (a cannedClient) Do(_ context.Context, r *http.Request) (*http.Response, []byte, error) {
+	text := a.instant
 	if r.URL.Path == "/api/v1/query_range" {
-		text = a.course
+		text = a.ranged
 	}
 	return &http.Response{StatusCode: http.StatusOK}, []byte(text), nil
 }
 
-func (answers) Report(collectors.KPI, time.Duration, string, ...metric.Label) (string, error) {
+func (cannedClient) Report(collectors.KPI, time.Duration, string, ...metric.Label) (string, error) {
 	return "x", nil
 }
-func (answers) Counted(time.Duration) (string, error)      { return "x", nil }
-func (answers) Replicated() (string, error)                { return "x", nil }
-func (answers) Alerts(time.Duration, bool) (string, error) { return "x", nil }
+func (cannedClient) Counted(time.Duration) (string, error)      { return "x", nil }
+func (cannedClient) Replicated() (string, error)                { return "x", nil }
+func (cannedClient) Alerts(time.Duration, bool) (string, error) { return "x", nil }
 
-var _ api.Client = answers{}
+var _ api.Client = cannedClient{}
 
-// FuzzPrometheus makes reports of any answers of a server.
+// FuzzPrometheus checks that no server response makes a report panic or hang.
 func FuzzPrometheus(f *testing.F) {
 	f.Add(`{"status":"success","data":{"resultType":"vector","result":[{"metric":{},"value":[1700000000,"1700000000"]}]}}`,
 		`{"status":"success","data":{"resultType":"matrix","result":[{"metric":{"bot":"b","channel":"web"},"values":[[1772496000,"3"],[1772582400,"NaN"]]}]}}`)
@@ -48,9 +49,9 @@ func FuzzPrometheus(f *testing.F) {
 	f.Add(`{"status":"success","data":{"resultType":"vector","result":[null]}}`, `{"status":"error","errorType":"bad_data"}`)
 	period, err := ParsePeriod("2026-03-02", "2026-03-04", time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC), time.UTC)
 	require.NoError(f, err)
-	f.Fuzz(func(t *testing.T, now, course string) {
-		defer watchdog.Watch(now, course)()
-		client := answers{now, course}
+	f.Fuzz(func(t *testing.T, instant, ranged string) {
+		defer watchdog.Watch(instant, ranged)()
+		client := cannedClient{instant, ranged}
 		r, err := Make(t.Context(), &Prometheus{API: v1.NewAPI(client), Writer: client, Merged: client}, Options{Period: period, By: []string{"day", "bot"}})
 		if err == nil {
 			require.NoError(t, r.HTML(io.Discard))
@@ -58,7 +59,8 @@ func FuzzPrometheus(f *testing.F) {
 	})
 }
 
-// FuzzPeriod cuts any period into days, weeks or months, which follow each other and fill it.
+// FuzzPeriod checks that splitting any period into days, weeks or months gives adjacent spans that
+// cover the period.
 func FuzzPeriod(f *testing.F) {
 	for _, zone := range []string{"UTC", "Europe/Rome", "Pacific/Apia", "America/Havana", "Africa/Cairo"} {
 		f.Add("2011-12", "2012-01-01T09:00:00Z", zone, uint8(0))

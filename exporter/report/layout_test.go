@@ -3,28 +3,31 @@ package report
 import (
 	"context"
 	"math"
-	"os"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
 
-// told is a source of invented numbers, by KPI and then by the values of its labels: before the period, in it, and on each of its days.
-type told map[string]map[string][]float64
+// fixedSource is a Source with fixed values, keyed by KPI name and then by label values joined with
+// "|". Each slice has one value per span: the previous period, the current period, and then each
+// day of the chart.
+type fixedSource map[string]map[string][]float64
 
-func (s told) Read(_ context.Context, q *Query) (*Result, error) {
+func (s fixedSource) Read(_ context.Context, q *Query) (*Result, error) {
 	a := &Result{Summary: &Result{}}
-	for of, a := range map[*Query]*Result{q: a, q.Summary: a.Summary} {
-		for kpi, k := range of.KPIs {
+	for query, a := range map[*Query]*Result{q: a, q.Summary: a.Summary} {
+		for kpi, k := range query.KPIs {
 			name := k.Name
-			if of == q.Summary && k.Says == "" { // see ofAssistants
+			if query == q.Summary && k.Says == "" { // a sample size KPI; see summaryKPIs
 				name = "cases of " + name
 			}
 			for labels, numbers := range s[name] {
-				for span := range min(len(numbers), len(of.Spans)) {
+				for span := range min(len(numbers), len(query.Spans)) {
 					a.put(kpi, span, strings.Split(labels, "|"), numbers[span])
 				}
 			}
@@ -33,11 +36,11 @@ func (s told) Read(_ context.Context, q *Query) (*Result, error) {
 	return a, nil
 }
 
-// TestPage has all that people read of three assistants: long lists, a number that is missing, changes that are clear and others, alerts
-// and money.
-func TestPage(t *testing.T) {
+// The data covers three bots, long lists, a missing value, significant and insignificant changes,
+// alerts and money saved.
+func TestTableAndHTMLMatchGoldenFile(t *testing.T) {
 	none := math.NaN()
-	source := told{
+	source := fixedSource{
 		"Chats":                    {"shop": {1234, 1200, 500, 300, 400}, "bank": {100, 2100, 700, none, 1400}, "<b>": {7, none}},
 		"Average length of a chat": {"shop": {95, 59.94, 60, 60, 59}, "bank": {3725, 3600}},
 		"Containment":              {"shop": {0.8, 0.6, 0.7, 0.5, 0.6}, "bank": {0.5, 0.7}, "<b>": {0.5, 0.9}},
@@ -60,29 +63,21 @@ func TestPage(t *testing.T) {
 	for len(alerts) < 9 {
 		alerts = append(alerts, Alert{"BotLLMCostHigh", "bank", 1, 60})
 	}
-	p, err := ParsePeriod("2026-12-07", "2026-12-09", time.Date(2026, 12, 16, 0, 0, 0, 0, time.UTC), in(t, "Europe/Rome"))
+	p, err := ParsePeriod("2026-12-07", "2026-12-09", time.Date(2026, 12, 16, 0, 0, 0, 0, time.UTC), loadZone(t, "Europe/Rome"))
 	require.NoError(t, err)
-	r, err := Make(t.Context(), ruled{source, alerts}, Options{Period: p, By: []string{"bot"}, ChartStep: Day, Value: ChatValue{4, "EUR"}})
+	r, err := Make(t.Context(), alertSource{source, alerts}, Options{Period: p, By: []string{"bot"}, ChartStep: Day, Value: ChatValue{4, "EUR"}})
 	require.NoError(t, err)
 	r.Rows = slices.DeleteFunc(r.Rows, func(row Row) bool { return source[strings.TrimSuffix(row.KPI, " (last 1d)")] == nil })
-	_, body, _ := strings.Cut(written(t, r.HTML), "<body>")
-	const path = "testdata/page.txt"
-	have := written(t, r.Table) + body
-	if *update {
-		require.NoError(t, os.WriteFile(path, []byte(have), 0o644))
-	}
-	want, err := os.ReadFile(path)
-	require.NoError(t, err)
-	require.Equal(t, string(want), have)
+	_, body, _ := strings.Cut(render(t, r.HTML), "<body>")
+	golden.File(t, "testdata/page.txt", render(t, r.Table)+body)
 }
 
-// Where a day before the period is not known, that day alone is not compared, and the report says so.
-func TestGapBeforeThePeriod(t *testing.T) {
+func TestGapInPreviousPeriodAffectsOnlyThatDay(t *testing.T) {
 	day := func(n int) time.Time { return time.Date(2026, 12, n, 0, 0, 0, 0, time.UTC) }
 	p, err := ParsePeriod("2026-12-07", "2026-12-09", day(16), time.UTC)
 	require.NoError(t, err)
-	source := told{"Chats": {"": {1, 2, 3, 4, 5, 6}}}
-	r, err := Make(t.Context(), knowing{source, []Span{{day(1), day(5)}, {day(6), day(16)}}}, Options{Period: p, By: []string{"day"}})
+	source := fixedSource{"Chats": {"": {1, 2, 3, 4, 5, 6}}}
+	r, err := Make(t.Context(), partialSource{source, []Span{{day(1), day(5)}, {day(6), day(16)}}}, Options{Period: p, By: []string{"day"}})
 	require.NoError(t, err)
 	i := slices.IndexFunc(r.Rows, func(row Row) bool { return row.KPI == "Chats" })
 	text := ""
@@ -94,13 +89,13 @@ func TestGapBeforeThePeriod(t *testing.T) {
 	require.Equal(t, "Some earlier numbers are missing: there are no events from 5 December 2026, 00:00 to 6 December 2026, 00:00.", r.notes()[1])
 }
 
-// knowing is a source that knows some times.
-type knowing struct {
+// partialSource wraps a Source and reports data only for the given spans.
+type partialSource struct {
 	Source
 	known []Span
 }
 
-func (s knowing) Read(ctx context.Context, q *Query) (*Result, error) {
+func (s partialSource) Read(ctx context.Context, q *Query) (*Result, error) {
 	a, err := s.Source.Read(ctx, q)
 	if err == nil {
 		a.Coverage = s.known
@@ -108,8 +103,8 @@ func (s knowing) Read(ctx context.Context, q *Query) (*Result, error) {
 	return a, err
 }
 
-// People read periods in as few words as say them, and charts with a few dozen bars at most.
-func TestPeriodsForPeople(t *testing.T) {
+// Period names omit repeated months and years, and charts have at most a few dozen bars.
+func TestPeriodNamesAndChartSteps(t *testing.T) {
 	for _, c := range []struct {
 		from, to, words string
 		course          Step
@@ -128,17 +123,16 @@ func TestPeriodsForPeople(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, c.words, p.displayName())
 		require.Equal(t, c.course, Options{Period: p, By: []string{"bot"}}.Charted().ChartStep, c.words)
-		r, err := Make(t.Context(), told{}, Options{Period: p}.Charted())
+		r, err := Make(t.Context(), fixedSource{}, Options{Period: p}.Charted())
 		require.NoError(t, err)
-		require.Equal(t, c.from != c.to, strings.Contains(written(t, r.HTML), "Charts are by "+string(c.course)), "one day has no chart")
+		require.Equal(t, c.from != c.to, strings.Contains(render(t, r.HTML), "Charts are by "+string(c.course)), "one day has no chart")
 		wished := Options{Period: p, By: []string{"bot", "month", "channel"}}.Charted()
 		require.Equal(t, Month, wished.ChartStep)
 		require.Equal(t, []string{"bot", "channel"}, wished.By)
 	}
 }
 
-// Users are those of the rolling window that is most like the longest part of a period.
-func TestWindowOfUsers(t *testing.T) {
+func TestUserWindowIsClosestToLongestSpan(t *testing.T) {
 	for _, c := range []struct{ from, by, want string }{
 		{"2026-12-02", "", "Unique users (last 14d)"}, {"2026-12-02", "week", "Unique users (last 7d)"}, {"2026-12-02", "day", "Unique users (last 1d)"},
 		{"2026-12-14", "", "Unique users (last 1d)"},
@@ -149,7 +143,7 @@ func TestWindowOfUsers(t *testing.T) {
 		if c.by != "" {
 			o.By = []string{c.by}
 		}
-		r, err := Make(t.Context(), told{}, o)
+		r, err := Make(t.Context(), fixedSource{}, o)
 		require.NoError(t, err)
 		require.Equal(t, c.want, r.Rows[0].KPI)
 	}

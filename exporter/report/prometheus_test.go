@@ -17,23 +17,24 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// server is a Prometheus that has the numbers of another source, and of nothing that this was not asked.
-type server struct {
+// fakePrometheus replays the values that were recorded from another Source. Any other query has an
+// empty result.
+type fakePrometheus struct {
 	v1.API
-	numbers  map[string]model.Vector // by query and time of evaluation
-	scraped  []Span                  // when the exporter was
-	twice    bool                    // by two replicas, whose numbers only the writer for them merges
-	moves    bool                    // ranges, to multiples of the step
-	alerts   map[string]model.Vector
-	warnings v1.Warnings
-	err      error
-	jobs     model.LabelValues
+	numbers      map[string]model.Vector // keyed by query and evaluation time
+	scraped      []Span                  // times during which the exporter was scraped
+	replicated   bool                    // two replicas exist, so only merged queries have results
+	alignsRanges bool                    // range queries are aligned to multiples of the step
+	alerts       map[string]model.Vector
+	warnings     v1.Warnings
+	err          error
+	jobs         model.LabelValues
 }
 
-// writer writes queries for a server.
-type writer string
+// fakeWriter builds the queries that fakePrometheus understands.
+type fakeWriter string
 
-func (w writer) Report(k collectors.KPI, length time.Duration, users string, by ...metric.Label) (string, error) {
+func (w fakeWriter) Report(k collectors.KPI, length time.Duration, users string, by ...metric.Label) (string, error) {
 	if !k.Windowed() {
 		users = ""
 	}
@@ -46,15 +47,15 @@ func (w writer) Report(k collectors.KPI, length time.Duration, users string, by 
 	}
 	return text, nil
 }
-func (w writer) Counted(before time.Duration) (string, error) {
+func (w fakeWriter) Counted(before time.Duration) (string, error) {
 	return "counted " + before.String(), nil
 }
-func (w writer) Replicated() (string, error) { return "replicated", nil }
-func (w writer) Alerts(length time.Duration, began bool) (string, error) {
+func (w fakeWriter) Replicated() (string, error) { return "replicated", nil }
+func (w fakeWriter) Alerts(length time.Duration, began bool) (string, error) {
 	return fmt.Sprint("alerts ", length, began), nil
 }
 
-func at(query string, t time.Time) string { return fmt.Sprint(query, " at ", t.UnixMilli()) }
+func sampleKey(query string, t time.Time) string { return fmt.Sprint(query, " at ", t.UnixMilli()) }
 
 func sample(value float64, labels ...string) *model.Sample {
 	s := &model.Sample{Metric: model.Metric{}, Value: model.SampleValue(value)}
@@ -64,30 +65,30 @@ func sample(value float64, labels ...string) *model.Sample {
 	return s
 }
 
-// learn takes in the answers to a question.
-func (s *server) learn(q *Query, a *Result) {
+// record stores a result so that the fake can replay it.
+func (s *fakePrometheus) record(q *Query, a *Result) {
 	for c, v := range a.values {
 		k, span := q.KPIs[c.kpi], q.Spans[c.span]
-		query, _ := writer("").Report(k, span.Length(), q.UserWindow, q.labels(&k)...)
+		query, _ := fakeWriter("").Report(k, span.Length(), q.UserWindow, q.labels(&k)...)
 		end := span.To
 		if k.AtEnd() {
-			end = end.Add(-time.Millisecond) // what there is at midnight belongs to the next day
+			end = end.Add(-time.Millisecond) // midnight belongs to the next day
 		}
 		if k.Unit == collectors.UnitCount {
-			v += 0.3 // as estimates are
+			v += 0.3 // simulate the imprecision of Prometheus's estimates
 		}
 		one := sample(v)
 		for i, value := range splitLabels(c.group, len(q.labels(&k))) {
 			one.Metric[model.LabelName(q.labels(&k)[i].Name)] = model.LabelValue(value)
 		}
-		id := at(query, end)
+		id := sampleKey(query, end)
 		if !slices.ContainsFunc(s.numbers[id], func(other *model.Sample) bool { return other.Metric.Equal(one.Metric) }) {
 			s.numbers[id] = append(s.numbers[id], one)
 		}
 	}
 }
 
-func (s *server) now(query string, t time.Time) model.Vector {
+func (s *fakePrometheus) evaluate(query string, t time.Time) model.Vector {
 	if text, ok := strings.CutPrefix(query, "counted "); ok {
 		before, _ := time.ParseDuration(text)
 		for _, known := range s.scraped {
@@ -98,33 +99,33 @@ func (s *server) now(query string, t time.Time) model.Vector {
 		return nil
 	}
 	switch {
-	case query == "vector(0)", query == "replicated" && s.twice:
+	case query == "vector(0)", query == "replicated" && s.replicated:
 		return model.Vector{sample(0)}
 	case s.alerts[query] != nil:
 		return s.alerts[query]
 	}
 	by, query, _ := strings.Cut(query, " ")
-	if s.twice != (by == "merged") {
+	if s.replicated != (by == "merged") {
 		return nil
 	}
-	return s.numbers[at(" "+query, t)]
+	return s.numbers[sampleKey(" "+query, t)]
 }
 
-func (s *server) Query(_ context.Context, query string, t time.Time, _ ...v1.Option) (model.Value, v1.Warnings, v1.Infos, error) {
+func (s *fakePrometheus) Query(_ context.Context, query string, t time.Time, _ ...v1.Option) (model.Value, v1.Warnings, v1.Infos, error) {
 	var list model.Vector
-	for _, v := range s.now(query, t) {
+	for _, v := range s.evaluate(query, t) {
 		list = append(list, &model.Sample{Metric: v.Metric, Value: v.Value, Timestamp: model.TimeFromUnixNano(t.UnixNano())})
 	}
 	return list, s.warnings, nil, s.err
 }
 
-func (s *server) QueryRange(_ context.Context, query string, r v1.Range, _ ...v1.Option) (model.Value, v1.Warnings, v1.Infos, error) {
+func (s *fakePrometheus) QueryRange(_ context.Context, query string, r v1.Range, _ ...v1.Option) (model.Value, v1.Warnings, v1.Infos, error) {
 	matrix := model.Matrix{}
-	if s.moves {
+	if s.alignsRanges {
 		r.Start, r.End = r.Start.Truncate(r.Step), r.End.Truncate(r.Step)
 	}
 	for t := r.Start; !t.After(r.End); t = t.Add(r.Step) {
-		for _, v := range s.now(query, t) {
+		for _, v := range s.evaluate(query, t) {
 			i := slices.IndexFunc(matrix, func(of *model.SampleStream) bool { return of.Metric.Equal(v.Metric) })
 			if i < 0 {
 				i, matrix = len(matrix), append(matrix, &model.SampleStream{Metric: v.Metric})
@@ -135,41 +136,41 @@ func (s *server) QueryRange(_ context.Context, query string, r v1.Range, _ ...v1
 	return matrix, s.warnings, nil, s.err
 }
 
-func (s *server) LabelValues(context.Context, string, []string, time.Time, time.Time, ...v1.Option) (model.LabelValues, v1.Warnings, v1.Infos, error) {
+func (s *fakePrometheus) LabelValues(context.Context, string, []string, time.Time, time.Time, ...v1.Option) (model.LabelValues, v1.Warnings, v1.Infos, error) {
 	return s.jobs, nil, nil, nil
 }
 
-// teaching is a source whose answers a server learns.
-type teaching struct {
+// recordingSource records the results of a Source in a fakePrometheus.
+type recordingSource struct {
 	Source
-	server *server
+	server *fakePrometheus
 }
 
-func (s teaching) Read(ctx context.Context, q *Query) (*Result, error) {
+func (s recordingSource) Read(ctx context.Context, q *Query) (*Result, error) {
 	a, err := s.Source.Read(ctx, q)
 	if err == nil {
-		s.server.learn(q, a)
-		s.server.learn(q.Summary, a.Summary)
+		s.server.record(q, a)
+		s.server.record(q.Summary, a.Summary)
 		a.Estimated = true
 	}
 	return a, err
 }
 
-// all is everything that a report says.
-func all(r *Report) string {
+// dumpReport returns the entire content of a report as text.
+func dumpReport(r *Report) string {
 	return strings.ReplaceAll(fmt.Sprintf("%s\n%v\n%+v\n%+v", r.comparisonNote(), r.notes(), r.summary(), r.Rows), "} {", "}\n{")
 }
 
-// A report from Prometheus is the one from the events themselves, whatever is in its place: replicas, or a server that moves the times
-// it is asked about.
-func TestSameFromPrometheus(t *testing.T) {
+// The reports must also match if there are replicas and the server aligns the times of range
+// queries.
+func TestPrometheusAndEventsGiveSameReport(t *testing.T) {
 	events := simulated(14, 2, nil)
-	p, err := ParsePeriod("2026-03-27", "2026-04-01", time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC), in(t, "Europe/Rome")) // the 29th has 23 hours
+	p, err := ParsePeriod("2026-03-27", "2026-04-01", time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC), loadZone(t, "Europe/Rome")) // the 29th has 23 hours
 	require.NoError(t, err)
 	o := Options{Period: p, By: []string{"channel", "day"}, ChartStep: Day, Value: ChatValue{4, "EUR"}}
 	alerts := []Alert{{"BotSilent", "", 2, 900}, {"BotCSATLow", "shop", 1, 300}, {"BotModelErrorsHigh", "bank", 0, 300}, {"BotModelErrorsHigh", "shop", 3, 300}}
-	known := &server{numbers: map[string]model.Vector{}}
-	want, err := Make(t.Context(), teaching{ruled{events, []Alert{alerts[0], alerts[2], alerts[1], alerts[3]}}, known}, o)
+	known := &fakePrometheus{numbers: map[string]model.Vector{}}
+	want, err := Make(t.Context(), recordingSource{alertSource{events, []Alert{alerts[0], alerts[2], alerts[1], alerts[3]}}, known}, o)
 	require.NoError(t, err)
 
 	known.scraped = []Span{{time.Date(2026, 3, 20, 0, 0, 0, 0, time.UTC), time.Date(2026, 4, 3, 0, 0, 0, 0, time.UTC)}}
@@ -186,31 +187,32 @@ func TestSameFromPrometheus(t *testing.T) {
 			}
 			list = append(list, one)
 		}
-		query, _ := writer("").Alerts(p.Length(), began)
+		query, _ := fakeWriter("").Alerts(p.Length(), began)
 		known.alerts[query] = list
 	}
 	for _, is := range []bool{false, true} {
-		known.twice, known.moves = is, is
-		have, err := Make(t.Context(), &Prometheus{known, writer("single"), writer("merged")}, o)
+		known.replicated, known.alignsRanges = is, is
+		have, err := Make(t.Context(), &Prometheus{known, fakeWriter("single"), fakeWriter("merged")}, o)
 		require.NoError(t, err)
-		require.Equal(t, all(want), all(have))
+		require.Equal(t, dumpReport(want), dumpReport(have))
 	}
 }
 
-// A report says from when to when there are numbers: to the second where they begin, also of long periods, which are looked at in parts.
-func TestKnownToPrometheus(t *testing.T) {
+// The start of the data must be accurate to the second, even for long periods that need several
+// queries.
+func TestPrometheusCoverageFindsGaps(t *testing.T) {
 	day := func(n int) time.Time { return time.Date(2026, 1, n, 0, 0, 0, 0, time.UTC) }
 	begins := day(2).Add(6*time.Hour + 30*time.Minute + 20*time.Second)
 	for _, c := range []struct {
 		asked         Span
 		scraped, want []Span
-		step          time.Duration // to which the other ends are known
+		step          time.Duration // tolerance for the other boundaries
 	}{
 		{Span{day(1), day(8)}, []Span{{day(-9), day(20)}}, []Span{{day(1), day(8)}}, 0},
 		{Span{day(1), day(8)}, []Span{{begins, day(4)}, {day(5), day(6)}}, []Span{{begins, day(4)}, {day(5), day(6)}}, 5 * time.Minute},
 		{Span{day(1), day(100)}, []Span{{begins, day(60)}, {day(61), day(200)}}, []Span{{begins, day(60)}, {day(61), day(100)}}, 30 * time.Minute},
 	} {
-		have, err := (&Prometheus{API: &server{scraped: c.scraped}, Writer: writer("")}).coverage(t.Context(), c.asked)
+		have, err := (&Prometheus{API: &fakePrometheus{scraped: c.scraped}, Writer: fakeWriter("")}).coverage(t.Context(), c.asked)
 		require.NoError(t, err)
 		require.Len(t, have, len(c.want))
 		require.Equal(t, c.want[0].From, have[0].From)
@@ -221,12 +223,12 @@ func TestKnownToPrometheus(t *testing.T) {
 	}
 }
 
-// One query gives the numbers of many days of equal length, but of no more than a month.
-func TestRunsOfSpans(t *testing.T) {
-	p, err := ParsePeriod("2026-01-01", "2026-04-10", time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC), in(t, "Europe/Rome"))
+// One query covers consecutive days of equal length, up to 30 days.
+func TestAdjacentSpansShareRangeQueries(t *testing.T) {
+	p, err := ParsePeriod("2026-01-01", "2026-04-10", time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC), loadZone(t, "Europe/Rome"))
 	require.NoError(t, err)
-	spans := append(p.Split(Day), Span{p.From, p.From}) // the last has nothing to be compared with
-	runs, err := (&Prometheus{API: &server{}}).runs(t.Context(), spans)
+	spans := append(p.Split(Day), Span{p.From, p.From}) // the empty span stands for a day that has no counterpart
+	runs, err := (&Prometheus{API: &fakePrometheus{}}).runs(t.Context(), spans)
 	require.NoError(t, err)
 	var lengths []int
 	next := 0
@@ -242,26 +244,27 @@ func TestRunsOfSpans(t *testing.T) {
 	require.Equal(t, []int{30, 30, 27, 1, 12}, lengths, "29 March has 23 hours")
 }
 
-// Who gets no numbers from Prometheus learns why, and what to do.
-func TestNothingFromPrometheus(t *testing.T) {
+func TestPrometheusErrorsSuggestRemedy(t *testing.T) {
 	p, err := ParsePeriod("2026-03-02", "2026-03-04", time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC), time.UTC)
 	require.NoError(t, err)
 	scraped := []Span{p.Span}
-	refused := func(kind v1.ErrorType) *server { return &server{err: &v1.Error{Type: kind, Msg: "no"}} }
-	for says, s := range map[string]*server{
+	failing := func(kind v1.ErrorType) *fakePrometheus { return &fakePrometheus{err: &v1.Error{Type: kind, Msg: "no"}} }
+	for wantErr, s := range map[string]*fakePrometheus{
 		"has not two samples of the period. Choose a longer one":                                           {scraped: scraped},
 		"has no KPIs as of 2026-03-05 00:00:00, the end of the period, but it has them now. Try --from=20": {scraped: []Span{{time.Now().Add(-time.Hour), time.Now()}}},
 		"has no data as of 2026-03-05 00:00:00: it keeps less, or began later":                             {},
 		"has no KPIs as of 2026-03-05 00:00:00. It has data of the jobs node, nats: is the exporter":       {jobs: model.LabelValues{"node", "nats"}},
 		"the answer of Prometheus may lack numbers: a; b":                                                  {warnings: v1.Warnings{"a", "b"}},
 		"ask Prometheus: gone; --prometheus.url must be its address":                                       {err: errors.New("gone")},
-		"ask Prometheus: server_error: no; --prometheus.url must be its address":                           refused(v1.ErrServer),
-		"ask Prometheus: client_error: no; --prometheus.url must be its address":                           refused(v1.ErrClient),
-		"ask Prometheus: bad_response: no; --prometheus.url must be its address":                           refused(v1.ErrBadResponse),
-		"refuses the query: bad_data: no; --prometheus.selector must be empty or hold matchers":            refused(v1.ErrBadData),
-		"refuses the query: timeout: no; a shorter period needs less":                                      refused(v1.ErrTimeout),
+		"ask Prometheus: server_error: no; --prometheus.url must be its address":                           failing(v1.ErrServer),
+		"ask Prometheus: client_error: no; --prometheus.url must be its address":                           failing(v1.ErrClient),
+		"ask Prometheus: bad_response: no; --prometheus.url must be its address":                           failing(v1.ErrBadResponse),
+		"refuses the query: bad_data: no; --prometheus.selector must be empty or hold matchers":            failing(v1.ErrBadData),
+		"refuses the query: timeout: no; a shorter period needs less":                                      failing(v1.ErrTimeout),
 	} {
-		_, err := Make(t.Context(), &Prometheus{s, writer(""), writer("")}, Options{Period: p})
-		require.ErrorContains(t, err, says)
+		t.Run(wantErr, func(t *testing.T) {
+			_, err := Make(t.Context(), &Prometheus{s, fakeWriter(""), fakeWriter("")}, Options{Period: p})
+			require.ErrorContains(t, err, wantErr)
+		})
 	}
 }

@@ -5,10 +5,8 @@ import (
 	"context"
 	"encoding/csv"
 	"encoding/json"
-	"flag"
 	"io"
 	"math"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -22,13 +20,11 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
 
-//go:generate go test -count=1 -run ^Test(Formats|Page)$ -update .
-
-var update = flag.Bool("update", false, "write the golden files")
-
-// simulated folds the traffic of some days.
+// simulated returns a source with several days of simulated traffic. If change is not nil, it can
+// modify each event.
 func simulated(days int, perHour float64, change func(*event.Event)) *Events {
 	start := time.Date(2026, 3, 20, 0, 0, 0, 0, time.UTC)
 	sim := simulate.New(simulate.Config{Seed: 3, Start: start, ChatsPerHour: perHour, Bots: []simulate.Bot{{Name: "shop"}, {Name: "bank", Role: simulate.Bank}}})
@@ -43,55 +39,50 @@ func simulated(days int, perHour float64, change func(*event.Event)) *Events {
 	}}
 }
 
-func made(t *testing.T, from Source, first, last, zone string, by ...string) *Report {
+func makeReport(t *testing.T, from Source, first, last, zone string, by ...string) *Report {
 	t.Helper()
-	p, err := ParsePeriod(first, last, time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC), in(t, zone))
+	p, err := ParsePeriod(first, last, time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC), loadZone(t, zone))
 	require.NoError(t, err)
 	r, err := Make(t.Context(), from, Options{Period: p, By: by})
 	require.NoError(t, err)
 	return r
 }
 
-func written(t *testing.T, write func(io.Writer) error) string {
+func render(t *testing.T, write func(io.Writer) error) string {
 	t.Helper()
 	var b bytes.Buffer
 	require.NoError(t, write(&b))
 	return b.String()
 }
 
-func TestFormats(t *testing.T) {
-	grouped := made(t, simulated(6, 20, nil), "2026-03-23", "2026-03-24", "Europe/Rome", "day")
+func TestFormatsMatchGoldenFiles(t *testing.T) {
+	grouped := makeReport(t, simulated(6, 20, nil), "2026-03-23", "2026-03-24", "Europe/Rome", "day")
 	p := grouped.Period
 	charted, err := Make(t.Context(), simulated(6, 20, nil), Options{Period: p}.Charted())
 	require.NoError(t, err)
-	plain := made(t, simulated(6, 20, nil), "2026-03-23", "2026-03-24", "Europe/Rome")
+	plain := makeReport(t, simulated(6, 20, nil), "2026-03-23", "2026-03-24", "Europe/Rome")
 	for name, write := range map[string]func(io.Writer) error{
 		"days.csv": grouped.CSV, "report.json": plain.JSON, "report.txt": plain.Table, "report.html": charted.HTML,
 	} {
-		path, have := filepath.Join("testdata", name), written(t, write)
-		if *update {
-			require.NoError(t, os.WriteFile(path, []byte(have), 0o644))
-		}
-		want, err := os.ReadFile(path)
-		require.NoError(t, err)
-		require.Equal(t, string(want), have, name)
+		t.Run(name, func(t *testing.T) { golden.File(t, filepath.Join("testdata", name), render(t, write)) })
 	}
 }
 
-// People read the page on a phone, from a mail. Whatever it is grouped by, a line is a name and three numbers, which leave room for the
-// longest word of a name; and it begins with how things go.
+// The page is often read on a phone. Regardless of grouping, each line must have only a name and
+// three numbers, and no word in a name may be too long to fit next to them. The key KPIs must come
+// first.
 func TestHTMLFitsPhones(t *testing.T) {
-	p := made(t, simulated(6, 20, nil), "2026-03-23", "2026-03-24", "Europe/Rome").Period
+	p := makeReport(t, simulated(6, 20, nil), "2026-03-23", "2026-03-24", "Europe/Rome").Period
 	r, err := Make(t.Context(), simulated(6, 20, nil), Options{Period: p, By: []string{"bot", "channel", "day"}}.Charted())
 	require.NoError(t, err)
-	text := written(t, r.HTML)
+	text := render(t, r.HTML)
 	lines := regexp.MustCompile(`(?s)<tr.*?</tr>`).FindAllString(text, -1)
 	require.Less(t, len(lines), len(r.Rows)*3/2)
 	_, wide, _ := strings.Cut(text, `<table class="wide">`)
 	wide, _, _ = strings.Cut(wide, "</table>")
 	for _, line := range lines {
 		if cells := strings.Count(line, "<td") + strings.Count(line, "<th"); cells > 4 {
-			require.Contains(t, wide, line, "phones show its cells below each other")
+			require.Contains(t, wide, line, "only the wide table, whose cells are stacked on phones, may have more columns")
 		}
 	}
 	for _, m := range collectors.Catalogue() {
@@ -108,22 +99,21 @@ func TestHTMLFitsPhones(t *testing.T) {
 	require.NotContains(t, text, "--prometheus")
 }
 
-func TestPlainNumbers(t *testing.T) {
+func TestFormatPlainRoundsAndOmitsMissingValues(t *testing.T) {
 	for v, want := range map[float64]string{
 		1200: "1200", 0.1234567: "0.123457", -1e-9: "0", -2.50: "-2.5", 1e21: "1000000000000000000000", math.Inf(1): "", math.NaN(): "",
 	} {
-		require.Equal(t, want, formatPlain(v))
+		t.Run(want, func(t *testing.T) { require.Equal(t, want, formatPlain(v), "%v", v) })
 	}
 }
 
-// CSV and JSON have the same rows.
-func TestSameRows(t *testing.T) {
-	r := made(t, simulated(3, 20, nil), "2026-03-21", "2026-03-22", "UTC", "bot", "day")
-	lines, err := csv.NewReader(strings.NewReader(written(t, r.CSV))).ReadAll()
+func TestCSVAndJSONHaveSameRows(t *testing.T) {
+	r := makeReport(t, simulated(3, 20, nil), "2026-03-21", "2026-03-22", "UTC", "bot", "day")
+	lines, err := csv.NewReader(strings.NewReader(render(t, r.CSV))).ReadAll()
 	require.NoError(t, err)
 	require.Equal(t, []string{"module", "kpi", "unit", "bot", "day", "value", "previous"}, lines[0])
 	var rows []map[string]any
-	require.NoError(t, json.Unmarshal([]byte(written(t, r.JSON)), &rows))
+	require.NoError(t, json.Unmarshal([]byte(render(t, r.JSON)), &rows))
 	require.Len(t, rows, len(lines)-1)
 	for i, row := range rows {
 		for k, name := range lines[0] {
@@ -139,12 +129,16 @@ func TestSameRows(t *testing.T) {
 	}
 }
 
-// What is counted in the days, and for assistants and channels, adds up to what is counted in the period.
-func TestDaysAddUp(t *testing.T) {
-	for _, zone := range []string{"UTC", "Europe/Rome", "America/Sao_Paulo", "Australia/Lord_Howe"} {
-		for _, by := range [][]string{{"day"}, {"day", "bot", "channel"}, {"channel", "week"}, {"month", "bot"}} {
-			whole := made(t, simulated(15, 10, nil), "2026-03-22", "2026-04-02", zone)
-			parts := made(t, simulated(15, 10, nil), "2026-03-22", "2026-04-02", zone, by...)
+func TestGroupedCountsAddUpToPeriodTotal(t *testing.T) {
+	zones := []string{"Europe/Rome", "UTC", "America/Sao_Paulo", "Australia/Lord_Howe"}
+	groupings := [][]string{{"day", "bot", "channel"}, {"day"}, {"channel", "week"}, {"month", "bot"}}
+	if testing.Short() {
+		zones, groupings = zones[:1], groupings[:1]
+	}
+	for _, zone := range zones {
+		whole := makeReport(t, simulated(15, 10, nil), "2026-03-22", "2026-04-02", zone)
+		for _, by := range groupings {
+			parts := makeReport(t, simulated(15, 10, nil), "2026-03-22", "2026-04-02", zone, by...)
 			sums := map[string]float64{}
 			for _, r := range parts.Rows {
 				if !math.IsNaN(r.Value) {
@@ -154,8 +148,8 @@ func TestDaysAddUp(t *testing.T) {
 			counts := 0
 			for _, r := range whole.Rows {
 				k := kpiOf(t, r)
-				taken := func(s collectors.Series) bool { return s.Minus || s.Read == collectors.ReadChange }
-				if len(k.Whole.Series) > 0 || k.AtEnd() || slices.ContainsFunc(k.Part.Series, taken) || math.IsNaN(r.Value) {
+				canDecrease := func(s collectors.Series) bool { return s.Minus || s.Read == collectors.ReadChange }
+				if len(k.Whole.Series) > 0 || k.AtEnd() || slices.ContainsFunc(k.Part.Series, canDecrease) || math.IsNaN(r.Value) {
 					continue
 				}
 				counts++
@@ -179,12 +173,13 @@ func kpiOf(t *testing.T, r Row) collectors.KPI {
 	return collectors.KPI{}
 }
 
-// Names come from whoever publishes events: neither a spreadsheet nor a browser may run them.
-func TestNamesAreHarmless(t *testing.T) {
+// Anyone who publishes events controls the names in a report, so spreadsheets, browsers and
+// terminals must not interpret them.
+func TestUntrustedNamesAreEscaped(t *testing.T) {
 	names := []string{`=HYPERLINK("http://evil","x")`, "+1+cmd|' /C calc'!A0", "-2+3", "@SUM(1)", "＝1", `a"b,c`, "<script>alert(1)</script>", "gnp.\u202eexe"}
 	i := 0
-	r := made(t, simulated(2, 20, func(e *event.Event) { e.Bot = names[i%len(names)]; i++ }), "2026-03-21", "2026-03-21", "UTC", "bot")
-	text := written(t, r.CSV)
+	r := makeReport(t, simulated(2, 20, func(e *event.Event) { e.Bot = names[i%len(names)]; i++ }), "2026-03-21", "2026-03-21", "UTC", "bot")
+	text := render(t, r.CSV)
 	lines, err := csv.NewReader(strings.NewReader(text)).ReadAll()
 	require.NoError(t, err)
 	seen := map[string]bool{}
@@ -198,13 +193,12 @@ func TestNamesAreHarmless(t *testing.T) {
 		require.True(t, seen["'"+name], name)
 	}
 	require.True(t, seen[names[5]])
-	require.NotContains(t, written(t, r.HTML), "<script")
-	require.NotContains(t, written(t, r.Table), "\u202e")
+	require.NotContains(t, render(t, r.HTML), "<script")
+	require.NotContains(t, render(t, r.Table), "\u202e")
 }
 
-// Without anything to count, or to divide by, a number is missing and not 0.
-func TestMissingNumbers(t *testing.T) {
-	r := made(t, simulated(4, 2, func(e *event.Event) {
+func TestUndefinedValuesAreMissingNotZero(t *testing.T) {
+	r := makeReport(t, simulated(4, 2, func(e *event.Event) {
 		if e.Kind == event.CSATSubmitted {
 			e.Kind = event.CSATOffered
 		}
@@ -217,46 +211,48 @@ func TestMissingNumbers(t *testing.T) {
 	require.Zero(t, value("Total number of votes").Value)
 	require.True(t, math.IsNaN(value("CSAT score").Value))
 	require.Positive(t, value("Chats").Value)
-	require.True(t, math.IsNaN(value("Chats").Previous), "events began within the period before")
-	text := written(t, r.CSV)
+	require.True(t, math.IsNaN(value("Chats").Previous), "the events start during the previous period")
+	text := render(t, r.CSV)
 	require.Contains(t, text, "User satisfaction,CSAT score,score,,\r\n")
-	require.NotContains(t, text+written(t, r.JSON)+written(t, r.Table), "NaN")
+	require.NotContains(t, text+render(t, r.JSON)+render(t, r.Table), "NaN")
 }
 
-func TestPeriodWithoutEvents(t *testing.T) {
-	for month, says := range map[string]string{
+func TestPeriodWithoutEventsSuggestsValidRange(t *testing.T) {
+	for month, wantErr := range map[string]string{
 		"2026-01": "there are no events from 2026-01-01 00:00 to 2026-02-01 00:00: they are from 2026-03-20 ",
 		"2026-05": "there are no events from 2026-05-01 00:00 to 2026-06-01 00:00: they are from 2026-03-20 ",
 	} {
-		p, err := ParsePeriod(month, month, time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC), time.UTC)
-		require.NoError(t, err)
-		_, err = Make(t.Context(), simulated(1, 20, nil), Options{Period: p})
-		require.ErrorContains(t, err, says)
-		try := regexp.MustCompile(`Try --from=(\S+) --to=(\S+)$`).FindStringSubmatch(err.Error())
-		require.NotNil(t, try, err)
-		require.NotEmpty(t, made(t, simulated(1, 20, nil), try[1], try[2], "UTC").Rows)
+		t.Run(month, func(t *testing.T) {
+			p, err := ParsePeriod(month, month, time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC), time.UTC)
+			require.NoError(t, err)
+			_, err = Make(t.Context(), simulated(1, 20, nil), Options{Period: p})
+			require.ErrorContains(t, err, wantErr)
+			try := regexp.MustCompile(`Try --from=(\S+) --to=(\S+)$`).FindStringSubmatch(err.Error())
+			require.NotNil(t, try, err)
+			require.NotEmpty(t, makeReport(t, simulated(1, 20, nil), try[1], try[2], "UTC").Rows)
+		})
 	}
 }
 
-// Whoever publishes events names bots and channels: no cell may begin with a formula, also where a semicolon ends a cell.
-func TestHarmless(t *testing.T) {
+// No cell may start with a formula, even in a spreadsheet that splits cells at semicolons.
+func TestEscapeFormulaPreventsCSVInjection(t *testing.T) {
 	for name, want := range map[string]string{
 		"shop": "shop", "a-b; c": "a-b; c", "=1+1": "'=1+1", "-2": "'-2", "a;=1+1": "a;'=1+1", "a; \t@x;＝1": "a; \t'@x;'＝1", `\x`: `\x`,
 		"+41791234567": "+41791234567", "+41;=1": "'+41;'=1", "+1+1": "'+1+1",
 	} {
-		require.Equal(t, want, Harmless(name))
+		t.Run(name, func(t *testing.T) { require.Equal(t, want, Harmless(name)) })
 	}
 }
 
-func in(t *testing.T, zone string) *time.Location {
+func loadZone(t *testing.T, zone string) *time.Location {
 	t.Helper()
 	l, err := time.LoadLocation(zone)
 	require.NoError(t, err)
 	return l
 }
 
-func TestPeriods(t *testing.T) {
-	rome := in(t, "Europe/Rome")
+func TestParsePeriodAndPreviousPeriod(t *testing.T) {
+	rome := loadZone(t, "Europe/Rome")
 	now := time.Date(2026, 12, 16, 15, 4, 5, 6, rome) // a Wednesday
 	const hours = "2006-01-02 15:04"
 	for _, c := range []struct{ from, to, period, before string }{
@@ -275,7 +271,7 @@ func TestPeriods(t *testing.T) {
 		b := p.Previous(p.Span)
 		require.Equal(t, c.before, b.From.Format(hours)+" to "+b.To.Format(hours))
 	}
-	for text, says := range map[[2]string]string{
+	for text, wantErr := range map[[2]string]string{
 		{"yesterday", ""}:            `--from: "yesterday" must be a day such as 2026-12-01, a month such as 2026-12`,
 		{"2026-12-01", "2026-13"}:    `--to: "2026-13" must be`,
 		{"", "2026-12-01"}:           "--to needs --from",
@@ -283,16 +279,19 @@ func TestPeriods(t *testing.T) {
 		{"2027-01-01", "2027-01-02"}: "--from=2027-01-01 is in the future",
 		{"2026-12-17T00:00:00Z", ""}: "is in the future",
 	} {
-		_, err := ParsePeriod(text[0], text[1], now, rome)
-		require.ErrorContains(t, err, says)
+		t.Run(text[0]+" to "+text[1], func(t *testing.T) {
+			_, err := ParsePeriod(text[0], text[1], now, rome)
+			require.ErrorContains(t, err, wantErr)
+		})
 	}
 }
 
-// The spans of a period follow each other without a gap, and so do those they are compared with.
-func TestCut(t *testing.T) {
+// The spans of a period must be adjacent, and so must the previous spans that they are compared
+// with.
+func TestSplitLeavesNoGaps(t *testing.T) {
 	zones := []string{"UTC", "Europe/Rome", "America/Sao_Paulo", "Asia/Beirut", "Australia/Lord_Howe", "Pacific/Apia", "America/Havana", "Asia/Kathmandu"}
 	rapid.Check(t, func(r *rapid.T) {
-		zone := in(t, rapid.SampledFrom(zones).Draw(r, "zone"))
+		zone := loadZone(t, rapid.SampledFrom(zones).Draw(r, "zone"))
 		first := time.Date(2011, 1, rapid.IntRange(1, 6000).Draw(r, "first"), 12, 0, 0, 0, zone)
 		last := first.AddDate(0, 0, rapid.IntRange(0, 100).Draw(r, "days"))
 		p, err := ParsePeriod(first.Format(time.DateOnly), last.Format(time.DateOnly), last.AddDate(1, 0, 0), zone)
@@ -320,17 +319,16 @@ func TestCut(t *testing.T) {
 	})
 }
 
-// Days have as many hours as on the clock on the wall.
-func TestDaysOfClockChanges(t *testing.T) {
+func TestDayLengthFollowsDaylightSavingTime(t *testing.T) {
 	for _, c := range []struct {
 		zone, day string
 		hours     float64
 	}{
 		{"Europe/Rome", "2026-03-29", 23}, {"Europe/Rome", "2026-10-25", 25}, {"Europe/Rome", "2026-10-26", 24},
-		{"America/Sao_Paulo", "2018-11-04", 23}, // has no midnight
+		{"America/Sao_Paulo", "2018-11-04", 23}, // the clock change skips midnight
 		{"Australia/Lord_Howe", "2026-04-05", 24.5},
 	} {
-		p, err := ParsePeriod(c.day, c.day, time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC), in(t, c.zone))
+		p, err := ParsePeriod(c.day, c.day, time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC), loadZone(t, c.zone))
 		require.NoError(t, err)
 		require.Equal(t, c.hours, p.Length().Hours(), c)
 		require.Equal(t, c.day, p.From.Format(time.DateOnly))

@@ -11,15 +11,16 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
-// ruled is a source that knows alerts.
-type ruled struct {
+// alertSource adds fired alerts to the results of another Source.
+type alertSource struct {
 	Source
 	alerts []Alert
 }
 
-func (s ruled) Read(ctx context.Context, q *Query) (*Result, error) {
+func (s alertSource) Read(ctx context.Context, q *Query) (*Result, error) {
 	a, err := s.Source.Read(ctx, q)
 	if err == nil {
 		a.RulesEvaluated, a.Alerts = true, s.alerts
@@ -27,8 +28,8 @@ func (s ruled) Read(ctx context.Context, q *Query) (*Result, error) {
 	return a, err
 }
 
-// firstPage returns the blocks of the first page as text, by their titles.
-func firstPage(t *testing.T, from Source, first, last string, v ChatValue) map[string]string {
+// summaryText returns the text of each block of the summary page, keyed by title.
+func summaryText(t *testing.T, from Source, first, last string, v ChatValue) map[string]string {
 	t.Helper()
 	p, err := ParsePeriod(first, last, time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC), time.UTC)
 	require.NoError(t, err)
@@ -45,8 +46,7 @@ func firstPage(t *testing.T, from Source, first, last string, v ChatValue) map[s
 	return blocks
 }
 
-// The first page names the assistant that changed, and not the one that did not.
-func TestFirstPage(t *testing.T) {
+func TestSummaryNamesOnlyTheBotThatChanged(t *testing.T) {
 	calls, week := 0, time.Date(2026, 3, 27, 0, 0, 0, 0, time.UTC).UnixNano()
 	worse := simulated(14, 20, func(e *event.Event) {
 		if e.Kind == event.LLMCalled {
@@ -57,14 +57,14 @@ func TestFirstPage(t *testing.T) {
 		}
 	})
 	alerts := []Alert{{"BotCSATLow", "shop", 0, 7 * 24 * 3600}, {"BotModelErrorsHigh", "bank", 3, 7500}, {"BotSilent", "", 1, 300}}
-	page := firstPage(t, ruled{worse, alerts}, "2026-03-27", "2026-04-02", ChatValue{})
+	page := summaryText(t, alertSource{worse, alerts}, "2026-03-27", "2026-04-02", ChatValue{})
 	require.Regexp(t, `^bank: Failed model calls \| 2\d\.\d % \| 0\.0 % \| \+2\d\.\d pp$`, page["Clearly worse"])
 	require.Equal(t, "shop: CSAT Low | 1 | 1w\nbank: Model Errors High | 3 | 2h5m\nDoes not answer | 1 | 5m", page["Alerts"])
 	require.Regexp(t, `^(bank|shop) \| .* USD, .* EUR\n(bank|shop) \| .* EUR$`, page["Assistants"])
 }
 
-// However much there is to say, it fits a sheet of paper.
-func TestFirstPageIsOne(t *testing.T) {
+func TestSummaryFitsOnOnePage(t *testing.T) {
+	testutil.Slow(t)
 	chats, alerts := map[string]string{}, make([]Alert, 30)
 	many := simulated(4, 300, func(e *event.Event) {
 		if chats[e.Chat] == "" {
@@ -74,7 +74,7 @@ func TestFirstPageIsOne(t *testing.T) {
 			e.Error = "timeout"
 		}
 	})
-	page, lines := firstPage(t, ruled{many, alerts}, "2026-03-22", "2026-03-23", ChatValue{4, "EUR"}), 0
+	page, lines := summaryText(t, alertSource{many, alerts}, "2026-03-22", "2026-03-23", ChatValue{4, "EUR"}), 0
 	for _, text := range page {
 		lines += headingLines + strings.Count(text, " | ")/max(1, strings.Count(strings.SplitN(text, "\n", 2)[0], " | "))
 	}
@@ -84,8 +84,10 @@ func TestFirstPageIsOne(t *testing.T) {
 	require.Regexp(t, `These are the \d+ largest of 30\.$`, page["Assistants"])
 }
 
-// Three chats hold: those of two users, and the second one of who came back. Who asked for a human has none, and what is paid in dollars is not subtracted from euros.
-func TestMoneySaved(t *testing.T) {
+// Three chats have no handover and no repeat contact: the chats of users b and c, and the second
+// chat of user a. They are worth 3 × 4 EUR, and LLM calls cost 1.50 EUR. The cost in USD is not
+// subtracted.
+func TestMoneySavedSubtractsOnlyCostsInSameCurrency(t *testing.T) {
 	at := time.Date(2026, 11, 9, 10, 0, 0, 0, time.UTC)
 	source := &Events{Config: collectors.Defaults(), Run: func(_ context.Context, set *collectors.Set) (time.Time, error) {
 		n := 0
@@ -113,17 +115,19 @@ func TestMoneySaved(t *testing.T) {
 		}
 		return at.AddDate(0, 0, 9), nil
 	}}
-	page := firstPage(t, source, "2026-11-09", "2026-11-15", ChatValue{4, "EUR"})
+	page := summaryText(t, source, "2026-11-09", "2026-11-15", ChatValue{4, "EUR"})
 	lines := strings.Split(page["Money saved"], "\n")
 	require.Equal(t, []string{"EUR | 10.50 | – | ", "cost of such a chat | 0.50 | – | ", "not subtracted: USD | 2.00 | – | "}, lines[:3])
 	require.True(t, strings.HasPrefix(lines[3], "calls without a price | 1 | – | "), lines[3])
 }
 
-func TestParseValue(t *testing.T) {
+func TestParseValueNeedsAmountAndCurrency(t *testing.T) {
 	for text, want := range map[string]ChatValue{"": {}, "4 EUR": {4, "EUR"}, "0.35USD": {0.35, "USD"}} {
-		v, err := ParseValue(text)
-		require.NoError(t, err)
-		require.Equal(t, want, v)
+		t.Run(text, func(t *testing.T) {
+			v, err := ParseValue(text)
+			require.NoError(t, err)
+			require.Equal(t, want, v)
+		})
 	}
 	for _, text := range []string{"4", "EUR 4", "4 euros", "0 EUR", "-4 EUR", "4,50 EUR"} {
 		_, err := ParseValue(text)

@@ -9,7 +9,10 @@ import (
 
 // ConfigErrorCounter is implemented by handlers that count the requests and connections that fail
 // because the server's own certificate or web configuration is invalid.
-type Unreachable interface{ Unreached() }
+type Unreachable interface {
+	// Unreached counts one request or connection that did not reach the handler.
+	Unreached()
+}
 
 // errorLog receives the HTTP server's error log. Most entries are caused by clients such as port
 // scanners and are logged at debug level. However, exporter-toolkit rereads its TLS files for every

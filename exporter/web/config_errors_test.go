@@ -27,8 +27,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// certificate writes a new one with its key.
-func certificate(t *testing.T, cert, key string) {
+// writeCertificate generates a self-signed certificate and its key, and writes them to the given
+// paths.
+func writeCertificate(t *testing.T, cert, key string) {
 	t.Helper()
 	private, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	require.NoError(t, err)
@@ -46,16 +47,16 @@ func write(t *testing.T, path, text string) {
 	require.NoError(t, os.WriteFile(path, []byte(text), 0o600))
 }
 
-// counted is an Unreachable.
-type counted struct {
+// countingHandler implements ConfigErrorCounter.
+type countingHandler struct {
 	http.Handler
 	unreached atomic.Int64
 }
 
-func (c *counted) Unreached() { c.unreached.Add(1) }
+func (c *countingHandler) Unreached() { c.unreached.Add(1) }
 
-// configured serves a handler as a file says.
-func configured(t *testing.T, h http.Handler, file string) (address string, log *proctest.Output) {
+// serveWithConfig serves h through exporter-toolkit with the given web configuration file.
+func serveWithConfig(t *testing.T, h http.Handler, file string) (address string, log *proctest.Output) {
 	t.Helper()
 	log = &proctest.Output{}
 	logger := slog.New(slog.NewTextHandler(log, &slog.HandlerOptions{Level: slog.LevelDebug}))
@@ -71,58 +72,62 @@ func configured(t *testing.T, h http.Handler, file string) (address string, log 
 	return l.Addr().String(), log
 }
 
-// Where the server's own certificate lets nobody in, the log says so as an error. What strangers do is for debugging.
-func TestWrongCertificate(t *testing.T) {
+// An invalid server certificate locks out all clients, so it is logged as an error. Handshake
+// failures that clients cause are logged only at debug level.
+func TestInvalidCertificateIsLoggedAsError(t *testing.T) {
 	dir := t.TempDir()
 	file, cert, key := filepath.Join(dir, "web.yml"), filepath.Join(dir, "a.crt"), filepath.Join(dir, "a.key")
-	certificate(t, cert, key)
+	writeCertificate(t, cert, key)
 	write(t, file, "tls_server_config: {cert_file: a.crt, key_file: a.key}\n")
-	h := &counted{Handler: http.NotFoundHandler()}
-	address, log := configured(t, h, file)
-	greet := func() error {
+	h := &countingHandler{Handler: http.NotFoundHandler()}
+	address, log := serveWithConfig(t, h, file)
+	handshake := func() error {
 		conn, err := tls.Dial("tcp", address, &tls.Config{InsecureSkipVerify: true})
 		if err == nil {
 			err = conn.Close()
 		}
 		return err
 	}
-	proctest.Until(t, "it serves", func() bool { return greet() == nil }, log.String)
-	stranger, err := net.Dial("tcp", address)
+	proctest.Until(t, "the server accepts connections", func() bool { return handshake() == nil }, log.String)
+	scanner, err := net.Dial("tcp", address)
 	require.NoError(t, err)
-	_, err = io.WriteString(stranger, "hello\r\n\r\n")
+	_, err = io.WriteString(scanner, "hello\r\n\r\n")
 	require.NoError(t, err)
-	_, _ = io.Copy(io.Discard, stranger)
-	require.NoError(t, stranger.Close())
-	proctest.Until(t, "the stranger is in the log", func() bool { return strings.Contains(log.String(), "does not look like a TLS handshake") }, log.String)
+	_, _ = io.Copy(io.Discard, scanner)
+	require.NoError(t, scanner.Close())
+	proctest.Until(t, "the failed handshake is logged", func() bool { return strings.Contains(log.String(), "does not look like a TLS handshake") }, log.String)
 	require.NotContains(t, log.String(), "level=ERROR")
 	require.Zero(t, h.unreached.Load())
 
-	for says, change := range map[string]func(){
-		"private key does not match public key": func() { certificate(t, cert, filepath.Join(dir, "other.key")) },
-		"failed to find any PEM data":           func() { write(t, cert, "") },
-		"web.yml: no such file":                 func() { require.NoError(t, os.Remove(file)) },
+	for wantLog, change := range map[string]func(*testing.T){
+		"private key does not match public key": func(t *testing.T) { writeCertificate(t, cert, filepath.Join(dir, "other.key")) },
+		"failed to find any PEM data":           func(t *testing.T) { write(t, cert, "") },
+		"web.yml: no such file":                 func(t *testing.T) { require.NoError(t, os.Remove(file)) },
 	} {
-		change()
-		before := h.unreached.Load()
-		require.Error(t, greet())
-		proctest.Until(t, "the log says why", func() bool { return strings.Contains(log.String(), says) }, log.String)
-		require.Contains(t, log.String(), `level=ERROR msg="nobody can connect by TLS; put a certificate and its own key`)
-		require.Equal(t, before+1, h.unreached.Load())
-		certificate(t, cert, key)
-		write(t, file, "tls_server_config: {cert_file: a.crt, key_file: a.key}\n")
-		require.NoError(t, greet())
+		t.Run(wantLog, func(t *testing.T) {
+			change(t)
+			before := h.unreached.Load()
+			require.Error(t, handshake())
+			proctest.Until(t, "the cause is logged", func() bool { return strings.Contains(log.String(), wantLog) }, log.String)
+			require.Contains(t, log.String(), `level=ERROR msg="nobody can connect by TLS; put a certificate and its own key`)
+			require.Equal(t, before+1, h.unreached.Load())
+			writeCertificate(t, cert, key)
+			write(t, file, "tls_server_config: {cert_file: a.crt, key_file: a.key}\n")
+			require.NoError(t, handshake())
+		})
 	}
 }
 
-// While the web configuration is wrong, senders are told to come again. Other answers are as they were.
-func TestWrongSettings(t *testing.T) {
+// While the web configuration is invalid, clients are told to retry. Other responses, including the
+// handler's own 500, are unchanged.
+func TestInvalidWebConfigReturnsRetryable503(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "web.yml")
 	hash, err := bcrypt.GenerateFromPassword([]byte("secret"), bcrypt.MinCost)
 	require.NoError(t, err)
 	good := "basic_auth_users: {shop: " + string(hash) + "}\n"
 	write(t, file, good)
-	h := &counted{Handler: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { http.Error(w, "its own", http.StatusInternalServerError) })}
-	address, _ := configured(t, h, file)
+	h := &countingHandler{Handler: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { http.Error(w, "its own", http.StatusInternalServerError) })}
+	address, _ := serveWithConfig(t, h, file)
 	ask := func(login string) (int, string, string) {
 		status, header, text := fetch(t, http.MethodGet, "http://"+login+address)
 		return status, header.Get("Retry-After"), text
@@ -130,7 +135,7 @@ func TestWrongSettings(t *testing.T) {
 	for _, c := range []struct {
 		text, login string
 		status      int
-		after, says string
+		after, body string
 	}{
 		{good, "shop:secret@", http.StatusInternalServerError, "", "its own\n"},
 		{good, "", http.StatusUnauthorized, "", "Unauthorized\n"},
@@ -138,10 +143,10 @@ func TestWrongSettings(t *testing.T) {
 		{good, "shop:secret@", http.StatusInternalServerError, "", "its own\n"},
 	} {
 		write(t, file, c.text)
-		status, after, says := ask(c.login)
+		status, after, body := ask(c.login)
 		require.Equal(t, c.status, status)
 		require.Equal(t, c.after, after)
-		require.Equal(t, c.says, says)
+		require.Equal(t, c.body, body)
 	}
 	require.EqualValues(t, 1, h.unreached.Load())
 }

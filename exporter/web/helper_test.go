@@ -33,18 +33,18 @@ import (
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 const (
-	patience = proctest.Patience // of a test for what should take much less
-	tick     = 2 * time.Millisecond
+	timeout      = proctest.Patience // upper bound for operations that should finish much sooner
+	pollInterval = 2 * time.Millisecond
 )
 
-// fakeSource is a source of messages that a test gives it.
+// fakeSource is an in-memory stream source whose messages the test supplies.
 type fakeSource struct {
 	mu       sync.Mutex
 	messages []stream.Message
 	more     chan struct{}
 	batch    int
-	from     int   // of the next batch
-	err      error // returned by all calls once it is set
+	from     int   // index of the first message in the next batch
+	err      error // if set, returned by Open, Check and Next
 }
 
 func newStream(messages ...stream.Message) *fakeSource {
@@ -116,17 +116,17 @@ func (s *fakeSource) Next(ctx context.Context) (stream.Batch, error) {
 
 func (s *fakeSource) Close() error { return nil }
 
-// nowhere is a store that keeps nothing, or fails.
-type nowhere struct{ err error }
+// nopStore is a store that persists nothing. If err is set, Save fails with it.
+type nopStore struct{ err error }
 
-func (n nowhere) Load() (*exporter.Checkpoint, error) { return nil, exporter.ErrNoCheckpoint }
-func (n nowhere) Save(*exporter.Checkpoint) error     { return n.err }
-func (nowhere) Shown() (stream.Position, error)       { return stream.Position{}, nil }
-func (nowhere) SetShown(stream.Position) error        { return nil }
-func (nowhere) Close() error                          { return nil }
+func (n nopStore) Load() (*exporter.Checkpoint, error) { return nil, exporter.ErrNoCheckpoint }
+func (n nopStore) Save(*exporter.Checkpoint) error     { return n.err }
+func (nopStore) Shown() (stream.Position, error)       { return stream.Position{}, nil }
+func (nopStore) SetShown(stream.Position) error        { return nil }
+func (nopStore) Close() error                          { return nil }
 
-// stored is made-up traffic as a stream has it.
-func stored(n int) []stream.Message {
+// simulatedMessages returns n stream messages of simulated traffic.
+func simulatedMessages(n int) []stream.Message {
 	sim := simulate.New(simulate.Config{Seed: 1, Start: time.Unix(1_800_000_000, 0)})
 	list := make([]stream.Message, n)
 	for i := range list {
@@ -136,8 +136,9 @@ func stored(n int) []stream.Message {
 	return list
 }
 
-// wide is one message for each of so many pairs of bot and channel. A pair has some 260 series.
-func wide(series int) (list []stream.Message) {
+// messagesForSeries returns messages that create approximately the given number of series. Each
+// message has a new pair of bot and channel, which adds about 260 series.
+func messagesForSeries(series int) (list []stream.Message) {
 	for i := range series / 260 {
 		e := event.Event{Kind: event.MessageUser, ID: "e" + string(rune('a'+i%26)) + time.Duration(i).String(), Source: "s",
 			Bot: "bot-" + time.Duration(i/5).String(), Channel: "channel-" + string(rune('0'+i%5)), Chat: "c", User: "u", Input: event.InputText}
@@ -146,43 +147,43 @@ func wide(series int) (list []stream.Message) {
 	return list
 }
 
-// running is an engine that has folded a stream, and its pages.
-type running struct {
+// testServer is a running engine together with its HTTP handler.
+type testServer struct {
 	*exporter.Engine
-	t      testing.TB
-	stream *fakeSource
-	pages  http.Handler
-	url    string
-	log    *proctest.Output
-	reload func() error
-	broken atomic.Bool // panics when it is read
-	beside func()      // called before and after each time that it is read
+	t          testing.TB
+	stream     *fakeSource
+	handler    http.Handler
+	url        string
+	log        *proctest.Output
+	reload     func() error
+	broken     atomic.Bool // makes Read panic
+	aroundRead func()      // called before and after each Read
 }
 
-// Read is that of the engine, unless it is broken.
-func (r *running) Read(f func(*collectors.Set)) exporter.Status {
+// Read calls the engine's Read, with the test hooks applied.
+func (r *testServer) Read(f func(*collectors.Set)) exporter.Status {
 	if r.broken.Load() {
 		panic("secret of the state")
 	}
-	r.beside()
-	defer r.beside()
+	r.aroundRead()
+	defer r.aroundRead()
 	return r.Engine.Read(f)
 }
 
-func run(t testing.TB, s *fakeSource, store exporter.Store, change ...func(*config.Config)) *running {
+func run(t testing.TB, s *fakeSource, store exporter.Store, change ...func(*config.Config)) *testServer {
 	t.Helper()
 	cfg := config.Defaults()
 	cfg.KeyID, cfg.CheckpointInterval, cfg.WatchInterval = "key", time.Hour, time.Hour
 	for _, f := range change {
 		f(&cfg)
 	}
-	r := &running{t: t, stream: s, log: &proctest.Output{}, beside: func() {}}
+	r := &testServer{t: t, stream: s, log: &proctest.Output{}, aroundRead: func() {}}
 	var err error
 	log := slog.New(slog.NewTextHandler(r.log, nil))
 	r.Engine, err = exporter.New(cfg, store, log)
 	require.NoError(t, err)
-	r.pages = Handler(r, Options{Log: log, Reload: func() (string, error) { return "", r.reload() }})
-	server := httptest.NewServer(r.pages)
+	r.handler = Handler(r, Options{Log: log, Reload: func() (string, error) { return "", r.reload() }})
+	server := httptest.NewServer(r.handler)
 	r.url = server.URL
 	ctx, end := context.WithCancel(context.Background())
 	done := make(chan error, 1)
@@ -193,25 +194,25 @@ func run(t testing.TB, s *fakeSource, store exporter.Store, change ...func(*conf
 		end()
 		<-done
 	})
-	r.live(uint64(len(s.messages)))
+	r.waitUntilLive(uint64(len(s.messages)))
 	return r
 }
 
-// idle is an engine that does not run.
-func idle(t testing.TB) *exporter.Engine {
+// idleEngine returns an engine that has not been started.
+func idleEngine(t testing.TB) *exporter.Engine {
 	t.Helper()
-	e, err := exporter.New(config.Defaults(), nowhere{}, slog.New(slog.DiscardHandler))
+	e, err := exporter.New(config.Defaults(), nopStore{}, slog.New(slog.DiscardHandler))
 	require.NoError(t, err)
 	return e
 }
 
-// busy runs an engine that has folded enough for a number in every table.
-func busy(t testing.TB) *running {
+// busyServer returns a server that has applied enough events to populate every metric.
+func busyServer(t testing.TB) *testServer {
 	t.Helper()
-	return run(t, newStream(stored(20_000)...), nowhere{})
+	return run(t, newStream(simulatedMessages(20_000)...), nopStore{})
 }
 
-func (r *running) live(seq uint64) {
+func (r *testServer) waitUntilLive(seq uint64) {
 	r.t.Helper()
 	proctest.Until(r.t, "engine is live", func() bool {
 		s := r.Status()
@@ -219,15 +220,15 @@ func (r *running) live(seq uint64) {
 	}, r.log.String)
 }
 
-// bare is a gatherer beside that of the pages.
-func bare(r *running) *gatherer {
+// extraGatherer returns a gatherer that is independent of the handler's gatherer.
+func extraGatherer(r *testServer) *gatherer {
 	return &gatherer{engine: r, log: slog.New(slog.NewTextHandler(r.log, nil)), duration: prometheus.NewHistogram(prometheus.HistogramOpts{})}
 }
 
 func manyBots(c *config.Config) { c.KPIs.MaxBots, c.KPIs.MaxSeries = 2000, 10_000_000 }
 
-// held keeps everybody from the state until the function that it returns is called.
-func (r *running) held() (release func()) {
+// lockState holds the engine's lock until release is called.
+func (r *testServer) lockState() (release func()) {
 	holds, end, gone := make(chan struct{}), make(chan struct{}), make(chan struct{})
 	go func() {
 		defer close(gone)
@@ -237,14 +238,14 @@ func (r *running) held() (release func()) {
 	return sync.OnceFunc(func() { close(end); <-gone })
 }
 
-func (r *running) get(path string, header ...string) (int, http.Header, string) {
+func (r *testServer) get(path string, header ...string) (int, http.Header, string) {
 	r.t.Helper()
 	return fetch(r.t, http.MethodGet, r.url+path, header...)
 }
 
 func fetch(t testing.TB, method, url string, header ...string) (int, http.Header, string) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), timeout)
 	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, method, url, nil)
 	require.NoError(t, err)
@@ -259,15 +260,15 @@ func fetch(t testing.TB, method, url string, header ...string) (int, http.Header
 	return resp.StatusCode, resp.Header, string(body)
 }
 
-// metrics scrapes the text format.
-func (r *running) metrics() map[string]*dto.MetricFamily {
+// metrics scrapes /metrics in the text format and parses the response.
+func (r *testServer) metrics() map[string]*dto.MetricFamily {
 	r.t.Helper()
 	status, _, text := r.get("/metrics")
 	require.Equal(r.t, http.StatusOK, status, text)
-	return parsed(r.t, text)
+	return parseMetrics(r.t, text)
 }
 
-func parsed(t testing.TB, text string) map[string]*dto.MetricFamily {
+func parseMetrics(t testing.TB, text string) map[string]*dto.MetricFamily {
 	t.Helper()
 	p := expfmt.NewTextParser(model.LegacyValidation)
 	families, err := p.TextToMetricFamilies(strings.NewReader(text))
@@ -275,13 +276,14 @@ func parsed(t testing.TB, text string) map[string]*dto.MetricFamily {
 	return families
 }
 
-// value returns a series of the process's own metrics, whose first label has a value.
-func (r *running) value(d *metric.Def, label ...string) float64 {
+// value scrapes /metrics and returns the sum of the series of d, optionally filtered by the value
+// of the first label.
+func (r *testServer) value(d *metric.Def, label ...string) float64 {
 	r.t.Helper()
 	return sum(r.metrics(), d, label...)
 }
 
-// sum adds up the series of a metric, or those whose first label has a value.
+// sum adds up the series of d, optionally filtered by the value of the first label.
 func sum(page map[string]*dto.MetricFamily, d *metric.Def, label ...string) (sum float64) {
 	for _, m := range page[d.Name].GetMetric() {
 		if len(label) == 0 || m.GetLabel()[0].GetValue() == label[0] {
@@ -291,7 +293,8 @@ func sum(page map[string]*dto.MetricFamily, d *metric.Def, label ...string) (sum
 	return sum
 }
 
-// total adds up the series of a counter or gauge that have all of these values among their labels.
+// total adds up the series of a counter or gauge whose label values include all of the given
+// values.
 func total(families []metric.Family, d *metric.Def, values ...string) (sum float64) {
 	for _, f := range families {
 		if n, ok := f.(metric.Scalars); ok && f.Def() == d {

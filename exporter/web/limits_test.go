@@ -18,47 +18,51 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// While a page takes long, only so many wait for it, and the others are told at once. Visitors take no place from scrapes.
-func TestRequestsAtOnce(t *testing.T) {
-	r := run(t, newStream(stored(100)...), nowhere{})
+// While an endpoint is blocked, requests beyond its limit are rejected immediately. Status page
+// requests do not use up the slots for scrapes.
+func TestConcurrentRequestsAreLimitedPerEndpoint(t *testing.T) {
+	r := run(t, newStream(simulatedMessages(100)...), nopStore{})
 	get := func(path string) *httptest.ResponseRecorder {
 		w := httptest.NewRecorder()
-		r.pages.ServeHTTP(w, httptest.NewRequest(http.MethodGet, path, nil))
+		r.handler.ServeHTTP(w, httptest.NewRequest(http.MethodGet, path, nil))
 		return w
 	}
-	for path, most := range map[string]int{"/metrics": maxScrapes, "/": maxPageRequests} {
-		answers := make(chan *httptest.ResponseRecorder, most+1)
-		release := r.held()
-		for range most + 1 {
-			go func() { answers <- get(path) }()
-		}
-		var refused *httptest.ResponseRecorder
-		select {
-		case refused = <-answers:
-		case <-time.After(patience):
-		}
-		scraped := make(chan int, 1)
-		if path == "/" {
-			go func() { scraped <- get("/metrics").Code }()
-		} else {
-			scraped <- http.StatusOK
-		}
-		release()
-		require.NotNil(t, refused)
-		require.Equal(t, http.StatusServiceUnavailable, refused.Code)
-		require.Equal(t, "close", refused.Header().Get("Connection"))
-		require.Equal(t, http.StatusOK, <-scraped)
-		for range most {
-			require.Equal(t, http.StatusOK, (<-answers).Code)
-		}
+	for path, limit := range map[string]int{"/metrics": maxScrapes, "/": maxPageRequests} {
+		t.Run(path, func(t *testing.T) {
+			responses := make(chan *httptest.ResponseRecorder, limit+1)
+			release := r.lockState()
+			for range limit + 1 {
+				go func() { responses <- get(path) }()
+			}
+			var rejected *httptest.ResponseRecorder
+			select {
+			case rejected = <-responses:
+			case <-time.After(timeout):
+			}
+			scraped := make(chan int, 1)
+			if path == "/" {
+				go func() { scraped <- get("/metrics").Code }()
+			} else {
+				scraped <- http.StatusOK
+			}
+			release()
+			require.NotNil(t, rejected)
+			require.Equal(t, http.StatusServiceUnavailable, rejected.Code)
+			require.Equal(t, "close", rejected.Header().Get("Connection"))
+			require.Equal(t, http.StatusOK, <-scraped)
+			for range limit {
+				require.Equal(t, http.StatusOK, (<-responses).Code)
+			}
+		})
 	}
 }
 
-// However many people open a page, it takes a twentieth of a core at most.
-func TestVisitorsShareAPage(t *testing.T) {
+// Regardless of the number of requests, rendering a page uses at most 5% of a CPU core.
+func TestCachedPageLimitsRenderingTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		made, start := 0, time.Now()
 		page := cachedPage(slog.New(slog.DiscardHandler), "", func(io.Writer) error { made++; time.Sleep(3 * time.Second); return nil })
@@ -70,8 +74,7 @@ func TestVisitorsShareAPage(t *testing.T) {
 	})
 }
 
-// Nobody may keep a connection of the server for as long as he likes, nor send headers without end.
-func TestServerLimits(t *testing.T) {
+func TestServerDisconnectsSlowAndAbusiveClients(t *testing.T) {
 	page := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		_, _ = io.Copy(io.Discard, r.Body)
 		_, _ = w.Write(make([]byte, 1<<20))
@@ -79,13 +82,13 @@ func TestServerLimits(t *testing.T) {
 	const get = "GET / HTTP/1.1\r\nHost: x\r\n"
 	for name, c := range map[string]struct {
 		sends, gets string
-		reads, most time.Duration // when the client begins to read, and when it must have been cut off
+		reads, most time.Duration // when the client starts reading, and the deadline for being disconnected
 	}{
-		"says nothing":    {"", "", 0, 10 * time.Second},
+		"sends nothing":   {"", "", 0, 10 * time.Second},
 		"half a header":   {get, "", 0, 10 * time.Second},
 		"half a body":     {get + "Content-Length: 9\r\n\r\n1", "200 OK", 0, 20 * time.Second},
 		"reads nothing":   {get + "\r\n", "", time.Minute, time.Minute},
-		"comes no more":   {get + "\r\n", "200 OK", 0, 2 * time.Minute},
+		"stays idle":      {get + "\r\n", "200 OK", 0, 2 * time.Minute},
 		"endless headers": {get + "X: " + strings.Repeat("x", 64<<10), "431 ", 0, time.Second},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -108,11 +111,12 @@ func TestServerLimits(t *testing.T) {
 	}
 }
 
-// A thousand pages that were read, refused or cut off leave nothing behind.
-func TestNothingRemains(t *testing.T) {
-	r := run(t, newStream(stored(100)...), nowhere{})
-	lends, counted := bare(r), &connLimiter{idle: map[net.Conn]time.Time{}}
-	metrics, kpis := newScrapeHandler(lends), newKPIHandler(lends, nil, "", (*report.Sheet).CSV)
+// The test sends 1,000 requests that succeed, are rejected or are aborted.
+func TestRequestsLeakNoResources(t *testing.T) {
+	testutil.Slow(t)
+	r := run(t, newStream(simulatedMessages(100)...), nopStore{})
+	snapshots, counted := extraGatherer(r), &connLimiter{idle: map[net.Conn]time.Time{}}
+	metrics, kpis := newScrapeHandler(snapshots), newKPIHandler(snapshots, nil, "", (*report.Sheet).CSV)
 	server := httptest.NewUnstartedServer(nil)
 	server.Config = NewServer(http.HandlerFunc(func(w http.ResponseWriter, q *http.Request) {
 		if q.URL.Path == "/metrics" {
@@ -123,12 +127,12 @@ func TestNothingRemains(t *testing.T) {
 			kpis.ServeHTTP(w, q)
 			return
 		}
-		r.pages.ServeHTTP(w, q)
+		r.handler.ServeHTTP(w, q)
 	}), slog.New(slog.DiscardHandler))
 	server.Config.ConnState = counted.onStateChange
 	server.Start()
 	defer server.Close()
-	back := proctest.GivenBack(t, func() []int {
+	checkReleased := proctest.GivenBack(t, func() []int {
 		http.DefaultClient.CloseIdleConnections()
 		return []int{proctest.OpenFiles(t), runtime.NumGoroutine()}
 	})
@@ -145,7 +149,7 @@ func TestNothingRemains(t *testing.T) {
 			status, _, _ = fetch(t, http.MethodPost, server.URL+"/")
 			want = http.StatusMethodNotAllowed
 		case 2:
-			require.PanicsWithValue(t, http.ErrAbortHandler, func() { metrics.ServeHTTP(gone{}, httptest.NewRequest(http.MethodGet, "/", http.NoBody)) })
+			require.PanicsWithValue(t, http.ErrAbortHandler, func() { metrics.ServeHTTP(disconnectedWriter{}, httptest.NewRequest(http.MethodGet, "/", http.NoBody)) })
 		case 3:
 			left, err := net.Dial("tcp", server.Listener.Addr().String())
 			require.NoError(t, err)
@@ -155,19 +159,20 @@ func TestNothingRemains(t *testing.T) {
 		}
 		require.Equal(t, want, status)
 	}
-	back()
+	checkReleased()
 	counted.mu.Lock()
 	defer counted.mu.Unlock()
-	require.Zero(t, counted.open+len(counted.idle))
-	for _, l := range lends.leases {
+	require.Zero(t, counted.open)
+	require.Empty(t, counted.idle)
+	for _, l := range snapshots.leases {
 		require.Zero(t, l.readers.Load())
 	}
 }
 
-// Clients that keep their connections open use up no file descriptors, and shut nobody out.
-func TestIdleConnections(t *testing.T) {
+// Idle clients must neither exhaust the file descriptors nor lock out new clients.
+func TestOldestIdleConnectionIsClosedAtLimit(t *testing.T) {
 	server := httptest.NewUnstartedServer(nil)
-	server.Config = NewServer(busy(t).pages, slog.New(slog.DiscardHandler))
+	server.Config = NewServer(busyServer(t).handler, slog.New(slog.DiscardHandler))
 	server.Start()
 	defer server.Close()
 	const more = 50
@@ -187,5 +192,5 @@ func TestIdleConnections(t *testing.T) {
 	require.NoError(t, open[0].SetReadDeadline(time.Now().Add(time.Minute)))
 	_, err := bufio.NewReader(open[0]).ReadByte()
 	require.Error(t, err)
-	require.NotErrorIs(t, err, os.ErrDeadlineExceeded, "it was not closed")
+	require.NotErrorIs(t, err, os.ErrDeadlineExceeded, "the oldest connection was not closed")
 }

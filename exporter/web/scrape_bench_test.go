@@ -12,9 +12,9 @@ import (
 	"time"
 )
 
-// wideEngine shows about as many series as asked for.
-func wideEngine(b *testing.B, series int) *running {
-	return run(b, newStream(wide(series)...), nowhere{}, manyBots)
+// wideEngine returns a server that exposes approximately the given number of series.
+func wideEngine(b *testing.B, series int) *testServer {
+	return run(b, newStream(messagesForSeries(series)...), nopStore{}, manyBots)
 }
 
 var formats = []struct{ name, accept string }{
@@ -30,17 +30,17 @@ func BenchmarkScrape(b *testing.B) {
 			b.Run(fmt.Sprintf("%d/%s", series, f.name), func(b *testing.B) {
 				r := httptest.NewRequest(http.MethodGet, "/metrics", nil)
 				r.Header.Set("Accept", f.accept)
-				e.pages.ServeHTTP(discard{}, r)
+				e.handler.ServeHTTP(discard{}, r)
 				b.ReportAllocs()
 				for b.Loop() {
-					e.pages.ServeHTTP(discard{}, r)
+					e.handler.ServeHTTP(discard{}, r)
 				}
 			})
 		}
 	}
 }
 
-// scrapeAtOnce lets eight clients scrape, in all formats.
+// scrapeAtOnce runs eight concurrent scrapes in a mix of formats.
 func scrapeAtOnce(h http.Handler) {
 	var wg sync.WaitGroup
 	for i := range 8 {
@@ -56,7 +56,7 @@ func scrapeAtOnce(h http.Handler) {
 	wg.Wait()
 }
 
-// heap returns the bytes in use after a collection.
+// heap returns the number of heap bytes in use after a garbage collection.
 func heap() uint64 {
 	runtime.GC()
 	return heapNow()
@@ -68,8 +68,8 @@ func heapNow() uint64 {
 	return s[0].Value.Uint64()
 }
 
-// watchHeap looks at the heap until the function that it returns is called, which returns the most that was in use
-// above a mark.
+// watchHeap samples the heap size until the returned function is called. That function returns the
+// peak usage above mark.
 func watchHeap(mark uint64) func() uint64 {
 	end, peak := make(chan struct{}), make(chan uint64)
 	go func() {

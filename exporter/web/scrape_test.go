@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
@@ -27,12 +28,14 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
-// A scrape shows the state after one message, and never an earlier one than the scrape before.
-func TestScrapeIsOneMoment(t *testing.T) {
-	all := stored(10_001)
-	for i := range all { // some of each fate
+// Each snapshot reflects the state at the end of a batch, and is never older than the previous
+// snapshot.
+func TestSnapshotsAreConsistentAndMonotonic(t *testing.T) {
+	all := simulatedMessages(10_001)
+	for i := range all { // add some duplicate and malformed messages
 		switch i % 50 {
 		case 3:
 			all[i].Data = all[i-1].Data
@@ -42,22 +45,23 @@ func TestScrapeIsOneMoment(t *testing.T) {
 	}
 	b := newStream(all[:1001:1001]...)
 	b.batch = 7
-	r := run(t, b, nowhere{})
+	r := run(t, b, nopStore{})
 	var wg sync.WaitGroup
 	for range 3 {
 		wg.Go(func() {
-			cuts, last := bare(r), 0.0
+			snapshots, last := extraGatherer(r), 0.0
 			for last < 10_001 {
-				k := cuts.acquire(time.Now(), 0)
-				of := k.Families()
-				read := total(of, collectors.Events) + total(of, collectors.EventsRejected) + total(of, collectors.EventsDuplicate) + total(of, collectors.EventsIgnored)
-				sent, kinds := total(of, collectors.Messages), 0.0
+				k := snapshots.acquire(time.Now(), 0)
+				families := k.Families()
+				read := total(families, collectors.Events) + total(families, collectors.EventsRejected) + total(families, collectors.EventsDuplicate) + total(families, collectors.EventsIgnored)
+				sent, kinds := total(families, collectors.Messages), 0.0
 				for _, kind := range []string{"message.user", "message.bot", "message.operator"} {
-					kinds += total(of, collectors.Events, kind)
+					kinds += total(families, collectors.Events, kind)
 				}
 				k.release()
-				if sent != kinds || read < last || read < 10_001 && int(read)%7 != 0 {
-					t.Errorf("after %v messages, which is no end of a batch, or less than %v, %v are sent and %v applied", read, last, sent, kinds)
+				if !assert.Equal(t, kinds, sent, "message counters disagree after %v messages", read) ||
+					!assert.GreaterOrEqual(t, read, last, "the snapshot is older than the previous snapshot") ||
+					read < 10_001 && !assert.Zero(t, int(read)%7, "%v messages is not the end of a batch", read) {
 					return
 				}
 				last = read
@@ -67,19 +71,20 @@ func TestScrapeIsOneMoment(t *testing.T) {
 	for i := 1001; i < len(all); i += 7 {
 		b.publish(all[i:min(i+7, len(all))]...)
 	}
-	r.live(10_001)
+	r.waitUntilLive(10_001)
 	wg.Wait()
 	require.EqualValues(t, 10_001, r.value(self.AppliedSequence))
 }
 
-// What the exporter says of itself on a page is of the moment of the KPIs, though events are applied while the page is made.
-func TestPageIsOneMoment(t *testing.T) {
-	all := stored(200)
+// The process metrics in a scrape response must describe the same moment as its KPIs, even if
+// events are applied during the scrape.
+func TestProcessMetricsMatchKPISnapshot(t *testing.T) {
+	all := simulatedMessages(200)
 	b := newStream(all[:100]...)
-	r := run(t, b, nowhere{})
-	r.beside = func() {
+	r := run(t, b, nopStore{})
+	r.aroundRead = func() {
 		b.publish(all[len(b.messages)])
-		r.live(uint64(len(b.messages)))
+		r.waitUntilLive(uint64(len(b.messages)))
 	}
 	page := r.metrics()
 	total := 0.0
@@ -90,20 +95,19 @@ func TestPageIsOneMoment(t *testing.T) {
 	require.Equal(t, total, sum(page, self.AppliedSequence))
 }
 
-// A panic while metrics are collected ends in status 500 without a word about the cause. The process lives.
-func TestPanicInCollector(t *testing.T) {
-	for name, broken := range map[string]func(r *running) (mend func()){
-		"KPI": func(r *running) func() { r.broken.Store(true); return func() { r.broken.Store(false) } },
-		"process": func(r *running) func() {
+func TestCollectorPanicReturns500WithoutDetails(t *testing.T) {
+	for name, broken := range map[string]func(r *testServer) (repair func()){
+		"KPI": func(r *testServer) func() { r.broken.Store(true); return func() { r.broken.Store(false) } },
+		"process": func(r *testServer) func() {
 			c := prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "broken", Help: "x"}, func() float64 { panic("secret of the gauge") })
 			r.Registry().MustRegister(c)
 			return func() { r.Registry().Unregister(c) }
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			r := run(t, newStream(stored(2000)...), nowhere{})
-			mend := broken(r)
-			for range 3 * maxScrapes { // no place is lost
+			r := run(t, newStream(simulatedMessages(2000)...), nopStore{})
+			repair := broken(r)
+			for range 3 * maxScrapes { // more requests than slots, to detect leaked slots
 				for _, path := range []string{"/metrics", "/"} {
 					status, _, text := r.get(path)
 					if path == "/metrics" {
@@ -115,7 +119,7 @@ func TestPanicInCollector(t *testing.T) {
 				}
 			}
 			require.Contains(t, r.log.String(), "secret")
-			mend()
+			repair()
 			require.NotNil(t, r.metrics()[collectors.Messages.Name])
 			status, _, _ := r.get("/-/healthy")
 			require.Equal(t, http.StatusOK, status)
@@ -123,44 +127,43 @@ func TestPanicInCollector(t *testing.T) {
 	}
 }
 
-// A scraper sees a new counter at 0 first; everybody else sees at once what was counted.
+// A scraper first sees a new counter at 0. Other clients see the real value immediately.
 func TestScraperSeesZeroFirst(t *testing.T) {
-	r := run(t, newStream(), nowhere{})
+	r := run(t, newStream(), nopStore{})
 	header := []string{"X-Prometheus-Scrape-Timeout-Seconds", "10"}
 	r.get("/metrics", header...)
-	r.stream.publish(stored(1)...)
-	r.live(1)
+	r.stream.publish(simulatedMessages(1)...)
+	r.waitUntilLive(1)
 	_, _, text := r.get("/metrics")
 	require.Regexp(t, `(?m)^bot_chats_started_total.* 1$`, text)
 	_, _, text = r.get("/kpis.csv")
 	require.Contains(t, text, "\r\nChats,Chats,count,bank,whatsapp,1\r\n")
 	_, h, text := r.get("/metrics", header...)
-	require.Contains(t, strings.Join(h.Values("Vary"), ", "), header[0], "caches keep the two apart")
-	require.Contains(t, parsed(t, text), collectors.ChatsStarted.Name)
+	require.Contains(t, strings.Join(h.Values("Vary"), ", "), header[0], "caches must distinguish scrapers from other clients")
+	require.Contains(t, parseMetrics(t, text), collectors.ChatsStarted.Name)
 	require.NotRegexp(t, `(?m)^bot_chats_started_total.* 1$`, text)
 	_, _, text = r.get("/metrics", header...)
 	require.Regexp(t, `(?m)^bot_chats_started_total.* 1$`, text)
 }
 
-// Those who ask before a copy is made share it.
-func TestScrapesShareACopy(t *testing.T) {
-	c := bare(run(t, newStream(stored(100)...), nowhere{}))
+func TestConcurrentScrapesShareSnapshot(t *testing.T) {
+	c := extraGatherer(run(t, newStream(simulatedMessages(100)...), nopStore{}))
 	asked := time.Now()
 	first := c.acquire(asked, 0)
 	require.NotZero(t, total(first.Families(), collectors.Events))
 	require.Same(t, first, c.acquire(asked, 0))
 	first.release()
 	second := c.acquire(time.Now(), 0)
-	require.NotSame(t, first.Snapshot, second.Snapshot, "somebody still reads the first")
+	require.NotSame(t, first.Snapshot, second.Snapshot, "the first snapshot still has a reader")
 	first.release()
-	require.Same(t, first.Snapshot, c.acquire(time.Now(), 0).Snapshot, "its memory is used again")
+	require.Same(t, first.Snapshot, c.acquire(time.Now(), 0).Snapshot, "the memory of a released snapshot is reused")
 }
 
-// However many copies are held, there are never more than so many: another reader gets the newest one while it is fresh, and then
-// the slowest lose theirs.
-func TestCopiesHeld(t *testing.T) {
+// If maxSnapshots are in use, a new reader shares the newest snapshot while that is fresh. After
+// that, the oldest snapshot is revoked.
+func TestSnapshotsInUseAreLimited(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := newGatherer(idle(t), slog.New(slog.DiscardHandler))
+		c := newGatherer(idleEngine(t), slog.New(slog.DiscardHandler))
 		ask := func() *lease { time.Sleep(time.Millisecond); return c.acquire(time.Now(), maxAge) }
 		held := []*lease{ask(), ask(), ask(), ask()}
 		require.Len(t, held, maxSnapshots)
@@ -181,9 +184,10 @@ func TestCopiesHeld(t *testing.T) {
 	})
 }
 
-// Whoever reads slowly is cut off when others need the memory, and never takes a part of a page for the whole.
-func TestSlowReaderLosesItsCopy(t *testing.T) {
-	c := bare(run(t, newStream(wide(100_000)...), nowhere{}, manyBots))
+// A slow reader is disconnected when its snapshot is revoked. The response is aborted so that it
+// cannot be mistaken for a complete response.
+func TestSlowReaderIsDisconnected(t *testing.T) {
+	c := extraGatherer(run(t, newStream(messagesForSeries(100_000)...), nopStore{}, manyBots))
 	server := httptest.NewServer(newScrapeHandler(c))
 	defer server.Close()
 	slow, err := net.Dial("tcp", server.Listener.Addr().String())
@@ -194,28 +198,30 @@ func TestSlowReaderLosesItsCopy(t *testing.T) {
 	require.NoError(t, err)
 	_, err = slow.Read(make([]byte, 1))
 	require.NoError(t, err)
-	its := c.leases[0]
+	slowLease := c.leases[0]
 	for range maxSnapshots {
 		c.acquire(time.Now(), 0)
 	}
-	require.Eventually(t, func() bool { return its.readers.Load() == 0 }, patience, tick)
+	require.Eventually(t, func() bool { return slowLease.readers.Load() == 0 }, timeout, pollInterval)
 	require.PanicsWithValue(t, http.ErrAbortHandler, func() {
-		newScrapeHandler(c).ServeHTTP(gone{}, httptest.NewRequest(http.MethodGet, "/", http.NoBody))
+		newScrapeHandler(c).ServeHTTP(disconnectedWriter{}, httptest.NewRequest(http.MethodGet, "/", http.NoBody))
 	})
 }
 
-// gone is a client that has left.
-type gone struct{ discard }
+// disconnectedWriter is a ResponseWriter whose client has disconnected.
+type disconnectedWriter struct{ discard }
 
-func (gone) Write([]byte) (int, error) { return 0, net.ErrClosed }
+func (disconnectedWriter) Write([]byte) (int, error) { return 0, net.ErrClosed }
 
-// What scrapes add to the memory of the fold is bounded by the samples: for each, the layout and the copies; for each
-// client, a piece of the page and a compressor. Nothing grows with the size of a page times the clients.
-func TestMemoryOfScrapes(t *testing.T) {
-	e := run(t, newStream(wide(100_000)...), nowhere{}, manyBots)
+// Scrapes need memory for the layout and the snapshots, which is proportional to the number of
+// samples, plus a buffer and a compressor per client. Memory must not grow with the response size
+// times the number of clients.
+func TestScrapeMemoryIsBounded(t *testing.T) {
+	testutil.Slow(t)
+	e := run(t, newStream(messagesForSeries(100_000)...), nopStore{}, manyBots)
 	samples := e.Status().Samples
 	before := heap()
-	h := e.pages
+	h := e.handler
 	for range 5 {
 		scrapeAtOnce(h)
 	}
@@ -224,33 +230,35 @@ func TestMemoryOfScrapes(t *testing.T) {
 	t.Logf("%d samples, %.0f B kept for each", samples, added)
 	require.Less(t, added, 100.0)
 
-	var one counting
+	var one countingWriter
 	r := httptest.NewRequest(http.MethodGet, "/metrics", nil)
 	h.ServeHTTP(&one, r)
 	peak := watchHeap(after)
 	scrapeAtOnce(h)
 	most := peak()
 	t.Logf("page of %d KiB; eight at once took %d KiB more", one.n>>10, most>>10)
-	require.Less(t, most, one.n*maxScrapes, "pages are not kept")
+	require.Less(t, most, one.n*maxScrapes, "responses must not be buffered")
 	runtime.KeepAlive(e)
 }
 
-type counting struct {
+type countingWriter struct {
 	discard
 	n uint64
 }
 
-func (c *counting) Write(p []byte) (int, error) { c.n += uint64(len(p)); return len(p), nil }
+func (c *countingWriter) Write(p []byte) (int, error) { c.n += uint64(len(p)); return len(p), nil }
 
-// scraper is a Prometheus server, by its address, and what it last saw of each tool.
+// scraper simulates a Prometheus server and remembers the last call count that it saw for each
+// tool.
 type scraper struct {
-	host string
-	port int
-	via  *rand.Rand // picks one of the proxies' connections; nil without them
-	saw  map[string]float64
+	host       string
+	port       int
+	via        *rand.Rand // picks a proxy connection; nil if the scraper connects directly
+	lastValues map[string]float64
 }
 
-// scrape reads the calls of tools. Of a page that is lost on its way the scraper has seen nothing, and it connects anew.
+// scrape returns the call count of each tool. If lost is true, the response does not reach the
+// scraper, which then uses a new connection.
 func (s *scraper) scrape(t *testing.T, pages http.Handler, lost bool) map[string]float64 {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
@@ -269,13 +277,13 @@ func (s *scraper) scrape(t *testing.T, pages http.Handler, lost bool) map[string
 	w := httptest.NewRecorder()
 	pages.ServeHTTP(w, r)
 	require.Equal(t, http.StatusOK, w.Code)
-	return calls(t, w.Body.String())
+	return toolCalls(t, w.Body.String())
 }
 
-func calls(t *testing.T, page string) map[string]float64 {
+func toolCalls(t *testing.T, page string) map[string]float64 {
 	t.Helper()
 	seen := map[string]float64{}
-	for _, m := range parsed(t, page)[collectors.ToolCalls.Name].GetMetric() {
+	for _, m := range parseMetrics(t, page)[collectors.ToolCalls.Name].GetMetric() {
 		for _, l := range m.Label {
 			if l.GetName() == "tool" {
 				seen[l.GetValue()] = m.Counter.GetValue()
@@ -285,78 +293,83 @@ func calls(t *testing.T, page string) map[string]float64 {
 	return seen
 }
 
-// unsaved is a storage that keeps no checkpoint, as when the process is killed before the next one is due.
-type unsaved struct{ *storage.Store }
+// noCheckpointStore never saves a checkpoint, which simulates a process that is killed before its
+// next checkpoint.
+type noCheckpointStore struct{ *storage.Store }
 
-func (unsaved) Save(*exporter.Checkpoint) error { return errors.New("killed") }
+func (noCheckpointStore) Save(*exporter.Checkpoint) error { return errors.New("killed") }
 
-// Whoever scrapes all the time sees each counter at 0 first, and at its number in the next scrape. Nobody sees one fall. Two
-// scrapers share an address, one comes through proxies, scrapes fail, and the exporter is killed now and then.
-func TestScrapersSeeZeroOnceAndNoFall(t *testing.T) {
-	random := rand.New(rand.NewPCG(1, 1))
+// A regular scraper sees each new counter at 0 first and at its real value in the next scrape, and
+// no scraper ever sees a counter decrease. Two of the scrapers share an address and one uses
+// proxies. Scrapes fail and the exporter is killed at random.
+func TestScrapersSeeZeroOnceAndNoDecrease(t *testing.T) {
+	const seed = 1
+	t.Logf("random seed: %d", seed)
+	random := rand.New(rand.NewPCG(seed, seed))
 	dir, s := t.TempDir(), newStream()
 	scrapers := []*scraper{{host: "10.0.0.1"}, {host: "10.0.0.1", port: 1000}, {host: "10.0.0.3", via: random}, {host: "10.0.0.2"}}
 	for start := range 12 {
-		t.Run("start", func(t *testing.T) { // which ends the exporter
+		t.Run("start", func(t *testing.T) { // the subtest's cleanup stops the exporter
 			store, err := storage.Open(storage.Config{Dir: dir})
 			require.NoError(t, err)
 			t.Cleanup(func() { _ = store.Close() })
 			s.from = 0
-			var e *running
+			var e *testServer
 			if random.IntN(2) == 0 {
 				e = run(t, s, store)
 			} else {
-				e = run(t, s, unsaved{store})
+				e = run(t, s, noCheckpointStore{store})
 			}
 			call := func(tool int) {
 				n := len(s.messages) + 1
 				called := event.Event{Kind: event.ToolCalled, Source: "s", ID: fmt.Sprint(n), Bot: "shop", Channel: "web", Tool: fmt.Sprint("tool ", tool)}
 				s.publish(stream.Message{Seq: uint64(n), Time: int64(n) + 1e18, Data: called.AppendJSON(nil, "")})
-				e.live(uint64(n))
+				e.waitUntilLive(uint64(n))
 			}
 			for i := range random.IntN(40) {
 				call(random.IntN(1 + len(s.messages)/4))
 				by := scrapers[random.IntN(len(scrapers))]
 				lost := random.IntN(5) == 0
-				page := by.scrape(t, e.pages, lost)
+				page := by.scrape(t, e.handler, lost)
 				if lost {
 					continue
 				}
 				for tool, v := range page {
-					was, known := by.saw[tool]
+					was, known := by.lastValues[tool]
 					require.GreaterOrEqual(t, v, was, "%s after %d steps", tool, i)
-					if !known && by.saw != nil && by.host == "10.0.0.2" { // behind a shared address, some first counts are lost after a failure
+					if !known && by.lastValues != nil && by.host == "10.0.0.2" { // scrapers that share an address can miss the zero after a failure
 						require.Zero(t, v, "%s after %d steps", tool, i)
 					}
 				}
-				by.saw = page
+				by.lastValues = page
 			}
 			for i, by := range scrapers {
 				call(1000*start + i)
-				by.scrape(t, e.pages, false)
-				by.saw = by.scrape(t, e.pages, false)
+				by.scrape(t, e.handler, false)
+				by.lastValues = by.scrape(t, e.handler, false)
 				_, _, now := e.get("/metrics")
-				require.Equal(t, calls(t, now), by.saw)
+				require.Equal(t, toolCalls(t, now), by.lastValues)
 			}
 		})
 	}
 }
 
-// Who comes late sees all numbers at once, and not those of days as the work of a moment.
-func TestLateScraper(t *testing.T) {
+// A new scraper gets no initial zeros, because it would record days of accumulated counts as one
+// sudden increase.
+func TestLateScraperSeesCurrentValuesImmediately(t *testing.T) {
 	s := newScraperTracker()
-	require.EqualValues(t, 1, s.since("10.0.0.1:1"), "it may have been there before a restart")
+	require.EqualValues(t, 1, s.since("10.0.0.1:1"), "the scraper may have been active before the restart")
 	s.started = s.started.Add(-restartGracePeriod)
 	require.Zero(t, s.since("10.0.0.1:1"))
 	s.record("10.0.0.3:1", 5)
 	s.record("10.0.0.3:1", 3)
-	require.EqualValues(t, 6, s.since("10.0.0.3:1"), "of two pages at once, the newer")
+	require.EqualValues(t, 6, s.since("10.0.0.3:1"), "the newer of two concurrent scrapes wins")
 	for i := range uint64(2 * maxScrapers) {
 		s.record(fmt.Sprintf("10.0.0.1:%d", i), i)
 	}
 	require.Len(t, s.last, maxScrapers)
-	require.EqualValues(t, 2*maxScrapers, s.since("10.0.0.1:9999"), "by a new connection")
+	require.EqualValues(t, 2*maxScrapers, s.since("10.0.0.1:9999"), "new connection from a known address")
 	require.Zero(t, s.since("10.0.0.2:1"))
 	s.last["10.0.0.1:999"] = lastScrape{snapshot: 1, at: time.Now().Add(-idleTimeout)}
-	require.EqualValues(t, 2*maxScrapers, s.since("10.0.0.1:999"), "by a new connection from a port that was used before")
+	require.EqualValues(t, 2*maxScrapers, s.since("10.0.0.1:999"), "new connection that reuses an old port")
 }

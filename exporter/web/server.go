@@ -148,7 +148,7 @@ func recoverPanics(next http.Handler, log *slog.Logger) http.Handler {
 		defer func() {
 			switch p := recover(); p {
 			case nil:
-			case http.ErrAbortHandler: // let the server close the connection
+			case http.ErrAbortHandler: // net/http closes the connection on this panic
 				panic(p)
 			default:
 				log.Error("handler panicked", "path", r.URL.Path, "panic", p)

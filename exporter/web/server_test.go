@@ -24,9 +24,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-func TestPages(t *testing.T) {
-	r := busy(t)
-	for path, is := range map[string]struct {
+func TestEndpointsReturnExpectedStatusAndHeaders(t *testing.T) {
+	r := busyServer(t)
+	for path, want := range map[string]struct {
 		status      int
 		text, media string
 	}{
@@ -42,63 +42,66 @@ func TestPages(t *testing.T) {
 		"/debug/pprof/":      {404, "not found", "text/plain"},
 		"/metrics?name[]=up": {200, "", "text/plain; version=0.0.4"},
 	} {
-		status, header, text := r.get(path)
-		require.Equal(t, is.status, status, path)
-		require.Contains(t, text, is.text, path)
-		require.Contains(t, header.Get("Content-Type"), is.media, path)
-		require.Equal(t, "nosniff", header.Get("X-Content-Type-Options"), path)
-		if path == "/" {
-			require.Contains(t, header.Get("Content-Security-Policy"), "default-src 'none'")
-			require.NotContains(t, text, "<script")
-			require.NotContains(t, text, `href="/`, "a proxy may have the page below a path")
-		}
-		if path == "/" || strings.HasPrefix(path, "/kpis") || path == "/-/digests" {
-			require.Equal(t, "no-store", header.Get("Cache-Control"), path)
-		}
-		for _, method := range []string{"POST", "PUT", "DELETE", "PATCH", "OPTIONS", "TRACE"} {
-			if is.status == 200 {
-				status, header, text := fetch(t, method, r.url+path)
-				require.Equal(t, http.StatusMethodNotAllowed, status, "%s %s", method, path)
-				require.Equal(t, "GET, HEAD", header.Get("Allow"))
-				require.NotContains(t, text, "bot_")
+		t.Run(path, func(t *testing.T) {
+			status, header, text := fetch(t, http.MethodGet, r.url+path)
+			require.Equal(t, want.status, status)
+			require.Contains(t, text, want.text)
+			require.Contains(t, header.Get("Content-Type"), want.media)
+			require.Equal(t, "nosniff", header.Get("X-Content-Type-Options"))
+			if path == "/" {
+				require.Contains(t, header.Get("Content-Security-Policy"), "default-src 'none'")
+				require.NotContains(t, text, "<script")
+				require.NotContains(t, text, `href="/`, "links must be relative, because a proxy may add a path prefix")
 			}
-		}
-		status, _, text = fetch(t, http.MethodHead, r.url+path)
-		require.Equal(t, is.status, status)
-		require.Empty(t, text)
+			if path == "/" || strings.HasPrefix(path, "/kpis") || path == "/-/digests" {
+				require.Equal(t, "no-store", header.Get("Cache-Control"))
+			}
+			for _, method := range []string{"POST", "PUT", "DELETE", "PATCH", "OPTIONS", "TRACE"} {
+				if want.status == 200 {
+					status, header, text := fetch(t, method, r.url+path)
+					require.Equal(t, http.StatusMethodNotAllowed, status, method)
+					require.Equal(t, "GET, HEAD", header.Get("Allow"))
+					require.NotContains(t, text, "bot_")
+				}
+			}
+			status, _, text = fetch(t, http.MethodHead, r.url+path)
+			require.Equal(t, want.status, status)
+			require.Empty(t, text)
+		})
 	}
 }
 
-// Who wires a bot sees which events its cards still lack.
-func TestLandingPageSaysWhatIsMissing(t *testing.T) {
-	_, _, text := run(t, newStream(wide(260)...), nowhere{}).get("/") // one message of a user
+func TestStatusPageListsMissingEvents(t *testing.T) {
+	_, _, text := run(t, newStream(messagesForSeries(260)...), nopStore{}).get("/") // a single user message
 	for _, lacks := range []string{"data.topic", "csat.offered</code> or <code>csat.submitted", "llm.called", "handover.requested</code> or <code>handover.accepted</code> or <code>message.operator"} {
 		require.Contains(t, text, "To fill this, send <code>"+lacks+"</code>.")
 	}
 	require.NotContains(t, text, "<code>message.user</code>")
 }
 
-// Where the stream turns out to be another one while a page is made, the page says so, and has no empty table.
-func TestMismatchDuringPage(t *testing.T) {
+// If a stream mismatch is detected during a request, the response must report the mismatch rather
+// than contain an empty table.
+func TestStreamMismatchDuringRequestIsReported(t *testing.T) {
 	for path, want := range map[string]int{"/kpis.csv": http.StatusServiceUnavailable, "/kpis.json": http.StatusServiceUnavailable, "/": http.StatusOK} {
-		b := newStream(stored(100)...)
-		r := run(t, b, nowhere{})
-		r.beside = func() {
-			b.fail(&stream.Mismatch{Field: "subjects"})
-			proctest.Until(t, "stream is another one", func() bool { return !r.Status().Shows() }, r.log.String)
-		}
-		status, _, text := r.get(path)
-		require.Equal(t, want, status, text)
-		require.Contains(t, strings.ToLower(text), "not ready: mismatch: the stream is not the one of the checkpoint")
+		t.Run(path, func(t *testing.T) {
+			b := newStream(simulatedMessages(100)...)
+			r := run(t, b, nopStore{})
+			r.aroundRead = func() {
+				b.fail(&stream.Mismatch{Field: "subjects"})
+				proctest.Until(t, "the mismatch is detected", func() bool { return !r.Status().Shows() }, r.log.String)
+			}
+			status, _, text := r.get(path)
+			require.Equal(t, want, status, text)
+			require.Contains(t, strings.ToLower(text), "not ready: mismatch: the stream is not the one of the checkpoint")
+		})
 	}
 }
 
-// The last numbers stay while the stream is away.
-func TestPagesWhileAway(t *testing.T) {
-	b := newStream(stored(100)...)
-	r := run(t, b, nowhere{})
+func TestKPIsAreServedWhileStreamIsDown(t *testing.T) {
+	b := newStream(simulatedMessages(100)...)
+	r := run(t, b, nopStore{})
 	b.fail(errors.New("connection lost"))
-	proctest.Until(t, "the stream is away", func() bool { ok, _ := r.Status().Ready(); return !ok }, r.log.String)
+	proctest.Until(t, "the stream is down", func() bool { ok, _ := r.Status().Ready(); return !ok }, r.log.String)
 	for _, path := range []string{"/kpis.csv", "/kpis.json"} {
 		status, _, page := r.get(path)
 		require.Equal(t, http.StatusOK, status, page)
@@ -106,23 +109,22 @@ func TestPagesWhileAway(t *testing.T) {
 	}
 }
 
-// What was rejected last is shown with its place and reason, and without any value.
-func TestRejectsOnLandingPage(t *testing.T) {
-	list := stored(30)
+func TestStatusPageListsRejectsWithoutValues(t *testing.T) {
+	list := simulatedMessages(30)
 	for i := range list {
 		list[i].Subject = "bot.events.shop.web.secret"
 		if i >= 5 {
 			list[i].Data = []byte(`{"specversion":"1.0","id":"secret","source":"/b","type":"bot.nonsense","data":{}}`)
 		}
 	}
-	r := run(t, newStream(list...), nowhere{})
+	r := run(t, newStream(list...), nopStore{})
 	_, _, text := r.get("/")
-	require.Equal(t, 20, strings.Count(text, "<td>unknown_type</td><td>type</td>"), "the last ones")
+	require.Equal(t, 20, strings.Count(text, "<td>unknown_type</td><td>type</td>"), "only the 20 most recent rejects are listed")
 	require.Contains(t, text, "<td>30</td><td>unknown_type</td>")
 	require.NotContains(t, text, "<td>10</td>")
 	require.NotContains(t, text, "secret")
-	require.NotContains(t, text, "bot.events", "a subject may hold the id of a person")
-	require.Equal(t, 1, strings.Count(r.log.String(), "rejected event"), "not each has a line")
+	require.NotContains(t, text, "bot.events", "a subject may contain a user ID")
+	require.Equal(t, 1, strings.Count(r.log.String(), "rejected event"), "the log of rejects is rate-limited")
 	require.Contains(t, r.log.String(), "reason=unknown_type field=type sequence=6")
 	require.NotContains(t, r.log.String(), "secret")
 	require.NotContains(t, r.log.String(), "bot.events.shop", "producers may write anything into a subject")
@@ -133,8 +135,8 @@ const (
 	acceptProtobuf    = "application/vnd.google.protobuf;proto=io.prometheus.client.MetricFamily;encoding=delimited"
 )
 
-func TestContentTypes(t *testing.T) {
-	r := busy(t)
+func TestMetricsFormatFollowsAcceptHeader(t *testing.T) {
+	r := busyServer(t)
 	for _, v := range []struct{ accept, media string }{
 		{"", "text/plain; version=0.0.4"},
 		{"text/plain;version=0.0.4", "text/plain; version=0.0.4"},
@@ -158,7 +160,7 @@ func TestContentTypes(t *testing.T) {
 		case acceptProtobuf:
 			require.NotEmpty(t, delimited(t, strings.NewReader(body))[collectors.Messages.Name])
 		default:
-			require.NotEmpty(t, parsed(t, body)[collectors.Messages.Name])
+			require.NotEmpty(t, parseMetrics(t, body)[collectors.Messages.Name])
 		}
 	}
 }
@@ -170,33 +172,35 @@ func delimited(t testing.TB, in io.Reader) map[string]*dto.MetricFamily {
 	for {
 		f := &dto.MetricFamily{}
 		err := d.Decode(f)
-		if err == io.EOF { //nolint:errorlint // the decoder returns it as it is
+		if err == io.EOF { //nolint:errorlint // the decoder does not wrap io.EOF
 			return families
 		}
 		require.NoError(t, err)
-		require.Nil(t, families[f.GetName()], "family comes twice")
+		require.Nil(t, families[f.GetName()], "duplicate family")
 		families[f.GetName()] = f
 	}
 }
 
-func TestCompression(t *testing.T) {
-	r := busy(t)
+func TestResponsesAreCompressed(t *testing.T) {
+	r := busyServer(t)
 	for _, path := range []string{"/metrics", "/kpis.csv", "/kpis.json"} {
 		_, _, plain := r.get(path, "Accept-Encoding", "identity")
 		for name, open := range map[string]func(io.Reader) (io.Reader, error){
 			"gzip": func(r io.Reader) (io.Reader, error) { return gzip.NewReader(r) },
 			"zstd": func(r io.Reader) (io.Reader, error) { return zstd.NewReader(r, zstd.WithDecoderConcurrency(1)) },
 		} {
-			_, header, body := r.get(path, "Accept-Encoding", name)
-			require.Equal(t, name, header.Get("Content-Encoding"), path)
-			require.Less(t, len(body), len(plain)/4)
-			reader, err := open(strings.NewReader(body))
-			require.NoError(t, err)
-			var text bytes.Buffer
-			_, err = text.ReadFrom(reader)
-			require.NoError(t, err)
-			require.Equal(t, kpiLines(plain), kpiLines(text.String()))
-			require.Equal(t, plain[:100], text.String()[:100])
+			t.Run(path+" "+name, func(t *testing.T) {
+				_, header, body := fetch(t, http.MethodGet, r.url+path, "Accept-Encoding", name)
+				require.Equal(t, name, header.Get("Content-Encoding"), path)
+				require.Less(t, len(body), len(plain)/4)
+				reader, err := open(strings.NewReader(body))
+				require.NoError(t, err)
+				var text bytes.Buffer
+				_, err = text.ReadFrom(reader)
+				require.NoError(t, err)
+				require.Equal(t, kpiLines(plain), kpiLines(text.String()))
+				require.Equal(t, plain[:100], text.String()[:100])
+			})
 		}
 	}
 }
@@ -210,17 +214,18 @@ func kpiLines(text string) (list []string) {
 	return list
 }
 
-// Every metric of the process that is defined is there, and none that is not.
-func TestSelfMetrics(t *testing.T) {
-	r := busy(t)
+func TestSelfMetricsMatchTheirDefinitions(t *testing.T) {
+	r := busyServer(t)
 	r.Advise([]stream.Advice{{Setting: "duplicate_window", Reason: "it is short"}, {Setting: stream.AdviceSubjects, Reason: "the stream holds nothing under x"}})
 	_, _, text := r.get("/-/ready")
 	require.Equal(t, "ready\nbut no events can come: the stream holds nothing under x\n", text)
 	families := r.metrics()
 	for _, d := range self.Defs() {
-		if f := families[d.Name]; d != self.Digest && d != self.DigestSequence { // there is none before the first mark
-			require.True(t, f != nil, d.Name)
-			require.Equal(t, d.Help == "" || d == self.BuildInfo || d.Help == f.GetHelp(), true, d.Name)
+		if f := families[d.Name]; d != self.Digest && d != self.DigestSequence { // digests appear only after the first 65,536 messages
+			require.NotNil(t, f, d.Name)
+			if d.Help != "" && d != self.BuildInfo {
+				require.Equal(t, d.Help, f.GetHelp(), d.Name)
+			}
 			var names []string
 			for _, l := range f.Metric[0].Label {
 				names = append(names, l.GetName())
@@ -234,12 +239,12 @@ func TestSelfMetrics(t *testing.T) {
 	}
 }
 
-func TestReloadPage(t *testing.T) {
-	r := run(t, newStream(), nowhere{})
+func TestReloadEndpointChecksMethodAndOrigin(t *testing.T) {
+	r := run(t, newStream(), nopStore{})
 	var fails error
 	asked := 0
 	r.reload = func() error { asked++; return fails }
-	allowed, locked := r.pages, Handler(idle(t), Options{Log: slog.New(slog.DiscardHandler)})
+	allowed, locked := r.handler, Handler(idleEngine(t), Options{Log: slog.New(slog.DiscardHandler)})
 	ask := func(h http.Handler, method string, header ...string) (int, string, http.Header) {
 		t.Helper()
 		request, w := httptest.NewRequest(method, "/-/reload", nil), httptest.NewRecorder()
@@ -267,7 +272,7 @@ func TestReloadPage(t *testing.T) {
 		require.Equal(t, i+1, asked)
 	}
 	status, _, _ := ask(allowed, "POST", "Sec-Fetch-Site", "cross-site")
-	require.Equal(t, http.StatusForbidden, status, "a page of another site")
+	require.Equal(t, http.StatusForbidden, status, "cross-site requests must be rejected")
 	require.Equal(t, 2, asked)
 	fails = errors.New("limits.bots is 0")
 	status, text, _ := ask(allowed, "POST")
@@ -277,14 +282,15 @@ func TestReloadPage(t *testing.T) {
 	r.reload = func() error { panic("secret") }
 	status, text, _ = ask(allowed, "POST")
 	require.Equal(t, http.StatusInternalServerError, status)
-	require.Equal(t, "internal error; see the exporter's log\n", text, "nothing of the cause")
+	require.Equal(t, "internal error; see the exporter's log\n", text, "the response must not reveal the panic")
 	require.Contains(t, r.log.String(), "secret")
 }
 
-// A name that a stranger made stand for our address is not ours: his page in a browser would be of the same origin.
-func TestReloadUnderForeignHost(t *testing.T) {
+// With DNS rebinding, an attacker's page has the same origin as the exporter, so the origin check
+// alone is not enough.
+func TestReloadRejectsUntrustedHost(t *testing.T) {
 	asked := 0
-	h := Handler(idle(t), Options{
+	h := Handler(idleEngine(t), Options{
 		Log: slog.New(slog.DiscardHandler), Reload: func() (string, error) { asked++; return "limits.bots: 100 -> 7", nil }, ReloadHosts: []string{"Metrics.example.org"},
 	})
 	for host, want := range map[string]int{
@@ -309,38 +315,42 @@ func TestReloadUnderForeignHost(t *testing.T) {
 		"x.metrics.example.org":      http.StatusForbidden,
 		"metrics.example.org.evil.x": http.StatusForbidden,
 	} {
-		before := asked
-		request, w := httptest.NewRequest(http.MethodPost, "/-/reload", nil), httptest.NewRecorder()
-		request.Host = host
-		request.Header.Set("Origin", "http://"+host)
-		request.Header.Set("Sec-Fetch-Site", "same-origin")
-		h.ServeHTTP(w, request)
-		require.Equal(t, want, w.Code, host)
-		require.Equal(t, want == http.StatusOK, asked > before, host)
-		if want == http.StatusOK {
-			require.Equal(t, "reloaded; restart the exporter to change limits.bots: 100 -> 7\n", w.Body.String())
-		} else {
-			require.Contains(t, w.Body.String(), "--web.reload-host")
-		}
+		t.Run(host, func(t *testing.T) {
+			before := asked
+			request, w := httptest.NewRequest(http.MethodPost, "/-/reload", nil), httptest.NewRecorder()
+			request.Host = host
+			request.Header.Set("Origin", "http://"+host)
+			request.Header.Set("Sec-Fetch-Site", "same-origin")
+			h.ServeHTTP(w, request)
+			require.Equal(t, want, w.Code)
+			require.Equal(t, want == http.StatusOK, asked > before, "whether the configuration was reloaded")
+			if want == http.StatusOK {
+				require.Equal(t, "reloaded; restart the exporter to change limits.bots: 100 -> 7\n", w.Body.String())
+			} else {
+				require.Contains(t, w.Body.String(), "--web.reload-host")
+			}
+		})
 	}
 }
 
-// sick is an engine that a restart may cure.
-type sick struct{ *exporter.Engine }
+// unhealthyEngine is an engine that fails its liveness check.
+type unhealthyEngine struct{ *exporter.Engine }
 
-func (sick) Healthy() bool { return false }
+func (unhealthyEngine) Healthy() bool { return false }
 
-func TestUnhealthy(t *testing.T) {
-	pages := Handler(sick{idle(t)}, Options{Log: slog.New(slog.DiscardHandler)})
-	for path, says := range map[string]string{"/-/healthy": "cannot write to its storage; see the exporter's log\n", "/-/ready": "not ready: connecting\n"} {
-		w := httptest.NewRecorder()
-		pages.ServeHTTP(w, httptest.NewRequest(http.MethodGet, path, http.NoBody))
-		require.Equal(t, http.StatusServiceUnavailable, w.Code)
-		require.Equal(t, says, w.Body.String())
+func TestHealthChecksReturn503WithReason(t *testing.T) {
+	pages := Handler(unhealthyEngine{idleEngine(t)}, Options{Log: slog.New(slog.DiscardHandler)})
+	for path, want := range map[string]string{"/-/healthy": "cannot write to its storage; see the exporter's log\n", "/-/ready": "not ready: connecting\n"} {
+		t.Run(path, func(t *testing.T) {
+			w := httptest.NewRecorder()
+			pages.ServeHTTP(w, httptest.NewRequest(http.MethodGet, path, http.NoBody))
+			require.Equal(t, http.StatusServiceUnavailable, w.Code)
+			require.Equal(t, want, w.Body.String())
+		})
 	}
 }
 
-func TestListenLoopback(t *testing.T) {
+func TestListenLoopbackRejectsOtherAddresses(t *testing.T) {
 	for _, address := range []string{"127.0.0.1:0", "127.8.8.8:0", "localhost:0"} {
 		l, err := ListenLoopback(address)
 		require.NoError(t, err, address)

@@ -3,13 +3,11 @@ package web
 import (
 	"context"
 	"errors"
-	"flag"
 	"fmt"
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
-	"os"
 	"regexp"
 	"strings"
 	"testing"
@@ -24,18 +22,15 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
 
-//go:generate go test -count=1 -run ^TestNumbersOnPages$ -update .
-
-var update = flag.Bool("update", false, "write the golden files")
-
-// TestNumbersOnPages has a chat that an operator took over, one that the bot ended, events that are wrong, and all that can be told
-// about the exporter itself.
-func TestNumbersOnPages(t *testing.T) {
+// The scenario has one chat with a handover, one chat that the bot handled alone, invalid events,
+// and every kind of warning about the exporter itself.
+func TestStatusPageAndKPIsMatchGoldenFile(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, n := newStream(), 0
-		add := func(after time.Duration, e event.Event) { // the clock begins at 2000-01-01
+		add := func(after time.Duration, e event.Event) { // synctest's clock starts at 2000-01-01
 			n++
 			at := time.Now().Add(after)
 			e.ID, e.Time, e.HasTime = fmt.Sprint(n), at.UnixNano(), true
@@ -80,7 +75,7 @@ func TestNumbersOnPages(t *testing.T) {
 		cfg := config.Defaults()
 		cfg.WatchInterval, cfg.CheckpointInterval = 24*time.Hour, 24*time.Hour
 		cfg.KPIs.Session.Windows = []time.Duration{time.Hour, 30 * time.Hour}
-		e, err := exporter.New(cfg, nowhere{errors.New("the disk is full")}, slog.New(slog.DiscardHandler))
+		e, err := exporter.New(cfg, nopStore{errors.New("the disk is full")}, slog.New(slog.DiscardHandler))
 		require.NoError(t, err)
 		ctx, end := context.WithCancel(t.Context())
 		done := make(chan error, 1)
@@ -103,18 +98,11 @@ func TestNumbersOnPages(t *testing.T) {
 		}
 		_, page, _ := strings.Cut(get("/"), "<main>\n")
 		page = strings.Replace(page, versionString(), "VERSION", 1)
-		page += regexp.MustCompile(`(?m)^.*,0?\n`).ReplaceAllString(strings.ReplaceAll(get("/kpis.csv"), "\r", ""), "") // without what is 0 or missing
-		require.Contains(t, get("/metrics"), "\n"+self.ScrapeDuration.Name+"_count 3\n", "one for each page")
-		const path = "testdata/landing.txt"
-		if *update {
-			require.NoError(t, os.MkdirAll("testdata", 0o755))
-			require.NoError(t, os.WriteFile(path, []byte(page), 0o644))
-		}
-		want, err := os.ReadFile(path)
-		require.NoError(t, err)
-		require.Equal(t, string(want), page)
+		page += regexp.MustCompile(`(?m)^.*,0?\n`).ReplaceAllString(strings.ReplaceAll(get("/kpis.csv"), "\r", ""), "") // drop rows whose value is 0 or missing
+		require.Contains(t, get("/metrics"), "\n"+self.ScrapeDuration.Name+"_count 3\n", "one snapshot per request")
+		golden.File(t, "testdata/landing.txt", page)
 
-		for range 2 { // from the third week on, last week is whole
+		for range 2 { // after two weeks of data, the suggested command no longer needs --from
 			require.Contains(t, get("/"), "bot-exporter report --from=1999-12-31 ")
 			time.Sleep(13 * 24 * time.Hour)
 		}
@@ -122,21 +110,21 @@ func TestNumbersOnPages(t *testing.T) {
 	})
 }
 
-// Nobody is told of what did not happen.
-func TestNothingRefused(t *testing.T) {
+func TestRejectedRequestsOmitZeroCounts(t *testing.T) {
 	for want, counted := range map[string]map[string]float64{
 		"": {"unauthorized": 0, "not_found": 0}, "2 requests without a valid token": {"unauthorized": 2, "not_found": 0}, "3 to an address where it takes nothing": {"not_found": 3, "unauthorized": 0},
 	} {
-		r := prometheus.NewRegistry()
-		for reason, n := range counted {
-			r.MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{Name: self.ReceiverRefused.Name, ConstLabels: prometheus.Labels{"reason": reason}}, func() float64 { return n }))
-		}
-		require.Equal(t, want, describeRejectedRequests(r))
+		t.Run(want, func(t *testing.T) {
+			r := prometheus.NewRegistry()
+			for reason, n := range counted {
+				r.MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{Name: self.ReceiverRefused.Name, ConstLabels: prometheus.Labels{"reason": reason}}, func() float64 { return n }))
+			}
+			require.Equal(t, want, describeRejectedRequests(r))
+		})
 	}
 }
 
-// The first page says whose events have wrong times, and what the receiver refused.
-func TestMistakesOnLandingPage(t *testing.T) {
+func TestStatusPageShowsClockSkewAndReceiverRejections(t *testing.T) {
 	letter, err := (&event.Reject{Reason: event.InvalidValue, Kind: event.MessageUser, Field: "data.chat", Refused: 7}).DeadLetter("/receive", "1")
 	require.NoError(t, err)
 	now := time.Now()
@@ -149,7 +137,7 @@ func TestMistakesOnLandingPage(t *testing.T) {
 	for i := range list {
 		list[i].Seq, list[i].Time = uint64(i+1), now.UnixNano()
 	}
-	r := run(t, newStream(list...), nowhere{})
+	r := run(t, newStream(list...), nopStore{})
 	r.Registry().MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{Name: self.ReceiverRefused.Name, ConstLabels: prometheus.Labels{"reason": "unauthorized"}}, func() float64 { return 5 }))
 	_, _, text := r.get("/")
 	for _, want := range []string{
@@ -159,5 +147,5 @@ func TestMistakesOnLandingPage(t *testing.T) {
 	} {
 		require.Contains(t, text, want)
 	}
-	require.NotContains(t, text, "desk", "a phone may send one late")
+	require.NotContains(t, text, "desk", "a delay of one hour is not clock skew")
 }

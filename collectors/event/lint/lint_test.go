@@ -1,7 +1,6 @@
 package lint
 
 import (
-	"flag"
 	"fmt"
 	"os"
 	"slices"
@@ -11,14 +10,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
 )
 
-var update = flag.Bool("update", false, "write the sentences below the events of testdata/findings.txt")
+const eventPrefix = `{"specversion":"1.0","id":"1","source":"/b","type":"bot.`
 
-const begin = `{"specversion":"1.0","id":"1","source":"/b","type":"bot.`
-
-func letter(r event.Reject) string {
+func deadLetter(r event.Reject) string {
 	text, err := r.DeadLetter("/receive", "1")
 	if err != nil {
 		panic(err)
@@ -26,72 +24,69 @@ func letter(r event.Reject) string {
 	return string(text)
 }
 
-// TestFindings has what is wrong around the data, or in how it is written. TestEverySentence has what is wrong in it.
-func TestFindings(t *testing.T) {
+func TestFindingsExplainEnvelopeAndSyntaxErrors(t *testing.T) {
 	for payload, want := range map[string][]string{
-		strings.Replace(begin, "bot.", "", 1) + `custom","data":{}}`: {
+		strings.Replace(eventPrefix, "bot.", "", 1) + `custom","data":{}}`: {
 			`unknown_type: type is "custom"; did you mean bot.custom?`},
-		begin + `nonsense","data":{}}`: {
+		eventPrefix + `nonsense","data":{}}`: {
 			`unknown_type: type is "bot.nonsense"; it must be one of bot.chat.started, bot.chat.ended, `},
-		begin + `dead_letter","data":{"error":"no event of Rasa"}}`: {
+		eventPrefix + `dead_letter","data":{"error":"no event of Rasa"}}`: {
 			`unknown_type: type is that of a message that a bridge could not translate: no event of Rasa`},
-		letter(event.Reject{Reason: event.MissingField, Kind: event.MessageUser, Field: "data.chat", Refused: 17}): {
+		deadLetter(event.Reject{Reason: event.MissingField, Kind: event.MessageUser, Field: "data.chat", Refused: 17}): {
 			`missing_field: data.chat is wrong in 17 events of type message.user that a receiver refused; it must be a string of 1 to 128 bytes, not blank; the answer to the sender`},
-		letter(event.Reject{Reason: event.Malformed, Refused: 1}): {`malformed: a receiver refused 1 events; the answer`},
-		begin + `chat.ended","time":"yesterday","data":{"bot":"b","channel":"web","chat":"c"}}`: {
+		deadLetter(event.Reject{Reason: event.Malformed, Refused: 1}): {`malformed: a receiver refused 1 events; the answer`},
+		eventPrefix + `chat.ended","time":"yesterday","data":{"bot":"b","channel":"web","chat":"c"}}`: {
 			`invalid_value: time is "yesterday"; it must be a time with its offset`},
-		begin + `chat.ended","datacontenttype":"text/plain","data_base64":"eyJib3QiOiJiIn0="}`: {
+		eventPrefix + `chat.ended","datacontenttype":"text/plain","data_base64":"eyJib3QiOiJiIn0="}`: {
 			`missing_field: data is absent, and data_base64 is not read, as datacontenttype is "text/plain"; that must be a JSON media type`},
-		begin + `chat.ended","data_base64":"eyJib3QiOiJiIn0=","data":{"bot":"b","channel":"web","chat":"c","resolvd":true}}`: {
+		eventPrefix + `chat.ended","data_base64":"eyJib3QiOiJiIn0=","data":{"bot":"b","channel":"web","chat":"c","resolvd":true}}`: {
 			"hint: data.resolvd is unknown and ignored; did you mean resolved?"},
-		begin + `chat.ended","data_base64":"eyJib3QiOiJiIn0="}`: {"missing_field: data.channel is absent"},
-		begin + `chat.ended","data":{"bot":"b",` + "\n" + `"channel":}}`: {
+		eventPrefix + `chat.ended","data_base64":"eyJib3QiOiJiIn0="}`: {"missing_field: data.channel is absent"},
+		eventPrefix + `chat.ended","data":{"bot":"b",` + "\n" + `"channel":}}`: {
 			"malformed: the payload is not valid JSON at line 2, column 11: "},
-		begin + `chat.ended","data":{"bot":"b\ud83d"}}`:                                           {"malformed: the payload is not valid JSON at line 1, column "},
-		begin + `chat.ended","data":[` + strings.Repeat("[", 64) + strings.Repeat("]", 64) + `]}`: {"malformed: the payload is nested too deeply"},
-		`{"a":"` + strings.Repeat("x", 70_000) + `"}`:                                             {"too_large: the payload has 70008 bytes; at most 65536 are accepted"},
-		`{"a":1}` + "\n" + `{"b":2}`:                                                              {"malformed: the message has more than one JSON value; send one CloudEvent in each message"},
-		`{"events":[` + begin + `chat.ended"}]}`:                                                  {`not_cloudevent: this object has events in its list "events"; give the list alone`},
-		`[1]`:                                                                                     {"not_cloudevent: the message is not a JSON object but an array"},
-		`null`:                                                                                    {"not_cloudevent: the message is not a JSON object but null"},
-		`{"specversion":"0.3"}`:                                                                   {`not_cloudevent: specversion is "0.3"; it must be the string "1.0"`},
-		`{}`:                                                                                      {`not_cloudevent: specversion is absent`},
+		eventPrefix + `chat.ended","data":{"bot":"b\ud83d"}}`:                                           {"malformed: the payload is not valid JSON at line 1, column "},
+		eventPrefix + `chat.ended","data":[` + strings.Repeat("[", 64) + strings.Repeat("]", 64) + `]}`: {"malformed: the payload is nested too deeply"},
+		`{"a":"` + strings.Repeat("x", 70_000) + `"}`:                                                   {"too_large: the payload has 70008 bytes; at most 65536 are accepted"},
+		`{"a":1}` + "\n" + `{"b":2}`:                                                                    {"malformed: the message has more than one JSON value; send one CloudEvent in each message"},
+		`{"events":[` + eventPrefix + `chat.ended"}]}`:                                                  {`not_cloudevent: this object has events in its list "events"; give the list alone`},
+		`[1]`:                   {"not_cloudevent: the message is not a JSON object but an array"},
+		`null`:                  {"not_cloudevent: the message is not a JSON object but null"},
+		`{"specversion":"0.3"}`: {`not_cloudevent: specversion is "0.3"; it must be the string "1.0"`},
+		`{}`:                    {`not_cloudevent: specversion is absent`},
 	} {
-		_, findings := New(event.Config{}).Message("line 1", nil, []byte(payload))
-		require.Len(t, findings, len(want), "%s\n%v", payload, findings)
-		for i, f := range findings {
-			require.True(t, strings.HasPrefix(f.String(), want[i]), "%s\n%s", want[i], f)
-			require.NotContains(t, f.String(), "jsontext")
-		}
+		t.Run(want[0], func(t *testing.T) {
+			_, findings := New(event.Config{}).Message("line 1", nil, []byte(payload))
+			require.Len(t, findings, len(want))
+			for i, f := range findings {
+				require.True(t, strings.HasPrefix(f.String(), want[i]), "got %q, want prefix %q", f, want[i])
+				require.NotContains(t, f.String(), "jsontext")
+			}
+		})
 	}
 }
 
-// TestEverySentence has all that is said of events with one mistake or several, each below its kind and data.
-func TestEverySentence(t *testing.T) {
+// In the golden file, each unindented line holds an event's kind and data. The indented lines below
+// it are the expected findings.
+func TestEveryDataFindingMatchesGoldenFile(t *testing.T) {
 	const file = "testdata/findings.txt"
-	golden, err := os.ReadFile(file)
+	content, err := os.ReadFile(file)
 	require.NoError(t, err)
 	have := ""
-	for line := range strings.Lines(string(golden)) {
+	for line := range strings.Lines(string(content)) {
 		if strings.HasPrefix(line, " ") {
 			continue
 		}
 		have += line
 		kind, data, _ := strings.Cut(strings.TrimSpace(line), " ")
-		_, findings := New(event.Config{}).Message("", nil, []byte(begin+kind+`","data":`+data+"}"))
+		_, findings := New(event.Config{}).Message("", nil, []byte(eventPrefix+kind+`","data":`+data+"}"))
 		for _, f := range findings {
 			have += "  " + f.String() + "\n"
 		}
 	}
-	if *update {
-		golden = []byte(have)
-		require.NoError(t, os.WriteFile(file, golden, 0o644))
-	}
-	require.Equal(t, string(golden), have, "is it right? Then write it with go test ./collectors/event/lint -run TestEverySentence -update")
+	golden.File(t, file, have)
 }
 
-// TestOtherSettings: a type has the configured prefix, and a message the configured size.
-func TestOtherSettings(t *testing.T) {
+func TestFindingsUseConfiguredPrefixAndSizeLimit(t *testing.T) {
 	x := New(event.Config{TypePrefix: "com.acme.", MaxSize: 100})
 	typed := func(name string) []byte {
 		return []byte(`{"specversion":"1.0","id":"1","source":"/b","type":"` + name + `","data":{}}`)
@@ -99,11 +94,10 @@ func TestOtherSettings(t *testing.T) {
 	require.Equal(t, `unknown_type: type is "custom"; did you mean com.acme.custom?`, x.Sentence(nil, typed("custom")))
 	require.Equal(t, "too_large: the payload has 101 bytes; at most 100 are accepted (events.max_bytes)", x.Sentence(nil, make([]byte, 101)))
 	require.Equal(t, `missing_field: data.bot is absent; it must be a string of 1 to 128 bytes, not blank; hint: data.bott is unknown and ignored; did you mean bot?`,
-		New(event.Config{}).Sentence(nil, []byte(begin+`custom","data":{"bott":"b"}}`)))
+		New(event.Config{}).Sentence(nil, []byte(eventPrefix+`custom","data":{"bott":"b"}}`)))
 }
 
-// TestBroken: what is before the first mistake counts, in lines as in an array.
-func TestBroken(t *testing.T) {
+func TestFindSyntaxErrorCountsPrecedingValues(t *testing.T) {
 	for text, want := range map[string]string{
 		"":              "0",
 		"{}\n{}\n":      "2",
@@ -113,13 +107,15 @@ func TestBroken(t *testing.T) {
 		"[{},{}":        "2 line 1, column 7",
 		`{"a":1} {"b":`: "1 line 1, column 14",
 	} {
-		before, why := Broken([]byte(text))
-		at, _, _ := strings.Cut(strings.TrimPrefix(why, "the payload is not valid JSON at"), ":")
-		require.Equal(t, want, fmt.Sprint(before, at), "%q: %s", text, why)
+		t.Run(text, func(t *testing.T) {
+			before, why := Broken([]byte(text))
+			at, _, _ := strings.Cut(strings.TrimPrefix(why, "the payload is not valid JSON at"), ":")
+			require.Equal(t, want, fmt.Sprint(before, at), why)
+		})
 	}
 }
 
-func TestBinaryMode(t *testing.T) {
+func TestFindingsInBinaryMode(t *testing.T) {
 	header := map[string][]string{"ce-specversion": {"1.0"}, "Ce-Id": {"1"}, "ce-source": {"/b"}, "ce-type": {"bot.chat.ended"}, "ce-time": {"noon"}}
 	_, findings := New(event.Config{}).Message("message 1", header, []byte(`{"bot":"b","channel":"web","chat":"c"}`))
 	require.Len(t, findings, 1)
@@ -135,22 +131,24 @@ func TestContentTypeDecidesTheMode(t *testing.T) {
 		"application/cloudevents+json":       "not_cloudevent: specversion is absent",
 		"application/cloudevents-batch+json": "not_cloudevent: the content type says that the message is a batch",
 	} {
-		header["Content-Type"] = []string{contentType}
-		_, findings := New(event.Config{}).Message("message 1", header, []byte(`{"bot":"b","channel":"web","chat":"c"}`))
-		require.Len(t, findings, 1)
-		require.Contains(t, findings[0].String(), want)
+		t.Run(contentType, func(t *testing.T) {
+			header["Content-Type"] = []string{contentType}
+			_, findings := New(event.Config{}).Message("message 1", header, []byte(`{"bot":"b","channel":"web","chat":"c"}`))
+			require.Len(t, findings, 1)
+			require.Contains(t, findings[0].String(), want)
+		})
 	}
 }
 
-func TestRepeatedID(t *testing.T) {
+func TestRepeatedIDGetsHint(t *testing.T) {
 	x := New(event.Config{})
-	payload := []byte(begin + `chat.ended","data":{"bot":"b","channel":"web","chat":"c"}}`)
+	payload := []byte(eventPrefix + `chat.ended","data":{"bot":"b","channel":"web","chat":"c"}}`)
 	_, findings := x.Message("line 3", nil, payload)
 	require.Empty(t, findings)
 	_, findings = x.Message("line 9", nil, payload)
 	require.Len(t, findings, 1)
 	require.Equal(t, "hint: id and source are those of line 3: it is the same event and is counted once", findings[0].String())
-	_, findings = x.Message("line 10", nil, []byte(begin+`csat.offered","data":{"bot":"b","channel":"web","chat":"c"}}`))
+	_, findings = x.Message("line 10", nil, []byte(eventPrefix+`csat.offered","data":{"bot":"b","channel":"web","chat":"c"}}`))
 	require.Len(t, findings, 1)
 	require.Contains(t, findings[0].String(), "those of line 3, which has another type or time: only one of them is counted")
 	later := strings.Replace(string(payload), `,"data"`, `,"time":"2027-01-15T09:30:00Z","data"`, 1)
@@ -159,9 +157,10 @@ func TestRepeatedID(t *testing.T) {
 	require.Contains(t, findings[0].String(), "those of line 3, which has another type or time")
 }
 
-// Whatever the message is, each reject is explained, and an event that is accepted has no reason.
+// FuzzExplain checks that the linter reports a reject reason if and only if the decoder rejects the
+// message.
 func FuzzExplain(f *testing.F) {
-	for _, data := range []string{begin + `chat.ended","data":{"bot":"b","channel":"web","chat":"c"}}`, `{}`, `[`, `{"specversion":"1.0","data_base64":"e30="}`} {
+	for _, data := range []string{eventPrefix + `chat.ended","data":{"bot":"b","channel":"web","chat":"c"}}`, `{}`, `[`, `{"specversion":"1.0","data_base64":"e30="}`} {
 		f.Add([]byte(data), "1.0")
 	}
 	f.Fuzz(func(t *testing.T, payload []byte, version string) {
@@ -180,8 +179,7 @@ func FuzzExplain(f *testing.F) {
 	})
 }
 
-// What was said of earlier messages does not change what is said of one.
-func TestKeysAreRemembered(t *testing.T) {
+func TestShapeCacheDoesNotChangeFindings(t *testing.T) {
 	const text = `{"specversion":"1.0","id":"%d","source":"/b","type":"bot.%s","data":{"bot":"b","channel":"web","chat":"c","user":"u"%s}}`
 	all := New(event.Config{})
 	for i, c := range [][2]string{

@@ -13,13 +13,16 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
-// Here the decoder and a validator that knows only the schemas read the same messages: the files of the decoder, and each field of
-// the table with many values. A schema must be right for events of its kind, and must not take those of others.
+// These tests feed the same messages to the decoder and to a JSON Schema validator. The messages
+// are the decoder's test data and many generated values for each field. A schema must accept
+// exactly the valid events of its own kind.
 
-// agree reports how the two judge payload, when they differ.
-func agree(t interface {
+// checkAgreement fails the test if the decoder and the schemas disagree about payload. It reports
+// whether both accept the payload.
+func checkAgreement(t interface {
 	Helper()
 	Errorf(string, ...any)
 }, schemas map[event.Kind]*jsonschema.Schema, payload []byte) bool {
@@ -40,9 +43,9 @@ func agree(t interface {
 	return decodeErr == nil
 }
 
-// beyondSchemas are the test messages whose names are too long in bytes, where a schema counts characters, and those whose score
-// is above the scale.
-var beyondSchemas = map[string]bool{
+// undetectableBySchema lists the invalid test messages that a schema cannot reject. Either a name
+// is too long in bytes but not in characters, or a score exceeds its scale.
+var undetectableBySchema = map[string]bool{
 	"invalid_value-source-too_long_bytes.json":     true,
 	"invalid_value-source-too_long_unescaped.json": true,
 	"invalid_value-data.score-six.json":            true,
@@ -50,29 +53,31 @@ var beyondSchemas = map[string]bool{
 	"invalid_value-data.score-ten.json":            true,
 }
 
-// farExponent matches a number that the validator has no value for, and panics on.
-var farExponent = regexp.MustCompile(`[0-9][eE][+-]?[0-9]{7}`)
+// hugeExponent matches numbers that the validator cannot represent and that make it panic.
+var hugeExponent = regexp.MustCompile(`[0-9][eE][+-]?[0-9]{7}`)
 
-// TestSchemasAgreeWithDecode on all well-formed messages in the decoder's test data.
+// This test uses the well-formed messages in the decoder's test data.
 func TestSchemasAgreeWithDecode(t *testing.T) {
 	schemas := compile(t)
 	paths, err := filepath.Glob("../testdata/*/*.json")
-	require.False(t, err != nil || len(paths) == 0, "no test data", err)
+	require.NoError(t, err)
+	require.NotEmpty(t, paths, "no test data")
 	for _, path := range paths {
 		name := filepath.Base(path)
-		if strings.HasPrefix(name, "malformed") || beyondSchemas[name] {
+		if strings.HasPrefix(name, "malformed") || undetectableBySchema[name] {
 			continue
 		}
 		payload, err := os.ReadFile(path)
 		require.NoError(t, err)
-		if !farExponent.Match(payload) {
-			agree(t, schemas, payload)
+		if !hugeExponent.Match(payload) {
+			checkAgreement(t, schemas, payload)
 		}
 	}
 }
 
-// literals are JSON values of which each is right for some field and wrong for most. Words are those of all fields that are one of some.
-func literals(words bool) []string {
+// literals returns JSON values, each of which is valid for some fields and invalid for most. If
+// withEnumValues is true, it adds the values of all enum fields.
+func literals(withEnumValues bool) []string {
 	list := []string{
 		`null`, `true`, `false`, `[]`, `["x"]`, `{}`, `""`, `" "`, `"x"`, `"1.0"`, `"\n"`,
 		`0`, `1`, `3`, `5`, `6`, `-1`, `-0`, `5.0`, `5e0`, `50e-1`, `0.05E+2`, `5.5`, `1e-1`, `1e3`, `0.99999999999999999999`, `5.00000000000000000001`,
@@ -91,10 +96,10 @@ func literals(words bool) []string {
 		`null`, `[]`, `7`, `{`, ` {"bot":"b","channel":"web","chat":"c","user":"u"} `, `{"bot":"b","channel":"web","event":"x"}`, `{"bot":7}`,
 		`{"bot":"b","channel":"web","chat":"c","user":"u","message":"m","rating":"positive","score":1,"element":"link","event":"e","agent":{"id":"a"}}`,
 	} {
-		packed := base64.StdEncoding.EncodeToString([]byte(data))
-		list = append(list, `"`+packed+`"`, `"`+packed+`\n"`, `"`+packed[1:]+`"`, `"`+packed[:len(packed)-1]+`"`)
+		encoded := base64.StdEncoding.EncodeToString([]byte(data))
+		list = append(list, `"`+encoded+`"`, `"`+encoded+`\n"`, `"`+encoded[1:]+`"`, `"`+encoded[:len(encoded)-1]+`"`)
 	}
-	if !words {
+	if !withEnumValues {
 		return list
 	}
 	for _, f := range event.Fields() {
@@ -105,7 +110,7 @@ func literals(words bool) []string {
 	return list
 }
 
-// dates are the days at the ends of months, in years that are leap years and in others.
+// dates returns timestamps around the ends of months, in leap years and in other years.
 func dates() (list []string) {
 	for _, year := range []string{"0000", "0004", "0100", "1900", "2000", "2023", "2024", "2100", "2400", "9996", "9999"} {
 		for _, day := range []string{"00-01", "01-00", "01-31", "01-32", "02-28", "02-29", "02-30", "04-30", "04-31", "06-31", "09-31", "11-31", "12-31", "13-01"} {
@@ -115,9 +120,11 @@ func dates() (list []string) {
 	return list
 }
 
-// TestFieldsWithAllValues: of an event that has all fields of its kind one is put to each literal, or left out; with
-// data as such and in data_base64. One kind stands for all that treat a field alike.
-func TestFieldsWithAllValues(t *testing.T) {
+// Starting from a complete event, the test omits one field or sets it to each literal in turn,
+// using both data and data_base64. If several kinds treat a field the same way, only the first kind
+// is tested.
+func TestSchemasAgreeWithDecodeOnEachFieldValue(t *testing.T) {
+	testutil.Slow(t)
 	schemas := compile(t)
 	type treatment struct {
 		field        int
@@ -134,17 +141,17 @@ func TestFieldsWithAllValues(t *testing.T) {
 			seen[as] = true
 			values := append(literals(f.Type == event.TypeChoice || !testing.Short()), "")
 			if !as.on {
-				values = []string{"", `null`, `7`, `"x"`, `[]`, `{}`} // of an unknown field, all are right
+				values = []string{"", `null`, `7`, `"x"`, `[]`, `{}`} // any value is valid for an unknown field
 			}
 			if f.Type == event.TypeTime {
 				values = append(values, dates()...)
 			}
 			for _, v := range values {
-				for _, packed := range []bool{false, true} {
-					if all++; packed && testing.Short() && all%8 != 0 { // it is unpacked in one way for all
+				for _, encoded := range []bool{false, true} {
+					if all++; encoded && testing.Short() && all%8 != 0 { // a sample is enough, because base64 decoding does not depend on the field
 						continue
 					}
-					if agree(t, map[event.Kind]*jsonschema.Schema{k: schemas[k]}, full(k, f.Path(), v, packed)) {
+					if checkAgreement(t, map[event.Kind]*jsonschema.Schema{k: schemas[k]}, eventWithField(k, f.Path(), v, encoded)) {
 						accepted++
 					}
 				}
@@ -157,13 +164,13 @@ func TestFieldsWithAllValues(t *testing.T) {
 	t.Logf("%d messages, %d accepted", all, accepted)
 }
 
-// full is an event of kind k with each field of the table, of whatever kind, and v in the one at path, which is left out
-// where v is empty. Packed, its data is in data_base64.
-func full(k event.Kind, path, v string, packed bool) []byte {
+// eventWithField returns an event of kind k that has the fields of all kinds, with the field at
+// path set to v, or omitted if v is empty. If encoded is true, the data is sent in data_base64.
+func eventWithField(k event.Kind, path, v string, encoded bool) []byte {
 	agent := members("data.agent", path, v, k, nil)
 	data := members("data", path, v, k, map[string]string{"agent": agent})
 	parts := map[string]string{"data": data, "data_base64": `null`}
-	if packed {
+	if encoded {
 		b := base64.StdEncoding.EncodeToString([]byte(data))
 		parts = map[string]string{"data": `null`, "data_base64": `"` + b + `"`}
 	}
@@ -173,7 +180,7 @@ func full(k event.Kind, path, v string, packed bool) []byte {
 func members(in, path, v string, k event.Kind, parts map[string]string) string {
 	var list []string
 	for _, f := range fieldsFor(k) {
-		value := usual(&f, k)
+		value := validValue(&f, k)
 		if part, ok := parts[f.Name]; ok && f.In == in {
 			value = part
 		}
@@ -187,7 +194,7 @@ func members(in, path, v string, k event.Kind, parts map[string]string) string {
 	return "{" + strings.Join(list, ",") + "}"
 }
 
-// fieldsFor has one field of each path: that of kind k, where it has one.
+// fieldsFor returns one field for each path, preferring the field that belongs to kind k.
 func fieldsFor(k event.Kind) (list []event.Field) {
 	at := map[string]int{}
 	for _, f := range event.Fields() {
@@ -203,8 +210,8 @@ func fieldsFor(k event.Kind) (list []event.Field) {
 	return list
 }
 
-// usual is a right value.
-func usual(f *event.Field, k event.Kind) string {
+// validValue returns a valid JSON value for f.
+func validValue(f *event.Field, k event.Kind) string {
 	switch f.Type {
 	case event.TypeVersion:
 		return `"1.0"`
@@ -219,7 +226,7 @@ func usual(f *event.Field, k event.Kind) string {
 	case event.TypeScore:
 		return `1`
 	case event.TypeScale:
-		return fmt.Sprint(event.MaxScale) // or a schema would have to compare them
+		return fmt.Sprint(event.MaxScale) // the maximum, because a schema cannot compare the score with the scale
 	case event.TypeMedia:
 		return `"application/json"`
 	case event.TypeTokens, event.TypeSeconds, event.TypeCost, event.TypeGrade:

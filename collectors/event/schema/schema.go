@@ -7,7 +7,7 @@
 // not import the package.
 package schema
 
-//go:generate go test . -run ^TestFiles$ -update
+//go:generate go test -count=1 -run ^TestGeneratedFilesAreCurrent$ -generate .
 
 import (
 	"fmt"

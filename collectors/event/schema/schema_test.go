@@ -2,7 +2,6 @@ package schema
 
 import (
 	"bytes"
-	"flag"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -14,16 +13,15 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
 
 const dir = "../../../deploy/events"
 
-var update = flag.Bool("update", false, "write the files")
-
-func TestFiles(t *testing.T) {
+func TestGeneratedFilesAreCurrent(t *testing.T) {
 	files := Files()
-	if *update {
-		for _, pattern := range []string{"*.schema.json", "examples/*.json"} { // those of kinds that are gone
+	if golden.Generating() {
+		for _, pattern := range []string{"*.schema.json", "examples/*.json"} { // remove the files of deleted kinds
 			old, err := filepath.Glob(filepath.Join(dir, pattern))
 			require.NoError(t, err)
 			for _, path := range old {
@@ -32,17 +30,10 @@ func TestFiles(t *testing.T) {
 		}
 	}
 	for path, content := range files {
-		path = filepath.Join(dir, path)
-		if *update {
-			require.NoError(t, os.MkdirAll(filepath.Dir(path), 0o755))
-			require.NoError(t, os.WriteFile(path, content, 0o644))
-		}
-		if got, err := os.ReadFile(path); err != nil || !bytes.Equal(got, content) {
-			t.Errorf("%s is not current, run go generate: %v", path, err)
-		}
+		golden.Generated(t, filepath.Join(dir, path), string(content))
 	}
 	err := filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() || filepath.Ext(path) == ".md" { // written by hand
+		if err != nil || d.IsDir() || filepath.Ext(path) == ".md" { // Markdown files may be hand-written
 			return err
 		}
 		if name, err := filepath.Rel(dir, path); err != nil || files[filepath.ToSlash(name)] == nil {
@@ -64,7 +55,7 @@ func compile(t *testing.T) map[event.Kind]*jsonschema.Schema {
 		require.NoError(t, err)
 		require.NoError(t, c.AddResource("schema.json", doc))
 		schemas[k], err = c.Compile("schema.json")
-		require.NoError(t, err) // also where a schema does not follow its metaschema
+		require.NoError(t, err) // also fails if the schema violates its metaschema
 	}
 	return schemas
 }
@@ -76,24 +67,25 @@ func validate(t *testing.T, s *jsonschema.Schema, payload []byte) error {
 	return s.Validate(doc)
 }
 
-func TestExamples(t *testing.T) {
+func TestExamplesMatchOnlyTheirOwnSchema(t *testing.T) {
 	schemas := compile(t)
 	for _, k := range event.Kinds() {
-		payload := Files()["examples/"+k.String()+".json"]
-		if err := validate(t, schemas[k], payload); err != nil {
-			t.Errorf("%s: %v", k, err)
-		}
-		var e event.Event
-		if err := event.NewDecoder(event.Config{}).Decode(nil, payload, &e); err != nil || e.Kind != k {
-			t.Errorf("%s: decoded as %s, %v", k, e.Kind, err)
-		}
-		for _, other := range event.Kinds() {
-			assert.False(t, other != k && validate(t, schemas[other], payload) == nil, "the example of %s is also one of %s", k, other)
-		}
+		t.Run(k.String(), func(t *testing.T) {
+			payload := Files()["examples/"+k.String()+".json"]
+			assert.NoError(t, validate(t, schemas[k], payload))
+			var e event.Event
+			assert.NoError(t, event.NewDecoder(event.Config{}).Decode(nil, payload, &e))
+			assert.Equal(t, k, e.Kind)
+			for _, other := range event.Kinds() {
+				if other != k {
+					assert.Error(t, validate(t, schemas[other], payload), "the schema of %s accepts the example", other)
+				}
+			}
+		})
 	}
 }
 
-func TestAsyncAPI(t *testing.T) {
+func TestAsyncAPIDescribesEachKind(t *testing.T) {
 	type ref struct {
 		Ref string `yaml:"$ref"`
 	}
@@ -115,13 +107,17 @@ func TestAsyncAPI(t *testing.T) {
 	}
 	require.NoError(t, yaml.Unmarshal(Files()["asyncapi.yaml"], &doc))
 	channel := doc.Channels["events"]
-	assert.False(t, doc.AsyncAPI != "3.0.0" || channel.Address != "bot.events.>", "got %q %q", doc.AsyncAPI, channel.Address)
+	assert.Equal(t, "3.0.0", doc.AsyncAPI)
+	assert.Equal(t, "bot.events.>", channel.Address)
 	for _, k := range event.Kinds() {
 		name := k.String()
-		m := doc.Components.Messages[name]
-		if channel.Messages[name].Ref != "#/components/messages/"+name || m.Name != "bot."+name || m.Payload.Ref != "./"+name+".schema.json" {
-			t.Errorf("%s: got %+v %+v", name, channel.Messages[name], m)
-		}
-		assert.False(t, len(m.Examples) != 1 || m.Examples[0].Payload["type"] != "bot."+name, "%s: got %+v", name, m.Examples)
+		t.Run(name, func(t *testing.T) {
+			m := doc.Components.Messages[name]
+			assert.Equal(t, "#/components/messages/"+name, channel.Messages[name].Ref)
+			assert.Equal(t, "bot."+name, m.Name)
+			assert.Equal(t, "./"+name+".schema.json", m.Payload.Ref)
+			require.Len(t, m.Examples, 1)
+			assert.Equal(t, "bot."+name, m.Examples[0].Payload["type"])
+		})
 	}
 }

@@ -6,14 +6,14 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestMeant(t *testing.T) {
+func TestSuggestFindsMisspelledNames(t *testing.T) {
 	names := []string{"channel", "user", "chat"}
 	for name, want := range map[string]string{
 		"Channel": "channel", "chan_nel": "channel", "chanel": "channel", "channnel": "channel", "chammel": "", "chamnel": "channel", "cahnnel": "channel", "channle": "channel",
 		"hannel": "channel", "channe": "channel", "user_id": "user", "userid": "user", "users": "user", "user-": "user", "chats": "chat", "hcat": "chat", "chta": "chat",
 		"chatid": "chat", "chaos": "", "tach": "", "channelled": "", "us": "", "use": "user", "ch": "", "": "", "channel": "", "user": "",
 	} {
-		require.Equal(t, want, Meant(name, names), name)
+		t.Run(name, func(t *testing.T) { require.Equal(t, want, Meant(name, names)) })
 	}
 	require.False(t, Similar("id", "i"), "too short to tell")
 }
