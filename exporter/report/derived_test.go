@@ -1,0 +1,304 @@
+package report
+
+import (
+	"context"
+	"encoding/csv"
+	"encoding/json"
+	"fmt"
+	"html"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+)
+
+// The expected values in this file are worked out from the inputs, with the arithmetic next to each value. Do not replace them with
+// the program's output, because their purpose is to catch mistakes that an updated golden file would hide.
+
+// twoDays returns a source with four chats on 9 November 2026 and five chats on 10 November.
+func twoDays() *Events {
+	chats := []struct {
+		day                          int
+		bot                          string
+		replySeconds                 time.Duration
+		fallback, followUp, handover bool
+		rating                       event.Rating
+		csat                         uint8
+		cents                        uint64
+	}{
+		{day: 9, bot: "shop", replySeconds: 2, fallback: true, handover: true, rating: event.Negative, csat: 2, cents: 25},
+		{day: 9, bot: "shop", replySeconds: 4, rating: event.Positive, csat: 4, cents: 25},
+		{day: 9, bot: "shop", replySeconds: 6, followUp: true, cents: 50},
+		{day: 9, bot: "bank", replySeconds: 4, cents: 100},
+
+		{day: 10, bot: "shop", replySeconds: 1, fallback: true, handover: true, rating: event.Positive, csat: 5, cents: 25},
+		{day: 10, bot: "shop", replySeconds: 2, handover: true, rating: event.Negative, csat: 4, cents: 25},
+		{day: 10, bot: "bank", replySeconds: 3, handover: true, rating: event.Negative, csat: 3, cents: 25},
+		{day: 10, bot: "bank", replySeconds: 4, rating: event.Negative, cents: 25},
+		{day: 10, bot: "bank", replySeconds: 5, cents: 50},
+	}
+	return &Events{Config: collectors.Defaults(), Run: func(_ context.Context, set *collectors.Set) (time.Time, error) {
+		n := 0
+		for i, c := range chats {
+			at := time.Date(2026, 11, c.day, i, 1, 0, 0, time.UTC)
+			apply := func(e event.Event) {
+				n++
+				e.Source, e.ID, e.Time, e.HasTime = "/", fmt.Sprint(n), at.UnixNano(), true
+				e.Bot, e.Channel, e.Chat, e.User = c.bot, "web", fmt.Sprint("chat", i), fmt.Sprint("user", i)
+				set.Fold(e.Time, &e, nil)
+			}
+			reply := fmt.Sprint("reply", i)
+			apply(event.Event{Kind: event.MessageUser})
+			at = at.Add(c.replySeconds * time.Second)
+			apply(event.Event{Kind: event.LLMCalled, Provider: "p", Model: "m", Currency: "EUR", Cost: c.cents * 1e7, HasCost: true})
+			apply(event.Event{Kind: event.MessageBot, Message: reply, Reviewable: true, Fallback: c.fallback})
+			at = at.Add(time.Second)
+			if c.followUp {
+				apply(event.Event{Kind: event.MessageUser})
+			}
+			if c.handover {
+				apply(event.Event{Kind: event.HandoverRequested, Via: event.ViaTakeover})
+			}
+			if c.rating != event.Unrated {
+				apply(event.Event{Kind: event.FeedbackGiven, Message: reply, Rating: c.rating})
+			}
+			if c.csat > 0 {
+				apply(event.Event{Kind: event.CSATSubmitted, Score: c.csat})
+			}
+			apply(event.Event{Kind: event.ChatEnded})
+		}
+		return time.Date(2026, 11, 11, 0, 0, 0, 0, time.UTC), nil
+	}}
+}
+
+// twoDaysFigures holds the expected KPIs of twoDays for 10 November, for 9 November and for both days together.
+var twoDaysFigures = []struct {
+	name                  string
+	value, previous, both float64
+	displayed             []string // value, previous and change
+}{
+	// Totals over both bots.
+	{"Chats", 2 + 3, 3 + 1, 9, []string{"5", "4", "+25 %"}},
+	{"Messages", 5 + 5, 5 + 4, 19, []string{"10", "9", "+11 %"}},
+	{"Cost by currency: EUR", 0.5 + 1, 1 + 1, 3.5, []string{"1.50", "2.00", "-25 %"}},
+	// Differences.
+	{"Chats without requests", 5 - 3, 4 - 1, 9 - 4, []string{"2", "3", "-33 %"}},
+	{"No feedback", 5 - 4, 4 - 2, 9 - 6, []string{"1", "2", "-50 %"}},
+	// Ratios.
+	{"Handover rate of chats", 3.0 / 5, 1.0 / 4, 4.0 / 9, []string{"60.0 %", "25.0 %", "+35.0 pp"}},
+	{"Fallback rate", 1.0 / 5, 1.0 / 4, 2.0 / 9, []string{"20.0 %", "25.0 %", "-5.0 pp"}},
+	{"Positive share", 1.0 / 4, 1.0 / 2, 2.0 / 6, []string{"25.0 %", "50.0 %", "-25.0 pp"}},
+	{"Satisfied users", 2.0 / 3, 1.0 / 2, 3.0 / 5, []string{"66.7 %", "50.0 %", "+16.7 pp"}},
+	// Averages.
+	{"Average time to the assistant's answer", (1 + 2 + 3 + 4 + 5) / 5.0, (2 + 4 + 6 + 4) / 4.0, 31.0 / 9, []string{"3s", "4s", "-25 %"}},
+	{"Messages of the user per chat", 5.0 / 5, 5.0 / 4, 10.0 / 9, []string{"1.00", "1.25", "-20 %"}},
+	{"CSAT score", (5 + 4 + 3) / 3.0, (2 + 4) / 2.0, 18.0 / 5, []string{"4.00", "3.00", "+1.00"}},
+}
+
+var (
+	columnGap = regexp.MustCompile(`  +`)
+	htmlRow   = regexp.MustCompile(`<tr.*?</tr>`)
+	htmlCell  = regexp.MustCompile(`<td[^>]*>(.*?)</td>`)
+	htmlTags  = regexp.MustCompile(`<svg.*?</svg>|<[^>]*>`)
+)
+
+// displayedRows returns the cells of every row of the text table and of the HTML page, keyed by format.
+func displayedRows(t *testing.T, r *Report) map[string][][]string {
+	t.Helper()
+	plainSpaces := strings.NewReplacer("\u202f", " ")
+	rows := map[string][][]string{}
+	for line := range strings.Lines(plainSpaces.Replace(render(t, r.Table))) {
+		rows["table"] = append(rows["table"], columnGap.Split(strings.TrimSpace(line), -1))
+	}
+	for _, row := range htmlRow.FindAllString(plainSpaces.Replace(render(t, r.HTML)), -1) {
+		var cells []string
+		for _, m := range htmlCell.FindAllStringSubmatch(row, -1) {
+			cells = append(cells, html.UnescapeString(htmlTags.ReplaceAllString(m[1], "")))
+		}
+		rows["html"] = append(rows["html"], cells)
+	}
+	return rows
+}
+
+// assertRow checks that there is a row whose first cell is name, and that the remaining cells of every such row equal want.
+func assertRow(t *testing.T, rows [][]string, name string, want []string) {
+	t.Helper()
+	found := false
+	for _, row := range rows {
+		if len(row) > 1 && row[0] == name {
+			found = true
+			assert.Equal(t, want, row[1:], name)
+		}
+	}
+	assert.True(t, found, "no row is named %q", name)
+}
+
+func findRow(t *testing.T, rows []Row, name string) Row {
+	t.Helper()
+	i := slices.IndexFunc(rows, func(row Row) bool { return row.Name() == name })
+	require.NotEqual(t, -1, i, "no row is named %q", name)
+	return rows[i]
+}
+
+func TestDerivedFiguresAreCorrectInEachFormat(t *testing.T) {
+	r := makeReport(t, twoDays(), "2026-11-10", "2026-11-10", "UTC")
+	displayed := displayedRows(t, r)
+	csvRows, err := csv.NewReader(strings.NewReader(render(t, r.CSV))).ReadAll()
+	require.NoError(t, err)
+	require.Equal(t, []string{"module", "kpi", "unit", "value", "previous"}, csvRows[0])
+	type jsonRow struct {
+		KPI             string
+		Value, Previous float64
+	}
+	var jsonRows []jsonRow
+	require.NoError(t, json.Unmarshal([]byte(render(t, r.JSON)), &jsonRows))
+
+	for _, want := range twoDaysFigures {
+		t.Run(want.name, func(t *testing.T) {
+			assertRow(t, displayed["table"], want.name, want.displayed)
+			// The HTML page lists items under a heading, without the name of the KPI.
+			assertRow(t, displayed["html"], strings.TrimPrefix(want.name, "Cost by currency: "), want.displayed)
+
+			i := slices.IndexFunc(csvRows, func(row []string) bool { return row[1] == want.name })
+			require.NotEqual(t, -1, i, "missing from the CSV")
+			assert.Equal(t, []string{formatPlain(want.value), formatPlain(want.previous)}, csvRows[i][3:], "CSV")
+
+			i = slices.IndexFunc(jsonRows, func(row jsonRow) bool { return row.KPI == want.name })
+			require.NotEqual(t, -1, i, "missing from the JSON")
+			assert.InDelta(t, want.value, jsonRows[i].Value, 1e-6, "JSON value")
+			assert.InDelta(t, want.previous, jsonRows[i].Previous, 1e-6, "JSON previous")
+		})
+	}
+}
+
+func TestDerivedFiguresAreCorrectInCharts(t *testing.T) {
+	p, err := ParsePeriod("2026-11-09", "2026-11-10", time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC), time.UTC)
+	require.NoError(t, err)
+	r, err := Make(t.Context(), twoDays(), Options{Period: p}.Charted())
+	require.NoError(t, err)
+	for _, want := range twoDaysFigures {
+		t.Run(want.name, func(t *testing.T) {
+			row := findRow(t, r.Rows, want.name)
+			assert.InDelta(t, want.both, row.Value, 1e-9)
+			if row.Item == "" { // list items have no time series
+				require.Len(t, row.ChartValues, 2)
+				assert.InDeltaSlice(t, []float64{want.previous, want.value}, row.ChartValues, 1e-9)
+			}
+		})
+	}
+
+	// The chart is 160 by 28, so each day has a slot of width 80, and the bar for 4 of at most 5 chats has height 28 × 4/5.
+	chats := findRow(t, r.Rows, "Chats")
+	assert.Equal(t, []bar{
+		{X: 0, Y: 5.6, Width: 68, Height: 22.4, Tooltip: "2026-11-09: 4"},
+		{X: 80, Y: 0, Width: 68, Height: 28, Tooltip: "2026-11-10: 5"},
+	}, r.bars(&chats))
+}
+
+func TestCurrentFiguresAreCorrectPerBot(t *testing.T) {
+	source := twoDays()
+	set := collectors.New(source.Config)
+	end, err := source.Run(t.Context(), set)
+	require.NoError(t, err)
+	sheet, err := Current(set.Families(), end, nil)
+	require.NoError(t, err)
+	for name, byBot := range map[string]map[string]float64{
+		"Chats":                  {"shop": 3 + 2, "bank": 1 + 3},
+		"Cost by currency: EUR":  {"shop": 1 + 0.5, "bank": 1 + 1},
+		"Chats without requests": {"shop": 5 - 3, "bank": 4 - 1},
+		"Fallback rate":          {"shop": 2.0 / 5, "bank": 0},
+		"CSAT score":             {"shop": (2 + 4 + 5 + 4) / 4.0, "bank": 3},
+	} {
+		t.Run(name, func(t *testing.T) {
+			for bot, want := range byBot {
+				rows := slices.DeleteFunc(slices.Clone(sheet.Rows), func(row Row) bool { return row.Group[0] != bot })
+				assert.InDelta(t, want, findRow(t, rows, name).Value, 1e-9, bot)
+			}
+		})
+	}
+}
+
+func TestSummaryFiguresAreCorrectInEachColumn(t *testing.T) {
+	source := fixedSource{ // each pair is the previous value and the current value
+		"Chats":                  {"shop": {900, 1000}, "bank": {3000, 2000}},
+		"Containment":            {"shop": {0.8, 0.6}, "bank": {0.5, 0.75}},
+		"cases of Containment":   {"shop": {1000, 1000}, "bank": {1000, 1000}},
+		"Fallback rate":          {"shop": {0.05, 0.15}, "bank": {0.3, 0.1}},
+		"cases of Fallback rate": {"shop": {1000, 1000}, "bank": {1000, 1000}},
+		"CSAT score":             {"shop": {4.5, 3.75}, "bank": {3, 4}},
+		"cases of CSAT score":    {"shop": {500, 500}, "bank": {500, 500}},
+		"Chats that held":        {"shop": {400, 500}, "bank": {100, 300}},
+		"Cost by currency":       {"shop|EUR": {100, 250}, "bank|EUR": {150, 950}, "shop|USD": {10, 20}, "bank|USD": {30, 10}},
+		"Calls without a price":  {"shop": {1, 3}, "bank": {4, 4}},
+	}
+	want := map[string][][]string{
+		"Clearly worse": {
+			{"shop: Containment", "60.0 %", "80.0 %", "-20.0 pp"},
+			{"shop: Fallback rate", "15.0 %", "5.0 %", "+10.0 pp"}, // a higher fallback rate is worse
+			{"shop: CSAT score", "3.75", "4.50", "-0.75"},
+		},
+		"Clearly better": {
+			{"bank: Containment", "75.0 %", "50.0 %", "+25.0 pp"},
+			{"bank: Fallback rate", "10.0 %", "30.0 %", "-20.0 pp"},
+			{"bank: CSAT score", "4.00", "3.00", "+1.00"},
+		},
+		"Assistants": {
+			{"bank", None, "2 000", "75.0 %", None, "4.00", "950.00 EUR, 10.00 USD"},
+			{"shop", None, "1 000", "60.0 %", None, "3.75", "250.00 EUR, 20.00 USD"},
+		},
+		"Money saved": {
+			{"EUR", "2000.00", "1750.00", "+14 %"},             // 800 × 4 - 1200, and 500 × 4 - 250
+			{"cost of such a chat", "1.50", "0.50", "+200 %"},  // 1200 / 800, and 250 / 500
+			{"not subtracted: USD", "30.00", "40.00", "-25 %"}, // 20 + 10, and 10 + 30
+			{"calls without a price", "7", "5", "+40 %"},       // 3 + 4, and 1 + 4
+		},
+	}
+	p, err := ParsePeriod("2026-11-10", "2026-11-10", time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC), time.UTC)
+	require.NoError(t, err)
+	r, err := Make(t.Context(), source, Options{Period: p, By: []string{"bot"}, Value: ChatValue{4, "EUR"}})
+	require.NoError(t, err)
+	r.Rows = nil // render only the summary
+	displayed := displayedRows(t, r)
+
+	blocks := r.summary()
+	require.Len(t, blocks, len(want))
+	for _, b := range blocks {
+		t.Run(b.Title, func(t *testing.T) {
+			var names, wantNames []string
+			for _, line := range b.Lines {
+				names = append(names, line[0])
+			}
+			for _, line := range want[b.Title] {
+				wantNames = append(wantNames, line[0])
+				assertRow(t, displayed["table"], line[0], line[1:])
+				assertRow(t, displayed["html"], line[0], line[1:])
+			}
+			assert.ElementsMatch(t, wantNames, names)
+		})
+	}
+}
+
+// The money saved can be negative, and its change must still be positive if the value rose.
+func TestChangeHasSignOfDifference(t *testing.T) {
+	for _, c := range []struct {
+		value, previous float64
+		want            string
+	}{
+		{-50, -100, "+50\u202f%"},
+		{-150, -100, "-50\u202f%"},
+		{100, -100, "+200\u202f%"},
+		{-100, 100, "-200\u202f%"},
+	} {
+		t.Run(fmt.Sprint(c.previous, " to ", c.value), func(t *testing.T) {
+			row := Row{Unit: collectors.UnitMoney, Value: c.value, Previous: c.previous}
+			assert.Equal(t, c.want, row.change())
+		})
+	}
+}
