@@ -9,10 +9,11 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 )
 
-// API says which JetStream is asked: by default that of the server we are connected to, in our own account.
+// API selects the JetStream API that requests go to. The zero value selects the API of the
+// connected server in the client's account.
 type API struct {
-	Domain string // of the stream, when a leaf node and its hub each have one
-	Prefix string // of the subjects of requests, when another account exports its JetStream to ours; instead of Domain
+	Domain string // JetStream domain of the stream, if a leaf node and its hub have separate domains
+	Prefix string // subject prefix of an API imported from another account; cannot be combined with Domain
 }
 
 func (a API) check() error {
@@ -28,7 +29,7 @@ func (a API) check() error {
 	return nil
 }
 
-// subject returns the subject of a request, such as STREAM.INFO.EVENTS.
+// subject returns the full subject of an API request such as STREAM.INFO.EVENTS.
 func (a API) subject(request string) string {
 	switch {
 	case a.Prefix != "":
@@ -39,14 +40,16 @@ func (a API) subject(request string) string {
 	return jetstream.DefaultAPIPrefix + request
 }
 
-// forget has a consumer deleted without waiting for it. If that fails, the server deletes it later, for lack of requests.
-func (a API) forget(nc *nats.Conn, stream, consumer string) {
+// deleteConsumerAsync requests the deletion of a consumer without waiting for the response. If the
+// request fails, the server deletes the consumer later because it is inactive.
+func (a API) deleteConsumerAsync(nc *nats.Conn, streamName, consumer string) {
 	//nolint:errcheck // see above
-	nc.PublishRequest(a.subject("CONSUMER.DELETE."+stream+"."+consumer), nc.NewInbox(), nil)
+	nc.PublishRequest(a.subject("CONSUMER.DELETE."+streamName+"."+consumer), nc.NewInbox(), nil)
 }
 
-// where follows the name of a stream in messages for people.
-func (a API) where() string {
+// location returns a phrase that names the domain or prefix. Error messages append it to the stream
+// name.
+func (a API) location() string {
 	switch {
 	case a.Prefix != "":
 		return " behind API prefix " + a.Prefix
@@ -56,7 +59,7 @@ func (a API) where() string {
 	return ""
 }
 
-// Client returns one for the requests of this API.
+// Client returns a JetStream client that sends its requests to this API.
 func (a API) Client(nc *nats.Conn) (jetstream.JetStream, error) {
 	timeout := jetstream.WithDefaultTimeout(requestTimeout)
 	switch {

@@ -22,38 +22,38 @@ type InProcessServer interface {
 	URL() string
 }
 
-// Config says how to connect. Secrets come from files only, which are read again at each connection, so that a file can be
-// replaced without a restart.
+// Config configures a connection to NATS. Secrets are only accepted in files. The files are read
+// again on every reconnect, so secrets can be rotated without a restart.
 type Config struct {
 	URLs     []string        // nats://, tls://, ws:// or wss://; without user and password
-	Embedded InProcessServer // connect to this server within the process instead
+	Embedded InProcessServer // if set, connect to this in-process server instead of URLs
 
-	Name        string // of the connection, for the server's operators
-	InboxPrefix string // of the subjects for answers, as _INBOX_exporter; _INBOX when empty, which others in the account may read
+	Name        string // connection name, shown in the server's monitoring
+	InboxPrefix string // prefix of reply subjects, such as _INBOX_exporter; the default _INBOX may be readable by other users in the account
 
-	User            string // with PasswordFile
-	PasswordFile    string // holds the password of User
-	TokenFile       string // holds a token
-	NKeyFile        string // holds the seed of an NKey
-	CredentialsFile string // holds a JWT and its seed, as nsc writes it
+	User            string // requires PasswordFile
+	PasswordFile    string // contains the password of User
+	TokenFile       string // contains an authentication token
+	NKeyFile        string // contains an NKey seed
+	CredentialsFile string // contains a user JWT and its seed, in the format that nsc writes
 
-	CAFile         string // PEM of the authorities to trust instead of the system's
-	CertFile       string // PEM of the client's certificate
-	KeyFile        string // PEM of its key
-	TLSFirst       bool   // start TLS before the server says anything, for servers with handshake_first
-	AllowPlaintext bool   // password or token may go unencrypted to another host
+	CAFile         string // PEM file with the CAs to trust instead of the system roots
+	CertFile       string // PEM file with the client certificate
+	KeyFile        string // PEM file with the client's private key
+	TLSFirst       bool   // do the TLS handshake before the server's greeting, for servers with handshake_first
+	AllowPlaintext bool   // allow sending a password or token to another host without TLS
 
-	Logger   *slog.Logger // nothing is logged when nil
+	Logger   *slog.Logger // nil disables logging
 	Observer Observer
 }
 
-// Observer is told about the connection. Its functions may be nil. They must not block or use the connection. Failed may run
-// at the same time as another of them.
+// Observer holds optional callbacks for changes in the state of a connection. They must not block
+// or use the connection. Failed may run concurrently with the other callbacks.
 type Observer struct {
-	Connected    func(server string) // also after each reconnection
-	Disconnected func(error)         // the connection was lost; nil at an orderly end
-	Failed       func(error)         // an attempt to connect failed, or the server complained, as about a permission
-	Closed       func(error)         // for good: only after Close or a protocol error
+	Connected    func(server string) // called after the first connect and after every reconnect
+	Disconnected func(error)         // called when the connection is lost; the error is nil after a clean close
+	Failed       func(error)         // called when a connection attempt fails or the server reports an error, such as a denied permission
+	Closed       func(error)         // called when the connection ends permanently, after Close or a protocol error
 }
 
 const (
@@ -62,8 +62,9 @@ const (
 	pingInterval   = 20 * time.Second
 )
 
-// Connect returns a connection that is up, or will be: an error is one of the configuration, which no server can mend. It
-// waits for the first attempt, at most 5 s per address; further ones happen in the background without end.
+// Connect returns a connection that may not be established yet. It waits for the first attempt, at
+// most 5 s per address, and then retries indefinitely in the background. An error therefore means
+// that the configuration is invalid.
 func Connect(ctx context.Context, c Config) (*nats.Conn, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
@@ -80,8 +81,8 @@ func Connect(ctx context.Context, c Config) (*nats.Conn, error) {
 	return nc, nil
 }
 
-// options are those of the client.
-func (c *Config) options() (opts nats.Options, a *auth, err error) {
+// options validates the configuration and converts it to options for the NATS client.
+func (c *Config) options() (opts nats.Options, a *authenticator, err error) {
 	if err := c.check(); err != nil {
 		return opts, nil, err
 	}
@@ -92,20 +93,21 @@ func (c *Config) options() (opts nats.Options, a *auth, err error) {
 	opts.Timeout = connectTimeout
 	opts.RetryOnFailedConnect = true
 	opts.MaxReconnect = -1
-	opts.IgnoreAuthErrorAbort = true // else the client gives up when a rotation takes longer than two attempts
+	opts.IgnoreAuthErrorAbort = true // otherwise the client gives up if a credential rotation outlasts two attempts
 	opts.ReconnectWait = reconnectWait
 	opts.ReconnectJitter, opts.ReconnectJitterTLS = reconnectWait/2, 2*reconnectWait
-	opts.ReconnectBufSize = -1 // nobody awaits the answer to a request from before the connection broke
+	opts.ReconnectBufSize = -1 // do not buffer requests while disconnected, because their callers will have given up
 	opts.PingInterval = pingInterval
-	if c.sendsSecret() && !c.secure() {
-		// A server on this host could name others, to which the secret would go unencrypted.
+	if c.sendsSecret() && !c.requiresTLS() {
+		// A local server could advertise remote servers, and the client would send them the secret
+		// unencrypted.
 		opts.IgnoreDiscoveredServers = !c.AllowPlaintext
 	}
 	if c.Embedded != nil {
 		opts.InProcessServer = c.Embedded
 	}
 	c.observe(&opts)
-	if err := c.tls(&opts); err != nil {
+	if err := c.configureTLS(&opts); err != nil {
 		return opts, nil, err
 	}
 	a, err = c.authenticate(&opts)
@@ -137,31 +139,32 @@ func (c *Config) check() error {
 		u, err := parseURL(raw)
 		switch {
 		case err != nil || u.Hostname() == "" ||
-			!slices.Contains([]string{"nats", "tls", "ws", "wss"}, u.Scheme): // it may hold a password
+			!slices.Contains([]string{"nats", "tls", "ws", "wss"}, u.Scheme): // the error omits the address because it may contain a password
 			return errors.New("a NATS address cannot be parsed; it looks like nats://host:4222, with a comma before the next one")
 		case u.User != nil:
 			return fmt.Errorf("address of NATS server %s holds credentials; give them in files, such as that of --nats.password-file", u.Host)
-		case c.sendsSecret() && !c.secure() && !c.AllowPlaintext && !loopback(u.Hostname()):
+		case c.sendsSecret() && !c.requiresTLS() && !c.AllowPlaintext && !isLoopback(u.Hostname()):
 			return fmt.Errorf("password or token would go unencrypted to %s; use tls://, or allow it with --nats.allow-plaintext-credentials",
 				u.Host)
-		case strings.ContainsAny(u.Hostname(), ",;") && c.Logger != nil: // The other addresses may work.
+		case strings.ContainsAny(u.Hostname(), ",;") && c.Logger != nil: // Only warn, because the other addresses may work.
 			c.Logger.Warn("invalid host name in --nats.url; separate addresses with commas", "host", u.Host)
 		}
 	}
 	return nil
 }
 
-// sendsSecret reports whether the credentials themselves are sent. NKeys and JWTs only sign.
+// sendsSecret reports whether authentication transmits the secret itself. With NKeys and JWTs, the
+// client only sends a signature.
 func (c *Config) sendsSecret() bool { return c.PasswordFile != "" || c.TokenFile != "" }
 
-// secure reports whether the client insists on TLS. With nats:// it would do what the server, or somebody on the way,
-// says.
-func (c *Config) secure() bool {
+// requiresTLS reports whether the client refuses to connect without TLS. With a plain nats://
+// address, the server or an attacker in between decides whether TLS is used.
+func (c *Config) requiresTLS() bool {
 	if c.TLSFirst || c.CAFile != "" || c.CertFile != "" {
 		return true
 	}
 	for _, raw := range c.URLs {
-		// One such address makes the client insist for all of them.
+		// A single TLS address makes the client require TLS for all addresses.
 		if u, err := parseURL(raw); err == nil && (u.Scheme == "tls" || u.Scheme == "wss") {
 			return true
 		}
@@ -174,9 +177,9 @@ func (c *Config) observe(o *nats.Options) {
 	if log == nil {
 		log = slog.New(slog.DiscardHandler)
 	}
-	up := func(nc *nats.Conn) {
+	onConnect := func(nc *nats.Conn) {
 		server := nc.ConnectedUrlRedacted()
-		if c.Embedded != nil { // the client knows no address
+		if c.Embedded != nil { // an in-process connection has no URL
 			server = c.Embedded.URL()
 		}
 		log.Info("connected to NATS", "server", server, "version", nc.ConnectedServerVersion())
@@ -184,15 +187,15 @@ func (c *Config) observe(o *nats.Options) {
 			c.Observer.Connected(server)
 		}
 	}
-	failed := func(err error) {
+	onError := func(err error) {
 		log.Warn("NATS reports an error", "err", err)
 		if c.Observer.Failed != nil {
 			c.Observer.Failed(err)
 		}
 	}
-	o.ConnectedCB, o.ReconnectedCB = up, up
+	o.ConnectedCB, o.ReconnectedCB = onConnect, onConnect
 	o.DisconnectedErrCB = func(_ *nats.Conn, err error) {
-		if err == nil { // it was closed here
+		if err == nil { // the client closed the connection itself
 			log.Debug("disconnected from NATS")
 		} else {
 			log.Warn("disconnected from NATS", "err", err)
@@ -201,8 +204,8 @@ func (c *Config) observe(o *nats.Options) {
 			c.Observer.Disconnected(err)
 		}
 	}
-	o.ReconnectErrCB = func(_ *nats.Conn, err error) { failed(err) }
-	o.AsyncErrorCB = func(_ *nats.Conn, _ *nats.Subscription, err error) { failed(err) }
+	o.ReconnectErrCB = func(_ *nats.Conn, err error) { onError(err) }
+	o.AsyncErrorCB = func(_ *nats.Conn, _ *nats.Subscription, err error) { onError(err) }
 	o.ClosedCB = func(nc *nats.Conn) {
 		err := nc.LastError()
 		if err == nil {
@@ -216,26 +219,28 @@ func (c *Config) observe(o *nats.Options) {
 	}
 }
 
-// Dial is Connect for commands: it waits until there is a connection, for 5 s at most.
+// Dial is like Connect, but waits up to 5 s for the connection to be established. It is meant for
+// short-lived commands.
 func Dial(ctx context.Context, c Config) (*nats.Conn, error) {
 	nc, err := Connect(ctx, c)
 	if err != nil {
 		return nil, err
 	}
-	if err := connected(ctx, nc, requestTimeout, nil); err != nil {
+	if err := waitConnected(ctx, nc, requestTimeout, nil); err != nil {
 		nc.Close()
 		return nil, err
 	}
 	return nc, nil
 }
 
-// connected waits for the connection.
-func connected(ctx context.Context, nc *nats.Conn, most time.Duration, failed *LastError) error {
-	// The listener comes first: a connection made between the question and the listener would go unheard.
+// waitConnected waits until nc is connected or the timeout expires.
+func waitConnected(ctx context.Context, nc *nats.Conn, timeout time.Duration, failed *LastError) error {
+	// Register the listener before checking the status, so that a connection established in between
+	// is not missed.
 	changed := nc.StatusChanged(nats.CONNECTED, nats.CLOSED)
 	defer nc.RemoveStatusListener(changed)
-	limit := time.NewTimer(most)
-	defer limit.Stop()
+	timer := time.NewTimer(timeout)
+	defer timer.Stop()
 	for {
 		switch {
 		case nc.IsClosed():
@@ -247,14 +252,16 @@ func connected(ctx context.Context, nc *nats.Conn, most time.Duration, failed *L
 		case <-changed:
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-limit.C:
-			return notConnected(nc, failed)
+		case <-timer.C:
+			return notConnectedError(nc, failed)
 		}
 	}
 }
 
-// notConnected names the addresses, which hold no credentials, and what went wrong last. failed may be nil.
-func notConnected(nc *nats.Conn, failed *LastError) error {
+// notConnectedError returns ErrNotConnected with the server addresses and the most recent
+// connection error. The addresses are safe to print because they cannot contain credentials. failed
+// may be nil.
+func notConnectedError(nc *nats.Conn, failed *LastError) error {
 	err := fmt.Errorf("%w at %s", ErrNotConnected, strings.Join(nc.Servers(), ", "))
 	if last := cmp.Or(failed.Get(), nc.LastError()); last != nil {
 		err = fmt.Errorf("%w: %w", err, last)
@@ -262,10 +269,11 @@ func notConnected(nc *nats.Conn, failed *LastError) error {
 	return err
 }
 
-// LastError keeps what an Observer's Failed was told last: the client itself forgets why it could not connect.
+// LastError stores the most recent error passed to Observer.Failed, because the NATS client does
+// not remember why it failed to connect.
 type LastError struct{ err atomic.Pointer[error] }
 
-// Set is for Observer.Failed.
+// Set records err. Use it as the Observer.Failed callback.
 func (l *LastError) Set(err error) { l.err.Store(&err) }
 
 // Get returns the last error, or nil.
@@ -279,10 +287,11 @@ func (l *LastError) Get() error {
 	return nil
 }
 
-// ErrNotConnected says that there is no connection to any server. The client goes on trying by itself.
+// ErrNotConnected indicates that no server is connected. The client keeps retrying in the
+// background.
 var ErrNotConnected = errors.New("not connected to NATS")
 
-// parseURL parses an address as the client does: the scheme defaults to nats.
+// parseURL parses an address the way the NATS client does, with nats as the default scheme.
 func parseURL(raw string) (*url.URL, error) {
 	if !strings.Contains(raw, "://") {
 		raw = "nats://" + raw
@@ -290,7 +299,7 @@ func parseURL(raw string) (*url.URL, error) {
 	return url.Parse(raw)
 }
 
-func loopback(host string) bool {
+func isLoopback(host string) bool {
 	ip := net.ParseIP(host)
 	return host == "localhost" || ip != nil && ip.IsLoopback()
 }

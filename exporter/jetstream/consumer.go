@@ -15,15 +15,17 @@ import (
 
 const (
 	consumerPrefix    = "bot-exporter-"
-	inactiveThreshold = 30 * time.Second // after which the server deletes a consumer that nobody asks
+	inactiveThreshold = 30 * time.Second // the server deletes a consumer after this long without pull requests
 )
 
-// consume creates a consumer that starts right after the position, and a subscription for what it delivers.
-func (s *Source) consume(ctx context.Context, seen *verified, at stream.Position) (*puller, error) {
-	// A fixed name would collide with the consumer that a killed process left behind: the server refuses another start
-	// sequence, or lets two processes share the messages.
-	name := consumerPrefix + rand.Text()[:10] // every message carries it, so it is short: 50 bits
-	s.replace(name)
+// createConsumer creates a consumer that starts right after the position, and subscribes to its
+// messages.
+func (s *Source) createConsumer(ctx context.Context, verified *verifiedStream, at stream.Position) (*puller, error) {
+	// The name is random because a fixed name would collide with a consumer left behind by a killed
+	// process. The server would then reject the new start sequence, or split the messages between
+	// two processes.
+	name := consumerPrefix + rand.Text()[:10] // only 50 bits, because every delivered message carries the name
+	s.replaceLeftover(name)
 	cfg := jetstream.ConsumerConfig{
 		Name:              name,
 		Description:       "reads the stream for the bot exporter",
@@ -34,15 +36,15 @@ func (s *Source) consume(ctx context.Context, seen *verified, at stream.Position
 		Replicas:          1,
 		InactiveThreshold: inactiveThreshold,
 	}
-	if most := seen.Config.ConsumerLimits.InactiveThreshold; most > 0 {
-		cfg.InactiveThreshold = min(cfg.InactiveThreshold, most)
+	if limit := verified.Config.ConsumerLimits.InactiveThreshold; limit > 0 {
+		cfg.InactiveThreshold = min(cfg.InactiveThreshold, limit)
 	}
-	switch len(seen.inForce) {
+	switch len(verified.consumerFilter) {
 	case 0:
 	case 1:
-		cfg.FilterSubject = seen.inForce[0]
+		cfg.FilterSubject = verified.consumerFilter[0]
 	default:
-		cfg.FilterSubjects = seen.inForce
+		cfg.FilterSubjects = verified.consumerFilter
 	}
 	p := &puller{
 		nc: s.nc, timing: s.timing, stream: s.opts.Stream, consumer: name, api: s.opts.API, filter: s.filter,
@@ -51,73 +53,75 @@ func (s *Source) consume(ctx context.Context, seen *verified, at stream.Position
 		lastSeq: at.Seq,
 		idle:    time.NewTimer(time.Hour),
 	}
-	if len(seen.inForce) > 0 {
-		p.filter = nil // the server filters
+	if len(verified.consumerFilter) > 0 {
+		p.filter = nil // the server applies the filter
 	}
 	var err error
 	if p.sub, err = s.nc.ChanSubscribe(p.inbox+".*", p.ch); err != nil {
 		return nil, err
 	}
-	p.down = s.nc.StatusChanged(nats.DISCONNECTED, nats.RECONNECTING, nats.CLOSED)
-	// While the leader of a cluster changes, requests get lost, and a long wait for the answer only delays the next one.
-	// A slow cluster gets the full time at the second attempt.
-	limit := s.timing.request
-	if !s.slow {
-		limit /= 3
+	p.disconnected = s.nc.StatusChanged(nats.DISCONNECTED, nats.RECONNECTING, nats.CLOSED)
+	// Requests can get lost while a cluster changes its leader, and a long timeout would only delay
+	// the retry. So the first attempt has a short timeout, and the next attempt gets the full
+	// timeout in case the cluster is just slow.
+	timeout := s.timing.request
+	if !s.createTimedOut {
+		timeout /= 3
 	}
-	ctx, cancel := context.WithTimeout(ctx, limit)
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	c, err := s.js.CreateConsumer(ctx, s.opts.Stream, cfg)
-	s.slow = errors.Is(err, context.DeadlineExceeded)
+	s.createTimedOut = errors.Is(err, context.DeadlineExceeded)
 	if err != nil {
 		p.abandon()
 		return nil, err
 	}
-	p.pending, p.batch = c.CachedInfo().NumPending, allowed(c, pullBatch)
+	p.pending, p.batchSize = c.CachedInfo().NumPending, batchLimit(c, pullBatch)
 	s.opts.Leftover = ""
 	return p, nil
 }
 
-// allowed returns how many messages to ask for at once, at most n: a server with the limit max_request_batch gives it to
-// each consumer, and refuses larger requests.
-func allowed(c jetstream.Consumer, n int) int {
-	if most := c.CachedInfo().Config.MaxRequestBatch; most > 0 {
-		return min(n, most)
+// batchLimit returns how many messages to request at once, at most n. A server that sets
+// max_request_batch applies that limit to every consumer and rejects larger requests.
+func batchLimit(c jetstream.Consumer, n int) int {
+	if limit := c.CachedInfo().Config.MaxRequestBatch; limit > 0 {
+		return min(n, limit)
 	}
 	return n
 }
 
-// replace deletes the consumer that may be left over, which counts against limits of stream and account, and announces the
-// name of the next one. It does not wait: if a limit is hit all the same, the next attempt finds the old consumer gone.
-func (s *Source) replace(name string) {
+// replaceLeftover deletes any leftover consumer, which would count against the limits of the stream
+// and the account, and announces the name of the next consumer. It does not wait for the deletion.
+// If the limit is still exceeded, a later attempt will succeed.
+func (s *Source) replaceLeftover(name string) {
 	if s.opts.Leftover != "" {
-		s.opts.API.forget(s.nc, s.opts.Stream, s.opts.Leftover)
+		s.opts.API.deleteConsumerAsync(s.nc, s.opts.Stream, s.opts.Leftover)
 	}
 	if s.opts.Creating != nil {
 		s.opts.Creating(name)
 	}
 }
 
-// delivery is what the reply subject of a message says.
+// delivery is the metadata in the reply subject of a delivered message.
 type delivery struct {
 	streamSeq   uint64
 	consumerSeq uint64
-	time        int64  // stored, Unix nanoseconds
-	pending     uint64 // messages of the consumer after this one
+	time        int64  // when the message was stored, in Unix nanoseconds
+	pending     uint64 // messages that the consumer has yet to deliver
 }
 
-// Reply subjects of delivered messages:
+// The reply subject of a delivered message has one of two formats:
 //
 //	$JS.ACK.<stream>.<consumer>.<delivered>.<stream seq>.<consumer seq>.<time>.<pending>
 //	$JS.ACK.<domain>.<account>.<stream>.<consumer>.<delivered>.<stream seq>.<consumer seq>.<time>.<pending>[.<more>]
 const (
 	ackPrefix = "$JS.ACK."
 	tokensV1  = 9
-	tokensV2  = 11 // at least
+	tokensV2  = 11 // minimum; more tokens may follow
 )
 
-// deliveryPrefix returns the part of a reply subject before the numbers, which all messages of a consumer share, or "" when
-// it is not the reply subject of a message.
+// deliveryPrefix returns the part of a reply subject that precedes the numbers, which is the same
+// for all messages of a consumer. It returns "" if the subject has neither of the known formats.
 func deliveryPrefix(reply string) string {
 	if !strings.HasPrefix(reply, ackPrefix) {
 		return ""
@@ -136,7 +140,8 @@ func deliveryPrefix(reply string) string {
 	return reply[:end]
 }
 
-// parseDelivery parses the numbers after the prefix. It runs for each message, so it neither splits nor allocates.
+// parseDelivery parses the numbers that follow the prefix of a reply subject. It runs for every
+// message, so it avoids allocations.
 func parseDelivery(numbers string) (d delivery, ok bool) {
 	var v [5]uint64
 	at := 0
@@ -144,7 +149,7 @@ func parseDelivery(numbers string) (d delivery, ok bool) {
 		start := at
 		for at < len(numbers) && numbers[at] != '.' {
 			c := numbers[at] - '0'
-			if c > 9 || at-start >= 19 { // 19 digits always fit
+			if c > 9 || at-start >= 19 { // any number of 19 digits fits in a uint64
 				return d, false
 			}
 			v[i] = v[i]*10 + uint64(c)
@@ -153,7 +158,7 @@ func parseDelivery(numbers string) (d delivery, ok bool) {
 		if at == start || i < len(v)-1 && at == len(numbers) {
 			return d, false
 		}
-		at++ // the dot
+		at++ // skip the dot
 	}
 	return delivery{streamSeq: v[1], consumerSeq: v[2], time: int64(v[3]), pending: v[4]}, true
 }

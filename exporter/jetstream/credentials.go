@@ -16,16 +16,16 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/textfile"
 )
 
-// auth reads the credentials again for each connection.
-type auth struct {
+// authenticator rereads the credential files on every connection attempt.
+type authenticator struct {
 	conn   atomic.Pointer[nats.Conn]
 	failed func(error)
 }
 
-// authenticate sets the credentials. It reads the files once, so that a wrong path is an error at the start and not a
-// connection that is refused for ever.
-func (c *Config) authenticate(o *nats.Options) (*auth, error) {
-	a := &auth{failed: func(err error) {
+// authenticate adds the credentials to o. It reads the files once up front, so that a wrong path
+// fails at startup instead of causing endless authentication failures.
+func (c *Config) authenticate(o *nats.Options) (*authenticator, error) {
+	a := &authenticator{failed: func(err error) {
 		if o.AsyncErrorCB != nil {
 			o.AsyncErrorCB(nil, nil, err)
 		}
@@ -60,8 +60,10 @@ func (c *Config) authenticate(o *nats.Options) (*auth, error) {
 	return a, nil
 }
 
-// secret reads a password or token while the client connects. If it cannot, the server refuses, and the client tries again.
-func (a *auth) secret(file string) string {
+// secret reads a password or token during a connection attempt. If the file is unreadable, it
+// reports the error and returns an empty secret. The server then rejects the attempt, and the
+// client retries.
+func (a *authenticator) secret(file string) string {
 	s, err := readPassword(file)
 	if err != nil {
 		a.failed(err)
@@ -69,9 +71,10 @@ func (a *auth) secret(file string) string {
 	return s
 }
 
-// nkey sets an NKey. The client asks for a signature at each connection, but only once for the public key, which a new
-// seed changes.
-func (a *auth) nkey(o *nats.Options, file string) error {
+// nkey configures NKey authentication. The client requests a new signature on every connection
+// attempt but keeps the initial public key. Rotating the seed changes the public key, so a
+// reconnect callback updates it.
+func (a *authenticator) nkey(o *nats.Options, file string) error {
 	public, _, err := signNonce(file, nil)
 	if err != nil {
 		return err
@@ -80,13 +83,14 @@ func (a *auth) nkey(o *nats.Options, file string) error {
 		return err
 	}
 	o.ReconnectToServerCB = func([]nats.Server, nats.ServerInfo) (*nats.Server, time.Duration) {
-		// The client holds its lock and is about to read this very field.
+		// This write is safe because the client holds its lock during the callback, and reads the
+		// field right afterwards.
 		if nc := a.conn.Load(); nc != nil {
 			if public, _, err := signNonce(file, nil); err == nil {
 				nc.Opts.Nkey = public
 			}
 		}
-		return nil, 0 // the choice of the server stays the client's
+		return nil, 0 // let the client choose the server
 	}
 	return nil
 }
@@ -104,7 +108,7 @@ func signNonce(file string, nonce []byte) (public string, sig []byte, err error)
 		return "", nil, fmt.Errorf("read NATS NKey: %w", err)
 	}
 	defer clear(seed)
-	// Errors must not quote the content.
+	// The errors below must not reveal the seed.
 	pair, err := nkeys.ParseDecoratedNKey(seed)
 	if err != nil {
 		return "", nil, fmt.Errorf("NATS NKey in %s is not valid", file)
@@ -117,7 +121,9 @@ func signNonce(file string, nonce []byte) (public string, sig []byte, err error)
 	return public, sig, err
 }
 
-// readPassword returns the password or token in a file, without lines of comment beside it. It may itself begin with #.
+// readPassword returns the password or token in a file, ignoring comment lines that start with #.
+// If the file has no other lines, its whole content is returned, so the secret itself may start
+// with #.
 func readPassword(file string) (string, error) {
 	text, err := readSecret(file)
 	rest := slices.DeleteFunc(strings.Split(text, "\n"), func(line string) bool { return strings.HasPrefix(line, "#") })
@@ -127,7 +133,7 @@ func readPassword(file string) (string, error) {
 	return strings.TrimFunc(strings.Join(rest, "\n"), textfile.Invisible), err
 }
 
-// readSecret returns the content of a file, which must have any.
+// readSecret returns the content of a file. An empty file is an error.
 func readSecret(file string) (string, error) {
 	b, err := textfile.ReadSecret(file)
 	if err != nil {
@@ -139,9 +145,10 @@ func readSecret(file string) (string, error) {
 	return string(b), nil
 }
 
-// tls sets up encryption; certificates too are read again at each connection.
-func (c *Config) tls(o *nats.Options) error {
-	if !c.secure() {
+// configureTLS adds the TLS settings to o. Like credentials, certificates are reread on every
+// connection attempt.
+func (c *Config) configureTLS(o *nats.Options) error {
+	if !c.requiresTLS() {
 		return nil
 	}
 	o.Secure = true
@@ -166,8 +173,8 @@ func (c *Config) tls(o *nats.Options) error {
 	if c.CertFile != "" {
 		o.TLSCertCB = func() (tls.Certificate, error) {
 			chain, err := textfile.ReadSecret(c.CertFile)
-			key, wrong := textfile.ReadSecret(c.KeyFile)
-			if err = errors.Join(err, wrong); err != nil {
+			key, keyErr := textfile.ReadSecret(c.KeyFile)
+			if err = errors.Join(err, keyErr); err != nil {
 				return tls.Certificate{}, fmt.Errorf("read NATS client certificate: %w", err)
 			}
 			cert, err := tls.X509KeyPair(chain, key)

@@ -6,16 +6,17 @@ import (
 	"time"
 )
 
-// ensure creates the stream. Where a cluster has too few servers for it, one server must do after a while.
+// ensure creates the stream if it is missing. If the cluster has too few servers for longer than
+// timing.clusterStartup, it falls back to a single replica.
 func (s *Source) ensure(ctx context.Context) error {
 	settings := *s.opts.Create
 	settings.API, settings.MaxEvent = s.opts.API, s.opts.MaxEvent
 	created, err := EnsureStream(ctx, s.nc, settings)
 	if errors.Is(err, ErrFewServers) {
-		if s.few.IsZero() {
-			s.few = time.Now()
+		if s.fewServersSince.IsZero() {
+			s.fewServersSince = time.Now()
 		}
-		if time.Since(s.few) < s.timing.servers {
+		if time.Since(s.fewServersSince) < s.timing.clusterStartup {
 			return err
 		}
 		s.opts.Logger.Warn("creating stream on one server only", "stream", settings.Name, "err", err)

@@ -124,7 +124,7 @@ func TestFewServers(t *testing.T) {
 
 	source := newSource(t, nc)
 	source.timing = patient
-	source.timing.servers = time.Hour
+	source.timing.clusterStartup = time.Hour
 	var log bytes.Buffer
 	source.opts.Create, source.opts.Logger = &settings, slog.New(slog.NewTextHandler(&log, nil))
 	opens := func(want error) {
@@ -135,7 +135,7 @@ func TestFewServers(t *testing.T) {
 		}, patience, 50*time.Millisecond)
 	}
 	opens(ErrFewServers)
-	source.timing.servers = 0
+	source.timing.clusterStartup = 0
 	opens(nil)
 	require.Contains(t, log.String(), "on one server only")
 	s, err := api(t, nc).Stream(t.Context(), streamName)
@@ -147,7 +147,7 @@ func TestEnsureStream(t *testing.T) {
 	t.Parallel()
 	nc := client(t, serve(t))
 	source := newSource(t, nc)
-	_, err := source.look(t.Context(), stream.Position{})
+	_, err := source.inspect(t.Context(), stream.Position{})
 	require.ErrorIs(t, err, stream.ErrNoStream)
 	settings := StreamSettings{Name: streamName, Subjects: []string{"bot.events.>"}}
 	created, err := EnsureStream(t.Context(), nc, settings)
@@ -170,7 +170,7 @@ func TestEnsureStream(t *testing.T) {
 	require.Error(t, s.DeleteMsg(t.Context(), 1))
 	require.Error(t, s.Purge(t.Context()))
 
-	r, err := source.look(t.Context(), stream.Position{})
+	r, err := source.inspect(t.Context(), stream.Position{})
 	require.NoError(t, err)
 	require.Len(t, r.Advice, 1)
 	require.Equal(t, "num_replicas", r.Advice[0].Setting)
@@ -199,7 +199,7 @@ func TestLargestEvent(t *testing.T) {
 	advised := func(name string, largest int) (settings []string) {
 		s, err := NewSource(nc, Options{Stream: name, MaxEvent: largest})
 		require.NoError(t, err)
-		r, err := s.look(t.Context(), stream.Position{})
+		r, err := s.inspect(t.Context(), stream.Position{})
 		require.NoError(t, err)
 		for _, a := range r.Advice {
 			settings = append(settings, a.Setting)
@@ -272,7 +272,7 @@ func (o old) CreateStream(ctx context.Context, c jetstream.StreamConfig) (jetstr
 
 func TestCreateOnOldServer(t *testing.T) {
 	t.Parallel()
-	js := lenient{old{api(t, client(t, serve(t)))}}
+	js := compatClient{old{api(t, client(t, serve(t)))}}
 	stream, err := js.CreateStream(t.Context(), StreamSettings{Name: streamName, Subjects: []string{"bot.events.>"}}.Config())
 	require.NoError(t, err)
 	require.False(t, stream.CachedInfo().Config.AllowAtomicPublish)

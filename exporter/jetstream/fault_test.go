@@ -59,7 +59,7 @@ func TestServerDown(t *testing.T) {
 	r.source.timing = impatient
 	require.Eventually(t, func() bool { return !nc.IsConnected() }, patience, tick)
 	_, err := r.source.verify(t.Context(), r.at) // as where the connection breaks between two requests
-	require.ErrorIs(t, r.source.explained(err), ErrNotConnected)
+	require.ErrorIs(t, r.source.explain(err), ErrNotConnected)
 
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
@@ -145,7 +145,7 @@ func TestStreamRecreatedMeanwhile(t *testing.T) {
 	require.NoError(t, api(t, nc).DeleteStream(t.Context(), streamName))
 	create(t, nc)
 	publish(t, nc, 0, 40)
-	_, err = r.source.follow(t.Context(), seen, r.at)
+	_, err = r.source.startReading(t.Context(), seen, r.at)
 	var m *stream.Mismatch
 	require.ErrorAs(t, err, &m)
 	require.Equal(t, "created", m.Field)

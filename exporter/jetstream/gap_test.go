@@ -148,7 +148,7 @@ func TestSizes(t *testing.T) {
 		r.until(7)
 		require.Empty(t, r.errs)
 		require.Equal(t, 1, r.opened)
-		require.Zero(t, r.source.pull.minimum, "no request allowed less")
+		require.Zero(t, r.source.pull.minBytes, "no request allowed less")
 	})
 	t.Run("larger than is legal by now", func(t *testing.T) {
 		n := serve(t, func(o *server.Options) { o.MaxPayload = 20 << 20 })
@@ -165,7 +165,7 @@ func TestSizes(t *testing.T) {
 		r.source.timing = patient
 		r.until(3)
 		require.Equal(t, 1, r.opened)
-		require.Greater(t, r.source.pull.minimum, 20<<20)
+		require.Greater(t, r.source.pull.minBytes, 20<<20)
 	})
 	// A request that is filled to the last byte ends without a word from the server.
 	t.Run("equal sizes that fill requests", func(t *testing.T) {
@@ -227,7 +227,7 @@ func TestHeadersOfTheServer(t *testing.T) {
 		_, err := nc.RequestMsg(m, patience)
 		require.NoError(t, err)
 		r.until(uint64(i + 1))
-		require.True(t, r.source.agrees(t.Context(), r.at), "the leader need not be asked")
+		require.True(t, r.source.directGetMatches(t.Context(), r.at), "the leader need not be asked")
 		_, err = r.source.Check(t.Context(), r.at)
 		require.NoError(t, err)
 		require.NoError(t, r.open(t.Context()))

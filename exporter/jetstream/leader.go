@@ -12,11 +12,12 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// Ahead implements stream.Source. Only the leader of the stream answers, and a leader with a quorum confirms the bounds
-// of the stream before and after: a server that was cut off would still answer from what it has.
+// Ahead implements stream.Source. It asks the stream's leader for the next message, and confirms
+// before and after that the same leader has a quorum. A partitioned server would otherwise answer
+// from its stale data.
 func (s *Source) Ahead(ctx context.Context, at stream.Position) (*stream.Message, stream.Info, error) {
 	m, info, err := s.ahead(ctx, at)
-	return m, info, s.outage.record(s.explained(err), s.timing.outage)
+	return m, info, s.outage.record(s.explain(err), s.timing.outage)
 }
 
 func (s *Source) ahead(ctx context.Context, at stream.Position) (*stream.Message, stream.Info, error) {
@@ -27,8 +28,8 @@ func (s *Source) ahead(ctx context.Context, at stream.Position) (*stream.Message
 	case !at.Created.IsZero() && !before.Created.Equal(at.Created):
 		return nil, stream.Info{}, mismatchCreated(at.Created, before.Created)
 	}
-	seen := &verified{StreamInfo: before, inForce: inForce(s.filter, &before.Config)}
-	subjects := seen.inForce
+	verified := &verifiedStream{StreamInfo: before, consumerFilter: consumerFilter(s.filter, &before.Config)}
+	subjects := verified.consumerFilter
 	if len(subjects) == 0 {
 		subjects = []string{">"}
 	}
@@ -41,7 +42,7 @@ func (s *Source) ahead(ctx context.Context, at stream.Position) (*stream.Message
 		if err != nil {
 			return nil, stream.Info{}, err
 		}
-		m, err := s.ofLeader(ctx, req)
+		m, err := s.getFromLeader(ctx, req)
 		switch {
 		case errors.Is(err, jetstream.ErrMsgNotFound):
 		case err != nil:
@@ -59,11 +60,11 @@ func (s *Source) ahead(ctx context.Context, at stream.Position) (*stream.Message
 	case leader(after) != leader(before):
 		return nil, stream.Info{}, fmt.Errorf("%w: it changed from %s to %s", ErrNoLeader, leader(before), leader(after))
 	}
-	return first, s.describe(seen), nil
+	return first, s.describe(verified), nil
 }
 
 func leader(info *jetstream.StreamInfo) string {
-	if info.Cluster == nil { // a single server
+	if info.Cluster == nil { // not clustered
 		return ""
 	}
 	return info.Cluster.Leader
@@ -75,16 +76,16 @@ func (s *Source) LastOn(ctx context.Context, subject string) (*stream.Message, e
 	if err != nil {
 		return nil, err
 	}
-	m, err := s.ofLeader(ctx, request)
+	m, err := s.getFromLeader(ctx, request)
 	if errors.Is(err, jetstream.ErrMsgNotFound) {
 		return nil, nil
 	}
 	return m, err
 }
 
-// ofLeader asks the leader of the stream for a message. The permission for that is only needed when something unusual
-// happens; without it there is no answer.
-func (s *Source) ofLeader(ctx context.Context, request []byte) (*stream.Message, error) {
+// getFromLeader requests a message from the stream's leader. The exporter needs the permission for
+// this request only in unusual situations. If the permission is missing, the request times out.
+func (s *Source) getFromLeader(ctx context.Context, request []byte) (*stream.Message, error) {
 	ctx, cancel := context.WithTimeout(ctx, s.timing.request)
 	defer cancel()
 	subject := s.opts.API.subject("STREAM.MSG.GET." + s.opts.Stream)
@@ -95,7 +96,7 @@ func (s *Source) ofLeader(ctx context.Context, request []byte) (*stream.Message,
 	if err != nil {
 		return nil, err
 	}
-	var answer struct {
+	var response struct {
 		Error   *jetstream.APIError `json:"error"`
 		Message *struct {
 			Seq  uint64    `json:"seq"`
@@ -103,16 +104,16 @@ func (s *Source) ofLeader(ctx context.Context, request []byte) (*stream.Message,
 			Data []byte    `json:"data"`
 		} `json:"message"`
 	}
-	if err := json.Unmarshal(m.Data, &answer); err != nil {
+	if err := json.Unmarshal(m.Data, &response); err != nil {
 		return nil, err
 	}
 	switch {
-	case answer.Error != nil && answer.Error.ErrorCode == jetstream.JSErrCodeMessageNotFound:
+	case response.Error != nil && response.Error.ErrorCode == jetstream.JSErrCodeMessageNotFound:
 		return nil, jetstream.ErrMsgNotFound
-	case answer.Error != nil:
-		return nil, answer.Error
-	case answer.Message == nil:
+	case response.Error != nil:
+		return nil, response.Error
+	case response.Message == nil:
 		return nil, jetstream.ErrInvalidJetStreamResponse
 	}
-	return &stream.Message{Seq: answer.Message.Seq, Time: answer.Message.Time.UnixNano(), Data: answer.Message.Data}, nil
+	return &stream.Message{Seq: response.Message.Seq, Time: response.Message.Time.UnixNano(), Data: response.Message.Data}, nil
 }

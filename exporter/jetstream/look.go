@@ -16,41 +16,43 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// Report is what a look at the stream finds beside its messages.
+// Report is the result of inspecting a stream's configuration and health.
 type Report struct {
 	Advice    []stream.Advice
-	OriginLag uint64        // messages that the origin furthest ahead holds and the stream does not yet
-	Clock     time.Duration // the clock of the stream's leader minus ours
-	Timed     bool          // Clock is known
-	Edits     []Edit        // of the configuration, since the last look
+	OriginLag uint64        // largest number of messages that the stream has yet to copy from one of its origins
+	Clock     time.Duration // how far the clock of the stream's leader is ahead of the local clock
+	Timed     bool          // whether Clock is known
+	Edits     []Edit        // configuration changes since the previous inspection
 }
 
-// Edit is a setting of the stream that was changed, as JSON.
+// Edit describes a changed stream setting. The old and new values are JSON.
 type Edit struct{ Setting, Was, Is string }
 
-// leaderInfo is the last answer of the stream's leader.
+// leaderInfo is stream information from the leader, along with the offset of the leader's clock.
 type leaderInfo struct {
 	*jetstream.StreamInfo
-	clock time.Duration
-	timed bool
+	clockOffset time.Duration
+	hasClock    bool
 }
 
-// newLeaderInfo compares the clocks: the server looked at its own somewhere between question and answer.
-func newLeaderInfo(info *jetstream.StreamInfo, asked, answered time.Time) *leaderInfo {
-	s := &leaderInfo{StreamInfo: info, timed: !info.TimeStamp.IsZero()}
-	if s.timed {
-		// Differences of wall clocks, since the server's has no monotonic reading.
-		s.clock = info.TimeStamp.Sub(asked.Round(0).Add(answered.Sub(asked) / 2))
+// newLeaderInfo estimates the clock offset, assuming that the server read its clock halfway between
+// the request and the response.
+func newLeaderInfo(info *jetstream.StreamInfo, sent, received time.Time) *leaderInfo {
+	s := &leaderInfo{StreamInfo: info, hasClock: !info.TimeStamp.IsZero()}
+	if s.hasClock {
+		// Compare wall clocks, because the server's timestamp has no monotonic reading.
+		s.clockOffset = info.TimeStamp.Sub(sent.Round(0).Add(received.Sub(sent) / 2))
 	}
 	return s
 }
 
-// report looks at the stream, which may be edited at any time, and passes on what it finds.
+// report inspects the stream, whose configuration can change at any time, and passes the result to
+// Options.Report.
 func (s *Source) report(ctx context.Context, at stream.Position) error {
 	if s.opts.Report == nil {
 		return nil
 	}
-	r, err := s.look(ctx, at)
+	r, err := s.inspect(ctx, at)
 	if err != nil {
 		return err
 	}
@@ -61,46 +63,46 @@ func (s *Source) report(ctx context.Context, at stream.Position) error {
 	return nil
 }
 
-// look reports on the stream as Open or Check saw it last. The error is ErrRetention, or says why the server could not be
-// asked about a stream that was never seen.
-func (s *Source) look(ctx context.Context, at stream.Position) (Report, error) {
-	now := s.latest.Load()
-	if now == nil {
-		if err := connected(ctx, s.nc, s.timing.request, s.opts.Failed); err != nil {
+// inspect builds a report from the stream information that Open or Check fetched last, and fetches
+// it if there is none yet. It returns ErrRetention or the error from that request.
+func (s *Source) inspect(ctx context.Context, at stream.Position) (Report, error) {
+	current := s.latest.Load()
+	if current == nil {
+		if err := waitConnected(ctx, s.nc, s.timing.request, s.opts.Failed); err != nil {
 			return Report{}, err
 		}
 		if _, err := s.info(ctx); err != nil {
 			return Report{}, err
 		}
-		now = s.latest.Load()
+		current = s.latest.Load()
 	}
-	advice, err := Advise(&now.Config, s.opts.MaxEvent)
+	advice, err := Advise(&current.Config, s.opts.MaxEvent)
 	if err != nil {
 		return Report{}, err
 	}
-	if most := s.nc.MaxPayload(); most > 0 && most < int64(s.opts.MaxEvent) {
+	if limit := s.nc.MaxPayload(); limit > 0 && limit < int64(s.opts.MaxEvent) {
 		advice = append(advice, stream.Advice{Setting: "max_payload",
-			Reason: fmt.Sprintf("the server refuses events of more than %d bytes, and events.max_bytes allows %d", most, s.opts.MaxEvent)})
+			Reason: fmt.Sprintf("the server refuses events of more than %d bytes, and events.max_bytes allows %d", limit, s.opts.MaxEvent)})
 	}
-	r := Report{Advice: advice, Clock: now.clock, Timed: now.timed}
-	s.lookAtOrigins(ctx, now, at, &r)
-	all := held(&now.Config, s.originConfig)
-	if none := missed(s.filter, all); len(none) > 0 {
+	r := Report{Advice: advice, Clock: current.clockOffset, Timed: current.hasClock}
+	s.inspectOrigins(ctx, current, at, &r)
+	all := possibleSubjects(&current.Config, s.originConfig)
+	if unmatched := unmatchedFilters(s.filter, all); len(unmatched) > 0 {
 		r.Advice = append(r.Advice, stream.Advice{Setting: stream.AdviceSubjects,
 			Reason: fmt.Sprintf("the stream holds nothing under %s, only %s: nothing is counted from there; correct --nats.subjects, or "+
 				"--nats.partition-prefix if there are partitions",
-				strings.Join(none, " "), cmp.Or(strings.Join(all, " "), "what its origins do not send"))})
+				strings.Join(unmatched, " "), cmp.Or(strings.Join(all, " "), "what its origins do not send"))})
 	}
 	if before := s.config; before != nil {
-		r.Edits = Edits(before, &now.Config)
+		r.Edits = Edits(before, &current.Config)
 	}
-	s.config = &now.Config
+	s.config = &current.Config
 	return r, nil
 }
 
-// Edits compares two configurations, setting by setting.
-func Edits(was, is *jetstream.StreamConfig) (out []Edit) {
-	a, b := settings(was), settings(is)
+// Edits returns the settings that differ between two configurations, sorted by name.
+func Edits(before, after *jetstream.StreamConfig) (out []Edit) {
+	a, b := userSettings(before), userSettings(after)
 	for _, name := range slices.Sorted(maps.Keys(merged(a, b))) {
 		if !bytes.Equal(a[name], b[name]) {
 			out = append(out, Edit{name, string(a[name]), string(b[name])})
@@ -109,14 +111,15 @@ func Edits(was, is *jetstream.StreamConfig) (out []Edit) {
 	return out
 }
 
-// settings are those of the operator: servers add metadata of their own, which an upgrade changes.
-func settings(c *jetstream.StreamConfig) map[string]json.RawMessage {
+// userSettings returns the settings by their JSON names. It omits the metadata that the server
+// adds, because a server upgrade changes it.
+func userSettings(c *jetstream.StreamConfig) map[string]json.RawMessage {
 	own := *c
 	own.Metadata = maps.Clone(c.Metadata)
 	maps.DeleteFunc(own.Metadata, func(key, _ string) bool { return strings.HasPrefix(key, "_nats.") })
 	b, err := json.Marshal(own)
 	if err != nil {
-		panic("BUG: " + err.Error()) // it came as JSON
+		panic("BUG: " + err.Error()) // the configuration was decoded from JSON
 	}
 	var m map[string]json.RawMessage
 	if err := json.Unmarshal(b, &m); err != nil {

@@ -153,10 +153,10 @@ func TestClockOfBroker(t *testing.T) {
 	asked := time.Now()
 	for ahead, want := range map[time.Duration]time.Duration{time.Second: 0, time.Hour: time.Hour - time.Second, -time.Hour: -time.Hour - time.Second} {
 		s := newLeaderInfo(&jetstream.StreamInfo{TimeStamp: asked.Add(ahead).UTC().Round(0)}, asked, asked.Add(2*time.Second))
-		require.True(t, s.timed)
-		require.Equal(t, want, s.clock)
+		require.True(t, s.hasClock)
+		require.Equal(t, want, s.clockOffset)
 	}
-	require.False(t, newLeaderInfo(&jetstream.StreamInfo{}, asked, asked).timed)
+	require.False(t, newLeaderInfo(&jetstream.StreamInfo{}, asked, asked).hasClock)
 
 	nc := client(t, serve(t))
 	create(t, nc)
@@ -227,7 +227,7 @@ func TestMirrorOfAPart(t *testing.T) {
 	r.until(4)
 	require.NotEmpty(t, r.info.Subjects, "holes are no loss")
 	require.Equal(t, []uint64{1, 4}, r.seqs)
-	report, err := r.source.look(t.Context(), r.at)
+	report, err := r.source.inspect(t.Context(), r.at)
 	require.NoError(t, err)
 	require.Contains(t, reasons(report, "mirror")[0], "holes by design")
 }
@@ -266,7 +266,7 @@ func TestOriginRecreated(t *testing.T) {
 	require.NoError(t, err)
 	_, err = seeing.Open(t.Context(), stream.Position{})
 	require.NoError(t, err)
-	report, err := seeing.look(t.Context(), stream.Position{})
+	report, err := seeing.inspect(t.Context(), stream.Position{})
 	require.NoError(t, err)
 	require.NotContains(t, strings.Join(reasons(report, "origin"), "\n"), "made anew", "the mirror is new, too")
 }
@@ -279,7 +279,7 @@ func TestOriginEndsEarly(t *testing.T) {
 	publish(t, nc, 0, 20)
 	for last, early := range map[uint64]bool{15: false, 20: false, 25: true} {
 		now := &leaderInfo{StreamInfo: &jetstream.StreamInfo{Mirror: &jetstream.StreamSourceInfo{Name: streamName}, State: jetstream.StreamState{LastSeq: last}}}
-		wrong, asked := newSource(t, nc).lookAtOrigin(t.Context(), now, now.Mirror, stream.Position{})
+		wrong, asked := newSource(t, nc).inspectOrigin(t.Context(), now, now.Mirror, stream.Position{})
 		require.True(t, asked)
 		require.Equal(t, early, strings.Contains(wrong, "ends before its mirror"), wrong)
 	}
@@ -295,7 +295,7 @@ func TestOriginLags(t *testing.T) {
 		{Name: "C", External: &jetstream.ExternalStream{APIPrefix: "x"}, Error: &jetstream.APIError{Description: "no way"}},
 	}}}
 	look := func() (r Report) {
-		s.lookAtOrigins(t.Context(), now, stream.Position{}, &r)
+		s.inspectOrigins(t.Context(), now, stream.Position{}, &r)
 		return r
 	}
 	r := look()
@@ -325,7 +325,7 @@ func TestSources(t *testing.T) {
 	r.source.timing = patient
 	r.until(10)
 	require.Empty(t, r.info.Subjects)
-	report, err := r.source.look(t.Context(), r.at)
+	report, err := r.source.inspect(t.Context(), r.at)
 	require.NoError(t, err)
 	require.Len(t, reasons(report, "sources"), 1)
 

@@ -112,7 +112,7 @@ func TestAPI(t *testing.T) {
 		" behind API prefix imported.API": {API{Prefix: "imported.API"}, "imported.API.STREAM.INFO.S"},
 	} {
 		require.NoError(t, c.api.check())
-		require.Equal(t, where, c.api.where())
+		require.Equal(t, where, c.api.location())
 		publish, subscribe := Permissions(c.api, "S", "")
 		require.Equal(t, c.request, publish[0])
 		begin := strings.TrimSuffix(c.request, "STREAM.INFO.S")
@@ -164,15 +164,15 @@ func TestYield(t *testing.T) {
 		{codeNotClustered, true, StreamSettings{Replicas: 3}, StreamSettings{Replicas: 1}},
 		{codeNotClustered, true, StreamSettings{Replicas: 1}, StreamSettings{Replicas: 1}},
 		{codeNotClustered, false, StreamSettings{Replicas: 3}, StreamSettings{Replicas: 3}},
-		{codeNoSize, true, StreamSettings{Size: 5, Replicas: 3}, StreamSettings{Size: 5, MaxBytes: 5, Replicas: 3}},
-		{codeNoSize, true, StreamSettings{Size: 5, MaxBytes: 2}, StreamSettings{Size: 5, MaxBytes: 2}},
-		{codeNoSize, true, StreamSettings{}, StreamSettings{}},
+		{codeMaxBytesRequired, true, StreamSettings{Size: 5, Replicas: 3}, StreamSettings{Size: 5, MaxBytes: 5, Replicas: 3}},
+		{codeMaxBytesRequired, true, StreamSettings{Size: 5, MaxBytes: 2}, StreamSettings{Size: 5, MaxBytes: 2}},
+		{codeMaxBytesRequired, true, StreamSettings{}, StreamSettings{}},
 		{codeOverlap, true, StreamSettings{Subjects: []string{"a", "b"}, Spare: []string{"c", "d"}}, StreamSettings{Subjects: []string{"c"}, Spare: []string{"d"}}},
 		{codeOverlap, true, StreamSettings{Subjects: []string{"a"}}, StreamSettings{Subjects: []string{"a"}}},
 		{codeNoPeers, true, StreamSettings{Replicas: 3, Size: 5, Spare: []string{"c"}}, StreamSettings{Replicas: 3, Size: 5, Spare: []string{"c"}}},
 	} {
 		s := c.before
-		yielded := s.yield(c.refused, c.byDefault)
+		yielded := s.applyFallback(c.refused, c.byDefault)
 		require.Equal(t, c.then, s)
 		require.Equal(t, !reflect.DeepEqual(c.before, c.then), yielded)
 	}
@@ -189,8 +189,8 @@ func TestQuorum(t *testing.T) {
 		{nil, true}, {[]*jetstream.PeerInfo{near}, true}, {[]*jetstream.PeerInfo{late}, false}, {[]*jetstream.PeerInfo{near, off}, true},
 		{[]*jetstream.PeerInfo{late, off}, false}, {[]*jetstream.PeerInfo{near, near, late, off}, true}, {[]*jetstream.PeerInfo{near, late, late, off}, false},
 	} {
-		require.Equal(t, c.ok, quorum(&jetstream.ClusterInfo{Leader: "a", Replicas: c.others}))
-		require.False(t, quorum(&jetstream.ClusterInfo{Replicas: c.others}))
+		require.Equal(t, c.ok, hasQuorum(&jetstream.ClusterInfo{Leader: "a", Replicas: c.others}))
+		require.False(t, hasQuorum(&jetstream.ClusterInfo{Replicas: c.others}))
 	}
-	require.True(t, quorum(nil), "a single server")
+	require.True(t, hasQuorum(nil), "a single server")
 }

@@ -12,43 +12,44 @@ import (
 )
 
 const (
-	originSilence = 30 * time.Second // an origin sends heartbeats every few seconds
-	originTimeout = time.Second      // to wait for the answer about an origin
-	maxOrigins    = 16               // asked about at each look
+	originSilence = 30 * time.Second // an origin normally sends a heartbeat every few seconds
+	originTimeout = time.Second      // timeout for requesting an origin's stream information
+	maxOrigins    = 16               // maximum number of origins queried per inspection
 )
 
-// origin is what is known about a stream that another one copies. When it is recreated its sequences start over: a mirror
-// waits for a sequence that comes late or never, and lacks all before it. A stream with sources starts over, too, from
-// server 2.15 on.
+// origin tracks an upstream stream that the exporter's stream mirrors or uses as a source. If the
+// origin is recreated, its sequence numbers start over. A mirror then waits for a sequence number
+// that arrives late or never, and misses all messages before it. A stream with sources starts over
+// together with its origin, as of NATS 2.15.
 type origin struct {
-	config   *jetstream.StreamConfig // nil until it could be asked
-	created  time.Time
-	replaced bool // it was recreated while we watched
-	silent   int  // looks in a row without a sign of it
-	unasked  bool // nobody answers about it, mostly for lack of a permission
+	config       *jetstream.StreamConfig // nil until a query succeeds
+	created      time.Time
+	recreated    bool // whether it was recreated while this process was watching
+	silentChecks int  // consecutive inspections without a recent heartbeat
+	unreachable  bool // whether a query timed out, usually because a permission is missing
 }
 
-// lookAtOrigins adds what is known of the origins of a mirror or of a stream with sources.
-func (s *Source) lookAtOrigins(ctx context.Context, now *leaderInfo, at stream.Position, r *Report) {
-	setting, list := "sources", now.Sources
-	if now.Mirror != nil {
-		setting, list = "mirror", []*jetstream.StreamSourceInfo{now.Mirror}
+// inspectOrigins adds lag and advice to the report if the stream is a mirror or has sources.
+func (s *Source) inspectOrigins(ctx context.Context, current *leaderInfo, at stream.Position, r *Report) {
+	setting, list := "sources", current.Sources
+	if current.Mirror != nil {
+		setting, list = "mirror", []*jetstream.StreamSourceInfo{current.Mirror}
 	}
 	if len(list) == 0 {
 		return
 	}
-	unseen := 0
+	unqueried := 0
 	for i, o := range list {
 		r.OriginLag = max(r.OriginLag, o.Lag)
-		wrong, asked := "", false
+		problem, queried := "", false
 		if i < maxOrigins {
-			wrong, asked = s.lookAtOrigin(ctx, now, o, at)
+			problem, queried = s.inspectOrigin(ctx, current, o, at)
 		}
-		if !asked {
-			unseen++
+		if !queried {
+			unqueried++
 		}
-		if wrong != "" {
-			r.Advice = append(r.Advice, stream.Advice{Setting: "origin", Reason: fmt.Sprintf("%s: %s", o.Name, wrong)})
+		if problem != "" {
+			r.Advice = append(r.Advice, stream.Advice{Setting: "origin", Reason: fmt.Sprintf("%s: %s", o.Name, problem)})
 		}
 	}
 	reason := "messages come from another stream: what that one dropped before it was copied leaves a gap, which is counted when the next " +
@@ -56,11 +57,11 @@ func (s *Source) lookAtOrigins(ctx context.Context, now *leaderInfo, at stream.P
 	switch {
 	case setting == "sources":
 		reason = fmt.Sprintf("messages come from %d other streams: what those dropped before it was copied leaves no trace", len(list))
-	case sparse(&now.Config):
+	case isFilteredMirror(&current.Config):
 		reason = "a mirror of a part of another stream has holes by design: lost messages look like those left out"
 	}
-	if unseen > 0 {
-		reason += fmt.Sprintf("; %d of them cannot be asked whether they are still the same: permit $JS.API.STREAM.INFO for them", unseen)
+	if unqueried > 0 {
+		reason += fmt.Sprintf("; %d of them cannot be asked whether they are still the same: permit $JS.API.STREAM.INFO for them", unqueried)
 	}
 	r.Advice = append(r.Advice, stream.Advice{Setting: setting, Reason: reason})
 }
@@ -72,53 +73,55 @@ func (s *Source) originConfig(name string) *jetstream.StreamConfig {
 	return nil
 }
 
-// lookAtOrigin returns what is wrong with an origin, and whether it could be asked.
-func (s *Source) lookAtOrigin(ctx context.Context, now *leaderInfo, info *jetstream.StreamSourceInfo, at stream.Position) (wrong string,
-	asked bool) {
+// inspectOrigin describes the origin's problem, if it has any, and reports whether the origin could
+// be queried.
+func (s *Source) inspectOrigin(ctx context.Context, current *leaderInfo, info *jetstream.StreamSourceInfo, at stream.Position) (problem string,
+	queried bool) {
 	known := s.origins[info.Name]
 	if known == nil {
 		known = &origin{}
 		s.origins[info.Name] = known
 	}
 	if info.Active < 0 || info.Active > originSilence {
-		known.silent++
+		known.silentChecks++
 	} else {
-		known.silent = 0
+		known.silentChecks = 0
 	}
-	var there *jetstream.StreamInfo
+	var upstream *jetstream.StreamInfo
 	var err error
-	if info.External == nil && !known.unasked { // else it is in another account or domain
+	if info.External == nil && !known.unreachable { // an external origin is in another account or domain
 		ctx, cancel := context.WithTimeout(ctx, originTimeout)
 		defer cancel()
-		var stream jetstream.Stream
-		if stream, err = s.js.Stream(ctx, info.Name); err == nil {
-			there = stream.CachedInfo()
+		var handle jetstream.Stream
+		if handle, err = s.js.Stream(ctx, info.Name); err == nil {
+			upstream = handle.CachedInfo()
 		}
-		known.unasked = errors.Is(err, context.DeadlineExceeded) && ctx.Err() != nil
+		known.unreachable = errors.Is(err, context.DeadlineExceeded) && ctx.Err() != nil
 	}
-	asked = there != nil || errors.Is(err, jetstream.ErrStreamNotFound)
-	if there != nil {
-		known.replaced = known.replaced || !known.created.IsZero() && !known.created.Equal(there.Created)
-		known.created, known.config = there.Created, &there.Config
+	queried = upstream != nil || errors.Is(err, jetstream.ErrStreamNotFound)
+	if upstream != nil {
+		known.recreated = known.recreated || !known.created.IsZero() && !known.created.Equal(upstream.Created)
+		known.created, known.config = upstream.Created, &upstream.Config
 	}
 	switch {
 	case errors.Is(err, jetstream.ErrStreamNotFound):
-		wrong = "this origin does not exist any more"
-	case there != nil && now.Mirror != nil && (known.replaced && now.Created.Before(there.Created) || older(now, there, at)):
-		wrong = "this origin was made anew: what it holds up to the last sequence copied never arrives; recreate the mirror too"
-	case there != nil && now.Mirror != nil && there.State.LastSeq < now.State.LastSeq:
-		wrong = "this origin ends before its mirror: it lost its tail, and new messages under the lost sequences never arrive"
+		problem = "this origin does not exist any more"
+	case upstream != nil && current.Mirror != nil && (known.recreated && current.Created.Before(upstream.Created) || predatesOrigin(current, upstream, at)):
+		problem = "this origin was made anew: what it holds up to the last sequence copied never arrives; recreate the mirror too"
+	case upstream != nil && current.Mirror != nil && upstream.State.LastSeq < current.State.LastSeq:
+		problem = "this origin ends before its mirror: it lost its tail, and new messages under the lost sequences never arrive"
 	case info.Error != nil:
-		wrong = info.Error.Error()
-	case known.silent > 1:
-		wrong = "nothing is heard of this origin"
+		problem = info.Error.Error()
+	case known.silentChecks > 1:
+		problem = "nothing is heard of this origin"
 	}
-	return wrong, asked
+	return problem, queried
 }
 
-// older reports whether a mirror, or what was counted of it, has messages from before its origin was created. Mirrors keep
-// the times of messages.
-func older(now *leaderInfo, there *jetstream.StreamInfo, at stream.Position) bool {
-	first := now.State.FirstTime
-	return now.State.Msgs > 0 && first.Before(there.Created) || at.Seq > 0 && time.Unix(0, at.Time).Before(there.Created)
+// predatesOrigin reports whether the mirror's first message or the last counted message is older
+// than the origin stream itself. Mirrors preserve the timestamps of messages, so this means that
+// the origin was recreated.
+func predatesOrigin(current *leaderInfo, upstream *jetstream.StreamInfo, at stream.Position) bool {
+	first := current.State.FirstTime
+	return current.State.Msgs > 0 && first.Before(upstream.Created) || at.Seq > 0 && time.Unix(0, at.Time).Before(upstream.Created)
 }

@@ -12,19 +12,21 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// outage measures for how long the server that we are connected to cannot answer about the stream. A server that is cut off
-// from its cluster keeps its clients, and its consumers seem alive but deliver nothing; another server may know better.
+// outage tracks how long the connected server has failed to answer requests about the stream. A
+// server that is partitioned from its cluster keeps its clients, and its consumers look alive but
+// deliver nothing. Switching to another server can fix that.
 type outage struct {
 	nc       *nats.Conn
-	received atomic.Uint64 // messages
+	received atomic.Uint64 // total messages received
 
-	mu    sync.Mutex
-	since time.Time // time of the first failure in a row
-	had   uint64    // messages received by then
+	mu              sync.Mutex
+	since           time.Time // start of the current run of failures; zero if there is none
+	receivedAtStart uint64    // value of received at that time
 }
 
-// record keeps the outcome of a request and returns it. When failures last longer than the limit it reconnects to another
-// server, unless messages arrived meanwhile: then this one still serves us.
+// record notes the result of a request and returns err. If failures last longer than limit, it
+// forces a reconnect to another server. Receiving messages restarts the timer, because the server
+// is then still useful.
 func (o *outage) record(err error, limit time.Duration) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -33,20 +35,23 @@ func (o *outage) record(err error, limit time.Duration) error {
 	case err == nil, errors.As(err, &mismatch), errors.Is(err, stream.ErrNoStream), errors.Is(err, ErrNotConnected),
 		errors.Is(err, nats.ErrConnectionClosed), errors.Is(err, context.Canceled):
 		o.since = time.Time{}
-	case o.since.IsZero(), o.had != o.received.Load():
-		o.since, o.had = time.Now(), o.received.Load()
-	case time.Since(o.since) > limit && o.others():
+	case o.since.IsZero(), o.receivedAtStart != o.received.Load():
+		o.since, o.receivedAtStart = time.Now(), o.received.Load()
+	case time.Since(o.since) > limit && o.hasOtherServers():
 		o.since = time.Time{}
 		return errors.Join(err, o.nc.ForceReconnect())
 	}
 	return err
 }
 
-// others reports whether there may be another server: one name may stand for all servers of a cluster.
-func (o *outage) others() bool { return len(o.nc.Servers()) > 1 || o.nc.ConnectedClusterName() != "" }
+// hasOtherServers reports whether a reconnect could reach another server. A single host name may
+// resolve to all servers of a cluster.
+func (o *outage) hasOtherServers() bool {
+	return len(o.nc.Servers()) > 1 || o.nc.ConnectedClusterName() != ""
+}
 
-// lasts reports whether the server could not answer the last time.
-func (o *outage) lasts() bool {
+// ongoing reports whether the server failed to answer the most recent request.
+func (o *outage) ongoing() bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	return !o.since.IsZero()

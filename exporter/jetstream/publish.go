@@ -10,9 +10,9 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 )
 
-// Publisher stores messages in a stream, many at a time. Not safe for concurrent use.
+// Publisher publishes messages to a stream asynchronously. It is not safe for concurrent use.
 type Publisher struct {
-	Stream string // that must store the messages; any when empty
+	Stream string // the stream that must store the messages; empty allows any stream
 
 	js     jetstream.JetStream
 	failed chan error
@@ -20,7 +20,7 @@ type Publisher struct {
 
 const maxUnacknowledged = 4096
 
-// NewPublisher returns a Publisher over the connection, which stays the caller's.
+// NewPublisher returns a Publisher that uses nc. The caller remains responsible for closing nc.
 func NewPublisher(nc *nats.Conn) (*Publisher, error) {
 	p := &Publisher{failed: make(chan error, 1)}
 	js, err := jetstream.New(nc,
@@ -36,12 +36,13 @@ func NewPublisher(nc *nats.Conn) (*Publisher, error) {
 	return p, err
 }
 
-// Publish sends a message without waiting for the server to store it. id is made of the CloudEvents source and id, and lets
-// the server drop a second copy within its duplicate window. The error may be that of an earlier message.
+// Publish sends a message without waiting for the acknowledgement, so the returned error may belong
+// to an earlier message. The id is derived from the CloudEvents source and id. The server uses it
+// to drop duplicates within its duplicate window.
 func (p *Publisher) Publish(subject, id string, data []byte) error {
 	select {
 	case err := <-p.failed:
-		return p.explained(err)
+		return p.explain(err)
 	default:
 	}
 	opts := []jetstream.PublishOpt{jetstream.WithMsgID(id), jetstream.WithStallWait(time.Minute)}
@@ -52,19 +53,19 @@ func (p *Publisher) Publish(subject, id string, data []byte) error {
 	switch nc := p.js.Conn(); {
 	case err == nil:
 		return nil
-	case !nc.IsConnected(): // the client itself says that headers are not supported, or a buffer is full
-		return notConnected(nc, nil)
+	case !nc.IsConnected(): // the client's own error would misleadingly blame unsupported headers or a full buffer
+		return notConnectedError(nc, nil)
 	}
 	return fmt.Errorf("publish: %w", err)
 }
 
-// explained says what to do about a message that the server did not store.
-func (p *Publisher) explained(err error) error {
-	var refused *jetstream.APIError
+// explain adds a remedy to the error for a message that the server did not store.
+func (p *Publisher) explain(err error) error {
+	var apiErr *jetstream.APIError
 	switch {
 	case errors.Is(err, nats.ErrNoResponders), errors.Is(err, jetstream.ErrNoStreamResponse):
 		return fmt.Errorf("publish: no stream stores the subject; create one, or set --nats.subjects: %w", err)
-	case errors.As(err, &refused) && refused.ErrorCode == codeOtherStream:
+	case errors.As(err, &apiErr) && apiErr.ErrorCode == codeOtherStream:
 		return fmt.Errorf("publish: another stream than %s stores the subject; set --nats.stream or --nats.subjects: %w", p.Stream, err)
 	}
 	return fmt.Errorf("publish: %w", err)
@@ -79,7 +80,7 @@ func (p *Publisher) Flush(ctx context.Context) error {
 	}
 	select {
 	case err := <-p.failed:
-		return p.explained(err)
+		return p.explain(err)
 	default:
 		return nil
 	}

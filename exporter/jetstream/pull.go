@@ -14,17 +14,17 @@ import (
 )
 
 const (
-	pullBatch = 8192      // messages of one request, unless the server allows fewer
-	pullBytes = 8 << 20   // bytes of one request, unless a single message needs more
-	maxBytes  = 256 << 20 // to which that may grow
+	pullBatch    = 8192      // messages per pull request, unless the server allows fewer
+	pullBytes    = 8 << 20   // bytes per pull request, unless a single message needs more
+	maxPullBytes = 256 << 20 // upper bound for a request that was enlarged to fit a message
 
-	requests = 2 // in flight: the server works on one while the other travels
-	// The channel never overflows: it holds what all requests ask for, including those that ended silently, with their
-	// heartbeats and ends.
-	channelSize = (requests+1)*pullBatch + 256
+	maxInFlight = 2 // concurrent pull requests, so that the server serves one while the next is in transit
+	// The channel must never overflow. It has capacity for all requested messages, including those
+	// of a request that ended silently, plus heartbeats and status messages.
+	channelSize = (maxInFlight+1)*pullBatch + 256
 )
 
-// Errors after which the source must be opened again.
+// After any of these errors, the source must be opened again.
 var (
 	ErrConnectionLost = errors.New("connection to NATS lost")
 	ErrConsumerGone   = errors.New("consumer is gone")
@@ -32,50 +32,54 @@ var (
 	ErrOrder          = errors.New("messages are missing or out of order")
 )
 
-// puller takes messages from one consumer. One goroutine uses it.
+// puller fetches messages from one consumer. It is not safe for concurrent use.
 //
-// It does by hand what the client library's consumers do, for two reasons. They take any message without payload for a word of the server
-// if its headers say so: one that is stored with the headers "Status: 409" and "Description: Consumer Deleted" ends them, and the next
-// consumer as well, so that whoever may publish could stop all counting. Words of the server have no reply subject, by which this one tells
-// them apart.
+// It replaces the consumers of the NATS client library, for two reasons.
 //
-// And the library's ordered consumer hides what the exporter must know: it recreates itself silently after a gap, a lost connection or a
-// lost consumer, at whatever stream has the name by then. Here, each of these ends Next with an error, and Open verifies the stream before
-// anything more is read. The names of its consumers are ours, so that the next process can delete one that a kill left behind.
-// For all that, a message costs up to a tenth more CPU time.
+// First, the library treats any message with an empty payload and status headers as a status
+// message from the server. A stored message with the headers "Status: 409" and "Description:
+// Consumer Deleted" would end the consumer and each of its successors, so any publisher could stop
+// all counting. The puller recognizes real status messages by their missing reply subject.
+//
+// Second, the library's ordered consumer silently recreates itself after a gap, a lost connection
+// or a lost consumer, even if the stream was replaced in the meantime. Here, each of these makes
+// Next fail, and Open verifies the stream before reading continues. The package also chooses the
+// consumer names, so that a new process can delete the consumer of a killed one.
+//
+// This design costs up to 10% more CPU time per message.
 type puller struct {
-	nc       *nats.Conn
-	timing   timing
-	sub      *nats.Subscription
-	ch       chan *nats.Msg
-	down     chan nats.Status // the connection broke
-	idle     *time.Timer
-	inbox    string
-	api      API
-	stream   string
-	consumer string
-	filter   []string // that messages must match to be counted; empty when the server filters
-	batch    int      // messages of one request
+	nc           *nats.Conn
+	timing       timing
+	sub          *nats.Subscription
+	ch           chan *nats.Msg
+	disconnected chan nats.Status // signals that the connection broke
+	idle         *time.Timer
+	inbox        string
+	api          API
+	stream       string
+	consumer     string
+	filter       []string // subjects to count; empty if the server applies the filter
+	batchSize    int      // messages per pull request
 
-	prefix      string // of the reply subjects of all messages
+	prefix      string // common prefix of the messages' reply subjects
 	consumerSeq uint64
-	lastSeq     uint64 // in the stream
+	lastSeq     uint64 // stream sequence number of the last message
 	pending     uint64
 
-	flight  [requests]request
-	taken   int // bytes of the batch
-	credit  int // bytes that the requests in flight still allow
-	lastID  uint64
-	minimum int   // bytes that a request must allow, learned from a message that was too large
-	failed  error // returned by the next call, and by all after it
+	inFlight   [maxInFlight]pullRequest
+	batchBytes int // bytes in the current batch
+	credit     int // bytes that the server may still send for the requests in flight
+	lastID     uint64
+	minBytes   int   // minBytes byte limit of a request, raised when a message did not fit
+	err        error // sticky error that all later calls return
 }
 
-// request is one in flight, or none when its id is 0. The id is the last token of the subject for its answers, where the
-// server says when the request ends.
-type request struct {
-	id    uint64
-	bytes int
-	ends  time.Time
+// pullRequest is a pull request in flight. An id of 0 marks a free slot. The id is the last token
+// of the request's reply subject, where the server announces that the request has ended.
+type pullRequest struct {
+	id      uint64
+	bytes   int
+	expires time.Time
 }
 
 func (p *puller) next(ctx context.Context) (stream.Batch, error) {
@@ -83,12 +87,12 @@ func (p *puller) next(ctx context.Context) (stream.Batch, error) {
 		return stream.Batch{}, err
 	}
 	var b stream.Batch
-	p.taken = 0
-	p.ask()
-	for p.failed == nil && len(b.Messages) < maxBatch && p.taken < batchBytes {
+	p.batchBytes = 0
+	p.sendRequests()
+	for p.err == nil && len(b.Messages) < maxBatch && p.batchBytes < maxBatchBytes {
 		select {
 		case m := <-p.ch:
-			p.take(m, &b)
+			p.handleMessage(m, &b)
 			continue
 		default:
 		}
@@ -98,32 +102,32 @@ func (p *puller) next(ctx context.Context) (stream.Batch, error) {
 		p.idle.Reset(p.timing.silence())
 		select {
 		case m := <-p.ch:
-			p.take(m, &b)
+			p.handleMessage(m, &b)
 		case <-ctx.Done():
 			return stream.Batch{}, ctx.Err()
-		case <-p.down:
-			p.failed = ErrConnectionLost
+		case <-p.disconnected:
+			p.err = ErrConnectionLost
 		case <-p.idle.C:
-			p.failed = ErrSilence
+			p.err = ErrSilence
 		}
 	}
 	if len(b.Messages) == 0 {
-		return stream.Batch{}, p.failed
+		return stream.Batch{}, p.err
 	}
 	b.Pending = p.pending
 	return b, nil
 }
 
-// take adds a message to the batch, or acts on a status.
-func (p *puller) take(m *nats.Msg, b *stream.Batch) {
+// handleMessage adds a message to the batch, or handles it as a status message.
+func (p *puller) handleMessage(m *nats.Msg, b *stream.Batch) {
 	if m.Reply == "" {
-		p.status(m)
+		p.handleStatus(m)
 		return
 	}
 	numbers, ok := strings.CutPrefix(m.Reply, p.prefix)
 	if p.prefix == "" || !ok {
 		if p.prefix = deliveryPrefix(m.Reply); p.prefix == "" {
-			p.failed = fmt.Errorf("%w: reply subject %q is unknown", ErrOrder, m.Reply)
+			p.err = fmt.Errorf("%w: reply subject %q is unknown", ErrOrder, m.Reply)
 			return
 		}
 		numbers = m.Reply[len(p.prefix):]
@@ -131,24 +135,24 @@ func (p *puller) take(m *nats.Msg, b *stream.Batch) {
 	d, ok := parseDelivery(numbers)
 	switch {
 	case !ok:
-		p.failed = fmt.Errorf("%w: reply subject %q is unknown", ErrOrder, m.Reply)
+		p.err = fmt.Errorf("%w: reply subject %q is unknown", ErrOrder, m.Reply)
 		return
 	case d.consumerSeq != p.consumerSeq+1:
-		p.failed = fmt.Errorf("%w: the consumer's message %d follows %d", ErrOrder, d.consumerSeq, p.consumerSeq)
+		p.err = fmt.Errorf("%w: the consumer's message %d follows %d", ErrOrder, d.consumerSeq, p.consumerSeq)
 		return
 	case d.streamSeq <= p.lastSeq:
-		p.failed = fmt.Errorf("%w: the stream's message %d follows %d", ErrOrder, d.streamSeq, p.lastSeq)
+		p.err = fmt.Errorf("%w: the stream's message %d follows %d", ErrOrder, d.streamSeq, p.lastSeq)
 		return
 	}
 	p.consumerSeq, p.lastSeq, p.pending = d.consumerSeq, d.streamSeq, d.pending
-	p.taken += m.Size()
+	p.batchBytes += m.Size()
 	p.spend(m.Size())
 	if b.Messages == nil {
 		b.Messages = make([]stream.Message, 0, min(maxBatch, len(p.ch)+1))
 	}
-	_, skip := m.Header["Nats-Schedule"] // the server stores it again when it is due
+	_, skip := m.Header["Nats-Schedule"] // the server stores a scheduled message again when it is due
 	if len(m.Data) == 0 && !skip {
-		_, skip = m.Header["Nats-Marker-Reason"] // the server's record of a deletion, which has no payload
+		_, skip = m.Header["Nats-Marker-Reason"] // a delete marker, which the server writes without a payload
 	}
 	b.Messages = append(b.Messages, stream.Message{
 		Seq: d.streamSeq, Subject: m.Subject, Time: d.time, Header: m.Header, Data: m.Data,
@@ -156,120 +160,124 @@ func (p *puller) take(m *nats.Msg, b *stream.Batch) {
 	})
 }
 
-// status handles what the server says about a request.
-func (p *puller) status(m *nats.Msg) {
+// handleStatus handles a status message about a pull request.
+func (p *puller) handleStatus(m *nats.Msg) {
 	code, text := m.Header.Get("Status"), m.Header.Get("Description")
 	switch code {
-	case "": // not from a JetStream server
+	case "": // not sent by a JetStream server
 	case "100":
-		p.alive(m)
-	case "404", "408": // no messages; the request expired
-		p.end(m)
+		p.handleHeartbeat(m)
+	case "404", "408": // no messages, or the request expired
+		p.endRequest(m)
 	case "409":
 		if !strings.HasPrefix(text, "Batch Completed") && !strings.HasPrefix(text, "Message Size Exceeds MaxBytes") {
-			// Deleted, another leader, shutdown of the server.
-			p.failed = fmt.Errorf("%w: %s", ErrConsumerGone, text)
+			// The consumer was deleted, the leader changed, or the server is shutting down.
+			p.err = fmt.Errorf("%w: %s", ErrConsumerGone, text)
 		}
-		p.end(m)
+		p.endRequest(m)
 	case "503":
-		p.failed = fmt.Errorf("%w: nobody answers for it", ErrConsumerGone)
+		p.err = fmt.Errorf("%w: nobody answers for it", ErrConsumerGone)
 	default:
-		p.failed = fmt.Errorf("%w: server says %s %s", ErrConsumerGone, code, text)
+		p.err = fmt.Errorf("%w: server says %s %s", ErrConsumerGone, code, text)
 	}
-	p.ask()
+	p.sendRequests()
 }
 
-// alive compares a heartbeat with what was received: nothing else notices a message lost right before a quiet time.
-func (p *puller) alive(m *nats.Msg) {
+// handleHeartbeat checks the heartbeat's sequence number against the last message received. This is
+// the only way to detect a message that was lost just before an idle period.
+func (p *puller) handleHeartbeat(m *nats.Msg) {
 	if v := m.Header.Get("Nats-Last-Consumer"); v != "" && v != strconv.FormatUint(p.consumerSeq, 10) {
-		p.failed = fmt.Errorf("%w: the consumer is at message %s, the last one that came is %d", ErrOrder, v, p.consumerSeq)
+		p.err = fmt.Errorf("%w: the consumer is at message %s, the last one that came is %d", ErrOrder, v, p.consumerSeq)
 		return
 	}
 	now := time.Now()
-	for i := range p.flight {
-		// The request, or its end, got lost.
-		if r := &p.flight[i]; r.id != 0 && now.After(r.ends.Add(p.timing.heartbeat)) {
-			*r = request{}
+	for i := range p.inFlight {
+		// A request is overdue if it or its final status message got lost.
+		if r := &p.inFlight[i]; r.id != 0 && now.After(r.expires.Add(p.timing.heartbeat)) {
+			*r = pullRequest{}
 		}
 	}
 }
 
-// end drops a request that the server says has ended.
-func (p *puller) end(m *nats.Msg) {
+// endRequest frees the slot of a request that the server has ended.
+func (p *puller) endRequest(m *nats.Msg) {
 	id, err := strconv.ParseUint(m.Subject[strings.LastIndexByte(m.Subject, '.')+1:], 10, 64)
 	if err != nil {
 		return
 	}
-	left, _ := strconv.Atoi(m.Header.Get("Nats-Pending-Bytes")) // 0 when the server does not say
-	for i := range p.flight {
-		r := &p.flight[i]
+	left, _ := strconv.Atoi(m.Header.Get("Nats-Pending-Bytes")) // 0 if the header is missing
+	for i := range p.inFlight {
+		r := &p.inFlight[i]
 		if r.id != id {
 			continue
 		}
-		// Nothing was delivered and the next message is still too large: the same request would be refused for ever.
+		// If not even one message fitted, a request of the same size would fail forever, so double
+		// the size.
 		if left >= r.bytes && strings.HasPrefix(m.Header.Get("Description"), "Message Size") {
-			p.minimum = min(2*r.bytes, maxBytes)
+			p.minBytes = min(2*r.bytes, maxPullBytes)
 		}
-		*r = request{}
+		*r = pullRequest{}
 		p.spend(left)
 	}
 }
 
-// spend keeps track of the bytes that the server may still send. A request that allows exactly as many bytes as were sent
-// ends silently, which messages of equal size make likely: then all is spent, and all requests have ended.
+// spend subtracts from the bytes that the server may still send. The server sends no status message
+// if a request's byte limit is reached exactly, which is likely with messages of equal size. So all
+// requests are considered ended once the credit is used up.
 func (p *puller) spend(bytes int) {
 	if p.credit -= bytes; p.credit > 0 {
 		return
 	}
 	p.credit = 0
-	p.flight = [requests]request{}
-	p.ask()
+	p.inFlight = [maxInFlight]pullRequest{}
+	p.sendRequests()
 }
 
-// ask sends requests until enough are in flight.
-func (p *puller) ask() {
-	if p.flight == [requests]request{} {
+// sendRequests sends a pull request for every free slot.
+func (p *puller) sendRequests() {
+	if p.inFlight == [maxInFlight]pullRequest{} {
 		p.credit = 0
 	}
-	for i := range p.flight {
-		if p.failed != nil || p.flight[i].id != 0 {
+	for i := range p.inFlight {
+		if p.err != nil || p.inFlight[i].id != 0 {
 			continue
 		}
-		batch := p.batch
+		batch := p.batchSize
 		if p.lastID == 0 {
-			batch = (batch + 1) / 2 // so that the two do not end together
+			batch = (batch + 1) / 2 // stagger the two requests so that they do not end together
 		}
 		p.lastID++
-		// A request for less than the largest message would stall the consumer for ever. The limit of the server may
-		// change with each reconnection.
-		r := request{
-			id:    p.lastID,
-			bytes: max(pullBytes, 2*int(p.nc.MaxPayload()), p.minimum),
-			ends:  time.Now().Add(p.timing.expiry),
+		// A byte limit below the largest message would stall the consumer forever. The server's
+		// maximum payload can change on every reconnect, so it is read each time.
+		r := pullRequest{
+			id:      p.lastID,
+			bytes:   max(pullBytes, 2*int(p.nc.MaxPayload()), p.minBytes),
+			expires: time.Now().Add(p.timing.expiry),
 		}
 		body := fmt.Appendf(nil, `{"batch":%d,"max_bytes":%d,"expires":%d,"idle_heartbeat":%d}`,
 			batch, r.bytes, p.timing.expiry, p.timing.heartbeat)
 		subject := p.api.subject("CONSUMER.MSG.NEXT." + p.stream + "." + p.consumer)
 		if err := p.nc.PublishRequest(subject, p.inbox+"."+strconv.FormatUint(r.id, 10), body); err != nil {
-			p.failed = fmt.Errorf("%w: %w", ErrConnectionLost, err)
+			p.err = fmt.Errorf("%w: %w", ErrConnectionLost, err)
 			return
 		}
-		p.flight[i] = r
+		p.inFlight[i] = r
 		p.credit += r.bytes
 	}
 }
 
-// stop ends the subscription. Messages that were not taken are dropped.
+// stop unsubscribes and drops any buffered messages.
 func (p *puller) stop() {
 	p.idle.Stop()
-	p.sub.Unsubscribe() //nolint:errcheck // fails only when the connection is closed, which ends it too
-	if p.down != nil {
-		p.nc.RemoveStatusListener(p.down)
+	p.sub.Unsubscribe() //nolint:errcheck // fails only if the connection is closed, which also ends the subscription
+	if p.disconnected != nil {
+		p.nc.RemoveStatusListener(p.disconnected)
 	}
 }
 
-// abandon gives the consumer up without waiting. The server deletes it at once, or later for lack of requests.
+// abandon stops the puller and deletes the consumer without waiting. If the deletion fails, the
+// consumer expires through inactivity.
 func (p *puller) abandon() {
 	p.stop()
-	p.api.forget(p.nc, p.stream, p.consumer)
+	p.api.deleteConsumerAsync(p.nc, p.stream, p.consumer)
 }

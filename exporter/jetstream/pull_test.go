@@ -84,7 +84,7 @@ func TestSlowEngine(t *testing.T) {
 		_, err := nc.RTT()
 		return err == nil && len(p.ch) == before
 	}, patience, tick)
-	require.LessOrEqual(t, len(p.ch)+len(r.bodies), requests*pullBatch+8, "the server sends no more than it was asked for")
+	require.LessOrEqual(t, len(p.ch)+len(r.bodies), maxInFlight*pullBatch+8, "the server sends no more than it was asked for")
 	r.until(n)
 	r.exactly(0, n)
 	require.Equal(t, 1, r.opened)
@@ -119,20 +119,20 @@ func TestStatus(t *testing.T) {
 			r := newReader(t, nc)
 			require.NoError(t, r.open(t.Context()))
 			p := r.source.pull
-			p.ask()
+			p.sendRequests()
 			require.EqualValues(t, 2, p.lastID)
 			if name == "request got lost" {
-				p.flight[0].ends = time.Now().Add(-time.Hour)
+				p.inFlight[0].expires = time.Now().Add(-time.Hour)
 			}
 			id := ".1"
 			if name == "without any number" {
 				id = ".x"
 			}
-			p.status(&nats.Msg{Subject: p.inbox + id, Header: c.header})
+			p.handleStatus(&nats.Msg{Subject: p.inbox + id, Header: c.header})
 			if c.want == nil {
-				require.NoError(t, p.failed)
+				require.NoError(t, p.err)
 			} else {
-				require.ErrorIs(t, p.failed, c.want)
+				require.ErrorIs(t, p.err, c.want)
 			}
 			require.Equal(t, c.asked, p.lastID)
 			require.NoError(t, r.source.Close())

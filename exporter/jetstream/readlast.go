@@ -9,9 +9,10 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// ReadLast calls f with the last messages of a stream, at most n of them, and then for so long with those that come. It is for
-// people who look at events: it keeps no position and leaves nothing behind. While it follows the stream, it retries after errors, and
-// fails only if the stream is still unavailable at the end.
+// ReadLast calls f for the last n messages of a stream, and then for new messages until the follow
+// duration has passed. It is meant for interactive inspection, so it saves no position and leaves
+// no consumer behind. While following, it retries after errors, and fails only if the stream is
+// still unavailable at the end.
 func ReadLast(ctx context.Context, nc *nats.Conn, o Options, n uint64, follow time.Duration, f func(stream.Message)) error {
 	s, err := NewSource(nc, o)
 	if err != nil {
@@ -27,7 +28,7 @@ func ReadLast(ctx context.Context, nc *nats.Conn, o Options, n uint64, follow ti
 		return err
 	}
 	left := info.Pending
-	next := func(limit time.Duration) (over bool, err error) {
+	next := func(limit time.Duration) (timedOut bool, err error) {
 		ctx, cancel := context.WithTimeout(ctx, limit)
 		defer cancel()
 		b, err := s.Next(ctx)
@@ -39,26 +40,26 @@ func ReadLast(ctx context.Context, nc *nats.Conn, o Options, n uint64, follow ti
 		left = b.Pending
 		return ctx.Err() != nil, err
 	}
-	for over := false; left > 0 && !over; { // or somebody has deleted the rest
-		if over, err = next(s.timing.silence()); err != nil && !over {
+	for timedOut := false; left > 0 && !timedOut; { // a timeout means that the remaining messages were deleted
+		if timedOut, err = next(s.timing.silence()); err != nil && !timedOut {
 			return err
 		}
 	}
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}
-	var broken error // why the stream could not be opened again
+	var openErr error // error from the last attempt to reopen the stream
 	for end := time.Now().Add(follow); time.Now().Before(end) && ctx.Err() == nil; {
-		if broken != nil {
+		if openErr != nil {
 			select {
 			case <-ctx.Done():
-				return broken
+				return openErr
 			case <-time.After(s.timing.poll()):
 			}
-		} else if over, err := next(time.Until(end)); err == nil || over {
+		} else if timedOut, err := next(time.Until(end)); err == nil || timedOut {
 			continue
 		}
-		_, broken = s.Open(ctx, at)
+		_, openErr = s.Open(ctx, at)
 	}
-	return broken
+	return openErr
 }

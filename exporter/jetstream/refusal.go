@@ -7,14 +7,16 @@ import (
 	"github.com/nats-io/nats.go"
 )
 
-// Refusal publishes a message, and returns the server's refusal of its subject; nil where it is permitted. The server tells only the
-// connection, so that a request would wait for an answer in vain. It does so before it answers a ping.
+// CheckPermission publishes m and returns the server's permission violation, or nil if publishing
+// to the subject is allowed. The server reports a violation on the connection, so an ordinary
+// request would just time out. The violation arrives before the response to a ping, so a flush is
+// enough to detect it.
 func Refusal(ctx context.Context, nc *nats.Conn, m *nats.Msg) error {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	before := nc.LastError()
 	if m.Reply == "" {
-		m.Reply = nc.NewInbox() // where nobody listens
+		m.Reply = nc.NewInbox() // nothing subscribes to this inbox
 	}
 	if err := nc.PublishMsg(m); err != nil {
 		return err
@@ -22,13 +24,14 @@ func Refusal(ctx context.Context, nc *nats.Conn, m *nats.Msg) error {
 	if err := nc.FlushWithContext(ctx); err != nil {
 		return err
 	}
-	if now := nc.LastError(); errors.Is(now, nats.ErrPermissionViolation) && now != before { //nolint:errorlint // an earlier one may say the same
+	if now := nc.LastError(); errors.Is(now, nats.ErrPermissionViolation) && now != before { //nolint:errorlint // must be a new error
 		return now
 	}
 	return nil
 }
 
-// Refusal returns why a request, such as STREAM.INFO.EVENTS, is not permitted. The request does nothing: it is empty.
+// CheckPermission returns an error if an API request such as STREAM.INFO.EVENTS is not permitted.
+// It sends an empty request, which has no effect.
 func (a API) Refusal(ctx context.Context, nc *nats.Conn, request string) error {
 	return Refusal(ctx, nc, nats.NewMsg(a.subject(request)))
 }

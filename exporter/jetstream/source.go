@@ -18,37 +18,37 @@ import (
 )
 
 const (
-	closeTimeout = 2 * time.Second // longest wait for the server at the end
-	maxBatch     = 512             // messages that Next returns at once
-	batchBytes   = 1 << 20         // after which it returns, too: two batches are kept
-	maxName      = 255             // bytes of the name of a stream
+	closeTimeout  = 2 * time.Second // how long Close waits for the server
+	maxBatch      = 512             // maximum number of messages that Next returns
+	maxBatchBytes = 1 << 20         // Next also returns at this size, because two batches are in memory at a time
+	maxNameLen    = 255             // maximum length of a stream name in bytes
 )
 
-// Options say what a Source reads.
+// Options configures a Source.
 type Options struct {
-	API      API      // that has the stream
-	Stream   string   // name; required
-	Subjects []string // what to read of it; empty for everything
+	API      API      // the JetStream API that serves the stream
+	Stream   string   // stream name; required
+	Subjects []string // subjects to read; empty means the whole stream
 
-	Leftover string       // name of the consumer that an earlier process may have left behind; the first Open deletes it
-	Creating func(string) // may be nil; gets the name of each consumer before it is created, for the Leftover of a later process
+	Leftover string       // consumer that an earlier process may have left behind; the first Open deletes it
+	Creating func(string) // if set, receives each consumer's name before its creation, to be saved as the next Leftover
 
-	Create   *StreamSettings // of the stream when it is missing; nil never to create one
-	MaxEvent int             // bytes of the largest event that counts, for which the stream is created or looked at
-	Recreate bool            // also when messages of it were counted: they are lost
-	Report   func(Report)    // may be nil; gets what each Open and Check finds in the stream beside its messages
-	Logger   *slog.Logger    // nothing is logged when nil
-	Failed   *LastError      // of the connection's Observer; may be nil
+	Create   *StreamSettings // settings for creating a missing stream; nil disables creation
+	MaxEvent int             // maximum event size in bytes, for creating and inspecting the stream
+	Recreate bool            // create a missing stream even if the checkpoint refers to it, accepting the loss of its messages
+	Report   func(Report)    // if set, receives the result of the inspection in every Open and Check
+	Logger   *slog.Logger    // nil disables logging
+	Failed   *LastError      // last error from the connection's Observer; may be nil
 }
 
-// Check returns what is wrong with the options, which no server can mend.
+// Check validates the options without contacting a server.
 func (o *Options) Check() error {
-	// What the server refuses in a name, whatever the stream.
-	if o.Stream == "" || len(o.Stream) > maxName || strings.ContainsFunc(o.Stream, func(c rune) bool {
+	// These are the server's rules for stream names.
+	if o.Stream == "" || len(o.Stream) > maxNameLen || strings.ContainsFunc(o.Stream, func(c rune) bool {
 		return unicode.IsSpace(c) || unicode.IsControl(c) || strings.ContainsRune(`.*>/\`, c)
 	}) {
 		return fmt.Errorf("--nats.stream: name %q is not valid: it must have 1 to %d bytes, without white space, dots, slashes, * and >",
-			o.Stream, maxName)
+			o.Stream, maxNameLen)
 	}
 	for _, s := range o.Subjects {
 		if !validSubject(s) {
@@ -58,27 +58,27 @@ func (o *Options) Check() error {
 	return o.API.check()
 }
 
-// Source reads one stream, and looks after it: it creates one that is missing, if it may, and reports what puts the
-// messages of the one that is there at risk. It implements stream.Source.
+// Source reads one stream and implements stream.Source. If configured to, it also creates a missing
+// stream and reports settings that put messages at risk.
 type Source struct {
-	opts    Options
-	nc      *nats.Conn
-	js      jetstream.JetStream
-	filter  []string // Subjects in canonical form
-	timing  timing
-	outage  outage
-	slow    bool // the last consumer was not created in a short time
-	latest  atomic.Pointer[leaderInfo]
-	origins map[string]*origin      // what was seen of them; only look uses it
-	config  *jetstream.StreamConfig // as look saw it last
-	few     time.Time               // when the cluster first had too few servers to create the stream
+	opts            Options
+	nc              *nats.Conn
+	js              jetstream.JetStream
+	filter          []string // Options.Subjects in canonical form
+	timing          timing
+	outage          outage
+	createTimedOut  bool // whether the last attempt to create a consumer timed out
+	latest          atomic.Pointer[leaderInfo]
+	origins         map[string]*origin      // by stream name; only inspect uses it
+	config          *jetstream.StreamConfig // stream configuration at the last inspection
+	fewServersSince time.Time               // when stream creation first failed for lack of servers
 
-	pull *puller // nil until Open, and after Close
+	pull *puller // nil before Open and after Close
 }
 
 var _ stream.Source = (*Source)(nil)
 
-// NewSource returns a Source over the connection, which stays the caller's: Close does not close it.
+// NewSource returns a Source that uses nc. The caller remains responsible for closing nc.
 func NewSource(nc *nats.Conn, o Options) (*Source, error) {
 	if err := o.Check(); err != nil {
 		return nil, err
@@ -95,13 +95,15 @@ func NewSource(nc *nats.Conn, o Options) (*Source, error) {
 	}, nil
 }
 
-// Open implements stream.Source. It waits at most 5 s for the connection and for each of its at most five requests,
-// and more only to create the stream. A stream that the position knows and that is gone is not created again unasked: it would
-// be another one, and its messages are lost.
+// Open implements stream.Source. It waits at most 5 s for the connection and for each of up to five
+// requests, and longer only if it creates the stream.
+//
+// If the position refers to a stream that no longer exists, Open recreates it only with
+// Options.Recreate, because a new stream would not have the old messages.
 func (s *Source) Open(ctx context.Context, at stream.Position) (stream.Info, error) {
 	s.abandon()
 	info, err := s.open(ctx, at)
-	if errors.Is(err, stream.ErrNoStream) && s.creates(at) {
+	if errors.Is(err, stream.ErrNoStream) && s.mayCreate(at) {
 		if err := s.ensure(ctx); err != nil {
 			return info, err
 		}
@@ -113,24 +115,24 @@ func (s *Source) Open(ctx context.Context, at stream.Position) (stream.Info, err
 	return info, s.report(ctx, at)
 }
 
-// Ensure creates the stream now where Open would.
+// Ensure creates a missing stream under the same conditions as Open, but does not start reading.
 func (s *Source) Ensure(ctx context.Context, at stream.Position) error {
-	if !s.creates(at) {
+	if !s.mayCreate(at) {
 		return nil
 	}
 	return s.ensure(ctx)
 }
 
-func (s *Source) creates(at stream.Position) bool {
+func (s *Source) mayCreate(at stream.Position) bool {
 	return s.opts.Create != nil && (at.Created.IsZero() || s.opts.Recreate)
 }
 
 func (s *Source) open(ctx context.Context, at stream.Position) (info stream.Info, err error) {
-	defer func() { err = s.outage.record(s.explained(err), s.timing.outage) }()
-	if err := connected(ctx, s.nc, s.timing.request, s.opts.Failed); err != nil {
+	defer func() { err = s.outage.record(s.explain(err), s.timing.outage) }()
+	if err := waitConnected(ctx, s.nc, s.timing.request, s.opts.Failed); err != nil {
 		return stream.Info{}, err
 	}
-	seen, err := s.verify(ctx, at)
+	verified, err := s.verify(ctx, at)
 	if errors.Is(err, stream.ErrNoStream) && at.Created.IsZero() && s.opts.Create == nil {
 		err = fmt.Errorf("%w; create it, as serve --nats.create-stream does, or name its domain with --nats.jetstream-domain", err)
 	}
@@ -141,32 +143,34 @@ func (s *Source) open(ctx context.Context, at stream.Position) (info stream.Info
 	if err != nil {
 		return stream.Info{}, err
 	}
-	return s.follow(ctx, seen, at)
+	return s.startReading(ctx, verified, at)
 }
 
-// follow starts to read the stream that was verified.
-func (s *Source) follow(ctx context.Context, seen *verified, at stream.Position) (stream.Info, error) {
-	p, err := s.consume(ctx, seen, at)
+// startReading creates a consumer on the verified stream.
+func (s *Source) startReading(ctx context.Context, verified *verifiedStream, at stream.Position) (stream.Info, error) {
+	p, err := s.createConsumer(ctx, verified, at)
 	if err != nil {
 		return stream.Info{}, fmt.Errorf("create consumer: %w", err)
 	}
-	// The stream may have been replaced between the verification and the creation. Now that the consumer belongs to
-	// one stream, and ends with it, a second look settles which one that is.
+	// The stream may have been replaced between its verification and the consumer's creation. A
+	// consumer is tied to one stream and is deleted with it, so checking the creation time once
+	// more closes the race.
 	again, err := s.info(ctx)
-	if err == nil && !again.Created.Equal(seen.Created) {
-		err = mismatchCreated(seen.Created, again.Created)
+	if err == nil && !again.Created.Equal(verified.Created) {
+		err = mismatchCreated(verified.Created, again.Created)
 	}
 	if err != nil {
 		p.abandon()
 		return stream.Info{}, err
 	}
 	s.pull = p
-	info := s.describe(seen)
+	info := s.describe(verified)
 	info.Pending = p.pending
 	return info, nil
 }
 
-// Next implements stream.Source. The batch belongs to the receiver, and markers are in it with Skip set.
+// Next implements stream.Source. The caller owns the returned batch, which includes the server's
+// marker messages with Skip set.
 func (s *Source) Next(ctx context.Context) (stream.Batch, error) {
 	if s.pull == nil {
 		return stream.Batch{}, errors.New("source is not open")
@@ -176,25 +180,27 @@ func (s *Source) Next(ctx context.Context) (stream.Batch, error) {
 	if ctx.Err() != nil && errors.Is(err, ctx.Err()) {
 		return b, err // the caller stopped waiting, so an earlier permission violation does not explain it
 	}
-	return b, s.explained(err)
+	return b, s.explain(err)
 }
 
-// Check implements stream.Source. Pending is an upper bound: sequences that a delete left empty, or that the filter
-// leaves out, count too. When the server cannot tell, Check asks again for some seconds, and then leaves it for another
-// server if there is one, which Next sees as a lost connection.
+// Check implements stream.Source. Pending is an upper bound, because it includes deleted messages
+// and messages outside the filter.
+//
+// If the server cannot answer, Check retries for a few seconds and then switches to another server,
+// if there is one. Next reports that switch as a lost connection.
 func (s *Source) Check(ctx context.Context, at stream.Position) (stream.Info, error) {
-	info, err := s.checkPatiently(ctx, at)
+	info, err := s.checkWithRetries(ctx, at)
 	if err != nil {
 		return info, err
 	}
 	return info, s.report(ctx, at)
 }
 
-func (s *Source) checkPatiently(ctx context.Context, at stream.Position) (stream.Info, error) {
+func (s *Source) checkWithRetries(ctx context.Context, at stream.Position) (stream.Info, error) {
 	for deadline := time.Now().Add(s.timing.outage + s.timing.poll()); ; {
 		info, err := s.check(ctx, at)
-		err = s.outage.record(s.explained(err), s.timing.outage)
-		if err == nil || !s.outage.lasts() || time.Now().After(deadline) {
+		err = s.outage.record(s.explain(err), s.timing.outage)
+		if err == nil || !s.outage.ongoing() || time.Now().After(deadline) {
 			return info, err
 		}
 		select {
@@ -206,22 +212,23 @@ func (s *Source) checkPatiently(ctx context.Context, at stream.Position) (stream
 }
 
 func (s *Source) check(ctx context.Context, at stream.Position) (stream.Info, error) {
-	if err := connected(ctx, s.nc, s.timing.request, s.opts.Failed); err != nil {
+	if err := waitConnected(ctx, s.nc, s.timing.request, s.opts.Failed); err != nil {
 		return stream.Info{}, err
 	}
-	seen, err := s.verify(ctx, at)
+	verified, err := s.verify(ctx, at)
 	if err != nil {
 		return stream.Info{}, err
 	}
-	info := s.describe(seen)
+	info := s.describe(verified)
 	if next := max(at.Seq+1, info.First); info.Last >= next {
 		info.Pending = info.Last - next + 1
 	}
 	return info, nil
 }
 
-// Close implements stream.Source. It waits at most 2 s for the server to delete the consumer; one that remains is
-// deleted by the next process with the same storage, or by the server after a time without requests.
+// Close implements stream.Source. It waits at most 2 s for the server to delete the consumer. If
+// that fails, the next process with the same data directory deletes the consumer, or it expires
+// through inactivity.
 func (s *Source) Close() error {
 	p := s.pull
 	s.pull = nil
@@ -252,23 +259,24 @@ func (s *Source) abandon() {
 	}
 }
 
-func (s *Source) explained(err error) error { return s.opts.explained(s.nc, err) }
+func (s *Source) explain(err error) error { return s.opts.explain(s.nc, err) }
 
-// explained returns the refusal that made a request end without an answer, else the error itself: the server tells only
-// the connection that it refuses a subject, and not the request.
-func (o *Options) explained(nc *nats.Conn, err error) error {
-	if errors.Is(err, nats.ErrReconnectBufExceeded) { // the client has no buffer for requests while the connection is broken
-		return notConnected(nc, o.Failed)
+// explain replaces a timeout with the permission violation that caused it, and adds context to some
+// other errors. This is necessary because the server reports a violation on the connection and
+// never answers the request.
+func (o *Options) explain(nc *nats.Conn, err error) error {
+	if errors.Is(err, nats.ErrReconnectBufExceeded) { // the client does not buffer requests while disconnected
+		return notConnectedError(nc, o.Failed)
 	}
 	if !errors.Is(err, context.DeadlineExceeded) && !errors.Is(err, ErrSilence) {
 		return err
 	}
 	if o.API.Prefix != "" && errors.Is(err, ErrSilence) {
-		// By default the server lets a single answer to each request through to another account.
+		// By default, a service exported to another account can send only one response per request.
 		err = fmt.Errorf("%w; does the account that exports %s say response_type: stream?", err, o.API.Prefix)
 	}
-	refusal := nc.LastError()
-	if !errors.Is(refusal, nats.ErrPermissionViolation) {
+	violation := nc.LastError()
+	if !errors.Is(violation, nats.ErrPermissionViolation) {
 		return err
 	}
 	inbox := nc.NewInbox()
@@ -277,23 +285,23 @@ func (o *Options) explained(nc *nats.Conn, err error) error {
 		inbox, o.API.subject("STREAM.INFO." + o.Stream), o.API.subject("CONSUMER.CREATE." + o.Stream),
 		o.API.subject("CONSUMER.MSG.NEXT." + o.Stream),
 	} {
-		if strings.Contains(refusal.Error(), `"`+subject) {
-			return fmt.Errorf("the server does not permit it: %w", refusal)
+		if strings.Contains(violation.Error(), `"`+subject) {
+			return fmt.Errorf("the server does not permit it: %w", violation)
 		}
 	}
 	return err
 }
 
-// describe returns what the stream is like. Pending is left to the caller.
-func (s *Source) describe(seen *verified) stream.Info {
+// describe converts the verified stream to a stream.Info. The caller fills in Pending.
+func (s *Source) describe(verified *verifiedStream) stream.Info {
 	return stream.Info{
 		Name:     s.opts.Stream,
-		Created:  seen.Created,
-		First:    max(seen.State.FirstSeq, 1), // a stream that never held a message says 0
-		Last:     seen.State.LastSeq,
+		Created:  verified.Created,
+		First:    max(verified.State.FirstSeq, 1), // the server reports 0 for a stream that has never held a message
+		Last:     verified.State.LastSeq,
 		Filter:   slices.Clone(s.filter),
-		Subjects: slices.Clone(seen.inForce),
-		Replicas: seen.Config.Replicas,
-		Gone:     seen.gone,
+		Subjects: slices.Clone(verified.consumerFilter),
+		Replicas: verified.Config.Replicas,
+		Gone:     verified.gone,
 	}
 }

@@ -72,7 +72,7 @@ func TestBatch(t *testing.T) {
 	require.Eventually(t, func() bool { return len(r.source.pull.ch) >= 40 }, patience, tick)
 	b, err := r.source.Next(t.Context())
 	require.NoError(t, err)
-	require.Len(t, b.Messages, batchBytes/60_000+1, "two batches are kept, however large messages are")
+	require.Len(t, b.Messages, maxBatchBytes/60_000+1, "two batches are kept, however large messages are")
 
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()

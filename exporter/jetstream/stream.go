@@ -15,37 +15,39 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// Recommended settings of a stream.
+// Recommended stream settings.
 const (
 	DefaultMaxAge          = 7 * 24 * time.Hour
 	DefaultDuplicateWindow = 2 * time.Minute
 )
 
-// StreamSettings say how to create a stream. The zero values of all but name and subjects are the recommended ones.
+// StreamSettings describes a stream to create. Name and Subjects are required. The zero values of
+// the other fields select the recommended settings.
 type StreamSettings struct {
-	API             API // that gets the stream
+	API             API // the JetStream API to create the stream in
 	Name            string
-	Description     string // "events of bots" when empty
+	Description     string // defaults to "events of bots"
 	Subjects        []string
-	Replicas        int           // when 0, 3 in a cluster and else 1
-	MaxAge          time.Duration // 7 days when 0
-	MaxBytes        int64         // unlimited when 0
-	MaxEvent        int           // bytes of the largest event; 64 KiB when less
-	DuplicateWindow time.Duration // in which the server drops messages with a known Nats-Msg-Id; 2 minutes when 0
+	Replicas        int           // defaults to 3 in a cluster and to 1 otherwise
+	MaxAge          time.Duration // defaults to 7 days
+	MaxBytes        int64         // 0 means unlimited
+	MaxEvent        int           // maximum event size in bytes; raised to 64 KiB if smaller
+	DuplicateWindow time.Duration // how long the server deduplicates by Nats-Msg-Id; defaults to 2 minutes
 
-	// What may take the place of the above if the server refuses it.
-	Size  int64    // MaxBytes where the account demands a limit; 0 for none
-	Spare []string // each in turn where another stream has the Subjects
+	// Fallbacks in case the server rejects the settings above.
+	Size  int64    // used as MaxBytes if the account requires a size limit; 0 means no fallback
+	Spare []string // subjects to try one by one if Subjects overlaps with another stream
 }
 
-// yield takes something else for what the server refused, and reports whether there was any.
-func (s *StreamSettings) yield(refused jetstream.ErrorCode, replicas bool) bool {
+// applyFallback replaces the setting that the server rejected with its fallback, and reports
+// whether a fallback was available.
+func (s *StreamSettings) applyFallback(code jetstream.ErrorCode, defaultReplicas bool) bool {
 	switch {
-	case refused == codeNotClustered && replicas && s.Replicas > 1:
+	case code == codeNotClustered && defaultReplicas && s.Replicas > 1:
 		s.Replicas = 1
-	case refused == codeNoSize && s.MaxBytes == 0 && s.Size > 0:
+	case code == codeMaxBytesRequired && s.MaxBytes == 0 && s.Size > 0:
 		s.MaxBytes = s.Size
-	case refused == codeOverlap && len(s.Spare) > 0:
+	case code == codeOverlap && len(s.Spare) > 0:
 		s.Subjects, s.Spare = s.Spare[:1], s.Spare[1:]
 	default:
 		return false
@@ -53,15 +55,15 @@ func (s *StreamSettings) yield(refused jetstream.ErrorCode, replicas bool) bool 
 	return true
 }
 
-// EnsureStream creates the stream if there is none of that name, and reports whether it did. It leaves an existing stream
-// as it is: see Advise. The error is ErrFewServers when three replicas are the default and the cluster has no room for
-// them at the moment.
+// EnsureStream creates the stream if no stream has that name, and reports whether it did. It never
+// changes an existing stream; use Advise to check one. It returns ErrFewServers if Replicas is 0
+// and the cluster currently cannot place the default of three replicas.
 func EnsureStream(ctx context.Context, nc *nats.Conn, s StreamSettings) (created bool, err error) {
 	js, err := s.API.Client(nc)
 	if err != nil {
 		return false, err
 	}
-	if err := connected(ctx, nc, requestTimeout, nil); err != nil {
+	if err := waitConnected(ctx, nc, requestTimeout, nil); err != nil {
 		return false, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, 2*requestTimeout)
@@ -72,25 +74,25 @@ func EnsureStream(ctx context.Context, nc *nats.Conn, s StreamSettings) (created
 	case !errors.Is(err, jetstream.ErrStreamNotFound):
 		return false, fmt.Errorf("look for stream %s: %w", s.Name, err)
 	}
-	js = lenient{js}
-	byDefault := s.Replicas == 0
-	if byDefault {
+	js = compatClient{js}
+	defaultReplicas := s.Replicas == 0
+	if defaultReplicas {
 		s.Replicas = clusterReplicas
 	}
 	_, err = js.CreateStream(ctx, s.Config())
-	var refused *jetstream.APIError
-	for errors.As(err, &refused) && s.yield(refused.ErrorCode, byDefault) {
+	var apiErr *jetstream.APIError
+	for errors.As(err, &apiErr) && s.applyFallback(apiErr.ErrorCode, defaultReplicas) {
 		_, err = js.CreateStream(ctx, s.Config())
 	}
 	switch {
-	case byDefault && errors.As(err, &refused) && refused.ErrorCode == codeNoPeers:
+	case defaultReplicas && errors.As(err, &apiErr) && apiErr.ErrorCode == codeNoPeers:
 		return false, fmt.Errorf("create stream %s: %w: %w", s.Name, ErrFewServers, err)
 	case errors.Is(err, jetstream.ErrStreamNameAlreadyInUse):
-		return false, nil // somebody was faster
-	case errors.As(err, &refused) && refused.ErrorCode == codeOverlap:
+		return false, nil // another client created it first
+	case errors.As(err, &apiErr) && apiErr.ErrorCode == codeOverlap:
 		return false, fmt.Errorf("create stream %s for %s: these subjects are taken by %s; change those of one of them: %w",
 			s.Name, strings.Join(s.Subjects, " "), cmp.Or(strings.Join(StreamsOn(ctx, js, s.Subjects), " "), "another stream"), err)
-	case errors.As(err, &refused) && refused.ErrorCode == codeNoSize:
+	case errors.As(err, &apiErr) && apiErr.ErrorCode == codeMaxBytesRequired:
 		return false, fmt.Errorf("create stream %s: its size must be limited, set --nats.create-max-bytes: %w", s.Name, err)
 	case err != nil:
 		return false, fmt.Errorf("create stream %s: %w", s.Name, err)
@@ -98,20 +100,22 @@ func EnsureStream(ctx context.Context, nc *nats.Conn, s StreamSettings) (created
 	return true, nil
 }
 
-// clusterReplicas is how many servers hold a stream where there is a cluster.
+// clusterReplicas is the default number of replicas in a cluster.
 const clusterReplicas = 3
 
-// Codes of errors for which the client has no names.
+// JetStream error codes that the client library does not define.
 const (
-	codeNoPeers      jetstream.ErrorCode = 10005 // fewer servers than replicas
-	codeNotClustered jetstream.ErrorCode = 10074 // replicas on a single server
-	codeOtherStream  jetstream.ErrorCode = 10060 // not the one that the publisher expects
-	codeOverlap      jetstream.ErrorCode = 10065 // another stream has some of the subjects
-	codeNoSize       jetstream.ErrorCode = 10113 // the account has max_bytes_required
-	codeInvalid      jetstream.ErrorCode = 10025 // a setting that the server does not know
+	codeNoPeers          jetstream.ErrorCode = 10005 // fewer servers than replicas
+	codeNotClustered     jetstream.ErrorCode = 10074 // several replicas requested from a standalone server
+	codeOtherStream      jetstream.ErrorCode = 10060 // the subject belongs to a different stream than the publisher expects
+	codeOverlap          jetstream.ErrorCode = 10065 // the subjects overlap with another stream
+	codeMaxBytesRequired jetstream.ErrorCode = 10113 // the account sets max_bytes_required
+	codeInvalid          jetstream.ErrorCode = 10025 // the server does not know a setting
 )
 
-// StreamsOn returns the streams that store any of the subjects, as far as the server tells. No two streams may store the same.
+// StreamsOn returns the sorted names of the streams that store any of the subjects, ignoring errors
+// from the server. It helps to explain conflicts, because NATS does not allow two streams to store
+// the same subject.
 func StreamsOn(ctx context.Context, js jetstream.JetStream, subjects []string) (names []string) {
 	for _, subject := range subjects {
 		for name := range js.StreamNames(ctx, jetstream.WithStreamListSubject(subject)).Name() {
@@ -122,10 +126,11 @@ func StreamsOn(ctx context.Context, js jetstream.JetStream, subjects []string) (
 	return slices.Compact(names)
 }
 
-// ErrFewServers says that the cluster has fewer servers than the stream needs replicas, or that some are down.
+// ErrFewServers indicates that the cluster has fewer running servers than the stream needs
+// replicas.
 var ErrFewServers = errors.New("the cluster has too few servers at present")
 
-// Config returns the configuration that the server gets.
+// Config converts the settings to a JetStream configuration, with defaults filled in.
 func (s StreamSettings) Config() jetstream.StreamConfig {
 	return jetstream.StreamConfig{
 		Name:        s.Name,
@@ -144,29 +149,32 @@ func (s StreamSettings) Config() jetstream.StreamConfig {
 		DenyPurge:   true,
 		AllowDirect: true,
 
-		AllowAtomicPublish: true, // the receiver stores many events at a time
+		AllowAtomicPublish: true, // the receiver publishes events in batches
 	}
 }
 
-// lenient creates streams on servers before 2.12, too: one that is strict refuses settings that it does not know.
-type lenient struct{ jetstream.JetStream }
+// compatClient can also create streams on servers older than 2.12. In strict mode they reject the
+// unknown allow_atomic setting, so compatClient retries without it.
+type compatClient struct{ jetstream.JetStream }
 
-func (l lenient) CreateStream(ctx context.Context, c jetstream.StreamConfig) (jetstream.Stream, error) {
-	stream, err := l.JetStream.CreateStream(ctx, c)
-	var refused *jetstream.APIError
-	if errors.As(err, &refused) && refused.ErrorCode == codeInvalid {
+func (l compatClient) CreateStream(ctx context.Context, c jetstream.StreamConfig) (jetstream.Stream, error) {
+	created, err := l.JetStream.CreateStream(ctx, c)
+	var apiErr *jetstream.APIError
+	if errors.As(err, &apiErr) && apiErr.ErrorCode == codeInvalid {
 		c.AllowAtomicPublish = false
 		return l.JetStream.CreateStream(ctx, c)
 	}
-	return stream, err
+	return created, err
 }
 
-// ErrRetention says that the server deletes messages of the stream once they are acknowledged. The exporter does not
-// acknowledge, and after a crash it needs them again.
+// ErrRetention indicates that the stream deletes messages once they are acknowledged. The exporter
+// needs limits-based retention, because it does not acknowledge messages and must read them again
+// after a crash.
 var ErrRetention = errors.New("stream does not keep its messages by limits")
 
-// Advise returns advice on a configuration, by the bytes of the largest event; the error is ErrRetention or nil.
-func Advise(c *jetstream.StreamConfig, largest int) ([]stream.Advice, error) {
+// Advise returns warnings about risky settings in a stream configuration, given the maximum event
+// size in bytes. The only possible error is ErrRetention.
+func Advise(c *jetstream.StreamConfig, maxEvent int) ([]stream.Advice, error) {
 	if c.Retention != jetstream.LimitsPolicy {
 		return nil, fmt.Errorf("%w: retention of %s is %s", ErrRetention, c.Name, c.Retention)
 	}
@@ -187,8 +195,8 @@ func Advise(c *jetstream.StreamConfig, largest int) ([]stream.Advice, error) {
 	advise(c.MaxMsgs > 0, "max_msgs", "messages are dropped beyond %d, however new they are", c.MaxMsgs)
 	advise(c.MaxMsgsPerSubject > 0, "max_msgs_per_subject", "messages are dropped beyond %d of a subject, however new they are",
 		c.MaxMsgsPerSubject)
-	advise(c.MaxMsgSize > 0 && int(c.MaxMsgSize) < largest, "max_msg_size",
-		"the server refuses events of more than %d bytes, and events.max_bytes allows %d; use %d", c.MaxMsgSize, largest, stream.MaxMsgSize(largest))
+	advise(c.MaxMsgSize > 0 && int(c.MaxMsgSize) < maxEvent, "max_msg_size",
+		"the server refuses events of more than %d bytes, and events.max_bytes allows %d; use %d", c.MaxMsgSize, maxEvent, stream.MaxMsgSize(maxEvent))
 	advise(!c.DenyDelete, "deny_delete", "single messages can be deleted before they are read")
 	advise(!c.DenyPurge, "deny_purge", "the stream can be emptied before it is read")
 	advise(c.AllowRollup, "allow_rollup_hdrs", "a publisher can delete earlier messages before they are read")
@@ -204,19 +212,21 @@ func Advise(c *jetstream.StreamConfig, largest int) ([]stream.Advice, error) {
 	return out, nil
 }
 
-// Permissions returns all subjects that a user of the server needs to publish and to subscribe to in order to read the
-// stream. The inbox prefix is that of Config.
+// Permissions returns the subjects that a NATS user must be allowed to publish and subscribe to in
+// order to read the stream. inboxPrefix is Config.InboxPrefix.
 //
-// Without STREAM.MSG.GET the exporter cannot recognize its stream after the message that it counted last was deleted,
-// cannot find where a broker lost its tail, and cannot see that it has caught up when the last messages are deleted or
-// outside the filter. The right to create consumers is the right to read the whole stream.
-func Permissions(api API, stream, inboxPrefix string) (publish, subscribe []string) {
+// Without STREAM.MSG.GET, the exporter cannot recognize its stream after the last counted message
+// was deleted. It also cannot locate where a broker lost its newest messages, or tell that it has
+// caught up when the newest messages are deleted or outside the filter.
+//
+// Note that the permission to create consumers allows reading the whole stream.
+func Permissions(api API, streamName, inboxPrefix string) (publish, subscribe []string) {
 	return []string{
-		api.subject("STREAM.INFO." + stream),
-		api.subject("CONSUMER.CREATE." + stream + ".>"),
-		api.subject("CONSUMER.MSG.NEXT." + stream + ".>"),
-		api.subject("CONSUMER.DELETE." + stream + ".>"),
-		api.subject("STREAM.MSG.GET." + stream),
-		api.subject("DIRECT.GET." + stream),
+		api.subject("STREAM.INFO." + streamName),
+		api.subject("CONSUMER.CREATE." + streamName + ".>"),
+		api.subject("CONSUMER.MSG.NEXT." + streamName + ".>"),
+		api.subject("CONSUMER.DELETE." + streamName + ".>"),
+		api.subject("STREAM.MSG.GET." + streamName),
+		api.subject("DIRECT.GET." + streamName),
 	}, []string{cmp.Or(inboxPrefix, "_INBOX") + ".>"}
 }

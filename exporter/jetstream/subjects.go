@@ -9,7 +9,8 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 )
 
-// canonical returns the subjects sorted, without those that others include. What reads everything is nil.
+// canonical sorts the subjects and removes any that another subject includes. It returns nil for a
+// filter that matches everything.
 func canonical(subjects []string) []string {
 	var out []string
 	for i, s := range subjects {
@@ -26,23 +27,24 @@ func canonical(subjects []string) []string {
 	return out
 }
 
-// inForce returns the filter that the consumer needs. It is nil when the whole stream is read, so that each gap in its
-// sequences is a loss; the puller then skips what the filter does not take.
-func inForce(filter []string, c *jetstream.StreamConfig) []string {
+// consumerFilter returns the filter to set on the consumer. It returns nil if the consumer can read
+// the whole stream, so that every gap in the sequence numbers means a lost message. In that case
+// the puller skips messages outside the filter.
+func consumerFilter(filter []string, c *jetstream.StreamConfig) []string {
 	switch {
-	case sparse(c): // has holes by design
+	case isFilteredMirror(c): // gaps are expected in a filtered mirror
 		if len(filter) == 0 {
 			return []string{">"}
 		}
 		return filter
 	case covers(filter, c), HasSources(c) && coversAll(filter, StoredSubjects(c)):
-		return nil // what comes from other streams counts as ours until it is seen
+		return nil // assume that messages from other streams match; the puller skips any that do not
 	}
 	return filter
 }
 
-// covers reports whether the filter leaves out nothing that the stream can hold. What comes from other streams may have
-// any subject.
+// covers reports whether the filter matches every subject that the stream can hold. Messages copied
+// from other streams are assumed to have arbitrary subjects.
 func covers(filter []string, c *jetstream.StreamConfig) bool {
 	return len(filter) == 0 || !HasSources(c) && len(c.Subjects) > 0 && coversAll(filter, StoredSubjects(c))
 }
@@ -53,19 +55,20 @@ func coversAll(filter, subjects []string) bool {
 	})
 }
 
-// missed returns the subjects of the filter that overlap none of those that the stream can hold.
-func missed(filter, held []string) (out []string) {
+// unmatchedFilters returns the filter subjects that match none of the subjects that the stream can
+// hold.
+func unmatchedFilters(filter, possible []string) (out []string) {
 	for _, f := range filter {
-		if !slices.ContainsFunc(held, func(s string) bool { return server.SubjectsCollide(s, f) }) {
+		if !slices.ContainsFunc(possible, func(s string) bool { return server.SubjectsCollide(s, f) }) {
 			out = append(out, f)
 		}
 	}
 	return out
 }
 
-// held returns the subjects that the stream can hold: its own and those that come from its origins. origin returns the
-// configuration of one, and nil when that is not known.
-func held(c *jetstream.StreamConfig, origin func(name string) *jetstream.StreamConfig) []string {
+// possibleSubjects returns the subjects that the stream can hold, including subjects copied from
+// its origins. The origin function returns an origin's configuration, or nil if it is unknown.
+func possibleSubjects(c *jetstream.StreamConfig, origin func(name string) *jetstream.StreamConfig) []string {
 	if !HasSources(c) {
 		return StoredSubjects(c)
 	}
@@ -78,26 +81,27 @@ func held(c *jetstream.StreamConfig, origin func(name string) *jetstream.StreamC
 		if known := origin(o.Name); known != nil && o.External == nil && !HasSources(known) {
 			from = StoredSubjects(known)
 		}
-		out = append(out, copied(o, from)...)
+		out = append(out, copiedSubjects(o, from)...)
 	}
-	return through(c.SubjectTransform, out)
+	return applyTransform(c.SubjectTransform, out)
 }
 
-// copied returns the subjects under which what an origin holds arrives.
-func copied(o *jetstream.StreamSource, from []string) (out []string) {
+// copiedSubjects returns the subjects under which an origin's messages arrive, after the filter and
+// transforms of o.
+func copiedSubjects(o *jetstream.StreamSource, from []string) (out []string) {
 	transforms := o.SubjectTransforms
 	if len(transforms) == 0 {
 		transforms = []jetstream.SubjectTransformConfig{{Source: o.FilterSubject}}
 	}
 	for _, t := range transforms {
-		taken := cmp.Or(t.Source, ">")
+		source := cmp.Or(t.Source, ">")
 		for _, s := range from {
 			switch {
-			case !server.SubjectsCollide(s, taken):
+			case !server.SubjectsCollide(s, source):
 			case t.Destination != "":
-				out = append(out, transformed(t.Destination))
-			case subset(taken, s):
-				out = append(out, taken)
+				out = append(out, destinationPattern(t.Destination))
+			case subset(source, s):
+				out = append(out, source)
 			default:
 				out = append(out, s)
 			}
@@ -106,20 +110,22 @@ func copied(o *jetstream.StreamSource, from []string) (out []string) {
 	return out
 }
 
-// HasSources reports whether messages come from other streams.
+// HasSources reports whether the stream copies messages from other streams, as a mirror or through
+// sources.
 func HasSources(c *jetstream.StreamConfig) bool { return c.Mirror != nil || len(c.Sources) > 0 }
 
-// sparse reports whether the stream is a mirror of a part of its origin. It keeps the origin's sequences.
-func sparse(c *jetstream.StreamConfig) bool {
+// isFilteredMirror reports whether the stream mirrors only a part of its origin. Such a mirror has
+// gaps, because it keeps the origin's sequence numbers.
+func isFilteredMirror(c *jetstream.StreamConfig) bool {
 	return c.Mirror != nil && (c.Mirror.FilterSubject != "" || len(c.Mirror.SubjectTransforms) > 0)
 }
 
-// StoredSubjects returns the subjects under which the stream keeps what is published to it.
+// StoredSubjects returns the stream's subjects after its subject transform is applied.
 func StoredSubjects(c *jetstream.StreamConfig) []string {
-	return through(c.SubjectTransform, c.Subjects)
+	return applyTransform(c.SubjectTransform, c.Subjects)
 }
 
-func through(t *jetstream.SubjectTransformConfig, subjects []string) []string {
+func applyTransform(t *jetstream.SubjectTransformConfig, subjects []string) []string {
 	if t == nil {
 		return subjects
 	}
@@ -127,23 +133,24 @@ func through(t *jetstream.SubjectTransformConfig, subjects []string) []string {
 	for _, s := range subjects {
 		source := cmp.Or(t.Source, ">")
 		if !subset(s, source) {
-			out = append(out, s) // a part of it at least stays what it is
+			out = append(out, s) // at least some matching subjects are not transformed
 		}
 		if server.SubjectsCollide(s, source) {
-			out = append(out, transformed(t.Destination))
+			out = append(out, destinationPattern(t.Destination))
 		}
 	}
 	return out
 }
 
-// transformed returns the subjects that the destination of a transform stands for.
-func transformed(destination string) string {
+// destinationPattern returns a wildcard subject that matches everything that a transform's
+// destination can produce.
+func destinationPattern(destination string) string {
 	tokens := strings.Split(destination, ".")
 	for i, token := range tokens {
 		switch {
 		case strings.HasPrefix(token, "$"), strings.HasPrefix(token, "{{"):
 			tokens[i] = "*"
-			if name := strings.ToLower(strings.TrimLeft(token, "{ ")); strings.HasPrefix(name, "s") { // split and slice make several
+			if name := strings.ToLower(strings.TrimLeft(token, "{ ")); strings.HasPrefix(name, "s") { // split and slice functions produce several tokens
 				return strings.Join(append(tokens[:i], ">"), ".")
 			}
 		case strings.Contains(token, "{{"):
@@ -153,26 +160,28 @@ func transformed(destination string) string {
 	return strings.Join(tokens, ".")
 }
 
-// sameFilter reports whether two filters read the same messages of the stream.
+// sameFilter reports whether two filters select the same messages from the stream.
 func sameFilter(a, b []string, c *jetstream.StreamConfig) bool {
 	return slices.Equal(a, b) || covers(a, c) && covers(b, c)
 }
 
-// matches reports whether the filter takes a message with the subject.
+// matches reports whether the filter matches the subject. An empty filter matches everything.
 func matches(filter []string, subject string) bool {
-	return len(filter) == 0 || slices.ContainsFunc(filter, func(f string) bool { return below(subject, f) || subset(subject, f) })
+	return len(filter) == 0 || slices.ContainsFunc(filter, func(f string) bool { return matchesPrefix(subject, f) || subset(subject, f) })
 }
 
-// below reports whether a filter without * that ends in > takes the subject: the usual case, and one comparison.
-func below(subject, filter string) bool {
+// matchesPrefix is the fast path for the common filter that ends in > and has no *. It needs only
+// one string comparison.
+func matchesPrefix(subject, filter string) bool {
 	n := len(filter) - 1
 	return len(subject) > n && filter[n] == '>' && subject[:n] == filter[:n]
 }
 
-// subset reports whether every subject that s stands for is one that filter stands for. Both may have wildcards.
+// subset reports whether filter matches every subject that s matches. Both may contain wildcards.
 func subset(s, filter string) bool { return server.SubjectMatchesFilter(s, filter) }
 
-// validSubject also refuses wildcards within a token, which the server takes as they are.
+// validSubject reports whether s is a valid subject. It is stricter than the server, which treats a
+// wildcard inside a token as a literal character.
 func validSubject(s string) bool {
 	return server.IsValidSubject(s) && !slices.ContainsFunc(strings.Split(s, "."), func(token string) bool {
 		return len(token) > 1 && strings.ContainsAny(token, "*>")

@@ -87,8 +87,8 @@ func TestInForce(t *testing.T) {
 		{moved("other.*", "x.{{wildcard(1)}}", "bot.*"), "x.>", "x.>", "x.>"},
 	} {
 		filter := strings.Fields(v.filter)
-		require.Equal(t, strings.Fields(v.want), append([]string{}, inForce(filter, v.c)...), "%d", i)
-		require.Equal(t, strings.Fields(v.missed), append([]string{}, missed(filter, held(v.c, func(string) *jetstream.StreamConfig { return nil }))...), "%d", i)
+		require.Equal(t, strings.Fields(v.want), append([]string{}, consumerFilter(filter, v.c)...), "%d", i)
+		require.Equal(t, strings.Fields(v.missed), append([]string{}, unmatchedFilters(filter, possibleSubjects(v.c, func(string) *jetstream.StreamConfig { return nil }))...), "%d", i)
 	}
 }
 
@@ -117,7 +117,7 @@ func TestHeldFromOrigins(t *testing.T) {
 		{&jetstream.StreamConfig{Subjects: []string{"own"}, Sources: []*jetstream.StreamSource{{Name: "A", FilterSubject: "chat.>"}, {Name: "B"}}}, "own chat.* moved.b"},
 		{&jetstream.StreamConfig{Sources: []*jetstream.StreamSource{{Name: "B"}}, SubjectTransform: &jetstream.SubjectTransformConfig{Source: "moved.>", Destination: "z.>"}}, "z.>"},
 	} {
-		have := held(v.c, func(name string) *jetstream.StreamConfig { return origins[name] })
+		have := possibleSubjects(v.c, func(name string) *jetstream.StreamConfig { return origins[name] })
 		require.Equal(t, v.want, strings.Join(have, " "), "%d", i)
 	}
 }

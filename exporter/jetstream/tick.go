@@ -12,7 +12,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// TickSubject returns the subject of ticks in a stream that is read by subjects: bot.events.tick for bot.events.>.
+// TickSubject returns the subject for ticks that matches the first filter subject. For bot.events.>
+// it is bot.events.tick.
 func TickSubject(subjects []string) string {
 	if len(subjects) == 0 {
 		subjects = []string{">"}
@@ -26,9 +27,9 @@ func TickSubject(subjects []string) string {
 	return strings.Join(tokens, ".")
 }
 
-// Tick stores a tick in the stream at each full interval of the clock, until the context ends: a message that tells the
-// time and is no event. Of the ticks of several exporters the server keeps one, within its duplicate window. It may run
-// beside all other methods.
+// Tick publishes a tick at every multiple of the interval until ctx is done. A tick is an empty
+// message that advances stream time. If several exporters publish the same tick, the server
+// deduplicates it within its duplicate window. Tick may run concurrently with all other methods.
 func (s *Source) Tick(ctx context.Context, every time.Duration) {
 	for {
 		next := time.Now().Truncate(every).Add(every)
@@ -37,7 +38,7 @@ func (s *Source) Tick(ctx context.Context, every time.Duration) {
 			return
 		case <-time.After(time.Until(next)):
 		}
-		if !s.nc.IsConnected() { // the log has it
+		if !s.nc.IsConnected() { // the disconnect has already been logged
 			continue
 		}
 		if err := s.tick(ctx, next); err != nil && ctx.Err() == nil {

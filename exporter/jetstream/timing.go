@@ -2,25 +2,25 @@ package jetstream
 
 import "time"
 
-const requestTimeout = 5 * time.Second // longest wait for one answer of the server, or for the connection
+const requestTimeout = 5 * time.Second // timeout for one request or for connecting
 
-// timing holds how long a Source waits. Tests are less patient.
+// timing holds the timeouts and intervals of a Source, so that tests can override them.
 type timing struct {
-	request   time.Duration // longest wait for one answer of the server, or for the connection
-	expiry    time.Duration // after which the server ends a request for messages
-	heartbeat time.Duration // between heartbeats of such a request while there are no messages; at most half of expiry
-	settle    time.Duration // in which replicas agree after a change of the leader
-	outage    time.Duration // after which we leave a server that cannot answer about the stream
-	servers   time.Duration // for servers of the cluster that start together with us
+	request        time.Duration // timeout for one request or for connecting
+	expiry         time.Duration // lifetime of a pull request on the server
+	heartbeat      time.Duration // heartbeat interval of an idle pull request; at most half of expiry
+	settle         time.Duration // time allowed for replicas to converge after a leader change
+	outage         time.Duration // how long a server may fail requests before the client switches to another server
+	clusterStartup time.Duration // how long to wait for cluster servers that start at the same time as the exporter
 }
 
 var defaultTiming = timing{
 	request: requestTimeout, expiry: 10 * time.Second, heartbeat: 2 * time.Second, settle: 4 * time.Second, outage: 5 * time.Second,
-	servers: 30 * time.Second,
+	clusterStartup: 30 * time.Second,
 }
 
-// silence is how long the server may send nothing.
+// silence returns how long the server may send nothing before the consumer is considered dead.
 func (t timing) silence() time.Duration { return 2*t.heartbeat + t.heartbeat/4 }
 
-// poll is the time between two attempts while an answer is awaited.
+// poll returns the interval between retries.
 func (t timing) poll() time.Duration { return t.settle / 16 }

@@ -13,22 +13,23 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-const quorumSilence = 5 * time.Second // replicas speak at least once a second
+const quorumSilence = 5 * time.Second // healthy replicas are active at least once per second
 
-// verified is a stream that is the one of the position.
-type verified struct {
+// verifiedStream describes a stream that has been confirmed to match the position.
+type verifiedStream struct {
 	*jetstream.StreamInfo
-	inForce []string // filter that the consumer needs; empty to read the whole stream
-	gone    bool     // the message of the position
+	consumerFilter []string // filter to set on the consumer; empty to read the whole stream
+	gone           bool     // whether the message at the position has been deleted
 }
 
-// verify compares the stream with the position, and returns an *stream.Mismatch when it is another one.
-func (s *Source) verify(ctx context.Context, at stream.Position) (*verified, error) {
-	info, err := s.settled(ctx, at)
+// verify checks that the stream matches the position, and returns a *stream.Mismatch if it does
+// not.
+func (s *Source) verify(ctx context.Context, at stream.Position) (*verifiedStream, error) {
+	info, err := s.settledInfo(ctx, at)
 	if err != nil {
 		return nil, err
 	}
-	v := &verified{StreamInfo: info, inForce: inForce(s.filter, &info.Config)}
+	v := &verifiedStream{StreamInfo: info, consumerFilter: consumerFilter(s.filter, &info.Config)}
 	if at.Created.IsZero() {
 		return v, nil
 	}
@@ -40,15 +41,16 @@ func (s *Source) verify(ctx context.Context, at stream.Position) (*verified, err
 	case at.Seq < info.State.FirstSeq:
 		v.gone = true
 	default:
-		v.gone, err = s.compare(ctx, info, at)
+		v.gone, err = s.verifyAnchor(ctx, info, at)
 	}
 	return v, err
 }
 
-// settled describes the stream, if it was created when the position says and did not lose messages at its end that were
-// applied. After a change of leader the new one may for a moment lack what the old one had delivered: with
-// replicas, only a last sequence that stays below ours means that the stream lost its tail.
-func (s *Source) settled(ctx context.Context, at stream.Position) (*jetstream.StreamInfo, error) {
+// settledInfo returns the stream information if the creation time matches the position and the
+// stream still extends to the position. After a leader change, the new leader may briefly lack
+// messages that the old leader delivered. So a replicated stream is only considered truncated if
+// its last sequence number stays too low for timing.settle.
+func (s *Source) settledInfo(ctx context.Context, at stream.Position) (*jetstream.StreamInfo, error) {
 	deadline := time.Now().Add(s.timing.settle)
 	for {
 		info, err := s.info(ctx)
@@ -74,26 +76,28 @@ func (s *Source) settled(ctx context.Context, at stream.Position) (*jetstream.St
 	}
 }
 
-// ErrNoLeader says that no leader with a quorum vouches for what the stream holds.
+// ErrNoLeader indicates that the stream has no leader with a quorum, so its state cannot be
+// trusted.
 var ErrNoLeader = errors.New("stream has no leader")
 
-// quorum reports whether the answer comes from a leader that most replicas follow. A server that is cut off believes for a
-// while that it still leads, and then answers for itself, though it knows nothing new.
-func quorum(c *jetstream.ClusterInfo) bool {
-	if c == nil { // a single server
+// hasQuorum reports whether the response came from a leader that is in contact with a majority of
+// the replicas. A partitioned server considers itself the leader for a while and answers with stale
+// data.
+func hasQuorum(c *jetstream.ClusterInfo) bool {
+	if c == nil { // not clustered
 		return true
 	}
-	near := 1
+	active := 1
 	for _, r := range c.Replicas {
 		if !r.Offline && r.Active < quorumSilence {
-			near++
+			active++
 		}
 	}
-	return c.Leader != "" && near > (len(c.Replicas)+1)/2
+	return c.Leader != "" && active > (len(c.Replicas)+1)/2
 }
 
-// info asks a second time when no answer comes: while the leader of a cluster changes, the first request may have gone to
-// a server that is gone.
+// info fetches the stream information and retries once after a timeout. During a leader change, the
+// first request may have gone to a server that is down.
 func (s *Source) info(ctx context.Context) (*jetstream.StreamInfo, error) {
 	info, err := s.infoWithin(ctx, s.timing.request/4)
 	if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
@@ -102,37 +106,38 @@ func (s *Source) info(ctx context.Context) (*jetstream.StreamInfo, error) {
 	return info, err
 }
 
-func (s *Source) infoWithin(ctx context.Context, limit time.Duration) (*jetstream.StreamInfo, error) {
-	ctx, cancel := context.WithTimeout(ctx, limit)
+func (s *Source) infoWithin(ctx context.Context, timeout time.Duration) (*jetstream.StreamInfo, error) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	asked := time.Now()
+	sent := time.Now()
 	handle, err := s.js.Stream(ctx, s.opts.Stream)
 	switch {
 	case errors.Is(err, jetstream.ErrStreamNotFound):
-		return nil, fmt.Errorf("%w: %s%s", stream.ErrNoStream, s.opts.Stream, s.opts.API.where())
+		return nil, fmt.Errorf("%w: %s%s", stream.ErrNoStream, s.opts.Stream, s.opts.API.location())
 	case errors.Is(err, nats.ErrNoResponders):
-		return nil, fmt.Errorf("no JetStream answers%s: it is not enabled there, or domain or prefix are wrong: %w", s.opts.API.where(), err)
+		return nil, fmt.Errorf("no JetStream answers%s: it is not enabled there, or domain or prefix are wrong: %w", s.opts.API.location(), err)
 	case err != nil:
-		return nil, fmt.Errorf("read information of stream %s%s: %w", s.opts.Stream, s.opts.API.where(), err)
+		return nil, fmt.Errorf("read information of stream %s%s: %w", s.opts.Stream, s.opts.API.location(), err)
 	}
 	info := handle.CachedInfo()
-	if !quorum(info.Cluster) {
+	if !hasQuorum(info.Cluster) {
 		return nil, fmt.Errorf("%w: %s", ErrNoLeader, s.opts.Stream)
 	}
-	s.latest.Store(newLeaderInfo(info, asked, time.Now()))
+	s.latest.Store(newLeaderInfo(info, sent, time.Now()))
 	return info, nil
 }
 
-// compare compares the message at the position with the one that the stream holds there now. A stream restored from an
-// older copy keeps its creation time and soon reaches the sequence again: only the message gives it away. gone is true
-// when the stream holds none there, which a delete inside the stream explains.
-func (s *Source) compare(ctx context.Context, info *jetstream.StreamInfo, at stream.Position) (gone bool, err error) {
-	// Only a direct get that agrees proves something: each replica and each mirror answers it, also one that lags behind or
-	// holds an earlier stream. The leader speaks for the stream.
-	if info.Config.AllowDirect && s.agrees(ctx, at) {
+// verifyAnchor checks that the stream still holds the same message at the position. A stream
+// restored from an older backup keeps its creation time and soon reaches the same sequence number,
+// so only the message itself reveals the restore. gone is true if the stream has no message at the
+// position, which happens if that message was deleted.
+func (s *Source) verifyAnchor(ctx context.Context, info *jetstream.StreamInfo, at stream.Position) (gone bool, err error) {
+	// A direct get is only conclusive if it matches. Any replica or mirror can answer it, even if
+	// it lags or holds an earlier stream. In all other cases, ask the leader.
+	if info.Config.AllowDirect && s.directGetMatches(ctx, at) {
 		return false, nil
 	}
-	have, err := s.ofLeader(ctx, fmt.Appendf(nil, `{"seq":%d}`, at.Seq))
+	have, err := s.getFromLeader(ctx, fmt.Appendf(nil, `{"seq":%d}`, at.Seq))
 	switch {
 	case errors.Is(err, jetstream.ErrMsgNotFound):
 		return true, nil
@@ -144,15 +149,15 @@ func (s *Source) compare(ctx context.Context, info *jetstream.StreamInfo, at str
 	return false, nil
 }
 
-// agrees reports whether a direct get returns the message at the position.
-func (s *Source) agrees(ctx context.Context, at stream.Position) bool {
+// directGetMatches reports whether a direct get returns the message recorded in the position.
+func (s *Source) directGetMatches(ctx context.Context, at stream.Position) bool {
 	ctx, cancel := context.WithTimeout(ctx, s.timing.request)
 	defer cancel()
 	m, err := s.nc.RequestWithContext(ctx, s.opts.API.subject("DIRECT.GET."+s.opts.Stream), fmt.Appendf(nil, `{"seq":%d}`, at.Seq))
 	if err != nil {
 		return false
 	}
-	times := m.Header["Nats-Time-Stamp"] // a message may bring its own, as republished ones do; the server's comes last
+	times := m.Header["Nats-Time-Stamp"] // a republished message has its own timestamp header; the server's comes last
 	if len(times) == 0 {
 		return false
 	}

@@ -11,37 +11,38 @@ import (
 	"github.com/minio/highwayhash"
 )
 
-// finishStreams writes what a server that was killed while it created or changed a stream did not: the checksum of the stream's settings.
-// Without it, the server leaves out the stream and all its messages, at each start, even if it is created again.
-func finishStreams(dir string) error {
-	settings, err := filepath.Glob(filepath.Join(dir, "jetstream", "*", "streams", "*", "meta.inf"))
+// repairChecksums rewrites missing or outdated checksums of stream metadata. A server leaves them
+// behind if it is killed while creating or updating a stream. Without a valid checksum, the server
+// ignores the stream and all its messages at every start, even if the stream is created again.
+func repairChecksums(dir string) error {
+	metaFiles, err := filepath.Glob(filepath.Join(dir, "jetstream", "*", "streams", "*", "meta.inf"))
 	if err != nil {
 		return err
 	}
-	for _, path := range settings {
-		text, err := os.ReadFile(path) // it is replaced as a whole, so it is whole
+	for _, path := range metaFiles {
+		text, err := os.ReadFile(path) // the server replaces this file atomically, so it is never truncated
 		if err != nil {
 			return fmt.Errorf("embedded NATS server: %w", err)
 		}
-		stream := filepath.Base(filepath.Dir(path))
-		var of struct{ Name string }
-		if json.Unmarshal(text, &of) != nil || of.Name != stream {
-			continue // the server says what it makes of it
+		streamName := filepath.Base(filepath.Dir(path))
+		var meta struct{ Name string }
+		if json.Unmarshal(text, &meta) != nil || meta.Name != streamName {
+			continue // leave it to the server to report invalid metadata
 		}
-		key := sha256.Sum256([]byte(stream))
+		key := sha256.Sum256([]byte(streamName))
 		hash, err := highwayhash.New64(key[:])
 		if err != nil {
 			return err
 		}
 		_, _ = hash.Write(text)
-		right, sum := hex.EncodeToString(hash.Sum(nil)), filepath.Join(filepath.Dir(path), "meta.sum")
-		if there, err := os.ReadFile(sum); err == nil && string(there) == right {
+		want, sumPath := hex.EncodeToString(hash.Sum(nil)), filepath.Join(filepath.Dir(path), "meta.sum")
+		if got, err := os.ReadFile(sumPath); err == nil && string(got) == want {
 			continue
 		}
-		if err := os.WriteFile(sum+".new", []byte(right), 0o600); err != nil {
+		if err := os.WriteFile(sumPath+".new", []byte(want), 0o600); err != nil {
 			return fmt.Errorf("embedded NATS server: %w", err)
 		}
-		if err := os.Rename(sum+".new", sum); err != nil {
+		if err := os.Rename(sumPath+".new", sumPath); err != nil {
 			return fmt.Errorf("embedded NATS server: %w", err)
 		}
 	}

@@ -14,12 +14,14 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 )
 
-const mendInterval = time.Second
+const superviseInterval = time.Second
 
-// mend starts the server anew where it stores nothing though it could. After a write that failed, as on a full disk, it tries no
-// other; and how much it may store at all, it takes from the space at its start.
-func (e *Server) mend(ctx context.Context, c Config) {
-	tick := time.NewTicker(mendInterval)
+// supervise restarts the server if it rejects messages although the disk could store them. This
+// happens in two cases. After a failed write, for example on a full disk, the server never tries to
+// write again. And its storage limit is derived from the free space at startup, so the limit does
+// not grow when space is freed.
+func (e *Server) supervise(ctx context.Context, c Config) {
+	tick := time.NewTicker(superviseInterval)
 	defer tick.Stop()
 	for {
 		select {
@@ -27,32 +29,32 @@ func (e *Server) mend(ctx context.Context, c Config) {
 			return
 		case <-tick.C:
 		}
-		s, down := e.NATS(), e.failed.Load()
-		why := writeError(s)
+		s, down := e.NATS(), e.restartFailed.Load()
+		reason := writeError(s)
 		switch {
-		case (down || why != "") && writable(c.StoreDir) == nil:
-		case !down && why == "" && atLimit(s) && roomIn(c.StoreDir).grown(c.room):
-			why = "there is more space than at the start"
+		case (down || reason != "") && checkWritable(c.StoreDir) == nil:
+		case !down && reason == "" && atLimit(s) && measureSpace(c.StoreDir).grown(c.space):
+			reason = "there is more space than at the start"
 		default:
 			continue
 		}
-		e.log.Warn("starting NATS server anew, as it stores nothing", "reason", why)
+		e.log.Warn("starting NATS server anew, as it stores nothing", "reason", reason)
 		shutdown(s)
 		opts, err := c.options()
 		if err == nil {
 			err = e.run(ctx, opts)
 		}
-		if e.failed.Store(err != nil); err != nil && ctx.Err() == nil {
+		if e.restartFailed.Store(err != nil); err != nil && ctx.Err() == nil {
 			e.log.Error("cannot start NATS server anew", "err", err)
 		}
 	}
 }
 
-// Healthy is false while the server cannot be started anew, which a restart of the process may cure. Without a server it is
-// true.
-func (e *Server) Healthy() bool { return e == nil || !e.failed.Load() }
+// Healthy returns false while the server fails to restart, which restarting the process may fix. A
+// nil Server is healthy.
+func (e *Server) Healthy() bool { return e == nil || !e.restartFailed.Load() }
 
-// writeError returns why the server writes no more, if so.
+// writeError returns the reason why the server has stopped writing, or "" if it has not.
 func writeError(s *server.Server) string {
 	for _, e := range s.Healthz(&server.HealthzOptions{Details: true}).Errors {
 		if e.Type == server.HealthzErrorJetStream || strings.Contains(e.Error, "write error") {
@@ -62,14 +64,14 @@ func writeError(s *server.Server) string {
 	return ""
 }
 
-// atLimit reports whether the server refuses messages because it has as many bytes as it may.
+// atLimit reports whether the server rejects messages because it has reached its storage limit.
 func atLimit(s *server.Server) bool {
 	info, err := s.Jsz(nil)
 	return err == nil && info.Store > uint64(info.Config.MaxStore)
 }
 
-// writable returns an error unless a directory takes new files of some size.
-func writable(dir string) error {
+// checkWritable returns an error if a 1 MiB file cannot be written to dir.
+func checkWritable(dir string) error {
 	name := filepath.Join(dir, "space.tmp")
 	f, err := storage.OS.Create(name)
 	if err != nil {
@@ -79,10 +81,10 @@ func writable(dir string) error {
 	return errors.Join(err, f.Sync(), f.Close(), os.Remove(name))
 }
 
-// room is the space of a directory, in bytes.
-type room struct{ used, free int64 }
+// diskSpace is the size of a directory's files and the free space on its file system, in bytes.
+type diskSpace struct{ used, free int64 }
 
-func roomIn(dir string) (r room) {
+func measureSpace(dir string) (r diskSpace) {
 	_ = filepath.WalkDir(dir, func(_ string, f fs.DirEntry, err error) error {
 		if err != nil {
 			return nil
@@ -94,16 +96,17 @@ func roomIn(dir string) (r room) {
 	})
 	var err error
 	if r.free, err = storage.Free(dir); err != nil {
-		r.free = 1 << 40 // as the server guesses
+		r.free = 1 << 40 // the NATS server assumes the same default
 	}
 	return r
 }
 
-// limit is what the server would take by itself, three quarters of the whole, but at least half of what is free.
-func (r room) limit() int64 { return max((r.used+r.free)/4*3, r.used+r.free/2, 1) }
+// limit returns the server's storage limit. Like the NATS default, it is three quarters of the
+// total space, but it always allows at least half of the free space to be used.
+func (r diskSpace) limit() int64 { return max((r.used+r.free)/4*3, r.used+r.free/2, 1) }
 
-// grown reports whether others have left so much space that the limit should be another one.
-func (r room) grown(before room) bool {
+// grown reports whether enough space was freed outside the directory to justify a new limit.
+func (r diskSpace) grown(before diskSpace) bool {
 	was := before.used + before.free
 	return r.used+r.free > was+min(was/64, 1<<30)
 }

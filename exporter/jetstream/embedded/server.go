@@ -1,4 +1,9 @@
-// Package embedded runs a NATS server with JetStream inside the process.
+// Package embedded runs a NATS server with JetStream inside the process, so that the exporter can
+// work without an external broker.
+//
+// An acknowledged message must survive crashes and full disks, with no administrator to repair the
+// server. The package therefore syncs every write, locks the storage directory, repairs metadata
+// after a crash, and restarts the server if it has stopped storing messages.
 package embedded
 
 import (
@@ -23,36 +28,38 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// Config configures a NATS server within the process.
+// Config configures an in-process NATS server.
 type Config struct {
-	Address  string       // host:port to listen on; port 0 picks a free one. Not encrypted and without users: keep it on loopback
-	StoreDir string       // of the streams; one server at a time
-	NoSync   bool         // acknowledge before a message is on disk: many times faster, for data that may be lost
-	MaxEvent int          // bytes of the largest event
-	Logger   *slog.Logger // nothing is logged when nil
+	Address  string       // host:port; port 0 picks a free port. There is no TLS or authentication, so use a loopback address
+	StoreDir string       // directory for the streams; only one server can use it at a time
+	NoSync   bool         // acknowledge messages before they are on disk; many times faster, but data can be lost
+	MaxEvent int          // maximum event size in bytes
+	Logger   *slog.Logger // nil disables logging
 
-	Mappings map[string]string // from the subjects that are published to those that are stored; may be nil
+	Mappings map[string]string // maps published subjects to stored subjects; may be nil
 
-	room room // by which options has set the limit
+	space diskSpace // measured by options, which derives the storage limit from it
 }
 
-// Server is a NATS server with JetStream within the process. What it acknowledged is on disk, unless NoSync is set.
+// Server is an in-process NATS server with JetStream. Acknowledged messages are on disk unless
+// Config.NoSync is set.
 type Server struct {
-	lock storage.Lock // the server itself keeps no second one out, and two destroy the streams
+	lock storage.Lock // NATS does not lock its directory, and two servers would corrupt the streams
 	log  *slog.Logger
 	stop sync.Once
 
 	mu     sync.Mutex
-	server *server.Server // mend replaces it
+	server *server.Server // replaced on every restart
 
-	failed  atomic.Bool // mend could not
-	end     context.CancelFunc
-	mending sync.WaitGroup
+	restartFailed  atomic.Bool // whether the last restart failed
+	stopSupervisor context.CancelFunc
+	supervisor     sync.WaitGroup
 }
 
-const embeddedMemory = 64 << 20 // for streams and consumers in memory: an exporter's consumer keeps nothing
+const maxMemory = 64 << 20 // limit for in-memory streams and consumers; the exporter's consumer holds no messages
 
-// Start starts a server and waits until it is ready, which takes longer the more there is to recover.
+// Start starts a server and waits until it is ready. The wait grows with the amount of data that
+// the server has to recover.
 func Start(ctx context.Context, c Config) (*Server, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
@@ -71,10 +78,10 @@ func Start(ctx context.Context, c Config) (*Server, error) {
 	if err := e.allowBatches(ctx); err != nil {
 		e.log.Warn("embedded NATS server stores events more slowly than it could", "err", err)
 	}
-	c.Address = strings.TrimPrefix(e.URL(), "nats://") // of port 0
-	mending, end := context.WithCancel(context.WithoutCancel(ctx))
-	e.end = end
-	e.mending.Go(func() { e.mend(mending, c) })
+	c.Address = strings.TrimPrefix(e.URL(), "nats://") // keep the port across restarts, even if it was picked at random
+	supervisorCtx, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	e.stopSupervisor = cancel
+	e.supervisor.Go(func() { e.supervise(supervisorCtx, c) })
 	return e, nil
 }
 
@@ -91,8 +98,8 @@ func (e *Server) allowBatches(ctx context.Context) error {
 		return err
 	}
 	streams := js.ListStreams(ctx)
-	for stream := range streams.Info() {
-		c := stream.Config
+	for info := range streams.Info() {
+		c := info.Config
 		if c.AllowAtomicPublish || c.Mirror != nil || c.RePublish != nil || c.PersistMode == jetstream.AsyncPersistMode {
 			continue
 		}
@@ -116,20 +123,20 @@ func (c *Config) options() (*server.Options, error) {
 	if err := storage.OS.MkdirAll(c.StoreDir); err != nil {
 		return nil, err
 	}
-	c.room = roomIn(c.StoreDir)
+	c.space = measureSpace(c.StoreDir)
 	opts := &server.Options{
 		ServerName:             "bot-exporter",
 		Host:                   host,
 		Port:                   int(n),
-		NoSigs:                 true, // signals are the daemon's
-		NoLog:                  true, // SetLogger below
+		NoSigs:                 true, // the daemon handles signals
+		NoLog:                  true, // run installs a logger
 		MaxPayload:             min(max(stream.MaxMsgSize(c.MaxEvent), server.MAX_PAYLOAD_SIZE), server.MAX_PENDING_SIZE),
 		DisableJetStreamBanner: true,
 		JetStream:              true,
 		StoreDir:               c.StoreDir,
-		JetStreamMaxMemory:     embeddedMemory,
-		JetStreamMaxStore:      c.room.limit(),
-		SyncAlways:             !c.NoSync, // else two minutes of acknowledged messages are lost with the power
+		JetStreamMaxMemory:     maxMemory,
+		JetStreamMaxStore:      c.space.limit(),
+		SyncAlways:             !c.NoSync, // otherwise a power failure loses up to two minutes of acknowledged messages
 	}
 	if n == 0 {
 		opts.Port = server.RANDOM_PORT
@@ -146,7 +153,8 @@ func (c *Config) options() (*server.Options, error) {
 	return opts, nil
 }
 
-// StartWithOptions runs a server with the options. Tests use it for clusters.
+// StartWithOptions starts a server with raw NATS options and without automatic restarts. Tests use
+// it to build clusters.
 func StartWithOptions(ctx context.Context, opts *server.Options, log *slog.Logger) (*Server, error) {
 	if err := storage.OS.MkdirAll(opts.StoreDir); err != nil {
 		return nil, err
@@ -165,9 +173,9 @@ func StartWithOptions(ctx context.Context, opts *server.Options, log *slog.Logge
 	return e, nil
 }
 
-// run starts a server, and stops it again if it does not get ready.
+// run starts a NATS server and shuts it down again if it does not become ready.
 func (e *Server) run(ctx context.Context, opts *server.Options) error {
-	if err := finishStreams(opts.StoreDir); err != nil {
+	if err := repairChecksums(opts.StoreDir); err != nil {
 		return err
 	}
 	s, err := server.NewServer(opts)
@@ -185,7 +193,7 @@ func (e *Server) run(ctx context.Context, opts *server.Options) error {
 	}
 	if err != nil {
 		shutdown(s)
-		if strings.Contains(err.Error(), syscall.EADDRINUSE.Error()) { // the server gives only its text
+		if strings.Contains(err.Error(), syscall.EADDRINUSE.Error()) { // the server reports this error only as text
 			err = fmt.Errorf("%w; does bot-exporter or a NATS server run already? --nats.embedded.address takes another port", err)
 		}
 		return fmt.Errorf("embedded NATS server: %w", err)
@@ -201,7 +209,8 @@ func shutdown(s *server.Server) {
 	s.WaitForShutdown()
 }
 
-// InProcessConn implements nats.InProcessConnProvider, also for connections that outlive the server.
+// InProcessConn implements nats.InProcessConnProvider. It connects to the current NATS server, so
+// clients can reconnect after a restart.
 func (e *Server) InProcessConn() (net.Conn, error) { return e.NATS().InProcessConn() }
 
 // NATS returns the running server, which a restart replaces.
@@ -218,10 +227,10 @@ func (e *Server) URL() string { return e.NATS().ClientURL() }
 func (e *Server) Close() error {
 	var err error
 	e.stop.Do(func() {
-		if e.end != nil {
-			e.end()
+		if e.stopSupervisor != nil {
+			e.stopSupervisor()
 		}
-		e.mending.Wait()
+		e.supervisor.Wait()
 		if s := e.NATS(); s != nil {
 			shutdown(s)
 		}
@@ -230,8 +239,9 @@ func (e *Server) Close() error {
 	return err
 }
 
-// serverLog passes the server's log to slog, its notices at debug level. The server expects Fatalf to end the process; we
-// keep the reason for whoever waits for the server.
+// serverLog adapts the NATS server's log to slog, and logs notices at debug level. NATS expects
+// Fatalf to exit the process. Instead, the adapter records the first fatal error so that run can
+// return it.
 type serverLog struct {
 	log   *slog.Logger
 	fatal atomic.Pointer[error]
@@ -240,16 +250,17 @@ type serverLog struct {
 func (l *serverLog) Noticef(format string, v ...any) { l.log.Debug(fmt.Sprintf(format, v...)) }
 func (l *serverLog) Warnf(format string, v ...any)   { l.log.Warn(fmt.Sprintf(format, v...)) }
 func (l *serverLog) Errorf(format string, v ...any) {
-	l.log.Error(withoutContent(fmt.Sprintf(format, v...)))
+	l.log.Error(redactPayload(fmt.Sprintf(format, v...)))
 }
 func (l *serverLog) Debugf(format string, v ...any) { l.log.Debug(fmt.Sprintf(format, v...)) }
 func (l *serverLog) Tracef(format string, v ...any) { l.log.Debug(fmt.Sprintf(format, v...)) }
 
-// withoutContent cuts off what the server quotes of a message that it cannot parse: it may be what somebody said.
-func withoutContent(text string) string {
-	for _, before := range []string{"proto=", "Parse Error:"} {
-		if i := strings.Index(text, before); i >= 0 {
-			return text[:i+len(before)] + "..."
+// redactPayload removes the text that the server quotes from an unparsable message, because it may
+// contain a user's chat message.
+func redactPayload(text string) string {
+	for _, marker := range []string{"proto=", "Parse Error:"} {
+		if i := strings.Index(text, marker); i >= 0 {
+			return text[:i+len(marker)] + "..."
 		}
 	}
 	return text

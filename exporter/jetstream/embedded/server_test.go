@@ -41,7 +41,7 @@ func TestEmbedded(t *testing.T) {
 	require.NoError(t, e.Close())
 	require.NoError(t, e.Close())
 	_, _ = c.options()
-	require.Equal(t, roomIn(c.StoreDir).used, c.room.used, "each start takes the space anew")
+	require.Equal(t, measureSpace(c.StoreDir).used, c.space.used, "each start takes the space anew")
 
 	e, err = Start(t.Context(), c)
 	require.NoError(t, err)
@@ -71,7 +71,7 @@ func TestEmbeddedMended(t *testing.T) {
 	shutdown(e.NATS())
 	taken, err := net.Listen("tcp", strings.TrimPrefix(e.URL(), "nats://"))
 	require.NoError(t, err)
-	e.failed.Store(true) // as after a first attempt
+	e.restartFailed.Store(true) // as after a first attempt
 	require.Eventually(t, func() bool { return strings.Contains(log.String(), "cannot start NATS server anew") }, proctest.Patience, 10*time.Millisecond)
 	require.False(t, e.Healthy())
 	require.NoError(t, taken.Close())
@@ -185,18 +185,18 @@ func TestEmbeddedKilledAtStream(t *testing.T) {
 func TestRoom(t *testing.T) {
 	t.Parallel()
 	const gb = 1 << 30
-	for r, want := range map[room]int64{{0, 400}: 300, {100, 300}: 300, {300, 100}: 350, {400, 0}: 400, {}: 1} {
+	for r, want := range map[diskSpace]int64{{0, 400}: 300, {100, 300}: 300, {300, 100}: 350, {400, 0}: 400, {}: 1} {
 		require.Equal(t, want, r.limit(), r)
 	}
 	for _, c := range []struct {
-		before, now room
+		before, now diskSpace
 		grown       bool
 	}{
-		{room{gb, 63 * gb}, room{2 * gb, 62 * gb}, false},
-		{room{gb, 63 * gb}, room{gb, 64 * gb}, false},
-		{room{gb, 63 * gb}, room{gb, 64*gb + 1}, true},
-		{room{0, 6400 * gb}, room{0, 6401*gb + 1}, true},
-		{room{gb, 63 * gb}, room{gb, 10 * gb}, false},
+		{diskSpace{gb, 63 * gb}, diskSpace{2 * gb, 62 * gb}, false},
+		{diskSpace{gb, 63 * gb}, diskSpace{gb, 64 * gb}, false},
+		{diskSpace{gb, 63 * gb}, diskSpace{gb, 64*gb + 1}, true},
+		{diskSpace{0, 6400 * gb}, diskSpace{0, 6401*gb + 1}, true},
+		{diskSpace{gb, 63 * gb}, diskSpace{gb, 10 * gb}, false},
 	} {
 		require.Equal(t, c.grown, c.now.grown(c.before), c)
 	}
@@ -205,15 +205,15 @@ func TestRoom(t *testing.T) {
 	for name, size := range map[string]int{"x": 10, "a/y": 200} {
 		require.NoError(t, os.WriteFile(filepath.Join(dir, name), make([]byte, size), 0o600))
 	}
-	r := roomIn(dir)
+	r := measureSpace(dir)
 	require.EqualValues(t, 210, r.used)
 	require.Positive(t, r.free)
-	require.NoError(t, writable(dir))
-	require.Equal(t, r.used, roomIn(dir).used, "nothing is left of the attempt")
-	require.Error(t, writable(filepath.Join(dir, "none")))
+	require.NoError(t, checkWritable(dir))
+	require.Equal(t, r.used, measureSpace(dir).used, "nothing is left of the attempt")
+	require.Error(t, checkWritable(filepath.Join(dir, "none")))
 }
 
 func TestRestartIntervalIsWithinBounds(t *testing.T) {
-	require.Greater(t, mendInterval, 100*time.Millisecond, "every check writes a file")
-	require.Less(t, mendInterval, 10*time.Second, "events are rejected until the restart")
+	require.Greater(t, superviseInterval, 100*time.Millisecond, "every check writes a file")
+	require.Less(t, superviseInterval, 10*time.Second, "events are rejected until the restart")
 }

@@ -1,5 +1,6 @@
-// Package faultfs is a disk in memory for tests: its calls can be made to fail, and it loses what was not synced in a power cut.
-// No program imports it.
+// Package faultfs provides an in-memory storage.FS for tests. Hooks can make any call fail, and a
+// simulated power cut loses a random part of the unsynced data but never loses synced data. Only
+// tests import it.
 package faultfs
 
 import (
@@ -21,13 +22,13 @@ const (
 	sectorSize = 512
 )
 
-// ErrDead is the error of every call of a process that has no power.
+// ErrDead is returned by every call from a process that was killed or lost power.
 var ErrDead = errors.New("the power is off")
 
-// Op is a call of storage.FS or storage.File.
+// Op identifies a method of storage.FS or storage.File.
 type Op string
 
-// The calls that a hook sees.
+// The operations that a hook can intercept.
 const (
 	MkdirAll Op = "mkdir"
 	Lock     Op = "lock"
@@ -36,7 +37,7 @@ const (
 	Open     Op = "open"
 	Update   Op = "update"
 	WriteAt  Op = "overwrite"
-	Rename   Op = "rename" // Path is the new name
+	Rename   Op = "rename" // Call.Path is the new name
 	Remove   Op = "remove"
 	SyncDir  Op = "syncdir"
 	Write    Op = "write"
@@ -46,56 +47,59 @@ const (
 	Close    Op = "close"
 )
 
-// Call is one call. A hook may shorten Data to make a short write.
+// Call describes one file system call. A hook may shorten Data to simulate a short write.
 type Call struct {
 	Op   Op
 	Path string
-	Data []byte // of Write and WriteAt
+	Data []byte // set for Write and WriteAt
 }
 
-// Hook stands between a call and the disk: it may skip do, end the process before or after it, and return another error.
+// Hook intercepts a call, which do performs. It may skip do, kill the process before or after do,
+// or return a different error.
 type Hook func(c *Call, do func() error) error
 
-// Disk is a disk in memory. It always keeps what was synced; of the rest PowerCut keeps a random part: some pages of a file
-// and not others, pages torn at a sector, a length without its data, renames in another order.
+// Disk is an in-memory disk. Synced data always survives PowerCut, and a random part of the
+// unsynced data does. Pages may be missing or torn at a sector boundary, a file may grow without
+// its data, and renames may be reordered.
 type Disk struct {
-	Hook Hook // of each call; may be nil
+	Hook Hook // intercepts every call; may be nil
 
-	mu      sync.Mutex
-	rng     *rand.Rand
-	life    int // counts power cuts: handles from before are dead
-	dead    bool
-	locked  bool
-	seen    map[string]*inode // what processes see
-	durable map[string]*inode // what the medium holds
-	pending []func(map[string]*inode)
+	mu         sync.Mutex
+	rng        *rand.Rand
+	generation int // incremented on every restart, which invalidates older handles
+	dead       bool
+	locked     bool
+	visible    map[string]*inode // directory entries that processes see
+	durable    map[string]*inode // directory entries that survive a power cut
+	pending    []func(map[string]*inode)
 }
 
 type inode struct {
-	seen  []byte // what processes see
-	kept  []byte // what the medium holds
-	dirty map[int]bool
+	visible []byte // content that processes see
+	durable []byte // content that survives a power cut
+	dirty   map[int]bool
 }
 
 var _ storage.FS = (*Disk)(nil)
 
-// NewDisk returns an empty disk whose power cuts follow from the seed.
+// NewDisk returns an empty disk. The seed determines which data power cuts lose.
 func NewDisk(seed uint64) *Disk {
-	return &Disk{rng: rand.New(rand.NewPCG(seed, 0)), seen: map[string]*inode{}, durable: map[string]*inode{}}
+	return &Disk{rng: rand.New(rand.NewPCG(seed, 0)), visible: map[string]*inode{}, durable: map[string]*inode{}}
 }
 
-// Kill ends the process: calls fail from now on and change nothing. What it wrote stays to be seen.
+// Kill simulates the death of the process. All later calls fail and have no effect, but earlier
+// writes remain visible.
 func (d *Disk) Kill() { d.mu.Lock(); d.dead = true; d.mu.Unlock() }
 
-// Restart lets a new process use the disk after Kill; nothing is lost.
+// Restart lets a new process use the disk after Kill. No data is lost.
 func (d *Disk) Restart() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.life++
+	d.generation++
 	d.dead, d.locked = false, false
 }
 
-// PowerCut loses what was not synced, in part, and lets a new process use the disk.
+// PowerCut loses a random part of the unsynced data and lets a new process use the disk.
 func (d *Disk) PowerCut() {
 	d.Restart()
 	d.mu.Lock()
@@ -107,18 +111,19 @@ func (d *Disk) PowerCut() {
 		}
 	}
 	d.pending = nil
-	for _, name := range slices.Sorted(maps.Keys(d.durable)) { // in an order that the seed decides
-		d.durable[name].lose(d.rng)
+	for _, name := range slices.Sorted(maps.Keys(d.durable)) { // sorted, so that the result depends only on the seed
+		d.durable[name].flushRandomly(d.rng)
 	}
-	d.seen = maps.Clone(d.durable)
+	d.visible = maps.Clone(d.durable)
 }
 
-// lose writes a random part of the dirty pages, as the kernel might have done before the power went.
-func (i *inode) lose(rng *rand.Rand) {
+// flushRandomly persists a random subset of the dirty pages, as the kernel might have done before
+// the power failed, and drops the rest.
+func (i *inode) flushRandomly(rng *rand.Rand) {
 	if len(i.dirty) > 0 && rng.IntN(4) > 0 {
-		size := len(i.kept) + rng.IntN(len(i.seen)-len(i.kept)+1)
+		size := len(i.durable) + rng.IntN(len(i.visible)-len(i.durable)+1)
 		if rng.IntN(2) == 0 {
-			size = len(i.seen)
+			size = len(i.visible)
 		}
 		i.resize(size)
 		for _, p := range slices.Sorted(maps.Keys(i.dirty)) {
@@ -131,25 +136,26 @@ func (i *inode) lose(rng *rand.Rand) {
 		}
 	}
 	i.dirty = map[int]bool{}
-	i.seen = slices.Clone(i.kept)
+	i.visible = slices.Clone(i.durable)
 }
 
 func (i *inode) resize(size int) {
-	i.kept = append(i.kept, make([]byte, max(0, size-len(i.kept)))...)
+	i.durable = append(i.durable, make([]byte, max(0, size-len(i.durable)))...)
 }
 
 func (i *inode) writeBack(page, n int) {
-	if start := page * pageSize; start < len(i.kept) {
-		copy(i.kept[start:], i.seen[start:min(start+n, len(i.seen))])
+	if start := page * pageSize; start < len(i.durable) {
+		copy(i.durable[start:], i.visible[start:min(start+n, len(i.visible))])
 	}
 }
 
-// do makes a call of a process that began after as many power cuts as life says, or of any if that is negative.
-func (d *Disk) do(life int, c *Call, f func() error) error {
+// do runs f through the hook. The call fails if the process is dead or belongs to an earlier
+// generation. A negative generation skips the generation check.
+func (d *Disk) do(generation int, c *Call, f func() error) error {
 	alive := func() error {
 		d.mu.Lock()
 		defer d.mu.Unlock()
-		if d.dead || life >= 0 && life != d.life {
+		if d.dead || generation >= 0 && generation != d.generation {
 			return ErrDead
 		}
 		return f()
@@ -170,8 +176,8 @@ func (d *Disk) call(op Op, path string, f func() error) error {
 	return d.do(-1, &Call{Op: op, Path: path}, f)
 }
 
-func (d *Disk) rename(change func(map[string]*inode)) {
-	change(d.seen)
+func (d *Disk) changeDir(change func(map[string]*inode)) {
+	change(d.visible)
 	d.pending = append(d.pending, change)
 }
 
@@ -180,14 +186,14 @@ func (d *Disk) MkdirAll(dir string) error {
 	return d.call(MkdirAll, dir, func() error { return nil })
 }
 
-// Lock takes the only lock of the disk.
+// Lock acquires the disk's single lock, regardless of name.
 func (d *Disk) Lock(name string) (storage.Lock, error) {
 	h := &handle{d: d, name: name, lock: true}
 	return h, d.call(Lock, name, func() error {
 		if d.locked {
 			return storage.ErrLocked
 		}
-		d.locked, h.life = true, d.life
+		d.locked, h.generation = true, d.generation
 		return nil
 	})
 }
@@ -195,7 +201,7 @@ func (d *Disk) Lock(name string) (storage.Lock, error) {
 // ReadDir returns the names in a directory.
 func (d *Disk) ReadDir(dir string) (names []string, err error) {
 	err = d.call(ReadDir, dir, func() error {
-		for name := range d.seen {
+		for name := range d.visible {
 			if filepath.Dir(name) == filepath.Clean(dir) {
 				names = append(names, filepath.Base(name))
 			}
@@ -206,24 +212,24 @@ func (d *Disk) ReadDir(dir string) (names []string, err error) {
 	return names, err
 }
 
-// Create makes a new file.
+// Create creates a file that must not exist yet.
 func (d *Disk) Create(name string) (storage.File, error) {
 	h := &handle{d: d, name: name, inode: &inode{dirty: map[int]bool{}}}
 	return h, d.call(Create, name, func() error {
-		if d.seen[name] != nil {
+		if d.visible[name] != nil {
 			return fs.ErrExist
 		}
-		h.life = d.life
-		d.rename(func(names map[string]*inode) { names[name] = h.inode })
+		h.generation = d.generation
+		d.changeDir(func(names map[string]*inode) { names[name] = h.inode })
 		return nil
 	})
 }
 
-// Open opens a file to read.
+// Open opens a file for reading.
 func (d *Disk) Open(name string) (storage.File, error) {
 	h := &handle{d: d, name: name}
 	return h, d.call(Open, name, func() error {
-		h.life, h.inode = d.life, d.seen[name]
+		h.generation, h.inode = d.generation, d.visible[name]
 		if h.inode == nil {
 			return fs.ErrNotExist
 		}
@@ -231,43 +237,43 @@ func (d *Disk) Open(name string) (storage.File, error) {
 	})
 }
 
-// Update opens a file to overwrite it.
+// Update opens a file for overwriting in place, and creates it if necessary.
 func (d *Disk) Update(name string) (storage.Slot, error) {
 	h := &handle{d: d, name: name}
 	return h, d.call(Update, name, func() error {
-		h.life, h.inode = d.life, d.seen[name]
+		h.generation, h.inode = d.generation, d.visible[name]
 		if h.inode == nil {
 			h.inode = &inode{dirty: map[int]bool{}}
-			d.rename(func(names map[string]*inode) { names[name] = h.inode })
+			d.changeDir(func(names map[string]*inode) { names[name] = h.inode })
 		}
 		return nil
 	})
 }
 
-// Rename gives a file another name.
+// Rename renames a file, replacing any file with the new name.
 func (d *Disk) Rename(from, to string) error {
 	return d.call(Rename, to, func() error {
-		i := d.seen[from]
+		i := d.visible[from]
 		if i == nil {
 			return fs.ErrNotExist
 		}
-		d.rename(func(names map[string]*inode) { delete(names, from); names[to] = i })
+		d.changeDir(func(names map[string]*inode) { delete(names, from); names[to] = i })
 		return nil
 	})
 }
 
-// Remove deletes a name.
+// Remove removes a file.
 func (d *Disk) Remove(name string) error {
 	return d.call(Remove, name, func() error {
-		if d.seen[name] == nil {
+		if d.visible[name] == nil {
 			return fs.ErrNotExist
 		}
-		d.rename(func(names map[string]*inode) { delete(names, name) })
+		d.changeDir(func(names map[string]*inode) { delete(names, name) })
 		return nil
 	})
 }
 
-// SyncDir makes all names durable.
+// SyncDir makes all pending directory changes durable.
 func (d *Disk) SyncDir(dir string) error {
 	return d.call(SyncDir, dir, func() error {
 		for _, change := range d.pending {
@@ -278,49 +284,49 @@ func (d *Disk) SyncDir(dir string) error {
 	})
 }
 
-// LoseDirty does to a file what a failed fsync does on Linux: its pages count as written and are not. Only the next power
-// cut reveals it.
+// LoseDirty simulates a failed fsync on Linux, which marks the file's dirty pages as clean without
+// writing them. The loss only becomes visible after the next power cut.
 func (d *Disk) LoseDirty(name string) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if i := d.seen[name]; i != nil {
-		i.resize(len(i.seen))
+	if i := d.visible[name]; i != nil {
+		i.resize(len(i.visible))
 		i.dirty = map[int]bool{}
 	}
 	return syscall.EIO
 }
 
 type handle struct {
-	d     *Disk
-	name  string
-	life  int
-	inode *inode
-	lock  bool
+	d          *Disk
+	name       string
+	generation int
+	inode      *inode
+	lock       bool
 }
 
-// Held succeeds: a disk has one directory.
+// Held always succeeds, because the disk has only one directory.
 func (h *handle) Held() error { return nil }
 
 func (h *handle) do(op Op, f func() error) error {
-	return h.d.do(h.life, &Call{Op: op, Path: h.name}, f)
+	return h.d.do(h.generation, &Call{Op: op, Path: h.name}, f)
 }
 
 func (h *handle) Write(p []byte) (int, error) { return h.write(Write, p, -1) }
 
 func (h *handle) WriteAt(p []byte, off int64) (int, error) { return h.write(WriteAt, p, int(off)) }
 
-// write writes at the end when off is negative.
+// write writes p at off, or appends it if off is negative.
 func (h *handle) write(op Op, p []byte, off int) (n int, err error) {
 	c := &Call{Op: op, Path: h.name, Data: p}
-	err = h.d.do(h.life, c, func() error {
+	err = h.d.do(h.generation, c, func() error {
 		start := off
 		if off < 0 {
-			start = len(h.inode.seen)
+			start = len(h.inode.visible)
 		}
 		n = len(c.Data)
 		end := start + n
-		h.inode.seen = append(h.inode.seen, make([]byte, max(0, end-len(h.inode.seen)))...)
-		copy(h.inode.seen[start:], c.Data)
+		h.inode.visible = append(h.inode.visible, make([]byte, max(0, end-len(h.inode.visible)))...)
+		copy(h.inode.visible[start:], c.Data)
 		for page := start / pageSize; page*pageSize < end; page++ {
 			h.inode.dirty[page] = true
 		}
@@ -331,7 +337,7 @@ func (h *handle) write(op Op, p []byte, off int) (n int, err error) {
 
 func (h *handle) ReadAt(p []byte, off int64) (n int, err error) {
 	err = h.do(ReadAt, func() error {
-		n = copy(p, h.inode.seen[min(off, int64(len(h.inode.seen))):])
+		n = copy(p, h.inode.visible[min(off, int64(len(h.inode.visible))):])
 		return nil
 	})
 	if err == nil && n < len(p) {
@@ -341,13 +347,13 @@ func (h *handle) ReadAt(p []byte, off int64) (n int, err error) {
 }
 
 func (h *handle) Size() (n int64, err error) {
-	err = h.do(Size, func() error { n = int64(len(h.inode.seen)); return nil })
+	err = h.do(Size, func() error { n = int64(len(h.inode.visible)); return nil })
 	return n, err
 }
 
 func (h *handle) Sync() error {
 	return h.do(Sync, func() error {
-		h.inode.resize(len(h.inode.seen))
+		h.inode.resize(len(h.inode.visible))
 		for page := range h.inode.dirty {
 			h.inode.writeBack(page, pageSize)
 		}
@@ -362,7 +368,7 @@ func (h *handle) Close() error {
 	}
 	h.d.mu.Lock()
 	defer h.d.mu.Unlock()
-	if h.life == h.d.life {
+	if h.generation == h.d.generation {
 		h.d.locked = false
 	}
 	return nil

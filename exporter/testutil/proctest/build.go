@@ -20,7 +20,8 @@ var built struct {
 	err  error
 }
 
-// Main runs the tests of a package that uses Program, and removes what was built.
+// Main runs a package's tests and then removes the binary that Program built. Call it from
+// TestMain.
 func Main(m *testing.M) (code int) {
 	code = m.Run()
 	if built.dir != "" {
@@ -29,14 +30,15 @@ func Main(m *testing.M) (code int) {
 	return code
 }
 
-// Self is the command that runs this test binary as another program: TestMain finds the variable in its environment.
+// Self returns a command that runs the current test binary with an extra environment variable,
+// given as NAME=value. TestMain checks for the variable and acts as a helper program.
 func Self(variable string, args ...string) *exec.Cmd {
 	cmd := exec.Command(os.Args[0], args...)
 	cmd.Env = append(os.Environ(), variable)
 	return cmd
 }
 
-// Run runs a program to its end and returns what it printed. The test fails unless the program succeeds.
+// Run runs cmd and returns its combined output. It fails the test if the command fails.
 func Run(t testing.TB, cmd *exec.Cmd) string {
 	t.Helper()
 	out, err := cmd.CombinedOutput()
@@ -58,7 +60,7 @@ func Tool(t testing.TB, variable string) string {
 	return path
 }
 
-// Program builds the exporter, once in a test binary, and returns its path.
+// Program builds bot-exporter once per test binary and returns its path.
 func Program(t testing.TB) string {
 	t.Helper()
 	testutil.Slow(t)
@@ -92,8 +94,8 @@ func goCommand(args ...string) ([]byte, error) {
 	return out, nil
 }
 
-// Released builds the exporter of a commit below a directory, and returns its path. The test is skipped where the clone does not
-// have the commit.
+// Released builds bot-exporter from the given commit in dir and returns its path. It skips the test
+// if the clone lacks the commit.
 func Released(t testing.TB, commit, dir string) string {
 	t.Helper()
 	testutil.Slow(t)

@@ -8,11 +8,12 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 )
 
-// Value adds up the series of a metric on a page whose labels contain all of the given texts; -1 when there is none.
-func Value(page, metric string, labels ...string) float64 {
+// Value returns the sum of a metric's series in a scrape response, counting only series whose
+// labels contain all the given substrings. It returns -1 if no series matches.
+func Value(response, metric string, labels ...string) float64 {
 	total, found := 0.0, false
 lines:
-	for line := range strings.Lines(page) {
+	for line := range strings.Lines(response) {
 		rest, ok := strings.CutPrefix(line, metric)
 		if !ok || rest[0] != '{' && rest[0] != ' ' {
 			continue
@@ -33,7 +34,7 @@ lines:
 	return total
 }
 
-// Value is the function of that name on the page of metrics as it is now.
+// Value scrapes /metrics and evaluates the function [Value] on the response.
 func (s *Server) Value(metric string, labels ...string) float64 {
 	_, text := s.Get("/metrics")
 	v := Value(text, metric, labels...)
@@ -41,7 +42,7 @@ func (s *Server) Value(metric string, labels ...string) float64 {
 	return v
 }
 
-// Applied waits until the exporter has applied a message.
+// Applied waits until the exporter has applied the message with the given sequence number.
 func (s *Server) Applied(seq int) {
 	s.t.Helper()
 	s.Until(fmt.Sprintf("%d messages are applied", seq), func() bool { return s.Value(self.AppliedSequence.Name) >= float64(seq) })

@@ -16,7 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// Output keeps what is written to it. It may be read at any time.
+// Output is a buffer that is safe for concurrent reads and writes.
 type Output struct {
 	mu sync.Mutex
 	b  bytes.Buffer
@@ -34,36 +34,36 @@ func (o *Output) String() string {
 	return o.b.String()
 }
 
-// Process is a program that was started. It is killed at the end of the test at the latest; when the test fails and
-// the program was not told to end, the test logs what it printed.
+// Process is a started subprocess. It is killed when the test ends. If the test fails and has not
+// stopped the process itself, the output of the process is logged.
 type Process struct {
 	Out, Err Output
 
-	t      testing.TB
-	cmd    *exec.Cmd
-	exited chan struct{}
-	told   bool // to end
+	t        testing.TB
+	cmd      *exec.Cmd
+	exited   chan struct{}
+	stopping bool // whether the test has asked the process to exit
 }
 
-// Start starts a program and keeps what it prints.
+// Start starts cmd and captures its output.
 func Start(t testing.TB, cmd *exec.Cmd) *Process {
 	t.Helper()
 	p := &Process{t: t, cmd: cmd, exited: make(chan struct{})}
 	cmd.Stdout, cmd.Stderr = &p.Out, &p.Err
-	cmd.WaitDelay = Patience // of children that hold its output open
+	cmd.WaitDelay = Patience // in case child processes keep the output pipes open
 	require.NoError(t, cmd.Start())
 	go func() { _ = cmd.Wait(); close(p.exited) }()
 	t.Cleanup(func() {
-		told := p.told
+		stopping := p.stopping
 		p.Kill()
-		if t.Failed() && !told {
+		if t.Failed() && !stopping {
 			t.Log(p)
 		}
 	})
 	return p
 }
 
-// String returns the command, how it ended and the last that it printed.
+// String returns the command line, the exit status and the end of the output.
 func (p *Process) String() string {
 	state := "running"
 	if !p.Running() {
@@ -75,7 +75,7 @@ func (p *Process) String() string {
 
 func tail(s string) string { return s[max(0, len(s)-5000):] }
 
-// Running reports whether the process has not ended.
+// Running reports whether the process is still running.
 func (p *Process) Running() bool {
 	select {
 	case <-p.exited:
@@ -85,10 +85,10 @@ func (p *Process) Running() bool {
 	}
 }
 
-// Pid returns the number of the process.
+// Pid returns the process ID.
 func (p *Process) Pid() int { return p.cmd.Process.Pid }
 
-// Send sends a signal.
+// Send sends a signal to the process. It does nothing if the process has exited.
 func (p *Process) Send(s os.Signal) {
 	p.t.Helper()
 	if err := p.cmd.Process.Signal(s); err != nil {
@@ -96,53 +96,54 @@ func (p *Process) Send(s os.Signal) {
 	}
 }
 
-// End sends a signal that ends the process, and returns its exit code: -1 when the signal killed it.
+// End sends a signal, waits for the process to exit and returns its exit code. The code is -1 if
+// the signal killed the process.
 func (p *Process) End(s os.Signal) int {
 	p.t.Helper()
-	p.told = true
+	p.stopping = true
 	p.Send(s)
 	return p.Code()
 }
 
-// Code waits for the end of the process and returns its exit code.
+// Code waits for the process to exit and returns its exit code.
 func (p *Process) Code() int {
 	p.t.Helper()
 	select {
 	case <-p.exited:
 	case <-time.After(Patience):
-		_ = p.cmd.Process.Signal(syscall.SIGQUIT) // its stacks tell why
+		_ = p.cmd.Process.Signal(syscall.SIGQUIT) // dump the goroutine stacks to show where it hangs
 		<-p.exited
 		require.FailNow(p.t, "process does not end", "%s", p)
 	}
 	return p.cmd.ProcessState.ExitCode()
 }
 
-// Kill ends the process as a crash does, and waits for its end.
+// Kill sends SIGKILL and waits for the process to exit.
 func (p *Process) Kill() {
-	p.told = true
+	p.stopping = true
 	_ = p.cmd.Process.Kill()
 	<-p.exited
 }
 
-// Until waits until ok reports true while the process runs.
+// Until waits until ok returns true. It fails the test if the process exits first.
 func (p *Process) Until(what string, ok func() bool) {
 	p.t.Helper()
 	p.until(what, ok, p.String)
 }
 
-func (p *Process) until(what string, ok func() bool, seen func() string) {
+func (p *Process) until(what string, ok func() bool, describe func() string) {
 	p.t.Helper()
 	ended := false
 	Until(p.t, what, func() bool {
 		ended = !p.Running()
 		return ok() || ended
-	}, seen)
+	}, describe)
 	if ended && !ok() {
-		require.FailNow(p.t, "process has ended", "%s\n%s", what, seen())
+		require.FailNow(p.t, "process has ended", "%s\n%s", what, describe())
 	}
 }
 
-// Find waits until the process has printed what matches, and returns the first group.
+// Find waits until the output of the process matches pattern, and returns the first capture group.
 func (p *Process) Find(pattern *regexp.Regexp) string {
 	p.t.Helper()
 	found := ""

@@ -1,5 +1,6 @@
-// Package proctest runs programs for tests: it builds and starts them, captures what they print, reads the addresses that
-// they listen on, and waits for what they should do. Only tests import it.
+// Package proctest runs subprocesses for tests. It builds and starts programs, captures their
+// output, finds their listen addresses and waits for conditions. Waits poll with a generous
+// timeout, so that tests stay reliable on a busy machine. Only tests import it.
 package proctest
 
 import (
@@ -12,12 +13,14 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// Patience is how long a test waits for what should take much less. A busy machine must not reach it.
+// Timeout is how long a test waits for something that should happen quickly. It is long enough for
+// a heavily loaded machine.
 const Patience = 3 * time.Minute
 
-// Until waits until ok reports true. After Patience the test fails with what seen returns; seen may be nil. Both run on
-// the goroutine of the test, so that they may fail it.
-func Until(t testing.TB, what string, ok func() bool, seen func() string) {
+// Until polls ok until it returns true. After Timeout it fails the test and prints the result of
+// describe, which may be nil. Both functions run on the test's goroutine, so they may fail the
+// test.
+func Until(t testing.TB, what string, ok func() bool, describe func() string) {
 	t.Helper()
 	for start, pause := time.Now(), time.Millisecond; !ok(); pause = min(2*pause, 20*time.Millisecond) {
 		if time.Since(start) < Patience {
@@ -25,16 +28,16 @@ func Until(t testing.TB, what string, ok func() bool, seen func() string) {
 			continue
 		}
 		last := ""
-		if seen != nil {
-			last = "\nseen last: " + seen()
+		if describe != nil {
+			last = "\nseen last: " + describe()
 		}
 		require.FailNow(t, "not within "+Patience.String(), "%s%s", what, last)
 	}
 }
 
-// Loopback returns an IP address of this host for servers that are stopped and started again at the same address.
-// Where it can, it is one that no other process uses: at 127.0.0.1, a port that is free for a moment may become the
-// local port of anybody's connection.
+// Loopback returns a loopback IP address for servers that restart on the same port. On Linux the
+// address is unique to this process. On 127.0.0.1, any outgoing connection could take the port
+// while the server is down.
 func Loopback() string {
 	if runtime.GOOS != "linux" {
 		return "127.0.0.1"

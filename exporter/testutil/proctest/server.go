@@ -22,25 +22,26 @@ type Server struct {
 	*Process
 	Address string // host:port
 
-	seen atomic.Pointer[string]
+	lastSeen atomic.Pointer[string]
 }
 
-// Address is how the exporter and Prometheus log the address of their pages.
+// Address matches the log line in which the exporter or Prometheus announces its listen address.
 var Address = regexp.MustCompile(`msg="Listening on" (?:component=web )?address=(\S+)`)
 
-// Listening waits until a program has logged the address that it listens on.
+// Listening waits until the process logs its listen address, and returns it as a Server.
 func Listening(p *Process) *Server {
 	p.t.Helper()
 	return &Server{Process: p, Address: p.Find(Address)}
 }
 
-// URL is that of the web server, without a slash at its end.
+// URL returns the server's base URL without a trailing slash.
 func (s *Server) URL() string { return "http://" + s.Address }
 
-// client does not wait for ever: a server that hangs is asked again until patience ends.
+// client has a timeout, so that a polling test can retry a request that hangs.
 var client = &http.Client{Timeout: time.Minute, Transport: &http.Transport{MaxIdleConnsPerHost: 64, DisableCompression: true}}
 
-// Get reads a page; status is 0, and body says why, when nobody answers.
+// Get requests a path and returns the response. If the request fails, status is 0 and body is the
+// error message.
 func (s *Server) Get(path string) (status int, body string) {
 	req, err := http.NewRequestWithContext(context.Background(), http.MethodGet, s.URL()+path, http.NoBody)
 	if err != nil {
@@ -51,7 +52,8 @@ func (s *Server) Get(path string) (status int, body string) {
 	return status, body
 }
 
-// Do sends a request; status is 0, and body says why, when nobody answers.
+// Do sends a request and returns the response. If the request fails, status is 0 and body is the
+// error message.
 func Do(client *http.Client, req *http.Request) (status int, body string) {
 	resp, err := client.Do(req)
 	if err != nil {
@@ -65,7 +67,8 @@ func Do(client *http.Client, req *http.Request) (status int, body string) {
 	return resp.StatusCode, string(b)
 }
 
-// Drain reads a page to its end on a connection of its own, and returns its size. It accepts one format, and gzip if told to.
+// Drain downloads a path over a new connection, discards the body and returns its size. accept is
+// the Accept header, and gzip requests compression.
 func (s *Server) Drain(path, accept string, gzip bool) (size int64, err error) {
 	req, err := http.NewRequestWithContext(context.Background(), http.MethodGet, s.URL()+path, http.NoBody)
 	if err != nil {
@@ -87,32 +90,33 @@ func (s *Server) Drain(path, accept string, gzip bool) (size int64, err error) {
 	return size, err
 }
 
-// Saw keeps what a test looked at, for the message of a wait that fails.
+// Saw records the test's latest observation, which Until prints if it fails.
 func (s *Server) Saw(format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
-	s.seen.Store(&text)
+	s.lastSeen.Store(&text)
 }
 
-// Until waits until ok reports true while the process runs.
+// Until waits until ok returns true. It fails the test if the process exits first.
 func (s *Server) Until(what string, ok func() bool) {
 	s.t.Helper()
 	s.until(what, ok, func() string {
 		text := "nothing"
-		if seen := s.seen.Load(); seen != nil {
-			text = *seen
+		if describe := s.lastSeen.Load(); describe != nil {
+			text = *describe
 		}
 		return text + "\n" + s.Process.String()
 	})
 }
 
-// Ready waits until the server says that it is.
+// Ready waits until /-/ready returns 200.
 func (s *Server) Ready() {
 	s.t.Helper()
 	s.Until("server is ready", func() bool { status, _ := s.Get("/-/ready"); return status == http.StatusOK })
 }
 
-// Plain returns the address of a proxy that asks an exporter at an address as curl would, so that new counters have their
-// numbers at once. It ends with the test.
+// Plain starts a proxy for the exporter at address and returns the proxy's address. The proxy
+// removes the header that identifies Prometheus, so the exporter responds as it would to curl and
+// shows the values of new counters immediately. The proxy stops when the test ends.
 func Plain(t testing.TB, address string) string {
 	t.Helper()
 	to := &url.URL{Scheme: "http", Host: address}
@@ -125,7 +129,8 @@ func Plain(t testing.TB, address string) string {
 	return proxy.Listener.Addr().String()
 }
 
-// Pipes is a listener whose connections a test makes with net.Pipe, for servers in a bubble of testing/synctest.
+// Pipes is a listener for servers inside a testing/synctest bubble. A test connects by sending one
+// end of a net.Pipe on the channel.
 type Pipes chan net.Conn
 
 // Accept implements net.Listener.
@@ -152,14 +157,15 @@ func OpenFiles(t testing.TB) int {
 	return len(list)
 }
 
-// GivenBack notes what is held, such as open files and goroutines, and returns a function that waits until it is no more than that.
-func GivenBack(t testing.TB, held func() []int) func() {
-	before := held()
+// CheckLeaks detects resource leaks. It records the counts that usage returns, such as open files
+// and goroutines, and returns a function that waits until no count exceeds its recorded value.
+func GivenBack(t testing.TB, usage func() []int) func() {
+	before := usage()
 	return func() {
 		t.Helper()
 		var now []int
 		Until(t, "all is given back", func() bool {
-			now = held()
+			now = usage()
 			for i, n := range now {
 				if n > before[i] {
 					return false

@@ -1,8 +1,9 @@
-// Package scenario lets a test write down what happened, an event in a line:
+// Package scenario parses a compact notation for test events, with one event per line:
 //
 //	09:00:05 shop web c1 message.user "user":"ada","topic":"returns"
 //
-// That is the time, the bot, channel and chat (- for none), the kind, and more fields as JSON has them. Only tests import it.
+// The columns are the time, bot, channel, chat (- for none), event type and optional JSON fields. Every event passes through the
+// real decoder, so a scenario cannot contain an invalid event. Only tests import this package.
 package scenario
 
 import (
@@ -17,17 +18,18 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// Event is one with the time at which it was stored, in Unix nanoseconds.
+// Event is an event and the time at which it was stored, in Unix nanoseconds.
 type Event struct {
 	Stored int64
 	event.Event
 }
 
-// Start is the day of the first event, a Monday.
+// Start is midnight on the first day of every scenario, a Monday.
 var Start = time.Date(2026, 3, 2, 0, 0, 0, 0, time.UTC)
 
-// Read reads a story. A time that is earlier than the one above is of the next day. 09:00:05/08:59:00 was stored later than it happened.
-// shop/v2 is the bot shop with the source /shop/v2. Where a line has only a time, nothing happens until then.
+// Read parses a scenario. A time earlier than the previous line's falls on the next day. The form
+// 09:00:05/08:59:00 gives the stored time and then the event time. A bot written as shop/v2 is the
+// bot shop with the source /shop/v2. A line with only a time advances stream time without an event.
 func Read(t testing.TB, text string) (list []Event) {
 	t.Helper()
 	decoder, day, last := event.NewDecoder(event.Config{}), Start, Start
@@ -69,7 +71,7 @@ func Read(t testing.TB, text string) (list []Event) {
 	return list
 }
 
-// Fold counts a story.
+// Apply parses a scenario and applies its events to set.
 func Fold(t testing.TB, set *collectors.Set, text string) {
 	t.Helper()
 	events := Read(t, text)

@@ -1,5 +1,6 @@
-// Package watchdog ends tests of parsers that do not end themselves, and says for which input. Without it, a test hangs for as long as
-// go test allows, and a fuzzer says only that its process did. Only tests import it.
+// Package watchdog aborts a parser test that hangs, and prints the input that caused it. Otherwise
+// the test would run until the go test timeout, and a fuzzer would report only that its process
+// hung. Only tests import it.
 package watchdog
 
 import (
@@ -10,19 +11,20 @@ import (
 	"time"
 )
 
-// Patience is how much of the processor's time a test may take until it is said not to end: the machine may be busy. The inputs of
-// tests take some thousandths of it.
-const Patience = 30 * time.Second
+// cpuLimit is how much CPU time a test may use before it is considered hung. It is not wall-clock
+// time, because the machine may be busy. Normal test inputs need a few thousandths of the limit.
+const cpuLimit = 30 * time.Second
 
-// maxShown is how many bytes of each input are printed.
-const maxShown = 4 << 10
+// maxPrintedBytes is how many bytes of each input are printed.
+const maxPrintedBytes = 4 << 10
 
-// Watch ends the process unless its result is called within Patience, as by defer watchdog.Watch(input)(). It prints the inputs, and
-// where each goroutine is: nothing but the end of its process ends a loop.
+// Watch panics unless done is called before the process has used 30 s of CPU time. Use it as defer
+// watchdog.Watch(input)(). The panic prints the inputs and all goroutine stacks. It ends the whole
+// process, because Go cannot stop a single goroutine.
 func Watch(inputs ...any) (done func()) {
-	from, ended := used(), make(chan struct{})
+	from, ended := cpuTime(), make(chan struct{})
 	go func() {
-		for left := Patience; left > 0; left = from + Patience - used() {
+		for left := cpuLimit; left > 0; left = from + cpuLimit - cpuTime() {
 			select {
 			case <-ended:
 				return
@@ -30,13 +32,13 @@ func Watch(inputs ...any) (done func()) {
 			}
 		}
 		debug.SetTraceback("all")
-		panic("a parser does not end within " + Patience.String() + " of the processor's time for " + shown(inputs))
+		panic("a parser does not end within " + cpuLimit.String() + " of the processor's time for " + formatInputs(inputs))
 	}()
 	return func() { close(ended) }
 }
 
-// used returns the processor's time that this process took.
-func used() time.Duration {
+// cpuTime returns the CPU time that this process has used.
+func cpuTime() time.Duration {
 	var r syscall.Rusage
 	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &r); err != nil {
 		panic(err)
@@ -44,20 +46,21 @@ func used() time.Duration {
 	return time.Duration(r.Utime.Nano() + r.Stime.Nano())
 }
 
-func shown(inputs []any) string {
+func formatInputs(inputs []any) string {
 	texts := make([]string, len(inputs))
 	for i, input := range inputs {
 		text := fmt.Sprintf("%q", input)
-		if len(text) > maxShown {
-			text = fmt.Sprintf("%s... of %d bytes", text[:maxShown], len(text))
+		if len(text) > maxPrintedBytes {
+			text = fmt.Sprintf("%s... of %d bytes", text[:maxPrintedBytes], len(text))
 		}
 		texts[i] = text
 	}
 	return strings.Join(texts, ", ")
 }
 
-// Long returns texts of about so many bytes, each of one piece over and over between a beginning and an end. A parser that looks at
-// what it has read again for each piece takes minutes for half a megabyte, and others a moment.
+// Long returns one string of about size bytes for each form. A form is a prefix, a part to repeat
+// and a suffix. These inputs expose quadratic parsers, which need minutes for half a megabyte,
+// while linear parsers finish almost instantly.
 func Long(size int, forms ...[3]string) []string {
 	all := make([]string, len(forms))
 	for i, f := range forms {
