@@ -72,11 +72,11 @@ func countCalls(s *Simulator, bot string, until time.Time) (n calls) {
 func TestProviderOutage(t *testing.T) {
 	s := New(Config{Seed: 1, Start: monday, Flat: true})
 	down := monday
-	for !s.isDown(Shop, down) {
+	for !s.isProviderDown(Shop, down) {
 		down = down.Add(time.Minute)
 	}
 	up := down
-	for s.isDown(Shop, up) {
+	for s.isProviderDown(Shop, up) {
 		up = up.Add(time.Minute)
 	}
 	if length := up.Sub(down); length < 9*time.Minute || length > 26*time.Minute {
@@ -89,7 +89,7 @@ func TestProviderOutage(t *testing.T) {
 		assert.False(t, good.failed > 0.03*good.all || good.all < 100, "on a good day: %+v", good)
 	}
 	assert.False(t, during.failed < 0.35*during.all || during.standby < 0.9*during.failed || during.all < 30, "in the outage: %+v", during)
-	assert.False(t, s.isDown(Bank, down), "both are down at once")
+	assert.False(t, s.isProviderDown(Bank, down), "both are down at once")
 }
 
 // TestTopics: topics differ in how many chats about them ask for a human, and tools in how long they take.

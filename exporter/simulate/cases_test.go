@@ -99,7 +99,7 @@ func (c *cases) order(t *testing.T, s *story, at time.Time, e *event.Event) {
 	if e.Time >= s.latest || at.Sub(time.Unix(0, e.Time)) > time.Minute {
 		return
 	}
-	if gap := at.Sub(s.stored); gap > time.Duration(maxOvertaken) {
+	if gap := at.Sub(s.stored); gap > time.Duration(maxReorderDelay) {
 		t.Errorf("%v comes %v after the event that overtook it", e.Kind, gap)
 	}
 	c.n[s.last+" before "+e.Kind.String()]++

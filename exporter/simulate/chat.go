@@ -6,184 +6,189 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// chat is one conversation: a state machine whose steps are events. Its memory is reused for later chats.
+// chat is the state machine of one conversation. Each step produces an event. The struct is reused
+// for a later chat.
 type chat struct {
-	line   *line
-	id     string
-	user   string
-	device *device
-	traits uint64 // of the user
-	clock  int64  // time of its last event
-	skew   int64  // how wrong the clock of its device is
-	test   bool
-	overtaking
+	botChannel *botChannel
+	id         string
+	user       string
+	device     *device
+	traits     uint64 // hash that determines the user's traits
+	clock      int64  // time of the chat's last event
+	skew       int64  // error of the device's clock, in nanoseconds
+	test       bool
+	reordering
 
-	next     step
-	turns    int  // user messages that are planned
-	turn     int  // user messages so far
-	implicit bool // nobody said chat.started
-	silent   bool // will end without chat.ended
-	header   bool // gives the device as User-Agent, at the beginning only
-	unnamed  bool // gives it with the second message only
+	next          step
+	turns         int  // planned number of user messages
+	turn          int  // user messages so far
+	implicit      bool // the chat has no chat.started event
+	silent        bool // the chat will end without a chat.ended event
+	usesUserAgent bool // the device is reported as a User-Agent, in the first event only
+	lateDevice    bool // the device is not reported until the second user message
 
-	topic   *topic
-	running *event.Agent // whose run has not ended
-	input   event.Input  // of the next user message
-	wrong   bool         // the last answer was a fallback, or none came
-	bubble  bool         // the last answer was in two parts
-	wrongs  int          // fallbacks so far
-	human   bool         // an operator has taken over
-	rounds  int          // messages that the operator is going to write
-	ignored bool         // nobody took the request for a human
+	topic         *topic
+	running       *event.Agent // agent whose run has not finished
+	input         event.Input  // input method of the next user message
+	replyFailed   bool         // the last reply was a fallback, or there was no reply
+	splitReply    bool         // the last reply is split into two messages
+	fallbacks     int          // fallbacks so far
+	human         bool         // a human agent has taken over
+	agentMessages int          // messages that the human agent has yet to write
+	ignored       bool         // no human agent accepted the handover request
 
-	askAt  int // user message at which a human is asked for; 0 for never
-	asked  bool
-	echo   bool // the click for a human came as a message, too
-	cause  event.Cause
-	via    event.Via
-	takeAt int // user message after which an operator takes over unasked; 0 for never
+	handoverTurn int // turn at which the user requests a handover; 0 means never
+	requested    bool
+	echo         bool // the click on the handover button was also sent as a message
+	cause        event.Cause
+	via          event.Via
+	takeoverTurn int // turn after which a human agent takes over without a request; 0 means never
 
-	critic  bool        // rates answers
-	vote    event.Score // the last one; 0 for none
-	open    bool        // the last answer can be rated and was not
-	chosen  *element
-	letters [4]letter // the last answers that can be rated
-	newest  int       // index of the last one, modulo len(letters)
-	lag     int64     // how late the last event is going to arrive
+	ratesReplies bool        // the user tends to rate replies
+	surveyScore  event.Score // latest survey response; 0 if there is none
+	willRate     bool        // the user is about to rate the last reply
+	chosen       *element
+	replies      [4]ratableReply // ring buffer of the latest replies that can be rated
+	newest       int             // index of the newest entry in replies
+	lag          int64           // delivery delay of the chat's late event
 }
 
-// letter is a message that can be rated.
-type letter struct {
-	id     string
-	agent  *event.Agent
-	wrong  bool
-	rating event.Rating
+// ratableReply is a bot message that the user can rate.
+type ratableReply struct {
+	id       string
+	agent    *event.Agent
+	fallback bool
+	rating   event.Rating
 }
 
 // step is the next thing to happen in a chat.
 type step uint8
 
 const (
-	opened step = iota
-	greeted
-	reached // by the bot, which writes first
-	userWrote
-	triggered
-	answered
-	rated
-	changed // a rating, to another one
-	clicked
-	echoed // the click for a human, as a message
-	requested
-	accepted
-	operatorWrote
-	converted
-	offered
-	voted
-	revoted
-	ended
-	farewell  // of the bot, which has ended the chat already
-	regretted // a rating of a chat that is over
-	recast    // a vote, likewise
-	arrivedLate
-	business // a custom event outside of any chat
+	stepOpen step = iota
+	stepGreet
+	stepOutreach // the bot writes first
+	stepUserMessage
+	stepTriggerAgent
+	stepReply
+	stepRate
+	stepChangeRating // the user changes a rating
+	stepClick
+	stepEchoClick // the click on the handover button is also sent as a message
+	stepRequestHandover
+	stepAcceptHandover
+	stepOperatorMessage
+	stepConvert
+	stepOfferSurvey
+	stepSubmitSurvey
+	stepResubmitSurvey
+	stepEnd
+	stepFarewell   // the bot says goodbye after it has ended the chat
+	stepLateRating // the user changes a rating after the chat has ended
+	stepLateSurvey // the user changes a survey response after the chat has ended
+	stepLateEvent
+	stepStandaloneEvent // a custom event outside of any chat
 )
 
-const gone = -1 // the delay after the last event of a chat
+const chatOver = -1 // returned instead of a delay after a chat's last event
 
-// begin makes a chat on a line, or a custom event outside of chats, and returns its index.
-func (s *Simulator) begin(l *line) int32 {
-	who := s.room()
-	c := &s.chats[who]
-	*c = chat{line: l, input: event.InputText, test: s.chance(testShare)}
-	if s.chance(businessShare) {
-		c.next = business
-		return who
+// startChat starts a chat on a bot's channel and returns the chat's index. Some arrivals become a
+// single custom event instead.
+func (s *Simulator) startChat(l *botChannel) int32 {
+	index := s.allocChat()
+	c := &s.chats[index]
+	*c = chat{botChannel: l, input: event.InputText, test: s.chance(testShare)}
+	if s.chance(standaloneShare) {
+		c.next = stepStandaloneEvent
+		return index
 	}
-	person := l.people.pick(s.dice)
-	c.id, c.user = s.talks.new(), l.people.ids.of(person)
-	c.traits = l.people.traits(person)
-	c.device = l.people.device(c.traits, devices[l.channel], deviceWeights[l.channel], s.dice)
-	c.header = c.traits>>55&1 != 0
-	c.unnamed = l.channel != voice && s.chance(unnamedShare)
+	user := l.users.pick(s.rng)
+	c.id, c.user = s.chatIDs.new(), l.users.ids.idFor(user)
+	c.traits = l.users.traits(user)
+	c.device = l.users.device(c.traits, devices[l.channel], deviceWeights[l.channel], s.rng)
+	c.usesUserAgent = c.traits>>55&1 != 0
+	c.lateDevice = l.channel != voice && s.chance(lateDeviceShare)
 	if s.chance(skewShare) {
 		c.skew = int64(7+s.IntN(20)) * 60 * second
 	}
 	s.plan(c)
 	switch {
 	case s.chance(channels[l.channel].nudges):
-		c.next, c.implicit = reached, true
+		c.next, c.implicit = stepOutreach, true
 	case l.channel == whatsapp && s.chance(0.4):
-		c.next, c.implicit = userWrote, true
+		c.next, c.implicit = stepUserMessage, true
 	case l.channel == web && s.chance(tabShare):
-		s.secondTab(who)
+		s.secondTab(index)
 	}
-	return who
+	return index
 }
 
-// room returns the index of a new chat. It may move all chats.
-func (s *Simulator) room() (who int32) {
+// allocChat returns the index of an unused chat. It may reallocate s.chats, which invalidates
+// pointers to chats.
+func (s *Simulator) allocChat() (index int32) {
 	if n := len(s.free); n > 0 {
-		who, s.free = s.free[n-1], s.free[:n-1]
-		return who
+		index, s.free = s.free[n-1], s.free[:n-1]
+		return index
 	}
 	s.chats = append(s.chats, chat{})
 	return int32(len(s.chats) - 1)
 }
 
-// secondTab begins another chat of the same person while a chat goes on.
+// secondTab starts a second, concurrent chat for the same user.
 func (s *Simulator) secondTab(first int32) {
-	who := s.room()
-	c, f := &s.chats[who], &s.chats[first]
+	index := s.allocChat()
+	c, f := &s.chats[index], &s.chats[first]
 	*c = chat{
-		line: f.line, input: event.InputText, test: f.test, id: s.talks.new(), user: f.user, traits: f.traits,
-		device: f.device, header: f.header, skew: f.skew,
+		botChannel: f.botChannel, input: event.InputText, test: f.test, id: s.chatIDs.new(), user: f.user, traits: f.traits,
+		device: f.device, usesUserAgent: f.usesUserAgent, skew: f.skew,
 	}
 	s.plan(c)
-	s.agenda.push(appointment{s.now + s.wait(15, 0.8), who})
+	s.queue.push(task{s.now + s.wait(15, 0.8), index})
 }
 
-// plan draws what kind of chat it will be.
+// plan draws the chat's length and whether it involves ratings or a handover.
 func (s *Simulator) plan(c *chat) {
-	b := s.behavior(c.line, s.moment())
-	ch := &channels[c.line.channel]
+	b := s.behavior(c.botChannel, s.currentTime())
+	ch := &channels[c.botChannel.channel]
 	c.silent = s.chance(b.SilentShare)
-	c.critic = s.chance(0.22)
+	c.ratesReplies = s.chance(0.22)
 	more := ch.turns
-	if c.critic {
+	if c.ratesReplies {
 		more = 1 - 0.6*(1-more) // users who rate a lot stay longer
 	}
 	c.turns = 1 + min(int(math.Log(1-s.Float64())/math.Log(more)), 30)
 	if s.chance(b.HandoverShare) {
-		c.askAt = 1 + s.IntN(c.turns)
-		c.cause = event.Cause(1 + s.turn3(0.42, 0.33))
+		c.handoverTurn = 1 + s.IntN(c.turns)
+		c.cause = event.Cause(1 + s.pickOfThree(0.42, 0.33))
 		c.via = event.ViaTakeover
 		if s.chance(0.22) {
 			c.via = event.ViaTicket
 		}
 	} else if s.chance(takeoverShare) {
-		c.takeAt = 1 + s.IntN(c.turns)
+		c.takeoverTurn = 1 + s.IntN(c.turns)
 	}
-	if c.line.channel == whatsapp {
+	if c.botChannel.channel == whatsapp {
 		c.silent = s.chance(0.5 + b.SilentShare/2)
 	}
 }
 
-// rated reports whether an answer that can still be rated has a rating.
-func (c *chat) rated() bool {
-	for i := range c.letters {
-		if c.letters[i].rating != event.Unrated {
+// hasRating reports whether any of the recent replies has been rated.
+func (c *chat) hasRating() bool {
+	for i := range c.replies {
+		if c.replies[i].rating != event.Unrated {
 			return true
 		}
 	}
 	return false
 }
 
-// asks reports whether it is time to ask for a human.
-func (c *chat) asks() bool { return c.askAt > 0 && c.turn >= c.askAt && !c.asked }
+// handoverDue reports whether the user should request a handover now.
+func (c *chat) handoverDue() bool {
+	return c.handoverTurn > 0 && c.turn >= c.handoverTurn && !c.requested
+}
 
-// turn3 draws 0, 1 or 2, the first two with the given probabilities.
-func (d dice) turn3(p0, p1 float64) int {
+// pickOfThree returns 0 with probability p0, 1 with probability p1, and 2 otherwise.
+func (d rng) pickOfThree(p0, p1 float64) int {
 	switch x := d.Float64(); {
 	case x < p0:
 		return 0

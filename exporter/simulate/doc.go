@@ -1,29 +1,28 @@
-// Package simulate generates the traffic of a shop's and a bank's virtual assistant: an endless stream of events that
-// depends on a seed alone, for demos, load tests and alert drills.
+// Package simulate generates an endless stream of chatbot events for a shop and a bank, for demos, load tests and alert drills.
+// The stream is deterministic, and golden tests keep it stable across releases. Changing the order or number of random draws
+// changes all later events.
 //
-// A Simulator has its own clock. It begins at Config.Start and moves from event to event as fast as Next is called, so
-// the past is simulated like the present: for two weeks of history, start two weeks ago and call Next until it reaches
-// now. The chats that are open then are a plausible live state. At the start there are none: the first hour lacks long
-// chats, and for a while every user is new.
+// A Simulator has its own clock, which starts at Config.Start and jumps to the next event on every call to Next. To generate two
+// weeks of history, start two weeks ago and call Next until the clock reaches the present. The chats that are open at that point form
+// a plausible live state. No chats are open at the start, so the first hour lacks long chats, and all users appear new for a while.
 //
-// Traps when events go to a live stream, whose server sets the stored time:
-//   - An event more than 24 hours older than its stored time is counted at the stored time. Published history must be
-//     shorter than that; fold longer history with its stored times, which NDJSON writes.
-//   - The exporter's idle timeouts follow the stored time. All chats of a published history that ended in silence stay
-//     open until their timeout in real time.
-//   - Simulated time that runs faster than real time would soon lie in the future. Publish maps it to real time, which
-//     shortens durations and response times by Pace.Speed. For more traffic with true durations raise
-//     Config.ChatsPerHour instead.
+// A live stream assigns its own stored times, which has these consequences:
+//   - An event that is more than 24 hours older than its stored time is counted at the stored time, so published history must be
+//     shorter than that. For longer history, use NDJSON, which includes the simulated stored times.
+//   - The exporter's idle timeouts follow the stored time, so abandoned chats in published history stay open until they time out
+//     in real time.
+//   - A clock that runs faster than real time would produce future timestamps. Publish maps them to real time, which divides
+//     durations and response times by Pace.Speed. To get more traffic with realistic durations, raise Config.ChatsPerHour instead.
 //
-// All events are valid, but traffic is untidy. The bot writes first, and most people do not reply. A click is followed by
-// a message; ratings and votes change, sometimes after the chat; a person has two tabs open, or names the device only
-// later. Operators take an hour, or step in unasked, and are away at night. An effect may be stored before its cause.
-// Config.OutageEvery adds outages, after which everything arrives late.
+// All events are valid, but the traffic is deliberately messy. Bots write first and are mostly ignored. Clicks are repeated as
+// messages. Users change ratings and survey responses, sometimes after the chat, open two tabs, or report their device late. Human
+// agents take up to an hour to respond, join without a request, and do not work at night. Events can arrive out of order.
+// Config.OutageEvery adds outages, after which events arrive late.
 //
-// About three events in ten tell what goes on behind the chats: how runs of agents end, what language models, tools and
-// guardrails do until the bot answers, and how graders judge. Each half day, the models of an assistant fail for a while and
-// those of another provider answer. Config.NoAI leaves all this out, and changes nothing else.
+// About 30% of the events describe AI activity: agent results, LLM calls, tool calls, guardrail checks and evaluations. Every 12
+// hours, each bot's LLM provider fails for a while and another provider takes over. Config.NoAI omits these events without changing
+// any others.
 //
-// The package knows only the contract of events. It starts no goroutine, reads the clock in Publish alone, and a Simulator
-// is not safe for concurrent use.
+// The package depends only on the event schema. It starts no goroutines, and only Publish reads the real clock. A Simulator is not
+// safe for concurrent use.
 package simulate

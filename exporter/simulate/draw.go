@@ -5,27 +5,29 @@ import (
 	"math/rand/v2"
 )
 
-// dice draws from the distributions of human affairs.
-type dice struct{ *rand.Rand }
+// rng is a seeded random number generator with helpers for the distributions that the simulation
+// uses.
+type rng struct{ *rand.Rand }
 
-func newDice(seed uint64) dice { return dice{rand.New(rand.NewPCG(seed, 0x626f74))} } //nolint:gosec // simulations must be reproducible
+func newRNG(seed uint64) rng { return rng{rand.New(rand.NewPCG(seed, 0x626f74))} } //nolint:gosec // simulations must be reproducible
 
-func (d dice) chance(p float64) bool { return d.Float64() < p }
+func (d rng) chance(p float64) bool { return d.Float64() < p }
 
-// wait draws nanoseconds from a log-normal distribution with its median in seconds, cut off at a hundred times that.
-func (d dice) wait(median, sigma float64) int64 {
+// wait returns a log-normally distributed duration in nanoseconds, capped at 100 times the median.
+// The median is in seconds.
+func (d rng) wait(median, sigma float64) int64 {
 	return int64(median * min(math.Exp(sigma*d.NormFloat64()), 100) * float64(second))
 }
 
-// between draws nanoseconds from a range in seconds.
-func (d dice) between(low, high float64) int64 {
+// between returns a uniformly distributed duration in nanoseconds. The bounds are in seconds.
+func (d rng) between(low, high float64) int64 {
 	return int64((low + (high-low)*d.Float64()) * float64(second))
 }
 
-// wheel holds cumulative weights that end at 1.
-type wheel []float64
+// distribution is a discrete probability distribution, stored as cumulative weights that end at 1.
+type distribution []float64
 
-func weights(w ...float64) wheel {
+func weights(w ...float64) distribution {
 	sum := 0.0
 	for i := range w {
 		sum += w[i]
@@ -37,9 +39,9 @@ func weights(w ...float64) wheel {
 	return w
 }
 
-func (d dice) turn(w wheel) int { return w.at(d.Float64()) }
+func (d rng) pick(w distribution) int { return w.at(d.Float64()) }
 
-func (w wheel) at(x float64) int {
+func (w distribution) at(x float64) int {
 	for i, up := range w {
 		if x < up {
 			return i
@@ -48,7 +50,8 @@ func (w wheel) at(x float64) int {
 	return len(w) - 1
 }
 
-// mix is a hash of x (splitmix64), for draws that must be the same each time.
+// mix hashes x with splitmix64. It provides pseudo-random values that do not depend on the state of
+// a generator.
 func mix(x uint64) uint64 {
 	x += 0x9e3779b97f4a7c15
 	x = (x ^ x>>30) * 0xbf58476d1ce4e5b9
@@ -56,21 +59,21 @@ func mix(x uint64) uint64 {
 	return x ^ x>>31
 }
 
-// ids numbers things in an order that looks random. No id repeats within chars*5 bits of numbers: the mapping is a
-// bijection.
-type ids struct {
+// idGenerator turns a counter into random-looking IDs. The mapping is a bijection on 5*chars bits,
+// so IDs do not repeat until the counter exceeds that range.
+type idGenerator struct {
 	prefix byte
 	chars  uint // at most 12
 	key    uint64
 	next   uint64
 }
 
-func (s *ids) new() string {
+func (s *idGenerator) new() string {
 	s.next++
-	return s.of(s.next)
+	return s.idFor(s.next)
 }
 
-func (s *ids) of(n uint64) string {
+func (s *idGenerator) idFor(n uint64) string {
 	bits := 5 * s.chars
 	mask := uint64(1)<<bits - 1
 	n = (n + s.key) & mask
@@ -86,9 +89,10 @@ func (s *ids) of(n uint64) string {
 	return string(b[:2+s.chars])
 }
 
-// scores holds, for means from 1 to 5 in steps of a twentieth, the distribution of survey scores. People vote in a J:
-// mostly 5, then 4, then 1. Tilting these weights exponentially reaches any mean.
-var scores = func() (table [81]wheel) {
+// scores holds the distribution of survey scores for each mean from 1 to 5, in steps of 0.05. The
+// base distribution is J-shaped, with 5 most common, then 4, then 1. Exponential tilting shifts it
+// to each mean.
+var scores = func() (table [81]distribution) {
 	shape := [5]float64{0.10, 0.05, 0.10, 0.27, 0.48}
 	tilt := func(by float64) (w []float64, mean float64) {
 		sum := 0.0
@@ -115,8 +119,8 @@ var scores = func() (table [81]wheel) {
 	return table
 }()
 
-// score draws a vote of 1 to 5 with the given mean.
-func (d dice) score(mean float64) int {
+// score returns a random survey score from 1 to 5 with the given mean.
+func (d rng) score(mean float64) int {
 	i := math.Round((mean - 1) * 20)
-	return 1 + d.turn(scores[int(min(max(i, 0), 80))])
+	return 1 + d.pick(scores[int(min(max(i, 0), 80))])
 }

@@ -6,19 +6,20 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// scripted are the fields with a closed list that the course of a chat decides.
+// scripted lists the enum fields that the chat state machine sets.
 var scripted = []string{
 	"cause", "element", "input", "operation", "rating", "result", "source", "target", "via",
 }
 
-// otherFields are all others with a closed list, by kind: they are drawn, so that a new field occurs as soon as it is declared.
+// otherFields fills all remaining enum fields with random values, so that a new field appears in
+// the traffic as soon as it is declared.
 type otherFields struct {
-	dice   // of their own: everything else is the same with them and without
+	rng    // separate, so that a new field does not change the rest of the traffic
 	byKind map[event.Kind][]*event.Field
 }
 
 func newOtherFields(seed uint64, scripted []string) otherFields {
-	o := otherFields{newDice(mix(seed + 1)), map[event.Kind][]*event.Field{}}
+	o := otherFields{newRNG(mix(seed + 1)), map[event.Kind][]*event.Field{}}
 	fields := event.Fields()
 	for i := range fields {
 		f := &fields[i]
@@ -34,7 +35,7 @@ func newOtherFields(seed uint64, scripted []string) otherFields {
 	return o
 }
 
-// fill leaves out about half of the values that may be absent.
+// fill sets the required fields of e, and each optional field with a probability of one half.
 func (o *otherFields) fill(e *event.Event) {
 	for _, f := range o.byKind[e.Kind] {
 		if n := int(f.Default); n != 0 {

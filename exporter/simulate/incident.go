@@ -9,44 +9,44 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// Incident is something out of the ordinary on all bots for a while.
+// Incident is a period of abnormal behavior that affects all bots.
 type Incident struct {
-	Kind   string // one of those below
+	Kind   string // one of the kinds that IncidentHelp lists
 	Start  time.Time
 	Length time.Duration
 }
 
 // Kinds of incidents.
 const (
-	silentBot   = "silent-bot"   // users get no answer; greetings and proactive messages go on
-	noHandover  = "no-handover"  // whoever asks for a human is not heard
-	slowAnswers = "slow-answers" // each takes 15 times as long
+	silentBot   = "silent-bot"   // users get no replies, but greetings and proactive messages continue
+	noHandover  = "no-handover"  // handover requests are never sent
+	slowAnswers = "slow-answers" // replies take 15 times as long
 	noTraffic   = "no-traffic"   // all events are lost
-	wrongVotes  = "wrong-votes"  // beyond their scale
-	holiday     = "holiday"      // few people write, and no operator is there
+	wrongVotes  = "wrong-votes"  // survey scores exceed their scale
+	holiday     = "holiday"      // traffic is low and no human agents are on duty
 )
 
 var incidents = []string{silentBot, noHandover, slowAnswers, noTraffic, wrongVotes, holiday}
 
-// onHoliday is the share of people who write on a public holiday.
-const onHoliday = 0.1
+// holidayLoad is the traffic on a public holiday relative to a normal day.
+const holidayLoad = 0.1
 
-// Incidents is the value of a flag that may be given more than once.
+// Incidents is the value of the repeatable --incident flag.
 type Incidents []Incident
 
-// IncidentHelp is the help of that flag.
+// IncidentHelp is the help text of the --incident flag.
 const IncidentHelp = "Something that goes wrong on all bots for a while of simulated time, such as silent-bot@2026-01-08T10:00:00Z/2h; " +
 	"repeatable. " +
 	"silent-bot: no answers. no-handover: nobody can ask for a human. slow-answers: 15 times as slow. no-traffic: all events are lost. " +
 	"wrong-votes: beyond their scale. holiday: one in ten writes, and no operator is there."
 
-// Set adds an incident.
+// Set parses an incident in the form kind@start/length and appends it.
 func (l *Incidents) Set(text string) error {
 	kind, when, _ := strings.Cut(text, "@")
 	start, length, _ := strings.Cut(when, "/")
-	at, wrong := time.Parse(time.RFC3339, start)
-	d, bad := time.ParseDuration(length)
-	if !slices.Contains(incidents, kind) || wrong != nil || bad != nil || d <= 0 {
+	at, startErr := time.Parse(time.RFC3339, start)
+	d, lengthErr := time.ParseDuration(length)
+	if !slices.Contains(incidents, kind) || startErr != nil || lengthErr != nil || d <= 0 {
 		return fmt.Errorf("--incident=%s must be a kind, a start and a length, such as %s@2026-01-08T10:00:00Z/2h; kinds are %s", text,
 			silentBot, strings.Join(incidents, ", "))
 	}
@@ -59,7 +59,7 @@ func (l *Incidents) String() string { return "" }
 // IsCumulative lets the flag be repeated.
 func (l *Incidents) IsCumulative() bool { return true }
 
-// during reports whether an incident of this kind is under way.
+// during reports whether an incident of the given kind is in progress.
 func (s *Simulator) during(kind string) bool {
 	return slices.ContainsFunc(s.cfg.Incidents, func(i Incident) bool {
 		since := s.now - i.Start.UnixNano()
@@ -67,8 +67,9 @@ func (s *Simulator) during(kind string) bool {
 	})
 }
 
-// spoilt does to the current event what incidents do, and reports whether it is lost.
-func (s *Simulator) spoilt() bool {
+// applyIncidents modifies the current event according to the incidents in progress, and reports
+// whether the event is lost.
+func (s *Simulator) applyIncidents() bool {
 	if len(s.cfg.Incidents) == 0 {
 		return false
 	}
@@ -78,11 +79,12 @@ func (s *Simulator) spoilt() bool {
 	return s.during(noTraffic) || s.e.Kind == event.MessageBot && !s.e.Proactive && s.during(silentBot)
 }
 
-// unanswered is what users do to whom nobody replies: they write again, and leave.
+// unanswered schedules the next step of a user who got no reply. The user writes again if turns
+// remain, and otherwise leaves.
 func (s *Simulator) unanswered(c *chat) int64 {
-	c.wrong = true
+	c.replyFailed = true
 	if c.turn < c.turns {
-		return s.then(c, userWrote, s.wait(30, 0.8))
+		return s.then(c, stepUserMessage, s.wait(30, 0.8))
 	}
 	return s.leave(c, s.wait(45, 0.8))
 }

@@ -6,17 +6,17 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// model is a language model that assistants call. Prices are of the right order, and no more than that.
+// model describes an LLM that bots call. The prices are only accurate to an order of magnitude.
 type model struct {
 	provider, name string
 	operation      event.Operation
-	speed          float64 // tokens written per second
-	input, output  float64 // price of a token, in millionths of the currency
+	speed          float64 // output tokens per second
+	input, output  float64 // price per token, in millionths of the currency
 	currency       string
-	standby        *model // of another provider, which is called when this one fails
+	standby        *model // another provider's model, called if this model fails
 }
 
-// Each assistant has a provider of its own, so that an outage of one does not reach both.
+// Each bot uses a different provider, so that one provider's outage does not affect both bots.
 var (
 	gemini  = model{"gcp.gemini", "gemini-2.5-flash", event.OperationGenerateContent, 180, 0.3, 2.5, "USD", nil}
 	mistral = model{"mistral_ai", "mistral-medium", event.OperationChat, 90, 0.4, 2, "EUR", nil}
@@ -26,19 +26,19 @@ var (
 	bankModel   = model{"anthropic", "claude-haiku-4-5", event.OperationChat, 130, 1, 5, "USD", &mistral}
 	bankAdvisor = model{"anthropic", "claude-sonnet-4-5", event.OperationChat, 70, 3, 15, "USD", &mistral}
 
-	embedder = model{"openai", "text-embedding-3-small", event.OperationEmbeddings, 0, 0.02, 0, "USD", nil} // finds pages by meaning
-	listener = model{"openai", "whisper-1", event.OperationOther, 0, 0, 0, "USD", nil}                      // writes down what was said
-	// tells operators what it is about
+	embedder    = model{"openai", "text-embedding-3-small", event.OperationEmbeddings, 0, 0.02, 0, "USD", nil} // semantic search
+	transcriber = model{"openai", "whisper-1", event.OperationOther, 0, 0, 0, "USD", nil}                      // speech to text
+	// summarizer summarizes a chat for the human agent who takes over.
 	summarizer = model{"mistral_ai", "mistral-small", event.OperationTextCompletion, 110, 0.1, 0.3, "EUR", nil}
 )
 
-// failures of calls, and how common they are.
+// The error types of failed calls, and their relative frequencies.
 var (
 	failures       = [...]string{"rate_limit_exceeded", "timeout", "503", "context_length_exceeded"}
 	failureWeights = weights(45, 25, 25, 5)
 )
 
-// call reports a call of the model that took so many nanoseconds.
+// call returns an llm.called event with a duration of took nanoseconds.
 func (m *model) call(took int64) event.Event {
 	return event.Event{
 		Kind: event.LLMCalled, Provider: m.provider, Model: m.name, Operation: m.operation, Currency: m.currency,
@@ -46,14 +46,14 @@ func (m *model) call(took int64) event.Event {
 	}
 }
 
-func (m *model) fails(d dice, took int64) event.Event {
+func (m *model) failedCall(d rng, took int64) event.Event {
 	e := m.call(took)
-	e.Error = failures[d.turn(failureWeights)]
+	e.Error = failures[d.pick(failureWeights)]
 	return e
 }
 
-// answers reports a call with the tokens that the model can have written in its time.
-func (m *model) answers(d dice, took int64) event.Event {
+// successfulCall returns an llm.called event with token counts and a cost that fit its duration.
+func (m *model) successfulCall(d rng, took int64) event.Event {
 	e := m.call(took)
 	t := &e.Tokens
 	switch {
@@ -65,13 +65,13 @@ func (m *model) answers(d dice, took int64) event.Event {
 		e.HasFirstChunk, e.FirstChunk = true, uint64(first)
 		t.Output = 1 + uint64(m.speed*float64(took-first)/float64(second))
 		t.Input = 700 + uint64(900*math.Exp(0.6*d.NormFloat64()))
-		switch instructions := t.Input * 6 / 10; d.turn3(0.6, 0.1) { // are the same each time
+		switch instructions := t.Input * 6 / 10; d.pickOfThree(0.6, 0.1) { // the instructions repeat, so they can be cached
 		case 0:
 			t.CacheRead = instructions
 		case 1:
 			t.CacheWrite = instructions
 		}
-		if m.output > 5 { // a large one, which thinks first
+		if m.output > 5 { // expensive models use reasoning tokens
 			t.Reasoning = t.Output / 3
 		}
 	}

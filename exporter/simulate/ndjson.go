@@ -10,8 +10,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// NDJSON writes the next n events, for a negative n all until the context ends or w fails, as lines of CloudEvents in structured mode. Each
-// has its stored time in the extension attribute storedtime (RFC 3339).
+// NDJSON writes the next n events to w as structured-mode CloudEvents, one per line. If n is
+// negative, it writes until ctx is done or w fails. Each event has its stored time in the extension
+// attribute storedtime, in RFC 3339 format.
 func (s *Simulator) NDJSON(ctx context.Context, w io.Writer, n int) error {
 	out := bufio.NewWriterSize(w, 64<<10)
 	var text []byte
@@ -28,8 +29,8 @@ func (s *Simulator) NDJSON(ctx context.Context, w io.Writer, n int) error {
 	return context.Cause(ctx)
 }
 
-// AppendLine appends e as NDJSON has it, without the line break. prefix stands before the kind in the attribute type;
-// empty means the default.
+// AppendLine appends e to dst in the format that NDJSON writes, without the newline. prefix is the
+// prefix of the type attribute. If it is empty, the default is used.
 func AppendLine(dst []byte, at time.Time, e *event.Event, prefix string) []byte {
 	dst = e.AppendJSON(dst, prefix)
 	dst = append(dst[:len(dst)-1], `,"storedtime":"`...)

@@ -4,86 +4,87 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// staffed reports whether operators are on duty.
-func (s *Simulator) staffed(l *line) bool {
+// staffed reports whether human agents are on duty.
+func (s *Simulator) staffed(l *botChannel) bool {
 	if s.during(holiday) {
 		return false
 	}
 	if s.cfg.Flat {
 		return true
 	}
-	shift, hour := shifts[l.role], s.moment().In(s.cfg.Location).Hour()
+	shift, hour := shifts[l.role], s.currentTime().In(s.cfg.Location).Hour()
 	return shift[0] <= hour && hour < shift[1]
 }
 
-// seeksHuman starts a user's request for a human: by a button, or in words, perhaps after one more quick reply.
-func (s *Simulator) seeksHuman(c *chat) int64 {
+// startHandover schedules the user's handover request. The user clicks the handover button or asks
+// in words, sometimes after clicking a quick reply.
+func (s *Simulator) startHandover(c *chat) int64 {
 	if s.during(noHandover) {
-		c.askAt = 0
+		c.handoverTurn = 0
 		return s.unanswered(c)
 	}
 	c.chosen = nil
 	switch {
 	case c.cause == event.CauseOperatorButton:
 		c.chosen = &operatorButton
-	case c.cause == event.CauseDirect && c.line.channel != voice && s.chance(unhelpedShare):
+	case c.cause == event.CauseDirect && c.botChannel.channel != voice && s.chance(unhelpedShare):
 		c.chosen = c.topic.quickReply()
 	}
 	if c.chosen != nil {
-		return s.then(c, clicked, s.wait(5, 0.6))
+		return s.then(c, stepClick, s.wait(5, 0.6))
 	}
-	return s.then(c, requested, s.wait(6, 0.6))
+	return s.then(c, stepRequestHandover, s.wait(6, 0.6))
 }
 
-func (s *Simulator) requests(c *chat) int64 {
+func (s *Simulator) requestHandover(c *chat) int64 {
 	e := &s.e
 	e.Kind, e.Via = event.HandoverRequested, c.via
-	if !c.asked && !c.echo && s.chance(0.7) { // otherwise the exporter finds out
+	if !c.requested && !c.echo && s.chance(0.7) { // otherwise the exporter infers the cause
 		e.Cause = c.cause
 	}
-	b := s.behavior(c.line, s.moment())
-	again := c.asked
-	c.asked = true
+	b := s.behavior(c.botChannel, s.currentTime())
+	again := c.requested
+	c.requested = true
 	switch {
 	case c.via == event.ViaTicket:
-		c.topic = &desk
-		return s.then(c, answered, s.latency(c))
-	case !s.staffed(c.line) || !s.chance(b.AcceptShare):
-		c.ignored, c.wrong = true, true
+		c.topic = &ticketDesk
+		return s.then(c, stepReply, s.latency(c))
+	case !s.staffed(c.botChannel) || !s.chance(b.AcceptShare):
+		c.ignored, c.replyFailed = true, true
 	case s.chance(b.SlowShare):
-		return s.then(c, accepted, s.between(30*60, 60*60))
+		return s.then(c, stepAcceptHandover, s.between(30*60, 60*60))
 	default:
-		return s.then(c, accepted, s.wait(b.OperatorWait, 1))
+		return s.then(c, stepAcceptHandover, s.wait(b.OperatorWait, 1))
 	}
-	patience := s.wait(2*b.OperatorWait, 0.7)
+	timeout := s.wait(2*b.OperatorWait, 0.7)
 	switch x := s.Float64(); {
 	case x < 0.25 && !again:
-		return s.then(c, requested, patience)
+		return s.then(c, stepRequestHandover, timeout)
 	case x < 0.55:
-		return s.then(c, userWrote, patience)
+		return s.then(c, stepUserMessage, timeout)
 	}
-	return s.leave(c, patience)
+	return s.leave(c, timeout)
 }
 
-// takesOver begins an operator's part of a chat, asked or not.
-func (s *Simulator) takesOver(c *chat) {
-	c.human, c.ignored, c.wrong = true, false, false
-	c.rounds = 1 + s.IntN(4)
+// takeOver hands the chat to a human agent, with or without a request.
+func (s *Simulator) takeOver(c *chat) {
+	c.human, c.ignored, c.replyFailed = true, false, false
+	c.agentMessages = 1 + s.IntN(4)
 	took := s.ai.wait(1.5, 0.3)
-	s.report(c, took, summarizer.answers(s.ai.dice, took))
+	s.scheduleAIEvent(c, took, summarizer.successfulCall(s.ai.rng, took))
 }
 
-func (s *Simulator) operatorWrites(c *chat) int64 {
+func (s *Simulator) operatorMessage(c *chat) int64 {
 	if !c.human {
-		s.takesOver(c)
+		s.takeOver(c)
 	}
-	s.e.Kind, s.e.Message = event.MessageOperator, s.letters.new()
-	c.rounds--
+	s.e.Kind, s.e.Message = event.MessageOperator, s.messageIDs.new()
+	c.agentMessages--
 	switch {
-	case c.rounds <= 0:
-		return s.finish(c, offered)
-	case s.chance(0.25): // in several parts
-		return s.then(c, operatorWrote, s.wait(6, 0.6))
+	case c.agentMessages <= 0:
+		return s.finish(c, stepOfferSurvey)
+	case s.chance(0.25): // the agent's reply has several parts
+		return s.then(c, stepOperatorMessage, s.wait(6, 0.6))
 	}
-	return s.then(c, userWrote, s.thinking(c))
+	return s.then(c, stepUserMessage, s.thinkTime(c))
 }

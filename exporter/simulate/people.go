@@ -6,16 +6,18 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// people are the users of one bot on one channel. No user is stored: what must stay the same is a hash of the number.
-type people struct {
-	ids   ids
-	count uint64 // users so far, numbered from 0 in the order in which they came
+// userPool represents the users of one bot on one channel. It stores no users, because each user's
+// traits are a hash of their number.
+type userPool struct {
+	ids   idGenerator
+	count uint64 // number of users, who are numbered from 0 in order of arrival
 	key   uint64
 }
 
-// pick draws who begins a chat: somebody new, a recent user, or one of all by Zipf's law, which makes the first users the
-// regulars. It is flattened at the top, or one person would chat every few minutes.
-func (p *people) pick(d dice) uint64 {
+// pick chooses the user who starts a chat. The result is a new user, a recent user, or any user
+// according to Zipf's law, which makes the earliest users regulars. The top of the distribution is
+// flattened, because one user would otherwise chat every few minutes.
+func (p *userPool) pick(d rng) uint64 {
 	switch x := d.Float64(); {
 	case p.count == 0, x < newShare:
 		p.count++
@@ -28,11 +30,12 @@ func (p *people) pick(d dice) uint64 {
 	return min(uint64(top*(math.Pow(1+n/top, d.Float64())-1)), p.count-1)
 }
 
-// traits returns a user's hash; each trait uses bits of its own.
-func (p *people) traits(n uint64) uint64 { return mix(p.key + n) }
+// traits returns the hash for user n. Each trait uses different bits of it.
+func (p *userPool) traits(n uint64) uint64 { return mix(p.key + n) }
 
-// device draws what a user comes on: everybody has a first device, some a second that is used now and then.
-func (p *people) device(traits uint64, list []device, w wheel, d dice) *device {
+// device chooses the device for a chat. Every user has a primary device, and some occasionally use
+// a second device.
+func (p *userPool) device(traits uint64, list []device, w distribution, d rng) *device {
 	at := traits
 	if traits>>60 < 5 && d.chance(0.25) {
 		at = mix(traits)
@@ -44,23 +47,24 @@ func language(traits uint64) string {
 	return [...]string{"en", "en", "en", "it", "it", "de", "fr", "es"}[traits>>56&7]
 }
 
-// device is what a user comes on.
+// device describes a user's device and browser.
 type device struct {
 	kind, browser string
-	header        string // User-Agent, from which the exporter must derive the same kind and browser
+	userAgent     string // User-Agent, from which the exporter must derive the same kind and browser
 }
 
-// tell puts the device into an event, in one of the two ways that the contract has.
-func (v *device) tell(e *event.Event, header bool) {
-	if header && v.header != "" {
-		e.UserAgent = v.header
+// addTo adds the device to an event, either as a User-Agent or as explicit device and browser
+// fields.
+func (v *device) addTo(e *event.Event, asUserAgent bool) {
+	if asUserAgent && v.userAgent != "" {
+		e.UserAgent = v.userAgent
 		return
 	}
 	e.Device, e.Browser = v.kind, v.browser
 }
 
-// devices by channel, and how common they are. Labels are spelled like those that a User-Agent gives: "chrome" besides
-// "Chrome" would make two users of one.
+// devices lists the devices for each channel. The names must be spelled as the exporter derives
+// them from a User-Agent. If both "chrome" and "Chrome" appeared, one user would be counted twice.
 var devices = [numChannels][]device{
 	web: {
 		{"mobile", "Chrome", "Mozilla/5.0 (Linux; Android 10; K) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/141.0.0.0 Mobile Safari/537.36"},
@@ -77,13 +81,13 @@ var devices = [numChannels][]device{
 		{"tablet", "Safari", "Mozilla/5.0 (iPad; CPU OS 18_5 like Mac OS X) AppleWebKit/605.1.15 (KHTML, like Gecko) Version/18.5 " +
 			"Mobile/15E148 Safari/604.1"},
 		{"mobile", "Firefox", "Mozilla/5.0 (Android 15; Mobile; rv:143.0) Gecko/143.0 Firefox/143.0"},
-		{"", "", ""}, // blocked by an extension
+		{"", "", ""}, // a browser extension hides the device
 	},
 	whatsapp: {{kind: "mobile", browser: "WhatsApp"}, {kind: "desktop", browser: "WhatsApp"}},
 	voice:    {{kind: "phone"}, {kind: "smart speaker"}},
 }
 
-var deviceWeights = [numChannels]wheel{
+var deviceWeights = [numChannels]distribution{
 	web:      weights(30, 24, 18, 8, 6, 4, 4, 3, 2, 1),
 	whatsapp: weights(93, 7),
 	voice:    weights(88, 12),

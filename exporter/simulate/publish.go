@@ -8,43 +8,49 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// Message is an event that is due.
+// Message is an event that is ready to be published.
 type Message struct {
 	Subject string       // see Pace.Subject
-	Event   *event.Event // valid until publish returns
-	Data    []byte       // the event as a CloudEvent in structured mode; not used again
+	Event   *event.Event // valid until the publish callback returns
+	Data    []byte       // the event as a structured-mode CloudEvent; the callback may keep it
 }
 
-// Pace says how fast Publish goes.
+// Pace controls the speed of Publish and the form of its messages.
 type Pace struct {
-	// Speed is in simulated seconds per real second; 1 when not positive.
+	// Speed is the number of simulated seconds per real second. It defaults to 1 if not positive.
 	Speed float64
-	// Rate, when positive, is in events per real second, at an even pace without day and night, and without outages.
+	// Rate, if positive, overrides Speed with a constant number of events per real second, without
+	// daily patterns or outages.
 	Rate float64
-	// Limit is after how many events Publish returns; no limit when not positive.
+	// Limit, if positive, is the number of events after which Publish returns.
 	Limit int
-	// Subject returns where the events of a bot and channel are published; bot.events.<bot>.<channel> when nil.
+	// Subject returns the subject for a bot and channel. The default is bot.events.<bot>.<channel>.
 	Subject func(bot, channel string) string
-	// Keyed adds a token to each subject that is the same for all events of a person, as partitions need it.
+	// Keyed appends a partition key to each subject. The key is the same for all events of a user.
 	Keyed bool
-	// TypePrefix stands before the kind in the attribute type; "bot." when empty.
+	// TypePrefix is the prefix of the type attribute. The default is "bot.".
 	TypePrefix string
 
-	// Now and Sleep are the real clock when nil. Sleep returns early with an error when ctx is done.
+	// Now and Sleep default to the real clock. Sleep must return early with an error if ctx is
+	// done.
 	Now   func() time.Time
 	Sleep func(ctx context.Context, d time.Duration) error
 }
 
-// nap is the shortest sleep that pays. An event that is due within it is published at once, a millisecond early.
-const nap = 2 * time.Millisecond
+// minSleep is the shortest worthwhile sleep. An event that is due sooner is published immediately,
+// about a millisecond early.
+const minSleep = 2 * time.Millisecond
 
-// Publish calls publish with each event when it is due, until ctx is done, publish fails or the limit is reached; only
-// the last gives no error.
+// Publish calls publish for each event when it is due. It returns nil after Pace.Limit events, or
+// an error if ctx is done or publish fails.
 //
-// By Speed, events before the present of the real clock are due at once, with their own times, and the simulation goes on
-// at that speed from there. By Rate, the first event is due at once wherever the simulation stands. Both move the times of
-// later events to the real clock, so that they stay close to their stored times. A publisher that is
-// too slow for Speed falls behind and catches up; events that it missed at Rate are not made up for.
+// With Speed, past events are published immediately with their original times, and the simulation
+// continues from the present at that speed. With Rate, the first event is published immediately,
+// whatever the simulated time is. In both modes, later event times are mapped to the real clock so
+// that they stay close to their stored times.
+//
+// If the publisher is too slow for Speed, it catches up later. If it is too slow for Rate, it does
+// not make up for the lost time.
 func (s *Simulator) Publish(ctx context.Context, p Pace, publish func(Message) error) error {
 	if p.Speed <= 0 {
 		p.Speed = 1
@@ -62,13 +68,13 @@ func (s *Simulator) Publish(ctx context.Context, p Pace, publish func(Message) e
 	plan := schedule{pace: p, start: p.Now().UnixNano()}
 	for n := 0; p.Limit <= 0 || n < p.Limit; n++ {
 		at, next := s.Next()
-		e := *next // not the simulator's own, which may come again
+		e := *next // copy it, because the simulator may return it again as a duplicate
 		if p.Rate > 0 {
-			at = time.Unix(0, s.now) // an even pace has no bursts, and a chat must not go back to the outage
+			at = time.Unix(0, s.now) // ignore outages, which would cause bursts and move a chat's event times backwards
 		}
 		now := p.Now().UnixNano()
-		due, happened := plan.place(at.UnixNano(), e.Time, now)
-		if wait := time.Duration(due - now); wait >= nap {
+		due, happened := plan.realTimes(at.UnixNano(), e.Time, now)
+		if wait := time.Duration(due - now); wait >= minSleep {
 			if err := p.Sleep(ctx, wait); err != nil {
 				return err
 			}
@@ -76,11 +82,11 @@ func (s *Simulator) Publish(ctx context.Context, p Pace, publish func(Message) e
 			return err
 		}
 		e.Time = happened
-		place := [2]string{e.Bot, e.Channel}
-		if subjects[place] == "" {
-			subjects[place] = p.Subject(e.Bot, e.Channel)
+		key := [2]string{e.Bot, e.Channel}
+		if subjects[key] == "" {
+			subjects[key] = p.Subject(e.Bot, e.Channel)
 		}
-		m := Message{Subject: subjects[place], Event: &e, Data: e.AppendJSON(nil, p.TypePrefix)}
+		m := Message{Subject: subjects[key], Event: &e, Data: e.AppendJSON(nil, p.TypePrefix)}
 		if p.Keyed {
 			m.Subject += "." + event.Token(s.Person())
 		}
@@ -94,15 +100,17 @@ func (s *Simulator) Publish(ctx context.Context, p Pace, publish func(Message) e
 // schedule maps simulated to real time, both in Unix nanoseconds.
 type schedule struct {
 	pace  Pace
-	start int64 // of Publish
-	due   int64 // of the last event, by Rate
+	start int64 // when Publish started
+	due   int64 // when the last event was due; only used with Rate
 }
 
-// maxDebt is how far a publisher may fall behind Rate; what lies further back is dropped.
-const maxDebt = int64(time.Second)
+// maxBacklog is how far a publisher may fall behind Rate and still catch up. Any further delay is
+// not made up.
+const maxBacklog = int64(time.Second)
 
-// place gives when an event is due that is stored at the simulated time at, and when it happened.
-func (s *schedule) place(at, happened, now int64) (due, real int64) {
+// realTimes converts an event's simulated stored time and event time to the real time at which it
+// is due and its real event time.
+func (s *schedule) realTimes(at, happened, now int64) (due, real int64) {
 	late := at - happened
 	if s.pace.Rate > 0 {
 		if s.due == 0 {
@@ -110,14 +118,14 @@ func (s *schedule) place(at, happened, now int64) (due, real int64) {
 		} else {
 			s.due += int64(float64(time.Second) / s.pace.Rate)
 		}
-		s.due = max(s.due, now-maxDebt)
+		s.due = max(s.due, now-maxBacklog)
 		return s.due, s.due - late
 	}
 	if at <= s.start {
 		return at, happened
 	}
 	due = s.start + int64(float64(at-s.start)/s.pace.Speed)
-	if late > 0 { // the way to the stream is shorter, too, or chats would run backwards
+	if late > 0 { // scale the delivery delay too, or a chat's event times could run backwards
 		late = int64(float64(late) / s.pace.Speed)
 	}
 	return due, due - late

@@ -64,7 +64,7 @@ func TestPublishOutage(t *testing.T) {
 		if _, want := twin.Next(); m.Event.Time != want.Time {
 			t.Fatalf("happens at %d, want %d", m.Event.Time, want.Time)
 		}
-		require.False(t, real.now.After(from) && real.now.Before(to.Add(-nap)), "published at %v", real.now)
+		require.False(t, real.now.After(from) && real.now.Before(to.Add(-minSleep)), "published at %v", real.now)
 		if happened := time.Unix(0, m.Event.Time); happened.After(from) && happened.Before(to) {
 			burst++
 		}
@@ -78,7 +78,7 @@ func TestPublishOutage(t *testing.T) {
 	real.now = monday.Add(99 * time.Hour)
 	err = New(c).Publish(t.Context(), real.pace(Pace{Rate: 1000, Limit: 20_000}), func(m Message) error {
 		at, want := twin.Next()
-		if late := at.Sub(time.Unix(0, want.Time)); (real.late(m.Event) - late).Abs() > nap {
+		if late := at.Sub(time.Unix(0, want.Time)); (real.late(m.Event) - late).Abs() > minSleep {
 			t.Fatalf("%v late, want %v", real.late(m.Event), late)
 		}
 		return nil
@@ -177,9 +177,9 @@ func TestHeld(t *testing.T) {
 	most := 0
 	for range 300_000 {
 		s.Next()
-		most = max(most, len(s.held.places)-len(s.held.free))
+		most = max(most, len(s.held.slots)-len(s.held.free))
 	}
-	if places := len(s.held.places); most == 0 || places != most || places > 20 {
+	if places := len(s.held.slots); most == 0 || places != most || places > 20 {
 		t.Errorf("%d places for %d events", places, most)
 	}
 }

@@ -2,31 +2,31 @@ package simulate
 
 import "github.com/bot-exporter/bot-exporter/collectors/event"
 
-// role is what an assistant can do.
-type role struct {
-	topics  []topic
-	common  wheel    // how common each topic is
-	hard    wheel    // the same in chats in which a human is asked for
-	outside []string // custom events that happen outside of chats
+// roleProfile holds the topics and custom events of a Role.
+type roleProfile struct {
+	topics          []topic
+	weights         distribution // frequency of each topic
+	handoverWeights distribution // frequency of each topic among chats with a handover request
+	standalone      []string     // custom events that happen outside of chats
 }
 
-// topic is one intent of the users, and the agent or workflow that serves it.
+// topic is a user intent and the agent or workflow that serves it.
 type topic struct {
-	agent     event.Agent
-	weight    float64
-	latency   float64   // median seconds until the answer
-	fallback  float64   // factor on Behavior.FallbackShare
-	elements  []element // what can be clicked in the answers
-	converted string    // custom event when all went well; "" for none
-	human     float64   // factor on how common the topic is among chats in which a human is asked for
-	tool      string    // used for many answers; "" for none
-	model     *model    // writes the answers; nil for workflows
+	agent      event.Agent
+	weight     float64
+	latency    float64   // median seconds until the reply
+	fallback   float64   // multiplier for Behavior.FallbackShare
+	elements   []element // clickable elements in the replies
+	conversion string    // custom event sent after a successful chat; empty for none
+	handover   float64   // multiplier for weight among chats with a handover request
+	tool       string    // tool that many replies use; empty for none
+	model      *model    // model that writes the replies; nil for workflows
 }
 
-// name is what the topic is called in events.
+// name returns the topic's name in events.
 func (t *topic) name() string { return t.agent.ID[len("wf-"):] }
 
-// quickReply returns the first one that a topic's answers offer; nil when they offer none.
+// quickReply returns the topic's first quick reply, or nil if it has none.
 func (t *topic) quickReply() *element {
 	if len(t.elements) > 0 && t.elements[0].kind == event.QuickReply {
 		return &t.elements[0]
@@ -57,18 +57,19 @@ func link(title string, to event.Target, destination string) element {
 	return element{event.Link, title, to, destination}
 }
 
-// knowledge is the tool that finds pages of the help center.
-const knowledge = "knowledge_base"
+// knowledgeTool is the tool that searches the help center.
+const knowledgeTool = "knowledge_base"
 
-// operatorButton asks for a human; nothing else in the catalog does.
+// operatorButton is the only element that requests a handover.
 var operatorButton = element{event.QuickReply, "Talk to an operator", event.TargetOther, "operator"}
 
-// desk confirms tickets.
-var desk = topic{agent: workflow("ticket", "Support ticket"), latency: 0.5}
+// ticketDesk is the topic of the reply that confirms a support ticket.
+var ticketDesk = topic{agent: workflow("ticket", "Support ticket"), latency: 0.5}
 
-// General answers are slow (a language model) and fail often, workflows are quick and safe; two of them have a slow tool.
-// Some links carry a query, which the exporter must not show.
-var roles = [...]role{
+// roles defines the topics of each role. LLM agents are slow and often fall back. Workflows are
+// fast and reliable, except that two of them use a slow tool. Some links have a query string, which
+// the exporter must strip.
+var roles = [...]roleProfile{
 	Shop: newRole([]string{"newsletter_signup", "back_in_stock_alert"},
 		topic{workflow("order-status", "Order status"), 30, 0.5, 0.4, []element{
 			reply("Track my parcel", "order-tracking"), reply("It is late", "delivery-delay"),
@@ -88,7 +89,7 @@ var roles = [...]role{
 			reply("Yes, that helped", "faq-helped"), reply("No", "faq-more"),
 			link("Help center", event.TargetURL, "https://shop.example/help"),
 			link("Call us", event.TargetPhone, "+44 20 7946 0117"),
-		}, "", 1.2, knowledge, &shopModel},
+		}, "", 1.2, knowledgeTool, &shopModel},
 		topic{workflow("opening-hours", "Opening hours"), 8, 0.4, 0.3, []element{
 			reply("Nearest store", "store-finder"),
 			link("Show on the map", event.TargetOther, "geo:51.5072,-0.1276"),
@@ -98,8 +99,8 @@ var roles = [...]role{
 		}, "voucher_redeemed", 1, "loyalty", nil},
 		topic{agent("size-guide", "Size guide"), 4, 1.4, 1.1, []element{
 			reply("Size table", "size-table"),
-		}, "", 0.4, knowledge, &shopModel},
-		topic{event.Agent{ID: "ag-smalltalk", Kind: event.KindAgent}, 2, 1.2, 2, nil, "", 1, "", &shopModel}, // nobody named it
+		}, "", 0.4, knowledgeTool, &shopModel},
+		topic{event.Agent{ID: "ag-smalltalk", Kind: event.KindAgent}, 2, 1.2, 2, nil, "", 1, "", &shopModel}, // an agent without a name
 	),
 	Bank: newRole([]string{"branch_visit_reminder", "document_requested"},
 		topic{workflow("balance", "Account balance"), 24, 0.5, 0.4, []element{
@@ -113,7 +114,7 @@ var roles = [...]role{
 		topic{agent("general", "General enquiries"), 16, 1.8, 1.9, []element{
 			reply("Ask something else", "start"),
 			link("Help center", event.TargetURL, "https://bank.example/help?channel=bot"),
-		}, "", 1.2, knowledge, &bankModel},
+		}, "", 1.2, knowledgeTool, &bankModel},
 		topic{workflow("login", "Online banking login"), 14, 0.7, 1, []element{
 			reply("Reset my password", "password-reset"), reply("New phone", "device-change"),
 			link("Login", event.TargetURL, "https://user@bank.example/login?session=none"),
@@ -136,12 +137,12 @@ var roles = [...]role{
 	),
 }
 
-func newRole(outside []string, topics ...topic) role {
-	r := role{topics: topics, outside: outside}
+func newRole(standalone []string, topics ...topic) roleProfile {
+	r := roleProfile{topics: topics, standalone: standalone}
 	for i := range topics {
-		r.common = append(r.common, topics[i].weight)
-		r.hard = append(r.hard, topics[i].weight*topics[i].human)
+		r.weights = append(r.weights, topics[i].weight)
+		r.handoverWeights = append(r.handoverWeights, topics[i].weight*topics[i].handover)
 	}
-	r.common, r.hard = weights(r.common...), weights(r.hard...)
+	r.weights, r.handoverWeights = weights(r.weights...), weights(r.handoverWeights...)
 	return r
 }

@@ -90,7 +90,7 @@ func TestEndlessEventsEnd(t *testing.T) {
 
 func TestIDs(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		s := ids{
+		s := idGenerator{
 			prefix: 'x',
 			chars:  rapid.UintRange(2, 3).Draw(t, "chars"),
 			key:    rapid.Uint64().Draw(t, "key"),
@@ -108,12 +108,12 @@ func TestIDs(t *testing.T) {
 func TestDevices(t *testing.T) {
 	for _, list := range devices {
 		for _, d := range list {
-			if d.header == "" {
+			if d.userAgent == "" {
 				continue
 			}
-			ua := useragent.Parse(d.header)
+			ua := useragent.Parse(d.userAgent)
 			kind := map[bool]string{ua.Mobile: "mobile", ua.Tablet: "tablet", ua.Desktop: "desktop"}[true]
-			assert.False(t, kind != d.kind || ua.Name != d.browser, "%s gives %s %s, not %s %s", d.header, kind, ua.Name, d.kind, d.browser)
+			assert.False(t, kind != d.kind || ua.Name != d.browser, "%s gives %s %s, not %s %s", d.userAgent, kind, ua.Name, d.kind, d.browser)
 		}
 	}
 }

@@ -7,50 +7,50 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// Simulator is an endless stream of events.
+// Simulator generates an endless stream of events.
 type Simulator struct {
-	dice
-	cfg     Config
-	lines   []line
-	chats   []chat
-	free    []int32 // indices of chats that are over
-	agenda  agenda
-	events  ids
-	talks   ids
-	letters ids // of messages
-	now     int64
-	late    int64 // when positive, how long before now the event happened
-	repeat  bool
-	person  string // whom the current event is about
-	e       event.Event
-	held    shelf[event.Event] // what is being overtaken; as few as one at times
-	ai      ai
-	other   otherFields
+	rng
+	cfg         Config
+	botChannels []botChannel
+	chats       []chat
+	free        []int32 // indices of finished chats, for reuse
+	queue       taskQueue
+	eventIDs    idGenerator
+	chatIDs     idGenerator
+	messageIDs  idGenerator
+	now         int64
+	late        int64 // if positive, how long before now the current event happened
+	repeat      bool
+	user        string // user that the current event belongs to
+	e           event.Event
+	held        slab[event.Event] // events that are held back to arrive out of order; usually very few
+	ai          aiState
+	other       otherFields
 }
 
-// line is a bot on one channel: where chats arrive.
-type line struct {
+// botChannel is one channel of one bot, with its own arrival rate and users.
+type botChannel struct {
 	bot     string
 	source  string
 	channel int
 	role    Role
-	perNano float64 // mean arrivals
-	people  people
+	perNano float64 // mean number of new chats per nanosecond
+	users   userPool
 }
 
-// New returns a simulator whose clock is at c.Start.
+// New returns a Simulator whose clock starts at c.Start.
 func New(c Config) *Simulator {
 	c = c.withDefaults()
 	start := c.Start.UnixNano()
-	// Users keep their ids from run to run. Events and chats get new ones, or a second run would count as duplicates of
-	// the first.
+	// User IDs stay the same across runs. Event and chat IDs depend on the start time, because the
+	// exporter would otherwise drop a second run as duplicates of the first.
 	run := mix(c.Seed ^ mix(uint64(start)))
 	s := &Simulator{
-		dice: newDice(c.Seed), cfg: c, now: start,
-		events: ids{prefix: 'e', chars: 12, key: run}, talks: ids{prefix: 'c', chars: 9, key: mix(run)},
-		letters: ids{prefix: 'm', chars: 10, key: mix(run + 1)},
-		ai:      ai{dice: newDice(mix(c.Seed)), ids: ids{prefix: 'a', chars: 12, key: mix(run + 2)}},
-		other:   newOtherFields(c.Seed, scripted),
+		rng: newRNG(c.Seed), cfg: c, now: start,
+		eventIDs: idGenerator{prefix: 'e', chars: 12, key: run}, chatIDs: idGenerator{prefix: 'c', chars: 9, key: mix(run)},
+		messageIDs: idGenerator{prefix: 'm', chars: 10, key: mix(run + 1)},
+		ai:         aiState{rng: newRNG(mix(c.Seed)), ids: idGenerator{prefix: 'a', chars: 12, key: mix(run + 2)}},
+		other:      newOtherFields(c.Seed, scripted),
 	}
 	total := 0.0
 	for _, b := range c.Bots {
@@ -59,17 +59,17 @@ func New(c Config) *Simulator {
 	for _, b := range c.Bots {
 		for channel := range channels {
 			share := channels[channel].share[b.Role] * b.share() / total
-			key := mix(c.Seed + uint64(len(s.lines)))
+			key := mix(c.Seed + uint64(len(s.botChannels)))
 			arrivals := share * c.ChatsPerHour
 			if channel == web {
 				arrivals /= 1 + tabShare*(1-channels[web].nudges)
 			}
-			s.lines = append(s.lines, line{
+			s.botChannels = append(s.botChannels, botChannel{
 				bot: b.Name, source: "/bots/" + b.Name, channel: channel, role: b.Role,
 				perNano: arrivals / float64(time.Hour),
-				people:  people{ids: ids{prefix: 'u', chars: 8, key: key}, count: uint64(share * float64(c.Users)), key: key},
+				users:   userPool{ids: idGenerator{prefix: 'u', chars: 8, key: key}, count: uint64(share * float64(c.Users)), key: key},
 			})
-			s.arrange(int32(len(s.lines)-1), start)
+			s.scheduleArrival(int32(len(s.botChannels)-1), start)
 		}
 	}
 	return s
@@ -82,60 +82,64 @@ func (b Bot) share() float64 {
 	return b.Share
 }
 
-// Next returns the next event and when it is stored; at never decreases. The stream has no end. The event is valid until
-// the next call, its strings for good.
+// Next returns the next event and its stored time, which never decreases. The event is valid until
+// the next call, but its strings remain valid indefinitely.
 func (s *Simulator) Next() (at time.Time, e *event.Event) {
 	if s.repeat {
 		s.repeat = false
-		return s.stored(), &s.e
+		return s.storedTime(), &s.e
 	}
 	for {
-		d := s.dice
-		if s.ai.isNext(s.agenda) {
-			s.reported()
-			d = s.ai.dice
+		d := s.rng
+		if s.ai.isNext(s.queue) {
+			s.popAIEvent()
+			d = s.ai.rng
 		} else if !s.advance() {
 			continue
 		}
-		if !s.spoilt() {
+		if !s.applyIncidents() {
 			s.other.fill(&s.e)
-			s.repeat = s.sentAgain(d)
-			return s.stored(), &s.e
+			s.repeat = s.shouldDuplicate(d)
+			return s.storedTime(), &s.e
 		}
 	}
 }
 
-// Person returns whom the last event is about, whether or not it names them: all events of a person belong in one
-// partition. An event of nobody has a key of its own.
-func (s *Simulator) Person() string { return cmp.Or(s.person, s.e.ID) }
+// Person returns the partition key of the last event. This is the user that the event belongs to,
+// even if the event does not name the user, because all events of a user must go to one partition.
+// For an event without a user, it is the event ID.
+func (s *Simulator) Person() string { return cmp.Or(s.user, s.e.ID) }
 
-func (s *Simulator) sentAgain(d dice) bool { return s.cfg.Duplicates > 0 && d.chance(s.cfg.Duplicates) }
+func (s *Simulator) shouldDuplicate(d rng) bool {
+	return s.cfg.Duplicates > 0 && d.chance(s.cfg.Duplicates)
+}
 
-// advance keeps the next appointment, and reports whether an event reaches the stream.
+// advance runs the next task in the queue and reports whether it delivered an event.
 func (s *Simulator) advance() bool {
-	due := s.agenda.pop()
-	who := due.who
-	if who < 0 && !s.arrives(due) {
+	due := s.queue.pop()
+	index := due.index
+	if index < 0 && !s.acceptArrival(due) {
 		return false
 	}
 	s.now = due.at
-	if who < 0 {
-		who = s.begin(&s.lines[^who])
+	if index < 0 {
+		index = s.startChat(&s.botChannels[^index])
 	}
-	c := &s.chats[who]
-	s.person = c.user
-	delay, reached := s.deliver(c)
+	c := &s.chats[index]
+	s.user = c.user
+	delay, delivered := s.deliver(c)
 	if delay < 0 {
-		s.free = append(s.free, who)
+		s.free = append(s.free, index)
 	} else {
-		s.agenda.push(appointment{s.now + delay, who})
+		s.queue.push(task{s.now + delay, index})
 	}
-	return reached
+	return delivered
 }
 
-// stamp completes the event. It took some milliseconds to reach the stream, but a chat never goes backwards.
+// stamp sets the ID, environment and time of the current event. The time is a few milliseconds
+// before now, to simulate the delivery delay, but never before the chat's previous event.
 func (s *Simulator) stamp(c *chat) {
-	s.e.ID = s.events.new()
+	s.e.ID = s.eventIDs.new()
 	if c.test {
 		s.e.Env = "test"
 	}
@@ -148,36 +152,37 @@ func (s *Simulator) stamp(c *chat) {
 	s.e.Time = c.clock + c.skew
 }
 
-// arrange puts the next possible arrival on a line into the agenda, and arrives decides whether it is one: a Poisson
-// process of changing intensity is one of the highest intensity, thinned. Deciding when the time has come, and not before,
-// lets Config.Adjust act at once.
-func (s *Simulator) arrange(i int32, after int64) {
-	l := &s.lines[i]
-	s.agenda.push(appointment{after + 1 + int64(s.ExpFloat64()/(l.perNano*s.bound(l))), ^i})
+// scheduleArrival queues the next candidate for a new chat on a bot's channel. Arrivals follow a
+// Poisson process with a varying rate, simulated by thinning. Candidates are generated at the peak
+// rate, and acceptArrival keeps a fraction of them. It decides only when a candidate is due, so
+// that Config.Adjust takes effect immediately.
+func (s *Simulator) scheduleArrival(i int32, after int64) {
+	l := &s.botChannels[i]
+	s.queue.push(task{after + 1 + int64(s.ExpFloat64()/(l.perNano*s.peakIntensity(l))), ^i})
 }
 
-func (s *Simulator) arrives(a appointment) bool {
-	l := &s.lines[^a.who]
-	s.arrange(^a.who, a.at)
+func (s *Simulator) acceptArrival(a task) bool {
+	l := &s.botChannels[^a.index]
+	s.scheduleArrival(^a.index, a.at)
 	at := time.Unix(0, a.at).In(s.cfg.Location)
 	intensity := 1.0
 	if !s.cfg.Flat {
-		intensity = rhythms[l.role].at(at)
+		intensity = weeklyPatterns[l.role].at(at)
 	}
 	if s.cfg.Adjust != nil {
 		intensity *= min(max(s.behavior(l, at).Load, MinLoad), MaxLoad)
 	}
 	if s.during(holiday) {
-		intensity *= onHoliday
+		intensity *= holidayLoad
 	}
-	return s.Float64()*s.bound(l) < intensity
+	return s.Float64()*s.peakIntensity(l) < intensity
 }
 
-// bound returns the highest intensity of arrivals on a line, relative to its mean.
-func (s *Simulator) bound(l *line) float64 {
+// peakIntensity returns the highest possible arrival rate on a bot's channel, relative to its mean.
+func (s *Simulator) peakIntensity(l *botChannel) float64 {
 	bound := 1.0
 	if !s.cfg.Flat {
-		bound = rhythms[l.role].peak
+		bound = weeklyPatterns[l.role].peak
 	}
 	if s.cfg.Adjust != nil {
 		bound *= MaxLoad
@@ -185,10 +190,11 @@ func (s *Simulator) bound(l *line) float64 {
 	return bound
 }
 
-// behavior returns how bot and users on a line behave.
-func (s *Simulator) behavior(l *line, at time.Time) Behavior {
+// behavior returns the Behavior on a bot's channel at the given time, including incidents and
+// Config.Adjust.
+func (s *Simulator) behavior(l *botChannel, at time.Time) Behavior {
 	usual := l.role.behavior()
-	if s.isDown(l.role, at) {
+	if s.isProviderDown(l.role, at) {
 		usual.ModelErrorShare = 0.85
 	}
 	if s.during(slowAnswers) {
@@ -197,21 +203,23 @@ func (s *Simulator) behavior(l *line, at time.Time) Behavior {
 	if s.cfg.Adjust == nil {
 		return usual
 	}
-	b := usual // on the heap, as Adjust may keep it
+	b := usual // a separate copy, because passing it to Adjust moves it to the heap
 	s.cfg.Adjust(at.In(s.cfg.Location), l.bot, channels[l.channel].name, &b)
 	return b
 }
 
-// appointment says when a chat goes on, or for who < 0 when the next chat arrives on the line ^who.
-type appointment struct {
-	at  int64
-	who int32
+// task schedules the next step of the chat at index. A negative index schedules an arrival on the
+// bot channel ^index instead.
+type task struct {
+	at    int64
+	index int32
 }
 
-// agenda is a heap by time. container/heap would box each appointment.
-type agenda []appointment
+// taskQueue is a min-heap ordered by time. It does not use container/heap, which would allocate for
+// every task.
+type taskQueue []task
 
-func (h *agenda) push(a appointment) {
+func (h *taskQueue) push(a task) {
 	*h = append(*h, a)
 	q := *h
 	i := len(q) - 1
@@ -222,7 +230,7 @@ func (h *agenda) push(a appointment) {
 	q[i] = a
 }
 
-func (h *agenda) pop() appointment {
+func (h *taskQueue) pop() task {
 	q := *h
 	top, last := q[0], q[len(q)-1]
 	q = q[:len(q)-1]

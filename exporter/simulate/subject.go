@@ -8,14 +8,15 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// Subject is where an event is published: bot.events.<bot>.<channel>, with an underscore for each character that a token
-// of a NATS subject may not or should not hold.
+// Subject returns the default subject for an event, bot.events.<bot>.<channel>. Characters that are
+// invalid or unsafe in a NATS subject token are replaced with underscores.
 func Subject(bot, channel string) string {
 	return "bot.events." + event.Token(bot) + "." + event.Token(channel)
 }
 
-// SubjectsLike returns a Pace.Subject whose subjects match a pattern with NATS wildcards: > stands for bot and channel, *
-// for the bot, and a second * for the channel. A pattern without wildcards is the subject of all events.
+// SubjectsLike returns a Pace.Subject function whose subjects match a NATS wildcard pattern. A > is
+// replaced with the bot and channel, the first * with the bot, and a second * with the channel. A
+// pattern without wildcards is used as the subject of all events.
 func SubjectsLike(pattern string) (func(bot, channel string) string, error) {
 	tokens := strings.Split(pattern, ".")
 	wild := 0
