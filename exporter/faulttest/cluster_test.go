@@ -37,7 +37,8 @@ func runClusterNode(config string) {
 	s.WaitForShutdown()
 }
 
-// clusterNode is a server of a NATS cluster in a process of its own. Its addresses survive a restart.
+// clusterNode is a member of a NATS cluster that runs in its own process. It keeps its addresses
+// across restarts.
 type clusterNode struct {
 	*proctest.Process
 	address, config string
@@ -65,7 +66,7 @@ func startCluster(t *testing.T) (nodes []*clusterNode) {
 		routes = append(routes, "nats://"+l.Addr().String())
 	}
 	for i, l := range listeners[:3] {
-		nodes = append(nodes, &clusterNode{address: l.Addr().String(), config: write(t, "nats.conf", fmt.Sprintf(
+		nodes = append(nodes, &clusterNode{address: l.Addr().String(), config: writeTempFile(t, "nats.conf", fmt.Sprintf(
 			"server_name: n%d\nlisten: %q\njetstream {store_dir: %q}\ncluster {name: test, listen: %q, routes: [%s]}\n",
 			i, l.Addr(), t.TempDir(), listeners[3+i].Addr(), strings.Join(routes, ", ")))})
 	}

@@ -1,10 +1,9 @@
-// Package faulttest breaks the exporter where only the whole program can show what comes of it: it kills daemon and broker, fills
-// the disk, and takes messages back. It holds tests only; the packages below it help the tests of all others. What one package
-// alone can show is tested there: damaged files and power cuts in storage, brokers and clusters of three in jetstream, streams
-// that were replaced in exporter.
+// Package faulttest tests the whole program under faults. It kills the exporter and the broker, fills the disk, and makes the broker
+// lose messages. The package contains only tests. Faults that a single package can demonstrate are tested there: damaged files and
+// power cuts in storage, broker and cluster failures in jetstream, and replaced streams in exporter.
 //
-// TestNATSLoopsSurviveFaults runs one set of faults against every loop that reads or writes NATS. A new loop belongs in its list.
+// TestNATSLoopsSurviveFaults runs the same faults against every loop that reads from or writes to NATS. Add any new loop to it.
 //
-// The oracle of the crash tests is the same fold, run once without interruption over the messages as the broker stored them. They
-// compare the bytes of the state, not rounded metrics.
+// The crash tests compare the exporter's state with one uninterrupted replay of the messages that the broker stored. They compare the
+// encoded state byte for byte, because rounded metrics could hide a difference.
 package faulttest

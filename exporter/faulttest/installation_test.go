@@ -20,7 +20,8 @@ const (
 	spanStream  = "BOT_EVENTS_SPANS"
 )
 
-// installation is NATS with an exporter and a receiver. The programs under test reach NATS through a proxy, and the test does not.
+// installation consists of NATS, an exporter and a receiver. The programs under test reach NATS
+// through a proxy, while the test connects directly.
 type installation struct {
 	t       *testing.T
 	broker  *broker        // nil with a cluster
@@ -34,7 +35,8 @@ type installation struct {
 	rounds             []string            // names of the rounds of traffic sent so far
 }
 
-// singleServer returns a function that starts one NATS server, on a file system of its own if diskSize is not empty.
+// singleServer returns a function that starts one NATS server. If diskSize is not empty, the server
+// gets a private file system of that size.
 func singleServer(diskSize string) func(*installation) []string {
 	return func(in *installation) []string {
 		in.broker = newBrokerOnDisk(in.t, diskSize)
@@ -78,7 +80,7 @@ func newInstallation(t *testing.T, startNATS func(*installation) []string) *inst
 
 func anyPort() string { return "--web.listen-address=" + proctest.Loopback() + ":0" }
 
-// run starts a command that the faults affect.
+// run starts a bot-exporter command that is subject to the injected faults.
 func (in *installation) run(args ...string) *proctest.Process {
 	return in.runThrough(in.network, args...)
 }
@@ -128,7 +130,7 @@ func (in *installation) lastStored(subject string) time.Time {
 	return m.Time
 }
 
-// awaitHeartbeatAfter waits until the exporter has stored a heartbeat later than a time.
+// awaitHeartbeatAfter waits until the exporter has stored a tick after the given time.
 func (in *installation) awaitHeartbeatAfter(at time.Time) {
 	in.t.Helper()
 	in.exporter.Until("a heartbeat is stored", func() bool { return in.lastStored("bot.events.tick").After(at) })

@@ -19,19 +19,19 @@ import (
 // perRound is how many events, turns or calls each loop gets in a round of traffic.
 const perRound = 20
 
-// countedLoop is a loop whose work shows in the exporter's metrics, so each of them tests the exporter's own reader as well. The bot of a
-// round is named after it.
+// countedLoop is a NATS loop whose work appears in the exporter's metrics, so it also tests the
+// exporter's own reader. Each round of traffic uses its name as the bot name.
 type countedLoop struct {
 	name    string
 	request func(round string, i int) (path, body string)
-	status  int                                          // with which the receiver finishes the request
-	count   func(page string, rounds []string) []float64 // values that must all be perRound
+	status  int                                              // the receiver's final response status
+	count   func(response string, rounds []string) []float64 // values that must all be perRound
 }
 
 func perBot(metric string, labels ...string) func(string, []string) []float64 {
-	return func(page string, rounds []string) (values []float64) {
+	return func(response string, rounds []string) (values []float64) {
 		for _, round := range rounds {
-			values = append(values, proctest.Value(page, metric, append(labels, fmt.Sprintf("bot=%q", round))...))
+			values = append(values, proctest.Value(response, metric, append(labels, fmt.Sprintf("bot=%q", round))...))
 		}
 		return values
 	}
@@ -59,8 +59,8 @@ var countedLoops = []countedLoop{
 	{
 		name: "dead letter writer", status: http.StatusBadRequest,
 		request: func(string, int) (string, string) { return "/", "not JSON" },
-		count: func(page string, rounds []string) []float64 {
-			return []float64{proctest.Value(page, "bot_events_rejected_total", `reason="malformed"`) / float64(len(rounds))}
+		count: func(response string, rounds []string) []float64 {
+			return []float64{proctest.Value(response, "bot_events_rejected_total", `reason="malformed"`) / float64(len(rounds))}
 		},
 	},
 }
@@ -82,8 +82,8 @@ func trace(service string, chats bool, i int, attributes ...string) string {
 		list("service.name", service, "bot.chats", fmt.Sprint(chats)), id.Sum(nil), end.Add(-time.Second).UnixNano(), end.UnixNano(), list(attributes...))
 }
 
-// send starts a round of traffic for all counted loops. Like a real sender, it retries each request until the receiver finishes it. The
-// function that it returns waits for the end of the round.
+// send starts a round of traffic for all counted loops. Like a real client, it retries each request
+// until it gets the final status. The returned function waits for the round to end.
 func (in *installation) send(round string, to *proctest.Server) (wait func()) {
 	in.rounds = append(in.rounds, round)
 	done := make(chan struct{})
@@ -104,7 +104,7 @@ func (in *installation) send(round string, to *proctest.Server) (wait func()) {
 	}()
 	return func() {
 		in.t.Helper()
-		to.Until("the receiver has taken the round "+round, func() bool {
+		to.Until("the receiver has accepted the round "+round, func() bool {
 			select {
 			case <-done:
 				return true
@@ -125,25 +125,26 @@ func post(ctx context.Context, url, body string) int {
 	return status
 }
 
-// requireCountedOnce waits until the exporter has counted all rounds, and requires that it has counted nothing twice.
+// requireCountedOnce waits until the exporter has counted all rounds, and checks that nothing was
+// counted twice.
 func (in *installation) requireCountedOnce() {
 	in.t.Helper()
 	for _, loop := range countedLoops {
 		var values []float64
 		proctest.Until(in.t, "all work of the "+loop.name+" is counted", func() bool {
-			_, page := in.exporter.Get("/metrics")
-			values = loop.count(page, in.rounds)
+			_, response := in.exporter.Get("/metrics")
+			values = loop.count(response, in.rounds)
 			return slices.Min(values) >= perRound
 		}, func() string {
 			return fmt.Sprintf("%v for the rounds %v, expected %d each", values, in.rounds, perRound)
 		})
 	}
 	in.exporter.Applied(int(in.streamInfo(eventStream).State.LastSeq))
-	_, page := in.exporter.Get("/metrics")
+	_, response := in.exporter.Get("/metrics")
 	for _, loop := range countedLoops {
-		require.EqualValues(in.t, perRound, slices.Max(loop.count(page, in.rounds)), loop.name)
+		require.EqualValues(in.t, perRound, slices.Max(loop.count(response, in.rounds)), loop.name)
 	}
-	require.Zero(in.t, proctest.Value(page, "bot_events_lost_total"))
+	require.Zero(in.t, proctest.Value(response, "bot_events_lost_total"))
 }
 
 // commandLoops are the loops of the remaining commands. Each function starts its loop just before a fault, and returns the check to run
@@ -187,7 +188,8 @@ var commandLoops = map[string]func(*installation) (check func(*testing.T)){
 			}
 		}
 	},
-	// The simulator, which the demo uses too, does not retry. It must either go on or exit with an error.
+	// The simulator, which the demo also uses, does not retry. It must either continue or exit with
+	// an error.
 	"simulate": func(in *installation) func(*testing.T) {
 		const subjects = "bot.events.simulated.>"
 		p := in.run("simulate", "--rate=5", "--nats.subjects="+subjects)
@@ -203,7 +205,7 @@ var commandLoops = map[string]func(*installation) (check func(*testing.T)){
 	},
 }
 
-// publish stores a message directly and returns its sequence.
+// publish stores a message without going through the proxy and returns its sequence number.
 func (in *installation) publish(subject, data string) (seq uint64) {
 	in.t.Helper()
 	in.retry("publish to "+subject, func(ctx context.Context) error {

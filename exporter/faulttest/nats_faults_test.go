@@ -17,6 +17,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -25,7 +26,7 @@ var natsFaults = []struct {
 	name      string
 	startNATS func(*installation) []string
 	inject    func(*installation)
-	short     bool // whether it runs with -short
+	short     bool // whether it runs under -short with SLOW_TESTS
 }{
 	{"restart while idle", singleServer(""), restartWhileIdle, true},
 	{"rolling cluster restart", threeServers, restartClusterNodes, false},
@@ -35,9 +36,11 @@ var natsFaults = []struct {
 	{"full disk", singleServer("32m"), fillDisk, false},
 }
 
-// Every loop that reads or writes NATS runs in a real process while a fault happens. Afterwards it works again without a restart, and
-// everything that was acknowledged before, during and after the fault has counted exactly once.
+// Every loop that reads from or writes to NATS runs in a real process during a fault. Afterwards,
+// each loop must work again without a restart, and everything acknowledged before, during and after
+// the fault must be counted exactly once.
 func TestNATSLoopsSurviveFaults(t *testing.T) {
+	testutil.Slow(t)
 	for _, fault := range natsFaults {
 		t.Run(fault.name, func(t *testing.T) {
 			if testing.Short() && !fault.short {
@@ -73,7 +76,7 @@ func restartWhileIdle(in *installation) {
 	in.broker.restart(func() {})
 }
 
-// restartClusterNodes restarts each server in turn while traffic flows, and once more while none does.
+// restartClusterNodes restarts each server in turn with traffic, and then again without traffic.
 func restartClusterNodes(in *installation) {
 	for i, n := range slices.Concat(in.cluster, in.cluster) {
 		wait := func() {}
@@ -109,10 +112,11 @@ func pauseClients(in *installation) {
 	in.outage(signal(syscall.SIGSTOP), signal(syscall.SIGCONT))
 }
 
-// outage takes the programs under test away until NATS has deleted their consumers, while a second receiver does their work.
+// outage disables the programs under test until NATS has deleted their consumers. Meanwhile a
+// second receiver does their work.
 //
-// An outage can outlast any deduplication window. So instead of waiting for one to pass, this requires that the returning receiver does
-// not even publish the other one's events.
+// An outage can outlast any deduplication window. Instead of waiting for a window to pass, the test
+// requires that the returning receiver does not republish the second receiver's events at all.
 func (in *installation) outage(begin, end func()) {
 	t := in.t
 	count := in.watchPublishes("during")
@@ -165,17 +169,18 @@ func pauseServer(in *installation) {
 	in.send("pending", in.receiver)()
 	in.broker.Send(syscall.SIGSTOP)
 	wait := in.send("during", in.receiver)
-	in.awaitRefusedRequest()
+	in.awaitRejectedRequest()
 	in.exporter.Until("a heartbeat fails", func() bool { return strings.Contains(in.exporter.Err.String(), "cannot store heartbeat") })
 	in.broker.Send(syscall.SIGCONT)
 	wait()
 }
 
-// fillDisk fills the server's disk until both streams refuse messages and the receiver has run into that.
+// fillDisk fills the server's disk until both streams reject messages and the receiver has hit that
+// error.
 func fillDisk(in *installation) {
 	in.send("pending", in.receiver)()
-	dir := seenBy(in.broker.Process, in.broker.dir)
-	fill(in.t, dir)
+	dir := pathInNamespace(in.broker.Process, in.broker.dir)
+	fillUp(in.t, dir)
 	padding := []byte(`{"specversion":"1.0","id":"1","source":"/padding","type":"bot.custom","data":{"bot":"padding","channel":"web","event":"x"}}` +
 		strings.Repeat(" ", 8000))
 	for _, subject := range []string{"bot.events.padding", "bot.events_spans.padding"} {
@@ -187,7 +192,7 @@ func fillDisk(in *installation) {
 		})
 	}
 	wait := in.send("during", in.receiver)
-	in.awaitRefusedRequest()
+	in.awaitRejectedRequest()
 	in.receiver.Until("the span reader has tried to write", func() bool {
 		return strings.Contains(in.receiver.Err.String(), "; retrying") || in.storedUserMessages("pending") == perRound
 	})
@@ -195,9 +200,9 @@ func fillDisk(in *installation) {
 	wait()
 }
 
-func (in *installation) awaitRefusedRequest() {
+func (in *installation) awaitRejectedRequest() {
 	in.t.Helper()
-	in.receiver.Until("the receiver refuses a request", func() bool {
+	in.receiver.Until("the receiver rejects a request", func() bool {
 		return in.receiver.Value("bot_exporter_receive_refused_total", `reason="not_stored"`) > 0
 	})
 }

@@ -27,7 +27,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// brokerEnv makes the test binary a NATS server; its value is address and directory.
+// brokerEnv makes the test binary act as a NATS server. Its value is the listen address and the
+// storage directory, separated by a space.
 const brokerEnv = "FAULTS_BROKER"
 
 func TestMain(m *testing.M) {
@@ -51,16 +52,16 @@ func TestMain(m *testing.M) {
 	os.Exit(proctest.Main(m))
 }
 
-// broker is a NATS server in a process of its own, at an address that stays the same over its lives, with the stream of the
-// events.
+// broker is a NATS server with the event stream, running in its own process. It keeps its address
+// across restarts.
 type broker struct {
 	*proctest.Process
 	t        *testing.T
 	url, dir string
 	nc       *nats.Conn
 	sim      *simulate.Simulator
-	sent     int    // events that publish stored
-	diskSize string // of a file system of its own; empty to use the machine's
+	sent     int    // number of events published so far
+	diskSize string // size of a private file system; empty to use the host's
 }
 
 func newBroker(t *testing.T) *broker {
@@ -91,7 +92,7 @@ func (b *broker) start() *proctest.Process {
 	return proctest.Start(b.t, cmd)
 }
 
-// restart ends the broker in order and starts it again, after a change to its files.
+// restart stops the broker cleanly, calls change to modify its files, and starts it again.
 func (b *broker) restart(change func()) {
 	b.t.Helper()
 	require.Equal(b.t, 0, b.End(syscall.SIGTERM))
@@ -106,7 +107,8 @@ func (b *broker) restart(change func()) {
 	})
 }
 
-// publish stores n more made-up events, some of them twice. It may run beside the test.
+// publish stores n more simulated events, including some duplicates. It may run on another
+// goroutine.
 func (b *broker) publish(n int) error {
 	to, err := jetstream.NewPublisher(b.nc)
 	for i := 0; i < n && err == nil; i++ {
@@ -120,7 +122,7 @@ func (b *broker) publish(n int) error {
 	return to.Flush(b.t.Context())
 }
 
-// daemon is the exporter at an address that stays the same over its lives.
+// daemon is an exporter process that keeps its address across restarts.
 type daemon struct {
 	*proctest.Server
 	t       *testing.T
@@ -136,8 +138,8 @@ func newDaemon(t *testing.T, b *broker, args ...string) *daemon {
 	return d
 }
 
-// up starts it. The first time, it picks a port, and up waits until it has.
-func (d *daemon) up(more ...string) *daemon {
+// start starts the daemon. On the first start, it waits until the daemon has picked a port.
+func (d *daemon) start(more ...string) *daemon {
 	d.t.Helper()
 	address := proctest.Loopback() + ":0"
 	if d.Server != nil {
@@ -155,22 +157,23 @@ func (d *daemon) up(more ...string) *daemon {
 	return d
 }
 
-// newest returns the sequence of the newest checkpoint, which must be whole. dir is the storage as the daemon sees it.
-func (d *daemon) newest(dir string) int {
+// checkpointSeq returns the sequence number of the newest checkpoint in the data directory dir. It
+// fails the test if that checkpoint is damaged.
+func (d *daemon) checkpointSeq(dir string) int {
 	files, err := storage.List(filepath.Join(dir, "checkpoints"))
 	if err != nil || len(files) == 0 {
 		return 0
 	}
 	info, err := storage.Inspect(files[0])
 	if errors.Is(err, os.ErrNotExist) {
-		return 0 // pruned meanwhile
+		return 0 // the daemon has just pruned it
 	}
 	require.NoError(d.t, err)
 	return int(info.Header.Seq)
 }
 
-// saved ends the daemon in order and returns what it leaves behind.
-func (d *daemon) saved() *exporter.Checkpoint {
+// stopAndLoad stops the daemon cleanly and returns its final checkpoint.
+func (d *daemon) stopAndLoad() *exporter.Checkpoint {
 	d.t.Helper()
 	require.Equal(d.t, 0, d.End(syscall.SIGTERM), d)
 	store, err := storage.Open(storage.Config{Dir: filepath.Join(d.storage, "checkpoints"), Rejected: func(e *storage.DamageError) { d.t.Error(e) }})
@@ -181,7 +184,7 @@ func (d *daemon) saved() *exporter.Checkpoint {
 	return cp
 }
 
-func write(t *testing.T, name, text string) string {
+func writeTempFile(t *testing.T, name, text string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), name)
 	require.NoError(t, os.WriteFile(path, []byte(text), 0o600))

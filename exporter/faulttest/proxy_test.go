@@ -12,12 +12,13 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// proxy forwards TCP connections to a NATS server. A test can cut it, or make it hold back what the server sends.
+// proxy forwards TCP connections to a NATS server. A test can cut the connections or stall the data
+// from the server.
 type proxy struct {
 	listener net.Listener
 	target   string
 
-	holdAfter int64         // bytes from the server after which a connection waits for release; 0 never to wait
+	holdAfter int64         // bytes from the server after which a connection stalls until release; 0 disables this
 	held      atomic.Bool   // whether a connection has reached holdAfter
 	released  chan struct{} // closed by release
 	release   func()
@@ -80,7 +81,7 @@ func (p *proxy) forward(client net.Conn) {
 	_, _ = io.Copy(client, server)
 }
 
-// cut closes all connections and refuses new ones, or accepts them again.
+// cut closes all connections and sets whether new connections are rejected.
 func (p *proxy) cut(isCut bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

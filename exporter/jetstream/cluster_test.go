@@ -22,14 +22,15 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
-// cluster is three servers in this process with a stream that each of them holds.
+// cluster is three in-process servers with a replicated stream.
 type cluster struct {
 	t     *testing.T
 	nodes []*node
-	links [][]*link  // from one to another
-	nc    *nats.Conn // of the tester; the exporter has one of its own
+	links [][]*link  // links[i][j] carries the route from node i to node j
+	nc    *nats.Conn // the test's connection, separate from the reader's
 }
 
 func startCluster(t *testing.T) *cluster {
@@ -38,7 +39,7 @@ func startCluster(t *testing.T) *cluster {
 	for i := range 3 {
 		o := serverOptions(t.TempDir())
 		o.ServerName = fmt.Sprintf("n%d", i)
-		// All connections between servers go through links: the address that a server tells the others is nobody's.
+		// Servers advertise an unused address, so that all routes go through the links.
 		o.Cluster = server.ClusterOpts{Name: "test", Host: o.Host, Port: server.RANDOM_PORT, Advertise: "127.0.0.1:1"}
 		c.links = append(c.links, make([]*link, 3))
 		for j := range 3 {
@@ -50,12 +51,12 @@ func startCluster(t *testing.T) *cluster {
 		c.nodes = append(c.nodes, &node{t: t, opts: o})
 	}
 	for j, n := range c.nodes {
-		n.up()
+		n.start()
 		at := n.NATS().ClusterAddr()
-		n.opts.Cluster.Port = at.Port // in its next lives too
+		n.opts.Cluster.Port = at.Port // keep the port across restarts
 		for i := range c.nodes {
 			if i != j {
-				c.links[i][j].leads(at.String())
+				c.links[i][j].setTarget(at.String())
 			}
 		}
 	}
@@ -69,7 +70,7 @@ func startCluster(t *testing.T) *cluster {
 	require.EventuallyWithT(t, func(a *assert.CollectT) {
 		_, err := EnsureStream(t.Context(), c.nc, StreamSettings{Name: streamName, Subjects: []string{"bot.events.>"}})
 		require.NoError(a, err) // three replicas by default
-	}, patience, 50*time.Millisecond)
+	}, testTimeout, 50*time.Millisecond)
 	c.healthy()
 	return c
 }
@@ -88,7 +89,8 @@ func (c *cluster) node(name string) *node {
 	return c.nodes[i]
 }
 
-// cut separates a server from the other two, or connects them again. Clients reach all.
+// cut partitions a server from the other two, or reconnects it. Clients can still reach every
+// server.
 func (c *cluster) cut(n *node, off bool) {
 	i := slices.Index(c.nodes, n)
 	for j := range c.nodes {
@@ -99,7 +101,8 @@ func (c *cluster) cut(n *node, off bool) {
 	}
 }
 
-// healthy waits until all three servers have the stream, and returns the name of its leader.
+// healthy waits until all three servers have a current replica of the stream, and returns the
+// leader's name.
 func (c *cluster) healthy() (leader string) {
 	c.t.Helper()
 	require.EventuallyWithT(c.t, func(a *assert.CollectT) {
@@ -111,19 +114,22 @@ func (c *cluster) healthy() (leader string) {
 		require.NotEmpty(a, info.Cluster.Leader)
 		require.Len(a, info.Cluster.Replicas, 2)
 		for _, p := range info.Cluster.Replicas {
-			// While messages are stored, a replica is hardly ever up to date to the last one.
-			require.True(a, !p.Offline && p.Lag < 100 && p.Active < 5*time.Second, "%+v", *p)
+			// Allow some lag, because a replica is rarely fully caught up while messages are being
+			// published.
+			require.False(a, p.Offline, p.Name)
+			require.Less(a, p.Lag, uint64(100), p.Name)
+			require.Less(a, p.Active, 5*time.Second, p.Name)
 		}
 		leader = info.Cluster.Leader
 		for _, n := range c.nodes {
 			require.Equal(a, 200, n.NATS().Healthz(nil).StatusCode)
 		}
-	}, patience, 50*time.Millisecond)
+	}, testTimeout, 50*time.Millisecond)
 	return leader
 }
 
-// publisher stores numbered messages until it is stopped, whatever happens to the servers. The server drops what it
-// stored already but could not acknowledge.
+// publisher publishes numbered messages until it is stopped, and retries after any failure. The
+// server deduplicates messages that it stored but could not acknowledge.
 func (c *cluster) publisher(stored *atomic.Int64) (stop func()) {
 	nc := dial(c.t, Config{URLs: c.urls()})
 	js := api(c.t, nc)
@@ -145,7 +151,7 @@ func (c *cluster) publisher(stored *atomic.Int64) (stop func()) {
 			i++
 			failures = 0
 			stored.Store(int64(i))
-			pause(ctx, time.Millisecond) // so that replicas that were away catch up
+			pause(ctx, time.Millisecond) // lets restarted replicas catch up
 		}
 	})
 	return func() {
@@ -154,9 +160,11 @@ func (c *cluster) publisher(stored *atomic.Int64) (stop func()) {
 	}
 }
 
-// TestCluster does what operators and failures do, while messages are stored and read: none may be missing or come
-// twice, and none of it may stop the reading. How long it stalls is told and not judged: a busy machine elects slowly.
-func TestCluster(t *testing.T) {
+// Cluster maintenance and failures happen while messages are published and read. No message may be
+// lost or duplicated, and reading must always resume. Stalls are logged but not limited, because
+// elections are slow on a busy machine.
+func TestClusterFaultsLoseNoMessages(t *testing.T) {
+	testutil.Slow(t)
 	t.Parallel()
 	c := startCluster(t)
 	r := newReader(t, dial(t, Config{URLs: c.urls()}))
@@ -170,21 +178,21 @@ func TestCluster(t *testing.T) {
 		err := r.follow(reading, math.MaxUint64)
 		assert.ErrorIs(t, err, context.Canceled)
 	})
-	wg.Go(func() { // as the engine does, only more often
+	wg.Go(func() { // call Check like the engine does, but more often
 		for reading.Err() == nil {
 			_, err := r.source.Check(reading, *r.applied.Load())
 			assert.False(t, errors.As(err, new(*stream.Mismatch)), "%v", err)
 			pause(reading, time.Second)
 		}
 	})
-	goesOn := func() {
+	requireProgress := func() {
 		t.Helper()
 		from := r.progress.Load()
 		require.EventuallyWithT(t, func(a *assert.CollectT) {
 			assert.Greater(a, r.progress.Load(), from+100, "%d are stored", stored.Load())
-		}, patience, 10*tick)
+		}, testTimeout, 10*pollInterval)
 	}
-	host := func() string { // of the consumer that is read from
+	host := func() string { // returns the server that hosts the current consumer
 		var leader string
 		require.Eventually(t, func() bool {
 			ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
@@ -200,20 +208,20 @@ func TestCluster(t *testing.T) {
 				}
 			}
 			return leader != ""
-		}, patience, 50*time.Millisecond)
+		}, testTimeout, 50*time.Millisecond)
 		return leader
 	}
 	down := func(name string) {
 		n := c.node(name)
 		require.NoError(t, n.Close())
-		goesOn()
-		n.up()
+		requireProgress()
+		n.start()
 		c.healthy()
-		goesOn()
+		requireProgress()
 	}
 	for _, fault := range []struct {
 		name string
-		long bool // left out in short
+		long bool // skipped under -short
 		do   func()
 	}{
 		{"leader steps down", false, func() {
@@ -221,7 +229,7 @@ func TestCluster(t *testing.T) {
 			require.Eventually(t, func() bool {
 				_, _ = c.nc.Request("$JS.API.STREAM.LEADER.STEPDOWN."+streamName, nil, requestTimeout)
 				return c.healthy() != old
-			}, patience, tick)
+			}, testTimeout, pollInterval)
 		}},
 		{"consumer's server stops", true, func() { down(host()) }},
 		{"leader stops", true, func() { down(c.healthy()) }},
@@ -234,7 +242,7 @@ func TestCluster(t *testing.T) {
 		{"consumer's server is cut off", false, func() {
 			n := c.node(host())
 			c.cut(n, true)
-			goesOn()
+			requireProgress()
 			c.cut(n, false)
 			c.healthy()
 		}},
@@ -243,24 +251,24 @@ func TestCluster(t *testing.T) {
 			continue
 		}
 		r.stall.Store(0)
-		goesOn()
+		requireProgress()
 		fault.do()
-		goesOn()
+		requireProgress()
 		longest := time.Duration(r.stall.Load())
 		t.Logf("%s: longest stall %s", fault.name, longest.Round(time.Millisecond))
 	}
 	stop()
 	n := int(stored.Load())
-	require.Eventually(t, func() bool { return r.progress.Load() >= uint64(n) }, patience, tick)
+	require.Eventually(t, func() bool { return r.progress.Load() >= uint64(n) }, testTimeout, pollInterval)
 	cancel()
 	wg.Wait()
-	r.exactly(0, n)
+	r.requireBodies(0, n)
 	t.Logf("%d messages, opened %d times, errors: %v", n, r.opened, r.errs)
-	r.at.Seq-- // and what a cluster recognizes is one message, not any
-	r.mismatch("anchor")
+	r.at.Seq-- // the anchor check must tell messages apart on a cluster too
+	r.requireMismatch("anchor")
 }
 
-// link carries connections to an address of this host, once that is known and while it is not cut.
+// link is a TCP proxy that can be cut. It drops connections until its target is set.
 type link struct {
 	listener net.Listener
 	mu       sync.Mutex
@@ -304,8 +312,7 @@ func newLink(t *testing.T) *link {
 	return l
 }
 
-// leads sets where the link leads to.
-func (l *link) leads(to string) {
+func (l *link) setTarget(to string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.to = to

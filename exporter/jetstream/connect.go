@@ -29,7 +29,7 @@ type Config struct {
 	Embedded InProcessServer // if set, connect to this in-process server instead of URLs
 
 	Name        string // connection name, shown in the server's monitoring
-	InboxPrefix string // prefix of reply subjects, such as _INBOX_exporter; the default _INBOX may be readable by other users in the account
+	InboxPrefix string // prefix of reply subjects, such as _INBOX_exporter; others in the account may read the default _INBOX
 
 	User            string // requires PasswordFile
 	PasswordFile    string // contains the password of User
@@ -139,7 +139,7 @@ func (c *Config) check() error {
 		u, err := parseURL(raw)
 		switch {
 		case err != nil || u.Hostname() == "" ||
-			!slices.Contains([]string{"nats", "tls", "ws", "wss"}, u.Scheme): // the error omits the address because it may contain a password
+			!slices.Contains([]string{"nats", "tls", "ws", "wss"}, u.Scheme): // do not print it; it may hold a password
 			return errors.New("a NATS address cannot be parsed; it looks like nats://host:4222, with a comma before the next one")
 		case u.User != nil:
 			return fmt.Errorf("address of NATS server %s holds credentials; give them in files, such as that of --nats.password-file", u.Host)

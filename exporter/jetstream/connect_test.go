@@ -18,9 +18,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
-// watcher keeps what an Observer is told.
+// watcher records the calls to an Observer.
 type watcher struct {
 	mu        sync.Mutex
 	connected int
@@ -59,7 +60,7 @@ func writeFile(t testing.TB, name, content string) string {
 	return name
 }
 
-func TestConfigRefused(t *testing.T) {
+func TestConnectRejectsInvalidConfig(t *testing.T) {
 	t.Parallel()
 	secret := writeFile(t, "secret", "hunter2\n")
 	empty := writeFile(t, "empty", "\n")
@@ -90,10 +91,12 @@ func TestConfigRefused(t *testing.T) {
 		"not a certificate":      {Config{URLs: []string{"localhost"}, CertFile: secret, KeyFile: secret}, "client certificate"},
 		"inbox prefix wildcards": {Config{URLs: []string{"localhost"}, InboxPrefix: "a.>"}, "inbox prefix"},
 	} {
-		nc, err := Connect(t.Context(), c.config)
-		require.ErrorContains(t, err, c.want, name)
-		require.Nil(t, nc)
-		require.NotContains(t, err.Error(), "hunter2", name)
+		t.Run(name, func(t *testing.T) {
+			nc, err := Connect(t.Context(), c.config)
+			require.ErrorContains(t, err, c.want, name)
+			require.Nil(t, nc)
+			require.NotContains(t, err.Error(), "hunter2", name)
+		})
 	}
 }
 
@@ -105,35 +108,37 @@ func TestAddressWithASemicolonCausesOnlyAWarning(t *testing.T) {
 	require.Contains(t, log.String(), "separate addresses with commas")
 }
 
-func TestPlaintextAllowed(t *testing.T) {
+func TestPlaintextCheckAcceptsSafeConfigs(t *testing.T) {
 	t.Parallel()
 	secret := writeFile(t, "secret", "hunter2")
 	for name, c := range map[string]Config{
-		"this host":        {URLs: []string{"nats://127.0.0.1:4222", "localhost", "[::1]:4222"}, TokenFile: secret},
-		"tls":              {URLs: []string{"tls://nats.example.org"}, TokenFile: secret},
-		"wss":              {URLs: []string{"wss://nats.example.org"}, TokenFile: secret},
-		"asked for":        {URLs: []string{"nats.example.org"}, TokenFile: secret, AllowPlaintext: true},
-		"signature only":   {URLs: []string{"nats.example.org"}, NKeyFile: secret},
-		"nothing to steal": {URLs: []string{"nats.example.org"}},
+		"this host":          {URLs: []string{"nats://127.0.0.1:4222", "localhost", "[::1]:4222"}, TokenFile: secret},
+		"tls":                {URLs: []string{"tls://nats.example.org"}, TokenFile: secret},
+		"wss":                {URLs: []string{"wss://nats.example.org"}, TokenFile: secret},
+		"explicitly allowed": {URLs: []string{"nats.example.org"}, TokenFile: secret, AllowPlaintext: true},
+		"signature only":     {URLs: []string{"nats.example.org"}, NKeyFile: secret},
+		"no credentials":     {URLs: []string{"nats.example.org"}},
 	} {
-		require.NoError(t, c.check(), name)
+		t.Run(name, func(t *testing.T) {
+			require.NoError(t, c.check(), name)
+		})
 	}
 }
 
-// A server that answers without encryption where it was demanded gets no secret.
-func TestEncryptionInsistedOn(t *testing.T) {
+func TestTLSAddressRejectsPlaintextServer(t *testing.T) {
 	t.Parallel()
 	n := serve(t)
 	var w watcher
 	nc, err := Connect(t.Context(), Config{URLs: []string{"tls" + strings.TrimPrefix(n.URL(), "nats")}, Observer: w.observer()})
 	require.NoError(t, err)
 	t.Cleanup(nc.Close)
-	require.Eventually(t, func() bool { return len(w.get().failed) > 0 }, patience, tick)
+	require.Eventually(t, func() bool { return len(w.get().failed) > 0 }, testTimeout, pollInterval)
 	require.ErrorIs(t, w.get().failed[0], nats.ErrSecureConnWanted)
 	require.False(t, nc.IsConnected())
 }
 
-func TestConnectLater(t *testing.T) {
+func TestConnectRetriesUntilServerStarts(t *testing.T) {
+	testutil.Slow(t)
 	t.Parallel()
 	n := serve(t)
 	create(t, client(t, n))
@@ -143,67 +148,72 @@ func TestConnectLater(t *testing.T) {
 	nc, err := Connect(t.Context(), Config{URLs: []string{n.URL()}, Observer: w.observer()})
 	require.NoError(t, err)
 	t.Cleanup(nc.Close)
-	require.Negative(t, nc.Opts.MaxReconnect, "it goes on trying without end")
+	require.Negative(t, nc.Opts.MaxReconnect, "the client retries indefinitely")
 	r := newReader(t, nc)
 	done := make(chan error)
 	go func() { done <- r.open(t.Context()) }()
-	n.up()
+	n.start()
 	require.NoError(t, <-done, "the source waits for the connection")
-	require.Eventually(t, func() bool { return w.get().connected == 1 }, patience, tick)
+	require.Eventually(t, func() bool { return w.get().connected == 1 }, testTimeout, pollInterval)
 	n.restart()
-	require.Eventually(t, func() bool { return w.get().connected == 2 && w.get().lost == 1 }, patience, tick)
+	require.EventuallyWithT(t, func(c *assert.CollectT) {
+		assert.Equal(c, 2, w.get().connected)
+		assert.Equal(c, 1, w.get().lost)
+	}, testTimeout, pollInterval)
 	nc.Close()
-	require.Eventually(t, func() bool { return w.get().closed == 1 }, patience, tick)
+	require.Eventually(t, func() bool { return w.get().closed == 1 }, testTimeout, pollInterval)
 }
 
-// Who cannot connect learns where and why.
-func TestNotConnectedSaysWhy(t *testing.T) {
+func TestNotConnectedErrorNamesAddressAndCause(t *testing.T) {
+	testutil.Slow(t)
 	t.Parallel()
 	secret := writeFile(t, "secret", "hunter2")
 	n := serve(t, func(o *server.Options) { o.Authorization = "another" })
-	for url, says := range map[string]string{"nats://127.0.0.1:1": "connection refused", n.URL(): "authorization violation"} {
-		failed := &LastError{}
-		nc, err := Connect(t.Context(), Config{URLs: []string{url}, TokenFile: secret, Observer: Observer{Failed: failed.Set}})
-		require.NoError(t, err)
-		t.Cleanup(nc.Close)
-		source := newSource(t, nc)
-		source.timing.request, source.opts.Failed = 50*time.Millisecond, failed
-		require.EventuallyWithT(t, func(c *assert.CollectT) {
-			_, err = source.Open(t.Context(), stream.Position{})
-			require.ErrorContains(c, err, "not connected to NATS at "+url+": ")
-			require.Contains(c, strings.ToLower(err.Error()), says)
-		}, patience, tick)
-		require.NotContains(t, err.Error(), "hunter2")
+	for url, wantText := range map[string]string{"nats://127.0.0.1:1": "connection refused", n.URL(): "authorization violation"} {
+		t.Run(wantText, func(t *testing.T) {
+			failed := &LastError{}
+			nc, err := Connect(t.Context(), Config{URLs: []string{url}, TokenFile: secret, Observer: Observer{Failed: failed.Set}})
+			require.NoError(t, err)
+			t.Cleanup(nc.Close)
+			source := newSource(t, nc)
+			source.timing.request, source.opts.Failed = 50*time.Millisecond, failed
+			require.EventuallyWithT(t, func(c *assert.CollectT) {
+				_, err = source.Open(t.Context(), stream.Position{})
+				require.ErrorContains(c, err, "not connected to NATS at "+url+": ")
+				require.Contains(c, strings.ToLower(err.Error()), wantText)
+			}, testTimeout, pollInterval)
+			require.NotContains(t, err.Error(), "hunter2")
+		})
 	}
 }
 
-// silent is a server that takes connections and never says anything.
-type silent struct{ taken []net.Conn }
+// silentDialer simulates servers that accept connections but never send anything.
+type silentDialer struct{ conns []net.Conn }
 
-func (s *silent) Dial(string, string) (net.Conn, error) {
+func (s *silentDialer) Dial(string, string) (net.Conn, error) {
 	client, conn := net.Pipe()
-	s.taken = append(s.taken, conn)
+	s.conns = append(s.conns, conn)
 	go func() { _, _ = io.Copy(io.Discard, conn) }()
 	return client, nil
 }
 
-// A server that says nothing is left in time, and another one tried.
-func TestSilentServer(t *testing.T) {
+func TestSilentServerTimesOutAndNextIsTried(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		opts, _, err := (&Config{URLs: []string{"127.0.0.1:1", "127.0.0.1:2"}}).options()
 		require.NoError(t, err)
-		server := &silent{}
+		server := &silentDialer{}
 		opts.CustomDialer, opts.RetryOnFailedConnect = server, false
 		begin := time.Now()
 		_, err = opts.Connect()
 		require.Error(t, err)
-		require.Len(t, server.taken, 2)
+		require.Len(t, server.conns, 2)
 		require.LessOrEqual(t, time.Since(begin), 2*requestTimeout)
 	})
 }
 
-// With a secret and without encryption the client must not follow a server's hints to other hosts.
-func TestDiscoveredServers(t *testing.T) {
+// If a secret is sent without TLS, the client must not connect to other hosts that the server
+// advertises.
+func TestPlaintextSecretDisablesServerDiscovery(t *testing.T) {
 	t.Parallel()
 	n := serve(t, func(o *server.Options) { o.Authorization = "hunter2"; o.ClientAdvertise = "192.0.2.1:4222" })
 	secret := writeFile(t, "secret", "hunter2")

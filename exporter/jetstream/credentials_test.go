@@ -25,11 +25,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// configured starts a server with a configuration file, whose listen address and storage are added.
-func configured(t *testing.T, text string) (n *node, file string) {
+// serveWithConfig starts a server from a configuration file. It adds the listen address and storage
+// settings to text.
+func serveWithConfig(t *testing.T, text string) (n *node, file string) {
 	t.Helper()
 	n = serve(t)
 	require.NoError(t, n.Close())
@@ -38,7 +40,7 @@ func configured(t *testing.T, text string) (n *node, file string) {
 	n.opts, err = server.ProcessConfigFile(file)
 	require.NoError(t, err)
 	n.opts.NoSigs, n.opts.NoLog = true, true
-	n.up()
+	n.start()
 	t.Cleanup(func() { n.Close() })
 	return n, file
 }
@@ -47,9 +49,10 @@ func (n *node) config(text string) string {
 	return fmt.Sprintf("listen: %s:%d\njetstream { store_dir: %q, max_mem: 64MB, max_file: 1GB }\n%s", n.opts.Host, n.opts.Port, n.opts.StoreDir, text)
 }
 
-// TestRotation replaces credentials: first at the server, so that the client is refused several times, then in the
-// client's file.
-func TestRotation(t *testing.T) {
+// The credentials change first on the server, so that the client is rejected several times, and
+// then in the client's file.
+func TestRotatedCredentialsAreReloaded(t *testing.T) {
+	testutil.Slow(t)
 	t.Parallel()
 	seed := func() (seed, public string) {
 		pair, err := nkeys.CreateUser()
@@ -69,7 +72,7 @@ func TestRotation(t *testing.T) {
 	}{
 		"password": {
 			[2]string{"authorization { user: bob, password: first }", "authorization { user: bob, password: \"#second\" }"},
-			[2]string{"# of bob\nfirst\n", "\uFEFF#second \r\n"}, /* as Windows saves it */
+			[2]string{"# of bob\nfirst\n", "\uFEFF#second \r\n"}, // with a BOM and CRLF, as Windows saves it
 			func(f string) Config { return Config{User: "bob", PasswordFile: f} },
 		},
 		"token": {
@@ -88,7 +91,7 @@ func TestRotation(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			n, file := configured(t, c.server[0])
+			n, file := serveWithConfig(t, c.server[0])
 			secret := writeFile(t, "secret", c.secret[0])
 			var w watcher
 			config := c.config(secret)
@@ -97,11 +100,11 @@ func TestRotation(t *testing.T) {
 			create(t, nc)
 			publish(t, nc, 0, 10)
 			r := newReader(t, nc)
-			r.until(10)
+			r.readUntil(10)
 
 			writeFile(t, file, n.config(c.server[1]))
 			require.NoError(t, n.NATS().Reload())
-			refused := func() int {
+			rejections := func() int {
 				n := 0
 				for _, err := range w.get().failed {
 					if errors.Is(err, nats.ErrAuthorization) {
@@ -110,15 +113,15 @@ func TestRotation(t *testing.T) {
 				}
 				return n
 			}
-			// Two refusals by the same server are where the client gives up unless told otherwise.
-			require.Eventually(t, func() bool { return refused() >= 3 }, patience, tick, "%v", w.get().failed)
+			// By default, the client gives up after the same server has rejected it twice.
+			require.Eventually(t, func() bool { return rejections() >= 3 }, testTimeout, pollInterval, "%v", w.get().failed)
 			require.NoError(t, os.Remove(secret))
-			require.Eventually(t, func() bool { return slices.ContainsFunc(w.get().failed, isNotExist) }, patience, tick)
+			require.Eventually(t, func() bool { return slices.ContainsFunc(w.get().failed, isNotExist) }, testTimeout, pollInterval)
 			writeFile(t, secret, c.secret[1])
-			back(t, nc)
+			waitReachable(t, nc)
 			publish(t, nc, 10, 10)
-			r.until(20)
-			r.exactly(0, 20)
+			r.readUntil(20)
+			r.requireBodies(0, 20)
 			for _, err := range w.get().failed {
 				require.NotContains(t, err.Error(), c.secret[1][:5])
 			}
@@ -126,12 +129,13 @@ func TestRotation(t *testing.T) {
 	}
 }
 
-// TestCertificatesRotate replaces the authority and the certificates of both sides: first at the server, so that neither
-// accepts the other, then in the client's files.
-func TestCertificatesRotate(t *testing.T) {
+// The CA and the certificates change first on the server, so that neither side accepts the other,
+// and then in the client's files.
+func TestRotatedCertificatesAreReloaded(t *testing.T) {
+	testutil.Slow(t)
 	t.Parallel()
-	old, young := newAuthority(t), newAuthority(t)
-	n, file := configured(t, old.config)
+	old, next := newAuthority(t), newAuthority(t)
+	n, file := serveWithConfig(t, old.config)
 	dir := t.TempDir()
 	old.install(t, dir)
 	path := func(name string) string { return filepath.Join(dir, name) }
@@ -142,33 +146,33 @@ func TestCertificatesRotate(t *testing.T) {
 	create(t, nc)
 	publish(t, nc, 0, 10)
 	r := newReader(t, nc)
-	r.until(10)
+	r.readUntil(10)
 
-	writeFile(t, file, n.config(young.config))
-	require.NoError(t, n.NATS().Reload()) // it does not end what was accepted before
+	writeFile(t, file, n.config(next.config))
+	require.NoError(t, n.NATS().Reload()) // existing connections stay open
 	require.NoError(t, nc.ForceReconnect())
-	refused := func(part string) {
+	requireRejected := func(part string) {
 		t.Helper()
 		require.Eventually(t, func() bool {
 			err := nc.LastError()
 			return err != nil && strings.Contains(err.Error(), part)
-		}, patience, tick, part)
+		}, testTimeout, pollInterval, part)
 		require.False(t, nc.IsConnected())
 	}
-	refused("unknown authority")
-	writeFile(t, path("ca.pem"), "\uFEFF"+string(young.ca))
-	refused("remote error")
-	young.install(t, dir)
-	back(t, nc)
+	requireRejected("unknown authority")
+	writeFile(t, path("ca.pem"), "\uFEFF"+string(next.ca))
+	requireRejected("remote error")
+	next.install(t, dir)
+	waitReachable(t, nc)
 	publish(t, nc, 10, 10)
-	r.until(20)
-	r.exactly(0, 20)
+	r.readUntil(20)
+	r.requireBodies(0, 20)
 }
 
-// authority signs the certificates of a server and of a client.
+// authority is a CA with one certificate that both the server and the client use.
 type authority struct {
 	ca, cert, key []byte // PEM
-	config        string // of a server that wants to see a certificate
+	config        string // server configuration that requires a client certificate
 }
 
 func newAuthority(t *testing.T) *authority {
@@ -213,8 +217,10 @@ func (a *authority) install(t *testing.T, dir string) {
 
 func isNotExist(err error) bool { return errors.Is(err, os.ErrNotExist) }
 
-// TestCredentialsExpire uses an operator, an account and users as nsc makes them. The first user's time ends.
-func TestCredentialsExpire(t *testing.T) {
+// The test sets up a NATS operator, an account and users as nsc would, and lets the first user JWT
+// expire.
+func TestExpiredJWTIsReplacedFromFile(t *testing.T) {
+	testutil.Slow(t)
 	t.Parallel()
 	pair := func(prefix nkeys.PrefixByte) (nkeys.KeyPair, string) {
 		p, err := nkeys.CreatePair(prefix)
@@ -247,27 +253,29 @@ func TestCredentialsExpire(t *testing.T) {
 		require.NoError(t, err)
 		return string(b)
 	}
-	n, _ := configured(t, fmt.Sprintf("operator: %s\nsystem_account: %s\nresolver: MEMORY\nresolver_preload { %s: %s, %s: %s }",
+	n, _ := serveWithConfig(t, fmt.Sprintf("operator: %s\nsystem_account: %s\nresolver: MEMORY\nresolver_preload { %s: %s, %s: %s }",
 		encode(oc, operator), systemPublic,
 		systemPublic, encode(jwt.NewAccountClaims(systemPublic), operator), accountPublic, encode(ac, operator)))
 	other := dial(t, Config{URLs: []string{n.URL()}, CredentialsFile: writeFile(t, "other.creds", credentials(time.Time{}))})
 	create(t, other)
 	publish(t, other, 0, 10)
-	file := writeFile(t, "exporter.creds", credentials(time.Now().Add(10*time.Second))) // the time to connect
+	file := writeFile(t, "exporter.creds", credentials(time.Now().Add(10*time.Second))) // long enough to connect
 	var w watcher
 	nc := dial(t, Config{URLs: []string{n.URL()}, CredentialsFile: file, Observer: w.observer()})
 	r := newReader(t, nc)
-	r.until(10)
+	r.readUntil(10)
 	writeFile(t, file, "\uFEFF"+strings.ReplaceAll(credentials(time.Time{}), "\n", "\r\n"))
-	require.Eventually(t, func() bool { return w.get().connected == 2 }, patience, tick)
+	require.Eventually(t, func() bool { return w.get().connected == 2 }, testTimeout, pollInterval)
 	publish(t, nc, 10, 10)
-	r.until(20)
-	r.exactly(0, 20)
+	r.readUntil(20)
+	r.requireBodies(0, 20)
 	require.True(t, slices.ContainsFunc(w.get().failed, func(err error) bool { return errors.Is(err, nats.ErrAuthExpired) }), "%v", w.get().failed)
 }
 
-// TestPermissions runs with exactly the documented permissions through a restart and a reset.
-func TestPermissions(t *testing.T) {
+// The reader has exactly the documented permissions, and must survive a server restart and a
+// deleted consumer.
+func TestDocumentedPermissionsSuffice(t *testing.T) {
+	testutil.Slow(t)
 	t.Parallel()
 	const inbox = "_INBOX_exporter"
 	all, subscribe := Permissions(API{}, streamName, inbox)
@@ -278,7 +286,7 @@ func TestPermissions(t *testing.T) {
 		users += fmt.Sprintf("{ user: %s, password: secret, permissions { publish: { allow: [%s] }, subscribe: { allow: [%s] } } }\n",
 			name, quoted(publish), quoted(subscribe))
 	}
-	n, _ := configured(t, "authorization { users: [ { user: admin, password: secret }\n"+users+"] }")
+	n, _ := serveWithConfig(t, "authorization { users: [ { user: admin, password: secret }\n"+users+"] }")
 	secret := writeFile(t, "secret", "secret")
 	connect := func(user string) (*nats.Conn, *watcher) {
 		var w watcher
@@ -296,17 +304,17 @@ func TestPermissions(t *testing.T) {
 	for _, user := range []string{"all", "fewest"} {
 		nc, w := connect(user)
 		r := newReader(t, nc)
-		r.until(stored)
+		r.readUntil(stored)
 		store(10)
-		r.until(stored)
+		r.readUntil(stored)
 		require.NoError(t, s.DeleteConsumer(t.Context(), r.source.pull.consumer))
 		store(10)
-		r.until(stored)
+		r.readUntil(stored)
 		n.restart()
-		back(t, admin)
-		back(t, nc)
+		waitReachable(t, admin)
+		waitReachable(t, nc)
 		store(10)
-		r.until(stored)
+		r.readUntil(stored)
 		_, err := r.source.Check(t.Context(), r.at)
 		require.NoError(t, err)
 		report, err := r.source.inspect(t.Context(), r.at)
@@ -316,12 +324,12 @@ func TestPermissions(t *testing.T) {
 		require.Empty(t, slices.DeleteFunc(w.get().failed, func(err error) bool { return !errors.Is(err, nats.ErrPermissionViolation) }))
 		require.Len(t, r.seqs, int(stored)-deleted)
 
-		// The last message counted is deleted: only the leader can tell that it is.
+		// Delete the last counted message. Only the leader can confirm that it is gone.
 		require.NoError(t, s.DeleteMsg(t.Context(), stored))
 		deleted++
 		store(10)
 		if user == "fewest" {
-			r.source.timing.request = time.Second // nobody answers
+			r.source.timing.request = time.Second // the request will time out
 		}
 		err = r.open(t.Context())
 		if user == "all" {
@@ -333,10 +341,10 @@ func TestPermissions(t *testing.T) {
 	}
 }
 
-// Whoever may not subscribe to the answers, or not ask for the stream, is told so, and not that time ran out.
-func TestRefusalIsTheReason(t *testing.T) {
+func TestPermissionViolationIsReportedInsteadOfTimeout(t *testing.T) {
+	testutil.Slow(t)
 	t.Parallel()
-	n, _ := configured(t, `authorization { users: [ { user: admin, password: secret },
+	n, _ := serveWithConfig(t, `authorization { users: [ { user: admin, password: secret },
 		{ user: deaf, password: secret, permissions { publish: [">"], subscribe: ["other.>"] } },
 		{ user: mute, password: secret, permissions { publish: ["other.>"], subscribe: [">"] } } ] }`)
 	secret := writeFile(t, "secret", "secret")
@@ -344,14 +352,16 @@ func TestRefusalIsTheReason(t *testing.T) {
 		return dial(t, Config{URLs: []string{n.URL()}, User: user, PasswordFile: secret})
 	}
 	create(t, connect("admin"))
-	for user, says := range map[string]string{"deaf": `Subscription to "_INBOX.`, "mute": `Publish to "$JS.API.STREAM.INFO.EV"`} {
-		source := newSource(t, connect(user))
-		source.timing.request = 200 * time.Millisecond
-		require.EventuallyWithT(t, func(c *assert.CollectT) { // the refusal comes after the first request, whatever the load
-			_, err := source.Open(t.Context(), stream.Position{})
-			require.ErrorContains(c, err, "does not permit it: nats: permissions violation: Permissions Violation for "+says)
-			require.NotContains(c, err.Error(), "deadline")
-		}, patience, tick)
+	for user, wantText := range map[string]string{"deaf": `Subscription to "_INBOX.`, "mute": `Publish to "$JS.API.STREAM.INFO.EV"`} {
+		t.Run(user, func(t *testing.T) {
+			source := newSource(t, connect(user))
+			source.timing.request = 200 * time.Millisecond
+			require.EventuallyWithT(t, func(c *assert.CollectT) { // under load, the violation may arrive after the first request has timed out
+				_, err := source.Open(t.Context(), stream.Position{})
+				require.ErrorContains(c, err, "does not permit it: nats: permissions violation: Permissions Violation for "+wantText)
+				require.NotContains(c, err.Error(), "deadline")
+			}, testTimeout, pollInterval)
+		})
 	}
 }
 

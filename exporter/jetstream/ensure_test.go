@@ -17,11 +17,12 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
-// A missing stream is created for who may, but never again in place of one that was counted: it would be another one,
-// and nobody would learn that the first is gone.
-func TestMissingStream(t *testing.T) {
+// A missing stream is created if the options allow it, but not if the checkpoint refers to it.
+// Otherwise the loss of the original stream would go unnoticed.
+func TestMissingStreamIsCreatedButNotRecreated(t *testing.T) {
 	t.Parallel()
 	nc := client(t, serve(t))
 	var advice []stream.Advice
@@ -41,7 +42,7 @@ func TestMissingStream(t *testing.T) {
 	source, info, err := opened(settings)
 	require.NoError(t, err)
 	require.Equal(t, 1, advised)
-	require.NotEmpty(t, advice, "one server holds it")
+	require.NotEmpty(t, advice, "the stream has a single replica")
 	at := stream.Position{Stream: info.Name, Created: info.Created, Subjects: info.Filter}
 
 	made, err := api(t, nc).Stream(t.Context(), streamName)
@@ -51,14 +52,15 @@ func TestMissingStream(t *testing.T) {
 	_, err = source.Open(t.Context(), at)
 	require.ErrorIs(t, err, stream.ErrNoStream)
 	_, err = api(t, nc).Stream(t.Context(), streamName)
-	require.Error(t, err, "it stays away")
+	require.Error(t, err, "the stream is not recreated")
 }
 
-// Who creates the stream needs one permission more than who reads it, and a size where the account demands one.
+// Creating the stream takes one more permission than reading it, and a size limit if the account
+// requires it.
 func TestCreatesWithFewPermissions(t *testing.T) {
 	t.Parallel()
 	publish, subscribe := Permissions(API{}, streamName, "")
-	n, _ := configured(t, fmt.Sprintf(`accounts { BOTS {
+	n, _ := serveWithConfig(t, fmt.Sprintf(`accounts { BOTS {
 		jetstream: { max_mem: 10MB, max_file: 100MB, max_bytes_required: true }
 		users: [{ user: exporter, password: secret, permissions { publish: [%s], subscribe: [%s] } }]
 	} }`, quoted(append(publish, "$JS.API.STREAM.CREATE."+streamName)), quoted(subscribe)))
@@ -74,20 +76,20 @@ func TestCreatesWithFewPermissions(t *testing.T) {
 	require.Empty(t, w.get().failed)
 }
 
-// Who has no flags for a stream gives what may take the place of what the server refuses: a size that the account demands, and subjects
-// that no other stream has.
-func TestYields(t *testing.T) {
+// A caller that has no flags for its stream supplies fallbacks instead, namely a size limit and
+// alternative subjects.
+func TestEnsureStreamUsesFallbacks(t *testing.T) {
 	t.Parallel()
-	n, _ := configured(t, `accounts { BOTS { jetstream: { max_mem: 10MB, max_file: 100MB, max_bytes_required: true }, users: [{ user: a, password: secret }] } }`)
+	n, _ := serveWithConfig(t, `accounts { BOTS { jetstream: { max_mem: 10MB, max_file: 100MB, max_bytes_required: true }, users: [{ user: a, password: secret }] } }`)
 	nc := dial(t, Config{URLs: []string{n.URL()}, User: "a", PasswordFile: writeFile(t, "secret", "secret")})
 	made := func(s StreamSettings) jetstream.StreamConfig {
 		t.Helper()
 		created, err := EnsureStream(t.Context(), nc, s)
 		require.NoError(t, err)
 		require.True(t, created)
-		stream, err := api(t, nc).Stream(t.Context(), s.Name)
+		handle, err := api(t, nc).Stream(t.Context(), s.Name)
 		require.NoError(t, err)
-		return stream.CachedInfo().Config
+		return handle.CachedInfo().Config
 	}
 	made(StreamSettings{Name: "EVENTS", Subjects: []string{"bot.>"}, MaxBytes: 10 << 20})
 	spans := made(StreamSettings{Name: "SPANS", Subjects: []string{"bot.events_spans.>"}, Spare: []string{"bot.spans.>", "bot_spans.>"}, Size: 20 << 20})
@@ -97,33 +99,35 @@ func TestYields(t *testing.T) {
 	require.ErrorContains(t, err, "bot.last: these subjects are taken by EVENTS")
 }
 
-// A cluster of two has no room for three replicas. It may be one of three that is not complete yet, so that the stream
-// is made on one server after a while only, and with a warning. TestCluster makes one with three.
-func TestFewServers(t *testing.T) {
+// A cluster of two cannot hold three replicas. Because a third server may still be starting, the
+// fallback to one replica happens only after a delay, and with a warning.
+// TestClusterFaultsLoseNoMessages covers three replicas.
+func TestSmallClusterFallsBackToOneReplica(t *testing.T) {
+	testutil.Slow(t)
 	t.Parallel()
 	var nodes []*node
 	for i := range 2 {
 		o := serverOptions(t.TempDir())
 		o.ServerName = fmt.Sprintf("n%d", i)
 		o.Cluster = server.ClusterOpts{Name: "two", Host: "127.0.0.1", Port: server.RANDOM_PORT}
-		o.Routes = []*url.URL{{Scheme: "nats", Host: "127.0.0.1:1"}} // nobody: the second one comes to the first
+		o.Routes = []*url.URL{{Scheme: "nats", Host: "127.0.0.1:1"}} // a placeholder; the second server connects to the first
 		if i > 0 {
 			o.Routes[0].Host = nodes[0].NATS().ClusterAddr().String()
 		}
 		n := &node{t: t, opts: o}
-		n.up()
+		n.start()
 		t.Cleanup(func() { n.Close() })
 		nodes = append(nodes, n)
 	}
 	nc := client(t, nodes[0])
 	settings := StreamSettings{Name: streamName, Subjects: []string{"bot.events.>"}}
-	require.EventuallyWithT(t, func(c *assert.CollectT) { // until there is a leader
+	require.EventuallyWithT(t, func(c *assert.CollectT) { // wait for a leader
 		_, err := EnsureStream(t.Context(), nc, settings)
 		require.ErrorIs(c, err, ErrFewServers)
-	}, patience, 50*time.Millisecond)
+	}, testTimeout, 50*time.Millisecond)
 
 	source := newSource(t, nc)
-	source.timing = patient
+	source.timing = longTiming
 	source.timing.clusterStartup = time.Hour
 	var log bytes.Buffer
 	source.opts.Create, source.opts.Logger = &settings, slog.New(slog.NewTextHandler(&log, nil))
@@ -132,7 +136,7 @@ func TestFewServers(t *testing.T) {
 		require.EventuallyWithT(t, func(c *assert.CollectT) {
 			_, err := source.Open(t.Context(), stream.Position{})
 			require.ErrorIs(c, err, want)
-		}, patience, 50*time.Millisecond)
+		}, testTimeout, 50*time.Millisecond)
 	}
 	opens(ErrFewServers)
 	source.timing.clusterStartup = 0
@@ -143,7 +147,7 @@ func TestFewServers(t *testing.T) {
 	require.Equal(t, 1, s.CachedInfo().Config.Replicas)
 }
 
-func TestEnsureStream(t *testing.T) {
+func TestEnsureStreamLeavesExistingStreamUnchanged(t *testing.T) {
 	t.Parallel()
 	nc := client(t, serve(t))
 	source := newSource(t, nc)
@@ -164,7 +168,7 @@ func TestEnsureStream(t *testing.T) {
 	s, err := api(t, nc).Stream(t.Context(), streamName)
 	require.NoError(t, err)
 	c := s.CachedInfo().Config
-	require.Equal(t, DefaultMaxAge, c.MaxAge, "what exists is left as it is")
+	require.Equal(t, DefaultMaxAge, c.MaxAge, "an existing stream is not modified")
 	require.Equal(t, DefaultDuplicateWindow, c.Duplicates)
 	require.EqualValues(t, stream.DefaultMaxMsgSize, c.MaxMsgSize)
 	require.Error(t, s.DeleteMsg(t.Context(), 1))
@@ -180,8 +184,9 @@ func TestEnsureStream(t *testing.T) {
 	require.Equal(t, []string{streamName}, StreamsOn(t.Context(), api(t, nc), []string{"bot.events.a", "bot.events.b", "none"}))
 }
 
-// A stream and an embedded server take the largest event that counts, and a smaller limit of either is named.
-func TestLargestEvent(t *testing.T) {
+// The stream and the embedded server accept an event of the maximum size, and a lower limit in
+// either of them produces advice.
+func TestSizeLimitsFitLargestEvent(t *testing.T) {
 	t.Parallel()
 	const largest = 2 << 20
 	server, err := embedded.Start(t.Context(), embedded.Config{Address: "127.0.0.1:0", StoreDir: t.TempDir(), NoSync: true, MaxEvent: largest})
@@ -191,10 +196,12 @@ func TestLargestEvent(t *testing.T) {
 	require.NoError(t, err)
 	t.Cleanup(nc.Close)
 	for name, size := range map[string]int{"small": 0, streamName: largest} {
-		_, err = EnsureStream(t.Context(), nc, StreamSettings{Name: name, Subjects: []string{name}, MaxEvent: size})
-		require.NoError(t, err)
-		_, err = api(t, nc).Publish(t.Context(), name, make([]byte, largest))
-		require.Equal(t, size == 0, err != nil, err)
+		t.Run(name, func(t *testing.T) {
+			_, err = EnsureStream(t.Context(), nc, StreamSettings{Name: name, Subjects: []string{name}, MaxEvent: size})
+			require.NoError(t, err)
+			_, err = api(t, nc).Publish(t.Context(), name, make([]byte, largest))
+			require.Equal(t, size == 0, err != nil, err)
+		})
 	}
 	advised := func(name string, largest int) (settings []string) {
 		s, err := NewSource(nc, Options{Stream: name, MaxEvent: largest})
@@ -211,7 +218,7 @@ func TestLargestEvent(t *testing.T) {
 	require.Equal(t, []string{"num_replicas", "max_msg_size", "max_payload"}, advised("small", 2*largest))
 }
 
-func TestAdvise(t *testing.T) {
+func TestAdviseWarnsAboutEachRiskySetting(t *testing.T) {
 	t.Parallel()
 	good := func() *jetstream.StreamConfig {
 		c := StreamSettings{Name: streamName, Subjects: []string{"bot.events.>"}, Replicas: 3}.Config()
@@ -240,17 +247,19 @@ func TestAdvise(t *testing.T) {
 		"duplicate_window":    func(c *jetstream.StreamConfig) { c.Duplicates = time.Second },
 		"allow_direct":        func(c *jetstream.StreamConfig) { c.AllowDirect = false },
 	} {
-		c := good()
-		change(c)
-		advice, err := Advise(c, event.DefaultMaxSize)
-		require.NoError(t, err)
-		require.Len(t, advice, 1, setting)
-		require.Equal(t, setting, advice[0].Setting)
-		require.NotContains(t, advice[0].Reason, "%")
-		require.Contains(t, advice[0].Reason, map[string]string{
-			"max_age": "dropped after 1h0m0s", "max_msgs": "beyond 100,", "max_msgs_per_subject": "beyond 1 of a subject", "duplicate_window": "after 1s is stored again; use 2m0s or more",
-			"max_msg_size": "more than 65535 bytes, and events.max_bytes allows 65536; use 73728",
-		}[setting])
+		t.Run(setting, func(t *testing.T) {
+			c := good()
+			change(c)
+			advice, err := Advise(c, event.DefaultMaxSize)
+			require.NoError(t, err)
+			require.Len(t, advice, 1, setting)
+			require.Equal(t, setting, advice[0].Setting)
+			require.NotContains(t, advice[0].Reason, "%")
+			require.Contains(t, advice[0].Reason, map[string]string{
+				"max_age": "dropped after 1h0m0s", "max_msgs": "beyond 100,", "max_msgs_per_subject": "beyond 1 of a subject", "duplicate_window": "after 1s is stored again; use 2m0s or more",
+				"max_msg_size": "more than 65535 bytes, and events.max_bytes allows 65536; use 73728",
+			}[setting])
+		})
 	}
 	for _, p := range []jetstream.RetentionPolicy{jetstream.InterestPolicy, jetstream.WorkQueuePolicy} {
 		c := good()
@@ -260,20 +269,20 @@ func TestAdvise(t *testing.T) {
 	}
 }
 
-// old is a strict server before 2.12.
-type old struct{ jetstream.JetStream }
+// oldServer simulates a server before 2.12 in strict mode.
+type oldServer struct{ jetstream.JetStream }
 
-func (o old) CreateStream(ctx context.Context, c jetstream.StreamConfig) (jetstream.Stream, error) {
+func (o oldServer) CreateStream(ctx context.Context, c jetstream.StreamConfig) (jetstream.Stream, error) {
 	if c.AllowAtomicPublish {
 		return nil, &jetstream.APIError{Code: 400, ErrorCode: 10025, Description: `invalid JSON: json: unknown field "allow_atomic"`}
 	}
 	return o.JetStream.CreateStream(ctx, c)
 }
 
-func TestCreateOnOldServer(t *testing.T) {
+func TestStreamIsCreatedWithoutAtomicPublishOnOldServer(t *testing.T) {
 	t.Parallel()
-	js := compatClient{old{api(t, client(t, serve(t)))}}
-	stream, err := js.CreateStream(t.Context(), StreamSettings{Name: streamName, Subjects: []string{"bot.events.>"}}.Config())
+	js := compatClient{oldServer{api(t, client(t, serve(t)))}}
+	handle, err := js.CreateStream(t.Context(), StreamSettings{Name: streamName, Subjects: []string{"bot.events.>"}}.Config())
 	require.NoError(t, err)
-	require.False(t, stream.CachedInfo().Config.AllowAtomicPublish)
+	require.False(t, handle.CachedInfo().Config.AllowAtomicPublish)
 }

@@ -7,19 +7,20 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// AtLeafNode returns connections to a hub and to its leaf node, each with a JetStream domain of its own. Like Electing, it is for tests
-// of packages that import this one.
+// AtLeafNode returns connections to a hub and its leaf node, which have separate JetStream domains.
+// It is exported for the external test package.
 func AtLeafNode(t *testing.T) (hub, leaf *nats.Conn) {
 	t.Helper()
 	return atLeafNode(t)
 }
 
-// Electing returns a connection to one server of a cluster with a stream, and what ends the other two.
-func Electing(t *testing.T) (nc *nats.Conn, lose func()) {
+// LoseQuorum starts a cluster with a stream. It returns a connection to one server and a function
+// that stops the other two.
+func LoseQuorum(t *testing.T) (nc *nats.Conn, lose func()) {
 	t.Helper()
 	c := startCluster(t)
 	leader := c.node(c.healthy())
-	var last *node // a single one of three elects nobody
+	var last *node // a follower, which cannot elect a leader on its own
 	for _, n := range c.nodes {
 		if n != leader {
 			last = n

@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 var (
@@ -22,7 +23,8 @@ var (
 	fakeStored  = time.Date(2026, 11, 2, 12, 0, 0, 17, time.UTC)
 )
 
-// fakeInfo is what a leader of three replicas says about the stream.
+// fakeInfo returns a leader's STREAM.INFO response for a stream with three replicas. change lists
+// pairs of old and new substrings.
 func fakeInfo(last int, change ...string) string {
 	s := fmt.Sprintf(`{"config":{"name":"EV","num_replicas":3,"allow_direct":true},"created":%q,"state":{"first_seq":1,"last_seq":%d},
 		"cluster":{"leader":"a","replicas":[{"name":"b","current":true,"active":100000000},{"name":"c","current":true,"active":100000000}]}}`,
@@ -39,9 +41,9 @@ func fakeDirect(body string) *nats.Msg {
 	return &nats.Msg{Data: []byte(body), Header: nats.Header{"Nats-Time-Stamp": {fakeStored.Format(time.RFC3339Nano)}}}
 }
 
-// TestAnswers lets the tester answer what servers of a cluster answer at times that no test can force upon real ones.
-// Each list is of the answers in turn; the last one stays, and an empty one is none at all.
-func TestAnswers(t *testing.T) {
+// The test fakes the responses of cluster states that cannot be forced on real servers. Each list
+// holds the responses in order. The last response repeats, and an empty response means no reply.
+func TestCheckInterpretsClusterResponses(t *testing.T) {
 	t.Parallel()
 	const notFound = `{"error":{"code":404,"err_code":10037,"description":"no message found"}}`
 	missing := &nats.Msg{Header: nats.Header{"Status": {"404"}, "Description": {"Message Not Found"}}}
@@ -51,34 +53,38 @@ func TestAnswers(t *testing.T) {
 		direct  []*nats.Msg
 		leader  []string
 		want    error
-		field   string // of the mismatch
+		field   string // field of the expected mismatch
 		gone    bool
-		refused string
+		wantErr string
+		slow    bool // waits for a real timeout
 	}{
-		"as it was":                 {infos: []string{fakeInfo(20)}, direct: same},
-		"new leader lags":           {infos: []string{fakeInfo(8), fakeInfo(9), fakeInfo(10)}, direct: same},
-		"new leader stays behind":   {infos: []string{fakeInfo(9)}, field: "last_sequence"},
-		"single replica is behind":  {infos: []string{fakeInfo(9, `"num_replicas":3`, `"num_replicas":1`), fakeInfo(20)}, field: "last_sequence"},
-		"first answer is lost":      {infos: []string{"", fakeInfo(20)}, direct: same},
-		"no answer":                 {infos: []string{""}, refused: "read information of stream EV: context deadline exceeded"},
-		"no leader":                 {infos: []string{fakeInfo(20, `"leader":"a",`, "")}, want: ErrNoLeader},
-		"leader is alone":           {infos: []string{fakeInfo(20, "100000000", "7000000000")}, want: ErrNoLeader},
-		"leader is offline to both": {infos: []string{fakeInfo(20, `"current":true`, `"offline":true`)}, want: ErrNoLeader},
-		"leader has one left":       {infos: []string{fakeInfo(20, `"name":"b",`, `"name":"b","offline":true,`)}, direct: same},
-		"no such stream":            {infos: []string{`{"error":{"code":404,"err_code":10059,"description":"stream not found"}}`}, want: stream.ErrNoStream},
-		"other payload":             {infos: []string{fakeInfo(20)}, direct: []*nats.Msg{fakeDirect("TEN")}, leader: []string{fakeMessage("TEN")}, field: "anchor"},
-		"follower lags":             {infos: []string{fakeInfo(20)}, direct: []*nats.Msg{missing}, leader: []string{fakeMessage("ten")}},
-		"follower lags, other":      {infos: []string{fakeInfo(20)}, direct: []*nats.Msg{missing}, leader: []string{fakeMessage("TEN")}, field: "anchor"},
-		"deleted":                   {infos: []string{fakeInfo(20)}, direct: []*nats.Msg{missing}, leader: []string{notFound}, gone: true},
-		"dropped by the limits":     {infos: []string{fakeInfo(20, `"first_seq":1`, `"first_seq":11`)}, gone: true}, // asks nobody
-		"leader does not answer":    {infos: []string{fakeInfo(20)}, direct: []*nats.Msg{missing}, refused: "permitted?"},
-		"leader is unwell":          {infos: []string{fakeInfo(20)}, direct: []*nats.Msg{missing}, leader: []string{`{"error":{"code":503,"err_code":10008,"description":"unavailable"}}`}, refused: "unavailable"},
-		"leader talks nonsense":     {infos: []string{fakeInfo(20)}, direct: []*nats.Msg{missing}, leader: []string{`{}`}, refused: "invalid"},
-		"follower is unwell":        {infos: []string{fakeInfo(20)}, direct: []*nats.Msg{{Header: nats.Header{"Status": {"500"}, "Description": {"oops"}}}}, leader: []string{fakeMessage("ten")}},
-		"follower talks nonsense":   {infos: []string{fakeInfo(20)}, direct: []*nats.Msg{{Data: []byte("ten")}}, leader: []string{fakeMessage("ten")}},
-		"no direct get":             {infos: []string{fakeInfo(20, `,"allow_direct":true`, "")}, leader: []string{fakeMessage("ten")}},
+		"unchanged":                          {infos: []string{fakeInfo(20)}, direct: same},
+		"new leader lags":                    {slow: true, infos: []string{fakeInfo(8), fakeInfo(9), fakeInfo(10)}, direct: same},
+		"new leader stays behind":            {slow: true, infos: []string{fakeInfo(9)}, field: "last_sequence"},
+		"single replica is behind":           {infos: []string{fakeInfo(9, `"num_replicas":3`, `"num_replicas":1`), fakeInfo(20)}, field: "last_sequence"},
+		"first answer is lost":               {slow: true, infos: []string{"", fakeInfo(20)}, direct: same},
+		"no answer":                          {slow: true, infos: []string{""}, wantErr: "read information of stream EV: context deadline exceeded"},
+		"no leader":                          {infos: []string{fakeInfo(20, `"leader":"a",`, "")}, want: ErrNoLeader},
+		"leader is alone":                    {infos: []string{fakeInfo(20, "100000000", "7000000000")}, want: ErrNoLeader},
+		"both followers are offline":         {infos: []string{fakeInfo(20, `"current":true`, `"offline":true`)}, want: ErrNoLeader},
+		"one follower is offline":            {infos: []string{fakeInfo(20, `"name":"b",`, `"name":"b","offline":true,`)}, direct: same},
+		"no such stream":                     {infos: []string{`{"error":{"code":404,"err_code":10059,"description":"stream not found"}}`}, want: stream.ErrNoStream},
+		"other payload":                      {infos: []string{fakeInfo(20)}, direct: []*nats.Msg{fakeDirect("TEN")}, leader: []string{fakeMessage("TEN")}, field: "anchor"},
+		"follower lags":                      {infos: []string{fakeInfo(20)}, direct: []*nats.Msg{missing}, leader: []string{fakeMessage("ten")}},
+		"follower lags, other":               {infos: []string{fakeInfo(20)}, direct: []*nats.Msg{missing}, leader: []string{fakeMessage("TEN")}, field: "anchor"},
+		"deleted":                            {infos: []string{fakeInfo(20)}, direct: []*nats.Msg{missing}, leader: []string{notFound}, gone: true},
+		"dropped by the limits":              {infos: []string{fakeInfo(20, `"first_seq":1`, `"first_seq":11`)}, gone: true}, // needs no message request
+		"leader does not answer":             {slow: true, infos: []string{fakeInfo(20)}, direct: []*nats.Msg{missing}, wantErr: "permitted?"},
+		"leader returns an error":            {infos: []string{fakeInfo(20)}, direct: []*nats.Msg{missing}, leader: []string{`{"error":{"code":503,"err_code":10008,"description":"unavailable"}}`}, wantErr: "unavailable"},
+		"leader sends an invalid response":   {infos: []string{fakeInfo(20)}, direct: []*nats.Msg{missing}, leader: []string{`{}`}, wantErr: "invalid"},
+		"follower returns an error":          {infos: []string{fakeInfo(20)}, direct: []*nats.Msg{{Header: nats.Header{"Status": {"500"}, "Description": {"oops"}}}}, leader: []string{fakeMessage("ten")}},
+		"follower sends an invalid response": {infos: []string{fakeInfo(20)}, direct: []*nats.Msg{{Data: []byte("ten")}}, leader: []string{fakeMessage("ten")}},
+		"no direct get":                      {infos: []string{fakeInfo(20, `,"allow_direct":true`, "")}, leader: []string{fakeMessage("ten")}},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if c.slow {
+				testutil.Slow(t)
+			}
 			t.Parallel()
 			nc := client(t, serve(t, func(o *server.Options) { o.JetStream = false }))
 			var infos, leader []*nats.Msg
@@ -88,11 +94,11 @@ func TestAnswers(t *testing.T) {
 			for _, s := range c.leader {
 				leader = append(leader, &nats.Msg{Data: []byte(s)})
 			}
-			answer(t, nc, "$JS.API.STREAM.INFO.EV", infos)
-			answer(t, nc, "$JS.API.DIRECT.GET.EV", c.direct)
-			answer(t, nc, "$JS.API.STREAM.MSG.GET.EV", leader)
+			respondWith(t, nc, "$JS.API.STREAM.INFO.EV", infos)
+			respondWith(t, nc, "$JS.API.DIRECT.GET.EV", c.direct)
+			respondWith(t, nc, "$JS.API.STREAM.MSG.GET.EV", leader)
 			s := newSource(t, nc)
-			s.timing.outage = 0 // one question, not several
+			s.timing.outage = 0 // disable retries
 			ten := &stream.Message{Seq: 10, Time: fakeStored.UnixNano(), Data: []byte("ten")}
 			at := stream.Position{Stream: streamName, Created: fakeCreated, Applied: stream.NewApplied(ten, 1)}
 			info, err := s.Check(t.Context(), at)
@@ -103,8 +109,8 @@ func TestAnswers(t *testing.T) {
 				require.Equal(t, c.field, m.Field)
 			case c.want != nil:
 				require.ErrorIs(t, err, c.want)
-			case c.refused != "":
-				require.ErrorContains(t, err, c.refused)
+			case c.wantErr != "":
+				require.ErrorContains(t, err, c.wantErr)
 				require.False(t, errors.As(err, new(*stream.Mismatch)))
 			default:
 				require.NoError(t, err)
@@ -114,7 +120,7 @@ func TestAnswers(t *testing.T) {
 	}
 }
 
-func answer(t *testing.T, nc *nats.Conn, subject string, answers []*nats.Msg) {
+func respondWith(t *testing.T, nc *nats.Conn, subject string, answers []*nats.Msg) {
 	t.Helper()
 	answers = slices.Clone(answers)
 	_, err := nc.Subscribe(subject, func(m *nats.Msg) {
@@ -133,8 +139,9 @@ func answer(t *testing.T, nc *nats.Conn, subject string, answers []*nats.Msg) {
 	require.NoError(t, nc.Flush())
 }
 
-// TestLeavesServer connects to a server that cannot tell about the stream, and to another one that could.
-func TestLeavesServer(t *testing.T) {
+// The client starts on a server without JetStream and knows a second server that has the stream.
+func TestClientSwitchesAwayFromFailingServer(t *testing.T) {
+	testutil.Slow(t)
 	t.Parallel()
 	deaf := serve(t, func(o *server.Options) { o.JetStream = false })
 	good := serve(t)
@@ -155,11 +162,11 @@ func TestLeavesServer(t *testing.T) {
 			nc, _ := connect()
 			r := newReader(t, nc)
 			require.ErrorIs(t, ask(r), nats.ErrNoResponders)
-			require.Eventually(t, func() bool { return ask(r) == nil }, patience, tick)
+			require.Eventually(t, func() bool { return ask(r) == nil }, testTimeout, pollInterval)
 			require.Equal(t, good.URL(), nc.ConnectedUrl())
 		})
 	}
-	t.Run("not while it is of use", func(t *testing.T) {
+	t.Run("not while messages arrive", func(t *testing.T) {
 		t.Parallel()
 		nc, w := connect()
 		s := newSource(t, nc)
@@ -167,7 +174,7 @@ func TestLeavesServer(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 5*s.timing.outage)
 		defer cancel()
 		for ctx.Err() == nil {
-			s.outage.received.Add(1) // as Next does
+			s.outage.received.Add(1) // simulate messages arriving through Next
 			_, err := s.check(ctx, stream.Position{})
 			require.Error(t, s.outage.record(err, s.timing.outage))
 		}

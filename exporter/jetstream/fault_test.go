@@ -11,24 +11,26 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
-// fails requires that Next tells that something is wrong. A reader that is impatient may tell of silence before anything
-// else on a busy machine.
-func fails(t *testing.T, r *reader, want ...error) {
+// requireNextFails checks that Next fails with one of the wanted errors and keeps returning it. On
+// a busy machine, a reader with shortTiming may report ErrSilence first.
+func requireNextFails(t *testing.T, r *reader, want ...error) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), testTimeout)
 	defer cancel()
 	var err error
 	for err == nil {
-		err = r.some(ctx)
+		err = r.readBatch(ctx)
 	}
 	require.True(t, slices.ContainsFunc(want, func(e error) bool { return errors.Is(err, e) }), "%v", err)
 	_, again := r.source.Next(t.Context())
-	require.Equal(t, err, again, "it stays so")
+	require.Equal(t, err, again, "the error is sticky")
 }
 
-func TestServerRestart(t *testing.T) {
+func TestReadingResumesAfterServerRestart(t *testing.T) {
+	testutil.Slow(t)
 	t.Parallel()
 	n := serve(t)
 	nc := client(t, n)
@@ -37,28 +39,29 @@ func TestServerRestart(t *testing.T) {
 	const restarts, each = 4, 2000
 	for i := range restarts {
 		publish(t, nc, i*each, each)
-		r.until(uint64(i*each + each/2)) // in the middle of the messages
+		r.readUntil(uint64(i*each + each/2)) // stop in the middle of the new messages
 		n.restart()
-		back(t, nc)
+		waitReachable(t, nc)
 	}
-	r.until(uint64(restarts * each))
-	r.exactly(0, restarts*each)
+	r.readUntil(uint64(restarts * each))
+	r.requireBodies(0, restarts*each)
 }
 
-func TestServerDown(t *testing.T) {
+func TestSourceReportsServerOutage(t *testing.T) {
+	testutil.Slow(t)
 	t.Parallel()
 	n := serve(t)
 	nc := client(t, n)
 	create(t, nc)
 	publish(t, nc, 0, 10)
 	r := newReader(t, nc)
-	r.source.timing = patient
-	r.until(10)
+	r.source.timing = longTiming
+	r.readUntil(10)
 	require.NoError(t, n.Close())
-	fails(t, r, ErrConnectionLost, ErrConsumerGone) // the server announces its end
-	r.source.timing = impatient
-	require.Eventually(t, func() bool { return !nc.IsConnected() }, patience, tick)
-	_, err := r.source.verify(t.Context(), r.at) // as where the connection breaks between two requests
+	requireNextFails(t, r, ErrConnectionLost, ErrConsumerGone) // the server may announce its shutdown first
+	r.source.timing = shortTiming
+	require.Eventually(t, func() bool { return !nc.IsConnected() }, testTimeout, pollInterval)
+	_, err := r.source.verify(t.Context(), r.at) // simulate a disconnect between two requests
 	require.ErrorIs(t, r.source.explain(err), ErrNotConnected)
 
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
@@ -69,76 +72,75 @@ func TestServerDown(t *testing.T) {
 	_, err = r.source.Check(t.Context(), r.at)
 	require.ErrorIs(t, err, ErrNotConnected)
 
-	n.up()
-	r.source.timing = patient
-	r.until(10)
+	n.start()
+	r.source.timing = longTiming
+	r.readUntil(10)
 	require.NoError(t, r.open(t.Context()))
 	nc.Close()
-	fails(t, r, ErrConnectionLost)
+	requireNextFails(t, r, ErrConnectionLost)
 	require.ErrorIs(t, r.open(t.Context()), nats.ErrConnectionClosed)
 }
 
-// After a connection was lost, however short, the stream behind the next one must be verified.
-func TestReconnected(t *testing.T) {
+// Even after a brief disconnect, the stream must be verified again.
+func TestReconnectRequiresReopening(t *testing.T) {
 	t.Parallel()
-	nc, _, r := reading(t, 10)
+	nc, _, r := startAndRead(t, 10)
 	require.NoError(t, nc.ForceReconnect())
-	fails(t, r, ErrConnectionLost)
-	r.source.timing = impatient
-	back(t, nc)
+	requireNextFails(t, r, ErrConnectionLost)
+	r.source.timing = shortTiming
+	waitReachable(t, nc)
 	publish(t, nc, 10, 10)
-	r.until(20)
-	r.exactly(0, 20)
+	r.readUntil(20)
+	r.requireBodies(0, 20)
 }
 
-func TestConsumerDeleted(t *testing.T) {
+func TestReadingResumesAfterConsumerIsDeleted(t *testing.T) {
 	t.Parallel()
-	nc, s, r := reading(t, 10)
+	nc, s, r := startAndRead(t, 10)
 	require.NoError(t, s.DeleteConsumer(t.Context(), r.source.pull.consumer))
-	fails(t, r, ErrConsumerGone)
+	requireNextFails(t, r, ErrConsumerGone)
 	publish(t, nc, 10, 10)
-	r.until(20)
-	r.exactly(0, 20)
+	r.readUntil(20)
+	r.requireBodies(0, 20)
 
 	t.Run("between two requests", func(t *testing.T) {
 		require.NoError(t, r.open(t.Context()))
 		require.NoError(t, s.DeleteConsumer(t.Context(), r.source.pull.consumer))
-		fails(t, r, ErrConsumerGone)
+		requireNextFails(t, r, ErrConsumerGone)
 	})
 }
 
-func TestStreamDeleted(t *testing.T) {
+func TestDeletedStreamIsReported(t *testing.T) {
 	t.Parallel()
-	nc, _, r := reading(t, 10)
+	nc, _, r := startAndRead(t, 10)
 	require.NoError(t, api(t, nc).DeleteStream(t.Context(), streamName))
-	fails(t, r, ErrConsumerGone)
+	requireNextFails(t, r, ErrConsumerGone)
 	require.ErrorIs(t, r.open(t.Context()), stream.ErrNoStream)
 	_, err := r.source.Check(t.Context(), r.at)
 	require.ErrorIs(t, err, stream.ErrNoStream)
 	require.NoError(t, r.source.Close())
 }
 
-// The other stream has the same messages, and more: only its time of creation tells.
-func TestStreamRecreated(t *testing.T) {
+// The new stream has the same messages and more, so only its creation time differs.
+func TestRecreatedStreamIsAMismatch(t *testing.T) {
 	t.Parallel()
-	nc, _, r := reading(t, 20)
+	nc, _, r := startAndRead(t, 20)
 	require.NoError(t, api(t, nc).DeleteStream(t.Context(), streamName))
 	create(t, nc)
 	publish(t, nc, 0, 40)
 	_, err := r.source.Check(t.Context(), r.at)
 	require.ErrorContains(t, err, "created is ")
-	fails(t, r, ErrConsumerGone)
-	r.mismatch("created")
+	requireNextFails(t, r, ErrConsumerGone)
+	r.requireMismatch("created")
 
-	r.at, r.bodies = stream.Position{Epoch: 1}, nil // what the engine opens when it was told to go on with the new stream
-	r.until(40)
-	r.exactly(0, 40)
+	r.at, r.bodies = stream.Position{Epoch: 1}, nil // the engine's position after a rebase onto the new stream
+	r.readUntil(40)
+	r.requireBodies(0, 40)
 }
 
-// The stream is replaced right after it was verified.
-func TestStreamRecreatedMeanwhile(t *testing.T) {
+func TestStreamRecreatedRightAfterVerificationIsAMismatch(t *testing.T) {
 	t.Parallel()
-	nc, s, r := reading(t, 20)
+	nc, s, r := startAndRead(t, 20)
 	require.NoError(t, r.source.Close())
 	seen, err := r.source.verify(t.Context(), r.at)
 	require.NoError(t, err)
@@ -153,13 +155,13 @@ func TestStreamRecreatedMeanwhile(t *testing.T) {
 	require.Eventually(t, func() bool {
 		info, err := s.Info(t.Context())
 		return err == nil && info.State.Consumers == 0
-	}, patience, tick, "the consumer is given up")
+	}, testTimeout, pollInterval, "the consumer is deleted")
 }
 
-// A payload alone does not tell messages apart: bots say the same things.
+// The payload alone does not identify a message, because bots send identical messages.
 func TestAnchorComparesTime(t *testing.T) {
 	t.Parallel()
-	_, _, r := reading(t, 3)
+	_, _, r := startAndRead(t, 3)
 	at := r.at
 	at.Time++
 	_, err := r.source.Open(t.Context(), at)

@@ -10,11 +10,13 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
-func TestPurged(t *testing.T) {
+func TestReadingResumesAfterPurgedMessages(t *testing.T) {
 	t.Parallel()
-	nc, s, r := reading(t, 10)
+	nc, s, r := startAndRead(t, 10)
 	publish(t, nc, 10, 20)
 	require.NoError(t, r.source.Close())
 	require.NoError(t, s.Purge(t.Context(), jetstream.WithPurgeSequence(26)))
@@ -22,10 +24,10 @@ func TestPurged(t *testing.T) {
 	require.EqualValues(t, 26, r.info.First)
 	require.True(t, r.info.Gone)
 	r.bodies = nil
-	r.until(30)
-	r.exactly(25, 5)
+	r.readUntil(30)
+	r.requireBodies(25, 5)
 
-	t.Run("of everything", func(t *testing.T) {
+	t.Run("whole stream", func(t *testing.T) {
 		require.NoError(t, s.Purge(t.Context()))
 		require.NoError(t, r.open(t.Context()))
 		require.EqualValues(t, 31, r.info.First)
@@ -34,8 +36,7 @@ func TestPurged(t *testing.T) {
 	})
 }
 
-// The stream may allow consumers less time than we ask for.
-func TestConsumerLimits(t *testing.T) {
+func TestConsumerRespectsStreamInactiveThreshold(t *testing.T) {
 	t.Parallel()
 	nc := client(t, serve(t))
 	s := create(t, nc, func(c *jetstream.StreamConfig) { c.ConsumerLimits.InactiveThreshold = 10 * time.Second })
@@ -50,23 +51,22 @@ func TestConsumerLimits(t *testing.T) {
 	require.Equal(t, 1, config.Replicas)
 }
 
-// A server may allow fewer messages for each request than we ask for.
-func TestRequestLimits(t *testing.T) {
+func TestPullRespectsServerBatchLimit(t *testing.T) {
 	t.Parallel()
-	for _, most := range []int{1, 100} {
-		nc := client(t, serve(t, func(o *server.Options) { o.JetStreamLimits.MaxRequestBatch = most }))
+	for _, limit := range []int{1, 100} {
+		nc := client(t, serve(t, func(o *server.Options) { o.JetStreamLimits.MaxRequestBatch = limit }))
 		create(t, nc)
-		n := 5 * most
+		n := 5 * limit
 		publish(t, nc, 0, n)
 		r := newReader(t, nc)
-		r.source.timing = patient
-		r.until(uint64(n))
-		r.exactly(0, n)
+		r.source.timing = longTiming
+		r.readUntil(uint64(n))
+		r.requireBodies(0, n)
 		require.Empty(t, r.errs)
 	}
 }
 
-func TestInteriorDeletes(t *testing.T) {
+func TestDeletedMessagesAreSkipped(t *testing.T) {
 	t.Parallel()
 	for _, direct := range []bool{true, false} {
 		nc := client(t, serve(t))
@@ -76,62 +76,66 @@ func TestInteriorDeletes(t *testing.T) {
 			require.NoError(t, s.DeleteMsg(t.Context(), seq))
 		}
 		r := newReader(t, nc)
-		r.until(9)
+		r.readUntil(9)
 		require.Equal(t, []uint64{1, 2, 3, 6, 7, 8, 9}, r.seqs)
 		require.NoError(t, s.SecureDeleteMsg(t.Context(), 9))
 		publish(t, nc, 10, 1)
 		require.NoError(t, r.open(t.Context()))
 		require.True(t, r.info.Gone)
-		r.until(11)
+		r.readUntil(11)
 		require.Equal(t, []uint64{1, 2, 3, 6, 7, 8, 9, 11}, r.seqs)
 	}
 }
 
-// The server puts markers into the stream for what expired. They have sequences, and are nobody's events.
-func TestMarkers(t *testing.T) {
+// The server writes a marker when a message expires. Markers have sequence numbers but are not
+// events.
+func TestDeleteMarkersAreSkipped(t *testing.T) {
+	testutil.Slow(t)
 	t.Parallel()
-	const life = 5 * time.Second // of a message to be read, and of its marker after it
+	const ttl = 5 * time.Second // TTL of the message, and then of its marker
 	nc := client(t, serve(t))
 	create(t, nc, func(c *jetstream.StreamConfig) {
-		c.AllowMsgTTL, c.SubjectDeleteMarkerTTL = true, life // messages live at least as long as markers
+		c.AllowMsgTTL, c.SubjectDeleteMarkerTTL = true, ttl // messages live at least as long as markers
 	})
 	publish(t, nc, 0, 3)
 	js := api(t, nc)
-	_, err := js.Publish(t.Context(), "bot.events.short", []byte("short"), jetstream.WithMsgTTL(life))
+	_, err := js.Publish(t.Context(), "bot.events.short", []byte("short"), jetstream.WithMsgTTL(ttl))
 	require.NoError(t, err)
 	r := newReader(t, nc)
-	r.until(5)
+	r.readUntil(5)
 	require.Equal(t, []uint64{5}, r.skips)
 	require.Equal(t, []string{"0", "1", "2", "short"}, r.bodies)
 	publish(t, nc, 3, 1)
 	require.NoError(t, r.open(t.Context()), "a marker is an anchor too")
-	r.until(6)
+	r.readUntil(6)
 	require.Len(t, r.bodies, 5)
 }
 
-// A rollup drops what was stored before it, and is an event itself. So is one that bears the name of a marker.
-func TestRollup(t *testing.T) {
+// A rollup message deletes earlier messages and is an event itself. A message with a marker header
+// and a payload is also an event.
+func TestRollupMessageIsDelivered(t *testing.T) {
 	t.Parallel()
 	nc := client(t, serve(t))
 	create(t, nc, func(c *jetstream.StreamConfig) { c.AllowRollup = true })
 	publish(t, nc, 0, 10)
 	r := newReader(t, nc)
-	r.until(10)
+	r.readUntil(10)
 	require.NoError(t, r.source.Close())
 	publish(t, nc, 10, 10)
 	for _, name := range []string{"Nats-Rollup", "Nats-Marker-Reason"} {
-		_, err := nc.RequestMsg(&nats.Msg{Subject: subject, Header: nats.Header{name: {"all"}}, Data: []byte(name)}, patience)
+		_, err := nc.RequestMsg(&nats.Msg{Subject: subject, Header: nats.Header{name: {"all"}}, Data: []byte(name)}, testTimeout)
 		require.NoError(t, err)
 	}
 	require.NoError(t, r.open(t.Context()))
 	require.EqualValues(t, 10, r.info.First-r.at.Seq-1, "a gap of known size")
 	r.bodies = nil
-	r.until(22)
+	r.readUntil(22)
 	require.Equal(t, []string{"Nats-Rollup", "Nats-Marker-Reason"}, r.bodies)
 	require.Empty(t, r.skips)
 }
 
-func TestSizes(t *testing.T) {
+func TestMessagesOfAnySizeAreDelivered(t *testing.T) {
+	testutil.Slow(t)
 	t.Parallel()
 	t.Run("largest legal message", func(t *testing.T) {
 		nc := client(t, serve(t, func(o *server.Options) { o.MaxPayload = 16 << 20 }))
@@ -144,13 +148,13 @@ func TestSizes(t *testing.T) {
 		}
 		publish(t, nc, 3, 1)
 		r := newReader(t, nc)
-		r.source.timing = patient
-		r.until(7)
+		r.source.timing = longTiming
+		r.readUntil(7)
 		require.Empty(t, r.errs)
 		require.Equal(t, 1, r.opened)
-		require.Zero(t, r.source.pull.minBytes, "no request allowed less")
+		require.Zero(t, r.source.pull.minBytes, "no request had to be enlarged")
 	})
-	t.Run("larger than is legal by now", func(t *testing.T) {
+	t.Run("larger than the current max_payload", func(t *testing.T) {
 		n := serve(t, func(o *server.Options) { o.MaxPayload = 20 << 20 })
 		nc := client(t, n)
 		create(t, nc, func(c *jetstream.StreamConfig) { c.MaxMsgSize = -1 })
@@ -160,40 +164,42 @@ func TestSizes(t *testing.T) {
 		publish(t, nc, 1, 1)
 		n.opts.MaxPayload = 1 << 20
 		n.restart()
-		back(t, nc)
+		waitReachable(t, nc)
 		r := newReader(t, nc)
-		r.source.timing = patient
-		r.until(3)
+		r.source.timing = longTiming
+		r.readUntil(3)
 		require.Equal(t, 1, r.opened)
 		require.Greater(t, r.source.pull.minBytes, 20<<20)
 	})
-	// A request that is filled to the last byte ends without a word from the server.
+	// The server sends no status message if a request's byte limit is reached exactly.
 	t.Run("equal sizes that fill requests", func(t *testing.T) {
 		nc := client(t, serve(t))
 		create(t, nc)
 		const size = pullBytes / pullBatch
 		const n = 2 * pullBatch
 		js := api(t, nc)
-		for seq := 1; seq <= n; seq++ { // the server counts subject, reply subject, header and body
+		for seq := 1; seq <= n; seq++ { // the server counts the subject, reply subject, header and body
 			reply := fmt.Sprintf("$JS.ACK.EV.%s%s.1.%d.%d.%d.%d", consumerPrefix, rand.Text(), seq, seq, time.Now().UnixNano(), n-seq)
-			_, err := js.PublishAsync(subject, make([]byte, size-len(subject)-len(reply)), jetstream.WithStallWait(patience))
+			_, err := js.PublishAsync(subject, make([]byte, size-len(subject)-len(reply)), jetstream.WithStallWait(testTimeout))
 			require.NoError(t, err)
 		}
 		select {
 		case <-js.PublishAsyncComplete():
-		case <-time.After(patience):
+		case <-time.After(testTimeout):
 			require.Fail(t, "messages are not stored")
 		}
 		r := newReader(t, nc)
-		r.source.timing = patient
-		r.until(n)
+		r.source.timing = longTiming
+		r.readUntil(n)
 		require.Equal(t, 1, r.opened)
 		require.Empty(t, r.errs)
 	})
 }
 
-// A scheduled event counts once, when it is due: then the server stores it again, and deletes the first.
-func TestScheduled(t *testing.T) {
+// When a scheduled message is due, the server stores it again and deletes the original. Only the
+// second copy is counted.
+func TestScheduledMessageIsDeliveredOnce(t *testing.T) {
+	testutil.Slow(t)
 	t.Parallel()
 	nc := client(t, serve(t))
 	create(t, nc, func(c *jetstream.StreamConfig) { c.AllowMsgSchedules = true })
@@ -203,14 +209,15 @@ func TestScheduled(t *testing.T) {
 	require.NoError(t, err)
 	publish(t, nc, 0, 1)
 	r := newReader(t, nc)
-	r.until(3)
+	r.readUntil(3)
 	require.Equal(t, []string{"0", "later"}, r.bodies)
 	require.Equal(t, []uint64{1}, r.skips)
 	require.GreaterOrEqual(t, r.times[1], due.Truncate(time.Second).UnixNano())
 }
 
-// A message may bring headers that the server uses for its own answers, as each one does that another stream republishes.
-func TestHeadersOfTheServer(t *testing.T) {
+// A stored message may carry headers that the server also uses in its responses. All republished
+// messages do.
+func TestServerHeadersInStoredMessagesAreHarmless(t *testing.T) {
 	t.Parallel()
 	nc := client(t, serve(t))
 	create(t, nc)
@@ -224,9 +231,9 @@ func TestHeadersOfTheServer(t *testing.T) {
 		{Subject: subject, Data: []byte("{}"), Header: nats.Header{"Status": {"404"}, "Description": {"Message Not Found"}}},
 		{Subject: subject, Header: nats.Header{"Status": {"200"}, "Nats-Time-Stamp": {"noon"}}},
 	} {
-		_, err := nc.RequestMsg(m, patience)
+		_, err := nc.RequestMsg(m, testTimeout)
 		require.NoError(t, err)
-		r.until(uint64(i + 1))
+		r.readUntil(uint64(i + 1))
 		require.True(t, r.source.directGetMatches(t.Context(), r.at), "the leader need not be asked")
 		_, err = r.source.Check(t.Context(), r.at)
 		require.NoError(t, err)

@@ -26,19 +26,20 @@ import (
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 const (
-	streamName = "EV"
-	subject    = "bot.events.message"
-	patience   = proctest.Patience // of a test for what should take much less
-	tick       = 5 * time.Millisecond
+	streamName   = "EV"
+	subject      = "bot.events.message"
+	testTimeout  = proctest.Patience // for conditions that should hold much sooner
+	pollInterval = 5 * time.Millisecond
 )
 
-// impatient is the timing of tests of one server: silence is soon noticed, also where there is none on a busy machine.
-var impatient = timing{
+// shortTiming is the default for single-server tests. It detects silence quickly, so it can report
+// false silence on a busy machine.
+var shortTiming = timing{
 	request: 10 * time.Second, expiry: 2 * time.Second, heartbeat: 500 * time.Millisecond, settle: 5 * time.Second, outage: time.Second,
 }
 
-// patient is for tests that must not take a busy machine for a failure.
-var patient = timing{
+// longTiming is for tests that must not mistake a busy machine for a failure.
+var longTiming = timing{
 	request: 20 * time.Second, expiry: time.Minute, heartbeat: 10 * time.Second, settle: 10 * time.Second, outage: 20 * time.Second,
 }
 
@@ -49,19 +50,19 @@ type node struct {
 	opts *server.Options
 }
 
-// serve starts a server with fast storage; change may turn its options.
+// serve starts a server that does not sync its writes. The change functions can modify its options.
 func serve(t testing.TB, change ...func(*server.Options)) *node {
 	t.Helper()
 	n := &node{t: t, opts: serverOptions(t.TempDir())}
 	for _, f := range change {
 		f(n.opts)
 	}
-	n.up()
+	n.start()
 	t.Cleanup(func() { n.Close() })
 	return n
 }
 
-// serverOptions are those of embedded.Start, but the disk is not waited for.
+// serverOptions returns options like embedded.Start uses, but without syncing writes.
 func serverOptions(dir string) *server.Options {
 	return &server.Options{
 		ServerName: "one", Host: proctest.Loopback(), Port: server.RANDOM_PORT, NoSigs: true, NoLog: true, DisableJetStreamBanner: true,
@@ -69,7 +70,7 @@ func serverOptions(dir string) *server.Options {
 	}
 }
 
-func (n *node) up() {
+func (n *node) start() {
 	n.t.Helper()
 	var log *slog.Logger
 	if os.Getenv("NATS_LOG") != "" {
@@ -79,7 +80,7 @@ func (n *node) up() {
 		var err error
 		n.Server, err = embedded.StartWithOptions(context.Background(), n.opts.Clone(), log)
 		require.NoError(c, err)
-	}, patience, tick)
+	}, testTimeout, pollInterval)
 	if n.opts.Port == server.RANDOM_PORT {
 		n.opts.Port = n.port()
 	}
@@ -88,7 +89,7 @@ func (n *node) up() {
 func (n *node) restart() {
 	n.t.Helper()
 	require.NoError(n.t, n.Close())
-	n.up()
+	n.start()
 }
 
 func (n *node) port() int {
@@ -98,13 +99,13 @@ func (n *node) port() int {
 	return port
 }
 
-// dial connects as the exporter does, and waits until the connection is made.
+// dial connects the way the exporter does, and waits until the connection is established.
 func dial(t testing.TB, c Config) *nats.Conn {
 	t.Helper()
 	nc, err := Connect(t.Context(), c)
 	require.NoError(t, err)
 	t.Cleanup(nc.Close)
-	back(t, nc)
+	waitReachable(t, nc)
 	return nc
 }
 
@@ -113,16 +114,17 @@ func client(t testing.TB, n *node) *nats.Conn {
 	return dial(t, Config{URLs: []string{n.URL()}})
 }
 
-// back waits until the server answers again. The client takes a while to see that a server is gone.
-func back(t testing.TB, nc *nats.Conn) {
+// waitReachable waits until the server responds. It uses a round trip, because the client's status
+// lags behind a disconnect.
+func waitReachable(t testing.TB, nc *nats.Conn) {
 	t.Helper()
 	require.Eventually(t, func() bool {
 		_, err := nc.RTT()
 		return err == nil
-	}, patience, tick)
+	}, testTimeout, pollInterval)
 }
 
-// api is a client for what the exporter itself never does.
+// api returns a JetStream client for operations that the exporter itself never performs.
 func api(t testing.TB, nc *nats.Conn) jetstream.JetStream {
 	t.Helper()
 	js, err := jetstream.New(nc, jetstream.WithPublishAsyncMaxPending(1000), jetstream.WithDefaultTimeout(time.Minute))
@@ -130,7 +132,8 @@ func api(t testing.TB, nc *nats.Conn) jetstream.JetStream {
 	return js
 }
 
-// create makes the stream as recommended, but as the tests need it: with deletes and purges.
+// create creates the stream with the recommended settings, except that it allows deletes and
+// purges.
 func create(t testing.TB, nc *nats.Conn, change ...func(*jetstream.StreamConfig)) jetstream.Stream {
 	t.Helper()
 	c := StreamSettings{Name: streamName, Subjects: []string{"bot.events.>"}}.Config()
@@ -143,24 +146,24 @@ func create(t testing.TB, nc *nats.Conn, change ...func(*jetstream.StreamConfig)
 	var err error
 	require.Eventually(t, func() bool {
 		s, err = js.CreateStream(t.Context(), c)
-		// The server may still be removing the files of a stream of that name.
+		// The server may still be removing the files of an earlier stream with this name.
 		var failed *jetstream.APIError
 		return !errors.As(err, &failed) || failed.ErrorCode != jsStreamStoreFailed
-	}, patience, tick)
+	}, testTimeout, pollInterval)
 	require.NoError(t, err)
 	return s
 }
 
 const jsStreamStoreFailed = 10049 // "error creating store for stream"
 
-// publish stores messages with the bodies from..from+n-1.
+// publish stores n messages whose bodies are consecutive numbers, starting at from.
 func publish(t testing.TB, nc *nats.Conn, from, n int) {
 	t.Helper()
 	js := api(t, nc)
 	var last jetstream.PubAckFuture
 	for i := range n {
 		var err error
-		last, err = js.PublishAsync(subject, fmt.Appendf(nil, "%d", from+i), jetstream.WithStallWait(patience))
+		last, err = js.PublishAsync(subject, fmt.Appendf(nil, "%d", from+i), jetstream.WithStallWait(testTimeout))
 		require.NoError(t, err)
 	}
 	if last == nil {
@@ -168,7 +171,7 @@ func publish(t testing.TB, nc *nats.Conn, from, n int) {
 	}
 	select {
 	case <-js.PublishAsyncComplete():
-	case <-time.After(patience):
+	case <-time.After(testTimeout):
 		require.Fail(t, "messages are not stored")
 	}
 	select {
@@ -182,12 +185,12 @@ func newSource(t testing.TB, nc *nats.Conn, subjects ...string) *Source {
 	t.Helper()
 	s, err := NewSource(nc, Options{Stream: streamName, Subjects: subjects})
 	require.NoError(t, err)
-	s.timing = impatient
+	s.timing = shortTiming
 	t.Cleanup(func() { s.Close() })
 	return s
 }
 
-// reader follows a source as the engine does, and keeps what came.
+// reader reads from a Source like the engine does, and records the messages.
 type reader struct {
 	t      testing.TB
 	source *Source
@@ -200,7 +203,7 @@ type reader struct {
 	opened int
 	errs   []error
 
-	progress atomic.Uint64 // last sequence
+	progress atomic.Uint64 // last sequence number read
 	applied  atomic.Pointer[stream.Position]
 	stall    atomic.Int64 // longest time between two batches, in nanoseconds
 	last     time.Time
@@ -212,15 +215,16 @@ func newReader(t testing.TB, nc *nats.Conn, subjects ...string) *reader {
 	return r
 }
 
-// reading starts a server with messages in a stream, and returns a reader that has them all.
-func reading(t *testing.T, n int) (*nats.Conn, jetstream.Stream, *reader) {
+// startAndRead starts a server with a stream of n messages, and returns a reader that has read all
+// of them.
+func startAndRead(t *testing.T, n int) (*nats.Conn, jetstream.Stream, *reader) {
 	t.Helper()
 	nc := client(t, serve(t))
 	s := create(t, nc)
 	publish(t, nc, 0, n)
 	r := newReader(t, nc)
-	r.source.timing = patient
-	r.until(uint64(n))
+	r.source.timing = longTiming
+	r.readUntil(uint64(n))
 	return nc, s, r
 }
 
@@ -234,8 +238,8 @@ func (r *reader) open(ctx context.Context) error {
 	return nil
 }
 
-// some takes one batch.
-func (r *reader) some(ctx context.Context) error {
+// readBatch reads one batch.
+func (r *reader) readBatch(ctx context.Context) error {
 	b, err := r.source.Next(ctx)
 	if err != nil {
 		return err
@@ -263,12 +267,13 @@ func (r *reader) some(ctx context.Context) error {
 	return nil
 }
 
-// until reads until the last message taken is seq, opening the source again after each error but a mismatch.
-func (r *reader) until(seq uint64) {
+// readUntil reads up to sequence number seq. It reopens the source after any error except a
+// mismatch.
+func (r *reader) readUntil(seq uint64) {
 	r.t.Helper()
-	ctx, cancel := context.WithTimeout(r.t.Context(), patience)
+	ctx, cancel := context.WithTimeout(r.t.Context(), testTimeout)
 	defer cancel()
-	require.NoError(r.t, r.follow(ctx, seq), "stands at %d of %d", r.at.Seq, seq)
+	require.NoError(r.t, r.follow(ctx, seq), "stopped at %d of %d", r.at.Seq, seq)
 }
 
 func (r *reader) follow(ctx context.Context, seq uint64) error {
@@ -278,7 +283,7 @@ func (r *reader) follow(ctx context.Context, seq uint64) error {
 		if !open {
 			err = r.open(ctx)
 		} else {
-			err = r.some(ctx)
+			err = r.readBatch(ctx)
 		}
 		switch {
 		case errors.As(err, &mismatch), ctx.Err() != nil:
@@ -301,8 +306,8 @@ func pause(ctx context.Context, d time.Duration) {
 	}
 }
 
-// exactly requires the bodies first..first+n-1, each once and in order.
-func (r *reader) exactly(first, n int) {
+// requireBodies checks that the bodies are exactly the n consecutive numbers that start at first.
+func (r *reader) requireBodies(first, n int) {
 	r.t.Helper()
 	require.Len(r.t, r.bodies, n)
 	for i, b := range r.bodies {
@@ -312,8 +317,8 @@ func (r *reader) exactly(first, n int) {
 	}
 }
 
-// mismatch requires that opening fails with the field.
-func (r *reader) mismatch(field string) {
+// requireMismatch checks that Open fails with a mismatch in the given field.
+func (r *reader) requireMismatch(field string) {
 	r.t.Helper()
 	err := r.openUntil(func(err error) bool { return errors.As(err, new(*stream.Mismatch)) })
 	var m *stream.Mismatch
@@ -322,12 +327,12 @@ func (r *reader) mismatch(field string) {
 	require.NotContains(r.t, strings.ToLower(m.Error()), "%!")
 }
 
-// openUntil tries to open until the outcome is the one wanted.
+// openUntil retries Open until wanted accepts the result.
 func (r *reader) openUntil(wanted func(error) bool) (err error) {
 	r.t.Helper()
 	require.Eventually(r.t, func() bool {
 		err = r.open(r.t.Context())
 		return wanted(err)
-	}, patience, tick)
+	}, testTimeout, pollInterval)
 	return err
 }

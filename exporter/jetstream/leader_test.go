@@ -11,10 +11,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
-// What lies ahead is what is to be read: with a filter only what it takes, and never what is deleted.
-func TestAhead(t *testing.T) {
+// Ahead returns the next message that matches the filter and has not been deleted.
+func TestAheadReturnsNextMatchingMessage(t *testing.T) {
 	t.Parallel()
 	nc := client(t, serve(t))
 	s := create(t, nc, func(c *jetstream.StreamConfig) { c.Subjects = []string{"bot.events.>", "bot.other"} })
@@ -27,7 +28,7 @@ func TestAhead(t *testing.T) {
 	created := s.CachedInfo().Created
 	for _, c := range []struct {
 		filter []string
-		want   []uint64 // by position from 0
+		want   []uint64 // indexed by position; 0 means no message
 	}{
 		{nil, []uint64{1, 2, 3, 4, 5, 6, 0, 0}},
 		{[]string{"bot.events.>"}, []uint64{1, 3, 3, 5, 5, 0, 0, 0}},
@@ -55,25 +56,29 @@ func TestAhead(t *testing.T) {
 	require.Equal(t, "created", m.Field)
 }
 
-// Only a leader that most replicas follow, the same before and after, is believed.
-func TestAheadBelievesLeader(t *testing.T) {
+// A response is trusted only if the same leader has a quorum before and after it.
+func TestAheadTrustsOnlyStableLeader(t *testing.T) {
 	t.Parallel()
 	const notFound = `{"error":{"code":404,"err_code":10037,"description":"no message found"}}`
 	for name, c := range map[string]struct {
 		infos   []string
 		leader  []string
-		refused string
+		wantErr string
+		slow    bool // waits for a real timeout
 	}{
-		"none":               {infos: []string{fakeInfo(20)}, leader: []string{notFound}},
-		"one":                {infos: []string{fakeInfo(20)}, leader: []string{fakeMessage("ten")}},
-		"leader changes":     {infos: []string{fakeInfo(20), fakeInfo(20, `"leader":"a"`, `"leader":"b"`)}, leader: []string{notFound}, refused: "changed from a to b"},
-		"leader is alone":    {infos: []string{fakeInfo(20), fakeInfo(20, "100000000", "7000000000")}, leader: []string{notFound}, refused: "no leader"},
-		"recreated":          {infos: []string{fakeInfo(20), fakeInfo(20, "2026-11-01", "2026-11-02")}, leader: []string{notFound}, refused: "created"},
-		"not permitted":      {infos: []string{fakeInfo(20)}, refused: "is publishing to $JS.API.STREAM.MSG.GET.EV permitted?"},
-		"leader is unwell":   {infos: []string{fakeInfo(20)}, leader: []string{`{"error":{"code":503,"err_code":10008,"description":"unavailable"}}`}, refused: "unavailable"},
-		"nobody to be asked": {infos: []string{""}, refused: "read information of stream EV"},
+		"none":                    {infos: []string{fakeInfo(20)}, leader: []string{notFound}},
+		"one":                     {infos: []string{fakeInfo(20)}, leader: []string{fakeMessage("ten")}},
+		"leader changes":          {infos: []string{fakeInfo(20), fakeInfo(20, `"leader":"a"`, `"leader":"b"`)}, leader: []string{notFound}, wantErr: "changed from a to b"},
+		"leader is alone":         {infos: []string{fakeInfo(20), fakeInfo(20, "100000000", "7000000000")}, leader: []string{notFound}, wantErr: "no leader"},
+		"recreated":               {infos: []string{fakeInfo(20), fakeInfo(20, "2026-11-01", "2026-11-02")}, leader: []string{notFound}, wantErr: "created"},
+		"not permitted":           {slow: true, infos: []string{fakeInfo(20)}, wantErr: "is publishing to $JS.API.STREAM.MSG.GET.EV permitted?"},
+		"leader returns an error": {infos: []string{fakeInfo(20)}, leader: []string{`{"error":{"code":503,"err_code":10008,"description":"unavailable"}}`}, wantErr: "unavailable"},
+		"no stream information":   {slow: true, infos: []string{""}, wantErr: "read information of stream EV"},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if c.slow {
+				testutil.Slow(t)
+			}
 			t.Parallel()
 			nc := client(t, serve(t, func(o *server.Options) { o.JetStream = false }))
 			var infos, leader []*nats.Msg
@@ -83,11 +88,11 @@ func TestAheadBelievesLeader(t *testing.T) {
 			for _, s := range c.leader {
 				leader = append(leader, &nats.Msg{Data: []byte(s)})
 			}
-			answer(t, nc, "$JS.API.STREAM.INFO.EV", infos)
-			answer(t, nc, "$JS.API.STREAM.MSG.GET.EV", leader)
+			respondWith(t, nc, "$JS.API.STREAM.INFO.EV", infos)
+			respondWith(t, nc, "$JS.API.STREAM.MSG.GET.EV", leader)
 			m, info, err := newSource(t, nc).Ahead(t.Context(), stream.Position{Created: fakeCreated, Applied: stream.Applied{Seq: 9}})
-			if c.refused != "" {
-				require.ErrorContains(t, err, c.refused)
+			if c.wantErr != "" {
+				require.ErrorContains(t, err, c.wantErr)
 				return
 			}
 			require.NoError(t, err)

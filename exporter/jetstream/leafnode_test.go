@@ -16,9 +16,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
-// atLeafNode returns a connection to a hub and one to its leaf node, each of which has a JetStream domain of its own.
+// atLeafNode returns connections to a hub and its leaf node, which have separate JetStream domains.
 func atLeafNode(t *testing.T) (hub, leaf *nats.Conn) {
 	t.Helper()
 	h := serve(t, func(o *server.Options) {
@@ -32,18 +33,18 @@ func atLeafNode(t *testing.T) (hub, leaf *nats.Conn) {
 		o.LeafNode.Remotes = []*server.RemoteLeafOpts{{URLs: []*url.URL{{Scheme: "nats-leaf", Host: fmt.Sprintf("%s:%d", h.opts.Host, info.LeafNode.Port)}}}}
 	})
 	hub, leaf = client(t, h), client(t, l)
-	require.EventuallyWithT(t, func(c *assert.CollectT) { // until the two servers are connected
+	require.EventuallyWithT(t, func(c *assert.CollectT) { // wait until the two servers are connected
 		js, err := API{Domain: "hub"}.Client(leaf)
 		require.NoError(c, err)
 		account, err := js.AccountInfo(t.Context())
 		require.NoError(c, err)
 		require.Equal(c, "hub", account.Domain)
-	}, patience, tick)
+	}, testTimeout, pollInterval)
 	return hub, leaf
 }
 
-// A stream of the hub is read over a connection to a leaf node, by its domain or by the prefix that this stands for.
-func TestLeafNode(t *testing.T) {
+// The hub's stream can be selected by its domain or by the equivalent API prefix.
+func TestHubStreamIsReadThroughLeafNode(t *testing.T) {
 	t.Parallel()
 	hub, leaf := atLeafNode(t)
 	s := create(t, hub)
@@ -52,7 +53,7 @@ func TestLeafNode(t *testing.T) {
 		r := newReader(t, leaf)
 		source, err := NewSource(leaf, Options{API: api, Stream: streamName})
 		require.NoError(t, err)
-		source.timing = impatient
+		source.timing = shortTiming
 		t.Cleanup(func() { source.Close() })
 		r.source = source
 		return r
@@ -65,18 +66,18 @@ func TestLeafNode(t *testing.T) {
 
 	for i, api := range []API{{Domain: "hub"}, {Prefix: "$JS.hub.API"}} {
 		r := at(api)
-		r.until(uint64(10 + 2*i))
+		r.readUntil(uint64(10 + 2*i))
 		_, err := r.source.Check(t.Context(), r.at)
 		require.NoError(t, err)
 		_, info, err := r.source.Ahead(t.Context(), r.at)
 		require.NoError(t, err)
 		require.EqualValues(t, 10+2*i, info.Last)
 		publish(t, hub, 10+2*i, 1)
-		r.until(uint64(11 + 2*i))
+		r.readUntil(uint64(11 + 2*i))
 		require.NoError(t, r.open(t.Context()), "the stream is recognized again")
 		publish(t, hub, 11+2*i, 1)
-		r.until(uint64(12 + 2*i))
-		r.exactly(0, 12+2*i)
+		r.readUntil(uint64(12 + 2*i))
+		r.requireBodies(0, 12+2*i)
 		require.NoError(t, r.source.Close())
 		for name := range s.ConsumerNames(t.Context()).Name() {
 			require.Fail(t, "consumer is left", name)
@@ -84,61 +85,68 @@ func TestLeafNode(t *testing.T) {
 	}
 }
 
-// Another account exports its JetStream. All messages of a request are answers to it, and by default only one comes through.
-func TestImportedAPI(t *testing.T) {
+// Another account exports its JetStream API. All messages for a pull request count as responses,
+// and by default an export allows only one response.
+func TestImportedAPINeedsStreamResponses(t *testing.T) {
+	testutil.Slow(t)
 	t.Parallel()
 	secret := writeFile(t, "secret", "secret")
 	for answers, complete := range map[string]bool{"singleton": false, "stream": true} {
-		n, _ := configured(t, `accounts {
+		t.Run(answers, func(t *testing.T) {
+			n, _ := serveWithConfig(t, `accounts {
 			OWNER { jetstream: enabled, users: [{user: owner, password: secret}], exports: [
 				{service: "$JS.API.>", response_type: `+answers+`}, {service: bot.events.tick}] }
 			READER { users: [{user: reader, password: secret}], imports: [
 				{service: {account: OWNER, subject: "$JS.API.>"}, to: "bots.API.>"}, {service: {account: OWNER, subject: bot.events.tick}}] }
 		}`)
-		owner := dial(t, Config{URLs: []string{n.URL()}, User: "owner", PasswordFile: secret})
-		create(t, owner)
-		publish(t, owner, 0, 100)
-		r := newReader(t, dial(t, Config{URLs: []string{n.URL()}, User: "reader", PasswordFile: secret}), "bot.events.>")
-		r.source.opts.API = API{Prefix: "bots.API"}
-		var err error
-		r.source.js, err = r.source.opts.API.Client(r.source.nc)
-		require.NoError(t, err)
-		if !complete {
-			require.NoError(t, r.open(t.Context()))
-			for err == nil || errors.Is(err, ErrOrder) { // which it is depends on when the only answer is spent
-				if err != nil {
-					require.NoError(t, r.open(t.Context()))
+			owner := dial(t, Config{URLs: []string{n.URL()}, User: "owner", PasswordFile: secret})
+			create(t, owner)
+			publish(t, owner, 0, 100)
+			r := newReader(t, dial(t, Config{URLs: []string{n.URL()}, User: "reader", PasswordFile: secret}), "bot.events.>")
+			r.source.opts.API = API{Prefix: "bots.API"}
+			var err error
+			r.source.js, err = r.source.opts.API.Client(r.source.nc)
+			require.NoError(t, err)
+			if !complete {
+				require.NoError(t, r.open(t.Context()))
+				for err == nil || errors.Is(err, ErrOrder) { // the error depends on which message was the single response
+					if err != nil {
+						require.NoError(t, r.open(t.Context()))
+					}
+					err = r.readBatch(t.Context())
 				}
-				err = r.some(t.Context())
+				require.ErrorIs(t, err, ErrSilence)
+				require.ErrorContains(t, err, "does the account that exports bots.API say response_type: stream?")
+				return
 			}
-			require.ErrorIs(t, err, ErrSilence)
-			require.ErrorContains(t, err, "does the account that exports bots.API say response_type: stream?")
-			continue
-		}
-		r.until(100)
-		r.exactly(0, 100)
-		require.NoError(t, r.source.tick(t.Context(), time.Now()))
-		r.until(101)
-		require.Empty(t, r.errs)
+			r.readUntil(100)
+			r.requireBodies(0, 100)
+			require.NoError(t, r.source.tick(t.Context(), time.Now()))
+			r.readUntil(101)
+			require.Empty(t, r.errs)
+		})
 	}
 }
 
-// Who creates a stream at a leaf node learns in which domain, and that it may be the wrong one.
-func TestCreatedAtLeafNode(t *testing.T) {
+// The log names the domain of a stream created through a leaf node, and warns if the domain was not
+// chosen explicitly.
+func TestCreationThroughLeafNodeLogsDomain(t *testing.T) {
 	t.Parallel()
 	_, leaf := atLeafNode(t)
 	for domain, warned := range map[string]bool{"": true, "hub": false} {
-		var log bytes.Buffer
-		source, err := NewSource(leaf, Options{
-			API: API{Domain: domain}, Stream: streamName, Create: &StreamSettings{Name: streamName, Subjects: []string{"bot.events.>"}},
-			Logger: slog.New(slog.NewTextHandler(&log, nil)),
+		t.Run("domain="+domain, func(t *testing.T) {
+			var log bytes.Buffer
+			source, err := NewSource(leaf, Options{
+				API: API{Domain: domain}, Stream: streamName, Create: &StreamSettings{Name: streamName, Subjects: []string{"bot.events.>"}},
+				Logger: slog.New(slog.NewTextHandler(&log, nil)),
+			})
+			require.NoError(t, err)
+			source.timing = longTiming
+			_, err = source.Open(t.Context(), stream.Position{})
+			require.NoError(t, err)
+			require.NoError(t, source.Close())
+			require.Contains(t, log.String(), `msg="created stream" stream=EV subjects=[bot.events.>] domain=`+cmp.Or(domain, "leaf")+"\n")
+			assert.Equal(t, warned, bytes.Contains(log.Bytes(), []byte("--nats.jetstream-domain")), log.String())
 		})
-		require.NoError(t, err)
-		source.timing = patient
-		_, err = source.Open(t.Context(), stream.Position{})
-		require.NoError(t, err)
-		require.NoError(t, source.Close())
-		require.Contains(t, log.String(), `msg="created stream" stream=EV subjects=[bot.events.>] domain=`+cmp.Or(domain, "leaf")+"\n")
-		assert.Equal(t, warned, bytes.Contains(log.Bytes(), []byte("--nats.jetstream-domain")), log.String())
 	}
 }

@@ -2,6 +2,7 @@ package jetstream
 
 import (
 	"bytes"
+	"fmt"
 	"log/slog"
 	"slices"
 	"strings"
@@ -15,7 +16,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// reasons returns what a report says of a setting.
+// reasons returns the report's advice about a setting.
 func reasons(r Report, setting string) (list []string) {
 	for _, a := range r.Advice {
 		if a.Setting == setting {
@@ -25,8 +26,9 @@ func reasons(r Report, setting string) (list []string) {
 	return list
 }
 
-// looks opens a source, and returns a function that checks it and returns what it reports.
-func looks(t *testing.T, s *Source, at stream.Position) (check func() Report, log *bytes.Buffer) {
+// openWithReports opens a source and returns a function that calls Check and returns the resulting
+// report.
+func openWithReports(t *testing.T, s *Source, at stream.Position) (check func() Report, log *bytes.Buffer) {
 	t.Helper()
 	log = &bytes.Buffer{}
 	var last Report
@@ -44,13 +46,14 @@ func looks(t *testing.T, s *Source, at stream.Position) (check func() Report, lo
 	}, log
 }
 
-// A stream that is edited while it is read is noticed at the next check, and so is the end of it.
-func TestEditedLive(t *testing.T) {
+// The next Check reports a configuration change, and the advice disappears when the change is
+// reverted.
+func TestStreamEditsAreReported(t *testing.T) {
 	t.Parallel()
 	nc := client(t, serve(t))
 	s := create(t, nc)
 	js := api(t, nc)
-	check, log := looks(t, newSource(t, nc, "bot.events.>"), stream.Position{})
+	check, log := openWithReports(t, newSource(t, nc, "bot.events.>"), stream.Position{})
 	before := check()
 	require.Empty(t, reasons(before, "subjects"))
 	require.Empty(t, before.Edits)
@@ -80,20 +83,21 @@ func TestEditedLive(t *testing.T) {
 		require.Contains(t, log.String(), "setting="+v.setting)
 		log.Reset()
 		require.Empty(t, check().Edits)
-		require.Empty(t, log.String(), "said once")
+		require.Empty(t, log.String(), "the edit is logged only once")
 		_, err = js.UpdateStream(t.Context(), plain)
 		require.NoError(t, err)
 		require.Empty(t, reasons(check(), v.advice))
 	}
 }
 
-// An upgrade of the server changes what it says of itself in the metadata of the stream. Only a person edits the rest.
-func TestMetadataOfServer(t *testing.T) {
+// A server upgrade changes the server's own keys in the stream metadata. Only changes to other keys
+// are edits.
+func TestServerMetadataIsNotAnEdit(t *testing.T) {
 	t.Parallel()
 	nc := client(t, serve(t))
 	c := create(t, nc).CachedInfo().Config
 	s := newSource(t, nc)
-	check, log := looks(t, s, stream.Position{})
+	check, log := openWithReports(t, s, stream.Position{})
 	require.NotEmpty(t, s.config.Metadata["_nats.ver"])
 	s.config.Metadata["_nats.ver"] = "2.11.0"
 	require.Empty(t, check().Edits)
@@ -104,17 +108,17 @@ func TestMetadataOfServer(t *testing.T) {
 	require.Equal(t, []Edit{{"metadata", "", `{"owner":"bots"}`}}, check().Edits)
 }
 
-// A subject that nothing is stored under is told at the start.
-func TestSubjectThatNothingHas(t *testing.T) {
+func TestUnmatchedFilterSubjectIsReported(t *testing.T) {
 	t.Parallel()
 	nc := client(t, serve(t))
 	create(t, nc)
-	check, _ := looks(t, newSource(t, nc, "bot.events.>", "bot.event.>"), stream.Position{})
+	check, _ := openWithReports(t, newSource(t, nc, "bot.events.>", "bot.event.>"), stream.Position{})
 	require.Contains(t, reasons(check(), "subjects")[0], "nothing under bot.event.>,")
 }
 
-// A mirror and a stream with sources have no subjects of their own: those of their origins decide, and how they copy them.
-func TestSubjectThatNoOriginHas(t *testing.T) {
+// For a mirror or a stream with sources, the possible subjects come from the origins and the
+// transforms.
+func TestFilterSubjectMissingFromOriginsIsReported(t *testing.T) {
 	t.Parallel()
 	nc := client(t, serve(t))
 	js := api(t, nc)
@@ -122,53 +126,57 @@ func TestSubjectThatNoOriginHas(t *testing.T) {
 	require.NoError(t, err)
 	for name, c := range map[string]struct {
 		config  jetstream.StreamConfig
-		subject string // that it does hold
+		subject string // a subject that the stream does hold
 	}{
 		"mirror":  {jetstream.StreamConfig{Mirror: &jetstream.StreamSource{Name: "ORIGIN"}}, "chat.>"},
 		"sources": {jetstream.StreamConfig{Sources: []*jetstream.StreamSource{{Name: "ORIGIN", FilterSubject: "chat.a"}}}, "chat.a"},
 		"moved": {jetstream.StreamConfig{Mirror: &jetstream.StreamSource{Name: "ORIGIN", SubjectTransforms: []jetstream.SubjectTransformConfig{
 			{Source: "chat.>", Destination: "moved.>"}}}}, "moved.>"},
 	} {
-		c.config.Name = name
-		_, err = js.CreateStream(t.Context(), c.config)
-		require.NoError(t, err)
-		for subject, wrong := range map[string]bool{"bot.events.>": true, c.subject: false} {
-			source, err := NewSource(nc, Options{Stream: name, Subjects: []string{subject}})
+		t.Run(name, func(t *testing.T) {
+			c.config.Name = name
+			_, err = js.CreateStream(t.Context(), c.config)
 			require.NoError(t, err)
-			source.timing = impatient
-			check, _ := looks(t, source, stream.Position{})
-			said := strings.Join(reasons(check(), "subjects"), "")
-			require.NoError(t, source.Close())
-			if wrong {
-				require.Contains(t, said, "nothing under bot.events.>, only "+c.subject+":", name)
-			} else {
-				require.Empty(t, said, name)
+			for subject, unmatched := range map[string]bool{"bot.events.>": true, c.subject: false} {
+				source, err := NewSource(nc, Options{Stream: name, Subjects: []string{subject}})
+				require.NoError(t, err)
+				source.timing = shortTiming
+				check, _ := openWithReports(t, source, stream.Position{})
+				advice := strings.Join(reasons(check(), "subjects"), "")
+				require.NoError(t, source.Close())
+				if unmatched {
+					require.Contains(t, advice, "nothing under bot.events.>, only "+c.subject+":", name)
+				} else {
+					require.Empty(t, advice, name)
+				}
 			}
-		}
+		})
 	}
 }
 
-func TestClockOfBroker(t *testing.T) {
+func TestBrokerClockOffsetIsEstimated(t *testing.T) {
 	t.Parallel()
 	asked := time.Now()
 	for ahead, want := range map[time.Duration]time.Duration{time.Second: 0, time.Hour: time.Hour - time.Second, -time.Hour: -time.Hour - time.Second} {
-		s := newLeaderInfo(&jetstream.StreamInfo{TimeStamp: asked.Add(ahead).UTC().Round(0)}, asked, asked.Add(2*time.Second))
-		require.True(t, s.hasClock)
-		require.Equal(t, want, s.clockOffset)
+		t.Run(ahead.String(), func(t *testing.T) {
+			s := newLeaderInfo(&jetstream.StreamInfo{TimeStamp: asked.Add(ahead).UTC().Round(0)}, asked, asked.Add(2*time.Second))
+			require.True(t, s.hasClock)
+			require.Equal(t, want, s.clockOffset)
+		})
 	}
 	require.False(t, newLeaderInfo(&jetstream.StreamInfo{}, asked, asked).hasClock)
 
 	nc := client(t, serve(t))
 	create(t, nc)
 	before := time.Now()
-	check, _ := looks(t, newSource(t, nc), stream.Position{})
+	check, _ := openWithReports(t, newSource(t, nc), stream.Position{})
 	r := check()
 	require.True(t, r.Timed)
 	require.LessOrEqual(t, r.Clock.Abs(), time.Since(before), "it is the same clock")
 }
 
-// mirrored makes a stream of another name, with the stream that the source reads as its mirror.
-func mirrored(t *testing.T, js jetstream.JetStream, change ...func(*jetstream.StreamConfig)) (origin, mirror jetstream.Stream) {
+// createMirror creates an origin stream, and creates the test stream as its mirror.
+func createMirror(t *testing.T, js jetstream.JetStream, change ...func(*jetstream.StreamConfig)) (origin, mirror jetstream.Stream) {
 	t.Helper()
 	origin, err := js.CreateStream(t.Context(), jetstream.StreamConfig{Name: "ORIGIN", Subjects: []string{"bot.events.>"}, AllowDirect: true})
 	require.NoError(t, err)
@@ -181,70 +189,71 @@ func mirrored(t *testing.T, js jetstream.JetStream, change ...func(*jetstream.St
 	return origin, mirror
 }
 
-func ends(t *testing.T, s jetstream.Stream, seq uint64) {
+func waitLastSeq(t *testing.T, s jetstream.Stream, seq uint64) {
 	t.Helper()
 	require.EventuallyWithT(t, func(c *assert.CollectT) {
 		info, err := s.Info(t.Context())
 		require.NoError(c, err)
 		require.Equal(c, seq, info.State.LastSeq)
-	}, patience, tick)
+	}, testTimeout, pollInterval)
 }
 
-// Messages that were deleted inside a mirror, or in its origin before they were copied, are holes that count.
-func TestMirrorHasHoles(t *testing.T) {
+// Messages that were deleted in a mirror, or in its origin before they were copied, leave gaps that
+// count as losses.
+func TestMirrorGapsCountAsLosses(t *testing.T) {
 	t.Parallel()
 	nc := client(t, serve(t))
-	_, mirror := mirrored(t, api(t, nc))
+	_, mirror := createMirror(t, api(t, nc))
 	publish(t, nc, 0, 20)
-	ends(t, mirror, 20)
+	waitLastSeq(t, mirror, 20)
 	for seq := uint64(11); seq < 15; seq++ {
 		require.NoError(t, mirror.DeleteMsg(t.Context(), seq))
 	}
 	r := newReader(t, nc, "bot.events.>")
-	r.until(20)
-	require.Empty(t, r.info.Subjects, "so that each hole counts")
+	r.readUntil(20)
+	require.Empty(t, r.info.Subjects, "no consumer filter, so that every gap is a loss")
 	require.Len(t, r.seqs, 16)
 
-	check, _ := looks(t, newSource(t, nc, "bot.events.>"), r.at)
+	check, _ := openWithReports(t, newSource(t, nc, "bot.events.>"), r.at)
 	report := check()
 	require.Len(t, reasons(report, "mirror"), 1)
 	require.Empty(t, reasons(report, "origin"))
 	require.Empty(t, reasons(report, "subjects"))
 }
 
-// A mirror of a part has the sequences of the whole.
-func TestMirrorOfAPart(t *testing.T) {
+// A filtered mirror keeps the origin's sequence numbers.
+func TestFilteredMirrorGapsAreExpected(t *testing.T) {
 	t.Parallel()
 	nc := client(t, serve(t))
 	js := api(t, nc)
-	_, mirror := mirrored(t, js, func(c *jetstream.StreamConfig) { c.Mirror.FilterSubject = "bot.events.a" })
+	_, mirror := createMirror(t, js, func(c *jetstream.StreamConfig) { c.Mirror.FilterSubject = "bot.events.a" })
 	for _, s := range []string{"bot.events.a", "bot.events.b", "bot.events.b", "bot.events.a"} {
 		_, err := js.Publish(t.Context(), s, nil)
 		require.NoError(t, err)
 	}
-	ends(t, mirror, 4)
+	waitLastSeq(t, mirror, 4)
 	r := newReader(t, nc)
-	r.until(4)
-	require.NotEmpty(t, r.info.Subjects, "holes are no loss")
+	r.readUntil(4)
+	require.NotEmpty(t, r.info.Subjects, "gaps are not losses")
 	require.Equal(t, []uint64{1, 4}, r.seqs)
 	report, err := r.source.inspect(t.Context(), r.at)
 	require.NoError(t, err)
 	require.Contains(t, reasons(report, "mirror")[0], "holes by design")
 }
 
-// An origin that is recreated keeps its first messages to itself, whether it is asked before or after its sequences pass
-// those of the mirror, and also by a process that did not see it happen.
-func TestOriginRecreated(t *testing.T) {
+// The first messages of a recreated origin never reach the mirror. This is reported before and
+// after the origin's sequence numbers pass the mirror's, even by a process that started later.
+func TestRecreatedOriginIsReported(t *testing.T) {
 	t.Parallel()
 	nc := client(t, serve(t))
 	js := api(t, nc)
-	_, mirror := mirrored(t, js)
+	_, mirror := createMirror(t, js)
 	publish(t, nc, 0, 10)
-	ends(t, mirror, 10)
+	waitLastSeq(t, mirror, 10)
 	r := newReader(t, nc)
-	r.until(10)
-	seeing := newSource(t, nc)
-	check, _ := looks(t, seeing, r.at)
+	r.readUntil(10)
+	running := newSource(t, nc)
+	check, _ := openWithReports(t, running, r.at)
 	require.Empty(t, reasons(check(), "origin"))
 
 	require.NoError(t, js.DeleteStream(t.Context(), "ORIGIN"))
@@ -254,39 +263,40 @@ func TestOriginRecreated(t *testing.T) {
 	for _, total := range []int{5, 25} {
 		publish(t, nc, 100, total)
 		require.Contains(t, reasons(check(), "origin")[0], "made anew")
-		later, _ := looks(t, newSource(t, nc), r.at)
+		later, _ := openWithReports(t, newSource(t, nc), r.at)
 		require.Contains(t, reasons(later(), "origin")[0], "made anew")
 	}
 	require.NoError(t, mirror.Purge(t.Context()))
-	later, _ := looks(t, newSource(t, nc), r.at)
-	require.Contains(t, reasons(later(), "origin")[0], "made anew", "by the last message counted")
+	later, _ := openWithReports(t, newSource(t, nc), r.at)
+	require.Contains(t, reasons(later(), "origin")[0], "made anew", "detected from the last counted message")
 
 	require.NoError(t, js.DeleteStream(t.Context(), streamName))
 	_, err = js.CreateStream(t.Context(), mirror.CachedInfo().Config)
 	require.NoError(t, err)
-	_, err = seeing.Open(t.Context(), stream.Position{})
+	_, err = running.Open(t.Context(), stream.Position{})
 	require.NoError(t, err)
-	report, err := seeing.inspect(t.Context(), stream.Position{})
+	report, err := running.inspect(t.Context(), stream.Position{})
 	require.NoError(t, err)
 	require.NotContains(t, strings.Join(reasons(report, "origin"), "\n"), "made anew", "the mirror is new, too")
 }
 
-// A mirror may lag behind its origin, but not be ahead of it.
-func TestOriginEndsEarly(t *testing.T) {
+// A mirror may lag behind its origin, but must not be ahead of it.
+func TestOriginBehindItsMirrorIsReported(t *testing.T) {
 	t.Parallel()
 	nc := client(t, serve(t))
 	create(t, nc)
 	publish(t, nc, 0, 20)
 	for last, early := range map[uint64]bool{15: false, 20: false, 25: true} {
-		now := &leaderInfo{StreamInfo: &jetstream.StreamInfo{Mirror: &jetstream.StreamSourceInfo{Name: streamName}, State: jetstream.StreamState{LastSeq: last}}}
-		wrong, asked := newSource(t, nc).inspectOrigin(t.Context(), now, now.Mirror, stream.Position{})
-		require.True(t, asked)
-		require.Equal(t, early, strings.Contains(wrong, "ends before its mirror"), wrong)
+		t.Run(fmt.Sprint(last), func(t *testing.T) {
+			now := &leaderInfo{StreamInfo: &jetstream.StreamInfo{Mirror: &jetstream.StreamSourceInfo{Name: streamName}, State: jetstream.StreamState{LastSeq: last}}}
+			problem, queried := newSource(t, nc).inspectOrigin(t.Context(), now, now.Mirror, stream.Position{})
+			require.True(t, queried)
+			require.Equal(t, early, strings.Contains(problem, "ends before its mirror"), problem)
+		})
 	}
 }
 
-// The lag of an origin is shown, and that it is not heard of.
-func TestOriginLags(t *testing.T) {
+func TestOriginLagAndSilenceAreReported(t *testing.T) {
 	t.Parallel()
 	s := newSource(t, client(t, serve(t)))
 	now := &leaderInfo{StreamInfo: &jetstream.StreamInfo{Sources: []*jetstream.StreamSourceInfo{
@@ -304,13 +314,14 @@ func TestOriginLags(t *testing.T) {
 	require.Len(t, reasons(r, "origin"), 1)
 	require.Contains(t, reasons(r, "origin")[0], "C: ")
 	r = look()
-	require.Contains(t, strings.Join(reasons(r, "origin"), "\n"), "B: nothing is heard", "at the second look")
+	require.Contains(t, strings.Join(reasons(r, "origin"), "\n"), "B: nothing is heard", "at the second inspection")
 	now.Sources[1].Active = time.Second
 	require.Len(t, reasons(look(), "origin"), 1)
 }
 
-// A stream with sources of its own subjects beside them is read with a filter; without, as a whole.
-func TestSources(t *testing.T) {
+// A stream with sources is read without a consumer filter, unless it has subjects of its own
+// outside the filter.
+func TestStreamWithSourcesIsFilteredOnlyIfNeeded(t *testing.T) {
 	t.Parallel()
 	nc := client(t, serve(t))
 	js := api(t, nc)
@@ -319,11 +330,11 @@ func TestSources(t *testing.T) {
 	s, err := js.CreateStream(t.Context(), jetstream.StreamConfig{Name: streamName, Sources: []*jetstream.StreamSource{{Name: "ORIGIN"}}})
 	require.NoError(t, err)
 	publish(t, nc, 0, 10)
-	ends(t, s, 10)
+	waitLastSeq(t, s, 10)
 	require.NoError(t, s.DeleteMsg(t.Context(), 4))
 	r := newReader(t, nc, "bot.events.>")
-	r.source.timing = patient
-	r.until(10)
+	r.source.timing = longTiming
+	r.readUntil(10)
 	require.Empty(t, r.info.Subjects)
 	report, err := r.source.inspect(t.Context(), r.at)
 	require.NoError(t, err)
@@ -335,7 +346,7 @@ func TestSources(t *testing.T) {
 	require.NoError(t, err)
 	require.NoError(t, r.open(t.Context()))
 	require.Equal(t, []string{"bot.events.>"}, r.info.Subjects)
-	check, _ := looks(t, newSource(t, nc, "bot.events.>"), r.at)
+	check, _ := openWithReports(t, newSource(t, nc, "bot.events.>"), r.at)
 	require.Empty(t, reasons(check(), "origin"))
 	require.NoError(t, js.DeleteStream(t.Context(), "ORIGIN"))
 	require.Contains(t, reasons(check(), "origin")[0], "does not exist")

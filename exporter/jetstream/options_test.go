@@ -19,7 +19,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// differing names the options that differ. Of functions, only whether there is one is known.
+// differing returns the names of the options that differ. Functions are compared only by whether
+// they are nil.
 func differing(a, b nats.Options) string {
 	var names []string
 	x, y := reflect.ValueOf(a), reflect.ValueOf(b)
@@ -35,8 +36,7 @@ func differing(a, b nats.Options) string {
 	return strings.Join(names, " ")
 }
 
-// Each setting of the connection changes what it must, and nothing else.
-func TestEachSettingOfConnection(t *testing.T) {
+func TestEachConfigFieldChangesOnlyItsOptions(t *testing.T) {
 	t.Parallel()
 	pair, err := nkeys.CreateUser()
 	require.NoError(t, err)
@@ -73,16 +73,17 @@ func TestEachSettingOfConnection(t *testing.T) {
 		"Secure TLSConfig TokenHandler RootCAsCB": func(c *Config) { c.CAFile, c.TokenFile = ca, secret },
 		"InProcessServer":                         func(c *Config) { c.Embedded = &embedded.Server{} },
 	} {
-		c := Config{URLs: []string{"127.0.0.1"}}
-		change(&c)
-		opts, _, err := c.options()
-		require.NoError(t, err, want)
-		require.ElementsMatch(t, strings.Fields(want), strings.Fields(differing(plain, opts)))
+		t.Run(want, func(t *testing.T) {
+			c := Config{URLs: []string{"127.0.0.1"}}
+			change(&c)
+			opts, _, err := c.options()
+			require.NoError(t, err, want)
+			require.ElementsMatch(t, strings.Fields(want), strings.Fields(differing(plain, opts)))
+		})
 	}
 }
 
-// What the client reports goes to the log and to who watches the connection.
-func TestObserver(t *testing.T) {
+func TestConnectionEventsReachLogAndObserver(t *testing.T) {
 	t.Parallel()
 	var log proctest.Output
 	var w watcher
@@ -90,18 +91,18 @@ func TestObserver(t *testing.T) {
 	var o nats.Options
 	c.observe(&o)
 	o.DisconnectedErrCB(nil, nil)
-	require.Empty(t, log.String(), "it was closed here")
+	require.Empty(t, log.String(), "a clean close is not logged")
 	o.DisconnectedErrCB(nil, errors.New("broken pipe"))
 	o.ReconnectErrCB(nil, errors.New("refused"))
 	o.AsyncErrorCB(nil, nil, errors.New("slow consumer"))
 	require.Equal(t, 2, w.get().lost)
 	require.Equal(t, []error{errors.New("refused"), errors.New("slow consumer")}, w.get().failed)
-	for _, says := range []string{`msg="disconnected from NATS" err="broken pipe"`, `msg="NATS reports an error" err=refused`, `err="slow consumer"`} {
-		require.Contains(t, log.String(), says)
+	for _, wantText := range []string{`msg="disconnected from NATS" err="broken pipe"`, `msg="NATS reports an error" err=refused`, `err="slow consumer"`} {
+		require.Contains(t, log.String(), wantText)
 	}
 }
 
-func TestAPI(t *testing.T) {
+func TestAPISubjectsAndValidation(t *testing.T) {
 	t.Parallel()
 	for where, c := range map[string]struct {
 		api     API
@@ -111,28 +112,32 @@ func TestAPI(t *testing.T) {
 		" in domain hub":                  {API{Domain: "hub"}, "$JS.hub.API.STREAM.INFO.S"},
 		" behind API prefix imported.API": {API{Prefix: "imported.API"}, "imported.API.STREAM.INFO.S"},
 	} {
-		require.NoError(t, c.api.check())
-		require.Equal(t, where, c.api.location())
-		publish, subscribe := Permissions(c.api, "S", "")
-		require.Equal(t, c.request, publish[0])
-		begin := strings.TrimSuffix(c.request, "STREAM.INFO.S")
-		for i, s := range []string{"CONSUMER.CREATE.S.>", "CONSUMER.MSG.NEXT.S.>", "CONSUMER.DELETE.S.>", "STREAM.MSG.GET.S", "DIRECT.GET.S"} {
-			require.Equal(t, begin+s, publish[i+1])
-		}
-		require.Equal(t, []string{"_INBOX.>"}, subscribe)
+		t.Run(c.request, func(t *testing.T) {
+			require.NoError(t, c.api.check())
+			require.Equal(t, where, c.api.location())
+			publish, subscribe := Permissions(c.api, "S", "")
+			require.Equal(t, c.request, publish[0])
+			begin := strings.TrimSuffix(c.request, "STREAM.INFO.S")
+			for i, s := range []string{"CONSUMER.CREATE.S.>", "CONSUMER.MSG.NEXT.S.>", "CONSUMER.DELETE.S.>", "STREAM.MSG.GET.S", "DIRECT.GET.S"} {
+				require.Equal(t, begin+s, publish[i+1])
+			}
+			require.Equal(t, []string{"_INBOX.>"}, subscribe)
+		})
 	}
-	for says, api := range map[string]API{
+	for wantText, api := range map[string]API{
 		"--nats.jetstream-domain":                     {Domain: "a.b"},
 		`--nats.jetstream-domain: "*"`:                {Domain: "*"},
 		`--nats.jetstream-prefix: "a.>" is not valid`: {Prefix: "a.>"},
 		"--nats.jetstream-prefix exclude each other":  {Domain: "a", Prefix: "b"},
 	} {
-		require.ErrorContains(t, api.check(), says)
+		t.Run(wantText, func(t *testing.T) {
+			require.ErrorContains(t, api.check(), wantText)
+		})
 	}
 }
 
-// The server gets the settings that the manual recommends, but for those that are given.
-func TestSettingsOfStream(t *testing.T) {
+// The configuration has the settings that the manual recommends, unless they are overridden.
+func TestStreamSettingsDefaultToRecommendations(t *testing.T) {
 	t.Parallel()
 	recommended := StreamSettings{Name: "S", Subjects: []string{"bot.events.>"}}.Config()
 	b, err := json.Marshal(recommended)
@@ -153,8 +158,7 @@ func TestSettingsOfStream(t *testing.T) {
 	}, changed)
 }
 
-// What may take the place of a setting does so only where the server refuses that one.
-func TestYield(t *testing.T) {
+func TestFallbackReplacesOnlyRejectedSetting(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		refused      jetstream.ErrorCode
@@ -178,8 +182,7 @@ func TestYield(t *testing.T) {
 	}
 }
 
-// Most servers of the cluster must have been heard lately.
-func TestQuorum(t *testing.T) {
+func TestQuorumNeedsActiveMajority(t *testing.T) {
 	t.Parallel()
 	near, late, off := &jetstream.PeerInfo{Active: quorumSilence - 1}, &jetstream.PeerInfo{Active: quorumSilence}, &jetstream.PeerInfo{Offline: true}
 	for _, c := range []struct {

@@ -6,12 +6,12 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// What was published is in the stream, each id once, or the error says why not, also where it comes later.
-func TestPublisher(t *testing.T) {
+// Each ID is stored once. If a message is not stored, a later Publish or Flush returns the reason.
+func TestPublisherDeduplicatesAndExplainsFailures(t *testing.T) {
 	t.Parallel()
 	nc := client(t, serve(t))
 	s := create(t, nc)
-	for _, c := range []struct{ stream, subject, says string }{
+	for _, c := range []struct{ stream, subject, wantText string }{
 		{"", "bot.events.a", ""}, {streamName, "bot.events.a", ""},
 		{"", "elsewhere", "no stream stores the subject; create one, or set --nats.subjects"},
 		{"OTHER", "bot.events.a", "another stream than OTHER stores the subject; set --nats.stream or --nats.subjects"},
@@ -21,16 +21,16 @@ func TestPublisher(t *testing.T) {
 		p.Stream = c.stream
 		for _, id := range []string{"1", "2", "1"} {
 			if err = p.Publish(c.subject, c.subject+c.stream+id, []byte(id)); err != nil {
-				break // of an earlier one
+				break // the error belongs to an earlier message
 			}
 		}
 		if err == nil {
 			err = p.Flush(t.Context())
 		}
-		if c.says == "" {
+		if c.wantText == "" {
 			require.NoError(t, err)
 		} else {
-			require.ErrorContains(t, err, c.says)
+			require.ErrorContains(t, err, c.wantText)
 		}
 	}
 	info, err := s.Info(t.Context())

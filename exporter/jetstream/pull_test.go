@@ -8,11 +8,12 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
 )
 
-// lose takes the next message that came, as a client does whose buffer is full.
-func lose(t *testing.T, r *reader) {
+// dropMessage discards the next received message, as the NATS client does when its buffer is full.
+func dropMessage(t *testing.T, r *reader) {
 	t.Helper()
 	require.Eventually(t, func() bool {
 		select {
@@ -25,79 +26,80 @@ func lose(t *testing.T, r *reader) {
 		default:
 			return false
 		}
-	}, patience, tick)
+	}, testTimeout, pollInterval)
 }
 
-func TestLostMessage(t *testing.T) {
+func TestLostMessageIsDetectedAndReadAgain(t *testing.T) {
+	testutil.Slow(t)
 	t.Parallel()
 	nc := client(t, serve(t))
 	create(t, nc)
 	publish(t, nc, 0, 10)
 	r := newReader(t, nc)
-	r.source.timing = patient
-	r.source.timing.heartbeat = 3 * time.Second // which comes long before it is silent for too long
-	r.until(10)
+	r.source.timing = longTiming
+	r.source.timing.heartbeat = 3 * time.Second // heartbeats still arrive long before the silence timeout
+	r.readUntil(10)
 	publish(t, nc, 10, 10)
-	lose(t, r)
-	fails(t, r, ErrOrder)
-	r.until(20)
-	r.exactly(0, 20)
+	dropMessage(t, r)
+	requireNextFails(t, r, ErrOrder)
+	r.readUntil(20)
+	r.requireBodies(0, 20)
 
-	t.Run("before a quiet time", func(t *testing.T) {
+	t.Run("before an idle period", func(t *testing.T) {
 		publish(t, nc, 20, 1)
-		lose(t, r)
-		fails(t, r, ErrOrder) // a heartbeat tells
-		r.until(21)
-		r.exactly(0, 21)
+		dropMessage(t, r)
+		requireNextFails(t, r, ErrOrder) // detected by the next heartbeat
+		r.readUntil(21)
+		r.requireBodies(0, 21)
 	})
 }
 
-// Not even the end of the consumer is heard.
-func TestSilence(t *testing.T) {
+// After unsubscribing, the reader receives nothing, not even a status message.
+func TestSilentConsumerIsDetected(t *testing.T) {
+	testutil.Slow(t)
 	t.Parallel()
 	nc := client(t, serve(t))
 	create(t, nc)
 	publish(t, nc, 0, 10)
 	r := newReader(t, nc)
-	r.until(10)
+	r.readUntil(10)
 	require.NoError(t, r.source.pull.sub.Unsubscribe())
-	fails(t, r, ErrSilence)
+	requireNextFails(t, r, ErrSilence)
 	publish(t, nc, 10, 10)
-	r.until(20)
-	r.exactly(0, 20)
+	r.readUntil(20)
+	r.requireBodies(0, 20)
 }
 
-// An engine that is busy for long finds what waits for it, in order.
-func TestSlowEngine(t *testing.T) {
+func TestSlowReaderGetsAllMessagesInOrder(t *testing.T) {
 	t.Parallel()
 	nc := client(t, serve(t))
 	create(t, nc)
 	const n = 3 * pullBatch
 	publish(t, nc, 0, n)
 	r := newReader(t, nc)
-	r.source.timing = patient
-	r.until(1)
+	r.source.timing = longTiming
+	r.readUntil(1)
 	p := r.source.pull
-	require.Eventually(t, func() bool { return len(p.ch)+len(r.bodies) > pullBatch+pullBatch/2 }, patience, tick)
+	require.Eventually(t, func() bool { return len(p.ch)+len(r.bodies) > pullBatch+pullBatch/2 }, testTimeout, pollInterval)
 	require.Eventually(t, func() bool {
 		before := len(p.ch)
 		_, err := nc.RTT()
 		return err == nil && len(p.ch) == before
-	}, patience, tick)
+	}, testTimeout, pollInterval)
 	require.LessOrEqual(t, len(p.ch)+len(r.bodies), maxInFlight*pullBatch+8, "the server sends no more than it was asked for")
-	r.until(n)
-	r.exactly(0, n)
+	r.readUntil(n)
+	r.requireBodies(0, n)
 	require.Equal(t, 1, r.opened)
 }
 
-func TestStatus(t *testing.T) {
+func TestPullerHandlesStatusAndSequenceErrors(t *testing.T) {
 	t.Parallel()
 	nc := client(t, serve(t))
 	create(t, nc)
 	for name, c := range map[string]struct {
 		header nats.Header
 		want   error
-		asked  uint64 // requests afterwards
+		asked  uint64 // total pull requests sent afterwards
 	}{
 		"heartbeat":          {nats.Header{"Status": {"100"}, "Nats-Last-Consumer": {"0"}}, nil, 2},
 		"request got lost":   {nats.Header{"Status": {"100"}}, nil, 3},
@@ -109,11 +111,11 @@ func TestStatus(t *testing.T) {
 		"deleted":            {nats.Header{"Status": {"409"}, "Description": {"Consumer Deleted"}}, ErrConsumerGone, 2},
 		"leadership change":  {nats.Header{"Status": {"409"}, "Description": {"Leadership Change"}}, ErrConsumerGone, 2},
 		"shutdown":           {nats.Header{"Status": {"409"}, "Description": {"Server Shutdown"}}, ErrConsumerGone, 2},
-		"nobody":             {nats.Header{"Status": {"503"}}, ErrConsumerGone, 2},
+		"no responders":      {nats.Header{"Status": {"503"}}, ErrConsumerGone, 2},
 		"bad request":        {nats.Header{"Status": {"400"}, "Description": {"Bad Request"}}, ErrConsumerGone, 2},
-		"something unheard":  {nats.Header{"Status": {"599"}}, ErrConsumerGone, 2},
-		"from a stranger":    {nil, nil, 2},
-		"without any number": {nats.Header{"Status": {"408"}}, nil, 2},
+		"unknown status":     {nats.Header{"Status": {"599"}}, ErrConsumerGone, 2},
+		"no status header":   {nil, nil, 2},
+		"invalid request ID": {nats.Header{"Status": {"408"}}, nil, 2},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := newReader(t, nc)
@@ -125,7 +127,7 @@ func TestStatus(t *testing.T) {
 				p.inFlight[0].expires = time.Now().Add(-time.Hour)
 			}
 			id := ".1"
-			if name == "without any number" {
+			if name == "invalid request ID" {
 				id = ".x"
 			}
 			p.handleStatus(&nats.Msg{Subject: p.inbox + id, Header: c.header})
@@ -139,7 +141,7 @@ func TestStatus(t *testing.T) {
 		})
 	}
 	for reply, want := range map[string]error{
-		"1.1": nil, "5.1": nil, // the stream's sequence and the consumer's
+		"1.1": nil, "5.1": nil, // <stream sequence>.<consumer sequence>
 		"1.2": ErrOrder, "1.0": ErrOrder, "0.1": ErrOrder,
 	} {
 		t.Run("message "+reply, func(t *testing.T) {
@@ -153,30 +155,30 @@ func TestStatus(t *testing.T) {
 	}
 	t.Run("unknown reply subject", func(t *testing.T) {
 		r := newReader(t, nc)
-		r.source.timing = patient
+		r.source.timing = longTiming
 		require.NoError(t, r.open(t.Context()))
 		require.NoError(t, nc.PublishRequest(r.source.pull.inbox+".1", "somewhere", nil))
-		fails(t, r, ErrOrder)
+		requireNextFails(t, r, ErrOrder)
 	})
 }
 
-func TestContext(t *testing.T) {
+func TestCanceledContextLosesNoMessages(t *testing.T) {
 	t.Parallel()
-	nc, _, r := reading(t, 10)
+	nc, _, r := startAndRead(t, 10)
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	require.ErrorIs(t, r.some(ctx), context.Canceled)
+	require.ErrorIs(t, r.readBatch(ctx), context.Canceled)
 	require.ErrorIs(t, func() error { _, err := r.source.Open(ctx, r.at); return err }(), context.Canceled)
 	_, err := r.source.Check(ctx, r.at)
 	require.ErrorIs(t, err, context.Canceled)
 	_, err = Connect(ctx, Config{URLs: []string{"localhost"}})
 	require.ErrorIs(t, err, context.Canceled)
 	publish(t, nc, 10, 10)
-	r.until(20)
-	r.exactly(0, 20)
+	r.readUntil(20)
+	r.requireBodies(0, 20)
 }
 
-func TestDelivery(t *testing.T) {
+func TestReplySubjectIsParsed(t *testing.T) {
 	t.Parallel()
 	for reply, ok := range map[string]bool{
 		"$JS.ACK.EV.c.1.22.3.1795354223411000001.5":                true,
@@ -193,20 +195,22 @@ func TestDelivery(t *testing.T) {
 		"_INBOX.1": false,
 		"":         false,
 	} {
-		prefix := deliveryPrefix(reply)
-		var d delivery
-		good := prefix != ""
-		if good {
-			d, good = parseDelivery(reply[len(prefix):])
-		}
-		require.Equal(t, ok, good, reply)
-		if ok {
-			require.Equal(t, delivery{streamSeq: 22, consumerSeq: 3, time: 1795354223411000001, pending: 5}, d, reply)
-		}
+		t.Run(reply, func(t *testing.T) {
+			prefix := deliveryPrefix(reply)
+			var d delivery
+			good := prefix != ""
+			if good {
+				d, good = parseDelivery(reply[len(prefix):])
+			}
+			require.Equal(t, ok, good, reply)
+			if ok {
+				require.Equal(t, delivery{streamSeq: 22, consumerSeq: 3, time: 1795354223411000001, pending: 5}, d, reply)
+			}
+		})
 	}
 }
 
-// FuzzDelivery compares with the client library.
+// FuzzDelivery compares parseDelivery with the client library's parser.
 func FuzzDelivery(f *testing.F) {
 	f.Add("$JS.ACK.EV.c.1.22.3.1795354223411000001.5")
 	f.Add("$JS.ACK.hub.ABCDEF.EV.c.1.22.3.1795354223411000001.5.rnd")

@@ -13,19 +13,21 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/receive"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// While a cluster elects a leader, nobody who sends events is told to create a stream that is there.
-func TestReceiverWithoutLeader(t *testing.T) {
+// While the stream has no leader, the receiver must not tell clients that the stream is missing.
+func TestReceiverReportsMissingLeader(t *testing.T) {
+	testutil.Slow(t)
 	t.Parallel()
-	nc, lose := jetstream.Electing(t)
+	nc, lose := jetstream.LoseQuorum(t)
 	h, err := receive.New(nc, receive.Config{Log: slog.New(slog.DiscardHandler)})
 	require.NoError(t, err)
 	lose()
 	const event = `{"specversion":"1.0","id":"1","source":"/b","type":"bot.custom","data":{"bot":"shop","channel":"web","event":"paid"}}`
 	var text string
-	proctest.Until(t, "the answer names the leader", func() bool {
+	proctest.Until(t, "the response mentions the missing leader", func() bool {
 		w := httptest.NewRecorder()
 		h.ServeHTTP(w, httptest.NewRequestWithContext(t.Context(), http.MethodPost, "/", strings.NewReader(event)))
 		text = w.Body.String()
@@ -33,8 +35,9 @@ func TestReceiverWithoutLeader(t *testing.T) {
 	}, func() string { return text })
 }
 
-// Chats are counted through a leaf node whose hub has the stream of the events: that of their spans lies beside it.
-func TestChatsThroughLeafNode(t *testing.T) {
+// The hub has the event stream, and the receiver creates the span stream in the same domain.
+func TestChatEventsAreDerivedThroughLeafNode(t *testing.T) {
+	testutil.Slow(t)
 	t.Parallel()
 	hub, leaf := jetstream.AtLeafNode(t)
 	_, err := jetstream.EnsureStream(t.Context(), hub, jetstream.StreamSettings{Name: "BOT_EVENTS", Subjects: []string{"bot.events.>"}})

@@ -14,19 +14,20 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-func TestRead(t *testing.T) {
+func TestAllMessagesAreReadInOrder(t *testing.T) {
 	t.Parallel()
 	nc := client(t, serve(t))
 	create(t, nc)
 	const n = 3 * pullBatch
 	publish(t, nc, 0, n)
 	r := newReader(t, nc)
-	r.source.timing = patient
-	r.until(n)
-	r.exactly(0, n)
+	r.source.timing = longTiming
+	r.readUntil(n)
+	r.requireBodies(0, n)
 	require.Equal(t, 1, r.opened)
 	require.Empty(t, r.errs)
 	require.Equal(t, stream.Info{
@@ -35,7 +36,7 @@ func TestRead(t *testing.T) {
 	require.Empty(t, r.source.pull.ch)
 }
 
-func TestBatch(t *testing.T) {
+func TestBatchesAreBoundedByCountAndBytes(t *testing.T) {
 	t.Parallel()
 	nc := client(t, serve(t))
 	s := create(t, nc)
@@ -69,7 +70,7 @@ func TestBatch(t *testing.T) {
 		_, err := api(t, nc).Publish(t.Context(), subject, make([]byte, 60_000))
 		require.NoError(t, err)
 	}
-	require.Eventually(t, func() bool { return len(r.source.pull.ch) >= 40 }, patience, tick)
+	require.Eventually(t, func() bool { return len(r.source.pull.ch) >= 40 }, testTimeout, pollInterval)
 	b, err := r.source.Next(t.Context())
 	require.NoError(t, err)
 	require.Len(t, b.Messages, maxBatchBytes/60_000+1, "two batches are kept, however large messages are")
@@ -80,43 +81,43 @@ func TestBatch(t *testing.T) {
 	require.ErrorIs(t, err, context.Canceled)
 }
 
-func TestStartPosition(t *testing.T) {
+func TestReadingStartsAfterPosition(t *testing.T) {
 	t.Parallel()
-	nc, _, r := reading(t, 10)
-	stand := r.at
+	nc, _, r := startAndRead(t, 10)
+	end := r.at
 
 	t.Run("in the middle", func(t *testing.T) {
 		r := newReader(t, nc)
-		r.until(5)
+		r.readUntil(5)
 		r.bodies = nil
-		r.at.Applied = identified(t, nc, 5) // the batch may have taken more than was asked for
+		r.at.Applied = appliedAt(t, nc, 5) // the batch may have extended beyond message 5
 		require.NoError(t, r.open(t.Context()))
 		require.EqualValues(t, 5, r.info.Pending)
 		info, err := r.source.Check(t.Context(), r.at)
 		require.NoError(t, err)
 		require.Equal(t, r.info, info)
-		r.until(10)
-		r.exactly(5, 5)
+		r.readUntil(10)
+		r.requireBodies(5, 5)
 	})
 	t.Run("right at the end", func(t *testing.T) {
 		r := newReader(t, nc)
-		r.at = stand
+		r.at = end
 		require.NoError(t, r.open(t.Context()))
 		require.Zero(t, r.info.Pending)
 		publish(t, nc, 10, 5)
-		r.until(15)
-		r.exactly(10, 5)
+		r.readUntil(15)
+		r.requireBodies(10, 5)
 	})
 	t.Run("beyond the end", func(t *testing.T) {
 		r := newReader(t, nc)
-		r.at = stand
+		r.at = end
 		r.at.Seq = 100
-		r.mismatch("last_sequence")
+		r.requireMismatch("last_sequence")
 	})
 }
 
-// identified returns what identifies a message of the stream.
-func identified(t *testing.T, nc *nats.Conn, seq uint64) stream.Applied {
+// appliedAt returns the identity of the stream's message at seq.
+func appliedAt(t *testing.T, nc *nats.Conn, seq uint64) stream.Applied {
 	t.Helper()
 	s, err := api(t, nc).Stream(t.Context(), streamName)
 	require.NoError(t, err)
@@ -125,7 +126,7 @@ func identified(t *testing.T, nc *nats.Conn, seq uint64) stream.Applied {
 	return stream.NewApplied(&stream.Message{Seq: seq, Time: m.Time.UnixNano(), Data: m.Data}, 0)
 }
 
-func TestClose(t *testing.T) {
+func TestCloseDeletesConsumer(t *testing.T) {
 	t.Parallel()
 	n := serve(t)
 	nc := client(t, n)
@@ -139,7 +140,7 @@ func TestClose(t *testing.T) {
 	require.NoError(t, r.source.Close())
 	require.NoError(t, r.open(t.Context()))
 	require.NoError(t, r.open(t.Context()))
-	require.Eventually(t, func() bool { return consumers() == 1 }, patience, tick, "the first consumer is given up")
+	require.Eventually(t, func() bool { return consumers() == 1 }, testTimeout, pollInterval, "the first consumer is deleted")
 	require.NoError(t, r.source.Close())
 	require.Zero(t, consumers())
 	_, err := r.source.Next(t.Context())
@@ -147,13 +148,14 @@ func TestClose(t *testing.T) {
 
 	require.NoError(t, r.open(t.Context()))
 	require.NoError(t, n.Close())
-	require.Eventually(t, func() bool { return !nc.IsConnected() }, patience, tick)
+	require.Eventually(t, func() bool { return !nc.IsConnected() }, testTimeout, pollInterval)
 	require.NoError(t, r.source.Close(), "it does not wait for the connection")
 }
 
-// Somebody purges the stream while its last messages are read: that is its end. No consumer is left behind, since streams and
-// accounts have limits on them.
-func TestReadLast(t *testing.T) {
+// ReadLast ends if the stream is purged while it reads. It leaves no consumer behind, because
+// streams and accounts limit their number.
+func TestReadLastFollowsStreamAndCleansUp(t *testing.T) {
+	testutil.Slow(t)
 	t.Parallel()
 	nc := client(t, serve(t))
 	s := create(t, nc)
@@ -177,19 +179,19 @@ func TestReadLast(t *testing.T) {
 		}
 	})
 	require.Positive(t, n)
-	_, err := nc.RequestMsg(&nats.Msg{Subject: subject, Header: nats.Header{"Nats-Marker-Reason": {"MaxAge"}}}, patience)
+	_, err := nc.RequestMsg(&nats.Msg{Subject: subject, Header: nats.Header{"Nats-Marker-Reason": {"MaxAge"}}}, testTimeout)
 	require.NoError(t, err)
-	last(10, 0, func(string) { require.Fail(t, "there is none, but a marker") })
+	last(10, 0, func(string) { require.Fail(t, "the stream holds only a marker") })
 	info, err := s.Info(t.Context())
 	require.NoError(t, err)
 	require.Zero(t, info.State.Consumers)
 }
 
-// Processes that are killed leave their consumers behind. Where an account allows one only, the next process must not
-// wait until the server has forgotten it.
-func TestLeftOverConsumers(t *testing.T) {
+// A killed process leaves its consumer behind. If the account allows only one consumer, the next
+// process must not have to wait for that consumer to expire.
+func TestLeftoverConsumerIsDeleted(t *testing.T) {
 	t.Parallel()
-	n, _ := configured(t, fmt.Sprintf("accounts { A { users: [ { user: a, password: secret } ], jetstream: { max_consumers: %d } } }", 1))
+	n, _ := serveWithConfig(t, fmt.Sprintf("accounts { A { users: [ { user: a, password: secret } ], jetstream: { max_consumers: %d } } }", 1))
 	secret := writeFile(t, "secret", "secret")
 	connect := func() *nats.Conn { return dial(t, Config{URLs: []string{n.URL()}, User: "a", PasswordFile: secret}) }
 	s := create(t, connect())
@@ -198,14 +200,14 @@ func TestLeftOverConsumers(t *testing.T) {
 		nc := connect()
 		source, err := NewSource(nc, Options{Stream: streamName, Leftover: last, Creating: func(name string) { last = name }})
 		require.NoError(t, err)
-		source.timing = patient
+		source.timing = longTiming
 		require.EventuallyWithT(t, func(c *assert.CollectT) {
 			_, err := source.Open(t.Context(), stream.Position{})
 			require.NoError(c, err)
-		}, inactiveThreshold/2, tick)
+		}, inactiveThreshold/2, pollInterval)
 		require.Equal(t, source.pull.consumer, last)
 		source.pull.stop()
-		nc.Close() // as a kill does: nobody deletes the consumer
+		nc.Close() // like a kill, this leaves the consumer behind
 	}
 	left := 0
 	for range s.ConsumerNames(t.Context()).Name() {
@@ -214,34 +216,36 @@ func TestLeftOverConsumers(t *testing.T) {
 	require.Equal(t, 1, left)
 }
 
-// So does one process that opens its source again and again, also in vain. Nothing of that remains.
-func TestReopenedWithinLimit(t *testing.T) {
+// Reopening a source many times, with and without success, stays within the consumer limit and
+// leaks nothing.
+func TestReopeningLeaksNothing(t *testing.T) {
+	testutil.Slow(t)
 	n := serve(t)
 	nc := client(t, n)
 	handle := create(t, nc, func(c *jetstream.StreamConfig) { c.MaxConsumers = 1 })
 	publish(t, nc, 0, 10)
 	r := newReader(t, nc)
-	r.source.timing = patient
-	r.until(10)
-	cut, cancel := context.WithCancel(t.Context())
+	r.source.timing = longTiming
+	r.readUntil(10)
+	canceled, cancel := context.WithCancel(t.Context())
 	cancel()
 	other := r.at
 	other.Hash++
-	back := proctest.GivenBack(t, func() []int {
+	requireNoLeaks := proctest.GivenBack(t, func() []int {
 		info, err := handle.Info(t.Context())
 		require.NoError(t, err)
 		listeners := 0
-		for _, of := range reflect.ValueOf(nc).Elem().FieldByName("statListeners").Seq2() {
-			listeners += of.Len()
+		for _, registered := range reflect.ValueOf(nc).Elem().FieldByName("statListeners").Seq2() {
+			listeners += registered.Len()
 		}
 		return []int{info.State.Consumers, nc.NumSubscriptions(), listeners, runtime.NumGoroutine()}
 	})
 	for range 350 {
-		_, err := r.source.Open(cut, r.at)
+		_, err := r.source.Open(canceled, r.at)
 		require.ErrorIs(t, err, context.Canceled)
 		_, err = r.source.Open(t.Context(), other)
 		require.ErrorAs(t, err, new(*stream.Mismatch))
-		require.EventuallyWithT(t, func(c *assert.CollectT) { require.NoError(c, r.open(t.Context())) }, inactiveThreshold/2, tick)
+		require.EventuallyWithT(t, func(c *assert.CollectT) { require.NoError(c, r.open(t.Context())) }, inactiveThreshold/2, pollInterval)
 	}
-	back()
+	requireNoLeaks()
 }

@@ -150,7 +150,8 @@ func destinationPattern(destination string) string {
 		switch {
 		case strings.HasPrefix(token, "$"), strings.HasPrefix(token, "{{"):
 			tokens[i] = "*"
-			if name := strings.ToLower(strings.TrimLeft(token, "{ ")); strings.HasPrefix(name, "s") { // split and slice functions produce several tokens
+			// The split and slice functions produce several tokens.
+			if name := strings.ToLower(strings.TrimLeft(token, "{ ")); strings.HasPrefix(name, "s") {
 				return strings.Join(append(tokens[:i], ">"), ".")
 			}
 		case strings.Contains(token, "{{"):

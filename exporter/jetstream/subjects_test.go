@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestCanonical(t *testing.T) {
+func TestCanonicalRemovesRedundantSubjects(t *testing.T) {
 	t.Parallel()
 	for in, want := range map[string]string{
 		"":                  "",
@@ -21,7 +21,9 @@ func TestCanonical(t *testing.T) {
 		"a.* a.b c.> *.b":   "*.b a.* c.>",
 		"bot.a.> bot.b bot": "bot bot.a.> bot.b",
 	} {
-		require.Equal(t, strings.Fields(want), append([]string{}, canonical(strings.Fields(in))...), in)
+		t.Run(in, func(t *testing.T) {
+			require.Equal(t, strings.Fields(want), append([]string{}, canonical(strings.Fields(in))...), in)
+		})
 	}
 }
 
@@ -31,15 +33,19 @@ func TestValidSubject(t *testing.T) {
 		"a": true, "a.b": true, "a.*": true, "*": true, ">": true, "a.>": true, "*.b.>": true,
 		"": false, ".": false, "a.": false, ".a": false, "a..b": false, ">.a": false, "a b": false, "a.b*": false, "a.\t": false,
 	} {
-		require.Equal(t, ok, validSubject(s), s)
+		t.Run(s, func(t *testing.T) {
+			require.Equal(t, ok, validSubject(s), s)
+		})
 	}
 }
 
-func TestCovers(t *testing.T) {
+func TestCoversAccountsForTransformsAndMirrors(t *testing.T) {
 	t.Parallel()
 	c := &jetstream.StreamConfig{Subjects: []string{"bot.events.>", "bot.late"}}
 	for f, want := range map[string]bool{"": true, "bot.>": true, "bot.events.> bot.late": true, "bot.events.>": false, "bot.late": false} {
-		require.Equal(t, want, covers(strings.Fields(f), c), f)
+		t.Run(f, func(t *testing.T) {
+			require.Equal(t, want, covers(strings.Fields(f), c), f)
+		})
 	}
 	c.SubjectTransform = &jetstream.SubjectTransformConfig{Source: ">", Destination: "x.>"}
 	require.False(t, covers([]string{"bot.>"}, c))
@@ -50,8 +56,9 @@ func TestCovers(t *testing.T) {
 	require.False(t, covers([]string{"bot.>"}, &jetstream.StreamConfig{Mirror: &jetstream.StreamSource{Name: "A"}}))
 }
 
-// What a stream holds decides about the filter of the consumer, and whether a subject is misspelled.
-func TestInForce(t *testing.T) {
+// The subjects that a stream can hold determine the consumer's filter, and whether a filter subject
+// is reported as misspelled.
+func TestConsumerFilterDependsOnStreamSubjects(t *testing.T) {
 	t.Parallel()
 	mirror := func(filter string) *jetstream.StreamConfig {
 		return &jetstream.StreamConfig{Mirror: &jetstream.StreamSource{Name: "A", FilterSubject: filter}}
@@ -92,9 +99,9 @@ func TestInForce(t *testing.T) {
 	}
 }
 
-// What comes from an origin arrives under the subjects that it holds, as the filter and the transforms of the copy leave
-// them. Of an origin that is not known, or copies itself, it may be anything.
-func TestHeldFromOrigins(t *testing.T) {
+// Copied messages have the origin's subjects, after the filter and transforms. If the origin is
+// unknown or is a copy itself, any subject is possible.
+func TestPossibleSubjectsIncludeOrigins(t *testing.T) {
 	t.Parallel()
 	origins := map[string]*jetstream.StreamConfig{
 		"A": {Subjects: []string{"a.>", "chat.*"}},
@@ -122,7 +129,7 @@ func TestHeldFromOrigins(t *testing.T) {
 	}
 }
 
-func TestFilter(t *testing.T) {
+func TestFilterSelectsMessages(t *testing.T) {
 	t.Parallel()
 	nc := client(t, serve(t))
 	s := create(t, nc)
@@ -144,7 +151,7 @@ func TestFilter(t *testing.T) {
 	} {
 		t.Run(filter, func(t *testing.T) {
 			r := newReader(t, nc, strings.Fields(filter)...)
-			r.until(c.seqs[len(c.seqs)-1])
+			r.readUntil(c.seqs[len(c.seqs)-1])
 			require.Equal(t, c.seqs, r.seqs)
 			require.Equal(t, strings.Fields(c.inForce), append([]string{}, r.info.Subjects...))
 			require.EqualValues(t, len(c.seqs), r.info.Pending)
@@ -153,20 +160,21 @@ func TestFilter(t *testing.T) {
 		})
 	}
 
-	t.Run("another one than that of the checkpoint", func(t *testing.T) {
+	t.Run("differs from the checkpoint", func(t *testing.T) {
 		a := newReader(t, nc, "bot.events.a")
-		a.until(3)
+		a.readUntil(3)
 		whole := newReader(t, nc)
 		whole.at = a.at
-		whole.mismatch("subjects")
+		whole.requireMismatch("subjects")
 		whole.at.Subjects = []string{"bot.>"}
-		require.NoError(t, whole.open(t.Context()), "another way to say the same")
+		require.NoError(t, whole.open(t.Context()), "an equivalent filter is accepted")
 	})
 
-	// What a wider stream holds beside the filter is not counted, before and after the source notices.
+	// Messages outside the filter are not counted, either before or after the source notices the
+	// change.
 	t.Run("stream becomes wider", func(t *testing.T) {
 		r := newReader(t, nc, "bot.events.>")
-		r.until(5)
+		r.readUntil(5)
 		require.Empty(t, r.info.Subjects)
 		config := s.CachedInfo().Config
 		config.Subjects = []string{"bot.>"}
@@ -176,7 +184,7 @@ func TestFilter(t *testing.T) {
 			_, err := js.Publish(t.Context(), subject, nil)
 			require.NoError(t, err)
 		}
-		r.until(7)
+		r.readUntil(7)
 		require.Equal(t, []uint64{1, 2, 3, 4, 5, 7}, r.seqs)
 		require.Equal(t, []uint64{6}, r.skips)
 		_, err = r.source.Check(t.Context(), r.at)
@@ -185,13 +193,12 @@ func TestFilter(t *testing.T) {
 		require.Equal(t, []string{"bot.events.>"}, r.info.Subjects)
 
 		again := newReader(t, nc, "bot.events.>")
-		again.until(7)
+		again.readUntil(7)
 		require.Equal(t, r.seqs, again.seqs)
 	})
 }
 
-// The short way to tell a match says what the long one does.
-func TestMatches(t *testing.T) {
+func TestMatchesAgreesWithSubset(t *testing.T) {
 	filters := []string{">", "a.>", "a.b.>", "a.*.>", "*.>", "a", "a.b", "a.*", "aa.>"}
 	for _, f := range filters {
 		for _, s := range []string{"a", "b", "aa", "a.b", "aa.b", "a.b.c", "a.c.b", "ab.c", "b.a"} {

@@ -12,12 +12,13 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// The ticks of two exporters become one, with no more permissions than documented; and an exporter without ticks needs none.
-func TestTick(t *testing.T) {
+// Ticks from two exporters are deduplicated and need only the documented permissions. An exporter
+// that may not publish ticks gets an error.
+func TestTicksAreDeduplicated(t *testing.T) {
 	t.Parallel()
 	const inbox = "_INBOX_exporter"
 	publish, subscribe := Permissions(API{}, streamName, inbox)
-	n, _ := configured(t, fmt.Sprintf(`authorization { users: [ { user: admin, password: secret }
+	n, _ := serveWithConfig(t, fmt.Sprintf(`authorization { users: [ { user: admin, password: secret }
 		{ user: ticking, password: secret, permissions { publish: { allow: [%s] }, subscribe: { allow: [%[2]s] } } }
 		{ user: reading, password: secret, permissions { publish: { allow: [%[3]s] }, subscribe: { allow: [%[2]s] } } } ] }`,
 		quoted(append(publish, TickSubject([]string{"bot.events.>"}))), quoted(subscribe), quoted(publish)))
@@ -38,7 +39,7 @@ func TestTick(t *testing.T) {
 	}
 	foreign, err := NewSource(connect("admin"), Options{Stream: "OTHER", Subjects: []string{"bot.events.>"}})
 	require.NoError(t, err)
-	require.ErrorContains(t, foreign.tick(t.Context(), at), "publish to bot.events.tick", "that is in another stream")
+	require.ErrorContains(t, foreign.tick(t.Context(), at), "publish to bot.events.tick", "the subject belongs to another stream")
 	mute.timing.request = 200 * time.Millisecond
 	require.Error(t, mute.tick(t.Context(), at.Add(2*time.Minute)))
 
@@ -54,11 +55,13 @@ func TestTick(t *testing.T) {
 	require.Equal(t, "bot.events.tick", b.Messages[0].Subject)
 }
 
-func TestTickSubject(t *testing.T) {
+func TestTickSubjectMatchesFilter(t *testing.T) {
 	t.Parallel()
 	for subjects, want := range map[string]string{"bot.p.3.>": "bot.p.3.tick", "a.*.b": "a.tick.b", "x": "x", ">": "tick"} {
-		require.Equal(t, want, TickSubject([]string{subjects}))
-		require.True(t, subset(want, subjects))
+		t.Run(subjects, func(t *testing.T) {
+			require.Equal(t, want, TickSubject([]string{subjects}))
+			require.True(t, subset(want, subjects))
+		})
 	}
 	require.Equal(t, "tick", TickSubject(nil))
 }

@@ -7,8 +7,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// Who waits for something waits longer than that takes, and nobody waits for long.
-func TestTimesFit(t *testing.T) {
+// Every timeout must exceed the time of the operation that it waits for, but must not be excessive.
+func TestTimeoutsAreWithinBounds(t *testing.T) {
 	t.Parallel()
 	const second, minute = time.Second, time.Minute
 	d := defaultTiming
@@ -16,32 +16,32 @@ func TestTimesFit(t *testing.T) {
 		short, long time.Duration
 		why         string
 	}{
-		{second, d.heartbeat, "heartbeats are few"},
-		{2 * d.heartbeat, d.expiry, "the server refuses a request that has no time for two heartbeats"},
+		{second, d.heartbeat, "heartbeats should be infrequent"},
+		{2 * d.heartbeat, d.expiry, "the server rejects a request that is too short for two heartbeats"},
 		{2 * d.heartbeat, d.silence(), "one heartbeat may be lost"},
-		{d.silence(), d.request, "who has no answer is not the first to give up"},
-		{d.request, 6 * second, "Open promises it"},
+		{d.silence(), d.request, "silence is detected before a request times out"},
+		{d.request, 6 * second, "Open documents this limit"},
 		{d.request + d.expiry, inactiveThreshold, "a consumer outlives its requests"},
-		{inactiveThreshold, minute, "what a killed process leaves counts against limits"},
-		{second, d.settle, "a change of the leader takes as long"},
-		{d.settle, d.outage, "a new leader has its chance before we leave"},
-		{d.outage, 10 * second, "numbers stand still meanwhile"},
-		{20 * second, d.clusterStartup, "servers start as slowly as that"},
-		{d.clusterStartup, minute, "somebody waits for the first numbers"},
-		{4 * d.poll(), d.settle, "there are several attempts"},
-		{second, connectTimeout, "a far server answers as late"},
-		{connectTimeout, 10 * second, "another address follows"},
-		{100 * time.Millisecond, reconnectWait, "a server that starts is not flooded"},
-		{reconnectWait, second, "no message waits for long"},
-		{10 * second, pingInterval, "a quiet connection costs nothing"},
-		{3 * pingInterval, 2 * minute, "a dead connection is noticed after three"},
-		{second, closeTimeout, "the server deletes a consumer as fast"},
-		{closeTimeout, 4 * second, "who stops the process waits"},
-		{3 * second, quorumSilence, "replicas speak each second, and may miss one"},
-		{quorumSilence, 10 * second, "a server that is cut off would vouch for what it has"},
+		{inactiveThreshold, minute, "the consumer of a killed process counts against limits"},
+		{second, d.settle, "a leader change takes this long"},
+		{d.settle, d.outage, "a new leader can settle before the client switches servers"},
+		{d.outage, 10 * second, "metrics stop updating during an outage"},
+		{20 * second, d.clusterStartup, "servers can take this long to start"},
+		{d.clusterStartup, minute, "the first metrics wait for the stream"},
+		{4 * d.poll(), d.settle, "there is time for several attempts"},
+		{second, connectTimeout, "a distant server can take this long to respond"},
+		{connectTimeout, 10 * second, "the next address has to wait"},
+		{100 * time.Millisecond, reconnectWait, "a starting server must not be flooded"},
+		{reconnectWait, second, "messages should not wait long for a reconnect"},
+		{10 * second, pingInterval, "an idle connection should be cheap"},
+		{3 * pingInterval, 2 * minute, "a dead connection is noticed after three pings"},
+		{second, closeTimeout, "deleting a consumer can take this long"},
+		{closeTimeout, 4 * second, "shutdown waits for Close"},
+		{3 * second, quorumSilence, "replicas are active every second and may miss one"},
+		{quorumSilence, 10 * second, "a partitioned server is trusted for this long"},
 		{10 * second, originSilence, "origins send heartbeats every few seconds"},
-		{originSilence, minute, "a mirror that lags behind shows old numbers"},
-		{originTimeout, 2 * second, "there may be many origins, and each is waited for"},
+		{originSilence, minute, "a lagging mirror causes stale metrics"},
+		{originTimeout, 2 * second, "many origins may be queried in turn"},
 	} {
 		require.Less(t, c.short, c.long, c.why)
 	}

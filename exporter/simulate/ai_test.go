@@ -10,12 +10,11 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-func ofAI(e *event.Event) bool {
+func isAIEvent(e *event.Event) bool {
 	return e.Kind == event.AgentFinished || e.Kind.Has(event.Standalone) && e.Kind != event.Custom
 }
 
-// TestNoAI: without AI the same chats happen at the same times, event by event.
-func TestNoAI(t *testing.T) {
+func TestNoAILeavesChatsUnchanged(t *testing.T) {
 	c := Config{Seed: 3, Start: monday, Duplicates: 0.05, OutageEvery: 3 * time.Hour, OutageLength: 20 * time.Minute}
 	with := New(c)
 	c.NoAI = true
@@ -23,33 +22,33 @@ func TestNoAI(t *testing.T) {
 	for range 100_000 {
 		wantAt, want := without.Next()
 		at, e := with.Next()
-		for ofAI(e) {
+		for isAIEvent(e) {
 			at, e = with.Next()
 		}
-		require.False(t, at != wantAt || *e != *want, "%v %+v, want %v %+v", at, e, wantAt, want)
+		require.Equal(t, wantAt, at)
+		requireSameEvent(t, want, e)
 	}
 }
 
-// TestAIShare: the machinery makes about three events in ten, by day and by night.
-func TestAIShare(t *testing.T) {
+func TestAboutThirtyPercentOfEventsAreAIEvents(t *testing.T) {
 	for seed := range uint64(3) {
 		s := New(Config{Seed: seed, Start: monday})
 		for range 10 {
 			n := 0
 			for range 10_000 {
-				if _, e := s.Next(); ofAI(e) {
+				if _, e := s.Next(); isAIEvent(e) {
 					n++
 				}
 			}
-			assert.False(t, n < 2500 || n > 3500, "seed %d: %d of 10,000 events", seed, n)
+			assert.InDelta(t, 3000, n, 500, "seed %d: AI events among 10,000 events", seed)
 		}
 	}
 }
 
-// calls are those of language models that could be replaced by another provider's.
-type calls struct{ failed, standby, all float64 }
+// callCounts counts LLM calls, excluding embeddings and transcriptions.
+type callCounts struct{ failed, standby, all float64 }
 
-func countCalls(s *Simulator, bot string, until time.Time) (n calls) {
+func countCalls(s *Simulator, bot string, until time.Time) (n callCounts) {
 	for {
 		at, e := s.Next()
 		if !at.Before(until) {
@@ -68,8 +67,9 @@ func countCalls(s *Simulator, bot string, until time.Time) (n calls) {
 	}
 }
 
-// TestProviderOutage: while a provider is down, most of its calls fail and another one answers; the other assistant goes on.
-func TestProviderOutage(t *testing.T) {
+// While a provider is down, most of its calls fail and the standby provider responds. The other
+// bot's provider is unaffected.
+func TestStandbyRespondsDuringProviderOutage(t *testing.T) {
 	s := New(Config{Seed: 1, Start: monday, Flat: true})
 	down := monday
 	for !s.isProviderDown(Shop, down) {
@@ -79,21 +79,22 @@ func TestProviderOutage(t *testing.T) {
 	for s.isProviderDown(Shop, up) {
 		up = up.Add(time.Minute)
 	}
-	if length := up.Sub(down); length < 9*time.Minute || length > 26*time.Minute {
-		t.Errorf("the outage is %v long", length)
-	}
+	assert.GreaterOrEqual(t, up.Sub(down), 9*time.Minute, "length of the outage")
+	assert.LessOrEqual(t, up.Sub(down), 26*time.Minute, "length of the outage")
 	before := countCalls(s, "shop", down)
 	during := countCalls(s, "shop", up)
 	after := countCalls(s, "shop", up.Add(time.Hour))
-	for _, good := range []calls{before, after} {
-		assert.False(t, good.failed > 0.03*good.all || good.all < 100, "on a good day: %+v", good)
+	for name, normal := range map[string]callCounts{"before": before, "after": after} {
+		assert.GreaterOrEqual(t, normal.all, 100.0, "calls %s the outage", name)
+		assert.LessOrEqual(t, normal.failed, 0.03*normal.all, "failed calls %s the outage", name)
 	}
-	assert.False(t, during.failed < 0.35*during.all || during.standby < 0.9*during.failed || during.all < 30, "in the outage: %+v", during)
-	assert.False(t, s.isProviderDown(Bank, down), "both are down at once")
+	assert.GreaterOrEqual(t, during.all, 30.0, "calls during the outage")
+	assert.GreaterOrEqual(t, during.failed, 0.35*during.all, "failed calls during the outage")
+	assert.GreaterOrEqual(t, during.standby, 0.9*during.failed, "standby calls during the outage")
+	assert.False(t, s.isProviderDown(Bank, down), "both providers are down at once")
 }
 
-// TestTopics: topics differ in how many chats about them ask for a human, and tools in how long they take.
-func TestTopics(t *testing.T) {
+func TestTopicsDifferInHandoverRateAndToolLatency(t *testing.T) {
 	s := New(Config{Seed: 1, Start: monday})
 	topic, asked := map[string]string{}, map[string]bool{}
 	took, used := map[string]float64{}, map[string]float64{}
@@ -116,10 +117,8 @@ func TestTopics(t *testing.T) {
 			handovers[about]++
 		}
 	}
-	if high, low := handovers["returns"]/chats["returns"], handovers["product-advisor"]/chats["product-advisor"]; high < 1.7*low || low < 0.02 {
-		t.Errorf("a human is asked for in %.2f of chats about returns, and %.2f about products", high, low)
-	}
-	if slow, quick := took["calendar"]/used["calendar"], took["accounts"]/used["accounts"]; slow < 3*quick {
-		t.Errorf("the calendar takes %.1f s, accounts %.1f s", slow, quick)
-	}
+	returns, advisor := handovers["returns"]/chats["returns"], handovers["product-advisor"]/chats["product-advisor"]
+	assert.GreaterOrEqual(t, advisor, 0.02, "handover rate of product-advisor")
+	assert.GreaterOrEqual(t, returns, 1.7*advisor, "handover rate of returns")
+	assert.GreaterOrEqual(t, took["calendar"]/used["calendar"], 3*took["accounts"]/used["accounts"], "mean seconds of the calendar tool")
 }

@@ -9,39 +9,39 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// story is what has been seen of one chat.
-type story struct {
-	user, last      string // kind of the last event
-	began, stored   time.Time
-	latest          int64 // event time
-	outreach        bool
-	replied         bool
-	ended           bool
-	named, header   bool // at the first event
-	headers, writes int
-	clicked, echoed bool  // the last events are a click, a click and its echo
-	operator        bool  // that click was on the button for a human
-	requested       int64 // event time of the first request; 0 for none
-	helped          bool  // an operator took part
-	ratings         map[string]event.Rating
-	vote            event.Score
+// chatHistory records what has been observed of one chat.
+type chatHistory struct {
+	user, last          string // last is the type of the last event
+	began, stored       time.Time
+	latest              int64 // latest event time
+	outreach            bool
+	replied             bool
+	ended               bool
+	deviceKnown, header bool // whether the device is known, and whether the first event had a User-Agent
+	headers, writes     int
+	clicked, echoed     bool  // whether the last event was a click, or the message that repeats a click
+	operator            bool  // whether that click was on the handover button
+	requested           int64 // event time of the first request; 0 for none
+	helped              bool  // a human agent took part
+	ratings             map[string]event.Rating
+	surveyScore         event.Score
 }
 
-// cases counts what happens now and then.
-type cases struct {
-	chats map[string]*story
-	tabs  map[string]*story // the last chat of a person on web
+// edgeCases counts occurrences of unusual situations.
+type edgeCases struct {
+	chats map[string]*chatHistory
+	tabs  map[string]*chatHistory // each user's latest web chat
 	n     map[string]int
 }
 
-func (c *cases) scan(t *testing.T, at time.Time, e *event.Event) {
+func (c *edgeCases) scan(t *testing.T, at time.Time, e *event.Event) {
 	t.Helper()
-	if e.Chat == "" || ofAI(e) {
+	if e.Chat == "" || isAIEvent(e) {
 		return
 	}
 	s := c.chats[e.Chat]
 	if s == nil {
-		s = &story{began: at, ratings: map[string]event.Rating{}, outreach: e.Proactive, named: named(e), header: e.UserAgent != ""}
+		s = &chatHistory{began: at, ratings: map[string]event.Rating{}, outreach: e.Proactive, deviceKnown: hasDevice(e), header: e.UserAgent != ""}
 		c.chats[e.Chat] = s
 		if e.Proactive {
 			c.n["outreach on "+e.Channel]++
@@ -57,16 +57,16 @@ func (c *cases) scan(t *testing.T, at time.Time, e *event.Event) {
 		c.order(t, s, at, e)
 	}
 	switch {
-	case !s.named && named(e):
+	case !s.deviceKnown && hasDevice(e):
 		c.n["named later"]++
-		s.named = true
+		s.deviceKnown = true
 	case e.UserAgent != "":
 		s.headers++
 	}
 	c.handover(s, at, e)
 	c.corrections(s, e)
 	switch e.Kind {
-	case event.ChatStarted: // overtaken by a greeting
+	case event.ChatStarted: // arrived after the greeting
 		s.outreach = false
 	case event.MessageBot:
 		if s.ended {
@@ -91,10 +91,11 @@ func (c *cases) scan(t *testing.T, at time.Time, e *event.Event) {
 	s.latest = max(s.latest, e.Time)
 }
 
-func named(e *event.Event) bool { return e.Device != "" || e.Browser != "" || e.UserAgent != "" }
+func hasDevice(e *event.Event) bool { return e.Device != "" || e.Browser != "" || e.UserAgent != "" }
 
-// order checks that a chat goes forward, except for what comes late or has been overtaken by a few seconds.
-func (c *cases) order(t *testing.T, s *story, at time.Time, e *event.Event) {
+// order checks that a chat's event times do not decrease, except for late events and events
+// reordered by a few seconds.
+func (c *edgeCases) order(t *testing.T, s *chatHistory, at time.Time, e *event.Event) {
 	t.Helper()
 	if e.Time >= s.latest || at.Sub(time.Unix(0, e.Time)) > time.Minute {
 		return
@@ -105,8 +106,8 @@ func (c *cases) order(t *testing.T, s *story, at time.Time, e *event.Event) {
 	c.n[s.last+" before "+e.Kind.String()]++
 }
 
-func (c *cases) handover(s *story, at time.Time, e *event.Event) {
-	night := at.Hour() < 8 // and nobody is still at work
+func (c *edgeCases) handover(s *chatHistory, at time.Time, e *event.Event) {
+	night := at.Hour() < 8 // late shifts have ended by midnight
 	clicked, echoed, operator := s.clicked, s.echoed, s.operator
 	s.clicked, s.echoed = false, false
 	switch e.Kind {
@@ -150,7 +151,7 @@ func (c *cases) handover(s *story, at time.Time, e *event.Event) {
 	}
 }
 
-func (c *cases) corrections(s *story, e *event.Event) {
+func (c *edgeCases) corrections(s *chatHistory, e *event.Event) {
 	when := map[bool]string{false: "in the chat", true: "after it"}[s.ended]
 	switch e.Kind {
 	case event.FeedbackGiven:
@@ -159,20 +160,20 @@ func (c *cases) corrections(s *story, e *event.Event) {
 		}
 		s.ratings[e.Message] = e.Rating
 	case event.CSATSubmitted:
-		if s.vote != 0 {
+		if s.surveyScore != 0 {
 			c.n["vote changed "+when]++
-			if s.vote == e.Vote() {
+			if s.surveyScore == e.Vote() {
 				c.n["vote repeated"]++
 			}
 		}
-		s.vote = e.Vote()
+		s.surveyScore = e.Vote()
 	}
 }
 
-// TestCases requires what is hard to count to occur in a day, now and then and not all the time.
-func TestCases(t *testing.T) {
+// Each situation that is hard to count must occur within a simulated day, but not too often.
+func TestEdgeCasesOccurAtPlausibleRates(t *testing.T) {
 	s := New(Config{Seed: 1, Start: monday})
-	c := cases{chats: map[string]*story{}, tabs: map[string]*story{}, n: map[string]int{}}
+	c := edgeCases{chats: map[string]*chatHistory{}, tabs: map[string]*chatHistory{}, n: map[string]int{}}
 	for {
 		at, e := s.Next()
 		if at.Sub(monday) >= 24*time.Hour {
@@ -209,21 +210,23 @@ func TestCases(t *testing.T) {
 		"handover.accepted before handover.requested": {1, 100},
 		"message.user before chat.started":            {5, 100},
 	} {
-		if n := c.n[what]; n < limits[0] || n > limits[1] {
-			t.Errorf("%s: %d times, want %d to %d", what, n, limits[0], limits[1])
-		}
+		t.Run(what, func(t *testing.T) {
+			assert.GreaterOrEqual(t, c.n[what], limits[0])
+			assert.LessOrEqual(t, c.n[what], limits[1])
+		})
 	}
 }
 
-// TestNoSlowOperator checks that nobody waits for long when no operator is slow.
-func TestNoSlowOperator(t *testing.T) {
+func TestAdjustCanDisableSlowAgentsAndOutreachReplies(t *testing.T) {
 	s := New(Config{Seed: 1, Start: monday, Flat: true, Adjust: func(_ time.Time, _, _ string, b *Behavior) {
 		b.SlowShare, b.OperatorWait, b.ReplyShare = 0, 5, 0
 	}})
-	c := cases{chats: map[string]*story{}, tabs: map[string]*story{}, n: map[string]int{}}
+	c := edgeCases{chats: map[string]*chatHistory{}, tabs: map[string]*chatHistory{}, n: map[string]int{}}
 	for range 100_000 {
 		at, e := s.Next()
 		c.scan(t, at, e)
 	}
-	assert.False(t, c.n["slow operator"] > 0 || c.n["reply to outreach"] > 0 || c.n["operator at night"] == 0, c.n)
+	assert.Zero(t, c.n["slow operator"])
+	assert.Zero(t, c.n["reply to outreach"])
+	assert.Positive(t, c.n["operator at night"], "Flat keeps human agents on duty")
 }

@@ -8,7 +8,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 )
 
-// A drill: from noon to two everybody asks the bank's bot for a human, and few get one.
+// In this drill, most users of the bank's bot request a handover between noon and 2 p.m., and few
+// requests are accepted.
 func ExampleConfig_drill() {
 	day := time.Date(2026, 3, 2, 0, 0, 0, 0, time.UTC)
 	s := simulate.New(simulate.Config{

@@ -2,7 +2,6 @@ package simulate
 
 import (
 	"fmt"
-	"os"
 	"runtime"
 	"strings"
 	"testing"
@@ -11,12 +10,14 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
 
-// Each pace publishes at moments of its own, with event times that fit them. What the simulation has before now is due at once.
-func TestPaces(t *testing.T) {
+// The golden file records when each pace publishes its events and which event times they get. Past
+// events are due immediately.
+func TestPublishTimesMatchGoldenFile(t *testing.T) {
 	if runtime.GOARCH != "amd64" {
-		t.Skip("other processors round otherwise")
+		t.Skip("floating-point rounding differs on other architectures")
 	}
 	var text strings.Builder
 	for _, p := range []struct {
@@ -29,7 +30,7 @@ func TestPaces(t *testing.T) {
 	} {
 		fmt.Fprintf(&text, "# %s\n", p.name)
 		now := monday.Add(9 * time.Hour)
-		c := &clock{now: now}
+		c := &fakeClock{now: now}
 		s := New(Config{Seed: 4, Start: now.Add(-10 * time.Second), ChatsPerHour: 400, NoAI: true})
 		require.NoError(t, s.Publish(t.Context(), c.pace(p.Pace), func(m Message) error {
 			_, kind, _ := strings.Cut(string(m.Data), `"type":"`)
@@ -38,24 +39,20 @@ func TestPaces(t *testing.T) {
 			return nil
 		}))
 	}
-	if *update {
-		require.NoError(t, os.WriteFile("testdata/paces.txt", []byte(text.String()), 0o644))
-	}
-	want, err := os.ReadFile("testdata/paces.txt")
-	require.NoError(t, err)
-	require.Equal(t, string(want), text.String())
+	golden.File(t, "testdata/paces.txt", text.String())
 }
 
-// All events of a person have one key, whether or not they name them, and other people have other keys.
-func TestKeys(t *testing.T) {
+// All events of a user have the same key, even if they do not name the user. Different users have
+// different keys.
+func TestPartitionKeyIdentifiesUser(t *testing.T) {
 	s := New(Config{Seed: 1, Start: monday})
-	c := &clock{now: monday}
+	c := &fakeClock{now: monday}
 	users, chats := map[string]string{}, map[string]string{}
-	of := func(keys map[string]string, who, key string) {
-		if was := keys[who]; was != "" && was != key {
-			t.Fatalf("%s has the keys %s and %s", who, was, key)
+	requireStableKey := func(keys map[string]string, id, key string) {
+		if was := keys[id]; was != "" && was != key {
+			t.Fatalf("%s has the keys %s and %s", id, was, key)
 		}
-		keys[who] = key
+		keys[id] = key
 	}
 	require.NoError(t, s.Publish(t.Context(), c.pace(Pace{Rate: 1e6, Limit: 20_000, Keyed: true}), func(m Message) error {
 		key := m.Subject[strings.LastIndexByte(m.Subject, '.')+1:]
@@ -63,10 +60,10 @@ func TestKeys(t *testing.T) {
 		switch e := m.Event; {
 		case e.User != "":
 			require.Equal(t, event.Token(e.User), key)
-			of(users, e.User, key)
+			requireStableKey(users, e.User, key)
 			fallthrough
 		case e.Chat != "":
-			of(chats, e.Chat, key)
+			requireStableKey(chats, e.Chat, key)
 		default:
 			require.Equal(t, event.Token(e.ID), key)
 		}

@@ -12,27 +12,27 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// clock stands still but for sleep and what a test adds.
-type clock struct {
-	now  time.Time
-	naps []time.Duration
+// fakeClock advances only when Publish sleeps or a test moves it.
+type fakeClock struct {
+	now    time.Time
+	sleeps []time.Duration
 }
 
-func (c *clock) pace(p Pace) Pace {
+func (c *fakeClock) pace(p Pace) Pace {
 	p.Now = func() time.Time { return c.now }
 	p.Sleep = func(_ context.Context, d time.Duration) error {
-		c.naps = append(c.naps, d)
+		c.sleeps = append(c.sleeps, d)
 		c.now = c.now.Add(d)
 		return nil
 	}
 	return p
 }
 
-// late is how long before now an event happened.
-func (c *clock) late(e *event.Event) time.Duration { return c.now.Sub(time.Unix(0, e.Time)) }
+// late returns how long ago the event happened.
+func (c *fakeClock) late(e *event.Event) time.Duration { return c.now.Sub(time.Unix(0, e.Time)) }
 
-func TestPublishRate(t *testing.T) {
-	c := &clock{now: monday.Add(100 * time.Hour)}
+func TestPublishKeepsRateAndDropsBacklog(t *testing.T) {
+	c := &fakeClock{now: monday.Add(100 * time.Hour)}
 	start := c.now
 	s := New(Config{Seed: 1, Start: monday, Duplicates: 0.5})
 	n := 0
@@ -41,36 +41,38 @@ func TestPublishRate(t *testing.T) {
 			t.Fatalf("happens in the future: %v", late)
 		}
 		if n == 2500 {
-			c.now = c.now.Add(10 * time.Second) // the broker was slow
+			c.now = c.now.Add(10 * time.Second) // simulate a slow broker
 		}
 		n++
 		return nil
 	})
-	require.False(t, err != nil || n != 5001, "%v, %v", n, err)
-	if took := c.now.Sub(start).Round(10 * time.Millisecond); took != 14*time.Second {
-		t.Errorf("took %v", took)
-	}
+	require.NoError(t, err)
+	require.Equal(t, 5001, n)
+	assert.Equal(t, 14*time.Second, c.now.Sub(start).Round(10*time.Millisecond))
 }
 
-// TestPublishOutage checks that nothing is published in an outage, and all of it afterwards with its own times; and that
-// a rate knows no outages.
-func TestPublishOutage(t *testing.T) {
+// Nothing is published during an outage, and the backlog follows with its original event times.
+// With Rate, outages are ignored.
+func TestPublishPausesDuringOutage(t *testing.T) {
 	c := Config{Seed: 1, Start: monday.Add(10 * time.Hour), OutageEvery: 30 * time.Minute, OutageLength: 10 * time.Minute}
 	from, to := c.Start.Add(c.OutageEvery), c.Start.Add(c.OutageEvery+c.OutageLength)
 	twin := New(c)
-	real := &clock{now: c.Start}
+	real := &fakeClock{now: c.Start}
 	burst := 0
 	err := New(c).Publish(t.Context(), real.pace(Pace{Limit: 20_000}), func(m Message) error {
 		if _, want := twin.Next(); m.Event.Time != want.Time {
 			t.Fatalf("happens at %d, want %d", m.Event.Time, want.Time)
 		}
-		require.False(t, real.now.After(from) && real.now.Before(to.Add(-minSleep)), "published at %v", real.now)
+		if real.now.After(from) {
+			require.GreaterOrEqual(t, real.now, to.Add(-minSleep), "published during the outage")
+		}
 		if happened := time.Unix(0, m.Event.Time); happened.After(from) && happened.Before(to) {
 			burst++
 		}
 		return nil
 	})
-	assert.False(t, err != nil || burst < 1000, "%v, %v", burst, err)
+	assert.NoError(t, err)
+	assert.GreaterOrEqual(t, burst, 1000, "events from the outage")
 
 	calm := c
 	calm.OutageEvery = 0
@@ -86,21 +88,21 @@ func TestPublishOutage(t *testing.T) {
 	assert.NoError(t, err)
 }
 
-func TestPublishEnds(t *testing.T) {
+func TestPublishStopsOnErrorOrCancellation(t *testing.T) {
 	broken := errors.New("broken")
 	s := New(Config{Start: monday})
 	err := s.Publish(t.Context(), Pace{Rate: 1e6}, func(Message) error { return broken })
-	assert.True(t, errors.Is(err, broken), err)
+	assert.ErrorIs(t, err, broken)
 	ctx, cancel := context.WithCancel(t.Context())
-	err = s.Publish(ctx, Pace{Rate: 0.001}, func(Message) error { cancel(); return nil }) // asleep
-	assert.True(t, errors.Is(err, context.Canceled), err)
+	err = s.Publish(ctx, Pace{Rate: 0.001}, func(Message) error { cancel(); return nil }) // canceled before a sleep
+	assert.ErrorIs(t, err, context.Canceled)
 	n := 0
 	err = s.Publish(ctx, Pace{Rate: 1e6}, func(Message) error { n++; return nil })
-	assert.False(t, !errors.Is(err, context.Canceled) || n > 0, "%v, %v", n, err)
+	assert.ErrorIs(t, err, context.Canceled)
+	assert.Zero(t, n, "events published after the cancellation")
 }
 
-// TestDuplicates checks that one comes right after the original, unchanged.
-func TestDuplicates(t *testing.T) {
+func TestDuplicateImmediatelyFollowsOriginal(t *testing.T) {
 	s := New(Config{Seed: 1, Start: monday, Duplicates: 0.1})
 	var before event.Event
 	var stored time.Time
@@ -109,15 +111,15 @@ func TestDuplicates(t *testing.T) {
 		at, e := s.Next()
 		if e.ID == before.ID {
 			n++
-			require.False(t, *e != before || at != stored, "%+v comes again as %+v", before, e)
+			require.Equal(t, stored, at)
+			requireSameEvent(t, &before, e)
 		}
 		before, stored = *e, at
 	}
-	assert.False(t, n < 1500 || n > 2100, "%d duplicates", n)
+	assert.InDelta(t, 1800, n, 300, "number of duplicates")
 }
 
-// What is published fits the pattern that the reader subscribes to, or is refused.
-func TestSubjectsLike(t *testing.T) {
+func TestSubjectsLikeFillsWildcardsOrRejectsPattern(t *testing.T) {
 	for pattern, want := range map[string]string{
 		"bot.events.>": "bot.events.my_shop.web",
 		"chat.>":       "chat.my_shop.web",
@@ -126,28 +128,30 @@ func TestSubjectsLike(t *testing.T) {
 		"x.*":          "x.my_shop",
 		"x.y":          "x.y",
 	} {
-		subject, err := SubjectsLike(pattern)
-		if err != nil {
-			t.Fatal(pattern, err)
-		}
-		for range 2 {
-			if have := subject("my shop", "web"); have != want {
-				t.Fatalf("%s: have %s, want %s", pattern, have, want)
+		t.Run(pattern, func(t *testing.T) {
+			subject, err := SubjectsLike(pattern)
+			require.NoError(t, err)
+			for range 2 {
+				require.Equal(t, want, subject("my shop", "web"))
 			}
-		}
+		})
 	}
 	for _, pattern := range []string{"", "a..b", "a.", "a.>.b", "a b", "a*", "*.*.*", "*.>", "*.*.>"} {
-		if _, err := SubjectsLike(pattern); err == nil {
-			t.Fatal(pattern)
-		}
+		_, err := SubjectsLike(pattern)
+		require.Error(t, err, "pattern %q", pattern)
 	}
 }
 
-// TestOutage compares with the same traffic without outages: the same events in the same order, of which those of an
-// outage are stored at its end, and none in it.
-func TestOutage(t *testing.T) {
+// Compared with the same traffic without outages, the events and their order are identical. Events
+// that happen during an outage are stored at its end.
+func TestOutageOnlyDelaysStoredTimes(t *testing.T) {
 	const every, length = 3 * time.Hour, 40 * time.Minute
-	for seed := range uint64(3) {
+	seeds := uint64(3)
+	if testing.Short() {
+		seeds = 1
+	}
+	for seed := range seeds {
+		t.Logf("seed %d", seed)
 		c := Config{Seed: seed, Start: monday.Add(10 * time.Minute), ChatsPerHour: 300, Duplicates: 0.05}
 		twin := New(c)
 		c.OutageEvery, c.OutageLength = every, length
@@ -157,7 +161,7 @@ func TestOutage(t *testing.T) {
 		for before.Before(c.Start.Add(24 * time.Hour)) {
 			usual, want := twin.Next()
 			at, e := s.Next()
-			require.False(t, *e != *want, "%v: %+v, want %+v", at, e, want)
+			requireSameEvent(t, want, e)
 			require.False(t, at.Before(before), "%v after %v", at, before)
 			before = at
 			since := usual.Sub(c.Start)
@@ -167,19 +171,19 @@ func TestOutage(t *testing.T) {
 			}
 			require.True(t, at.Equal(usual), "stored at %v, want %v", at, usual)
 		}
-		assert.False(t, len(bursts) < 7 || bursts[c.Start.Add(every).Add(length)] < 5, "seed %d: %v", seed, bursts)
+		assert.GreaterOrEqual(t, len(bursts), 7, "number of outages")
+		assert.GreaterOrEqual(t, bursts[c.Start.Add(every).Add(length)], 5, "events in the first outage")
 	}
 }
 
-// TestHeld checks that a place of an overtaken event is used again.
-func TestHeld(t *testing.T) {
+func TestSlotsOfHeldEventsAreReused(t *testing.T) {
 	s := New(Config{Seed: 1, Start: monday, Flat: true})
-	most := 0
+	peak := 0
 	for range 300_000 {
 		s.Next()
-		most = max(most, len(s.held.slots)-len(s.held.free))
+		peak = max(peak, len(s.held.slots)-len(s.held.free))
 	}
-	if places := len(s.held.slots); most == 0 || places != most || places > 20 {
-		t.Errorf("%d places for %d events", places, most)
-	}
+	assert.Positive(t, peak, "peak number of held events")
+	assert.Len(t, s.held.slots, peak)
+	assert.LessOrEqual(t, len(s.held.slots), 20)
 }

@@ -2,7 +2,6 @@ package simulate
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"testing"
 	"time"
@@ -17,14 +16,25 @@ import (
 
 var monday = time.Date(2026, 3, 2, 0, 0, 0, 0, time.UTC)
 
-// TestStream checks what holds for every event of a stream.
-func TestStream(t *testing.T) {
+// requireSameEvent is require.Equal for events. It avoids reflection if they are equal, because tests compare many events.
+func requireSameEvent(t *testing.T, want, got *event.Event) {
+	if *got != *want {
+		t.Helper()
+		require.Equal(t, *want, *got)
+	}
+}
+
+func TestEventsAreValidOrderedAndUnique(t *testing.T) {
 	s := New(Config{Seed: 1, Start: monday})
 	d := event.NewDecoder(event.Config{})
 	ids, chats := map[string]bool{}, map[string]string{}
 	before := monday
 	var line []byte
-	for range 200_000 {
+	n := 200_000
+	if testing.Short() {
+		n = 20_000
+	}
+	for range n {
 		at, e := s.Next()
 		require.False(t, at.Before(before), "%v after %v", at, before)
 		before = at
@@ -33,28 +43,28 @@ func TestStream(t *testing.T) {
 		if err := d.Decode(nil, line, &got); err != nil {
 			t.Fatalf("%v: %s", err, line)
 		}
-		defaults(e)
-		require.False(t, got != *e, "decoded\n%+v, want\n%+v", got, *e)
-		require.False(t, ids[e.ID], "id comes again: %s", line)
+		applyDefaults(e)
+		requireSameEvent(t, e, &got)
+		require.False(t, ids[e.ID], "duplicate event ID: %s", line)
 		ids[e.ID] = true
 		if e.Message != "" && e.Kind != event.FeedbackGiven {
-			require.False(t, ids[e.Message], "message comes again: %s", line)
+			require.False(t, ids[e.Message], "duplicate message ID: %s", line)
 			ids[e.Message] = true
 		}
 		if e.Chat == "" {
-			require.False(t, e.Kind != event.Custom, "no chat: %s", line)
+			require.Equal(t, event.Custom, e.Kind, "event without a chat: %s", line)
 			continue
 		}
 		place := e.Bot + " " + e.Channel
 		if was, found := chats[e.Chat]; found && was != place {
-			t.Fatalf("chat in two places: %s", line)
+			t.Fatalf("chat on two bots or channels: %s", line)
 		}
 		chats[e.Chat] = place
 	}
 }
 
-// defaults fills in what the decoder does.
-func defaults(e *event.Event) {
+// applyDefaults fills in the defaults that the decoder sets.
+func applyDefaults(e *event.Event) {
 	if e.Kind == event.HandoverRequested && e.Via == 0 {
 		e.Via = event.ViaTakeover
 	}
@@ -76,19 +86,17 @@ func BenchmarkNextBusy(b *testing.B) {
 	}
 }
 
-// cancelling ends a context with the first write.
-type cancelling struct{ cancel context.CancelFunc }
+// cancelingWriter cancels a context on the first write.
+type cancelingWriter struct{ cancel context.CancelFunc }
 
-func (c cancelling) Write(b []byte) (int, error) { c.cancel(); return len(b), nil }
+func (c cancelingWriter) Write(b []byte) (int, error) { c.cancel(); return len(b), nil }
 
-func TestEndlessEventsEnd(t *testing.T) {
+func TestNDJSONStopsOnCancellation(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
-	if err := New(Config{Start: monday}).NDJSON(ctx, cancelling{cancel}, -1); !errors.Is(err, context.Canceled) {
-		t.Fatal(err)
-	}
+	require.ErrorIs(t, New(Config{Start: monday}).NDJSON(ctx, cancelingWriter{cancel}, -1), context.Canceled)
 }
 
-func TestIDs(t *testing.T) {
+func TestIDsDoNotRepeat(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		s := idGenerator{
 			prefix: 'x',
@@ -100,12 +108,13 @@ func TestIDs(t *testing.T) {
 		for range all {
 			seen[s.new()] = true
 		}
-		assert.False(t, uint64(len(seen)) != all, "%d ids of %d", len(seen), all)
+		assert.EqualValues(t, all, len(seen), "number of distinct IDs")
 	})
 }
 
-// TestDevices compares the labels with what the exporter derives: one person must not be two users.
-func TestDevices(t *testing.T) {
+// If the device labels differed from the labels that the exporter derives, one user would be
+// counted twice.
+func TestDeviceLabelsMatchUserAgents(t *testing.T) {
 	for _, list := range devices {
 		for _, d := range list {
 			if d.userAgent == "" {
@@ -113,13 +122,14 @@ func TestDevices(t *testing.T) {
 			}
 			ua := useragent.Parse(d.userAgent)
 			kind := map[bool]string{ua.Mobile: "mobile", ua.Tablet: "tablet", ua.Desktop: "desktop"}[true]
-			assert.False(t, kind != d.kind || ua.Name != d.browser, "%s gives %s %s, not %s %s", d.userAgent, kind, ua.Name, d.kind, d.browser)
+			assert.Equal(t, d.kind, kind, d.userAgent)
+			assert.Equal(t, d.browser, ua.Name, d.userAgent)
 		}
 	}
 }
 
-// TestOtherFields takes a field out of the script: every value of it occurs all the same, and it is absent now and then.
-func TestOtherFields(t *testing.T) {
+// A field that is removed from scripted still takes every value, and is sometimes absent.
+func TestUnscriptedEnumFieldsAreFilled(t *testing.T) {
 	without := func(name string) []string {
 		return slices.DeleteFunc(slices.Clone(scripted), func(s string) bool { return s == name })
 	}
@@ -129,26 +139,27 @@ func TestOtherFields(t *testing.T) {
 		request, message := event.Event{Kind: event.HandoverRequested}, event.Event{Kind: event.MessageUser}
 		causes.fill(&request)
 		causes.fill(&message)
-		require.False(t, message.Input != 0, "a field of the script is filled")
+		require.Zero(t, message.Input, "a scripted field was filled")
 		inputs.fill(&message)
 		seen[request.Cause.String()]++
 		seen[message.Input.String()]++
 	}
 	for _, f := range event.Fields() {
+		if f.Name != "cause" && f.Name != "input" {
+			continue
+		}
 		for _, v := range f.Values {
-			assert.False(t, (f.Name == "cause" || f.Name == "input") && seen[v] == 0, "%s is never %s", f.Name, v)
+			assert.Positive(t, seen[v], "%s is never %s", f.Name, v)
 		}
 	}
-	if seen[""] < 50 || seen["text"] < 100 { // no cause, and the default of input
-		t.Errorf("absent too rarely: %v", seen)
-	}
+	assert.GreaterOrEqual(t, seen[""], 50, "events without a cause")
+	assert.GreaterOrEqual(t, seen["text"], 100, "events with the default input")
 }
 
-// An incident changes what it names, while it lasts.
-func TestIncidents(t *testing.T) {
+func TestIncidentSuppressesEventsOnlyWhileItLasts(t *testing.T) {
 	answers := func(e *event.Event) bool { return e.Kind == event.MessageBot && !e.Proactive }
 	for kind, c := range map[string]struct {
-		fewer, as func(*event.Event) bool // what there is no more of, and what goes on
+		suppressed, unaffected func(*event.Event) bool // events that the incident suppresses, and events that continue
 	}{
 		silentBot:   {answers, func(e *event.Event) bool { return e.Kind == event.MessageUser || e.Proactive }},
 		noHandover:  {func(e *event.Event) bool { return e.Kind == event.HandoverRequested }, answers},
@@ -161,32 +172,32 @@ func TestIncidents(t *testing.T) {
 			var list Incidents
 			require.NoError(t, list.Set(kind+"@2026-03-02T13:00:00Z/1h"))
 			s := New(Config{Seed: 1, Start: monday.Add(12 * time.Hour), Incidents: list})
-			var fewer, as [3]int // before, during, after
+			var suppressed, unaffected [3]int // before, during, after
 			for {
 				at, e := s.Next()
 				hour, minute := at.Hour()-12, at.Minute()
-				if hour == len(as) {
+				if hour == len(unaffected) {
 					break
 				}
-				if minute < 10 { // chats in progress
+				if minute < 10 { // let the chats in progress finish
 					continue
 				}
-				if c.fewer(e) {
-					fewer[hour]++
+				if c.suppressed(e) {
+					suppressed[hour]++
 				}
-				if c.as != nil && c.as(e) {
-					as[hour]++
+				if c.unaffected != nil && c.unaffected(e) {
+					unaffected[hour]++
 				}
 			}
-			require.Less(t, 3*fewer[1], min(fewer[0], fewer[2]), "%v", fewer)
-			if c.as != nil {
-				require.Greater(t, 2*as[1], max(as[0], as[2]), "%v", as)
+			require.Less(t, 3*suppressed[1], min(suppressed[0], suppressed[2]), "%v", suppressed)
+			if c.unaffected != nil {
+				require.Greater(t, 2*unaffected[1], max(unaffected[0], unaffected[2]), "%v", unaffected)
 			}
 		})
 	}
 }
 
-func TestIncidentsAddUp(t *testing.T) {
+func TestIncidentFlagIsRepeatable(t *testing.T) {
 	var list Incidents
 	for _, kind := range incidents {
 		require.NoError(t, list.Set(kind+"@2026-03-02T13:00:00Z/1h"))
@@ -195,7 +206,7 @@ func TestIncidentsAddUp(t *testing.T) {
 	require.Len(t, list, len(incidents))
 }
 
-func TestWrongIncidents(t *testing.T) {
+func TestInvalidIncidentsAreRejected(t *testing.T) {
 	for _, text := range []string{"", "silent-bot", "silent@2026-03-02T13:00:00Z/1h", "silent-bot@13:00/1h", "silent-bot@2026-03-02T13:00:00Z", "silent-bot@2026-03-02T13:00:00Z/-1h"} {
 		require.ErrorContains(t, new(Incidents).Set(text), "such as silent-bot@2026-01-08T10:00:00Z/2h", text)
 	}

@@ -3,7 +3,6 @@ package simulate
 import (
 	"encoding/json"
 	"fmt"
-	"math"
 	"testing"
 	"time"
 
@@ -11,9 +10,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
-// TestEverythingOccurs requires each field and each value of a closed list in 30,000 events, and each kind in 20,000.
+// Every field and every enum value must occur within 30,000 events, and every event type within
+// 20,000.
 func TestEverythingOccurs(t *testing.T) {
 	s := New(Config{Seed: 1, Start: monday.Add(10 * time.Hour)})
 	seen := map[string]bool{}
@@ -45,7 +46,7 @@ func TestEverythingOccurs(t *testing.T) {
 		}
 		want = append(want, f.Path())
 		for i, v := range f.Values {
-			if i+1 != int(f.Default) { // which is left out
+			if i+1 != int(f.Default) { // default values are omitted from the JSON
 				want = append(want, f.Path()+"="+v)
 			}
 		}
@@ -55,12 +56,12 @@ func TestEverythingOccurs(t *testing.T) {
 		want = append(want, fmt.Sprint("data.score=", score))
 	}
 	for _, w := range want {
-		assert.False(t, !seen[w], "%s does not occur: fill it where the simulator makes such events", w)
+		assert.True(t, seen[w], "%s never occurs; set it where the simulator creates such events", w)
 	}
 }
 
-// tally is what the defaults of Behavior are compared with.
-type tally struct{ engaged, asked, requests, accepted, answers, fallbacks, up, down, votes, score, ended, chats float64 }
+// tally holds the observed totals that are compared with Behavior.
+type tally struct{ engaged, asked, requests, accepted, answers, fallbacks, up, down, surveys, score, ended, chats float64 }
 
 func count(s *Simulator, bot string, until time.Time) (n tally) {
 	type mark struct{ seen, wrote, asked, ended bool }
@@ -100,7 +101,7 @@ func count(s *Simulator, bot string, until time.Time) (n tally) {
 			}
 			m.asked = true
 		case event.HandoverAccepted:
-			if m.asked { // or an operator took over unasked
+			if m.asked { // otherwise a human agent joined without a request
 				n.accepted++
 			}
 		case event.FeedbackGiven:
@@ -111,7 +112,7 @@ func count(s *Simulator, bot string, until time.Time) (n tally) {
 				n.down++
 			}
 		case event.CSATSubmitted:
-			n.votes++
+			n.surveys++
 			n.score += float64(e.Vote())
 		case event.ChatEnded:
 			n.ended++
@@ -121,7 +122,8 @@ func count(s *Simulator, bot string, until time.Time) (n tally) {
 	}
 }
 
-func TestBehavior(t *testing.T) {
+func TestTrafficMatchesBehavior(t *testing.T) {
+	testutil.Slow(t)
 	for _, test := range []struct {
 		name   string
 		adjust func(*Behavior)
@@ -134,7 +136,8 @@ func TestBehavior(t *testing.T) {
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			s := New(Config{Seed: 5, Start: monday, Flat: true, Adjust: func(_ time.Time, bot, channel string, b *Behavior) {
-				assert.False(t, bot == "" || channel == "", "adjusted nothing")
+				assert.NotEmpty(t, bot)
+				assert.NotEmpty(t, channel)
 				test.adjust(b)
 			}})
 			n := count(s, "shop", monday.Add(24*time.Hour))
@@ -142,7 +145,7 @@ func TestBehavior(t *testing.T) {
 			test.adjust(&b)
 			near := func(what string, got, want, tolerance float64) {
 				t.Helper()
-				assert.False(t, math.IsNaN(got) || math.Abs(got-want) > tolerance, "%s is %.3f, want about %.3f", what, got, want)
+				assert.InDelta(t, want, got, tolerance, what)
 			}
 			near("share of chats with requests", n.asked/n.engaged, b.HandoverShare, 0.02+0.05*b.HandoverShare)
 			if b.HandoverShare > 0 {
@@ -150,7 +153,7 @@ func TestBehavior(t *testing.T) {
 			}
 			near("share of fallbacks", n.fallbacks/n.answers, b.FallbackShare, 0.02+0.1*b.FallbackShare)
 			near("share of thumbs up", n.up/(n.up+n.down), b.PositiveShare, 0.06)
-			near("mean score", n.score/n.votes, b.CSATMean, 0.3)
+			near("mean score", n.score/n.surveys, b.CSATMean, 0.3)
 			near("chats in an hour", n.chats/24, 0.6*1200, 40)
 		})
 	}

@@ -3,6 +3,7 @@ package embedded
 import (
 	"bytes"
 	"context"
+	"fmt"
 	"log/slog"
 	"net"
 	"os"
@@ -16,10 +17,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-func TestEmbedded(t *testing.T) {
+func TestServerPersistsMessagesAndLocksDirectory(t *testing.T) {
 	t.Parallel()
 	c := Config{Address: "127.0.0.1:0", StoreDir: filepath.Join(t.TempDir(), "nats")}
 	_, _ = c.options()
@@ -41,7 +43,7 @@ func TestEmbedded(t *testing.T) {
 	require.NoError(t, e.Close())
 	require.NoError(t, e.Close())
 	_, _ = c.options()
-	require.Equal(t, measureSpace(c.StoreDir).used, c.space.used, "each start takes the space anew")
+	require.Equal(t, measureSpace(c.StoreDir).used, c.space.used, "every start measures the space again")
 
 	e, err = Start(t.Context(), c)
 	require.NoError(t, err)
@@ -57,8 +59,8 @@ func TestEmbedded(t *testing.T) {
 	require.NoError(t, other.Close())
 }
 
-// A server that cannot be started anew makes the process unhealthy until it can.
-func TestEmbeddedMended(t *testing.T) {
+func TestServerIsUnhealthyUntilRestartSucceeds(t *testing.T) {
+	testutil.Slow(t)
 	t.Parallel()
 	var log proctest.Output
 	e, err := Start(t.Context(), Config{Address: "127.0.0.1:0", StoreDir: t.TempDir(), Logger: slog.New(slog.NewTextHandler(&log, nil))})
@@ -71,7 +73,7 @@ func TestEmbeddedMended(t *testing.T) {
 	shutdown(e.NATS())
 	taken, err := net.Listen("tcp", strings.TrimPrefix(e.URL(), "nats://"))
 	require.NoError(t, err)
-	e.restartFailed.Store(true) // as after a first attempt
+	e.restartFailed.Store(true) // simulate a failed restart
 	require.Eventually(t, func() bool { return strings.Contains(log.String(), "cannot start NATS server anew") }, proctest.Patience, 10*time.Millisecond)
 	require.False(t, e.Healthy())
 	require.NoError(t, taken.Close())
@@ -81,20 +83,22 @@ func TestEmbeddedMended(t *testing.T) {
 	requireStored(t, nc, 20)
 }
 
-func TestEmbeddedRefused(t *testing.T) {
+func TestStartRejectsInvalidConfig(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "file")
 	require.NoError(t, os.WriteFile(file, nil, 0o600))
-	for _, c := range []Config{
-		{Address: "127.0.0.1:0"},
-		{Address: "127.0.0.1", StoreDir: t.TempDir()},
-		{Address: "127.0.0.1:nats", StoreDir: t.TempDir()},
-		{Address: "127.0.0.1:66666", StoreDir: t.TempDir()},
-		{Address: "192.0.2.1:0", StoreDir: t.TempDir()},
-		{Address: "127.0.0.1:0", StoreDir: file},
+	for name, c := range map[string]Config{
+		"no directory":        {Address: "127.0.0.1:0"},
+		"no port":             {Address: "127.0.0.1", StoreDir: t.TempDir()},
+		"named port":          {Address: "127.0.0.1:nats", StoreDir: t.TempDir()},
+		"port out of range":   {Address: "127.0.0.1:66666", StoreDir: t.TempDir()},
+		"foreign address":     {Address: "192.0.2.1:0", StoreDir: t.TempDir()},
+		"directory is a file": {Address: "127.0.0.1:0", StoreDir: file},
 	} {
-		_, err := Start(t.Context(), c)
-		require.Error(t, err, "%+v", c)
+		t.Run(name, func(t *testing.T) {
+			_, err := Start(t.Context(), c)
+			require.Error(t, err)
+		})
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
@@ -102,7 +106,7 @@ func TestEmbeddedRefused(t *testing.T) {
 	require.ErrorIs(t, err, context.Canceled)
 }
 
-func TestServerLog(t *testing.T) {
+func TestServerLogRedactsPayloadsAndKeepsFirstFatalError(t *testing.T) {
 	t.Parallel()
 	var b bytes.Buffer
 	l := &serverLog{log: slog.New(slog.NewTextHandler(&b, nil))}
@@ -123,8 +127,9 @@ func TestServerLog(t *testing.T) {
 	require.EqualError(t, l.fatalError(), "fatal 1")
 }
 
-// A stream of an earlier version takes batches after the next start, and stays as it was otherwise.
-func TestEmbeddedAllowsBatches(t *testing.T) {
+// A stream created by an earlier version gets allow_atomic at the next start, and its other
+// settings stay the same.
+func TestOldStreamsGetAtomicPublish(t *testing.T) {
 	t.Parallel()
 	c := Config{Address: "127.0.0.1:0", StoreDir: t.TempDir(), NoSync: true}
 	start := func() (*Server, *nats.Conn) {
@@ -150,13 +155,13 @@ func TestEmbeddedAllowsBatches(t *testing.T) {
 	stream, err := api(t, nc).Stream(t.Context(), streamName)
 	require.NoError(t, err)
 	after := stream.CachedInfo().Config
-	before.AllowAtomicPublish, before.Metadata = true, after.Metadata // which the server writes
+	before.AllowAtomicPublish, before.Metadata = true, after.Metadata // the server manages the metadata
 	require.Equal(t, before, after)
 }
 
-// A server that is killed while it creates or changes a stream leaves its settings without their checksum, or with that of before. The
-// next one has the stream all the same, with its messages.
-func TestEmbeddedKilledAtStream(t *testing.T) {
+// A server that is killed while creating or updating a stream leaves a missing or outdated metadata
+// checksum. The next server must still find the stream and its messages.
+func TestStreamSurvivesMissingOrStaleChecksum(t *testing.T) {
 	t.Parallel()
 	c := Config{Address: "127.0.0.1:0", StoreDir: t.TempDir(), NoSync: true}
 	sum := filepath.Join(c.StoreDir, "jetstream", "$G", "streams", streamName, "meta.sum")
@@ -181,12 +186,15 @@ func TestEmbeddedKilledAtStream(t *testing.T) {
 	}
 }
 
-// An embedded server may fill three quarters of what it and others leave it, and half of what is free at least.
-func TestRoom(t *testing.T) {
+// The limit is three quarters of the total space, but at least half of the free space may always be
+// used.
+func TestStorageLimitFollowsDiskSpace(t *testing.T) {
 	t.Parallel()
 	const gb = 1 << 30
 	for r, want := range map[diskSpace]int64{{0, 400}: 300, {100, 300}: 300, {300, 100}: 350, {400, 0}: 400, {}: 1} {
-		require.Equal(t, want, r.limit(), r)
+		t.Run(fmt.Sprintf("%+v", r), func(t *testing.T) {
+			require.Equal(t, want, r.limit(), r)
+		})
 	}
 	for _, c := range []struct {
 		before, now diskSpace
@@ -209,7 +217,7 @@ func TestRoom(t *testing.T) {
 	require.EqualValues(t, 210, r.used)
 	require.Positive(t, r.free)
 	require.NoError(t, checkWritable(dir))
-	require.Equal(t, r.used, measureSpace(dir).used, "nothing is left of the attempt")
+	require.Equal(t, r.used, measureSpace(dir).used, "the test file is removed")
 	require.Error(t, checkWritable(filepath.Join(dir, "none")))
 }
 

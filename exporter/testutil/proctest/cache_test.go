@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // sampleModule has a test that runs a program built by Build, and a tool that reads a file in deploy.
@@ -36,10 +38,8 @@ func TestPrograms(t *testing.T) {
 `,
 }
 
-func TestCachedPassEndsWhenInputOfSubprocessChanges(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs go test several times")
-	}
+func TestChangedSubprocessInputInvalidatesCachedResult(t *testing.T) {
+	testutil.Slow(t)
 	for name, change := range map[string]struct{ path, text string }{
 		"main package":     {"cmd/main.go", "package main\n\nfunc main() { panic(1) }\n"},
 		"imported package": {"lib/lib.go", "package lib\n\nfunc Run() { panic(1) }\n"},

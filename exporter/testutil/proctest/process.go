@@ -113,7 +113,7 @@ func (p *Process) Code() int {
 	case <-time.After(Patience):
 		_ = p.cmd.Process.Signal(syscall.SIGQUIT) // dump the goroutine stacks to show where it hangs
 		<-p.exited
-		require.FailNow(p.t, "process does not end", "%s", p)
+		require.FailNow(p.t, "process did not exit", "%s", p)
 	}
 	return p.cmd.ProcessState.ExitCode()
 }
@@ -139,7 +139,7 @@ func (p *Process) until(what string, ok func() bool, describe func() string) {
 		return ok() || ended
 	}, describe)
 	if ended && !ok() {
-		require.FailNow(p.t, "process has ended", "%s\n%s", what, describe())
+		require.FailNow(p.t, "process exited early", "%s\n%s", what, describe())
 	}
 }
 

@@ -29,9 +29,9 @@ func Until(t testing.TB, what string, ok func() bool, describe func() string) {
 		}
 		last := ""
 		if describe != nil {
-			last = "\nseen last: " + describe()
+			last = "\nlast observed: " + describe()
 		}
-		require.FailNow(t, "not within "+Patience.String(), "%s%s", what, last)
+		require.FailNow(t, "timed out after "+Patience.String(), "%s%s", what, last)
 	}
 }
 

@@ -164,7 +164,7 @@ func GivenBack(t testing.TB, usage func() []int) func() {
 	return func() {
 		t.Helper()
 		var now []int
-		Until(t, "all is given back", func() bool {
+		Until(t, "all resources are released", func() bool {
 			now = usage()
 			for i, n := range now {
 				if n > before[i] {

@@ -32,7 +32,7 @@ func Watch(inputs ...any) (done func()) {
 			}
 		}
 		debug.SetTraceback("all")
-		panic("a parser does not end within " + cpuLimit.String() + " of the processor's time for " + formatInputs(inputs))
+		panic("parser did not finish within " + cpuLimit.String() + " of CPU time for input " + formatInputs(inputs))
 	}()
 	return func() { close(ended) }
 }
