@@ -24,6 +24,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
@@ -70,13 +71,19 @@ func TestStateAfterKillsEqualsUninterruptedReplay(t *testing.T) {
 	var err error
 	cfg.KPIs.Session.Key, _, err = storage.LoadKey(key)
 	require.NoError(t, err)
+	b.requireEqualsReplay(got, cfg)
+}
+
+// requireEqualsReplay checks that a checkpoint holds the same state as an uninterrupted replay of the stream.
+func (b *broker) requireEqualsReplay(got *exporter.Checkpoint, cfg config.Config) {
+	b.t.Helper()
 	want := b.replay(cfg)
-	require.Len(t, got.Raw, len(want))
+	require.Len(b.t, got.Raw, len(want))
 	for i, s := range want {
 		w := codec.NewWriter(nil)
 		s.Write(w)
-		require.Equal(t, s.Name, got.Raw[i].Name)
-		require.True(t, string(w.Bytes()) == string(got.Raw[i].Data), "%s differs from an uninterrupted replay", s.Name)
+		require.Equal(b.t, s.Name, got.Raw[i].Name)
+		require.True(b.t, string(w.Bytes()) == string(got.Raw[i].Data), "%s differs from an uninterrupted replay", s.Name)
 	}
 }
 
