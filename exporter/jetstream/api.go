@@ -47,7 +47,7 @@ func (a API) deleteConsumerAsync(nc *nats.Conn, streamName, consumer string) {
 	nc.PublishRequest(a.subject("CONSUMER.DELETE."+streamName+"."+consumer), nc.NewInbox(), nil)
 }
 
-// location returns a phrase that names the domain or prefix. Error messages append it to the stream
+// location returns a phrase with the domain or prefix. Error messages append it to the stream
 // name.
 func (a API) location() string {
 	switch {

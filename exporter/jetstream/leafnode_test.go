@@ -128,7 +128,7 @@ func TestImportedAPINeedsStreamResponses(t *testing.T) {
 	}
 }
 
-// The log names the domain of a stream created through a leaf node, and warns if the domain was not
+// The log shows the domain of a stream created through a leaf node, and warns if the domain was not
 // chosen explicitly.
 func TestCreationThroughLeafNodeLogsDomain(t *testing.T) {
 	t.Parallel()

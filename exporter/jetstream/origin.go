@@ -75,8 +75,8 @@ func (s *Source) originConfig(name string) *jetstream.StreamConfig {
 
 // inspectOrigin describes the origin's problem, if it has any, and reports whether the origin could
 // be queried.
-func (s *Source) inspectOrigin(ctx context.Context, current *leaderInfo, info *jetstream.StreamSourceInfo, at stream.Position) (problem string,
-	queried bool) {
+func (s *Source) inspectOrigin(ctx context.Context, current *leaderInfo, info *jetstream.StreamSourceInfo,
+	at stream.Position) (problem string, queried bool) {
 	known := s.origins[info.Name]
 	if known == nil {
 		known = &origin{}
@@ -106,7 +106,8 @@ func (s *Source) inspectOrigin(ctx context.Context, current *leaderInfo, info *j
 	switch {
 	case errors.Is(err, jetstream.ErrStreamNotFound):
 		problem = "this origin does not exist any more"
-	case upstream != nil && current.Mirror != nil && (known.recreated && current.Created.Before(upstream.Created) || predatesOrigin(current, upstream, at)):
+	case upstream != nil && current.Mirror != nil &&
+		(known.recreated && current.Created.Before(upstream.Created) || predatesOrigin(current, upstream, at)):
 		problem = "this origin was made anew: what it holds up to the last sequence copied never arrives; recreate the mirror too"
 	case upstream != nil && current.Mirror != nil && upstream.State.LastSeq < current.State.LastSeq:
 		problem = "this origin ends before its mirror: it lost its tail, and new messages under the lost sequences never arrive"

@@ -71,6 +71,7 @@ func TestSilentConsumerIsDetected(t *testing.T) {
 }
 
 func TestSlowReaderGetsAllMessagesInOrder(t *testing.T) {
+	testutil.Slow(t)
 	t.Parallel()
 	nc := client(t, serve(t))
 	create(t, nc)

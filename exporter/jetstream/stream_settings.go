@@ -196,7 +196,8 @@ func Advise(c *jetstream.StreamConfig, maxEvent int) ([]stream.Advice, error) {
 	advise(c.MaxMsgsPerSubject > 0, "max_msgs_per_subject", "messages are dropped beyond %d of a subject, however new they are",
 		c.MaxMsgsPerSubject)
 	advise(c.MaxMsgSize > 0 && int(c.MaxMsgSize) < maxEvent, "max_msg_size",
-		"the server refuses events of more than %d bytes, and events.max_bytes allows %d; use %d", c.MaxMsgSize, maxEvent, stream.MaxMsgSize(maxEvent))
+		"the server refuses events of more than %d bytes, and events.max_bytes allows %d; use %d",
+		c.MaxMsgSize, maxEvent, stream.MaxMsgSize(maxEvent))
 	advise(!c.DenyDelete, "deny_delete", "single messages can be deleted before they are read")
 	advise(!c.DenyPurge, "deny_purge", "the stream can be emptied before it is read")
 	advise(c.AllowRollup, "allow_rollup_hdrs", "a publisher can delete earlier messages before they are read")

@@ -107,7 +107,8 @@ func (s *Simulator) callModel(c *chat, m *model, at, took int64) {
 }
 
 func (s *Simulator) checkGuardrail(c *chat, at int64, name string, side event.Side) {
-	e := event.Event{Kind: event.GuardrailChecked, Guardrail: name, Side: side, Verdict: event.Passed + event.Verdict(s.ai.pickOfThree(0.96, 0.03))}
+	verdict := event.Passed + event.Verdict(s.ai.pickOfThree(0.96, 0.03))
+	e := event.Event{Kind: event.GuardrailChecked, Guardrail: name, Side: side, Verdict: verdict}
 	s.scheduleAIEvent(c, at, e)
 }
 

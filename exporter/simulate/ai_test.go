@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 func isAIEvent(e *event.Event) bool {
@@ -95,6 +96,7 @@ func TestStandbyRespondsDuringProviderOutage(t *testing.T) {
 }
 
 func TestTopicsDifferInHandoverRateAndToolLatency(t *testing.T) {
+	testutil.Slow(t)
 	s := New(Config{Seed: 1, Start: monday})
 	topic, asked := map[string]string{}, map[string]bool{}
 	took, used := map[string]float64{}, map[string]float64{}

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // chatHistory records what has been observed of one chat.
@@ -101,7 +102,7 @@ func (c *edgeCases) order(t *testing.T, s *chatHistory, at time.Time, e *event.E
 		return
 	}
 	if gap := at.Sub(s.stored); gap > time.Duration(maxReorderDelay) {
-		t.Errorf("%v comes %v after the event that overtook it", e.Kind, gap)
+		t.Errorf("out-of-order %v arrived %v after the later event", e.Kind, gap)
 	}
 	c.n[s.last+" before "+e.Kind.String()]++
 }
@@ -172,6 +173,7 @@ func (c *edgeCases) corrections(s *chatHistory, e *event.Event) {
 
 // Each situation that is hard to count must occur within a simulated day, but not too often.
 func TestEdgeCasesOccurAtPlausibleRates(t *testing.T) {
+	testutil.Slow(t)
 	s := New(Config{Seed: 1, Start: monday})
 	c := edgeCases{chats: map[string]*chatHistory{}, tabs: map[string]*chatHistory{}, n: map[string]int{}}
 	for {
