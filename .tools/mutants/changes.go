@@ -11,8 +11,9 @@ import (
 	"strings"
 )
 
-// changed returns the lines that a change adds, by path. Its arguments are a commit and paths, each of which may be missing.
-func changed(args []string) (map[string]map[int]bool, error) {
+// changedLines returns the line numbers that a change adds, keyed by file path. The arguments are
+// an optional base commit followed by optional paths. All lines of untracked files count as added.
+func changedLines(args []string) (map[string]map[int]bool, error) {
 	top, err := output("", "git", "rev-parse", "--show-toplevel")
 	if err != nil {
 		return nil, err
@@ -39,9 +40,9 @@ func changed(args []string) (map[string]map[int]bool, error) {
 	if err != nil {
 		return nil, err
 	}
-	lines := added(top, diff)
-	fresh, err := output(top, "git", append([]string{"ls-files", "--others", "--exclude-standard", "--"}, paths...)...)
-	for path := range strings.Lines(fresh) {
+	lines := addedLines(top, diff)
+	untracked, err := output(top, "git", append([]string{"ls-files", "--others", "--exclude-standard", "--"}, paths...)...)
+	for path := range strings.Lines(untracked) {
 		path = filepath.Join(top, strings.TrimSpace(path))
 		text, err := os.ReadFile(path)
 		if err != nil {
@@ -57,8 +58,8 @@ func changed(args []string) (map[string]map[int]bool, error) {
 
 var hunk = regexp.MustCompile(`^@@ \S+ \+(\d+)(?:,(\d+))? @@`)
 
-// added returns the lines that a diff adds, by path.
-func added(top, diff string) map[string]map[int]bool {
+// addedLines returns the line numbers that a unified diff adds, keyed by file path.
+func addedLines(top, diff string) map[string]map[int]bool {
 	all, path := map[string]map[int]bool{}, ""
 	for text := range strings.Lines(diff) {
 		if name, ok := strings.CutPrefix(text, "+++ b/"); ok {
@@ -67,7 +68,7 @@ func added(top, diff string) map[string]map[int]bool {
 		} else if m := hunk.FindStringSubmatch(text); m != nil {
 			first, _ := strconv.Atoi(m[1])
 			n, err := strconv.Atoi(m[2])
-			if err != nil { // one line has no number
+			if err != nil { // the count is omitted for a single line
 				n = 1
 			}
 			for i := range n {

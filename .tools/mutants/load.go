@@ -17,39 +17,43 @@ import (
 	"strings"
 )
 
-// listed is what "go list" says of a package.
-type listed struct {
+// listedPackage is the output of "go list" for one package.
+type listedPackage struct {
 	ImportPath, Dir, Export            string
 	GoFiles, TestGoFiles, XTestGoFiles []string
 	Imports, TestImports, XTestImports []string
 	Module                             *struct{ Main bool }
 }
 
-func (l *listed) tested() bool { return len(l.TestGoFiles)+len(l.XTestGoFiles) > 0 }
+func (l *listedPackage) hasTests() bool { return len(l.TestGoFiles)+len(l.XTestGoFiles) > 0 }
 
-func (l *listed) imports(path string) bool {
+func (l *listedPackage) imports(path string) bool {
 	return slices.Contains(l.Imports, path) || slices.Contains(l.TestImports, path) || slices.Contains(l.XTestImports, path)
 }
 
-// goPackages are the packages of the product, and those that the change touches.
+// goPackages holds all packages of the main module, and the subset that the change touches.
 type goPackages struct {
 	root     string
-	all      []*listed
+	all      []*listedPackage
 	changed  []*goPackage
 	importer types.Importer
 }
 
-// goPackage is a package with its types.
+// goPackage is a parsed and type-checked package.
 type goPackage struct {
-	*listed
+	*listedPackage
 	files *token.FileSet
 	trees []*ast.File
-	texts map[string]string // by path
+	texts map[string]string // file contents by path
 	info  *types.Info
 	types *types.Package
 }
 
-// load reads the packages that have one of the lines.
+// testHelpers is the directory of the shared test helpers, relative to the repository root. They are not part of the product, so they
+// are not mutated.
+const testHelpers = "exporter/testutil"
+
+// load lists all packages and type-checks those that contain changed lines, except for the test helpers.
 func load(lines map[string]map[int]bool) (*goPackages, error) {
 	root, err := output("", "git", "rev-parse", "--show-toplevel")
 	if err != nil {
@@ -63,7 +67,7 @@ func load(lines map[string]map[int]bool) (*goPackages, error) {
 	}
 	exports := map[string]string{}
 	for in := json.NewDecoder(strings.NewReader(out)); ; {
-		l := &listed{}
+		l := &listedPackage{}
 		if err := in.Decode(l); errors.Is(err, io.EOF) {
 			break
 		} else if err != nil {
@@ -76,10 +80,13 @@ func load(lines map[string]map[int]bool) (*goPackages, error) {
 	}
 	ps.importer = importer.ForCompiler(token.NewFileSet(), "gc", func(path string) (io.ReadCloser, error) { return os.Open(exports[path]) })
 	for _, l := range ps.all {
+		if strings.HasPrefix(l.Dir+"/", filepath.Join(ps.root, testHelpers)+"/") {
+			continue
+		}
 		if !slices.ContainsFunc(l.GoFiles, func(name string) bool { return lines[filepath.Join(l.Dir, name)] != nil }) {
 			continue
 		}
-		p := &goPackage{listed: l, texts: map[string]string{}}
+		p := &goPackage{listedPackage: l, texts: map[string]string{}}
 		for _, name := range l.GoFiles {
 			path := filepath.Join(l.Dir, name)
 			text, err := os.ReadFile(path)
@@ -88,31 +95,31 @@ func load(lines map[string]map[int]bool) (*goPackages, error) {
 			}
 			p.texts[path] = string(text)
 		}
-		if wrong := p.check(ps.importer, p.texts); len(wrong) > 0 {
-			return nil, fmt.Errorf("%s: %s", l.ImportPath, wrong[0].message)
+		if errs := p.check(ps.importer, p.texts); len(errs) > 0 {
+			return nil, fmt.Errorf("%s: %s", l.ImportPath, errs[0].message)
 		}
 		ps.changed = append(ps.changed, p)
 	}
 	return ps, nil
 }
 
-// wrong is a place that does not compile.
-type wrong struct {
+// compileError is a syntax or type error.
+type compileError struct {
 	path    string
 	offset  int
 	message string
 }
 
-// check finds the types of the package's files with these texts.
-func (p *goPackage) check(from types.Importer, texts map[string]string) (list []wrong) {
+// check parses and type-checks the package with the given file contents, and returns the errors.
+func (p *goPackage) check(from types.Importer, texts map[string]string) (list []compileError) {
 	p.files, p.trees = token.NewFileSet(), nil
-	note := func(at token.Position, message string) {
-		list = append(list, wrong{at.Filename, at.Offset, at.String() + ": " + message})
+	report := func(at token.Position, message string) {
+		list = append(list, compileError{at.Filename, at.Offset, at.String() + ": " + message})
 	}
 	for path, text := range texts {
 		tree, err := parser.ParseFile(p.files, path, text, parser.ParseComments|parser.SkipObjectResolution)
 		if e, ok := errors.AsType[scanner.ErrorList](err); ok {
-			note(e[0].Pos, e[0].Msg)
+			report(e[0].Pos, e[0].Msg)
 			return list
 		}
 		p.trees = append(p.trees, tree)
@@ -123,9 +130,9 @@ func (p *goPackage) check(from types.Importer, texts map[string]string) (list []
 	}
 	config := types.Config{Importer: from, Error: func(err error) {
 		if e, ok := errors.AsType[types.Error](err); ok {
-			note(e.Fset.Position(e.Pos), e.Msg)
+			report(e.Fset.Position(e.Pos), e.Msg)
 		}
 	}}
-	p.types, _ = config.Check(p.ImportPath, p.files, p.trees, p.info) // errors are noted
+	p.types, _ = config.Check(p.ImportPath, p.files, p.trees, p.info) // errors are collected by config.Error
 	return list
 }

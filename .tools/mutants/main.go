@@ -1,14 +1,15 @@
-// Command mutants plants ordinary mistakes in the lines of Go that a change adds, one at a time, and names those that no test
-// notices: a neighbour's field, swapped arguments, a condition or an element left out, a statement forgotten, a wrong sign.
+// Command mutants runs mutation tests on the Go lines that a change adds, and prints the mutations that no test detects. The mutations
+// imitate common mistakes: using a similar field, swapping arguments, omitting a condition, element or statement, and using the wrong
+// operator.
 //
 //	go run -C .tools/mutants . [-for=20m] [-seed=N] [COMMIT [PATH...]]
 //
-// A change is what differs from COMMIT, or from where it left the main branch, below the paths. What is named lacks a test, or
-// can go.
+// The change is the difference from COMMIT, which defaults to the merge base with the main branch, restricted to the given paths. A
+// surviving mutation means that the code either lacks a test or is unnecessary.
 //
-// All mistakes are compiled into one test binary of a package, and a variable chooses one. Only tests that run the function
-// with the mistake look for it, the quickest first; where those of the package notice nothing, those of the packages that
-// import it follow. They run without network, and can write to their temporary folder and Go's cache only.
+// All mutations are compiled into one test binary per package, and an environment variable activates one at a time. Only the tests
+// that execute the mutated function are run, fastest first. If the package's own tests pass, the tests of the packages that import it
+// are run too. Tests run without network access, and can write only to their temporary directory and the Go build cache.
 package main
 
 import (
@@ -31,9 +32,9 @@ func main() {
 }
 
 func run(limit time.Duration, seed int, args []string) error {
-	enough, stop := context.WithTimeout(context.Background(), limit)
+	ctx, stop := context.WithTimeout(context.Background(), limit)
 	defer stop()
-	lines, err := changed(args)
+	lines, err := changedLines(args)
 	if err != nil {
 		return err
 	}
@@ -41,13 +42,13 @@ func run(limit time.Duration, seed int, args []string) error {
 	if err != nil {
 		return err
 	}
-	var all []*mistake
+	var all []*mutation
 	for _, p := range packages.changed {
-		all = append(all, p.plant(lines)...)
+		all = append(all, p.mutations(lines)...)
 	}
-	spread(all, seed)
-	most := int(2 * limit.Seconds()) // more cannot be tried, and would only take time to compile
-	untried := max(0, len(all)-most)
+	schedule(all, seed)
+	maxMutations := int(2 * limit.Seconds()) // more could not be tested in time and would only slow down compilation
+	untried := max(0, len(all)-maxMutations)
 	all = all[:len(all)-untried]
 
 	dir, err := os.MkdirTemp("", "mutants")
@@ -55,22 +56,22 @@ func run(limit time.Duration, seed int, args []string) error {
 		return err
 	}
 	defer os.RemoveAll(dir)
-	planted, err := packages.write(dir, all)
+	compiled, err := packages.write(dir, all)
 	if err != nil {
 		return err
 	}
-	fmt.Printf("%d mistakes in %d packages\n", len(planted), len(packages.changed))
+	fmt.Printf("%d mistakes in %d packages\n", len(compiled), len(packages.changed))
 	cache, err := output("", "go", "env", "GOCACHE")
 	if err != nil {
 		return err
 	}
-	t := &tester{packages: packages, dir: dir, cache: strings.TrimSpace(cache), time: enough}
-	tried, survived, err := t.try(planted)
+	t := &tester{packages: packages, dir: dir, cache: strings.TrimSpace(cache), ctx: ctx}
+	tried, survived, err := t.try(compiled)
 	if err != nil {
 		return err
 	}
 	fmt.Printf("%d mistakes tried, %d not noticed", tried, survived)
-	if untried += len(planted) - tried; untried > 0 {
+	if untried += len(compiled) - tried; untried > 0 {
 		fmt.Printf("; %d not tried for lack of time", untried)
 	}
 	fmt.Println()

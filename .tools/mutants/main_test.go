@@ -10,7 +10,8 @@ import (
 	"time"
 )
 
-// TestRun: of the lines that a change adds, what the tests do not look at is named, and nothing else.
+// TestRun checks that exactly the untested mutations in the added lines are reported. Slow tests
+// must run, and the test helpers must not be mutated.
 func TestRun(t *testing.T) {
 	dir := t.TempDir()
 	t.Chdir(dir)
@@ -58,11 +59,22 @@ search:
 	return -1
 }
 `)
+	if err := os.MkdirAll(filepath.Join(dir, testHelpers, "golden"), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	write(testHelpers+"/untested.go", "package testutil\n\nfunc Less(a, b int) bool { return a < b }\n")
+	write(testHelpers+"/golden/untested.go", "package golden\n\nfunc Less(a, b int) bool { return a < b }\n")
 	write("new_test.go", `package shop
 
-import "testing"
+import (
+	"os"
+	"testing"
+)
 
 func TestPaid(t *testing.T) {
+	if testing.Short() && os.Getenv("SLOW_TESTS") == "" {
+		t.Skip("slow test")
+	}
 	if paid(sale{Price: 7}) != 7 || !cheap(sale{Price: 2}) || cheap(sale{Price: 3}) || cheap(sale{Price: 1, Tax: 1}) || first([]int{2, 0}) != 1 || first(nil) != -1 {
 		t.Fail()
 	}

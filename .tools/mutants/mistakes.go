@@ -9,83 +9,84 @@ import (
 	"slices"
 )
 
-var wrongOperators = map[token.Token]string{
+var operatorMutations = map[token.Token]string{
 	token.LSS: "<=", token.LEQ: "<", token.GTR: ">=", token.GEQ: ">", token.EQL: "!=", token.NEQ: "==",
 	token.ADD: "-", token.SUB: "+", token.MUL: "/", token.QUO: "*",
 }
 
-// unseen are calls whose lack only a data race or a busy machine shows.
-var unseen = []string{"Lock", "Unlock", "RLock", "RUnlock", "Close", "Helper", "Grow"}
+// undeletableCalls lists the methods whose calls are never deleted, because only a data race or a
+// machine under load would reveal their absence.
+var undeletableCalls = []string{"Lock", "Unlock", "RLock", "RUnlock", "Close", "Helper", "Grow"}
 
-// visit plants what can go wrong at a node. What then does not compile is left out later.
-func (p *planter) visit(n ast.Node) bool {
+// visit adds the mutations that apply to a node. Mutations that do not compile are removed later.
+func (p *mutator) visit(n ast.Node) bool {
 	switch n := n.(type) {
 	case *ast.BinaryExpr:
-		p.operator(n)
+		p.mutateOperator(n)
 	case *ast.IfStmt:
 		if _, ok := n.Cond.(*ast.BinaryExpr); !ok {
 			p.add("condition", n.Cond.Pos(), n.Cond.End(), "("+p.text(n.Cond)+") && false", "it is never true that "+p.text(n.Cond))
 		}
 	case *ast.CallExpr:
-		if p.logs(n) {
+		if p.isLogCall(n) {
 			return false
 		}
-		p.call(n)
+		p.mutateCall(n)
 	case *ast.CompositeLit:
-		p.elements(n)
+		p.mutateElements(n)
 	case *ast.CaseClause:
-		p.leftOut(n.List)
+		p.omitEach(n.List)
 	case *ast.SelectorExpr:
 		if s := p.info.Selections[n]; s != nil {
-			p.neighbour(n.Sel, member(s, p.types))
+			p.replaceIdent(n.Sel, similarMember(s, p.types))
 			ast.Inspect(n.X, p.visit)
 			return false
 		}
 	case *ast.Ident:
-		p.name(n)
+		p.mutateIdent(n)
 	case *ast.BasicLit:
 		if v := p.info.Types[n].Value; v != nil {
-			if op := off(v); op != "" {
+			if op := perturbation(v); op != "" {
 				p.add("constant", n.Pos(), n.End(), "("+n.Value+op+")", n.Value+" is off: "+n.Value+op)
 			}
 		}
 	case *ast.ReturnStmt:
 		if len(n.Results) == 0 {
-			p.forgotten(n)
+			p.deleteStmt(n)
 		} else if last := n.Results[len(n.Results)-1]; p.text(last) != "nil" &&
 			types.Identical(p.info.TypeOf(last), types.Universe.Lookup("error").Type()) {
 			p.add("error", last.Pos(), last.End(), "nil", "the error "+p.text(last)+" is lost")
 		}
 	case *ast.ExprStmt, *ast.IncDecStmt, *ast.BranchStmt:
-		p.forgotten(n)
+		p.deleteStmt(n)
 	case *ast.AssignStmt:
 		if n.Tok != token.DEFINE {
-			p.forgotten(n)
+			p.deleteStmt(n)
 		}
 	}
 	return true
 }
 
-func (p *planter) operator(n *ast.BinaryExpr) {
+func (p *mutator) mutateOperator(n *ast.BinaryExpr) {
 	if n.Op == token.LAND || n.Op == token.LOR {
 		p.add("condition", n.Pos(), n.End(), p.text(n.X), "the condition "+p.text(n.Y)+" is left out")
 		p.add("condition", n.Pos(), n.End(), p.text(n.Y), "the condition "+p.text(n.X)+" is left out")
 		return
 	}
 	t, basic := p.info.TypeOf(n.X).Underlying().(*types.Basic)
-	if op := wrongOperators[n.Op]; op != "" && (n.Op != token.ADD || basic && t.Info()&types.IsNumeric != 0) {
+	if op := operatorMutations[n.Op]; op != "" && (n.Op != token.ADD || basic && t.Info()&types.IsNumeric != 0) {
 		p.add("operator", n.OpPos, n.OpPos+token.Pos(len(n.Op.String())), op, op+" for "+n.Op.String()+" in "+p.text(n))
 	}
 }
 
-func (p *planter) call(n *ast.CallExpr) {
-	p.swapped(n.Args)
+func (p *mutator) mutateCall(n *ast.CallExpr) {
+	p.swapAdjacent(n.Args)
 	if s, ok := p.info.TypeOf(n.Fun).(*types.Signature); ok && s.Variadic() && !n.Ellipsis.IsValid() && s.Params().Len() <= len(n.Args) {
-		p.leftOut(n.Args[s.Params().Len()-1:])
+		p.omitEach(n.Args[s.Params().Len()-1:])
 	}
 }
 
-func (p *planter) swapped(list []ast.Expr) {
+func (p *mutator) swapAdjacent(list []ast.Expr) {
 	for i := 1; i < len(list); i++ {
 		x, y := list[i-1], list[i]
 		if p.text(x) != p.text(y) && types.Identical(p.info.TypeOf(x), p.info.TypeOf(y)) {
@@ -94,18 +95,18 @@ func (p *planter) swapped(list []ast.Expr) {
 	}
 }
 
-func (p *planter) elements(n *ast.CompositeLit) {
+func (p *mutator) mutateElements(n *ast.CompositeLit) {
 	if _, ok := p.info.TypeOf(n).Underlying().(*types.Struct); ok && len(n.Elts) > 0 {
-		if _, named := n.Elts[0].(*ast.KeyValueExpr); !named { // it needs all
-			p.swapped(n.Elts)
+		if _, named := n.Elts[0].(*ast.KeyValueExpr); !named { // an unkeyed struct literal needs all of its fields
+			p.swapAdjacent(n.Elts)
 			return
 		}
 	}
-	p.leftOut(n.Elts)
+	p.omitEach(n.Elts)
 }
 
-// leftOut forgets one of several.
-func (p *planter) leftOut(list []ast.Expr) {
+// omitEach adds one mutation per element that omits this element, if the list has at least two.
+func (p *mutator) omitEach(list []ast.Expr) {
 	for i, e := range list {
 		switch {
 		case len(list) < 2:
@@ -117,10 +118,10 @@ func (p *planter) leftOut(list []ast.Expr) {
 	}
 }
 
-func (p *planter) forgotten(n ast.Node) {
+func (p *mutator) deleteStmt(n ast.Node) {
 	if s, ok := n.(*ast.ExprStmt); ok {
 		if call, ok := s.X.(*ast.CallExpr); ok {
-			if f, ok := call.Fun.(*ast.SelectorExpr); p.logs(call) || ok && slices.Contains(unseen, f.Sel.Name) {
+			if f, ok := call.Fun.(*ast.SelectorExpr); p.isLogCall(call) || ok && slices.Contains(undeletableCalls, f.Sel.Name) {
 				return
 			}
 		}
@@ -128,8 +129,8 @@ func (p *planter) forgotten(n ast.Node) {
 	p.add("forgotten", n.Pos(), n.End(), "", p.text(n)+" is forgotten")
 }
 
-// logs reports whether a call is one of a logger: what it says is not tested.
-func (p *planter) logs(n *ast.CallExpr) bool {
+// isLogCall reports whether n calls package log/slog. Log output is not expected to be tested.
+func (p *mutator) isLogCall(n *ast.CallExpr) bool {
 	f, ok := n.Fun.(*ast.SelectorExpr)
 	if !ok {
 		return false
@@ -138,11 +139,12 @@ func (p *planter) logs(n *ast.CallExpr) bool {
 	return used != nil && used.Pkg() != nil && used.Pkg().Path() == "log/slog"
 }
 
-// name plants a neighbour in the place of a variable, constant or function.
-func (p *planter) name(n *ast.Ident) {
+// mutateIdent replaces a variable, constant or function with another of the same type from the same
+// scope.
+func (p *mutator) mutateIdent(n *ast.Ident) {
 	used := p.info.Uses[n]
 	if c, ok := used.(*types.Const); ok {
-		if c.Pkg() == nil { // true and false
+		if c.Pkg() == nil { // true or false
 			p.add("neighbour", n.Pos(), n.End(), "!"+n.Name, "not "+n.Name)
 			return
 		}
@@ -155,7 +157,7 @@ func (p *planter) name(n *ast.Ident) {
 	default:
 		return
 	}
-	if used.Parent() == nil { // the name of a field in a literal
+	if used.Parent() == nil { // a field name in a composite literal
 		return
 	}
 	var others []types.Object
@@ -166,11 +168,12 @@ func (p *planter) name(n *ast.Ident) {
 			others = append(others, other)
 		}
 	}
-	p.neighbour(n, beside(used, others))
+	p.replaceIdent(n, nextOfSameType(used, others))
 }
 
-// member returns another field or method that fits where one is selected.
-func member(s *types.Selection, from *types.Package) types.Object {
+// similarMember returns another field or method of the same type as the selected member, or nil if
+// there is none.
+func similarMember(s *types.Selection, from *types.Package) types.Object {
 	var others []types.Object
 	if s.Kind() == types.FieldVal {
 		t := s.Recv()
@@ -186,27 +189,28 @@ func member(s *types.Selection, from *types.Package) types.Object {
 		}
 	}
 	others = slices.DeleteFunc(others, func(o types.Object) bool { return !o.Exported() && o.Pkg() != from })
-	return beside(s.Obj(), others)
+	return nextOfSameType(s.Obj(), others)
 }
 
 func structOf(t types.Type) *types.Struct {
 	if pointer, ok := t.Underlying().(*types.Pointer); ok {
 		t = pointer.Elem()
 	}
-	return t.Underlying().(*types.Struct) //nolint:errcheck // what has fields is one
+	return t.Underlying().(*types.Struct) //nolint:errcheck // only structs have fields
 }
 
-// beside returns the next of the same type, and after the last the first.
-func beside(of types.Object, others []types.Object) types.Object {
+// nextOfSameType returns the next object in declaration order that has the same type as obj,
+// wrapping around at the end. It returns nil if there is none.
+func nextOfSameType(obj types.Object, others []types.Object) types.Object {
 	var first, next types.Object
 	for _, o := range others {
-		if o == of || o.Name() == "_" || !types.Identical(o.Type(), of.Type()) {
+		if o == obj || o.Name() == "_" || !types.Identical(o.Type(), obj.Type()) {
 			continue
 		}
 		if first == nil || o.Pos() < first.Pos() {
 			first = o
 		}
-		if o.Pos() > of.Pos() && (next == nil || o.Pos() < next.Pos()) {
+		if o.Pos() > obj.Pos() && (next == nil || o.Pos() < next.Pos()) {
 			next = o
 		}
 	}
@@ -216,7 +220,7 @@ func beside(of types.Object, others []types.Object) types.Object {
 	return first
 }
 
-func (p *planter) neighbour(n *ast.Ident, other types.Object) {
+func (p *mutator) replaceIdent(n *ast.Ident, other types.Object) {
 	if other != nil {
 		p.add("neighbour", n.Pos(), n.End(), other.Name(), other.Name()+" for "+n.Name)
 	}

@@ -12,47 +12,50 @@ import (
 	"strings"
 )
 
-// mistake is one that tests shall notice.
-type mistake struct {
-	id    int
-	at    token.Position
-	what  string
-	kind  string
-	edits []edit
+// mutation is a deliberate bug that a test should detect.
+type mutation struct {
+	id          int
+	at          token.Position
+	description string
+	kind        string
+	edits       []edit
 }
 
-func (m *mistake) String() string { return fmt.Sprintf("%s:%d: %s", m.at.Filename, m.at.Line, m.what) }
+func (m *mutation) String() string {
+	return fmt.Sprintf("%s:%d: %s", m.at.Filename, m.at.Line, m.description)
+}
 
-// edit is other text in a place.
+// edit replaces the bytes in [from, to) of a file with text.
 type edit struct {
-	place    *place
+	site     *site
 	from, to int
 	text     string
 }
 
-// place is the body of a function, or the value of a package's variable. It gets a copy for each mistake in it.
-type place struct {
+// site is a function body or the initializer of a package-level variable. It is copied once for
+// each mutation in it.
+type site struct {
 	id       int
 	path     string
 	name     string
 	from, to int
-	// results is what a function literal in this place returns.
-	results  string
-	function bool
-	apart    bool // whether a copy needs a function of its own: for results with names, and labels
+	// results is the result list of a function literal that wraps the site.
+	results      string
+	function     bool
+	needsClosure bool // copies need their own function, because of named results or labels
 }
 
-// planter finds what can go wrong in a place.
-type planter struct {
+// mutator collects the mutations of a package, one site at a time.
+type mutator struct {
 	*goPackage
-	place *place
-	list  []*mistake
-	uses  map[types.Object][]edit // of constants
+	site *site
+	list []*mutation
+	uses map[types.Object][]edit // references to each constant
 }
 
-// plant returns all mistakes of the package in these lines.
-func (p *goPackage) plant(lines map[string]map[int]bool) []*mistake {
-	pl := &planter{goPackage: p, uses: map[types.Object][]edit{}}
+// mutations returns all mutations of the package that are on the given lines.
+func (p *goPackage) mutations(lines map[string]map[int]bool) []*mutation {
+	mut := &mutator{goPackage: p, uses: map[types.Object][]edit{}}
 	for _, tree := range p.trees {
 		if ast.IsGenerated(tree) {
 			continue
@@ -61,24 +64,24 @@ func (p *goPackage) plant(lines map[string]map[int]bool) []*mistake {
 			switch d := d.(type) {
 			case *ast.FuncDecl:
 				if d.Body != nil {
-					at := &place{name: d.Name.Name, function: true, apart: labelled(d.Body)}
+					at := &site{name: d.Name.Name, function: true, needsClosure: hasLabels(d.Body)}
 					if r := d.Type.Results; r != nil {
-						at.results, at.apart = pl.text(r), at.apart || len(r.List[0].Names) > 0
+						at.results, at.needsClosure = mut.text(r), at.needsClosure || len(r.List[0].Names) > 0
 					}
-					pl.in(d.Body, at)
+					mut.visitSite(d.Body, at)
 				}
 			case *ast.GenDecl:
 				if d.Tok == token.VAR {
-					pl.values(tree, d)
+					mut.visitVars(tree, d)
 				}
 			}
 		}
 	}
-	pl.constants()
-	return slices.DeleteFunc(pl.list, func(m *mistake) bool { return !lines[m.at.Filename][m.at.Line] })
+	mut.mutateConstants()
+	return slices.DeleteFunc(mut.list, func(m *mutation) bool { return !lines[m.at.Filename][m.at.Line] })
 }
 
-func labelled(n ast.Node) (found bool) {
+func hasLabels(n ast.Node) (found bool) {
 	ast.Inspect(n, func(n ast.Node) bool {
 		_, label := n.(*ast.LabeledStmt)
 		found = found || label
@@ -87,16 +90,17 @@ func labelled(n ast.Node) (found bool) {
 	return found
 }
 
-// in looks for mistakes within a body or a value.
-func (p *planter) in(n ast.Node, at *place) {
+// visitSite collects the mutations in a function body or an initializer.
+func (p *mutator) visitSite(n ast.Node, at *site) {
 	from := p.files.Position(n.Pos())
 	at.path, at.from, at.to = from.Filename, from.Offset, p.files.Position(n.End()).Offset
-	p.place = at
+	p.site = at
 	ast.Inspect(n, p.visit)
 }
 
-// values looks into the values of a package's variables, where the file can name their type.
-func (p *planter) values(tree *ast.File, d *ast.GenDecl) {
+// visitVars collects the mutations in the initializers of package-level variables. It skips a
+// variable if the file does not import the packages that are needed to spell its type.
+func (p *mutator) visitVars(tree *ast.File, d *ast.GenDecl) {
 	names := map[string]string{p.types.Path(): ""}
 	for _, i := range tree.Imports {
 		if name := p.info.PkgNameOf(i); name != nil {
@@ -104,26 +108,27 @@ func (p *planter) values(tree *ast.File, d *ast.GenDecl) {
 		}
 	}
 	for _, s := range d.Specs {
-		s := s.(*ast.ValueSpec) //nolint:errcheck // variables have no other
+		s := s.(*ast.ValueSpec) //nolint:errcheck // a var declaration contains only ValueSpecs
 		if len(s.Names) != len(s.Values) {
 			continue
 		}
 		for i, value := range s.Values {
 			known := true
-			results := types.TypeString(p.info.TypeOf(s.Names[i]), func(of *types.Package) string {
-				name, ok := names[of.Path()]
+			results := types.TypeString(p.info.TypeOf(s.Names[i]), func(pkg *types.Package) string {
+				name, ok := names[pkg.Path()]
 				known = known && ok
 				return name
 			})
 			if known && s.Names[i].Name != "_" {
-				p.in(value, &place{name: s.Names[i].Name, results: results})
+				p.visitSite(value, &site{name: s.Names[i].Name, results: results})
 			}
 		}
 	}
 }
 
-// constants plants wrong values of constants, everywhere at once.
-func (p *planter) constants() {
+// mutateConstants adds one mutation per numeric constant, which changes its value in all uses at
+// once.
+func (p *mutator) mutateConstants() {
 	for _, tree := range p.trees {
 		ast.Inspect(tree, func(n ast.Node) bool {
 			s, ok := n.(*ast.ValueSpec)
@@ -135,8 +140,8 @@ func (p *planter) constants() {
 				if !ok || len(s.Values) <= i || len(p.uses[c]) == 0 || strings.Contains(p.text(s.Values[i]), "iota") {
 					continue
 				}
-				if op := off(c.Val()); op != "" {
-					m := &mistake{at: p.files.Position(name.Pos()), kind: "constant", what: name.Name + " is off: " + name.Name + op}
+				if op := perturbation(c.Val()); op != "" {
+					m := &mutation{at: p.files.Position(name.Pos()), kind: "constant", description: name.Name + " is off: " + name.Name + op}
 					for _, e := range p.uses[c] {
 						e.text = "(" + name.Name + op + ")"
 						m.edits = append(m.edits, e)
@@ -149,8 +154,8 @@ func (p *planter) constants() {
 	}
 }
 
-// off says what makes another number of a constant.
-func off(v constant.Value) string {
+// perturbation returns an operation that changes a numeric constant, or "" if v is not a number.
+func perturbation(v constant.Value) string {
 	if v.Kind() != constant.Int && v.Kind() != constant.Float {
 		return ""
 	}
@@ -160,57 +165,60 @@ func off(v constant.Value) string {
 	return " * 60"
 }
 
-func (p *planter) text(n ast.Node) string { return p.between(n.Pos(), n.End()) }
+func (p *mutator) text(n ast.Node) string { return p.between(n.Pos(), n.End()) }
 
-func (p *planter) between(from, to token.Pos) string {
+func (p *mutator) between(from, to token.Pos) string {
 	at := p.files.Position(from)
 	return p.texts[at.Filename][at.Offset:p.files.Position(to).Offset]
 }
 
-func (p *planter) edit(from, to token.Pos, text string) edit {
-	return edit{p.place, p.files.Position(from).Offset, p.files.Position(to).Offset, text}
+func (p *mutator) edit(from, to token.Pos, text string) edit {
+	return edit{p.site, p.files.Position(from).Offset, p.files.Position(to).Offset, text}
 }
 
-func (p *planter) add(kind string, from, to token.Pos, text, what string) {
-	what = strings.Join(strings.Fields(what), " ")
-	if runes := []rune(what); len(runes) > 160 {
-		what = string(runes[:160]) + "…"
+func (p *mutator) add(kind string, from, to token.Pos, text, description string) {
+	description = strings.Join(strings.Fields(description), " ")
+	if runes := []rune(description); len(runes) > 160 {
+		description = string(runes[:160]) + "…"
 	}
-	p.list = append(p.list, &mistake{at: p.files.Position(from), kind: kind, what: what, edits: []edit{p.edit(from, to, text)}})
+	p.list = append(p.list, &mutation{
+		at: p.files.Position(from), kind: kind, description: description, edits: []edit{p.edit(from, to, text)},
+	})
 }
 
-// spread sorts mistakes so that each function has one of its kinds tried before any has the next.
-func spread(all []*mistake, seed int) {
-	random := func(m *mistake) uint32 {
+// schedule shuffles the mutations and interleaves them, so that every site and every kind of
+// mutation is tried once before any is tried again. It also assigns the IDs of mutations and sites.
+func schedule(all []*mutation, seed int) {
+	random := func(m *mutation) uint32 {
 		h := fnv.New32a()
 		fmt.Fprint(h, seed, m)
 		return h.Sum32()
 	}
-	slices.SortStableFunc(all, func(a, b *mistake) int { return cmp.Compare(random(a), random(b)) })
+	slices.SortStableFunc(all, func(a, b *mutation) int { return cmp.Compare(random(a), random(b)) })
 	type group struct {
-		place *place
-		kind  string
+		site *site
+		kind string
 	}
-	ofKind, round := map[group]int{}, map[*mistake]int{}
+	perKind, round := map[group]int{}, map[*mutation]int{}
 	for _, m := range all {
-		g := group{m.edits[0].place, m.kind}
-		round[m] = ofKind[g]
-		ofKind[g]++
+		g := group{m.edits[0].site, m.kind}
+		round[m] = perKind[g]
+		perKind[g]++
 	}
-	slices.SortStableFunc(all, func(a, b *mistake) int { return cmp.Compare(round[a], round[b]) })
-	ofPlace := map[*place]int{}
+	slices.SortStableFunc(all, func(a, b *mutation) int { return cmp.Compare(round[a], round[b]) })
+	perSite := map[*site]int{}
 	for _, m := range all {
-		round[m] = ofPlace[m.edits[0].place]
-		ofPlace[m.edits[0].place]++
+		round[m] = perSite[m.edits[0].site]
+		perSite[m.edits[0].site]++
 	}
-	slices.SortStableFunc(all, func(a, b *mistake) int { return cmp.Compare(round[a], round[b]) })
-	places := 0
+	slices.SortStableFunc(all, func(a, b *mutation) int { return cmp.Compare(round[a], round[b]) })
+	sites := 0
 	for i, m := range all {
 		m.id = i + 1
 		for _, e := range m.edits {
-			if e.place.id == 0 {
-				places++
-				e.place.id = places
+			if e.site.id == 0 {
+				sites++
+				e.site.id = sites
 			}
 		}
 	}

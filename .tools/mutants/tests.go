@@ -15,22 +15,23 @@ import (
 	"time"
 )
 
-// together is how many tests run at a time.
-const together = 2
+// parallelism is the number of test processes that run at the same time.
+const parallelism = 2
 
-// tester runs tests of packages with planted mistakes.
+// tester runs tests against mutations.
 type tester struct {
 	packages *goPackages
 	dir      string
-	cache    string          // of Go
-	time     context.Context // that there is
+	cache    string          // Go build cache directory
+	ctx      context.Context // expires at the time limit
 	mu       sync.Mutex
-	suites   map[string]*suite // by import path
+	suites   map[string]*suite // keyed by import path
 }
 
-// suite is the test binary of a package, and which tests run what when nothing is wrong.
+// suite is the test binary of a package, with the sites that each test executes when no mutation is
+// active.
 type suite struct {
-	*listed
+	*listedPackage
 	once   sync.Once
 	binary string
 	tests  []test
@@ -40,26 +41,27 @@ type suite struct {
 type test struct {
 	name string
 	took time.Duration
-	runs map[int]bool // places
+	runs map[int]bool // IDs of the sites that the test executes
 }
 
-// try prints each mistake that nothing notices. It returns how many it tried before the time was over, and how many it printed.
-func (t *tester) try(all []*mistake) (tried, printed int, err error) {
+// try tests the mutations and prints those that survive. It returns the number that were tested
+// within the time limit, and the number that were printed.
+func (t *tester) try(all []*mutation) (tried, printed int, err error) {
 	var next, done, survived atomic.Int64
 	var group sync.WaitGroup
-	errs := make([]error, together)
-	for worker := range together {
+	errs := make([]error, parallelism)
+	for worker := range parallelism {
 		group.Go(func() {
 			for {
 				i := int(next.Add(1)) - 1
-				if i >= len(all) || t.time.Err() != nil {
+				if i >= len(all) || t.ctx.Err() != nil {
 					return
 				}
-				noticed, err := t.notices(all[i])
-				if errs[worker] = err; err != nil || t.time.Err() != nil { // which ends tests, too
+				detected, err := t.detects(all[i])
+				if errs[worker] = err; err != nil || t.ctx.Err() != nil { // the time limit also kills running tests
 					return
 				}
-				if done.Add(1); !noticed {
+				if done.Add(1); !detected {
 					survived.Add(1)
 					fmt.Println(strings.TrimPrefix(all[i].String(), t.packages.root+"/"))
 				}
@@ -70,15 +72,15 @@ func (t *tester) try(all []*mistake) (tried, printed int, err error) {
 	return int(done.Load()), int(survived.Load()), cmp.Or(errs...)
 }
 
-// notices reports whether a test fails with the mistake.
-func (t *tester) notices(m *mistake) (bool, error) {
+// detects reports whether any test fails when the mutation is active.
+func (t *tester) detects(m *mutation) (bool, error) {
 	run := false
-	for _, l := range t.packages.testing(m) {
+	for _, l := range t.packages.packagesToTest(m) {
 		s, err := t.suite(l)
 		if err != nil {
 			return false, err
 		}
-		for _, tests := range s.reaching(m) {
+		for _, tests := range s.testsReaching(m) {
 			run = true
 			if _, err := t.run(s, tests, "MUTANT="+strconv.Itoa(m.id)); err != nil {
 				return true, nil
@@ -86,16 +88,17 @@ func (t *tester) notices(m *mistake) (bool, error) {
 		}
 	}
 	if !run {
-		m.what += " (no test runs " + m.edits[0].place.name + ")"
+		m.description += " (no test runs " + m.edits[0].site.name + ")"
 	}
 	return false, nil
 }
 
-// reaching returns the tests that run the function with a mistake: the quick ones first, together for a second.
-func (s *suite) reaching(m *mistake) (groups [][]test) {
+// testsReaching returns the tests that execute the mutated site. They are ordered fastest first, in
+// groups that take about a second.
+func (s *suite) testsReaching(m *mutation) (groups [][]test) {
 	var took time.Duration
 	for _, x := range s.tests {
-		if !slices.ContainsFunc(m.edits, func(e edit) bool { return x.runs[e.place.id] }) {
+		if !slices.ContainsFunc(m.edits, func(e edit) bool { return x.runs[e.site.id] }) {
 			continue
 		}
 		if took += x.took; len(groups) == 0 || took > time.Second {
@@ -106,31 +109,33 @@ func (s *suite) reaching(m *mistake) (groups [][]test) {
 	return groups
 }
 
-// testing returns the packages whose tests may notice a mistake: that with the mistake, and those that import it.
-func (ps *goPackages) testing(m *mistake) (list []*listed) {
-	var own *listed
+// packagesToTest returns the packages whose tests may detect a mutation: the mutated package,
+// followed by its direct importers.
+func (ps *goPackages) packagesToTest(m *mutation) (list []*listedPackage) {
+	var own *listedPackage
 	for _, l := range ps.all {
 		if l.Dir == filepath.Dir(m.at.Filename) {
 			own = l
 		}
 	}
 	for _, l := range ps.all {
-		if l != own && l.tested() && l.imports(own.ImportPath) {
+		if l != own && l.hasTests() && l.imports(own.ImportPath) {
 			list = append(list, l)
 		}
 	}
-	if own.tested() {
-		list = append([]*listed{own}, list...)
+	if own.hasTests() {
+		list = append([]*listedPackage{own}, list...)
 	}
 	return list
 }
 
-// suite builds the test binary of a package when it is first needed, and runs each test alone to see what it runs.
-func (t *tester) suite(l *listed) (*suite, error) {
+// suite returns the suite of a package. On first use, it builds the test binary and runs each test
+// alone to find the sites that it executes.
+func (t *tester) suite(l *listedPackage) (*suite, error) {
 	t.mu.Lock()
 	s := t.suites[l.ImportPath]
 	if s == nil {
-		s = &suite{listed: l, binary: filepath.Join(t.dir, fmt.Sprintf("%d.test", len(t.suites)))}
+		s = &suite{listedPackage: l, binary: filepath.Join(t.dir, fmt.Sprintf("%d.test", len(t.suites)))}
 		if t.suites == nil {
 			t.suites = map[string]*suite{}
 		}
@@ -153,12 +158,12 @@ func (t *tester) prepare(s *suite) error {
 	}
 	var group sync.WaitGroup
 	var mu sync.Mutex
-	slots := make(chan struct{}, together)
+	slots := make(chan struct{}, parallelism)
 	for name := range strings.Lines(names) {
 		slots <- struct{}{}
 		group.Go(func() {
 			defer func() { <-slots }()
-			if x := t.alone(s, strings.TrimSpace(name)); x != nil {
+			if x := t.runBaseline(s, strings.TrimSpace(name)); x != nil {
 				mu.Lock()
 				s.tests = append(s.tests, *x)
 				mu.Unlock()
@@ -170,27 +175,28 @@ func (t *tester) prepare(s *suite) error {
 	return nil
 }
 
-// alone runs a test without a mistake. It returns nothing if that fails.
-func (t *tester) alone(s *suite, name string) *test {
+// runBaseline runs one test without a mutation. It returns nil if the test fails.
+func (t *tester) runBaseline(s *suite, name string) *test {
 	x := test{name: name, runs: map[int]bool{}}
 	reached := s.binary + "-" + name
 	var err error
-	if x.took, err = t.run(s, []test{x}, "MUTANTS_REACHED="+reached); t.time.Err() != nil {
+	if x.took, err = t.run(s, []test{x}, "MUTANTS_REACHED="+reached); t.ctx.Err() != nil {
 		return nil
 	} else if err != nil {
 		fmt.Printf("%s of %s is left out: it fails without a mistake\n", name, s.ImportPath)
 		return nil
 	}
-	places, _ := os.ReadFile(reached) // none if it runs nothing with mistakes
-	for place := range strings.Lines(string(places)) {
-		id, _ := strconv.Atoi(strings.TrimSpace(place))
+	sites, _ := os.ReadFile(reached) // the file is missing if the test executed no mutated site
+	for site := range strings.Lines(string(sites)) {
+		id, _ := strconv.Atoi(strings.TrimSpace(site))
 		x.runs[id] = true
 	}
 	return &x
 }
 
-// sandbox lets a program write below its first two arguments only, and reach no network, for so many seconds of CPU time. What a
-// mistake lets it start ends with it.
+// sandbox is a shell script that runs a program without network access. Its first two arguments are
+// the only writable directories, and the third is the CPU time limit in seconds. Any processes that
+// a mutated program starts are killed when it exits.
 const sandbox = `
 ip link set lo up
 for dir in "$1" "$2"; do mount --bind "$dir" "$dir"; done
@@ -200,26 +206,29 @@ ulimit -t "$3"
 shift 3
 exec "$@"`
 
-// run runs tests of a package with a variable set. It returns the time of the processor that they took: the machine may be busy.
+// run runs tests of a package with an additional environment variable. It returns their CPU time,
+// which does not depend on the machine's load.
 func (t *tester) run(s *suite, tests []test, variable string) (time.Duration, error) {
 	temporary, err := os.MkdirTemp(t.dir, "run")
 	if err != nil {
 		return 0, err
 	}
 	defer os.RemoveAll(temporary)
-	took, names := 10*time.Second, make([]string, len(tests)) // of the processor: a mistake may make a loop without end
+	took, names := 10*time.Second, make([]string, len(tests)) // CPU time limit, because a mutation may cause an infinite loop
 	for i, x := range tests {
 		names[i], took = x.name, took+10*x.took
 	}
-	if tests[0].took == 0 { // nobody knows yet
+	if tests[0].took == 0 { // the duration is unknown during the baseline run
 		took = 5 * time.Minute
 	}
-	cmd := exec.CommandContext(t.time, "unshare", "-rmnp", "--fork", "--kill-child", "--mount-proc", "sh", "-euc", sandbox, "sh", t.dir,
+	cmd := exec.CommandContext(t.ctx, "unshare", "-rmnp", "--fork", "--kill-child", "--mount-proc", "sh", "-euc", sandbox, "sh", t.dir,
 		t.cache, strconv.Itoa(int(took.Seconds())),
 		s.binary, "-test.short", "-test.failfast", "-test.timeout="+(took+2*time.Minute).String(), "-test.run=^("+strings.Join(names, "|")+")$")
 	cmd.Dir = s.Dir
-	// Programs that the tests build have the mistake, too.
-	cmd.Env = append(os.Environ(), "TMPDIR="+temporary, variable, "npm_config_fetch_retries=0", // it would wait for a network for minutes
+	cmd.Env = append(os.Environ(), "TMPDIR="+temporary, variable,
+		"SLOW_TESTS=1",               // -test.short should only reduce inputs, not skip tests
+		"npm_config_fetch_retries=0", // npm would otherwise wait minutes for the network
+		// The overlay also mutates the programs that the tests build.
 		"GOFLAGS="+os.Getenv("GOFLAGS")+" -overlay="+filepath.Join(t.dir, "overlay.json"))
 	if err = cmd.Run(); cmd.ProcessState == nil {
 		return 0, err

@@ -11,8 +11,9 @@ import (
 	"strings"
 )
 
-// chooser is in each package with mistakes. Each place asks which copy it shall run, and says that it ran.
-const chooser = `package %s
+// runtimeSource is added to each mutated package. Each site calls its mutant function, which
+// records that the site was executed and returns the ID of the active mutation.
+const runtimeSource = `package %s
 
 import (
 	mutantFormat "fmt"
@@ -46,18 +47,19 @@ func mutantReach(place int) {
 }
 `
 
-var refers = regexp.MustCompile(`(\w+) refers to`)
+var cycleMessage = regexp.MustCompile(`(\w+) refers to`)
 
-// write writes the changed packages with all mistakes that compile, and an overlay for the compiler. It returns those mistakes.
-func (ps *goPackages) write(dir string, all []*mistake) ([]*mistake, error) {
+// write writes the mutated packages and a compiler overlay for them to dir. It drops the mutations
+// that do not compile, and returns the rest.
+func (ps *goPackages) write(dir string, all []*mutation) ([]*mutation, error) {
 	overlay := map[string]string{}
 	for _, p := range ps.changed {
-		wrong := map[int]bool{}
+		broken := map[int]bool{}
 		for {
-			texts, spans := p.with(all, false)
-			errors := (&goPackage{listed: p.listed}).check(ps.importer, texts)
+			texts, spans := p.mutatedSources(all, false)
+			errors := (&goPackage{listedPackage: p.listedPackage}).check(ps.importer, texts)
 			if len(errors) == 0 {
-				texts, _ = p.with(all, true)
+				texts, _ = p.mutatedSources(all, true)
 				for path, text := range texts {
 					overlay[path] = filepath.Join(dir, fmt.Sprintf("%d.go", len(overlay)))
 					if err := os.WriteFile(overlay[path], []byte(text), 0o600); err != nil {
@@ -66,23 +68,23 @@ func (ps *goPackages) write(dir string, all []*mistake) ([]*mistake, error) {
 				}
 				break
 			}
-			clear(wrong)
+			clear(broken)
 			for _, e := range errors {
 				for _, s := range spans[e.path] {
 					if s.from <= e.offset && e.offset < s.to {
-						wrong[s.id] = true
+						broken[s.id] = true
 					}
 				}
-				for _, name := range refers.FindAllStringSubmatch(e.message, -1) { // in a circle, which no single copy makes
+				for _, name := range cycleMessage.FindAllStringSubmatch(e.message, -1) { // an initialization cycle, which lies in no single copy
 					for _, m := range all {
-						wrong[m.id] = wrong[m.id] || m.edits[0].text == name[1]
+						broken[m.id] = broken[m.id] || m.edits[0].text == name[1]
 					}
 				}
 			}
-			if !slices.Contains(slices.Collect(maps.Values(wrong)), true) {
+			if !slices.Contains(slices.Collect(maps.Values(broken)), true) {
 				return nil, fmt.Errorf("%s does not compile with mistakes: %s", p.ImportPath, errors[0].message)
 			}
-			all = slices.DeleteFunc(all, func(m *mistake) bool { return wrong[m.id] })
+			all = slices.DeleteFunc(all, func(m *mutation) bool { return broken[m.id] })
 		}
 	}
 	list, err := json.Marshal(map[string]any{"Replace": overlay})
@@ -92,38 +94,40 @@ func (ps *goPackages) write(dir string, all []*mistake) ([]*mistake, error) {
 	return all, os.WriteFile(filepath.Join(dir, "overlay.json"), list, 0o600)
 }
 
-// span is where the copy with a mistake is.
+// span is the byte range of a mutation's copy in the generated file.
 type span struct{ id, from, to int }
 
-// with returns the files of the package with a copy of each place for each mistake in it.
-func (p *goPackage) with(all []*mistake, checked bool) (texts map[string]string, spans map[string][]span) {
+// mutatedSources returns the package's files, with one copy of each site for each of its mutations.
+// If checked is false, the result is meant only for type checking, which finds the mutations that
+// do not compile.
+func (p *goPackage) mutatedSources(all []*mutation, checked bool) (texts map[string]string, spans map[string][]span) {
 	type copied struct {
 		id    int
 		edits []edit
 	}
-	copies, places := map[*place][]copied{}, map[string][]*place{}
+	copies, sites := map[*site][]copied{}, map[string][]*site{}
 	for _, m := range all {
 		for _, e := range m.edits {
-			if _, ok := p.texts[e.place.path]; !ok {
+			if _, ok := p.texts[e.site.path]; !ok {
 				continue
 			}
-			list := copies[e.place]
+			list := copies[e.site]
 			if len(list) == 0 {
-				places[e.place.path] = append(places[e.place.path], e.place)
+				sites[e.site.path] = append(sites[e.site.path], e.site)
 			}
 			if len(list) == 0 || list[len(list)-1].id != m.id {
 				list = append(list, copied{id: m.id})
 			}
 			list[len(list)-1].edits = append(list[len(list)-1].edits, e)
-			copies[e.place] = list
+			copies[e.site] = list
 		}
 	}
 	texts, spans = map[string]string{}, map[string][]span{}
 	for path, text := range p.texts {
 		var b strings.Builder
 		done := 0
-		slices.SortFunc(places[path], func(a, b *place) int { return a.from - b.from })
-		for _, at := range places[path] {
+		slices.SortFunc(sites[path], func(a, b *site) int { return a.from - b.from })
+		for _, at := range sites[path] {
 			b.WriteString(text[done:at.from])
 			if !at.function {
 				b.WriteString("func() " + at.results)
@@ -131,17 +135,17 @@ func (p *goPackage) with(all []*mistake, checked bool) (texts map[string]string,
 			fmt.Fprintf(&b, "{ if mutantsOn { switch mutant(%d) {", at.id)
 			for _, c := range copies[at] {
 				from := b.Len()
-				body := replaced(text, at, c.edits)
+				body := applyEdits(text, at, c.edits)
 				switch {
 				case !at.function:
 					fmt.Fprintf(&b, "case %d: return %s\n", c.id, body)
-				case at.results == "" && at.apart:
+				case at.results == "" && at.needsClosure:
 					fmt.Fprintf(&b, "case %d: func() %s(); return\n", c.id, body)
 				case at.results == "":
 					fmt.Fprintf(&b, "case %d: %s; return\n", c.id, body)
-				case checked && !at.apart:
+				case checked && !at.needsClosure:
 					fmt.Fprintf(&b, "case %d: %s\n", c.id, body)
-				default: // it lacks no return, and its results are those of the function
+				default: // a function literal confines a missing return to this copy and allows named results
 					fmt.Fprintf(&b, "case %d: return func() %s %s()\n", c.id, at.results, body)
 				}
 				spans[path] = append(spans[path], span{c.id, from, b.Len()})
@@ -156,21 +160,22 @@ func (p *goPackage) with(all []*mistake, checked bool) (texts map[string]string,
 		b.WriteString(text[done:])
 		texts[path] = b.String()
 	}
-	if len(places) > 0 {
-		most := 0
+	if len(sites) > 0 {
+		maxID := 0
 		for at := range copies {
-			most = max(most, at.id)
+			maxID = max(maxID, at.id)
 		}
 		path := filepath.Join(p.Dir, "mutants_planted.go")
-		if texts[path] = fmt.Sprintf(chooser, p.types.Name(), most+1); !checked { // the importer may lack what it imports
+		if texts[path] = fmt.Sprintf(runtimeSource, p.types.Name(), maxID+1); !checked {
+			// Use a stub, because the importer may lack the imports of runtimeSource.
 			texts[path] = fmt.Sprintf("package %s\n\nvar mutantsOn bool\n\nfunc mutant(int) int { return 0 }\n", p.types.Name())
 		}
 	}
 	return texts, spans
 }
 
-// replaced returns the text of a place after edits.
-func replaced(text string, at *place, edits []edit) string {
+// applyEdits returns the text of a site with the edits applied.
+func applyEdits(text string, at *site, edits []edit) string {
 	slices.SortFunc(edits, func(a, b edit) int { return a.from - b.from })
 	var b strings.Builder
 	done := at.from
