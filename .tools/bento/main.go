@@ -1,4 +1,4 @@
-// Command bento is Bento with the components that the bridges need and no others.
+// Command bento is a build of Bento that includes only the components that the bridges use.
 package main
 
 import (

@@ -1,4 +1,5 @@
-// Command collector is the OpenTelemetry Collector with what counts spans and no more, for comparisons of speed.
+// Command collector is a minimal OpenTelemetry Collector that derives metrics from spans. It serves
+// as a baseline in performance comparisons.
 package main
 
 import (

@@ -1,5 +1,6 @@
-// Command goreleaser checks configuration files of goreleaser as it reads them itself: unknown fields are errors. The
-// real program, which brings the clients of every cloud, is only needed to make a release.
+// Command goreleaser validates GoReleaser configuration files with GoReleaser's own loader, which
+// rejects unknown fields. The real GoReleaser depends on the clients of every cloud provider, and
+// is needed only to make a release.
 package main
 
 import (

@@ -1,5 +1,5 @@
-// Command licenses collects the licences of every module that is linked into the binaries. It fails on a licence that is
-// not allowed or not recognised, and on a direct dependency whose comment in go.mod does not say what it is for.
+// Command licenses collects the license texts of every module that is linked into the binaries. It fails if a license is not allowed
+// or not recognized, or if a direct dependency in go.mod has no comment that explains its purpose.
 //
 //	go run -C .tools/licenses .
 package main
@@ -22,24 +22,25 @@ import (
 )
 
 const (
-	texts    = "deploy/THIRD_PARTY_LICENSES.txt"
-	standard = "Go standard library"
-	// coverage is how much of a file, in percent, has to be the text of known licences.
-	coverage = 75
+	outputFile = "deploy/THIRD_PARTY_LICENSES.txt"
+	stdlibName = "Go standard library"
+	// minCoverage is the percentage of a license file that must match known license texts.
+	minCoverage = 75
 )
 
-// allowed are the licences, by SPDX identifier, that ask for no more than to pass on their text.
+// allowed lists the SPDX identifiers of the accepted licenses. They require no more than including
+// their text.
 var allowed = []string{"0BSD", "Apache-2.0", "BSD-2-Clause", "BSD-3-Clause", "CC0-1.0", "ISC", "MIT", "Unlicense"}
 
 var (
-	licenceFile = regexp.MustCompile(`(?i)^(licen[cs]e|copying|unlicense)([.-].*)?$`)
+	licenseFile = regexp.MustCompile(`(?i)^(licen[cs]e|copying|unlicense)([.-].*)?$`)
 	noticeFile  = regexp.MustCompile(`(?i)^(notice|patents)([.-].*)?$`)
 )
 
 type module struct {
 	path, version string
-	files         []string          // licences and notices
-	licences      map[string]string // SPDX expression of each licence
+	files         []string          // paths of the license and notice files
+	licenses      map[string]string // SPDX expression for each license file
 }
 
 func main() {
@@ -54,7 +55,7 @@ func run(root string) error {
 	for _, program := range []string{"bot-exporter", "bot-dashboards"} {
 		for _, goos := range []string{"linux", "darwin"} {
 			for _, goarch := range []string{"amd64", "arm64"} {
-				if err := link(linked, root, program, goos, goarch); err != nil {
+				if err := addLinkedModules(linked, root, program, goos, goarch); err != nil {
 					return err
 				}
 			}
@@ -67,15 +68,16 @@ func run(root string) error {
 		all = append(all, m)
 	}
 	slices.SortFunc(all, func(a, b *module) int { return strings.Compare(a.path, b.path) })
-	problems = append(problems, reasons(filepath.Join(root, "go.mod")))
+	problems = append(problems, checkDependencyComments(filepath.Join(root, "go.mod")))
 	if err := errors.Join(problems...); err != nil {
 		return err
 	}
-	return writeTexts(filepath.Join(root, texts), all)
+	return writeTexts(filepath.Join(root, outputFile), all)
 }
 
-// link adds the modules of a program on a platform, and the files of licences beside and above their packages.
-func link(linked map[string]*module, root, program, goos, goarch string) error {
+// addLinkedModules adds the modules that a program links on one platform. For each package, it
+// collects the license and notice files from the package's directory up to the module root.
+func addLinkedModules(linked map[string]*module, root, program, goos, goarch string) error {
 	cmd := exec.Command("go", "list", "-deps", "-json=Dir,Standard,Module", "./cmd/"+program)
 	cmd.Dir, cmd.Stderr = root, os.Stderr
 	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOOS="+goos, "GOARCH="+goarch)
@@ -102,7 +104,7 @@ func link(linked map[string]*module, root, program, goos, goarch string) error {
 		} else if err != nil {
 			return err
 		}
-		path, version, dir := standard, "of the compiler", strings.TrimSpace(string(goroot))
+		path, version, dir := stdlibName, "of the compiler", strings.TrimSpace(string(goroot))
 		switch {
 		case p.Standard:
 			p.Dir = dir
@@ -115,7 +117,7 @@ func link(linked map[string]*module, root, program, goos, goarch string) error {
 		}
 		m := linked[path]
 		if m == nil {
-			m = &module{path: path, version: version, licences: map[string]string{}}
+			m = &module{path: path, version: version, licenses: map[string]string{}}
 			linked[path] = m
 		}
 		for {
@@ -125,7 +127,7 @@ func link(linked map[string]*module, root, program, goos, goarch string) error {
 			}
 			for _, e := range entries {
 				file := filepath.Join(p.Dir, e.Name())
-				if (licenceFile.MatchString(e.Name()) || noticeFile.MatchString(e.Name())) && !e.IsDir() && !slices.Contains(m.files, file) {
+				if (licenseFile.MatchString(e.Name()) || noticeFile.MatchString(e.Name())) && !e.IsDir() && !slices.Contains(m.files, file) {
 					m.files = append(m.files, file)
 				}
 			}
@@ -140,7 +142,7 @@ func link(linked map[string]*module, root, program, goos, goarch string) error {
 func (m *module) classify() error {
 	slices.Sort(m.files)
 	for _, file := range m.files {
-		if !licenceFile.MatchString(filepath.Base(file)) {
+		if !licenseFile.MatchString(filepath.Base(file)) {
 			continue
 		}
 		b, err := os.ReadFile(file)
@@ -148,7 +150,7 @@ func (m *module) classify() error {
 			return err
 		}
 		c := licensecheck.Scan(b)
-		if c.Percent < coverage {
+		if c.Percent < minCoverage {
 			return fmt.Errorf("%s: only %.0f%% of %s is the text of known licences", m.path, c.Percent, filepath.Base(file))
 		}
 		var ids []string
@@ -159,16 +161,17 @@ func (m *module) classify() error {
 			ids = append(ids, match.ID)
 		}
 		slices.Sort(ids)
-		m.licences[file] = strings.Join(slices.Compact(ids), " AND ")
+		m.licenses[file] = strings.Join(slices.Compact(ids), " AND ")
 	}
-	if len(m.licences) == 0 {
+	if len(m.licenses) == 0 {
 		return fmt.Errorf("%s: no licence found", m.path)
 	}
 	return nil
 }
 
-// reasons requires a comment behind each direct dependency.
-func reasons(file string) error {
+// checkDependencyComments checks that each direct dependency in a go.mod file has a trailing
+// comment.
+func checkDependencyComments(file string) error {
 	b, err := os.ReadFile(file)
 	if err != nil {
 		return err
@@ -185,11 +188,11 @@ func reasons(file string) error {
 	return nil
 }
 
-// writeTexts writes each text once, below the names of those that it is of.
+// writeTexts writes each distinct text once, under a heading that lists the modules that use it.
 func writeTexts(file string, all []*module) error {
 	type text struct {
-		of   []string
-		body string
+		sources []string
+		body    string
 	}
 	var found []*text
 	byBody := map[string]*text{}
@@ -211,14 +214,14 @@ func writeTexts(file string, all []*module) error {
 				found = append(found, t)
 			}
 			name := m.path + " " + m.version + ", " + filepath.Base(f)
-			if m.path == standard {
+			if m.path == stdlibName {
 				name = m.path + ", " + filepath.Base(f)
 			}
-			if id := m.licences[f]; id != "" {
+			if id := m.licenses[f]; id != "" {
 				name += ": " + id
 			}
-			if !slices.Contains(t.of, name) {
-				t.of = append(t.of, name)
+			if !slices.Contains(t.sources, name) {
+				t.sources = append(t.sources, name)
 			}
 		}
 	}
@@ -226,7 +229,7 @@ func writeTexts(file string, all []*module) error {
 	b.WriteString("Licences and notices of what is linked into bot-exporter and bot-dashboards.\nGenerated by make licenses; do not edit.\n")
 	for _, t := range found {
 		fmt.Fprintf(&b, "\n%s\n", strings.Repeat("=", 80))
-		for _, name := range t.of {
+		for _, name := range t.sources {
 			fmt.Fprintln(&b, name)
 		}
 		fmt.Fprintf(&b, "%s\n\n%s\n", strings.Repeat("=", 80), t.body)

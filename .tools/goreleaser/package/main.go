@@ -1,5 +1,6 @@
-// Command package makes packages and an archive for this machine from programs that are built already. What they hold is
-// in .goreleaser.yaml, as for a release; the program that makes one takes longer to build than all others together.
+// Command package builds OS packages and an archive for the current platform from existing
+// binaries. It reads their contents from .goreleaser.yaml, as a release does. It exists because
+// GoReleaser takes longer to build than all other programs together.
 package main
 
 import (
@@ -35,12 +36,13 @@ func main() {
 	}
 }
 
-// packager has what the templates of .goreleaser.yaml refer to.
+// packager builds the packages. Its exported fields are the variables that the templates in
+// .goreleaser.yaml use.
 type packager struct {
 	ProjectName, Version, CommitDate, Os, Arch string
 
 	committed time.Time
-	programs  map[string]string // paths by build
+	programs  map[string]string // binary paths by build ID
 	out       string
 }
 
@@ -64,31 +66,32 @@ func run(version, date, programs, out string) error {
 	if err := yaml.Unmarshal(text, &raw); err != nil {
 		return err
 	}
-	p := packager{project.ProjectName, versionOf(version, committed), committed.Format(time.RFC3339), runtime.GOOS, runtime.GOARCH,
+	p := packager{project.ProjectName, packageVersion(version, committed), committed.Format(time.RFC3339), runtime.GOOS, runtime.GOARCH,
 		committed, map[string]string{}, out}
 	for _, b := range project.Builds {
 		p.programs[b.ID] = filepath.Join(programs, b.Binary)
 	}
 	for i, settings := range raw.NFPMs {
-		err = errors.Join(err, p.packages(project.NFPMs[i], settings))
+		err = errors.Join(err, p.buildPackages(project.NFPMs[i], settings))
 	}
 	for _, a := range project.Archives {
-		err = errors.Join(err, p.archive(a))
+		err = errors.Join(err, p.buildArchive(a))
 	}
 	return err
 }
 
-// versionOf returns a version that package managers can put in order: git describes what follows a tag as if it came before it,
-// and has only the commit where there is no tag.
-func versionOf(described string, committed time.Time) string {
+// packageVersion converts the output of "git describe" to a version that package managers sort
+// correctly. They would treat the suffix for commits after a tag as a prerelease of that tag.
+// Without a tag, git prints only the commit hash.
+func packageVersion(described string, committed time.Time) string {
 	if !strings.Contains(described, ".") {
 		described = committed.Format("0.0.0+20060102150405.") + described
 	}
 	described = regexp.MustCompile(`-(\d+)-g`).ReplaceAllString(described, "+$1.g")
-	return strings.Replace(described, "-dirty", ".dirty", 1) // rpm takes no hyphen
+	return strings.Replace(described, "-dirty", ".dirty", 1) // rpm does not allow hyphens
 }
 
-func (p *packager) fill(text string) (string, error) {
+func (p *packager) expand(text string) (string, error) {
 	t, err := template.New("").Parse(text)
 	if err != nil {
 		return "", err
@@ -98,14 +101,15 @@ func (p *packager) fill(text string) (string, error) {
 	return b.String(), err
 }
 
-// packages hands the settings on to the library that the real program uses. It knows all names but these few, and refuses others.
-func (p *packager) packages(of config.NFPM, settings map[string]any) error {
-	settings["name"], settings["version"], settings["arch"] = of.PackageName, p.Version, p.Arch
+// buildPackages passes the settings to nFPM, the library that GoReleaser uses. nFPM rejects unknown
+// keys, so the few keys that only GoReleaser knows are translated first.
+func (p *packager) buildPackages(cfg config.NFPM, settings map[string]any) error {
+	settings["name"], settings["version"], settings["arch"] = cfg.PackageName, p.Version, p.Arch
 	for _, name := range []string{"package_name", "ids", "formats"} {
 		delete(settings, name)
 	}
 	contents, _ := settings["contents"].([]any)
-	for _, id := range of.IDs {
+	for _, id := range cfg.IDs {
 		contents = append(contents, map[string]any{"src": p.programs[id], "dst": "/usr/bin/" + filepath.Base(p.programs[id])})
 	}
 	settings["contents"] = contents
@@ -113,7 +117,7 @@ func (p *packager) packages(of config.NFPM, settings map[string]any) error {
 	if err != nil {
 		return err
 	}
-	filled, err := p.fill(string(text))
+	filled, err := p.expand(string(text))
 	if err != nil {
 		return err
 	}
@@ -121,7 +125,7 @@ func (p *packager) packages(of config.NFPM, settings map[string]any) error {
 	if err != nil {
 		return fmt.Errorf("nfpms: %w", err)
 	}
-	for _, format := range of.Formats {
+	for _, format := range cfg.Formats {
 		info, err := packages.Get(format)
 		if err != nil {
 			return err
@@ -137,30 +141,30 @@ func (p *packager) packages(of config.NFPM, settings map[string]any) error {
 	return nil
 }
 
-func (p *packager) archive(of config.Archive) error {
-	name, err := p.fill(of.NameTemplate)
+func (p *packager) buildArchive(cfg config.Archive) error {
+	name, err := p.expand(cfg.NameTemplate)
 	if err != nil {
 		return err
 	}
-	return p.write(name+"."+of.Formats[0], func(f *os.File) error {
-		a, err := archive.New(f, of.Formats[0])
+	return p.write(name+"."+cfg.Formats[0], func(f *os.File) error {
+		a, err := archive.New(f, cfg.Formats[0])
 		if err != nil {
 			return err
 		}
-		folder := ""
-		if of.WrapInDirectory == "true" {
-			folder = name
+		dir := ""
+		if cfg.WrapInDirectory == "true" {
+			dir = name
 		}
 		add := func(from, to string) {
-			err = errors.Join(err, a.Add(config.File{Source: from, Destination: filepath.Join(folder, to),
+			err = errors.Join(err, a.Add(config.File{Source: from, Destination: filepath.Join(dir, to),
 				Info: config.FileInfo{ParsedMTime: p.committed}}))
 		}
 		for _, id := range slices.Sorted(maps.Keys(p.programs)) {
 			add(p.programs[id], filepath.Base(p.programs[id]))
 		}
-		for _, files := range of.Files {
-			paths, wrong := fileglob.Glob(files.Source)
-			err = errors.Join(err, wrong)
+		for _, files := range cfg.Files {
+			paths, globErr := fileglob.Glob(files.Source)
+			err = errors.Join(err, globErr)
 			for _, path := range paths {
 				add(path, path)
 			}

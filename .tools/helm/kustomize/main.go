@@ -1,4 +1,5 @@
-// Command kustomize prints what kubectl kustomize prints, by the same library, which helm brings along.
+// Command kustomize prints the same output as "kubectl kustomize". It uses the same library, which
+// is already a dependency of Helm.
 package main
 
 import (
@@ -14,10 +15,10 @@ func main() {
 		fmt.Fprintln(os.Stderr, "usage: kustomize DIR")
 		os.Exit(2)
 	}
-	made, err := krusty.MakeKustomizer(krusty.MakeDefaultOptions()).Run(filesys.MakeFsOnDisk(), os.Args[1])
+	resources, err := krusty.MakeKustomizer(krusty.MakeDefaultOptions()).Run(filesys.MakeFsOnDisk(), os.Args[1])
 	if err == nil {
 		var text []byte
-		if text, err = made.AsYaml(); err == nil {
+		if text, err = resources.AsYaml(); err == nil {
 			_, err = os.Stdout.Write(text)
 		}
 	}

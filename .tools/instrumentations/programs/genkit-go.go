@@ -1,4 +1,4 @@
-// Command genkit-go is an agent with Genkit for Go, which sends its traces as JSON.
+// Command genkit-go is a sample agent built with Genkit for Go. It exports its traces as OTLP/JSON.
 package main
 
 import (
@@ -30,7 +30,7 @@ func (client) UploadTraces(ctx context.Context, spans []*otlp.ResourceSpans) err
 	for _, r := range spans {
 		for _, scope := range r.ScopeSpans {
 			for _, s := range scope.Spans {
-				for _, id := range []*[]byte{&s.TraceId, &s.SpanId, &s.ParentSpanId} { // OTLP has them in hex, protojson in base64
+				for _, id := range []*[]byte{&s.TraceId, &s.SpanId, &s.ParentSpanId} { // OTLP/JSON uses hex, but protojson writes base64
 					*id, _ = base64.StdEncoding.DecodeString(hex.EncodeToString(*id))
 				}
 			}
