@@ -1,4 +1,6 @@
-// Package catalog describes all metrics in Markdown.
+// Package catalog renders the metric reference in Markdown, for the command line and for the
+// manual. It is generated from the metric definitions, so that the reference cannot differ from
+// what the exporter exposes.
 package catalog
 
 import (
@@ -14,26 +16,27 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 )
 
-// Write writes all metrics in Markdown: the KPIs by module, then those of the process and of the receiver. Values of labels and bounds
-// of buckets follow, each list once.
+// Write writes the full reference. It lists the KPI metrics by module, then the process and
+// receiver metrics, and finally each distinct list of label values and bucket bounds.
 func Write(w io.Writer) error {
 	modules := append(collectors.Catalogue(), &collectors.Module{Name: "process", Defs: self.Defs()},
 		&collectors.Module{Name: "receiver", Defs: self.Receiver()})
-	_, err := io.WriteString(w, of(modules, true))
+	_, err := io.WriteString(w, render(modules, true))
 	return err
 }
 
-// WriteKPIs writes the part for people who write queries: the KPIs, without the bounds of buckets, without limits, which are
-// settings, and without the values of fields of events, which have a page.
+// WriteKPIs writes the shorter reference for query authors, which has only the KPI metrics. It
+// omits bucket bounds, the configurable cardinality limits, and label values that the event
+// reference already lists.
 func WriteKPIs(w io.Writer) error {
-	_, err := io.WriteString(w, of(collectors.Catalogue(), false))
+	_, err := io.WriteString(w, render(collectors.Catalogue(), false))
 	return err
 }
 
-func of(modules []*collectors.Module, limits bool) string {
+func render(modules []*collectors.Module, full bool) string {
 	var b strings.Builder
-	values, buckets := lists{names: map[string][]string{}}, lists{names: map[string][]string{}}
-	various := various(modules)
+	values, buckets := nameGroups{names: map[string][]string{}}, nameGroups{names: map[string][]string{}}
+	ambiguous := ambiguousLabels(modules)
 	for _, m := range modules {
 		fmt.Fprintf(&b, "## %s\n\n", m.Name)
 		for _, d := range m.Defs {
@@ -41,14 +44,14 @@ func of(modules []*collectors.Module, limits bool) string {
 			for _, l := range d.Labels {
 				names = append(names, l.Name)
 				name := "`" + l.Name + "`"
-				if various[l.Name] {
+				if ambiguous[l.Name] {
 					name += " of `" + d.Name + "`"
 				}
-				if limits || l.Limit == 0 && !ofField(l) {
-					values.add(allowed(l), name)
+				if full || l.Limit == 0 && !matchesEventField(l) {
+					values.add(describeValues(l), name)
 				}
 			}
-			buckets.add(numbers(d.Buckets), "`"+d.Name+"`")
+			buckets.add(formatBuckets(d.Buckets), "`"+d.Name+"`")
 			name, kind := d.Name, ""
 			if len(names) > 0 {
 				name += "{" + strings.Join(names, ",") + "}"
@@ -61,38 +64,40 @@ func of(modules []*collectors.Module, limits bool) string {
 		b.WriteString("\n")
 	}
 	b.WriteString("## Values of labels\n\n" + values.String())
-	if limits {
+	if full {
 		b.WriteString("\n## Buckets\n\n" + buckets.String())
 	}
 	return b.String()
 }
 
-// ofField reports whether the page on the fields of events has the values.
-func ofField(l metric.Label) bool {
+// matchesEventField reports whether an event field has the same name and values as l, in which case
+// the event reference lists them.
+func matchesEventField(l metric.Label) bool {
 	return slices.ContainsFunc(event.Fields(), func(f event.Field) bool { return f.Name == l.Name && slices.Equal(f.Values, l.Values) })
 }
 
-// various finds the labels that have other values on other metrics.
-func various(modules []*collectors.Module) map[string]bool {
-	found, various := map[string]string{}, map[string]bool{}
+// ambiguousLabels returns the names of the labels whose values differ between metrics.
+func ambiguousLabels(modules []*collectors.Module) map[string]bool {
+	found, ambiguous := map[string]string{}, map[string]bool{}
 	for i := range modules {
 		for _, d := range modules[i].Defs {
 			for _, l := range d.Labels {
 				text, ok := found[l.Name]
-				various[l.Name] = various[l.Name] || ok && text != allowed(l)
-				found[l.Name] = allowed(l)
+				ambiguous[l.Name] = ambiguous[l.Name] || ok && text != describeValues(l)
+				found[l.Name] = describeValues(l)
 			}
 		}
 	}
-	return various
+	return ambiguous
 }
 
-// allowed says which values a label can have; nothing where any.
-func allowed(l metric.Label) string {
+// describeValues describes the values that a label can have. It returns "" if they are
+// unrestricted.
+func describeValues(l metric.Label) string {
 	switch {
 	case l.Limit > 0:
 		return fmt.Sprintf("the first %d", l.Limit)
-	case len(l.Values) > 4 && l.Values[0] < "2": // numbers in a row
+	case len(l.Values) > 4 && l.Values[0] < "2": // consecutive numbers
 		return fmt.Sprintf("`%s` to `%s`", l.Values[0], l.Values[len(l.Values)-1])
 	case len(l.Values) > 0:
 		return "`" + strings.Join(l.Values, "` `") + "`"
@@ -100,7 +105,7 @@ func allowed(l metric.Label) string {
 	return ""
 }
 
-func numbers(list []float64) string {
+func formatBuckets(list []float64) string {
 	var out []string
 	for _, v := range list {
 		out = append(out, strconv.FormatFloat(v, 'g', -1, 64))
@@ -108,13 +113,14 @@ func numbers(list []float64) string {
 	return strings.Join(out, " ")
 }
 
-// lists are names by what they have in common, in the order in which that came.
-type lists struct {
+// nameGroups groups names that share a description, in the order in which the descriptions were
+// first added.
+type nameGroups struct {
 	texts []string
 	names map[string][]string
 }
 
-func (l *lists) add(text, name string) {
+func (l *nameGroups) add(text, name string) {
 	if text == "" || slices.Contains(l.names[text], name) {
 		return
 	}
@@ -124,7 +130,7 @@ func (l *lists) add(text, name string) {
 	l.names[text] = append(l.names[text], name)
 }
 
-func (l *lists) String() string {
+func (l *nameGroups) String() string {
 	var b strings.Builder
 	for _, text := range l.texts {
 		fmt.Fprintf(&b, "* %s: %s\n", strings.Join(l.names[text], ", "), text)

@@ -9,8 +9,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// Each list of values and buckets stands there once, with all that have it.
-func TestOf(t *testing.T) {
+func TestSharedValuesAndBucketsAreListedOnce(t *testing.T) {
 	hour := metric.OneOf("hour", "00", "01", "02", "03", "04", "05")
 	modules := []*collectors.Module{
 		{Name: "first", Defs: []*metric.Def{
@@ -28,8 +27,8 @@ func TestOf(t *testing.T) {
 		"* `c{bot,channel,way,key}`, gauge: Shows c.\n* `d_seconds{bot,channel,hour}`, histogram: Time of d.\n\n" +
 		"## Values of labels\n\n"
 	require.Equal(t, metrics+
-		"* `hour`: `00` to `05`\n* `way` of `a_total`, `side`: `in` `out`\n* `way` of `c`: `up`\n", of(modules, false))
+		"* `hour`: `00` to `05`\n* `way` of `a_total`, `side`: `in` `out`\n* `way` of `c`: `up`\n", render(modules, false))
 	require.Equal(t, metrics+
 		"* `bot`: the first 100\n* `channel`: the first 20\n* `hour`: `00` to `05`\n* `way` of `a_total`, `side`: `in` `out`\n"+
-		"* `name`, `key`: the first 7\n* `way` of `c`: `up`\n\n## Buckets\n\n* `b_seconds`, `d_seconds`: 0.5 1 20\n", of(modules, true))
+		"* `name`, `key`: the first 7\n* `way` of `c`: `up`\n\n## Buckets\n\n* `b_seconds`, `d_seconds`: 0.5 1 20\n", render(modules, true))
 }

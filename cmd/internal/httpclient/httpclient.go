@@ -1,4 +1,5 @@
-// Package httpclient makes the HTTP clients of commands, from their flags.
+// Package httpclient builds the HTTP and Prometheus API clients that the commands configure through
+// flags. Its errors name the flag at fault and must not reveal a password in a URL.
 package httpclient
 
 import (
@@ -12,9 +13,10 @@ import (
 	"github.com/prometheus/common/config"
 )
 
-// New returns a client as the file of a flag says, in the form of Prometheus' HTTP client configuration
-// (https://prometheus.io/docs/prometheus/latest/configuration/configuration/#http_config); without a file, the usual one. Paths in it
-// are from its own folder.
+// New returns a client configured by file, or http.DefaultClient if file is empty. The file uses
+// Prometheus' HTTP client configuration format
+// (https://prometheus.io/docs/prometheus/latest/configuration/configuration/#http_config), and
+// paths in it are relative to its directory. The name of the flag is used in error messages.
 func New(flag, file string) (*http.Client, error) {
 	if file == "" {
 		return http.DefaultClient, nil
@@ -31,18 +33,20 @@ func New(flag, file string) (*http.Client, error) {
 	return c, nil
 }
 
-// Help of the flags that Prometheus reads.
+// Help texts for the flags whose values are passed to [Prometheus].
 const (
 	URLHelp    = "Address of Prometheus, such as http://prometheus:9090."
 	ConfigHelp = "HTTP client configuration as of Prometheus: tls_config, basic_auth, authorization, oauth2. Empty for none."
 )
 
-// WithoutUser returns an address for a message: what is before its last @ may be a password.
+// StripCredentials makes an address safe to print. It removes everything up to the last @, which
+// may include a password.
 func WithoutUser(address string) string { return address[strings.LastIndexByte(address, '@')+1:] }
 
-// Prometheus returns the API of the server that --prometheus.url names, asked as --prometheus.config.file says.
+// Prometheus returns an API client for the values of the flags --prometheus.url and
+// --prometheus.config.file.
 func Prometheus(address, file string) (v1.API, error) {
-	by, err := New("prometheus.config.file", file)
+	client, err := New("prometheus.config.file", file)
 	if err != nil {
 		return nil, err
 	}
@@ -50,11 +54,12 @@ func Prometheus(address, file string) (v1.API, error) {
 	if err != nil || u.Host == "" {
 		return nil, fmt.Errorf("--prometheus.url: %q is not a URL; it must look like http://prometheus:9090", WithoutUser(address))
 	}
-	// VictoriaMetrics moves the times of long queries to multiples of the step unless told so. Others ignore it.
+	// Without nocache, VictoriaMetrics aligns the timestamps of long range queries to multiples of
+	// the step. Other servers ignore the parameter.
 	parameters := u.Query()
 	parameters.Set("nocache", "1")
 	u.RawQuery = parameters.Encode()
-	c, err := api.NewClient(api.Config{Address: u.String(), Client: by})
+	c, err := api.NewClient(api.Config{Address: u.String(), Client: client})
 	if err != nil {
 		return nil, fmt.Errorf("--prometheus.url: %w", err)
 	}

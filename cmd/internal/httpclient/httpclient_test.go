@@ -10,12 +10,11 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// A client asks as its file says, and a message never has what may be a password.
-func TestClients(t *testing.T) {
-	asked := ""
+func TestClientsFollowConfigAndErrorsHideCredentials(t *testing.T) {
+	request := ""
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		user, password, _ := r.BasicAuth()
-		asked = user + " " + password + " " + r.URL.Path + "?" + r.URL.RawQuery
+		request = user + " " + password + " " + r.URL.Path + "?" + r.URL.RawQuery
 		_, _ = w.Write([]byte(`{"status": "success", "data": {"version": "3.1.4"}}`))
 	}))
 	defer server.Close()
@@ -27,9 +26,9 @@ func TestClients(t *testing.T) {
 	}
 	write("secret", "s")
 	file := write("http.yml", "basic_auth: {username: u, password_file: secret}")
-	usual, err := New("http.config.file", "")
+	defaultClient, err := New("http.config.file", "")
 	require.NoError(t, err)
-	require.Same(t, http.DefaultClient, usual)
+	require.Same(t, http.DefaultClient, defaultClient)
 
 	for configured, want := range map[string]string{"": "  ", file: "u s "} {
 		api, err := Prometheus(server.URL+"/below?tenant=a", configured)
@@ -37,19 +36,19 @@ func TestClients(t *testing.T) {
 		info, err := api.Buildinfo(t.Context())
 		require.NoError(t, err)
 		require.Equal(t, "3.1.4", info.Version)
-		require.Equal(t, want+"/below/api/v1/status/buildinfo?nocache=1&tenant=a", asked)
+		require.Equal(t, want+"/below/api/v1/status/buildinfo?nocache=1&tenant=a", request)
 	}
 
-	wrong := write("web.yml", "tls_server_config: {}")
-	_, err = New("http.config.file", wrong)
-	require.ErrorContains(t, err, "--http.config.file="+wrong+" is not an HTTP client configuration, such as tls_config: {ca_file: ca.pem}; the server's web configuration is another file: ")
+	serverConfig := write("web.yml", "tls_server_config: {}")
+	_, err = New("http.config.file", serverConfig)
+	require.ErrorContains(t, err, "--http.config.file="+serverConfig+" is not an HTTP client configuration, such as tls_config: {ca_file: ca.pem}; the server's web configuration is another file: ")
 	_, err = New("http.config.file", write("other.yml", "tls_config: {ca_file: /none/ca.pem}"))
 	require.ErrorContains(t, err, "--http.config.file: ")
 	require.ErrorContains(t, err, "/none/ca.pem")
-	_, err = Prometheus(server.URL, wrong)
-	require.ErrorContains(t, err, "--prometheus.config.file="+wrong)
-	for address, says := range map[string]string{"user:p@ss@prometheus:9090": `"prometheus:9090"`, "localhost:9090": `"localhost:9090"`, "": `""`} {
+	_, err = Prometheus(server.URL, serverConfig)
+	require.ErrorContains(t, err, "--prometheus.config.file="+serverConfig)
+	for address, want := range map[string]string{"user:p@ss@prometheus:9090": `"prometheus:9090"`, "localhost:9090": `"localhost:9090"`, "": `""`} {
 		_, err = Prometheus(address, "")
-		require.EqualError(t, err, "--prometheus.url: "+says+" is not a URL; it must look like http://prometheus:9090")
+		require.EqualError(t, err, "--prometheus.url: "+want+" is not a URL; it must look like http://prometheus:9090")
 	}
 }

@@ -1,4 +1,6 @@
-// Package streams creates and checks the streams of partitions. The exporter itself only reads them.
+// Package streams creates and checks the JetStream streams of a partitioned installation. The
+// exporter itself only reads them. Checks must be safe to run in production, so they never store a
+// message.
 package streams
 
 import (
@@ -18,15 +20,15 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/partition"
 )
 
-// Partitions are streams that share all events.
+// Partitions describes a set of streams among which all events are divided.
 type Partitions struct {
 	Count     int
-	Prefix    string                   // of their subjects
-	Published []string                 // what bots publish to, as bot.events.>
-	Whole     jetstream.StreamSettings // of each stream, but for subjects and the number in the name
+	Prefix    string                   // prefix of the partitions' subjects
+	Published []string                 // subjects that bots publish to, such as bot.events.>
+	Whole     jetstream.StreamSettings // settings of every stream, except for the subjects and the index in the name
 }
 
-func (p *Partitions) at(i int) partition.Partition {
+func (p *Partitions) partitionAt(i int) partition.Partition {
 	return partition.Partition{Index: i, Count: p.Count, Prefix: p.Prefix}
 }
 
@@ -34,14 +36,14 @@ func (p *Partitions) at(i int) partition.Partition {
 func (p *Partitions) Streams() (list []*jetstream.StreamSettings) {
 	for i := range p.Count {
 		s := p.Whole
-		s.Name, s.Subjects = p.at(i).Stream(s.Name), []string{p.at(i).Subjects()}
+		s.Name, s.Subjects = p.partitionAt(i).Stream(s.Name), []string{p.partitionAt(i).Subjects()}
 		list = append(list, &s)
 	}
 	return list
 }
 
-// Create creates the streams that are missing, and returns their names. It fails if one is there that holds something
-// else.
+// Create creates the missing streams and returns their names. It fails if an existing stream has
+// the name of a partition but different subjects.
 func (p *Partitions) Create(ctx context.Context, nc *nats.Conn) (names []string, err error) {
 	for _, s := range p.Streams() {
 		created, err := jetstream.EnsureStream(ctx, nc, *s)
@@ -56,19 +58,20 @@ func (p *Partitions) Create(ctx context.Context, nc *nats.Conn) (names []string,
 		if err != nil {
 			return names, err
 		}
-		there, err := js.Stream(ctx, s.Name)
+		existing, err := js.Stream(ctx, s.Name)
 		if err != nil {
 			return names, fmt.Errorf("read information of stream %s: %w", s.Name, err)
 		}
-		if other := misfit(&there.CachedInfo().Config, *s); other != "" {
-			return names, errors.New(other)
+		if mismatch := subjectMismatch(&existing.CachedInfo().Config, *s); mismatch != "" {
+			return names, errors.New(mismatch)
 		}
 	}
 	return names, nil
 }
 
-// misfit says that a stream holds other subjects than it should, or "".
-func misfit(c *natsjs.StreamConfig, want jetstream.StreamSettings) string {
+// subjectMismatch returns a message if a stream has the wrong subjects or sources other streams,
+// and "" otherwise.
+func subjectMismatch(c *natsjs.StreamConfig, want jetstream.StreamSettings) string {
 	have := jetstream.StoredSubjects(c)
 	if slices.Equal(have, want.Subjects) && !jetstream.HasSources(c) {
 		return ""
@@ -78,54 +81,58 @@ func misfit(c *natsjs.StreamConfig, want jetstream.StreamSettings) string {
 		c.Name, cmp.Or(strings.Join(have, " "), "what other streams send"), want.Subjects[0])
 }
 
-// Finding is something about partitions that does not fit.
+// Finding is a problem that Check found.
 type Finding struct {
-	Wrong bool // events are lost or counted in the wrong place; else it is only worth knowing
+	Wrong bool // events may be lost or counted in the wrong partition; if false, the finding is only advice
 	Text  string
 }
 
-// Check compares the partitions with the streams, and with the mappings of every server of the cluster. It publishes
-// nothing. It returns the names of the servers that it asked. The error says why none could be asked.
-func (p *Partitions) Check(ctx context.Context, to jetstream.Config) (servers []string, found []Finding, err error) {
-	nc, err := jetstream.Dial(ctx, to)
+// Check verifies the partitions' streams, and the subject mappings of every server in the cluster.
+// It stores no messages. It returns the names of the servers that it checked, or an error if it
+// could not check any.
+func (p *Partitions) Check(ctx context.Context, cfg jetstream.Config) (servers []string, found []Finding, err error) {
+	nc, err := jetstream.Dial(ctx, cfg)
 	if err != nil {
 		return nil, nil, err
 	}
 	defer nc.Close()
 	holders, found, err := p.checkStreams(ctx, nc)
 	if err != nil {
-		// The server tells only the connection that it refuses a subject: the request just ends without an answer.
-		if refusal := nc.LastError(); errors.Is(refusal, nats.ErrPermissionViolation) {
-			err = fmt.Errorf("the check needs a user with the permissions of an administrator: %w", refusal)
+		// The server reports a permission violation asynchronously on the connection, while the
+		// request itself just times out.
+		if lastErr := nc.LastError(); errors.Is(lastErr, nats.ErrPermissionViolation) {
+			err = fmt.Errorf("the check needs a user with the permissions of an administrator: %w", lastErr)
 		}
 		return nil, nil, err
 	}
-	asked := map[string]bool{}
+	checked := map[string]bool{}
 	for _, url := range nc.Servers() {
-		one := to
-		one.URLs = []string{url}
-		more, err := p.checkServer(ctx, one, asked)
+		single := cfg
+		single.URLs = []string{url}
+		more, err := p.checkServer(ctx, single, checked)
 		if err != nil {
 			more = []Finding{{true, fmt.Sprintf("cannot ask server %s, whose mappings may differ: %s", url, err)}}
 		}
 		found = append(found, more...)
 	}
-	// A cluster may keep the addresses of its servers to itself (no_advertise), and those of servers that are down. Behind a
-	// leaf node or an import, the streams are on servers that bots need not connect to.
-	near := p.Whole.API == jetstream.API{}
+	// Some servers may not have been checked, because they are down or because the cluster hides
+	// their addresses (no_advertise). That is not fatal if the streams are behind a leaf node or an
+	// account import, because bots need not connect to those servers.
+	local := p.Whole.API == jetstream.API{}
 	for _, name := range slices.Sorted(maps.Keys(holders)) {
-		if !asked[name] {
-			found = append(found, Finding{near, fmt.Sprintf("server %s was not asked, and its mappings may differ; it is down, or needs a "+
+		if !checked[name] {
+			found = append(found, Finding{local, fmt.Sprintf("server %s was not asked, and its mappings may differ; it is down, or needs a "+
 				"--nats.url of its own", name)})
 		}
 	}
-	return slices.Sorted(maps.Keys(asked)), found, nil
+	return slices.Sorted(maps.Keys(checked)), found, nil
 }
 
-// ownSettings are the settings in which partitions differ.
-var ownSettings = []string{"name", "subjects", "description", "metadata", "placement"}
+// perPartitionSettings lists the stream settings that may differ between partitions.
+var perPartitionSettings = []string{"name", "subjects", "description", "metadata", "placement"}
 
-// checkStreams also returns the names of the servers that hold the streams.
+// checkStreams checks that the streams exist, have matching settings and do not overlap with other
+// streams. It also returns the names of the servers that hold them.
 func (p *Partitions) checkStreams(ctx context.Context, nc *nats.Conn) (holders map[string]bool, found []Finding, err error) {
 	js, err := p.Whole.API.Client(nc)
 	if err != nil {
@@ -161,7 +168,7 @@ func (p *Partitions) checkStreams(ctx context.Context, nc *nats.Conn) (holders m
 			first = c
 		}
 		for _, e := range jetstream.Edits(first, c) {
-			if !slices.Contains(ownSettings, e.Setting) {
+			if !slices.Contains(perPartitionSettings, e.Setting) {
 				found = append(found, Finding{true, fmt.Sprintf("stream %s has %s %s, and %s has %s; give all partitions the same settings", c.Name,
 					e.Setting, cmp.Or(e.Is, "unset"), first.Name, cmp.Or(e.Was, "unset"))})
 			}
@@ -182,10 +189,10 @@ func (p *Partitions) checkStreams(ctx context.Context, nc *nats.Conn) (holders m
 	return holders, found, nil
 }
 
-// validate returns what is wrong with one stream.
+// validate returns the findings for one stream.
 func validate(c *natsjs.StreamConfig, want jetstream.StreamSettings) (found []Finding) {
-	if other := misfit(c, want); other != "" {
-		found = append(found, Finding{true, other})
+	if mismatch := subjectMismatch(c, want); mismatch != "" {
+		found = append(found, Finding{true, mismatch})
 	}
 	advice, err := jetstream.Advise(c, want.MaxEvent)
 	if err != nil {
@@ -197,71 +204,75 @@ func validate(c *natsjs.StreamConfig, want jetstream.StreamSettings) (found []Fi
 	return found
 }
 
-// leastProbes make it unlikely that a wrong mapping puts all in the right place.
-const leastProbes = 16
+// minProbes is the minimum number of subjects to trace. With this many, an incorrect mapping is
+// unlikely to route all of them correctly.
+const minProbes = 16
 
-// maxGuess is the largest number of partitions that a wrong mapping is recognized by.
-const maxGuess = 1024
+// maxInferredCount is the largest partition count that inferPartitionCount tries.
+const maxInferredCount = 1024
 
-// checkServer asks one server where events would go.
-func (p *Partitions) checkServer(ctx context.Context, to jetstream.Config, asked map[string]bool) ([]Finding, error) {
-	nc, err := jetstream.Dial(ctx, to)
+// checkServer checks the subject mappings of one server and adds its name to checked. It skips
+// servers that are already in checked.
+func (p *Partitions) checkServer(ctx context.Context, cfg jetstream.Config, checked map[string]bool) ([]Finding, error) {
+	nc, err := jetstream.Dial(ctx, cfg)
 	if err != nil {
 		return nil, err
 	}
 	defer nc.Close()
 	name := nc.ConnectedServerName()
-	if asked[name] {
+	if checked[name] {
 		return nil, nil
 	}
-	asked[name] = true
+	checked[name] = true
 	var found []Finding
 	for _, published := range p.Published {
-		wrong, err := p.probe(ctx, nc, strings.TrimSuffix(published, ">"))
+		problem, err := p.probe(ctx, nc, strings.TrimSuffix(published, ">"))
 		if err != nil {
 			return nil, err
 		}
-		if wrong != "" {
-			found = append(found, Finding{true, wrong + "; give the account of the bots the mappings that are printed without --check, on every " +
+		if problem != "" {
+			found = append(found, Finding{true, problem + "; give the account of the bots the mappings that are printed without --check, on every " +
 				"server"})
 		}
 	}
 	return found, nil
 }
 
-// probe returns what is wrong with the mapping of the subjects that begin with published, or "".
-func (p *Partitions) probe(ctx context.Context, nc *nats.Conn, published string) (wrong string, err error) {
+// probe traces sample subjects that start with published. It returns a description of the first
+// incorrect mapping, or "" if all are correct.
+func (p *Partitions) probe(ctx context.Context, nc *nats.Conn, published string) (problem string, err error) {
 	const bot, channel = "bot-exporter", "check"
-	places := map[string]int{} // partitions by key, as the server sees them
-	for i := range max(leastProbes, 4*p.Count) {
+	indexes := map[string]int{} // partition index that the server chose for each key
+	for i := range max(minProbes, 4*p.Count) {
 		key := strconv.Itoa(i)
 		subject := bot + "." + channel + "." + key
-		to, server, err := mapped(ctx, nc, published+subject)
+		to, server, err := traceMapping(ctx, nc, published+subject)
 		if err != nil {
 			return "", err
 		}
 		if to == published+subject {
 			return fmt.Sprintf("server %s does not map %s*.*.*", server, published), nil
 		}
-		place := strings.TrimSuffix(strings.TrimPrefix(to, p.Prefix+"."), "."+subject)
-		if at, err := strconv.Atoi(place); err == nil {
-			places[key] = at
+		token := strings.TrimSuffix(strings.TrimPrefix(to, p.Prefix+"."), "."+subject)
+		if at, err := strconv.Atoi(token); err == nil {
+			indexes[key] = at
 		}
-		if want := fmt.Sprintf("%s.%d.%s", p.Prefix, partition.Of(p.Count, bot, channel, key), subject); to != want && wrong == "" {
-			wrong = fmt.Sprintf("server %s maps %s to %s instead of %s", server, published+subject, to, want)
+		if want := fmt.Sprintf("%s.%d.%s", p.Prefix, partition.Of(p.Count, bot, channel, key), subject); to != want && problem == "" {
+			problem = fmt.Sprintf("server %s maps %s to %s instead of %s", server, published+subject, to, want)
 		}
 	}
-	if n := countOf(places, bot, channel); wrong != "" && n > 0 {
-		wrong += fmt.Sprintf(": it has %d partitions, not %d", n, p.Count)
+	if n := inferPartitionCount(indexes, bot, channel); problem != "" && n > 0 {
+		problem += fmt.Sprintf(": it has %d partitions, not %d", n, p.Count)
 	}
-	return wrong, nil
+	return problem, nil
 }
 
-// countOf returns the number of partitions that puts the keys in these places, or 0.
-func countOf(places map[string]int, bot, channel string) int {
+// inferPartitionCount returns the partition count that would assign the keys to these indexes, or 0
+// if it cannot tell.
+func inferPartitionCount(indexes map[string]int, bot, channel string) int {
 search:
-	for n := 1; n <= maxGuess && len(places) >= leastProbes; n++ {
-		for key, at := range places {
+	for n := 1; n <= maxInferredCount && len(indexes) >= minProbes; n++ {
+		for key, at := range indexes {
 			if partition.Of(n, bot, channel, key) != at {
 				continue search
 			}

@@ -21,8 +21,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// serve starts a server named one, with more configuration if need be.
-func serve(t *testing.T, config string) *server.Server {
+// startServer starts a NATS server named "one", with config appended to its configuration.
+func startServer(t *testing.T, config string) *server.Server {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "nats.conf")
 	require.NoError(t, os.WriteFile(file, fmt.Appendf(nil, `
@@ -44,7 +44,9 @@ jetstream { store_dir: %q, max_mem: 64MB, max_file: 1GB }
 	return s
 }
 
-func at(s *server.Server) jetstream.Config { return jetstream.Config{URLs: []string{s.ClientURL()}} }
+func configFor(s *server.Server) jetstream.Config {
+	return jetstream.Config{URLs: []string{s.ClientURL()}}
+}
 
 func dial(t *testing.T, c jetstream.Config) *nats.Conn {
 	t.Helper()
@@ -65,7 +67,7 @@ func partitionsOf(count int) *Partitions {
 	return &Partitions{Count: count, Prefix: "bot.p", Published: []string{"bot.events.>"}, Whole: jetstream.StreamSettings{Name: "EV"}}
 }
 
-// mapping is what the servers of a number of partitions are told.
+// mapping returns the server configuration that maps events to count partitions.
 func mapping(t *testing.T, count int) string {
 	t.Helper()
 	mappings, err := partition.Mappings([]string{"bot.events.>"}, "bot.p", count)
@@ -75,8 +77,8 @@ func mapping(t *testing.T, count int) string {
 
 func mappingTo(to string) string { return fmt.Sprintf("mappings: { \"bot.events.*.*.*\": %q }", to) }
 
-// wrong returns what a check finds wrong.
-func wrong(ctx context.Context, t require.TestingT, p *Partitions, to jetstream.Config) string {
+// fatalFindings runs Check and returns the fatal findings, one per line.
+func fatalFindings(ctx context.Context, t require.TestingT, p *Partitions, to jetstream.Config) string {
 	_, found, err := p.Check(ctx, to)
 	require.NoError(t, err)
 	var list []string
@@ -88,14 +90,13 @@ func wrong(ctx context.Context, t require.TestingT, p *Partitions, to jetstream.
 	return strings.Join(list, "\n")
 }
 
-// The check finds what does not fit, says how to mend it, and leaves nothing in any stream.
-func TestPartitionsCheck(t *testing.T) {
+func TestCheckReportsMisconfigurationWithoutStoringMessages(t *testing.T) {
 	t.Parallel()
 	p := partitionsOf(4)
 	for name, c := range map[string]struct {
 		mapping string
 		change  func(natsjs.JetStream) error
-		says    string // "" when all fits
+		says    string // expected finding; empty if the configuration is correct
 	}{
 		"all fits":            {mapping: mapping(t, 4)},
 		"no mapping":          {"", nil, "server one does not map bot.events.*.*.*; give the account of the bots the mappings"},
@@ -123,8 +124,8 @@ func TestPartitionsCheck(t *testing.T) {
 		}, "stream EV_1 has max_age 2592000000000000, and EV_0 has 604800000000000"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s := serve(t, c.mapping)
-			nc := dial(t, at(s))
+			s := startServer(t, c.mapping)
+			nc := dial(t, configFor(s))
 			names, err := p.Create(t.Context(), nc)
 			require.NoError(t, err)
 			require.Len(t, names, 4)
@@ -132,7 +133,7 @@ func TestPartitionsCheck(t *testing.T) {
 			if c.change != nil {
 				require.NoError(t, c.change(js))
 			}
-			if have := wrong(t.Context(), t, p, at(s)); c.says == "" {
+			if have := fatalFindings(t.Context(), t, p, configFor(s)); c.says == "" {
 				require.Empty(t, have)
 			} else {
 				require.Contains(t, have, c.says)
@@ -144,16 +145,16 @@ func TestPartitionsCheck(t *testing.T) {
 	}
 }
 
-// A stream that is none of the partitions may take events that nobody counts.
-func TestPartitionsHints(t *testing.T) {
+// A stream that is not a partition may capture events that no exporter counts.
+func TestCheckMentionsOverlappingStreams(t *testing.T) {
 	t.Parallel()
-	s := serve(t, mapping(t, 2))
-	nc := dial(t, at(s))
+	s := startServer(t, mapping(t, 2))
+	nc := dial(t, configFor(s))
 	_, err := partitionsOf(3).Create(t.Context(), nc)
 	require.NoError(t, err)
 	_, err = jetstream.EnsureStream(t.Context(), nc, jetstream.StreamSettings{Name: "EV", Subjects: []string{"bot.events.>"}})
 	require.NoError(t, err)
-	_, found, err := partitionsOf(2).Check(t.Context(), at(s))
+	_, found, err := partitionsOf(2).Check(t.Context(), configFor(s))
 	require.NoError(t, err)
 	text := fmt.Sprint(found)
 	require.Contains(t, text, "stream EV_2 has subjects below bot.p, too, and is none of the 2 partitions")
@@ -161,10 +162,9 @@ func TestPartitionsHints(t *testing.T) {
 	require.NotContains(t, text, "{true")
 }
 
-// A stream that is there under one of the names is taken for a partition only if it is one, and what has the subjects is named.
-func TestPartitionsTaken(t *testing.T) {
+func TestCreateRejectsTakenNamesAndSubjects(t *testing.T) {
 	t.Parallel()
-	nc := dial(t, at(serve(t, "")))
+	nc := dial(t, configFor(startServer(t, "")))
 	_, err := partitionsOf(2).Create(t.Context(), nc)
 	require.NoError(t, err)
 	more := partitionsOf(3)
@@ -176,11 +176,11 @@ func TestPartitionsTaken(t *testing.T) {
 	require.ErrorContains(t, err, "create stream NEW_0 for bot.p.0.>: these subjects are taken by EV_0")
 }
 
-// Who may not publish to the bots' subjects is told so, and not that something is wrong with the partitions.
-func TestPartitionsCheckRefused(t *testing.T) {
+// The finding must name the missing permission instead of blaming the partitions.
+func TestCheckReportsMissingPublishPermission(t *testing.T) {
 	t.Parallel()
-	s := serve(t, `authorization { users: [ { user: admin, password: secret, permissions { publish: ["$JS.API.>"], subscribe: [">"] } } ] }`)
-	to := at(s)
+	s := startServer(t, `authorization { users: [ { user: admin, password: secret, permissions { publish: ["$JS.API.>"], subscribe: [">"] } } ] }`)
+	to := configFor(s)
 	to.User, to.PasswordFile = "admin", filepath.Join(t.TempDir(), "secret")
 	require.NoError(t, os.WriteFile(to.PasswordFile, []byte("secret"), 0o600))
 	_, err := partitionsOf(1).Create(t.Context(), dial(t, to))
@@ -190,53 +190,55 @@ func TestPartitionsCheckRefused(t *testing.T) {
 	require.Contains(t, fmt.Sprint(found), "Permissions Violation")
 }
 
-// All servers that hold a stream are asked, followers, too; who was not is named. That is wrong only where bots connect to them.
-func TestPartitionsOfCluster(t *testing.T) {
+// Every server that holds a replica must be checked or reported. An unchecked server is fatal only
+// if bots can connect to it.
+func TestCheckNamesUncheckedReplicaServers(t *testing.T) {
 	t.Parallel()
-	behind := dial(t, at(serve(t, "")))
-	_, err := partitionsOf(1).Create(t.Context(), behind)
+	backend := dial(t, configFor(startServer(t, "")))
+	_, err := partitionsOf(1).Create(t.Context(), backend)
 	require.NoError(t, err)
-	// A server without streams gives the answers of the leader of a cluster of three.
-	s := serve(t, mapping(t, 1)+"\njetstream: false")
-	for prefix, near := range map[string]bool{"": true, "CLUSTER": false} {
+	// This server has JetStream disabled. A subscriber answers its API requests as if it were the
+	// leader of a three-server cluster.
+	s := startServer(t, mapping(t, 1)+"\njetstream: false")
+	for prefix, fatal := range map[string]bool{"": true, "CLUSTER": false} {
 		api := cmp.Or(prefix, "$JS.API") + "."
-		front := dial(t, at(s))
+		front := dial(t, configFor(s))
 		_, err = front.Subscribe(api+">", func(m *nats.Msg) {
-			answer, err := behind.Request("$JS.API."+strings.TrimPrefix(m.Subject, api), m.Data, proctest.Patience)
+			answer, err := backend.Request("$JS.API."+strings.TrimPrefix(m.Subject, api), m.Data, proctest.Patience)
 			if err == nil {
 				_ = m.Respond(append([]byte(`{"cluster":{"leader":"one","replicas":[{"name":"three"},{"name":"two"}]},`), answer.Data[1:]...))
 			}
 		})
 		require.NoError(t, err)
-		require.NoError(t, front.Flush()) // or the question comes first
+		require.NoError(t, front.Flush()) // the subscription must be active before Check sends a request
 		p := partitionsOf(1)
 		p.Whole.API.Prefix = prefix
-		servers, found, err := p.Check(t.Context(), at(s))
+		servers, found, err := p.Check(t.Context(), configFor(s))
 		require.NoError(t, err)
 		require.Equal(t, []string{"one"}, servers)
 		require.Len(t, found, 3)
 		require.Contains(t, found[0].Text, "stream EV_0: num_replicas: ")
 		for i, name := range []string{"three", "two"} {
 			require.Contains(t, found[1+i].Text, "server "+name+" was not asked")
-			require.Equal(t, near, found[1+i].Wrong)
+			require.Equal(t, fatal, found[1+i].Wrong)
 		}
 	}
 }
 
-// Bots that publish at a leaf node need no mapping on the hub, which holds the streams.
-func TestPartitionsBehindLeafNode(t *testing.T) {
+// The hub holds the streams, but bots publish at the leaf node.
+func TestCheckAtLeafNodeNeedsNoMappingOnHub(t *testing.T) {
 	t.Parallel()
 	domain := func(name string) string {
 		return fmt.Sprintf("server_name: %s\njetstream { domain: %[1]s, store_dir: %q, max_mem: 64MB, max_file: 1GB }\n", name, t.TempDir())
 	}
-	hub := serve(t, domain("hub")+fmt.Sprintf(`leafnodes { listen: "%s:-1" }`, proctest.Loopback()))
+	hub := startServer(t, domain("hub")+fmt.Sprintf(`leafnodes { listen: "%s:-1" }`, proctest.Loopback()))
 	info, err := hub.Varz(nil)
 	require.NoError(t, err)
-	leaf := serve(t, domain("leaf")+fmt.Sprintf(`leafnodes { remotes: [{ url: "nats-leaf://%s:%d" }] }`, proctest.Loopback(), info.LeafNode.Port))
-	nc := dial(t, at(leaf))
+	leaf := startServer(t, domain("leaf")+fmt.Sprintf(`leafnodes { remotes: [{ url: "nats-leaf://%s:%d" }] }`, proctest.Loopback(), info.LeafNode.Port))
+	nc := dial(t, configFor(leaf))
 	p := partitionsOf(1)
 	p.Whole.API.Domain = "hub"
-	require.EventuallyWithT(t, func(c *assert.CollectT) { // until the two servers are connected
+	require.EventuallyWithT(t, func(c *assert.CollectT) { // wait until the two servers are connected
 		js, err := p.Whole.API.Client(nc)
 		require.NoError(c, err)
 		_, err = js.AccountInfo(t.Context())
@@ -244,7 +246,7 @@ func TestPartitionsBehindLeafNode(t *testing.T) {
 	}, proctest.Patience, 10*time.Millisecond)
 	_, err = p.Create(t.Context(), nc)
 	require.NoError(t, err)
-	servers, found, err := p.Check(t.Context(), at(leaf))
+	servers, found, err := p.Check(t.Context(), configFor(leaf))
 	require.NoError(t, err)
 	require.Equal(t, []string{"leaf"}, servers)
 	require.Contains(t, found, Finding{false, "server hub was not asked, and its mappings may differ; it is down, or needs a --nats.url of its own"})

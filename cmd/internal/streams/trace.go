@@ -13,42 +13,43 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// answerTimeout is the longest wait for one answer of the server.
-const answerTimeout = 5 * time.Second
+// traceTimeout is how long to wait for the server's response to a trace request.
+const traceTimeout = 5 * time.Second
 
-// mapped returns the subject that the server makes of one that is published, and the server's name. It asks for a trace,
-// which delivers and stores nothing.
-func mapped(ctx context.Context, nc *nats.Conn, subject string) (to, name string, err error) {
+// traceMapping returns the subject to which the server maps the given subject, and the server's
+// name. It publishes a trace-only message, which is neither delivered nor stored.
+func traceMapping(ctx context.Context, nc *nats.Conn, subject string) (to, name string, err error) {
 	inbox := nc.NewInbox()
 	sub, err := nc.SubscribeSync(inbox)
 	if err != nil {
 		return "", "", err
 	}
-	defer sub.Unsubscribe() //nolint:errcheck // fails only when the connection is closed, which ends it too
+	defer sub.Unsubscribe() //nolint:errcheck // fails only if the connection is closed, which also ends the subscription
 	err = nc.PublishMsg(&nats.Msg{Subject: subject, Header: nats.Header{
 		server.MsgTraceDest: {inbox}, server.MsgTraceOnly: {"true"},
-		// A server before 2.11 knows no traces, and publishes the message. No stream takes it, and it would be no event.
+		// Servers older than 2.11 ignore the trace headers and deliver the message. The next two
+		// headers make streams reject it, and mark it as a tick in case it is stored anyway.
 		nats.ExpectedStreamHdr: {"none"}, event.TickHeader: {"trace"},
 	}})
 	if err != nil {
 		return "", "", err
 	}
-	ctx, cancel := context.WithTimeout(ctx, answerTimeout)
+	ctx, cancel := context.WithTimeout(ctx, traceTimeout)
 	defer cancel()
 	for {
-		answer, err := sub.NextMsgWithContext(ctx)
-		if refusal := nc.LastError(); errors.Is(refusal, nats.ErrPermissionViolation) {
-			err = refusal
+		reply, err := sub.NextMsgWithContext(ctx)
+		if lastErr := nc.LastError(); errors.Is(lastErr, nats.ErrPermissionViolation) {
+			err = lastErr
 		}
 		if err != nil {
 			return "", "", fmt.Errorf("ask where %s goes: %w; it needs a server of version 2.11, and permission to publish there and to %s",
 				subject, err, inbox)
 		}
 		var trace server.MsgTraceEvent
-		if err := json.Unmarshal(answer.Data, &trace); err != nil {
+		if err := json.Unmarshal(reply.Data, &trace); err != nil {
 			return "", "", fmt.Errorf("read trace: %w", err)
 		}
-		if in := trace.Ingress(); in == nil || in.Kind != server.CLIENT { // from the next server on the way
+		if in := trace.Ingress(); in == nil || in.Kind != server.CLIENT { // this trace came from another server along the route
 			continue
 		}
 		if m := trace.SubjectMapping(); m != nil {

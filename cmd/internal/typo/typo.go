@@ -1,4 +1,5 @@
-// Package typo finds what a mistyped argument of a program may stand for.
+// Package typo suggests corrections for mistyped commands and flags. The programs add the
+// suggestion to kingpin's parse errors, so it must be valid for the selected command.
 package typo
 
 import (
@@ -9,10 +10,11 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event/spelling"
 )
 
-// elsewhere is what other commands call a flag.
-var elsewhere = map[string]string{"until": "to", "since": "from", "from": "since"}
+// flagSynonyms maps a flag name to the name that other commands use for the same purpose.
+var flagSynonyms = map[string]string{"until": "to", "since": "from", "from": "since"}
 
-// Meant returns the command or flag that the argument at which kingpin stopped may stand for, or nothing.
+// Suggest returns the command or flag that the user probably meant by the argument at which kingpin
+// stopped parsing. It returns "" if there is no likely match.
 func Meant(app *kingpin.Application, parsed *kingpin.ParseContext) string {
 	if parsed == nil {
 		return ""
@@ -25,22 +27,22 @@ func Meant(app *kingpin.Application, parsed *kingpin.ParseContext) string {
 			commands = app.Model().Commands
 		}
 	}
-	switch wrong := parsed.Peek(); wrong.Type {
+	switch token := parsed.Peek(); token.Type {
 	case kingpin.TokenLong:
 		for _, f := range flags {
 			names = append(names, f.Name)
 		}
-		if name := spelling.Meant(wrong.Value, names); name != "" {
+		if name := spelling.Meant(token.Value, names); name != "" {
 			return "--" + name
 		}
-		if name := elsewhere[wrong.Value]; slices.Contains(names, name) {
+		if name := flagSynonyms[token.Value]; slices.Contains(names, name) {
 			return "--" + name
 		}
 	case kingpin.TokenArg:
 		for _, c := range commands {
 			names = append(names, c.Name)
 		}
-		return spelling.Meant(wrong.Value, names)
+		return spelling.Meant(token.Value, names)
 	}
 	return ""
 }

@@ -24,59 +24,68 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// BlockRange is how long the blocks are, as Prometheus makes its own. A longer one would go beyond their borders, and have
-// Prometheus believe that it has written more of its log to blocks than it has.
+// BlockRange is the time span of a block, and matches the blocks that Prometheus writes itself. A
+// longer block would cross their boundaries, and Prometheus would then assume that more of its
+// write-ahead log (WAL) has been persisted than is the case.
 const BlockRange = 2 * time.Hour
 
-// Unsettled is the time before now that Prometheus may have only in its log. When it has merged a block from that time with
-// its own and starts again, it drops all that the log has from before the end of the block, of all its targets.
+// HeadWindow is the most recent period that Prometheus may hold only in its WAL. Backfilled blocks
+// must end before this period. Otherwise, once Prometheus has compacted such a block with its own
+// blocks and restarts, it drops all WAL samples older than the end of the block, for all of its
+// targets.
 const Unsettled = 3 * time.Hour
 
-// Blocks writes blocks into the data directory of a Prometheus, which may run: it looks for new ones every minute. Each
-// segment becomes a block, whose name follows from what is in it, so that a second run leaves out what is there. With
-// Prometheus' package tsdb instead, a run takes 1.8 to 3.4 times the CPU, and the program is 5.3 MB (16 %) larger.
-type Blocks struct {
-	dir    string
-	labels []Label
-	native bool
-	there  map[string]bool // blocks that are in the directory, also as parts of larger ones
+// BlockWriter writes TSDB blocks into the data directory of a Prometheus server. The server may be
+// running, because it looks for new blocks every minute. Each segment becomes one block. The
+// block's ID is derived from its content, so a second run skips the blocks that already exist.
+//
+// It does not use Prometheus' tsdb package, which needs 1.8 to 3.4 times the CPU time and makes the
+// binary 5.3 MB (16%) larger.
+type BlockWriter struct {
+	dir          string
+	targetLabels []Label
+	native       bool
+	existing     map[string]bool // IDs of the blocks in the directory, including blocks compacted into larger ones
 
-	rows    []row // sorted by their labels
+	rows    []row // sorted by labels
 	encoder chunkEncoder
 
-	Written, Skipped int                     // blocks
-	Done             func(path string) error // called with each new block; may be nil
+	Written, Skipped int                     // numbers of blocks
+	Done             func(path string) error // called with the path of each new block; may be nil
 }
 
-// row is a series of Prometheus: a part of ours, or its native histogram.
+// row is one Prometheus series. It holds either one part of a recorded series or that series'
+// native histogram.
 type row struct {
 	labels         labels.Labels
 	family, series int
-	part           int // nativePart for the native histogram
+	part           int // index of the part, or nativePart for the native histogram
 }
 
 const nativePart = -1
 
-// NewBlocks takes a directory that must exist: no Prometheus would look into a new one. With native, histograms are written in
-// both forms.
-func NewBlocks(dir string, target []Label, native bool) (*Blocks, error) {
-	b := &Blocks{dir: dir, labels: target, native: native, there: map[string]bool{}}
+// NewBlockWriter returns a writer for the data directory dir. The directory must exist, because no
+// Prometheus would read a newly created one. If native is true, histograms are written in both
+// classic and native form.
+func NewBlocks(dir string, target []Label, native bool) (*BlockWriter, error) {
+	b := &BlockWriter{dir: dir, targetLabels: target, native: native, existing: map[string]bool{}}
 	if info, err := os.Stat(dir); err != nil || !info.IsDir() {
 		return nil, fmt.Errorf("%s is not a directory; it must be the data directory of Prometheus, as in --storage.tsdb.path", dir)
 	}
-	return b, unlessReplaced(func() error {
-		list, err := metas(dir)
+	return b, retryIfBlockRemoved(func() error {
+		list, err := readBlockMetas(dir)
 		for _, m := range list {
 			for _, id := range m.Compaction.Sources {
-				b.there[id] = true
+				b.existing[id] = true
 			}
 		}
 		return err
 	})
 }
 
-// unlessReplaced tries again when Prometheus has meanwhile replaced a block. It removes those that it has merged one by one.
-func unlessReplaced(read func() error) (err error) {
+// retryIfBlockRemoved calls read again if it fails because a file is missing. After a compaction, a
+// running Prometheus removes the source blocks one by one.
+func retryIfBlockRemoved(read func() error) (err error) {
 	for range 20 {
 		if err = read(); !errors.Is(err, fs.ErrNotExist) {
 			return err
@@ -85,20 +94,20 @@ func unlessReplaced(read func() error) (err error) {
 	return err
 }
 
-// metas returns the blocks of a data directory by their paths.
-func metas(dir string) (map[string]*blockMeta, error) {
+// readBlockMetas returns the metadata of the blocks in a data directory, keyed by block path.
+func readBlockMetas(dir string) (map[string]*blockMeta, error) {
 	list, err := filepath.Glob(filepath.Join(dir, "*", metaFile))
 	all := map[string]*blockMeta{}
 	for _, path := range list {
 		if _, err := ulid.ParseStrict(filepath.Base(filepath.Dir(path))); err != nil {
-			continue // Prometheus writes or removes it
+			continue // Prometheus is creating or deleting this block
 		}
 		text, err := os.ReadFile(path)
 		if err != nil {
 			return nil, err
 		}
 		m := &blockMeta{}
-		if json.Unmarshal(text, m) == nil { // else Prometheus does not know it either
+		if json.Unmarshal(text, m) == nil { // Prometheus also ignores blocks with invalid metadata
 			all[filepath.Dir(path)] = m
 		}
 	}
@@ -107,28 +116,29 @@ func metas(dir string) (map[string]*blockMeta, error) {
 
 const metaFile = "meta.json"
 
-// Size returns about how many bytes Write will write.
-func (*Blocks) Size(h *History) int64 {
-	n := h.recorded / 2
+// Size estimates the number of bytes that Write will write.
+func (*BlockWriter) Size(h *History) int64 {
+	n := h.samplesRecorded / 2
 	for i := range h.segments {
-		for k, series := range h.segments[i].series {
+		for k, series := range h.segments[i].seriesCounts {
 			n += 150 * series * h.families[k].parts
 		}
 	}
-	return int64(float64(n) * float64(h.Samples) / float64(h.recorded))
+	return int64(float64(n) * float64(h.Samples) / float64(h.samplesRecorded))
 }
 
-// Write writes a history. The last block comes first: after an interruption, a run leads to what is there, also when the
-// stream has lost messages meanwhile.
-func (b *Blocks) Write(ctx context.Context, h *History) (err error) {
-	b.learn(h)
+// Write writes h as blocks, newest first. If a run is interrupted, the next run can therefore align
+// its samples with the blocks that were already written, even if the stream has lost messages in
+// the meantime.
+func (b *BlockWriter) Write(ctx context.Context, h *History) (err error) {
+	b.buildRows(h)
 	var s *Segment
 	for i := range slices.Backward(h.segments) {
-		if s, err = h.segment(i, s); err == nil {
+		if s, err = h.readSegment(i, s); err == nil {
 			err = context.Cause(ctx)
 		}
 		if err == nil && s.Steps > 0 {
-			err = b.block(ctx, s)
+			err = b.writeSegment(ctx, s)
 		}
 		if err != nil {
 			return err
@@ -137,21 +147,21 @@ func (b *Blocks) Write(ctx context.Context, h *History) (err error) {
 	return nil
 }
 
-func (b *Blocks) block(ctx context.Context, s *Segment) error {
+func (b *BlockWriter) writeSegment(ctx context.Context, s *Segment) error {
 	m := blockMeta{MinTime: s.time(0), MaxTime: s.time(s.Steps-1) + 1, Version: 1}
-	m.ULID = b.name(s, m.MaxTime)
+	m.ULID = b.blockID(s, m.MaxTime)
 	m.Compaction.Level, m.Compaction.Sources = 1, []string{m.ULID}
-	m.Compaction.Hints = []string{outOfOrder}
-	if b.there[m.ULID] {
+	m.Compaction.Hints = []string{outOfOrderHint}
+	if b.existing[m.ULID] {
 		b.Skipped++
 		return nil
 	}
 	dir := filepath.Join(b.dir, m.ULID)
-	tmp := dir + ".tmp-for-creation" // what Prometheus removes when it finds it
+	tmp := dir + ".tmp-for-creation" // Prometheus removes leftover directories with this suffix
 	if err := os.RemoveAll(tmp); err != nil {
 		return err
 	}
-	if err := b.write(ctx, tmp, s, &m); err != nil {
+	if err := b.writeFiles(ctx, tmp, s, &m); err != nil {
 		return errors.Join(fmt.Errorf("write block: %w", err), os.RemoveAll(tmp))
 	}
 	b.Written++
@@ -161,11 +171,13 @@ func (b *Blocks) block(ctx context.Context, s *Segment) error {
 	return b.Done(dir)
 }
 
-// outOfOrder marks blocks that are not what was in the head of the database. Of others Prometheus believes that nothing
-// before their end is only in the log. Merged with blocks of its own, they lose the mark: hence Unsettled.
-const outOfOrder = "from-out-of-order"
+// outOfOrderHint marks a block as not having been cut from the TSDB head. Without the hint,
+// Prometheus assumes that all WAL samples older than the end of the block have been persisted. The
+// hint is lost when Prometheus compacts the block with its own blocks, which is why HeadWindow is
+// needed too.
+const outOfOrderHint = "from-out-of-order"
 
-// blockMeta is meta.json.
+// blockMeta is the content of a block's meta.json file.
 type blockMeta struct {
 	ULID    string `json:"ulid"`
 	MinTime int64  `json:"minTime"`
@@ -185,66 +197,67 @@ type blockMeta struct {
 	Version int `json:"version"`
 }
 
-// name returns an identifier that follows from the contents.
-func (b *Blocks) name(s *Segment, end int64) string {
+// blockID returns a ULID that is derived from the block's end time and content.
+func (b *BlockWriter) blockID(s *Segment, end int64) string {
 	h := xxhash.New()
-	fmt.Fprint(h, b.labels, b.native, s.First, s.Step, s.Steps)
+	fmt.Fprint(h, b.targetLabels, b.native, s.First, s.Step, s.Steps)
 	var bytes []byte
 	for i := range s.Families {
-		t := &s.Families[i]
-		fmt.Fprintln(h, t.Def, t.labels)
-		for k := range t.labels {
-			if n := s.until(t, k); n < s.Steps {
+		fam := &s.Families[i]
+		fmt.Fprintln(h, fam.Def, fam.labels)
+		for k := range fam.labels {
+			if n := s.stepCount(fam, k); n < s.Steps {
 				fmt.Fprintln(h, k, n)
 			}
 		}
-		for _, c := range t.changes {
+		for _, c := range fam.changes {
 			bytes = binary.LittleEndian.AppendUint32(bytes[:0], c.series)
 			bytes = binary.LittleEndian.AppendUint32(bytes, c.step)
-			for _, w := range t.words[c.at:][:t.parts] {
+			for _, w := range fam.words[c.offset:][:fam.parts] {
 				bytes = binary.LittleEndian.AppendUint64(bytes, w)
 			}
 			_, _ = h.Write(bytes)
 		}
 	}
 	var id ulid.ULID
-	_ = id.SetTime(uint64(end)) // fits until the year 10889
-	h.Sum(id[:6])               // after the time
+	_ = id.SetTime(uint64(end)) // cannot fail before the year 10889
+	h.Sum(id[:6])               // writes the hash after the 6-byte timestamp
 	return id.String()
 }
 
-// learn makes rows of all series.
-func (b *Blocks) learn(h *History) {
+// buildRows creates the sorted rows for all series in h.
+func (b *BlockWriter) buildRows(h *History) {
 	for i := range h.families {
-		t := &h.families[i]
-		parts := partsOf(t.Def)
-		for k, values := range t.labels {
-			common := labelsOf(t.Def, values, b.labels)
+		fam := &h.families[i]
+		parts := partsOf(fam.Def)
+		for k, values := range fam.labels {
+			common := labelsOf(fam.Def, values, b.targetLabels)
 			for number, p := range parts {
 				b.rows = append(b.rows, row{p.labels(common), i, k, number})
 			}
-			// A native histogram cannot lead to one that has other numbers.
-			if b.native && t.Def.Type == metric.TypeHistogram && (len(t.joins) == 0 || t.joins[k].ahead == nil) {
-				b.rows = append(b.rows, row{part{name: t.Def.Name}.labels(common), i, k, nativePart})
+			// Offsets cannot be applied to a native histogram, so it is omitted if its series needs
+			// them.
+			if b.native && fam.Def.Type == metric.TypeHistogram && (len(fam.joins) == 0 || fam.joins[k].offsets == nil) {
+				b.rows = append(b.rows, row{part{name: fam.Def.Name}.labels(common), i, k, nativePart})
 			}
 		}
 	}
 	slices.SortFunc(b.rows, func(x, y row) int { return labels.Compare(x.labels, y.labels) })
 }
 
-// in returns the rows that a segment has, and all their words, sorted.
-func (b *Blocks) in(s *Segment) (rows []row, symbols []string) {
-	words := map[string]bool{}
+// rowsIn returns the rows that have samples in s, and their sorted label names and values.
+func (b *BlockWriter) rowsIn(s *Segment) (rows []row, symbols []string) {
+	symbolSet := map[string]bool{}
 	for _, r := range b.rows {
-		if t := &s.Families[r.family]; r.series < len(t.labels) && len(t.of(r.series)) > 0 {
+		if fam := &s.Families[r.family]; r.series < len(fam.labels) && len(fam.changesOf(r.series)) > 0 {
 			rows = append(rows, r)
-			r.labels.Range(func(l labels.Label) { words[l.Name], words[l.Value] = true, true })
+			r.labels.Range(func(l labels.Label) { symbolSet[l.Name], symbolSet[l.Value] = true, true })
 		}
 	}
-	return rows, slices.Sorted(maps.Keys(words))
+	return rows, slices.Sorted(maps.Keys(symbolSet))
 }
 
-func (b *Blocks) write(ctx context.Context, dir string, s *Segment, m *blockMeta) (err error) {
+func (b *BlockWriter) writeFiles(ctx context.Context, dir string, s *Segment, m *blockMeta) (err error) {
 	data, err := chunks.NewWriter(filepath.Join(dir, "chunks"))
 	if err != nil {
 		return err
@@ -255,13 +268,13 @@ func (b *Blocks) write(ctx context.Context, dir string, s *Segment, m *blockMeta
 		return err
 	}
 	defer func() { err = errors.Join(err, series.Close()) }()
-	rows, symbols := b.in(s)
+	rows, symbols := b.rowsIn(s)
 	for _, w := range symbols {
 		if err := series.AddSymbol(w); err != nil {
 			return err
 		}
 	}
-	if err := b.encoder.begin(s); err != nil {
+	if err := b.encoder.startSegment(s); err != nil {
 		return err
 	}
 	for _, r := range rows {
@@ -275,7 +288,7 @@ func (b *Blocks) write(ctx context.Context, dir string, s *Segment, m *blockMeta
 		if err := series.AddSeries(0, r.labels, list...); err != nil {
 			return err
 		}
-		m.count(list)
+		m.addSeriesStats(list)
 	}
 	text, err := json.MarshalIndent(m, "", "\t")
 	if err != nil {
@@ -289,7 +302,7 @@ func (b *Blocks) write(ctx context.Context, dir string, s *Segment, m *blockMeta
 	return errors.Join(err, f.Sync(), f.Close())
 }
 
-func (m *blockMeta) count(list []chunks.Meta) {
+func (m *blockMeta) addSeriesStats(list []chunks.Meta) {
 	m.Stats.NumSeries++
 	m.Stats.NumChunks += uint64(len(list))
 	for _, c := range list {

@@ -24,26 +24,26 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 )
 
-func historyOf(t *testing.T, events int, r Range, align time.Duration) *History {
+func simulatedHistory(t *testing.T, events int, r Range, align time.Duration) *History {
 	t.Helper()
 	set := collectors.New(collectors.Defaults())
 	recorder, _ := Record(t.Context(), set, r, align, t.TempDir())
 	t.Cleanup(recorder.Close)
-	simulated(set, events, r.Step, nil)
+	applySimulated(set, events, r.Step, nil)
 	h, err := recorder.History(time.Time{})
 	require.NoError(t, err)
 	return h
 }
 
-// Blocks hold what the text does; native histograms agree with the classic ones.
+// The test also checks that native histograms agree with the classic histograms.
 func TestBlocksEqualOpenMetrics(t *testing.T) {
 	target := []Label{{Name: "job", Value: "bots"}, {Name: "instance", Value: "a:9850"}}
 	when := Range{Step: 2 * time.Minute}
-	want := samples(t, text(t, historyOf(t, 20_000, when, 0), target), "")
+	want := parseSamples(t, openMetricsText(t, simulatedHistory(t, 20_000, when, 0), target), "")
 
 	dir := t.TempDir()
-	h := historyOf(t, 20_000, when, 20*time.Minute)
-	write := func() *Blocks {
+	h := simulatedHistory(t, 20_000, when, 20*time.Minute)
+	write := func() *BlockWriter {
 		blocks, err := NewBlocks(dir, target, true)
 		require.NoError(t, err)
 		require.NoError(t, blocks.Write(t.Context(), h))
@@ -61,7 +61,7 @@ func TestBlocksEqualOpenMetrics(t *testing.T) {
 	require.Positive(t, natives)
 	require.Len(t, have, len(want))
 	for at, values := range want {
-		same(t, values, have[at])
+		requireSameSamples(t, values, have[at])
 	}
 
 	bytes := 0.0
@@ -73,23 +73,24 @@ func TestBlocksEqualOpenMetrics(t *testing.T) {
 	}))
 	require.InEpsilon(t, bytes, first.Size(h), 0.5)
 
-	removed := filepath.Join(dir, list[0].Name()+".tmp-for-deletion") // Prometheus removes one meanwhile
+	removed := filepath.Join(dir, list[0].Name()+".tmp-for-deletion") // a block that Prometheus is deleting
 	require.NoError(t, os.Mkdir(removed, 0o755))
 	require.NoError(t, os.Symlink("gone", filepath.Join(removed, metaFile)))
-	again := write() // after a kill, what is there stays
+	again := write() // a repeated run keeps the existing blocks
 	require.Zero(t, again.Written)
 	require.Equal(t, first.Written, again.Skipped)
 }
 
-// A block is written once: with the same contents and labels it is the same one, also when Prometheus has merged it with others.
+// A block with the same content and labels is skipped, even after Prometheus has compacted it with
+// other blocks.
 func TestBlocksAreWrittenOnce(t *testing.T) {
 	dir := t.TempDir()
 	write := func(h *History, job string, native bool) string {
 		b, err := NewBlocks(dir, []Label{{Name: "job", Value: job}}, native)
 		require.NoError(t, err)
 		last := int64(math.MaxInt64)
-		b.Done = func(path string) error { // the last one is the first to be written
-			list, err := metas(dir)
+		b.Done = func(path string) error { // blocks must be written newest first
+			list, err := readBlockMetas(dir)
 			require.Less(t, list[path].MinTime, last)
 			last = list[path].MinTime
 			return err
@@ -97,8 +98,8 @@ func TestBlocksAreWrittenOnce(t *testing.T) {
 		require.NoError(t, b.Write(t.Context(), h))
 		return fmt.Sprintf("%d written, %d skipped", b.Written, b.Skipped)
 	}
-	more := strings.Replace(odd, `"score":1`, `"score":2`, 1) // in the second of three
-	h, other := oddHistory(t, odd), oddHistory(t, more)
+	more := strings.Replace(edgeCaseScenario, `"score":1`, `"score":2`, 1) // changes the second of the three blocks
+	h, other := edgeCaseHistory(t, edgeCaseScenario), edgeCaseHistory(t, more)
 	require.Equal(t, "3 written, 0 skipped", write(h, "bots", true))
 	done, all := h.Progress()
 	require.Equal(t, all, done)
@@ -107,7 +108,7 @@ func TestBlocksAreWrittenOnce(t *testing.T) {
 	require.Equal(t, "3 written, 0 skipped", write(h, "others", true))
 	require.Equal(t, "3 written, 0 skipped", write(h, "bots", false))
 
-	list, err := metas(dir)
+	list, err := readBlockMetas(dir)
 	require.NoError(t, err)
 	require.Len(t, list, 11)
 	var merged blockMeta
@@ -119,7 +120,7 @@ func TestBlocksAreWrittenOnce(t *testing.T) {
 			when, err := strconv.ParseInt(at, 10, 64)
 			require.NoError(t, err)
 			require.LessOrEqual(t, m.MinTime, when*1000)
-			require.Greater(t, m.MaxTime, when*1000) // which Prometheus leaves out
+			require.Greater(t, m.MaxTime, when*1000) // MaxTime is exclusive
 			floats += len(values)
 		}
 		require.EqualValues(t, []int{floats, natives, floats + natives}, []int{int(m.Stats.NumFloatSamples), int(m.Stats.NumHistogramSamples), int(m.Stats.NumSamples)})
@@ -134,7 +135,8 @@ func TestBlocksAreWrittenOnce(t *testing.T) {
 	require.Equal(t, "0 written, 3 skipped", write(h, "bots", true))
 }
 
-// readBlock adds the samples of a block by time and series, and compares native histograms with them.
+// readBlock adds the float samples of a block to all, keyed by time and series. It checks the
+// block's native histograms against those samples and returns their number.
 func readBlock(t *testing.T, dir string, all map[string]map[string]float64) (natives int) {
 	t.Helper()
 	reader, err := index.NewFileReader(filepath.Join(dir, "index"), index.DecodePostingsRaw)
@@ -147,7 +149,7 @@ func readBlock(t *testing.T, dir string, all map[string]map[string]float64) (nat
 	postings, err := reader.Postings(t.Context(), name, value)
 	require.NoError(t, err)
 	var builder labels.ScratchBuilder
-	histograms := map[string]*histogram.Histogram{} // by time and series
+	histograms := map[string]*histogram.Histogram{} // keyed by time and series
 	for postings.Next() {
 		var metas []chunks.Meta
 		require.NoError(t, reader.Series(postings.At(), &builder, &metas))
@@ -172,12 +174,13 @@ func readBlock(t *testing.T, dir string, all map[string]map[string]float64) (nat
 			require.NoError(t, it.Err())
 		}
 	}
-	agree(t, all, histograms)
+	requireNativesMatchClassic(t, all, histograms)
 	return len(histograms)
 }
 
-// agree compares native histograms with the classic ones, by time and series.
-func agree(t *testing.T, all map[string]map[string]float64, natives map[string]*histogram.Histogram) {
+// requireNativesMatchClassic checks that each native histogram has the count and sum of the
+// corresponding classic histogram.
+func requireNativesMatchClassic(t *testing.T, all map[string]map[string]float64, natives map[string]*histogram.Histogram) {
 	t.Helper()
 	for key, h := range natives {
 		at, series, _ := strings.Cut(key, " ")
@@ -187,7 +190,7 @@ func agree(t *testing.T, all map[string]map[string]float64, natives map[string]*
 	}
 }
 
-// seriesText writes a series as OpenMetrics has it here: the bound of a bucket comes last.
+// seriesText formats a series as the OpenMetrics writer does, with the le label last.
 func seriesText(set labels.Labels) string {
 	var parts []string
 	set.Range(func(l labels.Label) {

@@ -12,41 +12,42 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// samplesPerChunk is as many as Prometheus puts into one.
+// samplesPerChunk matches the chunk size that Prometheus uses.
 const samplesPerChunk = 120
 
-// chunkEncoder makes the chunks of one series after the other. Its result is good until the next call.
+// chunkEncoder encodes the chunks of one series at a time. The result of encode is valid until the
+// next call.
 type chunkEncoder struct {
-	segment  *Segment
-	constant [][]byte // for each chunk of the segment, one with the value 0 at all steps
-	list     []chunks.Meta
-	buckets  buckets
+	segment    *Segment
+	zeroChunks [][]byte // for each chunk position in the segment, an encoded chunk whose values are all 0
+	metas      []chunks.Meta
+	buckets    bucketLayout
 }
 
-// begin turns to another segment.
-func (e *chunkEncoder) begin(s *Segment) error {
-	e.segment, e.constant = s, e.constant[:0]
+// startSegment prepares the encoder for the series of s.
+func (e *chunkEncoder) startSegment(s *Segment) error {
+	e.segment, e.zeroChunks = s, e.zeroChunks[:0]
 	for from := 0; from < s.Steps; from += samplesPerChunk {
-		c, err := e.floats(&Family{words: []uint64{0}}, []change{{}}, 0, from, min(from+samplesPerChunk, s.Steps))
+		c, err := e.floatChunk(&Family{words: []uint64{0}}, []change{{}}, 0, from, min(from+samplesPerChunk, s.Steps))
 		if err != nil {
 			return err
 		}
-		e.constant = append(e.constant, c.Bytes())
+		e.zeroChunks = append(e.zeroChunks, c.Bytes())
 	}
 	return nil
 }
 
 func (e *chunkEncoder) encode(r row) ([]chunks.Meta, error) {
-	t := &e.segment.Families[r.family]
-	e.list = e.list[:0]
-	changes, steps := t.of(r.series), e.segment.until(t, r.series)
+	fam := &e.segment.Families[r.family]
+	e.metas = e.metas[:0]
+	changes, steps := fam.changesOf(r.series), e.segment.stepCount(fam, r.series)
 	if r.part == nativePart {
-		e.buckets.layout(t, changes[len(changes)-1])
+		e.buckets.reset(fam, changes[len(changes)-1])
 	}
-	var before chunkenc.Appender
+	var prev chunkenc.Appender
 	for from := int(changes[0].step); from < steps; {
-		whole := min(from-from%samplesPerChunk+samplesPerChunk, e.segment.Steps)
-		end := min(whole, steps)
+		chunkEnd := min(from-from%samplesPerChunk+samplesPerChunk, e.segment.Steps)
+		end := min(chunkEnd, steps)
 		for len(changes) > 1 && int(changes[1].step) <= from {
 			changes = changes[1:]
 		}
@@ -54,30 +55,31 @@ func (e *chunkEncoder) encode(r row) ([]chunks.Meta, error) {
 		var err error
 		switch {
 		case r.part == nativePart:
-			chunk, before, err = e.histograms(t, changes, before, from, end)
-		case from%samplesPerChunk == 0 && end == whole && (len(changes) == 1 || int(changes[1].step) >= end):
-			chunk, err = e.constantly(t.value(changes[0], r.part), from)
+			chunk, prev, err = e.histogramChunk(fam, changes, prev, from, end)
+		case from%samplesPerChunk == 0 && end == chunkEnd && (len(changes) == 1 || int(changes[1].step) >= end):
+			chunk, err = e.constantChunk(fam.value(changes[0], r.part), from)
 		default:
-			chunk, err = e.floats(t, changes, r.part, from, end)
+			chunk, err = e.floatChunk(fam, changes, r.part, from, end)
 		}
 		if err != nil {
 			return nil, err
 		}
-		e.list = append(e.list, chunks.Meta{Chunk: chunk, MinTime: e.segment.time(from), MaxTime: e.segment.time(end - 1)})
+		e.metas = append(e.metas, chunks.Meta{Chunk: chunk, MinTime: e.segment.time(from), MaxTime: e.segment.time(end - 1)})
 		from = end
 	}
-	return e.list, nil
+	return e.metas, nil
 }
 
-// floats encodes the steps from one on, at which the first change applies, to before another.
-func (e *chunkEncoder) floats(t *Family, changes []change, part, from, end int) (chunkenc.Chunk, error) {
+// floatChunk encodes the steps in [from, end). The first element of changes must be the value at
+// step from.
+func (e *chunkEncoder) floatChunk(fam *Family, changes []change, part, from, end int) (chunkenc.Chunk, error) {
 	chunk := chunkenc.NewXORChunk()
 	app, err := chunk.Appender()
 	if err != nil {
 		return nil, err
 	}
 	for c, until := range e.segment.runs(changes) {
-		v := t.value(c, part)
+		v := fam.value(c, part)
 		for ; from < min(until, end); from++ {
 			app.Append(0, e.segment.time(from), v)
 		}
@@ -85,17 +87,19 @@ func (e *chunkEncoder) floats(t *Family, changes []change, part, from, end int) 
 	return chunk, nil
 }
 
-// constantly returns a whole chunk in which nothing changes, as are nine in ten. It differs from that of the value 0 only
-// in the bits of the first value, which stand after the number of samples and the first time.
-func (e *chunkEncoder) constantly(v float64, from int) (chunkenc.Chunk, error) {
-	b := slices.Clone(e.constant[from/samplesPerChunk])
+// constantChunk returns a full chunk in which every sample has the value v. Nine in ten chunks are
+// constant. Such a chunk differs from the all-zero chunk only in the bits of its first value, which
+// follow the sample count and the first timestamp, so it is made by patching a copy.
+func (e *chunkEncoder) constantChunk(v float64, from int) (chunkenc.Chunk, error) {
+	b := slices.Clone(e.zeroChunks[from/samplesPerChunk])
 	_, n := binary.Varint(b[2:])
 	binary.BigEndian.PutUint64(b[2+n:], math.Float64bits(v))
 	return chunkenc.FromData(chunkenc.EncXOR, b)
 }
 
-// histograms encodes native histograms. It gets and returns the appender of the chunk before and of this one.
-func (e *chunkEncoder) histograms(t *Family, changes []change, before chunkenc.Appender, from, end int) (chunkenc.Chunk,
+// histogramChunk encodes the native histograms at the steps in [from, end). It takes the appender
+// of the previous chunk and returns the appender of the new chunk.
+func (e *chunkEncoder) histogramChunk(fam *Family, changes []change, prev chunkenc.Appender, from, end int) (chunkenc.Chunk,
 	chunkenc.Appender, error) {
 	chunk := chunkenc.NewHistogramChunk()
 	app, err := chunk.Appender()
@@ -106,9 +110,9 @@ func (e *chunkEncoder) histograms(t *Family, changes []change, before chunkenc.A
 		if from >= end {
 			break
 		}
-		h := e.buckets.value(t, c)
+		h := e.buckets.histogram(fam, c)
 		for ; from < min(until, end); from++ {
-			if _, _, _, err := app.AppendHistogram(before, 0, e.segment.time(from), h, true); err != nil {
+			if _, _, _, err := app.AppendHistogram(prev, 0, e.segment.time(from), h, true); err != nil {
 				return nil, nil, err
 			}
 		}
@@ -116,20 +120,23 @@ func (e *chunkEncoder) histograms(t *Family, changes []change, before chunkenc.A
 	return chunk, app, nil
 }
 
-// buckets are the native buckets that a histogram has in a segment. They only ever fill, so that those of its last value
-// hold every earlier one, and all samples have the same spans.
-type buckets struct {
+// bucketLayout is the set of native buckets that a histogram uses within a segment. Bucket counts
+// only grow, so the buckets of the last value cover all earlier values, and all samples can share
+// the same spans.
+type bucketLayout struct {
 	spans []histogram.Span
 	first []int // native index of each span's first bucket
 }
 
-// maxGap is the longest run of empty buckets that a span includes: a new one costs about as much.
+// maxGap is the longest run of empty buckets within a span. Starting a new span costs about as much
+// as storing that many buckets.
 const maxGap = 2
 
-func (b *buckets) layout(t *Family, c change) {
+// reset computes the layout from the non-empty buckets of the value c.
+func (b *bucketLayout) reset(fam *Family, c change) {
 	b.spans, b.first = b.spans[:0], b.first[:0]
-	h := t.native(c)
-	end := 0 // of the last span
+	h := fam.nativeHistogram(c)
+	end := 0 // index after the last bucket of the previous span
 	for i, n := range h.Native {
 		at := h.First + i
 		switch {
@@ -145,30 +152,30 @@ func (b *buckets) layout(t *Family, c change) {
 	}
 }
 
-// value returns a value with the spans of the layout.
-func (b *buckets) value(t *Family, c change) *histogram.Histogram {
-	h := t.native(c)
+// histogram returns the value c as a native histogram that uses the layout's spans.
+func (b *bucketLayout) histogram(fam *Family, c change) *histogram.Histogram {
+	h := fam.nativeHistogram(c)
 	out := &histogram.Histogram{
 		Schema: metric.Schema, ZeroThreshold: metric.ZeroThreshold, ZeroCount: h.Zero, Count: h.Count, Sum: h.Sum,
 		PositiveSpans: b.spans,
 	}
-	before := int64(0)
+	prev := int64(0)
 	for i, span := range b.spans {
 		for k := range int(span.Length) {
 			n := int64(0)
 			if at := b.first[i] + k - h.First; at >= 0 && at < len(h.Native) {
 				n = int64(h.Native[at])
 			}
-			out.PositiveBuckets = append(out.PositiveBuckets, n-before)
-			before = n
+			out.PositiveBuckets = append(out.PositiveBuckets, n-prev)
+			prev = n
 		}
 	}
 	return out
 }
 
-// native returns the native buckets of a histogram's value.
-func (t *Family) native(c change) metric.HistogramValue {
-	w := t.words[int(c.at)+t.parts-2:]
+// nativeHistogram decodes the sum, count and native buckets of a histogram value.
+func (fam *Family) nativeHistogram(c change) metric.HistogramValue {
+	w := fam.words[int(c.offset)+fam.parts-2:]
 	n := w[4]
 	return metric.HistogramValue{
 		Sum: math.Float64frombits(w[0]), Count: uint64(math.Float64frombits(w[1])), Zero: w[2], First: int(int64(w[3])),

@@ -1,10 +1,11 @@
-// Package backfill writes what /metrics would have shown in the past: the numbers of every KPI at each step of the fold
-// clock, for Prometheus and what understands its formats.
+// Package backfill reconstructs what /metrics would have shown in the past, and writes it in formats that Prometheus and compatible
+// databases can import. It samples every KPI at regular steps of stream time.
 //
-//  1. A Recorder watches the counting and notes at each step which series have changed (record.go)
-//  2. It passes them on in segments, runs of steps in the order of series (segment.go), to a History (history.go)
-//  3. The History is fitted to what Prometheus has (fit.go, join.go, stored.go)
-//  4. It is written as OpenMetrics text (openmetrics.go), blocks of Prometheus (blocks.go) or remote write (remote.go)
+//  1. A Recorder watches a collectors.Set while events are applied, and records the series that changed at each step (record.go).
+//  2. It groups consecutive steps into segments (segment.go) and appends them to a History in a temporary file (history.go).
+//  3. The History is reconciled with the samples that Prometheus already has (reconcile.go, join.go, datadir.go).
+//  4. The History is written as OpenMetrics text (openmetrics.go), as TSDB blocks (blocks.go) or by remote write (remote_write.go).
 //
-// The package knows no KPI. What it writes are the series that a scrape of the exporter continues.
+// The package does not depend on individual KPIs. Its main invariant is that live scrapes continue the backfilled series seamlessly.
+// The labels must match exactly, and the transition must not look like an extra increase or counter reset.
 package backfill

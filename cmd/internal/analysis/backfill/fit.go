@@ -18,86 +18,93 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// lookback is how long Prometheus shows a sample, in milliseconds: less than that is not missing.
+// lookback is Prometheus' default lookback delta in milliseconds. Queries do not show a gap that is
+// shorter than this.
 const lookback = 5 * 60 * 1000
 
-// Fit ends a history at a time, and has it lead to what a Prometheus has after that in its data directory. It fails if there
-// are other samples before: where two counts of a series alternate, each fall is a new start to Prometheus. With missing, it
-// leaves out what Prometheus has: each series ends where that begins. It reports whether more would be missing later.
-func (h *History) Fit(ctx context.Context, dir string, target []Label, until time.Time, missing bool) (more bool, err error) {
-	names, times, limit := map[string]bool{}, h.times(), until.UnixMilli()+1
+// Reconcile cuts the history off at until, and adjusts its values so that they continue into the
+// later samples in the Prometheus data directory dir.
+//
+// It fails if the directory has different samples of the same series before until. If two versions
+// of a counter were interleaved, Prometheus would treat every decrease as a counter reset. If
+// onlyMissing is true, existing samples are not an error, and each series instead ends where its
+// samples in Prometheus begin.
+//
+// The result more reports whether samples are also missing after until.
+func (h *History) Fit(ctx context.Context, dir string, target []Label, until time.Time, onlyMissing bool) (more bool, err error) {
+	names, times, limit := map[string]bool{}, h.stepTimes(), until.UnixMilli()+1
 	for i := range h.families {
-		for _, name := range namesOf(h.families[i].Def) {
+		for _, name := range seriesNames(h.families[i].Def) {
 			names[name] = true
 		}
 	}
-	there, err := openStored(dir, names)
+	db, err := openDataDir(dir, names)
 	if err != nil {
 		return false, err
 	}
-	defer there.close()
-	after, known, counts := limit, false, counting()
-	if missing {
+	defer db.close()
+	after, found, cumulative := limit, false, cumulativeMetrics()
+	if onlyMissing {
 		after = times[0] + 1
 	}
-	shown := max(h.step*1000, lookback)
+	tolerance := max(h.step*1000, lookback)
 	h.Steps, _ = slices.BinarySearch(times, limit)
 	h.Samples, h.Series = 0, 0
 	for i := range h.families {
-		t, past := &h.families[i], h.family(i)
-		t.joins = make([]join, len(t.labels))
-		first, err := there.first(ctx, t.Def, target, after)
+		fam, reader := &h.families[i], h.newFamilyReader(i)
+		fam.joins = make([]join, len(fam.labels))
+		first, err := db.firstSamples(ctx, fam.Def, target, after)
 		if err != nil {
 			return false, err
 		}
-		known = known || len(first) > 0
-		begun := begins(t.Def, first)
-		for k, values := range t.labels {
-			next := nextOf(t.Def, labelsOf(t.Def, values, target), first, begun)
-			j, begin, err := past.join(k, times, next, counts[t.Def])
+		found = found || len(first) > 0
+		metricStart := earliestSample(fam.Def, first)
+		for k, values := range fam.labels {
+			next := findContinuation(fam.Def, labelsOf(fam.Def, values, target), first, metricStart)
+			j, begin, err := reader.computeJoin(k, times, next, cumulative[fam.Def])
 			if err != nil {
 				return false, err
 			}
-			if missing && next.at-times[0] <= shown {
+			if onlyMissing && next.at-times[0] <= tolerance {
 				j.end = times[0]
 			}
-			if j.zeros-times[0] > shown {
-				j = join{end: j.zeros}
+			if j.zerosEnd-times[0] > tolerance {
+				j = join{end: j.zerosEnd}
 			}
-			more = more || j.end > limit && (!missing || next.at < math.MaxInt64)
+			more = more || j.end > limit && (!onlyMissing || next.at < math.MaxInt64)
 			j.end = min(j.end, limit)
 			if end, _ := slices.BinarySearch(times, j.end); end > begin {
-				h.Samples += (end - begin) * t.parts
-				h.Series += t.parts
+				h.Samples += (end - begin) * fam.parts
+				h.Series += fam.parts
 			}
-			t.joins[k] = j
+			fam.joins[k] = j
 		}
 	}
 	switch {
-	case !missing:
-		return more, h.others(ctx, there, target, times[:h.Steps])
-	case !known:
-		return false, there.unknown(ctx, h.families)
+	case !onlyMissing:
+		return more, h.checkNoConflicts(ctx, db, target, times[:h.Steps])
+	case !found:
+		return false, db.noMatchError(ctx, h.families)
 	default:
 		return more, nil
 	}
 }
 
-// others fails if there are samples at some times that are not of this history. It looks at the first series of each counter: a
-// scrape has all.
-func (h *History) others(ctx context.Context, there *stored, target []Label, times []int64) error {
+// checkNoConflicts fails if db has samples within the range of times that do not come from this
+// history. It checks only the first series of each counter, because a scrape contains all series.
+func (h *History) checkNoConflicts(ctx context.Context, db *dataDir, target []Label, times []int64) error {
 	if len(times) == 0 {
 		return nil
 	}
 	earliest := int64(math.MaxInt64)
 	for i := range h.families {
-		t := &h.families[i]
-		if t.Def.Type != metric.TypeCounter || len(t.labels) == 0 {
+		fam := &h.families[i]
+		if fam.Def.Type != metric.TypeCounter || len(fam.labels) == 0 {
 			continue
 		}
 		values := make([]float64, len(times))
-		err := h.family(i).series(0, func(from, to int, words []uint64) error {
-			t.joins[0].apply(words)
+		err := h.newFamilyReader(i).eachRun(0, func(from, to int, words []uint64) error {
+			fam.joins[0].apply(words)
 			for k := from; k < min(to, len(times)); k++ {
 				values[k] = math.Float64frombits(words[0])
 			}
@@ -106,13 +113,14 @@ func (h *History) others(ctx context.Context, there *stored, target []Label, tim
 		if err != nil {
 			return err
 		}
-		// A backfill writes at whole seconds, unlike a scrape. One with another step has values between these.
+		// A backfill writes at whole seconds, unlike a scrape. If an earlier backfill used a
+		// different step, its values lie between the values at the adjacent steps of this history.
 		ours := func(at int64, v float64) bool {
 			k, _ := slices.BinarySearch(times, at)
 			return at%1000 == 0 && values[max(k-1, 0)] <= v && v <= values[k]
 		}
-		series := partsOf(t.Def)[0].labels(labelsOf(t.Def, t.labels[0], target))
-		err = there.metric(ctx, t.Def.Name, target, times[0], func(l labels.Labels, samples iter.Seq2[int64, float64]) {
+		series := partsOf(fam.Def)[0].labels(labelsOf(fam.Def, fam.labels[0], target))
+		err = db.eachSeries(ctx, fam.Def.Name, target, times[0], func(l labels.Labels, samples iter.Seq2[int64, float64]) {
 			for at, v := range samples {
 				if at >= earliest || at > times[len(times)-1] || !labels.Equal(l, series) {
 					return
@@ -133,8 +141,9 @@ func (h *History) others(ctx context.Context, there *stored, target []Label, tim
 	return nil
 }
 
-// counting returns the metrics that grow by what happens: counters, histograms, and gauges of which dashboards show the change.
-func counting() map[*metric.Def]bool {
+// cumulativeMetrics returns the metrics that accumulate events. These are counters, histograms, and
+// the gauges whose change over time is shown on dashboards.
+func cumulativeMetrics() map[*metric.Def]bool {
 	all := map[*metric.Def]bool{}
 	for _, m := range collectors.Catalogue() {
 		for _, d := range m.Defs {
@@ -149,12 +158,13 @@ func counting() map[*metric.Def]bool {
 	return all
 }
 
-// unknown says which labels the KPIs have in a Prometheus that has none with those that were given.
-func (s *stored) unknown(ctx context.Context, families []Family) error {
+// noMatchError returns the error for a data directory in which no KPI series has the requested
+// target labels. The error lists the target labels that the series do have.
+func (s *dataDir) noMatchError(ctx context.Context, families []Family) error {
 	have := map[string]bool{}
 	for i := 0; i < len(families) && len(have) == 0; i++ {
 		d := families[i].Def
-		err := s.metric(ctx, d.Name, nil, 0, func(l labels.Labels, _ iter.Seq2[int64, float64]) {
+		err := s.eachSeries(ctx, d.Name, nil, 0, func(l labels.Labels, _ iter.Seq2[int64, float64]) {
 			have[labels.NewBuilder(l).Del(append(d.LabelNames(), model.MetricNameLabel)...).Labels().String()] = true
 		})
 		if err != nil {

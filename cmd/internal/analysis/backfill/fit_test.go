@@ -28,8 +28,8 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the samples in testdata")
 
-// historyOfStory has some metrics only.
-func historyOfStory(t *testing.T, text string, step, align time.Duration, only ...string) *History {
+// scenarioHistory records the history of a scenario, restricted to the metrics named in only.
+func scenarioHistory(t *testing.T, text string, step, align time.Duration, only ...string) *History {
 	t.Helper()
 	set := collectors.New(collectors.Defaults())
 	when := Range{Step: step, Only: func(d *metric.Def) bool { return slices.Contains(only, d.Name) }}
@@ -41,19 +41,21 @@ func historyOfStory(t *testing.T, text string, step, align time.Duration, only .
 	return h
 }
 
-func clock(t *testing.T, text string) time.Time {
+func timeOfDay(t *testing.T, text string) time.Time {
 	t.Helper()
 	at, err := time.Parse(time.DateTime, scenario.Start.Format(time.DateOnly)+" "+text)
 	require.NoError(t, err)
 	return at
 }
 
-// scraped writes the data directory of a Prometheus, all in one place. A line has a series, with the time and value of its
-// samples. That may be the number of observations of a native histogram, as in 3h, that the series ended (end, endh), or that the sample was deleted.
-func scraped(t *testing.T, text, place string) (dir string) {
+// writeDataDir creates a Prometheus data directory that keeps all samples in the given kind of
+// store. Each line of text is a series followed by its samples, written as time=value. A value is a
+// number, the count of a native histogram ("3h"), a staleness marker ("end" or "endh"), or a
+// tombstone ("deleted").
+func writeDataDir(t *testing.T, text, storeKind string) (dir string) {
 	t.Helper()
 	dir = t.TempDir()
-	to := newStorage(t, dir, place)
+	to := newSampleStore(t, dir, storeKind)
 	for line := range strings.Lines(text) {
 		name, rest, _ := strings.Cut(line, "{")
 		set, samples, _ := strings.Cut(rest, "} ")
@@ -64,7 +66,7 @@ func scraped(t *testing.T, text, place string) (dir string) {
 		to.begin(b.Labels())
 		for _, sample := range strings.Fields(samples) {
 			when, number, _ := strings.Cut(sample, "=")
-			at := clock(t, when).UnixMilli()
+			at := timeOfDay(t, when).UnixMilli()
 			number, native := strings.CutSuffix(number, "h")
 			v, err := strconv.ParseFloat(number, 64)
 			var h *histogram.Histogram
@@ -89,8 +91,9 @@ func scraped(t *testing.T, text, place string) (dir string) {
 	return dir
 }
 
-// written returns the values of each series that blocks have of a history, from step to step.
-func written(t *testing.T, h *History, target []Label) string {
+// blockValues writes h as blocks and reads them back. It returns one line per series, with the
+// value at each step.
+func blockValues(t *testing.T, h *History, target []Label) string {
 	t.Helper()
 	dir := t.TempDir()
 	blocks, err := NewBlocks(dir, target, true)
@@ -123,8 +126,9 @@ func written(t *testing.T, h *History, target []Label) string {
 	return text
 }
 
-// What is written leads to what Prometheus has, whatever that is.
-func TestFit(t *testing.T) {
+// Each case gives the same result whether the existing samples are in the WAL, in a WAL checkpoint
+// or in a block.
+func TestReconciledHistoryContinuesIntoExistingSamples(t *testing.T) {
 	const file = "testdata/fit.txtar"
 	a, err := txtar.ParseFile(file)
 	require.NoError(t, err)
@@ -141,24 +145,24 @@ func TestFit(t *testing.T) {
 		if strings.Contains(name, "10 minutes") {
 			step *= 2
 		}
-		fit := func(place string) (*History, string) {
-			h := historyOfStory(t, string(a.Files[0].Data), step, 20*time.Minute, only...)
-			more, err := h.Fit(t.Context(), scraped(t, string(has), place), target, clock(t, until+":00"), strings.Contains(name, "missing"))
+		fit := func(storeKind string) (*History, string) {
+			h := scenarioHistory(t, string(a.Files[0].Data), step, 20*time.Minute, only...)
+			more, err := h.Fit(t.Context(), writeDataDir(t, string(has), storeKind), target, timeOfDay(t, until+":00"), strings.Contains(name, "missing"))
 			if err != nil {
 				return nil, err.Error() + "\n"
 			}
 			return h, fmt.Sprintf("%d samples of %d series at %d steps, more later: %t\n", h.Samples, h.Series, h.Steps, more)
 		}
-		h, text := fit(places[0])
-		for _, place := range places[1:] {
-			other, same := fit(place)
-			require.Equal(t, text, same, "%s: %s", name, place)
+		h, text := fit(storeKinds[0])
+		for _, storeKind := range storeKinds[1:] {
+			other, same := fit(storeKind)
+			require.Equal(t, text, same, "%s: %s", name, storeKind)
 			for i := 0; h != nil && i < len(h.families); i++ {
-				require.Equal(t, h.families[i].joins, other.families[i].joins, "%s: %s", name, place)
+				require.Equal(t, h.families[i].joins, other.families[i].joins, "%s: %s", name, storeKind)
 			}
 		}
 		if h != nil {
-			text += written(t, h, target)
+			text += blockValues(t, h, target)
 		}
 		have = append(have, txtar.File{Name: f.Name, Data: append(slices.Clone(has), "=>\n"+text...)})
 	}

@@ -10,7 +10,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
 )
 
-// FuzzParseLabels reads any labels. What is accepted is accepted again one by one, and stays the same.
+// FuzzParseLabels checks that accepted labels are parsed to the same result after quoting, both as
+// separate arguments and as one list.
 func FuzzParseLabels(f *testing.F) {
 	for _, text := range []string{`job=x`, `job="x", instance='a:9850',`, `regions=eu,us`, `query="a=1,b=2",job=x`, `url=http://a/?b=c,d`, "a=\n"} {
 		f.Add(text)
@@ -24,7 +25,7 @@ func FuzzParseLabels(f *testing.F) {
 		var each []string
 		for _, l := range all {
 			if strings.Contains(l.Value, `"`) {
-				return // which quotes may end
+				return // a quote inside the value could end the quoting
 			}
 			each = append(each, l.Name+`="`+l.Value+`"`)
 		}
@@ -36,8 +37,7 @@ func FuzzParseLabels(f *testing.F) {
 	})
 }
 
-// A long list of labels takes no more than its share of time.
-func TestManyLabels(t *testing.T) {
+func TestLongLabelListIsParsedInLinearTime(t *testing.T) {
 	var text strings.Builder
 	for i := range 20_000 {
 		_, _ = fmt.Fprintf(&text, "a%d=b,", i)

@@ -13,109 +13,118 @@ import (
 	"time"
 )
 
-// History is what a Recorder has noted. A temporary file keeps it, a few bytes for each new value of a series, so that
-// everything is known before anything is written.
+// History holds the values that a Recorder has recorded. They are kept in a temporary file, at a
+// few bytes per changed value, so that the complete history is known before any output is written.
 type History struct {
-	Steps, Series, Samples int // Series as of the end
+	Steps, Series, Samples int // totals; Series is the number at the last step
 
-	step     int64    // seconds
-	families []Family // as of the end
-	segments []place
-	size     int64
-	to       *bufio.Writer
-	file     file
-	read     atomic.Int64 // samples
-	recorded int          // samples
+	step            int64    // seconds
+	families        []Family // as of the last step
+	segments        []segmentIndex
+	size            int64
+	writer          *bufio.Writer
+	file            spillFile
+	samplesRead     atomic.Int64
+	samplesRecorded int
 }
 
-type file interface {
+type spillFile interface {
 	io.Writer
 	io.ReaderAt
 	io.Closer
 }
 
-// memory stands in where no file can be made, as in a container that may only read.
-type memory struct{ bytes.Buffer }
+// memoryFile replaces the temporary file if none can be created, for example in a read-only
+// container.
+type memoryFile struct{ bytes.Buffer }
 
-func (m *memory) ReadAt(p []byte, at int64) (int, error) {
+func (m *memoryFile) ReadAt(p []byte, at int64) (int, error) {
 	return bytes.NewReader(m.Bytes()).ReadAt(p, at)
 }
 
-func (*memory) Close() error { return nil }
+func (*memoryFile) Close() error { return nil }
 
-// place says where a segment is: each family for itself, so that all that one ever was can be read at once.
-type place struct {
+// segmentIndex locates a segment in the temporary file. It has an offset for each family, so that
+// one family can be read across all segments.
+type segmentIndex struct {
 	first          int64 // Unix seconds
 	steps, samples int
-	begin          int64
-	ends           []int64 // of the families
-	series         []int   // as many as the families have
+	begin          int64   // offset of the first family
+	ends           []int64 // end offset of each family
+	seriesCounts   []int   // number of series in each family
 }
 
-// newHistory keeps its file in a directory; empty means the system's.
+// newHistory returns a History whose temporary file is in dir, or in the system's temporary
+// directory if dir is empty.
 func newHistory(dir string, step time.Duration) *History {
-	h := &History{step: int64(step / time.Second), file: &memory{}}
+	h := &History{step: int64(step / time.Second), file: &memoryFile{}}
 	if f, err := os.CreateTemp(dir, ".bot-exporter-backfill-*"); err == nil {
-		_ = os.Remove(f.Name()) // it lasts until it is closed, also after a kill
+		_ = os.Remove(f.Name()) // the unlinked file disappears when it is closed, even if the process is killed
 		h.file = f
 	}
-	h.to = bufio.NewWriterSize(h.file, 1<<20)
+	h.writer = bufio.NewWriterSize(h.file, 1<<20)
 	return h
 }
 
-// Progress returns how many samples have been looked at to write them, and how many there are.
-func (h *History) Progress() (done, all uint64) { return uint64(h.read.Load()), uint64(h.recorded) }
+// Progress returns the number of samples that have been processed for output, and the total number
+// of samples.
+func (h *History) Progress() (done, all uint64) {
+	return uint64(h.samplesRead.Load()), uint64(h.samplesRecorded)
+}
 
-// add writes for each series the number of its changes, and for each of them how many steps it is after the one before,
-// and its words.
-func (h *History) add(s *Segment) error {
-	at := place{first: s.First, steps: s.Steps, begin: h.size}
+// appendSegment writes s to the temporary file. Each series is stored as the number of its changes.
+// Each change follows as its distance in steps from the previous change, and its delta-encoded
+// words.
+func (h *History) appendSegment(s *Segment) error {
+	index := segmentIndex{first: s.First, steps: s.Steps, begin: h.size}
 	h.Series, h.families = 0, h.families[:0]
 	var b []byte
 	var words []uint64
 	for i := range s.Families {
-		t := &s.Families[i]
-		for series := range t.labels {
-			changes, step := t.of(series), uint32(0)
+		fam := &s.Families[i]
+		for series := range fam.labels {
+			changes, step := fam.changesOf(series), uint32(0)
 			b, words = binary.AppendUvarint(b[:0], uint64(len(changes))), words[:0]
 			for _, c := range changes {
 				b = binary.AppendUvarint(b, uint64(c.step-step))
 				step = c.step
-				b, words = t.encode(b, words, t.wordsOf(c))
+				b, words = fam.encodeDelta(b, words, fam.wordsOf(c))
 			}
-			if _, err := h.to.Write(b); err != nil {
+			if _, err := h.writer.Write(b); err != nil {
 				return fmt.Errorf("write temporary file: %w", err)
 			}
 			h.size += int64(len(b))
-			at.samples += (s.Steps - int(changes[0].step)) * t.parts
+			index.samples += (s.Steps - int(changes[0].step)) * fam.parts
 		}
-		at.ends, at.series = append(at.ends, h.size), append(at.series, len(t.labels))
-		h.families = append(h.families, Family{Def: t.Def, parts: t.parts, labels: t.labels})
-		h.Series += len(t.labels) * t.parts
+		index.ends, index.seriesCounts = append(index.ends, h.size), append(index.seriesCounts, len(fam.labels))
+		h.families = append(h.families, Family{Def: fam.Def, parts: fam.parts, labels: fam.labels})
+		h.Series += len(fam.labels) * fam.parts
 	}
-	h.recorded += at.samples
-	h.Steps, h.Samples, h.segments = h.Steps+at.steps, h.recorded, append(h.segments, at)
+	h.samplesRecorded += index.samples
+	h.Steps, h.Samples, h.segments = h.Steps+index.steps, h.samplesRecorded, append(h.segments, index)
 	return nil
 }
 
-// encode writes which words are new, each with its distance from the last one that is. It returns them in the place of the
-// old ones.
-func (t *Family) encode(b []byte, old, words []uint64) (out []byte, now []uint64) {
+// encodeDelta appends the words that differ from old to b. Each is stored as its distance from the
+// previous differing word and its XOR with the old word, and a zero ends the list. It updates old
+// to equal words, and returns b and old.
+func (fam *Family) encodeDelta(b []byte, old, words []uint64) (out []byte, now []uint64) {
 	old = resize(old, len(words))
 	last := -1
 	for i, w := range words {
 		if w != old[i] {
 			b = binary.AppendUvarint(b, uint64(i-last))
-			b = binary.AppendUvarint(b, t.turn(i, w^old[i]))
+			b = binary.AppendUvarint(b, fam.reverseFloatBits(i, w^old[i]))
 			old[i], last = w, i
 		}
 	}
 	return append(b, 0), old
 }
 
-// turn makes a small number of the difference between two values. Those of most float64 differ in their first bits only.
-func (t *Family) turn(word int, v uint64) uint64 {
-	if word < t.parts {
+// reverseFloatBits reverses the bits of v if the word at this index holds a float64. Most floats
+// differ only in their high bits, so the reversed XOR makes a short varint.
+func (fam *Family) reverseFloatBits(word int, v uint64) uint64 {
+	if word < fam.parts {
 		return bits.Reverse64(v)
 	}
 	return v
@@ -128,18 +137,18 @@ func resize(words []uint64, n int) []uint64 {
 	return words[:n]
 }
 
-// reader reads one series after the other of a segment.
-type reader struct {
+// changeReader decodes the series of a segment in order.
+type changeReader struct {
 	in    *bufio.Reader
 	words []uint64
-	err   error // the first
+	err   error // first error encountered
 }
 
-func (h *History) reader(begin, end int64, buffer int) reader {
-	return reader{in: bufio.NewReaderSize(io.NewSectionReader(h.file, begin, end-begin), buffer)}
+func (h *History) newReader(begin, end int64, buffer int) changeReader {
+	return changeReader{in: bufio.NewReaderSize(io.NewSectionReader(h.file, begin, end-begin), buffer)}
 }
 
-func (r *reader) number() uint64 {
+func (r *changeReader) uvarint() uint64 {
 	if r.err != nil {
 		return 0
 	}
@@ -150,19 +159,19 @@ func (r *reader) number() uint64 {
 	return v
 }
 
-// series calls f with each change of the next series, which is of a family.
-func (r *reader) series(t *Family, f func(step int, words []uint64)) {
+// nextSeries calls f with each change of the next series, which must belong to fam.
+func (r *changeReader) nextSeries(fam *Family, f func(step int, words []uint64)) {
 	r.words = r.words[:0]
 	step := 0
-	for n := r.number(); n > 0; n-- {
-		step += int(r.number())
+	for n := r.uvarint(); n > 0; n-- {
+		step += int(r.uvarint())
 		at := -1
-		for after := r.number(); after > 0; after = r.number() {
-			at += int(after)
+		for gap := r.uvarint(); gap > 0; gap = r.uvarint() {
+			at += int(gap)
 			r.words = resize(r.words, max(at+1, len(r.words)))
-			r.words[at] ^= t.turn(at, r.number())
+			r.words[at] ^= fam.reverseFloatBits(at, r.uvarint())
 		}
-		r.words = resize(r.words, t.length(r.words))
+		r.words = resize(r.words, fam.changeLength(r.words))
 		if r.err != nil {
 			return
 		}
@@ -170,78 +179,79 @@ func (r *reader) series(t *Family, f func(step int, words []uint64)) {
 	}
 }
 
-// segment reads a segment into the place of another, which may be nil.
-func (h *History) segment(i int, s *Segment) (*Segment, error) {
+// readSegment reads segment i. It reuses the memory of s unless s is nil.
+func (h *History) readSegment(i int, s *Segment) (*Segment, error) {
 	if s == nil {
 		s = &Segment{Step: h.step, Families: slices.Clone(h.families)}
 	}
-	at := &h.segments[i]
-	s.First, s.Steps = at.first, at.steps
-	in := h.reader(at.begin, at.ends[len(at.ends)-1], 1<<20)
+	index := &h.segments[i]
+	s.First, s.Steps = index.first, index.steps
+	in := h.newReader(index.begin, index.ends[len(index.ends)-1], 1<<20)
 	for k := range s.Families {
-		s.Families[k].labels = h.families[k].labels[:at.series[k]]
-		s.Families[k].read(&in, s)
+		s.Families[k].labels = h.families[k].labels[:index.seriesCounts[k]]
+		s.Families[k].readSeries(&in, s)
 	}
-	s.Steps = s.last()
-	h.read.Add(int64(at.samples))
+	s.Steps = s.maxStepCount()
+	h.samplesRead.Add(int64(index.samples))
 	return s, in.err
 }
 
-// read reads all series of a segment, as far as they are to be written.
-func (t *Family) read(in *reader, s *Segment) {
-	t.changes, t.from, t.words = t.changes[:0], append(t.from[:0], 0), t.words[:0]
-	for series := range t.labels {
-		steps := s.until(t, series)
-		in.series(t, func(step int, words []uint64) {
+// readSeries reads the family's series in segment s. It drops the changes after the end of each
+// series and applies the join offsets.
+func (fam *Family) readSeries(in *changeReader, s *Segment) {
+	fam.changes, fam.starts, fam.words = fam.changes[:0], append(fam.starts[:0], 0), fam.words[:0]
+	for series := range fam.labels {
+		steps := s.stepCount(fam, series)
+		in.nextSeries(fam, func(step int, words []uint64) {
 			if step >= steps {
 				return
 			}
-			at := len(t.words)
-			t.changes = append(t.changes, change{uint32(series), uint32(step), uint32(at)})
-			t.words = append(t.words, words...)
-			if t.joins != nil {
-				t.joins[series].apply(t.words[at:])
+			at := len(fam.words)
+			fam.changes = append(fam.changes, change{uint32(series), uint32(step), uint32(at)})
+			fam.words = append(fam.words, words...)
+			if fam.joins != nil {
+				fam.joins[series].apply(fam.words[at:])
 			}
 		})
-		t.from = append(t.from, uint32(len(t.changes)))
+		fam.starts = append(fam.starts, uint32(len(fam.changes)))
 	}
 }
 
-// family reads all that one family ever was.
-type family struct {
+// familyReader reads one family across all segments.
+type familyReader struct {
 	*Family
 	history *History
-	number  int
-	from    []reader // of each segment
+	index   int
+	readers []changeReader // one per segment
 	words   []uint64
 }
 
-func (h *History) family(i int) *family {
-	f := &family{Family: &h.families[i], history: h, number: i}
+func (h *History) newFamilyReader(i int) *familyReader {
+	f := &familyReader{Family: &h.families[i], history: h, index: i}
 	for k := range h.segments {
 		begin := h.segments[k].begin
 		if i > 0 {
 			begin = h.segments[k].ends[i-1]
 		}
-		f.from = append(f.from, h.reader(begin, h.segments[k].ends[i], 64<<10))
+		f.readers = append(f.readers, h.newReader(begin, h.segments[k].ends[i], 64<<10))
 	}
 	return f
 }
 
-// series calls f with each run of steps at which a series has the same value. Steps count from the first of all. The series
-// have to be read in order.
-func (r *family) series(i int, f func(from, to int, words []uint64) error) (err error) {
+// eachRun calls f for each range of steps [from, to) in which series i has a constant value. Steps
+// are counted from the start of the history. The series must be read in order.
+func (r *familyReader) eachRun(i int, f func(from, to int, words []uint64) error) (err error) {
 	first := 0
-	for k := range r.from {
-		at, in := &r.history.segments[k], &r.from[k]
-		if i < at.series[r.number] {
+	for k := range r.readers {
+		at, in := &r.history.segments[k], &r.readers[k]
+		if i < at.seriesCounts[r.index] {
 			begin := -1
 			end := func(step int) {
 				if begin >= 0 && err == nil {
 					err = f(first+begin, first+step, r.words)
 				}
 			}
-			in.series(r.Family, func(step int, words []uint64) {
+			in.nextSeries(r.Family, func(step int, words []uint64) {
 				end(step)
 				begin, r.words = step, append(r.words[:0], words...)
 			})
@@ -258,8 +268,8 @@ func (r *family) series(i int, f func(from, to int, words []uint64) error) (err 
 	return nil
 }
 
-// times returns when the steps were, in Unix milliseconds.
-func (h *History) times() []int64 {
+// stepTimes returns the time of each step in Unix milliseconds.
+func (h *History) stepTimes() []int64 {
 	list := make([]int64, 0, h.Steps)
 	for _, s := range h.segments {
 		for i := range s.steps {

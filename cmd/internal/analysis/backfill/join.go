@@ -14,30 +14,35 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 )
 
-// join is where the past of a series ends, since Prometheus has what follows.
+// join describes how a backfilled series connects to the samples that Prometheus already has.
 type join struct {
-	end int64 // Unix milliseconds, exclusive
-	// ahead is how far each part is ahead of what follows. It is less than 0 where the first messages are gone, and more
-	// where Prometheus' numbers began later, as with a new version of the exporter. Nil when all agree.
-	ahead []float64
-	gauge bool
-	// zeros is where a past of zeros ends, of a series that has none in Prometheus: older versions began at the first value,
-	// which increase does not see.
-	zeros int64
+	end int64 // end of the backfilled samples in Unix milliseconds, exclusive
+	// offsets holds, for each part, the backfilled value minus the value in Prometheus. An offset
+	// is negative if the stream has lost its oldest messages. It is positive if the values in
+	// Prometheus were counted from a later start, for example after an upgrade of the exporter. The
+	// slice is nil if all values agree.
+	offsets []float64
+	gauge   bool
+	// zerosEnd is the time of the first nonzero value of a series that has no leading zero in
+	// Prometheus. Older releases exposed a series only from its first value, which increase()
+	// misses unless a zero precedes it.
+	zerosEnd int64
 }
 
-// apply turns the words of a value into those from which Prometheus' follow. A counter that is ahead begins anew where
-// Prometheus' did; a gauge is less from the start, as a fall of it is no new start.
+// apply adjusts the words of a value so that the samples in Prometheus continue from them. A
+// counter with a positive offset resets at the point where the counter in Prometheus started. A
+// gauge is shifted from its first step, because Prometheus does not treat a falling gauge as a
+// reset.
 func (j *join) apply(words []uint64) {
-	for part, ahead := range j.ahead {
-		if v := math.Float64frombits(words[part]); j.gauge || v > ahead {
-			words[part] = math.Float64bits(v - ahead)
+	for part, offset := range j.offsets {
+		if v := math.Float64frombits(words[part]); j.gauge || v > offset {
+			words[part] = math.Float64bits(v - offset)
 		}
 	}
 }
 
-// namesOf returns the names of a metric's parts, and of its native histograms.
-func namesOf(d *metric.Def) []string {
+// seriesNames returns the metric names used by the parts of d and by its native histogram.
+func seriesNames(d *metric.Def) []string {
 	names := []string{d.Name}
 	for _, p := range partsOf(d) {
 		if !slices.Contains(names, p.name) {
@@ -47,19 +52,21 @@ func namesOf(d *metric.Def) []string {
 	return names
 }
 
-// sample is the first sample of a series of Prometheus. The value of a native histogram is its number of observations.
+// sample is the first sample of a Prometheus series. For a native histogram, v is the observation
+// count.
 type sample struct {
 	at int64
 	v  float64
 }
 
-// first returns the first samples from a time on of all series of a metric, by the hash of their labels.
-func (s *stored) first(ctx context.Context, d *metric.Def, target []Label, from int64) (map[uint64]sample, error) {
+// firstSamples returns the first sample at or after from for each series of a metric, keyed by the
+// hash of the series' labels.
+func (s *dataDir) firstSamples(ctx context.Context, d *metric.Def, target []Label, from int64) (map[uint64]sample, error) {
 	all := map[uint64]sample{}
-	for _, name := range namesOf(d) {
-		err := s.metric(ctx, name, target, from, func(l labels.Labels, samples iter.Seq2[int64, float64]) {
+	for _, name := range seriesNames(d) {
+		err := s.eachSeries(ctx, name, target, from, func(l labels.Labels, samples iter.Seq2[int64, float64]) {
 			for at, v := range samples {
-				if math.IsNaN(v) { // the series had ended
+				if math.IsNaN(v) { // staleness marker
 					continue
 				}
 				if other, ok := all[l.Hash()]; !ok || at < other.at {
@@ -75,18 +82,19 @@ func (s *stored) first(ctx context.Context, d *metric.Def, target []Label, from 
 	return all, nil
 }
 
-// following is the first sample that Prometheus has of a series, with the values of its parts; NaN for one that it has not.
-type following struct {
-	at     int64
-	first  int64 // as at, but of this series alone
-	values []float64
+// continuation describes the first samples that Prometheus has for a series.
+type continuation struct {
+	at          int64     // Unix milliseconds; the start of the series, or of its whole metric if that is earlier
+	seriesStart int64     // start of this series alone
+	values      []float64 // first value of each part; NaN if Prometheus lacks the part
 }
 
-// nextOf finds what follows a series of a metric that has begun in Prometheus.
-func nextOf(d *metric.Def, common []Label, first map[uint64]sample, begun int64) following {
+// findContinuation looks up the first samples of the series with the labels common. metricStart is
+// the time at which its metric starts in Prometheus.
+func findContinuation(d *metric.Def, common []Label, first map[uint64]sample, metricStart int64) continuation {
 	parts := partsOf(d)
 	last := len(parts) - 1
-	next := following{at: math.MaxInt64}
+	next := continuation{at: math.MaxInt64}
 	for _, p := range parts {
 		s, ok := first[p.labels(common).Hash()]
 		if !ok {
@@ -97,13 +105,16 @@ func nextOf(d *metric.Def, common []Label, first map[uint64]sample, begun int64)
 	if native, ok := first[part{name: d.Name}.labels(common).Hash()]; ok {
 		next.at, next.values[last] = min(next.at, native.at), native.v
 	}
-	// What an older version counted under other labels, or other values of them, must not count again under these.
-	next.first, next.at = next.at, min(next.at, begun)
+	// An older release may have counted the same events under different label names or values. The
+	// backfill therefore ends when any series of the metric starts, so that those events are not
+	// counted twice.
+	next.seriesStart, next.at = next.at, min(next.at, metricStart)
 	return next
 }
 
-// begins returns when Prometheus has the first sample of any series of a metric; never for gauges, which may begin at any time.
-func begins(d *metric.Def, first map[uint64]sample) int64 {
+// earliestSample returns the time of the earliest sample in first. For gauges it returns
+// math.MaxInt64, because each gauge series may start at any time.
+func earliestSample(d *metric.Def, first map[uint64]sample) int64 {
 	at := int64(math.MaxInt64)
 	for _, s := range first {
 		if d.Type != metric.TypeGauge {
@@ -113,48 +124,52 @@ func begins(d *metric.Def, first map[uint64]sample) int64 {
 	return at
 }
 
-// youth is for how long an exporter may have counted when Prometheus gets the first sample of a series, which is 0.
-const youth = int64(2 * time.Minute / time.Millisecond)
+// firstScrapeDelay is how long, in milliseconds, an exporter may already have been counting when
+// Prometheus scrapes the initial 0 of a series.
+const firstScrapeDelay = int64(2 * time.Minute / time.Millisecond)
 
-// join finds how a series goes on, and its first step. The series have to be taken in order.
-func (r *family) join(series int, times []int64, next following, counts bool) (j join, begin int, err error) {
+// computeJoin returns how a series connects to next, and the first step at which the series exists.
+// It must be called for the series in order.
+func (r *familyReader) computeJoin(series int, times []int64, next continuation, cumulative bool) (j join, begin int, err error) {
 	j = join{end: next.at, gauge: r.Def.Type == metric.TypeGauge}
 	if !j.gauge && next.values[len(next.values)-1] == 0 {
-		j.end -= youth
+		j.end -= firstScrapeDelay
 	}
-	last, exact := slices.BinarySearch(times, j.end) // the step whose values are to be those of Prometheus
+	last, exact := slices.BinarySearch(times, j.end) // the step whose values must match Prometheus
 	if !exact {
 		last--
 	}
-	var now, after []uint64
-	first, _ := slices.BinarySearch(times, next.first)
+	var atJoin, afterJoin []uint64
+	first, _ := slices.BinarySearch(times, next.seriesStart)
 	value := next.values[len(next.values)-1]
 	begin, risen := len(times), false
-	err = r.series(series, func(from, to int, words []uint64) error {
+	err = r.eachRun(series, func(from, upcoming int, words []uint64) error {
 		begin = min(begin, from)
 		if v := math.Float64frombits(words[r.parts-1]); v > 0 && !risen {
 			if risen = true; !j.gauge && (from == first || from == first-1) && 0 < value && value <= v {
-				j.zeros = times[from]
+				j.zerosEnd = times[from]
 			}
 		}
 		if from <= last {
-			now = append(now[:0], words...)
+			atJoin = append(atJoin[:0], words...)
 		}
 		if from <= last+1 {
-			after = append(after[:0], words...)
+			afterJoin = append(afterJoin[:0], words...)
 		}
 		return nil
 	})
-	if err != nil || now == nil {
-		j.end = times[0] // there is no past
+	if err != nil || atJoin == nil {
+		j.end = times[0] // there is nothing to backfill
 		return j, begin, err
 	}
-	ahead := make([]float64, r.parts)
+	offsets := make([]float64, r.parts)
 	for p, v := range next.values {
-		of, to := math.Float64frombits(now[p]), math.Float64frombits(after[p])
-		began := r.Def == self.FirstEvent && !math.IsNaN(v)          // another time than Prometheus has says that all was counted anew
-		if began || counts && (v < min(of, to) || v > max(of, to)) { // which is false without a value
-			ahead[p], j.ahead = of-v, ahead
+		current, upcoming := math.Float64frombits(atJoin[p]), math.Float64frombits(afterJoin[p])
+		// A different first-event time means that the values in Prometheus were counted from another start.
+		isFirstEvent := r.Def == self.FirstEvent && !math.IsNaN(v)
+		// The comparisons are false if v is NaN.
+		if isFirstEvent || cumulative && (v < min(current, upcoming) || v > max(current, upcoming)) {
+			offsets[p], j.offsets = current-v, offsets
 		}
 	}
 	return j, begin, nil

@@ -16,15 +16,18 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// Label is a label of all series: what Prometheus adds to those that it scrapes, such as job and instance.
+// Label is a target label, such as job or instance. Prometheus adds these labels to every series
+// that it scrapes.
 type Label = labels.Label
 
-// pair is a label, and the name of what follows it: people write job=x,instance=y and job="x" as in a query. A comma that no label
-// follows belongs to the value. It reads no further than that, as it is asked again for each label.
-var pair = regexp.MustCompile(`(?s)^([^=]+)=(?:"(.+?)"|'(.+?)'|([^"'].*?))(?:,\s*(\w+=)|(?:,\s*)?$)`)
+// labelPattern matches one label and the name of the next. It accepts lists and quotes as in
+// PromQL, such as job=x,instance=y and job="x". A comma that is not followed by a label is part of
+// the value. The pattern is applied once per label, so it must not scan past the next name.
+var labelPattern = regexp.MustCompile(`(?s)^([^=]+)=(?:"(.+?)"|'(.+?)'|([^"'].*?))(?:,\s*(\w+=)|(?:,\s*)?$)`)
 
-// ParseLabels reads labels as name=value, and adds them to the constant labels of the exporter. If the arguments are valid only
-// when quotes and commas are part of the values, it reads them that way and calls warn.
+// ParseLabels parses name=value arguments and merges them with the exporter's constant labels. If
+// the arguments are valid only when quotes and commas are part of the values, it parses them that
+// way and calls warn.
 func ParseLabels(constant map[string]string, list []string, warn func(text string)) ([]Label, error) {
 	given, warnings, err := splitLabels(list)
 	var all []Label
@@ -56,13 +59,13 @@ func splitLabels(list []string) (all []Label, warnings []string, err error) {
 		if rest == "" {
 			rest, list = list[0], list[1:]
 		}
-		found := pair.FindStringSubmatch(rest)
+		found := labelPattern.FindStringSubmatch(rest)
 		if found == nil {
 			return nil, nil, fmt.Errorf("%q must look like job=bot-exporter", rest)
 		}
 		name, value, unquoted := strings.TrimSpace(found[1]), found[2]+found[3], found[4]
 		if value == "" {
-			value = strings.Trim(unquoted, " \t\u00a0“”„‟‘’‚‛«»‹›") // of word processors
+			value = strings.Trim(unquoted, " \t\u00a0“”„‟‘’‚‛«»‹›") // includes the quotes that word processors insert
 		}
 		rest = rest[len(found[0])-len(found[5]):]
 		switch {
@@ -80,12 +83,12 @@ func splitLabels(list []string) (all []Label, warnings []string, err error) {
 
 // mergeLabels validates the given labels, and returns them together with the constant ones, sorted by name.
 func mergeLabels(constant map[string]string, given []Label) ([]Label, error) {
-	own := map[string]bool{model.MetricNameLabel: true, model.BucketLabel: true}
-	catalogue := collectors.Catalogue()
-	for i := range catalogue {
-		for _, d := range catalogue[i].Defs {
+	reserved := map[string]bool{model.MetricNameLabel: true, model.BucketLabel: true}
+	catalog := collectors.Catalogue()
+	for i := range catalog {
+		for _, d := range catalog[i].Defs {
 			for _, name := range d.LabelNames() {
-				own[name] = true
+				reserved[name] = true
 			}
 		}
 	}
@@ -100,7 +103,7 @@ func mergeLabels(constant map[string]string, given []Label) ([]Label, error) {
 			return nil, fmt.Errorf("%s is empty, which is the same as no label", l.Name)
 		case !model.LegacyValidation.IsValidLabelName(l.Name):
 			return nil, fmt.Errorf("%q is not a label name", l.Name)
-		case own[l.Name]:
+		case reserved[l.Name]:
 			return nil, fmt.Errorf("%s is a label of the KPIs themselves", l.Name)
 		case seen[l.Name]:
 			return nil, fmt.Errorf("%s is given twice", l.Name)
@@ -111,23 +114,25 @@ func mergeLabels(constant map[string]string, given []Label) ([]Label, error) {
 	return all, nil
 }
 
-// part is what tells the samples of one series apart: those of a histogram have names and bounds of their own.
+// part identifies one of the Prometheus series that make up a recorded series. A counter or gauge
+// has one part. A histogram has one part per bucket, plus its sum and its count.
 type part struct{ name, bound string }
 
-// partsOf returns the parts of a metric, in the order of a segment's values.
+// partsOf returns the parts of a metric, in the order in which a segment stores their values.
 func partsOf(d *metric.Def) []part {
 	if d.Type != metric.TypeHistogram {
 		return []part{{name: d.Name}}
 	}
 	var list []part
 	for _, b := range append(slices.Clone(d.Buckets), math.Inf(1)) {
-		list = append(list, part{d.Name + "_bucket", bound(b)})
+		list = append(list, part{d.Name + "_bucket", formatBound(b)})
 	}
 	return append(list, part{name: d.Name + "_sum"}, part{name: d.Name + "_count"})
 }
 
-// bound writes the bound of a bucket as Prometheus stores it, whatever the format of a scrape.
-func bound(v float64) string {
+// formatBound formats a bucket bound as Prometheus stores it, which does not depend on the scrape
+// format.
+func formatBound(v float64) string {
 	text := strconv.FormatFloat(v, 'g', -1, 64)
 	if !strings.ContainsAny(text, ".eI") {
 		text += ".0"
@@ -135,11 +140,12 @@ func bound(v float64) string {
 	return text
 }
 
-// labelsOf returns the labels of a series without name and bound, sorted.
+// labelsOf returns the sorted labels of a series, including the target labels but not __name__ and
+// le.
 func labelsOf(d *metric.Def, values []string, target []Label) []Label {
 	list := slices.Clone(target)
 	for i, l := range d.Labels {
-		if values[i] != "" { // the same as no label
+		if values[i] != "" { // an empty value is equivalent to a missing label
 			list = append(list, Label{Name: l.Name, Value: values[i]})
 		}
 	}
@@ -147,7 +153,8 @@ func labelsOf(d *metric.Def, values []string, target []Label) []Label {
 	return list
 }
 
-// labels returns all labels of a part of a series.
+// labels returns the complete label set of the part, which is common plus __name__ and, for a
+// bucket, le.
 func (p part) labels(common []Label) labels.Labels {
 	list := append([]Label{{Name: model.MetricNameLabel, Value: p.name}}, common...)
 	if p.bound != "" {

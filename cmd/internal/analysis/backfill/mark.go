@@ -10,17 +10,19 @@ import (
 	"github.com/prometheus/prometheus/tsdb/fileutil"
 )
 
-// Mark remembers in a file how far a target has got, for a run after one that was interrupted.
-type Mark struct {
+// ResumeState records in a file how far a backfill has progressed, so that an interrupted run can
+// resume.
+type ResumeState struct {
 	path string
 
-	Target string    `json:"target"` // which it is, with all that decides on its series
-	Until  time.Time `json:"until"`  // the last step that it has
+	Target string    `json:"target"` // identifies the destination and all settings that affect the series
+	Until  time.Time `json:"until"`  // last step that was written
 }
 
-// OpenMark reads a mark, if there is one, and fails if that is of another target.
-func OpenMark(path, target string) (*Mark, error) {
-	m := &Mark{path: path, Target: target}
+// OpenResumeState reads the state at path, or returns an empty state if the file does not exist. It
+// fails if the file belongs to a different target.
+func OpenMark(path, target string) (*ResumeState, error) {
+	m := &ResumeState{path: path, Target: target}
 	text, err := os.ReadFile(path)
 	if errors.Is(err, os.ErrNotExist) {
 		return m, nil
@@ -37,8 +39,8 @@ func OpenMark(path, target string) (*Mark, error) {
 	return m, nil
 }
 
-// Set writes the mark anew.
-func (m *Mark) Set(until time.Time) error {
+// Set records that all steps up to until have been written. It replaces the file atomically.
+func (m *ResumeState) Set(until time.Time) error {
 	m.Until = until
 	text, err := json.Marshal(m)
 	if err != nil {

@@ -9,8 +9,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/scenario"
 )
 
-// A mark knows how far its target has got, and no other.
-func TestMark(t *testing.T) {
+func TestResumeStateBelongsToOneTarget(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "mark")
 	m, err := OpenMark(path, "a")
 	require.NoError(t, err)

@@ -13,68 +13,68 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/expose"
 )
 
-// OpenMetrics is a history as text with a timestamp for each sample.
+// OpenMetrics writes a history as OpenMetrics text, with a timestamp on each sample.
 type OpenMetrics struct {
 	history *History
 	labels  []Label
-	times   [][]byte // of the steps, each with a line feed
+	times   [][]byte // formatted timestamp of each step, including the newline
 }
 
-// NewOpenMetrics returns the text of a history, with more labels for all series.
+// NewOpenMetrics returns a writer for h that adds labels to every series.
 func NewOpenMetrics(h *History, labels []Label) *OpenMetrics {
 	o := &OpenMetrics{history: h, labels: labels}
-	for _, at := range h.times() {
+	for _, at := range h.stepTimes() {
 		o.times = append(o.times, append(strconv.AppendInt(nil, at/1000, 10), '\n'))
 	}
 	return o
 }
 
-// sink takes the text.
-type sink interface {
+// textSink receives the rendered text, either to write it or to measure it.
+type textSink interface {
 	WriteString(text string) (int, error)
-	// samples takes lines that stand together at each of some times.
-	samples(lines []line, times [][]byte) error
+	// samples emits all lines once for each of the timestamps.
+	samples(lines []sampleLine, times [][]byte) error
 }
 
 // Size returns how many bytes Write will write.
 func (o *OpenMetrics) Size(ctx context.Context) (int64, error) {
-	var n size
-	err := o.text(ctx, &n)
+	var n byteCounter
+	err := o.render(ctx, &n)
 	return int64(n), err
 }
 
-type size int64
+type byteCounter int64
 
-func (n *size) WriteString(text string) (int, error) {
-	*n += size(len(text))
+func (n *byteCounter) WriteString(text string) (int, error) {
+	*n += byteCounter(len(text))
 	return len(text), nil
 }
 
-func (n *size) samples(lines []line, times [][]byte) error {
+func (n *byteCounter) samples(lines []sampleLine, times [][]byte) error {
 	for i := range lines {
-		*n += size(len(lines[i].text) * len(times))
+		*n += byteCounter(len(lines[i].text) * len(times))
 	}
 	for _, at := range times {
-		*n += size(len(at) * len(lines))
+		*n += byteCounter(len(at) * len(lines))
 	}
 	return nil
 }
 
-// Write writes the text.
+// Write writes the history to the given writer.
 func (o *OpenMetrics) Write(ctx context.Context, to io.Writer) error {
-	w := &writer{bufio.NewWriterSize(to, 1<<20), o.history}
-	if err := o.text(ctx, w); err != nil {
+	w := &textWriter{bufio.NewWriterSize(to, 1<<20), o.history}
+	if err := o.render(ctx, w); err != nil {
 		return err
 	}
 	return w.Flush()
 }
 
-type writer struct {
+type textWriter struct {
 	*bufio.Writer
 	history *History
 }
 
-func (w *writer) samples(lines []line, times [][]byte) error {
+func (w *textWriter) samples(lines []sampleLine, times [][]byte) error {
 	for _, at := range times {
 		b := w.AvailableBuffer()
 		for i := range lines {
@@ -84,11 +84,11 @@ func (w *writer) samples(lines []line, times [][]byte) error {
 			return err
 		}
 	}
-	w.history.read.Add(int64(len(lines) * len(times)))
+	w.history.samplesRead.Add(int64(len(lines) * len(times)))
 	return nil
 }
 
-func (o *OpenMetrics) text(ctx context.Context, to sink) error {
+func (o *OpenMetrics) render(ctx context.Context, to textSink) error {
 	families := o.history.families
 	order := make([]int, len(families))
 	for i := range order {
@@ -99,7 +99,7 @@ func (o *OpenMetrics) text(ctx context.Context, to sink) error {
 		if len(families[i].labels) == 0 {
 			continue
 		}
-		if err := o.family(ctx, i, to); err != nil {
+		if err := o.renderFamily(ctx, i, to); err != nil {
 			return err
 		}
 	}
@@ -107,33 +107,34 @@ func (o *OpenMetrics) text(ctx context.Context, to sink) error {
 	return err
 }
 
-// family writes all that a family ever was: the format wants the samples of a series together.
-func (o *OpenMetrics) family(ctx context.Context, i int, to sink) error {
-	from := o.history.family(i)
-	name := from.Def.Name
-	if from.Def.Type == metric.TypeCounter {
+// renderFamily renders family i across all segments, because OpenMetrics requires the samples of a
+// series to be contiguous.
+func (o *OpenMetrics) renderFamily(ctx context.Context, i int, to textSink) error {
+	reader := o.history.newFamilyReader(i)
+	name := reader.Def.Name
+	if reader.Def.Type == metric.TypeCounter {
 		name = strings.TrimSuffix(name, "_total")
 	}
-	if _, err := to.WriteString("# HELP " + name + " " + expose.Escape(from.Def.Help) + "\n# TYPE " + name + " " + from.Def.Type.String() +
-		"\n"); err != nil {
+	if _, err := to.WriteString("# HELP " + name + " " + expose.Escape(reader.Def.Help) +
+		"\n# TYPE " + name + " " + reader.Def.Type.String() + "\n"); err != nil {
 		return err
 	}
-	parts := partsOf(from.Def)
-	lines := make([]line, len(parts))
-	for i, values := range from.labels {
+	parts := partsOf(reader.Def)
+	lines := make([]sampleLine, len(parts))
+	for i, values := range reader.labels {
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
 		}
 		text := ""
-		for _, l := range labelsOf(from.Def, values, o.labels) {
+		for _, l := range labelsOf(reader.Def, values, o.labels) {
 			text += "," + l.Name + `="` + expose.Escape(l.Value) + `"`
 		}
 		for k, p := range parts {
-			lines[k].begin(p, text)
+			lines[k].setSeries(p, text)
 		}
-		err := from.series(i, func(first, end int, words []uint64) error {
+		err := reader.eachRun(i, func(first, end int, words []uint64) error {
 			for k := range lines {
-				lines[k].set(math.Float64frombits(words[k]))
+				lines[k].setValue(math.Float64frombits(words[k]))
 			}
 			return to.samples(lines, o.times[first:end])
 		})
@@ -144,13 +145,13 @@ func (o *OpenMetrics) family(ctx context.Context, i int, to sink) error {
 	return nil
 }
 
-// line is the text of a sample without its time.
-type line struct {
+// sampleLine is the text of a sample without its timestamp.
+type sampleLine struct {
 	text   []byte
-	prefix int // length of what does not change
+	prefix int // length of the name and labels, which are the same for all samples
 }
 
-func (l *line) begin(p part, labels string) {
+func (l *sampleLine) setSeries(p part, labels string) {
 	if p.bound != "" {
 		labels += `,le="` + p.bound + `"`
 	}
@@ -162,13 +163,13 @@ func (l *line) begin(p part, labels string) {
 	l.prefix = len(l.text)
 }
 
-func (l *line) set(v float64) {
+func (l *sampleLine) setValue(v float64) {
 	l.text = append(appendNumber(l.text[:l.prefix], v), ' ')
 }
 
-// appendNumber writes a number without an exponent.
+// appendNumber appends v in decimal notation without an exponent.
 func appendNumber(dst []byte, v float64) []byte {
-	if v >= 0 && v < 1<<53 && v == math.Trunc(v) { // most values, and several times faster
+	if v >= 0 && v < 1<<53 && v == math.Trunc(v) { // fast path; most values are integers, which format several times faster
 		return strconv.AppendUint(dst, uint64(v), 10)
 	}
 	return strconv.AppendFloat(dst, v, 'f', -1, 64)

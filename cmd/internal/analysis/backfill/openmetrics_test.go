@@ -32,8 +32,9 @@ import (
 
 var start = time.Unix(1_800_000_000, 0)
 
-// simulated folds events, and has scrape called for each step as soon as all its messages are folded.
-func simulated(set *collectors.Set, events int, step time.Duration, scrape func(at time.Time)) {
+// applySimulated applies simulated events to set. If scrape is not nil, it is called for each step
+// once all events up to that step have been applied.
+func applySimulated(set *collectors.Set, events int, step time.Duration, scrape func(at time.Time)) {
 	sim := simulate.New(simulate.Config{Seed: 1, Start: start.Add(time.Second), ChatsPerHour: 600})
 	next := start
 	for range events {
@@ -51,12 +52,13 @@ func simulated(set *collectors.Set, events int, step time.Duration, scrape func(
 }
 
 var (
-	noValue = regexp.MustCompile(`,?\w+=""`)
-	counts  = regexp.MustCompile(`^\w+_(total|bucket|sum|count|ratings|votes|points)\b`)
+	emptyLabel       = regexp.MustCompile(`,?\w+=""`)
+	cumulativeSeries = regexp.MustCompile(`^\w+_(total|bucket|sum|count|ratings|votes|points)\b`)
 )
 
-// samples reads a page or a file: the values by time and series.
-func samples(t *testing.T, text string, at string) map[string]map[string]float64 {
+// parseSamples parses a scrape response or an OpenMetrics file into values keyed by time and
+// series. Samples without a timestamp get the time at.
+func parseSamples(t *testing.T, text string, at string) map[string]map[string]float64 {
 	t.Helper()
 	all := map[string]map[string]float64{}
 	for line := range strings.Lines(text) {
@@ -64,7 +66,7 @@ func samples(t *testing.T, text string, at string) map[string]map[string]float64
 			continue
 		}
 		i := strings.LastIndex(line, "} ") + 1
-		series := strings.ReplaceAll(noValue.ReplaceAllString(line[:i], ""), "{,", "{")
+		series := strings.ReplaceAll(emptyLabel.ReplaceAllString(line[:i], ""), "{,", "{")
 		fields := strings.Fields(line[i:])
 		if i == 0 {
 			series, fields = fields[0], fields[1:]
@@ -85,8 +87,8 @@ func samples(t *testing.T, text string, at string) map[string]map[string]float64
 	return all
 }
 
-// same compares without printing thousands of series.
-func same(t *testing.T, want, have map[string]float64) {
+// requireSameSamples compares two sets of samples without printing thousands of series on failure.
+func requireSameSamples(t *testing.T, want, have map[string]float64) {
 	t.Helper()
 	require.Len(t, have, len(want))
 	for series, v := range want {
@@ -96,26 +98,27 @@ func same(t *testing.T, want, have map[string]float64) {
 	}
 }
 
-// The file has at each step what a scrape at that time would have had, whatever the segments, and a zero for each counter
-// and histogram that begins at the next step.
+// At each step, the file contains what a scrape at that time would have returned, regardless of
+// segment boundaries. It also contains a zero for each counter and histogram that starts at the
+// next step.
 func TestOpenMetricsEqualsScrapes(t *testing.T) {
 	const step = 5 * time.Minute
 	for _, align := range []time.Duration{0, time.Hour} {
 		t.Run(fmt.Sprint(align), func(t *testing.T) {
-			file := text(t, historyOf(t, 30_000, Range{Step: step}, align), nil)
+			file := openMetricsText(t, simulatedHistory(t, 30_000, Range{Step: step}, align), nil)
 			want, before := map[string]map[string]float64{}, map[string]float64{}
 			other := collectors.New(collectors.Defaults())
-			simulated(other, 30_000, step, func(at time.Time) {
-				var page bytes.Buffer
-				require.NoError(t, expose.Of(other, at.UnixNano()).Render(&page, expose.Page{Format: expfmt.FmtOpenMetrics_1_0_0}))
+			applySimulated(other, 30_000, step, func(at time.Time) {
+				var scrape bytes.Buffer
+				require.NoError(t, expose.Of(other, at.UnixNano()).Render(&scrape, expose.Page{Format: expfmt.FmtOpenMetrics_1_0_0}))
 				when := fmt.Sprint(at.Unix())
-				want[when] = samples(t, page.String(), when)[when]
+				want[when] = parseSamples(t, scrape.String(), when)[when]
 				for series := range want[when] {
-					if _, there := before[series]; !there && counts.MatchString(series) {
+					if _, there := before[series]; !there && cumulativeSeries.MatchString(series) {
 						before[series] = 0
 					}
 				}
-				for _, f := range ofProcess(other) {
+				for _, f := range processMetrics(other) {
 					for _, v := range f.(metric.Scalars).Read(nil, 0) {
 						want[when][f.Def().Name] = v
 					}
@@ -123,18 +126,18 @@ func TestOpenMetricsEqualsScrapes(t *testing.T) {
 				before = want[when]
 			})
 			require.Greater(t, len(want), 24)
-			have := samples(t, file, "")
+			have := parseSamples(t, file, "")
 			require.Len(t, have, len(want))
-			for at, page := range want {
-				same(t, page, have[at])
+			for at, scrape := range want {
+				requireSameSamples(t, scrape, have[at])
 			}
 			require.True(t, strings.HasSuffix(file, "\n# EOF\n"))
 		})
 	}
 }
 
-// text writes a history, whose size must be known before.
-func text(t *testing.T, h *History, labels []Label) string {
+// openMetricsText renders h and checks that Size predicted the length of the output.
+func openMetricsText(t *testing.T, h *History, labels []Label) string {
 	t.Helper()
 	var file bytes.Buffer
 	o := NewOpenMetrics(h, labels)
@@ -145,10 +148,11 @@ func text(t *testing.T, h *History, labels []Label) string {
 	return file.String()
 }
 
-// From and Until leave out steps and nothing else, except that the last step knows nothing of what begins after it.
-func TestRange(t *testing.T) {
+// The last step is not compared, because it lacks the leading zeros of the series that start after
+// it.
+func TestRangeLimitsStepsWithoutChangingValues(t *testing.T) {
 	record := func(r Range) map[string]map[string]float64 {
-		return samples(t, text(t, historyOf(t, 5000, r, 0), []Label{{Name: "job", Value: "bots"}}), "")
+		return parseSamples(t, openMetricsText(t, simulatedHistory(t, 5000, r, 0), []Label{{Name: "job", Value: "bots"}}), "")
 	}
 	all := record(Range{Step: time.Minute})
 	from, until := start.Add(10*time.Minute), start.Add(20*time.Minute)
@@ -157,12 +161,11 @@ func TestRange(t *testing.T) {
 	for at := from; at.Before(until); at = at.Add(time.Minute) {
 		when := fmt.Sprint(at.Unix())
 		require.NotEmpty(t, all[when])
-		same(t, all[when], some[when])
+		requireSameSamples(t, all[when], some[when])
 	}
 }
 
-// A disk that is full ends the count.
-func TestFullDisk(t *testing.T) {
+func TestFullDiskStopsRecording(t *testing.T) {
 	full, err := os.OpenFile("/dev/full", os.O_WRONLY, 0)
 	if err != nil {
 		t.Skip(err)
@@ -171,48 +174,48 @@ func TestFullDisk(t *testing.T) {
 	set := collectors.New(collectors.Defaults())
 	recorder, ctx := Record(t.Context(), set, Range{Step: time.Second}, time.Minute, t.TempDir())
 	defer recorder.Close()
-	recorder.history.to = bufio.NewWriter(full)
-	simulated(set, 3000, time.Minute, nil)
+	recorder.history.writer = bufio.NewWriter(full)
+	applySimulated(set, 3000, time.Minute, nil)
 	require.ErrorIs(t, context.Cause(ctx), syscall.ENOSPC)
 	_, err = recorder.History(time.Time{})
 	require.ErrorIs(t, err, syscall.ENOSPC)
 }
 
-// Each target says in its own words that it takes no samples this old.
-func TestTooOldForRemoteWrite(t *testing.T) {
+// Each server has its own wording for rejecting old samples.
+func TestRemoteWriteRecognizesTooOldErrors(t *testing.T) {
 	for _, text := range []string{"out of order sample", "out-of-order samples are not allowed", "out of bounds", "sample is too old"} {
-		refuses := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { http.Error(w, text, http.StatusBadRequest) }))
-		defer refuses.Close()
-		remote, err := NewRemoteWrite(RemoteOptions{URL: refuses.URL, Client: refuses.Client(), Log: slog.New(slog.DiscardHandler)})
+		rejecting := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { http.Error(w, text, http.StatusBadRequest) }))
+		defer rejecting.Close()
+		remote, err := NewRemoteWrite(RemoteOptions{URL: rejecting.URL, Client: rejecting.Client(), Log: slog.New(slog.DiscardHandler)})
 		require.NoError(t, err)
 		set := collectors.New(collectors.Defaults())
 		recorder, _ := Record(t.Context(), set, Range{Step: time.Minute}, time.Hour, t.TempDir())
 		defer recorder.Close()
-		simulated(set, 20, time.Minute, nil)
+		applySimulated(set, 20, time.Minute, nil)
 		h, err := recorder.History(time.Time{})
 		require.NoError(t, err)
-		require.ErrorIs(t, remote.Write(t.Context(), h), errWindow, text)
+		require.ErrorIs(t, remote.Write(t.Context(), h), errSamplesTooOld, text)
 	}
 }
 
-// Histories, written or refused, leave no file behind, and none open.
-func TestNothingRemains(t *testing.T) {
+// The test covers both successful and rejected writes.
+func TestWritersLeakNoFilesOrGoroutines(t *testing.T) {
 	temporary, data := t.TempDir(), t.TempDir()
-	refuses := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusBadRequest) }))
-	defer refuses.Close()
-	remote, err := NewRemoteWrite(RemoteOptions{URL: refuses.URL, Client: refuses.Client(), Log: slog.New(slog.DiscardHandler)})
+	rejecting := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusBadRequest) }))
+	defer rejecting.Close()
+	remote, err := NewRemoteWrite(RemoteOptions{URL: rejecting.URL, Client: rejecting.Client(), Log: slog.New(slog.DiscardHandler)})
 	require.NoError(t, err)
-	gone, cancel := context.WithCancel(t.Context())
+	canceled, cancel := context.WithCancel(t.Context())
 	cancel()
 	round := func() {
 		set := collectors.New(collectors.Defaults())
 		recorder, _ := Record(t.Context(), set, Range{Step: time.Minute}, time.Hour, temporary)
 		defer recorder.Close()
-		simulated(set, 20, time.Minute, nil)
+		applySimulated(set, 20, time.Minute, nil)
 		h, err := recorder.History(time.Time{})
 		require.NoError(t, err)
 		require.NoError(t, NewOpenMetrics(h, nil).Write(t.Context(), io.Discard))
-		require.ErrorIs(t, NewOpenMetrics(h, nil).Write(gone, io.Discard), context.Canceled)
+		require.ErrorIs(t, NewOpenMetrics(h, nil).Write(canceled, io.Discard), context.Canceled)
 		require.ErrorContains(t, remote.Write(t.Context(), h), "400")
 		blocks, err := NewBlocks(data, nil, true)
 		require.NoError(t, err)
@@ -221,15 +224,15 @@ func TestNothingRemains(t *testing.T) {
 		require.NoError(t, err)
 	}
 	round()
-	back := proctest.GivenBack(t, func() []int {
-		refuses.Client().CloseIdleConnections()
+	requireNoLeaks := proctest.GivenBack(t, func() []int {
+		rejecting.Client().CloseIdleConnections()
 		return []int{proctest.OpenFiles(t), runtime.NumGoroutine()}
 	})
-	defer debug.SetGCPercent(debug.SetGCPercent(-1)) // which closes files, too
+	defer debug.SetGCPercent(debug.SetGCPercent(-1)) // finalizers would close leaked files
 	for range 8 {
 		round()
 	}
-	back()
+	requireNoLeaks()
 	left, err := os.ReadDir(temporary)
 	require.NoError(t, err)
 	require.Empty(t, left)
@@ -283,8 +286,8 @@ func TestParseLabels(t *testing.T) {
 	}
 }
 
-// Numbers have no exponent, as promtool reads them, and lose nothing.
-func TestNumbers(t *testing.T) {
+// promtool expects numbers without an exponent, and the formatting must not lose precision.
+func TestNumbersAreFormattedWithoutExponent(t *testing.T) {
 	for v, want := range map[float64]string{
 		0: "0", -1: "-1", 0.1: "0.1", 1e15: "1000000000000000", 1 << 53: "9007199254740992", 1e21: "1000000000000000000000", 1e-9: "0.000000001", math.Inf(1): "+Inf",
 	} {
@@ -292,9 +295,9 @@ func TestNumbers(t *testing.T) {
 	}
 }
 
-// What is wrong with a label is told, and how it is written. Labels of the exporter itself are there, too.
-func TestWrongLabels(t *testing.T) {
-	for text, says := range map[string]string{
+// The test also checks that valid labels are merged with the exporter's constant labels.
+func TestInvalidLabelsAreRejected(t *testing.T) {
+	for text, want := range map[string]string{
 		`job`:            `"job" must look like job=bot-exporter`,
 		`{job="x"`:       `"{job" is not a label name`,
 		`le=5`:           `le is a label of the KPIs themselves`,
@@ -303,7 +306,7 @@ func TestWrongLabels(t *testing.T) {
 		`__name__=bot_x`: `__name__ is a label of the KPIs themselves`,
 	} {
 		_, err := ParseLabels(map[string]string{"partition": "1"}, []string{text}, failOnWarning(t))
-		require.EqualError(t, err, says)
+		require.EqualError(t, err, want)
 	}
 	all, err := ParseLabels(map[string]string{"partition": "1"}, []string{"job=x", "a=b"}, failOnWarning(t))
 	require.NoError(t, err)

@@ -11,57 +11,62 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// Range says at which moments numbers are recorded: at the multiples of Step since 1970.
+// Range specifies when values are recorded. Steps fall on the multiples of Step since the Unix
+// epoch.
 type Range struct {
 	Step        time.Duration // whole seconds
-	From, Until time.Time     // the first and last moment; no limit when zero
-	Beyond      bool          // Until is where the history is to end, but what follows is noted, too
-	// Only says which metrics to record; nil means all.
+	From, Until time.Time     // inclusive bounds; the zero time means unbounded
+	Beyond      bool          // also record the steps after Until, where the history will be cut off later
+	// Filter selects the metrics to record. If it is nil, all metrics are recorded.
 	Only func(*metric.Def) bool
-	// Quiet hears of a time without messages that is left out: without From, a single old message would else begin years
-	// of samples. It may be nil.
+	// OnGap, if not nil, is called when a long period without messages is skipped. Such gaps are
+	// skipped if From is zero, because a single old message would otherwise produce years of
+	// samples.
 	Quiet func(first, until time.Time)
 }
 
-// Recorder notes the numbers of a Set at each step, while somebody counts messages in it.
+// Recorder records the values of a collectors.Set at each step while the caller applies messages to
+// the set.
 type Recorder struct {
 	set      *collectors.Set
-	families []*recorded
-	step     int64 // these are Unix nanoseconds
+	families []*recordedFamily
+	step     int64 // nanoseconds; the times below are Unix nanoseconds
 	from     int64
 	until    int64
-	last     int64 // as until, or later
-	next     int64 // the step to record next; 0 before the first message
-	first    int64 // time of the first message, of all or after a time that was left out
-	moves    int   // of the clock since then
-	quiet    func(first, until time.Time)
-	align    int64 // no segment goes beyond a multiple; 0 for no such end
+	last     int64 // last time to record; later than until if RecordPastUntil is set
+	next     int64 // time of the next step to record; 0 before the first message
+	first    int64 // time of the first message overall, or since the last skipped gap
+	advances int   // number of times that stream time has advanced since first
+	onGap    func(first, until time.Time)
+	align    int64 // segments do not cross multiples of this duration; 0 disables alignment
 
-	segment *Segment // without steps when all are in the history
+	segment *Segment // steps that have not been appended to history yet
 	history *History
-	err     error // of writing it
+	err     error // first error from appending to history
 	stop    context.CancelCauseFunc
 
 	values []float64
 	hist   metric.HistogramValue
 }
 
-// recorded is one family while it is recorded.
-type recorded struct {
+// recordedFamily is the recording state of one metric family.
+type recordedFamily struct {
 	family metric.Family
-	parts  int // values of one series: 1, or those of a histogram's lines
+	parts  int // values per series: 1, or a histogram's buckets, sum and count
 	labels [][]string
-	last   []uint64 // of scalars the bits, of histograms the count, as last noted in this segment
+	last   []uint64 // last value recorded in this segment: the bits of a scalar, or the count of a histogram
 }
 
-// segmentBytes is about how much memory the changes of one segment take.
+// segmentBytes is the approximate memory limit for the changes in one segment.
 const segmentBytes = 32 << 20
 
-// Record watches a Set that is empty still. It keeps a temporary file in a directory; empty means the system's. Its context
-// ends when that cannot be written: then nobody needs to count any further.
+// Record starts recording set, which must still be empty. If align is not zero, no segment crosses
+// a multiple of it. The history is kept in a temporary file in dir, or in the system's temporary
+// directory if dir is empty. The returned context is canceled if that file cannot be written, so
+// that the caller can stop applying messages.
 func Record(ctx context.Context, set *collectors.Set, r Range, align time.Duration, dir string) (*Recorder, context.Context) {
 	c := &Recorder{
-		set: set, step: int64(r.Step), quiet: r.Quiet, from: math.MinInt64, until: math.MaxInt64, align: int64(align),
+		set: set, step: int64(r.Step), onGap: r.Quiet, from: math.MinInt64, until: math.MaxInt64, align: int64(align),
 		history: newHistory(dir, r.Step),
 	}
 	if !r.From.IsZero() {
@@ -73,33 +78,35 @@ func Record(ctx context.Context, set *collectors.Set, r Range, align time.Durati
 	if c.last = c.until; r.Beyond {
 		c.last = math.MaxInt64
 	}
-	for _, f := range slices.Concat(set.Families(), ofProcess(set)) {
+	for _, f := range slices.Concat(set.Families(), processMetrics(set)) {
 		if r.Only == nil || r.Only(f.Def()) {
-			c.families = append(c.families, &recorded{family: f, parts: f.Def().Samples()})
+			c.families = append(c.families, &recordedFamily{family: f, parts: f.Def().Samples()})
 		}
 	}
 	c.segment = newSegment(c.families, r.Step)
 	ctx, c.stop = context.WithCancelCause(ctx)
-	set.OnClock(c.before)
+	set.OnClock(c.beforeAdvance)
 	return c, ctx
 }
 
 const (
 	month = 30 * 24 * time.Hour
-	// strays is how many moves of the clock before a time that is left out are left out with it, as far as they are not
-	// written: a few tests, or a device whose clock was reset.
-	strays = 100
+	// maxStrayAdvances decides whether the messages before a skipped gap are dropped too. If stream
+	// time advanced at most this many times before the gap, they probably came from a few tests or
+	// from a device whose clock was reset. Steps that were already appended to the history are
+	// kept.
+	maxStrayAdvances = 100
 )
 
-// before records every step before the fold clock moves past it. The first is the one before the first message, so that
-// its counters begin at zero.
-func (c *Recorder) before(clock int64) {
+// beforeAdvance records the pending steps before stream time moves past them. Recording starts one
+// step before the first message, so that counters start at zero.
+func (c *Recorder) beforeAdvance(clock int64) {
 	last := ceil(clock, c.step) - c.step
-	if quiet := min(last, c.until) - c.next; c.next != 0 && c.from == math.MinInt64 && quiet >= int64(month) && quiet > c.next-c.first {
-		if c.quiet != nil {
-			c.quiet(time.Unix(0, c.first), time.Unix(0, clock))
+	if gap := min(last, c.until) - c.next; c.next != 0 && c.from == math.MinInt64 && gap >= int64(month) && gap > c.next-c.first {
+		if c.onGap != nil {
+			c.onGap(time.Unix(0, c.first), time.Unix(0, clock))
 		}
-		if c.moves > strays {
+		if c.advances > maxStrayAdvances {
 			c.record(c.next, true)
 			c.flush()
 		} else {
@@ -108,21 +115,21 @@ func (c *Recorder) before(clock int64) {
 		c.next = 0
 	}
 	if c.next == 0 {
-		c.next, c.first, c.moves = max(last, ceil(c.from, c.step)), clock, 0
+		c.next, c.first, c.advances = max(last, ceil(c.from, c.step)), clock, 0
 	}
-	c.moves++
+	c.advances++
 	c.recordUntil(clock)
 }
 
 func (c *Recorder) recordUntil(clock int64) {
-	for counted := true; c.next < clock && c.next <= c.last; c.next += c.step {
-		c.record(c.next, counted)
-		counted = false
+	for hasNewMessages := true; c.next < clock && c.next <= c.last; c.next += c.step {
+		c.record(c.next, hasNewMessages)
+		hasNewMessages = false
 	}
 }
 
-// History records the steps that are left, up to the given time or, when that is zero, to the first that has seen all
-// messages.
+// History records the remaining steps up to end and returns the history. If end is zero, the last
+// step is the first one that includes all messages.
 func (c *Recorder) History(end time.Time) (*History, error) {
 	last := ceil(c.set.Clock(), c.step)
 	if !end.IsZero() {
@@ -132,58 +139,59 @@ func (c *Recorder) History(end time.Time) (*History, error) {
 		c.recordUntil(last + 1)
 	}
 	c.flush()
-	return c.history, errors.Join(c.err, c.history.to.Flush())
+	return c.history, errors.Join(c.err, c.history.writer.Flush())
 }
 
-// Close ends the context, and removes the history.
+// Close cancels the context returned by Record and deletes the history's temporary file.
 func (c *Recorder) Close() {
 	c.stop(nil)
 	_ = c.history.file.Close()
 }
 
-// ceil returns the first multiple of a step that is not before a time.
-func ceil(t, step int64) int64 {
-	if t == math.MinInt64 {
-		return t
+// ceil rounds t up to a multiple of step.
+func ceil(fam, step int64) int64 {
+	if fam == math.MinInt64 {
+		return fam
 	}
-	floor := t / step * step
-	if floor < t {
+	floor := fam / step * step
+	if floor < fam {
 		floor += step
 	}
 	return floor
 }
 
-// record notes what has changed since the step before. Without messages since then, only gauges can have.
-func (c *Recorder) record(at int64, counted bool) {
-	c.learn()
+// record records the values that changed since the previous step. If hasNewMessages is false, only
+// gauges can have changed.
+func (c *Recorder) record(at int64, hasNewMessages bool) {
+	c.addNewSeries()
 	if c.segment.Steps > 0 && (c.segment.bytes() > segmentBytes || c.align > 0 && at/c.align != c.segment.First*1e9/c.align) {
 		c.flush()
 	}
 	if c.segment.Steps == 0 {
 		c.segment.reset(at)
-		for _, t := range c.families {
-			t.last = t.last[:0]
+		for _, fam := range c.families {
+			fam.last = fam.last[:0]
 		}
-		counted = true
+		hasNewMessages = true
 	}
 	step := uint32(c.segment.Steps)
 	c.segment.Steps++
-	for i, t := range c.families {
-		if !counted && t.family.Def().Type != metric.TypeGauge {
+	for i, fam := range c.families {
+		if !hasNewMessages && fam.family.Def().Type != metric.TypeGauge {
 			continue
 		}
 		out := &c.segment.Families[i]
-		switch f := t.family.(type) {
+		switch f := fam.family.(type) {
 		case metric.Scalars:
 			c.values = f.Read(c.values[:0], at)
 			for i, v := range c.values {
-				if bits := math.Float64bits(v); t.differs(i, bits) {
+				if bits := math.Float64bits(v); fam.update(i, bits) {
 					out.add(step, uint32(i), bits)
 				}
 			}
 		case metric.Histograms:
 			for i := range f.Len() {
-				if t.differs(i, f.Count(i)) {
+				if fam.update(i, f.Count(i)) {
 					f.Read(i, &c.hist)
 					out.addHistogram(step, uint32(i), &c.hist)
 				}
@@ -192,14 +200,16 @@ func (c *Recorder) record(at int64, counted bool) {
 	}
 }
 
-// learn takes in new series. What begins at zero was so at the step before, without which increase would not see its first value.
-func (c *Recorder) learn() {
-	for i, t := range c.families {
-		for k := len(t.labels); k < t.family.Len(); k++ {
-			t.labels = append(t.labels, t.family.Labels(nil, k))
-			if c.segment.Steps > 0 && t.family.Start(k) != 0 {
+// addNewSeries registers the series that appeared since the previous step. A series that counts up
+// from zero gets a zero at the previous step, because increase() would otherwise miss its first
+// value.
+func (c *Recorder) addNewSeries() {
+	for i, fam := range c.families {
+		for k := len(fam.labels); k < fam.family.Len(); k++ {
+			fam.labels = append(fam.labels, fam.family.Labels(nil, k))
+			if c.segment.Steps > 0 && fam.family.Start(k) != 0 {
 				c.segment.Families[i].addZero(uint32(c.segment.Steps-1), uint32(k))
-				t.last = append(t.last, 0)
+				fam.last = append(fam.last, 0)
 			}
 		}
 	}
@@ -207,24 +217,24 @@ func (c *Recorder) learn() {
 
 func (c *Recorder) flush() {
 	if c.segment.Steps > 0 && c.err == nil {
-		for i, t := range c.families {
-			c.segment.Families[i].labels = t.labels[:len(t.last)] // without gauges that begin at the next step
+		for i, fam := range c.families {
+			c.segment.Families[i].labels = fam.labels[:len(fam.last)] // excludes gauges that start at the next step
 		}
 		c.segment.sort()
-		if c.err = c.history.add(c.segment); c.err != nil {
+		if c.err = c.history.appendSegment(c.segment); c.err != nil {
 			c.stop(c.err)
 		}
 	}
 	c.segment.Steps = 0
 }
 
-// differs reports whether series i has to be noted, and remembers its value.
-func (t *recorded) differs(i int, bits uint64) bool {
-	if i == len(t.last) {
-		t.last = append(t.last, bits)
+// update stores the value of series i and reports whether the series is new or has changed.
+func (fam *recordedFamily) update(i int, bits uint64) bool {
+	if i == len(fam.last) {
+		fam.last = append(fam.last, bits)
 		return true
 	}
-	changed := t.last[i] != bits
-	t.last[i] = bits
+	changed := fam.last[i] != bits
+	fam.last[i] = bits
 	return changed
 }

@@ -13,14 +13,14 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/scenario"
 )
 
-// A month without events is left out, if that is longer than the time before it, and what is before it, if that is little. Who names the
-// first day gets all.
-func TestQuietTimes(t *testing.T) {
+// A gap of a month or more is skipped if it is longer than the period before it. The events before
+// the gap are dropped too if there are only a few. Nothing is skipped if From is set.
+func TestLongGapsAreSkipped(t *testing.T) {
 	for name, c := range map[string]struct {
-		events, days, quiet int // so many events in so many days, and one more after quiet days
+		events, days, quiet int // events are spread over days, and one more event follows after quiet days
 		when                Range
-		steps               []int // days
-		told                bool
+		steps               []int // expected steps, in days since the start
+		gap                 bool
 	}{
 		"a few before a month":     {100, 1, 31, Range{}, []int{31, 32}, true},
 		"many before a month":      {101, 1, 31, Range{}, []int{0, 1, 31, 32}, true},
@@ -30,32 +30,32 @@ func TestQuietTimes(t *testing.T) {
 		"until a day in it":        {3, 1, 40, Range{Until: scenario.Start.AddDate(0, 0, 5)}, days(0, 5), false},
 		"until a day later":        {3, 1, 40, Range{Until: scenario.Start.AddDate(0, 0, 40)}, []int{40}, true},
 	} {
-		set, told := collectors.New(collectors.Defaults()), ""
+		set, gap := collectors.New(collectors.Defaults()), ""
 		c.when.Step, c.when.Only = 24*time.Hour, func(d *metric.Def) bool { return d == collectors.Events }
 		c.when.Quiet = func(first, until time.Time) {
-			told = fmt.Sprint(first.Sub(scenario.Start), until.Sub(scenario.Start))
+			gap = fmt.Sprint(first.Sub(scenario.Start), until.Sub(scenario.Start))
 		}
 		recorder, _ := Record(t.Context(), set, c.when, 0, t.TempDir())
 		defer recorder.Close()
-		fold := func(at time.Duration) {
+		apply := func(at time.Duration) {
 			e := event.Event{Kind: event.Custom, ID: fmt.Sprint(at), Source: "/b", Bot: "b", Channel: "c", Key: "k", HasTime: true}
 			e.Time = scenario.Start.Add(at).UnixNano()
 			set.Fold(e.Time, &e, nil)
 		}
 		const day = 24 * time.Hour
 		for i := range c.events {
-			fold(time.Second + time.Duration(c.days)*day*time.Duration(i)/time.Duration(c.events))
+			apply(time.Second + time.Duration(c.days)*day*time.Duration(i)/time.Duration(c.events))
 		}
 		last := time.Duration(c.days-1+c.quiet)*day + time.Minute
-		fold(last)
+		apply(last)
 		h, err := recorder.History(time.Time{})
 		require.NoError(t, err)
 		var steps []int
-		for _, at := range h.times() {
+		for _, at := range h.stepTimes() {
 			steps = append(steps, int(time.UnixMilli(at).Sub(scenario.Start)/day))
 		}
 		require.Equal(t, c.steps, steps, name)
-		require.Equal(t, c.told, told == fmt.Sprint(time.Second, last), "%s: %s", name, told)
+		require.Equal(t, c.gap, gap == fmt.Sprint(time.Second, last), "%s: %s", name, gap)
 	}
 }
 

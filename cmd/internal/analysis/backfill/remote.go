@@ -20,33 +20,35 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// RemoteRange is how much time a segment for RemoteWrite should have. It writes one series after the other, and a
-// Prometheus without an out-of-order window takes samples only up to an hour older than its newest.
+// RemoteRange is the time span that segments should have for RemoteWrite. A segment is sent series
+// by series, and a Prometheus without an out-of-order window accepts only samples that are at most
+// an hour older than its newest sample.
 const RemoteRange = time.Hour
 
 const (
-	samplesPerRequest = 20_000 // some hundred kilobytes
-	requestsAtOnce    = 4      // with different series, so that their order does not matter
+	samplesPerRequest  = 20_000 // a few hundred kilobytes
+	concurrentRequests = 4      // concurrent requests hold different series, so their order does not matter
 )
 
-// RemoteOptions say where RemoteWrite writes to.
+// RemoteOptions configures a RemoteWrite.
 type RemoteOptions struct {
 	URL    string
 	Client *http.Client
 	Labels []Label
-	Native bool // write native histograms beside the classic ones
+	Native bool // write native histograms in addition to classic histograms
 	Log    *slog.Logger
-	Done   func(until time.Time) error // called when everything up to a step is written; may be nil
+	Done   func(until time.Time) error // called after each segment with the time of its last step; may be nil
 }
 
-// RemoteWrite sends samples in the protocol Prometheus Remote-Write 2.0, or 1.0 where the target takes only that.
+// RemoteWrite sends samples with the Prometheus Remote-Write 2.0 protocol. It falls back to 1.0 if
+// the server rejects 2.0.
 type RemoteWrite struct {
-	o     RemoteOptions
-	api   *remote.API
-	taken atomic.Value // the type of message that the target took first
+	opts         RemoteOptions
+	api          *remote.API
+	acceptedType atomic.Value // the remote.WriteMessageType that the server accepted first
 }
 
-// NewRemoteWrite repeats requests that fail for some minutes.
+// NewRemoteWrite returns a client that retries failed requests for several minutes.
 func NewRemoteWrite(o RemoteOptions) (*RemoteWrite, error) {
 	to, err := url.Parse(o.URL)
 	if err != nil || to.Host == "" {
@@ -57,15 +59,15 @@ func NewRemoteWrite(o RemoteOptions) (*RemoteWrite, error) {
 	}
 	api, err := remote.NewAPI(to.String(), remote.WithAPIPath(""), remote.WithAPIHTTPClient(o.Client),
 		remote.WithAPIBackoff(remote.BackoffConfig{Min: 500 * time.Millisecond, Max: 30 * time.Second, MaxRetries: 20}))
-	return &RemoteWrite{o: o, api: api}, err
+	return &RemoteWrite{opts: o, api: api}, err
 }
 
-// Write sends a history.
+// Write sends all samples of h, oldest segment first.
 func (w *RemoteWrite) Write(ctx context.Context, h *History) (err error) {
 	var s *Segment
 	for i := range h.segments {
-		if s, err = h.segment(i, s); err == nil {
-			err = w.segment(ctx, s)
+		if s, err = h.readSegment(i, s); err == nil {
+			err = w.sendSegment(ctx, s)
 		}
 		if err != nil {
 			return err
@@ -74,12 +76,12 @@ func (w *RemoteWrite) Write(ctx context.Context, h *History) (err error) {
 	return nil
 }
 
-func (w *RemoteWrite) segment(ctx context.Context, s *Segment) error {
+func (w *RemoteWrite) sendSegment(ctx context.Context, s *Segment) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	requests := make(chan *request)
 	var senders sync.WaitGroup
-	for range requestsAtOnce {
+	for range concurrentRequests {
 		senders.Go(func() {
 			for r := range requests {
 				if err := w.send(ctx, r); err != nil {
@@ -90,9 +92,9 @@ func (w *RemoteWrite) segment(ctx context.Context, s *Segment) error {
 	}
 	r := newRequest()
 	for i := range s.Families {
-		t := &s.Families[i]
-		for k := range t.labels {
-			r.add(s, t, k, w.o.Labels, w.o.Native)
+		fam := &s.Families[i]
+		for k := range fam.labels {
+			r.add(s, fam, k, w.opts.Labels, w.opts.Native)
 			if r.samples >= samplesPerRequest {
 				requests <- r
 				r = newRequest()
@@ -107,8 +109,8 @@ func (w *RemoteWrite) segment(ctx context.Context, s *Segment) error {
 	if err := context.Cause(ctx); err != nil {
 		return err
 	}
-	if w.o.Done != nil {
-		return w.o.Done(time.UnixMilli(s.time(s.Steps - 1)))
+	if w.opts.Done != nil {
+		return w.opts.Done(time.UnixMilli(s.time(s.Steps - 1)))
 	}
 	return nil
 }
@@ -120,38 +122,38 @@ func (w *RemoteWrite) send(ctx context.Context, r *request) error {
 	r.Symbols = r.symbols.Symbols()
 	var err error
 	for _, kind := range []remote.WriteMessageType{remote.WriteV2MessageType, remote.WriteV1MessageType} {
-		if taken := w.taken.Load(); taken != nil && taken != kind {
+		if accepted := w.acceptedType.Load(); accepted != nil && accepted != kind {
 			continue
 		}
 		message := any(&r.Request)
 		if kind == remote.WriteV1MessageType {
-			message = r.old()
+			message = r.toV1()
 		}
-		_, refused := w.api.Write(ctx, kind, message, remote.WithWriteRetryCallback(func(err error) {
-			w.o.Log.Warn("remote write failed; trying again", "err", err)
+		_, writeErr := w.api.Write(ctx, kind, message, remote.WithWriteRetryCallback(func(err error) {
+			w.opts.Log.Warn("remote write failed; trying again", "err", err)
 		}))
-		if refused == nil {
-			w.taken.Store(kind)
+		if writeErr == nil {
+			w.acceptedType.Store(kind)
 			return nil
 		}
-		err = errors.Join(err, fmt.Errorf("remote write of %s: %w", kind, refused))
+		err = errors.Join(err, fmt.Errorf("remote write of %s: %w", kind, writeErr))
 		var unreachable interface{ RetryAfter() time.Duration }
-		if ctx.Err() != nil || errors.As(refused, &unreachable) {
+		if ctx.Err() != nil || errors.As(writeErr, &unreachable) {
 			break
 		}
 	}
-	for _, text := range []string{"out of order", "out-of-order", "out of bounds", "too old"} { // the second is Mimir's
+	for _, text := range []string{"out of order", "out-of-order", "out of bounds", "too old"} { // Mimir uses the second wording
 		if strings.Contains(err.Error(), text) {
-			return errors.Join(err, errWindow)
+			return errors.Join(err, errSamplesTooOld)
 		}
 	}
 	return err
 }
 
-var errWindow = errors.New("the target does not take samples this old: set out_of_order_time_window to more than the age of the first " +
-	"event, below storage.tsdb of Prometheus or limits of Mimir")
+var errSamplesTooOld = errors.New("the target does not take samples this old: set out_of_order_time_window to more than the age of " +
+	"the first event, below storage.tsdb of Prometheus or limits of Mimir")
 
-// request is one with the series that it is about.
+// request is a remote write request under construction.
 type request struct {
 	writev2.Request
 	symbols writev2.SymbolsTable
@@ -160,8 +162,8 @@ type request struct {
 
 func newRequest() *request { return &request{symbols: writev2.NewSymbolTable()} }
 
-// old returns the request in the form of version 1.0.
-func (r *request) old() any {
+// toV1 converts the request to Remote-Write 1.0.
+func (r *request) toV1() any {
 	var out prompb.WriteRequest
 	var b labels.ScratchBuilder
 	for i := range r.Timeseries {
@@ -182,36 +184,36 @@ func (r *request) old() any {
 	return &out
 }
 
-var kinds = map[metric.Type]writev2.Metadata_MetricType{
+var metadataTypes = map[metric.Type]writev2.Metadata_MetricType{
 	metric.TypeCounter:   writev2.Metadata_METRIC_TYPE_COUNTER,
 	metric.TypeGauge:     writev2.Metadata_METRIC_TYPE_GAUGE,
 	metric.TypeHistogram: writev2.Metadata_METRIC_TYPE_HISTOGRAM,
 }
 
-// add adds all samples of a series in a segment.
-func (r *request) add(s *Segment, t *Family, series int, target []Label, native bool) {
-	changes := t.of(series)
-	common := labelsOf(t.Def, t.labels[series], target)
-	about := writev2.Metadata{Type: kinds[t.Def.Type], HelpRef: r.symbols.Symbolize(t.Def.Help)}
-	for k, p := range partsOf(t.Def) {
-		out := writev2.TimeSeries{LabelsRefs: r.symbols.SymbolizeLabels(p.labels(common), nil), Metadata: about,
+// add appends all samples that a series has in segment s.
+func (r *request) add(s *Segment, fam *Family, series int, target []Label, native bool) {
+	changes := fam.changesOf(series)
+	common := labelsOf(fam.Def, fam.labels[series], target)
+	metadata := writev2.Metadata{Type: metadataTypes[fam.Def.Type], HelpRef: r.symbols.Symbolize(fam.Def.Help)}
+	for k, p := range partsOf(fam.Def) {
+		out := writev2.TimeSeries{LabelsRefs: r.symbols.SymbolizeLabels(p.labels(common), nil), Metadata: metadata,
 			Samples: make([]writev2.Sample, 0, s.Steps)}
 		for c, end := range s.runs(changes) {
 			for step := int(c.step); step < end; step++ {
-				out.Samples = append(out.Samples, writev2.Sample{Value: t.value(c, k), Timestamp: s.time(step)})
+				out.Samples = append(out.Samples, writev2.Sample{Value: fam.value(c, k), Timestamp: s.time(step)})
 			}
 		}
 		r.Timeseries = append(r.Timeseries, out)
 		r.samples += len(out.Samples)
 	}
-	if !native || t.Def.Type != metric.TypeHistogram {
+	if !native || fam.Def.Type != metric.TypeHistogram {
 		return
 	}
-	var b buckets
-	b.layout(t, changes[len(changes)-1])
-	out := writev2.TimeSeries{LabelsRefs: r.symbols.SymbolizeLabels(part{name: t.Def.Name}.labels(common), nil), Metadata: about}
+	var b bucketLayout
+	b.reset(fam, changes[len(changes)-1])
+	out := writev2.TimeSeries{LabelsRefs: r.symbols.SymbolizeLabels(part{name: fam.Def.Name}.labels(common), nil), Metadata: metadata}
 	for c, end := range s.runs(changes) {
-		h := writev2.FromIntHistogram(0, 0, b.value(t, c))
+		h := writev2.FromIntHistogram(0, 0, b.histogram(fam, c))
 		for step := int(c.step); step < end; step++ {
 			h.Timestamp = s.time(step)
 			out.Histograms = append(out.Histograms, h)

@@ -24,8 +24,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 )
 
-// odd has names that need quotes, a label that is empty, gauges that change while nothing happens.
-const odd = `
+// edgeCaseScenario produces label values that need escaping, an empty label, and gauges that change
+// between events.
+const edgeCaseScenario = `
 08:01:00 shop web c element.clicked "element":"link","title":"Say \"hi\" \\ 50 %","target":"url","destination":"https://a.example/é","user":"ada"
 08:02:00 shop web c element.clicked "element":"quick_reply","user":"ada"
 08:03:00 shop web c handover.requested "user":"ada"
@@ -35,17 +36,18 @@ const odd = `
 08:32:00 shop web c handover.accepted
 08:33:00 shop web d csat.offered`
 
-func oddHistory(t *testing.T, story string) *History {
+func edgeCaseHistory(t *testing.T, story string) *History {
 	t.Helper()
-	return historyOfStory(t, story, 10*time.Minute, 20*time.Minute, collectors.Clicks.Name, "bot_handover_waiting",
+	return scenarioHistory(t, story, 10*time.Minute, 20*time.Minute, collectors.Clicks.Name, "bot_handover_waiting",
 		"bot_handover_oldest_wait_seconds", collectors.CSATScore.Name, self.FirstEvent.Name, self.Ready.Name)
 }
 
-// The text is as promtool takes it: each series in one piece, with a 0 before its first value.
-func TestOpenMetrics(t *testing.T) {
+// promtool requires the samples of each series to be contiguous. Each counter has a 0 before its
+// first value.
+func TestOpenMetricsMatchesGoldenFile(t *testing.T) {
 	const file = "testdata/openmetrics.txt"
-	h := oddHistory(t, odd)
-	have := text(t, h, []Label{{Name: "job", Value: `"bots"`}})
+	h := edgeCaseHistory(t, edgeCaseScenario)
+	have := openMetricsText(t, h, []Label{{Name: "job", Value: `"bots"`}})
 	done, all := h.Progress()
 	require.Equal(t, all, done)
 	if *update {
@@ -56,12 +58,12 @@ func TestOpenMetrics(t *testing.T) {
 	require.Equal(t, string(want), have)
 }
 
-// receiver keeps what it gets by remote write, by time and series.
+// receiver stores the samples that it receives by remote write, keyed by time and series.
 type receiver struct {
 	sync.Mutex
-	samples map[string]map[string]float64
-	natives map[string]*histogram.Histogram
-	about   map[string]string // type and help, by name
+	samples  map[string]map[string]float64
+	natives  map[string]*histogram.Histogram
+	metadata map[string]string // type and help text by metric name
 }
 
 func (r *receiver) add(set labels.Labels, at int64, v float64, h *histogram.Histogram) {
@@ -83,8 +85,8 @@ func (r *receiver) Store(req *http.Request, kind remote.WriteMessageType) (*remo
 	if err != nil {
 		return nil, err
 	}
-	answer := remote.NewWriteResponse()
-	answer.Samples = 1 // who confirms none is taken for a server that does not know version 2.0
+	response := remote.NewWriteResponse()
+	response.Samples = 1 // the client assumes that a server that confirms no samples lacks 2.0 support
 	var b labels.ScratchBuilder
 	if kind == remote.WriteV1MessageType {
 		var in prompb.WriteRequest
@@ -97,7 +99,7 @@ func (r *receiver) Store(req *http.Request, kind remote.WriteMessageType) (*remo
 				r.add(s.ToLabels(&b, nil), h.Timestamp, 0, h.ToIntHistogram())
 			}
 		}
-		return answer, err
+		return response, err
 	}
 	var in writev2.Request
 	if err := in.Unmarshal(body); err != nil {
@@ -108,7 +110,7 @@ func (r *receiver) Store(req *http.Request, kind remote.WriteMessageType) (*remo
 		if err != nil {
 			return nil, err
 		}
-		r.about[set.Get("__name__")] = fmt.Sprint(s.Metadata.Type, " ", in.Symbols[s.Metadata.HelpRef])
+		r.metadata[set.Get("__name__")] = fmt.Sprint(s.Metadata.Type, " ", in.Symbols[s.Metadata.HelpRef])
 		for _, v := range s.Samples {
 			r.add(set, v.Timestamp, v.Value, nil)
 		}
@@ -116,17 +118,17 @@ func (r *receiver) Store(req *http.Request, kind remote.WriteMessageType) (*remo
 			r.add(set, h.Timestamp, 0, h.ToIntHistogram())
 		}
 	}
-	return answer, nil
+	return response, nil
 }
 
-// Servers of either version get what the text has, and hear of the same steps.
+// Both protocol versions deliver the same samples and report the same progress.
 func TestRemoteWriteEqualsOpenMetrics(t *testing.T) {
-	h, target := oddHistory(t, odd), []Label{{Name: "job", Value: "bots"}}
-	want := samples(t, text(t, h, target), "")
+	h, target := edgeCaseHistory(t, edgeCaseScenario), []Label{{Name: "job", Value: "bots"}}
+	want := parseSamples(t, openMetricsText(t, h, target), "")
 	for path, kind := range map[string]remote.WriteMessageType{
 		"": remote.WriteV2MessageType, "/": remote.WriteV2MessageType, "/receive": remote.WriteV1MessageType,
 	} {
-		got := &receiver{samples: map[string]map[string]float64{}, natives: map[string]*histogram.Histogram{}, about: map[string]string{}}
+		got := &receiver{samples: map[string]map[string]float64{}, natives: map[string]*histogram.Histogram{}, metadata: map[string]string{}}
 		mux := http.NewServeMux()
 		mux.Handle(cmp.Or(strings.TrimSuffix(path, "/"), "/api/v1/write"), remote.NewWriteHandler(got, remote.MessageTypes{kind}))
 		server := httptest.NewServer(mux)
@@ -141,11 +143,11 @@ func TestRemoteWriteEqualsOpenMetrics(t *testing.T) {
 		require.Equal(t, []string{"08:10", "08:30", "08:40"}, steps)
 		require.Equal(t, want, got.samples)
 		require.Len(t, got.natives, 5)
-		agree(t, got.samples, got.natives)
+		requireNativesMatchClassic(t, got.samples, got.natives)
 		if kind == remote.WriteV2MessageType {
-			require.Equal(t, "METRIC_TYPE_COUNTER "+collectors.Clicks.Help, got.about["bot_clicks_total"])
-			require.Equal(t, "METRIC_TYPE_GAUGE "+self.Ready.Help, got.about[self.Ready.Name])
-			require.Equal(t, "METRIC_TYPE_HISTOGRAM "+collectors.CSATScore.Help, got.about["bot_csat_score_bucket"])
+			require.Equal(t, "METRIC_TYPE_COUNTER "+collectors.Clicks.Help, got.metadata["bot_clicks_total"])
+			require.Equal(t, "METRIC_TYPE_GAUGE "+self.Ready.Help, got.metadata[self.Ready.Name])
+			require.Equal(t, "METRIC_TYPE_HISTOGRAM "+collectors.CSATScore.Help, got.metadata["bot_csat_score_bucket"])
 		}
 	}
 }

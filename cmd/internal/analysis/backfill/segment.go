@@ -8,8 +8,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// Segment is the numbers of all series at a run of steps. It holds the value of each series at the first of its steps, and
-// then the changes: most series do not change from one step to the next.
+// Segment holds the values of all series over consecutive steps. It stores the first value of each
+// series and after that only changes, because most series do not change from one step to the next.
 type Segment struct {
 	First    int64 // Unix seconds
 	Step     int64 // seconds
@@ -17,28 +17,29 @@ type Segment struct {
 	Families []Family
 }
 
-// Family is the series of one metric in a segment.
+// Family holds the series of one metric within a segment.
 type Family struct {
 	Def *metric.Def
 
-	labels  [][]string // values of each series, in the order of the definition
-	parts   int
-	joins   []join   // where each series ends; nil when it goes on
-	changes []change // by series, and then by step
-	from    []uint32 // where those of each series begin, and where the last end
-	words   []uint64
+	labels  [][]string // label values of each series, in the order of Def.Labels
+	parts   int        // values per series: 1, or a histogram's buckets, sum and count
+	joins   []join     // one per series; nil if the history has not been reconciled
+	changes []change   // sorted by series, then by step
+	starts  []uint32   // index of each series' first change, followed by len(changes)
+	words   []uint64   // the values that the changes point to
 
 	unsorted []change
 }
 
-// change is a new value of a series. The words from at on are its parts, as the bits of float64, and then of a histogram
-// the native buckets: zero count, first index, their number, and their counts.
-type change struct{ series, step, at uint32 }
+// change is a new value of a series. The value starts at words[offset], with the float64 bits of
+// each part. For a histogram, the native buckets follow: the zero count, the first bucket index,
+// the number of buckets, and the count of each bucket.
+type change struct{ series, step, offset uint32 }
 
-func newSegment(families []*recorded, step time.Duration) *Segment {
+func newSegment(families []*recordedFamily, step time.Duration) *Segment {
 	s := &Segment{Step: int64(step / time.Second)}
-	for _, t := range families {
-		s.Families = append(s.Families, Family{Def: t.family.Def(), parts: t.parts})
+	for _, fam := range families {
+		s.Families = append(s.Families, Family{Def: fam.family.Def(), parts: fam.parts})
 	}
 	return s
 }
@@ -46,30 +47,30 @@ func newSegment(families []*recorded, step time.Duration) *Segment {
 func (s *Segment) reset(at int64) {
 	s.First, s.Steps = at/1e9, 0
 	for i := range s.Families {
-		t := &s.Families[i]
-		t.unsorted, t.words = t.unsorted[:0], t.words[:0]
+		fam := &s.Families[i]
+		fam.unsorted, fam.words = fam.unsorted[:0], fam.words[:0]
 	}
 }
 
-// time returns when a step was, in Unix milliseconds.
+// time returns the time of a step in Unix milliseconds.
 func (s *Segment) time(step int) int64 { return (s.First + int64(step)*s.Step) * 1000 }
 
-// until returns how many steps a series has.
-func (s *Segment) until(t *Family, series int) int {
-	if t.joins == nil {
+// stepCount returns the number of the segment's steps that come before the end of the series.
+func (s *Segment) stepCount(fam *Family, series int) int {
+	if fam.joins == nil {
 		return s.Steps
 	}
-	after := t.joins[series].end - s.time(0)
+	after := fam.joins[series].end - s.time(0)
 	return int(min(max(0, ceil(after, s.Step*1000)/(s.Step*1000)), int64(s.Steps)))
 }
 
-// last returns how many steps there are of any series.
-func (s *Segment) last() (steps int) {
+// maxStepCount returns the largest stepCount of any series that has samples in the segment.
+func (s *Segment) maxStepCount() (steps int) {
 	for i := range s.Families {
-		t := &s.Families[i]
-		for k := range t.labels {
-			if len(t.of(k)) > 0 {
-				steps = max(steps, s.until(t, k))
+		fam := &s.Families[i]
+		for k := range fam.labels {
+			if len(fam.changesOf(k)) > 0 {
+				steps = max(steps, s.stepCount(fam, k))
 			}
 		}
 	}
@@ -83,54 +84,57 @@ func (s *Segment) bytes() (n int) {
 	return n
 }
 
-func (t *Family) add(step, series uint32, bits uint64) {
-	t.unsorted = append(t.unsorted, change{series, step, uint32(len(t.words))})
-	t.words = append(t.words, bits)
+func (fam *Family) add(step, series uint32, bits uint64) {
+	fam.unsorted = append(fam.unsorted, change{series, step, uint32(len(fam.words))})
+	fam.words = append(fam.words, bits)
 }
 
-func (t *Family) addHistogram(step, series uint32, h *metric.HistogramValue) {
-	t.unsorted = append(t.unsorted, change{series, step, uint32(len(t.words))})
+func (fam *Family) addHistogram(step, series uint32, h *metric.HistogramValue) {
+	fam.unsorted = append(fam.unsorted, change{series, step, uint32(len(fam.words))})
 	total := uint64(0)
 	for _, n := range h.Classic {
 		total += n
-		t.words = append(t.words, math.Float64bits(float64(total)))
+		fam.words = append(fam.words, math.Float64bits(float64(total)))
 	}
-	t.words = append(t.words, math.Float64bits(h.Sum), math.Float64bits(float64(h.Count)),
+	fam.words = append(fam.words, math.Float64bits(h.Sum), math.Float64bits(float64(h.Count)),
 		h.Zero, uint64(h.First), uint64(len(h.Native)))
-	t.words = append(t.words, h.Native...)
+	fam.words = append(fam.words, h.Native...)
 }
 
 // addZero adds the value that a counter or histogram has before its first event.
-func (t *Family) addZero(step, series uint32) {
-	t.unsorted = append(t.unsorted, change{series, step, uint32(len(t.words))})
-	t.words = append(t.words, make([]uint64, t.parts+3)...) // the last three say that there are no native buckets
+func (fam *Family) addZero(step, series uint32) {
+	fam.unsorted = append(fam.unsorted, change{series, step, uint32(len(fam.words))})
+	fam.words = append(fam.words, make([]uint64, fam.parts+3)...) // three more zeros encode an empty native histogram
 }
 
-// sort puts the changes of each series together.
+// sort groups the unsorted changes by series, using a counting sort.
 func (s *Segment) sort() {
 	for i := range s.Families {
-		t := &s.Families[i]
-		t.from = append(t.from[:0], make([]uint32, len(t.labels)+1)...)
-		for _, c := range t.unsorted {
-			t.from[c.series+1]++
+		fam := &s.Families[i]
+		fam.starts = append(fam.starts[:0], make([]uint32, len(fam.labels)+1)...)
+		for _, c := range fam.unsorted {
+			fam.starts[c.series+1]++
 		}
-		for i := 1; i < len(t.from); i++ {
-			t.from[i] += t.from[i-1]
+		for i := 1; i < len(fam.starts); i++ {
+			fam.starts[i] += fam.starts[i-1]
 		}
-		t.changes = append(t.changes[:0], t.unsorted...)
-		for _, c := range t.unsorted {
-			t.changes[t.from[c.series]] = c
-			t.from[c.series]++
+		fam.changes = append(fam.changes[:0], fam.unsorted...)
+		for _, c := range fam.unsorted {
+			fam.changes[fam.starts[c.series]] = c
+			fam.starts[c.series]++
 		}
-		copy(t.from[1:], t.from)
-		t.from[0] = 0
+		copy(fam.starts[1:], fam.starts)
+		fam.starts[0] = 0
 	}
 }
 
-// of returns the changes of a series. The first is that of the step at which the series begins, or of the first step.
-func (t *Family) of(series int) []change { return t.changes[t.from[series]:t.from[series+1]] }
+// changesOf returns the changes of a series. The first is at the step where the series starts, or
+// at the segment's first step if the series started earlier.
+func (fam *Family) changesOf(series int) []change {
+	return fam.changes[fam.starts[series]:fam.starts[series+1]]
+}
 
-// runs returns the values of a series with the step at which each ends.
+// runs yields each change together with the step at which its value ends, exclusive.
 func (s *Segment) runs(changes []change) iter.Seq2[change, int] {
 	return func(yield func(change, int) bool) {
 		for i, c := range changes {
@@ -145,22 +149,24 @@ func (s *Segment) runs(changes []change) iter.Seq2[change, int] {
 	}
 }
 
-// wordsOf returns all words of a change.
-func (t *Family) wordsOf(c change) []uint64 { return t.words[c.at:][:t.length(t.words[c.at:])] }
+// wordsOf returns the words that encode the value of c.
+func (fam *Family) wordsOf(c change) []uint64 {
+	return fam.words[c.offset:][:fam.changeLength(fam.words[c.offset:])]
+}
 
-// length returns how many words a change has that begins with these.
-func (t *Family) length(words []uint64) int {
-	if t.parts == 1 {
+// changeLength returns the number of words in the value at the start of words.
+func (fam *Family) changeLength(words []uint64) int {
+	if fam.parts == 1 {
 		return 1
 	}
-	n := t.parts + 3
+	n := fam.parts + 3
 	if len(words) >= n {
 		n += int(words[n-1])
 	}
 	return n
 }
 
-// value returns a part of a new value.
-func (t *Family) value(c change, part int) float64 {
-	return math.Float64frombits(t.words[int(c.at)+part])
+// value returns one part of the value of c.
+func (fam *Family) value(c change, part int) float64 {
+	return math.Float64frombits(fam.words[int(c.offset)+part])
 }

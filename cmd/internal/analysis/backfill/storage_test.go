@@ -25,20 +25,21 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// storing is where Prometheus keeps samples: those of one series after the other.
-type storing interface {
+// sampleStore writes samples in one of Prometheus' storage formats, one series at a time.
+type sampleStore interface {
 	begin(labels.Labels)
 	add(at int64, v float64, h *histogram.Histogram)
 	remove(at int64)
 	close()
 }
 
-// places are where samples can be: those of the last hours in a log, whose series may stand in a checkpoint.
-var places = []string{"log", "checkpoint", "block"}
+// storeKinds lists where Prometheus can keep samples. "log" is the WAL, and "checkpoint" is a WAL
+// whose series records are in a checkpoint.
+var storeKinds = []string{"log", "checkpoint", "block"}
 
-func newStorage(t *testing.T, dir, place string) storing {
-	if place == "block" {
-		return &inBlock{T: t, dir: dir, min: math.MaxInt64}
+func newSampleStore(t *testing.T, dir, kind string) sampleStore {
+	if kind == "block" {
+		return &blockStore{T: t, dir: dir, min: math.MaxInt64}
 	}
 	log := func(dir string) *wlog.WL {
 		w, err := wlog.New(nil, nil, dir, compression.None)
@@ -46,75 +47,75 @@ func newStorage(t *testing.T, dir, place string) storing {
 		return w
 	}
 	wal := filepath.Join(dir, "wal")
-	l := &inLog{T: t, to: log(wal)}
-	if l.known = l.to; place == "checkpoint" {
-		l.known = log(filepath.Join(wal, "checkpoint.00000000"))
-		_, err := l.to.NextSegment() // the one before it is gone
+	l := &walStore{T: t, log: log(wal)}
+	if l.seriesLog = l.log; kind == "checkpoint" {
+		l.seriesLog = log(filepath.Join(wal, "checkpoint.00000000"))
+		_, err := l.log.NextSegment() // the checkpoint replaces segment 0
 		require.NoError(t, err)
-		require.NoError(t, l.to.Truncate(1))
+		require.NoError(t, l.log.Truncate(1))
 	}
 	return l
 }
 
-type inLog struct {
+type walStore struct {
 	*testing.T
-	to     *wlog.WL
-	known  *wlog.WL // has the series
-	series chunks.HeadSeriesRef
+	log       *wlog.WL
+	seriesLog *wlog.WL // receives the series records
+	series    chunks.HeadSeriesRef
 	record.Encoder
 }
 
-func (l *inLog) begin(set labels.Labels) {
+func (l *walStore) begin(set labels.Labels) {
 	l.series++
-	require.NoError(l, l.known.Log(l.Series([]record.RefSeries{{Ref: l.series, Labels: set}}, nil)))
+	require.NoError(l, l.seriesLog.Log(l.Series([]record.RefSeries{{Ref: l.series, Labels: set}}, nil)))
 }
 
-func (l *inLog) add(at int64, v float64, h *histogram.Histogram) {
+func (l *walStore) add(at int64, v float64, h *histogram.Histogram) {
 	text := l.Samples([]record.RefSample{{Ref: l.series, T: at, V: v}}, nil)
 	if h != nil {
 		text, _ = l.HistogramSamples([]record.RefHistogramSample{{Ref: l.series, T: at, H: h}}, nil)
 	}
-	require.NoError(l, l.to.Log(text))
+	require.NoError(l, l.log.Log(text))
 }
 
-func (l *inLog) remove(at int64) {
+func (l *walStore) remove(at int64) {
 	gone := tombstones.Stone{Ref: storage.SeriesRef(l.series), Intervals: tombstones.Intervals{{Mint: at, Maxt: at}}}
-	require.NoError(l, l.to.Log(l.Tombstones([]tombstones.Stone{gone}, nil)))
+	require.NoError(l, l.log.Log(l.Tombstones([]tombstones.Stone{gone}, nil)))
 }
 
-// close leaves half a record at the end, as a Prometheus does that is writing it.
-func (l *inLog) close() {
-	last, _, err := l.to.LastSegmentAndOffset()
+// close leaves a partial record at the end of the WAL, as if Prometheus were still writing it.
+func (l *walStore) close() {
+	last, _, err := l.log.LastSegmentAndOffset()
 	require.NoError(l, err)
-	require.NoError(l, l.to.Close())
-	if l.known != l.to {
-		require.NoError(l, l.known.Close())
+	require.NoError(l, l.log.Close())
+	if l.seriesLog != l.log {
+		require.NoError(l, l.seriesLog.Close())
 	}
-	f, err := os.OpenFile(wlog.SegmentName(l.to.Dir(), last), os.O_APPEND|os.O_WRONLY, 0)
+	f, err := os.OpenFile(wlog.SegmentName(l.log.Dir(), last), os.O_APPEND|os.O_WRONLY, 0)
 	require.NoError(l, err)
 	_, err = f.Write([]byte{1, 0, 9, 1, 2, 3, 4, 5})
 	require.NoError(l, errors.Join(err, f.Close()))
 }
 
-type inBlock struct {
+type blockStore struct {
 	*testing.T
 	dir      string
-	series   []series
+	series   []blockSeries
 	min, max int64
 }
 
-type series struct {
-	labels labels.Labels
-	chunks []chunks.Meta
-	gone   tombstones.Intervals
+type blockSeries struct {
+	labels  labels.Labels
+	chunks  []chunks.Meta
+	deleted tombstones.Intervals
 }
 
-func (b *inBlock) begin(set labels.Labels) { b.series = append(b.series, series{labels: set}) }
+func (b *blockStore) begin(set labels.Labels) { b.series = append(b.series, blockSeries{labels: set}) }
 
-func (b *inBlock) last() *series { return &b.series[len(b.series)-1] }
+func (b *blockStore) last() *blockSeries { return &b.series[len(b.series)-1] }
 
-// add puts each sample into a chunk of its own.
-func (b *inBlock) add(at int64, v float64, h *histogram.Histogram) {
+// add stores each sample in a separate chunk.
+func (b *blockStore) add(at int64, v float64, h *histogram.Histogram) {
 	chunk := chunkenc.Chunk(chunkenc.NewXORChunk())
 	if h != nil {
 		chunk = chunkenc.NewHistogramChunk()
@@ -131,18 +132,18 @@ func (b *inBlock) add(at int64, v float64, h *histogram.Histogram) {
 	b.min, b.max = min(b.min, at), max(b.max, at)
 }
 
-func (b *inBlock) remove(at int64) {
-	b.last().gone = append(b.last().gone, tombstones.Interval{Mint: at, Maxt: at})
+func (b *blockStore) remove(at int64) {
+	b.last().deleted = append(b.last().deleted, tombstones.Interval{Mint: at, Maxt: at})
 }
 
-func (b *inBlock) close() {
+func (b *blockStore) close() {
 	m := blockMeta{ULID: ulid.Make().String(), MinTime: b.min, MaxTime: b.max + 1, Version: 1}
 	dir := filepath.Join(b.dir, m.ULID)
 	data, err := chunks.NewWriter(filepath.Join(dir, "chunks"))
 	require.NoError(b, err)
 	to, err := index.NewWriter(b.Context(), filepath.Join(dir, "index"))
 	require.NoError(b, err)
-	slices.SortFunc(b.series, func(x, y series) int { return labels.Compare(x.labels, y.labels) })
+	slices.SortFunc(b.series, func(x, y blockSeries) int { return labels.Compare(x.labels, y.labels) })
 	words := map[string]bool{}
 	for _, s := range b.series {
 		s.labels.Range(func(l labels.Label) { words[l.Name], words[l.Value] = true, true })
@@ -168,7 +169,7 @@ func (b *inBlock) close() {
 	gone := tombstones.NewMemTombstones()
 	for _, s := range b.series {
 		require.True(b, list.Next())
-		gone.AddInterval(list.At(), s.gone...)
+		gone.AddInterval(list.At(), s.deleted...)
 	}
 	_, err = tombstones.WriteFile(slog.New(slog.DiscardHandler), dir, gone)
 	require.NoError(b, err)

@@ -21,11 +21,12 @@ import (
 	"github.com/prometheus/prometheus/tsdb/wlog"
 )
 
-// stored is what a Prometheus has in its data directory, whether it runs or not: blocks, and a log of the last hours.
-// Prometheus' package tsdb would load all series of the log, as Prometheus itself does.
-type stored struct {
+// dataDir reads a Prometheus data directory, which consists of blocks and a write-ahead log (WAL)
+// of the last few hours. Prometheus may be running. It does not use Prometheus' tsdb package, which
+// would load every series in the WAL.
+type dataDir struct {
 	blocks []*storedBlock
-	log    map[string][]*logged // by name
+	wal    map[string][]*walSeries // keyed by metric name
 }
 
 type storedBlock struct {
@@ -35,23 +36,24 @@ type storedBlock struct {
 	deleted tombstones.Reader
 }
 
-// logged is a series of the log.
-type logged struct {
-	labels  labels.Labels
-	chunk   *chunkenc.XORChunk
-	to      chunkenc.Appender
-	deleted tombstones.Intervals
+// walSeries is a series that was read from the WAL.
+type walSeries struct {
+	labels   labels.Labels
+	chunk    *chunkenc.XORChunk
+	appender chunkenc.Appender
+	deleted  tombstones.Intervals
 }
 
-// openStored opens a data directory, and reads the log for the metrics with some names.
-func openStored(dir string, names map[string]bool) (s *stored, err error) {
-	err = unlessReplaced(func() error {
+// openDataDir opens the blocks in dir, and loads the series with the given metric names from the
+// WAL.
+func openDataDir(dir string, names map[string]bool) (s *dataDir, err error) {
+	err = retryIfBlockRemoved(func() error {
 		s.close()
-		s = &stored{log: map[string][]*logged{}}
+		s = &dataDir{wal: map[string][]*walSeries{}}
 		if err := s.openBlocks(dir); err != nil {
 			return err
 		}
-		return s.readLog(filepath.Join(dir, "wal"), names)
+		return s.readWAL(filepath.Join(dir, "wal"), names)
 	})
 	if err != nil {
 		s.close()
@@ -60,7 +62,7 @@ func openStored(dir string, names map[string]bool) (s *stored, err error) {
 	return s, nil
 }
 
-func (s *stored) close() {
+func (s *dataDir) close() {
 	if s == nil {
 		return
 	}
@@ -70,8 +72,8 @@ func (s *stored) close() {
 	}
 }
 
-func (s *stored) openBlocks(dir string) error {
-	list, err := metas(dir)
+func (s *dataDir) openBlocks(dir string) error {
+	list, err := readBlockMetas(dir)
 	if err != nil {
 		return err
 	}
@@ -91,11 +93,11 @@ func (s *stored) openBlocks(dir string) error {
 	return nil
 }
 
-// readLog reads the last checkpoint and the segments after it, as Prometheus does when it starts.
-func (s *stored) readLog(dir string, names map[string]bool) error {
+// readWAL reads the last checkpoint and the WAL segments after it, as Prometheus does on startup.
+func (s *dataDir) readWAL(dir string, names map[string]bool) error {
 	_, last, err := wlog.Segments(dir)
 	if err != nil || last < 0 {
-		return nil // no Prometheus has run here
+		return nil // Prometheus has never run in this directory
 	}
 	ranges := []wlog.SegmentRange{{Dir: dir, First: -1, Last: last}}
 	if checkpoint, until, err := wlog.LastCheckpoint(dir); err == nil {
@@ -108,7 +110,7 @@ func (s *stored) readLog(dir string, names map[string]bool) error {
 	}
 	defer files.Close()
 	in, decoder := wlog.NewReader(files), record.NewDecoder(labels.NewSymbolTable(), slog.New(slog.DiscardHandler))
-	series := map[chunks.HeadSeriesRef]*logged{}
+	series := map[chunks.HeadSeriesRef]*walSeries{}
 	for in.Next() {
 		switch r := in.Record(); decoder.Type(r) {
 		case record.Series:
@@ -116,13 +118,13 @@ func (s *stored) readLog(dir string, names map[string]bool) error {
 			if err != nil {
 				return err
 			}
-			for _, one := range list {
-				if name := one.Labels.Get(model.MetricNameLabel); names[name] && series[one.Ref] == nil {
-					l := &logged{labels: one.Labels, chunk: chunkenc.NewXORChunk()}
-					if l.to, err = l.chunk.Appender(); err != nil {
+			for _, rec := range list {
+				if name := rec.Labels.Get(model.MetricNameLabel); names[name] && series[rec.Ref] == nil {
+					l := &walSeries{labels: rec.Labels, chunk: chunkenc.NewXORChunk()}
+					if l.appender, err = l.chunk.Appender(); err != nil {
 						return err
 					}
-					series[one.Ref], s.log[name] = l, append(s.log[name], l)
+					series[rec.Ref], s.wal[name] = l, append(s.wal[name], l)
 				}
 			}
 		case record.Samples, record.SamplesV2:
@@ -130,9 +132,9 @@ func (s *stored) readLog(dir string, names map[string]bool) error {
 			if err != nil {
 				return err
 			}
-			for _, one := range list {
-				if l := series[one.Ref]; l != nil {
-					l.to.Append(0, one.T, one.V)
+			for _, rec := range list {
+				if l := series[rec.Ref]; l != nil {
+					l.appender.Append(0, rec.T, rec.V)
 				}
 			}
 		case record.HistogramSamples, record.HistogramSamplesV2:
@@ -140,9 +142,9 @@ func (s *stored) readLog(dir string, names map[string]bool) error {
 			if err != nil {
 				return err
 			}
-			for _, one := range list {
-				if l := series[one.Ref]; l != nil {
-					l.to.Append(0, one.T, observations(float64(one.H.Count), one.H.Sum))
+			for _, rec := range list {
+				if l := series[rec.Ref]; l != nil {
+					l.appender.Append(0, rec.T, histogramCount(float64(rec.H.Count), rec.H.Sum))
 				}
 			}
 		case record.Tombstones:
@@ -150,44 +152,45 @@ func (s *stored) readLog(dir string, names map[string]bool) error {
 			if err != nil {
 				return err
 			}
-			for _, one := range list {
-				if l := series[chunks.HeadSeriesRef(one.Ref)]; l != nil {
-					l.deleted = append(l.deleted, one.Intervals...)
+			for _, rec := range list {
+				if l := series[chunks.HeadSeriesRef(rec.Ref)]; l != nil {
+					l.deleted = append(l.deleted, rec.Intervals...)
 				}
 			}
 		}
 	}
 	var torn *wlog.CorruptionErr
 	if errors.As(in.Err(), &torn) && torn.Dir == dir && torn.Segment == last {
-		return nil // Prometheus is writing it, or was killed
+		return nil // Prometheus is writing the last record, or was killed while doing so
 	}
 	return in.Err()
 }
 
-// metric calls f with all series of a name and some labels, and their samples from a time on: those of each block, and of the
-// log.
-func (s *stored) metric(ctx context.Context, name string, with []Label, from int64,
+// eachSeries calls f for each series that has the given name and all labels in matchers, with its
+// samples at or after from. A series is passed once for each block that contains it, and once for
+// the WAL.
+func (s *dataDir) eachSeries(ctx context.Context, name string, matchers []Label, from int64,
 	f func(labels.Labels, iter.Seq2[int64, float64])) error {
 	for _, b := range s.blocks {
 		if b.MaxTime <= from {
 			continue
 		}
-		if err := b.metric(ctx, name, with, from, f); err != nil {
+		if err := b.eachSeries(ctx, name, matchers, from, f); err != nil {
 			return err
 		}
 	}
-	for _, l := range s.log[name] {
-		if !slices.ContainsFunc(with, func(w Label) bool { return l.labels.Get(w.Name) != w.Value }) {
-			f(l.labels, func(yield func(int64, float64) bool) { floats(l.chunk, l.deleted, from, yield) })
+	for _, l := range s.wal[name] {
+		if !slices.ContainsFunc(matchers, func(w Label) bool { return l.labels.Get(w.Name) != w.Value }) {
+			f(l.labels, func(yield func(int64, float64) bool) { yieldSamples(l.chunk, l.deleted, from, yield) })
 		}
 	}
 	return nil
 }
 
-func (b *storedBlock) metric(ctx context.Context, name string, with []Label, from int64,
+func (b *storedBlock) eachSeries(ctx context.Context, name string, matchers []Label, from int64,
 	f func(labels.Labels, iter.Seq2[int64, float64])) error {
 	var lists []index.Postings
-	for _, l := range append([]Label{{Name: model.MetricNameLabel, Value: name}}, with...) {
+	for _, l := range append([]Label{{Name: model.MetricNameLabel, Value: name}}, matchers...) {
 		list, err := b.index.Postings(ctx, l.Name, l.Value)
 		if err != nil {
 			return err
@@ -211,7 +214,7 @@ func (b *storedBlock) metric(ctx context.Context, name string, with []Label, fro
 					continue
 				}
 				var chunk chunkenc.Chunk
-				if chunk, _, err = b.chunks.ChunkOrIterable(m); err != nil || !floats(chunk, deleted, from, yield) {
+				if chunk, _, err = b.chunks.ChunkOrIterable(m); err != nil || !yieldSamples(chunk, deleted, from, yield) {
 					return
 				}
 			}
@@ -223,16 +226,18 @@ func (b *storedBlock) metric(ctx context.Context, name string, with []Label, fro
 	return all.Err()
 }
 
-// observations stands for a native histogram: their number, or no number where the series has ended.
-func observations(count, sum float64) float64 {
+// histogramCount reduces a native histogram to its observation count, or to NaN if it is a
+// staleness marker.
+func histogramCount(count, sum float64) float64 {
 	if math.IsNaN(sum) {
 		return sum
 	}
 	return count
 }
 
-// floats yields the samples of a chunk from a time on that are not deleted. It reports whether more are wanted.
-func floats(chunk chunkenc.Chunk, deleted tombstones.Intervals, from int64, yield func(int64, float64) bool) bool {
+// yieldSamples yields the samples of a chunk at or after from, except for deleted samples. It
+// returns false if yield stopped the iteration.
+func yieldSamples(chunk chunkenc.Chunk, deleted tombstones.Intervals, from int64, yield func(int64, float64) bool) bool {
 	it := chunk.Iterator(nil)
 	for kind := it.Next(); kind != chunkenc.ValNone; kind = it.Next() {
 		var at int64
@@ -242,10 +247,10 @@ func floats(chunk chunkenc.Chunk, deleted tombstones.Intervals, from int64, yiel
 		} else {
 			var h *histogram.FloatHistogram
 			at, h = it.AtFloatHistogram(nil)
-			v = observations(h.Count, h.Sum)
+			v = histogramCount(h.Count, h.Sum)
 		}
-		gone := slices.ContainsFunc(deleted, func(d tombstones.Interval) bool { return d.InBounds(at) })
-		if at >= from && !gone && !yield(at, v) {
+		isDeleted := slices.ContainsFunc(deleted, func(d tombstones.Interval) bool { return d.InBounds(at) })
+		if at >= from && !isDeleted && !yield(at, v) {
 			return false
 		}
 	}

@@ -1,7 +1,7 @@
-// Package chats tells what happened in single chats, for commands that show or compare them. What a chat is, when it ends and how, and what
-// an event means, is for package session to say, as it is for the KPIs.
+// Package chats follows individual chats for the analysis commands that list or compare them. It consumes the facts that package
+// session produces and never decides for itself when a chat starts or ends, so its totals must equal the KPIs.
 //
-// It knows ids of chats, which logs and metrics must never show.
+// The package handles chat IDs, which must never appear in logs or metrics.
 package chats
 
 import (
@@ -15,82 +15,83 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
-// Chat is one chat. Events without any are chats of their own.
+// Chat is the state of one chat. Each event without a chat ID gets a separate Chat.
 type Chat struct {
-	ID     string
-	Person uint64   // 0 while unknown
-	Last   int64    // when something happened in it, Unix nanoseconds
-	Things []uint32 // that took part, by their numbers, each once
-	Alone  int      // how many of them there were before a human was asked for, or came; 0 while none was
-	Asked  bool     // for a human
-	Turn   *Turn    // the last one
-	Over   bool     // it has ended
+	ID                string
+	User              uint64   // hash of the user ID; 0 while unknown
+	Last              int64    // time of the last activity in Unix nanoseconds
+	ValueIDs          []uint32 // distinct dimension values seen in the chat, as indexes into Reader.Values
+	BeforeHandover    int      // len(ValueIDs) when a human agent was first requested or wrote; 0 until then
+	HandoverRequested bool
+	Turn              *Turn // the latest turn
+	Ended             bool
 
 	session uint32
-	name    uint64 // of bot, channel and id; 0 without an id
+	key     uint64 // hash of bot, channel and chat ID; 0 if there is no chat ID
 }
 
-// Turn is what a user wrote, the answer, and all that followed until the user wrote again.
+// Turn consists of a user's message, the reply, and all further events until the user writes again.
 type Turn struct {
-	Topic, Agent uint32 // last named, maybe in an earlier turn; 0 for none
-	Things       []uint32
+	Topic, Agent uint32   // IDs of the latest values, possibly from an earlier turn; 0 if none
+	ValueIDs     []uint32 // dimension values used in this turn
 
 	answered bool
 }
 
-// Release is when a bot was released, as the custom event "release" says.
+// Release is a release of a bot, as reported by the custom event "release".
 type Release struct {
 	Bot string
 	At  time.Time
 }
 
-// Reader follows the chats of events. It is not safe for concurrent use.
+// Reader groups events into chats and passes them to callbacks. It is not safe for concurrent use.
 type Reader struct {
-	Bot, Channel string // only these, unless empty
-	Brief        bool   // what comes after the end of a chat gets one that knows no more than its number: a million chats need little memory
+	Bot, Channel string // filters; empty matches all
+	ForgetEnded  bool   // keep only the session number of an ended chat, so that a million chats need little memory
 
-	Fact func(*Chat, *session.Fact) // is called for each event
-	End  func(*Chat, *session.Chat) // is called when a chat ends; ratings and votes can come later
+	OnFact func(*Chat, *session.Fact) // called for each event
+	OnEnd  func(*Chat, *session.Chat) // called when a chat ends; feedback and CSAT ratings can still follow
 
-	Things   []Thing   // by number; 0 is none
-	Releases []Release // on any channel
+	Values   []DimensionValue // indexed by ID; ID 0 means no value
+	Releases []Release        // not filtered by Channel
 
-	seed   maphash.Seed
-	open   map[uint32]*Chat // by session
-	latest map[uint64]*Chat // by name: votes come after the end
-	past   map[uint64]uint32
-	number map[Thing]uint32
+	seed          maphash.Seed
+	open          map[uint32]*Chat  // keyed by session number
+	latest        map[uint64]*Chat  // keyed by Chat.key; includes ended chats, because CSAT ratings arrive late
+	endedSessions map[uint64]uint32 // session numbers of the chats dropped by ForgetEnded, keyed by Chat.key
+	ids           map[DimensionValue]uint32
 }
 
-// New returns a Reader, and the Set in which all events are to be counted.
+// New returns a Reader and the set that it observes. The caller applies all events to the set.
 func New(cfg collectors.Config) (*Reader, *collectors.Set) {
 	r := &Reader{
-		Things: make([]Thing, 1), seed: maphash.MakeSeed(), open: map[uint32]*Chat{}, latest: map[uint64]*Chat{},
-		past: map[uint64]uint32{}, number: map[Thing]uint32{},
+		Values: make([]DimensionValue, 1), seed: maphash.MakeSeed(), open: map[uint32]*Chat{}, latest: map[uint64]*Chat{},
+		endedSessions: map[uint64]uint32{}, ids: map[DimensionValue]uint32{},
 	}
 	set := collectors.New(cfg)
-	set.OnFact(r.note)
+	set.OnFact(r.observe)
 	return r, set
 }
 
-// Seen reports whether there were any events of the bot and channel.
-func (r *Reader) Seen() bool { return len(r.Things) > 1 }
+// Seen reports whether any event matched the Bot and Channel filters.
+func (r *Reader) Seen() bool { return len(r.Values) > 1 }
 
-func (r *Reader) note(f *session.Fact) {
+func (r *Reader) observe(f *session.Fact) {
 	if f.Kind == event.Custom && f.Key == "release" && (r.Bot == "" || r.Bot == f.Bot) {
 		r.Releases = append(r.Releases, Release{strings.Clone(f.Bot), time.Unix(0, f.At)})
 	}
-	r.ended(f, false)
+	r.endChats(f, false)
 	if f.Kind != event.None && (r.Bot == "" || r.Bot == f.Bot) && (r.Channel == "" || r.Channel == f.Channel) {
-		c := r.chat(f)
-		r.takePart(c, f)
-		r.Fact(c, f)
+		c := r.chatFor(f)
+		r.addValues(c, f)
+		r.OnFact(c, f)
 	}
-	r.ended(f, true)
+	r.endChats(f, true)
 }
 
-// ended tells of chats that an event ended, or else of those that were over before it.
-func (r *Reader) ended(f *session.Fact, explicit bool) {
+// endChats reports the chats that f closed. If explicit is true, it handles the chats that the
+// event itself ended. Otherwise it handles the chats that were closed before the event.
+func (r *Reader) endChats(f *session.Fact, explicit bool) {
 	for i := range f.Closed {
 		end := &f.Closed[i]
 		c := r.open[end.Session]
@@ -98,37 +99,37 @@ func (r *Reader) ended(f *session.Fact, explicit bool) {
 			continue
 		}
 		delete(r.open, c.session)
-		r.End(c, end)
-		c.Over = true
-		if r.Brief && r.latest[c.name] == c {
-			delete(r.latest, c.name)
-			r.past[c.name] = c.session
+		r.OnEnd(c, end)
+		c.Ended = true
+		if r.ForgetEnded && r.latest[c.key] == c {
+			delete(r.latest, c.key)
+			r.endedSessions[c.key] = c.session
 		}
 	}
 }
 
-// chat returns the one that an event belongs to.
-func (r *Reader) chat(f *session.Fact) *Chat {
-	var name uint64
+// chatFor returns the chat that an event belongs to, creating it if necessary.
+func (r *Reader) chatFor(f *session.Fact) *Chat {
+	var key uint64
 	if f.Chat != "" {
-		name = maphash.Comparable(r.seed, [3]string{f.Bot, f.Channel, f.Chat})
-		if c := r.latest[name]; c != nil && (f.Session == 0 || f.Session == c.session || c.session == 0) {
+		key = maphash.Comparable(r.seed, [3]string{f.Bot, f.Channel, f.Chat})
+		if c := r.latest[key]; c != nil && (f.Session == 0 || f.Session == c.session || c.session == 0) {
 			if f.Session != 0 {
 				c.Last = f.Clock
-				if c.session == 0 { // a call came before the chat opened
+				if c.session == 0 { // an LLM or tool call arrived before the chat opened
 					c.session, r.open[f.Session] = f.Session, c
 				}
 			}
 			return c
 		}
-		if n := r.past[name]; n != 0 && (f.Session == 0 || f.Session == n) {
-			return &Chat{Turn: &Turn{}, Over: true, session: n}
+		if n := r.endedSessions[key]; n != 0 && (f.Session == 0 || f.Session == n) {
+			return &Chat{Turn: &Turn{}, Ended: true, session: n}
 		}
 	}
-	c := &Chat{ID: strings.Clone(f.Chat), session: f.Session, name: name, Last: f.Clock, Turn: &Turn{}}
-	c.Things = append(make([]uint32, 0, 12), r.Number(Thing{Bot, f.Bot, ""}), r.Number(Thing{Channel, f.Channel, ""}))
+	c := &Chat{ID: strings.Clone(f.Chat), session: f.Session, key: key, Last: f.Clock, Turn: &Turn{}}
+	c.ValueIDs = append(make([]uint32, 0, 12), r.Intern(DimensionValue{Bot, f.Bot, ""}), r.Intern(DimensionValue{Channel, f.Channel, ""}))
 	if f.Chat != "" {
-		r.latest[name] = c
+		r.latest[key] = c
 	}
 	if f.Session != 0 {
 		r.open[f.Session] = c
@@ -136,33 +137,33 @@ func (r *Reader) chat(f *session.Fact) *Chat {
 	return c
 }
 
-// takePart notes the things of an event.
-func (r *Reader) takePart(c *Chat, f *session.Fact) {
+// addValues records the user and the dimension values of an event in its chat and turn.
+func (r *Reader) addValues(c *Chat, f *session.Fact) {
 	if f.User != "" {
-		c.Person = maphash.String(r.seed, f.User)
+		c.User = maphash.String(r.seed, f.User)
 	}
 	if f.Kind == event.MessageUser && c.Turn.answered {
 		c.Turn = &Turn{Topic: c.Turn.Topic, Agent: c.Turn.Agent}
 	}
 	c.Turn.answered = c.Turn.answered || f.Kind == event.MessageBot || f.Kind == event.MessageOperator
-	if c.Alone == 0 && (f.FirstRequest || f.Kind == event.MessageOperator) {
-		c.Alone = len(c.Things)
+	if c.BeforeHandover == 0 && (f.FirstRequest || f.Kind == event.MessageOperator) {
+		c.BeforeHandover = len(c.ValueIDs)
 	}
-	c.Asked = c.Asked || f.FirstRequest
-	add := func(a Aspect, name, err string) uint32 {
+	c.HandoverRequested = c.HandoverRequested || f.FirstRequest
+	add := func(a Dimension, name, err string) uint32 {
 		if name == "" {
 			return 0
 		}
-		n := r.Number(Thing{a, name, err})
-		if n != 0 && !slices.Contains(c.Things, n) {
-			c.Things = append(c.Things, n)
+		n := r.Intern(DimensionValue{a, name, err})
+		if n != 0 && !slices.Contains(c.ValueIDs, n) {
+			c.ValueIDs = append(c.ValueIDs, n)
 		}
 		return n
 	}
 	add(Language, f.Language, "")
-	for _, t := range [...]Thing{{Device, f.Device, ""}, {Browser, f.Browser, ""}} {
-		if t.Name != "unknown" { // that says only that somebody did not come by a browser
-			add(t.Aspect, t.Name, "")
+	for _, t := range [...]DimensionValue{{Device, f.Device, ""}, {Browser, f.Browser, ""}} {
+		if t.Name != "unknown" { // "unknown" only means that the user did not use a browser
+			add(t.Dimension, t.Name, "")
 		}
 	}
 	if n := add(Topic, f.Topic, ""); n != 0 {
@@ -171,24 +172,25 @@ func (r *Reader) takePart(c *Chat, f *session.Fact) {
 	if n := add(Agent, f.Agent.Label(), ""); n != 0 {
 		c.Turn.Agent = n
 	}
-	for _, t := range Used(f) {
-		if n := add(t.Aspect, t.Name, t.Error); n != 0 && !slices.Contains(c.Turn.Things, n) {
-			c.Turn.Things = append(c.Turn.Things, n)
+	for _, t := range UsedValues(f) {
+		if n := add(t.Dimension, t.Name, t.Error); n != 0 && !slices.Contains(c.Turn.ValueIDs, n) {
+			c.Turn.ValueIDs = append(c.Turn.ValueIDs, n)
 		}
 	}
 }
 
-// Number returns that of a thing; 0 for one without a name.
-func (r *Reader) Number(t Thing) uint32 {
+// Intern returns the ID of a dimension value, assigning a new ID if necessary. It returns 0 if the
+// value has no name.
+func (r *Reader) Intern(t DimensionValue) uint32 {
 	if t.Name == "" {
 		return 0
 	}
-	n, known := r.number[t]
+	n, known := r.ids[t]
 	if !known {
-		n = uint32(len(r.Things))
+		n = uint32(len(r.Values))
 		t.Name, t.Error = strings.Clone(t.Name), strings.Clone(t.Error)
-		r.Things = append(r.Things, t)
-		r.number[t] = n
+		r.Values = append(r.Values, t)
+		r.ids[t] = n
 	}
 	return n
 }

@@ -18,43 +18,45 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
-// Row is all that a table tells of a chat.
+// Row holds everything that the table shows about one chat.
 type Row struct {
-	Begun
-	End      session.Chat       // zero while it goes on
-	CameBack int64              // in so many chats soon after it
-	Names    [Custom + 1]string // of what took part, by aspect; of tools, those that failed
+	OpenRow
+	End            session.Chat       // zero while the chat is open
+	RepeatContacts int64              // number of chats that the same user started soon after this chat
+	Names          [Custom + 1]string // value names by dimension, joined by "; "; tools are listed only if they failed
 }
 
-// Begun is what is kept of a chat that goes on: there are many.
-type Begun struct {
+// OpenRow is the part of a Row that is kept while the chat is open. It is small because many chats
+// can be open at once.
+type OpenRow struct {
 	Chat, Source string
-	Person       uint64 // last named; 0 while unknown
+	User         uint64 // hash of the most recently named user; 0 while unknown
 	Start, Last  int64  // Unix nanoseconds
 	Initiator    session.Initiator
-	Cause        event.Cause // of the first request for a human
+	Cause        event.Cause // cause of the first handover request
 	Via          event.Via
-	Numbers
+	Counters
 }
 
-// Rows has a row for each chat. Those that ended are kept small, since votes can still come.
+// Rows collects one Row per chat. The rows of ended chats cannot be written at once, because CSAT
+// ratings can still arrive, so they are kept in memory in compressed form.
 type Rows struct {
 	*Reader
 
-	Loose Numbers              // of no chat
-	First map[string]time.Time // when the first chat of each source started
+	Unassigned Counters             // totals of the events that belong to no chat
+	First      map[string]time.Time // start of the first chat from each event source
 
-	currencies []string
-	seed       maphash.Seed
-	open       map[*Chat]*Begun
-	late       map[uint32][]byte // by session: what came after the end, as pairs of a number's place and what to add
-	left       map[uint64]uint32 // the last session of each person
-	back       map[uint32]int64  // by session: chats with which the person came back
+	currencies     []string
+	seed           maphash.Seed
+	open           map[*Chat]*OpenRow
+	late           map[uint32][]byte // changes after the end of a chat, by session, as varint pairs of counter index and delta
+	lastSession    map[uint64]uint32 // last ended session of each user
+	repeatContacts map[uint32]int64  // keyed by the session that preceded the repeat contacts
 
-	ended  net.Buffers
-	packed *flate.Writer
-	pack   *gob.Encoder
-	err    error
+	ended      net.Buffers
+	compressor *flate.Writer
+	encoder    *gob.Encoder
+	err        error
 }
 
 type buffers net.Buffers
@@ -64,35 +66,36 @@ func (b *buffers) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// NewRows returns Rows, and the Set in which all events are to be counted.
+// NewRows returns an empty Rows and the set that it observes. The caller applies all events to the
+// set.
 func NewRows(cfg collectors.Config) (*Rows, *collectors.Set) {
 	reader, set := New(cfg)
 	r := &Rows{
 		Reader: reader, First: map[string]time.Time{}, currencies: []string{"USD"}, seed: maphash.MakeSeed(),
-		open: map[*Chat]*Begun{}, late: map[uint32][]byte{}, left: map[uint64]uint32{}, back: map[uint32]int64{},
+		open: map[*Chat]*OpenRow{}, late: map[uint32][]byte{}, lastSession: map[uint64]uint32{}, repeatContacts: map[uint32]int64{},
 	}
-	r.Brief, r.Fact, r.End = true, r.fact, r.end
-	r.packed, r.err = flate.NewWriter((*buffers)(&r.ended), flate.BestSpeed)
-	r.pack = gob.NewEncoder(r.packed)
+	r.ForgetEnded, r.OnFact, r.OnEnd = true, r.onFact, r.onEnd
+	r.compressor, r.err = flate.NewWriter((*buffers)(&r.ended), flate.BestSpeed)
+	r.encoder = gob.NewEncoder(r.compressor)
 	return r, set
 }
 
-func (r *Rows) fact(c *Chat, f *session.Fact) {
+func (r *Rows) onFact(c *Chat, f *session.Fact) {
 	row := r.open[c]
 	switch {
 	case f.Chat == "":
-		r.count(f, func(what int, by int64) { r.Loose[what] += by })
+		r.count(f, func(index int, delta int64) { r.Unassigned[index] += delta })
 		return
-	case c.Over:
-		r.count(f, func(what int, by int64) {
-			r.late[c.session] = binary.AppendVarint(binary.AppendVarint(r.late[c.session], int64(what)), by)
+	case c.Ended:
+		r.count(f, func(index int, delta int64) {
+			r.late[c.session] = binary.AppendVarint(binary.AppendVarint(r.late[c.session], int64(index)), delta)
 		})
 		return
 	case row == nil:
-		row = &Begun{Chat: c.ID}
+		row = &OpenRow{Chat: c.ID}
 		r.open[c] = row
 	}
-	r.count(f, func(what int, by int64) { row.Numbers[what] += by })
+	r.count(f, func(index int, delta int64) { row.Counters[index] += delta })
 	if f.Session == 0 {
 		return
 	}
@@ -104,37 +107,37 @@ func (r *Rows) fact(c *Chat, f *session.Fact) {
 	}
 	row.Start, row.Last = min(row.Start, f.At), f.Clock
 	if f.User != "" {
-		row.Person = maphash.Comparable(r.seed, [3]string{f.Bot, f.Channel, f.User})
+		row.User = maphash.Comparable(r.seed, [3]string{f.Bot, f.Channel, f.User})
 	}
 	row.Initiator = max(row.Initiator, f.Initiator)
 	if f.Recontacts != 0 {
-		r.back[r.left[row.Person]]++
+		r.repeatContacts[r.lastSession[row.User]]++
 	}
 	if f.FirstRequest {
 		row.Cause, row.Via = f.Cause, f.Via
 	}
 }
 
-func (r *Rows) end(c *Chat, end *session.Chat) {
+func (r *Rows) onEnd(c *Chat, end *session.Chat) {
 	row := r.row(c)
 	delete(r.open, c)
 	row.End = *end
-	if end.Started && row.Person != 0 {
-		r.left[row.Person] = c.session
+	if end.Started && row.User != 0 {
+		r.lastSession[row.User] = c.session
 	}
-	r.err = errors.Join(r.err, r.pack.Encode(row))
+	r.err = errors.Join(r.err, r.encoder.Encode(row))
 }
 
 func (r *Rows) row(c *Chat) *Row {
-	row := &Row{Begun: *r.open[c]}
-	for _, n := range c.Things {
-		t := r.Things[n]
+	row := &Row{OpenRow: *r.open[c]}
+	for _, n := range c.ValueIDs {
+		t := r.Values[n]
 		if t.Error != "" {
 			t.Name += ": " + t.Error
-		} else if t.Aspect == Tool {
+		} else if t.Dimension == Tool {
 			continue
 		}
-		if names := &row.Names[t.Aspect]; *names == "" {
+		if names := &row.Names[t.Dimension]; *names == "" {
 			*names = t.Name
 		} else {
 			*names += "; " + t.Name
@@ -143,9 +146,10 @@ func (r *Rows) row(c *Chat) *Row {
 	return row
 }
 
-// Each calls a function with each chat, in the order of their ends, then with those that go on. It can be called once.
+// Each calls do for each ended chat in the order in which they ended, and then for each open chat.
+// It may be called only once.
 func (r *Rows) Each(do func(*Row) error) error {
-	if err := errors.Join(r.err, r.packed.Close()); err != nil {
+	if err := errors.Join(r.err, r.compressor.Close()); err != nil {
 		return err
 	}
 	for read := gob.NewDecoder(flate.NewReader(&r.ended)); ; {
@@ -156,20 +160,20 @@ func (r *Rows) Each(do func(*Row) error) error {
 			return err
 		}
 		for late := r.late[row.End.Session]; len(late) > 0; {
-			what, n := binary.Varint(late)
-			by, m := binary.Varint(late[n:])
-			row.Numbers[what] += by
+			index, n := binary.Varint(late)
+			delta, m := binary.Varint(late[n:])
+			row.Counters[index] += delta
 			late = late[n+m:]
 		}
-		row.CameBack = r.back[row.End.Session]
+		row.RepeatContacts = r.repeatContacts[row.End.Session]
 		if err := do(&row); err != nil {
 			return err
 		}
 	}
 	for c, row := range r.open {
-		if c.session == 0 { // nobody wrote in it
-			for i, n := range row.Numbers {
-				r.Loose[i] += n
+		if c.session == 0 { // no event opened this chat
+			for i, n := range row.Counters {
+				r.Unassigned[i] += n
 			}
 			continue
 		}

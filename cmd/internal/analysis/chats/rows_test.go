@@ -19,30 +19,31 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 )
 
-// The sums of all rows, and of what belongs to no chat, are the numbers at /metrics.
-func TestSumsAreThoseOfMetrics(t *testing.T) {
+// The sums include the events that belong to no chat.
+func TestColumnSumsEqualMetrics(t *testing.T) {
 	rows, set := NewRows(collectors.Defaults())
 	sim := simulate.New(simulate.Config{Seed: 5, Start: time.Date(2026, 3, 2, 0, 0, 0, 0, time.UTC), ChatsPerHour: 60})
 	for range 50_000 {
 		at, e := sim.Next()
 		set.Fold(at.UnixNano(), e, nil)
 	}
-	var page, out bytes.Buffer
-	require.NoError(t, expose.Of(set, set.Clock()).Render(&page, expose.Page{Format: expfmt.FmtText}))
+	var scrape, out bytes.Buffer
+	require.NoError(t, expose.Of(set, set.Clock()).Render(&scrape, expose.Page{Format: expfmt.FmtText}))
 	chats, err := rows.Write(&out, false, report.Span{})
 	require.NoError(t, err)
 	require.NotContains(t, out.String(), "u-", "ids of users stay out")
 	lines, err := csv.NewReader(&out).ReadAll()
 	require.NoError(t, err)
 	require.Len(t, lines, 1+chats)
-	loose := map[string]float64{}
-	rows.named(&rows.Loose, func(name string, v float64) { loose[name] = v })
+	unassigned := map[string]float64{}
+	rows.eachCounter(&rows.Unassigned, func(name string, v float64) { unassigned[name] = v })
 	number := func(text string) float64 {
 		v, err := strconv.ParseFloat(text, 64)
 		require.NoError(t, err)
 		return v
 	}
-	// sum adds up a column, or counts rows without one, where others have a value: "outcome=abandoned".
+	// sum adds up a column, or counts rows if column is empty. The filter where selects rows, as in
+	// "outcome=abandoned".
 	sum := func(column, where string) (total float64) {
 		at := func(name string) int {
 			i := slices.Index(lines[0], name)
@@ -60,7 +61,7 @@ func TestSumsAreThoseOfMetrics(t *testing.T) {
 			}
 		}
 		if where == "" {
-			total += loose[column]
+			total += unassigned[column]
 		}
 		return total
 	}
@@ -106,7 +107,7 @@ func TestSumsAreThoseOfMetrics(t *testing.T) {
 		{`bot_tool_calls_total.*error="[^"]`, "failed_tool_calls", ""},
 	} {
 		want := 0.0
-		for _, line := range regexp.MustCompile(`(?m)^`+c.series+`.* (\S+)$`).FindAllStringSubmatch(page.String(), -1) {
+		for _, line := range regexp.MustCompile(`(?m)^`+c.series+`.* (\S+)$`).FindAllStringSubmatch(scrape.String(), -1) {
 			want += number(line[1])
 		}
 		require.Positive(t, want, c.series)

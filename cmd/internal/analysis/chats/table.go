@@ -17,15 +17,15 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
 
-var texts = []string{
+var columnNames = []string{
 	"bot", "channel", "chat", "started", "length_seconds", "initiator", "outcome", "came_back", "handover", "handover_via",
 	"handover_unanswered",
 	"feedback", "topic", "topics", "agents", "tool_errors", "language", "device", "browser", "source",
 }
 
-func (r *Row) texts() []any {
+func (r *Row) columnValues() []any {
 	var length, via any = "", ""
-	var end session.Chat // of a chat that no user started, nothing counts
+	var end session.Chat // stays zero if no user started the chat, because its outcome is not counted
 	if r.End.Started {
 		end, length = r.End, time.Duration(r.End.Duration).Seconds()
 	}
@@ -33,40 +33,43 @@ func (r *Row) texts() []any {
 		via = r.Via
 	}
 	return []any{
-		r.Names[Bot], r.Names[Channel], r.Chat, time.Unix(0, r.Start).UTC(), length, r.Initiator, end.Outcome, r.CameBack, r.Cause, via,
+		r.Names[Bot], r.Names[Channel], r.Chat, time.Unix(0, r.Start).UTC(), length, r.Initiator, end.Outcome, r.RepeatContacts, r.Cause, via,
 		end.Unanswered,
 		end.Mix, end.Topic, r.Names[Topic], r.Names[Agent], r.Names[Tool], r.Names[Language], r.Names[Device], r.Names[Browser], r.Source,
 	}
 }
 
-// Write writes the chats that started in a span as RFC 4180 has it, in UTF-8, or else for Excel. That takes separators and decimals from
-// the country of whoever opens a file, but knows tabs in UTF-16 everywhere, and divides whole numbers. It returns how many chats there are.
-func (r *Rows) Write(w io.Writer, excel bool, in report.Span) (chats int, err error) {
+// Write writes the chats that started within span as a table, and returns their number.
+//
+// The default format is RFC 4180 CSV in UTF-8. If excel is true, the table is tab-separated UTF-16,
+// and fractions are written as formulas that divide two integers. Excel reads that format the same
+// way everywhere, whereas its CSV delimiter and decimal separator depend on the reader's locale.
+func (r *Rows) Write(w io.Writer, excel bool, span report.Span) (chats int, err error) {
 	out := csv.NewWriter(w)
 	out.UseCRLF = true
 	if excel {
 		out = csv.NewWriter(unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().Writer(w))
 		out.Comma, out.UseCRLF = '\t', true
 	}
-	line := append([]string(nil), texts...)
-	r.named(&Numbers{}, func(name string, _ float64) { line = append(line, name) })
+	line := append([]string(nil), columnNames...)
+	r.eachCounter(&Counters{}, func(name string, _ float64) { line = append(line, name) })
 	if err := out.Write(line); err != nil {
 		return 0, err
 	}
 	err = r.Each(func(row *Row) error {
-		if start := time.Unix(0, row.Start); start.Before(in.From) || !in.To.IsZero() && !start.Before(in.To) {
+		if start := time.Unix(0, row.Start); start.Before(span.From) || !span.To.IsZero() && !start.Before(span.To) {
 			return nil
 		}
 		chats++
 		line = line[:0]
-		for _, v := range row.texts() {
-			line = append(line, cell(v, excel))
+		for _, v := range row.columnValues() {
+			line = append(line, formatCell(v, excel))
 		}
-		r.named(&row.Numbers, func(name string, v float64) {
-			if name == numbers[CSAT].name && v == 0 {
+		r.eachCounter(&row.Counters, func(name string, v float64) {
+			if name == counterDefs[CSAT].name && v == 0 {
 				line = append(line, "")
 			} else {
-				line = append(line, cell(v, excel))
+				line = append(line, formatCell(v, excel))
 			}
 		})
 		return out.Write(line)
@@ -75,10 +78,10 @@ func (r *Rows) Write(w io.Writer, excel bool, in report.Span) (chats int, err er
 	return chats, errors.Join(err, out.Error())
 }
 
-// digits are texts that Excel would take for numbers, and round.
+// digits matches strings that Excel would convert to numbers and round.
 var digits = regexp.MustCompile(`^\+?[0-9]+$`)
 
-func cell(v any, excel bool) string {
+func formatCell(v any, excel bool) string {
 	switch v := v.(type) {
 	case float64:
 		if excel && v != math.Trunc(v) {
@@ -98,12 +101,13 @@ func cell(v any, excel bool) string {
 	return report.Harmless(fmt.Sprint(v))
 }
 
-// Rest says what belongs to no chat; empty if all does.
+// DescribeUnassigned lists the nonzero totals of the events that belong to no chat. It returns ""
+// if there are none.
 func (r *Rows) Rest() string {
 	var parts []string
-	r.named(&r.Loose, func(name string, v float64) {
+	r.eachCounter(&r.Unassigned, func(name string, v float64) {
 		if v != 0 {
-			parts = append(parts, name+" "+cell(v, false))
+			parts = append(parts, name+" "+formatCell(v, false))
 		}
 	})
 	return strings.Join(parts, ", ")

@@ -23,8 +23,8 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the tables in testdata")
 
-// All that the tables tell of chats is right: those of a bot on all channels, and of a time on one channel for Excel.
-func TestTables(t *testing.T) {
+// The cases are one bot on all channels as CSV, and one period on one channel in Excel format.
+func TestTablesMatchGoldenFile(t *testing.T) {
 	const file = "testdata/chats.txtar"
 	a, err := txtar.ParseFile(file)
 	require.NoError(t, err)
@@ -50,17 +50,17 @@ func TestTables(t *testing.T) {
 		for _, source := range slices.Sorted(maps.Keys(rows.First)) {
 			text += fmt.Sprintf("%s since %s\n", source, rows.First[source].UTC().Format(time.TimeOnly))
 		}
-		have.Files = append(have.Files, txtar.File{Name: name, Data: []byte(text + told(t, table.Bytes(), c.excel))})
+		have.Files = append(have.Files, txtar.File{Name: name, Data: []byte(text + describeTable(t, table.Bytes(), c.excel))})
 	}
 	rows, set := NewRows(collectors.Defaults())
 	scenario.Fold(t, set, string(a.Files[0].Data))
-	last, people := txtar.File{Name: "last events"}, map[uint64]int{0: 0}
+	last, users := txtar.File{Name: "last events"}, map[uint64]int{0: 0}
 	require.NoError(t, rows.Each(func(r *Row) error {
 		if r.End.Session != 0 {
-			if _, known := people[r.Person]; !known {
-				people[r.Person] = len(people)
+			if _, known := users[r.User]; !known {
+				users[r.User] = len(users)
 			}
-			last.Data = fmt.Appendf(last.Data, "%s of person %d at %s\n", r.Chat, people[r.Person], time.Unix(0, r.Last).UTC().Format(time.TimeOnly))
+			last.Data = fmt.Appendf(last.Data, "%s of person %d at %s\n", r.Chat, users[r.User], time.Unix(0, r.Last).UTC().Format(time.TimeOnly))
 		}
 		return nil
 	}))
@@ -73,8 +73,9 @@ func TestTables(t *testing.T) {
 	require.Equal(t, string(txtar.Format(a)), string(txtar.Format(have)))
 }
 
-// told has a line for each value of a table. Chats that go on come last, sorted.
-func told(t *testing.T, table []byte, excel bool) string {
+// describeTable returns one line for each non-empty cell of a table. Open chats come last and are
+// sorted.
+func describeTable(t *testing.T, table []byte, excel bool) string {
 	t.Helper()
 	if excel {
 		var err error

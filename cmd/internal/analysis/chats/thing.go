@@ -5,12 +5,12 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
-// Aspect is a kind of thing that takes part in a chat.
-type Aspect uint8
+// Dimension is an attribute by which chats can be grouped, such as the channel or the model.
+type Dimension uint8
 
-// Aspects. Those up to Browser stay the same throughout a chat.
+// The dimensions. Bot through Browser are constant within a chat.
 const (
-	Bot Aspect = iota
+	Bot Dimension = iota
 	Channel
 	Language
 	Device
@@ -25,49 +25,51 @@ const (
 	Custom
 )
 
-func (a Aspect) String() string {
+func (a Dimension) String() string {
 	return [...]string{
 		"bot", "channel", "language", "device", "browser", "topic", "input", "agent", "provider", "model", "tool", "guardrail", "custom event",
 	}[a]
 }
 
-// Thing takes part in chats.
-type Thing struct {
-	Aspect
+// DimensionValue is a value of a dimension, such as a particular model or a particular error of a
+// tool.
+type DimensionValue struct {
+	Dimension
 	Name  string
-	Error string // of a call that failed, or what a guardrail did
+	Error string // error of a failed call, or the verdict of a guardrail
 }
 
-func (t Thing) String() string {
-	text := t.Aspect.String() + " " + t.Name
+func (t DimensionValue) String() string {
+	text := t.Dimension.String() + " " + t.Name
 	if t.Error != "" {
 		text += ": " + t.Error
 	}
 	return text
 }
 
-// Used are the things that an event says were used, and once more with what went wrong. Those without a name are none.
-func Used(f *session.Fact) [3]Thing {
+// UsedValues returns the dimension values that an event used. The model or tool of a failed call
+// appears a second time with its error. Unused elements have an empty name.
+func UsedValues(f *session.Fact) [3]DimensionValue {
 	switch f.Kind {
 	case event.MessageUser:
-		return [3]Thing{{Input, f.Input.String(), ""}}
+		return [3]DimensionValue{{Input, f.Input.String(), ""}}
 	case event.LLMCalled:
-		return [3]Thing{{Provider, f.Provider, ""}, {Model, f.Model, ""}, failed(Model, f.Model, f.Error)}
+		return [3]DimensionValue{{Provider, f.Provider, ""}, {Model, f.Model, ""}, failedValue(Model, f.Model, f.Error)}
 	case event.ToolCalled:
-		return [3]Thing{{Tool, f.Tool, ""}, failed(Tool, f.Tool, f.Error)}
+		return [3]DimensionValue{{Tool, f.Tool, ""}, failedValue(Tool, f.Tool, f.Error)}
 	case event.GuardrailChecked:
 		if f.Verdict == event.Blocked {
-			return [3]Thing{{Guardrail, f.Guardrail, f.Verdict.String()}}
+			return [3]DimensionValue{{Guardrail, f.Guardrail, f.Verdict.String()}}
 		}
 	case event.Custom:
-		return [3]Thing{{Custom, f.Key, ""}}
+		return [3]DimensionValue{{Custom, f.Key, ""}}
 	}
-	return [3]Thing{}
+	return [3]DimensionValue{}
 }
 
-func failed(a Aspect, name, err string) Thing {
+func failedValue(a Dimension, name, err string) DimensionValue {
 	if err == "" {
-		return Thing{}
+		return DimensionValue{}
 	}
-	return Thing{a, name, err}
+	return DimensionValue{a, name, err}
 }

@@ -1,4 +1,6 @@
-// Package count counts the events of the past: those of a file, or all that a stream holds.
+// Package count applies historical events from a file or a stream to a collectors.Set, for the
+// offline analysis commands. It keeps no checkpoint, but it must produce the same KPIs as the
+// exporter does for the same messages.
 package count
 
 import (
@@ -11,15 +13,15 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 )
 
-// Result is what was counted.
+// Result summarizes the messages that File read.
 type Result struct {
 	Messages uint64
 	Rejected map[event.Reason]uint64
-	Doubts   []string // what is wrong with the times of the file, one sentence each
+	Doubts   []string // problems with the file's timestamps, one sentence each
 }
 
-// File counts the messages of a file, in any form that package eventfile reads, into a Set as if they were those of a
-// stream, stored when eventfile.Clock says.
+// File applies the messages in a file to set as if they came from a stream. It accepts every format
+// that package eventfile reads, and eventfile.Clock assigns the stored times.
 func File(cfg config.Config, set *collectors.Set, in io.Reader) (Result, error) {
 	result := Result{Rejected: map[event.Reason]uint64{}}
 	var clock eventfile.Clock

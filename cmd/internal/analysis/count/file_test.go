@@ -21,7 +21,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// BenchmarkFile compares the events of a file with the same ones in memory.
+// BenchmarkFile compares reading events from a file with decoding the same events from memory.
 func BenchmarkFile(b *testing.B) {
 	const n = 100_000
 	sim := simulate.New(simulate.Config{Seed: 1, Start: time.Unix(1_800_000_000, 0)})
@@ -55,41 +55,43 @@ func BenchmarkFile(b *testing.B) {
 	})
 }
 
-// trimmed is a stream whose first messages have expired, and whose last ones are deleted while it is read.
-type trimmed struct {
+// trimmedSource is a stream whose first messages have expired, and whose last messages are deleted
+// while it is being read.
+type trimmedSource struct {
 	stream.Source
-	left []stream.Message
-	last uint64
+	remaining []stream.Message
+	last      uint64
 }
 
-func (s *trimmed) Open(context.Context, stream.Position) (stream.Info, error) {
-	return stream.Info{First: s.left[0].Seq, Last: s.last, Pending: s.last - s.left[0].Seq + 1}, nil
+func (s *trimmedSource) Open(context.Context, stream.Position) (stream.Info, error) {
+	return stream.Info{First: s.remaining[0].Seq, Last: s.last, Pending: s.last - s.remaining[0].Seq + 1}, nil
 }
 
-func (s *trimmed) Next(ctx context.Context) (stream.Batch, error) {
-	if len(s.left) == 0 {
+func (s *trimmedSource) Next(ctx context.Context) (stream.Batch, error) {
+	if len(s.remaining) == 0 {
 		<-ctx.Done()
 		return stream.Batch{}, ctx.Err()
 	}
-	b := stream.Batch{Messages: s.left, Pending: s.last - s.left[len(s.left)-1].Seq}
-	s.left = nil
+	b := stream.Batch{Messages: s.remaining, Pending: s.last - s.remaining[len(s.remaining)-1].Seq}
+	s.remaining = nil
 	return b, nil
 }
 
-func (s *trimmed) Ahead(context.Context, stream.Position) (*stream.Message, stream.Info, error) {
+func (s *trimmedSource) Ahead(context.Context, stream.Position) (*stream.Message, stream.Info, error) {
 	return nil, stream.Info{}, nil
 }
 
-func (*trimmed) Close() error { return nil }
+func (*trimmedSource) Close() error { return nil }
 
-// What had expired before is no loss. What is deleted while it is read is one, and is not waited for.
-func TestTrimmedStream(t *testing.T) {
+// Messages that expired before the read are not lost. Stream must not wait for the messages that
+// are deleted during the read.
+func TestOnlyMessagesDeletedDuringReadCountAsLost(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		cfg := config.Defaults()
 		set, log := collectors.New(cfg.KPIs), slog.New(slog.DiscardHandler)
-		from := &trimmed{last: 1_000_015}
+		from := &trimmedSource{last: 1_000_015}
 		for seq := range uint64(10) {
-			from.left = append(from.left, stream.Message{Seq: 1_000_001 + seq, Time: time.Now().UnixNano(), Data: []byte("{}")})
+			from.remaining = append(from.remaining, stream.Message{Seq: 1_000_001 + seq, Time: time.Now().UnixNano(), Data: []byte("{}")})
 		}
 		_, err := Stream(t.Context(), cfg, set, from, log, func(done, all uint64) { require.LessOrEqual(t, done, all) })
 		require.NoError(t, err)
@@ -100,18 +102,18 @@ func TestTrimmedStream(t *testing.T) {
 	})
 }
 
-// broken is a stream that cannot be read after it was opened.
-type broken struct{ trimmed }
+// brokenSource is a stream that can be opened but not read.
+type brokenSource struct{ trimmedSource }
 
-func (*broken) Next(context.Context) (stream.Batch, error) {
+func (*brokenSource) Next(context.Context) (stream.Batch, error) {
 	return stream.Batch{}, errors.New("no route to host")
 }
 
-// One warning is enough, however often it tries: the last error is what the command ends with.
-func TestBrokenStream(t *testing.T) {
+// Later failures need no warning, because Stream returns the last error.
+func TestRepeatedFailuresLogOneWarning(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		cfg, log := config.Defaults(), &strings.Builder{}
-		from := &broken{trimmed{last: 1, left: []stream.Message{{Seq: 1}}}}
+		from := &brokenSource{trimmedSource{last: 1, remaining: []stream.Message{{Seq: 1}}}}
 		_, err := Stream(t.Context(), cfg, collectors.New(cfg.KPIs), from, slog.New(slog.NewTextHandler(log, nil)), func(uint64, uint64) {})
 		require.ErrorContains(t, err, "no route to host")
 		require.Equal(t, 1, strings.Count(log.String(), "\n"), log)

@@ -13,23 +13,25 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// attempts is how often in a row the stream may fail without a message in between; at the start, where an address is wrong
-// more often than a server is down, atStart.
-const attempts, atStart = 10, 2
+// maxAttempts limits the consecutive failures without a new message. Until the stream has been
+// opened once, the lower limit maxInitialAttempts applies, because a wrong address is then more
+// likely than an outage.
+const maxAttempts, maxInitialAttempts = 10, 2
 
-// Stream counts everything that a stream holds when it is opened, as the exporter does, and returns when that was. It calls
-// progress with the number of messages read, and that of all.
-func Stream(ctx context.Context, cfg config.Config, set *collectors.Set, from stream.Source, log *slog.Logger,
+// Stream applies all messages that the stream holds when it is first opened to set, as the exporter
+// would. It returns the time at which the stream was opened. After each batch, it calls progress
+// with the number of messages read and the total.
+func Stream(ctx context.Context, cfg config.Config, set *collectors.Set, source stream.Source, log *slog.Logger,
 	progress func(done, all uint64)) (time.Time, error) {
-	s := &streamReader{set: set, decoder: event.NewDecoder(cfg.Events), source: from, progress: progress}
+	s := &streamReader{set: set, decoder: event.NewDecoder(cfg.Events), source: source, progress: progress}
 	defer func() {
-		if err := from.Close(); err != nil {
+		if err := source.Close(); err != nil {
 			log.Warn("cannot close source", "err", err)
 		}
 	}()
 	for failures := 1; ; failures++ {
-		before := s.at.Seq
-		err := s.follow(ctx)
+		before := s.position.Seq
+		err := s.readToEnd(ctx)
 		var mismatch *stream.Mismatch
 		switch {
 		case err == nil:
@@ -39,13 +41,13 @@ func Stream(ctx context.Context, cfg config.Config, set *collectors.Set, from st
 		case errors.As(err, &mismatch) || errors.Is(err, stream.ErrNoStream):
 			return s.opened, err
 		}
-		if s.at.Seq > before {
+		if s.position.Seq > before {
 			failures = 1
 		}
-		if failures >= attempts || s.opened.IsZero() && failures >= atStart {
+		if failures >= maxAttempts || s.opened.IsZero() && failures >= maxInitialAttempts {
 			return s.opened, err
 		}
-		if failures == 1 { // if trying is to no avail, the last error says so
+		if failures == 1 { // log only once; if all retries fail, the last error is returned
 			log.Warn("reading the stream failed; trying again", "err", err)
 		}
 		select {
@@ -60,34 +62,34 @@ type streamReader struct {
 	decoder  *event.Decoder
 	source   stream.Source
 	progress func(done, all uint64)
-	at       stream.Position
+	position stream.Position
 	opened   time.Time
-	last     uint64 // message in the stream at that time
+	last     uint64 // sequence number of the stream's last message when it was first opened
 }
 
-// follow reads up to the last message that there was at the beginning.
-func (s *streamReader) follow(ctx context.Context) error {
+// readToEnd opens the stream at the current position and applies its messages up to s.last.
+func (s *streamReader) readToEnd(ctx context.Context) error {
 	now := time.Now()
-	info, err := s.source.Open(ctx, s.at)
+	info, err := s.source.Open(ctx, s.position)
 	if err != nil {
 		return err
 	}
 	if s.opened.IsZero() {
 		s.opened, s.last = now, info.Last
-		s.at.Stream, s.at.Created, s.at.Subjects = info.Name, info.Created, info.Filter
-		s.at.Seq = info.First - min(1, info.First) // what was dropped before is no loss
+		s.position.Stream, s.position.Created, s.position.Subjects = info.Name, info.Created, info.Filter
+		s.position.Seq = info.First - min(1, info.First) // messages that expired before the read do not count as lost
 	}
 	if info.Pending == 0 {
 		return nil
 	}
 	var e event.Event
-	for s.at.Seq < s.last {
+	for s.position.Seq < s.last {
 		b, err := s.next(ctx)
 		if err != nil {
 			return err
 		}
 		if len(b.Messages) == 0 {
-			s.lost(s.last-s.at.Seq, info)
+			s.countLost(s.last-s.position.Seq, info)
 			return nil
 		}
 		for i := range b.Messages {
@@ -95,7 +97,7 @@ func (s *streamReader) follow(ctx context.Context) error {
 			if m.Seq > s.last {
 				return nil
 			}
-			s.lost(m.Seq-s.at.Seq-1, info)
+			s.countLost(m.Seq-s.position.Seq-1, info)
 			if !m.Skip {
 				var reject *event.Reject
 				if err := s.decoder.Decode(m.Header, m.Data, &e); err != nil && !errors.As(err, &reject) {
@@ -103,9 +105,9 @@ func (s *streamReader) follow(ctx context.Context) error {
 				}
 				s.set.Fold(m.Time, &e, reject)
 			}
-			s.at.Applied = stream.NewApplied(m, s.at.Count+1)
+			s.position.Applied = stream.NewApplied(m, s.position.Count+1)
 		}
-		s.progress(s.at.Seq-info.First+1, s.last-info.First+1)
+		s.progress(s.position.Seq-info.First+1, s.last-info.First+1)
 		if b.Pending == 0 {
 			return nil
 		}
@@ -113,27 +115,29 @@ func (s *streamReader) follow(ctx context.Context) error {
 	return nil
 }
 
-// lost counts messages that were deleted before they were read. With a filter, they may have been others'.
-func (s *streamReader) lost(n uint64, info stream.Info) {
+// countLost counts n messages that were deleted before they could be read. It counts nothing if a
+// subject filter is in use, because the missing sequence numbers may belong to other subjects.
+func (s *streamReader) countLost(n uint64, info stream.Info) {
 	if n > 0 && len(info.Subjects) == 0 {
 		s.set.Lost(n)
 	}
 }
 
-// quiet is how long the next messages may take before the leader is asked whether there are any.
-const quiet = 5 * time.Second
+// batchTimeout is how long to wait for a batch before asking the stream leader whether any messages
+// remain.
+const batchTimeout = 5 * time.Second
 
-// next returns no messages when all that were left have been deleted.
+// next returns the next batch. The batch is empty if all remaining messages have been deleted.
 func (s *streamReader) next(ctx context.Context) (stream.Batch, error) {
-	patience, cancel := context.WithTimeout(ctx, quiet)
+	waitCtx, cancel := context.WithTimeout(ctx, batchTimeout)
 	defer cancel()
-	b, err := s.source.Next(patience)
+	b, err := s.source.Next(waitCtx)
 	if ctx.Err() != nil || !errors.Is(err, context.DeadlineExceeded) {
 		return b, err
 	}
-	m, _, err := s.source.Ahead(ctx, s.at)
+	m, _, err := s.source.Ahead(ctx, s.position)
 	if m != nil {
-		err = fmt.Errorf("no message within %s, although the stream has more", quiet)
+		err = fmt.Errorf("no message within %s, although the stream has more", batchTimeout)
 	}
 	return stream.Batch{}, err
 }

@@ -21,38 +21,38 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// flaky is a stream that fails so many times in a row after each two messages, or that cannot be opened.
-type flaky struct {
+// flakySource is a stream that delivers two messages at a time, with a run of failures after each
+// batch. Open fails if openErr is set.
+type flakySource struct {
 	stream.Source
 	info     stream.Info
 	messages []stream.Message
 	fails    int
-	closed   error
+	openErr  error
 
-	left   int // failures until the next messages
-	opened []stream.Position
+	failuresLeft int // before the next batch
+	opened       []stream.Position
 }
 
-func (s *flaky) Open(_ context.Context, at stream.Position) (stream.Info, error) {
+func (s *flakySource) Open(_ context.Context, at stream.Position) (stream.Info, error) {
 	s.opened = append(s.opened, at)
 	s.info.Pending = uint64(len(s.messages))
-	return s.info, s.closed
+	return s.info, s.openErr
 }
 
-func (s *flaky) Next(context.Context) (stream.Batch, error) {
-	if s.left > 0 {
-		s.left--
+func (s *flakySource) Next(context.Context) (stream.Batch, error) {
+	if s.failuresLeft > 0 {
+		s.failuresLeft--
 		return stream.Batch{}, errors.New("connection reset")
 	}
 	b := stream.Batch{Messages: s.messages[:2], Pending: uint64(len(s.messages) - 2)}
-	s.messages, s.left = s.messages[2:], s.fails
+	s.messages, s.failuresLeft = s.messages[2:], s.fails
 	return b, nil
 }
 
-func (*flaky) Close() error { return nil }
+func (*flakySource) Close() error { return nil }
 
-// A stream is counted up to the message that was its last at the beginning, whatever happens on the way.
-func TestStream(t *testing.T) {
+func TestStreamIsReadUpToItsInitialLastMessage(t *testing.T) {
 	for name, c := range map[string]struct {
 		fails  int
 		filter []string
@@ -61,16 +61,16 @@ func TestStream(t *testing.T) {
 	}{
 		"a calm stream":           {lost: 3},
 		"others' messages":        {filter: []string{"bot.events.>"}},
-		"failures":                {fails: attempts - 1, lost: 3},
-		"failures without an end": {fails: attempts, err: "connection reset"},
+		"failures":                {fails: maxAttempts - 1, lost: 3},
+		"failures without an end": {fails: maxAttempts, err: "connection reset"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				start, set := time.Now(), collectors.New(collectors.Defaults())
-				s := &flaky{fails: c.fails, info: stream.Info{
+				s := &flakySource{fails: c.fails, info: stream.Info{
 					Name: "EV", Created: start.Add(-time.Hour), First: 11, Last: 18, Filter: []string{"as configured"}, Subjects: c.filter,
 				}}
-				for _, seq := range []uint64{11, 12, 14, 15, 18, 19} { // the last one came later
+				for _, seq := range []uint64{11, 12, 14, 15, 18, 19} { // 19 was stored after the stream was opened
 					e := event.Event{Kind: event.Custom, ID: fmt.Sprint(seq), Source: "/b", Bot: "b", Channel: "c", Key: "k"}
 					s.messages = append(s.messages, stream.Message{Seq: seq, Time: start.UnixNano(), Data: e.AppendJSON(nil, ""), Skip: seq == 15})
 				}
@@ -98,14 +98,15 @@ func TestStream(t *testing.T) {
 	}
 }
 
-// A stream that is not there, or another one, is no reason to try again; a server may be about to start.
-func TestNoStream(t *testing.T) {
+// A missing or replaced stream is a permanent error, but an unreachable server may be about to
+// start.
+func TestOnlyConnectionErrorsAreRetriedOnOpen(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for _, c := range []struct {
 			error
 			tries int
 		}{{stream.ErrNoStream, 1}, {&stream.Mismatch{}, 1}, {errors.New("connection refused"), 2}} {
-			s := &flaky{closed: c.error}
+			s := &flakySource{openErr: c.error}
 			_, err := Stream(t.Context(), config.Defaults(), collectors.New(collectors.Defaults()), s, slog.New(slog.DiscardHandler), nil)
 			require.ErrorIs(t, err, c.error)
 			require.Len(t, s.opened, c.tries, c.error)
@@ -113,15 +114,13 @@ func TestNoStream(t *testing.T) {
 	})
 }
 
-// A stream that has only others' messages is not waited for.
-func TestOthersAlone(t *testing.T) {
-	s := &flaky{info: stream.Info{First: 5, Last: 9, Subjects: []string{"bot.events.>"}}}
+func TestStreamWithoutMatchingMessagesReturnsImmediately(t *testing.T) {
+	s := &flakySource{info: stream.Info{First: 5, Last: 9, Subjects: []string{"bot.events.>"}}}
 	_, err := Stream(t.Context(), config.Defaults(), collectors.New(collectors.Defaults()), s, slog.New(slog.DiscardHandler), nil)
 	require.NoError(t, err)
 }
 
-// All messages of a file count, also those that are rejected, and its doubtful times are told.
-func TestFile(t *testing.T) {
+func TestFileCountsRejectedMessagesAndWarnsAboutTimes(t *testing.T) {
 	const one = `{"specversion":"1.0","id":"%d","source":"/b","type":"com.acme.custom","data":{"bot":"b","channel":"c","event":"k"}}` + "\n"
 	cfg, set := config.Defaults(), collectors.New(collectors.Defaults())
 	cfg.Events.TypePrefix = "com.acme."

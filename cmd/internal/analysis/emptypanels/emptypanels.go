@@ -1,7 +1,8 @@
-// Package emptypanels says what the dashboards cannot show because no event tells it.
+// Package emptypanels predicts which dashboard panels will stay empty because a bot never sends the events or fields that they need.
 //
-// What each kind of event and each field is good for stands in needs.json. A test of cmd/bot-dashboards writes it: it takes
-// them out of simulated traffic one by one, and looks which panels read a number that is gone.
+// The embedded file needs.json maps each event kind and optional field to the panels that depend on it, and must stay in sync with
+// the dashboards. A test in cmd/bot-dashboards generates it by removing one kind or field at a time from simulated traffic and
+// checking which panels lose their data.
 package emptypanels
 
 import (
@@ -14,34 +15,35 @@ import (
 )
 
 //go:embed needs.json
-var needs []byte
+var needsJSON []byte
 
-// Need is a kind of event or an optional field, and what is empty or lacks a part without it.
+// Need is an event kind or an optional field, together with the panels that are empty or incomplete
+// without it.
 type Need struct {
-	Kind   string  `json:"kind,omitempty"`  // empty for a field that all kinds have
-	Field  string  `json:"field,omitempty"` // below data, such as agent.name; empty for the kind as a whole
-	Or     string  `json:"or,omitempty"`    // field that does as well
+	Kind   string  `json:"kind,omitempty"`  // empty if the field exists in all kinds
+	Field  string  `json:"field,omitempty"` // path within data, such as agent.name; empty for the kind itself
+	Or     string  `json:"or,omitempty"`    // another field that also meets the need
 	Boards []Board `json:"boards"`
 }
 
-// Board is a dashboard and some of its panels, by their titles.
+// Dashboard names a dashboard and some of its panels by their titles.
 type Board struct {
 	Title  string   `json:"title"`
 	Panels []string `json:"panels"`
 }
 
-// Seen remembers which needs events have met.
-type Seen struct{ open []need }
+// Tracker tracks the needs that no event has met so far.
+type Seen struct{ unmet []need }
 
 type need struct {
 	Need
-	fields []event.Field // one of which an event must have; none where the kind is enough
+	fields []event.Field // an event must have one of these fields; empty if the kind alone is enough
 }
 
-// New returns a Seen for which no event has come yet.
+// New returns a Tracker in which all needs are unmet.
 func New() *Seen {
 	var all []Need
-	if err := json.Unmarshal(needs, &all); err != nil {
+	if err := json.Unmarshal(needsJSON, &all); err != nil {
 		panic("BUG: needs.json: " + err.Error())
 	}
 	s := &Seen{}
@@ -49,28 +51,29 @@ func New() *Seen {
 		fields := slices.DeleteFunc(event.Fields(), func(f event.Field) bool {
 			return n.Field == "" || f.Path() != "data."+n.Field && f.Path() != "data."+n.Or
 		})
-		s.open = append(s.open, need{n, fields})
+		s.unmet = append(s.unmet, need{n, fields})
 	}
 	return s
 }
 
-// Add notes an event that was counted.
+// Add removes the needs that the event e meets. Call it for each event that is counted.
 func (s *Seen) Add(e *event.Event) {
-	s.open = slices.DeleteFunc(s.open, func(n need) bool {
+	s.unmet = slices.DeleteFunc(s.unmet, func(n need) bool {
 		return (n.Kind == "" || n.Kind == e.Kind.String()) &&
 			(n.Field == "" || slices.ContainsFunc(n.fields, func(f event.Field) bool { return f.Given(e) }))
 	})
 }
 
-// Missing returns the needs that no event has met, without the fields of kinds that are missing as a whole.
+// Missing returns the unmet needs. If an event kind is missing entirely, its fields are not listed
+// separately.
 func (s *Seen) Missing() []Need {
-	gone := map[string]bool{}
+	missingKinds := map[string]bool{}
 	var list []Need
-	for _, n := range s.open { // a kind stands before its fields
+	for _, n := range s.unmet { // each kind is listed before its fields
 		if n.Field == "" {
-			gone[n.Kind] = true
+			missingKinds[n.Kind] = true
 		}
-		if n.Field == "" || !gone[n.Kind] {
+		if n.Field == "" || !missingKinds[n.Kind] {
 			list = append(list, n.Need)
 		}
 	}

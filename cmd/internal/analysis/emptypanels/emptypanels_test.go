@@ -9,8 +9,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/scenario"
 )
 
-// What is missing becomes less with each event. Of a kind that is missing as a whole no field is.
-func TestMissing(t *testing.T) {
+// The fields of a kind are reported as missing only after an event of that kind has been seen.
+func TestEventsRemoveTheNeedsTheyMeet(t *testing.T) {
 	s := New()
 	missing := func(kind string) string {
 		var list []string

@@ -7,19 +7,21 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// Clock says when the messages of a file count as stored. The zero value is for the first message.
+// Clock assigns stored times to the messages of a file, and detects missing or unsorted timestamps.
+// The zero value is ready to use.
 type Clock struct {
-	last, first, latest int64 // of the messages with a time
+	last, first, latest int64 // previous, minimum and maximum timestamp, in Unix nanoseconds
 
-	messages, old  uint64
-	untimed, early uint64  // without a time, and of them those before the first with one
-	behind         float64 // how long before the latest one all messages are, added up
+	messages, veryLate      uint64
+	untimed, leadingUntimed uint64  // events without a time, and how many of them precede the first timestamp
+	totalLag                float64 // sum of each message's lag behind the maximum timestamp so far, in nanoseconds
 }
 
-// late is by how much events may come after later ones before their file is taken for one that is not in order.
-const late = int64(time.Hour)
+// maxDisorder is how much older than a preceding event an event may be before the file is reported
+// as unsorted.
+const maxDisorder = int64(time.Hour)
 
-// Doubts says what is wrong with the times of a file, one sentence each.
+// Warnings describes the problems with the file's timestamps, in one sentence each.
 func (c *Clock) Doubts() (list []string) {
 	if text := c.Unsorted(); text != "" {
 		list = append(list, text)
@@ -28,30 +30,35 @@ func (c *Clock) Doubts() (list []string) {
 	case c.untimed == 0:
 	case c.latest == 0:
 		list = append(list, "no event has a time, so no period has any of them; give each event its time")
-	case c.early > 0:
-		list = append(list, fmt.Sprintf("%s, and those before the first time (%d) in no period; give each event its time", text, c.early))
+	case c.leadingUntimed > 0:
+		list = append(list, fmt.Sprintf("%s, and those before the first time (%d) in no period; give each event its time",
+			text, c.leadingUntimed))
 	default:
 		list = append(list, text+"; give each event its time")
 	}
 	return list
 }
 
-// Unsorted says whether many messages, or some by a lot, are older than one before them. They are folded at the time of
-// that one. In a file that is newest first or not sorted at all, they are older by half of the time that it spans; in one
-// that was written as events came, hardly.
+// OrderWarning returns a warning if many messages are older than a preceding message, or if any is
+// much older. Otherwise it returns "". The order matters because such messages are applied at the
+// stream time of the newer message.
+//
+// In a reversed or shuffled file, the average lag is half of the file's time span. In a file that
+// was written as events arrived, it is close to zero.
 func (c *Clock) Unsorted() string {
 	switch span := float64(c.latest - c.first); {
-	case c.old > 0:
+	case c.veryLate > 0:
 		return fmt.Sprintf("%d events are more than an hour older than one before them, and count as if they had come then; sort the file by "+
-			"time", c.old)
-	case span > float64(time.Second) && c.behind > span*float64(c.messages)/10:
+			"time", c.veryLate)
+	case span > float64(time.Second) && c.totalLag > span*float64(c.messages)/10:
 		return "the events are not in the order of their times, and count in the order of the file; sort it by time"
 	}
 	return ""
 }
 
-// Stored returns the stored time of the next message in Unix nanoseconds. Where the file has none, it is the time of the
-// event, and without one that of the message before.
+// Stored returns the stored time of the next message in Unix nanoseconds. If the file does not
+// provide a stored time, it uses the event's time. If that is missing too, it uses the time of the
+// previous message.
 func (c *Clock) Stored(m Message, e *event.Event, reject *event.Reject) int64 {
 	c.messages++
 	switch {
@@ -63,7 +70,7 @@ func (c *Clock) Stored(m Message, e *event.Event, reject *event.Reject) int64 {
 		if reject == nil && !e.IsTick() {
 			c.untimed++
 			if c.latest == 0 {
-				c.early++
+				c.leadingUntimed++
 			}
 		}
 		return c.last
@@ -71,10 +78,10 @@ func (c *Clock) Stored(m Message, e *event.Event, reject *event.Reject) int64 {
 	if c.latest == 0 {
 		c.first = c.last
 	}
-	if c.last < c.latest-late {
-		c.old++
+	if c.last < c.latest-maxDisorder {
+		c.veryLate++
 	}
 	c.first, c.latest = min(c.first, c.last), max(c.latest, c.last)
-	c.behind += float64(c.latest - c.last)
+	c.totalLag += float64(c.latest - c.last)
 	return c.last
 }

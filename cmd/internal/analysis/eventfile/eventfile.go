@@ -1,6 +1,8 @@
-// Package eventfile reads messages from files that people have at hand: NDJSON, one CloudEvent in a line; JSON that is
-// spread over several lines; arrays of events; and messages with headers as the API of JetStream returns them. Blank
-// lines are left out.
+// Package eventfile reads event files for the offline analysis commands. It accepts NDJSON with one CloudEvent per line,
+// pretty-printed JSON, arrays of events, and messages with headers as the JetStream API returns them. Blank lines are ignored.
+//
+// Malformed input must not hide the events that follow it, so it is passed on as a message for the decoder to reject. Reading must
+// take linear time for any input.
 package eventfile
 
 import (
@@ -14,41 +16,45 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/prefetch"
 )
 
-// Message is one message of a file. It is valid until the function that got it returns.
+// Message is one message in a file. It is valid only until the callback that receives it returns.
 type Message struct {
-	Line int // on which it begins, from 1
-	// Stored is when it was stored, in Unix nanoseconds: the attribute storedtime of an event, else its time; of a message
-	// with headers, the time beside them. It is 0 where there is none.
+	Line int // line on which the message starts, counted from 1
+	// Stored is the time at which the message was stored, in Unix nanoseconds, or 0 if unknown. For
+	// a plain event, it comes from the storedtime attribute or else from the time attribute. For a
+	// message with headers, it comes from the envelope.
 	Stored  int64
 	Header  map[string][]string
-	Payload []byte // what is no JSON stands here as it is
+	Payload []byte // invalid JSON is passed through unchanged
 	decoded bool
 }
 
-// byteOrderMark begins many a file, and so stands between the events of two that were joined.
+// byteOrderMark starts many files, so it can also appear between events if files were concatenated.
 const byteOrderMark = "\uFEFF"
 
-// blanks may stand between values: white space, what makes an array, and the zeros of the nats CLI's --dump=-.
-const blanks = " \t\r\n,[]\x00"
+// separators are the bytes that may appear between values: whitespace, array punctuation, and the
+// NUL bytes that the nats CLI writes with --dump=-.
+const separators = " \t\r\n,[]\x00"
 
-// maxValue is how many bytes of lines a value may have; more is no event, and a file with one brace too many.
-const maxValue = 16 << 20
+// maxValueBytes limits the size of a value that spans several lines. A larger value is not an
+// event, but the result of an unbalanced brace.
+const maxValueBytes = 16 << 20
 
-// Read calls f with each message of a file, in order. It returns the error of f, or of reading. Bad JSON is no error but
-// a message that ends with its line.
+// Read calls f with each message in a file, in order. It returns the first error from f or from
+// reading. Invalid JSON is not an error. It is passed to f as a message that ends at the end of its
+// line.
 func Read(in io.Reader, f func(Message) error) error {
 	return newScanner(in).each(f)
 }
 
-// Decode is Read with what a decoder makes of each message, and when it counts as stored. It reads ahead on another goroutine, and
-// parses a line of NDJSON once: that takes a third of the time.
+// Decode is like Read, but calls f with each decoded event and its stored time. It reads ahead on
+// another goroutine and parses each NDJSON line only once, so it takes a third of the time.
 func Decode(in io.Reader, d *event.Decoder, clock *Clock, f func(stored int64, e *event.Event, reject *event.Reject)) error {
 	s := newScanner(in)
 	var end error
 	err := prefetch.Each(func(c *chunk) error {
 		c.text, c.messages = c.text[:0], c.messages[:0]
-		s.whole = func(text []byte) (m Message, ok bool) {
-			text, e := c.keep(text), c.next()
+		s.decodeLine = func(text []byte) (m Message, ok bool) {
+			text, e := c.copyText(text), c.nextEvent()
 			m.Payload = text
 			if m.Stored, ok = storedTime(text); !ok || d.Decode(nil, text, e) != nil || e.IsTick() {
 				return m, false
@@ -64,10 +70,10 @@ func Decode(in io.Reader, d *event.Decoder, clock *Clock, f func(stored int64, e
 			if m, end = s.next(); len(m.Payload) == 0 {
 				continue
 			}
-			e := c.next()
+			e := c.nextEvent()
 			var reject *event.Reject
 			if !m.decoded {
-				errors.As(d.Decode(m.Header, c.keep(m.Payload), e), &reject)
+				errors.As(d.Decode(m.Header, c.copyText(m.Payload), e), &reject)
 			}
 			c.messages = append(c.messages, decoded{clock.Stored(m, e, reject), reject})
 		}
@@ -86,14 +92,15 @@ func Decode(in io.Reader, d *event.Decoder, clock *Clock, f func(stored int64, e
 	return err
 }
 
-// A chunk of a file is read ahead: so many messages, or bytes and one message.
+// Limits on a chunk of messages that is read ahead. The last message of a chunk may take it past
+// chunkBytes.
 const (
 	chunkMessages = 512
 	chunkBytes    = 1 << 20
 )
 
 type chunk struct {
-	text     []byte // of its messages
+	text     []byte // payloads of the messages
 	messages []decoded
 	events   [chunkMessages]event.Event
 }
@@ -103,17 +110,18 @@ type decoded struct {
 	reject *event.Reject
 }
 
-// next is where the next event goes.
-func (c *chunk) next() *event.Event { return &c.events[len(c.messages)] }
+// nextEvent returns the slot for the next decoded event.
+func (c *chunk) nextEvent() *event.Event { return &c.events[len(c.messages)] }
 
-// keep copies what lies in the buffer of the reader.
-func (c *chunk) keep(text []byte) []byte {
+// copyText copies text out of the reader's buffer into the chunk, and returns the copy.
+func (c *chunk) copyText(text []byte) []byte {
 	c.text = append(c.text, text...)
 	return c.text[len(c.text)-len(text):]
 }
 
-// storedTime returns the attribute storedtime where it ends an event, and 0 for an event that does not have it. It reports
-// false for what takes a parser to tell.
+// storedTime extracts the storedtime attribute without parsing the event, provided that it is the
+// last attribute. It returns 0 and true if the attribute is absent, and false if a full parse is
+// needed.
 func storedTime(text []byte) (int64, bool) {
 	const name = `"storedtime"`
 	at := bytes.Index(text, []byte(name))
@@ -128,12 +136,12 @@ func storedTime(text []byte) (int64, bool) {
 	return event.ParseTime(string(value))
 }
 
-// scanner finds where values end. It does not judge them.
+// scanner splits its input into JSON values without validating them.
 type scanner struct {
-	in    *bufio.Reader
-	line  int
-	long  int                                    // the line that has more than one value, or a part of one: it is not looked through for each
-	whole func(text []byte) (m Message, ok bool) // reads what may be an event that fills a line; nil if that is not tried
+	in         *bufio.Reader
+	line       int
+	slowLine   int                                    // last line on which wholeLine failed, so that it is not retried for each value
+	decodeLine func(text []byte) (m Message, ok bool) // optional fast path for an event that fills a whole line
 }
 
 func newScanner(in io.Reader) *scanner {
@@ -157,22 +165,23 @@ func (s *scanner) each(f func(Message) error) error {
 	}
 }
 
-// next returns the next message, and io.EOF with the last one or after it.
+// next returns the next message. It returns io.EOF either with the last message or on the following
+// call.
 func (s *scanner) next() (Message, error) {
-	first, err := s.skip()
+	first, err := s.skipSeparators()
 	if err != nil {
 		return Message{}, err
 	}
 	line := s.line
-	if first == '{' && s.long != line {
+	if first == '{' && s.slowLine != line {
 		if m, ok := s.wholeLine(); ok {
 			m.Line = line
 			return m, nil
 		}
-		s.long = line
+		s.slowLine = line
 	}
 	text, err := s.value(first)
-	m, ok := read(text)
+	m, ok := parseMessage(text)
 	if !ok {
 		m.Payload = text
 	}
@@ -180,17 +189,18 @@ func (s *scanner) next() (Message, error) {
 	return m, err
 }
 
-// wholeLine reads a value that ends with its line, as all do in NDJSON, without a copy. Of others it reads nothing. The
-// brace has been read.
+// wholeLine reads a value that extends to the end of its line, as in NDJSON, without copying it.
+// For any other value, it consumes nothing and returns false. The caller must have read the opening
+// brace.
 func (s *scanner) wholeLine() (m Message, ok bool) {
 	_ = s.in.UnreadByte()
 	line := s.peekLine()
-	if text := bytes.TrimRight(line, blanks); text[len(text)-1] == '}' {
-		if s.whole != nil {
-			m, ok = s.whole(text)
+	if text := bytes.TrimRight(line, separators); text[len(text)-1] == '}' {
+		if s.decodeLine != nil {
+			m, ok = s.decodeLine(text)
 		}
 		if !ok {
-			m, ok = read(text)
+			m, ok = parseMessage(text)
 		}
 	}
 	if !ok {
@@ -202,7 +212,8 @@ func (s *scanner) wholeLine() (m Message, ok bool) {
 	return m, true
 }
 
-// peekLine returns what is left of the line with its line feed, or as much as the buffer holds.
+// peekLine returns the rest of the current line including its newline, or as much of it as fits in
+// the buffer.
 func (s *scanner) peekLine() []byte {
 	for seen := 0; ; {
 		text, _ := s.in.Peek(s.in.Buffered())
@@ -210,20 +221,21 @@ func (s *scanner) peekLine() []byte {
 			return text[:seen+i+1]
 		}
 		seen = len(text)
-		// One more byte takes one read: a pipe does not have to fill the buffer. It may move what text pointed to.
+		// Peeking one more byte causes a single read, so a pipe need not fill the buffer. The read
+		// may move the buffered data, which invalidates the previous slice.
 		if text, err := s.in.Peek(seen + 1); err != nil {
 			return text
 		}
 	}
 }
 
-// value reads a value byte by byte, of which the first has been read.
+// value reads a value byte by byte. The caller has already read its first byte.
 func (s *scanner) value(first byte) ([]byte, error) {
 	text := []byte{first}
 	if first != '{' {
 		rest, err := s.in.ReadBytes('\n')
 		s.line++
-		return bytes.TrimRight(append(text, rest...), blanks), err
+		return bytes.TrimRight(append(text, rest...), separators), err
 	}
 	depth, inString, escaped := 1, false, false
 	for depth > 0 {
@@ -249,9 +261,9 @@ func (s *scanner) value(first byte) ([]byte, error) {
 		text = append(text, next[:n]...)
 		_, _ = s.in.Discard(n)
 		if depth > 0 && n < len(next) {
-			_, _ = s.in.ReadByte() // the line feed
+			_, _ = s.in.ReadByte() // the newline
 			s.line++
-			if inString || len(text) > maxValue || s.cutOff(text) { // the value was cut off
+			if inString || len(text) > maxValueBytes || s.isTruncated(text) { // the value is incomplete
 				return bytes.TrimSpace(text), nil
 			}
 			text = append(text, '\n')
@@ -260,8 +272,8 @@ func (s *scanner) value(first byte) ([]byte, error) {
 	return text, nil
 }
 
-// skip passes over blanks between values, and over what makes them an array. It returns the first byte after it.
-func (s *scanner) skip() (byte, error) {
+// skipSeparators consumes separators and byte order marks, and returns the first byte after them.
+func (s *scanner) skipSeparators() (byte, error) {
 	for {
 		switch c, err := s.in.ReadByte(); {
 		case err != nil:
@@ -269,27 +281,28 @@ func (s *scanner) skip() (byte, error) {
 		case c == '\n':
 			s.line++
 		case c == byteOrderMark[0] && s.discard(byteOrderMark[1:]):
-		case strings.IndexByte(blanks, c) < 0:
+		case strings.IndexByte(separators, c) < 0:
 			return c, nil
 		}
 	}
 }
 
-// discard passes over a text if it comes next.
+// discard consumes text if the input continues with it, and reports whether it did.
 func (s *scanner) discard(text string) bool {
 	next, _ := s.in.Peek(len(text))
 	if string(next) != text {
 		return false
 	}
-	_, _ = s.in.Discard(len(text)) // it has been read
+	_, _ = s.in.Discard(len(text)) // cannot fail after Peek
 	return true
 }
 
-// cutOff reports whether the next line begins another value than the one that text begins: within a value, an object
-// follows only a comma, colon or bracket, and a whole event follows nothing.
-func (s *scanner) cutOff(text []byte) bool {
+// isTruncated reports whether the next line starts a new value instead of continuing text. Within a
+// value, an object can only follow a comma, a colon or an opening bracket. A line with a complete
+// event always starts a new value.
+func (s *scanner) isTruncated(text []byte) bool {
 	next := bytes.TrimSpace(s.peekLine())
-	if len(next) == 0 || next[0] != '{' { // text may end in any number of blank lines, which are looked at once
+	if len(next) == 0 || next[0] != '{' { // check this before trimming text, to avoid rescanning trailing blank lines
 		return false
 	}
 	text = bytes.TrimSpace(text)

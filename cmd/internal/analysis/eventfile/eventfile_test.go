@@ -21,7 +21,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
 )
 
-func messages(t *testing.T, text string) (list []string) {
+func readMessages(t *testing.T, text string) (list []string) {
 	t.Helper()
 	require.NoError(t, Read(strings.NewReader(text), func(m Message) error {
 		list = append(list, fmt.Sprintf("%d %s", m.Line, m.Payload))
@@ -30,7 +30,7 @@ func messages(t *testing.T, text string) (list []string) {
 	return list
 }
 
-func TestForms(t *testing.T) {
+func TestReadSplitsInputIntoMessages(t *testing.T) {
 	for text, want := range map[string][]string{
 		"":                                    nil,
 		"\n \n\t\r\n":                         nil,
@@ -46,15 +46,15 @@ func TestForms(t *testing.T) {
 		"{\"a\":\n{\"specversion\"}": {`1 {"a":`, `2 {"specversion"}`},
 		"{\"a\": 1\n{\"b\": 2}":      {`1 {"a": 1`, `2 {"b": 2}`},
 		"{\"a\"":                     {`1 {"a"`},
-		"\uFEFF{}\n\uFEFF{}":         {"1 {}", "2 {}"}, // two files
+		"\uFEFF{}\n\uFEFF{}":         {"1 {}", "2 {}"}, // two concatenated files
 		"{}\x00{\"a\":1}\x00":        {"1 {}", `1 {"a":1}`},
 		"\uFEFF":                     nil,
 	} {
-		require.Equal(t, want, messages(t, text), "%q", text)
+		require.Equal(t, want, readMessages(t, text), "%q", text)
 	}
 }
 
-func TestHeaders(t *testing.T) {
+func TestHeadersAreReadFromEveryEnvelopeFormat(t *testing.T) {
 	block := base64.StdEncoding.EncodeToString([]byte("NATS/1.0\r\nce-id: 7\r\nX: a:b\r\n\r\n"))
 	data := base64.StdEncoding.EncodeToString([]byte(`{"bot":"b"}`))
 	for _, text := range []string{
@@ -72,7 +72,7 @@ func TestHeaders(t *testing.T) {
 	}
 }
 
-func TestRepeatedHeader(t *testing.T) {
+func TestRepeatedHeaderKeepsAllValues(t *testing.T) {
 	block := base64.StdEncoding.EncodeToString([]byte("NATS/1.0\r\nX: 1\r\nX: 2\r\n\r\n"))
 	require.NoError(t, Read(strings.NewReader(`{"hdrs":"`+block+`"}`), func(m Message) error {
 		require.Equal(t, map[string][]string{"X": {"1", "2"}}, m.Header)
@@ -80,17 +80,16 @@ func TestRepeatedHeader(t *testing.T) {
 	}))
 }
 
-// Data is JSON, a text of JSON, or else base64 of anything.
-func TestPayload(t *testing.T) {
+func TestPayloadMayBeJSONTextOrBase64(t *testing.T) {
 	for data, want := range map[string]string{
 		`{"a":1}`: `{"a":1}`, `"{\"a\":1}"`: `{"a":1}`, `"eyJhIjoxfQ=="`: `{"a":1}`, `"1234"`: `1234`, `"bm8="`: `no`, `"no JSON"`: `no JSON`, `[1]`: `[1]`,
 	} {
-		require.Equal(t, []string{"1 " + want}, messages(t, `{"headers":{"a":"b"},"data":`+data+`}`))
+		require.Equal(t, []string{"1 " + want}, readMessages(t, `{"headers":{"a":"b"},"data":`+data+`}`))
 	}
 }
 
-// The API leaves out data that is empty: a tick has only a header.
-func TestNoPayload(t *testing.T) {
+// The JetStream API omits empty data, so a tick has only a header.
+func TestMessageMayHaveHeadersOnly(t *testing.T) {
 	block := base64.StdEncoding.EncodeToString([]byte("NATS/1.0\r\nBot-Tick: 1\r\n\r\n"))
 	for _, text := range []string{`{"message":{"subject":"s","hdrs":"` + block + `"}}`, `{"headers":{"Bot-Tick":"1"}}`, `{"headers":{"Bot-Tick":"1"},"data":""}`} {
 		require.NoError(t, Read(strings.NewReader(text), func(m Message) error {
@@ -101,8 +100,7 @@ func TestNoPayload(t *testing.T) {
 	}
 }
 
-// A message has the time at which it was stored, where the file knows it.
-func TestStored(t *testing.T) {
+func TestStoredTimeIsReadFromEachFormat(t *testing.T) {
 	for text, want := range map[string]int64{
 		`{"specversion":"1.0","time":"1970-01-01T00:00:02Z"}`:                                           2,
 		`{"specversion":"1.0","time":"1970-01-01T00:00:02Z","storedtime":"1970-01-01T00:00:03Z"}`:       3,
@@ -124,8 +122,7 @@ func TestStored(t *testing.T) {
 	}
 }
 
-// A line may be longer than the buffer, and may come in pieces.
-func TestLongLines(t *testing.T) {
+func TestLinesMayExceedBufferAndArriveInPieces(t *testing.T) {
 	long := `{"a":"` + strings.Repeat("x", 3<<20) + `"}`
 	for _, in := range []io.Reader{strings.NewReader(long + "\n{}"), iotest.HalfReader(strings.NewReader(long + "\n{}"))} {
 		var list []string
@@ -141,8 +138,8 @@ func TestLongLines(t *testing.T) {
 	}())
 }
 
-// A message is there as soon as its line is, while the writer of a pipe goes on.
-func TestPipe(t *testing.T) {
+// Each message must be delivered as soon as its line is complete, while the pipe is still open.
+func TestMessagesFromPipeAreDeliveredImmediately(t *testing.T) {
 	in, out := io.Pipe()
 	got := make(chan string)
 	go func() {
@@ -158,8 +155,7 @@ func TestPipe(t *testing.T) {
 	require.Empty(t, <-got)
 }
 
-// The same events are read from one line each, pretty-printed, and from an array.
-func TestFormsAreEqual(t *testing.T) {
+func TestNDJSONIndentedAndArrayFormsAreEquivalent(t *testing.T) {
 	sim := simulate.New(simulate.Config{Seed: 1, Start: time.Unix(1_800_000_000, 0)})
 	var lines, pretty, array bytes.Buffer
 	array.WriteString("[")
@@ -185,18 +181,18 @@ func TestFormsAreEqual(t *testing.T) {
 	require.Equal(t, want, read(&array))
 }
 
-func TestErrorsOfTheReader(t *testing.T) {
+func TestReadReturnsCallbackError(t *testing.T) {
 	failed := errors.New("failed")
 	require.ErrorIs(t, Read(strings.NewReader("{}"), func(Message) error { return failed }), failed)
 }
 
-// Nothing of a file vanishes but blanks and what makes an array, and nothing panics. What is decoded on the way is what a decoder
-// makes of the messages.
+// FuzzRead checks that Read never fails or panics and reports plausible line numbers, and that
+// Decode gives the same result as decoding each message from Read.
 func FuzzRead(f *testing.F) {
 	for _, text := range []string{
-		"{}\n[{}]", "{\"a\n\":1}", "x", `{"headers":{},"data":1}`, typical, typical + ",\r\n\n" + typical + typical, `{"Header":{"Bot-Tick":"1"}}`,
-		strings.Replace(typical, `"c"`, `"c","storedtime":"x"`, 1), strings.Replace(typical, `}}`, `},"storedtime":"2026-03-02T08:00:01Z"}`, 1),
-		strings.Replace(typical, `}}`, `},"storedtime":"soon"}`, 1), strings.Replace(typical, `"data"`, `"storedtime":"2026-03-02T08:00:01Z","data"`, 1),
+		"{}\n[{}]", "{\"a\n\":1}", "x", `{"headers":{},"data":1}`, typicalEvent, typicalEvent + ",\r\n\n" + typicalEvent + typicalEvent, `{"Header":{"Bot-Tick":"1"}}`,
+		strings.Replace(typicalEvent, `"c"`, `"c","storedtime":"x"`, 1), strings.Replace(typicalEvent, `}}`, `},"storedtime":"2026-03-02T08:00:01Z"}`, 1),
+		strings.Replace(typicalEvent, `}}`, `},"storedtime":"soon"}`, 1), strings.Replace(typicalEvent, `"data"`, `"storedtime":"2026-03-02T08:00:01Z","data"`, 1),
 	} {
 		f.Add(text)
 	}
@@ -232,8 +228,7 @@ func FuzzRead(f *testing.F) {
 	})
 }
 
-// Long files take no more than their share of time, also where all is wrong.
-func TestLongFiles(t *testing.T) {
+func TestLongMalformedFilesAreReadInLinearTime(t *testing.T) {
 	for _, text := range watchdog.Long(1<<20,
 		[3]string{"{", "\n", ""}, [3]string{"{\"a\":", "\n\n{\"a\":", ""}, [3]string{"", `{"message":`, ""}, [3]string{"", "{}", ""}, [3]string{"", "{", ""}, [3]string{"", "[", ""},
 		[3]string{"", "{}\n", ""}, [3]string{"", "{\n", ""}, [3]string{"", "\n", ""}, [3]string{"", "\xef\xbb\xbf", ""}, [3]string{"", "\xef", ""}, [3]string{`{"hdrs":"`, "QUFB", `"}`},
@@ -242,17 +237,19 @@ func TestLongFiles(t *testing.T) {
 		require.NoError(t, Read(strings.NewReader(text), func(Message) error { return nil }))
 		done()
 	}
-	// Only JSON that ends is looked into.
+	// Envelopes are unwrapped only in complete JSON values, so these nested messages have their
+	// closing braces.
 	const depth = 9000
 	defer watchdog.Watch("messages in each other")()
 	text := strings.Repeat(`{"message":`, depth) + "{}" + strings.Repeat("}", depth) + "\n"
-	require.Len(t, messages(t, strings.Repeat(text, 20)), 20)
+	require.Len(t, readMessages(t, strings.Repeat(text, 20)), 20)
 }
 
-const typical = `{"specversion":"1.0","id":"1","source":"/b","type":"bot.message.user","time":"2026-03-02T08:00:00Z","data":{"bot":"b","channel":"web","chat":"c","user":"u"}}`
+const typicalEvent = `{"specversion":"1.0","id":"1","source":"/b","type":"bot.message.user","time":"2026-03-02T08:00:00Z","data":{"bot":"b","channel":"web","chat":"c","user":"u"}}`
 
-// doubts reads events with these times, in seconds; 0 is none.
-func doubts(seconds []float64) []string {
+// warningsFor returns the warnings for events with the given times in seconds. A zero stands for an
+// event without a time.
+func warningsFor(seconds []float64) []string {
 	var c Clock
 	for _, s := range seconds {
 		c.Stored(Message{}, &event.Event{Kind: event.ChatEnded, HasTime: s != 0, Time: int64(s * float64(time.Second))}, nil)
@@ -260,38 +257,38 @@ func doubts(seconds []float64) []string {
 	return c.Doubts()
 }
 
-func TestOrder(t *testing.T) {
+func TestUnsortedFilesCauseWarning(t *testing.T) {
 	const unsorted = "the events are not in the order of their times, and count in the order of the file; sort it by time"
 	random := rand.New(rand.NewPCG(1, 2))
-	for _, n := range []int{5, 1000} { // a first try, and a busy bot
+	for _, n := range []int{5, 1000} { // a small trial and a busy bot
 		sorted := make([]float64, n)
 		for i := range sorted {
 			sorted[i] = 1e9 + 300*float64(i)/float64(n)
 		}
-		require.Empty(t, doubts(sorted))
+		require.Empty(t, warningsFor(sorted))
 
 		newestFirst := slices.Clone(sorted)
 		slices.Reverse(newestFirst)
-		require.Equal(t, []string{unsorted}, doubts(newestFirst))
+		require.Equal(t, []string{unsorted}, warningsFor(newestFirst))
 
 		shuffled := slices.Clone(sorted)
 		random.Shuffle(n, func(i, j int) { shuffled[i], shuffled[j] = shuffled[j], shuffled[i] })
-		require.Equal(t, []string{unsorted}, doubts(shuffled))
+		require.Equal(t, []string{unsorted}, warningsFor(shuffled))
 
-		delayed := slices.Clone(sorted) // by networks and batches
+		delayed := slices.Clone(sorted) // network and batching delays
 		for i := range delayed {
 			delayed[i] -= 10 * random.Float64()
 		}
-		require.Empty(t, doubts(delayed))
+		require.Empty(t, warningsFor(delayed))
 	}
 	require.Equal(t, []string{"1 events are more than an hour older than one before them, and count as if they had come then; sort the file by time"},
-		doubts([]float64{9000, 9001, 9002, 5000, 9003}))
-	require.Contains(t, doubts([]float64{1000, 9000, 5000, 5401, 9001})[0], "1 events are more than an hour older")
+		warningsFor([]float64{9000, 9001, 9002, 5000, 9003}))
+	require.Contains(t, warningsFor([]float64{1000, 9000, 5000, 5401, 9001})[0], "1 events are more than an hour older")
 }
 
-func TestWithoutTime(t *testing.T) {
-	require.Equal(t, []string{"no event has a time, so no period has any of them; give each event its time"}, doubts([]float64{0, 0}))
-	require.Equal(t, []string{"events without a time: 2 of 4; they count as of the one before them; give each event its time"}, doubts([]float64{5, 0, 0, 6}))
+func TestEventsWithoutTimeCauseWarning(t *testing.T) {
+	require.Equal(t, []string{"no event has a time, so no period has any of them; give each event its time"}, warningsFor([]float64{0, 0}))
+	require.Equal(t, []string{"events without a time: 2 of 4; they count as of the one before them; give each event its time"}, warningsFor([]float64{5, 0, 0, 6}))
 	require.Equal(t, []string{"events without a time: 3 of 4; they count as of the one before them, and those before the first time (2) in no period; give each event its time"},
-		doubts([]float64{0, 0, 6, 0}))
+		warningsFor([]float64{0, 0, 6, 0}))
 }

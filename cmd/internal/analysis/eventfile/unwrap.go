@@ -12,18 +12,19 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// read reads an object: an event, or a message that stands in it with its headers:
+// parseMessage parses a JSON object that is either an event or an envelope around a message and its headers:
 //
 //	{"subject": "...", "headers": {"ce-id": "1", ...}, "data": {...}, "time": "..."}
 //	{"message": {"subject": "...", "hdrs": "base64 of NATS/1.0 ...", "data": "base64", "time": "..."}}
 //	{"Subject": "...", "Reply": "$JS.ACK...", "Header": {"ce-id": ["1"], ...}, "Data": "base64"}
 //
-// The second is what the API of JetStream answers (io.nats.jetstream.api.v1.stream_msg_get_response), the third what the nats
-// CLI writes by sub --dump. Data may be base64, text or JSON in all. It reports false when the text is not one JSON object.
-func read(text []byte) (m Message, ok bool) { return readObject(text, false) }
+// The second form is the response of the JetStream API (io.nats.jetstream.api.v1.stream_msg_get_response), and the third is the
+// output of "nats sub --dump". In every form, the data may be base64, text or JSON. It returns false if text is not one JSON object.
+func parseMessage(text []byte) (m Message, ok bool) { return parseObject(text, false) }
 
-// readObject reads an object, which may stand in that of a message. No message stands in another: each would be read with all around it.
-func readObject(text []byte, inMessage bool) (m Message, ok bool) {
+// parseObject implements parseMessage. inMessage is true if text is the "message" field of an
+// envelope. Deeper nesting is not unwrapped, because each level would parse all inner levels again.
+func parseObject(text []byte, inMessage bool) (m Message, ok bool) {
 	var e struct {
 		SpecVersion jsontext.Value `json:"specversion"`
 		StoredTime  jsontext.Value `json:"storedtime"`
@@ -33,7 +34,7 @@ func readObject(text []byte, inMessage bool) (m Message, ok bool) {
 		return m, false
 	}
 	m = Message{Payload: text, Stored: firstTime(e.StoredTime, e.Time)}
-	if bytes.IndexByte(text, '\n') >= 0 { // nobody publishes the line ends
+	if bytes.IndexByte(text, '\n') >= 0 { // compact pretty-printed JSON, as it would have been published
 		v := jsontext.Value(bytes.Clone(text))
 		if v.Compact() == nil {
 			m.Payload = v
@@ -58,7 +59,8 @@ func firstTime(values ...jsontext.Value) int64 {
 	return 0
 }
 
-// unwrap takes a message out of the object that holds it with its headers. What is none stays as it is.
+// unwrap replaces m with the message inside the envelope text. If text is not an envelope, m is
+// unchanged.
 func (m *Message) unwrap(text []byte, inMessage bool) {
 	var w struct {
 		Message jsontext.Value `json:"message"`
@@ -76,30 +78,31 @@ func (m *Message) unwrap(text []byte, inMessage bool) {
 	case err != nil:
 		return
 	case w.Message.Kind() == '{' && w.Data == nil && !inMessage:
-		if inner, ok := readObject(w.Message, true); ok {
+		if inner, ok := parseObject(w.Message, true); ok {
 			*m = inner
 		}
 		return
-	case w.Data == nil && w.Hdrs == "" && w.Headers.Kind() != '{': // with headers, it is a message without a payload
+	case w.Data == nil && w.Hdrs == "" && w.Headers.Kind() != '{': // headers alone would be a message without a payload
 		return
 	case w.Hdrs != "":
 		block, err := base64.StdEncoding.DecodeString(w.Hdrs)
 		if err != nil {
 			return
 		}
-		m.Header = fromBlock(block)
+		m.Header = parseHeaderBlock(block)
 	case w.Headers.Kind() == '{':
-		m.Header = fromObject(w.Headers)
+		m.Header = parseHeaderObject(w.Headers)
 	}
-	m.Payload = payload(w.Data)
+	m.Payload = decodePayload(w.Data)
 	if m.Stored == 0 {
-		m.Stored = delivered(w.Reply)
+		m.Stored = timeFromReply(w.Reply)
 	}
 }
 
-// delivered returns when a message was stored, as its reply subject says:
-// $JS.ACK.[<domain>.<account>.]<stream>.<consumer>.<delivered>.<stream seq>.<consumer seq>.<time>.<pending>
-func delivered(reply string) int64 {
+// timeFromReply returns the stored time from a JetStream reply subject, or 0 if reply does not have this form:
+//
+//	$JS.ACK.[<domain>.<account>.]<stream>.<consumer>.<delivered>.<stream seq>.<consumer seq>.<time>.<pending>
+func timeFromReply(reply string) int64 {
 	parts, at := strings.Split(reply, "."), 7
 	if len(parts) > 9 {
 		at = 9
@@ -111,8 +114,10 @@ func delivered(reply string) int64 {
 	return t
 }
 
-// payload returns JSON as it is, and what stands in a string as text or base64.
-func payload(data jsontext.Value) []byte {
+// decodePayload returns the payload in an envelope's data field. A string is decoded from base64 if
+// it is valid base64 but not valid JSON, and is otherwise returned as text. Other JSON values are
+// returned unchanged.
+func decodePayload(data jsontext.Value) []byte {
 	var text string
 	if json.Unmarshal(data, &text) != nil {
 		return data
@@ -123,8 +128,8 @@ func payload(data jsontext.Value) []byte {
 	return []byte(text)
 }
 
-// fromBlock reads the lines after NATS/1.0.
-func fromBlock(block []byte) map[string][]string {
+// parseHeaderBlock parses a raw NATS header block, skipping the NATS/1.0 line.
+func parseHeaderBlock(block []byte) map[string][]string {
 	header := map[string][]string{}
 	_, lines, _ := strings.Cut(string(block), "\r\n")
 	for line := range strings.SplitSeq(lines, "\r\n") {
@@ -135,8 +140,8 @@ func fromBlock(block []byte) map[string][]string {
 	return header
 }
 
-// fromObject reads texts, or lists of texts, by name.
-func fromObject(object jsontext.Value) map[string][]string {
+// parseHeaderObject parses a JSON object that maps header names to strings or lists of strings.
+func parseHeaderObject(object jsontext.Value) map[string][]string {
 	var values map[string]jsontext.Value
 	header := map[string][]string{}
 	if json.Unmarshal(object, &values) != nil {

@@ -1,7 +1,9 @@
-// Package explain says in words what each event did: which chat it opened or closed, whom it made known, what it answered.
-// It is for those who wire a bot, and shows ids, which logs and metrics must never do.
+// Package explain describes in words what each event did, such as which chat it opened or closed and which message it answered. It
+// also warns about likely integration mistakes. Its output is meant for developers who connect a bot, and includes IDs, which must
+// never appear in logs or metrics.
 //
-// It decides nothing. It folds the events as the exporter does, and puts the facts into words.
+// The package has no counting rules of its own. It applies events as the exporter does and describes the resulting facts, so that the
+// explanation always agrees with the metrics.
 package explain
 
 import (
@@ -13,60 +15,61 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
-// Line is one thing that happened.
+// Line describes one event, or the closing of one chat.
 type Line struct {
-	Chat string // bot, channel and chat id; without the last where an event has none
-	Kind string // of the event; empty where time closed the chat
-	Text string // a sentence without its full stop
+	Chat string // bot, channel and, if the event has one, chat ID
+	Kind string // event kind; empty if the line describes a chat that timed out or was evicted
+	Text string // a sentence without the final period
 }
 
-// Explainer folds messages and tells what they do. It is not safe for concurrent use.
+// Explainer applies messages and describes their effects. It is not safe for concurrent use.
 type Explainer struct {
-	set     *collectors.Set
-	longest time.Duration     // that a chat stays open
-	open    map[uint32]*chat  // by session
-	closed  map[string]bool   // names of chats that were open before
-	raters  map[string]string // who gave the last rating or vote, by chat and message
-	pairs   []*tally          // by bot and channel, in the order of their first events
-	lines   []Line
-	atEnd   bool
+	set      *collectors.Set
+	maxIdle  time.Duration        // longest time that a chat can stay open without events
+	open     map[uint32]*openChat // keyed by session number
+	closed   map[string]bool      // names of the chats that have been closed before
+	raters   map[string]string    // user who gave the last feedback or CSAT rating, keyed by chat and message
+	allStats []*channelStats      // one per bot and channel, in order of first appearance
+	lines    []Line
+	atEnd    bool
 }
 
-// chat is an open one.
-type chat struct {
-	name   string
-	of     *tally
-	events int
-	seen   bool         // its user is known
-	chose  bool         // the user clicked a quick reply
-	spoke  event.Sender // last
-	source string       // of the first event of its user
+// openChat is the state of a chat that has not been closed yet.
+type openChat struct {
+	name              string
+	stats             *channelStats
+	events            int
+	userKnown         bool
+	clickedQuickReply bool
+	lastSender        event.Sender
+	source            string // event source of the user's first event
 }
 
-// New returns an Explainer that has seen nothing yet.
+// New returns an Explainer with empty state.
 func New(cfg collectors.Config) *Explainer {
 	s := cfg.Session
-	t := &Explainer{set: collectors.New(cfg), open: map[uint32]*chat{}, closed: map[string]bool{}, raters: map[string]string{},
-		longest: max(s.IdleTimeout, s.OperatorTimeout)}
+	t := &Explainer{set: collectors.New(cfg), open: map[uint32]*openChat{}, closed: map[string]bool{}, raters: map[string]string{},
+		maxIdle: max(s.IdleTimeout, s.OperatorTimeout)}
 	for _, timeout := range s.IdleTimeouts {
-		t.longest = max(t.longest, timeout)
+		t.maxIdle = max(t.maxIdle, timeout)
 	}
-	t.longest += s.MaxFuture // activity may lie as far ahead of the clock
+	t.maxIdle += s.MaxFuture // an event's time may be this far ahead of stream time
 	t.set.OnFact(t.describe)
 	return t
 }
 
-// Tell folds a message as collectors.Set does, and returns what happened: chats that time closed before it, then what the
-// event did. It has nothing to say of a message that is rejected. The lines are valid until the next call.
+// Explain applies a message and describes the result. Chats that timed out before the message come
+// first, followed by the effect of the event. A rejected message gets no line of its own. The lines
+// are valid until the next call.
 func (t *Explainer) Tell(stored int64, e *event.Event, reject *event.Reject) []Line {
 	t.lines = t.lines[:0]
 	switch t.set.Fold(stored, e, reject) {
 	case collectors.Ignored:
-		t.pair(e).ignored++
-		t.say(e, "is ignored: env is test")
+		t.statsFor(e).ignored++
+		t.addLine(e, "is ignored: env is test")
 	case collectors.Duplicate:
-		t.pair(e).repeated++
-		t.say(e, "changes nothing")
+		t.statsFor(e).duplicates++
+		t.addLine(e, "changes nothing")
 	}
 	if last := len(t.lines) - 1; stored > t.set.Clock() && last >= 0 && t.lines[last].Kind != "" {
 		t.lines[last].Text += "; it was stored at an unlikely time, which does not count"
@@ -74,108 +77,108 @@ func (t *Explainer) Tell(stored int64, e *event.Event, reject *event.Reject) []L
 	return t.lines
 }
 
-// End lets time pass until all chats are closed, and returns how each of them ends.
+// End advances stream time until all chats are closed, and describes how each of them ends.
 func (t *Explainer) End() []Line {
 	t.lines, t.atEnd = t.lines[:0], true
 	var tick event.Event
-	end := t.set.Clock() + int64(t.longest)
-	for range 2 { // the clock believes a long jump only when it comes twice
+	end := t.set.Clock() + int64(t.maxIdle)
+	for range 2 { // stream time accepts a large jump only when a second message confirms it
 		t.set.Fold(end, &tick, nil)
 	}
 	return t.lines
 }
 
-func (t *Explainer) say(e *event.Event, text string) {
-	t.lines = append(t.lines, Line{nameOf(e), e.Kind.String(), text})
+func (t *Explainer) addLine(e *event.Event, text string) {
+	t.lines = append(t.lines, Line{chatName(e), e.Kind.String(), text})
 }
 
-func nameOf(e *event.Event) string {
+func chatName(e *event.Event) string {
 	return strings.TrimSpace(e.Bot + " " + e.Channel + " " + e.Chat)
 }
 
-// describe puts a fact into words.
+// describe appends the lines that explain f.
 func (t *Explainer) describe(f *session.Fact) {
 	if f.Kind == event.None {
 		for i := range f.Closed {
-			c := t.close(&f.Closed[i])
-			t.lines = append(t.lines, Line{Chat: c.name, Text: t.ended(&f.Closed[i])})
+			c := t.closeChat(&f.Closed[i])
+			t.lines = append(t.lines, Line{Chat: c.name, Text: t.describeEnd(&f.Closed[i])})
 		}
 		return
 	}
-	var said phrases
+	var parts phrases
 	for i := range f.Closed {
-		if ended := &f.Closed[i]; ended.Session != f.Session { // it made way for this event
-			c := t.close(ended)
-			t.lines = append(t.lines, Line{Chat: c.name, Text: t.ended(ended)})
+		if ended := &f.Closed[i]; ended.Session != f.Session { // another chat was closed to make space for this event
+			c := t.closeChat(ended)
+			t.lines = append(t.lines, Line{Chat: c.name, Text: t.describeEnd(ended)})
 		}
 	}
-	t.session(f, &said)
-	said.happened(f)
-	said.rater(f, t.raters)
-	said.user(f)
-	said.time(f)
-	t.pair(f.Event).count(f)
+	t.describeSession(f, &parts)
+	parts.event(f)
+	parts.rater(f, t.raters)
+	parts.user(f)
+	parts.time(f)
+	t.statsFor(f.Event).addEvent(f)
 	for i := range f.Closed {
 		if ended := &f.Closed[i]; ended.Session == f.Session {
-			t.close(ended)
-			said.add("%s", t.ended(ended))
+			t.closeChat(ended)
+			parts.add("%s", t.describeEnd(ended))
 		}
 	}
-	t.say(f.Event, strings.Join(said, "; "))
+	t.addLine(f.Event, strings.Join(parts, "; "))
 }
 
-// session says what the event did to its chat.
-func (t *Explainer) session(f *session.Fact, said *phrases) {
+// describeSession adds the event's effect on its chat to parts, and updates the chat's state.
+func (t *Explainer) describeSession(f *session.Fact, parts *phrases) {
 	if f.Kind.Has(event.Standalone) {
 		return
 	}
 	if f.Session == 0 {
 		switch {
 		case f.Kind.Has(event.OpensChat):
-			said.add("comes just after the end of its chat, and counts for itself")
-		case t.closed[nameOf(f.Event)]:
-			said.add("its chat is over")
+			parts.add("comes just after the end of its chat, and counts for itself")
+		case t.closed[chatName(f.Event)]:
+			parts.add("its chat is over")
 		default:
-			said.add("no such chat was opened")
+			parts.add("no such chat was opened")
 		}
 		return
 	}
 	c := t.open[f.Session]
 	if c == nil {
-		c = &chat{name: nameOf(f.Event), of: t.pair(f.Event)}
+		c = &openChat{name: chatName(f.Event), stats: t.statsFor(f.Event)}
 		t.open[f.Session] = c
 		switch {
 		case t.closed[c.name]:
-			said.add("opens the chat again, as a new one")
+			parts.add("opens the chat again, as a new one")
 		case f.Initiator != session.NotStarted:
-			said.add("opens the chat")
+			parts.add("opens the chat")
 		default:
-			said.add("opens the chat, which starts when the user does something")
+			parts.add("opens the chat, which starts when the user does something")
 		}
 	} else if f.Initiator != session.NotStarted {
-		said.add("starts the chat")
+		parts.add("starts the chat")
 	}
 	if f.ProactiveResult == session.Replied {
-		said.add("the user replies to the bot")
+		parts.add("the user replies to the bot")
 	}
 	if sender := f.Kind.Sender(); sender != 0 {
-		if c.of.sent++; f.Part && c.spoke != sender {
-			c.of.reused++
+		if c.stats.messages++; f.Part && c.lastSender != sender {
+			c.stats.reusedIDs++
 		}
-		c.spoke = sender
+		c.lastSender = sender
 	}
 	if c.source == "" && (f.Kind == event.ChatStarted || f.Kind.Sender() == event.SenderUser) {
 		c.source = strings.Clone(f.Event.Source)
 	}
 	c.events++
-	c.seen = c.seen || f.Seen
-	c.chose = c.chose || f.Element == event.QuickReply
+	c.userKnown = c.userKnown || f.Seen
+	c.clickedQuickReply = c.clickedQuickReply || f.Element == event.QuickReply
 }
 
-func (t *Explainer) close(ended *session.Chat) *chat {
+func (t *Explainer) closeChat(ended *session.Chat) *openChat {
 	c := t.open[ended.Session]
 	delete(t.open, ended.Session)
 	t.closed[c.name] = true
-	c.of.close(c, ended)
+	c.stats.addChat(c, ended)
 	return c
 }

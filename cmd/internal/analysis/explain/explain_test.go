@@ -13,7 +13,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 )
 
-// traffic gives each event what it lacks: an id, a time, and a chat on the web.
+// traffic feeds events to an Explainer. It fills in missing fields with a unique ID, the current
+// time and a default web chat.
 type traffic struct {
 	*Explainer
 	clock time.Time
@@ -24,8 +25,8 @@ func newTraffic() *traffic {
 	return &traffic{Explainer: New(collectors.Defaults()), clock: time.Date(2026, 3, 2, 9, 0, 0, 0, time.UTC)}
 }
 
-// after folds an event some time after the one before, and returns all that is said.
-func (t *traffic) after(d time.Duration, e event.Event) string {
+// sendAfter advances the clock by d, applies e and returns the explanation.
+func (t *traffic) sendAfter(d time.Duration, e event.Event) string {
 	t.clock, t.n = t.clock.Add(d), t.n+1
 	if e.ID == "" {
 		e.ID = fmt.Sprint(t.n)
@@ -45,14 +46,14 @@ func (t *traffic) after(d time.Duration, e event.Event) string {
 	if e.Source == "" {
 		e.Source = "/bots/shop"
 	}
-	var sent event.Event // with the defaults of the contract
+	var sent event.Event // a round trip through JSON fills in the schema's defaults
 	if err := event.NewDecoder(event.Config{}).Decode(nil, e.AppendJSON(nil, ""), &sent); err != nil {
 		panic(err)
 	}
-	return text(t.Tell(t.clock.UnixNano(), &sent, nil))
+	return joinLines(t.Tell(t.clock.UnixNano(), &sent, nil))
 }
 
-func text(lines []Line) string {
+func joinLines(lines []Line) string {
 	var all []string
 	for _, l := range lines {
 		all = append(all, strings.TrimSpace(l.Chat+" "+l.Kind)+": "+l.Text)
@@ -60,8 +61,8 @@ func text(lines []Line) string {
 	return strings.Join(all, "\n")
 }
 
-func TestChat(t *testing.T) {
-	tell := newTraffic()
+func TestEventsOfChatAreExplained(t *testing.T) {
+	explainer := newTraffic()
 	faq := event.Agent{ID: "faq", Name: "FAQ"}
 	for _, step := range []struct {
 		after time.Duration
@@ -94,37 +95,38 @@ func TestChat(t *testing.T) {
 		{0, event.Event{Kind: event.MessageBot, Chat: "b", Proactive: true}, "message.bot: opens the chat, which starts when the user does something; written unasked"},
 		{time.Minute, event.Event{Kind: event.ElementClicked, Chat: "b", User: "ada", Title: "Yes"}, `element.clicked: starts the chat; the user replies to the bot; a click on "Yes"; soon after a chat of the same user that was abandoned; the user is seen`},
 	} {
-		have := tell.after(step.after, step.event)
+		have := explainer.sendAfter(step.after, step.event)
 		_, have, _ = strings.Cut(have, " web ")
 		if _, rest, ok := strings.Cut(have, " "); ok && !step.event.Kind.Has(event.Standalone) {
-			have = rest // without the chat
+			have = rest // strip the chat ID
 		}
 		require.Equal(t, step.says, have)
 	}
 }
 
-// Time closes chats, before the event that tells the time, and at the end of all events.
-func TestTimePasses(t *testing.T) {
-	tell := newTraffic()
-	tell.after(0, event.Event{Kind: event.MessageUser, User: "ada"})
+// An idle chat is closed before the event that advances stream time past its timeout. End closes
+// the remaining chats.
+func TestIdleChatsAreClosed(t *testing.T) {
+	explainer := newTraffic()
+	explainer.sendAfter(0, event.Event{Kind: event.MessageUser, User: "ada"})
 	require.Equal(t, "shop web c: closes after a time without activity: abandoned, 0s long, user messages: 1\n"+
 		"shop web d message.bot: opens the chat, which starts when the user does something; no user message waits for an answer",
-		tell.after(time.Hour, event.Event{Kind: event.MessageBot, Chat: "d"}))
-	tell.after(0, event.Event{Kind: event.MessageUser, Bot: "shop", Channel: "whatsapp", Chat: "e", User: "ada"})
-	tell.after(0, event.Event{
+		explainer.sendAfter(time.Hour, event.Event{Kind: event.MessageBot, Chat: "d"}))
+	explainer.sendAfter(0, event.Event{Kind: event.MessageUser, Bot: "shop", Channel: "whatsapp", Chat: "e", User: "ada"})
+	explainer.sendAfter(0, event.Event{
 		Kind: event.HandoverRequested, Via: event.ViaTakeover, Bot: "shop", Channel: "whatsapp", Chat: "e", User: "ada",
-		HasTime: true, Time: tell.clock.Add(4 * time.Minute).UnixNano(), // a clock that is fast
+		HasTime: true, Time: explainer.clock.Add(4 * time.Minute).UnixNano(), // the bot's clock is ahead
 	})
 	require.Equal(t, "shop web d: is still open; if nothing more comes, it closes: it does not count, as the user did nothing in it\n"+
-		"shop whatsapp e: is still open; if nothing more comes, it closes: escalated, 4m0s long, user messages: 1, nobody accepted the request for a human", text(tell.End()))
-	counts, _ := tell.Summary()
+		"shop whatsapp e: is still open; if nothing more comes, it closes: escalated, 4m0s long, user messages: 1, nobody accepted the request for a human", joinLines(explainer.End()))
+	counts, _ := explainer.Summary()
 	require.Equal(t, []string{"shop web: chats of users: 1, abandoned: 1", "shop whatsapp: chats of users: 1, escalated: 1"}, counts)
 }
 
-// Each mistake in how a bot is wired is found, and nothing else.
-func TestMistakes(t *testing.T) {
+// Each mistake must cause exactly one warning.
+func TestIntegrationMistakesAreDetected(t *testing.T) {
 	user := func(i int) string { return fmt.Sprint("user-", i) }
-	for says, chat := range map[string]func(i int) []event.Event{
+	for want, chat := range map[string]func(i int) []event.Event{
 		"": func(i int) []event.Event {
 			return []event.Event{{Kind: event.MessageUser, User: user(i)}, {Kind: event.MessageBot}}
 		},
@@ -177,57 +179,58 @@ func TestMistakes(t *testing.T) {
 			return []event.Event{{Kind: event.MessageUser, User: user(i), Env: "test"}}
 		},
 	} {
-		tell := newTraffic()
+		explainer := newTraffic()
 		for i := range 9 {
 			for _, e := range chat(i) {
 				if e.Chat == "" {
 					e.Chat = fmt.Sprint("chat-", i)
 				}
-				tell.after(time.Second, e)
+				explainer.sendAfter(time.Second, e)
 			}
 		}
-		tell.End()
-		_, mistakes := tell.Summary()
-		if says == "" {
+		explainer.End()
+		_, mistakes := explainer.Summary()
+		if want == "" {
 			require.Empty(t, mistakes)
 			continue
 		}
-		require.Len(t, mistakes, 1, "%s: %q", says, mistakes)
-		require.True(t, strings.HasPrefix(mistakes[0], "shop web: "+says), mistakes[0])
+		require.Len(t, mistakes, 1, "%s: %q", want, mistakes)
+		require.True(t, strings.HasPrefix(mistakes[0], "shop web: "+want), mistakes[0])
 	}
 }
 
-// Clocks and time zones that are off show in the delay of all events.
-func TestClocksOff(t *testing.T) {
-	for off, says := range map[time.Duration]string{
+// A wrong clock or time zone shifts the delay of every event.
+func TestClockSkewIsDetected(t *testing.T) {
+	for skew, want := range map[time.Duration]string{
 		-time.Hour:      "every event is at least 1h0m0s late",
 		2 * time.Minute: "events happen up to 2m0s after they are stored",
 	} {
-		tell := newTraffic()
+		explainer := newTraffic()
 		for i := range 9 {
-			at := tell.clock.Add(time.Second + off).UnixNano()
-			tell.after(time.Second, event.Event{Kind: []event.Kind{event.MessageUser, event.MessageBot}[i%2], User: "ada", Time: at, HasTime: true})
+			at := explainer.clock.Add(time.Second + skew).UnixNano()
+			explainer.sendAfter(time.Second, event.Event{Kind: []event.Kind{event.MessageUser, event.MessageBot}[i%2], User: "ada", Time: at, HasTime: true})
 		}
-		tell.End()
-		_, mistakes := tell.Summary()
+		explainer.End()
+		_, mistakes := explainer.Summary()
 		require.Len(t, mistakes, 1)
-		require.Contains(t, mistakes[0], says)
+		require.Contains(t, mistakes[0], want)
 	}
 }
 
-// Nothing looks wrong in traffic as it should be, though clocks are off now and then, and operators step in unasked.
-func TestTrafficIsFine(t *testing.T) {
-	tell := New(collectors.Defaults())
+// Simulated traffic includes occasional clock skew and human agents who join without a request.
+// Neither must cause a warning.
+func TestSimulatedTrafficCausesNoWarnings(t *testing.T) {
+	explainer := New(collectors.Defaults())
 	sim := simulate.New(simulate.Config{Seed: 1, Start: time.Date(2026, 3, 2, 9, 0, 0, 0, time.UTC)})
 	for range 20_000 {
 		at, e := sim.Next()
-		for _, l := range tell.Tell(at.UnixNano(), e, nil) {
+		for _, l := range explainer.Tell(at.UnixNano(), e, nil) {
 			require.NotEmpty(t, l.Text, l)
 		}
 	}
-	tell.End()
-	require.Empty(t, tell.open)
-	counts, mistakes := tell.Summary()
+	explainer.End()
+	require.Empty(t, explainer.open)
+	counts, mistakes := explainer.Summary()
 	require.Len(t, counts, 6)
 	require.Empty(t, mistakes)
 }

@@ -11,68 +11,70 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
-// tally is what events of one bot on one channel did.
-type tally struct {
+// channelStats summarizes the events of one bot on one channel.
+type channelStats struct {
 	bot, channel string
 
-	events, ignored, repeated int
-	asked, answered           int // messages of users, and answers
-	requests, accepted        int // of and by humans
-	sent, reused              int // messages, and parts of a message that came after another one was sent
-	votes                     int // on a scale of which the event says nothing
-	best                      uint8
-	users                     int
-	errors, topics            variety
-	agents, keys              variety
-	sources                   variety // of chats
+	events, ignored, duplicates int
+	userMessages, replies       int
+	requests, accepted          int // handover requests and acceptances
+	messages, reusedIDs         int // reusedIDs counts messages that reuse an earlier ID after the other side has written
+	csatRatings                 int // only ratings on the default scale
+	maxScore                    uint8
+	users                       int
+	errors, topics              distinctValues
+	agents, keys                distinctValues
+	sources                     distinctValues // event sources of the chats
 
-	chats    int // closed ones that a user started
-	nameless int // of them, without a known user
-	wordless int // of them, without a message of the user, who chose a quick reply
-	botOnly  int // closed ones that no user started, those with a proactive message aside
-	single   int // closed ones of one event
-	outcomes [session.Contained + 1]int
+	chats       int // closed chats that a user started
+	anonymous   int // subset of chats that had no known user
+	clickOnly   int // subset of chats in which the user clicked a quick reply but sent no message
+	botOnly     int // closed chats that no user started, excluding proactive chats
+	singleEvent int // closed chats with only one event
+	outcomes    [session.Contained + 1]int
 
-	timed   int           // events with a time
-	clamped int           // whose time was not believed
-	ahead   int           // that happened more than a second after they were stored, as far as believed
-	least   time.Duration // smallest delay of those that are believed
+	timed    int           // events that have a time
+	clamped  int           // events whose time was implausible and was replaced by the stored time
+	future   int           // events with a plausible time more than a second after their stored time
+	minDelay time.Duration // smallest delay between a plausible event time and its stored time
 }
 
-// variety counts how often a field was there and, up to a limit, its different values.
-type variety struct {
-	given  int
+// distinctValues counts how often a field was set, and collects up to 1000 of its distinct values.
+type distinctValues struct {
+	total  int
 	values map[string]struct{}
 }
 
-func (v *variety) add(value string) {
+func (v *distinctValues) add(value string) {
 	if value == "" {
 		return
 	}
 	if v.values == nil {
 		v.values = map[string]struct{}{}
 	}
-	v.given++
+	v.total++
 	if _, ok := v.values[value]; !ok && len(v.values) < 1000 {
 		v.values[strings.Clone(value)] = struct{}{}
 	}
 }
 
-// free reports whether the values look like text that somebody wrote: each of them would be a label.
-func (v *variety) free() bool { return len(v.values) > 20 && 2*len(v.values) > v.given }
+// looksLikeFreeText reports whether the values are too varied to be used as label values.
+func (v *distinctValues) looksLikeFreeText() bool {
+	return len(v.values) > 20 && 2*len(v.values) > v.total
+}
 
-func (t *Explainer) pair(e *event.Event) *tally {
-	for _, p := range t.pairs {
+func (t *Explainer) statsFor(e *event.Event) *channelStats {
+	for _, p := range t.allStats {
 		if p.bot == e.Bot && p.channel == e.Channel {
 			return p
 		}
 	}
-	p := &tally{bot: strings.Clone(e.Bot), channel: strings.Clone(e.Channel)}
-	t.pairs = append(t.pairs, p)
+	p := &channelStats{bot: strings.Clone(e.Bot), channel: strings.Clone(e.Channel)}
+	t.allStats = append(t.allStats, p)
 	return p
 }
 
-func (p *tally) count(f *session.Fact) {
+func (p *channelStats) addEvent(f *session.Fact) {
 	p.events++
 	p.errors.add(f.Error)
 	p.topics.add(f.Event.Topic)
@@ -82,18 +84,18 @@ func (p *tally) count(f *session.Fact) {
 	}
 	switch f.Kind {
 	case event.MessageUser:
-		p.asked++
+		p.userMessages++
 	case event.HandoverRequested:
 		p.requests++
 	case event.HandoverAccepted:
 		p.accepted++
 	case event.CSATSubmitted:
 		if f.Scale == event.DefaultScale {
-			p.votes, p.best = p.votes+1, max(p.best, f.Score)
+			p.csatRatings, p.maxScore = p.csatRatings+1, max(p.maxScore, f.Score)
 		}
 	}
 	if f.Answers {
-		p.answered++
+		p.replies++
 	}
 	if f.NewUser {
 		p.users++
@@ -103,124 +105,130 @@ func (p *tally) count(f *session.Fact) {
 		return
 	case f.Clamped != session.Unclamped:
 		p.clamped++
-	case p.timed == p.clamped || delay < p.least:
-		p.least = delay
+	case p.timed == p.clamped || delay < p.minDelay:
+		p.minDelay = delay
 	}
 	if p.timed++; f.At > f.Stored+int64(time.Second) {
-		p.ahead++
+		p.future++
 	}
 }
 
-func (p *tally) close(c *chat, ended *session.Chat) {
+func (p *channelStats) addChat(c *openChat, ended *session.Chat) {
 	if c.events == 1 {
-		p.single++
+		p.singleEvent++
 	}
 	switch {
 	case ended.Started:
 		p.chats++
 		p.sources.add(c.source)
 		p.outcomes[ended.Outcome]++
-		if !c.seen {
-			p.nameless++
+		if !c.userKnown {
+			p.anonymous++
 		}
-		if ended.Outcome == session.Unengaged && c.chose {
-			p.wordless++
+		if ended.Outcome == session.Unengaged && c.clickedQuickReply {
+			p.clickOnly++
 		}
 	case ended.ProactiveResult == session.NotProactive:
 		p.botOnly++
 	}
 }
 
-// few is how many chats can look alike by chance.
-const few = 3
+// maxCoincidences is the number of suspicious chats or events that may be due to chance.
+const maxCoincidences = 3
 
-// manyVotes are so many that the best score is hardly missing by chance.
-const manyVotes = 20
+// minCSATRatings is the number of ratings at which the top score is unlikely to be missing by
+// chance.
+const minCSATRatings = 20
 
-// checks find what looks like a mistake in how a bot is wired. Each returns a sentence, or nothing.
-var checks = []func(*tally) string{
-	func(p *tally) string {
-		return when(p.asked > 0 && p.answered == 0, "the bot never answers (user messages: %d); send message.bot for each of its answers, with "+
-			"the same data.chat", p.asked)
+// checks detect likely mistakes in a bot's integration. Each returns a warning, or "" if it finds
+// no problem.
+var checks = []func(*channelStats) string{
+	func(p *channelStats) string {
+		return warnIf(p.userMessages > 0 && p.replies == 0,
+			"the bot never answers (user messages: %d); send message.bot for each of its answers, with the same data.chat", p.userMessages)
 	},
-	func(p *tally) string {
-		return when(p.botOnly > few && p.chats == 0, "in all %d chats only the bot speaks; send message.user for what the user writes", p.botOnly)
+	func(p *channelStats) string {
+		return warnIf(p.botOnly > maxCoincidences && p.chats == 0,
+			"in all %d chats only the bot speaks; send message.user for what the user writes", p.botOnly)
 	},
-	func(p *tally) string {
-		return when(p.wordless > 0, "clicks on quick replies without a message.user leave chats unengaged: %d of %d; send message.user with "+
-			"data.input button for each such click, too", p.wordless, p.chats)
+	func(p *channelStats) string {
+		return warnIf(p.clickOnly > 0, "clicks on quick replies without a message.user leave chats unengaged: %d of %d; send message.user with "+
+			"data.input button for each such click, too", p.clickOnly, p.chats)
 	},
-	func(p *tally) string {
-		return when(p.nameless*10 > p.chats, "chats without a user: %d of %d; name the user in data.user", p.nameless, p.chats)
+	func(p *channelStats) string {
+		return warnIf(p.anonymous*10 > p.chats, "chats without a user: %d of %d; name the user in data.user", p.anonymous, p.chats)
 	},
-	func(p *tally) string {
-		return when(p.single > few && p.single == p.chats+p.botOnly,
-			"each of %d chats has one event only; data.chat must stay the same for a whole chat", p.single)
+	func(p *channelStats) string {
+		return warnIf(p.singleEvent > maxCoincidences && p.singleEvent == p.chats+p.botOnly,
+			"each of %d chats has one event only; data.chat must stay the same for a whole chat", p.singleEvent)
 	},
-	func(p *tally) string {
-		return when(p.users == 1 && p.chats > few, "all %d chats are of one user; data.user must be the end user's id", p.chats)
+	func(p *channelStats) string {
+		return warnIf(p.users == 1 && p.chats > maxCoincidences, "all %d chats are of one user; data.user must be the end user's id", p.chats)
 	},
-	func(p *tally) string {
-		return when(p.accepted > 0 && p.requests == 0, "operators take over (%d), but nobody asked for them; send handover.requested when the "+
+	func(p *channelStats) string {
+		return warnIf(p.accepted > 0 && p.requests == 0, "operators take over (%d), but nobody asked for them; send handover.requested when the "+
 			"user does", p.accepted)
 	},
-	func(p *tally) string {
-		return when(p.reused > few && p.reused*4 > p.sent,
+	func(p *channelStats) string {
+		return warnIf(p.reusedIDs > maxCoincidences && p.reusedIDs*4 > p.messages,
 			"messages with the id of one before: %d of %d, and they count as parts of it; data.message must be another one for each message",
-			p.reused, p.sent)
+			p.reusedIDs, p.messages)
 	},
-	func(p *tally) string {
-		return when(p.votes >= manyVotes && p.best < event.DefaultScale,
-			"no vote of %d is above %d; if that is the best, send it as data.scale", p.votes, p.best)
+	func(p *channelStats) string {
+		return warnIf(p.csatRatings >= minCSATRatings && p.maxScore < event.DefaultScale,
+			"no vote of %d is above %d; if that is the best, send it as data.scale", p.csatRatings, p.maxScore)
 	},
-	func(p *tally) string {
-		n := len(p.sources.values) // many are processes of one assistant
-		return when(n == 2 || n == 3, "chats come from %d sources, %s, and count as those of one assistant; if there are more, give each a "+
+	func(p *channelStats) string {
+		n := len(p.sources.values) // more than three sources are probably replicas of one bot
+		return warnIf(n == 2 || n == 3, "chats come from %d sources, %s, and count as those of one assistant; if there are more, give each a "+
 			"data.bot of its own", n, strings.Join(slices.Sorted(maps.Keys(p.sources.values)), " and "))
 	},
-	func(p *tally) string { return p.errors.check("data.error", "timeout") },
-	func(p *tally) string { return p.topics.check("data.topic", "delivery") },
-	func(p *tally) string { return p.agents.check("data.agent.id", "parcel-tracking") },
-	func(p *tally) string { return p.keys.check("data.event", "order-placed") },
-	func(p *tally) string {
-		return when(p.clamped*10 > p.events, "times too far from when the event was stored: %d of %d; check the bot's clock and time zone",
+	func(p *channelStats) string { return p.errors.check("data.error", "timeout") },
+	func(p *channelStats) string { return p.topics.check("data.topic", "delivery") },
+	func(p *channelStats) string { return p.agents.check("data.agent.id", "parcel-tracking") },
+	func(p *channelStats) string { return p.keys.check("data.event", "order-placed") },
+	func(p *channelStats) string {
+		return warnIf(p.clamped*10 > p.events, "times too far from when the event was stored: %d of %d; check the bot's clock and time zone",
 			p.clamped, p.events)
 	},
-	func(p *tally) string {
-		return when(p.least >= late, "every event is at least %s late; check the bot's clock and time zone", length(int64(p.least)))
+	func(p *channelStats) string {
+		return warnIf(p.minDelay >= notableDelay, "every event is at least %s late; check the bot's clock and time zone",
+			formatDuration(int64(p.minDelay)))
 	},
-	func(p *tally) string {
-		return when(p.ahead*10 > p.events, "events happen up to %s after they are stored; check the bot's clock", length(int64(-p.least)))
+	func(p *channelStats) string {
+		return warnIf(p.future*10 > p.events, "events happen up to %s after they are stored; check the bot's clock",
+			formatDuration(int64(-p.minDelay)))
 	},
-	func(p *tally) string {
-		return when(p.timed < p.events, "events without a time: %d of %d; they count as of when they are stored, and in a file as of the event "+
-			"before them", p.events-p.timed, p.events)
+	func(p *channelStats) string {
+		return warnIf(p.timed < p.events, "events without a time: %d of %d; they count as of when they are stored, and in a file as of "+
+			"the event before them", p.events-p.timed, p.events)
 	},
-	func(p *tally) string {
-		return when(p.repeated > few && p.repeated*10 > p.events,
-			"events whose id was there before: %d, and %d others; each event needs an id of its own", p.repeated, p.events)
+	func(p *channelStats) string {
+		return warnIf(p.duplicates > maxCoincidences && p.duplicates*10 > p.events,
+			"events whose id was there before: %d, and %d others; each event needs an id of its own", p.duplicates, p.events)
 	},
-	func(p *tally) string {
-		return when(p.events == 0 && p.ignored > 0, "all events have env test and do not count; leave env out in production")
+	func(p *channelStats) string {
+		return warnIf(p.events == 0 && p.ignored > 0, "all events have env test and do not count; leave env out in production")
 	},
 }
 
-func (v *variety) check(field, example string) string {
-	return when(v.free(), "%s has %d different values in %d events, and each becomes a label; send a short, fixed name such as %s", field,
-		len(v.values), v.given, example)
+func (v *distinctValues) check(field, example string) string {
+	return warnIf(v.looksLikeFreeText(),
+		"%s has %d different values in %d events, and each becomes a label; send a short, fixed name such as %s",
+		field, len(v.values), v.total, example)
 }
 
-func when(holds bool, format string, args ...any) string {
-	if !holds {
+func warnIf(condition bool, format string, args ...any) string {
+	if !condition {
 		return ""
 	}
 	return fmt.Sprintf(format, args...)
 }
 
-// Summary returns a line for each bot and channel with the outcomes of its chats, and one for each thing that looks like a
-// mistake. It counts closed chats only, so call End before.
+// Summary returns one line per bot and channel with its chat outcomes, and one line per likely
+// mistake. It counts only closed chats, so call End first.
 func (t *Explainer) Summary() (counts, mistakes []string) {
-	for _, p := range t.pairs {
+	for _, p := range t.allStats {
 		name := p.bot + " " + p.channel
 		text := fmt.Sprintf("%s: chats of users: %d", name, p.chats)
 		for o, n := range p.outcomes {

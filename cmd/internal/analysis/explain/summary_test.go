@@ -11,50 +11,50 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
-// Each mistake is told from the number on at which chance does not explain it.
-func TestBounds(t *testing.T) {
-	various := func(values, given int) variety {
-		v := variety{given: given, values: map[string]struct{}{}}
+// Each case has statistics just below a warning's threshold, and statistics that reach it.
+func TestWarningsStartAtTheirThresholds(t *testing.T) {
+	distinct := func(values, given int) distinctValues {
+		v := distinctValues{total: given, values: map[string]struct{}{}}
 		for i := range values {
 			v.values[fmt.Sprint(i)] = struct{}{}
 		}
 		return v
 	}
 	for _, c := range []struct {
-		fine, wrong func(*tally)
+		fine, wrong func(*channelStats)
 		says        string
 	}{
-		{func(p *tally) { p.answered = 1 }, func(p *tally) { p.answered = 0 }, "the bot never answers (user messages: 40)"},
-		{func(p *tally) { p.asked, p.answered = 0, 0 }, func(p *tally) { p.asked, p.answered = 1, 0 }, "the bot never answers"},
-		{func(p *tally) { p.chats, p.botOnly = 0, 3 }, func(p *tally) { p.chats, p.botOnly = 0, 4 }, "in all 4 chats only the bot speaks"},
-		{func(p *tally) {}, func(p *tally) { p.wordless = 1 }, "leave chats unengaged: 1 of 20"},
-		{func(p *tally) { p.nameless = 2 }, func(p *tally) { p.nameless = 3 }, "chats without a user: 3 of 20"},
-		{func(p *tally) { p.single, p.botOnly = 20, 1 }, func(p *tally) { p.single, p.botOnly = 21, 1 }, "each of 21 chats has one event"},
-		{func(p *tally) { p.single, p.chats = 3, 3 }, func(p *tally) { p.single, p.chats = 4, 4 }, "each of 4 chats has one event"},
-		{func(p *tally) { p.users, p.chats = 1, 3 }, func(p *tally) { p.users, p.chats = 1, 4 }, "all 4 chats are of one user"},
-		{func(p *tally) { p.accepted, p.requests = 5, 1 }, func(p *tally) { p.accepted = 1 }, "operators take over (1)"},
-		{func(p *tally) { p.reused, p.sent = 25, 100 }, func(p *tally) { p.reused, p.sent = 26, 100 }, "one before: 26 of 100"},
-		{func(p *tally) { p.reused, p.sent = 3, 3 }, func(p *tally) { p.reused, p.sent = 4, 4 }, "one before: 4 of 4"},
-		{func(p *tally) { p.votes, p.best = 19, 4 }, func(p *tally) { p.votes, p.best = 20, 4 }, "no vote of 20 is above 4"},
-		{func(p *tally) { p.votes, p.best = 20, 5 }, func(p *tally) { p.votes, p.best = 50, 3 }, "no vote of 50 is above 3"},
-		{func(p *tally) { p.sources = various(1, 9) }, func(p *tally) { p.sources = various(2, 9) }, "come from 2 sources, 0 and 1,"},
-		{func(p *tally) { p.sources = various(4, 9) }, func(p *tally) { p.sources = various(3, 9) }, "come from 3 sources, 0 and 1 and 2,"},
-		{func(p *tally) { p.errors = various(20, 20) }, func(p *tally) { p.errors = various(21, 41) }, "data.error has 21 different values in 41"},
-		{func(p *tally) { p.topics = various(21, 42) }, func(p *tally) { p.topics = various(21, 21) }, "data.topic has 21 different"},
-		{func(p *tally) {}, func(p *tally) { p.agents = various(30, 30) }, "data.agent.id has 30 different"},
-		{func(p *tally) {}, func(p *tally) { p.keys = various(30, 30) }, "data.event has 30 different"},
-		{func(p *tally) { p.clamped = 10 }, func(p *tally) { p.clamped = 11 }, "times too far from when the event was stored: 11 of 100"},
-		{func(p *tally) { p.least = time.Minute - 1 }, func(p *tally) { p.least = time.Minute }, "every event is at least 1m0s late"},
-		{func(p *tally) { p.ahead = 10 }, func(p *tally) { p.ahead, p.least = 11, -2*time.Second }, "events happen up to 2s after they are stored"},
-		{func(p *tally) {}, func(p *tally) { p.timed = 99 }, "events without a time: 1 of 100"},
-		{func(p *tally) { p.repeated = 10 }, func(p *tally) { p.repeated = 11 }, "id was there before: 11, and 100 others"},
-		{func(p *tally) { p.repeated, p.events, p.timed = 3, 1, 1 }, func(p *tally) { p.repeated, p.events, p.timed = 4, 1, 1 }, "before: 4, and 1 others"},
-		{func(p *tally) { p.ignored = 50 }, func(p *tally) { p.ignored, p.events, p.timed = 1, 0, 0 }, "all events have env test"},
+		{func(p *channelStats) { p.replies = 1 }, func(p *channelStats) { p.replies = 0 }, "the bot never answers (user messages: 40)"},
+		{func(p *channelStats) { p.userMessages, p.replies = 0, 0 }, func(p *channelStats) { p.userMessages, p.replies = 1, 0 }, "the bot never answers"},
+		{func(p *channelStats) { p.chats, p.botOnly = 0, 3 }, func(p *channelStats) { p.chats, p.botOnly = 0, 4 }, "in all 4 chats only the bot speaks"},
+		{func(p *channelStats) {}, func(p *channelStats) { p.clickOnly = 1 }, "leave chats unengaged: 1 of 20"},
+		{func(p *channelStats) { p.anonymous = 2 }, func(p *channelStats) { p.anonymous = 3 }, "chats without a user: 3 of 20"},
+		{func(p *channelStats) { p.singleEvent, p.botOnly = 20, 1 }, func(p *channelStats) { p.singleEvent, p.botOnly = 21, 1 }, "each of 21 chats has one event"},
+		{func(p *channelStats) { p.singleEvent, p.chats = 3, 3 }, func(p *channelStats) { p.singleEvent, p.chats = 4, 4 }, "each of 4 chats has one event"},
+		{func(p *channelStats) { p.users, p.chats = 1, 3 }, func(p *channelStats) { p.users, p.chats = 1, 4 }, "all 4 chats are of one user"},
+		{func(p *channelStats) { p.accepted, p.requests = 5, 1 }, func(p *channelStats) { p.accepted = 1 }, "operators take over (1)"},
+		{func(p *channelStats) { p.reusedIDs, p.messages = 25, 100 }, func(p *channelStats) { p.reusedIDs, p.messages = 26, 100 }, "one before: 26 of 100"},
+		{func(p *channelStats) { p.reusedIDs, p.messages = 3, 3 }, func(p *channelStats) { p.reusedIDs, p.messages = 4, 4 }, "one before: 4 of 4"},
+		{func(p *channelStats) { p.csatRatings, p.maxScore = 19, 4 }, func(p *channelStats) { p.csatRatings, p.maxScore = 20, 4 }, "no vote of 20 is above 4"},
+		{func(p *channelStats) { p.csatRatings, p.maxScore = 20, 5 }, func(p *channelStats) { p.csatRatings, p.maxScore = 50, 3 }, "no vote of 50 is above 3"},
+		{func(p *channelStats) { p.sources = distinct(1, 9) }, func(p *channelStats) { p.sources = distinct(2, 9) }, "come from 2 sources, 0 and 1,"},
+		{func(p *channelStats) { p.sources = distinct(4, 9) }, func(p *channelStats) { p.sources = distinct(3, 9) }, "come from 3 sources, 0 and 1 and 2,"},
+		{func(p *channelStats) { p.errors = distinct(20, 20) }, func(p *channelStats) { p.errors = distinct(21, 41) }, "data.error has 21 different values in 41"},
+		{func(p *channelStats) { p.topics = distinct(21, 42) }, func(p *channelStats) { p.topics = distinct(21, 21) }, "data.topic has 21 different"},
+		{func(p *channelStats) {}, func(p *channelStats) { p.agents = distinct(30, 30) }, "data.agent.id has 30 different"},
+		{func(p *channelStats) {}, func(p *channelStats) { p.keys = distinct(30, 30) }, "data.event has 30 different"},
+		{func(p *channelStats) { p.clamped = 10 }, func(p *channelStats) { p.clamped = 11 }, "times too far from when the event was stored: 11 of 100"},
+		{func(p *channelStats) { p.minDelay = time.Minute - 1 }, func(p *channelStats) { p.minDelay = time.Minute }, "every event is at least 1m0s late"},
+		{func(p *channelStats) { p.future = 10 }, func(p *channelStats) { p.future, p.minDelay = 11, -2*time.Second }, "events happen up to 2s after they are stored"},
+		{func(p *channelStats) {}, func(p *channelStats) { p.timed = 99 }, "events without a time: 1 of 100"},
+		{func(p *channelStats) { p.duplicates = 10 }, func(p *channelStats) { p.duplicates = 11 }, "id was there before: 11, and 100 others"},
+		{func(p *channelStats) { p.duplicates, p.events, p.timed = 3, 1, 1 }, func(p *channelStats) { p.duplicates, p.events, p.timed = 4, 1, 1 }, "before: 4, and 1 others"},
+		{func(p *channelStats) { p.ignored = 50 }, func(p *channelStats) { p.ignored, p.events, p.timed = 1, 0, 0 }, "all events have env test"},
 	} {
-		for want, change := range map[string]func(*tally){"": c.fine, c.says: c.wrong} {
-			p := &tally{bot: "shop", channel: "web", events: 100, timed: 100, asked: 40, answered: 30, chats: 20, users: 15, sent: 80}
+		for want, change := range map[string]func(*channelStats){"": c.fine, c.says: c.wrong} {
+			p := &channelStats{bot: "shop", channel: "web", events: 100, timed: 100, userMessages: 40, replies: 30, chats: 20, users: 15, messages: 80}
 			change(p)
-			_, mistakes := (&Explainer{pairs: []*tally{p}}).Summary()
+			_, mistakes := (&Explainer{allStats: []*channelStats{p}}).Summary()
 			if want == "" {
 				require.Empty(t, mistakes, c.says)
 				continue
@@ -65,16 +65,15 @@ func TestBounds(t *testing.T) {
 	}
 }
 
-// What events say of a bot adds up in its summary.
-func TestCounts(t *testing.T) {
-	tell := newTraffic()
+func TestEventsAddUpInChannelStats(t *testing.T) {
+	explainer := newTraffic()
 	faq := event.Agent{ID: "faq"}
 	for _, e := range []event.Event{
 		{Kind: event.MessageUser, User: "ada", Topic: "returns"},
 		{Kind: event.AgentTriggered, Agent: faq},
 		{Kind: event.ToolCalled, Tool: "crm", Error: "timeout", Agent: event.Agent{ID: "other"}},
 		{Kind: event.MessageBot, Message: "a"},
-		{Kind: event.MessageBot, Message: "a"}, // streamed
+		{Kind: event.MessageBot, Message: "a"}, // second part of a streamed message
 		{Kind: event.CSATSubmitted, Score: 4},
 		{Kind: event.CSATSubmitted, Score: 2},
 		{Kind: event.CSATSubmitted, Score: 9, Scale: 11},
@@ -85,13 +84,13 @@ func TestCounts(t *testing.T) {
 		{Kind: event.Custom, Key: "sale", Env: "test"},
 		{Kind: event.ChatEnded, HasTime: true, Time: 1},
 	} {
-		tell.after(2*time.Second, e)
+		explainer.sendAfter(2*time.Second, e)
 	}
-	tell.End()
-	one := func(value string) variety { return variety{1, map[string]struct{}{value: {}}} }
-	require.Equal(t, []*tally{{
-		bot: "shop", channel: "web", events: 12, ignored: 1, repeated: 1, asked: 1, answered: 1, requests: 1, accepted: 1, sent: 3,
-		votes: 2, best: 4, users: 1, chats: 1, outcomes: [len(tally{}.outcomes)]int{session.Escalated: 1}, timed: 12, clamped: 1,
+	explainer.End()
+	one := func(value string) distinctValues { return distinctValues{1, map[string]struct{}{value: {}}} }
+	require.Equal(t, []*channelStats{{
+		bot: "shop", channel: "web", events: 12, ignored: 1, duplicates: 1, userMessages: 1, replies: 1, requests: 1, accepted: 1, messages: 3,
+		csatRatings: 2, maxScore: 4, users: 1, chats: 1, outcomes: [len(channelStats{}.outcomes)]int{session.Escalated: 1}, timed: 12, clamped: 1,
 		errors: one("timeout"), topics: one("returns"), agents: one("faq"), keys: one("sale"), sources: one("/bots/shop"),
-	}}, tell.pairs)
+	}}, explainer.allStats)
 }

@@ -9,13 +9,13 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
-// phrases are what there is to say of one event.
+// phrases collects the clauses that describe one event.
 type phrases []string
 
 func (p *phrases) add(format string, args ...any) { *p = append(*p, fmt.Sprintf(format, args...)) }
 
-// happened says what the event itself is about.
-func (p *phrases) happened(f *session.Fact) {
+// event describes the content of the event itself.
+func (p *phrases) event(f *session.Fact) {
 	switch f.Kind {
 	case event.MessageUser, event.MessageBot, event.MessageOperator:
 		p.message(f)
@@ -24,7 +24,7 @@ func (p *phrases) happened(f *session.Fact) {
 	case event.FeedbackGiven:
 		p.rating(f)
 	case event.CSATSubmitted:
-		p.vote(f)
+		p.csat(f)
 	case event.CSATOffered:
 		p.add("a survey was shown")
 	case event.ElementClicked:
@@ -49,12 +49,12 @@ func (p *phrases) happened(f *session.Fact) {
 	}
 }
 
-func (p *phrases) call(of, failed string) {
-	if failed != "" {
-		p.add("a call of %s, which failed: %s", of, failed)
+func (p *phrases) call(name, errText string) {
+	if errText != "" {
+		p.add("a call of %s, which failed: %s", name, errText)
 		return
 	}
-	p.add("a call of %s", of)
+	p.add("a call of %s", name)
 }
 
 func (p *phrases) message(f *session.Fact) {
@@ -67,7 +67,7 @@ func (p *phrases) message(f *session.Fact) {
 	case f.Kind == event.MessageUser:
 		p.add("waits for an answer")
 	case f.Answers:
-		p.add("answers after %s", length(f.Response))
+		p.add("answers after %s", formatDuration(f.Response))
 	case f.Proactive:
 		p.add("written unasked")
 	default:
@@ -77,14 +77,14 @@ func (p *phrases) message(f *session.Fact) {
 		p.add("the bot did not understand")
 	}
 	if f.Accepted {
-		p.add("an operator takes over after %s", length(f.Wait))
+		p.add("an operator takes over after %s", formatDuration(f.Wait))
 	}
 	p.response(f)
 }
 
 func (p *phrases) response(f *session.Fact) {
 	if f.Responds {
-		p.add("first response to the request for a human, after %s", length(f.FirstResponse))
+		p.add("first response to the request for a human, after %s", formatDuration(f.FirstResponse))
 	}
 }
 
@@ -94,7 +94,7 @@ func (p *phrases) handover(f *session.Fact) {
 	}
 	switch {
 	case f.Kind == event.HandoverAccepted && f.Accepted:
-		p.add("an operator takes over after %s", length(f.Wait))
+		p.add("an operator takes over after %s", formatDuration(f.Wait))
 	case f.Kind == event.HandoverAccepted:
 		p.add("an operator takes over, but no request waits")
 	case f.Accepted:
@@ -118,7 +118,7 @@ func (p *phrases) rating(f *session.Fact) {
 	}
 }
 
-func (p *phrases) vote(f *session.Fact) {
+func (p *phrases) csat(f *session.Fact) {
 	switch {
 	case f.FirstVote:
 		p.add("votes %d", f.Vote)
@@ -132,19 +132,19 @@ func (p *phrases) vote(f *session.Fact) {
 	}
 }
 
-// rater says where somebody changes what another one said of the same message or chat.
+// rater mentions when a user overwrites another user's rating of the same message or chat.
 func (p *phrases) rater(f *session.Fact, raters map[string]string) {
 	if f.Kind != event.FeedbackGiven && f.Kind != event.CSATSubmitted || f.User == "" {
 		return
 	}
-	of := nameOf(f.Event) + " " + f.Message
-	if before := raters[of]; before != "" && before != f.User && (f.ChangedFrom != event.Unrated || f.VoteFrom != 0) {
+	key := chatName(f.Event) + " " + f.Message
+	if before := raters[key]; before != "" && before != f.User && (f.ChangedFrom != event.Unrated || f.VoteFrom != 0) {
 		p.add("the one before was another user's: in a group, the last one counts")
 	}
-	raters[of] = strings.Clone(f.User)
+	raters[key] = strings.Clone(f.User)
 }
 
-// user says who was seen.
+// user describes what the event reveals about the user.
 func (p *phrases) user(f *session.Fact) {
 	if f.Recontacts != 0 {
 		p.add("soon after a chat of the same user that was %s", f.Recontacts)
@@ -161,21 +161,21 @@ func (p *phrases) user(f *session.Fact) {
 	}
 }
 
-// late is from when on a delay is worth a word.
-const late = time.Minute
+// notableDelay is the smallest delivery delay that an explanation mentions.
+const notableDelay = time.Minute
 
 func (p *phrases) time(f *session.Fact) {
-	behind := time.Duration(f.Clock - f.At)
+	delay := time.Duration(f.Clock - f.At)
 	switch {
 	case f.Clamped != session.Unclamped:
 		p.add("its time lies too far in the %s, so that its stored time counts", f.Clamped)
-	case behind >= late:
-		p.add("%s late", length(int64(behind)))
+	case delay >= notableDelay:
+		p.add("%s late", formatDuration(int64(delay)))
 	}
 }
 
-// ended says how a chat ended.
-func (t *Explainer) ended(c *session.Chat) string {
+// describeEnd describes how a chat ended.
+func (t *Explainer) describeEnd(c *session.Chat) string {
 	how := map[session.Reason]string{
 		session.ReasonExplicit: "closes the chat",
 		session.ReasonIdle:     "closes after a time without activity",
@@ -190,15 +190,15 @@ func (t *Explainer) ended(c *session.Chat) string {
 	case !c.Started:
 		return how + ": it does not count, as the user did nothing in it"
 	}
-	text := fmt.Sprintf("%s: %s, %s long, user messages: %d", how, c.Outcome, length(c.Duration), c.Messages)
+	text := fmt.Sprintf("%s: %s, %s long, user messages: %d", how, c.Outcome, formatDuration(c.Duration), c.Messages)
 	if c.Unanswered {
 		text += ", nobody accepted the request for a human"
 	}
 	return text
 }
 
-// length writes nanoseconds as people do.
-func length(nanos int64) string {
+// formatDuration formats a number of nanoseconds, rounded for display.
+func formatDuration(nanos int64) string {
 	d := time.Duration(nanos)
 	switch {
 	case d >= time.Minute:

@@ -16,8 +16,7 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the answers in testdata")
 
-// What the KPIs make of a chat, and what kind of chat it is.
-func TestAdd(t *testing.T) {
+func TestAddDerivesKPIValuesAndStratum(t *testing.T) {
 	for _, c := range []struct {
 		outcome        session.Outcome
 		requests, vote int64
@@ -30,21 +29,20 @@ func TestAdd(t *testing.T) {
 		{session.Escalated, 2, 0, "0 1 NaN"},
 		{session.Unengaged, 0, 3, "NaN 0 3"},
 	} {
-		r := &chats.Row{Begun: chats.Begun{Person: 7}, End: session.Chat{Started: true, Outcome: c.outcome}}
+		r := &chats.Row{OpenRow: chats.OpenRow{User: 7}, End: session.Chat{Started: true, Outcome: c.outcome}}
 		r.Names = [len(r.Names)]string{chats.Bot: "shop", chats.Channel: "web", chats.Language: "en; de", chats.Topic: "returns; refund"}
-		r.Numbers[chats.Requests], r.Numbers[chats.CSAT] = c.requests, c.vote
+		r.Counters[chats.HandoverRequests], r.Counters[chats.CSAT] = c.requests, c.vote
 		s := &Sides{}
 		s.Add(1, r)
 		require.Empty(t, s[0])
 		in := s[1][0]
 		require.Equal(t, c.want, strings.Trim(fmt.Sprint(in.values), "[]"), c.outcome)
-		require.EqualValues(t, 7, in.person)
-		require.Equal(t, kind{"web", "en", "returns", "shop"}, in.kind)
+		require.EqualValues(t, 7, in.user)
+		require.Equal(t, stratum{"web", "en", "returns", "shop"}, in.stratum)
 	}
 }
 
-// Of the kinds of chats that became more or less common, the three are told that did so most.
-func TestMix(t *testing.T) {
+func TestThreeLargestShiftsAreReported(t *testing.T) {
 	s := &Sides{}
 	for i := range 200 {
 		old, now := &chats.Row{}, &chats.Row{}
@@ -54,15 +52,16 @@ func TestMix(t *testing.T) {
 		s.Add(0, old)
 		s.Add(1, now)
 	}
-	require.Equal(t, []Moved{{"channel sms", 0, 1}, {"channel web", 1, 0}, {"language de", 0, 0.5}}, s.mix())
+	require.Equal(t, []Moved{{"channel sms", 0, 1}, {"channel web", 1, 0}, {"language de", 0, 0.5}}, s.findShifts())
 }
 
-// The margin of a difference of shares is that of the textbook, at 98.7 %: one of three KPIs seems to have changed in 4 % of cases.
-func TestMargin(t *testing.T) {
+// The margin uses a confidence level of 98.7%, so that the chance of a false positive in any of the
+// three KPIs is 4%.
+func TestMarginMatchesTextbookFormula(t *testing.T) {
 	s := &Sides{}
 	for side, contained := range []int{180, 160} {
 		for i := range 200 {
-			r := &chats.Row{Begun: chats.Begun{Person: uint64(i + 1)}, End: session.Chat{Started: true, Outcome: session.Contained}}
+			r := &chats.Row{OpenRow: chats.OpenRow{User: uint64(i + 1)}, End: session.Chat{Started: true, Outcome: session.Contained}}
 			if i >= contained {
 				r.End.Outcome = session.Abandoned
 			}
@@ -75,8 +74,8 @@ func TestMargin(t *testing.T) {
 	require.InEpsilon(t, 2.475*math.Sqrt(0.9*0.1/200+0.8*0.2/200), a.KPIs[0].Margin, 0.01)
 }
 
-// All of an answer is right, for bots that got worse, better or neither, with many chats and with few.
-func TestAnswers(t *testing.T) {
+// The cases cover bots that got worse, got better or did not change, with many and with few chats.
+func TestResultsMatchGoldenFile(t *testing.T) {
 	var text strings.Builder
 	for seed, c := range []struct {
 		name     string
@@ -92,11 +91,11 @@ func TestAnswers(t *testing.T) {
 		{name: "hardly any", old: 400, new: 20},
 		{name: "a campaign", old: 2000, new: 2000, campaign: 3},
 	} {
-		w, s := newWorld(uint64(seed)), &Sides{}
-		w.day(s, 0, c.old, w.common, c.lost[0])
-		common := w.common
+		w, s := newBotModel(uint64(seed)), &Sides{}
+		w.addDay(s, 0, c.old, w.frequency, c.lost[0])
+		common := w.frequency
 		common[2] += c.campaign
-		w.day(s, 1, c.new, common, c.lost[1])
+		w.addDay(s, 1, c.new, common, c.lost[1])
 		a := s.Compare(true)
 		fmt.Fprintf(&text, "# %s: %s\n%d and %d chats, %d more needed\n", c.name, a.Verdict, a.Old, a.New, a.More)
 		for _, k := range a.KPIs {

@@ -1,4 +1,7 @@
-// Package verdict says whether a bot got worse with a release, and how sure that is.
+// Package verdict decides whether a release made a bot worse, by comparing the rows of package
+// chats from before and after it. The difficulty is to avoid false alarms. A change in the mix of
+// chats, a single very active user, or normal variation between days must not be blamed on the
+// release.
 package verdict
 
 import (
@@ -13,53 +16,56 @@ import (
 )
 
 const (
-	doubt  = 0.04 // how often any KPI may seem to have changed where none did
-	daily  = 0.03 // by how much the odds of a KPI differ from day to day where nothing changed: half a point of 80 %
-	harm   = 0.05 // the change of containment that there must be enough chats to see
-	fewest = 50   // people on each side, for a difference to say anything
+	falsePositiveRate = 0.04 // accepted probability that any KPI appears to change although none did
+	dailyVariation    = 0.03 // normal day-to-day variation in a KPI's odds; half a percentage point at 80%
+	detectableChange  = 0.05 // change in containment that the sample must be large enough to detect
+	minUsers          = 50   // users needed on each side for a meaningful comparison
 )
 
-// kpis are those that chats have a value of. That of handovers is named, so that its module can be deleted.
+// kpis lists the KPIs that are compared, each of which has a value per chat. The handover rate is
+// spelled out here so that the handover module can still be deleted.
 var kpis = [...]collectors.KPI{
 	collectors.Containment, {Name: "Handover rate of chats", Unit: collectors.UnitRatio}, collectors.AverageScore,
 }
 
-// aspects are what tells kinds of chats apart. Chats are compared with their kind: a campaign for a harder topic is no fault of a release.
-var aspects = [...]chats.Aspect{chats.Channel, chats.Language, chats.Topic, chats.Bot}
+// dimensions define the strata. Chats are compared only within their stratum, so that a release is
+// not blamed if, for example, a campaign brings in more chats about a difficult topic.
+var dimensions = [...]chats.Dimension{chats.Channel, chats.Language, chats.Topic, chats.Bot}
 
-type kind [len(aspects)]string
+// stratum is a group of comparable chats, identified by one value for each of the dimensions.
+type stratum [len(dimensions)]string
 
 type sample struct {
-	person uint64
-	kind   kind
-	values [len(kpis)]float64 // not a number where a KPI does not count the chat
+	user    uint64
+	stratum stratum
+	values  [len(kpis)]float64 // NaN if the KPI does not apply to the chat
 }
 
-// Sides are the chats of before and of now.
+// Sides holds the chats to compare. Index 0 is the old side and index 1 is the new side.
 type Sides [2][]sample
 
-// Add adds a chat to the old side, 0, or the new one, 1.
+// Add adds a chat to the old side (0) or the new side (1).
 func (s *Sides) Add(side int, r *chats.Row) {
-	in := sample{person: r.Person, values: [...]float64{math.NaN(), 0, math.NaN()}}
-	for i, a := range aspects {
-		in.kind[i], _, _ = strings.Cut(r.Names[a], "; ") // the first topic is what the user came for
+	chat := sample{user: r.User, values: [...]float64{math.NaN(), 0, math.NaN()}}
+	for i, a := range dimensions {
+		chat.stratum[i], _, _ = strings.Cut(r.Names[a], "; ") // the first topic is the reason why the user made contact
 	}
 	if r.End.Outcome != session.Unengaged {
-		in.values[0] = 1
+		chat.values[0] = 1
 		if r.End.Outcome == session.Escalated || r.End.Outcome == session.Abandoned {
-			in.values[0] = 0
+			chat.values[0] = 0
 		}
 	}
-	if r.Numbers[chats.Requests] > 0 {
-		in.values[1] = 1
+	if r.Counters[chats.HandoverRequests] > 0 {
+		chat.values[1] = 1
 	}
-	if vote := r.Numbers[chats.CSAT]; vote > 0 {
-		in.values[2] = float64(vote)
+	if score := r.Counters[chats.CSAT]; score > 0 {
+		chat.values[2] = float64(score)
 	}
-	s[side] = append(s[side], in)
+	s[side] = append(s[side], chat)
 }
 
-// Answer is how two sides differ. Its verdict is "worse", "too few chats" or "may stay".
+// Result is the outcome of a comparison. Verdict is "worse", "too few chats" or "may stay".
 type Answer struct {
 	Verdict string   `json:"verdict"`
 	Old     int      `json:"old_chats"`
@@ -69,7 +75,8 @@ type Answer struct {
 	Moved   []Moved  `json:"moved"`
 }
 
-// Change is that of a KPI, among chats of the same kind: worse, better or not seen. The margin is on either side of the difference.
+// Change is the change in one KPI, measured within strata. The confidence interval is Difference ±
+// Margin, and Assessment is "worse", "better" or "no change seen".
 type Change struct {
 	collectors.KPI `json:"-"`
 	Name           string  `json:"kpi"`
@@ -80,122 +87,129 @@ type Change struct {
 	Says           string  `json:"says"`
 }
 
-// Moved is a kind of chats that became more or less common.
+// Shift is a dimension value whose share of the chats rose or fell.
 type Moved struct {
 	What string  `json:"what"`
 	Old  float64 `json:"old_share"`
 	New  float64 `json:"new_share"`
 }
 
-// Compare compares both sides; days says that they are of different days.
-func (s *Sides) Compare(days bool) Answer {
+// Compare compares the two sides. If differentDays is true, the margins also allow for normal
+// variation between days.
+func (s *Sides) Compare(differentDays bool) Answer {
 	a := Answer{Verdict: "may stay", Old: len(s[0]), New: len(s[1]), KPIs: []Change{}}
-	a.Moved = s.mix()
-	sure := math.Sqrt2 * math.Erfinv(1-doubt/float64(len(kpis)))
+	a.Moved = s.findShifts()
+	z := math.Sqrt2 * math.Erfinv(1-falsePositiveRate/float64(len(kpis)))
 	for i := range kpis {
 		kpi := &kpis[i]
-		c, drawn, spread := s.change(i)
-		if drawn == 0 {
+		c, sampleVar, userVar := s.compareKPI(i)
+		if sampleVar == 0 {
 			if i == 0 {
-				a.Verdict, a.More = "too few chats", max(fewest, a.New)
+				a.Verdict, a.More = "too few chats", max(minUsers, a.New)
 			}
 			continue
 		}
 		c.KPI, c.Name, c.Says = *kpi, kpi.Name, "no change seen"
-		day := 0.0
-		if days {
-			day = 2 * daily * daily * spread * spread
+		dayVar := 0.0
+		if differentDays {
+			dayVar = 2 * dailyVariation * dailyVariation * userVar * userVar
 		}
-		c.Margin = sure * math.Sqrt(drawn+day)
+		c.Margin = z * math.Sqrt(sampleVar+dayVar)
 		if math.Abs(c.Difference) > c.Margin {
 			c.Says = "better"
 			if (c.Difference < 0) == kpi.Low {
 				c.Says, a.Verdict = "worse", "worse"
 			}
 		}
-		if i == 0 && c.Margin > harm && a.Verdict != "worse" {
-			a.Verdict, a.More = "too few chats", int(math.Ceil(float64(a.New)*(drawn/(harm*harm/sure/sure-day)-1)))
+		if i == 0 && c.Margin > detectableChange && a.Verdict != "worse" {
+			a.Verdict, a.More = "too few chats", int(math.Ceil(float64(a.New)*(sampleVar/(detectableChange*detectableChange/z/z-dayVar)-1)))
 		}
 		a.KPIs = append(a.KPIs, c)
 	}
 	return a
 }
 
-// moments add up what people had on average.
+// moments holds the count, sum and sum of squares of a set of values.
 type moments struct{ n, sum, squares float64 }
 
-// change compares a KPI within each kind of chats. Each person counts once there, however many chats they had: a robot has hundreds. It
-// returns the variance of the difference, 0 where too few people say anything, and that between people.
-func (s *Sides) change(kpi int) (c Change, drawn, spread float64) {
+// compareKPI compares a KPI within each stratum and combines the results. Each user contributes one
+// average per stratum, because an automated client can have hundreds of chats. It returns the
+// change, the sampling variance of the difference, and the variance between users. Both variances
+// are 0 if there are too few users.
+func (s *Sides) compareKPI(kpi int) (c Change, sampleVar, userVar float64) {
 	type unit struct {
 		person uint64
-		kind   kind
+		kind   stratum
 	}
-	kinds := map[kind]*[2]moments{}
+	strata := map[stratum]*[2]moments{}
 	for side, list := range s {
-		people := map[unit]moments{}
+		users := map[unit]moments{}
 		for i, in := range list {
 			if v := in.values[kpi]; !math.IsNaN(v) {
-				u := unit{cmp.Or(in.person, uint64(i)), in.kind}
-				people[u] = moments{n: people[u].n + 1, sum: people[u].sum + v}
+				u := unit{cmp.Or(in.user, uint64(i)), in.stratum}
+				users[u] = moments{n: users[u].n + 1, sum: users[u].sum + v}
 			}
 		}
-		for u, m := range people {
-			if kinds[u.kind] == nil {
-				kinds[u.kind] = &[2]moments{}
+		for u, m := range users {
+			if strata[u.kind] == nil {
+				strata[u.kind] = &[2]moments{}
 			}
-			k, v := &kinds[u.kind][side], m.sum/m.n
+			k, v := &strata[u.kind][side], m.sum/m.n
 			*k = moments{k.n + 1, k.sum + v, k.squares + v*v}
 		}
 	}
-	var weights, free float64
-	each := func(do func(old, now *moments, n, weight, rest float64)) {
-		for _, k := range kinds {
+	var weights, freedom float64
+	each := func(do func(old, now *moments, n, weight, residual float64)) {
+		for _, k := range strata {
 			if old, now := &k[0], &k[1]; old.n > 0 && now.n > 0 {
 				n := old.n + now.n
 				do(old, now, n, old.n*now.n/n, max(0, old.squares-old.sum*old.sum/old.n+now.squares-now.sum*now.sum/now.n))
 			}
 		}
 	}
-	each(func(_, _ *moments, n, weight, rest float64) {
-		weights, free, spread = weights+weight, free+n-2, spread+rest
+	each(func(_, _ *moments, n, weight, residual float64) {
+		weights, freedom, userVar = weights+weight, freedom+n-2, userVar+residual
 	})
-	if weights < fewest/2 { // that of as many on each side
+	if weights < minUsers/2 { // the weight of minUsers users on each side
 		return c, 0, 0
 	}
-	spread /= free
-	each(func(old, now *moments, n, weight, rest float64) {
+	userVar /= freedom
+	each(func(old, now *moments, n, weight, residual float64) {
 		c.Old += weight / weights * old.sum / old.n
 		c.New += weight / weights * now.sum / now.n
-		drawn += weight / weights / weights * (rest + 2*spread) / n // few of a kind say little of how much they differ
+		sampleVar += weight / weights / weights * (residual + 2*userVar) / n // the pooled variance stabilizes small strata
 	})
 	c.Difference = c.New - c.Old
-	return c, drawn, spread
+	return c, sampleVar, userVar
 }
 
-// mix names up to three kinds whose share of the chats changed by a tenth or more, for sure. An aspect that more chats than before do not
-// tell makes no kinds any more: that a silent bot names no topic is its fault.
-func (s *Sides) mix() []Moved {
+// findShifts returns up to three dimension values whose share of the chats changed significantly,
+// by at least 10 percentage points.
+//
+// If a dimension is missing from significantly more chats than before, findShifts also clears it in
+// all strata. A bot that stops replying reports no topic, and stratifying by topic would then hide
+// the failure.
+func (s *Sides) findShifts() []Moved {
 	list, old, now := []Moved{}, float64(len(s[0])), float64(len(s[1]))
-	for i, aspect := range aspects {
+	for i, dimension := range dimensions {
 		count := map[string]*[2]float64{}
 		for side := range s {
 			for _, in := range s[side] {
-				if count[in.kind[i]] == nil {
-					count[in.kind[i]] = &[2]float64{}
+				if count[in.stratum[i]] == nil {
+					count[in.stratum[i]] = &[2]float64{}
 				}
-				count[in.kind[i]][side]++
+				count[in.stratum[i]][side]++
 			}
 		}
 		for name, n := range count {
-			m, both := Moved{aspect.String() + " " + cmp.Or(name, "unknown"), n[0] / max(1, old), n[1] / max(1, now)}, (n[0]+n[1])/(old+now)
-			sigmas := (m.New - m.Old) / math.Sqrt(both*(1-both)*(1/old+1/now))
-			if min(old, now) >= fewest && math.Abs(m.New-m.Old) >= 0.1 && math.Abs(sigmas) > 4 {
+			m, pooled := Moved{dimension.String() + " " + cmp.Or(name, "unknown"), n[0] / max(1, old), n[1] / max(1, now)}, (n[0]+n[1])/(old+now)
+			sigmas := (m.New - m.Old) / math.Sqrt(pooled*(1-pooled)*(1/old+1/now))
+			if min(old, now) >= minUsers && math.Abs(m.New-m.Old) >= 0.1 && math.Abs(sigmas) > 4 {
 				list = append(list, m)
 			}
 			for side := 0; side < 2 && name == "" && sigmas > 2; side++ {
 				for j := range s[side] {
-					s[side][j].kind[i] = ""
+					s[side][j].stratum[i] = ""
 				}
 			}
 		}

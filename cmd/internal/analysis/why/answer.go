@@ -6,41 +6,44 @@ import (
 	"time"
 )
 
-// Answer is what cases that went wrong have in common.
+// Answer describes what the bad cases have in common.
 type Answer struct {
-	Since, Until time.Time // no Since where nothing stands out, unless it was given
+	Since, Until time.Time // Since is zero if no start was given and no cause was found
 	Now, Before  Share
-	Causes       []Cause  // the one that explains most first; none where nothing stands out
-	Chats        []string // ids of some that went wrong, of different people
+	Causes       []Cause  // strongest cause first; empty if no cause was found
+	Chats        []string // IDs of example chats with bad cases, from different users
 }
 
-// Share is how many of some cases went wrong.
+// Share is the number of bad cases and the total number of cases.
 type Share struct{ Bad, All int }
 
-// Percent is that of the bad ones.
+// Percent returns the percentage of bad cases.
 func (s Share) Percent() float64 { return 100 * float64(s.Bad) / float64(max(1, s.All)) }
 
-// worse reports whether the odds of going wrong are clearly higher.
-func (s Share) worse(than Share) bool {
-	return s.Percent()*(100-than.Percent()) > clearly*than.Percent()*(100-s.Percent())
+// clearlyWorseThan reports whether the odds of a bad case in s exceed the other share's odds by
+// more than a factor of minOddsRatio.
+func (s Share) clearlyWorseThan(than Share) bool {
+	return s.Percent()*(100-than.Percent()) > minOddsRatio*than.Percent()*(100-s.Percent())
 }
 
-// Cause is a thing, or two together, with which more goes wrong than usual.
+// Cause is a dimension value, or a combination of values, that has more bad cases than usual.
 type Cause struct {
-	Things []string // none where nothing tells these cases from others
+	Things []string // empty if all cases got worse alike
 	Share
 	Before Share
-	// Usual is how many cases there would be now if they had not become more, where that is all that changed: no more of them go wrong
-	// than before. It is 0 otherwise.
+	// ExpectedCases is set if these cases only became more frequent, without a clearly higher
+	// failure rate. It is the number of cases that their earlier frequency predicts. Otherwise it
+	// is 0.
 	Usual int
-	Chats []string // ids of some that went wrong, of different people
+	Chats []string // IDs of example chats with bad cases, from different users
 }
 
-// Compare finds what cases have in common where more go wrong from a moment on than before it; without one, since things
-// changed most. Events end at until.
+// Compare compares the cases between from and until with the earlier cases, and finds what the
+// additional bad cases have in common. If from is zero, it uses the time of the most significant
+// change.
 func (c *Cases) Compare(from, until time.Time) Answer {
-	s := newSample(c.judged(until.UnixNano()), c.Things)
-	s.calls = c.ask.calls
+	s := newSample(c.judgedCases(until.UnixNano()), c.Values)
+	s.calls = c.question.calls
 	return s.compare(from, until)
 }
 
@@ -49,20 +52,20 @@ func (s *sample) compare(from, until time.Time) Answer {
 	if from.IsZero() {
 		at = s.onset()
 	} else {
-		at, _ = slices.BinarySearchFunc(s.cases, from.UnixNano(), func(in sampled, t int64) int { return int(in.at - t) })
+		at, _ = slices.BinarySearchFunc(s.cases, from.UnixNano(), func(in judgedCase, t int64) int { return int(in.at - t) })
 	}
 	now, before := s.cases[at:], s.cases[:at]
 	all := candidate{}
-	a := Answer{Since: from, Until: until, Now: share(now, all), Before: share(before, all), Chats: examples(s.cases, all)}
+	a := Answer{Since: from, Until: until, Now: share(now, all), Before: share(before, all), Chats: exampleChats(s.cases, all)}
 	if len(now) == 0 || len(before) == 0 {
 		return a
 	}
 	for _, found := range s.causes(at) {
-		cause := Cause{Share: share(now, found), Before: share(before, found), Chats: examples(now, found)}
-		for _, n := range found.with {
-			cause.Things = append(cause.Things, s.things[n].String())
+		cause := Cause{Share: share(now, found), Before: share(before, found), Chats: exampleChats(now, found)}
+		for _, n := range found.factors {
+			cause.Things = append(cause.Things, s.values[n].String())
 		}
-		if was := cause.Before; found.with != nil && was.All > 0 && !cause.worse(was) {
+		if was := cause.Before; found.factors != nil && was.All > 0 && !cause.clearlyWorseThan(was) {
 			cause.Usual = int(math.Round(float64(was.All) / float64(len(before)) * float64(len(now))))
 		}
 		a.Causes = append(a.Causes, cause)
@@ -73,21 +76,22 @@ func (s *sample) compare(from, until time.Time) Answer {
 	return a
 }
 
-// examples returns the ids of the last two chats of different people in which it went wrong.
-func examples(cases []sampled, c candidate) (ids []string) {
-	people := map[uint64]bool{}
+// exampleChats returns the IDs of the last two chats, from different users, that have a bad case
+// matching c.
+func exampleChats(cases []judgedCase, c candidate) (ids []string) {
+	users := map[uint64]bool{}
 	for i := len(cases) - 1; i >= 0 && len(ids) < 2; i-- {
-		if in := &cases[i]; in.bad && in.ID != "" && c.has(in) && !people[in.Person] && !slices.Contains(ids, in.ID) {
-			people[in.Person] = in.Person != 0
+		if in := &cases[i]; in.bad && in.ID != "" && c.matches(in) && !users[in.User] && !slices.Contains(ids, in.ID) {
+			users[in.User] = in.User != 0
 			ids = append(ids, in.ID)
 		}
 	}
 	return ids
 }
 
-func share(cases []sampled, c candidate) (s Share) {
+func share(cases []judgedCase, c candidate) (s Share) {
 	for i := range cases {
-		if c.has(&cases[i]) {
+		if c.matches(&cases[i]) {
 			s.All++
 			if cases[i].bad {
 				s.Bad++

@@ -12,137 +12,139 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
-// item is a case of what a question asks for.
-type item struct {
+// pendingCase is a case whose verdict and factors can still change as more events arrive.
+type pendingCase struct {
 	*chats.Chat
-	turn    *chats.Turn // nil for a chat
-	called  []uint32    // things, if it is a call
-	at      int64       // Unix nanoseconds; that of the chat while 0
-	message uint64      // that was rated
+	turn    *chats.Turn // nil if the case is a whole chat
+	called  []uint32    // IDs of the provider and model, or of the tool, if the case is a call
+	at      int64       // Unix nanoseconds; 0 means the time of the chat's last activity
+	message uint64      // hash of the message ID, used to match later updates
 	verdict
 }
 
-// Cases are those of a question. They are not safe for concurrent use.
+// Cases collects the cases for one question. It is not safe for concurrent use.
 type Cases struct {
 	*chats.Reader
 
-	ask   *Question
-	set   *collectors.Set
-	seed  maphash.Seed
-	list  []item
-	clock int64 // of the last event
+	question *Question
+	set      *collectors.Set
+	seed     maphash.Seed
+	list     []pendingCase
+	clock    int64 // stream time of the last event
 }
 
-// New returns Cases, and the Set in which all events are to be counted.
-func New(ask *Question, cfg collectors.Config) (*Cases, *collectors.Set) {
-	if ask.end != nil {
-		cfg.Session.IdleTimeout, cfg.Session.OperatorTimeout, cfg.Session.IdleTimeouts = ask.patience, ask.patience, nil
+// New returns an empty Cases and the set that it observes. The caller applies all events to the
+// set.
+func New(question *Question, cfg collectors.Config) (*Cases, *collectors.Set) {
+	if question.judgeEnd != nil {
+		cfg.Session.IdleTimeout, cfg.Session.OperatorTimeout, cfg.Session.IdleTimeouts = question.idleTimeout, question.idleTimeout, nil
 	}
-	c := &Cases{ask: ask, seed: maphash.MakeSeed()}
+	c := &Cases{question: question, seed: maphash.MakeSeed()}
 	c.Reader, c.set = chats.New(cfg)
-	c.Fact, c.End = c.fact, c.ended
+	c.OnFact, c.OnEnd = c.onFact, c.onEnd
 	return c, c.set
 }
 
-func (c *Cases) ended(in *chats.Chat, end *session.Chat) {
-	if c.ask.end != nil {
-		c.add(item{Chat: in, verdict: c.ask.end(in, end)})
+func (c *Cases) onEnd(chat *chats.Chat, end *session.Chat) {
+	if c.question.judgeEnd != nil {
+		c.add(pendingCase{Chat: chat, verdict: c.question.judgeEnd(chat, end)})
 	}
 }
 
-func (c *Cases) fact(in *chats.Chat, f *session.Fact) {
-	if c.ask.event == nil {
+func (c *Cases) onFact(chat *chats.Chat, f *session.Fact) {
+	if c.question.judgeEvent == nil {
 		return
 	}
-	is := item{Chat: in, turn: in.Turn, at: f.Clock, verdict: c.ask.event(f)}
-	if is.verdict == none {
+	pc := pendingCase{Chat: chat, turn: chat.Turn, at: f.Clock, verdict: c.question.judgeEvent(f)}
+	if pc.verdict == none {
 		return
 	}
-	if c.ask.calls {
-		for _, t := range chats.Used(f) {
-			if n := c.Number(t); n != 0 && t.Error == "" {
-				is.called = append(is.called, n)
+	if c.question.calls {
+		for _, t := range chats.UsedValues(f) {
+			if n := c.Intern(t); n != 0 && t.Error == "" {
+				pc.called = append(pc.called, n)
 			}
 		}
 	}
 	if f.Message != "" {
-		is.message = maphash.String(c.seed, f.Message)
+		pc.message = maphash.String(c.seed, f.Message)
 	}
-	if f.Part || f.Kind == event.FeedbackGiven && !f.FirstRating || f.Kind == event.CSATSubmitted && !f.FirstVote { // it was judged before
+	if f.Part || f.Kind == event.FeedbackGiven && !f.FirstRating || f.Kind == event.CSATSubmitted && !f.FirstVote { // updates an earlier case
 		for i, was := range slices.Backward(c.list) {
-			if was.Chat == in && was.message == is.message {
-				c.list[i].verdict = is.verdict
+			if was.Chat == chat && was.message == pc.message {
+				c.list[i].verdict = pc.verdict
 				return
 			}
 		}
 	}
-	c.add(is)
+	c.add(pc)
 }
 
-func (c *Cases) add(is item) {
-	if is.verdict == good || is.verdict == bad {
-		c.list = append(c.list, is)
+func (c *Cases) add(pc pendingCase) {
+	if pc.verdict == good || pc.verdict == bad {
+		c.list = append(c.list, pc)
 	}
 }
 
-// Released returns the release nearest to a moment, unless that is more than an hour away.
+// NearestRelease returns the release closest to at, or nil if there is none within an hour.
 func (c *Cases) Released(at time.Time) (found *chats.Release) {
 	best := time.Hour
 	for i := range c.Releases {
-		if away := c.Releases[i].At.Sub(at).Abs(); away <= best {
-			found, best = &c.Releases[i], away
+		if distance := c.Releases[i].At.Sub(at).Abs(); distance <= best {
+			found, best = &c.Releases[i], distance
 		}
 	}
 	return found
 }
 
-// JudgedUntil returns the time of the last case that can be judged by now.
-func (c *Cases) JudgedUntil() time.Time { return time.Unix(0, c.clock-int64(c.ask.patience)) }
+// JudgedUntil returns the time up to which cases can be judged. Chats that were active later have
+// not reached the idle timeout yet.
+func (c *Cases) JudgedUntil() time.Time { return time.Unix(0, c.clock-int64(c.question.idleTimeout)) }
 
-// judged returns what can be judged, by time, until a moment.
-func (c *Cases) judged(end int64) (list []sampled) {
+// judgedCases closes the remaining chats and returns the judged cases up to end, sorted by time.
+func (c *Cases) judgedCases(end int64) (list []judgedCase) {
 	c.clock = c.set.Clock()
 	end = min(end, c.JudgedUntil().UnixNano())
 	var tick event.Event
-	for range 2 { // the clock believes a long jump only when it comes twice
-		c.set.Fold(c.clock+int64(2*c.ask.patience), &tick, nil)
+	for range 2 { // stream time accepts a large jump only when a second message confirms it
+		c.set.Fold(c.clock+int64(2*c.question.idleTimeout), &tick, nil)
 	}
 	for i := range c.list {
-		is := &c.list[i]
-		if is.at == 0 {
-			is.at = is.Last
+		pc := &c.list[i]
+		if pc.at == 0 {
+			pc.at = pc.Last
 		}
-		if is.at <= end && is.verdict != withdrawn {
-			list = append(list, sampled{is.Chat, is.at, is.verdict == bad, c.explaining(is)})
+		if pc.at <= end && pc.verdict != withdrawn {
+			list = append(list, judgedCase{pc.Chat, pc.at, pc.verdict == bad, c.factorsOf(pc)})
 		}
 	}
-	slices.SortStableFunc(list, func(a, b sampled) int { return int(a.at - b.at) })
+	slices.SortStableFunc(list, func(a, b judgedCase) int { return int(a.at - b.at) })
 	return list
 }
 
-// explaining returns the things that may have to do with how it went.
-func (c *Cases) explaining(is *item) []uint32 {
-	things := is.Things
-	if !c.ask.within {
-		if is.Alone > 0 { // what takes part with a human is no cause of that
-			things = things[:is.Alone]
+// factorsOf returns the IDs of the dimension values that may have influenced the outcome of a case.
+func (c *Cases) factorsOf(pc *pendingCase) []uint32 {
+	ids := pc.ValueIDs
+	if !c.question.perTurn {
+		if pc.BeforeHandover > 0 { // values that appear after a handover cannot have caused it
+			ids = ids[:pc.BeforeHandover]
 		}
-		if c.ask.last == 0 {
-			return things
+		if c.question.lastDimension == 0 {
+			return ids
 		}
-		return slices.DeleteFunc(slices.Clone(things), func(n uint32) bool { return c.Things[n].Aspect > c.ask.last })
+		return slices.DeleteFunc(slices.Clone(ids), func(n uint32) bool { return c.Values[n].Dimension > c.question.lastDimension })
 	}
-	turn := cmp.Or(is.turn, is.Turn)
+	turn := cmp.Or(pc.turn, pc.Turn)
 	list := make([]uint32, 0, 12)
-	for _, n := range things {
-		a := c.Things[n].Aspect
+	for _, n := range ids {
+		a := c.Values[n].Dimension
 		named := n == turn.Topic || n == turn.Agent || a == chats.Topic && turn.Topic == 0 || a == chats.Agent && turn.Agent == 0
 		if a <= chats.Browser || named {
 			list = append(list, n)
 		}
 	}
-	if c.ask.calls {
-		return append(list, is.called...)
+	if c.question.calls {
+		return append(list, pc.called...)
 	}
-	return append(list, turn.Things...)
+	return append(list, turn.ValueIDs...)
 }

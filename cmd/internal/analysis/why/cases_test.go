@@ -20,8 +20,8 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the answers in testdata")
 
-// Each question finds its cases, judges them, and knows what took part.
-func TestCases(t *testing.T) {
+// The golden file lists each case with its verdict and its factors.
+func TestCasesOfEachQuestionMatchGoldenFile(t *testing.T) {
 	const file = "testdata/cases.txtar"
 	a, err := txtar.ParseFile(file)
 	require.NoError(t, err)
@@ -30,10 +30,10 @@ func TestCases(t *testing.T) {
 		c, set := New(&questions[i], collectors.Defaults())
 		scenario.Fold(t, set, string(a.Files[0].Data))
 		var text strings.Builder
-		for _, is := range c.judged(math.MaxInt64) {
+		for _, is := range c.judgedCases(math.MaxInt64) {
 			var with []string
-			for _, n := range is.with {
-				with = append(with, c.Things[n].String())
+			for _, n := range is.factors {
+				with = append(with, c.Values[n].String())
 			}
 			fmt.Fprintf(&text, "%s %s %s: %s\n", map[bool]string{true: "-", false: "+"}[is.bad], time.Unix(0, is.at).UTC().Format(time.TimeOnly), is.ID,
 				strings.Join(with, ", "))
@@ -47,8 +47,7 @@ func TestCases(t *testing.T) {
 	require.Equal(t, string(txtar.Format(a)), string(txtar.Format(have)))
 }
 
-// The release nearest to a moment is named, up to an hour away on either side.
-func TestReleased(t *testing.T) {
+func TestNearestReleaseIsWithinOneHour(t *testing.T) {
 	at := func(minutes int) time.Time { return scenario.Start.Add(time.Duration(minutes) * time.Minute) }
 	c := &Cases{Reader: &chats.Reader{Releases: []chats.Release{{Bot: "a", At: at(0)}, {Bot: "b", At: at(50)}, {Bot: "c", At: at(200)}}}}
 	for minute, want := range map[int]string{-61: "", -60: "a", 20: "a", 26: "b", 110: "b", 111: "", 139: "", 140: "c", 260: "c", 261: ""} {
@@ -60,26 +59,29 @@ func TestReleased(t *testing.T) {
 	}
 }
 
-// What became more common is told with how many cases there usually are; a new thing has none before.
-func TestCompare(t *testing.T) {
-	things := []chats.Thing{{}, {Aspect: chats.Device, Name: "desktop"}, {Aspect: chats.Device, Name: "mobile"}, {Aspect: chats.Device, Name: "tv"}}
-	every := []int{0, 25, 3, 1} // one in so many goes wrong, by thing
-	var cases []sampled
+// A value that became more frequent is reported with its expected number of cases. A new value has
+// no earlier cases.
+func TestCompareNamesGrownAndNewValues(t *testing.T) {
+	values := []chats.DimensionValue{{}, {Dimension: chats.Device, Name: "desktop"}, {Dimension: chats.Device, Name: "mobile"}, {Dimension: chats.Device, Name: "tv"}}
+	every := []int{0, 25, 3, 1} // for each value ID, one in this many cases is bad
+	var cases []judgedCase
 	seen := map[uint32]int{}
-	// add adds cases a minute apart, five of a person. At a tv, people are unknown, and chats have two. So many of twenty have a thing, and the others a desktop.
-	add := func(n int, thing uint32, of int) {
+	// add appends n cases, one minute apart and five per user. Of every twenty cases, perTwenty
+	// have the given value and the rest are on a desktop. Cases on a TV have no known user, and
+	// come two per chat.
+	add := func(n int, value uint32, perTwenty int) {
 		for i := range n {
 			with, id := uint32(1), len(cases)
-			if i%20 < of {
-				with = thing
+			if i%20 < perTwenty {
+				with = value
 			}
 			seen[with]++
-			person, chat := uint64(1+id/5), id
+			user, chat := uint64(1+id/5), id
 			if with == 3 {
-				person, chat = 0, id-id%2
+				user, chat = 0, id-id%2
 			}
-			cases = append(cases, sampled{
-				&chats.Chat{ID: strconv.Itoa(chat), Person: person}, int64(id) * int64(time.Minute), seen[with]%every[with] == 0, []uint32{with},
+			cases = append(cases, judgedCase{
+				&chats.Chat{ID: strconv.Itoa(chat), User: user}, int64(id) * int64(time.Minute), seen[with]%every[with] == 0, []uint32{with},
 			})
 		}
 	}
@@ -91,57 +93,56 @@ func TestCompare(t *testing.T) {
 	require.Equal(t, Answer{
 		Since: from, Until: until, Now: Share{2 + 50, 200}, Before: before, Chats: []string{"1199", "1194"},
 		Causes: []Cause{{Things: []string{"device mobile"}, Share: Share{50, 150}, Before: Share{50, 150}, Usual: 30, Chats: []string{"1194", "1188"}}},
-	}, newSample(cases, things).compare(from, until))
+	}, newSample(cases, values).compare(from, until))
 
 	cases = cases[:old]
 	add(40, 3, 10)
-	answer := newSample(cases, things).compare(from, until)
+	answer := newSample(cases, values).compare(from, until)
 	require.Equal(t, before, answer.Before)
 	require.Equal(t, []Cause{{Things: []string{"device tv"}, Share: Share{20, 20}, Chats: []string{"1028", "1026"}}}, answer.Causes)
 
 	cases = cases[:old]
-	add(20, 3, least-1)
-	answer = newSample(cases, things).compare(from, until)
+	add(20, 3, minCases-1)
+	answer = newSample(cases, values).compare(from, until)
 	require.Nil(t, answer.Causes[0].Things, "of so few, nobody knows")
 
 	cases, every[1] = cases[:old], 3
 	add(600, 2, 2)
-	answer = newSample(cases, things).compare(from, until)
+	answer = newSample(cases, values).compare(from, until)
 	require.Equal(t, []string{"device desktop"}, answer.Causes[0].Things, "also where nine in ten have it")
 }
 
-// The error of a tool says more than the tool, though a few calls went wrong without it.
-func TestError(t *testing.T) {
-	things := []chats.Thing{{}, {Aspect: chats.Tool, Name: "crm"}, {Aspect: chats.Tool, Name: "crm", Error: "503"}}
+// The error must be named even though a few bad cases used the tool without an error.
+func TestToolErrorIsPreferredOverTool(t *testing.T) {
+	values := []chats.DimensionValue{{}, {Dimension: chats.Tool, Name: "crm"}, {Dimension: chats.Tool, Name: "crm", Error: "503"}}
 	const old = 1000
-	var cases []sampled
+	var cases []judgedCase
 	for i := range old + 200 {
-		in := sampled{&chats.Chat{Person: uint64(i + 1)}, int64(i) * int64(time.Minute), i%25 == 0, nil}
+		in := judgedCase{&chats.Chat{User: uint64(i + 1)}, int64(i) * int64(time.Minute), i%25 == 0, nil}
 		if i%20 < 8 {
-			in.with = []uint32{1}
+			in.factors = []uint32{1}
 		}
 		if i >= old && i%20 < 8 {
 			in.bad = true
 		}
 		if i >= old && i%20 < 7 {
-			in.with = []uint32{1, 2}
+			in.factors = []uint32{1, 2}
 		}
 		cases = append(cases, in)
 	}
-	require.Equal(t, []string{"tool crm: 503"}, newSample(cases, things).compare(time.Unix(0, cases[old].at), time.Time{}).Causes[0].Things)
+	require.Equal(t, []string{"tool crm: 503"}, newSample(cases, values).compare(time.Unix(0, cases[old].at), time.Time{}).Causes[0].Things)
 }
 
-// Two things are named together where neither alone goes with the trouble.
-func TestPair(t *testing.T) {
-	things := []chats.Thing{{}, {Aspect: chats.Channel, Name: "web"}, {Aspect: chats.Channel, Name: "sms"}, {Aspect: chats.Model, Name: "a"}, {Aspect: chats.Model, Name: "b"}}
+func TestPairIsNamedIfNeitherValueExplainsFailures(t *testing.T) {
+	values := []chats.DimensionValue{{}, {Dimension: chats.Channel, Name: "web"}, {Dimension: chats.Channel, Name: "sms"}, {Dimension: chats.Model, Name: "a"}, {Dimension: chats.Model, Name: "b"}}
 	const old = 2000
-	var cases []sampled
+	var cases []judgedCase
 	for i := range old + 400 {
 		channel, model := uint32(1+i%2), uint32(3+i/2%2)
 		broken := i >= old && channel == 2 && model == 4
-		cases = append(cases, sampled{&chats.Chat{Person: uint64(i + 1)}, int64(i) * int64(time.Minute), broken || i%21 == 0, []uint32{channel, model}})
+		cases = append(cases, judgedCase{&chats.Chat{User: uint64(i + 1)}, int64(i) * int64(time.Minute), broken || i%21 == 0, []uint32{channel, model}})
 	}
-	answer := newSample(cases, things).compare(time.Time{}, time.Time{})
+	answer := newSample(cases, values).compare(time.Time{}, time.Time{})
 	require.Equal(t, [][]string{{"model b", "channel sms"}}, [][]string{answer.Causes[0].Things})
 	require.Len(t, answer.Causes, 1)
 	require.Equal(t, Share{100, 100}, answer.Causes[0].Share)

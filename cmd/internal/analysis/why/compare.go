@@ -11,35 +11,43 @@ import (
 
 const (
 	maxCauses = 3
-	// doubt is how often a cause may be named where there is none, with all things and times that were tried. It is small, since chance
-	// is not all that moves numbers: hours and days differ.
-	doubt = 0.001
-	// worse is how sure it must be that all cases together went worse: a new thing may only have taken over what always goes wrong.
-	worse = 0.7
-	// clearly is how many times the usual odds of going wrong it takes.
-	clearly = 1.5
-	// fewest is for how many people it must have gone wrong, at least, of the least number that have something in common.
-	fewest, least = 5, 8
-	// repeated is how much a case tells of the next one of the same person on the same day.
-	repeated = 0.2
-	// always is from which share on a thing goes with trouble because of what it is, such as an agent that only opens tickets for a human.
-	always = 0.95
+	// falsePositiveRate is the accepted probability of naming a cause if there is none, across all
+	// values and start times that are tried. It is low because rates also vary with the hour and
+	// the day, not only by chance.
+	falsePositiveRate = 0.001
+	// minOverallScore is the excessScore that all cases together must reach. Without this check, a
+	// new value would be blamed for merely taking over cases that have always been bad.
+	minOverallScore = 0.7
+	// minOddsRatio is the factor by which the odds of a bad case must rise to count as clearly
+	// worse.
+	minOddsRatio = 1.5
+	// A cause needs at least minBad bad cases and at least minCases cases in total, both weighted
+	// by user.
+	minBad, minCases = 5, 8
+	// userCorrelation is the assumed correlation between cases of the same user on the same day.
+	userCorrelation = 0.2
+	// inherentRate is the earlier failure rate at which a value is considered bad by design and is
+	// not reported. An example is an agent whose only job is to open tickets for human agents.
+	inherentRate = 0.95
 )
 
-// tally is a number of cases, and how many of them went wrong. Those of one person count for less than as many people.
+// tally is a weighted count of all cases and of bad cases. Several cases from one user weigh less
+// than cases from different users.
 type tally struct{ all, bad float64 }
 
 func (t tally) plus(o tally) tally  { return tally{t.all + o.all, t.bad + o.bad} }
 func (t tally) minus(o tally) tally { return tally{t.all - o.all, t.bad - o.bad} }
 
-// rate is nowhere 0 or 1: that it never happened among few does not say that it never does.
+// rate returns the smoothed failure rate. It is never 0 or 1, because a small sample cannot prove
+// that an outcome is impossible.
 func (t tally) rate() float64 { return (max(t.bad, 0) + 0.5) / (max(t.all, 0) + 1) }
 
-// excess says how sure it is that more goes wrong in a group of cases than is usual, by some factor in the odds: the logarithm of how
-// much likelier the numbers are with a rate of their own. A group that is larger than usual is expected to be like the rest, as far as
-// it is larger.
-func excess(factor float64, now, before, allNow, allBefore tally) float64 {
-	if now.bad < fewest || allBefore.all <= 0 {
+// excessScore measures the evidence that a group has more bad cases now than before. The score is
+// the log-likelihood ratio in favor of the group having a new failure rate. It is 0 unless the odds
+// of a bad case rose by more than factor. If the group has grown, its additional cases are expected
+// to fail at the rate of the cases outside the group.
+func excessScore(factor float64, now, before, allNow, allBefore tally) float64 {
+	if now.bad < minBad || allBefore.all <= 0 {
 		return 0
 	}
 	rest, usual := allBefore.minus(before), before.all/allBefore.all*allNow.all
@@ -50,35 +58,37 @@ func excess(factor float64, now, before, allNow, allBefore tally) float64 {
 	if q*(1-p) <= factor*p*(1-q) {
 		return 0
 	}
-	both := (now.bad + p*n) / (now.all + n)
-	return now.all*divergence(q, both) + n*divergence(p, both)
+	pooled := (now.bad + p*n) / (now.all + n)
+	return now.all*divergence(q, pooled) + n*divergence(p, pooled)
 }
 
-// sampled is a case that was judged.
-type sampled struct {
+// judgedCase is a case with its final verdict.
+type judgedCase struct {
 	*chats.Chat
-	at   int64 // Unix nanoseconds
-	bad  bool
-	with []uint32 // things, each once
+	at      int64 // Unix nanoseconds
+	bad     bool
+	factors []uint32 // distinct IDs of the dimension values that may explain the verdict
 }
 
-// sample are cases by time, and what each weighs.
+// sample holds the cases, sorted by time, and the weight of each.
 type sample struct {
-	cases  []sampled
+	cases  []judgedCase
 	weight []float64
-	things []chats.Thing
-	calls  bool // what was called is a cause even if all cases called it
+	values []chats.DimensionValue
+	calls  bool // the cases are calls, so a model or tool can be a cause even if all cases share it
 }
 
-// explains reports whether a thing can be a cause: not what nearly all cases have in common, nor what goes with trouble by nature, unless
-// it is a trouble itself.
-func (s *sample) explains(n int, now, before, allNow, allBefore tally) bool {
+// canBeCause reports whether value n may be named as a cause. It excludes values with too few
+// cases, values that nearly all cases share, and values that have nearly always been bad, unless
+// the value is itself an error.
+func (s *sample) canBeCause(n int, now, before, allNow, allBefore tally) bool {
 	const nearly = 0.98
-	return now.all >= least && (now.all < nearly*allNow.all || before.all < nearly*allBefore.all) &&
-		(before.all < fewest || before.bad < always*before.all || s.things[n].Error != "")
+	return now.all >= minCases && (now.all < nearly*allNow.all || before.all < nearly*allBefore.all) &&
+		(before.all < minBad || before.bad < inherentRate*before.all || s.values[n].Error != "")
 }
 
-// divergence is that of Kullback and Leibler, between two rates.
+// divergence returns the Kullback-Leibler divergence between two Bernoulli distributions with the
+// rates p and q.
 func divergence(p, q float64) float64 {
 	term := func(p, q float64) float64 {
 		if p <= 0 {
@@ -89,70 +99,73 @@ func divergence(p, q float64) float64 {
 	return term(p, q) + term(1-p, 1-q)
 }
 
-func newSample(cases []sampled, things []chats.Thing) *sample {
+func newSample(cases []judgedCase, values []chats.DimensionValue) *sample {
 	type personDay struct {
 		person uint64
 		day    int64
 	}
-	of := func(in *sampled) personDay { return personDay{in.Person, in.at / int64(24*time.Hour)} }
+	keyOf := func(in *judgedCase) personDay { return personDay{in.User, in.at / int64(24*time.Hour)} }
 	n := map[personDay]float64{}
 	for i := range cases {
-		n[of(&cases[i])]++
+		n[keyOf(&cases[i])]++
 	}
-	s := &sample{cases: cases, things: things}
+	s := &sample{cases: cases, values: values}
 	for i := range cases {
 		w := 1.0
-		if cases[i].Person != 0 {
-			w /= 1 + repeated*(n[of(&cases[i])]-1)
+		if cases[i].User != 0 {
+			w /= 1 + userCorrelation*(n[keyOf(&cases[i])]-1)
 		}
 		s.weight = append(s.weight, w)
 	}
 	return s
 }
 
-func (s *sample) of(i int) tally {
+func (s *sample) tallyOf(i int) tally {
 	if s.cases[i].bad {
 		return tally{s.weight[i], s.weight[i]}
 	}
 	return tally{all: s.weight[i]}
 }
 
-// count adds up the cases of a span that have a thing, for each thing, and all. A filter leaves some out.
-func (s *sample) count(from, to int, keep func(*sampled) bool) (each []tally, all tally) {
-	each = make([]tally, len(s.things))
+// count tallies the cases in [from, to), per dimension value and in total. If keep is not nil, it
+// counts only the cases that keep accepts.
+func (s *sample) count(from, to int, keep func(*judgedCase) bool) (each []tally, all tally) {
+	each = make([]tally, len(s.values))
 	for i := from; i < to; i++ {
 		if keep != nil && !keep(&s.cases[i]) {
 			continue
 		}
-		one := s.of(i)
+		one := s.tallyOf(i)
 		all = all.plus(one)
-		for _, n := range s.cases[i].with {
+		for _, n := range s.cases[i].factors {
 			each[n] = each[n].plus(one)
 		}
 	}
 	return each, all
 }
 
-// candidate are things that cases have in common, none for all of them, and how sure it is that more of these go wrong.
+// candidate is a possible cause with its excessScore. It matches the cases that have all of its
+// factors, so a candidate without factors matches every case.
 type candidate struct {
-	with []uint32
-	sure float64
+	factors []uint32
+	score   float64
 }
 
-func (c candidate) has(in *sampled) bool {
-	return !slices.ContainsFunc(c.with, func(n uint32) bool { return !slices.Contains(in.with, n) })
+func (c candidate) matches(in *judgedCase) bool {
+	return !slices.ContainsFunc(c.factors, func(n uint32) bool { return !slices.Contains(in.factors, n) })
 }
 
-// onset returns the case with which things changed most for some thing.
+// onset returns the index of the case at which the problem most likely began. It refines a first
+// estimate by alternately finding the best candidate and that candidate's own onset.
 func (s *sample) onset() int {
-	all := func(*sampled) bool { return true }
-	at := s.change()
+	all := func(*judgedCase) bool { return true }
+	at := s.changePoint()
 	for range 3 {
-		c := s.best(at, all)
-		if c.sure == 0 {
+		c := s.bestCandidate(at, all)
+		if c.score == 0 {
 			break
 		}
-		next := s.begins(c, at)
+		next := s.candidateOnset(c, at)
 		if next == at {
 			break
 		}
@@ -161,15 +174,18 @@ func (s *sample) onset() int {
 	return at
 }
 
-// begins returns the case that divides best those of a candidate into few and many that went wrong; from is a first guess.
-func (s *sample) begins(c candidate, from int) int {
+// candidateOnset returns the index that best splits the cases of c into a low failure rate followed
+// by a high failure rate. The argument from is an initial estimate.
+func (s *sample) candidateOnset(c candidate, from int) int {
 	before := share(s.cases[:from], c)
-	alone := before.All >= least && share(s.cases[from:], c).worse(before) // else it grew, or came with the trouble
+	// If the existing cases of c got worse, only they are examined. Otherwise c grew or appeared together with
+	// the problem, so all other cases are included as good cases.
+	gotWorse := before.All >= minCases && share(s.cases[from:], c).clearlyWorseThan(before)
 	bad := func(i int) tally {
 		switch {
-		case c.has(&s.cases[i]):
-			return s.of(i)
-		case alone:
+		case c.matches(&s.cases[i]):
+			return s.tallyOf(i)
+		case gotWorse:
 			return tally{}
 		}
 		return tally{all: s.weight[i]}
@@ -178,13 +194,13 @@ func (s *sample) begins(c candidate, from int) int {
 	for i := range s.cases {
 		was = was.plus(bad(i))
 	}
-	likely := func(t tally) float64 { return t.all * divergence(t.rate(), 0.5) }
+	logLikelihood := func(t tally) float64 { return t.all * divergence(t.rate(), 0.5) }
 	best, at := 0.0, len(s.cases)
 	for i := len(s.cases) - 1; i > 0; i-- {
 		one := bad(i)
 		was, now = was.minus(one), now.plus(one)
 		if now.rate() > was.rate() && i >= len(s.cases)/4 {
-			if sum := likely(was) + likely(now); sum > best {
+			if sum := logLikelihood(was) + logLikelihood(now); sum > best {
 				best, at = sum, i
 			}
 		}
@@ -192,16 +208,17 @@ func (s *sample) begins(c candidate, from int) int {
 	return at
 }
 
-// change returns the case since when it is most certain that more goes wrong with some thing.
-func (s *sample) change() int {
+// changePoint returns the index in the second half of the cases that gives the highest excessScore,
+// either for all cases or for a single value.
+func (s *sample) changePoint() int {
 	count := func(i int, each []tally, all *tally) {
-		one := s.of(i)
+		one := s.tallyOf(i)
 		*all = all.plus(one)
-		for _, n := range s.cases[i].with {
+		for _, n := range s.cases[i].factors {
 			each[n] = each[n].plus(one)
 		}
 	}
-	before, now := make([]tally, len(s.things)), make([]tally, len(s.things))
+	before, now := make([]tally, len(s.values)), make([]tally, len(s.values))
 	var allBefore, allNow tally
 	for i := range s.cases {
 		count(i, before, &allBefore)
@@ -214,31 +231,32 @@ func (s *sample) change() int {
 		}
 		next = allNow.all * 1.03
 		allWas := allBefore.minus(allNow)
-		if excess(1, allNow, allWas, allNow, allWas) < worse {
+		if excessScore(1, allNow, allWas, allNow, allWas) < minOverallScore {
 			continue
 		}
-		if sure := excess(clearly, allNow, allWas, allNow, allWas); sure > best {
-			best, at = sure, i
+		if score := excessScore(minOddsRatio, allNow, allWas, allNow, allWas); score > best {
+			best, at = score, i
 		}
 		for n := range now {
 			was := before[n].minus(now[n])
-			if sure := excess(clearly, now[n], was, allNow, allWas); sure > best && s.explains(n, now[n], was, allNow, allWas) {
-				best, at = sure, i
+			if score := excessScore(minOddsRatio, now[n], was, allNow, allWas); score > best && s.canBeCause(n, now[n], was, allNow, allWas) {
+				best, at = score, i
 			}
 		}
 	}
 	return at
 }
 
-// causes finds what chats from a moment on have in common where more go wrong than before it.
+// causes returns up to maxCauses candidates that explain why the cases starting at index from are
+// worse than the earlier cases. Each search excludes the cases that are already explained.
 func (s *sample) causes(from int) []candidate {
 	var found []candidate
 	for len(found) < maxCauses {
-		keep := func(in *sampled) bool {
-			return !slices.ContainsFunc(found, func(c candidate) bool { return c.has(in) })
+		keep := func(in *judgedCase) bool {
+			return !slices.ContainsFunc(found, func(c candidate) bool { return c.matches(in) })
 		}
-		c := s.best(from, keep)
-		if c.sure == 0 || !s.unusual(c, from, keep) || c.with == nil && found != nil {
+		c := s.bestCandidate(from, keep)
+		if c.score == 0 || !s.isUnprecedented(c, from, keep) || c.factors == nil && found != nil {
 			break
 		}
 		found = append(found, c)
@@ -246,87 +264,92 @@ func (s *sample) causes(from int) []candidate {
 	return found
 }
 
-// best returns what explains most, if anything does.
-func (s *sample) best(from int, keep func(*sampled) bool) candidate {
+// bestCandidate returns the candidate that best explains the bad cases, or a zero candidate if none
+// is significant.
+func (s *sample) bestCandidate(from int, keep func(*judgedCase) bool) candidate {
 	now, allNow := s.count(from, len(s.cases), keep)
 	before, allBefore := s.count(0, from, keep)
-	if excess(1, allNow, allBefore, allNow, allBefore) < worse {
+	if excessScore(1, allNow, allBefore, allNow, allBefore) < minOverallScore {
 		return candidate{}
 	}
-	everything := candidate{sure: excess(clearly, allNow, allBefore, allNow, allBefore)}
+	overall := candidate{score: excessScore(minOddsRatio, allNow, allBefore, allNow, allBefore)}
 	var singles []candidate
 	tried := 1
 	for n := range now {
-		if !s.explains(n, now[n], before[n], allNow, allBefore) {
+		if !s.canBeCause(n, now[n], before[n], allNow, allBefore) {
 			continue
 		}
 		tried++
-		if sure := excess(clearly, now[n], before[n], allNow, allBefore); sure > 0 {
-			singles = append(singles, candidate{[]uint32{uint32(n)}, sure})
+		if score := excessScore(minOddsRatio, now[n], before[n], allNow, allBefore); score > 0 {
+			singles = append(singles, candidate{[]uint32{uint32(n)}, score})
 		}
 	}
-	slices.SortFunc(singles, func(a, b candidate) int { return cmp.Compare(b.sure, a.sure) })
-	// A thing has to be so much surer than everything, and a pair than a thing.
-	more := math.Log(float64(tried))
-	best, need := everything, 2*more
-	if len(singles) > 0 && (everything.sure == 0 || singles[0].sure > everything.sure+more) {
-		best, need = singles[0], more
+	slices.SortFunc(singles, func(a, b candidate) int { return cmp.Compare(b.score, a.score) })
+	// To allow for multiple testing, a single value must beat the overall score by this penalty,
+	// and a pair must likewise beat a single value.
+	penalty := math.Log(float64(tried))
+	best, margin := overall, 2*penalty
+	if len(singles) > 0 && (overall.score == 0 || singles[0].score > overall.score+penalty) {
+		best, margin = singles[0], penalty
 		for _, c := range singles {
-			if s.things[c.with[0]].Error != "" && c.sure > best.sure*0.8 { // it says more than the tool that it is of
+			if s.values[c.factors[0]].Error != "" && c.score > best.score*0.8 { // an error is more informative than its tool or model
 				best = c
 				break
 			}
 		}
 	}
 	for _, c := range singles[:min(len(singles), 8)] {
-		one := int(c.with[0])
-		pair, both := s.pairs(from, len(s.cases), keep, c)
-		pairBefore, bothBefore := s.pairs(0, from, keep, c)
+		first := int(c.factors[0])
+		pair, both := s.countPairs(from, len(s.cases), keep, c)
+		pairBefore, bothBefore := s.countPairs(0, from, keep, c)
 		for n := range pair {
-			if n == one || pair[n].all < least {
+			if n == first || pair[n].all < minCases {
 				continue
 			}
-			sure := excess(clearly, pair[n], pairBefore[n], allNow, allBefore)
-			if before[one].all > 0 && before[n].all > 0 { // it is worse than either usually is
-				sure = min(sure, excess(clearly, pair[n], pairBefore[n], both, bothBefore), excess(clearly, pair[n], pairBefore[n], now[n], before[n]))
+			score := excessScore(minOddsRatio, pair[n], pairBefore[n], allNow, allBefore)
+			if before[first].all > 0 && before[n].all > 0 { // the pair must be worse than each value alone
+				score = min(score, excessScore(minOddsRatio, pair[n], pairBefore[n], both, bothBefore),
+					excessScore(minOddsRatio, pair[n], pairBefore[n], now[n], before[n]))
 			}
-			if sure > best.sure+need {
-				best, need = candidate{[]uint32{c.with[0], uint32(n)}, sure}, 1
+			if score > best.score+margin {
+				best, margin = candidate{[]uint32{c.factors[0], uint32(n)}, score}, 1
 			}
 		}
 	}
-	if best.with == nil {
+	if best.factors == nil {
 		tried = 1
 	}
-	if math.Erfc(math.Sqrt(best.sure))/2*float64(tried)*20 > doubt {
+	if math.Erfc(math.Sqrt(best.score))/2*float64(tried)*20 > falsePositiveRate {
 		return candidate{}
 	}
-	best.with = s.likewise(best.with, now, before, allNow)
+	best.factors = s.addEquivalents(best.factors, now, before, allNow)
 	return best
 }
 
-// likewise adds to a single thing those that took part in the very same cases, which say as much. Where nothing tells failed calls from
-// others, it is what all of them called.
-func (s *sample) likewise(with []uint32, now, before []tally, allNow tally) []uint32 {
-	list := slices.Clone(with)
-	for i, t := range s.things {
+// addEquivalents extends a single factor with the values that have exactly the same tallies,
+// because they explain the cases equally well. If the cases are calls and no factor stands out, it
+// adds the provider, model or tool that all calls share. It returns at most three values.
+func (s *sample) addEquivalents(factors []uint32, now, before []tally, allNow tally) []uint32 {
+	list := slices.Clone(factors)
+	for i, t := range s.values {
 		n := uint32(i)
-		if len(with) == 1 && n != with[0] && now[n] == now[with[0]] && before[n] == before[with[0]] ||
-			with == nil && s.calls && t.Aspect >= chats.Provider && t.Aspect <= chats.Tool && now[n] == allNow {
+		if len(factors) == 1 && n != factors[0] && now[n] == now[factors[0]] && before[n] == before[factors[0]] ||
+			factors == nil && s.calls && t.Dimension >= chats.Provider && t.Dimension <= chats.Tool && now[n] == allNow {
 			list = append(list, n)
 		}
 	}
-	slices.SortFunc(list, func(a, b uint32) int { return cmp.Compare(s.things[b].Aspect, s.things[a].Aspect) }) // the most special first
+	slices.SortFunc(list, func(a, b uint32) int { return cmp.Compare(s.values[b].Dimension, s.values[a].Dimension) }) // most specific first
 	return list[:min(len(list), 3)]
 }
 
-// pairs counts the cases that have a candidate, and each thing beside it.
-func (s *sample) pairs(from, to int, keep func(*sampled) bool, c candidate) (each []tally, all tally) {
-	return s.count(from, to, func(in *sampled) bool { return keep(in) && c.has(in) })
+// countPairs is like count, but counts only the cases that match c.
+func (s *sample) countPairs(from, to int, keep func(*judgedCase) bool, c candidate) (each []tally, all tally) {
+	return s.count(from, to, func(in *judgedCase) bool { return keep(in) && c.matches(in) })
 }
 
-// unusual reports whether things were never as bad in as long a time before: some troubles come and go.
-func (s *sample) unusual(c candidate, from int, keep func(*sampled) bool) bool {
+// isUnprecedented reports whether c scores higher now than in every earlier period of the same
+// length. This excludes problems that come and go regularly.
+func (s *sample) isUnprecedented(c candidate, from int, keep func(*judgedCase) bool) bool {
 	length := s.cases[len(s.cases)-1].at - s.cases[from].at + 1
 	spans := map[int64][2]tally{}
 	var before, allBefore tally
@@ -337,15 +360,15 @@ func (s *sample) unusual(c candidate, from int, keep func(*sampled) bool) bool {
 		}
 		span := (s.cases[from].at - in.at) / length
 		t := spans[span]
-		t[1], allBefore = t[1].plus(s.of(i)), allBefore.plus(s.of(i))
-		if c.has(in) {
-			t[0] = t[0].plus(s.of(i))
-			before = before.plus(s.of(i))
+		t[1], allBefore = t[1].plus(s.tallyOf(i)), allBefore.plus(s.tallyOf(i))
+		if c.matches(in) {
+			t[0] = t[0].plus(s.tallyOf(i))
+			before = before.plus(s.tallyOf(i))
 		}
 		spans[span] = t
 	}
 	for _, t := range spans {
-		if excess(clearly, t[0], before.minus(t[0]), t[1], allBefore.minus(t[1])) >= c.sure {
+		if excessScore(minOddsRatio, t[0], before.minus(t[0]), t[1], allBefore.minus(t[1])) >= c.score {
 			return false
 		}
 	}

@@ -12,36 +12,39 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
-// Question is what can go wrong. Its cases are what the alert counts: chats, answers, calls and so on.
+// Question defines a kind of failure to investigate. Its cases are the units that the corresponding
+// alert counts, such as chats, replies or calls.
 type Question struct {
-	names []string // of alerts and KPIs
-	Cases string   // "chats"
-	says  string   // after "20 % of 692 chats": "were abandoned"
+	names     []string // alerts and KPIs that this question explains
+	Cases     string   // plural noun for the cases, such as "chats"
+	predicate string   // completes "20 % of 692 chats ...", such as "were abandoned"
 
-	// event judges what an event says; end does the same for a chat that ended.
-	event func(*session.Fact) verdict
-	end   func(*chats.Chat, *session.Chat) verdict
-	// patience is how long a chat may be quiet before it is judged by its end, the same for all: else an abandoned chat of a
-	// messenger would be missing for a day, while a good one often ends at once.
-	patience time.Duration
-	// within says that a case is to be explained by its turn, that of a chat being the last one, or else by the whole chat.
-	within bool
-	calls  bool // cases are calls of models or tools
-	// last is the last aspect that explains anything, unless it is 0.
-	last chats.Aspect
+	// judgeEvent judges an event, and judgeEnd judges a chat that has ended. Either may be nil.
+	judgeEvent func(*session.Fact) verdict
+	judgeEnd   func(*chats.Chat, *session.Chat) verdict
+	// idleTimeout is how long a chat may be inactive before it is closed and judged. It is the same
+	// on all channels. Otherwise an abandoned messenger chat would not be counted for a day, while
+	// a successful chat often ends immediately.
+	idleTimeout time.Duration
+	// perTurn takes the factors of a case from its turn instead of from the whole chat. If the case
+	// is a chat, its last turn is used.
+	perTurn bool
+	calls   bool // the cases are LLM calls or tool calls
+	// lastDimension, if not 0, excludes all later dimensions from the factors.
+	lastDimension chats.Dimension
 }
 
-// verdict is how something went.
+// verdict is the outcome of a case.
 type verdict uint8
 
 const (
-	none verdict = iota // it does not count
+	none verdict = iota // not a case for this question
 	good
 	bad
-	withdrawn // what was said before counts no more
+	withdrawn // cancels an earlier verdict
 )
 
-// Limits of the alerts on slow answers and on long waits.
+// Thresholds of the alerts on slow replies and on long waits for a human agent.
 const (
 	SlowAnswer = 10 * time.Second
 	LongWait   = 5 * time.Minute
@@ -49,53 +52,56 @@ const (
 
 var questions = []Question{
 	{
-		names: []string{"BotChatsAbandoned", "Abandoned"}, Cases: "chats", says: "were abandoned",
-		patience: 10 * time.Minute, end: abandoned, within: true,
+		names: []string{"BotChatsAbandoned", "Abandoned"}, Cases: "chats", predicate: "were abandoned",
+		idleTimeout: 10 * time.Minute, judgeEnd: abandoned, perTurn: true,
 	},
 	{
-		names: []string{"BotSilent"}, Cases: "chats", says: "got no answer or a fallback",
-		patience: 3 * time.Minute, end: abandoned, within: true,
+		names: []string{"BotSilent"}, Cases: "chats", predicate: "got no answer or a fallback",
+		idleTimeout: 3 * time.Minute, judgeEnd: abandoned, perTurn: true,
 	},
 	{
-		names: []string{"BotHandoverRateHigh", "Handover rate of chats"}, Cases: "chats", says: "asked for a human",
-		patience: 10 * time.Minute, end: func(c *chats.Chat, end *session.Chat) verdict { return judge(end.Started, c.Asked) },
+		names: []string{"BotHandoverRateHigh", "Handover rate of chats"}, Cases: "chats", predicate: "asked for a human",
+		idleTimeout: 10 * time.Minute,
+		judgeEnd:    func(c *chats.Chat, end *session.Chat) verdict { return judge(end.Started, c.HandoverRequested) },
 	},
 	{
-		names: []string{"Containment"}, Cases: "chats", says: "needed a human, or were abandoned",
-		patience: 10 * time.Minute, end: func(_ *chats.Chat, c *session.Chat) verdict {
+		names: []string{"Containment"}, Cases: "chats", predicate: "needed a human, or were abandoned",
+		idleTimeout: 10 * time.Minute, judgeEnd: func(_ *chats.Chat, c *session.Chat) verdict {
 			return judge(engaged(c), c.Outcome == session.Escalated || c.Outcome == session.Abandoned)
 		},
 	},
 	{
-		names: []string{"BotHandoverFell"}, Cases: "chats", says: "did not ask for a human",
-		patience: 10 * time.Minute, end: func(c *chats.Chat, end *session.Chat) verdict { return judge(end.Started, !c.Asked) },
-		last: chats.Topic, // a chat without a human goes on for longer, and so meets more agents and models
+		names: []string{"BotHandoverFell"}, Cases: "chats", predicate: "did not ask for a human",
+		idleTimeout:   10 * time.Minute,
+		judgeEnd:      func(c *chats.Chat, end *session.Chat) verdict { return judge(end.Started, !c.HandoverRequested) },
+		lastDimension: chats.Topic, // chats without a handover last longer, so they involve more agents and models
 	},
 	{
-		names: []string{"BotHandoverUnanswered", "Unanswered"}, Cases: "requests for an operator", says: "were never accepted",
-		patience: time.Hour, event: func(f *session.Fact) verdict { return judge(f.Accepted, false) },
-		end: func(_ *chats.Chat, c *session.Chat) verdict { return judge(c.Unanswered, true) },
+		names: []string{"BotHandoverUnanswered", "Unanswered"}, Cases: "requests for an operator", predicate: "were never accepted",
+		idleTimeout: time.Hour, judgeEvent: func(f *session.Fact) verdict { return judge(f.Accepted, false) },
+		judgeEnd: func(_ *chats.Chat, c *session.Chat) verdict { return judge(c.Unanswered, true) },
 	},
 	{
-		names: []string{"BotHandoverWaitLong", "Average wait for an operator"}, Cases: "waits for an operator", says: "took more than 5 minutes",
-		event: func(f *session.Fact) verdict { return judge(f.Accepted, f.Wait > int64(LongWait)) },
+		names: []string{"BotHandoverWaitLong", "Average wait for an operator"},
+		Cases: "waits for an operator", predicate: "took more than 5 minutes",
+		judgeEvent: func(f *session.Fact) verdict { return judge(f.Accepted, f.Wait > int64(LongWait)) },
 	},
 	{
-		names: []string{"BotFallbackRateHigh", "Fallback rate"}, Cases: "bot messages", says: "were fallbacks", within: true,
-		event: func(f *session.Fact) verdict {
+		names: []string{"BotFallbackRateHigh", "Fallback rate"}, Cases: "bot messages", predicate: "were fallbacks", perTurn: true,
+		judgeEvent: func(f *session.Fact) verdict {
 			return judge(f.Kind == event.MessageBot && (!f.Part || f.NewFallback), f.NewFallback)
 		},
 	},
 	{
 		names: []string{"BotAnswersSlow", "Average time to the assistant's answer"},
-		Cases: "answers", says: "took more than 10 seconds", within: true,
-		event: func(f *session.Fact) verdict {
+		Cases: "answers", predicate: "took more than 10 seconds", perTurn: true,
+		judgeEvent: func(f *session.Fact) verdict {
 			return judge(f.Answers && f.Kind != event.MessageOperator, f.Response > int64(SlowAnswer))
 		},
 	},
 	{
-		names: []string{"BotNegativeFeedbackHigh", "Positive share"}, Cases: "ratings", says: "were negative", within: true,
-		event: func(f *session.Fact) verdict {
+		names: []string{"BotNegativeFeedbackHigh", "Positive share"}, Cases: "ratings", predicate: "were negative", perTurn: true,
+		judgeEvent: func(f *session.Fact) verdict {
 			if f.Rating == event.Neutral || f.Rating == event.Withdrawn {
 				return withdrawn
 			}
@@ -103,16 +109,16 @@ var questions = []Question{
 		},
 	},
 	{
-		names: []string{"BotCSATLow", "BotCSATDropped", "Satisfied users", "CSAT score"}, Cases: "votes", says: "were below 4 of 5",
-		event: func(f *session.Fact) verdict { return judge(f.Vote > 0, f.Vote < 4) },
+		names: []string{"BotCSATLow", "BotCSATDropped", "Satisfied users", "CSAT score"}, Cases: "votes", predicate: "were below 4 of 5",
+		judgeEvent: func(f *session.Fact) verdict { return judge(f.Vote > 0, f.Vote < 4) },
 	},
 	{
-		names: []string{"BotModelErrorsHigh", "Failed model calls"}, Cases: "calls of models", says: "failed", within: true, calls: true,
-		event: func(f *session.Fact) verdict { return judge(f.Kind == event.LLMCalled, f.Error != "") },
+		names: []string{"BotModelErrorsHigh", "Failed model calls"}, Cases: "calls of models", predicate: "failed", perTurn: true, calls: true,
+		judgeEvent: func(f *session.Fact) verdict { return judge(f.Kind == event.LLMCalled, f.Error != "") },
 	},
 	{
-		names: []string{"BotToolErrorsHigh", "Failed tool calls"}, Cases: "calls of tools", says: "failed", within: true, calls: true,
-		event: func(f *session.Fact) verdict { return judge(f.Kind == event.ToolCalled, f.Error != "") },
+		names: []string{"BotToolErrorsHigh", "Failed tool calls"}, Cases: "calls of tools", predicate: "failed", perTurn: true, calls: true,
+		judgeEvent: func(f *session.Fact) verdict { return judge(f.Kind == event.ToolCalled, f.Error != "") },
 	},
 }
 
@@ -122,19 +128,19 @@ func abandoned(_ *chats.Chat, c *session.Chat) verdict {
 	return judge(engaged(c), c.Outcome == session.Abandoned)
 }
 
-func judge(counts, wrong bool) verdict {
+func judge(counts, isBad bool) verdict {
 	switch {
 	case !counts:
 		return none
-	case wrong:
+	case isBad:
 		return bad
 	}
 	return good
 }
 
-func (q *Question) String() string { return q.Cases + " " + q.says }
+func (q *Question) String() string { return q.Cases + " " + q.predicate }
 
-// Alert is the one that asks this; empty for a KPI without any.
+// Alert returns the name of the question's alert, or "" if the question belongs only to a KPI.
 func (q *Question) Alert() string {
 	if strings.HasPrefix(q.names[0], "Bot") {
 		return q.names[0]
@@ -142,7 +148,7 @@ func (q *Question) Alert() string {
 	return ""
 }
 
-// Names are those of alerts and KPIs that there is an answer to.
+// Names returns the names of all alerts and KPIs that have a question.
 func Names() (list []string) {
 	for _, q := range questions {
 		list = append(list, q.names...)
@@ -150,7 +156,7 @@ func Names() (list []string) {
 	return list
 }
 
-// Ask returns the question that an alert or a KPI stands for.
+// Lookup returns the question for an alert or KPI name, ignoring case.
 func Ask(name string) (*Question, error) {
 	for i := range questions {
 		if slices.ContainsFunc(questions[i].names, func(n string) bool { return strings.EqualFold(n, strings.TrimSpace(name)) }) {

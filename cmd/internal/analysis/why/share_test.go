@@ -15,25 +15,26 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/expose"
 )
 
-// What a question counts is what its alert and its KPI count at /metrics. A minus sign stands before series that are subtracted.
-func TestSharesAreThoseOfMetrics(t *testing.T) {
-	events := simulated(2)[:40_000]
+// Each question must count the same cases as its alert and KPI do on /metrics. In the table, a
+// leading minus sign subtracts a series.
+func TestSharesEqualMetrics(t *testing.T) {
+	events := simulatedEvents(2)[:40_000]
 	set := collectors.New(collectors.Defaults())
 	for i := range events {
 		set.Fold(events[i].at, &events[i].Event, nil)
 	}
-	for range 2 { // all chats close
+	for range 2 { // two ticks close all chats
 		set.Fold(events[len(events)-1].at+int64(48*time.Hour), &event.Event{}, nil)
 	}
-	var page strings.Builder
-	require.NoError(t, expose.Of(set, set.Clock()).Render(&page, expose.Page{Format: expfmt.FmtText}))
+	var scrape strings.Builder
+	require.NoError(t, expose.Of(set, set.Clock()).Render(&scrape, expose.Page{Format: expfmt.FmtText}))
 	sum := func(series string) (n float64) {
 		for one := range strings.FieldsSeq(series) {
 			sign := 1.0
 			if one[0] == '-' {
 				one, sign = one[1:], -1
 			}
-			for _, line := range regexp.MustCompile(`(?m)^`+one+`.* (\S+)$`).FindAllStringSubmatch(page.String(), -1) {
+			for _, line := range regexp.MustCompile(`(?m)^`+one+`.* (\S+)$`).FindAllStringSubmatch(scrape.String(), -1) {
 				v, err := strconv.ParseFloat(line[len(line)-1], 64)
 				require.NoError(t, err)
 				n += sign * v
@@ -58,15 +59,15 @@ func TestSharesAreThoseOfMetrics(t *testing.T) {
 	}
 	for i := range questions {
 		name := questions[i].names[0]
-		of, ok := shares[name]
+		series, ok := shares[name]
 		require.True(t, ok, "write down what %s counts", name)
 		c, set := New(&questions[i], collectors.Defaults())
 		for i := range events {
 			set.Fold(events[i].at, &events[i].Event, nil)
 		}
 		a := c.Compare(time.Time{}, time.Unix(0, set.Clock()))
-		is, all := float64(a.Now.Bad+a.Before.Bad), float64(a.Now.All+a.Before.All)
-		require.InEpsilon(t, sum(of.whole), all, 0.08, name) // a chat is judged early: some are cut in two
-		require.InDelta(t, sum(of.part)/sum(of.whole), is/all, 0.005, name)
+		badCases, all := float64(a.Now.Bad+a.Before.Bad), float64(a.Now.All+a.Before.All)
+		require.InEpsilon(t, sum(series.whole), all, 0.08, name) // the shorter idle timeout splits some chats in two
+		require.InDelta(t, sum(series.part)/sum(series.whole), badCases/all, 0.005, name)
 	}
 }

@@ -20,17 +20,17 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 )
 
-type stored struct {
+type storedEvent struct {
 	at int64
 	event.Event
 }
 
-// fault is something that goes wrong with some chats.
+// fault is a failure that is injected into some chats.
 type fault struct {
-	about string                       // alert
-	names string                       // what the cause must name: things that are in the same chats, with | between them, or two together
-	hits  func(*event.Event) bool      // it begins with this event of a chat
-	does  func(*event.Event) (ok bool) // to what comes from then on in the chat; false loses the event
+	alert    string                       // the alert to explain
+	causes   string                       // acceptable causes, separated by "|"; "+" joins a pair of values
+	triggers func(*event.Event) bool      // reports whether the fault can start at this event
+	mutate   func(*event.Event) (ok bool) // changes this and all later events of the chat; false drops the event
 }
 
 func unanswered(e *event.Event) bool {
@@ -53,7 +53,7 @@ var faults = map[string]fault{
 		return true
 	}},
 	"a slow provider": {"BotAnswersSlow", "model claude-haiku-4-5|topic general|agent General enquiries|agent General enquiries+model claude-haiku-4-5", func(e *event.Event) bool { return e.Kind == event.LLMCalled && e.Model == "claude-haiku-4-5" }, func() func(*event.Event) bool {
-		calls := map[string]string{} // the last model of a chat
+		calls := map[string]string{} // last model called in each chat
 		return func(e *event.Event) bool {
 			if e.Kind == event.LLMCalled {
 				calls[e.Chat] = e.Model
@@ -85,15 +85,16 @@ var faults = map[string]fault{
 	}},
 }
 
-// spoil lets a fault happen to a share of the chats that it can hit, from an event on, and returns those.
-func (f fault) spoil(events []stored, from int, share float64, dice *rand.Rand) (list []stored, hit map[string]bool) {
+// inject applies the fault to a share of the eligible chats, starting at event index from. It
+// returns the resulting events, and a map that says for each eligible chat whether it was affected.
+func (f fault) inject(events []storedEvent, from int, share float64, rng *rand.Rand) (list []storedEvent, hit map[string]bool) {
 	hit = map[string]bool{}
 	for i, e := range events {
 		if i >= from && e.Chat != "" {
-			if _, known := hit[e.Chat]; !known && f.hits(&e.Event) {
-				hit[e.Chat] = dice.Float64() < share
+			if _, known := hit[e.Chat]; !known && f.triggers(&e.Event) {
+				hit[e.Chat] = rng.Float64() < share
 			}
-			if hit[e.Chat] && !f.does(&e.Event) {
+			if hit[e.Chat] && !f.mutate(&e.Event) {
 				continue
 			}
 		}
@@ -102,38 +103,39 @@ func (f fault) spoil(events []stored, from int, share float64, dice *rand.Rand) 
 	return list, hit
 }
 
-func simulated(seed uint64) (list []stored) {
+func simulatedEvents(seed uint64) (list []storedEvent) {
 	sim := simulate.New(simulate.Config{Seed: seed, Start: time.Date(2026, 3, 2, 0, 0, 0, 0, time.UTC), ChatsPerHour: 40})
 	for range 60_000 {
 		at, e := sim.Next()
-		list = append(list, stored{at.UnixNano(), *e})
+		list = append(list, storedEvent{at.UnixNano(), *e})
 	}
 	return list
 }
 
-// answer also returns the chats in which something went wrong.
-func answer(t *testing.T, about string, events []stored) (Answer, map[string]bool) {
-	q, err := Ask(about)
+// answer returns the answer for an alert, and the set of chats that have a bad case.
+func answer(t *testing.T, alert string, events []storedEvent) (Answer, map[string]bool) {
+	q, err := Ask(alert)
 	require.NoError(t, err)
 	c, set := New(q, collectors.Defaults())
 	for i := range events {
 		set.Fold(events[i].at, &events[i].Event, nil)
 	}
-	a, wrong := c.Compare(time.Time{}, time.Unix(0, set.Clock())), map[string]bool{}
+	a, badChats := c.Compare(time.Time{}, time.Unix(0, set.Clock())), map[string]bool{}
 	for i := range c.list {
 		if c.list[i].verdict == bad {
-			wrong[c.list[i].ID] = true
+			badChats[c.list[i].ID] = true
 		}
 	}
-	return a, wrong
+	return a, badChats
 }
 
-// The cause of a fault that touches 30 chats or more, and spoils 20 % of them or more, stands first. Where troubles are steady,
-// nothing stands out.
+// TestCauses checks that the true cause is named first if a fault can affect at least 30 chats and
+// makes at least 20% of them fail. It also checks that no cause is named for traffic without a
+// fault. WHY_RUNS sets the number of simulated streams.
 func TestCauses(t *testing.T) {
 	runs, _ := strconv.Atoi(cmp.Or(os.Getenv("WHY_RUNS"), "1"))
-	var answers []string // of the first stream
-	answered := func(to string, a Answer) {
+	var answers []string // compared with the golden file if there is only one stream
+	record := func(to string, a Answer) {
 		text := fmt.Sprintf("%s: %v, %v before, read %v", to, a.Now, a.Before, a.Chats)
 		if !a.Since.IsZero() {
 			text += a.Since.UTC().Format(" since 15:04:05")
@@ -143,15 +145,15 @@ func TestCauses(t *testing.T) {
 		}
 		answers = append(answers, text)
 	}
-	var all, first, among, calm, steady int
-	for seed := uint64(2); seed < uint64(runs)+2; seed++ { // a single run has no room for a false alarm: stream 2 has none
-		events, usual := simulated(seed), map[string]map[string]bool{}
+	var all, first, named, calm, steady int
+	for seed := uint64(2); seed < uint64(runs)+2; seed++ { // a single run tolerates no false alarm, and seed 2 has none
+		events, usual := simulatedEvents(seed), map[string]map[string]bool{}
 		for _, q := range questions {
 			steady++
-			a, wrong := answer(t, q.names[0], events)
-			answered(q.names[0], a)
+			a, badChats := answer(t, q.names[0], events)
+			record(q.names[0], a)
 			for _, name := range q.names {
-				usual[name] = wrong
+				usual[name] = badChats
 			}
 			if a.Causes == nil {
 				calm++
@@ -160,27 +162,27 @@ func TestCauses(t *testing.T) {
 			}
 		}
 		for name, f := range faults {
-			dice := rand.New(rand.NewPCG(seed, uint64(len(name))))
-			from := len(events)*6/10 + dice.IntN(len(events)*3/10)
-			share := 0.2 + 0.8*dice.Float64()
-			if f.about == "BotHandoverFell" { // few ask at all
+			rng := rand.New(rand.NewPCG(seed, uint64(len(name))))
+			from := len(events)*6/10 + rng.IntN(len(events)*3/10)
+			share := 0.2 + 0.8*rng.Float64()
+			if f.alert == "BotHandoverFell" { // few chats request a handover in the first place
 				share = 1
 			}
-			spoilt, hit := f.spoil(events, from, share, dice)
-			a, wrong := answer(t, f.about, spoilt)
-			answered(name, a)
+			faulty, hit := f.inject(events, from, share, rng)
+			a, badChats := answer(t, f.alert, faulty)
+			record(name, a)
 			more := 0
 			for id := range hit {
-				if wrong[id] && !usual[f.about][id] {
+				if badChats[id] && !usual[f.alert][id] {
 					more++
 				}
 			}
-			if len(hit) < 30 || more*5 < len(hit) && share < 1 || more*10 < len(usual[f.about]) && share < 1 { // no alert would fire
+			if len(hit) < 30 || more*5 < len(hit) && share < 1 || more*10 < len(usual[f.alert]) && share < 1 { // no alert would fire
 				continue
 			}
 			at := slices.IndexFunc(a.Causes, func(c Cause) bool {
 				slices.Sort(c.Things)
-				return slices.Contains(strings.Split(f.names, "|"), cmp.Or(strings.Join(c.Things, "+"), "all chats alike"))
+				return slices.Contains(strings.Split(f.causes, "|"), cmp.Or(strings.Join(c.Things, "+"), "all chats alike"))
 			})
 			all++
 			if at == 0 {
@@ -189,15 +191,15 @@ func TestCauses(t *testing.T) {
 				t.Logf("%s, stream %d, %d of %d chats since %s: %+v", name, seed, more, len(hit), time.Unix(0, events[from].at).UTC(), a)
 			}
 			if at >= 0 {
-				among++
+				named++
 			}
 		}
 	}
-	t.Logf("%d faults: %d first, %d named; %d steady streams: %d calm", all, first, among, steady, calm)
+	t.Logf("%d faults: %d first, %d named; %d steady streams: %d calm", all, first, named, steady, calm)
 	assert.GreaterOrEqual(t, first*100, all*90)
-	assert.GreaterOrEqual(t, among*100, all*97)
+	assert.GreaterOrEqual(t, named*100, all*97)
 	assert.GreaterOrEqual(t, calm*100, steady*95)
-	if runs > 1 || runtime.GOARCH != "amd64" { // others round otherwise
+	if runs > 1 || runtime.GOARCH != "amd64" { // other architectures round differently
 		return
 	}
 	slices.Sort(answers)
