@@ -1,17 +1,16 @@
 package catalog
 
 import (
-	"flag"
 	"os"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
 
-//go:generate go test -count=1 -run ^TestMetricsPageIsCurrent$ -update .
-
-var update = flag.Bool("update", false, "rewrite the generated part of deploy/metrics.md")
+//go:generate go test -count=1 -run ^TestMetricsPageIsCurrent$ -generate .
 
 func TestMetricsPageIsCurrent(t *testing.T) {
 	const path, begin, end = "../../../deploy/metrics.md", "<!-- metrics:begin -->\n", "<!-- metrics:end -->"
@@ -24,10 +23,5 @@ func TestMetricsPageIsCurrent(t *testing.T) {
 
 	var table strings.Builder
 	require.NoError(t, WriteKPIs(&table))
-	want := before + begin + table.String() + end + after
-	if *update {
-		require.NoError(t, os.WriteFile(path, []byte(want), 0o644))
-		return
-	}
-	require.Equal(t, want, string(page), "run make generate")
+	golden.Generated(t, path, before+begin+table.String()+end+after)
 }

@@ -1,6 +1,7 @@
 package httpclient
 
 import (
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -31,12 +32,14 @@ func TestClientsFollowConfigAndErrorsHideCredentials(t *testing.T) {
 	require.Same(t, http.DefaultClient, defaultClient)
 
 	for configured, want := range map[string]string{"": "  ", file: "u s "} {
-		api, err := Prometheus(server.URL+"/below?tenant=a", configured)
-		require.NoError(t, err)
-		info, err := api.Buildinfo(t.Context())
-		require.NoError(t, err)
-		require.Equal(t, "3.1.4", info.Version)
-		require.Equal(t, want+"/below/api/v1/status/buildinfo?nocache=1&tenant=a", request)
+		t.Run(fmt.Sprintf("config=%t", configured != ""), func(t *testing.T) {
+			api, err := Prometheus(server.URL+"/below?tenant=a", configured)
+			require.NoError(t, err)
+			info, err := api.Buildinfo(t.Context())
+			require.NoError(t, err)
+			require.Equal(t, "3.1.4", info.Version)
+			require.Equal(t, want+"/below/api/v1/status/buildinfo?nocache=1&tenant=a", request)
+		})
 	}
 
 	serverConfig := write("web.yml", "tls_server_config: {}")
@@ -48,7 +51,9 @@ func TestClientsFollowConfigAndErrorsHideCredentials(t *testing.T) {
 	_, err = Prometheus(server.URL, serverConfig)
 	require.ErrorContains(t, err, "--prometheus.config.file="+serverConfig)
 	for address, want := range map[string]string{"user:p@ss@prometheus:9090": `"prometheus:9090"`, "localhost:9090": `"localhost:9090"`, "": `""`} {
-		_, err = Prometheus(address, "")
-		require.EqualError(t, err, "--prometheus.url: "+want+" is not a URL; it must look like http://prometheus:9090")
+		t.Run(address, func(t *testing.T) {
+			_, err := Prometheus(address, "")
+			require.EqualError(t, err, "--prometheus.url: "+want+" is not a URL; it must look like http://prometheus:9090")
+		})
 	}
 }

@@ -18,6 +18,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/partition"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -96,12 +97,12 @@ func TestCheckReportsMisconfigurationWithoutStoringMessages(t *testing.T) {
 	for name, c := range map[string]struct {
 		mapping string
 		change  func(natsjs.JetStream) error
-		says    string // expected finding; empty if the configuration is correct
+		want    string // expected finding; empty if the configuration is correct
 	}{
-		"all fits":            {mapping: mapping(t, 4)},
+		"correct":             {mapping: mapping(t, 4)},
 		"no mapping":          {"", nil, "server one does not map bot.events.*.*.*; give the account of the bots the mappings"},
-		"more":                {mapping(t, 8), nil, "it has 8 partitions, not 4"},
-		"fewer":               {mapping(t, 3), nil, "it has 3 partitions, not 4"},
+		"more partitions":     {mapping(t, 8), nil, "it has 8 partitions, not 4"},
+		"fewer partitions":    {mapping(t, 3), nil, "it has 3 partitions, not 4"},
 		"other tokens hashed": {mappingTo("bot.p.{{partition(4,3)}}.{{wildcard(1)}}.{{wildcard(2)}}.{{wildcard(3)}}"), nil, "server one maps bot.events.bot-exporter.check.0 to bot.p."},
 		"tokens lost":         {mappingTo("bot.p.{{partition(4,1,2,3)}}"), nil, "server one maps bot.events.bot-exporter.check.0 to bot.p."},
 		"stream missing":      {mapping(t, 4), func(js natsjs.JetStream) error { return js.DeleteStream(t.Context(), "EV_2") }, "stream EV_2 is missing; --create creates it"},
@@ -133,10 +134,10 @@ func TestCheckReportsMisconfigurationWithoutStoringMessages(t *testing.T) {
 			if c.change != nil {
 				require.NoError(t, c.change(js))
 			}
-			if have := fatalFindings(t.Context(), t, p, configFor(s)); c.says == "" {
+			if have := fatalFindings(t.Context(), t, p, configFor(s)); c.want == "" {
 				require.Empty(t, have)
 			} else {
-				require.Contains(t, have, c.says)
+				require.Contains(t, have, c.want)
 			}
 			for info := range js.ListStreams(t.Context()).Info() {
 				require.Zero(t, info.State.LastSeq, info.Config.Name)
@@ -178,6 +179,7 @@ func TestCreateRejectsTakenNamesAndSubjects(t *testing.T) {
 
 // The finding must name the missing permission instead of blaming the partitions.
 func TestCheckReportsMissingPublishPermission(t *testing.T) {
+	testutil.Slow(t)
 	t.Parallel()
 	s := startServer(t, `authorization { users: [ { user: admin, password: secret, permissions { publish: ["$JS.API.>"], subscribe: [">"] } } ] }`)
 	to := configFor(s)
@@ -201,27 +203,29 @@ func TestCheckNamesUncheckedReplicaServers(t *testing.T) {
 	// leader of a three-server cluster.
 	s := startServer(t, mapping(t, 1)+"\njetstream: false")
 	for prefix, fatal := range map[string]bool{"": true, "CLUSTER": false} {
-		api := cmp.Or(prefix, "$JS.API") + "."
-		front := dial(t, configFor(s))
-		_, err = front.Subscribe(api+">", func(m *nats.Msg) {
-			answer, err := backend.Request("$JS.API."+strings.TrimPrefix(m.Subject, api), m.Data, proctest.Patience)
-			if err == nil {
-				_ = m.Respond(append([]byte(`{"cluster":{"leader":"one","replicas":[{"name":"three"},{"name":"two"}]},`), answer.Data[1:]...))
+		t.Run("prefix="+prefix, func(t *testing.T) {
+			api := cmp.Or(prefix, "$JS.API") + "."
+			front := dial(t, configFor(s))
+			_, err = front.Subscribe(api+">", func(m *nats.Msg) {
+				answer, err := backend.Request("$JS.API."+strings.TrimPrefix(m.Subject, api), m.Data, proctest.Patience)
+				if err == nil {
+					_ = m.Respond(append([]byte(`{"cluster":{"leader":"one","replicas":[{"name":"three"},{"name":"two"}]},`), answer.Data[1:]...))
+				}
+			})
+			require.NoError(t, err)
+			require.NoError(t, front.Flush()) // the subscription must be active before Check sends a request
+			p := partitionsOf(1)
+			p.Whole.API.Prefix = prefix
+			servers, found, err := p.Check(t.Context(), configFor(s))
+			require.NoError(t, err)
+			require.Equal(t, []string{"one"}, servers)
+			require.Len(t, found, 3)
+			require.Contains(t, found[0].Text, "stream EV_0: num_replicas: ")
+			for i, name := range []string{"three", "two"} {
+				require.Contains(t, found[1+i].Text, "server "+name+" was not asked")
+				require.Equal(t, fatal, found[1+i].Wrong)
 			}
 		})
-		require.NoError(t, err)
-		require.NoError(t, front.Flush()) // the subscription must be active before Check sends a request
-		p := partitionsOf(1)
-		p.Whole.API.Prefix = prefix
-		servers, found, err := p.Check(t.Context(), configFor(s))
-		require.NoError(t, err)
-		require.Equal(t, []string{"one"}, servers)
-		require.Len(t, found, 3)
-		require.Contains(t, found[0].Text, "stream EV_0: num_replicas: ")
-		for i, name := range []string{"three", "two"} {
-			require.Contains(t, found[1+i].Text, "server "+name+" was not asked")
-			require.Equal(t, fatal, found[1+i].Wrong)
-		}
 	}
 }
 

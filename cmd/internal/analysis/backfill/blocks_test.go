@@ -22,6 +22,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 func simulatedHistory(t *testing.T, events int, r Range, align time.Duration) *History {
@@ -37,6 +38,7 @@ func simulatedHistory(t *testing.T, events int, r Range, align time.Duration) *H
 
 // The test also checks that native histograms agree with the classic histograms.
 func TestBlocksEqualOpenMetrics(t *testing.T) {
+	testutil.Slow(t)
 	target := []Label{{Name: "job", Value: "bots"}, {Name: "instance", Value: "a:9850"}}
 	when := Range{Step: 2 * time.Minute}
 	want := parseSamples(t, openMetricsText(t, simulatedHistory(t, 20_000, when, 0), target), "")
@@ -113,7 +115,7 @@ func TestBlocksAreWrittenOnce(t *testing.T) {
 	require.Len(t, list, 11)
 	var merged blockMeta
 	for path, m := range list {
-		require.Equal(t, []string{"from-out-of-order"}, m.Compaction.Hints, "or Prometheus drops what it has only in its log")
+		require.Equal(t, []string{"from-out-of-order"}, m.Compaction.Hints, "without the hint, Prometheus drops samples from its WAL")
 		samples := map[string]map[string]float64{}
 		natives, floats := readBlock(t, path, samples), 0
 		for at, values := range samples {
@@ -123,7 +125,9 @@ func TestBlocksAreWrittenOnce(t *testing.T) {
 			require.Greater(t, m.MaxTime, when*1000) // MaxTime is exclusive
 			floats += len(values)
 		}
-		require.EqualValues(t, []int{floats, natives, floats + natives}, []int{int(m.Stats.NumFloatSamples), int(m.Stats.NumHistogramSamples), int(m.Stats.NumSamples)})
+		require.EqualValues(t, floats, m.Stats.NumFloatSamples)
+		require.EqualValues(t, natives, m.Stats.NumHistogramSamples)
+		require.EqualValues(t, floats+natives, m.Stats.NumSamples)
 		merged.Compaction.Sources = append(merged.Compaction.Sources, m.ULID)
 		require.NoError(t, os.RemoveAll(path))
 	}

@@ -2,7 +2,6 @@ package backfill
 
 import (
 	"bytes"
-	"flag"
 	"fmt"
 	"maps"
 	"math"
@@ -23,10 +22,9 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/scenario"
 )
-
-var update = flag.Bool("update", false, "rewrite the samples in testdata")
 
 // scenarioHistory records the history of a scenario, restricted to the metrics named in only.
 func scenarioHistory(t *testing.T, text string, step, align time.Duration, only ...string) *History {
@@ -167,9 +165,5 @@ func TestReconciledHistoryContinuesIntoExistingSamples(t *testing.T) {
 		have = append(have, txtar.File{Name: f.Name, Data: append(slices.Clone(has), "=>\n"+text...)})
 	}
 	text := string(txtar.Format(&txtar.Archive{Comment: a.Comment, Files: append(a.Files[:1:1], have...)}))
-	if *update {
-		require.NoError(t, os.WriteFile(file, []byte(text), 0o644))
-		return
-	}
-	require.Equal(t, string(txtar.Format(a)), text)
+	golden.File(t, file, text)
 }

@@ -17,7 +17,7 @@ func TestResumeStateBelongsToOneTarget(t *testing.T) {
 	require.NoError(t, m.Set(scenario.Start))
 	m, err = OpenMark(path, "a")
 	require.NoError(t, err)
-	require.True(t, scenario.Start.Equal(m.Until))
+	require.WithinDuration(t, scenario.Start, m.Until, 0)
 	_, err = OpenMark(path, "b")
 	require.ErrorContains(t, err, path+" belongs to another backfill, of a")
 }

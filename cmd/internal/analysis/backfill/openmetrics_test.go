@@ -27,6 +27,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter/expose"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -102,6 +103,7 @@ func requireSameSamples(t *testing.T, want, have map[string]float64) {
 // segment boundaries. It also contains a zero for each counter and histogram that starts at the
 // next step.
 func TestOpenMetricsEqualsScrapes(t *testing.T) {
+	testutil.Slow(t)
 	const step = 5 * time.Minute
 	for _, align := range []time.Duration{0, time.Hour} {
 		t.Run(fmt.Sprint(align), func(t *testing.T) {
@@ -131,7 +133,7 @@ func TestOpenMetricsEqualsScrapes(t *testing.T) {
 			for at, scrape := range want {
 				requireSameSamples(t, scrape, have[at])
 			}
-			require.True(t, strings.HasSuffix(file, "\n# EOF\n"))
+			require.Equal(t, "\n# EOF\n", file[len(file)-len("\n# EOF\n"):])
 		})
 	}
 }
@@ -151,6 +153,7 @@ func openMetricsText(t *testing.T, h *History, labels []Label) string {
 // The last step is not compared, because it lacks the leading zeros of the series that start after
 // it.
 func TestRangeLimitsStepsWithoutChangingValues(t *testing.T) {
+	testutil.Slow(t)
 	record := func(r Range) map[string]map[string]float64 {
 		return parseSamples(t, openMetricsText(t, simulatedHistory(t, 5000, r, 0), []Label{{Name: "job", Value: "bots"}}), "")
 	}
@@ -184,17 +187,19 @@ func TestFullDiskStopsRecording(t *testing.T) {
 // Each server has its own wording for rejecting old samples.
 func TestRemoteWriteRecognizesTooOldErrors(t *testing.T) {
 	for _, text := range []string{"out of order sample", "out-of-order samples are not allowed", "out of bounds", "sample is too old"} {
-		rejecting := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { http.Error(w, text, http.StatusBadRequest) }))
-		defer rejecting.Close()
-		remote, err := NewRemoteWrite(RemoteOptions{URL: rejecting.URL, Client: rejecting.Client(), Log: slog.New(slog.DiscardHandler)})
-		require.NoError(t, err)
-		set := collectors.New(collectors.Defaults())
-		recorder, _ := Record(t.Context(), set, Range{Step: time.Minute}, time.Hour, t.TempDir())
-		defer recorder.Close()
-		applySimulated(set, 20, time.Minute, nil)
-		h, err := recorder.History(time.Time{})
-		require.NoError(t, err)
-		require.ErrorIs(t, remote.Write(t.Context(), h), errSamplesTooOld, text)
+		t.Run(text, func(t *testing.T) {
+			rejecting := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { http.Error(w, text, http.StatusBadRequest) }))
+			defer rejecting.Close()
+			remote, err := NewRemoteWrite(RemoteOptions{URL: rejecting.URL, Client: rejecting.Client(), Log: slog.New(slog.DiscardHandler)})
+			require.NoError(t, err)
+			set := collectors.New(collectors.Defaults())
+			recorder, _ := Record(t.Context(), set, Range{Step: time.Minute}, time.Hour, t.TempDir())
+			defer recorder.Close()
+			applySimulated(set, 20, time.Minute, nil)
+			h, err := recorder.History(time.Time{})
+			require.NoError(t, err)
+			require.ErrorIs(t, remote.Write(t.Context(), h), errSamplesTooOld, text)
+		})
 	}
 }
 
@@ -280,9 +285,11 @@ func TestParseLabels(t *testing.T) {
 		`job=`:                        "[]",
 		`"job"=x`:                     "[]",
 	} {
-		got, err := ParseLabels(nil, []string{text}, failOnWarning(t))
-		require.Equal(t, want, fmt.Sprint(got), text)
-		require.Equal(t, want == "[]", err != nil, text)
+		t.Run(text, func(t *testing.T) {
+			got, err := ParseLabels(nil, []string{text}, failOnWarning(t))
+			require.Equal(t, want, fmt.Sprint(got), text)
+			require.Equal(t, want == "[]", err != nil, text)
+		})
 	}
 }
 
@@ -291,7 +298,9 @@ func TestNumbersAreFormattedWithoutExponent(t *testing.T) {
 	for v, want := range map[float64]string{
 		0: "0", -1: "-1", 0.1: "0.1", 1e15: "1000000000000000", 1 << 53: "9007199254740992", 1e21: "1000000000000000000000", 1e-9: "0.000000001", math.Inf(1): "+Inf",
 	} {
-		require.Equal(t, want, string(appendNumber(nil, v)))
+		t.Run(want, func(t *testing.T) {
+			require.Equal(t, want, string(appendNumber(nil, v)))
+		})
 	}
 }
 
@@ -305,8 +314,10 @@ func TestInvalidLabelsAreRejected(t *testing.T) {
 		`partition=2`:    `partition is given twice`,
 		`__name__=bot_x`: `__name__ is a label of the KPIs themselves`,
 	} {
-		_, err := ParseLabels(map[string]string{"partition": "1"}, []string{text}, failOnWarning(t))
-		require.EqualError(t, err, want)
+		t.Run(text, func(t *testing.T) {
+			_, err := ParseLabels(map[string]string{"partition": "1"}, []string{text}, failOnWarning(t))
+			require.EqualError(t, err, want)
+		})
 	}
 	all, err := ParseLabels(map[string]string{"partition": "1"}, []string{"job=x", "a=b"}, failOnWarning(t))
 	require.NoError(t, err)

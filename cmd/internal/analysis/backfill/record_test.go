@@ -20,42 +20,44 @@ func TestLongGapsAreSkipped(t *testing.T) {
 		events, days, quiet int // events are spread over days, and one more event follows after quiet days
 		when                Range
 		steps               []int // expected steps, in days since the start
-		gap                 bool
+		skipped             bool
 	}{
-		"a few before a month":     {100, 1, 31, Range{}, []int{31, 32}, true},
-		"many before a month":      {101, 1, 31, Range{}, []int{0, 1, 31, 32}, true},
-		"less than a month":        {3, 1, 30, Range{}, days(0, 31), false},
-		"no longer than before it": {40, 40, 40, Range{}, days(0, 80), false},
-		"from the first day on":    {3, 1, 40, Range{From: scenario.Start.AddDate(0, 0, -1)}, days(0, 41), false},
-		"until a day in it":        {3, 1, 40, Range{Until: scenario.Start.AddDate(0, 0, 5)}, days(0, 5), false},
-		"until a day later":        {3, 1, 40, Range{Until: scenario.Start.AddDate(0, 0, 40)}, []int{40}, true},
+		"few events before the gap":               {100, 1, 31, Range{}, []int{31, 32}, true},
+		"many events before the gap":              {101, 1, 31, Range{}, []int{0, 1, 31, 32}, true},
+		"gap shorter than a month":                {3, 1, 30, Range{}, days(0, 31), false},
+		"gap no longer than the period before it": {40, 40, 40, Range{}, days(0, 80), false},
+		"From is set":                             {3, 1, 40, Range{From: scenario.Start.AddDate(0, 0, -1)}, days(0, 41), false},
+		"Until is early in the gap":               {3, 1, 40, Range{Until: scenario.Start.AddDate(0, 0, 5)}, days(0, 5), false},
+		"Until is at the end of the gap":          {3, 1, 40, Range{Until: scenario.Start.AddDate(0, 0, 40)}, []int{40}, true},
 	} {
-		set, gap := collectors.New(collectors.Defaults()), ""
-		c.when.Step, c.when.Only = 24*time.Hour, func(d *metric.Def) bool { return d == collectors.Events }
-		c.when.Quiet = func(first, until time.Time) {
-			gap = fmt.Sprint(first.Sub(scenario.Start), until.Sub(scenario.Start))
-		}
-		recorder, _ := Record(t.Context(), set, c.when, 0, t.TempDir())
-		defer recorder.Close()
-		apply := func(at time.Duration) {
-			e := event.Event{Kind: event.Custom, ID: fmt.Sprint(at), Source: "/b", Bot: "b", Channel: "c", Key: "k", HasTime: true}
-			e.Time = scenario.Start.Add(at).UnixNano()
-			set.Fold(e.Time, &e, nil)
-		}
-		const day = 24 * time.Hour
-		for i := range c.events {
-			apply(time.Second + time.Duration(c.days)*day*time.Duration(i)/time.Duration(c.events))
-		}
-		last := time.Duration(c.days-1+c.quiet)*day + time.Minute
-		apply(last)
-		h, err := recorder.History(time.Time{})
-		require.NoError(t, err)
-		var steps []int
-		for _, at := range h.stepTimes() {
-			steps = append(steps, int(time.UnixMilli(at).Sub(scenario.Start)/day))
-		}
-		require.Equal(t, c.steps, steps, name)
-		require.Equal(t, c.gap, gap == fmt.Sprint(time.Second, last), "%s: %s", name, gap)
+		t.Run(name, func(t *testing.T) {
+			set, gap := collectors.New(collectors.Defaults()), ""
+			c.when.Step, c.when.Only = 24*time.Hour, func(d *metric.Def) bool { return d == collectors.Events }
+			c.when.Quiet = func(first, until time.Time) {
+				gap = fmt.Sprint(first.Sub(scenario.Start), until.Sub(scenario.Start))
+			}
+			recorder, _ := Record(t.Context(), set, c.when, 0, t.TempDir())
+			defer recorder.Close()
+			apply := func(at time.Duration) {
+				e := event.Event{Kind: event.Custom, ID: fmt.Sprint(at), Source: "/b", Bot: "b", Channel: "c", Key: "k", HasTime: true}
+				e.Time = scenario.Start.Add(at).UnixNano()
+				set.Fold(e.Time, &e, nil)
+			}
+			const day = 24 * time.Hour
+			for i := range c.events {
+				apply(time.Second + time.Duration(c.days)*day*time.Duration(i)/time.Duration(c.events))
+			}
+			last := time.Duration(c.days-1+c.quiet)*day + time.Minute
+			apply(last)
+			h, err := recorder.History(time.Time{})
+			require.NoError(t, err)
+			var steps []int
+			for _, at := range h.stepTimes() {
+				steps = append(steps, int(time.UnixMilli(at).Sub(scenario.Start)/day))
+			}
+			require.Equal(t, c.steps, steps)
+			require.Equal(t, c.skipped, gap == fmt.Sprint(time.Second, last), "reported gap: %q", gap)
+		})
 	}
 }
 

@@ -7,7 +7,6 @@ import (
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
-	"os"
 	"strings"
 	"sync"
 	"testing"
@@ -22,6 +21,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
 
 // edgeCaseScenario produces label values that need escaping, an empty label, and gauges that change
@@ -50,12 +50,7 @@ func TestOpenMetricsMatchesGoldenFile(t *testing.T) {
 	have := openMetricsText(t, h, []Label{{Name: "job", Value: `"bots"`}})
 	done, all := h.Progress()
 	require.Equal(t, all, done)
-	if *update {
-		require.NoError(t, os.WriteFile(file, []byte(have), 0o644))
-	}
-	want, err := os.ReadFile(file)
-	require.NoError(t, err)
-	require.Equal(t, string(want), have)
+	golden.File(t, file, have)
 }
 
 // receiver stores the samples that it receives by remote write, keyed by time and series.
@@ -128,26 +123,28 @@ func TestRemoteWriteEqualsOpenMetrics(t *testing.T) {
 	for path, kind := range map[string]remote.WriteMessageType{
 		"": remote.WriteV2MessageType, "/": remote.WriteV2MessageType, "/receive": remote.WriteV1MessageType,
 	} {
-		got := &receiver{samples: map[string]map[string]float64{}, natives: map[string]*histogram.Histogram{}, metadata: map[string]string{}}
-		mux := http.NewServeMux()
-		mux.Handle(cmp.Or(strings.TrimSuffix(path, "/"), "/api/v1/write"), remote.NewWriteHandler(got, remote.MessageTypes{kind}))
-		server := httptest.NewServer(mux)
-		defer server.Close()
-		var steps []string
-		to, err := NewRemoteWrite(RemoteOptions{
-			URL: server.URL + path, Client: server.Client(), Labels: target, Native: true, Log: slog.New(slog.DiscardHandler),
-			Done: func(until time.Time) error { steps = append(steps, until.UTC().Format("15:04")); return nil },
+		t.Run("path="+path, func(t *testing.T) {
+			got := &receiver{samples: map[string]map[string]float64{}, natives: map[string]*histogram.Histogram{}, metadata: map[string]string{}}
+			mux := http.NewServeMux()
+			mux.Handle(cmp.Or(strings.TrimSuffix(path, "/"), "/api/v1/write"), remote.NewWriteHandler(got, remote.MessageTypes{kind}))
+			server := httptest.NewServer(mux)
+			defer server.Close()
+			var steps []string
+			to, err := NewRemoteWrite(RemoteOptions{
+				URL: server.URL + path, Client: server.Client(), Labels: target, Native: true, Log: slog.New(slog.DiscardHandler),
+				Done: func(until time.Time) error { steps = append(steps, until.UTC().Format("15:04")); return nil },
+			})
+			require.NoError(t, err)
+			require.NoError(t, to.Write(t.Context(), h))
+			require.Equal(t, []string{"08:10", "08:30", "08:40"}, steps)
+			require.Equal(t, want, got.samples)
+			require.Len(t, got.natives, 5)
+			requireNativesMatchClassic(t, got.samples, got.natives)
+			if kind == remote.WriteV2MessageType {
+				require.Equal(t, "METRIC_TYPE_COUNTER "+collectors.Clicks.Help, got.metadata["bot_clicks_total"])
+				require.Equal(t, "METRIC_TYPE_GAUGE "+self.Ready.Help, got.metadata[self.Ready.Name])
+				require.Equal(t, "METRIC_TYPE_HISTOGRAM "+collectors.CSATScore.Help, got.metadata["bot_csat_score_bucket"])
+			}
 		})
-		require.NoError(t, err)
-		require.NoError(t, to.Write(t.Context(), h))
-		require.Equal(t, []string{"08:10", "08:30", "08:40"}, steps)
-		require.Equal(t, want, got.samples)
-		require.Len(t, got.natives, 5)
-		requireNativesMatchClassic(t, got.samples, got.natives)
-		if kind == remote.WriteV2MessageType {
-			require.Equal(t, "METRIC_TYPE_COUNTER "+collectors.Clicks.Help, got.metadata["bot_clicks_total"])
-			require.Equal(t, "METRIC_TYPE_GAUGE "+self.Ready.Help, got.metadata[self.Ready.Name])
-			require.Equal(t, "METRIC_TYPE_HISTOGRAM "+collectors.CSATScore.Help, got.metadata["bot_csat_score_bucket"])
-		}
 	}
 }

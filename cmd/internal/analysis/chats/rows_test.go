@@ -17,10 +17,12 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/expose"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // The sums include the events that belong to no chat.
 func TestColumnSumsEqualMetrics(t *testing.T) {
+	testutil.Slow(t)
 	rows, set := NewRows(collectors.Defaults())
 	sim := simulate.New(simulate.Config{Seed: 5, Start: time.Date(2026, 3, 2, 0, 0, 0, 0, time.UTC), ChatsPerHour: 60})
 	for range 50_000 {
@@ -31,7 +33,7 @@ func TestColumnSumsEqualMetrics(t *testing.T) {
 	require.NoError(t, expose.Of(set, set.Clock()).Render(&scrape, expose.Page{Format: expfmt.FmtText}))
 	chats, err := rows.Write(&out, false, report.Span{})
 	require.NoError(t, err)
-	require.NotContains(t, out.String(), "u-", "ids of users stay out")
+	require.NotContains(t, out.String(), "u-", "the table must not contain user IDs")
 	lines, err := csv.NewReader(&out).ReadAll()
 	require.NoError(t, err)
 	require.Len(t, lines, 1+chats)
@@ -106,11 +108,13 @@ func TestColumnSumsEqualMetrics(t *testing.T) {
 		{`bot_tool_calls_total`, "tool_calls", ""},
 		{`bot_tool_calls_total.*error="[^"]`, "failed_tool_calls", ""},
 	} {
-		want := 0.0
-		for _, line := range regexp.MustCompile(`(?m)^`+c.series+`.* (\S+)$`).FindAllStringSubmatch(scrape.String(), -1) {
-			want += number(line[1])
-		}
-		require.Positive(t, want, c.series)
-		require.InEpsilon(t, want, sum(c.column, c.where), 1e-9, c)
+		t.Run(c.series, func(t *testing.T) {
+			want := 0.0
+			for _, line := range regexp.MustCompile(`(?m)^`+c.series+`.* (\S+)$`).FindAllStringSubmatch(scrape.String(), -1) {
+				want += number(line[1])
+			}
+			require.Positive(t, want, c.series)
+			require.InEpsilon(t, want, sum(c.column, c.where), 1e-9, c)
+		})
 	}
 }

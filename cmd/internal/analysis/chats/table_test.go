@@ -3,10 +3,8 @@ package chats
 import (
 	"bytes"
 	"encoding/csv"
-	"flag"
 	"fmt"
 	"maps"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -18,10 +16,9 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/scenario"
 )
-
-var update = flag.Bool("update", false, "rewrite the tables in testdata")
 
 // The cases are one bot on all channels as CSV, and one period on one channel in Excel format.
 func TestTablesMatchGoldenFile(t *testing.T) {
@@ -66,11 +63,7 @@ func TestTablesMatchGoldenFile(t *testing.T) {
 	}))
 	have.Files = append(have.Files, last)
 	slices.SortFunc(have.Files[1:], func(a, b txtar.File) int { return strings.Compare(a.Name, b.Name) })
-	if *update {
-		require.NoError(t, os.WriteFile(file, txtar.Format(have), 0o644))
-		return
-	}
-	require.Equal(t, string(txtar.Format(a)), string(txtar.Format(have)))
+	golden.File(t, file, string(txtar.Format(have)))
 }
 
 // describeTable returns one line for each non-empty cell of a table. Open chats come last and are

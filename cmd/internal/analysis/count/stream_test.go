@@ -59,10 +59,10 @@ func TestStreamIsReadUpToItsInitialLastMessage(t *testing.T) {
 		lost   int
 		err    string
 	}{
-		"a calm stream":           {lost: 3},
-		"others' messages":        {filter: []string{"bot.events.>"}},
-		"failures":                {fails: maxAttempts - 1, lost: 3},
-		"failures without an end": {fails: maxAttempts, err: "connection reset"},
+		"no failures":        {lost: 3},
+		"subject filter":     {filter: []string{"bot.events.>"}},
+		"temporary failures": {fails: maxAttempts - 1, lost: 3},
+		"too many failures":  {fails: maxAttempts, err: "connection reset"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -79,7 +79,7 @@ func TestStreamIsReadUpToItsInitialLastMessage(t *testing.T) {
 					require.EqualValues(t, 8, all)
 					progress = append(progress, done)
 				})
-				require.True(t, start.Equal(opened))
+				require.WithinDuration(t, start, opened, 0)
 				var text strings.Builder
 				require.NoError(t, expose.Of(set, set.Clock()).Render(&text, expose.Page{Format: expfmt.FmtText}))
 				if c.err != "" {
@@ -91,7 +91,9 @@ func TestStreamIsReadUpToItsInitialLastMessage(t *testing.T) {
 				require.Regexp(t, `(?m)^bot_events_total\{kind="custom"\} 4$`, text.String())
 				require.Regexp(t, fmt.Sprintf(`(?m)^bot_events_lost_total %d$`, c.lost), text.String())
 				for _, at := range s.opened[1:] {
-					require.Equal(t, []any{"EV", s.info.Created, s.info.Filter}, []any{at.Stream, at.Created, at.Subjects})
+					require.Equal(t, "EV", at.Stream)
+					require.Equal(t, s.info.Created, at.Created)
+					require.Equal(t, s.info.Filter, at.Subjects)
 				}
 			})
 		})

@@ -40,7 +40,9 @@ func TestEventsRemoveTheNeedsTheyMeet(t *testing.T) {
 		for _, e := range scenario.Read(t, "08:00:00 shop web c "+c.event) {
 			s.Add(&e.Event)
 		}
-		require.Equal(t, []string{c.any, c.bot, c.clicked}, []string{missing(""), missing("message.bot"), missing("element.clicked")}, c.event)
+		require.Equal(t, c.any, missing(""), c.event)
+		require.Equal(t, c.bot, missing("message.bot"), c.event)
+		require.Equal(t, c.clicked, missing("element.clicked"), c.event)
 	}
 	require.False(t, has("message.bot"))
 	require.False(t, has("message.operator"))

@@ -18,6 +18,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
 )
 
@@ -50,7 +51,9 @@ func TestReadSplitsInputIntoMessages(t *testing.T) {
 		"{}\x00{\"a\":1}\x00":        {"1 {}", `1 {"a":1}`},
 		"\uFEFF":                     nil,
 	} {
-		require.Equal(t, want, readMessages(t, text), "%q", text)
+		t.Run(fmt.Sprintf("%q", text), func(t *testing.T) {
+			require.Equal(t, want, readMessages(t, text))
+		})
 	}
 }
 
@@ -84,7 +87,9 @@ func TestPayloadMayBeJSONTextOrBase64(t *testing.T) {
 	for data, want := range map[string]string{
 		`{"a":1}`: `{"a":1}`, `"{\"a\":1}"`: `{"a":1}`, `"eyJhIjoxfQ=="`: `{"a":1}`, `"1234"`: `1234`, `"bm8="`: `no`, `"no JSON"`: `no JSON`, `[1]`: `[1]`,
 	} {
-		require.Equal(t, []string{"1 " + want}, readMessages(t, `{"headers":{"a":"b"},"data":`+data+`}`))
+		t.Run(data, func(t *testing.T) {
+			require.Equal(t, []string{"1 " + want}, readMessages(t, `{"headers":{"a":"b"},"data":`+data+`}`))
+		})
 	}
 }
 
@@ -115,10 +120,12 @@ func TestStoredTimeIsReadFromEachFormat(t *testing.T) {
 		"{\n\"specversion\":\"1.0\",\n\"time\":\"1970-01-01T00:00:06Z\"}":                               6,
 		`{"specversion":"1.0","time":"1970-01-01T00:00:02Z","time":"1970-01-01T00:00:03Z"}`:             0,
 	} {
-		require.NoError(t, Read(strings.NewReader(text), func(m Message) error {
-			require.Equal(t, want*1e9, m.Stored, text)
-			return nil
-		}))
+		t.Run(text, func(t *testing.T) {
+			require.NoError(t, Read(strings.NewReader(text), func(m Message) error {
+				require.Equal(t, want*1e9, m.Stored, text)
+				return nil
+			}))
+		})
 	}
 }
 
@@ -229,6 +236,7 @@ func FuzzRead(f *testing.F) {
 }
 
 func TestLongMalformedFilesAreReadInLinearTime(t *testing.T) {
+	testutil.Slow(t)
 	for _, text := range watchdog.Long(1<<20,
 		[3]string{"{", "\n", ""}, [3]string{"{\"a\":", "\n\n{\"a\":", ""}, [3]string{"", `{"message":`, ""}, [3]string{"", "{}", ""}, [3]string{"", "{", ""}, [3]string{"", "[", ""},
 		[3]string{"", "{}\n", ""}, [3]string{"", "{\n", ""}, [3]string{"", "\n", ""}, [3]string{"", "\xef\xbb\xbf", ""}, [3]string{"", "\xef", ""}, [3]string{`{"hdrs":"`, "QUFB", `"}`},
@@ -240,7 +248,7 @@ func TestLongMalformedFilesAreReadInLinearTime(t *testing.T) {
 	// Envelopes are unwrapped only in complete JSON values, so these nested messages have their
 	// closing braces.
 	const depth = 9000
-	defer watchdog.Watch("messages in each other")()
+	defer watchdog.Watch("nested messages")()
 	text := strings.Repeat(`{"message":`, depth) + "{}" + strings.Repeat("}", depth) + "\n"
 	require.Len(t, readMessages(t, strings.Repeat(text, 20)), 20)
 }
@@ -259,6 +267,7 @@ func warningsFor(seconds []float64) []string {
 
 func TestUnsortedFilesCauseWarning(t *testing.T) {
 	const unsorted = "the events are not in the order of their times, and count in the order of the file; sort it by time"
+	t.Log("seed: 1, 2")
 	random := rand.New(rand.NewPCG(1, 2))
 	for _, n := range []int{5, 1000} { // a small trial and a busy bot
 		sorted := make([]float64, n)

@@ -1,7 +1,9 @@
 package explain
 
 import (
+	"cmp"
 	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -67,7 +69,7 @@ func TestEventsOfChatAreExplained(t *testing.T) {
 	for _, step := range []struct {
 		after time.Duration
 		event event.Event
-		says  string
+		want  string
 	}{
 		{0, event.Event{Kind: event.ChatStarted, User: "ada", Device: "mobile"}, "chat.started: opens the chat; a new user (device mobile, browser unknown)"},
 		{time.Second, event.Event{Kind: event.MessageUser, User: "ada", Message: "q"}, "message.user: waits for an answer; the user is seen"},
@@ -100,7 +102,7 @@ func TestEventsOfChatAreExplained(t *testing.T) {
 		if _, rest, ok := strings.Cut(have, " "); ok && !step.event.Kind.Has(event.Standalone) {
 			have = rest // strip the chat ID
 		}
-		require.Equal(t, step.says, have)
+		require.Equal(t, step.want, have)
 	}
 }
 
@@ -179,23 +181,25 @@ func TestIntegrationMistakesAreDetected(t *testing.T) {
 			return []event.Event{{Kind: event.MessageUser, User: user(i), Env: "test"}}
 		},
 	} {
-		explainer := newTraffic()
-		for i := range 9 {
-			for _, e := range chat(i) {
-				if e.Chat == "" {
-					e.Chat = fmt.Sprint("chat-", i)
+		t.Run(cmp.Or(want, "no mistake"), func(t *testing.T) {
+			explainer := newTraffic()
+			for i := range 9 {
+				for _, e := range chat(i) {
+					if e.Chat == "" {
+						e.Chat = fmt.Sprint("chat-", i)
+					}
+					explainer.sendAfter(time.Second, e)
 				}
-				explainer.sendAfter(time.Second, e)
 			}
-		}
-		explainer.End()
-		_, mistakes := explainer.Summary()
-		if want == "" {
-			require.Empty(t, mistakes)
-			continue
-		}
-		require.Len(t, mistakes, 1, "%s: %q", want, mistakes)
-		require.True(t, strings.HasPrefix(mistakes[0], "shop web: "+want), mistakes[0])
+			explainer.End()
+			_, mistakes := explainer.Summary()
+			if want == "" {
+				require.Empty(t, mistakes)
+				return
+			}
+			require.Len(t, mistakes, 1, "%s: %q", want, mistakes)
+			require.Regexp(t, "^"+regexp.QuoteMeta("shop web: "+want), mistakes[0])
+		})
 	}
 }
 
@@ -205,15 +209,17 @@ func TestClockSkewIsDetected(t *testing.T) {
 		-time.Hour:      "every event is at least 1h0m0s late",
 		2 * time.Minute: "events happen up to 2m0s after they are stored",
 	} {
-		explainer := newTraffic()
-		for i := range 9 {
-			at := explainer.clock.Add(time.Second + skew).UnixNano()
-			explainer.sendAfter(time.Second, event.Event{Kind: []event.Kind{event.MessageUser, event.MessageBot}[i%2], User: "ada", Time: at, HasTime: true})
-		}
-		explainer.End()
-		_, mistakes := explainer.Summary()
-		require.Len(t, mistakes, 1)
-		require.Contains(t, mistakes[0], want)
+		t.Run(skew.String(), func(t *testing.T) {
+			explainer := newTraffic()
+			for i := range 9 {
+				at := explainer.clock.Add(time.Second + skew).UnixNano()
+				explainer.sendAfter(time.Second, event.Event{Kind: []event.Kind{event.MessageUser, event.MessageBot}[i%2], User: "ada", Time: at, HasTime: true})
+			}
+			explainer.End()
+			_, mistakes := explainer.Summary()
+			require.Len(t, mistakes, 1)
+			require.Contains(t, mistakes[0], want)
+		})
 	}
 }
 

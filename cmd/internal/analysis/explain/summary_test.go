@@ -21,8 +21,8 @@ func TestWarningsStartAtTheirThresholds(t *testing.T) {
 		return v
 	}
 	for _, c := range []struct {
-		fine, wrong func(*channelStats)
-		says        string
+		below, reached func(*channelStats)
+		warning        string
 	}{
 		{func(p *channelStats) { p.replies = 1 }, func(p *channelStats) { p.replies = 0 }, "the bot never answers (user messages: 40)"},
 		{func(p *channelStats) { p.userMessages, p.replies = 0, 0 }, func(p *channelStats) { p.userMessages, p.replies = 1, 0 }, "the bot never answers"},
@@ -51,17 +51,19 @@ func TestWarningsStartAtTheirThresholds(t *testing.T) {
 		{func(p *channelStats) { p.duplicates, p.events, p.timed = 3, 1, 1 }, func(p *channelStats) { p.duplicates, p.events, p.timed = 4, 1, 1 }, "before: 4, and 1 others"},
 		{func(p *channelStats) { p.ignored = 50 }, func(p *channelStats) { p.ignored, p.events, p.timed = 1, 0, 0 }, "all events have env test"},
 	} {
-		for want, change := range map[string]func(*channelStats){"": c.fine, c.says: c.wrong} {
-			p := &channelStats{bot: "shop", channel: "web", events: 100, timed: 100, userMessages: 40, replies: 30, chats: 20, users: 15, messages: 80}
-			change(p)
-			_, mistakes := (&Explainer{allStats: []*channelStats{p}}).Summary()
-			if want == "" {
-				require.Empty(t, mistakes, c.says)
-				continue
+		t.Run(c.warning, func(t *testing.T) {
+			for want, change := range map[string]func(*channelStats){"": c.below, c.warning: c.reached} {
+				p := &channelStats{bot: "shop", channel: "web", events: 100, timed: 100, userMessages: 40, replies: 30, chats: 20, users: 15, messages: 80}
+				change(p)
+				_, mistakes := (&Explainer{allStats: []*channelStats{p}}).Summary()
+				if want == "" {
+					require.Empty(t, mistakes, c.warning)
+					continue
+				}
+				require.Len(t, mistakes, 1, "%s: %q", c.warning, mistakes)
+				require.Contains(t, mistakes[0], want)
 			}
-			require.Len(t, mistakes, 1, "%s: %q", c.says, mistakes)
-			require.Contains(t, mistakes[0], want)
-		}
+		})
 	}
 }
 

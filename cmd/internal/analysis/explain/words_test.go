@@ -29,7 +29,7 @@ func TestRareEventsAreExplained(t *testing.T) {
 	for _, step := range []struct {
 		after time.Duration
 		event func() event.Event
-		says  string
+		want  string
 	}{
 		{0, func() event.Event { return event.Event{Kind: event.MessageUser, User: "ada"} }, ""},
 		{2 * time.Second, func() event.Event { return handover }, ""},
@@ -65,8 +65,8 @@ func TestRareEventsAreExplained(t *testing.T) {
 	} {
 		explainer.clock = explainer.clock.Add(step.after)
 		have := explainer.sendAfter(0, step.event())
-		if step.says != "" {
-			require.Equal(t, step.says, strings.ReplaceAll(have, "shop web ", ""))
+		if step.want != "" {
+			require.Equal(t, step.want, strings.ReplaceAll(have, "shop web ", ""))
 		}
 	}
 }

@@ -1,10 +1,8 @@
 package verdict
 
 import (
-	"flag"
 	"fmt"
 	"math"
-	"os"
 	"strings"
 	"testing"
 
@@ -12,15 +10,14 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
-
-var update = flag.Bool("update", false, "rewrite the answers in testdata")
 
 func TestAddDerivesKPIValuesAndStratum(t *testing.T) {
 	for _, c := range []struct {
-		outcome        session.Outcome
-		requests, vote int64
-		want           string
+		outcome         session.Outcome
+		requests, score int64
+		want            string
 	}{
 		{session.Contained, 0, 0, "1 0 NaN"},
 		{session.Resolved, 0, 5, "1 0 5"},
@@ -29,16 +26,18 @@ func TestAddDerivesKPIValuesAndStratum(t *testing.T) {
 		{session.Escalated, 2, 0, "0 1 NaN"},
 		{session.Unengaged, 0, 3, "NaN 0 3"},
 	} {
-		r := &chats.Row{OpenRow: chats.OpenRow{User: 7}, End: session.Chat{Started: true, Outcome: c.outcome}}
-		r.Names = [len(r.Names)]string{chats.Bot: "shop", chats.Channel: "web", chats.Language: "en; de", chats.Topic: "returns; refund"}
-		r.Counters[chats.HandoverRequests], r.Counters[chats.CSAT] = c.requests, c.vote
-		s := &Sides{}
-		s.Add(1, r)
-		require.Empty(t, s[0])
-		in := s[1][0]
-		require.Equal(t, c.want, strings.Trim(fmt.Sprint(in.values), "[]"), c.outcome)
-		require.EqualValues(t, 7, in.user)
-		require.Equal(t, stratum{"web", "en", "returns", "shop"}, in.stratum)
+		t.Run(c.outcome.String(), func(t *testing.T) {
+			r := &chats.Row{OpenRow: chats.OpenRow{User: 7}, End: session.Chat{Started: true, Outcome: c.outcome}}
+			r.Names = [len(r.Names)]string{chats.Bot: "shop", chats.Channel: "web", chats.Language: "en; de", chats.Topic: "returns; refund"}
+			r.Counters[chats.HandoverRequests], r.Counters[chats.CSAT] = c.requests, c.score
+			s := &Sides{}
+			s.Add(1, r)
+			require.Empty(t, s[0])
+			in := s[1][0]
+			require.Equal(t, c.want, strings.Trim(fmt.Sprint(in.values), "[]"), c.outcome)
+			require.EqualValues(t, 7, in.user)
+			require.Equal(t, stratum{"web", "en", "returns", "shop"}, in.stratum)
+		})
 	}
 }
 
@@ -93,9 +92,9 @@ func TestResultsMatchGoldenFile(t *testing.T) {
 	} {
 		w, s := newBotModel(uint64(seed)), &Sides{}
 		w.addDay(s, 0, c.old, w.frequency, c.lost[0])
-		common := w.frequency
-		common[2] += c.campaign
-		w.addDay(s, 1, c.new, common, c.lost[1])
+		frequency := w.frequency
+		frequency[2] += c.campaign
+		w.addDay(s, 1, c.new, frequency, c.lost[1])
 		a := s.Compare(true)
 		fmt.Fprintf(&text, "# %s: %s\n%d and %d chats, %d more needed\n", c.name, a.Verdict, a.Old, a.New, a.More)
 		for _, k := range a.KPIs {
@@ -105,10 +104,5 @@ func TestResultsMatchGoldenFile(t *testing.T) {
 			fmt.Fprintf(&text, "%s: from %.3f to %.3f of the chats\n", m.What, m.Old, m.New)
 		}
 	}
-	if *update {
-		require.NoError(t, os.WriteFile("testdata/answers.txt", []byte(text.String()), 0o644))
-	}
-	want, err := os.ReadFile("testdata/answers.txt")
-	require.NoError(t, err)
-	require.Equal(t, string(want), text.String())
+	golden.File(t, "testdata/answers.txt", text.String())
 }

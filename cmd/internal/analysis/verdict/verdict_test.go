@@ -44,16 +44,16 @@ func newBotModel(seed uint64) *botModel {
 
 // addDay adds n chats from one day to a side. lost is the fraction of otherwise contained chats
 // that fail.
-func (w *botModel) addDay(s *Sides, side, n int, common [6]float64, lost float64) {
+func (w *botModel) addDay(s *Sides, side, n int, frequency [6]float64, lost float64) {
 	odds := w.dailyVariation * w.NormFloat64()
 	for range n {
 		sum := 0.0
-		for _, c := range common {
+		for _, c := range frequency {
 			sum += c
 		}
 		at, t := sum*w.Float64(), 0
-		for ; t < 5 && at > common[t]; t++ {
-			at -= common[t]
+		for ; t < 5 && at > frequency[t]; t++ {
+			at -= frequency[t]
 		}
 		user := 1 + w.IntN(w.users)
 		userBias := 0.5 * math.Sin(float64(user)) // some users are consistently harder to help
@@ -79,29 +79,32 @@ func (w *botModel) addDay(s *Sides, side, n int, common [6]float64, lost float64
 // more frequent.
 func TestUnchangedBotIsRarelyJudgedWorse(t *testing.T) {
 	for name, campaign := range map[string]float64{"no campaign": 0, "campaign": 2} {
-		falseAlarms, few := 0, 0
-		for seed := range runs(600) {
-			w, s := newBotModel(seed), &Sides{}
-			n := int(60 * math.Exp(4*w.Float64())) // up to 3,300
-			w.addDay(s, 0, n, w.frequency, 0)
-			common, hardest := w.frequency, 0
-			for i := range w.logOdds {
-				if w.logOdds[i] < w.logOdds[hardest] {
-					hardest = i
+		t.Run(name, func(t *testing.T) {
+			falseAlarms, tooFew := 0, 0
+			for seed := range runs(600) {
+				w, s := newBotModel(seed), &Sides{}
+				n := int(60 * math.Exp(4*w.Float64())) // up to 3,300
+				w.addDay(s, 0, n, w.frequency, 0)
+				frequency, hardest := w.frequency, 0
+				for i := range w.logOdds {
+					if w.logOdds[i] < w.logOdds[hardest] {
+						hardest = i
+					}
+				}
+				frequency[hardest] += campaign
+				w.addDay(s, 1, n*(50+w.IntN(100))/100, frequency, 0)
+				switch a := s.Compare(true); a.Verdict {
+				case "worse":
+					falseAlarms++
+					t.Logf("seed %d: false alarm", seed)
+				case "too few chats":
+					tooFew++
+					require.Positive(t, a.More, "seed %d", seed)
 				}
 			}
-			common[hardest] += campaign
-			w.addDay(s, 1, n*(50+w.IntN(100))/100, common, 0)
-			switch a := s.Compare(true); a.Verdict {
-			case "worse":
-				falseAlarms++
-			case "too few chats":
-				few++
-				require.Positive(t, a.More)
-			}
-		}
-		t.Logf("%s: %d of %d worse, %d with too few chats", name, falseAlarms, runs(600), few)
-		require.LessOrEqual(t, falseAlarms*100, int(runs(600))*3, name)
+			t.Logf("%s: %d of %d worse, %d with too few chats", name, falseAlarms, runs(600), tooFew)
+			require.LessOrEqual(t, falseAlarms*100, int(runs(600))*3, name)
+		})
 	}
 }
 
@@ -118,6 +121,8 @@ func TestFivePointContainmentDropIsDetected(t *testing.T) {
 		w.addDay(s, 1, 3000, w.frequency, 0.05/contained)
 		if s.Compare(true).Verdict == "worse" {
 			found++
+		} else {
+			t.Logf("seed %d: not detected", seed)
 		}
 	}
 	t.Logf("%d of %d found", found, runs(200))
@@ -128,20 +133,22 @@ func TestFivePointContainmentDropIsDetected(t *testing.T) {
 // client has them all under one user.
 func TestSilentBotIsWorseButAutomatedUserIsIgnored(t *testing.T) {
 	for verdict, user := range map[string]uint64{"worse": 0, "may stay": 1 << 40} {
-		w, s := newBotModel(7), &Sides{}
-		for side := range 2 {
-			w.addDay(s, side, 3000, w.frequency, 0)
-		}
-		for range 300 {
-			r := &chats.Row{OpenRow: chats.OpenRow{User: user}, End: session.Chat{Started: true, Outcome: session.Abandoned}}
-			r.Names[chats.Channel], r.Names[chats.Language] = "web", "de"
-			if verdict == "may stay" {
-				r.Names[chats.Topic] = "1"
+		t.Run(verdict, func(t *testing.T) {
+			w, s := newBotModel(7), &Sides{}
+			for side := range 2 {
+				w.addDay(s, side, 3000, w.frequency, 0)
 			}
-			s.Add(1, r)
-		}
-		a := s.Compare(true)
-		require.Equal(t, verdict, a.Verdict, "%+v", a.KPIs[0])
+			for range 300 {
+				r := &chats.Row{OpenRow: chats.OpenRow{User: user}, End: session.Chat{Started: true, Outcome: session.Abandoned}}
+				r.Names[chats.Channel], r.Names[chats.Language] = "web", "de"
+				if verdict == "may stay" {
+					r.Names[chats.Topic] = "1"
+				}
+				s.Add(1, r)
+			}
+			a := s.Compare(true)
+			require.Equal(t, verdict, a.Verdict, "%+v", a.KPIs[0])
+		})
 	}
 }
 
@@ -155,6 +162,7 @@ func TestKPIsMatchCatalog(t *testing.T) {
 	}
 	for i := range kpis {
 		k := known[kpis[i].Name]
-		require.Equal(t, []any{kpis[i].Unit, kpis[i].Low}, []any{k.Unit, k.Low}, kpis[i].Name)
+		require.Equal(t, k.Unit, kpis[i].Unit, kpis[i].Name)
+		require.Equal(t, k.Low, kpis[i].Low, kpis[i].Name)
 	}
 }

@@ -1,10 +1,8 @@
 package why
 
 import (
-	"flag"
 	"fmt"
 	"math"
-	"os"
 	"strconv"
 	"strings"
 	"testing"
@@ -15,10 +13,9 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/scenario"
 )
-
-var update = flag.Bool("update", false, "rewrite the answers in testdata")
 
 // The golden file lists each case with its verdict and its factors.
 func TestCasesOfEachQuestionMatchGoldenFile(t *testing.T) {
@@ -40,22 +37,20 @@ func TestCasesOfEachQuestionMatchGoldenFile(t *testing.T) {
 		}
 		have.Files = append(have.Files, txtar.File{Name: questions[i].names[0] + ": " + questions[i].String(), Data: []byte(text.String())})
 	}
-	if *update {
-		require.NoError(t, os.WriteFile(file, txtar.Format(have), 0o644))
-		return
-	}
-	require.Equal(t, string(txtar.Format(a)), string(txtar.Format(have)))
+	golden.File(t, file, string(txtar.Format(have)))
 }
 
 func TestNearestReleaseIsWithinOneHour(t *testing.T) {
 	at := func(minutes int) time.Time { return scenario.Start.Add(time.Duration(minutes) * time.Minute) }
 	c := &Cases{Reader: &chats.Reader{Releases: []chats.Release{{Bot: "a", At: at(0)}, {Bot: "b", At: at(50)}, {Bot: "c", At: at(200)}}}}
 	for minute, want := range map[int]string{-61: "", -60: "a", 20: "a", 26: "b", 110: "b", 111: "", 139: "", 140: "c", 260: "c", 261: ""} {
-		have := ""
-		if r := c.Released(at(minute)); r != nil {
-			have = r.Bot
-		}
-		require.Equal(t, want, have, minute)
+		t.Run(strconv.Itoa(minute), func(t *testing.T) {
+			have := ""
+			if r := c.Released(at(minute)); r != nil {
+				have = r.Bot
+			}
+			require.Equal(t, want, have)
+		})
 	}
 }
 
@@ -104,12 +99,12 @@ func TestCompareNamesGrownAndNewValues(t *testing.T) {
 	cases = cases[:old]
 	add(20, 3, minCases-1)
 	answer = newSample(cases, values).compare(from, until)
-	require.Nil(t, answer.Causes[0].Things, "of so few, nobody knows")
+	require.Nil(t, answer.Causes[0].Things, "a value with so few cases must not be named")
 
 	cases, every[1] = cases[:old], 3
 	add(600, 2, 2)
 	answer = newSample(cases, values).compare(from, until)
-	require.Equal(t, []string{"device desktop"}, answer.Causes[0].Things, "also where nine in ten have it")
+	require.Equal(t, []string{"device desktop"}, answer.Causes[0].Things, "a value can be the cause even if 90% of the cases have it")
 }
 
 // The error must be named even though a few bad cases used the tool without an error.
@@ -146,5 +141,5 @@ func TestPairIsNamedIfNeitherValueExplainsFailures(t *testing.T) {
 	require.Equal(t, [][]string{{"model b", "channel sms"}}, [][]string{answer.Causes[0].Things})
 	require.Len(t, answer.Causes, 1)
 	require.Equal(t, Share{100, 100}, answer.Causes[0].Share)
-	require.Equal(t, time.Unix(0, cases[old+3].at), answer.Since, "the first of them")
+	require.Equal(t, time.Unix(0, cases[old+3].at), answer.Since, "the onset is the first broken case")
 }

@@ -13,11 +13,13 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/expose"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // Each question must count the same cases as its alert and KPI do on /metrics. In the table, a
 // leading minus sign subtracts a series.
 func TestSharesEqualMetrics(t *testing.T) {
+	testutil.Slow(t)
 	events := simulatedEvents(2)[:40_000]
 	set := collectors.New(collectors.Defaults())
 	for i := range events {
@@ -58,16 +60,18 @@ func TestSharesEqualMetrics(t *testing.T) {
 		"BotToolErrorsHigh":       {`bot_tool_calls_total -bot_tool_calls_total.*error=""`, `bot_tool_calls_total`},
 	}
 	for i := range questions {
-		name := questions[i].names[0]
-		series, ok := shares[name]
-		require.True(t, ok, "write down what %s counts", name)
-		c, set := New(&questions[i], collectors.Defaults())
-		for i := range events {
-			set.Fold(events[i].at, &events[i].Event, nil)
-		}
-		a := c.Compare(time.Time{}, time.Unix(0, set.Clock()))
-		badCases, all := float64(a.Now.Bad+a.Before.Bad), float64(a.Now.All+a.Before.All)
-		require.InEpsilon(t, sum(series.whole), all, 0.08, name) // the shorter idle timeout splits some chats in two
-		require.InDelta(t, sum(series.part)/sum(series.whole), badCases/all, 0.005, name)
+		t.Run(questions[i].names[0], func(t *testing.T) {
+			name := questions[i].names[0]
+			series, ok := shares[name]
+			require.True(t, ok, "add the series that %s counts to the table", name)
+			c, set := New(&questions[i], collectors.Defaults())
+			for i := range events {
+				set.Fold(events[i].at, &events[i].Event, nil)
+			}
+			a := c.Compare(time.Time{}, time.Unix(0, set.Clock()))
+			badCases, all := float64(a.Now.Bad+a.Before.Bad), float64(a.Now.All+a.Before.All)
+			require.InEpsilon(t, sum(series.whole), all, 0.08, name) // the shorter idle timeout splits some chats in two
+			require.InDelta(t, sum(series.part)/sum(series.whole), badCases/all, 0.005, name)
+		})
 	}
 }

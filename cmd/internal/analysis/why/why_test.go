@@ -18,6 +18,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
 
 type storedEvent struct {
@@ -133,6 +135,7 @@ func answer(t *testing.T, alert string, events []storedEvent) (Answer, map[strin
 // makes at least 20% of them fail. It also checks that no cause is named for traffic without a
 // fault. WHY_RUNS sets the number of simulated streams.
 func TestCauses(t *testing.T) {
+	testutil.Slow(t)
 	runs, _ := strconv.Atoi(cmp.Or(os.Getenv("WHY_RUNS"), "1"))
 	var answers []string // compared with the golden file if there is only one stream
 	record := func(to string, a Answer) {
@@ -158,7 +161,7 @@ func TestCauses(t *testing.T) {
 			if a.Causes == nil {
 				calm++
 			} else {
-				t.Logf("%s, stream %d, has no cause: %+v", q.names[0], seed, a)
+				t.Logf("%s, stream %d, reported a cause without a fault: %+v", q.names[0], seed, a)
 			}
 		}
 		for name, f := range faults {
@@ -195,7 +198,7 @@ func TestCauses(t *testing.T) {
 			}
 		}
 	}
-	t.Logf("%d faults: %d first, %d named; %d steady streams: %d calm", all, first, named, steady, calm)
+	t.Logf("%d faults: %d named first, %d named at all; %d runs without a fault: %d without a cause", all, first, named, steady, calm)
 	assert.GreaterOrEqual(t, first*100, all*90)
 	assert.GreaterOrEqual(t, named*100, all*97)
 	assert.GreaterOrEqual(t, calm*100, steady*95)
@@ -204,10 +207,5 @@ func TestCauses(t *testing.T) {
 	}
 	slices.Sort(answers)
 	have := strings.Join(answers, "\n") + "\n"
-	if *update {
-		require.NoError(t, os.WriteFile("testdata/answers.txt", []byte(have), 0o644))
-	}
-	want, err := os.ReadFile("testdata/answers.txt")
-	require.NoError(t, err)
-	require.Equal(t, string(want), have)
+	golden.File(t, "testdata/answers.txt", have)
 }
