@@ -47,3 +47,73 @@ func TestLongLabelListIsParsedInLinearTime(t *testing.T) {
 	require.NoError(t, err)
 	require.Len(t, all, 20_000)
 }
+
+// failOnWarning returns a warn function for ParseLabels that fails the test.
+func failOnWarning(t *testing.T) func(string) {
+	return func(text string) { t.Errorf("unexpected warning: %s", text) }
+}
+
+func TestQuestionableLabelsKeepTheirValueWithAWarning(t *testing.T) {
+	for text, c := range map[string]struct{ labels, warning string }{
+		`job==x`:            {`[{job =x}]`, `--label job==x looks like a matcher, but gives the label the value "=x"; write job=x`},
+		`job=~x,instance=y`: {`[{instance y} {job ~x}]`, `--label job=~x looks like a matcher`},
+		`job= `:             {`[{job  }]`, `--label job has the blank value " "`},
+		`job=""`:            {`[{job ""}]`, `everything after the first = of each --label is taken as its value`},
+		`job="x`:            {`[{job "x}]`, `everything after the first =`},
+		`job=x,bot=shop`:    {`[{job x,bot=shop}]`, `bot is a label of the KPIs themselves, so everything after the first =`},
+		`job=x,job=y`:       {`[{job x,job=y}]`, `which gives {job="x,job=y"}`},
+	} {
+		t.Run(text, func(t *testing.T) {
+			var warnings []string
+			got, err := ParseLabels(nil, []string{text}, func(text string) { warnings = append(warnings, text) })
+			require.NoError(t, err)
+			require.Equal(t, c.labels, fmt.Sprint(got))
+			require.Len(t, warnings, 1)
+			require.Contains(t, warnings[0], c.warning)
+		})
+	}
+}
+
+func TestParseLabels(t *testing.T) {
+	for text, want := range map[string]string{
+		`job=x`:                       "[{job x}]",
+		`job="x"`:                     "[{job x}]",
+		`job='x y'`:                   "[{job x y}]",
+		`job=x,instance=a:9850`:       "[{instance a:9850} {job x}]",
+		`job="x", instance="a:9850",`: "[{instance a:9850} {job x}]",
+		`regions=eu,us`:               "[{regions eu,us}]",
+		`query="a=1,b=2",job=x`:       "[{job x} {query a=1,b=2}]",
+		`url=http://a/?b=c,d`:         "[{url http://a/?b=c,d}]",
+		"job=“bot-exporter”":          "[{job bot-exporter}]",
+		"job = bot-exporter ,a=b ":    "[{a b} {job bot-exporter}]",
+		`job="=x"`:                    "[{job =x}]",
+		`job=`:                        "[]",
+		`"job"=x`:                     "[]",
+	} {
+		t.Run(text, func(t *testing.T) {
+			got, err := ParseLabels(nil, []string{text}, failOnWarning(t))
+			require.Equal(t, want, fmt.Sprint(got), text)
+			require.Equal(t, want == "[]", err != nil, text)
+		})
+	}
+}
+
+// The test also checks that valid labels are merged with the exporter's constant labels.
+func TestInvalidLabelsAreRejected(t *testing.T) {
+	for text, want := range map[string]string{
+		`job`:            `"job" must look like job=bot-exporter`,
+		`{job="x"`:       `"{job" is not a label name`,
+		`le=5`:           `le is a label of the KPIs themselves`,
+		`window=1d`:      `window is a label of the KPIs themselves`,
+		`partition=2`:    `partition is given twice`,
+		`__name__=bot_x`: `__name__ is a label of the KPIs themselves`,
+	} {
+		t.Run(text, func(t *testing.T) {
+			_, err := ParseLabels(map[string]string{"partition": "1"}, []string{text}, failOnWarning(t))
+			require.EqualError(t, err, want)
+		})
+	}
+	all, err := ParseLabels(map[string]string{"partition": "1"}, []string{"job=x", "a=b"}, failOnWarning(t))
+	require.NoError(t, err)
+	require.Equal(t, []Label{{Name: "a", Value: "b"}, {Name: "job", Value: "x"}, {Name: "partition", Value: "1"}}, all)
+}

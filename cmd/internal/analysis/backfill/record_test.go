@@ -1,7 +1,11 @@
 package backfill
 
 import (
+	"bufio"
+	"context"
 	"fmt"
+	"os"
+	"syscall"
 	"testing"
 	"time"
 
@@ -10,6 +14,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/scenario"
 )
 
@@ -66,4 +71,38 @@ func days(first, last int) (list []int) {
 		list = append(list, first)
 	}
 	return list
+}
+
+// The last step is not compared, because it lacks the leading zeros of the series that start after
+// it.
+func TestRangeLimitsStepsWithoutChangingValues(t *testing.T) {
+	testutil.Slow(t)
+	record := func(r Range) map[string]map[string]float64 {
+		return parseSamples(t, openMetricsText(t, simulatedHistory(t, 5000, r, 0), []Label{{Name: "job", Value: "bots"}}), "")
+	}
+	all := record(Range{Step: time.Minute})
+	from, until := start.Add(10*time.Minute), start.Add(20*time.Minute)
+	some := record(Range{Step: time.Minute, From: from.Add(-time.Second), Until: until.Add(time.Second)})
+	require.Len(t, some, 11)
+	for at := from; at.Before(until); at = at.Add(time.Minute) {
+		when := fmt.Sprint(at.Unix())
+		require.NotEmpty(t, all[when])
+		requireSameSamples(t, all[when], some[when])
+	}
+}
+
+func TestFullDiskStopsRecording(t *testing.T) {
+	full, err := os.OpenFile("/dev/full", os.O_WRONLY, 0)
+	if err != nil {
+		t.Skip(err)
+	}
+	defer full.Close()
+	set := collectors.New(collectors.Defaults())
+	recorder, ctx := Record(t.Context(), set, Range{Step: time.Second}, time.Minute, t.TempDir())
+	defer recorder.Close()
+	recorder.history.writer = bufio.NewWriter(full)
+	applySimulated(set, 3000, time.Minute, nil)
+	require.ErrorIs(t, context.Cause(ctx), syscall.ENOSPC)
+	_, err = recorder.History(time.Time{})
+	require.ErrorIs(t, err, syscall.ENOSPC)
 }

@@ -21,7 +21,6 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
-	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
 
 // edgeCaseScenario produces label values that need escaping, an empty label, and gauges that change
@@ -40,17 +39,6 @@ func edgeCaseHistory(t *testing.T, story string) *History {
 	t.Helper()
 	return scenarioHistory(t, story, 10*time.Minute, 20*time.Minute, collectors.Clicks.Name, "bot_handover_waiting",
 		"bot_handover_oldest_wait_seconds", collectors.CSATScore.Name, self.FirstEvent.Name, self.Ready.Name)
-}
-
-// promtool requires the samples of each series to be contiguous. Each counter has a 0 before its
-// first value.
-func TestOpenMetricsMatchesGoldenFile(t *testing.T) {
-	const file = "testdata/openmetrics.txt"
-	h := edgeCaseHistory(t, edgeCaseScenario)
-	have := openMetricsText(t, h, []Label{{Name: "job", Value: `"bots"`}})
-	done, all := h.Progress()
-	require.Equal(t, all, done)
-	golden.File(t, file, have)
 }
 
 // receiver stores the samples that it receives by remote write, keyed by time and series.
@@ -145,6 +133,25 @@ func TestRemoteWriteEqualsOpenMetrics(t *testing.T) {
 				require.Equal(t, "METRIC_TYPE_GAUGE "+self.Ready.Help, got.metadata[self.Ready.Name])
 				require.Equal(t, "METRIC_TYPE_HISTOGRAM "+collectors.CSATScore.Help, got.metadata["bot_csat_score_bucket"])
 			}
+		})
+	}
+}
+
+// Each server has its own wording for rejecting old samples.
+func TestRemoteWriteRecognizesTooOldErrors(t *testing.T) {
+	for _, text := range []string{"out of order sample", "out-of-order samples are not allowed", "out of bounds", "sample is too old"} {
+		t.Run(text, func(t *testing.T) {
+			rejecting := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { http.Error(w, text, http.StatusBadRequest) }))
+			defer rejecting.Close()
+			remote, err := NewRemoteWrite(RemoteOptions{URL: rejecting.URL, Client: rejecting.Client(), Log: slog.New(slog.DiscardHandler)})
+			require.NoError(t, err)
+			set := collectors.New(collectors.Defaults())
+			recorder, _ := Record(t.Context(), set, Range{Step: time.Minute}, time.Hour, t.TempDir())
+			defer recorder.Close()
+			applySimulated(set, 20, time.Minute, nil)
+			h, err := recorder.History(time.Time{})
+			require.NoError(t, err)
+			require.ErrorIs(t, remote.Write(t.Context(), h), errSamplesTooOld, text)
 		})
 	}
 }

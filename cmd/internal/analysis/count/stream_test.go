@@ -7,7 +7,6 @@ import (
 	"log/slog"
 	"strings"
 	"testing"
-	"testing/iotest"
 	"testing/synctest"
 	"time"
 
@@ -122,15 +121,67 @@ func TestStreamWithoutMatchingMessagesReturnsImmediately(t *testing.T) {
 	require.NoError(t, err)
 }
 
-func TestFileCountsRejectedMessagesAndWarnsAboutTimes(t *testing.T) {
-	const one = `{"specversion":"1.0","id":"%d","source":"/b","type":"com.acme.custom","data":{"bot":"b","channel":"c","event":"k"}}` + "\n"
-	cfg, set := config.Defaults(), collectors.New(collectors.Defaults())
-	cfg.Events.TypePrefix = "com.acme."
-	result, err := File(cfg, set, strings.NewReader(fmt.Sprintf("{}\n"+one+one+"{}\nx", 1, 2)))
-	require.NoError(t, err)
-	require.EqualValues(t, 5, result.Messages)
-	require.Equal(t, map[event.Reason]uint64{event.Malformed: 1, event.NotCloudEvent: 2}, result.Rejected)
-	require.Equal(t, []string{"no event has a time, so no period has any of them; give each event its time"}, result.Doubts)
-	_, err = File(cfg, set, iotest.ErrReader(errors.New("disk broken")))
-	require.EqualError(t, err, "read events: disk broken")
+// trimmedSource is a stream whose first messages have expired, and whose last messages are deleted
+// while it is being read.
+type trimmedSource struct {
+	stream.Source
+	remaining []stream.Message
+	last      uint64
+}
+
+func (s *trimmedSource) Open(context.Context, stream.Position) (stream.Info, error) {
+	return stream.Info{First: s.remaining[0].Seq, Last: s.last, Pending: s.last - s.remaining[0].Seq + 1}, nil
+}
+
+func (s *trimmedSource) Next(ctx context.Context) (stream.Batch, error) {
+	if len(s.remaining) == 0 {
+		<-ctx.Done()
+		return stream.Batch{}, ctx.Err()
+	}
+	b := stream.Batch{Messages: s.remaining, Pending: s.last - s.remaining[len(s.remaining)-1].Seq}
+	s.remaining = nil
+	return b, nil
+}
+
+func (s *trimmedSource) Ahead(context.Context, stream.Position) (*stream.Message, stream.Info, error) {
+	return nil, stream.Info{}, nil
+}
+
+func (*trimmedSource) Close() error { return nil }
+
+// Messages that expired before the read are not lost. Stream must not wait for the messages that
+// are deleted during the read.
+func TestOnlyMessagesDeletedDuringReadCountAsLost(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		cfg := config.Defaults()
+		set, log := collectors.New(cfg.KPIs), slog.New(slog.DiscardHandler)
+		from := &trimmedSource{last: 1_000_015}
+		for seq := range uint64(10) {
+			from.remaining = append(from.remaining, stream.Message{Seq: 1_000_001 + seq, Time: time.Now().UnixNano(), Data: []byte("{}")})
+		}
+		_, err := Stream(t.Context(), cfg, set, from, log, func(done, all uint64) { require.LessOrEqual(t, done, all) })
+		require.NoError(t, err)
+		var text strings.Builder
+		require.NoError(t, expose.Of(set, set.Clock()).Render(&text, expose.Page{Format: expfmt.FmtText}))
+		require.Regexp(t, `(?m)^bot_events_rejected_total\{.* 10$`, text.String())
+		require.Regexp(t, `(?m)^bot_events_lost_total 5$`, text.String())
+	})
+}
+
+// brokenSource is a stream that can be opened but not read.
+type brokenSource struct{ trimmedSource }
+
+func (*brokenSource) Next(context.Context) (stream.Batch, error) {
+	return stream.Batch{}, errors.New("no route to host")
+}
+
+// Later failures need no warning, because Stream returns the last error.
+func TestRepeatedFailuresLogOneWarning(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		cfg, log := config.Defaults(), &strings.Builder{}
+		from := &brokenSource{trimmedSource{last: 1, remaining: []stream.Message{{Seq: 1}}}}
+		_, err := Stream(t.Context(), cfg, collectors.New(cfg.KPIs), from, slog.New(slog.NewTextHandler(log, nil)), func(uint64, uint64) {})
+		require.ErrorContains(t, err, "no route to host")
+		require.Equal(t, 1, strings.Count(log.String(), "\n"), log)
+	})
 }

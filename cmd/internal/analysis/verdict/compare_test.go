@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
+	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
@@ -105,4 +106,19 @@ func TestResultsMatchGoldenFile(t *testing.T) {
 		}
 	}
 	golden.File(t, "testdata/answers.txt", text.String())
+}
+
+// The unit and the direction of each KPI must match its definition in the catalog.
+func TestKPIsMatchCatalog(t *testing.T) {
+	known := map[string]collectors.KPI{}
+	for _, m := range collectors.Catalogue() {
+		for _, k := range m.KPIs {
+			known[k.Name] = k
+		}
+	}
+	for i := range kpis {
+		k := known[kpis[i].Name]
+		require.Equal(t, k.Unit, kpis[i].Unit, kpis[i].Name)
+		require.Equal(t, k.Low, kpis[i].Low, kpis[i].Name)
+	}
 }

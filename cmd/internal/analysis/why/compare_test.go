@@ -1,0 +1,101 @@
+package why
+
+import (
+	"strconv"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
+)
+
+// A value that became more frequent is reported with its expected number of cases. A new value has
+// no earlier cases.
+func TestCompareNamesGrownAndNewValues(t *testing.T) {
+	values := []chats.DimensionValue{{}, {Dimension: chats.Device, Name: "desktop"}, {Dimension: chats.Device, Name: "mobile"}, {Dimension: chats.Device, Name: "tv"}}
+	every := []int{0, 25, 3, 1} // for each value ID, one in this many cases is bad
+	var cases []judgedCase
+	seen := map[uint32]int{}
+	// add appends n cases, one minute apart and five per user. Of every twenty cases, perTwenty
+	// have the given value and the rest are on a desktop. Cases on a TV have no known user, and
+	// come two per chat.
+	add := func(n int, value uint32, perTwenty int) {
+		for i := range n {
+			with, id := uint32(1), len(cases)
+			if i%20 < perTwenty {
+				with = value
+			}
+			seen[with]++
+			user, chat := uint64(1+id/5), id
+			if with == 3 {
+				user, chat = 0, id-id%2
+			}
+			cases = append(cases, judgedCase{
+				&chats.Chat{ID: strconv.Itoa(chat), User: user}, int64(id) * int64(time.Minute), seen[with]%every[with] == 0, []uint32{with},
+			})
+		}
+	}
+	const old = 1000
+	add(old, 2, 3)
+	before := Share{34 + 50, old}
+	add(200, 2, 15)
+	from, until := time.Unix(0, cases[old].at), time.Unix(0, cases[len(cases)-1].at)
+	require.Equal(t, Answer{
+		Since: from, Until: until, Now: Share{2 + 50, 200}, Before: before, Chats: []string{"1199", "1194"},
+		Causes: []Cause{{Things: []string{"device mobile"}, Share: Share{50, 150}, Before: Share{50, 150}, Usual: 30, Chats: []string{"1194", "1188"}}},
+	}, newSample(cases, values).compare(from, until))
+
+	cases = cases[:old]
+	add(40, 3, 10)
+	answer := newSample(cases, values).compare(from, until)
+	require.Equal(t, before, answer.Before)
+	require.Equal(t, []Cause{{Things: []string{"device tv"}, Share: Share{20, 20}, Chats: []string{"1028", "1026"}}}, answer.Causes)
+
+	cases = cases[:old]
+	add(20, 3, minCases-1)
+	answer = newSample(cases, values).compare(from, until)
+	require.Nil(t, answer.Causes[0].Things, "a value with so few cases must not be named")
+
+	cases, every[1] = cases[:old], 3
+	add(600, 2, 2)
+	answer = newSample(cases, values).compare(from, until)
+	require.Equal(t, []string{"device desktop"}, answer.Causes[0].Things, "a value can be the cause even if 90% of the cases have it")
+}
+
+// The error must be named even though a few bad cases used the tool without an error.
+func TestToolErrorIsPreferredOverTool(t *testing.T) {
+	values := []chats.DimensionValue{{}, {Dimension: chats.Tool, Name: "crm"}, {Dimension: chats.Tool, Name: "crm", Error: "503"}}
+	const old = 1000
+	var cases []judgedCase
+	for i := range old + 200 {
+		in := judgedCase{&chats.Chat{User: uint64(i + 1)}, int64(i) * int64(time.Minute), i%25 == 0, nil}
+		if i%20 < 8 {
+			in.factors = []uint32{1}
+		}
+		if i >= old && i%20 < 8 {
+			in.bad = true
+		}
+		if i >= old && i%20 < 7 {
+			in.factors = []uint32{1, 2}
+		}
+		cases = append(cases, in)
+	}
+	require.Equal(t, []string{"tool crm: 503"}, newSample(cases, values).compare(time.Unix(0, cases[old].at), time.Time{}).Causes[0].Things)
+}
+
+func TestPairIsNamedIfNeitherValueExplainsFailures(t *testing.T) {
+	values := []chats.DimensionValue{{}, {Dimension: chats.Channel, Name: "web"}, {Dimension: chats.Channel, Name: "sms"}, {Dimension: chats.Model, Name: "a"}, {Dimension: chats.Model, Name: "b"}}
+	const old = 2000
+	var cases []judgedCase
+	for i := range old + 400 {
+		channel, model := uint32(1+i%2), uint32(3+i/2%2)
+		broken := i >= old && channel == 2 && model == 4
+		cases = append(cases, judgedCase{&chats.Chat{User: uint64(i + 1)}, int64(i) * int64(time.Minute), broken || i%21 == 0, []uint32{channel, model}})
+	}
+	answer := newSample(cases, values).compare(time.Time{}, time.Time{})
+	require.Equal(t, [][]string{{"model b", "channel sms"}}, [][]string{answer.Causes[0].Things})
+	require.Len(t, answer.Causes, 1)
+	require.Equal(t, Share{100, 100}, answer.Causes[0].Share)
+	require.Equal(t, time.Unix(0, cases[old+3].at), answer.Since, "the onset is the first broken case")
+}
