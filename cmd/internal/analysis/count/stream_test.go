@@ -29,7 +29,7 @@ type flakySource struct {
 	fails    int
 	openErr  error
 
-	failuresLeft int // before the next batch
+	failuresLeft int // failures remaining before the next batch
 	opened       []stream.Position
 }
 

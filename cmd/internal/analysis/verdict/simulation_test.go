@@ -82,7 +82,7 @@ func TestUnchangedBotIsRarelyJudgedWorse(t *testing.T) {
 			falseAlarms, tooFew := 0, 0
 			for seed := range runs(600) {
 				w, s := newBotModel(seed), &Sides{}
-				n := int(60 * math.Exp(4*w.Float64())) // up to 3,300
+				n := int(60 * math.Exp(4*w.Float64())) // up to 3,300 chats
 				w.addDay(s, 0, n, w.frequency, 0)
 				frequency, hardest := w.frequency, 0
 				for i := range w.logOdds {
