@@ -9,13 +9,13 @@ import (
 // Metrics of the agents module, which tracks runs of agents and workflows, their results and the
 // ratings of their responses.
 var (
-	Agent      = metric.Open("agent", 500, metric.PerBotAndChannel)
-	AgentKind  = metric.Closed[event.AgentKind]("kind")
+	Agent      = metric.FreeFormLabel("agent", 500, metric.PerBotAndChannel)
+	AgentKind  = metric.EnumLabel[event.AgentKind]("kind")
 	AgentViews = metric.Counter("bot_agent_views_total",
 		"Runs of agents and workflows.", Agent, AgentKind)
 	AgentOutcomes = metric.Counter("bot_agent_outcomes_total",
 		"Runs of agents and workflows that ended, by result.",
-		Agent, AgentKind, metric.Closed[event.Result]("result"))
+		Agent, AgentKind, metric.EnumLabel[event.Result]("result"))
 	AgentFeedback = metric.Counter("bot_agent_feedback_total",
 		"First ratings of the responses of agents and workflows.", Agent, AgentKind, Rating)
 )
@@ -36,9 +36,9 @@ var (
 
 func newAgents(d deps) *Module {
 	limit := metric.NewLabelLimit("admitted", d.cfg.MaxAgents, Agent)
-	views := metric.NewOpenCounterVec(AgentViews, d.pairs, d.overflow, limit)
-	results := metric.NewOpenCounterVec(AgentOutcomes, d.pairs, d.overflow, limit)
-	ratings := metric.NewOpenCounterVec(AgentFeedback, d.pairs, d.overflow, limit)
+	views := metric.NewFreeFormCounterVec(AgentViews, d.pairs, d.overflow, limit)
+	results := metric.NewFreeFormCounterVec(AgentOutcomes, d.pairs, d.overflow, limit)
+	ratings := metric.NewFreeFormCounterVec(AgentFeedback, d.pairs, d.overflow, limit)
 	return &Module{
 		Name: "agents", Title: "Agents and workflows",
 		families: []metric.Family{views, results, ratings},

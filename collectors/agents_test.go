@@ -17,7 +17,7 @@ func TestRatingsBeyondAgentLimitCountAsOther(t *testing.T) {
 	testutil.Slow(t)
 	s := New(Defaults())
 	say := func(id int, kind event.Kind, agent string) {
-		s.Fold(1, &event.Event{
+		s.Apply(1, &event.Event{
 			Kind: kind, ID: fmt.Sprint(id), Source: "s", Bot: "b", Channel: "web", Chat: fmt.Sprint(id / 10), Message: "m",
 			Rating: event.Positive, Agent: event.Agent{ID: agent, Kind: event.KindAgent},
 		}, nil)

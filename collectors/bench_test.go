@@ -105,7 +105,7 @@ func (r *runner) next() *event.Event {
 func (r *runner) apply(events int) {
 	for range events {
 		e := r.next()
-		r.set.Fold(r.stored, e, nil)
+		r.set.Apply(r.stored, e, nil)
 	}
 }
 
@@ -134,7 +134,7 @@ func BenchmarkDecodeAndFold(b *testing.B) {
 	for i := 0; b.Loop(); i++ {
 		require.False(b, decoder.Decode(nil, lines[i%lap], &e) != nil, "the event was rejected")
 		r.stored += int64(pace)
-		r.set.Fold(r.stored, &e, nil)
+		r.set.Apply(r.stored, &e, nil)
 	}
 }
 
@@ -144,7 +144,7 @@ func BenchmarkFold(b *testing.B) {
 	b.ReportAllocs()
 	for b.Loop() {
 		e := r.next()
-		r.set.Fold(r.stored, e, nil)
+		r.set.Apply(r.stored, e, nil)
 	}
 }
 

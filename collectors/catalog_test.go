@@ -17,7 +17,7 @@ import (
 // values of its enum labels, and the limits of its free-form labels. It omits the bot and channel
 // labels, which all modules except stream have.
 func TestEveryMetricIsDefined(t *testing.T) {
-	for _, m := range Catalogue() {
+	for _, m := range Catalog() {
 		var have []string
 		for _, d := range m.Defs {
 			fields := []string{d.Name, d.Type.String()}
@@ -58,14 +58,14 @@ var notReported = map[*metric.Def]string{
 
 func TestEveryCounterIsReported(t *testing.T) {
 	reported := map[*metric.Def]bool{}
-	for _, m := range Catalogue() {
+	for _, m := range Catalog() {
 		for _, k := range m.KPIs {
 			for _, s := range slices.Concat(k.Part.Series, k.Whole.Series) {
 				reported[s.Metric] = true
 			}
 		}
 	}
-	for _, m := range Catalogue() {
+	for _, m := range Catalog() {
 		for _, d := range m.Defs {
 			if d.Type == metric.TypeCounter && d.PerPair() && hasOnlyEnumLabels(d) {
 				require.NotEqual(t, reported[d], notReported[d] != "",
@@ -91,7 +91,7 @@ func TestLabelLimitsMatchDefaultSettings(t *testing.T) {
 		"tool": {c.MaxTools}, "error": {c.MaxErrors}, "provider": {c.MaxModels}, "model": {c.MaxModels}, "currency": {c.MaxCurrencies},
 		"guardrail": {c.MaxGuardrails}, "label": {c.MaxEvaluations}, "evaluator": {c.MaxEvaluations, c.MaxEvaluators},
 	}
-	for _, m := range Catalogue() {
+	for _, m := range Catalog() {
 		for _, d := range m.Defs {
 			for _, l := range d.Labels {
 				if l.Limit > 0 {

@@ -12,13 +12,13 @@ import (
 var (
 	ChatsStarted = metric.Counter("bot_chats_started_total",
 		"Chats started, by initiator: bot where the user replied to a proactive message.",
-		metric.Closed[session.Initiator]("initiator"))
+		metric.EnumLabel[session.Initiator]("initiator"))
 	ChatsEnded = metric.Counter("bot_chats_ended_total",
-		"Closed chats, by the reason for closing.", metric.Closed[session.Reason]("reason"))
+		"Closed chats, by the reason for closing.", metric.EnumLabel[session.Reason]("reason"))
 	ChatsOutcome = metric.Counter("bot_chats_outcome_total",
-		"Closed chats, by outcome.", metric.Closed[session.Outcome]("outcome"))
+		"Closed chats, by outcome.", metric.EnumLabel[session.Outcome]("outcome"))
 	ChatsRecontacted = metric.Counter("bot_chats_recontacted_total",
-		"Chats that started soon after the last one of the same user, by the outcome of that one.", metric.Closed[session.Outcome]("outcome"))
+		"Chats that started soon after the last one of the same user, by the outcome of that one.", metric.EnumLabel[session.Outcome]("outcome"))
 	ChatsOpen = metric.Gauge("bot_chats_open",
 		"Open chats that a user started.")
 	ChatDuration = metric.Histogram("bot_chat_duration_seconds",
@@ -28,12 +28,12 @@ var (
 		"Messages that the user sent in a chat. Observed when the chat closes.", append([]float64{0}, messageBuckets...))
 	ResponseTime = metric.Histogram("bot_response_seconds",
 		"Time from a user's first unanswered message to the answer, by who answered.",
-		[]float64{0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60}, metric.Closed[responder]("sender"))
+		[]float64{0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60}, metric.EnumLabel[responder]("sender"))
 	Fallbacks = metric.Counter("bot_fallbacks_total",
 		"Bot messages that say that the bot did not understand.")
 	ProactiveChats = metric.Counter("bot_outreach_total",
 		"Chats that the bot opened with a proactive message, by whether the user replied before they closed.",
-		metric.Closed[session.ProactiveResult]("result"))
+		metric.EnumLabel[session.ProactiveResult]("result"))
 )
 
 // responder is a sender that can reply to a user: the bot or a human agent.
@@ -70,7 +70,7 @@ var (
 	// ChatsWithoutRecontact counts the chats that the bot handled without a human agent and without
 	// a repeat contact. Transferred chats are excluded, because the user's chat with the other bot
 	// is counted instead.
-	HeldChats = Number("Chats that held", "Chats that ended without a human, and whose user did not come back within three days.",
+	ChatsWithoutRecontact = Number("Chats that held", "Chats that ended without a human, and whose user did not come back within three days.",
 		ended(session.Contained, session.Resolved).Without(All(ChatsRecontacted).Is("outcome", session.Contained, session.Resolved)))
 
 	engaged = All(ChatsOutcome).Not("outcome", session.Unengaged)

@@ -32,7 +32,7 @@ var optionalSections = map[string]*metric.Def{
 
 // IsOptionalSection reports whether the named section may be missing from a checkpoint, and may
 // therefore differ between replicas.
-func IsApart(section string) bool { return optionalSections[section] != nil }
+func IsOptionalSection(section string) bool { return optionalSections[section] != nil }
 
 // optionalState returns the metric that is saved in the named optional section.
 func (s *Set) optionalState(section string) metric.Saver {
@@ -105,7 +105,7 @@ type RawSection struct {
 
 // Reconfigure returns a Set that continues from the state of s with new settings. The settings
 // apply from the next message on, and existing counts are kept. s must not be used afterwards.
-func (s *Set) With(cfg Config) *Set {
+func (s *Set) Reconfigure(cfg Config) *Set {
 	next := New(cfg)
 	next.onClock, next.onFact = s.onClock, s.onFact
 	var saved []RawSection
@@ -170,7 +170,7 @@ func (s *Set) restore(saved []RawSection, sessions func(sectionReader) error) er
 				return err
 			}
 		} else if d == LastEvent {
-			s.sessions.LastSeen(s.stream.last.At)
+			s.sessions.LastSeen(s.stream.last.Observe)
 		}
 	}
 	for _, m := range s.modules {

@@ -59,7 +59,7 @@ func requireSameSections(t require.TestingT, want, have []RawSection) {
 // every event.
 func TestRestartsDoNotChangeExamples(t *testing.T) {
 	testutil.Slow(t)
-	for _, c := range Catalogue() {
+	for _, c := range Catalog() {
 		t.Run(c.Name, func(t *testing.T) {
 			g := readExample(t, c.Name)
 			whole := g.replayer()
@@ -148,7 +148,7 @@ func TestSnapshotsAreUnaffectedByLaterEvents(t *testing.T) {
 func TestRestartsDoNotChangeUserExpiry(t *testing.T) {
 	whole, split := newReplayer(Defaults()), newReplayer(Defaults())
 	seen := func(f *replayer, user int, hour int64) {
-		f.set.Fold(hour*int64(time.Hour), &event.Event{
+		f.set.Apply(hour*int64(time.Hour), &event.Event{
 			Kind: event.CSATSubmitted, ID: fmt.Sprint(user, hour), Source: "s", Bot: "b", Channel: "web", Chat: "c",
 			User: fmt.Sprint(user), Score: 5,
 		}, nil)

@@ -10,11 +10,11 @@ import (
 
 // Metrics of the clicks module, which tracks clicks on quick replies and links.
 var (
-	ClickTitle       = metric.Open("title", 500, metric.PerBotAndChannel+", together with destination")
-	ClickDestination = metric.Open("destination", 500, metric.PerBotAndChannel+", together with title")
+	ClickTitle       = metric.FreeFormLabel("title", 500, metric.PerBotAndChannel+", together with destination")
+	ClickDestination = metric.FreeFormLabel("destination", 500, metric.PerBotAndChannel+", together with title")
 	Clicks           = metric.Counter("bot_clicks_total",
 		"Clicks on quick replies and links, by title and destination.",
-		metric.Closed[event.Element]("element"), ClickTitle, metric.Closed[event.Target]("target"), ClickDestination)
+		metric.EnumLabel[event.Element]("element"), ClickTitle, metric.EnumLabel[event.Target]("target"), ClickDestination)
 )
 
 // KPIs of clicks.
@@ -26,7 +26,7 @@ var (
 
 func newClicks(d deps) *Module {
 	limit := metric.NewLabelLimit("admitted", d.cfg.MaxClicks, ClickTitle, ClickDestination)
-	clicks := metric.NewOpenCounterVec(Clicks, d.pairs, d.overflow, limit)
+	clicks := metric.NewFreeFormCounterVec(Clicks, d.pairs, d.overflow, limit)
 	return &Module{
 		Name: "clicks", Title: "Clicks",
 		families: []metric.Family{clicks},

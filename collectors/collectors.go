@@ -87,7 +87,7 @@ func DashboardOf(module string) string {
 }
 
 // Catalog returns all modules with their metric definitions, in display order.
-func Catalogue() []*Module {
+func Catalog() []*Module {
 	list := New(Defaults()).modules
 	for _, m := range list {
 		m.Dashboard = DashboardOf(m.Name)

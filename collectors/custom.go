@@ -8,7 +8,7 @@ import (
 
 // Metrics of the custom module, which counts business events defined by the bot's author.
 var (
-	CustomKey    = metric.Open("event", 200, metric.PerExporter)
+	CustomKey    = metric.FreeFormLabel("event", 200, metric.PerExporter)
 	CustomEvents = metric.Counter("bot_custom_events_total",
 		"Custom events, by key.", CustomKey)
 )
@@ -21,7 +21,7 @@ var (
 
 func newCustom(d deps) *Module {
 	limit := metric.NewLabelLimit("admitted", d.cfg.MaxCustom, CustomKey)
-	events := metric.NewOpenCounterVec(CustomEvents, d.pairs, d.overflow, limit)
+	events := metric.NewFreeFormCounterVec(CustomEvents, d.pairs, d.overflow, limit)
 	return &Module{
 		Name: "custom", Title: "Custom events",
 		families: []metric.Family{events},

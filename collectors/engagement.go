@@ -10,7 +10,7 @@ import (
 var (
 	UsersCohort = metric.Gauge("bot_users_cohort",
 		"Distinct users in the rolling window: all active users, new users, and users who came back for another visit.",
-		metric.Closed[session.Cohort]("cohort"), Window)
+		metric.EnumLabel[session.Cohort]("cohort"), Window)
 	UserReturns = metric.Counter("bot_user_returns_total",
 		"Visits of users after their first.")
 )
@@ -41,7 +41,7 @@ func newEngagement(d deps) *Module {
 	return &Module{
 		Name: "engagement", Title: "Engagement",
 		families: []metric.Family{cohorts, returns},
-		kinds:    event.With(event.SeesUser),
+		kinds:    event.KindsWithRole(event.SeesUser),
 		count: func(f *session.Fact) {
 			if f.Returns {
 				returns.Inc(f.Pair)

@@ -29,7 +29,7 @@ func (s *Set) Eraser() func(bot string, channels []string, user string) session.
 
 // spellings returns the normalized form of name and, if it differs, the raw form. Earlier releases
 // did not normalize whitespace, so their state may contain the raw form.
-func spellings(name string) []string { return slices.Compact([]string{event.Normal(name), name}) }
+func spellings(name string) []string { return slices.Compact([]string{event.Normalize(name), name}) }
 
 // Rekey switches to a new key for hashing IDs. Totals are not affected. See [session.State.Rekey].
 func (s *Set) Rekey(key [16]byte) { s.sessions.Rekey(key) }

@@ -211,7 +211,7 @@ func TestEraseFindsLegacySpellings(t *testing.T) {
 		named := []string{"b", "web", "u"}
 		for k := range 2 { // bypass the decoder, which would normalize the names
 			e := event.Event{Kind: event.CSATSubmitted, Source: "s", ID: strconv.Itoa(k), Bot: named[0], Channel: named[1], User: named[2], Chat: "c", Score: 1}
-			f.set.Fold(1, &e, nil)
+			f.set.Apply(1, &e, nil)
 			named[i] += " "
 		}
 		named[i] = named[i][:len(named[i])-1]

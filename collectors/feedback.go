@@ -15,11 +15,11 @@ var (
 		"First ratings of bot responses, including those given after the chat has ended.", Rating)
 	FeedbackChanges = metric.Counter("bot_feedback_changes_total",
 		"Changes of the rating of a bot response; none stands for a rating that was taken back.",
-		metric.Closed[event.Rating]("from"), metric.Closed[event.Rating]("to"))
+		metric.EnumLabel[event.Rating]("from"), metric.EnumLabel[event.Rating]("to"))
 	FeedbackRatings = metric.Gauge("bot_feedback_ratings",
 		"Bot responses by their last rating; can fall.", Rating)
 	ChatsFeedback = metric.Counter("bot_chats_feedback_total",
-		"Closed chats, by the mix of ratings given in them.", metric.Closed[session.Mix]("mix"))
+		"Closed chats, by the mix of ratings given in them.", metric.EnumLabel[session.Mix]("mix"))
 )
 
 // KPIs of feedback. A response that was rated more than once is counted once, with its latest
@@ -53,7 +53,7 @@ func newFeedback(d deps) *Module {
 	first := metric.NewCounterVec1[thumbs](Feedback, d.pairs)
 	changes := metric.NewCounterVec2[event.Rating, event.Rating](FeedbackChanges, d.pairs)
 	mixes := metric.NewCounterVec1[session.Mix](ChatsFeedback, d.pairs)
-	ratings := metric.NewStanding(FeedbackRatings, d.pairs, func(dst []float64, _ int64) []float64 {
+	ratings := metric.NewRunningTotal(FeedbackRatings, d.pairs, func(dst []float64, _ int64) []float64 {
 		for p := range metric.Pair(d.pairs.Len()) {
 			for r := thumbs(event.Positive); r.String() != ""; r++ {
 				dst = append(dst, float64(first.Value(p, r))+netChanges(changes, p, event.Rating(r)))

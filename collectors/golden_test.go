@@ -80,8 +80,8 @@ func hasNonZeroSeries(s *Set, d *metric.Def) bool {
 func TestEveryExample(t *testing.T) {
 	files, err := filepath.Glob(examplePath("*"))
 	require.NoError(t, err)
-	require.Len(t, files, len(Catalogue()), "one example for each module")
-	for _, c := range Catalogue() {
+	require.Len(t, files, len(Catalog()), "one example for each module")
+	for _, c := range Catalog() {
 		t.Run(c.Name, func(t *testing.T) {
 			g := readExample(t, c.Name)
 			f := g.replayer()

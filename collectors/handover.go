@@ -11,9 +11,9 @@ import (
 var (
 	HandoverRequests = metric.Counter("bot_handover_requests_total",
 		"Requests for a human, by cause and by what was asked for.",
-		metric.Closed[event.Cause]("cause"), metric.Closed[event.Via]("via"))
+		metric.EnumLabel[event.Cause]("cause"), metric.EnumLabel[event.Via]("via"))
 	HandoverChats = metric.Counter("bot_handover_chats_total",
-		"Chats with a request for a human, by what the first one asked for.", metric.Closed[event.Via]("via"))
+		"Chats with a request for a human, by what the first one asked for.", metric.EnumLabel[event.Via]("via"))
 	HandoverUsers = metric.Gauge("bot_handover_users_active",
 		"Distinct users who asked for a human in the rolling window.", Window)
 	HandoverWait = metric.Histogram("bot_handover_wait_seconds",

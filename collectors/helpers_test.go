@@ -46,7 +46,7 @@ func (f *replayer) apply(line []byte) {
 	if reject == nil || reject.Reason != event.Malformed {
 		f.stored = reference.StoredTime(line, time.Unix(0, f.stored)).UnixNano()
 	}
-	f.dispositions[f.set.Fold(f.stored, &e, reject)]++
+	f.dispositions[f.set.Apply(f.stored, &e, reject)]++
 }
 
 // sample is one line of the Prometheus text format.

@@ -13,13 +13,13 @@ import (
 // declaration into PromQL, and the offline commands evaluate it directly on a [Set], so they cannot
 // disagree.
 type KPI struct {
-	Name  string
-	Says  string // one or two sentences for the reader
-	Unit  Unit
-	Part  Count
-	Whole Count // the denominator; if it has no series, the KPI's value is Part
-	Low   bool  // whether low values are bad, rather than high values
-	Key   bool  // whether this is one of the main KPIs that reports show first
+	Name        string
+	Description string // one or two sentences for the reader
+	Unit        Unit
+	Part        Count
+	Whole       Count // the denominator; if it has no series, the KPI's value is Part
+	LowIsBad    bool  // whether low values are bad, rather than high values
+	Key         bool  // whether this is one of the main KPIs that reports show first
 
 	// Within indicates that Part is a subset of Whole and has free-form labels. Such series only
 	// appear with their first increment, so a missing Part is treated as 0 if Whole exists.
@@ -29,24 +29,24 @@ type KPI struct {
 	Bounds []float64
 	// GroupBy splits the KPI into one value per combination of these labels. FormatValue, if set,
 	// converts a label value to display text.
-	Each        []metric.Label
+	GroupBy     []metric.Label
 	FormatValue func(value string) string
 }
 
 // FreeForm reports whether GroupBy contains a free-form label, in which case the number of groups
 // is not fixed.
-func (k KPI) Open() bool {
-	return slices.ContainsFunc(k.Each, func(l metric.Label) bool { return l.Values == nil })
+func (k KPI) FreeForm() bool {
+	return slices.ContainsFunc(k.GroupBy, func(l metric.Label) bool { return l.Values == nil })
 }
 
 // ItemName returns the display text for one combination of values of the GroupBy labels.
-func (k KPI) Item(values []string) string {
+func (k KPI) ItemName(values []string) string {
 	var list []string
 	for i, v := range values {
 		switch {
 		case k.FormatValue != nil:
 			v = k.FormatValue(v)
-		case k.Each[i].Values != nil:
+		case k.GroupBy[i].Values != nil:
 			v = strings.ReplaceAll(v, "_", " ")
 		case v == metric.Other:
 			v = "(all others)"
@@ -101,7 +101,7 @@ type Series struct {
 	// Legacy holds equivalent counters that predate this gauge. Reports use them if the data in
 	// Prometheus is older than the gauge. They count first ratings only, and do not reflect later
 	// changes.
-	First []Series
+	Legacy []Series
 }
 
 // Windowed reports whether the metric has one series per rolling window. If so, a query must select
@@ -165,7 +165,7 @@ func (c Count) match(label string, not bool, values []any) Count {
 		for _, v := range values {
 			m.Values = append(m.Values, fmt.Sprint(v))
 		}
-		s.Where, s.First = append(slices.Clone(s.Where), m), nil
+		s.Where, s.Legacy = append(slices.Clone(s.Where), m), nil
 	}
 	return c
 }
@@ -173,12 +173,12 @@ func (c Count) match(label string, not bool, values []any) Count {
 // withLegacy sets [Series.Legacy] to the counters that were used before the gauge existed.
 func (c Count) withLegacy(legacy Count) Count {
 	c.Series = slices.Clone(c.Series)
-	c.Series[0].First = legacy.Series
+	c.Series[0].Legacy = legacy.Series
 	return c
 }
 
 // IsNetChange reports whether any term of c is the net change of a gauge.
-func (c Count) Changes() bool {
+func (c Count) IsNetChange() bool {
 	return slices.ContainsFunc(c.Series, func(s Series) bool { return s.Read == ReadChange })
 }
 
@@ -199,19 +199,19 @@ func Failed(calls *metric.Def) Count { return All(calls).Not(Error.Name, "") }
 
 // Number returns a KPI that is a plain count.
 func Number(name, description string, count Count) KPI {
-	return KPI{Name: name, Says: description, Unit: UnitCount, Part: count}
+	return KPI{Name: name, Description: description, Unit: UnitCount, Part: count}
 }
 
 // Ratio returns a KPI that is a fraction from 0 to 1.
 func Ratio(name, description string, part, whole Count) KPI {
-	return KPI{Name: name, Says: description, Unit: UnitRatio, Part: part, Whole: whole}
+	return KPI{Name: name, Description: description, Unit: UnitRatio, Part: part, Whole: whole}
 }
 
 // Mean returns a KPI that is the average of a histogram's observations.
 func Mean(name, description string, unit Unit, count Count) KPI {
 	sum := Count{slices.Clone(count.Series)}
 	sum.Series[0].Read = ReadSum
-	return KPI{Name: name, Says: description, Unit: unit, Part: sum, Whole: count}
+	return KPI{Name: name, Description: description, Unit: unit, Part: sum, Whole: count}
 }
 
 // within returns a copy of k with [KPI.Within] set.
@@ -221,7 +221,7 @@ func (k KPI) within() KPI { k.Within = true; return k }
 func (k KPI) key() KPI { k.Key = true; return k }
 
 // lowIsBad returns a copy of k with [KPI.LowIsBad] set.
-func (k KPI) lowIsBad() KPI { k.Low = true; return k }
+func (k KPI) lowIsBad() KPI { k.LowIsBad = true; return k }
 
 func (k KPI) bounded(least, greatest float64) KPI {
 	k.Bounds = []float64{least, greatest}
@@ -230,7 +230,7 @@ func (k KPI) bounded(least, greatest float64) KPI {
 
 // groupBy returns a copy of k that has the given name and is split by the given labels.
 func (k KPI) groupBy(name string, l ...metric.Label) KPI {
-	k.Name, k.Each, k.Key = name, l, false
+	k.Name, k.GroupBy, k.Key = name, l, false
 	return k
 }
 

@@ -17,7 +17,7 @@ import (
 
 // unlistedKPIs holds the KPIs that a module defines but does not list in KPIs or Headlines.
 var unlistedKPIs = map[string][]KPI{
-	"messages": {MessagesOfUserPerDay}, "chats": {HeldChats}, "engagement": {ShareOfNewUsers, TotalUsers},
+	"messages": {MessagesOfUserPerDay}, "chats": {ChatsWithoutRecontact}, "engagement": {ShareOfNewUsers, TotalUsers},
 	"feedback": {Reviewable, RatedShare, NegativeShare}, "satisfaction": {SurveysShown}, "stream": {RejectedEvents, DelayOfEvents},
 }
 
@@ -38,10 +38,10 @@ func formatKPIs(s *Set, m *Module) string {
 			out.WriteString("! ")
 		}
 		fmt.Fprintf(&out, "%s (%s)", k.Name, strings.Join(attributesOf(k), ", "))
-		sums, between := sampleReader{s}.count(k.Part, k.Each), ":"
+		sums, between := sampleReader{s}.count(k.Part, k.GroupBy), ":"
 		for _, item := range slices.Sorted(maps.Keys(sums)) {
-			if k.Each != nil {
-				fmt.Fprintf(&out, "%s %s", between, k.Item(strings.Split(item, "\x00")))
+			if k.GroupBy != nil {
+				fmt.Fprintf(&out, "%s %s", between, k.ItemName(strings.Split(item, "\x00")))
 				between = ";"
 			}
 			fmt.Fprintf(&out, " %s", formatShort(sums[item]))
@@ -49,7 +49,7 @@ func formatKPIs(s *Set, m *Module) string {
 		if k.Whole.Series != nil {
 			fmt.Fprintf(&out, " of %s", formatShort(sampleReader{s}.count(k.Whole, nil)[""]))
 		}
-		if first := k.Part.Series[0].First; first != nil {
+		if first := k.Part.Series[0].Legacy; first != nil {
 			fmt.Fprintf(&out, ", at first %s", formatShort(sampleReader{s}.count(Count{first}, nil)[""]))
 		}
 		out.WriteByte('\n')
@@ -66,8 +66,8 @@ func attributesOf(k KPI) []string {
 		is   bool
 		word string
 	}{
-		{k.Key, "key"}, {k.Low, "low is bad"}, {k.Within, "within"}, {k.Windowed(), "of a window"}, {k.AtEnd(), "at the end"},
-		{k.Part.Changes(), "as it stands"}, {k.Tested(), "tested"}, {k.Open(), "open"},
+		{k.Key, "key"}, {k.LowIsBad, "low is bad"}, {k.Within, "within"}, {k.Windowed(), "of a window"}, {k.AtEnd(), "at the end"},
+		{k.Part.IsNetChange(), "as it stands"}, {k.Testable(), "tested"}, {k.FreeForm(), "open"},
 	} {
 		if w.is {
 			words = append(words, w.word)
@@ -113,9 +113,9 @@ func (n sampleReader) count(c Count, each []metric.Label) map[string]float64 {
 // Small samples give NaN. Otherwise, a difference of 2.5 standard deviations gives a significance
 // of 1.
 func TestSignificanceScalesWithSampleSize(t *testing.T) {
-	require.True(t, math.IsNaN(Containment.Change(0.9, 0.1, 29, 1000)))
-	require.True(t, math.IsNaN(Containment.Change(0.9, 0.1, 1000, 29)))
-	require.True(t, math.IsNaN(Containment.Change(0.9, 0.1, math.NaN(), 1000)))
+	require.True(t, math.IsNaN(Containment.Significance(0.9, 0.1, 29, 1000)))
+	require.True(t, math.IsNaN(Containment.Significance(0.9, 0.1, 1000, 29)))
+	require.True(t, math.IsNaN(Containment.Significance(0.9, 0.1, math.NaN(), 1000)))
 	for _, c := range []struct {
 		kpi                     KPI
 		now, before, cases, was float64
@@ -130,7 +130,7 @@ func TestSignificanceScalesWithSampleSize(t *testing.T) {
 		{AverageScore, 3, 3.2, 1250, 1250, -2.02, -1.99},   // the same standard deviation, with twice as many cases in both periods
 	} {
 		t.Run(fmt.Sprintf("%s from %v (n=%v) to %v (n=%v)", c.kpi.Name, c.before, c.was, c.now, c.cases), func(t *testing.T) {
-			have := c.kpi.Change(c.now, c.before, c.cases, c.was)
+			have := c.kpi.Significance(c.now, c.before, c.cases, c.was)
 			require.GreaterOrEqual(t, have, c.least)
 			require.LessOrEqual(t, have, c.most)
 		})

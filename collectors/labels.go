@@ -13,11 +13,11 @@ import (
 
 // Labels that several modules share.
 var (
-	Device  = metric.Open("device", 20, metric.PerExporter)
-	Browser = metric.Open("browser", 50, metric.PerExporter)
+	Device  = metric.FreeFormLabel("device", 20, metric.PerExporter)
+	Browser = metric.FreeFormLabel("browser", 50, metric.PerExporter)
 	Window  = metric.OneOf("window", "1d", "7d", "30d")
-	Rating  = metric.Closed[thumbs]("rating")
-	Error   = metric.Open("error", 20, metric.PerBotAndChannel).OrNone()
+	Rating  = metric.EnumLabel[thumbs]("rating")
+	Error   = metric.FreeFormLabel("error", 20, metric.PerBotAndChannel).OrNone()
 )
 
 // thumbs is a rating used as a label value. Withdrawn ratings have no label value.

@@ -11,12 +11,12 @@ import (
 // Metrics of the llm module, which tracks LLM calls, their token usage, their duration and their
 // cost.
 var (
-	Provider = metric.Open("provider", 50, metric.PerBotAndChannel+", together with model")
-	Model    = metric.Open("model", 50, metric.PerBotAndChannel+", together with provider")
-	Currency = metric.Open("currency", 5, metric.PerExporter)
+	Provider = metric.FreeFormLabel("provider", 50, metric.PerBotAndChannel+", together with model")
+	Model    = metric.FreeFormLabel("model", 50, metric.PerBotAndChannel+", together with provider")
+	Currency = metric.FreeFormLabel("currency", 5, metric.PerExporter)
 	LLMCalls = metric.Counter("bot_llm_calls_total",
 		"Calls of language models; error is empty for those that succeeded.",
-		Provider, Model, metric.Closed[event.Operation]("operation"), Error)
+		Provider, Model, metric.EnumLabel[event.Operation]("operation"), Error)
 	LLMInputTokens = metric.Counter("bot_llm_input_tokens_total",
 		"Tokens that language models read, those of a cache included.", Provider, Model)
 	LLMOutputTokens = metric.Counter("bot_llm_output_tokens_total",
@@ -46,7 +46,7 @@ var (
 				within()
 	ModelDuration = Mean("Average duration of a call", "", UnitSeconds, All(LLMDuration))
 	// Cost is grouped by currency, because amounts in different currencies cannot be added.
-	Cost = KPI{Unit: UnitMoney, Says: "What the calls of language models cost.", Part: All(LLMCost)}.groupBy("Cost by currency",
+	Cost = KPI{Unit: UnitMoney, Description: "What the calls of language models cost.", Part: All(LLMCost)}.groupBy("Cost by currency",
 		Currency).key()
 	UnpricedCalls = Number("Calls without a price", "Calls of language models that used tokens and came without a cost: the sums lack them.",
 		All(LLMUnpricedCalls))
@@ -56,8 +56,8 @@ func newLLM(d deps) *Module {
 	models := metric.NewLabelLimit("admitted", d.cfg.MaxModels, Provider, Model)
 	errors := metric.NewLabelLimit("errors", d.cfg.MaxErrors, Error)
 	currencies := metric.NewLabelLimit("currencies", d.cfg.MaxCurrencies, Currency)
-	counter := func(def *metric.Def, more ...*metric.LabelLimit) *metric.OpenCounterVec {
-		return metric.NewOpenCounterVec(def, d.pairs, d.overflow, append([]*metric.LabelLimit{models}, more...)...)
+	counter := func(def *metric.Def, more ...*metric.LabelLimit) *metric.FreeFormCounterVec {
+		return metric.NewFreeFormCounterVec(def, d.pairs, d.overflow, append([]*metric.LabelLimit{models}, more...)...)
 	}
 	calls := counter(LLMCalls, errors)
 	input := counter(LLMInputTokens)
@@ -65,13 +65,13 @@ func newLLM(d deps) *Module {
 	cacheRead := counter(LLMCacheReadTokens)
 	cacheWrite := counter(LLMCacheWriteTokens)
 	reasoning := counter(LLMReasoningTokens)
-	duration := metric.NewOpenHistogramVec(LLMDuration, d.pairs, d.overflow, models)
-	firstChunk := metric.NewOpenHistogramVec(LLMFirstChunk, d.pairs, d.overflow, models)
-	cost := metric.NewOpenAmountVec(LLMCost, d.pairs, d.overflow, models, currencies)
+	duration := metric.NewFreeFormHistogramVec(LLMDuration, d.pairs, d.overflow, models)
+	firstChunk := metric.NewFreeFormHistogramVec(LLMFirstChunk, d.pairs, d.overflow, models)
+	cost := metric.NewFreeFormAmountVec(LLMCost, d.pairs, d.overflow, models, currencies)
 	month := metric.NewMonthVec(LLMMonthCost, d.pairs, func(clock int64) int64 {
 		return session.EndOfMonth(time.Unix(0, clock).In(d.cfg.Session.Location)).UnixNano()
 	})
-	unpriced := metric.NewCounterBeside(LLMUnpricedCalls, d.pairs)
+	unpriced := metric.NewCompanionCounterVec(LLMUnpricedCalls, d.pairs)
 	return &Module{
 		Name: "llm", Title: "Language models",
 		families: []metric.Family{calls, input, output, cacheRead, cacheWrite, reasoning, duration, firstChunk, cost, month, unpriced},
@@ -104,7 +104,7 @@ func newLLM(d deps) *Module {
 }
 
 // addTokens adds tokens to a counter. It skips a count of zero so that no empty series is created.
-func addTokens(to *metric.OpenCounterVec, f *session.Fact, tokens uint64) {
+func addTokens(to *metric.FreeFormCounterVec, f *session.Fact, tokens uint64) {
 	if tokens > 0 {
 		to.Add(f.Pair, f.Clock, tokens, f.Provider, f.Model)
 	}

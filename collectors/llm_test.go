@@ -25,7 +25,7 @@ func TestCostIsExact(t *testing.T) {
 		var e event.Event
 		require.NoError(t, d.Decode(nil, fmt.Appendf(nil, `{"specversion":"1.0","id":"%d","source":"s","type":"bot.llm.called",
 			"data":{"bot":"b","channel":"web","provider":"p","model":"m","cost":%s}}`, i, cost), &e))
-		s.Fold(1, &e, nil)
+		s.Apply(1, &e, nil)
 	}
 	require.Equal(t, float64(want)/1e9, series(s, 1)[`bot_llm_cost_total{bot="b",channel="web",currency="USD",model="m",provider="p"}`])
 }
@@ -34,7 +34,7 @@ func TestCostIsExact(t *testing.T) {
 func TestLargeCostsDoNotOverflow(t *testing.T) {
 	s := New(Defaults())
 	for i := range 100 {
-		s.Fold(1, &event.Event{Kind: event.LLMCalled, ID: fmt.Sprint(i), Source: "s", Bot: "b", Channel: "web", Provider: "p", Model: "m",
+		s.Apply(1, &event.Event{Kind: event.LLMCalled, ID: fmt.Sprint(i), Source: "s", Bot: "b", Channel: "web", Provider: "p", Model: "m",
 			Operation: event.OperationChat, Cost: event.MaxCost * 1e9, Currency: "VND"}, nil)
 	}
 	require.Equal(t, 100.0*event.MaxCost, sampleReader{s}.Sum(LLMCost))
@@ -45,7 +45,7 @@ func TestLargeCostsDoNotOverflow(t *testing.T) {
 func TestTokensNeverWrap(t *testing.T) {
 	s, last := New(Defaults()), 0.0
 	for i := range 3000 {
-		s.Fold(1, &event.Event{Kind: event.LLMCalled, ID: fmt.Sprint(i), Source: "s", Bot: "b", Channel: "web", Provider: "p", Model: "m",
+		s.Apply(1, &event.Event{Kind: event.LLMCalled, ID: fmt.Sprint(i), Source: "s", Bot: "b", Channel: "web", Provider: "p", Model: "m",
 			Operation: event.OperationChat, Tokens: event.Tokens{Input: event.MaxTokens}}, nil)
 		now := sampleReader{s}.Sum(LLMInputTokens)
 		require.GreaterOrEqual(t, now, last)
@@ -76,7 +76,7 @@ func TestMonthCostResetsAtLocalMonthEnd(t *testing.T) {
 		e := event.Event{Kind: event.LLMCalled, ID: fmt.Sprint(i), Source: "s", Bot: "b", Channel: "web", Provider: "p", Model: fmt.Sprint(i % 3),
 			Operation: event.OperationChat, Cost: random.Uint64N(1e9), Currency: []string{"USD", "EUR"}[i%2]}
 		want[at.Format("2006-01 ")+e.Currency] += e.Cost
-		s.Fold(at.UnixNano(), &e, nil)
+		s.Apply(at.UnixNano(), &e, nil)
 		next := at.Add(time.Duration(random.IntN(3600)) * time.Second)
 		if next.Month() != at.Month() {
 			last := time.Date(at.Year(), at.Month()+1, 1, 0, 0, 0, 0, rome)

@@ -9,9 +9,9 @@ import (
 // Metrics of the messages module, which counts messages by sender, by input type and per user.
 var (
 	Messages = metric.Counter("bot_messages_total",
-		"Messages exchanged, by sender.", metric.Closed[event.Sender]("sender"))
+		"Messages exchanged, by sender.", metric.EnumLabel[event.Sender]("sender"))
 	MessageInputs = metric.Counter("bot_message_inputs_total",
-		"Messages that users sent, by kind of input.", metric.Closed[event.Input]("input"))
+		"Messages that users sent, by kind of input.", metric.EnumLabel[event.Input]("input"))
 	UserMessages = metric.Histogram("bot_user_messages",
 		"Messages that one user sent on one local day. Observed when the day ends.", messageBuckets)
 )

@@ -17,7 +17,7 @@ import (
 // allDefs returns all metric definitions, including the exporter's and the receiver's own metrics.
 func allDefs() []*metric.Def {
 	var list []*metric.Def
-	for _, m := range Catalogue() {
+	for _, m := range Catalog() {
 		list = append(list, m.Defs...)
 	}
 	return append(append(list, self.Defs()...), self.Receiver()...)

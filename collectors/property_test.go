@@ -24,7 +24,7 @@ func applyDelayed(messages []reference.Message, late time.Duration) *Set {
 		var e event.Event
 		var reject *event.Reject
 		errors.As(d.Decode(m.Header, m.Payload, &e), &reject)
-		s.Fold(m.Stored.Add(late).UnixNano(), &e, reject)
+		s.Apply(m.Stored.Add(late).UnixNano(), &e, reject)
 	}
 	return s
 }
@@ -98,7 +98,7 @@ func TestReadingAheadEqualsTick(t *testing.T) {
 				continue
 			}
 			now, ticked := f.set.Clock()+int64(lead[i/40%len(lead)]), f.restarted(t).set
-			ticked.Fold(now, &event.Event{}, nil)
+			ticked.Apply(now, &event.Event{}, nil)
 			require.Equal(t, now, ticked.Clock(), "seed %d, line %d", seed, i)
 			require.Empty(t, reference.Differences(read(ticked, now), read(f.set, now)), "seed %d, line %d", seed, i)
 		}
@@ -157,7 +157,7 @@ func TestPartitionsAddUp(t *testing.T) {
 			maps.DeleteFunc(want, notAdded)
 			maps.DeleteFunc(sum, notAdded)
 			require.Empty(t, reference.Differences(want, sum))
-			expected := reference.FoldMessages(messages, optionsOf(Defaults()))
+			expected := reference.ComputeMessages(messages, optionsOf(Defaults()))
 			maps.DeleteFunc(expected, notAdded)
 			compare(t, expected, sum)
 		})
@@ -177,8 +177,8 @@ func TestModulesListAllKindsThatTheyCount(t *testing.T) {
 			var e event.Event
 			var reject *event.Reject
 			errors.As(d.Decode(m.Header, m.Payload, &e), &reject)
-			some.Fold(m.Stored.UnixNano(), &e, reject)
-			all.Fold(m.Stored.UnixNano(), &e, reject)
+			some.Apply(m.Stored.UnixNano(), &e, reject)
+			all.Apply(m.Stored.UnixNano(), &e, reject)
 		}
 		require.Equal(t, series(all, all.Clock()), series(some, some.Clock()), "seed %d", seed)
 	}

@@ -9,16 +9,16 @@ import (
 // Metrics of the quality module, which tracks guardrail checks and evaluations of chats and
 // responses.
 var (
-	Guardrail       = metric.Open("guardrail", 50, metric.PerExporter)
+	Guardrail       = metric.FreeFormLabel("guardrail", 50, metric.PerExporter)
 	GuardrailChecks = metric.Counter("bot_guardrail_checks_total",
 		"Safety checks of what users said (input) and models said (output), by result.",
-		Guardrail, metric.Closed[event.Side]("source"), metric.Closed[event.Verdict]("result"))
-	JudgedBy    = metric.Open("evaluator", 200, metric.PerExporter+", together with label")
-	Judgement   = metric.Open("label", 200, metric.PerExporter+", together with evaluator")
+		Guardrail, metric.EnumLabel[event.Side]("source"), metric.EnumLabel[event.Verdict]("result"))
+	JudgedBy    = metric.FreeFormLabel("evaluator", 200, metric.PerExporter+", together with label")
+	Judgement   = metric.FreeFormLabel("label", 200, metric.PerExporter+", together with evaluator")
 	Evaluations = metric.Counter("bot_evaluations_total",
 		"Judgements of chats and answers, by who or what judged and by label; empty where there is a score only.",
 		JudgedBy, Judgement)
-	Evaluator       = metric.Open("evaluator", 50, metric.PerExporter)
+	Evaluator       = metric.FreeFormLabel("evaluator", 50, metric.PerExporter)
 	EvaluationScore = metric.Histogram("bot_evaluation_score",
 		"Scores of chats and answers, from 0 to 1, by who or what judged.",
 		[]float64{0.1, 0.2, 0.3, 0.4, 0.5, 0.6, 0.7, 0.8, 0.9, 1}, Evaluator)
@@ -39,9 +39,9 @@ func newQuality(d deps) *Module {
 	guardrails := metric.NewLabelLimit("guardrails", d.cfg.MaxGuardrails, Guardrail)
 	judgements := metric.NewLabelLimit("evaluations", d.cfg.MaxEvaluations, JudgedBy, Judgement)
 	evaluators := metric.NewLabelLimit("evaluators", d.cfg.MaxEvaluators, Evaluator)
-	checks := metric.NewOpenCounterVec(GuardrailChecks, d.pairs, d.overflow, guardrails)
-	evaluations := metric.NewOpenCounterVec(Evaluations, d.pairs, d.overflow, judgements)
-	scores := metric.NewOpenHistogramVec(EvaluationScore, d.pairs, d.overflow, evaluators)
+	checks := metric.NewFreeFormCounterVec(GuardrailChecks, d.pairs, d.overflow, guardrails)
+	evaluations := metric.NewFreeFormCounterVec(Evaluations, d.pairs, d.overflow, judgements)
+	scores := metric.NewFreeFormHistogramVec(EvaluationScore, d.pairs, d.overflow, evaluators)
 	return &Module{
 		Name: "quality", Title: "Quality",
 		families: []metric.Family{checks, evaluations, scores},

@@ -22,7 +22,7 @@ func replayWithChanges(cfg Config, lines [][]byte, changes map[int]Config) *repl
 	f := newReplayer(cfg)
 	for i, line := range lines {
 		if to, ok := changes[i]; ok {
-			f.set = f.set.With(to)
+			f.set = f.set.Reconfigure(to)
 		}
 		f.apply(line)
 	}
@@ -68,7 +68,7 @@ func TestTimeZoneChangeLosesNoMessages(t *testing.T) {
 		want, have := replayWithChanges(cfg, lines, nil), replayWithChanges(cfg, lines, changes)
 		for _, f := range []*replayer{want, have} {
 			for range 3 {
-				f.set.Fold(f.set.Clock()+int64(20*time.Hour), nil, &event.Reject{Reason: event.Malformed})
+				f.set.Apply(f.set.Clock()+int64(20*time.Hour), nil, &event.Reject{Reason: event.Malformed})
 			}
 		}
 		sent := UserMessages.Name + "_sum{[]}"
@@ -82,10 +82,10 @@ func TestDayEndsAtMidnightOfNewTimeZone(t *testing.T) {
 			f, cfg := newReplayer(Defaults()), Defaults()
 			f.apply(eventAt("2026-03-02T09:00:00Z", "message.user", "c", `,"user":"u"`))
 			cfg.Session.Location = location(zone)
-			f.set = f.set.With(cfg)
+			f.set = f.set.Reconfigure(cfg)
 			end := time.Date(2026, 3, 2, midnight, 0, 0, 0, time.UTC).UnixNano()
 			for _, early := range []int64{1, 0} {
-				f.set.Fold(end-early, &event.Event{}, nil)
+				f.set.Apply(end-early, &event.Event{}, nil)
 				require.Equal(t, 1-float64(early), total(series(f.set, f.set.Clock()), UserMessages.Name+"_count"), "%d ns early", early)
 			}
 		})
@@ -100,9 +100,9 @@ func TestOpenChatsGetNewTimeouts(t *testing.T) {
 	}
 	begin := f.set.Clock()
 	cfg.Session.IdleTimeouts = map[string]time.Duration{"fax": 2 * time.Hour, "web": 10 * time.Minute}
-	f.set = f.set.With(cfg)
+	f.set = f.set.Reconfigure(cfg)
 	for _, now := range []int{9, 10, 29, 30, 119, 120} {
-		f.set.Fold(begin+int64(now)*int64(time.Minute), &event.Event{}, nil)
+		f.set.Apply(begin+int64(now)*int64(time.Minute), &event.Event{}, nil)
 		for channel, timeout := range minutes {
 			closed := total(series(f.set, f.set.Clock()), ChatsEnded.Name+`{channel="`+channel+`"`)
 			require.Equal(t, now >= timeout, closed == 1, "%s after %d minutes", channel, now)
@@ -115,7 +115,7 @@ func TestReconfigureKeepsCallbacks(t *testing.T) {
 	f.set.OnClock(func(next int64) { observed = append(observed, time.Unix(0, next).UTC().Format(time.TimeOnly)) })
 	f.set.OnFact(func(fact *session.Fact) { observed = append(observed, fact.Kind.String()) })
 	f.apply(eventAt("2026-03-02T09:00:00Z", "message.user", "c", `,"user":"u"`))
-	f.set = f.set.With(Defaults())
+	f.set = f.set.Reconfigure(Defaults())
 	f.apply(eventAt("2026-03-02T09:00:07Z", "chat.ended", "c", ""))
 	require.Equal(t, []string{"09:00:00", "message.user", "09:00:07", "chat.ended"}, observed)
 }
@@ -185,7 +185,7 @@ func TestRaisingBotLimitHandlesExpiredUser(t *testing.T) {
 	for i := range 2000 { // each message sweeps one shard of the users
 		f.apply([]byte(`{"storedtime":"2027-05-13T` + fmt.Sprintf("%02d", i/100) + `:00:00Z"}`))
 	}
-	f.set = f.set.With(Defaults())
+	f.set = f.set.Reconfigure(Defaults())
 	say("2027-05-13T20:00:00Z")
 	f.apply(eventAt("2027-05-14T00:00:00Z", "csat.offered", "c", ""))
 	require.Equal(t, 2.0, total(series(f.set, f.set.Clock()), UserMessages.Name+"_count"))

@@ -163,7 +163,7 @@ func compareWithReference(t *testing.T, mode referenceMode, messages []reference
 		cfg, usual := Defaults(), Defaults()
 		mode.config(&cfg)
 		usual.Session.Retention = cfg.Session.Retention // users expire incrementally, so a longer retention would revive some of them
-		return differences(reference.FoldMessages(messages, optionsOf(cfg), optionsOf(usual), optionsOf(cfg)), applyMessages(t, messages, cfg, usual, cfg))
+		return differences(reference.ComputeMessages(messages, optionsOf(cfg), optionsOf(usual), optionsOf(cfg)), applyMessages(t, messages, cfg, usual, cfg))
 	}
 	diffs := diff(messages)
 	if len(diffs) == 0 {
@@ -189,10 +189,10 @@ func applyMessages(t require.TestingT, messages []reference.Message, cfg Config,
 	for i, m := range messages {
 		switch {
 		case m.Change > 0:
-			f.set = f.set.With(later[m.Change-1])
+			f.set = f.set.Reconfigure(later[m.Change-1])
 			continue
 		case i%128 == 63:
-			f.set = f.set.With(f.set.cfg)
+			f.set = f.set.Reconfigure(f.set.cfg)
 		case i%128 == 127:
 			f = f.restarted(t)
 		}
@@ -201,7 +201,7 @@ func applyMessages(t require.TestingT, messages []reference.Message, cfg Config,
 		if err := f.decoder.Decode(m.Header, m.Payload, &e); err != nil {
 			reject = err.(*event.Reject) //nolint:errorlint // Decode returns nothing else
 		}
-		f.set.Fold(m.Stored.UnixNano(), &e, reject)
+		f.set.Apply(m.Stored.UnixNano(), &e, reject)
 	}
 	return series(f.set, f.set.Clock())
 }

@@ -15,10 +15,10 @@ var (
 		"First CSAT vote in each chat, from 1 (very unsatisfied) to 5 (very satisfied).", []float64{1, 2, 3, 4, 5})
 	CSATChanges = metric.Counter("bot_csat_changes_total",
 		"Changes of the CSAT vote for a chat, from one score to another.",
-		metric.Closed[score]("from"), metric.Closed[score]("to"))
+		metric.EnumLabel[score]("from"), metric.EnumLabel[score]("to"))
 	CSATVotes = metric.Gauge("bot_csat_votes",
 		"Chats by their last CSAT vote; can fall.",
-		metric.Closed[score]("score"))
+		metric.EnumLabel[score]("score"))
 	CSATPoints = metric.Gauge("bot_csat_points",
 		"Sum of the last CSAT votes of all chats; can fall.")
 	CSATOffered = metric.Counter("bot_csat_offered_total",
@@ -37,7 +37,7 @@ func (s score) String() string {
 
 // KPIs of satisfaction. A corrected CSAT rating is counted once, with its latest score.
 var (
-	AverageScore = KPI{Name: "CSAT score", Says: "Average of all CSAT ratings as they stand, from 1 to 5.", Unit: UnitScore,
+	AverageScore = KPI{Name: "CSAT score", Description: "Average of all CSAT ratings as they stand, from 1 to 5.", Unit: UnitScore,
 		Part: NetChange(CSATPoints).withLegacy(Mean("", "", UnitScore, All(CSATScore)).Part), Whole: allVotes}.bounded(1, 5).lowIsBad().key()
 	Votes          = Number("Total number of votes", "CSAT ratings collected.", All(CSATScore))
 	SatisfiedUsers = Ratio("Satisfied users", "Share of votes that are 4 or 5.",
@@ -54,7 +54,7 @@ func newSatisfaction(d deps) *Module {
 	offered := metric.NewCounterVec(CSATOffered, d.pairs)
 	var value metric.HistogramValue
 	current := func(p metric.Pair, v score) float64 { return float64(value.Classic[v-1]) + netChanges(changes, p, v) }
-	votes := metric.NewStanding(CSATVotes, d.pairs, func(dst []float64, _ int64) []float64 {
+	votes := metric.NewRunningTotal(CSATVotes, d.pairs, func(dst []float64, _ int64) []float64 {
 		for p := range metric.Pair(d.pairs.Len()) {
 			first.Read(int(p), &value)
 			for v := score(1); v.String() != ""; v++ {
@@ -63,7 +63,7 @@ func newSatisfaction(d deps) *Module {
 		}
 		return dst
 	})
-	points := metric.NewStanding(CSATPoints, d.pairs, func(dst []float64, _ int64) []float64 {
+	points := metric.NewRunningTotal(CSATPoints, d.pairs, func(dst []float64, _ int64) []float64 {
 		for p := range metric.Pair(d.pairs.Len()) {
 			first.Read(int(p), &value)
 			sum := 0.0

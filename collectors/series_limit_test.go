@@ -83,7 +83,7 @@ func TestSeriesLimitLosesNoIncrements(t *testing.T) {
 	apply := func(cfg Config) *Set {
 		s := New(cfg)
 		for i, e := range flood(0, 20_000) {
-			s.Fold(int64(i)*1e6+1e18, &e, nil)
+			s.Apply(int64(i)*1e6+1e18, &e, nil)
 		}
 		return s
 	}
@@ -112,7 +112,7 @@ func TestSeriesLimitIsUnaffectedByRestarts(t *testing.T) {
 	events := flood(0, 6_000)
 	whole := New(cfg)
 	for i := range events {
-		whole.Fold(int64(i)*1e6+1e18, &events[i], nil)
+		whole.Apply(int64(i)*1e6+1e18, &events[i], nil)
 	}
 	for _, at := range []int{1, 40, 900, 3_001} {
 		s := New(cfg)
@@ -123,7 +123,7 @@ func TestSeriesLimitIsUnaffectedByRestarts(t *testing.T) {
 				require.Equal(t, s.Samples(), next.Samples())
 				s = next
 			}
-			s.Fold(int64(i)*1e6+1e18, &events[i], nil)
+			s.Apply(int64(i)*1e6+1e18, &events[i], nil)
 		}
 		require.Equal(t, encodeSections(whole.Sections()), encodeSections(s.Sections()))
 	}

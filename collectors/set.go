@@ -75,7 +75,7 @@ func newSet(cfg Config) *Set {
 // Apply updates the state with one stream message and reports how the message was handled. stored
 // is the time at which NATS stored the message, in Unix nanoseconds. The message is either the
 // decoded event e or, if decoding failed, reject. Apply does not retain e.
-func (s *Set) Fold(stored int64, e *event.Event, reject *event.Reject) Disposition {
+func (s *Set) Apply(stored int64, e *event.Event, reject *event.Reject) Disposition {
 	valid := e
 	if reject != nil {
 		valid = nil
@@ -138,7 +138,7 @@ func (s *Set) count(f *session.Fact) {
 }
 
 // AddLost records that n messages were removed from the stream before they were read.
-func (s *Set) Lost(n uint64) { s.stream.lost.Add(0, n) }
+func (s *Set) AddLost(n uint64) { s.stream.lost.Add(0, n) }
 
 // OnClock registers f to be called just before stream time advances, with the new time as its
 // argument. At that point, exactly the messages stored before the new time have been applied. f may

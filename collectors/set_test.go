@@ -55,7 +55,7 @@ func TestLastEventTimeSurvivesRestart(t *testing.T) {
 	f.apply([]byte(`{"storedtime":"2026-03-02T11:00:00Z"}`))
 	f.apply(eventAt("2026-03-02T09:10:00Z", "csat.offered", "c", "")) // the server's clock went backwards
 	legacy := New(Defaults())
-	require.NoError(t, legacy.Restore(slices.DeleteFunc(encodeSections(f.set.Sections()), func(s RawSection) bool { return IsApart(s.Name) })))
+	require.NoError(t, legacy.Restore(slices.DeleteFunc(encodeSections(f.set.Sections()), func(s RawSection) bool { return IsOptionalSection(s.Name) })))
 	for name, test := range map[string]struct {
 		set  *Set
 		want string
@@ -138,7 +138,7 @@ func TestRestoreRejectsInvalidSections(t *testing.T) {
 	require.NoError(t, New(Defaults()).Restore(append([]RawSection{{Name: "removed module"}}, saved...)))
 	for _, s := range saved {
 		err := New(Defaults()).Restore(without(s.Name))
-		if _, isModule := moduleOf(s.Name); isModule || IsApart(s.Name) {
+		if _, isModule := moduleOf(s.Name); isModule || IsOptionalSection(s.Name) {
 			require.NoError(t, err, s.Name)
 		} else {
 			require.EqualError(t, err, "section "+s.Name+" is missing")
@@ -153,7 +153,7 @@ func TestRestoreRejectsInvalidSections(t *testing.T) {
 }
 
 func moduleOf(name string) (*Module, bool) {
-	for _, m := range Catalogue() {
+	for _, m := range Catalog() {
 		if m.Name == name {
 			return m, true
 		}
@@ -163,7 +163,7 @@ func moduleOf(name string) (*Module, bool) {
 
 func TestStateDoesNotAliasMessages(t *testing.T) {
 	var all [][]byte
-	for _, m := range Catalogue() {
+	for _, m := range Catalog() {
 		all = append(all, readExample(t, m.Name).events...)
 	}
 	clean, dirty := newReplayer(Defaults()), newReplayer(Defaults())

@@ -3,20 +3,20 @@ package collectors
 import "math"
 
 // MinSampleSize is the smallest number of cases for which a ratio is compared between two periods.
-const Enough = 30
+const MinSampleSize = 30
 
 // Testable reports whether a change in the KPI between two periods can be tested for statistical
 // significance. This is true for ratios and scores in which each case is counted once. It is false
 // for rolling windows of users, because the two samples overlap and the number of known users grows
 // from week to week.
-func (k KPI) Tested() bool {
+func (k KPI) Testable() bool {
 	return len(k.Whole.Series) == 1 && (k.Unit == UnitRatio || k.Unit == UnitScore) && !k.Windowed()
 }
 
 // NoiseFactor returns the constant of the significance test. A difference between two periods with
 // n1 and n2 cases is significant if its square exceeds NoiseFactor * (1/n1 + 1/n2) times the
 // variance term that [KPI.Significance] computes.
-func (k KPI) Chance() float64 {
+func (k KPI) NoiseFactor() float64 {
 	const threshold = 2.5               // standard deviations by which two periods must differ
 	factor := threshold * threshold / 4 // the variance term uses the sum of both values, so it is four times the variance of one case
 	if k.Unit == UnitScore {
@@ -29,15 +29,15 @@ func (k KPI) Chance() float64 {
 // expected for their sample sizes. A result of 1 or more is a significant increase, and -1 or less
 // is a significant decrease. The result is NaN if either period has fewer than [MinSampleSize]
 // cases. The dashboards use the same formula.
-func (k KPI) Change(now, before, cases, casesBefore float64) float64 {
-	if !(min(cases, casesBefore) >= Enough) {
+func (k KPI) Significance(now, before, cases, casesBefore float64) float64 {
+	if !(min(cases, casesBefore) >= MinSampleSize) {
 		return math.NaN()
 	}
 	least, most := 0.0, 1.0
 	if k.Bounds != nil {
 		least, most = k.Bounds[0], k.Bounds[1]
 	}
-	noise := k.Chance() * (1/cases + 1/casesBefore)
+	noise := k.NoiseFactor() * (1/cases + 1/casesBefore)
 	variance := (now + before - 2*least) * (2*most - now - before)
 	return (now - before) * math.Abs(now-before) / ((variance + noise) * noise)
 }

@@ -10,17 +10,17 @@ import (
 // is dropped without being counted.
 var (
 	Events = metric.StreamCounter("bot_events_total",
-		"Events counted, by kind.", metric.Closed[event.Kind]("kind"))
+		"Events counted, by kind.", metric.EnumLabel[event.Kind]("kind"))
 	EventsRejected = metric.StreamCounter("bot_events_rejected_total",
 		"Messages rejected, and events that a receiver refused, by the first reason found and the kind of event that their type names.",
-		metric.Closed[event.Reason]("reason"), metric.Label{Name: "kind"})
+		metric.EnumLabel[event.Reason]("reason"), metric.Label{Name: "kind"})
 	EventsDuplicate = metric.StreamCounter("bot_events_duplicate_total",
 		"Events left out because their source and id were already counted.")
 	EventsIgnored = metric.StreamCounter("bot_events_ignored_total",
-		"Valid events left out, by reason.", metric.Closed[ignoreReason]("reason"))
+		"Valid events left out, by reason.", metric.EnumLabel[ignoreReason]("reason"))
 	EventsClamped = metric.StreamCounter("bot_events_clamped_total",
 		"Events counted at their stored time because their own lies too far from it.",
-		metric.Closed[session.Clamp]("direction"))
+		metric.EnumLabel[session.Clamp]("direction"))
 	ClockDoubted = metric.StreamCounter("bot_events_clock_doubted_total",
 		"Messages whose stored time was too far ahead to be believed.")
 	EventDelay = metric.Histogram("bot_event_delay_seconds",
@@ -91,7 +91,7 @@ func newStream(d deps) *Module {
 		count: func(f *session.Fact) {
 			events.Inc(0, f.Kind)
 			if f.Kind != event.None {
-				s.last.At(f.Pair, f.Stored)
+				s.last.Observe(f.Pair, f.Stored)
 			}
 			clamped.Inc(0, f.Clamped)
 			if f.HasTime && f.Clamped == session.Unclamped {

@@ -9,7 +9,7 @@ import (
 // Metrics of the tools module, which tracks calls to tools, APIs and knowledge bases, including
 // their errors and duration.
 var (
-	Tool      = metric.Open("tool", 100, metric.PerBotAndChannel)
+	Tool      = metric.FreeFormLabel("tool", 100, metric.PerBotAndChannel)
 	ToolCalls = metric.Counter("bot_tool_calls_total",
 		"Calls of tools; error is empty for those that succeeded.", Tool, Error)
 	ToolDuration = metric.Histogram("bot_tool_duration_seconds",
@@ -25,8 +25,8 @@ var (
 func newTools(d deps) *Module {
 	names := metric.NewLabelLimit("admitted", d.cfg.MaxTools, Tool)
 	errors := metric.NewLabelLimit("errors", d.cfg.MaxErrors, Error)
-	calls := metric.NewOpenCounterVec(ToolCalls, d.pairs, d.overflow, names, errors)
-	duration := metric.NewOpenHistogramVec(ToolDuration, d.pairs, d.overflow, names)
+	calls := metric.NewFreeFormCounterVec(ToolCalls, d.pairs, d.overflow, names, errors)
+	duration := metric.NewFreeFormHistogramVec(ToolDuration, d.pairs, d.overflow, names)
 	return &Module{
 		Name: "tools", Title: "Tools",
 		families: []metric.Family{calls, duration},

@@ -7,10 +7,10 @@ import (
 
 // Metrics of the topics module, which counts closed chats by topic and outcome.
 var (
-	Topic      = metric.Open("topic", 100, metric.PerBotAndChannel)
+	Topic      = metric.FreeFormLabel("topic", 100, metric.PerBotAndChannel)
 	TopicChats = metric.Counter("bot_topic_chats_total",
 		"Closed chats with a topic, by the last one named and by outcome.",
-		Topic, metric.Closed[session.Outcome]("outcome"))
+		Topic, metric.EnumLabel[session.Outcome]("outcome"))
 )
 
 // KPIs of topics.
@@ -21,7 +21,7 @@ var (
 
 func newTopics(d deps) *Module {
 	limit := metric.NewLabelLimit("admitted", d.cfg.MaxTopics, Topic)
-	chats := metric.NewOpenCounterVec(TopicChats, d.pairs, d.overflow, limit)
+	chats := metric.NewFreeFormCounterVec(TopicChats, d.pairs, d.overflow, limit)
 	return &Module{
 		Name: "topics", Title: "Topics",
 		families: []metric.Family{chats},

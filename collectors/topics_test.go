@@ -21,7 +21,7 @@ func TestChatsBeyondTopicLimitCountAsOther(t *testing.T) {
 	id := 0
 	apply := func(kind event.Kind, chat int, topic string) {
 		id++
-		f.set.Fold(1, &event.Event{Kind: kind, ID: fmt.Sprint(id), Source: "s", Bot: "b", Channel: "web", Chat: fmt.Sprint(chat), User: "u", Topic: topic}, nil)
+		f.set.Apply(1, &event.Event{Kind: kind, ID: fmt.Sprint(id), Source: "s", Bot: "b", Channel: "web", Chat: fmt.Sprint(chat), User: "u", Topic: topic}, nil)
 	}
 	const bound = 1<<16 - 2
 	for chat := range bound {

@@ -13,7 +13,7 @@ import (
 // supports UTC.
 var Traffic = metric.Counter("bot_traffic_messages_total",
 	"Messages by weekday (1 is Monday) and hour in the configured time zone.",
-	metric.Closed[weekday]("weekday"), metric.Closed[dayHour]("hour"))
+	metric.EnumLabel[weekday]("weekday"), metric.EnumLabel[dayHour]("hour"))
 
 // weekday is 1 (Monday) to 7 (Sunday), as in ISO 8601.
 type weekday uint8

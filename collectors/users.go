@@ -25,11 +25,11 @@ var (
 
 func newUsers(d deps) *Module {
 	active := &activeUsers{d.pairs, d.sessions, windowNames(d.cfg.Session.Windows)}
-	firstSeen := metric.NewOpenCounterVec(UsersNew, d.pairs, d.overflow) // package session limits the device and browser labels
+	firstSeen := metric.NewFreeFormCounterVec(UsersNew, d.pairs, d.overflow) // package session limits the device and browser labels
 	return &Module{
 		Name: "users", Title: "Users",
 		families: []metric.Family{active, firstSeen},
-		kinds:    event.With(event.SeesUser),
+		kinds:    event.KindsWithRole(event.SeesUser),
 		count: func(f *session.Fact) {
 			if f.NewUser {
 				firstSeen.Inc(f.Pair, f.Clock, f.Device, f.Browser)

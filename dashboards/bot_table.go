@@ -103,7 +103,7 @@ func dashboardLink(uid string) field {
 // findKPI returns the KPI with the given name and the UID of its dashboard. The UID is empty if
 // there is no such KPI.
 func findKPI(name string) (collectors.KPI, string) {
-	for _, m := range collectors.Catalogue() {
+	for _, m := range collectors.Catalog() {
 		if i := slices.IndexFunc(m.KPIs, func(k collectors.KPI) bool { return k.Name == name }); i >= 0 {
 			return m.KPIs[i], m.Dashboard
 		}

@@ -56,7 +56,7 @@ func (b *board) perProcess(d *metric.Def) promql.Expr {
 // exportersOnly restricts e to exporter processes if d is a metric that other programs expose too,
 // such as memory usage.
 func (b *board) exportersOnly(d *metric.Def, e promql.Expr) promql.Expr {
-	if !slices.Contains(self.Foreign(), d) {
+	if !slices.Contains(self.External(), d) {
 		return e
 	}
 	return e.And(promql.Scope{}.Of(self.BuildInfo).Each(), promql.Job, promql.Instance)
@@ -184,7 +184,7 @@ func (b *board) healthEvents() {
 			series("clamped: {{direction}}", b.perStep(countAll(collectors.EventsClamped), collectors.EventsClamped.Labels[0])).noValue(noEvent),
 		b.bars("Over HTTP", "Events that all receivers together stored, and what they refused.").
 			series("stored", b.received(self.ReceivedEvents, promql.Interval), color(primary)).
-			series("refused: {{reason}}", b.received(self.ReceiverRefused, promql.Interval, self.ReceiverRefused.Labels...).Where(">", 0)).
+			series("refused: {{reason}}", b.received(self.ReceiverRejected, promql.Interval, self.ReceiverRejected.Labels...).Where(">", 0)).
 			noValue("No receiver is scraped"),
 		b.lines("Delay of events", "Time from an event to its storing in the stream: the p90. Producers that queue events, and wrong clocks, "+
 			"show here."+estimateNote).

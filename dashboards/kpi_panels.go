@@ -58,7 +58,7 @@ func (b *board) chartScope() promql.Scope {
 
 // kpi shows a KPI for the selected time range and for the comparison period.
 func (b *board) kpi(k collectors.KPI) *panel {
-	p := b.stat(k.Name+windowSuffix(k), k.Says)
+	p := b.stat(k.Name+windowSuffix(k), k.Description)
 	if k.Windowed() {
 		*p.Description += rollingWindowNote
 	}
@@ -68,7 +68,7 @@ func (b *board) kpi(k collectors.KPI) *panel {
 		s.MinCount = l.minCount
 	}
 	now, before := s.KPI(k, promql.Range, ""), s.KPI(k, promql.Range, compareOffset)
-	if k.Tested() {
+	if k.Testable() {
 		if s.MinCount > 0 {
 			*p.Description += fmt.Sprintf(" \"Too few\": of fewer than %v cases, it would say little; choose a longer time range.", s.MinCount)
 		}
@@ -88,12 +88,12 @@ func (p *panel) compared(now, before promql.Expr) *panel {
 
 // comparedWithSignificance is like compared, but also shows whether the difference is statistically
 // significant. Grafana calculates this from the two values and the sample sizes, with the same
-// formula as KPI.Change. A single PromQL query would be too long to read and would evaluate most
+// formula as KPI.Significance. A single PromQL query would be too long to read and would evaluate most
 // counts twice.
 func (p *panel) comparedWithSignificance(now, before, cases promql.Expr, k collectors.KPI) {
 	*p.Description += " \"Within chance\": as many cases can differ so much without any cause."
 	higher, lower := warning, plain
-	if k.Low {
+	if k.LowIsBad {
 		higher, lower = lower, higher
 	}
 	options[stat.Options](p).Text.ValueSize = new(20.0) // small enough for six panels side by side on a laptop
@@ -125,7 +125,7 @@ const sampledRange = promql.Range + ":" + promql.Interval
 // noiseFactor returns how large the squared difference between the two periods can be by chance, as
 // a multiple of the variance of one observation.
 func (b *board) noiseFactor(k collectors.KPI) promql.Expr {
-	one := promql.Number(k.Chance())
+	one := promql.Number(k.NoiseFactor())
 	return one.Per(b.scope.Count(k.Whole, sampledRange, "")).Add(one.Per(b.scope.Count(k.Whole, sampledRange, compareOffset)))
 }
 
@@ -142,7 +142,7 @@ func windowSuffix(k collectors.KPI) string {
 // of the comparison period, because the count would then appear to have grown.
 func (b *board) volume(k collectors.KPI) *panel {
 	known := b.scope.Series(k.Part.Series[0]).AtStart(compareOffset).Latest(recentWindow).Sum()
-	return b.stat(k.Name, k.Says).compared(b.total(k), b.scope.KPI(k, promql.Range, compareOffset).And(known))
+	return b.stat(k.Name, k.Description).compared(b.total(k), b.scope.KPI(k, promql.Range, compareOffset).And(known))
 }
 
 // multiStat shows several KPIs in one panel.
@@ -165,7 +165,7 @@ func lowerFirst(name string) string {
 
 // trend charts a KPI, its values in the comparison period, and its threshold.
 func (b *board) trend(k collectors.KPI) *panel {
-	description, _, _ := strings.Cut(k.Says, ".")
+	description, _, _ := strings.Cut(k.Description, ".")
 	title, description := k.Name+" over time"+windowSuffix(k), description+", in each step and at the earlier time."
 	p := b.bars
 	if k.Unit != collectors.UnitCount || k.Windowed() {
@@ -234,7 +234,7 @@ func (b *board) limits(k collectors.KPI) []limit {
 // limitOf returns the limit of a KPI. Its critical value is 0 if the KPI has no limit.
 func (b *board) limitOf(k collectors.KPI) limit {
 	alert := b.alertLimits[k.Name]
-	l := limit{Limit{alert.At, alert.At}, k.Low, alert.Alerts, max(alert.MinCount, minSampleSize)}
+	l := limit{Limit{alert.At, alert.At}, k.LowIsBad, alert.Alerts, max(alert.MinCount, minSampleSize)}
 	switch k.Name {
 	case collectors.PositiveShare.Name: // the alert is defined on the negative share
 		negative := b.alertLimits[collectors.NegativeShare.Name]

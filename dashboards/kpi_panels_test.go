@@ -42,8 +42,8 @@ func TestSignificanceAgreesWithTwoProportionZTest(t *testing.T) {
 						}
 						z := (now - before) / math.Sqrt(bad/all*(1-bad/all)*(1/n+1/n/more))
 						change := applyCalculations(t, p.calc, map[string]float64{"Value #A": now, "Value #B": before, "Value #C": cases})["change"]
-						if n*more >= collectors.Enough {
-							require.InDelta(t, change, k.Change(now, before, n, n*more), 1e-6*max(1, math.Abs(change)), "reports must compute the same value")
+						if n*more >= collectors.MinSampleSize {
+							require.InDelta(t, change, k.Significance(now, before, n, n*more), 1e-6*max(1, math.Abs(change)), "reports must compute the same value")
 						}
 						if math.Abs(z) < 2 && math.Abs(change) >= 1 || math.Abs(z) > 3 && change*math.Copysign(1, z) < 1 {
 							t.Errorf("%s: %.3f of %v after %.3f of %v: change is %.2f, z %.1f", k.Name, now, n, before, n*more, change, z)

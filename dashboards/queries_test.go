@@ -172,7 +172,7 @@ func TestEveryMetricIsShown(t *testing.T) {
 		}
 	}
 	defs := self.Defs()
-	for _, m := range collectors.Catalogue() {
+	for _, m := range collectors.Catalog() {
 		defs = append(defs, m.Defs...)
 	}
 	hidden := strings.Fields(strings.Join(slices.Collect(maps.Values(notShown)), " "))
@@ -199,9 +199,9 @@ func TestEveryReportedNumberIsShown(t *testing.T) {
 	scope := promql.Dashboard()
 	scope.UserWindow = string(userWindow)
 	hidden := slices.Concat(slices.Collect(maps.Values(shownDifferently))...)
-	for _, m := range collectors.Catalogue() {
+	for _, m := range collectors.Catalog() {
 		for _, k := range m.KPIs {
-			expr, err := scope.KPI(k, promql.Range, "", k.Each...).PromQL()
+			expr, err := scope.KPI(k, promql.Range, "", k.GroupBy...).PromQL()
 			require.NoError(t, err)
 			assert.NotEqual(t, slices.Contains(hidden, k.Name), strings.Contains(panels.String(), plain.ReplaceAllString(expr, "")), "%s: %s: %s", m.Title, k.Name, expr)
 		}
@@ -243,7 +243,7 @@ var analyticsPage = map[string]map[string]string{
 
 func TestAnalyticsPageFeaturesHavePanels(t *testing.T) {
 	boards := allDashboards(t)
-	for _, m := range collectors.Catalogue() { // removed modules are not required to have panels
+	for _, m := range collectors.Catalog() { // removed modules are not required to have panels
 		i := slices.IndexFunc(boards, func(d Dashboard) bool { return d.UID == m.Dashboard })
 		require.GreaterOrEqual(t, i, 0, "the exporter links to the dashboard of %s, which is missing", m.Name)
 		for words, title := range analyticsPage[m.Name] {

@@ -229,7 +229,7 @@ func sortOptions(name string, desc bool) object {
 
 // minSampleSize is the smallest sample for which a ratio is compared with its thresholds, unless an
 // alert requires more.
-const minSampleSize = collectors.Enough
+const minSampleSize = collectors.MinSampleSize
 
 // barsFromTable creates a bar gauge that sums the results of a single-query table by one label,
 // sorted by that label. It avoids Grafana's bar chart panel, whose text for missing data cannot be

@@ -63,7 +63,7 @@ func (b *board) moneySaved() *panel {
 		"days, less what language models cost in the same currency; and what models cost for each of these chats.").
 		instant(currency, net("")).
 		instant(currency+", "+comparedWith, net(compareOffset).And(known), color(neutral)).
-		instant("cost of such a chat", cost("").Per(b.total(collectors.HeldChats))).
+		instant("cost of such a chat", cost("").Per(b.total(collectors.ChatsWithoutRecontact))).
 		instant("not subtracted: {{"+in.Name+"}}", b.total(count(collectors.Cost.Part.Not(in.Name, currency)), in).Where(">", 0)).
 		instant("calls without a price", b.total(collectors.UnpricedCalls).Where(">", 0), units[collectors.UnitCount]...).
 		set(units[collectors.UnitMoney]...).noValue(noClosedChats)
@@ -73,12 +73,12 @@ func (b *board) moneySaved() *panel {
 func (b *board) chatValue(ago promql.Window) promql.Expr {
 	v := b.cfg.Value
 	if len(v.Bots) == 0 {
-		return promql.Number(v.Amount).Mul(b.scope.KPI(collectors.HeldChats, promql.Range, ago))
+		return promql.Number(v.Amount).Mul(b.scope.KPI(collectors.ChatsWithoutRecontact, promql.Range, ago))
 	}
 	bots := b.of(collectors.ChatsOpen).Latest(promql.Range).Sum(metric.Bot)
 	each := promql.Number(0).Mul(bots).Add(promql.Number(v.Amount))
 	for _, bot := range slices.Backward(slices.Sorted(maps.Keys(v.Bots))) {
 		each = promql.Number(v.Bots[bot]).Func("vector").WithLabel(metric.Bot, string(bot)).Or(each)
 	}
-	return b.scope.KPI(collectors.HeldChats, promql.Range, ago, metric.Bot).Mul(each).Sum()
+	return b.scope.KPI(collectors.ChatsWithoutRecontact, promql.Range, ago, metric.Bot).Mul(each).Sum()
 }

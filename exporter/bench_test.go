@@ -35,7 +35,7 @@ func (m *sliceSource) Open(context.Context, stream.Position) (stream.Info, error
 	return stream.Info{First: 1, Last: uint64(len(m.remaining)), Pending: uint64(len(m.remaining))}, nil
 }
 
-func (m *sliceSource) Ahead(context.Context, stream.Position) (*stream.Message, stream.Info, error) {
+func (m *sliceSource) Peek(context.Context, stream.Position) (*stream.Message, stream.Info, error) {
 	return nil, stream.Info{}, io.EOF
 }
 

@@ -72,10 +72,10 @@ type Store interface {
 	// Watermark returns the stream position of the last scrape, or a zero position if there was no
 	// scrape. Of the Applied fields, only Seq and Count are set. After a power failure, the
 	// watermark may be out of date, or it may be damaged, which is an error.
-	Shown() (stream.Position, error)
+	Watermark() (stream.Position, error)
 	// SetWatermark replaces the scrape watermark so that it survives a process crash. It is called
 	// for every scrape, so it must not wait for the disk to sync.
-	SetShown(stream.Position) error
+	SetWatermark(stream.Position) error
 	// Close releases the storage so that another process can use it.
 	Close() error
 }

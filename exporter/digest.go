@@ -86,7 +86,7 @@ func digestOf(sections []codec.Section) string {
 	hash := sha256.New()
 	w := codec.NewWriter(hash)
 	for _, s := range sections {
-		if collectors.IsApart(s.Name) {
+		if collectors.IsOptionalSection(s.Name) {
 			continue
 		}
 		w.String(s.Name)

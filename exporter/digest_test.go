@@ -92,7 +92,7 @@ func TestDigestsMatchStateAtBoundaries(t *testing.T) {
 // sections, such as the last event.
 func TestDigestIsUnchangedByUpgrade(t *testing.T) {
 	set, upgraded := oracle(testConfig(), simulatedMessages(200)), collectors.New(testConfig().KPIs)
-	legacy := slices.DeleteFunc(encodeSections(set.Sections()), func(s collectors.RawSection) bool { return collectors.IsApart(s.Name) })
+	legacy := slices.DeleteFunc(encodeSections(set.Sections()), func(s collectors.RawSection) bool { return collectors.IsOptionalSection(s.Name) })
 	require.NoError(t, upgraded.Restore(legacy))
 	require.NotEqual(t, encodeSections(set.Sections()), encodeSections(upgraded.Sections()))
 	require.Equal(t, digestOf(set.Sections()), digestOf(upgraded.Sections()))

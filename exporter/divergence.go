@@ -105,7 +105,7 @@ func (d *divergenceSearch) compare(ctx context.Context, k stream.Applied) (compa
 func (d *divergenceSearch) next(ctx context.Context, seq uint64) (m *stream.Message, err error) {
 	at := d.at
 	at.Seq = seq
-	m, d.info, err = d.source.Ahead(ctx, at)
+	m, d.info, err = d.source.Peek(ctx, at)
 	return m, err
 }
 

@@ -13,7 +13,7 @@ import (
 
 // TraceSourcePrefix is the prefix of the source attribute of events that a receiver derived from
 // traces.
-const TracedSource = "/opentelemetry/"
+const TraceSourcePrefix = "/opentelemetry/"
 
 const (
 	// trackedChats is the size of the table of recent chats. It can be small, because the two
@@ -42,7 +42,7 @@ type chatSources struct {
 
 // observe records the source of a user message that was counted.
 func (d *doubleCountDetector) observe(e *event.Event, stored int64, log *slog.Logger) {
-	traced := strings.HasPrefix(e.Source, TracedSource)
+	traced := strings.HasPrefix(e.Source, TraceSourcePrefix)
 	if d.chats == nil {
 		if !traced {
 			return
@@ -62,13 +62,13 @@ func (d *doubleCountDetector) observe(e *event.Event, stored int64, log *slog.Lo
 		if len(d.lastSeen) == maxDoubleCountedBots {
 			return
 		}
-		log.Warn("chats count twice: "+DoubledCure, "bot", e.Bot)
+		log.Warn("chats count twice: "+DoubleCountHint, "bot", e.Bot)
 	}
 	d.lastSeen[strings.Clone(e.Bot)] = stored
 }
 
 // DoubleCountHint explains why a bot's chats are counted twice and how to fix it.
-const DoubledCure = "users' messages come from traces and as events; send no events of these chats, or take them no longer from traces, " +
+const DoubleCountHint = "users' messages come from traces and as events; send no events of these chats, or take them no longer from traces, " +
 	"by bot.chats=true or --chats"
 
 // recentBots returns the bots whose messages have recently been counted twice.

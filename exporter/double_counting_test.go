@@ -60,11 +60,11 @@ func TestDoubleCountDetectorIsBoundedWithoutFalsePositives(t *testing.T) {
 		d.observe(&event.Event{Source: source, Bot: bot, Chat: strconv.Itoa(chat)}, 1, log)
 	}
 	for i := range 4 * trackedChats {
-		observe([]string{TracedSource + "shop", "/shop"}[i%2], "shop", i)
+		observe([]string{TraceSourcePrefix + "shop", "/shop"}[i%2], "shop", i)
 	}
 	require.Empty(t, d.recentBots(1))
 	for i := range 2 * maxDoubleCountedBots {
-		observe(TracedSource+"x", fmt.Sprint("bot", i), 1)
+		observe(TraceSourcePrefix+"x", fmt.Sprint("bot", i), 1)
 		observe("/x", fmt.Sprint("bot", i), 1)
 	}
 	require.Len(t, d.recentBots(1), maxDoubleCountedBots)

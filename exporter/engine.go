@@ -64,7 +64,7 @@ func New(cfg config.Config, store Store, log *slog.Logger) (*Engine, error) {
 	}
 	e.activate(cfg)
 	e.metrics = newSelfMetrics(e)
-	if cfg.Partition.Any() {
+	if cfg.Partition.Enabled() {
 		e.partition = &partitionCheck{partition: cfg.Partition, misplaced: e.metrics.misplaced, log: log}
 	}
 	e.checkpointer = newCheckpointer(cfg, store, log, e.metrics, e)
@@ -136,10 +136,10 @@ func (e *Engine) applyBatch(b *decodedBatch) {
 			e.digests.compute(m.Seq-1, e.set, e.status.CaughtUp)
 		}
 		if lost := m.Seq - e.position.Seq - 1; lost > 0 && len(e.status.stream.Subjects) == 0 {
-			e.set.Lost(lost)
+			e.set.AddLost(lost)
 		}
 		if e.applyMessage(m, &b.results[i]); m.Seq <= e.status.watermarkSeq {
-			e.status.ShownBefore = e.set.Clock()
+			e.status.LastScrapeTime = e.set.Clock()
 		}
 		if m.Seq == e.digests.next {
 			e.digests.compute(m.Seq, e.set, e.status.CaughtUp)
@@ -158,7 +158,7 @@ func (e *Engine) applyMessage(m *stream.Message, result *decodeResult) {
 		} else if e.partition != nil && !result.event.IsTick() {
 			e.partition.check(m, &result.event)
 		}
-		counted = e.set.Fold(m.Time, &result.event, result.reject) == collectors.Counted
+		counted = e.set.Apply(m.Time, &result.event, result.reject) == collectors.Counted
 		if counted {
 			s := &e.active.KPIs.Session
 			e.clockSkew.observe(&result.event, m.Time, s.MaxPast, s.MaxFuture)
@@ -188,7 +188,7 @@ func (e *Engine) Read(f func(*collectors.Set)) Status {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	s := e.statusLocked()
-	if s.Shows() {
+	if s.ServesKPIs() {
 		f(e.set)
 	}
 	return s

@@ -133,7 +133,7 @@ func TestSequenceGapsAreCountedAsLost(t *testing.T) {
 	r.waitLive(100)
 	require.EqualValues(t, 5+12+3, r.value(collectors.EventsLost))
 	want := oracle(testConfig(), all[10:40], all[45:60], all[75:])
-	want.Lost(20)
+	want.AddLost(20)
 	r.requireState(want)
 }
 
@@ -300,7 +300,7 @@ func TestMisplacedEventsAreCountedAndLogged(t *testing.T) {
 	for i := range all {
 		var e event.Event
 		require.NoError(t, d.Decode(nil, all[i].Data, &e))
-		all[i].Subject = "bot.p.0." + event.Token(e.Bot) + "." + event.Token(e.Channel) + ".k"
+		all[i].Subject = "bot.p.0." + event.SubjectToken(e.Bot) + "." + event.SubjectToken(e.Channel) + ".k"
 		if i%2 > 0 {
 			all[i].Subject = "bot.p.0.another.web.k"
 		}
@@ -330,7 +330,7 @@ func TestAdviceIsExportedUntilResolved(t *testing.T) {
 		for _, s := range settings {
 			list = append(list, stream.Advice{Setting: s, Reason: "because"})
 		}
-		r.Advise(list)
+		r.SetAdvice(list)
 		for _, s := range []string{"mirror", "origin", "subjects"} {
 			require.Equal(t, slices.Contains(settings, s), r.value(self.Advice, "setting", s) == 1, "%s in %v", s, settings)
 		}
@@ -369,6 +369,6 @@ func TestTicksDoNotChangeLastEventTime(t *testing.T) {
 	r := run(t, testConfig(), b, &memoryStore{})
 	r.waitLive(2)
 	s := r.Status()
-	require.Equal(t, []int64{at, at + 60e9, at + 60e9, at}, []int64{s.LastEvent, s.Position.Time, s.Clock.UnixNano(), s.Began})
+	require.Equal(t, []int64{at, at + 60e9, at + 60e9, at}, []int64{s.LastEvent, s.Position.Time, s.Clock.UnixNano(), s.FirstMessageTime})
 	require.Zero(t, sum(r.metrics(), collectors.EventsRejected))
 }

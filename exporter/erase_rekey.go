@@ -26,7 +26,7 @@ type GenerationStore interface {
 }
 
 // UserRef identifies a user by the values that appear in events.
-type Person struct {
+type UserRef struct {
 	Bot      string
 	Channels []string // if empty, all known channels are searched
 	User     string
@@ -42,7 +42,7 @@ var ErrUnknownChannels = errors.New(
 // use by an engine. Erase writes a new checkpoint at the same position and removes the older
 // checkpoints. If no checkpoint contains any of the users, nothing changes. Erase calls begin
 // before its first change, and stops if begin returns an error.
-func Erase(cfg config.Config, store GenerationStore, users []Person, begin func() error) (session.Erased, error) {
+func Erase(cfg config.Config, store GenerationStore, users []UserRef, begin func() error) (session.Erased, error) {
 	set, cp, err := loadNewest(cfg, store)
 	if err != nil {
 		return session.Erased{}, err
@@ -74,7 +74,7 @@ func Erase(cfg config.Config, store GenerationStore, users []Person, begin func(
 	return erased, errors.Join(readErr, unnamedErr, unknownNameErr)
 }
 
-func eraseFrom(set *collectors.Set, users []Person) (erased session.Erased, unnamedErr error) {
+func eraseFrom(set *collectors.Set, users []UserRef) (erased session.Erased, unnamedErr error) {
 	seen, all := set.Channels()
 	erase := set.Eraser()
 	for i, p := range users {
@@ -93,11 +93,11 @@ func eraseFrom(set *collectors.Set, users []Person) (erased session.Erased, unna
 
 // checkNamesKnown returns an error for the first bot or channel in users that has never appeared in
 // an event.
-func checkNamesKnown(set *collectors.Set, users []Person) error {
+func checkNamesKnown(set *collectors.Set, users []UserRef) error {
 	bots, allBots := set.Bots()
 	channels, allChannels := set.Channels()
 	missing := func(what, name string, seen []string, all bool) error {
-		if !all || slices.Contains(seen, event.Normal(name)) || slices.Contains(seen, name) {
+		if !all || slices.Contains(seen, event.Normalize(name)) || slices.Contains(seen, name) {
 			return nil
 		}
 		return fmt.Errorf("no event had the %s %q, but %s", what, name, strings.Join(seen, ", "))

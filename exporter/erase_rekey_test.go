@@ -40,7 +40,7 @@ func (a *generationStore) RemoveOlder() error {
 
 // storeWithHistory returns a store with at least two checkpoints, and a user who appears in all of
 // them.
-func storeWithHistory(t *testing.T, cfg config.Config) (*generationStore, []Person) {
+func storeWithHistory(t *testing.T, cfg config.Config) (*generationStore, []UserRef) {
 	t.Helper()
 	a, all := &generationStore{}, simulatedMessages(2000)
 	b := newBroker(all[:1000])
@@ -55,7 +55,7 @@ func storeWithHistory(t *testing.T, cfg config.Config) (*generationStore, []Pers
 	var e event.Event
 	for i := range all[:500] {
 		if d.Decode(all[i].Header, all[i].Data, &e) == nil && e.Kind == event.MessageUser {
-			return a, []Person{{Bot: e.Bot, User: e.User}}
+			return a, []UserRef{{Bot: e.Bot, User: e.User}}
 		}
 	}
 	panic("the simulated messages contain no user message")
@@ -75,7 +75,7 @@ func TestEraseRemovesUsersAndKeepsTotals(t *testing.T) {
 	cfg := testConfig()
 	a, users := storeWithHistory(t, cfg)
 	before, totals := a.newest(), a.totals(t, cfg)
-	users = append(users, Person{Bot: users[0].Bot + " ", User: "nobody"}) // whitespace around a name is ignored
+	users = append(users, UserRef{Bot: users[0].Bot + " ", User: "nobody"}) // whitespace around a name is ignored
 	erased, err := Erase(cfg, a, users, noopBegin)
 	require.NoError(t, err)
 	require.Positive(t, erased.Users)
@@ -121,8 +121,8 @@ func TestEraseFailureLeavesCheckpointsUnchanged(t *testing.T) {
 	t.Parallel()
 	cfg := testConfig()
 	a, users := storeWithHistory(t, cfg)
-	for _, p := range []Person{{Bot: "“a”", User: "u"}, {Bot: users[0].Bot, Channels: []string{"web, voice"}, User: "u"}} {
-		_, err := Erase(cfg, a, []Person{p}, noopBegin)
+	for _, p := range []UserRef{{Bot: "“a”", User: "u"}, {Bot: users[0].Bot, Channels: []string{"web, voice"}, User: "u"}} {
+		_, err := Erase(cfg, a, []UserRef{p}, noopBegin)
 		require.ErrorContains(t, err, "no event had the ")
 	}
 	other := cfg

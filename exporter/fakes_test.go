@@ -83,7 +83,7 @@ func (b *fakeBroker) verify(at stream.Position) (stream.Info, error) {
 		return stream.Info{}, stream.ErrNoStream
 	}
 	info := stream.Info{Name: "TEST", Created: b.created, First: b.first, Last: b.last(), Filter: b.filter, Subjects: b.filter, Replicas: b.replicas}
-	info.Gone = at.Seq > 0 && !slices.ContainsFunc(b.messages, func(m stream.Message) bool { return m.Seq == at.Seq })
+	info.AnchorGone = at.Seq > 0 && !slices.ContainsFunc(b.messages, func(m stream.Message) bool { return m.Seq == at.Seq })
 	for _, m := range b.messages {
 		if m.Seq > at.Seq && (!b.lags || m.Seq <= b.deliverUpTo) {
 			info.Pending++
@@ -122,7 +122,7 @@ func (b *fakeBroker) Check(_ context.Context, at stream.Position) (stream.Info, 
 
 // Peek answers as the stream leader does, so it also sees messages that the consumer's server does
 // not have yet.
-func (b *fakeBroker) Ahead(_ context.Context, at stream.Position) (*stream.Message, stream.Info, error) {
+func (b *fakeBroker) Peek(_ context.Context, at stream.Position) (*stream.Message, stream.Info, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.aheadCalls++
@@ -237,13 +237,13 @@ func (s *memoryStore) Load() (*Checkpoint, error) {
 	return &cp, nil
 }
 
-func (s *memoryStore) Shown() (stream.Position, error) {
+func (s *memoryStore) Watermark() (stream.Position, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.watermark, s.watermarkErr
 }
 
-func (s *memoryStore) SetShown(at stream.Position) error {
+func (s *memoryStore) SetWatermark(at stream.Position) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.watermarkErr == nil {

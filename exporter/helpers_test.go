@@ -119,11 +119,11 @@ func (r *runningEngine) metrics() map[string]*dto.MetricFamily {
 	var kpis bytes.Buffer
 	var err error
 	status := r.Read(func(set *collectors.Set) {
-		err = expose.Of(set, set.Clock()).Render(&kpis, expose.Page{Format: expfmt.FmtText})
+		err = expose.NewSnapshot(set, set.Clock()).Render(&kpis, expose.Options{Format: expfmt.FmtText})
 	})
 	require.NoError(r.t, err)
-	if status.Shows() {
-		r.Showing(status.Position)
+	if status.ServesKPIs() {
+		r.RecordScrape(status.Position)
 	}
 	list, err := r.Gather(status)
 	require.NoError(r.t, err)
@@ -218,7 +218,7 @@ func oracle(cfg config.Config, messages ...[]stream.Message) *collectors.Set {
 			if err := d.Decode(list[i].Header, list[i].Data, &ev); err != nil {
 				reject = err.(*event.Reject) //nolint:errorlint // Decode only returns *event.Reject
 			}
-			set.Fold(list[i].Time, &ev, reject)
+			set.Apply(list[i].Time, &ev, reject)
 		}
 	}
 	return set

@@ -96,7 +96,7 @@ func (e *Engine) startOver(m *stream.Mismatch) {
 		e.activate(e.cfg)
 		e.set, e.settingsPending, e.settingsSaved, e.lost, e.gate = collectors.New(e.cfg.KPIs), false, true, 0, 0
 	}
-	e.history, e.status.ShownBefore = history{}, 0
+	e.history, e.status.LastScrapeTime = history{}, 0
 	e.restartAt(to)
 }
 

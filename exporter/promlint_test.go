@@ -18,7 +18,7 @@ func TestMetricDefinitionsPassPromlint(t *testing.T) {
 		metric.TypeCounter: dto.MetricType_COUNTER, metric.TypeGauge: dto.MetricType_GAUGE, metric.TypeHistogram: dto.MetricType_HISTOGRAM,
 	}
 	var families []*dto.MetricFamily
-	for _, m := range append(collectors.Catalogue(), &collectors.Module{Defs: self.Defs()}) {
+	for _, m := range append(collectors.Catalog(), &collectors.Module{Defs: self.Defs()}) {
 		for _, d := range m.Defs {
 			sample := &dto.Metric{}
 			for _, l := range d.LabelNames() {

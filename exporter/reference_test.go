@@ -45,7 +45,7 @@ func TestReplicasMatchReferenceImplementation(t *testing.T) {
 					settings(&cfg)
 					until++
 				}
-				want := reference.FoldMessages(rules[:until], reference.Defaults(), options)
+				want := reference.ComputeMessages(rules[:until], reference.Defaults(), options)
 				maps.DeleteFunc(want, func(_ string, v float64) bool { return v == 0 })
 				replicas := []*memoryStore{first}
 				if n > 2*step {
@@ -55,10 +55,10 @@ func TestReplicasMatchReferenceImplementation(t *testing.T) {
 					r := run(t, cfg, b, store)
 					r.waitLive(uint64(n))
 					var response bytes.Buffer
-					r.Showing(r.Read(func(set *collectors.Set) {
-						require.NoError(t, expose.Of(set, set.Clock()).Render(&response, expose.Page{Format: expfmt.FmtText}))
+					r.RecordScrape(r.Read(func(set *collectors.Set) {
+						require.NoError(t, expose.NewSnapshot(set, set.Clock()).Render(&response, expose.Options{Format: expfmt.FmtText}))
 					}).Position)
-					require.Empty(t, reference.Differences(want, reference.Page(response.String(), want)), "replica %d, after %d", i, n)
+					require.Empty(t, reference.Differences(want, reference.ParseScrape(response.String(), want)), "replica %d, after %d", i, n)
 					if n%(2*step) > 0 {
 						store.failSaves(errors.New("it was killed"))
 					}

@@ -45,7 +45,7 @@ func (e *Engine) follow(ctx context.Context, retry *backoff) error {
 	if err == nil {
 		err = checkCoversWatermark(info, e.watermarkIn(at).Seq)
 	}
-	if err == nil && info.Gone {
+	if err == nil && info.AnchorGone {
 		err = e.verifyHistory(ctx, info)
 	}
 	var mismatch *stream.Mismatch

@@ -37,10 +37,10 @@ func newSelfMetrics(e *Engine) *selfMetrics {
 	m := &selfMetrics{registry: newRegistry(e.cfg.Labels())}
 	m.redelivered, m.misplaced = m.counter(self.Redelivered), m.counter(self.Misplaced)
 	m.checkpointDuration, m.checkpointSize = m.gauge(self.CheckpointDuration), m.gauge(self.CheckpointSize)
-	m.checkpointFailures, m.watermarkFailures = m.counter(self.CheckpointFailures), m.counter(self.MarkFailures)
+	m.checkpointFailures, m.watermarkFailures = m.counter(self.CheckpointFailures), m.counter(self.WatermarkFailures)
 	m.connected, m.brokerClock, m.originLag = m.gauge(self.Connected), m.gauge(self.BrokerClock), m.gauge(self.OriginLag)
 	m.reloaded, m.reloadedAt = m.gauge(self.ConfigReloaded), m.gauge(self.ConfigReloadTime)
-	def := self.FoldDuration
+	def := self.ApplyDuration
 	m.batchDuration = prometheus.NewHistogram(prometheus.HistogramOpts{Name: def.Name, Help: def.Help, Buckets: def.Buckets})
 	m.checkpointRejected = prometheus.NewCounterVec(prometheus.CounterOpts(opts(self.CheckpointRejected)),
 		self.CheckpointRejected.LabelNames())
@@ -89,7 +89,7 @@ var statusMetrics = []struct {
 	{self.Ready, func(_ *Engine, s Status) float64 { return oneIf(s.Phase == PhaseLive) }},
 	{self.Lag, func(_ *Engine, s Status) float64 { return float64(s.Pending) }},
 	{self.AppliedSequence, func(_ *Engine, s Status) float64 { return float64(s.Position.Seq) }},
-	{self.FirstEvent, func(_ *Engine, s Status) float64 { return float64(s.Began) / 1e9 }},
+	{self.FirstEvent, func(_ *Engine, s Status) float64 { return float64(s.FirstMessageTime) / 1e9 }},
 	{self.LastEvent, func(_ *Engine, s Status) float64 { return float64(s.LastEvent) / 1e9 }},
 	{self.StalledUntil, func(_ *Engine, s Status) float64 { return float64(s.stalledUntil()) }},
 	{self.ReplayRemaining, func(_ *Engine, s Status) float64 { return float64(s.Remaining) }},
@@ -125,7 +125,7 @@ func (c statusCollector) Collect(ch chan<- prometheus.Metric) {
 		ch <- prometheus.MustNewConstMetric(prometheus.NewDesc(d.Name, d.Help, d.LabelNames(), nil), kind, value, labels...)
 	}
 	for _, m := range statusMetrics {
-		if m.def == self.FirstEvent && !s.Shows() {
+		if m.def == self.FirstEvent && !s.ServesKPIs() {
 			continue // queries use the presence of this metric to tell whether KPIs are being served
 		}
 		send(m.def, m.value(c.engine, s))
@@ -184,11 +184,11 @@ func oneIf(b bool) float64 {
 }
 
 // SetConnected records whether the connection to the broker is up.
-func (e *Engine) Connected(up bool) { e.metrics.connected.Set(oneIf(up)) }
+func (e *Engine) SetConnected(up bool) { e.metrics.connected.Set(oneIf(up)) }
 
 // SetAdvice replaces the list of stream and broker settings that put messages at risk, and logs the
 // new entries.
-func (e *Engine) Advise(list []stream.Advice) {
+func (e *Engine) SetAdvice(list []stream.Advice) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	for _, a := range list {
@@ -200,10 +200,12 @@ func (e *Engine) Advise(list []stream.Advice) {
 }
 
 // SetBrokerClockOffset records how far the broker's clock is ahead of the local clock.
-func (e *Engine) BrokerClock(ahead time.Duration) { e.metrics.brokerClock.Set(ahead.Seconds()) }
+func (e *Engine) SetBrokerClockOffset(ahead time.Duration) {
+	e.metrics.brokerClock.Set(ahead.Seconds())
+}
 
 // SetOriginLag records how many messages the stream has yet to copy from its origin streams.
-func (e *Engine) Origins(lag uint64) { e.metrics.originLag.Set(float64(lag)) }
+func (e *Engine) SetOriginLag(lag uint64) { e.metrics.originLag.Set(float64(lag)) }
 
 // CheckpointRejected counts a damaged checkpoint file.
 func (e *Engine) CheckpointRejected(reason string) {

@@ -25,12 +25,12 @@ func TestEverySelfMetricExportsItsValue(t *testing.T) {
 	e, err := New(cfg, &memoryStore{}, slog.New(slog.DiscardHandler))
 	require.NoError(t, err)
 	status := Status{
-		Phase: PhaseLive, CaughtUp: true, Pending: 3, Remaining: 5, Rate: 0.5, Began: 11e9, LastEvent: 13e9, Samples: 17, Lost: 19, Clock: time.Unix(23, 0),
+		Phase: PhaseLive, CaughtUp: true, Pending: 3, Remaining: 5, Rate: 0.5, FirstMessageTime: 11e9, LastEvent: 13e9, Samples: 17, Lost: 19, Clock: time.Unix(23, 0),
 		Position: stream.Position{Epoch: 29, Applied: stream.Applied{Seq: 31}}, Last: 37, Mismatch: &stream.Mismatch{Field: "anchor"}, Advice: []stream.Advice{{Setting: "replicas"}, {Setting: "max_age"}},
 	}
-	e.BrokerClock(1500 * time.Millisecond)
-	e.Origins(41)
-	e.Connected(true)
+	e.SetBrokerClockOffset(1500 * time.Millisecond)
+	e.SetOriginLag(41)
+	e.SetConnected(true)
 	for i, c := range []interface{ Add(float64) }{
 		e.metrics.redelivered, e.metrics.misplaced, e.metrics.checkpointDuration, e.metrics.checkpointSize, e.metrics.checkpointFailures, e.metrics.watermarkFailures,
 	} {
@@ -56,7 +56,7 @@ func TestEverySelfMetricExportsItsValue(t *testing.T) {
 	require.Equal(t, want, nonZeroSelfMetrics(t, e, status, want))
 
 	e.metrics.setReloaded(false)
-	e.Connected(false)
+	e.SetConnected(false)
 	status.Phase, status.Mismatch = PhaseCatchingUp, nil
 	for _, name := range []string{"bot_exporter_ready", "bot_exporter_nats_connected", "bot_exporter_config_last_reload_successful", "bot_exporter_stream_mismatch anchor"} {
 		delete(want, name)
@@ -114,6 +114,6 @@ func TestDurationsAreExportedInSeconds(t *testing.T) {
 		families := r.metrics()
 		require.EqualValues(t, 2, sum(families, self.CheckpointDuration))
 		require.EqualValues(t, 3, sum(families, self.CheckpointAge))
-		require.EqualValues(t, 3, families[self.FoldDuration.Name].Metric[0].GetHistogram().GetSampleCount(), "one for each batch")
+		require.EqualValues(t, 3, families[self.ApplyDuration.Name].Metric[0].GetHistogram().GetSampleCount(), "one for each batch")
 	})
 }

@@ -137,8 +137,8 @@ func (r *runningEngine) requireNoDecrease(before map[string]float64) map[string]
 			}
 		}
 	})
-	require.True(r.t, status.Shows())
-	r.Showing(status.Position)
+	require.True(r.t, status.ServesKPIs())
+	r.RecordScrape(status.Position)
 	for id, v := range before {
 		have, ok := now[id]
 		require.True(r.t, ok, "%s has disappeared", id)

@@ -25,22 +25,22 @@ const (
 
 // Status describes the engine at one moment.
 type Status struct {
-	Phase     Phase
-	Reason    string          // human-readable reason why the engine is not live
-	CaughtUp  bool            // whether all messages stored before startup have been applied
-	Position  stream.Position // position of the last applied message
-	Last      uint64          // last known sequence number of the stream
-	Pending   uint64          // messages not yet applied
-	Remaining uint64          // messages that must still be applied before KPIs are served
-	Rate      float64         // messages applied per second while catching up
-	Clock     time.Time       // stream time
-	Began     int64           // stored time of the first message ever applied, in Unix nanoseconds; 0 if none
-	LastEvent int64           // stored time of the last applied message other than a tick, in Unix nanoseconds; 0 if none
-	Samples   int             // total number of samples in all KPIs
+	Phase            Phase
+	Reason           string          // human-readable reason why the engine is not live
+	CaughtUp         bool            // whether all messages stored before startup have been applied
+	Position         stream.Position // position of the last applied message
+	Last             uint64          // last known sequence number of the stream
+	Pending          uint64          // messages not yet applied
+	Remaining        uint64          // messages that must still be applied before KPIs are served
+	Rate             float64         // messages applied per second while catching up
+	Clock            time.Time       // stream time
+	FirstMessageTime int64           // stored time of the first message ever applied, in Unix nanoseconds; 0 if none
+	LastEvent        int64           // stored time of the last applied message other than a tick, in Unix nanoseconds; 0 if none
+	Samples          int             // total number of samples in all KPIs
 
 	// LastScrapeTime is the stream time of the last scrape before startup, in Unix nanoseconds, or
 	// 0 if there was none. Scrapers have not yet seen any series that started after this time.
-	ShownBefore int64
+	LastScrapeTime int64
 
 	Lost     uint64           // number of messages that the broker lost after they had been applied or scraped
 	Mismatch *stream.Mismatch // set in PhaseMismatch
@@ -95,7 +95,7 @@ func (s Status) stalledUntil() int64 {
 
 // ServesKPIs reports whether KPIs may be served. They are withheld until the engine has caught up,
 // because counters would appear to decrease, and also while the stream does not match the state.
-func (s Status) Shows() bool { return s.CaughtUp && s.Mismatch == nil }
+func (s Status) ServesKPIs() bool { return s.CaughtUp && s.Mismatch == nil }
 
 // Status returns the current status.
 func (e *Engine) Status() Status {
@@ -108,7 +108,7 @@ func (e *Engine) Status() Status {
 func (e *Engine) statusLocked() Status {
 	s := e.status
 	s.Position, s.Lost = e.position, e.lost
-	s.Clock, s.Began, s.Samples = time.Unix(0, e.set.Clock()), e.firstMessageTime(), e.set.Samples()
+	s.Clock, s.FirstMessageTime, s.Samples = time.Unix(0, e.set.Clock()), e.firstMessageTime(), e.set.Samples()
 	s.LastEvent, s.Doubled, s.Clocks = e.history.lastEvent.Time, e.doubleCounts.recentBots(e.set.Clock()), e.clockSkew.warnings(e.set.Clock())
 	s.Last = max(s.Last, s.Position.Seq)
 	s.Unsaved = e.checkpointer.unsaved.Load()
@@ -141,14 +141,14 @@ func (e *Engine) streamOpened(info stream.Info) {
 	watermark := e.watermarkIn(e.position)
 	s.watermarkSeq = watermark.Seq
 	if e.gate = max(e.gate, watermark.Count); e.gate > 0 && !s.CaughtUp {
-		s.ShownBefore = e.set.Clock() // applyBatch advances this value while it replays scraped messages
+		s.LastScrapeTime = e.set.Clock() // applyBatch advances this value while it replays scraped messages
 	}
 	e.dropForeignWatermark(e.position)
 	s.stream, s.Mismatch, s.Reason = info, nil, ""
 	s.Last, s.Pending = info.Last, info.Pending
 	if info.First > e.position.Seq+1 { // the stream dropped messages before they were read
 		if len(info.Subjects) == 0 { // with a filter, the dropped messages may have had other subjects
-			e.set.Lost(info.First - 1 - e.position.Seq)
+			e.set.AddLost(info.First - 1 - e.position.Seq)
 		}
 		e.position.Seq = info.First - 1
 	}
@@ -191,8 +191,8 @@ func (e *Engine) updateCatchUp(pending uint64) {
 		e.checkpointer.trigger() // so that a crash does not repeat the replay
 		e.log.Info("caught up", "sequence", seq, "messages", seq-min(s.replayFrom, seq), "took",
 			time.Since(s.replaySince).Round(time.Millisecond))
-		if lines := e.active.FormerLines(e.set); e.freshStart && lines != "" {
-			e.log.Warn(config.FormerHint, "configuration", lines)
+		if lines := e.active.LegacyConfig(e.set); e.freshStart && lines != "" {
+			e.log.Warn(config.LegacyHint, "configuration", lines)
 		}
 	}
 	if s.CaughtUp {

@@ -58,7 +58,7 @@ func (e *Engine) checkEnd(ctx context.Context) (caughtUp bool) {
 	if s.CaughtUp || s.Pending > 0 || max(at.Seq, s.emptyTo) >= s.target {
 		return s.CaughtUp
 	}
-	next, info, err := e.source.Ahead(ctx, at)
+	next, info, err := e.source.Peek(ctx, at)
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	switch {
@@ -119,7 +119,7 @@ func (e *Engine) checkStream(ctx context.Context, c *progressChecks) error {
 	if !behind {
 		return nil
 	}
-	next, tail, err := e.source.Ahead(ctx, at)
+	next, tail, err := e.source.Peek(ctx, at)
 	if err == nil && next == nil {
 		c.stalled = 0
 		if c.empty++; c.empty >= 2 {
@@ -168,7 +168,7 @@ func (e *Engine) skipToEnd(at stream.Position, last uint64) {
 	e.status.emptyTo = max(e.status.emptyTo, last)
 	if len(e.status.stream.Subjects) == 0 && last > at.Seq {
 		e.log.Warn("skipping messages deleted before they were read", "after_sequence", at.Seq, "messages", last-at.Seq)
-		e.set.Lost(last - at.Seq)
+		e.set.AddLost(last - at.Seq)
 		e.position.Seq = last
 		e.digests.skipTo(last)
 	}

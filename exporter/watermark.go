@@ -18,13 +18,13 @@ type scrapeWatermark struct {
 // RecordScrape persists the position of a scrape response that is about to be sent, so that no
 // counter appears to decrease after a crash. If that fails, the response should still be sent,
 // because serving no metrics is worse than serving metrics that might decrease after a crash.
-func (e *Engine) Showing(at stream.Position) {
+func (e *Engine) RecordScrape(at stream.Position) {
 	e.watermark.mu.Lock()
 	defer e.watermark.mu.Unlock()
 	if last := e.watermark.at; at.Epoch < last.Epoch || last.SameStream(at) && at.Seq <= last.Seq {
 		return
 	}
-	if err := e.store.SetShown(at); err != nil {
+	if err := e.store.SetWatermark(at); err != nil {
 		e.metrics.watermarkFailures.Inc()
 		e.log.Warn("cannot store what scrapes returned; counters may go down after a crash", "err", err)
 		return
@@ -35,7 +35,7 @@ func (e *Engine) Showing(at stream.Position) {
 // restoreWatermark loads the scrape watermark of the previous process. The state must already have
 // been restored.
 func (e *Engine) restoreWatermark() {
-	at, err := e.store.Shown()
+	at, err := e.store.Watermark()
 	if err != nil {
 		e.log.Error("cannot read what scrapes returned; counters may go down", "err", err)
 	}

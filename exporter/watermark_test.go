@@ -113,7 +113,7 @@ func TestLastScrapeTimeIsRestoredAfterCrash(t *testing.T) {
 	b.publish(all[50:]...)
 	r = run(t, testConfig(), b, killed)
 	r.waitLive(60)
-	require.Equal(t, oracle(testConfig(), all[:50]).Clock(), r.Status().ShownBefore)
+	require.Equal(t, oracle(testConfig(), all[:50]).Clock(), r.Status().LastScrapeTime)
 }
 
 // truncatingBroker reports that the stream ends at last, even though it has more messages.
@@ -128,8 +128,8 @@ func (f *truncatingBroker) Open(ctx context.Context, at stream.Position) (stream
 	return info, err
 }
 
-func (f *truncatingBroker) Ahead(ctx context.Context, at stream.Position) (*stream.Message, stream.Info, error) {
-	m, info, err := f.fakeBroker.Ahead(ctx, at)
+func (f *truncatingBroker) Peek(ctx context.Context, at stream.Position) (*stream.Message, stream.Info, error) {
+	m, info, err := f.fakeBroker.Peek(ctx, at)
 	if info.Last = f.last; at.Seq >= f.last {
 		m = nil
 	}
@@ -203,7 +203,7 @@ func TestWatermarkFailureDoesNotBlockScrape(t *testing.T) {
 	r := run(t, testConfig(), newBroker(simulatedMessages(10)), store)
 	r.waitLive(10)
 	require.True(t, r.servesKPIs())
-	require.Positive(t, r.value(self.MarkFailures))
+	require.Positive(t, r.value(self.WatermarkFailures))
 	require.Contains(t, r.log.String(), "cannot store what scrapes returned")
 	require.Contains(t, r.log.String(), "cannot read what scrapes returned")
 }

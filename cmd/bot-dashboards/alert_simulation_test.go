@@ -53,7 +53,7 @@ func writeBotHistory(t *testing.T, data string, alerts []*rules.Alert, name stri
 		require.NoError(t, list.Set(i))
 	}
 	set := collectors.New(collectors.Defaults())
-	recorder, ctx := backfill.Record(t.Context(), set, backfill.Range{Step: time.Minute, Only: func(d *metric.Def) bool {
+	recorder, ctx := backfill.Record(t.Context(), set, backfill.Range{Step: time.Minute, Filter: func(d *metric.Def) bool {
 		return slices.ContainsFunc(alerts, func(a *rules.Alert) bool { return slices.Contains(a.Expr.Defs(), d) })
 	}}, oneWeek, t.TempDir())
 	defer recorder.Close()
@@ -74,11 +74,11 @@ func writeBotHistory(t *testing.T, data string, alerts []*rules.Alert, name stri
 			var read event.Event
 			errors.As(decoder.Decode(nil, e.AppendJSON(nil, ""), &read), &reject)
 		}
-		set.Fold(at.UnixNano(), e, reject)
+		set.Apply(at.UnixNano(), e, reject)
 	}
 	history, err := recorder.History(end)
 	require.NoError(t, err)
-	blocks, err := backfill.NewBlocks(data, []backfill.Label{{Name: "job", Value: name}, {Name: "instance", Value: "a"}}, false)
+	blocks, err := backfill.NewBlockWriter(data, []backfill.Label{{Name: "job", Value: name}, {Name: "instance", Value: "a"}}, false)
 	require.NoError(t, err)
 	require.NoError(t, blocks.Write(ctx, history))
 }

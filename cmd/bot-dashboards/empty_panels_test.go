@@ -34,7 +34,7 @@ func TestEmptyPanelListIsUpToDate(t *testing.T) {
 	full, panels := day.without(emptypanels.Need{}), allPanels(t)
 	var needs []emptypanels.Need
 	for _, n := range candidates() {
-		if n.Boards = degradedPanels(panels, full, day.without(n)); len(n.Boards) > 0 {
+		if n.Dashboards = degradedPanels(panels, full, day.without(n)); len(n.Dashboards) > 0 {
 			needs = append(needs, n)
 		}
 	}
@@ -59,7 +59,7 @@ func candidates() []emptypanels.Need {
 			}
 			if !slices.ContainsFunc(event.Kinds(), func(k event.Kind) bool { return !f.On(k) || f.Required(k) }) {
 				if k == event.ChatStarted {
-					common = append(common, emptypanels.Need{Field: path, Or: fallbackFields[path]})
+					common = append(common, emptypanels.Need{Field: path, Alternative: fallbackFields[path]})
 				}
 				continue
 			}
@@ -109,7 +109,7 @@ func (d simulatedTraffic) without(n emptypanels.Need) visibleValues {
 		}
 		if n.Field != "" && (n.Kind == "" || n.Kind == e.Kind.String()) {
 			text := e.AppendJSON(nil, "")
-			for _, path := range []string{n.Field, n.Or} {
+			for _, path := range []string{n.Field, n.Alternative} {
 				key := `"` + path[strings.LastIndexByte(path, '.')+1:] + `":`
 				text = bytes.Replace(text, []byte(key), []byte(`"no `+key[1:]), 1)
 			}
@@ -117,14 +117,14 @@ func (d simulatedTraffic) without(n emptypanels.Need) visibleValues {
 				continue // an evaluation needs a label or a score
 			}
 		}
-		set.Fold(d.stored[i], &e, nil)
+		set.Apply(d.stored[i], &e, nil)
 		if i%4096 == 0 {
 			all.observe(set)
 		}
 	}
 	var tick event.Event
 	for range 2 { // close all chats and end the day
-		set.Fold(set.Clock()+int64(24*time.Hour), &tick, nil)
+		set.Apply(set.Clock()+int64(24*time.Hour), &tick, nil)
 	}
 	all.observe(set)
 	return all
@@ -230,15 +230,15 @@ func (p *panelInputs) lacks(full, part map[[2]string]bool) bool {
 }
 
 // degradedPanels lists the panels that show less with the data in part than with the data in full.
-func degradedPanels(panels []panelInputs, full, part visibleValues) []emptypanels.Board {
-	var boards []emptypanels.Board
+func degradedPanels(panels []panelInputs, full, part visibleValues) []emptypanels.Dashboard {
+	var boards []emptypanels.Dashboard
 	for i := range panels {
 		p := &panels[i]
 		if !slices.ContainsFunc(p.metrics, func(d *metric.Def) bool { return p.lacks(full[d], part[d]) }) {
 			continue
 		}
 		if last := len(boards) - 1; last < 0 || boards[last].Title != p.board {
-			boards = append(boards, emptypanels.Board{Title: p.board})
+			boards = append(boards, emptypanels.Dashboard{Title: p.board})
 		}
 		last := &boards[len(boards)-1]
 		last.Panels = append(last.Panels, p.title)

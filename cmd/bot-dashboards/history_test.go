@@ -86,9 +86,9 @@ func simulateHistory(end time.Time) (past promtest.History, expected [3]metricTo
 			if e.Kind == event.LLMCalled && next.After(end.Add(-time.Hour)) {
 				e.Error = "" // keep the simulator's twice-daily provider outage out of the last hour
 			}
-			p := &parts[partition.Of(len(parts), event.Token(sim.Person()))]
+			p := &parts[partition.Of(len(parts), event.SubjectToken(sim.Person()))]
 			p.first, p.messages = cmp.Or(p.first, next.Unix()), p.messages+1
-			p.Fold(next.UnixNano(), e, nil)
+			p.Apply(next.UnixNano(), e, nil)
 		}
 		for i := range parts {
 			p := &parts[i]
@@ -126,7 +126,7 @@ func badDayHistory(end time.Time) (past promtest.History) {
 	cfg.MaxAgents, cfg.MaxTopics = 1, 2
 	set, decoder := collectors.New(cfg), event.NewDecoder(event.Config{})
 	indexes, counters := map[uint64]int{}, map[string]float64{}
-	for i, d := range append(self.Defs(), self.Foreign()...) {
+	for i, d := range append(self.Defs(), self.External()...) {
 		if d.Type == metric.TypeCounter {
 			counters[d.Name] = float64(i + 2)
 		}
@@ -137,10 +137,10 @@ func badDayHistory(end time.Time) (past promtest.History) {
 			var e event.Event
 			var reject *event.Reject
 			errors.As(decoder.Decode(m.Header, m.Payload, &e), &reject)
-			set.Fold(m.Stored.UnixNano(), &e, reject)
+			set.Apply(m.Stored.UnixNano(), &e, reject)
 		}
 		n += 9
-		set.Lost(7)
+		set.AddLost(7)
 		scrape := scrapeSamples(set, at, end.Add(-window), end.Add(-window).Unix(), int64(n))
 		for i, d := range self.Receiver() {
 			scrape = append(scrape, promql.Sample{Metric: labels.FromStrings(model.MetricNameLabel, d.Name, "reason", "invalid"), F: float64(n * (i + 3))})
@@ -209,10 +209,10 @@ func scrapeSamples(set *collectors.Set, at, last time.Time, first, messages int6
 	}
 	if messages > 0 { // there are no KPIs before the first message
 		var response bytes.Buffer
-		_ = pages.Of(set, at.UnixNano()).Render(&response, pages.Page{Format: expfmt.FmtText})
+		_ = pages.NewSnapshot(set, at.UnixNano()).Render(&response, pages.Options{Format: expfmt.FmtText})
 		list = promtest.Samples(response.Bytes(), "job", "bot-exporter")
 	}
-	for _, d := range append(self.Defs(), self.Foreign()...) {
+	for _, d := range append(self.Defs(), self.External()...) {
 		var labelPairs []string
 		for _, l := range d.Labels {
 			labelPairs = append(labelPairs, l.Name, append(l.Values, "x")[0])

@@ -43,7 +43,7 @@ func writeNewInstallation(t *testing.T, path string, end time.Time) {
 			if e.Kind == event.LLMCalled {
 				e.Error = "" // suppress the simulator's twice-daily provider outage
 			}
-			set.Fold(next.UnixNano(), e, nil)
+			set.Apply(next.UnixNano(), e, nil)
 		}
 		writeOpenMetrics(out, scrapeSamples(set, at, at, first, messages), "a:9850", at)
 	}

@@ -141,7 +141,7 @@ func requireIncreasesMatchTotals(t *testing.T, past promtest.History, expected [
 	t.Helper()
 	scope := promql.Rules()
 	scope.Replicas = []string{"instance"} // the history includes lagging replicas
-	for _, m := range collectors.Catalogue() {
+	for _, m := range collectors.Catalog() {
 		for _, d := range m.Defs {
 			if d.Type == metric.TypeGauge {
 				continue

@@ -86,7 +86,7 @@ func TestPartitionsAddUp(t *testing.T) {
 	})
 	for i := range events {
 		_, e := sim.Next()
-		subject, data := simulate.Subject(e.Bot, e.Channel)+"."+event.Token(sim.Person()), e.AppendJSON(nil, "")
+		subject, data := simulate.Subject(e.Bot, e.Channel)+"."+event.SubjectToken(sim.Person()), e.AppendJSON(nil, "")
 		require.NoError(t, to.Publish(subject, strconv.Itoa(i), data))
 		require.NoError(t, to.Publish("whole."+subject, strconv.Itoa(i), data))
 		if i%500 == 0 { // so that both streams store an event at about the same time

@@ -296,7 +296,7 @@ func (l *fieldStyle) formatNumber(v float64) string {
 	after := strings.TrimPrefix(strings.NewReplacer("locale", "", "none", "").Replace(l.unit), "suffix:")
 	switch {
 	case l.unit == "s":
-		return report.Spell(collectors.UnitSeconds, v)
+		return report.FormatValue(collectors.UnitSeconds, v)
 	case l.unit == "percentunit":
 		return fmt.Sprintf("%.*f %%", max(1, l.digits), 100*v)
 	case strings.HasPrefix(l.unit, "date") || strings.HasPrefix(l.unit, "time:"):

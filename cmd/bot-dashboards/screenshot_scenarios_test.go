@@ -92,7 +92,7 @@ func (s scenario) write(file *os.File, now time.Time) {
 			}
 			messages++
 			last = next
-			set.Fold(next.UnixNano(), e, nil)
+			set.Apply(next.UnixNano(), e, nil)
 		}
 		target := `job="bot-exporter",instance="a:9850"`
 		if dead {

@@ -266,7 +266,7 @@ func simulatedStreams(t *testing.T, from time.Time) *eventStreams {
 	require.NoError(t, err)
 	broker.Start()
 	t.Cleanup(broker.Shutdown)
-	require.True(t, broker.ReadyForConnections(proctest.Patience))
+	require.True(t, broker.ReadyForConnections(proctest.Timeout))
 	p := &eventStreams{url: broker.ClientURL(), stored: map[string]int{}}
 	streams := map[string]nats.StreamStore{}
 	for partition, name := range map[string]string{"": "", "0/2": "_0", "1/2": "_1"} {
@@ -289,7 +289,7 @@ func simulatedStreams(t *testing.T, from time.Time) *eventStreams {
 			index := crc32.ChecksumIEEE([]byte(sim.Person())) % 2
 			for partition, prefix := range map[string]string{"": "bot.events", fmt.Sprintf("%d/2", index): fmt.Sprintf("bot.p.%d", index)} {
 				p.stored[partition]++
-				subject := strings.Replace(simulate.Subject(e.Bot, e.Channel), "bot.events", prefix, 1) + "." + event.Token(sim.Person())
+				subject := strings.Replace(simulate.Subject(e.Bot, e.Channel), "bot.events", prefix, 1) + "." + event.SubjectToken(sim.Person())
 				require.NoError(t, streams[partition].StoreRawMsg(subject, nil, e.AppendJSON(nil, ""), uint64(p.stored[partition]), next.UnixNano(), 0, false))
 			}
 		}

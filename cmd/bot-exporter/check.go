@@ -67,7 +67,7 @@ func checkCommand(app *kingpin.Application) (string, cli.Command) {
 		}
 		c.printSummary()
 		if !c.explainEach { // With --explain, the summary has already covered the timestamps.
-			for _, text := range c.clock.Doubts() {
+			for _, text := range c.clock.Warnings() {
 				fmt.Fprintf(std.Err, "for replay, report and backfill: %s\n", text)
 			}
 		}
@@ -94,13 +94,13 @@ type checker struct {
 	explainer   *explain.Explainer // detects mistakes that span several events; nil without --explain or --nats
 	explainEach bool               // print the effect of each event (--explain)
 	clock       eventfile.Clock
-	seen        *emptypanels.Seen // event types and fields seen so far; nil without --explain or --nats
+	seen        *emptypanels.Tracker // event types and fields seen so far; nil without --explain or --nats
 }
 
 // textOrTraces decompresses a file and decodes it as text. OTLP requests are only decompressed,
 // because they may be binary protobuf.
 func textOrTraces(file io.Reader) (io.Reader, error) {
-	file, err := textfile.Unpack(file)
+	file, err := textfile.Decompress(file)
 	if err != nil {
 		return nil, err
 	}
@@ -137,10 +137,10 @@ func (c *checker) checkTraces(r io.Reader) error {
 	}
 	defer func() { c.clock = eventfile.Clock{} }() // Spans are exported when they end, so do not warn that they are out of order.
 	n := 0
-	return traces.Explain(saved, c.config, func(f traces.Fate) {
+	return traces.Explain(saved, c.config, func(f traces.Explanation) {
 		n++
 		where := fmt.Sprintf("span %d", n)
-		details := []string{f.Why}
+		details := []string{f.Reason}
 		for _, payload := range f.Events {
 			var e struct {
 				Type string
@@ -152,7 +152,7 @@ func (c *checker) checkTraces(r io.Reader) error {
 		}
 		c.printLine("%s, %q of %s: %s", where, f.Span, cmp.Or(f.Instrumentation, "an unnamed instrumentation"),
 			strings.TrimSpace(strings.Join(details, " ")))
-		if f.Refused {
+		if f.Rejected {
 			c.events, c.rejected = c.events+1, c.rejected+1
 		}
 		for _, payload := range f.Events {
@@ -200,7 +200,7 @@ func (c *checker) checkMessage(where string, m eventfile.Message) {
 	}
 	stored := c.clock.Stored(m, &e, reject)
 	if c.explainer != nil {
-		if lines := c.explainer.Tell(stored, &e, reject); c.explainEach {
+		if lines := c.explainer.Explain(stored, &e, reject); c.explainEach {
 			findings = c.printExplanation(where, lines, findings)
 		}
 	}

@@ -48,7 +48,7 @@ func (c *checker) printSummary() {
 			ends, counts = nil, nil
 		}
 		c.printExplanation("", ends, nil)
-		if text := c.clock.Unsorted(); text != "" && c.explainEach {
+		if text := c.clock.OrderWarning(); text != "" && c.explainEach {
 			mistakes = append(mistakes, text)
 		}
 		if c.explainEach && (c.rejected > 0 || c.hints > 0) {
@@ -82,11 +82,11 @@ func (c *checker) printEmptyPanels(missing []emptypanels.Need) {
 		if n.Field != "" {
 			what += " with data." + n.Field
 		}
-		if n.Or != "" {
-			what += " or data." + n.Or
+		if n.Alternative != "" {
+			what += " or data." + n.Alternative
 		}
 		var boards []string
-		for _, b := range n.Boards {
+		for _, b := range n.Dashboards {
 			boards = append(boards, b.Title+": "+joinAbbreviated(b.Panels, ", ", "more"))
 		}
 		fmt.Fprintf(c.out, "  no %s: %s\n", what, joinAbbreviated(boards, "; ", "more dashboards"))

@@ -23,7 +23,7 @@ import (
 func TestCheckFollowsTheStreamUntilInterrupted(t *testing.T) {
 	url, nc := startBroker(t)
 	publish := func(kind, data string) {
-		_, err := nc.Request("bot.events.shop", []byte(`{"specversion":"1.0","id":"`+kind+`","source":"/b","type":"bot.`+kind+`","data":{"bot":"b","channel":"web","chat":"c"`+data+`}}`), proctest.Patience)
+		_, err := nc.Request("bot.events.shop", []byte(`{"specversion":"1.0","id":"`+kind+`","source":"/b","type":"bot.`+kind+`","data":{"bot":"b","channel":"web","chat":"c"`+data+`}}`), proctest.Timeout)
 		require.NoError(t, err)
 	}
 	publish("message.user", `,"user":"u"`)
@@ -163,7 +163,7 @@ func TestCheckReadsTheLastMessagesOfTheStream(t *testing.T) {
 	require.Equal(t, "0 events, 0 rejected, 0 hints\n", end)
 	for _, id := range []string{"1", "2", "3"} {
 		_, err := nc.RequestMsg(&nats.Msg{Subject: "bot.events.shop", Data: []byte(`{"bot":"b","channel":"web","chat":"c"}`),
-			Header: nats.Header{"ce-specversion": {"1.0"}, "ce-id": {id}, "ce-source": {"/b"}, "ce-type": {"bot.chat.ended"}, "ce-time": {"noon"}}}, proctest.Patience)
+			Header: nats.Header{"ce-specversion": {"1.0"}, "ce-id": {id}, "ce-source": {"/b"}, "ce-type": {"bot.chat.ended"}, "ce-time": {"noon"}}}, proctest.Timeout)
 		require.NoError(t, err)
 	}
 	code, out, end = runProgram(t, "", "check", "--nats", "--nats.url="+url, "--last=2")

@@ -91,7 +91,7 @@ func TestIgnoredTZCausesAWarning(t *testing.T) {
 func TestVariablesAcceptCommaSeparatedLists(t *testing.T) {
 	url, nc := startBroker(t)
 	for _, bot := range []string{"other", "shop", "bank"} {
-		_, err := nc.Request("bot.events."+bot, []byte("no event"), proctest.Patience)
+		_, err := nc.Request("bot.events."+bot, []byte("no event"), proctest.Timeout)
 		require.NoError(t, err)
 	}
 	down, err := net.Listen("tcp", "127.0.0.1:0")

@@ -27,7 +27,7 @@ func healthCommand(app *kingpin.Application) (string, cli.Command) {
 	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
 		target, err := url.Parse(exporterURL(*address))
 		if err != nil || target.Host == "" {
-			return 2, fmt.Errorf("%q is not a URL; it must look like %s", httpclient.WithoutUser(*address), defaultURL)
+			return 2, fmt.Errorf("%q is not a URL; it must look like %s", httpclient.StripCredentials(*address), defaultURL)
 		}
 		if target.Path == "" || target.Path == "/" {
 			target.Path = "/-/ready"

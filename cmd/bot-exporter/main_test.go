@@ -127,7 +127,7 @@ func (p *producer) publish(n int) {
 		id := strconv.Itoa(p.n) // A unique ID keeps JetStream from dropping the simulated duplicates.
 		require.NoError(p.t, p.publisher.Publish(simulate.Subject(e.Bot, e.Channel), id, e.AppendJSON(nil, "")))
 	}
-	ctx, cancel := context.WithTimeout(p.t.Context(), proctest.Patience)
+	ctx, cancel := context.WithTimeout(p.t.Context(), proctest.Timeout)
 	defer cancel()
 	require.NoError(p.t, p.publisher.Flush(ctx))
 }

@@ -11,7 +11,7 @@ import (
 func TestMetricsCommandListsEveryMetric(t *testing.T) {
 	code, out, _ := runProgram(t, "", "metrics")
 	require.Equal(t, 0, code)
-	for _, m := range collectors.Catalogue() {
+	for _, m := range collectors.Catalog() {
 		for _, d := range m.Defs {
 			require.Regexp(t, "(?m)^\\* `"+d.Name+"[`{]", out)
 		}

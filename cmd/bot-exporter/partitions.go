@@ -51,8 +51,8 @@ func partitionsCommand(app *kingpin.Application) (string, cli.Command) {
 			return 2, fmt.Errorf("--count=%d must be 1 or more", *count)
 		}
 		p := streams.Partitions{Count: *count, Prefix: *prefix, Published: source.Subjects,
-			Whole: jetstream.StreamSettings{API: source.API, Name: source.Stream, MaxBytes: maxBytes(), MaxEvent: cfg.Events.MaxSize}}
-		p.Whole.Replicas, _ = strconv.Atoi(*replicas) // "auto" yields 0.
+			Template: jetstream.StreamSettings{API: source.API, Name: source.Stream, MaxBytes: maxBytes(), MaxEvent: cfg.Events.MaxSize}}
+		p.Template.Replicas, _ = strconv.Atoi(*replicas) // "auto" yields 0.
 		mappings, err := partition.Mappings(p.Published, p.Prefix, p.Count)
 		if err != nil {
 			return 2, fmt.Errorf("--nats.subjects: %w", err)
@@ -92,7 +92,7 @@ func checkPartitions(ctx context.Context, connection jetstream.Config, p *stream
 	problems := 0
 	for _, f := range found {
 		kind := "hint"
-		if f.Wrong {
+		if f.Fatal {
 			kind = "wrong"
 			problems++
 		}
@@ -169,7 +169,7 @@ func printPartitions(out io.Writer, p *streams.Partitions, mappings map[string]s
 		Bots     string
 		Shop     string
 	}{
-		Mappings: mappings, Inbox: inbox, Job: jobName(p.Whole.Name),
+		Mappings: mappings, Inbox: inbox, Job: jobName(p.Template.Name),
 		Claims: indentedJSON(map[string]any{"nats": map[string]any{"mappings": claims}}),
 	}
 	var ticks, all, shop []string

@@ -77,7 +77,7 @@ func startNATSServer(t *testing.T, text string) *server.Server {
 		s.Shutdown()
 		s.WaitForShutdown()
 	})
-	require.True(t, s.ReadyForConnections(proctest.Patience))
+	require.True(t, s.ReadyForConnections(proctest.Timeout))
 	return s
 }
 

@@ -49,7 +49,7 @@ func TestSampleOutputMatchesGoldenFiles(t *testing.T) {
 
 func TestSampleCoversEveryModuleAndRejectReason(t *testing.T) {
 	_, out, _ := runProgram(t, "", "replay", sample)
-	for _, m := range collectors.Catalogue() {
+	for _, m := range collectors.Catalog() {
 		found := false
 		for _, d := range m.Defs {
 			found = found || metricValue(out, d.Name) > 0 || metricValue(out, d.Name+"_count") > 0
@@ -95,7 +95,7 @@ func TestOfflineCommandsCanUseLegacyMessengerSettings(t *testing.T) {
 		packed, err := os.Open("../../exporter/storage/testdata/" + name)
 		require.NoError(t, err)
 		defer packed.Close()
-		r, err := textfile.Unpack(packed)
+		r, err := textfile.Decompress(packed)
 		require.NoError(t, err)
 		_, err = storage.Restore(filepath.Join(dir, "checkpoints"), "released.snap", r)
 		require.NoError(t, err)

@@ -288,7 +288,7 @@ func TestReportMatchesTheReferenceModel(t *testing.T) {
 	require.GreaterOrEqual(t, len(ends), 3)
 	days := make([]map[string]float64, len(ends))
 	for i, n := range ends[:3] {
-		days[i] = reference.FoldMessages(messages[:n], reference.Defaults())
+		days[i] = reference.ComputeMessages(messages[:n], reference.Defaults())
 	}
 	day := func(i int) referencePeriod {
 		return referencePeriod{before: days[i-1], after: days[i], events: events[ends[i-1]:ends[i]]}

@@ -244,7 +244,7 @@ func TestOfflineCommandsFailWithoutValidEvents(t *testing.T) {
 		}
 	}
 	url, nc := startBroker(t)
-	_, err := nc.Request("bot.events.b", []byte("{}"), proctest.Patience)
+	_, err := nc.Request("bot.events.b", []byte("{}"), proctest.Timeout)
 	require.NoError(t, err)
 	for _, command := range []string{"report", "backfill", "chats", "verdict", "why BotSilent"} {
 		code, _, text := runProgram(t, "", append(strings.Fields(command), "--nats.url="+url)...)

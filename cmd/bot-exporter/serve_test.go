@@ -107,7 +107,7 @@ func TestServeExitsIfTheNATSClientGivesUp(t *testing.T) {
 	require.NoError(t, err)
 	s.Start()
 	t.Cleanup(s.Shutdown)
-	require.True(t, s.ReadyForConnections(proctest.Patience))
+	require.True(t, s.ReadyForConnections(proctest.Timeout))
 	d := startServe(t, "--nats.url="+s.ClientURL(), "--nats.create-stream", "--storage.path="+t.TempDir())
 	d.Ready()
 	changed := opts.Clone()

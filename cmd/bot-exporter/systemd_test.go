@@ -32,7 +32,7 @@ func TestServeNotifiesSystemd(t *testing.T) {
 	t.Setenv("WATCHDOG_USEC", "60000000")
 	waitForNotification := func(line string) {
 		t.Helper()
-		require.NoError(t, socket.SetReadDeadline(time.Now().Add(proctest.Patience)))
+		require.NoError(t, socket.SetReadDeadline(time.Now().Add(proctest.Timeout)))
 		for datagram := make([]byte, 4096); ; {
 			n, err := socket.Read(datagram)
 			require.NoError(t, err, "missing notification: %s", line)

@@ -53,7 +53,7 @@ func parseUsage(app *kingpin.Application, args []string) usage {
 // explain returns the message for a parse error. It identifies the flag with an invalid value, or
 // suggests a correction for a misspelled name.
 func (u usage) explain(err error) string {
-	if suggestion := typo.Meant(u.app, u.parsed); suggestion != "" {
+	if suggestion := typo.Suggest(u.app, u.parsed); suggestion != "" {
 		return fmt.Sprintf("%s; did you mean %s?", err, suggestion)
 	}
 	for _, f := range u.flags {
@@ -139,7 +139,7 @@ func unknownVariables(app *kingpin.Application, environment []string) (warnings 
 			continue
 		}
 		text := name + " is no variable of bot-exporter, and has no effect"
-		if suggestion := spelling.Meant(name, known); suggestion != "" {
+		if suggestion := spelling.Suggest(name, known); suggestion != "" {
 			text += "; did you mean " + suggestion + "?"
 		}
 		warnings = append(warnings, text)

@@ -102,14 +102,14 @@ func eraseCommand(app *kingpin.Application) (string, cli.Command) {
 	ids := cmd.Flag("user-file", "File with the user ids, one per line; - is standard input. Other users of the machine could see ids given "+
 		"as arguments.").Default("-").String()
 	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
-		var users []exporter.Person
+		var users []exporter.UserRef
 		var lines [][]string // for each input line, the spellings of its user ID
 		err := cli.WithTextInput(ctx, *ids, std.In, func(r io.Reader) error {
 			text, err := io.ReadAll(r)
 			for line := range strings.SplitSeq(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(text)), "\n") {
 				lines = append(lines, spellings(line))
 				for _, id := range lines[len(lines)-1] {
-					users = append(users, exporter.Person{Bot: *bot, Channels: *channels, User: id})
+					users = append(users, exporter.UserRef{Bot: *bot, Channels: *channels, User: id})
 				}
 			}
 			return err
@@ -157,7 +157,7 @@ func spellings(line string) []string {
 
 // notFound lists the numbers of the lines whose user was not found, such as "1, 3-5". It omits the
 // IDs, because the message may end up in a log.
-func notFound(lines [][]string, users []exporter.Person) string {
+func notFound(lines [][]string, users []exporter.UserRef) string {
 	found := map[string]bool{} // The input may name a user twice.
 	for _, p := range users {
 		found[p.User] = found[p.User] || p.Found

@@ -155,7 +155,7 @@ func TestSpellingsCoverWhitespaceAndUnicodeForms(t *testing.T) {
 // Consecutive lines are merged into a range. A line counts as found if any of its spellings is
 // found, and blank lines are ignored.
 func TestNotFoundListsLineNumbers(t *testing.T) {
-	persons := []exporter.Person{{User: "ann", Found: true}, {User: "ann"}, {User: "bob"}, {User: "Bob", Found: true}}
+	persons := []exporter.UserRef{{User: "ann", Found: true}, {User: "ann"}, {User: "bob"}, {User: "Bob", Found: true}}
 	for ids, want := range map[string]string{
 		"ann": "", "bob|Bob": "", "cat": "1", "ann,cat": "2", "cat,dan,ann,,eve": "1-2, 5", "bob,,cat": "1, 3", "ann,cat,dan,eve": "2-4", "cat,ann,dan,": "1, 3",
 	} {

@@ -18,7 +18,7 @@ const NameForm = `without a comma, a pattern such as shop* or the quotes of a wo
 // unquoted value that looks like a list or a pattern, or that is enclosed in typographic quotes. A
 // quoted value may contain any text.
 func Name(n *yaml.Node) (name string, ok bool) {
-	name = event.Normal(n.Value)
+	name = event.Normalize(n.Value)
 	plain := n.Style&(yaml.DoubleQuotedStyle|yaml.SingleQuotedStyle) == 0
 	return name, n.Kind == yaml.ScalarNode && name != "" && !(plain && (listOrPattern.MatchString(name) || hasTypographicQuotes(name)))
 }
@@ -37,7 +37,7 @@ func hasTypographicQuotes(name string) bool {
 // Zone loads a time zone by name. If the name is not found as written, Zone tries it in upper case
 // and in title case, which covers all but a few zone names.
 func Zone(name string, load func(string) (*time.Location, error)) (*time.Location, error) {
-	name = event.Normal(name)
+	name = event.Normalize(name)
 	zone, err := load(name)
 	for _, form := range []string{strings.ToUpper(name), titleCase(name)} {
 		if err != nil {

@@ -47,7 +47,7 @@ func parseDeadLetter(payload []byte) *Reject {
 		return nil
 	}
 	d := letter.Data
-	r := &Reject{Reason: ReasonOf(d.Reason), Kind: Kind(kindNames.find(d.Kind)), Refused: d.Times}
+	r := &Reject{Reason: ParseReason(d.Reason), Kind: Kind(kindNames.find(d.Kind)), Refused: d.Times}
 	if at := slices.Index(paths[:], d.Field); at >= 0 {
 		r.Field = paths[at]
 	}

@@ -76,7 +76,7 @@ func (e *Event) appendObject(dst []byte, plan []step) []byte {
 
 // IsSet reports whether the data field f applies to e's kind and has a value other than its
 // default.
-func (f *Field) Given(e *Event) bool { return f.On(e.Kind) && !f.empty(e) }
+func (f *Field) IsSet(e *Event) bool { return f.On(e.Kind) && !f.empty(e) }
 
 // empty reports whether f can be omitted from e without changing its meaning. The field must be
 // inside data.

@@ -81,7 +81,7 @@ type Tokens struct {
 
 // CSATRating converts the survey score from the event's own scale to the scale from 1 to 5,
 // rounding half up.
-func (e *Event) Vote() Score {
+func (e *Event) CSATRating() Score {
 	steps := cmp.Or(int(e.Scale), DefaultScale) - 1
 	return Score(1 + (8*(int(e.Score)-1)+steps)/(2*steps))
 }

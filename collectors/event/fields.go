@@ -83,7 +83,7 @@ func (f *Field) On(k Kind) bool { return f.on.has(k) }
 func (f *Field) Required(k Kind) bool { return f.required.has(k) }
 
 // SetChoice sets the enum field f in e to its nth value, counting from 1.
-func (f *Field) Choose(e *Event, n int) { *f.code(e) = uint8(n) }
+func (f *Field) SetChoice(e *Event, n int) { *f.code(e) = uint8(n) }
 
 // Fields returns all fields in the order in which Decode checks them. Callers must not modify the
 // Values slices.
@@ -148,7 +148,7 @@ var fields = [...]Field{
 		Doc: "The assistant's id"},
 	{In: "data", Name: "channel", Type: TypeName, on: allKinds, required: allKinds, text: func(e *Event) *string { return &e.Channel },
 		Doc: "Where the chat takes place: web, whatsapp, voice or another name"},
-	{In: "data", Name: "chat", Type: TypeName, on: allKinds, required: allKinds &^ kindSetOf(With(Standalone)...),
+	{In: "data", Name: "chat", Type: TypeName, on: allKinds, required: allKinds &^ kindSetOf(KindsWithRole(Standalone)...),
 		text: func(e *Event) *string { return &e.Chat },
 		Doc:  "Id of the chat"},
 	{In: "data", Name: "user", Type: TypeName, on: allKinds, required: kindSetOf(ChatStarted, MessageUser),

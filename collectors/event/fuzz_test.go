@@ -29,7 +29,7 @@ func compareParsers(t tester, payload []byte, scope *nameTable) {
 		t.Fatalf("the parsers differ on %q", payload)
 	}
 	for f := range fields {
-		if a, b := fast.get(uint8(f)), slow.get(uint8(f)); a.s != b.s || a.kind != b.kind || a.kind == '"' && !a.maybeSpace && a.s != Normal(a.s) {
+		if a, b := fast.get(uint8(f)), slow.get(uint8(f)); a.s != b.s || a.kind != b.kind || a.kind == '"' && !a.maybeSpace && a.s != Normalize(a.s) {
 			t.Fatalf("the parsers differ on %s of %q: %v and %v", fields[f].Path(), payload, a, b)
 		}
 	}

@@ -76,7 +76,7 @@ func (a *attributes) read(header map[string][]string) contentMode {
 
 // IsStructured reports whether the payload of a message with this header is an entire event or a
 // batch, rather than only event data.
-func Structured(header map[string][]string) bool {
+func IsStructured(header map[string][]string) bool {
 	var a attributes
 	return a.read(header) != binaryMode
 }

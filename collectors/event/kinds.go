@@ -130,6 +130,6 @@ func Kinds() []Kind {
 }
 
 // KindsWithRole returns the kinds that have any of the roles in r.
-func With(r Role) []Kind {
+func KindsWithRole(r Role) []Kind {
 	return slices.DeleteFunc(Kinds(), func(k Kind) bool { return !k.Has(r) })
 }

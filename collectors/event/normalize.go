@@ -7,7 +7,7 @@ import (
 
 // Normalize trims whitespace and control characters from s and replaces each inner run of them with
 // one space, so that "shop" and "shop " are the same bot. The result may be empty.
-func Normal(s string) string {
+func Normalize(s string) string {
 	if isNormalized(s) {
 		return s
 	}

@@ -23,8 +23,8 @@ func TestEventsSurviveEncodeAndDecode(t *testing.T) {
 // drawEvent generates a valid event in the form that Decode returns, with defaults filled in and
 // without fields of other kinds.
 func drawEvent(t *rapid.T) Event {
-	text := rapid.OneOf(rapid.StringMatching(`[a-z0-9-]{1,20}`), rapid.Map(rapid.String(), Normal))
-	name := rapid.OneOf(rapid.StringMatching(`[a-z0-9-]{1,20}`), rapid.Map(rapid.StringN(1, 32, MaxName), Normal).Filter(func(s string) bool { return s != "" }))
+	text := rapid.OneOf(rapid.StringMatching(`[a-z0-9-]{1,20}`), rapid.Map(rapid.String(), Normalize))
+	name := rapid.OneOf(rapid.StringMatching(`[a-z0-9-]{1,20}`), rapid.Map(rapid.StringN(1, 32, MaxName), Normalize).Filter(func(s string) bool { return s != "" }))
 	e := Event{
 		Kind:    rapid.SampledFrom(Kinds()).Draw(t, "kind"),
 		ID:      name.Draw(t, "id"),
@@ -44,7 +44,7 @@ func drawEvent(t *rapid.T) Event {
 		case f.Type == TypeChoice:
 			*f.code(&e) = f.Default
 			if set {
-				f.Choose(&e, rapid.IntRange(1, len(f.Values)).Draw(t, f.Name))
+				f.SetChoice(&e, rapid.IntRange(1, len(f.Values)).Draw(t, f.Name))
 			}
 		case f.Type == TypeCurrency:
 			*f.text(&e) = DefaultCurrency

@@ -16,7 +16,7 @@ func New(kind Kind, source, id string, at time.Time) Event {
 // the same for all events of a user, for example a hash of the user ID. If the stream is
 // partitioned, the key determines which exporter counts the events.
 func (e *Event) Subject(key string) string {
-	return "bot.events." + Token(e.Bot) + "." + Token(e.Channel) + "." + Token(key)
+	return "bot.events." + SubjectToken(e.Bot) + "." + SubjectToken(e.Channel) + "." + SubjectToken(key)
 }
 
 // MessageID returns the value for the Nats-Msg-Id header, which JetStream uses to drop duplicates
@@ -25,7 +25,7 @@ func (e *Event) MessageID() string { return e.Source + " " + e.ID }
 
 // SubjectToken converts a bot, channel or key to a NATS subject token. It replaces every character
 // other than an ASCII letter, a digit, - and _ with an underscore.
-func Token(s string) string {
+func SubjectToken(s string) string {
 	if s == "" {
 		return "_"
 	}

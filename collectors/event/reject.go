@@ -37,4 +37,4 @@ var reasons = []string{"too_large", "malformed", "not_cloudevent", "unknown_type
 func (r Reason) String() string { return enumName(reasons, uint8(r)) }
 
 // ParseReason returns the Reason with the given name, or 0 if there is none.
-func ReasonOf(name string) Reason { return Reason(slices.Index(reasons, name) + 1) }
+func ParseReason(name string) Reason { return Reason(slices.Index(reasons, name) + 1) }

@@ -156,7 +156,7 @@ func (r *rawMessage) applyField(s *step, v rawValue, e *Event) *Reject {
 	case TypeName, TypeText:
 		ok = len(v.s) <= MaxName || f.Type == TypeText
 		if v.maybeSpace {
-			if v.s = Normal(v.s); v.s == "" && s.required && ok {
+			if v.s = Normalize(v.s); v.s == "" && s.required && ok {
 				return reject(MissingField, id)
 			}
 		}

@@ -34,7 +34,7 @@ type Budget struct {
 func NewBudget(max, pair int, families []Family) *Budget { return &Budget{max, pair, families} }
 
 // HasCapacity reports whether the budget allows the given number of additional samples.
-func (p *Pairs) Room(samples int) bool {
+func (p *Pairs) HasCapacity(samples int) bool {
 	return p.budget == nil || Samples(p.budget.families)+samples <= p.budget.max
 }
 
@@ -44,7 +44,7 @@ func (p *Pairs) SetBudget(b *Budget) { p.budget = b }
 // withinBudget returns key if the pair already exists or fits in the budget. Otherwise, it returns
 // Other for both bot and channel.
 func (p *Pairs) withinBudget(key [2]string) [2]string {
-	if _, ok := p.known[key]; ok || p.budget == nil || p.Room(p.budget.pairSamples) {
+	if _, ok := p.known[key]; ok || p.budget == nil || p.HasCapacity(p.budget.pairSamples) {
 		return key
 	}
 	return [2]string{Other, Other}

@@ -65,7 +65,7 @@ type Enum interface {
 }
 
 // EnumLabel returns an enum label with the values of T.
-func Closed[T Enum](name string) Label {
+func EnumLabel[T Enum](name string) Label {
 	l := Label{Name: name}
 	for v := T(1); v.String() != ""; v++ {
 		l.Values = append(l.Values, v.String())
@@ -77,7 +77,7 @@ func Closed[T Enum](name string) Label {
 func OneOf(name string, values ...string) Label { return Label{Name: name, Values: values} }
 
 // FreeFormLabel returns a free-form label that admits limit distinct values per scope.
-func Open(name string, limit int, scope string) Label {
+func FreeFormLabel(name string, limit int, scope string) Label {
 	return Label{Name: name, Limit: limit, Scope: scope}
 }
 
@@ -90,8 +90,8 @@ func (l Label) OrNone() Label {
 
 // Bot and Channel are the first labels of every KPI.
 var (
-	Bot     = Open("bot", 100, PerExporter)
-	Channel = Open("channel", 20, PerExporter)
+	Bot     = FreeFormLabel("bot", 100, PerExporter)
+	Channel = FreeFormLabel("channel", 20, PerExporter)
 )
 
 // Counter defines a counter for each bot and channel.

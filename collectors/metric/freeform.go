@@ -86,7 +86,7 @@ func (o *freeFormFamily) series(p Pair, clock int64, values []string) int {
 		}
 	}
 	i, ok := o.index[k]
-	if !ok && o.overflow != nil && !o.pairs.Room(o.def.Samples()) {
+	if !ok && o.overflow != nil && !o.pairs.HasCapacity(o.def.Samples()) {
 		o.collapseToOther(&k)
 		i, ok = o.index[k]
 	}
@@ -180,31 +180,31 @@ func (o *freeFormFamily) load(r *codec.Reader, read func(i int)) {
 }
 
 // FreeFormCounterVec is a counter with free-form labels.
-type OpenCounterVec struct {
+type FreeFormCounterVec struct {
 	freeFormFamily
 	v []uint64
 }
 
 // NewFreeFormCounterVec returns a counter with at least one free-form label. If a free-form label
 // is not covered by limits, the caller must limit its values.
-func NewOpenCounterVec(d *Def, p *Pairs, overflow *Rows, limits ...*LabelLimit) *OpenCounterVec {
-	return &OpenCounterVec{freeFormFamily: newFreeFormFamily(d, p, overflow, limits)}
+func NewFreeFormCounterVec(d *Def, p *Pairs, overflow *Rows, limits ...*LabelLimit) *FreeFormCounterVec {
+	return &FreeFormCounterVec{freeFormFamily: newFreeFormFamily(d, p, overflow, limits)}
 }
 
 // NewCompanionCounterVec returns a counter without label limits. Callers must pass it label values
 // that another family has already limited.
-func NewCounterBeside(d *Def, p *Pairs) *OpenCounterVec {
-	return &OpenCounterVec{freeFormFamily: newCompanionFamily(d, p)}
+func NewCompanionCounterVec(d *Def, p *Pairs) *FreeFormCounterVec {
+	return &FreeFormCounterVec{freeFormFamily: newCompanionFamily(d, p)}
 }
 
 // Inc adds one to the series with the given extra label values. It returns the values after limits
 // have been applied.
-func (c *OpenCounterVec) Inc(p Pair, clock int64, values ...string) []string {
+func (c *FreeFormCounterVec) Inc(p Pair, clock int64, values ...string) []string {
 	return c.Add(p, clock, 1, values...)
 }
 
 // Add is like Inc but adds n.
-func (c *OpenCounterVec) Add(p Pair, clock int64, n uint64, values ...string) []string {
+func (c *FreeFormCounterVec) Add(p Pair, clock int64, n uint64, values ...string) []string {
 	i := c.series(p, clock, values)
 	if i == len(c.v) {
 		c.v = append(c.v, 0)
@@ -216,7 +216,7 @@ func (c *OpenCounterVec) Add(p Pair, clock int64, n uint64, values ...string) []
 }
 
 // Read appends the values of all series.
-func (c *OpenCounterVec) Read(dst []float64, _ int64) []float64 {
+func (c *FreeFormCounterVec) Read(dst []float64, _ int64) []float64 {
 	for _, v := range c.v {
 		dst = append(dst, float64(v))
 	}
@@ -224,10 +224,10 @@ func (c *OpenCounterVec) Read(dst []float64, _ int64) []float64 {
 }
 
 // Save writes the series in creation order.
-func (c *OpenCounterVec) Save(w *codec.Writer) { c.save(w, func(i int) { w.Uint(c.v[i]) }) }
+func (c *FreeFormCounterVec) Save(w *codec.Writer) { c.save(w, func(i int) { w.Uint(c.v[i]) }) }
 
 // Load restores the state written by Save.
-func (c *OpenCounterVec) Load(r *codec.Reader) {
+func (c *FreeFormCounterVec) Load(r *codec.Reader) {
 	c.load(r, func(int) { c.v = append(c.v, r.Uint()) })
 }
 
@@ -239,7 +239,7 @@ type FreeFormHistogramVec struct {
 
 // NewFreeFormHistogramVec returns a histogram with at least one free-form label. If a free-form
 // label is not covered by limits, the caller must limit its values.
-func NewOpenHistogramVec(d *Def, p *Pairs, overflow *Rows, limits ...*LabelLimit) *FreeFormHistogramVec {
+func NewFreeFormHistogramVec(d *Def, p *Pairs, overflow *Rows, limits ...*LabelLimit) *FreeFormHistogramVec {
 	return &FreeFormHistogramVec{newFreeFormFamily(d, p, overflow, limits), histograms{bounds: d.Buckets}}
 }
 

@@ -10,8 +10,8 @@ import (
 )
 
 var (
-	model       = Open("model", 2, PerBotAndChannel)
-	tool        = Open("tool", 2, PerExporter)
+	model       = FreeFormLabel("model", 2, PerBotAndChannel)
+	tool        = FreeFormLabel("tool", 2, PerExporter)
 	kind        = OneOf("kind", "in", "out")
 	overflowDef = StreamCounter("bot_test_overflow_total", "Test.", Label{Name: "metric"}, Label{Name: "label"})
 )
@@ -20,7 +20,7 @@ var (
 type freeFormFixture struct {
 	pairs    *Pairs
 	overflow *Rows
-	calls    *OpenCounterVec
+	calls    *FreeFormCounterVec
 	seconds  *FreeFormHistogramVec
 	limits   []*LabelLimit
 }
@@ -29,8 +29,8 @@ func newFreeFormFixture() *freeFormFixture {
 	p := NewPairs(10, 10)
 	o := &freeFormFixture{pairs: p, overflow: NewRows(overflowDef, p)}
 	models, tools := NewLabelLimit("models", 2, model), NewLabelLimit("tools", 2, tool)
-	o.calls = NewOpenCounterVec(Counter("bot_test_total", "Test.", model, kind, tool), p, o.overflow, models, tools)
-	o.seconds = NewOpenHistogramVec(Histogram("bot_test_seconds", "Test.", []float64{1, 2}, model), p, o.overflow, models)
+	o.calls = NewFreeFormCounterVec(Counter("bot_test_total", "Test.", model, kind, tool), p, o.overflow, models, tools)
+	o.seconds = NewFreeFormHistogramVec(Histogram("bot_test_seconds", "Test.", []float64{1, 2}, model), p, o.overflow, models)
 	o.limits = []*LabelLimit{models, tools}
 	return o
 }
@@ -96,7 +96,7 @@ func TestFreeFormLimitsAreSharedAndSurviveRestart(t *testing.T) {
 func TestPreLimitedOtherCountsAsOverflow(t *testing.T) {
 	p := NewPairs(1, 1)
 	overflow := NewRows(overflowDef, p)
-	c := NewOpenCounterVec(Counter("bot_test_total", "Test.", model, tool), p, overflow)
+	c := NewFreeFormCounterVec(Counter("bot_test_total", "Test.", model, tool), p, overflow)
 	pair, _, _ := p.Intern("shop", "web", 1)
 	c.Inc(pair, 1, "small", Other)
 	c.Inc(pair, 1, "small", "search")
@@ -121,7 +121,7 @@ func TestSeriesBeyondBudgetBecomeOther(t *testing.T) {
 
 func TestLabelLimitCountsCombinationsPerScope(t *testing.T) {
 	for _, scope := range []string{PerBotAndChannel, PerExporter} {
-		first, second := Open("first", 2, scope+", together with second"), Open("second", 2, scope+", together with first")
+		first, second := FreeFormLabel("first", 2, scope+", together with second"), FreeFormLabel("second", 2, scope+", together with first")
 		fresh := func() *LabelLimit { return NewLabelLimit("both", 2, first, second) }
 		admit := func(l *LabelLimit, p Pair, a, b string) bool {
 			return l.admit(&seriesKey{pair: p, values: [maxExtraLabels]string{a, b}}, []int{0, 1})
@@ -143,8 +143,8 @@ func TestLabelLimitCountsCombinationsPerScope(t *testing.T) {
 
 func TestEmptyValueOfOrNoneLabelIsExemptFromLimits(t *testing.T) {
 	p := NewPairs(1, 1)
-	fault := Open("fault", 1, PerBotAndChannel).OrNone()
-	c := NewOpenCounterVec(Counter("bot_test_total", "Test.", model, fault), p, NewRows(overflowDef, p),
+	fault := FreeFormLabel("fault", 1, PerBotAndChannel).OrNone()
+	c := NewFreeFormCounterVec(Counter("bot_test_total", "Test.", model, fault), p, NewRows(overflowDef, p),
 		NewLabelLimit("models", 1, model), NewLabelLimit("faults", 1, fault))
 	pair, _, _ := p.Intern("shop", "web", 1)
 	for _, v := range []string{"", "late", "", "broken", ""} {
@@ -167,7 +167,7 @@ func TestLegacyAmountsLoadFromMillionths(t *testing.T) {
 	w.String("small")
 	w.Uint(12_345_678)
 	w.Int(7) // start
-	c := NewOpenAmountVec(Counter("bot_test_total", "Test.", model), p, NewRows(overflowDef, p), NewLabelLimit("models", 1, model))
+	c := NewFreeFormAmountVec(Counter("bot_test_total", "Test.", model), p, NewRows(overflowDef, p), NewLabelLimit("models", 1, model))
 	r := codec.NewVersionReader(3, w.Bytes())
 	c.Load(r)
 	require.NoError(t, r.Close())

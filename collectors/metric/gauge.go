@@ -20,7 +20,7 @@ func NewGaugeFunc(d *Def, p *Pairs, read func(dst []float64, now int64) []float6
 // NewRunningTotal returns a gauge for a total that can also decrease, such as the number of current
 // ratings. Like a counter, each series starts at zero, so that a query for its change includes the
 // first update.
-func NewStanding(d *Def, p *Pairs, read func(dst []float64, now int64) []float64) *GaugeFunc {
+func NewRunningTotal(d *Def, p *Pairs, read func(dst []float64, now int64) []float64) *GaugeFunc {
 	g := NewGaugeFunc(d, p, read)
 	g.startsAtZero = true
 	return g

@@ -8,7 +8,7 @@ type LatestVec struct{ counters }
 func NewLatestVec(d *Def, p *Pairs) *LatestVec { return &LatestVec{newCounters(d, p)} }
 
 // Observe records an occurrence at time ns, in Unix nanoseconds. The gauge never moves backwards.
-func (l *LatestVec) At(p Pair, ns int64) { l.v[p] = max(l.v[p], uint64(max(0, ns))/1e9) }
+func (l *LatestVec) Observe(p Pair, ns int64) { l.v[p] = max(l.v[p], uint64(max(0, ns))/1e9) }
 
 // Start returns 0, because a timestamp gauge must not be exposed with an initial zero.
 func (*LatestVec) Start(int) int64 { return 0 }

@@ -19,9 +19,9 @@ func TestAbsentEnumValuesAreNotCounted(t *testing.T) {
 	p := NewPairs(1, 2)
 	p.Intern("shop", "web", 1)
 	p.Intern("shop", "voice", 1)
-	one := NewCounterVec1[testEnum](Counter("bot_one_total", "Test.", Closed[testEnum]("kind")), p)
-	both := NewCounterVec2[testEnum, testEnum](Counter("bot_two_total", "Test.", Closed[testEnum]("kind"), Closed[testEnum]("rank")), p)
-	times := NewHistogramVec1[testEnum](Histogram("bot_test_seconds", "Test.", []float64{1}, Closed[testEnum]("kind")), p)
+	one := NewCounterVec1[testEnum](Counter("bot_one_total", "Test.", EnumLabel[testEnum]("kind")), p)
+	both := NewCounterVec2[testEnum, testEnum](Counter("bot_two_total", "Test.", EnumLabel[testEnum]("kind"), EnumLabel[testEnum]("rank")), p)
+	times := NewHistogramVec1[testEnum](Histogram("bot_test_seconds", "Test.", []float64{1}, EnumLabel[testEnum]("kind")), p)
 	for pair := range Pair(2) {
 		for v := range testEnum(3) {
 			one.Inc(pair, v)
@@ -41,7 +41,7 @@ func TestLoadMigratesChangedLabels(t *testing.T) {
 	p := NewPairs(1, 2)
 	p.Intern("shop", "web", 1)
 	p.Intern("shop", "voice", 1)
-	now := Counter("bot_test_total", "Test.", Closed[testEnum]("kind"), Closed[testEnum]("rank"))
+	now := Counter("bot_test_total", "Test.", EnumLabel[testEnum]("kind"), EnumLabel[testEnum]("rank"))
 	for name, v := range map[string]struct {
 		was   []Label
 		saved []uint64 // values for both channels

@@ -54,13 +54,13 @@ var (
 	CheckpointRejected = metric.StreamCounter("bot_exporter_checkpoint_rejected_total",
 		"Checkpoint files found damaged at startup, by reason.",
 		metric.OneOf("reason", "unreadable", "truncated", "magic", "checksum", "malformed"))
-	MarkFailures = metric.StreamCounter("bot_exporter_mark_failures_total",
+	WatermarkFailures = metric.StreamCounter("bot_exporter_mark_failures_total",
 		"Failed writes of the file that keeps what scrapes have returned. After a crash, counters may go down.")
 	ConfigReloaded = gauge("bot_exporter_config_last_reload_successful",
 		"1 when the last reload of the configuration succeeded, else 0.")
 	ConfigReloadTime = gauge("bot_exporter_config_last_reload_success_timestamp_seconds",
 		"Unix time of the last successful reload of the configuration.")
-	FoldDuration = histogram("bot_exporter_fold_duration_seconds",
+	ApplyDuration = histogram("bot_exporter_fold_duration_seconds",
 		"Time to apply one batch of messages.", 1e-5, 1e-4, 5e-4, 1e-3, 5e-3, 1e-2, 5e-2, 0.1, 1)
 	ScrapeDuration = histogram("bot_exporter_scrape_duration_seconds",
 		"Time to copy the KPIs for one scrape.", 1e-4, 5e-4, 1e-3, 5e-3, 1e-2, 5e-2, 0.1, 0.5, 1)
@@ -108,15 +108,15 @@ func Defs() []*metric.Def {
 	return []*metric.Def{
 		BuildInfo, Ready, Connected, Lag, AppliedSequence, FirstEvent, LastEvent, ReplayRemaining, ReplayRate, ReplayLeft,
 		Mismatch, Epoch, BrokerLost, Redelivered, Partitions, Misplaced,
-		CheckpointAge, CheckpointDuration, CheckpointSize, CheckpointFailures, CheckpointRejected, MarkFailures,
-		ConfigReloaded, ConfigReloadTime, FoldDuration, ScrapeDuration, BrokerClock, StalledUntil, OriginLag, TimeZone,
+		CheckpointAge, CheckpointDuration, CheckpointSize, CheckpointFailures, CheckpointRejected, WatermarkFailures,
+		ConfigReloaded, ConfigReloadTime, ApplyDuration, ScrapeDuration, BrokerClock, StalledUntil, OriginLag, TimeZone,
 		Series, SeriesLimit, Advice, Digest, DigestSequence,
 	}
 }
 
 // External returns the metrics that dashboards and rules use but that the client library or
 // Prometheus defines.
-func Foreign() []*metric.Def {
+func External() []*metric.Def {
 	return []*metric.Def{ResidentMemory, MemoryLimit, CPU, OpenFiles, MaxFiles, StartTime, Goroutines, Up}
 }
 

@@ -130,7 +130,7 @@ func (c *chat) count(r event.Rating, by int32) {
 func (t *State) applyCSAT(f *Fact, chat uint64) {
 	r := &t.ratings
 	v := r.csat.Touch(chat, t.clock, t.clock-r.window)
-	f.Vote, f.FirstVote = f.Event.Vote(), v.score == 0
+	f.Vote, f.FirstVote = f.Event.CSATRating(), v.score == 0
 	if !f.FirstVote && v.score != f.Vote {
 		f.VoteFrom = v.score
 	}

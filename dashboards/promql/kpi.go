@@ -31,7 +31,7 @@ func (s Selector) In(w Window, by ...metric.Label) Expr {
 // its gauge did not.
 func (s Scope) KPI(k collectors.KPI, w, ago Window, by ...metric.Label) Expr {
 	e := s.kpi(k, w, ago, by)
-	if w != Range || !k.Part.Changes() || k.Whole.Changes() { // a ratio is valid for whichever ratings are known
+	if w != Range || !k.Part.IsNetChange() || k.Whole.IsNetChange() { // a ratio is valid for whichever ratings are known
 		return e
 	}
 	s.BotChannel = nil
@@ -86,8 +86,8 @@ func (s Scope) Count(c collectors.Count, w, ago Window, by ...metric.Label) Expr
 		var e Expr
 		if from.Read == collectors.ReadChange {
 			e = series.Delta(w).Sum(by...)
-			if s.Historical && from.First != nil {
-				e = e.Unless(s.upgradedWithin(w, by)).Or(s.Count(collectors.Count{Series: from.First}, w, ago, by...))
+			if s.Historical && from.Legacy != nil {
+				e = e.Unless(s.upgradedWithin(w, by)).Or(s.Count(collectors.Count{Series: from.Legacy}, w, ago, by...))
 			}
 		} else {
 			e = series.In(w, by...)

@@ -139,7 +139,7 @@ func (sel selection) recordLimit(k collectors.KPI, at, quantile, minCount float6
 }
 
 // catalog caches the metric catalog, which takes a few milliseconds to build.
-var catalog = sync.OnceValue(collectors.Catalogue)
+var catalog = sync.OnceValue(collectors.Catalog)
 
 // moduleOf returns the module of an expression's first metric, which for a ratio is the numerator.
 func moduleOf(e promql.Expr) string {

@@ -74,7 +74,7 @@ func (s *Name) UnmarshalYAML(n *yaml.Node) error {
 
 // NormalName returns a name as the exporter writes it in labels. A name that has only whitespace is returned unchanged, so that it
 // matches nothing: an empty name in an override would match everything.
-func NormalName(name string) string { return cmp.Or(event.Normal(name), name) }
+func NormalName(name string) string { return cmp.Or(event.Normalize(name), name) }
 
 // Defaults returns the default configuration.
 func Defaults() Config {

@@ -69,7 +69,7 @@ func exporterAlerts() []alertSpec {
 		}, func(sel selection, s Recent) promql.Expr {
 			received := sel.scope.Of(self.ReceivedEvents)
 			exporter := sel.scope.Of(self.Ready).EachOver("last_over_time", s.Lookback.window()).Aggregate("group", promql.Job)
-			refused := sel.scope.Of(self.ReceiverRefused).Is(self.ReceiverRefused.Labels[0], "not_stored")
+			refused := sel.scope.Of(self.ReceiverRejected).Is(self.ReceiverRejected.Labels[0], "not_stored")
 			return disappearedJobs(received, s).Unless(exporter).
 				Or(refused.Increase(scrapeGapTolerance.window()).Sum(promql.Job).Where(">", 0).
 					Unless(received.Increase(scrapeGapTolerance.window()).Sum(promql.Job).Where(">", 0)))

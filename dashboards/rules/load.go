@@ -204,7 +204,7 @@ func suggestSetting(line, name string, n *yaml.Node, t reflect.Type) string {
 		if n.Kind == yaml.MappingNode {
 			if i%2 == 0 {
 				if item.Value == name && strconv.Itoa(item.Line) == line {
-					return spelling.Meant(name, slices.Sorted(maps.Keys(fields)))
+					return spelling.Suggest(name, slices.Sorted(maps.Keys(fields)))
 				}
 				continue
 			}

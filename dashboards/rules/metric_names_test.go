@@ -21,7 +21,7 @@ func knownNames(t *testing.T) map[string][]string {
 	t.Helper()
 	known := map[string][]string{"up": {}, "ALERTS": {"alertname", "alertstate", "bot", "channel", "severity"}}
 	defs := append(append(self.Defs(), self.Receiver()...), self.ResidentMemory, self.MemoryLimit)
-	for _, m := range collectors.Catalogue() {
+	for _, m := range collectors.Catalog() {
 		defs = append(defs, m.Defs...)
 	}
 	for _, d := range defs {

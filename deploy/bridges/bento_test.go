@@ -57,7 +57,7 @@ func startBroker(t *testing.T) *broker {
 	nc, err := nats.Connect("nats://"+b.address, nats.MaxReconnects(-1), nats.ReconnectWait(50*time.Millisecond))
 	require.NoError(t, err)
 	t.Cleanup(nc.Close)
-	b.js, err = jetstream.New(nc, jetstream.WithDefaultTimeout(proctest.Patience))
+	b.js, err = jetstream.New(nc, jetstream.WithDefaultTimeout(proctest.Timeout))
 	require.NoError(t, err)
 	var stream jetstream.StreamConfig
 	require.NoError(t, json.Unmarshal(read(t, "../nats/stream.json"), &stream))
@@ -114,7 +114,7 @@ func (p *platform) run(t *testing.T, b *broker) *bento {
 		input = append([]string{"--set", `input={"http_server": {}}`}, input...)
 	}
 	run := &bento{
-		platform: p, health: "http://" + health + "/ready", url: "http://" + address + p.path, client: http.Client{Timeout: proctest.Patience},
+		platform: p, health: "http://" + health + "/ready", url: "http://" + address + p.path, client: http.Client{Timeout: proctest.Timeout},
 		command: func() *exec.Cmd {
 			cmd := exec.Command(proctest.Tool(t, "BENTO"), append([]string{"-c", filepath.Join(p.name, p.name+".yaml"), "--set", "http.address=" + health}, input...)...)
 			cmd.Env = os.Environ()

@@ -82,7 +82,7 @@ func testCrash(t *testing.T, p *platform, body string) {
 // sendWithRetries retries a request until it is accepted, and reports whether it was. Like Twilio
 // and the OpenTelemetry Collector, it does not retry 4xx responses other than 429.
 func sendWithRetries(t *testing.T, run *bento, body []byte, refused *atomic.Int64) bool {
-	for start := time.Now(); time.Since(start) < proctest.Patience; time.Sleep(5 * time.Millisecond) {
+	for start := time.Now(); time.Since(start) < proctest.Timeout; time.Sleep(5 * time.Millisecond) {
 		status, answer := run.send(body)
 		switch {
 		case status/100 == 2:

@@ -65,7 +65,7 @@ var kpiRows = []struct {
 // only the exceptions.
 func TestEveryKPIIsListedInREADME(t *testing.T) {
 	missing := map[string]bool{}
-	for _, m := range collectors.Catalogue() {
+	for _, m := range collectors.Catalog() {
 		for _, k := range m.KPIs {
 			missing[k.Name] = true
 		}

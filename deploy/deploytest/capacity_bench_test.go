@@ -57,7 +57,7 @@ func BenchmarkRestore(b *testing.B) {
 	stored := time.Date(2026, 3, 2, 6, 0, 0, 0, time.UTC).UnixNano()
 	for i := range 1_000_000 {
 		e := with(event.Event{ID: fmt.Sprint(i), Source: "/bots", Bot: "shop", Channel: "web", Chat: "chat", User: fmt.Sprint("user-", i)}, event.MessageUser)
-		set.Fold(stored, &e, nil)
+		set.Apply(stored, &e, nil)
 	}
 	store, err := storage.Open(storage.Config{Dir: filepath.Join(b.TempDir(), "data")})
 	require.NoError(b, err)
@@ -93,7 +93,7 @@ func measure(b *testing.B, n, ids int, later time.Duration, events func(i int, a
 			if e.Bot == "" {
 				e.Bot = "shop"
 			}
-			set.Fold(stored, &e, nil)
+			set.Apply(stored, &e, nil)
 		}
 		events(n, apply) // exclude the fixed cost of the first item
 		before, file := cost(b, set)

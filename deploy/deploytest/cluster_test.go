@@ -52,7 +52,7 @@ func (c *cluster) namespace(t *testing.T) string {
 	c.kubectl(t, "label", "namespace", name, "pod-security.kubernetes.io/enforce=restricted", "pod-security.kubernetes.io/warn=restricted")
 	c.kubectl(t, "create", "quota", "memory", "--hard=limits.memory=512Mi", "--scopes=NotBestEffort", "--namespace="+name)
 	// The API server rejects all pods until the quota has a status.
-	c.kubectl(t, "wait", "quota/memory", `--for=jsonpath={.status.used.limits\.memory}=0`, "--timeout="+proctest.Patience.String(), "--namespace="+name)
+	c.kubectl(t, "wait", "quota/memory", `--for=jsonpath={.status.used.limits\.memory}=0`, "--timeout="+proctest.Timeout.String(), "--namespace="+name)
 	return name
 }
 

@@ -66,7 +66,7 @@ func pasted(t *testing.T, block string, env ...string) string {
 		Cloneflags:  syscall.CLONE_NEWUSER | syscall.CLONE_NEWNET | syscall.CLONE_NEWPID,
 		UidMappings: []syscall.SysProcIDMap{{HostID: os.Getuid(), Size: 1}}, GidMappings: []syscall.SysProcIDMap{{HostID: os.Getgid(), Size: 1}},
 	}
-	stuck := time.AfterFunc(5*proctest.Patience, func() { _ = cmd.Process.Kill() }) // in case a block starts a server without "&"
+	stuck := time.AfterFunc(5*proctest.Timeout, func() { _ = cmd.Process.Kill() }) // in case a block starts a server without "&"
 	defer stuck.Stop()
 	out, err := cmd.CombinedOutput()
 	if errors.Is(err, syscall.EPERM) {

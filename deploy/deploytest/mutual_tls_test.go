@@ -79,7 +79,7 @@ func startBroker(t *testing.T, opts *server.Options) *server.Server {
 	s, err := server.NewServer(opts.Clone())
 	require.NoError(t, err)
 	s.Start()
-	require.True(t, s.ReadyForConnections(proctest.Patience))
+	require.True(t, s.ReadyForConnections(proctest.Timeout))
 	return s
 }
 

@@ -127,7 +127,7 @@ func TestExampleNotificationsAreComplete(t *testing.T) {
 		var got [2]string
 		select {
 		case got = <-in.got:
-		case <-time.After(proctest.Patience):
+		case <-time.After(proctest.Timeout):
 			t.Fatal("a message is missing")
 		}
 		where, text := got[0], got[1]

@@ -39,7 +39,7 @@ func TestMemoryPerSeriesMatchesDocs(t *testing.T) {
 		for i := range bots * channels {
 			e := event.Event{Kind: event.MessageUser, Input: event.InputText, Source: "s", ID: fmt.Sprint(round, i),
 				Bot: fmt.Sprint("bot-", i/channels), Channel: fmt.Sprint("channel-", i%channels), Chat: "c", User: "u"}
-			set.Fold(1e18, &e, nil)
+			set.Apply(1e18, &e, nil)
 		}
 	}
 	set := collectors.New(collectors.Defaults())
@@ -52,11 +52,11 @@ func TestMemoryPerSeriesMatchesDocs(t *testing.T) {
 	var layout expose.Layout
 	var cut expose.Snapshot
 	read := func(into *expose.Snapshot) {
-		for whole := false; !whole; layout.Learn() {
+		for whole := false; !whole; layout.Intern() {
 			whole = layout.Copy(into, set, 1e18)
 		}
-		layout.Place(into)
-		require.NoError(t, into.Render(io.Discard, expose.Page{Format: expfmt.FmtText}))
+		layout.Finish(into)
+		require.NoError(t, into.Render(io.Discard, expose.Options{Format: expfmt.FmtText}))
 	}
 	read(&cut)
 	scraped := heapInUse()

@@ -73,7 +73,7 @@ func Defaults() Config {
 // Labels returns the constant labels that are added to every series. There are none unless the
 // stream is a partition.
 func (c Config) Labels() map[string]string {
-	if !c.Partition.Any() {
+	if !c.Partition.Enabled() {
 		return nil
 	}
 	return map[string]string{"partition": strconv.Itoa(c.Partition.Index)}

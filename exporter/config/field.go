@@ -162,7 +162,7 @@ func (f durationMapField) decode(n *yaml.Node) bool {
 	var values []time.Duration
 	seen := map[string]bool{}
 	for i := 0; i < len(n.Content); i += 2 {
-		name := event.Normal(n.Content[i].Value)
+		name := event.Normalize(n.Content[i].Value)
 		v, valid := parseDuration(n.Content[i+1])
 		if !valid || seen[n.Content[i].Value] {
 			return false
@@ -183,7 +183,7 @@ func (f durationMapField) decode(n *yaml.Node) bool {
 		}
 	}
 	maps.DeleteFunc(found, func(name string, v time.Duration) bool { // drop names that no event can have, and redundant entries
-		return name != event.Normal(name) || name != strings.ToLower(name) && v == found[strings.ToLower(name)]
+		return name != event.Normalize(name) || name != strings.ToLower(name) && v == found[strings.ToLower(name)]
 	})
 	maps.Copy(f.m, found)
 	return true
@@ -227,7 +227,7 @@ func (f nameListField) decode(n *yaml.Node) bool {
 		if item.Kind != yaml.ScalarNode || item.Value == "" {
 			return false
 		}
-		if name := event.Normal(item.Value); name != "" {
+		if name := event.Normalize(item.Value); name != "" {
 			list = append(list, name)
 		}
 	}
@@ -290,7 +290,7 @@ type zoneField struct{ p **time.Location }
 
 func (f zoneField) decode(n *yaml.Node) bool {
 	z, err := configfile.Zone(n.Value, time.LoadLocation)
-	if n.Kind != yaml.ScalarNode || event.Normal(n.Value) == "" || err != nil || z == time.Local {
+	if n.Kind != yaml.ScalarNode || event.Normalize(n.Value) == "" || err != nil || z == time.Local {
 		return false
 	}
 	*f.p = z

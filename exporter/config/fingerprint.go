@@ -23,7 +23,7 @@ const maxChanges = 20
 // CountingSettings returns all settings that affect the metrics, keyed by name.
 func (c Config) CountingSettings() map[string]string {
 	m := map[string]string{}
-	if c.Partition.Any() {
+	if c.Partition.Enabled() {
 		m[partitionEntry] = c.Partition.String()
 	}
 	if len(c.Changes) > 0 {

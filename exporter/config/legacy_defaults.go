@@ -34,7 +34,7 @@ func isLegacy(entries map[string]string) bool {
 func (c *Config) markExplicit(setting string, value *yaml.Node) {
 	c.explicit = append(c.explicit, setting)
 	for i := 0; value.Kind == yaml.MappingNode && i < len(value.Content); i += 2 {
-		c.explicit = append(c.explicit, setting+"."+strings.ToLower(event.Normal(value.Content[i].Value)))
+		c.explicit = append(c.explicit, setting+"."+strings.ToLower(event.Normalize(value.Content[i].Value)))
 	}
 	if slices.Contains(c.explicit, idleTimeout) && !slices.Contains(c.explicit, idleTimeouts+"."+web) {
 		delete(c.KPIs.Session.IdleTimeouts, web)
@@ -76,7 +76,7 @@ func MessengerDefaults() string {
 
 // InheritFrom returns a copy of c in which the settings that affect the metrics are taken from an
 // exporter's fingerprint, except for those that the user has set explicitly.
-func (c Config) By(fingerprint string) Config {
+func (c Config) InheritFrom(fingerprint string) Config {
 	previous := Defaults().WithFingerprint(fingerprint)
 	c = c.WithLegacyDefaults(previous.Legacy)
 	c.KPIs.Session.IdleTimeouts = maps.Clone(c.KPIs.Session.IdleTimeouts)
@@ -89,13 +89,13 @@ func (c Config) By(fingerprint string) Config {
 }
 
 // LegacyHint is the message that introduces the result of LegacyConfig.
-const FormerHint = "chats on messengers count as in a new installation; an exporter that was upgraded from 0.1.0 or before counts them " +
+const LegacyHint = "chats on messengers count as in a new installation; an exporter that was upgraded from 0.1.0 or before counts them " +
 	"by this configuration"
 
 // LegacyConfig returns the YAML configuration that would make the channels in set count their chats
 // as under the legacy messenger defaults. It returns "" if the legacy defaults would make no
 // difference.
-func (c Config) FormerLines(set *collectors.Set) string {
+func (c Config) LegacyConfig(set *collectors.Set) string {
 	legacy := c.WithLegacyDefaults(true)
 	if c.Legacy {
 		return ""

@@ -18,7 +18,7 @@ func TestLegacyConfigReproducesLegacyChats(t *testing.T) {
 	seen := func(c Config, channels ...string) *collectors.Set {
 		set := collectors.New(c.KPIs)
 		for i, channel := range channels {
-			set.Fold(1e18, &event.Event{Kind: event.MessageUser, ID: fmt.Sprint(i), Source: "s", Bot: "shop", Channel: channel, Chat: "c", User: "u"}, nil)
+			set.Apply(1e18, &event.Event{Kind: event.MessageUser, ID: fmt.Sprint(i), Source: "s", Bot: "shop", Channel: channel, Chat: "c", User: "u"}, nil)
 		}
 		return set
 	}
@@ -33,7 +33,7 @@ func TestLegacyConfigReproducesLegacyChats(t *testing.T) {
 		cfg := Defaults()
 		require.NoError(t, cfg.Load(strings.NewReader(c.file)))
 		legacy := cfg.WithLegacyDefaults(true)
-		lines := cfg.FormerLines(seen(cfg, strings.Fields(c.channels)...))
+		lines := cfg.LegacyConfig(seen(cfg, strings.Fields(c.channels)...))
 		require.Equal(t, c.want, lines, c)
 		if lines == "" {
 			continue
@@ -43,7 +43,7 @@ func TestLegacyConfigReproducesLegacyChats(t *testing.T) {
 		for _, channel := range strings.Fields(strings.ToLower(c.channels)) {
 			require.Equal(t, timeoutOf(legacy, channel), timeoutOf(again, channel), channel)
 		}
-		require.Empty(t, legacy.FormerLines(seen(cfg, "telegram")), "a legacy configuration needs no extra settings")
+		require.Empty(t, legacy.LegacyConfig(seen(cfg, "telegram")), "a legacy configuration needs no extra settings")
 	}
 }
 
@@ -61,7 +61,7 @@ func TestExplicitSettingsOverrideFingerprint(t *testing.T) {
 	require.NoError(t, state.Load(strings.NewReader("time: {zone: Europe/Rome}\nlimits: {bots: 7, tools: 8}\nchats: {idle_timeouts: {fax: 3h}}")))
 	given := Defaults()
 	require.NoError(t, given.Load(strings.NewReader("limits: {tools: 9}\nlog: {level: debug}")))
-	by := given.By(state.Fingerprint())
+	by := given.InheritFrom(state.Fingerprint())
 	require.Equal(t, "time.zone: UTC -> Europe/Rome, limits.bots: 100 -> 7, limits.tools: 100 -> 9",
 		strings.TrimPrefix(by.ChangesFrom(Defaults()), "chats.idle_timeouts: "+durationMapField{Defaults().KPIs.Session.IdleTimeouts}.yaml()+" -> "+
 			durationMapField{by.KPIs.Session.IdleTimeouts}.yaml()+", "))
@@ -69,7 +69,7 @@ func TestExplicitSettingsOverrideFingerprint(t *testing.T) {
 	require.Equal(t, "debug", by.LogLevel)
 	require.NotContains(t, given.KPIs.Session.IdleTimeouts, "fax")
 
-	released := Defaults().By(`{"chats.user_sessions":"[\"whatsapp\"]"}`)
+	released := Defaults().InheritFrom(`{"chats.user_sessions":"[\"whatsapp\"]"}`)
 	require.Equal(t, []string{"whatsapp"}, released.KPIs.Session.UserSessions)
 }
 

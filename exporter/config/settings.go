@@ -280,7 +280,7 @@ func suggestion(name, key string) string {
 		}
 		names = append(names, section, s.name)
 	}
-	if to := spelling.Meant(name, names); to != "" {
+	if to := spelling.Suggest(name, names); to != "" {
 		return "; did you mean " + to + "?"
 	}
 	return "; bot-exporter check-config prints them all"

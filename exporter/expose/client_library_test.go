@@ -107,7 +107,7 @@ func encodeWithLibrary(t require.TestingT, families []*dto.MetricFamily, format 
 	return b.String()
 }
 
-func render(t require.TestingT, c *Snapshot, p Page) string {
+func render(t require.TestingT, c *Snapshot, p Options) string {
 	var b bytes.Buffer
 	require.NoError(t, c.Render(&b, p))
 	return b.String()

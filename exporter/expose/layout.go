@@ -24,8 +24,8 @@ import (
 // a Snapshot can keep using the part that existed when it was taken. A Layout is not safe for
 // concurrent use, but its Snapshots may be read while it is being updated.
 type Layout struct {
-	Constant map[string]string // constant labels that are added to every series
-	Shown    int64             // stream time of the last scrape before the Set was first copied; 0 if none
+	Constant       map[string]string // constant labels that are added to every series
+	LastScrapeTime int64             // stream time of the last scrape before the Set was first copied; 0 if none
 
 	set            *collectors.Set
 	constant       []string // values of the constant labels, sorted by label name
@@ -64,7 +64,7 @@ type origin struct {
 // originOf returns the origin of a series that first appears in the next snapshot. A series that
 // does not count up from zero has no start time and is never treated as new.
 func (l *Layout) originOf(start int64) origin {
-	if start == 0 || l.copies == l.previousCopies && (l.Shown == 0 || start <= l.Shown) {
+	if start == 0 || l.copies == l.previousCopies && (l.LastScrapeTime == 0 || start <= l.LastScrapeTime) {
 		return origin{start: start}
 	}
 	return origin{start, l.copies + 1}
@@ -105,7 +105,7 @@ func (l *Layout) attach(set *collectors.Set) {
 	if l.set == set {
 		return
 	}
-	*l = Layout{Constant: l.Constant, Shown: l.Shown, set: set, copies: l.copies, previousCopies: l.copies}
+	*l = Layout{Constant: l.Constant, LastScrapeTime: l.LastScrapeTime, set: set, copies: l.copies, previousCopies: l.copies}
 	names := slices.Sorted(maps.Keys(l.Constant))
 	for _, name := range names {
 		l.constant = append(l.constant, l.Constant[name])
@@ -145,7 +145,7 @@ func (l *Layout) Copy(c *Snapshot, set *collectors.Set, now int64) bool {
 }
 
 // Intern adds the labels that Copy read to the layout. It may run while events are being applied.
-func (l *Layout) Learn() {
+func (l *Layout) Intern() {
 	labels, starts := l.labels, l.starts
 	for _, f := range l.families {
 		width := f.format.width()
@@ -171,7 +171,7 @@ func (l *Layout) Hide(c *Snapshot) { c.Copy, c.families = l.copies, c.families[:
 
 // Finish completes a Snapshot for which Copy returned true, by sorting its series by their labels.
 // It may run while events are being applied.
-func (l *Layout) Place(c *Snapshot) {
+func (l *Layout) Finish(c *Snapshot) {
 	l.interner.rank()
 	l.copies++
 	c.Copy = l.copies

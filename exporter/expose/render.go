@@ -18,10 +18,10 @@ func Formats() []expfmt.Format {
 }
 
 // Options describes the scrape response to render for one client.
-type Page struct {
-	Format expfmt.Format
-	Own    []*dto.MetricFamily // the exporter's own metrics, sorted by name
-	Names  []string            // the families to include; nil for all
+type Options struct {
+	Format  expfmt.Format
+	Process []*dto.MetricFamily // the exporter's own metrics, sorted by name
+	Names   []string            // the families to include; nil for all
 
 	// Since is the number of the first snapshot that the client has not seen, or 0 to treat no
 	// series as new. Counters and histograms that first appeared in that snapshot or later are
@@ -30,7 +30,7 @@ type Page struct {
 	Since uint64
 }
 
-func (p *Page) wants(name string) bool {
+func (p *Options) wants(name string) bool {
 	return p.Names == nil || slices.Contains(p.Names, name)
 }
 
@@ -43,7 +43,7 @@ type responseWriter struct {
 
 // Render writes a scrape response. It returns an error if writing fails or if one of the exporter's
 // own metrics cannot be encoded.
-func (c *Snapshot) Render(to io.Writer, p Page) error {
+func (c *Snapshot) Render(to io.Writer, p Options) error {
 	w := &responseWriter{Writer: bufio.NewWriterSize(to, 32<<10), since: p.Since}
 	format, encoder := p.Format.FormatType(), expfmt.NewEncoder(w, p.Format)
 	render := (*Snapshot).text
@@ -58,11 +58,11 @@ func (c *Snapshot) Render(to io.Writer, p Page) error {
 			return nil
 		}
 		if format == expfmt.TypeOpenMetrics {
-			mf = avoidNameCollision(mf, p.Own)
+			mf = avoidNameCollision(mf, p.Process)
 		}
 		return encoder.Encode(mf) // none of our metric names needs escaping
 	}
-	remaining := p.Own
+	remaining := p.Process
 	for i := range c.families {
 		n := &c.families[i]
 		for len(remaining) > 0 && remaining[0].GetName() < n.def.Name {

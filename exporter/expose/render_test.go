@@ -32,10 +32,10 @@ type scraper struct {
 }
 
 func (f *scraper) read(set *collectors.Set, now int64) *Snapshot {
-	for done := false; !done; f.layout.Learn() {
+	for done := false; !done; f.layout.Intern() {
 		done = f.layout.Copy(&f.snapshot, set, now)
 	}
-	f.layout.Place(&f.snapshot)
+	f.layout.Finish(&f.snapshot)
 	return &f.snapshot
 }
 
@@ -67,17 +67,17 @@ func TestRenderingEqualsLibrary(t *testing.T) {
 	set := collectors.New(collectors.Defaults())
 	var f scraper
 	part := scraper{layout: Layout{Constant: map[string]string{"partition": "3"}}}
-	apply := func(e event.Event) { e.Source = "s"; set.Fold(1e18, &e, nil) }
+	apply := func(e event.Event) { e.Source = "s"; set.Apply(1e18, &e, nil) }
 	next := 0
 	same := func() {
 		t.Helper()
 		c := f.read(set, set.Clock())
 		for _, format := range Formats() {
-			require.Equal(t, encodeWithLibrary(t, libraryFamilies(set, set.Clock()), format), render(t, c, Page{Format: format}))
+			require.Equal(t, encodeWithLibrary(t, libraryFamilies(set, set.Clock()), format), render(t, c, Options{Format: format}))
 		}
 		c = part.read(set, set.Clock())
 		for _, format := range Formats() {
-			require.Equal(t, encodeWithLibrary(t, withLabel(libraryFamilies(set, set.Clock()), "partition", "3"), format), render(t, c, Page{Format: format}))
+			require.Equal(t, encodeWithLibrary(t, withLabel(libraryFamilies(set, set.Clock()), "partition", "3"), format), render(t, c, Options{Format: format}))
 		}
 	}
 	same()
@@ -88,7 +88,7 @@ func TestRenderingEqualsLibrary(t *testing.T) {
 	}
 	for range events {
 		at, e := sim.Next()
-		set.Fold(at.UnixNano(), e, nil)
+		set.Apply(at.UnixNano(), e, nil)
 		if next++; next%500 == 1 {
 			same()
 		}
@@ -107,7 +107,7 @@ func TestSnapshotIsImmutable(t *testing.T) {
 		for i := from; i < to; i++ {
 			e := event.Event{Kind: event.AgentTriggered, Source: "s", ID: fmt.Sprint(i), Bot: fmt.Sprint("bot", i%7), Channel: "web", Chat: "c",
 				Agent: event.Agent{ID: fmt.Sprint("agent ", i*7919%1000), Kind: event.KindAgent}}
-			set.Fold(int64(i)+1e18, &e, nil)
+			set.Apply(int64(i)+1e18, &e, nil)
 		}
 	}
 	apply(0, 200)
@@ -115,14 +115,14 @@ func TestSnapshotIsImmutable(t *testing.T) {
 	c := f.read(set, set.Clock())
 	var want []string
 	for _, format := range Formats() {
-		want = append(want, render(t, c, Page{Format: format}))
+		want = append(want, render(t, c, Options{Format: format}))
 	}
 	first := *c
 	f.snapshot = Snapshot{}
 	apply(200, 600)
 	f.read(set, set.Clock())
 	for i, format := range Formats() {
-		require.Equal(t, want[i], render(t, &first, Page{Format: format}))
+		require.Equal(t, want[i], render(t, &first, Options{Format: format}))
 	}
 }
 
@@ -133,14 +133,14 @@ func TestManyNewSeriesAreCopiedIncrementally(t *testing.T) {
 	set := collectors.New(cfg)
 	apply := func(n int) {
 		e := event.Event{Kind: event.MessageUser, Source: "s", ID: fmt.Sprint(n), Bot: fmt.Sprint("bot", n/20), Channel: fmt.Sprint("c", n%20), Chat: "c", User: "u", Input: event.InputText}
-		set.Fold(int64(n)+1e18, &e, nil)
+		set.Apply(int64(n)+1e18, &e, nil)
 	}
 	n, parts := 0, 0
 	for ; n < 200; n++ {
 		apply(n)
 	}
 	var f scraper
-	for done := false; !done; f.layout.Learn() {
+	for done := false; !done; f.layout.Intern() {
 		done = f.layout.Copy(&f.snapshot, set, set.Clock())
 		require.LessOrEqual(t, len(f.layout.starts), maxNewSeriesPerCopy)
 		if !done {
@@ -149,10 +149,10 @@ func TestManyNewSeriesAreCopiedIncrementally(t *testing.T) {
 			n++
 		}
 	}
-	f.layout.Place(&f.snapshot)
+	f.layout.Finish(&f.snapshot)
 	require.Positive(t, parts)
 	format := expfmt.NewFormat(expfmt.TypeTextPlain)
-	require.Equal(t, encodeWithLibrary(t, libraryFamilies(set, set.Clock()), format), render(t, &f.snapshot, Page{Format: format}))
+	require.Equal(t, encodeWithLibrary(t, libraryFamilies(set, set.Clock()), format), render(t, &f.snapshot, Options{Format: format}))
 }
 
 func TestNumberFormattingEqualsLibrary(t *testing.T) {
@@ -164,8 +164,8 @@ func TestNumberFormattingEqualsLibrary(t *testing.T) {
 			rapid.Map(rapid.Uint64Range(0, 2_000_000_000), func(n uint64) float64 { return float64(n) / 1000 }),
 		).Draw(t, "value")
 		set := collectors.New(collectors.Defaults())
-		set.Lost(1)
-		c, want := Of(set, 0), libraryFamilies(set, 0)
+		set.AddLost(1)
+		c, want := NewSnapshot(set, 0), libraryFamilies(set, 0)
 		c.family(collectors.EventsLost).values[0] = v
 		for _, mf := range want {
 			if mf.GetName() == collectors.EventsLost.Name {
@@ -173,7 +173,7 @@ func TestNumberFormattingEqualsLibrary(t *testing.T) {
 			}
 		}
 		for _, format := range Formats() {
-			require.Equal(t, encodeWithLibrary(t, want, format), render(t, c, Page{Format: format}))
+			require.Equal(t, encodeWithLibrary(t, want, format), render(t, c, Options{Format: format}))
 		}
 	})
 }
@@ -181,7 +181,7 @@ func TestNumberFormattingEqualsLibrary(t *testing.T) {
 func TestProcessMetricsAreMergedAndFilteredByName(t *testing.T) {
 	set := collectors.New(collectors.Defaults())
 	e := event.Event{Kind: event.MessageUser, Source: "s", ID: "1", Bot: "b", Channel: "web", Chat: "c", User: "u", Input: event.InputText}
-	set.Fold(1e18, &e, nil)
+	set.Apply(1e18, &e, nil)
 	var own []*dto.MetricFamily
 	for _, name := range []string{"aaa", "bot_exporter_x", "bot_messages_totals", "zzz"} {
 		own = append(own, &dto.MetricFamily{Name: &name, Type: dto.MetricType_GAUGE.Enum(), Metric: []*dto.Metric{{Gauge: &dto.Gauge{Value: proto.Float64(1)}}}})
@@ -196,7 +196,7 @@ func TestProcessMetricsAreMergedAndFilteredByName(t *testing.T) {
 	for _, names := range [][]string{nil, {}, {"zzz", "bot_messages_total", "bot_chat_duration_seconds"}, {"up"}} {
 		want := slices.DeleteFunc(slices.Clone(all), func(mf *dto.MetricFamily) bool { return names != nil && !slices.Contains(names, mf.GetName()) })
 		for _, format := range Formats() {
-			require.Equal(t, encodeWithLibrary(t, want, format), render(t, Of(set, 1e18), Page{Format: format, Own: own, Names: names}))
+			require.Equal(t, encodeWithLibrary(t, want, format), render(t, NewSnapshot(set, 1e18), Options{Format: format, Process: own, Names: names}))
 		}
 	}
 }
@@ -205,12 +205,12 @@ func TestWriteErrorStopsRendering(t *testing.T) {
 	set := collectors.New(collectors.Defaults())
 	for i := range 100 {
 		e := event.Event{Kind: event.MessageUser, Source: "s", ID: fmt.Sprint(i), Bot: fmt.Sprint(i), Channel: "web", Chat: "c", User: "u", Input: event.InputText}
-		set.Fold(1e18, &e, nil)
+		set.Apply(1e18, &e, nil)
 	}
 	gone := errors.New("gone")
 	for _, format := range Formats() {
 		w := &failingWriter{err: gone}
-		require.ErrorIs(t, Of(set, 1e18).Render(w, Page{Format: format}), gone)
+		require.ErrorIs(t, NewSnapshot(set, 1e18).Render(w, Options{Format: format}), gone)
 		require.Equal(t, 1, w.calls)
 	}
 }
@@ -225,7 +225,7 @@ func (f *failingWriter) Write([]byte) (int, error) { f.calls++; return 0, f.err 
 // toolCalled applies a tool call event, which creates a new series if the tool has not been called
 // before.
 func toolCalled(set *collectors.Set, stored int64, id int, tool string) {
-	set.Fold(stored, &event.Event{Kind: event.ToolCalled, Source: "s", ID: strconv.Itoa(id), Bot: "shop", Channel: "web", Tool: tool,
+	set.Apply(stored, &event.Event{Kind: event.ToolCalled, Source: "s", ID: strconv.Itoa(id), Bot: "shop", Channel: "web", Tool: tool,
 		HasDuration: true, Duration: 1e9}, nil)
 }
 
@@ -234,8 +234,8 @@ func toolCalled(set *collectors.Set, stored int64, id int, tool string) {
 func TestNewSeriesAreZero(t *testing.T) {
 	set := collectors.New(collectors.Defaults())
 	toolCalled(set, 1e18, 1, "search")
-	set.Fold(1e18, &event.Event{Kind: event.CSATSubmitted, Source: "s", ID: "2", Bot: "shop", Channel: "web", Chat: "c", Score: 5}, nil)
-	set.Fold(1e18, &event.Event{Kind: event.FeedbackGiven, Source: "s", ID: "3", Bot: "shop", Channel: "web", Chat: "c", Message: "m", Rating: event.Positive}, nil)
+	set.Apply(1e18, &event.Event{Kind: event.CSATSubmitted, Source: "s", ID: "2", Bot: "shop", Channel: "web", Chat: "c", Score: 5}, nil)
+	set.Apply(1e18, &event.Event{Kind: event.FeedbackGiven, Source: "s", ID: "3", Bot: "shop", Channel: "web", Chat: "c", Message: "m", Rating: event.Positive}, nil)
 	cumulativeGauges := []string{collectors.FeedbackRatings.Name, collectors.CSATVotes.Name, collectors.CSATPoints.Name}
 	full, zero := libraryFamilies(set, 1e18), libraryFamilies(set, 1e18)
 	defs := map[string]*metric.Def{}
@@ -255,25 +255,25 @@ func TestNewSeriesAreZero(t *testing.T) {
 			}
 		}
 	}
-	f := scraper{layout: Layout{Shown: 1e18 - 1}}
+	f := scraper{layout: Layout{LastScrapeTime: 1e18 - 1}}
 	c := f.read(set, 1e18)
 	for _, format := range Formats() {
-		require.Equal(t, encodeWithLibrary(t, zero, format), render(t, c, Page{Format: format, Since: c.Copy}))
-		require.Equal(t, encodeWithLibrary(t, full, format), render(t, c, Page{Format: format, Since: c.Copy + 1}))
-		require.Equal(t, encodeWithLibrary(t, full, format), render(t, c, Page{Format: format}))
+		require.Equal(t, encodeWithLibrary(t, zero, format), render(t, c, Options{Format: format, Since: c.Copy}))
+		require.Equal(t, encodeWithLibrary(t, full, format), render(t, c, Options{Format: format, Since: c.Copy + 1}))
+		require.Equal(t, encodeWithLibrary(t, full, format), render(t, c, Options{Format: format}))
 	}
 }
 
 // Series that were scraped before the first snapshot are not new to any scraper, even after the Set
 // has been replaced.
 func TestPreviouslyScrapedSeriesAreNotNew(t *testing.T) {
-	f := scraper{layout: Layout{Shown: 1e18}}
+	f := scraper{layout: Layout{LastScrapeTime: 1e18}}
 	for i, lastScrape := range []int64{1e18, 0} {
-		f.layout.Shown = lastScrape
+		f.layout.LastScrapeTime = lastScrape
 		set := collectors.New(collectors.Defaults())
 		toolCalled(set, 1e18, 1, "search")
 		toolCalled(set, 1e18+1, 2, "orders")
-		text := render(t, f.read(set, 1e18+1), Page{Format: expfmt.FmtText, Since: 1, Names: []string{collectors.ToolCalls.Name}})
+		text := render(t, f.read(set, 1e18+1), Options{Format: expfmt.FmtText, Since: 1, Names: []string{collectors.ToolCalls.Name}})
 		require.Regexp(t, `tool="search"} 1\n`, text)
 		require.Regexp(t, fmt.Sprintf(`tool="orders"} %d\n`, i), text)
 	}
@@ -288,7 +288,7 @@ func TestProcessMetricNamesAreUnique(t *testing.T) {
 	require.NoError(t, err)
 	for _, format := range Formats() {
 		seen := map[string]bool{}
-		text := render(t, &Snapshot{}, Page{Format: format, Own: own})
+		text := render(t, &Snapshot{}, Options{Format: format, Process: own})
 		for _, m := range regexp.MustCompile(`(?m)^# TYPE (\S+)`).FindAllStringSubmatch(text, -1) {
 			require.False(t, seen[m[1]], "%s: %s", format, m[1])
 			seen[m[1]] = true

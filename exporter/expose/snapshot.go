@@ -39,12 +39,12 @@ const (
 
 // NewSnapshot returns the values of a Set at time now, in Unix nanoseconds. The Set must not be
 // modified during the call.
-func Of(set *collectors.Set, now int64) *Snapshot {
+func NewSnapshot(set *collectors.Set, now int64) *Snapshot {
 	l, c := Layout{}, &Snapshot{}
-	for done := false; !done; l.Learn() {
+	for done := false; !done; l.Intern() {
 		done = l.Copy(c, set, now)
 	}
-	l.Place(c)
+	l.Finish(c)
 	return c
 }
 

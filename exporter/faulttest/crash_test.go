@@ -107,7 +107,7 @@ func (b *broker) replay(cfg config.Config) []codec.Section {
 			if err := decoder.Decode(m.Header, m.Data, &e); err != nil {
 				reject = err.(*event.Reject) //nolint:errorlint // Decode returns nothing else
 			}
-			set.Fold(m.Time, &e, reject)
+			set.Apply(m.Time, &e, reject)
 		}
 	}
 	return set.Sections()

@@ -334,7 +334,7 @@ func TestDocumentedPermissionsSuffice(t *testing.T) {
 		err = r.open(t.Context())
 		if user == "all" {
 			require.NoError(t, err)
-			require.True(t, r.info.Gone)
+			require.True(t, r.info.AnchorGone)
 		} else {
 			require.ErrorContains(t, err, "is publishing to $JS.API.STREAM.MSG.GET.EV permitted?")
 		}

@@ -28,7 +28,7 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 const (
 	streamName   = "EV"
 	subject      = "bot.events.message"
-	testTimeout  = proctest.Patience // for conditions that should hold much sooner
+	testTimeout  = proctest.Timeout // for conditions that should hold much sooner
 	pollInterval = 5 * time.Millisecond
 )
 

@@ -12,10 +12,10 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// Ahead implements stream.Source. It asks the stream's leader for the next message, and confirms
+// Peek implements stream.Source. It asks the stream's leader for the next message, and confirms
 // before and after that the same leader has a quorum. A partitioned server would otherwise answer
 // from its stale data.
-func (s *Source) Ahead(ctx context.Context, at stream.Position) (*stream.Message, stream.Info, error) {
+func (s *Source) Peek(ctx context.Context, at stream.Position) (*stream.Message, stream.Info, error) {
 	m, info, err := s.ahead(ctx, at)
 	return m, info, s.outage.record(s.explain(err), s.timing.outage)
 }

@@ -37,7 +37,7 @@ func TestAheadReturnsNextMatchingMessage(t *testing.T) {
 	} {
 		source := newSource(t, nc, c.filter...)
 		for at, want := range c.want {
-			m, info, err := source.Ahead(t.Context(), stream.Position{Created: created, Applied: stream.Applied{Seq: uint64(at)}})
+			m, info, err := source.Peek(t.Context(), stream.Position{Created: created, Applied: stream.Applied{Seq: uint64(at)}})
 			require.NoError(t, err)
 			require.EqualValues(t, 7, info.Last)
 			require.EqualValues(t, 1, info.First)
@@ -50,7 +50,7 @@ func TestAheadReturnsNextMatchingMessage(t *testing.T) {
 			require.Equal(t, &stream.Message{Seq: want, Time: stored.Time.UnixNano(), Data: stored.Data}, m, "%v at %d", c.filter, at)
 		}
 	}
-	_, _, err := newSource(t, nc).Ahead(t.Context(), stream.Position{Created: created.Add(time.Second)})
+	_, _, err := newSource(t, nc).Peek(t.Context(), stream.Position{Created: created.Add(time.Second)})
 	var m *stream.Mismatch
 	require.ErrorAs(t, err, &m)
 	require.Equal(t, "created", m.Field)
@@ -90,7 +90,7 @@ func TestAheadTrustsOnlyStableLeader(t *testing.T) {
 			}
 			respondWith(t, nc, "$JS.API.STREAM.INFO.EV", infos)
 			respondWith(t, nc, "$JS.API.STREAM.MSG.GET.EV", leader)
-			m, info, err := newSource(t, nc).Ahead(t.Context(), stream.Position{Created: fakeCreated, Applied: stream.Applied{Seq: 9}})
+			m, info, err := newSource(t, nc).Peek(t.Context(), stream.Position{Created: fakeCreated, Applied: stream.Applied{Seq: 9}})
 			if c.wantErr != "" {
 				require.ErrorContains(t, err, c.wantErr)
 				return

@@ -69,7 +69,7 @@ func TestHubStreamIsReadThroughLeafNode(t *testing.T) {
 		r.readUntil(uint64(10 + 2*i))
 		_, err := r.source.Check(t.Context(), r.at)
 		require.NoError(t, err)
-		_, info, err := r.source.Ahead(t.Context(), r.at)
+		_, info, err := r.source.Peek(t.Context(), r.at)
 		require.NoError(t, err)
 		require.EqualValues(t, 10+2*i, info.Last)
 		publish(t, hub, 10+2*i, 1)

@@ -11,7 +11,7 @@ import (
 // to the subject is allowed. The server reports a violation on the connection, so an ordinary
 // request would just time out. The violation arrives before the response to a ping, so a flush is
 // enough to detect it.
-func Refusal(ctx context.Context, nc *nats.Conn, m *nats.Msg) error {
+func CheckPermission(ctx context.Context, nc *nats.Conn, m *nats.Msg) error {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	before := nc.LastError()
@@ -32,6 +32,6 @@ func Refusal(ctx context.Context, nc *nats.Conn, m *nats.Msg) error {
 
 // CheckPermission returns an error if an API request such as STREAM.INFO.EVENTS is not permitted.
 // It sends an empty request, which has no effect.
-func (a API) Refusal(ctx context.Context, nc *nats.Conn, request string) error {
-	return Refusal(ctx, nc, nats.NewMsg(a.subject(request)))
+func (a API) CheckPermission(ctx context.Context, nc *nats.Conn, request string) error {
+	return CheckPermission(ctx, nc, nats.NewMsg(a.subject(request)))
 }

@@ -295,13 +295,13 @@ func (o *Options) explain(nc *nats.Conn, err error) error {
 // describe converts the verified stream to a stream.Info. The caller fills in Pending.
 func (s *Source) describe(verified *verifiedStream) stream.Info {
 	return stream.Info{
-		Name:     s.opts.Stream,
-		Created:  verified.Created,
-		First:    max(verified.State.FirstSeq, 1), // the server reports 0 for a stream that has never held a message
-		Last:     verified.State.LastSeq,
-		Filter:   slices.Clone(s.filter),
-		Subjects: slices.Clone(verified.consumerFilter),
-		Replicas: verified.Config.Replicas,
-		Gone:     verified.gone,
+		Name:       s.opts.Stream,
+		Created:    verified.Created,
+		First:      max(verified.State.FirstSeq, 1), // the server reports 0 for a stream that has never held a message
+		Last:       verified.State.LastSeq,
+		Filter:     slices.Clone(s.filter),
+		Subjects:   slices.Clone(verified.consumerFilter),
+		Replicas:   verified.Config.Replicas,
+		AnchorGone: verified.gone,
 	}
 }

@@ -231,7 +231,7 @@ func TestReopeningLeaksNothing(t *testing.T) {
 	cancel()
 	other := r.at
 	other.Hash++
-	requireNoLeaks := proctest.GivenBack(t, func() []int {
+	requireNoLeaks := proctest.CheckLeaks(t, func() []int {
 		info, err := handle.Info(t.Context())
 		require.NoError(t, err)
 		listeners := 0

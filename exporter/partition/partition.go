@@ -61,11 +61,11 @@ func ordinal(host string) (string, error) {
 }
 
 // Enabled reports whether partitioning is in use.
-func (p Partition) Any() bool { return p.Count > 0 }
+func (p Partition) Enabled() bool { return p.Count > 0 }
 
 // String returns the partition as I/N, or "none" if partitioning is disabled.
 func (p Partition) String() string {
-	if !p.Any() {
+	if !p.Enabled() {
 		return "none"
 	}
 	return fmt.Sprintf("%d/%d", p.Index, p.Count)

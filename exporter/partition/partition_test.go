@@ -24,7 +24,7 @@ func TestPlacementMatchesNATSServer(t *testing.T) {
 		require.NoError(t, err)
 		transform, err := server.NewSubjectTransform("bot.events.*.*.*", mappings["bot.events.*.*.*"])
 		require.NoError(t, err)
-		tokens := []string{event.Token(bot), event.Token(channel), event.Token(key)}
+		tokens := []string{event.SubjectToken(bot), event.SubjectToken(channel), event.SubjectToken(key)}
 		subject := transform.TransformSubject("bot.events." + strings.Join(tokens, "."))
 
 		at := Partition{Of(count, tokens...), count, DefaultPrefix}

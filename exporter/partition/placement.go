@@ -50,4 +50,6 @@ func (p Partition) Misplaced(subject, bot, channel string) string {
 	return ""
 }
 
-func tokenMatches(token, value string) bool { return token == value || token == event.Token(value) }
+func tokenMatches(token, value string) bool {
+	return token == value || token == event.SubjectToken(value)
+}

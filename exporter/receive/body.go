@@ -148,7 +148,7 @@ func (r *request) readText() ([]byte, error) {
 // protobuf.
 func (r *request) otlpReader() (io.Reader, bool, error) {
 	if isCloudEvent(r.Request) {
-		return nil, false, traces.Misplaced("specversion")
+		return nil, false, traces.Misrouted("specversion")
 	}
 	in := bufio.NewReader(r.body)
 	first, _ := in.Peek(1) // OTLP protobuf never starts with '{' or '['

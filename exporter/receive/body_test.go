@@ -37,7 +37,7 @@ func TestStalledRequestsDoNotBlockOthers(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := newReceiver(t, Config{})
-			ctx, cancel := context.WithTimeout(t.Context(), proctest.Patience)
+			ctx, cancel := context.WithTimeout(t.Context(), proctest.Timeout)
 			defer cancel()
 			send := func(body io.Reader) int {
 				req := httptest.NewRequestWithContext(ctx, http.MethodPost, "/", body)

@@ -74,7 +74,7 @@ func TestChatsAreCountedOnceAcrossReceiversAndRestarts(t *testing.T) {
 func TestLargeTurnIsPublishedForOneUser(t *testing.T) {
 	testutil.Slow(t)
 	t.Parallel()
-	r := newReceiver(t, Config{Prices: "internal/prices/testdata/prices.json", Chats: Chats{Bots: []string{"parcels"}, HumanTools: traces.HumanTools}})
+	r := newReceiver(t, Config{Prices: "internal/prices/testdata/prices.json", Chats: Chats{Bots: []string{"parcels"}, HumanTools: traces.HandoverTools}})
 	const tools = 60
 	request := strings.Replace(receivetest.TurnTrace(""), `"boolValue": true`, `"boolValue": false`, 1)
 	last := request[strings.LastIndex(request, `{"traceId"`):strings.LastIndex(request, "]}]}]}")]
@@ -109,7 +109,7 @@ const spanStream = "BOT_EVENTS_SPANS"
 // receiverWithTurn returns a receiver whose span stream holds one turn that nobody has read.
 func receiverWithTurn(t *testing.T) *receiver {
 	t.Helper()
-	r := newReceiver(t, Config{Chats: Chats{HumanTools: traces.HumanTools}})
+	r := newReceiver(t, Config{Chats: Chats{HumanTools: traces.HandoverTools}})
 	r.sendTurn("shop")
 	return r
 }
@@ -129,12 +129,12 @@ func (r *receiver) awaitEvents(n int) {
 func TestReaderFindsSpanStreamThatAnotherReceiverCreates(t *testing.T) {
 	testutil.Slow(t)
 	t.Parallel()
-	idle := newReceiver(t, Config{Chats: Chats{HumanTools: traces.HumanTools}})
+	idle := newReceiver(t, Config{Chats: Chats{HumanTools: traces.HandoverTools}})
 	lookups, err := idle.Conn.SubscribeSync("$JS.EVENT.ADVISORY.API")
 	require.NoError(t, err)
 	idle.run()
 	for found := 0; found < 2; { // the permission check, then the lookup itself
-		m, err := lookups.NextMsg(proctest.Patience)
+		m, err := lookups.NextMsg(proctest.Timeout)
 		require.NoError(t, err)
 		if strings.Contains(string(m.Data), "STREAM.INFO."+spanStream) {
 			found++

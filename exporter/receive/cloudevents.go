@@ -20,15 +20,15 @@ import (
 func (s *server) ingestCloudEvents(r *request) error {
 	r.status = http.StatusAccepted
 	if isProtobuf(r.Request) {
-		return traces.Misplaced("resourceSpans") // a protobuf body is most likely OTLP traces
+		return traces.Misrouted("resourceSpans") // a protobuf body is most likely OTLP traces
 	}
 	text, err := r.readText()
 	if err != nil {
 		return err
 	}
 	header, payloads := cloudEventHeaders(r.Header), [][]byte{text}
-	if event.Structured(header) {
-		header, payloads = nil, traces.Values(text) // each event of a batch becomes a separate message
+	if event.IsStructured(header) {
+		header, payloads = nil, traces.SplitJSON(text) // each event of a batch becomes a separate message
 	}
 	decoder, _ := s.decoders.Get().(*event.Decoder)
 	if decoder == nil {
@@ -47,7 +47,7 @@ func (s *server) ingestCloudEvents(r *request) error {
 			} else if decoder.Decode(header, payload, &e) != nil {
 				continue // cannot happen, because validate has decoded this payload
 			}
-			m := s.publisher.Message(&e, header, s.pricer.addCost(&e, header, payload, traces.Bill{}))
+			m := s.publisher.Message(&e, header, s.pricer.addCost(&e, header, payload, traces.PricingDetails{}))
 			s.publisher.TrackID(m, e.Kind)
 			if !e.HasTime {
 				s.addTimestamp(m, header == nil, time.Now())
@@ -99,14 +99,14 @@ func (s *server) validate(decoder *event.Decoder, header map[string][]string, pa
 				// After a JSON syntax error, the rest of the body forms a single payload. Report
 				// the syntax error, because that payload is not an event and its size means
 				// nothing.
-				if before, why := lint.Broken(text); before > 0 && why != "" {
+				if before, why := lint.FindSyntaxError(text); before > 0 && why != "" {
 					return nil, malformed("event %d: malformed: %s", before+1, why)
 				}
 			}
 		}
 		rejected[*reject]++
 		if len(explanations) < maxExplained {
-			sentence := lint.New(s.Events).Sentence(header, payload)
+			sentence := lint.New(s.Events).Summary(header, payload)
 			if len(payloads) > 1 {
 				sentence = fmt.Sprintf("event %d: %s", i+1, sentence)
 			}

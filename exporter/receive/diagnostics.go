@@ -76,11 +76,11 @@ func (d *diagnostics) observe(steps []*traces.Step, turns []traces.Turn) {
 	}
 	for _, t := range turns {
 		if state := d.services[t.Service]; state != nil {
-			state.hasConversation, state.hasUsers = true, state.hasUsers || t.User
+			state.hasConversation, state.hasUsers = true, state.hasUsers || t.HasUser
 		}
 	}
 	for scope, count := range ignored {
-		d.ignored.WithLabelValues(d.scopes.Admit(traces.FitName(scope))).Add(float64(count))
+		d.ignored.WithLabelValues(d.scopes.Admit(traces.TruncateName(scope))).Add(float64(count))
 	}
 	for _, name := range slices.Sorted(maps.Keys(seen)) {
 		d.warn(name, seen[name], now)

@@ -87,8 +87,8 @@ func FuzzTraces(f *testing.F) {
 	f.Add([]byte("\x0a\x02\x12\x00"))
 	f.Fuzz(func(t *testing.T, saved []byte) {
 		defer watchdog.Watch(saved)()
-		explain := func(saved []byte) (all []traces.Fate, err error) {
-			err = traces.Explain(saved, event.Config{}, func(f traces.Fate) { all = append(all, f) })
+		explain := func(saved []byte) (all []traces.Explanation, err error) {
+			err = traces.Explain(saved, event.Config{}, func(f traces.Explanation) { all = append(all, f) })
 			return all, err
 		}
 		traces.IsTraces(saved)

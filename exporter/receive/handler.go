@@ -69,7 +69,7 @@ type server struct {
 	Config
 	publisher              *publish.Publisher
 	tokens                 *tokenFile // nil if no token is required
-	relations              traces.Relations
+	relations              traces.Deduplicator
 	spans                  *spanlog.Store
 	decoders               sync.Pool     // pool of *event.Decoder
 	smallSlots, largeSlots chan struct{} // semaphores for the requests that are being processed
@@ -130,7 +130,7 @@ func (r *Receiver) Run(ctx context.Context) {
 	<-ctx.Done()
 }
 
-// Unreached implements web.Unreachable. It counts a request that failed because the web server's
+// Unreached implements web.ConfigErrorCounter. It counts a request that failed because the web server's
 // own certificate or settings are invalid.
 func (r *Receiver) Unreached() { r.server.rejected.WithLabelValues(notStored).Inc() }
 
@@ -194,7 +194,7 @@ func (s *server) registerMetrics(registerer prometheus.Registerer, mux *http.Ser
 		return v
 	}
 	s.diagnostics.log, s.diagnostics.now = s.Log, time.Now
-	s.received, s.rejected, s.diagnostics.ignored = vector(self.ReceivedEvents), vector(self.ReceiverRefused), vector(self.IgnoredSpans)
+	s.received, s.rejected, s.diagnostics.ignored = vector(self.ReceivedEvents), vector(self.ReceiverRejected), vector(self.IgnoredSpans)
 	s.pricer.unpriced, s.pricer.unpricedModels = vector(self.UnpricedCalls), metric.NewLimit(self.UnpricedCalls.Labels[0].Limit)
 	s.evicted = vector(self.EvictedTraces)
 	if registerer == nil {
@@ -304,7 +304,7 @@ func (s *server) publish(r *request, events iter.Seq[*nats.Msg]) (oversized []*n
 // the request.
 func (s *server) reject(w http.ResponseWriter, r *http.Request, err error) {
 	rej, malformed := rejection{status: http.StatusServiceUnavailable, reason: notStored, text: "not stored, send it again: " + err.Error()},
-		traces.Malformed{}
+		traces.MalformedError{}
 	known := errors.As(err, &rej)
 	if !known && errors.As(err, &malformed) {
 		rej, known = rejection{status: http.StatusBadRequest, reason: event.Malformed.String(), text: malformed.Error()}, true
@@ -333,7 +333,7 @@ func (s *server) unknownPath(w http.ResponseWriter, r *http.Request) {
 	text := "send CloudEvents by POST to /, and traces of OpenTelemetry to /v1/traces or /BOT/CHANNEL/v1/traces"
 	switch {
 	case strings.HasSuffix(r.URL.Path, "/v1/metrics"):
-		text = traces.Misplaced("resourceMetrics").Error()
+		text = traces.Misrouted("resourceMetrics").Error()
 	case isOTLP(r):
 		text += "; an SDK adds /v1/traces itself to OTEL_EXPORTER_OTLP_ENDPOINT, but not to OTEL_EXPORTER_OTLP_TRACES_ENDPOINT"
 	}
@@ -366,7 +366,7 @@ func (s *server) deadLetter(r rejection) {
 		s.publisher.Reject(why, times)
 	}
 	if r.events == nil && r.status != http.StatusServiceUnavailable { // after a 503 the sender retries, so no event is lost
-		if reason := event.ReasonOf(r.reason); reason != 0 {
+		if reason := event.ParseReason(r.reason); reason != 0 {
 			s.publisher.Reject(event.Reject{Reason: reason}, 1)
 		}
 	}

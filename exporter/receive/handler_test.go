@@ -91,7 +91,7 @@ func TestBadRequestsAreRejectedWithAdviceAndCounted(t *testing.T) {
 // receiver's certificate is invalid.
 func TestUnreachedCountsAsNotStored(t *testing.T) {
 	r := newReceiver(t, Config{})
-	h, ok := r.Handler.(web.Unreachable)
+	h, ok := r.Handler.(web.ConfigErrorCounter)
 	require.True(t, ok)
 	h.Unreached()
 	require.Contains(t, r.do(http.MethodGet, "/metrics", "").Body.String(), `bot_exporter_receive_refused_total{reason="not_stored"} 1`+"\n")

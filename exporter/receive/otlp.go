@@ -80,10 +80,10 @@ func newTranslation(s *server, r *request) *translation {
 	t := &translation{server: s, request: r}
 	t.Translator = traces.Translator{
 		Config: s.Events, Path: traces.Path{Bot: r.PathValue("bot"), Channel: r.PathValue("channel")},
-		Keep: func(step *traces.Step, e *event.Event, payload []byte) {
-			t.events = append(t.events, s.publisher.Message(e, nil, s.pricer.addCost(e, nil, payload, step.Bill())))
+		Emit: func(step *traces.Step, e *event.Event, payload []byte) {
+			t.events = append(t.events, s.publisher.Message(e, nil, s.pricer.addCost(e, nil, payload, step.PricingDetails())))
 		},
-		Refuse: func(_ *traces.Step, why *event.Reject, text string) { t.rejectInvalid(*why, text) },
+		Reject: func(_ *traces.Step, why *event.Reject, text string) { t.rejectInvalid(*why, text) },
 	}
 	return t
 }
@@ -94,7 +94,7 @@ func newTranslation(s *server, r *request) *translation {
 func (t *translation) translate(spans []*traces.Span) (err error) {
 	delivery := traces.NewDelivery()
 	err = errors.New("not translated") // marks the delivery as failed if this function panics
-	defer func() { err = delivery.Ends(t.Context(), err) }()
+	defer func() { err = delivery.Finish(t.Context(), err) }()
 	var chats []*traces.Span
 	spans = slices.DeleteFunc(spans, func(s *traces.Span) bool {
 		optedIn := t.spans.OptedIn(s, t.Path)

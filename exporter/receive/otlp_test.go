@@ -152,9 +152,9 @@ func TestDiagnosticsCountIgnoredSpansAndWarnOncePerService(t *testing.T) {
 				Resource:   &resource.Resource{Attributes: []*common.KeyValue{stringAttribute("service.name", service)}},
 				ScopeSpans: []*trace.ScopeSpans{{Scope: &common.InstrumentationScope{Name: name}, Spans: []*trace.Span{&s}}},
 			}}})
-			translator := traces.Translator{Keep: func(*traces.Step, *event.Event, []byte) {}}
+			translator := traces.Translator{Emit: func(*traces.Step, *event.Event, []byte) {}}
 			require.NoError(t, traces.Spans(strings.NewReader(request), false, func(s *traces.Span) error {
-				all = append(all, translator.Translate([]*traces.Span{s}, &traces.Relations{}, traces.NewDelivery())...)
+				all = append(all, translator.Translate([]*traces.Span{s}, &traces.Deduplicator{}, traces.NewDelivery())...)
 				return nil
 			}))
 		}

@@ -31,12 +31,12 @@ type pricer struct {
 // addCost returns the event's payload with a cost added, if the event has no cost and the model's
 // price is known. Storing the cost in the event keeps it the same on a replay, even if prices have
 // changed.
-func (p *pricer) addCost(e *event.Event, header map[string][]string, payload []byte, bill traces.Bill) []byte {
+func (p *pricer) addCost(e *event.Event, header map[string][]string, payload []byte, bill traces.PricingDetails) []byte {
 	if p.list == nil || e.Kind != event.LLMCalled || e.HasCost || e.Tokens.Input+e.Tokens.Output == 0 || e.Currency != event.DefaultCurrency {
 		return payload
 	}
 	cost := "null"
-	m := p.list.List().Find(traces.OneProvider(e.Provider), bill.Answered, e.Model)
+	m := p.list.List().Find(traces.NormalizeProvider(e.Provider), bill.ResponseModel, e.Model)
 	if m != nil {
 		cost = strconv.FormatFloat(math.Round(m.Cost(e.Tokens, prices.Audio{Input: bill.AudioInput, Output: bill.AudioOutput})*1e9)/1e9, 'f',
 			-1, 64)

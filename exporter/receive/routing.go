@@ -21,7 +21,7 @@ func detectMisroutedOTLP(text []byte) error {
 	if err != nil || name.String() == "specversion" {
 		return nil
 	}
-	return traces.Misplaced(name.String())
+	return traces.Misrouted(name.String())
 }
 
 // collapseSlashes removes empty path segments, as in //v1/traces, which SDKs produce if their

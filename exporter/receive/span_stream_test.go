@@ -35,7 +35,7 @@ func TestDeletedSpanStreamIsRecreated(t *testing.T) {
 // installation's spans.
 func TestInstallationsDoNotMix(t *testing.T) {
 	testutil.Slow(t)
-	production := newReceiver(t, Config{Subject: "bot.events.http", Chats: Chats{HumanTools: traces.HumanTools}}) // BOT_EVENTS also captures bot.events.http_spans
+	production := newReceiver(t, Config{Subject: "bot.events.http", Chats: Chats{HumanTools: traces.HandoverTools}}) // BOT_EVENTS also captures bot.events.http_spans
 	production.run()
 	_, err := streams.EnsureStream(t.Context(), production.Conn, streams.StreamSettings{Name: "STAGING", Subjects: []string{"staging.events.>"}})
 	require.NoError(t, err)

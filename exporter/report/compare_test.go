@@ -22,7 +22,7 @@ func hourly(from, to string) *Events {
 	return &Events{Config: collectors.Defaults(), Run: func(_ context.Context, set *collectors.Set) (end time.Time, err error) {
 		for at := first; at.Before(last); at = at.Add(time.Hour) {
 			id := at.String()
-			set.Fold(at.UnixNano(), &event.Event{Kind: event.MessageUser, Bot: "shop", Channel: "web", Chat: id, User: id, ID: id, Source: "/", Time: at.UnixNano(), HasTime: true}, nil)
+			set.Apply(at.UnixNano(), &event.Event{Kind: event.MessageUser, Bot: "shop", Channel: "web", Chat: id, User: id, ID: id, Source: "/", Time: at.UnixNano(), HasTime: true}, nil)
 		}
 		return end, nil
 	}}
@@ -98,7 +98,7 @@ func TestPartialPeriodIsNotComparedWithCompletePeriod(t *testing.T) {
 	half.Run = func(ctx context.Context, set *collectors.Set) (time.Time, error) {
 		end, err := run(ctx, set)
 		last := time.Date(2026, 11, 12, 12, 0, 0, 5e8, time.UTC)
-		set.Fold(last.UnixNano(), &event.Event{Kind: event.MessageUser, Bot: "shop", Channel: "web", Chat: "c", ID: "last", Source: "/"}, nil)
+		set.Apply(last.UnixNano(), &event.Event{Kind: event.MessageUser, Bot: "shop", Channel: "web", Chat: "c", ID: "last", Source: "/"}, nil)
 		return end, err
 	}
 	require.Equal(t, [2]float64{84, 84}, messages(makeReport(t, half, "2026-11-09", "2026-11-15", "UTC"))[0], "the last event counts, too")
@@ -114,7 +114,7 @@ func TestPartialPeriodIsNotComparedWithCompletePeriod(t *testing.T) {
 func TestCoverageStartsAtFirstEventTime(t *testing.T) {
 	late := &Events{Config: collectors.Defaults(), Run: func(_ context.Context, set *collectors.Set) (end time.Time, err error) {
 		stored := time.Date(2026, 11, 10, 8, 0, 0, 0, time.UTC)
-		set.Fold(stored.UnixNano(), &event.Event{Kind: event.MessageUser, Bot: "shop", Channel: "web", Chat: "c", ID: "1", Source: "/", Time: stored.Add(-20 * time.Hour).UnixNano(), HasTime: true}, nil)
+		set.Apply(stored.UnixNano(), &event.Event{Kind: event.MessageUser, Bot: "shop", Channel: "web", Chat: "c", ID: "1", Source: "/", Time: stored.Add(-20 * time.Hour).UnixNano(), HasTime: true}, nil)
 		return stored.AddDate(0, 0, 9), nil
 	}}
 	require.Equal(t, "Earlier numbers are missing: there are no events before 9 November 2026, 12:00.", makeReport(t, late, "2026-11-09", "2026-11-15", "UTC").comparisonNote())
@@ -165,10 +165,10 @@ func TestChartsScaleByUnit(t *testing.T) {
 
 func TestKPIsAreDescribedUnlessSelfExplanatory(t *testing.T) {
 	r := makeReport(t, simulated(6, 20, nil), "2026-03-23", "2026-03-24", "UTC", "bot")
-	for _, m := range collectors.Catalogue() {
+	for _, m := range collectors.Catalog() {
 		for _, k := range m.KPIs {
 			there := slices.ContainsFunc(r.Rows, func(row Row) bool {
-				return row.Module == m.Title && (row.description == k.Says || k.Says == k.Name+".")
+				return row.Module == m.Title && (row.description == k.Description || k.Description == k.Name+".")
 			})
 			require.True(t, there, k.Name)
 		}
@@ -181,9 +181,9 @@ func TestDefinitionsPageUsesReportNames(t *testing.T) {
 	page, err := os.ReadFile("../../deploy/definitions.md")
 	require.NoError(t, err)
 	text := strings.ToLower(string(page))
-	for _, m := range collectors.Catalogue() {
+	for _, m := range collectors.Catalog() {
 		for _, k := range m.KPIs {
-			if plain := len(k.Each) > 0 || strings.HasPrefix(k.Name, "Failed") || k.Says == ""; !plain && (k.Unit == collectors.UnitRatio || k.Unit == collectors.UnitScore || k.Windowed()) {
+			if plain := len(k.GroupBy) > 0 || strings.HasPrefix(k.Name, "Failed") || k.Description == ""; !plain && (k.Unit == collectors.UnitRatio || k.Unit == collectors.UnitScore || k.Windowed()) {
 				name, _, _ := strings.Cut(k.Name, ":")
 				require.True(t, strings.Contains(text, strings.ToLower(name)), name)
 			}

@@ -22,7 +22,7 @@ func (s *Sheet) CSV(w io.Writer) error {
 			if v, ok := cell.(float64); ok {
 				line = append(line, formatPlain(v))
 			} else {
-				line = append(line, Harmless(fmt.Sprint(cell)))
+				line = append(line, EscapeFormula(fmt.Sprint(cell)))
 			}
 		}
 		if err := out.Write(line); err != nil {
@@ -47,7 +47,7 @@ var phoneNumber = regexp.MustCompile(`^\+[0-9]+$`)
 // spreadsheet would evaluate as a formula. This is necessary because anyone who publishes events
 // controls the names in a report. Some spreadsheets also accept the full-width forms of the formula
 // characters, so those are escaped too.
-func Harmless(text string) string {
+func EscapeFormula(text string) string {
 	if strings.IndexAny(text, formulaChars+"\t\r\n") == 0 && !phoneNumber.MatchString(text) {
 		text = "'" + text
 	}

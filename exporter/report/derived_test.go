@@ -52,7 +52,7 @@ func twoDays() *Events {
 				n++
 				e.Source, e.ID, e.Time, e.HasTime = "/", fmt.Sprint(n), at.UnixNano(), true
 				e.Bot, e.Channel, e.Chat, e.User = c.bot, "web", fmt.Sprint("chat", i), fmt.Sprint("user", i)
-				set.Fold(e.Time, &e, nil)
+				set.Apply(e.Time, &e, nil)
 			}
 			reply := fmt.Sprint("reply", i)
 			apply(event.Event{Kind: event.MessageUser})

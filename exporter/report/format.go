@@ -14,7 +14,7 @@ const None = "–"
 
 // FormatValue formats v for human readers according to its unit. Counts use narrow spaces as
 // thousands separators.
-func Spell(u collectors.Unit, v float64) string {
+func FormatValue(u collectors.Unit, v float64) string {
 	switch {
 	case math.IsNaN(v) || math.IsInf(v, 0):
 		return None

@@ -90,7 +90,7 @@ func (r *Report) lines(rows []Row) (list []lineData) {
 		if long && inGroup > maxListItems {
 			continue
 		}
-		l := lineData{Name: row.KPI, Value: Spell(row.Unit, row.Value), Previous: Spell(row.Unit, row.Previous),
+		l := lineData{Name: row.KPI, Value: FormatValue(row.Unit, row.Value), Previous: FormatValue(row.Unit, row.Previous),
 			Change: row.change(), Item: row.Item != "", Bars: r.bars(row)}
 		switch group := strings.Join(row.Group, ", "); {
 		case row.Item != "":
@@ -154,7 +154,7 @@ func (r *Report) bars(row *Row) []bar {
 		}
 		list = append(list, bar{
 			X: roundToTenth(b.X), Y: roundToTenth(b.Y), Width: roundToTenth(b.Width), Height: roundToTenth(b.Height),
-			Tooltip: r.ChartSpans[i].From.Format(time.DateOnly) + ": " + Spell(row.Unit, v),
+			Tooltip: r.ChartSpans[i].From.Format(time.DateOnly) + ": " + FormatValue(row.Unit, v),
 		})
 	}
 	return list

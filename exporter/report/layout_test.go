@@ -23,7 +23,7 @@ func (s fixedSource) Read(_ context.Context, q *Query) (*Result, error) {
 	for query, a := range map[*Query]*Result{q: a, q.Summary: a.Summary} {
 		for kpi, k := range query.KPIs {
 			name := k.Name
-			if query == q.Summary && k.Says == "" { // a sample size KPI; see summaryKPIs
+			if query == q.Summary && k.Description == "" { // a sample size KPI; see summaryKPIs
 				name = "cases of " + name
 			}
 			for labels, numbers := range s[name] {
@@ -82,7 +82,7 @@ func TestGapInPreviousPeriodAffectsOnlyThatDay(t *testing.T) {
 	i := slices.IndexFunc(r.Rows, func(row Row) bool { return row.KPI == "Chats" })
 	text := ""
 	for _, row := range r.Rows[i : i+3] {
-		text += row.Group[0] + " " + Spell(row.Unit, row.Value) + " " + Spell(row.Unit, row.Previous) + "\n"
+		text += row.Group[0] + " " + FormatValue(row.Unit, row.Value) + " " + FormatValue(row.Unit, row.Previous) + "\n"
 	}
 	require.Equal(t, "2026-12-07 4 1\n2026-12-08 5 –\n2026-12-09 6 3\n", text)
 	require.Equal(t, "Previous: 4 to 6 December 2026.", r.comparisonNote())

@@ -76,7 +76,7 @@ type Report struct {
 // period does, the report covers only the part that has data, and compares it with the same part of
 // the previous period.
 func Make(ctx context.Context, source Source, o Options) (*Report, error) {
-	catalog := collectors.Catalogue()
+	catalog := collectors.Catalog()
 	for i := range catalog {
 		if o.headlines {
 			catalog[i].KPIs = catalog[i].Headlines
@@ -178,21 +178,21 @@ func (m *builder) addKPI(module string, kpi int) {
 	}
 	// Omit a description that only repeats the name or that already appears in the module, as it
 	// does for a list after its total.
-	if k.Says != k.Name+"." && !slices.ContainsFunc(m.Rows, func(r Row) bool { return r.Module == module && r.description == k.Says }) {
-		row.description = k.Says
+	if k.Description != k.Name+"." && !slices.ContainsFunc(m.Rows, func(r Row) bool { return r.Module == module && r.description == k.Description }) {
+		row.description = k.Description
 	}
 	defer func(first int) { // keep the description only on the first row
 		for i := first + 1; i < len(m.Rows); i++ {
 			m.Rows[i].description = ""
 		}
 	}(len(m.Rows))
-	if len(k.Each) == 0 {
+	if len(k.GroupBy) == 0 {
 		m.addRows(row, kpi, m.groups, "")
 		return
 	}
 	for i, item := range m.items(kpi) {
-		row.Item, row.rank = k.Item(splitLabels(item.values, len(k.Each))), i
-		if !k.Open() {
+		row.Item, row.rank = k.ItemName(splitLabels(item.values, len(k.GroupBy))), i
+		if !k.FreeForm() {
 			row.rank = 0
 		}
 		m.addRows(row, kpi, item.groups, item.values)
@@ -204,7 +204,7 @@ func (m *builder) addRows(row Row, kpi int, groups []string, item string) {
 	first := len(m.Rows)
 	for _, group := range groups {
 		key := cell{kpi: kpi, group: group}
-		if len(m.query.KPIs[kpi].Each) > 0 {
+		if len(m.query.KPIs[kpi].GroupBy) > 0 {
 			key.group = joinLabels(append(splitLabels(group, len(m.query.By)), item))
 		}
 		number := func(span int) float64 {
@@ -259,7 +259,7 @@ func (m *builder) groupColumns(s Span, labels []string) []string {
 	return list
 }
 
-// item is one entry of a list KPI, identified by its values for the labels in KPI.Each.
+// item is one entry of a list KPI, identified by its values for the labels in KPI.GroupBy.
 type item struct {
 	values string
 	groups []string // groups in which the item occurs
@@ -275,7 +275,7 @@ func (m *builder) items(kpi int) []item {
 		if c.kpi != kpi || c.span >= 2*len(m.spans) {
 			continue
 		}
-		labels := splitLabels(c.group, by+len(k.Each))
+		labels := splitLabels(c.group, by+len(k.GroupBy))
 		values, group := joinLabels(labels[by:]), joinLabels(labels[:by])
 		if all[values] == nil {
 			all[values] = &item{values: values}
@@ -290,14 +290,14 @@ func (m *builder) items(kpi int) []item {
 	}
 	var list []item
 	for _, i := range all {
-		if i.total > 0 || !k.Open() {
+		if i.total > 0 || !k.FreeForm() {
 			slices.Sort(i.groups)
 			list = append(list, *i)
 		}
 	}
 	slices.SortFunc(list, func(a, b item) int {
-		if !k.Open() {
-			order := k.Each[0].Values
+		if !k.FreeForm() {
+			order := k.GroupBy[0].Values
 			return slices.Index(order, a.values) - slices.Index(order, b.values)
 		}
 		return cmp.Or(cmp.Compare(b.total, a.total), strings.Compare(a.values, b.values))

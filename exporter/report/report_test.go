@@ -33,7 +33,7 @@ func simulated(days int, perHour float64, change func(*event.Event)) *Events {
 			if change != nil {
 				change(e)
 			}
-			set.Fold(at.UnixNano(), e, nil)
+			set.Apply(at.UnixNano(), e, nil)
 		}
 		return start.AddDate(0, 0, days), nil
 	}}
@@ -85,7 +85,7 @@ func TestHTMLFitsPhones(t *testing.T) {
 			require.Contains(t, wide, line, "only the wide table, whose cells are stacked on phones, may have more columns")
 		}
 	}
-	for _, m := range collectors.Catalogue() {
+	for _, m := range collectors.Catalog() {
 		for _, k := range m.KPIs {
 			for word := range strings.FieldsSeq(k.Name) {
 				require.Less(t, len(word), 18, k.Name)
@@ -162,7 +162,7 @@ func TestGroupedCountsAddUpToPeriodTotal(t *testing.T) {
 
 func kpiOf(t *testing.T, r Row) collectors.KPI {
 	t.Helper()
-	for _, m := range collectors.Catalogue() {
+	for _, m := range collectors.Catalog() {
 		for _, k := range m.KPIs {
 			if m.Title == r.Module && strings.HasPrefix(r.KPI, k.Name) {
 				return k
@@ -240,7 +240,7 @@ func TestEscapeFormulaPreventsCSVInjection(t *testing.T) {
 		"shop": "shop", "a-b; c": "a-b; c", "=1+1": "'=1+1", "-2": "'-2", "a;=1+1": "a;'=1+1", "a; \t@x;＝1": "a; \t'@x;'＝1", `\x`: `\x`,
 		"+41791234567": "+41791234567", "+41;=1": "'+41;'=1", "+1+1": "'+1+1",
 	} {
-		t.Run(name, func(t *testing.T) { require.Equal(t, want, Harmless(name)) })
+		t.Run(name, func(t *testing.T) { require.Equal(t, want, EscapeFormula(name)) })
 	}
 }
 

@@ -49,9 +49,9 @@ func (r *Report) moneySaved() block {
 			before = math.NaN()
 		}
 		row := Row{Unit: u, Value: now, Previous: before}
-		b.Lines = append(b.Lines, []string{name, Spell(u, now), Spell(u, before), row.change()})
+		b.Lines = append(b.Lines, []string{name, FormatValue(u, now), FormatValue(u, before), row.change()})
 	}
-	resolved, costs, own := r.totals(collectors.HeldChats)[""], r.totals(collectors.Cost), r.value.Currency
+	resolved, costs, own := r.totals(collectors.ChatsWithoutRecontact)[""], r.totals(collectors.Cost), r.value.Currency
 	add(own, collectors.UnitMoney, resolved[0]*r.value.Amount-costs[own][0], resolved[1]*r.value.Amount-costs[own][1])
 	add("cost of such a chat", collectors.UnitMoney, costs[own][0]/resolved[0], costs[own][1]/resolved[1])
 	for _, currency := range slices.Sorted(maps.Keys(costs)) {

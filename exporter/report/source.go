@@ -29,7 +29,7 @@ type Query struct {
 
 // labels returns the labels by which k is grouped.
 func (q *Query) labels(k *collectors.KPI) []metric.Label {
-	return append(q.By[:len(q.By):len(q.By)], k.Each...)
+	return append(q.By[:len(q.By):len(q.By)], k.GroupBy...)
 }
 
 // Result holds the values for a Query. It has no entry for a span and group in which nothing was

@@ -36,16 +36,16 @@ func summaryKPIs(catalog []*collectors.Module, v ChatValue) *collectors.Module {
 	for _, from := range catalog {
 		for i := range from.KPIs {
 			k := &from.KPIs[i]
-			if k.Key || k.Tested() {
+			if k.Key || k.Testable() {
 				m.KPIs = append(m.KPIs, *k)
 			}
-			if k.Tested() {
+			if k.Testable() {
 				m.KPIs = append(m.KPIs, collectors.Number(k.Name, "", k.Whole))
 			}
 		}
 	}
 	if v.Amount > 0 {
-		m.KPIs = append(m.KPIs, collectors.HeldChats, collectors.UnpricedCalls)
+		m.KPIs = append(m.KPIs, collectors.ChatsWithoutRecontact, collectors.UnpricedCalls)
 	}
 	return m
 }
@@ -96,10 +96,10 @@ func (r *Report) significantChanges() (list []block) {
 	for i := range r.perBot {
 		k := &r.perBot[i]
 		for n := range k.rows {
-			if row := &k.rows[n]; k.Tested() {
+			if row := &k.rows[n]; k.Testable() {
 				cases := &r.perBot[i+1].rows[n]
-				score := k.Change(row.Value, row.Previous, cases.Value, cases.Previous)
-				if !k.Low {
+				score := k.Significance(row.Value, row.Previous, cases.Value, cases.Previous)
+				if !k.LowIsBad {
 					score = -score
 				}
 				if math.Abs(score) >= 1 {
@@ -117,7 +117,7 @@ func (r *Report) significantChanges() (list []block) {
 		for _, row := range rows {
 			if scores[row] > 0 == (title == "Clearly better") {
 				b.Lines = append(b.Lines, []string{row.Group[0] + ": " + row.KPI,
-					Spell(row.Unit, row.Value), Spell(row.Unit, row.Previous), row.change()})
+					FormatValue(row.Unit, row.Value), FormatValue(row.Unit, row.Previous), row.change()})
 			}
 		}
 		if b.Lines != nil {
@@ -180,7 +180,7 @@ func (r *Report) botTable(maxLines int) block {
 		cells := map[string][]string{}
 		for n := range k.rows {
 			if row := &k.rows[n]; !math.IsNaN(row.Value) {
-				cells[row.Group[0]] = append(cells[row.Group[0]], strings.TrimSpace(Spell(row.Unit, row.Value)+" "+row.Item))
+				cells[row.Group[0]] = append(cells[row.Group[0]], strings.TrimSpace(FormatValue(row.Unit, row.Value)+" "+row.Item))
 				size[row.Group[0]] += row.Value // this rough measure of size is dominated by users and chats
 			}
 		}

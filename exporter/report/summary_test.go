@@ -95,7 +95,7 @@ func TestMoneySavedSubtractsOnlyCostsInSameCurrency(t *testing.T) {
 			n++
 			now := at.Add(after + time.Duration(n)*time.Second).UnixNano()
 			e.Bot, e.Channel, e.User, e.Chat, e.ID, e.Source, e.Time, e.HasTime = "shop", "web", user, user+after.String(), fmt.Sprint(n), "/", now, true
-			set.Fold(now, &e, nil)
+			set.Apply(now, &e, nil)
 		}
 		for _, c := range []struct {
 			after    time.Duration

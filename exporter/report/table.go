@@ -26,7 +26,7 @@ func (r *Report) Table(w io.Writer) error {
 			lines = append(lines, nil, r.line(strings.ToUpper(module), r.By, "value", "previous", "change"))
 		}
 		lines = append(lines, r.line("  "+truncateName(row.Name()), row.Group,
-			Spell(row.Unit, row.Value), Spell(row.Unit, row.Previous), row.change()))
+			FormatValue(row.Unit, row.Value), FormatValue(row.Unit, row.Previous), row.change()))
 		if row.description != "" {
 			descriptions = append(descriptions, []string{"  " + row.KPI + ": " + row.description})
 		}

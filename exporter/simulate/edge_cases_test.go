@@ -163,11 +163,11 @@ func (c *edgeCases) corrections(s *chatHistory, e *event.Event) {
 	case event.CSATSubmitted:
 		if s.surveyScore != 0 {
 			c.n["vote changed "+when]++
-			if s.surveyScore == e.Vote() {
+			if s.surveyScore == e.CSATRating() {
 				c.n["vote repeated"]++
 			}
 		}
-		s.surveyScore = e.Vote()
+		s.surveyScore = e.CSATRating()
 	}
 }
 

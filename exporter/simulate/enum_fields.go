@@ -39,10 +39,10 @@ func newOtherFields(seed uint64, scripted []string) otherFields {
 func (o *otherFields) fill(e *event.Event) {
 	for _, f := range o.byKind[e.Kind] {
 		if n := int(f.Default); n != 0 {
-			f.Choose(e, n)
+			f.SetChoice(e, n)
 		}
 		if f.Required(e.Kind) || o.chance(0.5) {
-			f.Choose(e, 1+o.IntN(len(f.Values)))
+			f.SetChoice(e, 1+o.IntN(len(f.Values)))
 		}
 	}
 }

@@ -59,13 +59,13 @@ func TestPartitionKeyIdentifiesUser(t *testing.T) {
 		require.Equal(t, Subject(m.Event.Bot, m.Event.Channel)+"."+key, m.Subject)
 		switch e := m.Event; {
 		case e.User != "":
-			require.Equal(t, event.Token(e.User), key)
+			require.Equal(t, event.SubjectToken(e.User), key)
 			requireStableKey(users, e.User, key)
 			fallthrough
 		case e.Chat != "":
 			requireStableKey(chats, e.Chat, key)
 		default:
-			require.Equal(t, event.Token(e.ID), key)
+			require.Equal(t, event.SubjectToken(e.ID), key)
 		}
 		return nil
 	}))

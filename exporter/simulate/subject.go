@@ -11,7 +11,7 @@ import (
 // Subject returns the default subject for an event, bot.events.<bot>.<channel>. Characters that are
 // invalid or unsafe in a NATS subject token are replaced with underscores.
 func Subject(bot, channel string) string {
-	return "bot.events." + event.Token(bot) + "." + event.Token(channel)
+	return "bot.events." + event.SubjectToken(bot) + "." + event.SubjectToken(channel)
 }
 
 // SubjectsLike returns a Pace.Subject function whose subjects match a NATS wildcard pattern. A > is
@@ -34,7 +34,7 @@ func SubjectsLike(pattern string) (func(bot, channel string) string, error) {
 		return nil, fmt.Errorf("subject %q has too many wildcards: bot and channel fill a > at the end, or two *", pattern)
 	}
 	return func(bot, channel string) string {
-		out, fill := slices.Clone(tokens), []string{event.Token(bot), event.Token(channel)}
+		out, fill := slices.Clone(tokens), []string{event.SubjectToken(bot), event.SubjectToken(channel)}
 		for i, t := range out {
 			switch t {
 			case "*":

@@ -113,7 +113,7 @@ func count(s *Simulator, bot string, until time.Time) (n tally) {
 			}
 		case event.CSATSubmitted:
 			n.surveys++
-			n.score += float64(e.Vote())
+			n.score += float64(e.CSATRating())
 		case event.ChatEnded:
 			n.ended++
 			m.ended = true

@@ -59,7 +59,7 @@ func TestCheckpointsOfEarlierReleasesLoad(t *testing.T) {
 				at, e := sim.Next()
 				var read event.Event
 				require.NoError(t, decoder.Decode(nil, e.AppendJSON(nil, ""), &read))
-				set.Fold(at.UnixNano(), &read, nil)
+				set.Apply(at.UnixNano(), &read, nil)
 			}
 			now := samples(renderText(t, set))
 			for name, list := range released {
@@ -74,7 +74,7 @@ func TestCheckpointsOfEarlierReleasesLoad(t *testing.T) {
 func renderText(t *testing.T, set *collectors.Set) string {
 	t.Helper()
 	var b bytes.Buffer
-	require.NoError(t, expose.Of(set, set.Clock()).Render(&b, expose.Page{Format: expfmt.FmtText}))
+	require.NoError(t, expose.NewSnapshot(set, set.Clock()).Render(&b, expose.Options{Format: expfmt.FmtText}))
 	return b.String()
 }
 

@@ -33,7 +33,7 @@ func (s *Store) Consumer() string {
 
 // SaveConsumer saves the name of the NATS consumer, so that the next process can delete the
 // consumer if this process is killed. It may run concurrently with Save.
-func (s *Store) KeepConsumer(name string) error {
+func (s *Store) SaveConsumer(name string) error {
 	if err := s.checkLock(); err != nil {
 		return fmt.Errorf("keep name of consumer: %w", err)
 	}

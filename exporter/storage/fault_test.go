@@ -202,8 +202,8 @@ func TestNoFilesOrDescriptorsLeak(t *testing.T) {
 		require.NotErrorIs(t, err, storage.ErrLocked)
 		if err == nil {
 			_, _ = s.Load()
-			_, _ = s.Save(checkpoint(n+1, 100)), s.SetShown(watermark(n))
-			_, _ = s.Shown()
+			_, _ = s.Save(checkpoint(n+1, 100)), s.SetWatermark(watermark(n))
+			_, _ = s.Watermark()
 			_ = s.Close()
 		}
 		require.Zero(t, opened, n)

@@ -80,7 +80,7 @@ func TestWritesFailAfterDirectoryIsReplaced(t *testing.T) {
 			require.ErrorContains(t, err, dir)
 			next := open(t, dir)
 			save(t, next, checkpoint(3, 10))
-			for _, err := range []error{s.Save(checkpoint(4, 10)), s.RemoveOlder(), s.KeepConsumer("c")} {
+			for _, err := range []error{s.Save(checkpoint(4, 10)), s.RemoveOlder(), s.SaveConsumer("c")} {
 				require.ErrorIs(t, err, wantErr)
 			}
 			c, err := next.Load()
@@ -98,7 +98,7 @@ func TestConsumerNameSurvivesRestart(t *testing.T) {
 	require.Equal(t, "", s.Consumer())
 	for _, name := range []string{"bot-exporter-A", "bot-exporter-B"} {
 		must(t, os.WriteFile(filepath.Join(dir, "consumer.tmp"), []byte("torn"), 0o600))
-		must(t, s.KeepConsumer(name))
+		must(t, s.SaveConsumer(name))
 		must(t, s.Close())
 		s = open(t, dir)
 		require.Equal(t, name, s.Consumer())
@@ -109,7 +109,7 @@ func TestConsumerNameSurvivesRestart(t *testing.T) {
 		require.NotRegexp(t, `[.*> ]`, s.Consumer())
 	}
 	must(t, s.Close())
-	require.Error(t, s.KeepConsumer("c"), "closed")
+	require.Error(t, s.SaveConsumer("c"), "closed")
 }
 
 func TestFilesCreatedByRootInheritDirectoryOwner(t *testing.T) {

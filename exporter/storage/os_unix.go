@@ -199,7 +199,7 @@ func notExist(err error) bool { return errors.Is(err, fs.ErrNotExist) }
 
 // FreeSpace returns the number of bytes available to this process on the file system that contains
 // dir.
-func Free(dir string) (int64, error) {
+func FreeSpace(dir string) (int64, error) {
 	var disk syscall.Statfs_t
 	if err := syscall.Statfs(dir, &disk); err != nil {
 		return 0, err

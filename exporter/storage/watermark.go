@@ -43,7 +43,7 @@ type watermarkFile struct {
 // Watermark returns the last position passed to SetWatermark, without its subjects, time and hash.
 // It returns a zero Position if there is no watermark, and a *DamageError if the watermark cannot
 // be read.
-func (s *Store) Shown() (stream.Position, error) {
+func (s *Store) Watermark() (stream.Position, error) {
 	path := filepath.Join(s.cfg.Dir, watermarkName)
 	f, size, err := open(s.cfg.FS, path)
 	if notExist(err) {
@@ -65,7 +65,7 @@ func (s *Store) Shown() (stream.Position, error) {
 }
 
 // SetWatermark replaces the scrape watermark. It may run concurrently with all other methods.
-func (s *Store) SetShown(at stream.Position) error {
+func (s *Store) SetWatermark(at stream.Position) error {
 	s.watermark.mu.Lock()
 	defer s.watermark.mu.Unlock()
 	if s.watermark.closed {

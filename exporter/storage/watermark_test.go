@@ -26,19 +26,19 @@ func TestWatermarkRoundTripsAndDetectsDamage(t *testing.T) {
 	s := open(t, dir)
 	requireWatermark(t, s, stream.Position{})
 	for n := range uint64(300) {
-		must(t, s.SetShown(watermark(n+1)))
+		must(t, s.SetWatermark(watermark(n+1)))
 		requireWatermark(t, s, watermark(n+1))
 	}
 	save(t, s, checkpoint(1, 10)) // checkpoints and the watermark must not interfere
 	must(t, s.Close())
-	require.Error(t, s.SetShown(watermark(1)), "a closed store must not write the watermark")
+	require.Error(t, s.SetWatermark(watermark(1)), "a closed store must not write the watermark")
 	s = open(t, dir)
 	requireWatermark(t, s, watermark(300))
 	require.EqualValues(t, 1, load(t, s).Seq)
 	path := filepath.Join(dir, "shown")
 	require.Equal(t, os.FileMode(0o600), stat(t, path).Mode())
 	require.EqualValues(t, 512, stat(t, path).Size())
-	require.Error(t, s.SetShown(stream.Position{Stream: strings.Repeat("S", 500)}), "the stream name is too long")
+	require.Error(t, s.SetWatermark(stream.Position{Stream: strings.Repeat("S", 500)}), "the stream name is too long")
 
 	b, err := os.ReadFile(path)
 	must(t, err)
@@ -52,14 +52,14 @@ func TestWatermarkRoundTripsAndDetectsDamage(t *testing.T) {
 		must(t, os.WriteFile(path, content, 0o600))
 		requireDamagedWatermark(t, s, path)
 	}
-	must(t, s.SetShown(watermark(7))) // a damaged watermark can be overwritten
+	must(t, s.SetWatermark(watermark(7))) // a damaged watermark can be overwritten
 	must(t, os.Truncate(path, 512))
 	requireWatermark(t, s, watermark(7))
 }
 
 func requireWatermark(t *testing.T, s *storage.Store, want stream.Position) {
 	t.Helper()
-	got, err := s.Shown()
+	got, err := s.Watermark()
 	must(t, err)
 	require.Equal(t, want, got)
 }
@@ -67,7 +67,7 @@ func requireWatermark(t *testing.T, s *storage.Store, want stream.Position) {
 func requireDamagedWatermark(t *testing.T, s *storage.Store, path string) {
 	t.Helper()
 	var d *storage.DamageError
-	got, err := s.Shown()
+	got, err := s.Watermark()
 	require.ErrorAs(t, err, &d)
 	require.Equal(t, path, d.Path)
 	require.Zero(t, got)
@@ -86,19 +86,19 @@ func TestWatermarkSurvivesCrashAndFullDisk(t *testing.T) {
 			return do()
 		}
 		s := openOn(t, disk)
-		must(t, s.SetShown(watermark(1)))
+		must(t, s.SetWatermark(watermark(1)))
 		full = true
-		must(t, s.SetShown(watermark(2)))
+		must(t, s.SetWatermark(watermark(2)))
 		disk.Kill()
-		require.ErrorIs(t, s.SetShown(watermark(3)), faultfs.ErrDead)
+		require.ErrorIs(t, s.SetWatermark(watermark(3)), faultfs.ErrDead)
 		disk.Hook = nil
 		s = openOn(t, disk)
 		requireWatermark(t, s, watermark(2))
 		save(t, s, checkpoint(1, 10)) // this syncs the directory
-		must(t, s.SetShown(watermark(4)))
+		must(t, s.SetWatermark(watermark(4)))
 		disk.PowerCut()
 		s = openOn(t, disk)
-		got, err := s.Shown()
+		got, err := s.Watermark()
 		if err != nil {
 			require.ErrorAs(t, err, new(*storage.DamageError), "seed %d", seed)
 		} else {

@@ -34,7 +34,7 @@ type Info struct {
 
 	// AnchorGone is true if the message at the position could not be verified, because it was
 	// deleted or dropped by the stream's limits.
-	Gone bool
+	AnchorGone bool
 }
 
 // Batch is a list of messages in stream order.
@@ -64,7 +64,7 @@ type Source interface {
 	// leader, because the consumer's server may be lagging. It returns a *Mismatch if at.Created is
 	// set and differs from the stream's creation time. The other fields of the position need not
 	// match the stream.
-	Ahead(ctx context.Context, at Position) (*Message, Info, error)
+	Peek(ctx context.Context, at Position) (*Message, Info, error)
 	// Close releases the consumer. It waits only briefly for the server.
 	Close() error
 }

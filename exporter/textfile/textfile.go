@@ -71,7 +71,7 @@ const (
 
 // Decompress returns a reader that decompresses file if it is compressed with gzip or zstd, and
 // otherwise returns its contents unchanged.
-func Unpack(file io.Reader) (io.Reader, error) { return decompress(file, zstd.MaxWindowSize) }
+func Decompress(file io.Reader) (io.Reader, error) { return decompress(file, zstd.MaxWindowSize) }
 
 func decompress(file io.Reader, maxWindow uint64) (io.Reader, error) {
 	in := bufio.NewReaderSize(file, bufferSize)
@@ -108,7 +108,7 @@ func ReadAll(path string) ([]byte, error) {
 		return nil, err
 	}
 	defer f.Close()
-	unpacked, err := Unpack(f)
+	unpacked, err := Decompress(f)
 	if err != nil {
 		return nil, err
 	}

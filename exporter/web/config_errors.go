@@ -9,7 +9,7 @@ import (
 
 // ConfigErrorCounter is implemented by handlers that count the requests and connections that fail
 // because the server's own certificate or web configuration is invalid.
-type Unreachable interface {
+type ConfigErrorCounter interface {
 	// Unreached counts one request or connection that did not reach the handler.
 	Unreached()
 }

@@ -33,7 +33,7 @@ import (
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 const (
-	timeout      = proctest.Patience // upper bound for operations that should finish much sooner
+	timeout      = proctest.Timeout // upper bound for operations that should finish much sooner
 	pollInterval = 2 * time.Millisecond
 )
 
@@ -87,7 +87,7 @@ func (s *fakeSource) Check(ctx context.Context, at stream.Position) (stream.Info
 	return s.Open(ctx, at)
 }
 
-func (s *fakeSource) Ahead(context.Context, stream.Position) (*stream.Message, stream.Info, error) {
+func (s *fakeSource) Peek(context.Context, stream.Position) (*stream.Message, stream.Info, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.from < len(s.messages) {
@@ -121,8 +121,8 @@ type nopStore struct{ err error }
 
 func (n nopStore) Load() (*exporter.Checkpoint, error) { return nil, exporter.ErrNoCheckpoint }
 func (n nopStore) Save(*exporter.Checkpoint) error     { return n.err }
-func (nopStore) Shown() (stream.Position, error)       { return stream.Position{}, nil }
-func (nopStore) SetShown(stream.Position) error        { return nil }
+func (nopStore) Watermark() (stream.Position, error)   { return stream.Position{}, nil }
+func (nopStore) SetWatermark(stream.Position) error    { return nil }
 func (nopStore) Close() error                          { return nil }
 
 // simulatedMessages returns n stream messages of simulated traffic.

@@ -14,7 +14,7 @@ func newKPIHandler(g *gatherer, windows []time.Duration, contentType string, wri
 	return cachedPage(g.log, contentType, func(w io.Writer) error {
 		kpis := g.acquire(time.Now(), time.Hour) // accept an old snapshot rather than cut off a scrape
 		defer kpis.release()
-		if !kpis.status.Shows() {
+		if !kpis.status.ServesKPIs() {
 			_, why := kpis.status.Ready()
 			return notReadyError(why)
 		}

@@ -132,7 +132,7 @@ func TestRequestsLeakNoResources(t *testing.T) {
 	server.Config.ConnState = counted.onStateChange
 	server.Start()
 	defer server.Close()
-	checkReleased := proctest.GivenBack(t, func() []int {
+	checkReleased := proctest.CheckLeaks(t, func() []int {
 		http.DefaultClient.CloseIdleConnections()
 		return []int{proctest.OpenFiles(t), runtime.NumGoroutine()}
 	})

@@ -41,7 +41,7 @@ func compressed(next http.Handler) http.Handler {
 }
 
 func (s *scrapeHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	page := expose.Page{Format: expfmt.NegotiateAccept(r.Header, expose.Formats()...), Names: r.URL.Query()["name[]"]}
+	page := expose.Options{Format: expfmt.NegotiateAccept(r.Header, expose.Formats()...), Names: r.URL.Query()["name[]"]}
 	scraper := r.Header.Get(scrapeTimeoutHeader) != ""
 	if scraper {
 		page.Since = s.scrapers.since(scraperID(r))
@@ -54,7 +54,7 @@ func (s *scrapeHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	var kpis *lease
 	err := s.catchPanic(func() (err error) {
 		kpis = s.acquire(time.Now(), maxAge)
-		page.Own, err = s.engine.Gather(kpis.status)
+		page.Process, err = s.engine.Gather(kpis.status)
 		return err
 	})
 	if kpis != nil {

@@ -32,7 +32,7 @@ const (
 // Engine is the subset of *exporter.Engine that the handlers use. The methods are documented there.
 type Engine interface {
 	Read(f func(*collectors.Set)) exporter.Status
-	Showing(at stream.Position)
+	RecordScrape(at stream.Position)
 	Status() exporter.Status
 	Healthy() bool
 	Digests() exporter.Digests
@@ -45,13 +45,13 @@ type Engine interface {
 
 // Options configure a Handler.
 type Options struct {
-	Log         *slog.Logger
-	Reload      func() (needsRestart string, err error) // reloads the configuration and lists changes that need a restart; nil disables it
-	ReloadHosts []string                                // additional host names that may request a reload; see isUntrustedHost
-	Grafana     *url.URL                                // base URL for links to dashboards; may be nil
-	Windows     []time.Duration                         // rolling windows for unique users; empty selects the defaults
-	Reach       []string                                // non-default flags that other commands need to reach the stream
-	Warnings    func() []string                         // returns warnings to show on the status page; may be nil
+	Log             *slog.Logger
+	Reload          func() (needsRestart string, err error) // reloads the configuration and lists changes that need a restart; nil disables it
+	ReloadHosts     []string                                // additional host names that may request a reload; see isUntrustedHost
+	Grafana         *url.URL                                // base URL for links to dashboards; may be nil
+	Windows         []time.Duration                         // rolling windows for unique users; empty selects the defaults
+	ConnectionFlags []string                                // non-default flags that other commands need to reach the stream
+	Warnings        func() []string                         // returns warnings to show on the status page; may be nil
 }
 
 // Handler returns the handler for /metrics, the health checks, the status page, the current KPIs as
@@ -86,7 +86,7 @@ func NewServer(h http.Handler, log *slog.Logger) *http.Server {
 		ConnState:         (&connLimiter{idle: map[net.Conn]time.Time{}}).onStateChange,
 	}
 	onConfigError := func() {}
-	if u, ok := h.(Unreachable); ok {
+	if u, ok := h.(ConfigErrorCounter); ok {
 		onConfigError = u.Unreached
 		s.Handler = endInterception(h)
 		s.BaseContext = func(net.Listener) context.Context { // by now, exporter-toolkit has wrapped s.Handler

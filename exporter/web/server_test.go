@@ -88,7 +88,7 @@ func TestStreamMismatchDuringRequestIsReported(t *testing.T) {
 			r := run(t, b, nopStore{})
 			r.aroundRead = func() {
 				b.fail(&stream.Mismatch{Field: "subjects"})
-				proctest.Until(t, "the mismatch is detected", func() bool { return !r.Status().Shows() }, r.log.String)
+				proctest.Until(t, "the mismatch is detected", func() bool { return !r.Status().ServesKPIs() }, r.log.String)
 			}
 			status, _, text := r.get(path)
 			require.Equal(t, want, status, text)
@@ -216,7 +216,7 @@ func kpiLines(text string) (list []string) {
 
 func TestSelfMetricsMatchTheirDefinitions(t *testing.T) {
 	r := busyServer(t)
-	r.Advise([]stream.Advice{{Setting: "duplicate_window", Reason: "it is short"}, {Setting: stream.AdviceSubjects, Reason: "the stream holds nothing under x"}})
+	r.SetAdvice([]stream.Advice{{Setting: "duplicate_window", Reason: "it is short"}, {Setting: stream.AdviceSubjects, Reason: "the stream holds nothing under x"}})
 	_, _, text := r.get("/-/ready")
 	require.Equal(t, "ready\nbut no events can come: the stream holds nothing under x\n", text)
 	families := r.metrics()

@@ -94,14 +94,14 @@ func (g *gatherer) fill(c *expose.Snapshot) exporter.Status {
 	for start := time.Now(); ; {
 		complete := false
 		status := g.engine.Read(func(set *collectors.Set) { complete = g.layout.Copy(c, set, time.Now().UnixNano()) })
-		if !status.Shows() {
+		if !status.ServesKPIs() {
 			g.layout.Hide(c)
 			return status
 		}
-		g.layout.Shown = status.ShownBefore
-		if g.layout.Learn(); complete {
-			g.layout.Place(c)
-			g.engine.Showing(status.Position)
+		g.layout.LastScrapeTime = status.LastScrapeTime
+		if g.layout.Intern(); complete {
+			g.layout.Finish(c)
+			g.engine.RecordScrape(status.Position)
 			g.duration.Observe(time.Since(start).Seconds())
 			return status
 		}

@@ -24,7 +24,7 @@ import (
 //go:embed status_page.html
 var statusPageHTML string
 
-var statusPageTemplate = template.Must(template.New("landing").Funcs(template.FuncMap{"formatValue": report.Spell}).Parse(statusPageHTML))
+var statusPageTemplate = template.Must(template.New("landing").Funcs(template.FuncMap{"formatValue": report.FormatValue}).Parse(statusPageHTML))
 
 type statusPageData struct {
 	Status           exporter.Status
@@ -53,22 +53,22 @@ type moduleData struct {
 // newStatusPage returns the handler for the status page, which shows the exporter's state and the
 // headline KPIs of every module.
 func newStatusPage(g *gatherer, o Options) http.Handler {
-	modules := collectors.Catalogue()
+	modules := collectors.Catalog()
 	return cachedPage(g.log, "text/html; charset=utf-8", func(w io.Writer) error {
 		kpis := g.acquire(time.Now(), time.Hour) // accept an old snapshot rather than cut off a scrape
 		defer kpis.release()
-		data := statusPageData{Status: kpis.status, Version: versionString(), Now: time.Now(), DoubleCountFix: exporter.DoubledCure,
+		data := statusPageData{Status: kpis.status, Version: versionString(), Now: time.Now(), DoubleCountFix: exporter.DoubleCountHint,
 			RejectedRequests: describeRejectedRequests(g.engine.Registry())}
 		if o.Warnings != nil {
 			data.Warnings = o.Warnings()
 		}
-		for _, flag := range o.Reach {
+		for _, flag := range o.ConnectionFlags {
 			data.ConnectionFlags += " " + flag
 		}
 		data.Ready, data.Reason = data.Status.Ready()
-		if data.Status.Shows() {
+		if data.Status.ServesKPIs() {
 			data.Rejects = g.engine.Rejects()
-			if began := time.Unix(0, data.Status.Began); time.Since(began) < 14*24*time.Hour { // last week may be incomplete
+			if began := time.Unix(0, data.Status.FirstMessageTime); time.Since(began) < 14*24*time.Hour { // last week may be incomplete
 				// Go back 12 hours, so that the date has already started in every time zone.
 				data.From = began.Add(-12 * time.Hour).UTC().Format(time.DateOnly)
 			}
@@ -106,7 +106,7 @@ func describeRejectedRequests(registry prometheus.Gatherer) string {
 	families, _ := registry.Gather() // partial results are good enough
 	var list []string
 	for _, f := range families {
-		if f.GetName() != self.ReceiverRefused.Name {
+		if f.GetName() != self.ReceiverRejected.Name {
 			continue
 		}
 		for _, m := range f.GetMetric() {

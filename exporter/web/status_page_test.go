@@ -56,7 +56,7 @@ func TestStatusPageAndKPIsMatchGoldenFile(t *testing.T) {
 			e.Chat, e.User = "c-1", "u-1"
 			add(time.Duration(i)*10*time.Second, e)
 		}
-		add(time.Hour, event.Event{Kind: event.MessageUser, Chat: "c-2", User: "u-2", Source: exporter.TracedSource + "shop"})
+		add(time.Hour, event.Event{Kind: event.MessageUser, Chat: "c-2", User: "u-2", Source: exporter.TraceSourcePrefix + "shop"})
 		add(time.Hour+time.Second, event.Event{Kind: event.MessageUser, Chat: "c-2", User: "u-2"})
 		add(time.Hour+time.Second, event.Event{Kind: event.LLMCalled, Provider: "p", Model: "m", Currency: "EUR", Cost: 25e7, HasCost: true, Duration: 15e8, HasDuration: true})
 		add(time.Hour+time.Second, event.Event{Kind: event.LLMCalled, Provider: "p", Model: "m", Currency: "USD", Cost: 5e8, HasCost: true, Error: "timeout"})
@@ -81,15 +81,15 @@ func TestStatusPageAndKPIsMatchGoldenFile(t *testing.T) {
 		done := make(chan error, 1)
 		go func() { done <- e.Run(ctx, s) }()
 		defer func() { end(); <-done }()
-		e.Advise([]stream.Advice{{Setting: "max_age", Reason: "messages are dropped after 1h0m0s"}})
+		e.SetAdvice([]stream.Advice{{Setting: "max_age", Reason: "messages are dropped after 1h0m0s"}})
 		for reason, n := range map[string]float64{"unauthorized": 5, "not_found": 3, "malformed": 9} {
-			e.Registry().MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{Name: self.ReceiverRefused.Name, ConstLabels: prometheus.Labels{"reason": reason}}, func() float64 { return n }))
+			e.Registry().MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{Name: self.ReceiverRejected.Name, ConstLabels: prometheus.Labels{"reason": reason}}, func() float64 { return n }))
 		}
 		synctest.Wait()
 
 		grafana, _ := url.Parse("https://example.org/grafana/")
 		pages := Handler(e, Options{
-			Log: slog.New(slog.DiscardHandler), Grafana: grafana, Windows: cfg.KPIs.Session.Windows, Reach: []string{"--nats.url=nats://n", "--nats.stream=S"},
+			Log: slog.New(slog.DiscardHandler), Grafana: grafana, Windows: cfg.KPIs.Session.Windows, ConnectionFlags: []string{"--nats.url=nats://n", "--nats.stream=S"},
 		})
 		get := func(path string) string {
 			w := httptest.NewRecorder()
@@ -117,7 +117,7 @@ func TestRejectedRequestsOmitZeroCounts(t *testing.T) {
 		t.Run(want, func(t *testing.T) {
 			r := prometheus.NewRegistry()
 			for reason, n := range counted {
-				r.MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{Name: self.ReceiverRefused.Name, ConstLabels: prometheus.Labels{"reason": reason}}, func() float64 { return n }))
+				r.MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{Name: self.ReceiverRejected.Name, ConstLabels: prometheus.Labels{"reason": reason}}, func() float64 { return n }))
 			}
 			require.Equal(t, want, describeRejectedRequests(r))
 		})
@@ -138,7 +138,7 @@ func TestStatusPageShowsClockSkewAndReceiverRejections(t *testing.T) {
 		list[i].Seq, list[i].Time = uint64(i+1), now.UnixNano()
 	}
 	r := run(t, newStream(list...), nopStore{})
-	r.Registry().MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{Name: self.ReceiverRefused.Name, ConstLabels: prometheus.Labels{"reason": "unauthorized"}}, func() float64 { return 5 }))
+	r.Registry().MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{Name: self.ReceiverRejected.Name, ConstLabels: prometheus.Labels{"reason": "unauthorized"}}, func() float64 { return 5 }))
 	_, _, text := r.get("/")
 	for _, want := range []string{
 		"<td>invalid_value</td><td>data.chat</td><td>message.user</td><td>7, refused by the receiver</td>", "<dt>Rejected messages</dt><dd>7</dd>",

@@ -53,7 +53,7 @@ func BackfillCommand(app *kingpin.Application) (string, cli.Command) {
 		if err := errors.Join(errs[:]...); err != nil {
 			return 2, err
 		}
-		b.timeRange.Quiet = func(first, next time.Time) {
+		b.timeRange.OnGap = func(first, next time.Time) {
 			b.log.Warn("no samples are written for a long time without events; to have all since the first event, give --from",
 				"first_event", first.UTC(), "next_event", next.UTC())
 		}
@@ -158,7 +158,7 @@ func (b *backfiller) prepareWrite(h *backfill.History, bytes int64, dir string) 
 	if dir == "" {
 		return nil
 	}
-	if free, err := storage.Free(dir); err == nil && free < bytes {
+	if free, err := storage.FreeSpace(dir); err == nil && free < bytes {
 		return fmt.Errorf("--output: the disk has %s left, and this takes about %s; a longer --step, a later --from or --to=blocks take less",
 			megabytes(free), megabytes(bytes))
 	}

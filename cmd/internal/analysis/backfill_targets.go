@@ -25,7 +25,7 @@ func (b *backfiller) toRemote(ctx context.Context, url string, client *http.Clie
 	if b.dryRun {
 		o.Client = &http.Client{Transport: &size}
 	} else if resume != "" {
-		mark, err := backfill.OpenMark(resume, fmt.Sprint(url, " ", b.labels, " every ", b.timeRange.Step))
+		mark, err := backfill.OpenResumeState(resume, fmt.Sprint(url, " ", b.labels, " every ", b.timeRange.Step))
 		if err != nil {
 			return fmt.Errorf("--resume-file: %w", err)
 		}
@@ -60,7 +60,7 @@ func (b *backfiller) toBlocks(ctx context.Context, dir string) error {
 	} else if _, err := os.Stat(filepath.Join(dir, "wal")); err != nil {
 		b.log.Warn("no Prometheus has run on this directory; it shows the blocks only if this is its --storage.tsdb.path", "directory", dir)
 	}
-	target, err := backfill.NewBlocks(to, b.labels, b.native)
+	target, err := backfill.NewBlockWriter(to, b.labels, b.native)
 	if err != nil {
 		return fmt.Errorf("--output: %w", err)
 	}
@@ -70,8 +70,8 @@ func (b *backfiller) toBlocks(ctx context.Context, dir string) error {
 		}
 		return errors.Join(size.addDir(path), os.RemoveAll(path))
 	}
-	until, settled := b.timeRange.Until, time.Now().Add(-backfill.Unsettled)
-	if b.timeRange.Beyond = true; until.IsZero() || until.After(settled) {
+	until, settled := b.timeRange.Until, time.Now().Add(-backfill.HeadWindow)
+	if b.timeRange.RecordPastUntil = true; until.IsZero() || until.After(settled) {
 		b.timeRange.Until = settled
 	}
 	more := false
@@ -79,7 +79,7 @@ func (b *backfiller) toBlocks(ctx context.Context, dir string) error {
 		if h.Samples == 0 {
 			return nil
 		}
-		if more, err = h.Fit(ctx, dir, b.labels, b.timeRange.Until, b.onlyMissing); err == nil && h.Samples > 0 {
+		if more, err = h.Reconcile(ctx, dir, b.labels, b.timeRange.Until, b.onlyMissing); err == nil && h.Samples > 0 {
 			err = b.prepareWrite(h, target.Size(h), dir)
 		}
 		if err != nil {
@@ -101,7 +101,7 @@ func (b *backfiller) toBlocks(ctx context.Context, dir string) error {
 		// start at zero.
 		step := int64(b.timeRange.Step / time.Second)
 		b.log.Warn("the last 3 hours are left out: Prometheus has them only in its log; to add them, run this again later with other flags",
-			"not_before", until.Add(backfill.Unsettled).UTC().Format(time.RFC3339),
+			"not_before", until.Add(backfill.HeadWindow).UTC().Format(time.RFC3339),
 			"flags", fmt.Sprintf("--from=%s --until=%s", time.Unix(settled.Unix()/step*step, 0).UTC().Format(time.RFC3339),
 				until.UTC().Format(time.RFC3339)))
 	}

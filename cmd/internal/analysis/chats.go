@@ -53,7 +53,7 @@ func ChatsCommand(app *kingpin.Application) (string, cli.Command) {
 		if err == nil && written == 0 {
 			fmt.Fprintf(std.Err, "no chat started in that time: the events are %s\n", storedRange(set, p.cfg.KPIs.Session.Location))
 		}
-		if rest := rows.Rest(); err == nil && rest != "" {
+		if rest := rows.DescribeUnassigned(); err == nil && rest != "" {
 			fmt.Fprintln(std.Err, "in no chat:", rest)
 		}
 		return 0, err

@@ -61,8 +61,8 @@ func (p *eventInput) readAndWarn(ctx context.Context, set *collectors.Set) (end 
 	if end, err = p.read(ctx, set); err != nil {
 		return end, err
 	}
-	if lines := p.cfg.FormerLines(set); lines != "" {
-		p.log.Warn(config.FormerHint+"; --storage.path takes it from there", "configuration", lines)
+	if lines := p.cfg.LegacyConfig(set); lines != "" {
+		p.log.Warn(config.LegacyHint+"; --storage.path takes it from there", "configuration", lines)
 	}
 	if rejected := sumCounter(set, collectors.EventsRejected); rejected > 0 {
 		p.log.Warn("events were rejected and are not in the numbers; bot-exporter check says why", "events", rejected)
@@ -115,7 +115,7 @@ func (p *eventInput) read(ctx context.Context, set *collectors.Set) (end time.Ti
 	if p.events != "" {
 		return end, cli.WithTextInput(ctx, p.events, p.std.In, func(r io.Reader) error {
 			read, err := count.File(p.cfg, set, r)
-			for _, text := range read.Doubts {
+			for _, text := range read.Warnings {
 				p.log.Warn(text)
 			}
 			if err == nil {

@@ -34,7 +34,7 @@ func ReplayCommand(app *kingpin.Application) (string, cli.Command) {
 			if result, err = count.File(cfg, set, r); err != nil {
 				return err
 			}
-			return expose.Of(set, set.Clock()).Render(std.Out, expose.Page{Format: expfmt.FmtText})
+			return expose.NewSnapshot(set, set.Clock()).Render(std.Out, expose.Options{Format: expfmt.FmtText})
 		})
 		if err != nil {
 			return 1, err
@@ -59,7 +59,7 @@ func ReplayCommand(app *kingpin.Application) (string, cli.Command) {
 		if rejected > 0 && noEventsErr == nil {
 			fmt.Fprintln(std.Err, "bot-exporter check says which, and why")
 		}
-		for _, text := range result.Doubts {
+		for _, text := range result.Warnings {
 			fmt.Fprintln(std.Err, text)
 		}
 		return 0, noEventsErr

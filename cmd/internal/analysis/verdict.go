@@ -93,22 +93,22 @@ type comparison struct {
 // collect assigns the chats that had finished by end to the two sides. The baseline period is cut
 // off at the corresponding time, so that both sides omit unfinished chats in the same way.
 func (c *comparison) collect(rows *chats.Rows, end time.Time) error {
-	sources := slices.Sorted(maps.Keys(rows.First))
+	sources := slices.Sorted(maps.Keys(rows.SourceStart))
 	if n := len(rows.Releases); c.since.IsZero() && c.new != "" {
-		c.since = rows.First[c.new]
+		c.since = rows.SourceStart[c.new]
 	} else if c.since.IsZero() && n > 0 {
 		c.since = rows.Releases[n-1].At
 	}
 	switch {
 	case len(sources) == 0:
 		return errors.New("there are no chats to compare")
-	case c.new != "" && (rows.First[c.new].IsZero() || rows.First[c.old].IsZero()):
+	case c.new != "" && (rows.SourceStart[c.new].IsZero() || rows.SourceStart[c.old].IsZero()):
 		return fmt.Errorf("--old and --new must name sources of chats, which are %s", strings.Map(metric.Printable, strings.Join(sources, ", ")))
 	case c.since.IsZero():
 		return errors.New("give the time of the release by --since: there is no custom event \"release\"")
 	case c.new == "":
 		// Allow an hour of slack, because a quiet night may have no chats.
-		first := slices.MinFunc(slices.Collect(maps.Values(rows.First)), time.Time.Compare).Add(-time.Hour)
+		first := slices.MinFunc(slices.Collect(maps.Values(rows.SourceStart)), time.Time.Compare).Add(-time.Hour)
 		for _, step := range []time.Duration{24 * time.Hour, 7 * 24 * time.Hour} {
 			if lag := (max(0, end.Sub(c.since))/step + 1) * step; c.lag == 0 || !c.since.Add(-lag).Before(first) {
 				c.lag = lag // Prefer the same weekday if the events go back far enough.
@@ -141,7 +141,7 @@ func suggestedFlags(flag string, at time.Time, bot string) string {
 	return text
 }
 
-func (c *comparison) printVerdict(out io.Writer, a *verdict.Answer, bot string) error {
+func (c *comparison) printVerdict(out io.Writer, a *verdict.Result, bot string) error {
 	before := "of the old version"
 	if c.new == "" {
 		before = fmt.Sprintf("in the same hours %.0f days before", c.lag.Hours()/24)
@@ -154,11 +154,11 @@ func (c *comparison) printVerdict(out io.Writer, a *verdict.Answer, bot string) 
 		if k.Unit == collectors.UnitRatio {
 			scale, digits = 100, 1
 		}
-		fmt.Fprintf(w, "%s\t%s\t→ %s\t%+.*f ± %.*f\t%s\n", k.Name, report.Spell(k.Unit, k.Old), report.Spell(k.Unit, k.New), digits,
-			scale*k.Difference, digits, scale*k.Margin, k.Says)
+		fmt.Fprintf(w, "%s\t%s\t→ %s\t%+.*f ± %.*f\t%s\n", k.Name, report.FormatValue(k.Unit, k.Old), report.FormatValue(k.Unit, k.New), digits,
+			scale*k.Difference, digits, scale*k.Margin, k.Assessment)
 	}
-	for _, m := range a.Moved {
-		fmt.Fprintf(w, "%s: %.0f %% of the chats, %.0f %% before; they are compared with their like\n", strings.Map(metric.Printable, m.What),
+	for _, m := range a.Shifts {
+		fmt.Fprintf(w, "%s: %.0f %% of the chats, %.0f %% before; they are compared with their like\n", strings.Map(metric.Printable, m.Name),
 			100*m.New, 100*m.Old)
 	}
 	switch a.Verdict {
@@ -166,7 +166,7 @@ func (c *comparison) printVerdict(out io.Writer, a *verdict.Answer, bot string) 
 		fmt.Fprintln(w, "it is worse; to see what chats that went wrong have in common: bot-exporter why Containment"+
 			suggestedFlags("--from", c.since, bot))
 	case "too few chats":
-		fmt.Fprintf(w, "too few chats: ask again after %d more\n", a.More)
+		fmt.Fprintf(w, "too few chats: ask again after %d more\n", a.ChatsNeeded)
 	default:
 		fmt.Fprintln(w, "it may stay")
 	}

@@ -15,11 +15,11 @@ import (
 // depends on the verdict.
 func TestPrintVerdictFormatsKPIsAndAdvice(t *testing.T) {
 	since := time.Date(2026, 3, 9, 8, 0, 0, 0, time.UTC)
-	a := verdict.Answer{
-		Old: 7, New: 9, More: 50, Moved: []verdict.Moved{{What: "topic a\u202eb", Old: 0.1, New: 0.25}},
+	a := verdict.Result{
+		Old: 7, New: 9, ChatsNeeded: 50, Shifts: []verdict.Shift{{Name: "topic a\u202eb", Old: 0.1, New: 0.25}},
 		KPIs: []verdict.Change{
-			{KPI: collectors.KPI{Unit: collectors.UnitRatio}, Name: "Containment", Old: 0.9, New: 0.8, Difference: -0.123, Margin: 0.045, Says: "worse"},
-			{KPI: collectors.KPI{Unit: collectors.UnitSeconds}, Name: "Time", Old: 1, New: 2.5, Difference: 1.5, Margin: 0.25, Says: "no change seen"},
+			{KPI: collectors.KPI{Unit: collectors.UnitRatio}, Name: "Containment", Old: 0.9, New: 0.8, Difference: -0.123, Margin: 0.045, Assessment: "worse"},
+			{KPI: collectors.KPI{Unit: collectors.UnitSeconds}, Name: "Time", Old: 1, New: 2.5, Difference: 1.5, Margin: 0.25, Assessment: "no change seen"},
 		},
 	}
 	const of, kpis = "9 chats since 2026-03-09T08:00:00Z, 7 ", "\n" +

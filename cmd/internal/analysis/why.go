@@ -33,7 +33,7 @@ func WhyCommand(app *kingpin.Application) (string, cli.Command) {
 	link := cmd.Flag("chat-url", "Address of a chat in your own tools, with {chat} where its id belongs.").PlaceHolder("URL").String()
 	flags := addInputFlags(cmd, "warn")
 	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
-		question, err := why.Ask(*name)
+		question, err := why.Lookup(*name)
 		p, inputErr := flags.newInput(std, "bot-exporter why")
 		if err = errors.Join(err, inputErr); err != nil {
 			return 2, err
@@ -75,7 +75,7 @@ func WhyCommand(app *kingpin.Application) (string, cli.Command) {
 		} else {
 			fmt.Fprintf(std.Out, "%.0f %% of %d %s since %s, %.0f %% before\n", answer.Now.Percent(), answer.Now.All, question,
 				clock(answer.Since), answer.Before.Percent())
-			if r := cases.Released(answer.Since); r != nil {
+			if r := cases.NearestRelease(answer.Since); r != nil {
 				released = fmt.Sprintf("%s was released at %s; to judge it: bot-exporter verdict", r.Bot, clock(r.At)) +
 					suggestedFlags("--since", r.At, r.Bot)
 			}
@@ -128,15 +128,15 @@ func printWhy(out io.Writer, question *why.Question, a why.Answer, released, lin
 	}
 	alike := false
 	for _, c := range a.Causes {
-		name, before := strings.Join(c.Things, ", "), fmt.Sprintf("%.0f %% before", c.Before.Percent())
-		if c.Things == nil {
+		name, before := strings.Join(c.Values, ", "), fmt.Sprintf("%.0f %% before", c.Before.Percent())
+		if c.Values == nil {
 			name, alike = "all chats alike", true
 		}
 		switch {
 		case c.Before.All == 0:
 			before = "new"
-		case c.Usual > 0:
-			before += fmt.Sprintf(", but there are usually %d", c.Usual)
+		case c.ExpectedCases > 0:
+			before += fmt.Sprintf(", but there are usually %d", c.ExpectedCases)
 		}
 		cells := []string{name, fmt.Sprintf("%.0f %% of %d %s, %s", c.Percent(), c.All, question.Cases, before)}
 		if c.Chats != nil {

@@ -14,7 +14,7 @@ import (
 
 // Each type of cause has its own wording, and the advice depends on which causes were found.
 func TestPrintWhyFormatsCausesAndAdvice(t *testing.T) {
-	question, err := why.Ask("BotChatsAbandoned")
+	question, err := why.Lookup("BotChatsAbandoned")
 	require.NoError(t, err)
 	half, tenth := why.Share{Bad: 20, All: 40}, why.Share{Bad: 1, All: 10}
 	for want, c := range map[string]struct {
@@ -25,9 +25,9 @@ func TestPrintWhyFormatsCausesAndAdvice(t *testing.T) {
 			"device tv            50 % of 40 chats, new\n" +
 			"device mobile        50 % of 40 chats, 10 % before, but there are usually 1\n" +
 			"shop was released\n": {why.Answer{Causes: []why.Cause{
-			{Things: []string{"tool a", "topic b\u202ec"}, Share: half, Before: tenth, Chats: []string{"d/e", "f"}},
-			{Things: []string{"device tv"}, Share: half, Usual: 1},
-			{Things: []string{"device mobile"}, Share: half, Before: tenth, Usual: 1},
+			{Values: []string{"tool a", "topic b\u202ec"}, Share: half, Before: tenth, Chats: []string{"d/e", "f"}},
+			{Values: []string{"device tv"}, Share: half, ExpectedCases: 1},
+			{Values: []string{"device mobile"}, Share: half, Before: tenth, ExpectedCases: 1},
 		}}, "shop was released", "https://crm/{chat}?id={chat}"},
 		"all chats alike    50 % of 40 chats, 10 % before    read d/e\n" +
 			"no topic, tool or model stands out: look at the bot itself, its last release, and what all chats need\n": {
@@ -53,7 +53,7 @@ func TestWhyThresholdsMatchTheAlerts(t *testing.T) {
 // if and only if the command supports that alert.
 func TestWhyQuestionsMatchAlertsAndKPIs(t *testing.T) {
 	known := map[string]bool{}
-	for _, m := range collectors.Catalogue() {
+	for _, m := range collectors.Catalog() {
 		for _, k := range append(m.KPIs, m.Headlines...) {
 			known[k.Name] = true
 		}
@@ -68,11 +68,11 @@ func TestWhyQuestionsMatchAlertsAndKPIs(t *testing.T) {
 	text, named := string(files["kubernetes/prometheusrule.yaml"]), map[string]bool{}
 	for _, match := range regexp.MustCompile(`bot-exporter why (\w+)`).FindAllStringSubmatch(text, -1) {
 		named[match[1]] = true
-		_, err := why.Ask(match[1])
+		_, err := why.Lookup(match[1])
 		require.NoError(t, err)
 	}
 	for _, match := range regexp.MustCompile(`alert: (\w+)`).FindAllStringSubmatch(text, -1) {
-		_, err := why.Ask(match[1])
+		_, err := why.Lookup(match[1])
 		require.Equal(t, err == nil, named[match[1]], match[1])
 	}
 	require.Greater(t, len(named), 10)

@@ -19,7 +19,7 @@ import (
 // Write writes the full reference. It lists the KPI metrics by module, then the process and
 // receiver metrics, and finally each distinct list of label values and bucket bounds.
 func Write(w io.Writer) error {
-	modules := append(collectors.Catalogue(), &collectors.Module{Name: "process", Defs: self.Defs()},
+	modules := append(collectors.Catalog(), &collectors.Module{Name: "process", Defs: self.Defs()},
 		&collectors.Module{Name: "receiver", Defs: self.Receiver()})
 	_, err := io.WriteString(w, render(modules, true))
 	return err
@@ -29,7 +29,7 @@ func Write(w io.Writer) error {
 // omits bucket bounds, the configurable cardinality limits, and label values that the event
 // reference already lists.
 func WriteKPIs(w io.Writer) error {
-	_, err := io.WriteString(w, render(collectors.Catalogue(), false))
+	_, err := io.WriteString(w, render(collectors.Catalog(), false))
 	return err
 }
 

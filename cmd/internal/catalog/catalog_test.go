@@ -13,11 +13,11 @@ func TestSharedValuesAndBucketsAreListedOnce(t *testing.T) {
 	hour := metric.OneOf("hour", "00", "01", "02", "03", "04", "05")
 	modules := []*collectors.Module{
 		{Name: "first", Defs: []*metric.Def{
-			metric.Counter("a_total", "Counts a.", hour, metric.OneOf("way", "in", "out"), metric.Open("name", 7, "")),
+			metric.Counter("a_total", "Counts a.", hour, metric.OneOf("way", "in", "out"), metric.FreeFormLabel("name", 7, "")),
 			metric.Histogram("b_seconds", "Time of b.", []float64{0.5, 1, 20}, metric.OneOf("side", "in", "out")),
 		}},
 		{Name: "second", Defs: []*metric.Def{
-			metric.Gauge("c", "Shows c.", metric.OneOf("way", "up"), metric.Open("key", 7, "")),
+			metric.Gauge("c", "Shows c.", metric.OneOf("way", "up"), metric.FreeFormLabel("key", 7, "")),
 			metric.Histogram("d_seconds", "Time of d.", []float64{0.5, 1, 20}, hour),
 		}},
 	}

@@ -77,7 +77,7 @@ func (f *SettingFlags) Config(warn WarnFunc) (config.Config, error) {
 		fingerprint, err := storedFingerprint(*f.storagePath)
 		switch {
 		case err == nil:
-			cfg = cfg.By(fingerprint)
+			cfg = cfg.InheritFrom(fingerprint)
 		case !Inherited("BOT_EXPORTER_STORAGE_PATH", *f.storagePath): // Container images set this variable even if there is no state.
 			return cfg, fmt.Errorf("--storage.path=%s: %w", *f.storagePath, err)
 		}

@@ -135,8 +135,8 @@ func (d *daemon) run(ctx context.Context) (err error) {
 	}
 	d.source.Failed = &jetstream.LastError{}
 	d.nats.Observer = jetstream.Observer{
-		Connected:    func(string) { engine.Connected(true) },
-		Disconnected: func(error) { engine.Connected(false) },
+		Connected:    func(string) { engine.SetConnected(true) },
+		Disconnected: func(error) { engine.SetConnected(false) },
 		Failed:       func(err error) { d.source.Failed.Set(d.addNoServerHint(err)) },
 		// The client never reconnects after this, but a restarted process can.
 		Closed: func(err error) { fail(fmt.Errorf("the NATS client gave up the connection: %w", err)) },
@@ -148,7 +148,7 @@ func (d *daemon) run(ctx context.Context) (err error) {
 	defer nc.Close()
 	d.source.Logger, d.source.Report, d.source.MaxEvent = log, d.reportFunc(engine), d.cfg.Events.MaxSize
 	d.source.Leftover, d.source.Creating = store.Consumer(), func(name string) {
-		if err := store.KeepConsumer(name); err != nil {
+		if err := store.SaveConsumer(name); err != nil {
 			log.Warn("cannot store name of consumer; after a kill NATS will keep the consumer for a while", "err", err)
 		}
 	}
@@ -164,7 +164,7 @@ func (d *daemon) run(ctx context.Context) (err error) {
 	if clientConfig.Embedded != nil {
 		clientConfig = jetstream.Config{URLs: []string{clientConfig.Embedded.URL()}}
 	}
-	d.webOptions.Reach = cli.ConnectionFlags(clientConfig, d.source)
+	d.webOptions.ConnectionFlags = cli.ConnectionFlags(clientConfig, d.source)
 	if d.httpReload {
 		d.webOptions.Reload = reload
 	}
@@ -278,13 +278,13 @@ func (d *daemon) loadKey() (err error) {
 // reportFunc returns a function that passes the findings of each stream check to the engine.
 func (d *daemon) reportFunc(engine *exporter.Engine) func(jetstream.Report) {
 	return func(r jetstream.Report) {
-		engine.Advise(slices.DeleteFunc(r.Advice, func(a stream.Advice) bool {
+		engine.SetAdvice(slices.DeleteFunc(r.Advice, func(a stream.Advice) bool {
 			// The embedded server has one replica by design, and syncs every message to disk.
 			return a.Setting == "num_replicas" && d.embedded != nil
 		}))
-		engine.Origins(r.OriginLag)
+		engine.SetOriginLag(r.OriginLag)
 		if r.Timed {
-			engine.BrokerClock(r.Clock)
+			engine.SetBrokerClockOffset(r.Clock)
 		}
 	}
 }

@@ -58,7 +58,7 @@ func TestFlagsBuildAConsistentDaemon(t *testing.T) {
 			require.NoError(t, err)
 			for _, cfg := range []config.Config{d.cfg, again} {
 				require.Equal(t, *flags.mismatch, string(cfg.OnMismatch))
-				require.Equal(t, strings.Contains(args, "--partition"), cfg.Partition.Any(), args)
+				require.Equal(t, strings.Contains(args, "--partition"), cfg.Partition.Enabled(), args)
 			}
 		})
 	}

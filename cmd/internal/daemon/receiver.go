@@ -68,7 +68,7 @@ func (r *receiver) addFlags(c cli.FlagSet, prefix string) {
 		"bot.chats=true in OTEL_RESOURCE_ATTRIBUTES. One that sends events of its chats, too, would count twice.").Strings()
 	r.handoverTools = c.Flag(prefix+"chats.human-tool",
 		"Tool by which agents ask for a person, which counts as a request for a human; repeatable. "+
-			"Without it, these usual names do.").Default(traces.HumanTools...).Strings()
+			"Without it, these usual names do.").Default(traces.HandoverTools...).Strings()
 	r.tokensFlag = "--" + prefix + "tokens-file"
 }
 

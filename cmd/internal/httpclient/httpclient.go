@@ -41,7 +41,7 @@ const (
 
 // StripCredentials makes an address safe to print. It removes everything up to the last @, which
 // may include a password.
-func WithoutUser(address string) string { return address[strings.LastIndexByte(address, '@')+1:] }
+func StripCredentials(address string) string { return address[strings.LastIndexByte(address, '@')+1:] }
 
 // Prometheus returns an API client for the values of the flags --prometheus.url and
 // --prometheus.config.file.
@@ -52,7 +52,7 @@ func Prometheus(address, file string) (v1.API, error) {
 	}
 	u, err := url.Parse(address)
 	if err != nil || u.Host == "" {
-		return nil, fmt.Errorf("--prometheus.url: %q is not a URL; it must look like http://prometheus:9090", WithoutUser(address))
+		return nil, fmt.Errorf("--prometheus.url: %q is not a URL; it must look like http://prometheus:9090", StripCredentials(address))
 	}
 	// Without nocache, VictoriaMetrics aligns the timestamps of long range queries to multiples of
 	// the step. Other servers ignore the parameter.

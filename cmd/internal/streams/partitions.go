@@ -25,7 +25,7 @@ type Partitions struct {
 	Count     int
 	Prefix    string                   // prefix of the partitions' subjects
 	Published []string                 // subjects that bots publish to, such as bot.events.>
-	Whole     jetstream.StreamSettings // settings of every stream, except for the subjects and the index in the name
+	Template  jetstream.StreamSettings // settings of every stream, except for the subjects and the index in the name
 }
 
 func (p *Partitions) partitionAt(i int) partition.Partition {
@@ -35,7 +35,7 @@ func (p *Partitions) partitionAt(i int) partition.Partition {
 // Streams returns the settings of each stream.
 func (p *Partitions) Streams() (list []*jetstream.StreamSettings) {
 	for i := range p.Count {
-		s := p.Whole
+		s := p.Template
 		s.Name, s.Subjects = p.partitionAt(i).Stream(s.Name), []string{p.partitionAt(i).Subjects()}
 		list = append(list, &s)
 	}
@@ -83,7 +83,7 @@ func subjectMismatch(c *natsjs.StreamConfig, want jetstream.StreamSettings) stri
 
 // Finding is a problem that Check found.
 type Finding struct {
-	Wrong bool // events may be lost or counted in the wrong partition; if false, the finding is only advice
+	Fatal bool // events may be lost or counted in the wrong partition; if false, the finding is only advice
 	Text  string
 }
 
@@ -118,7 +118,7 @@ func (p *Partitions) Check(ctx context.Context, cfg jetstream.Config) (servers [
 	// Some servers may not have been checked, because they are down or because the cluster hides
 	// their addresses (no_advertise). That is not fatal if the streams are behind a leaf node or an
 	// account import, because bots need not connect to those servers.
-	local := p.Whole.API == jetstream.API{}
+	local := p.Template.API == jetstream.API{}
 	for _, name := range slices.Sorted(maps.Keys(holders)) {
 		if !checked[name] {
 			found = append(found, Finding{local, fmt.Sprintf("server %s was not asked, and its mappings may differ; it is down, or needs a "+
@@ -134,7 +134,7 @@ var perPartitionSettings = []string{"name", "subjects", "description", "metadata
 // checkStreams checks that the streams exist, have matching settings and do not overlap with other
 // streams. It also returns the names of the servers that hold them.
 func (p *Partitions) checkStreams(ctx context.Context, nc *nats.Conn) (holders map[string]bool, found []Finding, err error) {
-	js, err := p.Whole.API.Client(nc)
+	js, err := p.Template.API.Client(nc)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -41,7 +41,7 @@ jetstream { store_dir: %q, max_mem: 64MB, max_file: 1GB }
 		s.Shutdown()
 		s.WaitForShutdown()
 	})
-	require.True(t, s.ReadyForConnections(proctest.Patience))
+	require.True(t, s.ReadyForConnections(proctest.Timeout))
 	return s
 }
 
@@ -65,7 +65,7 @@ func api(t *testing.T, nc *nats.Conn) natsjs.JetStream {
 }
 
 func partitionsOf(count int) *Partitions {
-	return &Partitions{Count: count, Prefix: "bot.p", Published: []string{"bot.events.>"}, Whole: jetstream.StreamSettings{Name: "EV"}}
+	return &Partitions{Count: count, Prefix: "bot.p", Published: []string{"bot.events.>"}, Template: jetstream.StreamSettings{Name: "EV"}}
 }
 
 // mapping returns the server configuration that maps events to count partitions.
@@ -84,7 +84,7 @@ func fatalFindings(ctx context.Context, t require.TestingT, p *Partitions, to je
 	require.NoError(t, err)
 	var list []string
 	for _, f := range found {
-		if f.Wrong {
+		if f.Fatal {
 			list = append(list, f.Text)
 		}
 	}
@@ -172,7 +172,7 @@ func TestCreateRejectsTakenNamesAndSubjects(t *testing.T) {
 	more.Prefix = "bot.q"
 	_, err = more.Create(t.Context(), nc)
 	require.ErrorContains(t, err, "stream EV_0 holds bot.p.0.> instead of bot.q.0.>; if it belongs to other partitions, set --nats.stream")
-	more.Prefix, more.Whole.Name = "bot.p", "NEW"
+	more.Prefix, more.Template.Name = "bot.p", "NEW"
 	_, err = more.Create(t.Context(), nc)
 	require.ErrorContains(t, err, "create stream NEW_0 for bot.p.0.>: these subjects are taken by EV_0")
 }
@@ -207,7 +207,7 @@ func TestCheckNamesUncheckedReplicaServers(t *testing.T) {
 			api := cmp.Or(prefix, "$JS.API") + "."
 			front := dial(t, configFor(s))
 			_, err = front.Subscribe(api+">", func(m *nats.Msg) {
-				answer, err := backend.Request("$JS.API."+strings.TrimPrefix(m.Subject, api), m.Data, proctest.Patience)
+				answer, err := backend.Request("$JS.API."+strings.TrimPrefix(m.Subject, api), m.Data, proctest.Timeout)
 				if err == nil {
 					_ = m.Respond(append([]byte(`{"cluster":{"leader":"one","replicas":[{"name":"three"},{"name":"two"}]},`), answer.Data[1:]...))
 				}
@@ -215,7 +215,7 @@ func TestCheckNamesUncheckedReplicaServers(t *testing.T) {
 			require.NoError(t, err)
 			require.NoError(t, front.Flush()) // the subscription must be active before Check sends a request
 			p := partitionsOf(1)
-			p.Whole.API.Prefix = prefix
+			p.Template.API.Prefix = prefix
 			servers, found, err := p.Check(t.Context(), configFor(s))
 			require.NoError(t, err)
 			require.Equal(t, []string{"one"}, servers)
@@ -223,7 +223,7 @@ func TestCheckNamesUncheckedReplicaServers(t *testing.T) {
 			require.Contains(t, found[0].Text, "stream EV_0: num_replicas: ")
 			for i, name := range []string{"three", "two"} {
 				require.Contains(t, found[1+i].Text, "server "+name+" was not asked")
-				require.Equal(t, fatal, found[1+i].Wrong)
+				require.Equal(t, fatal, found[1+i].Fatal)
 			}
 		})
 	}
@@ -241,13 +241,13 @@ func TestCheckAtLeafNodeNeedsNoMappingOnHub(t *testing.T) {
 	leaf := startServer(t, domain("leaf")+fmt.Sprintf(`leafnodes { remotes: [{ url: "nats-leaf://%s:%d" }] }`, proctest.Loopback(), info.LeafNode.Port))
 	nc := dial(t, configFor(leaf))
 	p := partitionsOf(1)
-	p.Whole.API.Domain = "hub"
+	p.Template.API.Domain = "hub"
 	require.EventuallyWithT(t, func(c *assert.CollectT) { // wait until the two servers are connected
-		js, err := p.Whole.API.Client(nc)
+		js, err := p.Template.API.Client(nc)
 		require.NoError(c, err)
 		_, err = js.AccountInfo(t.Context())
 		require.NoError(c, err)
-	}, proctest.Patience, 10*time.Millisecond)
+	}, proctest.Timeout, 10*time.Millisecond)
 	_, err = p.Create(t.Context(), nc)
 	require.NoError(t, err)
 	servers, found, err := p.Check(t.Context(), configFor(leaf))

@@ -15,7 +15,7 @@ var flagSynonyms = map[string]string{"until": "to", "since": "from", "from": "si
 
 // Suggest returns the command or flag that the user probably meant by the argument at which kingpin
 // stopped parsing. It returns "" if there is no likely match.
-func Meant(app *kingpin.Application, parsed *kingpin.ParseContext) string {
+func Suggest(app *kingpin.Application, parsed *kingpin.ParseContext) string {
 	if parsed == nil {
 		return ""
 	}
@@ -32,7 +32,7 @@ func Meant(app *kingpin.Application, parsed *kingpin.ParseContext) string {
 		for _, f := range flags {
 			names = append(names, f.Name)
 		}
-		if name := spelling.Meant(token.Value, names); name != "" {
+		if name := spelling.Suggest(token.Value, names); name != "" {
 			return "--" + name
 		}
 		if name := flagSynonyms[token.Value]; slices.Contains(names, name) {
@@ -42,7 +42,7 @@ func Meant(app *kingpin.Application, parsed *kingpin.ParseContext) string {
 		for _, c := range commands {
 			names = append(names, c.Name)
 		}
-		return spelling.Meant(token.Value, names)
+		return spelling.Suggest(token.Value, names)
 	}
 	return ""
 }

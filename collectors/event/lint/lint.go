@@ -106,7 +106,7 @@ func (x *Linter) Message(location string, header map[string][]string, payload []
 const maxShapes = 10_000
 
 // Summary returns all findings for a message on a single line.
-func (x *Linter) Sentence(header map[string][]string, payload []byte) string {
+func (x *Linter) Summary(header map[string][]string, payload []byte) string {
 	_, findings := x.Message("", header, payload)
 	texts := make([]string, len(findings))
 	for i, f := range findings {
@@ -278,7 +278,7 @@ func explainMalformed(payload []byte) string {
 // FindSyntaxError checks text that holds several JSON values, either one per line or in an array.
 // It returns the number of values before the first syntax error and a description of that error.
 // The description is empty if the text is valid.
-func Broken(text []byte) (before int, why string) {
+func FindSyntaxError(text []byte) (before int, why string) {
 	for d := jsontext.NewDecoder(bytes.NewReader(text)); ; {
 		var err error
 		switch d.PeekKind() {

@@ -91,10 +91,10 @@ func TestFindingsUseConfiguredPrefixAndSizeLimit(t *testing.T) {
 	typed := func(name string) []byte {
 		return []byte(`{"specversion":"1.0","id":"1","source":"/b","type":"` + name + `","data":{}}`)
 	}
-	require.Equal(t, `unknown_type: type is "custom"; did you mean com.acme.custom?`, x.Sentence(nil, typed("custom")))
-	require.Equal(t, "too_large: the payload has 101 bytes; at most 100 are accepted (events.max_bytes)", x.Sentence(nil, make([]byte, 101)))
+	require.Equal(t, `unknown_type: type is "custom"; did you mean com.acme.custom?`, x.Summary(nil, typed("custom")))
+	require.Equal(t, "too_large: the payload has 101 bytes; at most 100 are accepted (events.max_bytes)", x.Summary(nil, make([]byte, 101)))
 	require.Equal(t, `missing_field: data.bot is absent; it must be a string of 1 to 128 bytes, not blank; hint: data.bott is unknown and ignored; did you mean bot?`,
-		New(event.Config{}).Sentence(nil, []byte(eventPrefix+`custom","data":{"bott":"b"}}`)))
+		New(event.Config{}).Summary(nil, []byte(eventPrefix+`custom","data":{"bott":"b"}}`)))
 }
 
 func TestFindSyntaxErrorCountsPrecedingValues(t *testing.T) {
@@ -108,7 +108,7 @@ func TestFindSyntaxErrorCountsPrecedingValues(t *testing.T) {
 		`{"a":1} {"b":`: "1 line 1, column 14",
 	} {
 		t.Run(text, func(t *testing.T) {
-			before, why := Broken([]byte(text))
+			before, why := FindSyntaxError([]byte(text))
 			at, _, _ := strings.Cut(strings.TrimPrefix(why, "the payload is not valid JSON at"), ":")
 			require.Equal(t, want, fmt.Sprint(before, at), why)
 		})

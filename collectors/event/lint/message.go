@@ -33,7 +33,7 @@ func parseMessage(header map[string][]string, payload []byte) message {
 	}
 	root, _ := v.(map[string]any)
 	switch text, encoded := root["data_base64"].(string); {
-	case !event.Structured(header):
+	case !event.IsStructured(header):
 		binary["data"] = v
 		root = binary
 	case encoded && root["data"] == nil:

@@ -30,7 +30,7 @@ func fieldTable() []byte {
 		paths[all[i].Path()]++
 	}
 	var standalone []string
-	for _, k := range event.With(event.Standalone) {
+	for _, k := range event.KindsWithRole(event.Standalone) {
 		standalone = append(standalone, k.String())
 	}
 	fmt.Fprintf(&b, fieldsHeader, joinNames(standalone), joinNames(common), event.MaxName, event.MaxTokens, event.MaxSeconds)

@@ -10,7 +10,7 @@ import (
 
 // Suggest returns the first element of names that is similar to name. It returns "" if none is
 // similar or if name is already in names.
-func Meant(name string, names []string) string {
+func Suggest(name string, names []string) string {
 	if i := slices.IndexFunc(names, func(n string) bool { return Similar(name, n) }); i >= 0 && !slices.Contains(names, name) {
 		return names[i]
 	}

@@ -13,7 +13,7 @@ func TestSuggestFindsMisspelledNames(t *testing.T) {
 		"hannel": "channel", "channe": "channel", "user_id": "user", "userid": "user", "users": "user", "user-": "user", "chats": "chat", "hcat": "chat", "chta": "chat",
 		"chatid": "chat", "chaos": "", "tach": "", "channelled": "", "us": "", "use": "user", "ch": "", "": "", "channel": "", "user": "",
 	} {
-		t.Run(name, func(t *testing.T) { require.Equal(t, want, Meant(name, names)) })
+		t.Run(name, func(t *testing.T) { require.Equal(t, want, Suggest(name, names)) })
 	}
 	require.False(t, Similar("id", "i"), "too short to tell")
 }

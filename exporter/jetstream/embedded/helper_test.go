@@ -16,7 +16,7 @@ const streamName = "EVENTS"
 
 func dial(t *testing.T, url string, options ...nats.Option) *nats.Conn {
 	t.Helper()
-	nc, err := nats.Connect(url, append(options, nats.Timeout(proctest.Patience), nats.MaxReconnects(-1), nats.ReconnectWait(20*time.Millisecond))...)
+	nc, err := nats.Connect(url, append(options, nats.Timeout(proctest.Timeout), nats.MaxReconnects(-1), nats.ReconnectWait(20*time.Millisecond))...)
 	require.NoError(t, err)
 	t.Cleanup(nc.Close)
 	return nc
@@ -24,7 +24,7 @@ func dial(t *testing.T, url string, options ...nats.Option) *nats.Conn {
 
 func api(t *testing.T, nc *nats.Conn) jetstream.JetStream {
 	t.Helper()
-	js, err := jetstream.New(nc, jetstream.WithDefaultTimeout(proctest.Patience))
+	js, err := jetstream.New(nc, jetstream.WithDefaultTimeout(proctest.Timeout))
 	require.NoError(t, err)
 	return js
 }

@@ -95,7 +95,7 @@ func measureSpace(dir string) (r diskSpace) {
 		return nil
 	})
 	var err error
-	if r.free, err = storage.Free(dir); err != nil {
+	if r.free, err = storage.FreeSpace(dir); err != nil {
 		r.free = 1 << 40 // the NATS server assumes the same default
 	}
 	return r

@@ -74,10 +74,10 @@ func TestServerIsUnhealthyUntilRestartSucceeds(t *testing.T) {
 	taken, err := net.Listen("tcp", strings.TrimPrefix(e.URL(), "nats://"))
 	require.NoError(t, err)
 	e.restartFailed.Store(true) // simulate a failed restart
-	require.Eventually(t, func() bool { return strings.Contains(log.String(), "cannot start NATS server anew") }, proctest.Patience, 10*time.Millisecond)
+	require.Eventually(t, func() bool { return strings.Contains(log.String(), "cannot start NATS server anew") }, proctest.Timeout, 10*time.Millisecond)
 	require.False(t, e.Healthy())
 	require.NoError(t, taken.Close())
-	require.Eventually(t, e.Healthy, proctest.Patience, 10*time.Millisecond)
+	require.Eventually(t, e.Healthy, proctest.Timeout, 10*time.Millisecond)
 	proctest.Until(t, "the client reconnects", func() bool { return nc.FlushTimeout(time.Second) == nil }, log.String)
 	publish(t, nc, 10, 10)
 	requireStored(t, nc, 20)

@@ -53,7 +53,7 @@ func (attrs *attributes) add(name string, value any) {
 
 // keep appends an attribute unless it is empty or is a number that JSON cannot represent.
 func (attrs *attributes) keep(a attribute) {
-	if a.kind == 0 || a.kind == isText && event.Normal(a.text) == "" || math.IsNaN(a.number) || math.IsInf(a.number, 0) {
+	if a.kind == 0 || a.kind == isText && event.Normalize(a.text) == "" || math.IsNaN(a.number) || math.IsInf(a.number, 0) {
 		return
 	}
 	*attrs = append(*attrs, a)

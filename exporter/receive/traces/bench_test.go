@@ -53,9 +53,9 @@ func BenchmarkTranslate(b *testing.B) {
 		b.Run(fmt.Sprintf("json=%t", inJSON), func(b *testing.B) {
 			b.ReportAllocs()
 			events := 0
-			translator := Translator{Keep: func(*Step, *event.Event, []byte) { events++ }}
+			translator := Translator{Emit: func(*Step, *event.Event, []byte) { events++ }}
 			for b.Loop() {
-				dedup := &Relations{}
+				dedup := &Deduplicator{}
 				for _, request := range requests[inJSON] {
 					var spans []*Span
 					require.NoError(b, Spans(bytes.NewReader(request), inJSON, func(s *Span) error {

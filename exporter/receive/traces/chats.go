@@ -86,7 +86,7 @@ func NewChats() *Chats {
 }
 
 // Add adds spans that NATS stored at the given time, in Unix nanoseconds.
-func (c *Chats) Take(spans []*Span, path Path, at int64) {
+func (c *Chats) Add(spans []*Span, path Path, at int64) {
 	c.now = max(c.now, at)
 	touched := map[*traceTree]struct{}{}
 	for _, span := range spans {
@@ -196,7 +196,7 @@ func (c *Chats) schedule(t *traceTree) {
 
 // NextDeadline returns the earliest time at which buffered spans or votes are counted even if
 // nothing else arrives. It returns false if nothing is buffered.
-func (c *Chats) Due() (at int64, ok bool) {
+func (c *Chats) NextDeadline() (at int64, ok bool) {
 	for len(c.deadlines) > 0 && !c.deadlines[0].isCurrent() {
 		heap.Pop(&c.deadlines)
 	}

@@ -60,11 +60,11 @@ func replay(t testing.TB, requests []recorded, after time.Duration) map[string]f
 // replayWithEvents is like replay, but also returns the deduplicated events, one line each.
 func replayWithEvents(t testing.TB, requests []recorded, after time.Duration) (counts map[string]float64, lines []string) {
 	t.Helper()
-	c, dedup, human := NewChats(), &Relations{}, AsksForHuman(HumanTools)
+	c, dedup, human := NewChats(), &Deduplicator{}, HandoverToolMatcher(HandoverTools)
 	counts = map[string]float64{}
 	chats, users, ids := map[string]bool{}, map[string]bool{}, map[string]bool{}
 	translator := Translator{
-		Keep: func(_ *Step, e *event.Event, payload []byte) {
+		Emit: func(_ *Step, e *event.Event, payload []byte) {
 			if ids[e.ID] {
 				return
 			}
@@ -86,16 +86,16 @@ func replayWithEvents(t testing.TB, requests []recorded, after time.Duration) (c
 				counts[fmt.Sprintf("bot_feedback_total{rating=%q}", e.Rating)]++
 			}
 		},
-		Refuse: func(_ *Step, _ *event.Reject, why string) { t.Error(why) },
+		Reject: func(_ *Step, _ *event.Reject, why string) { t.Error(why) },
 	}
 	now := int64(1_800_000_000e9)
 	until := func(end int64) {
 		for {
-			at, ok := c.Due()
+			at, ok := c.NextDeadline()
 			if !ok || at > end {
 				return
 			}
-			translator.TranslateWhole(c.Whole(at, human), dedup)
+			translator.TranslateCompleted(c.Complete(at, human), dedup)
 		}
 	}
 	for _, r := range requests {
@@ -119,11 +119,11 @@ func replayWithEvents(t testing.TB, requests []recorded, after time.Duration) (c
 		stored, err := Unpack(Pack(spans))
 		require.NoError(t, err)
 		require.Equal(t, spans, stored)
-		c.Take(spans, Path{}, now)
+		c.Add(spans, Path{}, now)
 	}
 	until(now + int64(after))
 	for days := range int64(3) { // let all retention periods expire
-		c.Whole(now+(1+days)*int64(voteWindow+lateSpanWindow), human)
+		c.Complete(now+(1+days)*int64(voteWindow+lateSpanWindow), human)
 	}
 	require.Empty(t, c.traces)
 	require.Empty(t, c.recentTurns)
@@ -249,12 +249,12 @@ func TestLargeTracesTakeLinearTime(t *testing.T) {
 					slices.Reverse(spans)
 				}
 				chats, events := NewChats(), map[event.Kind]int{}
-				translator := Translator{Keep: func(_ *Step, e *event.Event, _ []byte) { events[e.Kind]++ }}
+				translator := Translator{Emit: func(_ *Step, e *event.Event, _ []byte) { events[e.Kind]++ }}
 				for part := range slices.Chunk(spans, 100) {
-					chats.Take(part, Path{}, int64(time.Hour))
+					chats.Add(part, Path{}, int64(time.Hour))
 				}
-				for at, more := chats.Due(); more; at, more = chats.Due() {
-					translator.TranslateWhole(chats.Whole(at, AsksForHuman(nil)), &Relations{})
+				for at, more := chats.NextDeadline(); more; at, more = chats.NextDeadline() {
+					translator.TranslateCompleted(chats.Complete(at, HandoverToolMatcher(nil)), &Deduplicator{})
 				}
 				require.Equal(t, c.turns, events[event.MessageUser])
 				require.Equal(t, c.turns, events[event.MessageBot])

@@ -20,9 +20,9 @@ func logfireVote(attrs attributes) []evaluation {
 	if name == "" || a == nil {
 		return nil
 	}
-	e := evaluation{name: FitName(name), byUser: true}
+	e := evaluation{name: TruncateName(name), byUser: true}
 	if e.value, e.hasValue = attrs.number(name); !e.hasValue {
-		if e.label = FitName(a.text); a.kind == isBool {
+		if e.label = TruncateName(a.text); a.kind == isBool {
 			e.value, e.hasValue = float64(a.integer), true
 		}
 	}

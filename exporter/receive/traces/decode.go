@@ -39,16 +39,16 @@ func spansInProtobuf(in io.Reader, packed bool, each func(*Span) error) error {
 }
 
 // MalformedError describes why a request cannot be decoded and how the sender can fix it.
-type Malformed struct {
+type MalformedError struct {
 	text string
 	err  error // the underlying read or decoding error; may be nil
 }
 
-func (m Malformed) Error() string { return m.text }
-func (m Malformed) Unwrap() error { return m.err }
+func (m MalformedError) Error() string { return m.text }
+func (m MalformedError) Unwrap() error { return m.err }
 
 func malformed(format string, args ...any) error {
-	return Malformed{text: fmt.Sprintf(format, args...)}
+	return MalformedError{text: fmt.Sprintf(format, args...)}
 }
 
 // maxText is the number of bytes that are kept of a string. Longer strings are prompts or
@@ -60,8 +60,8 @@ var errWrongSignal = malformed("the request holds something else than its path s
 
 // notOTLP wraps a decoding error in a MalformedError, unless it already is one.
 func notOTLP(err error) error {
-	if err == nil || errors.As(err, new(Malformed)) {
+	if err == nil || errors.As(err, new(MalformedError)) {
 		return err
 	}
-	return Malformed{"the request is not one of OTLP, in protobuf or with a Content-Type of JSON: " + err.Error(), err}
+	return MalformedError{"the request is not one of OTLP, in protobuf or with a Content-Type of JSON: " + err.Error(), err}
 }

@@ -87,7 +87,7 @@ func eachInJSON(in io.Reader, names listKeys, each func(record jsontext.Value, s
 				err = malformed("%s must be a list", name)
 			}
 		case level == 0:
-			if err = Misplaced(name); err == nil {
+			if err = Misrouted(name); err == nil {
 				err = d.SkipValue()
 			}
 		case level == 1 && name == "resource":

@@ -13,7 +13,7 @@ import (
 // the SDK that it calls are instrumented. Of two nested spans, the inner one is counted and
 // inherits any fields that only the outer one has. The spans may arrive in different requests and
 // in any order.
-type Relations struct {
+type Deduplicator struct {
 	Began  time.Time                                // when the receiver started accepting requests
 	Called func(trace string, ended time.Time) bool // reports whether LLM calls of a trace were counted before Began; may be nil
 
@@ -54,14 +54,14 @@ type descendant struct {
 
 // batch holds the steps of one request, indexed by span ID.
 type batch struct {
-	*Relations
+	*Deduplicator
 	steps    map[string]*Step
 	delivery *Delivery
 }
 
 // deduplicate marks the steps of a request that duplicate another step in this or an earlier
 // request.
-func (r *Relations) deduplicate(steps []*Step, from *Delivery) {
+func (r *Deduplicator) deduplicate(steps []*Step, from *Delivery) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	b := batch{r, make(map[string]*Step, len(steps)), from}
@@ -104,7 +104,7 @@ func (r *Relations) deduplicate(steps []*Step, from *Delivery) {
 
 // calledBefore reports whether an agent's token counts include LLM calls that were counted before
 // the receiver started.
-func (r *Relations) calledBefore(s *Step) bool {
+func (r *Deduplicator) calledBefore(s *Step) bool {
 	if r.Called == nil || s.start >= uint64(r.Began.UnixNano()) {
 		return false
 	}

@@ -33,7 +33,7 @@ const (
 
 // rotate starts a new generation when the current generation is full, and discards the previous
 // generation.
-func (r *Relations) rotate() {
+func (r *Deduplicator) rotate() {
 	if r.current.spans == nil || len(r.current.spans)+len(r.current.descendants) >= maxRemembered {
 		r.previous = r.current
 		r.current = generation{map[string][]descendant{}, map[string]*seenStep{}, map[pairKey][]*seenStep{}, map[string]string{}}
@@ -41,7 +41,7 @@ func (r *Relations) rotate() {
 }
 
 // await remembers a descendant until the ancestor with the given ID arrives.
-func (r *Relations) await(id string, d descendant) {
+func (r *Deduplicator) await(id string, d descendant) {
 	d.step = nil
 	r.rotate()
 	list := r.current.descendants[id]
@@ -55,7 +55,7 @@ func (r *Relations) await(id string, d descendant) {
 	}
 }
 
-func (r *Relations) lookup(id string) *seenStep {
+func (r *Deduplicator) lookup(id string) *seenStep {
 	for _, m := range []*generation{&r.current, &r.previous} {
 		if p := m.spans[id]; p != nil && !p.delivery.failed() {
 			return p
@@ -65,7 +65,7 @@ func (r *Relations) lookup(id string) *seenStep {
 }
 
 // remember records a step so that later requests can be deduplicated against it.
-func (r *Relations) remember(s *Step, from *Delivery) {
+func (r *Deduplicator) remember(s *Step, from *Delivery) {
 	r.rotate()
 	if len(r.spare) == 0 {
 		r.spare = make([]seenStep, 64)
@@ -103,7 +103,7 @@ func (r *Relations) remember(s *Step, from *Delivery) {
 
 // severalScopes reports whether the step's process has also sent steps from another
 // instrumentation.
-func (r *Relations) severalScopes(s *Step) bool {
+func (r *Deduplicator) severalScopes(s *Step) bool {
 	for _, m := range []*generation{&r.previous, &r.current} {
 		if only, known := m.scopes[s.resource.id]; known && only != s.scope {
 			return true
@@ -152,7 +152,7 @@ func (d *Delivery) failed() bool {
 
 // Finish records the outcome of the request and then waits for the deliveries that it depends on.
 // It returns an error if any of them failed.
-func (d *Delivery) Ends(ctx context.Context, err error) error {
+func (d *Delivery) Finish(ctx context.Context, err error) error {
 	d.stored = err == nil
 	close(d.done)
 	needs := d.dependencies

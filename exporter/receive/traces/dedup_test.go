@@ -92,8 +92,8 @@ func TestRequestFailsIfItsDependencyWasNotStored(t *testing.T) {
 	require.True(t, mark(first, inner))
 	require.False(t, mark(second, outer))
 	answer := make(chan error)
-	go func() { answer <- second.Ends(t.Context(), nil) }()
-	require.ErrorContains(t, first.Ends(t.Context(), errors.New("NATS is away")), "NATS is away")
+	go func() { answer <- second.Finish(t.Context(), nil) }()
+	require.ErrorContains(t, first.Finish(t.Context(), errors.New("NATS is away")), "NATS is away")
 	require.ErrorContains(t, <-answer, "another request was not stored")
 	require.True(t, mark(third, outer), "it counts when it comes again")
 
@@ -101,7 +101,7 @@ func TestRequestFailsIfItsDependencyWasNotStored(t *testing.T) {
 	cancel()
 	fourth := NewDelivery()
 	require.False(t, mark(fourth, inner))
-	require.ErrorIs(t, fourth.Ends(gone, nil), context.Canceled)
+	require.ErrorIs(t, fourth.Finish(gone, nil), context.Canceled)
 }
 
 // equalCalls returns n concurrent LLM calls with identical token counts, each reported by two

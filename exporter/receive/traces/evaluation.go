@@ -48,7 +48,7 @@ func evaluations(attrs attributes) (found []evaluation) {
 	slices.Sort(keys)
 	for _, key := range slices.Compact(keys) {
 		of := strings.TrimSuffix(key, ".name")
-		e := evaluation{name: FitName(attrs.text(key)), label: FitName(cmp.Or(attrs.text(of+".score.label"), attrs.text(of+".label")))}
+		e := evaluation{name: TruncateName(attrs.text(key)), label: TruncateName(cmp.Or(attrs.text(of+".score.label"), attrs.text(of+".label")))}
 		e.byUser = strings.EqualFold(attrs.text(of+".annotator_kind"), "HUMAN") || separators.Replace(strings.ToLower(e.name)) == "userfeedback"
 		if e.value, e.hasValue = attrs.number(of + ".score.value"); !e.hasValue {
 			e.value, e.hasValue = attrs.number(of + ".score")

@@ -12,11 +12,11 @@ import (
 )
 
 // Explanation describes the events that a span produces, or why it produces none.
-type Fate struct {
+type Explanation struct {
 	Span, Instrumentation string
 	Events                [][]byte
-	Why                   string // why the span has no event; empty if it has one
-	Refused               bool   // the span's event failed validation
+	Reason                string // why the span has no event; empty if it has one
+	Rejected              bool   // the span's event failed validation
 }
 
 // IsTraces reports whether the first bytes of a file look like saved OTLP trace requests, in JSON
@@ -49,14 +49,14 @@ func isProtobuf(begin []byte) bool {
 
 // Explain reports what each span in a file of saved requests produces. It processes the requests in
 // order, exactly as the receiver would.
-func Explain(saved []byte, c event.Config, report func(Fate)) error {
+func Explain(saved []byte, c event.Config, report func(Explanation)) error {
 	inJSON, requests := true, [][]byte{}
 	saved, err := convertToOTLP(saved)
 	switch {
 	case err != nil:
 		return err
 	case !isProtobuf(saved):
-		requests = Values(saved)
+		requests = SplitJSON(saved)
 	case saved[0] != 0:
 		inJSON, requests = false, append(requests, saved)
 	default:
@@ -65,7 +65,7 @@ func Explain(saved []byte, c event.Config, report func(Fate)) error {
 			requests, saved = append(requests, saved[4:4+size]), saved[4+size:]
 		}
 	}
-	var dedup Relations
+	var dedup Deduplicator
 	chats := NewChats()
 	for _, one := range requests {
 		var plain, asked []*Span
@@ -80,36 +80,36 @@ func Explain(saved []byte, c event.Config, report func(Fate)) error {
 		if err != nil {
 			return err
 		}
-		chats.Take(asked, Path{}, 0)
+		chats.Add(asked, Path{}, 0)
 		explainSteps(c, report, func(t *Translator) []*Step { return t.Translate(plain, &dedup, alreadyStored) })
 	}
-	dedup = Relations{}
-	for at, more := chats.Due(); more; at, more = chats.Due() {
+	dedup = Deduplicator{}
+	for at, more := chats.NextDeadline(); more; at, more = chats.NextDeadline() {
 		explainSteps(c, report, func(t *Translator) []*Step {
-			return t.TranslateWhole(chats.Whole(at, AsksForHuman(HumanTools)), &dedup)
+			return t.TranslateCompleted(chats.Complete(at, HandoverToolMatcher(HandoverTools)), &dedup)
 		})
 	}
 	return nil
 }
 
 // explainSteps runs translate and reports an Explanation for each step.
-func explainSteps(c event.Config, report func(Fate), translate func(*Translator) []*Step) {
-	explanations := map[*Step]*Fate{}
-	of := func(s *Step) *Fate {
+func explainSteps(c event.Config, report func(Explanation), translate func(*Translator) []*Step) {
+	explanations := map[*Step]*Explanation{}
+	of := func(s *Step) *Explanation {
 		if explanations[s] == nil {
-			explanations[s] = &Fate{Span: s.name, Instrumentation: s.scope}
+			explanations[s] = &Explanation{Span: s.name, Instrumentation: s.scope}
 		}
 		return explanations[s]
 	}
 	steps := translate(&Translator{
 		Config: c,
-		Keep:   func(s *Step, _ *event.Event, payload []byte) { of(s).Events = append(of(s).Events, payload) },
-		Refuse: func(s *Step, _ *event.Reject, why string) { of(s).Why, of(s).Refused = why, true },
+		Emit:   func(s *Step, _ *event.Event, payload []byte) { of(s).Events = append(of(s).Events, payload) },
+		Reject: func(s *Step, _ *event.Reject, why string) { of(s).Reason, of(s).Rejected = why, true },
 	})
 	for _, s := range steps {
 		f := of(s)
-		if len(f.Events) == 0 && !f.Refused {
-			f.Why = s.reasonForNoEvent()
+		if len(f.Events) == 0 && !f.Rejected {
+			f.Reason = s.reasonForNoEvent()
 		}
 		report(*f)
 	}

@@ -30,12 +30,12 @@ func TestEveryReasonForNoEventIsExplained(t *testing.T) {
 	}
 	require.True(t, IsTraces(saved))
 	fates, events := map[string]string{}, []string{}
-	require.NoError(t, Explain(saved, event.Config{}, func(f Fate) {
-		fates[f.Instrumentation] = f.Why
+	require.NoError(t, Explain(saved, event.Config{}, func(f Explanation) {
+		fates[f.Instrumentation] = f.Reason
 		for _, payload := range f.Events {
 			events = append(events, f.Instrumentation+" "+formatEvent(payload))
 		}
-		require.Equal(t, f.Instrumentation == "e", f.Refused)
+		require.Equal(t, f.Instrumentation == "e", f.Rejected)
 	}))
 	require.Equal(t, map[string]string{
 		"inner": "",
@@ -76,7 +76,7 @@ func TestTracesSavedByViewersAreConvertedOrExplained(t *testing.T) {
 			continue
 		}
 		var got string
-		if err := Explain([]byte(saved), event.Config{}, func(f Fate) { got += f.Instrumentation + " " + f.Span }); err != nil {
+		if err := Explain([]byte(saved), event.Config{}, func(f Explanation) { got += f.Instrumentation + " " + f.Span }); err != nil {
 			got = err.Error()
 		}
 		require.Contains(t, got, want)
@@ -87,7 +87,7 @@ func TestExplainShowsTheMessagesOfATurn(t *testing.T) {
 	resource := attrMap{"service.name": "shop", "bot.chats": "true"}
 	saved := requestOf(resource, testSpan{"openai/2<1", 10, 90, chats}, testSpan{"agents/1", 0, 100, agent}, testSpan{"shop/3", 200, 300, attrMap{"gen_ai.evaluation.name": "user_feedback", "gen_ai.evaluation.score.value": 1, "about": "/1"}})
 	var events []string
-	require.NoError(t, Explain(saved, event.Config{}, func(f Fate) {
+	require.NoError(t, Explain(saved, event.Config{}, func(f Explanation) {
 		for _, payload := range f.Events {
 			events = append(events, f.Instrumentation+" "+formatEvent(payload))
 		}

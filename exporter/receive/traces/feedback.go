@@ -20,7 +20,7 @@ type vote struct {
 // resolveVotes finds the turn for each pending vote. A vote can arrive before its turn, because
 // SDKs export logs sooner than spans. If the turn does not arrive within parentTimeout, the vote is
 // counted as an evaluation.
-func (c *Chats) resolveVotes(w *Whole) {
+func (c *Chats) resolveVotes(w *Completed) {
 	c.pendingVotes = append(c.pendingVotes, w.votes...)
 	w.votes = nil
 	c.pendingVotes = slices.DeleteFunc(c.pendingVotes, func(v vote) bool {

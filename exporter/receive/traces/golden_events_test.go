@@ -110,8 +110,8 @@ func TestRecordedInstrumentationsProduceGoldenEvents(t *testing.T) {
 	got := map[string][]string{}
 	for name, requests := range sent {
 		got[name] = nil // a recording without events must be compared too
-		var dedup Relations
-		translator := Translator{Keep: func(_ *Step, _ *event.Event, payload []byte) { got[name] = append(got[name], formatEvent(payload)) }}
+		var dedup Deduplicator
+		translator := Translator{Emit: func(_ *Step, _ *event.Event, payload []byte) { got[name] = append(got[name], formatEvent(payload)) }}
 		for _, request := range requests {
 			spans, err := readSpans(request, true)
 			require.NoError(t, err)

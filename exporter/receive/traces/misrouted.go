@@ -16,7 +16,7 @@ var misroutedHints = map[string]string{
 
 // Misrouted returns an error if a top-level JSON key shows that the request was sent to the wrong
 // endpoint.
-func Misplaced(name string) error {
+func Misrouted(name string) error {
 	for known, text := range misroutedHints {
 		if sameName(name, known) {
 			return malformed("%s", text)

@@ -42,7 +42,7 @@ var frameworks = []string{"agno", "langchain", "langgraph", "llamaindex", "stran
 // providerOf returns the provider that served an LLM call. If the span does not name it, providerOf
 // infers it from the model.
 func (s *Step) providerOf(model string) string {
-	name := FitName(OneProvider(s.text(provider)))
+	name := TruncateName(NormalizeProvider(s.text(provider)))
 	if name == "" || name == strings.ToLower(s.resource.attrs.text("service.name")) || slices.Contains(frameworks, name) {
 		if bedrockModel.MatchString(model) {
 			return "aws.bedrock"
@@ -63,7 +63,7 @@ var separators = strings.NewReplacer(" ", "", ".", "", "_", "", "-", "")
 
 // NormalizeProvider returns the canonical name of a provider, so that all instrumentations produce
 // the same label value.
-func OneProvider(name string) string {
+func NormalizeProvider(name string) string {
 	for _, api := range apiSuffixes {
 		name = strings.TrimSuffix(name, api)
 	}

@@ -30,7 +30,7 @@ func TestEveryProviderAliasIsNormalized(t *testing.T) {
 		"my.gateway":         "my.gateway", // unknown providers keep their name
 	} {
 		for name := range strings.FieldsSeq(list) {
-			require.Equal(t, want, OneProvider(name), name)
+			require.Equal(t, want, NormalizeProvider(name), name)
 			for _, api := range apiSuffixes {
 				seen[separators.Replace(strings.ToLower(strings.TrimSuffix(name, api)))] = true
 				name = strings.TrimSuffix(name, api)

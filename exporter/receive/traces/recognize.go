@@ -21,7 +21,7 @@ type Path struct{ Bot, Channel string }
 
 // Bot returns the name of the bot that the span belongs to.
 func (s *Span) Bot(path Path) string {
-	return FitName(cmp.Or(s.attrs.text("bot.id"), s.resource.attrs.text("bot.id"), path.Bot, s.resource.attrs.text("service.name"), Unnamed))
+	return TruncateName(cmp.Or(s.attrs.text("bot.id"), s.resource.attrs.text("bot.id"), path.Bot, s.resource.attrs.text("service.name"), Unnamed))
 }
 
 // AsksForChats reports whether the sender has opted in to chat metrics with the resource attribute
@@ -53,7 +53,7 @@ func (s *Step) recognize(span *Span, path Path) {
 	*s = Step{
 		Span: span, evaluations: evaluations(span.attrs),
 		bot:     span.Bot(path),
-		channel: FitName(cmp.Or(span.attrs.text("bot.channel"), span.resource.attrs.text("bot.channel"), path.Channel)),
+		channel: TruncateName(cmp.Or(span.attrs.text("bot.channel"), span.resource.attrs.text("bot.channel"), path.Channel)),
 	}
 	if span.scope == logfireFeedback {
 		s.evaluations = logfireVote(span.attrs)
@@ -61,7 +61,7 @@ func (s *Step) recognize(span *Span, path Path) {
 	s.evaluationOnly = len(s.evaluations) > 0
 	for _, e := range span.events {
 		s.evaluations = append(s.evaluations, evaluations(e.attrs)...)
-		class := FitName(e.attrs.text("exception.type"))
+		class := TruncateName(e.attrs.text("exception.type"))
 		if isControlFlow(class) {
 			s.controlFlow = true
 			continue
@@ -77,7 +77,7 @@ func (s *Step) recognize(span *Span, path Path) {
 		}
 		return
 	}
-	s.errorName = FitName(s.text(errorType))
+	s.errorName = TruncateName(s.text(errorType))
 	if class, ok := strings.CutPrefix(s.errorName, "<class '"); ok { // Python's representation of a class
 		s.errorName = strings.TrimSuffix(class, "'>")
 	}
@@ -166,10 +166,12 @@ func (s *Step) modelName() string {
 
 var dateSuffix = regexp.MustCompile(`[-@](\d{8}|\d{4}-\d{2}-\d{2})$`)
 
-func (s *Step) toolName() string { return FitName(cmp.Or(s.text(tool), s.text(entity), s.defaultName)) }
+func (s *Step) toolName() string {
+	return TruncateName(cmp.Or(s.text(tool), s.text(entity), s.defaultName))
+}
 
 func (s *Step) agentName() string {
-	return FitName(cmp.Or(s.text(agentName), s.text(entity), s.text(agentID), s.defaultName))
+	return TruncateName(cmp.Or(s.text(agentName), s.text(entity), s.text(agentID), s.defaultName))
 }
 
 // mayHaveOwnCalls reports whether the step is an agent run whose token counts may come from LLM

@@ -14,7 +14,7 @@ import (
 type limitedChats struct {
 	*Chats
 	clock     int64
-	relations Relations
+	relations Deduplicator
 	events    map[event.Kind]int
 	evicted   Evictions
 }
@@ -26,17 +26,17 @@ func newLimitedChats(limit int) *limitedChats {
 }
 
 func (c *limitedChats) send(reports ...testSpan) {
-	c.Take((&pipeline{}).spans(attrMap{"service.name": "shop"}, reports...), Path{}, c.clock)
+	c.Add((&pipeline{}).spans(attrMap{"service.name": "shop"}, reports...), Path{}, c.clock)
 }
 
 func (c *limitedChats) wait(d time.Duration) {
 	c.clock += int64(d)
-	translator := Translator{Keep: func(_ *Step, e *event.Event, _ []byte) { c.events[e.Kind]++ }}
-	for at, ok := c.Due(); ok && at <= c.clock; at, ok = c.Due() {
-		whole := c.Whole(at, AsksForHuman(nil))
+	translator := Translator{Emit: func(_ *Step, e *event.Event, _ []byte) { c.events[e.Kind]++ }}
+	for at, ok := c.NextDeadline(); ok && at <= c.clock; at, ok = c.NextDeadline() {
+		whole := c.Complete(at, HandoverToolMatcher(nil))
 		c.evicted.Finished += whole.Evicted.Finished
 		c.evicted.Recent += whole.Evicted.Recent
-		translator.TranslateWhole(whole, &c.relations)
+		translator.TranslateCompleted(whole, &c.relations)
 	}
 }
 

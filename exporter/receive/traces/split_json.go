@@ -71,7 +71,7 @@ func objectEnd(body []byte, i int) int {
 
 // SplitJSON returns the values in a JSON array or in newline-delimited JSON. It returns invalid
 // JSON as a single value.
-func Values(body []byte) (values [][]byte) {
+func SplitJSON(body []byte) (values [][]byte) {
 	if values, ok := splitObjects(body); ok {
 		return values
 	}

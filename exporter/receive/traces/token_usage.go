@@ -78,7 +78,7 @@ func (s *Step) reportedUsage() usage {
 // inputExcludesCache reports whether the instrumentation is known to exclude cached tokens from the
 // input count, as Anthropic's API does.
 func (s *Step) inputExcludesCache() bool {
-	maker := OneProvider(s.text(provider))
+	maker := NormalizeProvider(s.text(provider))
 	switch {
 	case strings.HasPrefix(s.scope, "openlit.") && strings.HasSuffix(s.scope, ".anthropic"):
 		return true
@@ -100,14 +100,14 @@ func number(n float64, ok bool) *float64 {
 
 // PricingDetails holds the information that affects an LLM call's price but is not part of its
 // event.
-type Bill struct {
-	Answered                string // the model that responded; the requested model may be a deployment or router name
+type PricingDetails struct {
+	ResponseModel           string // the model that responded; the requested model may be a deployment or router name
 	AudioInput, AudioOutput uint64 // audio tokens, which are included in the input and output counts
 }
 
 // PricingDetails returns the pricing details of an LLM call.
-func (s *Step) Bill() Bill {
+func (s *Step) PricingDetails() PricingDetails {
 	in, _ := s.tokens(audioInput)
 	out, _ := s.tokens(audioOutput)
-	return Bill{s.text(responseModel), uint64(in), uint64(out)}
+	return PricingDetails{s.text(responseModel), uint64(in), uint64(out)}
 }

@@ -15,8 +15,8 @@ import (
 type Translator struct {
 	event.Config
 	Path
-	Keep   func(s *Step, e *event.Event, payload []byte)
-	Refuse func(s *Step, why *event.Reject, text string)
+	Emit   func(s *Step, e *event.Event, payload []byte)
+	Reject func(s *Step, why *event.Reject, text string)
 
 	decoder *event.Decoder
 }
@@ -24,7 +24,7 @@ type Translator struct {
 // Translate converts the spans of one request into events. It recognizes each span's activity,
 // deduplicates the spans against each other and against earlier requests, and then emits the
 // events.
-func (t *Translator) Translate(spans []*Span, dedup *Relations, from *Delivery) []*Step {
+func (t *Translator) Translate(spans []*Span, dedup *Deduplicator, from *Delivery) []*Step {
 	steps, storage := make([]*Step, len(spans)), make([]Step, len(spans))
 	for i, s := range spans {
 		steps[i] = &storage[i]
@@ -88,7 +88,7 @@ func (t *Translator) writeActivity(s *Step) bool {
 func (s *Step) actingAgent() *agentRef {
 	o := s
 	for range maxLevels {
-		name, id := FitName(o.text(agentName)), shortenID(o.text(agentID))
+		name, id := TruncateName(o.text(agentName)), shortenID(o.text(agentID))
 		if o.kind == event.AgentFinished && o.agent == event.KindAgent {
 			name = o.agentName()
 		}
@@ -152,9 +152,9 @@ func (t *Translator) writeEvent(s *Step, kind event.Kind, id string, at uint64, 
 	var e event.Event
 	var reject *event.Reject
 	if !errors.As(t.decoder.Decode(nil, payload, &e), &reject) {
-		t.Keep(s, &e, payload)
+		t.Emit(s, &e, payload)
 		return true
 	}
-	t.Refuse(s, reject, fmt.Sprintf("span %q: %s", s.name, lint.New(t.Config).Sentence(nil, payload)))
+	t.Reject(s, reject, fmt.Sprintf("span %q: %s", s.name, lint.New(t.Config).Summary(nil, payload)))
 	return false
 }

@@ -9,7 +9,7 @@ import (
 
 // TranslateCompleted converts completed turns and their spans into events, and emits the events in
 // chronological order.
-func (t *Translator) TranslateWhole(w *Whole, dedup *Relations) []*Step {
+func (t *Translator) TranslateCompleted(w *Completed, dedup *Deduplicator) []*Step {
 	type pendingEvent struct {
 		step    *Step
 		event   event.Event
@@ -18,7 +18,7 @@ func (t *Translator) TranslateWhole(w *Whole, dedup *Relations) []*Step {
 	}
 	var all []pendingEvent
 	rank := 1
-	sorted := Translator{Config: t.Config, Refuse: t.Refuse, Keep: func(s *Step, e *event.Event, payload []byte) {
+	sorted := Translator{Config: t.Config, Reject: t.Reject, Emit: func(s *Step, e *event.Event, payload []byte) {
 		all = append(all, pendingEvent{s, *e, payload, rank})
 	}}
 	dedup.deduplicate(w.steps, alreadyStored)
@@ -34,7 +34,7 @@ func (t *Translator) TranslateWhole(w *Whole, dedup *Relations) []*Step {
 		sorted.writeVote(v)
 	}
 	for _, of := range w.turns {
-		who := eventData{user: of.first.Person(), language: FitName(of.language)}
+		who := eventData{user: of.first.User(), language: TruncateName(of.language)}
 		if of.voice {
 			who.input = event.InputVoice.String()
 		}
@@ -53,7 +53,7 @@ func (t *Translator) TranslateWhole(w *Whole, dedup *Relations) []*Step {
 		return cmp.Or(cmp.Compare(a.event.Time, b.event.Time), cmp.Compare(a.step.turnStart(), b.step.turnStart()), cmp.Compare(a.rank, b.rank))
 	})
 	for i := range all {
-		t.Keep(all[i].step, &all[i].event, all[i].payload)
+		t.Emit(all[i].step, &all[i].event, all[i].payload)
 	}
 	return w.steps
 }
@@ -69,7 +69,7 @@ func (s *Step) turnStart() uint64 {
 
 // User returns the user of the step's turn, or the chat ID if the user is unknown. It returns "" if
 // the step is not in a turn.
-func (s *Step) Person() string {
+func (s *Step) User() string {
 	if s.turn == nil {
 		return ""
 	}

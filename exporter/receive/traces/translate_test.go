@@ -94,7 +94,7 @@ func keyValues(of attrMap) (all []*common.KeyValue) {
 
 // pipeline translates a series of requests and collects the resulting events.
 type pipeline struct {
-	dedup    Relations
+	dedup    Deduplicator
 	payloads [][]byte
 	events   []string
 	rejected []string
@@ -132,14 +132,14 @@ func readSpans(request []byte, isJSON bool) (spans []*Span, err error) {
 
 func (r *pipeline) translator() *Translator {
 	return &Translator{
-		Keep: func(s *Step, e *event.Event, payload []byte) {
+		Emit: func(s *Step, e *event.Event, payload []byte) {
 			one := formatEvent(payload)
-			if b := s.Bill(); e.Kind == event.LLMCalled && b != (Bill{}) {
-				one += fmt.Sprintf(" billed as {Answered:%s AudioInput:%d AudioOutput:%d}", b.Answered, b.AudioInput, b.AudioOutput)
+			if b := s.PricingDetails(); e.Kind == event.LLMCalled && b != (PricingDetails{}) {
+				one += fmt.Sprintf(" billed as {Answered:%s AudioInput:%d AudioOutput:%d}", b.ResponseModel, b.AudioInput, b.AudioOutput)
 			}
 			r.payloads, r.events = append(r.payloads, payload), append(r.events, one)
 		},
-		Refuse: func(_ *Step, reject *event.Reject, why string) {
+		Reject: func(_ *Step, reject *event.Reject, why string) {
 			r.rejected = append(r.rejected, reject.Reason.String()+" "+why)
 		},
 	}

@@ -19,8 +19,8 @@ func shortenID(id string) string {
 }
 
 // TruncateName normalizes a name and truncates it to the length that the event schema allows.
-func FitName(name string) string {
-	name = event.Normal(name)
+func TruncateName(name string) string {
+	name = event.Normalize(name)
 	if len(name) <= event.MaxName {
 		return name
 	}
@@ -34,7 +34,7 @@ func FitName(name string) string {
 // truncateModel shortens a model name by removing its beginning. Long model names are usually
 // paths, which differ at the end.
 func truncateModel(name string) string {
-	name = event.Normal(name)
+	name = event.Normalize(name)
 	if len(name) <= event.MaxName {
 		return name
 	}

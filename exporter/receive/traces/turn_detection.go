@@ -21,7 +21,7 @@ const maxRecentTurns = 8
 
 // Completed holds the spans that no longer wait for other spans, and the turns, handover requests
 // and user feedback found in them.
-type Whole struct {
+type Completed struct {
 	Evicted Evictions // traces that were dropped to stay within the memory limit
 
 	steps     []*Step
@@ -33,11 +33,11 @@ type Whole struct {
 // Turn summarizes a completed turn for diagnostics.
 type Turn struct {
 	Service string
-	User    bool // the spans identify the user
+	HasUser bool // the spans identify the user
 }
 
 // Turns returns a summary of each new turn.
-func (w *Whole) Turns() (turns []Turn) {
+func (w *Completed) Turns() (turns []Turn) {
 	for _, t := range w.turns {
 		turns = append(turns, Turn{t.conversation.bot, t.user != ""})
 	}
@@ -46,9 +46,9 @@ func (w *Whole) Turns() (turns []Turn) {
 
 // Complete returns everything that is due at the given time, in Unix nanoseconds. isHandoverTool
 // reports whether calling a tool counts as a handover request.
-func (c *Chats) Whole(at int64, isHandoverTool func(tool string) bool) *Whole {
+func (c *Chats) Complete(at int64, isHandoverTool func(tool string) bool) *Completed {
 	c.now = max(c.now, at)
-	w := &Whole{}
+	w := &Completed{}
 	var roots []*node
 	in := map[*node]*traceTree{}
 	for len(c.deadlines) > 0 && (c.deadlines[0].at <= c.now || c.pendingSpans > maxPendingSpans) {
@@ -94,7 +94,7 @@ func (c *Chats) Whole(at int64, isHandoverTool func(tool string) bool) *Whole {
 
 // count assigns n and its descendants to turns and adds them to w. It appends the visited nodes to
 // done.
-func (c *Chats) count(t *traceTree, n *node, w *Whole, done []*node) []*node {
+func (c *Chats) count(t *traceTree, n *node, w *Completed, done []*node) []*node {
 	if n.counted {
 		return done
 	}
@@ -175,7 +175,7 @@ func (t *traceTree) isTurn(n *node) bool {
 }
 
 // turnOf adds n to a matching turn, or starts a new turn, and returns that turn.
-func (c *Chats) turnOf(t *traceTree, n *node, w *Whole) *turn {
+func (c *Chats) turnOf(t *traceTree, n *node, w *Completed) *turn {
 	id := cmp.Or(n.text(chat), t.conversation)
 	of := conversation{n.bot, id}
 	if !t.voice {
@@ -231,7 +231,7 @@ func (n *node) findTurn(of conversation) *turn {
 }
 
 // HandoverTools lists common names of tools that request a handover to a human agent.
-var HumanTools = []string{
+var HandoverTools = []string{
 	"transfer_to_human", "transfer_to_human_agent", "handoff_to_human", "hand_over_to_human", "escalate_to_human", "request_human",
 	"talk_to_human", "connect_to_human",
 	"transfer_to_live_agent", "transfer_to_operator", "human_handoff", "human_handover", "live_agent_handoff", "escalate_to_support",
@@ -240,7 +240,7 @@ var HumanTools = []string{
 
 // HandoverToolMatcher returns a function that reports whether a tool is in the list, ignoring case
 // and word separators.
-func AsksForHuman(tools []string) func(tool string) bool {
+func HandoverToolMatcher(tools []string) func(tool string) bool {
 	plain := func(name string) string { return separators.Replace(strings.ToLower(name)) }
 	known := map[string]bool{}
 	for _, name := range tools {

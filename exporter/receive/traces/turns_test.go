@@ -124,10 +124,10 @@ func TestTurnsProduceGoldenEvents(t *testing.T) {
 func TestSimultaneousEventsAreOrderedByTurn(t *testing.T) {
 	agent := attrMap{"gen_ai.operation.name": "invoke_agent", "gen_ai.conversation.id": "c", "event": attrMap{"gen_ai.evaluation.name": "user_feedback", "gen_ai.evaluation.score.value": 1}}
 	c := NewChats()
-	c.Take((&pipeline{}).spans(attrMap{"service.name": "shop"}, testSpan{"agents/2", 100, 200, agent}, testSpan{"agents/1", 0, 100, agent}), Path{}, int64(second))
+	c.Add((&pipeline{}).spans(attrMap{"service.name": "shop"}, testSpan{"agents/2", 100, 200, agent}, testSpan{"agents/1", 0, 100, agent}), Path{}, int64(second))
 	var kinds []event.Kind
-	translator := Translator{Keep: func(_ *Step, e *event.Event, _ []byte) { kinds = append(kinds, e.Kind) }}
-	translator.TranslateWhole(c.Whole(int64(2*second*1e9), AsksForHuman(nil)), &Relations{})
+	translator := Translator{Emit: func(_ *Step, e *event.Event, _ []byte) { kinds = append(kinds, e.Kind) }}
+	translator.TranslateCompleted(c.Complete(int64(2*second*1e9), HandoverToolMatcher(nil)), &Deduplicator{})
 	require.Equal(t, []event.Kind{event.MessageUser, event.MessageBot, event.FeedbackGiven, event.MessageUser, event.MessageBot, event.FeedbackGiven}, kinds)
 }
 

@@ -50,7 +50,7 @@ func Start(t testing.TB, cmd *exec.Cmd) *Process {
 	t.Helper()
 	p := &Process{t: t, cmd: cmd, exited: make(chan struct{})}
 	cmd.Stdout, cmd.Stderr = &p.Out, &p.Err
-	cmd.WaitDelay = Patience // in case child processes keep the output pipes open
+	cmd.WaitDelay = Timeout // in case child processes keep the output pipes open
 	require.NoError(t, cmd.Start())
 	go func() { _ = cmd.Wait(); close(p.exited) }()
 	t.Cleanup(func() {
@@ -110,7 +110,7 @@ func (p *Process) Code() int {
 	p.t.Helper()
 	select {
 	case <-p.exited:
-	case <-time.After(Patience):
+	case <-time.After(Timeout):
 		_ = p.cmd.Process.Signal(syscall.SIGQUIT) // dump the goroutine stacks to show where it hangs
 		<-p.exited
 		require.FailNow(p.t, "process did not exit", "%s", p)

@@ -15,7 +15,7 @@ import (
 
 // Timeout is how long a test waits for something that should happen quickly. It is long enough for
 // a heavily loaded machine.
-const Patience = 3 * time.Minute
+const Timeout = 3 * time.Minute
 
 // Until polls ok until it returns true. After Timeout it fails the test and prints the result of
 // describe, which may be nil. Both functions run on the test's goroutine, so they may fail the
@@ -23,7 +23,7 @@ const Patience = 3 * time.Minute
 func Until(t testing.TB, what string, ok func() bool, describe func() string) {
 	t.Helper()
 	for start, pause := time.Now(), time.Millisecond; !ok(); pause = min(2*pause, 20*time.Millisecond) {
-		if time.Since(start) < Patience {
+		if time.Since(start) < Timeout {
 			time.Sleep(pause)
 			continue
 		}
@@ -31,7 +31,7 @@ func Until(t testing.TB, what string, ok func() bool, describe func() string) {
 		if describe != nil {
 			last = "\nlast observed: " + describe()
 		}
-		require.FailNow(t, "timed out after "+Patience.String(), "%s%s", what, last)
+		require.FailNow(t, "timed out after "+Timeout.String(), "%s%s", what, last)
 	}
 }
 

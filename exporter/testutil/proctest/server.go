@@ -78,7 +78,7 @@ func (s *Server) Drain(path, accept string, gzip bool) (size int64, err error) {
 	if gzip {
 		req.Header.Set("Accept-Encoding", "gzip")
 	}
-	resp, err := (&http.Client{Timeout: Patience, Transport: &http.Transport{DisableKeepAlives: true, DisableCompression: true}}).Do(req)
+	resp, err := (&http.Client{Timeout: Timeout, Transport: &http.Transport{DisableKeepAlives: true, DisableCompression: true}}).Do(req)
 	if err != nil {
 		return 0, err
 	}
@@ -159,7 +159,7 @@ func OpenFiles(t testing.TB) int {
 
 // CheckLeaks detects resource leaks. It records the counts that usage returns, such as open files
 // and goroutines, and returns a function that waits until no count exceeds its recorded value.
-func GivenBack(t testing.TB, usage func() []int) func() {
+func CheckLeaks(t testing.TB, usage func() []int) func() {
 	before := usage()
 	return func() {
 		t.Helper()

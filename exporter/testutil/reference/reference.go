@@ -53,12 +53,12 @@ type rememberedID struct {
 // bot_messages_total{bot="shop",channel="web",sender="user"}. Histogram sums are floating-point
 // additions in stream order, so compare them with a tolerance.
 func Compute(ndjson []byte, opt Options) map[string]float64 {
-	return FoldMessages(Messages(ndjson), opt)
+	return ComputeMessages(Messages(ndjson), opt)
 }
 
 // ComputeMessages is like Compute, but takes stream messages. Gauges are read at the final stream
 // time. A message with Change set switches to one of the later settings.
-func FoldMessages(messages []Message, opt Options, later ...Options) map[string]float64 {
+func ComputeMessages(messages []Message, opt Options, later ...Options) map[string]float64 {
 	f := &model{
 		opt:     opt,
 		ended:   map[ChatKey]chatEnd{},

@@ -12,7 +12,7 @@ var labelPattern = regexp.MustCompile(`\w+="(?:[^"\\]|\\.)*"`)
 // ParseScrape parses a scrape response in the Prometheus text format, for comparison with wanted. It omits
 // series whose value is 0. It also omits metrics that do not occur in wanted, because the reference
 // does not implement them.
-func Page(text string, wanted map[string]float64) map[string]float64 {
+func ParseScrape(text string, wanted map[string]float64) map[string]float64 {
 	implemented, all := map[string]bool{}, map[string]float64{}
 	for id := range wanted {
 		implemented[nameOf(id)] = true

@@ -72,10 +72,10 @@ func Read(t testing.TB, text string) (list []Event) {
 }
 
 // Apply parses a scenario and applies its events to set.
-func Fold(t testing.TB, set *collectors.Set, text string) {
+func Apply(t testing.TB, set *collectors.Set, text string) {
 	t.Helper()
 	events := Read(t, text)
 	for i := range events {
-		set.Fold(events[i].Stored, &events[i].Event, nil)
+		set.Apply(events[i].Stored, &events[i].Event, nil)
 	}
 }

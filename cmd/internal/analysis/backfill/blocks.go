@@ -33,7 +33,7 @@ const BlockRange = 2 * time.Hour
 // must end before this period. Otherwise, once Prometheus has compacted such a block with its own
 // blocks and restarts, it drops all WAL samples older than the end of the block, for all of its
 // targets.
-const Unsettled = 3 * time.Hour
+const HeadWindow = 3 * time.Hour
 
 // BlockWriter writes TSDB blocks into the data directory of a Prometheus server. The server may be
 // running, because it looks for new blocks every minute. Each segment becomes one block. The
@@ -67,7 +67,7 @@ const nativePart = -1
 // NewBlockWriter returns a writer for the data directory dir. The directory must exist, because no
 // Prometheus would read a newly created one. If native is true, histograms are written in both
 // classic and native form.
-func NewBlocks(dir string, target []Label, native bool) (*BlockWriter, error) {
+func NewBlockWriter(dir string, target []Label, native bool) (*BlockWriter, error) {
 	b := &BlockWriter{dir: dir, targetLabels: target, native: native, existing: map[string]bool{}}
 	if info, err := os.Stat(dir); err != nil || !info.IsDir() {
 		return nil, fmt.Errorf("%s is not a directory; it must be the data directory of Prometheus, as in --storage.tsdb.path", dir)

@@ -46,7 +46,7 @@ func TestBlocksEqualOpenMetrics(t *testing.T) {
 	dir := t.TempDir()
 	h := simulatedHistory(t, 20_000, when, 20*time.Minute)
 	write := func() *BlockWriter {
-		blocks, err := NewBlocks(dir, target, true)
+		blocks, err := NewBlockWriter(dir, target, true)
 		require.NoError(t, err)
 		require.NoError(t, blocks.Write(t.Context(), h))
 		return blocks
@@ -88,7 +88,7 @@ func TestBlocksEqualOpenMetrics(t *testing.T) {
 func TestBlocksAreWrittenOnce(t *testing.T) {
 	dir := t.TempDir()
 	write := func(h *History, job string, native bool) string {
-		b, err := NewBlocks(dir, []Label{{Name: "job", Value: job}}, native)
+		b, err := NewBlockWriter(dir, []Label{{Name: "job", Value: job}}, native)
 		require.NoError(t, err)
 		last := int64(math.MaxInt64)
 		b.Done = func(path string) error { // blocks must be written newest first

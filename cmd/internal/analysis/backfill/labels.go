@@ -84,7 +84,7 @@ func splitLabels(list []string) (all []Label, warnings []string, err error) {
 // mergeLabels validates the given labels, and returns them together with the constant ones, sorted by name.
 func mergeLabels(constant map[string]string, given []Label) ([]Label, error) {
 	reserved := map[string]bool{model.MetricNameLabel: true, model.BucketLabel: true}
-	catalog := collectors.Catalogue()
+	catalog := collectors.Catalog()
 	for i := range catalog {
 		for _, d := range catalog[i].Defs {
 			for _, name := range d.LabelNames() {

@@ -37,14 +37,14 @@ func TestWritersLeakNoFilesOrGoroutines(t *testing.T) {
 		require.NoError(t, NewOpenMetrics(h, nil).Write(t.Context(), io.Discard))
 		require.ErrorIs(t, NewOpenMetrics(h, nil).Write(canceled, io.Discard), context.Canceled)
 		require.ErrorContains(t, remote.Write(t.Context(), h), "400")
-		blocks, err := NewBlocks(data, nil, true)
+		blocks, err := NewBlockWriter(data, nil, true)
 		require.NoError(t, err)
 		require.NoError(t, blocks.Write(t.Context(), h))
-		_, err = h.Fit(t.Context(), data, nil, start.Add(time.Hour), false)
+		_, err = h.Reconcile(t.Context(), data, nil, start.Add(time.Hour), false)
 		require.NoError(t, err)
 	}
 	round()
-	requireNoLeaks := proctest.GivenBack(t, func() []int {
+	requireNoLeaks := proctest.CheckLeaks(t, func() []int {
 		rejecting.Client().CloseIdleConnections()
 		return []int{proctest.OpenFiles(t), runtime.NumGoroutine()}
 	})

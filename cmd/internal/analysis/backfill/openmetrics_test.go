@@ -35,7 +35,7 @@ func applySimulated(set *collectors.Set, events int, step time.Duration, scrape 
 				scrape(next)
 			}
 		}
-		set.Fold(at.UnixNano(), e, nil)
+		set.Apply(at.UnixNano(), e, nil)
 	}
 	if scrape != nil {
 		scrape(next)
@@ -102,7 +102,7 @@ func TestOpenMetricsEqualsScrapes(t *testing.T) {
 			other := collectors.New(collectors.Defaults())
 			applySimulated(other, 30_000, step, func(at time.Time) {
 				var scrape bytes.Buffer
-				require.NoError(t, expose.Of(other, at.UnixNano()).Render(&scrape, expose.Page{Format: expfmt.FmtOpenMetrics_1_0_0}))
+				require.NoError(t, expose.NewSnapshot(other, at.UnixNano()).Render(&scrape, expose.Options{Format: expfmt.FmtOpenMetrics_1_0_0}))
 				when := fmt.Sprint(at.Unix())
 				want[when] = parseSamples(t, scrape.String(), when)[when]
 				for series := range want[when] {

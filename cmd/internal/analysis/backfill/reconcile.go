@@ -31,7 +31,7 @@ const lookback = 5 * 60 * 1000
 // samples in Prometheus begin.
 //
 // The result more reports whether samples are also missing after until.
-func (h *History) Fit(ctx context.Context, dir string, target []Label, until time.Time, onlyMissing bool) (more bool, err error) {
+func (h *History) Reconcile(ctx context.Context, dir string, target []Label, until time.Time, onlyMissing bool) (more bool, err error) {
 	names, times, limit := map[string]bool{}, h.stepTimes(), until.UnixMilli()+1
 	for i := range h.families {
 		for _, name := range seriesNames(h.families[i].Def) {
@@ -145,7 +145,7 @@ func (h *History) checkNoConflicts(ctx context.Context, db *dataDir, target []La
 // the gauges whose change over time is shown on dashboards.
 func cumulativeMetrics() map[*metric.Def]bool {
 	all := map[*metric.Def]bool{}
-	for _, m := range collectors.Catalogue() {
+	for _, m := range collectors.Catalog() {
 		for _, d := range m.Defs {
 			all[d] = all[d] || d.Type != metric.TypeGauge
 		}

@@ -30,10 +30,10 @@ import (
 func scenarioHistory(t *testing.T, text string, step, align time.Duration, only ...string) *History {
 	t.Helper()
 	set := collectors.New(collectors.Defaults())
-	when := Range{Step: step, Only: func(d *metric.Def) bool { return slices.Contains(only, d.Name) }}
+	when := Range{Step: step, Filter: func(d *metric.Def) bool { return slices.Contains(only, d.Name) }}
 	recorder, _ := Record(t.Context(), set, when, align, t.TempDir())
 	t.Cleanup(recorder.Close)
-	scenario.Fold(t, set, text)
+	scenario.Apply(t, set, text)
 	h, err := recorder.History(time.Time{})
 	require.NoError(t, err)
 	return h
@@ -94,7 +94,7 @@ func writeDataDir(t *testing.T, text, storeKind string) (dir string) {
 func blockValues(t *testing.T, h *History, target []Label) string {
 	t.Helper()
 	dir := t.TempDir()
-	blocks, err := NewBlocks(dir, target, true)
+	blocks, err := NewBlockWriter(dir, target, true)
 	require.NoError(t, err)
 	require.NoError(t, blocks.Write(t.Context(), h))
 	list, err := os.ReadDir(dir)
@@ -145,7 +145,7 @@ func TestReconciledHistoryContinuesIntoExistingSamples(t *testing.T) {
 		}
 		fit := func(storeKind string) (*History, string) {
 			h := scenarioHistory(t, string(a.Files[0].Data), step, 20*time.Minute, only...)
-			more, err := h.Fit(t.Context(), writeDataDir(t, string(has), storeKind), target, timeOfDay(t, until+":00"), strings.Contains(name, "missing"))
+			more, err := h.Reconcile(t.Context(), writeDataDir(t, string(has), storeKind), target, timeOfDay(t, until+":00"), strings.Contains(name, "missing"))
 			if err != nil {
 				return nil, err.Error() + "\n"
 			}

@@ -14,15 +14,15 @@ import (
 // Range specifies when values are recorded. Steps fall on the multiples of Step since the Unix
 // epoch.
 type Range struct {
-	Step        time.Duration // whole seconds
-	From, Until time.Time     // inclusive bounds; the zero time means unbounded
-	Beyond      bool          // also record the steps after Until, where the history will be cut off later
+	Step            time.Duration // whole seconds
+	From, Until     time.Time     // inclusive bounds; the zero time means unbounded
+	RecordPastUntil bool          // also record the steps after Until, where the history will be cut off later
 	// Filter selects the metrics to record. If it is nil, all metrics are recorded.
-	Only func(*metric.Def) bool
+	Filter func(*metric.Def) bool
 	// OnGap, if not nil, is called when a long period without messages is skipped. Such gaps are
 	// skipped if From is zero, because a single old message would otherwise produce years of
 	// samples.
-	Quiet func(first, until time.Time)
+	OnGap func(first, until time.Time)
 }
 
 // Recorder records the values of a collectors.Set at each step while the caller applies messages to
@@ -66,7 +66,7 @@ const segmentBytes = 32 << 20
 // that the caller can stop applying messages.
 func Record(ctx context.Context, set *collectors.Set, r Range, align time.Duration, dir string) (*Recorder, context.Context) {
 	c := &Recorder{
-		set: set, step: int64(r.Step), onGap: r.Quiet, from: math.MinInt64, until: math.MaxInt64, align: int64(align),
+		set: set, step: int64(r.Step), onGap: r.OnGap, from: math.MinInt64, until: math.MaxInt64, align: int64(align),
 		history: newHistory(dir, r.Step),
 	}
 	if !r.From.IsZero() {
@@ -75,11 +75,11 @@ func Record(ctx context.Context, set *collectors.Set, r Range, align time.Durati
 	if !r.Until.IsZero() {
 		c.until = r.Until.UnixNano()
 	}
-	if c.last = c.until; r.Beyond {
+	if c.last = c.until; r.RecordPastUntil {
 		c.last = math.MaxInt64
 	}
 	for _, f := range slices.Concat(set.Families(), processMetrics(set)) {
-		if r.Only == nil || r.Only(f.Def()) {
+		if r.Filter == nil || r.Filter(f.Def()) {
 			c.families = append(c.families, &recordedFamily{family: f, parts: f.Def().Samples()})
 		}
 	}

@@ -37,8 +37,8 @@ func TestLongGapsAreSkipped(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			set, gap := collectors.New(collectors.Defaults()), ""
-			c.when.Step, c.when.Only = 24*time.Hour, func(d *metric.Def) bool { return d == collectors.Events }
-			c.when.Quiet = func(first, until time.Time) {
+			c.when.Step, c.when.Filter = 24*time.Hour, func(d *metric.Def) bool { return d == collectors.Events }
+			c.when.OnGap = func(first, until time.Time) {
 				gap = fmt.Sprint(first.Sub(scenario.Start), until.Sub(scenario.Start))
 			}
 			recorder, _ := Record(t.Context(), set, c.when, 0, t.TempDir())
@@ -46,7 +46,7 @@ func TestLongGapsAreSkipped(t *testing.T) {
 			apply := func(at time.Duration) {
 				e := event.Event{Kind: event.Custom, ID: fmt.Sprint(at), Source: "/b", Bot: "b", Channel: "c", Key: "k", HasTime: true}
 				e.Time = scenario.Start.Add(at).UnixNano()
-				set.Fold(e.Time, &e, nil)
+				set.Apply(e.Time, &e, nil)
 			}
 			const day = 24 * time.Hour
 			for i := range c.events {

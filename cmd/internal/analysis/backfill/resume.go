@@ -21,7 +21,7 @@ type ResumeState struct {
 
 // OpenResumeState reads the state at path, or returns an empty state if the file does not exist. It
 // fails if the file belongs to a different target.
-func OpenMark(path, target string) (*ResumeState, error) {
+func OpenResumeState(path, target string) (*ResumeState, error) {
 	m := &ResumeState{path: path, Target: target}
 	text, err := os.ReadFile(path)
 	if errors.Is(err, os.ErrNotExist) {

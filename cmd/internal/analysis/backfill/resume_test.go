@@ -11,13 +11,13 @@ import (
 
 func TestResumeStateBelongsToOneTarget(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "mark")
-	m, err := OpenMark(path, "a")
+	m, err := OpenResumeState(path, "a")
 	require.NoError(t, err)
 	require.Zero(t, m.Until)
 	require.NoError(t, m.Set(scenario.Start))
-	m, err = OpenMark(path, "a")
+	m, err = OpenResumeState(path, "a")
 	require.NoError(t, err)
 	require.WithinDuration(t, scenario.Start, m.Until, 0)
-	_, err = OpenMark(path, "b")
+	_, err = OpenResumeState(path, "b")
 	require.ErrorContains(t, err, path+" belongs to another backfill, of a")
 }

@@ -43,8 +43,8 @@ type OpenRow struct {
 type Rows struct {
 	*Reader
 
-	Unassigned Counters             // totals of the events that belong to no chat
-	First      map[string]time.Time // start of the first chat from each event source
+	Unassigned  Counters             // totals of the events that belong to no chat
+	SourceStart map[string]time.Time // start of the first chat from each event source
 
 	currencies     []string
 	seed           maphash.Seed
@@ -71,7 +71,7 @@ func (b *buffers) Write(p []byte) (int, error) {
 func NewRows(cfg collectors.Config) (*Rows, *collectors.Set) {
 	reader, set := New(cfg)
 	r := &Rows{
-		Reader: reader, First: map[string]time.Time{}, currencies: []string{"USD"}, seed: maphash.MakeSeed(),
+		Reader: reader, SourceStart: map[string]time.Time{}, currencies: []string{"USD"}, seed: maphash.MakeSeed(),
 		open: map[*Chat]*OpenRow{}, late: map[uint32][]byte{}, lastSession: map[uint64]uint32{}, repeatContacts: map[uint32]int64{},
 	}
 	r.ForgetEnded, r.OnFact, r.OnEnd = true, r.onFact, r.onEnd
@@ -101,8 +101,8 @@ func (r *Rows) onFact(c *Chat, f *session.Fact) {
 	}
 	if row.Start == 0 {
 		row.Start, row.Source = f.At, strings.Clone(f.Source)
-		if at := time.Unix(0, f.At); r.First[row.Source].IsZero() || at.Before(r.First[row.Source]) {
-			r.First[row.Source] = at
+		if at := time.Unix(0, f.At); r.SourceStart[row.Source].IsZero() || at.Before(r.SourceStart[row.Source]) {
+			r.SourceStart[row.Source] = at
 		}
 	}
 	row.Start, row.Last = min(row.Start, f.At), f.Clock

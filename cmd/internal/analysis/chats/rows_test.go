@@ -27,10 +27,10 @@ func TestColumnSumsEqualMetrics(t *testing.T) {
 	sim := simulate.New(simulate.Config{Seed: 5, Start: time.Date(2026, 3, 2, 0, 0, 0, 0, time.UTC), ChatsPerHour: 60})
 	for range 50_000 {
 		at, e := sim.Next()
-		set.Fold(at.UnixNano(), e, nil)
+		set.Apply(at.UnixNano(), e, nil)
 	}
 	var scrape, out bytes.Buffer
-	require.NoError(t, expose.Of(set, set.Clock()).Render(&scrape, expose.Page{Format: expfmt.FmtText}))
+	require.NoError(t, expose.NewSnapshot(set, set.Clock()).Render(&scrape, expose.Options{Format: expfmt.FmtText}))
 	chats, err := rows.Write(&out, false, report.Span{})
 	require.NoError(t, err)
 	require.NotContains(t, out.String(), "u-", "the table must not contain user IDs")

@@ -98,12 +98,12 @@ func formatCell(v any, excel bool) string {
 			return `="` + v + `"`
 		}
 	}
-	return report.Harmless(fmt.Sprint(v))
+	return report.EscapeFormula(fmt.Sprint(v))
 }
 
 // DescribeUnassigned lists the nonzero totals of the events that belong to no chat. It returns ""
 // if there are none.
-func (r *Rows) Rest() string {
+func (r *Rows) DescribeUnassigned() string {
 	var parts []string
 	r.eachCounter(&r.Unassigned, func(name string, v float64) {
 		if v != 0 {

@@ -36,21 +36,21 @@ func TestTablesMatchGoldenFile(t *testing.T) {
 	} {
 		rows, set := NewRows(collectors.Defaults())
 		rows.Bot, rows.Channel = "shop", c.channel
-		scenario.Fold(t, set, string(a.Files[0].Data))
+		scenario.Apply(t, set, string(a.Files[0].Data))
 		var table bytes.Buffer
 		chats, err := rows.Write(&table, c.excel, c.in)
 		require.NoError(t, err)
-		text := fmt.Sprintf("%d chats\nin no chat: %s\n", chats, rows.Rest())
+		text := fmt.Sprintf("%d chats\nin no chat: %s\n", chats, rows.DescribeUnassigned())
 		for _, r := range rows.Releases {
 			text += fmt.Sprintf("%s released at %s\n", r.Bot, r.At.UTC().Format(time.TimeOnly))
 		}
-		for _, source := range slices.Sorted(maps.Keys(rows.First)) {
-			text += fmt.Sprintf("%s since %s\n", source, rows.First[source].UTC().Format(time.TimeOnly))
+		for _, source := range slices.Sorted(maps.Keys(rows.SourceStart)) {
+			text += fmt.Sprintf("%s since %s\n", source, rows.SourceStart[source].UTC().Format(time.TimeOnly))
 		}
 		have.Files = append(have.Files, txtar.File{Name: name, Data: []byte(text + describeTable(t, table.Bytes(), c.excel))})
 	}
 	rows, set := NewRows(collectors.Defaults())
-	scenario.Fold(t, set, string(a.Files[0].Data))
+	scenario.Apply(t, set, string(a.Files[0].Data))
 	last, users := txtar.File{Name: "last events"}, map[uint64]int{0: 0}
 	require.NoError(t, rows.Each(func(r *Row) error {
 		if r.End.Session != 0 {

@@ -17,7 +17,7 @@ import (
 type Result struct {
 	Messages uint64
 	Rejected map[event.Reason]uint64
-	Doubts   []string // problems with the file's timestamps, one sentence each
+	Warnings []string // problems with the file's timestamps, one sentence each
 }
 
 // File applies the messages in a file to set as if they came from a stream. It accepts every format
@@ -30,11 +30,11 @@ func File(cfg config.Config, set *collectors.Set, in io.Reader) (Result, error) 
 		if reject != nil {
 			result.Rejected[reject.Reason]++
 		}
-		set.Fold(stored, e, reject)
+		set.Apply(stored, e, reject)
 	})
 	if err != nil {
 		return result, fmt.Errorf("read events: %w", err)
 	}
-	result.Doubts = clock.Doubts()
+	result.Warnings = clock.Warnings()
 	return result, nil
 }

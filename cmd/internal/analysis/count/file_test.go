@@ -36,7 +36,7 @@ func BenchmarkFile(b *testing.B) {
 			var e event.Event
 			for i := range payloads {
 				require.NoError(b, decoder.Decode(nil, payloads[i], &e))
-				set.Fold(stored[i], &e, nil)
+				set.Apply(stored[i], &e, nil)
 			}
 		}
 		b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N)/n, "ns/event")
@@ -59,7 +59,7 @@ func TestFileCountsRejectedMessagesAndWarnsAboutTimes(t *testing.T) {
 	require.NoError(t, err)
 	require.EqualValues(t, 5, result.Messages)
 	require.Equal(t, map[event.Reason]uint64{event.Malformed: 1, event.NotCloudEvent: 2}, result.Rejected)
-	require.Equal(t, []string{"no event has a time, so no period has any of them; give each event its time"}, result.Doubts)
+	require.Equal(t, []string{"no event has a time, so no period has any of them; give each event its time"}, result.Warnings)
 	_, err = File(cfg, set, iotest.ErrReader(errors.New("disk broken")))
 	require.EqualError(t, err, "read events: disk broken")
 }

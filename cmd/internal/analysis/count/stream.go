@@ -103,7 +103,7 @@ func (s *streamReader) readToEnd(ctx context.Context) error {
 				if err := s.decoder.Decode(m.Header, m.Data, &e); err != nil && !errors.As(err, &reject) {
 					return fmt.Errorf("BUG: %w", err)
 				}
-				s.set.Fold(m.Time, &e, reject)
+				s.set.Apply(m.Time, &e, reject)
 			}
 			s.position.Applied = stream.NewApplied(m, s.position.Count+1)
 		}
@@ -119,7 +119,7 @@ func (s *streamReader) readToEnd(ctx context.Context) error {
 // subject filter is in use, because the missing sequence numbers may belong to other subjects.
 func (s *streamReader) countLost(n uint64, info stream.Info) {
 	if n > 0 && len(info.Subjects) == 0 {
-		s.set.Lost(n)
+		s.set.AddLost(n)
 	}
 }
 
@@ -135,7 +135,7 @@ func (s *streamReader) next(ctx context.Context) (stream.Batch, error) {
 	if ctx.Err() != nil || !errors.Is(err, context.DeadlineExceeded) {
 		return b, err
 	}
-	m, _, err := s.source.Ahead(ctx, s.position)
+	m, _, err := s.source.Peek(ctx, s.position)
 	if m != nil {
 		err = fmt.Errorf("no message within %s, although the stream has more", batchTimeout)
 	}

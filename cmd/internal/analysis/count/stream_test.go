@@ -80,7 +80,7 @@ func TestStreamIsReadUpToItsInitialLastMessage(t *testing.T) {
 				})
 				require.WithinDuration(t, start, opened, 0)
 				var text strings.Builder
-				require.NoError(t, expose.Of(set, set.Clock()).Render(&text, expose.Page{Format: expfmt.FmtText}))
+				require.NoError(t, expose.NewSnapshot(set, set.Clock()).Render(&text, expose.Options{Format: expfmt.FmtText}))
 				if c.err != "" {
 					require.ErrorContains(t, err, c.err)
 					return
@@ -143,7 +143,7 @@ func (s *trimmedSource) Next(ctx context.Context) (stream.Batch, error) {
 	return b, nil
 }
 
-func (s *trimmedSource) Ahead(context.Context, stream.Position) (*stream.Message, stream.Info, error) {
+func (s *trimmedSource) Peek(context.Context, stream.Position) (*stream.Message, stream.Info, error) {
 	return nil, stream.Info{}, nil
 }
 
@@ -162,7 +162,7 @@ func TestOnlyMessagesDeletedDuringReadCountAsLost(t *testing.T) {
 		_, err := Stream(t.Context(), cfg, set, from, log, func(done, all uint64) { require.LessOrEqual(t, done, all) })
 		require.NoError(t, err)
 		var text strings.Builder
-		require.NoError(t, expose.Of(set, set.Clock()).Render(&text, expose.Page{Format: expfmt.FmtText}))
+		require.NoError(t, expose.NewSnapshot(set, set.Clock()).Render(&text, expose.Options{Format: expfmt.FmtText}))
 		require.Regexp(t, `(?m)^bot_events_rejected_total\{.* 10$`, text.String())
 		require.Regexp(t, `(?m)^bot_events_lost_total 5$`, text.String())
 	})

@@ -20,20 +20,20 @@ var needsJSON []byte
 // Need is an event kind or an optional field, together with the panels that are empty or incomplete
 // without it.
 type Need struct {
-	Kind   string  `json:"kind,omitempty"`  // empty if the field exists in all kinds
-	Field  string  `json:"field,omitempty"` // path within data, such as agent.name; empty for the kind itself
-	Or     string  `json:"or,omitempty"`    // another field that also meets the need
-	Boards []Board `json:"boards"`
+	Kind        string      `json:"kind,omitempty"`  // empty if the field exists in all kinds
+	Field       string      `json:"field,omitempty"` // path within data, such as agent.name; empty for the kind itself
+	Alternative string      `json:"or,omitempty"`    // another field that also meets the need
+	Dashboards  []Dashboard `json:"boards"`
 }
 
 // Dashboard names a dashboard and some of its panels by their titles.
-type Board struct {
+type Dashboard struct {
 	Title  string   `json:"title"`
 	Panels []string `json:"panels"`
 }
 
 // Tracker tracks the needs that no event has met so far.
-type Seen struct{ unmet []need }
+type Tracker struct{ unmet []need }
 
 type need struct {
 	Need
@@ -41,15 +41,15 @@ type need struct {
 }
 
 // New returns a Tracker in which all needs are unmet.
-func New() *Seen {
+func New() *Tracker {
 	var all []Need
 	if err := json.Unmarshal(needsJSON, &all); err != nil {
 		panic("BUG: needs.json: " + err.Error())
 	}
-	s := &Seen{}
+	s := &Tracker{}
 	for _, n := range all {
 		fields := slices.DeleteFunc(event.Fields(), func(f event.Field) bool {
-			return n.Field == "" || f.Path() != "data."+n.Field && f.Path() != "data."+n.Or
+			return n.Field == "" || f.Path() != "data."+n.Field && f.Path() != "data."+n.Alternative
 		})
 		s.unmet = append(s.unmet, need{n, fields})
 	}
@@ -57,16 +57,16 @@ func New() *Seen {
 }
 
 // Add removes the needs that the event e meets. Call it for each event that is counted.
-func (s *Seen) Add(e *event.Event) {
+func (s *Tracker) Add(e *event.Event) {
 	s.unmet = slices.DeleteFunc(s.unmet, func(n need) bool {
 		return (n.Kind == "" || n.Kind == e.Kind.String()) &&
-			(n.Field == "" || slices.ContainsFunc(n.fields, func(f event.Field) bool { return f.Given(e) }))
+			(n.Field == "" || slices.ContainsFunc(n.fields, func(f event.Field) bool { return f.IsSet(e) }))
 	})
 }
 
 // Missing returns the unmet needs. If an event kind is missing entirely, its fields are not listed
 // separately.
-func (s *Seen) Missing() []Need {
+func (s *Tracker) Missing() []Need {
 	missingKinds := map[string]bool{}
 	var list []Need
 	for _, n := range s.unmet { // each kind is listed before its fields

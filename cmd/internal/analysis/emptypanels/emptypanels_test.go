@@ -15,9 +15,9 @@ func TestEventsRemoveTheNeedsTheyMeet(t *testing.T) {
 	missing := func(kind string) string {
 		var list []string
 		for _, n := range s.Missing() {
-			require.NotEmpty(t, n.Boards)
+			require.NotEmpty(t, n.Dashboards)
 			if n.Kind == kind {
-				list = append(list, strings.Trim(n.Field+"|"+n.Or, "|"))
+				list = append(list, strings.Trim(n.Field+"|"+n.Alternative, "|"))
 			}
 		}
 		return strings.Join(list, " ")

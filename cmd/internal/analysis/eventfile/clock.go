@@ -22,8 +22,8 @@ type Clock struct {
 const maxDisorder = int64(time.Hour)
 
 // Warnings describes the problems with the file's timestamps, in one sentence each.
-func (c *Clock) Doubts() (list []string) {
-	if text := c.Unsorted(); text != "" {
+func (c *Clock) Warnings() (list []string) {
+	if text := c.OrderWarning(); text != "" {
 		list = append(list, text)
 	}
 	switch text := fmt.Sprintf("events without a time: %d of %d; they count as of the one before them", c.untimed, c.messages); {
@@ -45,7 +45,7 @@ func (c *Clock) Doubts() (list []string) {
 //
 // In a reversed or shuffled file, the average lag is half of the file's time span. In a file that
 // was written as events arrived, it is close to zero.
-func (c *Clock) Unsorted() string {
+func (c *Clock) OrderWarning() string {
 	switch span := float64(c.latest - c.first); {
 	case c.veryLate > 0:
 		return fmt.Sprintf("%d events are more than an hour older than one before them, and count as if they had come then; sort the file by "+

@@ -18,7 +18,7 @@ func warningsFor(seconds []float64) []string {
 	for _, s := range seconds {
 		c.Stored(Message{}, &event.Event{Kind: event.ChatEnded, HasTime: s != 0, Time: int64(s * float64(time.Second))}, nil)
 	}
-	return c.Doubts()
+	return c.Warnings()
 }
 
 func TestUnsortedFilesCauseWarning(t *testing.T) {

@@ -61,9 +61,9 @@ func New(cfg collectors.Config) *Explainer {
 // Explain applies a message and describes the result. Chats that timed out before the message come
 // first, followed by the effect of the event. A rejected message gets no line of its own. The lines
 // are valid until the next call.
-func (t *Explainer) Tell(stored int64, e *event.Event, reject *event.Reject) []Line {
+func (t *Explainer) Explain(stored int64, e *event.Event, reject *event.Reject) []Line {
 	t.lines = t.lines[:0]
-	switch t.set.Fold(stored, e, reject) {
+	switch t.set.Apply(stored, e, reject) {
 	case collectors.Ignored:
 		t.statsFor(e).ignored++
 		t.addLine(e, "is ignored: env is test")
@@ -83,7 +83,7 @@ func (t *Explainer) End() []Line {
 	var tick event.Event
 	end := t.set.Clock() + int64(t.maxIdle)
 	for range 2 { // stream time accepts a large jump only when a second message confirms it
-		t.set.Fold(end, &tick, nil)
+		t.set.Apply(end, &tick, nil)
 	}
 	return t.lines
 }

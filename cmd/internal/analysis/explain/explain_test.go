@@ -52,7 +52,7 @@ func (t *traffic) sendAfter(d time.Duration, e event.Event) string {
 	if err := event.NewDecoder(event.Config{}).Decode(nil, e.AppendJSON(nil, ""), &sent); err != nil {
 		panic(err)
 	}
-	return joinLines(t.Tell(t.clock.UnixNano(), &sent, nil))
+	return joinLines(t.Explain(t.clock.UnixNano(), &sent, nil))
 }
 
 func joinLines(lines []Line) string {
@@ -230,7 +230,7 @@ func TestSimulatedTrafficCausesNoWarnings(t *testing.T) {
 	sim := simulate.New(simulate.Config{Seed: 1, Start: time.Date(2026, 3, 2, 9, 0, 0, 0, time.UTC)})
 	for range 20_000 {
 		at, e := sim.Next()
-		for _, l := range explainer.Tell(at.UnixNano(), e, nil) {
+		for _, l := range explainer.Explain(at.UnixNano(), e, nil) {
 			require.NotEmpty(t, l.Text, l)
 		}
 	}

@@ -52,7 +52,7 @@ func TestThreeLargestShiftsAreReported(t *testing.T) {
 		s.Add(0, old)
 		s.Add(1, now)
 	}
-	require.Equal(t, []Moved{{"channel sms", 0, 1}, {"channel web", 1, 0}, {"language de", 0, 0.5}}, s.findShifts())
+	require.Equal(t, []Shift{{"channel sms", 0, 1}, {"channel web", 1, 0}, {"language de", 0, 0.5}}, s.findShifts())
 }
 
 // The margin uses a confidence level of 98.7%, so that the chance of a false positive in any of the
@@ -97,12 +97,12 @@ func TestResultsMatchGoldenFile(t *testing.T) {
 		frequency[2] += c.campaign
 		w.addDay(s, 1, c.new, frequency, c.lost[1])
 		a := s.Compare(true)
-		fmt.Fprintf(&text, "# %s: %s\n%d and %d chats, %d more needed\n", c.name, a.Verdict, a.Old, a.New, a.More)
+		fmt.Fprintf(&text, "# %s: %s\n%d and %d chats, %d more needed\n", c.name, a.Verdict, a.Old, a.New, a.ChatsNeeded)
 		for _, k := range a.KPIs {
-			fmt.Fprintf(&text, "%s: from %.3f to %.3f, by %.3f ± %.3f: %s\n", k.Name, k.Old, k.New, k.Difference, k.Margin, k.Says)
+			fmt.Fprintf(&text, "%s: from %.3f to %.3f, by %.3f ± %.3f: %s\n", k.Name, k.Old, k.New, k.Difference, k.Margin, k.Assessment)
 		}
-		for _, m := range a.Moved {
-			fmt.Fprintf(&text, "%s: from %.3f to %.3f of the chats\n", m.What, m.Old, m.New)
+		for _, m := range a.Shifts {
+			fmt.Fprintf(&text, "%s: from %.3f to %.3f of the chats\n", m.Name, m.Old, m.New)
 		}
 	}
 	golden.File(t, "testdata/answers.txt", text.String())
@@ -111,7 +111,7 @@ func TestResultsMatchGoldenFile(t *testing.T) {
 // The unit and the direction of each KPI must match its definition in the catalog.
 func TestKPIsMatchCatalog(t *testing.T) {
 	known := map[string]collectors.KPI{}
-	for _, m := range collectors.Catalogue() {
+	for _, m := range collectors.Catalog() {
 		for _, k := range m.KPIs {
 			known[k.Name] = k
 		}
@@ -119,6 +119,6 @@ func TestKPIsMatchCatalog(t *testing.T) {
 	for i := range kpis {
 		k := known[kpis[i].Name]
 		require.Equal(t, k.Unit, kpis[i].Unit, kpis[i].Name)
-		require.Equal(t, k.Low, kpis[i].Low, kpis[i].Name)
+		require.Equal(t, k.LowIsBad, kpis[i].LowIsBad, kpis[i].Name)
 	}
 }

@@ -98,7 +98,7 @@ func TestUnchangedBotIsRarelyJudgedWorse(t *testing.T) {
 					t.Logf("seed %d: false alarm", seed)
 				case "too few chats":
 					tooFew++
-					require.Positive(t, a.More, "seed %d", seed)
+					require.Positive(t, a.ChatsNeeded, "seed %d", seed)
 				}
 			}
 			t.Logf("%s: %d of %d worse, %d with too few chats", name, falseAlarms, runs(600), tooFew)

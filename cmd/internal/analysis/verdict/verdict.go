@@ -66,13 +66,13 @@ func (s *Sides) Add(side int, r *chats.Row) {
 }
 
 // Result is the outcome of a comparison. Verdict is "worse", "too few chats" or "may stay".
-type Answer struct {
-	Verdict string   `json:"verdict"`
-	Old     int      `json:"old_chats"`
-	New     int      `json:"new_chats"`
-	More    int      `json:"more_chats_needed"`
-	KPIs    []Change `json:"kpis"`
-	Moved   []Moved  `json:"moved"`
+type Result struct {
+	Verdict     string   `json:"verdict"`
+	Old         int      `json:"old_chats"`
+	New         int      `json:"new_chats"`
+	ChatsNeeded int      `json:"more_chats_needed"`
+	KPIs        []Change `json:"kpis"`
+	Shifts      []Shift  `json:"moved"`
 }
 
 // Change is the change in one KPI, measured within strata. The confidence interval is Difference ±
@@ -84,45 +84,45 @@ type Change struct {
 	New            float64 `json:"new"`
 	Difference     float64 `json:"difference"`
 	Margin         float64 `json:"margin"`
-	Says           string  `json:"says"`
+	Assessment     string  `json:"says"`
 }
 
 // Shift is a dimension value whose share of the chats rose or fell.
-type Moved struct {
-	What string  `json:"what"`
+type Shift struct {
+	Name string  `json:"what"`
 	Old  float64 `json:"old_share"`
 	New  float64 `json:"new_share"`
 }
 
 // Compare compares the two sides. If differentDays is true, the margins also allow for normal
 // variation between days.
-func (s *Sides) Compare(differentDays bool) Answer {
-	a := Answer{Verdict: "may stay", Old: len(s[0]), New: len(s[1]), KPIs: []Change{}}
-	a.Moved = s.findShifts()
+func (s *Sides) Compare(differentDays bool) Result {
+	a := Result{Verdict: "may stay", Old: len(s[0]), New: len(s[1]), KPIs: []Change{}}
+	a.Shifts = s.findShifts()
 	z := math.Sqrt2 * math.Erfinv(1-falsePositiveRate/float64(len(kpis)))
 	for i := range kpis {
 		kpi := &kpis[i]
 		c, sampleVar, userVar := s.compareKPI(i)
 		if sampleVar == 0 {
 			if i == 0 {
-				a.Verdict, a.More = "too few chats", max(minUsers, a.New)
+				a.Verdict, a.ChatsNeeded = "too few chats", max(minUsers, a.New)
 			}
 			continue
 		}
-		c.KPI, c.Name, c.Says = *kpi, kpi.Name, "no change seen"
+		c.KPI, c.Name, c.Assessment = *kpi, kpi.Name, "no change seen"
 		dayVar := 0.0
 		if differentDays {
 			dayVar = 2 * dailyVariation * dailyVariation * userVar * userVar
 		}
 		c.Margin = z * math.Sqrt(sampleVar+dayVar)
 		if math.Abs(c.Difference) > c.Margin {
-			c.Says = "better"
-			if (c.Difference < 0) == kpi.Low {
-				c.Says, a.Verdict = "worse", "worse"
+			c.Assessment = "better"
+			if (c.Difference < 0) == kpi.LowIsBad {
+				c.Assessment, a.Verdict = "worse", "worse"
 			}
 		}
 		if i == 0 && c.Margin > detectableChange && a.Verdict != "worse" {
-			a.Verdict, a.More = "too few chats", int(math.Ceil(float64(a.New)*(sampleVar/(detectableChange*detectableChange/z/z-dayVar)-1)))
+			a.Verdict, a.ChatsNeeded = "too few chats", int(math.Ceil(float64(a.New)*(sampleVar/(detectableChange*detectableChange/z/z-dayVar)-1)))
 		}
 		a.KPIs = append(a.KPIs, c)
 	}
@@ -189,8 +189,8 @@ func (s *Sides) compareKPI(kpi int) (c Change, sampleVar, userVar float64) {
 // If a dimension is missing from significantly more chats than before, findShifts also clears it in
 // all strata. A bot that stops replying reports no topic, and stratifying by topic would then hide
 // the failure.
-func (s *Sides) findShifts() []Moved {
-	list, old, now := []Moved{}, float64(len(s[0])), float64(len(s[1]))
+func (s *Sides) findShifts() []Shift {
+	list, old, now := []Shift{}, float64(len(s[0])), float64(len(s[1]))
 	for i, dimension := range dimensions {
 		count := map[string]*[2]float64{}
 		for side := range s {
@@ -202,7 +202,7 @@ func (s *Sides) findShifts() []Moved {
 			}
 		}
 		for name, n := range count {
-			m, pooled := Moved{dimension.String() + " " + cmp.Or(name, "unknown"), n[0] / max(1, old), n[1] / max(1, now)}, (n[0]+n[1])/(old+now)
+			m, pooled := Shift{dimension.String() + " " + cmp.Or(name, "unknown"), n[0] / max(1, old), n[1] / max(1, now)}, (n[0]+n[1])/(old+now)
 			sigmas := (m.New - m.Old) / math.Sqrt(pooled*(1-pooled)*(1/old+1/now))
 			if min(old, now) >= minUsers && math.Abs(m.New-m.Old) >= 0.1 && math.Abs(sigmas) > 4 {
 				list = append(list, m)
@@ -214,8 +214,8 @@ func (s *Sides) findShifts() []Moved {
 			}
 		}
 	}
-	slices.SortFunc(list, func(a, b Moved) int {
-		return cmp.Or(cmp.Compare(math.Abs(b.New-b.Old), math.Abs(a.New-a.Old)), strings.Compare(a.What, b.What))
+	slices.SortFunc(list, func(a, b Shift) int {
+		return cmp.Or(cmp.Compare(math.Abs(b.New-b.Old), math.Abs(a.New-a.Old)), strings.Compare(a.Name, b.Name))
 	})
 	return list[:min(len(list), 3)]
 }

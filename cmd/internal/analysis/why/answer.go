@@ -28,14 +28,14 @@ func (s Share) clearlyWorseThan(than Share) bool {
 
 // Cause is a dimension value, or a combination of values, that has more bad cases than usual.
 type Cause struct {
-	Things []string // empty if all cases got worse alike
+	Values []string // empty if all cases got worse alike
 	Share
 	Before Share
 	// ExpectedCases is set if these cases only became more frequent, without a clearly higher
 	// failure rate. It is the number of cases that their earlier frequency predicts. Otherwise it
 	// is 0.
-	Usual int
-	Chats []string // IDs of example chats with bad cases, from different users
+	ExpectedCases int
+	Chats         []string // IDs of example chats with bad cases, from different users
 }
 
 // Compare compares the cases between from and until with the earlier cases, and finds what the
@@ -63,10 +63,10 @@ func (s *sample) compare(from, until time.Time) Answer {
 	for _, found := range s.causes(at) {
 		cause := Cause{Share: share(now, found), Before: share(before, found), Chats: exampleChats(now, found)}
 		for _, n := range found.factors {
-			cause.Things = append(cause.Things, s.values[n].String())
+			cause.Values = append(cause.Values, s.values[n].String())
 		}
 		if was := cause.Before; found.factors != nil && was.All > 0 && !cause.clearlyWorseThan(was) {
-			cause.Usual = int(math.Round(float64(was.All) / float64(len(before)) * float64(len(now))))
+			cause.ExpectedCases = int(math.Round(float64(was.All) / float64(len(before)) * float64(len(now))))
 		}
 		a.Causes = append(a.Causes, cause)
 	}

@@ -87,7 +87,7 @@ func (c *Cases) add(pc pendingCase) {
 }
 
 // NearestRelease returns the release closest to at, or nil if there is none within an hour.
-func (c *Cases) Released(at time.Time) (found *chats.Release) {
+func (c *Cases) NearestRelease(at time.Time) (found *chats.Release) {
 	best := time.Hour
 	for i := range c.Releases {
 		if distance := c.Releases[i].At.Sub(at).Abs(); distance <= best {
@@ -107,7 +107,7 @@ func (c *Cases) judgedCases(end int64) (list []judgedCase) {
 	end = min(end, c.JudgedUntil().UnixNano())
 	var tick event.Event
 	for range 2 { // stream time accepts a large jump only when a second message confirms it
-		c.set.Fold(c.clock+int64(2*c.question.idleTimeout), &tick, nil)
+		c.set.Apply(c.clock+int64(2*c.question.idleTimeout), &tick, nil)
 	}
 	for i := range c.list {
 		pc := &c.list[i]

@@ -25,7 +25,7 @@ func TestCasesOfEachQuestionMatchGoldenFile(t *testing.T) {
 	have := &txtar.Archive{Comment: a.Comment, Files: a.Files[:1:1]}
 	for i := range questions {
 		c, set := New(&questions[i], collectors.Defaults())
-		scenario.Fold(t, set, string(a.Files[0].Data))
+		scenario.Apply(t, set, string(a.Files[0].Data))
 		var text strings.Builder
 		for _, is := range c.judgedCases(math.MaxInt64) {
 			var with []string
@@ -46,7 +46,7 @@ func TestNearestReleaseIsWithinOneHour(t *testing.T) {
 	for minute, want := range map[int]string{-61: "", -60: "a", 20: "a", 26: "b", 110: "b", 111: "", 139: "", 140: "c", 260: "c", 261: ""} {
 		t.Run(strconv.Itoa(minute), func(t *testing.T) {
 			have := ""
-			if r := c.Released(at(minute)); r != nil {
+			if r := c.NearestRelease(at(minute)); r != nil {
 				have = r.Bot
 			}
 			require.Equal(t, want, have)

@@ -43,24 +43,24 @@ func TestCompareNamesGrownAndNewValues(t *testing.T) {
 	from, until := time.Unix(0, cases[old].at), time.Unix(0, cases[len(cases)-1].at)
 	require.Equal(t, Answer{
 		Since: from, Until: until, Now: Share{2 + 50, 200}, Before: before, Chats: []string{"1199", "1194"},
-		Causes: []Cause{{Things: []string{"device mobile"}, Share: Share{50, 150}, Before: Share{50, 150}, Usual: 30, Chats: []string{"1194", "1188"}}},
+		Causes: []Cause{{Values: []string{"device mobile"}, Share: Share{50, 150}, Before: Share{50, 150}, ExpectedCases: 30, Chats: []string{"1194", "1188"}}},
 	}, newSample(cases, values).compare(from, until))
 
 	cases = cases[:old]
 	add(40, 3, 10)
 	answer := newSample(cases, values).compare(from, until)
 	require.Equal(t, before, answer.Before)
-	require.Equal(t, []Cause{{Things: []string{"device tv"}, Share: Share{20, 20}, Chats: []string{"1028", "1026"}}}, answer.Causes)
+	require.Equal(t, []Cause{{Values: []string{"device tv"}, Share: Share{20, 20}, Chats: []string{"1028", "1026"}}}, answer.Causes)
 
 	cases = cases[:old]
 	add(20, 3, minCases-1)
 	answer = newSample(cases, values).compare(from, until)
-	require.Nil(t, answer.Causes[0].Things, "a value with so few cases must not be named")
+	require.Nil(t, answer.Causes[0].Values, "a value with so few cases must not be named")
 
 	cases, every[1] = cases[:old], 3
 	add(600, 2, 2)
 	answer = newSample(cases, values).compare(from, until)
-	require.Equal(t, []string{"device desktop"}, answer.Causes[0].Things, "a value can be the cause even if 90% of the cases have it")
+	require.Equal(t, []string{"device desktop"}, answer.Causes[0].Values, "a value can be the cause even if 90% of the cases have it")
 }
 
 // The error must be named even though a few bad cases used the tool without an error.
@@ -81,7 +81,7 @@ func TestToolErrorIsPreferredOverTool(t *testing.T) {
 		}
 		cases = append(cases, in)
 	}
-	require.Equal(t, []string{"tool crm: 503"}, newSample(cases, values).compare(time.Unix(0, cases[old].at), time.Time{}).Causes[0].Things)
+	require.Equal(t, []string{"tool crm: 503"}, newSample(cases, values).compare(time.Unix(0, cases[old].at), time.Time{}).Causes[0].Values)
 }
 
 func TestPairIsNamedIfNeitherValueExplainsFailures(t *testing.T) {
@@ -94,7 +94,7 @@ func TestPairIsNamedIfNeitherValueExplainsFailures(t *testing.T) {
 		cases = append(cases, judgedCase{&chats.Chat{User: uint64(i + 1)}, int64(i) * int64(time.Minute), broken || i%21 == 0, []uint32{channel, model}})
 	}
 	answer := newSample(cases, values).compare(time.Time{}, time.Time{})
-	require.Equal(t, [][]string{{"model b", "channel sms"}}, [][]string{answer.Causes[0].Things})
+	require.Equal(t, [][]string{{"model b", "channel sms"}}, [][]string{answer.Causes[0].Values})
 	require.Len(t, answer.Causes, 1)
 	require.Equal(t, Share{100, 100}, answer.Causes[0].Share)
 	require.Equal(t, time.Unix(0, cases[old+3].at), answer.Since, "the onset is the first broken case")

@@ -116,11 +116,11 @@ func simulatedEvents(seed uint64) (list []storedEvent) {
 
 // answer returns the answer for an alert, and the set of chats that have a bad case.
 func answer(t *testing.T, alert string, events []storedEvent) (Answer, map[string]bool) {
-	q, err := Ask(alert)
+	q, err := Lookup(alert)
 	require.NoError(t, err)
 	c, set := New(q, collectors.Defaults())
 	for i := range events {
-		set.Fold(events[i].at, &events[i].Event, nil)
+		set.Apply(events[i].at, &events[i].Event, nil)
 	}
 	a, badChats := c.Compare(time.Time{}, time.Unix(0, set.Clock())), map[string]bool{}
 	for i := range c.list {
@@ -144,7 +144,7 @@ func TestCauses(t *testing.T) {
 			text += a.Since.UTC().Format(" since 15:04:05")
 		}
 		for _, c := range a.Causes {
-			text += fmt.Sprintf("\n\t%s: %v, %v before, usually %d, read %v", strings.Join(c.Things, " + "), c.Share, c.Before, c.Usual, c.Chats)
+			text += fmt.Sprintf("\n\t%s: %v, %v before, usually %d, read %v", strings.Join(c.Values, " + "), c.Share, c.Before, c.ExpectedCases, c.Chats)
 		}
 		answers = append(answers, text)
 	}
@@ -184,8 +184,8 @@ func TestCauses(t *testing.T) {
 				continue
 			}
 			at := slices.IndexFunc(a.Causes, func(c Cause) bool {
-				slices.Sort(c.Things)
-				return slices.Contains(strings.Split(f.causes, "|"), cmp.Or(strings.Join(c.Things, "+"), "all chats alike"))
+				slices.Sort(c.Values)
+				return slices.Contains(strings.Split(f.causes, "|"), cmp.Or(strings.Join(c.Values, "+"), "all chats alike"))
 			})
 			all++
 			if at == 0 {

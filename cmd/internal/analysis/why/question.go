@@ -157,7 +157,7 @@ func Names() (list []string) {
 }
 
 // Lookup returns the question for an alert or KPI name, ignoring case.
-func Ask(name string) (*Question, error) {
+func Lookup(name string) (*Question, error) {
 	for i := range questions {
 		if slices.ContainsFunc(questions[i].names, func(n string) bool { return strings.EqualFold(n, strings.TrimSpace(name)) }) {
 			return &questions[i], nil

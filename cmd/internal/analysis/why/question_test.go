@@ -23,13 +23,13 @@ func TestSharesEqualMetrics(t *testing.T) {
 	events := simulatedEvents(2)[:40_000]
 	set := collectors.New(collectors.Defaults())
 	for i := range events {
-		set.Fold(events[i].at, &events[i].Event, nil)
+		set.Apply(events[i].at, &events[i].Event, nil)
 	}
 	for range 2 { // two ticks close all chats
-		set.Fold(events[len(events)-1].at+int64(48*time.Hour), &event.Event{}, nil)
+		set.Apply(events[len(events)-1].at+int64(48*time.Hour), &event.Event{}, nil)
 	}
 	var scrape strings.Builder
-	require.NoError(t, expose.Of(set, set.Clock()).Render(&scrape, expose.Page{Format: expfmt.FmtText}))
+	require.NoError(t, expose.NewSnapshot(set, set.Clock()).Render(&scrape, expose.Options{Format: expfmt.FmtText}))
 	sum := func(series string) (n float64) {
 		for one := range strings.FieldsSeq(series) {
 			sign := 1.0
@@ -66,7 +66,7 @@ func TestSharesEqualMetrics(t *testing.T) {
 			require.True(t, ok, "add the series that %s counts to the table", name)
 			c, set := New(&questions[i], collectors.Defaults())
 			for i := range events {
-				set.Fold(events[i].at, &events[i].Event, nil)
+				set.Apply(events[i].at, &events[i].Event, nil)
 			}
 			a := c.Compare(time.Time{}, time.Unix(0, set.Clock()))
 			badCases, all := float64(a.Now.Bad+a.Before.Bad), float64(a.Now.All+a.Before.All)

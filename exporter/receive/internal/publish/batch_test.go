@@ -64,7 +64,7 @@ func TestBatchesStoreEachMessageOnceAndInOrder(t *testing.T) {
 	require.True(t, slices.ContainsFunc(stored, receivetest.InBatch))
 	next := map[string]int{}
 	for _, m := range stored {
-		require.True(t, event.Structured(m.Header))
+		require.True(t, event.IsStructured(m.Header))
 		name, _, _ := strings.Cut(string(m.Data), " ")
 		require.Equal(t, fmt.Sprintf("%s  %d", name, next[name]), string(m.Data))
 		next[name]++

@@ -91,7 +91,7 @@ func (t *targetStreams) allowBatch(ctx context.Context, kinds messageKinds) erro
 func (t *targetStreams) check(ctx context.Context, name string, stream *targetStream) error {
 	// A request without permission gets no answer, and the server logs it. So the permission is tested once per connection.
 	if reconnects := t.nc.Stats().Reconnects; !stream.probed || stream.reconnects != reconnects {
-		err := t.api.Refusal(ctx, t.nc, "STREAM.INFO."+name)
+		err := t.api.CheckPermission(ctx, t.nc, "STREAM.INFO."+name)
 		if err != nil && !errors.Is(err, nats.ErrPermissionViolation) {
 			return err
 		}

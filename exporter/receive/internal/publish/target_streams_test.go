@@ -45,7 +45,7 @@ func TestBatchesNeedPermissionToReadStreamConfiguration(t *testing.T) {
 	require.NoError(t, err)
 	broker.Start()
 	t.Cleanup(func() { broker.Shutdown(); broker.WaitForShutdown() })
-	require.True(t, broker.ReadyForConnections(proctest.Patience))
+	require.True(t, broker.ReadyForConnections(proctest.Timeout))
 	r := receivetest.Connect(t, broker.ClientURL())
 
 	for user, want := range map[string]struct {

@@ -42,7 +42,7 @@ func (s *Store) Append(ctx context.Context, spans []*traces.Span, path traces.Pa
 		m.Header.Set(nats.MsgIdHdr, hex.EncodeToString(digest[:16]))
 		for name, v := range map[string]string{"Bot": path.Bot, "Channel": path.Channel} {
 			if v != "" {
-				m.Header.Set(name, traces.FitName(v))
+				m.Header.Set(name, traces.TruncateName(v))
 			}
 		}
 		messages, spans = append(messages, m), spans[n:]
@@ -82,7 +82,7 @@ func (s *Store) ensureStream(ctx context.Context) (subject string, err error) {
 	if err == nil {
 		probe := nats.NewMsg(subject + ".spans")
 		probe.Header.Set(api.ExpectedStreamHeader, ".") // no stream has this name, so the probe is not stored
-		err = jetstream.Refusal(ctx, s.Conn, probe)
+		err = jetstream.CheckPermission(ctx, s.Conn, probe)
 	}
 	if errors.Is(err, nats.ErrPermissionViolation) {
 		err = fmt.Errorf("the receiver's NATS user lacks permissions for them, which deploy/nats/users.conf lists; without them, ask for no "+
@@ -97,7 +97,7 @@ func (s *Store) ensureStream(ctx context.Context) (subject string, err error) {
 
 // createStream creates the span stream.
 func (s *Store) createStream(ctx context.Context) error {
-	if err := s.API.Refusal(ctx, s.Conn, "STREAM.CREATE."+s.stream.Name); err != nil {
+	if err := s.API.CheckPermission(ctx, s.Conn, "STREAM.CREATE."+s.stream.Name); err != nil {
 		return err
 	}
 	if s.creator == nil {
@@ -118,7 +118,7 @@ func (s *Store) findStream(ctx context.Context) (string, error) {
 	if !s.Conn.IsConnected() {
 		return "", errors.New("NATS is away")
 	}
-	if err := s.API.Refusal(ctx, s.Conn, "STREAM.INFO."+s.stream.Name); err != nil {
+	if err := s.API.CheckPermission(ctx, s.Conn, "STREAM.INFO."+s.stream.Name); err != nil {
 		return "", err
 	}
 	js, err := s.API.Client(s.Conn)

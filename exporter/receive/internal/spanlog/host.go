@@ -18,7 +18,7 @@ type Host struct {
 	Events    event.Config
 
 	// AddCost returns the payload of an event, with the cost filled in if it is missing.
-	AddCost func(e *event.Event, payload []byte, bill traces.Bill) []byte
+	AddCost func(e *event.Event, payload []byte, bill traces.PricingDetails) []byte
 	// Published is called with the number of events that JetStream has acknowledged.
 	Published func(count int)
 	// Rejected is called for each derived event that is invalid or too large.

@@ -49,7 +49,7 @@ func (r *SeenTraces) load() {
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
 	defer cancel()
 	for _, request := range []string{"STREAM.INFO." + r.Events, "CONSUMER.CREATE." + r.Events + ".probe"} {
-		if r.API.Refusal(ctx, r.Conn, request) != nil { // without permission, the real request would time out
+		if r.API.CheckPermission(ctx, r.Conn, request) != nil { // without permission, the real request would time out
 			return
 		}
 	}
@@ -57,7 +57,7 @@ func (r *SeenTraces) load() {
 	err := jetstream.ReadLast(ctx, r.Conn, jetstream.Options{API: r.API, Stream: r.Events, Failed: r.Failed}, maxScannedMessages, 0,
 		func(m stream.Message) {
 			var e event.Event
-			if decoder.Decode(m.Header, m.Data, &e) == nil && e.Kind == event.LLMCalled && strings.HasPrefix(e.Source, exporter.TracedSource) {
+			if decoder.Decode(m.Header, m.Data, &e) == nil && e.Kind == event.LLMCalled && strings.HasPrefix(e.Source, exporter.TraceSourcePrefix) {
 				trace, _, _ := strings.Cut(strings.Clone(e.ID), "/")
 				calls[trace] = true
 			}

@@ -19,7 +19,7 @@ import (
 type turnAssembler struct {
 	host           *Host
 	chats          *traces.Chats
-	relations      traces.Relations
+	relations      traces.Deduplicator
 	isHandoverTool func(tool string) bool
 	clock          int64 // Unix nanoseconds
 }
@@ -60,7 +60,7 @@ func (o *output) dropThrough(seq uint64) {
 
 // untilDue returns how far the clock must advance to complete the next turn. It reports false if nothing waits.
 func (a *turnAssembler) untilDue() (time.Duration, bool) {
-	due, ok := a.chats.Due()
+	due, ok := a.chats.NextDeadline()
 	return time.Duration(due - a.clock), ok
 }
 
@@ -68,8 +68,8 @@ func (a *turnAssembler) untilDue() (time.Duration, bool) {
 // completes to out, and reads the message's spans. Messages up to the sequence number done are a
 // replay, and only rebuild the state.
 func (a *turnAssembler) add(m *stream.Message, out *output, done uint64) {
-	for due, ok := a.chats.Due(); ok && due <= m.Time; due, ok = a.chats.Due() {
-		completed := a.chats.Whole(due, a.isHandoverTool)
+	for due, ok := a.chats.NextDeadline(); ok && due <= m.Time; due, ok = a.chats.NextDeadline() {
+		completed := a.chats.Complete(due, a.isHandoverTool)
 		a.host.Evicted(completed.Evicted)
 		a.translate(completed, m, out, done)
 	}
@@ -83,15 +83,15 @@ func (a *turnAssembler) add(m *stream.Message, out *output, done uint64) {
 		a.host.Log.Warn("left out spans of chats that cannot be read", "err", err, "message", m.Seq)
 	}
 	header := nats.Header(m.Header)
-	a.chats.Take(spans, traces.Path{Bot: header.Get("Bot"), Channel: header.Get("Channel")}, m.Time)
+	a.chats.Add(spans, traces.Path{Bot: header.Get("Bot"), Channel: header.Get("Channel")}, m.Time)
 }
 
 // translate adds the events of complete turns to out.
-func (a *turnAssembler) translate(completed *traces.Whole, m *stream.Message, out *output, done uint64) {
+func (a *turnAssembler) translate(completed *traces.Completed, m *stream.Message, out *output, done uint64) {
 	replayed := m.Seq <= done
 	t := traces.Translator{
 		Config: a.host.Events,
-		Keep: func(step *traces.Step, e *event.Event, payload []byte) {
+		Emit: func(step *traces.Step, e *event.Event, payload []byte) {
 			next := sequenced[*nats.Msg]{seq: m.Seq}
 			if e.Kind == event.FeedbackGiven || e.Kind == event.CSATSubmitted {
 				next.feedbackAt = m.Time
@@ -99,18 +99,18 @@ func (a *turnAssembler) translate(completed *traces.Whole, m *stream.Message, ou
 			if next.covered(done) {
 				return
 			}
-			payload = a.host.AddCost(e, payload, step.Bill())
-			e.User = cmp.Or(e.User, step.Person()) // all events of a chat go to the same partition
+			payload = a.host.AddCost(e, payload, step.PricingDetails())
+			e.User = cmp.Or(e.User, step.User()) // all events of a chat go to the same partition
 			next.value = a.host.Publisher.Message(e, nil, payload)
 			out.events = append(out.events, next)
 		},
-		Refuse: func(_ *traces.Step, why *event.Reject, _ string) {
+		Reject: func(_ *traces.Step, why *event.Reject, _ string) {
 			if !replayed {
 				out.rejects = append(out.rejects, sequenced[event.Reject]{seq: m.Seq, value: *why})
 			}
 		},
 	}
-	steps := t.TranslateWhole(completed, &a.relations)
+	steps := t.TranslateCompleted(completed, &a.relations)
 	if !replayed {
 		a.host.Translated(steps, completed.Turns())
 	}
