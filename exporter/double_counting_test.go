@@ -37,17 +37,17 @@ func TestDoubleCountedChatsAreReportedPerBot(t *testing.T) {
 		send("/bots/shop", "shop", "c-2", 2*time.Second)
 		send("/opentelemetry/bank", "bank", fmt.Sprint(i), 2*time.Second)
 	}
-	require.Empty(t, r.Status().Doubled)
+	require.Empty(t, r.Status().DoubleCounted)
 	require.NotContains(t, r.log.String(), "count twice")
 
 	send("/opentelemetry/shop", "shop", "c-2", 3*time.Second)
-	require.Equal(t, []string{"shop"}, r.Status().Doubled)
+	require.Equal(t, []string{"shop"}, r.Status().DoubleCounted)
 	send("/opentelemetry/bank", "bank", "c-3", 3*time.Second)
 	send("/bots/bank", "bank", "c-3", 3*time.Second)
 	send("/bots/shop", "shop", "c-2", 30*time.Minute)
-	require.Equal(t, []string{"bank", "shop"}, r.Status().Doubled)
+	require.Equal(t, []string{"bank", "shop"}, r.Status().DoubleCounted)
 	send("/bots/shop", "shop", "c-4", 62*time.Minute)
-	require.Equal(t, []string{"shop"}, r.Status().Doubled, "the warning for bank has expired")
+	require.Equal(t, []string{"shop"}, r.Status().DoubleCounted, "the warning for bank has expired")
 	require.Equal(t, 1, strings.Count(r.log.String(), "bot=shop"))
 	require.Equal(t, 1, strings.Count(r.log.String(), "bot=bank"))
 }

@@ -12,13 +12,13 @@ import (
 // Rejected identifies a message that could not be applied and gives the reason. It contains no
 // values from the message's payload.
 type Rejected struct {
-	Time     time.Time `json:"time"` // when the broker stored the message
-	Subject  string    `json:"subject"`
-	Sequence uint64    `json:"sequence"`
-	Reason   string    `json:"reason"`
-	Field    string    `json:"field,omitempty"`
-	Kind     string    `json:"kind,omitempty"`    // the event kind that the type attribute names
-	Refused  uint64    `json:"refused,omitempty"` // if the message is a receiver's report, the number of events that the receiver rejected
+	Time             time.Time `json:"time"` // when the broker stored the message
+	Subject          string    `json:"subject"`
+	Sequence         uint64    `json:"sequence"`
+	Reason           string    `json:"reason"`
+	Field            string    `json:"field,omitempty"`
+	Kind             string    `json:"kind,omitempty"`    // the event kind that the type attribute names
+	ReceiverRejected uint64    `json:"refused,omitempty"` // if the message is a receiver's report, the number of events that the receiver rejected
 }
 
 const (

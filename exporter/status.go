@@ -42,12 +42,12 @@ type Status struct {
 	// 0 if there was none. Scrapers have not yet seen any series that started after this time.
 	LastScrapeTime int64
 
-	Lost     uint64           // number of messages that the broker lost after they had been applied or scraped
-	Mismatch *stream.Mismatch // set in PhaseMismatch
-	Advice   []stream.Advice  // problems found by the last check of the stream's settings; must not be modified
-	Doubled  []string         // bots whose chats arrived both as traces and as events within the last hour
-	Clocks   []string         // a warning for each bot that sent implausible timestamps within the last hour
-	Unsaved  bool             // whether the last attempt to write a checkpoint failed
+	Lost          uint64           // number of messages that the broker lost after they had been applied or scraped
+	Mismatch      *stream.Mismatch // set in PhaseMismatch
+	Advice        []stream.Advice  // problems found by the last check of the stream's settings; must not be modified
+	DoubleCounted []string         // bots whose chats arrived both as traces and as events within the last hour
+	ClockWarnings []string         // a warning for each bot that sent implausible timestamps within the last hour
+	Unsaved       bool             // whether the last attempt to write a checkpoint failed
 
 	stream          stream.Info
 	emptyTo         uint64 // the stream leader has confirmed that nothing is left to read up to this sequence number
@@ -109,7 +109,7 @@ func (e *Engine) statusLocked() Status {
 	s := e.status
 	s.Position, s.Lost = e.position, e.lost
 	s.Clock, s.FirstMessageTime, s.Samples = time.Unix(0, e.set.Clock()), e.firstMessageTime(), e.set.Samples()
-	s.LastEvent, s.Doubled, s.Clocks = e.history.lastEvent.Time, e.doubleCounts.recentBots(e.set.Clock()), e.clockSkew.warnings(e.set.Clock())
+	s.LastEvent, s.DoubleCounted, s.ClockWarnings = e.history.lastEvent.Time, e.doubleCounts.recentBots(e.set.Clock()), e.clockSkew.warnings(e.set.Clock())
 	s.Last = max(s.Last, s.Position.Seq)
 	s.Unsaved = e.checkpointer.unsaved.Load()
 	return s
