@@ -27,6 +27,7 @@ import (
 	"github.com/prometheus/common/model"
 	"github.com/prometheus/common/version"
 
+	"github.com/bot-exporter/bot-exporter/cmd/internal/buildinfo"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/httpclient"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/typo"
 	"github.com/bot-exporter/bot-exporter/dashboards"
@@ -34,6 +35,7 @@ import (
 )
 
 func main() {
+	buildinfo.SetVersion()
 	if err := run(context.Background(), os.Args[1:], os.Stdout, os.Stderr); err != nil {
 		fmt.Fprintln(os.Stderr, "bot-dashboards:", err)
 		os.Exit(1)

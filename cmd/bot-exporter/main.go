@@ -17,8 +17,6 @@ import (
 	"io"
 	"os"
 	"os/signal"
-	"runtime/debug"
-	"strings"
 	"syscall"
 	_ "time/tzdata" // containers may have no time zones
 
@@ -26,14 +24,13 @@ import (
 	"github.com/prometheus/common/version"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/buildinfo"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/daemon"
 )
 
 func main() {
-	if build, ok := debug.ReadBuildInfo(); ok && version.Version == "" { // not built by make
-		version.Version = strings.TrimPrefix(build.Main.Version, "v")
-	}
+	buildinfo.SetVersion()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	code := run(ctx, os.Args[1:], os.Stdin, os.Stdout, os.Stderr)
 	stop()
