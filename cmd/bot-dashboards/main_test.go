@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/prometheus/prometheus/promql/parser"
@@ -80,7 +81,10 @@ func (m commandResult) queriesWithoutSelector(t *testing.T) (list []string) {
 func TestEveryFlagHasAnEffect(t *testing.T) {
 	testutil.Slow(t)
 	do := func(args ...string) (m commandResult) {
+		var mu sync.Mutex // check sends several queries at once
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			mu.Lock()
+			defer mu.Unlock()
 			m.queries, m.authorization = append(m.queries, r.FormValue("query")), r.Header.Get("Authorization")
 			kind, result := "vector", `"value":[1,"1"]`
 			if strings.HasSuffix(r.URL.Path, "_range") {
