@@ -29,6 +29,19 @@ func readMessages(t *testing.T, text string) (list []string) {
 	return list
 }
 
+// readOnlyMessage returns the message in text, and fails the test unless there is exactly one.
+func readOnlyMessage(t *testing.T, text string) Message {
+	t.Helper()
+	var all []Message
+	require.NoError(t, Read(strings.NewReader(text), func(m Message) error {
+		m.Payload = bytes.Clone(m.Payload)
+		all = append(all, m)
+		return nil
+	}))
+	require.Len(t, all, 1, text)
+	return all[0]
+}
+
 func TestReadSplitsInputIntoMessages(t *testing.T) {
 	for text, want := range map[string][]string{
 		"":                                    nil,
@@ -65,20 +78,16 @@ func TestHeadersAreReadFromEveryEnvelopeFormat(t *testing.T) {
 		`{"subject":"s","headers":{"ce-id":["7"],"X":"a:b"},"data":"{\"bot\":\"b\"}"}`,
 		`{"Subject":"s","Reply":"","Header":{"ce-id":["7"],"X":["a:b"]},"Data":"` + data + `","Sub":null}`,
 	} {
-		require.NoError(t, Read(strings.NewReader(text), func(m Message) error {
-			require.Equal(t, map[string][]string{"ce-id": {"7"}, "X": {"a:b"}}, m.Header, text)
-			require.Equal(t, `{"bot":"b"}`, string(m.Payload))
-			return nil
-		}))
+		m := readOnlyMessage(t, text)
+		require.Equal(t, map[string][]string{"ce-id": {"7"}, "X": {"a:b"}}, m.Header, text)
+		require.Equal(t, `{"bot":"b"}`, string(m.Payload), text)
 	}
 }
 
 func TestRepeatedHeaderKeepsAllValues(t *testing.T) {
 	block := base64.StdEncoding.EncodeToString([]byte("NATS/1.0\r\nX: 1\r\nX: 2\r\n\r\n"))
-	require.NoError(t, Read(strings.NewReader(`{"hdrs":"`+block+`"}`), func(m Message) error {
-		require.Equal(t, map[string][]string{"X": {"1", "2"}}, m.Header)
-		return nil
-	}))
+	m := readOnlyMessage(t, `{"hdrs":"`+block+`","data":"e30="}`)
+	require.Equal(t, map[string][]string{"X": {"1", "2"}}, m.Header)
 }
 
 func TestPayloadMayBeJSONTextOrBase64(t *testing.T) {
@@ -91,15 +100,11 @@ func TestPayloadMayBeJSONTextOrBase64(t *testing.T) {
 	}
 }
 
-// The JetStream API omits empty data, so a tick has only a header.
-func TestMessageMayHaveHeadersOnly(t *testing.T) {
+// The JetStream API omits empty data, so a tick has only a header. It must not cause an error.
+func TestMessageWithoutPayloadIsSkipped(t *testing.T) {
 	block := base64.StdEncoding.EncodeToString([]byte("NATS/1.0\r\nBot-Tick: 1\r\n\r\n"))
 	for _, text := range []string{`{"message":{"subject":"s","hdrs":"` + block + `"}}`, `{"headers":{"Bot-Tick":"1"}}`, `{"headers":{"Bot-Tick":"1"},"data":""}`} {
-		require.NoError(t, Read(strings.NewReader(text), func(m Message) error {
-			require.Equal(t, map[string][]string{"Bot-Tick": {"1"}}, m.Header)
-			require.Empty(t, m.Payload)
-			return nil
-		}))
+		require.Empty(t, readMessages(t, text), text)
 	}
 }
 
@@ -119,10 +124,7 @@ func TestStoredTimeIsReadFromEachFormat(t *testing.T) {
 		`{"specversion":"1.0","time":"1970-01-01T00:00:02Z","time":"1970-01-01T00:00:03Z"}`:             0,
 	} {
 		t.Run(text, func(t *testing.T) {
-			require.NoError(t, Read(strings.NewReader(text), func(m Message) error {
-				require.Equal(t, want*1e9, m.Stored, text)
-				return nil
-			}))
+			require.Equal(t, want*1e9, readOnlyMessage(t, text).Stored)
 		})
 	}
 }
