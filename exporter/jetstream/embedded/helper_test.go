@@ -3,20 +3,22 @@ package embedded
 import (
 	"strconv"
 	"testing"
-	"time"
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/stretchr/testify/require"
+	"go.uber.org/goleak"
 
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+
 const streamName = "EVENTS"
 
-func dial(t *testing.T, url string, options ...nats.Option) *nats.Conn {
+func dial(t *testing.T, url string) *nats.Conn {
 	t.Helper()
-	nc, err := nats.Connect(url, append(options, nats.Timeout(proctest.Timeout), nats.MaxReconnects(-1), nats.ReconnectWait(20*time.Millisecond))...)
+	nc, err := nats.Connect(url, nats.Timeout(proctest.Timeout))
 	require.NoError(t, err)
 	t.Cleanup(nc.Close)
 	return nc

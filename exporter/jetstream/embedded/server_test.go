@@ -16,6 +16,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/stretchr/testify/require"
 
+	client "github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
@@ -67,7 +68,10 @@ func TestServerIsUnhealthyUntilRestartSucceeds(t *testing.T) {
 	require.NoError(t, err)
 	defer e.Close()
 	require.True(t, e.Healthy())
-	nc := dial(t, "", nats.InProcessServer(e))
+	nc, err := client.Connect(t.Context(), client.Config{Embedded: e})
+	require.NoError(t, err)
+	defer nc.Close()
+	proctest.Until(t, "the client connects", nc.IsConnected, log.String)
 	create(t, nc)
 	publish(t, nc, 0, 10)
 	shutdown(e.NATS())
