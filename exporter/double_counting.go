@@ -68,7 +68,8 @@ func (d *doubleCountDetector) observe(e *event.Event, stored int64, log *slog.Lo
 }
 
 // DoubleCountHint explains why a bot's chats are counted twice and how to fix it.
-const DoubleCountHint = "users' messages come from traces and as events; send no events of these chats, or take them no longer from traces, " +
+const DoubleCountHint = "users' messages come from traces and as events; send no events of these chats, " +
+	"or take them no longer from traces, " +
 	"by bot.chats=true or --chats"
 
 // recentBots returns the bots whose messages have recently been counted twice.

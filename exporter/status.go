@@ -109,7 +109,8 @@ func (e *Engine) statusLocked() Status {
 	s := e.status
 	s.Position, s.Lost = e.position, e.lost
 	s.Clock, s.FirstMessageTime, s.Samples = time.Unix(0, e.set.Clock()), e.firstMessageTime(), e.set.Samples()
-	s.LastEvent, s.DoubleCounted, s.ClockWarnings = e.history.lastEvent.Time, e.doubleCounts.recentBots(e.set.Clock()), e.clockSkew.warnings(e.set.Clock())
+	s.LastEvent = e.history.lastEvent.Time
+	s.DoubleCounted, s.ClockWarnings = e.doubleCounts.recentBots(e.set.Clock()), e.clockSkew.warnings(e.set.Clock())
 	s.Last = max(s.Last, s.Position.Seq)
 	s.Unsaved = e.checkpointer.unsaved.Load()
 	return s

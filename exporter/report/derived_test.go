@@ -27,22 +27,22 @@ func twoDays() *Events {
 	chats := []struct {
 		day                          int
 		bot                          string
-		replySeconds                 time.Duration
+		replyTime                    time.Duration
 		fallback, followUp, handover bool
 		rating                       event.Rating
 		csat                         uint8
 		cents                        uint64
 	}{
-		{day: 9, bot: "shop", replySeconds: 2, fallback: true, handover: true, rating: event.Negative, csat: 2, cents: 25},
-		{day: 9, bot: "shop", replySeconds: 4, rating: event.Positive, csat: 4, cents: 25},
-		{day: 9, bot: "shop", replySeconds: 6, followUp: true, cents: 50},
-		{day: 9, bot: "bank", replySeconds: 4, cents: 100},
+		{day: 9, bot: "shop", replyTime: 2, fallback: true, handover: true, rating: event.Negative, csat: 2, cents: 25},
+		{day: 9, bot: "shop", replyTime: 4, rating: event.Positive, csat: 4, cents: 25},
+		{day: 9, bot: "shop", replyTime: 6, followUp: true, cents: 50},
+		{day: 9, bot: "bank", replyTime: 4, cents: 100},
 
-		{day: 10, bot: "shop", replySeconds: 1, fallback: true, handover: true, rating: event.Positive, csat: 5, cents: 25},
-		{day: 10, bot: "shop", replySeconds: 2, handover: true, rating: event.Negative, csat: 4, cents: 25},
-		{day: 10, bot: "bank", replySeconds: 3, handover: true, rating: event.Negative, csat: 3, cents: 25},
-		{day: 10, bot: "bank", replySeconds: 4, rating: event.Negative, cents: 25},
-		{day: 10, bot: "bank", replySeconds: 5, cents: 50},
+		{day: 10, bot: "shop", replyTime: 1, fallback: true, handover: true, rating: event.Positive, csat: 5, cents: 25},
+		{day: 10, bot: "shop", replyTime: 2, handover: true, rating: event.Negative, csat: 4, cents: 25},
+		{day: 10, bot: "bank", replyTime: 3, handover: true, rating: event.Negative, csat: 3, cents: 25},
+		{day: 10, bot: "bank", replyTime: 4, rating: event.Negative, cents: 25},
+		{day: 10, bot: "bank", replyTime: 5, cents: 50},
 	}
 	return &Events{Config: collectors.Defaults(), Run: func(_ context.Context, set *collectors.Set) (time.Time, error) {
 		n := 0
@@ -56,7 +56,7 @@ func twoDays() *Events {
 			}
 			reply := fmt.Sprint("reply", i)
 			apply(event.Event{Kind: event.MessageUser})
-			at = at.Add(c.replySeconds * time.Second)
+			at = at.Add(c.replyTime * time.Second)
 			apply(event.Event{Kind: event.LLMCalled, Provider: "p", Model: "m", Currency: "EUR", Cost: c.cents * 1e7, HasCost: true})
 			apply(event.Event{Kind: event.MessageBot, Message: reply, Reviewable: true, Fallback: c.fallback})
 			at = at.Add(time.Second)

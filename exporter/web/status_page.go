@@ -24,7 +24,8 @@ import (
 //go:embed status_page.html
 var statusPageHTML string
 
-var statusPageTemplate = template.Must(template.New("landing").Funcs(template.FuncMap{"formatValue": report.FormatValue}).Parse(statusPageHTML))
+var statusPageTemplate = template.Must(
+	template.New("landing").Funcs(template.FuncMap{"formatValue": report.FormatValue}).Parse(statusPageHTML))
 
 type statusPageData struct {
 	Status           exporter.Status

@@ -84,8 +84,8 @@ func WithOutput(name string, out io.Writer, f func(io.Writer) error) error {
 		}
 		return errors.Join(WithCompression(name, file, f), file.Close())
 	}
-	_ = os.Remove(name + ".tmp") // It may be left over from a killed run, or be a symlink planted to redirect the write.
-	file, err := os.OpenFile(name+".tmp", os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
+	_ = os.Remove(name + ".tmp")                                                    // It may be left over from a killed run, or be a symlink planted to redirect the write.
+	file, err := os.OpenFile(name+".tmp", os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666) //nolint:gosec // the umask applies, as for any output
 	if err != nil {
 		return fmt.Errorf("--output=%s: %w", name, errors.Unwrap(err))
 	}

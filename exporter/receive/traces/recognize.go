@@ -21,7 +21,8 @@ type Path struct{ Bot, Channel string }
 
 // Bot returns the name of the bot that the span belongs to.
 func (s *Span) Bot(path Path) string {
-	return TruncateName(cmp.Or(s.attrs.text("bot.id"), s.resource.attrs.text("bot.id"), path.Bot, s.resource.attrs.text("service.name"), Unnamed))
+	resource := s.resource.attrs
+	return TruncateName(cmp.Or(s.attrs.text("bot.id"), resource.text("bot.id"), path.Bot, resource.text("service.name"), Unnamed))
 }
 
 // AsksForChats reports whether the sender has opted in to chat metrics with the resource attribute

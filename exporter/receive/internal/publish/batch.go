@@ -280,7 +280,7 @@ func (p *Publisher) sendBatch(chunks []*chunk) error {
 	if err := p.targets.allowBatch(ctx, kinds); err != nil {
 		return err
 	}
-	id := strconv.FormatUint(uint64(rand.Uint32()), 36)
+	id := strconv.FormatUint(uint64(rand.Uint32()), 36) //nolint:gosec // a batch ID is not a secret
 	name := []string{id}
 	var last *nats.Msg
 	i := 0

@@ -98,9 +98,9 @@ func (b *Broker) EditStream(change func(*api.StreamConfig)) {
 	b.T.Helper()
 	js, err := api.New(b.Conn)
 	require.NoError(b.T, err)
-	stream, err := js.Stream(b.T.Context(), "BOT_EVENTS")
+	handle, err := js.Stream(b.T.Context(), "BOT_EVENTS")
 	require.NoError(b.T, err)
-	c := stream.CachedInfo().Config
+	c := handle.CachedInfo().Config
 	change(&c)
 	_, err = js.UpdateStream(b.T.Context(), c)
 	require.NoError(b.T, err)

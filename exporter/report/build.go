@@ -178,7 +178,8 @@ func (m *builder) addKPI(module string, kpi int) {
 	}
 	// Omit a description that only repeats the name or that already appears in the module, as it
 	// does for a list after its total.
-	if k.Description != k.Name+"." && !slices.ContainsFunc(m.Rows, func(r Row) bool { return r.Module == module && r.description == k.Description }) {
+	if k.Description != k.Name+"." &&
+		!slices.ContainsFunc(m.Rows, func(r Row) bool { return r.Module == module && r.description == k.Description }) {
 		row.description = k.Description
 	}
 	defer func(first int) { // keep the description only on the first row
