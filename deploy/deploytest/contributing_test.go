@@ -16,7 +16,8 @@ func TestContributingGuideNamesExistingFiles(t *testing.T) {
 	guide := read(t, filepath.Join(root, ".github", "CONTRIBUTING.md"))
 	for _, m := range regexp.MustCompile("`([a-z_/]+/[a-zA-Z_.]+)`").FindAllStringSubmatch(guide, -1) {
 		name := strings.NewReplacer("MODULE", "feedback", "ALERT", "BotSilent", "CONVENTION", "litellm").Replace(m[1])
-		assert.FileExists(t, filepath.Join(root, name))
+		_, err := os.Stat(filepath.Join(root, name))
+		assert.NoError(t, err)
 	}
 	_, picture, _ := strings.Cut(guide, "```mermaid\n")
 	picture, _, _ = strings.Cut(picture, "\n```")
