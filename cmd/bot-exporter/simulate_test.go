@@ -112,7 +112,9 @@ func runSimulate(t *testing.T, flags string) (s simulationStats) {
 
 // Each flag of simulate must change the output in the way that its help describes.
 func TestEveryFlagOfSimulate(t *testing.T) {
-	require.True(t, runSimulate(t, "--events=1").begin.Before(time.Now()), "the first event must be due immediately")
+	// At the default rate, a whole minute can pass without a chat at night.
+	first := runSimulate(t, "--events=1 --chats-per-hour=100000").begin
+	require.Negative(t, time.Until(first), "the first event must be due immediately")
 	t.Setenv("BOT_EXPORTER_EVENTS", "1000")
 	t.Setenv("BOT_EXPORTER_START", "2026-03-02T12:00:00Z")
 	t.Setenv("BOT_EXPORTER_CHATS_PER_HOUR", "300")
