@@ -79,8 +79,8 @@ func TestBackfillEndsWithTheTotalsOfReplay(t *testing.T) {
 	}
 }
 
-// A device whose clock was reset sends very old events. By default, they must not stretch the
-// history over the whole gap.
+// A device whose clock was reset sends events that are decades old. Unless --from asks for it,
+// backfill must not write samples for all the years between those events and the real traffic.
 func TestBackfillSkipsIsolatedOldEvents(t *testing.T) {
 	testutil.Slow(t)
 	var lines strings.Builder
@@ -110,8 +110,9 @@ func TestBackfillSkipsIsolatedOldEvents(t *testing.T) {
 	}
 }
 
-// Blocks stop 3 hours before now, because Prometheus may still write that range. The flags that
-// backfill suggests for the rest start at the last written step.
+// Backfilled TSDB blocks must end 3 hours before now, because Prometheus may still write newer
+// samples itself. The command suggests --from and --until flags for adding the rest later, and that
+// --from must be the time of the last written sample.
 func TestBackfillBlocksOmitTheLastThreeHours(t *testing.T) {
 	const step = 10 * time.Minute
 	begin, data, text := time.Now().Truncate(time.Second), t.TempDir(), ""
@@ -200,10 +201,8 @@ func TestBackfillKeepsSamplesOfOtherTargets(t *testing.T) {
 	require.Empty(t, p.queryAt(now.Add(-150*time.Minute), ours))
 }
 
-// scrapedDataDir returns a Prometheus data directory with the samples that scraping an exporter
-// would have produced for a file of events. Before the upgrade time, the samples imitate an older
-// release, which had no ratings, no initiator label on chats, and no zero sample before the first
-// click.
+// scrapedDataDir returns a Prometheus data directory that looks as if Prometheus had scraped an
+// exporter while it counted the given event file.
 func scrapedDataDir(t *testing.T, events string, upgrade time.Time) string {
 	t.Helper()
 	promtool, data := proctest.Tool(t, "PROMTOOL"), t.TempDir()
@@ -211,7 +210,9 @@ func scrapedDataDir(t *testing.T, events string, upgrade time.Time) string {
 	require.Equal(t, 0, code, log)
 	var page strings.Builder
 	for _, m := range regexp.MustCompile(`(?m)^(?:# TYPE )?bot_(messages|chats_started|clicks|feedback_ratings|exporter_first_event_timestamp_seconds)(?:_total)?[ {].* (\w+)$`).FindAllStringSubmatch(history, -1) {
-		line := m[0] + ".234" // Real scrapes do not fall on whole seconds.
+		line := m[0] + ".234" // Shift the timestamp, because real scrapes do not fall on whole seconds.
+		// Samples from before the upgrade imitate an older release. It had no rating or first-event
+		// metrics, no initiator label on chats, and no zero sample before the first click.
 		if at, err := strconv.ParseInt(m[2], 10, 64); err != nil {
 			line = m[0]
 		} else if old := at < upgrade.Unix(); old && (m[1] == "feedback_ratings" || strings.HasPrefix(m[1], "exporter") || strings.Contains(line, `initiator="bot"`) || m[1] == "clicks" && strings.Contains(line, "} 0 ")) {
@@ -226,9 +227,10 @@ func scrapedDataDir(t *testing.T, events string, upgrade time.Time) string {
 	return data
 }
 
-// If samples from two sources interleave in one series, Prometheus treats every drop as a counter
-// reset, so backfill rejects overlapping data. With --only-missing, the backfilled samples lead up
-// to the existing samples, even if the stream has lost its first messages.
+// Backfill must refuse to write into a time range in which Prometheus already has samples of the
+// same series. The two sets of samples would interleave, and Prometheus would treat every decrease
+// as a counter reset. With --only-missing, backfill writes only up to the first existing sample.
+// That must also work if the oldest events are no longer available.
 func TestBackfillDoesNotOverlapExistingSamples(t *testing.T) {
 	proctest.Tool(t, "PROMETHEUS")
 	events, now := writeLastDay(t), time.Now()
@@ -247,7 +249,7 @@ func TestBackfillDoesNotOverlapExistingSamples(t *testing.T) {
 	waitForValue := func(t *testing.T, p *prometheus, query string, want float64) {
 		t.Helper()
 		p.Until(fmt.Sprintf("%s is about %v", query, want), func() bool {
-			got := p.queryAt(now.Add(10*time.Minute), query) // The last step ends after now.
+			got := p.queryAt(now.Add(10*time.Minute), query) // The last backfilled sample is slightly in the future.
 			return len(got) == 1 && math.Abs(got[0]-want) < 0.02*want
 		})
 	}
@@ -268,7 +270,9 @@ func TestBackfillDoesNotOverlapExistingSamples(t *testing.T) {
 		backfill(t, 0, "backfill is complete", events, append(to, "--only-missing")...)
 		waitForValue(t, p, "sum(increase(bot_clicks_total[2d]))", metricValue(total, "bot_clicks_total"))
 	})
-	t.Run("scraped for two hours", func(t *testing.T) { // These samples exist only in the write-ahead log.
+	// In this case, Prometheus has the existing samples only in its write-ahead log, not yet in a
+	// block.
+	t.Run("scraped for two hours", func(t *testing.T) {
 		data := t.TempDir()
 		p := startPrometheus(t, data, "", "--web.enable-remote-write-receiver", "--storage.tsdb.block-reload-interval=1s")
 		p.Ready()
@@ -281,8 +285,8 @@ func TestBackfillDoesNotOverlapExistingSamples(t *testing.T) {
 	})
 }
 
-// New series must start at zero so that increase() counts their first events. This includes series
-// with free-form labels.
+// A backfilled series must start with a zero sample, or increase() would miss its first events. The
+// same applies to series whose label values come from events, such as topic or tool names.
 func TestBackfillBeginsAtZero(t *testing.T) {
 	proctest.Tool(t, "PROMETHEUS")
 	flags := []string{"backfill", "--events=" + sample, "--step=10m"}
@@ -332,9 +336,9 @@ func TestBackfillDryRunCountsSamplesAndWritesNothing(t *testing.T) {
 	}
 }
 
-// After an interruption, remote write resumes at the last step that the target accepted, and the
-// result equals that of an uninterrupted run. The resume file is rejected if the labels or the step
-// differ.
+// An interrupted remote write must resume at the last timestamp that the server accepted, and end
+// with the same samples as an uninterrupted run. The --resume-file must be rejected if --label or
+// --step has changed.
 func TestBackfillResumesInterruptedRemoteWrite(t *testing.T) {
 	testutil.Slow(t)
 	type at struct {

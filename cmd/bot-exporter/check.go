@@ -31,7 +31,8 @@ func checkCommand(app *kingpin.Application) (string, cli.Command) {
 		"traces. On a terminal, repeated findings are abbreviated; a pipe or a file gets all of them. "+
 		"Exit code 1 when any is rejected, 2 when the file cannot be read.")
 	settings, broker := cli.AddSettingFlags(cmd), cli.AddNATSFlags(cmd)
-	// The argument is a list because kingpin turns "-" into "", which would look like no argument.
+	// The file argument is declared as a list, because kingpin turns "-" (standard input) into "".
+	// With a plain string, that would look as if no file had been given.
 	files := cmd.Arg("file", "One at most. "+cli.EventFileHelp).Strings()
 	live := cmd.Flag("nats", "Read the stream instead of a file, and say what the dashboards cannot show without further events or fields.").
 		Bool()
@@ -66,7 +67,7 @@ func checkCommand(app *kingpin.Application) (string, cli.Command) {
 			return 1, err
 		}
 		c.printSummary()
-		if !c.explainEach { // With --explain, the summary has already covered the timestamps.
+		if !c.explainEach { // With --explain, printSummary has already warned about the event times.
 			for _, text := range c.clock.Warnings() {
 				fmt.Fprintf(std.Err, "for replay, report and backfill: %s\n", text)
 			}
@@ -86,10 +87,12 @@ type checker struct {
 	out                     io.Writer
 	events, rejected, hints int
 
-	abbreviate bool // print only the first findings of each kind
+	abbreviate bool // whether to print only the first few repetitions of each mistake; true on a terminal
 
-	patternCounts map[string]int // number of findings per pattern, which is a finding's text without its variable parts
-	truncated     []string       // patterns that have more findings than were printed
+	// patternCounts counts how often each mistake was found. The key is the pattern of a finding:
+	// its text without the quoted values, subjects and numbers.
+	patternCounts map[string]int
+	truncated     []string // keys of patternCounts for which some findings were not printed
 
 	explainer   *explain.Explainer // detects mistakes that span several events; nil without --explain or --nats
 	explainEach bool               // print the effect of each event (--explain)
@@ -97,8 +100,8 @@ type checker struct {
 	seen        *emptypanels.Tracker // event types and fields seen so far; nil without --explain or --nats
 }
 
-// textOrTraces decompresses a file and decodes it as text. OTLP requests are only decompressed,
-// because they may be binary protobuf.
+// textOrTraces prepares an input file for checking. An event file is decompressed and decoded as
+// text. A file of OTLP traces is only decompressed, because it may be binary protobuf.
 func textOrTraces(file io.Reader) (io.Reader, error) {
 	file, err := textfile.Decompress(file)
 	if err != nil {

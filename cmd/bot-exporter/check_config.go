@@ -19,7 +19,8 @@ func checkConfigCommand(app *kingpin.Application) (string, cli.Command) {
 	settings.AddRuntimeFlags(cmd, cli.AddLogFlags(cmd, "info"))
 	format := cmd.Flag("format", "yaml prints every setting, with comments. json prints the settings that affect the numbers, as "+
 		"checkpoints store them.").Default("yaml").Enum("yaml", "json")
-	// The flags have the same names as in serve and receive, so that the environment of either service applies.
+	// These flags are named as in the serve and receive commands, so that check-config reads the
+	// same environment variables as they do.
 	files := []receiverFile{
 		addReceiverFile(cmd, "receive.tokens-file", "Tokens file to check, as given to serve.", receive.TokenWarnings),
 		addReceiverFile(cmd, "receive.prices.file", "Price list to check, as given to serve.", receive.PriceWarnings),
@@ -46,7 +47,8 @@ func checkConfigCommand(app *kingpin.Application) (string, cli.Command) {
 	}
 }
 
-// receiverFile is a file that the receiver reads when it starts.
+// receiverFile is a file that the HTTP event receiver reads at startup: the tokens file or the
+// price list.
 type receiverFile struct {
 	path *string // Empty if the flag is not set.
 	flag *kingpin.FlagClause
@@ -58,8 +60,10 @@ func addReceiverFile(cmd *kingpin.CmdClause, name, help string, read func(string
 	return receiverFile{flag.String(), flag, read}
 }
 
-// check reports the file's warnings, and returns the error that would stop the receiver. If the path comes from the environment, that
-// error is only a warning: scripts run check-config in the service's environment, often without access to its secrets.
+// check reads the file, passes its warnings to warn, and returns an error if the receiver could not
+// start with it. If the path comes from an environment variable, the error becomes a warning too.
+// The reason is that scripts run check-config with the service's environment, but often cannot read
+// its secret files.
 func (f receiverFile) check(warn cli.WarnFunc) error {
 	if *f.path == "" {
 		return nil

@@ -11,9 +11,10 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// printExplanation prints the explainer's lines and appends the findings to the line that describes
-// the event. If there is no such line, it returns the findings for the caller to print. Lines that
-// no event caused, such as timeouts, are printed without a location.
+// printExplanation prints the --explain output for one message, whose position in the input is
+// where. The lint findings are appended to the line that describes the event. If no line describes
+// it, they are returned for the caller to print. Lines that no event caused, such as a chat timing
+// out, are printed without a position.
 func (c *checker) printExplanation(where string, lines []explain.Line, findings []lint.Finding) []lint.Finding {
 	for _, l := range lines {
 		at := ""
@@ -93,8 +94,8 @@ func (c *checker) printEmptyPanels(missing []emptypanels.Need) {
 	}
 }
 
-// maxListed is the number of names in a list, or findings of one pattern, that are printed before
-// the rest is summarized as a count.
+// maxListed limits long output. After this many names in a list, or this many repetitions of a
+// mistake, the rest is summarized as a count.
 const maxListed = 3
 
 func joinAbbreviated(names []string, separator, more string) string {

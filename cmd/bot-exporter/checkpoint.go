@@ -26,8 +26,8 @@ func checkpointClause(app *kingpin.Application) *kingpin.CmdClause {
 	return app.Command("checkpoint", "Inspect, verify, back up or restore checkpoints.")
 }
 
-// addCheckpointPath adds --storage.path and an optional path argument. The returned function yields
-// the argument if it is set, and the flag otherwise.
+// addCheckpointPath lets a command take its path either as an optional argument or from
+// --storage.path. The returned function gives the path to use, and prefers the argument.
 func addCheckpointPath(cmd *kingpin.CmdClause) func() string {
 	dir := cmd.Flag("storage.path", "Directory of the exporter's state.").Default("data").String()
 	path := cmd.Arg("path", "Checkpoint file or backup, or another directory than --storage.path.").String()

@@ -50,9 +50,9 @@ func TestServeFallsBackToAnOlderCheckpointIfTheNewestIsDamaged(t *testing.T) {
 	require.Equal(t, 0, d.End(syscall.SIGTERM))
 }
 
-// A backup of a running exporter, made by the backup command or by tar, carries the checkpoint and
-// the key to another storage path. That path may be empty or hold the state of a newer exporter,
-// whose checkpoint can still be restored afterwards.
+// A backup of a running exporter must restore the checkpoint and the pseudonymization key in
+// another storage path. The backup may come from the backup command or from plain tar. The target
+// path may be empty or already hold a checkpoint, and that checkpoint must remain restorable.
 func TestBackupRestoresCheckpointAndKey(t *testing.T) {
 	testutil.Slow(t)
 	url, dir := stoppedExporter(t)

@@ -20,8 +20,9 @@ import (
 // builds.
 var logNoise = regexp.MustCompile(`time=\S+ (level=\S+) source=\S+ `)
 
-// transcript runs a command in this process. It returns the standard output, then each line of
-// standard error prefixed with "! ", then the exit code unless it is 0.
+// transcript runs a bot-exporter command line in this process and returns all of its output as one
+// string. Standard output comes first, then standard error with "! " before each line, and finally
+// the exit code unless it is 0.
 func transcript(t *testing.T, command string) string {
 	t.Helper()
 	var out, errOut strings.Builder
@@ -36,10 +37,10 @@ func transcript(t *testing.T, command string) string {
 	return text
 }
 
-// The archive holds input files and commands. A section whose name contains a space is a command
-// line, and its content is the expected transcript. If the name ends in "| words", only the lines
-// that contain those words are compared. To add a command, add an empty section and run the test
-// with UPDATE_GOLDEN=1.
+// This test runs the commands in testdata/commands.txtar and compares their output. A section whose
+// name contains a space is a command line followed by its expected output. Any other section is an
+// input file. If a name ends in "| text", only output lines that contain the text are compared. To
+// add a command, add an empty section and run the test with UPDATE_GOLDEN=1.
 func TestCommandTranscriptsMatchGoldenFile(t *testing.T) {
 	const path = "testdata/commands.txtar"
 	archive, err := txtar.ParseFile(path)

@@ -26,11 +26,12 @@ func manyIdleTimeouts(n int) string {
 	return "chats: {idle_timeouts: {" + text.String() + "}}"
 }
 
-// releasedSettings are configuration files that at least one release accepted. Never remove a case.
+// releasedSettings lists configuration files that a published release accepted, and that must
+// therefore keep working. Never remove an entry.
 var releasedSettings = []struct {
 	name, file string
-	inForce    string // Part of the output of check-config.
-	warning    string // Empty if the file causes no warning.
+	inForce    string // Text that check-config must print for the effective setting.
+	warning    string // Expected warning; empty if there must be none.
 }{
 	{"type prefix without a dot", "events: {type_prefix: com.acme.bot}", "type_prefix: com.acme.bot ", `line 1: events.type_prefix is "com.acme.bot"`},
 	{"idle timeout below a second", "chats: {idle_timeout: 30ms}", "idle_timeout: 30ms", "line 1: chats.idle_timeout has the value 30ms"},
@@ -67,7 +68,8 @@ func TestSettingsThatAReleaseAcceptedStayValid(t *testing.T) {
 	}
 }
 
-// releasedCommands are command lines that at least one release accepted. Never remove a case.
+// releasedCommands lists command lines that a published release accepted, and that must therefore
+// keep working. Never remove an entry.
 var releasedCommands = []struct{ name, variable, args, warning string }{
 	{"report from before 1970", "", "report --events=EVENTS --from=1969-12-31", "--from=1969-12-31 is before 1970"},
 	{"report to a spreadsheet", "", "report --events=EVENTS --from=2026-03-02 --output=DIR/week.xlsx", "week.xlsx gets a plain text table"},

@@ -12,8 +12,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
-// The demo shows a nonzero value for every module, continues with live traffic, and removes its
-// files when it stops.
+// The demo must show a nonzero metric for every KPI module, keep publishing live traffic, and
+// remove its temporary files when it stops.
 func TestDemoFillsEveryModuleAndCleansUp(t *testing.T) {
 	testutil.Slow(t)
 	tmp := t.TempDir()

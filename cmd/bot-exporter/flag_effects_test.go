@@ -41,7 +41,8 @@ func requireEffects(t *testing.T, rows map[string]flagEffect, plain, with probed
 	}
 }
 
-// loggedAddress returns the address that follows a pattern in the log, or "" if there is none.
+// loggedAddress finds the log line that matches the regular expression words, and returns the
+// address or URL on that line. It returns "" if there is no such line.
 func (d probedProcess) loggedAddress(words string) string {
 	m := regexp.MustCompile(words + `[^\n]*?(?:address|url)"?[:=]"?([^"\s]+)`).FindStringSubmatch(d.Err.String())
 	if m == nil {
@@ -90,12 +91,14 @@ func (d probedProcess) stream() nats.StreamConfig {
 	return nats.StreamConfig{}
 }
 
-// Each flag of serve must have an effect that is observable with the flag and absent without it. A
-// new flag needs an entry in rows, or an entry in coveredBy that refers to its test.
+// Each flag of serve must have an observable effect. The test starts one process with the flags and
+// one without, and compares them. When you add a flag, describe its effect in the map named rows,
+// or name the test that checks it in coveredBy.
 func TestEveryFlagOfServe(t *testing.T) {
 	coveredBy := map[string]func(*testing.T){
+		// Flags that map to nil have no separate test, and are checked at the end of this one.
 		"nats.create-stream": TestServeWaitsForOrCreatesAMissingStream, "storage.path": TestSecondExporterCannotUseTheSameStorage, "on-stream-mismatch": TestServeWithEmbeddedNATSKeepsTotalsAcrossRestarts, "web.listen-address": TestServeExplainsThatTheWebAddressIsInUse,
-		"web.systemd-socket": TestEveryUsageError, "partition": TestPartitionedExportersCountEachEventOnce, "nats.partition-prefix": TestPartitionsCommandPrintsWorkingConfiguration, "nats.create-replicas": nil, "receive.prices.file": nil, // Flags with nil are checked below.
+		"web.systemd-socket": TestEveryUsageError, "partition": TestPartitionedExportersCountEachEventOnce, "nats.partition-prefix": TestPartitionsCommandPrintsWorkingConfiguration, "nats.create-replicas": nil, "receive.prices.file": nil,
 		"receive.chats": TestChatsAreDerivedOnlyForBotsNamedByFlag, "receive.chats.human-tool": TestChatsAreDerivedOnlyForBotsNamedByFlag,
 	}
 	headers := func(value string) string {
@@ -105,7 +108,7 @@ func TestEveryFlagOfServe(t *testing.T) {
 	rows := map[string]flagEffect{
 		"config.file": {writeTempFile(t, "c.yml", "limits: {series: 12345}\nusers: {windows: [2d]}\nevents: {max_bytes: 2000000}"), func(d probedProcess) bool {
 			limit := d.value("bot_exporter_series_limit")
-			_, kpis := d.Get("/kpis.csv") // The CSV names the user window.
+			_, kpis := d.Get("/kpis.csv") // The KPI names in the CSV include the configured users.windows.
 			return limit == 12345 && strings.Contains(kpis, "Unique users (last 2d)") && d.stream().MaxMsgSize >= 2000000 &&
 				postEvent(t, strings.TrimPrefix(d.receiverURL(), "http://"), "", func(r *http.Request) {
 					r.Header.Set("Authorization", "Bearer t")
@@ -197,7 +200,7 @@ func TestEveryFlagOfServe(t *testing.T) {
 	_, _, text := runProgram(t, "", "serve", "--nats.embedded", "--nats.embedded.address=127.0.0.1:0", "--receive", "--receive.listen-address=127.0.0.1:0", "--web.listen-address=127.0.0.1:0",
 		"--storage.path="+t.TempDir(), "--receive.prices.file=/none")
 	require.Contains(t, text, "read prices: open /none")
-	for _, flag := range []string{"receive", "nats.tick", "checkpoint.interval"} { // These effects are not immediate.
+	for _, flag := range []string{"receive", "nats.tick", "checkpoint.interval"} { // These flags take a moment to show their effect.
 		with.Until("--"+flag+" has an effect", func() bool { return rows[flag].observed(with) })
 	}
 	with.Until("the event is counted", func() bool { return with.value("bot_events_total") > 0 })

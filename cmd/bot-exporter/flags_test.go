@@ -43,8 +43,9 @@ func TestFlagsAcceptUnambiguousSpellings(t *testing.T) {
 	require.Equal(t, 0, code, text)
 }
 
-// An error must name the environment variable that set the flag. BOT_EXPORTER_VERSION and
-// BOT_EXPORTER_HELP must not act as --version and --help.
+// If an environment variable gives a flag an invalid value, the error must name the variable.
+// BOT_EXPORTER_VERSION and BOT_EXPORTER_HELP are exceptions to the naming rule, and must not act as
+// --version and --help.
 func TestFlagsCanBeSetByEnvironmentVariables(t *testing.T) {
 	for variable, wantText := range map[string]string{
 		"TIME_ZONE=Mars/Olympus": `--time.zone is "Mars/Olympus"; it must be an IANA time zone such as Europe/Rome (from BOT_EXPORTER_TIME_ZONE)`,
@@ -87,7 +88,8 @@ func TestIgnoredTZCausesAWarning(t *testing.T) {
 	require.NotContains(t, stderrWith("Europe/London", "--time.zone=Europe/London"), hint)
 }
 
-// The first of the two servers in the list is down.
+// An environment variable may hold a comma-separated list of NATS URLs or subjects. The first URL
+// in this test is unreachable, so the exporter can connect only if it splits the list.
 func TestVariablesAcceptCommaSeparatedLists(t *testing.T) {
 	url, nc := startBroker(t)
 	for _, bot := range []string{"other", "shop", "bank"} {

@@ -40,9 +40,9 @@ func healthCommand(app *kingpin.Application) (string, cli.Command) {
 	}
 }
 
-// exporterURL converts a value of --web.listen-address into the URL of its first TCP address, and
-// returns any other text unchanged. An address without a host needs no special case, because the
-// HTTP client then connects to the local machine.
+// exporterURL turns a --web.listen-address value into a URL. For example, ":9850" becomes
+// "http://:9850", which the HTTP client treats as the local machine. If the value is a list, the
+// first TCP address is used. Any other text, such as a complete URL, is returned unchanged.
 func exporterURL(text string) string {
 	for _, address := range cli.SplitList(strings.Fields(text)) {
 		if cli.CheckAddress("", address) == nil {

@@ -42,7 +42,9 @@ func TestHealthChecksReadiness(t *testing.T) {
 	}
 	_, port, err := net.SplitHostPort(plain.Listener.Addr().String())
 	require.NoError(t, err)
-	for _, listen := range []string{":" + port, "vsock://:9100, 0.0.0.0:" + port + "\n127.0.0.1:1"} { // health shares the exporter's environment.
+	// Without a URL argument, the health command finds the exporter through the exporter's own
+	// environment variable.
+	for _, listen := range []string{":" + port, "vsock://:9100, 0.0.0.0:" + port + "\n127.0.0.1:1"} {
 		t.Setenv("BOT_EXPORTER_WEB_LISTEN_ADDRESS", listen)
 		require.Equal(t, "ready\n", transcript(t, "health"))
 	}

@@ -54,7 +54,9 @@ func run(ctx context.Context, args []string, in io.Reader, out, errOut io.Writer
 			"Every flag can also be set by an environment variable: --nats.url is BOT_EXPORTER_NATS_URL.")
 	app.Version(version.Print("bot-exporter"))
 	app.HelpFlag.Short('h')
-	for _, f := range app.Model().Flags { // Only --version and --help are global. BOT_EXPORTER_VERSION often holds an image tag.
+	// Do not let environment variables set the global flags, --version and --help.
+	// BOT_EXPORTER_VERSION often holds an image tag.
+	for _, f := range app.Model().Flags {
 		app.GetFlag(f.Name).NoEnvar()
 	}
 	app.UsageWriter(shortHelp{out})
@@ -72,7 +74,7 @@ func run(ctx context.Context, args []string, in io.Reader, out, errOut io.Writer
 		cli.MakeFlagsLenient(app.GetCommand(c.Name))
 	}
 	name, err := app.Parse(args)
-	if exitCode >= 0 { // --help or --version
+	if exitCode >= 0 { // kingpin has already handled --help or --version.
 		return exitCode
 	}
 	if err != nil {

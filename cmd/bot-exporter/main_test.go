@@ -61,7 +61,8 @@ func waitForListener(t *testing.T, p *proctest.Process) *serverProcess {
 	return &serverProcess{proctest.Listening(p), t}
 }
 
-// value scrapes the process and returns the sum of the matching series of a metric, or -1.
+// value scrapes the process and returns the sum of the metric's series that have the given labels.
+// It returns -1 if no series matches.
 func (d *serverProcess) value(metric string, labels ...string) float64 {
 	return d.Value(metric, labels...)
 }

@@ -52,7 +52,7 @@ func partitionsCommand(app *kingpin.Application) (string, cli.Command) {
 		}
 		p := streams.Partitions{Count: *count, Prefix: *prefix, Published: source.Subjects,
 			Template: jetstream.StreamSettings{API: source.API, Name: source.Stream, MaxBytes: maxBytes(), MaxEvent: cfg.Events.MaxSize}}
-		p.Template.Replicas, _ = strconv.Atoi(*replicas) // "auto" yields 0.
+		p.Template.Replicas, _ = strconv.Atoi(*replicas) // "auto" yields 0, which selects the replica count by cluster size.
 		mappings, err := partition.Mappings(p.Published, p.Prefix, p.Count)
 		if err != nil {
 			return 2, fmt.Errorf("--nats.subjects: %w", err)
@@ -147,8 +147,8 @@ END
 `},
 }
 
-// printPartitions prints the section named by only. If only is "all", it prints every section under
-// its title.
+// printPartitions prints the configuration for a partitioned setup. The parameter only is the name
+// of the section to print. If it is "all", every section is printed under its title.
 func printPartitions(out io.Writer, p *streams.Partitions, mappings map[string]string, inbox, only string) error {
 	type destination struct {
 		Subject string `json:"subject"`

@@ -122,9 +122,9 @@ func TestPartitionsCommandPrintsWorkingConfiguration(t *testing.T) {
 	}
 }
 
-// The printed permissions must suffice for bots and for exporters that publish ticks. The
-// permissions in partitions.md must suffice for --check, which reports an error if its user does not have
-// them.
+// The NATS permissions that the partitions command prints must be enough for bots, and for
+// exporters that publish heartbeats (--nats.tick). The permissions documented in partitions.md must
+// be enough for --check. If its NATS user lacks them, --check must say so.
 func TestPartitionsCommandPrintsSufficientPermissions(t *testing.T) {
 	testutil.Slow(t)
 	shown := func(part string) string {

@@ -13,17 +13,17 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// The marker planted appears in every personal value of the test events, and must never appear in
-// any output. The marker visibleLabel is a label value, and proves that the searched output does
-// contain data from the events.
+// These marker strings are used to detect leaks. Every personal value in the test events contains
+// "planted", so that word must never appear in any output. The label value "looked-at" must appear,
+// which proves that the searched output does contain data from the events.
 const (
 	planted      = "planted"
 	visibleLabel = "looked-at"
 )
 
-// personalEvents returns valid and invalid events that are full of personal data. Fields that
-// become labels by design carry no marker: titles, agents, custom event names, devices, browsers,
-// and the browser name in a user agent.
+// personalEvents returns valid and invalid events whose personal values all contain the marker
+// "planted". Fields that are meant to become metric labels do not contain it: titles, agents,
+// custom event names, devices, browsers, and the browser name in a User-Agent.
 func personalEvents() []string {
 	const attributes = `"specversion":"1.0","source":"/planted-source","plantedext":"planted-extension"`
 	const commonFields = `"bot":"looked-at","channel":"web","chat":"planted-chat","user":"planted-user","language":"planted-language","env":"planted-env",` +

@@ -68,8 +68,8 @@ func TestReceiverEnforcesBasicAuth(t *testing.T) {
 // receiverAddress extracts the receiver's listen address from the log of serve.
 var receiverAddress = regexp.MustCompile(`msg="Listening on" component=receive address=(\S+)`)
 
-// A single process accepts events as soon as it listens, and counts each accepted event exactly
-// once, even if it is killed or stopped under load.
+// With --receive, serve must accept events as soon as it listens. It must count each accepted event
+// exactly once, even if it is killed or stopped under load.
 func TestServeCountsReceivedEventsOnceAcrossRestarts(t *testing.T) {
 	testutil.Slow(t)
 	const senders, events = 4, 250 // events per sender
@@ -120,7 +120,8 @@ func turnTrace(service, tool string) string {
 		span(2, 1, text("gen_ai.operation.name", "execute_tool"), text("gen_ai.tool.name", tool)) + `]}]}]}`
 }
 
-// The bots named by the flag do not set bot.chats=true in their traces.
+// The receiver must derive chat events from the traces of the bots that --receive.chats or --chats
+// lists, and of no others. No trace in this test opts in by itself with bot.chats=true.
 func TestChatsAreDerivedOnlyForBotsNamedByFlag(t *testing.T) {
 	testutil.Slow(t)
 	send := func(address, service, tool string) {
@@ -143,7 +144,9 @@ func TestChatsAreDerivedOnlyForBotsNamedByFlag(t *testing.T) {
 		require.Zero(t, d.value("bot_messages_total", `bot="other"`))
 	}
 	all := func(address string) {
-		send(address, "other", "ask_colleague") // Sent first, so that it would be counted before the others.
+		// The unlisted bot goes first, so that any chat wrongly derived for it is counted before
+		// the checks.
+		send(address, "other", "ask_colleague")
 		send(address, "bank", "transfer_to_human")
 		send(address, "shop", "ask_colleague")
 	}

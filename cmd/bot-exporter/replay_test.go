@@ -81,9 +81,10 @@ func TestReplayAppliesSettings(t *testing.T) {
 	require.Zero(t, metricValue(tested, "bot_events_ignored_total"))
 }
 
-// An upgraded exporter keeps its legacy settings for messenger channels. Offline commands match its
-// counts if they get its storage path or the configuration that their warning suggests. An exporter
-// that starts from scratch logs the same suggestion.
+// An exporter that was upgraded keeps the older release's chat settings for messenger channels such
+// as Telegram, so it counts chats differently from a new installation. The replay and report
+// commands must match its counts if they get its --storage.path, or the configuration that their
+// warning suggests. A newly installed exporter must log the same suggestion.
 func TestOfflineCommandsCanUseLegacyMessengerSettings(t *testing.T) {
 	var lines strings.Builder
 	for i := range 4 {

@@ -19,8 +19,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// writeDailyEvents writes an event file in which the nth day of a month has n messages. They are
-// sent by different users, one per minute from 12:00.
+// writeDailyEvents writes an event file for the dates from first to last, and returns its path. The
+// nth day of a month gets n messages, so 12 March gets 12. They come from different users, one per
+// minute from 12:00 UTC.
 func writeDailyEvents(t *testing.T, first, last string) string {
 	t.Helper()
 	day, err := time.Parse(time.DateOnly, first)
@@ -49,7 +50,8 @@ func backfilledPrometheus(t *testing.T, events string, ranges ...string) *promet
 	return p
 }
 
-// runReport returns the output of the report command and the value columns of the rows for one KPI.
+// runReport runs the report command and returns its output. It also returns the numbers of each
+// table row that shows the named KPI, such as "23 19 +21 %".
 func runReport(t *testing.T, kpi string, flags ...string) (text string, rows []string) {
 	t.Helper()
 	code, out, failed := runProgram(t, "", append([]string{"report"}, flags...)...)
@@ -78,7 +80,7 @@ func TestReportHandlesGapsInPrometheusData(t *testing.T) {
 			"Some earlier numbers are missing: Prometheus has no numbers from 11 March 2026, 18:0", "2026-03-11 11 –, 2026-03-12 12 10 +20 %"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			t.Parallel() // The cases mostly wait for the disk.
+			t.Parallel() // The subtests mostly wait for the disk.
 			p := backfilledPrometheus(t, events, c.ranges...)
 			text, rows := runReport(t, "Messages of users", append(strings.Fields(c.flags), "--prometheus.url="+p.URL())...)
 			require.Contains(t, text, c.wantText)
@@ -87,8 +89,9 @@ func TestReportHandlesGapsInPrometheusData(t *testing.T) {
 	}
 }
 
-// startQueryFrontend starts a proxy for a Prometheus server and returns its URL. The function
-// change may modify a query's parameters, or return an error message to reject the query.
+// startQueryFrontend starts a proxy in front of a Prometheus server and returns its URL. The proxy
+// calls the change callback for every query. The callback may modify the parameters, or return an
+// error message to reject the query.
 func startQueryFrontend(t *testing.T, server string, change func(params url.Values) (rejection string)) string {
 	t.Helper()
 	front := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -169,8 +172,9 @@ func TestReportWorksBehindAQueryFrontend(t *testing.T) {
 	require.Contains(t, text, "the query time range exceeds the limit; a shorter period needs less")
 }
 
-// VictoriaMetrics aligns a query's times to its step for ranges of 50 days or more, and rejects
-// subqueries over 70 days.
+// Long reports must work despite two restrictions of VictoriaMetrics. For ranges of 50 days or
+// more, it rounds a query's start and end to multiples of the step. It also rejects subqueries that
+// span more than 70 days.
 func TestReportWorksWithVictoriaMetrics(t *testing.T) {
 	events := writeDailyEvents(t, "2026-02-26", "2026-03-03")
 	p := proctest.Start(t, exec.Command(proctest.Tool(t, "VICTORIA_METRICS"), "-httpListenAddr=127.0.0.1:0", "-storageDataPath="+t.TempDir(), "-retentionPeriod=100y"))

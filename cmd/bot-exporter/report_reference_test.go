@@ -16,12 +16,15 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/reference"
 )
 
-// referencePeriod holds the reference model's results for one bot in one period.
+// referencePeriod holds the expected results for one bot in one report period. They come from the
+// reference model, an independent implementation of the metrics for tests.
 type referencePeriod struct {
 	before, after map[string]float64 // series values at the start and at the end of the period
 	events        []event.Event
 	bot           string
-	item, window  string // breakdown item and user window of the report row being checked
+	// These identify the report row being checked. For "Unique users by device (last 1d): mobile",
+	// item is "mobile" and window is "1d".
+	item, window string
 }
 
 // sum adds up the bot's series of a metric that have all the given labels, such as sender="user".
@@ -42,7 +45,8 @@ func (c *referencePeriod) increase(name string, labels ...string) float64 {
 	return c.sum(c.after, name, labels) - c.sum(c.before, name, labels)
 }
 
-// gauge returns the value of a gauge at the end of the period, for the window of the report row.
+// gauge returns a gauge's value at the end of the period. It selects the series whose window label,
+// such as "1d", matches the report row being checked.
 func (c *referencePeriod) gauge(name string, labels ...string) float64 {
 	return c.sum(c.after, name, append(labels, `window="`+c.window+`"`))
 }
@@ -93,8 +97,9 @@ func csatPoints(c *referencePeriod) (sum, votes float64) {
 // fragment, parameters and the user name.
 var strippedURLParts = regexp.MustCompile(`[?#;].*|\buser@`)
 
-// kpiRules defines each KPI of a report independently, in terms of the reference model's metrics
-// and the raw events.
+// kpiRules maps each KPI name in a report to a function that computes its expected value. The
+// functions use only the reference model's metrics and the raw events, so they are independent of
+// the report code.
 var kpiRules = map[string]func(*referencePeriod) float64{
 	"Unique users":                  func(c *referencePeriod) float64 { return c.gauge("bot_users_active") },
 	"Users seen for the first time": func(c *referencePeriod) float64 { return c.increase("bot_users_new_total") },

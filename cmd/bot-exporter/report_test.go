@@ -109,8 +109,8 @@ func TestReportSuggestsAPeriodThatPrometheusHas(t *testing.T) {
 	require.Contains(t, out, "Messages of users")
 }
 
-// A report that starts on the day suggested by the status page must match the exporter's metrics,
-// even in another time zone.
+// The status page suggests a --from date for the report command. A report from that date must show
+// the same totals as the exporter's metrics, even if it uses another time zone.
 func TestReportFromStreamMatchesTheExporter(t *testing.T) {
 	testutil.Slow(t)
 	url, nc := startBroker(t)
@@ -234,7 +234,9 @@ func TestOfflineCommandsFailWithoutValidEvents(t *testing.T) {
 			t.Run(name+": "+command, func(t *testing.T) {
 				var out, errOut strings.Builder
 				code := run(t.Context(), strings.Fields(command), strings.NewReader(c.events), &out, &errOut)
-				if command == "replay -" && (name == "without a time" || name == "no event") { // replay needs no times, and accepts an empty file.
+				// Unlike the other commands, replay accepts events without a time, and an empty
+				// file.
+				if command == "replay -" && (name == "without a time" || name == "no event") {
 					require.Zero(t, code)
 					return
 				}
@@ -260,7 +262,7 @@ func TestCommandsReportThatNATSIsUnreachable(t *testing.T) {
 	for command, why := range map[string]string{
 		"report":                          `: .*connection refused \(the stream was asked; --prometheus.url asks Prometheus\)`,
 		"check --nats":                    `: .*connection refused`,
-		"simulate --rate=1000 --events=1": `(: .*connection refused)?`, // The cause may not be known yet.
+		"simulate --rate=1000 --events=1": `(: .*connection refused)?`, // The connection error may not have arrived yet, so it is optional.
 	} {
 		t.Run(command, func(t *testing.T) {
 			code, _, text := runProgram(t, "", append(strings.Fields(command), "--nats.url=127.0.0.1:1")...)

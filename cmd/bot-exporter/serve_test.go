@@ -51,8 +51,8 @@ func TestChangedSettingsKeepTotalsAndAreRecorded(t *testing.T) {
 	require.Contains(t, out, "from message 501 on: "+change)
 }
 
-// The exporter must not resume from a checkpoint that was made for other subjects. It waits and
-// names the mismatch instead.
+// The exporter must not resume from a checkpoint that was written with different --nats.subjects.
+// Instead, it stays not ready and reports the mismatch.
 func TestServeHaltsIfTheSubjectsChanged(t *testing.T) {
 	url, nc := startBroker(t)
 	newProducer(t, nc, 1000).publish(100)
@@ -140,7 +140,8 @@ func TestServeWaitsForOrCreatesAMissingStream(t *testing.T) {
 // embeddedURL extracts the URL of the embedded NATS server from the log.
 var embeddedURL = regexp.MustCompile(`msg="started NATS server" url=(\S+)`)
 
-// This is the end-to-end test of the fast test run, so it must not be marked as slow.
+// This is the end-to-end test that runs even with go test -short, so do not mark it with
+// testutil.Slow.
 func TestServeWithEmbeddedNATSKeepsTotalsAcrossRestarts(t *testing.T) {
 	dir := t.TempDir()
 	flags := []string{"--nats.embedded", "--nats.embedded.address=127.0.0.1:0", "--storage.path=" + dir}

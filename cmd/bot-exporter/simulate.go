@@ -70,7 +70,10 @@ func simulateCommand(app *kingpin.Application) (string, cli.Command) {
 			return 2, err
 		}
 		pattern := source.Subjects[0]
-		if strings.Count(pattern, "*") == 3 { // The wildcards stand for bot, channel and user. The server routes each event to its partition.
+		// A pattern such as bot.events.*.*.* selects partitioned publishing, with wildcards for
+		// bot, channel and user. The NATS server then chooses the stream for each event, so no
+		// particular stream is expected.
+		if strings.Count(pattern, "*") == 3 {
 			pattern, pace.Keyed = strings.CutSuffix(pattern, ".*")
 			source.Stream = ""
 		}
@@ -106,8 +109,8 @@ func checkOutages(c simulate.Config, rateSet bool) error {
 	return nil
 }
 
-// behaviorFlags override the behavior of all simulated bots and users. A flag that is not set is
-// NaN.
+// behaviorFlags holds the flags that override the behavior of all simulated bots and users. The
+// value of a flag that was not given is NaN.
 type behaviorFlags struct{ handover, csat, modelErrors float64 }
 
 func addBehaviorFlags(c cli.FlagSet) *behaviorFlags {

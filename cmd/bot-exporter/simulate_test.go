@@ -134,7 +134,9 @@ func TestEveryFlagOfSimulate(t *testing.T) {
 		"outage-every=4m --outage-length=2m": func(s simulationStats) bool { return s.late > 100 },
 		"incident=silent-bot@2026-03-02T12:00:00Z/2h": func(s simulationStats) bool { return s.answers < plain.answers/4 },
 	}
-	covered := []string{"output", "rate", "speed", "ai", "outage-length", "log.level", "log.format", "help"} // These flags do not affect the events, or are covered by another row.
+	// These flags need no entry in the table above. They either do not affect the events, or are
+	// tested together with another flag.
+	covered := []string{"output", "rate", "speed", "ai", "outage-length", "log.level", "log.format", "help"}
 	for flag, hasEffect := range rows {
 		t.Run(flag, func(t *testing.T) {
 			require.True(t, hasEffect(runSimulate(t, "--"+flag)), "--%s", flag)

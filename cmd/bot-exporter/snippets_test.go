@@ -28,8 +28,9 @@ func snippet(t *testing.T, page, name string) string {
 	return string(found[1])
 }
 
-// requirePublishes calls run three times, and checks that the exporter counts three distinct events
-// of the given type.
+// requirePublishes checks that a code sample publishes valid events. It calls the run callback
+// three times with a NATS URL, and expects an exporter to count three distinct events of the given
+// type.
 func requirePublishes(t *testing.T, kind string, run func(url string)) {
 	t.Helper()
 	url, _ := startBroker(t)

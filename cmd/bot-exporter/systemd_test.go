@@ -18,8 +18,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// The exporter sends READY before NATS is available, and later reports that it follows the stream.
-// The health command must agree.
+// The exporter must notify systemd with READY=1 even while NATS is down. Once NATS is up, its
+// systemd status must say that it follows the stream, and the health command must succeed.
 func TestServeNotifiesSystemd(t *testing.T) {
 	testutil.Slow(t)
 	dir, err := os.MkdirTemp("", "notify") // The path of t.TempDir may be too long for a Unix socket.

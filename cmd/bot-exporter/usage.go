@@ -70,7 +70,9 @@ func (u usage) explain(err error) string {
 		case strings.HasPrefix(requirement, "time: "):
 			requirement = "it must be a duration such as 3s or 5m"
 		}
-		if _, err := report.ParseSpan(s.value, time.UTC); err == nil && f.Name == "to" { // In other commands, --to is the end of the period.
+		// In backfill, --to selects the output type, but in other commands it is the end date. If
+		// the value is a date, point to --until.
+		if _, err := report.ParseSpan(s.value, time.UTC); err == nil && f.Name == "to" {
 			requirement += "; the last day is --until"
 		}
 		return fmt.Sprintf("--%s=%s: %s%s; try --help", f.Name, s.value, requirement, u.envSuffix("--"+f.Name))
@@ -83,9 +85,9 @@ var (
 	flagInText = regexp.MustCompile(`--[a-z][a-z0-9.-]*[a-z0-9]`)
 )
 
-// envSuffix returns a suffix for an error message that starts with a flag. The suffix names the
-// environment variables that set the flags in the message, because a user who set
-// BOT_EXPORTER_NATS_TICK may not recognize --nats.tick.
+// envSuffix returns text such as " (from BOT_EXPORTER_NATS_TICK)" to append to an error message. It
+// names the environment variables that set the flags in the message, because a user who set the
+// variable may not recognize --nats.tick. It returns "" unless the message starts with a flag.
 func (u usage) envSuffix(text string) string {
 	if !strings.HasPrefix(text, "--") {
 		return ""
@@ -114,9 +116,9 @@ func (w shortHelp) Write(text []byte) (int, error) {
 	return len(text), err
 }
 
-// foreignVariables matches BOT_EXPORTER_ variables that are not meant as flags. Kubernetes sets
-// some for every service whose name starts with bot-exporter, and images and scripts use others for
-// a version.
+// foreignVariables matches BOT_EXPORTER_ environment variables that belong to other software and
+// must not cause a warning. Kubernetes sets variables such as BOT_EXPORTER_SERVICE_HOST for a
+// service named bot-exporter. Images and scripts often set BOT_EXPORTER_VERSION.
 var foreignVariables = regexp.MustCompile(`_(SERVICE_HOST|SERVICE_PORT(_\w+)?|PORT(_\d+_(TCP|UDP)(_\w+)?)?|VERSION|TAG|IMAGE)$`)
 
 // unknownVariables returns a warning for each BOT_EXPORTER_ variable that belongs to no flag of any

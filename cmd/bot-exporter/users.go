@@ -28,15 +28,15 @@ func usersClause(app *kingpin.Application) *kingpin.CmdClause {
 	return app.Command("users", "Erase users from the checkpoints, or change the key of their pseudonyms. The exporter must be stopped.")
 }
 
-// stateFlags are the flags of commands that modify the state of a stopped exporter. They locate the
-// state and repeat the exporter's configuration.
+// stateFlags are the flags of users erase and users rekey, which modify the checkpoints of a
+// stopped exporter. The flags give the storage path, the key file and the exporter's configuration.
 type stateFlags struct {
 	settings         *cli.SettingFlags
 	storage, keyFile *string
 }
 
-// addStateFlags adds the flags to a command. The help text withoutKey describes what the command
-// does without --users.key-file.
+// addStateFlags adds the stateFlags to a command. The withoutKey argument completes the help of
+// --users.key-file by saying what happens if that flag is not given.
 func addStateFlags(c cli.FlagSet, withoutKey string) *stateFlags {
 	return &stateFlags{
 		settings: cli.AddSettingFlags(c),
@@ -47,9 +47,10 @@ func addStateFlags(c cli.FlagSet, withoutKey string) *stateFlags {
 
 func (f *stateFlags) dir() string { return cli.CheckpointDir(*f.storage) }
 
-// withStore calls do with the configuration and the opened store. The function do must call begin
-// before it writes anything. If ctx is canceled before that call, withStore returns at once and
-// begin fails. After that call, withStore waits for do, so that a write is never interrupted.
+// withStore opens the checkpoint store and runs the do callback on it. The command can be
+// interrupted, but only until it starts to write. For that, the callback must call begin() before
+// its first write. If ctx is canceled earlier, withStore returns at once and begin() returns an
+// error. If ctx is canceled later, withStore waits for the callback to finish.
 func (f *stateFlags) withStore(ctx context.Context, std cli.Stdio,
 	do func(cfg config.Config, store *storage.Store, begin func() error) error) error {
 	var decided sync.Once
@@ -143,8 +144,9 @@ func eraseCommand(app *kingpin.Application) (string, cli.Command) {
 	}
 }
 
-// spellings returns the forms that the user ID on a line may have in events: unchanged, trimmed,
-// and trimmed in Unicode's NFC and NFD forms.
+// spellings returns the variants of a user ID to search for, because events may spell it
+// differently from the input line. The variants are the line as it is, the line without surrounding
+// invisible characters, and the Unicode NFC and NFD forms of the latter.
 func spellings(line string) []string {
 	id := strings.TrimFunc(line, textfile.Invisible)
 	if id == "" {
@@ -163,7 +165,7 @@ func notFound(lines [][]string, users []exporter.UserRef) string {
 		found[p.User] = found[p.User] || p.Found
 	}
 	var missing []string
-	first := 0 // first line number of the current run of missing users, or 0
+	first := 0 // line number at which the current range of unmatched lines starts; 0 outside of a range
 	for i, ids := range append(lines, nil) {
 		if len(ids) > 0 && !slices.ContainsFunc(ids, func(id string) bool { return found[id] }) {
 			if first == 0 {

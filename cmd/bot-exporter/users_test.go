@@ -152,8 +152,9 @@ func TestSpellingsCoverWhitespaceAndUnicodeForms(t *testing.T) {
 	require.Empty(t, spellings("\uFEFF \t"))
 }
 
-// Consecutive lines are merged into a range. A line counts as found if any of its spellings is
-// found, and blank lines are ignored.
+// The error of users erase lists the input lines whose user was not found. Consecutive lines are
+// merged into a range, and blank lines are ignored. A user counts as found if any spelling of the
+// ID is found.
 func TestNotFoundListsLineNumbers(t *testing.T) {
 	persons := []exporter.UserRef{{User: "ann", Found: true}, {User: "ann"}, {User: "bob"}, {User: "Bob", Found: true}}
 	for ids, want := range map[string]string{

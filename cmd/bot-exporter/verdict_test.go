@@ -21,8 +21,9 @@ func TestVerdictExitCodesAndAdvice(t *testing.T) {
 		fmt.Fprintf(&text, `{"specversion":"1.0","id":"%d","source":"%s","type":"bot.%s","time":"%s","storedtime":"%[4]s","data":{"bot":"shop","channel":"web",%s}}`+"\n",
 			text.Len(), source, kind, at.Format(time.RFC3339), data)
 	}
-	// day adds a chat every 30 seconds. The function profile returns each chat's source and topic,
-	// and a number n such that every nth chat gets no reply.
+	// The day helper adds the given number of chats, one every 30 seconds. The profile callback
+	// returns each chat's CloudEvents source, its topic, and a number n. Every nth chat gets no
+	// reply from the bot.
 	day := func(from time.Time, chats int, profile func(i int) (source, topic string, every int)) {
 		for i := range chats {
 			at := from.Add(time.Duration(i) * 30 * time.Second)

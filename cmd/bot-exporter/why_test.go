@@ -12,8 +12,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
-// The output names the failing tool and suggests chats to read. Control characters in names must
-// not reach the terminal.
+// The why command must name the failing tool and suggest chats to read. Control characters from
+// events must not reach the terminal.
 func TestWhyFindsAFailingTool(t *testing.T) {
 	testutil.Slow(t)
 	code, text, _ := runProgram(t, "", "simulate", "--output=-", "--events=20000", "--chats-per-hour=200", "--start=2026-03-02T08:00:00Z")
@@ -72,8 +72,8 @@ func TestWhyFindsAFailingTool(t *testing.T) {
 	require.Contains(t, text, "the events are of sh\uFFFDop, on web")
 }
 
-// The cases are a device that became more common without getting worse, a new device without a
-// baseline, and a regression across all chats.
+// The why command must tell apart three reasons for a rising fallback rate: a device with many
+// fallbacks became more common, a new device appeared, or all chats got worse.
 func TestWhyDistinguishesTypesOfCauses(t *testing.T) {
 	var rng *rand.Rand
 	holiday := time.Date(2026, 12, 24, 0, 0, 0, 0, time.UTC)

@@ -10,7 +10,7 @@ import (
 // has a separate random number generator, so that chats are identical with and without AI events.
 type aiState struct {
 	rng
-	queue   taskQueue // its entries refer to indices in pending
+	queue   taskQueue // when each pending event is due; task.index is the event's index in the pending field
 	pending slab[aiEvent]
 	ids     idGenerator
 }
@@ -21,7 +21,8 @@ type aiEvent struct {
 	user  string
 }
 
-// isNext reports whether the next AI event is due no later than the next chat step.
+// isNext reports whether the next AI event is due no later than the first task in the given queue
+// of chat steps.
 func (a *aiState) isNext(chats taskQueue) bool {
 	return len(a.queue) > 0 && a.queue[0].at <= chats[0].at
 }
@@ -46,17 +47,17 @@ func (s *Simulator) scheduleAIEvent(c *chat, delay int64, e event.Event) {
 	s.ai.queue.push(task{s.now + delay + 1e6*(2+int64(10*s.ai.ExpFloat64())), s.ai.pending.put(&aiEvent{e, c.user})})
 }
 
-// Probabilities of AI events.
+// Probabilities of AI events. Each is the fraction, from 0 to 1, of the things named next to it.
 const (
-	toolShare      = 0.5  // bot replies that involve a tool call
-	guardShare     = 0.25 // model inputs and outputs that a guardrail checks
-	gradeShare     = 0.2  // chats that get a quality evaluation
-	verifyShare    = 0.15 // chats after which the user is asked whether the issue was resolved
+	toolShare      = 0.5  // fraction of bot replies that involve a tool call
+	guardShare     = 0.25 // fraction of LLM inputs and outputs that a guardrail checks
+	gradeShare     = 0.2  // fraction of chats that get a quality evaluation
+	verifyShare    = 0.15 // fraction of chats after which the user is asked whether the issue was resolved
 	toolErrorShare = 0.015
 )
 
-// prepareReply schedules the guardrail checks, tool calls and LLM calls that precede a bot reply,
-// which is due in left nanoseconds.
+// prepareReply schedules the guardrail checks, tool calls and LLM calls that precede a bot reply.
+// The left argument is the time until the reply, in nanoseconds.
 func (s *Simulator) prepareReply(c *chat, left int64) {
 	d, t := s.ai.rng, c.topic
 	now := left / 50
@@ -64,7 +65,7 @@ func (s *Simulator) prepareReply(c *chat, left int64) {
 		s.checkGuardrail(c, now, "prompt_injection", event.InputSide)
 	}
 	if t.tool != "" && d.chance(toolShare) {
-		if t.model != nil { // the model decides to call the tool
+		if t.model != nil { // simulate the LLM call that decides to use the tool
 			now += left / 4
 			s.callModel(c, t.model, now, left/4)
 		}
@@ -91,8 +92,9 @@ func (s *Simulator) prepareReply(c *chat, left int64) {
 	}
 }
 
-// callModel schedules an LLM call that ends after at nanoseconds and has the duration took. If the
-// call fails, the standby model responds in the second half of that duration.
+// callModel schedules an LLM call. The argument at is the time from now until the call ends, and
+// took is its duration, both in nanoseconds. If the call fails, it gets the first half of that
+// duration, and a successful call to the standby model gets the second half.
 func (s *Simulator) callModel(c *chat, m *model, at, took int64) {
 	if s.ai.chance(s.behavior(c.botChannel, s.currentTime()).ModelErrorShare) {
 		took /= 2

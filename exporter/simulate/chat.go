@@ -13,7 +13,7 @@ type chat struct {
 	id         string
 	user       string
 	device     *device
-	traits     uint64 // hash that determines the user's traits
+	traits     uint64 // hash of the user, whose bits select the device, the language and some habits
 	clock      int64  // time of the chat's last event
 	skew       int64  // error of the device's clock, in nanoseconds
 	test       bool
@@ -22,27 +22,27 @@ type chat struct {
 	next          step
 	turns         int  // planned number of user messages
 	turn          int  // user messages so far
-	implicit      bool // the chat has no chat.started event
+	implicit      bool // the chat starts with a message instead of a chat.started event
 	silent        bool // the chat will end without a chat.ended event
-	usesUserAgent bool // the device is reported as a User-Agent, in the first event only
+	usesUserAgent bool // the device is reported as a User-Agent string instead of device and browser fields
 	lateDevice    bool // the device is not reported until the second user message
 
 	topic         *topic
-	running       *event.Agent // agent whose run has not finished
+	running       *event.Agent // AI agent or workflow that is currently serving the chat; nil if there is none
 	input         event.Input  // input method of the next user message
 	replyFailed   bool         // the last reply was a fallback, or there was no reply
 	splitReply    bool         // the last reply is split into two messages
-	fallbacks     int          // fallbacks so far
+	fallbacks     int          // number of fallback replies, in which the bot did not understand
 	human         bool         // a human agent has taken over
 	agentMessages int          // messages that the human agent has yet to write
 	ignored       bool         // no human agent accepted the handover request
 
-	handoverTurn int // turn at which the user requests a handover; 0 means never
+	handoverTurn int // number of the user message after which the user requests a handover; 0 means never
 	requested    bool
 	echo         bool // the click on the handover button was also sent as a message
 	cause        event.Cause
 	via          event.Via
-	takeoverTurn int // turn after which a human agent takes over without a request; 0 means never
+	takeoverTurn int // number of the user message after which a human agent joins without a request; 0 means never
 
 	ratesReplies bool        // the user tends to rate replies
 	surveyScore  event.Score // latest survey response; 0 if there is none
@@ -50,7 +50,7 @@ type chat struct {
 	chosen       *element
 	replies      [4]ratableReply // ring buffer of the latest replies that can be rated
 	newest       int             // index of the newest entry in replies
-	lag          int64           // delivery delay of the chat's late event
+	lag          int64           // nanoseconds by which the event of stepLateEvent arrives late
 }
 
 // ratableReply is a bot message that the user can rate.
@@ -90,10 +90,10 @@ const (
 	stepStandaloneEvent // a custom event outside of any chat
 )
 
-const chatOver = -1 // returned instead of a delay after a chat's last event
+const chatOver = -1 // returned instead of the delay until the next step when a chat has no more steps
 
-// startChat starts a chat on a bot's channel and returns the chat's index. Some arrivals become a
-// single custom event instead.
+// startChat starts a chat on a bot's channel and returns its index in s.chats. Occasionally, the
+// new entry is not a real chat and only emits one custom event without a chat ID.
 func (s *Simulator) startChat(l *botChannel) int32 {
 	index := s.allocChat()
 	c := &s.chats[index]

@@ -6,10 +6,10 @@ import (
 
 // Config describes the traffic to simulate. Only Start is required.
 type Config struct {
-	Seed  uint64    // equal Configs give identical events; user IDs depend on Seed but not on Start
+	Seed  uint64    // random seed; equal Configs give identical events, and user IDs do not depend on Start
 	Start time.Time // initial time of the simulated clock
 
-	ChatsPerHour float64        // weekly mean of new chats across all bots, including outreach; 1200 if not positive
+	ChatsPerHour float64        // new chats per hour for all bots together, averaged over a week; 1200 if not positive
 	Users        int            // total number of existing users at the start; 40 times ChatsPerHour if not positive
 	Bots         []Bot          // defaults to a shop bot and a bank bot
 	Flat         bool           // disables the daily and weekly traffic pattern
@@ -20,17 +20,19 @@ type Config struct {
 	// retrying producer would.
 	Duplicates float64
 
-	// An outage of OutageLength begins at every multiple of OutageEvery after Start. Events that
-	// happen during an outage are all stored at its end, with their original order and event times.
-	// Both fields must be positive to enable outages.
+	// OutageEvery and OutageLength simulate periodic delivery outages. One begins at every multiple
+	// of OutageEvery after Start and lasts OutageLength. Events that happen during an outage are
+	// all stored at its end, with their original order and event times. Both fields must be
+	// positive to enable outages.
 	OutageEvery, OutageLength time.Duration
 
 	Incidents []Incident // scheduled failures
 
-	// Adjust, if set, changes the behavior of bots and users at a given simulated time. It is
-	// called for every decision, with the defaults in b, so a change affects chats in progress at
-	// their next step. A drill can use it as a switch. The simulation is only deterministic if
-	// Adjust depends on nothing but its arguments.
+	// Adjust, if set, changes the behavior of bots and users over simulated time, for example to
+	// trigger an alert in a drill. It receives the default behavior in b and may modify it. It is
+	// called before every random decision that depends on Behavior, so a change also affects chats
+	// in progress. The simulation is only deterministic if Adjust depends on nothing but its
+	// arguments.
 	Adjust func(at time.Time, bot, channel string, b *Behavior)
 }
 
@@ -54,15 +56,15 @@ const (
 // because they influence each other.
 type Behavior struct {
 	Load          float64 // multiplier for the rate of new chats, from MinLoad to MaxLoad
-	HandoverShare float64 // chats with a user message that get a handover request; decided when the chat starts
-	AcceptShare   float64 // takeover requests that a human agent accepts during staffed hours
-	OperatorWait  float64 // median seconds until a request is accepted
-	SlowShare     float64 // accepted requests that wait 30 to 60 minutes instead
-	ReplyShare    float64 // proactive messages that users reply to
-	FallbackShare float64 // replies in which the bot says that it did not understand
+	HandoverShare float64 // fraction of chats with a user message that get a handover request; decided when the chat starts
+	AcceptShare   float64 // fraction of requests for a live handover that a human agent accepts during working hours
+	OperatorWait  float64 // median seconds until a human agent accepts a handover request
+	SlowShare     float64 // fraction of accepted handover requests that wait 30 to 60 minutes instead of OperatorWait
+	ReplyShare    float64 // fraction of chats started by the bot in which the user replies
+	FallbackShare float64 // fraction of replies in which the bot says that it did not understand
 	Latency       float64 // multiplier for the bot's response time
-	SilentShare   float64 // web and voice chats that end without chat.ended; the share is higher on WhatsApp
-	PositiveShare float64 // thumbs up among all thumbs up and down
+	SilentShare   float64 // fraction of web and voice chats that end without a chat.ended event; it is higher on WhatsApp
+	PositiveShare float64 // fraction of thumbs up among all thumbs up and down
 	CSATMean      float64 // mean survey score, from 1 to 5
 
 	// ModelErrorShare is the fraction of LLM calls that fail. Each failure is followed by a call to
@@ -89,29 +91,31 @@ func (r Role) behavior() Behavior {
 	return b
 }
 
-// Probabilities of occasional occurrences.
+// Probabilities, from 0 to 1, of the unusual situations that make the traffic realistic.
 const (
-	testShare       = 0.008 // chats in the test environment
-	lateShare       = 0.006 // chats whose last event arrives much later
-	skewShare       = 0.002 // chats on a device or server whose clock is wrong
-	standaloneShare = 0.02  // arrivals that are a custom event without a chat
-	newShare        = 0.20  // chats started by a new user
-	recentShare     = 0.22  // chats started by a recently added user
+	testShare       = 0.008 // fraction of chats that are in the test environment
+	lateShare       = 0.006 // fraction of chats whose last event arrives much later
+	skewShare       = 0.002 // fraction of chats on a device or server whose clock is wrong
+	standaloneShare = 0.02  // fraction of would-be chats that are replaced by a single custom event
+	newShare        = 0.20  // fraction of chats that a new user starts
+	recentShare     = 0.22  // fraction of chats that one of the most recently added users starts
 
-	tabShare        = 0.015 // web chats whose user opens a second tab, as browsers restore tabs and links open new ones
-	lateDeviceShare = 0.06  // chats that report the device late, because widgets detect it after their first event
-	comebackShare   = 0.02  // abandoned chats whose user writes again after the idle timeout
-	takeoverShare   = 0.01  // chats that a human agent joins without a request; supervisors monitor few chats
-	farewellShare   = 0.06  // chats in which the bot's goodbye arrives after chat.ended
-	resubmitShare   = 0.05  // survey responses that are corrected immediately
-	lateChangeShare = 0.03  // rated chats whose rating or survey response changes after the end
-	echoShare       = 0.6   // handover button clicks that are also sent as a message, as some platforms do
-	unhelpedShare   = 0.15  // direct handover requests that follow a click on a quick reply such as "No"
+	tabShare        = 0.015 // fraction of web chats whose user has a second chat in another browser tab
+	lateDeviceShare = 0.06  // fraction of chats that report the device late, because widgets detect it after their first event
+	comebackShare   = 0.02  // fraction of abandoned web chats whose user writes again after the idle timeout
+	takeoverShare   = 0.01  // fraction of chats that a human agent joins without a request; supervisors monitor few chats
+	farewellShare   = 0.06  // fraction of chats in which the bot's goodbye arrives after chat.ended
+	resubmitShare   = 0.05  // fraction of survey responses that the user corrects immediately
+	lateChangeShare = 0.03  // fraction of rated chats whose rating or survey response changes after the chat has ended
+	echoShare       = 0.6   // fraction of handover button clicks that are also sent as a message, as some platforms do
+	unhelpedShare   = 0.15  // fraction of direct handover requests that follow a click on a quick reply such as "No"
 
-	// Messages rarely arrive out of order, because the bot publishes all of them. Handover requests
-	// do so more often, because the acceptance comes from another system.
-	reorderShare        = 0.004 // messages and chat starts whose next event follows within maxReorderDelay
-	reorderRequestShare = 0.1   // handover requests whose next event follows within maxReorderDelay
+	// Probabilities that an event is stored after the next event of its chat. They apply only if
+	// that next event follows within maxReorderDelay. Messages are rarely reordered, because the
+	// bot publishes all of them. Handover requests are reordered more often, because the acceptance
+	// comes from another system.
+	reorderShare        = 0.004 // for user messages and chat.started events
+	reorderRequestShare = 0.1   // for handover requests
 )
 
 // maxReorderDelay limits how late an out-of-order event arrives. Longer delays are modeled as
@@ -147,8 +151,8 @@ var channels = [numChannels]struct {
 	name   string
 	share  [2]float64   // fraction of a bot's chats, indexed by role
 	turns  float64      // probability of another user message
-	think  float64      // median seconds until the user writes
-	spread float64      // sigma of the log-normal think time
+	think  float64      // median seconds that the user thinks before writing a message
+	spread float64      // variation of that thinking time, as the sigma of a log-normal distribution
 	inputs distribution // distribution of input methods, in the order of event.Input
 	nudges float64      // fraction of chats that the bot starts, with WhatsApp templates or offers of help on the web
 }{

@@ -6,11 +6,12 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// reordering tracks an event that is delivered after the next event of its chat.
+// reordering holds the state for simulating out-of-order delivery, in which an event is held back
+// until the next event of its chat has been delivered.
 type reordering struct {
-	held          int32 // index of the delayed event plus 1; 0 if there is none
-	nextDelivered bool  // whether the later event has been delivered
-	nextDelay     int64 // delay until the chat's next step after both events, or chatOver
+	held          int32 // 1 + the index of the held-back event in Simulator.held; 0 if no event is held back
+	nextDelivered bool  // whether the event that overtakes the held-back event has been delivered
+	nextDelay     int64 // nanoseconds until the chat's next step once both events are delivered, or chatOver
 }
 
 // deliver advances a chat by one step. It returns the nanoseconds until the next step and reports
@@ -41,7 +42,9 @@ func (s *Simulator) deliver(c *chat) (delay int64, delivered bool) {
 // shouldReorder randomly decides whether the current event is stored after the chat's next event,
 // which is due after delay.
 func (s *Simulator) shouldReorder(c *chat, delay int64) bool {
-	if delay < 0 || delay > maxReorderDelay || c.next == stepEnd { // a chat must not end before it starts
+	// Reorder only if the next event follows soon. Never let chat.ended overtake an event, or a
+	// chat could end before it starts.
+	if delay < 0 || delay > maxReorderDelay || c.next == stepEnd {
 		return false
 	}
 	switch s.e.Kind {

@@ -12,7 +12,7 @@ import (
 
 // chatHistory records what has been observed of one chat.
 type chatHistory struct {
-	user, last          string // last is the type of the last event
+	user, last          string // bot and user ID of a web chat, and the type of the chat's last event
 	began, stored       time.Time
 	latest              int64 // latest event time
 	outreach            bool
@@ -20,9 +20,9 @@ type chatHistory struct {
 	ended               bool
 	deviceKnown, header bool // whether the device is known, and whether the first event had a User-Agent
 	headers, writes     int
-	clicked, echoed     bool  // whether the last event was a click, or the message that repeats a click
-	operator            bool  // whether that click was on the handover button
-	requested           int64 // event time of the first request; 0 for none
+	clicked, echoed     bool  // whether the last event was a quick-reply click, or the user message that repeats such a click
+	operator            bool  // whether the last click was on the handover button
+	requested           int64 // event time of the first handover request; 0 for none
 	helped              bool  // a human agent took part
 	ratings             map[string]event.Rating
 	surveyScore         event.Score
@@ -67,7 +67,7 @@ func (c *edgeCases) scan(t *testing.T, at time.Time, e *event.Event) {
 	c.handover(s, at, e)
 	c.corrections(s, e)
 	switch e.Kind {
-	case event.ChatStarted: // arrived after the greeting
+	case event.ChatStarted: // chat.started may arrive after the bot's greeting, which then was not outreach
 		s.outreach = false
 	case event.MessageBot:
 		if s.ended {
@@ -108,7 +108,7 @@ func (c *edgeCases) order(t *testing.T, s *chatHistory, at time.Time, e *event.E
 }
 
 func (c *edgeCases) handover(s *chatHistory, at time.Time, e *event.Event) {
-	night := at.Hour() < 8 // late shifts have ended by midnight
+	night := at.Hour() < 8 // no human agent works from midnight to 8:00, even to finish a chat
 	clicked, echoed, operator := s.clicked, s.echoed, s.operator
 	s.clicked, s.echoed = false, false
 	switch e.Kind {
@@ -171,7 +171,8 @@ func (c *edgeCases) corrections(s *chatHistory, e *event.Event) {
 	}
 }
 
-// Each situation that is hard to count must occur within a simulated day, but not too often.
+// The simulator produces edge cases on purpose, such as changed ratings and events out of order.
+// Each must occur within a simulated day, but not too often.
 func TestEdgeCasesOccurAtPlausibleRates(t *testing.T) {
 	testutil.Slow(t)
 	s := New(Config{Seed: 1, Start: monday})

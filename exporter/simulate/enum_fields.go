@@ -6,15 +6,16 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// scripted lists the enum fields that the chat state machine sets.
+// scripted lists the enum fields of events that the simulated chats set deliberately. All other
+// enum fields get random values.
 var scripted = []string{
 	"cause", "element", "input", "operation", "rating", "result", "source", "target", "via",
 }
 
-// otherFields fills all remaining enum fields with random values, so that a new field appears in
-// the traffic as soon as it is declared.
+// otherFields gives random values to the enum fields of events that the simulated chats do not set.
+// A field that is added to the event schema therefore appears in the traffic automatically.
 type otherFields struct {
-	rng    // separate, so that a new field does not change the rest of the traffic
+	rng    // a separate generator, so that adding a field does not change the rest of the traffic
 	byKind map[event.Kind][]*event.Field
 }
 

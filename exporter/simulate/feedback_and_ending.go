@@ -81,8 +81,9 @@ func (s *Simulator) leave(c *chat, delay int64) int64 {
 	return s.then(c, stepEnd, delay)
 }
 
-// finish schedules the next closing step. The steps are conversion, survey and end, in that order.
-// It starts at from and skips steps at random.
+// finish schedules the next step of a chat's closing sequence: a conversion event such as a
+// purchase, a survey, and chat.ended. The from argument is the earliest step that is still
+// possible. Each step may be skipped.
 func (s *Simulator) finish(c *chat, from step) int64 {
 	good := !c.replyFailed && c.fallbacks <= 1
 	if from == stepConvert && good && c.topic != nil && c.topic.conversion != "" && s.chance(0.35) {
@@ -141,9 +142,10 @@ func (s *Simulator) resolved(c *chat) bool {
 	return s.chance(0.6)
 }
 
-// afterLastEvent usually ends the chat. Occasionally it schedules one more step. The user changes a
-// rating, or returns after the idle timeout, or an event that was created offline arrives minutes,
-// hours or, rarely, days late.
+// afterLastEvent runs after a chat's last regular event, and usually returns chatOver.
+// Occasionally, it schedules one of these late steps instead: the user changes a rating or survey
+// response, the user returns after the idle timeout, or an event that was created offline arrives
+// minutes to days late.
 func (s *Simulator) afterLastEvent(c *chat) int64 {
 	s.finishAIWork(c)
 	switch {

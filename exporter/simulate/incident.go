@@ -22,7 +22,7 @@ const (
 	noHandover  = "no-handover"  // handover requests are never sent
 	slowAnswers = "slow-answers" // replies take 15 times as long
 	noTraffic   = "no-traffic"   // all events are lost
-	wrongVotes  = "wrong-votes"  // survey scores exceed their scale
+	wrongVotes  = "wrong-votes"  // survey scores are above the maximum of their scale, and so invalid
 	holiday     = "holiday"      // traffic is low and no human agents are on duty
 )
 

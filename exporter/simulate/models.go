@@ -11,7 +11,7 @@ type model struct {
 	provider, name string
 	operation      event.Operation
 	speed          float64 // output tokens per second
-	input, output  float64 // price per token, in millionths of the currency
+	input, output  float64 // price per input and per output token, in millionths of the currency unit
 	currency       string
 	standby        *model // another provider's model, called if this model fails
 }
@@ -38,7 +38,8 @@ var (
 	failureWeights = weights(45, 25, 25, 5)
 )
 
-// call returns an llm.called event with a duration of took nanoseconds.
+// call returns an llm.called event for the model. The took argument is the call's duration in
+// nanoseconds.
 func (m *model) call(took int64) event.Event {
 	return event.Event{
 		Kind: event.LLMCalled, Provider: m.provider, Model: m.name, Operation: m.operation, Currency: m.currency,
@@ -65,7 +66,7 @@ func (m *model) successfulCall(d rng, took int64) event.Event {
 		e.HasFirstChunk, e.FirstChunk = true, uint64(first)
 		t.Output = 1 + uint64(m.speed*float64(took-first)/float64(second))
 		t.Input = 700 + uint64(900*math.Exp(0.6*d.NormFloat64()))
-		switch instructions := t.Input * 6 / 10; d.pickOfThree(0.6, 0.1) { // the instructions repeat, so they can be cached
+		switch instructions := t.Input * 6 / 10; d.pickOfThree(0.6, 0.1) { // the system prompt repeats, so it is often cached
 		case 0:
 			t.CacheRead = instructions
 		case 1:

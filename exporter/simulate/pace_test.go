@@ -13,8 +13,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
 
-// The golden file records when each pace publishes its events and which event times they get. Past
-// events are due immediately.
+// For several Pace settings, the golden file records when Publish sends each event and which event
+// time the event gets. Events whose simulated time is in the past must be sent immediately.
 func TestPublishTimesMatchGoldenFile(t *testing.T) {
 	if runtime.GOARCH != "amd64" {
 		t.Skip("floating-point rounding differs on other architectures")
@@ -42,8 +42,8 @@ func TestPublishTimesMatchGoldenFile(t *testing.T) {
 	golden.File(t, "testdata/paces.txt", text.String())
 }
 
-// All events of a user have the same key, even if they do not name the user. Different users have
-// different keys.
+// All events of a user must have the same partition key in their subject, even events that have no
+// user field. Different users must have different keys.
 func TestPartitionKeyIdentifiesUser(t *testing.T) {
 	s := New(Config{Seed: 1, Start: monday})
 	c := &fakeClock{now: monday}

@@ -10,7 +10,7 @@ import (
 
 // Message is an event that is ready to be published.
 type Message struct {
-	Subject string       // see Pace.Subject
+	Subject string       // NATS subject to publish to, as chosen by Pace.Subject and Pace.Keyed
 	Event   *event.Event // valid until the publish callback returns
 	Data    []byte       // the event as a structured-mode CloudEvent; the callback may keep it
 }
@@ -37,8 +37,8 @@ type Pace struct {
 	Sleep func(ctx context.Context, d time.Duration) error
 }
 
-// minSleep is the shortest worthwhile sleep. An event that is due sooner is published immediately,
-// about a millisecond early.
+// minSleep is the shortest time for which Publish sleeps. An event that is due sooner is published
+// immediately, and so slightly early.
 const minSleep = 2 * time.Millisecond
 
 // Publish calls publish for each event when it is due. It returns nil after Pace.Limit events, or
@@ -108,8 +108,9 @@ type schedule struct {
 // not made up.
 const maxBacklog = int64(time.Second)
 
-// realTimes converts an event's simulated stored time and event time to the real time at which it
-// is due and its real event time.
+// realTimes maps an event from simulated time to real time. The arguments at and happened are its
+// simulated stored time and event time. The results are the real time at which to publish it, and
+// the event time to put in it.
 func (s *schedule) realTimes(at, happened, now int64) (due, real int64) {
 	late := at - happened
 	if s.pace.Rate > 0 {

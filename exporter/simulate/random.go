@@ -59,11 +59,11 @@ func mix(x uint64) uint64 {
 	return x ^ x>>31
 }
 
-// idGenerator turns a counter into random-looking IDs. The mapping is a bijection on 5*chars bits,
-// so IDs do not repeat until the counter exceeds that range.
+// idGenerator turns a counter into random-looking IDs such as "c-7k2m9x4qa". Each character encodes
+// 5 bits, and no ID repeats until the counter exceeds the number of bits that the ID can hold.
 type idGenerator struct {
 	prefix byte
-	chars  uint // at most 12
+	chars  uint // number of characters after the prefix and the hyphen; at most 12
 	key    uint64
 	next   uint64
 }
@@ -89,9 +89,10 @@ func (s *idGenerator) idFor(n uint64) string {
 	return string(b[:2+s.chars])
 }
 
-// scores holds the distribution of survey scores for each mean from 1 to 5, in steps of 0.05. The
-// base distribution is J-shaped, with 5 most common, then 4, then 1. Exponential tilting shifts it
-// to each mean.
+// scores holds one probability distribution of survey scores for each mean from 1 to 5, in steps of
+// 0.05. All derive from a typical survey result, in which 5 is most common, then 4, and 2 is
+// rarest. That shape is weighted toward high or low scores (exponential tilting) until it has the
+// required mean.
 var scores = func() (table [81]distribution) {
 	shape := [5]float64{0.10, 0.05, 0.10, 0.27, 0.48}
 	tilt := func(by float64) (w []float64, mean float64) {

@@ -18,7 +18,7 @@ type topic struct {
 	fallback   float64   // multiplier for Behavior.FallbackShare
 	elements   []element // clickable elements in the replies
 	conversion string    // custom event sent after a successful chat; empty for none
-	handover   float64   // multiplier for weight among chats with a handover request
+	handover   float64   // multiplier for the weight field when choosing the topic of a chat that will request a handover
 	tool       string    // tool that many replies use; empty for none
 	model      *model    // model that writes the replies; nil for workflows
 }
@@ -60,7 +60,8 @@ func link(title string, to event.Target, destination string) element {
 // knowledgeTool is the tool that searches the help center.
 const knowledgeTool = "knowledge_base"
 
-// operatorButton is the only element that requests a handover.
+// operatorButton is the handover button. It is the only clickable element that requests a human
+// agent.
 var operatorButton = element{event.QuickReply, "Talk to an operator", event.TargetOther, "operator"}
 
 // ticketDesk is the topic of the reply that confirms a support ticket.

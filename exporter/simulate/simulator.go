@@ -19,7 +19,7 @@ type Simulator struct {
 	chatIDs     idGenerator
 	messageIDs  idGenerator
 	now         int64
-	late        int64 // if positive, how long before now the current event happened
+	late        int64 // if positive, the current event is delivered late, by this many nanoseconds
 	repeat      bool
 	user        string // user that the current event belongs to
 	e           event.Event
@@ -152,10 +152,10 @@ func (s *Simulator) stamp(c *chat) {
 	s.e.Time = c.clock + c.skew
 }
 
-// scheduleArrival queues the next candidate for a new chat on a bot's channel. Arrivals follow a
-// Poisson process with a varying rate, simulated by thinning. Candidates are generated at the peak
-// rate, and acceptArrival keeps a fraction of them. It decides only when a candidate is due, so
-// that Config.Adjust takes effect immediately.
+// scheduleArrival queues the next moment at which a chat may start on a bot's channel. New chats
+// follow a Poisson process whose rate varies over the week. To simulate that, candidates are
+// generated at the peak rate, and acceptArrival keeps a fraction of them (thinning). It decides
+// only when a candidate is due, so that Config.Adjust takes effect immediately.
 func (s *Simulator) scheduleArrival(i int32, after int64) {
 	l := &s.botChannels[i]
 	s.queue.push(task{after + 1 + int64(s.ExpFloat64()/(l.perNano*s.peakIntensity(l))), ^i})
@@ -208,8 +208,9 @@ func (s *Simulator) behavior(l *botChannel, at time.Time) Behavior {
 	return b
 }
 
-// task schedules the next step of the chat at index. A negative index schedules an arrival on the
-// bot channel ^index instead.
+// task is an entry in a taskQueue. In the chat queue, a non-negative index is the position in
+// Simulator.chats of the chat whose next step is due. A negative index means that a new chat may
+// start on Simulator.botChannels[^index].
 type task struct {
 	at    int64
 	index int32

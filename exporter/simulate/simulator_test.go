@@ -112,8 +112,8 @@ func TestIDsDoNotRepeat(t *testing.T) {
 	})
 }
 
-// If the device labels differed from the labels that the exporter derives, one user would be
-// counted twice.
+// Each simulated device must have the device type and browser name that the exporter derives from
+// its User-Agent. Otherwise, one user would be counted twice.
 func TestDeviceLabelsMatchUserAgents(t *testing.T) {
 	for _, list := range devices {
 		for _, d := range list {
@@ -128,7 +128,9 @@ func TestDeviceLabelsMatchUserAgents(t *testing.T) {
 	}
 }
 
-// A field that is removed from scripted still takes every value, and is sometimes absent.
+// An enum field that the simulated chats do not set must be filled at random, so that every value
+// occurs and the field is sometimes absent. The test imitates such fields by removing "cause" and
+// "input" from the list of scripted fields.
 func TestUnscriptedEnumFieldsAreFilled(t *testing.T) {
 	without := func(name string) []string {
 		return slices.DeleteFunc(slices.Clone(scripted), func(s string) bool { return s == name })
@@ -179,7 +181,7 @@ func TestIncidentSuppressesEventsOnlyWhileItLasts(t *testing.T) {
 				if hour == len(unaffected) {
 					break
 				}
-				if minute < 10 { // let the chats in progress finish
+				if minute < 10 { // skip the start of each hour, when chats from the previous hour are still running
 					continue
 				}
 				if c.suppressed(e) {

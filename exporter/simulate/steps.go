@@ -64,7 +64,8 @@ func (s *Simulator) step(c *chat) int64 {
 		return s.submitSurvey(c)
 	case stepEnd:
 		e.Kind, e.Resolved = event.ChatEnded, s.resolved(c)
-		e.Transferred = c.replyFailed && !c.human && !e.Resolved && c.traits>>52&3 == 0 // transferred to a more capable bot
+		// Some unresolved chats are transferred to a more capable bot.
+		e.Transferred = c.replyFailed && !c.human && !e.Resolved && c.traits>>52&3 == 0
 		if c.turn > 0 && s.chance(farewellShare) {
 			return s.then(c, stepFarewell, s.wait(0.4, 0.4))
 		}
@@ -87,8 +88,8 @@ func (s *Simulator) then(c *chat, next step, delay int64) int64 {
 	return delay
 }
 
-// introduce adds the user, device and language to the current event, as the first event of most
-// chats has them.
+// introduce adds the user, device and language to the current event. Most chats report these in
+// their first event.
 func (s *Simulator) introduce(c *chat) {
 	s.e.User = c.user
 	if !c.lateDevice {
@@ -99,7 +100,7 @@ func (s *Simulator) introduce(c *chat) {
 
 func (s *Simulator) afterOpening(c *chat) int64 {
 	switch x := s.Float64(); {
-	case x < 0.09: // opened by mistake
+	case x < 0.09: // the user opened the chat by mistake and leaves without writing
 		return s.leave(c, s.wait(12, 1))
 	case x < 0.22 && c.botChannel.channel == web:
 		return s.then(c, stepGreet, s.wait(4, 0.4))
@@ -157,7 +158,9 @@ func (s *Simulator) userMessage(c *chat) int64 {
 	case c.turn == 1 && c.lateDevice, !c.usesUserAgent && s.chance(0.05):
 		c.device.addTo(e, c.usesUserAgent)
 	}
-	if e.Input == event.InputVoice && c.botChannel.channel == whatsapp { // phone calls have their own speech recognition
+	// Transcribe WhatsApp voice messages. Phone calls need no such LLM call, because they have
+	// their own speech recognition.
+	if e.Input == event.InputVoice && c.botChannel.channel == whatsapp {
 		s.scheduleAIEvent(c, 0, transcriber.successfulCall(s.ai.rng, s.ai.wait(0.4, 0.4)))
 	}
 	c.turn++
@@ -169,7 +172,7 @@ func (s *Simulator) userMessage(c *chat) int64 {
 		return s.leave(c, s.thinkTime(c))
 	case s.during(silentBot):
 		return s.unanswered(c)
-	case x < 0.06 && c.turn < c.turns: // a second message before the reply
+	case x < 0.06 && c.turn < c.turns: // the user writes a second message before the bot replies
 		return s.then(c, stepUserMessage, s.wait(3, 0.5))
 	case x > 0.988 && !c.handoverDue(): // the bot fails to reply
 		c.replyFailed = true
@@ -192,7 +195,7 @@ func (s *Simulator) scheduleReply(c *chat) int64 {
 func (s *Simulator) botReply(c *chat) int64 {
 	e := &s.e
 	e.Kind, e.Message, e.Agent = event.MessageBot, s.messageIDs.new(), c.topic.agent
-	if c.requested { // this reply confirms a ticket
+	if c.requested { // after a handover request, the bot replies only to confirm a support ticket
 		return s.finish(c, stepOfferSurvey)
 	}
 	if c.splitReply { // this is the second part of a split reply

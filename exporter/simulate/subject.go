@@ -14,9 +14,10 @@ func Subject(bot, channel string) string {
 	return "bot.events." + event.SubjectToken(bot) + "." + event.SubjectToken(channel)
 }
 
-// SubjectsLike returns a Pace.Subject function whose subjects match a NATS wildcard pattern. A > is
-// replaced with the bot and channel, the first * with the bot, and a second * with the channel. A
-// pattern without wildcards is used as the subject of all events.
+// SubjectsLike returns a function for Pace.Subject that fills in the wildcards of a NATS subject
+// pattern. A final ">" becomes the bot and the channel, so "chat.>" gives "chat.shop.web".
+// Otherwise, the first "*" becomes the bot, and a second "*" the channel. A pattern without
+// wildcards is used as the subject of all events.
 func SubjectsLike(pattern string) (func(bot, channel string) string, error) {
 	tokens := strings.Split(pattern, ".")
 	wild := 0

@@ -60,7 +60,8 @@ func TestEverythingOccurs(t *testing.T) {
 	}
 }
 
-// tally holds the observed totals that are compared with Behavior.
+// tally holds totals that were counted in simulated traffic, for comparison with the configured
+// Behavior.
 type tally struct{ engaged, asked, requests, accepted, answers, fallbacks, up, down, surveys, score, ended, chats float64 }
 
 func count(s *Simulator, bot string, until time.Time) (n tally) {
@@ -86,7 +87,7 @@ func count(s *Simulator, bot string, until time.Time) (n tally) {
 			}
 			m.wrote = true
 		case event.MessageBot:
-			if !e.Proactive && !m.ended { // neither outreach nor a goodbye
+			if !e.Proactive && !m.ended { // count only replies, not proactive messages or a goodbye after chat.ended
 				n.answers++
 			}
 			if e.Fallback {

@@ -14,9 +14,10 @@ type userPool struct {
 	key   uint64
 }
 
-// pick chooses the user who starts a chat. The result is a new user, a recent user, or any user
-// according to Zipf's law, which makes the earliest users regulars. The top of the distribution is
-// flattened, because one user would otherwise chat every few minutes.
+// pick chooses the user who starts a chat and returns that user's number. It picks a new user, a
+// recently added user, or any existing user. Existing users follow Zipf's law, so the earliest
+// users become regulars. The peak of that distribution is flattened, because the first user would
+// otherwise chat every few minutes.
 func (p *userPool) pick(d rng) uint64 {
 	switch x := d.Float64(); {
 	case p.count == 0, x < newShare:
@@ -30,7 +31,8 @@ func (p *userPool) pick(d rng) uint64 {
 	return min(uint64(top*(math.Pow(1+n/top, d.Float64())-1)), p.count-1)
 }
 
-// traits returns the hash for user n. Each trait uses different bits of it.
+// traits returns a hash from which the fixed properties of user n, such as device and language, are
+// derived. Each property uses different bits of it.
 func (p *userPool) traits(n uint64) uint64 { return mix(p.key + n) }
 
 // device chooses the device for a chat. Every user has a primary device, and some occasionally use

@@ -96,16 +96,18 @@ func parseBackfillRange(step time.Duration, from, until string, zone *time.Locat
 type backfiller struct {
 	eventInput
 	timeRange   backfill.Range
-	end         time.Time // time at which the events end
+	end         time.Time // end of the history: the time up to which the stream was read, or the last event of a file
 	labels      []backfill.Label
 	native      bool
 	onlyMissing bool
 	dryRun      bool
 }
 
-// run records the samples of all events in a temporary file in dir, calls write with them, and
-// reports the result. No recorded segment crosses a multiple of align. In a dry run, size counts
-// the bytes that would have been written.
+// run performs the backfill in two phases and reports the result. First, it counts all events and
+// records the samples in a temporary file in dir. Then it passes the recorded history to the write
+// callback. If align is not zero, the history is split into segments at its multiples, such as at
+// TSDB block boundaries. In a dry run, the size counter holds the bytes that would have been
+// written.
 func (b *backfiller) run(ctx context.Context, align time.Duration, dir string, size *byteCounter,
 	write func(*backfill.History) error) error {
 	set := collectors.New(b.cfg.KPIs)
@@ -144,8 +146,8 @@ func (b *backfiller) run(ctx context.Context, align time.Duration, dir string, s
 }
 
 // prepareWrite logs how much will be written, and fails if the disk that holds dir has too little
-// free space. The size in bytes is 0 if it is unknown. In a dry run it does nothing, because run
-// prints the totals at the end.
+// free space. The bytes argument is the expected output size, or 0 if it is unknown. In a dry run,
+// prepareWrite does nothing, because the totals are printed at the end.
 func (b *backfiller) prepareWrite(h *backfill.History, bytes int64, dir string) error {
 	if b.dryRun {
 		return nil

@@ -29,7 +29,9 @@ func (b *backfiller) toRemote(ctx context.Context, url string, client *http.Clie
 		if err != nil {
 			return fmt.Errorf("--resume-file: %w", err)
 		}
-		if mark.Until.After(b.timeRange.From) { // Repeat the last written step, so that new series start at zero.
+		// Resume at the last timestamp that was written, not after it, so that a series that
+		// appears next gets its initial zero sample.
+		if mark.Until.After(b.timeRange.From) {
 			b.timeRange.From = mark.Until
 			b.log.Info("continuing an earlier run", "from", mark.Until)
 		}
@@ -97,8 +99,8 @@ func (b *backfiller) toBlocks(ctx context.Context, dir string) error {
 		until = b.end
 	}
 	if more && until.After(settled) {
-		// Suggest resuming at the last written step, so that series that appear in the next step
-		// start at zero.
+		// The suggested --from repeats the last timestamp that was written, so that a series that
+		// appears next gets its initial zero sample.
 		step := int64(b.timeRange.Step / time.Second)
 		b.log.Warn("the last 3 hours are left out: Prometheus has them only in its log; to add them, run this again later with other flags",
 			"not_before", until.Add(backfill.HeadWindow).UTC().Format(time.RFC3339),
@@ -111,8 +113,9 @@ func (b *backfiller) toBlocks(ctx context.Context, dir string) error {
 // compressionRatio is the estimated compression ratio of OpenMetrics text, by file extension.
 var compressionRatio = map[string]int64{".gz": 25, ".zst": 50}
 
-// toFile writes OpenMetrics text. The temporary file is created next to the output file, or in the
-// default temporary directory if the output is not a regular file.
+// toFile writes the samples as OpenMetrics text to the named output. While events are counted, the
+// samples are kept in a temporary file. That file is next to the output file, or in the system's
+// temporary directory if the output is not a regular file.
 func (b *backfiller) toFile(ctx context.Context, name string) error {
 	size, dir := byteCounter{}, ""
 	if info, err := os.Stat(name); !b.dryRun && name != "-" && (err != nil || info.Mode().IsRegular()) {
@@ -138,8 +141,9 @@ func (b *backfiller) toFile(ctx context.Context, name string) error {
 	return cli.WithOutput(name, b.std.Out, write)
 }
 
-// warnAboutOverlap asks the user to check that the target has not already scraped these series.
-// Unlike a directory of blocks, such a target cannot be inspected.
+// warnAboutOverlap asks the user to check that Prometheus has not already scraped the backfilled
+// series. It is used for remote write and OpenMetrics output, where backfill cannot see the
+// existing samples and check for itself.
 func (b *backfiller) warnAboutOverlap(h *backfill.History) {
 	if b.dryRun || h.Samples == 0 {
 		return

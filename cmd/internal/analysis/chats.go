@@ -60,8 +60,9 @@ func ChatsCommand(app *kingpin.Application) (string, cli.Command) {
 	}
 }
 
-// parseTimeRange parses the values of --from and of the flag named endFlag. An empty value yields a
-// zero time.
+// parseTimeRange parses the flag values for the start and the end of a time range. The start flag
+// is --from. The end flag differs between commands, so endFlag gives its name for error messages.
+// An empty value yields a zero time.
 func parseTimeRange(from, endFlag, to string, zone *time.Location) (report.Span, error) {
 	var first, last report.Span
 	var err error

@@ -7,7 +7,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// The range includes the whole last day or month, so --from may lie within that day or month.
+// If the end of a time range is given as a day or a month, the range includes all of it. For
+// example, --from=2026-03-15 with the end 2026-03 is valid and ends with March.
 func TestParseTimeRangeIncludesTheLastDayOrMonth(t *testing.T) {
 	rome, err := time.LoadLocation("Europe/Rome")
 	require.NoError(t, err)

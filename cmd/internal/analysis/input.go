@@ -55,8 +55,9 @@ func (f *inputFlags) newInput(std cli.Stdio, name string) (eventInput, error) {
 	return p, errors.Join(errs[:]...)
 }
 
-// readAndWarn is like read, but also warns about rejected events and about channels that an
-// upgraded exporter would count differently.
+// readAndWarn counts all events like the read method, and then logs up to two warnings. One is
+// about rejected events. The other is about messenger channels that an exporter upgraded from an
+// older release would count differently, because it keeps that release's settings.
 func (p *eventInput) readAndWarn(ctx context.Context, set *collectors.Set) (end time.Time, err error) {
 	if end, err = p.read(ctx, set); err != nil {
 		return end, err
@@ -86,7 +87,8 @@ func allRejected(set *collectors.Set) bool {
 	return sumCounter(set, collectors.Events) == 0 && sumCounter(set, collectors.EventsRejected) > 0
 }
 
-// storedRange returns the times at which the first and the last event of a Set were stored.
+// storedRange returns the time range of the events that set has counted, from the stored time of
+// the first event to that of the last.
 func storedRange(set *collectors.Set, zone *time.Location) (span report.Span) {
 	for _, f := range set.Families() {
 		if f.Def() == collectors.Events {
@@ -107,8 +109,9 @@ func checkHasEvents(file string, read count.Result, set *collectors.Set) error {
 	return nil
 }
 
-// read applies all events to set, and fails if there is no valid event. It returns the time at
-// which the history ends, or the zero time if it ends with the last event.
+// read counts all events of the file or the stream in set, and fails if there is no valid event. It
+// returns the time up to which the input is complete. For a file, that is unknown and the result is
+// the zero time.
 func (p *eventInput) read(ctx context.Context, set *collectors.Set) (end time.Time, err error) {
 	var done, all atomic.Uint64
 	defer showProgress(p.std.Err, p.log.Logger, "counting events", func() (uint64, uint64) { return done.Load(), all.Load() })()

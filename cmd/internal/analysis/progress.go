@@ -11,9 +11,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 )
 
-// showProgress reports the progress of a task until stop is called. It draws a bar if w is a
-// terminal, and writes to the log otherwise. The function state returns the completed and the total
-// amount of work, which are 0 while unknown.
+// showProgress reports the progress of a task until the returned function is called. It draws a bar
+// if w is a terminal, and writes to the log otherwise. The state callback returns the completed and
+// the total amount of work, which are 0 while unknown.
 func showProgress(w io.Writer, log *slog.Logger, task string, state func() (done, total uint64)) (stop func()) {
 	const width = 30
 	terminal, every := cli.IsTerminal(w), 10*time.Second

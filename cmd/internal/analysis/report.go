@@ -43,7 +43,8 @@ func ReportCommand(app *kingpin.Application) (string, cli.Command) {
 	chatValue := cmd.Flag("chat-value", "What a chat is worth that needed no human, such as '4 EUR': the report says what assistants saved, "+
 		"beside what language models cost.").String()
 	flags := addInputFlags(cmd, "warn")
-	// The argument is a list because kingpin turns "-" into "", which would look like no argument.
+	// The file argument is declared as a list, because kingpin turns "-" (standard input) into "".
+	// With a plain string, that would look as if no file had been given.
 	files := cmd.Arg("file", "The same as --events.").Strings()
 	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
 		if len(*files) > 1 || len(*files) == 1 && *flags.events != "" {
@@ -77,7 +78,9 @@ func ReportCommand(app *kingpin.Application) (string, cli.Command) {
 		}
 		var source report.Source = &report.Events{Config: p.cfg.KPIs, Once: !canReadTwice(p.events),
 			Run: func(ctx context.Context, set *collectors.Set) (time.Time, error) {
-				defer func() { p.log.Logger = slog.New(slog.DiscardHandler) }() // A second pass would repeat the same warnings.
+				// The report may read the events twice. Silence the log after the first pass, so
+				// that its warnings are not repeated.
+				defer func() { p.log.Logger = slog.New(slog.DiscardHandler) }()
 				return p.readAndWarn(ctx, set)
 			}}
 		if *server != "" {

@@ -23,9 +23,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
 
-// verdictIdleTimeout is how long a chat must be idle before it is evaluated. It replaces the
-// timeouts of all channels, because longer timeouts would hide abandoned chats right after a
-// release.
+// verdictIdleTimeout is how long a chat must be idle before the verdict command treats it as
+// finished. It replaces the idle timeouts of all channels, because longer timeouts would hide
+// abandoned chats right after a release.
 const verdictIdleTimeout = 10 * time.Minute
 
 // VerdictCommand registers the verdict command, which tests whether a release made the KPIs worse.
@@ -90,8 +90,9 @@ type comparison struct {
 	sides    verdict.Sides
 }
 
-// collect assigns the chats that had finished by end to the two sides. The baseline period is cut
-// off at the corresponding time, so that both sides omit unfinished chats in the same way.
+// collect sorts the finished chats into two groups, the baseline and the chats since the release.
+// Only chats whose last event is no later than the end argument count. A baseline on an earlier day
+// is cut off at the same time of day, so that both groups omit unfinished chats in the same way.
 func (c *comparison) collect(rows *chats.Rows, end time.Time) error {
 	sources := slices.Sorted(maps.Keys(rows.SourceStart))
 	if n := len(rows.Releases); c.since.IsZero() && c.new != "" {
@@ -107,11 +108,12 @@ func (c *comparison) collect(rows *chats.Rows, end time.Time) error {
 	case c.since.IsZero():
 		return errors.New("give the time of the release by --since: there is no custom event \"release\"")
 	case c.new == "":
-		// Allow an hour of slack, because a quiet night may have no chats.
+		// The baseline may start up to an hour before the first recorded chat, because a quiet
+		// night may have no chats.
 		first := slices.MinFunc(slices.Collect(maps.Values(rows.SourceStart)), time.Time.Compare).Add(-time.Hour)
 		for _, step := range []time.Duration{24 * time.Hour, 7 * 24 * time.Hour} {
 			if lag := (max(0, end.Sub(c.since))/step + 1) * step; c.lag == 0 || !c.since.Add(-lag).Before(first) {
-				c.lag = lag // Prefer the same weekday if the events go back far enough.
+				c.lag = lag // Compare with the same weekday of an earlier week if the events go back far enough.
 			}
 		}
 		if from := c.since.Add(-c.lag); from.Before(first) {
@@ -130,9 +132,10 @@ func (c *comparison) collect(rows *chats.Rows, end time.Time) error {
 	})
 }
 
-// suggestedFlags returns the time and bot flags for a command that the user is invited to paste.
-// Bot names come from events and could inject shell commands, so a name with unusual characters is
-// omitted.
+// suggestedFlags returns flags such as " --from=2026-03-09T08:00:00Z --bot=shop" for a follow-up
+// command that the output suggests. Users paste that command into a shell, and bot names come from
+// untrusted events. To prevent command injection, --bot is omitted if the name has unusual
+// characters.
 func suggestedFlags(flag string, at time.Time, bot string) string {
 	text := " " + flag + "=" + at.UTC().Format(time.RFC3339)
 	if regexp.MustCompile("^[A-Za-z0-9._-]+$").MatchString(bot) {

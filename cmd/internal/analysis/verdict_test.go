@@ -11,8 +11,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 )
 
-// Values are printed in their units and differences of ratios in percentage points. The advice
-// depends on the verdict.
+// The verdict output must show each KPI in its unit, and the change of a ratio in percentage
+// points. The closing advice must match the verdict.
 func TestPrintVerdictFormatsKPIsAndAdvice(t *testing.T) {
 	since := time.Date(2026, 3, 9, 8, 0, 0, 0, time.UTC)
 	a := verdict.Result{

@@ -107,8 +107,9 @@ func timeLayout(t time.Time) string {
 	return "15:04"
 }
 
-// printWhy prints an answer and suggests what to do next. If link is not empty, it is a URL
-// template in which {chat} stands for a chat ID.
+// printWhy prints the causes that the why command found and suggests what to do next. The released
+// argument is an optional line about a release near the time of the change. The link argument is an
+// optional URL template in which {chat} stands for a chat ID.
 func printWhy(out io.Writer, question *why.Question, a why.Answer, released, link string) error {
 	read := func(ids []string) string {
 		list := slices.Clone(ids)

@@ -49,8 +49,8 @@ func TestWhyThresholdsMatchTheAlerts(t *testing.T) {
 	require.EqualValues(t, rules.Settings[rules.Quantile](alerts, "BotHandoverWaitLong").Above, why.LongWait)
 }
 
-// Every question must refer to an existing alert or KPI, and an alert must mention the why command
-// if and only if the command supports that alert.
+// Every name that the why command accepts must be an existing alert or KPI. An alert's text must
+// mention the why command if and only if the command supports that alert.
 func TestWhyQuestionsMatchAlertsAndKPIs(t *testing.T) {
 	known := map[string]bool{}
 	for _, m := range collectors.Catalog() {

@@ -70,8 +70,8 @@ func render(modules []*collectors.Module, full bool) string {
 	return b.String()
 }
 
-// matchesEventField reports whether an event field has the same name and values as l, in which case
-// the event reference lists them.
+// matchesEventField reports whether an event field has the same name and values as the label l. If
+// so, the documentation of the event fields already lists the values.
 func matchesEventField(l metric.Label) bool {
 	return slices.ContainsFunc(event.Fields(), func(f event.Field) bool { return f.Name == l.Name && slices.Equal(f.Values, l.Values) })
 }
@@ -97,7 +97,7 @@ func describeValues(l metric.Label) string {
 	switch {
 	case l.Limit > 0:
 		return fmt.Sprintf("the first %d", l.Limit)
-	case len(l.Values) > 4 && l.Values[0] < "2": // consecutive numbers
+	case len(l.Values) > 4 && l.Values[0] < "2": // Numeric values, such as hours, are shown as a range.
 		return fmt.Sprintf("`%s` to `%s`", l.Values[0], l.Values[len(l.Values)-1])
 	case len(l.Values) > 0:
 		return "`" + strings.Join(l.Values, "` `") + "`"
@@ -113,8 +113,8 @@ func formatBuckets(list []float64) string {
 	return strings.Join(out, " ")
 }
 
-// nameGroups groups names that share a description, in the order in which the descriptions were
-// first added.
+// nameGroups collects label or metric names that have the same description, so that each
+// description is printed only once. Descriptions keep the order in which they were first added.
 type nameGroups struct {
 	texts []string
 	names map[string][]string

@@ -14,9 +14,10 @@ const (
 	defaultInboxPrefix = "_INBOX"
 )
 
-// ConnectionFlags returns the shell-quoted flags that another command needs to read the same
-// stream. Flags with default values are omitted. Credential files are included even if the other
-// user cannot read them, to show that credentials are needed.
+// ConnectionFlags returns the shell-quoted --nats.* flags that another command needs to read the
+// same stream. The status page uses them in the commands that it suggests. Flags with default
+// values are omitted. Paths of credential files are included even though the reader may have no
+// access to them, to show that credentials are needed.
 func ConnectionFlags(conn jetstream.Config, source jetstream.Options) (flags []string) {
 	for _, f := range []struct{ name, value, defaultValue string }{
 		{"nats.url", strings.Join(conn.URLs, ","), DefaultServer},

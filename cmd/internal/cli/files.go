@@ -33,8 +33,10 @@ func WithTextInput(ctx context.Context, name string, in io.Reader, f func(io.Rea
 	return WithInput(ctx, name, in, textfile.NewReader, f)
 }
 
-// WithInput calls f with the content of the named file, passed through open. It reads from in if
-// the name is "-" or empty, because kingpin turns the argument "-" into an empty string.
+// WithInput opens the named file and calls f with a reader for its content. The open argument wraps
+// the raw file first, for example to decompress it. If name is "-" or empty, the content comes from
+// the reader in, which is usually standard input. An empty name counts because kingpin turns "-"
+// into "".
 //
 // Reads fail as soon as ctx is done. A read from a terminal or a pipe cannot be interrupted, so a
 // separate goroutine does the reading.
@@ -84,7 +86,9 @@ func WithOutput(name string, out io.Writer, f func(io.Writer) error) error {
 		}
 		return errors.Join(WithCompression(name, file, f), file.Close())
 	}
-	_ = os.Remove(name + ".tmp")                                                    // It may be left over from a killed run, or be a symlink planted to redirect the write.
+	// Remove any existing temporary file. It may be left over from a killed run, or be a symlink
+	// planted to redirect the write.
+	_ = os.Remove(name + ".tmp")
 	file, err := os.OpenFile(name+".tmp", os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666) //nolint:gosec // the umask applies, as for any output
 	if err != nil {
 		return fmt.Errorf("--output=%s: %w", name, errors.Unwrap(err))
@@ -95,8 +99,9 @@ func WithOutput(name string, out io.Writer, f func(io.Writer) error) error {
 	return os.Rename(file.Name(), name)
 }
 
-// WithCompression calls f with a writer that forwards to the writer to. The data is compressed if
-// name ends in .gz or .zst.
+// WithCompression calls f with a writer that compresses the data according to the file name's
+// extension, .gz or .zst, and passes it to the destination writer. With any other extension, the
+// data is not compressed.
 func WithCompression(name string, to io.Writer, f func(io.Writer) error) error {
 	var w io.WriteCloser
 	switch filepath.Ext(name) {

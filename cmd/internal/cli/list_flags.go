@@ -3,10 +3,9 @@ package cli
 import "strings"
 
 // SplitList splits the values of a repeatable flag at commas, because Helm charts and Kubernetes
-// operators pass a list in a single variable.
-//
-// If there are no items, it returns one empty string, which validation then rejects. An empty list
-// of subjects would select the whole stream.
+// operators pass a list in a single variable. If there are no items, it returns one empty string so
+// that validation fails. Returning an empty list would be dangerous, because an empty list of
+// subjects selects the whole stream.
 func SplitList(values []string) (out []string) {
 	for _, v := range values {
 		for part := range strings.SplitSeq(v, ",") {

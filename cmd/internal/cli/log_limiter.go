@@ -9,9 +9,10 @@ import (
 	"time"
 )
 
-// The log is limited to LogBurst messages with the same text per logPeriod. Texts that differ only
-// in digits, such as addresses, share a limit. Once maxLogTexts distinct texts are tracked, all
-// further texts share one limit too.
+// Limits for repeated log messages. A message text may be logged LogBurst times per logPeriod, not
+// counting the message that starts the period. Digits are ignored, so texts that differ only in an
+// IP address count as the same. To bound memory, at most maxLogTexts texts are tracked, and all
+// further texts count as one.
 const (
 	LogBurst    = 10
 	logPeriod   = time.Minute

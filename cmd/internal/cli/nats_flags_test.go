@@ -21,8 +21,8 @@ func TestShellQuoteSurvivesAShell(t *testing.T) {
 	require.Equal(t, strings.Join(values, "\n")+"\n", proctest.Run(t, exec.Command("sh", "-c", script)))
 }
 
-// Each NATS flag must set exactly one field, and ConnectionFlags must reproduce the flag from that
-// field.
+// Each --nats.* flag must set exactly one field of the connection or stream options.
+// ConnectionFlags must turn that field back into the same flag.
 func TestEveryFlagOfNATS(t *testing.T) {
 	fields := map[string]string{
 		"url": "URLs", "stream": "Stream", "subjects": "Subjects", "jetstream-domain": "Domain", "jetstream-prefix": "Prefix", "inbox-prefix": "InboxPrefix",

@@ -29,9 +29,9 @@ func AddPartitionPrefixFlag(c FlagSet) *string {
 		Default(partition.DefaultPrefix).String()
 }
 
-// Apply points source at the stream of the selected partition. It returns the partition and the
-// NATS subject mappings that route events to the partitions. Without --partition, it does nothing
-// and returns zero values.
+// Apply changes the stream name and the subjects in source to those of the partition that
+// --partition selects. It returns the partition and the NATS subject mappings that route events to
+// the partitions. Without --partition, it does nothing and returns zero values.
 func (f *PartitionFlags) Apply(source *jetstream.Options) (p partition.Partition, mappings map[string]string, err error) {
 	if *f.partition == "" {
 		return p, nil, nil

@@ -25,7 +25,9 @@ func PublishSimulated(ctx context.Context, sim *simulate.Simulator, pace simulat
 		return err
 	}
 	publisher.Stream = stream
-	flush := func() error { // A slow disk may need a long time for all pending events.
+	// flush waits until JetStream has stored the published events, which can take long on a slow
+	// disk. If ctx is canceled, it waits up to ShutdownTimeout more.
+	flush := func() error {
 		flushCtx, cancel := context.WithTimeout(ctx, storeTimeout)
 		defer cancel()
 		if err := publisher.Flush(flushCtx); !errors.Is(err, context.Canceled) {

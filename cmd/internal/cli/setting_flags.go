@@ -15,7 +15,7 @@ import (
 type SettingFlags struct {
 	File        *string
 	Values      map[string]*string // flag values by setting name; an empty value keeps the default
-	storagePath *string            // --storage.path of an exporter whose settings to adopt; nil if there is no such flag
+	storagePath *string            // --storage.path, from whose checkpoint the settings are read; nil if the command lacks the flag
 }
 
 // AddConfigFlag adds --config.file.
@@ -85,7 +85,8 @@ func (f *SettingFlags) Config(warn WarnFunc) (config.Config, error) {
 	return cfg, cfg.Validate()
 }
 
-// storedFingerprint returns the settings fingerprint of the newest checkpoint under a storage path.
+// storedFingerprint returns the settings that are recorded in the newest checkpoint under a storage
+// path, in their serialized form.
 func storedFingerprint(state string) (string, error) {
 	paths, err := storage.List(CheckpointDir(state))
 	if err == nil && len(paths) == 0 {

@@ -15,6 +15,8 @@ func (s Stdio) Warn(text string) { fmt.Fprintln(s.Err, "bot-exporter: warning:",
 // WarnConfig logs a warning about the configuration.
 func (l Logger) WarnConfig(text string) { l.Warn("questionable configuration", "warning", text) }
 
-// Inherited reports whether a flag's value comes from an environment variable. All commands share the variables, so when a
-// command gains a flag, it may inherit a value that was meant for another command. Such a value must not stop it.
+// Inherited reports whether a flag's value equals that of the given environment variable, and so
+// was probably not typed on the command line. All commands read the same variables, so the value
+// may be meant for another command. Callers therefore ignore an unusable inherited value instead of
+// failing.
 func Inherited(variable, value string) bool { return value != "" && value == os.Getenv(variable) }

@@ -42,7 +42,7 @@ type daemon struct {
 	onBroker      func(natsURL string) // called when the embedded server is up; may be nil
 	nats          jetstream.Config
 	source        jetstream.Options
-	tick          time.Duration // interval between published ticks; 0 disables them
+	tick          time.Duration // interval between heartbeat messages (--nats.tick); 0 disables them
 	receiver      *receiver     // HTTP receiver that publishes to the embedded server; may be nil
 	subjectPrefix string        // prefix of the subjects that the receiver publishes to
 	webOptions    web.Options
@@ -93,7 +93,9 @@ func (d *daemon) run(ctx context.Context) (err error) {
 
 	// Restore the state from the newest intact checkpoint. An incompatible checkpoint stops the
 	// process before it connects to NATS.
-	var damaged []string // reasons for skipped checkpoints, held until the engine's metrics exist
+	// Remember why damaged checkpoints were skipped, so that the engine can count them in its
+	// metrics once it exists.
+	var damaged []string
 	store, err := storage.Open(storage.Config{
 		Dir: cli.CheckpointDir(d.storagePath),
 		Rejected: func(e *storage.DamageError) {
@@ -138,7 +140,8 @@ func (d *daemon) run(ctx context.Context) (err error) {
 		Connected:    func(string) { engine.SetConnected(true) },
 		Disconnected: func(error) { engine.SetConnected(false) },
 		Failed:       func(err error) { d.source.Failed.Set(d.addNoServerHint(err)) },
-		// The client never reconnects after this, but a restarted process can.
+		// The NATS client never reconnects once it has closed the connection, so exit and let the
+		// service manager restart the process.
 		Closed: func(err error) { fail(fmt.Errorf("the NATS client gave up the connection: %w", err)) },
 	}
 	nc, err := jetstream.Connect(ctx, d.nats)
@@ -191,7 +194,7 @@ func (d *daemon) run(ctx context.Context) (err error) {
 	})
 	if d.receiver != nil {
 		if err := source.Ensure(ctx, engine.Position()); err != nil {
-			log.Warn("cannot create stream yet", "err", err) // The engine retries.
+			log.Warn("cannot create stream yet", "err", err) // The engine will try again to create it.
 		}
 		background.Go(func() {
 			if err := d.runReceiver(ctx, engine); err != nil {
@@ -275,11 +278,14 @@ func (d *daemon) loadKey() (err error) {
 	return err
 }
 
-// reportFunc returns a function that passes the findings of each stream check to the engine.
+// reportFunc returns the callback for the periodic inspection of the stream. The callback passes
+// the results to the engine: advice on the stream's settings, the replication lag and the NATS
+// server's clock offset.
 func (d *daemon) reportFunc(engine *exporter.Engine) func(jetstream.Report) {
 	return func(r jetstream.Report) {
 		engine.SetAdvice(slices.DeleteFunc(r.Advice, func(a stream.Advice) bool {
-			// The embedded server has one replica by design, and syncs every message to disk.
+			// Do not advise more replicas for the embedded server. It is a single server by design,
+			// and syncs every message to disk.
 			return a.Setting == "num_replicas" && d.embedded != nil
 		}))
 		engine.SetOriginLag(r.OriginLag)
@@ -294,8 +300,9 @@ func embeddedConfig(dir, address string, log *slog.Logger) *embedded.Config {
 	return &embedded.Config{Address: address, StoreDir: filepath.Join(dir, "nats"), Logger: log.With("component", "nats")}
 }
 
-// serveProfiles serves pprof profiles and the most recently rejected events until end is called. It
-// does not depend on a context, so that profiles are also available during startup and shutdown.
+// serveProfiles starts the debug server, which serves pprof profiles and the most recently rejected
+// events. The returned function stops it. The server does not stop with a context, so that profiles
+// are also available during startup and shutdown.
 func serveProfiles(address string, log *slog.Logger, engine *atomic.Pointer[exporter.Engine]) (end func(), err error) {
 	listener, err := web.ListenLoopback(address)
 	if err != nil {

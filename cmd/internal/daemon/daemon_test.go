@@ -21,8 +21,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// The stream that the daemon reads must match the stream that it creates, the embedded server's
-// mappings and the receiver's subjects.
+// The serve flags configure several components, which must agree on the stream name and the
+// subjects: the consumer, the creation of the stream, the embedded server's subject mappings and
+// the HTTP receiver.
 func TestFlagsBuildAConsistentDaemon(t *testing.T) {
 	const mapped = "map[a.events.*.*.*:x.{{partition(4,1,2,3)}}.{{wildcard(1)}}.{{wildcard(2)}}.{{wildcard(3)}}]"
 	for args, want := range map[string]string{
@@ -72,8 +73,8 @@ func TestHealthRequiresEngineAndEmbeddedServer(t *testing.T) {
 	require.True(t, combinedHealth{healthy, (*embedded.Server)(nil)}.Healthy(), "no embedded server")
 }
 
-// The findings of a stream check reach the engine, except for the advice to replicate the embedded
-// server.
+// The results of inspecting the stream, such as advice on its settings, must reach the engine. The
+// advice to add replicas must be dropped if NATS is embedded.
 func TestStreamReportReachesTheEngine(t *testing.T) {
 	store, err := storage.Open(storage.Config{Dir: t.TempDir()})
 	require.NoError(t, err)
@@ -101,7 +102,8 @@ func TestStreamReportReachesTheEngine(t *testing.T) {
 	require.Equal(t, 8.0, values["bot_exporter_stream_origin_lag_messages"])
 }
 
-// The hint appears only if the NATS URL is the default.
+// If no NATS server is running, the error must suggest --nats.embedded, but only if --nats.url has
+// its default value.
 func TestMissingNATSServerCausesAHint(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)

@@ -17,8 +17,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/web"
 )
 
-// demoHistory is how much past traffic the demo publishes at startup. It must stay below the
-// maximum age of an event's time.
+// demoHistory is how much past traffic the demo publishes at startup. It must stay below 24 hours,
+// because the exporter by default clamps event times that are older than that.
 const demoHistory = 23 * time.Hour
 
 // DemoCommand registers the demo command, which runs NATS, the exporter and simulated traffic in
@@ -111,9 +111,9 @@ const demoText = `Counting a day of simulated traffic. Live traffic follows.
 Press Ctrl-C to stop.
 `
 
-// busierFrom returns a simulator hook that multiplies the number of chats after now by factor.
-// Chats do not get faster, so their durations stay plausible. Before now, no chat just falls
-// silent, so none stays open.
+// busierFrom returns the simulate.Config.Adjust hook of the demo. After the time now, it multiplies
+// the rate of new chats by factor, without speeding up the chats themselves. Before that time, it
+// makes all web and voice chats end with a chat.ended event, so that they do not stay open.
 func busierFrom(now time.Time, factor float64) func(time.Time, string, string, *simulate.Behavior) {
 	return func(at time.Time, _, _ string, b *simulate.Behavior) {
 		if at.After(now) {

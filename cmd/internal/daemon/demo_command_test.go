@@ -9,7 +9,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 )
 
-// The demo's history leaves no chat open, and live traffic has more chats of the usual length.
+// For the demo's past traffic, the hook must only turn off chats that end without chat.ended. For
+// live traffic, it must only raise the rate of new chats.
 func TestBusierFromRaisesOnlyLiveTraffic(t *testing.T) {
 	now := time.Now()
 	adjust, usual := busierFrom(now, 7), simulate.Behavior{Load: 1, SilentShare: 0.2, Latency: 1}

@@ -13,8 +13,9 @@ import (
 // messages each time.
 const heapHeadroom = 64 << 20
 
-// relaxGC makes Go collect garbage less often until the exporter has caught up or the context ends. A large heap keeps
-// Go's default. If GOGC is set, relaxGC does nothing.
+// relaxGC speeds up catching up with the stream by making Go collect garbage less often while the
+// heap is small. It restores the default when caughtUp returns true or ctx is done. If the GOGC
+// variable is set, it does nothing.
 func relaxGC(ctx context.Context, caughtUp func() bool) {
 	if os.Getenv("GOGC") != "" {
 		return
@@ -39,8 +40,9 @@ func relaxGC(ctx context.Context, caughtUp func() bool) {
 
 const gcDefault = 100
 
-// gcPercent returns the GOGC value for a live heap of the given size in bytes. The value changes in
-// steps, because each change causes a pause.
+// gcPercent returns the GOGC value, from 100 to 400, that lets a live heap of the given size in
+// bytes grow by about heapHeadroom. The value is rounded down to a multiple of 50 so that it rarely
+// changes, because each change pauses the program.
 func gcPercent(live uint64) int {
 	const maxPercent, step = 400, 50
 	return int(max(gcDefault, min(maxPercent, 100*heapHeadroom/max(live, 1)/step*step)))

@@ -36,9 +36,9 @@ type receiver struct {
 
 	addressFlag, configFlag, tokensFlag string // flag names, for error messages
 
-	listeners []net.Listener // set by listen
+	listeners []net.Listener // open sockets; nil until the listen method has run
 
-	handler atomic.Pointer[receive.Receiver] // set by serve
+	handler atomic.Pointer[receive.Receiver] // HTTP handler for events; nil until the serve method has run
 }
 
 // warnings returns the current warnings about the tokens file and the price list, or nil before the receiver has started.
@@ -51,8 +51,8 @@ func (r *receiver) warnings() []string {
 
 const defaultReceiveAddress = "127.0.0.1:4318" // 4318 is the standard OTLP/HTTP port.
 
-// addFlags adds the flags that receive and serve share. The serve command passes a prefix for their
-// names.
+// addFlags adds the receiver flags that the receive and serve commands share. The prefix is put
+// before each flag name: serve passes "receive." to get --receive.tokens-file.
 func (r *receiver) addFlags(c cli.FlagSet, prefix string) {
 	r.tokens = c.Flag(prefix+"tokens-file", "File with one token per line; lines that start with # are comments. Senders authenticate "+
 		"with the header Authorization: Bearer TOKEN. Create tokens with openssl rand -hex 32; a weak token works but causes a warning. "+
@@ -91,8 +91,8 @@ func addReceiveFlags(c cli.FlagSet) (on *bool, r *receiver) {
 	return on, r
 }
 
-// subjectPrefix returns the prefix of the subjects to publish to, such as bot.events for the
-// pattern bot.events.>.
+// subjectPrefix returns the prefix of the subjects that the receiver publishes to. For the pattern
+// "bot.events.>", it returns "bot.events".
 func subjectPrefix(pattern string) (string, error) {
 	subject, ok := strings.CutSuffix(pattern, ".>")
 	if !ok || strings.Contains(subject, "*") {

@@ -21,8 +21,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// A receiver whose readiness was probed accepts events until its clients stop sending. Any other
-// receiver stops immediately.
+// If /-/ready was ever requested, a load balancer probably routes to the receiver. After the stop
+// signal, the receiver must then accept events until clients stop sending, for at most maxLinger.
+// Otherwise, it must stop immediately.
 func TestProbedReceiverLingersAfterTheStopSignal(t *testing.T) {
 	for _, c := range []struct {
 		asked  bool

@@ -109,7 +109,7 @@ func (f *serveFlags) newDaemon(std cli.Stdio) (*daemon, error) {
 	if g := *f.grafana; g != nil && (g.Host == "" || g.User != nil || g.Scheme != "http" && g.Scheme != "https") {
 		return nil, errors.New("--web.grafana-url must begin with http:// or https:// and a host, and name no user: the landing page shows it")
 	}
-	published := source.Subjects[0] // Read this before Apply replaces it with the partition's subject.
+	published := source.Subjects[0] // Keep the subject that bots publish to, before Apply replaces it with the partition's.
 	part, mappings, err := f.partition.Apply(&source)
 	if err != nil {
 		return nil, err
@@ -133,13 +133,14 @@ func (f *serveFlags) newDaemon(std cli.Stdio) (*daemon, error) {
 		httpReload: *f.lifecycle, webFlags: f.web, debugAddress: *f.debug,
 	}
 	if *f.create || *f.embedded {
-		n, _ := strconv.Atoi(*f.replicas) // "auto" yields 0.
+		n, _ := strconv.Atoi(*f.replicas) // "auto" yields 0, which selects the replica count by cluster size.
 		d.source.Create = &jetstream.StreamSettings{Name: source.Stream, Subjects: source.Subjects, Replicas: n, MaxBytes: f.maxBytes()}
 	}
 	if *f.embedded {
 		d.embedded = embeddedConfig(*f.storage, *f.address, log.Logger)
 		d.embedded.Mappings = mappings
-		// No other process would recreate a stream in the embedded server.
+		// If the embedded server loses the stream, no other process would create it again. Do so
+		// here if --on-stream-mismatch allows continuing on a new stream.
 		d.source.Recreate = cfg.OnMismatch == config.Rebase || cfg.OnMismatch == config.Reset
 	}
 	if *f.enableReceiver {

@@ -10,9 +10,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 )
 
-// addOwnershipHint extends a permission error with the command that gives the storage directory to
-// the user uid, because a new volume often belongs to root. An administrator runs that command as
-// root, so it must affect nothing outside the storage directory.
+// addOwnershipHint extends a permission error with a shell command that makes the given user ID the
+// owner of the storage directory. This error is common, because a new volume often belongs to root.
+// An administrator will run the command as root, so it must affect nothing outside that directory.
 func addOwnershipHint(err error, dir string, uid int) error {
 	if uid <= 0 || !errors.Is(err, fs.ErrPermission) {
 		return err

@@ -13,10 +13,11 @@ import (
 	"github.com/prometheus/common/config"
 )
 
-// New returns a client configured by file, or http.DefaultClient if file is empty. The file uses
-// Prometheus' HTTP client configuration format
+// New returns an HTTP client that is configured by the given file, or http.DefaultClient if the
+// path is empty. The file uses Prometheus' HTTP client configuration format
 // (https://prometheus.io/docs/prometheus/latest/configuration/configuration/#http_config), and
-// paths in it are relative to its directory. The name of the flag is used in error messages.
+// paths in it are relative to its directory. The flag argument names the flag that gave the path,
+// for error messages.
 func New(flag, file string) (*http.Client, error) {
 	if file == "" {
 		return http.DefaultClient, nil

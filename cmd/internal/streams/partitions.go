@@ -25,7 +25,7 @@ type Partitions struct {
 	Count     int
 	Prefix    string                   // prefix of the partitions' subjects
 	Published []string                 // subjects that bots publish to, such as bot.events.>
-	Template  jetstream.StreamSettings // settings of every stream, except for the subjects and the index in the name
+	Template  jetstream.StreamSettings // settings for all streams; each gets its own subjects and a name suffix such as _0
 }
 
 func (p *Partitions) partitionAt(i int) partition.Partition {
@@ -69,8 +69,8 @@ func (p *Partitions) Create(ctx context.Context, nc *nats.Conn) (names []string,
 	return names, nil
 }
 
-// subjectMismatch returns a message if a stream has the wrong subjects or sources other streams,
-// and "" otherwise.
+// subjectMismatch returns an error message if an existing stream has different subjects than the
+// partition needs, or if it copies messages from other streams. Otherwise, it returns "".
 func subjectMismatch(c *natsjs.StreamConfig, want jetstream.StreamSettings) string {
 	have := jetstream.StoredSubjects(c)
 	if slices.Equal(have, want.Subjects) && !jetstream.HasSources(c) {
@@ -115,9 +115,10 @@ func (p *Partitions) Check(ctx context.Context, cfg jetstream.Config) (servers [
 		}
 		found = append(found, more...)
 	}
-	// Some servers may not have been checked, because they are down or because the cluster hides
-	// their addresses (no_advertise). That is not fatal if the streams are behind a leaf node or an
-	// account import, because bots need not connect to those servers.
+	// Report the servers that hold a stream but could not be checked, because they are down or the
+	// cluster hides their addresses (no_advertise). This is normally fatal. It is only advice if
+	// the streams are reached through a leaf node or an account import, because bots then need not
+	// connect to those servers.
 	local := p.Template.API == jetstream.API{}
 	for _, name := range slices.Sorted(maps.Keys(holders)) {
 		if !checked[name] {
@@ -204,8 +205,9 @@ func validate(c *natsjs.StreamConfig, want jetstream.StreamSettings) (found []Fi
 	return found
 }
 
-// minProbes is the minimum number of subjects to trace. With this many, an incorrect mapping is
-// unlikely to route all of them correctly.
+// minProbes is the minimum number of sample subjects with which a server's subject mapping is
+// tested. With this many, an incorrect mapping is unlikely to route all of them correctly by
+// chance.
 const minProbes = 16
 
 // maxInferredCount is the largest partition count that inferPartitionCount tries.
@@ -238,8 +240,9 @@ func (p *Partitions) checkServer(ctx context.Context, cfg jetstream.Config, chec
 	return found, nil
 }
 
-// probe traces sample subjects that start with published. It returns a description of the first
-// incorrect mapping, or "" if all are correct.
+// probe tests a server's subject mapping by asking it where it would route sample subjects. The
+// published argument is their prefix, such as "bot.events.". The result describes the first subject
+// that is routed incorrectly, or is "" if there is none.
 func (p *Partitions) probe(ctx context.Context, nc *nats.Conn, published string) (problem string, err error) {
 	const bot, channel = "bot-exporter", "check"
 	indexes := map[string]int{} // partition index that the server chose for each key
@@ -267,8 +270,9 @@ func (p *Partitions) probe(ctx context.Context, nc *nats.Conn, published string)
 	return problem, nil
 }
 
-// inferPartitionCount returns the partition count that would assign the keys to these indexes, or 0
-// if it cannot tell.
+// inferPartitionCount works out how many partitions a server's subject mapping uses. The indexes
+// map holds the partition that the server chose for each sample key. The result is the smallest
+// count that explains all of these choices, or 0 if there is none or there are too few samples.
 func inferPartitionCount(indexes map[string]int, bot, channel string) int {
 search:
 	for n := 1; n <= maxInferredCount && len(indexes) >= minProbes; n++ {

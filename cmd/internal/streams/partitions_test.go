@@ -177,7 +177,8 @@ func TestCreateRejectsTakenNamesAndSubjects(t *testing.T) {
 	require.ErrorContains(t, err, "create stream NEW_0 for bot.p.0.>: these subjects are taken by EV_0")
 }
 
-// The finding must name the missing permission instead of blaming the partitions.
+// If the NATS user may not publish the trace messages, Check must report the missing permission
+// instead of a wrong subject mapping.
 func TestCheckReportsMissingPublishPermission(t *testing.T) {
 	testutil.Slow(t)
 	t.Parallel()
@@ -192,8 +193,9 @@ func TestCheckReportsMissingPublishPermission(t *testing.T) {
 	require.Contains(t, fmt.Sprint(found), "Permissions Violation")
 }
 
-// Every server that holds a replica must be checked or reported. An unchecked server is fatal only
-// if bots can connect to it.
+// Check must name every server that holds a stream replica but could not be checked. That finding
+// is fatal, unless the streams are reached through a JetStream API prefix, because bots then do not
+// connect to those servers.
 func TestCheckNamesUncheckedReplicaServers(t *testing.T) {
 	t.Parallel()
 	backend := dial(t, configFor(startServer(t, "")))
@@ -229,7 +231,8 @@ func TestCheckNamesUncheckedReplicaServers(t *testing.T) {
 	}
 }
 
-// The hub holds the streams, but bots publish at the leaf node.
+// In this setup, the hub server holds the streams and bots publish at a leaf node. Check cannot
+// inspect the hub's subject mappings from there, and must not treat that as fatal.
 func TestCheckAtLeafNodeNeedsNoMappingOnHub(t *testing.T) {
 	t.Parallel()
 	domain := func(name string) string {

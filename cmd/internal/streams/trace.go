@@ -16,8 +16,9 @@ import (
 // traceTimeout is how long to wait for the server's response to a trace request.
 const traceTimeout = 5 * time.Second
 
-// traceMapping returns the subject to which the server maps the given subject, and the server's
-// name. It publishes a trace-only message, which is neither delivered nor stored.
+// traceMapping asks the NATS server how its subject mappings rewrite a subject. It returns the
+// rewritten subject and the server's name. To ask, it publishes a trace-only message, which is
+// neither delivered nor stored.
 func traceMapping(ctx context.Context, nc *nats.Conn, subject string) (to, name string, err error) {
 	inbox := nc.NewInbox()
 	sub, err := nc.SubscribeSync(inbox)
@@ -27,8 +28,9 @@ func traceMapping(ctx context.Context, nc *nats.Conn, subject string) (to, name 
 	defer sub.Unsubscribe() //nolint:errcheck // fails only if the connection is closed, which also ends the subscription
 	err = nc.PublishMsg(&nats.Msg{Subject: subject, Header: nats.Header{
 		server.MsgTraceDest: {inbox}, server.MsgTraceOnly: {"true"},
-		// Servers older than 2.11 ignore the trace headers and deliver the message. The next two
-		// headers make streams reject it, and mark it as a tick in case it is stored anyway.
+		// Servers older than 2.11 ignore the trace headers and deliver the message. The
+		// expected-stream header makes every stream reject it. If it is stored anyway, the tick
+		// header marks it as a heartbeat, so that the exporter does not count it as an event.
 		nats.ExpectedStreamHdr: {"none"}, event.TickHeader: {"trace"},
 	}})
 	if err != nil {

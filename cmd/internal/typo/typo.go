@@ -10,7 +10,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event/spelling"
 )
 
-// flagSynonyms maps a flag name to the name that other commands use for the same purpose.
+// flagSynonyms maps a flag that a command may lack to the flag that does the same job there. For
+// example, a user who passes --until to report means --to.
 var flagSynonyms = map[string]string{"until": "to", "since": "from", "from": "since"}
 
 // Suggest returns the command or flag that the user probably meant by the argument at which kingpin
