@@ -32,17 +32,18 @@ type edit struct {
 	text     string
 }
 
-// site is a function body or the initializer of a package-level variable. It is copied once for
-// each mutation in it.
+// site is a piece of code that can be mutated: a function body or the initializer of a
+// package-level variable. The generated source has one copy of the site for each of its mutations.
 type site struct {
 	id       int
 	path     string
 	name     string
 	from, to int
-	// results is the result list of a function literal that wraps the site.
+	// results is the source text of the function's result list, or of the variable's type. It is
+	// needed to wrap a copy of the site in a function literal.
 	results      string
 	function     bool
-	needsClosure bool // copies need their own function, because of named results or labels
+	needsClosure bool // each copy must be wrapped in a function literal, because the body has named results or labels
 }
 
 // mutator collects the mutations of a package, one site at a time.
@@ -186,8 +187,9 @@ func (p *mutator) add(kind string, from, to token.Pos, text, description string)
 	})
 }
 
-// schedule shuffles the mutations and interleaves them, so that every site and every kind of
-// mutation is tried once before any is tried again. It also assigns the IDs of mutations and sites.
+// schedule orders the mutations so that a run that hits the time limit still covers the code
+// evenly. It shuffles them and then takes one from each site (function body or initializer) in
+// turn, varying the kind of mutation. It also assigns the IDs of mutations and sites.
 func schedule(all []*mutation, seed int) {
 	random := func(m *mutation) uint32 {
 		h := fnv.New32a()

@@ -105,7 +105,8 @@ func (p *mutator) mutateElements(n *ast.CompositeLit) {
 	p.omitEach(n.Elts)
 }
 
-// omitEach adds one mutation per element that omits this element, if the list has at least two.
+// omitEach adds, for each element of list, a mutation that removes the element. It adds none if the
+// list has fewer than two elements.
 func (p *mutator) omitEach(list []ast.Expr) {
 	for i, e := range list {
 		switch {
@@ -144,7 +145,7 @@ func (p *mutator) isLogCall(n *ast.CallExpr) bool {
 func (p *mutator) mutateIdent(n *ast.Ident) {
 	used := p.info.Uses[n]
 	if c, ok := used.(*types.Const); ok {
-		if c.Pkg() == nil { // true or false
+		if c.Pkg() == nil { // a predeclared constant, such as true or false
 			p.add("neighbour", n.Pos(), n.End(), "!"+n.Name, "not "+n.Name)
 			return
 		}
@@ -157,7 +158,7 @@ func (p *mutator) mutateIdent(n *ast.Ident) {
 	default:
 		return
 	}
-	if used.Parent() == nil { // a field name in a composite literal
+	if used.Parent() == nil { // n is a field name in a composite literal, so it has no scope
 		return
 	}
 	var others []types.Object

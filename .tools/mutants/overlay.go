@@ -11,8 +11,9 @@ import (
 	"strings"
 )
 
-// runtimeSource is added to each mutated package. Each site calls its mutant function, which
-// records that the site was executed and returns the ID of the active mutation.
+// runtimeSource is the template of a file that is added to each mutated package. Mutated code calls
+// the file's function mutant, which records that the code was reached and returns the ID of the
+// active mutation.
 const runtimeSource = `package %s
 
 import (
@@ -75,7 +76,9 @@ func (ps *goPackages) write(dir string, all []*mutation) ([]*mutation, error) {
 						broken[s.id] = true
 					}
 				}
-				for _, name := range cycleMessage.FindAllStringSubmatch(e.message, -1) { // an initialization cycle, which lies in no single copy
+				// An initialization cycle is not reported inside a mutation's copy of the code.
+				// Drop the mutations that insert a name from the cycle.
+				for _, name := range cycleMessage.FindAllStringSubmatch(e.message, -1) {
 					for _, m := range all {
 						broken[m.id] = broken[m.id] || m.edits[0].text == name[1]
 					}
@@ -94,12 +97,13 @@ func (ps *goPackages) write(dir string, all []*mutation) ([]*mutation, error) {
 	return all, os.WriteFile(filepath.Join(dir, "overlay.json"), list, 0o600)
 }
 
-// span is the byte range of a mutation's copy in the generated file.
+// span is the byte range in a generated file that holds the mutated code of one mutation.
 type span struct{ id, from, to int }
 
-// mutatedSources returns the package's files, with one copy of each site for each of its mutations.
-// If checked is false, the result is meant only for type checking, which finds the mutations that
-// do not compile.
+// mutatedSources returns the package's source files with all mutations built in. Each mutated
+// function body or initializer starts with a switch that has one altered copy per mutation. If the
+// argument checked is false, the result is meant only for type checking, which finds the mutations
+// that do not compile.
 func (p *goPackage) mutatedSources(all []*mutation, checked bool) (texts map[string]string, spans map[string][]span) {
 	type copied struct {
 		id    int
@@ -145,7 +149,9 @@ func (p *goPackage) mutatedSources(all []*mutation, checked bool) (texts map[str
 					fmt.Fprintf(&b, "case %d: %s; return\n", c.id, body)
 				case checked && !at.needsClosure:
 					fmt.Fprintf(&b, "case %d: %s\n", c.id, body)
-				default: // a function literal confines a missing return to this copy and allows named results
+				default:
+					// Wrap the copy in a function literal. This allows named results, and a
+					// "missing return" error then points into the copy.
 					fmt.Fprintf(&b, "case %d: return func() %s %s()\n", c.id, at.results, body)
 				}
 				spans[path] = append(spans[path], span{c.id, from, b.Len()})

@@ -28,8 +28,8 @@ type tester struct {
 	suites   map[string]*suite // keyed by import path
 }
 
-// suite is the test binary of a package, with the sites that each test executes when no mutation is
-// active.
+// suite is the test binary of a package. For each test, it knows which functions and initializers
+// (sites) the test executes when no mutation is active.
 type suite struct {
 	*listedPackage
 	once   sync.Once
@@ -93,8 +93,8 @@ func (t *tester) detects(m *mutation) (bool, error) {
 	return false, nil
 }
 
-// testsReaching returns the tests that execute the mutated site. They are ordered fastest first, in
-// groups that take about a second.
+// testsReaching returns the tests that execute the code that m changes. They are ordered fastest
+// first, in groups that take about a second.
 func (s *suite) testsReaching(m *mutation) (groups [][]test) {
 	var took time.Duration
 	for _, x := range s.tests {
@@ -129,8 +129,8 @@ func (ps *goPackages) packagesToTest(m *mutation) (list []*listedPackage) {
 	return list
 }
 
-// suite returns the suite of a package. On first use, it builds the test binary and runs each test
-// alone to find the sites that it executes.
+// suite returns the test suite of a package. On first use, it builds the test binary and runs each
+// test alone to find out which mutated code the test executes.
 func (t *tester) suite(l *listedPackage) (*suite, error) {
 	t.mu.Lock()
 	s := t.suites[l.ImportPath]
@@ -186,7 +186,7 @@ func (t *tester) runBaseline(s *suite, name string) *test {
 		fmt.Printf("%s of %s is left out: it fails without a mistake\n", name, s.ImportPath)
 		return nil
 	}
-	sites, _ := os.ReadFile(reached) // the file is missing if the test executed no mutated site
+	sites, _ := os.ReadFile(reached) // the file is missing if the test reached no code that has mutations
 	for site := range strings.Lines(string(sites)) {
 		id, _ := strconv.Atoi(strings.TrimSpace(site))
 		x.runs[id] = true
@@ -214,7 +214,9 @@ func (t *tester) run(s *suite, tests []test, variable string) (time.Duration, er
 		return 0, err
 	}
 	defer os.RemoveAll(temporary)
-	took, names := 10*time.Second, make([]string, len(tests)) // CPU time limit, because a mutation may cause an infinite loop
+	// Limit the CPU time to 10 seconds plus ten times the tests' normal time, because a mutation
+	// may cause an infinite loop.
+	took, names := 10*time.Second, make([]string, len(tests))
 	for i, x := range tests {
 		names[i], took = x.name, took+10*x.took
 	}

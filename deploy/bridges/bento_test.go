@@ -33,7 +33,8 @@ func read(t *testing.T, path string) []byte {
 }
 
 // freeAddress returns an unused address for programs that do not report which port they chose. No
-// other process uses its IP address.
+// other process can take the port first, because the loopback IP address is unique to this test
+// process.
 func freeAddress(t *testing.T) string {
 	t.Helper()
 	l, err := net.Listen("tcp", proctest.Loopback()+":0")
@@ -42,7 +43,7 @@ func freeAddress(t *testing.T) string {
 	return l.Addr().String()
 }
 
-// broker is a NATS server with the shipped stream.
+// broker is a NATS server with the stream that deploy/nats/stream.json defines.
 type broker struct {
 	*proctest.Process
 	address string
@@ -119,7 +120,7 @@ func (p *platform) run(t *testing.T, b *broker) *bento {
 			cmd := exec.Command(proctest.Tool(t, "BENTO"), append([]string{"-c", filepath.Join(p.name, p.name+".yaml"), "--set", "http.address=" + health}, input...)...)
 			cmd.Env = os.Environ()
 			for _, variable := range append([]string{"NATS_URL=nats://" + b.address}, p.env...) {
-				cmd.Env = append(cmd.Env, variable+"\r") // an environment file with Windows line endings leaves a trailing CR
+				cmd.Env = append(cmd.Env, variable+"\r") // the bridge must tolerate the CR that Windows line endings leave
 			}
 			return cmd
 		},

@@ -115,9 +115,9 @@ func TestFixturesProduceGoldenEventsAndKPIs(t *testing.T) {
 	}
 }
 
-// testBridge checks that the fixtures produce the golden events and KPIs, that the events pass
-// "check --strict", and that repeated requests produce the same events. It then checks that invalid
-// requests become dead letters.
+// testBridge sends a platform's sample webhooks to its bridge. The resulting events and KPIs must
+// match the golden files, and the events must pass "check --strict". Sending the webhooks again
+// must produce the same event IDs. Invalid requests must become dead letters.
 func testBridge(t *testing.T, p *platform) {
 	b := startBroker(t)
 	run := p.run(t, b)
@@ -150,7 +150,7 @@ func testBridge(t *testing.T, p *platform) {
 	for _, body := range fixtures(t, p.name) {
 		run.send(body)
 	}
-	for _, m := range b.stored(t, uint64(events)+1) { // empty unless the server's deduplication window has passed
+	for _, m := range b.stored(t, uint64(events)+1) { // resent events are stored again only if the deduplication window has passed
 		assert.Contains(t, ids, m.Header.Get("Nats-Msg-Id"))
 	}
 	testGarbage(t, b, run)
@@ -193,8 +193,8 @@ func testGarbage(t *testing.T, b *broker, run *bento) {
 
 var value = regexp.MustCompile(`"\w+": ?(?:"(?:[^"\\]|\\.)*"|-?[0-9.e+]+)`)
 
-// shape returns a request without its string and number values, except for those that identify the
-// request type.
+// shape reduces a request to its JSON structure, so that similar requests are tested only once. It
+// removes all string and number values, except for those that identify the request type.
 func shape(body []byte) string {
 	return value.ReplaceAllStringFunc(string(body), func(field string) string {
 		key, _, _ := strings.Cut(field, ":")

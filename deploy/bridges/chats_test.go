@@ -14,9 +14,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// For each fixture with a typical chat, chats lists the expected values of chatKPIs. They are the
-// values that the platform's own analytics would show, unless the bridge's README explains a
-// difference. A dash means that the KPI has no value.
+// The map chats holds the expected KPI values for each fixture file that contains a typical chat,
+// in the order of chatKPIs. They are the values that the platform's own analytics would show,
+// unless the bridge's README explains a difference. A dash means that the KPI has no value.
 var (
 	chatKPIs = []string{
 		"Messages of users", "Messages of the assistant", "Messages of operators", "Containment", "Abandoned",
@@ -25,7 +25,7 @@ var (
 	chats = map[string]string{
 		"bot-framework/accepted":                 "1 1 0  0 0  1 30 0  -",
 		"bot-framework/declined":                 "2 2 0  1 0  0 - -  -",
-		"bot-framework/escalated":                "1 2 0  0 0  1 - 1  -", // Dynamics 365 does not report acceptance to the bot
+		"bot-framework/escalated":                "1 2 0  0 0  1 - 1  -", // Dynamics 365 does not tell the bot that a human accepted
 		"bot-framework/escalated-contact-center": "1 2 0  0 0  1 - 1  -",
 		"bot-framework/solved":                   "2 2 0  1 0  0 - -  -",
 		"bot-framework/solved-teams":             "2 2 0  1 0  0 - -  -",
@@ -40,11 +40,11 @@ var (
 		"twilio/accepted":                        "3 1 2  0 0  1 35 0  -",
 		"twilio/solved":                          "2 2 0  1 0  0 - -  -",
 		"dialogflow-cx/abandoned":                "2 2 0  0 1  0 - -  -",
-		"dialogflow-cx/handed-over":              "1 1 0  0 0  1 - 1  -", // Dialogflow is not told about acceptance
+		"dialogflow-cx/handed-over":              "1 1 0  0 0  1 - 1  -", // Dialogflow is not told that a human accepted
 		"dialogflow-cx/solved":                   "2 2 0  1 0  0 - -  -",
 		"rasa/6-handovers":                       "13 0 0  0 0.285714  5 - 1  -", // seven chats; in two of them, the user cancels the handover
 		"rasa/solved":                            "2 4 0  1 0  0 - -  1",
-		"rasa/handed-over":                       "2 2 0  0 0  1 - 1  -", // Rasa is not told about acceptance
+		"rasa/handed-over":                       "2 2 0  0 0  1 - 1  -", // Rasa is not told that a human accepted
 		"rasa/declined":                          "2 2 0  1 0  0 - -  -",
 		"rasa/mantle":                            "2 3 0  1 0  0 - -  1",
 		"rasa/mantle-handed-over":                "2 2 0  0 0  1 - 1  -",

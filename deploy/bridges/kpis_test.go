@@ -14,8 +14,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
 
-// kpiRows groups the KPIs for the bridges' README. A platform supports a group if its golden events
-// contain the group's marker.
+// kpiRows groups the KPIs for the list of supported KPIs in the bridges' README. A platform
+// supports a group if its events.ndjson contains the group's marker string.
 var kpiRows = []struct {
 	name, marker string
 	kpis         []string
@@ -78,11 +78,11 @@ func TestEveryKPIIsListedInREADME(t *testing.T) {
 	}
 	assert.Empty(t, slices.Collect(maps.Keys(missing)), "put them into a row of kpiRows")
 
-	supporters := map[string]int{} // number of platforms that support each row
+	supporters := map[string]int{} // number of platforms that support each KPI group
 	var titles []string
-	support := map[string]map[string]string{} // support level by platform title and row
+	support := map[string]map[string]string{} // "yes", "in part" or "no", by platform title and KPI group
 	for _, p := range platforms {
-		if p.name == "opentelemetry" || p.name == "cloudevents" { // these forward whatever the bot sends
+		if p.name == "opentelemetry" || p.name == "cloudevents" { // these bridges support whichever KPIs the bot sends events for
 			continue
 		}
 		page, events := string(read(t, filepath.Join(p.name, "README.md"))), string(read(t, filepath.Join(p.name, "events.ndjson")))

@@ -76,8 +76,10 @@ func with(e event.Event, k event.Kind) event.Event {
 	return e
 }
 
-// measure applies the events of n items, advances stream time by later, and reports the memory and
-// checkpoint size per item.
+// measure reports the memory and checkpoint size of one item, such as a user or an open chat,
+// averaged over n items. The callback produces the events of item i. The argument ids limits how
+// many event IDs are kept for deduplication, and the argument later is how far stream time advances
+// before the measurement.
 func measure(b *testing.B, n, ids int, later time.Duration, events func(i int, apply func(event.Event))) {
 	b.Helper()
 	for b.Loop() {

@@ -20,8 +20,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// certificates creates a CA and a certificate for each party, and returns their directory. The file
-// names match the shipped configurations.
+// certificates creates a CA and TLS certificates named server, exporter, prometheus and other, and
+// returns their directory. The file names match the shipped configurations.
 func certificates(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()

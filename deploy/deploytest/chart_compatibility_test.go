@@ -24,7 +24,7 @@ func releasedCharts(t *testing.T) map[string]string {
 	return charts
 }
 
-// acceptingReleases returns the releases whose charts render the values.
+// acceptingReleases returns the earlier releases whose Helm chart accepts the given values.
 func acceptingReleases(t *testing.T, charts map[string]string, values string) (releases []string) {
 	t.Helper()
 	for _, release := range proctest.Releases() {
@@ -35,8 +35,9 @@ func acceptingReleases(t *testing.T, charts map[string]string, values string) (r
 	return releases
 }
 
-// renderWithNotes returns the objects of the chart and its notes. Helm prints notes only with a cluster, so a copy of the chart
-// renders them into an additional object.
+// renderWithNotes returns the chart's Kubernetes objects and the text of its NOTES.txt. Helm prints
+// the notes only when it has a cluster, so the function renders a copy of the chart that puts them
+// into an additional object.
 func renderWithNotes(t *testing.T, values string, flags ...string) (objects []manifest, notes string) {
 	t.Helper()
 	const template = `{"kind": "Notes", "text": {{ include (print .Template.BasePath "/NOTES.txt") . | toJson }}}`
@@ -127,7 +128,9 @@ func TestNoReleaseAcceptedWhatTheChartRejects(t *testing.T) {
 	}
 }
 
-// A template that reads a field of a null value fails without any explicit check, so this test sets each value to null in turn.
+// If the chart of an earlier release accepted null for a value, the current chart must accept it
+// too. Any template that reads a field of a null value fails, so the test sets each value to null
+// in turn.
 func TestChartAcceptsEveryNullThatAReleaseAccepted(t *testing.T) {
 	charts := releasedCharts(t)
 	var visit func(defaults manifest, path []string)

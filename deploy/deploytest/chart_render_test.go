@@ -83,7 +83,8 @@ func rendered(t *testing.T, values string) (string, error) {
 	return out.String(), nil
 }
 
-// overlay merges over into values as Helm does. A null value deletes the key.
+// overlay merges the second set of chart values into the first, as Helm does. A null value deletes
+// the key.
 func overlay(values, over manifest) {
 	for key, v := range over {
 		old, below := values[key].(manifest)

@@ -16,12 +16,14 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// sumAcrossRestarts matches what the chart wraps around an increase in its rules, and captures the increase.
+// sumAcrossRestarts matches the PromQL that the chart wraps around increase() to add up a pod's
+// series across restarts. It captures the wrapped expression.
 var sumAcrossRestarts = regexp.MustCompile(
 	`max without \(bot_replica, pod\) \(sum without \(instance\) \(label_replace\(label_replace\((.*?), "bot_replica", "\$1", .*?"\.\+"\)\)\)`)
 
-// Each job below counts 20 messages a minute and is scraped in another way. The rules of a release see all jobs, so they must record
-// 1,200 messages an hour for every job, unless the chart's README says that the job's labels are ambiguous.
+// The chart's rules must count messages once, even if pods restart or have replicas. Each job below
+// counts 20 messages a minute, with different target labels. The rules must record 1,200 messages
+// an hour for every job, unless the chart's README says that the job's labels are ambiguous.
 func TestChartRulesCountRestartsAndReplicasOnce(t *testing.T) {
 	// Samples are a minute apart, and the rules are evaluated at minute 90. Prometheus extrapolates half a minute at either side of a
 	// restart.
@@ -85,7 +87,8 @@ func TestChartAdaptsEveryIncreaseToRestarts(t *testing.T) {
 	assert.Empty(t, regexp.MustCompile(`max without \(instance, pod\) \((increase|delta|rate)\(.{0,80}`).FindAllString(text, -1))
 }
 
-// Apart from the adaptation to restarts, the chart's dashboards must equal the generated files.
+// The chart's dashboards must equal the generated files, except for the PromQL that adds up series
+// across pod restarts.
 func TestChartDashboardsStayValidWhenAdaptedToRestarts(t *testing.T) {
 	dashboards := 0
 	for _, m := range manifests(t, render(t, `{prometheusRule: {enabled: true}, dashboards: {configMaps: {enabled: true}}}`)) {

@@ -50,8 +50,8 @@ func TestChartValuesProduceGoldenChanges(t *testing.T) {
 	}
 }
 
-// flat returns one line for each value in the objects. List items that have a name are identified
-// by it rather than by their index.
+// flat flattens Kubernetes objects into one "path: value" line per field, so that they can be
+// diffed. List items that have a name are identified by the name rather than by their index.
 func flat(all []manifest) (lines []string) {
 	var walk func(path string, v any)
 	walk = func(path string, v any) {
@@ -83,7 +83,7 @@ func flat(all []manifest) (lines []string) {
 	for _, m := range all {
 		name := fmt.Sprint(at(m, "metadata", "name"))
 		if strings.Contains(name, "-exporter-") && at(m, "data") != nil || m["kind"] == "GrafanaDashboard" && !strings.HasSuffix(name, "-chats") {
-			continue // one dashboard represents all
+			continue // skip all dashboards but one, to keep the golden file short
 		}
 		if m["kind"] == "PrometheusRule" {
 			delete(m, "spec") // the rules have their own tests
@@ -93,8 +93,8 @@ func flat(all []manifest) (lines []string) {
 	return lines
 }
 
-// changes lists the removed and added lines, ignoring the labels that all objects share. A removed
-// kind of object takes a single line.
+// changes returns a diff of two results of flat, ignoring the labels that all objects share. If all
+// objects of a kind were removed, the diff has one line with just the kind.
 func changes(before, now []string) string {
 	var b strings.Builder
 	last := ""
@@ -137,7 +137,8 @@ func TestChartIncludesAllRulesAndDashboards(t *testing.T) {
 	}
 }
 
-// rejectedValues maps values that the chart rejects to a part of the error. No release may have accepted them.
+// rejectedValues maps invalid chart values to a part of the expected error. The charts of earlier
+// releases must reject them too, so that an upgrade breaks no working installation.
 var rejectedValues = map[string]string{
 	`{partitions: 4, replicas: 2}`: `install the chart a second time for replicas`,
 	`replica: 3`:                   `at '': additional properties 'replica' not allowed`,

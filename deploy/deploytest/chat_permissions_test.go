@@ -30,9 +30,10 @@ func turn(id int, chats bool) string {
 		chats, id, time.Now().Add(-time.Second).UnixNano(), time.Now().UnixNano())
 }
 
-// A receiver that may only publish events must accept events and plain traces, and tell senders
-// that opt in to chats which permissions are missing. Once it has the additional permissions from
-// users.conf, it must count chats without a restart.
+// With NATS permission only to publish events, a receiver must still accept events and plain
+// traces. If a trace opts in to chat metrics, the response must name the missing permissions. Once
+// the receiver has the additional permissions from users.conf, it must count chats without a
+// restart.
 func TestReceiverCountsChatsOncePermitted(t *testing.T) {
 	opts, _ := natsConfig(t, "mtls.conf")
 	opts.TLSConfig, opts.TLS, opts.TLSVerify, opts.TLSHandshakeFirst = nil, false, false, false

@@ -19,7 +19,7 @@ import (
 )
 
 // installation is a Helm release in the test cluster, with its own NATS server and a working
-// directory for pasted commands.
+// directory in which to run commands from the docs.
 type installation struct {
 	*cluster
 	t    *testing.T

@@ -63,7 +63,7 @@ func TestClusterReceiverRollout(t *testing.T) {
 	to := i.enableReceivers(2)
 	var sent, again atomic.Int64
 	var last, killing atomic.Bool
-	var silent sync.Map // maps events that got an unexpected result to that result
+	var silent sync.Map // unexpected responses, keyed by event ID
 	var sending sync.WaitGroup
 	for sender := range 8 {
 		user, client := strconv.Itoa(sender), &http.Client{Transport: &http.Transport{DisableKeepAlives: sender%2 == 0}}

@@ -16,7 +16,8 @@ func TestClusterSecondReplicaHasFullHistory(t *testing.T) {
 	steps := section(t, "helm/bot-exporter/README.md", "A second replica")
 	require.Contains(t, steps[0], "users.existingSecret", "the first step must be the optional one that shares the key")
 
-	// Start without a shared key, so that the optional step applies.
+	// Install without a shared user pseudonymization key, so that the README's optional first step,
+	// which shares the key, is tested too.
 	i := newInstallation(t)
 	install := block(t, chartPage, "helm install")
 	install = strings.Replace(install[strings.Index(install, "helm install"):], "users.existingSecret=bot-exporter-users", "checkpointInterval=1s", 1)
@@ -35,7 +36,8 @@ func TestClusterSecondReplicaHasFullHistory(t *testing.T) {
 	}
 	scaleUp(steps)
 
-	// The second volume survives scaling down, but its checkpoint falls behind the start of the stream.
+	// Scale down and up again. The second replica's volume survives, but the stream has meanwhile
+	// dropped messages that its checkpoint lacks.
 	i.upgrade("replicas=1")
 	i.waitForCount(1)
 	scaleUp(steps[1:])

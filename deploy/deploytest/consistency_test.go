@@ -24,8 +24,9 @@ import (
 
 // The tests in this file check that settings which appear in several shipped files are consistent.
 
-// maxShutdownTime is how long the exporter may take to stop. It is the time allowed for requests
-// that carry events. The web server's 5 seconds run concurrently.
+// maxShutdownTime is how long the exporter may take to stop. It equals the time that in-flight
+// requests with events get to finish. The web server's own 5-second shutdown runs at the same time,
+// so it adds nothing.
 const maxShutdownTime = 15 * time.Second
 
 // bytesOf parses sizes such as 2G, 1g, 2Gi and 1800MiB. All these units are binary in the shipped
@@ -306,7 +307,7 @@ func TestScrapeSettingsAreConsistent(t *testing.T) {
 	for _, newer := range []string{"scrape_protocols", "scrape_native_histograms", "always_scrape_classic_histograms", "dns_sd_configs", "relabel_configs"} {
 		delete(job, newer)
 	}
-	now.Jobs = slices.Delete(now.Jobs, 1, 2) // the job for the receiver in compose.yaml
+	now.Jobs = slices.Delete(now.Jobs, 1, 2) // drop the job that scrapes the receiver, which the Prometheus 2 file lacks
 	assert.Equal(t, now, before)
 	assert.Equal(t, job["static_configs"], victoria.Jobs[0]["static_configs"])
 }

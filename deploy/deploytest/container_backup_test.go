@@ -25,7 +25,7 @@ func restoringPod(t *testing.T) string {
 // A backup from a running container is restored onto another volume with the restore pod from
 // operations.md. That pod must need no more privileges than the chart's pods.
 func TestContainerBackup(t *testing.T) {
-	const from, claim = "data-bot-exporter-1", "data-bot-exporter-0" // claim is the name that operations.md uses
+	const from, claim = "data-bot-exporter-1", "data-bot-exporter-0" // operations.md restores onto the volume data-bot-exporter-0
 	var pod manifest
 	require.NoError(t, yaml.Unmarshal([]byte(restoringPod(t)), &pod))
 	spec := pod["spec"].(manifest)
@@ -57,7 +57,8 @@ func TestContainerBackup(t *testing.T) {
 	other.waitForCount(t, 500)
 	require.Equal(t, 0, other.End(syscall.SIGTERM))
 	args := []string{"run", "--rm", "--interactive", "--read-only", "--cap-drop=all", "--security-opt=no-new-privileges", "--volume=" + claim + ":/data", exporterImage}
-	restore := exec.Command(proctest.Tool(t, "PODMAN"), append(args, arguments(t, c)...)...) // "podman kube play" provides no standard input
+	// Use "podman run", because "podman kube play" cannot pass the backup on standard input.
+	restore := exec.Command(proctest.Tool(t, "PODMAN"), append(args, arguments(t, c)...)...)
 	restore.Stdin = bytes.NewReader(backup)
 	assert.Regexp(t, `^/data/checkpoints/checkpoint-\d+-0*500\.snap\n$`, proctest.Run(t, restore))
 

@@ -13,8 +13,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// The image must contain only the program, the licenses and an empty data directory. The size limit
-// makes any growth deliberate.
+// The image must contain only the program, the licenses and an empty data directory. It must also
+// stay below a size limit, so that it cannot grow unnoticed.
 func TestContainerImage(t *testing.T) {
 	const limit = 36e6 // bytes
 	archive := filepath.Join(t.TempDir(), "image.tar")

@@ -20,7 +20,7 @@ func TestContainerReplica(t *testing.T) {
 	proctest.Tool(t, "PODMAN")
 	clone := t.TempDir()
 	succeeds(t, root, "cp", "-r", "cmd", "collectors", "dashboards", "deploy", "exporter", "go.mod", "go.sum", clone)
-	require.NoError(t, os.WriteFile(filepath.Join(clone, "network.yaml"), []byte("services: {nats-volume: {network_mode: ''}}\n"), 0o600)) // see TestContainerCompose
+	require.NoError(t, os.WriteFile(filepath.Join(clone, "network.yaml"), []byte("services: {nats-volume: {network_mode: ''}}\n"), 0o600)) // same podman-compose workaround as in TestContainerCompose
 	const project = "deploytest-replica"
 	paste := func(block string) string {
 		t.Helper()

@@ -140,8 +140,9 @@ func (b *broker) load(t *testing.T, events int) (stored *atomic.Int64, done <-ch
 	return stored, ended
 }
 
-// A release upgrades to this version on the same volume, and no counter falls. After a rollback, the release either continues from
-// the new checkpoint or refuses to start. Nothing is lost in either case.
+// No counter may fall when an earlier release is upgraded to this version on the same volume. After
+// a rollback, the earlier release must either continue from the new checkpoint or refuse to start.
+// Nothing may be lost either way.
 func TestContainerUpgrade(t *testing.T) {
 	for _, release := range releasesWithImages(t) {
 		t.Run(release, func(t *testing.T) { upgradeContainer(t, release) })

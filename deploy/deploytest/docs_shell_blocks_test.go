@@ -53,8 +53,9 @@ func execIsolatedShell() error {
 	return syscall.Exec(shell, []string{"bash"}, os.Environ())
 }
 
-// pasted runs a shell block in an empty directory and in new network and PID namespaces, and
-// returns its output. Background processes end with the shell.
+// pasted runs a shell block as if a reader had pasted it into a terminal, and returns its output.
+// The block runs in an empty directory and in new network and PID namespaces. Background processes
+// end with the shell.
 func pasted(t *testing.T, block string, env ...string) string {
 	t.Helper()
 	self, err := filepath.Abs(os.Args[0])
@@ -158,9 +159,9 @@ var prerequisites = map[string]string{
 	"check-config --config.file=FILE":      "bot-exporter check-config > FILE",
 }
 
-// The shell blocks of all other documents must run as pasted, one document after another in one
-// shell. Placeholders and host names are substituted, and absolute paths are made relative to the
-// test's directory.
+// The shell blocks in the documentation must run when pasted, one document after another in one
+// shell. README.md and one-machine.md have their own tests. Placeholders and host names are
+// substituted, and absolute paths are made relative to the test's directory.
 func TestDocsWorkAsPasted(t *testing.T) {
 	clone, err := filepath.Abs(root)
 	require.NoError(t, err)

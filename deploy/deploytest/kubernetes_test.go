@@ -123,8 +123,8 @@ func arguments(t *testing.T, c manifest) (args []string) {
 	return args
 }
 
-// The chart's dashboards and rules must equal the generated files, except that they merge replicas
-// and the dashboards are minified.
+// The chart's copies of the dashboards and rules must equal the generated files, with two
+// exceptions. Their queries count replicas once, and the dashboards are minified.
 func TestChartFilesMatchGeneratedFiles(t *testing.T) {
 	template := read(t, chart+"/templates/dashboards.yaml")
 	merged := regexp.MustCompile(regexp.MustCompile("regexReplaceAll `(.*?)`").FindStringSubmatch(template)[1])

@@ -70,8 +70,8 @@ func (m *machine) boot() {
 	})
 }
 
-// ownGroup is a script that runs a program in a new cgroup, so that the systemd of another machine
-// does not claim it.
+// ownGroup is a script that runs a program in a new cgroup. Otherwise, the systemd of another test
+// machine could take control of the program.
 const ownGroup = `for at in /sys/fs/cgroup /sys/fs/cgroup/systemd /sys/fs/cgroup/unified; do
 	if [ -e $at/cgroup.procs ]; then mkdir $at/$0 && echo $$ > $at/$0/cgroup.procs; fi
 done

@@ -50,7 +50,7 @@ var forDevelopers = regexp.MustCompile(`\.go$|^deploy/(deploytest/|docker/(conta
 // systemd and leave the right files.
 func TestPackageScripts(t *testing.T) {
 	const settings, state, exporter, others = "/etc/bot-exporter/bot-exporter.env", "/var/lib/private/bot-exporter", "bot-exporter.service", "bot-exporter-receive.service bot-exporter-report.timer"
-	for call, want := range map[string][]string{ // expected commands and files; "!" marks those that must be absent
+	for call, want := range map[string][]string{ // expected commands and files; a leading "!" means that it must be absent
 		"deb-postinst.sh configure":     {"restart " + exporter, settings},
 		"deb-postinst.sh configure 1.0": {"restart " + exporter, "restart " + others, "!" + settings},
 		"deb-prerm.sh remove":           {"stop " + exporter + " " + others},
@@ -270,7 +270,7 @@ apt-get install -y ./old.deb
 systemctl enable --now bot-exporter
 apt-get install -y ./bot-exporter_*.deb`)
 	assert.Equal(m.t, old, m.run("cat", settings))
-	m.checkUserMessages(count) // counted again from the stream
+	m.checkUserMessages(count) // the purge deleted the checkpoints, so the exporter recounts the stream
 
 	m.paste(`apt-get purge -y bot-exporter
 apt-get install -y rpm

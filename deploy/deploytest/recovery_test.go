@@ -13,8 +13,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// shellHelpers defines the shell functions that the recovery tests share. serverShells adds begin
-// and end, which start and stop the exporter together with a standalone or embedded NATS server.
+// shellHelpers defines the shell functions that the recovery tests share. serverShells adds the
+// functions "begin" and "end", which start and stop the exporter together with a standalone or
+// embedded NATS server.
 const shellHelpers = `set -e
 cp %[1]s/nats/* .
 ends() { kill $1; wait $1 || true; }
@@ -65,8 +66,8 @@ send 100; applied 600; end
 	})
 }
 
-// The KPIs must survive restoring an older copy of the server's store directory. Without
-// checkpoints, the stream is counted again.
+// The KPIs must survive restoring an older copy of the NATS server's store directory. If the
+// checkpoints are then removed, the exporter must recount the restored stream.
 func TestKPIsSurviveOlderNATSStore(t *testing.T) {
 	forEachServer(t, func(t *testing.T, _, shell string) {
 		pasted(t, shell+`begin; send 100; applied 100; end; cp -r STORE/jetstream older

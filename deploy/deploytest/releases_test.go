@@ -10,7 +10,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// releasedDeployDir extracts the chart and the test data of a release, and returns the directory that corresponds to deploy.
+// releasedDeployDir extracts the chart and the test data of an earlier release from Git, and
+// returns the path of the extracted deploy directory.
 func releasedDeployDir(t *testing.T, release string) string {
 	t.Helper()
 	if exec.CommandContext(t.Context(), "git", "-C", root, "cat-file", "-e", release+"^{commit}").Run() != nil {
@@ -22,8 +23,9 @@ func releasedDeployDir(t *testing.T, release string) string {
 	return filepath.Join(dir, "deploy")
 }
 
-// releasesWithImages returns the releases whose images deploy/docker/containers has built, oldest first. The Makefile takes them
-// from the list behind proctest.Releases.
+// releasesWithImages returns the earlier releases whose images deploy/docker/containers has built,
+// oldest first. The Makefile passes them in UPGRADE_FROM, and takes them from the same list that
+// proctest.Releases reads.
 func releasesWithImages(t *testing.T) []string {
 	t.Helper()
 	if os.Getenv("PODMAN") == "" && os.Getenv("CLUSTER") == "" {
@@ -37,6 +39,6 @@ func releasesWithImages(t *testing.T) []string {
 // releaseTag returns the tag that deploy/docker/containers gives to the image of a release.
 func releaseTag(release string) string { return "release-" + release }
 
-// readsCurrentCheckpoints reports whether a release can be rolled back to without restoring a backup. The first release predates
-// the current checkpoint format.
+// readsCurrentCheckpoints reports whether an earlier release can read this version's checkpoints,
+// so that a rollback needs no backup. The first release predates the current checkpoint format.
 func readsCurrentCheckpoints(release string) bool { return release != "8fec5d7" }

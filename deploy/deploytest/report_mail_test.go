@@ -15,8 +15,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// Mail servers and spam filters reject messages without Date or Message-ID, and the job would not
-// notice.
+// The email that the weekly report's CronJob sends must have Date and Message-ID headers. Mail
+// servers and spam filters reject messages without them, and the job would not notice.
 func TestReportMailHasRequiredHeaders(t *testing.T) {
 	if _, err := exec.LookPath("curl"); err != nil {
 		require.Empty(t, os.Getenv("CI"), "curl is not installed")

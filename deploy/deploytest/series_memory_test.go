@@ -32,7 +32,8 @@ func documentedSize(t *testing.T, row string) float64 {
 	return v
 }
 
-// The memory per bot and channel pair and per sample must match capacity.md.
+// The memory used per (bot, channel) pair and per sample must roughly match the figures in
+// capacity.md.
 func TestMemoryPerSeriesMatchesDocs(t *testing.T) {
 	const bots, channels = 50, 10
 	apply := func(set *collectors.Set, round int) {

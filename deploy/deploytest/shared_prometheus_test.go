@@ -22,7 +22,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// target is a scraped exporter: the index of the stream that it counts, and its labels.
+// target is an exporter as Prometheus sees it: which of the two simulated event streams it counts,
+// and its target labels.
 type target struct {
 	stream int
 	labels string
@@ -64,9 +65,9 @@ func TestStreamsOfOneJobAddUp(t *testing.T) {
 		func(jobs map[string]map[string]float64) string { return compareJobs(jobs, "both", "one", "another") })
 }
 
-// compareJobs describes the first series in which job differs from the sum of the other jobs, or
-// returns "". If there are several other jobs, it compares only increases, because ratios cannot be
-// added.
+// compareJobs checks that each series of one Prometheus job equals the sum of that series in the
+// other jobs. It returns a description of the first mismatch, or "". If there are several other
+// jobs, it compares only increases, because ratios cannot be added.
 func compareJobs(jobs map[string]map[string]float64, job string, others ...string) string {
 	compared := 0
 	for key, have := range jobs[job] {
@@ -77,7 +78,7 @@ func compareJobs(jobs map[string]map[string]float64, job string, others ...strin
 		for _, other := range others {
 			want += jobs[other][key]
 		}
-		if math.Abs(have-want) > 1e-6+0.01*math.Abs(want) { // windows may differ by a second
+		if math.Abs(have-want) > 1e-6+0.01*math.Abs(want) { // allow 1%, because the rules' time windows may differ by a second
 			return fmt.Sprintf("%s has %v, and not %v: %s", job, have, want, key)
 		}
 		compared++

@@ -67,7 +67,7 @@ func BenchmarkFreshness(b *testing.B) {
 	var took []float64
 	for b.Loop() {
 		start := time.Now()
-		ack, err := js.Publish("bot.events.shop.web", []byte("{}")) // counted as a rejected event
+		ack, err := js.Publish("bot.events.shop.web", []byte("{}")) // an invalid event is enough, because it also advances the applied sequence
 		require.NoError(b, err)
 		p.Until("the event shows", func() bool {
 			asked := time.Since(start)

@@ -27,7 +27,8 @@ func main() {
 
 type object = map[string]any
 
-// sourceInput is the name of the import input for the data source.
+// sourceInput is the name of the placeholder that Grafana replaces with the chosen data source on
+// import.
 const sourceInput = "DS_PROMETHEUS"
 
 func run(to string) error {

@@ -13,8 +13,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards"
 )
 
-// The catalog rejects dashboards that do not list their requirements. On import, Grafana asks for
-// the data source and substitutes it.
+// Each exported dashboard must list the plugins that it needs, or the catalog at grafana.com
+// rejects it. Its data source must be a placeholder, which Grafana fills in on import.
 func TestExportedDashboardsListRequirements(t *testing.T) {
 	to := filepath.Join(t.TempDir(), "boards")
 	require.NoError(t, run(to))

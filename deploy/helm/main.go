@@ -25,11 +25,11 @@ func main() {
 	}
 }
 
-// run replaces the directory to with the chart's dashboards and rules.
+// run writes the chart's dashboards and rules to the given directory, replacing its contents.
 //
-// The rules merge replicas even for an installation with one replica, because other installations
-// in the same Prometheus write the same series. The dashboards are minified to keep the Helm
-// release below the size that Kubernetes can store.
+// The rules deduplicate replicas even for an installation with one replica, because other
+// installations in the same Prometheus write the same series. The dashboards are minified to keep
+// the Helm release below the size that Kubernetes can store.
 func run(to string) error {
 	cfg := dashboards.Defaults()
 	cfg.Rules.Replicas = []string{"instance"}

@@ -24,9 +24,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// BlockRange is the time span of a block, and matches the blocks that Prometheus writes itself. A
-// longer block would cross their boundaries, and Prometheus would then assume that more of its
-// write-ahead log (WAL) has been persisted than is the case.
+// BlockRange is the time span of a TSDB block, and matches the blocks that Prometheus writes
+// itself. A longer block would cross their boundaries. Prometheus would then wrongly assume that
+// newer samples in its write-ahead log (WAL) have already been persisted.
 const BlockRange = 2 * time.Hour
 
 // HeadWindow is the most recent period that Prometheus may hold only in its WAL. Backfilled blocks
@@ -54,12 +54,13 @@ type BlockWriter struct {
 	Done             func(path string) error // called with the path of each new block; may be nil
 }
 
-// row is one Prometheus series. It holds either one part of a recorded series or that series'
-// native histogram.
+// row is one series in a TSDB block. A recorded counter or gauge becomes one row. A recorded
+// histogram becomes one row each for its buckets, its sum, its count and, optionally, its native
+// form.
 type row struct {
 	labels         labels.Labels
 	family, series int
-	part           int // index of the part, or nativePart for the native histogram
+	part           int // index into the result of partsOf, or nativePart for the native histogram
 }
 
 const nativePart = -1
@@ -197,7 +198,8 @@ type blockMeta struct {
 	Version int `json:"version"`
 }
 
-// blockID returns a ULID that is derived from the block's end time and content.
+// blockID returns a ULID that is derived from the block's end time and content, so that a repeated
+// run recognizes the block.
 func (b *BlockWriter) blockID(s *Segment, end int64) string {
 	h := xxhash.New()
 	fmt.Fprint(h, b.targetLabels, b.native, s.First, s.Step, s.Steps)
@@ -225,7 +227,7 @@ func (b *BlockWriter) blockID(s *Segment, end int64) string {
 	return id.String()
 }
 
-// buildRows creates the sorted rows for all series in h.
+// buildRows fills b.rows with every Prometheus series that h produces, sorted by labels.
 func (b *BlockWriter) buildRows(h *History) {
 	for i := range h.families {
 		fam := &h.families[i]
@@ -235,8 +237,8 @@ func (b *BlockWriter) buildRows(h *History) {
 			for number, p := range parts {
 				b.rows = append(b.rows, row{p.labels(common), i, k, number})
 			}
-			// Offsets cannot be applied to a native histogram, so it is omitted if its series needs
-			// them.
+			// Skip the native histogram if the series' values must be shifted to match the samples
+			// in Prometheus, because only classic histograms can be shifted.
 			if b.native && fam.Def.Type == metric.TypeHistogram && (len(fam.joins) == 0 || fam.joins[k].offsets == nil) {
 				b.rows = append(b.rows, row{part{name: fam.Def.Name}.labels(common), i, k, nativePart})
 			}
@@ -245,7 +247,8 @@ func (b *BlockWriter) buildRows(h *History) {
 	slices.SortFunc(b.rows, func(x, y row) int { return labels.Compare(x.labels, y.labels) })
 }
 
-// rowsIn returns the rows that have samples in s, and their sorted label names and values.
+// rowsIn returns the series that have samples in s. It also returns their label names and values,
+// sorted for the block's symbol table.
 func (b *BlockWriter) rowsIn(s *Segment) (rows []row, symbols []string) {
 	symbolSet := map[string]bool{}
 	for _, r := range b.rows {

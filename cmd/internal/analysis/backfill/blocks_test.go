@@ -36,7 +36,8 @@ func simulatedHistory(t *testing.T, events int, r Range, align time.Duration) *H
 	return h
 }
 
-// The test also checks that native histograms agree with the classic histograms.
+// TSDB blocks must hold the same samples as the OpenMetrics output. Their native histograms must
+// agree with their classic histograms.
 func TestBlocksEqualOpenMetrics(t *testing.T) {
 	testutil.Slow(t)
 	target := []Label{{Name: "job", Value: "bots"}, {Name: "instance", Value: "a:9850"}}

@@ -19,7 +19,7 @@ const samplesPerChunk = 120
 // next call.
 type chunkEncoder struct {
 	segment    *Segment
-	zeroChunks [][]byte // for each chunk position in the segment, an encoded chunk whose values are all 0
+	zeroChunks [][]byte // all-zero chunks, one per samplesPerChunk steps of the segment; see constantChunk
 	metas      []chunks.Meta
 	buckets    bucketLayout
 }
@@ -70,8 +70,8 @@ func (e *chunkEncoder) encode(r row) ([]chunks.Meta, error) {
 	return e.metas, nil
 }
 
-// floatChunk encodes the steps in [from, end). The first element of changes must be the value at
-// step from.
+// floatChunk encodes a float series at the steps in [from, end) as a TSDB chunk. changes[0] must
+// hold the value that the series has at the first of these steps.
 func (e *chunkEncoder) floatChunk(fam *Family, changes []change, part, from, end int) (chunkenc.Chunk, error) {
 	chunk := chunkenc.NewXORChunk()
 	app, err := chunk.Appender()
@@ -120,19 +120,20 @@ func (e *chunkEncoder) histogramChunk(fam *Family, changes []change, prev chunke
 	return chunk, app, nil
 }
 
-// bucketLayout is the set of native buckets that a histogram uses within a segment. Bucket counts
-// only grow, so the buckets of the last value cover all earlier values, and all samples can share
-// the same spans.
+// bucketLayout lists the native histogram buckets that one series uses within a segment, as spans
+// (runs of adjacent buckets). Bucket counts only grow, so the layout of the segment's last value
+// fits all earlier values too.
 type bucketLayout struct {
 	spans []histogram.Span
-	first []int // native index of each span's first bucket
+	first []int // first[i] is the index of the native histogram bucket at which spans[i] starts
 }
 
 // maxGap is the longest run of empty buckets within a span. Starting a new span costs about as much
 // as storing that many buckets.
 const maxGap = 2
 
-// reset computes the layout from the non-empty buckets of the value c.
+// reset replaces the layout with spans that cover the non-empty buckets of the histogram value that
+// c points to.
 func (b *bucketLayout) reset(fam *Family, c change) {
 	b.spans, b.first = b.spans[:0], b.first[:0]
 	h := fam.nativeHistogram(c)
@@ -152,7 +153,8 @@ func (b *bucketLayout) reset(fam *Family, c change) {
 	}
 }
 
-// histogram returns the value c as a native histogram that uses the layout's spans.
+// histogram converts the recorded value that c points to into a Prometheus native histogram with
+// the layout's spans.
 func (b *bucketLayout) histogram(fam *Family, c change) *histogram.Histogram {
 	h := fam.nativeHistogram(c)
 	out := &histogram.Histogram{

@@ -166,9 +166,9 @@ func (s *dataDir) readWAL(dir string, names map[string]bool) error {
 	return in.Err()
 }
 
-// eachSeries calls f for each series that has the given name and all labels in matchers, with its
-// samples at or after from. A series is passed once for each block that contains it, and once for
-// the WAL.
+// eachSeries calls f for each stored series that has the given metric name and all labels in
+// matchers. f receives the samples whose timestamp is >= from. A series is passed once for each
+// block that contains it, and once for the WAL.
 func (s *dataDir) eachSeries(ctx context.Context, name string, matchers []Label, from int64,
 	f func(labels.Labels, iter.Seq2[int64, float64])) error {
 	for _, b := range s.blocks {
@@ -235,8 +235,8 @@ func histogramCount(count, sum float64) float64 {
 	return count
 }
 
-// yieldSamples yields the samples of a chunk at or after from, except for deleted samples. It
-// returns false if yield stopped the iteration.
+// yieldSamples yields the samples of a chunk whose timestamp is >= from, except for deleted
+// samples. It returns false if yield stopped the iteration.
 func yieldSamples(chunk chunkenc.Chunk, deleted tombstones.Intervals, from int64, yield func(int64, float64) bool) bool {
 	it := chunk.Iterator(nil)
 	for kind := it.Next(); kind != chunkenc.ValNone; kind = it.Next() {

@@ -16,10 +16,10 @@ import (
 // History holds the values that a Recorder has recorded. They are kept in a temporary file, at a
 // few bytes per changed value, so that the complete history is known before any output is written.
 type History struct {
-	Steps, Series, Samples int // totals; Series is the number at the last step
+	Steps, Series, Samples int // totals; Series is the number of series at the last step
 
 	step            int64    // seconds
-	families        []Family // as of the last step
+	families        []Family // metrics and their series at the last step, without values
 	segments        []segmentIndex
 	size            int64
 	writer          *bufio.Writer
@@ -44,8 +44,8 @@ func (m *memoryFile) ReadAt(p []byte, at int64) (int, error) {
 
 func (*memoryFile) Close() error { return nil }
 
-// segmentIndex locates a segment in the temporary file. It has an offset for each family, so that
-// one family can be read across all segments.
+// segmentIndex locates a segment in the temporary file. It has an offset for each metric family, so
+// that one metric can be read across all segments.
 type segmentIndex struct {
 	first          int64 // Unix seconds
 	steps, samples int
@@ -72,9 +72,9 @@ func (h *History) Progress() (done, all uint64) {
 	return uint64(h.samplesRead.Load()), uint64(h.samplesRecorded)
 }
 
-// appendSegment writes s to the temporary file. Each series is stored as the number of its changes.
-// Each change follows as its distance in steps from the previous change, and its delta-encoded
-// words.
+// appendSegment writes s to the temporary file. For each series, it writes the number of times that
+// the value changed. For each change, it then writes the number of steps since the previous change,
+// and the new value as encoded by encodeDelta.
 func (h *History) appendSegment(s *Segment) error {
 	index := segmentIndex{first: s.First, steps: s.Steps, begin: h.size}
 	h.Series, h.families = 0, h.families[:0]
@@ -105,9 +105,12 @@ func (h *History) appendSegment(s *Segment) error {
 	return nil
 }
 
-// encodeDelta appends the words that differ from old to b. Each is stored as its distance from the
-// previous differing word and its XOR with the old word, and a zero ends the list. It updates old
-// to equal words, and returns b and old.
+// encodeDelta appends a value to b in compressed form, by storing only the 64-bit words that differ
+// from the previous value. The argument words is the new value, and old is the previous value.
+//
+// Each differing word is stored as two varints: its distance from the previous differing word, and
+// its XOR with the old word. A zero ends the list. The results are the extended buffer and a copy
+// of the new value that reuses the memory of old.
 func (fam *Family) encodeDelta(b []byte, old, words []uint64) (out []byte, now []uint64) {
 	old = resize(old, len(words))
 	last := -1
@@ -137,7 +140,8 @@ func resize(words []uint64, n int) []uint64 {
 	return words[:n]
 }
 
-// changeReader decodes the series of a segment in order.
+// changeReader decodes the value changes of a segment from the temporary file, one series after
+// another.
 type changeReader struct {
 	in    *bufio.Reader
 	words []uint64
@@ -196,8 +200,9 @@ func (h *History) readSegment(i int, s *Segment) (*Segment, error) {
 	return s, in.err
 }
 
-// readSeries reads the family's series in segment s. It drops the changes after the end of each
-// series and applies the join offsets.
+// readSeries loads the values that the metric's series have in segment s. If the history was
+// reconciled with Prometheus, it also cuts each series off at join.end and shifts its values by
+// join.offsets.
 func (fam *Family) readSeries(in *changeReader, s *Segment) {
 	fam.changes, fam.starts, fam.words = fam.changes[:0], append(fam.starts[:0], 0), fam.words[:0]
 	for series := range fam.labels {
@@ -217,7 +222,7 @@ func (fam *Family) readSeries(in *changeReader, s *Segment) {
 	}
 }
 
-// familyReader reads one family across all segments.
+// familyReader reads the series of one metric across all segments.
 type familyReader struct {
 	*Family
 	history *History

@@ -17,22 +17,27 @@ import (
 // join describes how a backfilled series connects to the samples that Prometheus already has.
 type join struct {
 	end int64 // end of the backfilled samples in Unix milliseconds, exclusive
-	// offsets holds, for each part, the backfilled value minus the value in Prometheus. An offset
-	// is negative if the stream has lost its oldest messages. It is positive if the values in
-	// Prometheus were counted from a later start, for example after an upgrade of the exporter. The
-	// slice is nil if all values agree.
+	// offsets holds the backfilled value minus the value in Prometheus, at the time where the two
+	// meet. A counter or gauge has one offset, and a histogram has one for each bucket, the sum and
+	// the count. The slice is nil if all values agree.
+	//
+	// An offset is negative if the stream has lost its oldest messages. It is positive if the
+	// values in Prometheus were counted from a later start, for example after an upgrade of the
+	// exporter.
 	offsets []float64
 	gauge   bool
-	// zerosEnd is the time of the first nonzero value of a series that has no leading zero in
-	// Prometheus. Older releases exposed a series only from its first value, which increase()
-	// misses unless a zero precedes it.
+	// zerosEnd, if not 0, means that only the leading zeros of the series are missing from
+	// Prometheus. It is the time of the first nonzero value. Older releases did not expose a series
+	// until it was nonzero, and increase() misses the first value unless a zero precedes it.
 	zerosEnd int64
 }
 
-// apply adjusts the words of a value so that the samples in Prometheus continue from them. A
-// counter with a positive offset resets at the point where the counter in Prometheus started. A
-// gauge is shifted from its first step, because Prometheus does not treat a falling gauge as a
-// reset.
+// apply subtracts the offsets from a backfilled value, so that the series continues into the
+// samples in Prometheus without a jump.
+//
+// A counter is left unchanged until it exceeds its offset. It therefore appears to reset at the
+// time when the counter in Prometheus started. A gauge is shifted at every step, because Prometheus
+// does not treat a falling gauge as a reset.
 func (j *join) apply(words []uint64) {
 	for part, offset := range j.offsets {
 		if v := math.Float64frombits(words[part]); j.gauge || v > offset {
@@ -41,7 +46,8 @@ func (j *join) apply(words []uint64) {
 	}
 }
 
-// seriesNames returns the metric names used by the parts of d and by its native histogram.
+// seriesNames returns the names under which Prometheus stores a metric: its own name and, for a
+// histogram, the _bucket, _sum and _count names.
 func seriesNames(d *metric.Def) []string {
 	names := []string{d.Name}
 	for _, p := range partsOf(d) {
@@ -59,8 +65,8 @@ type sample struct {
 	v  float64
 }
 
-// firstSamples returns the first sample at or after from for each series of a metric, keyed by the
-// hash of the series' labels.
+// firstSamples returns, for each stored series of a metric, the first sample whose timestamp is >=
+// from. The map is keyed by the hash of the series' labels.
 func (s *dataDir) firstSamples(ctx context.Context, d *metric.Def, target []Label, from int64) (map[uint64]sample, error) {
 	all := map[uint64]sample{}
 	for _, name := range seriesNames(d) {
@@ -84,13 +90,14 @@ func (s *dataDir) firstSamples(ctx context.Context, d *metric.Def, target []Labe
 
 // continuation describes the first samples that Prometheus has for a series.
 type continuation struct {
-	at          int64     // Unix milliseconds; the start of the series, or of its whole metric if that is earlier
-	seriesStart int64     // start of this series alone
-	values      []float64 // first value of each part; NaN if Prometheus lacks the part
+	at          int64     // earlier of seriesStart and the start of the whole metric, in Unix milliseconds
+	seriesStart int64     // time of the first sample of this series
+	values      []float64 // first value, or a histogram's first buckets, sum and count; NaN where Prometheus has none
 }
 
-// findContinuation looks up the first samples of the series with the labels common. metricStart is
-// the time at which its metric starts in Prometheus.
+// findContinuation looks up where and with which values a series starts in Prometheus. The argument
+// common holds the series' labels without __name__ and le. metricStart is the time of the metric's
+// earliest sample in Prometheus.
 func findContinuation(d *metric.Def, common []Label, first map[uint64]sample, metricStart int64) continuation {
 	parts := partsOf(d)
 	last := len(parts) - 1
@@ -112,8 +119,9 @@ func findContinuation(d *metric.Def, common []Label, first map[uint64]sample, me
 	return next
 }
 
-// earliestSample returns the time of the earliest sample in first. For gauges it returns
-// math.MaxInt64, because each gauge series may start at any time.
+// earliestSample returns the time at which a metric starts in Prometheus, given the first sample of
+// each of its series. For gauges it returns math.MaxInt64, because each gauge series may start at
+// any time.
 func earliestSample(d *metric.Def, first map[uint64]sample) int64 {
 	at := int64(math.MaxInt64)
 	for _, s := range first {
@@ -128,8 +136,9 @@ func earliestSample(d *metric.Def, first map[uint64]sample) int64 {
 // Prometheus scrapes the initial 0 of a series.
 const firstScrapeDelay = int64(2 * time.Minute / time.Millisecond)
 
-// computeJoin returns how a series connects to next, and the first step at which the series exists.
-// It must be called for the series in order.
+// computeJoin decides where a backfilled series must end, and how far its values must be shifted,
+// to continue into the samples that Prometheus has. It also returns the first step at which the
+// series exists. Call it for each series in order, because the reader is sequential.
 func (r *familyReader) computeJoin(series int, times []int64, next continuation, cumulative bool) (j join, begin int, err error) {
 	j = join{end: next.at, gauge: r.Def.Type == metric.TypeGauge}
 	if !j.gauge && next.values[len(next.values)-1] == 0 {
@@ -165,9 +174,12 @@ func (r *familyReader) computeJoin(series int, times []int64, next continuation,
 	offsets := make([]float64, r.parts)
 	for p, v := range next.values {
 		current, upcoming := math.Float64frombits(atJoin[p]), math.Float64frombits(afterJoin[p])
-		// A different first-event time means that the values in Prometheus were counted from another start.
+		// If Prometheus has a different value for the first-event timestamp metric, its counters
+		// started at another time. Shift the backfilled timestamp to match.
 		isFirstEvent := r.Def == self.FirstEvent && !math.IsNaN(v)
-		// The comparisons are false if v is NaN.
+		// Shift a cumulative value if the value in Prometheus is not between the backfilled values
+		// before and after the join. A value that Prometheus lacks is NaN, so both comparisons are
+		// false.
 		if isFirstEvent || cumulative && (v < min(current, upcoming) || v > max(current, upcoming)) {
 			offsets[p], j.offsets = current-v, offsets
 		}

@@ -20,14 +20,15 @@ import (
 // that it scrapes.
 type Label = labels.Label
 
-// labelPattern matches one label and the name of the next. It accepts lists and quotes as in
-// PromQL, such as job=x,instance=y and job="x". A comma that is not followed by a label is part of
-// the value. The pattern is applied once per label, so it must not scan past the next name.
+// labelPattern matches the first label in a list such as job=x,instance="y", and the name of the
+// next label. Values may be quoted as in PromQL. A comma that is not followed by a label is part of
+// the value. The pattern is applied once per label, so it must not scan past the next name, or
+// parsing would take quadratic time.
 var labelPattern = regexp.MustCompile(`(?s)^([^=]+)=(?:"(.+?)"|'(.+?)'|([^"'].*?))(?:,\s*(\w+=)|(?:,\s*)?$)`)
 
-// ParseLabels parses name=value arguments and merges them with the exporter's constant labels. If
-// the arguments are valid only when quotes and commas are part of the values, it parses them that
-// way and calls warn.
+// ParseLabels parses name=value arguments and merges them with the exporter's constant labels. An
+// argument may be a comma-separated list with quoted values. If that reading fails, ParseLabels
+// tries taking everything after each argument's first = as the value, and calls warn if that works.
 func ParseLabels(constant map[string]string, list []string, warn func(text string)) ([]Label, error) {
 	given, warnings, err := splitLabels(list)
 	var all []Label
@@ -153,8 +154,8 @@ func labelsOf(d *metric.Def, values []string, target []Label) []Label {
 	return list
 }
 
-// labels returns the complete label set of the part, which is common plus __name__ and, for a
-// bucket, le.
+// labels returns the complete label set of the Prometheus series. It adds __name__ and, for a
+// histogram bucket, le to the given labels.
 func (p part) labels(common []Label) labels.Labels {
 	list := append([]Label{{Name: model.MetricNameLabel, Value: p.name}}, common...)
 	if p.bound != "" {

@@ -10,8 +10,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
 )
 
-// FuzzParseLabels checks that accepted labels are parsed to the same result after quoting, both as
-// separate arguments and as one list.
+// FuzzParseLabels checks that parsed labels survive a round trip. Written back with quoted values,
+// they must parse to the same result, both as separate arguments and as one list.
 func FuzzParseLabels(f *testing.F) {
 	for _, text := range []string{`job=x`, `job="x", instance='a:9850',`, `regions=eu,us`, `query="a=1,b=2",job=x`, `url=http://a/?b=c,d`, "a=\n"} {
 		f.Add(text)
@@ -98,7 +98,8 @@ func TestParseLabels(t *testing.T) {
 	}
 }
 
-// The test also checks that valid labels are merged with the exporter's constant labels.
+// Each invalid label must cause a specific error. Valid labels must be merged with the exporter's
+// constant labels.
 func TestInvalidLabelsAreRejected(t *testing.T) {
 	for text, want := range map[string]string{
 		`job`:            `"job" must look like job=bot-exporter`,

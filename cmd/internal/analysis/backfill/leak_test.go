@@ -18,7 +18,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// The test covers both successful and rejected writes.
+// No output format may leak files or goroutines, whether the write succeeds, is canceled or is
+// rejected.
 func TestWritersLeakNoFilesOrGoroutines(t *testing.T) {
 	temporary, data := t.TempDir(), t.TempDir()
 	rejecting := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusBadRequest) }))

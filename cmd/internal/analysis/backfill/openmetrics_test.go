@@ -48,7 +48,7 @@ var (
 )
 
 // parseSamples parses a scrape response or an OpenMetrics file into values keyed by time and
-// series. Samples without a timestamp get the time at.
+// series. The last argument is the time to use for samples without a timestamp.
 func parseSamples(t *testing.T, text string, at string) map[string]map[string]float64 {
 	t.Helper()
 	all := map[string]map[string]float64{}
@@ -89,9 +89,9 @@ func requireSameSamples(t *testing.T, want, have map[string]float64) {
 	}
 }
 
-// At each step, the file contains what a scrape at that time would have returned, regardless of
-// segment boundaries. It also contains a zero for each counter and histogram that starts at the
-// next step.
+// At each step, the OpenMetrics output must contain what a scrape at that time would have returned,
+// however the history is split into segments. It must also contain a zero for each counter and
+// histogram that starts at the next step.
 func TestOpenMetricsEqualsScrapes(t *testing.T) {
 	testutil.Slow(t)
 	const step = 5 * time.Minute

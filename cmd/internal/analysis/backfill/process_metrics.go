@@ -14,9 +14,10 @@ type processMetric struct {
 	value  func(began int64) float64
 }
 
-// processMetrics returns the exporter's own metrics that a backfill must include. Dashboards and
-// rules use the time of the first event to decide whether the counters for a time range are
-// complete. Alerts treat a lack of events as real only while the exporter is ready.
+// processMetrics returns the two metrics about the exporter itself that a backfill must include.
+// Dashboards and rules need the time of the first event to decide whether the counters for a time
+// range are complete. Alerts on missing events need the readiness metric, because they fire only
+// while the exporter is ready.
 func processMetrics(set *collectors.Set) []metric.Family {
 	for _, f := range set.Families() {
 		if f.Def() == collectors.Events {

@@ -22,15 +22,16 @@ import (
 // shorter than this.
 const lookback = 5 * 60 * 1000
 
-// Reconcile cuts the history off at until, and adjusts its values so that they continue into the
-// later samples in the Prometheus data directory dir.
+// Reconcile fits the history to the samples in the Prometheus data directory dir. It drops the
+// steps after the cutoff time (until), and shifts the remaining values so that they continue into
+// the later samples in Prometheus.
 //
-// It fails if the directory has different samples of the same series before until. If two versions
-// of a counter were interleaved, Prometheus would treat every decrease as a counter reset. If
-// onlyMissing is true, existing samples are not an error, and each series instead ends where its
+// It fails if the directory has different samples of the same series before the cutoff. If two
+// versions of a counter were interleaved, Prometheus would treat every decrease as a counter reset.
+// If onlyMissing is true, existing samples are not an error, and each series instead ends where its
 // samples in Prometheus begin.
 //
-// The result more reports whether samples are also missing after until.
+// The boolean result reports whether Prometheus also lacks samples after the cutoff.
 func (h *History) Reconcile(ctx context.Context, dir string, target []Label, until time.Time, onlyMissing bool) (more bool, err error) {
 	names, times, limit := map[string]bool{}, h.stepTimes(), until.UnixMilli()+1
 	for i := range h.families {
@@ -90,8 +91,9 @@ func (h *History) Reconcile(ctx context.Context, dir string, target []Label, unt
 	}
 }
 
-// checkNoConflicts fails if db has samples within the range of times that do not come from this
-// history. It checks only the first series of each counter, because a scrape contains all series.
+// checkNoConflicts fails if Prometheus already has samples in the backfilled period that do not
+// match this history. Checking the first series of each counter is enough, because a scrape
+// contains all series.
 func (h *History) checkNoConflicts(ctx context.Context, db *dataDir, target []Label, times []int64) error {
 	if len(times) == 0 {
 		return nil
@@ -113,8 +115,9 @@ func (h *History) checkNoConflicts(ctx context.Context, db *dataDir, target []La
 		if err != nil {
 			return err
 		}
-		// A backfill writes at whole seconds, unlike a scrape. If an earlier backfill used a
-		// different step, its values lie between the values at the adjacent steps of this history.
+		// Recognize the samples of an earlier backfill of the same events. Unlike scraped samples,
+		// they are at whole seconds. The earlier run may have used another step, so accept any
+		// value between this history's values at the two surrounding steps.
 		ours := func(at int64, v float64) bool {
 			k, _ := slices.BinarySearch(times, at)
 			return at%1000 == 0 && values[max(k-1, 0)] <= v && v <= values[k]

@@ -26,7 +26,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/scenario"
 )
 
-// scenarioHistory records the history of a scenario, restricted to the metrics named in only.
+// scenarioHistory records the history of a scenario. It records only the metrics that the last
+// arguments name.
 func scenarioHistory(t *testing.T, text string, step, align time.Duration, only ...string) *History {
 	t.Helper()
 	set := collectors.New(collectors.Defaults())
@@ -124,8 +125,8 @@ func blockValues(t *testing.T, h *History, target []Label) string {
 	return text
 }
 
-// Each case gives the same result whether the existing samples are in the WAL, in a WAL checkpoint
-// or in a block.
+// Each section of the golden file gives the samples in Prometheus and the expected backfill. The
+// result must be the same whether those samples are in the WAL, in a WAL checkpoint or in a block.
 func TestReconciledHistoryContinuesIntoExistingSamples(t *testing.T) {
 	const file = "testdata/fit.txtar"
 	a, err := txtar.ParseFile(file)

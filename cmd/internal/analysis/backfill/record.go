@@ -16,11 +16,11 @@ import (
 type Range struct {
 	Step            time.Duration // whole seconds
 	From, Until     time.Time     // inclusive bounds; the zero time means unbounded
-	RecordPastUntil bool          // also record the steps after Until, where the history will be cut off later
+	RecordPastUntil bool          // keep recording after Until, so that Reconcile can compare with later samples
 	// Filter selects the metrics to record. If it is nil, all metrics are recorded.
 	Filter func(*metric.Def) bool
-	// OnGap, if not nil, is called when a long period without messages is skipped. Such gaps are
-	// skipped if From is zero, because a single old message would otherwise produce years of
+	// OnGap, if not nil, is called when a month or more without messages is skipped. Gaps are
+	// skipped only if From is zero, where a single old message would otherwise produce years of
 	// samples.
 	OnGap func(first, until time.Time)
 }
@@ -33,10 +33,10 @@ type Recorder struct {
 	step     int64 // nanoseconds; the times below are Unix nanoseconds
 	from     int64
 	until    int64
-	last     int64 // last time to record; later than until if RecordPastUntil is set
+	last     int64 // time at which recording stops: Range.Until, or never if RecordPastUntil is set
 	next     int64 // time of the next step to record; 0 before the first message
 	first    int64 // time of the first message overall, or since the last skipped gap
-	advances int   // number of times that stream time has advanced since first
+	advances int   // number of times that stream time has advanced since the start or the last skipped gap
 	onGap    func(first, until time.Time)
 	align    int64 // segments do not cross multiples of this duration; 0 disables alignment
 
@@ -54,7 +54,7 @@ type recordedFamily struct {
 	family metric.Family
 	parts  int // values per series: 1, or a histogram's buckets, sum and count
 	labels [][]string
-	last   []uint64 // last value recorded in this segment: the bits of a scalar, or the count of a histogram
+	last   []uint64 // per series, to detect changes: the last recorded float64 bits, or a histogram's count
 }
 
 // segmentBytes is the approximate memory limit for the changes in one segment.
@@ -91,10 +91,10 @@ func Record(ctx context.Context, set *collectors.Set, r Range, align time.Durati
 
 const (
 	month = 30 * 24 * time.Hour
-	// maxStrayAdvances decides whether the messages before a skipped gap are dropped too. If stream
-	// time advanced at most this many times before the gap, they probably came from a few tests or
-	// from a device whose clock was reset. Steps that were already appended to the history are
-	// kept.
+	// maxStrayAdvances identifies stray messages before a skipped gap. If stream time advanced at
+	// most this many times before the gap, the messages probably came from a few tests or from a
+	// device whose clock was reset. Their steps are then dropped, unless they were already appended
+	// to the history.
 	maxStrayAdvances = 100
 )
 
@@ -218,7 +218,7 @@ func (c *Recorder) addNewSeries() {
 func (c *Recorder) flush() {
 	if c.segment.Steps > 0 && c.err == nil {
 		for i, fam := range c.families {
-			c.segment.Families[i].labels = fam.labels[:len(fam.last)] // excludes gauges that start at the next step
+			c.segment.Families[i].labels = fam.labels[:len(fam.last)] // omit new gauge series that have no value in this segment
 		}
 		c.segment.sort()
 		if c.err = c.history.appendSegment(c.segment); c.err != nil {

@@ -22,7 +22,9 @@ import (
 // the gap are dropped too if there are only a few. Nothing is skipped if From is set.
 func TestLongGapsAreSkipped(t *testing.T) {
 	for name, c := range map[string]struct {
-		events, days, quiet int // events are spread over days, and one more event follows after quiet days
+		// A case starts with c.events events, spread evenly over days 0 to c.days-1. One last event
+		// follows c.quiet days later, on day c.days-1+c.quiet.
+		events, days, quiet int
 		when                Range
 		steps               []int // expected steps, in days since the start
 		skipped             bool
@@ -73,8 +75,8 @@ func days(first, last int) (list []int) {
 	return list
 }
 
-// The last step is not compared, because it lacks the leading zeros of the series that start after
-// it.
+// Recording with From and Until must give the same values as recording everything. The last step is
+// not compared, because it lacks the leading zeros of the series that start after it.
 func TestRangeLimitsStepsWithoutChangingValues(t *testing.T) {
 	testutil.Slow(t)
 	record := func(r Range) map[string]map[string]float64 {

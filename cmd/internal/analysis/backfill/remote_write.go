@@ -20,9 +20,10 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// RemoteRange is the time span that segments should have for RemoteWrite. A segment is sent series
-// by series, and a Prometheus without an out-of-order window accepts only samples that are at most
-// an hour older than its newest sample.
+// RemoteRange is the longest time span that a segment may cover if it is sent by remote write. A
+// segment is sent series by series, so the timestamps jump back for each new series. Without an
+// out-of-order window, Prometheus rejects samples that are over an hour older than its newest
+// sample.
 const RemoteRange = time.Hour
 
 const (
@@ -142,7 +143,7 @@ func (w *RemoteWrite) send(ctx context.Context, r *request) error {
 			break
 		}
 	}
-	for _, text := range []string{"out of order", "out-of-order", "out of bounds", "too old"} { // Mimir uses the second wording
+	for _, text := range []string{"out of order", "out-of-order", "out of bounds", "too old"} { // Mimir writes "out-of-order"
 		if strings.Contains(err.Error(), text) {
 			return errors.Join(err, errSamplesTooOld)
 		}

@@ -69,7 +69,7 @@ func (r *receiver) Store(req *http.Request, kind remote.WriteMessageType) (*remo
 		return nil, err
 	}
 	response := remote.NewWriteResponse()
-	response.Samples = 1 // the client assumes that a server that confirms no samples lacks 2.0 support
+	response.Samples = 1 // if the response confirms no samples, the client assumes that the server lacks Remote-Write 2.0
 	var b labels.ScratchBuilder
 	if kind == remote.WriteV1MessageType {
 		var in prompb.WriteRequest
@@ -104,7 +104,8 @@ func (r *receiver) Store(req *http.Request, kind remote.WriteMessageType) (*remo
 	return response, nil
 }
 
-// Both protocol versions deliver the same samples and report the same progress.
+// Remote-Write 1.0 and 2.0 must both deliver the same samples as the OpenMetrics output, and report
+// the same progress.
 func TestRemoteWriteEqualsOpenMetrics(t *testing.T) {
 	h, target := edgeCaseHistory(t, edgeCaseScenario), []Label{{Name: "job", Value: "bots"}}
 	want := parseSamples(t, openMetricsText(t, h, target), "")

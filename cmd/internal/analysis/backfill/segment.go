@@ -23,17 +23,21 @@ type Family struct {
 
 	labels  [][]string // label values of each series, in the order of Def.Labels
 	parts   int        // values per series: 1, or a histogram's buckets, sum and count
-	joins   []join     // one per series; nil if the history has not been reconciled
+	joins   []join     // how each series connects to the samples in Prometheus; nil until History.Reconcile has run
 	changes []change   // sorted by series, then by step
-	starts  []uint32   // index of each series' first change, followed by len(changes)
-	words   []uint64   // the values that the changes point to
+	starts  []uint32   // series i has changes[starts[i]:starts[i+1]]
+	words   []uint64   // encoded values; each change has an offset into this slice
 
 	unsorted []change
 }
 
-// change is a new value of a series. The value starts at words[offset], with the float64 bits of
-// each part. For a histogram, the native buckets follow: the zero count, the first bucket index,
-// the number of buckets, and the count of each bucket.
+// change records that a series has a new value from a given step on. The value is stored in
+// Family.words, starting at the offset. A counter or gauge takes one word, which holds its float64
+// bits.
+//
+// A histogram starts with the float64 bits of its classic buckets, sum and count. Its native form
+// follows: the zero count, the first bucket index, the number of buckets, and the count of each
+// bucket.
 type change struct{ series, step, offset uint32 }
 
 func newSegment(families []*recordedFamily, step time.Duration) *Segment {
@@ -55,7 +59,8 @@ func (s *Segment) reset(at int64) {
 // time returns the time of a step in Unix milliseconds.
 func (s *Segment) time(step int) int64 { return (s.First + int64(step)*s.Step) * 1000 }
 
-// stepCount returns the number of the segment's steps that come before the end of the series.
+// stepCount returns how many of the segment's steps to write for a series. This is all of them,
+// unless Reconcile made the series end earlier.
 func (s *Segment) stepCount(fam *Family, series int) int {
 	if fam.joins == nil {
 		return s.Steps
@@ -134,7 +139,8 @@ func (fam *Family) changesOf(series int) []change {
 	return fam.changes[fam.starts[series]:fam.starts[series+1]]
 }
 
-// runs yields each change together with the step at which its value ends, exclusive.
+// runs yields each change of a series together with the step at which the next change replaces it.
+// For the last change, that step is the end of the segment.
 func (s *Segment) runs(changes []change) iter.Seq2[change, int] {
 	return func(yield func(change, int) bool) {
 		for i, c := range changes {
@@ -154,7 +160,7 @@ func (fam *Family) wordsOf(c change) []uint64 {
 	return fam.words[c.offset:][:fam.changeLength(fam.words[c.offset:])]
 }
 
-// changeLength returns the number of words in the value at the start of words.
+// changeLength returns how many 64-bit words the first encoded value in the slice takes up.
 func (fam *Family) changeLength(words []uint64) int {
 	if fam.parts == 1 {
 		return 1
@@ -166,7 +172,8 @@ func (fam *Family) changeLength(words []uint64) int {
 	return n
 }
 
-// value returns one part of the value of c.
+// value returns the number that c points to. For a histogram, the argument part selects a bucket,
+// the sum or the count.
 func (fam *Family) value(c change, part int) float64 {
 	return math.Float64frombits(fam.words[int(c.offset)+part])
 }

@@ -1,5 +1,6 @@
-// Package chats follows individual chats for the analysis commands that list or compare them. It consumes the facts that package
-// session produces and never decides for itself when a chat starts or ends, so its totals must equal the KPIs.
+// Package chats follows individual chats for the analysis commands that list or compare them. It
+// relies on package session to decide when a chat starts or ends (see session.Fact), so its totals
+// must equal the KPIs.
 //
 // The package handles chat IDs, which must never appear in logs or metrics.
 package chats
@@ -20,8 +21,8 @@ type Chat struct {
 	ID                string
 	User              uint64   // hash of the user ID; 0 while unknown
 	Last              int64    // time of the last activity in Unix nanoseconds
-	ValueIDs          []uint32 // distinct dimension values seen in the chat, as indexes into Reader.Values
-	BeforeHandover    int      // len(ValueIDs) when a human agent was first requested or wrote; 0 until then
+	ValueIDs          []uint32 // the chat's channel, topics, models and so on, as distinct indexes into Reader.Values
+	BeforeHandover    int      // number of ValueIDs seen before a human agent was requested or wrote; 0 if neither happened
 	HandoverRequested bool
 	Turn              *Turn // the latest turn
 	Ended             bool
@@ -32,8 +33,8 @@ type Chat struct {
 
 // Turn consists of a user's message, the reply, and all further events until the user writes again.
 type Turn struct {
-	Topic, Agent uint32   // IDs of the latest values, possibly from an earlier turn; 0 if none
-	ValueIDs     []uint32 // dimension values used in this turn
+	Topic, Agent uint32   // indexes into Reader.Values; carried over from the previous turn until changed; 0 if none
+	ValueIDs     []uint32 // input types, models, tools and so on used in this turn, as indexes into Reader.Values
 
 	answered bool
 }
@@ -47,12 +48,12 @@ type Release struct {
 // Reader groups events into chats and passes them to callbacks. It is not safe for concurrent use.
 type Reader struct {
 	Bot, Channel string // filters; empty matches all
-	ForgetEnded  bool   // keep only the session number of an ended chat, so that a million chats need little memory
+	ForgetEnded  bool   // to save memory, keep only the session number of a chat once it has ended
 
 	OnFact func(*Chat, *session.Fact) // called for each event
 	OnEnd  func(*Chat, *session.Chat) // called when a chat ends; feedback and CSAT ratings can still follow
 
-	Values   []DimensionValue // indexed by ID; ID 0 means no value
+	Values   []DimensionValue // all dimension values seen so far; the index is the value's ID, and ID 0 means no value
 	Releases []Release        // not filtered by Channel
 
 	seed          maphash.Seed
@@ -62,7 +63,8 @@ type Reader struct {
 	ids           map[DimensionValue]uint32
 }
 
-// New returns a Reader and the set that it observes. The caller applies all events to the set.
+// New returns a Reader and the collectors.Set that feeds it. The caller applies all events to the
+// set.
 func New(cfg collectors.Config) (*Reader, *collectors.Set) {
 	r := &Reader{
 		Values: make([]DimensionValue, 1), seed: maphash.MakeSeed(), open: map[uint32]*Chat{}, latest: map[uint64]*Chat{},
@@ -89,8 +91,9 @@ func (r *Reader) observe(f *session.Fact) {
 	r.endChats(f, true)
 }
 
-// endChats reports the chats that f closed. If explicit is true, it handles the chats that the
-// event itself ended. Otherwise it handles the chats that were closed before the event.
+// endChats calls OnEnd for chats in f.Closed. If explicit is true, it handles the chats that the
+// event itself ended. Otherwise it handles the chats that timed out or were evicted before the
+// event.
 func (r *Reader) endChats(f *session.Fact, explicit bool) {
 	for i := range f.Closed {
 		end := &f.Closed[i]

@@ -8,7 +8,7 @@ import (
 // Dimension is an attribute by which chats can be grouped, such as the channel or the model.
 type Dimension uint8
 
-// The dimensions. Bot through Browser are constant within a chat.
+// The dimensions. The first five, Bot to Browser, are constant within a chat.
 const (
 	Bot Dimension = iota
 	Channel
@@ -47,8 +47,9 @@ func (t DimensionValue) String() string {
 	return text
 }
 
-// UsedValues returns the dimension values that an event used. The model or tool of a failed call
-// appears a second time with its error. Unused elements have an empty name.
+// UsedValues returns the input type, provider, model, tool, blocking guardrail or custom event name
+// that an event involves. If a call failed, its model or tool is returned twice: without and with
+// the error. Unused array elements have an empty name.
 func UsedValues(f *session.Fact) [3]DimensionValue {
 	switch f.Kind {
 	case event.MessageUser:

@@ -18,19 +18,19 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
-// Row holds everything that the table shows about one chat.
+// Row holds everything that the exported table of chats shows about one chat.
 type Row struct {
 	OpenRow
 	End            session.Chat       // zero while the chat is open
 	RepeatContacts int64              // number of chats that the same user started soon after this chat
-	Names          [Custom + 1]string // value names by dimension, joined by "; "; tools are listed only if they failed
+	Names          [Custom + 1]string // the chat's values of each Dimension, joined by "; "; only failed tools are listed
 }
 
 // OpenRow is the part of a Row that is kept while the chat is open. It is small because many chats
 // can be open at once.
 type OpenRow struct {
 	Chat, Source string
-	User         uint64 // hash of the most recently named user; 0 while unknown
+	User         uint64 // hash of the latest user ID in the chat's events; 0 while unknown
 	Start, Last  int64  // Unix nanoseconds
 	Initiator    session.Initiator
 	Cause        event.Cause // cause of the first handover request
@@ -38,8 +38,9 @@ type OpenRow struct {
 	Counters
 }
 
-// Rows collects one Row per chat. The rows of ended chats cannot be written at once, because CSAT
-// ratings can still arrive, so they are kept in memory in compressed form.
+// Rows collects one Row per chat. A row cannot be written as soon as its chat ends, because CSAT
+// ratings can still arrive. The rows of ended chats are therefore kept in memory, in compressed
+// form.
 type Rows struct {
 	*Reader
 
@@ -49,9 +50,9 @@ type Rows struct {
 	currencies     []string
 	seed           maphash.Seed
 	open           map[*Chat]*OpenRow
-	late           map[uint32][]byte // changes after the end of a chat, by session, as varint pairs of counter index and delta
-	lastSession    map[uint64]uint32 // last ended session of each user
-	repeatContacts map[uint32]int64  // keyed by the session that preceded the repeat contacts
+	late           map[uint32][]byte // counter updates for ended chats, by session number, as varints (index, delta)
+	lastSession    map[uint64]uint32 // session number of each user's last ended chat
+	repeatContacts map[uint32]int64  // by session number, how many chats the same user started soon afterward
 
 	ended      net.Buffers
 	compressor *flate.Writer
@@ -66,8 +67,8 @@ func (b *buffers) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// NewRows returns an empty Rows and the set that it observes. The caller applies all events to the
-// set.
+// NewRows returns an empty Rows and the collectors.Set that feeds it. The caller applies all events
+// to the set.
 func NewRows(cfg collectors.Config) (*Rows, *collectors.Set) {
 	reader, set := New(cfg)
 	r := &Rows{
@@ -171,7 +172,7 @@ func (r *Rows) Each(do func(*Row) error) error {
 		}
 	}
 	for c, row := range r.open {
-		if c.session == 0 { // no event opened this chat
+		if c.session == 0 { // the events have a chat ID but never opened a chat, so count them as unassigned
 			for i, n := range row.Counters {
 				r.Unassigned[i] += n
 			}

@@ -20,7 +20,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
-// The sums include the events that belong to no chat.
+// Each column of the chat table must add up to the matching metric on /metrics. The sums include
+// the events that belong to no chat.
 func TestColumnSumsEqualMetrics(t *testing.T) {
 	testutil.Slow(t)
 	rows, set := NewRows(collectors.Defaults())
@@ -44,8 +45,8 @@ func TestColumnSumsEqualMetrics(t *testing.T) {
 		require.NoError(t, err)
 		return v
 	}
-	// sum adds up a column, or counts rows if column is empty. The filter where selects rows, as in
-	// "outcome=abandoned".
+	// sum adds up a column, or counts rows if the column name is empty. The second argument is an
+	// optional row filter, such as "outcome=abandoned".
 	sum := func(column, where string) (total float64) {
 		at := func(name string) int {
 			i := slices.Index(lines[0], name)

@@ -25,7 +25,7 @@ var columnNames = []string{
 
 func (r *Row) columnValues() []any {
 	var length, via any = "", ""
-	var end session.Chat // stays zero if no user started the chat, because its outcome is not counted
+	var end session.Chat // the outcome columns stay empty unless a user started the chat, as in the KPIs
 	if r.End.Started {
 		end, length = r.End, time.Duration(r.End.Duration).Seconds()
 	}

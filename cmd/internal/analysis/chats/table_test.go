@@ -20,7 +20,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/scenario"
 )
 
-// The cases are one bot on all channels as CSV, and one period on one channel in Excel format.
+// The golden file covers two exports of one bot's chats: all channels as CSV, and half an hour on
+// one channel in Excel format.
 func TestTablesMatchGoldenFile(t *testing.T) {
 	const file = "testdata/chats.txtar"
 	a, err := txtar.ParseFile(file)

@@ -13,14 +13,14 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// maxAttempts limits the consecutive failures without a new message. Until the stream has been
-// opened once, the lower limit maxInitialAttempts applies, because a wrong address is then more
-// likely than an outage.
+// maxAttempts is how many times in a row reading may fail without progress before Stream gives up.
+// Until the stream has been opened once, the lower limit maxInitialAttempts applies, because a
+// wrong address is then more likely than an outage.
 const maxAttempts, maxInitialAttempts = 10, 2
 
-// Stream applies all messages that the stream holds when it is first opened to set, as the exporter
-// would. It returns the time at which the stream was opened. After each batch, it calls progress
-// with the number of messages read and the total.
+// Stream reads a stream from its start and applies the messages to set, as the exporter would. It
+// stops at the message that was last when the stream was first opened, and returns the time of that
+// opening. After each batch, it calls progress with the number of messages read and the total.
 func Stream(ctx context.Context, cfg config.Config, set *collectors.Set, source stream.Source, log *slog.Logger,
 	progress func(done, all uint64)) (time.Time, error) {
 	s := &streamReader{set: set, decoder: event.NewDecoder(cfg.Events), source: source, progress: progress}

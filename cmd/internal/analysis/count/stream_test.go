@@ -99,8 +99,8 @@ func TestStreamIsReadUpToItsInitialLastMessage(t *testing.T) {
 	}
 }
 
-// A missing or replaced stream is a permanent error, but an unreachable server may be about to
-// start.
+// Stream must not retry if the stream is missing or was replaced, because those errors are
+// permanent. It must retry an unreachable server, which may be about to start.
 func TestOnlyConnectionErrorsAreRetriedOnOpen(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for _, c := range []struct {
@@ -175,7 +175,8 @@ func (*brokenSource) Next(context.Context) (stream.Batch, error) {
 	return stream.Batch{}, errors.New("no route to host")
 }
 
-// Later failures need no warning, because Stream returns the last error.
+// Only the first of several failed reads must be logged, because Stream returns the last error
+// anyway.
 func TestRepeatedFailuresLogOneWarning(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		cfg, log := config.Defaults(), &strings.Builder{}

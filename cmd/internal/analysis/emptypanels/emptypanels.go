@@ -20,9 +20,9 @@ var needsJSON []byte
 // Need is an event kind or an optional field, together with the panels that are empty or incomplete
 // without it.
 type Need struct {
-	Kind        string      `json:"kind,omitempty"`  // empty if the field exists in all kinds
-	Field       string      `json:"field,omitempty"` // path within data, such as agent.name; empty for the kind itself
-	Alternative string      `json:"or,omitempty"`    // another field that also meets the need
+	Kind        string      `json:"kind,omitempty"`  // event kind; empty if the field exists in all kinds
+	Field       string      `json:"field,omitempty"` // path within data, such as agent.name; empty if any event of the kind will do
+	Alternative string      `json:"or,omitempty"`    // another field that the panels can use instead of Field
 	Dashboards  []Dashboard `json:"boards"`
 }
 
@@ -32,7 +32,7 @@ type Dashboard struct {
 	Panels []string `json:"panels"`
 }
 
-// Tracker tracks the needs that no event has met so far.
+// Tracker tracks which of the event kinds and fields that panels need have not been seen so far.
 type Tracker struct{ unmet []need }
 
 type need struct {
@@ -40,7 +40,7 @@ type need struct {
 	fields []event.Field // an event must have one of these fields; empty if the kind alone is enough
 }
 
-// New returns a Tracker in which all needs are unmet.
+// New returns a Tracker that has seen no events, so everything in needs.json is still missing.
 func New() *Tracker {
 	var all []Need
 	if err := json.Unmarshal(needsJSON, &all); err != nil {
@@ -56,7 +56,8 @@ func New() *Tracker {
 	return s
 }
 
-// Add removes the needs that the event e meets. Call it for each event that is counted.
+// Add marks the kind of e and the fields that are set in e as seen. Call it for each event that is
+// counted.
 func (s *Tracker) Add(e *event.Event) {
 	s.unmet = slices.DeleteFunc(s.unmet, func(n need) bool {
 		return (n.Kind == "" || n.Kind == e.Kind.String()) &&
@@ -64,8 +65,8 @@ func (s *Tracker) Add(e *event.Event) {
 	})
 }
 
-// Missing returns the unmet needs. If an event kind is missing entirely, its fields are not listed
-// separately.
+// Missing returns the event kinds and fields that panels need but no event has provided. If an
+// event kind is missing entirely, its fields are not listed separately.
 func (s *Tracker) Missing() []Need {
 	missingKinds := map[string]bool{}
 	var list []Need

@@ -7,8 +7,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// Clock assigns stored times to the messages of a file, and detects missing or unsorted timestamps.
-// The zero value is ready to use.
+// Clock gives each message in a file a stored time, which is the time at which a NATS stream would
+// have stored it. It also detects missing or unsorted timestamps. The zero value is ready to use.
 type Clock struct {
 	last, first, latest int64 // previous, minimum and maximum timestamp, in Unix nanoseconds
 
@@ -39,12 +39,12 @@ func (c *Clock) Warnings() (list []string) {
 	return list
 }
 
-// OrderWarning returns a warning if many messages are older than a preceding message, or if any is
-// much older. Otherwise it returns "". The order matters because such messages are applied at the
-// stream time of the newer message.
+// OrderWarning returns a warning if the file is not sorted by time, or "" if it is. The order
+// matters because an event that follows a newer event is counted at the newer event's time.
 //
-// In a reversed or shuffled file, the average lag is half of the file's time span. In a file that
-// was written as events arrived, it is close to zero.
+// It warns if any message lags more than an hour behind an earlier one, or if the average lag
+// exceeds a tenth of the file's time span. In a reversed or shuffled file, the average lag is half
+// of that span. In a file that was written as events arrived, it is close to zero.
 func (c *Clock) OrderWarning() string {
 	switch span := float64(c.latest - c.first); {
 	case c.veryLate > 0:

@@ -25,7 +25,7 @@ func TestUnsortedFilesCauseWarning(t *testing.T) {
 	const unsorted = "the events are not in the order of their times, and count in the order of the file; sort it by time"
 	t.Log("seed: 1, 2")
 	random := rand.New(rand.NewPCG(1, 2))
-	for _, n := range []int{5, 1000} { // a small trial and a busy bot
+	for _, n := range []int{5, 1000} { // numbers of events in five minutes: a small trial and a busy bot
 		sorted := make([]float64, n)
 		for i := range sorted {
 			sorted[i] = 1e9 + 300*float64(i)/float64(n)
@@ -40,7 +40,7 @@ func TestUnsortedFilesCauseWarning(t *testing.T) {
 		random.Shuffle(n, func(i, j int) { shuffled[i], shuffled[j] = shuffled[j], shuffled[i] })
 		require.Equal(t, []string{unsorted}, warningsFor(shuffled))
 
-		delayed := slices.Clone(sorted) // network and batching delays
+		delayed := slices.Clone(sorted) // roughly sorted, with up to 10 seconds of network and batching delay
 		for i := range delayed {
 			delayed[i] -= 10 * random.Float64()
 		}

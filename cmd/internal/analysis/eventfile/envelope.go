@@ -82,7 +82,9 @@ func (m *Message) unwrap(text []byte, inMessage bool) {
 			*m = inner
 		}
 		return
-	case w.Data == nil && w.Hdrs == "" && w.Headers.Kind() != '{': // headers alone would be a message without a payload
+	// An object with neither data nor headers is not an envelope. Headers alone are enough, because
+	// a message may have no payload.
+	case w.Data == nil && w.Hdrs == "" && w.Headers.Kind() != '{':
 		return
 	case w.Hdrs != "":
 		block, err := base64.StdEncoding.DecodeString(w.Hdrs)

@@ -119,9 +119,9 @@ func (c *chunk) copyText(text []byte) []byte {
 	return c.text[len(c.text)-len(text):]
 }
 
-// storedTime extracts the storedtime attribute without parsing the event, provided that it is the
-// last attribute. It returns 0 and true if the attribute is absent, and false if a full parse is
-// needed.
+// storedTime extracts an event's storedtime attribute without parsing the JSON. This shortcut works
+// only if storedtime is the last attribute. The result is (0, true) if the attribute is absent, and
+// (0, false) if the caller must parse the event in full.
 func storedTime(text []byte) (int64, bool) {
 	const name = `"storedtime"`
 	at := bytes.Index(text, []byte(name))
@@ -229,7 +229,8 @@ func (s *scanner) peekLine() []byte {
 	}
 }
 
-// value reads a value byte by byte. The caller has already read its first byte.
+// value reads one JSON object, which may span several lines, by matching its brackets. The caller
+// has already read the first byte. If that byte is not "{", value returns the rest of the line.
 func (s *scanner) value(first byte) ([]byte, error) {
 	text := []byte{first}
 	if first != '{' {
@@ -297,9 +298,10 @@ func (s *scanner) discard(text string) bool {
 	return true
 }
 
-// isTruncated reports whether the next line starts a new value instead of continuing text. Within a
-// value, an object can only follow a comma, a colon or an opening bracket. A line with a complete
-// event always starts a new value.
+// isTruncated reports whether the unfinished JSON object in text was cut off, judging by the next
+// line. It was cut off if the next line starts an object where JSON allows none, that is, not after
+// a comma, a colon or an opening bracket. It was also cut off if the next line looks like a
+// CloudEvent.
 func (s *scanner) isTruncated(text []byte) bool {
 	next := bytes.TrimSpace(s.peekLine())
 	if len(next) == 0 || next[0] != '{' { // check this before trimming text, to avoid rescanning trailing blank lines

@@ -100,7 +100,8 @@ func TestPayloadMayBeJSONTextOrBase64(t *testing.T) {
 	}
 }
 
-// The JetStream API omits empty data, so a tick has only a header. It must not cause an error.
+// A tick (a message that only advances stream time) has a header but no payload, and the JetStream
+// API omits empty data. Such a message must be skipped without an error.
 func TestMessageWithoutPayloadIsSkipped(t *testing.T) {
 	block := base64.StdEncoding.EncodeToString([]byte("NATS/1.0\r\nBot-Tick: 1\r\n\r\n"))
 	for _, text := range []string{`{"message":{"subject":"s","hdrs":"` + block + `"}}`, `{"headers":{"Bot-Tick":"1"}}`, `{"headers":{"Bot-Tick":"1"},"data":""}`} {
@@ -245,8 +246,8 @@ func TestLongMalformedFilesAreReadInLinearTime(t *testing.T) {
 		require.NoError(t, Read(strings.NewReader(text), func(Message) error { return nil }))
 		done()
 	}
-	// Envelopes are unwrapped only in complete JSON values, so these nested messages have their
-	// closing braces.
+	// Also try deeply nested "message" envelopes. They need their closing braces, because envelopes
+	// are unwrapped only in complete JSON values.
 	const depth = 9000
 	defer watchdog.Watch("nested messages")()
 	text := strings.Repeat(`{"message":`, depth) + "{}" + strings.Repeat("}", depth) + "\n"

@@ -1,9 +1,11 @@
-// Package explain describes in words what each event did, such as which chat it opened or closed and which message it answered. It
-// also warns about likely integration mistakes. Its output is meant for developers who connect a bot, and includes IDs, which must
-// never appear in logs or metrics.
+// Package explain describes in words what each event did, such as which chat it opened or closed
+// and which message it answered. It also warns about likely integration mistakes. Its output is
+// meant for developers who connect a bot, and includes IDs, which must never appear in logs or
+// metrics.
 //
-// The package has no counting rules of its own. It applies events as the exporter does and describes the resulting facts, so that the
-// explanation always agrees with the metrics.
+// The package has no counting rules of its own. It applies events as the exporter does and
+// describes the session.Fact that each one produces, so that the explanation always agrees with the
+// metrics.
 package explain
 
 import (
@@ -42,7 +44,7 @@ type openChat struct {
 	userKnown         bool
 	clickedQuickReply bool
 	lastSender        event.Sender
-	source            string // event source of the user's first event
+	source            string // CloudEvents source attribute of the chat's first chat.started or user event
 }
 
 // New returns an Explainer with empty state.
@@ -58,9 +60,9 @@ func New(cfg collectors.Config) *Explainer {
 	return t
 }
 
-// Explain applies a message and describes the result. Chats that timed out before the message come
-// first, followed by the effect of the event. A rejected message gets no line of its own. The lines
-// are valid until the next call.
+// Explain applies a message and describes the result. It returns a line for each chat that timed
+// out before the message, followed by a line for the event itself. A rejected message gets no line
+// of its own. The lines are valid until the next call.
 func (t *Explainer) Explain(stored int64, e *event.Event, reject *event.Reject) []Line {
 	t.lines = t.lines[:0]
 	switch t.set.Apply(stored, e, reject) {
@@ -82,7 +84,7 @@ func (t *Explainer) End() []Line {
 	t.lines, t.atEnd = t.lines[:0], true
 	var tick event.Event
 	end := t.set.Clock() + int64(t.maxIdle)
-	for range 2 { // stream time accepts a large jump only when a second message confirms it
+	for range 2 { // send the tick twice, because stream time makes a large jump only if a second message confirms it
 		t.set.Apply(end, &tick, nil)
 	}
 	return t.lines
@@ -96,7 +98,7 @@ func chatName(e *event.Event) string {
 	return strings.TrimSpace(e.Bot + " " + e.Channel + " " + e.Chat)
 }
 
-// describe appends the lines that explain f.
+// describe appends to t.lines what an event did, or which chats timed out.
 func (t *Explainer) describe(f *session.Fact) {
 	if f.Kind == event.None {
 		for i := range f.Closed {
@@ -107,7 +109,7 @@ func (t *Explainer) describe(f *session.Fact) {
 	}
 	var parts phrases
 	for i := range f.Closed {
-		if ended := &f.Closed[i]; ended.Session != f.Session { // another chat was closed to make space for this event
+		if ended := &f.Closed[i]; ended.Session != f.Session { // another chat was evicted, because too many chats are open
 			c := t.closeChat(ended)
 			t.lines = append(t.lines, Line{Chat: c.name, Text: t.describeEnd(ended)})
 		}
@@ -127,7 +129,8 @@ func (t *Explainer) describe(f *session.Fact) {
 	t.addLine(f.Event, strings.Join(parts, "; "))
 }
 
-// describeSession adds the event's effect on its chat to parts, and updates the chat's state.
+// describeSession adds a clause about the event's effect on its chat, such as "opens the chat". It
+// also updates the chat's state.
 func (t *Explainer) describeSession(f *session.Fact, parts *phrases) {
 	if f.Kind.Has(event.Standalone) {
 		return

@@ -125,7 +125,8 @@ func TestIdleChatsAreClosed(t *testing.T) {
 	require.Equal(t, []string{"shop web: chats of users: 1, abandoned: 1", "shop whatsapp: chats of users: 1, escalated: 1"}, counts)
 }
 
-// Each mistake must cause exactly one warning.
+// Each entry simulates one integration mistake in nine chats, which must cause exactly one warning.
+// The map key is the start of that warning.
 func TestIntegrationMistakesAreDetected(t *testing.T) {
 	user := func(i int) string { return fmt.Sprint("user-", i) }
 	for want, chat := range map[string]func(i int) []event.Event{
@@ -203,7 +204,7 @@ func TestIntegrationMistakesAreDetected(t *testing.T) {
 	}
 }
 
-// A wrong clock or time zone shifts the delay of every event.
+// A wrong clock or time zone on the bot shifts the time of every event, and must cause a warning.
 func TestClockSkewIsDetected(t *testing.T) {
 	for skew, want := range map[time.Duration]string{
 		-time.Hour:      "every event is at least 1h0m0s late",

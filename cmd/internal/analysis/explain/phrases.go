@@ -132,7 +132,7 @@ func (p *phrases) csat(f *session.Fact) {
 	}
 }
 
-// rater mentions when a user overwrites another user's rating of the same message or chat.
+// rater adds a clause if the event overwrites another user's rating of the same message or chat.
 func (p *phrases) rater(f *session.Fact, raters map[string]string) {
 	if f.Kind != event.FeedbackGiven && f.Kind != event.CSATSubmitted || f.User == "" {
 		return

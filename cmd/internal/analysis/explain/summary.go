@@ -19,16 +19,16 @@ type channelStats struct {
 	userMessages, replies       int
 	requests, accepted          int // handover requests and acceptances
 	messages, reusedIDs         int // reusedIDs counts messages that reuse an earlier ID after the other side has written
-	csatRatings                 int // only ratings on the default scale
+	csatRatings                 int // number of CSAT ratings on the default scale
 	maxScore                    uint8
 	users                       int
 	errors, topics              distinctValues
 	agents, keys                distinctValues
-	sources                     distinctValues // event sources of the chats
+	sources                     distinctValues // CloudEvents source attributes of the chats
 
 	chats       int // closed chats that a user started
-	anonymous   int // subset of chats that had no known user
-	clickOnly   int // subset of chats in which the user clicked a quick reply but sent no message
+	anonymous   int // user-started chats without a known user
+	clickOnly   int // user-started chats in which the user clicked a quick reply but sent no message
 	botOnly     int // closed chats that no user started, excluding proactive chats
 	singleEvent int // closed chats with only one event
 	outcomes    [session.Contained + 1]int
@@ -133,11 +133,12 @@ func (p *channelStats) addChat(c *openChat, ended *session.Chat) {
 	}
 }
 
-// maxCoincidences is the number of suspicious chats or events that may be due to chance.
+// maxCoincidences is how many suspicious chats or events are put down to chance. The checks that
+// use it warn only above this number.
 const maxCoincidences = 3
 
-// minCSATRatings is the number of ratings at which the top score is unlikely to be missing by
-// chance.
+// minCSATRatings is how many CSAT ratings are needed to suspect a wrong scale if none has the top
+// score. With fewer ratings, the top score may be missing by chance.
 const minCSATRatings = 20
 
 // checks detect likely mistakes in a bot's integration. Each returns a warning, or "" if it finds

@@ -11,7 +11,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
-// Each case has statistics just below a warning's threshold, and statistics that reach it.
+// Each table entry sets the statistics twice: just below a warning's threshold, which must cause no
+// warning, and at the threshold, which must cause it.
 func TestWarningsStartAtTheirThresholds(t *testing.T) {
 	distinct := func(values, given int) distinctValues {
 		v := distinctValues{total: given, values: map[string]struct{}{}}

@@ -74,7 +74,8 @@ func TestMarginMatchesTextbookFormula(t *testing.T) {
 	require.InEpsilon(t, 2.475*math.Sqrt(0.9*0.1/200+0.8*0.2/200), a.KPIs[0].Margin, 0.01)
 }
 
-// The cases cover bots that got worse, got better or did not change, with many and with few chats.
+// The golden file has the verdicts for bots that got worse, got better or did not change, with many
+// and with few chats.
 func TestResultsMatchGoldenFile(t *testing.T) {
 	var text strings.Builder
 	for seed, c := range []struct {

@@ -21,8 +21,8 @@ type botModel struct {
 	dailyVariation float64 // standard deviation of the log-odds between days
 }
 
-// runs returns the number of random comparisons that a test makes. It is a tenth of all under
-// -short.
+// runs returns how many random comparisons a test should make: the given number, or a tenth of it
+// under -short.
 func runs(all uint64) uint64 {
 	if testing.Short() {
 		return all / 10
@@ -41,8 +41,9 @@ func newBotModel(seed uint64) *botModel {
 	return w
 }
 
-// addDay adds n chats from one day to a side. lost is the fraction of otherwise contained chats
-// that fail.
+// addDay adds n random chats from one day to the old side (0) or the new side (1). The argument
+// lost simulates a regression. It is the fraction of chats that fail although the bot would
+// normally have contained them.
 func (w *botModel) addDay(s *Sides, side, n int, frequency [6]float64, lost float64) {
 	odds := w.dailyVariation * w.NormFloat64()
 	for range n {
@@ -74,8 +75,9 @@ func (w *botModel) addDay(s *Sides, side, n int, frequency [6]float64, lost floa
 	}
 }
 
-// This must hold for any bot, day and number of chats, even if a campaign makes the hardest topic
-// more frequent.
+// At most 3% of the comparisons of an unchanged bot may give the verdict "worse". This must hold
+// across random bots, days and numbers of chats, even if a marketing campaign makes the hardest
+// topic more frequent.
 func TestUnchangedBotIsRarelyJudgedWorse(t *testing.T) {
 	for name, campaign := range map[string]float64{"no campaign": 0, "campaign": 2} {
 		t.Run(name, func(t *testing.T) {
@@ -107,7 +109,8 @@ func TestUnchangedBotIsRarelyJudgedWorse(t *testing.T) {
 	}
 }
 
-// Each side has 3,000 chats.
+// With 3,000 chats before and 3,000 after a release, at least 90% of the comparisons must detect
+// the drop.
 func TestFivePointContainmentDropIsDetected(t *testing.T) {
 	found := 0
 	for seed := range runs(200) {
@@ -128,8 +131,9 @@ func TestFivePointContainmentDropIsDetected(t *testing.T) {
 	require.GreaterOrEqual(t, found*100, int(runs(200))*90)
 }
 
-// Both cases add 300 abandoned chats. A silent bot reports no topic for them, and an automated
-// client has them all under one user.
+// Both subtests add 300 abandoned chats after the release. If the chats have no topic, as when the
+// bot is silent, the verdict must be "worse". If they all come from one user, as with an automated
+// client, they must not change the verdict.
 func TestSilentBotIsWorseButAutomatedUserIsIgnored(t *testing.T) {
 	for verdict, user := range map[string]uint64{"worse": 0, "may stay": 1 << 40} {
 		t.Run(verdict, func(t *testing.T) {

@@ -1,7 +1,6 @@
-// Package verdict decides whether a release made a bot worse, by comparing the rows of package
-// chats from before and after it. The difficulty is to avoid false alarms. A change in the mix of
-// chats, a single very active user, or normal variation between days must not be blamed on the
-// release.
+// Package verdict decides whether a release made a bot worse, by comparing the chats from before
+// and after the release. The difficulty is to avoid false alarms. A change in the mix of chats, a
+// single very active user, or normal variation between days must not be blamed on the release.
 package verdict
 
 import (
@@ -17,19 +16,21 @@ import (
 
 const (
 	falsePositiveRate = 0.04 // accepted probability that any KPI appears to change although none did
-	dailyVariation    = 0.03 // normal day-to-day variation in a KPI's odds; half a percentage point at 80%
+	dailyVariation    = 0.03 // normal relative change in a KPI's odds between days; moves a rate of 80% by half a point
 	detectableChange  = 0.05 // change in containment that the sample must be large enough to detect
-	minUsers          = 50   // users needed on each side for a meaningful comparison
+	minUsers          = 50   // users needed both before and after the release for a meaningful comparison
 )
 
 // kpis lists the KPIs that are compared, each of which has a value per chat. The handover rate is
-// spelled out here so that the handover module can still be deleted.
+// defined here instead of being taken from collectors/handover.go, so that this package still
+// compiles if that module is deleted.
 var kpis = [...]collectors.KPI{
 	collectors.Containment, {Name: "Handover rate of chats", Unit: collectors.UnitRatio}, collectors.AverageScore,
 }
 
-// dimensions define the strata. Chats are compared only within their stratum, so that a release is
-// not blamed if, for example, a campaign brings in more chats about a difficult topic.
+// dimensions lists the attributes by which chats are grouped into strata. Only chats in the same
+// stratum are compared. A release is therefore not blamed if, for example, a campaign brings in
+// more chats about a difficult topic.
 var dimensions = [...]chats.Dimension{chats.Channel, chats.Language, chats.Topic, chats.Bot}
 
 // stratum is a group of comparable chats, identified by one value for each of the dimensions.
@@ -41,7 +42,8 @@ type sample struct {
 	values  [len(kpis)]float64 // NaN if the KPI does not apply to the chat
 }
 
-// Sides holds the chats to compare. Index 0 is the old side and index 1 is the new side.
+// Sides holds the two sets of chats to compare. Index 0 is the old side (before the release), and
+// index 1 is the new side.
 type Sides [2][]sample
 
 // Add adds a chat to the old side (0) or the new side (1).
@@ -75,8 +77,9 @@ type Result struct {
 	Shifts      []Shift  `json:"moved"`
 }
 
-// Change is the change in one KPI, measured within strata. The confidence interval is Difference ±
-// Margin, and Assessment is "worse", "better" or "no change seen".
+// Change is the change in one KPI, measured between chats with the same bot, channel, language and
+// topic. The confidence interval is Difference ± Margin, and Assessment is "worse", "better" or "no
+// change seen".
 type Change struct {
 	collectors.KPI `json:"-"`
 	Name           string  `json:"kpi"`
@@ -87,7 +90,8 @@ type Change struct {
 	Assessment     string  `json:"says"`
 }
 
-// Shift is a dimension value whose share of the chats rose or fell.
+// Shift is a change in the mix of chats: a bot, channel, language or topic whose share of the chats
+// rose or fell.
 type Shift struct {
 	Name string  `json:"what"`
 	Old  float64 `json:"old_share"`
@@ -132,10 +136,10 @@ func (s *Sides) Compare(differentDays bool) Result {
 // moments holds the count, sum and sum of squares of a set of values.
 type moments struct{ n, sum, squares float64 }
 
-// compareKPI compares a KPI within each stratum and combines the results. Each user contributes one
-// average per stratum, because an automated client can have hundreds of chats. It returns the
-// change, the sampling variance of the difference, and the variance between users. Both variances
-// are 0 if there are too few users.
+// compareKPI compares a KPI within each stratum (group of similar chats) and combines the results.
+// Each user contributes one average per stratum, because an automated client can have hundreds of
+// chats. It returns the change, the sampling variance of the difference, and the variance between
+// users. Both variances are 0 if there are too few users.
 func (s *Sides) compareKPI(kpi int) (c Change, sampleVar, userVar float64) {
 	type unit struct {
 		person uint64
@@ -170,25 +174,27 @@ func (s *Sides) compareKPI(kpi int) (c Change, sampleVar, userVar float64) {
 	each(func(_, _ *moments, n, weight, residual float64) {
 		weights, freedom, userVar = weights+weight, freedom+n-2, userVar+residual
 	})
-	if weights < minUsers/2 { // the weight of minUsers users on each side
+	if weights < minUsers/2 { // too few users; minUsers users on each side would give a weight of minUsers/2
 		return c, 0, 0
 	}
 	userVar /= freedom
 	each(func(old, now *moments, n, weight, residual float64) {
 		c.Old += weight / weights * old.sum / old.n
 		c.New += weight / weights * now.sum / now.n
-		sampleVar += weight / weights / weights * (residual + 2*userVar) / n // the pooled variance stabilizes small strata
+		// Mix in the variance of all strata (userVar), because a small stratum's own variance is
+		// unreliable.
+		sampleVar += weight / weights / weights * (residual + 2*userVar) / n
 	})
 	c.Difference = c.New - c.Old
 	return c, sampleVar, userVar
 }
 
-// findShifts returns up to three dimension values whose share of the chats changed significantly,
-// by at least 10 percentage points.
+// findShifts returns up to three dimension values, such as a topic, whose share of the chats
+// changed significantly and by at least 10 percentage points.
 //
-// If a dimension is missing from significantly more chats than before, findShifts also clears it in
-// all strata. A bot that stops replying reports no topic, and stratifying by topic would then hide
-// the failure.
+// As a side effect, it stops grouping chats by a dimension that is missing from significantly more
+// chats than before. For example, a bot that stops replying reports no topic, and comparing only
+// within each topic would hide that failure.
 func (s *Sides) findShifts() []Shift {
 	list, old, now := []Shift{}, float64(len(s[0])), float64(len(s[1]))
 	for i, dimension := range dimensions {

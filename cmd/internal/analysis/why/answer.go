@@ -6,41 +6,44 @@ import (
 	"time"
 )
 
-// Answer describes what the bad cases have in common.
+// Answer describes what the failed chats, replies or calls (the "bad cases") have in common.
 type Answer struct {
 	Since, Until time.Time // Since is zero if no start was given and no cause was found
 	Now, Before  Share
 	Causes       []Cause  // strongest cause first; empty if no cause was found
-	Chats        []string // IDs of example chats with bad cases, from different users
+	Chats        []string // IDs of example chats with a failure, from different users
 }
 
-// Share is the number of bad cases and the total number of cases.
+// Share counts how many chats, replies or calls failed (Bad) out of how many in total (All).
 type Share struct{ Bad, All int }
 
-// Percent returns the percentage of bad cases.
+// Percent returns the failure rate as a percentage.
 func (s Share) Percent() float64 { return 100 * float64(s.Bad) / float64(max(1, s.All)) }
 
-// clearlyWorseThan reports whether the odds of a bad case in s exceed the other share's odds by
-// more than a factor of minOddsRatio.
+// clearlyWorseThan reports whether the odds of failure in s are more than minOddsRatio times the
+// odds in the other share.
 func (s Share) clearlyWorseThan(than Share) bool {
 	return s.Percent()*(100-than.Percent()) > minOddsRatio*than.Percent()*(100-s.Percent())
 }
 
-// Cause is a dimension value, or a combination of values, that has more bad cases than usual.
+// Cause is an attribute, such as a model or a channel, or a combination of attributes that has more
+// failures than usual.
 type Cause struct {
-	Values []string // empty if all cases got worse alike
+	// Values names the attributes, such as "model gpt-5". It is empty if failures rose across the
+	// board and no attribute stands out.
+	Values []string
 	Share
 	Before Share
-	// ExpectedCases is set if these cases only became more frequent, without a clearly higher
-	// failure rate. It is the number of cases that their earlier frequency predicts. Otherwise it
-	// is 0.
+	// ExpectedCases is nonzero only if the cause is a growth in traffic: chats, replies or calls
+	// with these attributes became more frequent, but their failure rate did not clearly rise. It
+	// is how many of them there would be if their share of the traffic had stayed the same.
 	ExpectedCases int
-	Chats         []string // IDs of example chats with bad cases, from different users
+	Chats         []string // IDs of example chats with a failure, from different users
 }
 
-// Compare compares the cases between from and until with the earlier cases, and finds what the
-// additional bad cases have in common. If from is zero, it uses the time of the most significant
-// change.
+// Compare compares the period [from, until] with the time before it, and finds what the additional
+// failures have in common. If the start time is zero, the period starts at the most significant
+// rise in failures.
 func (c *Cases) Compare(from, until time.Time) Answer {
 	s := newSample(c.judgedCases(until.UnixNano()), c.Values)
 	s.calls = c.question.calls
@@ -76,8 +79,8 @@ func (s *sample) compare(from, until time.Time) Answer {
 	return a
 }
 
-// exampleChats returns the IDs of the last two chats, from different users, that have a bad case
-// matching c.
+// exampleChats returns the IDs of the last two chats, from different users, with a failure that
+// matches the suspected cause c.
 func exampleChats(cases []judgedCase, c candidate) (ids []string) {
 	users := map[uint64]bool{}
 	for i := len(cases) - 1; i >= 0 && len(ids) < 2; i-- {

@@ -12,7 +12,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
-// pendingCase is a case whose verdict and factors can still change as more events arrive.
+// pendingCase is a chat, reply or call under investigation. Later events can still change whether
+// it counts as failed and which attributes it has.
 type pendingCase struct {
 	*chats.Chat
 	turn    *chats.Turn // nil if the case is a whole chat
@@ -22,7 +23,8 @@ type pendingCase struct {
 	verdict
 }
 
-// Cases collects the cases for one question. It is not safe for concurrent use.
+// Cases collects the chats, replies or calls (the "cases") that one Question is about, and notes
+// which of them failed. It is not safe for concurrent use.
 type Cases struct {
 	*chats.Reader
 
@@ -33,8 +35,8 @@ type Cases struct {
 	clock    int64 // stream time of the last event
 }
 
-// New returns an empty Cases and the set that it observes. The caller applies all events to the
-// set.
+// New returns an empty Cases and the collectors.Set that feeds it. The caller applies all events to
+// the set.
 func New(question *Question, cfg collectors.Config) (*Cases, *collectors.Set) {
 	if question.judgeEnd != nil {
 		cfg.Session.IdleTimeout, cfg.Session.OperatorTimeout, cfg.Session.IdleTimeouts = question.idleTimeout, question.idleTimeout, nil
@@ -69,7 +71,9 @@ func (c *Cases) onFact(chat *chats.Chat, f *session.Fact) {
 	if f.Message != "" {
 		pc.message = maphash.String(c.seed, f.Message)
 	}
-	if f.Part || f.Kind == event.FeedbackGiven && !f.FirstRating || f.Kind == event.CSATSubmitted && !f.FirstVote { // updates an earlier case
+	// A further part of a message, or a changed rating, replaces the earlier verdict instead of
+	// counting again.
+	if f.Part || f.Kind == event.FeedbackGiven && !f.FirstRating || f.Kind == event.CSATSubmitted && !f.FirstVote {
 		for i, was := range slices.Backward(c.list) {
 			if was.Chat == chat && was.message == pc.message {
 				c.list[i].verdict = pc.verdict
@@ -97,16 +101,17 @@ func (c *Cases) NearestRelease(at time.Time) (found *chats.Release) {
 	return found
 }
 
-// JudgedUntil returns the time up to which cases can be judged. Chats that were active later have
-// not reached the idle timeout yet.
+// JudgedUntil returns the end of the period that can be analyzed. Chats that were active later have
+// not reached the idle timeout yet, so their outcome is unknown.
 func (c *Cases) JudgedUntil() time.Time { return time.Unix(0, c.clock-int64(c.question.idleTimeout)) }
 
-// judgedCases closes the remaining chats and returns the judged cases up to end, sorted by time.
+// judgedCases closes the remaining chats, and returns all good and bad cases up to the given time,
+// oldest first.
 func (c *Cases) judgedCases(end int64) (list []judgedCase) {
 	c.clock = c.set.Clock()
 	end = min(end, c.JudgedUntil().UnixNano())
 	var tick event.Event
-	for range 2 { // stream time accepts a large jump only when a second message confirms it
+	for range 2 { // send the tick twice, because stream time makes a large jump only if a second message confirms it
 		c.set.Apply(c.clock+int64(2*c.question.idleTimeout), &tick, nil)
 	}
 	for i := range c.list {
@@ -122,7 +127,8 @@ func (c *Cases) judgedCases(end int64) (list []judgedCase) {
 	return list
 }
 
-// factorsOf returns the IDs of the dimension values that may have influenced the outcome of a case.
+// factorsOf returns the IDs of the attributes, such as the channel, topic or model, that may
+// explain why a chat, reply or call failed.
 func (c *Cases) factorsOf(pc *pendingCase) []uint32 {
 	ids := pc.ValueIDs
 	if !c.question.perTurn {

@@ -17,7 +17,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/scenario"
 )
 
-// The golden file lists each case with its verdict and its factors.
+// For each kind of failure, the golden file lists the chats, replies or calls that are examined.
+// Each line shows whether one failed (-) or not (+), and the attributes that could explain it.
 func TestCasesOfEachQuestionMatchGoldenFile(t *testing.T) {
 	const file = "testdata/cases.txtar"
 	a, err := txtar.ParseFile(file)

@@ -15,24 +15,26 @@ const (
 	// values and start times that are tried. It is low because rates also vary with the hour and
 	// the day, not only by chance.
 	falsePositiveRate = 0.001
-	// minOverallScore is the excessScore that all cases together must reach. Without this check, a
-	// new value would be blamed for merely taking over cases that have always been bad.
+	// minOverallScore is the evidence (see excessScore) required that failures rose overall, before
+	// any cause is named. Without this check, a new model or topic would be blamed for merely
+	// taking over traffic that has always failed.
 	minOverallScore = 0.7
-	// minOddsRatio is the factor by which the odds of a bad case must rise to count as clearly
-	// worse.
+	// minOddsRatio is the factor by which the odds of failure must rise to count as clearly worse.
 	minOddsRatio = 1.5
-	// A cause needs at least minBad bad cases and at least minCases cases in total, both weighted
-	// by user.
+	// To be named as a cause, an attribute needs at least minBad failures among at least minCases
+	// chats, replies or calls. Both counts are weighted as in tally.
 	minBad, minCases = 5, 8
-	// userCorrelation is the assumed correlation between cases of the same user on the same day.
+	// userCorrelation is the assumed correlation between the outcomes for one user on one day. It
+	// lowers the weight of very active users.
 	userCorrelation = 0.2
-	// inherentRate is the earlier failure rate at which a value is considered bad by design and is
-	// not reported. An example is an agent whose only job is to open tickets for human agents.
+	// inherentRate is the failure rate from which an attribute counts as failing by design. An
+	// attribute that reached this rate before the problem began is not named as a cause. An example
+	// is an agent whose only job is to open tickets for human agents.
 	inherentRate = 0.95
 )
 
-// tally is a weighted count of all cases and of bad cases. Several cases from one user weigh less
-// than cases from different users.
+// tally is a weighted count of chats, replies or calls (all) and of those that failed (bad).
+// Several from one user weigh less than the same number from different users.
 type tally struct{ all, bad float64 }
 
 func (t tally) plus(o tally) tally  { return tally{t.all + o.all, t.bad + o.bad} }
@@ -42,10 +44,13 @@ func (t tally) minus(o tally) tally { return tally{t.all - o.all, t.bad - o.bad}
 // that an outcome is impossible.
 func (t tally) rate() float64 { return (max(t.bad, 0) + 0.5) / (max(t.all, 0) + 1) }
 
-// excessScore measures the evidence that a group has more bad cases now than before. The score is
-// the log-likelihood ratio in favor of the group having a new failure rate. It is 0 unless the odds
-// of a bad case rose by more than factor. If the group has grown, its additional cases are expected
-// to fail at the rate of the cases outside the group.
+// excessScore measures the evidence that a group, such as all chats on one channel, has more
+// failures now than before. The arguments now and before count the group, and allNow and allBefore
+// count all traffic.
+//
+// The score is the log-likelihood ratio in favor of the group having a new failure rate. It is 0
+// unless the odds of failure rose by more than the given factor. If the group has grown, its
+// additional traffic is expected to fail at the rate of the traffic outside the group.
 func excessScore(factor float64, now, before, allNow, allBefore tally) float64 {
 	if now.bad < minBad || allBefore.all <= 0 {
 		return 0
@@ -62,25 +67,29 @@ func excessScore(factor float64, now, before, allNow, allBefore tally) float64 {
 	return now.all*divergence(q, pooled) + n*divergence(p, pooled)
 }
 
-// judgedCase is a case with its final verdict.
+// judgedCase is a chat, reply or call whose outcome, failed or not, is final.
 type judgedCase struct {
 	*chats.Chat
 	at      int64 // Unix nanoseconds
 	bad     bool
-	factors []uint32 // distinct IDs of the dimension values that may explain the verdict
+	factors []uint32 // distinct IDs of the attributes (chats.DimensionValue) that may explain the outcome
 }
 
-// sample holds the cases, sorted by time, and the weight of each.
+// sample holds the chats, replies or calls to analyze, sorted by time, and the statistical weight
+// of each.
 type sample struct {
 	cases  []judgedCase
 	weight []float64
 	values []chats.DimensionValue
-	calls  bool // the cases are calls, so a model or tool can be a cause even if all cases share it
+	calls  bool // LLM or tool calls are analyzed, so a model or tool can be the cause even if every call uses it
 }
 
-// canBeCause reports whether value n may be named as a cause. It excludes values with too few
-// cases, values that nearly all cases share, and values that have nearly always been bad, unless
-// the value is itself an error.
+// canBeCause reports whether the attribute with ID n may be named as a cause. It may not in any of
+// these situations:
+//
+//   - It occurs too rarely (see minCases).
+//   - Nearly all traffic has it, both now and before.
+//   - It nearly always failed before too (see inherentRate), and is not itself an error.
 func (s *sample) canBeCause(n int, now, before, allNow, allBefore tally) bool {
 	const nearly = 0.98
 	return now.all >= minCases && (now.all < nearly*allNow.all || before.all < nearly*allBefore.all) &&
@@ -127,8 +136,8 @@ func (s *sample) tallyOf(i int) tally {
 	return tally{all: s.weight[i]}
 }
 
-// count tallies the cases in [from, to), per dimension value and in total. If keep is not nil, it
-// counts only the cases that keep accepts.
+// count tallies s.cases[from:to], per attribute and in total. If the filter keep is not nil, only
+// the cases that it accepts are counted.
 func (s *sample) count(from, to int, keep func(*judgedCase) bool) (each []tally, all tally) {
 	each = make([]tally, len(s.values))
 	for i := from; i < to; i++ {
@@ -144,8 +153,9 @@ func (s *sample) count(from, to int, keep func(*judgedCase) bool) (each []tally,
 	return each, all
 }
 
-// candidate is a possible cause with its excessScore. It matches the cases that have all of its
-// factors, so a candidate without factors matches every case.
+// candidate is a possible cause with its excessScore. Its factors are attribute IDs, and it matches
+// the chats, replies or calls that have all of them. A candidate without factors matches
+// everything.
 type candidate struct {
 	factors []uint32
 	score   float64
@@ -155,8 +165,9 @@ func (c candidate) matches(in *judgedCase) bool {
 	return !slices.ContainsFunc(c.factors, func(n uint32) bool { return !slices.Contains(in.factors, n) })
 }
 
-// onset returns the index of the case at which the problem most likely began. It refines a first
-// estimate by alternately finding the best candidate and that candidate's own onset.
+// onset returns the index in s.cases at which the problem most likely began. Starting from a rough
+// estimate, it finds the most likely cause, estimates when that cause began, and repeats this up to
+// three times.
 func (s *sample) onset() int {
 	all := func(*judgedCase) bool { return true }
 	at := s.changePoint()
@@ -174,12 +185,13 @@ func (s *sample) onset() int {
 	return at
 }
 
-// candidateOnset returns the index that best splits the cases of c into a low failure rate followed
-// by a high failure rate. The argument from is an initial estimate.
+// candidateOnset returns the index in s.cases at which the suspected cause c most likely began to
+// fail more often. The second argument is an initial estimate of that index.
 func (s *sample) candidateOnset(c candidate, from int) int {
 	before := share(s.cases[:from], c)
-	// If the existing cases of c got worse, only they are examined. Otherwise c grew or appeared together with
-	// the problem, so all other cases are included as good cases.
+	// If the traffic that matches c existed before and now fails more often, look only at that
+	// traffic. Otherwise, the traffic grew or first appeared together with the problem. Count all
+	// other traffic as successful then, so that the growth shows up as a rise in the failure rate.
 	gotWorse := before.All >= minCases && share(s.cases[from:], c).clearlyWorseThan(before)
 	bad := func(i int) tally {
 		switch {
@@ -208,8 +220,9 @@ func (s *sample) candidateOnset(c candidate, from int) int {
 	return at
 }
 
-// changePoint returns the index in the second half of the cases that gives the highest excessScore,
-// either for all cases or for a single value.
+// changePoint returns a rough estimate of where the problem began. It picks the index in the second
+// half of s.cases that gives the highest excessScore, either for all traffic or for a single
+// attribute.
 func (s *sample) changePoint() int {
 	count := func(i int, each []tally, all *tally) {
 		one := s.tallyOf(i)
@@ -247,8 +260,8 @@ func (s *sample) changePoint() int {
 	return at
 }
 
-// causes returns up to maxCauses candidates that explain why the cases starting at index from are
-// worse than the earlier cases. Each search excludes the cases that are already explained.
+// causes returns up to maxCauses explanations of why s.cases[from:] has a higher failure rate than
+// s.cases[:from]. Each search leaves out the traffic that matches the causes found so far.
 func (s *sample) causes(from int) []candidate {
 	var found []candidate
 	for len(found) < maxCauses {
@@ -264,8 +277,8 @@ func (s *sample) causes(from int) []candidate {
 	return found
 }
 
-// bestCandidate returns the candidate that best explains the bad cases, or a zero candidate if none
-// is significant.
+// bestCandidate returns the attribute or combination of attributes that best explains the failures
+// in s.cases[from:]. It returns a zero candidate if no explanation is statistically significant.
 func (s *sample) bestCandidate(from int, keep func(*judgedCase) bool) candidate {
 	now, allNow := s.count(from, len(s.cases), keep)
 	before, allBefore := s.count(0, from, keep)
@@ -285,14 +298,17 @@ func (s *sample) bestCandidate(from int, keep func(*judgedCase) bool) candidate 
 		}
 	}
 	slices.SortFunc(singles, func(a, b candidate) int { return cmp.Compare(b.score, a.score) })
-	// To allow for multiple testing, a single value must beat the overall score by this penalty,
-	// and a pair must likewise beat a single value.
+	// Trying many attributes makes a chance hit more likely, so a more specific explanation must
+	// win by a margin. One attribute must beat "everything got worse" by this penalty, and a
+	// combination of two must likewise beat one attribute.
 	penalty := math.Log(float64(tried))
 	best, margin := overall, 2*penalty
 	if len(singles) > 0 && (overall.score == 0 || singles[0].score > overall.score+penalty) {
 		best, margin = singles[0], penalty
 		for _, c := range singles {
-			if s.values[c.factors[0]].Error != "" && c.score > best.score*0.8 { // an error is more informative than its tool or model
+			// Prefer "tool crm: timeout" to "tool crm" if it scores nearly as high, because the
+			// error is more informative.
+			if s.values[c.factors[0]].Error != "" && c.score > best.score*0.8 {
 				best = c
 				break
 			}
@@ -307,7 +323,7 @@ func (s *sample) bestCandidate(from int, keep func(*judgedCase) bool) candidate 
 				continue
 			}
 			score := excessScore(minOddsRatio, pair[n], pairBefore[n], allNow, allBefore)
-			if before[first].all > 0 && before[n].all > 0 { // the pair must be worse than each value alone
+			if before[first].all > 0 && before[n].all > 0 { // the combination must fail more often than each attribute alone
 				score = min(score, excessScore(minOddsRatio, pair[n], pairBefore[n], both, bothBefore),
 					excessScore(minOddsRatio, pair[n], pairBefore[n], now[n], before[n]))
 			}
@@ -326,9 +342,10 @@ func (s *sample) bestCandidate(from int, keep func(*judgedCase) bool) candidate 
 	return best
 }
 
-// addEquivalents extends a single factor with the values that have exactly the same tallies,
-// because they explain the cases equally well. If the cases are calls and no factor stands out, it
-// adds the provider, model or tool that all calls share. It returns at most three values.
+// addEquivalents adds the attributes that explain the failures just as well as the attribute that
+// was found, because they have exactly the same tallies. If calls are analyzed and no attribute was
+// found, it adds the provider, model or tool that all calls share. It returns at most three
+// attributes.
 func (s *sample) addEquivalents(factors []uint32, now, before []tally, allNow tally) []uint32 {
 	list := slices.Clone(factors)
 	for i, t := range s.values {
@@ -342,13 +359,14 @@ func (s *sample) addEquivalents(factors []uint32, now, before []tally, allNow ta
 	return list[:min(len(list), 3)]
 }
 
-// countPairs is like count, but counts only the cases that match c.
+// countPairs is like count, but counts only the cases that match c. Each tally therefore describes
+// c combined with a second attribute.
 func (s *sample) countPairs(from, to int, keep func(*judgedCase) bool, c candidate) (each []tally, all tally) {
 	return s.count(from, to, func(in *judgedCase) bool { return keep(in) && c.matches(in) })
 }
 
-// isUnprecedented reports whether c scores higher now than in every earlier period of the same
-// length. This excludes problems that come and go regularly.
+// isUnprecedented reports whether the suspected cause c scores higher now than in every earlier
+// period of the same length. The check excludes problems that come and go regularly.
 func (s *sample) isUnprecedented(c candidate, from int, keep func(*judgedCase) bool) bool {
 	length := s.cases[len(s.cases)-1].at - s.cases[from].at + 1
 	spans := map[int64][2]tally{}

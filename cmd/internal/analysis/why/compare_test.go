@@ -10,16 +10,16 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
 )
 
-// A value that became more frequent is reported with its expected number of cases. A new value has
-// no earlier cases.
+// Compare must name a failure-prone device whose share of the traffic grew, together with the
+// traffic that was expected for it. It must also name a failing device that never occurred before.
 func TestCompareNamesGrownAndNewValues(t *testing.T) {
 	values := []chats.DimensionValue{{}, {Dimension: chats.Device, Name: "desktop"}, {Dimension: chats.Device, Name: "mobile"}, {Dimension: chats.Device, Name: "tv"}}
-	every := []int{0, 25, 3, 1} // for each value ID, one in this many cases is bad
+	every := []int{0, 25, 3, 1} // failure rates by device ID: 1 in 25 on desktop, 1 in 3 on mobile, and always on TV
 	var cases []judgedCase
 	seen := map[uint32]int{}
-	// add appends n cases, one minute apart and five per user. Of every twenty cases, perTwenty
-	// have the given value and the rest are on a desktop. Cases on a TV have no known user, and
-	// come two per chat.
+	// add appends n cases, one minute apart and five per user. Of every twenty, the first perTwenty
+	// are on the device with the given ID, and the rest are on a desktop. Cases on a TV have no
+	// known user, and come two per chat.
 	add := func(n int, value uint32, perTwenty int) {
 		for i := range n {
 			with, id := uint32(1), len(cases)
@@ -63,7 +63,8 @@ func TestCompareNamesGrownAndNewValues(t *testing.T) {
 	require.Equal(t, []string{"device desktop"}, answer.Causes[0].Values, "a value can be the cause even if 90% of the cases have it")
 }
 
-// The error must be named even though a few bad cases used the tool without an error.
+// The cause must be the tool's error rather than the tool, even though a few failed chats used the
+// tool without an error.
 func TestToolErrorIsPreferredOverTool(t *testing.T) {
 	values := []chats.DimensionValue{{}, {Dimension: chats.Tool, Name: "crm"}, {Dimension: chats.Tool, Name: "crm", Error: "503"}}
 	const old = 1000

@@ -1,8 +1,13 @@
-// Package why finds what failing chats, replies or calls have in common, in order to explain an alert or a change in a KPI.
+// Package why finds what failing chats, replies or calls have in common, in order to explain an
+// alert or a change in a KPI.
 //
-//  1. A Question defines, for an alert or a KPI, what counts as a case and which cases are bad (question.go).
-//  2. Cases judges the chats and events from package chats, and records the dimension values involved in each case (cases.go).
-//  3. Compare searches for values that have more bad cases than before (compare.go) and returns an Answer (answer.go).
+// A "case" is one such chat, reply or call, and a "bad" case is one that failed. The "factors" of a
+// case are its attributes, such as its channel, topic or model (see chats.DimensionValue).
 //
-// Many values and start times are tried, so the difficulty is to avoid naming a cause that stands out only by chance.
+//   - A Question defines, for an alert or a KPI, what counts as a case and which cases are bad (question.go).
+//   - Cases judges the chats and events from package chats, and records the factors of each case (cases.go).
+//   - Compare searches for factors that have more bad cases than before (compare.go) and returns an Answer (answer.go).
+//
+// Many factors and start times are tried, so the difficulty is to avoid naming a cause that stands
+// out only by chance.
 package why

@@ -32,7 +32,7 @@ type fault struct {
 	alert    string                       // the alert to explain
 	causes   string                       // acceptable causes, separated by "|"; "+" joins a pair of values
 	triggers func(*event.Event) bool      // reports whether the fault can start at this event
-	mutate   func(*event.Event) (ok bool) // changes this and all later events of the chat; false drops the event
+	mutate   func(*event.Event) (ok bool) // applied to each event of an affected chat from then on; false drops the event
 }
 
 func unanswered(e *event.Event) bool {
@@ -87,8 +87,9 @@ var faults = map[string]fault{
 	}},
 }
 
-// inject applies the fault to a share of the eligible chats, starting at event index from. It
-// returns the resulting events, and a map that says for each eligible chat whether it was affected.
+// inject applies the fault to a random share of the chats that trigger it in events[from:]. It
+// returns the resulting events, and a map that says for each triggering chat whether it was
+// affected.
 func (f fault) inject(events []storedEvent, from int, share float64, rng *rand.Rand) (list []storedEvent, hit map[string]bool) {
 	hit = map[string]bool{}
 	for i, e := range events {
@@ -114,7 +115,8 @@ func simulatedEvents(seed uint64) (list []storedEvent) {
 	return list
 }
 
-// answer returns the answer for an alert, and the set of chats that have a bad case.
+// answer analyzes the events for an alert. It returns the result, and the IDs of the chats that had
+// a failure.
 func answer(t *testing.T, alert string, events []storedEvent) (Answer, map[string]bool) {
 	q, err := Lookup(alert)
 	require.NoError(t, err)
@@ -149,7 +151,7 @@ func TestCauses(t *testing.T) {
 		answers = append(answers, text)
 	}
 	var all, first, named, calm, steady int
-	for seed := uint64(2); seed < uint64(runs)+2; seed++ { // a single run tolerates no false alarm, and seed 2 has none
+	for seed := uint64(2); seed < uint64(runs)+2; seed++ { // start at seed 2, which has no false alarm, because a single run tolerates none
 		events, usual := simulatedEvents(seed), map[string]map[string]bool{}
 		for _, q := range questions {
 			steady++
@@ -180,7 +182,8 @@ func TestCauses(t *testing.T) {
 					more++
 				}
 			}
-			if len(hit) < 30 || more*5 < len(hit) && share < 1 || more*10 < len(usual[f.alert]) && share < 1 { // no alert would fire
+			// Skip faults that are too small to fire an alert.
+			if len(hit) < 30 || more*5 < len(hit) && share < 1 || more*10 < len(usual[f.alert]) && share < 1 {
 				continue
 			}
 			at := slices.IndexFunc(a.Causes, func(c Cause) bool {

@@ -19,29 +19,31 @@ type Question struct {
 	Cases     string   // plural noun for the cases, such as "chats"
 	predicate string   // completes "20 % of 692 chats ...", such as "were abandoned"
 
-	// judgeEvent judges an event, and judgeEnd judges a chat that has ended. Either may be nil.
+	// judgeEvent decides whether an event counts as a success or a failure. judgeEnd does the same
+	// for a chat that has ended. Either may be nil.
 	judgeEvent func(*session.Fact) verdict
 	judgeEnd   func(*chats.Chat, *session.Chat) verdict
 	// idleTimeout is how long a chat may be inactive before it is closed and judged. It is the same
 	// on all channels. Otherwise an abandoned messenger chat would not be counted for a day, while
 	// a successful chat often ends immediately.
 	idleTimeout time.Duration
-	// perTurn takes the factors of a case from its turn instead of from the whole chat. If the case
-	// is a chat, its last turn is used.
+	// perTurn looks for causes only in the turn (user message and reply) that failed, instead of in
+	// the whole chat. If whole chats are judged, the last turn is used.
 	perTurn bool
 	calls   bool // the cases are LLM calls or tool calls
-	// lastDimension, if not 0, excludes all later dimensions from the factors.
+	// lastDimension, if not 0, limits the possible causes to the chats.Dimension constants up to
+	// and including this one.
 	lastDimension chats.Dimension
 }
 
-// verdict is the outcome of a case.
+// verdict says whether a chat, reply or call counts as a success or a failure.
 type verdict uint8
 
 const (
-	none verdict = iota // not a case for this question
+	none verdict = iota // the event or chat is irrelevant to the question
 	good
 	bad
-	withdrawn // cancels an earlier verdict
+	withdrawn // cancels an earlier verdict, as when a user takes back a rating
 )
 
 // Thresholds of the alerts on slow replies and on long waits for a human agent.
@@ -72,9 +74,11 @@ var questions = []Question{
 	},
 	{
 		names: []string{"BotHandoverFell"}, Cases: "chats", predicate: "did not ask for a human",
-		idleTimeout:   10 * time.Minute,
-		judgeEnd:      func(c *chats.Chat, end *session.Chat) verdict { return judge(end.Started, !c.HandoverRequested) },
-		lastDimension: chats.Topic, // chats without a handover last longer, so they involve more agents and models
+		idleTimeout: 10 * time.Minute,
+		judgeEnd:    func(c *chats.Chat, end *session.Chat) verdict { return judge(end.Started, !c.HandoverRequested) },
+		// Do not blame agents, models or tools. Chats without a handover last longer, so they
+		// naturally involve more of them.
+		lastDimension: chats.Topic,
 	},
 	{
 		names: []string{"BotHandoverUnanswered", "Unanswered"}, Cases: "requests for an operator", predicate: "were never accepted",

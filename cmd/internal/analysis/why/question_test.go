@@ -16,8 +16,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
-// Each question must count the same cases as its alert and KPI do on /metrics. In the table, a
-// leading minus sign subtracts a series.
+// For each alert, the total and the failure rate that this package computes must match the metrics
+// that the alert uses. In the table of series, a leading minus sign subtracts a series.
 func TestSharesEqualMetrics(t *testing.T) {
 	testutil.Slow(t)
 	events := simulatedEvents(2)[:40_000]
