@@ -4,9 +4,9 @@
 // A "case" is one such chat, reply or call, and a "bad" case is one that failed. The "factors" of a
 // case are its attributes, such as its channel, topic or model (see chats.DimensionValue).
 //
-//   - A Question defines, for an alert or a KPI, what counts as a case and which cases are bad (question.go).
-//   - Cases judges the chats and events from package chats, and records the factors of each case (cases.go).
-//   - Compare searches for factors that have more bad cases than before (compare.go) and returns an Answer (answer.go).
+//   - A Question defines, for an alert or a KPI, what counts as a case and which cases are bad (failure_kinds.go).
+//   - Cases judges the chats and events from package chats, and records the factors of each case (collect_cases.go).
+//   - Compare searches for factors that have more bad cases than before (find_causes.go) and returns an Answer (answer.go).
 //
 // Many factors and start times are tried, so the difficulty is to avoid naming a cause that stands
 // out only by chance.
