@@ -13,8 +13,8 @@ import (
 )
 
 // The benchmarks simulate typical traffic from 7,200 users, with 600 concurrent chats of 12 events
-// each. One lap lasts slightly longer than the deduplication window, so the same events can be
-// applied repeatedly.
+// each. A "lap" is one pass through all of these events. It lasts longer than the deduplication
+// window, so the next lap can reuse the event IDs without causing duplicates.
 const (
 	concurrentChats = 600
 	lap             = 12 * 12 * concurrentChats
@@ -38,7 +38,7 @@ var script = [12]string{
 	`chat.ended","data":{"resolved":true,`,
 }
 
-// line returns event i of a lap as JSON.
+// line returns event number i of the simulated traffic as JSON.
 func line(i int) []byte {
 	chat, step := i%concurrentChats+i/(concurrentChats*len(script))*concurrentChats, i/concurrentChats%len(script)
 	text := fmt.Sprintf(`{"specversion":"1.0","id":"%016x","source":"/bots/shop","type":"bot.%s"bot":"shop-%d","channel":"%s","chat":"chat-%d"}}`,
@@ -46,10 +46,11 @@ func line(i int) []byte {
 	return []byte(strings.NewReplacer("%u", fmt.Sprint("user-", chat), "%m", fmt.Sprint("message-", step&^1)).Replace(text))
 }
 
-// runner applies laps of typical traffic. Like the exporter, it reuses a single Event.
+// runner applies the simulated traffic to a Set in an endless loop. Like the exporter, it reuses a
+// single Event.
 type runner struct {
 	set    *Set
-	events [6][12]event.Event // by bot and channel, and by step
+	events [6][12]event.Event // template events, indexed by (bot, channel) combination and by position in the script
 	ids    []string
 	chats  []string
 	users  []string
@@ -74,7 +75,8 @@ func newRunner() *runner {
 	return r
 }
 
-// numbered returns n formatted strings that are contiguous in memory.
+// numbered formats the numbers 0 to n-1 as strings that share one block of memory. All strings must
+// have the same length.
 func numbered(n int, format string) []string {
 	var all strings.Builder
 	for i := range n {
@@ -170,7 +172,8 @@ func BenchmarkApply(b *testing.B) {
 	}
 }
 
-// BenchmarkModule measures each module separately on the facts of one lap.
+// BenchmarkModule measures each module's count function separately. The session.Fact inputs are
+// computed in advance.
 func BenchmarkModule(b *testing.B) {
 	r := newRunner()
 	r.apply(lap)

@@ -12,10 +12,10 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// TestEveryMetricIsDefined compares each module's metrics with the manually maintained
-// definitions.txt in its example archive. That file lists each metric's name, type and buckets, the
-// values of its enum labels, and the limits of its free-form labels. It omits the bot and channel
-// labels, which all modules except stream have.
+// TestEveryMetricIsDefined compares each module's metrics with the manually maintained file
+// definitions.txt in testdata/<module>.txtar. That file lists each metric's name, type and buckets,
+// the values of its enum labels, and the limits of its free-form labels. It omits the bot and
+// channel labels, which every module except the stream module has.
 func TestEveryMetricIsDefined(t *testing.T) {
 	for _, m := range Catalog() {
 		var have []string
@@ -48,8 +48,8 @@ func TestEveryMetricIsDefined(t *testing.T) {
 	}
 }
 
-// notReported lists the per-bot counters with only enum labels that no KPI uses, and gives the
-// reason for each.
+// notReported lists the counters that deliberately appear in no KPI, and gives the reason for each.
+// Every other per-bot counter whose labels are all enums must be used by a KPI.
 var notReported = map[*metric.Def]string{
 	ChatsEnded: "outcomes are more informative", ChatsRecontacted: "refers to chats from an earlier period",
 	Feedback: "reports use the current ratings", FeedbackChanges: "reports use the current ratings",
@@ -85,7 +85,7 @@ func hasOnlyEnumLabels(d *metric.Def) bool {
 func TestLabelLimitsMatchDefaultSettings(t *testing.T) {
 	c := Defaults()
 	require.NoError(t, c.Validate())
-	limits := map[string][]int{ // by label name; the evaluator label has two limits
+	limits := map[string][]int{ // allowed limits by label name; two different labels are named evaluator
 		"bot": {c.MaxBots}, "channel": {c.MaxChannels}, "device": {c.Session.MaxDevices}, "browser": {c.Session.MaxBrowsers},
 		"title": {c.MaxClicks}, "destination": {c.MaxClicks}, "agent": {c.MaxAgents}, "event": {c.MaxCustom}, "topic": {c.MaxTopics},
 		"tool": {c.MaxTools}, "error": {c.MaxErrors}, "provider": {c.MaxModels}, "model": {c.MaxModels}, "currency": {c.MaxCurrencies},
@@ -106,7 +106,8 @@ func TestLabelLimitsMatchDefaultSettings(t *testing.T) {
 // must use a base unit.
 var unitless = regexp.MustCompile("_(messages|score)$")
 
-// This test includes the exporter's and the receiver's own metrics.
+// The naming conventions apply to the KPI metrics and also to the exporter's and the receiver's own
+// metrics.
 func TestMetricsFollowNamingConventions(t *testing.T) {
 	seen := map[string]bool{}
 	for _, d := range allDefs() {

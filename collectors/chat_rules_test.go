@@ -20,8 +20,9 @@ func moment(seconds float64) time.Time {
 
 var lastID int
 
-// evOn returns an event for bot "b" and chat "c" on the given channel. It is stored at
-// moment(seconds) and has no event time. more holds additional members of the data object.
+// evOn returns a JSON event for bot "b" and chat "c" on the given channel. It is stored at
+// moment(seconds) and has no event time. The last argument is JSON text with extra fields for the
+// data object, such as `"user":"u"`.
 func evOn(channel string, seconds float64, kind, more string) string {
 	lastID++
 	if more != "" {
@@ -44,7 +45,8 @@ func withTime(seconds float64, line string) string {
 }
 
 // applyAndCompare applies events, checks the result against the reference implementation, and
-// returns the series. set modifies the default settings and may be nil.
+// returns the series. If the set function is not nil, it is called first to change the default
+// settings.
 func applyAndCompare(t *testing.T, set func(*Config), events ...string) map[string]float64 {
 	t.Helper()
 	cfg := Defaults()
@@ -80,7 +82,7 @@ func nonZero(got map[string]float64, metrics ...string) []string {
 	return found
 }
 
-// inChat moves an event to another chat.
+// inChat replaces the default chat ID "c" in a JSON event with the given ID.
 func inChat(chat, line string) string {
 	return strings.Replace(line, `"chat":"c"`, `"chat":"`+chat+`"`, 1)
 }

@@ -67,9 +67,9 @@ var (
 		"Share of the proactive chats, which the assistant began, that users replied to. One without a reply counts when it closes.",
 		All(ProactiveChats).Is("result", session.Replied), All(ProactiveChats)).lowIsBad()
 
-	// ChatsWithoutRecontact counts the chats that the bot handled without a human agent and without
-	// a repeat contact. Transferred chats are excluded, because the user's chat with the other bot
-	// is counted instead.
+	// ChatsWithoutRecontact counts the chats that the bot handled without a human agent, and whose
+	// user did not come back soon afterwards. Chats that were transferred to another bot are
+	// excluded, because the user's chat with that bot is counted instead.
 	ChatsWithoutRecontact = Number("Chats that held", "Chats that ended without a human, and whose user did not come back within three days.",
 		ended(session.Contained, session.Resolved).Without(All(ChatsRecontacted).Is("outcome", session.Contained, session.Resolved)))
 
@@ -93,7 +93,8 @@ func newChats(d deps) *Module {
 	return &Module{
 		Name: "chats", Title: "Chats",
 		families: []metric.Family{started, ended, outcomes, recontact, open, duration, messages, response, fallbacks, proactive},
-		// Any event that identifies a chat's user can reveal a repeat contact.
+		// Subscribe to all chat events, because any of them may identify the user and so reveal
+		// that the chat is a repeat contact.
 		kinds: slices.DeleteFunc(event.Kinds(), func(k event.Kind) bool { return k.Has(event.Standalone) }),
 		count: func(f *session.Fact) {
 			for i := range f.Closed {

@@ -23,9 +23,9 @@ const StateVersion = moduleVersion<<16 | session.StateVersion
 
 const pairsSection = "pairs"
 
-// optionalSections maps section names to the metrics that are saved in their own checkpoint
-// section. Checkpoints from older releases lack these metrics, so replicas may legitimately differ
-// in them.
+// optionalSections lists, by section name, the metrics that are saved in a checkpoint section of
+// their own. Checkpoints from older releases lack these sections. A replica that was upgraded from
+// an older checkpoint may therefore have different values for these metrics than other replicas.
 var optionalSections = map[string]*metric.Def{
 	"last_event": LastEvent, "llm_month_cost": LLMMonthCost, "llm_unpriced_calls": LLMUnpricedCalls,
 }
@@ -76,8 +76,8 @@ func encodedSection(name string, w *codec.Writer) codec.Section {
 	return codec.Section{Name: name, Version: moduleVersion, Write: func(to *codec.Writer) { to.Raw(w.Bytes()) }}
 }
 
-// savers returns the stateful parts of a module by name. These are its metrics and its label
-// limits.
+// savers returns everything that a module saves in its checkpoint section, keyed by name: its
+// stored metrics and its label limits.
 func savers(m *Module) map[string]metric.Saver {
 	list := map[string]metric.Saver{}
 	for _, f := range m.families {
@@ -131,8 +131,9 @@ func (s *Set) Restore(saved []RawSection) error {
 	return s.restore(saved, func(read sectionReader) error { return s.sessions.Restore(read) })
 }
 
-// sectionReader decodes the named section with get. It fails if the section is missing, if it is
-// newer than version, or if get does not consume all of its bytes.
+// sectionReader decodes the named checkpoint section by passing it to the get callback. It fails if
+// the section is missing, if its format is newer than the given version, or if the callback leaves
+// bytes unread.
 type sectionReader = func(name string, version uint64, get func(*codec.Reader)) error
 
 func (s *Set) restore(saved []RawSection, sessions func(sectionReader) error) error {

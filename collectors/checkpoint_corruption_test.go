@@ -16,8 +16,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
 )
 
-// checkpoint returns a checkpoint with entries in every table, its last stored time, and the lines
-// that follow it.
+// checkpoint applies most of a random stream and returns a checkpoint that has entries in every
+// table. It also returns the stored time of the last applied message, and the remaining lines of
+// the stream.
 func checkpoint() (saved []RawSection, stored int64, rest [][]byte) {
 	all := lines(reference.Stream(28, 600))
 	f := newReplayer(Defaults())

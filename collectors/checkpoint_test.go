@@ -55,8 +55,9 @@ func requireSameSections(t require.TestingT, want, have []RawSection) {
 	}
 }
 
-// The test restarts once after each prefix of each example. In a separate run, it restarts after
-// every event.
+// Restarting from a checkpoint must not change the result of any module's example events. The test
+// tries a single restart at every possible position, and also one run that restarts after every
+// event.
 func TestRestartsDoNotChangeExamples(t *testing.T) {
 	testutil.Slow(t)
 	for _, c := range Catalog() {
@@ -80,7 +81,8 @@ func TestRestartsDoNotChangeExamples(t *testing.T) {
 	}
 }
 
-// someStream draws a random stream, and settings under which the stream reaches the limits.
+// someStream draws a random event stream and settings for a property test. Some of the settings
+// have low limits, so that the stream exceeds them.
 func someStream(t *rapid.T) (Config, [][]byte) {
 	cfg := Defaults()
 	stream := rapid.SampledFrom([]func(int64, int) []byte{reference.Stream, reference.Stories}).Draw(t, "stream")
@@ -117,8 +119,8 @@ func TestRestartsDoNotChangeRandomStreams(t *testing.T) {
 	})
 }
 
-// The test writes snapshots after more events have been applied, and compares them with a second
-// Set that stopped at the same point.
+// A snapshot must not change when more events are applied before it is encoded. The test compares
+// it with the snapshot of a second Set that received no further events.
 func TestSnapshotsAreUnaffectedByLaterEvents(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		cfg, all := someStream(t)
@@ -144,7 +146,8 @@ func TestSnapshotsAreUnaffectedByLaterEvents(t *testing.T) {
 	})
 }
 
-// The test restarts while expired users are being swept, which takes many messages.
+// Expired users are deleted gradually, over many messages. A restart in the middle of that cleanup
+// must not change the result.
 func TestRestartsDoNotChangeUserExpiry(t *testing.T) {
 	whole, split := newReplayer(Defaults()), newReplayer(Defaults())
 	seen := func(f *replayer, user int, hour int64) {
@@ -159,7 +162,7 @@ func TestRestartsDoNotChangeUserExpiry(t *testing.T) {
 	}
 	retention := int64(Defaults().Session.Retention / time.Hour)
 	for n := range int64(60) {
-		for user := range 30 { // some hours have too few messages to finish their sweep
+		for user := range 30 { // vary the traffic, so that some hours have too few messages to finish the cleanup
 			if user%(1+int(n%5)) == 0 {
 				seen(whole, user, 500_000+retention+n)
 				seen(split, user, 500_000+retention+n)

@@ -42,10 +42,12 @@ func newClicks(d deps) *Module {
 }
 
 // sanitizeDestination removes the parts of a link destination that may contain personal data or
-// cause unbounded cardinality. It cuts off everything from the first '?', '#' or ';', and removes
-// the user info from a URL. It does not parse the text, so the rest stays exactly as the bot sent
-// it. A destination is treated as a URL if it starts with "//" or has a colon right before its
-// first "//".
+// cause unbounded cardinality. For example, "https://user:pw@example.com/a?q=1" becomes
+// "https://example.com/a".
+//
+// It cuts off everything from the first '?', '#' or ';'. It also removes the user info if the
+// destination is a URL, meaning that it starts with "//" or has a colon right before its first
+// "//". The rest stays exactly as the bot sent it.
 func sanitizeDestination(destination string) string {
 	if i := strings.IndexAny(destination, "?#;"); i >= 0 {
 		destination = strings.TrimSuffix(destination[:i], " ")

@@ -5,7 +5,8 @@
 //
 // The same messages must always produce the same metrics and the same checkpoint, even across
 // restarts. A module therefore must not read a clock, start a goroutine, lock, log or do I/O. It
-// only receives facts from package session and updates metric families from package metric.
+// only updates its metrics from a [session.Fact], which is an event together with what earlier
+// events imply about it.
 package collectors
 
 import (
@@ -24,14 +25,14 @@ type Module struct {
 	KPIs      []KPI // KPIs for reports and dashboards, in display order
 	Headlines []KPI // the module's most important KPIs
 
-	families []metric.Family     // the source from which all other lists of metrics are derived
-	kinds    []event.Kind        // event kinds to count; count also receives every fact that closes chats or ends a day
-	field    string              // event field that the module requires; empty if the event kind is sufficient
-	count    func(*session.Fact) // updates the metrics; must not retain the fact, which is reused
+	families []metric.Family     // the module's metrics with their values; Defs is derived from this list
+	kinds    []event.Kind        // event kinds that are passed to count, which is also called whenever a chat closes or a day ends
+	field    string              // event field that the module needs, such as "data.topic"; empty if it only needs event kinds
+	count    func(*session.Fact) // updates the metrics for one event; must not retain its argument, which is reused
 }
 
-// Needs returns the input that the module requires, either as the names of event kinds or as the
-// name of one event field.
+// Needs returns what a bot must send for the module to have data. The result is either a list of
+// event kinds or the name of a single event field.
 func (m *Module) Needs() []string {
 	if m.field != "" {
 		return []string{m.field}

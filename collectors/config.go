@@ -16,17 +16,17 @@ type Config struct {
 
 	MaxBots     int // values of the bot label
 	MaxChannels int // values of the channel label
-	MaxClicks   int // title and destination pairs per bot and channel
+	MaxClicks   int // distinct (title, destination) combinations per bot and channel
 	MaxAgents   int // agents per bot and channel
 	MaxCustom   int // custom event keys
 	MaxTopics   int // topics per bot and channel
-	MaxModels   int // provider and model pairs per bot and channel
+	MaxModels   int // distinct (provider, model) combinations per bot and channel
 	MaxErrors   int // error types per bot and channel, applied separately to LLM calls and tool calls
 	MaxTools    int // tools per bot and channel
 
 	MaxCurrencies  int
 	MaxGuardrails  int
-	MaxEvaluations int // evaluator and label pairs
+	MaxEvaluations int // distinct (evaluator, label) combinations
 	MaxEvaluators  int // evaluators that report scores
 
 	MaxSeries int // total number of series; at the limit, new label values become metric.Other
@@ -136,7 +136,7 @@ func (c Config) Validate() error {
 	return errors.Join(errs...)
 }
 
-// maxNamedChannels limits the number of channels with their own settings, because a channel's
-// timeout class is stored in one byte. The limit allows for 200 channels in addition to the
-// channels that have a default idle timeout.
+// maxNamedChannels limits how many channels can have their own timeout settings. A limit is needed
+// because each chat stores the index of its channel's timeout in one byte. It leaves room for 200
+// configured channels in addition to the built-in defaults.
 const maxNamedChannels = 220

@@ -15,8 +15,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/reference"
 )
 
-// Each case in the archive specifies its expected metrics. The reference implementation must also
-// agree on all metrics.
+// cases.txtar contains small scenarios, each with a list of events and the metric values that they
+// must produce. The test checks those values, and also compares all metrics with the reference
+// implementation.
 func TestDefinitionCasesGiveExpectedMetrics(t *testing.T) {
 	archive, err := txtar.ParseFile("testdata/cases/cases.txtar")
 	require.NoError(t, err)
@@ -36,7 +37,7 @@ func TestDefinitionCasesGiveExpectedMetrics(t *testing.T) {
 					id, value, _ = strings.Cut(string(line), " ")
 				}
 				if name := metricOf.FindStringSubmatch(id)[2]; !slices.Contains(metricNames(func(*metric.Def) bool { return true }), name) {
-					continue // the metric's module has been removed
+					continue // skip metrics of a KPI module that was deleted from the repository
 				}
 				number, err := strconv.ParseFloat(value, 64)
 				require.NoError(t, err, "%s", line)
@@ -47,7 +48,8 @@ func TestDefinitionCasesGiveExpectedMetrics(t *testing.T) {
 	}
 }
 
-// total sums the series of a metric that have all the labels in id.
+// total sums the series that match id, which is a metric name with optional label filters, such as
+// `bot_messages_total{sender="user"`.
 func total(series map[string]float64, id string) (sum float64) {
 	name, labels, _ := strings.Cut(id, "{")
 	for full, v := range series {

@@ -16,18 +16,19 @@ import (
 // regenerating the dashboards and rules.
 var deleteChecks = [][]string{{"vet", "./..."}, {"run", "./cmd/bot-dashboards", "generate", "--out", "deploy"}, {"test", "-short", "./collectors/...", "./dashboards", "./dashboards/promql"}}
 
-// moduleLists are the files that have one line per module, and moduleTables are the files that have
-// one block per module.
+// These files register every KPI module, so the test must remove the deleted module from them. The
+// files in moduleLists have one line per module, and the files in moduleTables have one block.
 var (
 	moduleLists  = []string{"collectors/collectors.go", "dashboards/dashboards.go"}
 	moduleTables = []string{"dashboards/rules/kpis.go", "dashboards/rules/records.go"}
 )
 
-// TestDelete checks that the repository still builds and passes its tests after a module's files
-// and list entries are deleted. Package session is left unchanged, even though some fields of its
-// facts are then unused.
+// TestDelete checks that a KPI module can be removed cleanly. It copies the repository without the
+// module's files and registrations, and then builds and tests the copy. Package session is left
+// unchanged, even though some fields of session.Fact become unused.
 func TestDelete(t *testing.T) {
-	// testutil.Slow would let this test run itself recursively, because the checks set SLOW_TESTS.
+	// Do not use testutil.Slow here. The nested go test below sets SLOW_TESTS, so it would run this
+	// test again, recursively.
 	if testing.Short() {
 		t.Skip("rebuilds the repository for each module")
 	}

@@ -52,15 +52,16 @@ func newEngagement(d deps) *Module {
 	}
 }
 
-// cohorts is a metric family that reads the size of the listed cohorts in each rolling window from
-// the session state. If only one cohort is listed, the metric has no cohort label.
+// cohorts is a gauge of the number of users in each cohort (such as new or returning users) and
+// rolling window. It reads the values from the session state. If it covers only one cohort, the
+// metric has no cohort label.
 type cohorts struct {
 	def      *metric.Def
 	pairs    *metric.Pairs
 	sessions *session.State
 	list     []session.Cohort
 	windows  []string
-	active   []float64 // scratch buffer, indexed by pair and window
+	active   []float64 // active users per (bot, channel) pair and rolling window; recomputed by every Read
 }
 
 func newCohorts(def *metric.Def, d deps, list ...session.Cohort) *cohorts {
@@ -97,8 +98,9 @@ func (c *cohorts) Read(dst []float64, now int64) []float64 {
 	return dst
 }
 
-// sumActive computes the active users of each pair by summing its user groups. Each user is in
-// exactly one group, so no user is counted twice.
+// sumActive computes the number of active users of each (bot, channel) pair by adding up the counts
+// for all devices and browsers. Each user belongs to exactly one device and browser, so nobody is
+// counted twice.
 func (c *cohorts) sumActive(now int64) {
 	c.active = append(c.active[:0], make([]float64, c.pairs.Len()*len(c.windows))...)
 	for g := range c.sessions.Groups() {

@@ -8,8 +8,8 @@ import (
 )
 
 // Eraser returns a function that removes all data about one user of a bot on the given channels.
-// Totals are not affected. The bot and channel names are the names used in events, which can differ
-// from the label values. The Set must not be modified in any other way while the function is in
+// Totals are not affected. Pass the bot and channel names as they appear in events, even if their
+// labels show "__other__". The Set must not be modified in any other way while the function is in
 // use.
 func (s *Set) Eraser() func(bot string, channels []string, user string) session.Erased {
 	sessions := s.sessions.Eraser()
@@ -34,7 +34,8 @@ func spellings(name string) []string { return slices.Compact([]string{event.Norm
 // Rekey switches to a new key for hashing IDs. Totals are not affected. See [session.State.Rekey].
 func (s *Set) Rekey(key [16]byte) { s.sessions.Rekey(key) }
 
-// Bots is like [Set.Channels], but returns bot names.
+// Bots returns the bot names seen in events, and reports whether the list is complete. Names beyond
+// the cardinality limit are not stored.
 func (s *Set) Bots() (names []string, all bool) { return s.pairs.Bots() }
 
 // Channels returns the channel names seen in events, and reports whether the list is complete.

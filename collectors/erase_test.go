@@ -17,7 +17,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/reference"
 )
 
-// person identifies a user by the names used in events.
+// person identifies a user by the bot name, channel name and user ID in their events.
 type person struct{ bot, channel, user string }
 
 func people(all [][]byte) (list []person) {
@@ -144,8 +144,8 @@ func requireNoUsers(t require.TestingT, s *Set) {
 	}
 }
 
-// A user on two devices has two records, but the same user ID on another channel is a different
-// person.
+// Erasing a user on one channel removes the records for all of the user's devices. It does not
+// affect the same user ID on another channel, which counts as a different person.
 func TestEraseCoversAllDevicesOfOneChannel(t *testing.T) {
 	f := newReplayer(Defaults())
 	say := func(second, channel, user, device string) {

@@ -43,7 +43,7 @@ func TestAnswerMayArriveBeforeItsQuestion(t *testing.T) {
 	}
 }
 
-// evWithOffset returns an event that is stored at moment(seconds) plus more.
+// evWithOffset is like ev, but adds an exact duration, such as 1 ns, to the stored time.
 func evWithOffset(seconds float64, more time.Duration, kind, data string) string {
 	return storedAgain(ev(seconds, kind, data), moment(seconds), moment(seconds).Add(more))
 }
@@ -175,13 +175,14 @@ func TestShrinkFindsMinimalInput(t *testing.T) {
 	assert.Empty(t, reference.Shrink(list, func([]int) bool { return true }))
 }
 
-// A message that would advance stream time by more than a day needs confirmation.
+// A stored time more than a day ahead may be a clock error. It only advances stream time if the
+// event's own time agrees with it, or if the previous message jumped too.
 func TestTimeJumpsNeedConfirmation(t *testing.T) {
 	const jump = 25 * hour
 	tests := map[string]struct {
 		lines   []string
 		doubted float64
-		moved   bool // the chat has been closed as idle
+		moved   bool // whether stream time should jump, which the test detects by the open chat timing out
 	}{
 		"jump of exactly one day":       {[]string{ev(24*hour, "csat.offered", "")}, 0, true},
 		"without a time":                {[]string{ev(jump, "csat.offered", "")}, 1, false},

@@ -20,7 +20,8 @@ func eventAt(time, kind, chat, more string) []byte {
 
 var lastEventAtID int
 
-// These event times do not occur in the random streams.
+// The random streams never contain event times in the year 1 or 9999, so this test compares them
+// with the reference implementation separately.
 func TestExtremeEventTimesMatchReference(t *testing.T) {
 	for name, list := range map[string][][]byte{
 		"year 1, which is not clamped because it is also the stored time": {

@@ -84,7 +84,8 @@ func newFeedback(d deps) *Module {
 	}
 }
 
-// netChanges returns the number of changes to v minus the number of changes away from v.
+// netChanges returns how many ratings were changed to the value v, minus how many were changed from
+// v to another value.
 func netChanges[T metric.Enum](changes *metric.CounterVec2[T, T], p metric.Pair, v T) (n float64) {
 	for other := T(1); other.String() != ""; other++ {
 		n += float64(changes.Value(p, other, v)) - float64(changes.Value(p, v, other))

@@ -18,8 +18,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/reference"
 )
 
-// example is the content of testdata/<module>.txtar. The ID of each event describes the event's
-// purpose.
+// example is a module's golden test, read from testdata/<module>.txtar. It contains input events
+// and the expected results. Each event's ID explains why that event is in the file.
 type example struct {
 	archive  *txtar.Archive
 	settings settings

@@ -17,7 +17,8 @@ import (
 
 var lines = reference.Lines
 
-// scaled returns short under -short, and full otherwise.
+// scaled picks the size of a test. It returns its second argument under go test -short, and its
+// first argument otherwise.
 func scaled[T any](full, short T) T {
 	if testing.Short() {
 		return short
@@ -30,7 +31,7 @@ type replayer struct {
 	set          *Set
 	decoder      *event.Decoder
 	stored       int64
-	dispositions [Ticked + 1]float64 // number of messages by disposition
+	dispositions [Ticked + 1]float64 // number of messages per result of Set.Apply, such as Counted or Rejected
 }
 
 func newReplayer(cfg Config) *replayer {
@@ -140,8 +141,8 @@ func exposition(s *Set, module string) string {
 	return out.String()
 }
 
-// overflowsOf returns the overflow samples for a module's metrics. Overflows that apply to all
-// metrics belong to the stream module.
+// overflowsOf returns the samples of the label overflow counter that refer to a module's metrics.
+// The samples with metric="*", for the bot and channel labels, are assigned to the stream module.
 func overflowsOf(s *Set, c *Module) []sample {
 	inModule := map[string]bool{`metric="*"`: c.Name == "stream"}
 	for _, f := range c.families {

@@ -65,7 +65,8 @@ func under(pkg string, dirs ...string) bool {
 	return slices.ContainsFunc(dirs, func(f string) bool { return pkg == f || strings.HasPrefix(pkg, f+"/") })
 }
 
-// allowedInternal lists the packages of this module that each core package may import.
+// allowedInternal lists, for each package under collectors/, the other packages of this repository
+// that it may import.
 var allowedInternal = map[string][]string{
 	"collectors":                        {"collectors/session", "collectors/metric", "collectors/codec", "collectors/event"},
 	"collectors/session":                {"collectors/metric", "collectors/session/internal/table", "collectors/codec", "collectors/event"},
@@ -80,8 +81,8 @@ var allowedInternal = map[string][]string{
 	"collectors/codec":                  {},
 }
 
-// allowedExternal lists the third-party packages that the core may import, and the packages that
-// may import them.
+// allowedExternal maps each third-party dependency to the packages under collectors/ that may
+// import it.
 var allowedExternal = map[string][]string{
 	"github.com/dchest/siphash":          {"collectors/session"},
 	"github.com/mileusna/useragent":      {"collectors/session"},
@@ -89,9 +90,9 @@ var allowedExternal = map[string][]string{
 	"go.yaml.in/yaml/v3":                 {"collectors/configfile"},
 }
 
-// impure lists the standard packages that read a clock, synchronize goroutines, generate random
-// numbers or do I/O. net/url is exempt because it only parses. For package time, impureTime lists
-// the forbidden names.
+// impure lists the standard packages that code under collectors/ must not import, because they read
+// a clock, synchronize goroutines, generate random numbers or do I/O. net/url is exempt because it
+// only parses. Package time is allowed, except for the names in impureTime.
 var impure = []string{
 	"context", "crypto/rand", "io/fs", "io/ioutil", "log", "math/rand", "net", "os", "plugin", "runtime", "sync", "syscall", "testing",
 }
@@ -150,7 +151,8 @@ func requirePure(t *testing.T, file, from, to, ours string, own bool) {
 	}
 }
 
-// The core must not read a clock, start a goroutine, use a channel or define an init function.
+// Code under collectors/ must be deterministic, so it must not read a clock, start a goroutine, use
+// a Go channel or define an init function.
 func TestCoreHasNoClocksOrConcurrency(t *testing.T) {
 	files, all := sources(t)
 	for _, s := range all {

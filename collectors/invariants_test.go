@@ -59,8 +59,8 @@ func TestMetricsAreConsistentWithEachOther(t *testing.T) {
 	}
 }
 
-// The generated streams must make every series with enum labels non-zero. Otherwise, the comparison
-// with the reference would not cover it.
+// The random streams must exercise every value of every enum label. A series that always stays 0
+// would match the reference implementation without testing anything.
 func TestGeneratedStreamsCoverAllSeries(t *testing.T) {
 	testutil.Slow(t)
 	sums := map[string]float64{}
@@ -80,7 +80,7 @@ func TestGeneratedStreamsCoverAllSeries(t *testing.T) {
 		if hasAnyPrefix(id, []string{UsersActive.Name, Traffic.Name, LabelOverflow.Name}) || !referenceMetrics[m[1]+m[2]] {
 			continue
 		}
-		change := fromTo.FindStringSubmatch(id) // a change from a value to itself never occurs
+		change := fromTo.FindStringSubmatch(id) // series such as from="positive",to="positive" are expected to stay 0
 		require.Equal(t, change != nil && change[1] == change[2], v == 0, id)
 	}
 }

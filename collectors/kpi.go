@@ -9,23 +9,26 @@ import (
 )
 
 // KPI defines a key performance indicator as a count or as the quotient of two counts. Each KPI is
-// declared once, in its module's file. Panels, alerts, recording rules and reports translate that
-// declaration into PromQL, and the offline commands evaluate it directly on a [Set], so they cannot
-// disagree.
+// declared once, in its module's file. Panels, alerts, recording rules and reports translate the
+// declaration into PromQL, and the offline commands evaluate it directly on a [Set]. Sharing one
+// declaration keeps their results consistent.
 type KPI struct {
 	Name        string
 	Description string // one or two sentences for the reader
 	Unit        Unit
 	Part        Count
-	Whole       Count // the denominator; if it has no series, the KPI's value is Part
+	Whole       Count // the denominator of a ratio or average; empty for a plain count, whose value is the Part field
 	LowIsBad    bool  // whether low values are bad, rather than high values
 	Key         bool  // whether this is one of the main KPIs that reports show first
 
-	// Within indicates that Part is a subset of Whole and has free-form labels. Such series only
-	// appear with their first increment, so a missing Part is treated as 0 if Whole exists.
+	// Within makes a ratio show 0 instead of no data if the numerator's series does not exist yet.
+	// Set it if the numerator is a subset of the denominator and has free-form labels, such as
+	// failed calls among all calls. A series with free-form labels only appears with its first
+	// increment.
 	Within bool
-	// Bounds holds the minimum and maximum of the quotient. Without them, changes to ratings that
-	// were first given before the queried period could push the value out of range.
+	// Bounds holds the minimum and maximum to which the KPI's value is clamped. A KPI based on
+	// ratings needs them, because a user who changes a rating from before the queried period could
+	// push the value out of range.
 	Bounds []float64
 	// GroupBy splits the KPI into one value per combination of these labels. FormatValue, if set,
 	// converts a label value to display text.
@@ -96,11 +99,10 @@ type Series struct {
 	Read   Read
 	Where  []Match
 	Minus  bool    // whether the term is subtracted
-	UpTo   float64 // with ReadCount, the bucket bound up to which observations are counted
+	UpTo   float64 // if set, ReadCount only counts the observations up to this histogram bucket bound
 
-	// Legacy holds equivalent counters that predate this gauge. Reports use them if the data in
-	// Prometheus is older than the gauge. They count first ratings only, and do not reflect later
-	// changes.
+	// Legacy is a fallback for periods before this gauge was introduced. Reports then query these
+	// older counters instead. The counters only include first ratings, so they miss later changes.
 	Legacy []Series
 }
 
@@ -110,8 +112,8 @@ func (s Series) Windowed() bool {
 	return slices.ContainsFunc(s.Metric.Labels, func(l metric.Label) bool { return l.Name == Window.Name })
 }
 
-// Match is a label filter. It keeps the series whose label has one of the values, or none of them
-// if Not is set.
+// Match is a label filter. It keeps the series whose label has one of the values. If the Not field
+// is set, it excludes those series instead.
 type Match struct {
 	Label  metric.Label
 	Not    bool
@@ -214,10 +216,10 @@ func Mean(name, description string, unit Unit, count Count) KPI {
 	return KPI{Name: name, Description: description, Unit: unit, Part: sum, Whole: count}
 }
 
-// within returns a copy of k with [KPI.Within] set.
+// within returns a copy of k that shows 0 if its numerator has no series yet. See [KPI.Within].
 func (k KPI) within() KPI { k.Within = true; return k }
 
-// key returns a copy of k with [KPI.Key] set.
+// key returns a copy of k that is marked as a main KPI, which reports show first.
 func (k KPI) key() KPI { k.Key = true; return k }
 
 // lowIsBad returns a copy of k with [KPI.LowIsBad] set.

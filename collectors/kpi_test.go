@@ -21,10 +21,10 @@ var unlistedKPIs = map[string][]KPI{
 	"feedback": {Reviewable, RatedShare, NegativeShare}, "satisfaction": {SurveysShown}, "stream": {RejectedEvents, DelayOfEvents},
 }
 
-// formatKPIs describes a module's inputs and KPIs for the golden file. Each line shows a KPI's
-// value, or its numerator and denominator, as of the last event and in the shortest window.
-// Headlines start with "!". A net change is followed by the value of its legacy counters. Unlike in
-// reports and dashboards, negative differences are not clamped to 0.
+// formatKPIs renders a module's KPIs as text for the golden file kpis.txt. Each line shows one
+// KPI's value, or its numerator and denominator, after the last event. Rolling windows use the 1d
+// window. Headline KPIs start with "!". If a KPI has [Series.Legacy] counters, their value follows
+// "at first". Unlike in reports and dashboards, negative differences are not clamped to 0.
 func formatKPIs(s *Set, m *Module) string {
 	var out strings.Builder
 	fmt.Fprintf(&out, "%s, filled by %s, shown in %s\n", m.Title, strings.Join(m.Needs(), " "), m.Dashboard)
@@ -110,8 +110,8 @@ func (n sampleReader) count(c Count, each []metric.Label) map[string]float64 {
 	return sums
 }
 
-// Small samples give NaN. Otherwise, a difference of 2.5 standard deviations gives a significance
-// of 1.
+// Significance must return NaN for fewer than 30 samples. With enough samples, it must return 1 for
+// an increase of 2.5 standard deviations.
 func TestSignificanceScalesWithSampleSize(t *testing.T) {
 	require.True(t, math.IsNaN(Containment.Significance(0.9, 0.1, 29, 1000)))
 	require.True(t, math.IsNaN(Containment.Significance(0.9, 0.1, 1000, 29)))
@@ -124,10 +124,10 @@ func TestSignificanceScalesWithSampleSize(t *testing.T) {
 		{Containment, 0.5, 0.5, 30, 30, 0, 0},
 		{Containment, 0.55, 0.5, 1250, 1250, 0.99, 1.01},   // the standard deviation is 0.02
 		{Containment, 0.5, 0.55, 1250, 1250, -1.01, -0.99}, // the same difference, as a decrease
-		{Containment, 0.55, 0.5, 2500, 1e9, 3.95, 4.05},    // the standard deviation is 0.01 if the other ratio is known precisely
+		{Containment, 0.55, 0.5, 2500, 1e9, 3.95, 4.05},    // the standard deviation is 0.01 if the earlier period has a huge sample
 		{Containment, 0.1, 0.07, 1e9, 625, 1.1, 1.2},       // the standard deviation is smaller near 0 or 1
 		{AverageScore, 3.2, 3, 1e9, 625, 1.99, 2.02},       // the standard deviation is 0.0566 on the scale from 1 to 5
-		{AverageScore, 3, 3.2, 1250, 1250, -2.02, -1.99},   // the same standard deviation, with twice as many cases in both periods
+		{AverageScore, 3, 3.2, 1250, 1250, -2.02, -1.99},   // the same standard deviation as above, from two equal samples
 	} {
 		t.Run(fmt.Sprintf("%s from %v (n=%v) to %v (n=%v)", c.kpi.Name, c.before, c.was, c.now, c.cases), func(t *testing.T) {
 			have := c.kpi.Significance(c.now, c.before, c.cases, c.was)

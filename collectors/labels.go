@@ -58,7 +58,8 @@ func windowNames(windows []time.Duration) []string {
 	return names
 }
 
-// NearestWindow returns the window whose ratio to length is closest to 1.
+// NearestWindow returns the rolling window that best matches a period of the given length. It
+// compares ratios rather than differences, so 15 days is nearer to 30d than to 7d.
 func NearestWindow(windows []time.Duration, length time.Duration) time.Duration {
 	ratio := func(w time.Duration) float64 { return math.Abs(math.Log(w.Hours() / length.Hours())) }
 	return slices.MinFunc(windows, func(a, b time.Duration) int { return cmp.Compare(ratio(a), ratio(b)) })

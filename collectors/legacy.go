@@ -23,8 +23,9 @@ var (
 	legacyRatings = []string{event.Positive.String(), event.Negative.String(), event.Neutral.String()}
 )
 
-// legacyLabels lists the labels that old checkpoints used, by version and metric name, excluding
-// bot and channel. It only covers metrics whose labels have changed since then or may change.
+// legacyLabels lists the labels that a metric had in an old checkpoint version, because those
+// versions saved values without label names. It is keyed by version and metric name, and omits the
+// bot and channel labels. Metrics that are not listed are assumed to have had their current labels.
 var legacyLabels = map[uint64]map[string][]metric.Label{
 	1: {
 		"bot_chats_started_total": {}, "bot_handover_chats_total": {},

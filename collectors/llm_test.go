@@ -40,8 +40,8 @@ func TestLargeCostsDoNotOverflow(t *testing.T) {
 	require.Equal(t, 100.0*event.MaxCost, sampleReader{s}.Sum(LLMCost))
 }
 
-// A counter that wrapped around would look like a reset, and Prometheus would count its tokens
-// twice.
+// A token counter must stop at its maximum instead of wrapping around. Prometheus would take a
+// wraparound for a counter reset and compute a wrong increase.
 func TestTokensNeverWrap(t *testing.T) {
 	s, last := New(Defaults()), 0.0
 	for i := range 3000 {

@@ -25,10 +25,9 @@ func allDefs() []*metric.Def {
 
 var metricName = regexp.MustCompile(`\bbot_[a-z0-9_]+`)
 
-// Each metric name must appear in exactly one string literal, which is its definition. The
-// legacy.go files are exempt, because the names in old checkpoints stay the same even if a metric
-// is renamed.
-// The reference implementation is exempt too, because it must not share the definitions.
+// Each metric name must appear in exactly one string literal, which is its definition. There are
+// two exceptions. legacy.go repeats names because old checkpoints keep them even if a metric is
+// renamed. The reference implementation repeats them because it must be independent.
 func TestMetricNamesAreSpelledOnce(t *testing.T) {
 	known := map[string]string{} // also contains the histogram names with _bucket, _sum and _count
 	for _, d := range allDefs() {

@@ -16,8 +16,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/reference"
 )
 
-// applyDelayed applies messages, which may include ticks, to a new Set. It adds late to every
-// stored time.
+// applyDelayed applies messages to a new Set as if NATS had stored each of them later by the given
+// duration.
 func applyDelayed(messages []reference.Message, late time.Duration) *Set {
 	s, d := New(Defaults()), event.NewDecoder(event.Config{})
 	for _, m := range messages {
@@ -39,8 +39,9 @@ func metricNames(is func(*metric.Def) bool) (names []string) {
 	return names
 }
 
-// isAgeGauge reports whether a metric is a gauge of elapsed time, such as an age. Partitions of
-// such a gauge combine by maximum rather than by sum.
+// isAgeGauge reports whether a metric is a gauge of elapsed time, such as the longest current wait.
+// Its values from several partitions of a stream cannot be added up, because the total is their
+// maximum.
 func isAgeGauge(d *metric.Def) bool {
 	return d.Type == metric.TypeGauge && strings.HasSuffix(d.Name, "_seconds")
 }
@@ -81,8 +82,8 @@ func TestConstantDelayKeepsEventTimeMetrics(t *testing.T) {
 	}
 }
 
-// Reading gauges at a later time must give the same values as advancing stream time to that point
-// with a tick.
+// Reading the gauges as of a future time must give the same values as actually advancing stream
+// time to that point with a tick (an empty message).
 func TestReadingAheadEqualsTick(t *testing.T) {
 	gauges := metricNames(func(d *metric.Def) bool { return d.Type == metric.TypeGauge })
 	read := func(s *Set, now int64) map[string]float64 {
@@ -105,9 +106,9 @@ func TestReadingAheadEqualsTick(t *testing.T) {
 	}
 }
 
-// If whole chats arrive in one burst after an outage, the chats, users, waits and ratings must be
-// the same. Repeat contacts are excluded, because the order in which a user's chats close may
-// change.
+// Events that arrive in one burst after an outage must give the same metrics as events that arrive
+// on time. Metrics that depend on the arrival time are excluded. So are repeat contacts, because a
+// burst can change the order in which a user's chats close.
 func TestBurstChangesNothing(t *testing.T) {
 	arriving := metricNames(func(d *metric.Def) bool { return isWindowed(d) || dependsOnStoredTime(d) || d == ChatsRecontacted })
 	for seed := range int64(6) {
@@ -118,8 +119,8 @@ func TestBurstChangesNothing(t *testing.T) {
 		for i := range burst {
 			burst[i].Stored = first.Add(21 * time.Hour)
 		}
-		// A single tick would be doubted as a time jump, so send two. All chats have then timed out
-		// in both runs.
+		// Advance time until all chats have timed out in both runs. This takes two ticks, because a
+		// single jump of more than a day is ignored as a possible clock error.
 		end := reference.Tick(last.Add(48 * time.Hour))
 		want, have := applyDelayed(append(onTime, end, end), 0), applyDelayed(append(burst, end, end), 0)
 		different := slices.DeleteFunc(reference.Differences(series(want, want.Clock()), series(have, have.Clock())),
@@ -164,8 +165,8 @@ func TestPartitionsAddUp(t *testing.T) {
 	}
 }
 
-// Sending every fact to every module must not change any metric. Otherwise, a module's list of
-// event kinds is incomplete.
+// A module only receives the event kinds that it lists. If sending every event to every module
+// changes a metric, one of those lists is incomplete.
 func TestModulesListAllKindsThatTheyCount(t *testing.T) {
 	for seed := range int64(4) {
 		some, all := New(Defaults()), New(Defaults())

@@ -29,8 +29,9 @@ func replayWithChanges(cfg Config, lines [][]byte, changes map[int]Config) *repl
 	return f
 }
 
-// A channel that is configured in two spellings keeps its own timeout, even if its label has
-// overflowed.
+// If "Kiosk" and "kiosk" have different timeouts, an open chat must keep the timeout for its exact
+// spelling when the settings are reloaded. This must also work if the chat's channel label is
+// "__other__".
 func TestReconfigureKeepsTimeoutOfChannelSpelling(t *testing.T) {
 	const event = `{"specversion":"1.0","id":"%d","source":"s","type":"bot.chat.started","time":"2026-03-02T%s:00:00Z","data":{"bot":"b","channel":"%s","chat":"c","user":"u"}}`
 	lines := [][]byte{fmt.Appendf(nil, event, 1, "09", "web"), fmt.Appendf(nil, event, 2, "09", "Kiosk"), fmt.Appendf(nil, event, 3, "11", "web")}
@@ -146,8 +147,8 @@ func sumOverPairs(s *Set) map[string]float64 {
 			}
 		}
 	}
-	// A CSAT rating that was given under __other__ and corrected under the bot's own label sums to
-	// 0.
+	// Drop the series that sum to 0. This happens if a CSAT rating is given while its bot is
+	// counted under "__other__", and is changed after the bot gets its own label.
 	maps.DeleteFunc(sum, func(_ string, v float64) bool { return v == 0 })
 	return sum
 }
@@ -171,8 +172,8 @@ func TestRaisingBotLimitKeepsTotals(t *testing.T) {
 	})
 }
 
-// A user from a very old event can expire on the same day on which the user's bot gets its own
-// label.
+// A user who was first seen in a very old event expires almost at once. The day's message counts
+// must stay correct if, on the same day, a raised limit moves the user's bot out of "__other__".
 func TestRaisingBotLimitHandlesExpiredUser(t *testing.T) {
 	few := Defaults()
 	few.MaxBots = 1
@@ -182,7 +183,7 @@ func TestRaisingBotLimitHandlesExpiredUser(t *testing.T) {
 		f.apply([]byte(fmt.Sprintf(`{"specversion":"1.0","id":%q,"source":"s","type":"bot.message.user","storedtime":%[1]q,"data":{"bot":"second","channel":"web","chat":"c","user":"u"}}`, clock)))
 	}
 	say("2026-03-01T00:00:00Z")
-	for i := range 2000 { // each message sweeps one shard of the users
+	for i := range 2000 { // send enough messages for the incremental cleanup to delete the expired user
 		f.apply([]byte(`{"storedtime":"2027-05-13T` + fmt.Sprintf("%02d", i/100) + `:00:00Z"}`))
 	}
 	f.set = f.set.Reconfigure(Defaults())

@@ -38,13 +38,16 @@ func referenceModes() []referenceMode {
 		{"hostile", reference.Stream, func(*Config) {}},
 		{"stories", reference.Stories, func(*Config) {}},
 		{"wide", reference.WideStream, func(c *Config) { c.MaxAgents = 20 }},
-		// Topics are admitted as label values in the order in which chats close.
+		// Few topics are allowed here, to test that topics claim their label values in the order in
+		// which chats close.
 		{"few chats", reference.OrderedStories, func(c *Config) { c.Session.MaxChats, c.MaxTopics = 8, 2 }},
 		{"few ids", reference.Stories, func(c *Config) { c.Session.DedupMax = 20 }},
 		{"small limits, hostile", reference.Stream, smallLimits},
 		{"small limits", reference.Stories, smallLimits},
 		{"other times, hostile", reference.Stream, otherTimes},
-		{"other times", reference.OrderedStories, otherTimes}, // after a time jump, a user's last chat would otherwise be ambiguous
+		// This mode needs OrderedStories. With tied deadlines after a time jump, it would be
+		// ambiguous which of a user's chats closed last.
+		{"other times", reference.OrderedStories, otherTimes},
 		{"berlin", reference.Stories, func(c *Config) { c.Session.Location = berlin }},
 		{"kathmandu", reference.Stream, func(c *Config) { c.Session.Location, c.IncludeTest = kathmandu, true }},
 		{"operator timeout", reference.Stories, func(c *Config) { c.Session.OperatorTimeout = 40 * time.Minute }},
@@ -162,7 +165,9 @@ func compareWithReference(t *testing.T, mode referenceMode, messages []reference
 	diff := func(messages []reference.Message) []string {
 		cfg, usual := Defaults(), Defaults()
 		mode.config(&cfg)
-		usual.Session.Retention = cfg.Session.Retention // users expire incrementally, so a longer retention would revive some of them
+		// Keep the retention unchanged. Expired users are deleted gradually, so a longer retention
+		// would bring back those that have not been deleted yet.
+		usual.Session.Retention = cfg.Session.Retention
 		return differences(reference.ComputeMessages(messages, optionsOf(cfg), optionsOf(usual), optionsOf(cfg)), applyMessages(t, messages, cfg, usual, cfg))
 	}
 	diffs := diff(messages)
@@ -206,8 +211,9 @@ func applyMessages(t require.TestingT, messages []reference.Message, cfg Config,
 	return series(f.set, f.set.Clock())
 }
 
-// metricOf extracts the metric name from a series ID. For the overflow counter, it extracts the
-// value of the metric label instead.
+// metricOf extracts the metric name from a series such as `name{label="value"}` into its second
+// group. For bot_label_overflow_total, it extracts the value of the "metric" label into its first
+// group instead.
 var metricOf = regexp.MustCompile(`^bot_label_overflow_total\{.*metric="(.*?)"|^(.*?)(?:_bucket|_sum|_count)?(?:\{|$)`)
 
 // referenceMetrics is the set of metrics that the reference implementation computes. The other
@@ -228,14 +234,14 @@ var referenceMetrics = func() map[string]bool {
 		}
 	}
 	defined := allDefs()
-	maps.DeleteFunc(names, func(name string, _ bool) bool { // the metric's module has been removed
+	maps.DeleteFunc(names, func(name string, _ bool) bool { // drop metrics whose KPI module was deleted from the repository
 		return !slices.ContainsFunc(defined, func(d *metric.Def) bool { return d.Name == name })
 	})
 	return names
 }()
 
-// keepComparable removes the metrics that the reference does not compute, and all series whose value is
-// 0. The examples cover those.
+// keepComparable removes the metrics that the reference implementation does not compute, and all
+// series whose value is 0. The golden files in testdata cover both.
 func keepComparable(series map[string]float64) map[string]float64 {
 	maps.DeleteFunc(series, func(id string, v float64) bool {
 		if v == 0 {
@@ -247,7 +253,8 @@ func keepComparable(series map[string]float64) map[string]float64 {
 	return series
 }
 
-// The stream is short enough to compare the implementations after every few messages.
+// This test compares intermediate results with the reference implementation, every few messages.
+// That is slow, so the stream is short.
 func TestPrefixesMatchReference(t *testing.T) {
 	mode := referenceModes()[slices.IndexFunc(referenceModes(), func(m referenceMode) bool { return m.name == "stories" })]
 	messages := reference.Messages(mode.stream(99, 150))

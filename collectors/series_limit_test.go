@@ -76,8 +76,8 @@ func samplesOfOther(s *Set) (n int) {
 	return n
 }
 
-// At the series limit, new label values become metric.Other. No increment is lost, and the overflow
-// is counted.
+// At the series limit, new label values must become "__other__". No increment may be lost, and
+// bot_label_overflow_total must count the replacements.
 func TestSeriesLimitLosesNoIncrements(t *testing.T) {
 	testutil.Slow(t)
 	apply := func(cfg Config) *Set {

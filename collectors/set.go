@@ -18,7 +18,7 @@ type Set struct {
 	otherChan metric.Row
 	stream    streamCounters
 	modules   []*Module
-	byKind    [][]*Module // modules by event kind; the entry for event.None lists all modules
+	byKind    [][]*Module // the modules that count each event kind; the entry for event.None lists all modules
 	families  []metric.Family
 	stateful  []metric.Stateful
 	onClock   func(next int64)    // optional; see OnClock
@@ -34,7 +34,7 @@ const (
 	Rejected              // not a valid event
 	Ignored               // a valid event whose env is "test"
 	Duplicate             // an event that was already counted
-	Ticked                // a tick, which only advances stream time
+	Ticked                // an empty "tick" message, which only advances stream time
 )
 
 // New returns an empty Set.
@@ -72,9 +72,9 @@ func newSet(cfg Config) *Set {
 	return s
 }
 
-// Apply updates the state with one stream message and reports how the message was handled. stored
-// is the time at which NATS stored the message, in Unix nanoseconds. The message is either the
-// decoded event e or, if decoding failed, reject. Apply does not retain e.
+// Apply updates the state with one stream message and reports how the message was handled. The
+// first argument is the time at which NATS stored the message, in Unix nanoseconds. Pass either the
+// decoded event or, if decoding failed, the rejection. Apply does not retain the event.
 func (s *Set) Apply(stored int64, e *event.Event, reject *event.Reject) Disposition {
 	valid := e
 	if reject != nil {
@@ -141,12 +141,12 @@ func (s *Set) count(f *session.Fact) {
 func (s *Set) AddLost(n uint64) { s.stream.lost.Add(0, n) }
 
 // OnClock registers f to be called just before stream time advances, with the new time as its
-// argument. At that point, exactly the messages stored before the new time have been applied. f may
-// therefore read the metrics as of any time between [Set.Clock] and next.
+// argument. At that point, all messages stored before the new time have been applied, and no later
+// messages. f may therefore read the metrics as of any time between [Set.Clock] and the new time.
 func (s *Set) OnClock(f func(next int64)) { s.onClock = f }
 
-// OnFact registers f to be called with each fact after the modules have counted it. f must not
-// retain the fact, because it is reused.
+// OnFact registers f to be called with each [session.Fact] after the modules have counted it. f
+// must not retain its argument, which is reused.
 func (s *Set) OnFact(f func(*session.Fact)) { s.onFact = f }
 
 // Clock returns the stream time, which is the latest stored time of any message so far, in Unix

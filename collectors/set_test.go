@@ -35,7 +35,8 @@ func TestFirstEventCreatesAllEnumSeries(t *testing.T) {
 	}
 }
 
-// A receiver can report many rejected events in one dead letter.
+// The HTTP receiver can report many rejected events in a single dead letter message. All of them
+// must be counted.
 func TestDeadLetterCountsAllRejectedEvents(t *testing.T) {
 	f := newReplayer(Defaults())
 	deadLetter, err := (&event.Reject{Reason: event.MissingField, Kind: event.ChatEnded, Field: "data.chat", Refused: 17}).DeadLetter("/r", "1")
@@ -71,8 +72,8 @@ func TestLastEventTimeSurvivesRestart(t *testing.T) {
 	}
 }
 
-// A counter's start time is the stored time of its first message, even after a restart. The same
-// applies to gauges that are read as a net change.
+// A counter's start time must be the stored time of its first message, even after a restart. Gauges
+// have no start time, except for the running totals of ratings, which are queried like counters.
 func TestStartTimesSurviveRestart(t *testing.T) {
 	f := newReplayer(Defaults())
 	f.apply([]byte("no event, and no time"))
@@ -98,8 +99,8 @@ func TestStartTimesSurviveRestart(t *testing.T) {
 	}
 }
 
-// Reading at a later time advances windows and hides timed-out chats in the result, but must not
-// modify the state.
+// Reading the gauges as of a later time must move the rolling windows and exclude timed-out chats,
+// but it must not modify the state.
 func TestReadingChangesNothing(t *testing.T) {
 	f := newReplayer(Defaults())
 	f.apply(eventAt("2026-03-02T09:00:00Z", "message.user", "c", `,"user":"u"`))
@@ -122,8 +123,9 @@ func TestReadingChangesNothing(t *testing.T) {
 	requireSameSections(t, before, encodeSections(f.set.Sections()))
 }
 
-// The error names the invalid section. A module's section may be missing, because the module may be
-// new.
+// Restore must reject a missing, too new or overlong section with an error that names the section.
+// Optional sections and the sections of KPI modules may be missing, because an older release may
+// not have had them.
 func TestRestoreRejectsInvalidSections(t *testing.T) {
 	saved, _, _ := checkpoint()
 	without := func(name string) []RawSection {

@@ -2,33 +2,35 @@ package collectors
 
 import "math"
 
-// MinSampleSize is the smallest number of cases for which a ratio is compared between two periods.
+// MinSampleSize is the smallest denominator, such as the number of chats or ratings, for which a
+// ratio is compared between two periods.
 const MinSampleSize = 30
 
 // Testable reports whether a change in the KPI between two periods can be tested for statistical
-// significance. This is true for ratios and scores in which each case is counted once. It is false
-// for rolling windows of users, because the two samples overlap and the number of known users grows
-// from week to week.
+// significance. This is true for ratios and scores whose denominator is a single count, such as the
+// number of chats. It is false for rolling windows of users, because the two samples overlap and
+// the number of known users grows from week to week.
 func (k KPI) Testable() bool {
 	return len(k.Whole.Series) == 1 && (k.Unit == UnitRatio || k.Unit == UnitScore) && !k.Windowed()
 }
 
 // NoiseFactor returns the constant of the significance test. A difference between two periods with
-// n1 and n2 cases is significant if its square exceeds NoiseFactor * (1/n1 + 1/n2) times the
+// sample sizes n1 and n2 is significant if its square exceeds NoiseFactor * (1/n1 + 1/n2) times the
 // variance term that [KPI.Significance] computes.
 func (k KPI) NoiseFactor() float64 {
 	const threshold = 2.5               // standard deviations by which two periods must differ
-	factor := threshold * threshold / 4 // the variance term uses the sum of both values, so it is four times the variance of one case
+	factor := threshold * threshold / 4 // the variance term in Significance is four times the variance of one observation
 	if k.Unit == UnitScore {
 		factor /= 2 // scores vary less than ratios, because few ratings are at the ends of the scale
 	}
 	return factor
 }
 
-// Significance compares a ratio or score between two periods, relative to the random variation
-// expected for their sample sizes. A result of 1 or more is a significant increase, and -1 or less
-// is a significant decrease. The result is NaN if either period has fewer than [MinSampleSize]
-// cases. The dashboards use the same formula.
+// Significance tests whether a ratio or score changed between two periods by more than random
+// variation would explain. The arguments are the KPI's current and previous values, followed by the
+// two sample sizes. A result of 1 or more is a significant increase, and -1 or less is a
+// significant decrease. The result is NaN if either sample is smaller than [MinSampleSize]. The
+// dashboards use the same formula.
 func (k KPI) Significance(now, before, cases, casesBefore float64) float64 {
 	if !(min(cases, casesBefore) >= MinSampleSize) {
 		return math.NaN()

@@ -53,8 +53,8 @@ const ignoredTest ignoreReason = 1 // the event's env is "test"
 
 func (i ignoreReason) String() string { return [...]string{"", "test", ""}[min(i, 2)] }
 
-// streamCounters holds the stream metrics that the Set updates directly, mostly for messages that
-// produce no fact.
+// streamCounters holds the stream metrics that the Set updates directly. Most of them count
+// messages that never reach the modules, such as rejected and duplicate events.
 type streamCounters struct {
 	rejected   *metric.Rows
 	duplicates *metric.CounterVec

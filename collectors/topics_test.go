@@ -28,7 +28,7 @@ func TestChatsBeyondTopicLimitCountAsOther(t *testing.T) {
 		apply(event.ChatStarted, chat, fmt.Sprint("topic", chat))
 	}
 	apply(event.ChatStarted, bound, "one more")
-	apply(event.ChatStarted, 0, "renamed") // only fits once the chat's old topic is released
+	apply(event.ChatStarted, 0, "renamed") // fits in the full topic table only because it replaces the chat's old topic
 	for chat := range bound + 1 {
 		if chat == 1000 {
 			f = f.restarted(t)

@@ -25,7 +25,7 @@ func (d weekday) String() string {
 	return strconv.Itoa(int(d))
 }
 
-// dayHour is an hour of the day plus 1.
+// dayHour is an hour of the day plus 1, because enum label values must start at 1.
 type dayHour uint8
 
 func (h dayHour) String() string {

@@ -8,7 +8,8 @@ import (
 	"pgregory.net/rapid"
 )
 
-// The test includes daylight saving transitions.
+// The cached weekday and hour must match a direct time zone lookup, including around daylight
+// saving transitions.
 func TestLocalHourCacheMatchesZoneLookup(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		zone, err := time.LoadLocation(rapid.SampledFrom([]string{"UTC", "Europe/Berlin", "Asia/Kathmandu", "America/St_Johns", "Australia/Lord_Howe"}).Draw(t, "zone"))

@@ -13,8 +13,8 @@ const (
 	oneDay = 24 * hour
 )
 
-// advanceTo returns an event that only serves to advance stream time. It has an event time, so that
-// a jump is confirmed.
+// advanceTo returns an event that only serves to advance stream time. Its event time equals its
+// stored time, so that a long jump is not ignored as a clock error.
 func advanceTo(seconds float64) string { return withTime(seconds, ev(seconds, "csat.offered", "")) }
 
 func TestUsersLeaveRollingWindows(t *testing.T) {

@@ -41,7 +41,7 @@ func newUsers(d deps) *Module {
 }
 
 // activeUsers is a metric family that reads the active users from the session state. It has one
-// series per user group and window.
+// series per combination of bot, channel, device, browser and rolling window.
 type activeUsers struct {
 	pairs    *metric.Pairs
 	sessions *session.State

@@ -154,8 +154,8 @@ func (r *Reader) Word() uint64 {
 // Bool reads one byte.
 func (r *Reader) Bool() bool { return r.Uint() == 1 }
 
-// Len reads the length of a list whose elements occupy at least size bytes each. It fails if the
-// remaining bytes cannot hold that many elements, so a corrupt length cannot cause a huge
+// Len reads the length of a list. The size argument is the minimum number of bytes per element. Len
+// fails if the remaining bytes cannot hold the list, so that a corrupt length cannot cause a huge
 // allocation.
 func (r *Reader) Len(size int) int {
 	n := r.Uint()

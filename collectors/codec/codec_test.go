@@ -9,7 +9,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-// step writes one value and reads it back.
+// step holds a test value, with the functions that write it and read it back.
 type step struct {
 	write func(*Writer)
 	read  func(*Reader) any

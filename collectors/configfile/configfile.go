@@ -30,7 +30,9 @@ var commonMistakes = []struct {
 // Parse parses text as a single YAML document. The returned node is empty if text contains only
 // comments.
 func Parse(text []byte) (*yaml.Node, error) {
-	if !bytes.HasPrefix(text, []byte("\xff\xfe")) && !bytes.HasPrefix(text, []byte("\xfe\xff")) { // YAML also supports UTF-16
+	// Require UTF-8, unless the file starts with a UTF-16 byte order mark, which YAML also
+	// supports.
+	if !bytes.HasPrefix(text, []byte("\xff\xfe")) && !bytes.HasPrefix(text, []byte("\xfe\xff")) {
 		for i, line := range bytes.Split(text, []byte("\n")) {
 			if !utf8.Valid(line) {
 				return nil, fmt.Errorf("line %d is not UTF-8, as an umlaut is in a file saved as ANSI; save it as UTF-8", i+1)

@@ -23,8 +23,9 @@ func Name(n *yaml.Node) (name string, ok bool) {
 	return name, n.Kind == yaml.ScalarNode && name != "" && !(plain && (listOrPattern.MatchString(name) || hasTypographicQuotes(name)))
 }
 
-// listOrPattern matches the list separators, wildcards and regular expression syntax that other
-// programs accept in their settings.
+// listOrPattern detects a name that was probably meant as a list, wildcard or regular expression,
+// such as "a, b" or "shop*". Other programs accept that syntax in their settings, but the exporter
+// would take it literally.
 var listOrPattern = regexp.MustCompile(`[,;|*]|\.\+|^\^|\$$`)
 
 func hasTypographicQuotes(name string) bool {

@@ -18,8 +18,9 @@ func NewFreeFormAmountVec(d *Def, p *Pairs, overflow *Rows, limits ...*LabelLimi
 	return &FreeFormAmountVec{freeFormFamily: newFreeFormFamily(d, p, overflow, limits)}
 }
 
-// AddNanos adds an amount in billionths to the series with the given extra label values. It returns
-// the values after limits have been applied.
+// AddNanos adds an amount in billionths to the series with the given label values, which exclude
+// bot and channel. It returns the values that were actually used, which may be truncated or
+// "__other__".
 func (c *FreeFormAmountVec) AddNanos(p Pair, clock int64, nanos uint64, values ...string) []string {
 	i := c.series(p, clock, values)
 	if i == len(c.v) {
@@ -36,7 +37,7 @@ func (c *FreeFormAmountVec) AddNanos(p Pair, clock int64, nanos uint64, values .
 func (c *FreeFormAmountVec) Read(dst []float64, _ int64) []float64 {
 	for _, v := range c.v {
 		n := float64(v.whole) + float64(v.nano)/1e9
-		if v.whole < 9e6 { // the total in billionths is exact in a float64, so a single division rounds correctly
+		if v.whole < 9e6 { // small totals fit exactly in a float64 as billionths, which avoids a second rounding error
 			n = float64(v.whole*1e9+v.nano) / 1e9
 		}
 		dst = append(dst, n)

@@ -20,17 +20,18 @@ func Samples(families []Family) (n int) {
 // Budget limits the total number of samples across all metrics. Per-label limits are not enough,
 // because they multiply.
 //
-// Families call Pairs.HasCapacity before creating a series. If there is no capacity, the
-// observation goes to a series labeled Other, which is always allowed, so nothing is lost. Series
-// are never removed, so a rejected series stays rejected and the Budget needs no state of its own.
+// A metric family calls Pairs.HasCapacity before it creates a series. If the budget is used up, the
+// observation goes to a series labeled "__other__", which is always allowed, so nothing is lost.
+// Series are never removed, so a rejected series stays rejected and the Budget needs no state of
+// its own.
 type Budget struct {
 	max         int
-	pairSamples int // number of samples that a new pair adds
+	pairSamples int // number of samples that a new (bot, channel) pair adds
 	families    []Family
 }
 
-// NewBudget returns a Budget that allows max samples across families. Each new bot and channel pair
-// uses pair samples.
+// NewBudget returns a Budget that limits the families to max samples in total. The pair argument is
+// the number of samples that each new (bot, channel) pair adds.
 func NewBudget(max, pair int, families []Family) *Budget { return &Budget{max, pair, families} }
 
 // HasCapacity reports whether the budget allows the given number of additional samples.
@@ -41,8 +42,8 @@ func (p *Pairs) HasCapacity(samples int) bool {
 // SetBudget applies b to all series that are subsequently created in the families that use p.
 func (p *Pairs) SetBudget(b *Budget) { p.budget = b }
 
-// withinBudget returns key if the pair already exists or fits in the budget. Otherwise, it returns
-// Other for both bot and channel.
+// withinBudget returns the given bot and channel unchanged if their series already exist or fit in
+// the sample budget. Otherwise, it returns "__other__" for both.
 func (p *Pairs) withinBudget(key [2]string) [2]string {
 	if _, ok := p.known[key]; ok || p.budget == nil || p.HasCapacity(p.budget.pairSamples) {
 		return key

@@ -2,7 +2,7 @@ package metric
 
 import "github.com/bot-exporter/bot-exporter/collectors/codec"
 
-// counters is a family of counters whose extra labels are all enums.
+// counters stores the series of a counter whose labels, apart from bot and channel, are all enums.
 type counters struct {
 	enumFamily
 	v []uint64
@@ -14,7 +14,7 @@ func newCounters(d *Def, p *Pairs, sizes ...int) counters {
 	return c
 }
 
-// Grow adds zero-valued series for new pairs.
+// Grow adds zero-valued series for newly seen (bot, channel) pairs.
 func (c *counters) Grow() {
 	for len(c.v) < c.series() {
 		c.v = append(c.v, 0)
@@ -41,9 +41,10 @@ func (c *counters) Save(w *codec.Writer) {
 // Load restores the state written by Save, even if the metric's labels have changed since.
 func (c *counters) Load(r *codec.Reader) { c.LoadAs(loadLabels(r), r) }
 
-// LoadAs restores values that were saved without label definitions, using labels to interpret them.
+// LoadAs restores values that were saved without label definitions. The caller passes the labels
+// that the metric had when it was saved.
 func (c *counters) LoadAs(labels []Label, r *codec.Reader) {
-	n, perPair := r.Len(1), 1 // total number of values, and number of values per pair
+	n, perPair := r.Len(1), 1 // total number of values, and number of values per (bot, channel) pair
 	for _, l := range labels {
 		perPair = min(perPair*len(l.Values), n+1) // capped so that corrupt input cannot overflow the product
 	}
@@ -63,13 +64,14 @@ func (c *counters) LoadAs(labels []Label, r *codec.Reader) {
 	}
 }
 
-// CounterVec is a counter without extra labels.
+// CounterVec is a counter with no labels other than bot and channel.
 type CounterVec struct{ counters }
 
-// NewCounterVec returns a counter without extra labels.
+// NewCounterVec returns a counter with no labels other than bot and channel.
 func NewCounterVec(d *Def, p *Pairs) *CounterVec { return &CounterVec{newCounters(d, p)} }
 
-// Add adds n. For a stream counter, p must be 0.
+// Add adds n to the series of the (bot, channel) pair p. For a counter without those labels, p must
+// be 0.
 func (c *CounterVec) Add(p Pair, n uint64) { c.v[p] += n }
 
 // Inc adds one.
@@ -83,7 +85,8 @@ func NewCounterVec1[A Enum](d *Def, p *Pairs) *CounterVec1[A] {
 	return &CounterVec1[A]{newCounters(d, p, enumSize[A]())}
 }
 
-// Inc adds one. It does nothing if a is zero, which means absent. For a stream counter, p must be
+// Inc adds one to the series of the (bot, channel) pair p and the label value a. It does nothing if
+// a is the zero value, which means absent. For a counter without bot and channel labels, p must be
 // 0.
 func (c *CounterVec1[A]) Inc(p Pair, a A) {
 	if a != 0 {
@@ -105,7 +108,7 @@ func NewCounterVec2[A, B Enum](d *Def, p *Pairs) *CounterVec2[A, B] {
 	return &CounterVec2[A, B]{newCounters(d, p, enumSize[A](), enumSize[B]()), enumSize[B]()}
 }
 
-// Inc adds one. It does nothing if a or b is zero, which means absent.
+// Inc adds one to a series. It does nothing if either label value is zero, which means absent.
 func (c *CounterVec2[A, B]) Inc(p Pair, a A, b B) {
 	if a != 0 && b != 0 {
 		c.v[c.index(p, a, b)]++

@@ -29,14 +29,15 @@ const (
 
 func (t Type) String() string { return [...]string{"", "counter", "gauge", "histogram"}[t] }
 
-// Label describes an enum label or a free-form label. A free-form label permanently admits the
-// first Limit distinct values in stream order, and replaces later values with Other.
+// Label describes a metric label. An enum label has a fixed list of values. A free-form label takes
+// its values from events, up to a cardinality limit. It keeps the first distinct values that it
+// sees, and replaces all later values with "__other__".
 type Label struct {
 	Name   string
 	Values []string // values of an enum label in index order; nil for a free-form label
 	Limit  int      // default cardinality limit of a free-form label
 	Scope  string   // human-readable scope of the limit, such as PerExporter
-	None   bool     // the empty value means "none" and is exempt from the limit
+	None   bool     // if true, an empty value means "none" and does not count against the limit
 }
 
 // Scopes for the limits of free-form labels.
@@ -76,7 +77,8 @@ func EnumLabel[T Enum](name string) Label {
 // OneOf returns an enum label with the given values.
 func OneOf(name string, values ...string) Label { return Label{Name: name, Values: values} }
 
-// FreeFormLabel returns a free-form label that admits limit distinct values per scope.
+// FreeFormLabel returns a label whose values come from events. The limit is its default maximum
+// number of distinct values, and the scope is where that limit applies, such as PerExporter.
 func FreeFormLabel(name string, limit int, scope string) Label {
 	return Label{Name: name, Limit: limit, Scope: scope}
 }
@@ -140,8 +142,8 @@ func (d *Def) LabelNames() []string {
 
 func (d *Def) String() string { return d.Name + "{" + strings.Join(d.LabelNames(), ",") + "}" }
 
-// combinations returns the number of value combinations of the extra labels. It panics unless they
-// are enums with the sizes in want.
+// combinations returns the number of series that the metric has per bot and channel, which is the
+// product of the sizes of its enum labels. It panics if those sizes differ from the arguments.
 func (d *Def) combinations(want ...int) int {
 	own, n := d.extraLabels(), 1
 	if len(own) != len(want) {

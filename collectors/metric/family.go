@@ -40,20 +40,20 @@ type Saver interface {
 	Load(*codec.Reader)
 }
 
-// Stateful is a Family that stores its own values rather than deriving them. Grow adds the series
-// for newly interned pairs.
+// Stateful is a Family that stores its own values rather than computing them at scrape time. Grow
+// adds the series for newly seen (bot, channel) pairs.
 type Stateful interface {
 	Family
 	Saver
 	Grow()
 }
 
-// enumFamily maps between series indexes and label values for a family whose extra labels are all
-// enums.
+// enumFamily maps between series indexes and label values for a metric whose labels, apart from bot
+// and channel, are all enums.
 type enumFamily struct {
 	def    *Def
 	pairs  *Pairs
-	stride int // number of series per pair
+	stride int // number of series per (bot, channel) pair
 }
 
 func (c *enumFamily) Def() *Def { return c.def }
@@ -74,7 +74,7 @@ func (c *enumFamily) Start(i int) int64 {
 	return c.pairs.Origin
 }
 
-// saveLabels writes the names and values of the extra labels, so that a later release can load the
+// saveLabels writes the names and values of the enum labels, so that a later release can load the
 // series even if the labels have changed.
 func (c *enumFamily) saveLabels(w *codec.Writer) {
 	w.Uint(uint64(len(c.def.extraLabels())))
@@ -99,10 +99,13 @@ func loadLabels(r *codec.Reader) []Label {
 	return list
 }
 
-// migratedOffsets maps each of a pair's series, as saved with the given labels, to its offset under
-// the current labels. A newly added label gets its first value. Series that differ only in a
-// removed label map to the same offset, so they are summed. A series with a removed value maps to
-// -1.
+// migratedOffsets lets a checkpoint be loaded after a metric's enum labels have changed. For each
+// combination of the saved label values, it returns the position of the corresponding series among
+// the current series of one bot and channel:
+//
+//   - If a label was added, the saved series gets that label's first value.
+//   - If a label was removed, several saved series get the same position, so they are summed.
+//   - If a label value was removed, its series get position -1, so they are dropped.
 func (c *enumFamily) migratedOffsets(saved []Label) []int {
 	offsets := []int{0}
 	for _, l := range saved {
@@ -118,9 +121,10 @@ func (c *enumFamily) migratedOffsets(saved []Label) []int {
 	return offsets
 }
 
-// addOffset adds the offset of value within extra label i to offset. It returns offset unchanged if
-// i is -1, meaning that the label was removed. It returns -1 if the value was removed or offset is
-// already -1.
+// addOffset accounts for one saved label value when migratedOffsets computes a series position. i
+// is the label's index among the current enum labels, or -1 if the label was removed, in which case
+// the offset is unchanged. The result is -1 if the label value was removed or the offset is already
+// -1.
 func (c *enumFamily) addOffset(offset, i int, value string) int {
 	if i < 0 || offset < 0 {
 		return offset

@@ -8,7 +8,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
 )
 
-// maxExtraLabels is the maximum number of extra labels in a family with free-form labels.
+// maxExtraLabels is the maximum number of labels, not counting bot and channel, of a metric that
+// has free-form labels.
 const maxExtraLabels = 4
 
 // freeFormFamily indexes the series of a family with free-form labels, creating each series on
@@ -17,7 +18,7 @@ type freeFormFamily struct {
 	def        *Def
 	pairs      *Pairs
 	limits     []boundLimit
-	preLimited []int // positions of the free-form labels that the caller has already limited
+	preLimited []int // positions of the labels, such as device, whose cardinality limit the caller enforces
 	overflow   *Rows
 	rows       [maxExtraLabels]Row // overflow counter for each free-form label
 	index      map[seriesKey]uint32
@@ -57,8 +58,9 @@ func newFreeFormFamily(d *Def, p *Pairs, overflow *Rows, limits []*LabelLimit) f
 	return o
 }
 
-// newCompanionFamily returns a family that mirrors the series of another family. It has no limits
-// or overflow counters, because the other family has already handled both.
+// newCompanionFamily returns a family for a metric that reuses the label values of another metric,
+// as the monthly LLM cost reuses the labels of the total cost. It has no limits or overflow
+// counters, because the other metric has already applied its limits.
 func newCompanionFamily(d *Def, p *Pairs) freeFormFamily {
 	return freeFormFamily{def: d, pairs: p, index: map[seriesKey]uint32{}}
 }
@@ -67,8 +69,9 @@ func (o *freeFormFamily) limitsLabel(position int) bool {
 	return slices.ContainsFunc(o.limits, func(l boundLimit) bool { return slices.Contains(l.positions, position) })
 }
 
-// series returns the index of the series with the given extra label values, creating the series if
-// necessary. It truncates only the values that one of the family's own limits covers.
+// series returns the index of the series with the given label values (excluding bot and channel),
+// and creates the series if necessary. Values beyond a cardinality limit become "__other__".
+// Overlong values are truncated, except in labels whose limit the caller enforces.
 func (o *freeFormFamily) series(p Pair, clock int64, values []string) int {
 	k := seriesKey{pair: p}
 	copy(k.values[:], values)
@@ -133,7 +136,7 @@ func (o *freeFormFamily) Labels(dst []string, i int) []string {
 	return append(append(dst, bot, channel), o.values(i)...)
 }
 
-// values returns the extra label values of series i.
+// values returns the label values of series i, excluding bot and channel.
 func (o *freeFormFamily) values(i int) []string { return o.keys[i].values[:len(o.def.extraLabels())] }
 
 // Limits returns the family's label limits, which must be checkpointed along with the family.
@@ -185,8 +188,8 @@ type FreeFormCounterVec struct {
 	v []uint64
 }
 
-// NewFreeFormCounterVec returns a counter with at least one free-form label. If a free-form label
-// is not covered by limits, the caller must limit its values.
+// NewFreeFormCounterVec returns a counter with at least one free-form label. For any free-form
+// label that has no LabelLimit among the arguments, the caller must limit the cardinality itself.
 func NewFreeFormCounterVec(d *Def, p *Pairs, overflow *Rows, limits ...*LabelLimit) *FreeFormCounterVec {
 	return &FreeFormCounterVec{freeFormFamily: newFreeFormFamily(d, p, overflow, limits)}
 }
@@ -197,8 +200,8 @@ func NewCompanionCounterVec(d *Def, p *Pairs) *FreeFormCounterVec {
 	return &FreeFormCounterVec{freeFormFamily: newCompanionFamily(d, p)}
 }
 
-// Inc adds one to the series with the given extra label values. It returns the values after limits
-// have been applied.
+// Inc adds one to the series with the given label values, which exclude bot and channel. It returns
+// the values that were actually used, which may be truncated or "__other__".
 func (c *FreeFormCounterVec) Inc(p Pair, clock int64, values ...string) []string {
 	return c.Add(p, clock, 1, values...)
 }
@@ -237,13 +240,13 @@ type FreeFormHistogramVec struct {
 	histograms
 }
 
-// NewFreeFormHistogramVec returns a histogram with at least one free-form label. If a free-form
-// label is not covered by limits, the caller must limit its values.
+// NewFreeFormHistogramVec returns a histogram with at least one free-form label. For any free-form
+// label that has no LabelLimit among the arguments, the caller must limit the cardinality itself.
 func NewFreeFormHistogramVec(d *Def, p *Pairs, overflow *Rows, limits ...*LabelLimit) *FreeFormHistogramVec {
 	return &FreeFormHistogramVec{newFreeFormFamily(d, p, overflow, limits), histograms{bounds: d.Buckets}}
 }
 
-// Observe records n in the series with the given extra label values.
+// Observe records n in the series with the given label values, which exclude bot and channel.
 func (t *FreeFormHistogramVec) Observe(p Pair, clock, n int64, values ...string) {
 	t.record(p, clock, values, n, 0)
 }

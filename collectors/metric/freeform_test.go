@@ -60,8 +60,8 @@ func TestFreeFormLimitsAreSharedAndSurviveRestart(t *testing.T) {
 	o.calls.Inc(web, 10, "small", "in", "search")
 	o.calls.Add(web, 11, 5, "small", "in", "search")
 	o.seconds.ObserveNanos(web, 12, 1_500_000_000, "large")
-	o.calls.Inc(web, 13, "third", "out", "search") // small and large have used up this pair's limit
-	o.calls.Inc(app, 14, "third", "out", "mail")   // this pair has its own model limit; mail is the second tool
+	o.calls.Inc(web, 13, "third", "out", "search") // a third model exceeds the limit of two models on the web channel
+	o.calls.Inc(app, 14, "third", "out", "mail")   // the app channel has its own model limit, and "mail" is only the second tool
 	o.calls.Inc(app, 15, "third", "out", "chart")  // the third tool exceeds the exporter-wide limit
 	o.seconds.Observe(web, 16, 3, "third")
 	want := map[string]float64{
@@ -162,11 +162,11 @@ func TestLegacyAmountsLoadFromMillionths(t *testing.T) {
 	p := NewPairs(1, 1)
 	p.Intern("shop", "web", 1)
 	w := codec.NewWriter(nil)
-	w.Uint(1) // series
-	w.Uint(0) // pair
+	w.Uint(1) // number of series
+	w.Uint(0) // index of the (bot, channel) pair
 	w.String("small")
 	w.Uint(12_345_678)
-	w.Int(7) // start
+	w.Int(7) // start time of the series
 	c := NewFreeFormAmountVec(Counter("bot_test_total", "Test.", model), p, NewRows(overflowDef, p), NewLabelLimit("models", 1, model))
 	r := codec.NewVersionReader(3, w.Bytes())
 	c.Load(r)

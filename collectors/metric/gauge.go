@@ -7,8 +7,9 @@ type GaugeFunc struct {
 	startsAtZero bool
 }
 
-// NewGaugeFunc returns a gauge backed by read. The function must append the values of each pair in
-// order, as of the time now in Unix nanoseconds.
+// NewGaugeFunc returns a gauge whose values come from the read callback. The callback must append
+// the values of all series, ordered by (bot, channel) pair. It receives the time of the scrape in
+// Unix nanoseconds.
 func NewGaugeFunc(d *Def, p *Pairs, read func(dst []float64, now int64) []float64) *GaugeFunc {
 	stride := 1
 	for _, l := range d.extraLabels() {

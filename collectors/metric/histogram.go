@@ -30,7 +30,7 @@ type HistogramValue struct {
 	Count   uint64
 	Sum     float64
 	Zero    uint64   // count of the native zero bucket
-	First   int      // native bucket index of Native[0]
+	First   int      // index of the lowest native histogram bucket in use, whose count is Native[0]
 	Native  []uint64 // counts of consecutive native buckets
 }
 
@@ -73,7 +73,7 @@ func (h *histogram) observe(whole, nano int64, times uint64) {
 type histograms struct {
 	bounds  []float64
 	h       []histogram
-	classic []uint64 // width() bucket counts for each series in turn
+	classic []uint64 // classic bucket counts of all series, concatenated, with width() counts per series
 }
 
 func (t *histograms) width() int { return len(t.bounds) + 1 }
@@ -86,7 +86,8 @@ func (t *histograms) grow(n int) {
 	}
 }
 
-// observe records times observations of a value, given in whole units and billionths, in series i.
+// observe records a value in series i, repeated the given number of times. The value is split into
+// whole units and billionths.
 func (t *histograms) observe(i int, whole, nano int64, times uint64) {
 	t.h[i].observe(whole, nano, times)
 	v := float64(whole) + float64(nano)/1e9
@@ -154,7 +155,8 @@ func (t *histograms) load(r *codec.Reader, i int) {
 	}
 }
 
-// enumHistograms is a family of histograms whose extra labels are all enums.
+// enumHistograms stores the series of a histogram whose labels, apart from bot and channel, are all
+// enums.
 type enumHistograms struct {
 	enumFamily
 	histograms
@@ -166,7 +168,7 @@ func newEnumHistograms(d *Def, p *Pairs, sizes ...int) enumHistograms {
 	return t
 }
 
-// Grow adds empty series for new pairs.
+// Grow adds empty series for newly seen (bot, channel) pairs.
 func (t *enumHistograms) Grow() { t.grow(t.series()) }
 
 // Save writes the values.
@@ -188,10 +190,10 @@ func (t *enumHistograms) Load(r *codec.Reader) {
 	}
 }
 
-// HistogramVec is a histogram without extra labels.
+// HistogramVec is a histogram with no labels other than bot and channel.
 type HistogramVec struct{ enumHistograms }
 
-// NewHistogramVec returns a histogram without extra labels.
+// NewHistogramVec returns a histogram with no labels other than bot and channel.
 func NewHistogramVec(d *Def, p *Pairs) *HistogramVec {
 	return &HistogramVec{newEnumHistograms(d, p)}
 }
@@ -210,8 +212,8 @@ func NewHistogramVec1[A Enum](d *Def, p *Pairs) *HistogramVec1[A] {
 	return &HistogramVec1[A]{newEnumHistograms(d, p, enumSize[A]())}
 }
 
-// ObserveNanos records a duration in nanoseconds, which is exposed in seconds. It does nothing if a
-// is zero, which means absent.
+// ObserveNanos records a duration in nanoseconds, which is exposed in seconds. It does nothing if
+// the label value is zero, which means absent.
 func (t *HistogramVec1[A]) ObserveNanos(p Pair, a A, ns int64) {
 	if a != 0 {
 		t.observe(int(p)*t.stride+int(a)-1, ns/1e9, ns%1e9, 1)

@@ -4,11 +4,12 @@ package metric
 // Unix seconds.
 type LatestVec struct{ counters }
 
-// NewLatestVec returns a LatestVec without extra labels.
+// NewLatestVec returns a LatestVec with no labels other than bot and channel.
 func NewLatestVec(d *Def, p *Pairs) *LatestVec { return &LatestVec{newCounters(d, p)} }
 
 // Observe records an occurrence at time ns, in Unix nanoseconds. The gauge never moves backwards.
 func (l *LatestVec) Observe(p Pair, ns int64) { l.v[p] = max(l.v[p], uint64(max(0, ns))/1e9) }
 
-// Start returns 0, because a timestamp gauge must not be exposed with an initial zero.
+// Start returns 0, meaning that the series has no start time. A start time would make the exporter
+// expose an initial value of 0, which is wrong for a timestamp.
 func (*LatestVec) Start(int) int64 { return 0 }

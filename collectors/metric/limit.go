@@ -7,7 +7,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
 )
 
-// Limit is a cardinality limit. It permanently admits the first max distinct values that it sees.
+// Limit caps the number of distinct values of a label. The first values that it sees are admitted
+// and stay admitted. Once the maximum is reached, new values are refused.
 type Limit struct {
 	max      int
 	admitted map[string]uint32
@@ -23,8 +24,9 @@ func (l *Limit) WithMax(max int) *Limit {
 	return l
 }
 
-// Index admits v if possible and returns its index, or false if v exceeds the limit. The value must
-// already be normalized and truncated. Index stores a copy of v, so v may alias a payload.
+// Index returns the index of the label value v, and adds v if it is new. It returns false if v is
+// new and the limit has been reached. The value must already be normalized and truncated. Index
+// stores a copy, so v may point into a message buffer.
 func (l *Limit) Index(v string) (uint32, bool) {
 	if i, ok := l.admitted[v]; ok {
 		return i, true
@@ -79,9 +81,9 @@ func (l *Limit) Load(r *codec.Reader) {
 	}
 }
 
-// LabelLimit is a cardinality limit for one free-form label, or for the combination of two. It
-// permanently admits the first max distinct values or combinations. Several families in a module
-// may share a LabelLimit.
+// LabelLimit caps the number of distinct values of one free-form label, or of the combinations of
+// two labels. The first values that it sees are admitted and stay admitted. Several metrics in a
+// module may share a LabelLimit.
 type LabelLimit struct {
 	name    string
 	max     int
@@ -99,8 +101,8 @@ type admittedKey struct {
 }
 
 // NewLabelLimit returns a limit of max values for one label, or max combinations for two. If the
-// label's scope is PerBotAndChannel, each pair has its own allowance. The name identifies the limit
-// within its module's checkpoint section.
+// label's scope is PerBotAndChannel, the limit applies separately to each (bot, channel) pair. The
+// name identifies the limit within its module's checkpoint section.
 func NewLabelLimit(name string, max int, labels ...Label) *LabelLimit {
 	if len(labels) < 1 || len(labels) > 2 {
 		panic("BUG: limit " + name + " is not for one label or two")
@@ -114,7 +116,8 @@ func NewLabelLimit(name string, max int, labels ...Label) *LabelLimit {
 // Name returns the name under which the limit is saved in checkpoints.
 func (l *LabelLimit) Name() string { return l.name }
 
-// positions returns the indexes of the limit's labels among the extra labels of d.
+// positions returns the indexes of the limited labels among the labels of d, not counting bot and
+// channel.
 func (l *LabelLimit) positions(d *Def) (list []int) {
 	for _, label := range l.labels {
 		i := slices.IndexFunc(d.extraLabels(), func(own Label) bool { return own.Name == label.Name })

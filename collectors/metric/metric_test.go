@@ -14,7 +14,8 @@ type testEnum uint8
 
 func (v testEnum) String() string { return [...]string{"", "first", "second", ""}[min(v, 3)] }
 
-// An off-by-one index for the absent value would increment a series of the previous pair.
+// Enum value 0 means absent and must not be counted. Without that check, its index of -1 would
+// increment a series of the previous (bot, channel) pair.
 func TestAbsentEnumValuesAreNotCounted(t *testing.T) {
 	p := NewPairs(1, 2)
 	p.Intern("shop", "web", 1)
@@ -91,15 +92,15 @@ func TestTruncateCutsAtCharacterBoundary(t *testing.T) {
 	}
 }
 
-// This test covers only corrupt input. Other tests compare the bucket counts with the Prometheus
-// client library.
+// Loading must reject a histogram with impossible buckets. Valid bucket counts are tested
+// elsewhere, against the Prometheus client library.
 func TestHistogramLoadRejectsInvalidBuckets(t *testing.T) {
 	pairs := NewPairs(1, 1)
 	pairs.Intern("shop", "web", 1)
 	load := func(first int64, native, classic int) error {
 		w := codec.NewWriter(nil)
-		w.Uint(1) // series
-		w.Uint(1) // observations
+		w.Uint(1) // number of series
+		w.Uint(1) // number of observations
 		w.Uint(0)
 		w.Int(1)
 		w.Int(0)
@@ -152,7 +153,8 @@ func reload(t *testing.T, from, to Saver) {
 	require.Equal(t, w.Bytes(), again.Bytes())
 }
 
-// The test uses more bot names than the cache can hold.
+// All bots beyond the limit must share the label "__other__", even if there are more bot names than
+// the lookup cache can hold.
 func TestPairsBeyondLimitsShareOther(t *testing.T) {
 	p := NewPairs(2, 1)
 	shop, otherBot, otherChannel := p.Intern("shop", "web", 100)

@@ -7,18 +7,19 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
 )
 
-// Pair is the index of an interned bot and channel.
+// Pair identifies a combination of bot and channel by its index in [Pairs].
 type Pair uint16
 
-// Pairs interns combinations of bot and channel. All families in a collectors.Set share one Pairs,
-// so a new pair gets zero-valued series in every family with enum labels at the same time.
+// Pairs assigns an index to each combination of bot and channel. All metrics in a collectors.Set
+// share one Pairs, so a new combination gets zero-valued series in every metric with enum labels at
+// the same time.
 type Pairs struct {
-	Origin int64 // stream time of the first message in Unix nanoseconds, used as the start time of stream counters
+	Origin int64 // time of the first message in Unix nanoseconds; the start time of counters without a bot label
 
 	bots           *Limit
 	channels       *Limit
-	index          map[[2]string]Pair // cache keyed by the values in events
-	known          map[[2]string]Pair // keyed by label values, after limits have been applied
+	index          map[[2]string]Pair // lookup cache, keyed by the bot and channel names in events
+	known          map[[2]string]Pair // keyed by the bot and channel label values, which may be "__other__"
 	list           []pairInfo
 	legacyChannels *Limit  // unnormalized channel names that older releases used to identify users
 	budget         *Budget // nil if the number of samples is unlimited
@@ -37,10 +38,10 @@ func NewPairs(maxBots, maxChannels int) *Pairs {
 	}
 }
 
-// Len returns the number of pairs.
+// Len returns the number of (bot, channel) pairs.
 func (p *Pairs) Len() int { return len(p.list) }
 
-// Labels returns the label values of a pair.
+// Labels returns the bot and channel label values of pair i.
 func (p *Pairs) Labels(i Pair) (bot, channel string) { return p.list[i].bot, p.list[i].channel }
 
 // Overflow reports whether any bot or channel has been replaced with Other.
@@ -48,20 +49,21 @@ func (p *Pairs) Overflow() bool {
 	return slices.ContainsFunc(p.list, func(i pairInfo) bool { return i.bot == Other || i.channel == Other })
 }
 
-// Start returns the stream time of the pair's first event, in Unix nanoseconds.
+// Start returns the stream time of the first event for the (bot, channel) pair i, in Unix
+// nanoseconds.
 func (p *Pairs) Start(i Pair) int64 { return p.list[i].start }
 
 // maxCachedPairs limits the size of Pairs.index. A lookup that misses the cache is slower but gives
 // the same result.
 const maxCachedPairs = 1 << 14
 
-// Channels returns the sorted channel names, including legacy names. The result all is false if
-// some names exceeded a limit and were not stored.
+// Channels returns the sorted channel names, including the unnormalized names that older releases
+// stored. The second result is false if some names exceeded a limit and were not stored.
 func (p *Pairs) Channels() (names []string, all bool) {
 	return p.names(p.legacyChannels.values, func(i pairInfo) string { return i.channel })
 }
 
-// Bots returns the sorted bot names. The result all is false if some names exceeded a limit and
+// Bots returns the sorted bot names. The second result is false if some names exceeded a limit and
 // were not stored.
 func (p *Pairs) Bots() (names []string, all bool) {
 	return p.names(nil, func(i pairInfo) string { return i.bot })
@@ -80,8 +82,9 @@ func (p *Pairs) names(legacy []string, label func(pairInfo) string) (names []str
 	return slices.Compact(names), all
 }
 
-// Intern returns the Pair for a bot and a channel, and reports whether each was replaced with
-// Other. It copies the strings that it stores, so they may alias a payload.
+// Intern returns the Pair for a bot and a channel, and adds it if it is new. It also reports
+// whether the bot or the channel exceeded a limit and was replaced with "__other__". It stores
+// copies of the strings, so they may point into a message buffer.
 func (p *Pairs) Intern(bot, channel string, clock int64) (pair Pair, otherBot, otherChannel bool) {
 	pair, ok := p.index[[2]string{bot, channel}]
 	if !ok {
@@ -99,7 +102,7 @@ func (p *Pairs) Intern(bot, channel string, clock int64) (pair Pair, otherBot, o
 	return pair, i.bot == Other, i.channel == Other
 }
 
-// Save writes the pairs and the admitted values.
+// Save writes the (bot, channel) pairs and the state of the bot and channel limits.
 func (p *Pairs) Save(w *codec.Writer) {
 	w.Int(p.Origin)
 	p.bots.Save(w)
@@ -119,7 +122,7 @@ func (p *Pairs) Load(r *codec.Reader) {
 	p.bots.Load(r)
 	p.channels.Load(r)
 	n := r.Len(3)
-	if n > (p.bots.Len()+1)*(p.channels.Len()+1) { // reject a corrupt count, because a pair costs far more memory than its encoding
+	if n > (p.bots.Len()+1)*(p.channels.Len()+1) { // an impossible count means corruption and could exhaust memory
 		r.Fail()
 		return
 	}

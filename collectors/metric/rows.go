@@ -6,8 +6,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
 )
 
-// Rows is a stream counter with two labels. It has a series only for each explicitly declared
-// combination of values, rather than for every possible combination.
+// Rows is a sparse counter with two labels, and without bot and channel labels. It has a series
+// ("row") only for each combination of values that was passed to [Rows.Row], rather than for every
+// possible combination.
 type Rows struct {
 	def   *Def
 	pairs *Pairs
@@ -18,10 +19,10 @@ type Rows struct {
 // NewRows returns a Rows without any series.
 func NewRows(d *Def, p *Pairs) *Rows { return &Rows{def: d, pairs: p} }
 
-// Row is one series of Rows.
+// Row is the index of one series in a [Rows] counter.
 type Row int
 
-// Row returns the series with the label values a and b, creating it at zero if necessary.
+// Row returns the series with the two given label values, and creates it at zero if necessary.
 func (o *Rows) Row(a, b string) Row {
 	if i := slices.Index(o.rows, [2]string{a, b}); i >= 0 {
 		return Row(i)
@@ -59,10 +60,10 @@ func (o *Rows) Read(dst []float64, _ int64) []float64 {
 	return dst
 }
 
-// Grow does nothing, because rows do not depend on bots and channels.
+// Grow does nothing, because this counter has no bot and channel labels.
 func (o *Rows) Grow() {}
 
-// Save writes the rows with their values.
+// Save writes the labels and the value of each series.
 func (o *Rows) Save(w *codec.Writer) {
 	w.Uint(uint64(len(o.rows)))
 	for i, r := range o.rows {
@@ -72,7 +73,7 @@ func (o *Rows) Save(w *codec.Writer) {
 	}
 }
 
-// Load restores the state written by Save, creating any rows that have not been declared.
+// Load restores the state written by Save, and creates any series that do not exist yet.
 func (o *Rows) Load(r *codec.Reader) {
 	for range r.Len(3) {
 		row := o.Row(r.String(), r.String())
@@ -80,8 +81,8 @@ func (o *Rows) Load(r *codec.Reader) {
 	}
 }
 
-// LoadAs restores values from a legacy family that had only the first of the two labels. For any
-// other labels, it calls Load.
+// LoadAs restores the counter from an old checkpoint, given the labels that it had then. If it had
+// only one label, the second label is left empty. Otherwise, LoadAs is the same as Load.
 func (o *Rows) LoadAs(labels []Label, r *codec.Reader) {
 	if len(labels) != 1 {
 		o.Load(r)

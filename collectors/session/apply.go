@@ -59,9 +59,9 @@ func (t *State) Apply(e *event.Event, stored int64) *Fact {
 	return f
 }
 
-// findOrOpen returns the index of the event's chat, and opens the chat if the event's kind allows
-// it. It returns 0 if the chat is not open. If the chat had already timed out at the time of the
-// event, it is closed first, because the event belongs to a new session.
+// findOrOpen returns the index of the event's chat, or 0 if the chat is not open. It opens the chat
+// if the event's kind allows that. If the chat had already timed out when the event happened,
+// findOrOpen closes it first, because the event belongs to a new chat with the same ID.
 func (t *State) findOrOpen(f *Fact, key uint64) uint32 {
 	i := t.chats.Get(key)
 	if i != 0 && t.chats.timedOutAt(t.chats.At(i), f.At) {
@@ -110,7 +110,8 @@ func (t *State) end(f *Fact, i uint32, c *chat, key uint64) {
 // maxEnded limits how many recently ended chats are remembered.
 const maxEnded = 1 << 20
 
-// recordClosed adds a closed chat to f and records it as the last chat of its person.
+// recordClosed adds a closed chat to f.Closed. It also remembers the chat as its user's most recent
+// chat, to detect repeat contacts.
 func (t *State) recordClosed(f *Fact, c Chat) {
 	f.Closed = append(f.Closed, c)
 	if c.Started && c.person != (table.Key{}) {
@@ -144,7 +145,7 @@ func (t *State) see(f *Fact, c *chat, w identity) {
 	f.Device, f.Browser = labelText(t.devices, g.device), labelText(t.browsers, g.browser)
 	s := t.users.see(id, g, min(f.At, t.clock), asks)
 	f.NewUser, f.Returns = s.fresh, s.returns
-	if s.newHour { // otherwise the person was already seen in this hour or later
+	if s.newHour { // within the same hour, the person's last-seen hour is already up to date
 		t.users.touch(w.key, s.last)
 	}
 	if f.Kind == event.MessageUser && !f.Part {
@@ -159,7 +160,7 @@ func (t *State) update(f *Fact, i uint32, c *chat, key uint64) {
 	}
 	if f.Kind.Has(event.UserActs) && !c.has(flagStarted) {
 		f.Initiator, f.ProactiveResult = t.chats.markStarted(c, f.Kind)
-		t.ratings.csat.Delete(key) // the stored CSAT rating belongs to the previous session
+		t.ratings.csat.Delete(key) // a new chat can be rated afresh, so forget the CSAT rating of the last chat with this ID
 	}
 	switch f.Kind {
 	case event.MessageUser:

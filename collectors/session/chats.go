@@ -15,12 +15,12 @@ import (
 // chat is the state of an open chat. It contains no pointers or strings, so the garbage collector
 // does not have to scan millions of chats. Times are event times unless noted otherwise.
 type chat struct {
-	user        table.Key // most recently reported person; zero if unknown
+	user        table.Key // hash of the chat's most recently reported user; zero if unknown
 	start       int64     // time of the earliest activity
 	last        int64     // time of the latest activity
 	touched     int64     // stream time when the last activity was applied
 	unanswered  int64     // time of the first unanswered user message, if flagUnanswered is set
-	answer      pending   // the bot's last message, if flagEarlyAnswer is set
+	answer      pending   // time of the bot's last message, if it arrived before its question (flagEarlyAnswer)
 	handover    pending   // the waiting takeover request, or an acceptance that arrived before its request
 	requested   int64     // time of the first takeover request, if flagTakeover is set
 	messages    uint32    // number of user messages
@@ -28,27 +28,29 @@ type chat struct {
 	positive    uint32    // number of messages whose latest rating in this chat is positive
 	negative    uint32
 	lastMessage [3]uint32 // ID hash of each sender's last message; 0 if it had no ID
-	device      name      // most recently reported
+	device      name      // most recently reported device
 	browser     name
 	pair        metric.Pair
-	topic       topic // most recently reported
+	topic       topic // most recently reported topic
 	flags       chatFlags
-	class       uint8 // index into chats.timeouts
+	class       uint8 // index of the channel's idle timeout in chats.timeouts
 }
 
-// pending is an event that is waiting for its counterpart. It is either a takeover request that has
-// not been accepted, or an answer or acceptance that arrived out of order, before the event that it
-// responds to.
+// pending holds the times of an event that is waiting to be matched with another event. There are
+// three cases: a takeover request waits for a human agent to accept it, an acceptance that arrived
+// out of order waits for its request, and a bot answer that arrived out of order waits for its
+// question.
 type pending struct {
 	at    int64 // event time
 	clock int64 // stream time when it was applied; 0 for a request, which never expires
 }
 
-// reorderWindow is how long, in stream time, an event waits for an earlier event that arrives out
-// of order.
+// reorderWindow is how long two related events may arrive in the wrong order and still be matched,
+// such as an answer that arrives before its question. It is measured in stream time.
 const reorderWindow = int64(10 * time.Second)
 
-// recent reports whether p was applied within the reorder window before clock.
+// recent reports whether the pending event arrived at most reorderWindow ago, and so can still be
+// matched.
 func (p pending) recent(clock int64) bool { return clock-p.clock <= reorderWindow }
 
 type chatFlags uint32
@@ -57,7 +59,7 @@ const (
 	flagStarted        chatFlags = 1 << iota // a user action has started the chat
 	flagProactive                            // the bot sent a proactive message before the chat started
 	flagUnanswered                           // a user message has no answer yet
-	flagEarlyAnswer                          // the bot's last message answered nothing, so its question may still arrive
+	flagEarlyAnswer                          // the bot's last message had no question to answer, but one may arrive out of order
 	flagFallback                             // the bot's latest reply, which can span several messages, contains a fallback
 	flagLastFallback                         // the bot's last message is a fallback
 	flagNewReply                             // the user wrote or clicked, so the bot's next message starts a new reply
@@ -65,8 +67,8 @@ const (
 	flagRequested                            // a human agent was requested
 	flagTakeover                             // a takeover was requested
 	flagWaiting                              // a takeover request has not been accepted yet
-	// The human agent's last acceptance or message matched no request, so the request may still
-	// arrive.
+	// A human agent accepted the chat or wrote in it while no takeover request was waiting. The
+	// request may still arrive out of order.
 	flagEarlyOperator
 	flagResponded     // a human agent wrote after the first takeover request
 	flagEscalated     // a human agent was requested or took part
@@ -75,7 +77,8 @@ const (
 	flagOperator      // a human agent has taken over, and the bot has not answered the user since
 	flagOperatorWrote // the human agent's last action was a message
 
-	// These flags describe the bot's last message, which may receive more parts.
+	// These flags describe the bot's last message. They are kept because a streamed or edited
+	// message arrives as several events with the same message ID.
 	flagMsgProactive
 	flagMsgFallback
 	flagMsgReviewable
@@ -91,14 +94,14 @@ func (c *chat) set(f chatFlags, on bool) {
 	}
 }
 
-// touch records activity at event time at. Event times can be out of order, but stream time (clock)
-// never decreases.
+// touch records activity in the chat, given its event time and the current stream time. Event times
+// can be out of order, so the activity may also move the chat's start back.
 func (c *chat) touch(at, clock int64) {
 	c.start, c.last, c.touched = min(c.start, at), max(c.last, at), clock
 }
 
-// outcome classifies the chat. reported is the outcome from the chat.ended event, or 0 if there is
-// none.
+// outcome classifies the chat. The argument is the outcome that the chat.ended event reported, or 0
+// if there is none.
 func (c *chat) outcome(reported Outcome) Outcome {
 	switch {
 	case c.has(flagEscalated):
@@ -134,26 +137,27 @@ func (c *chat) mix() Mix {
 type chats struct {
 	table.Keyed[chat]
 	timers          timers
-	timeouts        []time.Duration     // idle timeout by class
-	classes         map[string]uint8    // timeout class by channel name, both as configured and in lower case
+	timeouts        []time.Duration     // the configured idle timeouts; index 0 is the default
+	classes         map[string]uint8    // index into timeouts by channel name, both as configured and in lower case
 	operatorTimeout time.Duration       // minimum idle timeout after a takeover request
-	userSessions    map[string]bool     // Config.UserSessions, in lower case
+	userSessions    map[string]bool     // lower-case names of the channels on which only user actions keep a chat open
 	opened          uint32              // number of chats opened so far
-	started         []uint32            // open chats that a user started, by pair
+	started         []uint32            // number of open chats that a user started, per (bot, channel) pair
 	waiting         map[uint32]struct{} // indexes of the chats that are waiting for a human agent
 	topics          topics
 }
 
 func newChats(cfg Config) chats {
-	// Class 0 is the default for channels without their own timeout. Classes are saved in
-	// checkpoints, so they must be numbered in a deterministic order.
+	// Each chat stores the index ("class") of its idle timeout, where 0 is the default timeout. The
+	// index is saved in checkpoints, so the channels must be numbered in a deterministic order.
 	c := chats{
 		timeouts: []time.Duration{cfg.IdleTimeout}, classes: map[string]uint8{}, operatorTimeout: cfg.OperatorTimeout,
 		userSessions: map[string]bool{}, waiting: map[uint32]struct{}{}, topics: newTopics(),
 	}
 	for _, channel := range slices.Sorted(maps.Keys(cfg.IdleTimeouts)) {
 		class := uint8(len(c.timeouts))
-		c.classes[channel], c.classes[strings.ToLower(channel)] = class, class // a lower-case name sorts last, so it takes precedence
+		// If both "Web" and "web" are configured, "web" sorts last and so keeps its own timeout.
+		c.classes[channel], c.classes[strings.ToLower(channel)] = class, class
 		c.timeouts = append(c.timeouts, cfg.IdleTimeouts[channel])
 	}
 	for _, channel := range cfg.UserSessions {
@@ -162,8 +166,8 @@ func newChats(cfg Config) chats {
 	return c
 }
 
-// classOf returns the timeout class of a channel. It prefers an exact match to a case-insensitive
-// match.
+// classOf returns the index of a channel's idle timeout in cs.timeouts. It prefers an exact match
+// of the channel name to a case-insensitive match.
 func (cs *chats) classOf(channel string) uint8 {
 	if class, ok := cs.classes[channel]; ok {
 		return class
@@ -188,14 +192,15 @@ func (cs *chats) due(c *chat) int64 {
 	return from + timeout
 }
 
-// isDue reports whether a chat has timed out at clock. A deadline of math.MaxInt64 never expires.
+// isDue reports whether a chat has timed out at the given stream time. A deadline of math.MaxInt64
+// never expires.
 func (cs *chats) isDue(c *chat, clock int64) bool {
 	due := cs.due(c)
 	return due <= clock && due != math.MaxInt64
 }
 
-// timedOutAt reports whether an event with the given event time is too late to belong to the chat,
-// regardless of stream time.
+// timedOutAt reports whether the chat had already timed out when an event happened. It only
+// compares event times, so the result does not depend on when the event arrived.
 func (cs *chats) timedOutAt(c *chat, at int64) bool {
 	return at > c.last && distance(at, c.last) >= uint64(cs.timeout(c))
 }
@@ -204,7 +209,7 @@ func (cs *chats) open(key uint64, p metric.Pair, channel string, at, clock int64
 	i := cs.Add(key)
 	c := cs.Edit(i)
 	if cs.opened++; cs.opened == 0 {
-		cs.opened = 1 // 0 means no session
+		cs.opened = 1 // skip 0 after a wraparound, because 0 means "no chat"
 	}
 	*c = chat{pair: p, start: at, last: at, touched: clock, session: cs.opened, class: cs.classOf(channel)}
 	c.set(flagUserSession, cs.userSessions[strings.ToLower(channel)])
@@ -229,13 +234,14 @@ func (cs *chats) markStarted(c *chat, kind event.Kind) (Initiator, ProactiveResu
 	return UserInitiated, NotProactive
 }
 
-// close closes a chat that is still in the timer heap.
+// close cancels a chat's idle timer, deletes the chat and returns its summary.
 func (cs *chats) close(i uint32, reason Reason, reported Outcome) Chat {
 	cs.timers.drop(cs, i)
 	return cs.end(i, reason, reported)
 }
 
-// end deletes a chat that has already been removed from the timer heap, and returns its summary.
+// end deletes a chat and returns its summary. The caller must already have removed the chat's idle
+// timer.
 func (cs *chats) end(i uint32, reason Reason, reported Outcome) Chat {
 	c := cs.Edit(i)
 	ended := Chat{

@@ -34,8 +34,8 @@ func (t *State) Sections() []codec.Section {
 	}
 }
 
-// Restore loads checkpoint sections into an empty State, which must have the configuration and
-// pairs that the sections were saved with.
+// Restore loads checkpoint sections into an empty State. The State must have the same configuration
+// and the same (bot, channel) pairs as when the sections were saved.
 func (t *State) Restore(read func(section string, version uint64, get func(*codec.Reader)) error) error {
 	version := uint64(0)
 	for _, s := range []struct {
@@ -196,7 +196,7 @@ func (t *State) getUser(r *codec.Reader, u *user) {
 	}
 }
 
-// nameBits is the width of a name in an encoded person.
+// nameBits is the number of bits for a device or browser index in a saved person record.
 const nameBits = 20
 
 func putPerson(w *codec.Writer, p *person) {
@@ -216,7 +216,8 @@ func (t *State) getPerson(r *codec.Reader, p *person) {
 	}
 }
 
-// validName reports whether n is 0, an interned name or the overflow name.
+// validName reports whether a device or browser index from a checkpoint is valid. It must be 0 (not
+// reported), the index of a known name, or the shared index for names beyond maxNames.
 func (t *State) validName(n name) bool { return int(n) <= t.names.Len() || n == maxNames+1 }
 
 func putRatedMessage(w *codec.Writer, m *ratedMessage) {
@@ -226,7 +227,7 @@ func putRatedMessage(w *codec.Writer, m *ratedMessage) {
 
 func (t *State) getRatedMessage(r *codec.Reader, m *ratedMessage) {
 	*m = ratedMessage{uint32(r.Uint()), agentRating(r.Uint())}
-	if r.Version < 4 { // the rating field was one bit narrower
+	if r.Version < 4 { // before version 4, the rating took two bits instead of three
 		m.agent = packRating(uint32(m.agent>>4), event.AgentKind(m.agent>>2&3), event.Rating(m.agent&3))
 	}
 	if agent := m.agent.agent(); int(agent) > t.agents.Len() && agent != otherAgent {
@@ -304,7 +305,7 @@ func (t *State) loadChats(r *codec.Reader) {
 			cs.started[c.pair]++
 		}
 		if c.has(flagWaiting) {
-			c.handover.clock = 0 // version 3 could leave a stale value here
+			c.handover.clock = 0 // must be 0 for a waiting request, but checkpoint version 3 could hold a stale value
 			cs.startWait(uint32(i), c)
 		}
 	}

@@ -14,13 +14,13 @@ type Config struct {
 	IdleTimeouts    map[string]time.Duration // by channel; an exact match takes precedence over a case-insensitive match
 	OperatorTimeout time.Duration            // minimum idle timeout of a chat after a takeover request
 	UserSessions    []string                 // channels, typically messengers, on which only user actions keep a chat open
-	// A chat is a repeat contact if it starts within RecontactWindow of the user's previous chat.
-	// The value is in whole minutes.
+	// RecontactWindow is how soon after a user's previous chat a new chat must start to count as a
+	// repeat contact. It must be whole minutes.
 	RecontactWindow time.Duration
 	MaxChats        int // maximum open chats; at the limit, the chat with the earliest deadline is evicted
 
 	FeedbackWindow time.Duration // how long a message or CSAT rating is remembered after its last use, in stream time
-	MaxMessages    int           // maximum remembered messages, and separately maximum CSAT ratings
+	MaxMessages    int           // maximum remembered messages for ratings; the same limit applies to CSAT ratings
 
 	Windows   []time.Duration // rolling windows for user counts, in whole hours and ascending order
 	Retention time.Duration   // how long inactive users are remembered; at least the longest window
@@ -31,7 +31,7 @@ type Config struct {
 
 	MaxPast   time.Duration // how far the event time may be before the stored time
 	MaxFuture time.Duration // how far the event time may be after the stored time
-	MaxJump   time.Duration // how far one message may advance stream time without confirmation
+	MaxJump   time.Duration // largest jump of the NATS clock that is accepted without confirmation; see CheckClock
 
 	MaxDevices  int // maximum values of the device label
 	MaxBrowsers int // maximum values of the browser label
@@ -76,8 +76,8 @@ func Defaults() Config {
 	}
 }
 
-// eventTime returns the time of e. It returns the stored time instead if e has no time or its time
-// is out of bounds.
+// eventTime returns the time of e. If e has no time, or its time is more than MaxPast before or
+// MaxFuture after the time at which NATS stored it, eventTime returns the stored time instead.
 func (c *Config) eventTime(e *event.Event, stored int64) (int64, Clamp) {
 	switch {
 	case !e.HasTime:

@@ -8,8 +8,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
-// days counts each user's messages on the current local day of stream time. It updates the
-// distribution with every message, so that ending a day does not have to iterate over the users.
+// days counts how many messages each user sent on the current day, in the configured time zone. It
+// also keeps track of how many users have each message count, so that ending a day does not have to
+// iterate over all users.
 type days struct {
 	location *time.Location
 	end      int64 // end of the current day in Unix nanoseconds; 0 before the first message
@@ -26,8 +27,8 @@ func newDays(l *time.Location) days { return days{location: l, users: map[dayCel
 
 func (d *days) due(clock int64) bool { return clock >= d.end }
 
-// advance ends the current day if clock has reached its end, and appends the day's distribution to
-// out.
+// advance ends the current day if stream time has passed midnight. In that case, it appends to out
+// how many users sent each number of messages, and resets the counts.
 func (d *days) advance(clock int64, out []Day) []Day {
 	if clock < d.end {
 		return out
@@ -81,8 +82,9 @@ func (d *days) add(id table.Key, p metric.Pair, messages uint32) {
 	d.users[dayCell{p, *n}]++
 }
 
-// decrement removes one user from a cell. The cell may be empty, because a user who expired during
-// the day is not moved when the user's labels change.
+// decrement lowers by one the number of users who have a given message count. That number may
+// already be 0. This happens if a user expired during the day, and so was not moved when the user's
+// bot or channel label changed.
 func (d *days) decrement(c dayCell) {
 	if d.users[c] > 1 {
 		d.users[c]--
@@ -91,7 +93,8 @@ func (d *days) decrement(c dayCell) {
 	}
 }
 
-// rename transfers the day's message count to another identity of the same person.
+// rename transfers today's message count to a user's new key. The key changes when the user's
+// device or browser becomes known.
 func (d *days) rename(from, to table.Key, p metric.Pair) {
 	if n, ok := d.sent.Get(from); ok {
 		d.decrement(dayCell{p, n})

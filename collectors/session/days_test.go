@@ -62,7 +62,8 @@ func parseTransition(t require.TestingT, zone, at string) (time.Time, *time.Loca
 	return moment, location
 }
 
-// The model is a plain count by user and local date, tested around each transition.
+// The test compares the daily message counts with a simple map by user and local date, on the days
+// around each time zone transition.
 func TestDailyCountsMatchModel(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		c := rapid.SampledFrom(transitions).Draw(t, "change")

@@ -9,15 +9,17 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// name identifies an interned device or browser string by its 1-based index. A name only becomes a
-// label value, and counts against the label's limit, when a user is seen with it.
+// name identifies a device or browser string by its 1-based index in State.names. It is 0 if none
+// was reported. Storing a name does not use up the label's cardinality limit. That only happens
+// once a user is counted with that device or browser.
 type name uint32
 
-// maxNames limits the number of interned names. All further names share the value maxNames+1.
+// maxNames limits the number of stored device and browser strings. All further strings share the
+// index maxNames+1.
 const maxNames = 1 << 16
 
-// Label values for a device or browser that was not reported (unknown), or whose user agent was not
-// recognized (unrecognized).
+// Label values for a device or browser that cannot be determined. The first is used if the bot
+// reported nothing, and the second if the user agent was not recognized.
 const (
 	unknown      = "unknown"
 	unrecognized = "other"
@@ -34,7 +36,7 @@ func (t *State) name(s string) name {
 	return name(i) + 1
 }
 
-// label is the index of an admitted device or browser label; 0 is the overflow value.
+// label is the 1-based index of a value of the device or browser label. 0 stands for "__other__".
 type label uint16
 
 func (t *State) label(l *metric.Limit, n name) label {
@@ -86,7 +88,8 @@ var browsers = func() map[string]string {
 		useragent.BlackBerry, useragent.NetFront, useragent.HeadlessChrome, useragent.FacebookApp, useragent.InstagramApp, useragent.TiktokApp,
 		useragent.Googlebot, useragent.GoogleAdsBot, useragent.Applebot, useragent.Bingbot, useragent.YandexBot, useragent.YandexAdNet,
 		useragent.Twitterbot, useragent.FacebookExternalHit, "Bytespider",
-		// Names that the parser copies from the header.
+		// Browsers that the parser has no constant for, and whose name it copies from the
+		// User-Agent header.
 		"MicroMessenger", "Whale", "YaBrowser",
 	} {
 		known[name] = name

@@ -35,8 +35,8 @@ type Eraser struct {
 	state   *State
 	clients []client // all combinations of device and browser in use
 	shift   int
-	first   []uint32 // head of a linked list of open chats, by the top bits of the user's key
-	next    []uint32 // next chat in the same list, by chat index
+	first   []uint32 // hash index from user to open chats: first chat of each bucket, by the top bits of the user's key
+	next    []uint32 // next chat in the same bucket, by chat index
 }
 
 type client struct{ device, browser label }
@@ -63,9 +63,9 @@ func (t *State) Eraser() *Eraser {
 	return r
 }
 
-// Erase removes a person's record, the person's user records on every device and browser, and all
-// references from open chats. The bot and channel names are the names used in events, which can
-// differ from the label values.
+// Erase removes everything that identifies one user: the records for each of the user's devices and
+// browsers, the record that they share, and all references from open chats. Pass the bot and
+// channel names as they appear in events, even if their labels show "__other__".
 //
 // Data that identifies no user is kept. This includes message ratings and CSAT ratings, which are
 // keyed by chat hashes, the day's distribution of messages per user, and the chats themselves,

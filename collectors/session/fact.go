@@ -6,22 +6,23 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
-// Fact is an event together with everything that the session state derives from it. A Fact can also
-// report only the effects of advancing stream time. It is valid until the next call to
-// [State.Apply] or [State.Advance].
+// Fact is the input of the KPI modules. It is an event together with what earlier events imply
+// about it, such as whether its user is new or how long a response took. A Fact without an event
+// reports the effects of time passing, such as chats that timed out. A Fact is valid until the next
+// call to [State.Apply] or [State.Advance].
 type Fact struct {
 	*event.Event             // Kind is event.None if only time has advanced
 	Clock        int64       // stream time, in Unix nanoseconds
-	Stored       int64       // effective stored time, in Unix nanoseconds
-	At           int64       // event time after clamping, in Unix nanoseconds
+	Stored       int64       // when NATS stored the event, as corrected by CheckClock, in Unix nanoseconds
+	At           int64       // event time in Unix nanoseconds; equals Stored if the event's time is missing or implausible
 	Clamped      Clamp       // whether the reported event time was out of bounds, and in which direction
 	Pair         metric.Pair // bot and channel
-	OtherBot     bool        // the bot is counted under the overflow label
-	OtherChannel bool        // the channel is counted under the overflow label
-	Session      uint32      // session number of the event's chat; 0 if the chat is not open
+	OtherBot     bool        // the bot exceeds a cardinality limit and is labeled "__other__"
+	OtherChannel bool        // the channel exceeds a cardinality limit and is labeled "__other__"
+	Session      uint32      // unique serial number of the event's chat; 0 if the chat is not open
 
 	Closed []Chat // chats that closed, ordered by deadline
-	Days   []Day  // distribution of messages per user, if a day ended
+	Days   []Day  // if a day just ended, how many users sent each number of messages on it
 
 	Initiator       Initiator       // the chat's initiator, if this event starts a chat
 	ProactiveResult ProactiveResult // Replied if this event starts a chat by replying to a proactive message
@@ -32,29 +33,29 @@ type Fact struct {
 	Device  string // the user's device label
 	Browser string // the user's browser label
 
-	Part          bool // the event is another part of a message that was already counted
-	NewFallback   bool // the event is the first part of a bot message to mark it as a fallback
-	NewReviewable bool // the event is the first part of a bot message to mark it as reviewable
+	Part          bool // the event continues a streamed or edited message that was already counted
+	NewFallback   bool // a bot message was marked as a fallback; set only once, even if the message has several parts
+	NewReviewable bool // a bot message was marked as reviewable; set only once, even if the message has several parts
 
-	Answers  bool  // the event matched a user message with its first answer
+	Answers  bool  // the event completes a question and its answer, so Response is set
 	Response int64 // nanoseconds from the first unanswered user message to the answer
 
 	Recontacts Outcome // outcome of the user's previous chat, if this chat is a repeat contact
 
 	FirstRequest bool        // the event is the chat's first handover request
 	Cause        event.Cause // cause of a handover request; inferred if the event has none
-	Accepted     bool        // the event matched a takeover request with its acceptance
+	Accepted     bool        // the event completes a takeover request and its acceptance, so Wait is set
 	Wait         int64       // nanoseconds from the takeover request to its acceptance
 
 	Responds      bool  // the human agent wrote for the first time after the chat's first takeover request
-	FirstResponse int64 // nanoseconds from the first takeover request to that message
+	FirstResponse int64 // nanoseconds from the first takeover request to the human agent's first message
 
-	FirstRating bool         // no earlier rating of the message is remembered
+	FirstRating bool         // the event is the first rating of its message, as far as the state remembers
 	ChangedFrom event.Rating // the previous rating, if the event changed it
 	RatedAgent  event.Agent  // the agent that a first rating is attributed to
 
 	Vote      event.Score // CSAT rating on the scale from 1 to 5
-	FirstVote bool        // no earlier CSAT rating of the chat is remembered
+	FirstVote bool        // the event is the first CSAT rating of its chat, as far as the state remembers
 	VoteFrom  event.Score // the previous CSAT rating, if the event changed it
 }
 
@@ -63,7 +64,7 @@ type Chat struct {
 	Pair            metric.Pair
 	Session         uint32          // see Fact.Session
 	Started         bool            // whether a user started the chat; if not, only ProactiveResult is counted
-	ProactiveResult ProactiveResult // Ignored or NotProactive
+	ProactiveResult ProactiveResult // Ignored if the user never replied to a proactive message, otherwise NotProactive
 	Reason          Reason
 	Outcome         Outcome
 	Mix             Mix
@@ -76,8 +77,8 @@ type Chat struct {
 	last   int64     // event time of the latest activity
 }
 
-// Day is one entry in the distribution of a completed day. It gives the number of users of a pair
-// who each sent the given number of messages.
+// Day is one histogram entry for a day that has ended. It says how many users of one bot and
+// channel sent exactly the given number of messages on that day.
 type Day struct {
 	Pair     metric.Pair
 	Messages int64
@@ -140,14 +141,15 @@ func (r Reason) String() string {
 	return [...]string{"", "explicit", "idle", "evicted", ""}[min(r, 4)]
 }
 
-// Outcome classifies a closed chat. The first matching constant takes precedence.
+// Outcome classifies a closed chat. If several outcomes apply, the chat gets the one that is listed
+// first below.
 type Outcome uint8
 
 // Outcomes of a chat.
 const (
 	Escalated   Outcome = iota + 1 // a human agent was requested or took part
 	Unengaged                      // no user message
-	Resolved                       // ended with resolved set to true
+	Resolved                       // the chat.ended event reported resolved=true
 	Transferred                    // transferred to another bot
 	Abandoned                      // the last user message got no answer, or the bot's last answer was a fallback
 	Contained                      // any other chat, which the bot handled on its own

@@ -10,8 +10,9 @@ import (
 // The methods in this file read the state as of a given time, so that gauges keep changing even if
 // no message advances stream time. They never modify the state.
 
-// OpenChats appends, for each pair, the number of open chats that a user started. It excludes chats
-// that have timed out by now, even though they are only closed when the next message arrives.
+// OpenChats appends, for each (bot, channel) pair, the number of open chats that a user started. It
+// excludes chats that have timed out by the given time, even though they are only closed when the
+// next message arrives.
 func (t *State) OpenChats(dst []float64, now int64) []float64 {
 	first := len(dst)
 	for p := range t.pairs.Len() {
@@ -31,14 +32,14 @@ func (t *State) OpenChats(dst []float64, now int64) []float64 {
 	return dst
 }
 
-// Waiting appends, for each pair, the number of open chats with a takeover request that has not
-// been accepted.
+// Waiting appends, for each (bot, channel) pair, the number of open chats that are waiting for a
+// human agent to take over.
 func (t *State) Waiting(dst []float64, now int64) []float64 {
 	return t.aggregateWaits(dst, now, math.MaxInt64, func(n, _ float64) float64 { return n + 1 })
 }
 
-// OldestWait appends, for each pair, the longest current wait for a human agent in seconds, or 0 if
-// no chat is waiting.
+// OldestWait appends, for each (bot, channel) pair, the longest current wait for a human agent in
+// seconds, or 0 if no chat is waiting.
 func (t *State) OldestWait(dst []float64, now int64) []float64 {
 	return t.aggregateWaits(dst, now, math.MaxInt64, math.Max)
 }
@@ -57,8 +58,9 @@ func (t *State) OldestRecentWait(dst []float64, now int64) []float64 {
 	return t.aggregateWaits(dst, now, recentWaitLimit, math.Max)
 }
 
-// aggregateWaits appends one value per pair, which it computes by combining the current wait times
-// in seconds with add. It skips waits that exceed longest.
+// aggregateWaits summarizes the chats that are waiting for a human agent, and appends one value per
+// (bot, channel) pair. The add callback folds each wait, in seconds, into that value. Waits that
+// exceed the given maximum duration are skipped.
 func (t *State) aggregateWaits(dst []float64, now int64, longest time.Duration, add func(sum, seconds float64) float64) []float64 {
 	first, at := len(dst), max(now, t.clock)
 	dst = append(dst, make([]float64, t.pairs.Len())...)
@@ -71,9 +73,9 @@ func (t *State) aggregateWaits(dst []float64, now int64, longest time.Duration, 
 	return dst
 }
 
-// LastSeen calls f for each pair and each hour in which a user of that pair was last seen. It
-// passes the start of the hour in Unix nanoseconds. Only the hours retained for the rolling windows
-// are available.
+// LastSeen calls f for each hour in which some user was last seen. It passes the user's (bot,
+// channel) pair and the start of the hour in Unix nanoseconds. Only the hours that are kept for the
+// rolling windows are available.
 func (t *State) LastSeen(f func(metric.Pair, int64)) {
 	for i := range t.users.groups {
 		for _, h := range t.users.groups[i].active.hours {

@@ -25,8 +25,9 @@ func (c *chat) cause(reported event.Cause) event.Cause {
 	return event.CauseDirect
 }
 
-// applyHandoverRequest records a request for a human agent. A takeover request starts a wait,
-// unless a human agent is already present or the acceptance arrived first.
+// applyHandoverRequest records a request for a human agent. If it asks for a takeover of the chat,
+// rather than a ticket, the user starts waiting. There is no wait if a human agent is already
+// present, or if the agent's acceptance arrived before the request.
 func (t *State) applyHandoverRequest(f *Fact, i uint32, c *chat) {
 	f.FirstRequest = !c.has(flagRequested)
 	c.set(flagRequested|flagEscalated, true)
@@ -81,8 +82,8 @@ func (cs *chats) endWait(i uint32, c *chat) {
 	delete(cs.waiting, i)
 }
 
-// eachWaiting calls f for every chat that is waiting for a human agent and has not timed out at
-// clock. The order is unspecified.
+// eachWaiting calls f for every chat that is waiting for a human agent and has not timed out by the
+// given time. The order is unspecified.
 func (cs *chats) eachWaiting(clock int64, f func(*chat)) {
 	for i := range cs.waiting {
 		if c := cs.At(i); !cs.isDue(c, clock) {

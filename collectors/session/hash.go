@@ -19,8 +19,9 @@ func (h *hasher) keys() (k0, k1 uint64) {
 	return binary.LittleEndian.Uint64(h.key[:8]), binary.LittleEndian.Uint64(h.key[8:])
 }
 
-// hash hashes parts within a domain that separates different types of IDs. Each part is prefixed
-// with its length, so that ("ab", "c") and ("a", "bc") have different hashes.
+// hash returns the hash of a multi-part ID. The domain byte gives each type of ID its own hashes,
+// such as 'u' for users and 'c' for chats. Each part is prefixed with its length, so that ("ab",
+// "c") and ("a", "bc") have different hashes.
 func (h *hasher) hash(domain byte, parts ...string) table.Key {
 	h.buf = append(h.buf[:0], domain)
 	for _, p := range parts {

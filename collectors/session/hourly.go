@@ -5,12 +5,13 @@ import (
 	"sort"
 )
 
-// hourly counts users by the hour of their latest activity, and maintains a running sum for each
-// rolling window. At hour H, a window of W hours covers the hours in (H-W, H].
+// hourly counts the users in each rolling window, such as the last 7 days. It stores how many users
+// had their latest activity in each hour, and a running sum for each window. At hour H, a window of
+// W hours covers the hours in (H-W, H].
 type hourly struct {
-	hours []hourCount // ascending; hours before the longest window are dropped
-	sums  []uint32    // sum of each window at the current stream time
-	tails []int32     // for each window, the index of the first entry of hours that it covers
+	hours []hourCount // user counts by hour, oldest first; hours before the longest window are eventually dropped
+	sums  []uint32    // number of users in each rolling window at the current stream time
+	tails []int32     // for each rolling window, the index in h.hours at which it starts
 }
 
 type hourCount struct{ hour, n uint32 }
@@ -19,9 +20,9 @@ func newHourly(windows []uint32) hourly {
 	return hourly{sums: make([]uint32, len(windows)), tails: make([]int32, len(windows))}
 }
 
-// add increments the count for an hour, which must not be after the current hour. It ignores hours
-// that are outside all windows. Only roll may decide which old hours are kept, so that a restored
-// state keeps the same hours as the original.
+// add increments the user count for an hour, which must not be in the future. It ignores hours that
+// are too old for every window. It never drops old entries. That is left to the roll method, so
+// that a state restored from a checkpoint keeps the same entries as the original.
 func (h *hourly) add(hour uint32, u *users) {
 	if hour+u.windows[len(u.windows)-1] <= u.hour {
 		return
@@ -40,7 +41,7 @@ func (h *hourly) add(hour uint32, u *users) {
 		case hour+width > u.hour:
 			h.sums[w]++
 		case inserted:
-			h.tails[w]++ // the new entry precedes the window
+			h.tails[w]++ // the entry was inserted before the window's start, which shifts the start index
 		}
 	}
 }
@@ -84,8 +85,8 @@ func (h *hourly) roll(hour uint32, windows []uint32) {
 	}
 }
 
-// sum returns the total of a window at the given hour, which must not be before the current hour of
-// stream time.
+// sum returns the number of users in a rolling window, given its index and its width in hours. The
+// window ends at the given hour, which must not be before the current hour of stream time.
 func (h *hourly) sum(window int, width, hour uint32) uint32 {
 	n := h.sums[window]
 	for i := int(h.tails[window]); i < len(h.hours) && h.hours[i].hour+width <= hour; i++ {

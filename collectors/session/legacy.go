@@ -8,11 +8,12 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
-// This file reads checkpoint version 1. That version had no persons and kept ratings only within
-// open chats, so those tables start empty.
+// This file reads checkpoint version 1. That version had no table of persons, and it kept ratings
+// only within open chats. The tables of persons and ratings therefore start empty after an upgrade.
 
-// fromV1 converts a user decoded from version 1. That version stored four hours, and spread the
-// group index over different upper bytes.
+// fromV1 converts a user record from checkpoint version 1 to the current layout. Version 1 stored
+// the last activity as an hour instead of a minute. It also kept the group index in the top bytes
+// of the first three fields instead of the last three.
 func (u *user) fromV1() user {
 	last := packedHour(u.last)
 	converted := *u
@@ -48,11 +49,11 @@ func getLegacyChat(r *codec.Reader, c *legacyChat) {
 	c.user = table.Key{Hi: r.Word(), Lo: r.Word()}
 	c.start, c.last, c.unanswered, c.waiting = r.Int(), r.Int(), r.Int(), r.Int()
 	c.messages = uint32(r.Uint())
-	_, _ = r.Uint(), r.Uint() // ratings
+	_, _ = r.Uint(), r.Uint() // skip two fields about ratings, which are no longer used
 	c.positive, c.negative = uint32(r.Uint()), uint32(r.Uint())
 	c.device, c.browser, c.pair = name(r.Uint()), name(r.Uint()), metric.Pair(r.Uint())
 	c.flags = r.Uint()
-	_ = r.Uint() // timeout
+	_ = r.Uint() // skip the timeout, which is now derived from the channel
 }
 
 // loadLegacyChats converts the open chats of version 1. They are all marked as started, because

@@ -43,8 +43,9 @@ func legacyState(t *testing.T, clock time.Time, list map[string]legacyChat) *Sta
 		small.Uint(1)
 		small.String(unknown)
 	}
-	// The values encode, in order: no names and no agents, the hour and sweep position, one group
-	// with one user in this hour, and the cohorts of both pairs. The user is new in the first pair.
+	// Write the remaining fields in the order that loadSmall reads them: empty lists of names and
+	// agents, the current hour, the cleanup position, one group with one active user, and the
+	// cohorts of both channels. The user counts as new on the web channel.
 	for _, v := range []uint64{0, 0, uint64(hour), 0, 0, 1, 0, 1, 1, 1, uint64(hour), 1, 2, 1, uint64(hour), 1, 0, 0, 0, 0, 0} {
 		small.Uint(v)
 	}
@@ -134,8 +135,8 @@ func TestVersion1ChatsContinueAfterRestore(t *testing.T) {
 	}, closed)
 }
 
-// In version 3, a rating had two bits, a person had no last chat, and a chat had no last message
-// IDs.
+// Checkpoint version 3 must still load, although its records differ from version 4. A rating took
+// two bits instead of three, a person had no last chat, and a chat had no last message IDs.
 func TestVersion3RecordsAreDecoded(t *testing.T) {
 	state := New(Defaults(), metric.NewPairs(1, 1))
 	state.name("phone")

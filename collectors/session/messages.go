@@ -2,8 +2,9 @@ package session
 
 import "github.com/bot-exporter/bot-exporter/collectors/event"
 
-// trackMessage records the ID hash of a sender's message. It reports whether the ID matches the
-// sender's previous message, in which case the event is another part of that message.
+// trackMessage detects messages that arrive as several events, such as streamed answers. It reports
+// whether the message ID hash is the same as for the sender's previous event, and remembers the
+// hash for the next call.
 func (c *chat) trackMessage(sender event.Sender, message uint64) bool {
 	id := uint32(message)
 	last := &c.lastMessage[sender-1]
@@ -27,8 +28,9 @@ func (t *State) applyUserMessage(f *Fact, c *chat) {
 	}
 	if c.has(flagEarlyAnswer) && c.answer.recent(t.clock) && c.answer.at > f.At {
 		f.Answers, f.Response = true, c.answer.at-f.At
-		// The early answer now starts the bot's latest reply. Earlier bot messages answered
-		// something else, and an earlier click does not end this reply.
+		// The answer that arrived before this question becomes the start of the bot's latest reply.
+		// Fallbacks in earlier bot messages no longer count, and an earlier click does not end the
+		// reply.
 		c.set(flagEarlyAnswer|flagOperator|flagNewReply, false)
 		c.set(flagFallback, c.has(flagLastFallback))
 		return
@@ -37,7 +39,8 @@ func (t *State) applyUserMessage(f *Fact, c *chat) {
 	c.set(flagUnanswered|flagNewReply, true)
 }
 
-// applyBotMessage applies the first part of a bot message.
+// applyBotMessage updates the chat for a new bot message. It is not called for further events with
+// the same message ID.
 func (t *State) applyBotMessage(f *Fact, c *chat) {
 	c.set(flagMsgFallback|flagMsgReviewable, false)
 	c.set(flagMsgProactive, f.Proactive)
@@ -55,8 +58,8 @@ func (t *State) applyBotMessage(f *Fact, c *chat) {
 	c.set(flagLastFallback, false)
 }
 
-// applyBotFlags applies the fallback and reviewable flags. Any part of a bot message can set them
-// for the whole message, and each flag is counted only once.
+// applyBotFlags records whether a bot message is a fallback or is reviewable. If the message
+// arrives as several events, any of them can set these flags, but each flag is counted only once.
 func (c *chat) applyBotFlags(f *Fact) {
 	if f.Fallback && !c.has(flagMsgFallback) {
 		f.NewFallback = true

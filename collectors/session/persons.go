@@ -14,9 +14,9 @@ type person struct {
 	lastChat        lastChat
 }
 
-// lastChat describes the most recently closed chat that a person started. The upper bits hold the
-// minute of its last activity and the lower bits hold its outcome. It is 0 if there is no such
-// chat.
+// lastChat packs the end time and outcome of a person's most recently closed chat, to detect repeat
+// contacts. The upper bits hold the minute of the chat's last activity, and the lowest three bits
+// hold its outcome. It is 0 if the person has no closed chat.
 type lastChat uint32
 
 const outcomeBits = 3
@@ -35,7 +35,7 @@ func (u *users) touch(key table.Key, hour uint32) {
 
 func (u *users) personExpired(p *person) bool { return p.hour+u.retention <= u.hour }
 
-// recordClosedChat records c as the last chat of its person.
+// recordClosedChat remembers c as the most recently closed chat of its user.
 func (u *users) recordClosedChat(c *Chat, clock int64) {
 	p, fresh := u.persons.Put(c.person)
 	if fresh || u.personExpired(p) {
@@ -44,8 +44,9 @@ func (u *users) recordClosedChat(c *Chat, clock int64) {
 	p.lastChat = lastChat(minuteOf(c.last)<<outcomeBits | uint32(c.Outcome))
 }
 
-// recontactOutcome returns the outcome of the person's previous chat if c started within the
-// recontact window after it. Otherwise it returns 0.
+// recontactOutcome checks whether c is a repeat contact, meaning that it started within
+// Config.RecontactWindow of the same person's previous chat. If so, it returns the outcome of the
+// previous chat. Otherwise it returns 0.
 func (u *users) recontactOutcome(c *chat) Outcome {
 	p, ok := u.persons.Get(c.user)
 	if start := minuteOf(c.start); ok && !u.personExpired(&p) && start >= p.lastChat.minute() && start-p.lastChat.minute() < u.recontact {
@@ -98,7 +99,7 @@ func (t *State) identify(f *Fact, c *chat) identity {
 	return w
 }
 
-// either returns named if it is set, and remembered otherwise.
+// either returns the first argument unless it is 0, in which case it returns the second.
 func either(named, remembered name) name {
 	if named != 0 {
 		return named
@@ -106,7 +107,8 @@ func either(named, remembered name) name {
 	return remembered
 }
 
-// inherit stores given in *kept unless it is the zero value, and returns *kept.
+// inherit overwrites *kept with the new value unless that value is zero. It returns the resulting
+// *kept.
 func inherit[T comparable](kept *T, given T) T {
 	var none T
 	if given != none {
@@ -115,9 +117,10 @@ func inherit[T comparable](kept *T, given T) T {
 	return *kept
 }
 
-// rename is called when a person's device or browser is reported for the first time. It moves the
-// user who was counted with an unknown device or browser to the new identity. The new label values
-// count against their limits only if such a user exists.
+// rename avoids counting a person twice when their device or browser is reported for the first
+// time. It moves the person's existing user record from the label value "unknown" to the reported
+// value. If there is no such record, it does nothing, and the reported value does not use up the
+// label's limit.
 func (t *State) rename(p metric.Pair, w identity, device, browser bool) {
 	old := w
 	if device {
@@ -141,8 +144,9 @@ func (t *State) rename(p metric.Pair, w identity, device, browser bool) {
 	}
 }
 
-// existingLabel looks up the label for n without admitting a new label value. It returns false if n
-// has no label yet and the limit has not been reached.
+// existingLabel returns the label value for a device or browser name, without adding a new value to
+// the limit. If the name has no label value yet, the result is "__other__" if the limit has been
+// reached, and false otherwise.
 func (t *State) existingLabel(l *metric.Limit, n name) (label, bool) {
 	if n > maxNames {
 		return 0, true

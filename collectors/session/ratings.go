@@ -6,7 +6,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
-// ratings remembers rated or ratable messages and CSAT ratings. Entries outlive their chats.
+// ratings remembers the latest rating of each bot message and the latest CSAT rating of each chat,
+// so that a changed rating is not counted as a new rating. Entries are kept after their chat
+// closes, because users may rate later.
 type ratings struct {
 	window int64
 	max    int // maximum size of each table
@@ -17,12 +19,13 @@ type ratings struct {
 
 // ratedMessage holds the latest rating of a message and the agent that sent the message.
 type ratedMessage struct {
-	session uint32 // session in which the rating was given; 0 if no chat had started
+	session uint32 // serial number of the chat in which the rating was given; 0 if no started chat was open
 	agent   agentRating
 }
 
-// agentRating packs the 1-based index of an agent's name, the agent's kind (2 bits) and the
-// message's rating (lowest 3 bits).
+// agentRating packs three values into 32 bits. From high to low, they are the 1-based index of the
+// name of the agent that sent a message, the agent's kind (2 bits) and the message's rating (3
+// bits).
 type agentRating uint32
 
 // csatRating is the latest CSAT score of a chat.
@@ -42,7 +45,8 @@ func (m agentRating) agent() uint32         { return uint32(m) >> 5 }
 func (m agentRating) kind() event.AgentKind { return event.AgentKind(m >> 3 & 3) }
 func (m agentRating) rating() event.Rating  { return event.Rating(m & 7) }
 
-// maxExpiredPerCall limits how many expired entries one message removes from each table.
+// maxExpiredPerCall limits how many expired entries are removed from each table per stream message,
+// so that the cleanup never stalls event processing.
 const maxExpiredPerCall = 16
 
 // advance incrementally removes expired entries. Expired entries that are still in a table are
@@ -82,8 +86,9 @@ func (t *State) rememberMessage(e *event.Event, message uint64) {
 	m.agent = packRating(agent, e.Agent.Kind, m.agent.rating())
 }
 
-// rate records a first or changed rating of a message, and adds it to the chat's rating mix. c is
-// nil if the chat is not open. Withdrawing a rating that was never given has no effect.
+// rate records a first or changed rating of a message, and updates the chat's counts of positive
+// and negative ratings. c is nil if the chat is not open. Withdrawing a rating that was never given
+// has no effect.
 func (t *State) rate(f *Fact, message uint64, c *chat) {
 	if f.Rating == event.Withdrawn {
 		if m, at, ok := t.ratings.messages.Get(message); !ok || at <= t.clock-t.ratings.window || m.agent.rating() == event.Unrated {
@@ -125,8 +130,8 @@ func (c *chat) count(r event.Rating, by int32) {
 	}
 }
 
-// applyCSAT records a first or changed CSAT rating. The rating belongs to the most recently started
-// session of the chat.
+// applyCSAT records a first or changed CSAT rating. If the chat ID was used for several chats, the
+// rating belongs to the chat that started most recently.
 func (t *State) applyCSAT(f *Fact, chat uint64) {
 	r := &t.ratings
 	v := r.csat.Touch(chat, t.clock, t.clock-r.window)

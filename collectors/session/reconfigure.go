@@ -10,9 +10,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
-// Continue moves the contents of old, a State with different settings, into t. The settings of t
-// apply from the next message on. Both states must have the same pairs and hash key, and old must
-// not be used afterwards.
+// Continue applies a change of settings by moving the contents of the old State into t, which was
+// created with the new settings. They apply from the next message on. Both states must have the
+// same (bot, channel) pairs and hash key. The old State must not be used afterwards.
 func (t *State) Continue(old *State) {
 	t.clock, t.doubted = old.clock, old.doubted
 	t.dedup.known = old.dedup.known
@@ -26,8 +26,9 @@ func (t *State) Continue(old *State) {
 	t.mayChangePair = t.pairs.Overflow()
 }
 
-// adopt takes over the users of old. It rebuilds the windows from the individual users, because the
-// new windows may need hours that the old windows had dropped.
+// adopt takes over the users from the state before a settings change. It rebuilds the rolling
+// windows from the individual users, because a longer window may need hours that the old windows
+// had dropped.
 func (u *users) adopt(old *users, pairs int) {
 	u.persons, u.known = old.persons, old.known
 	u.hour, u.sweep, u.next = old.hour, old.sweep, old.next
@@ -49,7 +50,7 @@ func (u *users) count(v *user) {
 	c := &u.cohorts[g.pair]
 	g.active.add(v.hour(), u)
 	c.fresh.add(v.first.hour(), u)
-	c.returned.add(v.returned.hour(), u) // hour 0, which means never, is outside all windows
+	c.returned.add(v.returned.hour(), u) // hour 0 means that the user never returned, and add ignores it
 	c.asked.add(v.asked.hour(), u)
 }
 
@@ -63,8 +64,8 @@ func (u *users) uncount(v *user) {
 	c.asked.remove(v.asked.hour())
 }
 
-// adopt takes over the counts of old. If the time zone changed, the current day ends at the next
-// midnight in the new zone.
+// adopt takes over the daily message counts from the state before a settings change. If the time
+// zone changed, the current day ends at the next midnight in the new zone.
 func (d *days) adopt(old *days, clock int64) {
 	d.sent, d.users, d.end = old.sent, old.users, old.end
 	if d.end != 0 && d.location.String() != old.location.String() {
@@ -72,10 +73,11 @@ func (d *days) adopt(old *days, clock int64) {
 	}
 }
 
-// adopt takes over the open chats of old and applies the new channel timeouts to them.
+// adopt takes over the open chats from the state before a settings change, and applies the new
+// channel timeouts to them.
 func (cs *chats) adopt(old *chats, pairs *metric.Pairs) {
 	cs.Keyed, cs.opened, cs.started, cs.waiting, cs.topics = old.Keyed, old.opened, old.started, old.waiting, old.topics
-	names := make([]string, len(old.timeouts)) // channel names by old class
+	names := make([]string, len(old.timeouts)) // channel name for each index into old.timeouts
 	for _, channel := range slices.Sorted(maps.Keys(old.classes)) {
 		names[old.classes[channel]] = channel // a lower-case name takes precedence, as in newChats
 	}
@@ -85,7 +87,7 @@ func (cs *chats) adopt(old *chats, pairs *metric.Pairs) {
 		}
 		c := cs.Edit(uint32(i))
 		_, channel := pairs.Labels(c.pair)
-		if channel == metric.Other && c.class != 0 { // the label hides the channel name, but its timeout class reveals it
+		if channel == metric.Other && c.class != 0 { // the label is "__other__", so recover the name from the timeout index
 			channel = names[c.class]
 		}
 		c.class = cs.classOf(channel)
@@ -96,8 +98,8 @@ func (cs *chats) adopt(old *chats, pairs *metric.Pairs) {
 	cs.rebuildTimers()
 }
 
-// moveToPair moves a user to pair p. This is needed if the user was counted under the overflow
-// label until a limit was raised.
+// moveToPair moves a user to the (bot, channel) pair p. This is needed if the user's bot or channel
+// was labeled "__other__" until a cardinality limit was raised.
 func (t *State) moveToPair(id table.Key, p metric.Pair) {
 	u := &t.users
 	v, ok := u.known.Get(id)

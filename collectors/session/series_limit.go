@@ -1,8 +1,9 @@
 package session
 
-// admitGroup returns g if the group exists or fits within the total series limit. Otherwise it
-// returns the pair's overflow group. A new group needs one gauge series per window and one counter
-// series.
+// admitGroup enforces the total series limit for a combination of bot, channel, device and browser.
+// It returns g unchanged if its series already exist or fit within the limit. Otherwise it sets the
+// device and browser to "__other__". A new combination needs one gauge series per rolling window
+// and one counter series.
 func (t *State) admitGroup(g groupKey) groupKey {
 	if _, ok := t.users.index[g]; ok || t.pairs.HasCapacity(len(t.users.windows)+1) {
 		return g

@@ -22,7 +22,7 @@ type State struct {
 	clock         int64
 	doubted       bool // whether the previous message was an unconfirmed time jump
 	pairs         *metric.Pairs
-	mayChangePair bool // whether users may need to move from the overflow label to their own pair
+	mayChangePair bool // whether any bot or channel is labeled "__other__", so that a raised limit may relabel users
 
 	hash    hasher
 	dedup   dedup
@@ -30,19 +30,20 @@ type State struct {
 	days    days
 	chats   chats
 	ratings ratings
-	ended   table.LRU[int64] // end times of recently and explicitly ended chats, by chat key
+	ended   table.LRU[int64] // time of each recent chat.ended event, so that late events do not reopen the chat
 
 	devices    *metric.Limit
 	browsers   *metric.Limit
 	names      *metric.Limit // interned device and browser names
-	agents     *metric.Limit // interned agent names for the messages in ratings
+	agents     *metric.Limit // interned names of the agents that sent the messages in the ratings table
 	userAgents userAgents
 
 	none event.Event
 	fact Fact
 }
 
-// New returns an empty State. The caller shares pairs with the metrics.
+// New returns an empty State. The caller must use the same table of (bot, channel) pairs for its
+// metrics.
 func New(cfg Config, pairs *metric.Pairs) *State {
 	return &State{
 		cfg: cfg, pairs: pairs,
@@ -64,11 +65,13 @@ func New(cfg Config, pairs *metric.Pairs) *State {
 // nanoseconds.
 func (t *State) Clock() int64 { return t.clock }
 
-// CheckClock guards against jumps of the NATS server's clock. It returns the effective stored time
-// of a message, and reports whether the original stored time was doubted and replaced by the
-// current stream time. A jump of more than MaxJump is accepted only if the event's own time
-// confirms it, or if the previous message was doubted too. e is nil if the message is not a valid
-// event. CheckClock must be called exactly once per message, before Advance.
+// CheckClock guards against jumps of the NATS server's clock. It normally returns the message's
+// stored time unchanged. If that time is more than Config.MaxJump ahead of stream time, CheckClock
+// doubts it, and returns the current stream time and true instead.
+//
+// A jump is accepted anyway if the event's own time agrees with it, or if the previous message was
+// doubted too. e is nil if the message is not a valid event. CheckClock must be called exactly once
+// per message, before Advance.
 func (t *State) CheckClock(stored int64, e *event.Event) (effective int64, doubted bool) {
 	far := t.pairs.Origin != 0 && stored > t.clock && distance(stored, t.clock) > uint64(t.cfg.MaxJump)
 	doubted = far && !t.doubted
@@ -82,9 +85,9 @@ func (t *State) CheckClock(stored int64, e *event.Event) (effective int64, doubt
 	return stored, false
 }
 
-// Advance moves stream time forward to stored, closes the chats that have timed out, and ends the
-// day if it is over. It must be called for every message, including rejected messages. It returns
-// nil if there is nothing to report.
+// Advance moves stream time forward to a message's stored time, closes the chats that have timed
+// out, and ends the day if it is over. It must be called for every message, including rejected
+// messages. It returns nil if no chat closed and there are no daily counts to report.
 func (t *State) Advance(stored int64) *Fact {
 	if t.pairs.Origin == 0 {
 		t.pairs.Origin = stored

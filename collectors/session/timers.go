@@ -5,7 +5,8 @@ import (
 	"slices"
 )
 
-// timers is a 4-ary min-heap of the open chats, ordered by deadline and then by key.
+// timers tracks the idle timeouts of the open chats. It is a 4-ary min-heap, ordered by deadline
+// and then by chat key.
 //
 // Chat activity is frequent, so it does not update the heap. An entry can therefore be earlier than
 // the chat's real deadline, and it is corrected when it reaches the top. An entry is never too
@@ -18,8 +19,9 @@ type timers struct {
 	candidates []uint32 // scratch buffer for takeDue
 }
 
-// entry is an element of the heap. It includes the upper half of the chat's key, which almost
-// always breaks ties between equal deadlines and so avoids a cache miss for loading the chat.
+// entry is one chat's deadline in the timer heap. It includes the upper half of the chat's key, so
+// that ties between equal deadlines can almost always be broken without loading the chat, which
+// would be a cache miss.
 type entry struct {
 	due  int64
 	key  uint32
@@ -38,9 +40,10 @@ func (cs *chats) before(a, b entry) bool {
 	return cs.Key(a.chat) < cs.Key(b.chat)
 }
 
-// compare defines the order in which chats are closed. Many chats share a deadline if stream time
-// stood still, as it does when a backlog is stored at once. In that case, the time of the last
-// activity decides which chat is recorded as a person's last chat.
+// compare defines the order in which timed-out chats are closed: by deadline, then by last
+// activity, then by key. Many chats share a deadline if NATS stored a backlog all at once. Ordering
+// them by last activity ensures that each person's latest chat is closed last, and so is the one
+// remembered for detecting repeat contacts.
 func (cs *chats) compare(a, b entry) int {
 	if a.due != b.due {
 		return cmp.Compare(a.due, b.due)
@@ -127,21 +130,22 @@ func (cs *chats) leastRecent() uint32 {
 	return 0
 }
 
-// anyDue reports cheaply whether takeDue may find a chat.
+// anyDue is a cheap check for whether any chat may have timed out. It can return a false positive,
+// but no false negative.
 func (cs *chats) anyDue(clock int64) bool {
 	return len(cs.timers.heap) > 0 && cs.timers.heap[0].due <= clock
 }
 
-// takeDue removes all chats that have timed out at clock from the heap, and returns them in closing
-// order. This may be every open chat, so it removes them from last to first, which is much cheaper
-// than repeatedly popping the minimum.
+// takeDue removes the chats that have timed out at the given stream time from the heap, and returns
+// them in the order in which to close them. All open chats may time out at once, so it removes them
+// from last to first, which is much cheaper than repeatedly popping the minimum.
 func (cs *chats) takeDue(clock int64) []entry {
 	ts := &cs.timers
 	due, candidates := ts.due[:0], ts.candidates[:0]
 	if cs.anyDue(clock) {
 		candidates = append(candidates, 0)
 	}
-	for k := 0; k < len(candidates); k++ { // collect the positions of entries that look due; some may be stale
+	for k := 0; k < len(candidates); k++ { // find all entries whose stored deadline has passed; the real one may be later
 		for c := 4*candidates[k] + 1; c <= 4*candidates[k]+4 && int(c) < len(ts.heap); c++ {
 			if ts.heap[c].due <= clock {
 				candidates = append(candidates, c)
@@ -175,7 +179,8 @@ func scratch[T any](list []T) []T {
 	return list
 }
 
-// overdue calls f for every chat that would have timed out at clock. It does not modify the state.
+// overdue calls f for every chat that would have timed out by the given time. It does not modify
+// the state.
 func (cs *chats) overdue(clock int64, f func(*chat)) {
 	heap := cs.timers.heap
 	var walk func(p int)

@@ -25,7 +25,8 @@ type modelChat struct {
 	takeover      bool
 }
 
-// timeouts are in nanoseconds, because only their relative order matters.
+// timeouts holds the idle timeout of each test channel. The values are only a few hundred
+// nanoseconds, because the test uses a simulated clock.
 var timeouts = map[string]time.Duration{"web": 300, "whatsapp": 2000, "voice": 300, "": 500}
 
 func (o *modelChat) due() int64 {
@@ -159,7 +160,8 @@ func TestTimeoutPrefersExactChannelSpelling(t *testing.T) {
 	}
 }
 
-// The model maps each user to the hour of their last activity, which may be reported late.
+// The test compares the rolling window sums with a simple map from each user to the hour of their
+// last activity. Some activity is reported late.
 func TestHourlyWindowsMatchModel(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		windows := rapid.SampledFrom([][]uint32{{1}, {1, 2, 5}, {3, 30}, {24, 168, 720}}).Draw(t, "windows")
@@ -236,7 +238,7 @@ func TestDedupEvictsOldestID(t *testing.T) {
 	require.False(t, off.seen(id(1), 0), "a limit of 0 turns it off")
 }
 
-// The size matters because there may be a million open chats.
+// The size of the chat struct matters because there may be a million open chats.
 func TestChatStructStaysSmall(t *testing.T) {
 	require.LessOrEqual(t, unsafe.Sizeof(chat{}), uintptr(136))
 }

@@ -11,8 +11,9 @@ import (
 // topic was reported.
 type topic uint16
 
-// topics interns the topic strings of open chats, with reference counting. Whether a topic becomes
-// a label value is only decided when a chat closes.
+// topics stores each distinct topic string of the open chats once, with a reference count. Storing
+// a topic here does not use up the topic label's cardinality limit. That only happens when a chat
+// closes and is counted.
 type topics struct {
 	index map[string]topic
 	list  []topicText // topic t is at index t-1

@@ -26,8 +26,12 @@ type user struct {
 	first, returned, asked packedHour // hours of the first visit, the latest return and the latest handover request
 }
 
-// packedHour holds an hour in its lower 24 bits. The upper bytes of a user's three packedHour
-// fields together hold the index of the user's group.
+// packedHour holds an hour since 1970 (see hourOf) in its lower 24 bits, and one byte of unrelated
+// data in its top 8 bits.
+//
+// This keeps a user record at 16 bytes. The record needs a 24-bit index into users.groups, which
+// identifies the user's bot, channel, device and browser. That index is split across the top bytes
+// of the record's three packedHour fields.
 type packedHour uint32
 
 const hourMask = 1<<24 - 1
@@ -57,25 +61,25 @@ type groupKey struct {
 	device, browser label
 }
 
-// cohort counts the users of one bot and channel who are new, who returned, and who asked for a
-// human agent.
+// cohort holds three rolling counts for one bot and channel: new users, returning users, and users
+// who asked for a human agent.
 type cohort struct{ fresh, returned, asked hourly }
 
 // users tracks all users seen within the retention period, and counts them per rolling window.
 type users struct {
-	windows   []uint32 // hours
-	retention uint32   // hours
-	gap       uint32   // minutes
-	recontact uint32   // minutes
+	windows   []uint32 // length of each rolling window, in hours
+	retention uint32   // how long inactive users are remembered, in hours
+	gap       uint32   // inactivity after which a new visit starts, in minutes
+	recontact uint32   // how soon a new chat counts as a repeat contact, in minutes
 	hour      uint32   // current hour of stream time
 
 	persons table.Map[person]
 	known   table.Map[user]
 	groups  []group
 	index   map[groupKey]uint32
-	cohorts []cohort // by pair
-	sweep   uint32   // number of shards of both tables that still have to be swept for expired entries
-	next    uint32   // next shard to sweep
+	cohorts []cohort // indexed by (bot, channel) pair
+	sweep   uint32   // number of table shards that are still to be scanned for expired users and persons
+	next    uint32   // next shard to scan
 }
 
 func newUsers(cfg Config) users {
@@ -95,9 +99,9 @@ func (u *users) grow(pairs int) {
 
 func (u *users) due(clock int64) bool { return hourOf(clock) != u.hour || u.sweep > 0 }
 
-// advance moves the rolling windows to the hour of clock and deletes expired users incrementally. A
-// full sweep takes one day. Each call scans at most one shard of each table, so that the sweep
-// never stalls event processing.
+// advance moves the rolling windows to the current hour of stream time, and deletes some expired
+// users. The deletion is spread out so that it never stalls event processing. Each call scans at
+// most one shard of the users and persons tables, and a full scan takes one day.
 func (u *users) advance(clock int64) {
 	hour := hourOf(clock)
 	if hour != u.hour {
@@ -124,8 +128,8 @@ func (u *users) advance(clock int64) {
 	}
 }
 
-// expired reports whether a user was last seen before the retention period. It does not depend on
-// the progress of the sweep, so an expired user who returns is always counted as new.
+// expired reports whether a user has been inactive for the whole retention period. An expired user
+// who returns counts as new, even if the old record has not been deleted yet.
 func (u *users) expired(v *user) bool { return v.hour()+u.retention <= u.hour }
 
 // sighting is the result of recording a user's activity.
@@ -136,9 +140,9 @@ type sighting struct {
 	last    uint32 // hour in which the user was last seen
 }
 
-// see records that a user was active at the given time, which must not be after stream time. asks
-// indicates a handover request. Late activity, from before the user was last seen, starts no visit
-// and only affects the count of users who asked for a human agent.
+// see records that a user was active at the given time, which must not be after stream time. The
+// last argument is true if the user asked for a human agent. An event from before the user was last
+// seen starts no visit, and only affects the count of users who asked for a human agent.
 func (u *users) see(id table.Key, g groupKey, at int64, asks bool) (s sighting) {
 	minute, hour := minuteOf(at), hourOf(at)
 	v, fresh := u.known.Put(id)
@@ -171,7 +175,9 @@ func (u *users) see(id table.Key, g groupKey, at int64, asks bool) (s sighting) 
 	return s
 }
 
-// move moves a user's entry in h from the hour in *noted to the given hour, if that hour is later.
+// move updates one of a user's timestamps, such as the hour of the latest return visit, if the
+// given hour is later. It also moves the user from the old hour to the new hour in the rolling
+// counts h.
 func (u *users) move(h *hourly, noted *packedHour, hour uint32) {
 	before := noted.hour()
 	if before >= hour {
@@ -189,8 +195,8 @@ func (u *users) knows(id table.Key) bool {
 	return ok && !u.expired(&v)
 }
 
-// rename moves a known user to a new identity and group. It returns false and does nothing if the
-// new identity already exists.
+// rename moves a user's record to a new key and group after the user's device or browser has become
+// known. It returns false and does nothing if the new key already has a record.
 func (u *users) rename(from, to table.Key, g groupKey) bool {
 	v, _ := u.known.Get(from)
 	w, fresh := u.known.Put(to)
@@ -218,8 +224,8 @@ func (u *users) groupOf(k groupKey) uint32 {
 // Cohort selects a subset of the users in a rolling window.
 type Cohort uint8
 
-// Cohorts of users. CohortAsked contains the users who asked for a human agent, and the engagement
-// module uses the others.
+// Cohorts of users. The engagement module reports new, returning and active users. The handover
+// module reports CohortAsked, the users who asked for a human agent.
 const (
 	CohortNew Cohort = iota + 1
 	CohortReturning
@@ -235,22 +241,24 @@ func (c Cohort) String() string {
 // browser.
 func (t *State) Groups() int { return len(t.users.groups) }
 
-// Group returns the pair and the labels of group i. Groups are numbered in the order in which they
-// were first seen.
+// Group returns the (bot, channel) pair, device and browser of user group i. Groups are numbered in
+// the order in which they were first seen.
 func (t *State) Group(i int) (p metric.Pair, device, browser string) {
 	g := &t.users.groups[i]
 	return g.pair, labelText(t.devices, g.device), labelText(t.browsers, g.browser)
 }
 
-// GroupActive returns the number of active users in group i and the given window as of now, in Unix
-// nanoseconds.
+// GroupActive returns the number of active users in user group i (see [State.Group]). It counts the
+// rolling window with the given index, ending at the given time in Unix nanoseconds.
 func (t *State) GroupActive(i, window int, now int64) uint32 {
 	return t.users.groups[i].active.sum(window, t.users.windows[window], t.hourAt(now))
 }
 
-// CohortSize returns the number of users in a pair's cohort and the given window as of now. It does
-// not support CohortActive, which is not stored separately. To get the active users, sum
-// [State.GroupActive] over the pair's groups.
+// CohortSize returns the number of users of one bot and channel who are in a cohort, such as new
+// users. It counts the rolling window with the given index, ending at the given time.
+//
+// It does not support CohortActive, which is not stored separately. To get the active users, sum
+// [State.GroupActive] over the groups of that bot and channel.
 func (t *State) CohortSize(p metric.Pair, c Cohort, window int, now int64) uint32 {
 	if int(p) >= len(t.users.cohorts) {
 		return 0

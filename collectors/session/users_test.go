@@ -41,7 +41,9 @@ func TestUsersMatchModel(t *testing.T) {
 			u.advance(clock)
 			switch n := rapid.IntRange(1, 6).Draw(t, "one"); rapid.IntRange(0, 9).Draw(t, "operation") {
 			case 0:
-				if have := u.erase(id(n)); have != (people[n] != nil) && (have || known(n)) { // an expired user may already have been swept
+				// An expired user may already have been deleted, so either result is valid for such
+				// a user.
+				if have := u.erase(id(n)); have != (people[n] != nil) && (have || known(n)) {
 					require.Equal(t, people[n] != nil, have)
 				}
 				delete(people, n)
@@ -117,8 +119,8 @@ func requireWindows(t *rapid.T, u *users, people map[int]*modelUser, now uint32)
 	}
 }
 
-// Expired users must be removed from memory within a day, and no single message may sweep a large
-// share of them.
+// Expired users must be removed from memory within a day. The work must be spread out, so that no
+// single message deletes a large share of them.
 func TestExpiredUsersAreSweptIncrementally(t *testing.T) {
 	u := newUsers(Config{Windows: []time.Duration{day}, Retention: 2 * day})
 	u.grow(1)
@@ -210,8 +212,8 @@ func TestUserAgentsAreParsedAndCached(t *testing.T) {
 	require.Len(t, c, n, "an overlong header must not be cached")
 }
 
-// All names beyond maxNames share one value. "unknown" counts against the label's limit like any
-// other value.
+// Device and browser names beyond maxNames must all be labeled "__other__". The value "unknown"
+// must count against the label's cardinality limit like any other value.
 func TestNamesBeyondLimitOverflow(t *testing.T) {
 	cfg := Defaults()
 	cfg.MaxDevices = 2

@@ -12,7 +12,7 @@ var (
 	openingKinds = append([]string{"message.bot", "message.operator", "agent.triggered"}, userActionKinds...)
 	// activityKinds are the event kinds that keep an open chat from timing out.
 	activityKinds = append([]string{"agent.finished", "handover.accepted"}, openingKinds...)
-	// userSeenKinds are the event kinds that count as seeing the user.
+	// userSeenKinds are the event kinds that mark their user as active.
 	userSeenKinds = append([]string{"feedback.given", "csat.submitted"}, userActionKinds...)
 )
 
@@ -71,8 +71,8 @@ func (f *model) chatOf(ev timedEvent, key ChatKey, p pair) *chat {
 	return c
 }
 
-// activities returns the event kinds that keep a chat open on a channel. On messengers, only user
-// actions do.
+// activities returns the event kinds that keep a chat open on a channel. On messengers such as
+// WhatsApp, only user actions keep it open.
 func (f *model) activities(channel string) []string {
 	if f.opt.isMessenger(channel) {
 		return userActionKinds
@@ -80,8 +80,8 @@ func (f *model) activities(channel string) []string {
 	return activityKinds
 }
 
-// count applies an event that is not a message. c is nil if the chat is not open, and seen is nil
-// if no user was seen.
+// count updates the metrics for an event that is not a chat message. c is nil if the chat is not
+// open, and the seenUser is nil if the event marked no user as active.
 func (f *model) count(ev timedEvent, key ChatKey, c *chat, seen *seenUser, p pair) {
 	switch ev.kind {
 	case "chat.ended":
@@ -148,9 +148,9 @@ func (f *model) agentLabels(metric string, a *agent, p pair) labels {
 	return labels{"agent": name, "kind": a.kind}
 }
 
-// isLateForItsChat reports whether an event belongs to a started chat that just ended, and
-// therefore must not open a new chat. This is the case if it arrives at most 10 s of stream time
-// after chat.ended and does not have a later event time.
+// isLateForItsChat reports whether an event arrived out of order, just after its chat ended, and
+// therefore must not open a new chat. This is the case if it happened no later than the chat.ended
+// event, and arrived at most 10 s of stream time after it.
 //
 // Decision: If there are several chat.ended events, the last to arrive is used.
 func (f *model) isLateForItsChat(ev timedEvent, key ChatKey) bool {

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// ChatKey identifies a chat by the names used in its events.
+// ChatKey identifies a chat by the bot name, channel name and chat ID in its events.
 type ChatKey struct{ Bot, Channel, Chat string }
 
 func (k ChatKey) compare(other ChatKey) int {
@@ -50,7 +50,7 @@ type chat struct {
 	operatorPresent  bool // a human agent accepted a request, and the bot has not answered the user since
 	lastAcceptance   *acceptance
 
-	positive, negative int // rating counts for the mix
+	positive, negative int // number of messages with a positive or negative rating in this chat
 }
 
 // find returns the open chat with the given key, or nil.
@@ -117,8 +117,8 @@ func (f *model) byDue(a, b *chat) int {
 }
 
 // closeIdleChats closes all chats that have timed out, ordered by deadline, last activity and key.
-// The order determines which topics are admitted as label values, and which chat is a person's last
-// chat.
+// The order matters for two reasons. The first topics to be counted get their own label values, and
+// the chat that closes last is remembered for detecting repeat contacts.
 func (f *model) closeIdleChats() {
 	for _, c := range slices.SortedFunc(slices.Values(f.chats), func(a, b *chat) int {
 		return cmp.Or(f.due(a).Compare(f.due(b)), a.last.Compare(b.last), f.byDue(a, b))
@@ -135,8 +135,8 @@ func (f *model) isTooLateFor(c *chat, ev timedEvent) bool {
 	return ev.at.Sub(c.last) >= f.timeout(c)
 }
 
-// start counts a chat at its first user action. It discards the CSAT rating of the previous chat
-// with the same key.
+// start counts a chat as started, which happens at its first user action. It forgets the CSAT
+// rating of any earlier chat with the same ID, so that the new chat can be rated afresh.
 func (f *model) start(c *chat, ev timedEvent) {
 	c.started = true
 	f.csat = slices.DeleteFunc(f.csat, func(v *csatRating) bool { return v.key == c.key })
@@ -150,9 +150,9 @@ func (f *model) start(c *chat, ev timedEvent) {
 	f.series.add("bot_chats_started_total", f.currentPair(c).labels(labels{"initiator": initiator}), 1)
 }
 
-// closeChat removes a chat and counts its results. A chat that never started is only counted as an
-// ignored outreach, and only if it had a proactive message. reported is the outcome from the
-// chat.ended event, or empty if there is none.
+// closeChat removes a chat and counts its results. The last argument is the outcome from the
+// chat.ended event, or empty if there is none. A chat in which the user never acted has no results,
+// except that a proactive message in it is counted as ignored.
 func (f *model) closeChat(c *chat, reason, reported string) {
 	f.chats = slices.DeleteFunc(f.chats, func(one *chat) bool { return one == c })
 	if !c.started {
@@ -197,8 +197,8 @@ func (f *model) countRecontact(c *chat) {
 	}
 }
 
-// countTopic counts a closed chat that has a topic. The topic counts against the label's limit now,
-// rather than when it was reported.
+// countTopic counts a closed chat that has a topic. A topic only uses up the label's cardinality
+// limit here, when its chat closes, and not when an event first reports it.
 func (f *model) countTopic(c *chat, outcome string) {
 	if c.topic == "" {
 		return

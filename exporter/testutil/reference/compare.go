@@ -31,10 +31,10 @@ func Differences(want, have map[string]float64) []string {
 	return different
 }
 
-// Shrink minimizes a failing test input. It finds the shortest prefix of list for which differ
-// returns true, and then removes as many elements from that prefix as it can. differ must return
-// true for the whole list. The number of calls to differ is roughly the length of the result times
-// the logarithm of the prefix's length.
+// Shrink minimizes a failing test input. The callback reports whether an input still fails, and
+// must return true for the whole list. Shrink finds the shortest failing prefix, and then removes
+// as many elements from it as it can. The number of callback calls is roughly the length of the
+// result times the logarithm of the prefix's length.
 func Shrink[T any](list []T, differ func([]T) bool) []T {
 	kept := slices.Clone(prefix(list, differ))
 	for size := len(kept); size > 0; {
@@ -55,10 +55,10 @@ func Shrink[T any](list []T, differ func([]T) bool) []T {
 	return kept
 }
 
-// prefix returns the shortest prefix for which differ returns true, assuming that it also does for
-// all longer prefixes.
+// prefix returns the shortest prefix of the list that still fails, according to the callback. It
+// assumes that all longer prefixes fail too.
 func prefix[T any](list []T, differ func([]T) bool) []T {
-	low, high := 0, min(64, len(list)) // the length of that prefix is between low and high
+	low, high := 0, min(64, len(list)) // bounds of the binary search for the prefix length
 	for high < len(list) && !differ(list[:high]) {
 		low, high = high+1, min(2*high, len(list))
 	}

@@ -13,12 +13,12 @@ var (
 	ratings         = []string{"positive", "negative", "neutral"}
 )
 
-// timedEvent is a valid event with its effective event time.
+// timedEvent is a valid event together with the time at which it is counted.
 type timedEvent struct {
 	event.Event
 	kind    string
 	at      time.Time     // event time
-	clamped string        // "past", "future" or empty
+	clamped string        // "past" or "future" if the reported time was implausible and was replaced; otherwise empty
 	delay   time.Duration // stored time minus event time; only set if the event has a time that was not clamped
 }
 

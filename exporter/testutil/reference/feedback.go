@@ -14,7 +14,7 @@ type ratedMessage struct {
 	message string
 	agent   *agent
 	rating  string    // empty if not rated yet
-	session int       // session in which it was rated; 0 if no chat was open
+	session int       // serial number of the chat in which it was rated; 0 if no started chat was open
 	touched time.Time // stream time when it was last sent or rated
 }
 
@@ -47,12 +47,13 @@ func (f *model) touch(key ChatKey, message string) *ratedMessage {
 	return m
 }
 
-// rememberMessage records a bot message that has an ID and is reviewable or has an agent.
+// rememberMessage records a bot message that may be rated later. The message must have an ID, and
+// must either be reviewable or name an agent.
 //
 // Decision: Other messages have no effect, even if their ID is already remembered.
 //
-// Decision: If several messages share an ID, the last message with an agent determines the
-// agent. Resending a message keeps its rating.
+// Decision: If several messages share an ID, the last message with an agent determines the agent.
+// Resending a message keeps its rating.
 func (f *model) rememberMessage(key ChatKey, ev timedEvent) {
 	if ev.Message == "" || !ev.Reviewable && ev.Agent.ID == "" {
 		return
@@ -64,12 +65,13 @@ func (f *model) rememberMessage(key ChatKey, ev timedEvent) {
 }
 
 // rate counts the first rating of a message, or a change if the rating differs from the previous
-// rating. The rating "none" is a change like any other, but it has no effect on an unrated message.
-// c is nil if the chat is not open.
+// rating. The rating "none" withdraws a rating. It counts as a change, but has no effect on an
+// unrated message. c is nil if the chat is not open.
 //
-// A rating is added to the chat's mix only if the chat is open and has started. The previous rating
-// is removed from the mix only if it was given in the same session. Repeating a rating in a later
-// session therefore adds it to that session's mix too.
+// If the chat is open and has started, rate also updates the chat's counts of positive and negative
+// ratings. The previous rating is only subtracted if it was given in this chat, and not in an
+// earlier chat with the same ID. A rating that is repeated in a later chat therefore counts in both
+// chats.
 func (f *model) rate(key ChatKey, c *chat, ev timedEvent, p pair) {
 	rating := ev.Rating.String()
 	if rating == "none" && !f.isRated(key, ev.Message) {
@@ -85,7 +87,7 @@ func (f *model) rate(key ChatKey, c *chat, ev timedEvent, p pair) {
 	} else if before != rating {
 		f.series.add("bot_feedback_changes_total", p.labels(labels{"from": before, "to": rating}), 1)
 	}
-	session := 0 // no session
+	session := 0 // stays 0 if no started chat is open
 	if c != nil && c.started {
 		session = c.session
 		if m.session != session {

@@ -11,9 +11,10 @@ import (
 	"time"
 )
 
-// Stream generates random NDJSON for differential tests. The output is deterministic for a given
-// seed and number of lines. It uses few bots, chats and users, so that events interact. Most lines
-// are valid, and every rule in the definitions is triggered occasionally.
+// Stream generates random NDJSON events for comparing the exporter with this reference
+// implementation. The output is deterministic for a given seed and number of lines. It uses few
+// bots, chats and users, so that events interact. Most lines are valid, and every rule in
+// deploy/definitions.md is triggered occasionally.
 func Stream(seed int64, lines int) []byte {
 	return newGenerator(seed, false).stream(lines)
 }
@@ -28,7 +29,7 @@ func WideStream(seed int64, lines int) []byte {
 type generator struct {
 	*rand.Rand
 	wide       bool
-	calm       bool // fewer time jumps and late events, so that chats get longer
+	calm       bool // if true, time jumps and late events are rarer, so that chats get longer
 	stored     time.Time
 	clockError time.Duration // clock error to add to the next line's stored time
 	ids        []eventID     // IDs of earlier events
@@ -78,7 +79,7 @@ type member struct{ name, value string }
 
 type members []member
 
-// maybeAdd appends a member with the given probability.
+// maybeAdd appends a JSON object member with the given probability, in percent.
 func (g *generator) maybeAdd(m *members, percent int, name, value string) {
 	if g.chance(percent) {
 		*m = append(*m, member{name, value})
@@ -89,7 +90,7 @@ func (m members) without(name string) members {
 	return slices.DeleteFunc(slices.Clone(m), func(one member) bool { return one.name == name })
 }
 
-// withoutRepeats keeps the first member of each name.
+// withoutRepeats removes JSON object members with duplicate names, and keeps the first of each.
 func (m members) withoutRepeats() members {
 	kept := members{}
 	for _, one := range m {
@@ -139,8 +140,8 @@ func (g *generator) line(i int) []byte {
 	return append(envelope, member{"data", data.json()}).line()
 }
 
-// advanceTime moves the stored time, usually by a small step. Sometimes it crosses a timeout, a day
-// or a window, or moves backwards.
+// advanceTime moves the stored time of the next event, usually forward by a small step. Sometimes
+// it jumps past a chat timeout, midnight or a rolling window, and sometimes it moves backwards.
 func (g *generator) advanceTime() {
 	exact := []time.Duration{
 		30 * time.Minute, time.Hour, 24 * time.Hour, 7 * 24 * time.Hour, 30 * 24 * time.Hour, 400 * 24 * time.Hour,
@@ -178,8 +179,9 @@ func (g *generator) advanceTime() {
 	}
 }
 
-// eventTime returns an RFC 3339 time relative to the stored time. It can be slightly earlier, much
-// earlier, in the future, or at or beyond a clamping limit.
+// eventTime returns a random RFC 3339 event time. Relative to the stored time, it can be slightly
+// earlier, much earlier or later. It can also be exactly at, or just beyond, the limits for
+// plausible event times.
 func (g *generator) eventTime() string {
 	t := g.stored
 	second := time.Second
@@ -207,7 +209,9 @@ func (g *generator) eventTime() string {
 		t = t.Add(5*time.Minute + 1)
 	case n < 98:
 		t = t.AddDate(-3, 0, 0)
-	default: // kept small, because without storedtime this advances stream time, and no chat stays open until later events catch up
+	default:
+		// Do not go further ahead. If the line has no storedtime, this time becomes the stream
+		// time, and every chat times out at once until later events catch up.
 		t = t.Add(30 * time.Hour)
 	}
 	return g.timestamp(t)
@@ -249,7 +253,8 @@ func (g *generator) envelope(i int, kind string) members {
 	return m
 }
 
-// number returns prefix followed by a random number below few, or below many in a wide stream.
+// number returns the prefix followed by a random number. The two integer arguments are the
+// exclusive upper bounds for Stream and for WideStream.
 func (g *generator) number(prefix string, few, many int) string {
 	if g.wide {
 		return fmt.Sprint(prefix, g.IntN(many))

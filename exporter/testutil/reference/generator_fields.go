@@ -46,7 +46,7 @@ func (g *generator) chatKey() members {
 	if g.wide {
 		channel = g.pick("web", "web", "whatsapp", g.number("channel", 1, 40))
 	}
-	if g.wide && g.chance(50) { // otherwise most events would open a new chat
+	if g.wide && g.chance(50) { // reuse one bot, because with 300 bots most events would open a new chat
 		bot = "shop1"
 	}
 	g.chat = members{{"bot", quote(bot)}, {"channel", quote(channel)}, {"chat", quote(g.number("c", 4, 40))}}
@@ -68,8 +68,9 @@ var (
 	contextFields = []string{"user", "device", "browser", "user_agent", "topic", "env", "language"}
 )
 
-// fields generates the members of the object named by in, based on the event schema. It includes
-// all fields that are required for the event kind, and a random subset of the optional fields.
+// fields generates random members for one JSON object of an event, such as "data" or "data.agent".
+// It follows the event schema, and includes all fields that the event kind requires and a random
+// subset of the optional fields.
 func (g *generator) fields(in, kind string, without ...string) (m members) {
 	k := event.Kinds()[slices.IndexFunc(event.Kinds(), func(k event.Kind) bool { return k.String() == kind })]
 	all := event.Fields()

@@ -2,8 +2,8 @@ package reference
 
 import "time"
 
-// request counts a handover request. seen is nil if the requesting user is unknown. c is nil if the
-// chat has already ended.
+// request counts a handover request. The seenUser is nil if the requesting user is unknown, and c
+// is nil if the chat has already ended.
 func (f *model) request(c *chat, ev timedEvent, seen *seenUser, p pair) {
 	via := ev.Via.String()
 	f.series.add("bot_handover_requests_total", p.labels(labels{"cause": c.cause(ev), "via": via}), 1)
@@ -40,9 +40,12 @@ func (c *chat) cause(ev timedEvent) string {
 	return "direct"
 }
 
-// requestTakeover starts a wait, unless the chat is already waiting or a human agent is present.
-// The request is accepted immediately if the last acceptance matched no request, was applied at
-// most 10 s ago, and does not have an earlier event time.
+// requestTakeover makes the chat wait for a human agent, unless it is already waiting or an agent
+// is present.
+//
+// The agent's acceptance may have arrived before the request, in which case the wait ends
+// immediately. This requires that the acceptance is still unmatched, arrived at most 10 s ago, and
+// did not happen before the request.
 func (f *model) requestTakeover(c *chat, ev timedEvent) {
 	if !c.askedForTakeover {
 		c.askedForTakeover, c.firstTakeover = true, ev.at
@@ -62,7 +65,8 @@ func (f *model) requestTakeover(c *chat, ev timedEvent) {
 	}
 }
 
-// accept records an acceptance or a message from a human agent. Either event takes over the chat.
+// accept records that a human agent accepted the chat or wrote in it. Either event ends the user's
+// wait.
 func (f *model) accept(c *chat, ev timedEvent) {
 	c.operatorTookPart = true
 	c.lastAcceptance = &acceptance{at: ev.at, applied: f.clock, used: c.waits, message: ev.kind == "message.operator"}

@@ -12,7 +12,8 @@ const (
 	maxLabelBytes = 128
 )
 
-// limits holds the admitted values of each limited label. Values are admitted in order of arrival.
+// limits enforces the cardinality limits. For each label, it holds the values that have been
+// admitted so far, on a first-come, first-served basis.
 //
 // Decision: The limit applies to the cleaned value, and a value is admitted when a series first
 // uses it. For example, a device is admitted when a user is seen on it, and an agent when it is
@@ -22,8 +23,8 @@ const (
 // empty after cleaning stays empty.
 type limits map[string]map[string]bool
 
-// allow admits value to a scope that holds up to limit values. It returns false if the value is new
-// and the scope is full.
+// allow adds a label value to the set named by scope, such as "bot". It returns false if the value
+// is new and the set has already reached the limit.
 func (l limits) allow(scope, value string, limit int) bool {
 	if l[scope] == nil {
 		l[scope] = map[string]bool{}
@@ -45,8 +46,8 @@ func (l limits) limited(scope, value string, limit int) (label string, overflowe
 	return other, true
 }
 
-// pair holds the label values of a bot and channel. Limits and series use these label values,
-// whereas chats and users are keyed by the names in the events.
+// pair holds the values of the bot and channel labels, which may be "__other__". Series and limits
+// use these values, whereas chats and users are keyed by the original names in the events.
 type pair struct{ bot, channel string }
 
 func (f *model) pairOf(bot, channel string) pair {
@@ -56,7 +57,7 @@ func (f *model) pairOf(bot, channel string) pair {
 	return p
 }
 
-// scope returns the scope of a limit that applies separately to each pair.
+// scope returns the key of a label limit that applies separately to each bot and channel.
 func (p pair) scope(label string) string { return fmt.Sprintf("%s %q %q", label, p.bot, p.channel) }
 
 func (p pair) labels(more labels) labels {
@@ -67,8 +68,8 @@ func (p pair) labels(more labels) labels {
 	return all
 }
 
-// overflow records that an increment of metric was counted under "__other__" because label reached
-// its limit.
+// overflow records that a metric was incremented under "__other__" because the given label had
+// reached its limit.
 func (f *model) overflow(metric, label string) {
 	f.series.add("bot_label_overflow_total", labels{"metric": metric, "label": label}, 1)
 }

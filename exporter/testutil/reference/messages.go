@@ -2,11 +2,12 @@ package reference
 
 import "time"
 
-// reorderWindow is how long, in stream time, an event waits for an earlier event that arrives out
-// of order.
+// reorderWindow is how long two related events may arrive in the wrong order and still be matched,
+// such as an answer that arrives before its question. It is measured in stream time.
 const reorderWindow = 10 * time.Second
 
-// message is a sender's latest message in an open chat. More parts of it may follow.
+// message is a sender's latest message in an open chat. Further events with the same message ID,
+// such as the chunks of a streamed answer, are parts of this message.
 type message struct {
 	id                              string
 	proactive, fallback, reviewable bool
@@ -48,8 +49,9 @@ func (r reply) isFallback() bool {
 	return false
 }
 
-// applyMessage applies a message event. Another part of the sender's previous message is not
-// counted as a new message, but it can set the fallback and reviewable flags.
+// applyMessage applies a message event. If the event has the same message ID as the sender's
+// previous message, it is another part of that message. It is then not counted again, but it can
+// still mark the message as a fallback or as reviewable.
 func (f *model) applyMessage(ev timedEvent, key ChatKey, c *chat, seen *seenUser, p pair, sender string) {
 	m := &message{id: ev.Message, proactive: ev.Proactive}
 	isPart := false
@@ -76,7 +78,8 @@ func (f *model) applyMessage(ev timedEvent, key ChatKey, c *chat, seen *seenUser
 	}
 }
 
-// applyFirstPart applies the effects that only the first part of a message has.
+// applyFirstPart updates the chat and the metrics for a new message. It is not called for further
+// events with the same message ID.
 func (f *model) applyFirstPart(ev timedEvent, c *chat, m *message, seen *seenUser, p pair, sender string) {
 	if sender == "user" {
 		f.series.add("bot_message_inputs_total", p.labels(labels{"input": ev.Input.String()}), 1)
@@ -105,7 +108,7 @@ func (f *model) applyFirstPart(ev timedEvent, c *chat, m *message, seen *seenUse
 }
 
 // answer marks all unanswered user messages as answered. The response time is measured from the
-// unanswered message that was applied first.
+// first of them to arrive.
 func (f *model) answer(c *chat, ev timedEvent, sender string) {
 	if c.waitsForAnswer {
 		f.respond(c, sender, c.unanswered, ev.at)
@@ -123,11 +126,15 @@ func (f *model) respond(c *chat, sender string, from, to time.Time) {
 }
 
 // userWrote records a user message, which may be the echo of a click. The message waits for an
-// answer, unless the answer arrived first.
+// answer, unless the bot's answer arrived out of order, before it.
 //
-// The bot's last message is taken as that early answer if no other user message is waiting, the
-// bot's message answered nothing, it was applied at most 10 s of stream time ago, and it has a
-// later event time. It then becomes the only message of the bot's latest reply.
+// The bot's last message counts as that answer, and becomes the only message of the bot's latest
+// reply, if all of the following are true:
+//
+//   - No other user message is waiting.
+//   - The bot's message has not answered anything yet.
+//   - It arrived at most 10 s of stream time ago.
+//   - Its event time is after the user message.
 //
 // Decision: Only the bot's last message is considered, even if a human agent has written since. The
 // reply starts now, so a click that came before the user message does not end it.

@@ -17,12 +17,13 @@ type Message struct {
 	Header  map[string][]string
 	Payload []byte
 
-	// Change, if positive, makes this entry a change of settings instead of a message. It is a
-	// 1-based index into the later settings that are passed to [ComputeMessages].
+	// Change, if positive, turns this entry into a change of settings instead of a message. The
+	// value 1 selects the first of the optional Options arguments of [ComputeMessages], 2 the
+	// second, and so on.
 	Change int
 }
 
-// TickHeader is the header that marks an empty message as a tick.
+// TickHeader is the header that marks an empty message as a tick, which only advances stream time.
 const TickHeader = "Bot-Tick"
 
 // Messages converts NDJSON to messages, and assigns stored times as the replay command does. A
@@ -49,8 +50,9 @@ func Lines(ndjson []byte) [][]byte {
 	return bytes.Split(bytes.TrimSuffix(ndjson, []byte("\n")), []byte("\n"))
 }
 
-// StoredTime returns the stored time of a line. It uses the storedtime attribute, or else the time
-// attribute, or else before. It ignores attributes that are not valid timestamps.
+// StoredTime returns the time at which an NDJSON line counts as stored. This is the line's
+// "storedtime" attribute, or else its "time" attribute. If neither is a valid timestamp, StoredTime
+// returns its second argument, the stored time of the previous line.
 func StoredTime(line []byte, before time.Time) time.Time {
 	var envelope map[string]jsontext.Value
 	if json.Unmarshal(line, &envelope) != nil {

@@ -14,22 +14,22 @@ type Options struct {
 
 	MaxPast   time.Duration // how far the event time may be before the stored time
 	MaxFuture time.Duration // how far the event time may be after the stored time
-	MaxJump   time.Duration // how far one message may advance stream time without confirmation
+	MaxJump   time.Duration // largest jump of the NATS clock that is accepted without confirmation; see moveClock
 
 	DedupWindow time.Duration
 	MaxIDs      int // maximum remembered event IDs
 
-	IdleTimeout     time.Duration // for channels that have no timeout in the definitions
+	IdleTimeout     time.Duration // for channels that have no timeout of their own in deploy/definitions.md
 	OperatorTimeout time.Duration // minimum idle timeout after a takeover request
 	UserSessions    []string      // channels on which only user actions keep a chat open; nil selects the messengers
 	RecontactWindow time.Duration // period in which a new chat counts as a repeat contact, in whole minutes
 	MaxChats        int           // maximum open chats
 
 	FeedbackWindow time.Duration // how long message ratings and CSAT ratings are remembered
-	FeedbackMax    int           // maximum remembered messages, and separately maximum CSAT ratings
+	FeedbackMax    int           // maximum remembered messages for ratings; the same limit applies to CSAT ratings
 
-	VisitGap      time.Duration // whole minutes
-	UserRetention time.Duration // whole hours
+	VisitGap      time.Duration // inactivity after which a new visit starts, in whole minutes
+	UserRetention time.Duration // how long inactive users are remembered, in whole hours
 	Windows       []Window
 
 	// Cardinality limits of the free-form labels.
@@ -70,8 +70,8 @@ func (o Options) isMessenger(channel string) bool {
 	return slices.ContainsFunc(list, func(one string) bool { return strings.EqualFold(one, channel) })
 }
 
-// timeoutOf returns the idle timeout that the definitions specify for a channel, or 0 if they
-// specify none.
+// timeoutOf returns the idle timeout that deploy/definitions.md specifies for a channel, or 0 if it
+// specifies none.
 func timeoutOf(channel string) time.Duration {
 	switch channel = strings.ToLower(channel); {
 	case channel == "web":

@@ -13,9 +13,9 @@ func (f *model) reconfigure(opt Options) {
 	}
 }
 
-// moveToPair moves a user and the user's message count for the day to pair p. This is needed if the
-// user was counted under the overflow label until a limit was raised. u is nil if the user is
-// unknown.
+// moveToPair moves a user and the user's message count for the day to the bot and channel labels in
+// p. This is needed if the user was counted under "__other__" until a limit was raised. u is nil if
+// the user is unknown.
 func (f *model) moveToPair(id userKey, u *user, p pair) {
 	if u != nil {
 		u.series.pair = p
@@ -29,7 +29,8 @@ func (f *model) moveToPair(id userKey, u *user, p pair) {
 	}
 }
 
-// currentPair returns the current label values for the bot and channel of a chat.
+// currentPair returns the current values of a chat's bot and channel labels. They can differ from
+// c.pair if a cardinality limit was raised after the chat opened.
 //
 // Decision: Events within a chat use the current labels, but the chat's end is counted under the
 // labels it was opened with.

@@ -28,7 +28,7 @@ type model struct {
 	remembered []rememberedID
 	chats      []*chat             // open chats, in the order in which they opened
 	sessions   int                 // chats opened so far
-	ended      map[ChatKey]chatEnd // latest explicit end of a started chat, by key
+	ended      map[ChatKey]chatEnd // times of the latest chat.ended event for each chat that had started
 	messages   []*ratedMessage
 	csat       []*csatRating
 	persons    map[personKey]*person
@@ -57,7 +57,8 @@ func Compute(ndjson []byte, opt Options) map[string]float64 {
 }
 
 // ComputeMessages is like Compute, but takes stream messages. Gauges are read at the final stream
-// time. A message with Change set switches to one of the later settings.
+// time. The optional arguments are alternative settings, which an entry can switch to with
+// [Message.Change].
 func ComputeMessages(messages []Message, opt Options, later ...Options) map[string]float64 {
 	f := &model{
 		opt:     opt,
@@ -83,9 +84,9 @@ func ComputeMessages(messages []Message, opt Options, later ...Options) map[stri
 	return f.series
 }
 
-// message processes one decoded message in the order that the definitions specify. It advances
-// stream time, which closes timed-out chats. It then filters out invalid events, test events and
-// duplicates, in that order, and finally applies the event.
+// message processes one decoded message, in the order that deploy/definitions.md specifies. It
+// advances stream time, which closes timed-out chats. It then filters out invalid events, test
+// events and duplicates, in that order, and finally applies the event.
 func (f *model) message(stored time.Time, e *event.Event, reject *event.Reject) {
 	switch {
 	case reject != nil:
@@ -112,12 +113,13 @@ func (f *model) message(stored time.Time, e *event.Event, reject *event.Reject) 
 	f.apply(resolveTime(*e, stored, f.opt))
 }
 
-// moveClock advances stream time to stored, unless that is earlier or doubted, and handles
-// everything that has expired by then. It returns the message's effective stored time, which is the
-// current stream time for a doubted message. e is nil if the message is not a valid event.
+// moveClock advances stream time to a message's stored time, and expires everything that is due by
+// then. Stream time never moves backwards. moveClock returns the stored time to use for the
+// message. e is nil if the message is not a valid event.
 //
-// A jump of more than MaxJump is doubted, unless the event's own time is within the allowed range
-// around the stored time, or the previous message attempted such a jump too.
+// A stored time more than MaxJump ahead may be a clock error, so it is "doubted" and replaced by
+// the current stream time. The jump is accepted anyway if the event's own time is close to the
+// stored time, or if the previous message attempted such a jump too.
 //
 // Decision: The previous message only confirms a jump if it was doubted itself. A jump that was
 // accepted does not confirm the next jump.
@@ -152,7 +154,7 @@ func (f *model) expireIDs() {
 	f.remembered = slices.DeleteFunc(f.remembered, func(r rememberedID) bool { return f.hasPassed(r.at, f.opt.DedupWindow) })
 }
 
-// hasPassed reports whether stream time is at least length past moment.
+// hasPassed reports whether at least the given duration of stream time has passed since a moment.
 func (f *model) hasPassed(moment time.Time, length time.Duration) bool {
 	return f.clock.Sub(moment) >= length
 }

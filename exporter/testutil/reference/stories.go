@@ -99,7 +99,7 @@ func (s *stories) chatFrom(at time.Time) {
 	}
 	if s.chance(60) {
 		s.emit("chat.ended", member{"resolved", s.pick("true", "false", "null")}, member{"transferred", s.pick("true", "false", "null")})
-		if s.chance(25) { // the last event before the end is stored after the end
+		if s.chance(25) { // sometimes deliver chat.ended before the event that precedes it
 			s.reorderLastTwo()
 		}
 	}
@@ -230,8 +230,9 @@ func (s *stories) handover() {
 	}
 }
 
-// reorderLastTwo delays the second-to-last event so that it is stored after the last event. The
-// delay is often within a nanosecond of the reorder window.
+// reorderLastTwo makes the last two events arrive in the wrong order, by delaying the first of
+// them. The gap between their arrivals is often within a nanosecond of reorderWindow, to test that
+// boundary.
 func (s *stories) reorderLastTwo() {
 	first, last := &s.events[len(s.events)-2], &s.events[len(s.events)-1]
 	first.late = max(0, last.at.Sub(first.at)) +
@@ -264,7 +265,7 @@ func (s *stories) aftermath() {
 func (s *stories) start() { s.emit("chat.started") }
 
 func (s *stories) write(input string) {
-	s.userMessages += s.IntN(7) / 2 // a repeated ID makes the message another part, or a correction, of the previous message
+	s.userMessages += s.IntN(7) / 2 // sometimes keep the ID, so that the event continues or corrects the previous message
 	s.emit("message.user", member{"message", s.pick("null", quote(fmt.Sprint("q", s.userMessages)))}, member{"input", quote(input)})
 }
 
@@ -273,7 +274,8 @@ func (s *stories) answer(fallback bool) {
 	s.part(member{"fallback", fmt.Sprint(fallback)})
 }
 
-// part generates the bot's current message, or another part of it.
+// part generates a message.bot event with the bot's current message ID. Repeated calls simulate a
+// streamed or edited message.
 func (s *stories) part(more ...member) {
 	m := append(members(more), append(s.agentField(), member{"message", quote(fmt.Sprint("m", s.botMessages%7))})...)
 	s.maybeAdd(&m, 10, "fallback", "true")
@@ -360,8 +362,8 @@ func (s *stories) step(d time.Duration) { s.at = s.at.Add(d) }
 // wait advances the time by the few seconds that it takes to write a message.
 func (s *stories) wait() { s.step(time.Duration(s.IntN(9000)) * time.Millisecond) }
 
-// pause advances the time between two scenes. Most pauses are short, but some end right at the
-// boundary of a chat, visit or day.
+// pause advances the time between two groups of related events. Most pauses are short, but some end
+// right at a chat timeout, the start of a new visit or the end of an hour.
 func (s *stories) pause() {
 	timeout := cmp.Or(timeoutOf(s.channel), 30*time.Minute)
 	switch s.IntN(20) {
@@ -369,7 +371,7 @@ func (s *stories) pause() {
 		s.step(s.near(timeout))
 	case 1:
 		s.step(s.near(30 * time.Minute))
-	case 2: // just before, at or just after the visit gap
+	case 2: // just before, at or just after the 30 minutes of inactivity that start a new visit
 		s.at = s.at.Truncate(time.Minute).Add(30*time.Minute + s.oneOf(-time.Second, 0, time.Second, time.Minute))
 	case 3:
 		s.at = s.at.Truncate(time.Hour).Add(time.Hour) // the end of an hour, which may also end a day

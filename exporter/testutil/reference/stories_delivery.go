@@ -14,8 +14,9 @@ type delivered struct {
 	id     string
 }
 
-// deliver simulates unreliable delivery of events and returns them as NDJSON. If ties is false, it
-// avoids clock jumps and equal stored times, because both can give chats the same deadline.
+// deliver simulates unreliable delivery of events and returns them as NDJSON. The last argument
+// says whether two chats may get the same deadline. If it is false, deliver avoids clock jumps and
+// equal stored times, because both can cause such ties.
 func (s *stories) deliver(events []storyEvent, lines int, ties bool) []byte {
 	var sent []delivered
 	outages := s.outages()
@@ -45,7 +46,7 @@ func (s *stories) deliver(events []storyEvent, lines int, ties bool) []byte {
 		}
 		if ties && i > 0 && s.chance(1) {
 			stored = clock.Add(s.oneOf(24*time.Hour, 24*time.Hour+1, 25*time.Hour, 410*24*time.Hour))
-			if s.chance(70) { // otherwise the event's own time may confirm the jump
+			if s.chance(70) { // mostly keep the original event time, which does not confirm the clock jump
 				eventTime = one.event.at
 			} else {
 				eventTime = stored.Add(s.oneOf(0, 5*time.Minute, 5*time.Minute+1, -24*time.Hour, -24*time.Hour-1))
@@ -76,8 +77,9 @@ func (s *stories) outages() []outage {
 	return list
 }
 
-// storedAt picks the stored time of an event. Most events are stored promptly. Some are stored
-// late, after an outage, at the clamping limits, or before their event time.
+// storedAt picks the time at which NATS stores an event. Most events are stored promptly. Some are
+// stored late, after an outage, before their event time, or right at the limits for plausible event
+// times.
 func (s *stories) storedAt(ev storyEvent, outages []outage) time.Time {
 	at := ev.at
 	stored := at

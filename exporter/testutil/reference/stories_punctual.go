@@ -8,8 +8,8 @@ import (
 )
 
 // QuietStories is like Stories, but with perfect delivery. Every event is stored at its event time,
-// and each chat has a single user. users[i] is the user of messages[i]. Ticks advance stream time
-// during long gaps.
+// and each chat has a single user. users[i] is the user of messages[i]. Long gaps are filled with
+// empty [Tick] messages, so that they do not look like clock jumps.
 func QuietStories(seed int64, lines int) (messages []Message, users []string) {
 	s := newStories(seed)
 	events := s.generate(lines)

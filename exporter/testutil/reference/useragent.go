@@ -11,8 +11,8 @@ const (
 	otherClient = "other"   // the user agent was not recognized
 )
 
-// The devices and browsers that can be derived from a user agent. The definitions require a fixed
-// list, but do not specify its contents.
+// The devices and browsers that can be derived from a user agent. deploy/definitions.md requires a
+// fixed list, but does not specify its contents.
 var (
 	knownDevices  = []string{"desktop", "mobile", "tablet", "bot"}
 	knownBrowsers = []string{

@@ -13,14 +13,14 @@ type person struct {
 }
 
 // userKey identifies a person on one device and browser. The device and browser are label values,
-// and the other fields are as given in the events.
+// so they may be "__other__". The bot, channel and user ID are as given in the events.
 type userKey struct {
 	personKey
 	device, browser string
 }
 
-// user is the state of one user. Hours and minutes count from 1970, or have the constant value
-// never.
+// user is the state of one person on one device and browser. Hours and minutes count from 1970. The
+// constant named never marks something that has not happened yet.
 type user struct {
 	series              activeSeries
 	firstHour, lastHour int64
@@ -44,7 +44,7 @@ type dayKey struct {
 	pair pair
 }
 
-// seenUser is a user seen at a time.
+// seenUser is the user whom an event marked as active, with the time of that activity.
 type seenUser struct {
 	user *user
 	id   userKey
@@ -121,9 +121,9 @@ func (f *model) personOf(key personKey, at time.Time) *person {
 	return f.persons[key]
 }
 
-// known returns a person's record, or nil if the person was not seen within the retention period. A
-// person who only appears in an older event expires immediately, even if stream time does not
-// advance.
+// known returns a person's record, or nil if the person was not seen within the retention period.
+// It checks for expiry itself, because a very old event can create a record that has already
+// expired.
 func (f *model) known(key personKey) *person {
 	if p := f.persons[key]; p != nil && f.within(p.last, f.opt.UserRetention) {
 		return p
@@ -143,9 +143,10 @@ func firstOf(texts ...string) string {
 	return ""
 }
 
-// rename handles the first report of a person's device, browser or both. The user who was counted
-// with "unknown" in that label moves to the reported value, unless such a user already exists. The
-// user is not counted as new again and keeps the day's message count.
+// rename avoids counting a person twice when their device or browser is reported for the first
+// time. It moves the person's user record from the label value "unknown" to the reported value,
+// unless a record with that value already exists. The user is not counted as new again and keeps
+// the day's message count.
 //
 // Decision: The reported value counts against the label's limit only if there is a user to move.
 func (f *model) rename(key personKey, before person, named, now identity) {
@@ -180,7 +181,8 @@ func (f *model) rename(key personKey, before person, named, now identity) {
 	}
 }
 
-// peekLabel returns the label value that would be used for value, without admitting it.
+// peekLabel returns the label value for a device or browser, which is "__other__" beyond the limit.
+// Unlike limits.limited, it does not use up the limit.
 func (f *model) peekLabel(scope, value string, limit int) string {
 	label := cleanLabel(value)
 	if f.limits[scope][label] || len(f.limits[scope]) < limit {

@@ -47,8 +47,8 @@ func (f *model) exposeGauges() {
 	}
 }
 
-// exposeChat adds an open chat to the gauges. A waiting chat has always started, because a handover
-// request is a user action.
+// exposeChat adds an open chat to the gauges. The handover gauges need no check of c.started,
+// because asking for a human agent always starts the chat.
 func (f *model) exposeChat(c *chat) {
 	l := c.pair.labels(nil)
 	if c.started {

@@ -10,9 +10,10 @@ import (
 // reserved.
 const MaxKeyed = 1<<numberBits - 1
 
-// Keyed is a Slab whose records can be looked up by a 64-bit hash. The hash index takes about 6
-// bytes per record, because it stores only the record's position and eight bits of its key. Those
-// bits avoid almost all reads of non-matching records.
+// Keyed is a [Slab] whose records can also be looked up by a 64-bit hash. The lookup index takes
+// only about 6 bytes per record, because it stores just the record's position and eight bits of its
+// key. Comparing those bits first lets a lookup skip almost all non-matching records without
+// reading them.
 type Keyed[V any] struct {
 	slab   Slab[record[V]]
 	shards [shards]indexShard
@@ -26,7 +27,7 @@ type record[V any] struct {
 // indexShard is an open-addressing hash table that is at most 75% full. Each shard grows
 // independently, in steps of 25%.
 type indexShard struct {
-	slots []uint32 // 0 is empty
+	slots []uint32 // 8 key bits and a 24-bit record index per slot; 0 marks an empty slot
 	n     int
 }
 
@@ -125,7 +126,8 @@ func (t *Keyed[V]) Remove(i uint32) {
 	k := t.Key(i)
 	x := t.shard(k)
 	p, _ := t.find(x, k)
-	// Fill the gap with any later entries that a probe could no longer reach.
+	// A lookup stops at the first empty slot, so move later entries back if the new gap would hide
+	// them.
 	for q := x.nextSlot(p); x.slots[q] != 0; q = x.nextSlot(q) {
 		home, n := x.home(t.Key(x.slots[q]&MaxKeyed)), len(x.slots)
 		if (q-home+n)%n >= (q-p+n)%n {

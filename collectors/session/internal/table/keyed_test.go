@@ -9,11 +9,12 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
 )
 
-// collidingKey returns keys that often share a shard, a preferred slot and the key bits stored in
-// the index.
+// collidingKey returns the nth test key. The keys are designed to collide: many share a shard, a
+// preferred slot and the eight key bits that the index stores.
 func collidingKey(n int) uint64 { return uint64(n%3)<<62 | uint64(n/40)<<30 | uint64(n) }
 
-// The model is a Go map. The test also covers snapshots and restores.
+// The test applies random operations, including snapshots and restores, to a Keyed and to a Go map,
+// and compares the results.
 func TestKeyedMatchesModel(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var k Keyed[uint64]
@@ -82,7 +83,8 @@ func TestKeyedRejectsDuplicateKeys(t *testing.T) {
 	require.Error(t, r.Close())
 }
 
-// The model is a list ordered from oldest to newest.
+// The test applies random operations to an LRU and to a slice ordered from oldest to newest, and
+// compares the results.
 func TestLRUMatchesModel(t *testing.T) {
 	type entry struct {
 		key, value uint64

@@ -30,9 +30,9 @@ func (l *LRU[V]) Get(k uint64) (v V, at int64, ok bool) {
 	return r.val, r.at, true
 }
 
-// Touch marks k as most recently used at time at, and returns a pointer to its value. The value is
-// zero if k is new, or if k has expired because it was last touched at or before since. The pointer
-// is valid until the next call.
+// Touch marks k as most recently used at the given time, and returns a pointer to its value. The
+// last argument is an expiry cutoff: if k is new, or was last touched at or before the cutoff, its
+// value is reset to zero. The pointer is valid until the next call.
 func (l *LRU[V]) Touch(k uint64, at, since int64) *V {
 	i := l.keyed.Get(k)
 	if i == 0 {

@@ -49,15 +49,15 @@ func (m *Map[V]) Len() int { return m.n }
 
 func (m *Map[V]) shard(k Key) *shard[V] { return &m.shards[k.Hi>>(64-shardBits)] }
 
-// home returns the preferred slot of k. It is monotonic in k, which keeps the entries of a shard
-// sorted.
+// home returns the slot at which the search for k starts, called its preferred slot. A larger key
+// never gets an earlier slot, which keeps the entries of a shard sorted.
 func (p *shard[V]) home(k Key) int {
 	hi, _ := bits.Mul64(k.Hi<<shardBits|k.Lo>>(64-shardBits), uint64(p.homes()))
 	return int(hi)
 }
 
-// homes returns the number of slots that can be a key's preferred slot. The remaining slots at the
-// end absorb displaced entries, so that a probe never wraps around.
+// homes returns the number of slots at which a search can start. A few more slots at the end take
+// the entries that collisions push past that range, so that a search never wraps around.
 func (p *shard[V]) homes() int { return len(p.slots) - len(p.slots)/64 - 4 }
 
 // find returns the position at which k is stored or would be inserted, and reports whether k is
@@ -178,7 +178,8 @@ func (m *Map[V]) Delete(k Key) bool {
 	return true
 }
 
-// sparse is the maximum number of slots per entry in a shard that has more than minSlots slots.
+// sparse is the threshold for shrinking a shard. A shard shrinks when it has more than this many
+// slots per entry.
 const sparse = 4
 
 // shrink releases memory if most of the shard's slots are empty.
@@ -200,7 +201,7 @@ func (p *shard[V]) remove(i int) {
 	p.n--
 }
 
-// Shards returns the number of shards that can be passed to DeleteIf.
+// Shards returns the number of shards. Valid shard indexes for DeleteIf are below this number.
 func (m *Map[V]) Shards() int { return shards }
 
 // DeleteIf removes the entries of one shard for which drop returns true. This lets callers sweep
@@ -253,7 +254,7 @@ func (m *Map[V]) Freeze(put func(*codec.Writer, *V)) func(*codec.Writer) {
 func (m *Map[V]) Restore(r *codec.Reader, get func(*codec.Reader, *V)) {
 	m.Reset()
 	n := r.Len(16)
-	maxSlots := uint64(shards*minSlots + sparse*n) // upper bound on the total number of slots
+	maxSlots := uint64(shards*minSlots + sparse*n) // a valid map has no more slots, so corrupt sizes cannot exhaust memory
 	for i := range m.shards {
 		p := &m.shards[i]
 		size := r.Uint()

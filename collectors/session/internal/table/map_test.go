@@ -23,8 +23,8 @@ func written(freeze func(*codec.Writer)) []byte {
 	return w.Bytes()
 }
 
-// keys generates a few keys that fall into two shards and share preferred slots, so that every
-// operation encounters displaced entries.
+// keys generates keys from a small set that is designed to collide. They fall into only two shards
+// and share preferred slots, so that every operation has to handle collisions.
 var keys = rapid.Custom(func(t *rapid.T) Key {
 	part := rapid.SampledFrom([]uint64{7, shards - 1}).Draw(t, "part")
 	near := rapid.SampledFrom([]uint64{0, 1 << 53}).Draw(t, "near")
@@ -45,8 +45,8 @@ func requireCanonical(t *rapid.T, want map[Key]value, m *Map[value]) {
 	require.Equal(t, m.capacities(), restored.capacities())
 }
 
-// rebuilt returns a Map with the shard capacities of like, into which entries were inserted in
-// random order.
+// rebuilt returns a new Map that contains the entries, inserted in random order. Its shards have
+// the same capacities as the shards of the second argument.
 func rebuilt(entries map[Key]value, like *Map[value]) *Map[value] {
 	var m Map[value]
 	for i := range m.shards {
@@ -69,7 +69,8 @@ func (m *Map[V]) capacities() []int {
 	return list
 }
 
-// The model is a Go map. Each snapshot is compared with a copy of the model from the same moment.
+// The test applies random operations to a Map and to a Go map, and compares the results. Each
+// snapshot must match the contents of the Go map at the time when the snapshot was taken.
 func TestMapMatchesModel(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var m Map[value]

@@ -11,9 +11,10 @@ type Recent struct {
 	tail   uint32 // sequence number for the next key
 	base   uint32 // sequence number of the first element of the first chunk
 
-	// slots is an open-addressing index that is at most half full. The upper half of a slot holds
-	// bits of the key, forced to be odd so that the slot is never 0. The lower half holds the key's
-	// sequence number. Reading one word is almost always enough to rule out a missing key.
+	// slots is an open-addressing hash index of the keys, and is at most half full. The upper 32
+	// bits of a slot come from the key, with the lowest of them set so that a used slot is never 0.
+	// The lower 32 bits are the key's sequence number. A lookup of a missing key therefore rarely
+	// has to read the chunks.
 	slots []uint64
 	shift uint8 // right shift that maps a slot's value to its preferred position
 }
@@ -88,7 +89,8 @@ func (r *Recent) DropOldest() {
 	}
 }
 
-// remove clears slot i and moves back any later entries that a probe could no longer reach.
+// remove clears slot i. A lookup stops at the first empty slot, so remove moves later entries back
+// if the new gap would hide them.
 func (r *Recent) remove(i uint32) {
 	mask := uint32(len(r.slots) - 1)
 	for j := r.nextSlot(i); r.slots[j] != 0; j = r.nextSlot(j) {

@@ -9,11 +9,12 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
 )
 
-// The model is a plain list. Many keys share a preferred slot, and some differ only in bits that
-// the index does not store.
+// The test applies random operations to a Recent and to a slice, and compares the results. The keys
+// are designed to collide: many share a preferred slot, and some differ only in bits that the index
+// does not store.
 func TestRecentMatchesModel(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		start := rapid.SampledFrom([]uint32{0, 1<<32 - 5000}).Draw(t, "first number") // sequence numbers wrap around
+		start := rapid.SampledFrom([]uint32{0, 1<<32 - 5000}).Draw(t, "first number") // the high start makes sequence numbers wrap around
 		r := Recent{head: start, tail: start, base: start}
 		var list []arrival
 		present := map[Key]bool{}
@@ -25,7 +26,7 @@ func TestRecentMatchesModel(t *testing.T) {
 			for range rapid.SampledFrom([]int{1, 1, 900}).Draw(t, "in a row") {
 				n = (n + 1) % 20_000
 				k := Key{Hi: uint64(n%homes)<<54 | uint64(n%7), Lo: uint64(n + 1)}
-				// Plain comparisons keep this hot loop fast.
+				// Use t.Fatalf here, because testify assertions would make this hot loop slow.
 				if found := has(&r, k); found != present[k] {
 					t.Fatalf("lookup of %v returned %t, want %t", k, found, present[k])
 				}
