@@ -10,8 +10,8 @@ import (
 )
 
 // StateVersion must be incremented whenever the encoding of a section changes. All released
-// versions can still be read: 1 (see legacy.go), 3 and 4. To add a field, write it last, and read
-// it only if codec.Reader.Version is recent enough.
+// versions can still be read: 1 (see checkpoint_v1.go), 3 and 4. To add a field, write it last, and
+// read it only if codec.Reader.Version is recent enough.
 const StateVersion = 4
 
 // Sections takes a snapshot of the current state for a checkpoint.
