@@ -24,8 +24,8 @@ var (
 	binaryPayload = typical[strings.Index(typical, `{"bot"`) : len(typical)-1]
 )
 
-// shapes lists typical forms of messages, each with the maximum number of allocations for decoding
-// it.
+// shapes lists the forms of message that the tests decode. The allocs field is the maximum number
+// of allocations allowed for each form.
 var shapes = []struct {
 	name    string
 	header  map[string][]string

@@ -5,9 +5,10 @@ import (
 	"strings"
 )
 
-// decodeBase64Data decodes data_base64 and uses the result as the event's data (CloudEvents JSON
-// format, section 3.1). It does so only if data is absent and the content type is JSON. If
-// data_base64 does not decode to exactly one JSON value, it is marked as invalid.
+// decodeBase64Data supports events that carry their data in the data_base64 attribute (CloudEvents
+// JSON format, section 3.1). It does nothing if the event also has a data attribute, or if the
+// content type is not JSON. If data_base64 does not decode to exactly one JSON value, it is marked
+// as invalid, so that validation rejects the event.
 func (d *Decoder) decodeBase64Data() {
 	r := &d.raw
 	encoded := r.get(fDataBase64)

@@ -6,9 +6,9 @@ import (
 	"github.com/go-json-experiment/json"
 )
 
-// DeadLetter is the CloudEvents type of messages that report input which could not be converted to
-// an event. A bridge describes the problem as text in data.error. A receiver also includes the
-// fields of a Reject and the number of events that it rejected.
+// DeadLetter is the CloudEvents type of a message that reports input which could not be converted
+// to an event. Bridges from other chatbot platforms describe the problem as text in data.error. The
+// HTTP receiver also includes the fields of a Reject and the number of events that it rejected.
 const DeadLetter = "bot.dead_letter"
 
 type deadLetter struct {
@@ -31,8 +31,8 @@ type deadLetterData struct {
 // count would stay in the counters forever.
 const maxRejectedEvents = 1_000_000
 
-// DeadLetter returns the message that a receiver publishes to report the events that it rejected
-// with r.
+// DeadLetter returns the message that the HTTP receiver publishes to report the events that it
+// rejected. The message carries the reason, kind, field and count from r.
 func (r *Reject) DeadLetter(source, id string) ([]byte, error) {
 	data := deadLetterData{Error: "refused by the receiver: " + r.Error(), Reason: r.Reason.String(), Kind: r.Kind.String(), Field: r.Field,
 		Times: min(r.Refused, maxRejectedEvents)}

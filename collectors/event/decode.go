@@ -8,7 +8,7 @@ import (
 
 // Config configures a Decoder. The zero value selects the defaults.
 type Config struct {
-	TypePrefix string // precedes the kind in the type attribute; "bot." if empty
+	TypePrefix string // prefix of the CloudEvents type, as in bot.chat.started; "bot." if empty
 	MaxSize    int    // maximum payload size in bytes; 64 KiB if not positive
 }
 
@@ -41,12 +41,15 @@ func NewDecoder(c Config) *Decoder {
 }
 
 // Decode decodes one NATS message into e. The message is a CloudEvent in structured or binary mode,
-// as described in the package comment. The header is a nats.Header or nil. A tick decodes to an
-// event of kind None. Every error is a *Reject, and e is undefined after an error.
+// as described in the package comment. The header is a nats.Header or nil. A tick (see TickHeader)
+// decodes to an event of kind None. Every error is a *Reject, and e is undefined after an error.
 //
-// Decode does not allocate unless the event has escape sequences, nested unknown fields or more
-// than 8 unknown fields in one object. The strings in e may alias header and payload, so the caller
-// must not modify either while e is in use.
+// Decode does not allocate for a typical valid event. It does allocate in less common cases, which
+// include rejected messages, data_base64, escape sequences, strings that need normalizing, nested
+// unknown fields, and more than 8 unknown fields in one object.
+//
+// The strings in e may share memory with header and payload, so the caller must not modify either
+// while e is in use.
 func (d *Decoder) Decode(header map[string][]string, payload []byte, e *Event) error {
 	*e = Event{}
 	// Returning d.decode(...) directly would wrap a nil *Reject in a non-nil error.
@@ -94,7 +97,8 @@ func (d *Decoder) decode(header map[string][]string, payload []byte, e *Event) *
 	return r
 }
 
-// parse parses payload into d.raw and reports whether it is well-formed.
+// parse parses payload into d.raw and reports whether it is well-formed JSON. It tries the fast
+// parser first, and then the slow parser. The scope argument is the table of known top-level keys.
 func (d *Decoder) parse(payload []byte, scope *nameTable) bool {
 	seen := d.raw.seen
 	if parseFast(payload, scope, &d.raw) {

@@ -22,8 +22,8 @@ type message struct {
 	want    string // expected error text; "" for a valid event
 }
 
-// messages returns the test cases in testdata, whose file names encode the expected error, followed
-// by the cases that need headers.
+// messages returns all test messages for the decoder. Most are files in testdata, where the name of
+// each invalid file encodes the expected error. The rest come from headerMessages.
 func messages(t testing.TB) (all []message) {
 	for _, pattern := range []string{"testdata/valid/*.json", "testdata/invalid/*.json"} {
 		paths, err := filepath.Glob(pattern)
@@ -159,8 +159,8 @@ func TestCompressedPayloadsAreMalformed(t *testing.T) {
 	}
 }
 
-// The fast parser reads eight bytes at a time except at the end of the payload. The optional
-// padding exercises both code paths.
+// The fast parser reads strings eight bytes at a time, but switches to single bytes near the end of
+// the payload. The test runs with and without trailing spaces to cover both code paths.
 func TestEveryByteAtEveryStringPosition(t *testing.T) {
 	for _, tail := range []string{"", strings.Repeat(" ", 20)} {
 		for c := range 256 {

@@ -74,12 +74,12 @@ func (e *Event) appendObject(dst []byte, plan []step) []byte {
 	return append(dst, '}')
 }
 
-// IsSet reports whether the data field f applies to e's kind and has a value other than its
-// default.
+// IsSet reports whether e has a non-default value for f. It returns false if events of e's kind do
+// not have the field. The field must be inside the event's data object.
 func (f *Field) IsSet(e *Event) bool { return f.On(e.Kind) && !f.empty(e) }
 
-// empty reports whether f can be omitted from e without changing its meaning. The field must be
-// inside data.
+// empty reports whether e has the zero or default value for f, so that the encoder can omit the
+// field. The field must be inside the event's data object.
 func (f *Field) empty(e *Event) bool {
 	switch f.Type {
 	case TypeName, TypeText:

@@ -3,11 +3,11 @@ package event
 import "cmp"
 
 // Event is a decoded event of any kind. Fields that were absent, or that do not apply to the kind,
-// are zero, except that Decode fills in the schema's defaults, for example for Input, Via, Target
-// and Agent.Kind. A field comment that starts with a kind means that the field applies only to that
-// kind.
+// are zero. The exceptions are fields with a default value, such as Input, Via, Target and
+// Agent.Kind, which Decode fills in. If the comment on a field starts with a kind, such as
+// "ChatEnded:", only that kind uses the field.
 //
-// Strings may alias the decoded payload. Clone a string that must outlive the payload.
+// Strings may share memory with the decoded payload, so clone any string that must outlive it.
 type Event struct {
 	Kind   Kind
 	ID     string // unique within Source
@@ -16,7 +16,7 @@ type Event struct {
 
 	Bot       string // bot ID
 	Channel   string // web, whatsapp, voice, ...
-	Chat      string // chat ID; may be empty only for Standalone kinds
+	Chat      string // chat ID; optional only for kinds with the Standalone role, such as LLMCalled
 	User      string // the channel's ID for the end user; personal data
 	Device    string
 	Browser   string
@@ -29,7 +29,7 @@ type Event struct {
 	Agent       Agent  // the AI agent that replied, was rated or ran; zero if absent
 	Title       string // text of the clicked element
 	Destination string // where the clicked element leads
-	Key         string // the custom event's key (field "event")
+	Key         string // Custom: name of the business event, from data.event
 
 	HasTime     bool
 	Resolved    bool // ChatEnded: the user's issue was resolved
@@ -40,10 +40,10 @@ type Event struct {
 	Operator    bool // ElementClicked: the element is the button that requests a human agent
 
 	Input   Input
-	Cause   Cause // CauseAbsent unless sent
+	Cause   Cause // HandoverRequested: CauseAbsent if the event names no cause
 	Via     Via
 	Rating  Rating
-	Score   uint8 // CSATSubmitted: as sent, from 1 to Scale
+	Score   uint8 // CSATSubmitted: the survey answer before conversion, from 1 to Scale
 	Scale   uint8
 	Element Element
 	Target  Target
@@ -69,7 +69,7 @@ type Event struct {
 	Cost       uint64 // LLMCalled: in billionths of Currency; valid only if HasCost
 	Duration   uint64 // LLMCalled, ToolCalled: in nanoseconds; valid only if HasDuration
 	FirstChunk uint64 // LLMCalled: time to the first response chunk in nanoseconds; valid only if HasFirstChunk
-	Grade      uint64 // EvaluationGiven: in billionths, up to 1e9; valid only if HasGrade
+	Grade      uint64 // EvaluationGiven: score from 0 to 1, stored in billionths; valid only if HasGrade
 	Tokens     Tokens // LLMCalled
 }
 
@@ -120,7 +120,8 @@ const (
 // Cause is the reason for a handover request.
 type Cause uint8
 
-// Causes of a handover request. For CauseAbsent, the cause is inferred from the chat.
+// Causes of a handover request. CauseAbsent means that the event names no cause, so the exporter
+// infers it from the chat's earlier events.
 const (
 	CauseAbsent Cause = iota
 	CauseDirect

@@ -8,20 +8,20 @@ const (
 	TypeName     Type = iota + 1 // an ID or a name: a non-blank string of at most MaxName bytes
 	TypeText                     // any string
 	TypeBool                     // true or false
-	TypeChoice                   // one of Values, case-sensitive
-	TypeScore                    // integer from 1 to MaxScale
-	TypeScale                    // integer from 2 to MaxScale
+	TypeChoice                   // one of the strings in Field.Values, case-sensitive
+	TypeScore                    // survey answer: an integer from 1 to MaxScale
+	TypeScale                    // highest possible survey answer: an integer from 2 to MaxScale
 	TypeObject                   // JSON object with nested fields
 	TypeTime                     // RFC 3339 string
-	TypeKind                     // the configured prefix followed by a Kind
-	TypeVersion                  // "1.0"
+	TypeKind                     // Config.TypePrefix followed by a Kind, such as bot.chat.started
+	TypeVersion                  // CloudEvents version, which must be "1.0"
 	TypeBase64                   // string of standard base64
 	TypeMedia                    // media type
-	TypeTokens                   // integer from 0 to MaxTokens
+	TypeTokens                   // LLM token count: an integer from 0 to MaxTokens
 	TypeSeconds                  // number of seconds from 0 to MaxSeconds
-	TypeCost                     // number from 0 to MaxCost
-	TypeGrade                    // number from 0 to 1
-	TypeCurrency                 // three upper-case letters
+	TypeCost                     // amount of money: a number from 0 to MaxCost
+	TypeGrade                    // evaluation score: a number from 0 to 1
+	TypeCurrency                 // currency code of three upper-case letters
 )
 
 // MaxName is the maximum length of an ID or name in bytes of UTF-8, after unescaping.
@@ -52,17 +52,17 @@ type Field struct {
 	Type    Type
 	Values  []string // allowed values of a TypeChoice
 	Default uint8    // default of a TypeChoice, as a 1-based index into Values; 0 if there is no default
-	Doc     string   // one sentence without the final period
+	Doc     string   // description for generated docs: one sentence without the final period
 
-	on, required kindSet // kinds that have the field, and kinds that require it
+	on, required kindSet // the event kinds that have this field, and the event kinds that require it
 
-	// These accessors return the field's location in an Event. Only the accessor that matches Type
-	// is set.
+	// These functions return a pointer to the Event field that stores the value. Of text, flag,
+	// code and count, at most one is set, depending on Type.
 	text    func(*Event) *string
 	flag    func(*Event) *bool
 	code    func(*Event) *uint8
 	count   func(*Event) *uint64
-	present func(*Event) *bool // presence flag, for numbers that distinguish 0 from absent
+	present func(*Event) *bool // points to a flag such as Event.HasCost, which tells 0 from absent
 }
 
 // Path returns the field's path in a structured event, such as "data.agent.id". Reject.Field uses
@@ -89,7 +89,7 @@ func (f *Field) SetChoice(e *Event, n int) { *f.code(e) = uint8(n) }
 // Values slices.
 func Fields() []Field { return append([]Field(nil), fields[1:]...) }
 
-// kindSet has one bit for each kind.
+// kindSet is a set of event kinds, stored with one bit per Kind.
 type kindSet uint32
 
 const _ = uint(32 - numKinds)
@@ -103,8 +103,8 @@ func kindSetOf(ks ...Kind) (s kindSet) {
 
 func (s kindSet) has(k Kind) bool { return s>>k&1 != 0 }
 
-// Indexes of the CloudEvents attributes in fields. The fields of data and data.agent are looked up
-// by name.
+// These constants are the indexes of the CloudEvents attributes in the fields table. Fields inside
+// the event's data have no constants and are looked up by name.
 const (
 	fUnknown = iota
 	fSpecVersion

@@ -15,9 +15,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
 
-// The golden file has one event of each kind with all of the kind's fields. Below each event, it
-// lists the required fields and the decoded values. Encoding the decoded event must reproduce the
-// input.
+// The golden file has one JSON event of each kind, with every field of that kind set. Below each
+// event, the file lists the required fields and the decoded values. The test also checks that
+// encoding each decoded event reproduces the JSON.
 func TestFieldsOfEachKindMatchGoldenFile(t *testing.T) {
 	const file = "testdata/kinds.txt"
 	content, err := os.ReadFile(file)

@@ -5,9 +5,10 @@ import (
 	"strings"
 )
 
-// parseFixedPoint converts a JSON number literal to an integer in units of 10^-places, rounding
-// half up. The result exact reports whether no rounding was needed, and ok reports whether the
-// number is between 0 and limit. The limit is in the same units and must not exceed 10^18.
+// parseFixedPoint converts a JSON number literal to an integer with the given number of decimal
+// places, rounding half up. For example, "1.25" with 3 places gives 1250. The first boolean result
+// is true if no rounding was needed. The second is true if the number is between 0 and limit. The
+// limit is scaled like the result and must not exceed 10^18.
 //
 // The range check uses the decimal digits directly, because a float64 would treat
 // 5.00000000000000000001 as 5.
@@ -23,7 +24,7 @@ func parseFixedPoint(literal string, places int, limit uint64) (n uint64, exact,
 	if whole < 0 {
 		whole = len(mantissa)
 	}
-	keep := whole + exponent + places // number of leading digits that form the result
+	keep := whole + exponent + places // how many leading digits go into n; the remaining digits are rounded off
 	exact = true
 	roundUp, at := false, 0
 	for i := range len(mantissa) {
@@ -56,8 +57,9 @@ func parseFixedPoint(literal string, places int, limit uint64) (n uint64, exact,
 	return n, exact, true
 }
 
-// maxExponent is the bound at which exponents are clamped. No payload has enough digits to bring
-// such a number back into range.
+// maxExponent limits the exponent of a number such as 1e99999999999, so that arithmetic on the
+// exponent cannot overflow. Clamping does not change the result, because no payload has enough
+// digits to offset an exponent this large.
 const maxExponent = 1 << 30
 
 // appendFixedPoint appends n, in units of 10^-places, as a JSON number without trailing zeros.
@@ -71,7 +73,9 @@ func appendFixedPoint(dst []byte, n uint64, places int) []byte {
 		return dst
 	}
 	from := len(dst)
-	dst = strconv.AppendUint(dst, unit+n, 10) // adding unit preserves leading zeros; its 1 becomes the decimal point
+	// To keep the fraction's leading zeros, print it with a leading 1, and then replace the 1 with
+	// the decimal point. For example, 5 thousandths are printed as "1005" and become ".005".
+	dst = strconv.AppendUint(dst, unit+n, 10)
 	dst[from] = '.'
 	for dst[len(dst)-1] == '0' {
 		dst = dst[:len(dst)-1]

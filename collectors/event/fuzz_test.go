@@ -58,8 +58,9 @@ func rejectedKind(header map[string][]string, payload []byte) Kind {
 	return None
 }
 
-// checkDecode checks that the decoder agrees with the oracle, and that a valid event survives a
-// round trip through AppendJSON.
+// checkDecode decodes a message and checks that the result matches oracle, the reference decoder.
+// It also checks that a valid event survives a round trip through AppendJSON. It returns the event
+// and the error text, which is "" for a valid event.
 func checkDecode(t tester, header map[string][]string, payload []byte) (Event, string) {
 	t.Helper()
 	compareParsers(t, payload, attributeNames)

@@ -12,13 +12,13 @@ type contentMode uint8
 const (
 	structuredMode contentMode = iota // the payload is the entire event
 	binaryMode                        // attributes are headers, data is the payload
-	batchMode                         // the payload holds several events, which the NATS binding does not support
+	batchMode                         // the payload holds several events; CloudEvents does not allow this over NATS
 )
 
 // attribute is a header that carries a CloudEvents attribute.
 type attribute struct {
 	key   string // header name as spelled in the message; empty if the header is absent
-	value string // undecoded
+	value string // header value, before unquoting and percent-decoding
 }
 
 type attributes [numAttributes]attribute
@@ -34,7 +34,7 @@ const messageIDHeader = "Nats-Msg-Id"
 // means binary mode. A message with neither is structured, as in the CloudEvents 1.0.2 binding.
 func (a *attributes) read(header map[string][]string) contentMode {
 	if _, ok := header[messageIDHeader]; len(header) == 0 || len(header) == 1 && ok {
-		return structuredMode // the common case; a map lookup is several times cheaper than iterating
+		return structuredMode // fast path for the common case of no relevant headers, which avoids iterating over the map
 	}
 	*a = attributes{}
 	var contentType attribute

@@ -15,8 +15,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// The test serializes and parses the header in the NATS wire format. A test in the exporter covers
-// the same path with a real broker.
+// The messages come from the CloudEvents Go SDK. Their headers are converted to the NATS wire
+// format and back, as if they had been sent. Another test, in the exporter, sends SDK messages
+// through a real broker.
 func TestDecodeAcceptsCloudEventsSDKMessages(t *testing.T) {
 	at := time.Date(2026, 3, 2, 9, 0, 0, 123456789, time.FixedZone("", 3600))
 	want := event.Event{

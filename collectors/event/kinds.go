@@ -2,12 +2,13 @@ package event
 
 import "slices"
 
-// Kind is the event's type without its prefix.
+// Kind identifies what an event reports, such as chat.started. It is the CloudEvents type without
+// the "bot." prefix.
 type Kind uint8
 
 // Event kinds. Add new kinds at the end, because checkpoints store the numeric values.
 const (
-	None Kind = iota // a tick, which only advances stream time
+	None Kind = iota // not an event but a tick, which only advances the exporter's clock
 	ChatStarted
 	ChatEnded
 	MessageUser
@@ -36,7 +37,7 @@ const (
 	UserActs      Role = 1 << iota // the event is a user action, so the chat counts as started
 	OpensChat                      // the event opens the chat if it is not already open
 	KeepsChatOpen                  // the event keeps the chat open, unless the channel counts only user activity
-	SeesUser                       // the event marks the user as seen
+	SeesUser                       // the event counts as a sighting of its user, for the user metrics
 	Standalone                     // the event affects neither chats nor users, and needs no chat ID
 
 	opens  = OpensChat | KeepsChatOpen
@@ -48,7 +49,7 @@ const (
 var kinds = [...]struct {
 	name  string
 	roles Role
-	doc   string // one sentence without the final period
+	doc   string // description for generated docs: one sentence without the final period
 }{
 	None:              {},
 	ChatStarted:       {"chat.started", byUser, "A user opened a chat; a second window is a second chat id"},

@@ -13,7 +13,9 @@ import (
 // The test parses the source code to compare the number of constants of each enum with the length
 // of its list of names.
 func TestEveryEnumValueHasAName(t *testing.T) {
-	constants, names, listOf := map[string]int{}, map[string]int{}, map[string]string{} // keyed by type, by list name, and by type
+	// For each enum type, constants holds its number of constants, and listOf holds the name of the
+	// slice that its String method uses. The names map holds the length of each slice.
+	constants, names, listOf := map[string]int{}, map[string]int{}, map[string]string{}
 	for _, file := range []string{"event.go", "kinds.go", "reject.go"} {
 		parsed, err := parser.ParseFile(token.NewFileSet(), file, nil, parser.SkipObjectResolution)
 		require.NoError(t, err)

@@ -15,7 +15,8 @@ type nameTable struct {
 	}
 }
 
-// Lookup tables for the keys of an event's three objects, and for the kind names.
+// These tables look up the JSON keys at the top level of an event, in data and in data.agent. The
+// kindNames table looks up event kinds.
 var (
 	attributeNames = fieldNames("")
 	dataNames      = fieldNames("data")
@@ -29,8 +30,9 @@ var (
 	fAgent = dataNames.find("agent")
 )
 
-// fieldNames returns the lookup table for the object at path in. If different kinds define fields
-// with the same name, the name maps to the first of these fields.
+// fieldNames returns the lookup table for the keys of one JSON object. The argument is the object's
+// path: "data", "data.agent", or "" for the top level. If several fields share a name, as the two
+// fields named score do, the name maps to the first of them.
 func fieldNames(in string) *nameTable {
 	return newNameTable(func(yield func(string, uint8)) {
 		seen := map[string]bool{}
@@ -43,7 +45,8 @@ func fieldNames(in string) *nameTable {
 	})
 }
 
-// newNameTable builds a table by trying multipliers until no two names share a slot.
+// newNameTable builds a table of the names that the each function yields. It tries different hash
+// multipliers until no two names share a slot.
 func newNameTable(each func(yield func(name string, at uint8))) *nameTable {
 	var keys []uint32
 	each(func(name string, _ uint8) { keys = append(keys, hashKey(name)) })
@@ -75,8 +78,8 @@ func (n *nameTable) collisionFree(keys []uint32) bool {
 	return true
 }
 
-// hashKey combines the length and the first, middle and last bytes of a non-empty name.
-// newNameTable panics if these do not distinguish all names.
+// hashKey packs the length and the first, middle and last bytes of a non-empty name into one
+// number. If two names in a table have the same key, newNameTable panics.
 func hashKey(name string) uint32 {
 	l := len(name)
 	return uint32(l) | uint32(name[0])<<8 | uint32(name[l/2])<<16 | uint32(name[l-1])<<24

@@ -19,7 +19,7 @@ func isSpaceOrControl(r rune) bool { return unicode.IsSpace(r) || unicode.IsCont
 // isNormalized reports whether Normalize would leave s unchanged. Almost all values are already
 // normalized, and this check does not allocate.
 func isNormalized(s string) bool {
-	blank := true // so that a leading space fails the check
+	blank := true // whether the previous rune was a space; starts as true to catch a leading space
 	for _, r := range s {
 		if r > ' ' && r < 0x7f {
 			blank = false

@@ -16,9 +16,9 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 )
 
-// oracle is a slow but simple reference decoder, written from the package comment. It shares only
-// the field table with the real decoder. Its verdict is the expected error text, or "" for a valid
-// event.
+// oracle is a slow but simple reference decoder that tests compare with the real decoder. It
+// follows the rules in the package comment, and shares only the field table with the real decoder.
+// The verdict result is the expected error text, or "" for a valid event.
 func oracle(header map[string][]string, payload []byte) (e Event, verdict string) {
 	if len(payload) > 65536 {
 		return e, "too_large"
@@ -197,7 +197,8 @@ func (o *fieldReader) bool(name string) bool {
 	return string(v) == "true"
 }
 
-// integer reads an integer between least and 100. It returns def if the field is absent.
+// integer reads an integer field whose maximum is 100. The least argument is the minimum, and def
+// is returned if the field is absent.
 func (o *fieldReader) integer(name string, required bool, least, def uint64) uint8 {
 	n := def
 	switch given, exact := o.number(&n, name, 1, 100); {
@@ -209,7 +210,9 @@ func (o *fieldReader) integer(name string, required bool, least, def uint64) uin
 	return uint8(n)
 }
 
-// number reads a number between 0 and most, multiplies it by parts and rounds half up.
+// number reads a numeric field and stores it in *to as a fixed-point integer, rounded half up. The
+// most argument is the largest valid number, and parts is the scale factor, such as 1e9 for
+// billionths. The results report whether the field is present and whether it needed no rounding.
 func (o *fieldReader) number(to *uint64, name string, parts, most int64) (given, exact bool) {
 	v, found := o.get(name)
 	if !found {
@@ -366,7 +369,8 @@ func oracleTime(s string) (int64, bool) {
 	return t.UnixNano(), true
 }
 
-// oracleKind returns the expected Reject.Kind for a message with the given verdict.
+// oracleKind returns the Reject.Kind that the decoder should report for a message. The verdict
+// argument is the message's error text.
 func oracleKind(header map[string][]string, payload []byte, verdict string) Kind {
 	if !strings.HasPrefix(verdict, "missing_field") && !strings.HasPrefix(verdict, "invalid_value") {
 		return None

@@ -32,7 +32,7 @@ func parseFast(payload []byte, scope *nameTable, r *rawMessage) bool {
 
 const maxUnknown = 8
 
-const del = 0x7f // the only ASCII control character that JSON allows unescaped
+const del = 0x7f // DEL, the only ASCII control character that JSON allows unescaped
 
 type scanner struct {
 	b        []byte
@@ -137,8 +137,8 @@ func (s *scanner) literal(l string) bool {
 	return true
 }
 
-// number reads a number literal. The caller must check the next byte, because for "01" number
-// consumes only the 0.
+// number reads a JSON number literal. It does not reject trailing garbage, so the caller must check
+// the next byte. For example, it reads only the 0 of the invalid literal 01.
 func (s *scanner) number() (string, bool) {
 	from := s.i
 	if s.at('-') {
@@ -186,16 +186,17 @@ const (
 // contains a space or a non-ASCII byte, and so may need to be normalized.
 func (s *scanner) readString() (text string, maybeSpace, ok bool) {
 	b, from := s.b, s.i+1
-	special := uint64(0) // collects the high bits of non-ASCII bytes; bit 0 records a space
+	special := uint64(0) // becomes nonzero at a space (bit 0) or a non-ASCII byte (that byte's high bit)
 	for i := from; ; {
 		if len(b)-i < 8 {
 			s.nonASCII |= special & highs
 			return s.readStringTail(from, i, special != 0)
 		}
 		x := binary.LittleEndian.Uint64(b[i:])
-		// Set the high bit of each byte that is a backslash or is below '#', which covers the
-		// quote, the space and the control characters. A borrow can set spurious bits, but only
-		// above the first real match, and only the first match is used.
+		// Find the first of these eight bytes that needs attention: a quote, backslash, space, '!'
+		// or control character. The expression sets the high bit of each byte that is a backslash
+		// or is less than '#'. The subtraction can also mark bytes after the first match, which is
+		// harmless because only the first match is used.
 		stop := ((x - ones*'#') | ((x ^ ones*'\\') - ones)) &^ x & highs
 		if stop == 0 {
 			special |= x & highs

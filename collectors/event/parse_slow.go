@@ -26,7 +26,8 @@ type slowParser struct {
 // parse parses payload into r and reports whether it is well-formed. The strings in r do not alias
 // the payload.
 func (p *slowParser) parse(payload []byte, scope *nameTable, r *rawMessage) bool {
-	// The arena cannot be reused, because callers may keep an event after the next call.
+	// Allocate new storage for the strings, because an event from an earlier call may still refer
+	// to the old storage.
 	p.arena = make([]byte, 0, len(payload))
 	p.r = r
 	p.in = *bytes.NewBuffer(payload)

@@ -78,8 +78,8 @@ func drawEvent(t *rapid.T) Event {
 	return e
 }
 
-// This test generates messages that are structured like events. It complements FuzzDecode, whose
-// mutations mostly break the JSON syntax.
+// This test compares the decoder with oracle, the reference decoder, on random messages that are
+// structured like events. It complements FuzzDecode, whose mutations mostly break the JSON syntax.
 func TestDecodeAgreesWithOracle(t *testing.T) {
 	count := map[string]int{}
 	rapid.Check(t, func(t *rapid.T) {
@@ -102,8 +102,8 @@ func drawMessage(t *rapid.T) string {
 	})
 }
 
-// drawObject generates an object in which each field is absent with a probability of hostile
-// percent, and is an arbitrary value with the same probability.
+// drawObject generates one JSON object of an event. The hostile argument is a percentage. It is the
+// chance that a field is omitted, and also the chance that a field gets an arbitrary value.
 func drawObject(t *rapid.T, in string, hostile int, usual map[string]string) string {
 	var members []string
 	for _, f := range Fields() {
@@ -191,7 +191,8 @@ func drawString(t *rapid.T, s string) string {
 	return b.String()
 }
 
-// The oracle validates the format with a regular expression and then uses package time.
+// The reference implementation, oracleTime, checks the format with a regular expression and then
+// calls time.Parse.
 func TestParseTimeAgreesWithOracle(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		s := drawTime(t)

@@ -13,8 +13,8 @@ func New(kind Kind, source, id string, at time.Time) Event {
 }
 
 // Subject returns the NATS subject for the event, bot.events.<bot>.<channel>.<key>. The key must be
-// the same for all events of a user, for example a hash of the user ID. If the stream is
-// partitioned, the key determines which exporter counts the events.
+// the same for all events of a user, for example a hash of the user ID. If several exporters share
+// the load, the key determines which of them counts the event.
 func (e *Event) Subject(key string) string {
 	return "bot.events." + SubjectToken(e.Bot) + "." + SubjectToken(e.Channel) + "." + SubjectToken(key)
 }

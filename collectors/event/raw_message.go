@@ -4,9 +4,9 @@ import "github.com/go-json-experiment/json/jsontext"
 
 // rawValue is the JSON value of a known field. Only its syntax has been checked.
 type rawValue struct {
-	s          string        // content of a string or literal of a number; otherwise empty
+	s          string        // the text of a JSON string or number; empty for other kinds
 	kind       jsontext.Kind // 0 for an absent field
-	maybeSpace bool          // the string may contain whitespace or control characters
+	maybeSpace bool          // the string may contain whitespace or control characters, so it may need Normalize
 }
 
 // isAbsent reports whether v is missing or null.
@@ -15,8 +15,9 @@ func (v rawValue) isAbsent() bool { return v.kind == 0 || v.kind == 'n' }
 // isEmpty reports whether v is missing, null or the empty string.
 func (v rawValue) isEmpty() bool { return v.isAbsent() || v.kind == '"' && v.s == "" }
 
-// invalidKind marks an attribute that cannot be decoded, such as a header that is not UTF-8. No
-// field accepts an array, so validation rejects the attribute like a value of the wrong JSON type.
+// invalidKind marks an attribute that cannot be decoded, such as a header that is not UTF-8. It is
+// the JSON kind of an array. No field accepts an array, so validation rejects the attribute without
+// needing a special case.
 const invalidKind jsontext.Kind = '['
 
 // rawMessage is a message that has been parsed but not validated. Both parsers produce it and only
@@ -24,7 +25,7 @@ const invalidKind jsontext.Kind = '['
 // the result.
 type rawMessage struct {
 	root   jsontext.Kind // JSON kind of the top-level value
-	seen   uint64        // bit f is set if field f is present; other elements of values are stale
+	seen   uint64        // bit f is set if values[f] belongs to this message rather than an earlier message
 	values [len(fields)]rawValue
 
 	unknown []unknownKey // keys that match no field

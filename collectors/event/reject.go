@@ -6,10 +6,10 @@ import "slices"
 // at fault. It never contains values from the message, so it is safe to log.
 type Reject struct {
 	Reason Reason
-	Kind   Kind   // the kind named by the type attribute; None for reasons up to UnknownType
+	Kind   Kind   // the event's kind; None if the type attribute is unknown or was not checked
 	Field  string // path of the field, such as "data.bot"; empty if no field is at fault
 
-	Refused uint64 // number of rejected events if the message is a receiver's DeadLetter; otherwise 0
+	Refused uint64 // number of events that the HTTP receiver rejected, if the message is its DeadLetter; otherwise 0
 }
 
 func (r *Reject) Error() string {

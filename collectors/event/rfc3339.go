@@ -14,7 +14,7 @@ import (
 // rejects valid forms (lower-case t and z, leap seconds). Wrapped in checks for these cases, it
 // takes 2.7 times as long, which makes decoding and applying events 4% slower overall.
 func ParseTime(s string) (int64, bool) {
-	// 2006-01-02T15:04:05
+	// Check the separators of the fixed-width prefix, as in 2006-01-02T15:04:05.
 	if len(s) < 20 || s[4] != '-' || s[7] != '-' || s[10]|0x20 != 't' || s[13] != ':' || s[16] != ':' {
 		return 0, false
 	}
@@ -25,7 +25,7 @@ func ParseTime(s string) (int64, bool) {
 		return 0, false
 	}
 	midnight := time.Date(100*century+year, time.Month(month), day, 0, 0, 0, 0, time.UTC)
-	if midnight.Day() != day { // the month has fewer days
+	if midnight.Day() != day { // the day does not exist in this month, such as 30 February
 		return 0, false
 	}
 	nanos, rest, ok := parseFraction(s[19:])

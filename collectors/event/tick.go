@@ -1,7 +1,8 @@
 package event
 
-// TickHeader marks a message with an empty payload as a tick. Chats time out and days end according
-// to message timestamps, so ticks keep stream time moving while no events arrive.
+// TickHeader marks a message with an empty payload as a tick. The exporter takes its time from
+// message timestamps. Ticks keep that time advancing while no events arrive, so that idle chats
+// still time out and days still end.
 const TickHeader = "Bot-Tick"
 
 func isTick(header map[string][]string, payload []byte) bool {

@@ -6,11 +6,12 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 )
 
-// step is one field to validate for a given event kind. It caches everything needed to handle an
-// absent field, so that this common case does not have to read the fields table.
+// step describes how to validate one field for one event kind. Most fields are absent from most
+// events, so a step copies the information needed for that case, which saves a lookup in the fields
+// table.
 type step struct {
 	field      uint8
-	slot       uint8         // index into rawMessage.values; fields with the same name share the first field's slot
+	slot       uint8         // index into rawMessage.values; fields that share a name also share a slot
 	want       jsontext.Kind // expected JSON kind; 't' stands for both true and false
 	required   bool
 	hasDefault bool // the field gets a default value if it is absent
@@ -34,8 +35,9 @@ func newPlan(in string, k Kind) (plan []step) {
 	return plan
 }
 
-// A plan lists fields in validation order. The attributes are validated partly before and partly
-// after the kind. Each kind has its own plan for data, and all kinds share the plan for data.agent.
+// A plan is a list of fields in validation order. The CloudEvents attributes have two plans, one
+// that runs before the check for an unknown event kind and one that runs after it. The data object
+// has a separate plan for each kind, and data.agent has one plan for all kinds.
 var (
 	beforeKind = []step{newStep(fID, None), newStep(fSource, None), newStep(fType, None)}
 	afterKind  = []step{newStep(fTime, None), newStep(fDataBase64, None), newStep(fData, None)}
@@ -208,8 +210,8 @@ func (t Type) jsonKind() jsontext.Kind {
 	return '"'
 }
 
-// fixedPoint describes how a numeric type is stored: as an integer in units of 10^-places, no
-// larger than max.
+// fixedPoint describes how a numeric field is stored as an integer. The places field is the number
+// of decimal places that are kept, and max is the largest valid integer.
 type fixedPoint struct {
 	places int
 	max    uint64

@@ -16,9 +16,11 @@ import (
 // Options select the contents of a report.
 type Options struct {
 	Period Period
-	// By lists the columns to group by, in order. See Groupings for the valid names.
+	// By lists the columns to group the rows by, in order, such as day and bot. See Groupings for
+	// the valid names.
 	By []string
-	// ChartStep, if set, adds each value's time series over the period at this resolution.
+	// ChartStep is the time that each bar of a chart covers: a day, week or month. If it is empty,
+	// the report has no charts over time.
 	ChartStep Step
 	// Windows lists the configured rolling windows for unique users. If it is empty, the default
 	// windows are used.
@@ -35,9 +37,9 @@ func Groupings() []string {
 	return []string{string(Day), string(Week), string(Month), metric.Bot.Name, metric.Channel.Name}
 }
 
-// Charted returns options that chart values over time instead of grouping rows by time. If By
-// contains a step, it is moved to ChartStep. Otherwise, Charted picks a step that gives at most a
-// few dozen bars.
+// Charted returns a copy of o that shows changes over time as charts instead of as separate rows.
+// If o.By contains a day, week or month, that element moves to ChartStep. Otherwise, Charted picks
+// a step that gives at most a few dozen bars.
 func (o Options) Charted() Options {
 	o.ChartStep = Day
 	switch days := o.Period.Length() / (24 * time.Hour); {
@@ -62,11 +64,11 @@ func (o Options) Charted() Options {
 type Report struct {
 	Sheet
 	Period     Period
-	ChartSpans []Span // the span of each element of Row.ChartValues
+	ChartSpans []Span // the time interval that each element of Row.ChartValues covers
 	chartStep  Step
 	result     *Result
 	truncated  bool   // the period was shortened because the data ends early
-	gaps       []Span // gaps in the data that prevented some spans from being compared
+	gaps       []Span // gaps in the data that left some rows without a previous value
 	value      ChatValue
 	bots       []string
 	perBot     []kpiByBot // data for the summary page; nil if the source does not provide it
@@ -117,13 +119,14 @@ func Make(ctx context.Context, source Source, o Options) (*Report, error) {
 
 type builder struct {
 	*Report
-	query     Query // its Spans are the previous spans, then the current spans, then the chart spans
+	query     Query // query.Spans lists the previous period's intervals, then the current period's, then the chart's
 	groupStep Step
 	spans     []Span
-	groups    []string // combinations of bot and channel, encoded by joinLabels
+	groups    []string // the (bot, channel) combinations that get rows, encoded by joinLabels
 }
 
-// buildQuery sets m.query and the spans that it covers.
+// buildQuery sets m.query to request every KPI in catalog for the period, the previous period and
+// the chart.
 func (m *builder) buildQuery(o Options, catalog []*collectors.Module) {
 	m.Period = o.Period
 	m.query = Query{Period: o.Period.Span, Previous: o.Period.Previous(o.Period.Span)}
@@ -156,7 +159,8 @@ func (m *builder) buildQuery(o Options, catalog []*collectors.Module) {
 	}
 }
 
-// findGroups returns the groups for which at least one KPI has a value.
+// findGroups returns the bots, channels or (bot, channel) pairs for which at least one KPI has a
+// value, depending on the report's grouping. An ungrouped report has the single group "".
 func (m *builder) findGroups() []string {
 	by := len(m.query.By)
 	if by == 0 {
@@ -176,13 +180,15 @@ func (m *builder) addKPI(module string, kpi int) {
 	if k.Windowed() {
 		row.KPI += " (last " + m.query.UserWindow + ")"
 	}
-	// Omit a description that only repeats the name or that already appears in the module, as it
-	// does for a list after its total.
+	// Omit the description if it only repeats the KPI's name. Also omit it if an earlier KPI of the
+	// module has the same description, as a total and its breakdown often do.
 	if k.Description != k.Name+"." &&
 		!slices.ContainsFunc(m.Rows, func(r Row) bool { return r.Module == module && r.description == k.Description }) {
 		row.description = k.Description
 	}
-	defer func(first int) { // keep the description only on the first row
+	// Show the description only once per KPI. After this KPI's rows have been added, clear the
+	// description in all but the first of them.
+	defer func(first int) {
 		for i := first + 1; i < len(m.Rows); i++ {
 			m.Rows[i].description = ""
 		}
@@ -200,7 +206,8 @@ func (m *builder) addKPI(module string, kpi int) {
 	}
 }
 
-// addRows appends a row for each group and span.
+// addRows appends the rows of one KPI or list item, using row as a template. It adds a row for each
+// combination of group (such as a bot) and time span.
 func (m *builder) addRows(row Row, kpi int, groups []string, item string) {
 	first := len(m.Rows)
 	for _, group := range groups {
@@ -233,8 +240,8 @@ func (m *builder) addRows(row Row, kpi int, groups []string, item string) {
 	slices.SortStableFunc(m.Rows[first:], func(a, b Row) int { return slices.Compare(a.Group, b.Group) })
 }
 
-// comparable reports whether the data covers all the spans. If it does not, comparable records the
-// gap in m.gaps.
+// comparable reports whether the data is complete enough in all the given time spans to compare
+// them. If not, it records the gap in m.gaps, so that the report can mention it.
 func (m *builder) comparable(spans ...Span) bool {
 	for _, s := range spans {
 		if gap, ok := m.result.gap(s); ok {
@@ -247,7 +254,8 @@ func (m *builder) comparable(spans ...Span) bool {
 	return true
 }
 
-// groupColumns returns a row's values for the columns in By.
+// groupColumns returns the cells that identify a row, such as its date and bot, in the order of
+// m.By.
 func (m *builder) groupColumns(s Span, labels []string) []string {
 	var list []string
 	for _, by := range m.By {
@@ -260,15 +268,17 @@ func (m *builder) groupColumns(s Span, labels []string) []string {
 	return list
 }
 
-// item is one entry of a list KPI, identified by its values for the labels in KPI.GroupBy.
+// item is one entry of a KPI that is a list, such as one topic in "Chats by topic". It is
+// identified by its values for the labels in KPI.GroupBy.
 type item struct {
 	values string
-	groups []string // groups in which the item occurs
+	groups []string // the bots or channels in which the item occurs, encoded by joinLabels
 	total  float64
 }
 
-// items returns the items of a list KPI that have data. Items of a free-form label are sorted by
-// descending total, and items of an enum label are in enum order.
+// items returns the entries of a KPI that is a list, omitting entries without data. Free-form
+// entries, such as topics, are sorted with the largest total first. Entries from a fixed set of
+// values keep the order in which the label declares them.
 func (m *builder) items(kpi int) []item {
 	k, by := &m.query.KPIs[kpi], len(m.query.By)
 	all := map[string]*item{}

@@ -38,9 +38,10 @@ func messages(r *Report) (list [][2]float64) {
 	return list
 }
 
-// A day is compared with the same day of the previous month, and a week with the same number of
-// days. If the previous month is longer, its extra days count only toward the monthly total. If it
-// is shorter, the extra days of this month have no previous value.
+// When a monthly report is split by day, each day is compared with the same date in the previous
+// month. When it is split by week, each week is compared with the same range of dates. If the
+// previous month is longer, its extra days count only toward the monthly total. If it is shorter,
+// the extra days of this month have no previous value.
 func TestMonthsOfDifferentLengthAreComparedByDate(t *testing.T) {
 	for _, c := range []struct {
 		from, to, by string
@@ -69,8 +70,9 @@ func TestMonthsOfDifferentLengthAreComparedByDate(t *testing.T) {
 	}
 }
 
-// An incomplete period is compared with the same part of the previous period or is not compared at
-// all, and the report explains which.
+// If data is missing at the end of a period, both periods are cut to the same length. If that is
+// not possible, or if data is missing at the start, the report shows no previous values. In both
+// cases, a note in the report says so.
 func TestPartialPeriodIsNotComparedWithCompletePeriod(t *testing.T) {
 	for _, c := range []struct {
 		from, to      string
@@ -109,8 +111,8 @@ func TestPartialPeriodIsNotComparedWithCompletePeriod(t *testing.T) {
 	require.True(t, math.IsNaN(messages(r)[0][1]))
 }
 
-// If a bot sends events late, the data starts at the event's own time rather than the time at which
-// it was stored.
+// If the first event arrives late, the report says that the data starts when that event happened,
+// not when the broker stored it.
 func TestCoverageStartsAtFirstEventTime(t *testing.T) {
 	late := &Events{Config: collectors.Defaults(), Run: func(_ context.Context, set *collectors.Set) (end time.Time, err error) {
 		stored := time.Date(2026, 11, 10, 8, 0, 0, 0, time.UTC)

@@ -15,9 +15,9 @@ func Current(families []metric.Family, now time.Time, windows []time.Duration) (
 	return currentSheet(families, now, Options{Windows: windows, By: []string{metric.Bot.Name, metric.Channel.Name}})
 }
 
-// Headlines returns the current headline KPIs of each module, aggregated over all bots and
-// channels. For a list, it keeps only the largest item, except that it keeps every currency of an
-// amount of money.
+// Headlines returns the current values of the few KPIs that each module declares as its headlines,
+// aggregated over all bots and channels. If a KPI is a list, such as chats by topic, only its
+// largest item is kept. Costs are the exception and keep a row for each currency.
 func Headlines(families []metric.Family, now time.Time, windows []time.Duration) (*Sheet, error) {
 	s, err := currentSheet(families, now, Options{Windows: windows, headlines: true})
 	if err != nil {

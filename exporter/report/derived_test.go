@@ -127,7 +127,8 @@ func displayedRows(t *testing.T, r *Report) map[string][][]string {
 	return rows
 }
 
-// assertRow checks that there is a row whose first cell is name, and that the remaining cells of every such row equal want.
+// assertRow checks that at least one row starts with the given name. In every row that does, the
+// remaining cells must equal want.
 func assertRow(t *testing.T, rows [][]string, name string, want []string) {
 	t.Helper()
 	found := false
@@ -226,7 +227,7 @@ func TestCurrentFiguresAreCorrectPerBot(t *testing.T) {
 }
 
 func TestSummaryFiguresAreCorrectInEachColumn(t *testing.T) {
-	source := fixedSource{ // each pair is the previous value and the current value
+	source := fixedSource{ // each slice holds the previous period's value, then the current value
 		"Chats":                  {"shop": {900, 1000}, "bank": {3000, 2000}},
 		"Containment":            {"shop": {0.8, 0.6}, "bank": {0.5, 0.75}},
 		"cases of Containment":   {"shop": {1000, 1000}, "bank": {1000, 1000}},
@@ -254,10 +255,10 @@ func TestSummaryFiguresAreCorrectInEachColumn(t *testing.T) {
 			{"shop", None, "1 000", "60.0 %", None, "3.75", "250.00 EUR, 20.00 USD"},
 		},
 		"Money saved": {
-			{"EUR", "2000.00", "1750.00", "+14 %"},             // 800 × 4 - 1200, and 500 × 4 - 250
-			{"cost of such a chat", "1.50", "0.50", "+200 %"},  // 1200 / 800, and 250 / 500
-			{"not subtracted: USD", "30.00", "40.00", "-25 %"}, // 20 + 10, and 10 + 30
-			{"calls without a price", "7", "5", "+40 %"},       // 3 + 4, and 1 + 4
+			{"EUR", "2000.00", "1750.00", "+14 %"},             // chats × 4 EUR - cost: 800 × 4 - 1200 now, 500 × 4 - 250 before
+			{"cost of such a chat", "1.50", "0.50", "+200 %"},  // cost / chats: 1200 / 800 now, 250 / 500 before
+			{"not subtracted: USD", "30.00", "40.00", "-25 %"}, // shop + bank: 20 + 10 now, 10 + 30 before
+			{"calls without a price", "7", "5", "+40 %"},       // shop + bank: 3 + 4 now, 1 + 4 before
 		},
 	}
 	p, err := ParsePeriod("2026-11-10", "2026-11-10", time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC), time.UTC)
@@ -285,7 +286,8 @@ func TestSummaryFiguresAreCorrectInEachColumn(t *testing.T) {
 	}
 }
 
-// The money saved can be negative, and its change must still be positive if the value rose.
+// The money saved can be negative. The displayed change must still be positive whenever the value
+// rose, for example from -100 to -50.
 func TestChangeHasSignOfDifference(t *testing.T) {
 	for _, c := range []struct {
 		value, previous float64

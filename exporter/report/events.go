@@ -19,7 +19,7 @@ type Events struct {
 	// Run applies all events to the Set. It returns the time up to which the events are known to be
 	// complete, or the zero time to use the time of the last event.
 	Run  func(context.Context, *collectors.Set) (until time.Time, err error)
-	Once bool // Run can be called only once
+	Once bool // set if the events can be read only once, so Run must not be called again
 }
 
 // Read implements Source.
@@ -57,18 +57,20 @@ func (f *Events) Read(ctx context.Context, q *Query) (*Result, error) {
 	return a, nil
 }
 
-// ledger takes a snapshot of the sums behind the KPIs at each span boundary during a replay.
+// ledger computes KPIs for time spans while events are replayed. It takes a snapshot of the metrics
+// at the start and end of each span, and derives the KPIs from those snapshots.
 type ledger struct {
-	clock       func() int64 // returns the current stream time
+	clock       func() int64 // returns the time that the replay has reached, in Unix nanoseconds
 	q           *Query
 	terms       []term
-	parts       [][2][]int // for each KPI, the indexes in terms of its numerator and its denominator
+	parts       [][2][]int // for each KPI, the terms of its numerator and of its denominator, as indexes into terms
 	aggregators []*aggregator
 	boundaries  []int64    // start and end times of the spans in Unix nanoseconds, sorted
-	snapshots   []snapshot // one for each boundary that stream time has passed
+	snapshots   []snapshot // one snapshot for each element of boundaries that the replay has passed
 }
 
-// snapshot holds the value of each term, keyed by group.
+// snapshot holds metric values at one moment. It has a map for each element of ledger.terms, keyed
+// by label values such as the bot.
 type snapshot []map[string]float64
 
 func newLedger(families []metric.Family, q *Query) *ledger {
@@ -101,8 +103,8 @@ func newLedger(families []metric.Family, q *Query) *ledger {
 	return l
 }
 
-// snapshotUntil takes a snapshot at every boundary that stream time will pass when it advances to
-// next.
+// snapshotUntil takes the snapshots that are due before the given time. It is called just before
+// the replay advances to that time.
 func (l *ledger) snapshotUntil(next int64) {
 	for len(l.snapshots) < len(l.boundaries) && l.boundaries[len(l.snapshots)] < next {
 		// Read just before the boundary, because midnight belongs to the next day.
@@ -110,7 +112,7 @@ func (l *ledger) snapshotUntil(next int64) {
 	}
 }
 
-// read returns a snapshot of the terms at the given time.
+// read returns a snapshot of the metric values that the KPIs need, evaluated at the given time.
 func (l *ledger) read(at int64) snapshot {
 	p := make(snapshot, len(l.terms))
 	for i := range p {
@@ -127,7 +129,7 @@ func (l *ledger) at(t time.Time) snapshot {
 	return l.snapshots[i]
 }
 
-// evaluateAll computes every KPI for every span and stores the values in a.
+// evaluateAll computes every KPI for every time span and stores the values in the given Result.
 func (l *ledger) evaluateAll(a *Result) {
 	for kpi := range l.q.KPIs {
 		for i, s := range l.q.Spans {
@@ -138,8 +140,9 @@ func (l *ledger) evaluateAll(a *Result) {
 	}
 }
 
-// evaluate computes one KPI for one span from the snapshots at the span's start and end. If from is
-// nil, the span starts when counting began.
+// evaluate computes one KPI for one time span and stores it in the given Result. It uses the
+// snapshots taken at the span's start and end. A nil start snapshot means that the span starts when
+// counting began.
 func (l *ledger) evaluate(kpi, span int, from, to snapshot, a *Result) {
 	k := &l.q.KPIs[kpi]
 	labels := len(l.q.labels(k))
@@ -169,8 +172,8 @@ func (l *ledger) evaluate(kpi, span int, from, to snapshot, a *Result) {
 	}
 }
 
-// sum adds up the changes of the given terms between two snapshots. As in PromQL, there is no
-// result if any term lacks the group.
+// sum adds up how much the given terms changed between two snapshots, for one group of label
+// values. As with addition in PromQL, there is no result if any term has no series for that group.
 func (l *ledger) sum(terms []int, group string, from, to snapshot) (sum float64, ok bool) {
 	for _, i := range terms {
 		v, ok := to[i][group]

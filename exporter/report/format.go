@@ -29,7 +29,7 @@ func FormatValue(u collectors.Unit, v float64) string {
 	}
 }
 
-// precision returns the step to which v is rounded for display.
+// precision returns the smallest difference that is displayed for a value, such as 0.01 for money.
 func precision(u collectors.Unit, v float64) float64 {
 	switch {
 	case u == collectors.UnitRatio:
@@ -106,8 +106,8 @@ func (s Span) displayName() string {
 	}
 }
 
-// comparisonGap returns the gap in the data that prevents comparing the two periods, if there is
-// such a gap.
+// comparisonGap returns the gap in the data that prevents comparing the period with the previous
+// period. It returns false if the periods can be compared.
 func (r *Report) comparisonGap() (gap Span, ok bool) {
 	if gap, ok = r.result.gap(r.Period.Previous(r.Period.Span)); !ok {
 		gap, ok = r.result.gap(r.Period.Span)

@@ -118,9 +118,9 @@ type bar struct {
 
 const chartWidth, chartHeight, dashHeight = 160.0, 28.0, 5.0
 
-// bars returns the chart for a row. For a list item, that is one bar scaled to the largest item.
-// For other rows, it shows the value over time. There is no chart if there are fewer than two
-// values to compare.
+// bars returns the rectangles of a row's chart. A list item, such as a topic, gets one horizontal
+// bar that is scaled to the largest item. Any other row gets a mark for each day, week or month.
+// There is no chart if there are fewer than two values to compare.
 func (r *Report) bars(row *Row) []bar {
 	if row.Item != "" {
 		highest, n := r.largest(row.KPI)
@@ -147,7 +147,8 @@ func (r *Report) bars(row *Row) []bar {
 		}
 		height := max(0.5, chartHeight*v/highest)
 		b := bar{X: slot * float64(i), Y: chartHeight - height, Width: slot * 0.85, Height: height}
-		// Draw ratios and averages as dashes, because bars starting at 0 would all look alike.
+		// Draw ratios and averages as dashes between their lowest and highest values. They vary so
+		// little that bars starting at 0 would all look the same.
 		if row.Unit != collectors.UnitCount && row.Unit != collectors.UnitMoney {
 			b.Height = dashHeight
 			b.Y = (chartHeight - dashHeight) * (0.5 + ((highest+lowest)/2-v)/max(highest-lowest, highest/20))

@@ -23,7 +23,7 @@ func (s fixedSource) Read(_ context.Context, q *Query) (*Result, error) {
 	for query, a := range map[*Query]*Result{q: a, q.Summary: a.Summary} {
 		for kpi, k := range query.KPIs {
 			name := k.Name
-			if query == q.Summary && k.Description == "" { // a sample size KPI; see summaryKPIs
+			if query == q.Summary && k.Description == "" { // summaryKPIs adds KPIs without a description to hold sample sizes
 				name = "cases of " + name
 			}
 			for labels, numbers := range s[name] {
@@ -89,7 +89,8 @@ func TestGapInPreviousPeriodAffectsOnlyThatDay(t *testing.T) {
 	require.Equal(t, "Some earlier numbers are missing: there are no events from 5 December 2026, 00:00 to 6 December 2026, 00:00.", r.notes()[1])
 }
 
-// partialSource wraps a Source and reports data only for the given spans.
+// partialSource wraps a Source and pretends that it has data only for the time spans in the known
+// field.
 type partialSource struct {
 	Source
 	known []Span

@@ -40,9 +40,9 @@ func IsStep(name string) bool {
 	return name == string(Day) || name == string(Week) || name == string(Month)
 }
 
-// ParsePeriod parses the inclusive bounds of a period. Each bound is a day (2026-12-01), a month
-// (2026-12) or a timestamp (2026-12-01T09:00:00Z). If to is empty, the period ends now. If both are
-// empty, the period is the last complete week from Monday to Sunday.
+// ParsePeriod parses the --from and --to flags, which are both inclusive. Each is a day
+// (2026-12-01), a month (2026-12) or a timestamp (2026-12-01T09:00:00Z). Without --to, the period
+// ends now. Without either flag, the period is the last complete week from Monday to Sunday.
 func ParsePeriod(from, to string, now time.Time, zone *time.Location) (Period, error) {
 	now = now.In(zone).Truncate(time.Second)
 	var p Period
@@ -60,8 +60,10 @@ func ParsePeriod(from, to string, now time.Time, zone *time.Location) (Period, e
 		return p, fmt.Errorf("--from: %w", err)
 	}
 	last := Span{To: startOfNext(now, Day)}
+	// If the period starts in the middle of a day, end it now rather than at the coming midnight,
+	// so that the previous period has the same length.
 	if !first.From.Equal(startOf(first.From, Day)) {
-		last.To = now // so that the previous period has the same length, rather than ending at midnight
+		last.To = now
 	}
 	if to != "" {
 		if last, err = ParseSpan(to, zone); err != nil {
@@ -102,8 +104,8 @@ func ParseSpan(text string, zone *time.Location) (Span, error) {
 	return Span{t.In(zone), t.In(zone)}, nil
 }
 
-// Split divides the period into days, weeks or months. The first and last spans may be partial. If
-// by is empty, the only span is the period itself.
+// Split divides the period into days, weeks or months. The first and last spans may be partial. For
+// an empty Step, it returns the whole period as one span.
 func (p Period) Split(by Step) []Span {
 	if by == "" {
 		return []Span{p.Span}
@@ -190,8 +192,8 @@ func startOfNext(t time.Time, step Step) time.Time {
 	}
 }
 
-// startOfDate returns the start of the day that is the given number of months and days after t.
-// That is not midnight if a clock change skips midnight.
+// startOfDate adds the given months and days to the date of t, and returns the start of the
+// resulting day. A day starts at midnight unless a daylight saving change skips midnight.
 func startOfDate(t time.Time, months, days int) time.Time {
 	before := time.Date(t.Year(), t.Month()+time.Month(months), t.Day()+days-1, 12, 0, 0, 0, t.Location())
 	return session.EndOfDay(before)

@@ -28,17 +28,17 @@ type Prometheus struct {
 // QueryWriter builds the PromQL queries for a report.
 type QueryWriter interface {
 	// Report returns a query for a KPI over a period of the given length that ends at the
-	// evaluation time. The users argument names the rolling window for unique users.
+	// evaluation time. The users argument names the rolling window for unique users, such as 7d.
 	Report(k collectors.KPI, length time.Duration, users string, by ...metric.Label) (string, error)
 	// Counted returns a query that has a result if an exporter exposed KPIs within the given
 	// duration before the evaluation time.
 	Counted(before time.Duration) (string, error)
 	// Replicated returns a query that has a result if several replicas count the same stream.
 	Replicated() (string, error)
-	// Alerts returns a query, by alert name and bot, for the number of seconds that each alert
-	// fired during the period. If began is true, it returns the number of times that each alert
-	// started firing instead. If rules are being evaluated, the result also includes a series
-	// without an alert name.
+	// Alerts returns a query for the number of seconds that each alert fired during the period,
+	// grouped by alert name and bot. If the began argument is true, the query instead counts how
+	// often each alert started firing. An extra series without an alert name shows that alerting
+	// rules are being evaluated.
 	Alerts(length time.Duration, began bool) (string, error)
 }
 
@@ -92,7 +92,7 @@ func (p *Prometheus) queryAll(ctx context.Context, writer QueryWriter, q *Query,
 	return nil
 }
 
-// alerts queries the alerts that fired during s and stores them in a.
+// alerts queries the alerts that fired during s and stores them in the given Result, longest first.
 func (p *Prometheus) alerts(ctx context.Context, s Span, a *Result) error {
 	times := map[string]float64{}
 	for _, began := range []bool{true, false} {
@@ -118,7 +118,7 @@ func (p *Prometheus) alerts(ctx context.Context, s Span, a *Result) error {
 // coverage returns the parts of s for which Prometheus has data. There can be gaps because
 // Prometheus was set up late, has a short retention period or was down.
 func (p *Prometheus) coverage(ctx context.Context, s Span) ([]Span, error) {
-	const steps = 5000 // servers reject queries with more than 11,000 points
+	const steps = 5000 // points per query; Prometheus rejects more than 11,000
 	step := max(s.Length()/steps, time.Minute).Round(time.Minute)
 	list, err := p.sampledSpans(ctx, s, step)
 	if err != nil {
@@ -127,7 +127,7 @@ func (p *Prometheus) coverage(ctx context.Context, s Span) ([]Span, error) {
 	if len(list) == 0 {
 		return nil, p.explainNoData(ctx, s.To)
 	}
-	if first := list[0].From; first.After(s.From) { // refine the start, because the report prints it
+	if first := list[0].From; first.After(s.From) { // the report prints when the data starts, so find that time more precisely
 		exact, err := p.sampledSpans(ctx, Span{first.Add(-step), first}, max(step/steps, time.Second))
 		if err != nil {
 			return nil, err
@@ -169,7 +169,7 @@ func (p *Prometheus) sampledSpans(ctx context.Context, s Span, step time.Duratio
 	return list, nil
 }
 
-// queryInstant evaluates the query that write returns at the given time.
+// queryInstant builds a query by calling write, and evaluates the query at the given time.
 func (p *Prometheus) queryInstant(ctx context.Context, write func() (string, error), at time.Time) (model.Vector, error) {
 	text, err := write()
 	if err != nil {
@@ -235,9 +235,9 @@ type spanRun struct {
 	indexes []int // index of each span in Query.Spans
 }
 
-// queryRange returns the evaluation times for the run. If atEnd is true, the KPI is a gauge read at
-// the end of each span, and the times are one millisecond earlier because midnight belongs to the
-// next day.
+// queryRange returns the start, end and step of a range query that is evaluated at the end of each
+// span. Set atEnd for KPIs that are gauges. Gauges are read one millisecond earlier, because
+// midnight already belongs to the next day.
 func (r *spanRun) queryRange(atEnd bool) v1.Range {
 	end := r.To
 	if atEnd {
@@ -250,8 +250,9 @@ func (r *spanRun) queryRange(atEnd bool) v1.Range {
 // VictoriaMetrics rejects subqueries over 70 days.
 const maxQueryRange = 30 * 24 * time.Hour
 
-// runs groups spans into runs. If the server would shift a run's evaluation times, each span gets a
-// run of its own.
+// runs groups adjacent spans of equal length, so that one range query can fetch each group. If the
+// server would shift the timestamps of a group's query, the group is split into single spans, which
+// use instant queries.
 func (p *Prometheus) runs(ctx context.Context, spans []Span) ([]spanRun, error) {
 	var list []spanRun
 	for i, s := range spans {
@@ -327,7 +328,8 @@ func (p *Prometheus) queryRange(ctx context.Context, text string, times v1.Range
 	return slices.DeleteFunc(matrix, func(s *model.SampleStream) bool { return s == nil }), nil // the JSON response may contain null
 }
 
-// queryKPI queries one KPI for a run of spans and stores the values in a.
+// queryKPI queries one KPI for a sequence of adjacent spans and stores the values in the given
+// Result.
 func (p *Prometheus) queryKPI(ctx context.Context, writer QueryWriter, q *Query, kpi int, r spanRun, a *Result) error {
 	k := &q.KPIs[kpi]
 	by := q.labels(k)

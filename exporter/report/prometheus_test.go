@@ -161,8 +161,8 @@ func dumpReport(r *Report) string {
 	return strings.ReplaceAll(fmt.Sprintf("%s\n%v\n%+v\n%+v", r.comparisonNote(), r.notes(), r.summary(), r.Rows), "} {", "}\n{")
 }
 
-// The reports must also match if there are replicas and the server aligns the times of range
-// queries.
+// The test runs twice. The second run simulates replicated exporters and a server that aligns range
+// queries to multiples of the step.
 func TestPrometheusAndEventsGiveSameReport(t *testing.T) {
 	events := simulated(14, 2, nil)
 	p, err := ParsePeriod("2026-03-27", "2026-04-01", time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC), loadZone(t, "Europe/Rome")) // the 29th has 23 hours
@@ -198,15 +198,15 @@ func TestPrometheusAndEventsGiveSameReport(t *testing.T) {
 	}
 }
 
-// The start of the data must be accurate to the second, even for long periods that need several
-// queries.
+// The time at which the data starts must be found to the second, even if the period is so long that
+// it needs several queries.
 func TestPrometheusCoverageFindsGaps(t *testing.T) {
 	day := func(n int) time.Time { return time.Date(2026, 1, n, 0, 0, 0, 0, time.UTC) }
 	begins := day(2).Add(6*time.Hour + 30*time.Minute + 20*time.Second)
 	for _, c := range []struct {
 		asked         Span
 		scraped, want []Span
-		step          time.Duration // tolerance for the other boundaries
+		step          time.Duration // allowed error for every boundary except the start of the data
 	}{
 		{Span{day(1), day(8)}, []Span{{day(-9), day(20)}}, []Span{{day(1), day(8)}}, 0},
 		{Span{day(1), day(8)}, []Span{{begins, day(4)}, {day(5), day(6)}}, []Span{{begins, day(4)}, {day(5), day(6)}}, 5 * time.Minute},
@@ -227,7 +227,7 @@ func TestPrometheusCoverageFindsGaps(t *testing.T) {
 func TestAdjacentSpansShareRangeQueries(t *testing.T) {
 	p, err := ParsePeriod("2026-01-01", "2026-04-10", time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC), loadZone(t, "Europe/Rome"))
 	require.NoError(t, err)
-	spans := append(p.Split(Day), Span{p.From, p.From}) // the empty span stands for a day that has no counterpart
+	spans := append(p.Split(Day), Span{p.From, p.From}) // an empty span stands for a date that the previous month lacks
 	runs, err := (&Prometheus{API: &fakePrometheus{}}).runs(t.Context(), spans)
 	require.NoError(t, err)
 	var lengths []int

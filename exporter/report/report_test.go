@@ -69,8 +69,8 @@ func TestFormatsMatchGoldenFiles(t *testing.T) {
 }
 
 // The page is often read on a phone. Regardless of grouping, each line must have only a name and
-// three numbers, and no word in a name may be too long to fit next to them. The key KPIs must come
-// first.
+// three numbers, and no word in a name may be too long to fit next to them. The most important KPIs
+// must come first.
 func TestHTMLFitsPhones(t *testing.T) {
 	p := makeReport(t, simulated(6, 20, nil), "2026-03-23", "2026-03-24", "Europe/Rome").Period
 	r, err := Make(t.Context(), simulated(6, 20, nil), Options{Period: p, By: []string{"bot", "channel", "day"}}.Charted())
@@ -286,8 +286,8 @@ func TestParsePeriodAndPreviousPeriod(t *testing.T) {
 	}
 }
 
-// The spans of a period must be adjacent, and so must the previous spans that they are compared
-// with.
+// Splitting a period must give spans without gaps or overlaps. The same must hold for the
+// corresponding spans of the previous period.
 func TestSplitLeavesNoGaps(t *testing.T) {
 	zones := []string{"UTC", "Europe/Rome", "America/Sao_Paulo", "Asia/Beirut", "Australia/Lord_Howe", "Pacific/Apia", "America/Havana", "Asia/Kathmandu"}
 	rapid.Check(t, func(r *rapid.T) {

@@ -36,9 +36,9 @@ func ParseValue(text string) (v ChatValue, err error) {
 	return v, nil
 }
 
-// moneySaved returns the block that shows the value of the chats that needed no human agent and had
-// no repeat contact, minus the LLM cost. Costs in other currencies are listed separately and are
-// not subtracted.
+// moneySaved returns the "Money saved" section of the summary page. The saving is the value of the
+// chats that needed no human agent and had no repeat contact, minus the LLM cost. Costs in other
+// currencies are listed separately and are not subtracted.
 func (r *Report) moneySaved() block {
 	b := block{Title: "Money saved", Columns: comparisonColumns,
 		Note: "What the chats are worth that ended without a human, and whose user did not come back within three days, " +
@@ -65,8 +65,9 @@ func (r *Report) moneySaved() block {
 	return b
 }
 
-// totals sums each item of a KPI over all bots. Element 0 is for the current period, and element 1
-// is for the previous period.
+// totals sums a KPI over all bots. The result is keyed by list item, such as a currency, or by ""
+// if the KPI is not a list. Each array holds the current period's sum and then the previous
+// period's sum.
 func (r *Report) totals(k collectors.KPI) map[string][2]float64 {
 	sums := map[string][2]float64{}
 	for i := range r.perBot {

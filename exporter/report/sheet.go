@@ -14,7 +14,7 @@ type Sheet struct {
 	Rows     []Row
 }
 
-// Row holds the value of one KPI for one group.
+// Row holds one value of a KPI, for example for one bot on one day.
 type Row struct {
 	Module      string // title of the KPI module
 	KPI         string
@@ -24,8 +24,8 @@ type Row struct {
 	Value       float64   // NaN if missing
 	Previous    float64   // value for the previous period if Sheet.Compared; NaN if missing
 	ChartValues []float64 // the value over time, for a chart
-	rank        int       // position in a free-form list, with 0 for the largest item
-	key         bool      // the KPI is a key KPI, which is also shown in the overview
+	rank        int       // position in a list that is sorted by size, such as topics; 0 for the largest item
+	key         bool      // the KPI is important enough to be repeated under "At a glance"
 	description string    // explanation of the KPI
 }
 

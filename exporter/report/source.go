@@ -16,7 +16,7 @@ type Source interface {
 	Read(ctx context.Context, q *Query) (*Result, error)
 }
 
-// Query requests the value of each KPI for each span, grouped by labels.
+// Query requests the value of each KPI for each time span, grouped by labels.
 type Query struct {
 	Period     Span // the period of the report
 	Previous   Span // the period that it is compared with
@@ -24,7 +24,7 @@ type Query struct {
 	Spans      []Span
 	By         []metric.Label // labels to group every KPI by: bot, channel, both or neither
 	UserWindow string         // rolling window for unique users, such as 7d
-	Summary    *Query         // query for the summary page, which the same Read call answers
+	Summary    *Query         // a second query, for the summary page; Read answers it in Result.Summary
 }
 
 // labels returns the labels by which k is grouped.
@@ -32,8 +32,8 @@ func (q *Query) labels(k *collectors.KPI) []metric.Label {
 	return append(q.By[:len(q.By):len(q.By)], k.GroupBy...)
 }
 
-// Result holds the values for a Query. It has no entry for a span and group in which nothing was
-// counted.
+// Result holds the KPI values that answer a Query. If nothing was counted for some time span and
+// label values, their entry is missing rather than zero.
 type Result struct {
 	Coverage       []Span    // time ranges that have data, in order; nil means all times
 	First          time.Time // time of the first event, which may precede the time it was stored; zero if unknown
@@ -63,10 +63,10 @@ func (a *Result) checkCoverage(s Span) error {
 // complete.
 func (s Span) tolerance() time.Duration { return s.Length() / 50 }
 
-// gap returns a gap in the data that overlaps the start or end of s by more than the tolerance, and
-// reports whether there is one. A zero From or To means that the gap is unbounded on that side.
-// Gaps in the middle of s do not matter, because counters are cumulative and the next sample
-// includes the missed increase.
+// gap returns a gap in the data at the start or end of s, and reports whether there is one. It
+// ignores gaps that cut off no more than s.tolerance(). It also ignores gaps in the middle of s,
+// because counters are cumulative and the next sample includes the missed increase. A zero From or
+// To in the result means that the gap is unbounded on that side.
 func (a *Result) gap(s Span) (gap Span, ok bool) {
 	if a.Coverage == nil {
 		return gap, false
@@ -89,9 +89,10 @@ func (a *Result) gap(s Span) (gap Span, ok bool) {
 	return Span{}, false
 }
 
-// earlyEnd returns the time at which the data ends, and reports whether the period should be
-// shortened to that time. That is the case if the data ends during the period and the same part of
-// the previous period has data.
+// earlyEnd returns the time at which the data ends, and reports whether the report's period should
+// be shortened to end there. The period is shortened if the data ends during it and the previous
+// period has data to compare with. With Prometheus as the source, the second condition does not
+// apply.
 func (q *Query) earlyEnd(a *Result) (at time.Time, early bool) {
 	if len(a.Coverage) == 0 || a.Once {
 		return at, false
@@ -101,7 +102,7 @@ func (q *Query) earlyEnd(a *Result) (at time.Time, early bool) {
 		return at, false
 	}
 	_, missing := a.gap(Span{q.Previous.From, at})
-	return at, a.Estimated || !missing // Prometheus cannot report unique users at a time without samples, so always shorten
+	return at, a.Estimated || !missing // always shorten for Prometheus, which has no unique user count after its last sample
 }
 
 type cell struct {

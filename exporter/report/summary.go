@@ -29,8 +29,8 @@ type kpiByBot struct {
 	rows []Row
 }
 
-// summaryKPIs returns the KPIs that the summary page needs. Each KPI that supports a significance
-// test is directly followed by a KPI for its sample size.
+// summaryKPIs returns the KPIs that the summary page needs. If changes in a KPI can be tested for
+// statistical significance, the next element is an extra KPI that holds its sample size.
 func summaryKPIs(catalog []*collectors.Module, v ChatValue) *collectors.Module {
 	m := &collectors.Module{}
 	for _, from := range catalog {
@@ -68,7 +68,7 @@ const (
 	maxSummaryItems = 8  // changes or alerts to list, leaving space for the bot table
 )
 
-// summary returns the blocks of the summary page: significant changes, alerts, the main KPIs of
+// summary returns the sections of the summary page: significant changes, alerts, the main KPIs of
 // each bot, and the money saved.
 func (r *Report) summary() []block {
 	if r.perBot == nil {
@@ -92,7 +92,7 @@ func (r *Report) summary() []block {
 // significantChanges returns the statistically significant changes in the bots' ratios and scores,
 // with the most significant first.
 func (r *Report) significantChanges() (list []block) {
-	scores := map[*Row]float64{} // the magnitude is the significance, and a positive sign means an improvement
+	scores := map[*Row]float64{} // significance of each row's change; positive for an improvement
 	for i := range r.perBot {
 		k := &r.perBot[i]
 		for n := range k.rows {
@@ -142,14 +142,14 @@ type Alert struct {
 	Times, Seconds float64
 }
 
-// alertTitles overrides the display names of some alerts. Other names are split into words at each
-// match of wordBoundary.
+// alertTitles overrides the display names of some alerts. The names of all other alerts are split
+// into words with wordBoundary, so that BotCSATLow becomes "CSAT Low".
 var (
 	alertTitles  = map[string]string{"BotSilent": "Does not answer", "BotCountedAnew": "State was lost"}
 	wordBoundary = regexp.MustCompile(`([a-z])([A-Z])|([A-Z])([A-Z][a-z])`)
 )
 
-// alerts returns the block that lists fired alerts, longest first.
+// alerts returns the section of the summary page that lists the alerts that fired, longest first.
 func (r *Report) alerts() block {
 	b := block{Title: "Alerts", Columns: []string{"", "times", "lasted"}}
 	for _, a := range r.result.Alerts[:min(len(r.result.Alerts), maxSummaryItems)] {
@@ -157,7 +157,7 @@ func (r *Report) alerts() block {
 		if a.Bot != "" {
 			name = a.Bot + ": " + name
 		}
-		// Times is 0 if the alert started firing before the period, so show at least 1.
+		// The count is 0 if the alert started firing before the period, so show at least 1.
 		b.Lines = append(b.Lines, []string{name, formatInteger(max(1, a.Times)), model.Duration(a.Seconds * float64(time.Second)).String()})
 	}
 	if b.Note = truncationNote("longest", len(b.Lines), len(r.result.Alerts)); b.Lines == nil {
@@ -166,7 +166,8 @@ func (r *Report) alerts() block {
 	return b
 }
 
-// botTable returns the block with the key KPIs of up to maxLines bots, largest first.
+// botTable returns the section of the summary page that shows the most important KPIs of each bot.
+// It lists at most maxLines bots, busiest first.
 func (r *Report) botTable(maxLines int) block {
 	b := block{Title: "Assistants", Columns: []string{""}}
 	size, lines := map[string]float64{}, map[string][]string{}
@@ -181,7 +182,7 @@ func (r *Report) botTable(maxLines int) block {
 		for n := range k.rows {
 			if row := &k.rows[n]; !math.IsNaN(row.Value) {
 				cells[row.Group[0]] = append(cells[row.Group[0]], strings.TrimSpace(FormatValue(row.Unit, row.Value)+" "+row.Item))
-				size[row.Group[0]] += row.Value // this rough measure of size is dominated by users and chats
+				size[row.Group[0]] += row.Value // rank bots by the sum of their KPIs, which user and chat counts dominate
 			}
 		}
 		for _, bot := range r.bots {

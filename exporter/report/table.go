@@ -64,8 +64,9 @@ func (r *Report) line(name string, group []string, numbers ...string) []string {
 	return append(append([]string{name}, group...), numbers...)
 }
 
-// align writes lines as aligned columns. The first left columns are left-aligned, and the rest are
-// right-aligned. Lines with a single cell do not affect the column widths.
+// align writes lines as a table with aligned columns. The last argument is the number of leading
+// columns to left-align, and the other columns are right-aligned. Lines with a single cell do not
+// affect the column widths.
 func align(out io.Writer, lines [][]string, left int) {
 	widths := map[int]int{}
 	for _, l := range lines {

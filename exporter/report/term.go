@@ -7,7 +7,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// term is one summand of a KPI: the sum of the matching series of a metric, grouped by some labels.
+// term is one operand in a KPI's formula. It corresponds to the PromQL expression sum by (labels)
+// (metric{matchers}).
 type term struct {
 	series   collectors.Series
 	matchers []matcher
@@ -35,8 +36,8 @@ func newTerm(s collectors.Series, by []metric.Label, users string) term {
 	return t
 }
 
-// group returns the group for a series with the given label values, and reports whether the series
-// matches the term.
+// group reports whether a series with the given label values passes the term's matchers. If so, it
+// also returns the values of the labels that the term groups by, encoded by joinLabels.
 func (t *term) group(labels []string) (group string, matches bool) {
 	for _, m := range t.matchers {
 		if slices.Contains(m.values, labels[m.label]) == m.not {
@@ -50,11 +51,12 @@ func (t *term) group(labels []string) (group string, matches bool) {
 	return joinLabels(by), true
 }
 
-// aggregator sums the series of one metric into the terms that use the metric.
+// aggregator reads the series of one metric and adds their values to every term (operand of a KPI
+// formula) that uses the metric.
 type aggregator struct {
 	family metric.Family
 	terms  []int
-	series [][]termGroup // for each series, the terms and groups that it contributes to
+	series [][]termGroup // for each series of the metric, the sums that its value is added to
 }
 
 type termGroup struct {

@@ -15,10 +15,10 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter"
 )
 
-// Backup writes a tar archive with the pseudonymization key and the newest intact checkpoint in
-// dir. If the checkpoint's key is not in dir, the archive omits it and keyMissing is true. Backup
-// uses very little memory and is safe to run while an exporter is using dir. Like Load, it skips
-// damaged files, and it calls rejected for each of them.
+// Backup writes a tar archive with the newest intact checkpoint in dir and its pseudonymization
+// key. If that key is not in dir, the archive has only the checkpoint and keyMissing is true. Like
+// Load, Backup skips damaged checkpoints, and it passes the error for each to the rejected
+// callback. It uses very little memory and is safe to run while an exporter is using dir.
 func Backup(dir string, to io.Writer, rejected func(error)) (keyMissing bool, err error) {
 	paths, err := List(dir)
 	if err != nil {
@@ -60,7 +60,9 @@ func backup(dir, file string, to io.Writer) (keyMissing bool, err error) {
 		return err
 	}
 	key, id, err := StoredKey(dir)
-	if keyMissing = err != nil || id != l.header.KeyID; !keyMissing { // key first, so a truncated archive never lacks only the key
+	// Write the key first, so that a truncated archive cannot hold a complete checkpoint without
+	// its key.
+	if keyMissing = err != nil || id != l.header.KeyID; !keyMissing {
 		text := hex.EncodeToString(key[:]) + "\n"
 		if err := add(keyName, int64(len(text)), strings.NewReader(text)); err != nil {
 			return false, fmt.Errorf("backup: %w", err)
@@ -72,10 +74,10 @@ func backup(dir, file string, to io.Writer) (keyMissing bool, err error) {
 	return keyMissing, nil
 }
 
-// Restore installs a checkpoint as the newest generation in dir and returns its path, so that the
-// next start continues from it. The input is either a checkpoint file or a backup archive, whose
-// key is installed too. The directory must not be in use. The name identifies the input in error
-// messages.
+// Restore installs a checkpoint in dir as the newest checkpoint, so that the exporter continues
+// from it at the next start. It returns the path of the new file. The input is either a checkpoint
+// file or a backup archive. If the archive has a pseudonymization key, the key is installed too.
+// The directory must not be in use. The name argument identifies the input in error messages.
 func Restore(dir, name string, from io.Reader) (string, error) {
 	b, key, err := unpack(from)
 	if err != nil {

@@ -49,8 +49,8 @@ func tarOf(t *testing.T, dir string, names ...string) *bytes.Buffer {
 	return &b
 }
 
-// requireNewest checks that the next start would load the checkpoint at seq, and that both it and
-// dir have the key with the given ID.
+// requireNewest checks that the newest checkpoint in dir has the given sequence number. It also
+// checks that the checkpoint and the key file both have the given key ID.
 func requireNewest(t *testing.T, dir string, seq uint64, id string) {
 	t.Helper()
 	s := open(t, dir)
@@ -61,8 +61,9 @@ func requireNewest(t *testing.T, dir string, seq uint64, id string) {
 	require.Equal(t, []any{seq, id, id}, []any{cp.Seq, cp.KeyID, has})
 }
 
-// A backup contains the newest intact checkpoint and its key. It can replace a state that has a
-// different key, and that replacement can be undone.
+// A backup contains the newest intact checkpoint and its pseudonymization key. It can be restored
+// into a directory that has a different key. Restoring that directory's earlier checkpoint then
+// brings back the earlier key.
 func TestBackupRoundTrip(t *testing.T) {
 	dir, id := storageWithKey(t, 1, 2, 3)
 	paths, err := storage.List(dir)
@@ -114,7 +115,7 @@ func TestBackupRoundTrip(t *testing.T) {
 	_, err = restore(other, before[0])
 	must(t, err)
 	requireNewest(t, other, 7, otherID)
-	_, err = restore(other, paths[1]) // the key of this checkpoint was archived too
+	_, err = restore(other, paths[1]) // this file has no key, but the previous restore kept a copy of it
 	must(t, err)
 	requireNewest(t, other, 2, id)
 

@@ -31,7 +31,8 @@ func BenchmarkEncode(b *testing.B) {
 	}
 }
 
-// BenchmarkLoad reads from the page cache and verifies everything.
+// BenchmarkLoad measures loading a checkpoint from the operating system's page cache, including the
+// verification of all checksums.
 func BenchmarkLoad(b *testing.B) {
 	s := open(b, b.TempDir())
 	save(b, s, users(entries))

@@ -22,8 +22,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 )
 
-// Counting continues from checkpoints that earlier versions wrote, and no counter is lower than in
-// their last scrape. Commit 8d05edc wrote format 1, and release 0.1.0 wrote format 2.
+// This version must be able to continue counting from checkpoints that earlier versions wrote. No
+// counter may be lower than in the last scrape of the earlier version. Commit 8d05edc wrote the
+// test data for format 1, and release 0.1.0 wrote the data for format 2.
 func TestCheckpointsOfEarlierReleasesLoad(t *testing.T) {
 	for _, format := range []string{"format1", "format2"} {
 		t.Run(format, func(t *testing.T) {

@@ -134,7 +134,7 @@ func TestMalformedFilesAreRejected(t *testing.T) {
 		}
 		return w.Bytes()
 	}
-	withHistory := func(seq, count uint64) []byte { // returns a header whose two history entries differ by seq and count
+	withHistory := func(seq, count uint64) []byte { // encodes a header with two history entries that differ by the arguments
 		w := codec.NewWriter(nil)
 		for _, v := range []uint64{2, 5, 6} {
 			w.Uint(v)
@@ -145,7 +145,7 @@ func TestMalformedFilesAreRejected(t *testing.T) {
 		w.Uint(count)
 		w.Int(1)
 		w.Word(9)
-		before, after, ok := bytes.Cut(header, []byte{3, 3}) // the epoch and the gate
+		before, after, ok := bytes.Cut(header, []byte{3, 3}) // the encoded Epoch and Gate fields, which are both 3
 		require.True(t, ok, "unexpected header layout")
 		_, after, ok = bytes.Cut(after, []byte("\x04f00d"))
 		require.True(t, ok, "unexpected header layout")
@@ -246,7 +246,8 @@ func TestLoadFailsIfAllCheckpointsAreDamaged(t *testing.T) {
 	requireErrorContains(t, err, paths...)
 }
 
-// Damaged files do not count toward the three generations that are kept.
+// The store keeps the three newest intact checkpoints. Damaged files do not count toward that
+// number.
 func TestPruneKeepsThreeIntactCheckpoints(t *testing.T) {
 	dir := t.TempDir()
 	s := open(t, dir)

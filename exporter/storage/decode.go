@@ -30,9 +30,9 @@ type sectionEntry struct {
 	crc     uint32
 }
 
-// parse reads the header and the section table and verifies their checksums. Use check to verify
-// the rest of the file. Whatever lengths the file claims, neither function allocates more than the
-// size limits of the header and table allow.
+// parse reads the header and the section table of a checkpoint file and verifies their checksums.
+// Call layout.check to verify the rest of the file. Both functions use bounded memory, even if a
+// damaged file claims huge lengths.
 func parse(r io.ReaderAt, size int64) (*layout, error) {
 	_, header, start, err := parseHeader(r, size)
 	if err != nil {

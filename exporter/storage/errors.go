@@ -66,7 +66,8 @@ func (e *VersionError) Error() string {
 		"move the file away to go on from an older checkpoint; the stream must still hold what came after that", e.Path, e.Version, formatVersion)
 }
 
-// withPath sets the path in an error returned by parse or check.
+// withPath adds the file's path to a *DamageError or *VersionError. It returns other errors
+// unchanged.
 func withPath(path string, err error) error {
 	var d *DamageError
 	var v *VersionError

@@ -43,7 +43,8 @@ func Digest(b []byte) []byte {
 	return append(body, sum[:]...)
 }
 
-// Parts splits an intact checkpoint file into the arguments of Seal.
+// Parts splits an intact checkpoint file into its header, section data and section table. Seal
+// reassembles them.
 func Parts(b []byte) (header, data, table []byte) {
 	start := prefixSize + 4 + int(binary.LittleEndian.Uint32(b[prefixSize:]))
 	end := len(b) - trailerSize - crcSize

@@ -28,9 +28,10 @@ func openOn(t *testing.T, disk *faultfs.Disk) *storage.Store {
 	return s
 }
 
-// The nth file system call fails before or after it takes effect, or writes only half of its data.
-// A saved checkpoint must never be lost, and the next Save must succeed, whether in the same
-// process or after a restart. No file may be written in place or synced twice.
+// The test makes each file system call of Save fail in turn. The call fails before taking effect,
+// after taking effect, or after writing half of its data. A saved checkpoint must never be lost,
+// and the next Save must succeed, both in the same process and after a restart. Save must also
+// never write a file in place or sync it twice.
 func TestSaveSurvivesFileSystemErrors(t *testing.T) {
 	t.Parallel()
 	failures := 0
@@ -169,7 +170,7 @@ func TestLeftoverFilesAreRemovedLater(t *testing.T) {
 		}
 		return do()
 	}
-	for range 4 { // same state each time, so names collide unless generation numbers are unique
+	for range 4 { // save the same state each time, so that only the generation number keeps file names unique
 		require.ErrorIs(t, s.Save(checkpoint(4, 10)), syscall.EIO)
 	}
 	failOn = failOn[1:]
@@ -180,8 +181,9 @@ func TestLeftoverFilesAreRemovedLater(t *testing.T) {
 	requireFileCount(t, disk, 2)
 }
 
-// After a thousand restarts with injected errors, no file is left open, and only three checkpoints
-// and the watermark remain on disk. Calls that are rejected leak no file descriptors either.
+// After a thousand restarts with injected errors, no file may be left open, and only three
+// checkpoints and the scrape watermark may remain on disk. Failed attempts to open a locked
+// directory or an unusable file must not leak file descriptors either.
 func TestNoFilesOrDescriptorsLeak(t *testing.T) {
 	disk, opened, calls := faultfs.NewDisk(1), 0, 0
 	disk.Hook = func(c *faultfs.Call, do func() error) error {
@@ -234,8 +236,8 @@ type powerCutRun struct {
 	disk   *faultfs.Disk
 	rng    *rand.Rand
 	faults bool   // whether calls also fail at random
-	acked  uint64 // the last checkpoint for which Save succeeded
-	tried  uint64 // the last checkpoint passed to Save
+	acked  uint64 // sequence number of the last checkpoint that Save reported as saved
+	tried  uint64 // sequence number of the last checkpoint passed to Save
 }
 
 func size(n uint64) int { return int(n*2654435761) % 14_000 }

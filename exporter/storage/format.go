@@ -19,8 +19,8 @@ import (
 //	version   4 bytes, the format version
 //	checksum  4 bytes, CRC32C of the preceding 12 bytes; the layout up to here is the same in every version
 //	length    4 bytes, the size of the header
-//	header    stream, created, subjects, last message, epoch, gate, lost, history, fingerprint, key ID;
-//	          format 1 uses a different hash of the last message and has no gate, lost or history
+//	header    the metadata fields of exporter.Checkpoint, such as the stream position (see encodeHeader);
+//	          format 1 uses a different hash of the last message and lacks the Gate, Lost and History fields
 //	checksum  4 bytes, CRC32C of the length and the header
 //	data      the concatenated sections
 //	table     the name, version, length and CRC32C of each section
@@ -74,8 +74,8 @@ func (s *sumWriter) Write(p []byte) (int, error) {
 	return n, nil
 }
 
-// encode streams a checkpoint to w. It buffers no more section data than fits in a codec.Writer's
-// buffer.
+// encode streams a checkpoint to w. It writes sections through a small buffer, so it never holds
+// the whole checkpoint in memory.
 func encode(w io.Writer, c *exporter.Checkpoint) error {
 	out := &sumWriter{w: w, sha: sha256.New()}
 	header := encodeHeader(c)

@@ -54,9 +54,10 @@ type Slot interface {
 	io.Closer
 }
 
-// writeAtomically creates the file at path so that it is either complete or absent, even after a
-// power failure. After an error, the file must not be used, and leftover lists the files that could
-// not be removed.
+// writeAtomically creates the file at path with the content that fill writes. The file is either
+// complete or absent, even after a power failure. After an error, the file must not be used. In
+// that case, writeAtomically tries to delete what it created, and returns the paths that it could
+// not delete.
 func writeAtomically(fsys FS, dir, path string, fill func(io.Writer) error) (leftover []string, err error) {
 	temp := path + tempSuffix
 	discard := []string{temp}

@@ -118,7 +118,8 @@ func TestSparseArchiveIsRejected(t *testing.T) {
 	require.ErrorContains(t, err, "make the archive without --sparse")
 }
 
-// Such a checkpoint could not be read back.
+// Encode must refuse a header or section table above the size limit, because the file could not be
+// read back.
 func TestOversizedHeaderOrTableIsNotWritten(t *testing.T) {
 	for _, c := range []*exporter.Checkpoint{
 		{Fingerprint: string(make([]byte, 1<<20))},

@@ -17,7 +17,7 @@ type Info struct {
 	Path     string
 	Size     int64               // size of the checkpoint in bytes
 	Version  uint32              // format version; 0 if it cannot be read
-	Header   exporter.Checkpoint // without sections
+	Header   exporter.Checkpoint // the checkpoint's metadata, without its section data
 	Sections []SectionInfo
 	Err      error // nil if the checkpoint is intact
 }

@@ -70,7 +70,7 @@ func TestRestore(t *testing.T) {
 	_, err = restore(dir, paths[2])
 	require.ErrorIs(t, err, storage.ErrLocked)
 	must(t, s.Close())
-	path, err := restore(dir, paths[2]) // the source becomes the fourth newest generation and is pruned
+	path, err := restore(dir, paths[2]) // restoring the oldest of the three files adds a copy and prunes the original
 	must(t, err)
 	require.Equal(t, "checkpoint-00000000000000000005-00000000000000000002.snap", filepath.Base(path))
 	requireGenerations(t, dir, 3)
@@ -114,7 +114,7 @@ func TestOpenRemovesOnlyItsOwnTemporaryFiles(t *testing.T) {
 	}
 	want := []string{
 		"checkpoint-00000000000000000001-00000000000000000001.snap", "checkpoint-00000000000000000001-00000000000000000001.snap.bak",
-		"checkpoint-00000000000000000010-00000000000000000002.snap", // generation 9 is not reused
+		"checkpoint-00000000000000000010-00000000000000000002.snap", // numbering continues after the temporary file's 9
 		"checkpoint-1-2.snap", "checkpoint-notes.txt", "lock", "x.tmp",
 	}
 	require.Equal(t, want, names)
@@ -180,8 +180,8 @@ func load(t *testing.T, s *storage.Store) *exporter.Checkpoint {
 	return cp
 }
 
-// The caller relies on the data being gone, so a failure to remove a file is an error rather than a
-// warning.
+// RemoveOlder's caller relies on the old data being gone, so failing to remove a file must be an
+// error rather than a warning.
 func TestRemoveOlderReportsFilesItCannotRemove(t *testing.T) {
 	disk, failOn := faultfs.NewDisk(1), faultfs.Op("")
 	disk.Hook = func(c *faultfs.Call, do func() error) error {

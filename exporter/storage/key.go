@@ -54,7 +54,7 @@ func ReplaceKey(dir string) (key [16]byte, id string, err error) {
 	if err != nil {
 		return key, "", fmt.Errorf("users key: %w", err)
 	}
-	for _, name := range names { // remove the keys that Restore archived, so that old pseudonyms cannot be linked to users
+	for _, name := range names { // delete the old keys that Restore kept, so that nobody can link old pseudonyms to users
 		if !strings.HasPrefix(name, keyName+".") {
 			continue
 		}
@@ -91,10 +91,11 @@ func setKey(dir string, key [16]byte) error {
 	return nil
 }
 
-// switchKey makes the key with the given ID the current key in dir. It uses key if a backup
-// supplied it, and otherwise looks for an archived key. It archives the previous key, so that older
-// checkpoints can still be restored. If the key is not available, switchKey does nothing, and the
-// key must be supplied at the next start.
+// switchKey makes the pseudonymization key with the given ID the current key in dir. The key
+// argument is the key from a backup archive. If it is nil, switchKey looks for a copy named
+// users.key.<id>. If there is no copy either, it does nothing, and the operator must supply the key
+// at the next start. The key that is replaced is kept as users.key.<its id>, so that older
+// checkpoints can still be restored.
 func switchKey(dir, id string, key *[16]byte) error {
 	archivedPath := func(id string) string { return filepath.Join(dir, keyName+"."+id) }
 	old, oldID, err := StoredKey(dir)

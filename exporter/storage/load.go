@@ -68,8 +68,8 @@ func load(fsys FS, path string) (*exporter.Checkpoint, error) {
 	return c, withPath(path, err)
 }
 
-// read returns the contents of a file without verifying the sections. That is left to decode, so
-// that the bytes that are verified are the same bytes that are used.
+// read returns the contents of a checkpoint file without verifying its sections. The caller
+// verifies them in memory with decode, so the file cannot change between verification and use.
 func read(fsys FS, path string) ([]byte, error) {
 	f, size, err := open(fsys, path)
 	if err != nil {

@@ -39,7 +39,8 @@ func TestMain(m *testing.M) {
 
 func child(dir string) ([]byte, error) { return proctest.Self(childEnv + "=" + dir).CombinedOutput() }
 
-// A second process fails immediately, and the lock is released when its holder exits.
+// While one process has the directory open, a second process must fail immediately. The lock must
+// be released when its holder exits.
 func TestLockExcludesOtherProcesses(t *testing.T) {
 	dir := t.TempDir()
 	s := open(t, dir)
@@ -91,7 +92,7 @@ func TestWritesFailAfterDirectoryIsReplaced(t *testing.T) {
 	}
 }
 
-// A file that does not hold a valid consumer name is ignored.
+// The test also checks that a damaged file does not produce an invalid NATS consumer name.
 func TestConsumerNameSurvivesRestart(t *testing.T) {
 	dir := t.TempDir()
 	s := open(t, dir)
@@ -144,8 +145,8 @@ func (permissionDeniedFS) Open(name string) (storage.File, error) {
 	return nil, &fs.PathError{Op: "open", Path: name, Err: fs.ErrPermission}
 }
 
-// An unreadable checkpoint may be intact, so neither an older checkpoint nor an empty state may be
-// used instead.
+// A checkpoint that the process may not read could still be intact. Load must therefore fail,
+// rather than fall back to an older checkpoint or an empty state.
 func TestPermissionErrorPreventsFallback(t *testing.T) {
 	dir := t.TempDir()
 	s := open(t, dir)

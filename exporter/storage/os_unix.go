@@ -120,8 +120,8 @@ func (osFS) Update(name string) (Slot, error) {
 	return openForWriting(name, os.O_CREATE|syscall.O_NOFOLLOW)
 }
 
-// openForWriting opens a file for writing with the given additional flags, and calls inheritOwner
-// on it.
+// openForWriting opens a file for writing with the given additional flags. If the process runs as
+// root, the file is given to the owner of its directory.
 func openForWriting(name string, flags int) (*os.File, error) {
 	f, err := os.OpenFile(name, os.O_WRONLY|flags, 0o600)
 	if err != nil {
@@ -148,7 +148,7 @@ func inheritOwner(f *os.File) error {
 	if owner, ok := dir.Sys().(*syscall.Stat_t); ok && owner.Uid != 0 {
 		err = f.Chown(int(owner.Uid), int(owner.Gid))
 	}
-	if errors.Is(err, syscall.EPERM) { // root without CAP_CHOWN, in which case no other user is expected to read the file
+	if errors.Is(err, syscall.EPERM) { // root lacks CAP_CHOWN; assume that no other user needs to read the file
 		return nil
 	}
 	return err

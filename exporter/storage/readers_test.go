@@ -16,10 +16,11 @@ import (
 type damagedCheckpoint struct {
 	*damageFixture
 	dir    string
-	reason storage.Reason // the reason that readers must report
+	reason storage.Reason // the kind of damage that Load, Inspect, Backup and Restore must report
 }
 
-// checkpointReaders has a check for every exported function that reads a checkpoint. Add new readers here.
+// checkpointReaders lists every exported function that reads a checkpoint, with a check of how it
+// handles a damaged file. Add any new function that reads checkpoints here.
 var checkpointReaders = []struct {
 	name  string
 	check func(t *testing.T, d damagedCheckpoint)

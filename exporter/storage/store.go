@@ -31,8 +31,8 @@ type Config struct {
 type Store struct {
 	cfg       Config
 	lock      Lock
-	last      uint64       // highest generation number used so far, including failed attempts
-	gens      []generation // oldest first
+	last      uint64       // highest number used in a checkpoint file name so far, including failed writes
+	gens      []generation // the checkpoint files, oldest first
 	trash     []string     // files that could not be removed yet
 	watermark watermarkFile
 }
@@ -44,7 +44,8 @@ type generation struct {
 	damaged bool // whether Load rejected the file
 }
 
-// Open locks the directory and lists its generations. The error is ErrLocked when another process holds the lock.
+// Open locks the directory and finds its checkpoint files. It returns ErrLocked if another process
+// holds the lock.
 func Open(cfg Config) (*Store, error) {
 	if cfg.FS == nil {
 		cfg.FS = OS
@@ -92,9 +93,9 @@ func (s *Store) scan() error {
 	return nil
 }
 
-// fileName returns the name of a checkpoint file. Names sort by generation rather than by sequence
-// number, because a newer checkpoint may have a lower sequence number after a switch to another
-// stream.
+// fileName returns the name of a checkpoint file. The generation number, which increases with every
+// save, comes first so that names sort by age. The stream sequence number would not work for that,
+// because it can decrease after a switch to another stream.
 func fileName(generation, seq uint64) string {
 	return fmt.Sprintf("checkpoint-%020d-%020d.snap", generation, seq)
 }
@@ -109,8 +110,8 @@ func parseName(name string) (generation uint64, ok bool) {
 	return generation, err1 == nil && err2 == nil && name == fileName(generation, seq)
 }
 
-// Save writes a checkpoint as a new generation. If it fails, it removes the new file and leaves the
-// earlier generations untouched.
+// Save writes a checkpoint to a new file, and then deletes checkpoints that are no longer needed.
+// If it fails, it removes the new file and leaves the earlier checkpoints untouched.
 func (s *Store) Save(c *exporter.Checkpoint) error {
 	var size byteCounter
 	if _, err := s.add(c.Seq, func(w io.Writer) error { return encode(io.MultiWriter(w, &size), c) }); err != nil {
@@ -135,7 +136,7 @@ func (s *Store) add(seq uint64, fill func(io.Writer) error) (path string, err er
 	if s.last == math.MaxUint64 {
 		return "", fmt.Errorf("no generation after %d", s.last)
 	}
-	s.last++ // even if the write fails, so that a name is never reused
+	s.last++ // use up the number even if the write fails, so that a file name is never reused
 	path = filepath.Join(s.cfg.Dir, fileName(s.last, seq))
 	left, err := writeAtomically(s.cfg.FS, s.cfg.Dir, path, fill)
 	s.trash = append(s.trash, left...)
@@ -143,12 +144,12 @@ func (s *Store) add(seq uint64, fill func(io.Writer) error) (path string, err er
 		return "", err
 	}
 	s.gens = append(s.gens, generation{path: path})
-	s.prune() // only now is it safe to remove older generations
+	s.prune() // older checkpoints may be deleted only after the new checkpoint is durable
 	return path, nil
 }
 
-// prune removes everything older than the newest three intact generations. Damaged files that are
-// newer than that are kept for diagnosis.
+// prune deletes all checkpoints that are older than the newest three intact checkpoints. Damaged
+// files among the newer checkpoints are kept for diagnosis.
 func (s *Store) prune() {
 	intact := 0
 	for i := len(s.gens) - 1; i >= 0; i-- {
@@ -166,8 +167,8 @@ func (s *Store) prune() {
 	s.sweep()
 }
 
-// RemoveOlder durably removes all generations except the newest that Load has not rejected. If any
-// file cannot be removed, the error names the first such file.
+// RemoveOlder durably deletes all checkpoints except one. It keeps the newest checkpoint that Load
+// has not found to be damaged. If files cannot be deleted, the error names the first of them.
 func (s *Store) RemoveOlder() error {
 	if err := s.checkLock(); err != nil {
 		return fmt.Errorf("storage: %w", err)

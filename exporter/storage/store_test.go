@@ -18,8 +18,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// checkpoint returns a checkpoint at sequence number n whose sections have a total of size bytes.
-// Each n gives different contents.
+// checkpoint returns a test checkpoint at sequence number n. The size argument is the total length
+// of its sections in bytes. Each n gives different contents.
 func checkpoint(n uint64, size int) *exporter.Checkpoint {
 	c := &exporter.Checkpoint{
 		Position: stream.Position{

@@ -12,8 +12,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// The scrape watermark is stored in a single disk sector that is overwritten in place. It is never synced, because it is written for
-// every scrape and only has to survive a process crash, not a power failure. All numbers are little-endian.
+// The scrape watermark is the stream position of the last scrape. It is stored in a single disk sector that is overwritten in place.
+// It is never synced, because it is written for every scrape and only has to survive a process crash, not a power failure. All numbers
+// are little-endian.
 //
 //	magic     8 bytes
 //	version   4 bytes
@@ -33,16 +34,17 @@ const (
 	streamNameEnd    = watermarkSize - crcSize - 8                 // end of the stream name's padding
 )
 
-// watermarkFile is the file that holds the scrape watermark. It stays open between writes.
+// watermarkFile is the file that holds the scrape watermark, which is the stream position of the
+// last scrape. It stays open between writes.
 type watermarkFile struct {
 	mu     sync.Mutex
 	slot   Slot // nil until the first write
 	closed bool
 }
 
-// Watermark returns the last position passed to SetWatermark, without its subjects, time and hash.
-// It returns a zero Position if there is no watermark, and a *DamageError if the watermark cannot
-// be read.
+// Watermark returns the stream position of the last scrape, as saved by SetWatermark. The
+// position's subjects, time and hash are not stored. It returns a zero Position if nothing was
+// saved, and a *DamageError if the file cannot be read.
 func (s *Store) Watermark() (stream.Position, error) {
 	path := filepath.Join(s.cfg.Dir, watermarkName)
 	f, size, err := open(s.cfg.FS, path)
@@ -64,7 +66,8 @@ func (s *Store) Watermark() (stream.Position, error) {
 	return m, withPath(path, err)
 }
 
-// SetWatermark replaces the scrape watermark. It may run concurrently with all other methods.
+// SetWatermark saves the stream position of the latest scrape. It may run concurrently with all
+// other methods.
 func (s *Store) SetWatermark(at stream.Position) error {
 	s.watermark.mu.Lock()
 	defer s.watermark.mu.Unlock()

@@ -73,8 +73,9 @@ func requireDamagedWatermark(t *testing.T, s *storage.Store, path string) {
 	require.Zero(t, got)
 }
 
-// The watermark survives a crash without being synced, and it can be updated on a full disk once
-// its file exists. After a power cut, it is current, missing, or detectably damaged.
+// The saved position of the last scrape (the watermark) must survive a process crash without being
+// synced. Once its file exists, it must be writable on a full disk. After a power cut, it may be
+// missing or reported as damaged, but it must never have a wrong value.
 func TestWatermarkSurvivesCrashAndFullDisk(t *testing.T) {
 	for seed := range uint64(50) {
 		disk, full := faultfs.NewDisk(seed), false
@@ -94,7 +95,7 @@ func TestWatermarkSurvivesCrashAndFullDisk(t *testing.T) {
 		disk.Hook = nil
 		s = openOn(t, disk)
 		requireWatermark(t, s, watermark(2))
-		save(t, s, checkpoint(1, 10)) // this syncs the directory
+		save(t, s, checkpoint(1, 10)) // Save syncs the directory, which makes the watermark's directory entry durable
 		must(t, s.SetWatermark(watermark(4)))
 		disk.PowerCut()
 		s = openOn(t, disk)

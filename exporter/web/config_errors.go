@@ -14,10 +14,10 @@ type ConfigErrorCounter interface {
 	Unreached()
 }
 
-// errorLog receives the HTTP server's error log. Most entries are caused by clients such as port
-// scanners and are logged at debug level. However, exporter-toolkit rereads its TLS files for every
-// connection, and no client can connect while those are invalid, so that case is logged as an
-// error.
+// errorLog receives the HTTP server's error log and chooses a level for each entry. Most entries
+// are caused by clients such as port scanners, and are logged at debug level. If the server's own
+// TLS files are invalid, entries are logged as errors, because no client can connect. The files can
+// become invalid at any time, because exporter-toolkit rereads them for every connection.
 type errorLog struct {
 	server        *http.Server
 	log           *slog.Logger
@@ -56,8 +56,8 @@ func interceptConfigErrors(toolkit http.Handler, onConfigError func()) http.Hand
 	})
 }
 
-// endInterception undoes interceptConfigErrors once a request has passed exporter-toolkit, so that
-// responses from h are not rewritten.
+// endInterception wraps the application's handler so that its own 500 responses are not turned into
+// 503. It does so by removing the ResponseWriter that interceptConfigErrors installed.
 func endInterception(h http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if e, ok := w.(*configErrorWriter); ok {

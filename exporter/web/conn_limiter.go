@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// maxConnections leaves enough file descriptors for checkpoints and the broker under the common
-// limit of 1,024.
+// maxConnections limits the number of open HTTP connections. Under the common limit of 1,024 file
+// descriptors, it leaves enough for checkpoints and the broker.
 const maxConnections = 512
 
 // connLimiter closes the longest-idle connection when more than maxConnections are open. Otherwise,

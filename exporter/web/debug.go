@@ -34,7 +34,7 @@ func NewDebugServer(log *slog.Logger, rejects func() []exporter.Rejected) *http.
 		}
 		mux.ServeHTTP(w, r)
 	})
-	return NewServer(local, log) // pprof extends the write deadline by the length of a profile
+	return NewServer(local, log) // the server's write timeout does not cut off long profiles, because pprof extends it
 }
 
 // ListenLoopback listens on host:port. It rejects addresses that other machines could reach.

@@ -137,7 +137,7 @@ func simulatedMessages(n int) []stream.Message {
 }
 
 // messagesForSeries returns messages that create approximately the given number of series. Each
-// message has a new pair of bot and channel, which adds about 260 series.
+// message has a new (bot, channel) pair, which adds about 260 series.
 func messagesForSeries(series int) (list []stream.Message) {
 	for i := range series / 260 {
 		e := event.Event{Kind: event.MessageUser, ID: "e" + string(rune('a'+i%26)) + time.Duration(i).String(), Source: "s",
@@ -220,14 +220,16 @@ func (r *testServer) waitUntilLive(seq uint64) {
 	}, r.log.String)
 }
 
-// extraGatherer returns a gatherer that is independent of the handler's gatherer.
+// extraGatherer returns a second source of KPI snapshots for the server's engine. It shares no
+// snapshots with the server's HTTP handler.
 func extraGatherer(r *testServer) *gatherer {
 	return &gatherer{engine: r, log: slog.New(slog.NewTextHandler(r.log, nil)), duration: prometheus.NewHistogram(prometheus.HistogramOpts{})}
 }
 
 func manyBots(c *config.Config) { c.KPIs.MaxBots, c.KPIs.MaxSeries = 2000, 10_000_000 }
 
-// lockState holds the engine's lock until release is called.
+// lockState takes the engine's state lock, which blocks every request that reads the KPIs. Call the
+// returned function to release the lock.
 func (r *testServer) lockState() (release func()) {
 	holds, end, gone := make(chan struct{}), make(chan struct{}), make(chan struct{})
 	go func() {

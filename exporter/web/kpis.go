@@ -12,7 +12,7 @@ import (
 // spreadsheets and external status pages.
 func newKPIHandler(g *gatherer, windows []time.Duration, contentType string, write func(*report.Sheet, io.Writer) error) http.Handler {
 	return cachedPage(g.log, contentType, func(w io.Writer) error {
-		kpis := g.acquire(time.Now(), time.Hour) // accept an old snapshot rather than cut off a scrape
+		kpis := g.acquire(time.Now(), time.Hour) // if all snapshots are in use, share an old one rather than abort a slow scrape
 		defer kpis.release()
 		if !kpis.status.ServesKPIs() {
 			_, why := kpis.status.Ready()

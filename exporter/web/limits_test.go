@@ -22,8 +22,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// While an endpoint is blocked, requests beyond its limit are rejected immediately. Status page
-// requests do not use up the slots for scrapes.
+// The test blocks the engine, so that requests pile up. Requests beyond an endpoint's concurrency
+// limit must be rejected immediately. Requests for the status page must not count toward the limit
+// for /metrics.
 func TestConcurrentRequestsAreLimitedPerEndpoint(t *testing.T) {
 	r := run(t, newStream(simulatedMessages(100)...), nopStore{})
 	get := func(path string) *httptest.ResponseRecorder {

@@ -10,9 +10,9 @@ import (
 	"time"
 )
 
-// cachedPage returns a handler that serves the output of write. The output is cached for one second
-// or for 20 times as long as it took to render, whichever is longer, so that clients cannot keep a
-// CPU core busy.
+// cachedPage returns a handler that serves the page rendered by the write function. The page is
+// cached for one second or for 20 times as long as it took to render, whichever is longer, so that
+// clients cannot keep a CPU core busy.
 func cachedPage(log *slog.Logger, contentType string, write func(io.Writer) error) http.Handler {
 	var mu sync.Mutex // held while the page is rendered
 	var page []byte

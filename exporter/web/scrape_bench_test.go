@@ -69,7 +69,7 @@ func heapNow() uint64 {
 }
 
 // watchHeap samples the heap size until the returned function is called. That function returns the
-// peak usage above mark.
+// number of bytes by which the peak exceeded the given baseline.
 func watchHeap(mark uint64) func() uint64 {
 	end, peak := make(chan struct{}), make(chan uint64)
 	go func() {

@@ -127,7 +127,8 @@ func TestCollectorPanicReturns500WithoutDetails(t *testing.T) {
 	}
 }
 
-// A scraper first sees a new counter at 0. Other clients see the real value immediately.
+// Prometheus must first see a new counter at 0, so that rate() includes the counter's first
+// increase. Other clients, such as curl, see the real value immediately.
 func TestScraperSeesZeroFirst(t *testing.T) {
 	r := run(t, newStream(), nopStore{})
 	header := []string{"X-Prometheus-Scrape-Timeout-Seconds", "10"}
@@ -159,8 +160,9 @@ func TestConcurrentScrapesShareSnapshot(t *testing.T) {
 	require.Same(t, first.Snapshot, c.acquire(time.Now(), 0).Snapshot, "the memory of a released snapshot is reused")
 }
 
-// If maxSnapshots are in use, a new reader shares the newest snapshot while that is fresh. After
-// that, the oldest snapshot is revoked.
+// If the maximum number of snapshots is in use, a new request shares the newest snapshot as long as
+// it is at most maxAge old. Once it is older, the oldest snapshot is revoked to make room for a new
+// snapshot.
 func TestSnapshotsInUseAreLimited(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newGatherer(idleEngine(t), slog.New(slog.DiscardHandler))
@@ -184,8 +186,8 @@ func TestSnapshotsInUseAreLimited(t *testing.T) {
 	})
 }
 
-// A slow reader is disconnected when its snapshot is revoked. The response is aborted so that it
-// cannot be mistaken for a complete response.
+// A client that reads too slowly is disconnected when its KPI snapshot has to make room for a newer
+// one. The response is aborted so that it cannot be mistaken for a complete response.
 func TestSlowReaderIsDisconnected(t *testing.T) {
 	c := extraGatherer(run(t, newStream(messagesForSeries(100_000)...), nopStore{}, manyBots))
 	server := httptest.NewServer(newScrapeHandler(c))
@@ -213,9 +215,8 @@ type disconnectedWriter struct{ discard }
 
 func (disconnectedWriter) Write([]byte) (int, error) { return 0, net.ErrClosed }
 
-// Scrapes need memory for the layout and the snapshots, which is proportional to the number of
-// samples, plus a buffer and a compressor per client. Memory must not grow with the response size
-// times the number of clients.
+// Scrapes may use memory in proportion to the number of samples, plus a buffer and a compressor for
+// each client. They must not keep a copy of the whole response for each client.
 func TestScrapeMemoryIsBounded(t *testing.T) {
 	testutil.Slow(t)
 	e := run(t, newStream(messagesForSeries(100_000)...), nopStore{}, manyBots)
@@ -253,7 +254,7 @@ func (c *countingWriter) Write(p []byte) (int, error) { c.n += uint64(len(p)); r
 type scraper struct {
 	host       string
 	port       int
-	via        *rand.Rand // picks a proxy connection; nil if the scraper connects directly
+	via        *rand.Rand // picks a random proxy connection for each scrape; nil if the scraper connects directly
 	lastValues map[string]float64
 }
 
@@ -299,9 +300,9 @@ type noCheckpointStore struct{ *storage.Store }
 
 func (noCheckpointStore) Save(*exporter.Checkpoint) error { return errors.New("killed") }
 
-// A regular scraper sees each new counter at 0 first and at its real value in the next scrape, and
-// no scraper ever sees a counter decrease. Two of the scrapers share an address and one uses
-// proxies. Scrapes fail and the exporter is killed at random.
+// A scraper must see each new counter at 0 first, and at its real value in the next scrape. No
+// scraper may ever see a counter decrease. The test uses four scrapers, of which two share an IP
+// address and one goes through proxies. Scrapes fail and the exporter is killed at random.
 func TestScrapersSeeZeroOnceAndNoDecrease(t *testing.T) {
 	const seed = 1
 	t.Logf("random seed: %d", seed)
@@ -337,7 +338,9 @@ func TestScrapersSeeZeroOnceAndNoDecrease(t *testing.T) {
 				for tool, v := range page {
 					was, known := by.lastValues[tool]
 					require.GreaterOrEqual(t, v, was, "%s after %d steps", tool, i)
-					if !known && by.lastValues != nil && by.host == "10.0.0.2" { // scrapers that share an address can miss the zero after a failure
+					// Check only the scraper that has its own address. The others can miss the
+					// initial 0 after a failed scrape.
+					if !known && by.lastValues != nil && by.host == "10.0.0.2" {
 						require.Zero(t, v, "%s after %d steps", tool, i)
 					}
 				}
@@ -354,8 +357,8 @@ func TestScrapersSeeZeroOnceAndNoDecrease(t *testing.T) {
 	}
 }
 
-// A new scraper gets no initial zeros, because it would record days of accumulated counts as one
-// sudden increase.
+// A scraper that first connects long after startup gets real values at once. If counters started at
+// 0 for it, it would record days of accumulated counts as one sudden increase.
 func TestLateScraperSeesCurrentValuesImmediately(t *testing.T) {
 	s := newScraperTracker()
 	require.EqualValues(t, 1, s.since("10.0.0.1:1"), "the scraper may have been active before the restart")

@@ -48,12 +48,12 @@ func scraperID(r *http.Request) string {
 	return r.RemoteAddr
 }
 
-// since returns the number of the first snapshot that the scraper has not seen, or 0 if no series
-// should be treated as new.
+// since returns the number of the first snapshot that the scraper has not seen. Series that first
+// appeared in that snapshot or later are new to the scraper, and are sent with the value 0.
 //
-// An unknown scraper gets 0, because it would otherwise record days of accumulated counts as one
-// sudden increase. The exception is a scraper that arrives soon after startup, which was probably
-// scraping before the restart.
+// For an unknown scraper, the result is 0, which means that no series counts as new. Otherwise, the
+// scraper would record days of accumulated counts as one sudden increase. A scraper that arrives
+// soon after startup counts as known, because it was probably scraping before the restart.
 func (s *scraperTracker) since(remote string) uint64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -45,13 +45,15 @@ type Engine interface {
 
 // Options configure a Handler.
 type Options struct {
-	Log             *slog.Logger
-	Reload          func() (needsRestart string, err error) // reloads the configuration and lists changes that need a restart; nil disables it
-	ReloadHosts     []string                                // additional host names that may request a reload; see isUntrustedHost
-	Grafana         *url.URL                                // base URL for links to dashboards; may be nil
-	Windows         []time.Duration                         // rolling windows for unique users; empty selects the defaults
-	ConnectionFlags []string                                // non-default flags that other commands need to reach the stream
-	Warnings        func() []string                         // returns warnings to show on the status page; may be nil
+	Log *slog.Logger
+	// Reload reloads the configuration and lists the changed settings that need a restart. If it is
+	// nil, /-/reload is disabled.
+	Reload          func() (needsRestart string, err error)
+	ReloadHosts     []string        // additional host names that may request a reload; see isUntrustedHost
+	Grafana         *url.URL        // base URL for links to dashboards; may be nil
+	Windows         []time.Duration // rolling windows for unique users; empty selects the defaults
+	ConnectionFlags []string        // non-default flags that other commands need to reach the stream
+	Warnings        func() []string // returns warnings to show on the status page; may be nil
 }
 
 // Handler returns the handler for /metrics, the health checks, the status page, the current KPIs as
@@ -89,7 +91,9 @@ func NewServer(h http.Handler, log *slog.Logger) *http.Server {
 	if u, ok := h.(ConfigErrorCounter); ok {
 		onConfigError = u.Unreached
 		s.Handler = endInterception(h)
-		s.BaseContext = func(net.Listener) context.Context { // by now, exporter-toolkit has wrapped s.Handler
+		// Wrap the handler that exporter-toolkit installs. BaseContext is used as a hook because it
+		// runs after the toolkit has replaced s.Handler, but before the first request.
+		s.BaseContext = func(net.Listener) context.Context {
 			s.Handler = interceptConfigErrors(s.Handler, onConfigError)
 			return context.Background()
 		}
@@ -120,7 +124,7 @@ func ready(e Engine) http.HandlerFunc {
 		}
 		text := "ready"
 		for _, a := range status.Advice {
-			if a.Setting == stream.AdviceSubjects { // a plain "ready" would hide that no events can arrive
+			if a.Setting == stream.AdviceSubjects { // warn if the stream does not capture the configured subjects
 				text += "\nbut no events can come: " + a.Reason
 			}
 		}

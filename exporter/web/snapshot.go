@@ -19,19 +19,20 @@ import (
 // Limits on KPI snapshots. A snapshot uses about 16 bytes per sample.
 const (
 	maxSnapshots = 4               // number of snapshots that can be in use at once
-	maxAge       = 5 * time.Second // age up to which a scrape reuses the newest snapshot if all maxSnapshots are in use
+	maxAge       = 5 * time.Second // if that many are in use, a scrape shares the newest snapshot up to this age
 )
 
-// gatherer hands out snapshots of the KPIs. Requests that arrive while a snapshot is being taken
-// share the next snapshot, so that they do not see state that is older than the request.
+// gatherer hands out snapshots of the KPIs to HTTP requests. A snapshot that is already being taken
+// could miss events from just before a request. Requests that arrive during that time therefore
+// wait, and then share the next snapshot.
 type gatherer struct {
 	engine   Engine
 	log      *slog.Logger
 	duration prometheus.Histogram
 
 	mu     sync.Mutex    // held while a snapshot is taken; guards the fields below
-	layout expose.Layout // series known so far
-	leases []*lease      // at most maxSnapshots, oldest first
+	layout expose.Layout // names and labels of the series seen so far, shared by all snapshots
+	leases []*lease      // the snapshots that may be in use, oldest first; at most maxSnapshots
 }
 
 func newGatherer(e Engine, log *slog.Logger) *gatherer {
@@ -42,14 +43,15 @@ func newGatherer(e Engine, log *slog.Logger) *gatherer {
 	return g
 }
 
-// lease is a reference-counted snapshot. Its context is canceled when its readers must stop.
+// lease is a KPI snapshot that several requests can share, with a count of its readers. Its context
+// is canceled if the snapshot is revoked, which aborts the scrapes that are still reading it.
 type lease struct {
 	*expose.Snapshot
-	status exporter.Status // engine status at the time of the snapshot, which is empty if KPIs were not being served
+	status exporter.Status // engine status when the snapshot was taken; if KPIs were withheld, the snapshot is empty
 	context.Context
 	revoke  context.CancelFunc
 	created time.Time    // time just before copying started
-	readers atomic.Int32 // at zero, the next snapshot may reuse the memory
+	readers atomic.Int32 // number of requests using the snapshot; at zero, its memory may be reused
 }
 
 func (l *lease) release() { l.readers.Add(-1) }
@@ -89,7 +91,8 @@ func (g *gatherer) acquire(requested time.Time, maxAge time.Duration) *lease {
 
 // fill copies the KPIs into c and returns the engine status at that moment. It reads the labels of
 // new series in several short passes first, so that event processing is never blocked for long. It
-// persists the scrape watermark before any reader can see the snapshot.
+// saves the snapshot's stream position before returning, so that the exporter does not serve lower
+// counters after a crash.
 func (g *gatherer) fill(c *expose.Snapshot) exporter.Status {
 	for start := time.Now(); ; {
 		complete := false

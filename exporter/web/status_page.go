@@ -38,7 +38,7 @@ type statusPageData struct {
 	Rejects          []exporter.Rejected
 	DoubleCountFix   string // advice for chats that are counted twice
 	ConnectionFlags  string // flags that suggested commands need to reach the stream, each preceded by a space
-	RejectedRequests string // summary of the receiver's unauthorized and misaddressed requests
+	RejectedRequests string // summary of the requests that the HTTP receiver rejected for a bad token or path
 
 	Warnings []string
 }
@@ -56,7 +56,7 @@ type moduleData struct {
 func newStatusPage(g *gatherer, o Options) http.Handler {
 	modules := collectors.Catalog()
 	return cachedPage(g.log, "text/html; charset=utf-8", func(w io.Writer) error {
-		kpis := g.acquire(time.Now(), time.Hour) // accept an old snapshot rather than cut off a scrape
+		kpis := g.acquire(time.Now(), time.Hour) // if all snapshots are in use, share an old one rather than abort a slow scrape
 		defer kpis.release()
 		data := statusPageData{Status: kpis.status, Version: versionString(), Now: time.Now(), DoubleCountFix: exporter.DoubleCountHint,
 			RejectedRequests: describeRejectedRequests(g.engine.Registry())}
@@ -69,7 +69,9 @@ func newStatusPage(g *gatherer, o Options) http.Handler {
 		data.Ready, data.Reason = data.Status.Ready()
 		if data.Status.ServesKPIs() {
 			data.Rejects = g.engine.Rejects()
-			if began := time.Unix(0, data.Status.FirstMessageTime); time.Since(began) < 14*24*time.Hour { // last week may be incomplete
+			// The page suggests a report command, which covers last week by default. With less than
+			// two weeks of data, last week may be incomplete, so suggest a start date instead.
+			if began := time.Unix(0, data.Status.FirstMessageTime); time.Since(began) < 14*24*time.Hour {
 				// Go back 12 hours, so that the date has already started in every time zone.
 				data.From = began.Add(-12 * time.Hour).UTC().Format(time.DateOnly)
 			}
@@ -88,7 +90,7 @@ func newStatusPage(g *gatherer, o Options) http.Handler {
 				}
 				if empty {
 					module.Missing = slices.DeleteFunc(m.Needs(), func(name string) bool { return seen[name] })
-					module.Missing = module.Missing[:min(3, len(module.Missing))] // before the first event, a module can lack a dozen kinds
+					module.Missing = module.Missing[:min(3, len(module.Missing))] // keep the list of needed event kinds short
 				}
 				if o.Grafana != nil {
 					module.Dashboard = o.Grafana.JoinPath("d", m.Dashboard).String()
@@ -100,9 +102,9 @@ func newStatusPage(g *gatherer, o Options) http.Handler {
 	})
 }
 
-// describeRejectedRequests summarizes the requests that a receiver in this process rejected as
-// unauthorized or misaddressed. Such requests produce no dead letters, so they appear only in the
-// receiver's metrics.
+// describeRejectedRequests summarizes the requests that the HTTP receiver in this process rejected
+// because of an invalid token or an unknown path. These rejections are not published to the stream,
+// so they have to be read from the receiver's metrics.
 func describeRejectedRequests(registry prometheus.Gatherer) string {
 	families, _ := registry.Gather() // partial results are good enough
 	var list []string

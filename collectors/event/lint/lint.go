@@ -27,8 +27,8 @@ import (
 type Finding struct {
 	Reason  event.Reason // why the message is rejected; 0 for a hint
 	Field   string       // path of the field, such as data.bot; empty if no field is at fault
-	Text    string       // a sentence without the final period
-	Refused uint64       // for a dead letter, the number of rejected events that it reports
+	Text    string       // the explanation: one sentence without the final period
+	Refused uint64       // number of events that the HTTP receiver rejected, if the message is a dead letter
 }
 
 func (f Finding) String() string {
@@ -47,7 +47,7 @@ type Linter struct {
 	cfg         event.Config
 	decoder     *event.Decoder
 	seen        map[string]firstSeen // keyed by event source and ID
-	cleanShapes map[string]bool      // message shapes known to need no hints about ignored fields, cached to avoid reparsing
+	cleanShapes map[string]bool      // cache of key sets (see Decoder.Shape) that need no hints about ignored fields
 	shape       []byte
 }
 
@@ -67,8 +67,8 @@ func New(cfg event.Config) *Linter {
 }
 
 // Message decodes a message and returns the event and any findings. The event is valid if no
-// finding has a Reason. The location identifies this message in hints about later duplicates. The
-// header is a nats.Header or nil.
+// finding has a Reason. The location argument, such as "line 3", is quoted in a hint if a later
+// message has the same event ID. The header is a nats.Header or nil.
 func (x *Linter) Message(location string, header map[string][]string, payload []byte) (event.Event, []Finding) {
 	var e event.Event
 	var reject *event.Reject
@@ -115,8 +115,9 @@ func (x *Linter) Summary(header map[string][]string, payload []byte) string {
 	return strings.Join(texts, "; ")
 }
 
-// ignoredFields returns hints about fields of a valid message that the decoder ignores but that
-// were probably meant to be read.
+// ignoredFields returns hints about keys in a valid message that the decoder ignores, such as
+// misspelled field names. To avoid parsing every message twice, it remembers the sets of keys that
+// produced no hints.
 func (x *Linter) ignoredFields(k event.Kind, header map[string][]string, payload []byte) []Finding {
 	x.shape = x.decoder.Shape(append(x.shape[:0], byte(k)))
 	if len(header) == 0 && x.cleanShapes[string(x.shape)] {
@@ -129,8 +130,8 @@ func (x *Linter) ignoredFields(k event.Kind, header map[string][]string, payload
 	return hints
 }
 
-// maxPlausibleDuration is longer than any realistic call, but shorter than most durations that were
-// sent in milliseconds by mistake.
+// maxPlausibleDuration is the longest LLM or tool call that gets no hint. A longer duration was
+// probably sent in milliseconds instead of seconds.
 const maxPlausibleDuration = 10 * time.Minute
 
 // successWords are values that bots mistakenly put in data.error to indicate success.
@@ -220,8 +221,9 @@ func (x *Linter) explain(r *event.Reject, m message, payload []byte) string {
 	return "is " + m.formatValue(r.Field) + "; it must be " + AllowedValues(f)
 }
 
-// deadLetterFinding describes the rejected events that a receiver's dead letter reports. It cannot
-// quote their values, because those appear only in the receiver's HTTP responses.
+// deadLetterFinding describes the events that the HTTP receiver rejected, as reported by its dead
+// letter message. The finding cannot quote the invalid values, because the receiver includes them
+// only in its HTTP response to the sender.
 func deadLetterFinding(r *event.Reject) Finding {
 	f := Finding{Reason: r.Reason, Field: r.Field, Refused: r.Refused}
 	events := fmt.Sprintf("%d events", r.Refused)
@@ -327,8 +329,8 @@ func describeJSONKind(payload []byte) string {
 	return "null"
 }
 
-// lookupField returns the field with the given path. It needs the kind because a path can refer to
-// different fields in different kinds.
+// lookupField returns the field with the given path. It needs the event kind because paths are not
+// unique. For example, data.score is a different field in csat.submitted than in evaluation.given.
 func lookupField(k event.Kind, path string) event.Field {
 	all := event.Fields()
 	i := slices.IndexFunc(all, func(f event.Field) bool { return f.Path() == path && (f.On(k) || k == event.None) })

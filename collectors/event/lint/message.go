@@ -45,8 +45,9 @@ func parseMessage(header map[string][]string, payload []byte) message {
 	return message{root}
 }
 
-// numbersAsWritten preserves number literals. Converting to float64 would fail for 1e400, and would
-// make a number slightly above a limit look valid.
+// numbersAsWritten is a JSON option that keeps numbers as text, so that findings quote them
+// exactly. Converting to float64 would fail for 1e400, and could round a number that is slightly
+// too large down to the limit.
 var numbersAsWritten = json.WithUnmarshalers(json.UnmarshalFromFunc(func(d *jsontext.Decoder, v *any) error {
 	if d.PeekKind() != '0' {
 		return errors.ErrUnsupported
@@ -56,7 +57,7 @@ var numbersAsWritten = json.WithUnmarshalers(json.UnmarshalFromFunc(func(d *json
 	return err
 }))
 
-// absent is the value of a missing field.
+// absent is the placeholder that message.value returns for a missing field.
 type absent struct{}
 
 // value returns the value at a path such as data.agent.id.

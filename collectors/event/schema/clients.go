@@ -13,8 +13,8 @@ import (
 //go:embed events.ts.tmpl events.py.tmpl
 var clientTemplates embed.FS
 
-// record describes an object type in a generated client: the data of one kind, the fields common to
-// all kinds, or an agent.
+// record describes one object type in the generated TypeScript and Python code. There is a record
+// for the data of each event kind, one for the fields that all kinds share, and one for data.agent.
 type record struct {
 	Kind   string // event kind; empty for the common and agent records
 	Name   string // name of the generated type
@@ -68,8 +68,9 @@ func isCommon(f *event.Field) bool {
 	return !slices.ContainsFunc(event.Kinds(), func(k event.Kind) bool { return !f.On(k) || f.Required(k) != f.Required(event.ChatEnded) })
 }
 
-// properties returns the fields that kind k has in the object at path in. If include is not nil, it
-// filters the fields.
+// properties returns the fields that events of kind k have in one JSON object. The second argument
+// is the object's path, such as "data.agent". If include is not nil, only the fields that it
+// accepts are returned.
 func properties(k event.Kind, in string, include func(*event.Field) bool) []property {
 	var list []property
 	fields := event.Fields()

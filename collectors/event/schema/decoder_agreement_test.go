@@ -75,8 +75,8 @@ func TestSchemasAgreeWithDecode(t *testing.T) {
 	}
 }
 
-// literals returns JSON values, each of which is valid for some fields and invalid for most. If
-// withEnumValues is true, it adds the values of all enum fields.
+// literals returns JSON values to try in every event field. Most are valid for only a few fields.
+// If withEnumValues is true, the list also has the values of all enum fields.
 func literals(withEnumValues bool) []string {
 	list := []string{
 		`null`, `true`, `false`, `[]`, `["x"]`, `{}`, `""`, `" "`, `"x"`, `"1.0"`, `"\n"`,
@@ -120,9 +120,9 @@ func dates() (list []string) {
 	return list
 }
 
-// Starting from a complete event, the test omits one field or sets it to each literal in turn,
-// using both data and data_base64. If several kinds treat a field the same way, only the first kind
-// is tested.
+// The test starts from a valid event and changes one field at a time, either by omitting it or by
+// trying many JSON values. It sends each variant once in data and once in data_base64. To save
+// time, it skips a kind if an earlier kind has the same rules for the field.
 func TestSchemasAgreeWithDecodeOnEachFieldValue(t *testing.T) {
 	testutil.Slow(t)
 	schemas := compile(t)
@@ -164,8 +164,9 @@ func TestSchemasAgreeWithDecodeOnEachFieldValue(t *testing.T) {
 	t.Logf("%d messages, %d accepted", all, accepted)
 }
 
-// eventWithField returns an event of kind k that has the fields of all kinds, with the field at
-// path set to v, or omitted if v is empty. If encoded is true, the data is sent in data_base64.
+// eventWithField returns a JSON event of kind k in which the field at path has the JSON value v. If
+// v is empty, that field is omitted. The other fields of all kinds are present, with valid values.
+// If encoded is true, the data is sent in data_base64.
 func eventWithField(k event.Kind, path, v string, encoded bool) []byte {
 	agent := members("data.agent", path, v, k, nil)
 	data := members("data", path, v, k, map[string]string{"agent": agent})
@@ -194,7 +195,8 @@ func members(in, path, v string, k event.Kind, parts map[string]string) string {
 	return "{" + strings.Join(list, ",") + "}"
 }
 
-// fieldsFor returns one field for each path, preferring the field that belongs to kind k.
+// fieldsFor returns all fields, without duplicate paths. If two fields share a path, such as
+// data.score, it prefers the field that kind k uses.
 func fieldsFor(k event.Kind) (list []event.Field) {
 	at := map[string]int{}
 	for _, f := range event.Fields() {

@@ -2,8 +2,8 @@ package schema
 
 import "github.com/bot-exporter/bot-exporter/collectors/event"
 
-// examples form a single chat, in which a customer looks for a parcel, is unhappy with the bot's
-// reply and talks to a human agent.
+// examples holds one event of each kind. Together they form a chat in which a customer looks for a
+// parcel, is unhappy with the bot's reply and talks to a human agent.
 var examples = []event.Event{
 	{Kind: event.ChatStarted, UserAgent: "Mozilla/5.0 (Android 16; Mobile; rv:145.0) Gecko/145.0 Firefox/145.0", Language: "en"},
 	{Kind: event.MessageUser, Message: "m-1", Input: event.InputText},

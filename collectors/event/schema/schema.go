@@ -82,8 +82,8 @@ var lineEnd = object{{"type", "string"}, {"pattern", `[\r\n]`}}
 // explicitly because \s and \p differ between languages.
 const notBlank = `[^\x00-\x20\x7f-\xa0` + "\u1680\u2000-\u200a\u2028\u2029\u202f\u205f\u3000]"
 
-// objectSchema returns the schema for the object at path in, which is "data", "data.agent", or ""
-// for the event itself.
+// objectSchema returns the schema for one JSON object in events of kind k. The second argument is
+// the object's path: "data", "data.agent", or "" for the top level.
 func objectSchema(k event.Kind, in string) object {
 	var required []string
 	var properties object
@@ -93,7 +93,7 @@ func objectSchema(k event.Kind, in string) object {
 		if f.In != in || !f.On(k) {
 			continue
 		}
-		if f.Required(k) && f.Path() != "data" { // inData and inBase64 express the requirement for data
+		if f.Required(k) && f.Path() != "data" { // data is not listed as required, because data_base64 may replace it
 			required = append(required, f.Name)
 		}
 		properties = append(properties, member{f.Name, fieldSchema(k, f)})

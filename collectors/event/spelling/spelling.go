@@ -17,9 +17,9 @@ func Suggest(name string, names []string) string {
 	return ""
 }
 
-// Similar reports whether a may be a misspelling of b. It ignores letter case and separators. It
-// also allows either an extra "id" suffix on a, or one missing, added, replaced or transposed
-// letter.
+// Similar reports whether the first argument may be a misspelling of the second. It ignores letter
+// case and separators such as "_". It also tolerates either one missing, added, replaced or
+// transposed letter, or an extra "id" suffix, as in "user_id" for "user".
 func Similar(a, b string) bool {
 	a, b = normalize(a), normalize(b)
 	if a == b || a == b+"id" {
