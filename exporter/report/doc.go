@@ -3,9 +3,10 @@
 // A report is built in four steps:
 //
 //  1. A Period is split into days, weeks or months, and each span is paired with a span of the previous period (period.go).
-//  2. A Source computes the KPIs for each span, either by querying Prometheus (prometheus.go) or by replaying events (events.go).
-//  3. Make arranges the values in a Sheet (build.go), which is rendered by csv.go, json.go, table.go or html.go.
-//  4. The table and the HTML page start with a one-page summary by bot (summary.go, savings.go).
+//  2. A Source computes the KPIs for each span, either by querying Prometheus (prometheus_source.go) or by replaying events
+//     (event_replay_source.go).
+//  3. Make arranges the values in a Sheet (build_rows.go), which is rendered by csv.go, json.go, text_table.go or html.go.
+//  4. The table and the HTML page start with a one-page summary by bot (summary_page.go, money_saved.go).
 //
 // KPI definitions come from the catalog in package collectors. Both sources must give the same report for the same events, and a
 // period with incomplete data must never be compared with a complete period.
