@@ -21,7 +21,7 @@ var (
 	alertName         = metric.Label{Name: "alertname"}
 	alertState        = metric.OneOf("alertstate", "pending", "firing")
 	severity          = metric.OneOf("severity", "critical", "warning", "info")
-	alertModule       = metric.Label{Name: "module"} // set by our rules to the dashboard's UID without "bot-"
+	alertModule       = metric.Label{Name: "module"} // our rules set this label to the UID of the alert's dashboard, without "bot-"
 	alertLabels       = []metric.Label{alertName, severity, alertModule, metric.Bot, metric.Channel, promql.Job}
 	alerts            = &metric.Def{Name: "ALERTS", Type: metric.TypeGauge, Labels: append([]metric.Label{alertState}, alertLabels...)}
 	alertsActiveSince = &metric.Def{Name: "ALERTS_FOR_STATE", Type: metric.TypeGauge, Labels: alertLabels} // the value is a Unix time
@@ -80,9 +80,9 @@ func (b *board) alertCount() *panel {
 		noValue("No alert rules: load them")
 }
 
-// runbookLabel holds a copy of the alert name. The Help column links to a runbook through its own
-// raw value, because links cannot read the original name from a column that displays it through a
-// value mapping.
+// runbookLabel holds a copy of the alert name, from which the Help column builds the runbook URL.
+// The link cannot use the Alert column, because Grafana would insert the displayed text ("Traffic
+// Stopped") instead of the name (BotTrafficStopped).
 var runbookLabel = metric.Label{Name: "runbook"}
 
 // alertKeys adds the first columns of an alert table, with links to each alert's dashboard and
@@ -93,7 +93,7 @@ func (p *panel) alertKeys() *panel {
 		key("Assistant", metric.Bot, minWidth(80)).
 		key(alertModule.Name, alertModule, hide()...)
 	runbookDir := p.board.cfg.Rules.RunbookURL
-	if strings.Contains(runbookDir, "{{") { // only Prometheus can expand this template
+	if strings.Contains(runbookDir, "{{") { // omit the Help column, because Grafana cannot expand a Prometheus template
 		return p
 	}
 	link := linkTo("What to do", strings.TrimSuffix(runbookDir, "/")+"/${__value.raw}.md")
@@ -138,8 +138,8 @@ func (b *board) alertHistory() *panel {
 		sortBy("Lasted").noValue("No alert fired on what this page shows")
 }
 
-// verdictArgs is a synthetic label that holds the arguments of the "bot-exporter verdict" command
-// for a release.
+// verdictArgs is a synthetic label for the chart annotations that mark bot releases. It holds the
+// arguments of the suggested command, such as "verdict --bot=shop".
 var verdictArgs = metric.Label{Name: "verdict"}
 
 // addAnnotations marks firing alerts, exporter starts and bot releases on all charts. Grafana shows

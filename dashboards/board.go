@@ -31,7 +31,7 @@ type board struct {
 	cfg            Config
 	scope          promql.Scope
 	quantileWindow promql.Window       // window for quantiles over the selected time range
-	y, id          uint32              // next free grid line, and the last provisional panel ID (see assignIDs)
+	y, id          uint32              // y is the next free grid position; id is the last temporary panel ID
 	collapsed      *dashboard.RowPanel // the collapsed row that receives new panels, or nil
 	queries        strings.Builder     // text of all queries and legends, used to find unused variables
 	errs           []error
@@ -88,8 +88,8 @@ func (b *board) collapsedRow(title string) {
 	b.collapsed.Collapsed = true
 }
 
-// grid distributes panels as evenly as possible over lines of the given height, with at most
-// perLine panels in each.
+// grid lays out panels over as many lines as needed, with about the same number of panels in each.
+// All lines have the given height, and perLine is the maximum number of panels in a line.
 func (b *board) grid(height uint32, perLine int, panels ...*panel) {
 	for rows := (len(panels) + perLine - 1) / perLine; rows > 0; rows-- {
 		n := (len(panels) + rows - 1) / rows

@@ -10,9 +10,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
-// Thresholds for detecting a silent bot. A window needs a minimum number of user messages to be
-// meaningful, and the bot is highlighted if the share of unanswered messages reaches
-// unansweredThreshold.
+// Thresholds for detecting a bot that does not answer. An hour or a day is evaluated only if it has
+// the minimum number of user messages. The bot is highlighted if at least half of those messages
+// are unanswered.
 const (
 	minHourlyMessages   = 10
 	minDailyMessages    = 5
@@ -25,7 +25,7 @@ const week promql.Window = "7d"
 type botTable struct {
 	*panel
 	calculated []object
-	rankFields []string // calculated fields that hold each value divided by its threshold
+	rankFields []string // names of the Grafana fields that rank the rows; each is a value divided by its threshold
 }
 
 // botTable shows current problems. Rows with firing alerts come first, and the rest are sorted by
@@ -81,7 +81,7 @@ func (b *board) botTable() *panel {
 	for _, c := range t.calculated {
 		t.transform("calculateField", c)
 	}
-	const inverseAlertWeight = 1e-6 // dividing by this makes one alert outweigh any value
+	const inverseAlertWeight = 1e-6 // the alert count is divided by this constant, so that one alert outranks any KPI value
 	return t.transform("calculateField", object{"mode": "reduceRow", "alias": "worst",
 		"reduce": object{"include": t.rankFields, "reducer": "max"}}).
 		transform("calculateField", object{"mode": "binary", "alias": "alerts",
@@ -111,8 +111,9 @@ func findKPI(name string) (collectors.KPI, string) {
 	return collectors.KPI{}, ""
 }
 
-// rankedColumn adds a column that combines two queries with a Grafana reducer. The result divided
-// by limit contributes to the row's rank.
+// rankedColumn adds a column that also affects the order of the rows. Grafana combines the two
+// queries with the given reducer to get the displayed value. The larger that value is relative to
+// its limit, the higher the row appears.
 func (t *botTable) rankedColumn(title, reducer string, limit float64, first, second promql.Expr, fields ...field) {
 	name := title + " now"
 	t.calculated = append(t.calculated,

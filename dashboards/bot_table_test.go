@@ -17,14 +17,14 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
 
-// The table detects silent bots without any alert, within an hour for busy bots and within a day
-// for small ones. Bots with alerts come first.
+// The overview's table of bots reveals a silent bot even if no alert fires. This takes an hour for
+// a busy bot and a day for a small one. Bots with firing alerts are listed first.
 func TestBotTableShowsSilentBotsAndRanksAlertsFirst(t *testing.T) {
 	const step, steps = 10 * time.Minute, 8 * 24 * 6
 	type bot struct {
-		messages, answers, chats float64 // per step
-		stopped, mute            int     // how many steps ago all traffic stopped, and answers stopped
-		want                     string  // messages in the last hour, unanswered share, abandoned share
+		messages, answers, chats float64 // counts per 10-minute step
+		stopped, mute            int     // steps since all traffic stopped, and steps since the bot stopped answering
+		want                     string  // expected cells: messages in the last hour, unanswered share, abandoned share
 	}
 	bots := map[string]bot{
 		"busy":        {40, 36, 12, 0, 0, "240 0.1 0.5"},

@@ -34,8 +34,9 @@ type Limit struct {
 	Critical float64 `yaml:"critical"`
 }
 
-// UnmarshalYAML decodes a limit on top of its defaults. If only one threshold is given and it lies
-// beyond the other's default, it is used for both.
+// UnmarshalYAML decodes the thresholds and keeps the default of any that is omitted. It also moves
+// an omitted threshold so that critical does not exceed warning. For example, with the defaults
+// warning 0.6 and critical 0.4, setting only critical to 0.7 sets both to 0.7.
 func (l *Limit) UnmarshalYAML(decode func(any) error) error {
 	type plain Limit
 	var given map[string]any
@@ -51,7 +52,8 @@ func (l *Limit) UnmarshalYAML(decode func(any) error) error {
 	return nil
 }
 
-// check warns if l is unsuitable for a share whose low values are bad.
+// check warns if a threshold is not between 0 and 1, or if the critical threshold is above the
+// warning threshold. It assumes a share whose low values are bad.
 func (l Limit) check(name string, w *rules.Warnings) {
 	for _, side := range []struct {
 		name  string
@@ -69,8 +71,8 @@ func (l Limit) check(name string, w *rules.Warnings) {
 
 // Thresholds holds the color thresholds of KPIs that have no alert.
 type Thresholds struct {
-	CSATResponseRate Limit          `yaml:"csat_response"` // responses per survey shown; low is bad
-	Containment      Limit          `yaml:"containment"`   // share of engaged chats; low is bad
+	CSATResponseRate Limit          `yaml:"csat_response"` // survey responses per survey shown; low values are bad
+	Containment      Limit          `yaml:"containment"`   // contained share of the chats with a user message; low values are bad
 	Least            map[string]any `yaml:"least_count" deprecated:"0.2.0"`
 }
 

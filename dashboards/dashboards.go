@@ -28,8 +28,8 @@ type module struct {
 	headlines func(*board) headlines
 	// sharedPanels builds panels for other dashboards. It is keyed by dashboard UID.
 	sharedPanels map[string]func(*board) []*panel
-	// releases builds a query that is positive when a bot was released. All charts are annotated
-	// with these times.
+	// releases builds a query that is positive when a new version of a bot was released. All charts
+	// are annotated with these times.
 	releases func(promql.Scope) promql.Expr
 }
 

@@ -65,9 +65,10 @@ func TestEveryPanelHasAnID(t *testing.T) {
 	}
 }
 
-// Panels must not overlap or leave gaps, which would look like missing panels. A laptop screen fits
-// six stat panels of 200 pixels and shows only the first words of their titles, so titles must
-// differ early. On a phone, panels are stacked.
+// This test checks three layout rules:
+//   - Panels must not overlap or leave gaps, which would look like missing panels.
+//   - At most six stat panels stand side by side, which gives each 200 pixels on a laptop.
+//   - Titles must differ in their first 20 characters, because narrow panels truncate them.
 func TestPanelsFillTheGridWithoutOverlap(t *testing.T) {
 	for _, d := range allDashboards(t) {
 		taken, titles, height := map[[2]uint32]string{}, map[string]bool{}, uint32(0)
@@ -116,8 +117,8 @@ func TestOnlyBarsAreStackedAndAlignedBefore(t *testing.T) {
 	}
 }
 
-// A step must cover at least one scrape for a gauge and five for an increase. Charts of increases
-// have few enough steps that readers can tell them apart.
+// A chart's step must cover at least one scrape for a gauge, and five scrapes for a counter's
+// increase. Charts of increases have at most 48 steps, so that readers can tell the steps apart.
 func TestChartStepsCoverEnoughScrapes(t *testing.T) {
 	for _, d := range allDashboards(t) {
 		for _, p := range d.Panels {
@@ -138,9 +139,10 @@ func TestChartStepsCoverEnoughScrapes(t *testing.T) {
 	}
 }
 
-// Every panel has a full sentence as its description, and its own text for missing data. Values
-// have a fixed number of decimals, except for durations, which would then read "919.7 ms". A chart
-// has a single unit, and automatic decimals so that its axis does not read "15.000 ms".
+// This test checks the texts and number formats of every panel:
+//   - The description is a full sentence, and there is a specific text for missing data.
+//   - Shares and counts outside charts have a fixed number of decimals. Durations need not, because they would read "919.7 ms".
+//   - A chart has a single unit. Unless it shows counts, it has automatic decimals, so that its axis does not read "15.000 ms".
 func TestEveryPanelHasDescriptionAndValueFormat(t *testing.T) {
 	sentence := regexp.MustCompile(`^\p{Lu}.*\.$`)
 	for _, d := range allDashboards(t) {
@@ -305,7 +307,9 @@ func TestEveryAlertHasItsPanel(t *testing.T) {
 			shown := d.Panels[slices.IndexFunc(d.Panels, func(p Panel) bool { return *p.Id == panels[a.Name].ID })]
 			watched := slices.ContainsFunc(d.Panels, func(p Panel) bool { return slices.Contains(p.Alerts, a.Name) })
 			require.Equal(t, watched, slices.Contains(shown.Alerts, a.Name), "%s is tied to a different panel than %s", a.Name, *shown.Title)
-			require.True(t, watched || slices.ContainsFunc(list, func(o *rules.Alert) bool { // any rule with this name will do
+			// Several rules can share an alert name. The panel must show the first metric of at
+			// least one of them.
+			require.True(t, watched || slices.ContainsFunc(list, func(o *rules.Alert) bool {
 				return o.Name == a.Name && slices.Contains(shown.Metrics, o.Expr.Defs()[0])
 			}), "%s is not about %s", a.Name, *shown.Title)
 		}

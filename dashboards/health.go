@@ -53,8 +53,9 @@ func (b *board) perProcess(d *metric.Def) promql.Expr {
 	return b.exportersOnly(d, b.of(d).Each()).Max(promql.Instance)
 }
 
-// exportersOnly restricts e to exporter processes if d is a metric that other programs expose too,
-// such as memory usage.
+// exportersOnly removes the series of other programs from a query. This is needed for metrics that
+// other programs expose too, such as memory usage. For the exporter's own metrics, it returns the
+// query unchanged.
 func (b *board) exportersOnly(d *metric.Def, e promql.Expr) promql.Expr {
 	if !slices.Contains(self.External(), d) {
 		return e

@@ -23,7 +23,7 @@ var botChannel = []metric.Label{metric.Bot, metric.Channel}
 // countAll returns a KPI that sums all series of a metric.
 func countAll(d *metric.Def) collectors.KPI { return count(collectors.All(d)) }
 
-// count returns an unnamed KPI for c.
+// count wraps a count in an unnamed KPI, so that it can be passed to the panel builders.
 func count(c collectors.Count) collectors.KPI { return collectors.Number("", "", c) }
 
 // mean returns a KPI for the average of a histogram of seconds.
@@ -86,10 +86,10 @@ func (p *panel) compared(now, before promql.Expr) *panel {
 	return p.column(thisPeriod, now, unknown).column(periodBefore, before, color(neutral), unknown)
 }
 
-// comparedWithSignificance is like compared, but also shows whether the difference is statistically
-// significant. Grafana calculates this from the two values and the sample sizes, with the same
-// formula as KPI.Significance. A single PromQL query would be too long to read and would evaluate most
-// counts twice.
+// comparedWithSignificance shows a value, its value in the comparison period, and whether the
+// difference is statistically significant. Grafana calculates the significance from the two values
+// and the sample sizes, with the same formula as KPI.Significance. A single PromQL query would be
+// too long to read and would evaluate most counts twice.
 func (p *panel) comparedWithSignificance(now, before, cases promql.Expr, k collectors.KPI) {
 	*p.Description += " \"Within chance\": as many cases can differ so much without any cause."
 	higher, lower := warning, plain
@@ -104,8 +104,8 @@ func (p *panel) comparedWithSignificance(now, before, cases promql.Expr, k colle
 		minValue, maxValue = k.Bounds[0], k.Bounds[1]
 	}
 	p.compared(now, before).override("byName", thisPeriod, mapped(ifNull("too few", neutral)))
-	// Squaring would lose the sign of the difference, so square its positive and negative parts
-	// separately.
+	// Compute the squared difference between the periods, keeping its sign: max(d, 0)² - min(d,
+	// 0)².
 	p.derived("difference", "Value #A", "-", "Value #B").derived("none", "difference", "*", "0")
 	more, less := p.reduced("more", "max", "difference", "none"), p.reduced("less", "min", "difference", "none")
 	p.derived("more squared", more, "*", more).derived("less squared", less, "*", less).derived("squared", "more squared", "-", "less squared")
@@ -122,8 +122,9 @@ func (p *panel) comparedWithSignificance(now, before, cases promql.Expr, k colle
 // cheaper than promql.Range but less exact.
 const sampledRange = promql.Range + ":" + promql.Interval
 
-// noiseFactor returns how large the squared difference between the two periods can be by chance, as
-// a multiple of the variance of one observation.
+// noiseFactor returns a query that the significance test uses to account for sample sizes.
+// Multiplied by the variance of one observation, it gives the largest squared difference between
+// the two periods that chance can explain.
 func (b *board) noiseFactor(k collectors.KPI) promql.Expr {
 	one := promql.Number(k.NoiseFactor())
 	return one.Per(b.scope.Count(k.Whole, sampledRange, "")).Add(one.Per(b.scope.Count(k.Whole, sampledRange, compareOffset)))
@@ -225,7 +226,8 @@ func upperLimit(critical float64, alerts ...string) limit {
 // limits returns a slice with the KPI's limit, or nil if it has none.
 func (b *board) limits(k collectors.KPI) []limit {
 	l := b.limitOf(k)
-	if sum := l.Warning + l.Critical; l.Critical == 0 || math.IsNaN(sum) || math.IsInf(sum, 0) { // JSON has only finite numbers
+	// Treat a threshold of NaN or infinity as no limit, because JSON cannot encode it.
+	if sum := l.Warning + l.Critical; l.Critical == 0 || math.IsNaN(sum) || math.IsInf(sum, 0) {
 		return nil
 	}
 	return []limit{l}
@@ -236,7 +238,7 @@ func (b *board) limitOf(k collectors.KPI) limit {
 	alert := b.alertLimits[k.Name]
 	l := limit{Limit{alert.At, alert.At}, k.LowIsBad, alert.Alerts, max(alert.MinCount, minSampleSize)}
 	switch k.Name {
-	case collectors.PositiveShare.Name: // the alert is defined on the negative share
+	case collectors.PositiveShare.Name: // the alert's threshold applies to the negative share, so invert it
 		negative := b.alertLimits[collectors.NegativeShare.Name]
 		l.Limit, l.alerts, l.minCount = Limit{1 - negative.At, 1 - negative.At}, negative.Alerts, negative.MinCount
 	case collectors.Containment.Name:
@@ -276,12 +278,12 @@ var units = map[collectors.Unit][]field{
 // labelStyle holds the display name and color of a label value.
 type labelStyle struct{ value, name, color string }
 
-// parts adds a query that breaks down a KPI by a label.
+// parts adds an instant query that shows a KPI separately for each value of a label.
 func (p *panel) parts(k collectors.KPI, l metric.Label, styles ...labelStyle) *panel {
 	return p.instant("{{"+l.Name+"}}", p.board.total(k, l)).styled(styles)
 }
 
-// partsOver is like parts for a time series chart.
+// partsOver adds a range query that charts a KPI with one series for each value of a label.
 func (p *panel) partsOver(k collectors.KPI, l metric.Label, styles ...labelStyle) *panel {
 	return p.series("{{"+l.Name+"}}", p.board.perStep(k, l)).styled(styles)
 }
@@ -331,16 +333,16 @@ func (p *panel) withComparison(k collectors.KPI) *panel {
 	return p.series(comparedWith, p.board.chartScope().KPI(k, promql.Interval, compareOffset), line...)
 }
 
-// distribution shows the share of a histogram's observations in each bucket, and calls name to
-// label the buckets. It uses Grafana's heatmap format, which sorts the buckets and makes them
-// non-cumulative.
+// distribution shows the share of a histogram's observations in each bucket. The function argument
+// returns a bucket's display name from its bounds. The query uses Grafana's heatmap format, which
+// sorts the buckets and makes them non-cumulative.
 func (p *panel) distribution(d *metric.Def, name func(from, to float64) string) *panel {
 	s := p.board.of(d)
 	in := s.Buckets().Increase(promql.Range).Sum(promql.LE).Per(s.Count().Increase(promql.Range).Sum())
 	p.query("{{"+promql.LE.Name+"}}", true, prometheus.PromQueryFormatHeatmap, in).set(unit(unitShare), decimals(1))
 	from := math.Inf(-1)
 	for _, to := range append(slices.Clone(d.Buckets), math.Inf(1)) {
-		bound := fmt.Sprintf(`%v(\.0)?`, to) // Prometheus 3 writes 5.0 for 5
+		bound := fmt.Sprintf(`%v(\.0)?`, to) // match both forms of the le label, because Prometheus 3 stores 5 as 5.0
 		if math.IsInf(to, 1) {
 			bound = `\+Inf`
 		}

@@ -96,10 +96,12 @@ func (b *board) errorsOverTime(title, what string, calls *metric.Def) *panel {
 	return p
 }
 
-// callColumns adds columns for the number of calls and the failure rate. The rate is shown only if
-// there are as many calls as its alert requires. Grafana's calculations have no conditionals, so
-// the number of calls is multiplied by x/x, where x is the number of calls beyond the minimum. With
-// too few calls, x is 0 and the result is NaN.
+// callColumns adds table columns for the number of calls and their failure rate. The rate is hidden
+// if there are fewer calls than its alert requires.
+//
+// Grafana's calculations have no conditionals, so the rate is hidden by making it NaN. Its
+// denominator is multiplied by x/x, where x is the number of calls beyond the minimum. With too few
+// calls, x is 0.
 func (p *panel) callColumns(failed collectors.KPI) *panel {
 	bad := p.countQuery(failed.Part)
 	all := p.summed("calls", bad, p.countQuery(failed.Whole.Is(collectors.Error.Name, "")))

@@ -103,13 +103,13 @@ func (b *board) table(title, description string) *panel {
 		Footer(common.NewTableFooterOptionsBuilder().Reducer([]string{"sum"})), color(plain))
 }
 
-// maxPoints is the maximum number of steps in a chart. A chart ends with the last complete step, so
-// steps must be short enough for it to look current. This value gives about three hours for a week
-// and half an hour for a day. A step always covers at least five scrapes.
+// maxPoints is the maximum number of steps in a chart. A chart ends with its last complete step, so
+// long steps would make it look out of date. With 48 steps, a step is 3.5 hours for a range of a
+// week, and 30 minutes for a day.
 const maxPoints = 48
 
-// sampledPoints is the maximum number of samples read for a value that need not be exact. It gives
-// about one sample per hour for a day, and two per day for a week.
+// sampledPoints is how many samples per series a panel reads for a value that need not be exact.
+// That is about one sample per hour for a range of a day, and two per day for a week.
 const sampledPoints = 18.0
 
 func (b *board) overTime(title, description string, chart *timeseries.PanelBuilder, fields ...field) *panel {
@@ -201,7 +201,8 @@ func (p *panel) noValueIsBad() *panel { p.noValueColor = negative; return p }
 // withWidth sets the width in grid columns, of which a dashboard has 24.
 func (p *panel) withWidth(w uint32) *panel { p.width = w; return p }
 
-// watchedBy ties the named alerts to the panel.
+// watchedBy records that the named alerts monitor this panel's values, so that their notifications
+// link to the panel.
 func (p *panel) watchedBy(names ...string) *panel { p.Alerts = append(p.Alerts, names...); return p }
 
 // instant adds a query that is evaluated at the end of the time range.

@@ -95,8 +95,8 @@ func selectors(t *testing.T, expr string) []*parser.VectorSelector {
 	return list
 }
 
-// This covers what package promql cannot check. Legends use only labels that the result has, and
-// all queries apply the configured selector, replica labels and anchoring.
+// All queries apply the configured selector, replica labels and anchored range selectors. Legends
+// use only labels that the query's result has. Package promql cannot check these rules itself.
 func TestQueriesApplySelectorReplicasAndAnchoring(t *testing.T) {
 	cfg := Defaults()
 	cfg.Selector, cfg.Rules.Replicas, cfg.Rules.Anchored = `namespace="bots"`, []string{"node"}, true
@@ -208,8 +208,9 @@ func TestEveryReportedNumberIsShown(t *testing.T) {
 	}
 }
 
-// analyticsPage lists, by module, the features of the Analytics page that the dashboards reproduce.
-// It maps phrases from the description of that page to the title of the panel that covers them.
+// analyticsPage lists the features of the chatbot Analytics page on which the dashboards are
+// modeled. For each KPI module, it maps a phrase that describes a feature to the title of the panel
+// that provides it.
 var analyticsPage = map[string]map[string]string{
 	"users": {
 		"number of unique users": "Unique users", "new users, distinct users (those who have interacted previously)": "New and distinct users (last $window)",

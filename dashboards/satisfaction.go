@@ -2,9 +2,9 @@ package dashboards
 
 import "github.com/bot-exporter/bot-exporter/collectors"
 
-// The gauges that include changed CSAT ratings and feedback exist only since an upgrade, and a
-// total needs their values at the start of the time range. The text for missing ratings therefore
-// mentions both causes.
+// Texts for panels without data. Ratings can be missing for two reasons, and noVote mentions both.
+// Either no user voted, or the time range starts before the upgrade that added the gauges of
+// ratings.
 const noVote, noSurvey = "No votes, or not counted in all of this range", "No recent data on surveys"
 
 var scores = []labelStyle{

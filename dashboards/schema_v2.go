@@ -43,7 +43,7 @@ func manifest(d *classic) (resource.Manifest, error) {
 		grid := layout.Spec.Rows[len(layout.Spec.Rows)-1].Spec.Layout.GridLayoutKind
 		grid.Spec.Items = append(grid.Spec.Items, *item)
 	}
-	for _, p := range d.Panels { // every panel follows a row
+	for _, p := range d.Panels { // this list mixes rows and panels, and always starts with a row
 		if p.Panel != nil {
 			add(p.Panel)
 			continue

@@ -51,8 +51,9 @@ type object = map[string]any
 
 type fieldConfig = dashboard.FieldConfig
 
-// field is a Grafana field setting for one series or column. If the setting can also apply to a
-// whole panel, set writes it to the panel's defaults. Otherwise set is nil.
+// field is a Grafana field setting, such as a unit or a color, for one series or column. Its
+// function "set" applies the setting to a whole panel instead, and is nil if Grafana does not
+// support that.
 type field struct {
 	dashboard.DynamicConfigValue
 	set func(*fieldConfig)
@@ -80,8 +81,8 @@ func filterable() field          { return custom("filterable", true) }
 func freeFormColumn() []field    { return []field{filterable(), mapped(otherMapping())} } // for a column that shows a free-form label
 func coloredText() field         { return custom("cellOptions", common.NewTableColorTextCellOptions()) }
 
-// hide hides a column but keeps it available to links. Grafana 12.2 and later use the second
-// property.
+// hide hides a column but keeps it available to links. It sets two properties, because Grafana 12.2
+// replaced "hidden" with "hideFrom.viz".
 func hide() []field { return []field{custom("hidden", true), custom("hideFrom.viz", true)} }
 
 func mapped(m ...dashboard.ValueMapping) field {

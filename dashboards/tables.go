@@ -41,7 +41,8 @@ func (p *panel) addColumn(name, title string, fields []field) *panel {
 	return p.override("byName", title, fields...)
 }
 
-// key adds a column for a label. Add keys before the value columns that are grouped by them.
+// key adds a table column that shows a label's values. Call it before adding value columns, because
+// their queries are grouped by the labels added so far.
 func (p *panel) key(title string, l metric.Label, fields ...field) *panel {
 	p.keys = append(p.keys, l)
 	return p.addColumn(l.Name, title, fields)
@@ -67,7 +68,8 @@ func fitHeading(title string, fields []field) []field {
 	return append(fields, minWidth(need))
 }
 
-// column adds a value column. The query must return one value per combination of keys.
+// column adds a table column that shows a query's result. The query must return one value for each
+// combination of the table's label columns.
 func (p *panel) column(title string, e promql.Expr, fields ...field) *panel {
 	return p.addColumn(p.tableQuery(title, e), title, fields)
 }
@@ -88,9 +90,8 @@ func (p *panel) derived(name, left, operator, right string) *panel {
 	return p
 }
 
-// countQuery adds a hidden query for a count and returns its field name. If a table shows sums and
-// ratios of disjoint counts, this lets Prometheus read each count once and leaves the arithmetic to
-// Grafana.
+// countQuery adds a hidden query for a count and returns its field name. Grafana can then calculate
+// several sums and ratios from it, and Prometheus reads the count only once.
 func (p *panel) countQuery(c collectors.Count) string {
 	return p.hiddenQuery(p.board.total(count(c), p.keys...))
 }
@@ -107,7 +108,7 @@ func (p *panel) summed(name string, fields ...string) string {
 	return p.reduced(name, "sum", fields...)
 }
 
-// ratioColumn adds a column that shows part divided by whole.
+// ratioColumn adds a column that shows one Grafana field divided by another.
 func (p *panel) ratioColumn(title, part, whole string, fields ...field) *panel {
 	if fields == nil {
 		fields = units[collectors.UnitRatio]
@@ -180,7 +181,7 @@ func (p *panel) finish() {
 	null := ifNull("–", neutral)
 	if p.Type == "stat" {
 		null = ifNull(*d.NoValue, p.noValueColor)
-		if len(p.Targets) > 1 { // otherwise a value loses its name when the other queries return nothing
+		if len(p.Targets) > 1 { // always show names, because Grafana hides the name if only one query returns a value
 			options[stat.Options](p).TextMode = common.BigValueTextModeValueAndName
 		}
 	}
@@ -217,9 +218,9 @@ func (p *panel) finish() {
 	}
 	p.transform("filterFieldsByName", object{"include": object{"names": append(slices.Sorted(maps.Keys(order)), "Time")}}).
 		transform("organize", object{"excludeByName": object{}, "indexByName": order, "renameByName": rename})
-	// All rows have the same time, so partitioning by it returns one table, or no table if there
-	// are no rows. Only in the latter case does Grafana 10 show the panel's own text instead of "No
-	// data".
+	// Work around Grafana 10 showing "No data" instead of the panel's own text for an empty table.
+	// Partitioning by time turns an empty table into no table, for which Grafana shows our text.
+	// Other tables stay whole, because all their rows have the same time.
 	p.transform("partitionByValues", object{"fields": []string{"Time"}})
 }
 

@@ -14,7 +14,9 @@ import (
 var (
 	weekday = collectors.Traffic.Labels[2]
 	hour    = collectors.Traffic.Labels[3]
-	zone    = self.TimeZone.Labels[len(self.TimeZone.Labels)-1] // the first label can clash with a target label for the cloud zone
+	// Use the metric's last label for the time zone. Its first label can clash with the target
+	// label that names a cloud availability zone.
+	zone = self.TimeZone.Labels[len(self.TimeZone.Labels)-1]
 )
 
 var weekdays = []labelStyle{{value: "1", name: "Monday"}, {value: "2", name: "Tuesday"}, {value: "3", name: "Wednesday"},

@@ -48,15 +48,16 @@ func (b *board) addBotChannelVariables() {
 	b.variable(metric.Channel, "Channel", collectors.ChatsStarted, promql.Job, metric.Bot)
 }
 
-// filter adds a variable for a label, and applies it to later queries of every metric that has the
-// label. The label's value may be empty.
+// filter adds a dashboard variable that filters by a label. The filter applies to every query that
+// is built afterward and whose metric has the label. The label's value may be empty.
 func (b *board) filter(l metric.Label, label string, def *metric.Def) {
 	b.variable(l, label, def, promql.Job, metric.Bot, metric.Channel)
 	b.scope.Filters = append(b.scope.Filters, l)
 }
 
-// variable adds a multi-value variable for the label l. Its options depend on the variables for the
-// labels in with. "All" expands to ".*", for which Prometheus needs no index lookup.
+// variable adds a multi-value dashboard variable for a label. Its options are narrowed by the
+// variables for the labels in the last argument, as channels are by the selected bots. "All"
+// expands to ".*", for which Prometheus needs no index lookup.
 func (b *board) variable(l metric.Label, label string, def *metric.Def, with ...metric.Label) {
 	v := b.labelValuesVariable(l.Name, l, def, with...)
 	v.Label, v.AllValue = &label, new(".*")
@@ -117,8 +118,8 @@ func (b *board) addCustomVariables() {
 	b.addCustomVariable(compareOffset, "Compare with", 1, "previous period", string(promql.Range), "same time last week", "7d")
 }
 
-// addCustomVariable adds a variable whose options are given as alternating texts and values. The
-// option with the index selected is the default.
+// addCustomVariable adds a dashboard variable with fixed options, which are given as alternating
+// texts and values. The parameter "selected" is the index of the default option.
 func (b *board) addCustomVariable(variable promql.Window, label string, selected int, pairs ...string) {
 	v := dashboard.VariableModel{Type: dashboard.VariableTypeCustom, Name: string(variable[1:]), Label: &label}
 	var query []string
@@ -146,8 +147,8 @@ func linkTo(title, url string, variables ...string) v2.DataLink {
 	return v2.DataLink{Title: title, Url: url}
 }
 
-// linked makes a value clickable. For a whole panel, the classic schema stores data links with the
-// type for dashboard links.
+// linked returns a field setting that makes a value clickable. When it is applied to a whole panel,
+// the links are converted to DashboardLink, because the classic schema uses that type there.
 func linked(to ...v2.DataLink) field {
 	return setting("links", to, func(c *fieldConfig) {
 		for _, l := range to {

@@ -44,8 +44,8 @@ func skipUnlessCheckAlerts(t *testing.T) {
 	}
 }
 
-// writeBotHistory simulates a bot and writes the metrics that the alerts read as Prometheus blocks
-// into the directory data.
+// writeBotHistory simulates one bot and writes its metrics into a directory as Prometheus blocks.
+// It writes only the metrics that the given alerts read.
 func writeBotHistory(t *testing.T, data string, alerts []*rules.Alert, name string, length time.Duration, adjust func(time.Time, *simulate.Behavior), incidents ...string) {
 	t.Helper()
 	var list simulate.Incidents
@@ -70,7 +70,7 @@ func writeBotHistory(t *testing.T, data string, alerts []*rules.Alert, name stri
 	decoder := event.NewDecoder(event.Config{})
 	for at, e := sim.Next(); at.Before(end); at, e = sim.Next() {
 		var reject *event.Reject
-		if e.Kind == event.CSATSubmitted { // the only kind that the simulator makes invalid
+		if e.Kind == event.CSATSubmitted { // CSAT ratings are the only events that the simulator makes invalid
 			var read event.Event
 			errors.As(decoder.Decode(nil, e.AppendJSON(nil, ""), &read), &reject)
 		}
@@ -95,12 +95,15 @@ func (m notification) String() string {
 	return fmt.Sprintf("%s %s %s of %s on %s", m.alert.Severity, m.alert.Name, m.alert.Suffix, m.subject, m.at.Format(timeLayout))
 }
 
-// notifications returns the notifications for the checker's time range. Rules with the same alert
-// name are ordered by window, and an earlier rule inhibits the later ones.
+// notifications returns the notifications that Alertmanager would send in the checker's time range.
+// If several rules share an alert name, they are listed from the shortest window to the longest,
+// and each rule inhibits those after it.
 func (c *checker) notifications(t *testing.T, alerts []*rules.Alert) []notification {
 	t.Helper()
 	var sent []notification
-	firing := map[string][]firingPeriod{} // by alert name and subject; includes keep_firing_for
+	// When each alert was firing, including its keep_firing_for time. The key is the alert name
+	// followed by its label values.
+	firing := map[string][]firingPeriod{}
 	for _, a := range alerts {
 		found, err := c.firings(t.Context(), a)
 		require.NoError(t, err)
@@ -160,7 +163,7 @@ type outage struct {
 	day        int
 	length     time.Duration
 	within     time.Duration
-	incident   string // either incident or behavior is set
+	incident   string // an outage sets either the field incident or the field behavior
 	behavior   func(*simulate.Behavior)
 }
 
@@ -264,7 +267,7 @@ func TestRestartsAreQuiet(t *testing.T) {
 	}
 	pending := 0
 	for _, s := range servers {
-		for _, minutes := range []float64{2, 4, 6, 8} { // wait in stages so that each stays within the timeout
+		for _, minutes := range []float64{2, 4, 6, 8} { // wait in stages, because one 8-minute wait would exceed proctest.Timeout
 			s.Until("the rules were evaluated", func() bool {
 				return s.Value("prometheus_rule_group_iterations_total", `rule_group="`+shipped+`;bot-exporter.alerts"`) >= minutes
 			})

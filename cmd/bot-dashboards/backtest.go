@@ -69,9 +69,9 @@ func (c *checker) checkScraped(ctx context.Context, selector string) error {
 	return err
 }
 
-// firings evaluates an alert over the time range and returns a timeline for each alertSubject that
-// fired. It queries maxSteps steps at a time to limit the memory use of both Prometheus and this
-// process.
+// firings finds when an alert would have fired in the time range. It returns one timeline for each
+// label set that fired, keyed by the result of alertSubject. Each query covers at most maxSteps
+// steps, to limit the memory use of both Prometheus and this process.
 func (c *checker) firings(ctx context.Context, a *rules.Alert) (map[string]*alertTimeline, error) {
 	expr, err := a.Expr.PromQL()
 	if err != nil {
@@ -106,8 +106,10 @@ func (c *checker) firings(ctx context.Context, a *rules.Alert) (map[string]*aler
 	return found, nil
 }
 
-// backtestStep returns the longest step that cannot miss a condition that lasts for the alert's
-// pending period. Long steps matter because summing a week-long window is slow.
+// backtestStep chooses the query step for backtesting an alert. Long steps are cheaper, because
+// summing a week-long window is slow. To avoid missing a firing, the step is at most the alert's
+// pending period ("for") and a tenth of its shortest window. It is always between one and ten
+// minutes.
 func backtestStep(expr string, wait time.Duration) (time.Duration, error) {
 	const longest = 10 * time.Minute
 	parsed, err := dashboards.Parse(expr)

@@ -19,7 +19,9 @@ import (
 // if the condition becomes true again within keep_firing_for.
 func TestTimelineAppliesForAndKeepFiringFor(t *testing.T) {
 	begin := time.Date(2026, 1, 8, 10, 0, 0, 0, time.UTC)
-	for minutes, want := range map[string][]int{ // minutes with a true condition -> start and end of the firing
+	// Each key lists the minutes in which the condition is true. Each value holds the first and
+	// last minute of the expected firing.
+	for minutes, want := range map[string][]int{
 		"0 1 2":            nil,
 		"0 1 2 3":          {3, 3},
 		"0 1 2 4 5 6":      nil, // a gap restarts the pending period
@@ -46,7 +48,7 @@ func TestTimelineAppliesForAndKeepFiringFor(t *testing.T) {
 	}
 	r := alertTimeline{step: time.Minute, keepFiringFor: 5 * time.Minute}
 	var five []string
-	for i := range 7 { // each firing has two steps plus keep_firing_for
+	for i := range 7 { // seven firings, each lasting 2 minutes plus 5 minutes of keep_firing_for
 		for n := range 2 {
 			r.observe(begin.Add(time.Duration(i)*time.Hour + time.Duration(n)*time.Minute))
 		}

@@ -19,12 +19,12 @@ import (
 
 const (
 	maxConcurrentQueries = 6           // a browser's limit on concurrent requests to one server
-	maxSteps             = 1000        // for a chart without a limit, Grafana uses its width in pixels
-	scrapeInterval       = time.Minute // matches the shipped data source
+	maxSteps             = 1000        // steps per range query; approximates Grafana's default of one step per pixel
+	scrapeInterval       = time.Minute // matches timeInterval in the generated Grafana data source
 )
 
-// checker sends Prometheus the queries that Grafana would send for the time range of length span
-// that ends at now.
+// checker sends Prometheus the same queries that Grafana would send. The queried time range ends at
+// the field now, and the field span is its length.
 type checker struct {
 	api  v1.API
 	now  time.Time

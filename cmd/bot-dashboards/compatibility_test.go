@@ -123,7 +123,7 @@ func numberedLabels(n int) string {
 func TestSettingsThatAReleaseAcceptedStillWork(t *testing.T) {
 	for i, c := range releasedSettings {
 		t.Run(c.name, func(t *testing.T) {
-			if i%8 != 0 { // each case generates all files, so -short runs only a sample
+			if i%8 != 0 { // every test case generates all files, so -short runs only every eighth
 				testutil.Slow(t)
 			}
 			dir := t.TempDir()
@@ -142,7 +142,8 @@ func TestSettingsThatAReleaseAcceptedStillWork(t *testing.T) {
 			}
 			text, err := os.ReadFile(filepath.Join(dir, file))
 			require.NoError(t, err)
-			assert.True(t, strings.Contains(string(text), c.has), "%s must contain %q", file, c.has) // Contains would print the whole file
+			// Avoid assert.Contains, which would print the whole file on failure.
+			assert.True(t, strings.Contains(string(text), c.has), "%s must contain %q", file, c.has)
 			if c.lacks != "" {
 				assert.False(t, strings.Contains(string(text), c.lacks), "%s must not contain %q", file, c.lacks)
 			}

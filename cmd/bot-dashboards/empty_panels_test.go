@@ -25,9 +25,10 @@ import (
 
 const needsFile = "../internal/analysis/emptypanels/needs.json"
 
-// The test removes each event kind and each optional field in turn from a day of traffic, and lists
-// the panels that lose data as a result. Deriving needs.json this way keeps it in sync with the
-// definitions of metrics and panels.
+// This test generates needs.json, which lists the panels that depend on each event kind and
+// optional field. It removes each kind and field in turn from a day of simulated traffic, and
+// records which panels lose data. This keeps the file in sync with the definitions of metrics and
+// panels.
 func TestEmptyPanelListIsUpToDate(t *testing.T) {
 	testutil.Slow(t)
 	day := simulatedDay()
@@ -54,7 +55,7 @@ func candidates() []emptypanels.Need {
 		list = append(list, emptypanels.Need{Kind: k.String()})
 		for _, f := range event.Fields() {
 			path, ok := strings.CutPrefix(f.Path(), "data.")
-			if !ok || !f.On(k) || f.Required(k) || path == "scale" { // removing the scale would change the rating's meaning
+			if !ok || !f.On(k) || f.Required(k) || path == "scale" { // skip "scale", because removing it would change a rating's meaning
 				continue
 			}
 			if !slices.ContainsFunc(event.Kinds(), func(k event.Kind) bool { return !f.On(k) || f.Required(k) }) {
@@ -79,7 +80,9 @@ func simulatedDay() simulatedTraffic {
 	start := time.Date(2026, 3, 2, 0, 0, 0, 0, time.UTC)
 	sim := simulate.New(simulate.Config{Seed: 1, Start: start, ChatsPerHour: 50})
 	var d simulatedTraffic
-	topics := map[string]string{} // by chat; copied to later events so that topics depend on no single kind
+	// Remember each chat's topic and copy it to the chat's later events, so that removing one event
+	// kind does not remove the topics.
+	topics := map[string]string{}
 	for {
 		at, e := sim.Next()
 		if at.Sub(start) >= 24*time.Hour {
@@ -93,12 +96,12 @@ func simulatedDay() simulatedTraffic {
 	}
 }
 
-// visibleValues records which label pairs of each metric had a nonzero value. The empty pair stands
-// for the metric as a whole.
+// visibleValues records which {label name, label value} combinations of each metric had a nonzero
+// sample. The key {"", ""} means that any series of the metric was nonzero.
 type visibleValues map[*metric.Def]map[[2]string]bool
 
-// without applies the traffic with the kind or field n removed, and returns the values that were
-// visible at any point.
+// without replays the traffic with one event kind or field removed, as specified by n. It returns
+// the metrics and label values that were nonzero at any point.
 func (d simulatedTraffic) without(n emptypanels.Need) visibleValues {
 	set, all := collectors.New(collectors.Defaults()), visibleValues{}
 	decoder := event.NewDecoder(event.Config{})
@@ -114,7 +117,7 @@ func (d simulatedTraffic) without(n emptypanels.Need) visibleValues {
 				text = bytes.Replace(text, []byte(key), []byte(`"no `+key[1:]), 1)
 			}
 			if decoder.Decode(nil, text, &e) != nil {
-				continue // an evaluation needs a label or a score
+				continue // the event is invalid without the field; an evaluation needs a label or a score
 			}
 		}
 		set.Apply(d.stored[i], &e, nil)
@@ -123,7 +126,7 @@ func (d simulatedTraffic) without(n emptypanels.Need) visibleValues {
 		}
 	}
 	var tick event.Event
-	for range 2 { // close all chats and end the day
+	for range 2 { // advance the clock by two days, to close all chats and end the day
 		set.Apply(set.Clock()+int64(24*time.Hour), &tick, nil)
 	}
 	all.observe(set)
@@ -147,7 +150,7 @@ func (s visibleValues) observe(set *collectors.Set) {
 				case len(label.Values) > 0:
 					s[d][[2]string{label.Name, value}] = true
 				case value != "" && value != "unknown":
-					s[d][[2]string{label.Name}] = true // all values of a free-form label are equivalent
+					s[d][[2]string{label.Name}] = true // for a free-form label, record only that it had some value
 				}
 			}
 		}
@@ -193,7 +196,7 @@ func allPanels(t *testing.T) []panelInputs {
 	require.NoError(t, err)
 	var list []panelInputs
 	for _, d := range all {
-		if d.UID == "bot-overview" || d.UID == "bot-exporter" { // these repeat other dashboards or need no events
+		if d.UID == "bot-overview" || d.UID == "bot-exporter" { // the overview repeats other panels, and exporter health needs no events
 			continue
 		}
 		for _, p := range d.Panels {
@@ -207,9 +210,11 @@ func allPanels(t *testing.T) []panelInputs {
 	return list
 }
 
-// lacks reports whether the panel shows less of a metric in part than in full. That is the case if
-// the whole metric is missing, if a value of a grouping label is missing, or if all values that a
-// matcher selects are missing.
+// lacks reports whether the panel loses data when a metric's values shrink from the set "full" to
+// the set "part". A panel loses data in three cases:
+//   - The whole metric is missing.
+//   - A value of a label that the panel groups by is missing.
+//   - All values that one of the panel's matchers selects are missing.
 func (p *panelInputs) lacks(full, part map[[2]string]bool) bool {
 	gone := func(label string, values ...string) bool {
 		was, is := false, false
@@ -229,7 +234,8 @@ func (p *panelInputs) lacks(full, part map[[2]string]bool) bool {
 	return slices.ContainsFunc(p.selects, func(s []string) bool { return gone(s[0], s[1:]...) })
 }
 
-// degradedPanels lists the panels that show less with the data in part than with the data in full.
+// degradedPanels lists, by dashboard, the panels that lose data when the metric values shrink from
+// the set "full" to the set "part".
 func degradedPanels(panels []panelInputs, full, part visibleValues) []emptypanels.Dashboard {
 	var boards []emptypanels.Dashboard
 	for i := range panels {

@@ -40,8 +40,10 @@ type metricTotals map[string]float64
 
 // simulateHistory returns the series that Prometheus would have scraped from two partitions. One
 // partition's exporter changes its address early on. Each partition also has a replica that starts
-// later and lags one scrape behind. The second result holds the true totals at the end, one window
-// earlier and two windows earlier.
+// later and lags one scrape behind.
+//
+// The second result holds the true metric totals at three times: the end, 6 hours earlier and 12
+// hours earlier.
 func simulateHistory(end time.Time) (past promtest.History, expected [3]metricTotals) {
 	start := end.Add(-historyLength)
 	sim := simulate.New(simulate.Config{
@@ -112,8 +114,9 @@ func simulateHistory(end time.Time) (past promtest.History, expected [3]metricTo
 	return past, expected
 }
 
-// badDayGauges holds two values for each gauge in badDayHistory. The first applies from 40 minutes
-// before the end, and the second to the last two scrapes.
+// badDayGauges holds the two values that each of these gauges takes in badDayHistory. A gauge has
+// the first value during the last 40 minutes, except in the last two scrapes, where it has the
+// second.
 var badDayGauges = map[string][2]float64{
 	self.Ready.Name: {1, 0}, self.Connected.Name: {1, 0}, self.ConfigReloaded.Name: {1, 0}, self.Mismatch.Name: {0, 1}, self.Lag.Name: {50_000, 20_000},
 	self.ResidentMemory.Name: {9e8, 4e8}, self.BrokerClock.Name: {90, -70}, self.CheckpointAge.Name: {60, 900}, self.Advice.Name: {1, 0},
@@ -177,8 +180,8 @@ func badDayHistory(end time.Time) (past promtest.History) {
 	return past
 }
 
-// afternoonZone returns a time zone in which at is 16:00. Tests run at any hour, but the simulator
-// has few chats and no human agents at night.
+// afternoonZone returns a time zone in which the given time is 16:00. Tests run at any hour, but
+// the simulator has few chats and no human agents at night.
 func afternoonZone(at time.Time) *time.Location {
 	return time.FixedZone("", int((16*time.Hour - at.Sub(at.Truncate(24*time.Hour))).Seconds()))
 }
@@ -242,7 +245,7 @@ func scrapeSamples(set *collectors.Set, at, last time.Time, first, messages int6
 		case d == self.Advice:
 			add(d.Name, 1, d.Labels[0].Name, "replicas")
 		case d == self.Digest || d == self.DigestSequence:
-			for i := range int64(4) { // pretend that earlier digests exist
+			for i := range int64(4) { // expose four state digests, as a long-running exporter would
 				sequence := (messages>>16 + 4 - i) << 16
 				v := float64(sequence)
 				if d == self.Digest {

@@ -76,12 +76,12 @@ func (m commandResult) queriesWithoutSelector(t *testing.T) (list []string) {
 	return list
 }
 
-// Each flag must have an effect that is visible with the flag and absent without it. A new flag
-// needs a new row.
+// Each command-line flag must have an effect that is visible with the flag and absent without it.
+// When you add a flag, add a test case for it below.
 func TestEveryFlagHasAnEffect(t *testing.T) {
 	testutil.Slow(t)
 	do := func(args ...string) (m commandResult) {
-		var mu sync.Mutex // check sends several queries at once
+		var mu sync.Mutex // the check command sends several queries concurrently
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			mu.Lock()
 			defer mu.Unlock()
@@ -135,7 +135,9 @@ func TestEveryFlagHasAnEffect(t *testing.T) {
 		{"check", "--range=3h", func(m commandResult) bool { return strings.Contains(strings.Join(m.queries, "\n"), "[10800s") }},
 		{"check", "--alerts", func(m commandResult) bool { return strings.Contains(m.printed, "rules would not have fired") }},
 	}
-	tested := []string{"--help", "--help-long", "--help-man", "--version", "--out", "--prometheus.url"} // every row uses one of the last two
+	// These flags need no test case of their own. Every test case already uses --out or
+	// --prometheus.url.
+	tested := []string{"--help", "--help-long", "--help-man", "--version", "--out", "--prometheus.url"}
 	for _, row := range rows {
 		command := strings.Fields(row.command)
 		require.True(t, row.seen(do(append(command, row.flag)...)), "%s %s has no effect", row.command, row.flag)

@@ -36,7 +36,9 @@ func TestPanelValuesMatchGoldenFile(t *testing.T) {
 	records, alerts, err := rules.Rules(cfg.Rules)
 	require.NoError(t, err)
 	for _, a := range alerts {
-		if text, err := a.Expr.PromQL(); assert.NoError(t, err) && a.Name != "BotHandoverWaitLong" { // no human agents work at night
+		// No alert may fire on healthy data. BotHandoverWaitLong is exempt, because the simulator
+		// has no human agents at night.
+		if text, err := a.Expr.PromQL(); assert.NoError(t, err) && a.Name != "BotHandoverWaitLong" {
 			assert.Empty(t, past.At(t, text, end), "%s fires on healthy data", a.Name)
 		}
 	}

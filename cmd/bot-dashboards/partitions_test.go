@@ -26,8 +26,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
 
-// partitionEvents names the environment variable that sets the number of events. "make
-// partitions-million" uses it.
+// partitionEvents names the environment variable that sets how many events TestPartitionsAddUp
+// publishes. "make partitions-million" sets it.
 const partitionEvents = "BOT_EXPORTER_PARTITION_EVENTS"
 
 // exporterProcess is an exporter that can be restarted with the same arguments.
@@ -62,7 +62,9 @@ func TestPartitionsAddUp(t *testing.T) {
 	broker, err := embedded.Start(t.Context(), embedded.Config{Address: "127.0.0.1:0", StoreDir: t.TempDir(), NoSync: true, Mappings: mappings})
 	require.NoError(t, err)
 	t.Cleanup(func() { _ = broker.Close() })
-	zone := "--time.zone=" + morningZone(time.Now().UTC()) // avoid midnight, where streams could end the day at different events
+	// Choose a time zone in which it is morning. Around midnight, the exporters could assign the
+	// same event to different days.
+	zone := "--time.zone=" + morningZone(time.Now().UTC())
 	exporter := func(flags ...string) *exporterProcess {
 		args := append([]string{"serve", zone, "--web.listen-address=127.0.0.1:0", "--nats.url=" + broker.URL(), "--nats.create-stream", "--checkpoint.interval=1s", "--storage.path=" + t.TempDir()}, flags...)
 		return (&exporterProcess{t: t, args: args}).start()
@@ -89,7 +91,7 @@ func TestPartitionsAddUp(t *testing.T) {
 		subject, data := simulate.Subject(e.Bot, e.Channel)+"."+event.SubjectToken(sim.Person()), e.AppendJSON(nil, "")
 		require.NoError(t, to.Publish(subject, strconv.Itoa(i), data))
 		require.NoError(t, to.Publish("whole."+subject, strconv.Itoa(i), data))
-		if i%500 == 0 { // so that both streams store an event at about the same time
+		if i%500 == 0 { // flush often, so that the whole and partitioned streams store events at about the same time
 			require.NoError(t, to.Flush(t.Context()))
 		}
 		if (i+1)%max(events/40, 1250) == 0 {

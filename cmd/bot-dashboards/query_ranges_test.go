@@ -57,8 +57,8 @@ func fakePrometheus(t *testing.T, now time.Time, span time.Duration) (*checker, 
 	return &checker{api, now, span}, &list
 }
 
-// Like Grafana, the check uses steps of 3.5 hours for a range of a week, and of 5 minutes for a
-// range of an hour.
+// The check command uses the same query steps as Grafana: 3.5 hours for a range of a week, and 5
+// minutes for a range of an hour.
 func TestCheckUsesGrafanaRangesAndSteps(t *testing.T) {
 	all, err := dashboards.All(dashboards.Defaults())
 	require.NoError(t, err)

@@ -52,6 +52,6 @@ func TestRegeneratingRemovesObsoleteAlertsAndRules(t *testing.T) {
 	rules, deleted, _ = strings.Cut(read(alerts), "\ndeleteRules:\n")
 	require.NotContains(t, rules, overrideUID)
 	require.Contains(t, deleted, overrideUID)
-	_, err = generate("--check") // the deletion must stay in the file on later runs
+	_, err = generate("--check") // another run must change nothing, so the alert stays under deleteRules
 	require.NoError(t, err)
 }

@@ -60,7 +60,7 @@ func (s *renderer) table(p *dashboards.Panel) {
 			g.sort(by.DisplayName, *by.Desc)
 		}
 	}
-	if o, ok := p.Options.(*bargauge.Options); ok { // one bar per row, or only one for the last row
+	if o, ok := p.Options.(*bargauge.Options); ok { // a bar gauge shows either one bar per table row or only the last row
 		if o.ReduceOptions.Values != nil && *o.ReduceOptions.Values {
 			g.rows = g.rows[:min(len(g.rows), int(*o.ReduceOptions.Limit))]
 		} else {
@@ -245,7 +245,7 @@ func (g *grid) group(o transformation) {
 		Aggregations []string
 		Operation    string
 	}
-	_ = json.Unmarshal(o.Fields, &fields) // the caller has just marshaled these options
+	_ = json.Unmarshal(o.Fields, &fields) // cannot fail, because renderer.table has just marshaled this JSON
 	groups := map[string]map[string]any{}
 	var lines []map[string]any
 	g.columns = nil

@@ -34,7 +34,7 @@ type renderer struct {
 	board dashboards.Dashboard
 	past  promtest.History
 	end   time.Time
-	all   []string // alternating variable names and their values for "All"
+	all   []string // each dashboard variable's name, followed by the value that "All" expands to
 }
 
 // renderDashboard writes a dashboard's variables, annotations and panels. If an identical panel was
@@ -234,8 +234,8 @@ func (l *fieldStyle) set(f dashboard.DynamicConfigValue) {
 	}
 }
 
-// grafanaRegexp compiles a pattern as Grafana does. It is either /delimited/ with optional flags,
-// or must match the entire name.
+// grafanaRegexp compiles a field name pattern as Grafana does. A pattern between slashes, such as
+// /timeout/i, may match any part of the name. Any other pattern must match the entire name.
 func grafanaRegexp(text string) *regexp.Regexp {
 	if end := strings.LastIndexByte(text, '/'); end > 0 && text[0] == '/' {
 		if strings.Contains(text[end:], "i") {

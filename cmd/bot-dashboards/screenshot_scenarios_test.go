@@ -70,7 +70,8 @@ func TestStates(t *testing.T) {
 	}
 }
 
-// write writes the scenario's history up to now plus futureSpan in the OpenMetrics format.
+// write writes the scenario's samples to a file in the OpenMetrics format. The samples continue for
+// futureSpan beyond the current time.
 func (s scenario) write(file *os.File, now time.Time) {
 	out := bufio.NewWriterSize(file, 1<<20)
 	start := now.Add(-s.past)

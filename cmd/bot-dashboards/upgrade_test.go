@@ -38,7 +38,8 @@ const (
 	minQueryStep = 10 * time.Second
 )
 
-// upgradedExporter identifies an exporter that the test runs with both versions.
+// upgradedExporter describes an exporter that the test first runs with a released binary and then
+// with the current code.
 type upgradedExporter struct{ job, instance, partition, storage, address string }
 
 func exporters(t *testing.T) []*upgradedExporter {
@@ -53,10 +54,13 @@ func exporters(t *testing.T) []*upgradedExporter {
 	return list
 }
 
-// Prometheus scrapes a released exporter and then the current one with the same data directory. The
-// missing history is then added with the command from deploy/backfill.md. No counter may decrease.
-// The values of panels, alerts and reports must lie between those from a Prometheus with only the
-// release's data and those from a Prometheus with only the current version's data.
+// This test checks that an upgrade keeps the data in Prometheus consistent. Prometheus scrapes a
+// released exporter, and then the current one with the same data directory. The missing history is
+// then added with the command from deploy/backfill.md.
+//
+// No counter may decrease. Each value in panels, alerts and reports must lie between its values in
+// two reference servers. One reference server has only the release's data, and the other has only
+// the current version's data.
 func TestUpgradeOverPrometheus(t *testing.T) {
 	program := proctest.Tool(t, "PROMETHEUS")
 	if os.Getenv("UPGRADE_CHECK") == "" {
@@ -76,7 +80,7 @@ func testUpgrade(t *testing.T, program, released string) {
 		t.Helper()
 		return proctest.Run(t, exec.Command(program, append(args, "--time.zone="+zone)...))
 	}
-	events := simulatedStreams(t, now.Add(-37*time.Hour)) // earlier than any query looks back
+	events := simulatedStreams(t, now.Add(-37*time.Hour)) // the events begin before the longest lookback of any query
 	backfill := func(program string, of *upgradedExporter, to, output string, more ...string) {
 		t.Helper()
 		run(program, append([]string{"backfill", "--nats.url=" + events.url, "--partition=" + of.partition, "--step=" + backfillStep.String(),
@@ -102,7 +106,7 @@ func testUpgrade(t *testing.T, program, released string) {
 	data, config := t.TempDir(), []string{late, "global: {scrape_interval: 1s, scrape_timeout: 1s}", "scrape_configs:", "- job_name: bots", "  static_configs:"}
 	old := serve(released)
 	for _, e := range all {
-		backfill(released, e, "blocks", data) // stands in for the day's scrapes
+		backfill(released, e, "blocks", data) // simulate the samples that Prometheus would have scraped so far
 		config = append(config, fmt.Sprintf("  - {targets: ['%s'], labels: {job: '%s', instance: '%s'}}", e.address, e.job, e.instance))
 	}
 	// Release 0.2.0 exposes new series to scrapers as 0 for two minutes. Wait for that to end,
@@ -122,7 +126,7 @@ func testUpgrade(t *testing.T, program, released string) {
 			upgraded.Until(query, func() bool { return len(upgraded.query(t, "query", query)) > 0 })
 		}
 	}
-	for _, e := range all { // blocks may omit the last three hours
+	for _, e := range all { // backfilled blocks may omit the last three hours, so send those by remote write
 		backfill(released, e, "remote-write", upgraded.URL()+"/api/v1/write", "--from="+now.Add(-4*time.Hour).Format(time.RFC3339))
 	}
 	scraped()
@@ -133,8 +137,9 @@ func testUpgrade(t *testing.T, program, released string) {
 	events.storeUntil(now)
 	serve(proctest.Program(t))
 	scraped()
-	// A new series is 0 in its first scrape, and Prometheus extrapolates an increase by about one scrape interval. With only two samples,
-	// that doubles the series' first event, so wait for enough samples, however many scrapes time out on a busy machine.
+	// Wait for enough scrapes, however many time out on a busy machine. A new series is 0 in its
+	// first scrape, and Prometheus extrapolates an increase by about one scrape interval. With only
+	// two samples, the extrapolation would double the series' first event.
 	const samples = 15
 	caughtUp := time.Now()
 	upgraded.Until("each exporter was scraped often enough", func() bool {
@@ -189,12 +194,14 @@ func testUpgrade(t *testing.T, program, released string) {
 		check("after it")
 	}
 
-	// Start ranges at a sample, because Prometheus extrapolates before the first sample, which
-	// distorts ratios of few events. Charts get a single step.
+	// Choose a range length that makes each range start at a sample. Otherwise Prometheus would
+	// extrapolate before the first sample, which distorts ratios of few events. Chart queries cover
+	// the whole range in a single step.
 	const length = 10*time.Hour + time.Second
 	before := now.Add(-11 * time.Hour)
 	theDayBefore := dashboards.View{Range: length, Step: length, Compare: length}
-	// In the two reference servers, the last sample is as old as the last event.
+	// The upgraded server has live scrapes after the last event, so its range must be longer to
+	// start at the same time. The samples in the two reference servers end with the last event.
 	theDay := dashboards.View{Range: length + end.Sub(now), Step: minQueryStep, Compare: length + end.Sub(now)}
 	known := dashboards.View{Range: length, Step: minQueryStep, Compare: length}
 	for _, job := range jobs {
@@ -206,17 +213,20 @@ func testUpgrade(t *testing.T, program, released string) {
 		asked := 0
 		ask := func(what, expr string, at time.Time, view, others dashboards.View, last time.Time) {
 			t.Helper()
-			// Skip the exporter's own metrics, and the time of the last event, which legacy
-			// checkpoints know only to the hour.
+			// Do not compare the exporter's own metrics. Also skip the time of the last event,
+			// because checkpoints of old releases store it only to the hour.
 			if strings.Contains(expr, "bot_exporter_") || strings.Contains(expr, collectors.LastEvent.Name) {
 				return
 			}
 			if strings.Contains(released, "8fec5d7") && strings.Contains(expr, "bot_topic_chats_total") {
-				return // 0.1.0 had other outcomes, so only a Prometheus with backfilled zeros sees the first chats of the new ones
+				// Release 0.1.0 had different outcome labels. The first chats with a new outcome
+				// are visible only in a Prometheus whose series were backfilled from 0, so the
+				// servers cannot agree.
+				return
 			}
 			known := others.Fill(expr)
 			if strings.Contains(expr, collectors.LLMMonthCost.Name) && len(was.results(t, collectors.LLMMonthCost.Name, now)) == 0 {
-				return // the release did not count the month's cost, so it starts at the upgrade
+				return // the old release lacks the monthly cost metric, so there is nothing to compare
 			}
 			expr = view.Fill(expr)
 			asked += assertBetweenReleases(t, job+", "+what+": "+expr, was.results(t, known, last), is.results(t, known, last), upgraded.results(t, expr, at))
@@ -231,7 +241,9 @@ func testUpgrade(t *testing.T, program, released string) {
 					}
 					ask("the day before, "+*panel.Title, q.Expr, before, theDayBefore, theDayBefore, before)
 					last := now
-					if known.Fill(q.Expr) == theDay.Fill(q.Expr) { // a query with a fixed window must cover the same period everywhere
+					// If the query does not depend on the selected range, evaluate it at the same
+					// time in all three servers.
+					if known.Fill(q.Expr) == theDay.Fill(q.Expr) {
 						last = end
 					}
 					if *q.Instant {
@@ -297,15 +309,16 @@ func simulatedStreams(t *testing.T, from time.Time) *eventStreams {
 	return p
 }
 
-// morningZone returns the name of a time zone in which at is about 11:00. Backfill omits the last
-// few hours, and they must not reach into the previous day.
+// morningZone returns the name of a time zone in which the given time is about 11:00. Backfill
+// omits the last few hours, and those hours must not reach into the previous day.
 func morningZone(at time.Time) string {
-	return fmt.Sprintf("Etc/GMT%+d", at.Hour()-11) // positive offsets are west of GMT in these names
+	return fmt.Sprintf("Etc/GMT%+d", at.Hour()-11) // in Etc/GMT zone names, a positive offset means west of GMT
 }
 
-// assertBetweenReleases checks that got has no missing values, and that each value lies between its
-// values in before and after, with a tolerance for Prometheus's extrapolation. It returns the
-// number of values in got.
+// assertBetweenReleases checks query results from an upgraded installation. No series may be
+// missing, and each value must lie between the old release's value and the current version's value.
+// A tolerance allows for Prometheus's extrapolation. The function returns the number of results
+// that it received.
 func assertBetweenReleases(t *testing.T, what string, before, after, got map[string]float64) int {
 	t.Helper()
 	expected := before
@@ -328,7 +341,7 @@ func assertBetweenReleases(t *testing.T, what string, before, after, got map[str
 			continue
 		}
 		if _, known := before[labels]; !known && len(before) > 0 {
-			list = append(list, 0) // the release does not have this label value
+			list = append(list, 0) // the old release lacks this series, so treat its value as 0
 		}
 		low, high := slices.Min(list), slices.Max(list)
 		slack := 0.05 * high
@@ -336,8 +349,9 @@ func assertBetweenReleases(t *testing.T, what string, before, after, got map[str
 			slack = high * float64(backfillStep) / float64(time.Hour) // Prometheus extrapolates before the first sample
 		}
 		if strings.Contains(what, "the day of the upgrade") && strings.Contains(what, "histogram_quantile") {
-			// The steps of a subquery can miss the single scrape in which a new series is 0, and with it the series' first events. Among
-			// few observations, that moves a quantile within its bucket.
+			// Allow quantiles a wide tolerance. A subquery can miss the single scrape in which a
+			// new series is 0, and then loses the series' first events. With few observations,
+			// losing those events moves a quantile within its bucket.
 			slack = high / 2
 		}
 		if high > 3 {

@@ -17,9 +17,11 @@ var (
 )
 
 // Alerts returns a query for how many seconds each of our alerts fired, with a resolution of five
-// minutes. If countStarts is true, the query counts how often each alert started firing instead. It
-// covers the period of the given length that ends at the evaluation time. If our rules are being
-// evaluated, the result also has a sample without an alert name.
+// minutes. If countStarts is true, the query counts how often each alert started firing instead.
+//
+// The query covers the period of the given length that ends at the evaluation time. If Prometheus
+// evaluates our rules, the result has an extra sample without an alert name. This distinguishes "no
+// alert fired" from "no rules are loaded".
 func (s Scope) Alerts(length time.Duration, countStarts bool) (string, error) {
 	const step Window = "5m" // an alert that resolves and fires again within one step is counted once
 	s = Scope{Target: s.Target}

@@ -22,7 +22,7 @@ func TestDailyTotalSurvivesScrapeGapsAndRestarts(t *testing.T) {
 		moves[i] = fmt.Sprintf(`instance="%d": _x%d %d+2x120`, i, 1440+i*123, 10_000+i*246)
 	}
 	crashes := "0+2x1500"
-	for i := range 50 { // for five hours, up for a minute and down for five
+	for i := range 50 { // for five hours, the exporter is up for one minute and then down for five
 		crashes += fmt.Sprintf(" _x5 %d", 3000+(i+1)*12)
 	}
 	crashes += " 3602+2x1200"
@@ -51,7 +51,7 @@ func TestDailyTotalSurvivesScrapeGapsAndRestarts(t *testing.T) {
 		"every third scrape fails":                             {[]string{everyThird.String()}, 2870, 2885},
 		"a new bot whose first three chats arrive at once":     {[]string{"0+2x2880", `bot="new": _x2000 0 0 3x880`}, 2882, 2884},
 		"the state was lost, and the stream has nothing old":   {[]string{"50000+2x2280 0+2x600"}, 2870, 2885},
-		"the state was lost, and the stream holds a part":      {[]string{"50000+2x2280 24000+2x600"}, 26_000, 27_500}, // BotCountedAnew reports this case
+		"the state was lost, and the stream holds a part":      {[]string{"50000+2x2280 24000+2x600"}, 26_000, 27_500}, // the total is far too high, and the alert BotCountedAnew reports this
 	} {
 		t.Run(name, func(t *testing.T) {
 			text, err := Rules().Of(collectors.ChatsStarted).Increase(For(24 * time.Hour)).Sum().PromQL()
@@ -100,8 +100,8 @@ func TestUniqueUsersSurviveDowntimeAtEndOfPeriod(t *testing.T) {
 	}
 }
 
-// The counter of ratings grows by two per minute. The gauge grows by one per minute, because every
-// other rating is withdrawn.
+// The test series model two new ratings per minute, of which one is withdrawn. The counter of
+// ratings therefore grows by two per minute, and the gauge of current ratings by one.
 func TestRatingsWhenGaugeCoversOnlyPartOfPeriod(t *testing.T) {
 	const none = -9
 	for name, c := range map[string]struct {
@@ -129,8 +129,8 @@ func TestRatingsWhenGaugeCoversOnlyPartOfPeriod(t *testing.T) {
 	}
 }
 
-// The alert fires on two channels at once, and again later. Pending alerts and other programs'
-// alerts are ignored.
+// The test data has an alert that fires on two channels at once, which counts as one firing, and
+// that fires again later. Pending alerts and other programs' alerts must be ignored.
 func TestAlertsReportsFiringTimeAndCount(t *testing.T) {
 	var history promtest.History
 	for labels, values := range map[string]string{

@@ -22,7 +22,7 @@ import (
 type Expr struct {
 	text   string
 	prec   precedence
-	labels []string // sorted
+	labels []string // label names of the result, sorted
 	scalar bool
 	defs   []*metric.Def
 	err    error
@@ -113,7 +113,7 @@ func (e Expr) Over(function string, w, step Window) Expr {
 	return e.wrap(function+"((", ")["+string(w)+":"+string(step)+"])")
 }
 
-// OverAgo is like [Expr.Over], but offsets the subquery by ago.
+// OverAgo is like [Expr.Over], but shifts the subquery into the past by the given offset.
 func (e Expr) OverAgo(function string, w, step, ago Window) Expr {
 	e = e.Over(function, w, step)
 	e.text = strings.TrimSuffix(e.text, ")") + " offset " + string(ago) + ")"
@@ -160,8 +160,9 @@ func (e Expr) WithLabel(l metric.Label, value string) Expr {
 // CopyLabel copies the value of one label to another.
 func (e Expr) CopyLabel(from, to metric.Label) Expr { return e.ReplaceLabel(from, to, "(.*)", "$1") }
 
-// ReplaceLabel sets the label to to text if pattern matches the entire value of the label from. The
-// text may refer to capture groups, such as $1.
+// ReplaceLabel wraps the expression in label_replace. If the pattern matches the entire value of
+// the source label, the destination label is set to the given text. The text may refer to capture
+// groups, such as $1.
 func (e Expr) ReplaceLabel(from, to metric.Label, pattern, text string) Expr {
 	e = e.wrap("label_replace(", fmt.Sprintf(`, %s, %s, %s, %s)`, quote(to.Name), quote(text), quote(from.Name), quote(pattern)))
 	if !slices.Contains(e.labels, to.Name) {
@@ -235,7 +236,8 @@ func (e Expr) filter(op string, o Expr, on []metric.Label) Expr {
 	return e.match(op+" on ("+strings.Join(names, ", ")+")", o, precAnd, names)
 }
 
-// match combines two expressions whose labels may differ. Both must have the labels in on.
+// match combines two expressions whose labels may differ. It returns an invalid expression if
+// either operand lacks one of the labels to match on.
 func (e Expr) match(op string, o Expr, prec precedence, on []string) Expr {
 	if err := errors.Join(e.err, o.err); err != nil {
 		return Expr{err: err}

@@ -23,20 +23,22 @@ func (s Selector) In(w Window, by ...metric.Label) Expr {
 	}
 }
 
-// KPI returns a KPI over the window w, offset by ago unless that is empty. A ratio has no result if
-// its denominator is 0.
+// KPI returns a query for a KPI over a window. The parameter "ago" is an optional offset into the
+// past. A ratio has no result if its denominator is 0.
 //
 // Counts of feedback and CSAT ratings come from gauges that older releases lacked. On a dashboard,
-// such a count has no result if the feedback counter existed at the start of the selected range but
-// its gauge did not.
+// these counts have no result if the selected range starts before the upgrade that added the
+// gauges, because they would be too low.
 func (s Scope) KPI(k collectors.KPI, w, ago Window, by ...metric.Label) Expr {
 	e := s.kpi(k, w, ago, by)
-	if w != Range || !k.Part.IsNetChange() || k.Whole.IsNetChange() { // a ratio is valid for whichever ratings are known
+	// Only counts of ratings over the selected range need the upgrade check below. A ratio of
+	// ratings is valid even if some ratings are missing.
+	if w != Range || !k.Part.IsNetChange() || k.Whole.IsNetChange() {
 		return e
 	}
 	s.BotChannel = nil
 	part := s.Of(collectors.Feedback).AtStart(ago).Each().Unless(s.withoutVariables().Of(collectors.FeedbackRatings).AtStart(ago).Each())
-	part.defs = nil // these metrics only guard the KPI and are not its inputs
+	part.defs = nil // do not list the metrics of the upgrade check among the KPI's inputs
 	return e.UnlessAny(part)
 }
 
@@ -58,8 +60,8 @@ func (s Scope) kpi(k collectors.KPI, w, ago Window, by []metric.Label) Expr {
 	return e
 }
 
-// zero returns 0 for each combination of the by labels that a metric currently has, regardless of
-// the dashboard's variables.
+// zero returns a query with the value 0 for every group that a metric currently has, grouped by the
+// given labels. It supplies a default for missing series, and ignores the dashboard's variables.
 func (s Scope) zero(d *metric.Def, by []metric.Label) Expr {
 	if len(by) == 0 {
 		return Expr{text: "vector(0)", prec: precAtom}
@@ -67,15 +69,16 @@ func (s Scope) zero(d *metric.Def, by []metric.Label) Expr {
 	return Number(0).Mul(s.withoutVariables().Of(d).Now().Sum(by...))
 }
 
-// withoutVariables returns the scope without matchers for dashboard variables. It is for operands
-// that are matched against series that the variables already filter.
+// withoutVariables returns the scope without its matchers for dashboard variables. Use it for one
+// operand of a binary operation if the variables already filter the other operand.
 func (s Scope) withoutVariables() Scope {
 	s.BotChannel, s.Filters = nil, nil
 	s.Target = slices.DeleteFunc(slices.Clone(s.Target), func(m string) bool { return strings.Contains(m, `"$`) })
 	return s
 }
 
-// Count returns the value of c over the window w, offset by ago unless that is empty.
+// Count returns a query for a count over a window. The parameter "ago" is an optional offset into
+// the past.
 func (s Scope) Count(c collectors.Count, w, ago Window, by ...metric.Label) Expr {
 	var sum Expr
 	for i, from := range c.Series {
@@ -104,10 +107,10 @@ func (s Scope) Count(c collectors.Count, w, ago Window, by ...metric.Label) Expr
 	return sum
 }
 
-// upgradedWithin has a result if the window has more samples of the counter of first ratings than
-// of the gauge of current ratings, which means that the exporter was upgraded. The CSAT gauges were
-// added in the same release. One sample per hour is precise enough, and keeps a month's query
-// within Prometheus's memory limit.
+// upgradedWithin returns a query that has a result if the exporter was upgraded within the window
+// to the release that added the feedback and CSAT gauges. It detects this by the feedback counter
+// having more samples than the feedback gauge. It reads one sample per hour, which is precise
+// enough and keeps a month's query within Prometheus's memory limit.
 func (s Scope) upgradedWithin(w Window, by []metric.Label) Expr {
 	hours := func(d *metric.Def) Expr { return s.Of(d).EachOver("count_over_time", w+":1h").Sum(by...) }
 	first := hours(collectors.Feedback)

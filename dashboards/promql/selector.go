@@ -30,10 +30,11 @@ type Scope struct {
 	Filters    []metric.Label // labels that are matched against the dashboard variable of the same name
 	Replicas   []string       // target labels in which replicas differ; if empty, all exporters are summed
 	Anchored   bool           // use anchored range selectors, which give whole numbers but need a Prometheus feature flag
-	MinCount   float64        // a KPI ratio with a smaller denominator has no result
+	MinCount   float64        // minimum denominator; a KPI ratio with a smaller one has no result
 	UserWindow string         // rolling window for unique users
-	// Historical is for reports, whose readers cannot rerun the query. It finds unique users even
-	// if an exporter was down at the end of the period, and ratings from before an upgrade.
+	// Historical makes queries search harder for past data, which reports need. They then find
+	// unique users even if an exporter was down at the end of the period. They also find ratings
+	// from before an upgrade.
 	Historical bool
 }
 
@@ -181,7 +182,7 @@ func (s Selector) withSuffix(suffix string) Selector {
 	return s
 }
 
-// Ago offsets the selector by w.
+// Ago shifts the selector into the past by the given offset.
 func (s Selector) Ago(w Window) Selector {
 	s.offset = " offset " + string(w)
 	return s
@@ -193,8 +194,8 @@ func (s Selector) AtEnd() Selector {
 	return s
 }
 
-// AtStart evaluates the selector at the start of the dashboard's time range, offset by ago unless
-// that is empty.
+// AtStart evaluates the selector at the start of the dashboard's time range. The argument is an
+// optional offset that shifts this time further into the past.
 func (s Selector) AtStart(ago Window) Selector {
 	s.offset = " @ " + string(Start)
 	if ago != "" {
@@ -253,7 +254,9 @@ func (s Selector) mergeReplicas(text string) Expr {
 		return e
 	}
 	e = e.wrap("max without ("+strings.Join(s.scope.Replicas, ", ")+") (", ")")
-	// A user may merge by any label. Queries can still group by such a label, and its value is then empty.
+	// Update the list of the result's labels. Keep the labels that queries group by, even if a user
+	// listed them as replica labels. Grouping by such a label is still valid PromQL, and its value
+	// is then empty.
 	grouped := append(s.def.LabelNames(), Job.Name, LE.Name)
 	e.labels = slices.DeleteFunc(e.labels, func(l string) bool {
 		return slices.Contains(s.scope.Replicas, l) && !slices.Contains(grouped, l)

@@ -17,8 +17,8 @@ import (
 type Alert struct {
 	Name     string
 	Key      string   // key of the alert's settings in the configuration
-	Window   string   // distinguishes rules with the same name, and becomes a label
-	Suffix   string   // also distinguishes rules with the same name, but does not become a label
+	Window   string   // value of the "window" label, which distinguishes rules with the same name
+	Suffix   string   // distinguishes rules with the same name in their Grafana title and UID
 	Module   string   // module whose dashboard shows the alert; defaults to the first metric's module
 	Settings settings // defaults to the settings configured under Key
 	Common            // copied from Settings
@@ -62,13 +62,14 @@ func (o *Override) labels() []labelWithValue {
 		func(l labelWithValue) bool { return l.value == "" })
 }
 
-// overlaps reports whether some bot and channel can match both overrides.
+// overlaps reports whether the two overrides can apply to the same (bot, channel) pair.
 func (o *Override) overlaps(other *Override) bool {
 	same := func(a, b string) bool { return a == "" || b == "" || a == b }
 	return same(o.Bot, other.Bot) && same(o.Channel, other.Channel)
 }
 
-// addAlert fills in the defaults of a and adds it as a rule, unless it is disabled.
+// addAlert fills in an alert's default fields and adds it to the generated rules, unless it is
+// disabled.
 func (sel selection) addAlert(a Alert) {
 	if a.Settings == nil {
 		a.Settings = sel.settings
@@ -78,7 +79,8 @@ func (sel selection) addAlert(a Alert) {
 	}
 	a.Suffix = strings.Join(strings.Fields(a.Window+a.Suffix+" "+sel.override), " ")
 	a.Module = cmp.Or(a.Module, moduleOf(a.Expr))
-	// The module label connects an alert and its dashboard in both directions.
+	// Dashboards use the module label to select their alerts, and to link from an alert to its
+	// dashboard.
 	own := a.Labels
 	a.Labels = map[string]string{"module": strings.TrimPrefix(collectors.DashboardOf(a.Module), "bot-"), "window": a.Window,
 		"override": sel.override}
@@ -125,8 +127,9 @@ func Limits(cfg Config) map[string]Limit {
 	return b.limits
 }
 
-// recordLimit ties the current alert to a KPI and records its threshold for bots without overrides.
-// Alerts that compare with earlier values have no fixed threshold and pass 0.
+// recordLimit notes that the alert being built monitors a KPI, so that dashboards can draw its
+// threshold. Only the general threshold is recorded, not that of an override. Alerts that compare
+// with earlier values have no fixed threshold and pass 0.
 func (sel selection) recordLimit(k collectors.KPI, at, quantile, minCount float64) {
 	l := sel.limits[k.Name]
 	if sel.override == "" && at > 0 {

@@ -11,8 +11,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
-// groupLabels returns the grouping labels for a count, followed by per. It groups by job, and also
-// by bot and channel if the metric has these labels.
+// groupLabels returns the labels that a count is grouped by. These are job, then bot and channel if
+// the metric has them, and then the given extra labels.
 func groupLabels(c collectors.Count, per []metric.Label) []metric.Label {
 	if c.Series[0].Metric.PerPair() {
 		return slices.Concat(perBot, per)
@@ -20,7 +20,8 @@ func groupLabels(c collectors.Count, per []metric.Label) []metric.Label {
 	return slices.Concat(perJob, per)
 }
 
-// count returns the value of c over the window w, offset by ago.
+// count returns a query for a count over a window. The parameter "ago" shifts the window into the
+// past.
 func (sel selection) count(c collectors.Count, w, ago Duration, per ...metric.Label) promql.Expr {
 	var before promql.Window
 	if ago > 0 {
@@ -38,20 +39,22 @@ func (sel selection) scaledRatio(factor float64, k collectors.KPI, w, ago Durati
 	return promql.Number(factor).Mul(sel.count(k.Part, w, ago)).Div(sel.count(k.Whole, w, ago))
 }
 
-// withMinCount keeps the series of e for which c reaches minCount in the window.
+// withMinCount keeps an alert from firing on too few events. It keeps only the series for which the
+// given count reaches minCount in the window.
 func (sel selection) withMinCount(e promql.Expr, c collectors.Count, w, ago Duration, minCount float64, per ...metric.Label) promql.Expr {
 	return e.And(sel.count(c, w, ago, per...).Where(">=", minCount))
 }
 
-// withMinCountInBoth keeps the series of e for which the KPI's denominator reaches minCount in both
-// the window w and the preceding window of length before.
+// withMinCountInBoth is like withMinCount for alerts that compare two periods. The KPI's
+// denominator must reach minCount both in the current window and in the baseline window just before
+// it.
 func (sel selection) withMinCountInBoth(e promql.Expr, k collectors.KPI, w, before Duration,
 	minCount float64, per ...metric.Label) promql.Expr {
 	return sel.withMinCount(sel.withMinCount(e, k.Whole, w, 0, minCount, per...), k.Whole, before, w, minCount, per...)
 }
 
-// existedAgo has a result if the series of c already existed at the given offset. It keeps a partly
-// covered window from being treated as complete.
+// existedAgo returns a query that has a result if the count's series already existed the given time
+// ago. Alerts use it to avoid treating a partly covered window as complete.
 func (sel selection) existedAgo(c collectors.Count, ago Duration, per ...metric.Label) promql.Expr {
 	return sel.scope.Series(c.Series[0]).Ago(ago.window()).EachOver("last_over_time", hour.window()).Sum(groupLabels(c, per)...)
 }
@@ -62,7 +65,7 @@ func (sel selection) minCountAround(c collectors.Count, w, ago Duration) promql.
 	return sel.count(c, w, 0).OverAgo("min_over_time", (3 * hour).window(), (30 * minute).window(), (ago - 90*minute).window())
 }
 
-// shareAlert builds alerts on a ratio KPI.
+// shareAlert builds alerts on a KPI that is a ratio, such as the handover rate.
 type shareAlert struct {
 	kpi     collectors.KPI
 	rate    string // name of the ratio, such as "Handover rate"
@@ -73,8 +76,8 @@ type shareAlert struct {
 	cause   cause
 
 	per        []metric.Label   // additional grouping labels
-	subject    string           // template for the subject, including the labels in per
-	minCountOf collectors.Count // the count that must reach the minimum; defaults to the denominator
+	subject    string           // template that names what the alert is about; defaults to the bot and channel
+	minCountOf collectors.Count // the count that must reach the min_count setting; defaults to the denominator
 }
 
 // high adds one rule per window that fires if the ratio is above its threshold. Rules with long
@@ -113,8 +116,10 @@ func (a shareAlert) high(sel selection, s Share) {
 
 // aboveLastWeek adds a rule that fires if the ratio is well above its value over the previous week.
 // The baseline is the whole week, because the same hours a week ago would be noisier, and an
-// incident during them would distort the comparison. The alert resolves when the last sixth of the
-// window holds far less than a sixth of the numerator.
+// incident during them would distort the comparison.
+//
+// The alert resolves early once the problem has ended. For example, with a 6-hour window, it
+// resolves when the last hour has far fewer affected events than the window's hourly average.
 func (a shareAlert) aboveLastWeek(sel selection, s LastWeek) {
 	limit := sel.scaledRatio(s.Factor, a.kpi, week, s.Window).Add(promql.Number(s.Points))
 	recovered := promql.Number(6*s.Factor).Mul(sel.count(a.kpi.Part, s.Window/6, 0)).Compare("<", sel.count(a.kpi.Part, s.Window, 0))
@@ -173,8 +178,8 @@ type cause struct {
 	text  string // format string, such as "Most of the additional requests are about %s."
 }
 
-// annotation returns a template that queries the cause when the alert fires. It expands to nothing
-// if no count grew.
+// annotation returns an alert annotation template that queries and names the likely cause when the
+// alert fires. The template expands to nothing if no label value's count grew.
 func (c cause) annotation(s promql.Scope, w Duration) string {
 	if c.text == "" {
 		return ""
@@ -190,8 +195,8 @@ func (c cause) annotation(s promql.Scope, w Duration) string {
 		"{{ . | first | label \""+c.label.Name+"\" }}")
 }
 
-// topicCause blames the topic with the largest increase in chats that had the given outcome. It
-// returns the zero cause if the topics module was removed.
+// topicCause returns a cause that names the topic with the largest increase in chats that had the
+// given outcome. It returns the zero value if the topics module was removed.
 func topicCause(outcome fmt.Stringer) cause {
 	for _, m := range catalog() {
 		if m.Name == "topics" {

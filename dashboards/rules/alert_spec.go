@@ -15,7 +15,7 @@ type alertSpec struct {
 	key      string // key of the alert's settings in the configuration
 	defaults settings
 	name     string // name of the alert; defaults to key
-	perBot   bool   // whether overrides can change the settings
+	perBot   bool   // whether the settings can be overridden for a bot or channel
 	addRules func(*builder, alertSpec)
 }
 
@@ -127,8 +127,9 @@ func (a Alerts) propagateDisabled() Alerts {
 	return a
 }
 
-// selection is the context in which an alert's rules are built. It covers either the bots and
-// channels of one override, or all that have no override for the alert.
+// selection is the context for building an alert's rules for one set of bots and channels. The set
+// is either the bots and channels that one override matches, or all remaining ones, which use the
+// general settings.
 type selection struct {
 	*builder
 	spec     alertSpec

@@ -15,16 +15,16 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
 
-// firingCase lists the times at which an alert must and must not fire for the given series, which
-// use promtool's notation. The series get default labels for one exporter and one bot. The alert's
-// name may be followed by a severity, which restricts the case to rules with that severity.
+// firingCase lists the times at which an alert must and must not fire for the given series. The
+// series use promtool's notation, and get default labels for one exporter and one bot. To test only
+// the rules of one severity, append it to the alert's name, as in "BotSilent warning".
 type firingCase struct {
 	alert, interval, series string
 	quiet, fires            []string
 }
 
-// counterSeries returns the samples of a counter, one per interval. The function hourly gives the
-// counter's increase per hour for each day and hour since the start.
+// counterSeries returns the samples of a counter, one per interval. The callback returns the
+// counter's increase per hour for a given day and hour since the start.
 func counterSeries(days int, interval time.Duration, hourly func(day, hour int) float64) string {
 	var values strings.Builder
 	sum := 0.0
@@ -47,7 +47,8 @@ func officeHours(messages float64, closed ...int) func(day, hour int) float64 {
 	}
 }
 
-// holidays models a normal week followed by two weeks in which traffic is multiplied by quiet.
+// holidays models a normal week, then two weeks of holidays, and then normal weeks again. The
+// argument is the factor by which traffic is multiplied during the holidays.
 func holidays(quiet float64) func(day, hour int) float64 {
 	return func(day, hour int) float64 {
 		if day >= 7 && day < 21 {
@@ -57,8 +58,9 @@ func holidays(quiet float64) func(day, hour int) float64 {
 	}
 }
 
-// costSeries returns the series of chats, LLM calls and LLM cost. Each chat makes three calls. It
-// costs one dollar in the first three weeks, and the amount then afterward.
+// costSeries returns the series of chats, LLM calls and LLM cost. Each chat makes three calls. A
+// chat costs one dollar during the first three weeks, and the first argument is its cost after
+// that.
 func costSeries(then float64, chats string) string {
 	var calls, cost strings.Builder
 	sum, last := 0.0, 0.0
@@ -95,8 +97,8 @@ var readyExporter = `bot_exporter_ready 1x3000`
 const budgetSeries = `bot_llm_cost_total{currency="USD",model="gpt-5"} 0+0.2x600; bot_llm_month_cost{currency="USD",model="gpt-5"} 0+0.2x600; bot_llm_calls_total 0+10x600; bot_llm_unpriced_calls_total 0+1x600`
 
 var firingCases = []firingCase{
-	// The cases include a bot that only sends greetings after two hours, and a producer that never
-	// reports bot messages.
+	// The BotSilent test cases include a bot that stops answering after two hours but still sends
+	// greetings, and a producer that never reports bot messages.
 	{"BotSilent", "1m", `bot_messages_total{sender="user"} 0+2x300; bot_chats_started_total 0+0.5x300; bot_messages_total{sender="bot"} 0+1x300; bot_response_seconds_count{sender="bot"} 0+2x120 240x60 240+2x120`, []string{"121m", "200m"}, []string{"132m", "175m"}},
 	{"BotSilent", "1m", `bot_messages_total{sender="user"} 0+0.34x400; bot_chats_started_total 0+0.1x400; bot_response_seconds_count{sender="bot"} 0+0.34x240 82x160`, []string{"240m"}, []string{"300m"}},
 	{"BotSilent", "1m", `bot_messages_total{sender="user"} 0+2x300; bot_chats_started_total 0+0.5x300; bot_response_seconds_count{sender="bot"} 0x300`, []string{"2h", "4h"}, nil},
@@ -105,8 +107,9 @@ var firingCases = []firingCase{
 	{"BotAnswersSlow", "1m", `bot_response_seconds_bucket{sender="bot",le="10"} 0+4x120 480x180; bot_response_seconds_bucket{sender="bot",le="30"} 0+4x300; bot_response_seconds_bucket{sender="bot",le="+Inf"} 0+4x300; ` +
 		`bot_response_seconds_count{sender="bot"} 0+4x300; bot_response_seconds_bucket{sender="operator",le="+Inf"} 0+90x300`, []string{"2h", "134m"}, []string{"140m"}},
 	{"BotHandoverFell", "10m", `bot_chats_started_total 0+20x400; bot_handover_chats_total 0+2.4x200 480x200`, []string{"33h"}, []string{"2120m"}},
-	// A busy bot and an ordinary bot that stop on their second day, a bot that is quiet at night
-	// and on its first weekend, and a bot that stops after a week.
+	// The next four test cases are a busy bot that stops on its second day, an ordinary bot that
+	// does the same, a bot that is quiet at night and on its first weekend, and a bot that stops
+	// after a week.
 	{"BotTrafficStopped", "1m", `bot_messages_total{sender="user"} 0+10x1800 18000x200`, []string{"30h"}, []string{"1810m"}},
 	{"BotTrafficStopped", "5m", `bot_messages_total{sender="user"} 0+5x360 1800x100`, []string{"1830m"}, []string{"1860m"}},
 	{"BotTrafficStopped", "30m", `bot_messages_total{sender="user"} 0x16 30+30x19 600x28 630+30x19 1200x400`, []string{"34h", "48h", "60h"}, nil},
@@ -115,8 +118,8 @@ var firingCases = []firingCase{
 	{"BotTrafficStopped critical", "15m", userMessages + counterSeries(9, 15*time.Minute, officeHours(90, 8)), []string{"202h30m", "204h", "209h"}, nil},
 	{"BotTrafficStopped warning", "15m", userMessages + counterSeries(9, 15*time.Minute, officeHours(90, 8)), []string{"200h"}, []string{"203h"}},
 	{"BotTrafficStopped critical", "15m", userMessages + counterSeries(9, 15*time.Minute, stoppingAt(8, 12, officeHours(90))), []string{"204h"}, []string{"205h"}},
-	// Bots with a few chats per day, including weekday-only bots, fire after three silent days that
-	// usually have chats.
+	// For a bot with a few chats per day, the alert fires after three silent days that usually have
+	// chats. This also works for a bot that is used only on weekdays.
 	{"BotTrafficStopped warning", "1h", userMessages + counterSeries(16, time.Hour, stoppingAt(11, 12, func(int, int) float64 { return 0.5 })), []string{"335h"}, []string{"361h"}},
 	{"BotTrafficStopped warning", "1h", userMessages + counterSeries(20, time.Hour, stoppingAt(10, 12, officeHours(1, 5, 6, 12, 13))), []string{"335h"}, []string{"385h"}},
 	{"BotTrafficStopped", "1h", userMessages + counterSeries(20, time.Hour, officeHours(1, 5, 6, 11, 12, 13, 14, 19)), []string{"300h", "320h", "350h", "375h"}, nil}, // a long weekend
@@ -124,7 +127,8 @@ var firingCases = []firingCase{
 	{"BotEventsRejectedHigh", "1m", `bot_events_total{kind="csat.submitted"} 0+1x200; bot_events_total{kind="message.bot"} 0+500x200; bot_events_rejected_total{kind="csat.submitted",reason="invalid_value"} 0x60 0+1x140`,
 		[]string{"60m"}, []string{"90m"}},
 	{"BotFallbackRateHigh", "1m", `bot_messages_total{sender="bot"} 0+5x400; bot_fallbacks_total 0x120 0+2x60 120x220`, []string{"2h", "5h"}, []string{"3h"}},
-	// One topic has as many abandoned chats as yesterday, and another topic is new.
+	// The topic "hours" has as many abandoned chats as yesterday, and "refunds" is new. The
+	// notification must name "refunds" as the cause.
 	{"BotChatsAbandoned", "30m", `bot_chats_outcome_total{outcome="contained"} 0+12x120; bot_chats_outcome_total{outcome="abandoned"} 0+4x96 384+12x24; ` +
 		`bot_topic_chats_total{topic="hours",outcome="abandoned"} 0+4x120; bot_topic_chats_total{topic="refunds",outcome="abandoned"} 0x96 0+3x24; ` +
 		`bot_topic_chats_total{topic="delivery",outcome="contained"} 0x96 0+9x24`, []string{"47h"}, []string{"55h"}},
@@ -133,7 +137,8 @@ var firingCases = []firingCase{
 	{"BotHandoverRateHigh", "30m", `bot_chats_started_total 0+20x800; bot_handover_chats_total 0+2x360 720+6x200`, []string{"170h"}, []string{"192h"}},
 	{"BotHandoverWaitLong", "1m", `bot_handover_wait_seconds_bucket{le="300"} 0x400; bot_handover_wait_seconds_bucket{le="600"} 0+1x400; bot_handover_wait_seconds_bucket{le="+Inf"} 0+1x400; bot_handover_wait_seconds_count 0+1x400`,
 		[]string{"5m"}, []string{"2h"}},
-	// Human agents stop accepting requests, never accept any, or miss only one of many users.
+	// The next three test cases are human agents who stop accepting requests, who never accept any,
+	// and who miss only a few. Only the first must fire.
 	{"BotHandoverWaitLong", "1m", `bot_handover_oldest_recent_wait_seconds 0x1500 0+60x200; bot_handover_requests_total{via="takeover"} 0+0.5x1700; bot_handover_wait_seconds_count 0+0.5x1500 750x60 750+0.5x100`,
 		[]string{"25h15m", "26h30m"}, []string{"25h40m"}},
 	{"BotHandoverWaitLong", "1m", `bot_handover_oldest_recent_wait_seconds 0+60x1700; bot_handover_requests_total{via="takeover"} 0+0.5x1700; bot_handover_wait_seconds_count 0x1700`, []string{"1h", "25h40m"}, nil},
@@ -147,8 +152,9 @@ var firingCases = []firingCase{
 	{"BotModelErrorsHigh", "1m", `bot_llm_calls_total{error=""} 0+1x400; bot_llm_calls_total{error="timeout"} 0x60 0+9x10 90x330`, []string{"60m", "4h"}, []string{"75m"}}, // resolves after a short outage
 	{"BotModelCostHigh", "30m", `bot_llm_calls_total 0+9x600; bot_llm_cost_total{currency="USD",model="gpt-5"} 0+0.9x600; bot_llm_cost_total{currency="USD",model="gpt-6"} 0+0.1x360 36+3.1x240`, []string{"179h"}, []string{"204h"}},
 	{"BotModelCostHigh", "30m", `bot_llm_calls_total 0+9x600; bot_llm_cost_total{currency="USD"} 0+1x48 48x48 48+1x400`, []string{"216h"}, nil}, // a week after a holiday
-	// The first normal days after two quiet weeks or two weeks without traffic must not fire. A
-	// higher cost per chat at that time, as from an agent stuck in a loop, must fire.
+	// The alert must not fire when traffic returns to normal after two weeks with little or no
+	// traffic. It must fire if the cost per chat rises at that time, as with an agent stuck in a
+	// loop.
 	{"BotModelCostHigh", "1h", costSeries(1, counterSeries(28, time.Hour, holidays(0.1))), []string{"20h", "300h", "512h", "520h", "530h", "544h", "568h", "600h", "660h"}, nil},
 	{"BotModelCostHigh", "1h", costSeries(1, counterSeries(28, time.Hour, holidays(0))), []string{"512h", "520h", "530h", "544h", "568h", "600h", "660h"}, nil},
 	{"BotModelCostHigh", "1h", costSeries(3, counterSeries(28, time.Hour, holidays(0.1))), []string{"300h", "500h"}, []string{"520h", "530h"}},

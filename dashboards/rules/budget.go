@@ -164,8 +164,8 @@ func (sel selection) spending(b Budget) spending {
 
 var firstModel = "{{ . | first | label \"" + collectors.Model.Name + "\" }}"
 
-// queryTemplate returns an annotation template that runs e. It expands to then if the query has a
-// result, and to nothing otherwise.
+// queryTemplate returns an alert annotation template that runs a query. It expands to the given
+// text if the query has a result, and to nothing otherwise.
 func queryTemplate(e promql.Expr, then string) string {
 	return "{{ with query `" + strings.ReplaceAll(mustPromQL(e), "`", `\x60`) + "` }} " + then + "{{ end }}"
 }

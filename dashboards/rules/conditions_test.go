@@ -16,12 +16,12 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// condition is an independent Go implementation of an alert's condition. The alert's name may be
-// followed by a label value that selects one of its rules.
+// condition is an independent Go implementation of an alert's condition. If an alert has several
+// rules, a label value after its name selects one of them, as in "BotSilent 10m".
 type condition struct {
 	alert, interval string
-	rates           string // simulated quantities and their approximate increases per interval
-	series          string // "series=quantity" defines a counter, and "series:=quantity" a gauge
+	rates           string // quantities to simulate, each with its typical increase per interval: "chats 5, asked 1.5"
+	series          string // maps series to quantities: "series=quantity" is a counter, "series:=quantity" a gauge
 	holds           func(p *randomHistory) bool
 }
 
@@ -52,14 +52,12 @@ func (p *randomHistory) gauge(quantity string) float64 {
 	return p.sums[quantity][p.now] - p.sums[quantity][p.now-1]
 }
 
-// lowest returns the smallest increase among the windows that end on a half hour within the given
-// period.
+// lowest emulates min_over_time(increase(...)) with a subquery step of 30 minutes.
 func (p *randomHistory) lowest(window, quantity, within, ago string) float64 {
 	return slices.Min(p.over(window, quantity, within, "30m", ago))
 }
 
-// highest returns the largest increase among the windows that end on a full hour within the given
-// period up to now.
+// highest emulates max_over_time(increase(...)) with a subquery step of one hour.
 func (p *randomHistory) highest(window, quantity, within string) float64 {
 	return slices.Max(p.over(window, quantity, within, "1h", "0s"))
 }
@@ -242,7 +240,7 @@ func (l *condition) random(t *testing.T, samples int, rng *rand.Rand) (*randomHi
 	t.Helper()
 	p := &randomHistory{t: t, interval: parseDuration(t, l.interval), sums: map[string][]float64{}}
 	begins, pace := 0, []int{3, 10, 30}[rng.IntN(3)]
-	if rng.IntN(3) == 0 { // a new bot
+	if rng.IntN(3) == 0 { // a third of the histories model a new bot, whose traffic starts late
 		begins = rng.IntN(samples)
 	}
 	for quantity := range strings.SplitSeq(l.rates, ", ") {
@@ -287,8 +285,9 @@ func (l *condition) random(t *testing.T, samples int, rng *rand.Rand) (*randomHi
 
 var lookbackPattern = regexp.MustCompile(`\[(\w+)|offset (\w+)`)
 
-// compare evaluates the expression and the reference condition on a random history, and returns the
-// times at which they disagree. It also counts in sides how often the condition was true and false.
+// compare evaluates the PromQL expression and the Go reference condition on a random history, and
+// returns the times at which they disagree. It also updates the map "sides", which counts how often
+// the condition was true and how often it was false.
 func (l *condition) compare(t *testing.T, expr string, sides map[bool]int, rng *rand.Rand) (mismatches []time.Duration) {
 	t.Helper()
 	back := map[byte]time.Duration{}
@@ -326,7 +325,8 @@ func TestEveryAlertMatchesItsReferenceCondition(t *testing.T) {
 		r := a.prometheusRule(Defaults())
 		i := slices.IndexFunc(conditions, func(l condition) bool { return l.matches(r) })
 		if i < 0 {
-			if !slices.Contains([]string{"BotExporterDown", "BotReceiverDown", "BotCountedTwice"}, r.Alert) { // these only count processes
+			// These three alerts need no reference condition, because they only count processes.
+			if !slices.Contains([]string{"BotExporterDown", "BotReceiverDown", "BotCountedTwice"}, r.Alert) {
 				assert.NotRegexp(t, `[<>]=? [0-9.]*[1-9]`, r.Expr, "%s %s has a threshold: add a reference implementation to conditions", r.Alert, r.Labels)
 			}
 			continue

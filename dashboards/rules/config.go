@@ -99,16 +99,16 @@ func Defaults() Config {
 	return c
 }
 
-// UnmarshalYAML decodes the general settings first, and then decodes each override on top of a copy
-// of the general alert settings. It takes a function instead of a node, because decoding a node
-// would lose the option that rejects unknown fields.
+// UnmarshalYAML decodes the general settings first. It then decodes each override on top of a copy
+// of the general alert settings, so that overrides inherit them. It takes a function instead of a
+// yaml.Node, because decoding a node would lose the option that rejects unknown fields.
 func (c *Config) UnmarshalYAML(decode func(any) error) error {
 	type plain Config
 	alerts := c.Alerts
 	if err := decode((*plain)(c)); err != nil {
 		return err
 	}
-	if c.Alerts == nil { // the key has no value, for example because its entries are commented out
+	if c.Alerts == nil { // "alerts:" has no value, for example because its entries are commented out
 		c.Alerts = alerts
 	}
 	for i := range c.Overrides {
@@ -160,8 +160,8 @@ func (c Config) Deprecated() []string {
 	return list
 }
 
-// Deprecated lists the fields of the struct settings that have a "deprecated" tag and differ from
-// defaults.
+// Deprecated lists the deprecated settings that a user has changed. It compares two structs of the
+// same type, and reports the differing fields that have a "deprecated" tag.
 func Deprecated(prefix string, settings, defaults any) (list []string) {
 	current, initial := reflect.ValueOf(settings), reflect.ValueOf(defaults)
 	for i := range current.NumField() {

@@ -30,7 +30,7 @@ func (h history) fires(t *testing.T, r rule, every, until time.Duration) map[tim
 	wait, keep := duration(r.For), duration(r.KeepFiringFor)
 	firing := map[time.Duration][]promql.Sample{}
 	for _, s := range h.Over(t, r.Expr, time.Unix(0, 0), time.Unix(0, 0).Add(until), every) {
-		var since, gone time.Duration = -1, -1 // when the condition became true and false; -1 if unset
+		var since, gone time.Duration = -1, -1 // when the condition became true, and when it became false; -1 if it has not
 		points, on, last := s.Floats, false, 0.0
 		for at := time.Duration(0); at <= until; at += every {
 			holds := len(points) > 0 && points[0].T == at.Milliseconds()

@@ -25,10 +25,12 @@ func (sel selection) last(d *metric.Def) promql.Expr {
 	return sel.scope.Of(d).EachOver("last_over_time", scrapeGapTolerance.window())
 }
 
-// disappearedJobs finds jobs that used to have a process but had one in at most three of the last
-// ten minutes. Counting minutes keeps the alert firing while a process is in a crash loop. A new
-// process passes that count before the alert fires. So does a process that a restarted Prometheus
-// scrapes again, which takes up to five minutes.
+// disappearedJobs returns a query for Prometheus jobs whose processes have all gone. A job counts
+// as gone if it was scraped earlier, but in at most three of the last ten minutes.
+//
+// Counting minutes keeps the alert firing while a process is in a crash loop. A healthy process is
+// scraped for more than three minutes before the alert's pending period ends. This holds both for a
+// new process and after a Prometheus restart, when scraping takes up to five minutes to resume.
 func disappearedJobs(process promql.Selector, s Recent) promql.Expr {
 	presentMinutes := process.Each().Aggregate("group", promql.Job).
 		Over("count_over_time", promql.For(10*time.Minute), promql.For(time.Minute))
@@ -45,8 +47,8 @@ func exporterAlerts() []alertSpec {
 			ready := sel.scope.Of(self.Ready)
 			return disappearedJobs(ready, s).Or(ready.EachOver("last_over_time", s.Lookback.window()).Aggregate("absent"))
 		}, Alert{
-			OnError:   true,             // one alert is enough if Prometheus is down
-			Dashboard: []metric.Label{}, // the result of absent() has no job label
+			OnError:   true,             // only this alert fires if Grafana cannot reach Prometheus
+			Dashboard: []metric.Label{}, // link without a job filter, because absent() returns no job label
 			Summary: "No exporter{{ if index $labels \"job\" }} of {{ index $labels \"job\" }}{{ end }} can be scraped: there are no KPIs, " +
 				"and no alerts on them.",
 			Description: "Prometheus gets no metrics from any exporter{{ if index $labels \"job\" }} of {{ index $labels \"job\" }}, although it " +
@@ -74,7 +76,7 @@ func exporterAlerts() []alertSpec {
 				Or(refused.Increase(scrapeGapTolerance.window()).Sum(promql.Job).Where(">", 0).
 					Unless(received.Increase(scrapeGapTolerance.window()).Sum(promql.Job).Where(">", 0)))
 		}, Alert{
-			Dashboard:   []metric.Label{}, // the dashboard's job variable lists only exporters
+			Dashboard:   []metric.Label{}, // link without a job filter, because the dashboard lists only exporter jobs
 			Summary:     "{{ $labels.job }} takes no events: what bots send over HTTP is missing from all KPIs.",
 			Description: "Prometheus cannot scrape the receiver of {{ $labels.job }}, or it stores none of the events that it gets.",
 			Meaning:     "Bots cannot send events over HTTP.",
@@ -92,8 +94,9 @@ func exporterAlerts() []alertSpec {
 			Meaning:   "Fewer partitions are counted than there are.",
 			Threshold: "a partition has no exporter that is ready",
 		}),
-		// This fires if one job mixes old and new partitions, or partitions and an exporter that
-		// reads the whole stream.
+		// BotPartitionsMixed fires if the exporters of one job disagree on the number of
+		// partitions. This happens after an incomplete repartitioning, or if one of them reads the
+		// whole stream.
 		singleRule("BotPartitionsMixed", Common{Severity: warning, For: 10 * minute}, func(sel selection, s Common) promql.Expr {
 			return sel.last(self.Partitions).Max(promql.Job).Compare(">", sel.last(self.Partitions).Min(promql.Job))
 		}, Alert{
@@ -113,8 +116,9 @@ func exporterAlerts() []alertSpec {
 			Meaning:   "Events are in another partition than the one where they belong.",
 			Threshold: "more than {above} in {window}",
 		}),
-		// Targets that differ only in their address are replicas, and without replica_labels their
-		// values are summed.
+		// BotCountedTwice detects replicas, which are targets that differ only in their address.
+		// Unless replica_labels is configured, queries add up the replicas and count every event
+		// twice.
 		singleRule("BotCountedTwice", Common{Severity: warning, For: 5 * minute}, func(sel selection, s Common) promql.Expr {
 			if len(sel.scope.Replicas) > 0 {
 				return promql.Expr{}
@@ -187,9 +191,10 @@ func exporterAlerts() []alertSpec {
 			Meaning:   "Checkpoints are not being written.",
 			Threshold: "older than {above}",
 		}),
-		// Compare only digests for the same sequence number, because replicas reach it at different
-		// times. A digest stays in its slot until fifteen more have been computed, so that scrapes
-		// of both replicas can see it.
+		// BotReplicasDiverged compares the state digests (hashes) of replicas. It compares only
+		// digests for the same stream sequence number, because replicas reach that number at
+		// different times. Each digest stays exposed until fifteen more have been computed, so that
+		// scrapes of both replicas can see it.
 		singleRule("BotReplicasDiverged", Common{Severity: warning}, func(sel selection, s Common) promql.Expr {
 			slot := append([]metric.Label{promql.Job}, self.Digest.Labels...)
 			digests, sequences := sel.scope.Of(self.Digest).Each(), sel.scope.Of(self.DigestSequence).Each()

@@ -73,7 +73,7 @@ func grafanaProvisioning(cfg Config, alerts []*Alert) provisioning {
 				continue
 			}
 			r := a.grafanaRule(cfg)
-			for n := 2; taken[r.UID]; n++ { // bot names can differ only in characters that UIDs do not allow
+			for n := 2; taken[r.UID]; n++ { // number duplicate UIDs, which arise from bot names such as "a b" and "a-b"
 				next := *a
 				next.Suffix += fmt.Sprint(" ", n)
 				r = next.grafanaRule(cfg)
@@ -93,12 +93,14 @@ func grafanaProvisioning(cfg Config, alerts []*Alert) provisioning {
 	return p
 }
 
-// grafanaRule converts an alert to a Grafana rule with three steps. A queries Prometheus, which
-// returns only the series that meet the condition. B reduces each series to its value. C accepts
-// every value, because none is negative. An empty result means that nothing fires.
+// grafanaRule converts an alert to a Grafana rule with three steps:
+//   - Step A queries Prometheus, which returns only the series that meet the condition.
+//   - Step B reduces each series to its value.
+//   - Step C fires for every value above -1, which includes all results because none is negative.
 //
-// If one instance of a rule recovers while others still fire, its series disappears from A. Grafana
-// then keeps it firing for MissingEvals evaluations instead of for KeepFiringFor.
+// An empty result means that nothing fires. If one series recovers while others still fire, it
+// disappears from step A. Grafana then keeps it firing for MissingEvals evaluations instead of for
+// KeepFiringFor.
 func (a *Alert) grafanaRule(cfg Config) grafanaRule {
 	r := grafanaRule{
 		UID: a.uid(), Title: strings.TrimSpace(a.Name + " " + a.Suffix), Condition: "C",

@@ -53,11 +53,11 @@ func kpiAlerts() []alertSpec {
 			kpi: collectors.WaitForOperator, name: "wait for an operator", counted: "waits",
 			summary: "users wait long for a human", meaning: "Operators accept requests late.",
 		}.high),
-		// This checks the longest current wait. A long wait alone proves little, because a user who
-		// leaves appears to be waiting until the chat closes, and no human agent may be on duty at
-		// night or on holidays. The alert therefore also requires several recent requests with none
-		// accepted, although requests were accepted earlier today, at this time yesterday, and at
-		// this time last week if that data exists.
+		// This alert checks the longest current wait for a human agent. A long wait alone proves
+		// little: the user may have left, or no agent may be on duty at night or on holidays. The
+		// alert therefore has two more conditions. First, there were several recent requests, and
+		// none was accepted. Second, agents are usually on duty now: they accepted requests earlier
+		// today, at this time yesterday, and at this time last week if that data exists.
 		singleRule("BotHandoverWaitingNow", Age{
 			Common: Common{Severity: warning, For: 2 * minute}, Above: 10 * minute,
 		}, func(sel selection, s Age) promql.Expr {
@@ -88,8 +88,9 @@ func kpiAlerts() []alertSpec {
 		alert("BotSilent", NoAnswers{
 			Common: Common{Severity: critical}, Window: 10 * minute, MinCount: 20, Long: 45 * minute, LongCount: 15, Quiet: day, QuietCount: 5,
 		}, selection.noAnswers),
-		// The pending period exceeds the window, because a bot restart delays a few answers and
-		// they stay in the window for its whole length.
+		// The pending period ("for") is longer than the window, so that a bot restart does not
+		// trigger the alert. A restart delays a few answers, which then stay in the window for its
+		// whole length.
 		alert("BotAnswersSlow", Quantile{
 			Common: Common{Severity: warning, For: 15 * minute}, Window: 10 * minute, Quantile: 0.9, Above: 10 * second, MinCount: 30,
 		}, quantileAlert{
@@ -252,10 +253,10 @@ func (sel selection) noAnswers(s NoAnswers) {
 	add(s.Quiet, s.QuietCount, 1, max(week, 2*s.Quiet))
 }
 
-// costHigh adds the rule for BotModelCostHigh. The cost must be well above two baselines: the same
-// time a week ago, and the cost of the same number of chats during the past week. The second is
-// needed because a holiday lowers the totals of the whole week. With few or no chats, the second
-// baseline is the week's average.
+// costHigh adds the rule for BotModelCostHigh. The LLM cost must be well above two baselines. The
+// first is the cost at the same time a week ago. The second is what the current number of chats
+// would have cost at last week's cost per chat. It prevents false alerts after a holiday, when last
+// week's totals were low. With few or no chats, the second baseline is the week's average cost.
 func (sel selection) costHigh(s Spend) {
 	cost, in := collectors.Cost.Part, collectors.Currency // costs in different currencies cannot be added
 	above := func(usual promql.Expr) promql.Expr {

@@ -50,7 +50,9 @@ const invalidTemplate = "Prometheus cannot parse it as a template, so its braces
 
 var (
 	queryOrFragment = regexp.MustCompile(`[?#].*`)
-	// The path of a runbook can continue a query or a fragment that holds a path, such as ?path=/runbooks or #/runbooks.
+	// queryOrFragmentWithoutPath matches a query or fragment to which a runbook's file name cannot
+	// be appended, such as #readme. It does not match one that holds a path, such as
+	// ?path=/runbooks or #/runbooks.
 	queryOrFragmentWithoutPath = regexp.MustCompile(`[?#][^/]*[^/=!]$`)
 
 	templateAction     = regexp.MustCompile(`\{\{.*?\}\}`)
@@ -77,15 +79,15 @@ func isTemplate(text string) bool {
 	return err == nil
 }
 
-// Patterns for the supported URL placeholders, which may vary in case, spacing and braces, and for
-// unsupported ones.
+// placeholder matches the supported URL placeholders, such as {bot}, and variants such as {{ Bot
+// }}. unknownPlaceholder finds any other name in braces.
 var (
 	placeholder        = regexp.MustCompile(`(?i)\{+ *(bot|channel|from|to) *\}+`)
 	unknownPlaceholder = regexp.MustCompile(`(?:^|[^{$])(\{[A-Za-z_]+\})`)
 )
 
-// Fill replaces the placeholders {bot}, {channel}, {from} and {to} in a URL with the results of
-// value.
+// Fill replaces the placeholders {bot}, {channel}, {from} and {to} in a URL. It calls the given
+// function with each placeholder's name to get the replacement.
 func Fill(address string, value func(name string) string) string {
 	return placeholder.ReplaceAllStringFunc(address, func(match string) string { return value(strings.ToLower(strings.Trim(match, "{ }"))) })
 }

@@ -19,13 +19,15 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event/spelling"
 )
 
-// Decode decodes YAML into to, which must already hold the defaults. Missing settings keep their
-// defaults, and unknown settings are errors. Errors name the setting and its valid values instead
-// of Go types. Values that are readable but probably mistakes are added to w.
+// Decode decodes YAML into a configuration struct, which must already hold the defaults. Missing
+// settings keep their defaults, and unknown settings are errors. Errors name the setting and its
+// valid values instead of Go types. Values that are valid but probably mistakes are added to the
+// warnings.
 func Decode(text string, to any, w *Warnings) error {
 	file, parseErr := configfile.Parse([]byte(text))
 	if parseErr != nil {
-		// The first releases read only the first YAML document, without the checks of Parse.
+		// Stay compatible with files that early releases accepted. Those releases read only the
+		// first YAML document, and lacked the checks of configfile.Parse.
 		if file = new(yaml.Node); yaml.Unmarshal([]byte(text), file) != nil {
 			return parseErr
 		}
@@ -94,8 +96,9 @@ func newTypeError(n *yaml.Node, kind string) error {
 	return &yaml.TypeError{Errors: []string{fmt.Sprintf("line %d: cannot unmarshal %s `%s` into %s", n.Line, n.ShortTag(), n.Value, kind)}}
 }
 
-// checkThousandsSeparators reports numbers such as 1.000, which YAML reads as 1. They are errors
-// only in amounts of money, where no release accepted them, and warnings in counts.
+// checkThousandsSeparators reports numbers such as 1.000, which YAML reads as 1 although the user
+// probably meant 1000. In an amount of money, such a number is an error. In a count it is only a
+// warning, because earlier releases accepted it.
 func checkThousandsSeparators(file *yaml.Node, w *Warnings) (err error) {
 	walkYAML(file, "", func(path string, n *yaml.Node) bool {
 		if !dottedThousands.MatchString(n.Value) {
@@ -183,8 +186,8 @@ func explainYAMLError(text string, file *yaml.Node, settings reflect.Type) strin
 // alertsType returns a struct type that has one field per alert.
 var alertsType = sync.OnceValue(func() reflect.Type { return Defaults().Alerts.asStruct().Type() })
 
-// suggestSetting finds the unknown key name on the given line, and returns a similar key that is
-// valid in that position. It returns "" if there is none.
+// suggestSetting suggests a correction for a misspelled key. It finds the key by its name and line
+// number, and returns a similar key that is valid in that position. It returns "" if there is none.
 func suggestSetting(line, name string, n *yaml.Node, t reflect.Type) string {
 	for t.Kind() == reflect.Pointer || t.Kind() == reflect.Slice {
 		t = t.Elem()

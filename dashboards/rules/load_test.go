@@ -9,7 +9,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// Each mistake gives a one-line error that identifies the setting and no Go type.
+// Each invalid setting gives a one-line error that names the setting and does not mention Go types.
 func TestInvalidSettingsGiveReadableErrors(t *testing.T) {
 	for text, want := range map[string]string{
 		"alerts:\n  BotFallbackRateHigh: {above: high}":               "line 2: alerts.BotFallbackRateHigh.above is high; it must be a number, such as 0.3 or 100",
@@ -44,7 +44,7 @@ func TestInvalidSettingsGiveReadableErrors(t *testing.T) {
 		"held_above: -1": "held_above is -1; it must not be negative",
 		"overrides: [{alerts: {BotFallbackRateHigh: {above: 0.3}}}]":     "overrides[0] names neither bot nor channel",
 		"overrides: [{bot: b, alerts: {BotCSATLow: {below: -1}}}]":       "overrides[0]: BotCSATLow: below is -1; it must be between 1 and 5",
-		"overrides:\n- bot: b\n  alerts:\n    BotEventsLost: {above: 1}": "line 4: there is no setting BotEventsLost here; thresholds.yml has those of rules", // this alert is not per bot
+		"overrides:\n- bot: b\n  alerts:\n    BotEventsLost: {above: 1}": "line 4: there is no setting BotEventsLost here; thresholds.yml has those of rules", // BotEventsLost cannot be overridden per bot
 
 		"conversations_url: chat.example.com/{bot}":                           "conversations_url is chat.example.com/{bot}; it must begin with https:// or http:// and a host",
 		"budgets: [{bot: b, amount: 1.000}]":                                  "line 1: budgets[0].amount is 1.000; write 1000 or 1",

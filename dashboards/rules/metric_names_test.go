@@ -42,7 +42,7 @@ func knownNames(t *testing.T) map[string][]string {
 	for _, r := range records {
 		level, rest, _ := strings.Cut(r.Name, ":")
 		require.NotContains(t, known, r.Name, "recorded twice")
-		if seen, ok := strings.CutSuffix(rest, ":new"); ok { // these series keep all labels
+		if seen, ok := strings.CutSuffix(rest, ":new"); ok { // a ":new" series has the same labels as its source metric
 			known[r.Name] = known[seen]
 			continue
 		}

@@ -32,8 +32,8 @@ type rule struct {
 	Annotations   map[string]string `yaml:"annotations,omitempty"`
 }
 
-// Evaluation intervals. The slow interval is less than half of the five minutes after which a
-// sample goes stale, so that one missed evaluation leaves no gap.
+// Evaluation intervals of rule groups. Samples go stale after five minutes, so the slow interval is
+// less than half of that. One missed evaluation then leaves no gap.
 const (
 	interval     = "1m"
 	slowInterval = "2m"
@@ -117,7 +117,9 @@ func (a *Alert) prometheusRule(cfg Config) rule {
 func (a *Alert) labels() map[string]string {
 	labels := maps.Clone(a.Labels)
 	labels["severity"] = a.Severity
-	for _, name := range []string{"override", "budget"} { // these values come from users, and Prometheus expands labels as templates
+	// Escape "{{" in the label values that come from the user's settings, because Prometheus
+	// expands labels as templates.
+	for _, name := range []string{"override", "budget"} {
 		if value, ok := labels[name]; ok {
 			labels[name] = strings.ReplaceAll(value, "{{", `{{ "{{" }}`)
 		}
@@ -125,9 +127,9 @@ func (a *Alert) labels() map[string]string {
 	return labels
 }
 
-// annotations returns the alert's annotations for Prometheus or Grafana. The function text converts
-// a Prometheus template to the target's syntax, and labels is the target's template expression for
-// the alert's labels.
+// annotations returns the alert's annotations for either Prometheus or Grafana. The string argument
+// is how templates refer to the alert's labels: "$labels" in Prometheus and ".Labels" in Grafana.
+// The function argument converts a Prometheus template to the required syntax.
 func (a *Alert) annotations(cfg Config, labels string, text func(string) string) map[string]string {
 	link := strings.TrimSuffix(cfg.GrafanaURL, "/") + "/d/" + collectors.DashboardOf(a.Module)
 	for i, l := range a.Dashboard {

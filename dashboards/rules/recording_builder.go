@@ -25,10 +25,11 @@ type recordedCount struct {
 	name  string
 	count collectors.Count
 	by    []metric.Label
-	whole *recordedCount // if set, its series supply zeros until this count has series of its own
+	whole *recordedCount // optional denominator; while this count has no series, 0 is recorded for each of its series
 }
 
-// count derives the recorded name of a count from its metric and its label filters.
+// count prepares a count for recording. It derives the recorded name from the metric's name and
+// label filters, such as bot_messages_user for bot_messages_total{sender="user"}.
 func count(c collectors.Count, per ...metric.Label) recordedCount {
 	s := c.Series[0]
 	name := strings.TrimSuffix(s.Metric.Name, "_total") + [...]string{collectors.ReadCount: "_count", collectors.ReadSum: "_sum"}[s.Read]
@@ -42,15 +43,16 @@ func count(c collectors.Count, per ...metric.Label) recordedCount {
 	return recordedCount{name: name, count: c, by: groupLabels(c, per)}
 }
 
-// as renames the count to the name of the metric d, without _total, followed by name.
+// as changes the count's recorded name to a metric's name, without _total, followed by the given
+// suffix.
 func (c recordedCount) as(d *metric.Def, name string) recordedCount {
 	c.name = strings.TrimSuffix(d.Name, "_total") + name
 	return c
 }
 
-// ratio records a numerator, a denominator and their ratio for each window, and returns the ratio's
-// name. For the windows in lower, it also records the lower bound of the Wilson score interval,
-// because a ratio of few events is unreliable.
+// ratio adds recording rules for a numerator, a denominator and their ratio in each window, and
+// returns the ratio's name. A ratio of few events is unreliable. For the windows in the last
+// argument, it therefore also records the lower bound of the Wilson score interval.
 func (b *builder) ratio(windows []Duration, part, whole recordedCount, lower ...Duration) string {
 	name := part.name + "_per_" + withoutPrefix(whole.name)
 	for _, w := range windows {
@@ -62,7 +64,8 @@ func (b *builder) ratio(windows []Duration, part, whole recordedCount, lower ...
 	return name
 }
 
-// kpi calls ratio for a KPI whose numerator and denominator get distinct names from count.
+// kpi adds the recording rules for a KPI that is a ratio. It works only if the function count gives
+// the numerator and the denominator different names.
 func (b *builder) kpi(k collectors.KPI, lower ...Duration) {
 	part, whole := count(k.Part), count(k.Whole)
 	if k.Within {
@@ -71,8 +74,11 @@ func (b *builder) kpi(k collectors.KPI, lower ...Duration) {
 	b.ratio(b.cfg.Windows, part, whole, lower...)
 }
 
-// wilsonBound records one bound of the Wilson score interval for k out of n, which is (k + z²/2 ± z
-// √(k (n-k)/n + z²/4)) / (n + z²). The side is "+" or "-".
+// wilsonBound records one bound of the Wilson score interval, which is a confidence interval for a
+// ratio. The side is "+" for the upper bound and "-" for the lower. For k out of n events, the
+// bounds are:
+//
+//	(k + z²/2 ± z √(k (n-k)/n + z²/4)) / (n + z²)
 func (b *builder) wilsonBound(part, whole recordedCount, name, op, side string, w Duration) {
 	z := b.zScore()
 	b.derived(whole.by, name, op, w, "(%[1]s + %[3]v %[4]s %[5]v * sqrt(clamp_min(%[1]s * (1 - %[1]s / (%[2]s > 0)), 0) + %[6]v)) / (%[2]s "+

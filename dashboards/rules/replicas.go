@@ -37,7 +37,8 @@ func (c *Config) checkReplicaLabels(w *Warnings) {
 	c.Replicas = labels
 }
 
-// separatesKPIs reports whether queries group by a label, or add up the series that differ in it.
+// separatesKPIs reports whether a label distinguishes series that hold different data, such as bot
+// or partition. Using it as a replica label would wrongly merge those series.
 func separatesKPIs(label string) bool {
 	names := []string{promql.Job.Name, promql.LE.Name, promql.Partition.Name}
 	for _, module := range catalog() {

@@ -76,7 +76,8 @@ func TestSourceContainsNoMetricNameLiterals(t *testing.T) {
 	}
 }
 
-// All settings belong to an alert, and every alert has complete texts.
+// Every entry in the alert settings belongs to an existing alert, and every alert has a complete
+// summary, description and documentation.
 func TestEveryAlertIsComplete(t *testing.T) {
 	_, alerts, err := Rules(Defaults().withExampleBudget())
 	require.NoError(t, err)
@@ -97,7 +98,7 @@ func TestEveryAlertIsComplete(t *testing.T) {
 		require.Contains(t, a.Summary, ": ", "the summary must explain the impact after a colon")
 		require.Regexp(t, `^[A-Z].*[.]$`, a.Meaning, a.Name)
 		for _, text := range []string{a.Summary, a.Description} {
-			read := expand(t, grafanaText(text), 12) // the text of a notification
+			read := expand(t, grafanaText(text), 12) // the text as a user would read it in a notification
 			require.Regexp(t, `^\S+( \S+){7,}[.]$`, read, "%s needs a whole sentence", a.Name)
 			require.NotRegexp(t, `(?i)\b(todo|tbd|fixme|xxx)\b|%!|no value`, read, "%s is not finished", a.Name)
 		}

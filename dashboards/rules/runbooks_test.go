@@ -17,13 +17,13 @@ var legacyAlerts = map[string]string{
 	"BotHandoverRateAboveLastWeek": "BotHandoverRateHigh",
 	"BotHandoverWaitingNow":        "BotHandoverWaitLong",
 	"BotLabelOverflow":             "BotSeriesNearLimit",
-	"BotMemoryNearLimit":           "", // every cluster already has a memory alert
+	"BotMemoryNearLimit":           "", // has no replacement, because clusters have their own memory alerts
 	"BotModelLatencyHigh":          "BotAnswersSlow",
 }
 
 var (
 	codeSpan        = regexp.MustCompile("(?s)```.*?```|`[^`]*`")
-	placeholderWord = regexp.MustCompile(`\b[A-Z]{1,}\b`) // a value that the reader fills in
+	placeholderWord = regexp.MustCompile(`\b[A-Z]{1,}\b`) // an upper-case word in a runbook command, which the reader replaces
 	codeFence       = regexp.MustCompile("(?s)```(\\w+)\n(.*?)\n```")
 	runbookLayout   = regexp.MustCompile(`(?s)^# (\w+)\n\n\*\*Means\*\* .*\n\n\*\*\[Look\]\(README\.md\)\*\* .*\n\n\*\*Do\*\*[ \n]`)
 )

@@ -258,7 +258,7 @@ func checkSettings(s settings) error {
 // "most".
 type valueRange struct {
 	min, max float64
-	lenient  bool // earlier releases accepted any value from 0 up, so such a value causes only a warning
+	lenient  bool // values out of range cause only a warning unless negative, because earlier releases accepted them
 }
 
 func rangeOf(f reflect.StructField) valueRange {
@@ -280,7 +280,8 @@ func (s valueRange) String() string {
 	return fmt.Sprintf("between %v and %v", s.min, s.max)
 }
 
-// check returns an error for a value that no release accepted.
+// check returns an error if a value is negative, or if it is out of range and the range is not
+// lenient.
 func (s valueRange) check(name string, value float64) error {
 	if math.IsInf(s.max, 1) {
 		return errorIf(name, value, value < 0, "must not be negative")
@@ -288,8 +289,8 @@ func (s valueRange) check(name string, value float64) error {
 	return errorIf(name, value, value < 0 || !s.lenient && s.excludes(value), "must be "+s.String())
 }
 
-// errorIf returns nil unless invalid is true. The error names the setting, its value and the
-// requirement that it violates.
+// errorIf returns an error about a setting if the condition is true, and nil otherwise. The error
+// names the setting, its value and the requirement that it violates.
 func errorIf(setting string, value any, invalid bool, must string) error {
 	if !invalid {
 		return nil

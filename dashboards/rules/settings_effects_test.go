@@ -156,7 +156,7 @@ overrides: [{bot: "a & b", channel: web, alerts: {BotCSATLow: {below: 2, severit
 		read := func(name string) string {
 			return history{}.expandAnnotation(t, r.Annotations[name], promql.Sample{Metric: labels.FromMap(labelSet)})
 		}
-		if chats := read("conversations_url"); slices.Contains(a.Expr.Labels(), "channel") { // starts three hours before the alert
+		if chats := read("conversations_url"); slices.Contains(a.Expr.Labels(), "channel") { // the link's time range starts three hours before the alert
 			require.Equal(t, "https://chat.example.com/a+%26+b/%231?from=-10800000&to=3600000", chats)
 		} else {
 			require.Empty(t, chats, a.Name)
@@ -168,8 +168,8 @@ overrides: [{bot: "a & b", channel: web, alerts: {BotCSATLow: {below: 2, severit
 	}
 }
 
-// The README and thresholds.yml describe each alert once. The latter also lists all of its
-// conditions and explains each setting.
+// The generated README and thresholds.yml each describe every alert once. In addition,
+// thresholds.yml lists all of an alert's conditions and explains each setting.
 func TestAlertsAndSettingsAreDocumented(t *testing.T) {
 	files, err := Generate(Defaults())
 	require.NoError(t, err)

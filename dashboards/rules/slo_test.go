@@ -13,8 +13,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
 
-// An SLO's error budget must stay defined across periods without traffic. Sloth divides the error
-// query by the total query and averages the ratio over the SLO period.
+// An SLO's error budget must stay defined across periods without traffic. The test emulates Sloth,
+// the SLO rule generator, which divides the error query by the total query and averages the ratio
+// over the SLO period.
 func TestSLOErrorRatiosSurviveQuietPeriods(t *testing.T) {
 	b, err := os.ReadFile(deploy + "/prometheus/slo.yaml")
 	require.NoError(t, err)
@@ -31,8 +32,9 @@ func TestSLOErrorRatiosSurviveQuietPeriods(t *testing.T) {
 	}
 	require.NoError(t, yaml.Unmarshal(b, &file))
 	require.Len(t, file.SLOs, 3)
-	const tenth, rest, all = " 0+1x120 120x20 120+1x600", " 0+9x120 1080x20 1080+9x600", " 0+10x120 1200x20 1200+10x600" // each has 20 minutes without traffic
-	for _, bound := range []string{`"`, `.0"`} {                                                                         // bucket bounds before and since Prometheus 3
+	// These counters model 10%, 90% and 100% of the traffic. Each has 20 minutes without traffic.
+	const tenth, rest, all = " 0+1x120 120x20 120+1x600", " 0+9x120 1080x20 1080+9x600", " 0+10x120 1200x20 1200+10x600"
+	for _, bound := range []string{`"`, `.0"`} { // Prometheus 2 stores le="10", and Prometheus 3 stores le="10.0"
 		var past promtest.History
 		for _, series := range []string{
 			`bot_response_seconds_count{sender="bot"}` + all, `bot_response_seconds_bucket{sender="bot",le="10` + bound + `}` + rest,

@@ -50,7 +50,9 @@ func (sel selection) trafficStopped(s NoTraffic) {
 		return sel.minCountAround(messages, hour, d).Where(">", threshold)
 	}
 	lately := func(threshold float64) promql.Expr { return sel.count(messages, 6*hour, 0).Where(">", threshold) }
-	today := func(threshold float64) promql.Expr { // still true hours into an outage
+	// Use the busiest recent 6-hour window, so that this condition stays true several hours into an
+	// outage.
+	today := func(threshold float64) promql.Expr {
 		return sel.count(messages, 6*hour, 0).Over("max_over_time", (6*hour).window(), hour.window()).Where(">", threshold)
 	}
 	certain := func(threshold float64) promql.Expr {
@@ -114,9 +116,10 @@ func (d Date) MarshalYAML() (any, error) {
 	return fmt.Sprintf("%04d-%02d-%02d", d.Year, d.Month, d.Day), nil
 }
 
-// during returns an expression that has a result while the evaluation time minus ago falls on the
-// date in the given zone. PromQL supports only UTC, so it applies the zone's offset at noon on that
-// date. For a recurring date, it uses the offset in 2024.
+// during returns an expression that has a result while it is this date in the given time zone. The
+// parameter "ago" tests an earlier time instead of the evaluation time. PromQL supports only UTC,
+// so the expression adds the zone's UTC offset at noon on the date. For a recurring date, it uses
+// the offset in 2024.
 func (d Date) during(zone string, ago Duration) promql.Expr {
 	location, err := configfile.Zone(zone, time.LoadLocation)
 	if err != nil {

@@ -7,8 +7,9 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// Muting starts at midnight in the configured zone. It lasts until the alert's window no longer
-// overlaps the muted day, which is three hours for a bot that had no messages earlier that day.
+// On a day listed in mute_days, BotTrafficStopped is muted from midnight in the configured time
+// zone. It stays muted until the alert's window no longer overlaps that day. For a bot that had no
+// messages earlier that day, the window is three hours.
 func TestTrafficAlertsDoNotFireOnMutedDays(t *testing.T) {
 	cfg, err := decodeConfig(`
 alerts: {BotTrafficStopped: {mute_days: [1970-01-08, 1971-01-10], time_zone: Europe/Rome}}

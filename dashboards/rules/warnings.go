@@ -17,8 +17,9 @@ func (w *Warnings) Add(setting string, value any, advice string) {
 	*w = append(*w, fmt.Sprintf("%s is %v; %s", setting, value, advice))
 }
 
-// Check returns an error that identifies the first setting that no release accepted. It adds a warning for each doubtful setting, and
-// replaces values that would keep Prometheus or Kubernetes from loading the generated files.
+// Check validates the configuration. It returns an error for the first invalid setting. For a
+// doubtful value that an earlier release accepted, it adds a warning instead. It also replaces
+// values that would keep Prometheus or Kubernetes from loading the generated files.
 func (c *Config) Check(w *Warnings) error {
 	if err := c.checkLinks(w); err != nil {
 		return err
@@ -43,7 +44,7 @@ func (c *Config) Check(w *Warnings) error {
 // inherited values, so that each mistake is reported once.
 func warnAboutNumbers(w *Warnings, path string, s, inherited settings) {
 	if spend, ok := s.(Spend); ok && spend.fixed() {
-		spend.Factor = 1 // the factor 0 is out of range, but has a documented meaning
+		spend.Factor = 1 // a factor of 0 validly means "fixed limit", so avoid the range warning
 		s = spend
 	}
 	v, parent := reflect.ValueOf(s), reflect.ValueOf(inherited)
@@ -54,7 +55,7 @@ func warnAboutNumbers(w *Warnings, path string, s, inherited settings) {
 		}
 		value, name, allowed := v.Field(i).Float(), path+"."+f.Tag.Get("yaml"), rangeOf(f)
 		switch {
-		case math.Float64bits(value) == math.Float64bits(parent.Field(i).Float()): // NaN is not equal to itself
+		case math.Float64bits(value) == math.Float64bits(parent.Field(i).Float()): // skip inherited values; compare bits because NaN != NaN
 		case math.IsNaN(value):
 			w.Add(name, value, "no comparison with it is true; use a number, or set disabled: true to turn the alert off")
 		case allowed.excludes(value):

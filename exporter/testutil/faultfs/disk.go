@@ -54,8 +54,9 @@ type Call struct {
 	Data []byte // set for Write and WriteAt
 }
 
-// Hook intercepts a call, which do performs. It may skip do, kill the process before or after do,
-// or return a different error.
+// Hook intercepts a file system call. It calls do() to perform the real operation. To inject a
+// fault, it may skip do(), kill the simulated process before or after do(), or return a different
+// error.
 type Hook func(c *Call, do func() error) error
 
 // Disk is an in-memory disk. Synced data always survives PowerCut, and a random part of the
@@ -149,8 +150,9 @@ func (i *inode) writeBack(page, n int) {
 	}
 }
 
-// do runs f through the hook. The call fails if the process is dead or belongs to an earlier
-// generation. A negative generation skips the generation check.
+// do runs a file operation through the hook. It fails with ErrDead if the simulated process was
+// killed, or if the file was opened before the last restart. Operations without an open file pass a
+// negative generation to skip the second check.
 func (d *Disk) do(generation int, c *Call, f func() error) error {
 	alive := func() error {
 		d.mu.Lock()
@@ -304,7 +306,8 @@ type handle struct {
 	lock       bool
 }
 
-// Held always succeeds, because the disk has only one directory.
+// Held always reports that the lock is still held, because the simulated disk has only one
+// directory and one lock.
 func (h *handle) Held() error { return nil }
 
 func (h *handle) do(op Op, f func() error) error {

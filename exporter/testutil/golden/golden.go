@@ -38,7 +38,8 @@ func File(t testing.TB, path, got string) {
 	Equal(t, path, read(t, path, got, Updating()), got)
 }
 
-// Equal compares got with the expected result want. The name identifies the file or the section that want came from.
+// Equal fails the test with a diff if the actual text differs from the expected text. The name
+// identifies the file or the section that holds the expected text.
 func Equal(t testing.TB, name, want, got string) {
 	t.Helper()
 	if want != got {

@@ -46,8 +46,11 @@ func Run(t testing.TB, cmd *exec.Cmd) string {
 	return string(out)
 }
 
-// Tool returns the path of a program that an environment variable names, and skips the test if the variable is empty. The test's
-// cached result then depends on the files in deploy, which such programs load, and on the program itself if it is inside the module.
+// Tool returns the path of an external program, such as Prometheus, from the given environment
+// variable. It skips the test if the variable is empty.
+//
+// Tool also makes Go's test cache rerun the test when a file in deploy changes, because these
+// programs load those files. The same applies to the program itself if it is inside the module.
 func Tool(t testing.TB, variable string) string {
 	t.Helper()
 	testutil.Slow(t)
@@ -73,7 +76,8 @@ func Program(t testing.TB) string {
 	return filepath.Join(built.dir, "bot-exporter")
 }
 
-// Build compiles a main package into dir, with the flags of a release. The test's cached result then depends on the package's sources.
+// Build compiles a main package into dir, with the same flags as a release build. It also makes
+// Go's test cache rerun the test when the package's sources change.
 func Build(pkg, dir string) error {
 	if err := dependOnSources(pkg); err != nil {
 		return err

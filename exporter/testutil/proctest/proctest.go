@@ -17,9 +17,9 @@ import (
 // a heavily loaded machine.
 const Timeout = 3 * time.Minute
 
-// Until polls ok until it returns true. After Timeout it fails the test and prints the result of
-// describe, which may be nil. Both functions run on the test's goroutine, so they may fail the
-// test.
+// Until polls a condition until it is true. After Timeout, it fails the test and prints the result
+// of the optional describe function. Both callbacks run on the test's goroutine, so they may fail
+// the test.
 func Until(t testing.TB, what string, ok func() bool, describe func() string) {
 	t.Helper()
 	for start, pause := time.Now(), time.Millisecond; !ok(); pause = min(2*pause, 20*time.Millisecond) {
@@ -35,9 +35,9 @@ func Until(t testing.TB, what string, ok func() bool, describe func() string) {
 	}
 }
 
-// Loopback returns a loopback IP address for servers that restart on the same port. On Linux the
-// address is unique to this process. On 127.0.0.1, any outgoing connection could take the port
-// while the server is down.
+// Loopback returns a loopback IP address for test servers that restart on the same port. On Linux
+// the address is unique to this process. This keeps the port free while the server is down, whereas
+// on 127.0.0.1 any outgoing connection could take it.
 func Loopback() string {
 	if runtime.GOOS != "linux" {
 		return "127.0.0.1"

@@ -67,8 +67,8 @@ func Do(client *http.Client, req *http.Request) (status int, body string) {
 	return resp.StatusCode, string(b)
 }
 
-// Drain downloads a path over a new connection, discards the body and returns its size. accept is
-// the Accept header, and gzip requests compression.
+// Drain downloads a path over a new connection, discards the body and returns its size. The other
+// arguments set the Accept header and request gzip compression.
 func (s *Server) Drain(path, accept string, gzip bool) (size int64, err error) {
 	req, err := http.NewRequestWithContext(context.Background(), http.MethodGet, s.URL()+path, http.NoBody)
 	if err != nil {
@@ -157,8 +157,9 @@ func OpenFiles(t testing.TB) int {
 	return len(list)
 }
 
-// CheckLeaks detects resource leaks. It records the counts that usage returns, such as open files
-// and goroutines, and returns a function that waits until no count exceeds its recorded value.
+// CheckLeaks detects resource leaks. It calls usage() to record the initial counts of resources,
+// such as open files and goroutines. The returned function waits until no count exceeds its initial
+// value, and fails the test on timeout.
 func CheckLeaks(t testing.TB, usage func() []int) func() {
 	before := usage()
 	return func() {

@@ -1,6 +1,8 @@
 package scenario
 
-// AlternativeSettings has two YAML values for every setting that affects counting: a higher and a lower one, where they are ordered.
+// AlternativeSettings holds two test values, in YAML, for every setting that affects counting.
+// Tests use them to change a setting. For numbers and durations, the first value is high and the
+// second is low.
 var AlternativeSettings = map[string][2]string{
 	"events.type_prefix":     {"com.acme.bot.", "b."},
 	"events.max_bytes":       {"100_000", "1024"},

@@ -18,9 +18,11 @@ const cpuLimit = 30 * time.Second
 // maxPrintedBytes is how many bytes of each input are printed.
 const maxPrintedBytes = 4 << 10
 
-// Watch panics unless done is called before the process has used 30 s of CPU time. Use it as defer
-// watchdog.Watch(input)(). The panic prints the inputs and all goroutine stacks. It ends the whole
-// process, because Go cannot stop a single goroutine.
+// Watch panics if the process uses another 30 s of CPU time before the returned function is called.
+// The panic prints the inputs and all goroutine stacks. It ends the whole process, because Go
+// cannot stop a single goroutine. Use it like this:
+//
+//	defer watchdog.Watch(input)()
 func Watch(inputs ...any) (done func()) {
 	from, ended := cpuTime(), make(chan struct{})
 	go func() {
@@ -58,9 +60,9 @@ func formatInputs(inputs []any) string {
 	return strings.Join(texts, ", ")
 }
 
-// Long returns one string of about size bytes for each form. A form is a prefix, a part to repeat
-// and a suffix. These inputs expose quadratic parsers, which need minutes for half a megabyte,
-// while linear parsers finish almost instantly.
+// Long builds long, repetitive parser inputs of about the given size in bytes. Each form is a
+// prefix, a part to repeat and a suffix, and gives one input. These inputs expose quadratic
+// parsers, which need minutes for half a megabyte, while linear parsers finish almost instantly.
 func Long(size int, forms ...[3]string) []string {
 	all := make([]string, len(forms))
 	for i, f := range forms {
