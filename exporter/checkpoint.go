@@ -17,18 +17,22 @@ type Checkpoint struct {
 	Fingerprint string // encodes the settings that affect the metrics
 	KeyID       string // identifies the pseudonymization key without revealing it
 
-	History []stream.Applied // a sample of the applied messages, oldest first; compared with the stream to detect a lost tail
-	Gate    uint64           // KPIs are withheld until this sequence number, to make up for scraped messages that the stream lost
-	Lost    uint64           // number of messages that the broker lost after they had been applied or scraped
+	// History is a sample of the applied messages, oldest first. The engine compares it with the
+	// stream to find out whether the broker has lost messages.
+	History []stream.Applied
+	// Gate is the sequence number that the engine must reach before it serves KPIs. It is greater
+	// than Seq if an earlier scrape included more messages than this state does.
+	Gate uint64
+	Lost uint64 // number of messages that the broker lost after they had been applied or scraped
 
 	Sections []codec.Section         // the state to be written by Save
 	Raw      []collectors.RawSection // the state as read by Load
 	Size     int64                   // bytes written by Save or read by Load
 }
 
-// restoreState returns the checkpoint's state and the settings that produced it. It fails if the
-// checkpoint belongs to another partition or pseudonymization key, because continuing would mix
-// incompatible data.
+// restoreState decodes the checkpoint's KPI state and returns it with the settings that produced
+// it. It fails if the checkpoint was written for a different partition or with a different
+// pseudonymization key than c has, because continuing would mix incompatible data.
 func (cp *Checkpoint) restoreState(c config.Config) (*collectors.Set, config.Config, error) {
 	if saved := config.PartitionOf(cp.Fingerprint).String(); saved != c.Partition.String() {
 		return nil, c, fmt.Errorf("checkpoint does not fit: --partition is %s, the checkpoint has %s; give each partition a storage path of "+
@@ -59,8 +63,9 @@ func wrapRestoreError(err error) error {
 const RecountHint = "to count again what the stream still holds, move the files checkpoint-* out of the folder checkpoints in " +
 	"--storage.path: what only they know is lost, such as the totals of messages that the stream has dropped"
 
-// Store persists checkpoints and the scrape watermark. SetWatermark may run concurrently with the
-// other methods, but those must be called by one goroutine at a time.
+// Store persists checkpoints and the scrape watermark, which is the stream position of the last
+// scrape. SetWatermark may run concurrently with the other methods. All other methods must be
+// called by one goroutine at a time.
 type Store interface {
 	// Load returns the newest intact checkpoint. It returns ErrNoCheckpoint if there are no
 	// checkpoints, and ErrDamaged if all are damaged. Any other error must abort startup, so that
@@ -70,8 +75,8 @@ type Store interface {
 	// the previous checkpoint.
 	Save(*Checkpoint) error
 	// Watermark returns the stream position of the last scrape, or a zero position if there was no
-	// scrape. Of the Applied fields, only Seq and Count are set. After a power failure, the
-	// watermark may be out of date, or it may be damaged, which is an error.
+	// scrape. The position's Time and Hash fields are not stored. After a power failure, the
+	// watermark may be out of date or damaged. If it is damaged, Watermark returns an error.
 	Watermark() (stream.Position, error)
 	// SetWatermark replaces the scrape watermark so that it survives a process crash. It is called
 	// for every scrape, so it must not wait for the disk to sync.

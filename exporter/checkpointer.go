@@ -14,10 +14,11 @@ import (
 )
 
 // checkpointer decides when a checkpoint is due and writes checkpoints one at a time in the
-// background. The engine stops applying messages only while the state is being frozen.
+// background. The engine pauses only while it takes a snapshot of the state, not during the write.
 //
-// If restored is called, it must be called before start. All other methods except start and stop
-// are safe for concurrent use, but calls to setInterval must not overlap each other.
+// The restored method may only be called before the start method. The start and stop methods are
+// not safe for concurrent use. The other methods are, except that two calls to setInterval must not
+// overlap.
 type checkpointer struct {
 	store       Store
 	log         *slog.Logger
@@ -29,14 +30,14 @@ type checkpointer struct {
 	done        chan struct{}
 	wg          sync.WaitGroup
 
-	writing      sync.Mutex       // held while a checkpoint is written; guards exists, epoch and counters
+	writing      sync.Mutex       // held while a checkpoint is written; guards the next three fields
 	exists       bool             // whether a checkpoint has been saved or restored
-	epoch        uint64           // epoch of the last checkpoint
+	epoch        uint64           // stream.Position.Epoch of the last checkpoint
 	counters     *counterSnapshot // counter values in the last checkpoint
 	seq          atomic.Uint64    // sequence number of the last checkpoint
-	attemptedSeq atomic.Uint64    // sequence number of the last attempt, even if it failed
-	failures     atomic.Int32     // consecutive failures that a restart might fix
-	unsaved      atomic.Bool      // whether the last attempt failed
+	attemptedSeq atomic.Uint64    // sequence number of the last attempt to write a checkpoint, even if it failed
+	failures     atomic.Int32     // number of consecutive failed writes that a restart might fix
+	unsaved      atomic.Bool      // whether the last attempt to write a checkpoint failed
 	// savedAt is the last time at which the checkpoint was known to be up to date, or the start
 	// time. It includes a monotonic clock reading, so changes to the system clock do not affect it.
 	savedAt atomic.Pointer[time.Time]
@@ -53,7 +54,8 @@ func newCheckpointer(cfg config.Config, store Store, log *slog.Logger, metrics *
 	return c
 }
 
-// restored records the checkpoint that the state was restored from.
+// restored tells the checkpointer which checkpoint was loaded at startup, and what its counter
+// values were.
 func (c *checkpointer) restored(cp *Checkpoint, state *counterSnapshot) {
 	c.exists, c.epoch, c.counters = true, cp.Epoch, state
 	c.seq.Store(cp.Seq)
@@ -80,7 +82,7 @@ func (c *checkpointer) trigger() {
 // setInterval changes the checkpoint interval without blocking.
 func (c *checkpointer) setInterval(d time.Duration) {
 	select {
-	case <-c.interval: // discard a previous interval that loop has not read yet
+	case <-c.interval: // discard any earlier interval that the background loop has not read yet
 	default:
 	}
 	c.interval <- d
@@ -108,7 +110,7 @@ func (c *checkpointer) loop() {
 		case <-tick.C:
 		case <-c.due:
 		}
-		_ = c.save() // save counts and logs the error, and the next tick retries
+		_ = c.save() // the error has already been counted and logged, and the write is retried at the next interval
 	}
 }
 
@@ -155,9 +157,10 @@ func (c *checkpointer) save() error {
 	return nil
 }
 
-// maxCheckpointFailures is the number of consecutive failures, such as fsync or rename errors,
-// after which the process reports itself unhealthy, because a restart may move it to another disk.
-// Errors that match isFullOrReadOnly are not counted.
+// maxCheckpointFailures is the number of consecutive failed checkpoint writes after which the
+// process reports itself unhealthy. The aim is to get restarted, possibly on another disk, after
+// errors such as a failed fsync or rename. A full or read-only disk does not count as a failure
+// here (see isFullOrReadOnly).
 const maxCheckpointFailures = 3
 
 // healthy reports whether checkpoints can be written. It ignores failures that a restart cannot

@@ -31,7 +31,7 @@ func TestCheckpointTriggers(t *testing.T) {
 		t.Helper()
 		r.waitFor("a checkpoint is saved", func() bool { return store.newest().Seq >= least })
 	}
-	saved(1000) // caught up
+	saved(1000) // catching up triggers a checkpoint
 	b.publish(all[1000:2000]...)
 	r.waitLive(2000)
 	require.EqualValues(t, 1000, store.newest().Seq)
@@ -58,7 +58,8 @@ func TestCheckpointTriggers(t *testing.T) {
 	saved(5001)
 }
 
-// Three consecutive failures make the engine unhealthy, unless a restart cannot fix them.
+// Three consecutive failed checkpoint writes make the engine unhealthy. Failures that a restart
+// cannot fix, such as a full disk, do not count.
 func TestRepeatedCheckpointFailuresMakeEngineUnhealthy(t *testing.T) {
 	t.Parallel()
 	saveError := func(op string, err error) error {
@@ -99,7 +100,8 @@ func TestRepeatedCheckpointFailuresMakeEngineUnhealthy(t *testing.T) {
 	require.NoError(t, r.close())
 }
 
-// A full disk is retried only after the usual number of messages.
+// If the disk is full, the engine tries to write the next checkpoint only after another
+// CheckpointMessages messages, not after every batch.
 func TestFailedCheckpointIsNotRetriedWithEveryBatch(t *testing.T) {
 	t.Parallel()
 	b, store := newBroker(simulatedMessages(20_000)), &memoryStore{saveErr: syscall.ENOSPC}
@@ -110,7 +112,8 @@ func TestFailedCheckpointIsNotRetriedWithEveryBatch(t *testing.T) {
 	require.ErrorIs(t, r.close(), syscall.ENOSPC, "Run must return the error of the final checkpoint")
 }
 
-// An empty checkpoint would make the next start skip the stream's first message.
+// No checkpoint may be written while the stream does not exist, because an empty checkpoint would
+// make the next start skip the stream's first message.
 func TestNoCheckpointIsSavedWithoutStream(t *testing.T) {
 	t.Parallel()
 	b, store := newBroker(nil), &memoryStore{}
@@ -168,7 +171,8 @@ func TestSourceCloseErrorIsOnlyLogged(t *testing.T) {
 	require.Contains(t, r.log.String(), "no answer")
 }
 
-// The previous checkpoint is kept, so a restart recovers the correct state.
+// A counter that has decreased means that the state in memory is corrupt. The engine must not save
+// that state, so that a restart recovers the correct state from the previous checkpoint.
 func TestStateWithDecreasedCounterIsNotSaved(t *testing.T) {
 	t.Parallel()
 	all, store := simulatedMessages(600), &memoryStore{}
@@ -198,7 +202,8 @@ func TestStateWithDecreasedCounterIsNotSaved(t *testing.T) {
 	require.NoError(t, r.close())
 }
 
-// The check covers every counter and histogram, including those restored from a checkpoint.
+// Before it writes a checkpoint, the engine checks that no counter has decreased. That check must
+// cover every counter and histogram, including the values restored from a checkpoint.
 func TestEveryCounterIsCheckedForDecrease(t *testing.T) {
 	t.Parallel()
 	full := oracle(testConfig(), simulatedMessages(20_000))

@@ -11,14 +11,16 @@ import (
 )
 
 const (
-	// lateThreshold is the event age that suggests a wrong clock or time zone.
+	// lateThreshold is the age at which an event counts as late. The age is the time from the
+	// event's timestamp until the broker stored it. Many late events suggest that the bot has a
+	// wrong clock or time zone.
 	lateThreshold = time.Hour
 	// minConsecutiveLate is the number of consecutive late events needed for a warning. A few late
 	// events are normal, because phones sometimes deliver events late.
 	minConsecutiveLate = 10
 	// skewWarningTTL is how long the status page warns about a bot after its last suspicious event.
 	skewWarningTTL = time.Hour
-	maxSkewedBots  = 100 // maximum number of bots tracked
+	maxSkewedBots  = 100 // maximum number of bots whose suspicious timestamps are tracked
 )
 
 // clockSkewDetector finds bots whose events have implausible timestamps. It is keyed by bot name
@@ -29,10 +31,15 @@ type botSkew struct {
 	stored      int64         // when the broker stored the last suspicious event, in Unix nanoseconds
 	age         time.Duration // age of that event when it was stored; negative if its timestamp was in the future
 	consecutive int           // number of suspicious events since the last timely event
-	outOfBounds bool          // whether an event exceeded time.max_past or time.max_future, and so was counted at its stored time
+	// outOfBounds is true if an event's timestamp was further off than the time.max_past or
+	// time.max_future setting allows. Such an event is counted at the time when the broker stored
+	// it.
+	outOfBounds bool
 }
 
-// observe records the timestamp of an event that was counted.
+// observe checks whether a counted event's timestamp is suspiciously far from the time at which the
+// broker stored the event. The last two arguments are the time.max_past and time.max_future
+// settings.
 func (c *clockSkewDetector) observe(e *event.Event, stored int64, past, future time.Duration) {
 	if !e.HasTime {
 		return

@@ -11,8 +11,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// A bot is reported for an hour after its last event with an out-of-bounds timestamp, or for as
-// long as all its events are late.
+// The status page warns about a bot's clock in two cases. A single timestamp beyond the
+// time.max_past or time.max_future setting causes a warning for one hour. A run of late events
+// causes a warning until the bot sends a timely event.
 func TestClockSkewIsReportedPerBot(t *testing.T) {
 	const past, future = 24 * time.Hour, 5 * time.Minute
 	now := time.Unix(1_800_000_000, 0)
@@ -54,8 +55,9 @@ func TestClockSkewIsReportedPerBot(t *testing.T) {
 	}
 }
 
-// The thresholds are time.max_past and time.max_future, and one hour for late events that are
-// within those bounds.
+// The test checks exactly which timestamps trigger the warning about a bot's clock. Events that are
+// repeatedly at least one hour old trigger it, and so do events that are further in the future than
+// the time.max_future setting allows.
 func TestClockSkewThresholds(t *testing.T) {
 	const past, future = 24 * time.Hour, 5 * time.Minute
 	for late, want := range map[time.Duration]bool{lateThreshold - 1: false, lateThreshold: true, past: true, -future: false, -future - 1: true} {

@@ -18,8 +18,10 @@ import (
 )
 
 const (
-	digestInterval    = 65_536 // sequence numbers between two digests
-	digestPauseFactor = 9      // pause for 9 times as long as a digest took, so that digests use at most a tenth of a core
+	digestInterval = 65_536 // sequence numbers between two digests
+	// digestPauseFactor limits hashing to a tenth of a core. After computing a digest, the digester
+	// pauses for 9 times as long as the computation took.
+	digestPauseFactor = 9
 	digestsKept       = 16
 )
 
@@ -30,24 +32,27 @@ type Digest struct {
 	SHA256   string `json:"sha256"`
 }
 
-// digester computes a digest of the state at each boundary, which is a sequence number that is a
-// multiple of every. Hashing runs in the background, so the engine only waits while the state is
-// being frozen. The digester skips boundaries while the engine is catching up, to avoid slowing it
-// down, and also skips boundaries that follow the previous digest too closely.
+// digester hashes the KPI state at regular points in the stream, so that replicas can be compared.
+// These points are called boundaries. They are the sequence numbers that are multiples of
+// digester.every.
+//
+// Hashing runs in the background, so the engine only waits while a snapshot of the state is taken.
+// The digester skips boundaries while the engine is catching up, to avoid slowing it down. It also
+// skips boundaries that follow the previous digest too closely.
 type digester struct {
-	every       uint64        // distance between two boundaries
+	every       uint64        // number of sequence numbers between two digests
 	pauseFactor time.Duration // pause after a digest, as a multiple of the time that the digest took
-	next        uint64        // next boundary; guarded by Engine.mu
+	next        uint64        // sequence number at which the next digest is due; guarded by Engine.mu
 	wg          sync.WaitGroup
 
 	mu         sync.Mutex
 	busy       bool
 	notBefore  time.Time // earliest time of the next digest
-	generation int       // incremented by reset, so that a digest of the old state is discarded when it completes
+	generation int       // counts the calls to reset, so that a digest that was started before a reset is discarded
 	list       []Digest
 }
 
-// skipTo sets the next boundary to the first boundary after seq.
+// skipTo schedules the next digest for the first multiple of d.every that is greater than seq.
 func (d *digester) skipTo(seq uint64) { d.next = seq - seq%d.every + d.every }
 
 // reset discards the digests of the previous state.
@@ -58,8 +63,10 @@ func (d *digester) reset() {
 	d.list = nil
 }
 
-// compute starts hashing the state for the last boundary at or before seq, unless wanted is false
-// or the digester is busy or pausing. The set must not contain any message after that boundary.
+// compute starts hashing the state in the background. The digest is recorded under seq rounded down
+// to a multiple of d.every, so the state must not include any later message. No digest is computed
+// if the wanted argument is false, if another digest is in progress, or during the pause after a
+// digest.
 func (d *digester) compute(seq uint64, set *collectors.Set, wanted bool) {
 	d.skipTo(seq)
 	boundary, start := seq-seq%d.every, time.Now()
@@ -127,8 +134,8 @@ func (e *Engine) Digests() Digests {
 	}
 }
 
-// digestCollector exports the retained digests as metrics. Each digest is assigned to one of a
-// fixed number of slots, so that new digests do not create new series.
+// digestCollector exports the most recent digests as metrics. The digests take turns using a fixed
+// set of values for the "slot" label, so that new digests do not create new series.
 type digestCollector struct {
 	engine          *Engine
 	value, sequence *prometheus.Desc
@@ -145,7 +152,9 @@ func (c *digestCollector) Describe(ch chan<- *prometheus.Desc) { ch <- c.value; 
 // Collect implements prometheus.Collector.
 func (c *digestCollector) Collect(ch chan<- prometheus.Metric) {
 	slots := map[uint64]Digest{}
-	for _, d := range c.engine.digests.all() { // if boundaries were skipped, two digests may share a slot, and the later wins
+	// If digests were skipped, two of the remaining digests may map to the same slot. The later
+	// digest then replaces the earlier digest.
+	for _, d := range c.engine.digests.all() {
 		slots[d.Sequence/c.engine.digests.every%digestsKept] = d
 	}
 	basis := c.engine.digestBasis()
@@ -160,8 +169,9 @@ func (c *digestCollector) Collect(ch chan<- prometheus.Metric) {
 	}
 }
 
-// digestBasis returns a short hash of everything that must be equal for two digests to be
-// comparable.
+// digestBasis returns the value of the "basis" label of the digest metrics. It is a short hash of
+// the stream's identity, the settings, the key ID and the state version. Two exporters' digests are
+// comparable only if their basis is equal.
 func (e *Engine) digestBasis() string {
 	e.mu.Lock()
 	at, fingerprint := e.position, e.fingerprint

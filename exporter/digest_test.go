@@ -15,8 +15,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// runWithDigests starts an engine that computes a digest every few messages, without pausing
-// between digests.
+// runWithDigests starts an engine that computes a digest of its state at the given interval of
+// messages, without pausing between digests.
 func runWithDigests(t *testing.T, every uint64, source stream.Source, store Store) *runningEngine {
 	t.Helper()
 	return runWith(t, testConfig(frequentCheckpoints), source, store, func(e *Engine) { e.digests.every, e.digests.pauseFactor = every, 0 })
@@ -88,8 +88,8 @@ func TestDigestsMatchStateAtBoundaries(t *testing.T) {
 	}
 }
 
-// Replicas have equal digests even if a replica was upgraded from a release that did not save some
-// sections, such as the last event.
+// Older releases did not save some checkpoint sections, such as the time of the last event. A
+// replica that was upgraded from such a release must still have the same digest as other replicas.
 func TestDigestIsUnchangedByUpgrade(t *testing.T) {
 	set, upgraded := oracle(testConfig(), simulatedMessages(200)), collectors.New(testConfig().KPIs)
 	legacy := slices.DeleteFunc(encodeSections(set.Sections()), func(s collectors.RawSection) bool { return collectors.IsOptionalSection(s.Name) })

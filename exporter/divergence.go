@@ -14,12 +14,13 @@ import (
 type divergenceSearch struct {
 	source  stream.Source
 	at      stream.Position
-	applied []stream.Applied // the applied messages that the history remembers, oldest first
+	applied []stream.Applied // the engine's sample of the applied messages, oldest first
 	info    stream.Info      // the most recently fetched stream information
 	common  stream.Applied   // the last applied message that is also in the stream
 }
 
-// lost returns the number of messages that were applied after the common message.
+// lost returns how many applied messages the stream has lost. These are the messages that were
+// applied after d.common.
 func (d *divergenceSearch) lost() uint64 {
 	newest := d.applied[len(d.applied)-1]
 	return newest.Count - min(newest.Count, d.common.Count)
@@ -35,8 +36,9 @@ const (
 	gone // the message was deleted or dropped by the stream's limits, so the comparison is inconclusive
 )
 
-// find sets d.common. The old and new histories share a prefix and differ after it, so a binary
-// search finds the last remembered message that the stream still has.
+// find looks for the last applied message that is still unchanged in the stream, and stores it in
+// d.common. It can use a binary search, because all applied messages match the stream up to some
+// point, and none match after that point.
 func (d *divergenceSearch) find(ctx context.Context) error {
 	lo, hi := -1, len(d.applied) // messages up to index lo match, and messages from index hi on differ
 	missing := map[int]bool{}
@@ -55,8 +57,9 @@ func (d *divergenceSearch) find(ctx context.Context) error {
 	}
 }
 
-// probe compares the remembered message that is closest to the midpoint of lo and hi, skipping
-// messages that are gone.
+// probe performs one step of the binary search. It compares the message in the middle of
+// d.applied[lo+1:hi] with the stream, and returns its index and the result. If that message has
+// been deleted from the stream, probe tries the nearest neighbors instead.
 func (d *divergenceSearch) probe(ctx context.Context, lo, hi int, missing map[int]bool) (int, comparison, error) {
 	middle := (lo + hi) / 2
 	for step := range hi - lo {
@@ -74,8 +77,9 @@ func (d *divergenceSearch) probe(ctx context.Context, lo, hi int, missing map[in
 	return 0, gone, nil
 }
 
-// compareNewest compares the newest remembered message that the stream still has. It returns gone
-// if there is no such message.
+// compareNewest finds the newest message in d.applied that has not been deleted from the stream,
+// and compares it with the stream's message at the same sequence number. If all have been deleted,
+// the result is the constant gone.
 func (d *divergenceSearch) compareNewest(ctx context.Context) (stream.Applied, comparison, error) {
 	for _, k := range slices.Backward(d.applied) {
 		if k.Seq < d.info.First { // all older messages have been dropped too
@@ -109,22 +113,27 @@ func (d *divergenceSearch) next(ctx context.Context, seq uint64) (m *stream.Mess
 	return m, err
 }
 
-// resolveGap sets d.common, given the indexes of the last remembered message that matches and the
-// first that differs. The history may have omitted messages between those two.
+// resolveGap finishes the binary search and sets d.common. d.applied[lo] is the last message known
+// to match the stream, and d.applied[hi] is the first message known to differ. Because d.applied is
+// only a sample, the last matching message may lie between the two.
 func (d *divergenceSearch) resolveGap(ctx context.Context, lo, hi int) error {
 	if lo < 0 {
 		return unrelatedStreamError{fmt.Errorf("the stream has none of the %d messages that the checkpoint can identify", len(d.applied))}
 	}
 	d.common = d.applied[lo]
 	if hi == len(d.applied) || d.applied[hi].Count-d.common.Count == uint64(hi-lo) {
-		return nil // the history omits nothing between lo and hi, and all those messages are gone
+		return nil // the sample has every message between the two indexes, and the stream has deleted them all
 	}
 	return d.bisectByTime(ctx, d.common, d.applied[hi])
 }
 
-// bisectByTime finds the last common message between lo and hi by comparing stored times. A message
-// that was stored after the newest applied message must be new. If the broker's clock went
-// backwards, a new message would look old, so bisectByTime returns an error when it detects that.
+// bisectByTime finds the last applied message that is still in the stream, somewhere between the
+// messages lo and hi. The messages in that range were not sampled, so it has only their stored
+// times to go by. A message that was stored after the newest applied message cannot have been
+// applied.
+//
+// If the broker's clock went backwards, a new message would look as if it had been applied.
+// bisectByTime returns an error when it detects such a clock change.
 func (d *divergenceSearch) bisectByTime(ctx context.Context, lo, hi stream.Applied) error {
 	newest := d.applied[len(d.applied)-1].Time
 	clockError := func(m *stream.Message) error {
@@ -138,7 +147,9 @@ func (d *divergenceSearch) bisectByTime(ctx context.Context, lo, hi stream.Appli
 	case m != nil && m.Time <= newest:
 		return clockError(m)
 	}
-	common, end := lo, hi.Seq // common is an old message; the message at end is new or was never stored
+	// Invariant: the message in the variable common was applied, and the stream's message at the
+	// sequence number in the variable end was not applied or does not exist.
+	common, end := lo, hi.Seq
 	for end-common.Seq > 1 {
 		middle := common.Seq + (end-common.Seq)/2
 		m, err := d.next(ctx, middle-1)

@@ -8,11 +8,14 @@
 // of a batch. Checkpoints and scrapes take the same mutex, so they always see the state between two
 // batches. Package web reads the state through [Engine.Read], and package expose renders it.
 //
-// The hard invariant is that every message is counted exactly once and that no scraped counter ever
-// decreases. Three rules ensure this. First, the state and the position are saved in the same
-// checkpoint, so a restart continues right after the last message in the state. Second, KPIs are
-// withheld until the engine has caught up. This means that it has applied every message that was in
-// the stream at startup, and has reached the scrape watermark, which is the persisted position of
-// the last scrape. Third, messages from a stream other than the checkpoint's stream are applied
-// only if the mismatch policy allows it.
+// The engine guarantees that every message is counted exactly once and that no scraped counter ever
+// decreases. Three rules ensure this:
+//
+//   - The state and the position are saved in the same checkpoint, so a restart continues right
+//     after the last message in the state.
+//   - KPIs are withheld from scrapes until the engine has caught up. It must have applied every
+//     message that was in the stream at startup. It must also have reached the scrape watermark,
+//     which is the persisted position of the last scrape.
+//   - Messages from a stream other than the checkpoint's stream are applied only if the
+//     --on-stream-mismatch policy allows it.
 package exporter

@@ -16,13 +16,14 @@ import (
 const TraceSourcePrefix = "/opentelemetry/"
 
 const (
-	// trackedChats is the size of the table of recent chats. It can be small, because the two
-	// copies of a message arrive within seconds of each other.
+	// trackedChats is the number of recent chats that are checked for double counting. It can be
+	// small, because a message that is reported both in a trace and as an event arrives twice
+	// within seconds.
 	trackedChats = 4096
 	// doubleCountWarningTTL is how long the status page warns about a bot after its last
 	// double-counted message.
 	doubleCountWarningTTL = time.Hour
-	maxDoubleCountedBots  = 100 // maximum number of bots tracked
+	maxDoubleCountedBots  = 100 // maximum number of bots that the status page warns about
 )
 
 // doubleCountDetector finds bots whose chats arrive both as traces and as events, which causes each
@@ -30,7 +31,7 @@ const (
 // and it is not saved in checkpoints.
 type doubleCountDetector struct {
 	seed     maphash.Seed
-	chats    []chatSources    // indexed by hash; on a collision, the newer chat replaces the older chat
+	chats    []chatSources    // hash table of recent chats; on a collision, the newer chat replaces the older chat
 	lastSeen map[string]int64 // stored time of each bot's last double-counted message
 }
 
@@ -40,7 +41,8 @@ type chatSources struct {
 	traces, events bool
 }
 
-// observe records the source of a user message that was counted.
+// observe records whether a counted user message came from a trace or from an event. It logs a
+// warning the first time that a bot has a chat with both kinds.
 func (d *doubleCountDetector) observe(e *event.Event, stored int64, log *slog.Logger) {
 	traced := strings.HasPrefix(e.Source, TraceSourcePrefix)
 	if d.chats == nil {

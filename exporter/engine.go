@@ -26,17 +26,19 @@ type Engine struct {
 	checkpointer *checkpointer
 	watermark    scrapeWatermark
 	digests      digester
-	shortSince   time.Time // when a replicated stream was first seen to be missing its tail; zero if it is complete
-	reloading    sync.Mutex
-	loadErr      error // why no checkpoint could be loaded; reset to nil once recounting has started
-	freshStart   bool  // whether the engine started without a checkpoint
+	// shortSince is the time at which a replicated stream was first seen to lack its newest
+	// messages. It is zero if no messages are missing.
+	shortSince time.Time
+	reloading  sync.Mutex
+	loadErr    error // why no checkpoint could be loaded; set to nil once the engine recounts the stream instead
+	freshStart bool  // whether the engine started without a checkpoint
 
-	decoderConfig atomic.Pointer[event.Config] // mirrors active.Events, so that the prefetch goroutine needs no lock
+	decoderConfig atomic.Pointer[event.Config] // a copy of e.active.Events that the decoding goroutine can read without the lock
 
 	mu              sync.Mutex    // guards the fields below; held while applying a batch or copying the state
 	active          config.Config // the settings in effect, which are initially the checkpoint's settings
-	fingerprint     string        // fingerprint of active
-	settingsPending bool          // whether cfg differs from active and has yet to take effect
+	fingerprint     string        // cached result of e.active.Fingerprint()
+	settingsPending bool          // whether the configured settings (e.cfg) still have to replace e.active
 	settingsSaved   bool          // whether a checkpoint records the last settings change
 	set             *collectors.Set
 	position        stream.Position
@@ -44,9 +46,11 @@ type Engine struct {
 	rejects         rejectHistory
 	doubleCounts    doubleCountDetector
 	clockSkew       clockSkewDetector
-	gate            uint64 // KPIs are withheld until position.Count reaches this value, which earlier scrapes had reached
-	lost            uint64 // number of messages that the broker lost after they had been applied or scraped
-	status          Status
+	// gate is the number of applied messages that earlier scrapes have already included. KPIs are
+	// withheld until position.Count reaches it, so that no counter appears to decrease.
+	gate   uint64
+	lost   uint64 // number of messages that the broker lost after they had been applied or scraped
+	status Status
 }
 
 // New returns an Engine that continues from the newest checkpoint in the store. It fails if that
@@ -108,7 +112,7 @@ func (e *Engine) restore() error {
 	return nil
 }
 
-// activate makes c the settings in effect for all subsequent messages.
+// activate puts the given settings into effect for all subsequent messages.
 func (e *Engine) activate(c config.Config) {
 	e.active, e.fingerprint = c, c.Fingerprint()
 	e.decoderConfig.Store(&c.Events)
@@ -132,7 +136,7 @@ func (e *Engine) applyBatch(b *decodedBatch) {
 		if decoderCfg := e.decoderConfig.Load(); b.config != decoderCfg { // the settings changed after the batch was decoded
 			b.decode(decoderCfg)
 		}
-		if m.Seq > e.digests.next { // the digest boundary fell in a gap between messages
+		if m.Seq > e.digests.next { // a digest was due at a sequence number that has no message
 			e.digests.compute(m.Seq-1, e.set, e.status.CaughtUp)
 		}
 		if lost := m.Seq - e.position.Seq - 1; lost > 0 && len(e.status.stream.Subjects) == 0 {
@@ -168,7 +172,9 @@ func (e *Engine) applyMessage(m *stream.Message, result *decodeResult) {
 		}
 	}
 	if !counted && e.behindWatermark() > 0 && m.Seq > e.status.watermarkSeq {
-		e.gate++ // only a counted event can make up for a scraped message that is missing
+		// KPIs are being withheld until new events have replaced scraped messages that the stream
+		// lost. This message added nothing to the counters, so wait for one more.
+		e.gate++
 	}
 	e.position.Applied = stream.NewApplied(m, e.history.count+1)
 	e.history.add(e.position.Applied)
@@ -181,9 +187,9 @@ func (e *Engine) Position() stream.Position {
 	return e.position
 }
 
-// Read calls f with the state between two batches and returns the status at that moment. It does
-// not call f while KPIs are withheld. No messages are applied while f runs, so f must be fast. It
-// must not retain the state.
+// Read gives a scrape access to the KPI state. It calls f between two batches and returns the
+// status at that moment. It does not call f while KPIs are withheld. No messages are applied while
+// f runs, so f must be fast. f must not keep a reference to the state.
 func (e *Engine) Read(f func(*collectors.Set)) Status {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -194,8 +200,9 @@ func (e *Engine) Read(f func(*collectors.Set)) Status {
 	return s
 }
 
-// freeze returns a checkpoint of the current state and a snapshot of its counters. It returns an
-// error if any counter is lower than in since.
+// freeze returns a checkpoint of the current state and a snapshot of its counters. The argument is
+// the snapshot from the previous checkpoint. If any counter has decreased since then, freeze also
+// returns an error.
 func (e *Engine) freeze(since *counterSnapshot) (*Checkpoint, *counterSnapshot, error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()

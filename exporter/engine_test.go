@@ -80,8 +80,8 @@ func TestKPIsAreWithheldAfterRestartUntilCaughtUp(t *testing.T) {
 	require.Equal(t, uint64(300), b.opens[0].Seq)
 }
 
-// The engine still catches up to the stream's end at startup, even if the source is reopened in the
-// meantime.
+// To catch up, the engine must reach the message that was last in the stream at startup. That
+// target must not move if the engine reconnects and finds more messages.
 func TestCatchUpTargetSurvivesReconnect(t *testing.T) {
 	t.Parallel()
 	all := simulatedMessages(300)
@@ -122,13 +122,13 @@ func TestSequenceGapsAreCountedAsLost(t *testing.T) {
 	r.waitLive(40)
 	require.Zero(t, r.value(collectors.EventsLost))
 
-	b.publish(all[45:60]...) // 41 to 45 are deleted
+	b.publish(all[45:60]...) // messages 41 to 45 never arrive, as if they had been deleted
 	r.waitLive(60)
 	require.EqualValues(t, 5, r.value(collectors.EventsLost))
 	require.NoError(t, r.close())
 
 	b = newBroker(slices.Clone(all[75:]))
-	b.first = 73 // 61 to 72 are purged, 73 to 75 deleted
+	b.first = 73 // the stream has purged messages 61 to 72, and messages 73 to 75 were deleted
 	r = run(t, testConfig(), b, store)
 	r.waitLive(100)
 	require.EqualValues(t, 5+12+3, r.value(collectors.EventsLost))
@@ -137,7 +137,8 @@ func TestSequenceGapsAreCountedAsLost(t *testing.T) {
 	r.requireState(want)
 }
 
-// A purge is counted even if no message follows it.
+// Messages that were purged before they were read are counted as lost, even if the stream is empty
+// afterwards.
 func TestFullPurgeIsCountedAsLostOnce(t *testing.T) {
 	t.Parallel()
 	store := &memoryStore{}
@@ -156,7 +157,8 @@ func TestFullPurgeIsCountedAsLostOnce(t *testing.T) {
 	require.EqualValues(t, 50, r.value(collectors.EventsLost), "counted once")
 }
 
-// In a shared stream, the dropped messages may have had other subjects.
+// If the exporter reads only some of a stream's subjects, messages that the stream dropped are not
+// counted as lost, because they may have had other subjects.
 func TestDroppedMessagesOfFilteredStreamAreNotLost(t *testing.T) {
 	t.Parallel()
 	store := &memoryStore{}
@@ -173,9 +175,9 @@ func TestDroppedMessagesOfFilteredStreamAreNotLost(t *testing.T) {
 	}
 }
 
-// If the end of the stream is deleted before it is read, the loss is counted soon after a stream
-// check, without waiting for the next message. The engine also follows a change to the stream that
-// requires a different filter.
+// If the stream's last messages are deleted before they are read, the periodic stream check counts
+// them as lost without waiting for a new message. The same check notices when an edit of the stream
+// makes a subject filter necessary.
 func TestDeletedTailIsCountedAsLostPromptly(t *testing.T) {
 	t.Parallel()
 	b := newBroker(simulatedMessages(40))
@@ -195,7 +197,8 @@ func TestDeletedTailIsCountedAsLostPromptly(t *testing.T) {
 	require.LessOrEqual(t, config.Defaults().WatchInterval+checks.next(time.Minute), 15*time.Second)
 }
 
-// With a filter, gaps in the sequence numbers are messages with other subjects.
+// With a subject filter, gaps in the sequence numbers are not counted as lost, because they may be
+// messages with other subjects.
 func TestFilteredStreamHasNoGaps(t *testing.T) {
 	t.Parallel()
 	all := simulatedMessages(50)
@@ -269,8 +272,8 @@ func TestKPIsAreServedAfterStreamIsDeleted(t *testing.T) {
 	require.Equal(t, sum(before, collectors.Messages), r.value(collectors.Messages))
 }
 
-// Excluded messages at the end of the stream neither make the engine reopen the source nor make it
-// unready.
+// If the subject filter excludes the stream's last messages, the engine must not mistake them for a
+// stalled consumer. It stays ready and does not reopen the source.
 func TestFilteredTailDoesNotRestartConsumer(t *testing.T) {
 	testutil.Slow(t)
 	t.Parallel()
@@ -338,8 +341,9 @@ func TestAdviceIsExportedUntilResolved(t *testing.T) {
 	require.Equal(t, 6, strings.Count(r.log.String(), "puts messages at risk"), "advice is logged when it appears or reappears")
 }
 
-// The broker's clock was ahead for some messages. No chat or day can end until a message is stored
-// with a later time.
+// The broker's clock jumps six hours ahead and is then corrected. Stream time never goes back, so
+// no chat or day can end until the broker's clock has caught up. A metric must show when that will
+// be.
 func TestStalledStreamTimeIsExported(t *testing.T) {
 	t.Parallel()
 	all := simulatedMessages(6)
@@ -360,7 +364,8 @@ func TestStalledStreamTimeIsExported(t *testing.T) {
 	}
 }
 
-// A tick advances the position and stream time, but it is not an event.
+// A tick is an empty message that only advances the position and stream time. It must not change
+// the time of the last event.
 func TestTicksDoNotChangeLastEventTime(t *testing.T) {
 	t.Parallel()
 	all := simulatedMessages(1)

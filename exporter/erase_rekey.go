@@ -33,15 +33,17 @@ type UserRef struct {
 	Found    bool // set by Erase
 }
 
-// ErrUnknownChannels means that a search of all channels was incomplete, because the names of
-// channels beyond limits.channels are not stored.
+// ErrUnknownChannels means that Erase could not search every channel for a user. The state stores
+// only as many channel names as the limits.channels setting allows.
 var ErrUnknownChannels = errors.New(
 	"more channels were seen than limits.channels, and their names are not kept; name the channels to search")
 
 // Erase removes users from the newest checkpoint, and keeps the totals. The store must not be in
 // use by an engine. Erase writes a new checkpoint at the same position and removes the older
-// checkpoints. If no checkpoint contains any of the users, nothing changes. Erase calls begin
-// before its first change, and stops if begin returns an error.
+// checkpoints. If no checkpoint contains any of the users, nothing changes.
+//
+// The begin callback is called before the first change. If it returns an error, Erase changes
+// nothing.
 func Erase(cfg config.Config, store GenerationStore, users []UserRef, begin func() error) (session.Erased, error) {
 	set, cp, err := loadNewest(cfg, store)
 	if err != nil {
@@ -91,8 +93,8 @@ func eraseFrom(set *collectors.Set, users []UserRef) (erased session.Erased, unn
 	return erased, unnamedErr
 }
 
-// checkNamesKnown returns an error for the first bot or channel in users that has never appeared in
-// an event.
+// checkNamesKnown catches misspelled names. It returns an error if one of the given users has a bot
+// or channel that has never appeared in an event.
 func checkNamesKnown(set *collectors.Set, users []UserRef) error {
 	bots, allBots := set.Bots()
 	channels, allChannels := set.Channels()
@@ -118,8 +120,9 @@ func checkNamesKnown(set *collectors.Set, users []UserRef) error {
 // Rekey switches the newest checkpoint to a new pseudonymization key, and keeps the totals. The
 // store must not be in use by an engine, and the old key is not needed. Rekey discards all
 // pseudonyms, writes a new checkpoint at the same position and removes the older checkpoints.
-// Because next may overwrite the stored key, Rekey calls it only after the checkpoint has been
-// restored successfully.
+//
+// The next callback supplies the new key and may overwrite the stored key. Rekey therefore calls it
+// only after the checkpoint has been restored successfully.
 func Rekey(cfg config.Config, store GenerationStore, next func() (key [16]byte, id string, err error)) (id string, err error) {
 	cp, err := store.Load()
 	if err != nil {

@@ -20,9 +20,9 @@ type fakeBroker struct {
 	created     time.Time
 	first       uint64
 	messages    []stream.Message
-	deliverUpTo uint64 // later messages are not delivered; 0 for no limit
+	deliverUpTo uint64 // messages after this sequence number are not delivered; 0 for no limit
 	end         uint64 // the stream's last sequence number, if its last messages were deleted or filtered out
-	lags        bool   // the consumer's server does not know about messages after deliverUpTo
+	lags        bool   // simulates a lagging server: messages after deliverUpTo are not even reported as pending
 	replicas    int
 	aheadErr    error // returned by Peek while it is set
 	aheadCalls  int
@@ -120,8 +120,8 @@ func (b *fakeBroker) Check(_ context.Context, at stream.Position) (stream.Info, 
 	return b.verify(at)
 }
 
-// Peek answers as the stream leader does, so it also sees messages that the consumer's server does
-// not have yet.
+// Peek simulates a request to the stream leader. It therefore also sees messages that a lagging
+// server has not delivered yet.
 func (b *fakeBroker) Peek(_ context.Context, at stream.Position) (*stream.Message, stream.Info, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -196,7 +196,7 @@ func (b *fakeBroker) Close() error {
 // memoryStore is an in-memory Store.
 type memoryStore struct {
 	mu              sync.Mutex
-	checkpoints     []*Checkpoint // in the form that Load returns
+	checkpoints     []*Checkpoint // saved checkpoints with their sections encoded, as Load returns them
 	saveErr         error
 	saveAttempts    int
 	lastAttempt     time.Time

@@ -41,9 +41,8 @@ func testConfig(change ...func(*config.Config)) config.Config {
 
 func fastWatch(c *config.Config) { c.WatchInterval = 5 * time.Millisecond }
 
-// defaultWatch restores the default stream check interval, for tests that use a fake clock. They
-// need stream checks, because a replaced stream may never deliver a message that reveals the
-// change.
+// defaultWatch restores the default interval of the periodic stream check. Tests with a fake clock
+// use it when the engine has to notice a change in the stream although no message arrives.
 func defaultWatch(c *config.Config) { c.WatchInterval = config.Defaults().WatchInterval }
 
 const defaultWatchInterval = 14 * time.Second
@@ -142,7 +141,8 @@ func parseMetrics(t *testing.T, text string) map[string]*dto.MetricFamily {
 	return families
 }
 
-// sum adds up a metric's series that have the given label values.
+// sum adds up the series of a metric that match the labels, which are given as alternating names
+// and values.
 func sum(families map[string]*dto.MetricFamily, d *metric.Def, labels ...string) (sum float64) {
 	for _, m := range families[d.Name].GetMetric() {
 		if matches(m, labels) {
@@ -200,7 +200,7 @@ func containsAll(text string, parts ...string) bool {
 	return true
 }
 
-// state returns the canonical bytes of the whole state.
+// state returns the engine's whole KPI state, encoded as in a checkpoint.
 func (r *runningEngine) state() []collectors.RawSection {
 	r.mu.Lock()
 	sections := r.set.Sections()

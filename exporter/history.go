@@ -11,19 +11,23 @@ import (
 
 const (
 	historyRecent = 1024
-	historyLevels = 64 - 10 // level n keeps messages whose count is a multiple of 1,024 << n
+	// historyLevels is the number of sampling rates for older messages. Level 0 samples every
+	// 1,024th message, and each further level samples half as often.
+	historyLevels = 64 - 10
 )
 
 // history remembers a sample of the applied messages, so that the engine can compare them with the
-// stream. It keeps the last 1,024 messages, the first message, and the last message that had a
-// payload. It also keeps two older messages for each power of two, so that for any distance d, it
-// has a message between d and 2d messages back.
+// stream. It keeps the first message, the last 1,024 messages, and the last message that had a
+// payload.
+//
+// It also keeps older messages at exponentially growing distances. For any distance d, it has a
+// message that is between d and 2d messages old.
 type history struct {
 	count     uint64
 	first     stream.Applied
-	lastEvent stream.Applied                   // the last message that was not a tick
+	lastEvent stream.Applied                   // the last message with a payload, which excludes ticks
 	recent    [historyRecent]stream.Applied    // ring buffer indexed by Count
-	older     [historyLevels][2]stream.Applied // for each level, the latest two messages, oldest first
+	older     [historyLevels][2]stream.Applied // the last two messages of each sampling rate, oldest first
 }
 
 // noPayload is the hash of an empty payload. Ticks have an empty payload, and events never do.

@@ -18,8 +18,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
-// divergedHistory returns the first common messages of all, followed by n new messages with later
-// stored times.
+// divergedHistory returns the messages of a stream that lost its newest messages and then received
+// others. The result is all[:common], followed by n new messages with later stored times.
 func divergedHistory(all []stream.Message, common, n int) []stream.Message {
 	list := slices.Clone(all[:common])
 	last := all[len(all)-1].Time
@@ -43,10 +43,16 @@ func TestResumeAfterLostTailCountsOnce(t *testing.T) {
 	all := simulatedMessages(n)
 	for _, live := range []bool{true, false} {
 		for _, v := range []struct{ common, fresh int }{
-			{n - 1, 0}, {n - 1, 1}, {n - 10, 3}, {n - 10, 10}, {n - 10, 500}, {n - 1023, 20}, {n - 1023, 2000}, // within the last 1,024 messages
-			{n - 1024, 5}, {n - 1500, 700}, {n - 1500, 3000}, {2000, 0}, {1900, 50}, // found by bisecting stored times
+			// Each case gives how many messages survive and how many new messages follow. In this
+			// row, the loss is within the last 1,024 messages, which the engine remembers
+			// individually.
+			{n - 1, 0}, {n - 1, 1}, {n - 10, 3}, {n - 10, 10}, {n - 10, 500}, {n - 1023, 20}, {n - 1023, 2000},
+			// In this row, the loss goes back further, so the engine must search by stored time.
+			{n - 1024, 5}, {n - 1500, 700}, {n - 1500, 3000}, {2000, 0}, {1900, 50},
 		} {
-			if live && v.fresh%100 != 0 { // a live engine differs only in how it notices the loss, so a few cases suffice
+			// Run fewer cases without a restart, because only the way in which the engine notices
+			// the loss differs.
+			if live && v.fresh%100 != 0 {
 				continue
 			}
 			t.Run(fmt.Sprint(live, v), func(t *testing.T) {
@@ -72,7 +78,7 @@ func TestResumeAfterLostTailCountsOnce(t *testing.T) {
 				require.Contains(t, r.log.String(), "NATS lost its last messages")
 				require.NoError(t, r.close())
 
-				r = run(t, testConfig(), b, store) // a restart must not resume a second time
+				r = run(t, testConfig(), b, store) // a restart must not handle the same loss a second time
 				r.waitLive(uint64(len(diverged)))
 				require.EqualValues(t, 1, r.value(self.Epoch))
 				require.EqualValues(t, n-v.common, r.value(self.BrokerLost), "the loss must survive a restart")
@@ -83,8 +89,8 @@ func TestResumeAfterLostTailCountsOnce(t *testing.T) {
 	}
 }
 
-// The broker repeatedly loses its tail at a random point while the engine is stopped. The oracle
-// computes the expected state.
+// The broker repeatedly loses a random number of its newest messages while the engine is stopped.
+// Every message that the engine has ever read must still be counted exactly once.
 func TestResumeAfterRepeatedRandomTailLoss(t *testing.T) {
 	testutil.Slow(t)
 	t.Parallel()
@@ -122,8 +128,8 @@ func TestResumeAfterRepeatedRandomTailLoss(t *testing.T) {
 	}
 }
 
-// Messages that were deleted or dropped by retention are no evidence of where the histories
-// diverge.
+// After the broker has lost its newest messages, the engine searches for the last message that
+// survived. Messages that were deleted or dropped by retention must not mislead that search.
 func TestResumeIgnoresDeletedMessages(t *testing.T) {
 	t.Parallel()
 	all := simulatedMessages(2000)
@@ -155,8 +161,8 @@ func TestResumeIgnoresDeletedMessages(t *testing.T) {
 	}
 }
 
-// Beyond the last 1,024 messages, the divergence can only be found by stored time, which fails if
-// the broker's clock went backwards.
+// If the broker loses more than the last 1,024 messages, the engine relies on stored times to find
+// where to resume. It must refuse to resume if the broker's clock went backwards.
 func TestResumeFailsIfBrokerClockWentBack(t *testing.T) {
 	t.Parallel()
 	all, store := simulatedMessages(3000), &memoryStore{}
@@ -179,9 +185,8 @@ func TestResumeFailsIfBrokerClockWentBack(t *testing.T) {
 	require.EqualValues(t, 3000, store.newest().Seq)
 }
 
-// A replicated stream that is missing its tail gets a grace period after each leader change,
-// because the new leader may not have every message yet. Messages that reappear are not counted as
-// lost.
+// After a leader change, a replicated stream may briefly lack its newest messages. The engine waits
+// for a grace period before it counts them as lost, and counts no loss if they reappear in time.
 func TestResumeWaitsForReplicas(t *testing.T) {
 	t.Parallel()
 	all := simulatedMessages(200)
@@ -209,15 +214,15 @@ func TestResumeWaitsForReplicas(t *testing.T) {
 	b.replicas = 3
 	r := run(t, testConfig(fastWatch), b, &memoryStore{})
 	r.waitLive(200)
-	b.replaceHistory(divergedHistory(all, 150, 60)) // a different message proves the loss without a grace period
+	b.replaceHistory(divergedHistory(all, 150, 60)) // a reused sequence number proves the loss, so no grace period applies
 	r.waitFor("new history is followed", func() bool { return r.Position().Epoch == 1 })
 	r.waitLive(210)
 	require.EqualValues(t, 50, r.value(self.BrokerLost))
 }
 
-// The backoff is reset whenever messages arrive between two failures, and reconnecting leaks no
-// goroutines. A single check that finds unread messages but no progress is tolerated, and a second
-// consecutive check reopens the source.
+// The test makes the engine reconnect many times and checks three things. The retry delay is reset
+// whenever a message arrives. A stalled consumer is replaced at the second stream check, not at the
+// first. No goroutines leak.
 func TestRepeatedReconnectsAreFastAndLeakNothing(t *testing.T) {
 	all := simulatedMessages(1100)
 	synctest.Test(t, func(t *testing.T) {
@@ -285,9 +290,9 @@ func TestReconnectsPromptlyAfterLongOutage(t *testing.T) {
 	})
 }
 
-// If the broker loses messages that were scraped after the last checkpoint, they are in no state
-// anymore. The engine reports the loss, and withholds KPIs until the same number of new messages
-// has arrived.
+// After a crash, the broker has lost messages that a scrape included but the last checkpoint does
+// not. They can never be counted again, so the counters would be lower than before. The engine
+// reports the loss, and withholds KPIs until the same number of new messages has arrived.
 func TestScrapedMessagesLostByBrokerMustBeReplaced(t *testing.T) {
 	t.Parallel()
 	all, store := simulatedMessages(400), &memoryStore{}
@@ -305,7 +310,7 @@ func TestScrapedMessagesLostByBrokerMustBeReplaced(t *testing.T) {
 			require.NoError(t, r.close())
 
 			b.replaceHistory(all[:v.common])
-			for range 2 { // a restart changes nothing
+			for range 2 { // the second iteration checks that a restart changes nothing
 				r = run(t, testConfig(fastWatch), b, killed)
 				r.waitFor("loss is noticed", func() bool { return r.Status().Position.Epoch == 1 })
 				r.waitApplied(v.common)
@@ -317,7 +322,8 @@ func TestScrapedMessagesLostByBrokerMustBeReplaced(t *testing.T) {
 				require.EqualValues(t, v.lost, r.value(self.BrokerLost))
 				require.NoError(t, r.close())
 			}
-			r = run(t, testConfig(), b, &memoryStore{checkpoints: slices.Clip(killed.checkpoints)}) // the watermark was deleted to avoid waiting
+			// An administrator can end the wait by deleting the scrape watermark.
+			r = run(t, testConfig(), b, &memoryStore{checkpoints: slices.Clip(killed.checkpoints)})
 			r.waitFor("KPIs are served", r.servesKPIs)
 			require.NoError(t, r.close())
 
@@ -330,7 +336,8 @@ func TestScrapedMessagesLostByBrokerMustBeReplaced(t *testing.T) {
 	}
 }
 
-// The last event is also kept across a restart.
+// The history must remember the last real event even if thousands of ticks (empty messages) follow
+// it, and also after a restart.
 func TestHistoryKeepsLastEventAfterManyTicks(t *testing.T) {
 	var seen history
 	for i := range uint64(5000) {

@@ -11,9 +11,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// leaderGracePeriod is how long the engine waits before it treats the missing tail of a replicated
-// stream as lost. A newly elected leader may not yet have applied all the messages that the old
-// leader delivered.
+// leaderGracePeriod is how long the engine waits for the newest messages of a replicated stream to
+// reappear before it treats them as lost. A newly elected leader may not yet have all the messages
+// that the old leader delivered.
 const leaderGracePeriod = 30 * time.Second
 
 // unrelatedStreamError means that the stream is not a continuation of the messages that were
@@ -22,10 +22,12 @@ type unrelatedStreamError struct{ error }
 
 func (u unrelatedStreamError) Unwrap() error { return u.error }
 
-// resolveMismatch handles a stream that does not match the state, and reopens the source. The
-// Rebase and Reset policies apply only to unrelated streams. They may still be configured when the
-// broker later loses its tail, and they would then count the surviving messages twice or discard
-// the totals.
+// resolveMismatch handles a stream that does not match the state, and reopens the source.
+//
+// The Rebase and Reset policies are used only if the stream is not a continuation of the counted
+// messages. An administrator may leave one of these policies configured, and the broker may later
+// lose just its newest messages. Rebase would then count the surviving messages twice, and Reset
+// would discard the totals.
 func (e *Engine) resolveMismatch(ctx context.Context, m *stream.Mismatch) (stream.Info, error) {
 	err := e.reconcile(ctx, m)
 	if policy := e.cfg.OnMismatch; errors.As(err, new(unrelatedStreamError)) && (policy == config.Rebase || policy == config.Reset) {
@@ -57,9 +59,11 @@ func (e *Engine) reconcile(ctx context.Context, m *stream.Mismatch) error {
 }
 
 // adoptRestoredStream continues with a stream that was recreated with the same messages, as happens
-// when a backup is restored. While the restore is in progress, the stream's last messages are
-// missing. Such a stream is reported as unrelated, so that it is not mistaken for a stream that
-// lost its tail.
+// when a backup is restored.
+//
+// It returns an unrelatedStreamError if the messages differ, or if the newest messages are missing.
+// In the second case the restore may still be in progress, so the messages must not be treated as
+// lost.
 func (e *Engine) adoptRestoredStream(ctx context.Context, m *stream.Mismatch) error {
 	e.mu.Lock()
 	at, applied := e.position, e.history.list()
@@ -100,7 +104,8 @@ func (e *Engine) startOver(m *stream.Mismatch) {
 	e.restartAt(to)
 }
 
-// restartAt moves to a position in another stream, or in a new history of the same stream.
+// restartAt moves the position to another stream, or back to an earlier message after the broker
+// lost messages. The engine then has to catch up again before it serves KPIs.
 func (e *Engine) restartAt(at stream.Position) {
 	e.gate = at.Count + e.behindWatermark()
 	e.position = at
@@ -108,8 +113,9 @@ func (e *Engine) restartAt(at stream.Position) {
 	e.status.CaughtUp, e.status.target, e.status.emptyTo = false, 0, 0
 }
 
-// checkCoversWatermark returns a *stream.Mismatch if the stream ends before the scrape watermark.
-// Such a stream has lost its tail, even if it still has every message in the restored state.
+// checkCoversWatermark returns a *stream.Mismatch if the stream ends before the last message that a
+// scrape included. The broker must then have lost messages, even if it still has every message in
+// the restored checkpoint.
 func checkCoversWatermark(info stream.Info, watermarkSeq uint64) error {
 	if info.Last < watermarkSeq {
 		return &stream.Mismatch{Field: "last_sequence", Want: fmt.Sprintf("%d or more", watermarkSeq), Have: fmt.Sprint(info.Last)}
@@ -117,8 +123,9 @@ func checkCoversWatermark(info stream.Info, watermarkSeq uint64) error {
 	return nil
 }
 
-// verifyHistory checks that the newest remembered message that is still in the stream is unchanged.
-// It is used when the message at the current position is gone and so cannot be compared.
+// verifyHistory checks that the stream is still the same when the last applied message has been
+// deleted from it. It compares the newest message in e.history that the stream still has, and
+// returns a *stream.Mismatch if that message differs.
 func (e *Engine) verifyHistory(ctx context.Context, info stream.Info) error {
 	e.mu.Lock()
 	d := divergenceSearch{source: e.source, at: e.position, applied: e.history.list(), info: info}
@@ -134,9 +141,9 @@ func (e *Engine) verifyHistory(ctx context.Context, info stream.Info) error {
 	return nil
 }
 
-// resumeAfterLostTail moves back to the last message that the state and the stream have in common.
-// Events that were counted after that message stay counted, because they really happened. The
-// messages that follow it in the stream are treated as new.
+// resumeAfterLostTail recovers after the broker has lost its newest messages. It moves the position
+// back to the last applied message that is still in the stream, and treats all later messages in
+// the stream as new. The lost events stay counted, because they really happened.
 func (e *Engine) resumeAfterLostTail(ctx context.Context, m *stream.Mismatch) error {
 	e.mu.Lock()
 	at := e.position
@@ -147,7 +154,7 @@ func (e *Engine) resumeAfterLostTail(ctx context.Context, m *stream.Mismatch) er
 		return fmt.Errorf("%w; cannot resume: %w", m, err)
 	}
 	switch {
-	case d.common.Seq == at.Seq && d.info.Last >= max(at.Seq, watermark.Seq): // the tail has reappeared
+	case d.common.Seq == at.Seq && d.info.Last >= max(at.Seq, watermark.Seq): // the missing messages have reappeared
 		return nil
 	case d.info.Replicas > 1 && d.info.Last < max(at.Seq, watermark.Seq):
 		if e.shortSince.IsZero() {

@@ -28,8 +28,8 @@ func otherMessages(n int) []stream.Message {
 	return list
 }
 
-// recreatedSizes lists message counts for a recreated stream that are below and above the original
-// stream's 100 messages.
+// recreatedSizes lists how many messages a recreated stream has in the tests. One size is smaller
+// than the original stream's 100 messages, and one is larger.
 var recreatedSizes = []int{0, 200}
 
 func TestRecreatedStreamHaltsEngine(t *testing.T) {
@@ -64,8 +64,8 @@ func TestRecreatedStreamHaltsEngine(t *testing.T) {
 }
 
 // A stream that was restored from a backup has a new creation time but the same messages. Counting
-// continues, even if Rebase or Reset is still configured from an earlier incident. While the
-// restore is in progress, the stream's last messages are missing.
+// must continue where it stopped, even if the Rebase or Reset policy is still configured from an
+// earlier incident. With the default policy, the engine waits while the restore is incomplete.
 func TestStreamRestoredFromBackupIsAdopted(t *testing.T) {
 	testutil.Slow(t)
 	t.Parallel()
@@ -99,8 +99,9 @@ func TestStreamRestoredFromBackupIsAdopted(t *testing.T) {
 	}
 }
 
-// If a new stream has dropped every message that could be compared, the engine queries the leader
-// once, not once per remembered message.
+// A recreated stream has already dropped all the sequence numbers that the engine remembers. The
+// engine must find that out with one request to the stream leader, not with one request per
+// message.
 func TestDroppedHistoryNeedsOneLeaderQuery(t *testing.T) {
 	t.Parallel()
 	b := newBroker(simulatedMessages(100))
@@ -113,8 +114,9 @@ func TestDroppedHistoryNeedsOneLeaderQuery(t *testing.T) {
 	require.Equal(t, 1, b.aheadCalls)
 }
 
-// The broker loses its last messages while a policy that was meant for a replaced stream is still
-// configured.
+// The Rebase and Reset policies are meant for a replaced stream. If the broker only loses its
+// newest messages, the engine must resume after the last surviving message under these policies
+// too.
 func TestLostTailIgnoresRebaseAndResetPolicies(t *testing.T) {
 	t.Parallel()
 	all := simulatedMessages(100)

@@ -37,9 +37,9 @@ func readCounters(set *collectors.Set) *counterSnapshot {
 	return c
 }
 
-// decreased returns an error for the first counter that is lower than in previous. No
-// message can lower a counter, so such a state is corrupt and must not replace the existing
-// checkpoint. It must not run while messages are being applied.
+// decreased returns an error for the first counter that is lower than in the previous snapshot. No
+// message can lower a counter, so a decrease means that the state is corrupt and must not be saved.
+// The method must not run while messages are being applied.
 func (c *counterSnapshot) decreased(previous *counterSnapshot) error {
 	if previous == nil || previous.set != c.set {
 		return nil

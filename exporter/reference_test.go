@@ -19,12 +19,13 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/reference"
 )
 
-// An exporter is restarted, killed and reconfigured, and a replica is started from its second
-// backup. Both must report the same metrics as the slow reference implementation, which counts all
-// messages in a single pass.
+// An exporter is repeatedly restarted or killed, and its settings change once. A replica starts
+// from a copy of its checkpoints. Both must report the same metrics as the slow reference
+// implementation, which counts all messages in a single pass.
 func TestReplicasMatchReferenceImplementation(t *testing.T) {
 	t.Parallel()
-	const step, changed = 100, 300 // messages
+	// The exporters restart every 100 messages, and their settings change after message 300.
+	const step, changed = 100, 300
 	settings := func(c *config.Config) {
 		c.KPIs.IncludeTest, c.KPIs.Session.VisitGap, c.KPIs.Session.FeedbackWindow = true, 5*time.Minute, time.Hour
 	}

@@ -12,13 +12,15 @@ import (
 // Rejected identifies a message that could not be applied and gives the reason. It contains no
 // values from the message's payload.
 type Rejected struct {
-	Time             time.Time `json:"time"` // when the broker stored the message
-	Subject          string    `json:"subject"`
-	Sequence         uint64    `json:"sequence"`
-	Reason           string    `json:"reason"`
-	Field            string    `json:"field,omitempty"`
-	Kind             string    `json:"kind,omitempty"`    // the event kind that the type attribute names
-	ReceiverRejected uint64    `json:"refused,omitempty"` // if the message is a receiver's report, the number of events that the receiver rejected
+	Time     time.Time `json:"time"` // when the broker stored the message
+	Subject  string    `json:"subject"`
+	Sequence uint64    `json:"sequence"`
+	Reason   string    `json:"reason"`
+	Field    string    `json:"field,omitempty"`
+	Kind     string    `json:"kind,omitempty"` // the event kind that the type attribute names
+	// ReceiverRejected is the number of events that an HTTP receiver rejected. It is set only if
+	// the message is a receiver's report of those rejections.
+	ReceiverRejected uint64 `json:"refused,omitempty"`
 }
 
 const (
@@ -41,7 +43,9 @@ type rejectLog struct {
 
 func (r *rejectHistory) add(m *stream.Message, reject event.Reject, log *slog.Logger) {
 	entry := Rejected{time.Unix(0, m.Time).UTC(), m.Subject, m.Seq, reject.Reason.String(), reject.Field, reject.Kind.String(), reject.Refused}
-	reject.Refused = 0 // the other fields have a fixed set of values, which bounds the size of r.logs
+	// The count is cleared because reject is used as a map key. Its other fields have few possible
+	// values, so the map stays small.
+	reject.Refused = 0
 	if len(r.list) == rejectsKept {
 		r.list = slices.Delete(r.list, 0, 1)
 	}

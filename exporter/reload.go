@@ -4,10 +4,12 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 )
 
-// Reload calls read to get a new configuration and applies the settings that can change at run
-// time. Once the configuration is known to be valid, it calls apply so that the caller can update
-// settings outside the engine. If Reload returns an error, nothing has changed. The result
-// pendingChanges describes the changed settings that only take effect after a restart.
+// Reload loads a new configuration and applies the settings that can change at run time. If it
+// returns an error, nothing has changed.
+//
+// The read callback supplies the configuration. If the configuration is valid, it is passed to the
+// apply callback, so that the caller can update settings outside the engine. The returned string
+// describes the changed settings that only take effect after a restart.
 func (e *Engine) Reload(read func() (config.Config, error), apply func(config.Config)) (pendingChanges string, err error) {
 	e.reloading.Lock()
 	defer e.reloading.Unlock()

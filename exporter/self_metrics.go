@@ -133,7 +133,7 @@ func (c statusCollector) Collect(ch chan<- prometheus.Metric) {
 	for _, field := range self.Mismatch.Labels[0].Values {
 		send(self.Mismatch, oneIf(s.Mismatch != nil && s.Mismatch.Field == field), field)
 	}
-	settings := map[string]bool{} // several origin streams may have the same advice
+	settings := map[string]bool{} // report each setting once, even if several advice entries name it
 	for _, a := range s.Advice {
 		settings[a.Setting] = true
 	}
@@ -204,7 +204,8 @@ func (e *Engine) SetBrokerClockOffset(ahead time.Duration) {
 	e.metrics.brokerClock.Set(ahead.Seconds())
 }
 
-// SetOriginLag records how many messages the stream has yet to copy from its origin streams.
+// SetOriginLag records how many messages a mirror, or a stream with sources, has yet to copy from
+// its upstream streams.
 func (e *Engine) SetOriginLag(lag uint64) { e.metrics.originLag.Set(float64(lag)) }
 
 // CheckpointRejected counts a damaged checkpoint file.

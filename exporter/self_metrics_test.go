@@ -17,8 +17,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// Each metric is given a distinct value, so that mixing up two metrics fails the test. Add every
-// new metric to want.
+// Each metric is given a distinct value, so that mixing up two metrics fails the test. When you add
+// a metric, add its expected value to the map in this test.
 func TestEverySelfMetricExportsItsValue(t *testing.T) {
 	cfg := config.Defaults()
 	cfg.Partition = partition.Partition{Count: 2, Prefix: "p"}
@@ -65,8 +65,9 @@ func TestEverySelfMetricExportsItsValue(t *testing.T) {
 	require.Equal(t, want, nonZeroSelfMetrics(t, e, status, want))
 }
 
-// nonZeroSelfMetrics returns the exporter's own non-zero metrics, keyed by name and label values. A
-// time that is only slightly later than its value in want is replaced with that value.
+// nonZeroSelfMetrics returns the exporter's own non-zero metrics, keyed by name and label values.
+// Ages and timestamps grow while the test runs, so if one exceeds its expected value by less than
+// ten minutes, the expected value is returned instead.
 func nonZeroSelfMetrics(t *testing.T, e *Engine, s Status, want map[string]float64) map[string]float64 {
 	t.Helper()
 	families, err := e.Gather(s)

@@ -1,10 +1,13 @@
 package exporter
 
 // applyPendingSettings switches from the checkpoint's settings to the configured settings, starting
-// with the next message. It must not be called until the engine has reached the scrape watermark,
-// because replaying scraped messages with other settings could produce lower counters. KPIs are
-// then withheld until a checkpoint records where the switch happened, because it must happen at the
-// same message after a crash.
+// with the next message.
+//
+// It must not be called until the engine has replayed every message that earlier scrapes included.
+// Replaying those messages with other settings could produce lower counters.
+//
+// After the switch, KPIs are withheld until a checkpoint has been written. Otherwise, a crash could
+// make the switch happen again at a different message.
 func (e *Engine) applyPendingSettings() {
 	e.settingsPending, e.settingsSaved = false, false
 	description := e.cfg.ChangesFrom(e.active)
@@ -23,8 +26,9 @@ func (e *Engine) hasUnsavedSettings() bool {
 	return !e.settingsSaved
 }
 
-// checkpointSaved is called after cp has been written. If cp records a pending settings change, the
-// engine may finish catching up.
+// checkpointSaved is called after a checkpoint has been written. If KPIs were withheld only because
+// a settings change had not been saved yet, and this checkpoint contains that change, the engine
+// starts serving them.
 func (e *Engine) checkpointSaved(cp *Checkpoint) {
 	e.mu.Lock()
 	defer e.mu.Unlock()

@@ -53,7 +53,7 @@ func TestSettingsChange(t *testing.T) {
 					section, key, _ := strings.Cut(name, ".")
 					require.NoError(t, cfg.Load(strings.NewReader(fmt.Sprintf("%s: {%s: %s}", section, key, value))))
 				}
-				publish() // at startup, the stream extends beyond the scrape watermark
+				publish() // the engine starts with 100 messages that no scrape has included yet
 				changes := cfg.ChangesFrom(previous) != ""
 				if previous = cfg; changes {
 					changed++
@@ -124,8 +124,8 @@ func TestSettingsChangeTakesEffectWithinBatch(t *testing.T) {
 	require.EqualValues(t, 750, rejected)
 }
 
-// requireNoDecrease simulates a scrape, checks that no counter is lower than in before, and returns
-// the counters by series.
+// requireNoDecrease simulates a scrape and checks that no counter is lower than in the given
+// earlier scrape. It returns the new values, keyed by series.
 func (r *runningEngine) requireNoDecrease(before map[string]float64) map[string]float64 {
 	r.t.Helper()
 	now := map[string]float64{}
@@ -151,8 +151,8 @@ func configReader(c config.Config, err error) func() (config.Config, error) {
 	return func() (config.Config, error) { return c, err }
 }
 
-// The checkpoint interval changes immediately. Settings that affect the metrics are reported and
-// wait for a restart.
+// A reload changes the checkpoint interval immediately. Changed settings that affect the metrics
+// are only reported, and take effect after a restart.
 func TestReloadAppliesLiveSettingsAndReportsTheRest(t *testing.T) {
 	t.Parallel()
 	b, store := newBroker(simulatedMessages(10)), &memoryStore{}
@@ -227,8 +227,9 @@ func TestConcurrentReloadsSucceed(t *testing.T) {
 	require.EqualValues(t, 1, r.value(self.ConfigReloaded))
 }
 
-// A state that was created when whatsapp was the only messenger keeps that default. The engine logs
-// this and records no settings change.
+// In early releases, WhatsApp was the only channel that counted as a messenger by default. A
+// checkpoint from those releases keeps that default. The engine logs a hint about it, but does not
+// treat it as a settings change.
 func TestLegacyStateKeepsMessengerDefaults(t *testing.T) {
 	t.Parallel()
 	b, store := newBroker(simulatedMessages(10)), &memoryStore{}

@@ -33,7 +33,7 @@ type Status struct {
 	Pending          uint64          // messages not yet applied
 	Remaining        uint64          // messages that must still be applied before KPIs are served
 	Rate             float64         // messages applied per second while catching up
-	Clock            time.Time       // stream time
+	Clock            time.Time       // stream time, which follows the stored times of the messages and never goes back
 	FirstMessageTime int64           // stored time of the first message ever applied, in Unix nanoseconds; 0 if none
 	LastEvent        int64           // stored time of the last applied message other than a tick, in Unix nanoseconds; 0 if none
 	Samples          int             // total number of samples in all KPIs
@@ -50,10 +50,10 @@ type Status struct {
 	Unsaved       bool             // whether the last attempt to write a checkpoint failed
 
 	stream          stream.Info
-	emptyTo         uint64 // the stream leader has confirmed that nothing is left to read up to this sequence number
+	emptyTo         uint64 // the stream leader has confirmed that no unread message exists up to this sequence number
 	target          uint64 // the leader's last sequence number at startup, which the engine must reach to catch up
 	replaySince     time.Time
-	replayFrom      uint64    // sequence number at replaySince
+	replayFrom      uint64    // the engine's sequence number when it started catching up
 	loggedAt        time.Time // when progress was last logged
 	watermarkSeq    uint64    // sequence number of the scrape watermark when the stream was opened
 	shortfallLogged bool      // whether the warning about missing scraped messages has been logged
@@ -82,10 +82,10 @@ func (s Status) TimeLeft() time.Duration {
 	return time.Duration(float64(s.Remaining) / max(s.Rate, 1) * float64(time.Second))
 }
 
-// stalledUntil reports when stream time will start to advance again. If the last message was stored
-// with a time earlier than stream time, no chat or day can end until a message with a later time
-// arrives. In that case, stalledUntil returns stream time in Unix seconds, rounded up. Otherwise it
-// returns 0.
+// stalledUntil detects that the broker's clock has gone backwards. Stream time never goes back, so
+// no chat or day can end until the broker's clock has passed it again. If the last message was
+// stored before the current stream time, stalledUntil returns that stream time in Unix seconds,
+// rounded up. Otherwise it returns 0.
 func (s Status) stalledUntil() int64 {
 	if s.Position.Time < s.Clock.UnixNano() {
 		return s.Clock.Unix() + 1
@@ -157,7 +157,9 @@ func (e *Engine) streamOpened(info stream.Info) {
 	case s.CaughtUp:
 	case s.target == 0:
 		s.target, s.replaySince, s.replayFrom = max(info.Last, watermark.Seq), time.Now(), e.position.Seq
-	case info.Replicas < 2: // with several replicas, a new leader may briefly report too few messages
+	// The stream may now end before the catch-up target. Lower the target only if the stream is not
+	// replicated, because a new leader may briefly report too few messages.
+	case info.Replicas < 2:
 		s.target = min(s.target, info.Last)
 	}
 	e.digests.skipTo(e.position.Seq)
@@ -175,9 +177,10 @@ func (e *Engine) recordProgress(b stream.Batch) {
 	e.updateCatchUp(b.Pending)
 }
 
-// updateCatchUp marks the engine as caught up once it has applied everything that the stream leader
-// had at startup and has reached the scrape watermark. It is not enough that the consumer has no
-// pending messages, because the consumer's server may lag behind the leader.
+// updateCatchUp updates the catch-up progress in the status. The engine has caught up once it has
+// applied every message that the stream leader had at startup, and every message that earlier
+// scrapes included. It is not enough that the consumer has no pending messages, because the
+// consumer's server may lag behind the leader.
 func (e *Engine) updateCatchUp(pending uint64) {
 	s, seq, owed := &e.status, e.position.Seq, e.behindWatermark()
 	s.Pending = pending
@@ -189,7 +192,7 @@ func (e *Engine) updateCatchUp(pending uint64) {
 	if !s.CaughtUp && reached && e.settingsSaved {
 		s.CaughtUp, s.Remaining = true, 0
 		e.gate = 0
-		e.checkpointer.trigger() // so that a crash does not repeat the replay
+		e.checkpointer.trigger() // save now, so that these messages need not be replayed again after a crash
 		e.log.Info("caught up", "sequence", seq, "messages", seq-min(s.replayFrom, seq), "took",
 			time.Since(s.replaySince).Round(time.Millisecond))
 		if lines := e.active.LegacyConfig(e.set); e.freshStart && lines != "" {

@@ -9,8 +9,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// errStalled means that the stream has unread messages, but two consecutive checks found that none
-// had arrived or could not query the leader.
+// errStalled means that the consumer seems to be stuck. At two consecutive checks, the stream
+// extended beyond the engine's position, but the position had not advanced.
 var errStalled = errors.New("no progress")
 
 // errFilterChanged means that the stream's configuration changed and now requires a different
@@ -19,7 +19,9 @@ var errFilterChanged = errors.New("stream was edited")
 
 const (
 	endCheckInterval = 100 * time.Millisecond // how often to check for the end of the stream while catching up
-	recheckDelay     = 500 * time.Millisecond // delay before confirming that nothing is left, so that batches in flight are applied
+	// recheckDelay is the wait before a second check confirms that no unread message is left. It
+	// gives the engine time to apply batches that have already been delivered.
+	recheckDelay = 500 * time.Millisecond
 )
 
 // watch periodically checks the stream, because a consumer may stay silent forever if its stream
@@ -97,7 +99,9 @@ func (c *progressChecks) next(interval time.Duration) time.Duration {
 // delivered. If it returns an error, the source must be reopened.
 func (e *Engine) checkStream(ctx context.Context, c *progressChecks) error {
 	at := e.Position()
-	watermark := e.watermarkIn(at).Seq // read this first, because scrapes can advance the watermark while Check is in flight
+	// Read the scrape watermark before asking the broker. A concurrent scrape could otherwise move
+	// it beyond the stream end in the response, which would look like lost messages.
+	watermark := e.watermarkIn(at).Seq
 	info, err := e.source.Check(ctx, at)
 	if err == nil {
 		err = checkCoversWatermark(info, watermark)
@@ -142,8 +146,9 @@ func (e *Engine) filterChanged(info stream.Info) bool {
 	return !slices.Equal(info.Subjects, e.status.stream.Subjects)
 }
 
-// isBehind reports whether the stream may have unread messages although none arrived during the
-// check. It also records the stream's last sequence number in the status.
+// isBehind reports whether the stream extends beyond the engine's position, and the engine has
+// applied no message since the check started at the given position. It also records the stream's
+// last sequence number in the status.
 func (e *Engine) isBehind(at stream.Position, info stream.Info) bool {
 	e.mu.Lock()
 	defer e.mu.Unlock()

@@ -10,9 +10,11 @@ import (
 // last checkpoint. After a crash, the engine withholds KPIs until it reaches the watermark, so that
 // no counter appears to decrease, no matter where the broker says the stream ends.
 type scrapeWatermark struct {
-	mu             sync.Mutex // held while the watermark is being written
-	at             stream.Position
-	countEstimated bool // at.Count is an estimate, because an earlier release stored only Seq; it is exact if no message is skipped
+	mu sync.Mutex // held while the watermark is being written
+	at stream.Position
+	// countEstimated is true if at.Count had to be estimated, because an earlier release stored
+	// only the sequence number. The estimate is too high if the sequence numbers have gaps.
+	countEstimated bool
 }
 
 // RecordScrape persists the position of a scrape response that is about to be sent, so that no
@@ -52,14 +54,13 @@ func (e *Engine) restoreWatermark() {
 	e.gate = max(e.gate, e.watermarkIn(e.position).Count)
 }
 
-// behindWatermark returns how many more messages must be applied before the state catches up with
-// earlier scrapes. After a crash, these are normally the messages that follow the checkpoint. If
-// the stream has dropped or lost them, the same number of new events must arrive instead, so that
-// no total decreases.
+// behindWatermark returns how many more messages must be applied before the counters are as high as
+// in earlier scrapes. After a crash, these are normally the messages that follow the checkpoint. If
+// the stream no longer has those messages, the same number of new events must arrive instead.
 func (e *Engine) behindWatermark() uint64 { return max(e.gate, e.position.Count) - e.position.Count }
 
-// watermarkIn returns the sequence number and count of the scrape watermark. It returns zero if the
-// watermark belongs to a different stream or epoch than at.
+// watermarkIn returns the sequence number and message count of the last scrape, provided that the
+// scrape was in the same stream and epoch as the given position. Otherwise it returns zero.
 func (e *Engine) watermarkIn(at stream.Position) stream.Applied {
 	e.watermark.mu.Lock()
 	defer e.watermark.mu.Unlock()
@@ -69,21 +70,24 @@ func (e *Engine) watermarkIn(at stream.Position) stream.Applied {
 	return stream.Applied{}
 }
 
-// dropEstimatedCount discards the watermark's count if it was estimated. It is called for filtered
-// streams, for which the estimate wrongly includes the messages that the filter excludes. The
-// engine still catches up to the watermark's sequence number.
+// dropEstimatedCount discards the watermark's message count if it was estimated from sequence
+// numbers. It is called if the stream is read with a subject filter, because the estimate then
+// wrongly includes messages with other subjects. The engine still catches up to the watermark's
+// sequence number.
 func (e *Engine) dropEstimatedCount(at stream.Position) {
 	e.watermark.mu.Lock()
 	defer e.watermark.mu.Unlock()
 	if e.watermark.countEstimated && e.watermark.at.SameStream(at) {
-		e.watermark.at.Count, e.gate = 0, 0 // the checkpoint's gate was written by the same earlier release
+		e.watermark.at.Count, e.gate = 0, 0 // e.gate came from a checkpoint of the same old release, so it is too high as well
 	}
 }
 
-// dropForeignWatermark resets the watermark if it belongs to a different stream or epoch than at.
-// Deleted checkpoints can leave behind a watermark with a later epoch. It would prevent new
-// watermarks from being stored, and it would be mistaken for a valid watermark once the engine
-// reached that epoch.
+// dropForeignWatermark resets the scrape watermark if it belongs to a different stream or epoch
+// than the given position.
+//
+// This matters after the checkpoints have been deleted, because the engine then starts again at
+// epoch 0. A watermark from a later epoch would prevent new watermarks from being stored. It would
+// also be mistaken for a valid watermark once the engine reached that epoch.
 func (e *Engine) dropForeignWatermark(at stream.Position) {
 	e.watermark.mu.Lock()
 	defer e.watermark.mu.Unlock()

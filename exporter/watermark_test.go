@@ -19,8 +19,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
-// A consumer on a lagging server reports that nothing is pending, so the engine must ask the stream
-// leader.
+// A consumer on a lagging server wrongly reports that no messages are pending. The engine must ask
+// the stream leader instead, and keep withholding KPIs.
 func TestLaggingConsumerDoesNotEndCatchUp(t *testing.T) {
 	t.Parallel()
 	all := simulatedMessages(1000)
@@ -66,8 +66,8 @@ func TestLaggingConsumerCausesNoLoss(t *testing.T) {
 	r.requireState(oracle(testConfig(), all))
 }
 
-// After a crash, the engine waits for the scrape watermark, even if the broker reports an earlier
-// end of the stream.
+// After a crash, the engine withholds KPIs until it has reached the position of the last scrape,
+// even if the broker claims that the stream ends earlier.
 func TestKPIsAreWithheldBelowWatermark(t *testing.T) {
 	t.Parallel()
 	all, store := simulatedMessages(500), &memoryStore{}
@@ -97,7 +97,8 @@ func TestKPIsAreWithheldBelowWatermark(t *testing.T) {
 	require.Equal(t, sum(before, collectors.Events), sum(after, collectors.Events))
 }
 
-// After a crash, only the series that started after the last scrape are new to scrapers.
+// After a crash, the engine must recover the stream time of the last scrape. That time determines
+// which series Prometheus has not seen yet.
 func TestLastScrapeTimeIsRestoredAfterCrash(t *testing.T) {
 	t.Parallel()
 	all, store := simulatedMessages(60), &memoryStore{}
@@ -116,7 +117,8 @@ func TestLastScrapeTimeIsRestoredAfterCrash(t *testing.T) {
 	require.Equal(t, oracle(testConfig(), all[:50]).Clock(), r.Status().LastScrapeTime)
 }
 
-// truncatingBroker reports that the stream ends at last, even though it has more messages.
+// truncatingBroker is a fakeBroker that reports a fixed last sequence number, even though it has
+// more messages.
 type truncatingBroker struct {
 	*fakeBroker
 	last uint64
@@ -136,7 +138,9 @@ func (f *truncatingBroker) Peek(ctx context.Context, at stream.Position) (*strea
 	return m, info, err
 }
 
-// A scrape can advance the watermark beyond the stream end that an in-flight check reports.
+// While the response to a stream check is in flight, new messages are applied and scraped. The
+// stream end in that response is then before the scrape's position, which must not be mistaken for
+// lost messages.
 func TestScrapeDuringStreamCheckCausesNoMismatch(t *testing.T) {
 	t.Parallel()
 	all := simulatedMessages(300)
@@ -172,7 +176,7 @@ func TestWatermarkAppliesWithoutCheckpoint(t *testing.T) {
 	t.Parallel()
 	all := simulatedMessages(200)
 	b := newBroker(all[:150])
-	// The count is left over from an earlier state.
+	// The watermark's large message count belongs to a deleted checkpoint and must be ignored.
 	watermark := func(name string, created time.Time, epoch, seq uint64) stream.Position {
 		return stream.Position{Stream: name, Created: created, Epoch: epoch, Applied: stream.Applied{Seq: seq, Count: 1e6}}
 	}
@@ -277,10 +281,10 @@ func TestScrapedMessagesDroppedByStreamMustBeReplaced(t *testing.T) {
 	}
 }
 
-// The process was killed before an upgrade from a release whose watermark had only a sequence
-// number. The gaps between events are messages that the filter excludes, so nothing is missing and
-// the engine must not wait. That also holds if the checkpoint's gate is set to that sequence
-// number.
+// An older release, whose scrape watermark had no message count, was killed just before an upgrade.
+// The subject filter excludes nine in ten messages, so the sequence numbers have gaps. The engine
+// must not wait for new events to fill those gaps. The test runs with and without the watermark's
+// sequence number in Checkpoint.Gate.
 func TestLegacyWatermarkDoesNotBlockFilteredStream(t *testing.T) {
 	t.Parallel()
 	all := simulatedMessages(100)

@@ -24,8 +24,8 @@ type field interface {
 	expected() string
 	// yaml formats the value for a configuration file.
 	yaml() string
-	// String formats the value for the fingerprint, and parse reads it back. The format must not
-	// change, because it is stored in checkpoints.
+	// String formats the value for the fingerprint, and the parse method reads that format. The
+	// format must not change, because it is stored in checkpoints.
 	String() string
 	parse(s string) bool
 }
@@ -150,10 +150,13 @@ func (f durationListField) parse(s string) bool {
 // merged into the defaults.
 type durationMapField struct{ m map[string]time.Duration }
 
-// decode accepts names that differ only in whitespace or case. If several entries normalize to the
-// same name, an entry that is already spelled that way wins, and otherwise the first entry wins.
-// Each name is also stored in lower case, as the fallback for spellings that the file does not
-// list.
+// decode reads a YAML mapping from channel names to durations, such as {web: 30m, FAX: 6h}. The
+// same channel may be listed in several spellings:
+//
+//   - Whitespace in a name is normalized. If " web" and "web" are both listed, "web" wins because
+//     it is already normalized. If no spelling is already normalized, the first entry wins.
+//   - Each name is also stored in lower case, so "FAX" applies to "fax" and "Fax" as well, unless
+//     they have their own entries.
 func (f durationMapField) decode(n *yaml.Node) bool {
 	if n.Kind != yaml.MappingNode {
 		return false
@@ -182,7 +185,9 @@ func (f durationMapField) decode(n *yaml.Node) bool {
 			}
 		}
 	}
-	maps.DeleteFunc(found, func(name string, v time.Duration) bool { // drop names that no event can have, and redundant entries
+	// Drop names that are not normalized, because no event can match them. Also drop names such as
+	// "FAX" if the lower-case entry has the same duration.
+	maps.DeleteFunc(found, func(name string, v time.Duration) bool {
 		return name != event.Normalize(name) || name != strings.ToLower(name) && v == found[strings.ToLower(name)]
 	})
 	maps.Copy(f.m, found)
@@ -258,7 +263,8 @@ func (f nameListField) parse(s string) bool {
 	return true
 }
 
-// scalar returns a string node, quoted where YAML or configfile.Name requires it.
+// scalar returns a YAML node for a string. The string is quoted if YAML requires it, or if it would
+// otherwise cause a warning about a suspicious name (see configfile.Name).
 func scalar(s string) *yaml.Node {
 	n := &yaml.Node{}
 	n.SetString(s)

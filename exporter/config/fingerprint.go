@@ -17,7 +17,7 @@ const (
 	legacyEntry    = "former"  // present if the state keeps the legacy messenger defaults
 )
 
-// maxChanges limits how many changes a fingerprint remembers.
+// maxChanges is the number of past settings changes that a fingerprint records.
 const maxChanges = 20
 
 // CountingSettings returns all settings that affect the metrics, keyed by name.
@@ -90,8 +90,8 @@ func (c Config) WithFingerprint(fingerprint string) Config {
 	return c
 }
 
-// ChangesFrom returns a human-readable list of the settings that affect the metrics and differ from
-// previous.
+// ChangesFrom describes how c differs from an earlier configuration, as in "limits.bots: 100 -> 7".
+// It lists only the settings that affect the metrics, and returns "" if none of them differ.
 func (c Config) ChangesFrom(previous Config) string {
 	var list []string
 	for _, s := range settings {
@@ -102,8 +102,9 @@ func (c Config) ChangesFrom(previous Config) string {
 	return strings.Join(list, ", ")
 }
 
-// RecordChange returns a copy of c whose change history records that c replaced previous after
-// message seq.
+// RecordChange returns a copy of c with an updated Changes list. The list is copied from the
+// previous configuration, and gets a new entry that says which settings changed after sequence
+// number seq.
 func (c Config) RecordChange(previous Config, seq uint64) Config {
 	c.Changes = append(slices.Clone(previous.Changes), fmt.Sprintf("from message %d on: %s", seq+1, c.ChangesFrom(previous)))
 	c.Changes = c.Changes[max(0, len(c.Changes)-maxChanges):]

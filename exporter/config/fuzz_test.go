@@ -34,7 +34,8 @@ func FuzzLoad(f *testing.F) {
 	})
 }
 
-// The time limit also applies to files in which every entry is invalid.
+// Huge, repetitive configuration files must load within the watchdog's time limit, even if every
+// entry is invalid.
 func TestLargeFilesLoadInBoundedTime(t *testing.T) {
 	testutil.Slow(t)
 	for _, text := range watchdog.Long(200_000,

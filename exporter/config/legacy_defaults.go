@@ -29,8 +29,9 @@ func isLegacy(entries map[string]string) bool {
 	return entries[userSessions] != "" && !hasRecontactWindow || entries[legacyEntry] != ""
 }
 
-// markExplicit records that the user has set a setting. If the value is a mapping, it also records
-// each key.
+// markExplicit records that the user has set a setting, so that defaults do not override it later.
+// If the value is a mapping, it also records each key. Once chats.idle_timeout is set, markExplicit
+// removes the web channel's own default timeout, so that the setting applies there too.
 func (c *Config) markExplicit(setting string, value *yaml.Node) {
 	c.explicit = append(c.explicit, setting)
 	for i := 0; value.Kind == yaml.MappingNode && i < len(value.Content); i += 2 {
@@ -41,15 +42,17 @@ func (c *Config) markExplicit(setting string, value *yaml.Node) {
 	}
 }
 
-// If the user sets idle_timeout, it also applies to the web channel, because the two have the same
-// default.
+// The web channel has its own default timeout, which equals the default of chats.idle_timeout. If
+// the user changes that setting, the web channel follows it unless it is listed in
+// chats.idle_timeouts.
 const (
 	idleTimeout = "chats.idle_timeout"
 	web         = "web"
 )
 
-// WithLegacyDefaults returns a copy of c with Legacy set to legacy. If legacy is true, it also
-// restores the legacy messenger defaults for all settings that the user has not set explicitly.
+// WithLegacyDefaults returns a copy of c with the Legacy field set to the argument. If the argument
+// is true, WhatsApp becomes the only messenger, as in releases up to 0.1.0. Settings that the user
+// has set explicitly are kept.
 func (c Config) WithLegacyDefaults(legacy bool) Config {
 	if c.Legacy = legacy; !legacy {
 		return c
@@ -88,13 +91,13 @@ func (c Config) InheritFrom(fingerprint string) Config {
 	return c
 }
 
-// LegacyHint is the message that introduces the result of LegacyConfig.
+// LegacyHint is the message that is shown together with the YAML from [Config.LegacyConfig].
 const LegacyHint = "chats on messengers count as in a new installation; an exporter that was upgraded from 0.1.0 or before counts them " +
 	"by this configuration"
 
-// LegacyConfig returns the YAML configuration that would make the channels in set count their chats
-// as under the legacy messenger defaults. It returns "" if the legacy defaults would make no
-// difference.
+// LegacyConfig returns the YAML settings that a new installation needs in order to count chats as
+// releases up to 0.1.0 did, when WhatsApp was the only messenger. It considers only the channels
+// that occur in the given state. It returns "" if none of them is affected.
 func (c Config) LegacyConfig(set *collectors.Set) string {
 	legacy := c.WithLegacyDefaults(true)
 	if c.Legacy {

@@ -12,8 +12,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// A user who recounts the stream of an upgraded exporter is given the configuration that produces
-// the same chats. It mentions only the channels that have been seen and whose chats would differ.
+// An upgraded exporter keeps the old messenger defaults, but a recount of its stream starts with
+// the new defaults. LegacyConfig must return the settings that make the recount produce the same
+// chats. It lists timeouts only for channels that have been seen and whose timeout would differ.
 func TestLegacyConfigReproducesLegacyChats(t *testing.T) {
 	seen := func(c Config, channels ...string) *collectors.Set {
 		set := collectors.New(c.KPIs)

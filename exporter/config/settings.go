@@ -19,7 +19,7 @@ import (
 type setting struct {
 	name  string // section.key
 	help  string
-	live  bool // whether the setting can change at run time, which requires that it does not affect the metrics
+	live  bool // whether a reload can change the setting; such a setting must not affect the metrics
 	field func(*Config) field
 
 	check func(value *yaml.Node, warn warnFunc) // warns about a valid value that is probably a mistake; may be nil
@@ -266,8 +266,9 @@ var removedSettings = map[string]string{
 	"chats.max_tracked_messages": "feedback.max_messages limits the remembered messages of all chats together",
 }
 
-// suggestion returns the end of the error message for an unknown setting or section. The key is the
-// last component of name.
+// suggestion returns a hint such as "; did you mean time.max_past?" to append to the error about an
+// unknown setting or section. The arguments are the full name and its last component, such as
+// "time.max_pastt" and "max_pastt".
 func suggestion(name, key string) string {
 	if to, ok := removedSettings[name]; ok {
 		return " any more; " + to

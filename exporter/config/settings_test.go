@@ -46,7 +46,7 @@ func TestFingerprintCoversEverySetting(t *testing.T) {
 }
 
 func TestEachSettingChangesOnlyItsField(t *testing.T) {
-	fieldNames := map[string]string{ // settings whose field has a different name
+	fieldNames := map[string]string{ // Go field names that cannot be derived from the setting's name
 		"events.max_bytes": "MaxSize", "chats.max_open": "MaxChats", "feedback.window": "FeedbackWindow", "dedup.window": "DedupWindow", "dedup.max_ids": "DedupMax",
 		"time.zone": "Location", "limits.custom_events": "MaxCustom", "log.level": "LogLevel", "checkpoint.interval": "CheckpointInterval",
 	}
@@ -174,7 +174,8 @@ func TestExampleConfigurationIsCurrent(t *testing.T) {
 	golden.Generated(t, "../../deploy/bot-exporter.yml", content.String())
 }
 
-// The file contains every kind of mistake.
+// The configuration file below contains every kind of mistake, and Load must report them all at
+// once.
 func TestLoadReportsEveryErrorWithLineAndRemedy(t *testing.T) {
 	const text = `events: {type_prefix: "", max_bytes: 1_000, include_test: maybe}
 chats:

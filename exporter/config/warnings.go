@@ -11,8 +11,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/configfile"
 )
 
-// A value that any release accepted must keep working, so that an upgrade cannot stop the exporter. A new check for such a value
-// therefore belongs in this file, not in Validate or in a field's decode method.
+// The checks in this file only warn about suspicious values. Any value that a release has accepted
+// must keep working, so that an upgrade cannot stop the exporter. Add stricter checks for existing
+// settings here, not in Validate or in a field's decode method.
 
 // warnFunc records a warning about a node of the configuration file. The text continues a sentence that starts with the setting's name.
 type warnFunc func(n *yaml.Node, format string, args ...any)
@@ -35,7 +36,8 @@ func checkTypePrefix(n *yaml.Node, warn warnFunc) {
 	}
 }
 
-// checkTimeout warns about a duration below one second, which is usually ms typed for m.
+// checkTimeout warns about a duration below one second, which is usually a typo such as 30ms for
+// 30m.
 func checkTimeout(n *yaml.Node, warn warnFunc) {
 	if d, _ := parseDuration(n); d > 0 && d < time.Second {
 		warn(n, "has the value %s, which is less than a second; the unit for minutes is m, as in 30m", d)

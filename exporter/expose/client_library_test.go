@@ -18,7 +18,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// libraryFamilies converts all KPIs to client library messages, without using Layout or Snapshot.
+// libraryFamilies converts all KPIs to the Prometheus client library's types. It does not use
+// Layout or Snapshot, so tests can use its result as the expected output.
 func libraryFamilies(set *collectors.Set, now int64) (list []*dto.MetricFamily) {
 	for _, t := range set.Families() {
 		d := t.Def()

@@ -55,20 +55,24 @@ func (s *histogramEncoder) append(b []byte, h *metric.HistogramValue, start int6
 	return appendTime(b, histogramCreated, start)
 }
 
-// span is a run of consecutive native buckets.
+// span is a run of consecutive buckets in a Prometheus native histogram.
 type span struct {
 	offset int // distance from the end of the previous span
 	length int
 }
 
-// maxGap is the longest run of empty buckets that is encoded within a span. Starting a new span
-// costs as many bytes as two empty buckets.
+// maxGap is the largest number of consecutive empty buckets that a native histogram span may
+// contain. After a longer gap, starting a new span takes fewer bytes.
 const maxGap = 2
 
-// encode computes the spans of the native buckets and the deltas between their counts.
+// encode converts a histogram's native buckets to the protobuf representation, and stores the
+// result in s. The spans say which buckets are present, and the deltas give each bucket's count as
+// the difference from the previous bucket.
 func (s *histogramEncoder) encode(h *metric.HistogramValue) {
 	s.spans, s.deltas = s.spans[:0], s.deltas[:0]
-	next, before := 0, int64(0) // index of the first bucket after the last span, and count of the last bucket
+	// The variable next is the index of the bucket that would extend the current span. The variable
+	// before is the count of the last bucket added, from which the next delta is computed.
+	next, before := 0, int64(0)
 	add := func(n uint64) {
 		s.spans[len(s.spans)-1].length++
 		s.deltas = append(s.deltas, int64(n)-before)

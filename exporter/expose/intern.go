@@ -10,7 +10,7 @@ import (
 type interner struct {
 	ids     map[string]uint32
 	values  []string
-	escaped []string // values escaped for the text formats, which mostly share memory with values
+	escaped []string // the values escaped for the text formats; a value that needs no escaping is not copied
 	sorted  []uint32 // IDs sorted by their values
 	ranks   []uint32 // for each ID, its index in sorted
 }
@@ -34,7 +34,7 @@ func (w *interner) id(v string) uint32 {
 	return id
 }
 
-// rank updates sorted and ranks to include newly interned values.
+// rank adds newly interned values to the sort order in w.sorted and w.ranks.
 func (w *interner) rank() {
 	if len(w.sorted) == len(w.values) {
 		return

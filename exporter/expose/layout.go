@@ -20,12 +20,13 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// Layout indexes the series of a Set. Series are only ever appended, and so are the slices here, so
-// a Snapshot can keep using the part that existed when it was taken. A Layout is not safe for
-// concurrent use, but its Snapshots may be read while it is being updated.
+// Layout holds the labels, start times and sort order of the series in a collectors.Set. Its slices
+// only grow, because series are never removed. A Snapshot can therefore keep using the part that
+// existed when it was taken. A Layout is not safe for concurrent use, but its Snapshots may be read
+// while it is being updated.
 type Layout struct {
 	Constant       map[string]string // constant labels that are added to every series
-	LastScrapeTime int64             // stream time of the last scrape before the Set was first copied; 0 if none
+	LastScrapeTime int64             // stream time of the last scrape before the Layout's first snapshot of the Set; 0 if none
 
 	set            *collectors.Set
 	constant       []string // values of the constant labels, sorted by label name
@@ -34,7 +35,7 @@ type Layout struct {
 	labels         []string  // label values that Copy has read but Intern has not yet processed, by family and series
 	starts         []int64
 	copies         uint64 // number of completed snapshots
-	previousCopies uint64 // number of snapshots that were taken of earlier Sets
+	previousCopies uint64 // number of snapshots that were completed before the Set was last replaced
 }
 
 // family is the layout of one metric.
@@ -48,21 +49,25 @@ type family struct {
 
 // seriesIndex lists the series of a family. Existing elements of its slices are never modified.
 type seriesIndex struct {
-	rows    []uint32 // for each series, its label value IDs in label name order, followed by an index into origins
-	origins []origin // consecutive series with the same origin share an entry
+	// rows has a fixed number of elements per series. They are the IDs of its label values, sorted
+	// by label name, and then its index into the origins slice.
+	rows    []uint32
+	origins []origin // when the series started; consecutive series that started together share an entry
 	order   []uint32 // series indexes, sorted by label values
 }
 
-// origin records when a series started, in Unix nanoseconds, and the number of the first snapshot
-// that contains it. That number is 0 if the series had already been scraped before the first
-// snapshot.
+// origin records when a series came into existence. The start field is its start time in Unix
+// nanoseconds. The copy field is the serial number of the first snapshot that contains the series,
+// or 0 if the series must never be treated as new.
 type origin struct {
 	start int64
 	copy  uint64
 }
 
-// originOf returns the origin of a series that first appears in the next snapshot. A series that
-// does not count up from zero has no start time and is never treated as new.
+// originOf returns the origin of a series that has just been added to the layout. Normally the
+// series is marked as new in the next snapshot. It is not marked if it has no start time, which
+// means that it does not count up from zero. It is also not marked if it is in the Set's first
+// snapshot, unless it is known to have started after the last scrape.
 func (l *Layout) originOf(start int64) origin {
 	if start == 0 || l.copies == l.previousCopies && (l.LastScrapeTime == 0 || start <= l.LastScrapeTime) {
 		return origin{start: start}
@@ -74,7 +79,7 @@ func (l *Layout) originOf(start int64) origin {
 type familyFormat struct {
 	def          *metric.Def
 	names        []string // label names, sorted
-	positions    []int    // for each sorted name, its index in the labels as the Set returns them
+	positions    []int    // for each sorted label name, its index in the unsorted labels of a series
 	textPrefixes []string // the text that precedes each label value in the text formats, such as `{bot="` and `",channel="`
 	fields       []string // each label name, encoded as a protobuf field
 	emptyBuckets []uint64 // all-zero classic buckets
@@ -128,7 +133,9 @@ func (l *Layout) Copy(c *Snapshot, set *collectors.Set, now int64) bool {
 	l.attach(set)
 	budget := maxNewSeriesPerCopy
 	for _, f := range l.families {
-		if len(f.origins) > 0 && f.origins[0].start == 0 && f.source.Start(0) != 0 { // the first message has arrived since the last copy
+		// Series that exist before any message has arrived have no start time at first. Fill it in
+		// once the first message has provided it.
+		if len(f.origins) > 0 && f.origins[0].start == 0 && f.source.Start(0) != 0 {
 			f.origins = []origin{{start: f.source.Start(0)}}
 		}
 		for n := f.source.Len(); f.read < n; f.read++ {
@@ -166,7 +173,8 @@ func (l *Layout) Intern() {
 	l.labels, l.starts = l.labels[:0], l.starts[:0]
 }
 
-// Hide removes all KPIs from a Snapshot.
+// Hide removes all KPIs from a Snapshot. It is used instead of Copy and Finish while the engine
+// withholds KPIs.
 func (l *Layout) Hide(c *Snapshot) { c.Copy, c.families = l.copies, c.families[:0] }
 
 // Finish completes a Snapshot for which Copy returned true, by sorting its series by their labels.

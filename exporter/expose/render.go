@@ -23,10 +23,10 @@ type Options struct {
 	Process []*dto.MetricFamily // the exporter's own metrics, sorted by name
 	Names   []string            // the families to include; nil for all
 
-	// Since is the number of the first snapshot that the client has not seen, or 0 to treat no
-	// series as new. Counters and histograms that first appeared in that snapshot or later are
-	// rendered as 0, because Prometheus can only see their first increase if it has an earlier
-	// sample.
+	// Since is the serial number of the first snapshot that the client has not seen. Counters and
+	// histograms that first appeared in that snapshot or later are new to the client, and are
+	// rendered as 0. Prometheus needs that zero sample to see their first increase. If Since is 0,
+	// no series is treated as new.
 	Since uint64
 }
 

@@ -229,8 +229,9 @@ func toolCalled(set *collectors.Set, stored int64, id int, tool string) {
 		HasDuration: true, Duration: 1e9}, nil)
 }
 
-// For a scraper that has not seen them yet, counters and histograms are rendered as zero, with
-// their real start time. The same applies to gauges that are queried for their change over time.
+// A counter or histogram that a scraper has not seen yet is rendered as zero, with its real start
+// time, so that Prometheus sees its first increase. The same applies to gauges that hold running
+// totals, such as survey votes.
 func TestNewSeriesAreZero(t *testing.T) {
 	set := collectors.New(collectors.Defaults())
 	toolCalled(set, 1e18, 1, "search")
@@ -264,8 +265,9 @@ func TestNewSeriesAreZero(t *testing.T) {
 	}
 }
 
-// Series that were scraped before the first snapshot are not new to any scraper, even after the Set
-// has been replaced.
+// A series that started before the last scrape must be rendered with its real value, not as a new
+// series with the value zero. If the time of the last scrape is unknown, this applies to every
+// series in the first snapshot of a Set.
 func TestPreviouslyScrapedSeriesAreNotNew(t *testing.T) {
 	f := scraper{layout: Layout{LastScrapeTime: 1e18}}
 	for i, lastScrape := range []int64{1e18, 0} {
@@ -279,8 +281,9 @@ func TestPreviouslyScrapedSeriesAreNotNew(t *testing.T) {
 	}
 }
 
-// In every text format, the exporter's own families have distinct names, even without the _total
-// suffix, and no sample is dropped.
+// OpenMetrics strips the _total suffix from counter names, which would make two of Go's heap
+// metrics collide. In every text format, the family names must be unique and no sample may be
+// dropped.
 func TestProcessMetricNamesAreUnique(t *testing.T) {
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(processes.NewGoCollector())
@@ -308,7 +311,8 @@ var nanos = rapid.Custom(func(t *rapid.T) int64 {
 	return rapid.Int64Range(0, 1<<rapid.IntRange(0, 52).Draw(t, "bits")).Draw(t, "nanos")
 })
 
-// Both the classic and the native buckets are compared.
+// Our encoded histograms must have the same classic and native buckets as the Prometheus client
+// library's histograms.
 func TestHistogramsEqualLibrary(t *testing.T) {
 	def := metric.Histogram("bot_test_seconds", "Test.", []float64{0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60})
 	rapid.Check(t, func(t *rapid.T) {
@@ -342,7 +346,9 @@ func TestHistogramsEqualLibrary(t *testing.T) {
 		require.InEpsilon(t, 1+want.GetSampleSum(), 1+have.GetSampleSum(), 1e-12)
 		want.SampleSum, want.CreatedTimestamp = have.SampleSum, nil
 		want.Bucket = append(want.Bucket, have.Bucket[len(have.Bucket)-1]) // the library omits the +Inf bucket
-		if value.Count == value.Zero {                                     // our empty span adds no information to the zero threshold
+		// If no native bucket is populated, our encoder writes one empty span. The library omits
+		// it, and both forms mean the same.
+		if value.Count == value.Zero {
 			want.PositiveSpan = []*dto.BucketSpan{{Offset: proto.Int32(0), Length: proto.Uint32(0)}}
 		}
 		require.Equal(t, have.GetSampleCount(), have.Bucket[len(have.Bucket)-1].GetCumulativeCount())

@@ -22,16 +22,16 @@ type familyValues struct {
 	*familyFormat
 	seriesIndex
 	values []float64 // counters and gauges
-	hists  []uint64  // for each histogram, its classic buckets followed by histHead summary fields
+	hists  []uint64  // for each histogram, its classic bucket counts, followed by the summary fields listed below
 	native []uint64  // native buckets of all histograms
 }
 
 // Offsets of the summary fields that follow a histogram's classic buckets.
 const (
 	histCount = iota
-	histSum   // bits of a float64
+	histSum   // the sum of the observations, stored with math.Float64bits
 	histZero
-	histFirst // bucket index of the first native bucket
+	histFirst // Prometheus bucket index of the histogram's first native bucket
 	histFrom  // start of the histogram's buckets in familyValues.native
 	histTo
 	histHead
@@ -87,7 +87,7 @@ func (n *familyValues) hist(i uint32) metric.HistogramValue {
 	}
 }
 
-// row returns the label value IDs and the origin of series i.
+// row returns the IDs of the label values of series i, and the record of when that series started.
 func (n *familyValues) row(i uint32) (ids []uint32, origin origin) {
 	width := n.width()
 	row := n.rows[int(i)*width:][:width]

@@ -23,7 +23,8 @@ func (c *Snapshot) lines(w *responseWriter, n *familyValues, f textFormat) error
 	if _, err := w.WriteString(f.header(n.def)); err != nil {
 		return err
 	}
-	w.labels.start(len(n.textPrefixes), func(dst []byte, label int, id uint32) []byte { // `{bot="shop`, `",channel="web`, ...
+	// Each label is encoded without its closing quote, as in `{bot="shop` and `",channel="web`.
+	w.labels.start(len(n.textPrefixes), func(dst []byte, label int, id uint32) []byte {
 		return append(append(dst, n.textPrefixes[label]...), c.escaped[id]...)
 	})
 	if n.def.Type == metric.TypeHistogram {

@@ -47,8 +47,8 @@ func (a API) deleteConsumerAsync(nc *nats.Conn, streamName, consumer string) {
 	nc.PublishRequest(a.subject("CONSUMER.DELETE."+streamName+"."+consumer), nc.NewInbox(), nil)
 }
 
-// location returns a phrase with the domain or prefix. Error messages append it to the stream
-// name.
+// location returns a phrase such as " in domain hub" for error messages to append to the stream
+// name. It returns "" for the default API.
 func (a API) location() string {
 	switch {
 	case a.Prefix != "":

@@ -23,8 +23,8 @@ var (
 	fakeStored  = time.Date(2026, 11, 2, 12, 0, 0, 17, time.UTC)
 )
 
-// fakeInfo returns a leader's STREAM.INFO response for a stream with three replicas. change lists
-// pairs of old and new substrings.
+// fakeInfo returns a leader's STREAM.INFO response for a stream with three replicas and the given
+// last sequence number. Any further arguments are old and new substrings to replace in the JSON.
 func fakeInfo(last int, change ...string) string {
 	s := fmt.Sprintf(`{"config":{"name":"EV","num_replicas":3,"allow_direct":true},"created":%q,"state":{"first_seq":1,"last_seq":%d},
 		"cluster":{"leader":"a","replicas":[{"name":"b","current":true,"active":100000000},{"name":"c","current":true,"active":100000000}]}}`,
@@ -41,8 +41,10 @@ func fakeDirect(body string) *nats.Msg {
 	return &nats.Msg{Data: []byte(body), Header: nats.Header{"Nats-Time-Stamp": {fakeStored.Format(time.RFC3339Nano)}}}
 }
 
-// The test fakes the responses of cluster states that cannot be forced on real servers. Each list
-// holds the responses in order. The last response repeats, and an empty response means no reply.
+// The test uses fake server responses to simulate cluster states that cannot be forced on real
+// servers. Each case lists the responses to three kinds of request, in the order in which they are
+// sent. The last response in a list is repeated, and an empty response means that the server does
+// not reply.
 func TestCheckInterpretsClusterResponses(t *testing.T) {
 	t.Parallel()
 	const notFound = `{"error":{"code":404,"err_code":10037,"description":"no message found"}}`
@@ -73,7 +75,7 @@ func TestCheckInterpretsClusterResponses(t *testing.T) {
 		"follower lags":                      {infos: []string{fakeInfo(20)}, direct: []*nats.Msg{missing}, leader: []string{fakeMessage("ten")}},
 		"follower lags, other":               {infos: []string{fakeInfo(20)}, direct: []*nats.Msg{missing}, leader: []string{fakeMessage("TEN")}, field: "anchor"},
 		"deleted":                            {infos: []string{fakeInfo(20)}, direct: []*nats.Msg{missing}, leader: []string{notFound}, gone: true},
-		"dropped by the limits":              {infos: []string{fakeInfo(20, `"first_seq":1`, `"first_seq":11`)}, gone: true}, // needs no message request
+		"dropped by the limits":              {infos: []string{fakeInfo(20, `"first_seq":1`, `"first_seq":11`)}, gone: true},
 		"leader does not answer":             {slow: true, infos: []string{fakeInfo(20)}, direct: []*nats.Msg{missing}, wantErr: "permitted?"},
 		"leader returns an error":            {infos: []string{fakeInfo(20)}, direct: []*nats.Msg{missing}, leader: []string{`{"error":{"code":503,"err_code":10008,"description":"unavailable"}}`}, wantErr: "unavailable"},
 		"leader sends an invalid response":   {infos: []string{fakeInfo(20)}, direct: []*nats.Msg{missing}, leader: []string{`{}`}, wantErr: "invalid"},

@@ -39,7 +39,8 @@ func startCluster(t *testing.T) *cluster {
 	for i := range 3 {
 		o := serverOptions(t.TempDir())
 		o.ServerName = fmt.Sprintf("n%d", i)
-		// Servers advertise an unused address, so that all routes go through the links.
+		// Servers advertise an unused address, so that they can reach each other only through the
+		// test's proxies.
 		o.Cluster = server.ClusterOpts{Name: "test", Host: o.Host, Port: server.RANDOM_PORT, Advertise: "127.0.0.1:1"}
 		c.links = append(c.links, make([]*link, 3))
 		for j := range 3 {
@@ -264,7 +265,7 @@ func TestClusterFaultsLoseNoMessages(t *testing.T) {
 	wg.Wait()
 	r.requireBodies(0, n)
 	t.Logf("%d messages, opened %d times, errors: %v", n, r.opened, r.errs)
-	r.at.Seq-- // the anchor check must tell messages apart on a cluster too
+	r.at.Seq-- // point at the wrong message, to check that Open detects this on a cluster too
 	r.requireMismatch("anchor")
 }
 

@@ -28,8 +28,10 @@ type Config struct {
 	URLs     []string        // nats://, tls://, ws:// or wss://; without user and password
 	Embedded InProcessServer // if set, connect to this in-process server instead of URLs
 
-	Name        string // connection name, shown in the server's monitoring
-	InboxPrefix string // prefix of reply subjects, such as _INBOX_exporter; others in the account may read the default _INBOX
+	Name string // connection name, shown in the server's monitoring
+	// InboxPrefix is the prefix of reply subjects, such as _INBOX_exporter. Set it if other users
+	// in the account may subscribe to the default prefix, _INBOX.
+	InboxPrefix string
 
 	User            string // requires PasswordFile
 	PasswordFile    string // contains the password of User
@@ -139,7 +141,7 @@ func (c *Config) check() error {
 		u, err := parseURL(raw)
 		switch {
 		case err != nil || u.Hostname() == "" ||
-			!slices.Contains([]string{"nats", "tls", "ws", "wss"}, u.Scheme): // do not print it; it may hold a password
+			!slices.Contains([]string{"nats", "tls", "ws", "wss"}, u.Scheme): // the error omits the address, which may contain a password
 			return errors.New("a NATS address cannot be parsed; it looks like nats://host:4222, with a comma before the next one")
 		case u.User != nil:
 			return fmt.Errorf("address of NATS server %s holds credentials; give them in files, such as that of --nats.password-file", u.Host)
@@ -259,8 +261,8 @@ func waitConnected(ctx context.Context, nc *nats.Conn, timeout time.Duration, fa
 }
 
 // notConnectedError returns ErrNotConnected with the server addresses and the most recent
-// connection error. The addresses are safe to print because they cannot contain credentials. failed
-// may be nil.
+// connection error. The addresses are safe to print because they cannot contain credentials. The
+// LastError argument may be nil.
 func notConnectedError(nc *nats.Conn, failed *LastError) error {
 	err := fmt.Errorf("%w at %s", ErrNotConnected, strings.Join(nc.Servers(), ", "))
 	if last := cmp.Or(failed.Get(), nc.LastError()); last != nil {

@@ -24,7 +24,7 @@ func (s *Source) createConsumer(ctx context.Context, verified *verifiedStream, a
 	// The name is random because a fixed name would collide with a consumer left behind by a killed
 	// process. The server would then reject the new start sequence, or split the messages between
 	// two processes.
-	name := consumerPrefix + rand.Text()[:10] // only 50 bits, because every delivered message carries the name
+	name := consumerPrefix + rand.Text()[:10] // kept short (50 random bits), because every delivered message carries the name
 	s.replaceLeftover(name)
 	cfg := jetstream.ConsumerConfig{
 		Name:              name,
@@ -90,9 +90,12 @@ func batchLimit(c jetstream.Consumer, n int) int {
 	return n
 }
 
-// replaceLeftover deletes any leftover consumer, which would count against the limits of the stream
-// and the account, and announces the name of the next consumer. It does not wait for the deletion.
-// If the limit is still exceeded, a later attempt will succeed.
+// replaceLeftover prepares for creating a consumer with the given name. It requests the deletion of
+// any previous consumer, which would count against the consumer limits of the stream and the
+// account. It then passes the new name to the Options.Creating callback.
+//
+// It does not wait for the deletion. If the creation fails because the old consumer still exists, a
+// later attempt will succeed.
 func (s *Source) replaceLeftover(name string) {
 	if s.opts.Leftover != "" {
 		s.opts.API.deleteConsumerAsync(s.nc, s.opts.Stream, s.opts.Leftover)
@@ -117,7 +120,7 @@ type delivery struct {
 const (
 	ackPrefix = "$JS.ACK."
 	tokensV1  = 9
-	tokensV2  = 11 // minimum; more tokens may follow
+	tokensV2  = 11 // minimum number of tokens in the second format
 )
 
 // deliveryPrefix returns the part of a reply subject that precedes the numbers, which is the same

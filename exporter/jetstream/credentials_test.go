@@ -29,8 +29,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// serveWithConfig starts a server from a configuration file. It adds the listen address and storage
-// settings to text.
+// serveWithConfig starts a NATS server from a configuration file that contains the given text, plus
+// a listen address and storage settings.
 func serveWithConfig(t *testing.T, text string) (n *node, file string) {
 	t.Helper()
 	n = serve(t)
@@ -49,8 +49,8 @@ func (n *node) config(text string) string {
 	return fmt.Sprintf("listen: %s:%d\njetstream { store_dir: %q, max_mem: 64MB, max_file: 1GB }\n%s", n.opts.Host, n.opts.Port, n.opts.StoreDir, text)
 }
 
-// The credentials change first on the server, so that the client is rejected several times, and
-// then in the client's file.
+// The server's credentials are rotated first, so the client is rejected several times. Once the
+// client's credentials file is updated too, the client must reconnect without a restart.
 func TestRotatedCredentialsAreReloaded(t *testing.T) {
 	testutil.Slow(t)
 	t.Parallel()
@@ -129,8 +129,8 @@ func TestRotatedCredentialsAreReloaded(t *testing.T) {
 	}
 }
 
-// The CA and the certificates change first on the server, so that neither side accepts the other,
-// and then in the client's files.
+// The server's CA and certificates are rotated first, so neither side accepts the other. Once the
+// client's files are updated too, the client must reconnect without a restart.
 func TestRotatedCertificatesAreReloaded(t *testing.T) {
 	testutil.Slow(t)
 	t.Parallel()

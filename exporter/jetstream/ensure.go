@@ -6,8 +6,9 @@ import (
 	"time"
 )
 
-// ensure creates the stream if it is missing. If the cluster has too few servers for longer than
-// timing.clusterStartup, it falls back to a single replica.
+// ensure creates the stream if it is missing. If the cluster has too few servers for the default of
+// three replicas, ensure returns an error so that the caller retries. Once that has lasted for
+// s.timing.clusterStartup, it creates the stream with a single replica.
 func (s *Source) ensure(ctx context.Context) error {
 	settings := *s.opts.Create
 	settings.API, settings.MaxEvent = s.opts.API, s.opts.MaxEvent

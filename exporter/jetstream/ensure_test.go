@@ -55,8 +55,8 @@ func TestMissingStreamIsCreatedButNotRecreated(t *testing.T) {
 	require.Error(t, err, "the stream is not recreated")
 }
 
-// Creating the stream takes one more permission than reading it, and a size limit if the account
-// requires it.
+// Creating the stream needs only one more permission than reading it, namely STREAM.CREATE. If the
+// account requires a size limit and none is set, the error must name the flag for it.
 func TestCreatesWithFewPermissions(t *testing.T) {
 	t.Parallel()
 	publish, subscribe := Permissions(API{}, streamName, "")
@@ -76,8 +76,8 @@ func TestCreatesWithFewPermissions(t *testing.T) {
 	require.Empty(t, w.get().failed)
 }
 
-// A caller that has no flags for its stream supplies fallbacks instead, namely a size limit and
-// alternative subjects.
+// If the server rejects a new stream's settings, EnsureStream retries with the caller's fallbacks.
+// It uses Size if the account requires a size limit, and Spare if another stream has the subjects.
 func TestEnsureStreamUsesFallbacks(t *testing.T) {
 	t.Parallel()
 	n, _ := serveWithConfig(t, `accounts { BOTS { jetstream: { max_mem: 10MB, max_file: 100MB, max_bytes_required: true }, users: [{ user: a, password: secret }] } }`)
@@ -184,8 +184,8 @@ func TestEnsureStreamLeavesExistingStreamUnchanged(t *testing.T) {
 	require.Equal(t, []string{streamName}, StreamsOn(t.Context(), api(t, nc), []string{"bot.events.a", "bot.events.b", "none"}))
 }
 
-// The stream and the embedded server accept an event of the maximum size, and a lower limit in
-// either of them produces advice.
+// The stream and the embedded server must accept an event of the maximum size. If the size limit of
+// either is too low, the inspection must warn about it.
 func TestSizeLimitsFitLargestEvent(t *testing.T) {
 	t.Parallel()
 	const largest = 2 << 20

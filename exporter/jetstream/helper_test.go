@@ -32,8 +32,8 @@ const (
 	pollInterval = 5 * time.Millisecond
 )
 
-// shortTiming is the default for single-server tests. It detects silence quickly, so it can report
-// false silence on a busy machine.
+// shortTiming is the default set of timeouts for single-server tests. It notices a dead consumer
+// quickly, but on a busy machine it may report ErrSilence for a healthy consumer.
 var shortTiming = timing{
 	request: 10 * time.Second, expiry: 2 * time.Second, heartbeat: 500 * time.Millisecond, settle: 5 * time.Second, outage: time.Second,
 }
@@ -327,7 +327,7 @@ func (r *reader) requireMismatch(field string) {
 	require.NotContains(r.t, strings.ToLower(m.Error()), "%!")
 }
 
-// openUntil retries Open until wanted accepts the result.
+// openUntil retries Open until the callback returns true for its result.
 func (r *reader) openUntil(wanted func(error) bool) (err error) {
 	r.t.Helper()
 	require.Eventually(r.t, func() bool {

@@ -19,7 +19,7 @@ import (
 // Report is the result of inspecting a stream's configuration and health.
 type Report struct {
 	Advice    []stream.Advice
-	OriginLag uint64        // largest number of messages that the stream has yet to copy from one of its origins
+	OriginLag uint64        // for a mirror or a stream with sources, the most messages that it lags behind any upstream stream
 	Clock     time.Duration // how far the clock of the stream's leader is ahead of the local clock
 	Timed     bool          // whether Clock is known
 	Edits     []Edit        // configuration changes since the previous inspection
@@ -63,8 +63,9 @@ func (s *Source) report(ctx context.Context, at stream.Position) error {
 	return nil
 }
 
-// inspect builds a report from the stream information that Open or Check fetched last, and fetches
-// it if there is none yet. It returns ErrRetention or the error from that request.
+// inspect looks for risky settings and configuration changes. It uses the stream information from
+// the last Open or Check, and fetches the information only if there is none yet. It fails if that
+// request fails, or with ErrRetention if the stream's retention policy is unsuitable.
 func (s *Source) inspect(ctx context.Context, at stream.Position) (Report, error) {
 	current := s.latest.Load()
 	if current == nil {

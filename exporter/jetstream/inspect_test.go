@@ -116,8 +116,9 @@ func TestUnmatchedFilterSubjectIsReported(t *testing.T) {
 	require.Contains(t, reasons(check(), "subjects")[0], "nothing under bot.event.>,")
 }
 
-// For a mirror or a stream with sources, the possible subjects come from the origins and the
-// transforms.
+// The inspection warns about a filter subject that the stream can never hold. For a mirror or a
+// stream with sources, it must derive the possible subjects from the upstream streams and the
+// subject transforms.
 func TestFilterSubjectMissingFromOriginsIsReported(t *testing.T) {
 	t.Parallel()
 	nc := client(t, serve(t))
@@ -221,7 +222,8 @@ func TestMirrorGapsCountAsLosses(t *testing.T) {
 	require.Empty(t, reasons(report, "subjects"))
 }
 
-// A filtered mirror keeps the origin's sequence numbers.
+// A mirror that copies only some subjects keeps the upstream stream's sequence numbers. The
+// resulting gaps must not count as lost messages.
 func TestFilteredMirrorGapsAreExpected(t *testing.T) {
 	t.Parallel()
 	nc := client(t, serve(t))
@@ -241,8 +243,9 @@ func TestFilteredMirrorGapsAreExpected(t *testing.T) {
 	require.Contains(t, reasons(report, "mirror")[0], "holes by design")
 }
 
-// The first messages of a recreated origin never reach the mirror. This is reported before and
-// after the origin's sequence numbers pass the mirror's, even by a process that started later.
+// If a mirror's upstream stream (its origin) is recreated, the origin's first new messages never
+// reach the mirror. The inspection must report this, even after the new origin has grown longer
+// than the mirror, and even in a process that started after the recreation.
 func TestRecreatedOriginIsReported(t *testing.T) {
 	t.Parallel()
 	nc := client(t, serve(t))
@@ -280,7 +283,8 @@ func TestRecreatedOriginIsReported(t *testing.T) {
 	require.NotContains(t, strings.Join(reasons(report, "origin"), "\n"), "made anew", "the mirror is new, too")
 }
 
-// A mirror may lag behind its origin, but must not be ahead of it.
+// A mirror may lag behind its upstream stream. If the mirror is ahead instead, the upstream stream
+// has lost messages, and the inspection must report that.
 func TestOriginBehindItsMirrorIsReported(t *testing.T) {
 	t.Parallel()
 	nc := client(t, serve(t))

@@ -14,7 +14,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
-// Ahead returns the next message that matches the filter and has not been deleted.
+// Peek returns the next message that matches the filter and has not been deleted.
 func TestAheadReturnsNextMatchingMessage(t *testing.T) {
 	t.Parallel()
 	nc := client(t, serve(t))
@@ -28,7 +28,7 @@ func TestAheadReturnsNextMatchingMessage(t *testing.T) {
 	created := s.CachedInfo().Created
 	for _, c := range []struct {
 		filter []string
-		want   []uint64 // indexed by position; 0 means no message
+		want   []uint64 // for each starting sequence number, the message that Peek must return; 0 for none
 	}{
 		{nil, []uint64{1, 2, 3, 4, 5, 6, 0, 0}},
 		{[]string{"bot.events.>"}, []uint64{1, 3, 3, 5, 5, 0, 0, 0}},
@@ -56,7 +56,8 @@ func TestAheadReturnsNextMatchingMessage(t *testing.T) {
 	require.Equal(t, "created", m.Field)
 }
 
-// A response is trusted only if the same leader has a quorum before and after it.
+// Peek trusts a response only if the same server is the leader, and has a quorum, both before and
+// after the request.
 func TestAheadTrustsOnlyStableLeader(t *testing.T) {
 	t.Parallel()
 	const notFound = `{"error":{"code":404,"err_code":10037,"description":"no message found"}}`

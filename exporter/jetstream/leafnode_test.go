@@ -85,8 +85,9 @@ func TestHubStreamIsReadThroughLeafNode(t *testing.T) {
 	}
 }
 
-// Another account exports its JetStream API. All messages for a pull request count as responses,
-// and by default an export allows only one response.
+// The exporter reads through a JetStream API that another account exports. By default, an export
+// allows only one response per request, but a pull request gets one response per message. Reading
+// must work with response_type: stream, and the error must suggest that setting otherwise.
 func TestImportedAPINeedsStreamResponses(t *testing.T) {
 	testutil.Slow(t)
 	t.Parallel()

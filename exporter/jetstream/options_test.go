@@ -136,7 +136,8 @@ func TestAPISubjectsAndValidation(t *testing.T) {
 	}
 }
 
-// The configuration has the settings that the manual recommends, unless they are overridden.
+// A new stream gets the settings that the manual recommends, except for the fields that are set in
+// StreamSettings.
 func TestStreamSettingsDefaultToRecommendations(t *testing.T) {
 	t.Parallel()
 	recommended := StreamSettings{Name: "S", Subjects: []string{"bot.events.>"}}.Config()

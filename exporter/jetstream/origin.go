@@ -12,19 +12,24 @@ import (
 )
 
 const (
-	originSilence = 30 * time.Second // an origin normally sends a heartbeat every few seconds
-	originTimeout = time.Second      // timeout for requesting an origin's stream information
-	maxOrigins    = 16               // maximum number of origins queried per inspection
+	// originSilence is how long an upstream stream may send no heartbeat before it counts as
+	// silent. Heartbeats normally arrive every few seconds.
+	originSilence = 30 * time.Second
+	originTimeout = time.Second // timeout for requesting an origin's stream information
+	maxOrigins    = 16          // maximum number of origins queried per inspection
 )
 
-// origin tracks an upstream stream that the exporter's stream mirrors or uses as a source. If the
-// origin is recreated, its sequence numbers start over. A mirror then waits for a sequence number
-// that arrives late or never, and misses all messages before it. A stream with sources starts over
-// together with its origin, as of NATS 2.15.
+// origin holds what is known about an upstream stream, from which the exporter's stream copies
+// messages as a mirror or through its sources setting.
+//
+// The main risk is that the upstream stream is recreated, because its sequence numbers then start
+// over. A mirror keeps waiting for the next sequence number of the old stream, and misses all new
+// messages below that number. A stream with sources is not affected, because it starts over too (as
+// of NATS 2.15).
 type origin struct {
 	config       *jetstream.StreamConfig // nil until a query succeeds
 	created      time.Time
-	recreated    bool // whether it was recreated while this process was watching
+	recreated    bool // whether the upstream stream was recreated while this process was running
 	silentChecks int  // consecutive inspections without a recent heartbeat
 	unreachable  bool // whether a query timed out, usually because a permission is missing
 }
@@ -119,9 +124,11 @@ func (s *Source) inspectOrigin(ctx context.Context, current *leaderInfo, info *j
 	return problem, queried
 }
 
-// predatesOrigin reports whether the mirror's first message or the last counted message is older
-// than the origin stream itself. Mirrors preserve the timestamps of messages, so this means that
-// the origin was recreated.
+// predatesOrigin reports whether a mirror's upstream stream must have been recreated. A mirror
+// keeps the original timestamp of each message that it copies, and a stream cannot have stored a
+// message before it was created. So a message that is older than the current upstream stream came
+// from an earlier stream of the same name. The function checks the mirror's first message and the
+// last message that the exporter counted.
 func predatesOrigin(current *leaderInfo, upstream *jetstream.StreamInfo, at stream.Position) bool {
 	first := current.State.FirstTime
 	return current.State.Msgs > 0 && first.Before(upstream.Created) || at.Seq > 0 && time.Unix(0, at.Time).Before(upstream.Created)

@@ -21,12 +21,13 @@ type outage struct {
 
 	mu              sync.Mutex
 	since           time.Time // start of the current run of failures; zero if there is none
-	receivedAtStart uint64    // value of received at that time
+	receivedAtStart uint64    // number of messages that had been received when the failures started
 }
 
-// record notes the result of a request and returns err. If failures last longer than limit, it
-// forces a reconnect to another server. Receiving messages restarts the timer, because the server
-// is then still useful.
+// record tracks whether requests to the server are failing, and returns the error that it is given.
+// If requests keep failing for longer than the limit, it forces a reconnect to another server. The
+// time is measured from the start again whenever messages have arrived, because the server is then
+// still useful.
 func (o *outage) record(err error, limit time.Duration) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()

@@ -7,10 +7,12 @@ import (
 	"github.com/nats-io/nats.go"
 )
 
-// CheckPermission publishes m and returns the server's permission violation, or nil if publishing
-// to the subject is allowed. The server reports a violation on the connection, so an ordinary
-// request would just time out. The violation arrives before the response to a ping, so a flush is
-// enough to detect it.
+// CheckPermission tests whether the connection may publish to a subject, by publishing m. It
+// returns the server's permission violation, or nil if publishing is allowed.
+//
+// An ordinary request would just time out, because the server reports violations on the connection
+// and not in a reply. CheckPermission flushes the connection instead, which is enough because the
+// server reports the violation before it answers the flush.
 func CheckPermission(ctx context.Context, nc *nats.Conn, m *nats.Msg) error {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()

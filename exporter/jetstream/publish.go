@@ -37,8 +37,8 @@ func NewPublisher(nc *nats.Conn) (*Publisher, error) {
 }
 
 // Publish sends a message without waiting for the acknowledgement, so the returned error may belong
-// to an earlier message. The id is derived from the CloudEvents source and id. The server uses it
-// to drop duplicates within its duplicate window.
+// to an earlier message. The server uses the id argument to drop duplicates within its duplicate
+// window. Callers derive it from the event's CloudEvents source and id attributes.
 func (p *Publisher) Publish(subject, id string, data []byte) error {
 	select {
 	case err := <-p.failed:

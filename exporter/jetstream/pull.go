@@ -18,9 +18,11 @@ const (
 	pullBytes    = 8 << 20   // bytes per pull request, unless a single message needs more
 	maxPullBytes = 256 << 20 // upper bound for a request that was enlarged to fit a message
 
-	maxInFlight = 2 // concurrent pull requests, so that the server serves one while the next is in transit
-	// The channel must never overflow. It has capacity for all requested messages, including those
-	// of a request that ended silently, plus heartbeats and status messages.
+	maxInFlight = 2 // number of concurrent pull requests; with two, the server can serve one while the other is in transit
+	// channelSize is the capacity of the channel that receives messages from NATS, which must never
+	// overflow. It has room for the messages of all requests in flight and of one more request,
+	// which may have ended without a status message. The rest is for heartbeats and status
+	// messages.
 	channelSize = (maxInFlight+1)*pullBatch + 256
 )
 
@@ -70,7 +72,7 @@ type puller struct {
 	batchBytes int // bytes in the current batch
 	credit     int // bytes that the server may still send for the requests in flight
 	lastID     uint64
-	minBytes   int   // minBytes byte limit of a request, raised when a message did not fit
+	minBytes   int   // lower bound for a request's byte limit; raised when a message did not fit
 	err        error // sticky error that all later calls return
 }
 
@@ -221,9 +223,10 @@ func (p *puller) endRequest(m *nats.Msg) {
 	}
 }
 
-// spend subtracts from the bytes that the server may still send. The server sends no status message
-// if a request's byte limit is reached exactly, which is likely with messages of equal size. So all
-// requests are considered ended once the credit is used up.
+// spend subtracts from p.credit, the number of bytes that the server may still send. When the
+// credit is used up, spend treats all pull requests as ended and sends new requests. This is
+// necessary because the server sends no status message if a request's byte limit is reached
+// exactly, which is likely with messages of equal size.
 func (p *puller) spend(bytes int) {
 	if p.credit -= bytes; p.credit > 0 {
 		return

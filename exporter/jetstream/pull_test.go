@@ -54,7 +54,8 @@ func TestLostMessageIsDetectedAndReadAgain(t *testing.T) {
 	})
 }
 
-// After unsubscribing, the reader receives nothing, not even a status message.
+// The test unsubscribes from the consumer's inbox, so that not even heartbeats arrive. The source
+// must report ErrSilence, and reading must resume after it is reopened.
 func TestSilentConsumerIsDetected(t *testing.T) {
 	testutil.Slow(t)
 	t.Parallel()
@@ -100,7 +101,7 @@ func TestPullerHandlesStatusAndSequenceErrors(t *testing.T) {
 	for name, c := range map[string]struct {
 		header nats.Header
 		want   error
-		asked  uint64 // total pull requests sent afterwards
+		asked  uint64 // expected total number of pull requests after the status message is handled
 	}{
 		"heartbeat":          {nats.Header{"Status": {"100"}, "Nats-Last-Consumer": {"0"}}, nil, 2},
 		"request got lost":   {nats.Header{"Status": {"100"}}, nil, 3},

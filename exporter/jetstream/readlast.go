@@ -9,10 +9,12 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// ReadLast calls f for the last n messages of a stream, and then for new messages until the follow
-// duration has passed. It is meant for interactive inspection, so it saves no position and leaves
-// no consumer behind. While following, it retries after errors, and fails only if the stream is
-// still unavailable at the end.
+// ReadLast calls f for the last n messages of a stream. It then keeps calling f for new messages,
+// like tail -f, for the duration given by the follow argument. During that time it retries after
+// errors, and fails only if the stream is still unavailable at the end.
+//
+// ReadLast is meant for interactive inspection, so it saves no position and leaves no consumer
+// behind.
 func ReadLast(ctx context.Context, nc *nats.Conn, o Options, n uint64, follow time.Duration, f func(stream.Message)) error {
 	s, err := NewSource(nc, o)
 	if err != nil {

@@ -35,7 +35,9 @@ func TestReceiverReportsMissingLeader(t *testing.T) {
 	}, func() string { return text })
 }
 
-// The hub has the event stream, and the receiver creates the span stream in the same domain.
+// The receiver is connected to a leaf node, and the event stream is on the hub. The receiver must
+// create its stream for spans in the hub's JetStream domain too, and derive chat events from a
+// trace.
 func TestChatEventsAreDerivedThroughLeafNode(t *testing.T) {
 	testutil.Slow(t)
 	t.Parallel()

@@ -14,8 +14,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
-// requireNextFails checks that Next fails with one of the wanted errors and keeps returning it. On
-// a busy machine, a reader with shortTiming may report ErrSilence first.
+// requireNextFails reads until Next fails. It checks that the error is one of the wanted errors,
+// and that the following call returns the same error. Beware that on a busy machine, a reader with
+// shortTiming may fail with ErrSilence instead.
 func requireNextFails(t *testing.T, r *reader, want ...error) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), testTimeout)
@@ -121,7 +122,8 @@ func TestDeletedStreamIsReported(t *testing.T) {
 	require.NoError(t, r.source.Close())
 }
 
-// The new stream has the same messages and more, so only its creation time differs.
+// A recreated stream must be reported as a mismatch even if it has the same payloads at the same
+// sequence numbers. Its creation time gives it away.
 func TestRecreatedStreamIsAMismatch(t *testing.T) {
 	t.Parallel()
 	nc, _, r := startAndRead(t, 20)
@@ -158,7 +160,8 @@ func TestStreamRecreatedRightAfterVerificationIsAMismatch(t *testing.T) {
 	}, testTimeout, pollInterval, "the consumer is deleted")
 }
 
-// The payload alone does not identify a message, because bots send identical messages.
+// Open recognizes the stream by the last applied message, called the anchor. It must compare the
+// stored time as well as the payload, because bots send identical messages.
 func TestAnchorComparesTime(t *testing.T) {
 	t.Parallel()
 	_, _, r := startAndRead(t, 3)

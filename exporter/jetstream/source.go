@@ -20,7 +20,7 @@ import (
 const (
 	closeTimeout  = 2 * time.Second // how long Close waits for the server
 	maxBatch      = 512             // maximum number of messages that Next returns
-	maxBatchBytes = 1 << 20         // Next also returns at this size, because two batches are in memory at a time
+	maxBatchBytes = 1 << 20         // Next ends a batch at this size, to limit the memory of the two batches in use
 	maxNameLen    = 255             // maximum length of a stream name in bytes
 )
 
@@ -30,8 +30,10 @@ type Options struct {
 	Stream   string   // stream name; required
 	Subjects []string // subjects to read; empty means the whole stream
 
-	Leftover string       // consumer that an earlier process may have left behind; the first Open deletes it
-	Creating func(string) // if set, receives each consumer's name before its creation, to be saved as the next Leftover
+	Leftover string // consumer that an earlier process may have left behind; the first Open deletes it
+	// Creating, if set, is called with each consumer's name before the consumer is created. The
+	// caller should save the name and pass it as Leftover after a restart.
+	Creating func(string)
 
 	Create   *StreamSettings // settings for creating a missing stream; nil disables creation
 	MaxEvent int             // maximum event size in bytes, for creating and inspecting the stream
@@ -169,8 +171,8 @@ func (s *Source) startReading(ctx context.Context, verified *verifiedStream, at 
 	return info, nil
 }
 
-// Next implements stream.Source. The caller owns the returned batch, which includes the server's
-// marker messages with Skip set.
+// Next implements stream.Source. The caller owns the returned batch. Messages that must not be
+// counted, such as the server's delete markers, are included with Skip set.
 func (s *Source) Next(ctx context.Context) (stream.Batch, error) {
 	if s.pull == nil {
 		return stream.Batch{}, errors.New("source is not open")
@@ -178,16 +180,16 @@ func (s *Source) Next(ctx context.Context) (stream.Batch, error) {
 	b, err := s.pull.next(ctx)
 	s.outage.received.Add(uint64(len(b.Messages)))
 	if ctx.Err() != nil && errors.Is(err, ctx.Err()) {
-		return b, err // the caller stopped waiting, so an earlier permission violation does not explain it
+		return b, err // the caller's context has ended, so do not blame an earlier permission violation
 	}
 	return b, s.explain(err)
 }
 
-// Check implements stream.Source. Pending is an upper bound, because it includes deleted messages
-// and messages outside the filter.
+// Check implements stream.Source. The returned Info.Pending is an upper bound, because it includes
+// deleted messages and messages outside the filter.
 //
 // If the server cannot answer, Check retries for a few seconds and then switches to another server,
-// if there is one. Next reports that switch as a lost connection.
+// if there is one. The Next method reports that switch as a lost connection.
 func (s *Source) Check(ctx context.Context, at stream.Position) (stream.Info, error) {
 	info, err := s.checkWithRetries(ctx, at)
 	if err != nil {

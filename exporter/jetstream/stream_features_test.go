@@ -87,8 +87,8 @@ func TestDeletedMessagesAreSkipped(t *testing.T) {
 	}
 }
 
-// The server writes a marker when a message expires. Markers have sequence numbers but are not
-// events.
+// When a message expires, the server can write a delete marker. A marker has a sequence number but
+// is not an event, so it must be delivered with Skip set.
 func TestDeleteMarkersAreSkipped(t *testing.T) {
 	testutil.Slow(t)
 	t.Parallel()
@@ -111,8 +111,8 @@ func TestDeleteMarkersAreSkipped(t *testing.T) {
 	require.Len(t, r.bodies, 5)
 }
 
-// A rollup message deletes earlier messages and is an event itself. A message with a marker header
-// and a payload is also an event.
+// A message with the Nats-Rollup header deletes all earlier messages, but must itself be delivered
+// as an event. So must a message that has the delete marker header but also a payload.
 func TestRollupMessageIsDelivered(t *testing.T) {
 	t.Parallel()
 	nc := client(t, serve(t))
@@ -215,8 +215,9 @@ func TestScheduledMessageIsDeliveredOnce(t *testing.T) {
 	require.GreaterOrEqual(t, r.times[1], due.Truncate(time.Second).UnixNano())
 }
 
-// A stored message may carry headers that the server also uses in its responses. All republished
-// messages do.
+// A stored message may have headers that the server also uses in its responses, such as Status or
+// Nats-Time-Stamp. Every republished message has some of them. They must not disturb reading or
+// verifying the stream.
 func TestServerHeadersInStoredMessagesAreHarmless(t *testing.T) {
 	t.Parallel()
 	nc := client(t, serve(t))

@@ -56,8 +56,9 @@ func (s *StreamSettings) applyFallback(code jetstream.ErrorCode, defaultReplicas
 }
 
 // EnsureStream creates the stream if no stream has that name, and reports whether it did. It never
-// changes an existing stream; use Advise to check one. It returns ErrFewServers if Replicas is 0
-// and the cluster currently cannot place the default of three replicas.
+// changes an existing stream; use [Advise] to check an existing stream's settings. It returns
+// ErrFewServers if Replicas is 0 and the cluster currently cannot place the default of three
+// replicas.
 func EnsureStream(ctx context.Context, nc *nats.Conn, s StreamSettings) (created bool, err error) {
 	js, err := s.API.Client(nc)
 	if err != nil {
@@ -153,8 +154,9 @@ func (s StreamSettings) Config() jetstream.StreamConfig {
 	}
 }
 
-// compatClient can also create streams on servers older than 2.12. In strict mode they reject the
-// unknown allow_atomic setting, so compatClient retries without it.
+// compatClient is a JetStream client that can also create streams on NATS servers older than 2.12.
+// In strict mode, those servers reject the unknown allow_atomic setting, so compatClient retries
+// without it.
 type compatClient struct{ jetstream.JetStream }
 
 func (l compatClient) CreateStream(ctx context.Context, c jetstream.StreamConfig) (jetstream.Stream, error) {

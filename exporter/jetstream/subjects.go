@@ -27,9 +27,10 @@ func canonical(subjects []string) []string {
 	return out
 }
 
-// consumerFilter returns the filter to set on the consumer. It returns nil if the consumer can read
-// the whole stream, so that every gap in the sequence numbers means a lost message. In that case
-// the puller skips messages outside the filter.
+// consumerFilter returns the subject filter to set on the JetStream consumer, or nil to read the
+// whole stream. Reading the whole stream is preferred, because every gap in the sequence numbers
+// then means a lost message. It is chosen if the configured filter is expected to match all of the
+// stream's messages. Any that do not match are skipped on the client side.
 func consumerFilter(filter []string, c *jetstream.StreamConfig) []string {
 	switch {
 	case isFilteredMirror(c): // gaps are expected in a filtered mirror
@@ -66,8 +67,9 @@ func unmatchedFilters(filter, possible []string) (out []string) {
 	return out
 }
 
-// possibleSubjects returns the subjects that the stream can hold, including subjects copied from
-// its origins. The origin function returns an origin's configuration, or nil if it is unknown.
+// possibleSubjects returns the subjects that the stream can hold, including subjects that it copies
+// from upstream streams. The callback returns the configuration of an upstream stream, or nil if it
+// is unknown.
 func possibleSubjects(c *jetstream.StreamConfig, origin func(name string) *jetstream.StreamConfig) []string {
 	if !HasSources(c) {
 		return StoredSubjects(c)
@@ -86,8 +88,9 @@ func possibleSubjects(c *jetstream.StreamConfig, origin func(name string) *jetst
 	return applyTransform(c.SubjectTransform, out)
 }
 
-// copiedSubjects returns the subjects under which an origin's messages arrive, after the filter and
-// transforms of o.
+// copiedSubjects returns the subjects under which messages from an upstream stream are stored. It
+// takes the upstream stream's subjects, and applies the filter and subject transforms of the mirror
+// or source definition o.
 func copiedSubjects(o *jetstream.StreamSource, from []string) (out []string) {
 	transforms := o.SubjectTransforms
 	if len(transforms) == 0 {
@@ -133,7 +136,7 @@ func applyTransform(t *jetstream.SubjectTransformConfig, subjects []string) []st
 	for _, s := range subjects {
 		source := cmp.Or(t.Source, ">")
 		if !subset(s, source) {
-			out = append(out, s) // at least some matching subjects are not transformed
+			out = append(out, s) // the transform does not cover the whole pattern, so some messages keep their subject
 		}
 		if server.SubjectsCollide(s, source) {
 			out = append(out, destinationPattern(t.Destination))
@@ -150,7 +153,8 @@ func destinationPattern(destination string) string {
 		switch {
 		case strings.HasPrefix(token, "$"), strings.HasPrefix(token, "{{"):
 			tokens[i] = "*"
-			// The split and slice functions produce several tokens.
+			// The mapping functions whose names start with "s" (split and slice) can produce
+			// several tokens, so only > matches their result.
 			if name := strings.ToLower(strings.TrimLeft(token, "{ ")); strings.HasPrefix(name, "s") {
 				return strings.Join(append(tokens[:i], ">"), ".")
 			}
@@ -171,8 +175,9 @@ func matches(filter []string, subject string) bool {
 	return len(filter) == 0 || slices.ContainsFunc(filter, func(f string) bool { return matchesPrefix(subject, f) || subset(subject, f) })
 }
 
-// matchesPrefix is the fast path for the common filter that ends in > and has no *. It needs only
-// one string comparison.
+// matchesPrefix is a fast check for filters such as bot.events.>, whose only wildcard is a final >.
+// It needs just one string comparison. For other filters, it may return false although the subject
+// matches.
 func matchesPrefix(subject, filter string) bool {
 	n := len(filter) - 1
 	return len(subject) > n && filter[n] == '>' && subject[:n] == filter[:n]

@@ -99,8 +99,9 @@ func TestConsumerFilterDependsOnStreamSubjects(t *testing.T) {
 	}
 }
 
-// Copied messages have the origin's subjects, after the filter and transforms. If the origin is
-// unknown or is a copy itself, any subject is possible.
+// A mirror or a stream with sources can hold the subjects of its upstream streams, after its
+// filters and transforms are applied. If an upstream stream is unknown or itself copies from other
+// streams, any subject is possible.
 func TestPossibleSubjectsIncludeOrigins(t *testing.T) {
 	t.Parallel()
 	origins := map[string]*jetstream.StreamConfig{
@@ -170,8 +171,8 @@ func TestFilterSelectsMessages(t *testing.T) {
 		require.NoError(t, whole.open(t.Context()), "an equivalent filter is accepted")
 	})
 
-	// Messages outside the filter are not counted, either before or after the source notices the
-	// change.
+	// The stream is edited to store more subjects while it is being read. Messages outside the
+	// filter must not be counted, either before or after the source notices the edit.
 	t.Run("stream becomes wider", func(t *testing.T) {
 		r := newReader(t, nc, "bot.events.>")
 		r.readUntil(5)

@@ -12,8 +12,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// TickSubject returns the subject for ticks that matches the first filter subject. For bot.events.>
-// it is bot.events.tick.
+// TickSubject returns the subject to publish ticks on (see [Source.Tick]). It replaces the
+// wildcards in the first filter subject with "tick", so bot.events.> becomes bot.events.tick.
 func TickSubject(subjects []string) string {
 	if len(subjects) == 0 {
 		subjects = []string{">"}

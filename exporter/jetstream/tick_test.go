@@ -12,8 +12,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// Ticks from two exporters are deduplicated and need only the documented permissions. An exporter
-// that may not publish ticks gets an error.
+// A tick is an empty message that advances stream time. If two exporters publish the same tick, the
+// stream must store it once. Publishing needs only the documented permissions, and fails without
+// them.
 func TestTicksAreDeduplicated(t *testing.T) {
 	t.Parallel()
 	const inbox = "_INBOX_exporter"

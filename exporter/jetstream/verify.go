@@ -13,7 +13,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-const quorumSilence = 5 * time.Second // healthy replicas are active at least once per second
+// quorumSilence is how long a replica may be inactive before it no longer counts toward the
+// leader's quorum. Healthy replicas are active at least once per second.
+const quorumSilence = 5 * time.Second
 
 // verifiedStream describes a stream that has been confirmed to match the position.
 type verifiedStream struct {
@@ -46,10 +48,12 @@ func (s *Source) verify(ctx context.Context, at stream.Position) (*verifiedStrea
 	return v, err
 }
 
-// settledInfo returns the stream information if the creation time matches the position and the
-// stream still extends to the position. After a leader change, the new leader may briefly lack
-// messages that the old leader delivered. So a replicated stream is only considered truncated if
-// its last sequence number stays too low for timing.settle.
+// settledInfo fetches the stream information. It returns a *stream.Mismatch if the stream was
+// recreated or ends before the position.
+//
+// After a leader change, the new leader may briefly lack messages that the old leader delivered. If
+// a replicated stream ends too early, settledInfo therefore retries for the duration
+// s.timing.settle before it reports the mismatch.
 func (s *Source) settledInfo(ctx context.Context, at stream.Position) (*jetstream.StreamInfo, error) {
 	deadline := time.Now().Add(s.timing.settle)
 	for {
@@ -127,13 +131,14 @@ func (s *Source) infoWithin(ctx context.Context, timeout time.Duration) (*jetstr
 	return info, nil
 }
 
-// verifyAnchor checks that the stream still holds the same message at the position. A stream
-// restored from an older backup keeps its creation time and soon reaches the same sequence number,
-// so only the message itself reveals the restore. gone is true if the stream has no message at the
-// position, which happens if that message was deleted.
+// verifyAnchor checks that the last applied message, called the anchor, is unchanged in the stream.
+// A stream restored from an older backup keeps its creation time and soon reaches the same sequence
+// number, so only the message itself reveals the restore. The boolean result is true if the message
+// has been deleted and so cannot be compared.
 func (s *Source) verifyAnchor(ctx context.Context, info *jetstream.StreamInfo, at stream.Position) (gone bool, err error) {
-	// A direct get is only conclusive if it matches. Any replica or mirror can answer it, even if
-	// it lags or holds an earlier stream. In all other cases, ask the leader.
+	// Try a direct get first, but trust it only if it returns the expected message. Any replica or
+	// mirror can answer a direct get, even if it lags or holds an earlier stream. For any other
+	// result, ask the leader.
 	if info.Config.AllowDirect && s.directGetMatches(ctx, at) {
 		return false, nil
 	}
@@ -157,7 +162,7 @@ func (s *Source) directGetMatches(ctx context.Context, at stream.Position) bool 
 	if err != nil {
 		return false
 	}
-	times := m.Header["Nats-Time-Stamp"] // a republished message has its own timestamp header; the server's comes last
+	times := m.Header["Nats-Time-Stamp"] // use the last value, which the server added; a republished message has its own as well
 	if len(times) == 0 {
 		return false
 	}

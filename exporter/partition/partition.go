@@ -77,9 +77,10 @@ func (p Partition) Stream(base string) string { return fmt.Sprintf("%s_%d", base
 // Subjects returns the pattern of all subjects in the partition's stream.
 func (p Partition) Subjects() string { return fmt.Sprintf("%s.%d.>", p.Prefix, p.Index) }
 
-// Mappings returns the NATS account mappings that distribute events over count partitions, keyed by
-// source subject. Each element of published is a pattern such as bot.events.>, in which publishers
-// replace the > with the bot, the channel and a partition key.
+// Mappings returns the NATS account mappings that distribute events over the given number of
+// partitions, keyed by source subject. The first argument lists the subject patterns that bots
+// publish to, such as bot.events.>. Bots replace the > with three tokens, which are the bot, the
+// channel and a partition key.
 func Mappings(published []string, prefix string, count int) (map[string]string, error) {
 	m := map[string]string{}
 	for _, p := range published {

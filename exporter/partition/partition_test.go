@@ -13,8 +13,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// The NATS server's subject transform routes each event to the partition that Of returns. Misplaced
-// accepts the resulting subject in that partition only.
+// The function Of must compute the same partition as the NATS server's subject transform does. The
+// Misplaced method must accept the transformed subject in that partition, and reject it in another
+// partition.
 func TestPlacementMatchesNATSServer(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		count := rapid.IntRange(1, 70).Draw(t, "count")

@@ -3,12 +3,14 @@
 // batch. A buffer is never refilled while it is still in use.
 package prefetch
 
-// Each repeatedly calls read to fill a value and then calls use with that value, in order, until
-// read returns an error, which Each returns. While use is running, read fills the next value on
-// another goroutine. The two buffers are reused, so use must not retain its argument.
+// Each runs a two-stage pipeline. The read callback fills in a value, and the use callback
+// processes the values in order. While one value is being processed, the next value is read on
+// another goroutine. Each stops when the read callback returns an error, and returns that error.
+//
+// Two buffers are reused for all values, so the use callback must not keep its argument.
 func Each[T any](read func(*T) error, use func(*T)) (err error) {
 	var buffers [2]T
-	values := make(chan *T) // unbuffered, so that a send completes only after use has finished with the other buffer
+	values := make(chan *T) // unbuffered, so that a buffer is not refilled until the receiver has finished with it
 	go func() {
 		defer close(values)
 		for i := 0; ; i++ {

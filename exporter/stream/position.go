@@ -12,8 +12,10 @@ type Position struct {
 	Stream   string    // stream name
 	Created  time.Time // creation time, which distinguishes a recreated stream from the original
 	Subjects []string  // configured subject filter; empty for the whole stream
-	Epoch    uint64    // incremented whenever the engine switches streams or resumes after a lost tail
-	Applied            // the last message; Seq is 0 if there is none, and is higher than its sequence number after a trailing gap
+	Epoch    uint64    // incremented whenever the engine switches streams or resumes after the broker lost messages
+	// Applied identifies the last applied message. Its Seq is 0 if there is none. If the messages
+	// that follow were deleted before they were read, Seq is advanced past them.
+	Applied
 }
 
 // SameStream reports whether both positions are in the same epoch of the same stream, so that their
@@ -22,8 +24,8 @@ func (p Position) SameStream(other Position) bool {
 	return p.Stream == other.Stream && p.Created.Equal(other.Created) && p.Epoch == other.Epoch
 }
 
-// Applied identifies a message that was applied. The sequence number alone is not enough, because a
-// broker that has lost its tail reuses sequence numbers for other messages.
+// Applied identifies a message that the engine has applied. The sequence number alone is not
+// enough, because a broker that has lost its newest messages reuses their sequence numbers.
 type Applied struct {
 	Seq   uint64 // stream sequence number
 	Count uint64 // messages applied up to and including this message; strictly increasing, but may skip values
@@ -38,7 +40,8 @@ func NewApplied(m *Message, count uint64) Applied {
 	return Applied{m.Seq, count, m.Time, xxhash.Sum64(m.Data)}
 }
 
-// Is reports whether m, which must have the same sequence number, is the message that a identifies.
+// Is reports whether m is the applied message. It compares only the stored time and the payload
+// hash, so the caller must make sure that the sequence numbers are equal.
 func (a Applied) Is(m *Message) bool {
 	return a.Time == m.Time && (a.Hash == 0 || a.Hash == xxhash.Sum64(m.Data))
 }

@@ -18,22 +18,24 @@ type Message struct {
 	Time    int64 // when the server stored the message, in Unix nanoseconds
 	Header  map[string][]string
 	Data    []byte
-	Skip    bool // the message is a server marker rather than an event, so it only advances the position
+	Skip    bool // the message only advances the position, for example because it is a delete marker or outside the filter
 }
 
 // Info describes the stream when the source was opened or checked.
 type Info struct {
-	Name     string
-	Created  time.Time
-	First    uint64   // sequence number of the first message in the stream
-	Last     uint64   // sequence number of the last message; First-1 if the stream is empty
-	Pending  uint64   // messages after the position that match the filter; Check returns only an upper bound
-	Filter   []string // the configured filter, which is saved in Position.Subjects
-	Subjects []string // the effective filter; empty if the whole stream is read, in which case every gap is a loss
-	Replicas int      // number of servers that store the stream
+	Name    string
+	Created time.Time
+	First   uint64   // sequence number of the first message in the stream
+	Last    uint64   // sequence number of the last message; First-1 if the stream is empty
+	Pending uint64   // messages after the position that match the filter; Check returns only an upper bound
+	Filter  []string // the subject filter that the user configured, which is saved in Position.Subjects
+	// Subjects is the filter that the server applies. It is empty if the whole stream is read. In
+	// that case, every gap in the sequence numbers means a lost message.
+	Subjects []string
+	Replicas int // number of servers that store the stream
 
-	// AnchorGone is true if the message at the position could not be verified, because it was
-	// deleted or dropped by the stream's limits.
+	// AnchorGone is true if the last applied message, called the anchor, could not be compared with
+	// the stream because it was deleted or dropped by the stream's limits.
 	AnchorGone bool
 }
 
@@ -76,8 +78,8 @@ type Advice struct {
 	Reason  string // human-readable explanation
 }
 
-// AdviceSubjects is the Advice.Setting that is reported if the stream has no messages on the
-// subjects being read.
+// AdviceSubjects is the value of Advice.Setting if the exporter is configured to read a subject
+// that the stream does not store.
 const AdviceSubjects = "subjects"
 
 // ErrNoStream means that the broker has no stream with the configured name.
@@ -85,7 +87,9 @@ var ErrNoStream = fmt.Errorf("stream does not exist")
 
 // Mismatch is the error returned when the stream does not match the checkpoint.
 type Mismatch struct {
-	Field string // created, last_sequence, anchor or subjects
+	// Field says what differs. It is "created" (the creation time), "last_sequence" (the stream
+	// ends too early), "anchor" (the last applied message) or "subjects" (the filter).
+	Field string
 	Want  string // the value in the checkpoint
 	Have  string // the value in the stream
 }

@@ -56,7 +56,9 @@ func NewLimitedReader(file io.Reader, maxWindow uint64) (io.Reader, error) {
 			return nil, unsupportedFormatError(f[1])
 		}
 	}
-	// A log file starts with zero bytes if it was truncated while its writer kept writing.
+	// Reject binary data, which has control characters before the first "{". Leading zero bytes are
+	// allowed, because a log file starts with them if it was truncated while its writer kept
+	// writing.
 	beforeJSON, _, _ := bytes.Cut(bytes.TrimLeft(first, "\x00"), []byte("{"))
 	if bytes.ContainsFunc(beforeJSON, func(r rune) bool { return r < '\t' }) {
 		return nil, unsupportedFormatError("not text")
@@ -80,7 +82,8 @@ func decompress(file io.Reader, maxWindow uint64) (io.Reader, error) {
 	case bytes.HasPrefix(first, []byte(gzipMagic)):
 		return gzip.NewReader(in)
 	case string(first) == zstdMagic:
-		return zstd.NewReader(in, zstd.WithDecoderMaxWindow(maxWindow), zstd.WithDecoderConcurrency(1)) // starts no goroutines
+		// With a concurrency of 1, the decoder starts no goroutines and need not be closed.
+		return zstd.NewReader(in, zstd.WithDecoderMaxWindow(maxWindow), zstd.WithDecoderConcurrency(1))
 	case err != nil && !errors.Is(err, io.EOF):
 		return nil, err
 	}
@@ -100,8 +103,9 @@ func decodeUTF16(file io.Reader) io.Reader {
 	return in
 }
 
-// ReadAll returns the contents of a file, decompressed and decoded like those of NewReader. Unlike NewReader, it accepts contents
-// that do not look like text, and keeps a UTF-8 byte-order mark.
+// ReadAll returns the contents of a file. Like NewReader, it decompresses gzip and zstd and
+// converts UTF-16 to UTF-8. Unlike NewReader, it accepts contents that do not look like text, and
+// keeps a UTF-8 byte-order mark.
 func ReadAll(path string) ([]byte, error) {
 	f, err := os.Open(path)
 	if err != nil {

@@ -72,7 +72,7 @@ func TestUnsupportedFormatsAreNamedInError(t *testing.T) {
 		"\xfd7zXZ\x00\x00\x04":  "compressed by xz",
 		"BZh91AY&SY\x00":        "compressed by bzip2",
 		"PK\x03\x04\x14":        "a zip archive",
-		"events.ndjson\x00\x00": "not text", // tar
+		"events.ndjson\x00\x00": "not text", // the start of a tar archive
 		utf16(t, "{}", unicode.LittleEndian, unicode.IgnoreBOM):     "UTF-16 without a byte-order mark",
 		utf16(t, "{}", unicode.BigEndian, unicode.IgnoreBOM):        "UTF-16 without a byte-order mark",
 		compressed(t, compressed(t, "{}", zstdWriter), gzipWriter):  "compressed twice",

@@ -11,9 +11,10 @@ import (
 	"github.com/minio/highwayhash"
 )
 
-// repairChecksums rewrites missing or outdated checksums of stream metadata. A server leaves them
-// behind if it is killed while creating or updating a stream. Without a valid checksum, the server
-// ignores the stream and all its messages at every start, even if the stream is created again.
+// repairChecksums rewrites the checksum files of stream metadata that are missing or outdated. This
+// damage occurs if the NATS server is killed while creating or updating a stream. Without a valid
+// checksum, the server ignores the stream and all its messages at every start, even if the stream
+// is created again.
 func repairChecksums(dir string) error {
 	metaFiles, err := filepath.Glob(filepath.Join(dir, "jetstream", "*", "streams", "*", "meta.inf"))
 	if err != nil {

@@ -50,8 +50,8 @@ func (e *Server) supervise(ctx context.Context, c Config) {
 	}
 }
 
-// Healthy returns false while the server fails to restart, which restarting the process may fix. A
-// nil Server is healthy.
+// Healthy returns false if the last attempt to restart the NATS server failed. Restarting the whole
+// process may fix that. A nil Server is healthy.
 func (e *Server) Healthy() bool { return e == nil || !e.restartFailed.Load() }
 
 // writeError returns the reason why the server has stopped writing, or "" if it has not.
@@ -101,11 +101,14 @@ func measureSpace(dir string) (r diskSpace) {
 	return r
 }
 
-// limit returns the server's storage limit. Like the NATS default, it is three quarters of the
-// total space, but it always allows at least half of the free space to be used.
+// limit returns how many bytes the NATS server may store. Like the NATS default, it is three
+// quarters of the used and free space together. It is raised if necessary, so that the server can
+// always use at least half of the free space.
 func (r diskSpace) limit() int64 { return max((r.used+r.free)/4*3, r.used+r.free/2, 1) }
 
-// grown reports whether enough space was freed outside the directory to justify a new limit.
+// grown reports whether the space available to the server has grown enough to justify a restart
+// with a higher storage limit. The growth must exceed 1/64 of the earlier space or 1 GiB, whichever
+// is less.
 func (r diskSpace) grown(before diskSpace) bool {
 	was := before.used + before.free
 	return r.used+r.free > was+min(was/64, 1<<30)

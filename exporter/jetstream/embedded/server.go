@@ -38,7 +38,7 @@ type Config struct {
 
 	Mappings map[string]string // maps published subjects to stored subjects; may be nil
 
-	space diskSpace // measured by options, which derives the storage limit from it
+	space diskSpace // disk space at the last server start, from which the storage limit is derived
 }
 
 // Server is an in-process NATS server with JetStream. Acknowledged messages are on disk unless
@@ -85,8 +85,9 @@ func Start(ctx context.Context, c Config) (*Server, error) {
 	return e, nil
 }
 
-// allowBatches sets allow_atomic on streams that earlier versions created without it. It skips streams with republish, because their
-// copies would lose batched messages.
+// allowBatches enables atomic batch publishing (allow_atomic) on streams that earlier versions
+// created without it. It skips streams that republish their messages, because a stream that stores
+// the republished messages would drop the batched ones.
 func (e *Server) allowBatches(ctx context.Context) error {
 	nc, err := nats.Connect("", nats.InProcessServer(e))
 	if err != nil {
@@ -129,7 +130,7 @@ func (c *Config) options() (*server.Options, error) {
 		Host:                   host,
 		Port:                   int(n),
 		NoSigs:                 true, // the daemon handles signals
-		NoLog:                  true, // run installs a logger
+		NoLog:                  true, // a logger is installed later, in Server.run
 		MaxPayload:             min(max(stream.MaxMsgSize(c.MaxEvent), server.MAX_PAYLOAD_SIZE), server.MAX_PENDING_SIZE),
 		DisableJetStreamBanner: true,
 		JetStream:              true,
