@@ -9,9 +9,10 @@
 //  4. The KPI modules count the event in their tables.
 //  5. During a scrape, package expose copies the values from the tables and renders the response.
 //
-// Before the first message, Source.Open verifies the stream (verify.go) or creates it (ensure.go), and creates an ephemeral consumer
-// (consumer.go). The read position is kept in the exporter's checkpoint, never in acknowledgements. While messages flow,
-// Source.Check inspects the stream for configuration changes and risky settings (inspect.go, origin.go).
+// Before the first message, Source.Open verifies the stream (verify_stream_identity.go) or creates it (create_stream.go), and creates
+// an ephemeral consumer (create_consumer.go). The read position is kept in the exporter's checkpoint, never in acknowledgements. While
+// messages flow, Source.Check inspects the stream for configuration changes and risky settings (inspect_stream_config.go,
+// inspect_upstream_streams.go).
 //
 // The hard invariant is that the package never silently skips or repeats a message, or reads from a stream that was replaced. If it
 // cannot be sure, it returns an error, and the engine decides when to retry. Apart from the tick header, the package knows nothing
