@@ -15,7 +15,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// clusterNodeEnv makes the test binary a NATS server. Its value is the path of the configuration file.
+// clusterNodeEnv is the environment variable that makes the test binary run as a node of a NATS
+// cluster. Its value is the path of the node's configuration file.
 const clusterNodeEnv = "FAULTS_CLUSTER_NODE"
 
 func runClusterNode(config string) {
@@ -53,7 +54,8 @@ func (n *clusterNode) start(t *testing.T) {
 // startCluster starts three servers with JetStream.
 func startCluster(t *testing.T) (nodes []*clusterNode) {
 	t.Helper()
-	// A separate address keeps other tests from taking a port while its server is down.
+	// Use a separate loopback address, so that other tests cannot take a server's port while that
+	// server is down.
 	host := strings.Replace(proctest.Loopback(), "127.64.", "127.63.", 1)
 	var listeners []net.Listener
 	for range 6 {

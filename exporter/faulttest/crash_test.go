@@ -45,14 +45,17 @@ func TestStateAfterKillsEqualsUninterruptedReplay(t *testing.T) {
 	t.Logf("seed %d", seed)
 	random := rand.New(rand.NewPCG(seed, 0))
 	b := newBroker(t)
-	configFile := writeTempFile(t, "c.yml", "chats: {idle_timeout: 2s, idle_timeouts: {web: 1s, whatsapp: 3s, voice: 2s}}\n") // so that chats end
+	// Short idle timeouts make chats end during the test.
+	configFile := writeTempFile(t, "c.yml", "chats: {idle_timeout: 2s, idle_timeouts: {web: 1s, whatsapp: 3s, voice: 2s}}\n")
 	key := writeTempFile(t, "users.key", "000102030405060708090a0b0c0d0e0f\n")
 	d := newDaemon(t, b, "--config.file="+configFile, "--users.key-file="+key).start()
 	stopScraping := scrapeContinuously(t, d.Server)
 	for i := range kills {
 		var publishing sync.WaitGroup
 		publishing.Go(func() { assert.NoError(t, b.publish(messages/kills)) })
-		if i%2 == 0 { // otherwise, on a slow machine, every kill would hit during startup
+		// Before every second kill, wait until the exporter is ready. Otherwise, on a slow machine,
+		// every kill would hit during startup.
+		if i%2 == 0 {
 			d.Ready()
 		}
 		time.Sleep(time.Duration(5+random.IntN(495)) * time.Millisecond) // kill at a random moment
@@ -113,8 +116,9 @@ func (b *broker) replay(cfg config.Config) []codec.Section {
 	return set.Sections()
 }
 
-// scrapeContinuously scrapes /metrics across restarts of the server until end is called, and fails
-// the test if a counter decreases. end returns the number of responses that contained KPIs.
+// scrapeContinuously scrapes /metrics in the background, also across restarts, and fails the test
+// if a counter decreases. The returned function stops the scraping and reports how many responses
+// contained KPI metrics.
 func scrapeContinuously(t *testing.T, s *proctest.Server) (end func() int) {
 	t.Helper()
 	stop, withKPIs := make(chan struct{}), 0
@@ -186,8 +190,9 @@ func TestCheckpointsResumeAfterFullDisk(t *testing.T) {
 	require.Equal(t, 0, d.End(syscall.SIGTERM))
 }
 
-// The embedded server shares the exporter's disk, which fills up later or is nearly full at the
-// start. Once there is space again, every stored event is counted exactly once.
+// The embedded NATS server shares the exporter's disk. In one case the disk fills up while they
+// run, and in the other it is nearly full at startup. Once there is space again, every stored event
+// must be counted exactly once.
 func TestEmbeddedServerRecoversFromFullDisk(t *testing.T) {
 	testutil.Slow(t)
 	for name, fillerKiB := range map[string]int{"later": 0, "at the start": 16000} {
@@ -229,8 +234,9 @@ func TestEmbeddedServerRecoversFromFullDisk(t *testing.T) {
 	}
 }
 
-// startOnOwnDisk starts the daemon on a private file system that contains a filler file of
-// fillerKiB. It returns the path at which the test can reach the daemon's data directory.
+// startOnOwnDisk starts the exporter on a private file system of the given size, such as "4m". A
+// filler file already occupies fillerKiB KiB of it. The result is the path at which the test can
+// reach the exporter's data directory.
 func (d *daemon) startOnOwnDisk(size string, fillerKiB int) (dir string) {
 	d.t.Helper()
 	d.wrap = func(c *exec.Cmd) *exec.Cmd { return withOwnDisk(d.t, c, d.storage, size, fillerKiB) }
@@ -238,8 +244,8 @@ func (d *daemon) startOnOwnDisk(size string, fillerKiB int) (dir string) {
 	return pathInNamespace(d.Process, d.storage)
 }
 
-// withOwnDisk wraps c so that it runs with a small tmpfs mounted at dir. The tmpfs starts with a
-// filler file of fillerKiB.
+// withOwnDisk wraps the command so that it runs with a private tmpfs of the given size mounted at
+// dir. A filler file already occupies fillerKiB KiB of the tmpfs.
 func withOwnDisk(t *testing.T, c *exec.Cmd, dir, size string, fillerKiB int) *exec.Cmd {
 	t.Helper()
 	if out, err := exec.Command("unshare", "-Urm", "sh", "-c", `mount -t tmpfs -o size=1m none "$1"`, "sh", t.TempDir()).CombinedOutput(); err != nil {
@@ -289,7 +295,9 @@ func TestCountsSurviveBrokerLosingMessages(t *testing.T) {
 		return sum
 	}
 	old, lost := filepath.Join(t.TempDir(), "old"), 0
-	for i, more := range []int{700, 1400} { // beyond 1,024 messages, the position is found by stored time
+	// Lose 700 and then 1,400 messages. If more than 1,024 are lost, the exporter finds its
+	// position by the JetStream timestamps.
+	for i, more := range []int{700, 1400} {
 		stored := int(d.Value("bot_exporter_applied_sequence"))
 		b.restart(func() { replaceDir(t, b.dir, old) })
 		require.NoError(t, b.publish(more))
@@ -315,7 +323,7 @@ func TestCountsSurviveBrokerLosingMessages(t *testing.T) {
 	require.Equal(t, 0, d.End(syscall.SIGTERM))
 }
 
-// replaceDir replaces the directory to with a copy of from.
+// replaceDir copies the directory "from" to the path "to", after deleting whatever was there.
 func replaceDir(t *testing.T, from, to string) {
 	t.Helper()
 	require.NoError(t, os.RemoveAll(to))

@@ -24,8 +24,8 @@ const (
 // through a proxy, while the test connects directly.
 type installation struct {
 	t       *testing.T
-	broker  *broker        // nil with a cluster
-	cluster []*clusterNode // nil with a single server
+	broker  *broker        // the only NATS server; nil if the test uses a cluster
+	cluster []*clusterNode // the NATS cluster; nil if the test uses a single server
 	network *proxy
 	nc      *nats.Conn
 	js      api.JetStream
@@ -65,7 +65,9 @@ func newInstallation(t *testing.T, startNATS func(*installation) []string) *inst
 	require.NoError(t, err)
 	for name, subject := range map[string]string{eventStream: "bot.events.>", spanStream: "bot.events_spans.>"} {
 		config := jetstream.StreamSettings{Name: name, Subjects: []string{subject}, Replicas: len(addresses), DuplicateWindow: time.Hour}.Config()
-		config.ConsumerLimits.InactiveThreshold = 3 * time.Second // so that a short outage has the effects of a long one
+		// NATS deletes idle consumers after 3 s, so that a short outage has the effects of a long
+		// one.
+		config.ConsumerLimits.InactiveThreshold = 3 * time.Second
 		in.retry("create stream "+name, func(ctx context.Context) error {
 			_, err := in.js.CreateOrUpdateStream(ctx, config)
 			return err
@@ -130,7 +132,8 @@ func (in *installation) lastStored(subject string) time.Time {
 	return m.Time
 }
 
-// awaitHeartbeatAfter waits until the exporter has stored a tick after the given time.
+// awaitHeartbeatAfter waits until the event stream holds an exporter heartbeat that was stored
+// after the given time.
 func (in *installation) awaitHeartbeatAfter(at time.Time) {
 	in.t.Helper()
 	in.exporter.Until("a heartbeat is stored", func() bool { return in.lastStored("bot.events.tick").After(at) })

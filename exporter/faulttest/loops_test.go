@@ -16,16 +16,19 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// perRound is how many events, turns or calls each loop gets in a round of traffic.
+// perRound is the number of requests that one round of test traffic sends for each entry of
+// countedLoops.
 const perRound = 20
 
-// countedLoop is a NATS loop whose work appears in the exporter's metrics, so it also tests the
-// exporter's own reader. Each round of traffic uses its name as the bot name.
+// countedLoop describes how to test one of the receiver's NATS loops, such as its event publisher.
+// The test sends requests to the receiver and expects the exporter's metrics to count each of them
+// once. This also tests the exporter's stream reader.
 type countedLoop struct {
 	name    string
 	request func(round string, i int) (path, body string)
-	status  int                                              // the receiver's final response status
-	count   func(response string, rounds []string) []float64 // values that must all be perRound
+	status  int // the HTTP status that ends the retries
+	// count extracts the counts from a /metrics response. Each must equal perRound.
+	count func(response string, rounds []string) []float64
 }
 
 func perBot(metric string, labels ...string) func(string, []string) []float64 {
@@ -82,8 +85,9 @@ func trace(service string, chats bool, i int, attributes ...string) string {
 		list("service.name", service, "bot.chats", fmt.Sprint(chats)), id.Sum(nil), end.Add(-time.Second).UnixNano(), end.UnixNano(), list(attributes...))
 }
 
-// send starts a round of traffic for all counted loops. Like a real client, it retries each request
-// until it gets the final status. The returned function waits for the round to end.
+// send starts a round of traffic: perRound requests for each entry of countedLoops, with the
+// round's name as the bot name. Like a real client, it retries each request until it gets the
+// expected status. The returned function waits for the round to end.
 func (in *installation) send(round string, to *proctest.Server) (wait func()) {
 	in.rounds = append(in.rounds, round)
 	done := make(chan struct{})
@@ -147,8 +151,9 @@ func (in *installation) requireCountedOnce() {
 	require.Zero(in.t, proctest.Value(response, "bot_events_lost_total"))
 }
 
-// commandLoops are the loops of the remaining commands. Each function starts its loop just before a fault, and returns the check to run
-// after it.
+// commandLoops lists the NATS loops that the exporter's metrics cannot verify, such as those of the
+// check and simulate commands. Each function is called just before a fault to start its loop, and
+// returns the check to run after the fault.
 var commandLoops = map[string]func(*installation) (check func(*testing.T)){
 	"heartbeat writer": func(in *installation) func(*testing.T) {
 		return func(t *testing.T) {
@@ -168,7 +173,8 @@ var commandLoops = map[string]func(*installation) (check func(*testing.T)){
 			require.True(t, p.Running(), p)
 		}
 	},
-	// This loop reads for report, chats, why, verdict and backfill. It gives up after some attempts, but never returns a partial result.
+	// The commands report, chats, why, verdict and backfill share this reader of past events. It
+	// may give up after several attempts, but must never return a partial result.
 	"history reader": func(in *installation) func(*testing.T) {
 		const chats = 300
 		for i := range chats {

@@ -21,12 +21,13 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// natsFaults is the set of faults that every loop must survive. Each inject function returns when its fault is over.
+// natsFaults lists the faults that every loop that reads from or writes to NATS must survive. Each
+// inject function returns when its fault is over.
 var natsFaults = []struct {
 	name      string
 	startNATS func(*installation) []string
 	inject    func(*installation)
-	short     bool // whether it runs under -short with SLOW_TESTS
+	short     bool // also run this fault with -short, provided that SLOW_TESTS is set
 }{
 	{"restart while idle", singleServer(""), restartWhileIdle, true},
 	{"rolling cluster restart", threeServers, restartClusterNodes, false},
@@ -70,7 +71,8 @@ func TestNATSLoopsSurviveFaults(t *testing.T) {
 	}
 }
 
-// restartWhileIdle restarts the server when the receiver has nothing left to write, so that only its reads can notice.
+// restartWhileIdle restarts the NATS server after the receiver has finished all writes. The
+// receiver must then detect the restart while it is only reading.
 func restartWhileIdle(in *installation) {
 	in.awaitHeartbeatAfter(time.Now().Add(2 * time.Second))
 	in.broker.restart(func() {})
@@ -120,7 +122,8 @@ func pauseClients(in *installation) {
 func (in *installation) outage(begin, end func()) {
 	t := in.t
 	count := in.watchPublishes("during")
-	in.send("pending", in.receiver)() // its turns are still incomplete when the outage begins
+	// Send conversation turns that are still incomplete when the outage begins.
+	in.send("pending", in.receiver)()
 	begin()
 
 	other := proctest.Listening(proctest.Start(t, exec.Command(proctest.Program(t), "receive", anyPort(), "--nats.url="+in.broker.url)))
@@ -156,7 +159,8 @@ func (in *installation) watchPublishes(bot string) func() int {
 // storedUserMessages counts the user messages of a bot in the stream.
 func (in *installation) storedUserMessages(bot string) (n int) {
 	options := jetstream.Options{Stream: eventStream, Subjects: []string{"bot.events." + bot + ".>"}}
-	_ = jetstream.ReadLast(in.t.Context(), in.nc, options, 1<<20, 0, func(m stream.Message) { // the caller tries again
+	// Errors are ignored, because the callers poll this function.
+	_ = jetstream.ReadLast(in.t.Context(), in.nc, options, 1<<20, 0, func(m stream.Message) {
 		if strings.Contains(string(m.Data), `"bot.message.user"`) {
 			n++
 		}
@@ -164,7 +168,8 @@ func (in *installation) storedUserMessages(bot string) (n int) {
 	return n
 }
 
-// pauseServer stops the server until both the exporter and the receiver have run into timeouts.
+// pauseServer freezes the NATS server with SIGSTOP until both the exporter and the receiver have
+// run into timeouts.
 func pauseServer(in *installation) {
 	in.send("pending", in.receiver)()
 	in.broker.Send(syscall.SIGSTOP)

@@ -27,8 +27,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// brokerEnv makes the test binary act as a NATS server. Its value is the listen address and the
-// storage directory, separated by a space.
+// brokerEnv is the environment variable that makes the test binary run as a NATS server. Its value
+// is the listen address and the storage directory, separated by a space.
 const brokerEnv = "FAULTS_BROKER"
 
 func TestMain(m *testing.M) {
@@ -166,7 +166,7 @@ func (d *daemon) checkpointSeq(dir string) int {
 	}
 	info, err := storage.Inspect(files[0])
 	if errors.Is(err, os.ErrNotExist) {
-		return 0 // the daemon has just pruned it
+		return 0 // the exporter has just deleted this old checkpoint
 	}
 	require.NoError(d.t, err)
 	return int(info.Header.Seq)

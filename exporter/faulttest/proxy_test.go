@@ -18,9 +18,11 @@ type proxy struct {
 	listener net.Listener
 	target   string
 
-	holdAfter int64         // bytes from the server after which a connection stalls until release; 0 disables this
-	held      atomic.Bool   // whether a connection has reached holdAfter
-	released  chan struct{} // closed by release
+	// holdAfter is the number of bytes that a connection forwards from the server before it stalls.
+	// 0 disables stalling.
+	holdAfter int64
+	held      atomic.Bool   // whether any connection has stalled
+	released  chan struct{} // closed by the release function to resume stalled connections
 	release   func()
 
 	mu    sync.Mutex

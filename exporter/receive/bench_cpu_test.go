@@ -66,10 +66,10 @@ service:
     metrics: {receivers: [spanmetrics], exporters: [prometheus]}
 `
 
-// BenchmarkCPU measures the receiver's CPU time per span or event. It compares it with a server
-// that only decodes the same requests, and with the OpenTelemetry Collector if COLLECTOR holds the
-// path of its binary. Each server runs in its own process, separate from the load generator. NATS
-// does not sync its writes.
+// BenchmarkCPU measures the receiver's CPU time per span or event. The baseline is a server that
+// only decodes the same requests. To also measure the OpenTelemetry Collector, set the environment
+// variable COLLECTOR to the path of its binary. Each server runs in its own process, separate from
+// the load generator. NATS does not sync its writes.
 func BenchmarkCPU(b *testing.B) {
 	r := newReceiver(b, Config{})
 	program := proctest.Start(b, exec.Command(proctest.Program(b), "receive", "--nats.url="+r.Server.URL(), "--web.listen-address=127.0.0.1:0"))

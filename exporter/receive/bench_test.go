@@ -22,10 +22,11 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/receivetest"
 )
 
-// BenchmarkReceive compares publishing directly to NATS with sending events over HTTP, either 100
-// or one per request. The "synced" cases use a server that syncs every write, and "synced/alone"
-// also disables atomic batches. The "nothing" case uses an empty handler to measure the cost of
-// HTTP itself, with the clients on the same cores.
+// BenchmarkReceive measures throughput in events per second. The "published" case publishes
+// directly to NATS, whereas "hundreds" and "single" send 100 events or one event per HTTP request.
+// The "synced" cases use a NATS server that syncs every write, and "synced/alone" also disables
+// atomic batches. The "nothing" case uses an empty handler to measure the cost of HTTP itself, with
+// the clients on the same cores.
 func BenchmarkReceive(b *testing.B) {
 	r := newReceiver(b, Config{})
 	b.Run("published", func(b *testing.B) {

@@ -26,7 +26,7 @@ type requestBody struct {
 	io.Reader
 	limit, remaining int64  // in bytes
 	remedy           string // advice for the sender if the body is too large
-	compressed       bool   // true until decompress has wrapped Reader
+	compressed       bool   // the body is gzip-compressed and decompress has not been called yet
 	source           *deadlineReader
 }
 
@@ -116,8 +116,9 @@ func (b *requestBody) Read(p []byte) (int, error) {
 // recommends this limit.
 const maxZstdWindow = 8 << 20
 
-// textReader returns the body, which in reads, as UTF-8 text. Users often post saved files, so it
-// handles the encodings and compression formats that package textfile detects.
+// textReader decodes the body as UTF-8 text. The argument must be a buffered reader of b. Users
+// often post saved files, so textReader handles the encodings and compression formats that package
+// textfile detects.
 func (b *requestBody) textReader(in *bufio.Reader) (io.Reader, error) {
 	if first, err := in.Peek(1); err != nil || first[0] == '{' || first[0] == '[' {
 		return in, nil // if Peek failed, the next read returns the error again
@@ -162,20 +163,21 @@ func (r *request) otlpReader() (io.Reader, bool, error) {
 const (
 	// timeoutPerMiB is the time that a sender may take to send each MiB of a request.
 	timeoutPerMiB = 15 * time.Second
-	// idleTimeout is how long a request that holds a slot may send nothing. It is short because the
-	// requests that wait for the slot must be stored before their senders time out after 10 s.
+	// idleTimeout is how long a sender may stall while its request occupies one of the limited
+	// processing slots. It is short because other requests wait for that slot, and their senders
+	// time out after 10 s.
 	idleTimeout = 5 * time.Second
 )
 
 // deadlineReader extends the read deadline while a request body keeps arriving, because the HTTP
-// server's own timeout suits only small requests. Time spent waiting for a slot or for JetStream
-// does not count against the sender.
+// server's own timeout suits only small requests. Only the time spent in Read counts against the
+// sender, not the time that the request waits for a processing slot or for JetStream.
 type deadlineReader struct {
 	io.Reader
 	ctx         context.Context // the request's context, which is also canceled when the receiver stops
 	deadlines   *http.ResponseController
 	idleTimeout time.Duration // timeout of a single read
-	bytesLeft   int           // bytes to read until timeLeft is reset to timeoutPerMiB
+	bytesLeft   int           // bytes left in the current MiB; each MiB gets a new time budget
 	timeLeft    time.Duration
 	eof         bool
 }

@@ -67,14 +67,14 @@ func TestStalledRequestsDoNotBlockOthers(t *testing.T) {
 	}
 }
 
-// A sender may be slow but must not stall, and the timeout is shorter while it holds a slot. Time
-// spent waiting for a slot is not counted.
+// A sender may be slow, but its request times out if it stalls. The timeout is shorter while the
+// request occupies a processing slot. Time spent waiting for a slot does not count.
 func TestBodyReadTimeouts(t *testing.T) {
 	const late = "the rest of the request did not come in time; send it again"
 	for name, c := range map[string]struct {
 		size, sends int           // bytes announced and bytes actually sent
-		pause       time.Duration // after each 64 KiB
-		full        time.Duration // how long all slots are occupied
+		pause       time.Duration // the sender's pause after each 64 KiB
+		full        time.Duration // how long all processing slots are occupied
 		takes       time.Duration
 		resp        string
 	}{

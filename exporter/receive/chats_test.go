@@ -70,7 +70,8 @@ func TestChatsAreCountedOnceAcrossReceiversAndRestarts(t *testing.T) {
 	}
 }
 
-// A turn with many spans is stored in several messages, and all its events go to the subject of its user.
+// A conversation turn with many spans is split over several messages in the span stream. All its
+// events must still be published on one subject, which is derived from the user.
 func TestLargeTurnIsPublishedForOneUser(t *testing.T) {
 	testutil.Slow(t)
 	t.Parallel()
@@ -106,7 +107,8 @@ func TestLargeTurnIsPublishedForOneUser(t *testing.T) {
 
 const spanStream = "BOT_EVENTS_SPANS"
 
-// receiverWithTurn returns a receiver whose span stream holds one turn that nobody has read.
+// receiverWithTurn returns a receiver whose span stream holds the spans of one conversation turn,
+// not yet processed.
 func receiverWithTurn(t *testing.T) *receiver {
 	t.Helper()
 	r := newReceiver(t, Config{Chats: Chats{HumanTools: traces.HandoverTools}})
@@ -133,7 +135,9 @@ func TestReaderFindsSpanStreamThatAnotherReceiverCreates(t *testing.T) {
 	lookups, err := idle.Conn.SubscribeSync("$JS.EVENT.ADVISORY.API")
 	require.NoError(t, err)
 	idle.run()
-	for found := 0; found < 2; { // the permission check, then the lookup itself
+	// Wait until the idle receiver has asked for the missing span stream twice: once to check its
+	// permission, and once to look it up.
+	for found := 0; found < 2; {
 		m, err := lookups.NextMsg(proctest.Timeout)
 		require.NoError(t, err)
 		if strings.Contains(string(m.Data), "STREAM.INFO."+spanStream) {

@@ -49,8 +49,8 @@ type serviceState struct {
 	warned                             map[string]bool
 }
 
-// observe records translated spans and the turns that were assembled from them, and logs any
-// warnings that are due.
+// observe updates what is known about each service from its translated spans and conversation
+// turns, and then logs any new warnings.
 func (d *diagnostics) observe(steps []*traces.Step, turns []traces.Turn) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -137,8 +137,10 @@ func (d *diagnostics) warn(name string, state *serviceState, now time.Time) {
 // SDKs derive the number in three ways. Go and Python use the last 8 bytes of the ID, Java uses
 // their absolute value as a signed integer, and JavaScript XORs the four 32-bit words of the ID.
 type samplingDetector struct {
-	traces  map[string]bool // distinct trace IDs; nil once samplingWindow traces have been seen
-	highest [3]float64      // highest number for each of the three methods, scaled to [0, 1]
+	traces map[string]bool // distinct trace IDs seen so far; nil once detection is done
+	// highest holds the highest number that each of the three SDK methods has derived from a trace
+	// ID, scaled to [0, 1].
+	highest [3]float64
 	done    bool
 }
 
@@ -146,8 +148,9 @@ const (
 	// samplingWindow is the number of traces to examine. It is enough to distinguish a sampling
 	// ratio of 90% from no sampling.
 	samplingWindow = 200
-	// minSamplingRatio is lower than any realistic sampling ratio. If all trace IDs are below it,
-	// they are not random.
+	// minSamplingRatio is lower than any realistic sampling ratio. If a service appears to sample
+	// less than this, its trace IDs are not random (for example, they are sequential), so no
+	// sampling is reported.
 	minSamplingRatio = 1e-4
 )
 

@@ -36,7 +36,8 @@ func TestEveryDiagnosticIsLoggedOnce(t *testing.T) {
 			var log bytes.Buffer
 			n := diagnostics{log: slog.New(slog.NewTextHandler(&log, nil))}
 			c.is.warned = map[string]bool{}
-			if n.warn(name, &c.is, c.is.firstSeen.Add(gracePeriod-1)); name != "unknown_service" { // a missing name is reported immediately
+			// During the grace period, only a missing service name is reported.
+			if n.warn(name, &c.is, c.is.firstSeen.Add(gracePeriod-1)); name != "unknown_service" {
 				require.Empty(t, log.String(), name)
 			}
 			for range 2 {

@@ -18,8 +18,8 @@ import (
 
 //go:generate go test -count=1 -run ^TestInstrumentationListInDocsIsCurrent$ -generate .
 
-// The list in the OpenTelemetry guide is generated from the recordings in
-// testdata/instrumentations.
+// The list of supported instrumentations in deploy/events/opentelemetry.md must match the
+// recordings in testdata/instrumentations. Run go generate to update it.
 func TestInstrumentationListInDocsIsCurrent(t *testing.T) {
 	const page = "../../deploy/events/opentelemetry.md"
 	features := []struct{ name, kind, field string }{

@@ -33,15 +33,15 @@ const (
 	// maxBody is the maximum size of a CloudEvents request in bytes, before and after
 	// decompression.
 	maxBody = 4 << 20
-	// maxSmallBody is the maximum size of a small request. Small requests have their own slots, so
-	// they do not wait for large requests.
+	// maxSmallBody is the size in bytes up to which a request counts as small. Small requests have
+	// their own concurrency limit, so they do not wait behind large requests.
 	maxSmallBody = 64 << 10
 	// maxSmallRequests and maxLargeRequests limit how many requests are processed concurrently. The
 	// limits bound memory use, because a CloudEvents request is held in memory in full.
 	maxSmallRequests = publish.MaxCallers - maxLargeRequests
 	maxLargeRequests = 16
-	// maxPrefetching limits how many requests may buffer their first maxSmallBody bytes before they
-	// have a slot.
+	// maxPrefetching limits how many requests may buffer their first maxSmallBody bytes while they
+	// wait to be processed.
 	maxPrefetching = 512
 	// retryAfter is the value of the Retry-After header, in seconds. OpenTelemetry exporters give
 	// up after 10 s, and NATS restarts faster than that.
@@ -53,7 +53,7 @@ type Config struct {
 	Events  event.Config
 	Subject string // subject prefix, followed by bot, channel and user hash; "bot.events" if empty
 	Tokens  string // path of a file with one bearer token per line; empty disables authentication
-	Prices  string // path of a price list for LLM calls that have no cost; optional
+	Prices  string // path of a price list, used to add missing costs to LLM calls; optional
 	Log     *slog.Logger
 	Metrics prometheus.Registerer // where to register the metrics; if nil, the Receiver serves them at /metrics
 
@@ -73,7 +73,7 @@ type server struct {
 	spans                  *spanlog.Store
 	decoders               sync.Pool     // pool of *event.Decoder
 	smallSlots, largeSlots chan struct{} // semaphores for the requests that are being processed
-	prefetchSlots          chan struct{} // semaphore for the requests that are prefetching or waiting for a slot
+	prefetchSlots          chan struct{} // semaphore for the requests that buffer the start of their body before processing
 	bufferedSpanBytes      atomic.Int64  // total size of the decoded spans that await translation
 	diagnostics            diagnostics
 	pricer                 pricer
@@ -81,9 +81,9 @@ type server struct {
 	evicted                *prometheus.CounterVec
 }
 
-// acquireSlot waits until the request may be processed, and returns a function that releases its
-// slot. It first waits for the start of the body, so a sender that loses its connection during a
-// small request does not occupy a slot.
+// acquireSlot waits until the concurrency limit allows the request to be processed, and returns a
+// function that releases the request's slot. It first reads the start of the body, so a sender that
+// loses its connection during a small request never occupies a slot.
 func (s *server) acquireSlot(ctx context.Context, b *requestBody) (release func(), err error) {
 	slots := s.largeSlots
 	select {
@@ -96,7 +96,7 @@ func (s *server) acquireSlot(ctx context.Context, b *requestBody) (release func(
 		if small {
 			slots = s.smallSlots
 		}
-	default: // too many bodies are buffered already, so treat the request as large
+	default: // too many requests are prefetching, so skip the size check and treat this one as large
 	}
 	select {
 	case slots <- struct{}{}:
@@ -176,8 +176,10 @@ func New(nc *nats.Conn, c Config) (*Receiver, error) {
 		handler := s.ingestHandler("otlp", c.MaxTelemetry, s.ingestOTLP(read))
 		protected.HandleFunc("POST /v1/"+signal, handler)
 		protected.HandleFunc("POST /{bot}/{channel}/v1/"+signal, handler)
-		protected.HandleFunc("POST /api/public/otel/v1/"+signal, handler)    // the path that the Langfuse SDKs use
-		protected.HandleFunc("POST /v1/{channel}/v1/"+signal, s.unknownPath) // a doubled path, not a bot named "v1"
+		protected.HandleFunc("POST /api/public/otel/v1/"+signal, handler) // the path that the Langfuse SDKs use
+		// Reject a doubled path such as /v1/traces/v1/traces, which would otherwise be accepted for
+		// a bot named "v1".
+		protected.HandleFunc("POST /v1/{channel}/v1/"+signal, s.unknownPath)
 	}
 	protected.HandleFunc("/", s.unknownPath)
 	return &Receiver{http.NewCrossOriginProtection().Handler(collapseSlashes(public)), s}, nil
@@ -206,7 +208,8 @@ func (s *server) registerMetrics(registerer prometheus.Registerer, mux *http.Ser
 	registerer.MustRegister(s.received, s.rejected, s.diagnostics.ignored, s.pricer.unpriced, s.evicted)
 }
 
-// These rejection reasons supplement the reasons in package event.
+// These values of the "reason" label describe failures of a whole request. Package event defines
+// the reasons for invalid events.
 const (
 	notStored    = "not_stored"
 	notFound     = "not_found"
@@ -236,8 +239,9 @@ type request struct {
 	response []byte // response body; may be nil
 }
 
-// ingestHandler returns a handler that calls ingest to publish a request's events and then writes
-// the response. The protocol is a metric label, and limit is the maximum body size in bytes.
+// ingestHandler returns a handler that calls the ingest function to publish a request's events, and
+// then writes the response. The protocol argument labels the count of received events, and the
+// limit is the maximum body size in bytes.
 func (s *server) ingestHandler(protocol string, limit int64, ingest func(*request) error) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		body, err := openBody(w, r, limit)
@@ -283,8 +287,8 @@ func (s *server) callWithRecover(in *request, ingest func(*request) error) (err 
 	return ingest(in)
 }
 
-// publish publishes events and adds them to the request's count. It returns the messages that are
-// too large for JetStream.
+// publish stores events in JetStream and, on success, adds their number to r.stored. It returns the
+// messages that are too large for JetStream.
 func (s *server) publish(r *request, events iter.Seq[*nats.Msg]) (oversized []*nats.Msg, err error) {
 	count := 0
 	oversized, err = s.publisher.Publish(r.Context(), func(yield func(*nats.Msg) bool) {

@@ -87,8 +87,8 @@ func TestBadRequestsAreRejectedWithAdviceAndCounted(t *testing.T) {
 	}
 }
 
-// An alert watches the not_stored reason, so it also fires if senders cannot connect because the
-// receiver's certificate is invalid.
+// The web server calls Unreached if senders cannot connect, for example because its certificate is
+// invalid. The failure is counted with the reason not_stored, because an alert watches that reason.
 func TestUnreachedCountsAsNotStored(t *testing.T) {
 	r := newReceiver(t, Config{})
 	h, ok := r.Handler.(web.ConfigErrorCounter)
@@ -179,8 +179,8 @@ func TestFullStreamMakesReceiverUnready(t *testing.T) {
 	require.Len(t, r.Stored(), 2, "the second event is stored once")
 }
 
-// After 1,000 requests with each outcome, including a panic, no slot, span buffer or goroutine
-// remains in use.
+// Requests succeed, fail, are canceled or panic, 1,000 times each. Afterwards, no processing slot,
+// span buffer or goroutine may remain in use.
 func TestRequestsLeakNoResources(t *testing.T) {
 	testutil.Slow(t)
 	r := newReceiver(t, Config{})

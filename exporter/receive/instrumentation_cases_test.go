@@ -17,7 +17,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
 
-// Each archive holds recorded requests, followed by a summary of the expected events.
+// Each file in testdata/cases holds requests recorded from one instrumentation, followed by the
+// expected totals of calls, tokens and cost.
 func TestInstrumentationQuirksAreCountedCorrectlyInAnyOrder(t *testing.T) {
 	paths, err := filepath.Glob("testdata/cases/*.txtar")
 	require.NoError(t, err)

@@ -120,8 +120,8 @@ func TestConcurrentLargeRequestsUseBoundedMemory(t *testing.T) {
 	}
 }
 
-// The span buffer is full, so the request is translated in chunks. If a chunk cannot be stored, the
-// sender is told to retry.
+// The memory limit for buffered spans is already reached, so the request is translated in chunks.
+// If a chunk cannot be stored, the sender is told to retry.
 func TestChunkedTranslationStoresAllEvents(t *testing.T) {
 	testutil.Slow(t)
 	r := newReceiver(t, Config{})

@@ -18,12 +18,11 @@ import (
 
 const (
 	// maxBufferedSpanBytes limits the total size of the spans that all requests buffer before
-	// translation. Above the limit, a request is translated in chunks. If two instrumentations
-	// report the same call, their spans may then end up in different chunks, just as they may
-	// arrive in different requests.
+	// translation. Above the limit, each request is translated in chunks. Duplicate spans in
+	// different chunks are then deduplicated as if they had arrived in different requests.
 	maxBufferedSpanBytes = 32 << 20
-	// minChunkBytes is the size of the spans that a request may buffer even if maxBufferedSpanBytes
-	// is exceeded.
+	// minChunkBytes is how many bytes of spans each request may always buffer, even if
+	// maxBufferedSpanBytes is exceeded.
 	minChunkBytes = 512 << 10
 )
 
@@ -88,9 +87,9 @@ func newTranslation(s *server, r *request) *translation {
 	return t
 }
 
-// translate publishes the events for the spans. The spans of services that have opted in to chats
-// go to the span stream instead. Once translate succeeds, later requests may drop their duplicate
-// reports of the same calls.
+// translate converts spans into events and publishes them. If a service has opted in to chats, its
+// spans are written to the span stream instead. Once translate succeeds, later requests can safely
+// drop spans that duplicate these.
 func (t *translation) translate(spans []*traces.Span) (err error) {
 	delivery := traces.NewDelivery()
 	err = errors.New("not translated") // marks the delivery as failed if this function panics
@@ -114,7 +113,7 @@ func (t *translation) translate(spans []*traces.Span) (err error) {
 	for range oversized {
 		t.rejectInvalid(event.Reject{Reason: event.TooLarge}, publish.TooLargeText)
 	}
-	if err == nil { // after an error, the sender resends these spans
+	if err == nil { // skip diagnostics after an error, because the sender will resend these spans
 		t.diagnostics.observe(steps, nil)
 	}
 	return err

@@ -39,7 +39,8 @@ const (
 	protobufType = "application/x-protobuf"
 )
 
-// The events must also be the same if each span arrives in a separate request.
+// The spans of each attribute convention are sent twice: as one JSON request, and as one protobuf
+// request per span. Both must produce the same events.
 func TestConventionsYieldSameEventsInBothEncodings(t *testing.T) {
 	paths, err := filepath.Glob("testdata/*.txtar")
 	require.NoError(t, err)
@@ -276,7 +277,8 @@ func sortedLines(t testing.TB, all []map[string]any) string {
 	return strings.Join(texts, "\n")
 }
 
-// A success response would make the sender discard the data.
+// Data that is sent to the wrong path must be rejected, because a success response would make the
+// sender discard it.
 func TestMisroutedRequestsAreRejectedWithCorrectPath(t *testing.T) {
 	r := newReceiver(t, Config{})
 	spans := strings.NewReplacer("RESOURCE", "", "SPAN", "").Replace(oneSpan)
@@ -353,7 +355,8 @@ func TestLongPromptsAndInvalidUTF8AreAccepted(t *testing.T) {
 	}
 }
 
-// The malformed values include wrong JSON types and an unpaired surrogate escape.
+// The request has values of the wrong JSON type and an unpaired surrogate escape. Its span must
+// still produce an event.
 func TestMalformedJSONFieldsDoNotRejectSpan(t *testing.T) {
 	r := newReceiver(t, Config{})
 	request := strings.NewReplacer(

@@ -71,7 +71,7 @@ func withCost(payload []byte, structured bool, cost string) ([]byte, bool) {
 	inData := !structured
 	if structured {
 		_, end, found := findMember(d, "data")
-		inData = found && end == 0 // otherwise data is absent or null, and data_base64 holds the data
+		inData = found && end == 0 // otherwise the data is in data_base64
 	}
 	if !inData {
 		d.Reset(bytes.NewReader(payload))
@@ -99,7 +99,7 @@ func withCost(payload []byte, structured bool, cost string) ([]byte, bool) {
 func findMember(d *jsontext.Decoder, name string) (begin, end int64, ok bool) {
 	for d.PeekKind() == '"' {
 		t, err := d.ReadToken()
-		if err != nil { // the decoder would return the same error forever
+		if err != nil { // stop here, because the decoder would return the same error forever
 			return 0, 0, false
 		}
 		if found := t.String() == name; found && d.PeekKind() == '{' {

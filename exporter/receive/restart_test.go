@@ -23,7 +23,7 @@ func TestAgentTokensAreCountedOnceAcrossRestart(t *testing.T) {
 	for name, c := range map[string]struct {
 		readable bool
 		ended    time.Duration // when the agents end, relative to the restart
-		calls    int           // expected total for three agents: with earlier calls, without calls, and started after the restart
+		calls    int           // expected number of LLM call events for all three agents
 	}{
 		"stream is readable": {true, time.Second, 4},
 		"stream is unreadable, agent ended after the restart":  {false, time.Second, 3},

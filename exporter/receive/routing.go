@@ -11,7 +11,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
 )
 
-// detectMisroutedOTLP returns an error with the correct path if text is an OTLP/JSON request.
+// detectMisroutedOTLP checks whether a body that was sent as CloudEvents is really OTLP/JSON. If
+// so, it returns an error that tells the sender which path to use.
 func detectMisroutedOTLP(text []byte) error {
 	d := jsontext.NewDecoder(bytes.NewReader(text))
 	if t, err := d.ReadToken(); err != nil || t.Kind() != '{' {

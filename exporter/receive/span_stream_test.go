@@ -55,7 +55,8 @@ func TestInstallationsDoNotMix(t *testing.T) {
 	require.Equal(t, http.StatusOK, send(staging, "test-shop").StatusCode)
 	js, err := jetstream.New(production.Conn)
 	require.NoError(t, err)
-	_, err = js.Publish(t.Context(), "staging.events_spans.marks", []byte(`{"done":0,"from":1}`)) // left by an earlier receiver
+	// Simulate a progress mark that an earlier receiver left in the span stream.
+	_, err = js.Publish(t.Context(), "staging.events_spans.marks", []byte(`{"done":0,"from":1}`))
 	require.NoError(t, err)
 	staging.run()
 

@@ -49,8 +49,9 @@ func (s *server) warnings() (all []string) {
 	return all
 }
 
-// status serves the receiver's status page. It is not at /, because a proxy's redirect can turn a sender's POST into a GET, and
-// the sender would take a 200 for an acknowledgement.
+// status serves the receiver's status page at /-/status. The page must not be at /, because a
+// proxy's redirect can turn a sender's POST into a GET, and the sender would mistake the 200
+// response for an acknowledgement.
 func (s *server) status(w http.ResponseWriter, _ *http.Request) {
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 	w.Header().Set("X-Content-Type-Options", "nosniff")

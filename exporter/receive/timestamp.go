@@ -9,10 +9,10 @@ import (
 	"github.com/nats-io/nats.go"
 )
 
-// addTimestamp sets the time of a valid event that has no time to now, unless the event would
-// become too large. Without a time, the exporter falls back on the JetStream timestamp. It
-// distrusts that timestamp after a day without events, and would count the event at the time of the
-// previous event.
+// addTimestamp adds the arrival time to a valid event that has no time attribute, unless that would
+// make the event too large. The exporter would otherwise use the JetStream timestamp. After a day
+// without events it distrusts that timestamp, and would count the event at the time of the previous
+// event.
 func (s *server) addTimestamp(m *nats.Msg, structured bool, now time.Time) {
 	at := now.UTC().Format(time.RFC3339Nano)
 	if !structured {

@@ -11,7 +11,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// All other fields stay unchanged.
+// The receiver sets only the missing time, and must leave all other fields of the event unchanged.
 func TestEventWithoutTimeGetsArrivalTime(t *testing.T) {
 	data := customEvent[strings.Index(customEvent, `{"bot"`) : len(customEvent)-1]
 	bare := strings.Replace(customEvent, `"time":"2026-12-24T09:00:00Z",`, "", 1)

@@ -17,17 +17,19 @@ import (
 // tokenList is the parsed contents of a tokens file.
 type tokenList struct {
 	tokens   [][]byte
-	warnings []string // contain line numbers, but never a line's contents
+	warnings []string // problems in the file; they cite line numbers but never the contents, which are secret
 }
 
-// minStrongLength is the length of 128 random bits in hexadecimal.
+// minStrongLength is the minimum length of a token that is not reported as weak. It fits 128 random
+// bits in hexadecimal.
 const minStrongLength = 32
 
 var (
 	letterOrDigit      = regexp.MustCompile(`[\pL\pN]`)
 	sectionHeader      = regexp.MustCompile(`^\[.*\]$`)
 	unexpandedVariable = regexp.MustCompile(`\$\{\{?\s*[A-Za-z_][\w.]*\s*([:?=+-][^}]*)?\}`)
-	// digitThenLetter occurs in practically every random string, but rarely in a label.
+	// digitThenLetter tells random tokens from names that people make up. Practically every random
+	// string has a digit followed by a letter, whereas a name such as "shop-bot-2026" rarely does.
 	digitThenLetter = regexp.MustCompile(`[0-9][A-Za-z]`)
 )
 
@@ -96,7 +98,7 @@ type tokenFile struct {
 	log  *slog.Logger
 
 	mu   sync.Mutex
-	text []byte // The contents from which list was parsed.
+	text []byte // the file's contents at the last read, used to detect changes
 	list *tokenList
 }
 

@@ -64,7 +64,7 @@ func TestRandomTokensAreStrong(t *testing.T) {
 	for name, c := range map[string]struct {
 		encode  func([]byte) string
 		bytes   int
-		maxWeak int // among 10,000
+		maxWeak int // how many of 10,000 random tokens may be reported as weak
 	}{
 		"32 bytes in hexadecimal": {hex.EncodeToString, 32, 0},
 		"16 bytes in hexadecimal": {hex.EncodeToString, 16, 0},

@@ -59,8 +59,8 @@ func (attrs *attributes) keep(a attribute) {
 	*attrs = append(*attrs, a)
 }
 
-// addRaw appends an attribute from a request. If a convention unpacks the attribute, addRaw appends
-// the extracted attributes instead.
+// addRaw appends an attribute as it was sent. If its value packs several fields, such as token
+// counts in JSON, addRaw appends the extracted fields instead (see convention.unpack).
 func (attrs *attributes) addRaw(a attribute) {
 	if known := keptAttributes[a.name]; known != nil && known.unpack != nil && a.kind == isText {
 		known.unpack(a.text, attrs)

@@ -17,8 +17,8 @@ const (
 	// root span is sent only when the turn ends.
 	parentTimeout = 10 * time.Minute
 	// maxParentWait limits the wait for a parent while new spans of the trace keep arriving, as
-	// they do if one trace covers a whole session. On startup, a receiver replays twice this much
-	// history.
+	// they do if one trace covers a whole session. The history that a receiver replays on startup
+	// is twice as long.
 	maxParentWait = 30 * time.Minute
 	// maxPendingSpans limits the number of spans that wait for the rest of their turn. Above the
 	// limit, the spans with the earliest deadlines are counted without waiting.
@@ -36,7 +36,7 @@ type Chats struct {
 	deadlines    deadlineHeap             // deadlines of the traces that have uncounted spans
 	pendingSpans int                      // number of spans that are not counted yet
 	recentTurns  map[conversation][]*turn // used to detect two instrumentations that report the same turn
-	pendingVotes []vote                   // votes whose turn is not known yet
+	pendingVotes []vote                   // user feedback whose rated turn is not known yet
 
 	retention
 }
@@ -48,18 +48,18 @@ type conversation struct{ bot, id string }
 type traceTree struct {
 	id         string
 	nodes      map[string]*node
-	roots      []*node             // uncounted spans whose parent is unknown or already counted
-	orphans    map[string][]*node  // roots, indexed by the ID of their missing parent
+	roots      []*node             // the topmost spans that still wait to be counted
+	orphans    map[string][]*node  // waiting spans whose parent has not arrived, indexed by the parent's ID
 	sockets    map[string]struct{} // IDs of WebSocket spans, which end only when the connection closes
 	lastSpanAt int64
-	deadline   int64 // earliest time at which a root is due, or 0 if there are no roots
+	deadline   int64 // when the first waiting span must be counted; 0 if none is waiting
 
-	queue     *list.List // the queue of retention that holds the trace; nil while it has uncounted spans
+	queue     *list.List // the eviction queue that holds the trace; nil while it has uncounted spans
 	element   *list.Element
-	countedAt int64 // when its last span was counted
+	countedAt int64 // when the trace's last span was counted
 
 	voice        bool
-	conversation string // used for voice agents, whose turn spans have no conversation ID
+	conversation string // conversation ID for voice agents, whose turn spans do not have their own
 	user         string
 	turns        []*turn
 }
@@ -69,7 +69,7 @@ type node struct {
 	*Step          // nil after the span has been counted
 	id             string
 	parent         *node
-	ancestor       *node // some ancestor, usually the root; a shortcut for the method root
+	ancestor       *node // cached ancestor, usually the topmost, which speeds up the root method
 	children       []*node
 	arrivedAt      int64
 	firstArrivalAt int64                  // earliest arrival time of the span and its descendants
@@ -160,7 +160,8 @@ func (n *node) root() *node {
 	return top
 }
 
-// isFinalRoot reports whether there is no need to wait for a parent of the root span n.
+// isFinalRoot reports whether the span n can be counted without waiting for its parent. This is so
+// if, for example, it has no parent or its parent is in another process.
 func (t *traceTree) isFinalRoot(n *node) bool {
 	_, socket := t.sockets[n.Span.parent]
 	switch {
@@ -194,8 +195,8 @@ func (c *Chats) schedule(t *traceTree) {
 	}
 }
 
-// NextDeadline returns the earliest time at which buffered spans or votes are counted even if
-// nothing else arrives. It returns false if nothing is buffered.
+// NextDeadline returns the earliest time at which buffered spans or user feedback are counted even
+// if nothing else arrives. It returns false if nothing is buffered.
 func (c *Chats) NextDeadline() (at int64, ok bool) {
 	for len(c.deadlines) > 0 && !c.deadlines[0].isCurrent() {
 		heap.Pop(&c.deadlines)
@@ -211,7 +212,7 @@ func (c *Chats) NextDeadline() (at int64, ok bool) {
 	return at, ok
 }
 
-// deadline is a time at which some spans of a trace are due.
+// deadline is the time at which some buffered spans of a trace stop waiting and are counted.
 type deadline struct {
 	at    int64
 	trace *traceTree

@@ -49,7 +49,7 @@ func recordings(t testing.TB) (all []recording) {
 	return all
 }
 
-// replay feeds requests to a Chats at their recorded times, advances the clock by after, and
+// replay feeds requests to a Chats at their recorded times, lets the given extra time pass, and
 // returns the resulting metric values.
 func replay(t testing.TB, requests []recorded, after time.Duration) map[string]float64 {
 	t.Helper()
@@ -208,7 +208,7 @@ func TestRecordedConversationsAreCountedInAnyDeliveryOrder(t *testing.T) {
 				switch mode {
 				case "as sent":
 					got[r.name] = events
-				case "backwards": // a turn may be finalized before all its spans have arrived
+				case "backwards": // events are not compared, because a turn may be counted before all its spans have arrived
 				default:
 					require.Equal(t, slices.Sorted(slices.Values(want[r.name])), slices.Sorted(slices.Values(events)))
 				}

@@ -14,7 +14,8 @@ type convention struct {
 	// unpack maps the names of attributes that contain JSON to functions that extract plain
 	// attributes from it. The extracted attributes replace the original.
 	unpack map[string]func(json string, found *attributes)
-	// refine, if not nil, adjusts a step after its activity has been identified.
+	// refine, if not nil, adjusts a span's classification or fields after its activity has been
+	// identified.
 	refine func(*Step)
 }
 
@@ -23,7 +24,8 @@ type convention struct {
 var conventions = []convention{langSmith, genAI, genAITools, vercel, openLLMetry, traceloop, openInference, langfuse, genkit, springAI,
 	liteLLM, llamaIndex, haystack, logfire}
 
-// detectors recognize activities that no single attribute identifies.
+// detectors holds functions that classify the spans whose activity cannot be read from a single
+// attribute.
 var detectors = []func(*Step){detectLogfireStream, detectLlamaIndex, detectHaystack}
 
 // activity is the LLM call, tool call or agent run that a span represents.
@@ -34,7 +36,7 @@ type activity struct {
 	defaultName  string // name of the tool or agent if no attribute provides it
 	spanNamed    bool   // the span's name contains the name of the tool or agent
 	sumsChildren bool   // the agent's token counts are the sum of LLM calls that have their own spans
-	known        bool   // if false, the next convention is tried
+	known        bool   // the attribute value is recognized; if false, the next convention is tried
 	guessed      bool   // no convention matched, but the span has a model and token counts
 }
 
@@ -54,7 +56,8 @@ func namedBySpan(w activity) activity {
 	return w
 }
 
-// ignored is the activity of spans that produce no event, regardless of their other attributes.
+// ignored is the activity of spans that never count as an LLM call, tool call or agent run, even if
+// they have a model and token counts.
 var ignored = activity{known: true}
 
 // idAttributes returns both common spellings of user-defined ID attributes, such as session_id and
@@ -90,7 +93,7 @@ const (
 	errorType
 	environment
 	total      // total number of tokens
-	audioInput // audio tokens are included in input and output
+	audioInput // audio tokens, which are also part of the input and output counts
 	audioOutput
 	responseID // ID of the LLM response
 	user
@@ -108,7 +111,8 @@ var attributeNames = func() (all [numFields][]string) {
 	return all
 }()
 
-// keptAttribute is an attribute that some convention uses.
+// keptAttribute describes a span attribute that is kept during decoding because this package uses
+// it.
 type keptAttribute struct {
 	name   string
 	unpack func(string, *attributes) // nil unless the value contains further attributes

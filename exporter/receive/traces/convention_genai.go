@@ -54,7 +54,8 @@ var genAI = convention{
 		environment:      {"deployment.environment.name", "deployment.environment"},
 	},
 	refine: func(s *Step) {
-		// Conforming span names start with the operation. Any other name is free text and could be user input.
+		// Use the span name as the tool or agent name only if it starts with the operation, as the
+		// conventions require. Any other span name is free text and could be user input.
 		s.spanNamed = s.spanNamed && strings.HasPrefix(s.name, s.attrs.text("gen_ai.operation.name"))
 	},
 }

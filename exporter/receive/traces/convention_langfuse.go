@@ -43,8 +43,8 @@ var langfuse = convention{
 	refine: refineLangfuse,
 }
 
-// langfuseRoot is true on the outermost span that Langfuse exports. Langfuse does not export the
-// server spans that enclose it.
+// langfuseRoot is the attribute that is true on the outermost span that Langfuse exports. Langfuse
+// does not export the enclosing server spans, so there is no need to wait for them.
 const langfuseRoot = "langfuse.internal.is_app_root"
 
 // refineLangfuse derives the time to first chunk. For calls through OpenAI's SDK, it also derives
@@ -93,8 +93,8 @@ func langfuseUsage(details string, found *attributes) {
 			add("input", n)
 		}
 	}
-	// Some SDKs report cached and reasoning tokens only in nested objects. Those tokens are already
-	// included in the totals.
+	// Some SDKs report cached and reasoning tokens only in nested objects. Such tokens are already
+	// part of the input and output counts, so they are not added to those again.
 	for _, name := range [...][2]string{{"cacheRead", "cached_tokens"}, {"reasoning", "reasoning_tokens"}} {
 		if _, has := sums[name[0]]; !has {
 			for _, of := range []string{"prompt_tokens_details", "input_tokens_details", "completion_tokens_details", "output_tokens_details"} {

@@ -7,8 +7,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// llamaIndex covers the package llama-index-observability-otel. It reports LLM calls as span
-// events, and names tools in a step's input summary.
+// llamaIndex covers the package llama-index-observability-otel, which reports LLM calls as span
+// events and tool names in the attribute llamaindex.step.input_summary.
 var llamaIndex = convention{
 	attribute: "llamaindex.model",
 	names: map[field][]string{

@@ -52,8 +52,9 @@ func unpackMetadata(metadata string, found *attributes) {
 }
 
 // requestedModel extracts the requested model from the invocation parameters, because
-// llm.model_name contains the model that responded. If the object has an "id", it is really a
-// response, which the OpenAI Agents SDK records here.
+// llm.model_name contains the model that responded. The OpenAI Agents SDK stores a response in this
+// attribute instead. A response has an "id" member, and its model is recorded as the responding
+// model.
 func requestedModel(parameters string, found *attributes) {
 	name := firstString(parameters, "model", "model_name") // LangChain uses model_name
 	if firstString(parameters, "id") != "" {
@@ -68,8 +69,8 @@ func refineOpenInference(s *Step) {
 	case s.kind == event.LLMCalled && strings.Contains(s.name, "._prepare_"): // LlamaIndex has not called the model yet
 		s.activity = ignored
 	case s.kind != event.AgentFinished:
-	// CrewAI and AutoGen name their spans "agent.method". Other frameworks use random IDs as node
-	// names.
+	// CrewAI and AutoGen use the agent's name as the node ID, and name their spans "agent.method".
+	// Other frameworks use random node IDs, which must not become agent names.
 	case node != "" && strings.HasPrefix(s.name, node+"."):
 		s.attrs.add("graph.node.agent", node)
 	case s.parent == "" && s.attrs.text("agent.name") == "" && strings.HasSuffix(s.scope, ".openai_agents"):

@@ -10,7 +10,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// operations maps each expected event to the attributes and values that must produce it.
+// operations maps each expected event to the span attributes that must produce it. Each line holds
+// an attribute name and the values to test.
 var operations = map[string]string{
 	"llm.called chat": `gen_ai.operation.name: chat
 		openinference.span.kind: LLM
@@ -61,7 +62,8 @@ var operations = map[string]string{
 		traceloop.span.kind: workflow`,
 }
 
-// When you add an operation to a convention, add it to operations above.
+// Every operation that a convention recognizes must produce the expected event. Add new operations
+// to the operations table above.
 func TestEveryOperationProducesItsEvent(t *testing.T) {
 	seen := map[string]bool{}
 	for want, list := range operations {
@@ -120,7 +122,8 @@ var fieldAttributes = map[string]string{
 	"agent.name":                 "gen_ai.agent.name gen_ai.workflow.name langsmith.metadata.lc_agent_name agent.name langchain.agent ai.telemetry.functionId",
 }
 
-// When you add an attribute to a convention, add it to fieldAttributes above.
+// Every attribute name that a convention lists must fill its event field. Add new attributes to the
+// fieldAttributes table above.
 func TestEveryAttributeFillsItsField(t *testing.T) {
 	for _, prefix := range []string{"langsmith.metadata.", "traceloop.association.properties.", "ai.telemetry.metadata.", "ai.settings.context."} {
 		for _, of := range []string{"session", "thread", "conversation", "chat"} {
@@ -153,7 +156,7 @@ func TestEveryAttributeFillsItsField(t *testing.T) {
 	}
 	for f, list := range attributeNames {
 		if slices.Contains([]field{user, language, entity, graphNode, total, audioInput, audioOutput, responseID}, field(f)) {
-			continue // these have no event field of their own
+			continue // an LLM, tool or agent event does not store these fields directly
 		}
 		for _, name := range list {
 			require.True(t, seen[name], "%s is missing from fieldAttributes", name)

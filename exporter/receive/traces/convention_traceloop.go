@@ -2,9 +2,8 @@ package traces
 
 import "github.com/bot-exporter/bot-exporter/collectors/event"
 
-// openLLMetry and traceloop cover the attributes that Traceloop adds to the GenAI conventions:
-// github.com/traceloop/openllmetry. The former describes LLM calls, and the latter describes
-// functions that the application has annotated.
+// openLLMetry covers the attributes that Traceloop adds to the GenAI conventions for LLM calls:
+// github.com/traceloop/openllmetry.
 var openLLMetry = convention{
 	attribute: "llm.request.type",
 	activities: map[string]activity{
@@ -20,6 +19,8 @@ var openLLMetry = convention{
 	},
 }
 
+// traceloop covers the spans of functions that an application has annotated as a tool, agent or
+// workflow with Traceloop's SDK.
 var traceloop = convention{
 	attribute: "traceloop.span.kind",
 	activities: map[string]activity{

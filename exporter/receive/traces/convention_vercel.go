@@ -40,7 +40,7 @@ var vercel = convention{
 	names: map[field][]string{
 		chat: slices.Concat(idAttributes("ai.telemetry.metadata.", "session", "thread", "conversation", "chat"),
 			idAttributes("ai.settings.context.", "session", "thread", "conversation", "chat")),
-		// Version 7 uses the prefix ai.settings.context.
+		// Version 7 of the SDK puts the chat and user IDs under the prefix "ai.settings.context.".
 		user:             slices.Concat(idAttributes("ai.telemetry.metadata.", "user"), idAttributes("ai.settings.context.", "user")),
 		provider:         {"ai.model.provider"},
 		model:            {"ai.model.id"},

@@ -2,9 +2,9 @@ package traces
 
 import "strings"
 
-// Voice agents use one trace per conversation and mark its turns explicitly. LiveKit has one span
-// for the user's speech and another for the reply, whereas Pipecat has a single span for both.
-// Their other spans, such as the session, are not turns.
+// These span and attribute names identify the conversation turns of voice agents, which use one
+// trace per conversation. LiveKit has one span for the user's speech and another for the reply,
+// whereas Pipecat has a single span for both. Other spans, such as the session, are not turns.
 const (
 	userTurn   = "user_turn"
 	agentTurn  = "agent_turn"

@@ -9,8 +9,8 @@ import (
 	trace "go.opentelemetry.io/proto/otlp/trace/v1"
 )
 
-// Reader decodes an OTLP request in protobuf or JSON, and calls each for every span. Log records
-// are converted to spans.
+// Reader decodes an OTLP request in protobuf or JSON, and passes every span to the callback. Log
+// records are converted to spans.
 type Reader func(in io.Reader, isJSON bool, each func(*Span) error) error
 
 // Spans is the [Reader] for trace requests.
@@ -51,8 +51,8 @@ func malformed(format string, args ...any) error {
 	return MalformedError{text: fmt.Sprintf(format, args...)}
 }
 
-// maxText is the number of bytes that are kept of a string. Longer strings are prompts or
-// responses, which this package does not use.
+// maxText is the length in bytes to which strings are truncated during decoding. Longer strings are
+// prompts or responses, which this package does not use.
 const maxText = 64 << 10
 
 var errWrongSignal = malformed("the request holds something else than its path says: send traces to /v1/traces, logs to /v1/logs, and " +

@@ -22,8 +22,8 @@ import (
 // records.
 type listKeys [3]string
 
-// eachInJSON calls each for every record of a JSON request. It holds only one record in memory at a
-// time.
+// eachInJSON passes every span or log record of an OTLP/JSON request to the callback. It holds only
+// one record in memory at a time.
 func eachInJSON(in io.Reader, names listKeys, each func(record jsontext.Value, scope string, from *Resource) error) error {
 	texts := &stringTruncator{in: in}
 	d := jsontext.NewDecoder(texts, jsontext.AllowInvalidUTF8(true), jsontext.AllowDuplicateNames(true))
@@ -93,7 +93,7 @@ func eachInJSON(in io.Reader, names listKeys, each func(record jsontext.Value, s
 		case level == 1 && name == "resource":
 			attrs := &resource.Resource{}
 			err = part(attrs)
-			*from = *newResource(attributesOf(attrs.Attributes, "")) // also updates records that preceded the resource
+			*from = *newResource(attributesOf(attrs.Attributes, "")) // update in place, because earlier records already point to it
 		case level == 2 && name == "scope":
 			attrs := &common.InstrumentationScope{}
 			err = part(attrs)

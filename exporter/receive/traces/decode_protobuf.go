@@ -37,8 +37,8 @@ var errNotProtobuf = errors.New("it is no protobuf")
 
 var buffers = sync.Pool{New: func() any { return new([maxText]byte) }}
 
-// eachInProtobuf calls each for every record of a protobuf request, with the reader positioned at
-// the record.
+// eachInProtobuf calls the callback for every span or log record of a protobuf request, with the
+// reader positioned at the record.
 //
 // Trace and log requests have the same structure. Each top-level entry has a resource in field 1
 // and scope entries in field 2. Each scope entry has the scope in field 1 and records in field 2.
@@ -60,7 +60,7 @@ func eachInProtobuf(in io.Reader, packed bool, each func(w *protoReader, scope s
 						w.attribute(&attrs, "")
 					}
 				})
-				*from = *newResource(attrs) // also updates spans that preceded the resource
+				*from = *newResource(attrs) // update in place, because earlier spans already point to it
 			case 2:
 				scope := ""
 				w.message(func(n protowire.Number) {
@@ -152,7 +152,8 @@ func isMetricName(id []byte) bool {
 	return len(id) > 0 && len(id) != 16 && len(id) != 32 && !bytes.ContainsFunc(id, func(c rune) bool { return c < ' ' || c > '~' })
 }
 
-// logRecord decodes a LogRecord. It appends the attributes to attrs instead of the result.
+// logRecord decodes an OTLP LogRecord. The record's attributes are appended to attrs and are not
+// set in the returned value.
 func (w *protoReader) logRecord(attrs *attributes) *logs.LogRecord {
 	r := &logs.LogRecord{}
 	w.message(func(n protowire.Number) {
@@ -177,7 +178,7 @@ func (w *protoReader) logRecord(attrs *attributes) *logs.LogRecord {
 // attribute decodes a KeyValue and keeps it if a convention uses its key.
 func (w *protoReader) attribute(attrs *attributes, scope string) {
 	var a attribute
-	wanted := true // the value may precede the key
+	wanted := true // until the key is known, decode the value, because protobuf allows it to come first
 	w.message(func(n protowire.Number) {
 		switch n {
 		case 1:
@@ -216,8 +217,8 @@ func (w *protoReader) value(a *attribute) {
 	})
 }
 
-// fields calls each for every field of the current message, and skips the fields that each does not
-// read.
+// fields passes the number of every field in the current message to the callback, and skips the
+// values that the callback does not read.
 func (w *protoReader) fields(each func(protowire.Number)) {
 	for w.err == nil && w.remaining() > 0 {
 		if w.end == unbounded && !w.fill(1) && w.err == nil {
@@ -237,7 +238,7 @@ func (w *protoReader) fields(each func(protowire.Number)) {
 	}
 }
 
-// message decodes a nested message by calling each for every field.
+// message decodes a nested message by passing the number of every field to the callback.
 func (w *protoReader) message(each func(protowire.Number)) {
 	size, outer := w.size(), w.end
 	w.end = w.position() + size
@@ -274,7 +275,7 @@ func (w *protoReader) raw() []byte {
 	}
 	b := w.buffer[w.at : w.at+short]
 	if w.at += short; size > maxText {
-		b = bytes.Clone(b) // discard overwrites the buffer
+		b = bytes.Clone(b) // copy first, because skipping the rest of the field overwrites the buffer
 		w.discard(size - maxText)
 	}
 	return b
@@ -317,7 +318,7 @@ func (w *protoReader) size() uint64 {
 }
 
 // begin starts reading the value of the current field. An unexpected wire type means that the
-// request contains another OTLP signal.
+// request was sent to the wrong endpoint, for example metrics to /v1/traces.
 func (w *protoReader) begin(kind protowire.Type) {
 	if w.unread = false; w.kind != kind {
 		w.fail(errWrongSignal)
@@ -346,7 +347,8 @@ func (w *protoReader) position() uint64 { return w.skipped + uint64(w.at) }
 // remaining returns the number of unread bytes in the current message.
 func (w *protoReader) remaining() uint64 { return w.end - w.position() }
 
-// need reports whether the current message has n more bytes, and loads them into the buffer.
+// need loads the next n bytes of the current message into the buffer, and reports whether it
+// succeeded.
 func (w *protoReader) need(n int) bool {
 	if w.err == nil && uint64(n) > w.remaining() {
 		w.err = errNotProtobuf

@@ -9,10 +9,10 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// Deduplicator detects spans that report the same activity, which happens if both a framework and
-// the SDK that it calls are instrumented. Of two nested spans, the inner one is counted and
-// inherits any fields that only the outer one has. The spans may arrive in different requests and
-// in any order.
+// Deduplicator detects spans that report the same LLM call, tool call or agent run, which happens
+// if both a framework and the SDK that it calls are instrumented. Of two nested spans, the inner
+// one is counted and inherits any fields that only the outer one has. The spans may arrive in
+// different requests and in any order.
 type Deduplicator struct {
 	Began  time.Time                                // when the receiver started accepting requests
 	Called func(trace string, ended time.Time) bool // reports whether LLM calls of a trace were counted before Began; may be nil
@@ -22,45 +22,47 @@ type Deduplicator struct {
 	spare             []seenStep
 }
 
-// relation holds the results of deduplication for one step.
+// relation records how a step (a classified span) relates to other spans, such as its parent and
+// its duplicates.
 type relation struct {
 	parentStep *Step   // the parent span's step, if it is in the same request
 	duplicate  bool    // another step is counted instead of this step
 	inner      []*Step // steps in the same request that are counted instead of this step
-	outer      *Step   // the enclosing duplicate
+	outer      *Step   // the enclosing span that reports the same activity, or nil
 	twins      []*Step // duplicates from other instrumentations that do not enclose this step
 	reported   bool    // an earlier request already produced an event for this activity
-	called     bool    // the agent run contains LLM calls, which account for its token counts
+	called     bool    // the agent's LLM calls have their own spans, so its token total must not be counted again
 	turn       *turn   // the turn that the step belongs to, or nil
-	inChats    bool    // the step was processed by Chats
+	inChats    bool    // the span's service has opted in to chat metrics
 	sumOf      *Step   // an earlier LLM call whose tokens are included in this step's counts
-	depth      int     // nesting depth, counting only steps with an activity
-	walk       int     // the traversal of breakCycles that first visited this step
+	depth      int     // nesting depth, counting only LLM calls, tool calls and agent runs
+	walk       int     // number of the breakCycles pass that first visited this step; 0 if none has
 }
 
-// maxLevels limits how many ancestors of a step are examined.
+// maxLevels limits how many ancestors of a span are examined.
 const maxLevels = 64
 
-// descendant summarizes a step for its ancestors.
+// descendant describes a nested span to its ancestors, so that they can tell whether they report
+// the same activity.
 type descendant struct {
 	bot, dedupKey     string
 	call              bool // the step is an LLM call
 	byAgent           bool // an agent run lies between the step and the ancestor
-	viaEarlierRequest bool // the path passes through a span of an earlier request, so it may contain a cycle
+	viaEarlierRequest bool // the chain of parents includes a span of an earlier request, so it may contain a cycle
 	tokens            bool
 	step              *Step // nil if the step arrived in an earlier request
 	delivery          *Delivery
 }
 
-// batch holds the steps of one request, indexed by span ID.
+// batch holds the classified spans of one request during deduplication, indexed by span ID.
 type batch struct {
 	*Deduplicator
 	steps    map[string]*Step
 	delivery *Delivery
 }
 
-// deduplicate marks the steps of a request that duplicate another step in this or an earlier
-// request.
+// deduplicate marks the spans of a request that report the same activity as another span, in the
+// same request or an earlier one.
 func (r *Deduplicator) deduplicate(steps []*Step, from *Delivery) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -112,12 +114,12 @@ func (r *Deduplicator) calledBefore(s *Step) bool {
 	return r.Called(of, time.Unix(0, int64(s.end)))
 }
 
-// maxDepth limits the nesting of steps, because each step may look up missing fields in all its
-// ancestors. A deeper step is treated as a new root.
+// maxDepth limits how deeply calls and agent runs may be nested, because each may look up missing
+// fields in all its ancestors. A deeper span is treated as a new root.
 const maxDepth = 64
 
-// breakCycles detaches steps from their parents if they form a cycle, which malformed traces can
-// contain, or exceed maxDepth.
+// breakCycles detaches a span from its parent if the parent links form a cycle, as they can in
+// malformed traces. It also detaches spans that are nested deeper than maxDepth.
 func (b *batch) breakCycles(steps []*Step) {
 	var outwards []*Step
 	for i, s := range steps {
@@ -143,8 +145,9 @@ func (b *batch) breakCycles(steps []*Step) {
 	}
 }
 
-// notifyAncestors walks up from the span with the given ID until an ancestor absorbs the
-// descendant. If an ancestor has not arrived yet, the descendant is remembered for it.
+// notifyAncestors looks for an enclosing span that duplicates the nested span d or includes its
+// tokens. It walks up the parents, starting at the given span ID. If an ancestor has not arrived
+// yet, d is remembered until it does.
 func (b *batch) notifyAncestors(id string, d descendant) {
 	for range maxLevels {
 		if id == "" {
@@ -177,8 +180,9 @@ func (b *batch) notifyAncestors(id string, d descendant) {
 	}
 }
 
-// absorb records in s that it contains the descendant d. It returns true if the ancestors of s do
-// not need to be notified.
+// absorb updates the ancestor s for a span d that is nested in it. If s is an agent run and d is an
+// LLM call, the agent's token total is not counted again. If both report the same activity, s
+// becomes a duplicate. The result is true if the walk up the ancestors can stop.
 func (b *batch) absorb(s *Step, d *descendant) bool {
 	switch {
 	case s.kind == event.AgentFinished && d.call:
@@ -198,14 +202,14 @@ func (b *batch) absorb(s *Step, d *descendant) bool {
 	return true
 }
 
-// reportedBefore suppresses the step s because the event of p, from an earlier request, already
-// covers it.
+// reportedBefore suppresses the event of span s, because span p from an earlier request has already
+// reported the same activity.
 func (b *batch) reportedBefore(p *seenStep, s *Step) {
 	p.duplicateID, s.reported = s.id, true
 	b.delivery.dependOn(p.delivery)
 }
 
-// hasKnownAncestor reports whether a step is nested in a step with a recognized activity.
+// hasKnownAncestor reports whether a span is nested in an LLM call, tool call or agent run.
 func (b *batch) hasKnownAncestor(s *Step) bool {
 	for range maxLevels {
 		parent := b.steps[s.parent]
@@ -219,8 +223,8 @@ func (b *batch) hasKnownAncestor(s *Step) bool {
 	return false
 }
 
-// hasOwnEvent reports whether the step's activity produces an event. Evaluations are not
-// considered.
+// hasOwnEvent reports whether the span is an LLM call, tool call or agent run that is counted
+// rather than dropped as a duplicate. Evaluations are not considered.
 func (s *Step) hasOwnEvent() bool {
 	for o := s; o != nil; o = o.outer {
 		if o.reported {
@@ -240,7 +244,8 @@ func (s *Step) hasOwnCalls() bool {
 	return s.mayHaveOwnCalls()
 }
 
-// text returns the first string that the step or one of its duplicates has for a field.
+// text returns the value of a field as a string. If the step's own span lacks the field, it looks
+// in the spans that duplicate it.
 func (s *Step) text(f field) string {
 	for _, name := range attributeNames[f] {
 		if text := s.attrs.text(name); text != "" {
@@ -258,8 +263,8 @@ func (s *Step) text(f field) string {
 	return ""
 }
 
-// inherited returns the string that the step has for a field, or else that of its nearest ancestor
-// with the field.
+// inherited returns the value of a field as a string. If the step lacks the field, it uses the
+// nearest ancestor that has it.
 func (s *Step) inherited(f field) string {
 	o := s
 	for range maxLevels {
@@ -274,9 +279,10 @@ func (s *Step) inherited(f field) string {
 	return ""
 }
 
-// amount returns the first value between 0 and most that the step or one of its duplicates has for
-// a field. The value of an enclosing duplicate is a total for all its inner steps. It is therefore
-// used only for the last inner step, and only if none of them has its own value.
+// amount returns the value of a numeric field, such as a token count, ignoring values that are
+// negative or above the given maximum. If the step's own span lacks the field, it looks in the
+// spans that duplicate it. An enclosing duplicate holds the total of all its inner spans, so only
+// the last inner span uses that value, and only if none of them has its own.
 func (s *Step) amount(f field, most float64) (float64, bool) {
 	if n, ok := s.ownAmount(f, most); ok {
 		return n, true

@@ -6,8 +6,8 @@ import (
 	"slices"
 )
 
-// generation holds information about the spans of earlier requests. The Deduplicator keeps two
-// generations to bound its memory.
+// generation remembers the spans of earlier requests. To bound its memory, the Deduplicator keeps
+// only the current and the previous generation.
 type generation struct {
 	descendants map[string][]descendant // indexed by the ID of an ancestor that has not arrived yet
 	spans       map[string]*seenStep
@@ -15,7 +15,8 @@ type generation struct {
 	scopes      map[string]string // maps each process to its only instrumentation scope, or to "" if it has several
 }
 
-// seenStep is the part of a step that is remembered for later requests.
+// seenStep holds the fields of a span that are remembered to detect its duplicates in later
+// requests.
 type seenStep struct {
 	id, parent, scope, bot, dedupKey string
 	start, end                       uint64
@@ -26,9 +27,14 @@ type seenStep struct {
 }
 
 const (
-	maxRemembered  = 50_000 // spans per generation
-	maxDescendants = 64     // per span; LLM calls may use twice as many, because an agent must learn that it has calls
-	maxPerKey      = 128    // steps with the same pairKey
+	// maxRemembered is the number of spans that one generation holds.
+	maxRemembered = 50_000
+	// maxDescendants limits how many nested spans are remembered for one missing ancestor. The
+	// limit is doubled for LLM calls, because an agent span that does not learn of its calls would
+	// count their tokens again.
+	maxDescendants = 64
+	// maxPerKey limits how many spans with the same pairKey are remembered.
+	maxPerKey = 128
 )
 
 // rotate starts a new generation when the current generation is full, and discards the previous
@@ -40,7 +46,7 @@ func (r *Deduplicator) rotate() {
 	}
 }
 
-// await remembers a descendant until the ancestor with the given ID arrives.
+// await remembers a nested span until its ancestor with the given ID arrives in a later request.
 func (r *Deduplicator) await(id string, d descendant) {
 	d.step = nil
 	r.rotate()
@@ -64,7 +70,7 @@ func (r *Deduplicator) lookup(id string) *seenStep {
 	return nil
 }
 
-// remember records a step so that later requests can be deduplicated against it.
+// remember records a span so that its duplicates can be detected in later requests.
 func (r *Deduplicator) remember(s *Step, from *Delivery) {
 	r.rotate()
 	if len(r.spare) == 0 {
@@ -101,8 +107,8 @@ func (r *Deduplicator) remember(s *Step, from *Delivery) {
 	}
 }
 
-// severalScopes reports whether the step's process has also sent steps from another
-// instrumentation.
+// severalScopes reports whether the process that sent the span has also sent counted spans from
+// another instrumentation.
 func (r *Deduplicator) severalScopes(s *Step) bool {
 	for _, m := range []*generation{&r.previous, &r.current} {
 		if only, known := m.scopes[s.resource.id]; known && only != s.scope {
@@ -112,8 +118,8 @@ func (r *Deduplicator) severalScopes(s *Step) bool {
 	return false
 }
 
-// canReplace reports whether the event of p can stand for the later step s. It can replace only one
-// step, but that step may be sent repeatedly.
+// canReplace reports whether the later span s may be dropped as a duplicate of the remembered span
+// p. Each remembered span can suppress only one other span, including retries of that span.
 func (p *seenStep) canReplace(s *Step) bool {
 	return p.counted && !p.delivery.failed() && (p.duplicateID == "" || p.duplicateID == s.id)
 }
@@ -156,7 +162,7 @@ func (d *Delivery) Finish(ctx context.Context, err error) error {
 	d.stored = err == nil
 	close(d.done)
 	needs := d.dependencies
-	d.dependencies = nil // deliveries are remembered for a long time and must not keep others alive
+	d.dependencies = nil // free the references, because a Delivery stays in memory long after its request
 	if err != nil {
 		return err
 	}

@@ -12,7 +12,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// pairKey is equal for two spans that may report the same activity.
+// pairKey is used to find duplicate spans that are not nested. Two spans may report the same call
+// or agent run if their keys are equal.
 type pairKey struct {
 	process, bot, dedupKey string
 	value                  string  // the model name or the response ID
@@ -25,10 +26,11 @@ const unknownTokens = -1
 // version suffixes that providers add.
 var modelDecoration = regexp.MustCompile(`^.*/|[-@:](\d{8}|\d{4}-\d{2}-\d{2}|latest|\d{3})$`)
 
-// pairKeys returns the keys of a step, the most reliable first.
+// pairKeys returns the keys by which a span is matched with its duplicates: first the response ID,
+// which is more reliable, and then the content.
 func (s *Step) pairKeys() [2]pairKey { return [...]pairKey{s.responseKey(), s.contentKey()} }
 
-// responseKey returns a key that is unique to an LLM call, or the zero key if the span has no
+// responseKey identifies an LLM call by its response ID. It returns the zero key if the span has no
 // response ID.
 func (s *Step) responseKey() pairKey {
 	id := ""
@@ -70,9 +72,9 @@ func modelOnly(name string) string {
 // maxScopes limits how many instrumentations of one process are compared with each other.
 const maxScopes = 8
 
-// pair finds duplicates that are not nested, because their instrumentations are unaware of each
-// other. Two steps are twins if they have the same key and overlap in time. Each step is matched at
-// most once, so identical concurrent calls are still counted separately.
+// pair finds duplicate spans that are not nested, because their instrumentations are unaware of
+// each other. Two spans are duplicates ("twins") if they have the same pairKey and overlap in time.
+// Each span is matched at most once, so identical concurrent calls are still counted separately.
 func (b *batch) pair(steps []*Step) {
 	if severalScopes(steps) {
 		matchBy((*Step).responseKey, steps)
@@ -92,13 +94,15 @@ func (b *batch) pair(steps []*Step) {
 	}
 }
 
-// severalScopes reports whether the counted steps come from more than one instrumentation.
+// severalScopes reports whether the spans that produce events come from more than one
+// instrumentation.
 func severalScopes(steps []*Step) bool {
 	first := slices.IndexFunc(steps, (*Step).hasOwnEvent)
 	return first >= 0 && slices.ContainsFunc(steps[first:], func(s *Step) bool { return s.scope != steps[first].scope && s.hasOwnEvent() })
 }
 
-// matchBy pairs steps from different instrumentations that have the same key.
+// matchBy marks spans as duplicates if they come from different instrumentations, have the same key
+// and overlap in time.
 func matchBy(key func(*Step) pairKey, steps []*Step) {
 	equal := map[pairKey][]*Step{}
 	for _, s := range steps {
@@ -116,8 +120,8 @@ func matchBy(key func(*Step) pairKey, steps []*Step) {
 	}
 }
 
-// pairWithoutTokens pairs LLM calls for which one instrumentation reports no token counts, as is
-// common for streamed responses.
+// pairWithoutTokens finds duplicate LLM calls if one of the two instrumentations reports no token
+// counts, as is common for streamed responses.
 func pairWithoutTokens(steps []*Step) {
 	alike := map[pairKey][]*Step{}
 	for _, s := range steps {
@@ -140,8 +144,9 @@ func pairWithoutTokens(steps []*Step) {
 	}
 }
 
-// twin returns the step from an earlier request and another instrumentation that has the given key
-// and is closest in time to s.
+// twin returns the span of an earlier request that s duplicates, or nil. A candidate must have the
+// given key, come from another instrumentation and overlap s in time. The candidate that is closest
+// in time is chosen.
 func (b *batch) twin(s *Step, key pairKey) (nearest *seenStep) {
 	for _, m := range []*generation{&b.previous, &b.current} {
 		for _, p := range m.byKey[key] {
@@ -230,7 +235,7 @@ func filter(steps []*Step, keep func(*Step) bool) (kept []*Step) {
 	return kept
 }
 
-// addTwin marks twin as a duplicate of s.
+// addTwin marks the given span as a duplicate of s, so that only s is counted.
 func (s *Step) addTwin(twin *Step) {
 	twin.duplicate = true
 	twin.inner = append(twin.inner, s)

@@ -55,7 +55,8 @@ func TestDuplicatesAreDetectedAcrossRequests(t *testing.T) {
 	requireEvents(t, "testdata/requests.txtar", got)
 }
 
-// A span is remembered for its own generation and the next, and is then forgotten.
+// The Deduplicator bounds its memory by keeping two generations of spans. A duplicate is still
+// detected after one generation has filled up, but not after two.
 func TestSpansAreForgottenAfterTwoGenerations(t *testing.T) {
 	tool := attrMap{"gen_ai.operation.name": "execute_tool", "gen_ai.tool.name": "search"}
 	inner, outer := testSpan{"a/2<1", 1, 8, tool}, testSpan{"b/1", 0, 9, tool}
@@ -80,8 +81,8 @@ func TestSpansOfDifferentBotsAreNotDuplicates(t *testing.T) {
 	require.Len(t, r.events, 2)
 }
 
-// A request whose duplicate was suppressed must fail if the request with the original could not be
-// stored.
+// A request's span is dropped because it duplicates a span of an earlier request. If the earlier
+// request then cannot be stored, the later request must fail too, so that its sender retries.
 func TestRequestFailsIfItsDependencyWasNotStored(t *testing.T) {
 	r := pipeline{}
 	first, second, third := NewDelivery(), NewDelivery(), NewDelivery()

@@ -62,14 +62,16 @@ func evaluations(attrs attributes) (found []evaluation) {
 	return found
 }
 
-// normalize sets score by scaling value to the range 0 to 1. It drops an out-of-range score if the
-// evaluation has a label to count instead.
+// normalize sets e.score, scaled to the range 0 to 1 if the sender gave a minimum and maximum. If
+// the score is out of range and the evaluation has a label, only the label is kept.
 func (e *evaluation) normalize() {
 	score := e.value
 	if e.hasRange {
 		score = (score - e.minimum) / (e.maximum - e.minimum)
 	}
-	if e.hasValue && (0 <= score && score <= 1 || e.label == "") { // validation then reports the invalid score to the sender
+	// Without a label, keep even an out-of-range score, so that validation reports it to the
+	// sender.
+	if e.hasValue && (0 <= score && score <= 1 || e.label == "") {
 		e.score = &score
 	}
 }

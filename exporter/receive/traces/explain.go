@@ -38,9 +38,9 @@ func IsTraces(begin []byte) bool {
 	}
 }
 
-// isProtobuf distinguishes protobuf from text by its control characters. A request starts with the
-// tag of its first resource, unless the Collector's file exporter has prefixed it with a four-byte
-// length.
+// isProtobuf reports whether the first bytes of a file look like OTLP protobuf. Unlike text,
+// protobuf contains control characters. It also starts with the tag of the first resource, possibly
+// after a four-byte length that the Collector's file exporter adds.
 func isProtobuf(begin []byte) bool {
 	const resource = '\n'
 	return bytes.ContainsFunc(begin, func(r rune) bool { return r < '\t' }) &&
@@ -92,7 +92,8 @@ func Explain(saved []byte, c event.Config, report func(Explanation)) error {
 	return nil
 }
 
-// explainSteps runs translate and reports an Explanation for each step.
+// explainSteps calls the given translation function and reports an Explanation for each span that
+// it processed.
 func explainSteps(c event.Config, report func(Explanation), translate func(*Translator) []*Step) {
 	explanations := map[*Step]*Explanation{}
 	of := func(s *Step) *Explanation {

@@ -17,9 +17,9 @@ type vote struct {
 	turn      *turn // the rated turn, or nil if it is unknown
 }
 
-// resolveVotes finds the turn for each pending vote. A vote can arrive before its turn, because
-// SDKs export logs sooner than spans. If the turn does not arrive within parentTimeout, the vote is
-// counted as an evaluation.
+// resolveVotes matches pending user feedback to the turns that it rates. Feedback can arrive before
+// its turn, because SDKs export logs sooner than spans. If the turn does not arrive within
+// parentTimeout, the feedback is counted as a plain evaluation.
 func (c *Chats) resolveVotes(w *Completed) {
 	c.pendingVotes = append(c.pendingVotes, w.votes...)
 	w.votes = nil
@@ -33,8 +33,9 @@ func (c *Chats) resolveVotes(w *Completed) {
 	})
 }
 
-// ratedTurn returns the turn that a vote refers to through a link or its parent span, or else the
-// turn in which the vote was given.
+// ratedTurn returns the turn that a feedback span refers to through a link or its parent span. A
+// span without links falls back to the turn in which it was recorded. The result is nil if the turn
+// is unknown.
 func (c *Chats) ratedTurn(s *Step) *turn {
 	for _, id := range append(slices.Clone(s.links), s.parent) {
 		of, _, _ := strings.Cut(id, "/")

@@ -58,7 +58,9 @@ func TestEveryModelVendorIsInferred(t *testing.T) {
 		for _, m := range modelVendors {
 			seen[m[0]] = seen[m[0]] || strings.HasPrefix(model, m[0])
 		}
-		for _, framework := range []string{"agno", "langchain", "langgraph", "llamaindex", "strands-agents", "shop"} { // "shop" is the service name
+		// None of these names is a real provider. They are frameworks, and "shop" is the service
+		// name.
+		for _, framework := range []string{"agno", "langchain", "langgraph", "llamaindex", "strands-agents", "shop"} {
 			call["gen_ai.provider.name"] = framework
 			if want != "unknown" {
 				require.Equal(t, want, eventOf(t, call).Data["provider"], "%s of %s", model, framework)

@@ -32,7 +32,8 @@ func (s *Span) AsksForChats() bool { return s.resource.attrs.flag("bot.chats") }
 // otherError is OpenTelemetry's value of error.type for errors that have no name.
 const otherError = "_OTHER"
 
-// Step is a span together with its recognized activity.
+// Step is a span that has been classified as an LLM call, a tool call, an agent run or none of
+// these.
 type Step struct {
 	*Span
 	activity
@@ -44,7 +45,7 @@ type Step struct {
 	controlFlow    bool   // the span has an exception that is used for control flow
 	evaluations    []evaluation
 	evaluationOnly bool   // the span exists only to report evaluations
-	dedupKey       string // two nested steps with the same key describe the same activity; empty if there is none
+	dedupKey       string // such as "tool search"; nested spans with equal keys are duplicates; empty if there is no activity
 	relation
 }
 
@@ -72,7 +73,7 @@ func (s *Step) recognize(span *Span, path Path) {
 			s.attrs.add(genAI.names[firstChunk][0], float64(e.at-span.start)/1e9)
 		}
 	}
-	if span.name == evaluationEvent && span.start == 0 { // a log record has no activity
+	if span.name == evaluationEvent && span.start == 0 { // the span was converted from a log record, which holds only an evaluation
 		if s.evaluationOnly = true; s.evaluations == nil {
 			s.evaluations = []evaluation{{}} // validation then tells the sender which fields are missing
 		}
@@ -125,11 +126,11 @@ func (s *Step) recognize(span *Span, path Path) {
 // a streamed response.
 var firstChunkEvents = []string{"First Token Stream Event", "gen_ai.content.completion.chunk"}
 
-// guess infers the activity of a span that no convention identifies. It also discards agent runs
-// without a name and summaries of tool calls.
+// guess infers whether a span that no convention identifies is an LLM call or an agent run. It also
+// marks two kinds of span as ignored: agent runs without a name, and summaries of tool calls.
 func (s *Step) guess() {
 	if !s.known && s.name != "" && s.name == s.text(agentName) {
-		s.activity = agentRun(event.KindAgent) // LangChain sets the agent name on every step, but names only the run after it
+		s.activity = agentRun(event.KindAgent) // LangChain sets the agent name on all spans, but only the run has it as its span name
 	}
 	switch {
 	case !s.known && s.text(model)+s.text(responseModel) != "" && (s.hasTokens() || s.errorName != ""),
@@ -175,8 +176,8 @@ func (s *Step) agentName() string {
 	return TruncateName(cmp.Or(s.text(agentName), s.text(entity), s.text(agentID), s.defaultName))
 }
 
-// mayHaveOwnCalls reports whether the step is an agent run whose token counts may come from LLM
-// calls that have no spans.
+// mayHaveOwnCalls reports whether the span is an agent run whose token counts may have to be
+// counted as an LLM call, because its calls may have no spans of their own.
 func (s *Step) mayHaveOwnCalls() bool {
 	return s.kind == event.AgentFinished && !s.sumsChildren && s.hasTokens()
 }
@@ -189,8 +190,8 @@ func (s *Step) hasTokens() bool {
 
 func (s *Step) tokens(f field) (float64, bool) { return s.amount(f, event.MaxTokens) }
 
-// ownAmount returns the first value of a field that lies between 0 and most, looking only at the
-// step's own span.
+// ownAmount returns the value of a numeric field from the step's own span, not from its duplicates.
+// It ignores values that are negative or above the given maximum.
 func (s *Step) ownAmount(f field, most float64) (float64, bool) {
 	for _, name := range attributeNames[f] {
 		if n, ok := s.attrs.number(name); ok && 0 <= n && n <= most && (most != event.MaxTokens || n == math.Trunc(n)) {
@@ -209,7 +210,7 @@ func (s *Step) duration() time.Duration {
 
 func (s *Step) midpoint() uint64 { return s.start + uint64(s.duration())/2 }
 
-// Service returns the name of the step's bot.
+// Service returns the name of the span's bot, which defaults to the service name.
 func (s *Step) Service() string { return s.bot }
 
 // Instrumentation returns the name of the span's instrumentation scope.
@@ -228,7 +229,8 @@ func (s *Step) IsAgent() bool { return s.kind == event.AgentFinished }
 // spans.
 func (s *Step) IsCall() bool { return s.kind == event.LLMCalled || s.mayHaveOwnCalls() }
 
-// InChats reports whether the step was processed by [Chats].
+// InChats reports whether the span went through [Chats], which means that its service has opted in
+// to chat metrics.
 func (s *Step) InChats() bool { return s.inChats }
 
 // Ignored reports whether the span has neither a recognized activity nor evaluations.

@@ -15,21 +15,24 @@ const (
 	maxTraces = 100_000
 )
 
-// retention decides how long traces stay in memory once all their spans are counted. A trace with uncounted spans is in neither queue
-// and is never evicted: the rest of its spans would start a second trace, and its turn would count twice.
+// retention decides how long traces stay in memory once all their spans are counted. A trace with
+// uncounted spans is never evicted, because its remaining spans would start a second trace and its
+// turn would be counted twice.
 type retention struct {
-	limit          int       // number of traces beyond which the queues are evicted
+	limit          int       // number of traces in memory above which the oldest are evicted
 	recentTraces   list.List // traces that may still get late spans, oldest first
-	finishedTraces list.List // traces that are kept only for votes, oldest first
+	finishedTraces list.List // traces that are kept only to match user feedback, oldest first
 }
 
-// Evictions counts the traces that were dropped early because the limit was reached.
+// Evictions counts the traces that were dropped from memory early because there were more than
+// maxTraces.
 type Evictions struct {
-	Finished int // traces that were kept only for votes
+	Finished int // traces that were kept only to match user feedback
 	Recent   int // traces that could still have received late spans
 }
 
-// expire moves traces from the recent queue to the finished queue, and out of memory, as they age.
+// expire frees the memory of old traces. After lateSpanWindow, a trace keeps only its turns. After
+// voteWindow, it is dropped.
 func (c *Chats) expire() {
 	for t := oldest(&c.recentTraces); t != nil && t.countedAt+int64(lateSpanWindow) <= c.now; t = oldest(&c.recentTraces) {
 		if len(t.turns) == 0 {
@@ -64,7 +67,8 @@ func (c *Chats) drop(t *traceTree) {
 	}
 }
 
-// releaseSpans frees all spans except those whose IDs user feedback can use to refer to a turn.
+// releaseSpans frees a trace's spans. It keeps only the IDs by which user feedback can refer to a
+// turn.
 func (t *traceTree) releaseSpans() {
 	known := map[string]*node{}
 	for _, of := range t.turns {

@@ -48,7 +48,8 @@ func callSpan(trace string) testSpan {
 	return testSpan{"agents/2<1", 100, 1000, attrMap{"trace": trace, "gen_ai.operation.name": "chat", "gen_ai.request.model": "m", "gen_ai.conversation.id": trace}}
 }
 
-// completeTurns sends n turns of one span each, one after the other.
+// completeTurns sends n conversation turns of one span each, and waits after each until it has been
+// counted.
 func (c *limitedChats) completeTurns(prefix string, n int) {
 	for i := range n {
 		c.send(agentSpan(fmt.Sprint(prefix, i)))
@@ -60,7 +61,7 @@ func TestTurnInTwoRequestsCountsOnceAtTraceLimit(t *testing.T) {
 	const limit = 10
 	for name, c := range map[string]struct {
 		quiet         time.Duration // idle time after the limit is reached
-		open, between int           // turns that are split over two requests, and turns that complete between the two requests
+		open, between int           // number of turns split over two requests, and of other turns that complete in between
 	}{
 		"finished turns fill the limit":       {quiet: 2 * lateSpanWindow, open: 5, between: 1},
 		"recent turns fill the limit":         {open: 5, between: 1},

@@ -24,7 +24,7 @@ func newResource(attrs attributes) *Resource {
 	return p
 }
 
-// text returns the first string that the resource has for a field.
+// text returns the value of a field from the resource's attributes, or "" if there is none.
 func (p *Resource) text(f field) string {
 	for _, name := range attributeNames[f] {
 		if text := p.attrs.text(name); text != "" {
@@ -64,8 +64,8 @@ const exceptionEvent = "exception"
 // maxLinks limits the number of links that are kept per span.
 const maxLinks = 8
 
-// addEvent keeps a span event if it has attributes that this package uses, or if it is the first
-// event with one of the eventNames.
+// addEvent keeps a span event if it has attributes that this package uses. An event without such
+// attributes is kept only if its name is in eventNames and the span has no event of that name yet.
 func (s *Span) addEvent(e spanEvent) {
 	again := func(o spanEvent) bool { return o.name == e.name }
 	// Streamed responses have one event per chunk, and only the first is needed.

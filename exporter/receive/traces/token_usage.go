@@ -84,7 +84,9 @@ func (s *Step) inputExcludesCache() bool {
 		return true
 	case s.scope == springBoot:
 		return maker == "anthropic"
-	case s.attrs.get(vercel.attribute) != nil: // version 6 adds token details and includes cached tokens
+	// Vercel's AI SDK includes cached tokens only since version 6, which is also the first to send
+	// the inputTokenDetails attributes.
+	case s.attrs.get(vercel.attribute) != nil:
 		return (maker == "anthropic" || maker == "aws.bedrock") && s.attrs.get("ai.usage.inputTokenDetails.noCacheTokens") == nil &&
 			s.attrs.get("ai.usage.inputTokenDetails.cacheReadTokens") == nil
 	}

@@ -57,7 +57,8 @@ func (t *Translator) writeEvaluation(s *Step, i int) bool {
 	return t.writeStepEvent(s, event.EvaluationGiven, fmt.Sprintf("/evaluation/%d", i), s.end, d)
 }
 
-// writeActivity emits the events for a step's activity and reports whether they were valid.
+// writeActivity emits the events for an LLM call, tool call or agent run, and reports whether they
+// were valid.
 func (t *Translator) writeActivity(s *Step) bool {
 	d := eventData{err: s.errorName, duration: s.seconds(), agent: s.actingAgent()}
 	switch s.kind {

@@ -26,7 +26,8 @@ func (t *Translator) TranslateCompleted(w *Completed, dedup *Deduplicator) []*St
 		sorted.write(s)
 	}
 	for _, s := range w.handovers {
-		// The request counts as a ticket, because traces never show whether a human agent joined.
+		// Report the handover as a support ticket, because traces never show whether a human agent
+		// joined the chat.
 		sorted.writeTurnEvent(s.turn, event.HandoverRequested, "/human", s.start, eventData{via: event.ViaTicket.String()})
 	}
 	rank = 3
@@ -76,8 +77,8 @@ func (s *Step) User() string {
 	return shortenID(cmp.Or(s.turn.user, s.turn.chat))
 }
 
-// alreadyStored is the delivery for spans that were read from the span stream, so nothing needs to
-// wait for them.
+// alreadyStored is a Delivery that has already succeeded. It is used for spans that are already
+// stored, such as those from the span stream, so that their duplicates need not wait.
 var alreadyStored = func() *Delivery {
 	d := NewDelivery()
 	d.stored = true

@@ -18,8 +18,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// testSpan describes a span compactly. Its name is "scope/id" or "scope/id<parent", and its start
-// and end are in milliseconds.
+// testSpan describes a span compactly. The span field has the form "scope/id", or
+// "scope/id<parentID" for a child span. The fields "from" and "to" are its start and end in
+// milliseconds.
 type testSpan struct {
 	span     string
 	from, to uint64
@@ -30,8 +31,8 @@ type attrMap map[string]any
 
 const second = uint64(1_800_000_000)
 
-// proto returns the span and its scope. Some keys, such as "name" and "error", set span fields
-// instead of attributes.
+// proto converts the description into an OTLP span, and also returns its instrumentation scope.
+// Some keys of attrs, such as "name" and "error", set span fields instead of attributes.
 func (r testSpan) proto() (*trace.Span, string) {
 	scope, id, _ := strings.Cut(r.span, "/")
 	id, parent, _ := strings.Cut(id, "<")
@@ -152,7 +153,7 @@ func (r *pipeline) send(resource attrMap, reports ...testSpan) {
 	close(d.done)
 }
 
-// lose translates a request whose events then fail to be stored.
+// lose translates a request and then simulates a failure to store its events.
 func (r *pipeline) lose(resource attrMap, reports ...testSpan) {
 	d := NewDelivery()
 	(&pipeline{}).translator().Translate(r.spans(resource, reports...), &r.dedup, d)
@@ -362,7 +363,8 @@ func TestSpansProduceGoldenEvents(t *testing.T) {
 	requireEvents(t, "testdata/spans.txtar", got)
 }
 
-// The bot, channel and environment come from the source with the highest precedence.
+// The bot, channel and environment can each be set in several places. The table lists those places
+// in order of precedence, and the first that is set must win.
 func TestBotChannelAndEnvironmentPrecedence(t *testing.T) {
 	const long = "a name that is longer than the contract takes, as it says what the service is for, by whom it is run, in which region and since when"
 	for field, sources := range map[string][]string{

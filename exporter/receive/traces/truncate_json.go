@@ -8,7 +8,7 @@ import (
 // stringTruncator is a reader that truncates every string in a JSON stream to maxText bytes.
 type stringTruncator struct {
 	in          io.Reader
-	recordBytes int // size of the current record so far; above largeRecord, strings are truncated further
+	recordBytes int // bytes of the current span or log record so far; above largeRecord, strings are cut shorter
 
 	inText, cut bool
 	length      int // length of the current string so far

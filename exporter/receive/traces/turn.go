@@ -18,7 +18,7 @@ type turn struct {
 	request       *node // the enclosing HTTP server span; a request has at most one turn per conversation
 	scope         string
 	missingParent string  // ID of the parent span if it never arrived
-	lastStepEnd   uint64  // end of the last step that followed under that parent without a pause
+	lastStepEnd   uint64  // end time of the latest span that continued the turn under the missing parent
 	roots         []*node // the turn's outermost spans; nil after finalize
 	start         uint64
 	end           uint64
@@ -29,13 +29,14 @@ type turn struct {
 	askedAt        uint64
 	answeredAt     uint64
 	voice          bool
-	first          *Step // provides the bot, channel and environment; nil before finalize
+	first          *Step // the span that provides the bot, channel and environment; nil until finalize is called
 	agent          *Step // the outermost agent run, or nil
 
 	handoverRequested bool
 }
 
-// join adds a root span to the turn. It has no effect after the turn has been finalized.
+// join adds an outermost span to the turn and extends the turn's time range. It has no effect after
+// the turn has been finalized.
 func (t *turn) join(n *node) {
 	if t.first != nil {
 		return

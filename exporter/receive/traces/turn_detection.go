@@ -12,15 +12,15 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// minUserPause is the shortest time in which a user can read a reply and write again. Agents pause
-// for less time between their steps.
+// minUserPause is the shortest time in which a user can read a reply and write again. A span that
+// follows after a shorter gap is taken to continue the same turn.
 const minUserPause = uint64(time.Second)
 
 // maxRecentTurns limits how many earlier turns of a conversation are compared with a new span.
 const maxRecentTurns = 8
 
-// Completed holds the spans that no longer wait for other spans, and the turns, handover requests
-// and user feedback found in them.
+// Completed holds the spans that are ready to be counted, and the conversation turns, handover
+// requests and user feedback found in them.
 type Completed struct {
 	Evicted Evictions // traces that were dropped to stay within the memory limit
 
@@ -44,8 +44,9 @@ func (w *Completed) Turns() (turns []Turn) {
 	return turns
 }
 
-// Complete returns everything that is due at the given time, in Unix nanoseconds. isHandoverTool
-// reports whether calling a tool counts as a handover request.
+// Complete removes and returns the buffered spans, turns and feedback whose wait has ended by the
+// given time, in Unix nanoseconds. The function isHandoverTool reports whether calling a tool
+// counts as a handover request.
 func (c *Chats) Complete(at int64, isHandoverTool func(tool string) bool) *Completed {
 	c.now = max(c.now, at)
 	w := &Completed{}
@@ -92,8 +93,8 @@ func (c *Chats) Complete(at int64, isHandoverTool func(tool string) bool) *Compl
 	return w
 }
 
-// count assigns n and its descendants to turns and adds them to w. It appends the visited nodes to
-// done.
+// count assigns the span n and its descendants to conversation turns, and adds them to the result
+// w. It returns the "done" slice with the visited spans appended.
 func (c *Chats) count(t *traceTree, n *node, w *Completed, done []*node) []*node {
 	if n.counted {
 		return done
@@ -147,8 +148,9 @@ func (s *Span) hasRemoteParent() bool {
 	return s.spanKind == trace.Span_SPAN_KIND_SERVER || s.spanKind == trace.Span_SPAN_KIND_CONSUMER
 }
 
-// continuedTurn returns the turn that n continues, or nil. This applies when a turn's root span is
-// so late that its earlier children have already been counted.
+// continuedTurn returns the existing turn that the span n continues, or nil. If a turn's root span
+// is very late, its children are counted without it. A child continues an earlier sibling's turn if
+// it follows too quickly for the user to have written again.
 func (t *traceTree) continuedTurn(n *node) *turn {
 	if t.isFinalRoot(n) || t.voice {
 		return nil
@@ -164,7 +166,8 @@ func (t *traceTree) continuedTurn(n *node) *turn {
 	return nil
 }
 
-// isTurn reports whether n starts a turn, given that none of its ancestors belongs to a turn.
+// isTurn reports whether the span n can start a conversation turn. It assumes that no ancestor of n
+// belongs to a turn.
 func (t *traceTree) isTurn(n *node) bool {
 	if t.voice {
 		return n.isVoiceTurn() && t.conversation != ""
@@ -212,8 +215,8 @@ func (c *Chats) turnOf(t *traceTree, n *node, w *Completed) *turn {
 	return created
 }
 
-// findTurn returns a turn of the conversation among the descendants of n. Such a turn exists if,
-// for example, an agent in another process finished long before n ended.
+// findTurn returns an existing turn of the given conversation among the descendants of n, or nil.
+// Such a turn exists if, for example, an agent in another process finished long before n ended.
 func (n *node) findTurn(of conversation) *turn {
 	for _, child := range n.children {
 		for _, known := range []*turn{child.turn, child.firstTurn} {

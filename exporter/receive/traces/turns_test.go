@@ -10,7 +10,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// These cases cover situations that the recordings of real frameworks do not contain.
+// These synthetic traces test how spans are assembled into turns, in situations that the
+// recordings of real frameworks do not contain.
 func TestTurnsProduceGoldenEvents(t *testing.T) {
 	agent := func(chat string, more attrMap) attrMap {
 		more["gen_ai.operation.name"], more["gen_ai.agent.name"], more["gen_ai.conversation.id"] = "invoke_agent", "clerk", chat

@@ -31,8 +31,12 @@ type List map[string]*Model
 // Model holds the token prices of one model.
 type Model struct {
 	rates
-	longContext []priceStep // prices for all tokens of a call with a long input; missing prices are inherited
-	tiers       []priceStep // like longContext, but a missing cache price defaults to the tier's input price
+	// longContext holds the prices that apply to all tokens of a call whose input exceeds a
+	// threshold. Prices that a step does not set stay unchanged.
+	longContext []priceStep
+	// tiers holds LiteLLM's tiered_pricing, which also depends on the input length. A missing cache
+	// price defaults to the tier's input price.
+	tiers []priceStep
 
 	// skipped says why the model's prices cannot be used. A skipped model stays in its List, so that Find does not match
 	// its name to another model.
@@ -68,8 +72,9 @@ func (r *rates) field(field string) **float64 {
 	return nil
 }
 
-// maxPlausiblePrice is the price per token from which a price is assumed to be per million tokens
-// by mistake. The most expensive text models cost a tenth of it.
+// maxPlausiblePrice is the limit for a price in USD per token. A price at or above it was most
+// likely entered per million tokens by mistake. The most expensive text models cost a tenth of the
+// limit.
 const maxPlausiblePrice = 0.005
 
 var errImplausible = errors.New("prices are per token, so divide a price per million tokens by 1000000")
@@ -91,9 +96,9 @@ func (r *rates) set(field string, v jsontext.Value) error {
 	return nil
 }
 
-// Read parses a price list. It omits models without token prices, and marks models with a malformed
-// or implausible price as skipped (see [List.Warnings]). A malformed price is an error only if the
-// list has no model whose prices are well-formed.
+// Read parses a price list. Models without token prices are omitted. Models with a malformed or
+// implausibly high price are marked as skipped (see [List.Warnings]). Read fails if the JSON is
+// invalid, or if every model has malformed prices or no token prices.
 func Read(in io.Reader) (List, error) {
 	text, err := io.ReadAll(in)
 	if err != nil {
@@ -220,7 +225,9 @@ func (m *Model) set(field string, v jsontext.Value) error {
 	if !ok {
 		return m.rates.set(field, v)
 	}
-	above, ok = strings.CutSuffix(above, "_tokens") // as in 200k_tokens; other suffixes denote cache lifetimes, batches etc.
+	// Only token thresholds such as "200k_tokens" are used. Other suffixes denote cache lifetimes,
+	// batch prices and so on.
+	above, ok = strings.CutSuffix(above, "_tokens")
 	thousands, k := strings.CutSuffix(above, "k")
 	tokens, err := strconv.ParseFloat(thousands, 64)
 	if !ok || err != nil {
@@ -229,7 +236,7 @@ func (m *Model) set(field string, v jsontext.Value) error {
 	if k {
 		tokens *= 1000
 	}
-	s := priceStep{above: tokens} // each price field gets its own step, so thresholds can repeat
+	s := priceStep{above: tokens} // each price field adds its own priceStep, so several can have the same threshold
 	err = s.set(field, v)
 	m.longContext = append(m.longContext, s)
 	return err
@@ -282,8 +289,9 @@ var (
 	fineTuned     = regexp.MustCompile(`^(ft:[^:]+):.*$`)                        // fine-tuned OpenAI models
 )
 
-// Find returns the prices for the first of a model's names that is in the list. It returns nil if none is, or if that entry was
-// skipped. Empty names are ignored.
+// Find returns the prices of a model. It tries the given names in order, ignoring empty ones, and
+// uses the first that is in the list. It returns nil if no name matches, or if the matching entry
+// was skipped because of a bad price.
 func (l List) Find(provider string, names ...string) *Model {
 	for _, name := range names {
 		if name == "" {

@@ -104,7 +104,9 @@ func TestEachTokenTypeUsesItsOwnPrice(t *testing.T) {
 			require.InDelta(t, want, cost(map[string]any{name: nil}), 0, name)
 		})
 	}
-	for name, more := range map[string]float64{ // only these prices can differ for long inputs
+	// Long-context prices apply above their token threshold. They exist only for these four token
+	// types.
+	for name, more := range map[string]float64{
 		"input_cost_per_token": 1, "output_cost_per_token": 50, "cache_read_input_token_cost": 300, "cache_creation_input_token_cost": 4000,
 	} {
 		t.Run("long input "+name, func(t *testing.T) {

@@ -28,29 +28,31 @@ import (
 // method. JetStream's fast batches (allow_batched) would not help, because the server syncs each of
 // their messages.
 const (
-	// minBatchMessages is the size from which a batch is faster than single messages on a server
-	// that syncs every write.
+	// minBatchMessages is the smallest number of messages for which a batch is faster than single
+	// messages, on a server that syncs every write.
 	minBatchMessages = 16
 	// maxBatchMessages is the maximum number of messages in a batch. It limits how long other
 	// requests wait. The server's own limit is 1000.
 	maxBatchMessages = 500
-	// maxComparisonMessages limits the number of messages that are published singly for a
-	// comparison, because that takes long on a slow disk. A single chunk may exceed it.
+	// maxComparisonMessages limits how many messages are published singly to time that method
+	// against batches, because single messages take long on a slow disk. The messages of one
+	// request may exceed the limit.
 	maxComparisonMessages = 100
 	// maxBatchBytes limits the payload size of a batch, because the server holds the batch in
 	// memory. A single message may exceed it.
 	maxBatchBytes = 1 << 20
-	// comparisonInterval is the time between comparisons of the two methods.
+	// comparisonInterval is how often the Publisher measures whether batches or single messages are
+	// faster.
 	comparisonInterval = 30 * time.Second
 )
 
-// batcher holds the queued chunks and the choice between batches and single messages. Publisher.mu
-// guards it.
+// batcher holds the messages that wait to be published, and the current choice between atomic
+// batches and single messages. Publisher.mu guards it.
 type batcher struct {
 	queue          []*chunk
 	draining       bool          // whether a drainQueue goroutine is running
 	useBatches     bool          // whether batches were faster in the last comparison
-	nextComparison time.Time     // when to compare the two methods again
+	nextComparison time.Time     // when to time batches against single messages again
 	singleLatency  time.Duration // time per single message in the current comparison; 0 until measured
 }
 
@@ -98,7 +100,8 @@ func (p *Publisher) Publish(ctx context.Context, messages iter.Seq[*nats.Msg]) (
 // enqueue queues a chunk, waits until it has been published and stores the result in c.
 func (p *Publisher) enqueue(c *chunk) {
 	p.mu.Lock()
-	// Bypass the queue if batches are off and there are too few messages for a comparison.
+	// Publish directly if batches are off and traffic is too light to time them against single
+	// messages.
 	if !p.useBatches && !p.draining && len(c.messages) < minBatchMessages && p.inFlight < minBatchMessages {
 		p.mu.Unlock()
 		c.oversized, c.err = p.publishEach(c.ctx, slices.Values(c.messages))
@@ -123,9 +126,9 @@ func (p *Publisher) enqueue(c *chunk) {
 	}
 }
 
-// drainQueue publishes queued chunks until the queue is empty. Chunks that arrive during one round
-// are combined in the next. If a comparison is due, it times one round of single messages and then
-// one batch.
+// drainQueue publishes the queued messages in rounds until the queue is empty. Each round combines
+// the requests that arrived during the previous round. When it is time to compare the two
+// publishing methods, it times one round of single messages and then one batch.
 func (p *Publisher) drainQueue() {
 	for {
 		p.mu.Lock()
@@ -182,8 +185,8 @@ func (p *Publisher) dequeue(limit int) (chunks []*chunk, n int) {
 	return chunks, n
 }
 
-// recordTiming records the time per message of one round. After a batched round, it decides which
-// method to use until the next comparison.
+// recordTiming records the time per message of one publishing round. After a batched round, it
+// chooses between batches and single messages until the next comparison.
 func (p *Publisher) recordTiming(batched bool, took time.Duration, err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -233,7 +236,9 @@ func (p *Publisher) publishBatched(chunks []*chunk) error {
 	}
 	err := p.sendBatch(chunks)
 	switch half := len(chunks) / 2; {
-	case errors.Is(err, errDuplicate) && half > 0: // bisect, so that a retried request barely slows down the others
+	// Split the batch in half to isolate the duplicate, so that one retried request barely slows
+	// down the other requests.
+	case errors.Is(err, errDuplicate) && half > 0:
 		_, _ = p.publishBatched(chunks[:half]), p.publishBatched(chunks[half:])
 	case err != nil && !errors.Is(err, errOutcomeUnknown):
 		_ = p.publishUnbatched(chunks)

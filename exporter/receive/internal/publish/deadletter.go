@@ -22,8 +22,8 @@ type deadLetterQueue struct {
 
 	// Only the goroutine that calls FlushDeadLetters uses the following fields.
 	source  string
-	sent    map[event.Reject]int    // number of acknowledged dead letters, which is part of the next ID
-	unacked map[event.Reject]uint64 // counts of the dead letters that were sent but not acknowledged
+	sent    map[event.Reject]int    // number of acknowledged dead letters per cause; part of the next one's ID
+	unacked map[event.Reject]uint64 // number of rejections in each dead letter that was sent but not acknowledged
 }
 
 const (
@@ -32,7 +32,8 @@ const (
 	deadLetterTimeout = 2 * time.Second
 )
 
-// Reject queues a dead letter for count events that were rejected for the same reason.
+// Reject queues a dead letter that reports the given number of events as rejected for the same
+// reason.
 func (p *Publisher) Reject(why event.Reject, count uint64) { p.deadLetters.add(why, count) }
 
 func (q *deadLetterQueue) add(why event.Reject, count uint64) {
@@ -65,8 +66,9 @@ func (p *Publisher) FlushDeadLetters(ctx context.Context) {
 	if q.source == "" {
 		q.source, q.sent, q.unacked = "/receive/"+rand.Text(), map[event.Reject]int{}, map[event.Reject]uint64{}
 	}
-	// A dead letter may be stored although its acknowledgement never arrives. It is therefore retried with the same ID and the same count,
-	// and later rejections wait for the next one. Otherwise deduplication would discard them.
+	// A dead letter may have been stored even if its acknowledgement was lost, so a retry must have
+	// the same ID and the same count. New rejections wait for the next dead letter, because
+	// JetStream could discard the retry as a duplicate.
 	send := func(why event.Reject, count uint64) {
 		q.unacked[why] = count
 		if p.publishDeadLetter(ctx, why, count, fmt.Sprintf("%v %s %d", &why, why.Kind, q.sent[why])) == nil {

@@ -20,7 +20,7 @@ type idTracker struct {
 type idEntry struct {
 	id, payload uint64
 	kind        event.Kind
-	collisions  int // events with this ID and another payload that JetStream has not yet reported as duplicates
+	collisions  int // number of different events that reused this ID and still await JetStream's duplicate acknowledgement
 }
 
 const trackedIDs = 4096

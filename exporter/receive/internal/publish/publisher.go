@@ -24,9 +24,9 @@ const (
 	// AckTimeout is how long the Publisher waits without any acknowledgement before it fails all
 	// messages in flight. It is shorter than the timeouts of senders.
 	AckTimeout = 5 * time.Second
-	// maxInFlight limits the unacknowledged messages of all requests. The server may sync each
-	// message separately, so this bounds latency: a new event waits for these messages and for one
-	// message of each earlier caller, 256 in total.
+	// maxInFlight limits the number of unacknowledged messages across all requests. This bounds
+	// latency if the server syncs each message separately. A new event waits for at most 256
+	// messages: those in flight, and one from each request that is queued ahead of it.
 	maxInFlight = 256 - MaxCallers
 	// MaxCallers is the number of requests that the receiver may process concurrently.
 	MaxCallers = 80
@@ -118,7 +118,7 @@ func (p *Publisher) release(m *nats.Msg, err error) {
 	p.mu.Unlock()
 	select {
 	case <-p.slots:
-	default: // the client may report a message twice while the connection breaks
+	default: // no slot to free: the NATS client may report a message twice while the connection breaks
 	}
 }
 
@@ -196,7 +196,8 @@ func (p *Publisher) publishEach(ctx context.Context, messages iter.Seq[*nats.Msg
 	return oversized, nil
 }
 
-// partialError is a publishing error after which the first n messages need not be sent again.
+// partialError is an error from Publish that also records how many leading messages need not be
+// sent again.
 type partialError struct {
 	error
 	n int
@@ -204,8 +205,8 @@ type partialError struct {
 
 func (e partialError) Unwrap() error { return e.error }
 
-// failedAfter wraps err to record that n more messages were stored or permanently rejected before
-// it occurred. It returns nil if err is nil.
+// failedAfter wraps err to record that another n messages were stored or permanently rejected
+// before the failure. It returns nil if err is nil.
 func failedAfter(n int, err error) error {
 	if err == nil {
 		return nil
@@ -241,7 +242,9 @@ func isDisconnected(err error) bool {
 
 func (p *Publisher) explain(err error) error {
 	switch {
-	case !p.js.Conn().IsConnected(): // the client's own errors (buffer full, headers not supported) would mislead
+	// Without a connection, the NATS client returns misleading errors, such as "buffer full" or
+	// "headers not supported".
+	case !p.js.Conn().IsConnected():
 		return errors.New("NATS is away")
 	case errors.Is(err, nats.ErrNoResponders), errors.Is(err, api.ErrNoStreamResponse):
 		if p.js.Conn().ConnectedClusterName() != "" { // in a cluster, a leaderless stream looks like a missing stream
@@ -259,9 +262,9 @@ func (p *Publisher) explain(err error) error {
 // that received it.
 const errCodeWrongStream api.ErrorCode = 10060
 
-// maxResendDelay is how long after an event's last failure Ready may resend it. After that, the
-// sender may have stored the event through another receiver, and a copy is deduplicated only for a
-// limited time.
+// maxResendDelay is how long after an event has failed Ready may still resend it to test the
+// stream. A later resend could be counted twice, because the sender may have stored the event
+// through another receiver and deduplication lasts only a limited time.
 const maxResendDelay = time.Minute
 
 // Ready returns nil if JetStream would store an event now.

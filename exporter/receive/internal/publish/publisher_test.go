@@ -24,8 +24,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// faultyConn is a connection to NATS that can delay the server's replies. Reads block while it is
-// locked, and return 64 bytes every 50 ms while slow is set.
+// faultyConn is a connection to NATS that can delay the server's replies. Reads block while a test
+// holds its lock. If the slow field is set, reads return 64 bytes every 50 ms.
 type faultyConn struct {
 	net.Conn
 	sync.RWMutex
@@ -48,7 +48,8 @@ func (l *faultyConn) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// publisherOver returns a Publisher that connects to the broker through l.
+// publisherOver returns a Publisher that reaches the NATS server through the given faulty
+// connection.
 func publisherOver(r receivetest.Broker, l *faultyConn) *Publisher {
 	r.T.Helper()
 	nc, err := nats.Connect(r.Server.URL(), nats.SetCustomDialer(l))
@@ -78,7 +79,8 @@ func publishAll(ctx context.Context, p *Publisher, messages iter.Seq[*nats.Msg])
 	return err
 }
 
-// blockedSenders counts the goroutines that are waiting for a slot, a batch or an acknowledgement.
+// blockedSenders counts the goroutines that are blocked in the Publisher, waiting to send a message
+// or for its acknowledgement.
 func blockedSenders() int {
 	stacks := make([]byte, 1<<20)
 	return len(regexp.MustCompile(`\[select.*\]:\n\S+\(\*Publisher\)\.(acquire|enqueue|publishEach\.func\d)\(`).FindAll(stacks[:runtime.Stack(stacks, true)], -1))
@@ -145,8 +147,9 @@ func TestSilentServerTimesOutAndRecovers(t *testing.T) {
 	require.NoError(t, p.Ready(t.Context()))
 }
 
-// When a receiver recovers from a long outage, the sender has already stored the failed event
-// through another receiver. A late copy would be counted twice.
+// Ready resends the last failed event to test the stream, but only if JetStream has just rejected
+// it. After a long outage, the sender has already stored that event through another receiver, so a
+// late copy would be counted twice.
 func TestReadinessCheckDoesNotResendOldEvent(t *testing.T) {
 	for name, c := range map[string]struct {
 		err    error

@@ -29,7 +29,8 @@ type targetStreams struct {
 	known   messageKinds // the kinds of message whose target stream is known
 }
 
-// messageKinds is a set of the kinds of message that go to different streams.
+// messageKinds is a bit set of the two kinds of message, events and spans, which are stored in
+// different streams.
 type messageKinds uint8
 
 const (
@@ -37,12 +38,13 @@ const (
 	spanMessages
 )
 
-// targetStream is used only by the goroutine that sends batches.
+// targetStream records whether the receiver may read the configuration of one stream that it
+// publishes to. Only the goroutine that sends batches uses it.
 type targetStream struct {
-	probed     bool   // whether the permission to read its configuration was tested
-	reconnects uint64 // the connection's reconnect count at the time of that test
-	denied     error  // the result of that test
-	logged     bool   // whether the log says why batches are off
+	probed     bool   // whether the permission has been tested
+	reconnects uint64 // the connection's reconnect count when the permission was tested
+	denied     error  // the permission error, or nil if reading is allowed
+	logged     bool   // whether the reason for not using batches has been logged
 }
 
 var (
@@ -60,7 +62,8 @@ func (t *targetStreams) add(name string, kinds messageKinds) {
 	}
 }
 
-// allowBatch returns nil if a batch of such messages is safe. It asks the server every time, because a stream can be edited at any moment.
+// allowBatch returns nil if the given kinds of message can safely be sent as an atomic batch. It
+// asks the server every time, because a stream can be edited at any moment.
 func (t *targetStreams) allowBatch(ctx context.Context, kinds messageKinds) error {
 	t.mu.Lock()
 	streams, known := maps.Clone(t.streams), t.known

@@ -106,8 +106,9 @@ func (b *Broker) EditStream(change func(*api.StreamConfig)) {
 	require.NoError(b.T, err)
 }
 
-// Rejections adds up the dead letters in the event stream. The keys have the form "KIND REASON:
-// FIELD".
+// Rejections returns the number of rejected events by cause, summed over the dead letters in the
+// event stream. The keys have the form "KIND REASON: FIELD", as in "custom missing_field:
+// data.channel".
 func (b *Broker) Rejections() map[string]uint64 {
 	b.T.Helper()
 	found := map[string]uint64{}

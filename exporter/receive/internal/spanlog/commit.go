@@ -13,9 +13,11 @@ import (
 )
 
 const (
-	// markRecheck is how long a reader publishes events before it reads the newest mark again.
+	// markRecheck is how long a reader publishes events before it rereads the newest progress mark,
+	// to see whether another receiver has already published the rest.
 	markRecheck = time.Second
-	// maxMarkConflicts is how often a commit retries after another receiver wrote a mark first. It then continues without its own mark.
+	// maxMarkConflicts is how many times commit retries writing its progress mark if another
+	// receiver wrote one first. After that, commit continues without writing a mark.
 	maxMarkConflicts = 100
 )
 
@@ -29,7 +31,8 @@ func (r *spanReader) commit(ctx context.Context, out *output, seq uint64) error 
 	if len(out.events)+len(out.rejects) == 0 {
 		return nil
 	}
-	// Attempts outlive the context, because events that are stored without their mark are published again at the next start.
+	// During shutdown, allow a grace period to write the progress mark. Events that are stored
+	// without a mark would be published again at the next start.
 	attempt, cancel := withGrace(ctx, stopGrace)
 	defer cancel()
 	for conflicts := 0; ; conflicts++ {
@@ -54,8 +57,9 @@ func (r *spanReader) commit(ctx context.Context, out *output, seq uint64) error 
 	}
 }
 
-// publishUnmarked stores the events that no mark covers, and returns the newest mark. Requests use the attempt context, and retries end
-// with ctx.
+// publishUnmarked publishes the events that no progress mark records as stored, and returns the
+// newest mark. It retries until ctx ends. Each NATS request uses the "attempt" context, which
+// outlives ctx by a grace period.
 func (r *spanReader) publishUnmarked(ctx, attempt context.Context, out *output) (mark, error) {
 	for {
 		last, err := r.marks.last(attempt)
@@ -77,7 +81,8 @@ func (r *spanReader) publishUnmarked(ctx, attempt context.Context, out *output) 
 	}
 }
 
-// publish stores events for at most markRecheck, and removes the acknowledged events from out.
+// publish sends pending events to JetStream and removes the acknowledged ones from out.events. It
+// stops sending after markRecheck, so some events may remain.
 func (r *spanReader) publish(ctx context.Context, out *output) error {
 	if len(out.events) == 0 {
 		return nil

@@ -27,7 +27,8 @@ type Host struct {
 	Unreadable func()
 	// Evicted is called with the number of traces that were dropped from memory early, which may be zero.
 	Evicted func(traces.Evictions)
-	// Translated is called with the spans and turns that were translated, except during a replay.
+	// Translated is called with the spans and conversation turns that were converted into events.
+	// It is not called for spans that are reread only to rebuild state after a restart.
 	Translated func([]*traces.Step, []traces.Turn)
 }
 

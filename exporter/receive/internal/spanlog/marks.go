@@ -20,8 +20,8 @@ const lookBack = time.Hour
 // mark is a progress mark, a message in the span stream that tells all receivers which events have
 // been published. Its JetStream timestamp also advances the readers' clock while no spans arrive.
 type mark struct {
-	Done uint64 `json:"done"` // the events caused by all messages up to this sequence are stored
-	From uint64 `json:"from"` // a starting receiver reads from this sequence
+	Done uint64 `json:"done"` // all events from the span stream up to this sequence number have been published
+	From uint64 `json:"from"` // sequence number at which a receiver starts reading after a restart
 
 	seq uint64 // the mark's own sequence number; 0 if the stream has no mark
 }
@@ -36,7 +36,8 @@ type markLog struct {
 // errMarkOutdated means that another receiver has written a mark in the meantime.
 var errMarkOutdated = errors.New("the span stream has a newer progress mark")
 
-// last returns the newest mark, or a zero mark if there is none. It asks the leader of the stream, because a consumer may be behind.
+// last returns the newest progress mark, or a zero mark if there is none. It asks the leader of the
+// stream, because a consumer may be behind.
 func (l *markLog) last(ctx context.Context) (mark, error) {
 	stored, err := l.source.LastOn(ctx, l.subject)
 	switch {
@@ -48,8 +49,10 @@ func (l *markLog) last(ctx context.Context) (mark, error) {
 		return mark{}, nil
 	}
 	var m mark
-	// A mark that refers to later messages was written just after the stream lost its tail or was replaced. Trusting it would hide new
-	// turns, and ignoring it would repeat all stored turns, so it covers exactly the messages before it.
+	// A mark is invalid if it claims progress beyond its own position, which happens just after the
+	// stream lost its newest messages or was replaced. Trusting it would skip new turns, and
+	// ignoring it would republish all stored turns. Treat exactly the messages before an invalid
+	// mark as done.
 	if json.Unmarshal(stored.Data, &m) != nil || m.Done >= stored.Seq {
 		m = mark{Done: stored.Seq - 1}
 	}
@@ -57,8 +60,9 @@ func (l *markLog) last(ctx context.Context) (mark, error) {
 	return m, nil
 }
 
-// append writes a mark if previous is still the newest mark, and returns errMarkOutdated otherwise.
-// The condition keeps a delayed mark from undoing the progress of other receivers.
+// append writes the progress mark "next", provided that "previous" is still the newest mark in the
+// stream. Otherwise it returns errMarkOutdated, so that a delayed mark cannot undo the progress of
+// other receivers.
 func (l *markLog) append(ctx context.Context, next, previous mark) error {
 	data, err := json.Marshal(next)
 	if err != nil {
@@ -79,8 +83,8 @@ func (l *markLog) append(ctx context.Context, next, previous mark) error {
 	return nil
 }
 
-// restartPoints records one sequence number of the span stream per minute. It is used to compute
-// mark.From.
+// restartPoints records one sequence number of the span stream per minute, to determine where a
+// restarted receiver must begin reading (mark.From).
 type restartPoints []restartPoint
 
 type restartPoint struct {
@@ -88,7 +92,8 @@ type restartPoint struct {
 	seq  uint64
 }
 
-// add records a message and discards the points that are no longer needed to cover lookBack.
+// add records a message's position, at most once per minute, and discards the positions that are
+// too old to be needed for a replay (see lookBack).
 func (p *restartPoints) add(stored int64, seq uint64) {
 	points := *p
 	if n := len(points); n == 0 || stored >= points[n-1].time+int64(time.Minute) {
@@ -100,8 +105,8 @@ func (p *restartPoints) add(stored int64, seq uint64) {
 	*p = points
 }
 
-// from returns the sequence number at which a replay must start to cover lookBack, or 0 if no
-// message was recorded.
+// from returns the sequence number at which a restarted receiver must begin reading to replay the
+// last hour (lookBack). It returns 0 if no message was recorded.
 func (p *restartPoints) from() uint64 {
 	if len(*p) == 0 {
 		return 0

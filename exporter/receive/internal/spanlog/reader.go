@@ -16,13 +16,16 @@ import (
 const (
 	// retryDelay is the pause after a failed attempt to read or write.
 	retryDelay = time.Second
-	// idleCheck is how often an idle reader asks the server about the span stream. It is longer than the consumer takes to notice missing
-	// heartbeats.
+	// idleCheck is how often an idle reader asks the server whether the span stream has undelivered
+	// messages. The interval is long enough for the NATS consumer to detect missing heartbeats
+	// first.
 	idleCheck = 5 * time.Second
-	// tickSilence is how long the span stream must be idle before a reader writes a mark just to
-	// advance the clock. With steady traffic, the spans themselves advance it.
+	// tickSilence is how long the span stream must be idle before a reader writes a progress mark
+	// only for its timestamp. Turns complete by the timestamps in the stream, so they would
+	// otherwise wait until the next span arrives.
 	tickSilence = 250 * time.Millisecond
-	// stopGrace is how long a stopping reader may take to store the events and the mark of the batch that it has begun.
+	// stopGrace is how long a reader may take during shutdown to publish the events that it is
+	// working on and to write their progress mark.
 	stopGrace = 5 * time.Second
 )
 
@@ -38,9 +41,9 @@ type spanReader struct {
 	turns    *turnAssembler // nil until the stream is found, and after it was replaced
 	position stream.Position
 	points   restartPoints
-	done     uint64 // the events caused by messages up to this sequence are stored, by this or another receiver
+	done     uint64 // sequence number up to which this or another receiver has published all events
 
-	unmarked bool // whether the mark for stored events could not be written
+	unmarked bool // events were published, but their progress mark still has to be written
 
 	lastReadAt  time.Time // when the last message was processed
 	lastTickAt  time.Time // when tick was last called; zero if a message has arrived since
@@ -81,7 +84,9 @@ func (r *spanReader) run(ctx context.Context) {
 			r.turns, r.unmarked = nil, false
 		}
 		level := slog.LevelWarn
-		if r.turns == nil && r.subjectPrefix.Load() == nil { // there is no sign yet that any service has opted in
+		// Do not warn unless the span stream is known to exist, because it is needed only if a
+		// service has opted in to chats.
+		if r.turns == nil && r.subjectPrefix.Load() == nil {
 			level = slog.LevelDebug
 		}
 		log.Log(ctx, level, "failed to read the span stream; retrying", "stream", r.stream.Name, "err", err)
@@ -89,7 +94,8 @@ func (r *spanReader) run(ctx context.Context) {
 	}
 }
 
-// stop makes a last attempt to write a missing mark.
+// stop makes a last attempt during shutdown to write a progress mark that could not be written
+// earlier.
 func (r *spanReader) stop(ctx context.Context) {
 	ctx, cancel := withGrace(ctx, stopGrace)
 	defer cancel()
@@ -144,7 +150,8 @@ func (r *spanReader) follow(ctx context.Context) error {
 	}
 }
 
-// open starts a consumer after the last processed message. A reader without state starts at the From of the newest mark.
+// open starts a consumer after the last processed message. On the first start, or after the stream
+// was replaced, it starts at the position that the newest progress mark gives (mark.From).
 func (r *spanReader) open(ctx context.Context) error {
 	if r.turns == nil {
 		subject, err := r.findStream(ctx)
@@ -167,7 +174,8 @@ func (r *spanReader) open(ctx context.Context) error {
 	return nil
 }
 
-// next returns the next messages, or none if it is time to call idle.
+// next waits for the next messages of the span stream. It returns none if the stream stays silent
+// until a turn is due or idleCheck has passed.
 func (r *spanReader) next(ctx context.Context) ([]stream.Message, error) {
 	wait := idleCheck
 	if at, ok := r.tickTime(); ok {
@@ -182,7 +190,8 @@ func (r *spanReader) next(ctx context.Context) ([]stream.Message, error) {
 	return batch.Messages, err
 }
 
-// tickTime returns when a mark must advance the stream's clock so that a waiting turn is counted. It reports false if nothing waits.
+// tickTime returns when to write a progress mark whose timestamp will complete the next waiting
+// turn. It returns false if no spans or feedback are waiting.
 func (r *spanReader) tickTime() (time.Time, bool) {
 	wait, ok := r.turns.untilDue()
 	at := r.lastReadAt.Add(max(wait, tickSilence))
@@ -192,7 +201,9 @@ func (r *spanReader) tickTime() (time.Time, bool) {
 	return at, ok
 }
 
-// idle advances the clock if a turn is due. Otherwise it checks that the consumer still works, and writes a missing mark.
+// idle is called when no message has arrived. If a turn is due, it writes a progress mark whose
+// timestamp completes the turn. Otherwise it checks that the consumer still works, and retries a
+// mark that could not be written earlier.
 func (r *spanReader) idle(ctx context.Context) (err error) {
 	var behind bool
 	if at, ok := r.tickTime(); ok && !time.Now().Before(at) {
@@ -207,7 +218,7 @@ func (r *spanReader) idle(ctx context.Context) (err error) {
 	switch {
 	case !behind:
 		r.behindSince = time.Time{}
-	case r.behindSince.IsZero(): // the message may be on its way
+	case r.behindSince.IsZero(): // not a stall yet, because the undelivered message may be on its way
 		r.behindSince = time.Now()
 	case time.Since(r.behindSince) >= idleCheck:
 		return errStalled
@@ -215,8 +226,9 @@ func (r *spanReader) idle(ctx context.Context) (err error) {
 	return err
 }
 
-// tick writes a mark to advance the clock. If the stream has a mark that the reader has not
-// received yet, tick writes nothing and reports that the reader is behind.
+// tick writes a progress mark so that its timestamp advances the clock by which turns complete. If
+// the stream has a mark that the reader has not received yet, tick writes nothing and reports that
+// the reader is behind.
 func (r *spanReader) tick(ctx context.Context) (behind bool, err error) {
 	defer func() { r.lastTickAt = time.Now() }()
 	last, err := r.marks.last(ctx)

@@ -29,8 +29,9 @@ func (r *receiver) openReader() *spanReader {
 	return reader
 }
 
-// spansThenTicks appends one empty message for each delay, and returns all messages of the span
-// stream. It sets the timestamp of each new message to the first message's timestamp plus the delay.
+// spansThenTicks simulates the passing of time after the stored spans. It appends one empty message
+// to the span stream for each delay, and returns all messages. In the result, each new message has
+// the first message's timestamp plus its delay.
 func (r *receiver) spansThenTicks(delays ...time.Duration) []stream.Message {
 	r.T.Helper()
 	for range delays {
@@ -228,8 +229,9 @@ func TestRejectedMarkIsWrittenLater(t *testing.T) {
 	require.EqualValues(t, 2, last.Done)
 }
 
-// A receiver that has just started does not know about old turns, so its mark does not prove that
-// feedback on such a turn was published.
+// A receiver that has just started does not know old turns, so its progress mark does not prove
+// that it published the feedback on them. Other receivers must therefore publish recent feedback
+// even if a mark records it as done.
 func TestMarkCoversOnlyOldFeedback(t *testing.T) {
 	vote := strings.NewReplacer(`"0000000000000002"`, `"0000000000000009"`, `"gen_ai.tool.name", "value": {"stringValue": "transfer_to_human"}`,
 		`"gen_ai.evaluation.name", "value": {"stringValue": "user_feedback"}`, `"gen_ai.operation.name", "value": {"stringValue": "execute_tool"}`,

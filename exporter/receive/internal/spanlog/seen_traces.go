@@ -15,9 +15,10 @@ import (
 // maxScannedMessages is the number of recent events that SeenTraces searches for LLM calls.
 const maxScannedMessages = 20_000
 
-// SeenTraces records which traces had LLM calls stored before the receiver started. An SDK exports
-// an agent's calls while the agent runs, and their total token count when it ends. A receiver that
-// started in between would otherwise count the total as another call.
+// SeenTraces prevents an agent's tokens from being counted twice across a receiver restart. An SDK
+// exports the LLM calls while the agent runs, and their token total when it ends. A receiver that
+// started in between would count the total as another call, so SeenTraces records which traces
+// already have stored calls.
 type SeenTraces struct {
 	Config
 	events  event.Config
@@ -32,8 +33,8 @@ func NewSeenTraces(c Config, events event.Config, started time.Time) *SeenTraces
 }
 
 // HasCalls reports whether LLM calls of the trace were stored before the receiver started. If the
-// event stream cannot be read, it assumes that they were if the agent ended after the receiver
-// started.
+// event stream cannot be read, HasCalls guesses: it returns true if the agent ended after the
+// receiver started.
 func (r *SeenTraces) HasCalls(trace string, ended time.Time) bool {
 	r.once.Do(r.load)
 	if r.calls == nil {

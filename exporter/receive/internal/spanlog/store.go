@@ -16,7 +16,7 @@ import (
 // Config configures how chat events are derived from traces. A service opts in by setting the
 // resource attribute bot.chats=true, or by being listed in Bots.
 type Config struct {
-	Conn       *nats.Conn // separate from the publisher's, so that reading does not delay requests; nil disables chats
+	Conn       *nats.Conn // a dedicated connection, so that reading spans does not delay requests; nil disables chats
 	API        jetstream.API
 	Events     string   // name of the event stream; the span stream is named Events + "_SPANS"
 	Bots       []string // bots that are opted in even without bot.chats=true
@@ -36,18 +36,21 @@ const (
 // Store writes spans to the span stream with Append, and turns them into events with Run.
 type Store struct {
 	Config
-	host          Host
-	stream        jetstream.StreamSettings
-	creating      chan struct{}          // semaphore held while a request looks up or creates the stream
-	creator       *jetstream.Source      // created on first use; tracks across attempts how long a cluster has lacked servers
+	host     Host
+	stream   jetstream.StreamSettings
+	creating chan struct{} // semaphore held while a request looks up or creates the stream
+	// creator creates the span stream. It is kept between attempts, because it tracks how long a
+	// cluster has had too few servers.
+	creator       *jetstream.Source
 	subjectPrefix atomic.Pointer[string] // nil until the span stream is known to exist
 	appended      chan struct{}          // wakes the reader after Append has stored spans
 }
 
 // New returns a Store. It does not contact NATS.
 func New(c Config, host Host) *Store {
-	// For events on bot.events.>, prefer bot.events_spans.>. Fall back to bot_spans.> if another
-	// stream already captures that subject.
+	// List the possible subjects of the span stream, best first. For events on bot.events.>, these
+	// are bot.events_spans.> and, in case another stream already captures that subject,
+	// bot_spans.>.
 	var subjects []string
 	for prefix := host.Publisher.Subject(); prefix != ""; prefix = prefix[:max(strings.LastIndexByte(prefix, '.'), 0)] {
 		subjects = append(subjects, prefix+"_spans.>")

@@ -13,9 +13,10 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// turnAssembler derives events from the messages of the span stream. It uses their JetStream
-// timestamps as its clock, so every receiver completes a turn at the same sequence number. A single
-// sequence number in a mark can therefore identify the published events.
+// turnAssembler assembles the messages of the span stream into conversation turns and derives their
+// events. It uses the JetStream timestamps as its clock, so every receiver completes a turn at the
+// same message. One sequence number in a progress mark is therefore enough to say which events are
+// published.
 type turnAssembler struct {
 	host           *Host
 	chats          *traces.Chats
@@ -35,38 +36,43 @@ type output struct {
 	rejects []sequenced[event.Reject]
 }
 
-// sequenced is a value together with the sequence of the message that produced it.
+// sequenced is an event or rejection, together with the sequence number of the span stream message
+// that produced it.
 type sequenced[T any] struct {
 	seq        uint64
 	value      T
-	feedbackAt int64 // for user feedback, that message's JetStream timestamp in Unix nanoseconds; otherwise 0
+	feedbackAt int64 // JetStream timestamp in Unix nanoseconds if the event is user feedback; otherwise 0
 }
 
-// freshFeedback is how long a feedback or CSAT event is published even if a mark covers it. The
-// receiver that wrote the mark may have started too recently to know the turn that the feedback
-// refers to. If it did publish the event, the copy is recent enough to be deduplicated.
+// freshFeedback is the age up to which a feedback or CSAT event is published even if a progress
+// mark records it as done. The receiver that wrote the mark may have started too recently to know
+// the rated turn. If it did publish the event, the copy is recent enough to be deduplicated.
 const freshFeedback = 5 * time.Second
 
-// covered reports whether a mark whose Done is seq makes the value redundant.
+// covered reports whether the value can be dropped, given that all events up to sequence number seq
+// have been published. Recent user feedback is never dropped (see freshFeedback).
 func (s sequenced[T]) covered(seq uint64) bool {
 	return s.seq <= seq && (s.feedbackAt == 0 || time.Since(time.Unix(0, s.feedbackAt)).Abs() > freshFeedback)
 }
 
-// dropThrough removes the events and rejections that are covered by a mark whose Done is seq.
+// dropThrough removes the events and rejections that a receiver has already handled, according to a
+// progress mark whose Done field equals seq.
 func (o *output) dropThrough(seq uint64) {
 	o.events = slices.DeleteFunc(o.events, func(s sequenced[*nats.Msg]) bool { return s.covered(seq) })
 	o.rejects = slices.DeleteFunc(o.rejects, func(s sequenced[event.Reject]) bool { return s.covered(seq) })
 }
 
-// untilDue returns how far the clock must advance to complete the next turn. It reports false if nothing waits.
+// untilDue returns how far the stream's clock must advance to complete the next turn. It returns
+// false if no spans or feedback are waiting.
 func (a *turnAssembler) untilDue() (time.Duration, bool) {
 	due, ok := a.chats.NextDeadline()
 	return time.Duration(due - a.clock), ok
 }
 
-// add advances the clock to the message's timestamp, appends the events of the turns that this
-// completes to out, and reads the message's spans. Messages up to the sequence number done are a
-// replay, and only rebuild the state.
+// add processes one message of the span stream. It first completes the turns that are due by the
+// message's timestamp and collects their events, and then buffers the message's spans. The "done"
+// argument is the sequence number up to which events are already published, so those messages only
+// rebuild the state.
 func (a *turnAssembler) add(m *stream.Message, out *output, done uint64) {
 	for due, ok := a.chats.NextDeadline(); ok && due <= m.Time; due, ok = a.chats.NextDeadline() {
 		completed := a.chats.Complete(due, a.isHandoverTool)
@@ -86,7 +92,8 @@ func (a *turnAssembler) add(m *stream.Message, out *output, done uint64) {
 	a.chats.Add(spans, traces.Path{Bot: header.Get("Bot"), Channel: header.Get("Channel")}, m.Time)
 }
 
-// translate adds the events of complete turns to out.
+// translate converts completed turns into events and appends them to out.events. It skips the
+// events that are already published.
 func (a *turnAssembler) translate(completed *traces.Completed, m *stream.Message, out *output, done uint64) {
 	replayed := m.Seq <= done
 	t := traces.Translator{
