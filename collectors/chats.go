@@ -111,7 +111,7 @@ func newChats(d deps) *Module {
 			started.Inc(f.Pair, f.Initiator)
 			proactive.Inc(f.Pair, f.ProactiveResult)
 			recontact.Inc(f.Pair, f.Recontacts)
-			if f.Answers {
+			if f.IsFirstAnswer {
 				by := answeredByBot
 				if f.Kind == event.MessageOperator {
 					by = answeredByOperator

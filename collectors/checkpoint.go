@@ -115,7 +115,7 @@ func (s *Set) Reconfigure(cfg Config) *Set {
 		saved = append(saved, RawSection{v.Name, v.Version, w.Bytes()})
 	}
 	err := next.restore(saved, func(sectionReader) error {
-		next.sessions.Continue(s.sessions)
+		next.sessions.MigrateFrom(s.sessions)
 		return nil
 	})
 	if err != nil {

@@ -88,7 +88,7 @@ func someStream(t *rapid.T) (Config, [][]byte) {
 	stream := rapid.SampledFrom([]func(int64, int) []byte{reference.Stream, reference.Stories}).Draw(t, "stream")
 	switch rapid.SampledFrom([]string{"defaults", "wide", "small"}).Draw(t, "settings") {
 	case "wide":
-		stream = reference.WideStream
+		stream = reference.HighCardinalityStream
 		cfg.MaxAgents, cfg.MaxClicks, cfg.MaxCustom = 20, 20, 20
 	case "small":
 		cfg.MaxBots, cfg.MaxChannels, cfg.MaxAgents, cfg.MaxClicks, cfg.MaxCustom = 1, 2, 1, 2, 1

@@ -71,7 +71,7 @@ type deps struct {
 	cfg      Config
 	pairs    *metric.Pairs
 	sessions *session.State // read-only for modules
-	overflow *metric.Rows
+	overflow *metric.SparseCounterVec
 	stream   streamCounters
 }
 

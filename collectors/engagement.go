@@ -43,7 +43,7 @@ func newEngagement(d deps) *Module {
 		families: []metric.Family{cohorts, returns},
 		kinds:    event.KindsWithRole(event.SeesUser),
 		count: func(f *session.Fact) {
-			if f.Returns {
+			if f.IsReturnVisit {
 				returns.Inc(f.Pair)
 			}
 		},

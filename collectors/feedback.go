@@ -19,7 +19,7 @@ var (
 	FeedbackRatings = metric.Gauge("bot_feedback_ratings",
 		"Bot responses by their last rating; can fall.", Rating)
 	ChatsFeedback = metric.Counter("bot_chats_feedback_total",
-		"Closed chats, by the mix of ratings given in them.", metric.EnumLabel[session.Mix]("mix"))
+		"Closed chats, by the mix of ratings given in them.", metric.EnumLabel[session.RatingSummary]("mix"))
 )
 
 // KPIs of feedback. A response that was rated more than once is counted once, with its latest
@@ -34,7 +34,7 @@ var (
 	PositiveShare = Ratio("Positive share", "Positive ratings among the positive and negative ones, as the ratings stand.",
 		rated(event.Positive), rated(event.Positive, event.Negative)).bounded(0, 1).lowIsBad()
 	NegativeShare = Ratio("Negative share", "Negative ratings among the positive and negative ones, as the ratings stand.",
-		rated(event.Negative), PositiveShare.Whole).bounded(0, 1)
+		rated(event.Negative), PositiveShare.Denominator).bounded(0, 1)
 	Reviewable = Number("Offered for rating", "Responses that users could rate.", All(ReviewableResponses))
 	RatedShare = Ratio("Rated responses", "Share of the responses that users could rate and that received feedback.", allRated,
 		All(ReviewableResponses))
@@ -52,7 +52,7 @@ func newFeedback(d deps) *Module {
 	reviewable := metric.NewCounterVec(ReviewableResponses, d.pairs)
 	first := metric.NewCounterVec1[thumbs](Feedback, d.pairs)
 	changes := metric.NewCounterVec2[event.Rating, event.Rating](FeedbackChanges, d.pairs)
-	mixes := metric.NewCounterVec1[session.Mix](ChatsFeedback, d.pairs)
+	mixes := metric.NewCounterVec1[session.RatingSummary](ChatsFeedback, d.pairs)
 	ratings := metric.NewRunningTotal(FeedbackRatings, d.pairs, func(dst []float64, _ int64) []float64 {
 		for p := range metric.Pair(d.pairs.Len()) {
 			for r := thumbs(event.Positive); r.String() != ""; r++ {

@@ -62,7 +62,7 @@ var (
 func newHandover(d deps) *Module {
 	requests := metric.NewCounterVec2[event.Cause, event.Via](HandoverRequests, d.pairs)
 	chats := metric.NewCounterVec1[event.Via](HandoverChats, d.pairs)
-	users := newCohorts(HandoverUsers, d, session.CohortAsked)
+	users := newCohorts(HandoverUsers, d, session.CohortRequestedHandover)
 	wait := metric.NewHistogramVec(HandoverWait, d.pairs)
 	response := metric.NewHistogramVec(HandoverFirstResponse, d.pairs)
 	waiting := metric.NewGaugeFunc(HandoverWaiting, d.pairs, d.sessions.Waiting)
@@ -87,7 +87,7 @@ func newHandover(d deps) *Module {
 			if f.Accepted {
 				wait.ObserveNanos(f.Pair, f.Wait)
 			}
-			if f.Responds {
+			if f.IsFirstOperatorResponse {
 				response.ObserveNanos(f.Pair, f.FirstResponse)
 			}
 		},

@@ -16,16 +16,16 @@ type KPI struct {
 	Name        string
 	Description string // one or two sentences for the reader
 	Unit        Unit
-	Part        Count
-	Whole       Count // the denominator of a ratio or average; empty for a plain count, whose value is the Part field
+	Numerator   Count
+	Denominator Count // the denominator of a ratio or average; empty for a plain count, whose value is the Numerator
 	LowIsBad    bool  // whether low values are bad, rather than high values
-	Key         bool  // whether this is one of the main KPIs that reports show first
+	Primary     bool  // whether this is one of the main KPIs that reports show first
 
-	// Within makes a ratio show 0 instead of no data if the numerator's series does not exist yet.
+	// MissingIsZero makes a ratio show 0 instead of no data if the numerator's series does not exist yet.
 	// Set it if the numerator is a subset of the denominator and has free-form labels, such as
 	// failed calls among all calls. A series with free-form labels only appears with its first
 	// increment.
-	Within bool
+	MissingIsZero bool
 	// Bounds holds the minimum and maximum to which the KPI's value is clamped. A KPI based on
 	// ratings needs them, because a user who changes a rating from before the queried period could
 	// push the value out of range.
@@ -64,12 +64,12 @@ func (k KPI) ItemName(values []string) string {
 // AtEnd reports whether the KPI is a snapshot at the end of a period, rather than a total over the
 // period.
 func (k KPI) AtEnd() bool {
-	first := k.Part.Series[0]
+	first := k.Numerator.Series[0]
 	return first.Metric.Type == metric.TypeGauge && first.Read != ReadChange
 }
 
 // Windowed reports whether the KPI is measured over a rolling window.
-func (k KPI) Windowed() bool { return k.Part.Series[0].Windowed() }
+func (k KPI) Windowed() bool { return k.Numerator.Series[0].Windowed() }
 
 // Unit is the unit in which a KPI is measured.
 type Unit uint8
@@ -201,26 +201,26 @@ func Failed(calls *metric.Def) Count { return All(calls).Not(Error.Name, "") }
 
 // Number returns a KPI that is a plain count.
 func Number(name, description string, count Count) KPI {
-	return KPI{Name: name, Description: description, Unit: UnitCount, Part: count}
+	return KPI{Name: name, Description: description, Unit: UnitCount, Numerator: count}
 }
 
 // Ratio returns a KPI that is a fraction from 0 to 1.
 func Ratio(name, description string, part, whole Count) KPI {
-	return KPI{Name: name, Description: description, Unit: UnitRatio, Part: part, Whole: whole}
+	return KPI{Name: name, Description: description, Unit: UnitRatio, Numerator: part, Denominator: whole}
 }
 
 // Mean returns a KPI that is the average of a histogram's observations.
 func Mean(name, description string, unit Unit, count Count) KPI {
 	sum := Count{slices.Clone(count.Series)}
 	sum.Series[0].Read = ReadSum
-	return KPI{Name: name, Description: description, Unit: unit, Part: sum, Whole: count}
+	return KPI{Name: name, Description: description, Unit: unit, Numerator: sum, Denominator: count}
 }
 
-// within returns a copy of k that shows 0 if its numerator has no series yet. See [KPI.Within].
-func (k KPI) within() KPI { k.Within = true; return k }
+// within returns a copy of k that shows 0 if its numerator has no series yet. See [KPI.MissingIsZero].
+func (k KPI) within() KPI { k.MissingIsZero = true; return k }
 
 // key returns a copy of k that is marked as a main KPI, which reports show first.
-func (k KPI) key() KPI { k.Key = true; return k }
+func (k KPI) key() KPI { k.Primary = true; return k }
 
 // lowIsBad returns a copy of k with [KPI.LowIsBad] set.
 func (k KPI) lowIsBad() KPI { k.LowIsBad = true; return k }
@@ -232,7 +232,7 @@ func (k KPI) bounded(least, greatest float64) KPI {
 
 // groupBy returns a copy of k that has the given name and is split by the given labels.
 func (k KPI) groupBy(name string, l ...metric.Label) KPI {
-	k.Name, k.GroupBy, k.Key = name, l, false
+	k.Name, k.GroupBy, k.Primary = name, l, false
 	return k
 }
 

@@ -38,7 +38,7 @@ func formatKPIs(s *Set, m *Module) string {
 			out.WriteString("! ")
 		}
 		fmt.Fprintf(&out, "%s (%s)", k.Name, strings.Join(attributesOf(k), ", "))
-		sums, between := sampleReader{s}.count(k.Part, k.GroupBy), ":"
+		sums, between := sampleReader{s}.count(k.Numerator, k.GroupBy), ":"
 		for _, item := range slices.Sorted(maps.Keys(sums)) {
 			if k.GroupBy != nil {
 				fmt.Fprintf(&out, "%s %s", between, k.ItemName(strings.Split(item, "\x00")))
@@ -46,10 +46,10 @@ func formatKPIs(s *Set, m *Module) string {
 			}
 			fmt.Fprintf(&out, " %s", formatShort(sums[item]))
 		}
-		if k.Whole.Series != nil {
-			fmt.Fprintf(&out, " of %s", formatShort(sampleReader{s}.count(k.Whole, nil)[""]))
+		if k.Denominator.Series != nil {
+			fmt.Fprintf(&out, " of %s", formatShort(sampleReader{s}.count(k.Denominator, nil)[""]))
 		}
-		if first := k.Part.Series[0].Legacy; first != nil {
+		if first := k.Numerator.Series[0].Legacy; first != nil {
 			fmt.Fprintf(&out, ", at first %s", formatShort(sampleReader{s}.count(Count{first}, nil)[""]))
 		}
 		out.WriteByte('\n')
@@ -66,8 +66,8 @@ func attributesOf(k KPI) []string {
 		is   bool
 		word string
 	}{
-		{k.Key, "key"}, {k.LowIsBad, "low is bad"}, {k.Within, "within"}, {k.Windowed(), "of a window"}, {k.AtEnd(), "at the end"},
-		{k.Part.IsNetChange(), "as it stands"}, {k.Testable(), "tested"}, {k.FreeForm(), "open"},
+		{k.Primary, "key"}, {k.LowIsBad, "low is bad"}, {k.MissingIsZero, "within"}, {k.Windowed(), "of a window"}, {k.AtEnd(), "at the end"},
+		{k.Numerator.IsNetChange(), "as it stands"}, {k.Testable(), "tested"}, {k.FreeForm(), "open"},
 	} {
 		if w.is {
 			words = append(words, w.word)

@@ -41,12 +41,12 @@ var (
 
 // KPIs of language models.
 var (
-	ModelCalls       = Number("Model calls", "Calls of language models.", All(LLMCalls))
-	FailedModelCalls = Ratio("Failed model calls", "Share of the calls of language models that failed.", Failed(LLMCalls), All(LLMCalls)).
-				within()
-	ModelDuration = Mean("Average duration of a call", "", UnitSeconds, All(LLMDuration))
+	AllLLMCalls    = Number("Model calls", "Calls of language models.", All(LLMCalls))
+	FailedLLMCalls = Ratio("Failed model calls", "Share of the calls of language models that failed.", Failed(LLMCalls), All(LLMCalls)).
+			within()
+	MeanLLMCallDuration = Mean("Average duration of a call", "", UnitSeconds, All(LLMDuration))
 	// Cost is grouped by currency, because amounts in different currencies cannot be added.
-	Cost = KPI{Unit: UnitMoney, Description: "What the calls of language models cost.", Part: All(LLMCost)}.groupBy("Cost by currency",
+	Cost = KPI{Unit: UnitMoney, Description: "What the calls of language models cost.", Numerator: All(LLMCost)}.groupBy("Cost by currency",
 		Currency).key()
 	UnpricedCalls = Number("Calls without a price", "Calls of language models that used tokens and came without a cost: the sums lack them.",
 		All(LLMUnpricedCalls))
@@ -98,8 +98,8 @@ func newLLM(d deps) *Module {
 				unpriced.Inc(f.Pair, f.Clock, labels[0], labels[1])
 			}
 		},
-		KPIs:      []KPI{ModelCalls, FailedModelCalls, ModelDuration, Cost, UnpricedCalls},
-		Headlines: []KPI{ModelCalls, Cost, UnpricedCalls, FailedModelCalls, ModelDuration, ModelCalls.groupBy("Calls by model", Model)},
+		KPIs:      []KPI{AllLLMCalls, FailedLLMCalls, MeanLLMCallDuration, Cost, UnpricedCalls},
+		Headlines: []KPI{AllLLMCalls, Cost, UnpricedCalls, FailedLLMCalls, MeanLLMCallDuration, AllLLMCalls.groupBy("Calls by model", Model)},
 	}
 }
 

@@ -40,7 +40,7 @@ func newMessages(d deps) *Module {
 			for _, d := range f.Days {
 				daily.Observe(d.Pair, d.Messages, d.Users)
 			}
-			if !f.Part {
+			if !f.IsContinuation {
 				sent.Inc(f.Pair, f.Kind.Sender())
 				inputs.Inc(f.Pair, f.Input)
 			}

@@ -60,7 +60,7 @@ func TestEveryCounterIsReported(t *testing.T) {
 	reported := map[*metric.Def]bool{}
 	for _, m := range Catalog() {
 		for _, k := range m.KPIs {
-			for _, s := range slices.Concat(k.Part.Series, k.Whole.Series) {
+			for _, s := range slices.Concat(k.Numerator.Series, k.Denominator.Series) {
 				reported[s.Metric] = true
 			}
 		}

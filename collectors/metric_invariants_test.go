@@ -14,7 +14,7 @@ import (
 func TestMetricsAreConsistentWithEachOther(t *testing.T) {
 	for seed := range scaled[int64](8, 4) {
 		t.Logf("seed %d", seed)
-		makers := []func(int64, int) []byte{reference.Stream, reference.Stories, reference.WideStream, reference.OrderedStories}
+		makers := []func(int64, int) []byte{reference.Stream, reference.Stories, reference.HighCardinalityStream, reference.OrderedStories}
 		ndjson := makers[seed%4](seed, 700)
 		cfg := Defaults()
 		cfg.Session.MaxChats = 20

@@ -13,11 +13,11 @@ var (
 	GuardrailChecks = metric.Counter("bot_guardrail_checks_total",
 		"Safety checks of what users said (input) and models said (output), by result.",
 		Guardrail, metric.EnumLabel[event.Side]("source"), metric.EnumLabel[event.Verdict]("result"))
-	JudgedBy    = metric.FreeFormLabel("evaluator", 200, metric.PerExporter+", together with label")
-	Judgement   = metric.FreeFormLabel("label", 200, metric.PerExporter+", together with evaluator")
-	Evaluations = metric.Counter("bot_evaluations_total",
+	EvaluationEvaluator = metric.FreeFormLabel("evaluator", 200, metric.PerExporter+", together with label")
+	EvaluationLabel     = metric.FreeFormLabel("label", 200, metric.PerExporter+", together with evaluator")
+	Evaluations         = metric.Counter("bot_evaluations_total",
 		"Judgements of chats and answers, by who or what judged and by label; empty where there is a score only.",
-		JudgedBy, Judgement)
+		EvaluationEvaluator, EvaluationLabel)
 	Evaluator       = metric.FreeFormLabel("evaluator", 50, metric.PerExporter)
 	EvaluationScore = metric.Histogram("bot_evaluation_score",
 		"Scores of chats and answers, from 0 to 1, by who or what judged.",
@@ -31,13 +31,13 @@ var (
 		All(GuardrailChecks).Is("result", event.Flagged), All(GuardrailChecks)).within()
 	BlockedChecks = Ratio("Blocked", "Share of the checks that stopped a message.", All(GuardrailChecks).Is("result", event.Blocked),
 		All(GuardrailChecks)).within()
-	AllJudgements = Number("Evaluations", "Judgements of chats and answers, by people and programs.", All(Evaluations))
-	AverageGrade  = Mean("Average score, 0 to 1", "", UnitScore, All(EvaluationScore)).lowIsBad()
+	AllEvaluations = Number("Evaluations", "Judgements of chats and answers, by people and programs.", All(Evaluations))
+	AverageGrade   = Mean("Average score, 0 to 1", "", UnitScore, All(EvaluationScore)).lowIsBad()
 )
 
 func newQuality(d deps) *Module {
 	guardrails := metric.NewLabelLimit("guardrails", d.cfg.MaxGuardrails, Guardrail)
-	judgements := metric.NewLabelLimit("evaluations", d.cfg.MaxEvaluations, JudgedBy, Judgement)
+	judgements := metric.NewLabelLimit("evaluations", d.cfg.MaxEvaluations, EvaluationEvaluator, EvaluationLabel)
 	evaluators := metric.NewLabelLimit("evaluators", d.cfg.MaxEvaluators, Evaluator)
 	checks := metric.NewFreeFormCounterVec(GuardrailChecks, d.pairs, d.overflow, guardrails)
 	evaluations := metric.NewFreeFormCounterVec(Evaluations, d.pairs, d.overflow, judgements)
@@ -57,7 +57,7 @@ func newQuality(d deps) *Module {
 				}
 			}
 		},
-		KPIs:      []KPI{Checks, FlaggedChecks, BlockedChecks, AllJudgements, AverageGrade},
-		Headlines: []KPI{Checks, BlockedChecks, AllJudgements, AverageGrade},
+		KPIs:      []KPI{Checks, FlaggedChecks, BlockedChecks, AllEvaluations, AverageGrade},
+		Headlines: []KPI{Checks, BlockedChecks, AllEvaluations, AverageGrade},
 	}
 }

@@ -37,7 +37,7 @@ func referenceModes() []referenceMode {
 	return []referenceMode{
 		{"hostile", reference.Stream, func(*Config) {}},
 		{"stories", reference.Stories, func(*Config) {}},
-		{"wide", reference.WideStream, func(c *Config) { c.MaxAgents = 20 }},
+		{"wide", reference.HighCardinalityStream, func(c *Config) { c.MaxAgents = 20 }},
 		// Few topics are allowed here, to test that topics claim their label values in the order in
 		// which chats close.
 		{"few chats", reference.OrderedStories, func(c *Config) { c.Session.MaxChats, c.MaxTopics = 8, 2 }},

@@ -38,7 +38,8 @@ func (s score) String() string {
 // KPIs of satisfaction. A corrected CSAT rating is counted once, with its latest score.
 var (
 	AverageScore = KPI{Name: "CSAT score", Description: "Average of all CSAT ratings as they stand, from 1 to 5.", Unit: UnitScore,
-		Part: NetChange(CSATPoints).withLegacy(Mean("", "", UnitScore, All(CSATScore)).Part), Whole: allVotes}.bounded(1, 5).lowIsBad().key()
+		Numerator:   NetChange(CSATPoints).withLegacy(Mean("", "", UnitScore, All(CSATScore)).Numerator),
+		Denominator: allVotes}.bounded(1, 5).lowIsBad().key()
 	Votes          = Number("Total number of votes", "CSAT ratings collected.", All(CSATScore))
 	SatisfiedUsers = Ratio("Satisfied users", "Share of votes that are 4 or 5.",
 		NetChange(CSATVotes).Is("score", 4, 5).withLegacy(All(CSATScore).Without(upTo(CSATScore, 3))), allVotes).bounded(0, 1).lowIsBad()
@@ -82,10 +83,10 @@ func newSatisfaction(d deps) *Module {
 			if f.Kind == event.CSATOffered {
 				offered.Inc(f.Pair)
 			}
-			if f.FirstVote {
-				first.Observe(f.Pair, int64(f.Vote), 1)
+			if f.FirstCSAT {
+				first.Observe(f.Pair, int64(f.CSAT), 1)
 			}
-			changes.Inc(f.Pair, score(f.VoteFrom), score(f.Vote))
+			changes.Inc(f.Pair, score(f.PreviousCSAT), score(f.CSAT))
 		},
 		KPIs:      []KPI{AverageScore, Votes, SatisfiedUsers, ResponseRate},
 		Headlines: []KPI{AverageScore, Votes, ResponseRate},

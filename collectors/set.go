@@ -13,7 +13,7 @@ type Set struct {
 	cfg       Config
 	pairs     *metric.Pairs
 	sessions  *session.State
-	overflow  *metric.Rows
+	overflow  *metric.SparseCounterVec
 	otherBot  metric.Row
 	otherChan metric.Row
 	stream    streamCounters
@@ -52,7 +52,7 @@ func (s *Set) Samples() int { return metric.Samples(s.families) }
 func newSet(cfg Config) *Set {
 	s := &Set{cfg: cfg, pairs: metric.NewPairs(cfg.MaxBots, cfg.MaxChannels)}
 	s.sessions = session.New(cfg.Session, s.pairs)
-	s.overflow = metric.NewRows(LabelOverflow, s.pairs)
+	s.overflow = metric.NewSparseCounterVec(LabelOverflow, s.pairs)
 	s.otherBot, s.otherChan = s.overflow.Row("*", metric.Bot.Name), s.overflow.Row("*", metric.Channel.Name)
 	s.stream = newStreamCounters(s.pairs)
 	s.modules = modules(deps{cfg, s.pairs, s.sessions, s.overflow, s.stream})
@@ -92,7 +92,7 @@ func (s *Set) Apply(stored int64, e *event.Event, reject *event.Reject) Disposit
 	}
 	switch {
 	case reject != nil:
-		s.stream.rejected.Add(s.stream.rejected.Row(reject.Reason.String(), reject.Kind.String()), max(1, reject.Refused))
+		s.stream.rejected.Add(s.stream.rejected.Row(reject.Reason.String(), reject.Kind.String()), max(1, reject.ReceiverRejected))
 		return Rejected
 	case e.IsTick():
 		return Ticked

@@ -11,7 +11,7 @@ const MinSampleSize = 30
 // number of chats. It is false for rolling windows of users, because the two samples overlap and
 // the number of known users grows from week to week.
 func (k KPI) Testable() bool {
-	return len(k.Whole.Series) == 1 && (k.Unit == UnitRatio || k.Unit == UnitScore) && !k.Windowed()
+	return len(k.Denominator.Series) == 1 && (k.Unit == UnitRatio || k.Unit == UnitScore) && !k.Windowed()
 }
 
 // NoiseFactor returns the constant of the significance test. A difference between two periods with

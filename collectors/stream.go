@@ -56,16 +56,16 @@ func (i ignoreReason) String() string { return [...]string{"", "test", ""}[min(i
 // streamCounters holds the stream metrics that the Set updates directly. Most of them count
 // messages that never reach the modules, such as rejected and duplicate events.
 type streamCounters struct {
-	rejected   *metric.Rows
+	rejected   *metric.SparseCounterVec
 	duplicates *metric.CounterVec
 	ignored    *metric.CounterVec1[ignoreReason]
 	doubted    *metric.CounterVec
 	lost       *metric.CounterVec
-	last       *metric.LatestVec
+	last       *metric.TimestampGaugeVec
 }
 
 func newStreamCounters(pairs *metric.Pairs) streamCounters {
-	rejected := metric.NewRows(EventsRejected, pairs)
+	rejected := metric.NewSparseCounterVec(EventsRejected, pairs)
 	for _, reason := range EventsRejected.Labels[0].Values {
 		rejected.Row(reason, event.None.String())
 	}
@@ -75,7 +75,7 @@ func newStreamCounters(pairs *metric.Pairs) streamCounters {
 		ignored:    metric.NewCounterVec1[ignoreReason](EventsIgnored, pairs),
 		doubted:    metric.NewCounterVec(ClockDoubted, pairs),
 		lost:       metric.NewCounterVec(EventsLost, pairs),
-		last:       metric.NewLatestVec(LastEvent, pairs),
+		last:       metric.NewTimestampGaugeVec(LastEvent, pairs),
 	}
 }
 

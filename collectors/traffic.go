@@ -56,7 +56,7 @@ func newTraffic(d deps) *Module {
 		families: []metric.Family{messages},
 		kinds:    messageKinds,
 		count: func(f *session.Fact) {
-			if f.Kind.Sender() != 0 && !f.Part {
+			if f.Kind.Sender() != 0 && !f.IsContinuation {
 				day, hour := local.at(f.At)
 				messages.Inc(f.Pair, day, hour)
 			}

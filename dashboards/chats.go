@@ -38,7 +38,7 @@ func chatsModule() module {
 // repeat contacts fall on different weekdays, so the ratio is only meaningful over a whole week.
 func (b *board) noRepeatContact() *panel {
 	const threeDays, begin promql.Window = "3d", "10d"
-	ended := collectors.Containment.Part
+	ended := collectors.Containment.Numerator
 	recontacted := collectors.All(collectors.ChatsRecontacted).Is(outcomeLabel.Name, session.Contained, session.Resolved, session.Transferred)
 	share := b.scope.KPI(count(recontacted), week, "").Div(b.scope.KPI(count(ended), week, threeDays).Where(">=", minSampleSize))
 	return b.stat("Held for three days (last 7 days)",
@@ -59,7 +59,7 @@ func chatsBoard(b *board) {
 	b.line(8,
 		b.bars("Abandoned by assistant over time", "Chats that a user left without an answer, or after the assistant did not understand, when "+
 			"they closed: the seven assistants and channels with the most, and all others. An assistant that is silent stands out.").
-			topSeries(b.scope.Series(collectors.AbandonedChats.Part.Series[0]), botChannel...).watchedBy("BotSilent").noValue(noClosedChats),
+			topSeries(b.scope.Series(collectors.AbandonedChats.Numerator.Series[0]), botChannel...).watchedBy("BotSilent").noValue(noClosedChats),
 		b.bars("Outcome of chats", "Chats that closed, by their one outcome: a human was requested or took part; the user said nothing; it was "+
 			"marked as resolved; it was passed on to another assistant; the user left without an answer; or the assistant answered to the end.").
 			partsOver(countAll(collectors.ChatsOutcome), outcomeLabel, chatOutcomes...).noValue(noClosedChats),

@@ -20,7 +20,7 @@ func engagementModule() module {
 
 func engagementBoard(b *board) {
 	one := promql.Number(1)
-	newOrBack := share("", "", collectors.All(collectors.UsersCohort).Is("cohort", "new", "returning"), collectors.TotalUsers.Part)
+	newOrBack := share("", "", collectors.All(collectors.UsersCohort).Is("cohort", "new", "returning"), collectors.TotalUsers.Numerator)
 
 	b.statusRow()
 	b.line(7,

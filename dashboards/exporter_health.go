@@ -111,7 +111,7 @@ func (b *board) healthState() {
 		b.stat("Lag", "Messages of the stream that each process has not yet counted, and while it reads the past, how long that still takes "+
 			"at the rate so far. Red is where its alert begins.").
 			instant(instanceLegend, b.perProcess(self.Lag)).
-			instant(instanceLegend+" needs", b.perProcess(self.ReplayLeft).Where(">", 0), unit(unitSeconds), color(plain)).
+			instant(instanceLegend+" needs", b.perProcess(self.ReplaySecondsLeft).Where(">", 0), unit(unitSeconds), color(plain)).
 			set(b.lagLimit().fields()...).noValue(noExporterAnswers).noValueIsBad(),
 		b.stat("Last event", "How long ago the last event that is counted was stored. It grows when nobody talks to the assistants, and when "+
 			"bots stop publishing.").

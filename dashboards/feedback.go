@@ -33,7 +33,7 @@ func feedbackBoard(b *board) {
 			collectors.PositiveFeedback, collectors.NegativeFeedback, collectors.NeutralFeedback, collectors.NoFeedback).noValue(noRating),
 		b.breakdown("Chats by feedback", "Chats with feedback that closed, by the mix of their ratings. Choose kinds at the top of the "+
 			"dashboard.").
-			parts(count(collectors.ChatsByRatings.Part.Not(mix.Name, "none")), mix, mixes...).noValue(noClosedChats),
+			parts(count(collectors.ChatsByRatings.Numerator.Not(mix.Name, "none")), mix, mixes...).noValue(noClosedChats),
 	)
 	b.line(10,
 		b.bars("Feedback over time", "Ratings of responses. A changed rating moves from one colour to the other in the step in which it was "+

@@ -34,7 +34,7 @@ func mean(d *metric.Def) collectors.KPI {
 // share returns a ratio KPI whose numerator is a subset of its denominator.
 func share(name, description string, part, whole collectors.Count) collectors.KPI {
 	k := collectors.Ratio(name, description, part, whole)
-	k.Within = true
+	k.MissingIsZero = true
 	return k
 }
 
@@ -127,7 +127,7 @@ const sampledRange = promql.Range + ":" + promql.Interval
 // the two periods that chance can explain.
 func (b *board) noiseFactor(k collectors.KPI) promql.Expr {
 	one := promql.Number(k.NoiseFactor())
-	return one.Per(b.scope.Count(k.Whole, sampledRange, "")).Add(one.Per(b.scope.Count(k.Whole, sampledRange, compareOffset)))
+	return one.Per(b.scope.Count(k.Denominator, sampledRange, "")).Add(one.Per(b.scope.Count(k.Denominator, sampledRange, compareOffset)))
 }
 
 // windowSuffix returns the title suffix for a KPI that is counted in a rolling window, and "" for
@@ -142,7 +142,7 @@ func windowSuffix(k collectors.KPI) string {
 // volume shows a dashboard's main count. It hides the comparison value if the data covers only part
 // of the comparison period, because the count would then appear to have grown.
 func (b *board) volume(k collectors.KPI) *panel {
-	known := b.scope.Series(k.Part.Series[0]).AtStart(compareOffset).Latest(recentWindow).Sum()
+	known := b.scope.Series(k.Numerator.Series[0]).AtStart(compareOffset).LastOverTime(recentWindow).Sum()
 	return b.stat(k.Name, k.Description).compared(b.total(k), b.scope.KPI(k, promql.Range, compareOffset).And(known))
 }
 

@@ -20,7 +20,7 @@ import (
 // three are.
 func TestSignificanceAgreesWithTwoProportionZTest(t *testing.T) {
 	b := newBoard(Defaults(), chatsModule(), nil)
-	for _, k := range []collectors.KPI{collectors.AbandonedChats, collectors.Containment, collectors.PositiveShare, collectors.FailedModelCalls} {
+	for _, k := range []collectors.KPI{collectors.AbandonedChats, collectors.Containment, collectors.PositiveShare, collectors.FailedLLMCalls} {
 		p := b.kpi(k)
 		chance, err := b.noiseFactor(k).PromQL()
 		require.NoError(t, err)
@@ -28,7 +28,7 @@ func TestSignificanceAgreesWithTwoProportionZTest(t *testing.T) {
 			for _, more := range []float64{0.5, 1, 2} { // relative sample size of the comparison period
 				text := chance
 				for ago, is := range map[promql.Window]float64{"": n, compareOffset: n * more} {
-					count, err := b.scope.Count(k.Whole, sampledRange, ago).PromQL()
+					count, err := b.scope.Count(k.Denominator, sampledRange, ago).PromQL()
 					require.NoError(t, err)
 					text = strings.ReplaceAll(text, count, fmt.Sprintf("vector(%v)", is))
 				}

@@ -38,7 +38,7 @@ func llmBoard(b *board) {
 
 	b.statusRow()
 	b.line(6,
-		b.kpi(collectors.FailedModelCalls).noValue(noModelCall),
+		b.kpi(collectors.FailedLLMCalls).noValue(noModelCall),
 		b.stat("Duration of a call", "How long 95% of the calls of language models took at most, and until the first part of an answer came, "+
 			"where answers are streamed."+estimateNote).
 			instant("p95", quantile(0.95, b.of(collectors.LLMDuration), b.quantileWindow)).
@@ -48,7 +48,7 @@ func llmBoard(b *board) {
 		b.stat("Tokens", "Tokens that language models read and wrote, and which share of those read came from a provider's cache, which "+
 			"costs less.").
 			instant("read", b.total(read)).instant("written", b.total(countAll(collectors.LLMOutputTokens))).
-			instant("from the cache", b.total(share("", "", collectors.All(collectors.LLMCacheReadTokens), read.Part)),
+			instant("from the cache", b.total(share("", "", collectors.All(collectors.LLMCacheReadTokens), read.Numerator)),
 				units[collectors.UnitRatio]...).noValue(noModelCall),
 	)
 	b.line(8,
@@ -62,8 +62,8 @@ func llmBoard(b *board) {
 	b.line(10,
 		b.table("Models", "Calls of each language model, the share that failed, how long calls took, and when the first part of an answer came.").
 			key("Model", collectors.Model, append(freeFormColumn(), minWidth(150))...).
-			callColumns(collectors.FailedModelCalls).
-			quantileColumn("p95", 0.95, collectors.ModelDuration).
+			callColumns(collectors.FailedLLMCalls).
+			quantileColumn("p95", 0.95, collectors.MeanLLMCallDuration).
 			quantileColumn("First words, p95", 0.95, mean(collectors.LLMFirstChunk)).
 			sortBy("Calls").noValue(noModelCall).withWidth(15),
 		b.table("Cost by model", "What calls of each language model cost, in each currency, and how many calls have no price, which are missing "+
@@ -103,8 +103,8 @@ func (b *board) errorsOverTime(title, what string, calls *metric.Def) *panel {
 // denominator is multiplied by x/x, where x is the number of calls beyond the minimum. With too few
 // calls, x is 0.
 func (p *panel) callColumns(failed collectors.KPI) *panel {
-	bad := p.countQuery(failed.Part)
-	all := p.summed("calls", bad, p.countQuery(failed.Whole.Is(collectors.Error.Name, "")))
+	bad := p.countQuery(failed.Numerator)
+	all := p.summed("calls", bad, p.countQuery(failed.Denominator.Is(collectors.Error.Name, "")))
 	p.addColumn(all, "Calls", bar(primary))
 	for _, l := range p.board.limits(failed) {
 		p.derived("difference", all, "-", fmt.Sprint(l.minCount-1e-6)).derived("nothing", all, "*", "0")

@@ -39,7 +39,7 @@ func (b *board) botTable() *panel {
 		key("Assistant", metric.Bot, minWidth(90), dashboardLink("bot-chats")).key("Channel", metric.Channel, minWidth(84))}
 	s, day := b.scope, promql.For(day)
 	userMessages := func(w, ago promql.Window) promql.Expr {
-		return s.Count(collectors.MessagesOfUsers.Part, w, ago, botChannel...)
+		return s.Count(collectors.MessagesOfUsers.Numerator, w, ago, botChannel...)
 	}
 	unanswered := func(w promql.Window, minCount float64) promql.Expr {
 		answered := s.Count(collectors.All(collectors.ResponseTime), w, "", botChannel...)

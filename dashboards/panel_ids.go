@@ -55,9 +55,9 @@ func (b *board) assignIDs() {
 	for at := range b.Panels {
 		p := &b.Panels[at]
 		for i, target := range p.Targets {
-			if idsByTitle, ok := target.(datasource.Dataquery); ok { // the panel reuses another panel's queries
-				idsByTitle.PanelId = finalIDs[idsByTitle.PanelId]
-				p.Targets[i] = idsByTitle
+			if query, ok := target.(datasource.Dataquery); ok { // the panel reuses another panel's queries
+				query.PanelId = finalIDs[query.PanelId]
+				p.Targets[i] = query
 			}
 		}
 	}

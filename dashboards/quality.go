@@ -13,9 +13,9 @@ func qualityModule() module {
 
 func qualityBoard(b *board) {
 	side, verdict := collectors.GuardrailChecks.Labels[3], collectors.GuardrailChecks.Labels[4]
-	judge, judgment := collectors.JudgedBy, collectors.Judgement
-	v, all := b.cfg.Verified, collectors.AllJudgements
-	looked := all.Part.Is(judge.Name, v.Evaluator)
+	judge, judgment := collectors.EvaluationEvaluator, collectors.EvaluationLabel
+	v, all := b.cfg.Verified, collectors.AllEvaluations
+	looked := all.Numerator.Is(judge.Name, v.Evaluator)
 	settled := share("Verified resolution", "Of the chats that were looked at afterwards, the share in which the matter of the user was "+
 		"settled.", looked.Is(judgment.Name, v.Label), looked)
 	const noCheck, noEvaluation, scoreOnly = "No recent data on guardrails", "No recent data on evaluations", "(score only)"
@@ -24,8 +24,8 @@ func qualityBoard(b *board) {
 		"message.").
 		key("Guardrail", collectors.Guardrail, append(freeFormColumn(), minWidth(120))...).
 		key("Checks", side, filterable(), mapped(valueMapping("input", "What users say", "output", "What models say")), cellWidth(130))
-	flagged, blocked := checks.countQuery(collectors.FlaggedChecks.Part), checks.countQuery(collectors.BlockedChecks.Part)
-	number := checks.summed("number", flagged, blocked, checks.countQuery(collectors.Checks.Part.Is(verdict.Name, "passed")))
+	flagged, blocked := checks.countQuery(collectors.FlaggedChecks.Numerator), checks.countQuery(collectors.BlockedChecks.Numerator)
+	number := checks.summed("number", flagged, blocked, checks.countQuery(collectors.Checks.Numerator.Is(verdict.Name, "passed")))
 
 	b.statusRow()
 	b.line(10,

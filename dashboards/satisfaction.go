@@ -24,7 +24,7 @@ func satisfactionModule() module {
 }
 
 func satisfactionBoard(b *board) {
-	standing, score := count(collectors.AverageScore.Whole), collectors.CSATVotes.Labels[2]
+	standing, score := count(collectors.AverageScore.Denominator), collectors.CSATVotes.Labels[2]
 
 	b.statusRow()
 	b.line(7,

@@ -144,9 +144,9 @@ func (p *panel) kpi(title string, k collectors.KPI, fields ...field) *panel {
 // quantileColumn adds a column with a quantile of the histogram that k averages. As with kpi, cells
 // with too small a sample are empty.
 func (p *panel) quantileColumn(title string, q float64, k collectors.KPI) *panel {
-	e := quantile(q, p.board.of(k.Part.Series[0].Metric), p.board.quantileWindow, p.keys...)
+	e := quantile(q, p.board.of(k.Numerator.Series[0].Metric), p.board.quantileWindow, p.keys...)
 	for _, l := range p.board.limits(k) {
-		e = e.And(p.board.total(count(k.Whole), p.keys...).Where(">=", l.minCount))
+		e = e.And(p.board.total(count(k.Denominator), p.keys...).Where(">=", l.minCount))
 	}
 	return p.column(title, e, p.kpiFields(k)...)
 }
@@ -264,7 +264,7 @@ func (b *board) botChannelTable(title, description string) *panel {
 	links := []v2.DataLink{linkTo("Show this one alone", "/d/${__dashboard.uid}",
 		append([]string{"${window:queryparam}", "${compare:queryparam}"}, rowVariables...)...)}
 	if url := b.cfg.Rules.ConversationsURL; url != "" {
-		link := linkTo("Conversations", rules.Fill(url, func(name string) string {
+		link := linkTo("Conversations", rules.ExpandURL(url, func(name string) string {
 			return map[string]string{
 				"bot": "${__data.fields.Assistant:percentencode}", "channel": "${__data.fields.Channel:percentencode}", "from": "${__from}",
 				"to": "${__to}",

@@ -20,7 +20,7 @@ func topicsBoard(b *board) {
 		"chats\" is by how much a topic raises the number of all lost chats, compared with one that loses as many as the average. The shares "+
 		"are those of its chats with a user message.").
 		key("Topic", topic, append(freeFormColumn(), minWidth(140))...)
-	ended := func(outcomes ...any) string { return table.countQuery(chats.Part.Is(outcome.Name, outcomes...)) }
+	ended := func(outcomes ...any) string { return table.countQuery(chats.Numerator.Is(outcome.Name, outcomes...)) }
 	human, abandoned := ended("escalated"), ended("abandoned")
 	engaged := table.summed("engaged", human, abandoned, ended("resolved", "contained", "transferred"))
 	lost := table.summed("lost", human, abandoned)
@@ -28,8 +28,8 @@ func topicsBoard(b *board) {
 		ratioColumn("With a human", human, engaged).ratioColumn("Abandoned", abandoned, engaged)
 	// These two totals have no topic label and are the last queries, so Grafana's merge adds them
 	// to every row.
-	table.derived("of lost", lost, "/", table.hiddenQuery(b.total(count(chats.Part.Is(outcome.Name, "escalated", "abandoned"))))).
-		derived("of engaged", engaged, "/", table.hiddenQuery(b.total(count(chats.Part.Not(outcome.Name, "unengaged")))))
+	table.derived("of lost", lost, "/", table.hiddenQuery(b.total(count(chats.Numerator.Is(outcome.Name, "escalated", "abandoned"))))).
+		derived("of engaged", engaged, "/", table.hiddenQuery(b.total(count(chats.Numerator.Not(outcome.Name, "unengaged")))))
 
 	b.statusRow()
 	b.line(12, table.derived("effect", "of lost", "-", "of engaged").

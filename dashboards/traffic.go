@@ -51,8 +51,8 @@ func (b *board) weeklyTraffic() promql.Expr {
 // increaseByEndpoints returns the difference between a counter's values at the end and the start of
 // the selected time range.
 func increaseByEndpoints(s promql.Selector, by ...metric.Label) promql.Expr {
-	now := s.Latest(recentWindow).Sum(by...)
-	return now.Sub(s.Ago(promql.Range).Latest(recentWindow).Sum(by...).Or(promql.Number(0).Mul(now)))
+	now := s.LastOverTime(recentWindow).Sum(by...)
+	return now.Sub(s.Ago(promql.Range).LastOverTime(recentWindow).Sum(by...).Or(promql.Number(0).Mul(now)))
 }
 
 func trafficBoard(b *board) {

@@ -54,17 +54,17 @@ func (b *board) moneySaved() *panel {
 	currency, in := cmp.Or(b.cfg.Value.Currency, event.DefaultCurrency), collectors.Currency
 	none := promql.Number(0).Func("vector")
 	cost := func(ago promql.Window) promql.Expr {
-		return b.scope.Count(collectors.Cost.Part.Is(in.Name, currency), promql.Range, ago).Or(none)
+		return b.scope.Count(collectors.Cost.Numerator.Is(in.Name, currency), promql.Range, ago).Or(none)
 	}
 	net := func(ago promql.Window) promql.Expr { return b.chatValue(ago).Sub(cost(ago)) }
 	// A partly covered comparison period would make the value appear to have grown.
-	known := b.of(collectors.ChatsOutcome).AtStart(compareOffset).Latest(recentWindow).Sum()
+	known := b.of(collectors.ChatsOutcome).AtStart(compareOffset).LastOverTime(recentWindow).Sum()
 	return b.stat("Money saved", "What the chats are worth that ended without a human, and whose user did not come back within three "+
 		"days, less what language models cost in the same currency; and what models cost for each of these chats.").
 		instant(currency, net("")).
 		instant(currency+", "+comparedWith, net(compareOffset).And(known), color(neutral)).
 		instant("cost of such a chat", cost("").Per(b.total(collectors.ChatsWithoutRecontact))).
-		instant("not subtracted: {{"+in.Name+"}}", b.total(count(collectors.Cost.Part.Not(in.Name, currency)), in).Where(">", 0)).
+		instant("not subtracted: {{"+in.Name+"}}", b.total(count(collectors.Cost.Numerator.Not(in.Name, currency)), in).Where(">", 0)).
 		instant("calls without a price", b.total(collectors.UnpricedCalls).Where(">", 0), units[collectors.UnitCount]...).
 		set(units[collectors.UnitMoney]...).noValue(noClosedChats)
 }
@@ -75,7 +75,7 @@ func (b *board) chatValue(ago promql.Window) promql.Expr {
 	if len(v.Bots) == 0 {
 		return promql.Number(v.Amount).Mul(b.scope.KPI(collectors.ChatsWithoutRecontact, promql.Range, ago))
 	}
-	bots := b.of(collectors.ChatsOpen).Latest(promql.Range).Sum(metric.Bot)
+	bots := b.of(collectors.ChatsOpen).LastOverTime(promql.Range).Sum(metric.Bot)
 	each := promql.Number(0).Mul(bots).Add(promql.Number(v.Amount))
 	for _, bot := range slices.Backward(slices.Sorted(maps.Keys(v.Bots))) {
 		each = promql.Number(v.Bots[bot]).Func("vector").WithLabel(metric.Bot, string(bot)).Or(each)

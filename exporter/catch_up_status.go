@@ -42,15 +42,15 @@ type Status struct {
 	// 0 if there was none. Scrapers have not yet seen any series that started after this time.
 	LastScrapeTime int64
 
-	Lost          uint64           // number of messages that the broker lost after they had been applied or scraped
-	Mismatch      *stream.Mismatch // set in PhaseMismatch
-	Advice        []stream.Advice  // problems found by the last check of the stream's settings; must not be modified
-	DoubleCounted []string         // bots whose chats arrived both as traces and as events within the last hour
-	ClockWarnings []string         // a warning for each bot that sent implausible timestamps within the last hour
-	Unsaved       bool             // whether the last attempt to write a checkpoint failed
+	Lost             uint64           // number of messages that the broker lost after they had been applied or scraped
+	Mismatch         *stream.Mismatch // set in PhaseMismatch
+	Advice           []stream.Advice  // problems found by the last check of the stream's settings; must not be modified
+	DoubleCounted    []string         // bots whose chats arrived both as traces and as events within the last hour
+	ClockWarnings    []string         // a warning for each bot that sent implausible timestamps within the last hour
+	CheckpointFailed bool             // whether the last attempt to write a checkpoint failed
 
 	stream          stream.Info
-	emptyTo         uint64 // the stream leader has confirmed that no unread message exists up to this sequence number
+	drainedToSeq    uint64 // the stream leader has confirmed that no unread message exists up to this sequence number
 	target          uint64 // the leader's last sequence number at startup, which the engine must reach to catch up
 	replaySince     time.Time
 	replayFrom      uint64    // the engine's sequence number when it started catching up
@@ -112,7 +112,7 @@ func (e *Engine) statusLocked() Status {
 	s.LastEvent = e.history.lastEvent.Time
 	s.DoubleCounted, s.ClockWarnings = e.doubleCounts.recentBots(e.set.Clock()), e.clockSkew.warnings(e.set.Clock())
 	s.Last = max(s.Last, s.Position.Seq)
-	s.Unsaved = e.checkpointer.unsaved.Load()
+	s.CheckpointFailed = e.checkpointer.unsaved.Load()
 	return s
 }
 
@@ -184,7 +184,7 @@ func (e *Engine) recordProgress(b stream.Batch) {
 func (e *Engine) updateCatchUp(pending uint64) {
 	s, seq, owed := &e.status, e.position.Seq, e.behindWatermark()
 	s.Pending = pending
-	ended := max(seq, s.emptyTo) >= s.target
+	ended := max(seq, s.drainedToSeq) >= s.target
 	reached := ended && owed == 0
 	if reached && e.settingsPending {
 		e.applyPendingSettings()

@@ -128,7 +128,7 @@ func (c *checkpointer) save() error {
 		c.savedAt.Store(&checkedAt)
 		return nil
 	}
-	cp, current, err := c.engine.freeze(c.counters)
+	cp, current, err := c.engine.snapshotCheckpoint(c.counters)
 	start := time.Now()
 	c.attemptedSeq.Store(cp.Seq)
 	if err == nil {

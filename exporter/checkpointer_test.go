@@ -96,7 +96,7 @@ func TestRepeatedCheckpointFailuresMakeEngineUnhealthy(t *testing.T) {
 	require.NoError(t, r.checkpointer.save())
 	require.False(t, r.checkpointer.savedAt.Load().After(store.lastAttempt), "the age must be measured from before the write")
 	require.True(t, r.Healthy(), "a successful checkpoint restores health")
-	require.False(t, r.Status().Unsaved)
+	require.False(t, r.Status().CheckpointFailed)
 	require.NoError(t, r.close())
 }
 

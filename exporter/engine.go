@@ -26,12 +26,12 @@ type Engine struct {
 	checkpointer *checkpointer
 	watermark    scrapeWatermark
 	digests      digester
-	// shortSince is the time at which a replicated stream was first seen to lack its newest
+	// tailMissingSince is the time at which a replicated stream was first seen to lack its newest
 	// messages. It is zero if no messages are missing.
-	shortSince time.Time
-	reloading  sync.Mutex
-	loadErr    error // why no checkpoint could be loaded; set to nil once the engine recounts the stream instead
-	freshStart bool  // whether the engine started without a checkpoint
+	tailMissingSince time.Time
+	reloading        sync.Mutex
+	loadErr          error // why no checkpoint could be loaded; set to nil once the engine recounts the stream instead
+	freshStart       bool  // whether the engine started without a checkpoint
 
 	decoderConfig atomic.Pointer[event.Config] // a copy of e.active.Events that the decoding goroutine can read without the lock
 
@@ -200,10 +200,10 @@ func (e *Engine) Read(f func(*collectors.Set)) Status {
 	return s
 }
 
-// freeze returns a checkpoint of the current state and a snapshot of its counters. The argument is
-// the snapshot from the previous checkpoint. If any counter has decreased since then, freeze also
+// snapshotCheckpoint returns a checkpoint of the current state and a snapshot of its counters. The argument is
+// the snapshot from the previous checkpoint. If any counter has decreased since then, it also
 // returns an error.
-func (e *Engine) freeze(since *counterSnapshot) (*Checkpoint, *counterSnapshot, error) {
+func (e *Engine) snapshotCheckpoint(since *counterSnapshot) (*Checkpoint, *counterSnapshot, error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	now := readCounters(e.set)

@@ -35,27 +35,27 @@ func TestKPIsAreWithheldUntilCaughtUp(t *testing.T) {
 		require.False(t, ok)
 		require.Regexp(t, `catching_up: \d+ messages remain, about \d+`, text)
 		require.Positive(t, r.value(self.ReplayRate))
-		require.Positive(t, r.value(self.ReplayLeft))
+		require.Positive(t, r.value(self.ReplaySecondsLeft))
 		require.False(t, r.servesKPIs())
 		require.Zero(t, r.value(self.Ready))
 	}
 	gated()
-	require.EqualValues(t, 500, r.value(self.ReplayRemaining))
+	require.EqualValues(t, 500, r.value(self.ReplayMessagesLeft))
 	require.EqualValues(t, 500, r.value(self.Lag))
 
 	b.publish(all[1000:]...) // messages published after startup do not delay catching up
 	b.change(func(b *fakeBroker) { b.deliverUpTo = 999 })
 	r.waitApplied(999)
 	gated()
-	require.EqualValues(t, 1, r.value(self.ReplayRemaining))
+	require.EqualValues(t, 1, r.value(self.ReplayMessagesLeft))
 
 	b.change(func(b *fakeBroker) { b.deliverUpTo = 1000 })
 	r.waitLive(1000)
 	require.True(t, r.ready())
 	require.True(t, r.servesKPIs())
 	require.EqualValues(t, 1, r.value(self.Ready))
-	require.Zero(t, r.value(self.ReplayRemaining))
-	require.Zero(t, r.value(self.ReplayLeft))
+	require.Zero(t, r.value(self.ReplayMessagesLeft))
+	require.Zero(t, r.value(self.ReplaySecondsLeft))
 	b.change(func(b *fakeBroker) { b.deliverUpTo = 0 })
 	r.waitLive(1200)
 	r.requireState(oracle(testConfig(), all))
@@ -318,7 +318,7 @@ func TestRejectLogReportsSuppressedLines(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r, log := rejectHistory{}, &strings.Builder{}
 		for i := range uint64(7) {
-			r.add(&stream.Message{}, event.Reject{Refused: i}, slog.New(slog.NewTextHandler(log, nil)))
+			r.add(&stream.Message{}, event.Reject{ReceiverRejected: i}, slog.New(slog.NewTextHandler(log, nil)))
 			time.Sleep(rejectLogInterval / 3)
 		}
 		require.Regexp(t, `^.*not_logged=0\n.*not_logged=2\n.*not_logged=2\n$`, log)

@@ -83,7 +83,7 @@ func (b *fakeBroker) verify(at stream.Position) (stream.Info, error) {
 		return stream.Info{}, stream.ErrNoStream
 	}
 	info := stream.Info{Name: "TEST", Created: b.created, First: b.first, Last: b.last(), Filter: b.filter, Subjects: b.filter, Replicas: b.replicas}
-	info.AnchorGone = at.Seq > 0 && !slices.ContainsFunc(b.messages, func(m stream.Message) bool { return m.Seq == at.Seq })
+	info.LastAppliedMissing = at.Seq > 0 && !slices.ContainsFunc(b.messages, func(m stream.Message) bool { return m.Seq == at.Seq })
 	for _, m := range b.messages {
 		if m.Seq > at.Seq && (!b.lags || m.Seq <= b.deliverUpTo) {
 			info.Pending++

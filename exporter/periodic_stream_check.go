@@ -57,7 +57,7 @@ func (e *Engine) checkEnd(ctx context.Context) (caughtUp bool) {
 	e.mu.Lock()
 	s, at := e.status, e.position
 	e.mu.Unlock()
-	if s.CaughtUp || s.Pending > 0 || max(at.Seq, s.emptyTo) >= s.target {
+	if s.CaughtUp || s.Pending > 0 || max(at.Seq, s.drainedToSeq) >= s.target {
 		return s.CaughtUp
 	}
 	next, info, err := e.source.Peek(ctx, at)
@@ -72,7 +72,7 @@ func (e *Engine) checkEnd(ctx context.Context) (caughtUp bool) {
 		}
 	default:
 		if next == nil {
-			e.status.emptyTo = max(e.status.emptyTo, info.Last)
+			e.status.drainedToSeq = max(e.status.drainedToSeq, info.Last)
 		}
 		e.updateCatchUp(e.status.Pending)
 	}
@@ -156,7 +156,7 @@ func (e *Engine) isBehind(at stream.Position, info stream.Info) bool {
 	s.Last = max(s.Last, info.Last)
 	known := e.position.Seq
 	if len(s.stream.Subjects) > 0 {
-		known = max(known, s.emptyTo)
+		known = max(known, s.drainedToSeq)
 	}
 	return info.Last > known && e.position.Seq == at.Seq
 }
@@ -170,7 +170,7 @@ func (e *Engine) skipToEnd(at stream.Position, last uint64) {
 	if e.position.Seq != at.Seq || e.position.Epoch != at.Epoch {
 		return
 	}
-	e.status.emptyTo = max(e.status.emptyTo, last)
+	e.status.drainedToSeq = max(e.status.drainedToSeq, last)
 	if len(e.status.stream.Subjects) == 0 && last > at.Seq {
 		e.log.Warn("skipping messages deleted before they were read", "after_sequence", at.Seq, "messages", last-at.Seq)
 		e.set.AddLost(last - at.Seq)

@@ -42,10 +42,12 @@ type rejectLog struct {
 }
 
 func (r *rejectHistory) add(m *stream.Message, reject event.Reject, log *slog.Logger) {
-	entry := Rejected{time.Unix(0, m.Time).UTC(), m.Subject, m.Seq, reject.Reason.String(), reject.Field, reject.Kind.String(), reject.Refused}
+	entry := Rejected{
+		time.Unix(0, m.Time).UTC(), m.Subject, m.Seq, reject.Reason.String(), reject.Field, reject.Kind.String(), reject.ReceiverRejected,
+	}
 	// The count is cleared because reject is used as a map key. Its other fields have few possible
 	// values, so the map stays small.
-	reject.Refused = 0
+	reject.ReceiverRejected = 0
 	if len(r.list) == rejectsKept {
 		r.list = slices.Delete(r.list, 0, 1)
 	}

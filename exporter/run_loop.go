@@ -45,7 +45,7 @@ func (e *Engine) follow(ctx context.Context, retry *backoff) error {
 	if err == nil {
 		err = checkCoversWatermark(info, e.watermarkIn(at).Seq)
 	}
-	if err == nil && info.AnchorGone {
+	if err == nil && info.LastAppliedMissing {
 		err = e.verifyHistory(ctx, info)
 	}
 	var mismatch *stream.Mismatch
@@ -59,7 +59,7 @@ func (e *Engine) follow(ctx context.Context, retry *backoff) error {
 		return fmt.Errorf("%w, and the stream begins at message %d; restore a copy of the checkpoints if there is one; or, %s", e.loadErr,
 			info.First, RecountHint)
 	}
-	e.loadErr, e.shortSince = nil, time.Time{}
+	e.loadErr, e.tailMissingSince = nil, time.Time{}
 	e.streamOpened(info)
 	ctx, cancel := context.WithCancelCause(ctx)
 	var watching sync.WaitGroup

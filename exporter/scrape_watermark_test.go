@@ -34,7 +34,7 @@ func TestLaggingConsumerDoesNotEndCatchUp(t *testing.T) {
 		require.False(t, r.servesKPIs())
 		ok, text := r.Status().Ready()
 		require.False(t, ok, text)
-		require.Positive(t, r.value(self.ReplayRemaining))
+		require.Positive(t, r.value(self.ReplayMessagesLeft))
 	}
 	gated()
 	b.change(func(b *fakeBroker) { b.deliverUpTo = 999 })
@@ -265,7 +265,7 @@ func TestScrapedMessagesDroppedByStreamMustBeReplaced(t *testing.T) {
 						return containsAll(text, fmt.Sprintf("shown again after %d more events", left))
 					})
 					require.False(t, r.servesKPIs())
-					require.EqualValues(t, left, r.value(self.ReplayRemaining))
+					require.EqualValues(t, left, r.value(self.ReplayMessagesLeft))
 					require.Equal(t, 1, strings.Count(r.log.String(), "stream no longer has messages that scrapes returned"))
 					if left == 3 {
 						require.NoError(t, r.close())

@@ -110,7 +110,7 @@ func (e *Engine) restartAt(at stream.Position) {
 	e.gate = at.Count + e.behindWatermark()
 	e.position = at
 	e.digests.reset()
-	e.status.CaughtUp, e.status.target, e.status.emptyTo = false, 0, 0
+	e.status.CaughtUp, e.status.target, e.status.drainedToSeq = false, 0, 0
 }
 
 // checkCoversWatermark returns a *stream.Mismatch if the stream ends before the last message that a
@@ -157,14 +157,14 @@ func (e *Engine) resumeAfterLostTail(ctx context.Context, m *stream.Mismatch) er
 	case d.common.Seq == at.Seq && d.info.Last >= max(at.Seq, watermark.Seq): // the missing messages have reappeared
 		return nil
 	case d.info.Replicas > 1 && d.info.Last < max(at.Seq, watermark.Seq):
-		if e.shortSince.IsZero() {
-			e.shortSince = time.Now()
+		if e.tailMissingSince.IsZero() {
+			e.tailMissingSince = time.Now()
 		}
-		if time.Since(e.shortSince) < leaderGracePeriod {
+		if time.Since(e.tailMissingSince) < leaderGracePeriod {
 			return m
 		}
 	}
-	e.shortSince = time.Time{}
+	e.tailMissingSince = time.Time{}
 
 	lost := d.lost()
 	switch { // messages that were scraped but not checkpointed are lost too

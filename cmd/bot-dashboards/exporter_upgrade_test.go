@@ -67,7 +67,7 @@ func TestUpgradeOverPrometheus(t *testing.T) {
 		t.Skip("takes minutes; run by make check-upgrade")
 	}
 	for _, commit := range proctest.Releases() {
-		t.Run(commit, func(t *testing.T) { testUpgrade(t, program, proctest.Released(t, commit, t.TempDir())) })
+		t.Run(commit, func(t *testing.T) { testUpgrade(t, program, proctest.BuildRelease(t, commit, t.TempDir())) })
 	}
 }
 
@@ -131,7 +131,7 @@ func testUpgrade(t *testing.T, program, released string) {
 	}
 	scraped()
 	for _, s := range old {
-		require.Equal(t, 0, s.End(syscall.SIGTERM))
+		require.Equal(t, 0, s.Stop(syscall.SIGTERM))
 	}
 	until := time.Now()
 	events.storeUntil(now)
@@ -298,10 +298,10 @@ func simulatedStreams(t *testing.T, from time.Time) *eventStreams {
 	next, e := sim.Next()
 	p.storeUntil = func(end time.Time) {
 		for ; next.Before(end); next, e = sim.Next() {
-			index := crc32.ChecksumIEEE([]byte(sim.Person())) % 2
+			index := crc32.ChecksumIEEE([]byte(sim.PartitionKey())) % 2
 			for partition, prefix := range map[string]string{"": "bot.events", fmt.Sprintf("%d/2", index): fmt.Sprintf("bot.p.%d", index)} {
 				p.stored[partition]++
-				subject := strings.Replace(simulate.Subject(e.Bot, e.Channel), "bot.events", prefix, 1) + "." + event.SubjectToken(sim.Person())
+				subject := strings.Replace(simulate.Subject(e.Bot, e.Channel), "bot.events", prefix, 1) + "." + event.SubjectToken(sim.PartitionKey())
 				require.NoError(t, streams[partition].StoreRawMsg(subject, nil, e.AppendJSON(nil, ""), uint64(p.stored[partition]), next.UnixNano(), 0, false))
 			}
 		}

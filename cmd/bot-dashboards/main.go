@@ -115,7 +115,7 @@ func run(ctx context.Context, args []string, out, stderr io.Writer) error {
 		}
 		return c.check(ctx, all, out)
 	}
-	if cfg.Rules.Known, err = provisionedAlertUIDs(*dir); err != nil {
+	if cfg.Rules.ProvisionedUIDs, err = provisionedAlertUIDs(*dir); err != nil {
 		return err
 	}
 	files, err := generate(cfg)

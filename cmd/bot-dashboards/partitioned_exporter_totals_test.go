@@ -88,7 +88,7 @@ func TestPartitionsAddUp(t *testing.T) {
 	})
 	for i := range events {
 		_, e := sim.Next()
-		subject, data := simulate.Subject(e.Bot, e.Channel)+"."+event.SubjectToken(sim.Person()), e.AppendJSON(nil, "")
+		subject, data := simulate.Subject(e.Bot, e.Channel)+"."+event.SubjectToken(sim.PartitionKey()), e.AppendJSON(nil, "")
 		require.NoError(t, to.Publish(subject, strconv.Itoa(i), data))
 		require.NoError(t, to.Publish("whole."+subject, strconv.Itoa(i), data))
 		if i%500 == 0 { // flush often, so that the whole and partitioned streams store events at about the same time
@@ -98,7 +98,7 @@ func TestPartitionsAddUp(t *testing.T) {
 			victim := rand.IntN(count)
 			t.Logf("killing the exporter of partition %d after %d events", victim, i+1)
 			c := parts[victim]
-			require.Equal(t, -1, c.End(syscall.SIGKILL))
+			require.Equal(t, -1, c.Stop(syscall.SIGKILL))
 			c.start()
 		}
 	}

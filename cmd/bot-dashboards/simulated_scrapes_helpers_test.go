@@ -88,7 +88,7 @@ func simulateHistory(end time.Time) (past promtest.History, expected [3]metricTo
 			if e.Kind == event.LLMCalled && next.After(end.Add(-time.Hour)) {
 				e.Error = "" // keep the simulator's twice-daily provider outage out of the last hour
 			}
-			p := &parts[partition.Of(len(parts), event.SubjectToken(sim.Person()))]
+			p := &parts[partition.Of(len(parts), event.SubjectToken(sim.PartitionKey()))]
 			p.first, p.messages = cmp.Or(p.first, next.Unix()), p.messages+1
 			p.Apply(next.UnixNano(), e, nil)
 		}
@@ -255,7 +255,7 @@ func scrapeSamples(set *collectors.Set, at, last time.Time, first, messages int6
 			}
 		case healthyValues[d] != 0:
 			add(d.Name, healthyValues[d])
-		case d == self.Mismatch || d == self.OriginLag || d == self.Epoch || d == self.ReplayRemaining || d == self.ReplayRate || d.Type == metric.TypeCounter:
+		case d == self.Mismatch || d == self.OriginLag || d == self.Epoch || d == self.ReplayMessagesLeft || d == self.ReplayRate || d.Type == metric.TypeCounter:
 			add(d.Name, 0, labelPairs...)
 		default:
 			add(d.Name, 1, labelPairs...)
@@ -267,7 +267,7 @@ func scrapeSamples(set *collectors.Set, at, last time.Time, first, messages int6
 // healthyValues holds typical metric values of a healthy exporter.
 var healthyValues = map[*metric.Def]float64{
 	self.ResidentMemory: 120e6, self.MemoryLimit: 512e6, self.OpenFiles: 18, self.MaxFiles: 1024, self.Goroutines: 42,
-	self.CheckpointAge: 12, self.CheckpointDuration: 0.02, self.CheckpointSize: 4e6, self.Lag: 12, self.ReplayLeft: 90, self.BrokerClock: 0.002,
+	self.CheckpointAge: 12, self.CheckpointDuration: 0.02, self.CheckpointSize: 4e6, self.Lag: 12, self.ReplaySecondsLeft: 90, self.BrokerClock: 0.002,
 }
 
 // formatBound formats a bucket bound as Prometheus stores it.

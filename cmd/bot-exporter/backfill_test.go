@@ -193,7 +193,7 @@ func TestBackfillKeepsSamplesOfOtherTargets(t *testing.T) {
 		}
 		return true
 	})
-	require.Equal(t, 0, p.End(syscall.SIGTERM))
+	require.Equal(t, 0, p.Stop(syscall.SIGTERM))
 	p = start()
 	require.Equal(t, before, p.queryAt(now, all))
 	const ours = `count(bot_events_total{job="bots"})`

@@ -107,7 +107,7 @@ func TestDemoIgnoresAnInheritedPublicReceiverAddress(t *testing.T) {
 	t.Setenv("BOT_EXPORTER_RECEIVE_LISTEN_ADDRESS", ":0")
 	p := startProgram(t, "demo", "--chats-per-hour=1", "--web.listen-address=127.0.0.1:0", "--nats.embedded.address=127.0.0.1:0")
 	p.Find(regexp.MustCompile(`(Press Ctrl-C)`))
-	require.Zero(t, p.End(os.Interrupt))
+	require.Zero(t, p.Stop(os.Interrupt))
 	require.Contains(t, p.Err.String(), "ignoring BOT_EXPORTER_RECEIVE_LISTEN_ADDRESS=:0")
 }
 
@@ -135,7 +135,7 @@ func TestReloadAcceptsAndLogsAQuestionableSetting(t *testing.T) {
 	natsURL, _ := startBroker(t)
 	d := startServe(t, "--nats.url="+natsURL, "--storage.path="+t.TempDir(), "--config.file="+config)
 	require.NoError(t, os.WriteFile(config, []byte("events: {type_prefix: acme}"), 0o600))
-	d.Send(syscall.SIGHUP)
+	d.Signal(syscall.SIGHUP)
 	d.Find(regexp.MustCompile(`(reloaded configuration)`))
 	require.Regexp(t, `level=WARN .* msg="questionable configuration" .*line 1: events.type_prefix is`, d.Err.String())
 }

@@ -191,7 +191,7 @@ func (c *checker) checkMessage(where string, m eventfile.Message) {
 	var reject *event.Reject
 	for _, f := range findings {
 		if f.Reason != 0 {
-			reject = &event.Reject{Reason: f.Reason, Field: f.Field, Refused: f.Refused}
+			reject = &event.Reject{Reason: f.Reason, Field: f.Field, ReceiverRejected: f.Refused}
 			c.rejected += max(1, int(f.Refused))
 			c.events += max(1, int(f.Refused)) - 1
 		} else {

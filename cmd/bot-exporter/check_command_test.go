@@ -31,7 +31,7 @@ func TestCheckFollowsTheStreamUntilInterrupted(t *testing.T) {
 	p.Find(regexp.MustCompile(`message 1 +b web c +message.user +(opens the chat)`))
 	publish("message.bot", "")
 	p.Find(regexp.MustCompile(`message 2 +b web c +message.bot +(answers after)`))
-	require.Zero(t, p.End(os.Interrupt))
+	require.Zero(t, p.Stop(os.Interrupt))
 	require.Contains(t, p.Out.String(), "no csat.offered: User satisfaction: ")
 	require.NotContains(t, p.Out.String(), "no message.bot:")
 	require.Equal(t, "2 events, 0 rejected, 0 hints\n", p.Err.String())

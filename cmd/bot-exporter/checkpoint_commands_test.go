@@ -23,7 +23,7 @@ func stoppedExporter(t *testing.T) (url, dir string) {
 		p.publish(n)
 		d := startServe(t, "--nats.url="+url, "--storage.path="+dir)
 		d.waitForSequence(uint64(200 + 300*i))
-		require.Equal(t, 0, d.End(syscall.SIGTERM))
+		require.Equal(t, 0, d.Stop(syscall.SIGTERM))
 	}
 	return url, dir
 }
@@ -47,7 +47,7 @@ func TestServeFallsBackToAnOlderCheckpointIfTheNewestIsDamaged(t *testing.T) {
 	d.Ready()
 	require.EqualValues(t, 1, d.value("bot_exporter_checkpoint_rejected_total", `reason="checksum"`))
 	require.EqualValues(t, 500, d.value("bot_events_total")+d.value("bot_events_ignored_total")+d.value("bot_events_duplicate_total"))
-	require.Equal(t, 0, d.End(syscall.SIGTERM))
+	require.Equal(t, 0, d.Stop(syscall.SIGTERM))
 }
 
 // A backup of a running exporter must restore the checkpoint and the pseudonymization key in
@@ -62,7 +62,7 @@ func TestBackupRestoresCheckpointAndKey(t *testing.T) {
 	code, backup, text := runProgram(t, "", "checkpoint", "backup", "--storage.path="+dir)
 	require.Equal(t, 0, code, text)
 	require.Empty(t, text)
-	require.Equal(t, 0, d.End(syscall.SIGTERM))
+	require.Equal(t, 0, d.Stop(syscall.SIGTERM))
 	saved := writeTempFile(t, "backup.tar", backup)
 	code, text, _ = runProgram(t, "", "checkpoint", "verify", saved)
 	require.Equal(t, 0, code)
@@ -73,7 +73,7 @@ func TestBackupRestoresCheckpointAndKey(t *testing.T) {
 	begun := t.TempDir()
 	d = startServe(t, "--nats.url="+url, "--storage.path="+begun)
 	d.Ready()
-	require.Equal(t, 0, d.End(syscall.SIGTERM))
+	require.Equal(t, 0, d.Stop(syscall.SIGTERM))
 	before := checkpointFiles(t, begun)[0]
 	for name, c := range map[string]struct{ backup, to string }{"empty": {backup, t.TempDir()}, "begun": {backup, begun}, "tar": {string(byHand), t.TempDir()}} {
 		t.Run(name, func(t *testing.T) {
@@ -83,7 +83,7 @@ func TestBackupRestoresCheckpointAndKey(t *testing.T) {
 			d.Ready()
 			require.Contains(t, d.Err.String(), "sequence=500")
 			require.Equal(t, want, d.kpis())
-			require.Equal(t, 0, d.End(syscall.SIGTERM))
+			require.Equal(t, 0, d.Stop(syscall.SIGTERM))
 		})
 	}
 
@@ -91,7 +91,7 @@ func TestBackupRestoresCheckpointAndKey(t *testing.T) {
 	require.Equal(t, 0, code, text)
 	d = startServe(t, "--nats.url="+url, "--storage.path="+begun)
 	d.Ready()
-	require.Equal(t, 0, d.End(syscall.SIGTERM))
+	require.Equal(t, 0, d.Stop(syscall.SIGTERM))
 	code, _, text = runProgram(t, "", "users", "rekey", "--storage.path="+begun)
 	require.Equal(t, 0, code, text)
 	keys, err := filepath.Glob(filepath.Join(begun, "checkpoints", "users.key*"))

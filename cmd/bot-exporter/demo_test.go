@@ -44,7 +44,7 @@ func TestDemoFillsEveryModuleAndCleansUp(t *testing.T) {
 
 	caughtUp := d.value("bot_exporter_applied_sequence")
 	d.Until("live traffic arrives", func() bool { return d.value("bot_exporter_applied_sequence") > caughtUp })
-	require.Equal(t, 0, d.End(os.Interrupt))
+	require.Equal(t, 0, d.Stop(os.Interrupt))
 	left, err := filepath.Glob(filepath.Join(tmp, "*"))
 	require.NoError(t, err)
 	require.Empty(t, left)
@@ -55,7 +55,7 @@ func TestDemoCanBeInterruptedDuringStartup(t *testing.T) {
 	t.Setenv("TMPDIR", tmp)
 	p := startProgram(t, "demo", "--web.listen-address=127.0.0.1:0", "--nats.embedded.address=127.0.0.1:0", "--receive.listen-address=127.0.0.1:0")
 	p.Until("the demo has created its directory", func() bool { left, _ := filepath.Glob(filepath.Join(tmp, "*")); return len(left) > 0 })
-	require.Equal(t, 0, p.End(os.Interrupt))
+	require.Equal(t, 0, p.Stop(os.Interrupt))
 	left, err := filepath.Glob(filepath.Join(tmp, "*"))
 	require.NoError(t, err)
 	require.Empty(t, left)
@@ -66,6 +66,6 @@ func TestDemoFallsBackToAFreePort(t *testing.T) {
 	first := waitForListener(t, startProgram(t, "demo", "--web.listen-address=127.0.0.1:0", "--nats.embedded.address=127.0.0.1:0", "--receive.listen-address=127.0.0.1:0", "--chats-per-hour=10", "--log.level=info"))
 	second := waitForListener(t, startProgram(t, "demo", "--web.listen-address="+first.Address, "--nats.embedded.address=127.0.0.1:0", "--receive.listen-address=127.0.0.1:0", "--chats-per-hour=10", "--log.level=info"))
 	require.NotEqual(t, first.Address, second.Address)
-	require.Equal(t, 0, second.End(syscall.SIGTERM))
-	require.Equal(t, 0, first.End(syscall.SIGTERM))
+	require.Equal(t, 0, second.Stop(syscall.SIGTERM))
+	require.Equal(t, 0, first.Stop(syscall.SIGTERM))
 }

@@ -51,7 +51,7 @@ func partitionsCommand(app *kingpin.Application) (string, cli.Command) {
 			return 2, fmt.Errorf("--count=%d must be 1 or more", *count)
 		}
 		p := streams.Partitions{Count: *count, Prefix: *prefix, Published: source.Subjects,
-			Template: jetstream.StreamSettings{API: source.API, Name: source.Stream, MaxBytes: maxBytes(), MaxEvent: cfg.Events.MaxSize}}
+			Template: jetstream.StreamSettings{API: source.API, Name: source.Stream, MaxBytes: maxBytes(), MaxEventSize: cfg.Events.MaxSize}}
 		p.Template.Replicas, _ = strconv.Atoi(*replicas) // "auto" yields 0, which selects the replica count by cluster size.
 		mappings, err := partition.Mappings(p.Published, p.Prefix, p.Count)
 		if err != nil {

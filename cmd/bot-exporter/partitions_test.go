@@ -46,7 +46,7 @@ func TestPartitionedExportersCountEachEventOnce(t *testing.T) {
 		}
 	}
 
-	require.Equal(t, 0, second.End(syscall.SIGTERM))
+	require.Equal(t, 0, second.Stop(syscall.SIGTERM))
 	for flag, wantText := range map[string]string{
 		"--partition=0/2":  "--partition is 0/2, the checkpoint has 1/2; give each partition a storage path of its own",
 		"--partition=1/3":  "--partition is 1/3, the checkpoint has 1/2",

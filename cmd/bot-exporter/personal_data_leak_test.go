@@ -129,7 +129,7 @@ func TestPersonalDataDoesNotLeak(t *testing.T) {
 		return len(files) > 0 && strings.HasSuffix(files[len(files)-1], fmt.Sprintf("%020d.snap", sent))
 	})
 	nc.Close()
-	require.Equal(t, 0, d.End(syscall.SIGTERM))
+	require.Equal(t, 0, d.Stop(syscall.SIGTERM))
 	saved()
 	require.Contains(t, d.Err.String(), "level=DEBUG")
 	clean("log", d.Err.String()+d.Out.String(), false)

@@ -108,7 +108,7 @@ func TestPrometheusScrapesExactValuesInEveryFormat(t *testing.T) {
 				p.waitForValue("sum(histogram_count(bot_csat_score))", metricValue(text, "bot_csat_score_count"))
 				p.waitForValue("sum(histogram_sum(bot_csat_score))", metricValue(text, "bot_csat_score_sum"))
 			}
-			require.Equal(t, 0, p.End(syscall.SIGTERM))
+			require.Equal(t, 0, p.Stop(syscall.SIGTERM))
 		})
 	}
 }

@@ -62,7 +62,7 @@ func TestReceiverEnforcesBasicAuth(t *testing.T) {
 		require.Equal(t, http.StatusAccepted, postEvent(t, address, "1", func(req *http.Request) { req.SetBasicAuth("shop", "secret") }))
 	}
 	d.Until("the metrics are served without authentication", func() bool { return d.value("bot_events_total") == 1 })
-	require.Zero(t, r.End(os.Interrupt))
+	require.Zero(t, r.Stop(os.Interrupt))
 }
 
 // receiverAddress extracts the receiver's listen address from the log of serve.
@@ -94,7 +94,7 @@ func TestServeCountsReceivedEventsOnceAcrossRestarts(t *testing.T) {
 		if i%2 == 0 {
 			d.Kill()
 		} else {
-			require.Zero(t, d.End(syscall.SIGTERM))
+			require.Zero(t, d.Stop(syscall.SIGTERM))
 		}
 		d = startServe(t, append(flags, "--receive.listen-address="+address)...)
 	}
@@ -102,7 +102,7 @@ func TestServeCountsReceivedEventsOnceAcrossRestarts(t *testing.T) {
 	d.Until("all are counted", func() bool { return d.value("bot_events_total") >= senders*events+1 })
 	require.EqualValues(t, senders*events+1, d.value("bot_events_total"))
 	require.Positive(t, d.value("bot_exporter_receive_events_total", `protocol="cloudevents"`))
-	require.Zero(t, d.End(syscall.SIGTERM))
+	require.Zero(t, d.Stop(syscall.SIGTERM))
 }
 
 // turnTrace returns an OTLP request with one conversation turn, in which an agent calls the given

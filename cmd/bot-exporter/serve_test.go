@@ -24,10 +24,10 @@ func TestSecondExporterCannotUseTheSameStorage(t *testing.T) {
 	d := startServe(t, "--nats.url="+url, "--storage.path="+dir)
 	d.Ready()
 	second := startProgram(t, "serve", "--nats.url="+url, "--storage.path="+dir, "--web.listen-address=127.0.0.1:0")
-	require.Equal(t, 1, second.Code())
+	require.Equal(t, 1, second.ExitCode())
 	require.Contains(t, second.Err.String(), "in use by another process")
 	d.Ready()
-	require.Equal(t, 0, d.End(os.Interrupt))
+	require.Equal(t, 0, d.Stop(os.Interrupt))
 }
 
 func TestChangedSettingsKeepTotalsAndAreRecorded(t *testing.T) {
@@ -38,14 +38,14 @@ func TestChangedSettingsKeepTotalsAndAreRecorded(t *testing.T) {
 	d := startServe(t, flags...)
 	d.Ready()
 	before := d.kpis()
-	require.Equal(t, 0, d.End(syscall.SIGTERM))
+	require.Equal(t, 0, d.Stop(syscall.SIGTERM))
 	d = startServe(t, append(flags, "--time.zone=Asia/Tokyo", "--config.file="+writeTempFile(t, "c.yml", "limits: {agents: 1}"))...)
 	d.Ready()
 	require.Equal(t, before, d.kpis())
 	change := "time.zone: UTC -> Asia/Tokyo, limits.agents: 500 -> 1"
 	require.Contains(t, d.Err.String(), change)
 	require.Contains(t, d.Err.String(), "from_message=501")
-	require.Equal(t, 0, d.End(syscall.SIGTERM))
+	require.Equal(t, 0, d.Stop(syscall.SIGTERM))
 	code, out, text := runProgram(t, "", "checkpoint", "inspect", dir)
 	require.Equal(t, 0, code, text)
 	require.Contains(t, out, "from message 501 on: "+change)
@@ -59,7 +59,7 @@ func TestServeHaltsIfTheSubjectsChanged(t *testing.T) {
 	flags := []string{"--nats.url=" + url, "--storage.path=" + t.TempDir()}
 	d := startServe(t, flags...)
 	d.Ready()
-	require.Equal(t, 0, d.End(syscall.SIGTERM))
+	require.Equal(t, 0, d.Stop(syscall.SIGTERM))
 	d = startServe(t, append(flags, "--nats.subjects=bot.events.shop.web")...)
 	d.Until("the subject mismatch is reported", func() bool {
 		status, text := d.Get("/-/ready")
@@ -67,7 +67,7 @@ func TestServeHaltsIfTheSubjectsChanged(t *testing.T) {
 	})
 	require.EqualValues(t, 1, d.value("bot_exporter_stream_mismatch", `"subjects"`))
 	require.Empty(t, d.kpis())
-	require.Equal(t, 0, d.End(syscall.SIGTERM))
+	require.Equal(t, 0, d.Stop(syscall.SIGTERM))
 	d = startServe(t, flags...)
 	d.Ready()
 	require.EqualValues(t, 100, d.value("bot_exporter_applied_sequence"))
@@ -113,7 +113,7 @@ func TestServeExitsIfTheNATSClientGivesUp(t *testing.T) {
 	changed := opts.Clone()
 	changed.MaxControlLine = 64
 	require.NoError(t, s.ReloadOptions(changed))
-	require.Equal(t, 1, d.Code())
+	require.Equal(t, 1, d.ExitCode())
 	require.Contains(t, d.Err.String(), "the NATS client gave up the connection: nats: maximum control line exceeded")
 }
 
@@ -151,11 +151,11 @@ func TestServeWithEmbeddedNATSKeepsTotalsAcrossRestarts(t *testing.T) {
 	require.Equal(t, 0, code, text)
 	d.waitForSequence(300)
 	before := d.value("bot_events_total")
-	require.Equal(t, 0, d.End(syscall.SIGTERM))
+	require.Equal(t, 0, d.Stop(syscall.SIGTERM))
 	d = startServe(t, flags...)
 	d.Ready()
 	require.Equal(t, before, d.value("bot_events_total"))
-	require.Equal(t, 0, d.End(syscall.SIGTERM))
+	require.Equal(t, 0, d.Stop(syscall.SIGTERM))
 
 	// Some error messages advise removing the checkpoints. Doing so loses no events, because the
 	// stream still has them.
@@ -167,7 +167,7 @@ func TestServeWithEmbeddedNATSKeepsTotalsAcrossRestarts(t *testing.T) {
 	d = startServe(t, flags...)
 	d.Ready()
 	require.Equal(t, before, d.value("bot_events_total"))
-	require.Equal(t, 0, d.End(syscall.SIGTERM))
+	require.Equal(t, 0, d.Stop(syscall.SIGTERM))
 
 	// If the stream's data is lost, the exporter does not continue on an empty stream unless
 	// --on-stream-mismatch allows it.
@@ -177,7 +177,7 @@ func TestServeWithEmbeddedNATSKeepsTotalsAcrossRestarts(t *testing.T) {
 		status, text := d.Get("/-/ready")
 		return status == http.StatusServiceUnavailable && strings.Contains(text, "300 of its messages are counted") && strings.Contains(text, "--on-stream-mismatch=rebase")
 	})
-	require.Equal(t, 0, d.End(syscall.SIGTERM))
+	require.Equal(t, 0, d.Stop(syscall.SIGTERM))
 	for _, policy := range []string{"rebase", "reset"} {
 		if policy == "reset" {
 			before = 0
@@ -186,7 +186,7 @@ func TestServeWithEmbeddedNATSKeepsTotalsAcrossRestarts(t *testing.T) {
 		d = startServe(t, append(flags, "--on-stream-mismatch="+policy)...)
 		d.Ready()
 		require.Equal(t, before, d.value("bot_events_total"))
-		require.Equal(t, 0, d.End(syscall.SIGTERM))
+		require.Equal(t, 0, d.Stop(syscall.SIGTERM))
 	}
 }
 
@@ -222,7 +222,7 @@ func TestReloadAppliesRuntimeSettings(t *testing.T) {
 	failures := 0
 	hangUp := func() {
 		t.Helper()
-		d.Send(syscall.SIGHUP)
+		d.Signal(syscall.SIGHUP)
 		failures++
 		d.Until("the error is reported", func() bool { return strings.Count(d.Err.String(), "cannot reload configuration") == failures })
 		require.Zero(t, d.value("bot_exporter_config_last_reload_successful"))
@@ -239,7 +239,7 @@ func TestReloadAppliesRuntimeSettings(t *testing.T) {
 	require.False(t, debugging())
 
 	write("limits: {agents: 3}\nlog: {level: debug}\ncheckpoint: {interval: 10ms}\n")
-	d.Send(syscall.SIGHUP)
+	d.Signal(syscall.SIGHUP)
 	d.Until("a checkpoint is written", func() bool { return saved("100") })
 	d.Until("the new log level applies", debugging)
 	d.Until("the setting that needs a restart is logged", func() bool { return strings.Contains(d.Err.String(), "limits.agents: 500 -> 3") })
@@ -251,7 +251,7 @@ func TestReloadAppliesRuntimeSettings(t *testing.T) {
 	printed := d.Err.String()
 	p.publish(10)
 	d.waitForSequence(110)
-	require.Equal(t, 0, d.End(syscall.SIGTERM))
+	require.Equal(t, 0, d.Stop(syscall.SIGTERM))
 	require.Equal(t, printed, d.Err.String(), "nothing may be logged at level error")
 }
 

@@ -61,7 +61,7 @@ func TestSimulatePrintsEventsAtARate(t *testing.T) {
 
 	p := startProgram(t, "simulate", "--output=-", "--rate=200")
 	p.Until("events are printed", func() bool { return strings.Count(p.Out.String(), "\n") > 3 })
-	require.Equal(t, 0, p.End(os.Interrupt))
+	require.Equal(t, 0, p.Stop(os.Interrupt))
 }
 
 // simulationStats summarizes the output of a simulate run.

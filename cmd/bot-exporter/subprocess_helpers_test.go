@@ -41,7 +41,7 @@ func runProgram(t *testing.T, stdin string, args ...string) (code int, stdout, s
 	cmd := proctest.Self(asProgram+"=1", args...)
 	cmd.Stdin = strings.NewReader(stdin)
 	p := proctest.Start(t, cmd)
-	return p.Code(), p.Out.String(), p.Err.String()
+	return p.ExitCode(), p.Out.String(), p.Err.String()
 }
 
 // serverProcess is a subprocess that serves HTTP.

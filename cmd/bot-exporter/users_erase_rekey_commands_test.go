@@ -32,7 +32,7 @@ func exporterWithUsers(t *testing.T, flags ...string) (url string, nc *nats.Conn
 		d := startServe(t, append(flags, "--nats.url="+url, "--storage.path="+dir)...)
 		d.Ready()
 		require.Equal(t, 3.0+1, d.value("bot_users_active", `window="30d"`), "ann has two devices")
-		require.Equal(t, 0, d.End(syscall.SIGTERM))
+		require.Equal(t, 0, d.Stop(syscall.SIGTERM))
 		publishUserMessage(t, nc, fmt.Sprint("2-", len(checkpointFiles(t, dir))), "bob", "desktop")
 	}
 	return url, nc, dir
@@ -68,7 +68,7 @@ func TestUsersEraseRemovesUsersAndKeepsTotals(t *testing.T) {
 	code, _, text := runProgram(t, "ann\n", "users", "erase", storage, key, "--bot=shop")
 	require.Equal(t, 1, code)
 	require.Contains(t, text, "in use by another process")
-	require.Equal(t, 0, d.End(syscall.SIGTERM))
+	require.Equal(t, 0, d.Stop(syscall.SIGTERM))
 	generations := len(checkpointFiles(t, dir))
 	require.Greater(t, generations, 1)
 
@@ -115,7 +115,7 @@ func TestUsersEraseRemovesUsersAndKeepsTotals(t *testing.T) {
 	d.Ready()
 	require.Equal(t, withoutUserGauges(before), withoutUserGauges(d.kpis()))
 	require.Equal(t, 1.0, d.value("bot_users_active", `window="30d"`), "bob")
-	require.Equal(t, 0, d.End(syscall.SIGTERM))
+	require.Equal(t, 0, d.Stop(syscall.SIGTERM))
 }
 
 // A signal stops the users commands immediately, unless they have started to write.
@@ -176,7 +176,7 @@ func TestUsersRekeyResetsDistinctUsersAndKeepsTotals(t *testing.T) {
 	d := startServe(t, "--nats.url="+url, storage)
 	d.Ready()
 	before := d.kpis()
-	require.Equal(t, 0, d.End(syscall.SIGTERM))
+	require.Equal(t, 0, d.Stop(syscall.SIGTERM))
 	old, err := os.ReadFile(own)
 	require.NoError(t, err)
 
@@ -200,7 +200,7 @@ func TestUsersRekeyResetsDistinctUsersAndKeepsTotals(t *testing.T) {
 		require.Equal(t, started+1, d.value("bot_chats_started_total"), "a chat must not continue across a key change")
 		started++
 		before = d.kpis()
-		require.Equal(t, 0, d.End(syscall.SIGTERM))
+		require.Equal(t, 0, d.Stop(syscall.SIGTERM))
 	}
 	now, err := os.ReadFile(own)
 	require.NoError(t, err)

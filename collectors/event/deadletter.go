@@ -35,7 +35,7 @@ const maxRejectedEvents = 1_000_000
 // rejected. The message carries the reason, kind, field and count from r.
 func (r *Reject) DeadLetter(source, id string) ([]byte, error) {
 	data := deadLetterData{Error: "refused by the receiver: " + r.Error(), Reason: r.Reason.String(), Kind: r.Kind.String(), Field: r.Field,
-		Times: min(r.Refused, maxRejectedEvents)}
+		Times: min(r.ReceiverRejected, maxRejectedEvents)}
 	return json.Marshal(deadLetter{"1.0", id, source, DeadLetter, data})
 }
 
@@ -47,7 +47,7 @@ func parseDeadLetter(payload []byte) *Reject {
 		return nil
 	}
 	d := letter.Data
-	r := &Reject{Reason: ParseReason(d.Reason), Kind: Kind(kindNames.find(d.Kind)), Refused: d.Times}
+	r := &Reject{Reason: ParseReason(d.Reason), Kind: Kind(kindNames.find(d.Kind)), ReceiverRejected: d.Times}
 	if at := slices.Index(paths[:], d.Field); at >= 0 {
 		r.Field = paths[at]
 	}

@@ -9,7 +9,7 @@ type Reject struct {
 	Kind   Kind   // the event's kind; None if the type attribute is unknown or was not checked
 	Field  string // path of the field, such as "data.bot"; empty if no field is at fault
 
-	Refused uint64 // number of events that the HTTP receiver rejected, if the message is its DeadLetter; otherwise 0
+	ReceiverRejected uint64 // number of events that the HTTP receiver rejected, if the message is its DeadLetter; otherwise 0
 }
 
 func (r *Reject) Error() string {

@@ -14,7 +14,7 @@ type amount struct{ whole, nano uint64 }
 
 // NewFreeFormAmountVec returns an amount counter with at least one free-form label. The limits work
 // as in NewFreeFormCounterVec.
-func NewFreeFormAmountVec(d *Def, p *Pairs, overflow *Rows, limits ...*LabelLimit) *FreeFormAmountVec {
+func NewFreeFormAmountVec(d *Def, p *Pairs, overflow *SparseCounterVec, limits ...*LabelLimit) *FreeFormAmountVec {
 	return &FreeFormAmountVec{freeFormFamily: newFreeFormFamily(d, p, overflow, limits)}
 }
 

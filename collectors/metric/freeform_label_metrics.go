@@ -19,7 +19,7 @@ type freeFormFamily struct {
 	pairs      *Pairs
 	limits     []boundLimit
 	preLimited []int // positions of the labels, such as device, whose cardinality limit the caller enforces
-	overflow   *Rows
+	overflow   *SparseCounterVec
 	rows       [maxExtraLabels]Row // overflow counter for each free-form label
 	index      map[seriesKey]uint32
 	keys       []seriesKey
@@ -37,7 +37,7 @@ type seriesKey struct {
 	values [maxExtraLabels]string
 }
 
-func newFreeFormFamily(d *Def, p *Pairs, overflow *Rows, limits []*LabelLimit) freeFormFamily {
+func newFreeFormFamily(d *Def, p *Pairs, overflow *SparseCounterVec, limits []*LabelLimit) freeFormFamily {
 	extra := d.extraLabels()
 	if len(extra) > maxExtraLabels {
 		panic("BUG: too many labels: " + d.String())
@@ -190,7 +190,7 @@ type FreeFormCounterVec struct {
 
 // NewFreeFormCounterVec returns a counter with at least one free-form label. For any free-form
 // label that has no LabelLimit among the arguments, the caller must limit the cardinality itself.
-func NewFreeFormCounterVec(d *Def, p *Pairs, overflow *Rows, limits ...*LabelLimit) *FreeFormCounterVec {
+func NewFreeFormCounterVec(d *Def, p *Pairs, overflow *SparseCounterVec, limits ...*LabelLimit) *FreeFormCounterVec {
 	return &FreeFormCounterVec{freeFormFamily: newFreeFormFamily(d, p, overflow, limits)}
 }
 
@@ -242,7 +242,7 @@ type FreeFormHistogramVec struct {
 
 // NewFreeFormHistogramVec returns a histogram with at least one free-form label. For any free-form
 // label that has no LabelLimit among the arguments, the caller must limit the cardinality itself.
-func NewFreeFormHistogramVec(d *Def, p *Pairs, overflow *Rows, limits ...*LabelLimit) *FreeFormHistogramVec {
+func NewFreeFormHistogramVec(d *Def, p *Pairs, overflow *SparseCounterVec, limits ...*LabelLimit) *FreeFormHistogramVec {
 	return &FreeFormHistogramVec{newFreeFormFamily(d, p, overflow, limits), histograms{bounds: d.Buckets}}
 }
 

@@ -19,7 +19,7 @@ var (
 // freeFormFixture has two families and two label limits. Both families share the limit on models.
 type freeFormFixture struct {
 	pairs    *Pairs
-	overflow *Rows
+	overflow *SparseCounterVec
 	calls    *FreeFormCounterVec
 	seconds  *FreeFormHistogramVec
 	limits   []*LabelLimit
@@ -27,7 +27,7 @@ type freeFormFixture struct {
 
 func newFreeFormFixture() *freeFormFixture {
 	p := NewPairs(10, 10)
-	o := &freeFormFixture{pairs: p, overflow: NewRows(overflowDef, p)}
+	o := &freeFormFixture{pairs: p, overflow: NewSparseCounterVec(overflowDef, p)}
 	models, tools := NewLabelLimit("models", 2, model), NewLabelLimit("tools", 2, tool)
 	o.calls = NewFreeFormCounterVec(Counter("bot_test_total", "Test.", model, kind, tool), p, o.overflow, models, tools)
 	o.seconds = NewFreeFormHistogramVec(Histogram("bot_test_seconds", "Test.", []float64{1, 2}, model), p, o.overflow, models)
@@ -95,7 +95,7 @@ func TestFreeFormLimitsAreSharedAndSurviveRestart(t *testing.T) {
 
 func TestPreLimitedOtherCountsAsOverflow(t *testing.T) {
 	p := NewPairs(1, 1)
-	overflow := NewRows(overflowDef, p)
+	overflow := NewSparseCounterVec(overflowDef, p)
 	c := NewFreeFormCounterVec(Counter("bot_test_total", "Test.", model, tool), p, overflow)
 	pair, _, _ := p.Intern("shop", "web", 1)
 	c.Inc(pair, 1, "small", Other)
@@ -144,7 +144,7 @@ func TestLabelLimitCountsCombinationsPerScope(t *testing.T) {
 func TestEmptyValueOfOrNoneLabelIsExemptFromLimits(t *testing.T) {
 	p := NewPairs(1, 1)
 	fault := FreeFormLabel("fault", 1, PerBotAndChannel).OrNone()
-	c := NewFreeFormCounterVec(Counter("bot_test_total", "Test.", model, fault), p, NewRows(overflowDef, p),
+	c := NewFreeFormCounterVec(Counter("bot_test_total", "Test.", model, fault), p, NewSparseCounterVec(overflowDef, p),
 		NewLabelLimit("models", 1, model), NewLabelLimit("faults", 1, fault))
 	pair, _, _ := p.Intern("shop", "web", 1)
 	for _, v := range []string{"", "late", "", "broken", ""} {
@@ -167,7 +167,7 @@ func TestLegacyAmountsLoadFromMillionths(t *testing.T) {
 	w.String("small")
 	w.Uint(12_345_678)
 	w.Int(7) // start time of the series
-	c := NewFreeFormAmountVec(Counter("bot_test_total", "Test.", model), p, NewRows(overflowDef, p), NewLabelLimit("models", 1, model))
+	c := NewFreeFormAmountVec(Counter("bot_test_total", "Test.", model), p, NewSparseCounterVec(overflowDef, p), NewLabelLimit("models", 1, model))
 	r := codec.NewVersionReader(3, w.Bytes())
 	c.Load(r)
 	require.NoError(t, r.Close())

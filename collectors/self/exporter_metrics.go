@@ -24,11 +24,11 @@ var (
 		"Unix time at which NATS stored the first message applied: the KPIs count from there.")
 	LastEvent = gauge("bot_exporter_last_event_timestamp_seconds",
 		"Unix time at which NATS stored the last event applied.")
-	ReplayRemaining = gauge("bot_exporter_replay_remaining_messages",
+	ReplayMessagesLeft = gauge("bot_exporter_replay_remaining_messages",
 		"Messages left to apply before the KPIs are shown.")
 	ReplayRate = gauge("bot_exporter_replay_rate",
 		"Messages applied per second while catching up.")
-	ReplayLeft = gauge("bot_exporter_replay_left_seconds",
+	ReplaySecondsLeft = gauge("bot_exporter_replay_left_seconds",
 		"Estimated time until the exporter has caught up.")
 	Mismatch = gauge("bot_exporter_stream_mismatch",
 		"1 when the stream is not the one that was counted, by the field that differs.",
@@ -106,7 +106,7 @@ var Up = gauge("up", "1 when the last scrape of the target succeeded, else 0.")
 // Defs returns the definitions of the exporter's own metrics.
 func Defs() []*metric.Def {
 	return []*metric.Def{
-		BuildInfo, Ready, Connected, Lag, AppliedSequence, FirstEvent, LastEvent, ReplayRemaining, ReplayRate, ReplayLeft,
+		BuildInfo, Ready, Connected, Lag, AppliedSequence, FirstEvent, LastEvent, ReplayMessagesLeft, ReplayRate, ReplaySecondsLeft,
 		Mismatch, Epoch, BrokerLost, Redelivered, Partitions, Misplaced,
 		CheckpointAge, CheckpointDuration, CheckpointSize, CheckpointFailures, CheckpointRejected, WatermarkFailures,
 		ConfigReloaded, ConfigReloadTime, ApplyDuration, ScrapeDuration, BrokerClock, StalledUntil, OriginLag, TimeZone,

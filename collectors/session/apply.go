@@ -30,11 +30,11 @@ func (t *State) Apply(e *event.Event, stored int64) *Fact {
 		f.Session = c.session
 		known = c.isKnown()
 		if sender := f.Kind.Sender(); sender != 0 {
-			f.Part = c.trackMessage(sender, message)
+			f.IsContinuation = c.trackMessage(sender, message)
 		}
 	}
 	user := t.identify(f, c)
-	t.see(f, c, user)
+	t.recordUserActivity(f, c, user)
 	if c != nil {
 		t.update(f, i, c, key)
 		if !known && c.isKnown() {
@@ -119,9 +119,9 @@ func (t *State) recordClosed(f *Fact, c Chat) {
 	}
 }
 
-// see records the activity of the event's user. A handover request from an unknown user is
+// recordUserActivity records the activity of the event's user. A handover request from an unknown user is
 // attributed to the next user who is seen in the chat.
-func (t *State) see(f *Fact, c *chat, w identity) {
+func (t *State) recordUserActivity(f *Fact, c *chat, w identity) {
 	if !f.Kind.Has(event.SeesUser) {
 		return
 	}
@@ -144,11 +144,11 @@ func (t *State) see(f *Fact, c *chat, w identity) {
 	f.Seen = true
 	f.Device, f.Browser = labelText(t.devices, g.device), labelText(t.browsers, g.browser)
 	s := t.users.see(id, g, min(f.At, t.clock), asks)
-	f.NewUser, f.Returns = s.fresh, s.returns
+	f.NewUser, f.IsReturnVisit = s.fresh, s.returns
 	if s.newHour { // within the same hour, the person's last-seen hour is already up to date
 		t.users.touch(w.key, s.last)
 	}
-	if f.Kind == event.MessageUser && !f.Part {
+	if f.Kind == event.MessageUser && !f.IsContinuation {
 		t.days.add(id, f.Pair, 1)
 	}
 }
@@ -164,19 +164,19 @@ func (t *State) update(f *Fact, i uint32, c *chat, key uint64) {
 	}
 	switch f.Kind {
 	case event.MessageUser:
-		if !f.Part {
+		if !f.IsContinuation {
 			t.applyUserMessage(f, c)
 		}
 	case event.ElementClicked:
 		c.set(flagOperatorButton, f.Operator)
 		c.set(flagNewReply, true)
 	case event.MessageBot:
-		if !f.Part {
+		if !f.IsContinuation {
 			t.applyBotMessage(f, c)
 		}
 		c.applyBotFlags(f)
 	case event.MessageOperator:
-		if !f.Part {
+		if !f.IsContinuation {
 			t.accept(f, i, c)
 			t.answer(f, c)
 			t.recordFirstResponse(f, c, f.At)

@@ -27,18 +27,18 @@ type Fact struct {
 	Initiator       Initiator       // the chat's initiator, if this event starts a chat
 	ProactiveResult ProactiveResult // Replied if this event starts a chat by replying to a proactive message
 
-	Seen    bool   // the event counts as activity of a known user
-	NewUser bool   // the user was seen for the first time
-	Returns bool   // the event starts a return visit
-	Device  string // the user's device label
-	Browser string // the user's browser label
+	Seen          bool   // the event counts as activity of a known user
+	NewUser       bool   // the user was seen for the first time
+	IsReturnVisit bool   // the event starts a return visit
+	Device        string // the user's device label
+	Browser       string // the user's browser label
 
-	Part          bool // the event continues a streamed or edited message that was already counted
-	NewFallback   bool // a bot message was marked as a fallback; set only once, even if the message has several parts
-	NewReviewable bool // a bot message was marked as reviewable; set only once, even if the message has several parts
+	IsContinuation bool // the event continues a streamed or edited message that was already counted
+	NewFallback    bool // a bot message was marked as a fallback; set only once, even if the message has several parts
+	NewReviewable  bool // a bot message was marked as reviewable; set only once, even if the message has several parts
 
-	Answers  bool  // the event completes a question and its answer, so Response is set
-	Response int64 // nanoseconds from the first unanswered user message to the answer
+	IsFirstAnswer bool  // the event completes a question and its answer, so Response is set
+	Response      int64 // nanoseconds from the first unanswered user message to the answer
 
 	Recontacts Outcome // outcome of the user's previous chat, if this chat is a repeat contact
 
@@ -47,16 +47,16 @@ type Fact struct {
 	Accepted     bool        // the event completes a takeover request and its acceptance, so Wait is set
 	Wait         int64       // nanoseconds from the takeover request to its acceptance
 
-	Responds      bool  // the human agent wrote for the first time after the chat's first takeover request
-	FirstResponse int64 // nanoseconds from the first takeover request to the human agent's first message
+	IsFirstOperatorResponse bool  // the human agent wrote for the first time after the chat's first takeover request
+	FirstResponse           int64 // nanoseconds from the first takeover request to the human agent's first message
 
 	FirstRating bool         // the event is the first rating of its message, as far as the state remembers
 	ChangedFrom event.Rating // the previous rating, if the event changed it
 	RatedAgent  event.Agent  // the agent that a first rating is attributed to
 
-	Vote      event.Score // CSAT rating on the scale from 1 to 5
-	FirstVote bool        // the event is the first CSAT rating of its chat, as far as the state remembers
-	VoteFrom  event.Score // the previous CSAT rating, if the event changed it
+	CSAT         event.Score // CSAT rating on the scale from 1 to 5
+	FirstCSAT    bool        // the event is the first CSAT rating of its chat, as far as the state remembers
+	PreviousCSAT event.Score // the previous CSAT rating, if the event changed it
 }
 
 // Chat summarizes a closed chat.
@@ -67,7 +67,7 @@ type Chat struct {
 	ProactiveResult ProactiveResult // Ignored if the user never replied to a proactive message, otherwise NotProactive
 	Reason          Reason
 	Outcome         Outcome
-	Mix             Mix
+	Mix             RatingSummary
 	Topic           string // most recently reported topic, or empty
 	Duration        int64  // nanoseconds
 	Messages        int64  // number of user messages
@@ -159,12 +159,12 @@ func (o Outcome) String() string {
 	return [...]string{"", "escalated", "unengaged", "resolved", "transferred", "abandoned", "contained", ""}[min(o, 7)]
 }
 
-// Mix summarizes the ratings given in a chat. Neutral ratings are ignored.
-type Mix uint8
+// RatingSummary summarizes the ratings given in a chat. Neutral ratings are ignored.
+type RatingSummary uint8
 
 // Possible rating mixes of a chat.
 const (
-	OnlyPositive Mix = iota + 1
+	OnlyPositive RatingSummary = iota + 1
 	MorePositive
 	Balanced
 	MoreNegative
@@ -172,6 +172,6 @@ const (
 	NoFeedback
 )
 
-func (m Mix) String() string {
+func (m RatingSummary) String() string {
 	return [...]string{"", "only_positive", "more_positive", "balanced", "more_negative", "only_negative", "none", ""}[min(m, 7)]
 }

@@ -7,7 +7,7 @@ import "github.com/bot-exporter/bot-exporter/collectors/event"
 func (t *State) recordFirstResponse(f *Fact, c *chat, at int64) {
 	if c.has(flagTakeover) && !c.has(flagResponded) {
 		c.set(flagResponded, true)
-		f.Responds, f.FirstResponse = true, max(0, at-c.requested)
+		f.IsFirstOperatorResponse, f.FirstResponse = true, max(0, at-c.requested)
 	}
 }
 

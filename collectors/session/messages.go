@@ -27,7 +27,7 @@ func (t *State) applyUserMessage(f *Fact, c *chat) {
 		return
 	}
 	if c.has(flagEarlyAnswer) && c.answer.recent(t.clock) && c.answer.at > f.At {
-		f.Answers, f.Response = true, c.answer.at-f.At
+		f.IsFirstAnswer, f.Response = true, c.answer.at-f.At
 		// The answer that arrived before this question becomes the start of the bot's latest reply.
 		// Fallbacks in earlier bot messages no longer count, and an earlier click does not end the
 		// reply.
@@ -49,7 +49,7 @@ func (t *State) applyBotMessage(f *Fact, c *chat) {
 		return
 	}
 	t.answer(f, c)
-	if c.set(flagEarlyAnswer, !f.Answers); !f.Answers {
+	if c.set(flagEarlyAnswer, !f.IsFirstAnswer); !f.IsFirstAnswer {
 		c.answer = pending{f.At, t.clock}
 	}
 	if c.has(flagNewReply) {
@@ -78,7 +78,7 @@ func (c *chat) applyBotFlags(f *Fact) {
 // human agent has left the chat.
 func (t *State) answer(f *Fact, c *chat) {
 	if c.has(flagUnanswered) {
-		f.Answers, f.Response = true, max(0, f.At-c.unanswered)
+		f.IsFirstAnswer, f.Response = true, max(0, f.At-c.unanswered)
 		c.set(flagUnanswered, false)
 		if f.Kind == event.MessageBot {
 			c.set(flagOperator, false)

@@ -96,7 +96,7 @@ func TestVersion1ChatsContinueAfterRestore(t *testing.T) {
 	require.Equal(t, []float64{6, 1}, state.OpenChats(nil, 0))
 	require.Equal(t, []float64{1, 0}, state.Waiting(nil, 0))
 	require.Equal(t, []float64{900, 0}, state.OldestWait(nil, 0))
-	for _, c := range []Cohort{CohortNew, CohortReturning, CohortAsked} {
+	for _, c := range []Cohort{CohortNew, CohortReturning, CohortRequestedHandover} {
 		require.EqualValues(t, map[Cohort]int{CohortNew: 1}[c], state.CohortSize(0, c, 0, 0), c)
 	}
 
@@ -106,10 +106,10 @@ func TestVersion1ChatsContinueAfterRestore(t *testing.T) {
 	}
 	seen := apply(event.MessageUser, "quiet", "ada")
 	require.False(t, seen.NewUser, "the user was restored")
-	require.False(t, seen.Returns, "the visit continues")
+	require.False(t, seen.IsReturnVisit, "the visit continues")
 	require.Equal(t, NotStarted, seen.Initiator, "the chat had already started")
 	answer := apply(event.MessageBot, "question", "")
-	require.True(t, answer.Answers)
+	require.True(t, answer.IsFirstAnswer)
 	require.Equal(t, int64(8*time.Minute), answer.Response)
 	require.Equal(t, event.CauseAfterFallback, apply(event.HandoverRequested, "fallback", "").Cause)
 	require.Equal(t, event.CauseOperatorButton, apply(event.HandoverRequested, "button", "").Cause)

@@ -116,7 +116,7 @@ func (c *chat) outcome(reported Outcome) Outcome {
 	return Contained
 }
 
-func (c *chat) mix() Mix {
+func (c *chat) mix() RatingSummary {
 	p, n := c.positive, c.negative
 	switch {
 	case p == 0 && n == 0:

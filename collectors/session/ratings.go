@@ -135,11 +135,11 @@ func (c *chat) count(r event.Rating, by int32) {
 func (t *State) applyCSAT(f *Fact, chat uint64) {
 	r := &t.ratings
 	v := r.csat.Touch(chat, t.clock, t.clock-r.window)
-	f.Vote, f.FirstVote = f.Event.CSATRating(), v.score == 0
-	if !f.FirstVote && v.score != f.Vote {
-		f.VoteFrom = v.score
+	f.CSAT, f.FirstCSAT = f.Event.CSATRating(), v.score == 0
+	if !f.FirstCSAT && v.score != f.CSAT {
+		f.PreviousCSAT = v.score
 	}
-	v.score = f.Vote
+	v.score = f.CSAT
 	for r.csat.Len() > r.max {
 		r.csat.DropOldest()
 	}

@@ -10,10 +10,10 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
-// Continue applies a change of settings by moving the contents of the old State into t, which was
+// MigrateFrom applies a change of settings by moving the contents of the old State into t, which was
 // created with the new settings. They apply from the next message on. Both states must have the
 // same (bot, channel) pairs and hash key. The old State must not be used afterwards.
-func (t *State) Continue(old *State) {
+func (t *State) MigrateFrom(old *State) {
 	t.clock, t.doubted = old.clock, old.doubted
 	t.dedup.known = old.dedup.known
 	t.ratings.messages, t.ratings.csat = old.ratings.messages, old.ratings.csat

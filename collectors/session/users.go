@@ -225,12 +225,12 @@ func (u *users) groupOf(k groupKey) uint32 {
 type Cohort uint8
 
 // Cohorts of users. The engagement module reports new, returning and active users. The handover
-// module reports CohortAsked, the users who asked for a human agent.
+// module reports CohortRequestedHandover, the users who asked for a human agent.
 const (
 	CohortNew Cohort = iota + 1
 	CohortReturning
 	CohortActive
-	CohortAsked
+	CohortRequestedHandover
 )
 
 func (c Cohort) String() string {
@@ -267,7 +267,7 @@ func (t *State) CohortSize(p metric.Pair, c Cohort, window int, now int64) uint3
 	switch c {
 	case CohortReturning:
 		h = &t.users.cohorts[p].returned
-	case CohortAsked:
+	case CohortRequestedHandover:
 		h = &t.users.cohorts[p].asked
 	}
 	return h.sum(window, t.users.windows[window], t.hourAt(now))

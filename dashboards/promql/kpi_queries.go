@@ -17,7 +17,7 @@ func (s Selector) In(w Window, by ...metric.Label) Expr {
 	case s.def.Type != metric.TypeGauge:
 		return s.Increase(w).Sum(by...)
 	case s.scope.Historical && collectors.Series{Metric: s.def}.Windowed():
-		return s.Newest(by...)
+		return s.LastAcrossInstances(by...)
 	default:
 		return s.Now().Sum(by...)
 	}
@@ -33,7 +33,7 @@ func (s Scope) KPI(k collectors.KPI, w, ago Window, by ...metric.Label) Expr {
 	e := s.kpi(k, w, ago, by)
 	// Only counts of ratings over the selected range need the upgrade check below. A ratio of
 	// ratings is valid even if some ratings are missing.
-	if w != Range || !k.Part.IsNetChange() || k.Whole.IsNetChange() {
+	if w != Range || !k.Numerator.IsNetChange() || k.Denominator.IsNetChange() {
 		return e
 	}
 	s.BotChannel = nil
@@ -43,17 +43,17 @@ func (s Scope) KPI(k collectors.KPI, w, ago Window, by ...metric.Label) Expr {
 }
 
 func (s Scope) kpi(k collectors.KPI, w, ago Window, by []metric.Label) Expr {
-	part := s.Count(k.Part, w, ago, by...)
-	if len(k.Whole.Series) == 0 {
-		if first := k.Part.Series[0]; len(k.Part.Series) > 1 || first.Read == collectors.ReadChange {
+	part := s.Count(k.Numerator, w, ago, by...)
+	if len(k.Denominator.Series) == 0 {
+		if first := k.Numerator.Series[0]; len(k.Numerator.Series) > 1 || first.Read == collectors.ReadChange {
 			return part.Func("clamp_min", 0)
 		}
 		return part
 	}
-	if k.Within {
-		part = part.Or(s.zero(k.Part.Series[0].Metric, by))
+	if k.MissingIsZero {
+		part = part.Or(s.zero(k.Numerator.Series[0].Metric, by))
 	}
-	e := part.per(s.Count(k.Whole, w, ago, by...), s.MinCount)
+	e := part.per(s.Count(k.Denominator, w, ago, by...), s.MinCount)
 	if k.Bounds != nil {
 		e = e.Func("clamp", k.Bounds...)
 	}
@@ -144,7 +144,7 @@ func (s Scope) Series(from collectors.Series) Selector {
 
 // Buckets selects the buckets of the histogram that k averages.
 func (s Scope) Buckets(k collectors.KPI) Selector {
-	series := k.Part.Series[0]
+	series := k.Numerator.Series[0]
 	series.Read = collectors.ReadValue
 	return s.Series(series).Buckets()
 }
@@ -156,9 +156,9 @@ func (s Scope) Report(k collectors.KPI, length time.Duration, users string, by .
 	return s.KPI(k, For(length), "", by...).PromQL()
 }
 
-// Counted returns a query that has a result if an exporter exposed KPIs within the given duration
+// KPIsExposed returns a query that has a result if an exporter exposed KPIs within the given duration
 // before the evaluation time.
-func (s Scope) Counted(before time.Duration) (string, error) {
+func (s Scope) KPIsExposed(before time.Duration) (string, error) {
 	return s.Of(self.FirstEvent).EachOver("last_over_time", For(before)).Min().PromQL()
 }
 

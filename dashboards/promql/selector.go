@@ -207,17 +207,17 @@ func (s Selector) AtStart(ago Window) Selector {
 // Now returns the current values, with replicas merged.
 func (s Selector) Now() Expr { return s.mergeReplicas(s.series() + s.offset) }
 
-// Latest returns the last value of each series within a window, so it includes exporters that have
+// LastOverTime returns the last value of each series within a window, so it includes exporters that have
 // since stopped.
-func (s Selector) Latest(w Window) Expr {
+func (s Selector) LastOverTime(w Window) Expr {
 	return s.mergeReplicas("last_over_time(" + s.series() + "[" + string(w) + "]" + s.offset + ")")
 }
 
-// Newest sums the most recent values from the last six hours, because an exporter may be down at
+// LastAcrossInstances sums the most recent values from the last six hours, because an exporter may be down at
 // the evaluation time. To count an exporter that changed its address only once, it sums over
 // instances at each minute and takes the last minute that has a result. This reads 360 times as
 // many samples as [Selector.Now], so panels do not use it.
-func (s Selector) Newest(by ...metric.Label) Expr {
+func (s Selector) LastAcrossInstances(by ...metric.Label) Expr {
 	offset := s.offset
 	s.offset = ""
 	e := s.Now()

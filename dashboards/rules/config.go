@@ -20,8 +20,8 @@ type Config struct {
 	Selector string `yaml:"-"` // comma-separated matchers for all metrics, shared with the dashboards
 	Folder   string `yaml:"-"` // title of the Grafana folder, shared with the dashboards
 
-	Panels map[string]Panel `yaml:"-"` // the panel that shows each alert, keyed by alert name
-	Known  []string         `yaml:"-"` // UIDs of alerts that earlier runs may have provisioned in Grafana
+	Panels          map[string]Panel `yaml:"-"` // the panel that shows each alert, keyed by alert name
+	ProvisionedUIDs []string         `yaml:"-"` // UIDs of alerts that earlier runs may have provisioned in Grafana
 
 	Replicas         []string `yaml:"replica_labels" doc:"merges replicas: labels of targets, beside instance and pod, in which they differ; [instance] if there is no other"`
 	Anchored         bool     `yaml:"anchored" doc:"whole numbers instead of estimates; Prometheus needs the feature promql-extended-range-selectors"`

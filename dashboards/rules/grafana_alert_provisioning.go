@@ -83,7 +83,7 @@ func grafanaProvisioning(cfg Config, alerts []*Alert) provisioning {
 		}
 		p.Groups = append(p.Groups, g)
 	}
-	known := append(strings.Fields(releasedUIDs), cfg.Known...)
+	known := append(strings.Fields(releasedUIDs), cfg.ProvisionedUIDs...)
 	slices.Sort(known)
 	for _, uid := range slices.Compact(known) {
 		if !taken[uid] {

@@ -31,13 +31,13 @@ func kpiAlerts() []alertSpec {
 			Common: Common{Severity: warning, For: 5 * minute}, Window: 2 * hour, Factor: 0.33, MinCount: 20,
 		}, func(sel selection, s ShareDrop) promql.Expr {
 			rate := collectors.ChatsHandoverRate
-			asked := sel.count(rate.Part, s.Window, 0)
+			asked := sel.count(rate.Numerator, s.Window, 0)
 			usual := func(ago Duration) promql.Expr {
-				return sel.ratio(rate, s.Window, ago).Mul(sel.count(rate.Whole, s.Window, 0))
+				return sel.ratio(rate, s.Window, ago).Mul(sel.count(rate.Denominator, s.Window, 0))
 			}
 			few := promql.Number(s.Factor)
 			e := asked.Compare("<", few.Mul(usual(day).Where(">=", s.MinCount))).Unless(asked.Compare(">=", few.Mul(usual(week))))
-			return sel.withMinCount(e, rate.Part, s.Window, day, s.MinCount)
+			return sel.withMinCount(e, rate.Numerator, s.Window, day, s.MinCount)
 		}, Alert{
 			Summary: "Only {{ $value | printf \"%.0f\" }} chats of " + botChannelText +
 				" asked for a human in {window:amount}: users may not reach one any more.",
@@ -64,7 +64,7 @@ func kpiAlerts() []alertSpec {
 			const w, few = 30 * minute, 5
 			accepted := collectors.All(collectors.HandoverWait)
 			e := sel.scope.Of(collectors.HandoverOldestRecentWait).Now().Max(perBot...).Where(">", s.Above.seconds())
-			e = sel.withMinCount(e, collectors.Takeovers.Part, w, 0, few).And(sel.count(accepted, w, 0).Where("==", 0)).
+			e = sel.withMinCount(e, collectors.Takeovers.Numerator, w, 0, few).And(sel.count(accepted, w, 0).Where("==", 0)).
 				And(sel.count(accepted, 6*hour, 0).Where(">", 0))
 			return e.And(sel.minCountAround(accepted, w, day).Where(">=", few)).Unless(sel.minCountAround(accepted, w, week).Where("==", 0))
 		}, Alert{
@@ -126,7 +126,7 @@ func kpiAlerts() []alertSpec {
 		}, func(sel selection, s Score) promql.Expr {
 			csat := collectors.AverageScore
 			sel.recordLimit(csat, s.Below, 0, s.MinCount)
-			return sel.withMinCount(sel.ratio(csat, s.Window, 0).Where("<", s.Below), csat.Whole, s.Window, 0, s.MinCount)
+			return sel.withMinCount(sel.ratio(csat, s.Window, 0).Where("<", s.Below), csat.Denominator, s.Window, 0, s.MinCount)
 		}, Alert{
 			Summary: "Average CSAT vote of " + botChannelText + " is {{ $value | printf \"%.2f\" }} of 5: users are dissatisfied.",
 			Description: "In the last {window:words}, the average CSAT vote of " + botChannelText +
@@ -179,9 +179,9 @@ func kpiAlerts() []alertSpec {
 		alert("BotModelErrorsHigh", Share{
 			Common: Common{Severity: warning, For: 5 * minute}, Windows: []Duration{15 * minute, 6 * hour}, Above: 0.1, MinCount: 50,
 		}, shareAlert{
-			kpi: collectors.FailedModelCalls, rate: "Share of failed model calls", parts: "failed", wholes: "calls of language models",
+			kpi: collectors.FailedLLMCalls, rate: "Share of failed model calls", parts: "failed", wholes: "calls of language models",
 			summary: "the models behind the assistant do not answer", meaning: "An unusual share of the calls of language models fails.",
-			cause: cause{collectors.FailedModelCalls.Part, collectors.LLMCalls.Labels[3], "Most of the additional errors are of %s."},
+			cause: cause{collectors.FailedLLMCalls.Numerator, collectors.LLMCalls.Labels[3], "Most of the additional errors are of %s."},
 		}.high),
 		alert("BotModelCostHigh", Spend{
 			Common: Common{Severity: warning, For: 30 * minute}, Window: day, Weeks: 2, Factor: 2, Above: 5, MinCount: 100,
@@ -232,10 +232,10 @@ func kpiAlerts() []alertSpec {
 // which excludes bots whose users are only talking to human agents. They also require earlier
 // answers, which excludes producers that never report bot messages.
 func (sel selection) noAnswers(s NoAnswers) {
-	answers := collectors.TimeToAnswer.Whole
+	answers := collectors.TimeToAnswer.Denominator
 	add := func(w Duration, minCount, newChats float64, before Duration) {
-		e := sel.count(collectors.MessagesOfUsers.Part, w, 0).Where(">=", minCount)
-		e = sel.withMinCount(e, collectors.Chats.Part, w, 0, newChats).
+		e := sel.count(collectors.MessagesOfUsers.Numerator, w, 0).Where(">=", minCount)
+		e = sel.withMinCount(e, collectors.Chats.Numerator, w, 0, newChats).
 			And(sel.count(answers, w, 0).Where("==", 0)).And(sel.count(answers, before, 0).Where(">", 0))
 		sel.addAlert(Alert{
 			Window: w.String(), Module: "chats", Settings: s, Expr: e,
@@ -258,12 +258,13 @@ func (sel selection) noAnswers(s NoAnswers) {
 // would have cost at last week's cost per chat. It prevents false alerts after a holiday, when last
 // week's totals were low. With few or no chats, the second baseline is the week's average cost.
 func (sel selection) costHigh(s Spend) {
-	cost, in := collectors.Cost.Part, collectors.Currency // costs in different currencies cannot be added
+	cost, in := collectors.Cost.Numerator, collectors.Currency // costs in different currencies cannot be added
 	above := func(usual promql.Expr) promql.Expr {
 		limit := promql.Number(s.Factor).Mul(usual).Add(promql.Number(s.Above))
 		return sel.count(cost, s.Window, 0, in).Compare(">", limit)
 	}
-	chats, calls, parts := collectors.Chats.Part, sel.count(collectors.ModelCalls.Part, s.Window, 0), round(week.seconds()/s.Window.seconds())
+	chats, calls := collectors.Chats.Numerator, sel.count(collectors.AllLLMCalls.Numerator, s.Window, 0)
+	parts := round(week.seconds() / s.Window.seconds())
 	part := sel.count(chats, week, s.Window).Div(sel.count(chats, s.Window, 0)).Where("<", parts).
 		Or(promql.Number(0).Mul(calls).Add(promql.Number(parts)))
 	e := above(sel.count(cost, s.Window, week, in)).And(above(sel.count(cost, week, s.Window, in).Per(part)))

@@ -11,7 +11,7 @@ import (
 // checkLinks checks the URLs that alerts and dashboards link to. Each URL may contain Prometheus templates.
 func (c *Config) checkLinks(w *Warnings) error {
 	const needsHost = "must begin with https:// or http:// and a host"
-	if !isAbsolute(Fill(c.ConversationsURL, func(string) string { return "0" })) {
+	if !isAbsolute(ExpandURL(c.ConversationsURL, func(string) string { return "0" })) {
 		return errorIf("conversations_url", c.ConversationsURL, true, needsHost)
 	}
 	if m := unknownPlaceholder.FindStringSubmatch(placeholder.ReplaceAllString(c.ConversationsURL, "")); m != nil {
@@ -86,15 +86,15 @@ var (
 	unknownPlaceholder = regexp.MustCompile(`(?:^|[^{$])(\{[A-Za-z_]+\})`)
 )
 
-// Fill replaces the placeholders {bot}, {channel}, {from} and {to} in a URL. It calls the given
+// ExpandURL replaces the placeholders {bot}, {channel}, {from} and {to} in a URL. It calls the given
 // function with each placeholder's name to get the replacement.
-func Fill(address string, value func(name string) string) string {
+func ExpandURL(address string, value func(name string) string) string {
 	return placeholder.ReplaceAllStringFunc(address, func(match string) string { return value(strings.ToLower(strings.Trim(match, "{ }"))) })
 }
 
 // withLabelTemplates replaces the placeholders in a URL with Prometheus templates.
 func withLabelTemplates(address string) string {
-	return Fill(address, func(name string) string {
+	return ExpandURL(address, func(name string) string {
 		switch name {
 		case "from":
 			return timeTemplate(-3 * hour)

@@ -153,7 +153,7 @@ func perBudget(key string, defaults Common, form func(spending) []Alert) alertSp
 // spending returns the query builder for a budget.
 func (sel selection) spending(b Budget) spending {
 	b.Currency = cmp.Or(b.Currency, event.DefaultCurrency)
-	s := spending{sel, b, collectors.Cost.Part.Is(collectors.Currency.Name, b.Currency), []metric.Label{collectors.Currency}}
+	s := spending{sel, b, collectors.Cost.Numerator.Is(collectors.Currency.Name, b.Currency), []metric.Label{collectors.Currency}}
 	match, _ := promql.Matchers(b.Match) // validate has already checked the syntax
 	if b.Bot != "" {
 		match, s.by = fmt.Sprintf("%s=%q", metric.Bot.Name, b.Bot), []metric.Label{metric.Bot, collectors.Currency}

@@ -31,12 +31,12 @@ func (sel selection) count(c collectors.Count, w, ago Duration, per ...metric.La
 }
 
 func (sel selection) ratio(k collectors.KPI, w, ago Duration, per ...metric.Label) promql.Expr {
-	return sel.count(k.Part, w, ago, per...).Div(sel.count(k.Whole, w, ago, per...))
+	return sel.count(k.Numerator, w, ago, per...).Div(sel.count(k.Denominator, w, ago, per...))
 }
 
 // scaledRatio returns a KPI's ratio multiplied by factor.
 func (sel selection) scaledRatio(factor float64, k collectors.KPI, w, ago Duration) promql.Expr {
-	return promql.Number(factor).Mul(sel.count(k.Part, w, ago)).Div(sel.count(k.Whole, w, ago))
+	return promql.Number(factor).Mul(sel.count(k.Numerator, w, ago)).Div(sel.count(k.Denominator, w, ago))
 }
 
 // withMinCount keeps an alert from firing on too few events. It keeps only the series for which the
@@ -50,7 +50,7 @@ func (sel selection) withMinCount(e promql.Expr, c collectors.Count, w, ago Dura
 // it.
 func (sel selection) withMinCountInBoth(e promql.Expr, k collectors.KPI, w, before Duration,
 	minCount float64, per ...metric.Label) promql.Expr {
-	return sel.withMinCount(sel.withMinCount(e, k.Whole, w, 0, minCount, per...), k.Whole, before, w, minCount, per...)
+	return sel.withMinCount(sel.withMinCount(e, k.Denominator, w, 0, minCount, per...), k.Denominator, before, w, minCount, per...)
 }
 
 // existedAgo returns a query that has a result if the count's series already existed the given time
@@ -87,7 +87,7 @@ func (a shareAlert) high(sel selection, s Share) {
 	sel.recordLimit(a.kpi, s.Above, 0, s.MinCount)
 	subject, minCountOf := cmp.Or(a.subject, botChannelText), a.minCountOf
 	if minCountOf.Series == nil {
-		minCountOf = a.kpi.Whole
+		minCountOf = a.kpi.Denominator
 	}
 	for _, w := range s.Windows {
 		e, lately := sel.ratio(a.kpi, w, 0, a.per...).Where(">", s.Above), ""
@@ -96,7 +96,7 @@ func (a shareAlert) high(sel selection, s Share) {
 			if w < day {
 				e = sel.withMinCount(e.And(recent.Where(">", s.Above)), minCountOf, last, 0, s.MinCount/4, a.per...)
 			} else { // small bots have no chats at night, so do not require recent data
-				e = e.Unless(recent.Where("<=", s.Above)).And(sel.existedAgo(a.kpi.Whole, w, a.per...))
+				e = e.Unless(recent.Where("<=", s.Above)).And(sel.existedAgo(a.kpi.Denominator, w, a.per...))
 			}
 			lately = ", and the last " + last.words() + " are no better"
 		}
@@ -122,7 +122,7 @@ func (a shareAlert) high(sel selection, s Share) {
 // resolves when the last hour has far fewer affected events than the window's hourly average.
 func (a shareAlert) aboveLastWeek(sel selection, s LastWeek) {
 	limit := sel.scaledRatio(s.Factor, a.kpi, week, s.Window).Add(promql.Number(s.Points))
-	recovered := promql.Number(6*s.Factor).Mul(sel.count(a.kpi.Part, s.Window/6, 0)).Compare("<", sel.count(a.kpi.Part, s.Window, 0))
+	recovered := promql.Number(6*s.Factor).Mul(sel.count(a.kpi.Numerator, s.Window/6, 0)).Compare("<", sel.count(a.kpi.Numerator, s.Window, 0))
 	sel.addAlert(Alert{
 		Window: "last week",
 		Expr: sel.withMinCountInBoth(sel.ratio(a.kpi, s.Window, 0).Compare(">", limit).Unless(recovered),
@@ -154,7 +154,7 @@ func (a quantileAlert) high(sel selection, s Quantile) {
 	subject := fmt.Sprintf("The %s %s of %s", p, a.name, botChannelText)
 	times := sel.scope.Buckets(a.kpi).Increase(s.Window.window()).Sum(slices.Concat(perBot, []metric.Label{promql.LE})...)
 	sel.addAlert(Alert{
-		Expr:    sel.withMinCount(times.Quantile(s.Quantile).Where(">", s.Above.seconds()), a.kpi.Whole, s.Window, 0, s.MinCount),
+		Expr:    sel.withMinCount(times.Quantile(s.Quantile).Where(">", s.Above.seconds()), a.kpi.Denominator, s.Window, 0, s.MinCount),
 		Summary: subject + " is {{ $value | humanizeDuration }}: " + a.summary + ".",
 		Description: fmt.Sprintf("%s was {{ $value | humanizeDuration }} in the last %s. The limit is %s.", subject, s.Window.words(),
 			s.Above.amount()),

@@ -67,8 +67,8 @@ func (b *builder) ratio(windows []Duration, part, whole recordedCount, lower ...
 // kpi adds the recording rules for a KPI that is a ratio. It works only if the function count gives
 // the numerator and the denominator different names.
 func (b *builder) kpi(k collectors.KPI, lower ...Duration) {
-	part, whole := count(k.Part), count(k.Whole)
-	if k.Within {
+	part, whole := count(k.Numerator), count(k.Denominator)
+	if k.MissingIsZero {
 		part.whole = &whole
 	}
 	b.ratio(b.cfg.Windows, part, whole, lower...)
@@ -115,8 +115,8 @@ func (b *builder) increase(c recordedCount, w Duration) string {
 // quantile records a quantile of the histogram that k averages, along with the histogram's count
 // and buckets.
 func (b *builder) quantile(k collectors.KPI, q float64, w Duration) {
-	b.increase(count(k.Whole), w)
-	name := k.Whole.Series[0].Metric.Name
+	b.increase(count(k.Denominator), w)
+	name := k.Denominator.Series[0].Metric.Name
 	b.derived(perBot, name, fmt.Sprintf("p%v_", 100*q), w, "histogram_quantile(%[2]v, %[1]s)", b.buckets(k, w), q)
 }
 

@@ -21,25 +21,25 @@ var records = []struct {
 	{"totals", (*builder).firstSeen},
 	{"handover", func(b *builder, windows []Duration) {
 		b.kpi(collectors.ChatsHandoverRate, hour, 6*hour, day)
-		wait, unanswered := count(collectors.WaitForOperator.Whole), collectors.UnansweredRequests
-		b.ratio(windows, count(unanswered.Part), count(unanswered.Whole).as(collectors.HandoverRequests, "_takeover"), 6*hour)
+		wait, unanswered := count(collectors.WaitForOperator.Denominator), collectors.UnansweredRequests
+		b.ratio(windows, count(unanswered.Numerator), count(unanswered.Denominator).as(collectors.HandoverRequests, "_takeover"), 6*hour)
 		b.increases(windows, wait)
-		b.users(collectors.UsersHandoverRate.Part)
+		b.users(collectors.UsersHandoverRate.Numerator)
 		b.quantile(collectors.WaitForOperator, 0.9, hour)
 		b.record(perBot, collectors.HandoverOldestWait.Name, "max", 0, b.scope.Of(collectors.HandoverOldestWait).Now().Max(perBot...))
 	}},
 	{"chats", func(b *builder, windows []Duration) {
-		b.increase(count(collectors.Chats.Part), 5*minute)
+		b.increase(count(collectors.Chats.Numerator), 5*minute)
 		b.kpi(collectors.FallbackRate, hour)
 		b.kpi(collectors.AbandonedChats, 6*hour)
 		b.kpi(collectors.Containment)
 		ended := collectors.All(collectors.ChatsOutcome).Is("outcome", session.Contained, session.Resolved) // excludes transferred chats
-		b.ratio(windows, count(ended), count(collectors.Containment.Whole))
+		b.ratio(windows, count(ended), count(collectors.Containment.Denominator))
 	}},
 	{"messages", func(b *builder, windows []Duration) {
-		sent := count(collectors.MessagesOfUsers.Part)
-		b.increases(append([]Duration{5 * minute}, windows...), sent, count(collectors.MessagesOfBots.Part),
-			count(collectors.MessagesOfOperators.Part))
+		sent := count(collectors.MessagesOfUsers.Numerator)
+		b.increases(append([]Duration{5 * minute}, windows...), sent, count(collectors.MessagesOfBots.Numerator),
+			count(collectors.MessagesOfOperators.Numerator))
 		for _, w := range windows {
 			if slices.Contains(collectors.Window.Values, w.String()) {
 				active := b.scope.Of(collectors.UsersActive).Is(collectors.Window, w.String()).Now().Sum(perBot...)
@@ -49,8 +49,8 @@ var records = []struct {
 		}
 	}},
 	{"engagement", func(b *builder, _ []Duration) {
-		b.users(collectors.ReturningUsers.Part)
-		b.users(collectors.NewUsers.Part)
+		b.users(collectors.ReturningUsers.Numerator)
+		b.users(collectors.NewUsers.Numerator)
 	}},
 	{"feedback", func(b *builder, windows []Duration) {
 		changes, labels := collectors.All(collectors.FeedbackChanges), collectors.FeedbackChanges.Labels
@@ -59,29 +59,30 @@ var records = []struct {
 				count(changes.Is(labels[3].Name, r)).as(collectors.FeedbackChanges, "_to_"+r.String()),
 				count(changes.Is(labels[2].Name, r)).as(collectors.FeedbackChanges, "_from_"+r.String()))
 		}
-		rated := count(collectors.PositiveShare.Whole).as(collectors.Feedback, "_standing_rated")
-		b.ratio(windows, count(collectors.NegativeShare.Part).as(collectors.Feedback, "_standing_negative"), rated, day)
-		b.ratio(windows, count(collectors.PositiveShare.Part).as(collectors.Feedback, "_standing_positive"), rated)
+		rated := count(collectors.PositiveShare.Denominator).as(collectors.Feedback, "_standing_rated")
+		b.ratio(windows, count(collectors.NegativeShare.Numerator).as(collectors.Feedback, "_standing_negative"), rated, day)
+		b.ratio(windows, count(collectors.PositiveShare.Numerator).as(collectors.Feedback, "_standing_positive"), rated)
 	}},
 	{"satisfaction", (*builder).satisfaction},
 	{"llm", func(b *builder, windows []Duration) {
-		calls, cost := count(collectors.ModelCalls.Part), count(collectors.Cost.Part, collectors.Currency)
-		failed := count(collectors.FailedModelCalls.Part)
+		calls, cost := count(collectors.AllLLMCalls.Numerator), count(collectors.Cost.Numerator, collectors.Currency)
+		failed := count(collectors.FailedLLMCalls.Numerator)
 		failed.whole = &calls
 		b.ratio(append([]Duration{15 * minute}, windows...), failed, calls, 15*minute, 6*hour)
 		b.increases(windows, cost)
-		b.quantile(collectors.ModelDuration, 0.95, hour)
+		b.quantile(collectors.MeanLLMCallDuration, 0.95, hour)
 		b.derived(cost.by, cost.name, "usual2x", day, "(%[1]s offset 7d + %[1]s offset 14d) / 2 or %[1]s offset 7d", b.increase(cost, day))
 	}},
 	{"tools", func(b *builder, _ []Duration) {
 		b.kpi(collectors.FailedCallsOfTools)
-		calls, failed := count(collectors.CallsOfTools.Part, collectors.Tool), count(collectors.FailedCallsOfTools.Part, collectors.Tool)
+		calls := count(collectors.CallsOfTools.Numerator, collectors.Tool)
+		failed := count(collectors.FailedCallsOfTools.Numerator, collectors.Tool)
 		failed.whole = &calls
 		b.ratio([]Duration{hour}, failed, calls, hour)
 	}},
 	{"quality", func(b *builder, windows []Duration) {
 		b.kpi(collectors.BlockedChecks, hour)
-		sum, n := count(collectors.AverageGrade.Part, collectors.Evaluator), count(collectors.AverageGrade.Whole, collectors.Evaluator)
+		sum, n := count(collectors.AverageGrade.Numerator, collectors.Evaluator), count(collectors.AverageGrade.Denominator, collectors.Evaluator)
 		name := collectors.EvaluationScore.Name
 		for _, w := range windows {
 			b.derived(n.by, name, "mean", w, "%s / (%s > 0)", b.increase(sum, w), b.increase(n, w))
@@ -89,9 +90,9 @@ var records = []struct {
 		b.wilsonBound(sum, n, name, "mean_upper", "+", day)
 	}},
 	{"stream", func(b *builder, windows []Duration) {
-		events, rejected := count(collectors.All(collectors.Events)), count(collectors.RejectedEvents.Part)
+		events, rejected := count(collectors.All(collectors.Events)), count(collectors.RejectedEvents.Numerator)
 		b.increases(append([]Duration{5 * minute}, windows...), events, rejected)
-		b.ratio(windows, rejected, count(collectors.RejectedEvents.Whole).as(collectors.Events, "_judged"), hour)
+		b.ratio(windows, rejected, count(collectors.RejectedEvents.Denominator).as(collectors.Events, "_judged"), hour)
 		b.quantile(collectors.DelayOfEvents, 0.9, 15*minute)
 		b.increase(count(collectors.All(collectors.EventsLost)), hour)
 		b.increase(count(collectors.All(collectors.LabelOverflow), collectors.LabelOverflow.Labels...), day)
@@ -103,22 +104,23 @@ var records = []struct {
 }
 
 func (b *builder) satisfaction(windows []Duration) {
-	votes, name, score := count(collectors.Votes.Part), collectors.CSATScore.Name, collectors.CSATVotes.Labels[2].Name
+	votes, name, score := count(collectors.Votes.Numerator), collectors.CSATScore.Name, collectors.CSATVotes.Labels[2].Name
 	changes := count(collectors.All(collectors.CSATChanges), collectors.CSATChanges.Labels[2:]...)
-	standing := count(collectors.AverageScore.Part).as(collectors.CSATScore, "_standing_sum")
-	offered := count(collectors.ResponseRate.Whole)
+	standing := count(collectors.AverageScore.Numerator).as(collectors.CSATScore, "_standing_sum")
+	offered := count(collectors.ResponseRate.Denominator)
 	response := b.ratio(windows, votes, offered)
-	given := collectors.Mean("", "", 0, collectors.Votes.Part)
-	b.increases(windows, count(given.Part), changes, standing)
+	given := collectors.Mean("", "", 0, collectors.Votes.Numerator)
+	b.increases(windows, count(given.Numerator), changes, standing)
 	for _, w := range windows {
 		b.buckets(given, w)
 		b.derived(perBot, name, "mean", w, "%s / (%s > 0)", b.increase(standing, w), b.increase(votes, w))
 		b.derived(perBot, name+"_top_two", "ratio", w, "%s / (%s > 0)",
-			mustPromQL(b.scope.Count(collectors.SatisfiedUsers.Part, w.window(), "", perBot...)), b.increase(votes, w))
+			mustPromQL(b.scope.Count(collectors.SatisfiedUsers.Numerator, w.window(), "", perBot...)), b.increase(votes, w))
 	}
 	var squares []string
 	for _, v := range collectors.CSATVotes.Labels[2].Values {
-		squares = append(squares, v+"^2 * "+mustPromQL(b.scope.Count(collectors.AverageScore.Whole.Is(score, v), week.window(), "", perBot...)))
+		squares = append(squares,
+			v+"^2 * "+mustPromQL(b.scope.Count(collectors.AverageScore.Denominator.Is(score, v), week.window(), "", perBot...)))
 	}
 	n, mean := b.increase(votes, week), "job_bot_channel:"+name+":mean"+week.String()
 	variance := b.derived(perBot, name, "variance", week, "clamp_min((%s) / (%s > 0) - %s^2, 0)", strings.Join(squares, " + "), n, mean)

@@ -237,7 +237,7 @@ overrides:
 - {bot: bank, alerts: {BotHandoverRateHigh: {disabled: false}}}
 `)
 	require.NoError(t, err)
-	cfg.Known = []string{"bot-of-a-former-override"}
+	cfg.ProvisionedUIDs = []string{"bot-of-a-former-override"}
 	_, alerts, err := Rules(cfg)
 	require.NoError(t, err)
 	written := map[string]bool{}
@@ -257,7 +257,7 @@ overrides:
 		require.False(t, written[r.UID], r.UID)
 		deleted[r.UID] = true
 	}
-	for _, uid := range append(strings.Fields(releasedUIDs), cfg.Known...) {
+	for _, uid := range append(strings.Fields(releasedUIDs), cfg.ProvisionedUIDs...) {
 		require.True(t, written[uid] || deleted[uid], uid)
 	}
 	require.Contains(t, deleted, "bot-handover-rate-high-last-week")

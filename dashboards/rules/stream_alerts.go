@@ -14,7 +14,7 @@ func streamAlerts() []alertSpec {
 			sel.recordLimit(rejected, 0, 0, 0)
 			sel.addAlert(Alert{
 				KeepFiring: sel.cfg.KeepFiring,
-				Expr: sel.count(rejected.Part, s.Window, 0).Where(">", s.Above).
+				Expr: sel.count(rejected.Numerator, s.Window, 0).Where(">", s.Above).
 					Unless(sel.count(collectors.All(collectors.Events), s.Window, 0).Where(">", 0)),
 				Summary: "{{ $labels.job }} rejected all {{ $value | printf \"%.0f\" }} messages: events arrive, but none is counted.",
 				Description: "In the last {window:words}, {{ $labels.job }} rejected {{ $value | printf \"%.0f\" }} messages and applied none. The " +
@@ -26,7 +26,7 @@ func streamAlerts() []alertSpec {
 		alert("BotEventsRejectedHigh", Share{
 			Common: Common{Severity: warning, For: 5 * minute}, Windows: []Duration{30 * minute}, Above: 0.1, MinCount: 10,
 		}, shareAlert{
-			kpi: rejected, minCountOf: rejected.Part, per: collectors.Events.Labels[:1], // group by event kind
+			kpi: rejected, minCountOf: rejected.Numerator, per: collectors.Events.Labels[:1], // group by event kind
 			subject: "{{ with index $labels \"kind\" }}kind {{ . }}{{ else }}no known kind{{ end }} in {{ $labels.job }}",
 			rate:    "Share of rejected events", parts: "cannot be counted", wholes: "events",
 			summary: "a producer sends them in a wrong form", meaning: "Part of the events of one kind are rejected.",

@@ -45,7 +45,7 @@ func (s NoTraffic) validate() error {
 // therefore also require that traffic was roughly normal earlier today. The remaining cases are
 // reported with the next lower severity.
 func (sel selection) trafficStopped(s NoTraffic) {
-	messages := collectors.MessagesOfUsers.Part
+	messages := collectors.MessagesOfUsers.Numerator
 	before := func(d Duration, threshold float64) promql.Expr {
 		return sel.minCountAround(messages, hour, d).Where(">", threshold)
 	}

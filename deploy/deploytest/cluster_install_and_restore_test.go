@@ -85,7 +85,7 @@ func (i *installation) startPublishing(events int) *proctest.Process {
 func (i *installation) publish(events int) {
 	i.t.Helper()
 	p := i.startPublishing(events)
-	require.Equal(i.t, 0, p.Code(), p)
+	require.Equal(i.t, 0, p.ExitCode(), p)
 }
 
 // dropOldMessages makes the stream drop all but its last 100 messages, as its retention limits eventually do.

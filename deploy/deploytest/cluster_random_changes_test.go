@@ -65,7 +65,7 @@ func TestClusterCountsOnceThroughRandomChanges(t *testing.T) {
 			t.Log(change.name)
 			coming := i.startPublishing(500)
 			change.make()
-			require.Equal(t, 0, coming.Code(), coming)
+			require.Equal(t, 0, coming.ExitCode(), coming)
 			i.waitForCount(i.replicas())
 		}
 	}

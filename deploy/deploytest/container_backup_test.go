@@ -55,7 +55,7 @@ func TestContainerBackup(t *testing.T) {
 
 	other := up(claim) // this exporter generates its own pseudonymization key
 	other.waitForCount(t, 500)
-	require.Equal(t, 0, other.End(syscall.SIGTERM))
+	require.Equal(t, 0, other.Stop(syscall.SIGTERM))
 	args := []string{"run", "--rm", "--interactive", "--read-only", "--cap-drop=all", "--security-opt=no-new-privileges", "--volume=" + claim + ":/data", exporterImage}
 	// Use "podman run", because "podman kube play" cannot pass the backup on standard input.
 	restore := exec.Command(proctest.Tool(t, "PODMAN"), append(args, arguments(t, c)...)...)

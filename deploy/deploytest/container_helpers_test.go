@@ -55,7 +55,7 @@ func start(t *testing.T, image string, options []string, args ...string) *podman
 func (c *podmanContainer) kill() {
 	c.t.Helper()
 	podman(c.t, "kill", "--signal=KILL", c.name)
-	require.Equal(c.t, 128+int(syscall.SIGKILL), c.Code())
+	require.Equal(c.t, 128+int(syscall.SIGKILL), c.ExitCode())
 }
 
 // volume creates an empty volume. It takes its owner from the mount point of the first container

@@ -40,7 +40,7 @@ func TestContainerUsers(t *testing.T) {
 			b.publish(t, 100)
 			s.waitForCount(t, 100*(i+1))
 			podman(t, "exec", s.container.name, "/usr/bin/bot-exporter", "health", s.URL())
-			assert.Equal(t, 0, s.End(syscall.SIGTERM))
+			assert.Equal(t, 0, s.Stop(syscall.SIGTERM))
 
 			kept := podman(t, "run", "--rm", "--user="+user, data, exporterImage, "checkpoint", "inspect")
 			assert.Contains(t, kept, "\n  sequence   "+[]string{"100", "200"}[i]+", ")
@@ -53,7 +53,7 @@ func TestContainerVolumeOfRoot(t *testing.T) {
 	dir := t.TempDir()
 	require.NoError(t, os.Chmod(dir, 0o755))
 	c := start(t, exporterImage, []string{"--volume=" + dir + ":/data"}, "serve")
-	assert.Equal(t, 1, c.Code())
+	assert.Equal(t, 1, c.ExitCode())
 	assert.Contains(t, c.Err.String(), "chown 65532 /data")
 	left, err := os.ReadDir(dir)
 	require.NoError(t, err)
@@ -158,7 +158,7 @@ func upgradeContainer(t *testing.T, release string) {
 	b.publish(t, 1000)
 	old.waitForCount(t, 1000)
 	_, page := old.Get("/metrics")
-	require.Equal(t, 0, old.End(syscall.SIGTERM))
+	require.Equal(t, 0, old.Stop(syscall.SIGTERM))
 
 	s := serve(t, exporterImage, data, flags...)
 	s.waitForCount(t, 1000)
@@ -169,7 +169,7 @@ func upgradeContainer(t *testing.T, release string) {
 	}
 	b.publish(t, 500)
 	s.waitForCount(t, 1500)
-	require.Equal(t, 0, s.End(syscall.SIGTERM))
+	require.Equal(t, 0, s.Stop(syscall.SIGTERM))
 
 	c := start(t, before, data, append([]string{"serve", "--web.listen-address=" + proctest.Loopback() + ":0"}, flags...)...)
 	c.Until("it listens or refuses", func() bool { return !c.Running() || proctest.Address.MatchString(c.Err.String()) })
@@ -177,7 +177,7 @@ func upgradeContainer(t *testing.T, release string) {
 		(&servedContainer{proctest.Listening(c.Process), c}).waitForCount(t, 1500)
 	}
 	if c.Running() {
-		c.End(syscall.SIGTERM)
+		c.Stop(syscall.SIGTERM)
 	}
 	s = serve(t, exporterImage, data, flags...)
 	s.waitForCount(t, 1500)

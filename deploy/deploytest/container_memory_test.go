@@ -59,7 +59,7 @@ func TestContainerMemory(t *testing.T) {
 	used := peakMemory(t, s.container)
 	t.Logf("%s of scrapes: at most %d MiB", duration, used>>20)
 	assert.Less(t, used, 1<<30)
-	assert.Equal(t, 0, s.End(syscall.SIGTERM), "it was killed")
+	assert.Equal(t, 0, s.Stop(syscall.SIGTERM), "it was killed")
 }
 
 // formats lists the exposition formats that Prometheus requests.

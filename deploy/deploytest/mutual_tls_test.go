@@ -66,7 +66,7 @@ func TestRunsWithLeastPermissionsAndMutualTLS(t *testing.T) {
 	require.NoError(t, err, "%s", said)
 	assert.Contains(t, string(said), "300 events, 0 rejected")
 
-	require.Equal(t, 0, d.End(syscall.SIGTERM))
+	require.Equal(t, 0, d.Stop(syscall.SIGTERM))
 	log := strings.ToLower(d.Err.String() + d.Out.String())
 	assert.NotContains(t, log, "permission")
 	assert.NotContains(t, log, "violation")

@@ -56,7 +56,7 @@ func (m *machine) boot() {
 			if m.t.Failed() {
 				m.t.Log(m.log())
 			}
-			running.End(syscall.SIGTERM)
+			running.Stop(syscall.SIGTERM)
 		}
 	})
 	m.Until("it has booted", func() bool {
@@ -80,7 +80,7 @@ exec "$@"`
 // reboot shuts the machine down cleanly and boots it again.
 func (m *machine) reboot() {
 	m.t.Helper()
-	require.Equal(m.t, 0, m.End(syscall.SIGTERM))
+	require.Equal(m.t, 0, m.Stop(syscall.SIGTERM))
 	m.boot()
 }
 

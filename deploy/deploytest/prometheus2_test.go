@@ -82,6 +82,6 @@ func TestPrometheus2EvaluatesAllRules(t *testing.T) {
 		require.Len(t, loaded, len(files))
 		return true
 	})
-	require.Equal(t, 0, p.End(syscall.SIGTERM))
-	require.Equal(t, 0, exporter.End(syscall.SIGINT))
+	require.Equal(t, 0, p.Stop(syscall.SIGTERM))
+	require.Equal(t, 0, exporter.Stop(syscall.SIGINT))
 }

@@ -131,7 +131,7 @@ func checkRecordedSeries(t *testing.T, files []string, targets []target, check f
 		require.NoError(t, os.WriteFile(filepath.Join(dir, strconv.Itoa(i)+".yml"), []byte(interval.ReplaceAllString(text, "interval: 1s")), 0o600))
 	}
 	configure("'" + dir + "/[0-9]*.yml'")
-	p.Send(syscall.SIGHUP)
+	p.Signal(syscall.SIGHUP)
 
 	const seconds = 10
 	said := "the rules have not run for some seconds"

@@ -25,7 +25,7 @@ func BenchmarkSpeed(b *testing.B) {
 	const events = 1_000_000
 	url, _ := unsyncedBroker(b)
 	used := ownCPU()
-	require.Zero(b, simulated(b, url, "--rate=1000000000", "--events="+strconv.Itoa(events)).Code())
+	require.Zero(b, simulated(b, url, "--rate=1000000000", "--events="+strconv.Itoa(events)).ExitCode())
 	storing := ownCPU() - used
 	// Wait for the server's deduplication window to expire. Until then, the server needs 1.3 to 1.8
 	// times as much CPU and slows the exporter down.

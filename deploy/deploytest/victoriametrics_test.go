@@ -32,6 +32,6 @@ func TestVictoriaMetricsScrapes(t *testing.T) {
 		s.Saw("%s", answer)
 		return strings.Contains(answer, `"value"`)
 	})
-	require.Equal(t, 0, p.End(syscall.SIGTERM))
-	require.Equal(t, 0, exporter.End(syscall.SIGINT))
+	require.Equal(t, 0, p.Stop(syscall.SIGTERM))
+	require.Equal(t, 0, exporter.Stop(syscall.SIGINT))
 }

@@ -59,7 +59,7 @@ func TestStateAfterKillsEqualsUninterruptedReplay(t *testing.T) {
 			d.Ready()
 		}
 		time.Sleep(time.Duration(5+random.IntN(495)) * time.Millisecond) // kill at a random moment
-		require.Equal(t, -1, d.End(syscall.SIGKILL), d)
+		require.Equal(t, -1, d.Stop(syscall.SIGKILL), d)
 		d.start("--checkpoint.interval=" + []string{"30s", "20ms", "150ms"}[i%3])
 		publishing.Wait()
 	}
@@ -187,7 +187,7 @@ func TestCheckpointsResumeAfterFullDisk(t *testing.T) {
 		require.NoError(t, os.Remove(filepath.Join(dir, filler)))
 		d.Until("recovered", func() bool { return d.checkpointSeq(dir) == b.sent })
 	}
-	require.Equal(t, 0, d.End(syscall.SIGTERM))
+	require.Equal(t, 0, d.Stop(syscall.SIGTERM))
 }
 
 // The embedded NATS server shares the exporter's disk. In one case the disk fills up while they
@@ -229,7 +229,7 @@ func TestEmbeddedServerRecoversFromFullDisk(t *testing.T) {
 			require.EqualValues(t, stored, d.Value("bot_events_total"))
 			status, _ := d.Get("/-/healthy")
 			require.Equal(t, http.StatusOK, status)
-			require.Equal(t, 0, d.End(syscall.SIGTERM))
+			require.Equal(t, 0, d.Stop(syscall.SIGTERM))
 		})
 	}
 }
@@ -306,7 +306,7 @@ func TestCountsSurviveBrokerLosingMessages(t *testing.T) {
 		d.Until("a checkpoint covers all messages", func() bool { return d.checkpointSeq(d.storage) == stored+more })
 		killed := i == 1
 		if killed {
-			require.Equal(t, -1, d.End(syscall.SIGKILL))
+			require.Equal(t, -1, d.Stop(syscall.SIGKILL))
 		}
 		b.restart(func() { replaceDir(t, old, b.dir) })
 		require.NoError(t, b.publish(500))
@@ -320,7 +320,7 @@ func TestCountsSurviveBrokerLosingMessages(t *testing.T) {
 		require.Zero(t, d.Value("bot_events_lost_total"))
 		require.EqualValues(t, i+1, d.Value("bot_exporter_stream_epoch"))
 	}
-	require.Equal(t, 0, d.End(syscall.SIGTERM))
+	require.Equal(t, 0, d.Stop(syscall.SIGTERM))
 }
 
 // replaceDir copies the directory "from" to the path "to", after deleting whatever was there.
@@ -343,7 +343,7 @@ func TestShutdownSavesCheckpointWithoutBroker(t *testing.T) {
 			d.Until("a checkpoint covers all messages", func() bool { return d.checkpointSeq(d.storage) == 100 })
 			require.NoError(t, b.publish(10))
 			d.Applied(110)
-			b.Send(s)
+			b.Signal(s)
 			if s == syscall.SIGKILL {
 				d.Until("the disconnect is noticed", func() bool { return d.Value("bot_exporter_nats_connected") == 0 })
 			}

@@ -85,7 +85,7 @@ func restartClusterNodes(in *installation) {
 		if i < len(in.cluster) {
 			wait = in.send("during"+strconv.Itoa(i), in.receiver)
 		}
-		require.Equal(in.t, 0, n.End(syscall.SIGTERM))
+		require.Equal(in.t, 0, n.Stop(syscall.SIGTERM))
 		n.start(in.t)
 		for _, stream := range []string{eventStream, spanStream} {
 			n.Until("all replicas of "+stream+" are current", func() bool {
@@ -107,7 +107,7 @@ func pauseClients(in *installation) {
 	signal := func(s syscall.Signal) func() {
 		return func() {
 			for _, p := range in.clients {
-				p.Send(s)
+				p.Signal(s)
 			}
 		}
 	}
@@ -132,7 +132,7 @@ func (in *installation) outage(begin, end func()) {
 	other.Until("the consumers of the absent programs are deleted", func() bool {
 		return in.streamInfo(eventStream).State.Consumers == 0 && in.streamInfo(spanStream).State.Consumers <= 1
 	})
-	require.Equal(t, 0, other.End(syscall.SIGTERM))
+	require.Equal(t, 0, other.Stop(syscall.SIGTERM))
 	before := count()
 	require.Positive(t, before)
 
@@ -172,11 +172,11 @@ func (in *installation) storedUserMessages(bot string) (n int) {
 // run into timeouts.
 func pauseServer(in *installation) {
 	in.send("pending", in.receiver)()
-	in.broker.Send(syscall.SIGSTOP)
+	in.broker.Signal(syscall.SIGSTOP)
 	wait := in.send("during", in.receiver)
 	in.awaitRejectedRequest()
 	in.exporter.Until("a heartbeat fails", func() bool { return strings.Contains(in.exporter.Err.String(), "cannot store heartbeat") })
-	in.broker.Send(syscall.SIGCONT)
+	in.broker.Signal(syscall.SIGCONT)
 	wait()
 }
 

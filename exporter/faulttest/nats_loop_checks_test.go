@@ -186,10 +186,10 @@ var commandLoops = map[string]func(*installation) (check func(*testing.T)){
 		p.Until("chats is in the middle of the stream", held.held.Load)
 		return func(t *testing.T) {
 			held.release()
-			if p.Code() == 0 {
+			if p.ExitCode() == 0 {
 				require.Equal(t, 1+chats, strings.Count(p.Out.String(), "\n"), "a header and a row for each chat")
 			} else {
-				require.Equal(t, 1, p.Code(), p)
+				require.Equal(t, 1, p.ExitCode(), p)
 				require.Empty(t, p.Out.String())
 			}
 		}
@@ -204,7 +204,7 @@ var commandLoops = map[string]func(*installation) (check func(*testing.T)){
 			now := time.Now()
 			proctest.Until(t, "simulate publishes or exits", func() bool { return !p.Running() || in.lastStored(subjects).After(now) }, p.String)
 			if !p.Running() {
-				require.Equal(t, 1, p.Code(), p)
+				require.Equal(t, 1, p.ExitCode(), p)
 				require.Regexp(t, `publish|not connected`, p.Err.String())
 			}
 		}

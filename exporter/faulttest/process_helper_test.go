@@ -95,7 +95,7 @@ func (b *broker) start() *proctest.Process {
 // restart stops the broker cleanly, calls change to modify its files, and starts it again.
 func (b *broker) restart(change func()) {
 	b.t.Helper()
-	require.Equal(b.t, 0, b.End(syscall.SIGTERM))
+	require.Equal(b.t, 0, b.Stop(syscall.SIGTERM))
 	change()
 	b.Process = b.start()
 	b.Until("stream is back", func() bool {
@@ -175,7 +175,7 @@ func (d *daemon) checkpointSeq(dir string) int {
 // stopAndLoad stops the daemon cleanly and returns its final checkpoint.
 func (d *daemon) stopAndLoad() *exporter.Checkpoint {
 	d.t.Helper()
-	require.Equal(d.t, 0, d.End(syscall.SIGTERM), d)
+	require.Equal(d.t, 0, d.Stop(syscall.SIGTERM), d)
 	store, err := storage.Open(storage.Config{Dir: filepath.Join(d.storage, "checkpoints"), Rejected: func(e *storage.DamageError) { d.t.Error(e) }})
 	require.NoError(d.t, err)
 	defer store.Close()

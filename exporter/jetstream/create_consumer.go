@@ -77,7 +77,7 @@ func (s *Source) createConsumer(ctx context.Context, verified *verifiedStream, a
 		return nil, err
 	}
 	p.pending, p.batchSize = c.CachedInfo().NumPending, batchLimit(c, pullBatch)
-	s.opts.Leftover = ""
+	s.opts.StaleConsumer = ""
 	return p, nil
 }
 
@@ -92,16 +92,16 @@ func batchLimit(c jetstream.Consumer, n int) int {
 
 // replaceLeftover prepares for creating a consumer with the given name. It requests the deletion of
 // any previous consumer, which would count against the consumer limits of the stream and the
-// account. It then passes the new name to the Options.Creating callback.
+// account. It then passes the new name to the Options.OnCreateConsumer callback.
 //
 // It does not wait for the deletion. If the creation fails because the old consumer still exists, a
 // later attempt will succeed.
 func (s *Source) replaceLeftover(name string) {
-	if s.opts.Leftover != "" {
-		s.opts.API.deleteConsumerAsync(s.nc, s.opts.Stream, s.opts.Leftover)
+	if s.opts.StaleConsumer != "" {
+		s.opts.API.deleteConsumerAsync(s.nc, s.opts.Stream, s.opts.StaleConsumer)
 	}
-	if s.opts.Creating != nil {
-		s.opts.Creating(name)
+	if s.opts.OnCreateConsumer != nil {
+		s.opts.OnCreateConsumer(name)
 	}
 }
 

@@ -11,7 +11,7 @@ import (
 // s.timing.clusterStartup, it creates the stream with a single replica.
 func (s *Source) ensure(ctx context.Context) error {
 	settings := *s.opts.Create
-	settings.API, settings.MaxEvent = s.opts.API, s.opts.MaxEvent
+	settings.API, settings.MaxEventSize = s.opts.API, s.opts.MaxEventSize
 	created, err := EnsureStream(ctx, s.nc, settings)
 	if errors.Is(err, ErrFewServers) {
 		if s.fewServersSince.IsZero() {

@@ -29,7 +29,7 @@ func TestMissingStreamIsCreatedButNotRecreated(t *testing.T) {
 	advised := 0
 	opened := func(create *StreamSettings) (*Source, stream.Info, error) {
 		s := newSource(t, nc)
-		s.opts.MaxEvent = 1 << 20
+		s.opts.MaxEventSize = 1 << 20
 		s.opts.Create, s.opts.Report = create, func(r Report) { advice = r.Advice; advised++ }
 		info, err := s.Open(t.Context(), stream.Position{})
 		return s, info, err
@@ -77,7 +77,7 @@ func TestCreatesWithFewPermissions(t *testing.T) {
 }
 
 // If the server rejects a new stream's settings, EnsureStream retries with the caller's fallbacks.
-// It uses Size if the account requires a size limit, and Spare if another stream has the subjects.
+// It uses FallbackMaxBytes if the account requires a size limit, and FallbackSubjects if another stream has the subjects.
 func TestEnsureStreamUsesFallbacks(t *testing.T) {
 	t.Parallel()
 	n, _ := serveWithConfig(t, `accounts { BOTS { jetstream: { max_mem: 10MB, max_file: 100MB, max_bytes_required: true }, users: [{ user: a, password: secret }] } }`)
@@ -92,10 +92,10 @@ func TestEnsureStreamUsesFallbacks(t *testing.T) {
 		return handle.CachedInfo().Config
 	}
 	made(StreamSettings{Name: "EVENTS", Subjects: []string{"bot.>"}, MaxBytes: 10 << 20})
-	spans := made(StreamSettings{Name: "SPANS", Subjects: []string{"bot.events_spans.>"}, Spare: []string{"bot.spans.>", "bot_spans.>"}, Size: 20 << 20})
+	spans := made(StreamSettings{Name: "SPANS", Subjects: []string{"bot.events_spans.>"}, FallbackSubjects: []string{"bot.spans.>", "bot_spans.>"}, FallbackMaxBytes: 20 << 20})
 	require.Equal(t, []string{"bot_spans.>"}, spans.Subjects)
 	require.EqualValues(t, 20<<20, spans.MaxBytes)
-	_, err := EnsureStream(t.Context(), nc, StreamSettings{Name: "OTHER", Subjects: []string{"bot.other"}, Spare: []string{"bot.last"}, Size: 1 << 20})
+	_, err := EnsureStream(t.Context(), nc, StreamSettings{Name: "OTHER", Subjects: []string{"bot.other"}, FallbackSubjects: []string{"bot.last"}, FallbackMaxBytes: 1 << 20})
 	require.ErrorContains(t, err, "bot.last: these subjects are taken by EVENTS")
 }
 
@@ -189,7 +189,7 @@ func TestEnsureStreamLeavesExistingStreamUnchanged(t *testing.T) {
 func TestSizeLimitsFitLargestEvent(t *testing.T) {
 	t.Parallel()
 	const largest = 2 << 20
-	server, err := embedded.Start(t.Context(), embedded.Config{Address: "127.0.0.1:0", StoreDir: t.TempDir(), NoSync: true, MaxEvent: largest})
+	server, err := embedded.Start(t.Context(), embedded.Config{Address: "127.0.0.1:0", StoreDir: t.TempDir(), NoSync: true, MaxEventSize: largest})
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, server.Close()) })
 	nc, err := Connect(t.Context(), Config{URLs: []string{server.URL()}})
@@ -197,14 +197,14 @@ func TestSizeLimitsFitLargestEvent(t *testing.T) {
 	t.Cleanup(nc.Close)
 	for name, size := range map[string]int{"small": 0, streamName: largest} {
 		t.Run(name, func(t *testing.T) {
-			_, err = EnsureStream(t.Context(), nc, StreamSettings{Name: name, Subjects: []string{name}, MaxEvent: size})
+			_, err = EnsureStream(t.Context(), nc, StreamSettings{Name: name, Subjects: []string{name}, MaxEventSize: size})
 			require.NoError(t, err)
 			_, err = api(t, nc).Publish(t.Context(), name, make([]byte, largest))
 			require.Equal(t, size == 0, err != nil, err)
 		})
 	}
 	advised := func(name string, largest int) (settings []string) {
-		s, err := NewSource(nc, Options{Stream: name, MaxEvent: largest})
+		s, err := NewSource(nc, Options{Stream: name, MaxEventSize: largest})
 		require.NoError(t, err)
 		r, err := s.inspect(t.Context(), stream.Position{})
 		require.NoError(t, err)

@@ -334,7 +334,7 @@ func TestDocumentedPermissionsSuffice(t *testing.T) {
 		err = r.open(t.Context())
 		if user == "all" {
 			require.NoError(t, err)
-			require.True(t, r.info.AnchorGone)
+			require.True(t, r.info.LastAppliedMissing)
 		} else {
 			require.ErrorContains(t, err, "is publishing to $JS.API.STREAM.MSG.GET.EV permitted?")
 		}

@@ -116,7 +116,7 @@ func TestCheckInterpretsClusterResponses(t *testing.T) {
 				require.False(t, errors.As(err, new(*stream.Mismatch)))
 			default:
 				require.NoError(t, err)
-				require.Equal(t, c.gone, info.AnchorGone)
+				require.Equal(t, c.gone, info.LastAppliedMissing)
 			}
 		})
 	}

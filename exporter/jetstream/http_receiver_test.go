@@ -44,7 +44,7 @@ func TestChatEventsAreDerivedThroughLeafNode(t *testing.T) {
 	hub, leaf := jetstream.AtLeafNode(t)
 	_, err := jetstream.EnsureStream(t.Context(), hub, jetstream.StreamSettings{Name: "BOT_EVENTS", Subjects: []string{"bot.events.>"}})
 	require.NoError(t, err)
-	r, err := receive.New(leaf, receive.Config{Log: slog.New(slog.DiscardHandler), Chats: receive.Chats{Conn: leaf, API: jetstream.API{Domain: "hub"}, Events: "BOT_EVENTS"}})
+	r, err := receive.New(leaf, receive.Config{Log: slog.New(slog.DiscardHandler), Chats: receive.ChatConfig{Conn: leaf, API: jetstream.API{Domain: "hub"}, EventStream: "BOT_EVENTS"}})
 	require.NoError(t, err)
 	ctx, end := context.WithCancel(t.Context())
 	done := make(chan struct{})

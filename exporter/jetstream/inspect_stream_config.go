@@ -18,11 +18,11 @@ import (
 
 // Report is the result of inspecting a stream's configuration and health.
 type Report struct {
-	Advice    []stream.Advice
-	OriginLag uint64        // for a mirror or a stream with sources, the most messages that it lags behind any upstream stream
-	Clock     time.Duration // how far the clock of the stream's leader is ahead of the local clock
-	Timed     bool          // whether Clock is known
-	Edits     []Edit        // configuration changes since the previous inspection
+	Advice         []stream.Advice
+	OriginLag      uint64        // for a mirror or a stream with sources, the most messages that it lags behind any upstream stream
+	ClockOffset    time.Duration // how far the clock of the stream's leader is ahead of the local clock
+	HasClockOffset bool          // whether ClockOffset is known
+	Edits          []Edit        // configuration changes since the previous inspection
 }
 
 // Edit describes a changed stream setting. The old and new values are JSON.
@@ -77,15 +77,15 @@ func (s *Source) inspect(ctx context.Context, at stream.Position) (Report, error
 		}
 		current = s.latest.Load()
 	}
-	advice, err := Advise(&current.Config, s.opts.MaxEvent)
+	advice, err := Advise(&current.Config, s.opts.MaxEventSize)
 	if err != nil {
 		return Report{}, err
 	}
-	if limit := s.nc.MaxPayload(); limit > 0 && limit < int64(s.opts.MaxEvent) {
+	if limit := s.nc.MaxPayload(); limit > 0 && limit < int64(s.opts.MaxEventSize) {
 		advice = append(advice, stream.Advice{Setting: "max_payload",
-			Reason: fmt.Sprintf("the server refuses events of more than %d bytes, and events.max_bytes allows %d", limit, s.opts.MaxEvent)})
+			Reason: fmt.Sprintf("the server refuses events of more than %d bytes, and events.max_bytes allows %d", limit, s.opts.MaxEventSize)})
 	}
-	r := Report{Advice: advice, Clock: current.clockOffset, Timed: current.hasClock}
+	r := Report{Advice: advice, ClockOffset: current.clockOffset, HasClockOffset: current.hasClock}
 	s.inspectOrigins(ctx, current, at, &r)
 	all := possibleSubjects(&current.Config, s.originConfig)
 	if unmatched := unmatchedFilters(s.filter, all); len(unmatched) > 0 {

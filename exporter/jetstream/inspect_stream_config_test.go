@@ -172,8 +172,8 @@ func TestBrokerClockOffsetIsEstimated(t *testing.T) {
 	before := time.Now()
 	check, _ := openWithReports(t, newSource(t, nc), stream.Position{})
 	r := check()
-	require.True(t, r.Timed)
-	require.LessOrEqual(t, r.Clock.Abs(), time.Since(before), "it is the same clock")
+	require.True(t, r.HasClockOffset)
+	require.LessOrEqual(t, r.ClockOffset.Abs(), time.Since(before), "it is the same clock")
 }
 
 // createMirror creates an origin stream, and creates the test stream as its mirror.

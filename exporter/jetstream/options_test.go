@@ -148,7 +148,7 @@ func TestStreamSettingsDefaultToRecommendations(t *testing.T) {
 		"duplicate_window": 120000000000, "deny_delete": true, "deny_purge": true, "allow_direct": true, "mirror_direct": false, "allow_atomic": true,
 		"compression": "none", "consumer_limits": {}}`, string(b))
 	given := StreamSettings{
-		Name: "S", Description: "spans", Subjects: []string{"a", "b"}, Replicas: 5, MaxAge: time.Hour, MaxBytes: 7, MaxEvent: 1 << 20, DuplicateWindow: time.Second,
+		Name: "S", Description: "spans", Subjects: []string{"a", "b"}, Replicas: 5, MaxAge: time.Hour, MaxBytes: 7, MaxEventSize: 1 << 20, DuplicateWindow: time.Second,
 	}.Config()
 	var changed []string
 	for _, e := range Edits(&recommended, &given) {
@@ -169,12 +169,12 @@ func TestFallbackReplacesOnlyRejectedSetting(t *testing.T) {
 		{codeNotClustered, true, StreamSettings{Replicas: 3}, StreamSettings{Replicas: 1}},
 		{codeNotClustered, true, StreamSettings{Replicas: 1}, StreamSettings{Replicas: 1}},
 		{codeNotClustered, false, StreamSettings{Replicas: 3}, StreamSettings{Replicas: 3}},
-		{codeMaxBytesRequired, true, StreamSettings{Size: 5, Replicas: 3}, StreamSettings{Size: 5, MaxBytes: 5, Replicas: 3}},
-		{codeMaxBytesRequired, true, StreamSettings{Size: 5, MaxBytes: 2}, StreamSettings{Size: 5, MaxBytes: 2}},
+		{codeMaxBytesRequired, true, StreamSettings{FallbackMaxBytes: 5, Replicas: 3}, StreamSettings{FallbackMaxBytes: 5, MaxBytes: 5, Replicas: 3}},
+		{codeMaxBytesRequired, true, StreamSettings{FallbackMaxBytes: 5, MaxBytes: 2}, StreamSettings{FallbackMaxBytes: 5, MaxBytes: 2}},
 		{codeMaxBytesRequired, true, StreamSettings{}, StreamSettings{}},
-		{codeOverlap, true, StreamSettings{Subjects: []string{"a", "b"}, Spare: []string{"c", "d"}}, StreamSettings{Subjects: []string{"c"}, Spare: []string{"d"}}},
+		{codeOverlap, true, StreamSettings{Subjects: []string{"a", "b"}, FallbackSubjects: []string{"c", "d"}}, StreamSettings{Subjects: []string{"c"}, FallbackSubjects: []string{"d"}}},
 		{codeOverlap, true, StreamSettings{Subjects: []string{"a"}}, StreamSettings{Subjects: []string{"a"}}},
-		{codeNoPeers, true, StreamSettings{Replicas: 3, Size: 5, Spare: []string{"c"}}, StreamSettings{Replicas: 3, Size: 5, Spare: []string{"c"}}},
+		{codeNoPeers, true, StreamSettings{Replicas: 3, FallbackMaxBytes: 5, FallbackSubjects: []string{"c"}}, StreamSettings{Replicas: 3, FallbackMaxBytes: 5, FallbackSubjects: []string{"c"}}},
 	} {
 		s := c.before
 		yielded := s.applyFallback(c.refused, c.byDefault)

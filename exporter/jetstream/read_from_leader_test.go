@@ -15,7 +15,7 @@ import (
 )
 
 // Peek returns the next message that matches the filter and has not been deleted.
-func TestAheadReturnsNextMatchingMessage(t *testing.T) {
+func TestPeekReturnsNextMatchingMessage(t *testing.T) {
 	t.Parallel()
 	nc := client(t, serve(t))
 	s := create(t, nc, func(c *jetstream.StreamConfig) { c.Subjects = []string{"bot.events.>", "bot.other"} })
@@ -58,7 +58,7 @@ func TestAheadReturnsNextMatchingMessage(t *testing.T) {
 
 // Peek trusts a response only if the same server is the leader, and has a quorum, both before and
 // after the request.
-func TestAheadTrustsOnlyStableLeader(t *testing.T) {
+func TestPeekTrustsOnlyStableLeader(t *testing.T) {
 	t.Parallel()
 	const notFound = `{"error":{"code":404,"err_code":10037,"description":"no message found"}}`
 	for name, c := range map[string]struct {

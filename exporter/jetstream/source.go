@@ -30,17 +30,17 @@ type Options struct {
 	Stream   string   // stream name; required
 	Subjects []string // subjects to read; empty means the whole stream
 
-	Leftover string // consumer that an earlier process may have left behind; the first Open deletes it
-	// Creating, if set, is called with each consumer's name before the consumer is created. The
-	// caller should save the name and pass it as Leftover after a restart.
-	Creating func(string)
+	StaleConsumer string // consumer that an earlier process may have left behind; the first Open deletes it
+	// OnCreateConsumer, if set, is called with each consumer's name before the consumer is created. The
+	// caller should save the name and pass it as StaleConsumer after a restart.
+	OnCreateConsumer func(string)
 
-	Create   *StreamSettings // settings for creating a missing stream; nil disables creation
-	MaxEvent int             // maximum event size in bytes, for creating and inspecting the stream
-	Recreate bool            // create a missing stream even if the checkpoint refers to it, accepting the loss of its messages
-	Report   func(Report)    // if set, receives the result of the inspection in every Open and Check
-	Logger   *slog.Logger    // nil disables logging
-	Failed   *LastError      // last error from the connection's Observer; may be nil
+	Create       *StreamSettings // settings for creating a missing stream; nil disables creation
+	MaxEventSize int             // maximum event size in bytes, for creating and inspecting the stream
+	Recreate     bool            // create a missing stream even if the checkpoint refers to it, accepting the loss of its messages
+	Report       func(Report)    // if set, receives the result of the inspection in every Open and Check
+	Logger       *slog.Logger    // nil disables logging
+	Failed       *LastError      // last error from the connection's Observer; may be nil
 }
 
 // Check validates the options without contacting a server.
@@ -255,7 +255,7 @@ func (s *Source) Close() error {
 
 func (s *Source) abandon() {
 	if s.pull != nil {
-		s.opts.Leftover = s.pull.consumer
+		s.opts.StaleConsumer = s.pull.consumer
 		s.pull.abandon()
 		s.pull = nil
 	}
@@ -297,13 +297,13 @@ func (o *Options) explain(nc *nats.Conn, err error) error {
 // describe converts the verified stream to a stream.Info. The caller fills in Pending.
 func (s *Source) describe(verified *verifiedStream) stream.Info {
 	return stream.Info{
-		Name:       s.opts.Stream,
-		Created:    verified.Created,
-		First:      max(verified.State.FirstSeq, 1), // the server reports 0 for a stream that has never held a message
-		Last:       verified.State.LastSeq,
-		Filter:     slices.Clone(s.filter),
-		Subjects:   slices.Clone(verified.consumerFilter),
-		Replicas:   verified.Config.Replicas,
-		AnchorGone: verified.gone,
+		Name:               s.opts.Stream,
+		Created:            verified.Created,
+		First:              max(verified.State.FirstSeq, 1), // the server reports 0 for a stream that has never held a message
+		Last:               verified.State.LastSeq,
+		Filter:             slices.Clone(s.filter),
+		Subjects:           slices.Clone(verified.consumerFilter),
+		Replicas:           verified.Config.Replicas,
+		LastAppliedMissing: verified.gone,
 	}
 }

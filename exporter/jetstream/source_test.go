@@ -198,7 +198,7 @@ func TestLeftoverConsumerIsDeleted(t *testing.T) {
 	last := ""
 	for range 5 {
 		nc := connect()
-		source, err := NewSource(nc, Options{Stream: streamName, Leftover: last, Creating: func(name string) { last = name }})
+		source, err := NewSource(nc, Options{Stream: streamName, StaleConsumer: last, OnCreateConsumer: func(name string) { last = name }})
 		require.NoError(t, err)
 		source.timing = longTiming
 		require.EventuallyWithT(t, func(c *assert.CollectT) {

@@ -22,7 +22,7 @@ func TestReadingResumesAfterPurgedMessages(t *testing.T) {
 	require.NoError(t, s.Purge(t.Context(), jetstream.WithPurgeSequence(26)))
 	require.NoError(t, r.open(t.Context()))
 	require.EqualValues(t, 26, r.info.First)
-	require.True(t, r.info.AnchorGone)
+	require.True(t, r.info.LastAppliedMissing)
 	r.bodies = nil
 	r.readUntil(30)
 	r.requireBodies(25, 5)
@@ -32,7 +32,7 @@ func TestReadingResumesAfterPurgedMessages(t *testing.T) {
 		require.NoError(t, r.open(t.Context()))
 		require.EqualValues(t, 31, r.info.First)
 		require.EqualValues(t, 30, r.info.Last)
-		require.True(t, r.info.AnchorGone)
+		require.True(t, r.info.LastAppliedMissing)
 	})
 }
 
@@ -81,7 +81,7 @@ func TestDeletedMessagesAreSkipped(t *testing.T) {
 		require.NoError(t, s.SecureDeleteMsg(t.Context(), 9))
 		publish(t, nc, 10, 1)
 		require.NoError(t, r.open(t.Context()))
-		require.True(t, r.info.AnchorGone)
+		require.True(t, r.info.LastAppliedMissing)
 		r.readUntil(11)
 		require.Equal(t, []uint64{1, 2, 3, 6, 7, 8, 9, 11}, r.seqs)
 	}

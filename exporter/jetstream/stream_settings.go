@@ -31,12 +31,12 @@ type StreamSettings struct {
 	Replicas        int           // defaults to 3 in a cluster and to 1 otherwise
 	MaxAge          time.Duration // defaults to 7 days
 	MaxBytes        int64         // 0 means unlimited
-	MaxEvent        int           // maximum event size in bytes; raised to 64 KiB if smaller
+	MaxEventSize    int           // maximum event size in bytes; raised to 64 KiB if smaller
 	DuplicateWindow time.Duration // how long the server deduplicates by Nats-Msg-Id; defaults to 2 minutes
 
 	// Fallbacks in case the server rejects the settings above.
-	Size  int64    // used as MaxBytes if the account requires a size limit; 0 means no fallback
-	Spare []string // subjects to try one by one if Subjects overlaps with another stream
+	FallbackMaxBytes int64    // used as MaxBytes if the account requires a size limit; 0 means no fallback
+	FallbackSubjects []string // subjects to try one by one if Subjects overlaps with another stream
 }
 
 // applyFallback replaces the setting that the server rejected with its fallback, and reports
@@ -45,10 +45,10 @@ func (s *StreamSettings) applyFallback(code jetstream.ErrorCode, defaultReplicas
 	switch {
 	case code == codeNotClustered && defaultReplicas && s.Replicas > 1:
 		s.Replicas = 1
-	case code == codeMaxBytesRequired && s.MaxBytes == 0 && s.Size > 0:
-		s.MaxBytes = s.Size
-	case code == codeOverlap && len(s.Spare) > 0:
-		s.Subjects, s.Spare = s.Spare[:1], s.Spare[1:]
+	case code == codeMaxBytesRequired && s.MaxBytes == 0 && s.FallbackMaxBytes > 0:
+		s.MaxBytes = s.FallbackMaxBytes
+	case code == codeOverlap && len(s.FallbackSubjects) > 0:
+		s.Subjects, s.FallbackSubjects = s.FallbackSubjects[:1], s.FallbackSubjects[1:]
 	default:
 		return false
 	}
@@ -143,7 +143,7 @@ func (s StreamSettings) Config() jetstream.StreamConfig {
 		MaxMsgs:     -1,
 		MaxBytes:    cmp.Or(s.MaxBytes, -1),
 		MaxAge:      cmp.Or(s.MaxAge, DefaultMaxAge),
-		MaxMsgSize:  stream.MaxMsgSize(s.MaxEvent),
+		MaxMsgSize:  stream.MaxMsgSize(s.MaxEventSize),
 		Replicas:    cmp.Or(s.Replicas, 1),
 		Duplicates:  cmp.Or(s.DuplicateWindow, DefaultDuplicateWindow),
 		DenyDelete:  true,

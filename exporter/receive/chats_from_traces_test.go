@@ -32,7 +32,7 @@ func TestChatsAreCountedOnceAcrossReceiversAndRestarts(t *testing.T) {
 		}
 	}
 	require.NoError(t, json.Unmarshal(text, &recorded))
-	first := newReceiver(t, Config{Chats: Chats{Bots: []string{"shop"}, HumanTools: []string{"transfer-to-human"}}})
+	first := newReceiver(t, Config{Chats: ChatConfig{Bots: []string{"shop"}, HandoverTools: []string{"transfer-to-human"}}})
 	second := first.another()
 	stop := first.run()
 	second.run()
@@ -75,7 +75,7 @@ func TestChatsAreCountedOnceAcrossReceiversAndRestarts(t *testing.T) {
 func TestLargeTurnIsPublishedForOneUser(t *testing.T) {
 	testutil.Slow(t)
 	t.Parallel()
-	r := newReceiver(t, Config{Prices: "internal/prices/testdata/prices.json", Chats: Chats{Bots: []string{"parcels"}, HumanTools: traces.HandoverTools}})
+	r := newReceiver(t, Config{Prices: "internal/prices/testdata/prices.json", Chats: ChatConfig{Bots: []string{"parcels"}, HandoverTools: traces.HandoverTools}})
 	const tools = 60
 	request := strings.Replace(receivetest.TurnTrace(""), `"boolValue": true`, `"boolValue": false`, 1)
 	last := request[strings.LastIndex(request, `{"traceId"`):strings.LastIndex(request, "]}]}]}")]
@@ -111,7 +111,7 @@ const spanStream = "BOT_EVENTS_SPANS"
 // not yet processed.
 func receiverWithTurn(t *testing.T) *receiver {
 	t.Helper()
-	r := newReceiver(t, Config{Chats: Chats{HumanTools: traces.HandoverTools}})
+	r := newReceiver(t, Config{Chats: ChatConfig{HandoverTools: traces.HandoverTools}})
 	r.sendTurn("shop")
 	return r
 }
@@ -131,7 +131,7 @@ func (r *receiver) awaitEvents(n int) {
 func TestReaderFindsSpanStreamThatAnotherReceiverCreates(t *testing.T) {
 	testutil.Slow(t)
 	t.Parallel()
-	idle := newReceiver(t, Config{Chats: Chats{HumanTools: traces.HandoverTools}})
+	idle := newReceiver(t, Config{Chats: ChatConfig{HandoverTools: traces.HandoverTools}})
 	lookups, err := idle.Conn.SubscribeSync("$JS.EVENT.ADVISORY.API")
 	require.NoError(t, err)
 	idle.run()

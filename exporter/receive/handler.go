@@ -57,19 +57,19 @@ type Config struct {
 	Log     *slog.Logger
 	Metrics prometheus.Registerer // where to register the metrics; if nil, the Receiver serves them at /metrics
 
-	Chats        Chats
-	MaxTelemetry int64 // maximum size of a decompressed OTLP request in bytes; DefaultMaxTelemetry if 0
+	Chats        ChatConfig
+	MaxOTLPBytes int64 // maximum size of a decompressed OTLP request in bytes; DefaultMaxOTLPBytes if 0
 }
 
-// DefaultMaxTelemetry is the request size limit that the OTLP specification recommends.
-const DefaultMaxTelemetry = 64 << 20
+// DefaultMaxOTLPBytes is the request size limit that the OTLP specification recommends.
+const DefaultMaxOTLPBytes = 64 << 20
 
 // server holds the state that all requests share.
 type server struct {
 	Config
 	publisher              *publish.Publisher
 	tokens                 *tokenFile // nil if no token is required
-	relations              traces.Deduplicator
+	dedup                  traces.Deduplicator
 	spans                  *spanlog.Store
 	decoders               sync.Pool     // pool of *event.Decoder
 	smallSlots, largeSlots chan struct{} // semaphores for the requests that are being processed
@@ -130,9 +130,9 @@ func (r *Receiver) Run(ctx context.Context) {
 	<-ctx.Done()
 }
 
-// Unreached implements web.ConfigErrorCounter. It counts a request that failed because the web server's
+// CountConfigError implements web.ConfigErrorCounter. It counts a request that failed because the web server's
 // own certificate or settings are invalid.
-func (r *Receiver) Unreached() { r.server.rejected.WithLabelValues(notStored).Inc() }
+func (r *Receiver) CountConfigError() { r.server.rejected.WithLabelValues(notStored).Inc() }
 
 // New returns a Receiver that publishes through nc. The caller remains responsible for closing the
 // NATS connections.
@@ -141,7 +141,7 @@ func New(nc *nats.Conn, c Config) (*Receiver, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.MaxTelemetry = cmp.Or(c.MaxTelemetry, DefaultMaxTelemetry)
+	c.MaxOTLPBytes = cmp.Or(c.MaxOTLPBytes, DefaultMaxOTLPBytes)
 	s := &server{
 		Config:        c,
 		publisher:     publisher,
@@ -156,8 +156,8 @@ func New(nc *nats.Conn, c Config) (*Receiver, error) {
 		}
 	}
 	s.spans = spanlog.New(c.Chats, s.spanHost())
-	s.relations.Began = time.Now()
-	s.relations.Called = spanlog.NewSeenTraces(c.Chats, c.Events, s.relations.Began).HasCalls
+	s.dedup.StartedAt = time.Now()
+	s.dedup.HadCallsBeforeStart = spanlog.NewSeenTraces(c.Chats, c.Events, s.dedup.StartedAt).HasCalls
 	s.pricer.log, s.pricer.maxSize = c.Log, cmp.Or(c.Events.MaxSize, event.DefaultMaxSize)
 	if c.Prices != "" {
 		if s.pricer.list, err = prices.Open(c.Prices, c.Log); err != nil {
@@ -173,7 +173,7 @@ func New(nc *nats.Conn, c Config) (*Receiver, error) {
 	protected.HandleFunc("GET /-/status", s.status)
 	protected.HandleFunc("POST /{$}", s.ingestHandler("cloudevents", maxBody, s.ingestCloudEvents))
 	for signal, read := range map[string]traces.Reader{"traces": traces.Spans, "logs": traces.Evaluations} {
-		handler := s.ingestHandler("otlp", c.MaxTelemetry, s.ingestOTLP(read))
+		handler := s.ingestHandler("otlp", c.MaxOTLPBytes, s.ingestOTLP(read))
 		protected.HandleFunc("POST /v1/"+signal, handler)
 		protected.HandleFunc("POST /{bot}/{channel}/v1/"+signal, handler)
 		protected.HandleFunc("POST /api/public/otel/v1/"+signal, handler) // the path that the Langfuse SDKs use

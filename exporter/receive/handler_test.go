@@ -36,7 +36,7 @@ func gzipped(t testing.TB, text string) string {
 }
 
 func TestBadRequestsAreRejectedWithAdviceAndCounted(t *testing.T) {
-	r := newReceiver(t, Config{MaxTelemetry: maxBody})
+	r := newReceiver(t, Config{MaxOTLPBytes: maxBody})
 	large, largeTrace := strings.Repeat(" ", maxBody)+customEvent, strings.Repeat("\x12\x00", maxBody)
 	for _, c := range []struct {
 		path, body string
@@ -87,13 +87,13 @@ func TestBadRequestsAreRejectedWithAdviceAndCounted(t *testing.T) {
 	}
 }
 
-// The web server calls Unreached if senders cannot connect, for example because its certificate is
+// The web server calls CountConfigError if senders cannot connect, for example because its certificate is
 // invalid. The failure is counted with the reason not_stored, because an alert watches that reason.
 func TestUnreachedCountsAsNotStored(t *testing.T) {
 	r := newReceiver(t, Config{})
 	h, ok := r.Handler.(web.ConfigErrorCounter)
 	require.True(t, ok)
-	h.Unreached()
+	h.CountConfigError()
 	require.Contains(t, r.do(http.MethodGet, "/metrics", "").Body.String(), `bot_exporter_receive_refused_total{reason="not_stored"} 1`+"\n")
 }
 

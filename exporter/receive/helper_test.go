@@ -44,7 +44,7 @@ func newReceiver(t testing.TB, c Config) *receiver {
 
 func newReceiverOn(b receivetest.Broker, c Config) *receiver {
 	b.T.Helper()
-	c.Log, c.Chats.Conn, c.Chats.Events = slog.New(slog.NewTextHandler(b.T.Output(), nil)), b.Conn, "BOT_EVENTS"
+	c.Log, c.Chats.Conn, c.Chats.EventStream = slog.New(slog.NewTextHandler(b.T.Output(), nil)), b.Conn, "BOT_EVENTS"
 	handler, err := New(b.Conn, c)
 	require.NoError(b.T, err)
 	return &receiver{Handler: handler, Broker: b, config: c}

@@ -107,7 +107,8 @@ func (d *diagnostics) warn(name string, state *serviceState, now time.Time) {
 			d.log.Warn(text, append([]any{"service", name}, more...)...)
 		}
 	}
-	warnOnce(strings.HasPrefix(name, traces.Unnamed), "a service has no name, and counts as a bot with others like it: set OTEL_SERVICE_NAME")
+	warnOnce(strings.HasPrefix(name, traces.UnknownService),
+		"a service has no name, and counts as a bot with others like it: set OTEL_SERVICE_NAME")
 	if interval := state.sampling.oneIn(); interval > 1 {
 		warnOnce(true, "a service sends only some of its traces, so its numbers are too low: set OTEL_TRACES_SAMPLER=always_on, or "+
 			"management.tracing.sampling.probability=1 for Spring Boot",

@@ -71,8 +71,8 @@ func TestConcurrentLargeRequestsUseBoundedMemory(t *testing.T) {
 		body           func() io.Reader
 		requests       int
 	}{
-		"prompts":         {"/v1/traces", protobufType, spans(DefaultMaxTelemetry, 256<<10, false), 50},
-		"prompts in JSON": {"/v1/traces", jsonType, spans(DefaultMaxTelemetry/4, 64<<10, true), 16},
+		"prompts":         {"/v1/traces", protobufType, spans(DefaultMaxOTLPBytes, 256<<10, false), 50},
+		"prompts in JSON": {"/v1/traces", jsonType, spans(DefaultMaxOTLPBytes/4, 64<<10, true), 16},
 		"small prompts":   {"/v1/traces", protobufType, spans(8<<20, 9<<10, false), 32},
 		"no prompts":      {"/v1/traces", protobufType, spans(1<<20, 0, false), 16},
 		"events": {"/", "", func() io.Reader {
@@ -141,7 +141,7 @@ func TestChunkedTranslationStoresAllEvents(t *testing.T) {
 		req := httptest.NewRequestWithContext(t.Context(), http.MethodPost, "/v1/traces", strings.NewReader(body))
 		req.Header.Set("Content-Type", jsonType)
 		w := httptest.NewRecorder()
-		s.ingestHandler("otlp", DefaultMaxTelemetry, s.ingestOTLP(traces.Spans))(w, req)
+		s.ingestHandler("otlp", DefaultMaxOTLPBytes, s.ingestOTLP(traces.Spans))(w, req)
 		require.EqualValues(t, maxBufferedSpanBytes, s.bufferedSpanBytes.Load())
 		if w.Code == http.StatusOK {
 			require.InDelta(t, spans, promtest.ToFloat64(s.received.WithLabelValues("otlp")), 0, "each chunk is counted once")

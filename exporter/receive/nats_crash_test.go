@@ -64,7 +64,7 @@ func TestAcknowledgedEventsSurviveServerKills(t *testing.T) {
 	for range 6 {
 		before := acknowledged.Load()
 		proctest.Until(t, "events are stored", func() bool { return acknowledged.Load() >= before+2000 }, server.String)
-		require.Equal(t, -1, server.End(syscall.SIGKILL))
+		require.Equal(t, -1, server.Stop(syscall.SIGKILL))
 		server = start()
 	}
 	end()

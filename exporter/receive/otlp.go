@@ -107,7 +107,7 @@ func (t *translation) translate(spans []*traces.Span) (err error) {
 			return err
 		}
 	}
-	steps := t.Translate(spans, &t.relations, delivery)
+	steps := t.Translate(spans, &t.dedup, delivery)
 	oversized, err := t.publish(t.request, slices.Values(t.events))
 	t.events = nil
 	for range oversized {

@@ -13,7 +13,7 @@ import (
 
 func TestSizeLimitIsExactWithAndWithoutCompression(t *testing.T) {
 	const limit = 300_000
-	r := newReceiver(t, Config{MaxTelemetry: limit})
+	r := newReceiver(t, Config{MaxOTLPBytes: limit})
 	padded := func(text string, size int) string { return text + strings.Repeat(" ", size-len(text)) }
 	for _, c := range []struct {
 		path, text   string

@@ -35,14 +35,14 @@ func TestDeletedSpanStreamIsRecreated(t *testing.T) {
 // installation's spans.
 func TestInstallationsDoNotMix(t *testing.T) {
 	testutil.Slow(t)
-	production := newReceiver(t, Config{Subject: "bot.events.http", Chats: Chats{HumanTools: traces.HandoverTools}}) // BOT_EVENTS also captures bot.events.http_spans
+	production := newReceiver(t, Config{Subject: "bot.events.http", Chats: ChatConfig{HandoverTools: traces.HandoverTools}}) // BOT_EVENTS also captures bot.events.http_spans
 	production.run()
 	_, err := streams.EnsureStream(t.Context(), production.Conn, streams.StreamSettings{Name: "STAGING", Subjects: []string{"staging.events.>"}})
 	require.NoError(t, err)
 	production.config.Subject = "staging.events"
 	unnamed := production.another()
 	unnamed.run()
-	production.config.Chats.Events = "STAGING"
+	production.config.Chats.EventStream = "STAGING"
 	staging := production.another()
 
 	send := func(r *receiver, service string) *http.Response {

@@ -6,8 +6,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
 )
 
-// Chats configures how the receiver derives chat events from traces.
-type Chats = spanlog.Config
+// ChatConfig configures how the receiver derives chat events from traces.
+type ChatConfig = spanlog.Config
 
 // spanHost connects the span store to the server's publisher, price list, metrics and diagnostics.
 func (s *server) spanHost() spanlog.Host {

@@ -64,11 +64,11 @@ func (o Options) Charted() Options {
 type Report struct {
 	Sheet
 	Period     Period
-	ChartSpans []Span // the time interval that each element of Row.ChartValues covers
+	ChartSpans []TimeRange // the time interval that each element of Row.ChartValues covers
 	chartStep  Step
 	result     *Result
-	truncated  bool   // the period was shortened because the data ends early
-	gaps       []Span // gaps in the data that left some rows without a previous value
+	truncated  bool        // the period was shortened because the data ends early
+	gaps       []TimeRange // gaps in the data that left some rows without a previous value
 	value      ChatValue
 	bots       []string
 	perBot     []kpiByBot // data for the summary page; nil if the source does not provide it
@@ -100,7 +100,7 @@ func Make(ctx context.Context, source Source, o Options) (*Report, error) {
 		}
 		o.Period.To, m.truncated = end.In(o.Period.To.Location()), true
 	}
-	if err := m.result.checkCoverage(o.Period.Span); err != nil {
+	if err := m.result.checkCoverage(o.Period.TimeRange); err != nil {
 		return nil, err
 	}
 	if perBot.result = m.result.Summary; perBot.result != nil {
@@ -121,7 +121,7 @@ type builder struct {
 	*Report
 	query     Query // query.Spans lists the previous period's intervals, then the current period's, then the chart's
 	groupStep Step
-	spans     []Span
+	spans     []TimeRange
 	groups    []string // the (bot, channel) combinations that get rows, encoded by joinLabels
 }
 
@@ -129,7 +129,7 @@ type builder struct {
 // the chart.
 func (m *builder) buildQuery(o Options, catalog []*collectors.Module) {
 	m.Period = o.Period
-	m.query = Query{Period: o.Period.Span, Previous: o.Period.Previous(o.Period.Span)}
+	m.query = Query{Period: o.Period.TimeRange, Previous: o.Period.Previous(o.Period.TimeRange)}
 	for _, by := range o.By {
 		switch by {
 		case metric.Bot.Name:
@@ -144,7 +144,7 @@ func (m *builder) buildQuery(o Options, catalog []*collectors.Module) {
 	if len(o.Windows) == 0 {
 		o.Windows = collectors.Defaults().Session.Windows
 	}
-	longest := slices.MaxFunc(m.spans, func(a, b Span) int { return cmp.Compare(a.Length(), b.Length()) })
+	longest := slices.MaxFunc(m.spans, func(a, b TimeRange) int { return cmp.Compare(a.Length(), b.Length()) })
 	m.query.UserWindow = collectors.WindowName(collectors.NearestWindow(o.Windows, longest.Length()))
 	for _, s := range m.spans {
 		m.query.Spans = append(m.query.Spans, o.Period.Previous(s))
@@ -176,7 +176,7 @@ func (m *builder) findGroups() []string {
 // addKPI appends the rows of one KPI.
 func (m *builder) addKPI(module string, kpi int) {
 	k := &m.query.KPIs[kpi]
-	row := Row{Module: module, KPI: k.Name, Unit: k.Unit, key: k.Key}
+	row := Row{Module: module, KPI: k.Name, Unit: k.Unit, key: k.Primary}
 	if k.Windowed() {
 		row.KPI += " (last " + m.query.UserWindow + ")"
 	}
@@ -242,7 +242,7 @@ func (m *builder) addRows(row Row, kpi int, groups []string, item string) {
 
 // comparable reports whether the data is complete enough in all the given time spans to compare
 // them. If not, it records the gap in m.gaps, so that the report can mention it.
-func (m *builder) comparable(spans ...Span) bool {
+func (m *builder) comparable(spans ...TimeRange) bool {
 	for _, s := range spans {
 		if gap, ok := m.result.gap(s); ok {
 			if !slices.Contains(m.gaps, gap) {
@@ -256,7 +256,7 @@ func (m *builder) comparable(spans ...Span) bool {
 
 // groupColumns returns the cells that identify a row, such as its date and bot, in the order of
 // m.By.
-func (m *builder) groupColumns(s Span, labels []string) []string {
+func (m *builder) groupColumns(s TimeRange, labels []string) []string {
 	var list []string
 	for _, by := range m.By {
 		if by == string(m.groupStep) {

@@ -37,8 +37,8 @@ func Headlines(families []metric.Family, now time.Time, windows []time.Duration)
 }
 
 func currentSheet(families []metric.Family, now time.Time, o Options) (*Sheet, error) {
-	day := Span{now.Add(-24 * time.Hour), now}
-	o.Period = Period{Span: day, requested: day}
+	day := TimeRange{now.Add(-24 * time.Hour), now}
+	o.Period = Period{TimeRange: day, requested: day}
 	r, err := Make(context.Background(), currentSource{families, now}, o)
 	if err != nil {
 		return nil, err

@@ -18,8 +18,8 @@ type Events struct {
 	Config collectors.Config
 	// Run applies all events to the Set. It returns the time up to which the events are known to be
 	// complete, or the zero time to use the time of the last event.
-	Run  func(context.Context, *collectors.Set) (until time.Time, err error)
-	Once bool // set if the events can be read only once, so Run must not be called again
+	Run        func(context.Context, *collectors.Set) (until time.Time, err error)
+	SinglePass bool // set if the events can be read only once, so Run must not be called again
 }
 
 // Read implements Source.
@@ -45,10 +45,10 @@ func (f *Events) Read(ctx context.Context, q *Query) (*Result, error) {
 	if until.IsZero() {
 		until = time.Unix(0, set.Clock())
 	}
-	a := &Result{Once: f.Once, First: time.Unix(0, first)}
+	a := &Result{SinglePass: f.SinglePass, First: time.Unix(0, first)}
 	for _, family := range set.Families() {
 		if family.Def() == collectors.Events {
-			a.Coverage = []Span{{time.Unix(0, family.Start(0)), until}}
+			a.Coverage = []TimeRange{{time.Unix(0, family.Start(0)), until}}
 		}
 	}
 	a.Summary = &Result{Coverage: a.Coverage}
@@ -77,7 +77,7 @@ func newLedger(families []metric.Family, q *Query) *ledger {
 	l := &ledger{q: q, parts: make([][2][]int, len(q.KPIs))}
 	for i := range q.KPIs {
 		k := &q.KPIs[i]
-		for side, c := range []collectors.Count{k.Part, k.Whole} {
+		for side, c := range []collectors.Count{k.Numerator, k.Denominator} {
 			for _, s := range c.Series {
 				l.parts[i][side] = append(l.parts[i][side], len(l.terms))
 				l.terms = append(l.terms, newTerm(s, q.labels(k), q.UserWindow))
@@ -158,7 +158,7 @@ func (l *ledger) evaluate(kpi, span int, from, to snapshot, a *Result) {
 		v, ok := l.sum(part, group, from, to)
 		if whole != nil {
 			n, known := l.sum(whole, group, from, to)
-			if !known || n <= 0 || !ok && !k.Within {
+			if !known || n <= 0 || !ok && !k.MissingIsZero {
 				continue
 			}
 			v, ok = v/n, true

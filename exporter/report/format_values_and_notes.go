@@ -88,7 +88,7 @@ func formatSigned(v float64, digits int) string {
 const maxListItems = 10
 
 // displayName formats the span in natural language, such as "7 to 13 December 2026".
-func (s Span) displayName() string {
+func (s TimeRange) displayName() string {
 	const day = "2 January 2006"
 	from, to := s.From, s.To
 	if !from.Equal(startOf(from, Day)) || !to.Equal(startOf(to, Day)) {
@@ -108,21 +108,22 @@ func (s Span) displayName() string {
 
 // comparisonGap returns the gap in the data that prevents comparing the period with the previous
 // period. It returns false if the periods can be compared.
-func (r *Report) comparisonGap() (gap Span, ok bool) {
-	if gap, ok = r.result.gap(r.Period.Previous(r.Period.Span)); !ok {
-		gap, ok = r.result.gap(r.Period.Span)
+func (r *Report) comparisonGap() (gap TimeRange, ok bool) {
+	if gap, ok = r.result.gap(r.Period.Previous(r.Period.TimeRange)); !ok {
+		gap, ok = r.result.gap(r.Period.TimeRange)
 	}
 	return gap, ok
 }
 
-// CutNote explains that the periods were cut short because the data ends early. It is empty if they were not. CSV and JSON have no
+// ShortenedPeriodNote explains that the periods were cut short because the data ends early. It is empty if they were not.
+// CSV and JSON have no
 // place for this note, so the caller must show it.
-func (r *Report) CutNote() string {
+func (r *Report) ShortenedPeriodNote() string {
 	if !r.truncated {
 		return ""
 	}
 	return fmt.Sprintf("both periods were cut short because %s; the report compares %s with %s",
-		r.describeGap(Span{From: r.Period.To}), r.Period.displayName(), r.Period.Previous(r.Period.Span).displayName())
+		r.describeGap(TimeRange{From: r.Period.To}), r.Period.displayName(), r.Period.Previous(r.Period.TimeRange).displayName())
 }
 
 // comparisonNote names the previous period, or explains why there are no previous values.
@@ -130,15 +131,15 @@ func (r *Report) comparisonNote() string {
 	if gap, ok := r.comparisonGap(); ok {
 		return "Earlier numbers are missing: " + r.describeGap(gap) + "."
 	}
-	text := "Previous: " + r.Period.Previous(r.Period.Span).displayName() + "."
+	text := "Previous: " + r.Period.Previous(r.Period.TimeRange).displayName() + "."
 	if r.truncated {
-		text += " Both end where the numbers do: " + r.describeGap(Span{From: r.Period.To}) + "."
+		text += " Both end where the numbers do: " + r.describeGap(TimeRange{From: r.Period.To}) + "."
 	}
 	return text
 }
 
 // describeGap returns a phrase that describes a gap in the data.
-func (r *Report) describeGap(gap Span) string {
+func (r *Report) describeGap(gap TimeRange) string {
 	moment := func(t time.Time) string { return t.In(r.Period.From.Location()).Format("2 January 2006, 15:04") }
 	text := "there are no events "
 	if r.result.Estimated {

@@ -34,7 +34,7 @@ func (a cannedClient) Do(_ context.Context, r *http.Request) (*http.Response, []
 func (cannedClient) Report(collectors.KPI, time.Duration, string, ...metric.Label) (string, error) {
 	return "x", nil
 }
-func (cannedClient) Counted(time.Duration) (string, error)      { return "x", nil }
+func (cannedClient) KPIsExposed(time.Duration) (string, error)  { return "x", nil }
 func (cannedClient) Replicated() (string, error)                { return "x", nil }
 func (cannedClient) Alerts(time.Duration, bool) (string, error) { return "x", nil }
 

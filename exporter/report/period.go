@@ -10,17 +10,17 @@ import (
 
 // Period is the time range of a report, in the report's time zone.
 type Period struct {
-	Span
-	requested Span // the range as requested, which may extend into the future
+	TimeRange
+	requested TimeRange // the range as requested, which may extend into the future
 }
 
-// Span is a time interval that includes From and excludes To.
-type Span struct{ From, To time.Time }
+// TimeRange is a time interval that includes From and excludes To.
+type TimeRange struct{ From, To time.Time }
 
 // Length returns the duration of s, rounded to the second.
-func (s Span) Length() time.Duration { return s.To.Sub(s.From).Round(time.Second) }
+func (s TimeRange) Length() time.Duration { return s.To.Sub(s.From).Round(time.Second) }
 
-func (s Span) String() string {
+func (s TimeRange) String() string {
 	const layout = "2006-01-02 15:04"
 	return "from " + s.From.Format(layout) + " to " + s.To.Format(layout)
 }
@@ -48,8 +48,8 @@ func ParsePeriod(from, to string, now time.Time, zone *time.Location) (Period, e
 	var p Period
 	if from == "" && to == "" {
 		monday := startOf(now, Week)
-		p.requested = Span{startOfDate(monday, 0, -7), monday}
-		p.Span = p.requested
+		p.requested = TimeRange{startOfDate(monday, 0, -7), monday}
+		p.TimeRange = p.requested
 		return p, nil
 	}
 	if from == "" {
@@ -59,7 +59,7 @@ func ParsePeriod(from, to string, now time.Time, zone *time.Location) (Period, e
 	if err != nil {
 		return p, fmt.Errorf("--from: %w", err)
 	}
-	last := Span{To: startOfNext(now, Day)}
+	last := TimeRange{To: startOfNext(now, Day)}
 	// If the period starts in the middle of a day, end it now rather than at the coming midnight,
 	// so that the previous period has the same length.
 	if !first.From.Equal(startOf(first.From, Day)) {
@@ -70,8 +70,8 @@ func ParsePeriod(from, to string, now time.Time, zone *time.Location) (Period, e
 			return p, fmt.Errorf("--to: %w", err)
 		}
 	}
-	p.requested = Span{first.From, last.To}
-	p.Span = p.requested
+	p.requested = TimeRange{first.From, last.To}
+	p.TimeRange = p.requested
 	if p.To.After(now) {
 		p.To = now
 	}
@@ -85,38 +85,39 @@ func ParsePeriod(from, to string, now time.Time, zone *time.Location) (Period, e
 }
 
 // ParseSpan parses a day, a month or a timestamp. A timestamp gives an empty span.
-func ParseSpan(text string, zone *time.Location) (Span, error) {
+func ParseSpan(text string, zone *time.Location) (TimeRange, error) {
 	if t, err := time.Parse(time.DateOnly, text); err == nil {
 		first := startOfDate(noon(t, zone), 0, 0)
-		return Span{first, startOfNext(first, Day)}, nil
+		return TimeRange{first, startOfNext(first, Day)}, nil
 	}
 	if t, err := time.Parse("2006-01", text); err == nil {
 		first := startOfDate(noon(t, zone), 0, 0)
-		return Span{first, startOfNext(first, Month)}, nil
+		return TimeRange{first, startOfNext(first, Month)}, nil
 	}
 	if t, err := time.ParseInLocation("2006-01-02 15:04", text, zone); err == nil {
-		return Span{t, t}, nil
+		return TimeRange{t, t}, nil
 	}
 	t, err := time.Parse(time.RFC3339, text)
 	if err != nil {
-		return Span{}, fmt.Errorf("%q must be a day such as 2026-12-01, a month such as 2026-12 or a moment such as 2026-12-01T09:00:00Z", text)
+		return TimeRange{}, fmt.Errorf("%q must be a day such as 2026-12-01, a month such as 2026-12 or a moment such as 2026-12-01T09:00:00Z",
+			text)
 	}
-	return Span{t.In(zone), t.In(zone)}, nil
+	return TimeRange{t.In(zone), t.In(zone)}, nil
 }
 
 // Split divides the period into days, weeks or months. The first and last spans may be partial. For
 // an empty Step, it returns the whole period as one span.
-func (p Period) Split(by Step) []Span {
+func (p Period) Split(by Step) []TimeRange {
 	if by == "" {
-		return []Span{p.Span}
+		return []TimeRange{p.TimeRange}
 	}
-	var list []Span
+	var list []TimeRange
 	for at := p.From; at.Before(p.To); {
 		end := startOfNext(at, by)
 		if end.After(p.To) {
 			end = p.To
 		}
-		list = append(list, Span{at, end})
+		list = append(list, TimeRange{at, end})
 		at = end
 	}
 	return list
@@ -125,8 +126,8 @@ func (p Period) Split(by Step) []Span {
 // Previous returns the span of the previous period that corresponds to s. If the period consists of
 // whole months, s is shifted back by that many months. Otherwise, it is shifted back by the
 // period's length. The result is empty if the earlier month lacks some of the days of s.
-func (p Period) Previous(s Span) Span {
-	b := Span{p.shiftBack(s.From), p.shiftBack(s.To)}
+func (p Period) Previous(s TimeRange) TimeRange {
+	b := TimeRange{p.shiftBack(s.From), p.shiftBack(s.To)}
 	isMonthStart := func(t time.Time) bool { return t.Equal(startOf(t, Month)) }
 	if !p.wholeMonths() || s.From.Equal(p.From) && s.To.Equal(p.To) || isMonthStart(s.From) && isMonthStart(s.To) {
 		return b
@@ -134,7 +135,7 @@ func (p Period) Previous(s Span) Span {
 	last := startOf(s.To, Day)
 	b.To = startOfDate(b.From, 0, daysBetween(s.From, last)).Add(s.To.Sub(last))
 	if b.From.Day() != s.From.Day() || b.To.After(p.From) {
-		return Span{b.From, b.From}
+		return TimeRange{b.From, b.From}
 	}
 	return b
 }

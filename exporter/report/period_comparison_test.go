@@ -105,7 +105,7 @@ func TestPartialPeriodIsNotComparedWithCompletePeriod(t *testing.T) {
 	}
 	require.Equal(t, [2]float64{84, 84}, messages(makeReport(t, half, "2026-11-09", "2026-11-15", "UTC"))[0], "the last event counts, too")
 	once := hourly("2026-11-02 00:00:00", "2026-11-12 12:00:00")
-	once.Once = true
+	once.SinglePass = true
 	r := makeReport(t, once, "2026-11-09", "2026-11-15", "UTC")
 	require.Equal(t, "Earlier numbers are missing: there are no events after 12 November 2026, 11:00.", r.comparisonNote())
 	require.True(t, math.IsNaN(messages(r)[0][1]))
@@ -147,7 +147,7 @@ func TestChangeIsComputedFromDisplayedValues(t *testing.T) {
 // single value has no chart.
 func TestChartsScaleByUnit(t *testing.T) {
 	day := time.Date(2026, 12, 7, 0, 0, 0, 0, time.UTC)
-	r := &Report{ChartSpans: []Span{{From: day}, {From: day.AddDate(0, 0, 1)}}}
+	r := &Report{ChartSpans: []TimeRange{{From: day}, {From: day.AddDate(0, 0, 1)}}}
 	heights := func(unit collectors.Unit, course ...float64) (list []float64) {
 		for _, b := range r.bars(&Row{Unit: unit, ChartValues: course}) {
 			list = append(list, b.Y)

@@ -22,7 +22,7 @@ import (
 type fakePrometheus struct {
 	v1.API
 	numbers      map[string]model.Vector // keyed by query and evaluation time
-	scraped      []Span                  // times during which the exporter was scraped
+	scraped      []TimeRange             // times during which the exporter was scraped
 	replicated   bool                    // two replicas exist, so only merged queries have results
 	alignsRanges bool                    // range queries are aligned to multiples of the step
 	alerts       map[string]model.Vector
@@ -41,13 +41,13 @@ func (w fakeWriter) Report(k collectors.KPI, length time.Duration, users string,
 	if k.AtEnd() {
 		length = 0
 	}
-	text := fmt.Sprint(w, " ", k.Name, k.Part, k.Whole, length, users)
+	text := fmt.Sprint(w, " ", k.Name, k.Numerator, k.Denominator, length, users)
 	for _, l := range by {
 		text += " " + l.Name
 	}
 	return text, nil
 }
-func (w fakeWriter) Counted(before time.Duration) (string, error) {
+func (w fakeWriter) KPIsExposed(before time.Duration) (string, error) {
 	return "counted " + before.String(), nil
 }
 func (w fakeWriter) Replicated() (string, error) { return "replicated", nil }
@@ -173,7 +173,7 @@ func TestPrometheusAndEventsGiveSameReport(t *testing.T) {
 	want, err := Make(t.Context(), recordingSource{alertSource{events, []Alert{alerts[0], alerts[2], alerts[1], alerts[3]}}, known}, o)
 	require.NoError(t, err)
 
-	known.scraped = []Span{{time.Date(2026, 3, 20, 0, 0, 0, 0, time.UTC), time.Date(2026, 4, 3, 0, 0, 0, 0, time.UTC)}}
+	known.scraped = []TimeRange{{time.Date(2026, 3, 20, 0, 0, 0, 0, time.UTC), time.Date(2026, 4, 3, 0, 0, 0, 0, time.UTC)}}
 	known.alerts = map[string]model.Vector{}
 	for _, began := range []bool{false, true} {
 		list := model.Vector{sample(1)}
@@ -204,13 +204,13 @@ func TestPrometheusCoverageFindsGaps(t *testing.T) {
 	day := func(n int) time.Time { return time.Date(2026, 1, n, 0, 0, 0, 0, time.UTC) }
 	begins := day(2).Add(6*time.Hour + 30*time.Minute + 20*time.Second)
 	for _, c := range []struct {
-		asked         Span
-		scraped, want []Span
+		asked         TimeRange
+		scraped, want []TimeRange
 		step          time.Duration // allowed error for every boundary except the start of the data
 	}{
-		{Span{day(1), day(8)}, []Span{{day(-9), day(20)}}, []Span{{day(1), day(8)}}, 0},
-		{Span{day(1), day(8)}, []Span{{begins, day(4)}, {day(5), day(6)}}, []Span{{begins, day(4)}, {day(5), day(6)}}, 5 * time.Minute},
-		{Span{day(1), day(100)}, []Span{{begins, day(60)}, {day(61), day(200)}}, []Span{{begins, day(60)}, {day(61), day(100)}}, 30 * time.Minute},
+		{TimeRange{day(1), day(8)}, []TimeRange{{day(-9), day(20)}}, []TimeRange{{day(1), day(8)}}, 0},
+		{TimeRange{day(1), day(8)}, []TimeRange{{begins, day(4)}, {day(5), day(6)}}, []TimeRange{{begins, day(4)}, {day(5), day(6)}}, 5 * time.Minute},
+		{TimeRange{day(1), day(100)}, []TimeRange{{begins, day(60)}, {day(61), day(200)}}, []TimeRange{{begins, day(60)}, {day(61), day(100)}}, 30 * time.Minute},
 	} {
 		have, err := (&Prometheus{API: &fakePrometheus{scraped: c.scraped}, Writer: fakeWriter("")}).coverage(t.Context(), c.asked)
 		require.NoError(t, err)
@@ -227,7 +227,7 @@ func TestPrometheusCoverageFindsGaps(t *testing.T) {
 func TestAdjacentSpansShareRangeQueries(t *testing.T) {
 	p, err := ParsePeriod("2026-01-01", "2026-04-10", time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC), loadZone(t, "Europe/Rome"))
 	require.NoError(t, err)
-	spans := append(p.Split(Day), Span{p.From, p.From}) // an empty span stands for a date that the previous month lacks
+	spans := append(p.Split(Day), TimeRange{p.From, p.From}) // an empty span stands for a date that the previous month lacks
 	runs, err := (&Prometheus{API: &fakePrometheus{}}).runs(t.Context(), spans)
 	require.NoError(t, err)
 	var lengths []int
@@ -247,11 +247,11 @@ func TestAdjacentSpansShareRangeQueries(t *testing.T) {
 func TestPrometheusErrorsSuggestRemedy(t *testing.T) {
 	p, err := ParsePeriod("2026-03-02", "2026-03-04", time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC), time.UTC)
 	require.NoError(t, err)
-	scraped := []Span{p.Span}
+	scraped := []TimeRange{p.TimeRange}
 	failing := func(kind v1.ErrorType) *fakePrometheus { return &fakePrometheus{err: &v1.Error{Type: kind, Msg: "no"}} }
 	for wantErr, s := range map[string]*fakePrometheus{
 		"has not two samples of the period. Choose a longer one":                                           {scraped: scraped},
-		"has no KPIs as of 2026-03-05 00:00:00, the end of the period, but it has them now. Try --from=20": {scraped: []Span{{time.Now().Add(-time.Hour), time.Now()}}},
+		"has no KPIs as of 2026-03-05 00:00:00, the end of the period, but it has them now. Try --from=20": {scraped: []TimeRange{{time.Now().Add(-time.Hour), time.Now()}}},
 		"has no data as of 2026-03-05 00:00:00: it keeps less, or began later":                             {},
 		"has no KPIs as of 2026-03-05 00:00:00. It has data of the jobs node, nats: is the exporter":       {jobs: model.LabelValues{"node", "nats"}},
 		"the answer of Prometheus may lack numbers: a; b":                                                  {warnings: v1.Warnings{"a", "b"}},

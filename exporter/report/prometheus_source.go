@@ -30,9 +30,9 @@ type QueryWriter interface {
 	// Report returns a query for a KPI over a period of the given length that ends at the
 	// evaluation time. The users argument names the rolling window for unique users, such as 7d.
 	Report(k collectors.KPI, length time.Duration, users string, by ...metric.Label) (string, error)
-	// Counted returns a query that has a result if an exporter exposed KPIs within the given
+	// KPIsExposed returns a query that has a result if an exporter exposed KPIs within the given
 	// duration before the evaluation time.
-	Counted(before time.Duration) (string, error)
+	KPIsExposed(before time.Duration) (string, error)
 	// Replicated returns a query that has a result if several replicas count the same stream.
 	Replicated() (string, error)
 	// Alerts returns a query for the number of seconds that each alert fired during the period,
@@ -46,7 +46,7 @@ type QueryWriter interface {
 func (p *Prometheus) Read(ctx context.Context, q *Query) (*Result, error) {
 	a := &Result{Estimated: true}
 	var err error
-	if a.Coverage, err = p.coverage(ctx, Span{q.Previous.From, q.Period.To}); err != nil {
+	if a.Coverage, err = p.coverage(ctx, TimeRange{q.Previous.From, q.Period.To}); err != nil {
 		return nil, err
 	}
 	if _, early := q.earlyEnd(a); early || a.checkCoverage(q.Period) != nil {
@@ -93,7 +93,7 @@ func (p *Prometheus) queryAll(ctx context.Context, writer QueryWriter, q *Query,
 }
 
 // alerts queries the alerts that fired during s and stores them in the given Result, longest first.
-func (p *Prometheus) alerts(ctx context.Context, s Span, a *Result) error {
+func (p *Prometheus) alerts(ctx context.Context, s TimeRange, a *Result) error {
 	times := map[string]float64{}
 	for _, began := range []bool{true, false} {
 		list, err := p.queryInstant(ctx, func() (string, error) { return p.Writer.Alerts(s.Length(), began) }, s.To)
@@ -117,7 +117,7 @@ func (p *Prometheus) alerts(ctx context.Context, s Span, a *Result) error {
 
 // coverage returns the parts of s for which Prometheus has data. There can be gaps because
 // Prometheus was set up late, has a short retention period or was down.
-func (p *Prometheus) coverage(ctx context.Context, s Span) ([]Span, error) {
+func (p *Prometheus) coverage(ctx context.Context, s TimeRange) ([]TimeRange, error) {
 	const steps = 5000 // points per query; Prometheus rejects more than 11,000
 	step := max(s.Length()/steps, time.Minute).Round(time.Minute)
 	list, err := p.sampledSpans(ctx, s, step)
@@ -128,7 +128,7 @@ func (p *Prometheus) coverage(ctx context.Context, s Span) ([]Span, error) {
 		return nil, p.explainNoData(ctx, s.To)
 	}
 	if first := list[0].From; first.After(s.From) { // the report prints when the data starts, so find that time more precisely
-		exact, err := p.sampledSpans(ctx, Span{first.Add(-step), first}, max(step/steps, time.Second))
+		exact, err := p.sampledSpans(ctx, TimeRange{first.Add(-step), first}, max(step/steps, time.Second))
 		if err != nil {
 			return nil, err
 		}
@@ -140,9 +140,9 @@ func (p *Prometheus) coverage(ctx context.Context, s Span) ([]Span, error) {
 }
 
 // sampledSpans returns the parts of s that contain samples, at a resolution of step.
-func (p *Prometheus) sampledSpans(ctx context.Context, s Span, step time.Duration) (list []Span, err error) {
+func (p *Prometheus) sampledSpans(ctx context.Context, s TimeRange, step time.Duration) (list []TimeRange, err error) {
 	const lookback = 5 * time.Minute // Prometheus's default lookback delta
-	text, err := p.Writer.Counted(max(step, lookback))
+	text, err := p.Writer.KPIsExposed(max(step, lookback))
 	if err != nil {
 		return nil, err
 	}
@@ -161,7 +161,7 @@ func (p *Prometheus) sampledSpans(ctx context.Context, s Span, step time.Duratio
 				if n := len(list) - 1; n >= 0 && at.Sub(list[n].To) <= step {
 					list[n].To = at
 				} else {
-					list = append(list, Span{at, at})
+					list = append(list, TimeRange{at, at})
 				}
 			}
 		}
@@ -185,7 +185,7 @@ func (p *Prometheus) queryInstant(ctx context.Context, write func() (string, err
 // the data that it does have.
 func (p *Prometheus) explainNoData(ctx context.Context, end time.Time) error {
 	now := time.Now().In(end.Location())
-	first, err := p.queryInstant(ctx, func() (string, error) { return p.Writer.Counted(24 * time.Hour) }, now)
+	first, err := p.queryInstant(ctx, func() (string, error) { return p.Writer.KPIsExposed(24 * time.Hour) }, now)
 	if err == nil && len(first) > 0 {
 		// Suggest starting yesterday, because today may be only minutes old.
 		return fmt.Errorf("Prometheus has no KPIs as of %s, the end of the period, but it has them now. Try --from=%s",
@@ -231,8 +231,8 @@ func checkResponse(warnings v1.Warnings, err error) error {
 
 // spanRun is a sequence of adjacent spans of equal length, which a single range query can cover.
 type spanRun struct {
-	Span          // the first span
-	indexes []int // index of each span in Query.Spans
+	TimeRange       // the first span
+	indexes   []int // index of each span in Query.Spans
 }
 
 // queryRange returns the start, end and step of a range query that is evaluated at the end of each
@@ -253,7 +253,7 @@ const maxQueryRange = 30 * 24 * time.Hour
 // runs groups adjacent spans of equal length, so that one range query can fetch each group. If the
 // server would shift the timestamps of a group's query, the group is split into single spans, which
 // use instant queries.
-func (p *Prometheus) runs(ctx context.Context, spans []Span) ([]spanRun, error) {
+func (p *Prometheus) runs(ctx context.Context, spans []TimeRange) ([]spanRun, error) {
 	var list []spanRun
 	for i, s := range spans {
 		if !s.From.Before(s.To) {

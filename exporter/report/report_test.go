@@ -149,7 +149,7 @@ func TestGroupedCountsAddUpToPeriodTotal(t *testing.T) {
 			for _, r := range whole.Rows {
 				k := kpiOf(t, r)
 				canDecrease := func(s collectors.Series) bool { return s.Minus || s.Read == collectors.ReadChange }
-				if len(k.Whole.Series) > 0 || k.AtEnd() || slices.ContainsFunc(k.Part.Series, canDecrease) || math.IsNaN(r.Value) {
+				if len(k.Denominator.Series) > 0 || k.AtEnd() || slices.ContainsFunc(k.Numerator.Series, canDecrease) || math.IsNaN(r.Value) {
 					continue
 				}
 				counts++
@@ -268,7 +268,7 @@ func TestParsePeriodAndPreviousPeriod(t *testing.T) {
 		p, err := ParsePeriod(c.from, c.to, now, rome)
 		require.NoError(t, err)
 		require.Equal(t, c.period, p.From.Format(hours)+" to "+p.To.Format(hours))
-		b := p.Previous(p.Span)
+		b := p.Previous(p.TimeRange)
 		require.Equal(t, c.before, b.From.Format(hours)+" to "+b.To.Format(hours))
 	}
 	for text, wantErr := range map[[2]string]string{
@@ -299,7 +299,7 @@ func TestSplitLeavesNoGaps(t *testing.T) {
 			r.Fatal(err)
 		}
 		by := rapid.SampledFrom([]Step{"", Day, Week, Month}).Draw(r, "step")
-		at, before := p.From, p.Previous(p.Span).From
+		at, before := p.From, p.Previous(p.TimeRange).From
 		for i, s := range p.Split(by) {
 			if !s.From.Equal(at) || !s.From.Before(s.To) {
 				r.Fatalf("span %d is %v, after %v", i, s, at)

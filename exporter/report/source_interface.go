@@ -18,10 +18,10 @@ type Source interface {
 
 // Query requests the value of each KPI for each time span, grouped by labels.
 type Query struct {
-	Period     Span // the period of the report
-	Previous   Span // the period that it is compared with
+	Period     TimeRange // the period of the report
+	Previous   TimeRange // the period that it is compared with
 	KPIs       []collectors.KPI
-	Spans      []Span
+	Spans      []TimeRange
 	By         []metric.Label // labels to group every KPI by: bot, channel, both or neither
 	UserWindow string         // rolling window for unique users, such as 7d
 	Summary    *Query         // a second query, for the summary page; Read answers it in Result.Summary
@@ -35,23 +35,23 @@ func (q *Query) labels(k *collectors.KPI) []metric.Label {
 // Result holds the KPI values that answer a Query. If nothing was counted for some time span and
 // label values, their entry is missing rather than zero.
 type Result struct {
-	Coverage       []Span    // time ranges that have data, in order; nil means all times
-	First          time.Time // time of the first event, which may precede the time it was stored; zero if unknown
-	Estimated      bool      // the values are estimated from samples rather than counted exactly
-	Once           bool      // the source cannot be read again
-	Summary        *Result   // result for Query.Summary
-	RulesEvaluated bool      // alerting rules were evaluated during the period
-	Alerts         []Alert   // alerts that fired during the period, longest first
+	Coverage       []TimeRange // time ranges that have data, in order; nil means all times
+	First          time.Time   // time of the first event, which may precede the time it was stored; zero if unknown
+	Estimated      bool        // the values are estimated from samples rather than counted exactly
+	SinglePass     bool        // the source cannot be read again
+	Summary        *Result     // result for Query.Summary
+	RulesEvaluated bool        // alerting rules were evaluated during the period
+	Alerts         []Alert     // alerts that fired during the period, longest first
 	values         map[cell]float64
 }
 
 // checkCoverage returns an error if s lies entirely outside the range of the data.
-func (a *Result) checkCoverage(s Span) error {
+func (a *Result) checkCoverage(s TimeRange) error {
 	if len(a.Coverage) == 0 {
 		return nil
 	}
 	zone := s.From.Location()
-	known := Span{a.Coverage[0].From.In(zone), a.Coverage[len(a.Coverage)-1].To.In(zone)}
+	known := TimeRange{a.Coverage[0].From.In(zone), a.Coverage[len(a.Coverage)-1].To.In(zone)}
 	if known.From.After(s.To) || known.To.Before(s.From) {
 		return fmt.Errorf("there are no events %s: they are %s. Try --from=%s --to=%s", s, known, known.From.Format(time.DateOnly),
 			known.To.Format(time.DateOnly))
@@ -61,18 +61,18 @@ func (a *Result) checkCoverage(s Span) error {
 
 // tolerance returns how much data may be missing at either end of s for s to still count as
 // complete.
-func (s Span) tolerance() time.Duration { return s.Length() / 50 }
+func (s TimeRange) tolerance() time.Duration { return s.Length() / 50 }
 
 // gap returns a gap in the data at the start or end of s, and reports whether there is one. It
 // ignores gaps that cut off no more than s.tolerance(). It also ignores gaps in the middle of s,
 // because counters are cumulative and the next sample includes the missed increase. A zero From or
 // To in the result means that the gap is unbounded on that side.
-func (a *Result) gap(s Span) (gap Span, ok bool) {
+func (a *Result) gap(s TimeRange) (gap TimeRange, ok bool) {
 	if a.Coverage == nil {
 		return gap, false
 	}
 	for i := range len(a.Coverage) + 1 {
-		gap = Span{}
+		gap = TimeRange{}
 		if i > 0 {
 			gap.From = a.Coverage[i-1].To
 		}
@@ -86,7 +86,7 @@ func (a *Result) gap(s Span) (gap Span, ok bool) {
 			return gap, true
 		}
 	}
-	return Span{}, false
+	return TimeRange{}, false
 }
 
 // earlyEnd returns the time at which the data ends, and reports whether the report's period should
@@ -94,14 +94,14 @@ func (a *Result) gap(s Span) (gap Span, ok bool) {
 // period has data to compare with. With Prometheus as the source, the second condition does not
 // apply.
 func (q *Query) earlyEnd(a *Result) (at time.Time, early bool) {
-	if len(a.Coverage) == 0 || a.Once {
+	if len(a.Coverage) == 0 || a.SinglePass {
 		return at, false
 	}
 	at = a.Coverage[len(a.Coverage)-1].To
 	if !at.After(q.Period.From) || q.Period.To.Sub(at) <= q.Period.tolerance() {
 		return at, false
 	}
-	_, missing := a.gap(Span{q.Previous.From, at})
+	_, missing := a.gap(TimeRange{q.Previous.From, at})
 	return at, a.Estimated || !missing // always shorten for Prometheus, which has no unique user count after its last sample
 }
 

@@ -36,11 +36,11 @@ func summaryKPIs(catalog []*collectors.Module, v ChatValue) *collectors.Module {
 	for _, from := range catalog {
 		for i := range from.KPIs {
 			k := &from.KPIs[i]
-			if k.Key || k.Testable() {
+			if k.Primary || k.Testable() {
 				m.KPIs = append(m.KPIs, *k)
 			}
 			if k.Testable() {
-				m.KPIs = append(m.KPIs, collectors.Number(k.Name, "", k.Whole))
+				m.KPIs = append(m.KPIs, collectors.Number(k.Name, "", k.Denominator))
 			}
 		}
 	}
@@ -173,7 +173,7 @@ func (r *Report) botTable(maxLines int) block {
 	size, lines := map[string]float64{}, map[string][]string{}
 	for i := range r.perBot {
 		k := &r.perBot[i]
-		if !k.Key {
+		if !k.Primary {
 			continue
 		}
 		name, _, _ := strings.Cut(k.Name, " by ")

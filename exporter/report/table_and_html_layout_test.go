@@ -77,7 +77,7 @@ func TestGapInPreviousPeriodAffectsOnlyThatDay(t *testing.T) {
 	p, err := ParsePeriod("2026-12-07", "2026-12-09", day(16), time.UTC)
 	require.NoError(t, err)
 	source := fixedSource{"Chats": {"": {1, 2, 3, 4, 5, 6}}}
-	r, err := Make(t.Context(), partialSource{source, []Span{{day(1), day(5)}, {day(6), day(16)}}}, Options{Period: p, By: []string{"day"}})
+	r, err := Make(t.Context(), partialSource{source, []TimeRange{{day(1), day(5)}, {day(6), day(16)}}}, Options{Period: p, By: []string{"day"}})
 	require.NoError(t, err)
 	i := slices.IndexFunc(r.Rows, func(row Row) bool { return row.KPI == "Chats" })
 	text := ""
@@ -93,7 +93,7 @@ func TestGapInPreviousPeriodAffectsOnlyThatDay(t *testing.T) {
 // field.
 type partialSource struct {
 	Source
-	known []Span
+	known []TimeRange
 }
 
 func (s partialSource) Read(ctx context.Context, q *Query) (*Result, error) {

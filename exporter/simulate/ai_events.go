@@ -30,7 +30,7 @@ func (a *aiState) isNext(chats taskQueue) bool {
 // popAIEvent makes the next pending AI event the current event.
 func (s *Simulator) popAIEvent() {
 	due := s.ai.queue.pop()
-	r := s.ai.pending.take(due.index)
+	r := s.ai.pending.remove(due.index)
 	s.now, s.e, s.user = due.at, r.event, r.user
 }
 

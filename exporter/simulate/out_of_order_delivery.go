@@ -20,7 +20,7 @@ type reordering struct {
 func (s *Simulator) deliver(c *chat) (delay int64, delivered bool) {
 	o := &c.reordering
 	if o.nextDelivered {
-		s.e = s.held.take(o.held - 1)
+		s.e = s.held.remove(o.held - 1)
 		delay = o.nextDelay
 		*o = reordering{}
 		return delay, true
@@ -75,7 +75,7 @@ func (h *slab[T]) put(value *T) int32 {
 	return int32(len(h.slots) - 1)
 }
 
-func (h *slab[T]) take(i int32) T {
+func (h *slab[T]) remove(i int32) T {
 	h.free = append(h.free, i)
 	return h.slots[i]
 }

@@ -88,7 +88,7 @@ func (s *Simulator) Publish(ctx context.Context, p Pace, publish func(Message) e
 		}
 		m := Message{Subject: subjects[key], Event: &e, Data: e.AppendJSON(nil, p.TypePrefix)}
 		if p.Keyed {
-			m.Subject += "." + event.SubjectToken(s.Person())
+			m.Subject += "." + event.SubjectToken(s.PartitionKey())
 		}
 		if err := publish(m); err != nil {
 			return fmt.Errorf("publish event %d: %w", n+1, err)

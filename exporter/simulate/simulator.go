@@ -105,10 +105,10 @@ func (s *Simulator) Next() (at time.Time, e *event.Event) {
 	}
 }
 
-// Person returns the partition key of the last event. This is the user that the event belongs to,
+// PartitionKey returns the partition key of the last event. This is the user that the event belongs to,
 // even if the event does not name the user, because all events of a user must go to one partition.
 // For an event without a user, it is the event ID.
-func (s *Simulator) Person() string { return cmp.Or(s.user, s.e.ID) }
+func (s *Simulator) PartitionKey() string { return cmp.Or(s.user, s.e.ID) }
 
 func (s *Simulator) shouldDuplicate(d rng) bool {
 	return s.cfg.Duplicates > 0 && d.chance(s.cfg.Duplicates)

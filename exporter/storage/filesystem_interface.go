@@ -17,8 +17,8 @@ type FS interface {
 	Create(name string) (File, error)
 	// Open opens a regular file for reading, without blocking.
 	Open(name string) (File, error)
-	// Update opens a file for overwriting in place, and creates it if it does not exist.
-	Update(name string) (Slot, error)
+	// OpenInPlace opens a file for overwriting in place, and creates it if it does not exist.
+	OpenInPlace(name string) (InPlaceFile, error)
 	// Rename renames a file within its directory.
 	Rename(from, to string) error
 	// Remove deletes a file.
@@ -47,9 +47,9 @@ type File interface {
 	Sync() error
 }
 
-// Slot is an open file that is overwritten in place. Writes survive a process crash, but a power
+// InPlaceFile is an open file that is overwritten in place. Writes survive a process crash, but a power
 // failure may undo all or part of them.
-type Slot interface {
+type InPlaceFile interface {
 	io.WriterAt
 	io.Closer
 }

@@ -116,7 +116,7 @@ func (osFS) Create(name string) (File, error) {
 	return osFile{f}, nil
 }
 
-func (osFS) Update(name string) (Slot, error) {
+func (osFS) OpenInPlace(name string) (InPlaceFile, error) {
 	return openForWriting(name, os.O_CREATE|syscall.O_NOFOLLOW)
 }
 

@@ -38,7 +38,7 @@ const (
 // last scrape. It stays open between writes.
 type watermarkFile struct {
 	mu     sync.Mutex
-	slot   Slot // nil until the first write
+	slot   InPlaceFile // nil until the first write
 	closed bool
 }
 
@@ -75,7 +75,7 @@ func (s *Store) SetWatermark(at stream.Position) error {
 		return errClosed
 	}
 	if s.watermark.slot == nil {
-		slot, err := s.cfg.FS.Update(filepath.Join(s.cfg.Dir, watermarkName))
+		slot, err := s.cfg.FS.OpenInPlace(filepath.Join(s.cfg.Dir, watermarkName))
 		if err != nil {
 			return fmt.Errorf("store position of the last scrape: %w", err)
 		}

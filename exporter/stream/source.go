@@ -34,9 +34,9 @@ type Info struct {
 	Subjects []string
 	Replicas int // number of servers that store the stream
 
-	// AnchorGone is true if the last applied message, called the anchor, could not be compared with
+	// LastAppliedMissing is true if the last applied message, called the anchor, could not be compared with
 	// the stream because it was deleted or dropped by the stream's limits.
-	AnchorGone bool
+	LastAppliedMissing bool
 }
 
 // Batch is a list of messages in stream order.

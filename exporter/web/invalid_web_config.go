@@ -10,8 +10,8 @@ import (
 // ConfigErrorCounter is implemented by handlers that count the requests and connections that fail
 // because the server's own certificate or web configuration is invalid.
 type ConfigErrorCounter interface {
-	// Unreached counts one request or connection that did not reach the handler.
-	Unreached()
+	// CountConfigError counts one request or connection that did not reach the handler.
+	CountConfigError()
 }
 
 // errorLog receives the HTTP server's error log and chooses a level for each entry. Most entries

@@ -53,7 +53,7 @@ type countingHandler struct {
 	unreached atomic.Int64
 }
 
-func (c *countingHandler) Unreached() { c.unreached.Add(1) }
+func (c *countingHandler) CountConfigError() { c.unreached.Add(1) }
 
 // serveWithConfig serves h through exporter-toolkit with the given web configuration file.
 func serveWithConfig(t *testing.T, h http.Handler, file string) (address string, log *proctest.Output) {

@@ -89,7 +89,7 @@ func NewServer(h http.Handler, log *slog.Logger) *http.Server {
 	}
 	onConfigError := func() {}
 	if u, ok := h.(ConfigErrorCounter); ok {
-		onConfigError = u.Unreached
+		onConfigError = u.CountConfigError
 		s.Handler = endInterception(h)
 		// Wrap the handler that exporter-toolkit installs. BaseContext is used as a hook because it
 		// runs after the toolkit has replaced s.Handler, but before the first request.

@@ -63,8 +63,8 @@ func ChatsCommand(app *kingpin.Application) (string, cli.Command) {
 // parseTimeRange parses the flag values for the start and the end of a time range. The start flag
 // is --from. The end flag differs between commands, so endFlag gives its name for error messages.
 // An empty value yields a zero time.
-func parseTimeRange(from, endFlag, to string, zone *time.Location) (report.Span, error) {
-	var first, last report.Span
+func parseTimeRange(from, endFlag, to string, zone *time.Location) (report.TimeRange, error) {
+	var first, last report.TimeRange
 	var err error
 	if from != "" {
 		if first, err = report.ParseSpan(from, zone); err != nil {
@@ -79,5 +79,5 @@ func parseTimeRange(from, endFlag, to string, zone *time.Location) (report.Span,
 			return last, fmt.Errorf("--%s=%s must not be before --from=%s", endFlag, to, from)
 		}
 	}
-	return report.Span{From: first.From, To: last.To}, nil // The range includes the whole last day or month.
+	return report.TimeRange{From: first.From, To: last.To}, nil // The range includes the whole last day or month.
 }

@@ -89,10 +89,10 @@ func allRejected(set *collectors.Set) bool {
 
 // storedRange returns the time range of the events that set has counted, from the stored time of
 // the first event to that of the last.
-func storedRange(set *collectors.Set, zone *time.Location) (span report.Span) {
+func storedRange(set *collectors.Set, zone *time.Location) (span report.TimeRange) {
 	for _, f := range set.Families() {
 		if f.Def() == collectors.Events {
-			span = report.Span{From: time.Unix(0, f.Start(0)).In(zone), To: time.Unix(0, set.Clock()).In(zone)}
+			span = report.TimeRange{From: time.Unix(0, f.Start(0)).In(zone), To: time.Unix(0, set.Clock()).In(zone)}
 		}
 	}
 	return span

@@ -76,7 +76,7 @@ func ReportCommand(app *kingpin.Application) (string, cli.Command) {
 		if *format == "html" {
 			o = o.Charted()
 		}
-		var source report.Source = &report.Events{Config: p.cfg.KPIs, Once: !canReadTwice(p.events),
+		var source report.Source = &report.Events{Config: p.cfg.KPIs, SinglePass: !canReadTwice(p.events),
 			Run: func(ctx context.Context, set *collectors.Set) (time.Time, error) {
 				// The report may read the events twice. Silence the log after the first pass, so
 				// that its warnings are not repeated.
@@ -99,7 +99,7 @@ func ReportCommand(app *kingpin.Application) (string, cli.Command) {
 			if err != nil {
 				return err
 			}
-			if note := r.CutNote(); note != "" && (*format == "csv" || *format == "json") {
+			if note := r.ShortenedPeriodNote(); note != "" && (*format == "csv" || *format == "json") {
 				fmt.Fprintln(std.Err, "bot-exporter:", note)
 			}
 			return map[string]func(io.Writer) error{"table": r.Table, "csv": r.CSV, "json": r.JSON, "html": r.HTML}[*format](w)

@@ -157,7 +157,8 @@ func (c *comparison) printVerdict(out io.Writer, a *verdict.Result, bot string) 
 		if k.Unit == collectors.UnitRatio {
 			scale, digits = 100, 1
 		}
-		fmt.Fprintf(w, "%s\t%s\t→ %s\t%+.*f ± %.*f\t%s\n", k.Name, report.FormatValue(k.Unit, k.Old), report.FormatValue(k.Unit, k.New), digits,
+		fmt.Fprintf(w, "%s\t%s\t→ %s\t%+.*f ± %.*f\t%s\n", k.Name,
+			report.FormatValue(k.Unit, k.Old), report.FormatValue(k.Unit, k.New), digits,
 			scale*k.Difference, digits, scale*k.Margin, k.Assessment)
 	}
 	for _, m := range a.Shifts {

@@ -63,7 +63,7 @@ type combinedHealth struct {
 func (p combinedHealth) Healthy() bool { return p.Engine.Healthy() && p.broker.Healthy() }
 
 // run starts all components and blocks until ctx is canceled or a component fails. The components
-// stop in reverse order.
+// that process events stop first, and the connections and the store are closed last.
 func (d *daemon) run(ctx context.Context) (err error) {
 	if d.receiver != nil {
 		defer d.receiver.close()
@@ -123,7 +123,7 @@ func (d *daemon) run(ctx context.Context) (err error) {
 	// Start the embedded server, if any, and connect to the stream.
 	var broker *embedded.Server
 	if d.embedded != nil {
-		d.embedded.MaxEvent = d.cfg.Events.MaxSize
+		d.embedded.MaxEventSize = d.cfg.Events.MaxSize
 		if broker, err = embedded.Start(ctx, *d.embedded); err != nil {
 			return cli.IgnoreCanceled(ctx, err)
 		}
@@ -149,8 +149,8 @@ func (d *daemon) run(ctx context.Context) (err error) {
 		return cli.IgnoreCanceled(ctx, err)
 	}
 	defer nc.Close()
-	d.source.Logger, d.source.Report, d.source.MaxEvent = log, d.reportFunc(engine), d.cfg.Events.MaxSize
-	d.source.Leftover, d.source.Creating = store.Consumer(), func(name string) {
+	d.source.Logger, d.source.Report, d.source.MaxEventSize = log, d.reportFunc(engine), d.cfg.Events.MaxSize
+	d.source.StaleConsumer, d.source.OnCreateConsumer = store.Consumer(), func(name string) {
 		if err := store.SaveConsumer(name); err != nil {
 			log.Warn("cannot store name of consumer; after a kill NATS will keep the consumer for a while", "err", err)
 		}
@@ -246,7 +246,7 @@ func (d *daemon) runReceiver(ctx context.Context, engine *exporter.Engine) error
 		return cli.IgnoreCanceled(ctx, err)
 	}
 	defer nc.Close()
-	chats := receive.Chats{Events: d.source.Stream}
+	chats := receive.ChatConfig{EventStream: d.source.Stream}
 	if chats.Conn, err = jetstream.Connect(ctx, jetstream.Config{Embedded: d.nats.Embedded, Name: "bot-exporter receive, chats"}); err != nil {
 		return cli.IgnoreCanceled(ctx, err)
 	}
@@ -289,8 +289,8 @@ func (d *daemon) reportFunc(engine *exporter.Engine) func(jetstream.Report) {
 			return a.Setting == "num_replicas" && d.embedded != nil
 		}))
 		engine.SetOriginLag(r.OriginLag)
-		if r.Timed {
-			engine.SetBrokerClockOffset(r.Clock)
+		if r.HasClockOffset {
+			engine.SetBrokerClockOffset(r.ClockOffset)
 		}
 	}
 }

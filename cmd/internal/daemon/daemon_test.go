@@ -84,8 +84,8 @@ func TestStreamReportReachesTheEngine(t *testing.T) {
 	for _, embedded := range []*embedded.Config{nil, {}} {
 		report := (&daemon{embedded: embedded}).reportFunc(engine)
 		alone, short := stream.Advice{Setting: "num_replicas"}, stream.Advice{Setting: "max_age"}
-		report(jetstream.Report{Advice: []stream.Advice{alone, short}, OriginLag: 7, Clock: 3 * time.Second, Timed: true})
-		report(jetstream.Report{Advice: []stream.Advice{alone, short}, OriginLag: 8, Clock: time.Second})
+		report(jetstream.Report{Advice: []stream.Advice{alone, short}, OriginLag: 7, ClockOffset: 3 * time.Second, HasClockOffset: true})
+		report(jetstream.Report{Advice: []stream.Advice{alone, short}, OriginLag: 8, ClockOffset: time.Second})
 		if embedded == nil {
 			require.Equal(t, []stream.Advice{alone, short}, engine.Status().Advice)
 		} else {

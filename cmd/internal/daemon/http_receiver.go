@@ -175,8 +175,8 @@ const abortTimeout = 3 * time.Second
 
 // serve accepts events until ctx is canceled and clients have stopped sending.
 func (r *receiver) serve(ctx context.Context, nc *nats.Conn, c receive.Config) error {
-	c.Tokens, c.Prices, c.MaxTelemetry = *r.tokens, *r.prices, r.maxOTLPBytes()
-	c.Chats.Bots, c.Chats.HumanTools = cli.SplitList(*r.chatBots), cli.SplitList(*r.handoverTools)
+	c.Tokens, c.Prices, c.MaxOTLPBytes = *r.tokens, *r.prices, r.maxOTLPBytes()
+	c.Chats.Bots, c.Chats.HandoverTools = cli.SplitList(*r.chatBots), cli.SplitList(*r.handoverTools)
 	handler, err := receive.New(nc, c)
 	if err != nil {
 		return err

@@ -55,7 +55,7 @@ func ReceiveCommand(app *kingpin.Application) (string, cli.Command) {
 			return 1, cli.IgnoreCanceled(ctx, err)
 		}
 		defer nc.Close()
-		chats := receive.Chats{API: source.API, Events: source.Stream, Failed: &jetstream.LastError{}}
+		chats := receive.ChatConfig{API: source.API, EventStream: source.Stream, Failed: &jetstream.LastError{}}
 		spanConfig := broker.ConnectionConfig("bot-exporter receive, chats", nil)
 		spanConfig.Observer.Failed = chats.Failed.Set
 		if chats.Conn, err = jetstream.Connect(ctx, spanConfig); err != nil {

@@ -195,7 +195,7 @@ func validate(c *natsjs.StreamConfig, want jetstream.StreamSettings) (found []Fi
 	if mismatch := subjectMismatch(c, want); mismatch != "" {
 		found = append(found, Finding{true, mismatch})
 	}
-	advice, err := jetstream.Advise(c, want.MaxEvent)
+	advice, err := jetstream.Advise(c, want.MaxEventSize)
 	if err != nil {
 		found = append(found, Finding{true, err.Error()})
 	}

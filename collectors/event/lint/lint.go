@@ -73,7 +73,7 @@ func (x *Linter) Message(location string, header map[string][]string, payload []
 	var e event.Event
 	var reject *event.Reject
 	if errors.As(x.decoder.Decode(header, payload, &e), &reject) {
-		if reject.Refused > 0 {
+		if reject.ReceiverRejected > 0 {
 			return e, []Finding{deadLetterFinding(reject)}
 		}
 		m := parseMessage(header, payload)
@@ -225,8 +225,8 @@ func (x *Linter) explain(r *event.Reject, m message, payload []byte) string {
 // letter message. The finding cannot quote the invalid values, because the receiver includes them
 // only in its HTTP response to the sender.
 func deadLetterFinding(r *event.Reject) Finding {
-	f := Finding{Reason: r.Reason, Field: r.Field, Refused: r.Refused}
-	events := fmt.Sprintf("%d events", r.Refused)
+	f := Finding{Reason: r.Reason, Field: r.Field, Refused: r.ReceiverRejected}
+	events := fmt.Sprintf("%d events", r.ReceiverRejected)
 	if r.Kind != event.None {
 		events += " of type " + r.Kind.String()
 	}

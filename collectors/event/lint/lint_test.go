@@ -32,9 +32,9 @@ func TestFindingsExplainEnvelopeAndSyntaxErrors(t *testing.T) {
 			`unknown_type: type is "bot.nonsense"; it must be one of bot.chat.started, bot.chat.ended, `},
 		eventPrefix + `dead_letter","data":{"error":"no event of Rasa"}}`: {
 			`unknown_type: type is that of a message that a bridge could not translate: no event of Rasa`},
-		deadLetter(event.Reject{Reason: event.MissingField, Kind: event.MessageUser, Field: "data.chat", Refused: 17}): {
+		deadLetter(event.Reject{Reason: event.MissingField, Kind: event.MessageUser, Field: "data.chat", ReceiverRejected: 17}): {
 			`missing_field: data.chat is wrong in 17 events of type message.user that a receiver refused; it must be a string of 1 to 128 bytes, not blank; the answer to the sender`},
-		deadLetter(event.Reject{Reason: event.Malformed, Refused: 1}): {`malformed: a receiver refused 1 events; the answer`},
+		deadLetter(event.Reject{Reason: event.Malformed, ReceiverRejected: 1}): {`malformed: a receiver refused 1 events; the answer`},
 		eventPrefix + `chat.ended","time":"yesterday","data":{"bot":"b","channel":"web","chat":"c"}}`: {
 			`invalid_value: time is "yesterday"; it must be a time with its offset`},
 		eventPrefix + `chat.ended","datacontenttype":"text/plain","data_base64":"eyJib3QiOiJiIn0="}`: {

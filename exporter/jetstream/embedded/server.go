@@ -30,11 +30,11 @@ import (
 
 // Config configures an in-process NATS server.
 type Config struct {
-	Address  string       // host:port; port 0 picks a free port. There is no TLS or authentication, so use a loopback address
-	StoreDir string       // directory for the streams; only one server can use it at a time
-	NoSync   bool         // acknowledge messages before they are on disk; many times faster, but data can be lost
-	MaxEvent int          // maximum event size in bytes
-	Logger   *slog.Logger // nil disables logging
+	Address      string       // host:port; port 0 picks a free port. There is no TLS or authentication, so use a loopback address
+	StoreDir     string       // directory for the streams; only one server can use it at a time
+	NoSync       bool         // acknowledge messages before they are on disk; many times faster, but data can be lost
+	MaxEventSize int          // maximum event size in bytes
+	Logger       *slog.Logger // nil disables logging
 
 	Mappings map[string]string // maps published subjects to stored subjects; may be nil
 
@@ -131,7 +131,7 @@ func (c *Config) options() (*server.Options, error) {
 		Port:                   int(n),
 		NoSigs:                 true, // the daemon handles signals
 		NoLog:                  true, // a logger is installed later, in Server.run
-		MaxPayload:             min(max(stream.MaxMsgSize(c.MaxEvent), server.MAX_PAYLOAD_SIZE), server.MAX_PENDING_SIZE),
+		MaxPayload:             min(max(stream.MaxMsgSize(c.MaxEventSize), server.MAX_PAYLOAD_SIZE), server.MAX_PENDING_SIZE),
 		DisableJetStreamBanner: true,
 		JetStream:              true,
 		StoreDir:               c.StoreDir,

@@ -25,12 +25,12 @@ const (
 	maxPendingSpans = 200_000
 )
 
-// Chats assembles spans into conversation turns. A turn is represented by its root span, which
-// arrives last, so Chats buffers spans until their turn is complete.
+// TurnAssembler assembles spans into conversation turns. A turn is represented by its root span, which
+// arrives last, so TurnAssembler buffers spans until their turn is complete.
 //
-// Chats uses the timestamps passed to [Chats.Add] and never reads a clock, so all receivers that
+// TurnAssembler uses the timestamps passed to [TurnAssembler.Add] and never reads a clock, so all receivers that
 // read the same spans find the same turns.
-type Chats struct {
+type TurnAssembler struct {
 	now          int64 // Unix nanoseconds
 	traces       map[string]*traceTree
 	deadlines    deadlineHeap             // deadlines of the traces that have uncounted spans
@@ -80,13 +80,13 @@ type node struct {
 	counted        bool
 }
 
-// NewChats returns an empty Chats.
-func NewChats() *Chats {
-	return &Chats{traces: map[string]*traceTree{}, recentTurns: map[conversation][]*turn{}, retention: retention{limit: maxTraces}}
+// NewTurnAssembler returns an empty TurnAssembler.
+func NewTurnAssembler() *TurnAssembler {
+	return &TurnAssembler{traces: map[string]*traceTree{}, recentTurns: map[conversation][]*turn{}, retention: retention{limit: maxTraces}}
 }
 
 // Add adds spans that NATS stored at the given time, in Unix nanoseconds.
-func (c *Chats) Add(spans []*Span, path Path, at int64) {
+func (c *TurnAssembler) Add(spans []*Span, path Path, at int64) {
 	c.now = max(c.now, at)
 	touched := map[*traceTree]struct{}{}
 	for _, span := range spans {
@@ -183,7 +183,7 @@ func (t *traceTree) dueAt(n *node) int64 {
 }
 
 // schedule computes the next deadline of a trace and adds it to the heap.
-func (c *Chats) schedule(t *traceTree) {
+func (c *TurnAssembler) schedule(t *traceTree) {
 	t.deadline = 0
 	for _, n := range t.roots {
 		if at := t.dueAt(n); t.deadline == 0 || at < t.deadline {
@@ -197,7 +197,7 @@ func (c *Chats) schedule(t *traceTree) {
 
 // NextDeadline returns the earliest time at which buffered spans or user feedback are counted even
 // if nothing else arrives. It returns false if nothing is buffered.
-func (c *Chats) NextDeadline() (at int64, ok bool) {
+func (c *TurnAssembler) NextDeadline() (at int64, ok bool) {
 	for len(c.deadlines) > 0 && !c.deadlines[0].isCurrent() {
 		heap.Pop(&c.deadlines)
 	}

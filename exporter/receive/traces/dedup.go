@@ -14,8 +14,9 @@ import (
 // one is counted and inherits any fields that only the outer one has. The spans may arrive in
 // different requests and in any order.
 type Deduplicator struct {
-	Began  time.Time                                // when the receiver started accepting requests
-	Called func(trace string, ended time.Time) bool // reports whether LLM calls of a trace were counted before Began; may be nil
+	StartedAt time.Time // when the receiver started accepting requests
+	// HadCallsBeforeStart reports whether LLM calls of a trace were counted before StartedAt. It may be nil.
+	HadCallsBeforeStart func(trace string, ended time.Time) bool
 
 	mu                sync.Mutex
 	current, previous generation
@@ -107,11 +108,11 @@ func (r *Deduplicator) deduplicate(steps []*Step, from *Delivery) {
 // calledBefore reports whether an agent's token counts include LLM calls that were counted before
 // the receiver started.
 func (r *Deduplicator) calledBefore(s *Step) bool {
-	if r.Called == nil || s.start >= uint64(r.Began.UnixNano()) {
+	if r.HadCallsBeforeStart == nil || s.start >= uint64(r.StartedAt.UnixNano()) {
 		return false
 	}
 	of, _, _ := strings.Cut(s.id, "/")
-	return r.Called(of, time.Unix(0, int64(s.end)))
+	return r.HadCallsBeforeStart(of, time.Unix(0, int64(s.end)))
 }
 
 // maxDepth limits how deeply calls and agent runs may be nested, because each may look up missing

@@ -66,11 +66,11 @@ func Explain(saved []byte, c event.Config, report func(Explanation)) error {
 		}
 	}
 	var dedup Deduplicator
-	chats := NewChats()
+	chats := NewTurnAssembler()
 	for _, one := range requests {
 		var plain, asked []*Span
 		err := Spans(bytes.NewReader(one), inJSON, func(s *Span) error {
-			if s.AsksForChats() {
+			if s.OptedIn() {
 				asked = append(asked, s)
 			} else {
 				plain = append(plain, s)

@@ -20,7 +20,7 @@ type vote struct {
 // resolveVotes matches pending user feedback to the turns that it rates. Feedback can arrive before
 // its turn, because SDKs export logs sooner than spans. If the turn does not arrive within
 // parentTimeout, the feedback is counted as a plain evaluation.
-func (c *Chats) resolveVotes(w *Completed) {
+func (c *TurnAssembler) resolveVotes(w *Completed) {
 	c.pendingVotes = append(c.pendingVotes, w.votes...)
 	w.votes = nil
 	c.pendingVotes = slices.DeleteFunc(c.pendingVotes, func(v vote) bool {
@@ -36,7 +36,7 @@ func (c *Chats) resolveVotes(w *Completed) {
 // ratedTurn returns the turn that a feedback span refers to through a link or its parent span. A
 // span without links falls back to the turn in which it was recorded. The result is nil if the turn
 // is unknown.
-func (c *Chats) ratedTurn(s *Step) *turn {
+func (c *TurnAssembler) ratedTurn(s *Step) *turn {
 	for _, id := range append(slices.Clone(s.links), s.parent) {
 		of, _, _ := strings.Cut(id, "/")
 		t := c.traces[of]

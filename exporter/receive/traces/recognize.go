@@ -13,8 +13,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// Unnamed is the service name that OpenTelemetry SDKs use by default.
-const Unnamed = "unknown_service"
+// UnknownService is the service name that OpenTelemetry SDKs use by default.
+const UnknownService = "unknown_service"
 
 // Path holds the bot and channel from a request's URL path. Both are optional.
 type Path struct{ Bot, Channel string }
@@ -22,12 +22,12 @@ type Path struct{ Bot, Channel string }
 // Bot returns the name of the bot that the span belongs to.
 func (s *Span) Bot(path Path) string {
 	resource := s.resource.attrs
-	return TruncateName(cmp.Or(s.attrs.text("bot.id"), resource.text("bot.id"), path.Bot, resource.text("service.name"), Unnamed))
+	return TruncateName(cmp.Or(s.attrs.text("bot.id"), resource.text("bot.id"), path.Bot, resource.text("service.name"), UnknownService))
 }
 
-// AsksForChats reports whether the sender has opted in to chat metrics with the resource attribute
+// OptedIn reports whether the sender has opted in to chat metrics with the resource attribute
 // bot.chats.
-func (s *Span) AsksForChats() bool { return s.resource.attrs.flag("bot.chats") }
+func (s *Span) OptedIn() bool { return s.resource.attrs.flag("bot.chats") }
 
 // otherError is OpenTelemetry's value of error.type for errors that have no name.
 const otherError = "_OTHER"
@@ -229,7 +229,7 @@ func (s *Step) IsAgent() bool { return s.kind == event.AgentFinished }
 // spans.
 func (s *Step) IsCall() bool { return s.kind == event.LLMCalled || s.mayHaveOwnCalls() }
 
-// InChats reports whether the span went through [Chats], which means that its service has opted in
+// InChats reports whether the span went through [TurnAssembler], which means that its service has opted in
 // to chat metrics.
 func (s *Step) InChats() bool { return s.inChats }
 

@@ -49,7 +49,7 @@ func recordings(t testing.TB) (all []recording) {
 	return all
 }
 
-// replay feeds requests to a Chats at their recorded times, lets the given extra time pass, and
+// replay feeds requests to a TurnAssembler at their recorded times, lets the given extra time pass, and
 // returns the resulting metric values.
 func replay(t testing.TB, requests []recorded, after time.Duration) map[string]float64 {
 	t.Helper()
@@ -60,7 +60,7 @@ func replay(t testing.TB, requests []recorded, after time.Duration) map[string]f
 // replayWithEvents is like replay, but also returns the deduplicated events, one line each.
 func replayWithEvents(t testing.TB, requests []recorded, after time.Duration) (counts map[string]float64, lines []string) {
 	t.Helper()
-	c, dedup, human := NewChats(), &Deduplicator{}, HandoverToolMatcher(HandoverTools)
+	c, dedup, human := NewTurnAssembler(), &Deduplicator{}, HandoverToolMatcher(HandoverTools)
 	counts = map[string]float64{}
 	chats, users, ids := map[string]bool{}, map[string]bool{}, map[string]bool{}
 	translator := Translator{
@@ -248,7 +248,7 @@ func TestLargeTracesTakeLinearTime(t *testing.T) {
 				if spans[0].parent = ""; !outerFirst {
 					slices.Reverse(spans)
 				}
-				chats, events := NewChats(), map[event.Kind]int{}
+				chats, events := NewTurnAssembler(), map[event.Kind]int{}
 				translator := Translator{Emit: func(_ *Step, e *event.Event, _ []byte) { events[e.Kind]++ }}
 				for part := range slices.Chunk(spans, 100) {
 					chats.Add(part, Path{}, int64(time.Hour))

@@ -33,7 +33,7 @@ type Evictions struct {
 
 // expire frees the memory of old traces. After lateSpanWindow, a trace keeps only its turns. After
 // voteWindow, it is dropped.
-func (c *Chats) expire() {
+func (c *TurnAssembler) expire() {
 	for t := oldest(&c.recentTraces); t != nil && t.countedAt+int64(lateSpanWindow) <= c.now; t = oldest(&c.recentTraces) {
 		if len(t.turns) == 0 {
 			c.drop(t)
@@ -49,7 +49,7 @@ func (c *Chats) expire() {
 
 // evict drops traces until their number is within the limit. Finished traces go first, because only
 // late feedback still needs them.
-func (c *Chats) evict() Evictions {
+func (c *TurnAssembler) evict() Evictions {
 	from := func(queue *list.List) (n int) {
 		for ; len(c.traces) > c.limit && queue.Len() > 0; n++ {
 			c.drop(oldest(queue))
@@ -59,7 +59,7 @@ func (c *Chats) evict() Evictions {
 	return Evictions{Finished: from(&c.finishedTraces), Recent: from(&c.recentTraces)}
 }
 
-func (c *Chats) drop(t *traceTree) {
+func (c *TurnAssembler) drop(t *traceTree) {
 	t.dequeue()
 	delete(c.traces, t.id)
 	for _, turn := range t.turns {

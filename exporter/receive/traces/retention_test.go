@@ -10,9 +10,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// limitedChats wraps a Chats that has a small trace limit, and counts its events and evictions.
+// limitedChats wraps a TurnAssembler that has a small trace limit, and counts its events and evictions.
 type limitedChats struct {
-	*Chats
+	*TurnAssembler
 	clock     int64
 	relations Deduplicator
 	events    map[event.Kind]int
@@ -20,7 +20,7 @@ type limitedChats struct {
 }
 
 func newLimitedChats(limit int) *limitedChats {
-	c := &limitedChats{Chats: NewChats(), clock: int64(second) * 1e9, events: map[event.Kind]int{}}
+	c := &limitedChats{TurnAssembler: NewTurnAssembler(), clock: int64(second) * 1e9, events: map[event.Kind]int{}}
 	c.limit = limit
 	return c
 }

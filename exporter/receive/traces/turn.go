@@ -171,7 +171,7 @@ func (n *node) replySpan() (found *node) {
 	return found
 }
 
-func (t *turn) forget(c *Chats) {
+func (t *turn) forget(c *TurnAssembler) {
 	list := slices.DeleteFunc(c.recentTurns[t.conversation], func(o *turn) bool { return o == t })
 	if len(list) == 0 {
 		delete(c.recentTurns, t.conversation)

@@ -47,7 +47,7 @@ func (w *Completed) Turns() (turns []Turn) {
 // Complete removes and returns the buffered spans, turns and feedback whose wait has ended by the
 // given time, in Unix nanoseconds. The function isHandoverTool reports whether calling a tool
 // counts as a handover request.
-func (c *Chats) Complete(at int64, isHandoverTool func(tool string) bool) *Completed {
+func (c *TurnAssembler) Complete(at int64, isHandoverTool func(tool string) bool) *Completed {
 	c.now = max(c.now, at)
 	w := &Completed{}
 	var roots []*node
@@ -95,7 +95,7 @@ func (c *Chats) Complete(at int64, isHandoverTool func(tool string) bool) *Compl
 
 // count assigns the span n and its descendants to conversation turns, and adds them to the result
 // w. It returns the "done" slice with the visited spans appended.
-func (c *Chats) count(t *traceTree, n *node, w *Completed, done []*node) []*node {
+func (c *TurnAssembler) count(t *traceTree, n *node, w *Completed, done []*node) []*node {
 	if n.counted {
 		return done
 	}
@@ -178,7 +178,7 @@ func (t *traceTree) isTurn(n *node) bool {
 }
 
 // turnOf adds n to a matching turn, or starts a new turn, and returns that turn.
-func (c *Chats) turnOf(t *traceTree, n *node, w *Completed) *turn {
+func (c *TurnAssembler) turnOf(t *traceTree, n *node, w *Completed) *turn {
 	id := cmp.Or(n.text(chat), t.conversation)
 	of := conversation{n.bot, id}
 	if !t.voice {

@@ -124,7 +124,7 @@ func TestTurnsProduceGoldenEvents(t *testing.T) {
 // be emitted first.
 func TestSimultaneousEventsAreOrderedByTurn(t *testing.T) {
 	agent := attrMap{"gen_ai.operation.name": "invoke_agent", "gen_ai.conversation.id": "c", "event": attrMap{"gen_ai.evaluation.name": "user_feedback", "gen_ai.evaluation.score.value": 1}}
-	c := NewChats()
+	c := NewTurnAssembler()
 	c.Add((&pipeline{}).spans(attrMap{"service.name": "shop"}, testSpan{"agents/2", 100, 200, agent}, testSpan{"agents/1", 0, 100, agent}), Path{}, int64(second))
 	var kinds []event.Kind
 	translator := Translator{Emit: func(_ *Step, e *event.Event, _ []byte) { kinds = append(kinds, e.Kind) }}

@@ -239,8 +239,8 @@ func (d *Disk) Open(name string) (storage.File, error) {
 	})
 }
 
-// Update opens a file for overwriting in place, and creates it if necessary.
-func (d *Disk) Update(name string) (storage.Slot, error) {
+// OpenInPlace opens a file for overwriting in place, and creates it if necessary.
+func (d *Disk) OpenInPlace(name string) (storage.InPlaceFile, error) {
 	h := &handle{d: d, name: name}
 	return h, d.call(Update, name, func() error {
 		h.generation, h.inode = d.generation, d.visible[name]

@@ -98,9 +98,9 @@ func goCommand(args ...string) ([]byte, error) {
 	return out, nil
 }
 
-// Released builds bot-exporter from the given commit in dir and returns its path. It skips the test
+// BuildRelease builds bot-exporter from the given commit in dir and returns its path. It skips the test
 // if the clone lacks the commit.
-func Released(t testing.TB, commit, dir string) string {
+func BuildRelease(t testing.TB, commit, dir string) string {
 	t.Helper()
 	testutil.Slow(t)
 	top := strings.TrimSpace(Run(t, exec.Command("git", "rev-parse", "--show-toplevel")))

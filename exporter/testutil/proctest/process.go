@@ -88,25 +88,25 @@ func (p *Process) Running() bool {
 // Pid returns the process ID.
 func (p *Process) Pid() int { return p.cmd.Process.Pid }
 
-// Send sends a signal to the process. It does nothing if the process has exited.
-func (p *Process) Send(s os.Signal) {
+// Signal sends a signal to the process. It does nothing if the process has exited.
+func (p *Process) Signal(s os.Signal) {
 	p.t.Helper()
 	if err := p.cmd.Process.Signal(s); err != nil {
 		require.ErrorIs(p.t, err, os.ErrProcessDone)
 	}
 }
 
-// End sends a signal, waits for the process to exit and returns its exit code. The code is -1 if
+// Stop sends a signal, waits for the process to exit and returns its exit code. The code is -1 if
 // the signal killed the process.
-func (p *Process) End(s os.Signal) int {
+func (p *Process) Stop(s os.Signal) int {
 	p.t.Helper()
 	p.stopping = true
-	p.Send(s)
-	return p.Code()
+	p.Signal(s)
+	return p.ExitCode()
 }
 
-// Code waits for the process to exit and returns its exit code.
-func (p *Process) Code() int {
+// ExitCode waits for the process to exit and returns its exit code.
+func (p *Process) ExitCode() int {
 	p.t.Helper()
 	select {
 	case <-p.exited:

@@ -19,9 +19,9 @@ func Stream(seed int64, lines int) []byte {
 	return newGenerator(seed, false).stream(lines)
 }
 
-// WideStream is like Stream, but the bots, channels, devices, browsers and agents exceed their
+// HighCardinalityStream is like Stream, but the bots, channels, devices, browsers and agents exceed their
 // cardinality limits.
-func WideStream(seed int64, lines int) []byte {
+func HighCardinalityStream(seed int64, lines int) []byte {
 	return newGenerator(seed, true).stream(lines)
 }
 
@@ -254,7 +254,7 @@ func (g *generator) envelope(i int, kind string) members {
 }
 
 // number returns the prefix followed by a random number. The two integer arguments are the
-// exclusive upper bounds for Stream and for WideStream.
+// exclusive upper bounds for Stream and for HighCardinalityStream.
 func (g *generator) number(prefix string, few, many int) string {
 	if g.wide {
 		return fmt.Sprint(prefix, g.IntN(many))

@@ -153,7 +153,7 @@ func cumulativeMetrics() map[*metric.Def]bool {
 			all[d] = all[d] || d.Type != metric.TypeGauge
 		}
 		for i := range m.KPIs {
-			for _, s := range slices.Concat(m.KPIs[i].Part.Series, m.KPIs[i].Whole.Series) {
+			for _, s := range slices.Concat(m.KPIs[i].Numerator.Series, m.KPIs[i].Denominator.Series) {
 				all[s.Metric] = all[s.Metric] || s.Read == collectors.ReadChange
 			}
 		}

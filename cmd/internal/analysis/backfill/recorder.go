@@ -149,12 +149,12 @@ func (c *Recorder) Close() {
 }
 
 // ceil rounds t up to a multiple of step.
-func ceil(fam, step int64) int64 {
-	if fam == math.MinInt64 {
-		return fam
+func ceil(t, step int64) int64 {
+	if t == math.MinInt64 {
+		return t
 	}
-	floor := fam / step * step
-	if floor < fam {
+	floor := t / step * step
+	if floor < t {
 		floor += step
 	}
 	return floor

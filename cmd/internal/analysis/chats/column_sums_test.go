@@ -32,7 +32,7 @@ func TestColumnSumsEqualMetrics(t *testing.T) {
 	}
 	var scrape, out bytes.Buffer
 	require.NoError(t, expose.NewSnapshot(set, set.Clock()).Render(&scrape, expose.Options{Format: expfmt.FmtText}))
-	chats, err := rows.Write(&out, false, report.Span{})
+	chats, err := rows.Write(&out, false, report.TimeRange{})
 	require.NoError(t, err)
 	require.NotContains(t, out.String(), "u-", "the table must not contain user IDs")
 	lines, err := csv.NewReader(&out).ReadAll()

@@ -29,14 +29,14 @@ var counterDefs = [...]struct {
 }{
 	{"handover_requests", 1, func(f *session.Fact) int64 { return oneIf(f.Kind == event.HandoverRequested) }},
 	{"csat", 1, func(f *session.Fact) int64 {
-		return oneIf(f.FirstVote || f.VoteFrom != 0) * (int64(f.Vote) - int64(f.VoteFrom))
+		return oneIf(f.FirstCSAT || f.PreviousCSAT != 0) * (int64(f.CSAT) - int64(f.PreviousCSAT))
 	}},
 	{"handovers_accepted", 1, func(f *session.Fact) int64 { return oneIf(f.Accepted) }},
 	{"handover_wait_seconds", nano, func(f *session.Fact) int64 { return f.Wait }},
-	{"user_messages", 1, func(f *session.Fact) int64 { return oneIf(f.Kind == event.MessageUser && !f.Part) }},
-	{"bot_messages", 1, func(f *session.Fact) int64 { return oneIf(f.Kind == event.MessageBot && !f.Part) }},
-	{"operator_messages", 1, func(f *session.Fact) int64 { return oneIf(f.Kind == event.MessageOperator && !f.Part) }},
-	{"answers", 1, func(f *session.Fact) int64 { return oneIf(f.Answers && f.Kind != event.MessageOperator) }},
+	{"user_messages", 1, func(f *session.Fact) int64 { return oneIf(f.Kind == event.MessageUser && !f.IsContinuation) }},
+	{"bot_messages", 1, func(f *session.Fact) int64 { return oneIf(f.Kind == event.MessageBot && !f.IsContinuation) }},
+	{"operator_messages", 1, func(f *session.Fact) int64 { return oneIf(f.Kind == event.MessageOperator && !f.IsContinuation) }},
+	{"answers", 1, func(f *session.Fact) int64 { return oneIf(f.IsFirstAnswer && f.Kind != event.MessageOperator) }},
 	{"answer_seconds", nano, func(f *session.Fact) int64 { return oneIf(f.Kind != event.MessageOperator) * f.Response }},
 	{"fallbacks", 1, func(f *session.Fact) int64 { return oneIf(f.NewFallback) }},
 	{"reviewable", 1, func(f *session.Fact) int64 { return oneIf(f.NewReviewable) }},

@@ -44,7 +44,7 @@ func (r *Row) columnValues() []any {
 // The default format is RFC 4180 CSV in UTF-8. If excel is true, the table is tab-separated UTF-16,
 // and fractions are written as formulas that divide two integers. Excel reads that format the same
 // way everywhere, whereas its CSV delimiter and decimal separator depend on the reader's locale.
-func (r *Rows) Write(w io.Writer, excel bool, span report.Span) (chats int, err error) {
+func (r *Rows) Write(w io.Writer, excel bool, span report.TimeRange) (chats int, err error) {
 	out := csv.NewWriter(w)
 	out.UseCRLF = true
 	if excel {

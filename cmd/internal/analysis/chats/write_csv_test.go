@@ -30,10 +30,10 @@ func TestTablesMatchGoldenFile(t *testing.T) {
 	for name, c := range map[string]struct {
 		channel string
 		excel   bool
-		in      report.Span
+		in      report.TimeRange
 	}{
 		"a bot":   {},
-		"a while": {"web", true, report.Span{From: scenario.Start.Add(8*time.Hour + 10*time.Minute), To: scenario.Start.Add(8*time.Hour + 40*time.Minute)}},
+		"a while": {"web", true, report.TimeRange{From: scenario.Start.Add(8*time.Hour + 10*time.Minute), To: scenario.Start.Add(8*time.Hour + 40*time.Minute)}},
 	} {
 		rows, set := NewRows(collectors.Defaults())
 		rows.Bot, rows.Channel = "shop", c.channel

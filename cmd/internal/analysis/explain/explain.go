@@ -165,7 +165,7 @@ func (t *Explainer) describeSession(f *session.Fact, parts *phrases) {
 		parts.add("the user replies to the bot")
 	}
 	if sender := f.Kind.Sender(); sender != 0 {
-		if c.stats.messages++; f.Part && c.lastSender != sender {
+		if c.stats.messages++; f.IsContinuation && c.lastSender != sender {
 			c.stats.reusedIDs++
 		}
 		c.lastSender = sender

@@ -94,7 +94,7 @@ func (p *channelStats) addEvent(f *session.Fact) {
 			p.csatRatings, p.maxScore = p.csatRatings+1, max(p.maxScore, f.Score)
 		}
 	}
-	if f.Answers {
+	if f.IsFirstAnswer {
 		p.replies++
 	}
 	if f.NewUser {

@@ -59,14 +59,14 @@ func (p *phrases) call(name, errText string) {
 
 func (p *phrases) message(f *session.Fact) {
 	switch {
-	case f.Part:
+	case f.IsContinuation:
 		p.add("a further part of %s, which counts once", f.Message)
 	case f.Session == 0:
-	case f.Kind == event.MessageUser && f.Answers:
+	case f.Kind == event.MessageUser && f.IsFirstAnswer:
 		p.add("its answer came before it")
 	case f.Kind == event.MessageUser:
 		p.add("waits for an answer")
-	case f.Answers:
+	case f.IsFirstAnswer:
 		p.add("answers after %s", formatDuration(f.Response))
 	case f.Proactive:
 		p.add("written unasked")
@@ -83,7 +83,7 @@ func (p *phrases) message(f *session.Fact) {
 }
 
 func (p *phrases) response(f *session.Fact) {
-	if f.Responds {
+	if f.IsFirstOperatorResponse {
 		p.add("first response to the request for a human, after %s", formatDuration(f.FirstResponse))
 	}
 }
@@ -120,12 +120,12 @@ func (p *phrases) rating(f *session.Fact) {
 
 func (p *phrases) csat(f *session.Fact) {
 	switch {
-	case f.FirstVote:
-		p.add("votes %d", f.Vote)
-	case f.VoteFrom != 0:
-		p.add("changes the vote from %d to %d", f.VoteFrom, f.Vote)
+	case f.FirstCSAT:
+		p.add("votes %d", f.CSAT)
+	case f.PreviousCSAT != 0:
+		p.add("changes the vote from %d to %d", f.PreviousCSAT, f.CSAT)
 	default:
-		p.add("the vote was %d before", f.Vote)
+		p.add("the vote was %d before", f.CSAT)
 	}
 	if f.Scale != event.DefaultScale {
 		p.add("%d on a scale of %d", f.Score, f.Scale)
@@ -138,7 +138,7 @@ func (p *phrases) rater(f *session.Fact, raters map[string]string) {
 		return
 	}
 	key := chatName(f.Event) + " " + f.Message
-	if before := raters[key]; before != "" && before != f.User && (f.ChangedFrom != event.Unrated || f.VoteFrom != 0) {
+	if before := raters[key]; before != "" && before != f.User && (f.ChangedFrom != event.Unrated || f.PreviousCSAT != 0) {
 		p.add("the one before was another user's: in a group, the last one counts")
 	}
 	raters[key] = strings.Clone(f.User)
@@ -152,7 +152,7 @@ func (p *phrases) user(f *session.Fact) {
 	switch {
 	case f.NewUser:
 		p.add("a new user (device %s, browser %s)", f.Device, f.Browser)
-	case f.Returns:
+	case f.IsReturnVisit:
 		p.add("the user is back after a break")
 	case f.Seen:
 		p.add("the user is seen")

@@ -73,7 +73,7 @@ func (c *Cases) onFact(chat *chats.Chat, f *session.Fact) {
 	}
 	// A further part of a message, or a changed rating, replaces the earlier verdict instead of
 	// counting again.
-	if f.Part || f.Kind == event.FeedbackGiven && !f.FirstRating || f.Kind == event.CSATSubmitted && !f.FirstVote {
+	if f.IsContinuation || f.Kind == event.FeedbackGiven && !f.FirstRating || f.Kind == event.CSATSubmitted && !f.FirstCSAT {
 		for i, was := range slices.Backward(c.list) {
 			if was.Chat == chat && was.message == pc.message {
 				c.list[i].verdict = pc.verdict

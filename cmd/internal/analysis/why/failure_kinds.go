@@ -93,14 +93,14 @@ var questions = []Question{
 	{
 		names: []string{"BotFallbackRateHigh", "Fallback rate"}, Cases: "bot messages", predicate: "were fallbacks", perTurn: true,
 		judgeEvent: func(f *session.Fact) verdict {
-			return judge(f.Kind == event.MessageBot && (!f.Part || f.NewFallback), f.NewFallback)
+			return judge(f.Kind == event.MessageBot && (!f.IsContinuation || f.NewFallback), f.NewFallback)
 		},
 	},
 	{
 		names: []string{"BotAnswersSlow", "Average time to the assistant's answer"},
 		Cases: "answers", predicate: "took more than 10 seconds", perTurn: true,
 		judgeEvent: func(f *session.Fact) verdict {
-			return judge(f.Answers && f.Kind != event.MessageOperator, f.Response > int64(SlowAnswer))
+			return judge(f.IsFirstAnswer && f.Kind != event.MessageOperator, f.Response > int64(SlowAnswer))
 		},
 	},
 	{
@@ -114,7 +114,7 @@ var questions = []Question{
 	},
 	{
 		names: []string{"BotCSATLow", "BotCSATDropped", "Satisfied users", "CSAT score"}, Cases: "votes", predicate: "were below 4 of 5",
-		judgeEvent: func(f *session.Fact) verdict { return judge(f.Vote > 0, f.Vote < 4) },
+		judgeEvent: func(f *session.Fact) verdict { return judge(f.CSAT > 0, f.CSAT < 4) },
 	},
 	{
 		names: []string{"BotModelErrorsHigh", "Failed model calls"}, Cases: "calls of models", predicate: "failed", perTurn: true, calls: true,

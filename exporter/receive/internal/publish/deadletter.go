@@ -93,7 +93,7 @@ func (p *Publisher) FlushDeadLetters(ctx context.Context) {
 }
 
 func (p *Publisher) publishDeadLetter(ctx context.Context, why event.Reject, count uint64, id string) error {
-	why.Refused = count
+	why.ReceiverRejected = count
 	payload, err := why.DeadLetter(p.deadLetters.source, id)
 	if err != nil {
 		return err

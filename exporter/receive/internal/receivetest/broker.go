@@ -118,7 +118,7 @@ func (b *Broker) Rejections() map[string]uint64 {
 		var reject *event.Reject
 		if err := decoder.Decode(m.Header, m.Data, &e); err != nil {
 			require.ErrorAs(b.T, err, &reject)
-			found[reject.Kind.String()+" "+reject.Error()] += reject.Refused
+			found[reject.Kind.String()+" "+reject.Error()] += reject.ReceiverRejected
 		}
 	}
 	return found

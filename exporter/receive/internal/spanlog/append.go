@@ -135,7 +135,7 @@ func (s *Store) findStream(ctx context.Context) (string, error) {
 		return "", fmt.Errorf("look for stream %s: %w", s.stream.Name, err)
 	}
 	subjects := handle.CachedInfo().Config.Subjects
-	for _, subject := range append(slices.Clone(s.stream.Subjects), s.stream.Spare...) {
+	for _, subject := range append(slices.Clone(s.stream.Subjects), s.stream.FallbackSubjects...) {
 		if slices.Contains(subjects, subject) {
 			return strings.TrimSuffix(subject, ".>"), nil
 		}

@@ -49,13 +49,13 @@ func (r *SeenTraces) load() {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
 	defer cancel()
-	for _, request := range []string{"STREAM.INFO." + r.Events, "CONSUMER.CREATE." + r.Events + ".probe"} {
+	for _, request := range []string{"STREAM.INFO." + r.EventStream, "CONSUMER.CREATE." + r.EventStream + ".probe"} {
 		if r.API.CheckPermission(ctx, r.Conn, request) != nil { // without permission, the real request would time out
 			return
 		}
 	}
 	calls, decoder := map[string]bool{}, event.NewDecoder(r.events)
-	err := jetstream.ReadLast(ctx, r.Conn, jetstream.Options{API: r.API, Stream: r.Events, Failed: r.Failed}, maxScannedMessages, 0,
+	err := jetstream.ReadLast(ctx, r.Conn, jetstream.Options{API: r.API, Stream: r.EventStream, Failed: r.Failed}, maxScannedMessages, 0,
 		func(m stream.Message) {
 			var e event.Event
 			if decoder.Decode(m.Header, m.Data, &e) == nil && e.Kind == event.LLMCalled && strings.HasPrefix(e.Source, exporter.TraceSourcePrefix) {

@@ -32,7 +32,7 @@ func newReceiver(b receivetest.Broker) *receiver {
 	publisher, err := publish.New(b.Conn, "", jetstream.API{}, log)
 	require.NoError(b.T, err)
 	r := &receiver{Broker: b, rejected: map[event.Reject]int{}}
-	r.store = New(Config{Conn: b.Conn, Events: "BOT_EVENTS", HumanTools: traces.HandoverTools}, Host{
+	r.store = New(Config{Conn: b.Conn, EventStream: "BOT_EVENTS", HandoverTools: traces.HandoverTools}, Host{
 		Publisher:  publisher,
 		Log:        log,
 		AddCost:    func(_ *event.Event, payload []byte, _ traces.PricingDetails) []byte { return payload },

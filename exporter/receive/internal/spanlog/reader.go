@@ -163,7 +163,7 @@ func (r *spanReader) open(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		r.turns, r.points, r.done = newTurnAssembler(&r.host, traces.HandoverToolMatcher(r.HumanTools)), nil, last.Done
+		r.turns, r.points, r.done = newTurnAssembler(&r.host, traces.HandoverToolMatcher(r.HandoverTools)), nil, last.Done
 		r.position = stream.Position{Applied: stream.Applied{Seq: max(last.From, 1) - 1}}
 	}
 	info, err := r.source.Open(ctx, r.position)

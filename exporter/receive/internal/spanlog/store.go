@@ -16,12 +16,12 @@ import (
 // Config configures how chat events are derived from traces. A service opts in by setting the
 // resource attribute bot.chats=true, or by being listed in Bots.
 type Config struct {
-	Conn       *nats.Conn // a dedicated connection, so that reading spans does not delay requests; nil disables chats
-	API        jetstream.API
-	Events     string   // name of the event stream; the span stream is named Events + "_SPANS"
-	Bots       []string // bots that are opted in even without bot.chats=true
-	HumanTools []string // names of the tools whose calls count as handover requests
-	Failed     *jetstream.LastError
+	Conn          *nats.Conn // a dedicated connection, so that reading spans does not delay requests; nil disables chats
+	API           jetstream.API
+	EventStream   string   // name of the event stream; the span stream is named EventStream + "_SPANS"
+	Bots          []string // bots that are opted in even without bot.chats=true
+	HandoverTools []string // names of the tools whose calls count as handover requests
+	Failed        *jetstream.LastError
 }
 
 const (
@@ -58,8 +58,8 @@ func New(c Config, host Host) *Store {
 	return &Store{
 		Config: c, host: host, creating: make(chan struct{}, 1), appended: make(chan struct{}, 1),
 		stream: jetstream.StreamSettings{
-			API: c.API, Name: cmp.Or(c.Events, "BOT_EVENTS") + "_SPANS", Subjects: subjects[:1], Spare: subjects[1:],
-			MaxAge: spanRetention, Size: spanStreamBytes, Description: "spans of chats, for receivers",
+			API: c.API, Name: cmp.Or(c.EventStream, "BOT_EVENTS") + "_SPANS", Subjects: subjects[:1], FallbackSubjects: subjects[1:],
+			MaxAge: spanRetention, FallbackMaxBytes: spanStreamBytes, Description: "spans of chats, for receivers",
 		},
 	}
 }
@@ -67,5 +67,5 @@ func New(c Config, host Host) *Store {
 // OptedIn reports whether the service that sent the span has opted in to chat events. It returns
 // false for a nil Store.
 func (s *Store) OptedIn(span *traces.Span, path traces.Path) bool {
-	return s != nil && s.Conn != nil && (span.AsksForChats() || len(s.Bots) > 0 && slices.Contains(s.Bots, span.Bot(path)))
+	return s != nil && s.Conn != nil && (span.OptedIn() || len(s.Bots) > 0 && slices.Contains(s.Bots, span.Bot(path)))
 }

@@ -19,14 +19,14 @@ import (
 // published.
 type turnAssembler struct {
 	host           *Host
-	chats          *traces.Chats
-	relations      traces.Deduplicator
+	chats          *traces.TurnAssembler
+	dedup          traces.Deduplicator
 	isHandoverTool func(tool string) bool
 	clock          int64 // Unix nanoseconds
 }
 
 func newTurnAssembler(host *Host, isHandoverTool func(tool string) bool) *turnAssembler {
-	return &turnAssembler{host: host, chats: traces.NewChats(), isHandoverTool: isHandoverTool}
+	return &turnAssembler{host: host, chats: traces.NewTurnAssembler(), isHandoverTool: isHandoverTool}
 }
 
 // output holds the unpublished events and rejections that a batch of messages has produced, in
@@ -117,7 +117,7 @@ func (a *turnAssembler) translate(completed *traces.Completed, m *stream.Message
 			}
 		},
 	}
-	steps := t.TranslateCompleted(completed, &a.relations)
+	steps := t.TranslateCompleted(completed, &a.dedup)
 	if !replayed {
 		a.host.Translated(steps, completed.Turns())
 	}
