@@ -20,7 +20,7 @@ var deleteChecks = [][]string{{"vet", "./..."}, {"run", "./cmd/bot-dashboards", 
 // files in moduleLists have one line per module, and the files in moduleTables have one block.
 var (
 	moduleLists  = []string{"collectors/collectors.go", "dashboards/dashboards.go"}
-	moduleTables = []string{"dashboards/rules/kpis.go", "dashboards/rules/records.go"}
+	moduleTables = []string{"dashboards/rules/kpi_alerts.go", "dashboards/rules/recording_rules.go"}
 )
 
 // TestDelete checks that a KPI module can be removed cleanly. It copies the repository without the

@@ -29,7 +29,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
-	"github.com/bot-exporter/bot-exporter/exporter/textfile"
+	"github.com/bot-exporter/bot-exporter/exporter/textinput"
 )
 
 func TestBackfillEndsWithTheTotalsOfReplay(t *testing.T) {
@@ -54,7 +54,7 @@ func TestBackfillEndsWithTheTotalsOfReplay(t *testing.T) {
 		packed, err := os.ReadFile(path + end)
 		require.NoError(t, err)
 		require.Less(t, len(packed), len(text)/10)
-		unpacked, err := textfile.NewReader(bytes.NewReader(packed))
+		unpacked, err := textinput.NewReader(bytes.NewReader(packed))
 		require.NoError(t, err)
 		again, err := io.ReadAll(unpacked)
 		require.NoError(t, err)

@@ -23,7 +23,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
-	"github.com/bot-exporter/bot-exporter/exporter/textfile"
+	"github.com/bot-exporter/bot-exporter/exporter/textinput"
 )
 
 func checkCommand(app *kingpin.Application) (string, cli.Command) {
@@ -103,7 +103,7 @@ type checker struct {
 // textOrTraces prepares an input file for checking. An event file is decompressed and decoded as
 // text. A file of OTLP traces is only decompressed, because it may be binary protobuf.
 func textOrTraces(file io.Reader) (io.Reader, error) {
-	file, err := textfile.Decompress(file)
+	file, err := textinput.Decompress(file)
 	if err != nil {
 		return nil, err
 	}
@@ -111,7 +111,7 @@ func textOrTraces(file io.Reader) (io.Reader, error) {
 	if startsWithTraces(in) {
 		return in, nil
 	}
-	return textfile.NewReader(in)
+	return textinput.NewReader(in)
 }
 
 // startsWithTraces reports whether the input begins with an OTLP trace request.

@@ -16,7 +16,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
-	"github.com/bot-exporter/bot-exporter/exporter/textfile"
+	"github.com/bot-exporter/bot-exporter/exporter/textinput"
 )
 
 const sample = "testdata/sample.ndjson"
@@ -96,7 +96,7 @@ func TestOfflineCommandsCanUseLegacyMessengerSettings(t *testing.T) {
 		packed, err := os.Open("../../exporter/storage/testdata/" + name)
 		require.NoError(t, err)
 		defer packed.Close()
-		r, err := textfile.Decompress(packed)
+		r, err := textinput.Decompress(packed)
 		require.NoError(t, err)
 		_, err = storage.Restore(filepath.Join(dir, "checkpoints"), "released.snap", r)
 		require.NoError(t, err)

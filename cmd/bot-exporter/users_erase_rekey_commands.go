@@ -18,7 +18,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
-	"github.com/bot-exporter/bot-exporter/exporter/textfile"
+	"github.com/bot-exporter/bot-exporter/exporter/textinput"
 )
 
 func usersClause(app *kingpin.Application) *kingpin.CmdClause {
@@ -148,7 +148,7 @@ func eraseCommand(app *kingpin.Application) (string, cli.Command) {
 // differently from the input line. The variants are the line as it is, the line without surrounding
 // invisible characters, and the Unicode NFC and NFD forms of the latter.
 func spellings(line string) []string {
-	id := strings.TrimFunc(line, textfile.Invisible)
+	id := strings.TrimFunc(line, textinput.Invisible)
 	if id == "" {
 		return nil
 	}

@@ -13,7 +13,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nkeys"
 
-	"github.com/bot-exporter/bot-exporter/exporter/textfile"
+	"github.com/bot-exporter/bot-exporter/exporter/textinput"
 )
 
 // authenticator rereads the credential files on every connection attempt.
@@ -103,7 +103,7 @@ func signer(file string) nats.SignatureHandler {
 }
 
 func signNonce(file string, nonce []byte) (public string, sig []byte, err error) {
-	seed, err := textfile.ReadSecret(file)
+	seed, err := textinput.ReadSecret(file)
 	if err != nil {
 		return "", nil, fmt.Errorf("read NATS NKey: %w", err)
 	}
@@ -130,12 +130,12 @@ func readPassword(file string) (string, error) {
 	if len(rest) == 0 {
 		return text, err
 	}
-	return strings.TrimFunc(strings.Join(rest, "\n"), textfile.Invisible), err
+	return strings.TrimFunc(strings.Join(rest, "\n"), textinput.Invisible), err
 }
 
 // readSecret returns the content of a file. An empty file is an error.
 func readSecret(file string) (string, error) {
-	b, err := textfile.ReadSecret(file)
+	b, err := textinput.ReadSecret(file)
 	if err != nil {
 		return "", fmt.Errorf("read NATS credentials: %w", err)
 	}
@@ -156,7 +156,7 @@ func (c *Config) configureTLS(o *nats.Options) error {
 	o.TLSConfig = &tls.Config{MinVersion: tls.VersionTLS12}
 	if c.CAFile != "" {
 		o.RootCAsCB = func() (*x509.CertPool, error) {
-			pem, err := textfile.ReadSecret(c.CAFile)
+			pem, err := textinput.ReadSecret(c.CAFile)
 			if err != nil {
 				return nil, fmt.Errorf("read NATS certificate authority: %w", err)
 			}
@@ -172,8 +172,8 @@ func (c *Config) configureTLS(o *nats.Options) error {
 	}
 	if c.CertFile != "" {
 		o.TLSCertCB = func() (tls.Certificate, error) {
-			chain, err := textfile.ReadSecret(c.CertFile)
-			key, keyErr := textfile.ReadSecret(c.KeyFile)
+			chain, err := textinput.ReadSecret(c.CertFile)
+			key, keyErr := textinput.ReadSecret(c.KeyFile)
 			if err = errors.Join(err, keyErr); err != nil {
 				return tls.Certificate{}, fmt.Errorf("read NATS client certificate: %w", err)
 			}

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/bot-exporter/bot-exporter/exporter/textfile"
+	"github.com/bot-exporter/bot-exporter/exporter/textinput"
 )
 
 // tokenList is the parsed contents of a tokens file.
@@ -50,7 +50,7 @@ func parseTokens(text []byte) *tokenList {
 		lineEnd = []byte("\r")
 	}
 	for i, line := range bytes.Split(text, lineEnd) {
-		switch line = bytes.TrimFunc(line, textfile.Invisible); {
+		switch line = bytes.TrimFunc(line, textinput.Invisible); {
 		case len(line) == 0 || line[0] == '#':
 		case !letterOrDigit.Match(line) || sectionHeader.Match(line) || unexpandedVariable.Match(line):
 			ignored = append(ignored, i+1)
@@ -104,11 +104,11 @@ type tokenFile struct {
 
 // read returns the current tokens, and logs the warnings if the file's contents have changed.
 func (f *tokenFile) read() (*tokenList, error) {
-	text, err := textfile.ReadAll(f.path)
+	text, err := textinput.ReadAll(f.path)
 	if err != nil {
 		return nil, fmt.Errorf("read tokens: %w", err)
 	}
-	if len(bytes.TrimFunc(text, textfile.Invisible)) == 0 {
+	if len(bytes.TrimFunc(text, textinput.Invisible)) == 0 {
 		return nil, fmt.Errorf("read tokens: %s is empty", f.path)
 	}
 	f.mu.Lock()

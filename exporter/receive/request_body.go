@@ -17,7 +17,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
-	"github.com/bot-exporter/bot-exporter/exporter/textfile"
+	"github.com/bot-exporter/bot-exporter/exporter/textinput"
 )
 
 // requestBody reads the decompressed body of an HTTP request and enforces the size limit. It can be
@@ -123,7 +123,7 @@ func (b *requestBody) textReader(in *bufio.Reader) (io.Reader, error) {
 	if first, err := in.Peek(1); err != nil || first[0] == '{' || first[0] == '[' {
 		return in, nil // if Peek failed, the next read returns the error again
 	}
-	text, err := textfile.NewLimitedReader(in, maxZstdWindow)
+	text, err := textinput.NewLimitedReader(in, maxZstdWindow)
 	if errors.Is(err, zstd.ErrWindowSizeExceeded) {
 		return nil, malformed("the request takes too much memory to unpack: compress it by zstd without --long and --ultra, or by gzip")
 	}

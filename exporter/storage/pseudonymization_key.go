@@ -13,7 +13,7 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/bot-exporter/bot-exporter/exporter/textfile"
+	"github.com/bot-exporter/bot-exporter/exporter/textinput"
 )
 
 const (
@@ -163,7 +163,7 @@ func LoadKey(path string) (key [16]byte, id string, err error) {
 
 // readKey parses the contents of a key file, and returns the key and its ID.
 func readKey(path string, text io.Reader) (key [16]byte, id string, err error) {
-	digits, err := textfile.Secret(io.LimitReader(text, 256))
+	digits, err := textinput.Secret(io.LimitReader(text, 256))
 	if err != nil {
 		return key, "", fmt.Errorf("users key: %w", err)
 	}

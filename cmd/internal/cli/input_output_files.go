@@ -11,7 +11,7 @@ import (
 	"github.com/klauspost/compress/gzip"
 	"github.com/klauspost/compress/zstd"
 
-	"github.com/bot-exporter/bot-exporter/exporter/textfile"
+	"github.com/bot-exporter/bot-exporter/exporter/textinput"
 )
 
 // EventFileHelp is the help text for a flag or an argument that takes a file of events.
@@ -30,7 +30,7 @@ func (e UnreadableError) Unwrap() error { return e.Err }
 
 // WithTextInput is like [WithInput], but decompresses the file and decodes it as text.
 func WithTextInput(ctx context.Context, name string, in io.Reader, f func(io.Reader) error) error {
-	return WithInput(ctx, name, in, textfile.NewReader, f)
+	return WithInput(ctx, name, in, textinput.NewReader, f)
 }
 
 // WithInput opens the named file and calls f with a reader for its content. The open argument wraps

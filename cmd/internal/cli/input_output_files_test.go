@@ -11,7 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/exporter/textfile"
+	"github.com/bot-exporter/bot-exporter/exporter/textinput"
 )
 
 // Cancellation must interrupt both a blocked read and an endless input.
@@ -70,7 +70,7 @@ func TestOutputIsWrittenAtomically(t *testing.T) {
 	reader, err := os.Open(pipe)
 	require.NoError(t, err)
 	defer reader.Close()
-	unpacked, err := textfile.NewReader(reader)
+	unpacked, err := textinput.NewReader(reader)
 	require.NoError(t, err)
 	text, err := io.ReadAll(unpacked)
 	require.NoError(t, err)

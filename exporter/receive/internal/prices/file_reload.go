@@ -7,7 +7,7 @@ import (
 	"os"
 	"sync"
 
-	"github.com/bot-exporter/bot-exporter/exporter/textfile"
+	"github.com/bot-exporter/bot-exporter/exporter/textinput"
 )
 
 // File is a price list that is reloaded when its file changes. It is safe for concurrent use.
@@ -59,7 +59,7 @@ func (f *File) reload() error {
 		return nil
 	}
 	f.info = info
-	text, err := textfile.NewReader(file)
+	text, err := textinput.NewReader(file)
 	if err != nil {
 		return fmt.Errorf("read prices: %s: %w", f.path, err)
 	}

@@ -1,7 +1,7 @@
-// Package textfile reads text files that may have a byte-order mark, be encoded in UTF-16, or be
+// Package textinput reads text files that may have a byte-order mark, be encoded in UTF-16, or be
 // compressed with gzip or zstd. The exporter uses it for event files, request bodies and secrets.
 // Format detection must not wait for more input than it needs, because the input may be a pipe.
-package textfile
+package textinput
 
 import (
 	"bufio"
