@@ -116,8 +116,7 @@ func (r *Report) comparisonGap() (gap TimeRange, ok bool) {
 }
 
 // ShortenedPeriodNote explains that the periods were cut short because the data ends early. It is empty if they were not.
-// CSV and JSON have no
-// place for this note, so the caller must show it.
+// CSV and JSON have no place for this note, so the caller must show it.
 func (r *Report) ShortenedPeriodNote() string {
 	if !r.truncated {
 		return ""
