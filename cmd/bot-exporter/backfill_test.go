@@ -111,8 +111,8 @@ func TestBackfillSkipsIsolatedOldEvents(t *testing.T) {
 }
 
 // Backfilled TSDB blocks must end 3 hours before now, because Prometheus may still write newer
-// samples itself. The command suggests --from and --until flags for adding the rest later, and that
-// --from must be the time of the last written sample.
+// samples itself. The command must suggest --from and --until flags for adding the rest later. The
+// suggested --from must be the time of the last written sample.
 func TestBackfillBlocksOmitTheLastThreeHours(t *testing.T) {
 	const step = 10 * time.Minute
 	begin, data, text := time.Now().Truncate(time.Second), t.TempDir(), ""
@@ -202,7 +202,8 @@ func TestBackfillKeepsSamplesOfOtherTargets(t *testing.T) {
 }
 
 // scrapedDataDir returns a Prometheus data directory that looks as if Prometheus had scraped an
-// exporter while it counted the given event file.
+// exporter while it counted the given event file. Samples from before the upgrade time imitate an
+// older release of the exporter.
 func scrapedDataDir(t *testing.T, events string, upgrade time.Time) string {
 	t.Helper()
 	promtool, data := proctest.Tool(t, "PROMTOOL"), t.TempDir()

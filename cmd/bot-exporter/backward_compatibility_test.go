@@ -179,7 +179,7 @@ func TestCheckConfigReadsTheReceiversFiles(t *testing.T) {
 	for prefix, flagPrefix := range map[string]string{"BOT_EXPORTER_": "--", "BOT_EXPORTER_RECEIVE_": "--receive."} {
 		for _, c := range []struct {
 			name, variable, path string
-			code                 int // exit code when the path comes from a flag
+			code                 int // expected exit code if the path is given as a flag
 			stderr               string
 		}{
 			{"weak token", "TOKENS_FILE", tokens, 0, "bot-exporter: warning: " + tokens + ": " + weakWarning},

@@ -8,9 +8,9 @@ import (
 	"golang.org/x/text/encoding/unicode"
 )
 
-// The exported values come from untrusted events, so a spreadsheet must not evaluate them as
-// formulas. Examples are the topic "=1+1" and a chat ID that is a phone number with a leading plus
-// sign.
+// A spreadsheet must not evaluate the values that the chats command exports as formulas, because
+// they come from untrusted events. Examples are the topic "=1+1" and a chat ID that is a phone
+// number with a leading plus sign.
 func TestChatsExportsRowsThatAreSafeForSpreadsheets(t *testing.T) {
 	event := func(id, kind, more string) string {
 		return `{"specversion":"1.0","id":"` + id + `","source":"/bots/shop/v1","type":"bot.` + kind + `","time":"2026-03-02T08:00:0` + id + `Z","data":{"bot":"shop",` + more + `}}` + "\n"

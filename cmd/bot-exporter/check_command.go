@@ -89,8 +89,9 @@ type checker struct {
 
 	abbreviate bool // whether to print only the first few repetitions of each mistake; true on a terminal
 
-	// patternCounts counts how often each mistake was found. The key is the pattern of a finding:
-	// its text without the quoted values, subjects and numbers.
+	// patternCounts counts how often each mistake was found. The key is the text of the finding
+	// without its quoted values, NATS subjects and numbers, so that repetitions of a mistake share
+	// a key.
 	patternCounts map[string]int
 	truncated     []string // keys of patternCounts for which some findings were not printed
 
@@ -138,7 +139,9 @@ func (c *checker) checkTraces(r io.Reader) error {
 	if err != nil {
 		return err
 	}
-	defer func() { c.clock = eventfile.Clock{} }() // Spans are exported when they end, so do not warn that they are out of order.
+	// Afterwards, discard the recorded event times to avoid a warning that the events are out of
+	// order. That is normal for spans, which are exported when they end.
+	defer func() { c.clock = eventfile.Clock{} }()
 	n := 0
 	return traces.Explain(saved, c.config, func(f traces.Explanation) {
 		n++
@@ -216,8 +219,8 @@ func (c *checker) checkMessage(where string, m eventfile.Message) {
 // quoted values, subjects and numbers.
 var variableParts = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|\bon \S+|\d[^\s:,;]*`)
 
-// printFinding prints a finding. When abbreviating, it prints the first few of each pattern and
-// counts the rest, because a bot repeats the same mistake in every message.
+// printFinding prints a lint finding. On a terminal, it prints only the first maxListed repetitions
+// of each mistake and counts the rest, because a bot tends to repeat a mistake in every message.
 func (c *checker) printFinding(where string, f lint.Finding) {
 	if !c.abbreviate {
 		c.printLine("%s: %s", where, f)

@@ -11,10 +11,10 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// printExplanation prints the --explain output for one message, whose position in the input is
-// where. The lint findings are appended to the line that describes the event. If no line describes
-// it, they are returned for the caller to print. Lines that no event caused, such as a chat timing
-// out, are printed without a position.
+// printExplanation prints the --explain output for one message. The where argument is the message's
+// position in the input, such as "line 7". The lint findings are appended to the output line that
+// describes the event. If there is no such line, they are returned for the caller to print. Lines
+// that describe no event, such as a chat timing out, are printed without a position.
 func (c *checker) printExplanation(where string, lines []explain.Line, findings []lint.Finding) []lint.Finding {
 	for _, l := range lines {
 		at := ""

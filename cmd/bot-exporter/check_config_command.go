@@ -60,10 +60,10 @@ func addReceiverFile(cmd *kingpin.CmdClause, name, help string, read func(string
 	return receiverFile{flag.String(), flag, read}
 }
 
-// check reads the file, passes its warnings to warn, and returns an error if the receiver could not
-// start with it. If the path comes from an environment variable, the error becomes a warning too.
-// The reason is that scripts run check-config with the service's environment, but often cannot read
-// its secret files.
+// check validates the file. It passes any warnings to the warn function, and returns an error if
+// the receiver could not start with the file. If the path comes from an environment variable, that
+// error is only a warning, because scripts often run check-config with the service's environment
+// but cannot read its secret files.
 func (f receiverFile) check(warn cli.WarnFunc) error {
 	if *f.path == "" {
 		return nil

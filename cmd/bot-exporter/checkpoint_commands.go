@@ -94,7 +94,9 @@ func restoreCommand(app *kingpin.Application) (string, cli.Command) {
 			return err
 		})
 		if unreadable := (cli.UnreadableError{}); errors.As(err, &unreadable) {
-			err = unreadable.Err // Unwrap the error so that restore exits with 1. Other commands exit with 2 for unreadable input.
+			// Unwrap the error so that restore exits with code 1. An UnreadableError would make it
+			// exit with 2, like the other commands.
+			err = unreadable.Err
 		}
 		return 0, err
 	}

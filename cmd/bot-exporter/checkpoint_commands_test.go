@@ -50,9 +50,10 @@ func TestServeFallsBackToAnOlderCheckpointIfTheNewestIsDamaged(t *testing.T) {
 	require.Equal(t, 0, d.Stop(syscall.SIGTERM))
 }
 
-// A backup of a running exporter must restore the checkpoint and the pseudonymization key in
-// another storage path. The backup may come from the backup command or from plain tar. The target
-// path may be empty or already hold a checkpoint, and that checkpoint must remain restorable.
+// Restoring a backup must bring back the checkpoint and the pseudonymization key in another storage
+// path. The backup may come from the backup command, run while the exporter is up, or from plain
+// tar. If the target path already has a checkpoint, it must remain possible to go back to that
+// checkpoint.
 func TestBackupRestoresCheckpointAndKey(t *testing.T) {
 	testutil.Slow(t)
 	url, dir := stoppedExporter(t)

@@ -11,7 +11,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// The CloudEvents SDK for Go publishes in structured mode and in binary mode.
+// Events published with the CloudEvents SDK for Go must be counted in both of its encodings:
+// structured mode (attributes in the JSON body) and binary mode (attributes in headers).
 func TestEventsFromTheCloudEventsSDKAreCounted(t *testing.T) {
 	url, _ := startBroker(t)
 	sender, err := sdk.NewSender(url, "BOT_EVENTS", "bot.events.sdk.web", nil, nil)

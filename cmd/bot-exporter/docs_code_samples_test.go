@@ -96,8 +96,8 @@ func fail(err error) {
 // npmTimeout limits the download of packages, so that an unreachable registry cannot hang the test.
 const npmTimeout = 2 * time.Minute
 
-// The TypeScript helper must compile in strict mode, both with the documented snippet and with the
-// CloudEvents SDK.
+// The TypeScript helper deploy/events/events.ts must compile in strict mode and work with the
+// CloudEvents SDK. The documented snippet that uses the helper must publish valid events.
 func TestTypeScriptSnippetPublishesEvents(t *testing.T) {
 	testutil.Slow(t)
 	skipUnlessInstalled(t, "node", "npm")

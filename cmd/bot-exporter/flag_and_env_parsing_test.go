@@ -43,8 +43,8 @@ func TestFlagsAcceptUnambiguousSpellings(t *testing.T) {
 	require.Equal(t, 0, code, text)
 }
 
-// If an environment variable gives a flag an invalid value, the error must name the variable.
-// BOT_EXPORTER_VERSION and BOT_EXPORTER_HELP are exceptions to the naming rule, and must not act as
+// Flags can be set by BOT_EXPORTER_* environment variables. If a variable has an invalid value, the
+// error must name the variable. BOT_EXPORTER_VERSION and BOT_EXPORTER_HELP must not act as
 // --version and --help.
 func TestFlagsCanBeSetByEnvironmentVariables(t *testing.T) {
 	for variable, wantText := range map[string]string{
@@ -72,8 +72,9 @@ func TestFlagsCanBeSetByEnvironmentVariables(t *testing.T) {
 	require.Greater(t, strings.Count(out, `"bot.handover.requested"`), 10)
 }
 
-// Most programs in containers honor TZ, but the exporter does not. It warns if TZ is set without
-// --time.zone.
+// The exporter ignores the TZ variable when it assigns events to days and hours, although most
+// programs in containers honor it. It must therefore warn if TZ names a zone other than UTC and
+// --time.zone is not set.
 func TestIgnoredTZCausesAWarning(t *testing.T) {
 	stderrWith := func(tz string, flags ...string) string {
 		t.Setenv("TZ", tz)

@@ -91,12 +91,14 @@ func (d probedProcess) stream() nats.StreamConfig {
 	return nats.StreamConfig{}
 }
 
-// Each flag of serve must have an observable effect. The test starts one process with the flags and
-// one without, and compares them. When you add a flag, describe its effect in the map named rows,
-// or name the test that checks it in coveredBy.
+// Each flag of the serve command must have an observable effect. The test starts one process with
+// the flags and one without, and compares them. When you add a flag, add an entry to one of two
+// maps below: "rows" holds a check of the flag's effect, and "coveredBy" names another test that
+// checks it.
 func TestEveryFlagOfServe(t *testing.T) {
 	coveredBy := map[string]func(*testing.T){
-		// Flags that map to nil have no separate test, and are checked at the end of this one.
+		// A nil value means that the flag has no separate test. Those flags are checked at the end
+		// of this function.
 		"nats.create-stream": TestServeWaitsForOrCreatesAMissingStream, "storage.path": TestSecondExporterCannotUseTheSameStorage, "on-stream-mismatch": TestServeWithEmbeddedNATSKeepsTotalsAcrossRestarts, "web.listen-address": TestServeExplainsThatTheWebAddressIsInUse,
 		"web.systemd-socket": TestEveryUsageError, "partition": TestPartitionedExportersCountEachEventOnce, "nats.partition-prefix": TestPartitionsCommandPrintsWorkingConfiguration, "nats.create-replicas": nil, "receive.prices.file": nil,
 		"receive.chats": TestChatsAreDerivedOnlyForBotsNamedByFlag, "receive.chats.human-tool": TestChatsAreDerivedOnlyForBotsNamedByFlag,

@@ -21,7 +21,8 @@ func TestExporterURLUsesTheFirstTCPAddress(t *testing.T) {
 	}
 }
 
-// A URL without a path checks /-/ready, and credentials come from the HTTP client configuration.
+// The health command must request /-/ready if its URL has no path. It must send the credentials
+// from --http.config.file.
 func TestHealthChecksReadiness(t *testing.T) {
 	var params []string
 	h := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -42,8 +43,8 @@ func TestHealthChecksReadiness(t *testing.T) {
 	}
 	_, port, err := net.SplitHostPort(plain.Listener.Addr().String())
 	require.NoError(t, err)
-	// Without a URL argument, the health command finds the exporter through the exporter's own
-	// environment variable.
+	// Without a URL argument, the health command takes the exporter's address from
+	// BOT_EXPORTER_WEB_LISTEN_ADDRESS.
 	for _, listen := range []string{":" + port, "vsock://:9100, 0.0.0.0:" + port + "\n127.0.0.1:1"} {
 		t.Setenv("BOT_EXPORTER_WEB_LISTEN_ADDRESS", listen)
 		require.Equal(t, "ready\n", transcript(t, "health"))

@@ -55,7 +55,8 @@ func run(ctx context.Context, args []string, in io.Reader, out, errOut io.Writer
 	app.Version(version.Print("bot-exporter"))
 	app.HelpFlag.Short('h')
 	// Do not let environment variables set the global flags, --version and --help.
-	// BOT_EXPORTER_VERSION often holds an image tag.
+	// BOT_EXPORTER_VERSION often holds a container image tag, which would be mistaken for a value
+	// of --version.
 	for _, f := range app.Model().Flags {
 		app.GetFlag(f.Name).NoEnvar()
 	}

@@ -147,8 +147,9 @@ END
 `},
 }
 
-// printPartitions prints the configuration for a partitioned setup. The parameter only is the name
-// of the section to print. If it is "all", every section is printed under its title.
+// printPartitions prints the configuration for a partitioned setup. The last argument is the value
+// of --show, which names the section to print. If it is "all", every section is printed under its
+// title.
 func printPartitions(out io.Writer, p *streams.Partitions, mappings map[string]string, inbox, only string) error {
 	type destination struct {
 		Subject string `json:"subject"`
@@ -204,8 +205,9 @@ func printPartitions(out io.Writer, p *streams.Partitions, mappings map[string]s
 	return nil
 }
 
-// jobName returns the Prometheus job name for the exporters of a stream's partitions. Each stream
-// gets a different name.
+// jobName returns the Prometheus job name for the exporters that read a stream's partitions. It is
+// "bot-exporter" for the default stream. Other streams get a suffix, so SHOP_EVENTS gives
+// "bot-exporter-shop-events".
 func jobName(stream string) string {
 	const name = "bot-exporter"
 	if stream == cli.DefaultStream {

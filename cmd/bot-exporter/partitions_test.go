@@ -18,8 +18,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// NATS distributes the events over two streams, and two exporters together count each event once.
-// An exporter rejects the storage path of another partition.
+// With two partitions, NATS distributes the events over two streams, and the two exporters together
+// must count each event once. An exporter must refuse to start on the storage path of another
+// partition.
 func TestPartitionedExportersCountEachEventOnce(t *testing.T) {
 	testutil.Slow(t)
 	dirs := []string{t.TempDir(), t.TempDir()}
@@ -81,8 +82,8 @@ func startNATSServer(t *testing.T, text string) *server.Server {
 	return s
 }
 
-// Applying the printed server configuration and nats CLI commands must produce a setup that passes
-// --check.
+// The partitions command prints a NATS server configuration and nats CLI commands. Applying them
+// must produce a setup that passes "partitions --check".
 func TestPartitionsCommandPrintsWorkingConfiguration(t *testing.T) {
 	testutil.Slow(t)
 	output := func(args ...string) string {
@@ -122,9 +123,10 @@ func TestPartitionsCommandPrintsWorkingConfiguration(t *testing.T) {
 	}
 }
 
-// The NATS permissions that the partitions command prints must be enough for bots, and for
-// exporters that publish heartbeats (--nats.tick). The permissions documented in partitions.md must
-// be enough for --check. If its NATS user lacks them, --check must say so.
+// This test checks the NATS permissions for a partitioned setup. The permissions that the
+// partitions command prints must be enough for bots and for exporters, including heartbeats
+// (--nats.tick). The permissions documented in partitions.md must be enough for "partitions
+// --check", which must report it if they are missing.
 func TestPartitionsCommandPrintsSufficientPermissions(t *testing.T) {
 	testutil.Slow(t)
 	shown := func(part string) string {

@@ -22,8 +22,8 @@ const (
 )
 
 // personalEvents returns valid and invalid events whose personal values all contain the marker
-// "planted". Fields that are meant to become metric labels do not contain it: titles, agents,
-// custom event names, devices, browsers, and the browser name in a User-Agent.
+// "planted". Values that are meant to become metric labels, such as click titles, agent IDs and
+// custom event names, do not contain the marker.
 func personalEvents() []string {
 	const attributes = `"specversion":"1.0","source":"/planted-source","plantedext":"planted-extension"`
 	const commonFields = `"bot":"looked-at","channel":"web","chat":"planted-chat","user":"planted-user","language":"planted-language","env":"planted-env",` +
@@ -73,7 +73,7 @@ func TestPersonalDataDoesNotLeak(t *testing.T) {
 		require.NoError(t, err)
 		sent++
 	}
-	for _, kind := range []string{"bot.message.user", "planted-type"} { // CloudEvents binary mode
+	for _, kind := range []string{"bot.message.user", "planted-type"} { // Also send the attributes as headers (CloudEvents binary mode).
 		_, err = js.PublishMsg(&nats.Msg{Subject: "bot.events.planted", Data: []byte(`{"bot":"looked-at","channel":"web","chat":"planted","user":"planted"}`), Header: nats.Header{
 			"Content-Type": {"application/json"}, "ce-specversion": {"1.0"}, "ce-id": {"planted" + kind}, "ce-source": {"/planted"}, "ce-type": {kind}, "X-Planted": {"planted"},
 		}})
@@ -121,7 +121,9 @@ func TestPersonalDataDoesNotLeak(t *testing.T) {
 		for i, name := range files {
 			b, err := os.ReadFile(name)
 			require.NoError(t, err)
-			clean(name, string(b), i == len(files)-1 || strings.Contains(string(b), visibleLabel)) // Older checkpoints may predate the events.
+			// Only the newest checkpoint must contain visibleLabel, because older checkpoints may
+			// predate the events.
+			clean(name, string(b), i == len(files)-1 || strings.Contains(string(b), visibleLabel))
 		}
 	}
 	d.Until("a checkpoint includes all events", func() bool {

@@ -113,8 +113,8 @@ func TestPrometheusScrapesExactValuesInEveryFormat(t *testing.T) {
 	}
 }
 
-// Two Prometheus servers that scrape from the same IP address must both see every counter's first
-// increment, and no counter may decrease when the exporter is killed.
+// Two Prometheus servers that scrape from the same IP address must both see a new counter at 0
+// before its first increment. No counter may decrease when the exporter is killed and restarted.
 func TestPrometheusSeesFirstCounts(t *testing.T) {
 	proctest.Tool(t, "PROMETHEUS")
 	natsURL, nc := startBroker(t)

@@ -81,10 +81,11 @@ func TestReplayAppliesSettings(t *testing.T) {
 	require.Zero(t, metricValue(tested, "bot_events_ignored_total"))
 }
 
-// An exporter that was upgraded keeps the older release's chat settings for messenger channels such
-// as Telegram, so it counts chats differently from a new installation. The replay and report
-// commands must match its counts if they get its --storage.path, or the configuration that their
-// warning suggests. A newly installed exporter must log the same suggestion.
+// This test checks that replay and report can count chats like an exporter that was upgraded from
+// an older release. An upgraded exporter keeps the old chat settings for messenger channels such as
+// Telegram. Both commands must use those settings if they get its --storage.path, or the
+// configuration that their warning suggests. A newly installed exporter must log the same
+// suggestion.
 func TestOfflineCommandsCanUseLegacyMessengerSettings(t *testing.T) {
 	var lines strings.Builder
 	for i := range 4 {
@@ -92,7 +93,9 @@ func TestOfflineCommandsCanUseLegacyMessengerSettings(t *testing.T) {
 	}
 	events, dir := writeTempFile(t, "events.ndjson", lines.String()), t.TempDir()
 
-	for _, name := range []string{"format3.snap", "format2/checkpoint.gz"} { // The checkpoint restored last supplies the settings.
+	// Build the storage path of an upgraded exporter from two old checkpoints. The commands read
+	// the settings from the checkpoint that is restored last.
+	for _, name := range []string{"format3.snap", "format2/checkpoint.gz"} {
 		packed, err := os.Open("../../exporter/storage/testdata/" + name)
 		require.NoError(t, err)
 		defer packed.Close()

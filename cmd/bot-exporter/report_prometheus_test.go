@@ -19,9 +19,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// writeDailyEvents writes an event file for the dates from first to last, and returns its path. The
-// nth day of a month gets n messages, so 12 March gets 12. They come from different users, one per
-// minute from 12:00 UTC.
+// writeDailyEvents writes an event file that covers the dates first to last (YYYY-MM-DD,
+// inclusive), and returns its path. Each day gets as many messages as its day of the month, so 12
+// March gets 12. The messages come from different users, one per minute from 12:00 UTC.
 func writeDailyEvents(t *testing.T, first, last string) string {
 	t.Helper()
 	day, err := time.Parse(time.DateOnly, first)
@@ -137,8 +137,8 @@ func requireDailyCounts(t *testing.T, server, first, last string) {
 	}
 }
 
-// The query frontends of Thanos and Mimir may align a query's times to multiples of its step, and
-// reject queries that span more than 32 days.
+// Reports must work behind the query frontends of Thanos and Mimir. A frontend may align a query's
+// times to multiples of its step, and may reject queries that span more than 32 days.
 func TestReportWorksBehindAQueryFrontend(t *testing.T) {
 	proctest.Tool(t, "PROMETHEUS")
 	p := backfilledPrometheus(t, writeDailyEvents(t, "2026-03-08", "2026-03-13"), "")
@@ -201,7 +201,9 @@ func TestReportListsFiredAlerts(t *testing.T) {
 	require.Equal(t, 0, code, text)
 	var page strings.Builder
 	series := func(name string, first, last time.Duration) {
-		for at := first; at <= last-5*time.Minute; at += time.Minute { // Prometheus extends the last sample by 5 minutes.
+		// Stop the samples 5 minutes early, because Prometheus keeps returning the last sample for
+		// that long (lookback delta).
+		for at := first; at <= last-5*time.Minute; at += time.Minute {
 			fmt.Fprintf(&page, "%s 1 %d\n", name, day.Add(at).Unix())
 		}
 	}

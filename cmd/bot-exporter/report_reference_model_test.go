@@ -22,8 +22,8 @@ type referencePeriod struct {
 	before, after map[string]float64 // series values at the start and at the end of the period
 	events        []event.Event
 	bot           string
-	// These identify the report row being checked. For "Unique users by device (last 1d): mobile",
-	// item is "mobile" and window is "1d".
+	// The fields item and window are parts of the name of the report row being checked. For the row
+	// "Unique users by device (last 1d): mobile", item is "mobile" and window is "1d".
 	item, window string
 }
 
@@ -55,7 +55,7 @@ func (c *referencePeriod) mean(name string, labels ...string) float64 {
 	return c.increase(name+"_sum", labels...) / c.increase(name+"_count", labels...)
 }
 
-// countEvents counts the bot's events of type k that satisfy match.
+// countEvents counts the bot's events of type k for which the match function returns true.
 func (c *referencePeriod) countEvents(k event.Kind, match func(*event.Event) bool) (n float64) {
 	for i := range c.events {
 		if e := &c.events[i]; e.Kind == k && e.Bot == c.bot && match(e) {
@@ -65,7 +65,8 @@ func (c *referencePeriod) countEvents(k event.Kind, match func(*event.Event) boo
 	return n
 }
 
-// average returns the mean of a value over the bot's events of type k that have the value.
+// average returns the mean of a number, such as a duration, over the bot's events of type k. The
+// value function extracts the number from an event, or returns false to skip the event.
 func (c *referencePeriod) average(k event.Kind, value func(*event.Event) (float64, bool)) float64 {
 	sum, n := 0.0, 0.0
 	for i := range c.events {
@@ -264,8 +265,8 @@ var kpiRules = map[string]func(*referencePeriod) float64{
 	},
 }
 
-// rowName splits a row name such as "Unique users by device (last 1d): mobile" into KPI, window and
-// item.
+// rowName splits the name of a report row into three parts. For example, "Unique users by device
+// (last 1d): mobile" has the KPI "Unique users by device", the window "1d" and the item "mobile".
 var rowName = regexp.MustCompile(`^(Distinct users: seen before|.+?)(?: \(last (\w+)\))?(?:: (.*))?$`)
 
 func TestReportMatchesTheReferenceModel(t *testing.T) {

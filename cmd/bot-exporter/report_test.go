@@ -161,7 +161,8 @@ func TestReportWritesAFileAndRejectsInvalidFlags(t *testing.T) {
 	require.Contains(t, text, "give one file")
 }
 
-// The money saved is shown only with --chat-value, and the flag does not change the CSV output.
+// The report must show the "MONEY SAVED" section only with --chat-value. The flag must not change
+// the CSV output.
 func TestReportShowsMoneySavedWithChatValue(t *testing.T) {
 	flags := []string{"report", sample, "--from=2026-03-02", "--to=2026-03-02"}
 	worth := append(flags[:len(flags):len(flags)], "--chat-value=4 EUR")
@@ -175,7 +176,8 @@ func TestReportShowsMoneySavedWithChatValue(t *testing.T) {
 	require.Equal(t, without, with)
 }
 
-// Every query must carry the configured credentials and selector, and deduplicate the series of
+// Every query that the report command sends to Prometheus must use the configured credentials and
+// label selector. Queries for counter increases must also deduplicate the series of exporter
 // replicas.
 func TestReportQueriesFollowThePrometheusFlags(t *testing.T) {
 	var sums atomic.Int64

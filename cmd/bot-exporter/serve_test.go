@@ -76,8 +76,8 @@ func TestServeHaltsIfTheSubjectsChanged(t *testing.T) {
 // raceEnabled reports whether the tests run under the race detector.
 var raceEnabled bool
 
-// A restarted exporter removes the consumer that a killed process left behind, and reports when
-// NATS is down.
+// After a restart, the exporter must delete the JetStream consumer that the killed process left
+// behind. Its metrics must also show when NATS goes down.
 func TestServeRemovesStaleConsumerAndReportsDisconnect(t *testing.T) {
 	s := startNATSServer(t, "")
 	flags := []string{"--nats.url=" + s.ClientURL(), "--nats.create-stream", "--storage.path=" + t.TempDir()}

@@ -53,7 +53,8 @@ func TestSimulatePublishesOnlyToTheSelectedStream(t *testing.T) {
 	}
 }
 
-// With --rate, simulate prints events until it reaches --events or is interrupted.
+// With --rate, the simulate command prints events until it has printed as many as --events says, or
+// until it is interrupted.
 func TestSimulatePrintsEventsAtARate(t *testing.T) {
 	code, out, _ := runProgram(t, "", "simulate", "--output=-", "--events=50", "--rate=1000")
 	require.Equal(t, 0, code)
@@ -112,7 +113,8 @@ func runSimulate(t *testing.T, flags string) (s simulationStats) {
 
 // Each flag of simulate must change the output in the way that its help describes.
 func TestEveryFlagOfSimulate(t *testing.T) {
-	// At the default rate, a whole minute can pass without a chat at night.
+	// Use a high chat rate, because at the default rate a whole minute can pass without a chat at
+	// night.
 	first := runSimulate(t, "--events=1 --chats-per-hour=100000").begin
 	require.Negative(t, time.Until(first), "the first event must be due immediately")
 	t.Setenv("BOT_EXPORTER_EVENTS", "1000")

@@ -15,8 +15,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// A bot makes common mistakes and ignores the HTTP responses. Each mistake must appear on the
-// status page, or in the output of the check command that the page suggests.
+// This test acts as a bot that sends events with common mistakes and ignores the HTTP responses.
+// Each mistake must appear on the status page, or in the output of the check command that the page
+// suggests.
 func TestStatusPageRevealsCommonMistakes(t *testing.T) {
 	testutil.Slow(t)
 	d := startServe(t, "--nats.embedded", "--nats.embedded.address=127.0.0.1:0", "--storage.path="+t.TempDir(), "--receive", "--receive.listen-address=127.0.0.1:0")

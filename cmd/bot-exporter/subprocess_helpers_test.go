@@ -19,7 +19,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-const asProgram = "TEST_AS_BOT_EXPORTER" // If this variable is set, the test binary runs main.
+// asProgram names the environment variable that makes the test binary run bot-exporter instead of
+// the tests. Tests set it to start bot-exporter as a subprocess.
+const asProgram = "TEST_AS_BOT_EXPORTER"
 
 func TestMain(m *testing.M) {
 	if os.Getenv(asProgram) != "" {

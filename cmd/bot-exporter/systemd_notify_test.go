@@ -44,7 +44,7 @@ func TestServeNotifiesSystemd(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	code := make(chan int)
-	var log proctest.Output // The NATS client may still log after run has returned.
+	var log proctest.Output // This buffer is safe for concurrent use, because the NATS client may still log after the command returns.
 	free, err := net.Listen("tcp", proctest.Loopback()+":0")
 	require.NoError(t, err)
 	later := free.Addr().String()

@@ -70,8 +70,8 @@ func (u usage) explain(err error) string {
 		case strings.HasPrefix(requirement, "time: "):
 			requirement = "it must be a duration such as 3s or 5m"
 		}
-		// In backfill, --to selects the output type, but in other commands it is the end date. If
-		// the value is a date, point to --until.
+		// The backfill command uses --to for the output type, while other commands use it for the
+		// end date. If a user gives backfill a date in --to, suggest --until instead.
 		if _, err := report.ParseSpan(s.value, time.UTC); err == nil && f.Name == "to" {
 			requirement += "; the last day is --until"
 		}
@@ -105,8 +105,8 @@ func (u usage) envSuffix(text string) string {
 	return " (from " + strings.Join(names, " and ") + ")"
 }
 
-// shortHelp is a writer that strips each flag's environment variable from the help text. The top of
-// the help explains the naming rule instead.
+// shortHelp is a writer that shortens the --help text by removing the environment variable shown
+// after each flag. The top of the help explains once how to derive a variable's name from the flag.
 type shortHelp struct{ io.Writer }
 
 var envInHelp = regexp.MustCompile(`\s+\(\$BOT_EXPORTER_\w+\)`)

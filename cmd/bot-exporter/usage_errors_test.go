@@ -25,7 +25,7 @@ func TestEveryUsageError(t *testing.T) {
 	mark, other := writeTempFile(t, "mark", "{"), writeTempFile(t, "other", `{"target": "there"}`)
 	const remote = "backfill --to=remote-write --output=http://127.0.0.1:1/ --resume-file="
 	ctx, cancel := context.WithCancel(t.Context())
-	cancel() // A command that wrongly accepts its flags then stops instead of hanging.
+	cancel() // With a canceled context, a command that wrongly accepts its flags stops instead of hanging.
 	for args, wantText := range map[string]string{
 		"serve --nats.stream=a.b":                                   `--nats.stream: name "a.b" is not valid`,
 		"simulate --nats.stream=" + strings.Repeat("a", 256):        `is not valid: it must have 1 to 255 bytes, without white space, dots, slashes, * and >`,
@@ -141,7 +141,9 @@ func TestEveryUsageError(t *testing.T) {
 			require.Contains(t, errOut.String(), wantText, args)
 			require.NotContains(t, errOut.String(), "strconv", args)
 			want := 2
-			if strings.Contains(args, " --output=") || strings.HasPrefix(args, "check-config") { // These fail after flag validation.
+			// Usage errors exit with code 2. The exceptions are check-config, and a bad --output,
+			// which is detected only after flag validation.
+			if strings.Contains(args, " --output=") || strings.HasPrefix(args, "check-config") {
 				want = 1
 			}
 			require.Equal(t, want, code, args)
@@ -150,8 +152,8 @@ func TestEveryUsageError(t *testing.T) {
 	}
 }
 
-// Scripts, systemd units and Helm charts rely on the released flags and their defaults.
-// UPDATE_GOLDEN=1 adds new flags to the list, but never removes any.
+// Released flags and their defaults must not change, because scripts, systemd units and Helm charts
+// rely on them. UPDATE_GOLDEN=1 adds new flags to testdata/flags.txt, but never removes any.
 func TestReleasedFlagsKeepTheirDefaults(t *testing.T) {
 	app := kingpin.New("", "")
 	for _, add := range commands {
@@ -192,7 +194,8 @@ func TestReleasedFlagsKeepTheirDefaults(t *testing.T) {
 	}
 }
 
-// Variables that Kubernetes or container images set must not cause a warning.
+// An unknown BOT_EXPORTER_* environment variable must cause a warning, unless Kubernetes or
+// container images commonly set it.
 func TestUnknownVariablesCauseAWarning(t *testing.T) {
 	t.Setenv("BOT_EXPORTER_TIMEZONE", "Europe/Rome")
 	t.Setenv("BOT_EXPORTER_USER_KEY_FILE", "key")

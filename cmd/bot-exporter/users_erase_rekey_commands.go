@@ -28,8 +28,9 @@ func usersClause(app *kingpin.Application) *kingpin.CmdClause {
 	return app.Command("users", "Erase users from the checkpoints, or change the key of their pseudonyms. The exporter must be stopped.")
 }
 
-// stateFlags are the flags of users erase and users rekey, which modify the checkpoints of a
-// stopped exporter. The flags give the storage path, the key file and the exporter's configuration.
+// stateFlags are the flags shared by "users erase" and "users rekey", which modify the checkpoints
+// of a stopped exporter. The flags give the storage path, the key file and the exporter's
+// configuration.
 type stateFlags struct {
 	settings         *cli.SettingFlags
 	storage, keyFile *string
@@ -47,10 +48,10 @@ func addStateFlags(c cli.FlagSet, withoutKey string) *stateFlags {
 
 func (f *stateFlags) dir() string { return cli.CheckpointDir(*f.storage) }
 
-// withStore opens the checkpoint store and runs the do callback on it. The command can be
-// interrupted, but only until it starts to write. For that, the callback must call begin() before
-// its first write. If ctx is canceled earlier, withStore returns at once and begin() returns an
-// error. If ctx is canceled later, withStore waits for the callback to finish.
+// withStore opens the checkpoint store and passes it to the callback do. It lets a signal abort the
+// command as long as nothing has been written. The callback must therefore call begin() before its
+// first write. If ctx is canceled before that call, withStore returns at once and begin() returns
+// an error. If ctx is canceled after it, withStore waits for the callback to finish.
 func (f *stateFlags) withStore(ctx context.Context, std cli.Stdio,
 	do func(cfg config.Config, store *storage.Store, begin func() error) error) error {
 	var decided sync.Once
@@ -82,7 +83,8 @@ func (f *stateFlags) open(std cli.Stdio, do func(config.Config, *storage.Store) 
 	if err != nil {
 		return err
 	}
-	if _, err := os.Stat(f.dir()); err != nil { // storage.Open would create a missing directory.
+	// Fail if the checkpoint directory does not exist, because storage.Open would create it.
+	if _, err := os.Stat(f.dir()); err != nil {
 		return err
 	}
 	warn := func(err error) { fmt.Fprintf(std.Err, "bot-exporter: %s\n", err) }
@@ -144,9 +146,10 @@ func eraseCommand(app *kingpin.Application) (string, cli.Command) {
 	}
 }
 
-// spellings returns the variants of a user ID to search for, because events may spell it
-// differently from the input line. The variants are the line as it is, the line without surrounding
-// invisible characters, and the Unicode NFC and NFD forms of the latter.
+// spellings returns the variants of a user ID to search for, because events may spell the ID
+// differently from the input line. There are up to four: the unchanged line, the line with
+// surrounding whitespace and invisible characters trimmed, and the trimmed line in Unicode NFC and
+// NFD form.
 func spellings(line string) []string {
 	id := strings.TrimFunc(line, textinput.Invisible)
 	if id == "" {
@@ -160,12 +163,15 @@ func spellings(line string) []string {
 // notFound lists the numbers of the lines whose user was not found, such as "1, 3-5". It omits the
 // IDs, because the message may end up in a log.
 func notFound(lines [][]string, users []exporter.UserRef) string {
-	found := map[string]bool{} // The input may name a user twice.
+	// The input may name a user twice, so treat an ID as found if any of its entries was found.
+	found := map[string]bool{}
 	for _, p := range users {
 		found[p.User] = found[p.User] || p.Found
 	}
 	var missing []string
-	first := 0 // line number at which the current range of unmatched lines starts; 0 outside of a range
+	// Merge consecutive lines with unknown users into ranges. The variable first holds the line
+	// number at which the current range starts, or 0 if no range is open.
+	first := 0
 	for i, ids := range append(lines, nil) {
 		if len(ids) > 0 && !slices.ContainsFunc(ids, func(id string) bool { return found[id] }) {
 			if first == 0 {

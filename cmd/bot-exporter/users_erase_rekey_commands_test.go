@@ -28,7 +28,7 @@ func exporterWithUsers(t *testing.T, flags ...string) (url string, nc *nats.Conn
 	for i, user := range []string{"ann", "bob", "cat", "ann"} {
 		publishUserMessage(t, nc, fmt.Sprint("1-", i), user, []string{"mobile", "desktop"}[i%2])
 	}
-	for range 2 { // Run twice to get several checkpoints.
+	for range 2 { // Start and stop the exporter twice, so that it writes several checkpoints.
 		d := startServe(t, append(flags, "--nats.url="+url, "--storage.path="+dir)...)
 		d.Ready()
 		require.Equal(t, 3.0+1, d.value("bot_users_active", `window="30d"`), "ann has two devices")
@@ -118,7 +118,8 @@ func TestUsersEraseRemovesUsersAndKeepsTotals(t *testing.T) {
 	require.Equal(t, 0, d.Stop(syscall.SIGTERM))
 }
 
-// A signal stops the users commands immediately, unless they have started to write.
+// A stop signal must abort "users erase" and "users rekey" immediately, unless they have started to
+// write.
 func TestUsersCommandsAreInterruptibleUntilTheyWrite(t *testing.T) {
 	dir, none := t.TempDir(), ""
 	require.NoError(t, os.Mkdir(cli.CheckpointDir(dir), 0o700))
@@ -152,9 +153,9 @@ func TestSpellingsCoverWhitespaceAndUnicodeForms(t *testing.T) {
 	require.Empty(t, spellings("\uFEFF \t"))
 }
 
-// The error of users erase lists the input lines whose user was not found. Consecutive lines are
-// merged into a range, and blank lines are ignored. A user counts as found if any spelling of the
-// ID is found.
+// The "users erase" command reports unknown users by their line numbers in the input. Consecutive
+// lines are merged into a range such as "2-4", and blank lines are ignored. A user counts as found
+// if any spelling of the ID is found.
 func TestNotFoundListsLineNumbers(t *testing.T) {
 	persons := []exporter.UserRef{{User: "ann", Found: true}, {User: "ann"}, {User: "bob"}, {User: "Bob", Found: true}}
 	for ids, want := range map[string]string{

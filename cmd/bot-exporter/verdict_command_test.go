@@ -12,7 +12,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
-// A worse release, an unchanged release and too few chats each have their own exit code and advice.
+// The verdict command must give a different exit code and advice for each outcome: the release is
+// worse, it is no worse, or there are too few chats to tell.
 func TestVerdictExitCodesAndAdvice(t *testing.T) {
 	testutil.Slow(t)
 	release := time.Date(2026, 3, 9, 8, 0, 0, 0, time.UTC)

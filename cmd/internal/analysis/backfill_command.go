@@ -105,9 +105,9 @@ type backfiller struct {
 
 // run performs the backfill in two phases and reports the result. First, it counts all events and
 // records the samples in a temporary file in dir. Then it passes the recorded history to the write
-// callback. If align is not zero, the history is split into segments at its multiples, such as at
-// TSDB block boundaries. In a dry run, the size counter holds the bytes that would have been
-// written.
+// callback. If the align duration is not zero, the history is split at multiples of that duration,
+// such as at TSDB block boundaries. In a dry run, run prints the byte count that the callback has
+// added to size.
 func (b *backfiller) run(ctx context.Context, align time.Duration, dir string, size *byteCounter,
 	write func(*backfill.History) error) error {
 	set := collectors.New(b.cfg.KPIs)

@@ -29,8 +29,8 @@ func (b *backfiller) toRemote(ctx context.Context, url string, client *http.Clie
 		if err != nil {
 			return fmt.Errorf("--resume-file: %w", err)
 		}
-		// Resume at the last timestamp that was written, not after it, so that a series that
-		// appears next gets its initial zero sample.
+		// Resume at the last written timestamp, not after it. A series whose first event falls in
+		// the next step needs a zero sample at that timestamp, or increase() would miss the event.
 		if mark.Until.After(b.timeRange.From) {
 			b.timeRange.From = mark.Until
 			b.log.Info("continuing an earlier run", "from", mark.Until)
@@ -99,8 +99,8 @@ func (b *backfiller) toBlocks(ctx context.Context, dir string) error {
 		until = b.end
 	}
 	if more && until.After(settled) {
-		// The suggested --from repeats the last timestamp that was written, so that a series that
-		// appears next gets its initial zero sample.
+		// Suggest the last written timestamp as --from, not the one after it. A series whose first
+		// event falls in the next step needs a zero sample at that timestamp.
 		step := int64(b.timeRange.Step / time.Second)
 		b.log.Warn("the last 3 hours are left out: Prometheus has them only in its log; to add them, run this again later with other flags",
 			"not_before", until.Add(backfill.HeadWindow).UTC().Format(time.RFC3339),

@@ -55,9 +55,10 @@ func (f *inputFlags) newInput(std cli.Stdio, name string) (eventInput, error) {
 	return p, errors.Join(errs[:]...)
 }
 
-// readAndWarn counts all events like the read method, and then logs up to two warnings. One is
-// about rejected events. The other is about messenger channels that an exporter upgraded from an
-// older release would count differently, because it keeps that release's settings.
+// readAndWarn counts all events like the read method, and then logs warnings about the result. It
+// warns if events were rejected. It also warns if an exporter that was upgraded from an older
+// release would count chats differently, because it keeps the old settings for messenger channels
+// such as Telegram.
 func (p *eventInput) readAndWarn(ctx context.Context, set *collectors.Set) (end time.Time, err error) {
 	if end, err = p.read(ctx, set); err != nil {
 		return end, err
@@ -87,8 +88,8 @@ func allRejected(set *collectors.Set) bool {
 	return sumCounter(set, collectors.Events) == 0 && sumCounter(set, collectors.EventsRejected) > 0
 }
 
-// storedRange returns the time range of the events that set has counted, from the stored time of
-// the first event to that of the last.
+// storedRange returns the time range of the events that the collector set has counted. It uses the
+// times at which the first and the last event were stored in the stream.
 func storedRange(set *collectors.Set, zone *time.Location) (span report.TimeRange) {
 	for _, f := range set.Families() {
 		if f.Def() == collectors.Events {
@@ -109,9 +110,9 @@ func checkHasEvents(file string, read count.Result, set *collectors.Set) error {
 	return nil
 }
 
-// read counts all events of the file or the stream in set, and fails if there is no valid event. It
-// returns the time up to which the input is complete. For a file, that is unknown and the result is
-// the zero time.
+// read applies all events of the file or the stream to the collector set. It fails if all events
+// were rejected, or if a file has no event with a time. It returns the time up to which the stream
+// was read, or the zero time for a file.
 func (p *eventInput) read(ctx context.Context, set *collectors.Set) (end time.Time, err error) {
 	var done, all atomic.Uint64
 	defer showProgress(p.std.Err, p.log.Logger, "counting events", func() (uint64, uint64) { return done.Load(), all.Load() })()

@@ -90,9 +90,10 @@ type comparison struct {
 	sides    verdict.Sides
 }
 
-// collect sorts the finished chats into two groups, the baseline and the chats since the release.
-// Only chats whose last event is no later than the end argument count. A baseline on an earlier day
-// is cut off at the same time of day, so that both groups omit unfinished chats in the same way.
+// collect sorts the finished chats into two groups: the baseline, and the chats since the release.
+// A chat is left out if it had an event after the time end. If the baseline is on an earlier day,
+// that cutoff is shifted back by the same number of days, so that both groups omit unfinished chats
+// in the same way.
 func (c *comparison) collect(rows *chats.Rows, end time.Time) error {
 	sources := slices.Sorted(maps.Keys(rows.SourceStart))
 	if n := len(rows.Releases); c.since.IsZero() && c.new != "" {
@@ -111,9 +112,11 @@ func (c *comparison) collect(rows *chats.Rows, end time.Time) error {
 		// The baseline may start up to an hour before the first recorded chat, because a quiet
 		// night may have no chats.
 		first := slices.MinFunc(slices.Collect(maps.Values(rows.SourceStart)), time.Time.Compare).Add(-time.Hour)
+		// Choose how far back the baseline lies. Prefer whole weeks, so that the weekdays match.
+		// Use whole days if the events do not go back far enough.
 		for _, step := range []time.Duration{24 * time.Hour, 7 * 24 * time.Hour} {
 			if lag := (max(0, end.Sub(c.since))/step + 1) * step; c.lag == 0 || !c.since.Add(-lag).Before(first) {
-				c.lag = lag // Compare with the same weekday of an earlier week if the events go back far enough.
+				c.lag = lag
 			}
 		}
 		if from := c.since.Add(-c.lag); from.Before(first) {

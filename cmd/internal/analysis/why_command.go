@@ -122,7 +122,7 @@ func printWhy(out io.Writer, question *why.Question, a why.Answer, released, lin
 	}
 	w := tabwriter.NewWriter(out, 0, 0, 4, ' ', 0)
 	line := func(cells ...string) {
-		for i := range cells { // Names come from untrusted events.
+		for i := range cells { // Replace control characters, because names come from untrusted events.
 			cells[i] = strings.Map(metric.Printable, cells[i])
 		}
 		fmt.Fprintln(w, strings.Join(cells, "\t"))

@@ -13,9 +13,11 @@ import (
 
 // SettingFlags are --config.file and the flags that set individual settings.
 type SettingFlags struct {
-	File        *string
-	Values      map[string]*string // flag values by setting name; an empty value keeps the default
-	storagePath *string            // --storage.path, from whose checkpoint the settings are read; nil if the command lacks the flag
+	File   *string
+	Values map[string]*string // flag values by setting name; an empty value keeps the default
+	// storagePath is the value of --storage.path, or nil if the command lacks that flag. If a path
+	// is given, settings are also read from its newest checkpoint.
+	storagePath *string
 }
 
 // AddConfigFlag adds --config.file.
@@ -78,7 +80,9 @@ func (f *SettingFlags) Config(warn WarnFunc) (config.Config, error) {
 		switch {
 		case err == nil:
 			cfg = cfg.InheritFrom(fingerprint)
-		case !Inherited("BOT_EXPORTER_STORAGE_PATH", *f.storagePath): // Container images set this variable even if there is no state.
+		// A path without a readable checkpoint is an error, unless it comes from the environment.
+		// Container images set the variable even if there is no state.
+		case !Inherited("BOT_EXPORTER_STORAGE_PATH", *f.storagePath):
 			return cfg, fmt.Errorf("--storage.path=%s: %w", *f.storagePath, err)
 		}
 	}
@@ -107,7 +111,9 @@ func (f *SettingFlags) WarnIfTZIgnored(cfg config.Config, warn WarnFunc) {
 	if tz == "" || *f.Values["time.zone"] != "" || cfg.KPIs.Session.Location != time.UTC {
 		return
 	}
-	for _, t := range []time.Time{now, now.AddDate(0, 6, 0)} { // Check both seasons, because of daylight saving time.
+	// Check now and in six months, because a zone such as Europe/London differs from UTC only in
+	// summer.
+	for _, t := range []time.Time{now, now.AddDate(0, 6, 0)} {
 		if _, offset := t.Local().Zone(); offset != 0 {
 			warn(fmt.Sprintf("TZ=%s does not affect the KPIs: their days and hours are those of UTC, unless --time.zone says otherwise", tz))
 			return

@@ -15,8 +15,8 @@ func (s Stdio) Warn(text string) { fmt.Fprintln(s.Err, "bot-exporter: warning:",
 // WarnConfig logs a warning about the configuration.
 func (l Logger) WarnConfig(text string) { l.Warn("questionable configuration", "warning", text) }
 
-// Inherited reports whether a flag's value equals that of the given environment variable, and so
-// was probably not typed on the command line. All commands read the same variables, so the value
-// may be meant for another command. Callers therefore ignore an unusable inherited value instead of
-// failing.
+// Inherited reports whether a flag's value probably came from the given environment variable rather
+// than from the command line. It does so by comparing the two values. All commands read the same
+// variables, so such a value may be meant for another command. If the value is unusable, callers
+// therefore ignore it instead of failing.
 func Inherited(variable, value string) bool { return value != "" && value == os.Getenv(variable) }

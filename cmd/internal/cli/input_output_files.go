@@ -33,13 +33,10 @@ func WithTextInput(ctx context.Context, name string, in io.Reader, f func(io.Rea
 	return WithInput(ctx, name, in, textinput.NewReader, f)
 }
 
-// WithInput opens the named file and calls f with a reader for its content. The open argument wraps
-// the raw file first, for example to decompress it. If name is "-" or empty, the content comes from
-// the reader in, which is usually standard input. An empty name counts because kingpin turns "-"
-// into "".
-//
-// Reads fail as soon as ctx is done. A read from a terminal or a pipe cannot be interrupted, so a
-// separate goroutine does the reading.
+// WithInput opens the named file and calls f with a reader for its content. If the name is "-", it
+// reads from the argument in, which is usually standard input. An empty name does the same, because
+// kingpin turns "-" into "". The open function wraps the raw input first, for example to decompress
+// it. Reads fail as soon as ctx is done, even on a terminal or a pipe.
 func WithInput(ctx context.Context, name string, in io.Reader, open func(io.Reader) (io.Reader, error), f func(io.Reader) error) error {
 	if name == "-" || name == "" {
 		name = "standard input"
@@ -54,6 +51,7 @@ func WithInput(ctx context.Context, name string, in io.Reader, open func(io.Read
 	r, w := io.Pipe()
 	defer r.Close() //nolint:errcheck // a pipe always returns nil
 	defer context.AfterFunc(ctx, func() { w.CloseWithError(context.Cause(ctx)) })()
+	// Read in a separate goroutine, because a read from a terminal or a pipe cannot be interrupted.
 	go func() {
 		text, err := open(in)
 		if err == nil {
@@ -67,9 +65,10 @@ func WithInput(ctx context.Context, name string, in io.Reader, open func(io.Read
 	return f(r)
 }
 
-// WithOutput calls f with a writer for the named file, or with out if the name is "-". The output
-// is compressed if the name ends in .gz or .zst. A regular file is replaced atomically, and only if
-// f succeeds. Other files, such as pipes, are written directly.
+// WithOutput calls f with a writer for the named file. If the name is "-", f gets the writer out,
+// which is usually standard output. The data is compressed if the name ends in .gz or .zst. A
+// regular file is replaced atomically, and only if f succeeds. Other files, such as pipes, are
+// written directly.
 func WithOutput(name string, out io.Writer, f func(io.Writer) error) error {
 	info, err := os.Stat(name)
 	switch {

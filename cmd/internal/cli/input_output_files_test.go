@@ -51,7 +51,7 @@ func TestOutputIsWrittenAtomically(t *testing.T) {
 	write := func(w io.Writer) error { _, err := io.WriteString(w, "text"); return err }
 	other := filepath.Join(t.TempDir(), "other")
 	require.NoError(t, os.WriteFile(other, []byte("unrelated content"), 0o600))
-	require.NoError(t, os.Symlink(other, name+".tmp")) // A leftover temporary file must not be followed.
+	require.NoError(t, os.Symlink(other, name+".tmp")) // A symlink at the temporary file's path must not be followed.
 	require.NoError(t, WithOutput(name, nil, func(w io.Writer) error {
 		require.NoFileExists(t, name)
 		return write(w)

@@ -19,21 +19,23 @@ func MakeFlagsLenient(c *kingpin.CmdClause) {
 	}
 }
 
-// lenientValue wraps a flag value, and retries with a normalized spelling if the value rejects its
-// input.
+// lenientValue wraps a flag's parser. If the parser rejects a value, lenientValue tries again with
+// a normalized spelling, such as warn for WARN.
 type lenientValue struct{ kingpin.Value }
 
 func (v lenientValue) Set(text string) error {
 	text = strings.TrimRight(text, "\r") // Environment files with Windows line endings leave an invisible carriage return.
 	err := v.Value.Set(text)
-	if err != nil && (v.Value.Set(normalizeValue(text)) == nil || v.Value.Set(text+"B") == nil) { // A size without a unit is in bytes.
+	// Retry with a normalized spelling, and then with the unit B appended, so that a size without a
+	// unit means bytes.
+	if err != nil && (v.Value.Set(normalizeValue(text)) == nil || v.Value.Set(text+"B") == nil) {
 		return nil
 	}
 	return err
 }
 
-// IsBoolFlag and IsCumulative forward to the wrapped value, because kingpin detects both by type
-// assertion.
+// IsBoolFlag reports whether the wrapped flag is a boolean. kingpin looks for this method and for
+// IsCumulative by type assertion, so the wrapper must forward both.
 func (v lenientValue) IsBoolFlag() bool {
 	b, ok := v.Value.(interface{ IsBoolFlag() bool })
 	return ok && b.IsBoolFlag()

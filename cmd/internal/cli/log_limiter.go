@@ -9,19 +9,20 @@ import (
 	"time"
 )
 
-// Limits for repeated log messages. A message text may be logged LogBurst times per logPeriod, not
-// counting the message that starts the period. Digits are ignored, so texts that differ only in an
-// IP address count as the same. To bound memory, at most maxLogTexts texts are tracked, and all
-// further texts count as one.
+// These constants limit repeated log messages. The same text is logged at most LogBurst times per
+// logPeriod, plus once if it is the message that starts the period. Digits are ignored when texts
+// are compared, so messages that differ only in an IPv4 address share a limit. To bound memory,
+// only maxLogTexts texts are tracked separately, and all further texts share one limit.
 const (
 	LogBurst    = 10
 	logPeriod   = time.Minute
 	maxLogTexts = 256
 )
 
-// LogLimiter is a slog.Handler that keeps repeated messages from flooding the log. The first
-// message of the next period reports how many were dropped. Limiting applies only between On and
-// Off, so that startup and shutdown messages are never dropped.
+// LogLimiter is a slog.Handler that keeps repeated messages from flooding the log. It drops
+// repetitions beyond a limit per minute, and adds the number of dropped messages to the first
+// message of the next minute. It limits only between calls to [LogLimiter.On] and [LogLimiter.Off],
+// so that callers can exempt startup and shutdown messages.
 type LogLimiter struct {
 	slog.Handler
 	*logCounts
@@ -67,8 +68,9 @@ func (l *LogLimiter) WithGroup(name string) slog.Handler {
 	return &LogLimiter{l.Handler.WithGroup(name), l.logCounts}
 }
 
-// count records a message and reports whether it may be logged. For the first message of a period,
-// or after Off, it also returns the number of dropped messages that have not been reported yet.
+// count records a log message and reports whether it may be logged. It also returns how many
+// messages were dropped since that number was last reported. The number is reported only with the
+// first message of a period, or while limiting is off, and is 0 otherwise.
 func (l *logCounts) count(text string, now time.Time) (pass bool, dropped int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

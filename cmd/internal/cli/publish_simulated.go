@@ -26,7 +26,7 @@ func PublishSimulated(ctx context.Context, sim *simulate.Simulator, pace simulat
 	}
 	publisher.Stream = stream
 	// flush waits until JetStream has stored the published events, which can take long on a slow
-	// disk. If ctx is canceled, it waits up to ShutdownTimeout more.
+	// disk. If ctx is canceled, it keeps waiting for up to ShutdownTimeout.
 	flush := func() error {
 		flushCtx, cancel := context.WithTimeout(ctx, storeTimeout)
 		defer cancel()

@@ -91,10 +91,9 @@ func (d *daemon) run(ctx context.Context) (err error) {
 		defer end()
 	}
 
-	// Restore the state from the newest intact checkpoint. An incompatible checkpoint stops the
-	// process before it connects to NATS.
-	// Remember why damaged checkpoints were skipped, so that the engine can count them in its
-	// metrics once it exists.
+	// Open the checkpoint store and restore the newest intact checkpoint. An incompatible
+	// checkpoint stops the process before it connects to NATS. The damaged slice collects the
+	// reasons for skipping checkpoints, which the engine counts in its metrics once it exists.
 	var damaged []string
 	store, err := storage.Open(storage.Config{
 		Dir: cli.CheckpointDir(d.storagePath),

@@ -68,8 +68,8 @@ func DemoCommand(app *kingpin.Application) (string, cli.Command) {
 		if err != nil {
 			return 2, err
 		}
-		// The whole previous day is published at once, so with the default idle timeouts its chats
-		// would expire immediately.
+		// Raise the idle timeout of all channels to a day. The demo publishes the whole previous
+		// day at once, so with the default timeouts those chats would expire immediately.
 		d.cfg.KPIs.Session.IdleTimeouts = map[string]time.Duration{}
 		d.cfg.KPIs.Session.IdleTimeout = 24 * time.Hour
 		d.reload = nil           // A reload would restore the default timeouts.
@@ -111,9 +111,10 @@ const demoText = `Counting a day of simulated traffic. Live traffic follows.
 Press Ctrl-C to stop.
 `
 
-// busierFrom returns the simulate.Config.Adjust hook of the demo. After the time now, it multiplies
-// the rate of new chats by factor, without speeding up the chats themselves. Before that time, it
-// makes all web and voice chats end with a chat.ended event, so that they do not stay open.
+// busierFrom returns the function that adjusts the demo's simulated traffic
+// (simulate.Config.Adjust). The now argument separates past traffic from live traffic. In live
+// traffic, new chats start factor times as often, but each chat keeps its normal pace. In past
+// traffic, all web and voice chats end with a chat.ended event, so that they do not stay open.
 func busierFrom(now time.Time, factor float64) func(time.Time, string, string, *simulate.Behavior) {
 	return func(at time.Time, _, _ string, b *simulate.Behavior) {
 		if at.After(now) {
@@ -152,7 +153,8 @@ func canListenOnLoopback(address string) bool {
 	return err == nil || errors.Is(err, syscall.EADDRINUSE)
 }
 
-// freeAddress returns the address, with port 0 (any free port) if it is in use.
+// freeAddress returns the address unchanged unless it is in use. In that case, it replaces the port
+// with 0, which selects any free port.
 func freeAddress(address string) string {
 	l, err := net.Listen("tcp", address)
 	if errors.Is(err, syscall.EADDRINUSE) {

@@ -9,8 +9,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 )
 
-// For the demo's past traffic, the hook must only turn off chats that end without chat.ended. For
-// live traffic, it must only raise the rate of new chats.
+// busierFrom adjusts the demo's simulated traffic. For past traffic, it must only set SilentShare
+// (the share of chats without a chat.ended event) to 0. For live traffic, it must only raise Load
+// (the rate of new chats).
 func TestBusierFromRaisesOnlyLiveTraffic(t *testing.T) {
 	now := time.Now()
 	adjust, usual := busierFrom(now, 7), simulate.Behavior{Load: 1, SilentShare: 0.2, Latency: 1}

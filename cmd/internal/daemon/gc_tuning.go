@@ -8,13 +8,13 @@ import (
 	"time"
 )
 
-// heapHeadroom is how many bytes the heap may grow between two garbage collections while the
-// exporter catches up. By default, Go would collect a small heap constantly and scan all in-flight
-// messages each time.
+// heapHeadroom is the target for how many bytes the heap may grow between two garbage collections
+// while relaxGC is active. By default, Go would collect a small heap constantly and scan all
+// in-flight messages each time.
 const heapHeadroom = 64 << 20
 
-// relaxGC speeds up catching up with the stream by making Go collect garbage less often while the
-// heap is small. It restores the default when caughtUp returns true or ctx is done. If the GOGC
+// relaxGC raises throughput by making Go collect garbage less often while the heap is small. It
+// blocks until caughtUp returns true or ctx is done, and then restores the default. If the GOGC
 // variable is set, it does nothing.
 func relaxGC(ctx context.Context, caughtUp func() bool) {
 	if os.Getenv("GOGC") != "" {

@@ -102,8 +102,8 @@ func subjectPrefix(pattern string) (string, error) {
 	return subject, nil
 }
 
-// listen opens the listen addresses. Clients that connect from then on wait until serve is called.
-// Without authentication, only loopback addresses are allowed.
+// listen opens the receiver's sockets. Clients can connect from then on, but get no response until
+// the serve method runs. Without authentication, only loopback addresses are allowed.
 func (r *receiver) listen() error {
 	*r.web.WebListenAddresses = cli.SplitList(*r.web.WebListenAddresses)
 	authenticated, err := r.requiresAuth()
@@ -166,11 +166,12 @@ func (r *receiver) requiresAuth() (bool, error) {
 	return *r.tokens != "" || len(file.Users) > 0 || file.TLS.Clients == "RequireAndVerifyClientCert", nil
 }
 
-// drainTimeout is how long in-flight requests may take during shutdown. A large request waits for
-// thousands of messages to reach the disk.
+// drainTimeout is how long in-flight requests may take during shutdown. It is long because a large
+// request waits for thousands of messages to reach the disk.
 const drainTimeout = 15 * time.Second
 
-// abortTimeout is the additional time for telling the clients of unfinished requests to retry.
+// abortTimeout is how long shutdown continues after drainTimeout, so that the clients of aborted
+// requests receive a response that tells them to retry.
 const abortTimeout = 3 * time.Second
 
 // serve accepts events until ctx is canceled and clients have stopped sending.
@@ -196,7 +197,9 @@ func (r *receiver) serve(ctx context.Context, nc *nats.Conn, c receive.Config) e
 		return serveAndDrain(ctx, web.NewServer(lingering, c.Log), func(s *http.Server) error { return toolkit.ListenAndServe(s, r.web, c.Log) })
 	}
 	ended := make(chan error)
-	for _, l := range r.listeners { // Each listener needs its own server, because exporter-toolkit modifies it.
+	// Create one http.Server per listener, because exporter-toolkit modifies the server that it is
+	// given.
+	for _, l := range r.listeners {
 		go func() {
 			ended <- serveAndDrain(ctx, web.NewServer(lingering, c.Log), func(s *http.Server) error { return toolkit.Serve(l, s, r.web, c.Log) })
 		}()

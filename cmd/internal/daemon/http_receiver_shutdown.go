@@ -13,7 +13,9 @@ const (
 	// lingerTime is how long a stopping receiver must be idle before it closes its listeners.
 	// Kubernetes and load balancers keep routing requests to it for a moment after the stop signal.
 	lingerTime = 5 * time.Second
-	maxLinger  = 10 * time.Second
+	// maxLinger is how long a stopping receiver keeps its listeners open at most, even if requests
+	// keep arriving.
+	maxLinger = 10 * time.Second
 )
 
 // lingeringReceiver keeps accepting events after the stop signal, for clients that are still routed

@@ -21,9 +21,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// If /-/ready was ever requested, a load balancer probably routes to the receiver. After the stop
-// signal, the receiver must then accept events until clients stop sending, for at most maxLinger.
-// Otherwise, it must stop immediately.
+// This test checks how long the HTTP receiver keeps running after the stop signal. If /-/ready was
+// ever requested, a load balancer probably routes to it, so it must accept events until clients
+// stop sending, for at most maxLinger. If /-/ready was never requested, it must stop immediately.
 func TestProbedReceiverLingersAfterTheStopSignal(t *testing.T) {
 	for _, c := range []struct {
 		asked  bool

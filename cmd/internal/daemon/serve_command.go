@@ -109,7 +109,9 @@ func (f *serveFlags) newDaemon(std cli.Stdio) (*daemon, error) {
 	if g := *f.grafana; g != nil && (g.Host == "" || g.User != nil || g.Scheme != "http" && g.Scheme != "https") {
 		return nil, errors.New("--web.grafana-url must begin with http:// or https:// and a host, and name no user: the landing page shows it")
 	}
-	published := source.Subjects[0] // Keep the subject that bots publish to, before Apply replaces it with the partition's.
+	// Remember the subject that bots publish to, because the next line replaces source.Subjects
+	// with the partition's subjects.
+	published := source.Subjects[0]
 	part, mappings, err := f.partition.Apply(&source)
 	if err != nil {
 		return nil, err
@@ -139,8 +141,9 @@ func (f *serveFlags) newDaemon(std cli.Stdio) (*daemon, error) {
 	if *f.embedded {
 		d.embedded = embeddedConfig(*f.storage, *f.address, log.Logger)
 		d.embedded.Mappings = mappings
-		// If the embedded server loses the stream, no other process would create it again. Do so
-		// here if --on-stream-mismatch allows continuing on a new stream.
+		// Let the exporter recreate a stream that the embedded server has lost, because no other
+		// process would. This requires an --on-stream-mismatch policy that allows continuing on a
+		// new stream.
 		d.source.Recreate = cfg.OnMismatch == config.Rebase || cfg.OnMismatch == config.Reset
 	}
 	if *f.enableReceiver {

@@ -10,7 +10,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// The suggested command runs as root, so it must affect only the storage directory.
+// A permission error on the storage directory suggests a shell command such as chown. An
+// administrator runs that command as root, so it must affect only the storage directory.
 func TestOwnershipHintAffectsOnlyTheStorage(t *testing.T) {
 	parent := t.TempDir()
 	volume, used := filepath.Join(parent, "volume"), filepath.Join(parent, "used")

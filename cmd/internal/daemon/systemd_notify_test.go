@@ -27,8 +27,9 @@ type fakeEngine struct {
 func (f *fakeEngine) Healthy() bool           { return !f.unhealthy }
 func (f *fakeEngine) Status() exporter.Status { return f.status }
 
-// systemd kills a service that sends no ping for WatchdogSec. Pings must be at most half that time
-// apart, even if it is very short.
+// The exporter must send its status and watchdog pings to systemd, which kills a service that sends
+// no ping for WatchdogSec. Pings must be at most half of WatchdogSec apart, even if that setting is
+// very short.
 func TestNotifySystemdSendsStatusAndWatchdogPings(t *testing.T) {
 	dir, err := os.MkdirTemp("", "notify")
 	require.NoError(t, err)

@@ -83,7 +83,9 @@ func subjectMismatch(c *natsjs.StreamConfig, want jetstream.StreamSettings) stri
 
 // Finding is a problem that Check found.
 type Finding struct {
-	Fatal bool // events may be lost or counted in the wrong partition; if false, the finding is only advice
+	// Fatal is true if events may be lost or counted in the wrong partition. Otherwise, the finding
+	// is only advice.
+	Fatal bool
 	Text  string
 }
 
@@ -245,7 +247,9 @@ func (p *Partitions) checkServer(ctx context.Context, cfg jetstream.Config, chec
 // that is routed incorrectly, or is "" if there is none.
 func (p *Partitions) probe(ctx context.Context, nc *nats.Conn, published string) (problem string, err error) {
 	const bot, channel = "bot-exporter", "check"
-	indexes := map[string]int{} // partition index that the server chose for each key
+	// For each sample subject, record the partition that the server chose. The key is the subject's
+	// last token, which stands for a user.
+	indexes := map[string]int{}
 	for i := range max(minProbes, 4*p.Count) {
 		key := strconv.Itoa(i)
 		subject := bot + "." + channel + "." + key

@@ -146,7 +146,8 @@ func TestCheckReportsMisconfigurationWithoutStoringMessages(t *testing.T) {
 	}
 }
 
-// A stream that is not a partition may capture events that no exporter counts.
+// Check must warn about other streams whose subjects overlap with the event subjects, because they
+// may capture events that no exporter counts.
 func TestCheckMentionsOverlappingStreams(t *testing.T) {
 	t.Parallel()
 	s := startServer(t, mapping(t, 2))

@@ -28,9 +28,10 @@ func traceMapping(ctx context.Context, nc *nats.Conn, subject string) (to, name 
 	defer sub.Unsubscribe() //nolint:errcheck // fails only if the connection is closed, which also ends the subscription
 	err = nc.PublishMsg(&nats.Msg{Subject: subject, Header: nats.Header{
 		server.MsgTraceDest: {inbox}, server.MsgTraceOnly: {"true"},
-		// Servers older than 2.11 ignore the trace headers and deliver the message. The
-		// expected-stream header makes every stream reject it. If it is stored anyway, the tick
-		// header marks it as a heartbeat, so that the exporter does not count it as an event.
+		// The next two headers guard against servers older than 2.11, which ignore the trace
+		// headers and deliver the message. ExpectedStreamHdr makes streams reject the message. If
+		// it is stored anyway, TickHeader marks it as a heartbeat, so that the exporter does not
+		// count it as an event.
 		nats.ExpectedStreamHdr: {"none"}, event.TickHeader: {"trace"},
 	}})
 	if err != nil {
@@ -51,7 +52,9 @@ func traceMapping(ctx context.Context, nc *nats.Conn, subject string) (to, name 
 		if err := json.Unmarshal(reply.Data, &trace); err != nil {
 			return "", "", fmt.Errorf("read trace: %w", err)
 		}
-		if in := trace.Ingress(); in == nil || in.Kind != server.CLIENT { // this trace came from another server along the route
+		// Skip replies from other servers along the route. Only the server that received the
+		// message from this client is of interest.
+		if in := trace.Ingress(); in == nil || in.Kind != server.CLIENT {
 			continue
 		}
 		if m := trace.SubjectMapping(); m != nil {

@@ -1,5 +1,6 @@
-// Package typo suggests corrections for mistyped commands and flags. The programs add the
-// suggestion to kingpin's parse errors, so it must be valid for the selected command.
+// Package typo suggests corrections for mistyped commands and flags. The programs append the
+// suggestion to the errors of kingpin, their command-line parser. Only flags that the selected
+// command accepts are suggested.
 package typo
 
 import (
@@ -10,8 +11,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event/spelling"
 )
 
-// flagSynonyms maps a flag that a command may lack to the flag that does the same job there. For
-// example, a user who passes --until to report means --to.
+// flagSynonyms maps a flag name that a user may type by mistake to the name that some commands use
+// instead. For example, the report command has no --until, so --to is suggested.
 var flagSynonyms = map[string]string{"until": "to", "since": "from", "from": "since"}
 
 // Suggest returns the command or flag that the user probably meant by the argument at which kingpin
