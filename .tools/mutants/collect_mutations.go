@@ -41,9 +41,11 @@ type site struct {
 	from, to int
 	// results is the source text of the function's result list, or of the variable's type. It is
 	// needed to wrap a copy of the site in a function literal.
-	results      string
-	function     bool
-	needsClosure bool // each copy must be wrapped in a function literal, because the body has named results or labels
+	results  string
+	function bool
+	// needsClosure is true if the function has named results or labels. Each mutated copy of its
+	// body must then be wrapped in a function literal.
+	needsClosure bool
 }
 
 // mutator collects the mutations of a package, one site at a time.
@@ -127,8 +129,8 @@ func (p *mutator) visitVars(tree *ast.File, d *ast.GenDecl) {
 	}
 }
 
-// mutateConstants adds one mutation per numeric constant, which changes its value in all uses at
-// once.
+// mutateConstants adds one mutation for each named numeric constant, except those defined with
+// iota. The mutation changes the constant's value in all uses at once.
 func (p *mutator) mutateConstants() {
 	for _, tree := range p.trees {
 		ast.Inspect(tree, func(n ast.Node) bool {

@@ -28,8 +28,8 @@ type tester struct {
 	suites   map[string]*suite // keyed by import path
 }
 
-// suite is the test binary of a package. For each test, it knows which functions and initializers
-// (sites) the test executes when no mutation is active.
+// suite is the test binary of a package. It also records which function bodies and variable
+// initializers each test executes when no mutation is active.
 type suite struct {
 	*listedPackage
 	once   sync.Once

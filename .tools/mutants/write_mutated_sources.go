@@ -76,8 +76,9 @@ func (ps *goPackages) write(dir string, all []*mutation) ([]*mutation, error) {
 						broken[s.id] = true
 					}
 				}
-				// An initialization cycle is not reported inside a mutation's copy of the code.
-				// Drop the mutations that insert a name from the cycle.
+				// The type checker reports an initialization cycle outside the mutated code, so its
+				// position does not identify the mutation. Drop every mutation that inserts a name
+				// from the error message.
 				for _, name := range cycleMessage.FindAllStringSubmatch(e.message, -1) {
 					for _, m := range all {
 						broken[m.id] = broken[m.id] || m.edits[0].text == name[1]
@@ -150,8 +151,9 @@ func (p *goPackage) mutatedSources(all []*mutation, checked bool) (texts map[str
 				case checked && !at.needsClosure:
 					fmt.Fprintf(&b, "case %d: %s\n", c.id, body)
 				default:
-					// Wrap the copy in a function literal. This allows named results, and a
-					// "missing return" error then points into the copy.
+					// Wrap the mutated body in a function literal. The literal can declare named
+					// results, and a "missing return" error is then reported inside this mutation's
+					// code.
 					fmt.Fprintf(&b, "case %d: return func() %s %s()\n", c.id, at.results, body)
 				}
 				spans[path] = append(spans[path], span{c.id, from, b.Len()})
@@ -173,7 +175,8 @@ func (p *goPackage) mutatedSources(all []*mutation, checked bool) (texts map[str
 		}
 		path := filepath.Join(p.Dir, "mutants_planted.go")
 		if texts[path] = fmt.Sprintf(runtimeSource, p.types.Name(), maxID+1); !checked {
-			// Use a stub, because the importer may lack the imports of runtimeSource.
+			// For type checking, use a stub without imports, because the packages that
+			// runtimeSource imports may not be loaded.
 			texts[path] = fmt.Sprintf("package %s\n\nvar mutantsOn bool\n\nfunc mutant(int) int { return 0 }\n", p.types.Name())
 		}
 	}

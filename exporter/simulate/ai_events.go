@@ -47,7 +47,7 @@ func (s *Simulator) scheduleAIEvent(c *chat, delay int64, e event.Event) {
 	s.ai.queue.push(task{s.now + delay + 1e6*(2+int64(10*s.ai.ExpFloat64())), s.ai.pending.put(&aiEvent{e, c.user})})
 }
 
-// Probabilities of AI events. Each is the fraction, from 0 to 1, of the things named next to it.
+// Probabilities of AI events, from 0 to 1.
 const (
 	toolShare      = 0.5  // fraction of bot replies that involve a tool call
 	guardShare     = 0.25 // fraction of LLM inputs and outputs that a guardrail checks
@@ -92,9 +92,9 @@ func (s *Simulator) prepareReply(c *chat, left int64) {
 	}
 }
 
-// callModel schedules an LLM call. The argument at is the time from now until the call ends, and
-// took is its duration, both in nanoseconds. If the call fails, it gets the first half of that
-// duration, and a successful call to the standby model gets the second half.
+// callModel schedules an LLM call. Its last two arguments are the time from now until the call
+// ends, and the call's duration, both in nanoseconds. Some calls fail after half of the duration,
+// and a call to the standby model then succeeds in the other half.
 func (s *Simulator) callModel(c *chat, m *model, at, took int64) {
 	if s.ai.chance(s.behavior(c.botChannel, s.currentTime()).ModelErrorShare) {
 		took /= 2

@@ -50,7 +50,7 @@ type chat struct {
 	chosen       *element
 	replies      [4]ratableReply // ring buffer of the latest replies that can be rated
 	newest       int             // index of the newest entry in replies
-	lag          int64           // nanoseconds by which the event of stepLateEvent arrives late
+	lag          int64           // delivery delay, in nanoseconds, of a final event that was created offline
 }
 
 // ratableReply is a bot message that the user can rate.

@@ -12,7 +12,9 @@ import (
 
 // chatHistory records what has been observed of one chat.
 type chatHistory struct {
-	user, last          string // bot and user ID of a web chat, and the type of the chat's last event
+	// user is the bot name and user ID, and is set only for web chats. last is the type of the
+	// chat's most recent event.
+	user, last          string
 	began, stored       time.Time
 	latest              int64 // latest event time
 	outreach            bool
@@ -67,7 +69,9 @@ func (c *edgeCases) scan(t *testing.T, at time.Time, e *event.Event) {
 	c.handover(s, at, e)
 	c.corrections(s, e)
 	switch e.Kind {
-	case event.ChatStarted: // chat.started may arrive after the bot's greeting, which then was not outreach
+	// If chat.started arrives after the bot's greeting, the events were only reordered. The user
+	// opened the chat, so it does not count as started by the bot.
+	case event.ChatStarted:
 		s.outreach = false
 	case event.MessageBot:
 		if s.ended {

@@ -8,8 +8,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 )
 
-// In this drill, most users of the bank's bot request a handover between noon and 2 p.m., and few
-// requests are accepted.
+// This example simulates an incident for an alert drill. Between noon and 2 p.m., most users of the
+// bank's bot ask for a human agent, and few requests are accepted.
 func ExampleConfig_drill() {
 	day := time.Date(2026, 3, 2, 0, 0, 0, 0, time.UTC)
 	s := simulate.New(simulate.Config{

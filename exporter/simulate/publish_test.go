@@ -51,8 +51,8 @@ func TestPublishKeepsRateAndDropsBacklog(t *testing.T) {
 	assert.Equal(t, 14*time.Second, c.now.Sub(start).Round(10*time.Millisecond))
 }
 
-// Nothing is published during an outage, and the backlog follows with its original event times.
-// With Rate, outages are ignored.
+// Publish must send nothing during a simulated outage, and then send the delayed events with their
+// original event times. If Pace.Rate is set, it must ignore outages.
 func TestPublishPausesDuringOutage(t *testing.T) {
 	c := Config{Seed: 1, Start: monday.Add(10 * time.Hour), OutageEvery: 30 * time.Minute, OutageLength: 10 * time.Minute}
 	from, to := c.Start.Add(c.OutageEvery), c.Start.Add(c.OutageEvery+c.OutageLength)
@@ -142,8 +142,8 @@ func TestSubjectsLikeFillsWildcardsOrRejectsPattern(t *testing.T) {
 	}
 }
 
-// Compared with the same traffic without outages, the events and their order are identical. Events
-// that happen during an outage are stored at its end.
+// A simulated outage must change only the stored times: events that happen during the outage are
+// stored at its end. The events and their order must be the same as without outages.
 func TestOutageOnlyDelaysStoredTimes(t *testing.T) {
 	const every, length = 3 * time.Hour, 40 * time.Minute
 	seeds := uint64(3)

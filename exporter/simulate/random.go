@@ -60,7 +60,7 @@ func mix(x uint64) uint64 {
 }
 
 // idGenerator turns a counter into random-looking IDs such as "c-7k2m9x4qa". Each character encodes
-// 5 bits, and no ID repeats until the counter exceeds the number of bits that the ID can hold.
+// 5 bits, so IDs with n characters repeat only after 32^n of them have been generated.
 type idGenerator struct {
 	prefix byte
 	chars  uint // number of characters after the prefix and the hyphen; at most 12

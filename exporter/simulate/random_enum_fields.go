@@ -36,7 +36,8 @@ func newOtherFields(seed uint64, scripted []string) otherFields {
 	return o
 }
 
-// fill sets the required fields of e, and each optional field with a probability of one half.
+// fill gives random values to the enum fields of e that the simulated chats do not set. It sets
+// every required field, and each optional field with a probability of one half.
 func (o *otherFields) fill(e *event.Event) {
 	for _, f := range o.byKind[e.Kind] {
 		if n := int(f.Default); n != 0 {

@@ -100,7 +100,7 @@ func (s *Simulator) finish(c *chat, from step) int64 {
 
 // submitSurvey submits a survey response, or changes it to a different score. Users who got a
 // fallback or no reply give lower scores, and the others give higher scores, so that the overall
-// mean stays at CSATMean.
+// mean stays close to Behavior.CSATMean.
 func (s *Simulator) submitSurvey(c *chat) int64 {
 	mean := s.behavior(c.botChannel, s.currentTime()).CSATMean
 	if c.replyFailed || c.fallbacks > 0 || c.ignored {

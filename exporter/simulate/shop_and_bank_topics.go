@@ -18,7 +18,7 @@ type topic struct {
 	fallback   float64   // multiplier for Behavior.FallbackShare
 	elements   []element // clickable elements in the replies
 	conversion string    // custom event sent after a successful chat; empty for none
-	handover   float64   // multiplier for the weight field when choosing the topic of a chat that will request a handover
+	handover   float64   // how prone the topic is to handovers; scales its weight in chats that request one
 	tool       string    // tool that many replies use; empty for none
 	model      *model    // model that writes the replies; nil for workflows
 }

@@ -153,9 +153,9 @@ func (s *Simulator) stamp(c *chat) {
 }
 
 // scheduleArrival queues the next moment at which a chat may start on a bot's channel. New chats
-// follow a Poisson process whose rate varies over the week. To simulate that, candidates are
-// generated at the peak rate, and acceptArrival keeps a fraction of them (thinning). It decides
-// only when a candidate is due, so that Config.Adjust takes effect immediately.
+// follow a Poisson process whose rate varies over the week. To simulate that, possible starts are
+// generated at the peak rate, and acceptArrival randomly discards some of them (thinning). Each is
+// accepted or discarded only when it is due, so that Config.Adjust takes effect immediately.
 func (s *Simulator) scheduleArrival(i int32, after int64) {
 	l := &s.botChannels[i]
 	s.queue.push(task{after + 1 + int64(s.ExpFloat64()/(l.perNano*s.peakIntensity(l))), ^i})

@@ -15,9 +15,9 @@ type userPool struct {
 }
 
 // pick chooses the user who starts a chat and returns that user's number. It picks a new user, a
-// recently added user, or any existing user. Existing users follow Zipf's law, so the earliest
-// users become regulars. The peak of that distribution is flattened, because the first user would
-// otherwise chat every few minutes.
+// recently added user, or any existing user. Existing users are drawn from a Zipf distribution, so
+// the earliest users chat most often. The distribution's peak is flattened, because the first user
+// would otherwise chat every few minutes.
 func (p *userPool) pick(d rng) uint64 {
 	switch x := d.Float64(); {
 	case p.count == 0, x < newShare:

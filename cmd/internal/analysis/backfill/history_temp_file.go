@@ -200,9 +200,9 @@ func (h *History) readSegment(i int, s *Segment) (*Segment, error) {
 	return s, in.err
 }
 
-// readSeries loads the values that the metric's series have in segment s. If the history was
-// reconciled with Prometheus, it also cuts each series off at join.end and shifts its values by
-// join.offsets.
+// readSeries loads the values that the metric's series have in segment s. After History.Reconcile,
+// it also drops the values from each series' cutoff time on (join.end), and shifts the rest to
+// match Prometheus (join.offsets).
 func (fam *Family) readSeries(in *changeReader, s *Segment) {
 	fam.changes, fam.starts, fam.words = fam.changes[:0], append(fam.starts[:0], 0), fam.words[:0]
 	for series := range fam.labels {

@@ -26,9 +26,9 @@ type join struct {
 	// exporter.
 	offsets []float64
 	gauge   bool
-	// zerosEnd, if not 0, means that only the leading zeros of the series are missing from
-	// Prometheus. It is the time of the first nonzero value. Older releases did not expose a series
-	// until it was nonzero, and increase() misses the first value unless a zero precedes it.
+	// zerosEnd, if not 0, is the time of the series' first nonzero value, and means that only the
+	// zeros before that time need to be backfilled. Older releases of the exporter did not expose a
+	// series while it was zero, and increase() misses the first value unless a zero precedes it.
 	zerosEnd int64
 }
 
@@ -90,7 +90,10 @@ func (s *dataDir) firstSamples(ctx context.Context, d *metric.Def, target []Labe
 
 // continuation describes the first samples that Prometheus has for a series.
 type continuation struct {
-	at          int64     // earlier of seriesStart and the start of the whole metric, in Unix milliseconds
+	// at is the time, in Unix milliseconds, by which the backfill of this series must end. For a
+	// gauge, it equals seriesStart. For other metrics, it is the earliest sample of any series of
+	// the metric.
+	at          int64
 	seriesStart int64     // time of the first sample of this series
 	values      []float64 // first value, or a histogram's first buckets, sum and count; NaN where Prometheus has none
 }
@@ -144,7 +147,9 @@ func (r *familyReader) computeJoin(series int, times []int64, next continuation,
 	if !j.gauge && next.values[len(next.values)-1] == 0 {
 		j.end -= firstScrapeDelay
 	}
-	last, exact := slices.BinarySearch(times, j.end) // the step whose values must match Prometheus
+	// Find the last step at or before j.end. Its values are compared with the first values in
+	// Prometheus.
+	last, exact := slices.BinarySearch(times, j.end)
 	if !exact {
 		last--
 	}

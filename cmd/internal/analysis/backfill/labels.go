@@ -20,15 +20,17 @@ import (
 // that it scrapes.
 type Label = labels.Label
 
-// labelPattern matches the first label in a list such as job=x,instance="y", and the name of the
-// next label. Values may be quoted as in PromQL. A comma that is not followed by a label is part of
-// the value. The pattern is applied once per label, so it must not scan past the next name, or
-// parsing would take quadratic time.
+// labelPattern matches the first label in a list such as job=x,instance="y". Group 1 is the name.
+// The value is in group 2 if double-quoted, group 3 if single-quoted, and group 4 if unquoted.
+// Quoted values have no backslash escapes, unlike in PromQL. Group 5 is the "name=" of the next
+// label, if any. An inner comma belongs to the value unless "name=" follows it. The match must stop
+// at the next name, or parsing a long list would take quadratic time.
 var labelPattern = regexp.MustCompile(`(?s)^([^=]+)=(?:"(.+?)"|'(.+?)'|([^"'].*?))(?:,\s*(\w+=)|(?:,\s*)?$)`)
 
 // ParseLabels parses name=value arguments and merges them with the exporter's constant labels. An
-// argument may be a comma-separated list with quoted values. If that reading fails, ParseLabels
-// tries taking everything after each argument's first = as the value, and calls warn if that works.
+// argument may be a comma-separated list with quoted values. If that fails, ParseLabels retries
+// with one label per argument, whose value is everything after the first "=". It calls warn if the
+// retry succeeds, and for suspicious values such as job=~x.
 func ParseLabels(constant map[string]string, list []string, warn func(text string)) ([]Label, error) {
 	given, warnings, err := splitLabels(list)
 	var all []Label

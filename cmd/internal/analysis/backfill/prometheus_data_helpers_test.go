@@ -50,7 +50,9 @@ func newSampleStore(t *testing.T, dir, kind string) sampleStore {
 	l := &walStore{T: t, log: log(wal)}
 	if l.seriesLog = l.log; kind == "checkpoint" {
 		l.seriesLog = log(filepath.Join(wal, "checkpoint.00000000"))
-		_, err := l.log.NextSegment() // the checkpoint replaces segment 0
+		// Move the WAL on to segment 1 and delete segment 0, as Prometheus does after writing a
+		// checkpoint.
+		_, err := l.log.NextSegment()
 		require.NoError(t, err)
 		require.NoError(t, l.log.Truncate(1))
 	}

@@ -6,8 +6,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 )
 
-// processMetric is one of the exporter's own metrics that is backfilled with the KPIs. Its only
-// series exists from the first event on.
+// processMetric is a metric about the exporter itself, such as its readiness, that is backfilled
+// with the KPIs. It has a single series, which starts at the first event.
 type processMetric struct {
 	def    *metric.Def
 	events metric.Family

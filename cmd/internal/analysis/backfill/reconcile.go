@@ -115,9 +115,10 @@ func (h *History) checkNoConflicts(ctx context.Context, db *dataDir, target []La
 		if err != nil {
 			return err
 		}
-		// Recognize the samples of an earlier backfill of the same events. Unlike scraped samples,
-		// they are at whole seconds. The earlier run may have used another step, so accept any
-		// value between this history's values at the two surrounding steps.
+		// A stored sample is no conflict if an earlier backfill of the same events wrote it.
+		// Backfilled samples fall on whole seconds, which scraped samples rarely do. The earlier
+		// run may have used a different step, so accept any value between this history's values at
+		// the two surrounding steps.
 		ours := func(at int64, v float64) bool {
 			k, _ := slices.BinarySearch(times, at)
 			return at%1000 == 0 && values[max(k-1, 0)] <= v && v <= values[k]

@@ -26,8 +26,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/scenario"
 )
 
-// scenarioHistory records the history of a scenario. It records only the metrics that the last
-// arguments name.
+// scenarioHistory applies the scripted events in text and returns the recorded history. The
+// variadic argument names the metrics to record.
 func scenarioHistory(t *testing.T, text string, step, align time.Duration, only ...string) *History {
 	t.Helper()
 	set := collectors.New(collectors.Defaults())

@@ -19,9 +19,9 @@ type Range struct {
 	RecordPastUntil bool          // keep recording after Until, so that Reconcile can compare with later samples
 	// Filter selects the metrics to record. If it is nil, all metrics are recorded.
 	Filter func(*metric.Def) bool
-	// OnGap, if not nil, is called when a month or more without messages is skipped. Gaps are
-	// skipped only if From is zero, where a single old message would otherwise produce years of
-	// samples.
+	// OnGap, if not nil, is called when the recording skips a long period without messages. Without
+	// skipping, a single old message could produce years of samples. A gap is skipped only if From
+	// is zero, and the gap lasts at least 30 days and is longer than the recorded period before it.
 	OnGap func(first, until time.Time)
 }
 
@@ -54,7 +54,9 @@ type recordedFamily struct {
 	family metric.Family
 	parts  int // values per series: 1, or a histogram's buckets, sum and count
 	labels [][]string
-	last   []uint64 // per series, to detect changes: the last recorded float64 bits, or a histogram's count
+	// last holds each series' most recently recorded value, to detect changes. It is stored as
+	// float64 bits, or as the observation count for a histogram.
+	last []uint64
 }
 
 // segmentBytes is the approximate memory limit for the changes in one segment.
@@ -218,7 +220,9 @@ func (c *Recorder) addNewSeries() {
 func (c *Recorder) flush() {
 	if c.segment.Steps > 0 && c.err == nil {
 		for i, fam := range c.families {
-			c.segment.Families[i].labels = fam.labels[:len(fam.last)] // omit new gauge series that have no value in this segment
+			// Leave out gauge series that appeared after the segment's last step, because they have
+			// no value in it.
+			c.segment.Families[i].labels = fam.labels[:len(fam.last)]
 		}
 		c.segment.sort()
 		if c.err = c.history.appendSegment(c.segment); c.err != nil {

@@ -22,8 +22,8 @@ import (
 // the gap are dropped too if there are only a few. Nothing is skipped if From is set.
 func TestLongGapsAreSkipped(t *testing.T) {
 	for name, c := range map[string]struct {
-		// A case starts with c.events events, spread evenly over days 0 to c.days-1. One last event
-		// follows c.quiet days later, on day c.days-1+c.quiet.
+		// These three fields set up the traffic. For example, {100, 1, 31} means 100 events spread
+		// evenly over one day, and a final event 31 days later.
 		events, days, quiet int
 		when                Range
 		steps               []int // expected steps, in days since the start

@@ -172,8 +172,8 @@ func (fam *Family) changeLength(words []uint64) int {
 	return n
 }
 
-// value returns the number that c points to. For a histogram, the argument part selects a bucket,
-// the sum or the count.
+// value returns the series value that c records. For a histogram, the second argument is the index
+// of a bucket, the sum or the count (see partsOf). It is 0 for a counter or gauge.
 func (fam *Family) value(c change, part int) float64 {
 	return math.Float64frombits(fam.words[int(c.offset)+part])
 }

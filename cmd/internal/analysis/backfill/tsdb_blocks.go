@@ -172,10 +172,10 @@ func (b *BlockWriter) writeSegment(ctx context.Context, s *Segment) error {
 	return b.Done(dir)
 }
 
-// outOfOrderHint marks a block as not having been cut from the TSDB head. Without the hint,
-// Prometheus assumes that all WAL samples older than the end of the block have been persisted. The
-// hint is lost when Prometheus compacts the block with its own blocks, which is why HeadWindow is
-// needed too.
+// outOfOrderHint is a marker in a block's meta.json. It tells Prometheus that the block was not
+// written from its own in-memory samples. Without the hint, Prometheus assumes that all WAL samples
+// older than the end of the block have been persisted, and drops them. The hint is lost when
+// Prometheus compacts the block with its own blocks, so HeadWindow is needed too.
 const outOfOrderHint = "from-out-of-order"
 
 // blockMeta is the content of a block's meta.json file.

@@ -101,7 +101,8 @@ func TestBlocksAreWrittenOnce(t *testing.T) {
 		require.NoError(t, b.Write(t.Context(), h))
 		return fmt.Sprintf("%d written, %d skipped", b.Written, b.Skipped)
 	}
-	more := strings.Replace(edgeCaseScenario, `"score":1`, `"score":2`, 1) // changes the second of the three blocks
+	// A different CSAT score at 08:13 changes the second and third of the three blocks.
+	more := strings.Replace(edgeCaseScenario, `"score":1`, `"score":2`, 1)
 	h, other := edgeCaseHistory(t, edgeCaseScenario), edgeCaseHistory(t, more)
 	require.Equal(t, "3 written, 0 skipped", write(h, "bots", true))
 	done, all := h.Progress()
@@ -140,8 +141,9 @@ func TestBlocksAreWrittenOnce(t *testing.T) {
 	require.Equal(t, "0 written, 3 skipped", write(h, "bots", true))
 }
 
-// readBlock adds the float samples of a block to all, keyed by time and series. It checks the
-// block's native histograms against those samples and returns their number.
+// readBlock adds the float samples of a block to the given map, keyed by time and series. It checks
+// the block's native histogram samples against the float samples, and returns how many native
+// samples there are.
 func readBlock(t *testing.T, dir string, all map[string]map[string]float64) (natives int) {
 	t.Helper()
 	reader, err := index.NewFileReader(filepath.Join(dir, "index"), index.DecodePostingsRaw)

@@ -70,8 +70,9 @@ func (e *chunkEncoder) encode(r row) ([]chunks.Meta, error) {
 	return e.metas, nil
 }
 
-// floatChunk encodes a float series at the steps in [from, end) as a TSDB chunk. changes[0] must
-// hold the value that the series has at the first of these steps.
+// floatChunk encodes one float series as a TSDB chunk that covers the steps in [from, end). For a
+// histogram, the index named part selects one bucket, the sum or the count (see partsOf). It is 0
+// for a counter or gauge. changes[0] must hold the series' value at the first step of the chunk.
 func (e *chunkEncoder) floatChunk(fam *Family, changes []change, part, from, end int) (chunkenc.Chunk, error) {
 	chunk := chunkenc.NewXORChunk()
 	app, err := chunk.Appender()
@@ -87,9 +88,10 @@ func (e *chunkEncoder) floatChunk(fam *Family, changes []change, part, from, end
 	return chunk, nil
 }
 
-// constantChunk returns a full chunk in which every sample has the value v. Nine in ten chunks are
-// constant. Such a chunk differs from the all-zero chunk only in the bits of its first value, which
-// follow the sample count and the first timestamp, so it is made by patching a copy.
+// constantChunk returns a full chunk in which every sample has the value v. It is a fast path,
+// because nine in ten chunks are constant. It copies a prebuilt all-zero chunk and overwrites the
+// first value, which follows the sample count and the first timestamp. The other samples are
+// encoded as "unchanged", so they need no update.
 func (e *chunkEncoder) constantChunk(v float64, from int) (chunkenc.Chunk, error) {
 	b := slices.Clone(e.zeroChunks[from/samplesPerChunk])
 	_, n := binary.Varint(b[2:])
@@ -137,7 +139,7 @@ const maxGap = 2
 func (b *bucketLayout) reset(fam *Family, c change) {
 	b.spans, b.first = b.spans[:0], b.first[:0]
 	h := fam.nativeHistogram(c)
-	end := 0 // index after the last bucket of the previous span
+	end := 0 // bucket index at which the previous span ends, exclusive
 	for i, n := range h.Native {
 		at := h.First + i
 		switch {

@@ -18,11 +18,13 @@ import (
 
 // Chat is the state of one chat. Each event without a chat ID gets a separate Chat.
 type Chat struct {
-	ID                string
-	User              uint64   // hash of the user ID; 0 while unknown
-	Last              int64    // time of the last activity in Unix nanoseconds
-	ValueIDs          []uint32 // the chat's channel, topics, models and so on, as distinct indexes into Reader.Values
-	BeforeHandover    int      // number of ValueIDs seen before a human agent was requested or wrote; 0 if neither happened
+	ID       string
+	User     uint64   // hash of the user ID; 0 while unknown
+	Last     int64    // time of the last activity in Unix nanoseconds
+	ValueIDs []uint32 // the chat's channel, topics, models and so on, as distinct indexes into Reader.Values
+	// BeforeHandover is the length that ValueIDs had when a human agent was first requested or
+	// first wrote. It is 0 if neither has happened.
+	BeforeHandover    int
 	HandoverRequested bool
 	Turn              *Turn // the latest turn
 	Ended             bool
@@ -91,9 +93,9 @@ func (r *Reader) observe(f *session.Fact) {
 	r.endChats(f, true)
 }
 
-// endChats calls OnEnd for chats in f.Closed. If explicit is true, it handles the chats that the
-// event itself ended. Otherwise it handles the chats that timed out or were evicted before the
-// event.
+// endChats calls OnEnd for some of the chats that were closed with this event (f.Closed). If
+// explicit is true, it handles the chats that the event itself ended. Otherwise it handles the
+// chats that timed out or were evicted before the event.
 func (r *Reader) endChats(f *session.Fact, explicit bool) {
 	for i := range f.Closed {
 		end := &f.Closed[i]

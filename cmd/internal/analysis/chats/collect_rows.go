@@ -47,10 +47,12 @@ type Rows struct {
 	Unassigned  Counters             // totals of the events that belong to no chat
 	SourceStart map[string]time.Time // start of the first chat from each event source
 
-	currencies     []string
-	seed           maphash.Seed
-	open           map[*Chat]*OpenRow
-	late           map[uint32][]byte // counter updates for ended chats, by session number, as varints (index, delta)
+	currencies []string
+	seed       maphash.Seed
+	open       map[*Chat]*OpenRow
+	// late holds the counter updates that arrive after a chat has ended, keyed by session number.
+	// Each update is two varints: the index into Counters and the amount to add.
+	late           map[uint32][]byte
 	lastSession    map[uint64]uint32 // session number of each user's last ended chat
 	repeatContacts map[uint32]int64  // by session number, how many chats the same user started soon afterward
 

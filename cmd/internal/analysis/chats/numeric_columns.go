@@ -8,8 +8,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
-// Counters holds the numeric columns of one chat in the exported table. Their sums over all chats
-// equal the KPIs. The entries of counterDefs come first, followed by one cost per currency.
+// Counters holds the numeric columns of one chat in the exported table. The columns in counterDefs
+// come first, followed by one cost per currency. A column's sum over all chats, plus
+// Rows.Unassigned, equals the corresponding metric.
 type Counters [len(counterDefs) + maxCurrencies]int64
 
 // Indexes into Counters that other packages use.

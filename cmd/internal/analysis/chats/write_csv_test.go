@@ -67,8 +67,8 @@ func TestTablesMatchGoldenFile(t *testing.T) {
 	golden.File(t, file, string(txtar.Format(have)))
 }
 
-// describeTable returns one line for each non-empty cell of a table. Open chats come last and are
-// sorted.
+// describeTable lists the cells of a table, one per line, omitting cells that are empty, 0 or
+// false. Open chats come last and are sorted.
 func describeTable(t *testing.T, table []byte, excel bool) string {
 	t.Helper()
 	if excel {

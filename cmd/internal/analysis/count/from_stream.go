@@ -19,8 +19,8 @@ import (
 const maxAttempts, maxInitialAttempts = 10, 2
 
 // Stream reads a stream from its start and applies the messages to set, as the exporter would. It
-// stops at the message that was last when the stream was first opened, and returns the time of that
-// opening. After each batch, it calls progress with the number of messages read and the total.
+// ignores messages that are stored after it first opens the stream, and returns the time of that
+// first open. After each batch, it calls progress with the number of messages read and the total.
 func Stream(ctx context.Context, cfg config.Config, set *collectors.Set, source stream.Source, log *slog.Logger,
 	progress func(done, all uint64)) (time.Time, error) {
 	s := &streamReader{set: set, decoder: event.NewDecoder(cfg.Events), source: source, progress: progress}

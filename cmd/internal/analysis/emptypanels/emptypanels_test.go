@@ -9,7 +9,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/scenario"
 )
 
-// The fields of a kind are reported as missing only after an event of that kind has been seen.
+// Sending an event must remove its kind and the fields that it sets from Tracker.Missing. The unset
+// fields of a kind must be listed only after an event of that kind has been seen.
 func TestEventsRemoveTheNeedsTheyMeet(t *testing.T) {
 	s := New()
 	missing := func(kind string) string {

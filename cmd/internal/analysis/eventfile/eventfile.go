@@ -138,9 +138,11 @@ func storedTime(text []byte) (int64, bool) {
 
 // scanner splits its input into JSON values without validating them.
 type scanner struct {
-	in         *bufio.Reader
-	line       int
-	slowLine   int                                    // last line on which wholeLine failed, so that it is not retried for each value
+	in   *bufio.Reader
+	line int
+	// slowLine is the number of the last line on which the wholeLine fast path failed. It prevents
+	// retrying the fast path for each JSON value on that line.
+	slowLine   int
 	decodeLine func(text []byte) (m Message, ok bool) // optional fast path for an event that fills a whole line
 }
 
@@ -298,13 +300,15 @@ func (s *scanner) discard(text string) bool {
 	return true
 }
 
-// isTruncated reports whether the unfinished JSON object in text was cut off, judging by the next
-// line. It was cut off if the next line starts an object where JSON allows none, that is, not after
-// a comma, a colon or an opening bracket. It was also cut off if the next line looks like a
-// CloudEvent.
+// isTruncated peeks at the next line to decide whether the unfinished JSON object in text was cut
+// off. That is the case if the next line starts a CloudEvent. It is also the case if the next line
+// starts with "{" although text does not end in ",", ":" or "[", because JSON allows no object
+// there.
 func (s *scanner) isTruncated(text []byte) bool {
 	next := bytes.TrimSpace(s.peekLine())
-	if len(next) == 0 || next[0] != '{' { // check this before trimming text, to avoid rescanning trailing blank lines
+	// Look at the next line first. Trimming text for every line would rescan a long run of blank
+	// lines each time.
+	if len(next) == 0 || next[0] != '{' {
 		return false
 	}
 	text = bytes.TrimSpace(text)

@@ -17,8 +17,8 @@ type Clock struct {
 	totalLag                float64 // sum of each message's lag behind the maximum timestamp so far, in nanoseconds
 }
 
-// maxDisorder is how much older than a preceding event an event may be before the file is reported
-// as unsorted.
+// maxDisorder limits how far out of order a file may be. An event that is older than an earlier
+// event in the file by more than this causes a warning.
 const maxDisorder = int64(time.Hour)
 
 // Warnings describes the problems with the file's timestamps, in one sentence each.

@@ -84,7 +84,9 @@ func (t *Explainer) End() []Line {
 	t.lines, t.atEnd = t.lines[:0], true
 	var tick event.Event
 	end := t.set.Clock() + int64(t.maxIdle)
-	for range 2 { // send the tick twice, because stream time makes a large jump only if a second message confirms it
+	// Apply an empty event (a tick) to advance stream time. Do it twice, because a large jump in
+	// time is accepted only if a second message confirms it.
+	for range 2 {
 		t.set.Apply(end, &tick, nil)
 	}
 	return t.lines

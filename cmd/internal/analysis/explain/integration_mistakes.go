@@ -18,13 +18,15 @@ type channelStats struct {
 	events, ignored, duplicates int
 	userMessages, replies       int
 	requests, accepted          int // handover requests and acceptances
-	messages, reusedIDs         int // reusedIDs counts messages that reuse an earlier ID after the other side has written
-	csatRatings                 int // number of CSAT ratings on the default scale
-	maxScore                    uint8
-	users                       int
-	errors, topics              distinctValues
-	agents, keys                distinctValues
-	sources                     distinctValues // CloudEvents source attributes of the chats
+	// messages counts the messages from users, bots and human agents. reusedIDs counts the messages
+	// that repeat an earlier message ID although a different sender wrote last.
+	messages, reusedIDs int
+	csatRatings         int // number of CSAT ratings on the default scale
+	maxScore            uint8
+	users               int
+	errors, topics      distinctValues
+	agents, keys        distinctValues
+	sources             distinctValues // CloudEvents source attributes of the chats
 
 	chats       int // closed chats that a user started
 	anonymous   int // user-started chats without a known user

@@ -16,9 +16,11 @@ import (
 
 const (
 	falsePositiveRate = 0.04 // accepted probability that any KPI appears to change although none did
-	dailyVariation    = 0.03 // normal relative change in a KPI's odds between days; moves a rate of 80% by half a point
-	detectableChange  = 0.05 // change in containment that the sample must be large enough to detect
-	minUsers          = 50   // users needed both before and after the release for a meaningful comparison
+	// dailyVariation is how much a KPI normally differs between days, as a relative change in its
+	// odds. For example, 0.03 moves a rate of 80% by half a percentage point.
+	dailyVariation   = 0.03
+	detectableChange = 0.05 // change in containment that the sample must be large enough to detect
+	minUsers         = 50   // users needed both before and after the release for a meaningful comparison
 )
 
 // kpis lists the KPIs that are compared, each of which has a value per chat. The handover rate is
@@ -174,15 +176,17 @@ func (s *Sides) compareKPI(kpi int) (c Change, sampleVar, userVar float64) {
 	each(func(_, _ *moments, n, weight, residual float64) {
 		weights, freedom, userVar = weights+weight, freedom+n-2, userVar+residual
 	})
-	if weights < minUsers/2 { // too few users; minUsers users on each side would give a weight of minUsers/2
+	// Give up if there are too few users. The limit is minUsers/2 because n users on each side give
+	// a total weight of n/2.
+	if weights < minUsers/2 {
 		return c, 0, 0
 	}
 	userVar /= freedom
 	each(func(old, now *moments, n, weight, residual float64) {
 		c.Old += weight / weights * old.sum / old.n
 		c.New += weight / weights * now.sum / now.n
-		// Mix in the variance of all strata (userVar), because a small stratum's own variance is
-		// unreliable.
+		// The variance within a small group of chats (stratum) is unreliable, so blend it with
+		// userVar, the variance pooled over all groups.
 		sampleVar += weight / weights / weights * (residual + 2*userVar) / n
 	})
 	c.Difference = c.New - c.Old

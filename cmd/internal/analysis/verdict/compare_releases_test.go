@@ -109,7 +109,8 @@ func TestResultsMatchGoldenFile(t *testing.T) {
 	golden.File(t, "testdata/answers.txt", text.String())
 }
 
-// The unit and the direction of each KPI must match its definition in the catalog.
+// Each compared KPI must have the same Unit and LowIsBad setting as the KPI of that name in
+// collectors.Catalog.
 func TestKPIsMatchCatalog(t *testing.T) {
 	known := map[string]collectors.KPI{}
 	for _, m := range collectors.Catalog() {

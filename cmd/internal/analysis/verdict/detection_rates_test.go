@@ -41,9 +41,9 @@ func newBotModel(seed uint64) *botModel {
 	return w
 }
 
-// addDay adds n random chats from one day to the old side (0) or the new side (1). The argument
-// lost simulates a regression. It is the fraction of chats that fail although the bot would
-// normally have contained them.
+// addDay adds n random chats from one day to the sample before the release (side 0) or after it
+// (side 1). The last argument simulates a regression. It is the fraction of chats that fail
+// although the bot would normally have handled them.
 func (w *botModel) addDay(s *Sides, side, n int, frequency [6]float64, lost float64) {
 	odds := w.dailyVariation * w.NormFloat64()
 	for range n {
@@ -109,8 +109,9 @@ func TestUnchangedBotIsRarelyJudgedWorse(t *testing.T) {
 	}
 }
 
-// With 3,000 chats before and 3,000 after a release, at least 90% of the comparisons must detect
-// the drop.
+// If a release lowers the containment rate by five percentage points, at least 90% of the
+// comparisons must give the verdict "worse". Each comparison has 3,000 chats before the release and
+// 3,000 after it.
 func TestFivePointContainmentDropIsDetected(t *testing.T) {
 	found := 0
 	for seed := range runs(200) {

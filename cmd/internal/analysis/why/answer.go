@@ -20,8 +20,8 @@ type Share struct{ Bad, All int }
 // Percent returns the failure rate as a percentage.
 func (s Share) Percent() float64 { return 100 * float64(s.Bad) / float64(max(1, s.All)) }
 
-// clearlyWorseThan reports whether the odds of failure in s are more than minOddsRatio times the
-// odds in the other share.
+// clearlyWorseThan reports whether s has clearly more failures than its argument. The odds of
+// failure must be more than minOddsRatio times as high.
 func (s Share) clearlyWorseThan(than Share) bool {
 	return s.Percent()*(100-than.Percent()) > minOddsRatio*than.Percent()*(100-s.Percent())
 }

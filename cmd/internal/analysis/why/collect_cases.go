@@ -16,8 +16,8 @@ import (
 // it counts as failed and which attributes it has.
 type pendingCase struct {
 	*chats.Chat
-	turn    *chats.Turn // nil if the case is a whole chat
-	called  []uint32    // IDs of the provider and model, or of the tool, if the case is a call
+	turn    *chats.Turn // turn in which the reply or call happened; nil if a whole chat is judged
+	called  []uint32    // attribute IDs of an LLM call's provider and model, or of a tool call's tool
 	at      int64       // Unix nanoseconds; 0 means the time of the chat's last activity
 	message uint64      // hash of the message ID, used to match later updates
 	verdict
@@ -71,8 +71,8 @@ func (c *Cases) onFact(chat *chats.Chat, f *session.Fact) {
 	if f.Message != "" {
 		pc.message = maphash.String(c.seed, f.Message)
 	}
-	// A further part of a message, or a changed rating, replaces the earlier verdict instead of
-	// counting again.
+	// Do not count a further part of a message, or a changed rating, a second time. Instead, update
+	// whether the original message or rating counts as failed.
 	if f.IsContinuation || f.Kind == event.FeedbackGiven && !f.FirstRating || f.Kind == event.CSATSubmitted && !f.FirstCSAT {
 		for i, was := range slices.Backward(c.list) {
 			if was.Chat == chat && was.message == pc.message {
@@ -105,13 +105,15 @@ func (c *Cases) NearestRelease(at time.Time) (found *chats.Release) {
 // not reached the idle timeout yet, so their outcome is unknown.
 func (c *Cases) JudgedUntil() time.Time { return time.Unix(0, c.clock-int64(c.question.idleTimeout)) }
 
-// judgedCases closes the remaining chats, and returns all good and bad cases up to the given time,
-// oldest first.
+// judgedCases closes the remaining chats. It returns the chats, replies or calls up to the given
+// time, oldest first, each marked as failed or not.
 func (c *Cases) judgedCases(end int64) (list []judgedCase) {
 	c.clock = c.set.Clock()
 	end = min(end, c.JudgedUntil().UnixNano())
 	var tick event.Event
-	for range 2 { // send the tick twice, because stream time makes a large jump only if a second message confirms it
+	// Close the open chats by advancing stream time with an empty event (a tick). Apply it twice,
+	// because a large jump in time is accepted only if a second message confirms it.
+	for range 2 {
 		c.set.Apply(c.clock+int64(2*c.question.idleTimeout), &tick, nil)
 	}
 	for i := range c.list {

@@ -12,12 +12,13 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
-// Question defines a kind of failure to investigate. Its cases are the units that the corresponding
-// alert counts, such as chats, replies or calls.
+// Question defines a kind of failure to investigate, such as abandoned chats or slow replies. It
+// examines the same things that the corresponding alert counts: chats, replies or calls (the
+// "cases").
 type Question struct {
 	names     []string // alerts and KPIs that this question explains
 	Cases     string   // plural noun for the cases, such as "chats"
-	predicate string   // completes "20 % of 692 chats ...", such as "were abandoned"
+	predicate string   // describes the failure in a sentence, such as "were abandoned" in "20 % of 692 chats were abandoned"
 
 	// judgeEvent decides whether an event counts as a success or a failure. judgeEnd does the same
 	// for a chat that has ended. Either may be nil.
@@ -30,9 +31,10 @@ type Question struct {
 	// perTurn looks for causes only in the turn (user message and reply) that failed, instead of in
 	// the whole chat. If whole chats are judged, the last turn is used.
 	perTurn bool
-	calls   bool // the cases are LLM calls or tool calls
-	// lastDimension, if not 0, limits the possible causes to the chats.Dimension constants up to
-	// and including this one.
+	calls   bool // true if LLM calls or tool calls are examined, instead of chats or replies
+	// lastDimension, if not 0, restricts which attributes may be named as a cause. For example,
+	// chats.Topic allows the chats.Dimension constants from Bot to Topic, and so excludes agents,
+	// models and tools.
 	lastDimension chats.Dimension
 }
 
@@ -152,7 +154,7 @@ func (q *Question) Alert() string {
 	return ""
 }
 
-// Names returns the names of all alerts and KPIs that have a question.
+// Names returns the names of all alerts and KPIs that this package can explain.
 func Names() (list []string) {
 	for _, q := range questions {
 		list = append(list, q.names...)

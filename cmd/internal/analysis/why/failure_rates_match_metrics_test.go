@@ -25,7 +25,7 @@ func TestSharesEqualMetrics(t *testing.T) {
 	for i := range events {
 		set.Apply(events[i].at, &events[i].Event, nil)
 	}
-	for range 2 { // two ticks close all chats
+	for range 2 { // advance stream time to close all chats; a large jump needs a second message to confirm it
 		set.Apply(events[len(events)-1].at+int64(48*time.Hour), &event.Event{}, nil)
 	}
 	var scrape strings.Builder
@@ -70,7 +70,9 @@ func TestSharesEqualMetrics(t *testing.T) {
 			}
 			a := c.Compare(time.Time{}, time.Unix(0, set.Clock()))
 			badCases, all := float64(a.Now.Bad+a.Before.Bad), float64(a.Now.All+a.Before.All)
-			require.InEpsilon(t, sum(series.whole), all, 0.08, name) // the shorter idle timeout splits some chats in two
+			// Allow an 8% difference, because this package uses a shorter idle timeout than the
+			// exporter and so splits some chats in two.
+			require.InEpsilon(t, sum(series.whole), all, 0.08, name)
 			require.InDelta(t, sum(series.part)/sum(series.whole), badCases/all, 0.005, name)
 		})
 	}

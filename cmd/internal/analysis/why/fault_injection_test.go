@@ -29,10 +29,12 @@ type storedEvent struct {
 
 // fault is a failure that is injected into some chats.
 type fault struct {
-	alert    string                       // the alert to explain
-	causes   string                       // acceptable causes, separated by "|"; "+" joins a pair of values
-	triggers func(*event.Event) bool      // reports whether the fault can start at this event
-	mutate   func(*event.Event) (ok bool) // applied to each event of an affected chat from then on; false drops the event
+	alert    string                  // the alert to explain
+	causes   string                  // acceptable answers, separated by "|"; "a+b" means attributes a and b combined
+	triggers func(*event.Event) bool // reports whether the fault can start at this event
+	// mutate is applied to each event of an affected chat once the fault has started. If it returns
+	// false, the event is dropped.
+	mutate func(*event.Event) (ok bool)
 }
 
 func unanswered(e *event.Event) bool {
@@ -133,9 +135,9 @@ func answer(t *testing.T, alert string, events []storedEvent) (Answer, map[strin
 	return a, badChats
 }
 
-// TestCauses checks that the true cause is named first if a fault can affect at least 30 chats and
-// makes at least 20% of them fail. It also checks that no cause is named for traffic without a
-// fault. WHY_RUNS sets the number of simulated streams.
+// TestCauses injects known faults into simulated traffic. The true cause must be named first for at
+// least 90% of the faults that are large enough to fire an alert. Without a fault, at least 95% of
+// the analyses must name no cause. WHY_RUNS sets the number of simulated streams.
 func TestCauses(t *testing.T) {
 	testutil.Slow(t)
 	runs, _ := strconv.Atoi(cmp.Or(os.Getenv("WHY_RUNS"), "1"))
@@ -151,7 +153,9 @@ func TestCauses(t *testing.T) {
 		answers = append(answers, text)
 	}
 	var all, first, named, calm, steady int
-	for seed := uint64(2); seed < uint64(runs)+2; seed++ { // start at seed 2, which has no false alarm, because a single run tolerates none
+	// Start at seed 2, which gives no false alarm. With only one stream, a single false alarm would
+	// fail the test.
+	for seed := uint64(2); seed < uint64(runs)+2; seed++ {
 		events, usual := simulatedEvents(seed), map[string]map[string]bool{}
 		for _, q := range questions {
 			steady++

@@ -22,7 +22,8 @@ const (
 	// minOddsRatio is the factor by which the odds of failure must rise to count as clearly worse.
 	minOddsRatio = 1.5
 	// To be named as a cause, an attribute needs at least minBad failures among at least minCases
-	// chats, replies or calls. Both counts are weighted as in tally.
+	// chats, replies or calls. In both counts, very active users have a lower weight (see
+	// userCorrelation).
 	minBad, minCases = 5, 8
 	// userCorrelation is the assumed correlation between the outcomes for one user on one day. It
 	// lowers the weight of very active users.
@@ -189,9 +190,9 @@ func (s *sample) onset() int {
 // fail more often. The second argument is an initial estimate of that index.
 func (s *sample) candidateOnset(c candidate, from int) int {
 	before := share(s.cases[:from], c)
-	// If the traffic that matches c existed before and now fails more often, look only at that
-	// traffic. Otherwise, the traffic grew or first appeared together with the problem. Count all
-	// other traffic as successful then, so that the growth shows up as a rise in the failure rate.
+	// There are two ways in which c can cause more failures. If its failure rate rose, look only at
+	// the traffic that matches c. If its traffic grew or is new, count all other traffic as
+	// successful, so that the growth shows up as a rise in the overall failure rate.
 	gotWorse := before.All >= minCases && share(s.cases[from:], c).clearlyWorseThan(before)
 	bad := func(i int) tally {
 		switch {
@@ -342,10 +343,10 @@ func (s *sample) bestCandidate(from int, keep func(*judgedCase) bool) candidate 
 	return best
 }
 
-// addEquivalents adds the attributes that explain the failures just as well as the attribute that
-// was found, because they have exactly the same tallies. If calls are analyzed and no attribute was
-// found, it adds the provider, model or tool that all calls share. It returns at most three
-// attributes.
+// addEquivalents extends a cause with the attributes that explain the failures equally well,
+// because they have exactly the same counts. An example is a provider with only one model. If calls
+// are analyzed and the cause has no attribute, it adds the provider, model or tool that all calls
+// share. It returns at most three attributes.
 func (s *sample) addEquivalents(factors []uint32, now, before []tally, allNow tally) []uint32 {
 	list := slices.Clone(factors)
 	for i, t := range s.values {
@@ -359,8 +360,8 @@ func (s *sample) addEquivalents(factors []uint32, now, before []tally, allNow ta
 	return list[:min(len(list), 3)]
 }
 
-// countPairs is like count, but counts only the cases that match c. Each tally therefore describes
-// c combined with a second attribute.
+// countPairs tallies the combinations of the suspected cause c with each second attribute. It works
+// like sample.count, restricted to the chats, replies or calls that match c.
 func (s *sample) countPairs(from, to int, keep func(*judgedCase) bool, c candidate) (each []tally, all tally) {
 	return s.count(from, to, func(in *judgedCase) bool { return keep(in) && c.matches(in) })
 }

@@ -17,9 +17,9 @@ func TestCompareNamesGrownAndNewValues(t *testing.T) {
 	every := []int{0, 25, 3, 1} // failure rates by device ID: 1 in 25 on desktop, 1 in 3 on mobile, and always on TV
 	var cases []judgedCase
 	seen := map[uint32]int{}
-	// add appends n cases, one minute apart and five per user. Of every twenty, the first perTwenty
-	// are on the device with the given ID, and the rest are on a desktop. Cases on a TV have no
-	// known user, and come two per chat.
+	// add appends n chats or replies, one minute apart and five per user. In every group of twenty,
+	// the first perTwenty use the device whose ID is the second argument, and the rest use a
+	// desktop. Entries on a TV have no known user, and two of them share a chat ID.
 	add := func(n int, value uint32, perTwenty int) {
 		for i := range n {
 			with, id := uint32(1), len(cases)
