@@ -11,8 +11,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
-// The number of remembered agent names is limited. A rating for an agent beyond the limit is
-// counted under __other__, and so is a rating for an agent that is literally named __other__.
+// At most 65,536 agent names are remembered. A rating for any further agent must be counted with
+// agent="__other__". The same goes for an agent whose real name is "__other__".
 func TestRatingsBeyondAgentLimitCountAsOther(t *testing.T) {
 	testutil.Slow(t)
 	s := New(Defaults())

@@ -93,8 +93,8 @@ func newChats(d deps) *Module {
 	return &Module{
 		Name: "chats", Title: "Chats",
 		families: []metric.Family{started, ended, outcomes, recontact, open, duration, messages, response, fallbacks, proactive},
-		// Subscribe to all chat events, because any of them may identify the user and so reveal
-		// that the chat is a repeat contact.
+		// Subscribe to every event kind that belongs to a chat. Any of these events may identify
+		// the user, which is needed to detect that the user came back soon after an earlier chat.
 		kinds: slices.DeleteFunc(event.Kinds(), func(k event.Kind) bool { return k.Has(event.Standalone) }),
 		count: func(f *session.Fact) {
 			for i := range f.Closed {

@@ -14,7 +14,7 @@ import (
 // All released versions (1, 3 and 4) can still be read.
 const (
 	moduleVersion      = 4
-	namedLabelsVersion = 4 // first version that saves enum labels by name
+	namedLabelsVersion = 4 // first checkpoint version that stores label names along with the counts
 )
 
 // StateVersion identifies the checkpoint encoding. Two builds with the same StateVersion produce
@@ -23,9 +23,9 @@ const StateVersion = moduleVersion<<16 | session.StateVersion
 
 const pairsSection = "pairs"
 
-// optionalSections lists, by section name, the metrics that are saved in a checkpoint section of
-// their own. Checkpoints from older releases lack these sections. A replica that was upgraded from
-// an older checkpoint may therefore have different values for these metrics than other replicas.
+// optionalSections maps the name of a checkpoint section to the one metric that it stores. These
+// metrics were added later, so older checkpoints lack their sections. A replica that was upgraded
+// from such a checkpoint may therefore disagree with other replicas on these metrics.
 var optionalSections = map[string]*metric.Def{
 	"last_event": LastEvent, "llm_month_cost": LLMMonthCost, "llm_unpriced_calls": LLMUnpricedCalls,
 }
@@ -47,7 +47,8 @@ func (s *Set) Sections() []codec.Section {
 	return append(s.smallSections(), s.sessions.Sections()...)
 }
 
-// smallSections returns all sections except the session state, which holds the large tables.
+// smallSections returns the checkpoint sections for the metrics and the bot and channel names. It
+// leaves out the large tables of package session, such as users and open chats.
 func (s *Set) smallSections() []codec.Section {
 	pairs := codec.NewWriter(nil)
 	s.pairs.Save(pairs)

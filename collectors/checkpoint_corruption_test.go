@@ -63,8 +63,8 @@ func tryRestore(t *testing.T, saved []RawSection, stored int64, rest [][]byte) e
 	return err
 }
 
-// FuzzRestore replaces a few bytes in one section. A whole section would be too long an input for
-// the fuzzer to minimize.
+// FuzzRestore checks that Restore copes with corrupt checkpoints. The fuzz input is a small edit to
+// one valid section, because a whole section would be too long for the fuzzer to minimize.
 func FuzzRestore(f *testing.F) {
 	saved, stored, rest := checkpoint()
 	for i := range saved {

@@ -55,9 +55,9 @@ func requireSameSections(t require.TestingT, want, have []RawSection) {
 	}
 }
 
-// Restarting from a checkpoint must not change the result of any module's example events. The test
-// tries a single restart at every possible position, and also one run that restarts after every
-// event.
+// Restarting from a checkpoint must not change the metrics computed from the example events in
+// testdata. The test tries a single restart before each event in turn. It also tries a run that
+// restarts after every event.
 func TestRestartsDoNotChangeExamples(t *testing.T) {
 	testutil.Slow(t)
 	for _, c := range Catalog() {

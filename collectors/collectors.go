@@ -25,10 +25,13 @@ type Module struct {
 	KPIs      []KPI // KPIs for reports and dashboards, in display order
 	Headlines []KPI // the module's most important KPIs
 
-	families []metric.Family     // the module's metrics with their values; Defs is derived from this list
-	kinds    []event.Kind        // event kinds that are passed to count, which is also called whenever a chat closes or a day ends
-	field    string              // event field that the module needs, such as "data.topic"; empty if it only needs event kinds
-	count    func(*session.Fact) // updates the metrics for one event; must not retain its argument, which is reused
+	families []metric.Family // the module's metrics with their values; Defs is derived from this list
+	kinds    []event.Kind    // event kinds for which the count function is called
+	field    string          // event field that the module needs, such as "data.topic"; empty if it only needs event kinds
+	// count updates the module's metrics. It is called for the event kinds listed above, and also
+	// when chats close or daily message counts are reported. It must not retain its argument, which
+	// is reused.
+	count func(*session.Fact)
 }
 
 // Needs returns what a bot must send for the module to have data. The result is either a list of
@@ -70,7 +73,7 @@ func modules(d deps) []*Module {
 type deps struct {
 	cfg      Config
 	pairs    *metric.Pairs
-	sessions *session.State // read-only for modules
+	sessions *session.State // shared user and chat state, which modules must not modify
 	overflow *metric.SparseCounterVec
 	stream   streamCounters
 }

@@ -52,7 +52,7 @@ func (c Config) Validate() error {
 	invalid := func(format string, args ...any) { errs = append(errs, fmt.Errorf(format, args...)) }
 	for _, v := range []struct {
 		name           string
-		n, least, most int // most is 0 if there is no upper bound
+		n, least, most int // the setting's value and its bounds; an upper bound of 0 means unlimited
 	}{
 		{"limits.bots", c.MaxBots, 1, 2000},
 		{"limits.channels", c.MaxChannels, 1, 30},
@@ -85,7 +85,7 @@ func (c Config) Validate() error {
 		name  string
 		d     time.Duration
 		least time.Duration
-		unit  time.Duration // d must be a multiple of unit
+		unit  time.Duration // the setting's value must be a multiple of this duration
 	}{
 		{"chats.idle_timeout", s.IdleTimeout, 1, 1},
 		{"chats.operator_timeout", s.OperatorTimeout, 1, 1},

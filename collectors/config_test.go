@@ -140,7 +140,9 @@ func TestValidateChecksListsAndTimeZone(t *testing.T) {
 	}
 }
 
-// Every numeric or duration setting has a lower bound, and violating it produces exactly one error.
+// Validate must reject -1 in each integer or duration field of Config and session.Config, with
+// exactly one error. It must also reject 0, except in four fields. Lists and maps are not checked
+// here.
 func TestEverySettingHasABound(t *testing.T) {
 	for _, in := range []func(*Config) reflect.Value{
 		func(c *Config) reflect.Value { return reflect.ValueOf(c).Elem() },

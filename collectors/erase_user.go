@@ -7,10 +7,10 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
-// Eraser returns a function that removes all data about one user of a bot on the given channels.
-// Totals are not affected. Pass the bot and channel names as they appear in events, even if their
-// labels show "__other__". The Set must not be modified in any other way while the function is in
-// use.
+// Eraser returns a function that removes the records that identify one user of a bot on the given
+// channels. Counters and histograms keep their values, but gauges of distinct users may fall. Pass
+// the bot and channel names as they appear in events, even if their labels show "__other__". The
+// Set must not be modified in any other way while the function is in use.
 func (s *Set) Eraser() func(bot string, channels []string, user string) session.Erased {
 	sessions := s.sessions.Eraser()
 	return func(bot string, channels []string, user string) (e session.Erased) {
@@ -31,7 +31,8 @@ func (s *Set) Eraser() func(bot string, channels []string, user string) session.
 // did not normalize whitespace, so their state may contain the raw form.
 func spellings(name string) []string { return slices.Compact([]string{event.Normalize(name), name}) }
 
-// Rekey switches to a new key for hashing IDs. Totals are not affected. See [session.State.Rekey].
+// Rekey switches to a new key for hashing IDs. Counters and histograms keep their values, but all
+// known users are forgotten. See [session.State.Rekey].
 func (s *Set) Rekey(key [16]byte) { s.sessions.Rekey(key) }
 
 // Bots returns the bot names seen in events, and reports whether the list is complete. Names beyond

@@ -98,8 +98,8 @@ func TestEraseRemovesUsersAndKeepsTotals(t *testing.T) {
 	})
 }
 
-// If a user does not return, the metrics are the same whether the user is erased immediately or
-// later.
+// The final metrics must be the same whether a user is erased in the middle of the stream or at its
+// end. This only holds for a user who has no open chat and sends no further events.
 func TestTimeOfErasureDoesNotAffectMetrics(t *testing.T) {
 	testutil.Slow(t)
 	rapid.Check(t, func(t *rapid.T) {

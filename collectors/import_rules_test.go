@@ -91,8 +91,9 @@ var allowedExternal = map[string][]string{
 }
 
 // impure lists the standard packages that code under collectors/ must not import, because they read
-// a clock, synchronize goroutines, generate random numbers or do I/O. net/url is exempt because it
-// only parses. Package time is allowed, except for the names in impureTime.
+// a clock, synchronize goroutines, generate random numbers or do I/O. Subpackages are forbidden
+// too, except for net/url, which only parses. Package time is allowed, except for the names in
+// impureTime.
 var impure = []string{
 	"context", "crypto/rand", "io/fs", "io/ioutil", "log", "math/rand", "net", "os", "plugin", "runtime", "sync", "syscall", "testing",
 }

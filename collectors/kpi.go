@@ -21,10 +21,10 @@ type KPI struct {
 	LowIsBad    bool  // whether low values are bad, rather than high values
 	Primary     bool  // whether this is one of the main KPIs that reports show first
 
-	// MissingIsZero makes a ratio show 0 instead of no data if the numerator's series does not exist yet.
-	// Set it if the numerator is a subset of the denominator and has free-form labels, such as
-	// failed calls among all calls. A series with free-form labels only appears with its first
-	// increment.
+	// MissingIsZero makes a ratio show 0 instead of "no data" while the numerator's series does not
+	// exist. Set it for ratios such as failed calls among all calls, where the numerator's series
+	// is only created by the first failure. This applies to metrics with free-form labels, whose
+	// values are not known in advance.
 	MissingIsZero bool
 	// Bounds holds the minimum and maximum to which the KPI's value is clamped. A KPI based on
 	// ratings needs them, because a user who changes a rating from before the queried period could
@@ -36,8 +36,8 @@ type KPI struct {
 	FormatValue func(value string) string
 }
 
-// FreeForm reports whether GroupBy contains a free-form label, in which case the number of groups
-// is not fixed.
+// FreeForm reports whether the KPI is grouped by a label that can take arbitrary values, such as a
+// model name. If so, the number of groups is not known in advance.
 func (k KPI) FreeForm() bool {
 	return slices.ContainsFunc(k.GroupBy, func(l metric.Label) bool { return l.Values == nil })
 }
@@ -61,8 +61,8 @@ func (k KPI) ItemName(values []string) string {
 	return strings.Join(list, ", ")
 }
 
-// AtEnd reports whether the KPI is a snapshot at the end of a period, rather than a total over the
-// period.
+// AtEnd reports whether the KPI is a gauge reading taken at the end of the queried period, such as
+// the number of open chats. Other KPIs accumulate over the whole period.
 func (k KPI) AtEnd() bool {
 	first := k.Numerator.Series[0]
 	return first.Metric.Type == metric.TypeGauge && first.Read != ReadChange
@@ -101,8 +101,9 @@ type Series struct {
 	Minus  bool    // whether the term is subtracted
 	UpTo   float64 // if set, ReadCount only counts the observations up to this histogram bucket bound
 
-	// Legacy is a fallback for periods before this gauge was introduced. Reports then query these
-	// older counters instead. The counters only include first ratings, so they miss later changes.
+	// Legacy lists the counters that reports query instead of Metric for periods before Metric was
+	// introduced. It is set for the gauges of ratings. The counters only include first ratings, so
+	// they miss later changes.
 	Legacy []Series
 }
 
@@ -172,7 +173,8 @@ func (c Count) match(label string, not bool, values []any) Count {
 	return c
 }
 
-// withLegacy sets [Series.Legacy] to the counters that were used before the gauge existed.
+// withLegacy returns a copy of c that falls back to the given counters for periods before its gauge
+// was introduced. See [Series.Legacy].
 func (c Count) withLegacy(legacy Count) Count {
 	c.Series = slices.Clone(c.Series)
 	c.Series[0].Legacy = legacy.Series

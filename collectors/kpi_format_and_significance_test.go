@@ -15,16 +15,18 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// unlistedKPIs holds the KPIs that a module defines but does not list in KPIs or Headlines.
+// unlistedKPIs holds, by module name, the KPIs that appear in neither Module.KPIs nor
+// Module.Headlines. Listing them here gets them checked by the golden tests too.
 var unlistedKPIs = map[string][]KPI{
 	"messages": {MessagesOfUserPerDay}, "chats": {ChatsWithoutRecontact}, "engagement": {ShareOfNewUsers, TotalUsers},
 	"feedback": {Reviewable, RatedShare, NegativeShare}, "satisfaction": {SurveysShown}, "stream": {RejectedEvents, DelayOfEvents},
 }
 
 // formatKPIs renders a module's KPIs as text for the golden file kpis.txt. Each line shows one
-// KPI's value, or its numerator and denominator, after the last event. Rolling windows use the 1d
-// window. Headline KPIs start with "!". If a KPI has [Series.Legacy] counters, their value follows
-// "at first". Unlike in reports and dashboards, negative differences are not clamped to 0.
+// KPI's value after the last event, or its numerator and denominator. Headline KPIs start with "!".
+// The value of a KPI's [Series.Legacy] counters is printed after the words "at first". Distinct
+// users are counted over the 1d window. Unlike in reports and dashboards, negative differences are
+// not clamped to 0.
 func formatKPIs(s *Set, m *Module) string {
 	var out strings.Builder
 	fmt.Fprintf(&out, "%s, filled by %s, shown in %s\n", m.Title, strings.Join(m.Needs(), " "), m.Dashboard)

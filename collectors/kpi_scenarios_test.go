@@ -48,8 +48,8 @@ func TestDefinitionCasesGiveExpectedMetrics(t *testing.T) {
 	}
 }
 
-// total sums the series that match id, which is a metric name with optional label filters, such as
-// `bot_messages_total{sender="user"`.
+// total sums the series that match id, which is a metric name with optional label filters. The
+// closing brace is left out, as in `bot_messages_total{sender="user"`.
 func total(series map[string]float64, id string) (sum float64) {
 	name, labels, _ := strings.Cut(id, "{")
 	for full, v := range series {

@@ -175,8 +175,9 @@ func TestShrinkFindsMinimalInput(t *testing.T) {
 	assert.Empty(t, reference.Shrink(list, func([]int) bool { return true }))
 }
 
-// A stored time more than a day ahead may be a clock error. It only advances stream time if the
-// event's own time agrees with it, or if the previous message jumped too.
+// If a message's NATS timestamp is more than a day after the latest one so far, the server's clock
+// may be wrong. The jump must only be accepted if the event's own time agrees with it, or if the
+// previous message also jumped and was not accepted.
 func TestTimeJumpsNeedConfirmation(t *testing.T) {
 	const jump = 25 * hour
 	tests := map[string]struct {

@@ -85,7 +85,7 @@ func hasOnlyEnumLabels(d *metric.Def) bool {
 func TestLabelLimitsMatchDefaultSettings(t *testing.T) {
 	c := Defaults()
 	require.NoError(t, c.Validate())
-	limits := map[string][]int{ // allowed limits by label name; two different labels are named evaluator
+	limits := map[string][]int{ // default limits by label name; "evaluator" has two because two metrics limit it separately
 		"bot": {c.MaxBots}, "channel": {c.MaxChannels}, "device": {c.Session.MaxDevices}, "browser": {c.Session.MaxBrowsers},
 		"title": {c.MaxClicks}, "destination": {c.MaxClicks}, "agent": {c.MaxAgents}, "event": {c.MaxCustom}, "topic": {c.MaxTopics},
 		"tool": {c.MaxTools}, "error": {c.MaxErrors}, "provider": {c.MaxModels}, "model": {c.MaxModels}, "currency": {c.MaxCurrencies},
@@ -102,8 +102,8 @@ func TestLabelLimitsMatchDefaultSettings(t *testing.T) {
 	}
 }
 
-// unitless matches the names of histograms that measure a count or a score. All other histograms
-// must use a base unit.
+// unitless matches the names of histograms that measure a count or a score. The names of all other
+// histograms must end in _seconds.
 var unitless = regexp.MustCompile("_(messages|score)$")
 
 // The naming conventions apply to the KPI metrics and also to the exporter's and the receiver's own

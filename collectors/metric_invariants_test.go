@@ -59,8 +59,9 @@ func TestMetricsAreConsistentWithEachOther(t *testing.T) {
 	}
 }
 
-// The random streams must exercise every value of every enum label. A series that always stays 0
-// would match the reference implementation without testing anything.
+// The random streams must make the series that the reference implementation computes non-zero,
+// apart from a few metrics that are skipped below. A series that stays 0 in both implementations
+// would match without testing anything.
 func TestGeneratedStreamsCoverAllSeries(t *testing.T) {
 	testutil.Slow(t)
 	sums := map[string]float64{}

@@ -16,8 +16,9 @@ import (
 // regenerating the dashboards and rules.
 var deleteChecks = [][]string{{"vet", "./..."}, {"run", "./cmd/bot-dashboards", "generate", "--out", "deploy"}, {"test", "-short", "./collectors/...", "./dashboards", "./dashboards/promql"}}
 
-// These files register every KPI module, so the test must remove the deleted module from them. The
-// files in moduleLists have one line per module, and the files in moduleTables have one block.
+// Each KPI module is registered in these files, so TestDelete must edit them when it deletes a
+// module. It removes one line from each file in moduleLists, and one block of lines from each file
+// in moduleTables.
 var (
 	moduleLists  = []string{"collectors/collectors.go", "dashboards/dashboards.go"}
 	moduleTables = []string{"dashboards/rules/kpi_alerts.go", "dashboards/rules/recording_rules.go"}

@@ -17,7 +17,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/reference"
 )
 
-// replayWithChanges applies lines, and switches to the settings changes[i] before line i.
+// replayWithChanges applies NDJSON lines and changes the settings along the way. The map argument
+// gives, by line index, the settings to switch to before that line.
 func replayWithChanges(cfg Config, lines [][]byte, changes map[int]Config) *replayer {
 	f := newReplayer(cfg)
 	for i, line := range lines {
@@ -55,8 +56,8 @@ func TestNewWindowsIncludeEarlierUsers(t *testing.T) {
 	})
 }
 
-// Every user message is counted in exactly one day, although a time zone change can make that day
-// shorter or longer.
+// Changing the time zone makes the current day shorter or longer. The histogram of messages per
+// user and day must still count each user message exactly once.
 func TestTimeZoneChangeLosesNoMessages(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		cfg, lines := someStream(t)
@@ -153,8 +154,9 @@ func sumOverPairs(s *Set) map[string]float64 {
 	return sum
 }
 
-// A user who was counted under __other__ moves to the bot's own label when the limit is raised, and
-// is counted only once.
+// Raising the limits on bots and channels moves users from "__other__" to their real labels. The
+// totals across all bots and channels must be the same as if the limits had been high from the
+// start.
 func TestRaisingBotLimitKeepsTotals(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		cfg, lines := someStream(t)
@@ -172,8 +174,9 @@ func TestRaisingBotLimitKeepsTotals(t *testing.T) {
 	})
 }
 
-// A user who was first seen in a very old event expires almost at once. The day's message counts
-// must stay correct if, on the same day, a raised limit moves the user's bot out of "__other__".
+// The daily message counts must stay correct when two things happen on the same day. First, a
+// user's record expires, because the user's only event has a very old timestamp. Then a raised
+// limit moves the user's bot from "__other__" to its own label.
 func TestRaisingBotLimitHandlesExpiredUser(t *testing.T) {
 	few := Defaults()
 	few.MaxBots = 1

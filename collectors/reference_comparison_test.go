@@ -38,15 +38,16 @@ func referenceModes() []referenceMode {
 		{"hostile", reference.Stream, func(*Config) {}},
 		{"stories", reference.Stories, func(*Config) {}},
 		{"wide", reference.HighCardinalityStream, func(c *Config) { c.MaxAgents = 20 }},
-		// Few topics are allowed here, to test that topics claim their label values in the order in
-		// which chats close.
+		// This mode allows only two topics. It checks that the topics of the first chats to close
+		// get their own label values, and that later topics become "__other__".
 		{"few chats", reference.OrderedStories, func(c *Config) { c.Session.MaxChats, c.MaxTopics = 8, 2 }},
 		{"few ids", reference.Stories, func(c *Config) { c.Session.DedupMax = 20 }},
 		{"small limits, hostile", reference.Stream, smallLimits},
 		{"small limits", reference.Stories, smallLimits},
 		{"other times, hostile", reference.Stream, otherTimes},
-		// This mode needs OrderedStories. With tied deadlines after a time jump, it would be
-		// ambiguous which of a user's chats closed last.
+		// This mode uses the OrderedStories generator to avoid chats that time out at the same
+		// instant. With such ties, the two implementations could disagree on which of a user's
+		// chats closed last.
 		{"other times", reference.OrderedStories, otherTimes},
 		{"berlin", reference.Stories, func(c *Config) { c.Session.Location = berlin }},
 		{"kathmandu", reference.Stream, func(c *Config) { c.Session.Location, c.IncludeTest = kathmandu, true }},
@@ -101,8 +102,9 @@ func location(name string) *time.Location {
 	return l
 }
 
-// TestMatchesReference applies adversarial random streams and compares every series with the
-// reference implementation, which was written from the definitions alone.
+// TestMatchesReference applies adversarial random streams and compares the metrics with a simple
+// reference implementation, which was written from the metric definitions alone. Metrics that the
+// reference does not compute are skipped.
 func TestMatchesReference(t *testing.T) {
 	seeds := *referenceSeeds
 	if testing.Short() {
@@ -211,9 +213,9 @@ func applyMessages(t require.TestingT, messages []reference.Message, cfg Config,
 	return series(f.set, f.set.Clock())
 }
 
-// metricOf extracts the metric name from a series such as `name{label="value"}` into its second
-// group. For bot_label_overflow_total, it extracts the value of the "metric" label into its first
-// group instead.
+// metricOf finds the metric that a series such as `name{label="value"}` is about. Capture group 2
+// is normally the metric name, without a histogram suffix. A bot_label_overflow_total series is
+// about the metric named in its "metric" label, which is captured in group 1 instead.
 var metricOf = regexp.MustCompile(`^bot_label_overflow_total\{.*metric="(.*?)"|^(.*?)(?:_bucket|_sum|_count)?(?:\{|$)`)
 
 // referenceMetrics is the set of metrics that the reference implementation computes. The other

@@ -12,7 +12,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
-// flood returns events with many distinct values for every label.
+// flood returns events with many distinct bots, models, tools and other label values, in order to
+// exceed the series limit.
 func flood(from, to int) (list []event.Event) {
 	for i := from; i < to; i++ {
 		e := event.Event{

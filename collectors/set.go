@@ -18,7 +18,7 @@ type Set struct {
 	otherChan metric.Row
 	stream    streamCounters
 	modules   []*Module
-	byKind    [][]*Module // the modules that count each event kind; the entry for event.None lists all modules
+	byKind    [][]*Module // the modules that subscribe to each event kind; the entry for event.None lists all modules
 	families  []metric.Family
 	stateful  []metric.Stateful
 	onClock   func(next int64)    // optional; see OnClock
@@ -140,17 +140,18 @@ func (s *Set) count(f *session.Fact) {
 // AddLost records that n messages were removed from the stream before they were read.
 func (s *Set) AddLost(n uint64) { s.stream.lost.Add(0, n) }
 
-// OnClock registers f to be called just before stream time advances, with the new time as its
-// argument. At that point, all messages stored before the new time have been applied, and no later
-// messages. f may therefore read the metrics as of any time between [Set.Clock] and the new time.
+// OnClock registers f to be called just before stream time (see [Set.Clock]) advances, with the new
+// time as its argument. The message that advances the time has not been applied yet. f may
+// therefore read the metrics as of any time between the old and the new time.
 func (s *Set) OnClock(f func(next int64)) { s.onClock = f }
 
 // OnFact registers f to be called with each [session.Fact] after the modules have counted it. f
 // must not retain its argument, which is reused.
 func (s *Set) OnFact(f func(*session.Fact)) { s.onFact = f }
 
-// Clock returns the stream time, which is the latest stored time of any message so far, in Unix
-// nanoseconds. It is 0 before the first message.
+// Clock returns the stream time, which is the latest time at which NATS stored an applied message,
+// in Unix nanoseconds. Unconfirmed jumps of the NATS clock are ignored. It is 0 before the first
+// message.
 func (s *Set) Clock() int64 { return s.sessions.Clock() }
 
 // Families returns all metric families, ordered by module. The list does not change during the

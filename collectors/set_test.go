@@ -19,8 +19,9 @@ func TestEmptySetHasOnlyStreamCounters(t *testing.T) {
 	require.Zero(t, s.Clock())
 }
 
-// The first event of a bot and channel, of any kind, must create all series that have only enum
-// labels.
+// The first event of a bot and channel must create a series for every combination of enum label
+// values, whatever the event's kind. Metrics with a free-form label, such as a model name, must
+// stay empty.
 func TestFirstEventCreatesAllEnumSeries(t *testing.T) {
 	f := newReplayer(Defaults())
 	f.apply(eventAt("2026-03-02T09:00:00Z", "csat.offered", "c", ""))
@@ -72,8 +73,9 @@ func TestLastEventTimeSurvivesRestart(t *testing.T) {
 	}
 }
 
-// A counter's start time must be the stored time of its first message, even after a restart. Gauges
-// have no start time, except for the running totals of ratings, which are queried like counters.
+// A counter's start time must be the time at which NATS stored the message that created the series,
+// even after a restart. Gauges have no start time, except for the running totals of ratings, which
+// are queried like counters.
 func TestStartTimesSurviveRestart(t *testing.T) {
 	f := newReplayer(Defaults())
 	f.apply([]byte("no event, and no time"))
@@ -123,9 +125,9 @@ func TestReadingChangesNothing(t *testing.T) {
 	requireSameSections(t, before, encodeSections(f.set.Sections()))
 }
 
-// Restore must reject a missing, too new or overlong section with an error that names the section.
-// Optional sections and the sections of KPI modules may be missing, because an older release may
-// not have had them.
+// Restore must reject a section that is missing, has too new a version or has trailing bytes. The
+// error must name the section. Optional sections and the sections of KPI modules may be missing,
+// because an older release may not have had them.
 func TestRestoreRejectsInvalidSections(t *testing.T) {
 	saved, _, _ := checkpoint()
 	without := func(name string) []RawSection {

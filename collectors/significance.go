@@ -14,12 +14,12 @@ func (k KPI) Testable() bool {
 	return len(k.Denominator.Series) == 1 && (k.Unit == UnitRatio || k.Unit == UnitScore) && !k.Windowed()
 }
 
-// NoiseFactor returns the constant of the significance test. A difference between two periods with
-// sample sizes n1 and n2 is significant if its square exceeds NoiseFactor * (1/n1 + 1/n2) times the
-// variance term that [KPI.Significance] computes.
+// NoiseFactor returns the constant that sets how large a change must be for [KPI.Significance] to
+// consider it more than random noise. With sample sizes n1 and n2, the squared change must exceed
+// roughly NoiseFactor * (1/n1 + 1/n2) times the variance term in Significance.
 func (k KPI) NoiseFactor() float64 {
 	const threshold = 2.5               // standard deviations by which two periods must differ
-	factor := threshold * threshold / 4 // the variance term in Significance is four times the variance of one observation
+	factor := threshold * threshold / 4 // divide by 4 because the variance term in Significance is 4p(1-p), not p(1-p)
 	if k.Unit == UnitScore {
 		factor /= 2 // scores vary less than ratios, because few ratings are at the ends of the scale
 	}

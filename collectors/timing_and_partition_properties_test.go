@@ -39,9 +39,9 @@ func metricNames(is func(*metric.Def) bool) (names []string) {
 	return names
 }
 
-// isAgeGauge reports whether a metric is a gauge of elapsed time, such as the longest current wait.
-// Its values from several partitions of a stream cannot be added up, because the total is their
-// maximum.
+// isAgeGauge reports whether a metric is a gauge in seconds, such as the longest current wait or
+// the time of the last event. Such a gauge cannot be summed across the partitions of a stream,
+// because its overall value is the maximum.
 func isAgeGauge(d *metric.Def) bool {
 	return d.Type == metric.TypeGauge && strings.HasSuffix(d.Name, "_seconds")
 }
@@ -56,7 +56,8 @@ func hasAnyPrefix(id string, names []string) bool {
 	return slices.ContainsFunc(names, func(name string) bool { return strings.HasPrefix(id, name) })
 }
 
-// Delaying all messages by a constant must only affect the metrics that depend on the stored time.
+// Storing all messages later by the same delay must not change the metrics that are computed from
+// event times. The rolling windows of users must only move forward by that delay.
 func TestConstantDelayKeepsEventTimeMetrics(t *testing.T) {
 	rolling, arriving := metricNames(isWindowed), metricNames(dependsOnStoredTime)
 	for seed := range scaled[int64](8, 3) {
@@ -129,9 +130,9 @@ func TestBurstChangesNothing(t *testing.T) {
 	}
 }
 
-// TestPartitionsAddUp splits a stream into two partitions by user and restarts them periodically.
-// Their metrics, including the distinct users, must add up to the metrics of the whole stream and
-// match the reference implementation.
+// TestPartitionsAddUp splits a stream by user between two Sets, and restarts them periodically. The
+// sum of their metrics, including the distinct users, must equal the metrics of the whole stream
+// and match the reference implementation. Gauges in seconds cannot be summed, so they are skipped.
 func TestPartitionsAddUp(t *testing.T) {
 	for seed := range int64(5) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {

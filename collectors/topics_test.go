@@ -11,8 +11,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
-// The number of distinct topics in open chats is limited, and a topic's slot is freed when its
-// chats end. A chat whose topic exceeds the limit is counted under __other__.
+// The open chats can hold at most 65,534 distinct topics. A chat with any further topic must be
+// counted under "__other__". Ending chats must make room for new topics again.
 func TestChatsBeyondTopicLimitCountAsOther(t *testing.T) {
 	testutil.Slow(t)
 	cfg := Defaults()

@@ -95,8 +95,8 @@ func TestUserDeviceAndBrowserAreResolved(t *testing.T) {
 	}
 }
 
-// A visit starts at least 30 minutes after the user was last seen. The gap is measured in whole
-// minutes of event time.
+// Activity counts as a return visit if the user was last seen at least 30 minutes earlier. Both
+// event times are rounded down to whole minutes first.
 func TestReturnVisitsNeedAGap(t *testing.T) {
 	tests := map[string]struct {
 		lines []string

@@ -25,7 +25,9 @@ var (
 
 func newUsers(d deps) *Module {
 	active := &activeUsers{d.pairs, d.sessions, windowNames(d.cfg.Session.Windows)}
-	firstSeen := metric.NewFreeFormCounterVec(UsersNew, d.pairs, d.overflow) // package session limits the device and browser labels
+	// This counter needs no label limit of its own, because package session already limits the
+	// device and browser values.
+	firstSeen := metric.NewFreeFormCounterVec(UsersNew, d.pairs, d.overflow)
 	return &Module{
 		Name: "users", Title: "Users",
 		families: []metric.Family{active, firstSeen},

@@ -5,9 +5,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
-// Apply updates the state with an event and returns the resulting Fact. The caller must filter out
-// rejected, ignored and duplicate events. stored is the effective stored time that
-// [State.CheckClock] returned.
+// Apply updates the state with an event and returns the [Fact] for the KPI modules to count. The
+// caller must filter out rejected, ignored and duplicate events. The second argument is the time at
+// which NATS stored the event, as corrected by [State.CheckClock].
 func (t *State) Apply(e *event.Event, stored int64) *Fact {
 	f := t.reset(e)
 	f.Stored = stored
@@ -24,7 +24,7 @@ func (t *State) Apply(e *event.Event, stored int64) *Fact {
 	}
 	i := t.findOrOpen(f, key)
 	var c *chat
-	known := false // whether the chat had already started and had a known user
+	known := false // whether, before this event, the chat had started and its user was identified
 	if i != 0 {
 		c = t.chats.Edit(i)
 		f.Session = c.session
@@ -78,7 +78,7 @@ func (t *State) findOrOpen(f *Fact, key uint64) uint32 {
 		return 0
 	}
 	if end, clock, ok := t.ended.Get(key); ok && t.clock-clock <= reorderWindow && f.At <= end {
-		return 0 // a late event for the chat that just ended
+		return 0 // the event predates the chat's recent chat.ended event, so do not reopen the chat
 	}
 	for t.chats.Len() >= t.cfg.MaxChats { // evicts several chats if the limit was lowered
 		t.recordClosed(f, t.chats.close(t.chats.leastRecent(), ReasonEvicted, 0))
@@ -145,7 +145,7 @@ func (t *State) recordUserActivity(f *Fact, c *chat, w identity) {
 	f.Device, f.Browser = labelText(t.devices, g.device), labelText(t.browsers, g.browser)
 	s := t.users.see(id, g, min(f.At, t.clock), asks)
 	f.NewUser, f.IsReturnVisit = s.fresh, s.returns
-	if s.newHour { // within the same hour, the person's last-seen hour is already up to date
+	if s.newHour { // the person record only stores the hour, so it needs an update only when the hour changes
 		t.users.touch(w.key, s.last)
 	}
 	if f.Kind == event.MessageUser && !f.IsContinuation {

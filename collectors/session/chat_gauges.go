@@ -7,8 +7,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// The methods in this file read the state as of a given time, so that gauges keep changing even if
-// no message advances stream time. They never modify the state.
+// The methods in this file provide the values of gauges. Most of them take the current time, so
+// that chats time out and waits grow even while no messages arrive. They never modify the state.
 
 // OpenChats appends, for each (bot, channel) pair, the number of open chats that a user started. It
 // excludes chats that have timed out by the given time, even though they are only closed when the

@@ -8,8 +8,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
-// This file reads checkpoint version 1. That version had no table of persons, and it kept ratings
-// only within open chats. The tables of persons and ratings therefore start empty after an upgrade.
+// This file reads checkpoint version 1. That version had no person records, which hold the data
+// that a user's devices share. It also kept ratings only within open chats. The tables of persons
+// and ratings therefore start empty after an upgrade.
 
 // fromV1 converts a user record from checkpoint version 1 to the current layout. Version 1 stored
 // the last activity as an hour instead of a minute. It also kept the group index in the top bytes

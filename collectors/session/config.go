@@ -10,8 +10,8 @@ import (
 
 // Config holds the settings for chats, users and time. All of them affect the metrics.
 type Config struct {
-	IdleTimeout     time.Duration            // for channels that are not in IdleTimeouts
-	IdleTimeouts    map[string]time.Duration // by channel; an exact match takes precedence over a case-insensitive match
+	IdleTimeout     time.Duration            // idle timeout of chats on channels that are not in IdleTimeouts
+	IdleTimeouts    map[string]time.Duration // idle timeout by channel; an exact name wins over a case-insensitive match
 	OperatorTimeout time.Duration            // minimum idle timeout of a chat after a takeover request
 	UserSessions    []string                 // channels, typically messengers, on which only user actions keep a chat open
 	// RecontactWindow is how soon after a user's previous chat a new chat must start to count as a
@@ -20,7 +20,7 @@ type Config struct {
 	MaxChats        int // maximum open chats; at the limit, the chat with the earliest deadline is evicted
 
 	FeedbackWindow time.Duration // how long a message or CSAT rating is remembered after its last use, in stream time
-	MaxMessages    int           // maximum remembered messages for ratings; the same limit applies to CSAT ratings
+	MaxMessages    int           // maximum number of bot messages remembered for ratings; also limits CSAT ratings
 
 	Windows   []time.Duration // rolling windows for user counts, in whole hours and ascending order
 	Retention time.Duration   // how long inactive users are remembered; at least the longest window

@@ -82,9 +82,9 @@ func (d *days) add(id table.Key, p metric.Pair, messages uint32) {
 	d.users[dayCell{p, *n}]++
 }
 
-// decrement lowers by one the number of users who have a given message count. That number may
-// already be 0. This happens if a user expired during the day, and so was not moved when the user's
-// bot or channel label changed.
+// decrement lowers by one the number of users who sent a given number of messages today. It does
+// nothing if that number is already 0. That can happen if a user's record expired during the day
+// and the user's bot or channel label then changed, because the count stays under the old label.
 func (d *days) decrement(c dayCell) {
 	if d.users[c] > 1 {
 		d.users[c]--

@@ -16,18 +16,18 @@ type Fact struct {
 	Stored       int64       // when NATS stored the event, as corrected by CheckClock, in Unix nanoseconds
 	At           int64       // event time in Unix nanoseconds; equals Stored if the event's time is missing or implausible
 	Clamped      Clamp       // whether the reported event time was out of bounds, and in which direction
-	Pair         metric.Pair // bot and channel
+	Pair         metric.Pair // ID of the event's (bot, channel) combination
 	OtherBot     bool        // the bot exceeds a cardinality limit and is labeled "__other__"
 	OtherChannel bool        // the channel exceeds a cardinality limit and is labeled "__other__"
 	Session      uint32      // unique serial number of the event's chat; 0 if the chat is not open
 
-	Closed []Chat // chats that closed, ordered by deadline
+	Closed []Chat // chats that were just closed, in the order in which they closed
 	Days   []Day  // if a day just ended, how many users sent each number of messages on it
 
 	Initiator       Initiator       // the chat's initiator, if this event starts a chat
 	ProactiveResult ProactiveResult // Replied if this event starts a chat by replying to a proactive message
 
-	Seen          bool   // the event counts as activity of a known user
+	Seen          bool   // the event identifies a user and counts as that user's activity
 	NewUser       bool   // the user was seen for the first time
 	IsReturnVisit bool   // the event starts a return visit
 	Device        string // the user's device label
@@ -37,14 +37,14 @@ type Fact struct {
 	NewFallback    bool // a bot message was marked as a fallback; set only once, even if the message has several parts
 	NewReviewable  bool // a bot message was marked as reviewable; set only once, even if the message has several parts
 
-	IsFirstAnswer bool  // the event completes a question and its answer, so Response is set
+	IsFirstAnswer bool  // a user message was just matched with its first answer; Response holds the delay
 	Response      int64 // nanoseconds from the first unanswered user message to the answer
 
 	Recontacts Outcome // outcome of the user's previous chat, if this chat is a repeat contact
 
 	FirstRequest bool        // the event is the chat's first handover request
 	Cause        event.Cause // cause of a handover request; inferred if the event has none
-	Accepted     bool        // the event completes a takeover request and its acceptance, so Wait is set
+	Accepted     bool        // a takeover request was just matched with its acceptance; Wait holds the delay
 	Wait         int64       // nanoseconds from the takeover request to its acceptance
 
 	IsFirstOperatorResponse bool  // the human agent wrote for the first time after the chat's first takeover request
@@ -62,8 +62,8 @@ type Fact struct {
 // Chat summarizes a closed chat.
 type Chat struct {
 	Pair            metric.Pair
-	Session         uint32          // see Fact.Session
-	Started         bool            // whether a user started the chat; if not, only ProactiveResult is counted
+	Session         uint32          // unique serial number of the chat, as in Fact.Session
+	Started         bool            // whether a user started the chat; if not, it is left out of the counts of chats
 	ProactiveResult ProactiveResult // Ignored if the user never replied to a proactive message, otherwise NotProactive
 	Reason          Reason
 	Outcome         Outcome
@@ -106,7 +106,7 @@ type Initiator uint8
 const (
 	NotStarted Initiator = iota
 	UserInitiated
-	BotInitiated // by a proactive message
+	BotInitiated // the bot wrote first, with a proactive message
 )
 
 func (i Initiator) String() string {

@@ -9,9 +9,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// name identifies a device or browser string by its 1-based index in State.names. It is 0 if none
-// was reported. Storing a name does not use up the label's cardinality limit. That only happens
-// once a user is counted with that device or browser.
+// name is an interned device or browser string, stored as its 1-based index in State.names. It is 0
+// if none was reported. Interning a string does not count toward the cardinality limit of the
+// device or browser label. The string only counts once a user is labeled with it.
 type name uint32
 
 // maxNames limits the number of stored device and browser strings. All further strings share the
@@ -76,9 +76,9 @@ func (t *State) reportedClient(e *event.Event) (device, browser name) {
 	return t.name(d), t.name(b)
 }
 
-// browsers lists the browser names that may be derived from a user agent, spelled as the parser
-// returns them. Clients can send arbitrary user agents and label values are never removed, so the
-// list is fixed and shorter than the label's limit.
+// browsers is the allowlist of browser names that may be derived from a user agent, spelled as the
+// parser returns them. Without it, clients could send made-up user agents and permanently use up
+// the browser label's cardinality limit.
 var browsers = func() map[string]string {
 	known := map[string]string{}
 	for _, name := range []string{
@@ -125,7 +125,7 @@ func (c *userAgents) parse(header string) clientInfo {
 		p.device = "bot"
 	}
 	if known, ok := browsers[ua.Name]; ok {
-		p.browser = known // ua.Name would keep the whole header in memory
+		p.browser = known // use the allowlist's string, because ua.Name is a substring that keeps the header in memory
 	}
 	if len(header) > maxUserAgentLen {
 		return p

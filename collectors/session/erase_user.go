@@ -11,7 +11,7 @@ import (
 // Erased counts the records that were removed for one person.
 type Erased struct {
 	Users int // user records, one per combination of channel, device and browser
-	Days  int // message counts for the current day
+	Days  int // records of how many messages the user sent today
 	Chats int // open chats that referred to the person
 
 	Persons int // person records, one per channel, which hold the last device and browser
@@ -35,8 +35,11 @@ type Eraser struct {
 	state   *State
 	clients []client // all combinations of device and browser in use
 	shift   int
-	first   []uint32 // hash index from user to open chats: first chat of each bucket, by the top bits of the user's key
-	next    []uint32 // next chat in the same bucket, by chat index
+	// These two slices form a chained hash table that finds a user's open chats. The slice "first"
+	// maps the top bits of a user's key to a chat index. The slice "next" maps a chat index to the
+	// next chat in the same bucket. Index 0 ends the chain.
+	first []uint32
+	next  []uint32
 }
 
 type client struct{ device, browser label }
@@ -64,12 +67,12 @@ func (t *State) Eraser() *Eraser {
 }
 
 // Erase removes everything that identifies one user: the records for each of the user's devices and
-// browsers, the record that they share, and all references from open chats. Pass the bot and
-// channel names as they appear in events, even if their labels show "__other__".
+// browsers, the person record that those devices share, and all references from open chats. Pass
+// the bot and channel names as they appear in events, even if their labels show "__other__".
 //
 // Data that identifies no user is kept. This includes message ratings and CSAT ratings, which are
-// keyed by chat hashes, the day's distribution of messages per user, and the chats themselves,
-// which close as usual.
+// keyed by chat, and the day's distribution of messages per user. The user's open chats are also
+// kept, and close as usual.
 func (r *Eraser) Erase(bot, channel, user string) (e Erased) {
 	t := r.state
 	key := t.hash.hash('u', bot, channel, user)

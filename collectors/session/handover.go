@@ -2,8 +2,8 @@ package session
 
 import "github.com/bot-exporter/bot-exporter/collectors/event"
 
-// recordFirstResponse records the human agent's first message after the chat's first takeover
-// request.
+// recordFirstResponse reports in f how long the human agent took to write after the chat's first
+// takeover request. It does so at most once per chat.
 func (t *State) recordFirstResponse(f *Fact, c *chat, at int64) {
 	if c.has(flagTakeover) && !c.has(flagResponded) {
 		c.set(flagResponded, true)

@@ -137,8 +137,9 @@ func (cs *chats) anyDue(clock int64) bool {
 }
 
 // takeDue removes the chats that have timed out at the given stream time from the heap, and returns
-// them in the order in which to close them. All open chats may time out at once, so it removes them
-// from last to first, which is much cheaper than repeatedly popping the minimum.
+// them in the order in which to close them. All open chats may time out at once, so the removal has
+// to be fast. It therefore removes the latest deadlines first, which is much cheaper than
+// repeatedly popping the top of the heap.
 func (cs *chats) takeDue(clock int64) []entry {
 	ts := &cs.timers
 	due, candidates := ts.due[:0], ts.candidates[:0]

@@ -19,7 +19,9 @@ func (c *chat) trackMessage(sender event.Sender, message uint64) bool {
 // arrived first.
 func (t *State) applyUserMessage(f *Fact, c *chat) {
 	c.messages++
-	if f.Input != event.InputButton { // a button message only echoes a click, so it is not a separate action
+	// After a new message, a click on the button for a human agent is no longer the user's last
+	// action. A message with button input is exempt, because it only echoes that click.
+	if f.Input != event.InputButton {
 		c.set(flagOperatorButton, false)
 	}
 	if c.has(flagUnanswered) {
@@ -28,9 +30,9 @@ func (t *State) applyUserMessage(f *Fact, c *chat) {
 	}
 	if c.has(flagEarlyAnswer) && c.answer.recent(t.clock) && c.answer.at > f.At {
 		f.IsFirstAnswer, f.Response = true, c.answer.at-f.At
-		// The answer that arrived before this question becomes the start of the bot's latest reply.
-		// Fallbacks in earlier bot messages no longer count, and an earlier click does not end the
-		// reply.
+		// The bot's answer arrived before this question, so treat the two as if they had arrived in
+		// order. The answer starts a new reply, so only its own fallback flag counts, and not those
+		// of earlier bot messages.
 		c.set(flagEarlyAnswer|flagOperator|flagNewReply, false)
 		c.set(flagFallback, c.has(flagLastFallback))
 		return

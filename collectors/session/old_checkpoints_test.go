@@ -27,7 +27,7 @@ func putLegacyChat(w *codec.Writer, c *legacyChat) {
 }
 
 // legacyState restores a State from a version 1 checkpoint that contains the given chats and one
-// user, who was seen in the hour of clock.
+// user. The user was last seen in the hour that contains the given time.
 func legacyState(t *testing.T, clock time.Time, list map[string]legacyChat) *State {
 	t.Helper()
 	pairs := metric.NewPairs(10, 10)

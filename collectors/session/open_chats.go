@@ -24,7 +24,7 @@ type chat struct {
 	handover    pending   // the waiting takeover request, or an acceptance that arrived before its request
 	requested   int64     // time of the first takeover request, if flagTakeover is set
 	messages    uint32    // number of user messages
-	session     uint32    // sequence number that distinguishes this chat from all others ever opened
+	session     uint32    // unique serial number of the chat; 0 marks an unused record
 	positive    uint32    // number of messages whose latest rating in this chat is positive
 	negative    uint32
 	lastMessage [3]uint32 // ID hash of each sender's last message; 0 if it had no ID
@@ -42,7 +42,7 @@ type chat struct {
 // question.
 type pending struct {
 	at    int64 // event time
-	clock int64 // stream time when it was applied; 0 for a request, which never expires
+	clock int64 // stream time at which the event arrived; 0 for a takeover request, which never expires
 }
 
 // reorderWindow is how long two related events may arrive in the wrong order and still be matched,
@@ -59,7 +59,7 @@ const (
 	flagStarted        chatFlags = 1 << iota // a user action has started the chat
 	flagProactive                            // the bot sent a proactive message before the chat started
 	flagUnanswered                           // a user message has no answer yet
-	flagEarlyAnswer                          // the bot's last message had no question to answer, but one may arrive out of order
+	flagEarlyAnswer                          // the bot wrote with no question pending; the question may still arrive late
 	flagFallback                             // the bot's latest reply, which can span several messages, contains a fallback
 	flagLastFallback                         // the bot's last message is a fallback
 	flagNewReply                             // the user wrote or clicked, so the bot's next message starts a new reply

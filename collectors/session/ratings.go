@@ -13,8 +13,8 @@ type ratings struct {
 	window int64
 	max    int // maximum size of each table
 
-	messages table.LRU[ratedMessage] // by bot, channel, chat and message
-	csat     table.LRU[csatRating]   // by bot, channel and chat
+	messages table.LRU[ratedMessage] // latest rating of each message, keyed by a hash of bot, channel, chat and message ID
+	csat     table.LRU[csatRating]   // latest CSAT rating of each chat, keyed by a hash of bot, channel and chat ID
 }
 
 // ratedMessage holds the latest rating of a message and the agent that sent the message.
@@ -23,9 +23,9 @@ type ratedMessage struct {
 	agent   agentRating
 }
 
-// agentRating packs three values into 32 bits. From high to low, they are the 1-based index of the
-// name of the agent that sent a message, the agent's kind (2 bits) and the message's rating (3
-// bits).
+// agentRating packs a message's rating and the agent that sent the message into 32 bits. The lowest
+// 3 bits are the rating, and the next 2 bits are the agent's kind. The remaining bits are the
+// 1-based index of the agent's name in State.agents, or 0 if there is no agent.
 type agentRating uint32
 
 // csatRating is the latest CSAT score of a chat.

@@ -10,9 +10,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
-// MigrateFrom applies a change of settings by moving the contents of the old State into t, which was
-// created with the new settings. They apply from the next message on. Both states must have the
-// same (bot, channel) pairs and hash key. The old State must not be used afterwards.
+// MigrateFrom applies a change of settings. It moves the contents of the old State into t, which
+// was created with the new settings. The new settings apply from the next message on. Both states
+// must have the same (bot, channel) pairs and hash key. The old State must not be used afterwards.
 func (t *State) MigrateFrom(old *State) {
 	t.clock, t.doubted = old.clock, old.doubted
 	t.dedup.known = old.dedup.known
@@ -79,7 +79,7 @@ func (cs *chats) adopt(old *chats, pairs *metric.Pairs) {
 	cs.Keyed, cs.opened, cs.started, cs.waiting, cs.topics = old.Keyed, old.opened, old.started, old.waiting, old.topics
 	names := make([]string, len(old.timeouts)) // channel name for each index into old.timeouts
 	for _, channel := range slices.Sorted(maps.Keys(old.classes)) {
-		names[old.classes[channel]] = channel // a lower-case name takes precedence, as in newChats
+		names[old.classes[channel]] = channel // if "Web" and "web" share an index, "web" sorts last and wins
 	}
 	for i, used := range cs.Used() {
 		if !used {
@@ -87,7 +87,9 @@ func (cs *chats) adopt(old *chats, pairs *metric.Pairs) {
 		}
 		c := cs.Edit(uint32(i))
 		_, channel := pairs.Labels(c.pair)
-		if channel == metric.Other && c.class != 0 { // the label is "__other__", so recover the name from the timeout index
+		// The channel label may have been replaced by "__other__". If the chat has a
+		// channel-specific timeout, that timeout reveals the real channel name.
+		if channel == metric.Other && c.class != 0 {
 			channel = names[c.class]
 		}
 		c.class = cs.classOf(channel)

@@ -5,9 +5,9 @@ import (
 	"sort"
 )
 
-// hourly counts the users in each rolling window, such as the last 7 days. It stores how many users
-// had their latest activity in each hour, and a running sum for each window. At hour H, a window of
-// W hours covers the hours in (H-W, H].
+// hourly counts the users in each rolling window, such as the last 7 days. Each user is counted in
+// one hour, such as the hour of their latest activity or first visit. A running sum is kept for
+// each window. At hour H, a window of W hours covers the hours in (H-W, H].
 type hourly struct {
 	hours []hourCount // user counts by hour, oldest first; hours before the longest window are eventually dropped
 	sums  []uint32    // number of users in each rolling window at the current stream time
@@ -21,8 +21,8 @@ func newHourly(windows []uint32) hourly {
 }
 
 // add increments the user count for an hour, which must not be in the future. It ignores hours that
-// are too old for every window. It never drops old entries. That is left to the roll method, so
-// that a state restored from a checkpoint keeps the same entries as the original.
+// are too old for every window. Only the roll method may drop old entries, so that a state restored
+// from a checkpoint keeps the same entries as the original.
 func (h *hourly) add(hour uint32, u *users) {
 	if hour+u.windows[len(u.windows)-1] <= u.hour {
 		return

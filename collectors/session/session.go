@@ -20,9 +20,9 @@ import (
 type State struct {
 	cfg           Config
 	clock         int64
-	doubted       bool // whether the previous message was an unconfirmed time jump
+	doubted       bool // whether CheckClock rejected the previous message's timestamp as too far ahead
 	pairs         *metric.Pairs
-	mayChangePair bool // whether any bot or channel is labeled "__other__", so that a raised limit may relabel users
+	mayChangePair bool // whether some bot or channel is labeled "__other__", so its users may need relabeling later
 
 	hash    hasher
 	dedup   dedup
@@ -61,8 +61,8 @@ func New(cfg Config, pairs *metric.Pairs) *State {
 	}
 }
 
-// Clock returns the stream time, which is the latest stored time of any message so far, in Unix
-// nanoseconds.
+// Clock returns the stream time, which is the latest time at which NATS stored a message, in Unix
+// nanoseconds. Timestamps that [State.CheckClock] doubted are ignored.
 func (t *State) Clock() int64 { return t.clock }
 
 // CheckClock guards against jumps of the NATS server's clock. It normally returns the message's

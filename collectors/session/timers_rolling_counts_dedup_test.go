@@ -55,8 +55,8 @@ type timerModel struct {
 	keys  int
 }
 
-// Chats must close in the order of their deadlines, and the earliest deadline must be known at all
-// times.
+// The test applies random operations to the heap of idle timers and to a plain list of chats. Both
+// must agree on which chat to evict, and on the order in which timed-out chats close.
 func TestTimersMatchModel(t *testing.T) {
 	for seed := range uint64(10) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
@@ -201,7 +201,7 @@ func requireReloaded(t *rapid.T, h hourly, hour uint32, windows []uint32) {
 	reloaded := newHourly(windows)
 	reloaded.load(codec.NewReader(w.Bytes()), &users{hour: hour, windows: windows})
 	if len(h.hours) == 0 {
-		h.hours = nil // a loaded hourly with no entries has a nil slice
+		h.hours = nil // loading an empty list yields a nil slice, and require.Equal tells the two apart
 	}
 	require.Equal(t, h, reloaded)
 }

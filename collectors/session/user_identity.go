@@ -10,7 +10,7 @@ import (
 // person on one particular device and browser.
 type person struct {
 	hour            uint32 // hour in which the person was last seen, on any device
-	device, browser name   // most recently reported
+	device, browser name   // device and browser that the person most recently used
 	lastChat        lastChat
 }
 
@@ -99,7 +99,8 @@ func (t *State) identify(f *Fact, c *chat) identity {
 	return w
 }
 
-// either returns the first argument unless it is 0, in which case it returns the second.
+// either returns the newly reported device or browser name, or the remembered name if none was
+// reported.
 func either(named, remembered name) name {
 	if named != 0 {
 		return named
@@ -107,8 +108,8 @@ func either(named, remembered name) name {
 	return remembered
 }
 
-// inherit overwrites *kept with the new value unless that value is zero. It returns the resulting
-// *kept.
+// inherit stores a newly reported value in *kept and returns it. If the new value is zero, meaning
+// not reported, it returns the value that was stored earlier.
 func inherit[T comparable](kept *T, given T) T {
 	var none T
 	if given != none {
@@ -144,9 +145,10 @@ func (t *State) rename(p metric.Pair, w identity, device, browser bool) {
 	}
 }
 
-// existingLabel returns the label value for a device or browser name, without adding a new value to
-// the limit. If the name has no label value yet, the result is "__other__" if the limit has been
-// reached, and false otherwise.
+// existingLabel looks up the label value for a device or browser name, without adding a new value
+// to the label. If the name has no label value and the label's cardinality limit is reached, it
+// returns 0 (for "__other__") and true. If the name has no label value but there is still room, it
+// returns false.
 func (t *State) existingLabel(l *metric.Limit, n name) (label, bool) {
 	if n > maxNames {
 		return 0, true

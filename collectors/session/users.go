@@ -70,7 +70,7 @@ type users struct {
 	windows   []uint32 // length of each rolling window, in hours
 	retention uint32   // how long inactive users are remembered, in hours
 	gap       uint32   // inactivity after which a new visit starts, in minutes
-	recontact uint32   // how soon a new chat counts as a repeat contact, in minutes
+	recontact uint32   // maximum minutes between a user's chats for the later chat to be a repeat contact
 	hour      uint32   // current hour of stream time
 
 	persons table.Map[person]
@@ -78,7 +78,7 @@ type users struct {
 	groups  []group
 	index   map[groupKey]uint32
 	cohorts []cohort // indexed by (bot, channel) pair
-	sweep   uint32   // number of table shards that are still to be scanned for expired users and persons
+	sweep   uint32   // number of table shards still to be scanned for expired users and persons
 	next    uint32   // next shard to scan
 }
 
@@ -101,7 +101,8 @@ func (u *users) due(clock int64) bool { return hourOf(clock) != u.hour || u.swee
 
 // advance moves the rolling windows to the current hour of stream time, and deletes some expired
 // users. The deletion is spread out so that it never stalls event processing. Each call scans at
-// most one shard of the users and persons tables, and a full scan takes one day.
+// most one shard of the users and persons tables. A full scan takes about a day, or longer if there
+// are few messages.
 func (u *users) advance(clock int64) {
 	hour := hourOf(clock)
 	if hour != u.hour {
@@ -141,8 +142,8 @@ type sighting struct {
 }
 
 // see records that a user was active at the given time, which must not be after stream time. The
-// last argument is true if the user asked for a human agent. An event from before the user was last
-// seen starts no visit, and only affects the count of users who asked for a human agent.
+// last argument is true if the user asked for a human agent. An event that is older than the user's
+// latest activity is ignored, except that its request for a human agent is counted.
 func (u *users) see(id table.Key, g groupKey, at int64, asks bool) (s sighting) {
 	minute, hour := minuteOf(at), hourOf(at)
 	v, fresh := u.known.Put(id)

@@ -16,12 +16,11 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
-// modelUser is the test's model of a user. The times refer to the latest occurrence, and 0 means
-// never.
+// modelUser is the test's simplified record of a user. A time of 0 means never.
 type modelUser struct {
 	group                  groupKey
-	last                   uint32 // minute
-	first, returned, asked uint32 // hours
+	last                   uint32 // minute of the latest activity
+	first, returned, asked uint32 // hours of the first visit, the latest return and the latest handover request
 }
 
 // The test compares new users, returns and window sizes with a model based on a plain map. It

@@ -11,10 +11,10 @@ type Recent struct {
 	tail   uint32 // sequence number for the next key
 	base   uint32 // sequence number of the first element of the first chunk
 
-	// slots is an open-addressing hash index of the keys, and is at most half full. The upper 32
-	// bits of a slot come from the key, with the lowest of them set so that a used slot is never 0.
-	// The lower 32 bits are the key's sequence number. A lookup of a missing key therefore rarely
-	// has to read the chunks.
+	// slots is an open-addressing hash index of the keys, and is at most half full. The lower 32
+	// bits of a slot are the key's sequence number. The upper 32 bits are a fingerprint of the key,
+	// so a lookup can skip most other keys without reading the chunks. One bit of the fingerprint
+	// is always set, because 0 marks an empty slot.
 	slots []uint64
 	shift uint8 // right shift that maps a slot's value to its preferred position
 }

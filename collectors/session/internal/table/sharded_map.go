@@ -26,8 +26,8 @@ const (
 )
 
 // Map is an open-addressing hash table that keeps its entries sorted by key, with gaps between
-// them. Its layout therefore depends only on its entries and capacities, and not on the insertion
-// order. It consists of 1,024 shards that grow independently.
+// them. The sorting makes its layout, and so its checkpoints, independent of the insertion order
+// for given shard capacities. It consists of 1,024 shards that grow independently.
 type Map[V any] struct {
 	shards [shards]shard[V]
 	n      int
@@ -254,7 +254,7 @@ func (m *Map[V]) Freeze(put func(*codec.Writer, *V)) func(*codec.Writer) {
 func (m *Map[V]) Restore(r *codec.Reader, get func(*codec.Reader, *V)) {
 	m.Reset()
 	n := r.Len(16)
-	maxSlots := uint64(shards*minSlots + sparse*n) // a valid map has no more slots, so corrupt sizes cannot exhaust memory
+	maxSlots := uint64(shards*minSlots + sparse*n) // upper bound for a valid map, so that corrupt sizes cannot exhaust memory
 	for i := range m.shards {
 		p := &m.shards[i]
 		size := r.Uint()

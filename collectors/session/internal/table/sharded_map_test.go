@@ -137,8 +137,8 @@ func TestMapMatchesModel(t *testing.T) {
 	})
 }
 
-// The test bounds the memory per entry for 16-byte values, both while the map grows and after most
-// entries are deleted.
+// The test checks that a Map with 16-byte values uses at most 48 bytes per entry while it grows. It
+// also checks that the Map releases memory after most entries are deleted.
 func TestMapMemoryIsBounded(t *testing.T) {
 	testutil.Slow(t)
 	const n = 1_000_000
