@@ -100,7 +100,7 @@ func NewReader(b []byte) *Reader { return &Reader{b: b} }
 // NewVersionReader returns a Reader for a section with the given format version.
 func NewVersionReader(version uint64, b []byte) *Reader { return &Reader{Version: version, b: b} }
 
-// Err returns ErrCorrupt if any read has failed.
+// Err returns ErrCorrupt if a read has failed or Fail was called.
 func (r *Reader) Err() error { return r.err }
 
 // Close returns an error if a read failed or if unread bytes remain.

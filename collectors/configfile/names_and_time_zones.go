@@ -14,9 +14,9 @@ import (
 // NameForm describes the names that Name accepts, for use in error messages.
 const NameForm = `without a comma, a pattern such as shop* or the quotes of a word processor; if these belong to the name, put it in "straight quotes"`
 
-// Name returns the name in a scalar node, normalized like the names in events. It rejects an
-// unquoted value that looks like a list or a pattern, or that is enclosed in typographic quotes. A
-// quoted value may contain any text.
+// Name returns the name in a YAML scalar node, normalized like the names in events. It rejects an
+// empty name. It also rejects an unquoted value that looks like a list or a pattern, or that is
+// enclosed in typographic quotes.
 func Name(n *yaml.Node) (name string, ok bool) {
 	name = event.Normalize(n.Value)
 	plain := n.Style&(yaml.DoubleQuotedStyle|yaml.SingleQuotedStyle) == 0

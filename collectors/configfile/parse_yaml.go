@@ -59,8 +59,8 @@ func Parse(text []byte) (*yaml.Node, error) {
 	return nil, err
 }
 
-// checkCommasInNumbers returns an error if a flow mapping contains a number with a comma, such as
-// {limit: 0,6}. YAML would read that as the value 0 followed by a key named 6.
+// checkCommasInNumbers returns an error if a YAML mapping in braces contains a number with a comma,
+// such as {limit: 0,6}. YAML would read that as the value 0 followed by a key named 6.
 func checkCommasInNumbers(n *yaml.Node) error {
 	for i, item := range n.Content {
 		if n.Kind == yaml.MappingNode && n.Style&yaml.FlowStyle != 0 && i%2 == 0 && i > 0 {

@@ -24,8 +24,8 @@ var (
 	binaryPayload = typical[strings.Index(typical, `{"bot"`) : len(typical)-1]
 )
 
-// shapes lists the forms of message that the tests decode. The allocs field is the maximum number
-// of allocations allowed for each form.
+// shapes lists sample messages in different encodings, both valid and invalid. Each entry ends with
+// the maximum number of allocations that decoding the message may make.
 var shapes = []struct {
 	name    string
 	header  map[string][]string

@@ -9,5 +9,5 @@ func isTick(header map[string][]string, payload []byte) bool {
 	return len(payload) == 0 && len(header[TickHeader]) > 0
 }
 
-// IsTick reports whether e was decoded from a tick rather than an event.
+// IsTick reports whether e is a tick: an empty message that only advances the exporter's clock.
 func (e *Event) IsTick() bool { return e.Kind == None }

@@ -11,7 +11,7 @@ type contentMode uint8
 
 const (
 	structuredMode contentMode = iota // the payload is the entire event
-	binaryMode                        // attributes are headers, data is the payload
+	binaryMode                        // the CloudEvents attributes are in headers, and the payload is the event's data
 	batchMode                         // the payload holds several events; CloudEvents does not allow this over NATS
 )
 
@@ -95,9 +95,10 @@ func (a *attributes) copyTo(r *rawMessage) {
 	}
 }
 
-// decodeHeaderValue removes the quoting used by earlier CloudEvents drafts, and then
-// percent-decodes the value. The Go SDK does not encode values, so a value that is not validly
-// encoded is returned without decoding.
+// decodeHeaderValue decodes the value of a ce- header. It removes the quotes that earlier
+// CloudEvents drafts used, and then percent-decodes the value. A value that is not valid
+// percent-encoded UTF-8 skips the second step, because the CloudEvents Go SDK sends values
+// unencoded.
 func decodeHeaderValue(s string) string {
 	s = strings.Trim(s, " \t")
 	if len(s) >= 2 && s[0] == '"' && s[len(s)-1] == '"' {

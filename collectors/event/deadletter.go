@@ -20,7 +20,7 @@ type deadLetter struct {
 }
 
 type deadLetterData struct {
-	Error  string `json:"error"` // for older exporters, which read only this field
+	Error  string `json:"error"` // description of the rejection, for older exporters that read only this field
 	Reason string `json:"reason"`
 	Kind   string `json:"kind,omitzero"`
 	Field  string `json:"field,omitzero"`
@@ -31,16 +31,16 @@ type deadLetterData struct {
 // count would stay in the counters forever.
 const maxRejectedEvents = 1_000_000
 
-// DeadLetter returns the message that the HTTP receiver publishes to report the events that it
-// rejected. The message carries the reason, kind, field and count from r.
+// DeadLetter encodes r as a CloudEvent of type bot.dead_letter. The HTTP receiver publishes this
+// message to tell the exporter how many events it rejected, and why.
 func (r *Reject) DeadLetter(source, id string) ([]byte, error) {
 	data := deadLetterData{Error: "refused by the receiver: " + r.Error(), Reason: r.Reason.String(), Kind: r.Kind.String(), Field: r.Field,
 		Times: min(r.ReceiverRejected, maxRejectedEvents)}
 	return json.Marshal(deadLetter{"1.0", id, source, DeadLetter, data})
 }
 
-// parseDeadLetter returns the rejection that a receiver's dead letter reports, or nil if payload is
-// not a valid dead letter from a receiver.
+// parseDeadLetter decodes a message in which the HTTP receiver reports events that it rejected. It
+// returns nil if the payload is not a valid report.
 func parseDeadLetter(payload []byte) *Reject {
 	var letter deadLetter
 	if json.Unmarshal(payload, &letter) != nil || letter.Type != DeadLetter {

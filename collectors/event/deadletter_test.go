@@ -7,8 +7,9 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// Decoding a dead letter returns the original Reject for any field and kind. A dead letter with
-// invalid contents is rejected as an unknown type.
+// A dead letter is a message in which the HTTP receiver reports rejected events. Decoding it must
+// return the Reject that it was built from. If its contents are invalid, the decoder must report
+// unknown_type instead.
 func TestDeadLetterRoundTripsRejects(t *testing.T) {
 	decode := func(payload string) *Reject {
 		var e Event

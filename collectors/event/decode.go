@@ -108,10 +108,10 @@ func (d *Decoder) parse(payload []byte, scope *nameTable) bool {
 	return d.slow.parse(payload, scope, &d.raw)
 }
 
-// Shape appends a fingerprint of the keys in the most recently decoded message to dst. The
-// fingerprint covers the known fields that are not null, and each unknown key together with its
-// enclosing object. Shape returns nil if the message needed the slow parser, for example because it
-// contains escape sequences.
+// Shape appends a fingerprint of the last decoded message's JSON keys to dst. The linter uses it as
+// a cache key. The fingerprint covers the known fields that are not null, and each unknown key
+// together with its enclosing object. Shape returns nil if the message needed the slow parser, for
+// example because it contains escape sequences.
 func (d *Decoder) Shape(dst []byte) []byte {
 	if d.raw.slow {
 		return nil

@@ -8,10 +8,10 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 )
 
-// AppendJSON appends e to dst as a single-line, structured-mode CloudEvent that Decode turns back
-// into e. The prefix corresponds to Config.TypePrefix and defaults to "bot.". The time is written
-// in UTC, and invalid UTF-8 is replaced with U+FFFD. Empty fields and fields that do not apply to
-// e's kind are omitted. AppendJSON does not validate e.
+// AppendJSON appends e to dst as a single-line, structured-mode CloudEvent. It does not validate e.
+// The prefix corresponds to Config.TypePrefix and defaults to "bot.". The time is written in UTC,
+// and invalid UTF-8 is replaced with U+FFFD. A field is omitted if it is empty, has its default
+// value or does not apply to e's kind.
 func (e *Event) AppendJSON(dst []byte, prefix string) []byte {
 	if prefix == "" {
 		prefix = DefaultTypePrefix
@@ -104,7 +104,7 @@ func (f *Field) empty(e *Event) bool {
 func appendText(dst []byte, s string) []byte {
 	for i := range len(s) {
 		if c := s[i]; c < ' ' || c == '"' || c == '\\' || c >= utf8.RuneSelf {
-			dst, _ = jsontext.AppendQuote(dst, s) // the only possible error reports that invalid UTF-8 was replaced
+			dst, _ = jsontext.AppendQuote(dst, s) // ignore the error, which only reports that invalid UTF-8 was replaced
 			return dst
 		}
 	}

@@ -10,13 +10,13 @@ import "cmp"
 // Strings may share memory with the decoded payload, so clone any string that must outlive it.
 type Event struct {
 	Kind   Kind
-	ID     string // unique within Source
+	ID     string // event ID, unique among the events with the same Source
 	Source string // the producer; Source and ID together identify the event
 	Time   int64  // event time in Unix nanoseconds; valid only if HasTime
 
 	Bot       string // bot ID
 	Channel   string // web, whatsapp, voice, ...
-	Chat      string // chat ID; optional only for kinds with the Standalone role, such as LLMCalled
+	Chat      string // chat ID; required except in kinds that do not affect chats, such as LLMCalled
 	User      string // the channel's ID for the end user; personal data
 	Device    string
 	Browser   string
@@ -48,10 +48,10 @@ type Event struct {
 	Element Element
 	Target  Target
 
-	Result    Result    // AgentFinished
-	Operation Operation // LLMCalled
-	Side      Side      // GuardrailChecked
-	Verdict   Verdict   // GuardrailChecked
+	Result    Result    // AgentFinished: how the agent's run ended
+	Operation Operation // LLMCalled: the type of call, such as chat or embeddings
+	Side      Side      // GuardrailChecked: whether the model's input or output was checked
+	Verdict   Verdict   // GuardrailChecked: passed, flagged or blocked
 
 	HasCost       bool
 	HasDuration   bool
@@ -59,18 +59,18 @@ type Event struct {
 	HasGrade      bool
 
 	Provider   string // LLMCalled: the service that hosts the model
-	Model      string // LLMCalled
-	Tool       string // ToolCalled
-	Guardrail  string // GuardrailChecked
+	Model      string // LLMCalled: name of the model
+	Tool       string // ToolCalled: name of the tool
+	Guardrail  string // GuardrailChecked: name of the safety check
 	Evaluator  string // EvaluationGiven: the reviewer or automated check
 	Label      string // EvaluationGiven: a one-word verdict
 	Error      string // LLMCalled, ToolCalled: the error type; empty on success
 	Currency   string // LLMCalled: ISO 4217 currency code for Cost
-	Cost       uint64 // LLMCalled: in billionths of Currency; valid only if HasCost
-	Duration   uint64 // LLMCalled, ToolCalled: in nanoseconds; valid only if HasDuration
+	Cost       uint64 // LLMCalled: cost of the call in billionths of a currency unit; valid only if HasCost
+	Duration   uint64 // LLMCalled, ToolCalled: duration of the call in nanoseconds; valid only if HasDuration
 	FirstChunk uint64 // LLMCalled: time to the first response chunk in nanoseconds; valid only if HasFirstChunk
 	Grade      uint64 // EvaluationGiven: score from 0 to 1, stored in billionths; valid only if HasGrade
-	Tokens     Tokens // LLMCalled
+	Tokens     Tokens // LLMCalled: token usage of the call
 }
 
 // Tokens holds the token usage of an LLM call. Input includes CacheRead and CacheWrite, and Output

@@ -56,13 +56,13 @@ type Field struct {
 
 	on, required kindSet // the event kinds that have this field, and the event kinds that require it
 
-	// These functions return a pointer to the Event field that stores the value. Of text, flag,
-	// code and count, at most one is set, depending on Type.
+	// These accessors return a pointer to the member of Event that stores this field's value. Type
+	// determines which one of the first four is set, if any.
 	text    func(*Event) *string
 	flag    func(*Event) *bool
 	code    func(*Event) *uint8
 	count   func(*Event) *uint64
-	present func(*Event) *bool // points to a flag such as Event.HasCost, which tells 0 from absent
+	present func(*Event) *bool // returns a flag such as Event.HasCost, which distinguishes 0 from a missing value
 }
 
 // Path returns the field's path in a structured event, such as "data.agent.id". Reject.Field uses
@@ -119,7 +119,9 @@ const (
 )
 
 const (
-	allKinds          kindSet = 1<<numKinds - 1 // includes None, because attributes are checked before the kind is known
+	// allKinds also contains None, because the CloudEvents attributes are validated before the
+	// event's kind is known.
+	allKinds          kindSet = 1<<numKinds - 1
 	agentEventKinds           = 1<<MessageBot | 1<<FeedbackGiven | 1<<AgentTriggered | 1<<AgentFinished | 1<<LLMCalled | 1<<ToolCalled
 	messageEventKinds         = 1<<MessageUser | 1<<MessageBot | 1<<MessageOperator | 1<<FeedbackGiven
 )

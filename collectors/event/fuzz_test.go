@@ -35,7 +35,8 @@ func compareParsers(t tester, payload []byte, scope *nameTable) {
 	}
 }
 
-// decode returns the decoded event and a verdict, which is the error text, or "" for a valid event.
+// decode runs the real decoder on a message. It returns the event and the error text, which is ""
+// for a valid event.
 func decode(t tester, header map[string][]string, payload []byte) (e Event, verdict string) {
 	t.Helper()
 	err := NewDecoder(Config{}).Decode(header, payload, &e)

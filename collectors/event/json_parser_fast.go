@@ -27,7 +27,7 @@ func parseFast(payload []byte, scope *nameTable, r *rawMessage) bool {
 	r.root = '{'
 	s.i++
 	return s.object(scope) && s.peek() == 0 && s.i == len(s.b) &&
-		(s.nonASCII == 0 || utf8.Valid(payload)) // non-ASCII bytes can occur only inside strings
+		(s.nonASCII == 0 || utf8.Valid(payload)) // validate UTF-8 only if a string had a non-ASCII byte
 }
 
 const maxUnknown = 8
@@ -186,7 +186,7 @@ const (
 // contains a space or a non-ASCII byte, and so may need to be normalized.
 func (s *scanner) readString() (text string, maybeSpace, ok bool) {
 	b, from := s.b, s.i+1
-	special := uint64(0) // becomes nonzero at a space (bit 0) or a non-ASCII byte (that byte's high bit)
+	special := uint64(0) // nonzero once the string has a space (sets bit 0) or a non-ASCII byte (sets a bit of highs)
 	for i := from; ; {
 		if len(b)-i < 8 {
 			s.nonASCII |= special & highs

@@ -43,7 +43,8 @@ func (p *slowParser) parse(payload []byte, scope *nameTable, r *rawMessage) bool
 	return errors.Is(err, io.EOF)
 }
 
-// value reads the value of field f. If the value is an object, its keys are looked up in scope.
+// value reads the next JSON value and stores it as field f, an index into the fields table. If the
+// value is an object, the scope table lists its known keys.
 func (p *slowParser) value(f uint8, scope *nameTable) error {
 	v := rawValue{kind: p.tokens.PeekKind()}
 	switch v.kind {

@@ -37,7 +37,7 @@ const (
 	UserActs      Role = 1 << iota // the event is a user action, so the chat counts as started
 	OpensChat                      // the event opens the chat if it is not already open
 	KeepsChatOpen                  // the event keeps the chat open, unless the channel counts only user activity
-	SeesUser                       // the event counts as a sighting of its user, for the user metrics
+	SeesUser                       // the event counts its user as active in the user metrics
 	Standalone                     // the event affects neither chats nor users, and needs no chat ID
 
 	opens  = OpensChat | KeepsChatOpen

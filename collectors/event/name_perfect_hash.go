@@ -45,8 +45,8 @@ func fieldNames(in string) *nameTable {
 	})
 }
 
-// newNameTable builds a table of the names that the each function yields. It tries different hash
-// multipliers until no two names share a slot.
+// newNameTable builds a lookup table of the names and indexes that the given iterator yields. It
+// tries different hash multipliers until no two names share a slot.
 func newNameTable(each func(yield func(name string, at uint8))) *nameTable {
 	var keys []uint32
 	each(func(name string, _ uint8) { keys = append(keys, hashKey(name)) })

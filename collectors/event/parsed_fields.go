@@ -25,7 +25,7 @@ const invalidKind jsontext.Kind = '['
 // the result.
 type rawMessage struct {
 	root   jsontext.Kind // JSON kind of the top-level value
-	seen   uint64        // bit f is set if values[f] belongs to this message rather than an earlier message
+	seen   uint64        // bitmask of the elements of values that this message set; the others are stale
 	values [len(fields)]rawValue
 
 	unknown []unknownKey // keys that match no field

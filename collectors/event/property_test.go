@@ -205,7 +205,7 @@ func TestParseTimeAgreesWithOracle(t *testing.T) {
 	})
 }
 
-// drawTime generates timestamps, about half of which are valid.
+// drawTime generates a random timestamp that resembles RFC 3339 but is often invalid.
 func drawTime(t *rapid.T) string {
 	num := func(name, format string, usual, least, most int) string {
 		n := rapid.OneOf(rapid.IntRange(1, usual), rapid.IntRange(1, usual), rapid.IntRange(least, most)).Draw(t, name)

@@ -197,8 +197,8 @@ func (o *fieldReader) bool(name string) bool {
 	return string(v) == "true"
 }
 
-// integer reads an integer field whose maximum is 100. The least argument is the minimum, and def
-// is returned if the field is absent.
+// integer reads an integer field that must be between the given minimum and 100. If the field is
+// absent, it returns the default value def.
 func (o *fieldReader) integer(name string, required bool, least, def uint64) uint8 {
 	n := def
 	switch given, exact := o.number(&n, name, 1, 100); {
@@ -211,8 +211,8 @@ func (o *fieldReader) integer(name string, required bool, least, def uint64) uin
 }
 
 // number reads a numeric field and stores it in *to as a fixed-point integer, rounded half up. The
-// most argument is the largest valid number, and parts is the scale factor, such as 1e9 for
-// billionths. The results report whether the field is present and whether it needed no rounding.
+// last two arguments are the scale factor, such as 1e9 for billionths, and the largest valid
+// number. The results report whether the field is present and whether it needed no rounding.
 func (o *fieldReader) number(to *uint64, name string, parts, most int64) (given, exact bool) {
 	v, found := o.get(name)
 	if !found {
@@ -230,7 +230,7 @@ func (o *fieldReader) number(to *uint64, name string, parts, most int64) (given,
 		*to = 0
 		return true, true
 	}
-	if err != nil || n > 1e5 || n < -1e5 { // an extreme exponent is valid only if it makes a positive number tiny
+	if err != nil || n > 1e5 || n < -1e5 { // with a huge exponent, only a tiny positive number such as 1e-999999 is in range
 		if n > 0 || r.Sign() < 0 {
 			o.fail("invalid_value", name)
 		}

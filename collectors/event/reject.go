@@ -9,7 +9,9 @@ type Reject struct {
 	Kind   Kind   // the event's kind; None if the type attribute is unknown or was not checked
 	Field  string // path of the field, such as "data.bot"; empty if no field is at fault
 
-	ReceiverRejected uint64 // number of events that the HTTP receiver rejected, if the message is its DeadLetter; otherwise 0
+	// ReceiverRejected is set if the message is a report from the HTTP receiver (see DeadLetter).
+	// It is the number of events that the receiver rejected.
+	ReceiverRejected uint64
 }
 
 func (r *Reject) Error() string {
@@ -22,7 +24,7 @@ func (r *Reject) Error() string {
 // Reason is the reason for rejecting a message. It is an enum because it is used as a metric label.
 type Reason uint8
 
-// Reject reasons, in the order in which they are checked.
+// Reasons for rejecting a message. The package comment lists the order of the checks.
 const (
 	TooLarge      Reason = iota + 1 // the payload exceeds the size limit
 	Malformed                       // not exactly one valid JSON value: bad syntax or UTF-8, duplicate keys, or too deep

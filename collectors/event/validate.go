@@ -6,9 +6,8 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 )
 
-// step describes how to validate one field for one event kind. Most fields are absent from most
-// events, so a step copies the information needed for that case, which saves a lookup in the fields
-// table.
+// step describes how to validate one field for one event kind. It repeats a few properties from the
+// fields table, so that the common case of an absent field needs no table lookup.
 type step struct {
 	field      uint8
 	slot       uint8         // index into rawMessage.values; fields that share a name also share a slot

@@ -11,10 +11,12 @@ import (
 type Pair uint16
 
 // Pairs assigns an index to each combination of bot and channel. All metrics in a collectors.Set
-// share one Pairs, so a new combination gets zero-valued series in every metric with enum labels at
-// the same time.
+// share one Pairs. When a new combination appears, the metrics without free-form labels all get
+// zero-valued series for it at the same time.
 type Pairs struct {
-	Origin int64 // time of the first message in Unix nanoseconds; the start time of counters without a bot label
+	// Origin is the time of the stream's first message, in Unix nanoseconds. Counters without bot
+	// and channel labels use it as their start time.
+	Origin int64
 
 	bots           *Limit
 	channels       *Limit
@@ -44,7 +46,8 @@ func (p *Pairs) Len() int { return len(p.list) }
 // Labels returns the bot and channel label values of pair i.
 func (p *Pairs) Labels(i Pair) (bot, channel string) { return p.list[i].bot, p.list[i].channel }
 
-// Overflow reports whether any bot or channel has been replaced with Other.
+// Overflow reports whether any bot or channel has exceeded a limit and been replaced with
+// "__other__".
 func (p *Pairs) Overflow() bool {
 	return slices.ContainsFunc(p.list, func(i pairInfo) bool { return i.bot == Other || i.channel == Other })
 }

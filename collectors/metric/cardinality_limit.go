@@ -25,8 +25,8 @@ func (l *Limit) WithMax(max int) *Limit {
 }
 
 // Index returns the index of the label value v, and adds v if it is new. It returns false if v is
-// new and the limit has been reached. The value must already be normalized and truncated. Index
-// stores a copy, so v may point into a message buffer.
+// "__other__", or if v is new and the limit has been reached. The value must already be normalized
+// and truncated. Index stores a copy, so v may point into a message buffer.
 func (l *Limit) Index(v string) (uint32, bool) {
 	if i, ok := l.admitted[v]; ok {
 		return i, true
@@ -92,7 +92,7 @@ type LabelLimit struct {
 	seen    map[admittedKey]int // index into order
 	order   []admittedKey
 	used    map[Pair]int
-	last    int // index of the most recent match; only a cache, so it is not saved
+	last    int // index into order of the most recent match; a cache that is not checkpointed
 }
 
 type admittedKey struct {
@@ -116,8 +116,8 @@ func NewLabelLimit(name string, max int, labels ...Label) *LabelLimit {
 // Name returns the name under which the limit is saved in checkpoints.
 func (l *LabelLimit) Name() string { return l.name }
 
-// positions returns the indexes of the limited labels among the labels of d, not counting bot and
-// channel.
+// positions returns where the labels that l limits appear in the label list of the metric d. The
+// indexes do not count the leading bot and channel labels.
 func (l *LabelLimit) positions(d *Def) (list []int) {
 	for _, label := range l.labels {
 		i := slices.IndexFunc(d.extraLabels(), func(own Label) bool { return own.Name == label.Name })

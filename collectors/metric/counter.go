@@ -74,7 +74,7 @@ func NewCounterVec(d *Def, p *Pairs) *CounterVec { return &CounterVec{newCounter
 // be 0.
 func (c *CounterVec) Add(p Pair, n uint64) { c.v[p] += n }
 
-// Inc adds one.
+// Inc adds one to the series of the (bot, channel) pair p.
 func (c *CounterVec) Inc(p Pair) { c.v[p]++ }
 
 // CounterVec1 is a counter with one enum label.

@@ -142,8 +142,8 @@ func (d *Def) LabelNames() []string {
 
 func (d *Def) String() string { return d.Name + "{" + strings.Join(d.LabelNames(), ",") + "}" }
 
-// combinations returns the number of series that the metric has per bot and channel, which is the
-// product of the sizes of its enum labels. It panics if those sizes differ from the arguments.
+// combinations returns the number of series that the metric has per bot and channel. The arguments
+// are the expected number of values of each enum label, and it panics if the definition disagrees.
 func (d *Def) combinations(want ...int) int {
 	own, n := d.extraLabels(), 1
 	if len(own) != len(want) {

@@ -121,10 +121,10 @@ func (c *enumFamily) migratedOffsets(saved []Label) []int {
 	return offsets
 }
 
-// addOffset accounts for one saved label value when migratedOffsets computes a series position. i
-// is the label's index among the current enum labels, or -1 if the label was removed, in which case
-// the offset is unchanged. The result is -1 if the label value was removed or the offset is already
-// -1.
+// addOffset is one step of migratedOffsets. It advances a series position to account for the value
+// of one checkpointed label. The argument i is that label's index among the current enum labels. If
+// the label no longer exists, i is -1 and the position is unchanged. A result of -1 means that the
+// series is dropped, because one of its label values no longer exists.
 func (c *enumFamily) addOffset(offset, i int, value string) int {
 	if i < 0 || offset < 0 {
 		return offset

@@ -37,7 +37,7 @@ func (c *FreeFormAmountVec) AddNanos(p Pair, clock int64, nanos uint64, values .
 func (c *FreeFormAmountVec) Read(dst []float64, _ int64) []float64 {
 	for _, v := range c.v {
 		n := float64(v.whole) + float64(v.nano)/1e9
-		if v.whole < 9e6 { // small totals fit exactly in a float64 as billionths, which avoids a second rounding error
+		if v.whole < 9e6 { // below 9 million, the total in billionths fits a float64 exactly, so it is rounded only once
 			n = float64(v.whole*1e9+v.nano) / 1e9
 		}
 		dst = append(dst, n)
@@ -57,7 +57,7 @@ func (c *FreeFormAmountVec) Save(w *codec.Writer) {
 func (c *FreeFormAmountVec) Load(r *codec.Reader) {
 	c.load(r, func(int) {
 		var v amount
-		if r.Version < 4 { // older versions stored millionths
+		if r.Version < 4 { // older checkpoints stored the amount in millionths
 			n := r.Uint()
 			v = amount{n / 1e6, n % 1e6 * 1e3}
 		} else {

@@ -20,7 +20,7 @@ type freeFormFamily struct {
 	limits     []boundLimit
 	preLimited []int // positions of the labels, such as device, whose cardinality limit the caller enforces
 	overflow   *SparseCounterVec
-	rows       [maxExtraLabels]Row // overflow counter for each free-form label
+	rows       [maxExtraLabels]Row // for each free-form label, the series that counts its values over the limit
 	index      map[seriesKey]uint32
 	keys       []seriesKey
 	start      []int64
@@ -99,8 +99,9 @@ func (o *freeFormFamily) series(p Pair, clock int64, values []string) int {
 	return int(i)
 }
 
-// collapseToOther replaces the free-form label values in k with Other. It is used when the sample
-// budget does not allow a new series.
+// collapseToOther replaces the free-form label values in k with "__other__", except for empty
+// values that mean "none". It is used when a new series would exceed the limit on the total number
+// of samples.
 func (o *freeFormFamily) collapseToOther(k *seriesKey) {
 	for i, l := range o.def.extraLabels() {
 		if l.Values == nil && k.values[i] != Other && (k.values[i] != "" || !l.None) {

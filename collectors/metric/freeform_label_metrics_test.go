@@ -113,7 +113,7 @@ func TestSeriesBeyondBudgetBecomeOther(t *testing.T) {
 	o.calls.Inc(pair, 1, "small", "in", "mail")
 	o.calls.Inc(pair, 1, "small", "in", "mail")
 	o.seconds.Observe(pair, 1, 1, "large")
-	o.calls.Inc(pair, 1, "third", "in", "search") // also exceeds the model limit, but overflows only once
+	o.calls.Inc(pair, 1, "third", "in", "search") // "third" exceeds both the model limit and the budget, but counts as one overflow
 	require.Equal(t, map[string]float64{"[shop web small in search]": 1, "[shop web __other__ in __other__]": 3}, valuesByLabels(o.calls))
 	require.Equal(t, []string{"shop", "web", Other}, o.seconds.Labels(nil, 1))
 	require.Equal(t, map[string]float64{"bot_test_total model": 3, "bot_test_total tool": 3, "bot_test_seconds model": 1}, o.overflowed())

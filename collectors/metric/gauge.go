@@ -27,7 +27,8 @@ func NewRunningTotal(d *Def, p *Pairs, read func(dst []float64, now int64) []flo
 	return g
 }
 
-// Start returns the creation time of series i for a running total, and 0 for other gauges.
+// Start returns the creation time of series i if the gauge came from NewRunningTotal, and 0
+// otherwise.
 func (g *GaugeFunc) Start(i int) int64 {
 	if g.startsAtZero {
 		return g.enumFamily.Start(i)

@@ -11,7 +11,7 @@ import (
 // the previous bucket. This is the coarsest standard schema with a growth factor of at most 1.1.
 const Schema = 3
 
-// ZeroThreshold is the width of the native zero bucket.
+// ZeroThreshold is the largest value that a native histogram counts in its zero bucket.
 const ZeroThreshold = 0x1p-128
 
 // fractions are the upper bounds of the native buckets in [0.5, 1). They must match the bounds in
@@ -29,7 +29,7 @@ type HistogramValue struct {
 	Classic []uint64 // non-cumulative count per classic bucket; the last element is the +Inf bucket
 	Count   uint64
 	Sum     float64
-	Zero    uint64   // count of the native zero bucket
+	Zero    uint64   // number of observations in the native histogram's zero bucket
 	First   int      // index of the lowest native histogram bucket in use, whose count is Native[0]
 	Native  []uint64 // counts of consecutive native buckets
 }
@@ -171,7 +171,7 @@ func newEnumHistograms(d *Def, p *Pairs, sizes ...int) enumHistograms {
 // Grow adds empty series for newly seen (bot, channel) pairs.
 func (t *enumHistograms) Grow() { t.grow(t.series()) }
 
-// Save writes the values.
+// Save writes the buckets, count and sum of each series to a checkpoint.
 func (t *enumHistograms) Save(w *codec.Writer) {
 	w.Uint(uint64(len(t.h)))
 	for i := range t.h {

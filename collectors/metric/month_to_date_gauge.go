@@ -28,7 +28,8 @@ func (m *MonthVec) AddNanos(p Pair, clock int64, nanos uint64, values ...string)
 // Start returns 0, because the gauge resets every month and has no meaningful creation time.
 func (*MonthVec) Start(int) int64 { return 0 }
 
-// Read appends the values of all series. They are all zero if the stored month ended before now.
+// Read appends the values of all series at the given time. If the month of the stored amounts has
+// ended by then, the values are all zero.
 func (m *MonthVec) Read(dst []float64, now int64) []float64 {
 	if now >= m.until {
 		return append(dst, make([]float64, m.Len())...)

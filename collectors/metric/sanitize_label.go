@@ -25,7 +25,7 @@ func Truncate(s string) string {
 // Printable is a mapping function for strings.Map that makes text safe to print on a terminal. It
 // replaces line breaks, text direction overrides and control characters with U+FFFD.
 func Printable(r rune) rune {
-	const nonJoiner, joiner = '\u200c', '\u200d' // Persian words and emoji need them
+	const nonJoiner, joiner = '\u200c', '\u200d' // invisible, but allowed because Persian words and emoji need them
 	if unicode.IsGraphic(r) || r == nonJoiner || r == joiner {
 		return r
 	}

@@ -4,7 +4,7 @@ package metric
 // text format.
 func (d *Def) Samples() int {
 	if d.Type == TypeHistogram {
-		return len(d.Buckets) + 3 // +Inf, _sum and _count
+		return len(d.Buckets) + 3 // the +Inf bucket, _sum and _count add three samples
 	}
 	return 1
 }

@@ -6,9 +6,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
 )
 
-// SparseCounterVec is a sparse counter with two labels, and without bot and channel labels. It has a series
-// ("row") only for each combination of values that was passed to [SparseCounterVec.Row], rather than for every
-// possible combination.
+// SparseCounterVec is a counter with exactly two labels, neither of which is bot or channel. It has
+// a series only for the combinations of values that were passed to [SparseCounterVec.Row], rather
+// than for every possible combination.
 type SparseCounterVec struct {
 	def   *Def
 	pairs *Pairs
@@ -34,10 +34,10 @@ func (o *SparseCounterVec) Row(a, b string) Row {
 	return Row(len(o.rows) - 1)
 }
 
-// Inc adds one.
+// Inc adds one to the series r.
 func (o *SparseCounterVec) Inc(r Row) { o.v[r]++ }
 
-// Add adds n.
+// Add adds n to the series r.
 func (o *SparseCounterVec) Add(r Row, n uint64) { o.v[r] += n }
 
 // Def returns the metric's definition.

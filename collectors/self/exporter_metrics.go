@@ -74,7 +74,7 @@ var (
 		"Samples of all KPIs together.")
 	TimeZone = gauge("bot_exporter_time_zone_info",
 		"Always 1. Both labels are the time zone of all KPIs.",
-		metric.Label{Name: "zone"}, metric.Label{Name: "time_zone"}) // a copy, because a cloud's "zone" target label can override ours
+		metric.Label{Name: "zone"}, metric.Label{Name: "time_zone"}) // duplicated because a cloud's "zone" target label can override ours
 	SeriesLimit = gauge("bot_exporter_series_limit",
 		"Limit on the samples of all KPIs together.")
 	Advice = gauge("bot_exporter_stream_advice",

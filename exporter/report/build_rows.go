@@ -60,7 +60,7 @@ func (o Options) Charted() Options {
 	return o
 }
 
-// Report is a Sheet that compares a period with the previous period.
+// Report is a table of KPI values that compares a period with the previous period.
 type Report struct {
 	Sheet
 	Period     Period
@@ -119,10 +119,12 @@ func Make(ctx context.Context, source Source, o Options) (*Report, error) {
 
 type builder struct {
 	*Report
-	query     Query // query.Spans lists the previous period's intervals, then the current period's, then the chart's
+	// query requests the report's values. Its Spans are the intervals of the previous period, then
+	// the intervals of the current period, and then the intervals of the charts.
+	query     Query
 	groupStep Step
 	spans     []TimeRange
-	groups    []string // the (bot, channel) combinations that get rows, encoded by joinLabels
+	groups    []string // the bots, channels or (bot, channel) pairs to group by, encoded by joinLabels
 }
 
 // buildQuery sets m.query to request every KPI in catalog for the period, the previous period and
@@ -173,7 +175,7 @@ func (m *builder) findGroups() []string {
 	return slices.Sorted(maps.Keys(all))
 }
 
-// addKPI appends the rows of one KPI.
+// addKPI appends the report rows for the KPI with the given index in m.query.KPIs.
 func (m *builder) addKPI(module string, kpi int) {
 	k := &m.query.KPIs[kpi]
 	row := Row{Module: module, KPI: k.Name, Unit: k.Unit, key: k.Primary}
@@ -206,8 +208,9 @@ func (m *builder) addKPI(module string, kpi int) {
 	}
 }
 
-// addRows appends the rows of one KPI or list item, using row as a template. It adds a row for each
-// combination of group (such as a bot) and time span.
+// addRows appends the report rows for one KPI, or for one item of a KPI that is a list. It copies
+// the given row once for each combination of group (such as a bot) and time span, and fills in the
+// values.
 func (m *builder) addRows(row Row, kpi int, groups []string, item string) {
 	first := len(m.Rows)
 	for _, group := range groups {
@@ -277,8 +280,9 @@ type item struct {
 }
 
 // items returns the entries of a KPI that is a list, omitting entries without data. Free-form
-// entries, such as topics, are sorted with the largest total first. Entries from a fixed set of
-// values keep the order in which the label declares them.
+// entries, such as topics, are sorted with the largest total first, and are omitted if their total
+// for the period is zero. Entries from a fixed set of values keep the order in which the label
+// declares them.
 func (m *builder) items(kpi int) []item {
 	k, by := &m.query.KPIs[kpi], len(m.query.By)
 	all := map[string]*item{}

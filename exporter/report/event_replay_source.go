@@ -60,17 +60,19 @@ func (f *Events) Read(ctx context.Context, q *Query) (*Result, error) {
 // ledger computes KPIs for time spans while events are replayed. It takes a snapshot of the metrics
 // at the start and end of each span, and derives the KPIs from those snapshots.
 type ledger struct {
-	clock       func() int64 // returns the time that the replay has reached, in Unix nanoseconds
-	q           *Query
-	terms       []term
-	parts       [][2][]int // for each KPI, the terms of its numerator and of its denominator, as indexes into terms
+	clock func() int64 // returns the time that the replay has reached, in Unix nanoseconds
+	q     *Query
+	terms []term
+	// parts holds two lists for each KPI: the operands of its numerator and the operands of its
+	// denominator. Each operand is an index into terms.
+	parts       [][2][]int
 	aggregators []*aggregator
 	boundaries  []int64    // start and end times of the spans in Unix nanoseconds, sorted
 	snapshots   []snapshot // one snapshot for each element of boundaries that the replay has passed
 }
 
-// snapshot holds metric values at one moment. It has a map for each element of ledger.terms, keyed
-// by label values such as the bot.
+// snapshot holds metric values at one moment. It has one map for each operand of a KPI formula (see
+// ledger.terms), keyed by label values such as the bot.
 type snapshot []map[string]float64
 
 func newLedger(families []metric.Family, q *Query) *ledger {
@@ -107,7 +109,8 @@ func newLedger(families []metric.Family, q *Query) *ledger {
 // the replay advances to that time.
 func (l *ledger) snapshotUntil(next int64) {
 	for len(l.snapshots) < len(l.boundaries) && l.boundaries[len(l.snapshots)] < next {
-		// Read just before the boundary, because midnight belongs to the next day.
+		// Take the snapshot 1 ns before the span starts or ends, because midnight already belongs
+		// to the next day.
 		l.snapshots = append(l.snapshots, l.read(max(l.clock(), l.boundaries[len(l.snapshots)]-1)))
 	}
 }
@@ -172,8 +175,9 @@ func (l *ledger) evaluate(kpi, span int, from, to snapshot, a *Result) {
 	}
 }
 
-// sum adds up how much the given terms changed between two snapshots, for one group of label
-// values. As with addition in PromQL, there is no result if any term has no series for that group.
+// sum evaluates the numerator or denominator of a KPI for one group, such as a bot. It adds or
+// subtracts the change in each operand between two snapshots, and raises a negative result to 0. It
+// returns false if an operand has no series for the group.
 func (l *ledger) sum(terms []int, group string, from, to snapshot) (sum float64, ok bool) {
 	for _, i := range terms {
 		v, ok := to[i][group]

@@ -115,8 +115,8 @@ func (r *Report) comparisonGap() (gap TimeRange, ok bool) {
 	return gap, ok
 }
 
-// ShortenedPeriodNote explains that the periods were cut short because the data ends early. It is empty if they were not.
-// CSV and JSON have no place for this note, so the caller must show it.
+// ShortenedPeriodNote returns a note if the report's period was cut short because the data ends
+// early, and "" otherwise. CSV and JSON have no place for this note, so the caller must show it.
 func (r *Report) ShortenedPeriodNote() string {
 	if !r.truncated {
 		return ""

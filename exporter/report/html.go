@@ -110,7 +110,7 @@ func (r *Report) lines(rows []Row) (list []lineData) {
 	return list
 }
 
-// bar is a rectangle in a chart that measures chartWidth by chartHeight.
+// bar is one rectangle of an SVG chart. The whole chart measures chartWidth by chartHeight.
 type bar struct {
 	X, Y, Width, Height float64
 	Tooltip             string
@@ -125,7 +125,7 @@ func (r *Report) bars(row *Row) []bar {
 	if row.Item != "" {
 		highest, n := r.largest(row.KPI)
 		width := roundToTenth(chartWidth * row.Value / highest)
-		if !(width > 0) || n < 2 { // the negation also catches NaN
+		if !(width > 0) || n < 2 { // written as a negation so that a NaN width also draws no bar
 			return nil
 		}
 		return []bar{{Y: chartHeight / 4, Width: width, Height: chartHeight / 2}}

@@ -88,7 +88,7 @@ var twoDaysFigures = []struct {
 	{"Chats", 2 + 3, 3 + 1, 9, []string{"5", "4", "+25 %"}},
 	{"Messages", 5 + 5, 5 + 4, 19, []string{"10", "9", "+11 %"}},
 	{"Cost by currency: EUR", 0.5 + 1, 1 + 1, 3.5, []string{"1.50", "2.00", "-25 %"}},
-	// Differences.
+	// KPIs that subtract one count from another.
 	{"Chats without requests", 5 - 3, 4 - 1, 9 - 4, []string{"2", "3", "-33 %"}},
 	{"No feedback", 5 - 4, 4 - 2, 9 - 6, []string{"1", "2", "-50 %"}},
 	// Ratios.
@@ -195,7 +195,8 @@ func TestDerivedFiguresAreCorrectInCharts(t *testing.T) {
 		})
 	}
 
-	// The chart is 160 by 28, so each day has a slot of width 80, and the bar for 4 of at most 5 chats has height 28 × 4/5.
+	// The chart is 160 wide and 28 high, so each of the two days gets a width of 80. The day with 5
+	// chats has the full height, and the day with 4 chats has 4/5 of it.
 	chats := findRow(t, r.Rows, "Chats")
 	assert.Equal(t, []bar{
 		{X: 0, Y: 5.6, Width: 68, Height: 22.4, Tooltip: "2026-11-09: 4"},

@@ -69,7 +69,7 @@ func formatPlain(v float64) string {
 	return strconv.FormatFloat(rounded(v), 'f', -1, 64)
 }
 
-// rounded rounds v to six decimal places, so that amounts of money are kept to a millionth.
+// rounded rounds v to six decimal places, which is precise enough for small amounts of money.
 func rounded(v float64) float64 {
 	const scale = 1e6
 	if math.Abs(v) > 1<<53/scale {

@@ -35,7 +35,7 @@ const (
 	Month Step = "month"
 )
 
-// IsStep reports whether name is a Step rather than a label.
+// IsStep reports whether name is "day", "week" or "month" rather than a label such as "bot".
 func IsStep(name string) bool {
 	return name == string(Day) || name == string(Week) || name == string(Month)
 }
@@ -84,7 +84,8 @@ func ParsePeriod(from, to string, now time.Time, zone *time.Location) (Period, e
 	return p, nil
 }
 
-// ParseSpan parses a day, a month or a timestamp. A timestamp gives an empty span.
+// ParseSpan parses a day, a month or a timestamp into the time range that it covers. For a
+// timestamp, the range has zero length.
 func ParseSpan(text string, zone *time.Location) (TimeRange, error) {
 	if t, err := time.Parse(time.DateOnly, text); err == nil {
 		first := startOfDate(noon(t, zone), 0, 0)
@@ -123,9 +124,10 @@ func (p Period) Split(by Step) []TimeRange {
 	return list
 }
 
-// Previous returns the span of the previous period that corresponds to s. If the period consists of
-// whole months, s is shifted back by that many months. Otherwise, it is shifted back by the
-// period's length. The result is empty if the earlier month lacks some of the days of s.
+// Previous returns the time range that s is compared with, where s is the period or a part of it.
+// If the period consists of whole months, s is shifted back by that many months. Otherwise, it is
+// shifted back by the period's length. If s is a day or week with dates that the earlier month
+// lacks, such as the 31st, the result is empty.
 func (p Period) Previous(s TimeRange) TimeRange {
 	b := TimeRange{p.shiftBack(s.From), p.shiftBack(s.To)}
 	isMonthStart := func(t time.Time) bool { return t.Equal(startOf(t, Month)) }

@@ -84,7 +84,7 @@ func TestPartialPeriodIsNotComparedWithCompletePeriod(t *testing.T) {
 		{"2026-11-11 06:00:00", "2026-11-16 01:00:00", 115, math.NaN(), "Earlier numbers are missing: there are no events before 11 November 2026, 06:00."},
 		{"2026-11-02 00:00:00", "2026-11-12 12:00:00", 83, 83, "Previous: 2 November 2026, 00:00 to 5 November 2026, 11:00. Both end where the numbers do: there are no events after 12 November 2026, 11:00."},
 		{"2026-11-02 00:00:00", "2026-11-15 07:00:00", 150, 150, "Previous: 2 November 2026, 00:00 to 8 November 2026, 06:00. Both end where the numbers do: there are no events after 15 November 2026, 06:00."},
-		{"2026-11-02 00:00:00", "2026-11-15 22:00:00", 165, 168, "Previous: 2 to 8 November 2026."}, // three missing hours in a week are within the tolerance
+		{"2026-11-02 00:00:00", "2026-11-15 22:00:00", 165, 168, "Previous: 2 to 8 November 2026."}, // only 3 hours of the week are missing, so it counts as complete
 	} {
 		r := makeReport(t, hourly(c.from, c.to), "2026-11-09", "2026-11-15", "UTC")
 		require.Equal(t, c.wantNote, r.comparisonNote())
@@ -177,8 +177,9 @@ func TestKPIsAreDescribedUnlessSelfExplanatory(t *testing.T) {
 	}
 }
 
-// deploy/definitions.md must mention each ratio, score and user count under the name that reports
-// use.
+// The glossary in deploy/definitions.md must use the same KPI names as reports. The test checks
+// ratios, scores and unique user counts. It skips lists, failure rates and KPIs without a
+// description.
 func TestDefinitionsPageUsesReportNames(t *testing.T) {
 	page, err := os.ReadFile("../../deploy/definitions.md")
 	require.NoError(t, err)

@@ -23,7 +23,7 @@ type fakePrometheus struct {
 	v1.API
 	numbers      map[string]model.Vector // keyed by query and evaluation time
 	scraped      []TimeRange             // times during which the exporter was scraped
-	replicated   bool                    // two replicas exist, so only merged queries have results
+	replicated   bool                    // simulates two exporter replicas, so only queries that merge replicas have results
 	alignsRanges bool                    // range queries are aligned to multiples of the step
 	alerts       map[string]model.Vector
 	warnings     v1.Warnings
@@ -65,7 +65,8 @@ func sample(value float64, labels ...string) *model.Sample {
 	return s
 }
 
-// record stores a result so that the fake can replay it.
+// record stores the values of a Result, so that the fake returns them for the corresponding
+// Prometheus queries.
 func (s *fakePrometheus) record(q *Query, a *Result) {
 	for c, v := range a.values {
 		k, span := q.KPIs[c.kpi], q.Spans[c.span]

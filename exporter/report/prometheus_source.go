@@ -36,9 +36,9 @@ type QueryWriter interface {
 	// Replicated returns a query that has a result if several replicas count the same stream.
 	Replicated() (string, error)
 	// Alerts returns a query for the number of seconds that each alert fired during the period,
-	// grouped by alert name and bot. If the began argument is true, the query instead counts how
-	// often each alert started firing. An extra series without an alert name shows that alerting
-	// rules are being evaluated.
+	// grouped by alert name and bot. If the second argument is true, the query instead counts how
+	// often each alert started firing. If alerting rules are being evaluated, the result also has
+	// one series without an alert name.
 	Alerts(length time.Duration, began bool) (string, error)
 }
 
@@ -76,7 +76,8 @@ func (p *Prometheus) Read(ctx context.Context, q *Query) (*Result, error) {
 	return nil, errors.New("Prometheus has not two samples of the period. Choose a longer one, or fill it with bot-exporter backfill")
 }
 
-// queryAll queries every KPI for every span.
+// queryAll fetches the value of each KPI in q for each of its time spans, and stores the values in
+// the given Result.
 func (p *Prometheus) queryAll(ctx context.Context, writer QueryWriter, q *Query, a *Result) error {
 	runs, err := p.runs(ctx, q.Spans)
 	if err != nil {
@@ -139,7 +140,8 @@ func (p *Prometheus) coverage(ctx context.Context, s TimeRange) ([]TimeRange, er
 	return list, nil
 }
 
-// sampledSpans returns the parts of s that contain samples, at a resolution of step.
+// sampledSpans returns the parts of the time range s in which Prometheus has KPI samples. The step
+// argument is the precision of their start and end times.
 func (p *Prometheus) sampledSpans(ctx context.Context, s TimeRange, step time.Duration) (list []TimeRange, err error) {
 	const lookback = 5 * time.Minute // Prometheus's default lookback delta
 	text, err := p.Writer.KPIsExposed(max(step, lookback))
@@ -169,7 +171,7 @@ func (p *Prometheus) sampledSpans(ctx context.Context, s TimeRange, step time.Du
 	return list, nil
 }
 
-// queryInstant builds a query by calling write, and evaluates the query at the given time.
+// queryInstant runs an instant query at the given time. The callback supplies the PromQL text.
 func (p *Prometheus) queryInstant(ctx context.Context, write func() (string, error), at time.Time) (model.Vector, error) {
 	text, err := write()
 	if err != nil {
@@ -229,7 +231,8 @@ func checkResponse(warnings v1.Warnings, err error) error {
 	}
 }
 
-// spanRun is a sequence of adjacent spans of equal length, which a single range query can cover.
+// spanRun is a sequence of adjacent time spans of equal length, such as consecutive days. A single
+// range query can fetch all of them.
 type spanRun struct {
 	TimeRange       // the first span
 	indexes   []int // index of each span in Query.Spans
@@ -250,9 +253,10 @@ func (r *spanRun) queryRange(atEnd bool) v1.Range {
 // VictoriaMetrics rejects subqueries over 70 days.
 const maxQueryRange = 30 * 24 * time.Hour
 
-// runs groups adjacent spans of equal length, so that one range query can fetch each group. If the
-// server would shift the timestamps of a group's query, the group is split into single spans, which
-// use instant queries.
+// runs groups adjacent time spans of equal length, such as consecutive days, so that one range
+// query can fetch each group. Some servers shift the timestamps of range queries (see
+// keepsTimestamps). In that case, each span gets a group of its own and is fetched with an instant
+// query.
 func (p *Prometheus) runs(ctx context.Context, spans []TimeRange) ([]spanRun, error) {
 	var list []spanRun
 	for i, s := range spans {

@@ -68,9 +68,10 @@ func TestFormatsMatchGoldenFiles(t *testing.T) {
 	}
 }
 
-// The page is often read on a phone. Regardless of grouping, each line must have only a name and
-// three numbers, and no word in a name may be too long to fit next to them. The most important KPIs
-// must come first.
+// The HTML report must fit a phone screen, however it is grouped. A table row may have at most four
+// cells: a name and three numbers. The table with class "wide" is exempt, because its cells are
+// stacked on phones. Each word of a KPI name must be short enough to fit next to the numbers. The
+// most important KPIs must come first.
 func TestHTMLFitsPhones(t *testing.T) {
 	p := makeReport(t, simulated(6, 20, nil), "2026-03-23", "2026-03-24", "Europe/Rome").Period
 	r, err := Make(t.Context(), simulated(6, 20, nil), Options{Period: p, By: []string{"bot", "channel", "day"}}.Charted())

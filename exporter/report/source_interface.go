@@ -59,8 +59,8 @@ func (a *Result) checkCoverage(s TimeRange) error {
 	return nil
 }
 
-// tolerance returns how much data may be missing at either end of s for s to still count as
-// complete.
+// tolerance returns how much data may be missing at the start or end of a time range that still
+// counts as complete. It is 2% of the range's length.
 func (s TimeRange) tolerance() time.Duration { return s.Length() / 50 }
 
 // gap returns a gap in the data at the start or end of s, and reports whether there is one. It
@@ -90,9 +90,9 @@ func (a *Result) gap(s TimeRange) (gap TimeRange, ok bool) {
 }
 
 // earlyEnd returns the time at which the data ends, and reports whether the report's period should
-// be shortened to end there. The period is shortened if the data ends during it and the previous
-// period has data to compare with. With Prometheus as the source, the second condition does not
-// apply.
+// be shortened to end there. That requires the data to end well before the period does, and a
+// source that can be read again. When replaying events, the previous period must also have data to
+// compare with.
 func (q *Query) earlyEnd(a *Result) (at time.Time, early bool) {
 	if len(a.Coverage) == 0 || a.SinglePass {
 		return at, false

@@ -64,7 +64,8 @@ type termGroup struct {
 	group string
 }
 
-// indexNewSeries extends t.series to cover the series that were created since the last call.
+// indexNewSeries finds the metric's series that were created since the last call, and records which
+// sums each of them contributes to.
 func (t *aggregator) indexNewSeries(terms []term) {
 	for i := len(t.series); i < t.family.Len(); i++ {
 		labels := t.family.Labels(nil, i)
@@ -99,7 +100,7 @@ func (t *aggregator) read(terms []term, at int64, to snapshot) {
 	}
 }
 
-// histogramValue returns the sum or the count of h, whichever the term uses.
+// histogramValue returns the sum or the count of the histogram h, whichever the KPI's formula uses.
 func (t *term) histogramValue(h *metric.HistogramValue) float64 {
 	if t.series.Read == collectors.ReadSum {
 		return h.Sum

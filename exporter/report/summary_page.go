@@ -29,8 +29,8 @@ type kpiByBot struct {
 	rows []Row
 }
 
-// summaryKPIs returns the KPIs that the summary page needs. If changes in a KPI can be tested for
-// statistical significance, the next element is an extra KPI that holds its sample size.
+// summaryKPIs returns the KPIs that the summary page needs. Each KPI whose changes can be tested
+// for statistical significance is followed in the list by an extra KPI that holds its sample size.
 func summaryKPIs(catalog []*collectors.Module, v ChatValue) *collectors.Module {
 	m := &collectors.Module{}
 	for _, from := range catalog {
@@ -65,7 +65,7 @@ func (m *builder) botRows() (list []kpiByBot) {
 const (
 	linesPerPage    = 44 // lines available below the title
 	headingLines    = 4  // lines used by a block's heading and note
-	maxSummaryItems = 8  // changes or alerts to list, leaving space for the bot table
+	maxSummaryItems = 8  // maximum number of changes, and of alerts, so that the table of bots still fits
 )
 
 // summary returns the sections of the summary page: significant changes, alerts, the main KPIs of
@@ -157,7 +157,8 @@ func (r *Report) alerts() block {
 		if a.Bot != "" {
 			name = a.Bot + ": " + name
 		}
-		// The count is 0 if the alert started firing before the period, so show at least 1.
+		// Show at least 1 occurrence. An alert that was already firing when the period began has a
+		// count of 0.
 		b.Lines = append(b.Lines, []string{name, formatInteger(max(1, a.Times)), model.Duration(a.Seconds * float64(time.Second)).String()})
 	}
 	if b.Note = truncationNote("longest", len(b.Lines), len(r.result.Alerts)); b.Lines == nil {

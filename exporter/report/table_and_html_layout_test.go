@@ -89,8 +89,7 @@ func TestGapInPreviousPeriodAffectsOnlyThatDay(t *testing.T) {
 	require.Equal(t, "Some earlier numbers are missing: there are no events from 5 December 2026, 00:00 to 6 December 2026, 00:00.", r.notes()[1])
 }
 
-// partialSource wraps a Source and pretends that it has data only for the time spans in the known
-// field.
+// partialSource wraps a Source and pretends that it has data only for the listed time ranges.
 type partialSource struct {
 	Source
 	known []TimeRange

@@ -228,8 +228,8 @@ func extraGatherer(r *testServer) *gatherer {
 
 func manyBots(c *config.Config) { c.KPIs.MaxBots, c.KPIs.MaxSeries = 2000, 10_000_000 }
 
-// lockState takes the engine's state lock, which blocks every request that reads the KPIs. Call the
-// returned function to release the lock.
+// lockState takes the engine's state lock, which blocks requests that need a new snapshot of the
+// KPIs. Call the returned function to release the lock.
 func (r *testServer) lockState() (release func()) {
 	holds, end, gone := make(chan struct{}), make(chan struct{}), make(chan struct{})
 	go func() {

@@ -56,8 +56,8 @@ func interceptConfigErrors(toolkit http.Handler, onConfigError func()) http.Hand
 	})
 }
 
-// endInterception wraps the application's handler so that its own 500 responses are not turned into
-// 503. It does so by removing the ResponseWriter that interceptConfigErrors installed.
+// endInterception keeps the application's own 500 responses from being turned into 503 by
+// interceptConfigErrors. It does so by passing the original, unwrapped ResponseWriter to h.
 func endInterception(h http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if e, ok := w.(*configErrorWriter); ok {

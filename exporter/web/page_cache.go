@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// cachedPage returns a handler that serves the page rendered by the write function. The page is
+// cachedPage returns a handler that serves a page rendered by the given callback. The page is
 // cached for one second or for 20 times as long as it took to render, whichever is longer, so that
 // clients cannot keep a CPU core busy.
 func cachedPage(log *slog.Logger, contentType string, write func(io.Writer) error) http.Handler {

@@ -83,7 +83,7 @@ func TestServerDisconnectsSlowAndAbusiveClients(t *testing.T) {
 	const get = "GET / HTTP/1.1\r\nHost: x\r\n"
 	for name, c := range map[string]struct {
 		sends, gets string
-		reads, most time.Duration // when the client starts reading, and the deadline for being disconnected
+		reads, most time.Duration // the client's delay before it reads, and the time by which it must be disconnected
 	}{
 		"sends nothing":   {"", "", 0, 10 * time.Second},
 		"half a header":   {get, "", 0, 10 * time.Second},

@@ -258,8 +258,8 @@ type scraper struct {
 	lastValues map[string]float64
 }
 
-// scrape returns the call count of each tool. If lost is true, the response does not reach the
-// scraper, which then uses a new connection.
+// scrape requests /metrics and returns the call count of each tool. If the last argument is true,
+// it simulates a response that never arrives, and the next scrape uses a new connection.
 func (s *scraper) scrape(t *testing.T, pages http.Handler, lost bool) map[string]float64 {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
@@ -338,8 +338,9 @@ func TestScrapersSeeZeroOnceAndNoDecrease(t *testing.T) {
 				for tool, v := range page {
 					was, known := by.lastValues[tool]
 					require.GreaterOrEqual(t, v, was, "%s after %d steps", tool, i)
-					// Check only the scraper that has its own address. The others can miss the
-					// initial 0 after a failed scrape.
+					// Expect the initial 0 only for the scraper that has an IP address to itself.
+					// Scrapers that share an address or use a proxy can miss it after a failed
+					// scrape.
 					if !known && by.lastValues != nil && by.host == "10.0.0.2" {
 						require.Zero(t, v, "%s after %d steps", tool, i)
 					}

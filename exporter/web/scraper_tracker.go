@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	maxScrapers        = 256             // number of connections to track
+	maxScrapers        = 256             // maximum number of scraper connections to remember
 	restartGracePeriod = 2 * time.Minute // time after startup within which existing scrapers are expected to reconnect
 )
 
@@ -57,7 +57,8 @@ func scraperID(r *http.Request) string {
 func (s *scraperTracker) since(remote string) uint64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	// After idleTimeout, the connection has been closed and another client may have the port.
+	// Use this connection's record only if it is recent. After idleTimeout, the server has closed
+	// the connection, and another client may be using the same port.
 	if last := s.last[remote]; time.Since(last.at) < idleTimeout {
 		return last.snapshot + 1
 	}

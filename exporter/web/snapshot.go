@@ -19,12 +19,12 @@ import (
 // Limits on KPI snapshots. A snapshot uses about 16 bytes per sample.
 const (
 	maxSnapshots = 4               // number of snapshots that can be in use at once
-	maxAge       = 5 * time.Second // if that many are in use, a scrape shares the newest snapshot up to this age
+	maxAge       = 5 * time.Second // once maxSnapshots are in use, scrapes share the newest snapshot until it is this old
 )
 
-// gatherer hands out snapshots of the KPIs to HTTP requests. A snapshot that is already being taken
-// could miss events from just before a request. Requests that arrive during that time therefore
-// wait, and then share the next snapshot.
+// gatherer hands out snapshots of the KPIs to HTTP requests. A request that arrives while a
+// snapshot is being taken does not use it, because it could lack the latest events. All requests
+// that arrive in that time wait and share the next snapshot.
 type gatherer struct {
 	engine   Engine
 	log      *slog.Logger
@@ -56,9 +56,10 @@ type lease struct {
 
 func (l *lease) release() { l.readers.Add(-1) }
 
-// acquire returns a snapshot taken after the requested time. The caller must release it. If slow
-// readers already hold maxSnapshots, acquire returns the newest snapshot if that is at most maxAge
-// old. Otherwise, it revokes the oldest snapshot and takes a new one.
+// acquire returns a KPI snapshot, normally one taken after the requested time. The caller must
+// release it. If slow readers already hold maxSnapshots, acquire returns the newest snapshot
+// instead, provided that it is at most maxAge old. If it is older, acquire revokes the oldest
+// snapshot and takes a new one.
 func (g *gatherer) acquire(requested time.Time, maxAge time.Duration) *lease {
 	g.mu.Lock()
 	defer g.mu.Unlock()

@@ -85,7 +85,7 @@ func newStatusPage(g *gatherer, o Options) http.Handler {
 				for i := range headlines.Rows {
 					if r := &headlines.Rows[i]; r.Module == m.Title {
 						module.Figures = append(module.Figures, r)
-						empty = empty && !(r.Value > 0) // the negation also treats NaN as empty
+						empty = empty && !(r.Value > 0) // written as a negation so that a NaN value also counts as empty
 					}
 				}
 				if empty {

@@ -26,7 +26,7 @@ import (
 )
 
 // The scenario has one chat with a handover, one chat that the bot handled alone, invalid events,
-// and every kind of warning about the exporter itself.
+// and several problems that the status page warns about.
 func TestStatusPageAndKPIsMatchGoldenFile(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, n := newStream(), 0

@@ -28,7 +28,7 @@ type Finding struct {
 	Reason  event.Reason // why the message is rejected; 0 for a hint
 	Field   string       // path of the field, such as data.bot; empty if no field is at fault
 	Text    string       // the explanation: one sentence without the final period
-	Refused uint64       // number of events that the HTTP receiver rejected, if the message is a dead letter
+	Refused uint64       // number of events that the HTTP receiver rejected, if the message is its report of them
 }
 
 func (f Finding) String() string {
@@ -44,10 +44,12 @@ func (f Finding) String() string {
 
 // Linter checks a sequence of messages. It is not safe for concurrent use.
 type Linter struct {
-	cfg         event.Config
-	decoder     *event.Decoder
-	seen        map[string]firstSeen // keyed by event source and ID
-	cleanShapes map[string]bool      // cache of key sets (see Decoder.Shape) that need no hints about ignored fields
+	cfg     event.Config
+	decoder *event.Decoder
+	seen    map[string]firstSeen // keyed by event source and ID
+	// cleanShapes caches the sets of JSON keys (see Decoder.Shape) in which no key was misspelled
+	// or misplaced.
+	cleanShapes map[string]bool
 	shape       []byte
 }
 
@@ -67,8 +69,9 @@ func New(cfg event.Config) *Linter {
 }
 
 // Message decodes a message and returns the event and any findings. The event is valid if no
-// finding has a Reason. The location argument, such as "line 3", is quoted in a hint if a later
-// message has the same event ID. The header is a nats.Header or nil.
+// finding has a Reason. The location argument says where the message came from, such as "line 3".
+// It appears in the hint for a later message with the same source and ID. The header is a
+// nats.Header or nil.
 func (x *Linter) Message(location string, header map[string][]string, payload []byte) (event.Event, []Finding) {
 	var e event.Event
 	var reject *event.Reject

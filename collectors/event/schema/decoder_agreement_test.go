@@ -148,7 +148,9 @@ func TestSchemasAgreeWithDecodeOnEachFieldValue(t *testing.T) {
 			}
 			for _, v := range values {
 				for _, encoded := range []bool{false, true} {
-					if all++; encoded && testing.Short() && all%8 != 0 { // a sample is enough, because base64 decoding does not depend on the field
+					// In short mode, try only a sample of the base64 variants, because base64
+					// decoding is the same for every field.
+					if all++; encoded && testing.Short() && all%8 != 0 {
 						continue
 					}
 					if checkAgreement(t, map[event.Kind]*jsonschema.Schema{k: schemas[k]}, eventWithField(k, f.Path(), v, encoded)) {
@@ -228,7 +230,7 @@ func validValue(f *event.Field, k event.Kind) string {
 	case event.TypeScore:
 		return `1`
 	case event.TypeScale:
-		return fmt.Sprint(event.MaxScale) // the maximum, because a schema cannot compare the score with the scale
+		return fmt.Sprint(event.MaxScale) // every score fits the largest scale, which matters because a schema cannot compare the two
 	case event.TypeMedia:
 		return `"application/json"`
 	case event.TypeTokens, event.TypeSeconds, event.TypeCost, event.TypeGrade:

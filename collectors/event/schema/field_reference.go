@@ -52,7 +52,9 @@ func fieldTable() []byte {
 			title := map[string]string{"": "Attributes of the CloudEvent", "data": "data", "data.agent": "data.agent"}[in]
 			fmt.Fprintf(&b, "\n## %s\n\n", title)
 		}
-		name := formatName(f, in != "data" && f.Required(event.AgentTriggered)) // whether a data field is required depends on the kind
+		// Do not mark fields of the data object as required here. That depends on the event kind,
+		// so the list of kinds above shows it.
+		name := formatName(f, in != "data" && f.Required(event.AgentTriggered))
 		if paths[f.Path()] > 1 {
 			name += " of `" + firstKindWith(f).String() + "`"
 		}

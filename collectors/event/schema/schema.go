@@ -46,7 +46,8 @@ func kindSchema(k event.Kind) object {
 	}.join(objectSchema(k, "")).join(object{{"anyOf", []object{inData, inBase64}}})
 }
 
-// An event must carry its data either in data or in data_base64.
+// These two schemas are the alternative ways for an event to carry its data: as a JSON object in
+// "data", or encoded in "data_base64".
 var (
 	inData = object{
 		{"required", []string{"data"}},

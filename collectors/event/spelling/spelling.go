@@ -18,8 +18,9 @@ func Suggest(name string, names []string) string {
 }
 
 // Similar reports whether the first argument may be a misspelling of the second. It ignores letter
-// case and separators such as "_". It also tolerates either one missing, added, replaced or
-// transposed letter, or an extra "id" suffix, as in "user_id" for "user".
+// case and separators such as "_". It tolerates an extra "id" suffix, as in "user_id" for "user".
+// If both names have at least three letters, it alternatively tolerates one missing, added,
+// replaced or transposed letter.
 func Similar(a, b string) bool {
 	a, b = normalize(a), normalize(b)
 	if a == b || a == b+"id" {
