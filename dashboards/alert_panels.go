@@ -80,9 +80,9 @@ func (b *board) alertCount() *panel {
 		noValue("No alert rules: load them")
 }
 
-// runbookLabel holds a copy of the alert name, from which the Help column builds the runbook URL.
-// The link cannot use the Alert column, because Grafana would insert the displayed text ("Traffic
-// Stopped") instead of the name (BotTrafficStopped).
+// runbookLabel is a label that holds a copy of the alert name, for building runbook links in alert
+// tables. The links cannot use the Alert column, because Grafana would insert its displayed text
+// ("Traffic Stopped") instead of the name (BotTrafficStopped).
 var runbookLabel = metric.Label{Name: "runbook"}
 
 // alertKeys adds the first columns of an alert table, with links to each alert's dashboard and
@@ -174,9 +174,9 @@ func (b *board) addAnnotations() {
 	}
 }
 
-// PanelsOf maps each alert name to a panel on the alert's dashboard. It prefers a panel that is
-// explicitly tied to the alert, and otherwise uses the first panel that shows the alert's first
-// metric.
+// PanelsOf maps each alert name to the panel that its notifications link to. It prefers a panel
+// that names the alert with watchedBy. Otherwise it uses the first panel on the alert's dashboard
+// that shows the alert's first metric.
 func PanelsOf(all []Dashboard, alerts []*rules.Alert) map[string]rules.Panel {
 	panels := map[string]rules.Panel{}
 	for _, d := range all {

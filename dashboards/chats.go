@@ -33,9 +33,10 @@ func chatsModule() module {
 	}
 }
 
-// noRepeatContact shows the share of contained chats whose user did not return within three days. A
-// user who returns that soon probably did not get what they needed. The original chats and the
-// repeat contacts fall on different weekdays, so the ratio is only meaningful over a whole week.
+// noRepeatContact shows the share of contained chats (those that the bot handled without a human)
+// whose user did not return within three days. A user who returns that soon probably did not get
+// what they needed. The panel always covers a whole week, because the original chats and the repeat
+// contacts fall on different weekdays.
 func (b *board) noRepeatContact() *panel {
 	const threeDays, begin promql.Window = "3d", "10d"
 	ended := collectors.Containment.Numerator

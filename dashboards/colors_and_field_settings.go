@@ -51,11 +51,11 @@ type object = map[string]any
 
 type fieldConfig = dashboard.FieldConfig
 
-// field is a Grafana field setting, such as a unit or a color, for one series or column. Its
-// function "set" applies the setting to a whole panel instead, and is nil if Grafana does not
-// support that.
+// field is a Grafana display setting, such as a unit or a color, for one series or column.
 type field struct {
 	dashboard.DynamicConfigValue
+	// set applies the setting to a whole panel instead. It is nil if the setting is only for single
+	// series or columns.
 	set func(*fieldConfig)
 }
 
@@ -78,8 +78,12 @@ func displayName(s string) field { return setting("displayName", s, nil) }
 func cellWidth(px int) field     { return custom("width", px) }
 func minWidth(px int) field      { return custom("minWidth", px) }
 func filterable() field          { return custom("filterable", true) }
-func freeFormColumn() []field    { return []field{filterable(), mapped(otherMapping())} } // for a column that shows a free-form label
-func coloredText() field         { return custom("cellOptions", common.NewTableColorTextCellOptions()) }
+
+// freeFormColumn returns the settings for a column that shows a label with arbitrary values, such
+// as topic names.
+func freeFormColumn() []field { return []field{filterable(), mapped(otherMapping())} }
+
+func coloredText() field { return custom("cellOptions", common.NewTableColorTextCellOptions()) }
 
 // hide hides a column but keeps it available to links. It sets two properties, because Grafana 12.2
 // replaced "hidden" with "hideFrom.viz".
@@ -107,7 +111,8 @@ func colorMode(mode dashboard.FieldColorModeId) field {
 	return colorSetting(dashboard.FieldColor{Mode: mode})
 }
 
-// dashed draws a series as a thin, unfilled, dashed line. It is used for the comparison period.
+// dashed draws a series as a thin, unfilled, dashed line. Charts use it for the earlier period that
+// they compare with.
 func dashed() []field {
 	return []field{
 		color(neutral),
@@ -156,8 +161,8 @@ func ifNull(text, color string) dashboard.ValueMapping {
 	}}
 }
 
-// otherMapping gives a readable name to the value that replaces label values beyond the cardinality
-// limit.
+// otherMapping displays __other__ as "(all others)". The exporter uses __other__ for label values
+// beyond its cardinality limit.
 func otherMapping() dashboard.ValueMapping { return valueMapping(metric.Other, "(all others)") }
 
 // thresholdStep assigns a color to the values from a lower bound upward.

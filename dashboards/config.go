@@ -34,9 +34,10 @@ type Limit struct {
 	Critical float64 `yaml:"critical"`
 }
 
-// UnmarshalYAML decodes the thresholds and keeps the default of any that is omitted. It also moves
-// an omitted threshold so that critical does not exceed warning. For example, with the defaults
-// warning 0.6 and critical 0.4, setting only critical to 0.7 sets both to 0.7.
+// UnmarshalYAML decodes the warning and critical thresholds. An omitted threshold keeps its
+// default, unless that would put the critical threshold above the warning threshold. For example,
+// the defaults may be warning 0.6 and critical 0.4. Setting only critical to 0.7 then sets both to
+// 0.7.
 func (l *Limit) UnmarshalYAML(decode func(any) error) error {
 	type plain Limit
 	var given map[string]any
@@ -72,7 +73,7 @@ func (l Limit) check(name string, w *rules.Warnings) {
 // Thresholds holds the color thresholds of KPIs that have no alert.
 type Thresholds struct {
 	CSATResponseRate Limit          `yaml:"csat_response"` // survey responses per survey shown; low values are bad
-	Containment      Limit          `yaml:"containment"`   // contained share of the chats with a user message; low values are bad
+	Containment      Limit          `yaml:"containment"`   // share of chats handled without a human; low values are bad
 	Least            map[string]any `yaml:"least_count" deprecated:"0.2.0"`
 }
 

@@ -31,7 +31,7 @@ type board struct {
 	cfg            Config
 	scope          promql.Scope
 	quantileWindow promql.Window       // window for quantiles over the selected time range
-	y, id          uint32              // y is the next free grid position; id is the last temporary panel ID
+	y, id          uint32              // y is the vertical position of the next panel; id is the last temporary panel ID
 	collapsed      *dashboard.RowPanel // the collapsed row that receives new panels, or nil
 	queries        strings.Builder     // text of all queries and legends, used to find unused variables
 	errs           []error

@@ -248,9 +248,9 @@ func TestColumnsAreWideEnoughForTheirHeadings(t *testing.T) {
 	}
 }
 
-// Links must point to existing dashboards, and must encode names so that &, # and + survive. A
-// dashboard must define every variable that it uses, because Grafana leaves unknown variables
-// unexpanded and the query then matches nothing.
+// Links must point to existing dashboards. They must percent-encode bot and channel names, which
+// may contain &, # or +. A dashboard must define every variable that it uses, because a query with
+// an undefined variable matches nothing.
 func TestLinksAndVariablesResolve(t *testing.T) {
 	uids := []string{"${__dashboard.uid}", "bot-${__data.fields.module}"}
 	for _, d := range allDashboards(t) {

@@ -13,14 +13,14 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
-// View describes how a dashboard is being viewed: the length of the time range, the step of charts,
-// and the offset of the comparison period. Compare defaults to a week, and all other variables have
-// their default values.
+// View holds the values that Fill substitutes for Grafana's variables. Range is the length of the
+// time range, and Step is the step of charts. Compare is how far back the comparison period lies,
+// and defaults to a week.
 type View struct{ Range, Step, Compare time.Duration }
 
 var labelVariable = regexp.MustCompile(`\$[a-z_]+`)
 
-// Fill expands the Grafana variables in a query.
+// Fill expands the Grafana variables in a query. Variables that filter by a label are set to "All".
 func (v View) Fill(expr string) string {
 	seconds := func(d time.Duration) string { return fmt.Sprintf("%ds", int64(d/time.Second)) }
 	compare := cmp.Or(v.Compare, 7*day)

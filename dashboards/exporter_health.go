@@ -85,8 +85,8 @@ func healthBoard(b *board) {
 	b.healthStream()
 }
 
-// up returns the up metric of every target that was an exporter within the last day. If window is
-// not empty, it returns the minimum over that window.
+// up returns a query for Prometheus's "up" metric, limited to targets that were exporters within
+// the last day. If a window is given, the query returns the minimum over that window.
 func (b *board) up(window promql.Window) promql.Expr {
 	up := b.of(self.Up).Each()
 	if window != "" {
@@ -167,8 +167,9 @@ func (b *board) healthProcesses() {
 	)
 }
 
-// received sums a counter over all receivers. It ignores the job variable because receivers have
-// their own job, and it does not merge replicas because no two receivers count the same request.
+// received returns a query that sums a counter's increase over all HTTP event receivers. It ignores
+// the dashboard's job filter, because receivers have their own Prometheus job. It does not merge
+// replicas, because no two receivers count the same request.
 func (b *board) received(d *metric.Def, over promql.Window, by ...metric.Label) promql.Expr {
 	return promql.Rules(b.cfg.matchers()...).Of(d).EachOver("increase", over).Sum(by...)
 }

@@ -13,8 +13,8 @@ import (
 )
 
 // manifest converts a classic dashboard to a resource in Grafana's v2beta1 schema, for tools that
-// apply resources. Deriving one from the other keeps them in sync. Panel options and field settings
-// have the same structure in both schemas.
+// manage dashboards as Kubernetes-style resources. Converting ensures that both versions of a
+// dashboard have the same content.
 func manifest(d *classic) (resource.Manifest, error) {
 	spec := v2.NewDashboard()
 	spec.Title, spec.Description, spec.Tags, spec.Editable, spec.CursorSync = *d.Title, d.Description, d.Tags, new(false),

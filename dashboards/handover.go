@@ -32,8 +32,8 @@ func handoverModule() module {
 
 func handoverBoard(b *board) {
 	requests, waiting := countAll(collectors.HandoverRequests), b.of(collectors.HandoverWaitingRecent)
-	// If all requests are tickets, no events report who is waiting. Show no value in that case,
-	// because 0 would claim that no user is waiting.
+	// Show the number of waiting users only for bots that hand chats over to a live human agent. If
+	// a bot only creates tickets, no events report who is waiting, and 0 would be misleading.
 	inChat := func(by ...metric.Label) promql.Expr {
 		return b.of(collectors.HandoverRequests).Is(via, "takeover").Now().Sum(by...).Where(">", 0)
 	}

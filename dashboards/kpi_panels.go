@@ -17,7 +17,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
-// botChannel lists the labels that every KPI has.
+// botChannel lists the labels for grouping a KPI by bot and channel.
 var botChannel = []metric.Label{metric.Bot, metric.Channel}
 
 // countAll returns a KPI that sums all series of a metric.
@@ -79,8 +79,8 @@ func (b *board) kpi(k collectors.KPI) *panel {
 	return p.set(units[k.Unit]...)
 }
 
-// compared shows a value next to its value in the comparison period, which is missing for a new
-// bot.
+// compared shows a value next to its value in the comparison period. It shows a dash for a missing
+// value, for example if the bot did not exist yet.
 func (p *panel) compared(now, before promql.Expr) *panel {
 	unknown := mapped(ifNull("–", neutral))
 	return p.column(thisPeriod, now, unknown).column(periodBefore, before, color(neutral), unknown)
@@ -104,13 +104,13 @@ func (p *panel) comparedWithSignificance(now, before, cases promql.Expr, k colle
 		minValue, maxValue = k.Bounds[0], k.Bounds[1]
 	}
 	p.compared(now, before).override("byName", thisPeriod, mapped(ifNull("too few", neutral)))
-	// Compute the squared difference between the periods, keeping its sign: max(d, 0)² - min(d,
-	// 0)².
+	// Square the difference d between the two periods, but keep its sign. Grafana has no sign
+	// function, so compute max(d, 0)² - min(d, 0)².
 	p.derived("difference", "Value #A", "-", "Value #B").derived("none", "difference", "*", "0")
 	more, less := p.reduced("more", "max", "difference", "none"), p.reduced("less", "min", "difference", "none")
 	p.derived("more squared", more, "*", more).derived("less squared", less, "*", less).derived("squared", "more squared", "-", "less squared")
-	// Estimate the variance of one observation from the mean of the two values and the KPI's
-	// bounds. Add about one observation, so that the variance is not 0 when no outcome is bad.
+	// Estimate the variance of one observation. For a share, it is p(1-p), where p is the mean of
+	// the two periods. A small term is added so that the variance is not 0 if p is 0 or 1.
 	chance := p.hiddenQuery(cases)
 	p.derived("sum", "Value #A", "+", "Value #B").derived("above", "sum", "-", fmt.Sprint(2*minValue)).
 		derived("below", fmt.Sprint(2*maxValue), "-", "sum")
@@ -122,9 +122,9 @@ func (p *panel) comparedWithSignificance(now, before, cases promql.Expr, k colle
 // cheaper than promql.Range but less exact.
 const sampledRange = promql.Range + ":" + promql.Interval
 
-// noiseFactor returns a query that the significance test uses to account for sample sizes.
-// Multiplied by the variance of one observation, it gives the largest squared difference between
-// the two periods that chance can explain.
+// noiseFactor returns the query through which sample sizes enter the significance test. Its result
+// is proportional to 1/n1 + 1/n2, where n1 and n2 are the sample sizes of the two periods. A change
+// is significant if its square exceeds this result times the variance of one observation.
 func (b *board) noiseFactor(k collectors.KPI) promql.Expr {
 	one := promql.Number(k.NoiseFactor())
 	return one.Per(b.scope.Count(k.Denominator, sampledRange, "")).Add(one.Per(b.scope.Count(k.Denominator, sampledRange, compareOffset)))
@@ -249,8 +249,8 @@ func (b *board) limitOf(k collectors.KPI) limit {
 	return l
 }
 
-// fields returns the settings that color a value by the limit. Healthy values get no color, because
-// they would stay green when the exporter is down.
+// fields returns the settings that color a value by its thresholds. Healthy values are not colored
+// green, because they would stay green when the exporter is down.
 func (l limit) fields() []field {
 	switch {
 	case l.lowIsBad && l.Warning == l.Critical:
@@ -305,10 +305,10 @@ func (p *panel) styled(styles []labelStyle) *panel {
 	return p
 }
 
-// topSeries adds the seven largest series in the selected time range, and one series for all
-// others. The bars therefore add up to the total and keep their colors from step to step. When
-// grouping by a single label, a hidden variable holds the top seven values so that each series is
-// read only once.
+// topSeries charts the seven series with the largest totals in the selected time range, and one
+// more series with the sum of all others. The same seven are shown at every step, so their colors
+// stay fixed. When grouping by a single label, a hidden dashboard variable selects the seven, which
+// makes the queries cheaper.
 func (p *panel) topSeries(s promql.Selector, by ...metric.Label) *panel {
 	var names []string
 	for _, l := range by {
@@ -333,9 +333,9 @@ func (p *panel) withComparison(k collectors.KPI) *panel {
 	return p.series(comparedWith, p.board.chartScope().KPI(k, promql.Interval, compareOffset), line...)
 }
 
-// distribution shows the share of a histogram's observations in each bucket. The function argument
-// returns a bucket's display name from its bounds. The query uses Grafana's heatmap format, which
-// sorts the buckets and makes them non-cumulative.
+// distribution shows the share of a histogram's observations in each bucket. The callback returns a
+// bucket's display name from its bounds. The query uses Grafana's heatmap format, which sorts the
+// buckets and makes them non-cumulative.
 func (p *panel) distribution(d *metric.Def, name func(from, to float64) string) *panel {
 	s := p.board.of(d)
 	in := s.Buckets().Increase(promql.Range).Sum(promql.LE).Per(s.Count().Increase(promql.Range).Sum())

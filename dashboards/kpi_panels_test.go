@@ -25,7 +25,7 @@ func TestSignificanceAgreesWithTwoProportionZTest(t *testing.T) {
 		chance, err := b.noiseFactor(k).PromQL()
 		require.NoError(t, err)
 		for _, n := range []float64{30, 300, 5000, 100_000} {
-			for _, more := range []float64{0.5, 1, 2} { // relative sample size of the comparison period
+			for _, more := range []float64{0.5, 1, 2} { // sample size of the earlier period divided by that of the current period
 				text := chance
 				for ago, is := range map[promql.Window]float64{"": n, compareOffset: n * more} {
 					count, err := b.scope.Count(k.Denominator, sampledRange, ago).PromQL()

@@ -10,9 +10,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
-// Thresholds for detecting a bot that does not answer. An hour or a day is evaluated only if it has
-// the minimum number of user messages. The bot is highlighted if at least half of those messages
-// are unanswered.
+// Thresholds for highlighting a bot that does not answer. The bot is highlighted if at least half
+// of its user messages in the last hour are unanswered. If that hour has too few messages, the last
+// day is used instead, which has its own minimum.
 const (
 	minHourlyMessages   = 10
 	minDailyMessages    = 5

@@ -17,8 +17,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
 
-// The overview's table of bots reveals a silent bot even if no alert fires. This takes an hour for
-// a busy bot and a day for a small one. Bots with firing alerts are listed first.
+// The overview's table of bots must reveal a bot that stopped answering or lost its traffic, even
+// if no alert fires. A busy bot shows up there after an hour, and a small one after a day. Bots
+// with firing alerts are listed first.
 func TestBotTableShowsSilentBotsAndRanksAlertsFirst(t *testing.T) {
 	const step, steps = 10 * time.Minute, 8 * 24 * 6
 	type bot struct {

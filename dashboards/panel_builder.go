@@ -50,7 +50,7 @@ type panel struct {
 	width        uint32
 	noValueColor string // color of the text that is shown if there is no value
 	err          error
-	columns      // used by panels whose queries have the table format
+	columns      // empty unless the panel's queries return tables
 }
 
 var promDatasource = common.DataSourceRef{Type: new("prometheus"), Uid: new("${datasource}")}
@@ -201,8 +201,8 @@ func (p *panel) noValueIsBad() *panel { p.noValueColor = negative; return p }
 // withWidth sets the width in grid columns, of which a dashboard has 24.
 func (p *panel) withWidth(w uint32) *panel { p.width = w; return p }
 
-// watchedBy records that the named alerts monitor this panel's values, so that their notifications
-// link to the panel.
+// watchedBy records that the named alerts monitor this panel's values, so that Grafana-managed
+// alerts can link to the panel.
 func (p *panel) watchedBy(names ...string) *panel { p.Alerts = append(p.Alerts, names...); return p }
 
 // instant adds a query that is evaluated at the end of the time range.

@@ -95,8 +95,8 @@ func selectors(t *testing.T, expr string) []*parser.VectorSelector {
 	return list
 }
 
-// All queries apply the configured selector, replica labels and anchored range selectors. Legends
-// use only labels that the query's result has. Package promql cannot check these rules itself.
+// Panel queries must honor three settings: the label selector, the replica labels, and "anchored",
+// which makes increases exact. In addition, a legend may use only labels that its query groups by.
 func TestQueriesApplySelectorReplicasAndAnchoring(t *testing.T) {
 	cfg := Defaults()
 	cfg.Selector, cfg.Rules.Replicas, cfg.Rules.Anchored = `namespace="bots"`, []string{"node"}, true
@@ -190,8 +190,8 @@ var shownDifferently = map[string][]string{
 	"as a median or p95":      {"Average time to the assistant's answer", "Average duration of a call"},
 }
 
-// Every KPI in reports appears on a panel with the same expression, apart from grouping and
-// filters.
+// Every KPI in reports must appear on a panel with the same PromQL expression, apart from grouping
+// and filters. The exceptions are listed in shownDifferently.
 func TestEveryReportedNumberIsShown(t *testing.T) {
 	plain := regexp.MustCompile(`,(element|title|target|destination|kind|agent|event|topic|model|mix)=~"\$\w+"| (by|on) \([^)]*\)( group_left \(\))?|>=? \d+|\s`)
 	var panels strings.Builder

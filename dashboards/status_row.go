@@ -40,8 +40,8 @@ func (b *board) dataAge() *panel {
 		set(mapped(backfilledMapping)).noValue("No exporter ready for a day").noValueIsBad()
 }
 
-// backfilled returns -1 if any KPI series exist. Callers use it as a fallback when no exporter was
-// scraped, in which case the series must have come from a backfill.
+// backfilled returns a query whose value is -1 if any KPI series exist. Panels fall back to it when
+// no exporter was scraped, and display the -1 as a note that the data was backfilled.
 func (b *board) backfilled() promql.Expr {
 	s := b.scope
 	s.BotChannel, s.Replicas = nil, nil

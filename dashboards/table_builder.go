@@ -141,8 +141,8 @@ func (p *panel) kpi(title string, k collectors.KPI, fields ...field) *panel {
 	return p.column(title, s.KPI(k, promql.Range, "", p.keys...), fields...)
 }
 
-// quantileColumn adds a column with a quantile of the histogram that k averages. As with kpi, cells
-// with too small a sample are empty.
+// quantileColumn adds a column with a quantile of the histogram whose average the given KPI
+// reports. If the KPI has a threshold, cells with too few observations are empty.
 func (p *panel) quantileColumn(title string, q float64, k collectors.KPI) *panel {
 	e := quantile(q, p.board.of(k.Numerator.Series[0].Metric), p.board.quantileWindow, p.keys...)
 	for _, l := range p.board.limits(k) {
@@ -161,9 +161,9 @@ func (p *panel) sortBy(title string) *panel {
 	return p
 }
 
-// finish completes a panel before it is placed. It joins a table's columns, colors the text for
-// missing values, and extends count axes far enough to have only integer ticks. Grafana 10 would
-// label a tick such as 2.5 with the text for missing values.
+// finish completes a panel before it is placed. It joins a table's query results and colors the
+// text for missing values. It also makes the axis of a count chart reach at least 20, so that its
+// ticks are integers. Grafana 10 would label a tick such as 2.5 with the text for missing values.
 func (p *panel) finish() {
 	d := &p.FieldConfig.Defaults
 	if p.Type == "timeseries" {
@@ -228,8 +228,8 @@ func sortOptions(name string, desc bool) object {
 	return object{"fields": object{}, "sort": []object{{"field": name, "desc": desc}}}
 }
 
-// minSampleSize is the smallest sample for which a ratio is compared with its thresholds, unless an
-// alert requires more.
+// minSampleSize is the fewest events from which a ratio is considered reliable. If a KPI's alert
+// requires more events, panels use the alert's minimum instead.
 const minSampleSize = collectors.MinSampleSize
 
 // barsFromTable creates a bar gauge that sums the results of a single-query table by one label,

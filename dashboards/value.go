@@ -69,7 +69,8 @@ func (b *board) moneySaved() *panel {
 		set(units[collectors.UnitMoney]...).noValue(noClosedChats)
 }
 
-// chatValue returns the total value of the contained chats that had no repeat contact.
+// chatValue returns a query for the total monetary value of the chats that the bot handled alone
+// and whose users did not return within three days.
 func (b *board) chatValue(ago promql.Window) promql.Expr {
 	v := b.cfg.Value
 	if len(v.Bots) == 0 {

@@ -19,15 +19,13 @@ const (
 	compareOffset promql.Window = "$compare"
 )
 
-// Texts for titles and legends. Stat panels label their two values thisPeriod and periodBefore, and
-// charts label the comparison period comparedWith. The titles of panels that use the rolling window
-// end in userWindowSuffix.
+// Texts for panel titles and legends.
 const (
-	thisPeriod       = "this period"
-	periodBefore     = "before"
+	thisPeriod       = "this period" // name of the current value in a stat panel
+	periodBefore     = "before"      // name of the earlier period's value in a stat panel
 	userWindowText   = "last $window"
-	userWindowSuffix = " (" + userWindowText + ")"
-	comparedWith     = "${compare:text}"
+	userWindowSuffix = " (" + userWindowText + ")" // ends the titles of panels that count users in a rolling window
+	comparedWith     = "${compare:text}"           // name of the earlier period's series in a chart
 )
 
 func stringQuery(s string) *dashboard.StringOrMap { return &dashboard.StringOrMap{String: &s} }
@@ -55,9 +53,9 @@ func (b *board) filter(l metric.Label, label string, def *metric.Def) {
 	b.scope.Filters = append(b.scope.Filters, l)
 }
 
-// variable adds a multi-value dashboard variable for a label. Its options are narrowed by the
-// variables for the labels in the last argument, as channels are by the selected bots. "All"
-// expands to ".*", for which Prometheus needs no index lookup.
+// variable adds a multi-value dashboard variable for a label. The last argument lists other
+// variables that narrow its options. For example, the channel variable offers only the channels of
+// the selected bots. "All" expands to ".*", for which Prometheus needs no index lookup.
 func (b *board) variable(l metric.Label, label string, def *metric.Def, with ...metric.Label) {
 	v := b.labelValuesVariable(l.Name, l, def, with...)
 	v.Label, v.AllValue = &label, new(".*")
@@ -77,9 +75,10 @@ func (b *board) addMultiVariable(v dashboard.VariableModel) {
 // topSevenVariable holds the seven label values with the highest counts in the selected time range.
 const topSevenVariable promql.Window = "$seven"
 
-// addTopSevenVariable adds the hidden variable topSevenVariable. It ranks values by the difference
-// between the two ends of the time range. If no exporter was running at the end or the counters
-// were reset, it uses a sample every four hours instead.
+// addTopSevenVariable adds a hidden dashboard variable that holds the seven label values whose
+// counters grew most. To keep the query cheap, it reads only the two ends of the time range. If no
+// exporter was running at the end or the counters were reset, it reads a sample every four hours
+// instead.
 func (b *board) addTopSevenVariable(s promql.Selector, l metric.Label) {
 	text, err := increaseByEndpoints(s, l).Where(">=", 0).Or(s.In(promql.Range+":4h", l)).Top(7).PromQL()
 	b.errs = append(b.errs, err)
@@ -107,8 +106,9 @@ func queryVariable(name, query string) dashboard.VariableModel {
 	}
 }
 
-// addCustomVariables adds the variables that have fixed options and need no data. Every module's
-// dashboard has them, so that links pass them on. A variable is hidden if no panel uses it.
+// addCustomVariables adds the two dashboard variables with fixed options: the rolling window for
+// unique users, and the comparison period. They are added even if no panel uses them, so that links
+// pass them on to other dashboards, but they are then hidden.
 func (b *board) addCustomVariables() {
 	var windows []string
 	for _, w := range collectors.Window.Values {

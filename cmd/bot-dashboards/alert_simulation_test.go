@@ -96,8 +96,8 @@ func (m notification) String() string {
 }
 
 // notifications returns the notifications that Alertmanager would send in the checker's time range.
-// If several rules share an alert name, they are listed from the shortest window to the longest,
-// and each rule inhibits those after it.
+// Rules that share an alert name must be passed in order of increasing window length. While one of
+// them fires, it inhibits those with longer windows.
 func (c *checker) notifications(t *testing.T, alerts []*rules.Alert) []notification {
 	t.Helper()
 	var sent []notification
@@ -157,13 +157,13 @@ func TestHealthyWeeks(t *testing.T) {
 }
 
 // outage is a simulated incident and the alert that must report it within a deadline. Outages start
-// in the third week or later, so that alerts have a baseline.
+// in the third week or later, so that alerts have earlier traffic to compare with.
 type outage struct {
 	bot, alert string
 	day        int
 	length     time.Duration
 	within     time.Duration
-	incident   string // an outage sets either the field incident or the field behavior
+	incident   string // name of a simulator incident; empty if the function below causes the outage
 	behavior   func(*simulate.Behavior)
 }
 
@@ -184,8 +184,8 @@ var outages = []outage{
 	{bot: "tiny", day: 18, length: 5 * oneDay, incident: "no-traffic", alert: "warning BotTrafficStopped 3d", within: 4 * oneDay},
 }
 
-// Each outage causes a notification within its deadline, and none after it has ended. With -short,
-// only the small bot is simulated.
+// Each outage must cause a notification within its deadline. No notification may be sent at other
+// times, except within 30 minutes after an outage. With -short, only the small bot is simulated.
 func TestOutagesAreNoticed(t *testing.T) {
 	program := proctest.Tool(t, "PROMETHEUS")
 	_, alerts, err := rules.Rules(rules.Defaults())
@@ -267,7 +267,9 @@ func TestRestartsAreQuiet(t *testing.T) {
 	}
 	pending := 0
 	for _, s := range servers {
-		for _, minutes := range []float64{2, 4, 6, 8} { // wait in stages, because one 8-minute wait would exceed proctest.Timeout
+		// Wait for eight minutes of rule evaluations. Do so in stages, because a single wait would
+		// exceed proctest.Timeout.
+		for _, minutes := range []float64{2, 4, 6, 8} {
 			s.Until("the rules were evaluated", func() bool {
 				return s.Value("prometheus_rule_group_iterations_total", `rule_group="`+shipped+`;bot-exporter.alerts"`) >= minutes
 			})

@@ -106,10 +106,10 @@ func (c *checker) firings(ctx context.Context, a *rules.Alert) (map[string]*aler
 	return found, nil
 }
 
-// backtestStep chooses the query step for backtesting an alert. Long steps are cheaper, because
-// summing a week-long window is slow. To avoid missing a firing, the step is at most the alert's
-// pending period ("for") and a tenth of its shortest window. It is always between one and ten
-// minutes.
+// backtestStep chooses the query step for backtesting an alert. Long steps are cheaper, but could
+// miss a firing. The step is therefore the shortest of three durations: ten minutes, the alert's
+// pending period ("for"), and a tenth of the alert's shortest window. It is never less than a
+// minute.
 func backtestStep(expr string, wait time.Duration) (time.Duration, error) {
 	const longest = 10 * time.Minute
 	parsed, err := dashboards.Parse(expr)

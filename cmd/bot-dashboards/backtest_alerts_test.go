@@ -55,7 +55,9 @@ func TestTimelineAppliesForAndKeepFiringFor(t *testing.T) {
 		five = append(five, begin.Add(time.Duration(i)*time.Hour).Local().Format(timeLayout)+" for 7m")
 	}
 	require.Equal(t, "7\t49m\t"+strings.Join(five[:5], ", ")+", 2 more", r.String())
-	for expr, want := range map[string]time.Duration{"up": 3 * time.Minute, "rate(up[20m])": 2 * time.Minute} { // the step must not miss a condition that lasts 3 minutes
+	// With a pending period of 3 minutes, the query step must be at most 3 minutes, or the backtest
+	// could miss a firing.
+	for expr, want := range map[string]time.Duration{"up": 3 * time.Minute, "rate(up[20m])": 2 * time.Minute} {
 		t.Run(expr, func(t *testing.T) {
 			step, err := backtestStep(expr, 3*time.Minute)
 			require.NoError(t, err)
@@ -97,7 +99,7 @@ func TestBacktestFindsASilentBot(t *testing.T) {
 	}
 	out, err := backtest("")
 	require.NoError(t, err)
-	var from []string // ten minutes after the last answer, give or take a few scrapes
+	var from []string // acceptable start times of the alert: about ten minutes after the bot's last answer
 	for ago := 107; ago <= 112; ago++ {
 		from = append(from, end.Add(-time.Duration(ago)*time.Minute).Format(timeLayout))
 	}

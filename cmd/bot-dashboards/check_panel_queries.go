@@ -23,10 +23,10 @@ const (
 	scrapeInterval       = time.Minute // matches timeInterval in the generated Grafana data source
 )
 
-// checker sends Prometheus the same queries that Grafana would send. The queried time range ends at
-// the field now, and the field span is its length.
+// checker sends Prometheus the same queries that Grafana would send for a given time range.
 type checker struct {
-	api  v1.API
+	api v1.API
+	// now is the end of the queried time range, and span is its length.
 	now  time.Time
 	span time.Duration
 }
@@ -54,8 +54,8 @@ func (c *checker) check(ctx context.Context, all []dashboards.Dashboard, out io.
 	return errors.Join(append(errs, table.Flush())...)
 }
 
-// firstQuery runs an instant query. If a command's first query fails, the usual cause is the
-// server's address, so the error explains the connection flags.
+// firstQuery runs the first instant query of a command. If that query fails, the server's address
+// or credentials are probably wrong, so the returned error names the flags that set them.
 func (c *checker) firstQuery(ctx context.Context, query string) (model.Vector, error) {
 	value, _, _, err := c.api.Query(ctx, query, c.now)
 	if err != nil {

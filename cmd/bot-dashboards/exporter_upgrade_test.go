@@ -80,7 +80,7 @@ func testUpgrade(t *testing.T, program, released string) {
 		t.Helper()
 		return proctest.Run(t, exec.Command(program, append(args, "--time.zone="+zone)...))
 	}
-	events := simulatedStreams(t, now.Add(-37*time.Hour)) // the events begin before the longest lookback of any query
+	events := simulatedStreams(t, now.Add(-37*time.Hour)) // simulate 37 hours, so that the events cover all of yesterday
 	backfill := func(program string, of *upgradedExporter, to, output string, more ...string) {
 		t.Helper()
 		run(program, append([]string{"backfill", "--nats.url=" + events.url, "--partition=" + of.partition, "--step=" + backfillStep.String(),
@@ -109,8 +109,8 @@ func testUpgrade(t *testing.T, program, released string) {
 		backfill(released, e, "blocks", data) // simulate the samples that Prometheus would have scraped so far
 		config = append(config, fmt.Sprintf("  - {targets: ['%s'], labels: {job: '%s', instance: '%s'}}", e.address, e.job, e.instance))
 	}
-	// Release 0.2.0 exposes new series to scrapers as 0 for two minutes. Wait for that to end,
-	// because it would look like a counter reset after the backfilled samples.
+	// Release 0.2.0 reports each new series as 0 to scrapers for two minutes. Wait until it reports
+	// the real values, because a 0 after the backfilled samples would look like a counter reset.
 	for _, s := range old {
 		scrape := &http.Request{URL: &url.URL{Scheme: "http", Host: s.Address, Path: "/metrics"}, Header: http.Header{"X-Prometheus-Scrape-Timeout-Seconds": {"1"}}}
 		s.Until("a scraper gets all numbers", func() bool {
@@ -137,9 +137,9 @@ func testUpgrade(t *testing.T, program, released string) {
 	events.storeUntil(now)
 	serve(proctest.Program(t))
 	scraped()
-	// Wait for enough scrapes, however many time out on a busy machine. A new series is 0 in its
-	// first scrape, and Prometheus extrapolates an increase by about one scrape interval. With only
-	// two samples, the extrapolation would double the series' first event.
+	// Wait until Prometheus has 15 samples from each exporter, so that its extrapolation error is
+	// small. A new series is 0 in its first scrape, and Prometheus extrapolates an increase by
+	// about one scrape interval. With only two samples, the series' first event would count twice.
 	const samples = 15
 	caughtUp := time.Now()
 	upgraded.Until("each exporter was scraped often enough", func() bool {
@@ -200,8 +200,9 @@ func testUpgrade(t *testing.T, program, released string) {
 	const length = 10*time.Hour + time.Second
 	before := now.Add(-11 * time.Hour)
 	theDayBefore := dashboards.View{Range: length, Step: length, Compare: length}
-	// The upgraded server has live scrapes after the last event, so its range must be longer to
-	// start at the same time. The samples in the two reference servers end with the last event.
+	// Make the queried range start at the same time in all three Prometheus servers. The upgraded
+	// server is queried later than the two reference servers because it has live scrapes, so its
+	// range must be longer.
 	theDay := dashboards.View{Range: length + end.Sub(now), Step: minQueryStep, Compare: length + end.Sub(now)}
 	known := dashboards.View{Range: length, Step: minQueryStep, Compare: length}
 	for _, job := range jobs {
@@ -219,9 +220,9 @@ func testUpgrade(t *testing.T, program, released string) {
 				return
 			}
 			if strings.Contains(released, "8fec5d7") && strings.Contains(expr, "bot_topic_chats_total") {
-				// Release 0.1.0 had different outcome labels. The first chats with a new outcome
-				// are visible only in a Prometheus whose series were backfilled from 0, so the
-				// servers cannot agree.
+				// Skip chats by topic for release 0.1.0, which used different values for the
+				// outcome label. The upgraded server misses the first chats with each new value,
+				// because it never saw those series at 0.
 				return
 			}
 			known := others.Fill(expr)
@@ -310,7 +311,8 @@ func simulatedStreams(t *testing.T, from time.Time) *eventStreams {
 }
 
 // morningZone returns the name of a time zone in which the given time is about 11:00. Backfill
-// omits the last few hours, and those hours must not reach into the previous day.
+// omits the last few hours, so a time late in the morning ensures that yesterday's data is
+// complete.
 func morningZone(at time.Time) string {
 	return fmt.Sprintf("Etc/GMT%+d", at.Hour()-11) // in Etc/GMT zone names, a positive offset means west of GMT
 }

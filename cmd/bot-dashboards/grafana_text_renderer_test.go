@@ -273,7 +273,10 @@ func (l *fieldStyle) format(v any) string {
 				return text + " " + *o.Result.Text + " " + colorOf(o.Result)
 			}
 		case m.RegexMap != nil && !ok:
-			o := m.RegexMap.Options // Go has no lookahead, so mark the end of each acronym with NUL
+			// Grafana's pattern uses a lookahead to find the end of an acronym, which Go's regexp
+			// package lacks. Emulate it by inserting a NUL after each acronym and matching a word
+			// boundary.
+			o := m.RegexMap.Options
 			if re, marked := grafanaRegexp(strings.ReplaceAll(o.Pattern, "(?![a-z])", `\b`)), capitals.ReplaceAllString(text, "$1\x00$2"); re.MatchString(marked) {
 				return strings.TrimSpace(strings.ReplaceAll(re.ReplaceAllString(marked, *o.Result.Text), "\x00", ""))
 			}

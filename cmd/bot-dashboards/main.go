@@ -83,7 +83,9 @@ func run(ctx context.Context, args []string, out, stderr io.Writer) error {
 	}
 	matchers, err := dashboards.Matchers(cfg.Selector)
 	if err != nil {
-		if command == check.FullCommand() { // generate repairs invalid selectors for compatibility, but check never accepted them
+		// Only the generate command repairs an invalid selector, because its earlier releases
+		// accepted one.
+		if command == check.FullCommand() {
 			return err
 		}
 		matchers = dashboards.RepairSelector(cfg.Selector, &warnings)

@@ -55,7 +55,10 @@ func candidates() []emptypanels.Need {
 		list = append(list, emptypanels.Need{Kind: k.String()})
 		for _, f := range event.Fields() {
 			path, ok := strings.CutPrefix(f.Path(), "data.")
-			if !ok || !f.On(k) || f.Required(k) || path == "scale" { // skip "scale", because removing it would change a rating's meaning
+			// This test looks for panels that become empty, so it skips the field "scale", which is
+			// the number of scores in a CSAT survey. Removing "scale" makes ratings wrong instead:
+			// a 4 out of 10 would be read as a 4 out of 5.
+			if !ok || !f.On(k) || f.Required(k) || path == "scale" {
 				continue
 			}
 			if !slices.ContainsFunc(event.Kinds(), func(k event.Kind) bool { return !f.On(k) || f.Required(k) }) {
@@ -117,7 +120,7 @@ func (d simulatedTraffic) without(n emptypanels.Need) visibleValues {
 				text = bytes.Replace(text, []byte(key), []byte(`"no `+key[1:]), 1)
 			}
 			if decoder.Decode(nil, text, &e) != nil {
-				continue // the event is invalid without the field; an evaluation needs a label or a score
+				continue // drop events that become invalid, such as an evaluation left with neither label nor score
 			}
 		}
 		set.Apply(d.stored[i], &e, nil)
@@ -210,11 +213,10 @@ func allPanels(t *testing.T) []panelInputs {
 	return list
 }
 
-// lacks reports whether the panel loses data when a metric's values shrink from the set "full" to
-// the set "part". A panel loses data in three cases:
-//   - The whole metric is missing.
-//   - A value of a label that the panel groups by is missing.
-//   - All values that one of the panel's matchers selects are missing.
+// lacks reports whether the panel loses data when an event kind or field is removed. The arguments
+// are a metric's label values before and after the removal. The panel loses data if the whole
+// metric disappears, or a value of a label that it groups by, or all values that one of its
+// matchers selects.
 func (p *panelInputs) lacks(full, part map[[2]string]bool) bool {
 	gone := func(label string, values ...string) bool {
 		was, is := false, false
@@ -234,8 +236,8 @@ func (p *panelInputs) lacks(full, part map[[2]string]bool) bool {
 	return slices.ContainsFunc(p.selects, func(s []string) bool { return gone(s[0], s[1:]...) })
 }
 
-// degradedPanels lists, by dashboard, the panels that lose data when the metric values shrink from
-// the set "full" to the set "part".
+// degradedPanels lists, by dashboard, the panels that lose data when an event kind or field is
+// removed. The last two arguments are the metric values before and after the removal.
 func degradedPanels(panels []panelInputs, full, part visibleValues) []emptypanels.Dashboard {
 	var boards []emptypanels.Dashboard
 	for i := range panels {

@@ -138,7 +138,8 @@ func labelValuesOf(sampleLabels labels.Labels) string {
 	return strings.Join(list, " ")
 }
 
-// requireIncreasesMatchTotals checks that the increases that PromQL computes match the true totals.
+// requireIncreasesMatchTotals checks that the counter increases that PromQL computes are close to
+// the true totals of the simulation.
 func requireIncreasesMatchTotals(t *testing.T, past promtest.History, expected [3]metricTotals, end time.Time) {
 	t.Helper()
 	scope := promql.Rules()

@@ -43,9 +43,9 @@ func (c *exporterProcess) start() *exporterProcess {
 	return c
 }
 
-// NATS splits a stream into four partitions, one of which has a replica, and their exporters are
-// killed at random. The sums of their metrics must equal the metrics of a single exporter that read
-// all events.
+// NATS splits the events into four partitions, each with its own exporter, and the test kills and
+// restarts these exporters at random. The sums of their metrics must equal the metrics of a single
+// exporter that read all events. A second exporter for partition 0 must agree with the first.
 func TestPartitionsAddUp(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes long; run by make check")

@@ -32,7 +32,7 @@ import (
 const (
 	scrapeStep    = 4 * time.Minute
 	historyLength = 20 * time.Hour
-	window        = 6 * time.Hour // the panels' time range; the history also covers the comparison period
+	window        = 6 * time.Hour // length of the time range that panels are evaluated over
 )
 
 // metricTotals maps each metric name to the sum of its series at one point in time.
@@ -114,9 +114,8 @@ func simulateHistory(end time.Time) (past promtest.History, expected [3]metricTo
 	return past, expected
 }
 
-// badDayGauges holds the two values that each of these gauges takes in badDayHistory. A gauge has
-// the first value during the last 40 minutes, except in the last two scrapes, where it has the
-// second.
+// badDayGauges overrides gauge values during the last 40 minutes of badDayHistory. Each entry holds
+// two values: one for most of those 40 minutes, and one for the last two scrapes.
 var badDayGauges = map[string][2]float64{
 	self.Ready.Name: {1, 0}, self.Connected.Name: {1, 0}, self.ConfigReloaded.Name: {1, 0}, self.Mismatch.Name: {0, 1}, self.Lag.Name: {50_000, 20_000},
 	self.ResidentMemory.Name: {9e8, 4e8}, self.BrokerClock.Name: {90, -70}, self.CheckpointAge.Name: {60, 900}, self.Advice.Name: {1, 0},

@@ -7,8 +7,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 )
 
-// The ALERTS series that Prometheus writes, with the labels that reports need, and a recorded
-// series whose presence shows that our rules are evaluated.
+// Definitions for querying alert history. Prometheus writes the ALERTS series for every pending or
+// firing alert. One of our recording rules writes rulesEvaluated, so its presence shows that our
+// rules are loaded.
 var (
 	alertName      = metric.Label{Name: "alertname"}
 	alertState     = metric.OneOf("alertstate", "pending", "firing")

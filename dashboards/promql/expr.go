@@ -176,8 +176,8 @@ func (e Expr) DefaultLabel(l metric.Label, value string) Expr {
 	return e.wrap("label_replace(", fmt.Sprintf(`, %s, %s, %[1]s, "")`, quote(l.Name), quote(value)))
 }
 
-// Add returns e + o. As with all arithmetic methods, the operands must have the same labels unless
-// one of them is a scalar.
+// Add returns e + o. The operands must have the same labels unless one of them is a scalar. The
+// same holds for Sub, Mul and Div.
 func (e Expr) Add(o Expr) Expr { return binary(e, "+", o, precAdd) }
 
 // Sub returns e - o.

@@ -31,8 +31,9 @@ func (s Selector) In(w Window, by ...metric.Label) Expr {
 // gauges, because they would be too low.
 func (s Scope) KPI(k collectors.KPI, w, ago Window, by ...metric.Label) Expr {
 	e := s.kpi(k, w, ago, by)
-	// Only counts of ratings over the selected range need the upgrade check below. A ratio of
-	// ratings is valid even if some ratings are missing.
+	// The rest of this function hides counts of ratings if the dashboard's range starts before the
+	// upgrade that added the rating gauges. Other KPIs need no such check, and a ratio of ratings
+	// is valid even if some ratings are missing.
 	if w != Range || !k.Numerator.IsNetChange() || k.Denominator.IsNetChange() {
 		return e
 	}
@@ -60,8 +61,9 @@ func (s Scope) kpi(k collectors.KPI, w, ago Window, by []metric.Label) Expr {
 	return e
 }
 
-// zero returns a query with the value 0 for every group that a metric currently has, grouped by the
-// given labels. It supplies a default for missing series, and ignores the dashboard's variables.
+// zero returns a query with the value 0 for each combination of the given labels that the metric
+// currently has. Callers use it to show 0 instead of a missing series. It ignores the dashboard's
+// variables.
 func (s Scope) zero(d *metric.Def, by []metric.Label) Expr {
 	if len(by) == 0 {
 		return Expr{text: "vector(0)", prec: precAtom}
@@ -162,10 +164,10 @@ func (s Scope) KPIsExposed(before time.Duration) (string, error) {
 	return s.Of(self.FirstEvent).EachOver("last_over_time", For(before)).Min().PromQL()
 }
 
-// Replicated returns a query that has a result if a partition had several exporters within the last
-// day. This includes backfilled data and exporters that are down at the evaluation time. The
-// overlap must last ten minutes, because an exporter that changed its address appears twice until
-// its old series goes stale.
+// Replicated returns a query that detects replicas: it has a result if several exporters read the
+// same stream or partition at some time in the last day. They must have run at the same time for
+// ten minutes, because an exporter that changed its address briefly appears twice. Backfilled data
+// and exporters that are now down count too.
 func (s Scope) Replicated() (string, error) {
 	exporters := s.Of(self.FirstEvent).Each().Without("count", Instance, metric.Label{Name: "pod"}).Over("min_over_time", For(10*time.Minute),
 		For(time.Minute))

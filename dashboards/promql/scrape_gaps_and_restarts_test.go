@@ -51,7 +51,7 @@ func TestDailyTotalSurvivesScrapeGapsAndRestarts(t *testing.T) {
 		"every third scrape fails":                             {[]string{everyThird.String()}, 2870, 2885},
 		"a new bot whose first three chats arrive at once":     {[]string{"0+2x2880", `bot="new": _x2000 0 0 3x880`}, 2882, 2884},
 		"the state was lost, and the stream has nothing old":   {[]string{"50000+2x2280 0+2x600"}, 2870, 2885},
-		"the state was lost, and the stream holds a part":      {[]string{"50000+2x2280 24000+2x600"}, 26_000, 27_500}, // the total is far too high, and the alert BotCountedAnew reports this
+		"the state was lost, and the stream holds a part":      {[]string{"50000+2x2280 24000+2x600"}, 26_000, 27_500}, // the false counter reset inflates the total; the alert BotCountedAnew warns about it
 	} {
 		t.Run(name, func(t *testing.T) {
 			text, err := Rules().Of(collectors.ChatsStarted).Increase(For(24 * time.Hour)).Sum().PromQL()

@@ -32,9 +32,9 @@ type Scope struct {
 	Anchored   bool           // use anchored range selectors, which give whole numbers but need a Prometheus feature flag
 	MinCount   float64        // minimum denominator; a KPI ratio with a smaller one has no result
 	UserWindow string         // rolling window for unique users
-	// Historical makes queries search harder for past data, which reports need. They then find
-	// unique users even if an exporter was down at the end of the period. They also find ratings
-	// from before an upgrade.
+	// Historical enables slower queries that cope with gaps in past data, which reports need. They
+	// find unique users even if an exporter was down at the end of the period. They also count
+	// ratings from releases that lacked the current rating gauges.
 	Historical bool
 }
 
@@ -213,10 +213,10 @@ func (s Selector) LastOverTime(w Window) Expr {
 	return s.mergeReplicas("last_over_time(" + s.series() + "[" + string(w) + "]" + s.offset + ")")
 }
 
-// LastAcrossInstances sums the most recent values from the last six hours, because an exporter may be down at
-// the evaluation time. To count an exporter that changed its address only once, it sums over
-// instances at each minute and takes the last minute that has a result. This reads 360 times as
-// many samples as [Selector.Now], so panels do not use it.
+// LastAcrossInstances returns a gauge's most recent sum from the last six hours, so it has a result
+// even if the exporter is down at the evaluation time. It sums over instances at each minute and
+// takes the last minute with data, so an exporter that changed its address counts once. This reads
+// 360 times as many samples as [Selector.Now], so panels do not use it.
 func (s Selector) LastAcrossInstances(by ...metric.Label) Expr {
 	offset := s.offset
 	s.offset = ""
@@ -254,9 +254,9 @@ func (s Selector) mergeReplicas(text string) Expr {
 		return e
 	}
 	e = e.wrap("max without ("+strings.Join(s.scope.Replicas, ", ")+") (", ")")
-	// Update the list of the result's labels. Keep the labels that queries group by, even if a user
-	// listed them as replica labels. Grouping by such a label is still valid PromQL, and its value
-	// is then empty.
+	// Remove the replica labels from the list of result labels that later operations are checked
+	// against. If a user wrongly listed a label such as job or bot as a replica label, keep it in
+	// the list. Otherwise building a query that groups by that label would fail.
 	grouped := append(s.def.LabelNames(), Job.Name, LE.Name)
 	e.labels = slices.DeleteFunc(e.labels, func(l string) bool {
 		return slices.Contains(s.scope.Replicas, l) && !slices.Contains(grouped, l)

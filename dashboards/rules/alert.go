@@ -32,7 +32,7 @@ type Alert struct {
 	// The annotation texts are templates that can use $value and $labels.
 	Summary     string
 	Description string
-	Cause       string         // appended to the description in Prometheus only, because it runs queries
+	Cause       string         // template that names the likely cause; omitted in Grafana, whose templates cannot run queries
 	Dashboard   []metric.Label // labels that the dashboard link selects; defaults to job, plus bot and channel if present
 
 	// Meaning and Threshold describe the alert in the generated documentation.
@@ -127,9 +127,9 @@ func Limits(cfg Config) map[string]Limit {
 	return b.limits
 }
 
-// recordLimit notes that the alert being built monitors a KPI, so that dashboards can draw its
-// threshold. Only the general threshold is recorded, not that of an override. Alerts that compare
-// with earlier values have no fixed threshold and pass 0.
+// recordLimit stores the threshold that the current alert applies to a KPI, so that dashboards can
+// draw it. Thresholds from per-bot overrides are not stored. An alert without a fixed threshold
+// passes 0, which only links the alert to the KPI.
 func (sel selection) recordLimit(k collectors.KPI, at, quantile, minCount float64) {
 	l := sel.limits[k.Name]
 	if sel.override == "" && at > 0 {

@@ -192,7 +192,7 @@ func (Removed) validate() error { return nil }
 
 // UnmarshalYAML accepts any value.
 func (r *Removed) UnmarshalYAML(decode func(any) error) error {
-	r.Value = nil // an override must not change the map that it inherited
+	r.Value = nil // decode into a new value, because an override shares the old one with the general settings
 	return decode(&r.Value)
 }
 
@@ -258,7 +258,7 @@ func checkSettings(s settings) error {
 // "most".
 type valueRange struct {
 	min, max float64
-	lenient  bool // values out of range cause only a warning unless negative, because earlier releases accepted them
+	lenient  bool // if true, out-of-range values cause only a warning, for compatibility; negative values remain errors
 }
 
 func rangeOf(f reflect.StructField) valueRange {

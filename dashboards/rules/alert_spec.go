@@ -127,9 +127,9 @@ func (a Alerts) propagateDisabled() Alerts {
 	return a
 }
 
-// selection is the context for building an alert's rules for one set of bots and channels. The set
-// is either the bots and channels that one override matches, or all remaining ones, which use the
-// general settings.
+// selection is the context for building an alert's rules for a subset of bots and channels. Each
+// override in the configuration gets its own selection. One more selection covers all remaining
+// bots and channels, and uses the general settings.
 type selection struct {
 	*builder
 	spec     alertSpec

@@ -47,8 +47,9 @@ func officeHours(messages float64, closed ...int) func(day, hour int) float64 {
 	}
 }
 
-// holidays models a normal week, then two weeks of holidays, and then normal weeks again. The
-// argument is the factor by which traffic is multiplied during the holidays.
+// holidays returns an hourly traffic pattern with a normal week, two weeks of holidays, and then
+// normal weeks again. The argument is the factor by which traffic is multiplied during the
+// holidays.
 func holidays(quiet float64) func(day, hour int) float64 {
 	return func(day, hour int) float64 {
 		if day >= 7 && day < 21 {
@@ -78,7 +79,8 @@ func costSeries(then float64, chats string) string {
 	return "bot_chats_started_total " + chats + "; bot_llm_calls_total " + calls.String() + `; bot_llm_cost_total{currency="USD"} ` + cost.String()
 }
 
-// stoppingAt returns a rate that follows f until the given day and hour, and is 0 from then on.
+// stoppingAt returns an hourly traffic pattern that follows f until the given day and hour, and is
+// 0 from then on.
 func stoppingAt(day, hour int, f func(day, hour int) float64) func(day, hour int) float64 {
 	return func(d, h int) float64 {
 		if d > day || d == day && h >= hour {
@@ -107,9 +109,9 @@ var firingCases = []firingCase{
 	{"BotAnswersSlow", "1m", `bot_response_seconds_bucket{sender="bot",le="10"} 0+4x120 480x180; bot_response_seconds_bucket{sender="bot",le="30"} 0+4x300; bot_response_seconds_bucket{sender="bot",le="+Inf"} 0+4x300; ` +
 		`bot_response_seconds_count{sender="bot"} 0+4x300; bot_response_seconds_bucket{sender="operator",le="+Inf"} 0+90x300`, []string{"2h", "134m"}, []string{"140m"}},
 	{"BotHandoverFell", "10m", `bot_chats_started_total 0+20x400; bot_handover_chats_total 0+2.4x200 480x200`, []string{"33h"}, []string{"2120m"}},
-	// The next four test cases are a busy bot that stops on its second day, an ordinary bot that
-	// does the same, a bot that is quiet at night and on its first weekend, and a bot that stops
-	// after a week.
+	// The next four test cases are, in order: (1) a busy bot whose traffic stops on its second day,
+	// (2) the same with less traffic, (3) a bot that is only quiet at night and on its first
+	// weekend, and (4) a bot whose traffic stops after a week.
 	{"BotTrafficStopped", "1m", `bot_messages_total{sender="user"} 0+10x1800 18000x200`, []string{"30h"}, []string{"1810m"}},
 	{"BotTrafficStopped", "5m", `bot_messages_total{sender="user"} 0+5x360 1800x100`, []string{"1830m"}, []string{"1860m"}},
 	{"BotTrafficStopped", "30m", `bot_messages_total{sender="user"} 0x16 30+30x19 600x28 630+30x19 1200x400`, []string{"34h", "48h", "60h"}, nil},
@@ -133,12 +135,13 @@ var firingCases = []firingCase{
 		`bot_topic_chats_total{topic="hours",outcome="abandoned"} 0+4x120; bot_topic_chats_total{topic="refunds",outcome="abandoned"} 0x96 0+3x24; ` +
 		`bot_topic_chats_total{topic="delivery",outcome="contained"} 0x96 0+9x24`, []string{"47h"}, []string{"55h"}},
 	{"BotHandoverRateHigh", "1m", `bot_chats_started_total 0+2x400; bot_handover_chats_total 0x120 0+1x60 60x220`, []string{"2h", "5h"}, []string{"3h"}},
-	{"BotHandoverRateHigh", "5m", `bot_chats_started_total 0+0.25x600; bot_handover_chats_total 0+0.1x600`, []string{"23h"}, []string{"26h"}}, // 3 chats an hour are enough for a day
+	{"BotHandoverRateHigh", "5m", `bot_chats_started_total 0+0.25x600; bot_handover_chats_total 0+0.1x600`, []string{"23h"}, []string{"26h"}}, // 3 chats per hour reach the minimum count only in the 1-day window
 	{"BotHandoverRateHigh", "30m", `bot_chats_started_total 0+20x800; bot_handover_chats_total 0+2x360 720+6x200`, []string{"170h"}, []string{"192h"}},
 	{"BotHandoverWaitLong", "1m", `bot_handover_wait_seconds_bucket{le="300"} 0x400; bot_handover_wait_seconds_bucket{le="600"} 0+1x400; bot_handover_wait_seconds_bucket{le="+Inf"} 0+1x400; bot_handover_wait_seconds_count 0+1x400`,
 		[]string{"5m"}, []string{"2h"}},
-	// The next three test cases are human agents who stop accepting requests, who never accept any,
-	// and who miss only a few. Only the first must fire.
+	// The next three test cases check when waiting users cause an alert. It must fire if human
+	// agents suddenly stop accepting requests. It must not fire if they have never accepted any, or
+	// if they miss only a few.
 	{"BotHandoverWaitLong", "1m", `bot_handover_oldest_recent_wait_seconds 0x1500 0+60x200; bot_handover_requests_total{via="takeover"} 0+0.5x1700; bot_handover_wait_seconds_count 0+0.5x1500 750x60 750+0.5x100`,
 		[]string{"25h15m", "26h30m"}, []string{"25h40m"}},
 	{"BotHandoverWaitLong", "1m", `bot_handover_oldest_recent_wait_seconds 0+60x1700; bot_handover_requests_total{via="takeover"} 0+0.5x1700; bot_handover_wait_seconds_count 0x1700`, []string{"1h", "25h40m"}, nil},
@@ -151,7 +154,7 @@ var firingCases = []firingCase{
 	{"BotModelErrorsHigh", "1m", `bot_llm_calls_total{error=""} 0+9x200; bot_llm_calls_total{error="timeout",model="gpt-5"} _x60 0+2x30 60x110`, []string{"60m", "150m"}, []string{"85m"}},
 	{"BotModelErrorsHigh", "1m", `bot_llm_calls_total{error=""} 0+1x400; bot_llm_calls_total{error="timeout"} 0x60 0+9x10 90x330`, []string{"60m", "4h"}, []string{"75m"}}, // resolves after a short outage
 	{"BotModelCostHigh", "30m", `bot_llm_calls_total 0+9x600; bot_llm_cost_total{currency="USD",model="gpt-5"} 0+0.9x600; bot_llm_cost_total{currency="USD",model="gpt-6"} 0+0.1x360 36+3.1x240`, []string{"179h"}, []string{"204h"}},
-	{"BotModelCostHigh", "30m", `bot_llm_calls_total 0+9x600; bot_llm_cost_total{currency="USD"} 0+1x48 48x48 48+1x400`, []string{"216h"}, nil}, // a week after a holiday
+	{"BotModelCostHigh", "30m", `bot_llm_calls_total 0+9x600; bot_llm_cost_total{currency="USD"} 0+1x48 48x48 48+1x400`, []string{"216h"}, nil}, // must not fire just because the same day last week was a holiday with no cost
 	// The alert must not fire when traffic returns to normal after two weeks with little or no
 	// traffic. It must fire if the cost per chat rises at that time, as with an agent stuck in a
 	// loop.
@@ -174,8 +177,8 @@ var firingCases = []firingCase{
 	{"BotExporterDown", "1m", `bot_exporter_ready 1x200`, []string{"1m", "2m", "3m", "4m", "5m"}, nil},                                                         // a new exporter
 	{"BotExporterDown", "1m", `bot_exporter_ready 1x30 stale _x2 1x200`, []string{"32m", "35m", "60m"}, nil},                                                   // a restart
 	{"BotExporterDown", "1m", `bot_exporter_ready 1x30 stale _x4 0 stale _x4 0 stale _x4 0 stale _x4 0 stale`, []string{"30m"}, []string{"45m", "50m", "55m"}}, // a crash loop
-	{"BotExporterDown", "1m", `bot_exporter_ready _x20 1x100`, []string{"24m", "26m", "30m"}, nil},                                                             // first scraped later
-	{"BotExporterDown", "1m", ``, []string{"1m"}, []string{"5m"}},                                                                                              // never seen
+	{"BotExporterDown", "1m", `bot_exporter_ready _x20 1x100`, []string{"24m", "26m", "30m"}, nil},                                                             // the exporter is first scraped after 20 minutes
+	{"BotExporterDown", "1m", ``, []string{"1m"}, []string{"5m"}},                                                                                              // no exporter was ever scraped
 	{"BotExporterNotReady", "1m", `bot_exporter_ready 1x20 0x30 1x100`, []string{"30m", "55m"}, []string{"40m"}},
 	{"BotExporterNotReady", "1m", `bot_exporter_ready 1x20 0x8 stale 0x8 stale 0x8 stale`, []string{"30m"}, []string{"40m"}}, // a failed scrape does not resolve the alert
 	{"BotReceiverDown", "1m", `bot_exporter_receive_events_total 0x30 stale; bot_exporter_ready _x9`, []string{"32m"}, []string{"42m", "20h"}},

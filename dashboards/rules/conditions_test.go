@@ -286,8 +286,8 @@ func (l *condition) random(t *testing.T, samples int, rng *rand.Rand) (*randomHi
 var lookbackPattern = regexp.MustCompile(`\[(\w+)|offset (\w+)`)
 
 // compare evaluates the PromQL expression and the Go reference condition on a random history, and
-// returns the times at which they disagree. It also updates the map "sides", which counts how often
-// the condition was true and how often it was false.
+// returns the times at which they disagree. It also counts in the given map how often the condition
+// was true and how often it was false.
 func (l *condition) compare(t *testing.T, expr string, sides map[bool]int, rng *rand.Rand) (mismatches []time.Duration) {
 	t.Helper()
 	back := map[byte]time.Duration{}

@@ -101,7 +101,7 @@ func Defaults() Config {
 
 // UnmarshalYAML decodes the general settings first. It then decodes each override on top of a copy
 // of the general alert settings, so that overrides inherit them. It takes a function instead of a
-// yaml.Node, because decoding a node would lose the option that rejects unknown fields.
+// yaml.Node, because yaml.Node.Decode cannot reject unknown fields.
 func (c *Config) UnmarshalYAML(decode func(any) error) error {
 	type plain Config
 	alerts := c.Alerts

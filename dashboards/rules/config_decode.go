@@ -62,8 +62,8 @@ func Decode(text string, to any, w *Warnings) error {
 	return errors.Join(errs...)
 }
 
-// checkDuplicateKeys returns an error for the first duplicate key. The YAML library also rejects
-// duplicates, but it returns an error for every pair of them.
+// checkDuplicateKeys returns an error for the first duplicate YAML key. The YAML library also
+// rejects duplicates, but a key that is repeated n times would cause about n²/2 errors there.
 func checkDuplicateKeys(n *yaml.Node) error {
 	seen := map[string]bool{}
 	for i, item := range n.Content {

@@ -168,8 +168,8 @@ func TestOverridesApplyOnlyToTheirBotsAndChannels(t *testing.T) {
 		`info voice{bot="bank", channel="voice", job="j"}`}, firing)
 	require.Equal(t, 0.25, Limits(cfg)["Fallback rate"].At, "dashboards show the threshold without overrides")
 
-	// An override's rule need not exclude other bots, so the size of the rules grows linearly with
-	// the number of overrides.
+	// The rule for one bot's override must not mention the bots of other overrides. Otherwise the
+	// size of the rules would grow quadratically with the number of overrides.
 	cfg, err = decodeConfig("overrides: [{bot: shop, alerts: {BotCSATLow: {below: 4}}}, {bot: bank, alerts: {BotCSATLow: {below: 3}}}]")
 	require.NoError(t, err)
 	_, alerts, err = Rules(cfg)

@@ -13,8 +13,8 @@
 //
 // Each alert is declared by an alertSpec, which holds the key of its settings, their defaults, and
 // a function that builds its rules. Common forms, such as a high ratio or a slow quantile, need
-// only a KPI and some texts. The KPI alerts are in kpis.go, and the recording rules are in
-// records.go.
+// only a KPI and some texts. The KPI alerts are in kpi_alerts.go, and the recording rules are in
+// recording_rules.go.
 //
 // No alert may read a recorded series. This lets alerts work on the first day, and in Grafana
 // without our recording rules.

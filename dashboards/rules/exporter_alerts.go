@@ -82,8 +82,8 @@ func exporterAlerts() []alertSpec {
 			Meaning:     "Bots cannot send events over HTTP.",
 			Threshold:   "no receiver in most of the last 10 minutes, or one that stores nothing of what it gets",
 		}),
-		// This also fires if a partition is not scraped at all, because the other exporters report
-		// how many partitions there should be.
+		// BotPartitionMissing also fires for a partition whose exporter is not scraped at all,
+		// because the other exporters report how many partitions there should be.
 		singleRule("BotPartitionMissing", Common{Severity: critical, For: 10 * minute}, func(sel selection, s Common) promql.Expr {
 			ready := sel.last(self.Ready).Max(promql.Job, promql.Partition).Sum(promql.Job)
 			return sel.last(self.Partitions).Max(promql.Job).Sub(ready).Where(">", 0)
@@ -191,10 +191,9 @@ func exporterAlerts() []alertSpec {
 			Meaning:   "Checkpoints are not being written.",
 			Threshold: "older than {above}",
 		}),
-		// BotReplicasDiverged compares the state digests (hashes) of replicas. It compares only
-		// digests for the same stream sequence number, because replicas reach that number at
-		// different times. Each digest stays exposed until fifteen more have been computed, so that
-		// scrapes of both replicas can see it.
+		// BotReplicasDiverged fires if replicas report different hashes of their state for the same
+		// stream sequence number. Replicas reach that number at different times, so each exporter
+		// keeps its last 16 hashes exposed.
 		singleRule("BotReplicasDiverged", Common{Severity: warning}, func(sel selection, s Common) promql.Expr {
 			slot := append([]metric.Label{promql.Job}, self.Digest.Labels...)
 			digests, sequences := sel.scope.Of(self.Digest).Each(), sel.scope.Of(self.DigestSequence).Each()
@@ -229,7 +228,7 @@ func exporterAlerts() []alertSpec {
 				Threshold: "more than {above} apart",
 			}
 			sel.addAlert(a)
-			s.For = 0 // a stalled clock is certain, so fire immediately
+			s.For = 0 // fire at once: unlike a measured clock offset, a stalled clock cannot be a false reading
 			a.Suffix, a.Settings, a.Labels = "stalled", s, map[string]string{"state": "stalled"}
 			a.Expr = sel.last(self.StalledUntil).Compare(">", promql.Time().Add(promql.Number(s.Above.seconds())))
 			a.Summary = "Chats, days and windows of " + instanceText +

@@ -102,8 +102,9 @@ func modules(alerts []*Alert) []string {
 }
 
 // Generate returns the contents of all rule files, keyed by their paths relative to the output
-// directory. Recording rules go into a separate, optional file. The exporter's recording rules are
-// the exception, because dashboards use them to detect that rules are being evaluated.
+// directory. Recording rules on KPIs go into a separate, optional file. Those on the exporter's
+// health go with its alerts, because dashboards use one of them to detect that the alerts are
+// loaded.
 func Generate(cfg Config) (map[string][]byte, error) {
 	list, alerts, err := Rules(cfg)
 	if err != nil {

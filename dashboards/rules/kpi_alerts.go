@@ -25,8 +25,9 @@ func kpiAlerts() []alertSpec {
 			kpi: collectors.ChatsHandoverRate, rate: "Handover rate", wholes: "chats",
 			summary: "more chats ask for a human", meaning: "The handover rate is well above that of the week before.",
 		}.aboveLastWeek).namedAs("BotHandoverRateHigh"),
-		// The baseline is the number of handover requests that today's chats would have made at the
-		// rate of earlier days.
+		// BotHandoverFell fires if far fewer users than expected ask for a human. The expected
+		// number is today's number of chats times the handover rate at the same time yesterday and
+		// last week.
 		singleRule("BotHandoverFell", ShareDrop{
 			Common: Common{Severity: warning, For: 5 * minute}, Window: 2 * hour, Factor: 0.33, MinCount: 20,
 		}, func(sel selection, s ShareDrop) promql.Expr {
@@ -227,10 +228,10 @@ func kpiAlerts() []alertSpec {
 	}
 }
 
-// noAnswers adds the rules for BotSilent. They count answers instead of all bot messages, because
-// greetings and proactive messages continue when a bot stops answering. They require new chats,
-// which excludes bots whose users are only talking to human agents. They also require earlier
-// answers, which excludes producers that never report bot messages.
+// noAnswers adds the rules for BotSilent, which fires if users write but the bot does not answer.
+// Greetings and proactive messages do not count as answers, because a broken bot may still send
+// them. New chats must have started, or the users might only be talking to human agents. The bot
+// must also have answered before, because some producers never report bot messages.
 func (sel selection) noAnswers(s NoAnswers) {
 	answers := collectors.TimeToAnswer.Denominator
 	add := func(w Duration, minCount, newChats float64, before Duration) {

@@ -60,8 +60,8 @@ var (
 	escapeBraces       = strings.NewReplacer("{", "%7B", "}", "%7D").Replace
 )
 
-// isAbsolute reports whether an address is an HTTP URL with a host. An empty address passes, and so does an address that begins with
-// a template, because its host is not known yet.
+// isAbsolute reports whether an address is an HTTP or HTTPS URL with a host. It also returns true
+// for an empty address, and for one that begins with a template, whose host is not known yet.
 func isAbsolute(address string) bool {
 	if address == "" || strings.HasPrefix(address, "{{") {
 		return true
@@ -79,8 +79,8 @@ func isTemplate(text string) bool {
 	return err == nil
 }
 
-// placeholder matches the supported URL placeholders, such as {bot}, and variants such as {{ Bot
-// }}. unknownPlaceholder finds any other name in braces.
+// Patterns for placeholders in URLs. The first matches the supported placeholders, such as {bot},
+// in any letter case and with extra spaces or braces. The second finds any other name in braces.
 var (
 	placeholder        = regexp.MustCompile(`(?i)\{+ *(bot|channel|from|to) *\}+`)
 	unknownPlaceholder = regexp.MustCompile(`(?:^|[^{$])(\{[A-Za-z_]+\})`)

@@ -129,7 +129,7 @@ func (a *Alert) labels() map[string]string {
 
 // annotations returns the alert's annotations for either Prometheus or Grafana. The string argument
 // is how templates refer to the alert's labels: "$labels" in Prometheus and ".Labels" in Grafana.
-// The function argument converts a Prometheus template to the required syntax.
+// The callback converts a Prometheus template to the required syntax.
 func (a *Alert) annotations(cfg Config, labels string, text func(string) string) map[string]string {
 	link := strings.TrimSuffix(cfg.GrafanaURL, "/") + "/d/" + collectors.DashboardOf(a.Module)
 	for i, l := range a.Dashboard {

@@ -59,8 +59,10 @@ func (sel selection) existedAgo(c collectors.Count, ago Duration, per ...metric.
 	return sel.scope.Series(c.Series[0]).Ago(ago.window()).EachOver("last_over_time", hour.window()).Sum(groupLabels(c, per)...)
 }
 
-// minCountAround returns the smallest count among the windows that end within 90 minutes of the
-// given offset. The margin is needed because daylight saving time shifts user activity by an hour.
+// minCountAround returns a query for how many events there were, at the least, around an earlier
+// time, such as this time yesterday. It takes the smallest count among the windows that end within
+// 90 minutes of that time. The margin is needed because daylight saving time shifts user activity
+// by an hour.
 func (sel selection) minCountAround(c collectors.Count, w, ago Duration) promql.Expr {
 	return sel.count(c, w, 0).OverAgo("min_over_time", (3 * hour).window(), (30 * minute).window(), (ago - 90*minute).window())
 }
@@ -80,9 +82,9 @@ type shareAlert struct {
 	minCountOf collectors.Count // the count that must reach the min_count setting; defaults to the denominator
 }
 
-// high adds one rule per window that fires if the ratio is above its threshold. Rules with long
-// windows also check the last quarter of the window and the shortest window, so that they resolve
-// soon after the problem ends.
+// high adds one rule per configured window, which fires if the ratio is above its threshold. A long
+// window would keep the alert firing long after the problem ends. Its rule therefore also resolves
+// once recent data is back below the threshold.
 func (a shareAlert) high(sel selection, s Share) {
 	sel.recordLimit(a.kpi, s.Above, 0, s.MinCount)
 	subject, minCountOf := cmp.Or(a.subject, botChannelText), a.minCountOf

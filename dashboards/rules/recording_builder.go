@@ -25,7 +25,7 @@ type recordedCount struct {
 	name  string
 	count collectors.Count
 	by    []metric.Label
-	whole *recordedCount // optional denominator; while this count has no series, 0 is recorded for each of its series
+	whole *recordedCount // optional denominator; if set, a missing count is recorded as 0 wherever the denominator exists
 }
 
 // count prepares a count for recording. It derives the recorded name from the metric's name and
@@ -51,8 +51,9 @@ func (c recordedCount) as(d *metric.Def, name string) recordedCount {
 }
 
 // ratio adds recording rules for a numerator, a denominator and their ratio in each window, and
-// returns the ratio's name. A ratio of few events is unreliable. For the windows in the last
-// argument, it therefore also records the lower bound of the Wilson score interval.
+// returns the ratio's name. The last argument lists windows for which it also records the lower
+// bound of the ratio's confidence interval. That bound helps because a ratio of few events is
+// unreliable.
 func (b *builder) ratio(windows []Duration, part, whole recordedCount, lower ...Duration) string {
 	name := part.name + "_per_" + withoutPrefix(whole.name)
 	for _, w := range windows {
@@ -64,8 +65,9 @@ func (b *builder) ratio(windows []Duration, part, whole recordedCount, lower ...
 	return name
 }
 
-// kpi adds the recording rules for a KPI that is a ratio. It works only if the function count gives
-// the numerator and the denominator different names.
+// kpi adds the recording rules for a KPI that is a ratio. The numerator and the denominator must
+// get different recorded names from their metrics and label filters. If they do not, rename one and
+// call builder.ratio instead.
 func (b *builder) kpi(k collectors.KPI, lower ...Duration) {
 	part, whole := count(k.Numerator), count(k.Denominator)
 	if k.MissingIsZero {
@@ -112,8 +114,8 @@ func (b *builder) increase(c recordedCount, w Duration) string {
 	return b.record(c.by, c.name, "increase", w, e)
 }
 
-// quantile records a quantile of the histogram that k averages, along with the histogram's count
-// and buckets.
+// quantile adds recording rules for a quantile of a histogram, and for the histogram's count and
+// buckets. The histogram is the one whose average the given KPI reports.
 func (b *builder) quantile(k collectors.KPI, q float64, w Duration) {
 	b.increase(count(k.Denominator), w)
 	name := k.Denominator.Series[0].Metric.Name
@@ -129,8 +131,8 @@ func (b *builder) buckets(k collectors.KPI, w Duration) string {
 	return b.record(by, name, "increase", w, s.Increase(w.window()).Sum(by...))
 }
 
-// users records the number of unique users in a subset for each rolling window, and the subset's
-// share of all users.
+// users adds recording rules for a subset of the unique users, such as returning users. For each
+// rolling window, they record the subset's size and its share of all users.
 func (b *builder) users(subset collectors.Count) {
 	by, part := slices.Concat(perBot, []metric.Label{collectors.Window}), count(subset)
 	module := b.module

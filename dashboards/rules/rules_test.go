@@ -208,7 +208,8 @@ func expandWithLabels(t *testing.T, text string, labels map[string]string, value
 	return b.String()
 }
 
-// Grafana allows at most 40 characters in a UID. Shorter UIDs are covered by uids.txt.
+// Grafana allows at most 40 characters in an alert's UID. Longer UIDs must be shortened without
+// becoming equal.
 func TestLongUIDsAreShortenedAndStayUnique(t *testing.T) {
 	long := &Alert{Name: "BotHandoverRateAboveLastWeek", Suffix: "a long name of a bot"}
 	require.Len(t, long.uid(), 40)

@@ -38,8 +38,8 @@ func changeValue(v reflect.Value) {
 	}
 }
 
-// Each setting changes its own alert and no other. The exception is "disabled", which also applies
-// to alerts that share the name.
+// Changing an alert's setting must change that alert's rules and no others. The exception is
+// "disabled", which also removes the alerts that fire under the same name.
 func TestEverySettingHasItsEffect(t *testing.T) {
 	list := alertSpecs()
 	written := func(cfg Config, name string) map[string]string {

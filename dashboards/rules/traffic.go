@@ -38,12 +38,12 @@ func (s NoTraffic) validate() error {
 		errorIf("time_zone", s.TimeZone, err != nil, "must be a zone such as Europe/Rome"))
 }
 
-// trafficStopped adds the rules for BotTrafficStopped. They find bots without user messages that
-// had a minimum hourly volume at the same time yesterday or a week ago.
+// trafficStopped adds the rules for BotTrafficStopped. The alert fires if a bot gets no user
+// messages, although it had enough of them at the same time yesterday or a week ago.
 //
-// A public holiday looks the same as an outage that began overnight. The rules with full severity
-// therefore also require that traffic was roughly normal earlier today. The remaining cases are
-// reported with the next lower severity.
+// A public holiday looks the same as an outage that began overnight. The alert therefore has its
+// full severity only if traffic was roughly normal earlier today. Otherwise, and for small bots, it
+// has the next lower severity.
 func (sel selection) trafficStopped(s NoTraffic) {
 	messages := collectors.MessagesOfUsers.Numerator
 	before := func(d Duration, threshold float64) promql.Expr {

@@ -7,9 +7,11 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// On a day listed in mute_days, BotTrafficStopped is muted from midnight in the configured time
-// zone. It stays muted until the alert's window no longer overlaps that day. For a bot that had no
-// messages earlier that day, the window is three hours.
+// The setting mute_days lists dates on which BotTrafficStopped must not fire, such as public
+// holidays. The test mutes January 8 and checks the alert at three times, in Rome's time zone:
+//   - At midday on January 8, the alert is muted.
+//   - At 00:40 on January 9, it is still muted, because its lookback window reaches into January 8.
+//   - At 04:00 on January 9, it fires.
 func TestTrafficAlertsDoNotFireOnMutedDays(t *testing.T) {
 	cfg, err := decodeConfig(`
 alerts: {BotTrafficStopped: {mute_days: [1970-01-08, 1971-01-10], time_zone: Europe/Rome}}
@@ -25,7 +27,7 @@ overrides:
 	for _, bot := range []string{"once", "every year", "open"} { // 120 messages an hour for a week, then none
 		past.Load(t, 10*time.Minute, `bot_messages_total{job="j",instance="a",bot="`+bot+`",channel="web",sender="user"} 0+20x1000 20000x170`)
 	}
-	noon, night, morning := 180*time.Hour, 191*time.Hour+40*time.Minute, 195*time.Hour // noon on 1970-01-08, then after midnight in Rome
+	noon, night, morning := 180*time.Hour, 191*time.Hour+40*time.Minute, 195*time.Hour // durations since January 1, 1970
 	firing := map[time.Duration]map[string]bool{noon: {}, night: {}, morning: {}}
 	for _, a := range alerts {
 		if a.Name == "BotTrafficStopped" {
