@@ -11,8 +11,8 @@ import (
 
 const (
 	historyRecent = 1024
-	// historyLevels is the number of sampling rates for older messages. Level 0 samples every
-	// 1,024th message, and each further level samples half as often.
+	// historyLevels is the number of rates at which the history samples older messages. Level 0
+	// samples every 1,024th message, and each further level samples half as often.
 	historyLevels = 64 - 10
 )
 
@@ -20,20 +20,21 @@ const (
 // stream. It keeps the first message, the last 1,024 messages, and the last message that had a
 // payload.
 //
-// It also keeps older messages at exponentially growing distances. For any distance d, it has a
-// message that is between d and 2d messages old.
+// It also keeps older messages at exponentially growing distances. For each power of two d up to
+// the number of applied messages, it has a message that is between d and 2d messages old.
 type history struct {
 	count     uint64
 	first     stream.Applied
 	lastEvent stream.Applied                   // the last message with a payload, which excludes ticks
-	recent    [historyRecent]stream.Applied    // ring buffer indexed by Count
-	older     [historyLevels][2]stream.Applied // the last two messages of each sampling rate, oldest first
+	recent    [historyRecent]stream.Applied    // the newest messages, in a ring buffer indexed by Applied.Count
+	older     [historyLevels][2]stream.Applied // the two newest samples of each level (see historyLevels), oldest first
 }
 
-// noPayload is the hash of an empty payload. Ticks have an empty payload, and events never do.
+// noPayload is the hash of an empty payload. It identifies ticks, which are empty messages that
+// only advance the stream's clock.
 var noPayload = xxhash.Sum64(nil)
 
-// add appends a message.
+// add records a as the newest applied message.
 func (h *history) add(a stream.Applied) {
 	if h.count == 0 {
 		h.first = a

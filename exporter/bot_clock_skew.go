@@ -29,7 +29,7 @@ type clockSkewDetector map[string]*botSkew
 
 type botSkew struct {
 	stored      int64         // when the broker stored the last suspicious event, in Unix nanoseconds
-	age         time.Duration // age of that event when it was stored; negative if its timestamp was in the future
+	age         time.Duration // age of the last suspicious event when the broker stored it; negative if dated in the future
 	consecutive int           // number of suspicious events since the last timely event
 	// outOfBounds is true if an event's timestamp was further off than the time.max_past or
 	// time.max_future setting allows. Such an event is counted at the time when the broker stored
@@ -38,8 +38,8 @@ type botSkew struct {
 }
 
 // observe checks whether a counted event's timestamp is suspiciously far from the time at which the
-// broker stored the event. The last two arguments are the time.max_past and time.max_future
-// settings.
+// broker stored the event. The last two arguments are the largest allowed differences, from the
+// settings time.max_past and time.max_future.
 func (c *clockSkewDetector) observe(e *event.Event, stored int64, past, future time.Duration) {
 	if !e.HasTime {
 		return

@@ -50,8 +50,8 @@ func TestResumeAfterLostTailCountsOnce(t *testing.T) {
 			// In this row, the loss goes back further, so the engine must search by stored time.
 			{n - 1024, 5}, {n - 1500, 700}, {n - 1500, 3000}, {2000, 0}, {1900, 50},
 		} {
-			// Run fewer cases without a restart, because only the way in which the engine notices
-			// the loss differs.
+			// If the engine keeps running during the loss, test only some of the cases. It recovers
+			// in the same way as after a restart, and only detects the loss differently.
 			if live && v.fresh%100 != 0 {
 				continue
 			}
@@ -261,7 +261,7 @@ func TestSlowConsumerIsNotRestarted(t *testing.T) {
 		b := newBroker(simulatedMessages(100))
 		b.deliverUpTo = 10
 		r := run(t, testConfig(defaultWatch), b, &memoryStore{})
-		time.Sleep(defaultWatchInterval / 2) // so that each batch arrives between two checks
+		time.Sleep(defaultWatchInterval / 2) // wait half an interval, so that each batch arrives between two stream checks
 		for hold := uint64(20); hold <= 100; hold += 10 {
 			time.Sleep(defaultWatchInterval)
 			b.change(func(b *fakeBroker) { b.deliverUpTo = hold })
@@ -290,9 +290,10 @@ func TestReconnectsPromptlyAfterLongOutage(t *testing.T) {
 	})
 }
 
-// After a crash, the broker has lost messages that a scrape included but the last checkpoint does
-// not. They can never be counted again, so the counters would be lower than before. The engine
-// reports the loss, and withholds KPIs until the same number of new messages has arrived.
+// The exporter crashes, and the broker loses messages that were counted in a scrape but not yet in
+// a checkpoint. Those messages cannot be replayed, so the restored counters are lower than in that
+// scrape. The engine must report the loss, and withhold KPIs until the same number of new messages
+// has arrived.
 func TestScrapedMessagesLostByBrokerMustBeReplaced(t *testing.T) {
 	t.Parallel()
 	all, store := simulatedMessages(400), &memoryStore{}
@@ -322,7 +323,8 @@ func TestScrapedMessagesLostByBrokerMustBeReplaced(t *testing.T) {
 				require.EqualValues(t, v.lost, r.value(self.BrokerLost))
 				require.NoError(t, r.close())
 			}
-			// An administrator can end the wait by deleting the scrape watermark.
+			// An administrator can make the engine serve KPIs at once by deleting the scrape
+			// watermark, which is the saved position of the last scrape.
 			r = run(t, testConfig(), b, &memoryStore{checkpoints: slices.Clip(killed.checkpoints)})
 			r.waitFor("KPIs are served", r.servesKPIs)
 			require.NoError(t, r.close())
@@ -352,7 +354,8 @@ func TestHistoryKeepsLastEventAfterManyTicks(t *testing.T) {
 	require.Equal(t, seen.lastEvent, restored.lastEvent)
 }
 
-// The history is small, but for every distance d, it has a message between d and 2d messages back.
+// The history keeps only a small sample of the applied messages, which gets sparser with age. For
+// each power of two d, the sample must include a message that is between d and 2d messages old.
 func TestHistoryIsExponentiallySpaced(t *testing.T) {
 	var h history
 	const n = 1 << 21

@@ -20,7 +20,7 @@ const (
 	PhaseCatchingUp  Phase = "catching_up" // applying messages that were stored before startup
 	PhaseLive        Phase = "live"        // caught up and applying new messages
 	PhaseInterrupted Phase = "interrupted" // reopening the source after having been live
-	PhaseMismatch    Phase = "mismatch"    // the stream does not match the state
+	PhaseMismatch    Phase = "mismatch"    // the stream was replaced or has lost messages, so it does not match the state
 )
 
 // Status describes the engine at one moment.
@@ -55,8 +55,8 @@ type Status struct {
 	replaySince     time.Time
 	replayFrom      uint64    // the engine's sequence number when it started catching up
 	loggedAt        time.Time // when progress was last logged
-	watermarkSeq    uint64    // sequence number of the scrape watermark when the stream was opened
-	shortfallLogged bool      // whether the warning about missing scraped messages has been logged
+	watermarkSeq    uint64    // sequence number of the last scrape, as known when the stream was opened
+	shortfallLogged bool      // whether the engine has warned that the stream lacks messages that were scraped
 }
 
 // Ready reports whether the KPIs are complete and up to date. If they are not, it also returns the
@@ -93,8 +93,9 @@ func (s Status) stalledUntil() int64 {
 	return 0
 }
 
-// ServesKPIs reports whether KPIs may be served. They are withheld until the engine has caught up,
-// because counters would appear to decrease, and also while the stream does not match the state.
+// ServesKPIs reports whether scrapes may include KPIs. KPIs are withheld until the engine has
+// caught up, because counters would appear to decrease. They are also withheld while the stream
+// does not match the state.
 func (s Status) ServesKPIs() bool { return s.CaughtUp && s.Mismatch == nil }
 
 // Status returns the current status.
@@ -142,13 +143,13 @@ func (e *Engine) streamOpened(info stream.Info) {
 	watermark := e.watermarkIn(e.position)
 	s.watermarkSeq = watermark.Seq
 	if e.gate = max(e.gate, watermark.Count); e.gate > 0 && !s.CaughtUp {
-		s.LastScrapeTime = e.set.Clock() // applyBatch advances this value while it replays scraped messages
+		s.LastScrapeTime = e.set.Clock() // applyBatch advances LastScrapeTime as it replays messages up to the last scrape
 	}
 	e.dropForeignWatermark(e.position)
 	s.stream, s.Mismatch, s.Reason = info, nil, ""
 	s.Last, s.Pending = info.Last, info.Pending
 	if info.First > e.position.Seq+1 { // the stream dropped messages before they were read
-		if len(info.Subjects) == 0 { // with a filter, the dropped messages may have had other subjects
+		if len(info.Subjects) == 0 { // with a subject filter, nothing counts as lost: the messages may have had other subjects
 			e.set.AddLost(info.First - 1 - e.position.Seq)
 		}
 		e.position.Seq = info.First - 1
@@ -218,7 +219,7 @@ func (e *Engine) updateCatchUp(pending uint64) {
 		}
 	} else {
 		s.Remaining, s.Reason = s.target-seq, ""
-		if pending > 0 && len(s.stream.Subjects) > 0 { // the filter may exclude the remaining messages
+		if pending > 0 && len(s.stream.Subjects) > 0 { // the subject filter may exclude some of the remaining messages
 			s.Remaining = min(s.Remaining, pending)
 		}
 	}

@@ -20,8 +20,9 @@ type Checkpoint struct {
 	// History is a sample of the applied messages, oldest first. The engine compares it with the
 	// stream to find out whether the broker has lost messages.
 	History []stream.Applied
-	// Gate is the sequence number that the engine must reach before it serves KPIs. It is greater
-	// than Seq if an earlier scrape included more messages than this state does.
+	// Gate is the sequence number that the engine must reach before it serves KPIs, so that no
+	// counter appears to decrease. It is greater than the checkpoint's own sequence number if an
+	// earlier scrape included more messages than the checkpoint does.
 	Gate uint64
 	Lost uint64 // number of messages that the broker lost after they had been applied or scraped
 
@@ -31,8 +32,8 @@ type Checkpoint struct {
 }
 
 // restoreState decodes the checkpoint's KPI state and returns it with the settings that produced
-// it. It fails if the checkpoint was written for a different partition or with a different
-// pseudonymization key than c has, because continuing would mix incompatible data.
+// it. It fails if the checkpoint's partition or pseudonymization key differs from the
+// configuration, because continuing would mix incompatible data.
 func (cp *Checkpoint) restoreState(c config.Config) (*collectors.Set, config.Config, error) {
 	if saved := config.PartitionOf(cp.Fingerprint).String(); saved != c.Partition.String() {
 		return nil, c, fmt.Errorf("checkpoint does not fit: --partition is %s, the checkpoint has %s; give each partition a storage path of "+

@@ -26,7 +26,7 @@ type checkpointer struct {
 	maxMessages uint64 // maximum number of messages between two checkpoints
 	engine      *Engine
 	due         chan struct{}
-	interval    chan time.Duration // delivers a new checkpoint interval to loop
+	interval    chan time.Duration // passes a new checkpoint interval to the background goroutine
 	done        chan struct{}
 	wg          sync.WaitGroup
 
@@ -38,8 +38,9 @@ type checkpointer struct {
 	attemptedSeq atomic.Uint64    // sequence number of the last attempt to write a checkpoint, even if it failed
 	failures     atomic.Int32     // number of consecutive failed writes that a restart might fix
 	unsaved      atomic.Bool      // whether the last attempt to write a checkpoint failed
-	// savedAt is the last time at which the checkpoint was known to be up to date, or the start
-	// time. It includes a monotonic clock reading, so changes to the system clock do not affect it.
+	// savedAt is the last time at which the newest checkpoint was known to match the state.
+	// Initially it is the startup time. It includes a monotonic clock reading, so changes to the
+	// system clock do not affect it.
 	savedAt atomic.Pointer[time.Time]
 }
 
@@ -114,11 +115,12 @@ func (c *checkpointer) loop() {
 	}
 }
 
-// age returns the time since the checkpoint was last known to be up to date, or since startup if
-// there is no checkpoint.
+// age returns the time since the newest checkpoint was last known to match the state. Before the
+// first call to save, it returns the time since startup.
 func (c *checkpointer) age() time.Duration { return time.Since(*c.savedAt.Load()) }
 
-// save writes a checkpoint unless nothing has changed since the last one.
+// save writes a checkpoint. It does nothing if the state is unchanged since the last checkpoint, or
+// if no stream has been opened yet.
 func (c *checkpointer) save() error {
 	c.writing.Lock()
 	defer c.writing.Unlock()
@@ -163,8 +165,8 @@ func (c *checkpointer) save() error {
 // here (see isFullOrReadOnly).
 const maxCheckpointFailures = 3
 
-// healthy reports whether checkpoints can be written. It ignores failures that a restart cannot
-// fix.
+// healthy returns false after maxCheckpointFailures consecutive failures to write a checkpoint.
+// Failures that a restart cannot fix, such as a full disk, do not count.
 func (c *checkpointer) healthy() bool { return c.failures.Load() < maxCheckpointFailures }
 
 // isFullOrReadOnly reports whether err means that the storage is full or not writable. A restart

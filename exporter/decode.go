@@ -13,7 +13,7 @@ type decodedBatch struct {
 	stream.Batch
 	config  *event.Config
 	decoder *event.Decoder
-	results []decodeResult // one result per message; undefined if the message has Skip set
+	results []decodeResult // one result per message; undefined for a message whose Skip field is true
 }
 
 type decodeResult struct {

@@ -35,14 +35,15 @@ type doubleCountDetector struct {
 	lastSeen map[string]int64 // stored time of each bot's last double-counted message
 }
 
-// chatSources records whether a chat's user messages have arrived as traces, as events, or both.
+// chatSources records whether a chat's user messages have arrived in OpenTelemetry traces, as
+// events, or both.
 type chatSources struct {
 	chat           uint64
 	traces, events bool
 }
 
 // observe records whether a counted user message came from a trace or from an event. It logs a
-// warning the first time that a bot has a chat with both kinds.
+// warning the first time that one of a bot's chats has messages from both sources.
 func (d *doubleCountDetector) observe(e *event.Event, stored int64, log *slog.Logger) {
 	traced := strings.HasPrefix(e.Source, TraceSourcePrefix)
 	if d.chats == nil {

@@ -46,8 +46,9 @@ type Engine struct {
 	rejects         rejectHistory
 	doubleCounts    doubleCountDetector
 	clockSkew       clockSkewDetector
-	// gate is the number of applied messages that earlier scrapes have already included. KPIs are
-	// withheld until position.Count reaches it, so that no counter appears to decrease.
+	// gate is the number of messages that must have been applied before KPIs are served. It is
+	// normally the number that the last scrape included, so that no counter appears to decrease
+	// after a restart.
 	gate   uint64
 	lost   uint64 // number of messages that the broker lost after they had been applied or scraped
 	status Status
@@ -136,7 +137,7 @@ func (e *Engine) applyBatch(b *decodedBatch) {
 		if decoderCfg := e.decoderConfig.Load(); b.config != decoderCfg { // the settings changed after the batch was decoded
 			b.decode(decoderCfg)
 		}
-		if m.Seq > e.digests.next { // a digest was due at a sequence number that has no message
+		if m.Seq > e.digests.next { // the next state digest was due in a gap before this message, so compute it now
 			e.digests.compute(m.Seq-1, e.set, e.status.CaughtUp)
 		}
 		if lost := m.Seq - e.position.Seq - 1; lost > 0 && len(e.status.stream.Subjects) == 0 {
@@ -172,8 +173,9 @@ func (e *Engine) applyMessage(m *stream.Message, result *decodeResult) {
 		}
 	}
 	if !counted && e.behindWatermark() > 0 && m.Seq > e.status.watermarkSeq {
-		// KPIs are being withheld until new events have replaced scraped messages that the stream
-		// lost. This message added nothing to the counters, so wait for one more.
+		// The stream has lost messages that a scrape included, and KPIs are withheld until as many
+		// new events have been counted. This message added nothing to the counters, so wait for one
+		// more message.
 		e.gate++
 	}
 	e.position.Applied = stream.NewApplied(m, e.history.count+1)
@@ -200,9 +202,9 @@ func (e *Engine) Read(f func(*collectors.Set)) Status {
 	return s
 }
 
-// snapshotCheckpoint returns a checkpoint of the current state and a snapshot of its counters. The argument is
-// the snapshot from the previous checkpoint. If any counter has decreased since then, it also
-// returns an error.
+// snapshotCheckpoint returns a checkpoint of the current state and a snapshot of its counters. The
+// argument holds the counter values of the previous checkpoint. If any counter is now lower,
+// snapshotCheckpoint also returns an error.
 func (e *Engine) snapshotCheckpoint(since *counterSnapshot) (*Checkpoint, *counterSnapshot, error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()

@@ -30,7 +30,7 @@ type UserRef struct {
 	Bot      string
 	Channels []string // if empty, all known channels are searched
 	User     string
-	Found    bool // set by Erase
+	Found    bool // set by Erase if the user was found in a checkpoint
 }
 
 // ErrUnknownChannels means that Erase could not search every channel for a user. The state stores
@@ -94,7 +94,8 @@ func eraseFrom(set *collectors.Set, users []UserRef) (erased session.Erased, unn
 }
 
 // checkNamesKnown catches misspelled names. It returns an error if one of the given users has a bot
-// or channel that has never appeared in an event.
+// or channel that has never appeared in an event. It skips the check for bots or channels if their
+// limit was exceeded, because the state then lacks some names.
 func checkNamesKnown(set *collectors.Set, users []UserRef) error {
 	bots, allBots := set.Bots()
 	channels, allChannels := set.Channels()

@@ -16,7 +16,7 @@ import (
 // fakeBroker is an in-memory stream that implements stream.Source.
 type fakeBroker struct {
 	mu          sync.Mutex
-	changed     chan struct{} // closed and replaced on every change
+	changed     chan struct{} // closed and replaced whenever the broker changes, to wake blocked calls to Next
 	created     time.Time
 	first       uint64
 	messages    []stream.Message

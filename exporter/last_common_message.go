@@ -20,7 +20,7 @@ type divergenceSearch struct {
 }
 
 // lost returns how many applied messages the stream has lost. These are the messages that were
-// applied after d.common.
+// applied after the last message that is still in the stream (d.common).
 func (d *divergenceSearch) lost() uint64 {
 	newest := d.applied[len(d.applied)-1]
 	return newest.Count - min(newest.Count, d.common.Count)
@@ -78,8 +78,8 @@ func (d *divergenceSearch) probe(ctx context.Context, lo, hi int, missing map[in
 }
 
 // compareNewest finds the newest message in d.applied that has not been deleted from the stream,
-// and compares it with the stream's message at the same sequence number. If all have been deleted,
-// the result is the constant gone.
+// and compares it with the stream's message at the same sequence number. If the stream has deleted
+// all of them, the comparison result is "gone".
 func (d *divergenceSearch) compareNewest(ctx context.Context) (stream.Applied, comparison, error) {
 	for _, k := range slices.Backward(d.applied) {
 		if k.Seq < d.info.First { // all older messages have been dropped too
@@ -122,18 +122,16 @@ func (d *divergenceSearch) resolveGap(ctx context.Context, lo, hi int) error {
 	}
 	d.common = d.applied[lo]
 	if hi == len(d.applied) || d.applied[hi].Count-d.common.Count == uint64(hi-lo) {
-		return nil // the sample has every message between the two indexes, and the stream has deleted them all
+		return nil // every message between lo and hi was sampled and has been deleted, so none is left to search
 	}
 	return d.bisectByTime(ctx, d.common, d.applied[hi])
 }
 
 // bisectByTime finds the last applied message that is still in the stream, somewhere between the
-// messages lo and hi. The messages in that range were not sampled, so it has only their stored
-// times to go by. A message that was stored after the newest applied message cannot have been
-// applied.
-//
-// If the broker's clock went backwards, a new message would look as if it had been applied.
-// bisectByTime returns an error when it detects such a clock change.
+// messages lo and hi. The engine has no record of the messages in that range, so the search uses
+// their stored times. A message that was stored later than the newest applied message must be new.
+// This rule fails if the broker's clock went backwards, so bisectByTime returns an error when it
+// detects that.
 func (d *divergenceSearch) bisectByTime(ctx context.Context, lo, hi stream.Applied) error {
 	newest := d.applied[len(d.applied)-1].Time
 	clockError := func(m *stream.Message) error {
@@ -147,8 +145,9 @@ func (d *divergenceSearch) bisectByTime(ctx context.Context, lo, hi stream.Appli
 	case m != nil && m.Time <= newest:
 		return clockError(m)
 	}
-	// Invariant: the message in the variable common was applied, and the stream's message at the
-	// sequence number in the variable end was not applied or does not exist.
+	// Binary search over sequence numbers. The lower bound, "common", is always a message that was
+	// applied. The upper bound, "end", is always a sequence number whose message was not applied or
+	// does not exist.
 	common, end := lo, hi.Seq
 	for end-common.Seq > 1 {
 		middle := common.Seq + (end-common.Seq)/2

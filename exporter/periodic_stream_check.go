@@ -50,9 +50,9 @@ func (e *Engine) watch(ctx context.Context, stop context.CancelCauseFunc) {
 	}
 }
 
-// checkEnd reports whether the engine has caught up. If it has not, but the consumer has no pending
-// messages, checkEnd asks the stream leader whether anything is left to read, because the remaining
-// messages may have been deleted or excluded by the filter.
+// checkEnd reports whether the engine has caught up. The engine never receives the stream's last
+// messages if they were deleted or are excluded by the subject filter. So if the consumer
+// has no pending messages, checkEnd asks the stream leader whether anything is left to read.
 func (e *Engine) checkEnd(ctx context.Context) (caughtUp bool) {
 	e.mu.Lock()
 	s, at := e.status, e.position
@@ -99,8 +99,9 @@ func (c *progressChecks) next(interval time.Duration) time.Duration {
 // delivered. If it returns an error, the source must be reopened.
 func (e *Engine) checkStream(ctx context.Context, c *progressChecks) error {
 	at := e.Position()
-	// Read the scrape watermark before asking the broker. A concurrent scrape could otherwise move
-	// it beyond the stream end in the response, which would look like lost messages.
+	// Read the position of the last scrape before asking the broker where the stream ends. In the
+	// opposite order, a scrape in between could include messages beyond the reported end, and those
+	// messages would seem to be lost.
 	watermark := e.watermarkIn(at).Seq
 	info, err := e.source.Check(ctx, at)
 	if err == nil {
@@ -146,9 +147,9 @@ func (e *Engine) filterChanged(info stream.Info) bool {
 	return !slices.Equal(info.Subjects, e.status.stream.Subjects)
 }
 
-// isBehind reports whether the stream extends beyond the engine's position, and the engine has
-// applied no message since the check started at the given position. It also records the stream's
-// last sequence number in the status.
+// isBehind reports whether the engine may be stuck. That is the case if the stream has messages
+// beyond the engine's position, and the engine has not moved from the given position, at which the
+// check started. isBehind also records the stream's last sequence number in the status.
 func (e *Engine) isBehind(at stream.Position, info stream.Info) bool {
 	e.mu.Lock()
 	defer e.mu.Unlock()

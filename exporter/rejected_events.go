@@ -45,8 +45,8 @@ func (r *rejectHistory) add(m *stream.Message, reject event.Reject, log *slog.Lo
 	entry := Rejected{
 		time.Unix(0, m.Time).UTC(), m.Subject, m.Seq, reject.Reason.String(), reject.Field, reject.Kind.String(), reject.ReceiverRejected,
 	}
-	// The count is cleared because reject is used as a map key. Its other fields have few possible
-	// values, so the map stays small.
+	// Clear the number of rejected events, because the struct is used as a map key below. Its other
+	// fields have few possible values, so the map stays small.
 	reject.ReceiverRejected = 0
 	if len(r.list) == rejectsKept {
 		r.list = slices.Delete(r.list, 0, 1)

@@ -44,7 +44,7 @@ func (e *Engine) restoreWatermark() {
 	switch {
 	case err == nil && at.Stream == "": // there was no scrape, or an administrator deleted the watermark to avoid waiting
 		e.gate = 0
-	case e.set.Clock() == 0: // the state is empty, so Prometheus sees an ordinary counter reset
+	case e.set.Clock() == 0: // the state is empty, so do not wait for the old counts; Prometheus sees a counter reset
 		at.Count = 0
 	case at.Count == 0:
 		e.watermark.countEstimated = true
@@ -70,10 +70,10 @@ func (e *Engine) watermarkIn(at stream.Position) stream.Applied {
 	return stream.Applied{}
 }
 
-// dropEstimatedCount discards the watermark's message count if it was estimated from sequence
-// numbers. It is called if the stream is read with a subject filter, because the estimate then
-// wrongly includes messages with other subjects. The engine still catches up to the watermark's
-// sequence number.
+// dropEstimatedCount stops the engine from waiting for messages that its subject filter excludes.
+// Older releases saved only the sequence number of the last scrape, so the number of scraped
+// messages has to be estimated from it. With a filter, that estimate is too high and is discarded.
+// The engine still catches up to the saved sequence number.
 func (e *Engine) dropEstimatedCount(at stream.Position) {
 	e.watermark.mu.Lock()
 	defer e.watermark.mu.Unlock()

@@ -176,7 +176,8 @@ func TestWatermarkAppliesWithoutCheckpoint(t *testing.T) {
 	t.Parallel()
 	all := simulatedMessages(200)
 	b := newBroker(all[:150])
-	// The watermark's large message count belongs to a deleted checkpoint and must be ignored.
+	// The saved position of the last scrape (the watermark) has a large message count. That count
+	// belongs to a deleted checkpoint, so the engine must ignore it.
 	watermark := func(name string, created time.Time, epoch, seq uint64) stream.Position {
 		return stream.Position{Stream: name, Created: created, Epoch: epoch, Applied: stream.Applied{Seq: seq, Count: 1e6}}
 	}
@@ -200,7 +201,8 @@ func TestWatermarkAppliesWithoutCheckpoint(t *testing.T) {
 	}
 }
 
-// A failure to store the watermark is counted and logged.
+// If the position of a scrape cannot be saved, the failure is counted and logged, and the scrape
+// still includes KPIs.
 func TestWatermarkFailureDoesNotBlockScrape(t *testing.T) {
 	t.Parallel()
 	store := &memoryStore{watermarkErr: errors.New("input/output error")}
@@ -281,9 +283,10 @@ func TestScrapedMessagesDroppedByStreamMustBeReplaced(t *testing.T) {
 	}
 }
 
-// An older release, whose scrape watermark had no message count, was killed just before an upgrade.
-// The subject filter excludes nine in ten messages, so the sequence numbers have gaps. The engine
-// must not wait for new events to fill those gaps. The test runs with and without the watermark's
+// Older releases saved the sequence number of the last scrape, but not how many messages it
+// included. Here such a release is killed just before an upgrade. The subject filter excludes nine
+// in ten messages, so the sequence numbers have gaps. The engine must not mistake the gaps for lost
+// messages and wait for new events to replace them. The test runs with and without the scrape's
 // sequence number in Checkpoint.Gate.
 func TestLegacyWatermarkDoesNotBlockFilteredStream(t *testing.T) {
 	t.Parallel()

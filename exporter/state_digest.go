@@ -19,8 +19,8 @@ import (
 
 const (
 	digestInterval = 65_536 // sequence numbers between two digests
-	// digestPauseFactor limits hashing to a tenth of a core. After computing a digest, the digester
-	// pauses for 9 times as long as the computation took.
+	// digestPauseFactor limits hashing of the state to a tenth of a core. After computing a digest,
+	// the digester pauses for 9 times as long as the computation took.
 	digestPauseFactor = 9
 	digestsKept       = 16
 )
@@ -63,10 +63,10 @@ func (d *digester) reset() {
 	d.list = nil
 }
 
-// compute starts hashing the state in the background. The digest is recorded under seq rounded down
-// to a multiple of d.every, so the state must not include any later message. No digest is computed
-// if the wanted argument is false, if another digest is in progress, or during the pause after a
-// digest.
+// compute starts hashing the state in the background. The digest is labeled with the last multiple
+// of d.every at or before seq, so the state must not include any message after that multiple. No
+// digest is computed if the last argument is false, if another digest is in progress, or during the
+// pause after a digest.
 func (d *digester) compute(seq uint64, set *collectors.Set, wanted bool) {
 	d.skipTo(seq)
 	boundary, start := seq-seq%d.every, time.Now()

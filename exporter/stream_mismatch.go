@@ -113,9 +113,11 @@ func (e *Engine) restartAt(at stream.Position) {
 	e.status.CaughtUp, e.status.target, e.status.drainedToSeq = false, 0, 0
 }
 
-// checkCoversWatermark returns a *stream.Mismatch if the stream ends before the last message that a
-// scrape included. The broker must then have lost messages, even if it still has every message in
-// the restored checkpoint.
+// checkCoversWatermark detects that the broker has lost messages that were already counted in a
+// scrape. The watermarkSeq argument is the sequence number of the newest message that the last
+// scrape included. If the stream now ends before that message, the function returns a
+// *stream.Mismatch. Comparing the stream with the checkpoint is not enough, because the checkpoint
+// is usually older than the last scrape.
 func checkCoversWatermark(info stream.Info, watermarkSeq uint64) error {
 	if info.Last < watermarkSeq {
 		return &stream.Mismatch{Field: "last_sequence", Want: fmt.Sprintf("%d or more", watermarkSeq), Have: fmt.Sprint(info.Last)}
@@ -123,9 +125,10 @@ func checkCoversWatermark(info stream.Info, watermarkSeq uint64) error {
 	return nil
 }
 
-// verifyHistory checks that the stream is still the same when the last applied message has been
-// deleted from it. It compares the newest message in e.history that the stream still has, and
-// returns a *stream.Mismatch if that message differs.
+// verifyHistory checks that the stream still holds the messages that were counted. It is needed if
+// the last applied message has been deleted from the stream and so cannot be compared. Instead, it
+// compares the newest message in e.history that the stream still has, and returns a
+// *stream.Mismatch if that message differs.
 func (e *Engine) verifyHistory(ctx context.Context, info stream.Info) error {
 	e.mu.Lock()
 	d := divergenceSearch{source: e.source, at: e.position, applied: e.history.list(), info: info}
@@ -167,7 +170,8 @@ func (e *Engine) resumeAfterLostTail(ctx context.Context, m *stream.Mismatch) er
 	e.tailMissingSince = time.Time{}
 
 	lost := d.lost()
-	switch { // messages that were scraped but not checkpointed are lost too
+	// Also count the lost messages that the last scrape included but the restored state does not.
+	switch {
 	case d.common.Seq < at.Seq:
 		lost += max(at.Count, watermark.Count) - at.Count
 	case watermark.Seq > d.info.Last:

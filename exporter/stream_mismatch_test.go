@@ -99,9 +99,9 @@ func TestStreamRestoredFromBackupIsAdopted(t *testing.T) {
 	}
 }
 
-// A recreated stream has already dropped all the sequence numbers that the engine remembers. The
-// engine must find that out with one request to the stream leader, not with one request per
-// message.
+// A recreated stream has already dropped every sequence number in the engine's history of applied
+// messages. The engine must find that out with one request to the stream leader, not with one
+// request per message.
 func TestDroppedHistoryNeedsOneLeaderQuery(t *testing.T) {
 	t.Parallel()
 	b := newBroker(simulatedMessages(100))

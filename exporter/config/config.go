@@ -66,7 +66,7 @@ func Defaults() Config {
 		LogLevel:           "info",
 		CheckpointInterval: 30 * time.Second,
 		CheckpointMessages: 5_000_000,
-		WatchInterval:      14 * time.Second, // a second check must confirm a loss, and both must fit within 15 s
+		WatchInterval:      14 * time.Second, // two stream checks, 0.5 s apart, must detect deleted messages within 15 s
 	}
 }
 

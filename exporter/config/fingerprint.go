@@ -20,7 +20,9 @@ const (
 // maxChanges is the number of past settings changes that a fingerprint records.
 const maxChanges = 20
 
-// CountingSettings returns all settings that affect the metrics, keyed by name.
+// CountingSettings returns all settings that affect the metrics, keyed by name. If they apply, it
+// also includes the partition, the history of settings changes and the flag for legacy messenger
+// defaults.
 func (c Config) CountingSettings() map[string]string {
 	m := map[string]string{}
 	if c.Partition.Enabled() {

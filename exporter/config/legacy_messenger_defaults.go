@@ -22,16 +22,17 @@ const (
 	legacyMessenger = "whatsapp"
 )
 
-// isLegacy reports whether a fingerprint belongs to a state that keeps the legacy messenger
-// defaults.
+// isLegacy reports whether the entries of a fingerprint belong to a state that keeps the default of
+// releases up to 0.1.0, in which WhatsApp was the only messenger.
 func isLegacy(entries map[string]string) bool {
 	_, hasRecontactWindow := entries["chats.recontact_window"]
 	return entries[userSessions] != "" && !hasRecontactWindow || entries[legacyEntry] != ""
 }
 
 // markExplicit records that the user has set a setting, so that defaults do not override it later.
-// If the value is a mapping, it also records each key. Once chats.idle_timeout is set, markExplicit
-// removes the web channel's own default timeout, so that the setting applies there too.
+// If the value is a mapping, it also records each key. If the user has set chats.idle_timeout but
+// no timeout for the web channel, markExplicit removes the web channel's built-in timeout, so that
+// the setting applies to that channel too.
 func (c *Config) markExplicit(setting string, value *yaml.Node) {
 	c.explicit = append(c.explicit, setting)
 	for i := 0; value.Kind == yaml.MappingNode && i < len(value.Content); i += 2 {
@@ -42,9 +43,9 @@ func (c *Config) markExplicit(setting string, value *yaml.Node) {
 	}
 }
 
-// The web channel has its own default timeout, which equals the default of chats.idle_timeout. If
-// the user changes that setting, the web channel follows it unless it is listed in
-// chats.idle_timeouts.
+// The web channel has a built-in idle timeout, which equals the default of chats.idle_timeout. If
+// the user sets chats.idle_timeout, that value replaces the built-in timeout, unless
+// chats.idle_timeouts has an entry for the web channel.
 const (
 	idleTimeout = "chats.idle_timeout"
 	web         = "web"

@@ -17,7 +17,7 @@ import (
 // setting describes one setting. The settings table is the single source for the configuration
 // file, the flags of the same name, the fingerprint, the documentation and reloads.
 type setting struct {
-	name  string // section.key
+	name  string // full name in the form section.key, such as limits.bots
 	help  string
 	live  bool // whether a reload can change the setting; such a setting must not affect the metrics
 	field func(*Config) field
@@ -197,7 +197,9 @@ func (c *Config) Load(r io.Reader) error {
 			lines[name] = k.value.Line
 		}
 	}
-	return errors.Join(append(errs, withLineNumbers(c.Validate(), lines))...) // invalid settings kept their previous values
+	// Validate can run despite earlier errors, because a setting that failed to parse has kept its
+	// previous value.
+	return errors.Join(append(errs, withLineNumbers(c.Validate(), lines))...)
 }
 
 // withLineNumbers adds a line number to each error from Validate. It relies on each message

@@ -7,7 +7,7 @@ import "slices"
 type labelCache struct {
 	write func(dst []byte, label int, id uint32) []byte // appends one label
 	b     []byte
-	ends  []int // end offset of each label in b
+	ends  []int // for each label, the offset in the buffer b at which it ends
 	ids   []uint32
 }
 

@@ -70,8 +70,9 @@ const maxGap = 2
 // the difference from the previous bucket.
 func (s *histogramEncoder) encode(h *metric.HistogramValue) {
 	s.spans, s.deltas = s.spans[:0], s.deltas[:0]
-	// The variable next is the index of the bucket that would extend the current span. The variable
-	// before is the count of the last bucket added, from which the next delta is computed.
+	// Build the spans one bucket at a time. "next" is the index of the bucket that would extend the
+	// current span. "before" is the count of the previous bucket, from which the next delta is
+	// computed.
 	next, before := 0, int64(0)
 	add := func(n uint64) {
 		s.spans[len(s.spans)-1].length++

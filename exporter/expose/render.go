@@ -25,8 +25,8 @@ type Options struct {
 
 	// Since is the serial number of the first snapshot that the client has not seen. Counters and
 	// histograms that first appeared in that snapshot or later are new to the client, and are
-	// rendered as 0. Prometheus needs that zero sample to see their first increase. If Since is 0,
-	// no series is treated as new.
+	// rendered as 0. Prometheus needs that zero sample to see their first increase. A serial number
+	// of 0 means that no series is treated as new.
 	Since uint64
 }
 

@@ -26,7 +26,7 @@ import (
 // while it is being updated.
 type Layout struct {
 	Constant       map[string]string // constant labels that are added to every series
-	LastScrapeTime int64             // stream time of the last scrape before the Layout's first snapshot of the Set; 0 if none
+	LastScrapeTime int64             // stream time of the last scrape before the Layout first read the Set; 0 if none
 
 	set            *collectors.Set
 	constant       []string // values of the constant labels, sorted by label name
@@ -49,8 +49,9 @@ type family struct {
 
 // seriesIndex lists the series of a family. Existing elements of its slices are never modified.
 type seriesIndex struct {
-	// rows has a fixed number of elements per series. They are the IDs of its label values, sorted
-	// by label name, and then its index into the origins slice.
+	// rows stores the labels and start of all series in one flat slice, with a fixed number of
+	// elements per series. Each series has the IDs of its label values, sorted by label name,
+	// followed by an index into the origins slice.
 	rows    []uint32
 	origins []origin // when the series started; consecutive series that started together share an entry
 	order   []uint32 // series indexes, sorted by label values
@@ -64,10 +65,11 @@ type origin struct {
 	copy  uint64
 }
 
-// originOf returns the origin of a series that has just been added to the layout. Normally the
-// series is marked as new in the next snapshot. It is not marked if it has no start time, which
-// means that it does not count up from zero. It is also not marked if it is in the Set's first
-// snapshot, unless it is known to have started after the last scrape.
+// originOf returns the start time of a newly added series, and the snapshot in which it counts as
+// new. A new series is first rendered as 0, so that Prometheus sees its first increase. Two kinds
+// of series never count as new. The first kind has no start time, because it does not count up from
+// zero. The second kind is already in the Set's first snapshot and may have been scraped before a
+// restart.
 func (l *Layout) originOf(start int64) origin {
 	if start == 0 || l.copies == l.previousCopies && (l.LastScrapeTime == 0 || start <= l.LastScrapeTime) {
 		return origin{start: start}

@@ -21,7 +21,7 @@ type Snapshot struct {
 type familyValues struct {
 	*familyFormat
 	seriesIndex
-	values []float64 // counters and gauges
+	values []float64 // one value per series, if the family is a counter or gauge
 	hists  []uint64  // for each histogram, its classic bucket counts, followed by the summary fields listed below
 	native []uint64  // native buckets of all histograms
 }

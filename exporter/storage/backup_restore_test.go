@@ -115,7 +115,9 @@ func TestBackupRoundTrip(t *testing.T) {
 	_, err = restore(other, before[0])
 	must(t, err)
 	requireNewest(t, other, 7, otherID)
-	_, err = restore(other, paths[1]) // this file has no key, but the previous restore kept a copy of it
+	// A plain checkpoint file includes no key. Restore must use the copy of the key that the
+	// previous restore kept.
+	_, err = restore(other, paths[1])
 	must(t, err)
 	requireNewest(t, other, 2, id)
 

@@ -38,7 +38,9 @@ func (s *Store) SaveConsumer(name string) error {
 		return fmt.Errorf("keep name of consumer: %w", err)
 	}
 	path := filepath.Join(s.cfg.Dir, consumerName)
-	_ = remove(s.cfg.FS, []string{path + tempSuffix}) // a killed process may have left it; if removal fails, Create reports it
+	// Remove any temporary file that a killed process left behind. If that fails, writeAtomically
+	// reports an error.
+	_ = remove(s.cfg.FS, []string{path + tempSuffix})
 	_, err := writeAtomically(s.cfg.FS, s.cfg.Dir, path, func(w io.Writer) error {
 		_, err := io.WriteString(w, name+"\n")
 		return err

@@ -134,7 +134,9 @@ func TestMalformedFilesAreRejected(t *testing.T) {
 		}
 		return w.Bytes()
 	}
-	withHistory := func(seq, count uint64) []byte { // encodes a header with two history entries that differ by the arguments
+	// withHistory returns a header with two history entries. Its arguments are the amounts by which
+	// the second entry's sequence number and message count exceed those of the first entry.
+	withHistory := func(seq, count uint64) []byte {
 		w := codec.NewWriter(nil)
 		for _, v := range []uint64{2, 5, 6} {
 			w.Uint(v)

@@ -100,7 +100,8 @@ func FuzzUnpack(f *testing.F) {
 	})
 }
 
-// A single tar block can claim to hold a sparse file of 8 GB.
+// A tiny tar archive can claim to hold a sparse file of 8 GB. Unpack must reject it instead of
+// reading it into memory.
 func TestSparseArchiveIsRejected(t *testing.T) {
 	header := make([]byte, 3*512)
 	for at, text := range map[int]string{

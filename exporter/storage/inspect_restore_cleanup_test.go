@@ -114,7 +114,7 @@ func TestOpenRemovesOnlyItsOwnTemporaryFiles(t *testing.T) {
 	}
 	want := []string{
 		"checkpoint-00000000000000000001-00000000000000000001.snap", "checkpoint-00000000000000000001-00000000000000000001.snap.bak",
-		"checkpoint-00000000000000000010-00000000000000000002.snap", // numbering continues after the temporary file's 9
+		"checkpoint-00000000000000000010-00000000000000000002.snap", // 10 follows the temporary file's number, 9
 		"checkpoint-1-2.snap", "checkpoint-notes.txt", "lock", "x.tmp",
 	}
 	require.Equal(t, want, names)
@@ -131,7 +131,8 @@ func TestOpenErrors(t *testing.T) {
 	}
 }
 
-// Newer damaged files and temporary files are removed along with the older checkpoints.
+// RemoveOlder keeps only the checkpoint that Load returned. It also removes temporary files and
+// newer checkpoints that are damaged.
 func TestRemoveOlderKeepsOnlyLoadedCheckpoint(t *testing.T) {
 	dir := t.TempDir()
 	s := open(t, dir)

@@ -92,7 +92,8 @@ func TestWritesFailAfterDirectoryIsReplaced(t *testing.T) {
 	}
 }
 
-// The test also checks that a damaged file does not produce an invalid NATS consumer name.
+// The saved NATS consumer name can be read after a restart. A damaged file must not produce an
+// invalid name.
 func TestConsumerNameSurvivesRestart(t *testing.T) {
 	dir := t.TempDir()
 	s := open(t, dir)

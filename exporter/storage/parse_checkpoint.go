@@ -17,7 +17,7 @@ import (
 
 // layout describes the structure of a checkpoint file, as read from its header and section table.
 type layout struct {
-	header   *exporter.Checkpoint // without sections
+	header   *exporter.Checkpoint // the checkpoint's metadata, without its section data
 	sections []sectionEntry
 	size     int64
 }

@@ -29,13 +29,13 @@ type Info struct {
 	Last    uint64   // sequence number of the last message; First-1 if the stream is empty
 	Pending uint64   // messages after the position that match the filter; Check returns only an upper bound
 	Filter  []string // the subject filter that the user configured, which is saved in Position.Subjects
-	// Subjects is the filter that the server applies. It is empty if the whole stream is read. In
-	// that case, every gap in the sequence numbers means a lost message.
+	// Subjects is the subject filter that the server applies. It is empty if the whole stream is
+	// read. Without a filter, every gap in the sequence numbers means a lost message.
 	Subjects []string
 	Replicas int // number of servers that store the stream
 
-	// LastAppliedMissing is true if the last applied message, called the anchor, could not be compared with
-	// the stream because it was deleted or dropped by the stream's limits.
+	// LastAppliedMissing is true if the last applied message could not be compared with the stream,
+	// because it was deleted or dropped by the stream's limits.
 	LastAppliedMissing bool
 }
 
