@@ -28,9 +28,10 @@ type pricer struct {
 	unpricedModels *metric.Limit // limits the cardinality of the model label; guarded by mu
 }
 
-// addCost returns the event's payload with a cost added, if the event has no cost and the model's
-// price is known. Storing the cost in the event keeps it the same on a replay, even if prices have
-// changed.
+// addCost returns the payload of an LLM call event with its cost added. Storing the cost in the
+// event keeps it the same on a replay, even if prices have changed. The payload is unchanged if the
+// event already has a cost, has no tokens or is not in USD, if the model has no price, or if the
+// result would be too large.
 func (p *pricer) addCost(e *event.Event, header map[string][]string, payload []byte, bill traces.PricingDetails) []byte {
 	if p.list == nil || e.Kind != event.LLMCalled || e.HasCost || e.Tokens.Input+e.Tokens.Output == 0 || e.Currency != event.DefaultCurrency {
 		return payload
@@ -51,8 +52,8 @@ func (p *pricer) addCost(e *event.Event, header map[string][]string, payload []b
 	return patched
 }
 
-// countUnpriced counts a call to a model that has no price, and logs a warning the first time it
-// sees the model.
+// countUnpriced counts a call to a model that has no price. It logs a warning the first time it
+// sees the model, unless the model label has reached its cardinality limit.
 func (p *pricer) countUnpriced(e *event.Event) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

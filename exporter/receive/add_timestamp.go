@@ -10,9 +10,9 @@ import (
 )
 
 // addTimestamp adds the arrival time to a valid event that has no time attribute, unless that would
-// make the event too large. The exporter would otherwise use the JetStream timestamp. After a day
-// without events it distrusts that timestamp, and would count the event at the time of the previous
-// event.
+// make the event too large. Without a time attribute, the exporter uses the JetStream timestamp.
+// But after a day without events, the exporter distrusts that timestamp and would count the event
+// at the time of the previous event.
 func (s *server) addTimestamp(m *nats.Msg, structured bool, now time.Time) {
 	at := now.UTC().Format(time.RFC3339Nano)
 	if !structured {

@@ -28,8 +28,9 @@ var (
 	letterOrDigit      = regexp.MustCompile(`[\pL\pN]`)
 	sectionHeader      = regexp.MustCompile(`^\[.*\]$`)
 	unexpandedVariable = regexp.MustCompile(`\$\{\{?\s*[A-Za-z_][\w.]*\s*([:?=+-][^}]*)?\}`)
-	// digitThenLetter tells random tokens from names that people make up. Practically every random
-	// string has a digit followed by a letter, whereas a name such as "shop-bot-2026" rarely does.
+	// digitThenLetter helps to distinguish random tokens from names that people make up. Nearly
+	// every long random string has a digit followed by a letter, whereas a name such as
+	// "shop-bot-2026" rarely does.
 	digitThenLetter = regexp.MustCompile(`[0-9][A-Za-z]`)
 )
 

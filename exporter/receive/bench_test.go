@@ -23,7 +23,7 @@ import (
 )
 
 // BenchmarkReceive measures throughput in events per second. The "published" case publishes
-// directly to NATS, whereas "hundreds" and "single" send 100 events or one event per HTTP request.
+// directly to NATS. The "hundreds" case sends 100 events per HTTP request, and "single" sends one.
 // The "synced" cases use a NATS server that syncs every write, and "synced/alone" also disables
 // atomic batches. The "nothing" case uses an empty handler to measure the cost of HTTP itself, with
 // the clients on the same cores.

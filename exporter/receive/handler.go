@@ -43,8 +43,8 @@ const (
 	// maxPrefetching limits how many requests may buffer their first maxSmallBody bytes while they
 	// wait to be processed.
 	maxPrefetching = 512
-	// retryAfter is the value of the Retry-After header, in seconds. OpenTelemetry exporters give
-	// up after 10 s, and NATS restarts faster than that.
+	// retryAfter is the value of the Retry-After header, in seconds. It is short so that an
+	// OpenTelemetry exporter, which gives up after 10 s, can still succeed after a NATS restart.
 	retryAfter = "2"
 )
 

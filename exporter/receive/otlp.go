@@ -87,9 +87,9 @@ func newTranslation(s *server, r *request) *translation {
 	return t
 }
 
-// translate converts spans into events and publishes them. If a service has opted in to chats, its
-// spans are written to the span stream instead. Once translate succeeds, later requests can safely
-// drop spans that duplicate these.
+// translate converts spans into events and publishes them. If a service has opted in to chat
+// metrics, its spans are written to the span stream instead, to be assembled into turns later. Once
+// translate succeeds, later requests can safely drop duplicates of the published spans.
 func (t *translation) translate(spans []*traces.Span) (err error) {
 	delivery := traces.NewDelivery()
 	err = errors.New("not translated") // marks the delivery as failed if this function panics

@@ -282,8 +282,8 @@ func sortedLines(t testing.TB, all []map[string]any) string {
 func TestMisroutedRequestsAreRejectedWithCorrectPath(t *testing.T) {
 	r := newReceiver(t, Config{})
 	spans := strings.NewReplacer("RESOURCE", "", "SPAN", "").Replace(oneSpan)
-	// These are OTLP metrics in protobuf. Field 7 is the sum in a Metric, but the start time in a
-	// Span.
+	// These are two OTLP metrics in protobuf, a sum and a gauge. A sum is stored in field 7, which
+	// a span uses for its start time.
 	sum, gauge := "\x0a\x0d\x12\x0b\x12\x09\x0a\x03m.c\x3a\x02\x18\x01", "\x0a\x0b\x12\x09\x12\x07\x0a\x03m.c\x2a\x00"
 	for _, c := range []struct {
 		path, body string

@@ -116,9 +116,9 @@ func (b *requestBody) Read(p []byte) (int, error) {
 // recommends this limit.
 const maxZstdWindow = 8 << 20
 
-// textReader decodes the body as UTF-8 text. The argument must be a buffered reader of b. Users
-// often post saved files, so textReader handles the encodings and compression formats that package
-// textfile detects.
+// textReader returns the request body as UTF-8 text. The argument must be a buffered reader of b.
+// Users often post saved files, so textReader handles the encodings and compression formats that
+// package textinput detects.
 func (b *requestBody) textReader(in *bufio.Reader) (io.Reader, error) {
 	if first, err := in.Peek(1); err != nil || first[0] == '{' || first[0] == '[' {
 		return in, nil // if Peek failed, the next read returns the error again
@@ -177,7 +177,7 @@ type deadlineReader struct {
 	ctx         context.Context // the request's context, which is also canceled when the receiver stops
 	deadlines   *http.ResponseController
 	idleTimeout time.Duration // timeout of a single read
-	bytesLeft   int           // bytes left in the current MiB; each MiB gets a new time budget
+	bytesLeft   int           // bytes that remain to be read before timeLeft is reset to timeoutPerMiB
 	timeLeft    time.Duration
 	eof         bool
 }
@@ -195,7 +195,7 @@ func (d *deadlineReader) Read(b []byte) (int, error) {
 	start := time.Now()
 	_ = d.deadlines.SetReadDeadline(start.Add(min(d.timeLeft, d.idleTimeout)))
 	n, err := d.Reader.Read(b)
-	_ = d.deadlines.SetReadDeadline(time.Time{}) // an expired deadline would also cancel the request's processing
+	_ = d.deadlines.SetReadDeadline(time.Time{}) // clear the deadline, because its expiry would cancel the request's processing
 	d.bytesLeft -= n
 	d.timeLeft -= time.Since(start)
 	d.eof = errors.Is(err, io.EOF)

@@ -10,8 +10,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// attribute is a decoded span attribute. Its kind selects the field that holds the value; booleans
-// are stored in integer.
+// attribute is a decoded span attribute. The "kind" field says which of the other fields holds the
+// value. Booleans are stored in the "integer" field as 0 or 1.
 type attribute struct {
 	name    string
 	text    string

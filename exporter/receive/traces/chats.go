@@ -16,9 +16,9 @@ const (
 	// parentTimeout is how long a span waits for its missing parent. It is long because a turn's
 	// root span is sent only when the turn ends.
 	parentTimeout = 10 * time.Minute
-	// maxParentWait limits the wait for a parent while new spans of the trace keep arriving, as
-	// they do if one trace covers a whole session. The history that a receiver replays on startup
-	// is twice as long.
+	// maxParentWait is the longest total time that a span waits for its missing parent. Each new
+	// span of the trace restarts parentTimeout, so a trace that covers a whole session could
+	// otherwise wait forever. On startup, a receiver replays stored spans for twice this duration.
 	maxParentWait = 30 * time.Minute
 	// maxPendingSpans limits the number of spans that wait for the rest of their turn. Above the
 	// limit, the spans with the earliest deadlines are counted without waiting.
@@ -50,16 +50,18 @@ type traceTree struct {
 	nodes      map[string]*node
 	roots      []*node             // the topmost spans that still wait to be counted
 	orphans    map[string][]*node  // waiting spans whose parent has not arrived, indexed by the parent's ID
-	sockets    map[string]struct{} // IDs of WebSocket spans, which end only when the connection closes
+	sockets    map[string]struct{} // IDs of spans that represent a WebSocket connection; their children do not wait for them
 	lastSpanAt int64
-	deadline   int64 // when the first waiting span must be counted; 0 if none is waiting
+	deadline   int64 // when the next waiting span must be counted, in Unix nanoseconds; 0 if no span is waiting
 
 	queue     *list.List // the eviction queue that holds the trace; nil while it has uncounted spans
 	element   *list.Element
 	countedAt int64 // when the trace's last span was counted
 
-	voice        bool
-	conversation string // conversation ID for voice agents, whose turn spans do not have their own
+	voice bool
+	// conversation is the first conversation ID that any span of this trace had. It is used for the
+	// turns of voice agents, whose turn spans have no conversation ID of their own.
+	conversation string
 	user         string
 	turns        []*turn
 }
@@ -69,14 +71,14 @@ type node struct {
 	*Step          // nil after the span has been counted
 	id             string
 	parent         *node
-	ancestor       *node // cached ancestor, usually the topmost, which speeds up the root method
+	ancestor       *node // shortcut to an ancestor, usually the topmost, so that root() need not visit every parent
 	children       []*node
 	arrivedAt      int64
 	firstArrivalAt int64                  // earliest arrival time of the span and its descendants
 	turn           *turn                  // the turn that the span belongs to, or nil
 	firstTurn      *turn                  // the span's own turn, or else the first turn among its descendants
 	request        *node                  // the enclosing HTTP server span, if any
-	turns          map[conversation]*turn // in an HTTP server span, the turns that the request handled
+	turns          map[conversation]*turn // set only on HTTP server spans: the turn that the request handled in each conversation
 	counted        bool
 }
 
@@ -85,7 +87,8 @@ func NewTurnAssembler() *TurnAssembler {
 	return &TurnAssembler{traces: map[string]*traceTree{}, recentTurns: map[conversation][]*turn{}, retention: retention{limit: maxTraces}}
 }
 
-// Add adds spans that NATS stored at the given time, in Unix nanoseconds.
+// Add buffers spans until their turn is complete. The parameter "at" is the time at which NATS
+// stored the spans, in Unix nanoseconds.
 func (c *TurnAssembler) Add(spans []*Span, path Path, at int64) {
 	c.now = max(c.now, at)
 	touched := map[*traceTree]struct{}{}
@@ -109,7 +112,8 @@ func (c *TurnAssembler) Add(spans []*Span, path Path, at int64) {
 	}
 }
 
-// add inserts a span into the tree. It returns false if the span is a duplicate.
+// add inserts a span into the tree. It returns false if the tree already has a span with the same
+// ID.
 func (t *traceTree) add(s *Step, now int64) bool {
 	if t.nodes[s.id] != nil {
 		return false
@@ -147,8 +151,8 @@ func (t *traceTree) add(s *Step, now int64) bool {
 	return true
 }
 
-// root returns the outermost known ancestor of n. It compresses the path, because spans can be
-// deeply nested.
+// root returns the outermost known ancestor of n. It caches the result in the nodes that it visits
+// (path compression), because spans can be deeply nested.
 func (n *node) root() *node {
 	top := n
 	for top.ancestor != nil {
@@ -173,8 +177,8 @@ func (t *traceTree) isFinalRoot(n *node) bool {
 	return n.attrs.flag(langfuseRoot)
 }
 
-// dueAt returns the time at which the root span n is counted, whether or not its parent has
-// arrived.
+// dueAt returns when the span n, which has no uncounted parent, stops waiting and is counted. The
+// time is in Unix nanoseconds. A span that still expects its parent waits longer.
 func (t *traceTree) dueAt(n *node) int64 {
 	if t.isFinalRoot(n) {
 		return n.arrivedAt + int64(gracePeriod)

@@ -8,14 +8,14 @@ import (
 
 // convention describes how a family of instrumentations names its span attributes.
 type convention struct {
-	attribute  string              // the attribute that identifies the span's activity
+	attribute  string              // the attribute whose value says what the span did, such as gen_ai.operation.name
 	activities map[string]activity // maps the values of that attribute to activities
 	names      map[field][]string  // attribute names for each field, in order of precedence
-	// unpack maps the names of attributes that contain JSON to functions that extract plain
-	// attributes from it. The extracted attributes replace the original.
+	// unpack maps the names of attributes that contain structured text, usually JSON, to functions
+	// that extract plain attributes from that text. The extracted attributes replace the original.
 	unpack map[string]func(json string, found *attributes)
-	// refine, if not nil, adjusts a span's classification or fields after its activity has been
-	// identified.
+	// refine is an optional hook that adjusts a span's classification or fields after this
+	// convention has recognized the span.
 	refine func(*Step)
 }
 
@@ -24,8 +24,8 @@ type convention struct {
 var conventions = []convention{langSmith, genAI, genAITools, vercel, openLLMetry, traceloop, openInference, langfuse, genkit, springAI,
 	liteLLM, llamaIndex, haystack, logfire}
 
-// detectors holds functions that classify the spans whose activity cannot be read from a single
-// attribute.
+// detectors holds functions that recognize an LLM call, tool call or agent run if no single
+// attribute identifies it.
 var detectors = []func(*Step){detectLogfireStream, detectLlamaIndex, detectHaystack}
 
 // activity is the LLM call, tool call or agent run that a span represents.
@@ -37,7 +37,7 @@ type activity struct {
 	spanNamed    bool   // the span's name contains the name of the tool or agent
 	sumsChildren bool   // the agent's token counts are the sum of LLM calls that have their own spans
 	known        bool   // the attribute value is recognized; if false, the next convention is tried
-	guessed      bool   // no convention matched, but the span has a model and token counts
+	guessed      bool   // the span is assumed to be an LLM call, although no convention identifies it as one
 }
 
 func llmCall(o event.Operation) activity {
@@ -89,7 +89,7 @@ const (
 	agentID
 	agentName
 	graphNode // node in a graph of agents
-	entity    // the tool or agent that the span represents
+	entity    // name of the tool or agent, for conventions that use one attribute for both
 	errorType
 	environment
 	total      // total number of tokens

@@ -19,7 +19,7 @@ var genAI = convention{
 		"rerank":             llmCall(event.OperationOther),
 		"execute_tool":       namedBySpan(toolCall("execute_tool")),
 		"retrieval":          toolCall("retrieval"),
-		"vector_db_retrieve": toolCall("retrieval"), // OpenLLMetry, for LangChain
+		"vector_db_retrieve": toolCall("retrieval"), // sent by OpenLLMetry's LangChain instrumentation
 		"search_memory":      toolCall("search_memory"),
 		"invoke_agent":       namedBySpan(agentRun(event.KindAgent)),
 		"invoke_workflow":    namedBySpan(agentRun(event.KindWorkflow)),
@@ -45,7 +45,7 @@ var genAI = convention{
 		reasoning:        {"gen_ai.usage.reasoning.output_tokens", "gen_ai.usage.reasoning_tokens", "gen_ai.usage.details.reasoning_tokens"},
 		firstChunk:       {"gen_ai.response.time_to_first_chunk", "gen_ai.client.operation.time_to_first_chunk"},
 		cost:             {"gen_ai.usage.cost", "gen_ai.usage.total_cost", "gen_ai.usage.cost_usd", "gen_ai.cost.total_cost", "operation.cost"},
-		firstChunkMillis: {"gen_ai.server.time_to_first_token"}, // Strands
+		firstChunkMillis: {"gen_ai.server.time_to_first_token"}, // sent by the Strands framework, in milliseconds
 		tool:             {"gen_ai.tool.name", "gen_ai.data_source.id"},
 		agentID:          {"gen_ai.agent.id"},
 		agentName:        {"gen_ai.agent.name", "gen_ai.workflow.name"},

@@ -51,10 +51,10 @@ func unpackMetadata(metadata string, found *attributes) {
 	found.add("langchain.agent", firstString(metadata, "lc_agent_name"))
 }
 
-// requestedModel extracts the requested model from the invocation parameters, because
-// llm.model_name contains the model that responded. The OpenAI Agents SDK stores a response in this
-// attribute instead. A response has an "id" member, and its model is recorded as the responding
-// model.
+// requestedModel extracts the requested model from the attribute llm.invocation_parameters, because
+// llm.model_name contains the model that responded. The OpenAI Agents SDK puts the response into
+// llm.invocation_parameters instead, which is recognizable by its "id" member. In that case, the
+// model is recorded as the responding model.
 func requestedModel(parameters string, found *attributes) {
 	name := firstString(parameters, "model", "model_name") // LangChain uses model_name
 	if firstString(parameters, "id") != "" {

@@ -4,7 +4,7 @@ import "strings"
 
 // These span and attribute names identify the conversation turns of voice agents, which use one
 // trace per conversation. LiveKit has one span for the user's speech and another for the reply,
-// whereas Pipecat has a single span for both. Other spans, such as the session, are not turns.
+// whereas Pipecat has a single span for both.
 const (
 	userTurn   = "user_turn"
 	agentTurn  = "agent_turn"

@@ -27,7 +27,7 @@ type protoReader struct {
 	end     uint64         // offset at which the current message ends; unbounded at the top level
 	kind    protowire.Type // wire type of the current field
 	unread  bool           // the current field's value has not been read or skipped yet
-	packed  bool           // the input comes from Pack, so its attributes are already filtered and unpacked
+	packed  bool           // the input comes from Pack, so its attributes are kept without further filtering or parsing
 	err     error
 }
 
@@ -178,7 +178,7 @@ func (w *protoReader) logRecord(attrs *attributes) *logs.LogRecord {
 // attribute decodes a KeyValue and keeps it if a convention uses its key.
 func (w *protoReader) attribute(attrs *attributes, scope string) {
 	var a attribute
-	wanted := true // until the key is known, decode the value, because protobuf allows it to come first
+	wanted := true // protobuf allows the value to come before the key, so assume at first that it is needed
 	w.message(func(n protowire.Number) {
 		switch n {
 		case 1:
@@ -188,7 +188,7 @@ func (w *protoReader) attribute(attrs *attributes, scope string) {
 				a.name, wanted = wantedName(name, scope)
 			}
 		case 2:
-			if wanted { // skipping prompts and responses avoids decoding most of a request
+			if wanted { // skip unused values such as prompts and responses, which are most of a request
 				w.value(&a)
 			}
 		}
@@ -256,7 +256,7 @@ func (w *protoReader) skip() {
 		w.fixed32()
 	case protowire.BytesType:
 		w.discard(w.size())
-	default: // OTLP does not use groups
+	default: // the remaining wire types are protobuf groups, which OTLP does not use, or invalid
 		w.err = errNotProtobuf
 	}
 }

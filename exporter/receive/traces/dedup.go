@@ -31,25 +31,25 @@ type relation struct {
 	inner      []*Step // steps in the same request that are counted instead of this step
 	outer      *Step   // the enclosing span that reports the same activity, or nil
 	twins      []*Step // duplicates from other instrumentations that do not enclose this step
-	reported   bool    // an earlier request already produced an event for this activity
+	reported   bool    // an earlier request already produced the event for this call or agent run
 	called     bool    // the agent's LLM calls have their own spans, so its token total must not be counted again
 	turn       *turn   // the turn that the step belongs to, or nil
 	inChats    bool    // the span's service has opted in to chat metrics
 	sumOf      *Step   // an earlier LLM call whose tokens are included in this step's counts
 	depth      int     // nesting depth, counting only LLM calls, tool calls and agent runs
-	walk       int     // number of the breakCycles pass that first visited this step; 0 if none has
+	walk       int     // for cycle detection: which walk of breakCycles first visited this step; 0 if none has
 }
 
 // maxLevels limits how many ancestors of a span are examined.
 const maxLevels = 64
 
-// descendant describes a nested span to its ancestors, so that they can tell whether they report
-// the same activity.
+// descendant summarizes a nested span. It is compared with each enclosing span, to find one that
+// reports the same LLM call, tool call or agent run.
 type descendant struct {
 	bot, dedupKey     string
 	call              bool // the step is an LLM call
-	byAgent           bool // an agent run lies between the step and the ancestor
-	viaEarlierRequest bool // the chain of parents includes a span of an earlier request, so it may contain a cycle
+	byAgent           bool // there is an agent span between the nested span and the ancestor being checked
+	viaEarlierRequest bool // the walk up the parents has passed a span of an earlier request, so it may be in a cycle
 	tokens            bool
 	step              *Step // nil if the step arrived in an earlier request
 	delivery          *Delivery
@@ -62,8 +62,8 @@ type batch struct {
 	delivery *Delivery
 }
 
-// deduplicate marks the spans of a request that report the same activity as another span, in the
-// same request or an earlier one.
+// deduplicate marks the spans of a request that report the same LLM call, tool call or agent run as
+// another span, in the same request or an earlier one.
 func (r *Deduplicator) deduplicate(steps []*Step, from *Delivery) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -98,7 +98,8 @@ func (r *Deduplicator) deduplicate(steps []*Step, from *Delivery) {
 	b.pair(steps)
 	markSpringSums(steps)
 	for _, s := range steps {
-		// Client spans are remembered because they may get children from another process.
+		// Remember calls and agent runs for later requests. Also remember outgoing requests within
+		// them, because child spans from another process may refer to those as their parent.
 		if s.id != "" && (s.dedupKey != "" || s.leavesProcess() && b.hasKnownAncestor(s)) {
 			r.remember(s, from)
 		}
@@ -115,8 +116,8 @@ func (r *Deduplicator) calledBefore(s *Step) bool {
 	return r.HadCallsBeforeStart(of, time.Unix(0, int64(s.end)))
 }
 
-// maxDepth limits how deeply calls and agent runs may be nested, because each may look up missing
-// fields in all its ancestors. A deeper span is treated as a new root.
+// maxDepth limits how deeply calls and agent runs may be nested. It bounds the cost of looking up a
+// missing field in a span's ancestors. A span that is nested deeper is treated as a new root.
 const maxDepth = 64
 
 // breakCycles detaches a span from its parent if the parent links form a cycle, as they can in
@@ -181,9 +182,10 @@ func (b *batch) notifyAncestors(id string, d descendant) {
 	}
 }
 
-// absorb updates the ancestor s for a span d that is nested in it. If s is an agent run and d is an
-// LLM call, the agent's token total is not counted again. If both report the same activity, s
-// becomes a duplicate. The result is true if the walk up the ancestors can stop.
+// absorb prevents double counting between the span s and a span d that is nested in it. If s is an
+// agent run and d is an LLM call, the agent's token total is not counted. If both report the same
+// call or agent run, s is marked as a duplicate. The result is true if the ancestors of s need not
+// be checked.
 func (b *batch) absorb(s *Step, d *descendant) bool {
 	switch {
 	case s.kind == event.AgentFinished && d.call:
@@ -204,7 +206,7 @@ func (b *batch) absorb(s *Step, d *descendant) bool {
 }
 
 // reportedBefore suppresses the event of span s, because span p from an earlier request has already
-// reported the same activity.
+// reported the same call or agent run.
 func (b *batch) reportedBefore(p *seenStep, s *Step) {
 	p.duplicateID, s.reported = s.id, true
 	b.delivery.dependOn(p.delivery)
@@ -282,8 +284,9 @@ func (s *Step) inherited(f field) string {
 
 // amount returns the value of a numeric field, such as a token count, ignoring values that are
 // negative or above the given maximum. If the step's own span lacks the field, it looks in the
-// spans that duplicate it. An enclosing duplicate holds the total of all its inner spans, so only
-// the last inner span uses that value, and only if none of them has its own.
+// spans that duplicate it. An enclosing span may hold the total of several inner calls, such as
+// retries. To count that total once, only the last inner call takes it, and only if no inner call
+// has its own value.
 func (s *Step) amount(f field, most float64) (float64, bool) {
 	if n, ok := s.ownAmount(f, most); ok {
 		return n, true

@@ -27,11 +27,12 @@ type seenStep struct {
 }
 
 const (
-	// maxRemembered is the number of spans that one generation holds.
+	// maxRemembered is the number of entries at which a generation of remembered spans is full.
+	// Both spans and missing ancestors count as entries.
 	maxRemembered = 50_000
-	// maxDescendants limits how many nested spans are remembered for one missing ancestor. The
-	// limit is doubled for LLM calls, because an agent span that does not learn of its calls would
-	// count their tokens again.
+	// maxDescendants limits how many nested spans are remembered for one ancestor span that has not
+	// arrived yet. The limit is doubled for LLM calls, because forgetting a call could make the
+	// enclosing agent span count the call's tokens again.
 	maxDescendants = 64
 	// maxPerKey limits how many spans with the same pairKey are remembered.
 	maxPerKey = 128
@@ -119,14 +120,14 @@ func (r *Deduplicator) severalScopes(s *Step) bool {
 }
 
 // canReplace reports whether the later span s may be dropped as a duplicate of the remembered span
-// p. Each remembered span can suppress only one other span, including retries of that span.
+// p. Each remembered span can suppress only one span ID, but does so again if that span is resent.
 func (p *seenStep) canReplace(s *Step) bool {
 	return p.counted && !p.delivery.failed() && (p.duplicateID == "" || p.duplicateID == s.id)
 }
 
-// Delivery tracks whether the events of one request were stored in JetStream. A later request that
-// suppresses a duplicate depends on the earlier delivery, and must not report success until that
-// delivery has succeeded.
+// Delivery tracks whether the events of one request were stored in JetStream. If a later request
+// drops a span as a duplicate of a span in this request, it must not report success until this
+// request's events are stored.
 type Delivery struct {
 	done         chan struct{}
 	stored       bool

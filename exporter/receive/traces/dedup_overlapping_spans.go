@@ -69,7 +69,8 @@ func modelOnly(name string) string {
 	return name
 }
 
-// maxScopes limits how many instrumentations of one process are compared with each other.
+// maxScopes limits how many instrumentation scopes are compared with each other when looking for
+// duplicate spans in one request.
 const maxScopes = 8
 
 // pair finds duplicate spans that are not nested, because their instrumentations are unaware of
@@ -145,8 +146,8 @@ func pairWithoutTokens(steps []*Step) {
 }
 
 // twin returns the span of an earlier request that s duplicates, or nil. A candidate must have the
-// given key, come from another instrumentation and overlap s in time. The candidate that is closest
-// in time is chosen.
+// given key, come from another instrumentation and be running at the midpoint of s. The candidate
+// that is closest in time is chosen.
 func (b *batch) twin(s *Step, key pairKey) (nearest *seenStep) {
 	for _, m := range []*generation{&b.previous, &b.current} {
 		for _, p := range m.byKey[key] {
@@ -165,12 +166,11 @@ func (s *Step) distance(p *seenStep) float64 {
 	return math.Abs(float64(s.start)-float64(p.start)) + math.Abs(float64(s.end)-float64(p.end))
 }
 
-// match pairs the steps of two instrumentations, assuming that the shorter spans lie within the
-// longer spans. Each inner step gets the outer step that ends first among those that contain its
-// midpoint, which leaves the fewest steps unpaired.
-//
-// Midpoints are compared instead of boundaries because clocks are rounded to milliseconds and some
-// instrumentations end their spans late.
+// match takes the steps of two instrumentations and marks those that report the same call as
+// duplicates. The list with the shorter spans is treated as the inner list. Each inner step is
+// paired with an outer step that is running at its midpoint. Choosing the outer step that ends
+// first leaves the fewest steps unpaired. Midpoints are compared instead of boundaries because
+// clocks are rounded to milliseconds and some instrumentations end their spans late.
 func match(inner, outer []*Step) {
 	if meanDuration(inner) > meanDuration(outer) {
 		inner, outer = outer, inner
@@ -212,7 +212,7 @@ func (h *byEnd) Pop() any {
 	return last
 }
 
-// byScope groups steps by instrumentation scope.
+// byScope groups steps by instrumentation scope. It returns at most maxScopes groups.
 func byScope(steps []*Step) (parts [][]*Step) {
 	of := map[string][]*Step{}
 	for _, s := range steps {
@@ -224,8 +224,8 @@ func byScope(steps []*Step) (parts [][]*Step) {
 	return parts[:min(len(parts), maxScopes)]
 }
 
-// filter returns the steps that are not duplicates and that satisfy keep. If keep is nil, only
-// duplicates are removed.
+// filter returns the steps that produce their own event and for which the keep function returns
+// true. The keep function may be nil.
 func filter(steps []*Step, keep func(*Step) bool) (kept []*Step) {
 	for _, s := range steps {
 		if s.hasOwnEvent() && (keep == nil || keep(s)) {

@@ -9,7 +9,7 @@ import (
 // evaluation is a judgment of a bot's reply, made by a user or by an automatic evaluator.
 type evaluation struct {
 	name, label string
-	score       *float64 // normalized to the range 0 to 1, or nil if there is no score
+	score       *float64 // scaled to 0..1 if the sender gave a range; nil if there is no usable score
 
 	byUser           bool    // the evaluation is feedback from the user
 	value            float64 // the score as it was sent

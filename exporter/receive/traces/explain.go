@@ -47,8 +47,8 @@ func isProtobuf(begin []byte) bool {
 		(begin[0] == resource || len(begin) > 4 && begin[4] == resource && begin[0] == 0)
 }
 
-// Explain reports what each span in a file of saved requests produces. It processes the requests in
-// order, exactly as the receiver would.
+// Explain reports which events each span in a file of saved requests produces, or why it produces
+// none. It processes the requests in order, as a receiver with the default chat settings would.
 func Explain(saved []byte, c event.Config, report func(Explanation)) error {
 	inJSON, requests := true, [][]byte{}
 	saved, err := convertToOTLP(saved)

@@ -58,9 +58,10 @@ func (c *TurnAssembler) ratedTurn(s *Step) *turn {
 	return s.turn
 }
 
-// rating interprets an evaluation as either thumbs up or down, or a score on a scale. If the range
-// is not given, an integer from 2 to 5 is on a five-point scale, and an integer from 6 to 10 is on
-// a ten-point scale.
+// rating interprets an evaluation as either thumbs up or down, or a score on a scale. If the sender
+// gave no range, an integer from 2 to 5 is on a five-point scale, and an integer from 6 to 10 is on
+// a ten-point scale. A 1 is thumbs up, unless its label starts with "very" or "strongly", which
+// indicates a five-point scale.
 func (e *evaluation) rating() (thumbs event.Rating, score, scale int) {
 	value, least, most := e.value, e.minimum, e.maximum
 	if !e.hasRange {

@@ -35,8 +35,9 @@ var modelVendors = [][2]string{
 // us.anthropic.claude-sonnet-4-5-20250929-v1:0.
 var bedrockModel = regexp.MustCompile(`^([a-z-]+\.)?(ai21|amazon|anthropic|cohere|deepseek|meta|mistral|openai|qwen|writer)\.`)
 
-// frameworks lists the names that instrumentations report as the provider if they do not know the
-// real one. Strands can also report the service name.
+// frameworks lists the agent frameworks whose names instrumentations report as the LLM provider if
+// they do not know the real provider. The Strands framework may report the service name instead,
+// which providerOf checks separately.
 var frameworks = []string{"agno", "langchain", "langgraph", "llamaindex", "strands-agents"}
 
 // providerOf returns the provider that served an LLM call. If the span does not name it, providerOf

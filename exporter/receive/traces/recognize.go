@@ -42,15 +42,18 @@ type Step struct {
 	errorName      string // type of the error that ended the span; never an error message
 	exception      string // type of the first recorded exception, which may have been caught
 	raised         bool   // the span has an exception event, with or without a type
-	controlFlow    bool   // the span has an exception that is used for control flow
+	controlFlow    bool   // the span raised an exception that is not an error; see isControlFlow
 	evaluations    []evaluation
-	evaluationOnly bool   // the span exists only to report evaluations
-	dedupKey       string // such as "tool search"; nested spans with equal keys are duplicates; empty if there is no activity
+	evaluationOnly bool // the span exists only to report evaluations
+	// dedupKey names what the span did, such as "tool search". Nested spans with equal keys are
+	// duplicates. It is empty unless the span is an LLM call, tool call or agent run.
+	dedupKey string
 	relation
 }
 
-// recognize initializes s from a span and identifies its activity. A span without a known operation
-// counts as an LLM call if it names a model and has token counts or an error.
+// recognize initializes s from a span and classifies it as an LLM call, tool call, agent run or
+// none of these. A span without a known operation counts as an LLM call if it names a model and has
+// token counts or an error.
 func (s *Step) recognize(span *Span, path Path) {
 	*s = Step{
 		Span: span, evaluations: evaluations(span.attrs),
@@ -127,10 +130,13 @@ func (s *Step) recognize(span *Span, path Path) {
 var firstChunkEvents = []string{"First Token Stream Event", "gen_ai.content.completion.chunk"}
 
 // guess infers whether a span that no convention identifies is an LLM call or an agent run. It also
-// marks two kinds of span as ignored: agent runs without a name, and summaries of tool calls.
+// corrects two kinds of identified span. An agent run without a name is ignored, or becomes an LLM
+// call if it has tokens of its own. A summary of tool calls is ignored.
 func (s *Step) guess() {
 	if !s.known && s.name != "" && s.name == s.text(agentName) {
-		s.activity = agentRun(event.KindAgent) // LangChain sets the agent name on all spans, but only the run has it as its span name
+		// LangChain sets the agent name attribute on all spans of a run, but only the run's own
+		// span is also named after the agent.
+		s.activity = agentRun(event.KindAgent)
 	}
 	switch {
 	case !s.known && s.text(model)+s.text(responseModel) != "" && (s.hasTokens() || s.errorName != ""),
@@ -176,8 +182,9 @@ func (s *Step) agentName() string {
 	return TruncateName(cmp.Or(s.text(agentName), s.text(entity), s.text(agentID), s.defaultName))
 }
 
-// mayHaveOwnCalls reports whether the span is an agent run whose token counts may have to be
-// counted as an LLM call, because its calls may have no spans of their own.
+// mayHaveOwnCalls reports whether the span is an agent run with token counts that may not appear in
+// any LLM call span. If no LLM call span is found under the agent, the tokens are counted as one
+// LLM call.
 func (s *Step) mayHaveOwnCalls() bool {
 	return s.kind == event.AgentFinished && !s.sumsChildren && s.hasTokens()
 }
@@ -191,7 +198,8 @@ func (s *Step) hasTokens() bool {
 func (s *Step) tokens(f field) (float64, bool) { return s.amount(f, event.MaxTokens) }
 
 // ownAmount returns the value of a numeric field from the step's own span, not from its duplicates.
-// It ignores values that are negative or above the given maximum.
+// It ignores values that are negative or above the given maximum, and token counts that are not
+// whole numbers.
 func (s *Step) ownAmount(f field, most float64) (float64, bool) {
 	for _, name := range attributeNames[f] {
 		if n, ok := s.attrs.number(name); ok && 0 <= n && n <= most && (most != event.MaxTokens || n == math.Trunc(n)) {
@@ -233,5 +241,6 @@ func (s *Step) IsCall() bool { return s.kind == event.LLMCalled || s.mayHaveOwnC
 // to chat metrics.
 func (s *Step) InChats() bool { return s.inChats }
 
-// Ignored reports whether the span has neither a recognized activity nor evaluations.
+// Ignored reports whether the span is irrelevant to the metrics: it is not an LLM call, tool call
+// or agent run, and has no evaluations.
 func (s *Step) Ignored() bool { return s.dedupKey == "" && len(s.evaluations) == 0 }

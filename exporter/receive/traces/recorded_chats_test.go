@@ -225,7 +225,7 @@ func TestLargeTracesTakeLinearTime(t *testing.T) {
 	const n = 50_000
 	for name, c := range map[string]struct {
 		parent func(i int) int
-		first  string // conversation ID of the root span
+		first  string // conversation ID of the trace's root span
 		turns  int
 	}{
 		"deep":    {func(i int) int { return i - 1 }, "c", 1},

@@ -9,9 +9,11 @@ const (
 	// lateSpanWindow is how long a trace keeps its spans after the last span was counted, so that
 	// late spans still find their turn.
 	lateSpanWindow = 15 * time.Minute
-	// voteWindow is how long a trace keeps its turns, so that user feedback can refer to them.
+	// voteWindow is how long a trace keeps its conversation turns after its last span was counted,
+	// so that user feedback can still be matched to a turn.
 	voteWindow = 24 * time.Hour
-	// maxTraces is how many traces are kept in memory before the oldest are evicted.
+	// maxTraces is the number of traces in memory above which the oldest are evicted. Traces with
+	// uncounted spans are never evicted, so the limit can be exceeded.
 	maxTraces = 100_000
 )
 
@@ -47,8 +49,9 @@ func (c *TurnAssembler) expire() {
 	}
 }
 
-// evict drops traces until their number is within the limit. Finished traces go first, because only
-// late feedback still needs them.
+// evict drops the oldest traces while there are more than the limit. Traces that are kept only to
+// match user feedback go first. Traces with uncounted spans are never dropped, so the number of
+// traces can stay above the limit.
 func (c *TurnAssembler) evict() Evictions {
 	from := func(queue *list.List) (n int) {
 		for ; len(c.traces) > c.limit && queue.Len() > 0; n++ {

@@ -60,8 +60,10 @@ func (c *limitedChats) completeTurns(prefix string, n int) {
 func TestTurnInTwoRequestsCountsOnceAtTraceLimit(t *testing.T) {
 	const limit = 10
 	for name, c := range map[string]struct {
-		quiet         time.Duration // idle time after the limit is reached
-		open, between int           // number of turns split over two requests, and of other turns that complete in between
+		quiet time.Duration // time without spans after the number of traces has reached the limit
+		// The "open" field is the number of turns whose spans are split over two requests. The
+		// "between" field is the number of other turns that complete between those requests.
+		open, between int
 	}{
 		"finished turns fill the limit":       {quiet: 2 * lateSpanWindow, open: 5, between: 1},
 		"recent turns fill the limit":         {open: 5, between: 1},

@@ -93,7 +93,8 @@ func idOf(traceID, spanID []byte, encode func(dst, id []byte) []byte) string {
 	return shortenID(string(encode(append(encode(storage[:0], traceID), '/'), spanID)))
 }
 
-// leavesProcess reports whether the span can have children in another process.
+// leavesProcess reports whether the span is an outgoing request or message (kind client or
+// producer), which can have child spans in another process.
 func (s *Span) leavesProcess() bool {
 	return s.spanKind == trace.Span_SPAN_KIND_CLIENT || s.spanKind == trace.Span_SPAN_KIND_PRODUCER
 }

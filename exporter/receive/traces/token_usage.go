@@ -11,11 +11,11 @@ import (
 // cached tokens, and output includes reasoning tokens.
 type usage struct{ input, output, cacheRead, cacheWrite, reasoning *float64 }
 
-// usage returns the step's token counts. Some providers report cached or reasoning tokens
-// separately, and their instrumentations pass those counts on unchanged.
-//
-// If the span has a total, the difference shows which tokens are missing. Otherwise, cached tokens
-// are added to the input if they exceed it or if the instrumentation is known to exclude them.
+// usage returns the step's token counts, corrected for providers that leave cached tokens out of
+// the input count or reasoning tokens out of the output count. Cached tokens are added to the input
+// in three cases: the span's total shows that exactly they are missing, they exceed the input, or
+// the instrumentation is known to exclude them. Otherwise, if the total exceeds input plus output,
+// the difference is added to the output as reasoning tokens.
 func (s *Step) usage() (u usage) {
 	if s.sumOf != nil {
 		return s.usageWithoutEarlierCalls()

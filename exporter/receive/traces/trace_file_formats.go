@@ -10,7 +10,7 @@ import (
 type fileFormat struct {
 	firstKey     string   // the first JSON key in the file
 	otherKeys    []string // further keys that the file must contain
-	replacements []string // pairs of a key and its OTLP equivalent; nil if the format cannot be converted
+	replacements []string // alternating old and new keys that convert the file to OTLP; nil if it cannot be converted
 	description  string
 }
 

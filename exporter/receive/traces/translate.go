@@ -21,9 +21,9 @@ type Translator struct {
 	decoder *event.Decoder
 }
 
-// Translate converts the spans of one request into events. It recognizes each span's activity,
-// deduplicates the spans against each other and against earlier requests, and then emits the
-// events.
+// Translate converts the spans of one request into events. It classifies each span as an LLM call,
+// tool call, agent run or none of these. It then drops duplicates, including those of spans in
+// earlier requests, and emits the events.
 func (t *Translator) Translate(spans []*Span, dedup *Deduplicator, from *Delivery) []*Step {
 	steps, storage := make([]*Step, len(spans)), make([]Step, len(spans))
 	for i, s := range spans {

@@ -59,8 +59,9 @@ func (t *Translator) TranslateCompleted(w *Completed, dedup *Deduplicator) []*St
 	return w.steps
 }
 
-// turnStart returns the start time of the step's turn. It orders events correctly if one turn ends
-// at the instant that the next starts.
+// turnStart returns the start time of the step's conversation turn, or of the step itself if it has
+// no turn. It is a sort key for events with equal timestamps, so that one turn's reply comes before
+// the next turn's user message.
 func (s *Step) turnStart() uint64 {
 	if s.turn == nil {
 		return s.start
@@ -92,8 +93,9 @@ func (t *Translator) writeTurnEvent(of *turn, kind event.Kind, suffix string, at
 	t.writeEvent(of.first, kind, of.id+suffix, at, d)
 }
 
-// writeVote emits a feedback or CSAT event. It emits an evaluation instead if the rated turn is
-// unknown or the value cannot be interpreted.
+// writeVote emits the event for a user's rating: feedback for thumbs up or down, or CSAT for a
+// score on a scale. It emits an evaluation event instead if the rated turn is unknown or the value
+// cannot be interpreted.
 func (t *Translator) writeVote(v vote) {
 	thumbs, score, scale := v.step.evaluations[v.index].rating()
 	switch {

@@ -243,7 +243,8 @@ func TestSpansProduceGoldenEvents(t *testing.T) {
 		}},
 		{"sound", []testSpan{{"s/1", 0, 9, with(used, attrMap{"gen_ai.usage.audio.input_tokens": 30, "gen_ai.usage.audio.output_tokens": 10, "gen_ai.response.model": "gpt-5-2026"})}, {"oi/2", 10, 19, with(used, attrMap{"llm.token_count.prompt_details.audio": 7, "llm.token_count.completion_details.audio": 3})}}},
 
-		// Tokens that providers report separately are added to the input or output.
+		// In these cases, the provider leaves cached or reasoning tokens out of the input or output
+		// count, so they must be added.
 		{"thoughts that only the total has", []testSpan{{"s/1", 0, 9, with(used, attrMap{"gen_ai.usage.total_tokens": 150})}}},
 		{"thoughts beside the output", []testSpan{{"s/1", 0, 9, with(used, attrMap{"gen_ai.usage.total_tokens": 150, "gen_ai.usage.reasoning_tokens": 30})}}},
 		{"some of the thoughts", []testSpan{{"s/1", 0, 9, with(used, attrMap{"gen_ai.usage.total_tokens": 150, "gen_ai.usage.reasoning_tokens": 10})}}},
@@ -268,7 +269,8 @@ func TestSpansProduceGoldenEvents(t *testing.T) {
 		}},
 		{"score with its range", []testSpan{{"s/1", 0, 9, attrMap{"event": attrMap{"gen_ai.evaluation.name": "tone", "gen_ai.evaluation.score.value": "4", "gen_ai.evaluation.score.min": 1, "gen_ai.evaluation.score.max": 5}}}}},
 
-		// The activity is recognized for each framework.
+		// These cases check that each framework's LLM calls, tool calls and agent runs are
+		// recognized.
 		{"LiteLLM", []testSpan{{"litellm/1", 0, 9, attrMap{"gen_ai.operation.name": "acompletion", "llm.request.type": "acompletion", "gen_ai.system": "openai", "gen_ai.request.model": "gpt-5",
 			"gen_ai.usage.input_tokens": 100, "gen_ai.usage.output_tokens": 20, "gen_ai.cost.total_cost": 1.35e-05}}}},
 		{"LiteLLM: embeddings that failed", []testSpan{{"litellm/1", 0, 9, attrMap{"llm.request.type": "aembedding", "gen_ai.request.model": "small", "error": "Timeout"}}}},

@@ -5,10 +5,11 @@ import (
 	"unicode/utf8"
 )
 
-// stringTruncator is a reader that truncates every string in a JSON stream to maxText bytes.
+// stringTruncator is a reader that truncates the strings in a JSON stream to about maxText bytes.
+// Once a span or log record exceeds largeRecord bytes, its remaining strings are cut much shorter.
 type stringTruncator struct {
 	in          io.Reader
-	recordBytes int // bytes of the current span or log record so far; above largeRecord, strings are cut shorter
+	recordBytes int // bytes that have been read of the current span or log record, after truncation
 
 	inText, cut bool
 	length      int // length of the current string so far

@@ -11,14 +11,14 @@ import (
 
 // turn is one user message together with the bot's work on the reply.
 type turn struct {
-	id            string // ID of the span that started first
+	id            string // the turn's ID, which is the ID of its earliest outermost span
 	trace         *traceTree
 	conversation  conversation
 	chat          string
 	request       *node // the enclosing HTTP server span; a request has at most one turn per conversation
 	scope         string
-	missingParent string  // ID of the parent span if it never arrived
-	lastStepEnd   uint64  // end time of the latest span that continued the turn under the missing parent
+	missingParent string  // ID of the parent span that had not arrived when the turn was counted; empty if none
+	lastStepEnd   uint64  // end time of the turn's latest span among the children of missingParent
 	roots         []*node // the turn's outermost spans; nil after finalize
 	start         uint64
 	end           uint64
@@ -74,9 +74,10 @@ func (t *turn) finalize() {
 	t.roots = nil
 }
 
-// applyVoiceTiming sets the message times of a voice turn. The user's message is timed at the end
-// of the speech, or at the start of the turn if one span covers both speech and reply. The reply is
-// timed after the latency that the span reports.
+// applyVoiceTiming sets the times of the user's message and the bot's reply in a voice turn. If the
+// user's speech has its own span, the message time is the end of that span. If one span covers both
+// speech and reply, it is the start of the turn. The reply time is the span's start plus its
+// reported latency, if it has one.
 func (t *turn) applyVoiceTiming(n *node) {
 	if n.name == userTurn {
 		t.answered, t.askedAt = false, n.end
@@ -120,8 +121,9 @@ func (n *node) firstAgent() *Step {
 	return nil
 }
 
-// failed reports whether the span ended with an error. If its status is unset, the child that ended
-// last decides, because an earlier error may have been followed by a successful retry.
+// failed reports whether the span ended with an error. If its status is unset, it takes the result
+// of a child span, normally the child that ended last. Errors in earlier children are ignored,
+// because a retry may have succeeded.
 func (n *node) failed() bool {
 	if n.errorName != "" || n.raised && n.attrs.text(langSmith.attribute) != "" { // LangSmith always sets the status to OK
 		return true
@@ -139,7 +141,8 @@ func (n *node) failed() bool {
 			last = child
 		}
 	}
-	// A later success reported by another instrumentation overrides the failure.
+	// The span has not failed if a later LLM call, tool call or agent run from another
+	// instrumentation succeeded.
 	return last != nil && last.failed() && !slices.ContainsFunc(n.children, func(child *node) bool {
 		return child.Step != nil && child.hasOwnEvent() && child.end > last.end && !child.failed()
 	})

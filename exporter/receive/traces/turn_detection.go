@@ -16,7 +16,8 @@ import (
 // follows after a shorter gap is taken to continue the same turn.
 const minUserPause = uint64(time.Second)
 
-// maxRecentTurns limits how many earlier turns of a conversation are compared with a new span.
+// maxRecentTurns limits how many earlier turns of a conversation or trace are checked to see
+// whether a new span belongs to one of them.
 const maxRecentTurns = 8
 
 // Completed holds the spans that are ready to be counted, and the conversation turns, handover
@@ -45,8 +46,9 @@ func (w *Completed) Turns() (turns []Turn) {
 }
 
 // Complete removes and returns the buffered spans, turns and feedback whose wait has ended by the
-// given time, in Unix nanoseconds. The function isHandoverTool reports whether calling a tool
-// counts as a handover request.
+// given time, in Unix nanoseconds. If more than maxPendingSpans spans are buffered, it also returns
+// some early. The function isHandoverTool reports whether calling a tool counts as a handover
+// request.
 func (c *TurnAssembler) Complete(at int64, isHandoverTool func(tool string) bool) *Completed {
 	c.now = max(c.now, at)
 	w := &Completed{}
@@ -85,7 +87,7 @@ func (c *TurnAssembler) Complete(at int64, isHandoverTool func(tool string) bool
 		}
 	}
 	for _, n := range done {
-		n.Step, n.children = nil, nil // release the spans; the result still refers to their steps
+		n.Step, n.children = nil, nil // free the spans' memory; the result keeps its own references
 	}
 	c.resolveVotes(w)
 	c.expire()
@@ -148,9 +150,9 @@ func (s *Span) hasRemoteParent() bool {
 	return s.spanKind == trace.Span_SPAN_KIND_SERVER || s.spanKind == trace.Span_SPAN_KIND_CONSUMER
 }
 
-// continuedTurn returns the existing turn that the span n continues, or nil. If a turn's root span
-// is very late, its children are counted without it. A child continues an earlier sibling's turn if
-// it follows too quickly for the user to have written again.
+// continuedTurn returns the existing turn that the span n continues, or nil. It is needed if a
+// parent span is so late that its children are counted without it. A child joins the turn of an
+// earlier sibling if it starts too soon after that sibling for the user to have written again.
 func (t *traceTree) continuedTurn(n *node) *turn {
 	if t.isFinalRoot(n) || t.voice {
 		return nil
@@ -177,7 +179,9 @@ func (t *traceTree) isTurn(n *node) bool {
 	return n.text(chat) != "" && !n.evaluationOnly && !byItself
 }
 
-// turnOf adds n to a matching turn, or starts a new turn, and returns that turn.
+// turnOf returns the conversation turn for the span n. It reuses a turn of the same conversation
+// from n's descendants, from the same HTTP request, or from another instrumentation at the same
+// time. If there is none, or the trace is from a voice agent, it starts a new turn.
 func (c *TurnAssembler) turnOf(t *traceTree, n *node, w *Completed) *turn {
 	id := cmp.Or(n.text(chat), t.conversation)
 	of := conversation{n.bot, id}

@@ -32,7 +32,7 @@ type List map[string]*Model
 type Model struct {
 	rates
 	// longContext holds the prices that apply to all tokens of a call whose input exceeds a
-	// threshold. Prices that a step does not set stay unchanged.
+	// threshold. If an entry does not set a price, the price from below the threshold applies.
 	longContext []priceStep
 	// tiers holds LiteLLM's tiered_pricing, which also depends on the input length. A missing cache
 	// price defaults to the tier's input price.

@@ -34,9 +34,9 @@ const (
 	// maxBatchMessages is the maximum number of messages in a batch. It limits how long other
 	// requests wait. The server's own limit is 1000.
 	maxBatchMessages = 500
-	// maxComparisonMessages limits how many messages are published singly to time that method
-	// against batches, because single messages take long on a slow disk. The messages of one
-	// request may exceed the limit.
+	// maxComparisonMessages limits how many messages are published one by one when measuring
+	// whether batches are faster, because single messages take long on a slow disk. A single
+	// request with more messages can exceed the limit.
 	maxComparisonMessages = 100
 	// maxBatchBytes limits the payload size of a batch, because the server holds the batch in
 	// memory. A single message may exceed it.

@@ -22,7 +22,7 @@ type deadLetterQueue struct {
 
 	// Only the goroutine that calls FlushDeadLetters uses the following fields.
 	source  string
-	sent    map[event.Reject]int    // number of acknowledged dead letters per cause; part of the next one's ID
+	sent    map[event.Reject]int    // dead letters acknowledged so far for each cause; used to give the next a unique ID
 	unacked map[event.Reject]uint64 // number of rejections in each dead letter that was sent but not acknowledged
 }
 

@@ -20,7 +20,7 @@ type idTracker struct {
 type idEntry struct {
 	id, payload uint64
 	kind        event.Kind
-	collisions  int // number of different events that reused this ID and still await JetStream's duplicate acknowledgement
+	collisions  int // number of different events sent with this ID that JetStream has yet to report as duplicates
 }
 
 const trackedIDs = 4096

@@ -41,7 +41,7 @@ type Publisher struct {
 	mu         sync.Mutex
 	inFlight   int
 	ackTimer   *time.Timer // fails all messages in flight after AckTimeout without progress
-	lastFailed *nats.Msg   // the most recent event if JetStream rejected it temporarily, otherwise nil
+	lastFailed *nats.Msg   // the last event, if JetStream failed to store it and a retry may succeed; Ready resends it
 	batcher
 
 	lastFailedAt time.Time // when JetStream last rejected lastFailed
@@ -79,7 +79,8 @@ func New(nc *nats.Conn, subject string, streamAPI jetstream.API, log *slog.Logge
 // Subject returns the prefix of all event subjects.
 func (p *Publisher) Subject() string { return p.subject }
 
-// Idle reports whether no message is waiting for its acknowledgement or holds a slot.
+// Idle reports whether the Publisher has no single messages in flight. It does not consider atomic
+// batches.
 func (p *Publisher) Idle() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -262,9 +263,9 @@ func (p *Publisher) explain(err error) error {
 // that received it.
 const errCodeWrongStream api.ErrorCode = 10060
 
-// maxResendDelay is how long after an event has failed Ready may still resend it to test the
-// stream. A later resend could be counted twice, because the sender may have stored the event
-// through another receiver and deduplication lasts only a limited time.
+// maxResendDelay is the time after an event's failure within which [Publisher.Ready] may resend
+// that event to test the stream. A later resend could be counted twice, because the sender may have
+// stored the event through another receiver and deduplication lasts only a limited time.
 const maxResendDelay = time.Minute
 
 // Ready returns nil if JetStream would store an event now.

@@ -86,9 +86,9 @@ func blockedSenders() int {
 	return len(regexp.MustCompile(`\[select.*\]:\n\S+\(\*Publisher\)\.(acquire|enqueue|publishEach\.func\d)\(`).FindAll(stacks[:runtime.Stack(stacks, true)], -1))
 }
 
-// An event waits for at most 256 messages of other requests, however large those requests are. The
-// test makes several attempts, because a busy machine can preempt the sender between acquiring its
-// slot and sending its message.
+// A single event must not queue behind more than 256 messages of other requests, however large
+// those requests are. The test makes several attempts, because a busy machine can pause the sender
+// just before it sends its message, which lets more messages get ahead.
 func TestSmallRequestWaitsForLimitedNumberOfMessages(t *testing.T) {
 	for range 10 {
 		if sequenceBehindLargeRequests(t) <= 257 {

@@ -32,9 +32,9 @@ func NewSeenTraces(c Config, events event.Config, started time.Time) *SeenTraces
 	return &SeenTraces{Config: c, events: events, started: started}
 }
 
-// HasCalls reports whether LLM calls of the trace were stored before the receiver started. If the
-// event stream cannot be read, HasCalls guesses: it returns true if the agent ended after the
-// receiver started.
+// HasCalls reports whether LLM calls of the trace were stored before the receiver started. It
+// searches only the last maxScannedMessages events. If the event stream cannot be read, HasCalls
+// guesses: it returns true if the agent ended after the receiver started.
 func (r *SeenTraces) HasCalls(trace string, ended time.Time) bool {
 	r.once.Do(r.load)
 	if r.calls == nil {

@@ -49,7 +49,8 @@ func (r *spanReader) commit(ctx context.Context, out *output, seq uint64) error 
 		if r.unmarked = err != nil; r.unmarked {
 			r.host.Log.Warn("failed to mark the events of chats as stored; retrying later", "stream", r.stream.Name, "err", err)
 		}
-		// Rejections have no ID to deduplicate by, so only the receiver that writes the mark counts them.
+		// Rejections have no ID to deduplicate by. To count them once, count only those that no
+		// other receiver's progress mark has covered.
 		for _, reject := range out.rejects {
 			r.host.Rejected(reject.value)
 		}

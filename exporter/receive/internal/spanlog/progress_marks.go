@@ -49,10 +49,10 @@ func (l *markLog) last(ctx context.Context) (mark, error) {
 		return mark{}, nil
 	}
 	var m mark
-	// A mark is invalid if it claims progress beyond its own position, which happens just after the
-	// stream lost its newest messages or was replaced. Trusting it would skip new turns, and
-	// ignoring it would republish all stored turns. Treat exactly the messages before an invalid
-	// mark as done.
+	// A progress mark is invalid if it cannot be parsed or claims progress at or beyond its own
+	// sequence number. The latter happens after the stream lost its newest messages or was
+	// replaced. Trusting such a mark would skip new turns, and ignoring it would republish all
+	// stored turns. So treat the messages before the mark as processed.
 	if json.Unmarshal(stored.Data, &m) != nil || m.Done >= stored.Seq {
 		m = mark{Done: stored.Seq - 1}
 	}

@@ -20,9 +20,9 @@ const (
 	// messages. The interval is long enough for the NATS consumer to detect missing heartbeats
 	// first.
 	idleCheck = 5 * time.Second
-	// tickSilence is how long the span stream must be idle before a reader writes a progress mark
-	// only for its timestamp. Turns complete by the timestamps in the stream, so they would
-	// otherwise wait until the next span arrives.
+	// tickSilence is the minimum time without messages before a reader writes a progress mark just
+	// to put a newer timestamp into the span stream. Turns time out by the stream's timestamps, so
+	// without the mark they would wait until the next span arrives.
 	tickSilence = 250 * time.Millisecond
 	// stopGrace is how long a reader may take during shutdown to publish the events that it is
 	// working on and to write their progress mark.
@@ -38,7 +38,7 @@ type spanReader struct {
 	*Store
 	source   *jetstream.Source
 	marks    markLog
-	turns    *turnAssembler // nil until the stream is found, and after it was replaced
+	turns    *turnAssembler // nil until the span stream is found; reset to nil if the stream is replaced
 	position stream.Position
 	points   restartPoints
 	done     uint64 // sequence number up to which this or another receiver has published all events
@@ -190,8 +190,9 @@ func (r *spanReader) next(ctx context.Context) ([]stream.Message, error) {
 	return batch.Messages, err
 }
 
-// tickTime returns when to write a progress mark whose timestamp will complete the next waiting
-// turn. It returns false if no spans or feedback are waiting.
+// tickTime returns when the reader should write a progress mark so that the next waiting turn times
+// out. Turns time out by the timestamps in the span stream, which advance only if a message is
+// written. It returns false if no spans or feedback are waiting.
 func (r *spanReader) tickTime() (time.Time, bool) {
 	wait, ok := r.turns.untilDue()
 	at := r.lastReadAt.Add(max(wait, tickSilence))
@@ -226,9 +227,9 @@ func (r *spanReader) idle(ctx context.Context) (err error) {
 	return err
 }
 
-// tick writes a progress mark so that its timestamp advances the clock by which turns complete. If
-// the stream has a mark that the reader has not received yet, tick writes nothing and reports that
-// the reader is behind.
+// tick writes a progress mark to put a newer timestamp into the span stream, so that waiting turns
+// time out. If the stream has a mark that the reader has not received yet, tick writes nothing and
+// reports that the reader is behind.
 func (r *spanReader) tick(ctx context.Context) (behind bool, err error) {
 	defer func() { r.lastTickAt = time.Now() }()
 	last, err := r.marks.last(ctx)

@@ -29,9 +29,9 @@ func (r *receiver) openReader() *spanReader {
 	return reader
 }
 
-// spansThenTicks simulates the passing of time after the stored spans. It appends one empty message
-// to the span stream for each delay, and returns all messages. In the result, each new message has
-// the first message's timestamp plus its delay.
+// spansThenTicks returns the messages of the span stream, followed by one new empty message for
+// each delay. The empty messages simulate the passing of time: each is given the first message's
+// timestamp plus its delay.
 func (r *receiver) spansThenTicks(delays ...time.Duration) []stream.Message {
 	r.T.Helper()
 	for range delays {

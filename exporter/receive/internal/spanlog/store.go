@@ -39,8 +39,8 @@ type Store struct {
 	host     Host
 	stream   jetstream.StreamSettings
 	creating chan struct{} // semaphore held while a request looks up or creates the stream
-	// creator creates the span stream. It is kept between attempts, because it tracks how long a
-	// cluster has had too few servers.
+	// creator creates the span stream. It is reused across attempts, because it tracks how long the
+	// NATS cluster has had too few servers for the stream's replicas.
 	creator       *jetstream.Source
 	subjectPrefix atomic.Pointer[string] // nil until the span stream is known to exist
 	appended      chan struct{}          // wakes the reader after Append has stored spans

@@ -45,25 +45,27 @@ type sequenced[T any] struct {
 }
 
 // freshFeedback is the age up to which a feedback or CSAT event is published even if a progress
-// mark records it as done. The receiver that wrote the mark may have started too recently to know
-// the rated turn. If it did publish the event, the copy is recent enough to be deduplicated.
+// mark says that it already was. The receiver that wrote the mark may have started too recently to
+// know the rated turn, and so may not have published the event. If it did, JetStream deduplicates
+// the second copy.
 const freshFeedback = 5 * time.Second
 
-// covered reports whether the value can be dropped, given that all events up to sequence number seq
-// have been published. Recent user feedback is never dropped (see freshFeedback).
+// covered reports whether this event or rejection has already been handled, given that the span
+// stream has been processed up to sequence number seq. It returns false for recent user feedback,
+// which is published again (see freshFeedback).
 func (s sequenced[T]) covered(seq uint64) bool {
 	return s.seq <= seq && (s.feedbackAt == 0 || time.Since(time.Unix(0, s.feedbackAt)).Abs() > freshFeedback)
 }
 
-// dropThrough removes the events and rejections that a receiver has already handled, according to a
-// progress mark whose Done field equals seq.
+// dropThrough removes the events and rejections that need no handling because a receiver has
+// already processed the span stream up to sequence number seq.
 func (o *output) dropThrough(seq uint64) {
 	o.events = slices.DeleteFunc(o.events, func(s sequenced[*nats.Msg]) bool { return s.covered(seq) })
 	o.rejects = slices.DeleteFunc(o.rejects, func(s sequenced[event.Reject]) bool { return s.covered(seq) })
 }
 
-// untilDue returns how far the stream's clock must advance to complete the next turn. It returns
-// false if no spans or feedback are waiting.
+// untilDue returns the time from the last processed message's timestamp until the next buffered
+// spans or feedback are due to be counted. It returns false if nothing is buffered.
 func (a *turnAssembler) untilDue() (time.Duration, bool) {
 	due, ok := a.chats.NextDeadline()
 	return time.Duration(due - a.clock), ok
