@@ -295,8 +295,9 @@ func TestCountsSurviveBrokerLosingMessages(t *testing.T) {
 		return sum
 	}
 	old, lost := filepath.Join(t.TempDir(), "old"), 0
-	// Lose 700 and then 1,400 messages. If more than 1,024 are lost, the exporter finds its
-	// position by the JetStream timestamps.
+	// The broker loses 700 messages in the first iteration and 1,400 in the second. The larger loss
+	// tests a different code path: beyond 1,024 lost messages, the exporter finds where to resume
+	// by the JetStream timestamps.
 	for i, more := range []int{700, 1400} {
 		stored := int(d.Value("bot_exporter_applied_sequence"))
 		b.restart(func() { replaceDir(t, b.dir, old) })

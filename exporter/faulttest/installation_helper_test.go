@@ -20,8 +20,8 @@ const (
 	spanStream  = "BOT_EVENTS_SPANS"
 )
 
-// installation consists of NATS, an exporter and a receiver. The programs under test reach NATS
-// through a proxy, while the test connects directly.
+// installation is a test deployment of NATS, an exporter and an HTTP receiver. The programs under
+// test reach NATS through a proxy that can cut their connections, while the test connects directly.
 type installation struct {
 	t       *testing.T
 	broker  *broker        // the only NATS server; nil if the test uses a cluster
@@ -65,8 +65,8 @@ func newInstallation(t *testing.T, startNATS func(*installation) []string) *inst
 	require.NoError(t, err)
 	for name, subject := range map[string]string{eventStream: "bot.events.>", spanStream: "bot.events_spans.>"} {
 		config := jetstream.StreamSettings{Name: name, Subjects: []string{subject}, Replicas: len(addresses), DuplicateWindow: time.Hour}.Config()
-		// NATS deletes idle consumers after 3 s, so that a short outage has the effects of a long
-		// one.
+		// Make NATS delete idle consumers after only 3 s. The programs then lose their consumers in
+		// a short test outage, as they would in a long real outage.
 		config.ConsumerLimits.InactiveThreshold = 3 * time.Second
 		in.retry("create stream "+name, func(ctx context.Context) error {
 			_, err := in.js.CreateOrUpdateStream(ctx, config)
@@ -82,7 +82,8 @@ func newInstallation(t *testing.T, startNATS func(*installation) []string) *inst
 
 func anyPort() string { return "--web.listen-address=" + proctest.Loopback() + ":0" }
 
-// run starts a bot-exporter command that is subject to the injected faults.
+// run starts a bot-exporter command that reaches NATS through the test's proxy, so that injected
+// faults affect it.
 func (in *installation) run(args ...string) *proctest.Process {
 	return in.runThrough(in.network, args...)
 }

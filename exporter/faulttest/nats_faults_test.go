@@ -21,8 +21,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// natsFaults lists the faults that every loop that reads from or writes to NATS must survive. Each
-// inject function returns when its fault is over.
+// natsFaults lists the faults to test, such as a server restart or a full disk. All code that
+// continuously reads from or writes to NATS must survive them. Each inject function returns when
+// its fault is over.
 var natsFaults = []struct {
 	name      string
 	startNATS func(*installation) []string
@@ -37,9 +38,9 @@ var natsFaults = []struct {
 	{"full disk", singleServer("32m"), fillDisk, false},
 }
 
-// Every loop that reads from or writes to NATS runs in a real process during a fault. Afterwards,
-// each loop must work again without a restart, and everything acknowledged before, during and after
-// the fault must be counted exactly once.
+// The test runs the real programs and injects each fault while they read from and write to NATS.
+// Afterwards, the exporter and the receiver must work again without a restart. Every request
+// accepted before, during or after the fault must be counted exactly once.
 func TestNATSLoopsSurviveFaults(t *testing.T) {
 	testutil.Slow(t)
 	for _, fault := range natsFaults {
@@ -78,7 +79,8 @@ func restartWhileIdle(in *installation) {
 	in.broker.restart(func() {})
 }
 
-// restartClusterNodes restarts each server in turn with traffic, and then again without traffic.
+// restartClusterNodes performs two rolling restarts of the NATS cluster. Requests are sent during
+// the first, and the second happens without test traffic.
 func restartClusterNodes(in *installation) {
 	for i, n := range slices.Concat(in.cluster, in.cluster) {
 		wait := func() {}
@@ -122,7 +124,8 @@ func pauseClients(in *installation) {
 func (in *installation) outage(begin, end func()) {
 	t := in.t
 	count := in.watchPublishes("during")
-	// Send conversation turns that are still incomplete when the outage begins.
+	// Send traces just before the outage, so that the receiver has not finished deriving chat
+	// events from them.
 	in.send("pending", in.receiver)()
 	begin()
 

@@ -16,17 +16,17 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// perRound is the number of requests that one round of test traffic sends for each entry of
-// countedLoops.
+// perRound is how many requests of each kind the test sends in one round of traffic. The kinds are
+// listed in countedLoops.
 const perRound = 20
 
-// countedLoop describes how to test one of the receiver's NATS loops, such as its event publisher.
-// The test sends requests to the receiver and expects the exporter's metrics to count each of them
-// once. This also tests the exporter's stream reader.
+// countedLoop describes how to test one part of the receiver that uses NATS, such as its event
+// publisher. The test sends requests to the receiver and expects the exporter's metrics to count
+// each request once.
 type countedLoop struct {
 	name    string
 	request func(round string, i int) (path, body string)
-	status  int // the HTTP status that ends the retries
+	status  int // the expected HTTP status; a request is retried until it gets this status
 	// count extracts the counts from a /metrics response. Each must equal perRound.
 	count func(response string, rounds []string) []float64
 }
@@ -151,9 +151,9 @@ func (in *installation) requireCountedOnce() {
 	require.Zero(in.t, proctest.Value(response, "bot_events_lost_total"))
 }
 
-// commandLoops lists the NATS loops that the exporter's metrics cannot verify, such as those of the
-// check and simulate commands. Each function is called just before a fault to start its loop, and
-// returns the check to run after the fault.
+// commandLoops holds the tests for NATS readers and writers whose work does not show in the
+// exporter's metrics, such as the check and simulate commands. Each function is called just before
+// a fault, and starts the command if necessary. It returns the check to run after the fault.
 var commandLoops = map[string]func(*installation) (check func(*testing.T)){
 	"heartbeat writer": func(in *installation) func(*testing.T) {
 		return func(t *testing.T) {
@@ -173,8 +173,9 @@ var commandLoops = map[string]func(*installation) (check func(*testing.T)){
 			require.True(t, p.Running(), p)
 		}
 	},
-	// The commands report, chats, why, verdict and backfill share this reader of past events. It
-	// may give up after several attempts, but must never return a partial result.
+	// The commands report, chats, why, verdict and backfill share the code that reads past events,
+	// so the test runs only chats. After a fault, the command may fail, but it must never print a
+	// partial result.
 	"history reader": func(in *installation) func(*testing.T) {
 		const chats = 300
 		for i := range chats {

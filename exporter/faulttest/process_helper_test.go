@@ -157,8 +157,8 @@ func (d *daemon) start(more ...string) *daemon {
 	return d
 }
 
-// checkpointSeq returns the sequence number of the newest checkpoint in the data directory dir. It
-// fails the test if that checkpoint is damaged.
+// checkpointSeq returns the stream sequence number of the newest checkpoint in the data directory
+// dir, or 0 if there is no checkpoint. It fails the test if the checkpoint is damaged.
 func (d *daemon) checkpointSeq(dir string) int {
 	files, err := storage.List(filepath.Join(dir, "checkpoints"))
 	if err != nil || len(files) == 0 {

@@ -33,7 +33,7 @@ func CheckPermission(ctx context.Context, nc *nats.Conn, m *nats.Msg) error {
 }
 
 // CheckPermission returns an error if an API request such as STREAM.INFO.EVENTS is not permitted.
-// It sends an empty request, which has no effect.
+// It finds out by sending the request with an empty body, and ignores the response.
 func (a API) CheckPermission(ctx context.Context, nc *nats.Conn, request string) error {
 	return CheckPermission(ctx, nc, nats.NewMsg(a.subject(request)))
 }

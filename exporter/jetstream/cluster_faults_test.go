@@ -70,7 +70,7 @@ func startCluster(t *testing.T) *cluster {
 	c.nc = dial(t, Config{URLs: c.urls()})
 	require.EventuallyWithT(t, func(a *assert.CollectT) {
 		_, err := EnsureStream(t.Context(), c.nc, StreamSettings{Name: streamName, Subjects: []string{"bot.events.>"}})
-		require.NoError(a, err) // three replicas by default
+		require.NoError(a, err) // a cluster stream gets three replicas, so this fails until all servers have joined
 	}, testTimeout, 50*time.Millisecond)
 	c.healthy()
 	return c
@@ -161,9 +161,9 @@ func (c *cluster) publisher(stored *atomic.Int64) (stop func()) {
 	}
 }
 
-// Cluster maintenance and failures happen while messages are published and read. No message may be
-// lost or duplicated, and reading must always resume. Stalls are logged but not limited, because
-// elections are slow on a busy machine.
+// The test restarts, stops and partitions cluster servers while messages are published and read. No
+// message may be lost or duplicated, and reading must resume after each fault. The length of each
+// interruption is only logged, because leader elections are slow on a busy machine.
 func TestClusterFaultsLoseNoMessages(t *testing.T) {
 	testutil.Slow(t)
 	t.Parallel()
@@ -179,7 +179,7 @@ func TestClusterFaultsLoseNoMessages(t *testing.T) {
 		err := r.follow(reading, math.MaxUint64)
 		assert.ErrorIs(t, err, context.Canceled)
 	})
-	wg.Go(func() { // call Check like the engine does, but more often
+	wg.Go(func() { // call Source.Check in the background as the exporter does, but more often
 		for reading.Err() == nil {
 			_, err := r.source.Check(reading, *r.applied.Load())
 			assert.False(t, errors.As(err, new(*stream.Mismatch)), "%v", err)

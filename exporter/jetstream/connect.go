@@ -65,8 +65,8 @@ const (
 )
 
 // Connect returns a connection that may not be established yet. It waits for the first attempt, at
-// most 5 s per address, and then retries indefinitely in the background. An error therefore means
-// that the configuration is invalid.
+// most 5 s per address, and then retries indefinitely in the background. An unreachable server is
+// therefore not an error. Connect fails if the configuration is invalid or ctx is already done.
 func Connect(ctx context.Context, c Config) (*nats.Conn, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
@@ -235,7 +235,8 @@ func Dial(ctx context.Context, c Config) (*nats.Conn, error) {
 	return nc, nil
 }
 
-// waitConnected waits until nc is connected or the timeout expires.
+// waitConnected waits until nc is connected. It returns an error if the timeout expires, ctx is
+// done or nc is closed.
 func waitConnected(ctx context.Context, nc *nats.Conn, timeout time.Duration, failed *LastError) error {
 	// Register the listener before checking the status, so that a connection established in between
 	// is not missed.
@@ -271,8 +272,8 @@ func notConnectedError(nc *nats.Conn, failed *LastError) error {
 	return err
 }
 
-// LastError stores the most recent error passed to Observer.Failed, because the NATS client does
-// not remember why it failed to connect.
+// LastError stores the most recent connection error, so that later error messages can include it.
+// The NATS client itself does not remember why it failed to connect.
 type LastError struct{ err atomic.Pointer[error] }
 
 // Set records err. Use it as the Observer.Failed callback.

@@ -18,8 +18,8 @@ const (
 	inactiveThreshold = 30 * time.Second // the server deletes a consumer after this long without pull requests
 )
 
-// createConsumer creates a consumer that starts right after the position, and subscribes to its
-// messages.
+// createConsumer creates a JetStream consumer that starts right after the last applied message, and
+// subscribes to its messages.
 func (s *Source) createConsumer(ctx context.Context, verified *verifiedStream, at stream.Position) (*puller, error) {
 	// The name is random because a fixed name would collide with a consumer left behind by a killed
 	// process. The server would then reject the new start sequence, or split the messages between
@@ -90,12 +90,10 @@ func batchLimit(c jetstream.Consumer, n int) int {
 	return n
 }
 
-// replaceLeftover prepares for creating a consumer with the given name. It requests the deletion of
-// any previous consumer, which would count against the consumer limits of the stream and the
-// account. It then passes the new name to the Options.OnCreateConsumer callback.
-//
-// It does not wait for the deletion. If the creation fails because the old consumer still exists, a
-// later attempt will succeed.
+// replaceLeftover cleans up before a new consumer is created. It asks the server to delete the
+// previous consumer, which would count against the consumer limits of the stream and the account.
+// It does not wait for the deletion, so the creation may fail and need a retry. It then passes the
+// new consumer's name to the Options.OnCreateConsumer callback.
 func (s *Source) replaceLeftover(name string) {
 	if s.opts.StaleConsumer != "" {
 		s.opts.API.deleteConsumerAsync(s.nc, s.opts.Stream, s.opts.StaleConsumer)
@@ -123,8 +121,9 @@ const (
 	tokensV2  = 11 // minimum number of tokens in the second format
 )
 
-// deliveryPrefix returns the part of a reply subject that precedes the numbers, which is the same
-// for all messages of a consumer. It returns "" if the subject has neither of the known formats.
+// deliveryPrefix returns the start of a message's reply subject, up to and including the consumer
+// name, such as "$JS.ACK.EVENTS.c1.". This prefix is the same for all messages of a consumer. The
+// result is "" if the subject has an unknown format.
 func deliveryPrefix(reply string) string {
 	if !strings.HasPrefix(reply, ackPrefix) {
 		return ""
@@ -143,8 +142,9 @@ func deliveryPrefix(reply string) string {
 	return reply[:end]
 }
 
-// parseDelivery parses the numbers that follow the prefix of a reply subject. It runs for every
-// message, so it avoids allocations.
+// parseDelivery extracts the sequence numbers, timestamp and pending count from the end of a reply
+// subject, such as "1.22.3.1795354223411000001.5". It runs for every message, so it avoids
+// allocations.
 func parseDelivery(numbers string) (d delivery, ok bool) {
 	var v [5]uint64
 	at := 0

@@ -6,9 +6,10 @@ import (
 	"time"
 )
 
-// ensure creates the stream if it is missing. If the cluster has too few servers for the default of
-// three replicas, ensure returns an error so that the caller retries. Once that has lasted for
-// s.timing.clusterStartup, it creates the stream with a single replica.
+// ensure creates the stream if it is missing. A cluster that is still starting may have too few
+// servers for the default of three replicas. In that case, ensure returns an error so that the
+// caller retries. If servers are still missing after s.timing.clusterStartup (30 s by default), it
+// falls back to a single replica.
 func (s *Source) ensure(ctx context.Context) error {
 	settings := *s.opts.Create
 	settings.API, settings.MaxEventSize = s.opts.API, s.opts.MaxEventSize

@@ -121,7 +121,7 @@ func TestSmallClusterFallsBackToOneReplica(t *testing.T) {
 	}
 	nc := client(t, nodes[0])
 	settings := StreamSettings{Name: streamName, Subjects: []string{"bot.events.>"}}
-	require.EventuallyWithT(t, func(c *assert.CollectT) { // wait for a leader
+	require.EventuallyWithT(t, func(c *assert.CollectT) { // retry until the cluster has elected a leader and can answer
 		_, err := EnsureStream(t.Context(), nc, settings)
 		require.ErrorIs(c, err, ErrFewServers)
 	}, testTimeout, 50*time.Millisecond)
@@ -269,7 +269,8 @@ func TestAdviseWarnsAboutEachRiskySetting(t *testing.T) {
 	}
 }
 
-// oldServer simulates a server before 2.12 in strict mode.
+// oldServer simulates a NATS server older than 2.12 in strict mode, which rejects the unknown
+// stream setting allow_atomic.
 type oldServer struct{ jetstream.JetStream }
 
 func (o oldServer) CreateStream(ctx context.Context, c jetstream.StreamConfig) (jetstream.Stream, error) {

@@ -83,8 +83,8 @@ func (a *authenticator) nkey(o *nats.Options, file string) error {
 		return err
 	}
 	o.ReconnectToServerCB = func([]nats.Server, nats.ServerInfo) (*nats.Server, time.Duration) {
-		// This write is safe because the client holds its lock during the callback, and reads the
-		// field right afterwards.
+		// Changing nc.Opts.Nkey here is not a data race. The NATS client holds its lock during this
+		// callback, and reads the key right afterwards.
 		if nc := a.conn.Load(); nc != nil {
 			if public, _, err := signNonce(file, nil); err == nil {
 				nc.Opts.Nkey = public

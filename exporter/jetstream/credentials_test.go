@@ -113,7 +113,8 @@ func TestRotatedCredentialsAreReloaded(t *testing.T) {
 				}
 				return n
 			}
-			// By default, the client gives up after the same server has rejected it twice.
+			// Wait for three rejections, because a NATS client with default options would give up
+			// after two.
 			require.Eventually(t, func() bool { return rejections() >= 3 }, testTimeout, pollInterval, "%v", w.get().failed)
 			require.NoError(t, os.Remove(secret))
 			require.Eventually(t, func() bool { return slices.ContainsFunc(w.get().failed, isNotExist) }, testTimeout, pollInterval)
@@ -259,7 +260,8 @@ func TestExpiredJWTIsReplacedFromFile(t *testing.T) {
 	other := dial(t, Config{URLs: []string{n.URL()}, CredentialsFile: writeFile(t, "other.creds", credentials(time.Time{}))})
 	create(t, other)
 	publish(t, other, 0, 10)
-	file := writeFile(t, "exporter.creds", credentials(time.Now().Add(10*time.Second))) // long enough to connect
+	// The first JWT expires after 10 s, which leaves enough time to connect with it.
+	file := writeFile(t, "exporter.creds", credentials(time.Now().Add(10*time.Second)))
 	var w watcher
 	nc := dial(t, Config{URLs: []string{n.URL()}, CredentialsFile: file, Observer: w.observer()})
 	r := newReader(t, nc)

@@ -42,8 +42,8 @@ func fakeDirect(body string) *nats.Msg {
 }
 
 // The test uses fake server responses to simulate cluster states that cannot be forced on real
-// servers. Each case lists the responses to three kinds of request, in the order in which they are
-// sent. The last response in a list is repeated, and an empty response means that the server does
+// servers. Each test case lists successive responses to STREAM.INFO, DIRECT.GET and STREAM.MSG.GET
+// requests. The last response in a list is repeated. An empty response means that the server does
 // not reply.
 func TestCheckInterpretsClusterResponses(t *testing.T) {
 	t.Parallel()
@@ -141,7 +141,8 @@ func respondWith(t *testing.T, nc *nats.Conn, subject string, answers []*nats.Ms
 	require.NoError(t, nc.Flush())
 }
 
-// The client starts on a server without JetStream and knows a second server that has the stream.
+// The client first connects to a server without JetStream. When its requests keep failing, it must
+// switch to the second server, which has the stream.
 func TestClientSwitchesAwayFromFailingServer(t *testing.T) {
 	testutil.Slow(t)
 	t.Parallel()

@@ -28,7 +28,7 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 const (
 	streamName   = "EV"
 	subject      = "bot.events.message"
-	testTimeout  = proctest.Timeout // for conditions that should hold much sooner
+	testTimeout  = proctest.Timeout // generous upper bound for waits, so that a busy machine does not fail tests
 	pollInterval = 5 * time.Millisecond
 )
 
@@ -124,7 +124,7 @@ func waitReachable(t testing.TB, nc *nats.Conn) {
 	}, testTimeout, pollInterval)
 }
 
-// api returns a JetStream client for operations that the exporter itself never performs.
+// api returns a JetStream client with which tests set up and modify streams.
 func api(t testing.TB, nc *nats.Conn) jetstream.JetStream {
 	t.Helper()
 	js, err := jetstream.New(nc, jetstream.WithPublishAsyncMaxPending(1000), jetstream.WithDefaultTimeout(time.Minute))
@@ -190,7 +190,8 @@ func newSource(t testing.TB, nc *nats.Conn, subjects ...string) *Source {
 	return s
 }
 
-// reader reads from a Source like the engine does, and records the messages.
+// reader is a test client that reads from a Source as exporter.Engine does, and records the
+// messages.
 type reader struct {
 	t      testing.TB
 	source *Source
@@ -238,7 +239,6 @@ func (r *reader) open(ctx context.Context) error {
 	return nil
 }
 
-// readBatch reads one batch.
 func (r *reader) readBatch(ctx context.Context) error {
 	b, err := r.source.Next(ctx)
 	if err != nil {
@@ -267,8 +267,8 @@ func (r *reader) readBatch(ctx context.Context) error {
 	return nil
 }
 
-// readUntil reads up to sequence number seq. It reopens the source after any error except a
-// mismatch.
+// readUntil reads up to sequence number seq, and reopens the source after errors. It fails the test
+// on a timeout or a *stream.Mismatch error.
 func (r *reader) readUntil(seq uint64) {
 	r.t.Helper()
 	ctx, cancel := context.WithTimeout(r.t.Context(), testTimeout)

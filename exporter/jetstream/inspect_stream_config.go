@@ -35,8 +35,9 @@ type leaderInfo struct {
 	hasClock    bool
 }
 
-// newLeaderInfo estimates the clock offset, assuming that the server read its clock halfway between
-// the request and the response.
+// newLeaderInfo adds to the stream information an estimate of how far the server's clock is ahead
+// of the local clock. It assumes that the server read its clock halfway between the request and the
+// response.
 func newLeaderInfo(info *jetstream.StreamInfo, sent, received time.Time) *leaderInfo {
 	s := &leaderInfo{StreamInfo: info, hasClock: !info.TimeStamp.IsZero()}
 	if s.hasClock {

@@ -199,8 +199,9 @@ func waitLastSeq(t *testing.T, s jetstream.Stream, seq uint64) {
 	}, testTimeout, pollInterval)
 }
 
-// Messages that were deleted in a mirror, or in its origin before they were copied, leave gaps that
-// count as losses.
+// A mirror keeps the sequence numbers of its upstream stream, so deleted messages leave gaps. The
+// source must read the mirror without a consumer filter, so that the exporter can count each gap as
+// lost messages.
 func TestMirrorGapsCountAsLosses(t *testing.T) {
 	t.Parallel()
 	nc := client(t, serve(t))
@@ -323,8 +324,9 @@ func TestOriginLagAndSilenceAreReported(t *testing.T) {
 	require.Len(t, reasons(look(), "origin"), 1)
 }
 
-// A stream with sources is read without a consumer filter, unless it has subjects of its own
-// outside the filter.
+// If a stream copies messages from other streams, the consumer normally gets no subject filter. It
+// needs a filter only if the stream also stores subjects of its own that the exporter is not
+// configured to read.
 func TestStreamWithSourcesIsFilteredOnlyIfNeeded(t *testing.T) {
 	t.Parallel()
 	nc := client(t, serve(t))

@@ -15,8 +15,8 @@ const (
 	// originSilence is how long an upstream stream may send no heartbeat before it counts as
 	// silent. Heartbeats normally arrive every few seconds.
 	originSilence = 30 * time.Second
-	originTimeout = time.Second // timeout for requesting an origin's stream information
-	maxOrigins    = 16          // maximum number of origins queried per inspection
+	originTimeout = time.Second // timeout for requesting information about an upstream stream
+	maxOrigins    = 16          // maximum number of upstream streams queried per inspection
 )
 
 // origin holds what is known about an upstream stream, from which the exporter's stream copies
@@ -34,7 +34,9 @@ type origin struct {
 	unreachable  bool // whether a query timed out, usually because a permission is missing
 }
 
-// inspectOrigins adds lag and advice to the report if the stream is a mirror or has sources.
+// inspectOrigins adds the replication lag and warnings about upstream streams to the report. It
+// does nothing unless the stream copies messages from other streams, as a mirror or through its
+// sources setting.
 func (s *Source) inspectOrigins(ctx context.Context, current *leaderInfo, at stream.Position, r *Report) {
 	setting, list := "sources", current.Sources
 	if current.Mirror != nil {
@@ -78,8 +80,9 @@ func (s *Source) originConfig(name string) *jetstream.StreamConfig {
 	return nil
 }
 
-// inspectOrigin describes the origin's problem, if it has any, and reports whether the origin could
-// be queried.
+// inspectOrigin checks one upstream stream for problems, such as having been deleted or recreated.
+// It returns a description of the problem, or "" if it finds none, and reports whether the upstream
+// stream could be queried.
 func (s *Source) inspectOrigin(ctx context.Context, current *leaderInfo, info *jetstream.StreamSourceInfo,
 	at stream.Position) (problem string, queried bool) {
 	known := s.origins[info.Name]
@@ -94,7 +97,7 @@ func (s *Source) inspectOrigin(ctx context.Context, current *leaderInfo, info *j
 	}
 	var upstream *jetstream.StreamInfo
 	var err error
-	if info.External == nil && !known.unreachable { // an external origin is in another account or domain
+	if info.External == nil && !known.unreachable { // an upstream stream in another account or domain is not queried
 		ctx, cancel := context.WithTimeout(ctx, originTimeout)
 		defer cancel()
 		var handle jetstream.Stream

@@ -110,7 +110,7 @@ func TestImportedAPINeedsStreamResponses(t *testing.T) {
 			require.NoError(t, err)
 			if !complete {
 				require.NoError(t, r.open(t.Context()))
-				for err == nil || errors.Is(err, ErrOrder) { // the error depends on which message was the single response
+				for err == nil || errors.Is(err, ErrOrder) { // reopen after ErrOrder, which can occur before the expected ErrSilence
 					if err != nil {
 						require.NoError(t, r.open(t.Context()))
 					}

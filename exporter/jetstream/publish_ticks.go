@@ -28,8 +28,9 @@ func TickSubject(subjects []string) string {
 }
 
 // Tick publishes a tick at every multiple of the interval until ctx is done. A tick is an empty
-// message that advances stream time. If several exporters publish the same tick, the server
-// deduplicates it within its duplicate window. Tick may run concurrently with all other methods.
+// message whose timestamp advances the exporter's clock (stream time), so that idle chats close
+// even if no events arrive. If several exporters publish the same tick, the server deduplicates it
+// within its duplicate window. Tick may run concurrently with all other methods.
 func (s *Source) Tick(ctx context.Context, every time.Duration) {
 	for {
 		next := time.Now().Truncate(every).Add(every)

@@ -60,7 +60,7 @@ type puller struct {
 	api          API
 	stream       string
 	consumer     string
-	filter       []string // subjects to count; empty if the server applies the filter
+	filter       []string // subject filter to apply on the client; empty if there is none or the server applies it
 	batchSize    int      // messages per pull request
 
 	prefix      string // common prefix of the messages' reply subjects
@@ -69,15 +69,16 @@ type puller struct {
 	pending     uint64
 
 	inFlight   [maxInFlight]pullRequest
-	batchBytes int // bytes in the current batch
+	batchBytes int // size of the messages collected so far in the current call to next
 	credit     int // bytes that the server may still send for the requests in flight
 	lastID     uint64
 	minBytes   int   // lower bound for a request's byte limit; raised when a message did not fit
 	err        error // sticky error that all later calls return
 }
 
-// pullRequest is a pull request in flight. An id of 0 marks a free slot. The id is the last token
-// of the request's reply subject, where the server announces that the request has ended.
+// pullRequest is a request for messages that the server has not finished yet. Its ID is the last
+// token of its reply subject, so that a status message can be matched to the request. The ID 0
+// marks an unused entry in puller.inFlight.
 type pullRequest struct {
 	id      uint64
 	bytes   int
@@ -166,7 +167,7 @@ func (p *puller) handleMessage(m *nats.Msg, b *stream.Batch) {
 func (p *puller) handleStatus(m *nats.Msg) {
 	code, text := m.Header.Get("Status"), m.Header.Get("Description")
 	switch code {
-	case "": // not sent by a JetStream server
+	case "": // a message without a status code is not from JetStream, so ignore it
 	case "100":
 		p.handleHeartbeat(m)
 	case "404", "408": // no messages, or the request expired
@@ -185,8 +186,9 @@ func (p *puller) handleStatus(m *nats.Msg) {
 	p.sendRequests()
 }
 
-// handleHeartbeat checks the heartbeat's sequence number against the last message received. This is
-// the only way to detect a message that was lost just before an idle period.
+// handleHeartbeat detects lost messages by comparing the heartbeat's consumer sequence number with
+// the last message received. Without this check, a loss just before an idle period would go
+// unnoticed until the next message. It also discards overdue pull requests.
 func (p *puller) handleHeartbeat(m *nats.Msg) {
 	if v := m.Header.Get("Nats-Last-Consumer"); v != "" && v != strconv.FormatUint(p.consumerSeq, 10) {
 		p.err = fmt.Errorf("%w: the consumer is at message %s, the last one that came is %d", ErrOrder, v, p.consumerSeq)
@@ -194,14 +196,16 @@ func (p *puller) handleHeartbeat(m *nats.Msg) {
 	}
 	now := time.Now()
 	for i := range p.inFlight {
-		// A request is overdue if it or its final status message got lost.
+		// Forget a pull request that should have expired by now, so that it is replaced. Either the
+		// request or the server's final status message got lost.
 		if r := &p.inFlight[i]; r.id != 0 && now.After(r.expires.Add(p.timing.heartbeat)) {
 			*r = pullRequest{}
 		}
 	}
 }
 
-// endRequest frees the slot of a request that the server has ended.
+// endRequest handles a status message that ends a pull request. It removes the request from
+// p.inFlight, so that a new request can be sent.
 func (p *puller) endRequest(m *nats.Msg) {
 	id, err := strconv.ParseUint(m.Subject[strings.LastIndexByte(m.Subject, '.')+1:], 10, 64)
 	if err != nil {
@@ -213,8 +217,8 @@ func (p *puller) endRequest(m *nats.Msg) {
 		if r.id != id {
 			continue
 		}
-		// If not even one message fitted, a request of the same size would fail forever, so double
-		// the size.
+		// If the next message alone exceeded the request's byte limit, double the limit for later
+		// requests. Otherwise they would fail forever.
 		if left >= r.bytes && strings.HasPrefix(m.Header.Get("Description"), "Message Size") {
 			p.minBytes = min(2*r.bytes, maxPullBytes)
 		}
@@ -236,7 +240,7 @@ func (p *puller) spend(bytes int) {
 	p.sendRequests()
 }
 
-// sendRequests sends a pull request for every free slot.
+// sendRequests sends new pull requests until maxInFlight requests are outstanding.
 func (p *puller) sendRequests() {
 	if p.inFlight == [maxInFlight]pullRequest{} {
 		p.credit = 0

@@ -12,9 +12,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// Peek implements stream.Source. It asks the stream's leader for the next message, and confirms
-// before and after that the same leader has a quorum. A partitioned server would otherwise answer
-// from its stale data.
+// Peek implements stream.Source. It asks the stream's leader for the next message after the
+// position. A server that is cut off from its cluster could answer with stale data, so Peek checks
+// before and after the request that the leader is unchanged and has a quorum.
 func (s *Source) Peek(ctx context.Context, at stream.Position) (*stream.Message, stream.Info, error) {
 	m, info, err := s.ahead(ctx, at)
 	return m, info, s.outage.record(s.explain(err), s.timing.outage)
@@ -83,8 +83,9 @@ func (s *Source) LastOn(ctx context.Context, subject string) (*stream.Message, e
 	return m, err
 }
 
-// getFromLeader requests a message from the stream's leader. The exporter needs the permission for
-// this request only in unusual situations. If the permission is missing, the request times out.
+// getFromLeader requests a message from the stream's leader with the STREAM.MSG.GET API. If the
+// NATS user may not use that API, the request times out. A missing permission can go unnoticed for
+// long, because the exporter needs this request only in unusual situations.
 func (s *Source) getFromLeader(ctx context.Context, request []byte) (*stream.Message, error) {
 	ctx, cancel := context.WithTimeout(ctx, s.timing.request)
 	defer cancel()

@@ -135,7 +135,7 @@ func TestRecreatedStreamIsAMismatch(t *testing.T) {
 	requireNextFails(t, r, ErrConsumerGone)
 	r.requireMismatch("created")
 
-	r.at, r.bodies = stream.Position{Epoch: 1}, nil // the engine's position after a rebase onto the new stream
+	r.at, r.bodies = stream.Position{Epoch: 1}, nil // start over on the new stream, as --on-stream-mismatch=rebase does
 	r.readUntil(40)
 	r.requireBodies(0, 40)
 }

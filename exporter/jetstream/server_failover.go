@@ -24,10 +24,10 @@ type outage struct {
 	receivedAtStart uint64    // number of messages that had been received when the failures started
 }
 
-// record tracks whether requests to the server are failing, and returns the error that it is given.
-// If requests keep failing for longer than the limit, it forces a reconnect to another server. The
-// time is measured from the start again whenever messages have arrived, because the server is then
-// still useful.
+// record notes the result of a request, and forces a reconnect to another server if requests have
+// been failing for longer than the limit. The timer restarts whenever stream messages arrive,
+// because the server is then still useful. record returns the given error, joined with any error
+// from the reconnect.
 func (o *outage) record(err error, limit time.Duration) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -51,7 +51,8 @@ func (o *outage) hasOtherServers() bool {
 	return len(o.nc.Servers()) > 1 || o.nc.ConnectedClusterName() != ""
 }
 
-// ongoing reports whether the server failed to answer the most recent request.
+// ongoing reports whether requests are currently failing and no switch to another server has been
+// forced yet.
 func (o *outage) ongoing() bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()

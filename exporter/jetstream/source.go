@@ -20,7 +20,7 @@ import (
 const (
 	closeTimeout  = 2 * time.Second // how long Close waits for the server
 	maxBatch      = 512             // maximum number of messages that Next returns
-	maxBatchBytes = 1 << 20         // Next ends a batch at this size, to limit the memory of the two batches in use
+	maxBatchBytes = 1 << 20         // Next ends a batch once it reaches this size, to limit memory use
 	maxNameLen    = 255             // maximum length of a stream name in bytes
 )
 
@@ -71,7 +71,7 @@ type Source struct {
 	outage          outage
 	createTimedOut  bool // whether the last attempt to create a consumer timed out
 	latest          atomic.Pointer[leaderInfo]
-	origins         map[string]*origin      // by stream name; only inspect uses it
+	origins         map[string]*origin      // upstream streams by name; used only during inspections
 	config          *jetstream.StreamConfig // stream configuration at the last inspection
 	fewServersSince time.Time               // when stream creation first failed for lack of servers
 

@@ -116,7 +116,8 @@ func TestReadingStartsAfterPosition(t *testing.T) {
 	})
 }
 
-// appliedAt returns the identity of the stream's message at seq.
+// appliedAt returns the sequence number, time and payload hash of the stream's message at seq, as a
+// checkpoint would record them.
 func appliedAt(t *testing.T, nc *nats.Conn, seq uint64) stream.Applied {
 	t.Helper()
 	s, err := api(t, nc).Stream(t.Context(), streamName)

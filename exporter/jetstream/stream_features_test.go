@@ -111,8 +111,9 @@ func TestDeleteMarkersAreSkipped(t *testing.T) {
 	require.Len(t, r.bodies, 5)
 }
 
-// A message with the Nats-Rollup header deletes all earlier messages, but must itself be delivered
-// as an event. So must a message that has the delete marker header but also a payload.
+// Two kinds of message must be delivered as ordinary events, and not skipped. The first has the
+// Nats-Rollup header, which deletes all earlier messages. The second has the header of a delete
+// marker, but also has a payload.
 func TestRollupMessageIsDelivered(t *testing.T) {
 	t.Parallel()
 	nc := client(t, serve(t))
@@ -178,7 +179,9 @@ func TestMessagesOfAnySizeAreDelivered(t *testing.T) {
 		const size = pullBytes / pullBatch
 		const n = 2 * pullBatch
 		js := api(t, nc)
-		for seq := 1; seq <= n; seq++ { // the server counts the subject, reply subject, header and body
+		// Give every message the same total size. The server counts the subject and the reply
+		// subject as well as the body.
+		for seq := 1; seq <= n; seq++ {
 			reply := fmt.Sprintf("$JS.ACK.EV.%s%s.1.%d.%d.%d.%d", consumerPrefix, rand.Text(), seq, seq, time.Now().UnixNano(), n-seq)
 			_, err := js.PublishAsync(subject, make([]byte, size-len(subject)-len(reply)), jetstream.WithStallWait(testTimeout))
 			require.NoError(t, err)

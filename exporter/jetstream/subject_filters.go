@@ -9,8 +9,8 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 )
 
-// canonical sorts the subjects and removes any that another subject includes. It returns nil for a
-// filter that matches everything.
+// canonical normalizes a subject filter. It sorts the subjects and removes redundant subjects, such
+// as a.b next to a.>. It returns nil for a filter that matches everything.
 func canonical(subjects []string) []string {
 	var out []string
 	for i, s := range subjects {
@@ -33,7 +33,7 @@ func canonical(subjects []string) []string {
 // stream's messages. Any that do not match are skipped on the client side.
 func consumerFilter(filter []string, c *jetstream.StreamConfig) []string {
 	switch {
-	case isFilteredMirror(c): // gaps are expected in a filtered mirror
+	case isFilteredMirror(c): // a filtered mirror has normal gaps; setting a filter keeps them from counting as losses
 		if len(filter) == 0 {
 			return []string{">"}
 		}
@@ -117,8 +117,9 @@ func copiedSubjects(o *jetstream.StreamSource, from []string) (out []string) {
 // sources.
 func HasSources(c *jetstream.StreamConfig) bool { return c.Mirror != nil || len(c.Sources) > 0 }
 
-// isFilteredMirror reports whether the stream mirrors only a part of its origin. Such a mirror has
-// gaps, because it keeps the origin's sequence numbers.
+// isFilteredMirror reports whether the stream is a mirror with a subject filter or subject
+// transforms, so that it may copy only some messages. Its sequence numbers can then have gaps,
+// because a mirror keeps the numbers of its upstream stream.
 func isFilteredMirror(c *jetstream.StreamConfig) bool {
 	return c.Mirror != nil && (c.Mirror.FilterSubject != "" || len(c.Mirror.SubjectTransforms) > 0)
 }
@@ -165,7 +166,8 @@ func destinationPattern(destination string) string {
 	return strings.Join(tokens, ".")
 }
 
-// sameFilter reports whether two filters select the same messages from the stream.
+// sameFilter reports whether two subject filters are known to select the same messages. This is the
+// case if they are equal, or if both match the whole stream.
 func sameFilter(a, b []string, c *jetstream.StreamConfig) bool {
 	return slices.Equal(a, b) || covers(a, c) && covers(b, c)
 }

@@ -17,15 +17,17 @@ import (
 // leader's quorum. Healthy replicas are active at least once per second.
 const quorumSilence = 5 * time.Second
 
-// verifiedStream describes a stream that has been confirmed to match the position.
+// verifiedStream describes a stream that has been confirmed to be the stream that the exporter was
+// reading before.
 type verifiedStream struct {
 	*jetstream.StreamInfo
 	consumerFilter []string // filter to set on the consumer; empty to read the whole stream
-	gone           bool     // whether the message at the position has been deleted
+	gone           bool     // whether the last applied message has been deleted from the stream
 }
 
-// verify checks that the stream matches the position, and returns a *stream.Mismatch if it does
-// not.
+// verify checks that reading can resume at the given position. It returns a *stream.Mismatch if the
+// stream was recreated or ends before the position, or if the subject filter or the last applied
+// message has changed.
 func (s *Source) verify(ctx context.Context, at stream.Position) (*verifiedStream, error) {
 	info, err := s.settledInfo(ctx, at)
 	if err != nil {
@@ -154,7 +156,8 @@ func (s *Source) verifyAnchor(ctx context.Context, info *jetstream.StreamInfo, a
 	return false, nil
 }
 
-// directGetMatches reports whether a direct get returns the message recorded in the position.
+// directGetMatches reports whether the last applied message is unchanged in the stream. It uses the
+// JetStream direct get API, which any replica may answer. It returns false if the request fails.
 func (s *Source) directGetMatches(ctx context.Context, at stream.Position) bool {
 	ctx, cancel := context.WithTimeout(ctx, s.timing.request)
 	defer cancel()
@@ -162,7 +165,9 @@ func (s *Source) directGetMatches(ctx context.Context, at stream.Position) bool 
 	if err != nil {
 		return false
 	}
-	times := m.Header["Nats-Time-Stamp"] // use the last value, which the server added; a republished message has its own as well
+	// Use the last timestamp header, which this server added. A republished message also carries
+	// the header of its first stream.
+	times := m.Header["Nats-Time-Stamp"]
 	if len(times) == 0 {
 		return false
 	}

@@ -16,10 +16,10 @@ import (
 
 const superviseInterval = time.Second
 
-// supervise restarts the server if it rejects messages although the disk could store them. This
-// happens in two cases. After a failed write, for example on a full disk, the server never tries to
-// write again. And its storage limit is derived from the free space at startup, so the limit does
-// not grow when space is freed.
+// supervise restarts the NATS server if it rejects messages although the disk has room for them.
+// This happens in two cases. First, the server stops writing permanently after a failed write, for
+// example on a full disk. Second, its storage limit is computed at startup and does not grow when
+// disk space is freed. A failed restart is retried.
 func (e *Server) supervise(ctx context.Context, c Config) {
 	tick := time.NewTicker(superviseInterval)
 	defer tick.Stop()

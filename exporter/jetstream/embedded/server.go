@@ -86,8 +86,9 @@ func Start(ctx context.Context, c Config) (*Server, error) {
 }
 
 // allowBatches enables atomic batch publishing (allow_atomic) on streams that earlier versions
-// created without it. It skips streams that republish their messages, because a stream that stores
-// the republished messages would drop the batched ones.
+// created without it. It skips mirrors and streams with asynchronous persistence. It also skips
+// streams with a republish setting, because the destination stream would drop messages that were
+// published in a batch.
 func (e *Server) allowBatches(ctx context.Context) error {
 	nc, err := nats.Connect("", nats.InProcessServer(e))
 	if err != nil {

@@ -190,8 +190,8 @@ func TestStreamSurvivesMissingOrStaleChecksum(t *testing.T) {
 	}
 }
 
-// The limit is three quarters of the total space, but at least half of the free space may always be
-// used.
+// The NATS server's storage limit is three quarters of its used space plus the free space. The
+// limit is raised if it would leave the server less than half of the free space.
 func TestStorageLimitFollowsDiskSpace(t *testing.T) {
 	t.Parallel()
 	const gb = 1 << 30

@@ -22,7 +22,8 @@ const (
 	sectorSize = 512
 )
 
-// ErrDead is returned by every call from a process that was killed or lost power.
+// ErrDead is the error for file system calls from a simulated process that was killed or lost
+// power.
 var ErrDead = errors.New("the power is off")
 
 // Op identifies a method of storage.FS or storage.File.
@@ -151,8 +152,8 @@ func (i *inode) writeBack(page, n int) {
 }
 
 // do runs a file operation through the hook. It fails with ErrDead if the simulated process was
-// killed, or if the file was opened before the last restart. Operations without an open file pass a
-// negative generation to skip the second check.
+// killed, or if the file was opened before the last restart. The first argument is the value of
+// d.generation when the file was opened, or -1 if the operation involves no open file.
 func (d *Disk) do(generation int, c *Call, f func() error) error {
 	alive := func() error {
 		d.mu.Lock()

@@ -8,8 +8,9 @@ import (
 	"sync"
 )
 
-// dependOn makes Go's test cache run the test again when the file at path changes. The cache records the files that the test process
-// itself opens or stats, but knows nothing of those that a subprocess reads. A missing file is recorded too, so errors do not matter.
+// dependOn makes Go's test cache rerun the test when the file at path changes. Use it for files
+// that a subprocess reads, because the cache tracks only files that the test process itself opens
+// or stats. The error is ignored because the cache tracks missing files too.
 func dependOn(path string) { _, _ = os.Stat(path) }
 
 // sourcesTemplate makes go list print the inputs of each package in the main module, one path per line. The directory is among them

@@ -34,7 +34,8 @@ lines:
 	return total
 }
 
-// Value scrapes /metrics and evaluates the function [Value] on the response.
+// Value scrapes /metrics and returns the sum of the metric's series whose labels contain all the
+// given substrings. It returns -1 if no series matches.
 func (s *Server) Value(metric string, labels ...string) float64 {
 	_, text := s.Get("/metrics")
 	v := Value(text, metric, labels...)

@@ -123,7 +123,7 @@ func Plain(t testing.TB, address string) string {
 	proxy := httptest.NewServer(&httputil.ReverseProxy{
 		Rewrite:   func(r *httputil.ProxyRequest) { r.SetURL(to); r.Out.Header.Del("X-Prometheus-Scrape-Timeout-Seconds") },
 		Transport: &http.Transport{DisableKeepAlives: true, DisableCompression: true},
-		ErrorLog:  log.New(io.Discard, "", 0), // an exporter that is down is part of some tests
+		ErrorLog:  log.New(io.Discard, "", 0), // some tests stop the exporter on purpose, so do not log proxy errors
 	})
 	t.Cleanup(proxy.Close)
 	return proxy.Listener.Addr().String()

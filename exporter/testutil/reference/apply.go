@@ -80,8 +80,8 @@ func (f *model) activities(channel string) []string {
 	return activityKinds
 }
 
-// count updates the metrics for an event that is not a chat message. c is nil if the chat is not
-// open, and the seenUser is nil if the event marked no user as active.
+// count updates the metrics for an event that is not a chat message. The chat argument is nil if
+// the chat is not open. The *seenUser argument is nil if the event did not mark a user as active.
 func (f *model) count(ev timedEvent, key ChatKey, c *chat, seen *seenUser, p pair) {
 	switch ev.kind {
 	case "chat.ended":
@@ -161,7 +161,7 @@ func (f *model) isLateForItsChat(ev timedEvent, key ChatKey) bool {
 // chatEnd records a chat.ended event that closed a started chat.
 type chatEnd struct {
 	at      time.Time // event time
-	applied time.Time // stream time
+	applied time.Time // stream time when the event was applied
 }
 
 // end handles a chat.ended event by closing the chat.

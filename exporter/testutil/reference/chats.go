@@ -20,14 +20,14 @@ type identity struct{ user, device, browser string }
 type chat struct {
 	key     ChatKey
 	pair    pair
-	session int // unique among all chats ever opened
+	session int // serial number of the chat, which tells apart chats that reuse a chat ID
 
 	first, last time.Time // earliest and latest activity
 	lastClock   time.Time // stream time when the last activity was applied
 	known       identity  // values reported by the chat's events so far
 
 	started          bool // a user action has started the chat
-	recontactChecked bool // the chat has been checked for being a repeat contact
+	recontactChecked bool // whether countRecontact has already been called for this chat
 	proactive        bool // the bot sent a proactive message before the chat started
 	userMessages     int
 
@@ -39,7 +39,7 @@ type chat struct {
 	clickedForHelp bool                // the user's last action was a click on the button for a human agent
 	topic          string              // most recently reported topic, or empty
 
-	asked            bool // a human agent was requested by takeover or ticket
+	asked            bool // whether a handover to a human agent was requested, as a live takeover or as a ticket
 	askedForTakeover bool
 	askedUnknown     bool // a user who is not yet identified asked for a human agent
 	operatorTookPart bool // a human agent took part
@@ -111,7 +111,8 @@ func (f *model) due(c *chat) time.Time {
 	return from.Add(f.timeout(c))
 }
 
-// byDue orders chats by due time, then key.
+// byDue orders chats by the time at which they time out, and breaks ties by bot, channel and chat
+// ID.
 func (f *model) byDue(a, b *chat) int {
 	return cmp.Or(f.due(a).Compare(f.due(b)), a.key.compare(b.key))
 }
@@ -197,8 +198,8 @@ func (f *model) countRecontact(c *chat) {
 	}
 }
 
-// countTopic counts a closed chat that has a topic. A topic only uses up the label's cardinality
-// limit here, when its chat closes, and not when an event first reports it.
+// countTopic counts a closed chat in bot_topic_chats_total, if the chat has a topic. A new topic
+// counts against the cardinality limit only now, and not when an event first reports it.
 func (f *model) countTopic(c *chat, outcome string) {
 	if c.topic == "" {
 		return
@@ -224,7 +225,8 @@ func (c *chat) outcome(reported string) string {
 	return "contained"
 }
 
-// mix summarizes the ratings given while the chat was open. Neutral ratings are ignored.
+// mix returns the "mix" label of bot_chats_feedback_total, such as "only_positive". It summarizes
+// the ratings given while the chat was open, and ignores neutral ratings.
 func (c *chat) mix() string {
 	switch {
 	case c.positive == 0 && c.negative == 0:

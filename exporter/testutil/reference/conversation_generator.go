@@ -108,7 +108,8 @@ func (s *stories) chatFrom(at time.Time) {
 	}
 }
 
-// scene generates a short sequence of related events.
+// scene generates one random step of a conversation, such as a question and its answer, a click or
+// a handover.
 func (s *stories) scene() {
 	switch s.IntN(20) {
 	case 18: // a streamed or edited answer
@@ -133,7 +134,7 @@ func (s *stories) scene() {
 		s.answer(true)
 		s.step(time.Duration(s.IntN(900)) * time.Millisecond)
 		s.answer(false)
-	case 4: // a click and the message that echoes it
+	case 4: // a button click, often followed by a user message that repeats the click
 		s.click()
 		if s.chance(60) {
 			s.step(time.Duration(s.IntN(300)) * time.Millisecond)
@@ -172,8 +173,8 @@ func (s *stories) scene() {
 	}
 }
 
-// agentRun generates an agent's calls between a question and its answer. The run may finish hours
-// later, or after the chat has ended.
+// agentRun generates a user's question, an AI agent's LLM, tool and guardrail calls, and the bot's
+// answer. The agent.finished event may come hours later, even after the chat has timed out.
 func (s *stories) agentRun() {
 	agent := member{"agent", s.pick(`{"id":"a1"}`, `{"id":"a2","name":"Refunds","kind":"workflow"}`)}
 	s.write("text")
@@ -230,9 +231,9 @@ func (s *stories) handover() {
 	}
 }
 
-// reorderLastTwo makes the last two events arrive in the wrong order, by delaying the first of
-// them. The gap between their arrivals is often within a nanosecond of reorderWindow, to test that
-// boundary.
+// reorderLastTwo makes the last two events arrive in the wrong order, by delaying the earlier
+// event. The gap between their arrivals is often within a nanosecond of reorderWindow, the longest
+// gap at which such events are still matched.
 func (s *stories) reorderLastTwo() {
 	first, last := &s.events[len(s.events)-2], &s.events[len(s.events)-1]
 	first.late = max(0, last.at.Sub(first.at)) +
@@ -315,8 +316,8 @@ func (s *stories) submitCSAT() {
 	}
 }
 
-// emit generates one event. It includes the user if the event's kind requires it, and occasionally
-// otherwise.
+// emit generates one event in the current chat. It includes the user ID if the event's kind
+// requires it, and at random otherwise.
 func (s *stories) emit(kind string, more ...member) {
 	m := slices.Clone(s.key)
 	required := kind == "chat.started" || kind == "message.user"

@@ -7,9 +7,10 @@ import (
 	"time"
 )
 
-// QuietStories is like Stories, but with perfect delivery. Every event is stored at its event time,
-// and each chat has a single user. users[i] is the user of messages[i]. Long gaps are filled with
-// empty [Tick] messages, so that they do not look like clock jumps.
+// QuietStories generates the same kind of conversations as Stories, but with perfect delivery.
+// Every event is stored at its event time, and each chat has a single user. users[i] is the user of
+// messages[i]. Long gaps are filled with empty [Tick] messages, so that they do not look like clock
+// jumps.
 func QuietStories(seed int64, lines int) (messages []Message, users []string) {
 	s := newStories(seed)
 	events := s.generate(lines)

@@ -46,7 +46,7 @@ func (s *stories) deliver(events []storyEvent, lines int, ties bool) []byte {
 		}
 		if ties && i > 0 && s.chance(1) {
 			stored = clock.Add(s.oneOf(24*time.Hour, 24*time.Hour+1, 25*time.Hour, 410*24*time.Hour))
-			if s.chance(70) { // mostly keep the original event time, which does not confirm the clock jump
+			if s.chance(70) { // usually only the NATS clock jumps, so the event time contradicts the stored time
 				eventTime = one.event.at
 			} else {
 				eventTime = stored.Add(s.oneOf(0, 5*time.Minute, 5*time.Minute+1, -24*time.Hour, -24*time.Hour-1))

@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// ratedMessage is a remembered message that was rated or can be rated. model.messages is ordered
-// from least to most recently touched.
+// ratedMessage is a remembered message that was rated or can be rated. The list model.messages is
+// ordered by when each message was last sent or rated, oldest first.
 type ratedMessage struct {
 	chat    ChatKey
 	message string
@@ -22,11 +22,11 @@ type ratedMessage struct {
 type csatRating struct {
 	key   ChatKey
 	score int
-	last  time.Time // stream time
+	last  time.Time // stream time when the rating was last submitted
 }
 
-// expireRatings removes message ratings and CSAT ratings exactly one feedback window after they
-// were last touched.
+// expireRatings forgets messages and CSAT ratings that have not been sent or rated for the duration
+// Options.FeedbackWindow.
 func (f *model) expireRatings() {
 	f.messages = slices.DeleteFunc(f.messages, func(m *ratedMessage) bool { return f.hasPassed(m.touched, f.opt.FeedbackWindow) })
 	f.csat = slices.DeleteFunc(f.csat, func(v *csatRating) bool { return f.hasPassed(v.last, f.opt.FeedbackWindow) })
@@ -87,7 +87,7 @@ func (f *model) rate(key ChatKey, c *chat, ev timedEvent, p pair) {
 	} else if before != rating {
 		f.series.add("bot_feedback_changes_total", p.labels(labels{"from": before, "to": rating}), 1)
 	}
-	session := 0 // stays 0 if no started chat is open
+	session := 0 // serial number of the chat that gets the rating; 0 if no started chat is open
 	if c != nil && c.started {
 		session = c.session
 		if m.session != session {

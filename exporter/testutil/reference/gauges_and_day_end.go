@@ -13,7 +13,9 @@ func floorDiv(n, d int64) int64 {
 	return q
 }
 
-// within reports whether hour is in (H-length, H], where H is the current hour of stream time.
+// within reports whether an hour, counted from 1970, is inside a rolling window of the given
+// length. The window ends with the current hour of stream time. For example, a 24 h window covers
+// the current hour and the 23 hours before it.
 func (f *model) within(hour int64, length time.Duration) bool {
 	return hour > hourOf(f.clock)-int64(length/time.Hour)
 }

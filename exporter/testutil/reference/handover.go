@@ -2,8 +2,8 @@ package reference
 
 import "time"
 
-// request counts a handover request. The seenUser is nil if the requesting user is unknown, and c
-// is nil if the chat has already ended.
+// request counts a user's request for a human agent. The chat argument is nil if the chat has
+// already ended. The *seenUser argument is nil if the user is unknown.
 func (f *model) request(c *chat, ev timedEvent, seen *seenUser, p pair) {
 	via := ev.Via.String()
 	f.series.add("bot_handover_requests_total", p.labels(labels{"cause": c.cause(ev), "via": via}), 1)
@@ -18,7 +18,7 @@ func (f *model) request(c *chat, ev timedEvent, seen *seenUser, p pair) {
 		f.series.add("bot_handover_chats_total", p.labels(labels{"via": via}), 1)
 	}
 	if seen == nil {
-		c.askedUnknown = true // attributed to the next user who is seen in the chat
+		c.askedUnknown = true // the request is attributed later, once an event identifies the chat's user
 	}
 	if via == "takeover" {
 		f.requestTakeover(c, ev)
@@ -85,8 +85,8 @@ func (f *model) takeOver(c *chat, from, to time.Time) {
 	c.operatorPresent = true
 }
 
-// replied records the first response time once per chat. It is measured from the first takeover
-// request to the first message from a human agent that follows or accepts that request.
+// replied records how long the user waited for the first message from a human agent, once per chat.
+// The wait starts at the chat's first takeover request.
 func (f *model) replied(c *chat, at time.Time) {
 	if !c.operatorReplied {
 		c.operatorReplied = true

@@ -17,15 +17,15 @@ type message struct {
 type answer struct {
 	*message
 	at      time.Time // event time
-	applied time.Time // stream time
+	applied time.Time // stream time when the message was applied
 	used    bool      // whether it answered a user message
 }
 
 // acceptance is a handover.accepted event or a message from a human agent.
 type acceptance struct {
 	at      time.Time // event time
-	applied time.Time // stream time
-	used    bool      // whether it accepted a request
+	applied time.Time // stream time when the event was applied
+	used    bool      // whether it has been matched to a takeover request
 	message bool
 }
 
@@ -89,7 +89,7 @@ func (f *model) applyFirstPart(ev timedEvent, c *chat, m *message, seen *seenUse
 	case c == nil: // the chat has already ended
 	case sender == "user":
 		f.userWrote(c, ev)
-		if ev.Input.String() != "button" { // a button message only echoes a click, so it is not a separate action
+		if ev.Input.String() != "button" { // pressing a button also sends a message, which must not erase the click
 			c.clickedForHelp = false
 		}
 	case sender == "operator":

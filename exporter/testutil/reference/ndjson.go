@@ -17,9 +17,8 @@ type Message struct {
 	Header  map[string][]string
 	Payload []byte
 
-	// Change, if positive, turns this entry into a change of settings instead of a message. The
-	// value 1 selects the first of the optional Options arguments of [ComputeMessages], 2 the
-	// second, and so on.
+	// Change, if positive, makes this entry switch to other settings instead of being a message. It
+	// is a 1-based index into the alternative Options that are passed to [ComputeMessages].
 	Change int
 }
 

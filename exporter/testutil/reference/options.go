@@ -21,7 +21,7 @@ type Options struct {
 
 	IdleTimeout     time.Duration // for channels that have no timeout of their own in deploy/definitions.md
 	OperatorTimeout time.Duration // minimum idle timeout after a takeover request
-	UserSessions    []string      // channels on which only user actions keep a chat open; nil selects the messengers
+	UserSessions    []string      // channels on which only user actions keep a chat open; nil means WhatsApp, SMS and so on
 	RecontactWindow time.Duration // period in which a new chat counts as a repeat contact, in whole minutes
 	MaxChats        int           // maximum open chats
 

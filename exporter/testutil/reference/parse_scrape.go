@@ -9,10 +9,9 @@ import (
 
 var labelPattern = regexp.MustCompile(`\w+="(?:[^"\\]|\\.)*"`)
 
-// ParseScrape parses a scrape response in the Prometheus text format, so that it can be compared
-// with the expected series from [Compute], which are the second argument. It omits series whose
-// value is 0. It also omits metrics that are not among the expected series, because the reference
-// does not implement them.
+// ParseScrape parses a response in the Prometheus text format for comparison with the second
+// argument, the result of [Compute]. It omits series whose value is 0. It also omits metrics whose
+// names do not occur in that result, because the reference does not implement every metric.
 func ParseScrape(text string, wanted map[string]float64) map[string]float64 {
 	implemented, all := map[string]bool{}, map[string]float64{}
 	for id := range wanted {

@@ -253,8 +253,8 @@ func (g *generator) envelope(i int, kind string) members {
 	return m
 }
 
-// number returns the prefix followed by a random number. The two integer arguments are the
-// exclusive upper bounds for Stream and for HighCardinalityStream.
+// number returns the prefix followed by a random number, such as "shop1". The number is below the
+// first bound normally, and below the second bound when generating a HighCardinalityStream.
 func (g *generator) number(prefix string, few, many int) string {
 	if g.wide {
 		return fmt.Sprint(prefix, g.IntN(many))

@@ -13,9 +13,9 @@ func (f *model) reconfigure(opt Options) {
 	}
 }
 
-// moveToPair moves a user and the user's message count for the day to the bot and channel labels in
-// p. This is needed if the user was counted under "__other__" until a limit was raised. u is nil if
-// the user is unknown.
+// moveToPair relabels a user, and the user's message count for the day, with the (bot, channel)
+// pair p. This is needed if the user was counted under "__other__" until a cardinality limit was
+// raised. u is nil if the user has no record yet.
 func (f *model) moveToPair(id userKey, u *user, p pair) {
 	if u != nil {
 		u.series.pair = p
@@ -36,5 +36,5 @@ func (f *model) moveToPair(id userKey, u *user, p pair) {
 // labels it was opened with.
 func (f *model) currentPair(c *chat) pair { return f.pairOf(c.key.Bot, c.key.Channel) }
 
-// latest returns the last limit elements of list.
+// latest truncates a list to the given maximum length by dropping elements from the front.
 func latest[T any](list []T, limit int) []T { return list[max(0, len(list)-limit):] }

@@ -23,7 +23,7 @@ type model struct {
 	opt     Options
 	clock   time.Time // stream time
 	started bool      // false until the first message has set the stream time
-	doubted bool      // whether the previous message was an unconfirmed time jump
+	doubted bool      // whether the previous message's stored time was distrusted as too far ahead; see moveClock
 
 	remembered []rememberedID
 	chats      []*chat             // open chats, in the order in which they opened
@@ -33,7 +33,7 @@ type model struct {
 	csat       []*csatRating
 	persons    map[personKey]*person
 	users      map[userKey]*user
-	days       map[dayKey]int // message counts for days that have not ended
+	days       map[dayKey]int // number of messages per user and day, for days that have not ended
 	limits     limits
 	series     series
 }
@@ -43,7 +43,7 @@ type eventID struct{ source, id string }
 
 type rememberedID struct {
 	eventID
-	at time.Time // stream time
+	at time.Time // stream time when the ID was first seen
 }
 
 // Compute returns the series that result from NDJSON with one structured CloudEvent per line, read

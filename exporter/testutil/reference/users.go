@@ -8,7 +8,7 @@ type personKey struct{ bot, channel, user string }
 // person holds a person's most recently reported device and browser, and the person's last chat.
 type person struct {
 	device, browser string
-	last            int64       // hour in which the person was last seen or first reported
+	last            int64       // hour of the person's last activity, or of the record's creation if there was none
 	lastChat        *closedChat // most recently closed chat that had started; nil if there is none
 }
 
@@ -19,8 +19,8 @@ type userKey struct {
 	device, browser string
 }
 
-// user is the state of one person on one device and browser. Hours and minutes count from 1970. The
-// constant named never marks something that has not happened yet.
+// user is the state of one person on one device and browser. Times are whole hours or minutes since
+// 1970. A field holds the constant "never" if its event has not happened yet.
 type user struct {
 	series              activeSeries
 	firstHour, lastHour int64
@@ -95,8 +95,9 @@ func (f *model) identify(ev timedEvent, c *chat) identity {
 		now := before
 		remember(&now.device, named.device)
 		remember(&now.browser, named.browser)
-		// Decision: Reporting a device or browser does not count as being seen. A person who was
-		// never seen is retained as if they had been seen at the time of the first report.
+		// Decision: Reporting a device or browser is not user activity, so it does not extend the
+		// retention period. For a person without any activity, the period starts at the first
+		// report.
 		if now.last == never {
 			now.last = hourOf(f.seenAt(ev))
 		}
@@ -210,8 +211,8 @@ func (f *model) see(ev timedEvent, c *chat, id identity, p pair) *seenUser {
 			lastAsked: never}
 		f.users[uid] = u
 		f.series.add("bot_users_new_total", p.labels(labels{"device": device, "browser": browser}), 1)
-		// Decision: Overflow is only counted for this counter, and not for the bot_users_active
-		// gauge.
+		// Decision: Label overflow is recorded only for bot_users_new_total, and not for the
+		// bot_users_active gauge.
 		if deviceOver {
 			f.overflow("bot_users_new_total", "device")
 		}

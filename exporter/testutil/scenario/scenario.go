@@ -27,9 +27,10 @@ type Event struct {
 // Start is midnight on the first day of every scenario, a Monday.
 var Start = time.Date(2026, 3, 2, 0, 0, 0, 0, time.UTC)
 
-// Read parses a scenario. A time earlier than the previous line's falls on the next day. The form
-// 09:00:05/08:59:00 gives the stored time and then the event time. A bot written as shop/v2 is the
-// bot shop with the source /shop/v2. A line with only a time advances stream time without an event.
+// Read parses a scenario into events. If a line's time is earlier than the previous line's, it
+// falls on the next day. A time written as 09:00:05/08:59:00 gives the stored time and then the
+// event time. A bot written as shop/v2 is the bot "shop" with the CloudEvents source /shop/v2. A
+// line with only a time advances stream time without an event.
 func Read(t testing.TB, text string) (list []Event) {
 	t.Helper()
 	decoder, day, last := event.NewDecoder(event.Config{}), Start, Start

@@ -60,9 +60,9 @@ func formatInputs(inputs []any) string {
 	return strings.Join(texts, ", ")
 }
 
-// Long builds long, repetitive parser inputs of about the given size in bytes. Each form is a
-// prefix, a part to repeat and a suffix, and gives one input. These inputs expose quadratic
-// parsers, which need minutes for half a megabyte, while linear parsers finish almost instantly.
+// Long builds long, repetitive inputs that expose parsers with quadratic running time. Such a
+// parser needs minutes for half a megabyte, while a linear parser finishes almost instantly. Each
+// triple of prefix, repeated part and suffix gives one input of about the given size in bytes.
 func Long(size int, forms ...[3]string) []string {
 	all := make([]string, len(forms))
 	for i, f := range forms {
