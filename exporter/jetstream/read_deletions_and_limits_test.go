@@ -182,7 +182,7 @@ func TestMessagesOfAnySizeAreDelivered(t *testing.T) {
 		// Give every message the same total size. The server counts the subject and the reply
 		// subject as well as the body.
 		for seq := 1; seq <= n; seq++ {
-			reply := fmt.Sprintf("$JS.ACK.EV.%s%s.1.%d.%d.%d.%d", consumerPrefix, rand.Text(), seq, seq, time.Now().UnixNano(), n-seq)
+			reply := fmt.Sprintf("$JS.ACK.EV.%s%s.1.%d.%d.%d.%d", consumerPrefix, rand.Text()[:10], seq, seq, time.Now().UnixNano(), n-seq)
 			_, err := js.PublishAsync(subject, make([]byte, size-len(subject)-len(reply)), jetstream.WithStallWait(testTimeout))
 			require.NoError(t, err)
 		}
