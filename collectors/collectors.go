@@ -18,7 +18,7 @@ import (
 // Module is a group of related metrics and KPIs. It is not safe for concurrent use, so the owner of
 // the Set must serialize all calls.
 type Module struct {
-	Name      string // names the module's source file, checkpoint section and dashboard
+	Name      string // names the module's source file, its checkpoint section and usually its dashboard (see DashboardOf)
 	Title     string // heading in reports and dashboards
 	Dashboard string // UID of the Grafana dashboard that shows the module
 	Defs      []*metric.Def

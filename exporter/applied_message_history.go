@@ -25,7 +25,7 @@ const (
 type history struct {
 	count     uint64
 	first     stream.Applied
-	lastEvent stream.Applied                   // the last message with a payload, which excludes ticks
+	lastEvent stream.Applied                   // the last message that was not a tick (an empty message that only advances stream time)
 	recent    [historyRecent]stream.Applied    // the newest messages, in a ring buffer indexed by Applied.Count
 	older     [historyLevels][2]stream.Applied // the two newest samples of each level (see historyLevels), oldest first
 }

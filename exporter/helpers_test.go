@@ -178,8 +178,8 @@ func (r *runningEngine) value(d *metric.Def, labels ...string) float64 {
 	return sum(families, d, labels...)
 }
 
-// servesKPIs reports whether a scrape contains KPIs. It also checks that the exporter's own metrics
-// are present either way.
+// servesKPIs reports whether a scrape contains KPIs. It also checks that AppliedSequence is always
+// present, and that FirstEvent is present only together with the KPIs.
 func (r *runningEngine) servesKPIs() bool {
 	r.t.Helper()
 	families, found := r.metrics(), false

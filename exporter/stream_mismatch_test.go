@@ -135,8 +135,8 @@ func TestLostTailIgnoresRebaseAndResetPolicies(t *testing.T) {
 	}
 }
 
-// Before the first message is counted, the engine follows a recreated stream under every policy. It
-// also accepts a subject filter that was corrected after the first start.
+// Until it has counted a message, the engine switches to a recreated stream regardless of the
+// mismatch policy. It also accepts a subject filter that was corrected after the first start.
 func TestEmptyStateFollowsAnyStream(t *testing.T) {
 	t.Parallel()
 	for _, p := range []config.Policy{config.Halt, config.Resume, config.Rebase, config.Reset} {

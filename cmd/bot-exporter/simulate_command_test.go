@@ -28,7 +28,8 @@ func TestSimulatePublishesOnlyToTheSelectedStream(t *testing.T) {
 	info, err := js.StreamInfo("CHATS", &nats.StreamInfoRequest{SubjectsFilter: "chat.*.*"})
 	require.NoError(t, err)
 	require.EqualValues(t, 20, info.State.Msgs)
-	for subject := range info.State.Subjects { // The set of subjects depends on the time of day.
+	// Which subjects occur depends on the time of day, so check only their pattern.
+	for subject := range info.State.Subjects {
 		require.Regexp(t, `^chat\.(shop|bank)\.(web|whatsapp|voice)$`, subject)
 	}
 

@@ -192,7 +192,9 @@ func (Removed) validate() error { return nil }
 
 // UnmarshalYAML accepts any value.
 func (r *Removed) UnmarshalYAML(decode func(any) error) error {
-	r.Value = nil // decode into a new value, because an override shares the old one with the general settings
+	// A per-bot override shares Value with the general settings. Clear it first, so that decoding
+	// does not change those settings too.
+	r.Value = nil
 	return decode(&r.Value)
 }
 

@@ -36,7 +36,7 @@ type platform struct {
 	name         string
 	env          []string
 	path         string
-	replaceInput bool // the bridge's input is not an HTTP server
+	replaceInput bool // replace the bridge's Kafka input with an HTTP server, so that the test can post to it
 	// sign adds the platform's authentication to a request and returns the URL to call.
 	sign func(header http.Header, url string, body []byte) string
 }

@@ -125,8 +125,8 @@ func TestNATSPermissionsForChats(t *testing.T) {
 	assert.ElementsMatch(t, append(reads, "bot.events_spans.>", "$JS.API.STREAM.CREATE.BOT_EVENTS_SPANS"), chatPermissions(t))
 }
 
-// stream.json must match the stream that --nats.create-stream creates. With three replicas, it must
-// cause no warnings.
+// stream.json must match the stream that --nats.create-stream creates. With three replicas,
+// jetstream.Advise must report no problems with it.
 func TestShippedStreamMatchesCreatedStream(t *testing.T) {
 	var shipped natsjs.StreamConfig
 	require.NoError(t, json.Unmarshal([]byte(read(t, filepath.Join(deploy, "nats/stream.json"))), &shipped))

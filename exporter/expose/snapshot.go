@@ -12,7 +12,7 @@ import (
 type Snapshot struct {
 	Copy uint64 // serial number among the snapshots of its Layout
 
-	labelValues, escaped []string // label values, indexed by ID
+	labelValues, escaped []string // label values by ID: as they are, and escaped for the text formats
 	families             []familyValues
 	scratch              metric.HistogramValue
 }

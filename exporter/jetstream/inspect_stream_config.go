@@ -19,7 +19,7 @@ import (
 // Report is the result of inspecting a stream's configuration and health.
 type Report struct {
 	Advice         []stream.Advice
-	OriginLag      uint64        // for a mirror or a stream with sources, the most messages that it lags behind any upstream stream
+	OriginLag      uint64        // largest lag behind an upstream stream, in messages; only for mirrors and streams with sources
 	ClockOffset    time.Duration // how far the clock of the stream's leader is ahead of the local clock
 	HasClockOffset bool          // whether ClockOffset is known
 	Edits          []Edit        // configuration changes since the previous inspection

@@ -191,9 +191,9 @@ func (s *scanner) next() (Message, error) {
 	return m, err
 }
 
-// wholeLine reads a value that extends to the end of its line, as in NDJSON, without copying it.
-// For any other value, it consumes nothing and returns false. The caller must have read the opening
-// brace.
+// wholeLine reads a JSON object that ends at the end of the current line, as in NDJSON, without
+// copying it. Call it right after reading the opening brace. If it returns false, the read position
+// is unchanged.
 func (s *scanner) wholeLine() (m Message, ok bool) {
 	_ = s.in.UnreadByte()
 	line := s.peekLine()
