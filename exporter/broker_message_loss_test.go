@@ -1,6 +1,7 @@
 package exporter
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"math/rand/v2"
@@ -231,7 +232,8 @@ func TestRepeatedReconnectsAreFastAndLeakNothing(t *testing.T) {
 		r.waitLive(0)
 		opens := func() int { b.mu.Lock(); defer b.mu.Unlock(); return b.opened }
 		synctest.Wait()
-		before := runtime.NumGoroutine()
+		before := bubbleGoroutines()
+		require.Positive(t, before)
 		for i := range 1000 {
 			b.change(func(b *fakeBroker) { b.nextErr = errors.New("no") })
 			time.Sleep(100 * time.Millisecond)
@@ -251,8 +253,15 @@ func TestRepeatedReconnectsAreFastAndLeakNothing(t *testing.T) {
 			r.waitLive(uint64(i + 1))
 		}
 		synctest.Wait()
-		require.LessOrEqual(t, runtime.NumGoroutine(), before)
+		require.LessOrEqual(t, bubbleGoroutines(), before)
 	})
+}
+
+// bubbleGoroutines returns the number of goroutines in synctest bubbles. Unlike runtime.NumGoroutine,
+// it is exact and ignores the goroutines of the runtime and of other tests.
+func bubbleGoroutines() int {
+	stacks := make([]byte, 8<<20)
+	return bytes.Count(stacks[:runtime.Stack(stacks, true)], []byte(", synctest bubble "))
 }
 
 func TestSlowConsumerIsNotRestarted(t *testing.T) {
