@@ -6,6 +6,7 @@ import (
 	"os"
 	"strconv"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
 	"testing/synctest"
@@ -60,21 +61,46 @@ func TestNotifySystemdSendsStatusAndWatchdogPings(t *testing.T) {
 			f := fakeEngine{status: exporter.Status{Phase: exporter.PhaseConnecting, Reason: "no\nserver"}}
 			ctx, cancel := context.WithCancel(t.Context())
 			open := make(chan struct{})
-			go notifySystemd(ctx, open, &f, slog.New(slog.DiscardHandler))
+			engine := &lockedEngine{engine: &f}
+			go notifySystemd(ctx, open, engine, slog.New(slog.DiscardHandler))
 			require.Equal(t, "STATUS=starting STATUS=connecting: no; server WATCHDOG=1", receivedAfter(time.Millisecond))
 			for range 100 {
 				require.Contains(t, receivedAfter(min(watchdog/2, notifyInterval)), "WATCHDOG=1")
 			}
 			close(open)
 			require.Contains(t, receivedAfter(0), "READY=1")
-			f.status = exporter.Status{Phase: exporter.PhaseCatchingUp, Remaining: 7}
+			engine.change(func() { f.status = exporter.Status{Phase: exporter.PhaseCatchingUp, Remaining: 7} })
 			require.Contains(t, receivedAfter(notifyInterval), "STATUS=catching up: 7 messages left")
-			f.status, f.unhealthy = exporter.Status{Phase: exporter.PhaseLive, Position: stream.Position{Stream: "EV"}}, true
+			engine.change(func() {
+				f.status, f.unhealthy = exporter.Status{Phase: exporter.PhaseLive, Position: stream.Position{Stream: "EV"}}, true
+			})
 			require.Equal(t, "STATUS=following stream EV", receivedAfter(notifyInterval), "an unhealthy engine must not ping the watchdog")
-			f.unhealthy = false
+			engine.change(func() { f.unhealthy = false })
 			require.Contains(t, receivedAfter(notifyInterval), "WATCHDOG=1")
 			cancel()
 			require.Equal(t, "STOPPING=1 STATUS=stopping", receivedAfter(0))
 		})
 	}
+}
+
+// lockedEngine lets a test change a fakeEngine while another goroutine reads it.
+type lockedEngine struct {
+	mu     sync.Mutex
+	engine *fakeEngine
+}
+
+func (e *lockedEngine) change(f func()) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	f()
+}
+
+func (e *lockedEngine) Status() (s exporter.Status) {
+	e.change(func() { s = e.engine.Status() })
+	return s
+}
+
+func (e *lockedEngine) Healthy() (ok bool) {
+	e.change(func() { ok = e.engine.Healthy() })
+	return ok
 }
