@@ -76,7 +76,7 @@ func (d *diagnostics) observe(steps []*traces.Step, turns []traces.Turn) {
 	}
 	for _, t := range turns {
 		if state := d.services[t.Service]; state != nil {
-			state.hasConversation, state.hasUsers = true, state.hasUsers || t.HasUser
+			state.hasConversation, state.hasUsers = true, state.hasUsers || t.User != ""
 		}
 	}
 	for scope, count := range ignored {

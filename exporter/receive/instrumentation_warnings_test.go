@@ -53,7 +53,7 @@ func TestOneTurnWithUserSatisfiesDiagnostics(t *testing.T) {
 	known := &serviceState{}
 	n := diagnostics{services: map[string]*serviceState{"shop": known}, now: time.Now}
 	for _, user := range []bool{false, true, false} {
-		n.observe(nil, []traces.Turn{{Service: "shop", HasUser: user}, {Service: "other"}})
+		n.observe(nil, []traces.Turn{{Service: "shop", User: map[bool]string{true: "u"}[user]}, {Service: "other"}})
 		require.True(t, known.hasConversation)
 	}
 	require.True(t, known.hasUsers)

@@ -21,6 +21,7 @@ type attribute struct {
 	kind    valueKind
 
 	sharedName bool // the name is a string from keptAttributes and needs no memory of its own
+	isList     bool // the value is the first element of an array; such an attribute is never kept
 }
 
 type valueKind uint8
@@ -40,7 +41,7 @@ type attributes []attribute
 func (attrs *attributes) add(name string, value any) {
 	a := attribute{name: name}
 	if known := keptAttributes[name]; known != nil {
-		a.fields = known.fields
+		a.name, a.fields, a.sharedName = known.name, known.fields, true
 	}
 	switch v := value.(type) {
 	case string:
@@ -68,27 +69,13 @@ func (attrs *attributes) keep(a attribute) {
 // unpacker extracts plain attributes from the structured text of another attribute.
 type unpacker = func(text string, found *attributes)
 
-// addRaw appends an attribute as it was sent. If its value packs several fields, such as token
-// counts in JSON, addRaw appends the extracted fields instead (see convention.unpack).
-func (attrs *attributes) addRaw(a attribute, unpack unpacker) {
-	if unpack != nil && a.kind == isText {
-		unpack(a.text, attrs)
-		return
-	}
-	attrs.keep(a)
-}
-
-// setName names a decoded attribute if this package uses it or if anyName is true, and reports
-// whether it did. It also returns the attribute's unpacker, which may be nil.
-func (a *attribute) setName(name []byte, anyName bool) (unpack unpacker, wanted bool) {
+// setName names an attribute of a stored span.
+func (a *attribute) setName(name []byte, cache *stringCache) {
 	if known := keptAttributes[string(name)]; known != nil {
 		a.name, a.fields, a.sharedName = known.name, known.fields, true
-		return known.unpack, true
+		return
 	}
-	if wanted = anyName || isEvaluationAttribute(name); wanted {
-		a.name, a.fields, a.sharedName = strings.ToValidUTF8(string(name), "\uFFFD"), 0, false
-	}
-	return nil, wanted
+	a.name = cache.get(name)
 }
 
 // namesOf returns the attribute names of a field in order of precedence, or nil if none of them is
@@ -111,10 +98,12 @@ func (attrs attributes) get(name string) *attribute {
 	return nil
 }
 
-// text returns an attribute as a string. It formats numbers, because user and session IDs are often
+// text returns an attribute as a string, or "" if it is missing.
+func (attrs attributes) text(name string) string { return attrs.get(name).String() }
+
+// String returns the value as a string. It formats numbers, because user and session IDs are often
 // numeric.
-func (attrs attributes) text(name string) string {
-	a := attrs.get(name)
+func (a *attribute) String() string {
 	switch {
 	case a == nil:
 	case a.kind == isText:

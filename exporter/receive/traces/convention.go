@@ -96,6 +96,7 @@ const (
 	responseID // ID of the LLM response
 	user
 	language // the user's language
+	version  // the bot's version
 	numFields
 )
 
@@ -106,6 +107,9 @@ const _ fieldSet = 1 << (numFields - 1) // fails to compile if there are too man
 
 // attributeNames lists the attribute names of all conventions for each field.
 var attributeNames = func() (all [numFields][]string) {
+	for f, list := range botAttributes {
+		all[f] = append(all[f], list...)
+	}
 	for _, c := range conventions {
 		for f, list := range c.names {
 			all[f] = append(all[f], list...)

@@ -13,23 +13,42 @@ import (
 // records are converted to spans.
 type Reader func(in io.Reader, isJSON bool, each func(*Span) error) error
 
-// Spans is the [Reader] for trace requests.
+// Decoder decodes OTLP requests. The zero value reads only the built-in attribute names.
+type Decoder struct {
+	// AlwaysReadMessages makes the decoder summarize the messages of all LLM calls. By default, it
+	// saves that work for services that have not set bot.chats=true.
+	AlwaysReadMessages bool
+
+	custom map[string][]customSource
+}
+
+// NewDecoder returns a Decoder that also reads a user's own attribute names.
+func NewDecoder(names AttributeNames) *Decoder { return &Decoder{custom: customSources(names)} }
+
+var defaultDecoder = &Decoder{AlwaysReadMessages: true}
+
+// Spans is the [Reader] for trace requests with only the built-in attribute names.
 func Spans(in io.Reader, isJSON bool, each func(*Span) error) error {
+	return defaultDecoder.Spans(in, isJSON, each)
+}
+
+// Spans is the [Reader] for trace requests.
+func (d *Decoder) Spans(in io.Reader, isJSON bool, each func(*Span) error) error {
 	if !isJSON {
-		return notOTLP(spansInProtobuf(in, false, each))
+		return notOTLP(d.spansInProtobuf(in, false, each))
 	}
 	keys := listKeys{"resourceSpans", "scopeSpans", "spans"}
-	return notOTLP(eachInJSON(in, keys, func(v jsontext.Value, scope string, from *Resource) error {
+	return notOTLP(d.eachInJSON(in, keys, func(v jsontext.Value, scope string, from *Resource) error {
 		var s trace.Span
 		if err := unmarshal(v, &s); err != nil {
 			return err
 		}
-		return each(spanOf(&s, scope, from, hexOfJSON))
+		return each(d.spanOf(&s, scope, from, hexOfJSON))
 	}))
 }
 
-func spansInProtobuf(in io.Reader, packed bool, each func(*Span) error) error {
-	return eachInProtobuf(in, packed, func(w *protoReader, scope string, from *Resource) error {
+func (d *Decoder) spansInProtobuf(in io.Reader, packed bool, each func(*Span) error) error {
+	return d.eachInProtobuf(in, packed, func(w *protoReader, scope string, from *Resource) error {
 		s := w.span(scope, from)
 		if w.err != nil {
 			return nil
@@ -52,7 +71,7 @@ func malformed(format string, args ...any) error {
 }
 
 // maxText is the length in bytes to which strings are truncated during decoding. Longer strings are
-// prompts or responses, which this package does not use.
+// prompts or responses, which this package can do without.
 const maxText = 64 << 10
 
 var errWrongSignal = malformed("request body does not match the endpoint: send traces to /v1/traces, logs to /v1/logs and CloudEvents " +

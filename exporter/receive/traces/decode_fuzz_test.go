@@ -33,13 +33,13 @@ func FuzzOTLP(f *testing.F) {
 		}
 		var want []*Span
 		for _, r := range data.ResourceSpans {
-			from := newResource(attributesOf(r.GetResource().GetAttributes(), ""))
+			from := newResource(defaultDecoder.attributesOf(r.GetResource().GetAttributes(), ""))
 			for _, scope := range r.ScopeSpans {
 				for _, one := range scope.Spans {
 					if isMetricName(one.TraceId) {
 						return // the streaming decoder rejects this as a metric
 					}
-					want = append(want, spanOf(one, scope.GetScope().GetName(), from, hex.AppendEncode))
+					want = append(want, defaultDecoder.spanOf(one, scope.GetScope().GetName(), from, hex.AppendEncode))
 				}
 			}
 		}

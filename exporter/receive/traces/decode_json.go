@@ -24,7 +24,7 @@ type listKeys [3]string
 
 // eachInJSON passes every span or log record of an OTLP/JSON request to the callback. It holds only
 // one record in memory at a time.
-func eachInJSON(in io.Reader, names listKeys, each func(record jsontext.Value, scope string, from *Resource) error) error {
+func (decoder *Decoder) eachInJSON(in io.Reader, names listKeys, each func(record jsontext.Value, scope string, from *Resource) error) error {
 	texts := &stringTruncator{in: in}
 	d := jsontext.NewDecoder(texts, jsontext.AllowInvalidUTF8(true), jsontext.AllowDuplicateNames(true))
 	value := func() (jsontext.Value, error) {
@@ -93,7 +93,7 @@ func eachInJSON(in io.Reader, names listKeys, each func(record jsontext.Value, s
 		case level == 1 && name == "resource":
 			attrs := &resource.Resource{}
 			err = part(attrs)
-			from.set(attributesOf(attrs.Attributes, ""))
+			from.set(decoder.attributesOf(attrs.Attributes, ""))
 		case level == 2 && name == "scope":
 			attrs := &common.InstrumentationScope{}
 			err = part(attrs)
@@ -138,13 +138,14 @@ func unmarshal(v jsontext.Value, m proto.Message) error {
 }
 
 // spanOf converts a span that protojson has decoded.
-func spanOf(s *trace.Span, scope string, from *Resource, encode func(dst, id []byte) []byte) *Span {
+func (d *Decoder) spanOf(s *trace.Span, scope string, from *Resource, encode func(dst, id []byte) []byte) *Span {
 	in := from.newSpan(scope)
 	in.id, in.parent, in.name = idOf(s.TraceId, s.SpanId, encode), idOf(s.TraceId, s.ParentSpanId, encode), s.Name
 	in.spanKind, in.remote, in.start, in.end = s.Kind, s.Flags&isRemote != 0, s.StartTimeUnixNano, s.EndTimeUnixNano
-	in.status, in.attrs = s.Status.GetCode(), attributesOf(s.Attributes, scope)
+	selector := d.forSpan(in, nil)
+	in.status, in.attrs = s.Status.GetCode(), selector.selectFrom(s.Attributes)
 	for _, e := range s.Events {
-		in.addEvent(spanEvent{e.Name, e.TimeUnixNano, attributesOf(e.Attributes, scope)})
+		in.addEvent(spanEvent{e.Name, e.TimeUnixNano, d.attributesOf(e.Attributes, scope)})
 	}
 	for _, l := range s.Links {
 		in.addLink(idOf(l.TraceId, l.SpanId, encode))
@@ -152,14 +153,20 @@ func spanOf(s *trace.Span, scope string, from *Resource, encode func(dst, id []b
 	return in
 }
 
-func attributesOf(list []*common.KeyValue, scope string) (attrs attributes) {
+// attributesOf selects the attributes of a resource, span event or log record.
+func (d *Decoder) attributesOf(list []*common.KeyValue, scope string) attributes {
+	selector := attributeSelector{Decoder: d, anyName: scope == logfireFeedback}
+	return selector.selectFrom(list)
+}
+
+func (sel *attributeSelector) selectFrom(list []*common.KeyValue) attributes {
 	for _, from := range list {
 		var a attribute
-		unpack, wanted := a.setName([]byte(from.Key), scope == logfireFeedback)
-		if !wanted {
+		use := sel.selectName(&a, []byte(from.Key))
+		if !use.needsValue() {
 			continue
 		}
-		switch v := from.GetValue().GetValue().(type) { // arrays and byte strings are not used
+		switch v := from.GetValue().GetValue().(type) { // maps and byte strings are not used
 		case *common.AnyValue_StringValue:
 			a.text, a.kind = strings.ToValidUTF8(v.StringValue, "\uFFFD"), isText
 		case *common.AnyValue_IntValue:
@@ -170,10 +177,14 @@ func attributesOf(list []*common.KeyValue, scope string) (attrs attributes) {
 			if a.kind = isBool; v.BoolValue {
 				a.integer = 1
 			}
+		case *common.AnyValue_ArrayValue:
+			if values := v.ArrayValue.GetValues(); len(values) > 0 {
+				a.text, a.kind, a.isList = strings.ToValidUTF8(values[0].GetStringValue(), "\uFFFD"), isText, true
+			}
 		}
-		attrs.addRaw(a, unpack)
+		sel.add(a, use)
 	}
-	return attrs
+	return sel.finish()
 }
 
 // hexOfJSON appends the hex form of an ID that protojson has decoded. OTLP's JSON encodes IDs in

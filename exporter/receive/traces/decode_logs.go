@@ -15,9 +15,14 @@ import (
 // evaluations.
 const evaluationEvent = "gen_ai.evaluation.result"
 
+// Evaluations is the [Reader] for log requests with only the built-in attribute names.
+func Evaluations(in io.Reader, isJSON bool, each func(*Span) error) error {
+	return defaultDecoder.Evaluations(in, isJSON, each)
+}
+
 // Evaluations is the [Reader] for log requests. It converts each evaluation record into a span that
 // has no start time and is a child of the evaluated span. It skips all other records.
-func Evaluations(in io.Reader, isJSON bool, each func(*Span) error) error {
+func (d *Decoder) Evaluations(in io.Reader, isJSON bool, each func(*Span) error) error {
 	pass := func(r *logs.LogRecord, attrs attributes, scope string, from *Resource, encode func(dst, id []byte) []byte) error {
 		if cmp.Or(r.EventName, attrs.text("event.name")) != evaluationEvent {
 			return nil
@@ -31,9 +36,8 @@ func Evaluations(in io.Reader, isJSON bool, each func(*Span) error) error {
 		return each(s)
 	}
 	if !isJSON {
-		return notOTLP(eachInProtobuf(in, false, func(w *protoReader, scope string, from *Resource) error {
-			var attrs attributes
-			r := w.logRecord(&attrs)
+		return notOTLP(d.eachInProtobuf(in, false, func(w *protoReader, scope string, from *Resource) error {
+			r, attrs := w.logRecord()
 			if w.err != nil {
 				return nil
 			}
@@ -41,12 +45,12 @@ func Evaluations(in io.Reader, isJSON bool, each func(*Span) error) error {
 		}))
 	}
 	keys := listKeys{"resourceLogs", "scopeLogs", "logRecords"}
-	return notOTLP(eachInJSON(in, keys, func(v jsontext.Value, scope string, from *Resource) error {
+	return notOTLP(d.eachInJSON(in, keys, func(v jsontext.Value, scope string, from *Resource) error {
 		var r logs.LogRecord
 		if err := unmarshal(v, &r); err != nil {
 			return err
 		}
-		return pass(&r, attributesOf(r.Attributes, scope), scope, from, hexOfJSON)
+		return pass(&r, d.attributesOf(r.Attributes, scope), scope, from, hexOfJSON)
 	}))
 }
 

@@ -19,10 +19,10 @@ var scratchPool = sync.Pool{New: func() any { return new(scratch) }}
 //
 // Trace and log requests have the same structure. Each top-level entry has a resource in field 1
 // and scope entries in field 2. Each scope entry has the scope in field 1 and records in field 2.
-func eachInProtobuf(in io.Reader, packed bool, each func(w *protoReader, scope string, from *Resource) error) error {
+func (d *Decoder) eachInProtobuf(in io.Reader, packed bool, each func(w *protoReader, scope string, from *Resource) error) error {
 	memory, _ := scratchPool.Get().(*scratch)
 	defer scratchPool.Put(memory)
-	w := &protoReader{scratch: memory, in: in, end: unbounded, packed: packed}
+	w := &protoReader{scratch: memory, decoder: d, in: in, end: unbounded, packed: packed}
 	w.fields(func(n protowire.Number) {
 		if n != 1 {
 			return
@@ -31,13 +31,13 @@ func eachInProtobuf(in io.Reader, packed bool, each func(w *protoReader, scope s
 		w.message(func(n protowire.Number) {
 			switch n {
 			case 1:
-				var attrs attributes
+				selector := attributeSelector{Decoder: d}
 				w.message(func(n protowire.Number) {
 					if n == 1 {
-						w.attribute(&attrs, "")
+						w.attribute(&selector)
 					}
 				})
-				from.set(attrs)
+				from.set(selector.finish())
 			case 2:
 				scope := ""
 				w.message(func(n protowire.Number) {
@@ -62,7 +62,7 @@ func eachInProtobuf(in io.Reader, packed bool, each func(w *protoReader, scope s
 
 func (w *protoReader) span(scope string, from *Resource) *Span {
 	s := from.newSpan(scope)
-	w.attrs = w.attrs[:0]
+	selector := w.decoder.forSpan(s, w.attrs[:0])
 	var storage [3][16]byte // IDs must be copied because the buffer is reused
 	traceID, spanID, parentID := storage[0][:0], storage[1][:0], storage[2][:0]
 	w.message(func(n protowire.Number) {
@@ -84,9 +84,10 @@ func (w *protoReader) span(scope string, from *Resource) *Span {
 		case 8:
 			s.end = w.fixed64()
 		case 9:
-			w.attribute(&w.attrs, scope)
+			w.attribute(&selector)
 		case 11:
 			var e spanEvent
+			ofEvent := attributeSelector{Decoder: w.decoder, anyName: selector.anyName}
 			w.message(func(n protowire.Number) {
 				switch n {
 				case 1:
@@ -94,10 +95,10 @@ func (w *protoReader) span(scope string, from *Resource) *Span {
 				case 2:
 					e.name = w.text()
 				case 3:
-					w.attribute(&e.attrs, scope)
+					w.attribute(&ofEvent)
 				}
 			})
-			if w.packed {
+			if e.attrs = ofEvent.finish(); w.packed {
 				s.events = append(s.events, e)
 			} else {
 				s.addEvent(e)
@@ -125,6 +126,7 @@ func (w *protoReader) span(scope string, from *Resource) *Span {
 		}
 	})
 	s.id, s.parent = binaryID(traceID, spanID), binaryID(traceID, parentID)
+	w.attrs = selector.finish()
 	s.attrs = append(s.attrs, w.attrs...)
 	clear(w.attrs) // the pool must not keep long values in memory
 	return s
@@ -145,16 +147,15 @@ func isMetricName(id []byte) bool {
 	return len(id) > 0 && len(id) != 16 && len(id) != 32 && !bytes.ContainsFunc(id, func(c rune) bool { return c < ' ' || c > '~' })
 }
 
-// logRecord decodes an OTLP LogRecord. The record's attributes are appended to attrs and are not
-// set in the returned value.
-func (w *protoReader) logRecord(attrs *attributes) *logs.LogRecord {
-	r := &logs.LogRecord{}
+// logRecord decodes an OTLP LogRecord. It returns the record's attributes separately.
+func (w *protoReader) logRecord() (*logs.LogRecord, attributes) {
+	r, selector := &logs.LogRecord{}, attributeSelector{Decoder: w.decoder}
 	w.message(func(n protowire.Number) {
 		switch n {
 		case 1:
 			r.TimeUnixNano = w.fixed64()
 		case 6:
-			w.attribute(attrs, "")
+			w.attribute(&selector)
 		case 9:
 			r.TraceId = bytes.Clone(w.raw())
 		case 10:
@@ -165,33 +166,28 @@ func (w *protoReader) logRecord(attrs *attributes) *logs.LogRecord {
 			r.EventName = w.text()
 		}
 	})
-	return r
+	return r, selector.finish()
 }
 
-// attribute decodes a KeyValue and keeps it if a convention uses its key.
-func (w *protoReader) attribute(attrs *attributes, scope string) {
+// attribute decodes a KeyValue and passes it to the selector.
+func (w *protoReader) attribute(selector *attributeSelector) {
 	var a attribute
-	var unpack unpacker
-	wanted := true // protobuf allows the value to come before the key, so assume at first that it is needed
+	use := attributeUse{keep: true} // protobuf allows the value to come before the key, so assume at first that it is needed
 	w.message(func(n protowire.Number) {
-		switch n {
-		case 1:
-			unpack, wanted = a.setName(w.raw(), w.packed || scope == logfireFeedback)
-		case 2:
-			if wanted { // skip unused values such as prompts and responses, which are most of a request
-				w.value(&a)
-			}
+		switch {
+		case n == 1 && w.packed:
+			a.setName(w.raw(), &w.strings)
+		case n == 1:
+			use = selector.selectName(&a, w.raw())
+		case n == 2 && use.needsValue(): // skip unused values such as prompts and responses, which are most of a request
+			w.value(&a)
 		}
 	})
-	switch {
-	case w.packed:
-		attrs.keep(a)
-	case wanted:
-		attrs.addRaw(a, unpack)
-	}
+	selector.add(a, use)
 }
 
-// value decodes an AnyValue. It ignores arrays and byte strings.
+// value decodes an AnyValue. Of an array, it decodes only the first element, as a string. It
+// ignores maps and byte strings.
 func (w *protoReader) value(a *attribute) {
 	w.message(func(n protowire.Number) {
 		switch n {
@@ -203,6 +199,22 @@ func (w *protoReader) value(a *attribute) {
 			a.integer, a.kind = int64(w.varint()), isInteger
 		case 4:
 			a.number, a.kind = math.Float64frombits(w.fixed64()), isNumber
+		case 5:
+			w.message(func(n protowire.Number) {
+				if n == 1 && !a.isList {
+					a.text, a.kind, a.isList = w.stringValue(), isText, true
+				}
+			})
 		}
 	})
+}
+
+// stringValue decodes an AnyValue that holds a string, and returns "" for any other value.
+func (w *protoReader) stringValue() (text string) {
+	w.message(func(n protowire.Number) {
+		if n == 1 {
+			text = w.text()
+		}
+	})
+	return text
 }

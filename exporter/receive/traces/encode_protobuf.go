@@ -50,7 +50,7 @@ func PackUpTo(spans []*Span, limit int) (packed []byte, n int) {
 
 // Unpack decodes the output of [Pack].
 func Unpack(packed []byte) (spans []*Span, err error) {
-	err = spansInProtobuf(bytes.NewReader(packed), true, func(s *Span) error {
+	err = defaultDecoder.spansInProtobuf(bytes.NewReader(packed), true, func(s *Span) error {
 		spans = append(spans, s)
 		return nil
 	})

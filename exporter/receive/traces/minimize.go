@@ -111,6 +111,7 @@ func (e *spanEvent) usesAttribute(name string) bool {
 }
 
 // resourceAttributes lists the attributes that are read from a resource.
-var resourceAttributes = slices.Concat(identityAttributes, attributeNames[environment], []string{"bot.id", "bot.channel", "bot.chats"})
+var resourceAttributes = slices.Concat(identityAttributes, attributeNames[environment], attributeNames[version],
+	[]string{"bot.id", "bot.channel", "bot.chats", customVersion + customNameSuffix})
 
 func isResourceAttribute(name string) bool { return slices.Contains(resourceAttributes, name) }

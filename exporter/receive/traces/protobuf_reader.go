@@ -15,6 +15,7 @@ import (
 // fit into memory. After an error, its methods return zero values.
 type protoReader struct {
 	*scratch
+	decoder *Decoder
 	in      io.Reader
 	at      int // buffer[at:full] has not been decoded yet
 	full    int

@@ -67,6 +67,9 @@ type Span struct {
 	attrs      attributes
 	events     []spanEvent
 	links      []string // IDs of linked spans
+	unreadIDs  []UnreadID
+
+	strayHandover bool // see Step.IsStrayHandover
 }
 
 // spanEvent is an OTLP span event.

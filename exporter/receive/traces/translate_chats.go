@@ -135,3 +135,7 @@ func (t *Translator) writeVoteEvent(v vote, kind event.Kind, d eventData) {
 	d.user = v.turn.userID()
 	t.writeTurnEvent(v.turn, v.step, kind, v.step.id+"/vote", v.step.end, d)
 }
+
+// IsStrayHandover reports whether the step is a call to a handover tool that belongs to no turn, so
+// that no handover request is counted for it.
+func (s *Step) IsStrayHandover() bool { return s.strayHandover }

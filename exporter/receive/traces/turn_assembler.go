@@ -73,15 +73,20 @@ type Completed struct {
 
 // Turn summarizes a completed turn for diagnostics.
 type Turn struct {
-	Service string
-	HasUser bool // the spans identify the user
+	Service                              string
+	Conversation, User                   string // User is empty if the spans do not identify the user
+	ConversationAttribute, UserAttribute string
+	Asked, Answered                      bool
+	Calls                                int  // number of LLM call spans in the turn
+	Connection                           bool // the turn's span is a WebSocket or another long-lived connection
+	SeveralMessages                      bool // the turn's LLM calls show that the user wrote more than once
 }
 
 // Turns returns a summary of each new turn.
 func (w *Completed) Turns() (turns []Turn) {
 	for _, e := range w.exchanges {
 		if !e.lateAnswer {
-			turns = append(turns, Turn{e.conversation.bot, e.user != ""})
+			turns = append(turns, Turn{Service: e.conversation.bot, Conversation: e.conversation.id, User: e.user})
 		}
 	}
 	return turns

@@ -1,0 +1,196 @@
+package traces
+
+import (
+	"bytes"
+	"strconv"
+	"strings"
+)
+
+// This file summarizes the messages of an LLM call while its span is decoded. The summary consists
+// of roles, a count and tool names. The content of the messages is never kept.
+
+// role is the author of a message.
+type role string
+
+const (
+	roleUser      role = "user"
+	roleAssistant role = "assistant"
+	roleSystem    role = "system"
+	roleTool      role = "tool"
+)
+
+// roles maps the role names of providers and frameworks to roles.
+var roles = map[string]role{
+	"user": roleUser, "human": roleUser,
+	"assistant": roleAssistant, "ai": roleAssistant, "model": roleAssistant, "tool-call": roleAssistant,
+	"system": roleSystem, "developer": roleSystem,
+	"tool": roleTool, "function": roleTool, "tool-response": roleTool,
+}
+
+// These attributes hold the summary in a decoded span.
+const (
+	lastRoleAttribute       = "bot.input.last_role"
+	userMessagesAttribute   = "bot.input.user_messages"
+	answeredToolsAttribute  = "bot.input.tools"  // the tools whose results end the input, one name per line
+	requestedToolsAttribute = "bot.output.tools" // the tools that the model requests, one name per line
+	wantsToolAttribute      = "bot.output.wants_tool"
+)
+
+// maxToolNames limits how many tool names are kept for the input or the output of a call.
+const maxToolNames = 16
+
+// messagePart says which information about the messages an attribute contains.
+type messagePart uint8
+
+const (
+	inputMessages  messagePart = iota + 1 // all input messages, in JSON
+	outputMessages                        // the response, in JSON
+	inputRole                             // the role of one input message
+	requestedTool                         // the name of one tool that the model requests
+	finishReason
+)
+
+var messageAttributes = map[string]messagePart{
+	"gen_ai.input.messages": inputMessages, "gen_ai.output.messages": outputMessages,
+	"gen_ai.prompt": inputMessages, "gen_ai.completion": outputMessages,
+	"ai.prompt.messages": inputMessages, "ai.response.toolCalls": outputMessages,
+	"langfuse.observation.input": inputMessages, "langfuse.observation.output": outputMessages,
+	"mlflow.spanInputs": inputMessages, "mlflow.spanOutputs": outputMessages,
+	"genkit:input": inputMessages, "genkit:output": outputMessages,
+	"gcp.vertex.agent.llm_request": inputMessages, "gcp.vertex.agent.llm_response": outputMessages,
+	"input": inputMessages, "llm.messages": inputMessages,
+
+	"gen_ai.response.finish_reasons": finishReason, "gen_ai.response.finish_reason": finishReason, "gen_ai.response.stop_reason": finishReason,
+	"llm.finish_reason": finishReason, "llm.stop_reason": finishReason, "ai.response.finishReason": finishReason, "finish_reason": finishReason,
+}
+
+// flattenedAttributes lists the attributes that have the index of a message between a prefix and a
+// suffix, as in llm.input_messages.2.message.role.
+var flattenedAttributes = []struct {
+	prefix, suffix string
+	part           messagePart
+}{
+	{"llm.input_messages.", ".message.role", inputRole},
+	{"llm.output_messages.", ".tool_call.function.name", requestedTool},
+	{"gen_ai.prompt.", ".role", inputRole},
+	{"gen_ai.completion.", ".name", requestedTool},
+	{"gen_ai.completion.", ".finish_reason", finishReason},
+}
+
+// messagePartOf returns what an attribute says about the messages, or 0. For a flattened attribute,
+// it also returns the index of the message.
+func messagePartOf(name []byte) (part messagePart, index int) {
+	for _, f := range flattenedAttributes {
+		rest, ok := bytes.CutPrefix(name, []byte(f.prefix))
+		if !ok || !bytes.HasSuffix(rest, []byte(f.suffix)) {
+			continue
+		}
+		// OpenInference repeats the tool requests of a message in its contents.
+		if bytes.Contains(rest, []byte(".contents.")) {
+			return 0, 0
+		}
+		digits, _, _ := bytes.Cut(rest, []byte("."))
+		index, _ = strconv.Atoi(string(digits))
+		return f.part, index
+	}
+	return messageAttributes[string(name)], 0
+}
+
+// messageSummary collects what the attributes of a span say about its messages. If a span has the
+// same information both in JSON and in flattened attributes, the JSON is used.
+type messageSummary struct {
+	input, output   messageList
+	flatInput       messageList
+	flatIndex       int // index of the message that flatInput.lastRole belongs to
+	flatRequests    []string
+	finished        bool // the span has a finish reason
+	finishedForTool bool
+}
+
+// messageList summarizes a list of messages.
+type messageList struct {
+	lastRole     role
+	userMessages int
+	tools        []string // the tools that the last assistant message requests
+}
+
+func (m *messageSummary) add(part messagePart, index int, text string) {
+	switch part {
+	case inputMessages:
+		if list := scanMessages(text); list.lastRole != "" {
+			m.input = list
+		}
+	case outputMessages:
+		if list := scanMessages(text); list.tools != nil {
+			m.output = list
+		}
+	case inputRole:
+		if roles[text] == roleUser {
+			m.flatInput.userMessages++
+		}
+		if index >= m.flatIndex {
+			m.flatIndex, m.flatInput.lastRole = index, roles[text]
+		}
+	case requestedTool:
+		m.flatRequests = appendToolName(m.flatRequests, text)
+	case finishReason:
+		reason := strings.ToLower(text)
+		m.finished = m.finished || reason != ""
+		m.finishedForTool = m.finishedForTool || strings.Contains(reason, "tool") || strings.Contains(reason, "function_call")
+	}
+}
+
+func appendToolName(names []string, name string) []string {
+	if name = TruncateName(strings.ReplaceAll(name, "\n", " ")); name == "" || len(names) == maxToolNames {
+		return names
+	}
+	return append(names, name)
+}
+
+// appendTo stores the summary in a span's attributes.
+func (m *messageSummary) appendTo(attrs *attributes) {
+	input, requests := m.input, m.output.tools
+	if input.lastRole == "" {
+		input = m.flatInput
+	}
+	if requests == nil {
+		requests = m.flatRequests
+	}
+	if input.lastRole != "" {
+		attrs.add(lastRoleAttribute, string(input.lastRole))
+		attrs.add(userMessagesAttribute, int64(input.userMessages))
+	}
+	if input.lastRole == roleTool {
+		attrs.add(answeredToolsAttribute, strings.Join(input.tools, "\n"))
+	}
+	if requests != nil {
+		attrs.add(requestedToolsAttribute, strings.Join(requests, "\n"))
+	}
+	if m.finished || requests != nil { // Gemini's finish reason is STOP even if the model requests a tool
+		attrs.add(wantsToolAttribute, m.finishedForTool || requests != nil)
+	}
+}
+
+// lastRole returns the role of the last input message of an LLM call, or "" if it is unknown.
+func (s *Span) lastRole() role { return role(s.attrs.text(lastRoleAttribute)) }
+
+// userMessages returns how many user messages the input of an LLM call contains, or 0 if that is unknown.
+func (s *Span) userMessages() int {
+	n, _ := s.attrs.number(userMessagesAttribute)
+	return int(min(max(n, 0), maxText))
+}
+
+// wantsTool reports whether an LLM call ended with a request for a tool.
+func (s *Span) wantsTool() bool { return s.attrs.flag(wantsToolAttribute) }
+
+// hasFinalAnswer reports whether an LLM call is known to have ended without a request for a tool.
+func (s *Span) hasFinalAnswer() bool { return s.attrs.get(wantsToolAttribute) != nil && !s.wantsTool() }
+
+// toolNames returns the names in answeredToolsAttribute or requestedToolsAttribute.
+func (s *Span) toolNames(attribute string) []string {
+	text := s.attrs.text(attribute)
+	if text == "" {
+		return nil
+	}
+	return strings.SplitN(text, "\n", maxToolNames)
+}
