@@ -33,7 +33,7 @@ ${dependencies(more)}</project>`)
   run('mvn', '--quiet', '--batch-mode', '--file', `${folder}/pom.xml`, 'dependency:build-classpath', '-Dmdep.outputFile=classpath')
 }
 
-for (const row of JSON.parse(readFileSync('programs.json'))) {
+for (const row of ['programs.json', 'voice.json'].flatMap(file => JSON.parse(readFileSync(file)))) {
   const install = {py: python, java}[program(row).split('.').pop()]
   if (!install || only.length && !only.includes(row.name)) continue
   console.log(`${row.name}: installing`)
