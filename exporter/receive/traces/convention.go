@@ -145,6 +145,8 @@ func init() {
 	keep("http.request.method", "http.method", "method", "http.response.status_code", "http.status_code", "asgi.event.type")
 	keep(turnNumber, "lk.e2e_latency", "turn.user_bot_latency_seconds", langfuseRoot) // used to find turns
 	keep("ai.usage.inputTokenDetails.noCacheTokens", "ai.usage.inputTokenDetails.cacheReadTokens")
+	keep(lastRoleAttribute, userMessagesAttribute, answeredToolsAttribute, requestedToolsAttribute, wantsToolAttribute, hasUserInput)
+	keep(nameDigestAttribute, participantKind)
 	keep(identityAttributes...)
 	for f, names := range &attributeNames {
 		keep(names...)

@@ -100,6 +100,17 @@ func (s *Span) Version() (value, attribute string) {
 	return s.attrs.source(version)
 }
 
+// copyField adds the attribute that provides a field in another list of attributes.
+func (attrs *attributes) copyField(f field, from attributes) {
+	for _, name := range from.namesOf(f) {
+		if a := from.get(name); a != nil {
+			*attrs = append(*attrs, *a)
+			attrs.add(name+customNameSuffix, from.text(name+customNameSuffix))
+			return
+		}
+	}
+}
+
 // source returns the value of a field, and the name under which the sender has sent it.
 func (attrs attributes) source(f field) (value, attribute string) {
 	for _, name := range attrs.namesOf(f) {

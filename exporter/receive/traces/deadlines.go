@@ -24,7 +24,7 @@ const (
 // if, for example, it has no parent or its parent is in another process.
 func (n *node) isFinalRoot() bool {
 	switch {
-	case n.parent != nil, n.Span.parent == "", n.remote, n.hasRemoteParent(), n.missing != nil && n.missing.socket:
+	case n.parent != nil, n.Span.parent == "", n.remote, n.hasRemoteParent(), n.missing != nil && n.missing.longLived:
 		return true
 	case n.trace.voice:
 		return n.isVoiceTurn() && n.trace.conversation != ""

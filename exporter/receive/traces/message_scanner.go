@@ -134,6 +134,8 @@ func (s *messageScanner) object(isRequest bool) {
 		}
 	}
 	switch {
+	case isRequest && earlierResult: // the next step of a tool loop
+		s.requests, s.hasResult = appendToolName(nil, name), false
 	case isRequest:
 		s.requests = appendToolName(s.requests, name)
 	case author != "":

@@ -31,8 +31,9 @@ var roles = map[string]role{
 const (
 	lastRoleAttribute       = "bot.input.last_role"
 	userMessagesAttribute   = "bot.input.user_messages"
-	answeredToolsAttribute  = "bot.input.tools"  // the tools whose results end the input, one name per line
-	requestedToolsAttribute = "bot.output.tools" // the tools that the model requests, one name per line
+	answeredToolsAttribute  = "bot.input.tools"     // the tools whose results end the input, one name per line
+	requestedToolsAttribute = "bot.output.tools"    // the tools that the model requests, one name per line
+	hasUserInput            = "bot.input.from_user" // a voice turn answers a message of the user
 	wantsToolAttribute      = "bot.output.wants_tool"
 )
 
@@ -48,6 +49,7 @@ const (
 	inputRole                             // the role of one input message
 	requestedTool                         // the name of one tool that the model requests
 	finishReason
+	userInput // the user's message in a voice turn
 )
 
 var messageAttributes = map[string]messagePart{
@@ -58,7 +60,7 @@ var messageAttributes = map[string]messagePart{
 	"mlflow.spanInputs": inputMessages, "mlflow.spanOutputs": outputMessages,
 	"genkit:input": inputMessages, "genkit:output": outputMessages,
 	"gcp.vertex.agent.llm_request": inputMessages, "gcp.vertex.agent.llm_response": outputMessages,
-	"input": inputMessages, "llm.messages": inputMessages,
+	"input": inputMessages, "llm.messages": inputMessages, "lk.pii.user_input": userInput, "lk.user_input": userInput,
 
 	"gen_ai.response.finish_reasons": finishReason, "gen_ai.response.finish_reason": finishReason, "gen_ai.response.stop_reason": finishReason,
 	"llm.finish_reason": finishReason, "llm.stop_reason": finishReason, "ai.response.finishReason": finishReason, "finish_reason": finishReason,
@@ -85,8 +87,7 @@ func messagePartOf(name []byte) (part messagePart, index int) {
 		if !ok || !bytes.HasSuffix(rest, []byte(f.suffix)) {
 			continue
 		}
-		// OpenInference repeats the tool requests of a message in its contents.
-		if bytes.Contains(rest, []byte(".contents.")) {
+		if f.part == requestedTool && !bytes.Contains(rest, []byte(".tool_calls.")) { // the name of something else, or a repetition
 			return 0, 0
 		}
 		digits, _, _ := bytes.Cut(rest, []byte("."))
@@ -105,6 +106,7 @@ type messageSummary struct {
 	flatRequests    []string
 	finished        bool // the span has a finish reason
 	finishedForTool bool
+	hasUserInput    bool
 }
 
 // messageList summarizes a list of messages.
@@ -133,6 +135,8 @@ func (m *messageSummary) add(part messagePart, index int, text string) {
 		}
 	case requestedTool:
 		m.flatRequests = appendToolName(m.flatRequests, text)
+	case userInput:
+		m.hasUserInput = text != ""
 	case finishReason:
 		reason := strings.ToLower(text)
 		m.finished = m.finished || reason != ""
@@ -165,6 +169,9 @@ func (m *messageSummary) appendTo(attrs *attributes) {
 	}
 	if requests != nil {
 		attrs.add(requestedToolsAttribute, strings.Join(requests, "\n"))
+	}
+	if m.hasUserInput {
+		attrs.add(hasUserInput, true)
 	}
 	if m.finished || requests != nil { // Gemini's finish reason is STOP even if the model requests a tool
 		attrs.add(wantsToolAttribute, m.finishedForTool || requests != nil)

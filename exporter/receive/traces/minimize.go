@@ -25,7 +25,11 @@ type minimizer struct {
 // minimize returns a copy of s that produces the same events. The copy is valid until the next call.
 func (m *minimizer) minimize(s *Span) *Span {
 	m.span, m.attrs, m.events = *s, m.attrs[:0], m.events[:0]
-	m.span.attrs = m.filter(s.attrs, s.usesAttribute)
+	m.filter(s.attrs, s.usesAttribute)
+	if digest := s.nameDigest(); digest != 0 && s.attrs.get(nameDigestAttribute) == nil {
+		m.attrs = append(m.attrs, attribute{name: nameDigestAttribute, integer: int64(digest), kind: isInteger})
+	}
+	m.span.attrs = m.attrs
 	for _, e := range s.events {
 		switch {
 		case s.isLlamaIndexCall(e): // the event's attributes count as attributes of the span

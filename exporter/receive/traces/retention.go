@@ -76,7 +76,7 @@ func (c *TurnAssembler) release(n *node) {
 	} else if n.shared == n {
 		t.keptNodes++
 	}
-	n.Step, n.parent, n.ancestor, n.children, n.missing = nil, nil, nil, nil, nil
+	n.Step, n.parent, n.ancestor, n.children, n.missing, n.contents = nil, nil, nil, nil, nil, nil
 	t.spans.put(n.key, n.shared)
 	if t.waiting--; t.waiting > 0 {
 		c.open.put(t)

@@ -69,7 +69,9 @@ type Span struct {
 	links      []string // IDs of linked spans
 	unreadIDs  []UnreadID
 
-	strayHandover bool // see Step.IsStrayHandover
+	// These fields are set when turns are assembled.
+	strayHandover bool     // see Step.IsStrayHandover
+	ranTools      []string // tools that ran before this LLM call, according to the messages
 }
 
 // spanEvent is an OTLP span event.

@@ -1,6 +1,7 @@
 package traces
 
 import (
+	"cmp"
 	"container/list"
 	"hash/maphash"
 	"strings"
@@ -41,9 +42,11 @@ type traceTree struct {
 	voice bool
 	// conversation is the first conversation ID that any span of this trace had. It is used for the
 	// turns of voice agents, whose turn spans have no conversation ID of their own.
-	conversation string
-	user         string
-	turns        []*turn
+	conversation  string
+	user          string
+	userCertainty userCertainty
+	userSpokeLast bool // the latest voice turn was the user's speech
+	turns         []*turn
 }
 
 // node is a span in a traceTree, or a placeholder for a parent span that has not arrived.
@@ -67,6 +70,8 @@ type node struct {
 	counted        bool
 
 	// The following fields are set when the span is counted.
+	contents  *contents // nil again after the span has been counted
+	ownName   nameDigest
 	turn      *turn        // the turn that the span belongs to, or nil
 	firstTurn *turn        // the span's own turn, or else the first turn among its descendants
 	request   *httpRequest // the enclosing HTTP server span, if any
@@ -76,16 +81,24 @@ type node struct {
 // missingParent describes a span that has not arrived, judging by its children.
 type missingParent struct {
 	lastChildStart uint64
-	socket         bool // the span is a WebSocket connection, so its children do not wait for it
+	firstUser      key // user of the first child that is an LLM call with a user ID
+	// longLived is set if the span is a WebSocket connection or the context of a background worker, so
+	// that its children do not wait for it.
+	longLived bool
 	// likelyTurn is set if a child looks like a step of a turn (node.turnStep). The missing span is then
 	// probably a turn that is still running, so its children wait as long as possible.
 	likelyTurn bool
 }
 
-// httpRequest is an HTTP server span. A request has at most one turn per conversation.
-type httpRequest struct {
-	key   key
-	turns smallMap[conversation, *turn]
+// servesSeveralUsers records a new child, and reports whether the children have LLM calls for
+// different users. The missing span then cannot be a turn.
+func (m *missingParent) servesSeveralUsers(child *node) bool {
+	id := child.text(user)
+	if !child.turnStep || id == "" {
+		return false
+	}
+	m.firstUser = cmp.Or(m.firstUser, keyOf(id))
+	return m.firstUser != keyOf(id)
 }
 
 func (n *node) isPlaceholder() bool { return n.Step == nil && !n.counted }
@@ -106,7 +119,7 @@ func (c *TurnAssembler) insert(t *traceTree, s *Step) *node {
 		return nil
 	}
 	n.Step, n.arrivedAt, n.missing, t.lastSpanAt = s, c.now, nil, c.now
-	n.firstArrivalAt, n.turnStep = c.now, n.kind == event.LLMCalled && n.canStartTurn()
+	n.firstArrivalAt, n.turnStep = c.now, n.kind == event.LLMCalled && !t.voice && n.canStartTurn()
 	for _, child := range n.children {
 		if !child.counted {
 			child.parent, child.ancestor, child.missing = n, n, nil
@@ -138,8 +151,8 @@ func (c *TurnAssembler) attach(n *node) {
 		parent.children, n.missing = append(parent.children, n), parent.missing
 		n.missing.lastChildStart = max(n.missing.lastChildStart, n.start)
 		n.missing.likelyTurn = n.missing.likelyTurn || n.turnStep
-		if !n.missing.socket && strings.HasPrefix(n.attrs.text("asgi.event.type"), "websocket.") {
-			n.missing.socket = true
+		if !n.missing.longLived && (n.isSocketMessage() || n.missing.servesSeveralUsers(n)) {
+			n.missing.longLived = true
 			for _, sibling := range parent.children {
 				c.reschedule(sibling)
 			}
@@ -156,8 +169,8 @@ func (c *TurnAssembler) describeTrace(t *traceTree, s *Step) {
 	if t.conversation == "" {
 		t.conversation = strings.Clone(s.text(chat))
 	}
-	if t.user == "" {
-		t.user = strings.Clone(s.text(user))
+	if t.userCertainty != certainUser {
+		t.noteCaller(s)
 	}
 	if t.voice && t.conversation != "" && !hadVoiceTurns { // voice turns no longer wait for their parent
 		for _, e := range t.spans.entries {

@@ -3,6 +3,7 @@ package traces
 import (
 	"cmp"
 	"slices"
+	"strconv"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
@@ -32,12 +33,15 @@ func (t *Translator) TranslateCompleted(w *Completed, dedup *Deduplicator) []*St
 	for _, s := range w.steps {
 		turnStart = s.turnStart()
 		sorted.write(s)
+		for i, tool := range s.ranTools {
+			sorted.writeStepEvent(s, event.ToolCalled, "/tool/"+strconv.Itoa(i), s.start, eventData{tool: tool, agent: s.actingAgent()})
+		}
 	}
-	for _, s := range w.handovers {
+	for _, h := range w.handovers {
 		// Report the handover as a support ticket, because traces never show whether a human agent
 		// joined the chat.
-		turnStart = s.turn.start
-		sorted.writeTurnEvent(s.turn, s, event.HandoverRequested, s.turn.id+"/human", s.start, eventData{via: event.ViaTicket.String()})
+		turnStart = h.turn.start
+		sorted.writeTurnEvent(h.turn, h.step, event.HandoverRequested, h.turn.id+"/human", h.at, eventData{via: event.ViaTicket.String()})
 	}
 	rank = 3
 	for _, v := range w.votes {

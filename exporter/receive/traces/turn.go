@@ -6,8 +6,6 @@ import (
 	"strings"
 	"unique"
 
-	trace "go.opentelemetry.io/proto/otlp/trace/v1"
-
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
@@ -25,8 +23,19 @@ type turn struct {
 	lastStepEnd    uint64 // end time of the turn's latest span among the children of missingParent
 	lastStepFailed bool
 
+	// These fields describe the span that represents the turn, for comparison with later spans.
+	trace     key
+	signature digest
+	rank      replyRank
+	bareCall  bool // the span is an LLM call
+	progress
+
+	voice     bool
+	lastSplit *turn // the latest turn that was split from this voice turn
+
 	exchange          *exchange // set while the turn's spans are being counted
-	voice             bool
+	awaitsToolUntil   int64     // when the answer stops waiting for the end of a tool loop; 0 if it does not wait
+	hasAnswer         bool
 	awaitsParent      bool // the turn has not ended, so it gets its answer when missingParent arrives
 	handoverRequested bool
 }
@@ -37,9 +46,15 @@ type origin struct{ bot, channel, environment, scope string }
 // exchange holds the details of the user message and the answer that a turn produces.
 type exchange struct {
 	*turn
-	roots      []*node // the turn's outermost spans; nil after finalize
-	step       *Step   // the span that the messages are attributed to
-	lateAnswer bool    // the user message was counted earlier, while the turn was still running
+	step          *Step // the span that the messages are attributed to
+	lateAnswer    bool  // the user message was counted earlier, while the turn was still running
+	followsSpeech bool  // the previous voice turn was the user's speech
+	summary       Turn
+
+	// These spans are nil after finalize.
+	roots               []*node // the turn's outermost spans
+	reply               *node   // the outermost span that determines the answer
+	firstCall, lastCall *node
 
 	language            string
 	agent               *Step // the outermost agent run, or nil
@@ -56,9 +71,10 @@ func newTurn(n *node, of conversation) *turn {
 	t := &turn{
 		id: strings.Clone(n.id), start: n.start, end: n.end, voice: n.trace.voice,
 		origin: unique.Make(origin{n.bot, cmp.Or(n.channel, channel), n.environment(), n.scope}),
+		trace:  n.trace.key, signature: n.signature(), rank: n.replyRank(), bareCall: n.isChatCall(), progress: progress{lastActivity: n.end},
 	}
 	t.conversation = conversation{t.origin.Value().bot, strings.Clone(of.id)}
-	t.exchange = &exchange{turn: t, roots: []*node{n}, step: n.Step}
+	t.exchange = &exchange{turn: t, roots: []*node{n}, reply: n, step: n.Step}
 	if !n.isFinalRoot() {
 		t.missingParent, t.lastStepEnd, t.lastStepFailed = keyOf(n.Span.parent), n.end, n.failed()
 	}
@@ -68,116 +84,170 @@ func newTurn(n *node, of conversation) *turn {
 // join adds an outermost span to the turn and extends the turn's time range. It has no effect after
 // the turn has been answered.
 func (t *turn) join(n *node, w *Completed) {
-	if t.awaitsParent {
-		t.resume(n, w)
+	if t.awaitsParent || t.awaitsToolUntil != 0 {
+		t.resume(n.Step, w)
 	}
-	if t.exchange == nil {
-		return
+	if e := t.include(n); e != nil {
+		if t.end = max(t.end, n.end); e.reply == nil || n.end > e.reply.end {
+			e.reply = n
+		}
 	}
-	t.exchange.roots = append(t.exchange.roots, n)
-	if n.start < t.start && !t.exchange.lateAnswer {
-		t.start, t.id = n.start, strings.Clone(n.id)
-	}
-	t.end = max(t.end, n.end)
 }
 
-// resume prepares the answer of a turn that was counted while it was still running. The span n shows
-// that the turn has ended.
-func (t *turn) resume(n *node, w *Completed) {
-	t.awaitsParent, t.exchange = false, &exchange{turn: t, step: n.Step, lateAnswer: true}
+// proceed adds the next step of a tool loop, or a retry, to the turn.
+func (t *turn) proceed(n *node, w *Completed) {
+	if t.exchange == nil && !t.hasAnswer {
+		t.resume(n.Step, w)
+	}
+	t.join(n, w)
+}
+
+// accompany adds other work to the turn. The work affects the answer only if it is more likely to
+// have produced the reply than the turn's spans so far.
+func (t *turn) accompany(n *node, w *Completed) {
+	rank := n.replyRank()
+	if slices.Compare(rank[:], t.rank[:]) <= 0 {
+		t.include(n)
+		return
+	}
+	if t.proceed(n, w); t.exchange != nil {
+		t.exchange.reply, t.end, t.rank, t.signature, t.bareCall = n, n.end, rank, n.signature(), n.isChatCall()
+	}
+}
+
+// include makes n one of the turn's outermost spans. It returns the turn's exchange, which is nil
+// if the turn's messages have already been counted.
+func (t *turn) include(n *node) *exchange {
+	t.lastActivity = max(t.lastActivity, n.end)
+	e := t.exchange
+	if e != nil {
+		if e.roots = append(e.roots, n); n.start < t.start && !e.lateAnswer {
+			t.start, t.id = n.start, strings.Clone(n.id)
+		}
+	}
+	return e
+}
+
+// resume prepares the answer of a turn that was counted while it was still running, and attributes
+// it to the step s.
+func (t *turn) resume(s *Step, w *Completed) {
+	t.awaitsParent, t.awaitsToolUntil, t.exchange = false, 0, &exchange{turn: t, step: s, lateAnswer: true}
 	w.exchanges = append(w.exchanges, t.exchange)
 }
 
 // awaitsParent reports whether the span belongs to a turn that is still running.
 func (n *node) awaitsParent() bool { return n.turn != nil && n.turn.awaitsParent }
 
+func (e *exchange) observeCall(n *node) {
+	if e.summary.Calls++; e.lastCall == nil || n.end > e.lastCall.end {
+		e.firstCall, e.lastCall = cmp.Or(e.firstCall, n), n
+	}
+}
+
 // finalize derives the user, language, agent, outcome and message times from the turn's spans.
-func (e *exchange) finalize() {
-	defer func() { e.turn.exchange, e.roots = nil, nil }()
+func (c *TurnAssembler) finalize(e *exchange) {
+	defer func() {
+		e.hasAnswer = e.hasAnswer || e.answered
+		e.turn.exchange, e.roots, e.reply, e.firstCall, e.lastCall = nil, nil, nil, nil, nil
+	}()
 	e.asked, e.answered, e.askedAt, e.answeredAt = !e.lateAnswer, !e.lastStepFailed, e.start, e.end
-	if len(e.roots) == 0 { // a late answer for a turn that ended with its last step
+	if e.reply == nil { // a late answer for a turn that ended with its last step
 		return
 	}
-	last := slices.MaxFunc(e.roots, func(a, b *node) int { return cmp.Compare(a.end, b.end) })
-	e.answered = !last.failed()
+	e.answered = !e.reply.failed()
 	for _, root := range e.roots {
 		e.language = cmp.Or(e.language, root.find(language))
 		if e.agent == nil {
 			e.agent = root.firstAgent()
 		}
 	}
-	if e.lateAnswer {
-		return
+	if !e.lateAnswer {
+		e.describe()
 	}
-	e.user = strings.Clone(e.findUser())
 	switch {
 	case e.voice:
-		e.applyVoiceTiming(last)
-	case e.isRunning(last):
+		e.finalizeVoice(e.reply)
+	case !e.lateAnswer && e.isRunning():
 		e.answered, e.awaitsParent = false, true
+	case e.awaitsTool():
+		c.deferAnswer(e)
 	}
 }
 
-// isRunning reports whether a turn, whose last outermost span is given, has not ended yet. An LLM
-// call with a missing parent is only a step of its turn. That turn is over if the user has written
-// again, which a later child of the same parent indicates.
-func (e *exchange) isRunning(last *node) bool {
-	return e.missingParent != 0 && last.kind == event.LLMCalled && last.missing != nil &&
+// describe finds the user of a new turn, and fills in the turn's summary.
+func (e *exchange) describe() {
+	first := e.roots[0]
+	if named := e.findUser(); named != nil {
+		e.user, e.summary.UserAttribute = named.UserID()
+	}
+	if e.voice {
+		e.user = first.trace.caller()
+	}
+	e.user = strings.Clone(e.user)
+	_, e.summary.ConversationAttribute = first.Conversation()
+	e.summary.Connection = first.isConnection()
+	// An agent can report tool results as user messages, and one longer history can be a coincidence.
+	e.summary.SeveralMessages = !e.voice && first.kind != event.AgentFinished && first.contents.newMessages > 1
+}
+
+// isRunning reports whether a turn has not ended yet. An LLM call with a missing parent may be only
+// a step of its turn. That turn is over if the call has produced a final answer, or if the user has
+// written again, which a later child of the same parent indicates.
+func (e *exchange) isRunning() bool {
+	last := e.reply
+	return e.missingParent != 0 && last.kind == event.LLMCalled && last.missing != nil && !last.hasFinalAnswer() &&
 		last.missing.lastChildStart < e.lastStepEnd+minUserPause
 }
 
-// findUser returns the first user ID in the turn's spans, or else in the spans around them.
-func (e *exchange) findUser() string {
+// awaitsTool reports whether the turn's reply is an LLM call that has requested a tool, and nothing
+// shows that the turn has ended with that request.
+func (e *exchange) awaitsTool() bool {
+	return e.answered && e.wantsTool && e.reply.isChatCall() && !e.superseded && !e.reply.request.servesApplication(e.turn) &&
+		!e.handoverRequested
+}
+
+// findUser returns the first of the turn's spans that has a user ID, or else the nearest such span
+// around them. It returns nil if there is none.
+func (e *exchange) findUser() *node {
 	for _, root := range e.roots {
-		if id := root.find(user); id != "" {
-			return id
+		if named := root.findSpan(user); named != nil {
+			return named
 		}
 	}
 	for _, root := range e.roots {
 		around := root.parent
 		for level := 0; level < maxLevels && around != nil && around.Step != nil; level++ {
-			if id := around.text(user); id != "" {
-				return id
+			if around.text(user) != "" {
+				return around
 			}
 			around = around.parent
 		}
 	}
-	if e.voice {
-		return e.roots[0].trace.user
-	}
-	return ""
-}
-
-// applyVoiceTiming sets the times of the user's message and the bot's reply in a voice turn. If the
-// user's speech has its own span, the message time is the end of that span. If one span covers both
-// speech and reply, it is the start of the turn. The reply time is the span's start plus its
-// reported latency, if it has one.
-func (e *exchange) applyVoiceTiming(n *node) {
-	if n.name == userTurn {
-		e.answered, e.askedAt = false, n.end
-		return
-	}
-	e.asked = n.name != agentTurn
-	if wait, known := n.latency(); known {
-		e.answeredAt = min(n.end, n.start+uint64(wait*1e9))
-	}
+	return nil
 }
 
 // find returns the value of a field in the span or, failing that, in its first descendant that has
 // the field.
 func (n *node) find(f field) string {
-	if text := n.text(f); text != "" {
-		return text
+	if found := n.findSpan(f); found != nil {
+		return found.text(f)
+	}
+	return ""
+}
+
+func (n *node) findSpan(f field) *node {
+	if n.text(f) != "" {
+		return n
 	}
 	for _, child := range n.children {
 		if child.Step == nil {
 			continue
 		}
-		if text := child.find(f); text != "" {
-			return text
+		if found := child.findSpan(f); found != nil {
+			return found
 		}
 	}
-	return ""
+	return nil
 }
 
 func (n *node) firstAgent() *Step {
@@ -193,57 +263,4 @@ func (n *node) firstAgent() *Step {
 		}
 	}
 	return nil
-}
-
-// failed reports whether the span ended with an error. If its status is unset, it takes the result
-// of a child span, normally the child that ended last. Errors in earlier children are ignored,
-// because a retry may have succeeded.
-func (n *node) failed() bool {
-	if n.errorName != "" || n.raised && n.attrs.text(langSmith.attribute) != "" { // LangSmith always sets the status to OK
-		return true
-	}
-	if n.status == trace.Status_STATUS_CODE_OK {
-		return false
-	}
-	if n.isRequest() {
-		answer := n.replySpan()
-		return answer != nil && answer.failed()
-	}
-	var last *node
-	for _, child := range n.children {
-		if child.Step != nil && child.scope == n.scope && !child.evaluationOnly && (last == nil || child.end > last.end) {
-			last = child
-		}
-	}
-	// The span has not failed if a later LLM call, tool call or agent run from another
-	// instrumentation succeeded.
-	return last != nil && last.failed() && !slices.ContainsFunc(n.children, func(child *node) bool {
-		return child.Step != nil && child.hasOwnEvent() && child.end > last.end && !child.failed()
-	})
-}
-
-// replySpan returns the descendant of an HTTP server span that most likely produced the reply. The
-// server span itself rarely reflects an agent's errors.
-func (n *node) replySpan() (found *node) {
-	rank := func(o *node) int {
-		switch o.kind {
-		case event.ToolCalled:
-			return 0
-		case event.LLMCalled:
-			return 1
-		}
-		return 2 // an agent run or one of its steps
-	}
-	for _, child := range n.children {
-		if child.Step == nil || child.evaluationOnly {
-			continue
-		}
-		if !child.hasOwnEvent() && child.text(chat) == "" {
-			child = child.replySpan()
-		}
-		if child != nil && (found == nil || cmp.Or(cmp.Compare(rank(child), rank(found)), cmp.Compare(child.end, found.end)) > 0) {
-			found = child
-		}
-	}
-	return found
 }

@@ -3,8 +3,6 @@ package traces
 import (
 	"cmp"
 	"slices"
-
-	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
 // TurnAssembler assembles spans into conversation turns. A turn is represented by its root span, which
@@ -16,8 +14,10 @@ type TurnAssembler struct {
 	now         int64 // Unix nanoseconds
 	traces      map[key]*traceTree
 	deadlines   deadlineHeap             // the waiting spans that have no waiting parent
-	recentTurns map[conversation][]*turn // used to detect two instrumentations that report the same turn
+	recentTurns map[conversation][]*turn // the turns that later spans of a conversation may join
 	votes       pendingVotes
+	deferred    []deferredAnswer // oldest first
+	bots        map[string]*botState
 
 	retention
 }
@@ -27,7 +27,10 @@ type conversation struct{ bot, id string }
 
 // NewTurnAssembler returns an empty TurnAssembler.
 func NewTurnAssembler() *TurnAssembler {
-	return &TurnAssembler{traces: map[key]*traceTree{}, recentTurns: map[conversation][]*turn{}, retention: retention{limits: defaultLimits}}
+	return &TurnAssembler{
+		traces: map[key]*traceTree{}, recentTurns: map[conversation][]*turn{}, bots: map[string]*botState{},
+		retention: retention{limits: defaultLimits},
+	}
 }
 
 // Add buffers spans until their turn is complete. The parameter "at" is the time at which NATS
@@ -41,6 +44,9 @@ func (c *TurnAssembler) Add(spans []*Span, path Path, at int64) {
 	for _, span := range spans {
 		s := &Step{} // allocated one by one, because one waiting span must not keep the others in memory
 		s.recognize(span, path)
+		if s.isToolExecution() {
+			c.stateOf(s.bot).hasToolSpans = true
+		}
 		id := traceKey(s.id)
 		t := c.traces[id]
 		if t == nil {
@@ -67,7 +73,7 @@ type Completed struct {
 
 	steps     []*Step
 	exchanges []*exchange
-	handovers []*Step // tool calls that requested a handover
+	handovers []handover
 	votes     []vote
 }
 
@@ -86,7 +92,10 @@ type Turn struct {
 func (w *Completed) Turns() (turns []Turn) {
 	for _, e := range w.exchanges {
 		if !e.lateAnswer {
-			turns = append(turns, Turn{Service: e.conversation.bot, Conversation: e.conversation.id, User: e.user})
+			t := e.summary
+			t.Service, t.Conversation, t.User = e.conversation.bot, e.conversation.id, e.user
+			t.Asked, t.Answered = e.asked, e.answered
+			turns = append(turns, t)
 		}
 	}
 	return turns
@@ -102,12 +111,15 @@ func (c *TurnAssembler) Waiting() int {
 }
 
 // NextDeadline returns the time at which [TurnAssembler.Complete] must be called next, even if
-// nothing else arrives. It returns false if no spans and no user feedback are waiting.
+// nothing else arrives. It returns false if no spans, answers or user feedback are waiting.
 func (c *TurnAssembler) NextDeadline() (at int64, ok bool) {
 	if c.OverLimit() {
 		return c.now, true
 	}
 	at, ok = c.votes.deadline()
+	if len(c.deferred) > 0 && (!ok || c.deferred[0].due < at) {
+		at, ok = c.deferred[0].due, true
+	}
 	if len(c.deadlines) > 0 && (!ok || c.deadlines[0].due < at) {
 		return c.deadlines[0].due, true
 	}
@@ -128,16 +140,18 @@ func (c *TurnAssembler) Complete(at int64, isHandoverTool func(tool string) bool
 	slices.SortFunc(roots, func(a, b *node) int { return cmp.Or(cmp.Compare(a.start, b.start), cmp.Compare(a.id, b.id)) })
 	var done []*node
 	for _, root := range roots {
+		root.survey()
 		done = c.count(root, w, done)
 	}
-	for _, e := range w.exchanges {
-		e.finalize()
-	}
 	for _, n := range done {
-		if n.turn != nil && n.kind == event.ToolCalled && !n.turn.handoverRequested && isHandoverTool(n.toolName()) {
-			n.turn.handoverRequested = true
-			w.handovers = append(w.handovers, n.Step)
+		if n.ranTools != nil && c.stateOf(n.bot).hasToolSpans {
+			n.ranTools = nil // the tools are counted from their own spans
 		}
+	}
+	c.findHandovers(done, w, isHandoverTool)
+	c.releaseAnswers(w)
+	for _, e := range w.exchanges {
+		c.finalize(e)
 	}
 	w.votes = c.resolveVotes(w.votes, roots)
 	for _, n := range done {

@@ -1,0 +1,172 @@
+package traces
+
+import (
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+)
+
+// HandoverTools lists common names of tools that request a handover to a human agent.
+var HandoverTools = []string{
+	"transfer_to_human", "transfer_to_human_agent", "handoff_to_human", "hand_over_to_human", "escalate_to_human", "request_human",
+	"talk_to_human", "connect_to_human",
+	"transfer_to_live_agent", "transfer_to_operator", "human_handoff", "human_handover", "live_agent_handoff", "escalate_to_support",
+	"create_support_ticket",
+}
+
+var (
+	// toolSuffixes lists the words with which frameworks extend a tool's name. LibreChat, for example,
+	// appends "_mcp_" and the name of the server. Other suffixes change the meaning, as in
+	// request_human_approval or transfer_to_human_resources.
+	toolSuffixes = []string{"tool", "mcp", "post", "async", "function", "action"}
+	// otherVerbs lists the words that change the meaning of the name that follows them.
+	otherVerbs = []string{"cancel", "can", "should", "check", "is", "get", "undo", "end", "no", "not", "before", "after"}
+)
+
+// HandoverToolMatcher returns a function that reports whether a tool is in the list. It ignores
+// case and word separators, and the prefixes and suffixes that frameworks add to a name.
+func HandoverToolMatcher(tools []string) func(tool string) bool {
+	wordCounts := map[string]int{} // indexed by the name without separators
+	longest := 0
+	for _, name := range tools {
+		words, _ := toolWords(name)
+		joined := strings.Join(words, "")
+		wordCounts[joined], longest = max(wordCounts[joined], len(words)), max(longest, len(joined))
+	}
+	return func(tool string) bool {
+		words, qualified := toolWords(tool)
+		for first := range words {
+			if first > 0 && !qualified[first] && slices.Contains(otherVerbs, words[first-1]) {
+				continue
+			}
+			joined := ""
+			for last := first; last < len(words) && len(joined) < longest; last++ {
+				joined += words[last]
+				// A single word, such as "support", is too common to match after just any prefix.
+				if count := wordCounts[joined]; (count > 1 || count == 1 && (first == 0 || qualified[first])) &&
+					(last+1 == len(words) || slices.Contains(toolSuffixes, words[last+1])) {
+					return true
+				}
+			}
+		}
+		return false
+	}
+}
+
+// toolWords splits a name into lower-case words. For each word, it also reports whether the word
+// follows the separator of a namespace, such as "." or "__".
+func toolWords(name string) (words []string, qualified []bool) {
+	begin, end, previous := -1, 0, ' '
+	endWord := func(at int) {
+		if begin >= 0 {
+			separator := name[end:begin]
+			words = append(words, strings.ToLower(name[begin:at]))
+			qualified = append(qualified, strings.ContainsAny(separator, ".:/-") || strings.Contains(separator, "__"))
+			begin, end = -1, at
+		}
+	}
+	for i, r := range name {
+		inWord := unicode.IsLetter(r) || unicode.IsDigit(r)
+		next, _ := utf8.DecodeRuneInString(name[min(i+utf8.RuneLen(r), len(name)):])
+		if !inWord || unicode.IsUpper(r) && (!unicode.IsUpper(previous) || unicode.IsLower(next)) {
+			endWord(i)
+		}
+		if previous = r; inWord && begin < 0 {
+			begin = i
+		}
+	}
+	endWord(len(name))
+	return words, qualified
+}
+
+// botState holds what the assembler has learned about a bot's instrumentation.
+type botState struct {
+	hasToolSpans bool
+	// earlyHandovers holds the latest calls to a handover tool whose turn has not arrived.
+	earlyHandovers []earlyHandover
+	lastHandover   uint64 // start time of the turn that requested a handover most recently
+}
+
+// earlyHandover is a call to a handover tool that was counted without a turn.
+type earlyHandover struct {
+	trace, conversation key
+	at                  uint64
+}
+
+const (
+	// maxBots limits the number of bots with a botState. Above the limit, all states are forgotten.
+	maxBots           = 1000
+	maxEarlyHandovers = 32
+)
+
+func (c *TurnAssembler) stateOf(bot string) *botState {
+	state := c.bots[bot]
+	if state == nil {
+		if len(c.bots) == maxBots {
+			clear(c.bots)
+		}
+		state = &botState{}
+		c.bots[strings.Clone(bot)] = state
+	}
+	return state
+}
+
+// handover is a turn's request for a human agent.
+type handover struct {
+	turn *turn
+	step *Step
+	at   uint64
+}
+
+// findHandovers adds the handover requests of the counted spans to w, at most one per turn. It
+// prefers the span of the tool to the model's request for the tool.
+func (c *TurnAssembler) findHandovers(done []*node, w *Completed, isHandoverTool func(tool string) bool) {
+	add := func(t *turn, s *Step, at uint64) {
+		if !t.handoverRequested {
+			t.handoverRequested, c.stateOf(t.conversation.bot).lastHandover = true, t.start
+			w.handovers = append(w.handovers, handover{t, s, at})
+		}
+	}
+	var stray []*node
+	for _, n := range done {
+		switch {
+		case n.kind != event.ToolCalled || !isHandoverTool(n.toolName()):
+		case n.turn != nil:
+			add(n.turn, n.Step, n.start)
+		default:
+			state := c.stateOf(n.bot)
+			state.earlyHandovers = slices.Delete(state.earlyHandovers, 0, max(0, len(state.earlyHandovers)+1-maxEarlyHandovers))
+			state.earlyHandovers = append(state.earlyHandovers, earlyHandover{n.trace.key, keyOf(n.text(chat)), n.start})
+			stray = append(stray, n)
+		}
+	}
+	for _, e := range w.exchanges {
+		state := c.stateOf(e.conversation.bot)
+		if i := slices.IndexFunc(state.earlyHandovers, e.encloses); i >= 0 {
+			add(e.turn, e.step, state.earlyHandovers[i].at)
+			state.earlyHandovers = slices.Delete(state.earlyHandovers, i, i+1)
+		}
+	}
+	for _, n := range done {
+		switch {
+		case n.turn == nil || n.kind != event.LLMCalled:
+		case slices.ContainsFunc(n.toolNames(requestedToolsAttribute), isHandoverTool):
+			add(n.turn, n.Step, n.end)
+		case slices.ContainsFunc(n.ranTools, isHandoverTool):
+			add(n.turn, n.Step, n.start)
+		}
+	}
+	for _, n := range stray { // a turn at about that time may have counted the handover in another way
+		last := c.stateOf(n.bot).lastHandover
+		n.strayHandover = last == 0 || n.start >= last+uint64(toolTimeout)
+	}
+}
+
+// encloses reports whether a call to a handover tool was made during the turn, in its trace or conversation.
+func (t *turn) encloses(h earlyHandover) bool {
+	return t.start <= h.at && h.at <= t.end &&
+		(h.conversation == keyOf(t.conversation.id) || h.conversation == keyOf("") && h.trace == t.trace)
+}

@@ -1,0 +1,82 @@
+package traces
+
+import (
+	"slices"
+	"strings"
+
+	trace "go.opentelemetry.io/proto/otlp/trace/v1"
+)
+
+// httpRequest is an HTTP server span. A request has at most one turn per conversation.
+type httpRequest struct {
+	key, trace key
+	turns      smallMap[conversation, *turn]
+	end        uint64
+	session    key        // hash of the span's browserSession attribute
+	endpoint   nameDigest // digest of the span's name, which consists of the method and the route
+	hasCaller  bool       // the span has a parent in the calling process
+}
+
+// enclosingRequest returns the HTTP request that the span is or belongs to, or nil. A span that
+// starts long after the request and its own parent have ended has merely inherited their context.
+func (n *node) enclosingRequest() *httpRequest {
+	if n.isRequest() {
+		return &httpRequest{
+			key: n.key, trace: n.trace.key, end: n.end, session: keyOf(n.attrs.text(browserSession)),
+			endpoint: n.nameDigest(), hasCaller: n.Span.parent != "",
+		}
+	}
+	if n.parent == nil || n.parent.request == nil {
+		return nil
+	}
+	end := n.parent.request.end
+	if n.parent.Step != nil {
+		end = max(end, n.parent.end)
+	}
+	if n.start >= end+minUserPause {
+		return nil
+	}
+	return n.parent.request
+}
+
+// remember records that a turn is part of the request, which may be nil.
+func (r *httpRequest) remember(t *turn) {
+	if r != nil {
+		r.turns.put(t.conversation, t)
+	}
+}
+
+// servesApplication reports whether r, which may be nil, is a request from a user to the
+// application. Otherwise, it may be a call that the turn t has sent through an LLM gateway.
+func (r *httpRequest) servesApplication(t *turn) bool {
+	return r != nil && r.endpoint != modelEndpoint && (!r.hasCaller || r.trace != t.trace)
+}
+
+const switchingProtocols = "101" // HTTP status of a WebSocket upgrade
+
+// isRequest reports whether the span is an HTTP server span for a single request. Server spans
+// without a method, or with a WebSocket upgrade, represent long-lived connections.
+func (s *Span) isRequest() bool {
+	return s.spanKind == trace.Span_SPAN_KIND_SERVER && !s.isUpgrade() &&
+		(s.attrs.get("http.request.method") != nil || s.attrs.get("http.method") != nil || s.attrs.get("method") != nil)
+}
+
+func (s *Span) isUpgrade() bool {
+	return s.attrs.text("http.response.status_code") == switchingProtocols || s.attrs.text("http.status_code") == switchingProtocols
+}
+
+// isSocketMessage reports whether the span sends or receives one message of a WebSocket.
+func (s *Span) isSocketMessage() bool {
+	return strings.HasPrefix(s.attrs.text("asgi.event.type"), "websocket.")
+}
+
+// isConnection reports whether the span covers a whole WebSocket connection.
+func (n *node) isConnection() bool {
+	return n.spanKind == trace.Span_SPAN_KIND_SERVER &&
+		(n.isUpgrade() || slices.ContainsFunc(n.children, func(child *node) bool { return child.Step != nil && child.isSocketMessage() }))
+}
+
+// hasRemoteParent reports whether the span's kind implies that its parent is in another process.
+func (s *Span) hasRemoteParent() bool {
+	return s.spanKind == trace.Span_SPAN_KIND_SERVER || s.spanKind == trace.Span_SPAN_KIND_CONSUMER
+}

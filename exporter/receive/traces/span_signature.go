@@ -1,0 +1,63 @@
+package traces
+
+import (
+	"hash/crc32"
+	"slices"
+	"strings"
+	"unicode"
+)
+
+// nameDigest is a short checksum of a span's name. The span stream stores it instead of the name,
+// which can contain personal data. It is 0 if the name is irrelevant or unknown.
+type nameDigest uint16
+
+const (
+	nameDigestAttribute = "bot.name"
+	// modelEndpoint is the digest of all requests to an LLM API, such as those that a gateway serves.
+	modelEndpoint nameDigest = 1
+)
+
+var modelRoutes = []string{"/chat/completions", "/v1/completions", "/v1/messages", "/v1/responses"}
+
+// nameDigest returns the digest of the name of a request or a span with a conversation ID. It
+// ignores digits, so that "turn 1" and "turn 2" have the same digest.
+func (s *Span) nameDigest() nameDigest {
+	if stored, ok := s.attrs.number(nameDigestAttribute); ok {
+		return nameDigest(stored)
+	}
+	isRequest := s.isRequest()
+	switch {
+	case isRequest && slices.ContainsFunc(modelRoutes, func(route string) bool { return strings.HasSuffix(s.name, route) }):
+		return modelEndpoint
+	case s.name == "", !isRequest && s.attrs.namesOf(chat) == nil:
+		return 0
+	}
+	var storage [64]byte
+	letters := storage[:0]
+	for i := 0; i < len(s.name) && len(letters) < len(storage); i++ {
+		if !unicode.IsDigit(rune(s.name[i])) {
+			letters = append(letters, s.name[i])
+		}
+	}
+	return max(nameDigest(crc32.ChecksumIEEE(letters)), modelEndpoint+1)
+}
+
+// signature identifies a kind of work. An application handles each user message in the same way,
+// whereas it generates a title at another endpoint, in another span or with another model.
+type signature struct {
+	name                   nameDigest
+	scope, activity, model string
+}
+
+// signature returns the hash of the span's signature. Within a request to the application, only the
+// endpoint matters.
+func (n *node) signature() digest {
+	if n.request != nil && n.request.endpoint != modelEndpoint {
+		return digestOf(signature{name: n.request.endpoint})
+	}
+	s := signature{name: n.ownName, scope: n.scope, activity: n.dedupKey}
+	if n.isChatCall() {
+		s.model = n.modelName()
+	}
+	return digestOf(s)
+}

@@ -1,0 +1,125 @@
+package traces
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+)
+
+const (
+	// toolTimeout is how long the answer of a turn waits for the LLM call that follows a request for
+	// a tool, if no span encloses the calls. After that, the request itself counts as the answer.
+	toolTimeout = 3 * time.Minute
+	// maxDeferredAnswers limits how many answers wait. Above the limit, the oldest stop waiting.
+	maxDeferredAnswers = 5000
+)
+
+// progress describes the LLM calls and tool calls that a turn has had so far.
+type progress struct {
+	lastActivity               uint64 // the latest end time of the turn's outermost spans and calls
+	lastCallStart, lastCallEnd uint64
+	requestedTools             string // the tools that the last call requested, one name per line
+	history                    int    // highest number of user messages in the input of a call
+	priorHistory               int    // history of the conversation's previous turn
+	wantsTool, lastCallFailed  bool   // how the last call ended
+	superseded                 bool   // the conversation has a later turn
+}
+
+// observe updates the progress of a turn with one of its spans.
+func (t *turn) observe(n *node) {
+	if n.kind == event.ToolCalled {
+		t.lastActivity = max(t.lastActivity, n.end)
+	}
+	if !n.isChatCall() {
+		return
+	}
+	if t.exchange != nil {
+		t.exchange.observeCall(n)
+	}
+	t.lastActivity, t.history = max(t.lastActivity, n.end), max(t.history, n.userMessages())
+	switch requested := n.attrs.text(requestedToolsAttribute); {
+	case n.midpoint() >= t.lastCallEnd: // the next call
+		n.ranTools = n.toolsBefore(t)
+		t.lastCallStart, t.lastCallEnd = n.start, n.end
+		t.wantsTool, t.lastCallFailed, t.requestedTools = n.wantsTool(), n.errorName != "", strings.Clone(requested)
+	case n.wantsTool() && n.end > t.lastCallStart: // a parallel call, or a second span for the last call
+		if t.wantsTool = true; t.requestedTools == "" {
+			t.requestedTools = strings.Clone(requested)
+		}
+	}
+}
+
+// isToolExecution reports whether a tool call can be the result of a model's request. Applications
+// run retrievals on their own.
+func (s *Step) isToolExecution() bool {
+	return s.kind == event.ToolCalled && s.defaultName != "retrieval"
+}
+
+// toolsBefore returns the tools that the application ran between the turn's last call and the call n.
+// A requested tool counts only if its result goes to the model, because applications also use tool
+// requests to get structured output.
+func (n *node) toolsBefore(t *turn) []string {
+	switch role := n.contents.firstCall.lastRole(); {
+	case role == roleTool && n.attrs.get(answeredToolsAttribute) != nil:
+		return n.toolNames(answeredToolsAttribute)
+	case t.requestedTools != "" && (role == roleTool || role == ""):
+		return strings.Split(t.requestedTools, "\n")
+	}
+	return nil
+}
+
+// fit says how well a call that no turn encloses matches a turn.
+type fit uint8
+
+const (
+	unrelated    fit = iota
+	simultaneous     // the call ran during the turn, or a tool ran directly after it
+	awaited          // the turn's last LLM call requested some tool
+	requested        // the turn's last LLM call requested this tool
+)
+
+func (t *turn) fitOf(n *node) fit {
+	id, attribute := n.Conversation()
+	if t.conversation.bot != n.bot || n.start < t.start || id != "" && id != t.conversation.id && attribute != browserSession {
+		return unrelated
+	}
+	isTool := n.kind == event.ToolCalled
+	switch {
+	case isTool && t.wantsTool && !t.superseded && n.start < t.lastActivity+uint64(toolTimeout):
+		if slices.Contains(strings.Split(t.requestedTools, "\n"), n.toolName()) {
+			return requested
+		}
+		return awaited
+	case n.start < t.end, isTool && n.start < t.lastActivity+minUserPause:
+		return simultaneous
+	}
+	return unrelated
+}
+
+// deferredAnswer is the answer of a turn whose last LLM call has requested a tool.
+type deferredAnswer struct {
+	turn *turn
+	step *Step
+	due  int64
+}
+
+// isCurrent reports whether the turn still waits for this answer.
+func (d deferredAnswer) isCurrent() bool { return d.turn.awaitsToolUntil == d.due }
+
+// deferAnswer makes the answer of a turn wait for the end of its tool loop.
+func (c *TurnAssembler) deferAnswer(e *exchange) {
+	e.answered, e.awaitsToolUntil = false, c.now+int64(toolTimeout)
+	c.deferred = append(c.deferred, deferredAnswer{e.turn, &Step{Span: &Span{name: e.step.name}}, e.awaitsToolUntil})
+}
+
+// releaseAnswers adds the deferred answers whose wait has ended to w.
+func (c *TurnAssembler) releaseAnswers(w *Completed) {
+	for len(c.deferred) > 0 && (c.deferred[0].due <= c.now || !c.deferred[0].isCurrent() || len(c.deferred) > maxDeferredAnswers) {
+		if d := c.deferred[0]; d.isCurrent() {
+			d.turn.resume(d.step, w)
+		}
+		c.deferred[0], c.deferred = deferredAnswer{}, c.deferred[1:]
+	}
+}

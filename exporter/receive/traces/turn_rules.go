@@ -1,0 +1,301 @@
+package traces
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+)
+
+// This file decides which turn a span belongs to. The functions follow the order of the rules in
+// deploy/docs/reference/traces.md, which explains them with examples.
+
+const (
+	// minUserPause is the shortest time in which a user can read a reply and write again. A span
+	// that follows after a shorter gap is taken to continue the same turn.
+	minUserPause = uint64(time.Second)
+	// maxGatewayPause is the longest gap between two calls of one turn that an application sends
+	// through an LLM gateway. The gateway's spans do not cover the application's work in between.
+	maxGatewayPause = uint64(5 * time.Second)
+)
+
+// maxRecentTurns limits how many earlier turns of a conversation or trace are checked to see
+// whether a new span belongs to one of them.
+const maxRecentTurns = 8
+
+// count assigns the span n and its descendants to conversation turns, and adds them to the result
+// w. It returns the "done" slice with the visited spans appended.
+func (c *TurnAssembler) count(n *node, w *Completed, done []*node) []*node {
+	n.counted, n.request = true, n.enclosingRequest()
+	if n.turn = c.turnOf(n, w); n.turn != nil {
+		n.turn.observe(n)
+	}
+	if n.shared = n; n.parent != nil && n.parent.turn == n.turn && n.parent.request == n.request {
+		n.shared = n.parent.shared
+	}
+	n.Step.turn, n.inChats, n.firstTurn = n.turn, true, n.turn
+	for _, child := range n.children {
+		if !child.counted {
+			done = c.count(child, w, done)
+		} else if child.awaitsParent() {
+			child.turn.resume(n.Step, w)
+		}
+		n.firstTurn = cmp.Or(n.firstTurn, child.firstTurn)
+	}
+	w.steps = append(w.steps, n.Step)
+	for i := range n.evaluations {
+		if n.evaluations[i].byUser {
+			w.votes = append(w.votes, vote{step: n.Step, index: i, arrivedAt: c.now})
+		}
+	}
+	return append(done, n)
+}
+
+// turnOf returns the turn that the span n belongs to, or nil. It starts a new turn if necessary.
+func (c *TurnAssembler) turnOf(n *node, w *Completed) *turn {
+	if n.trace.voice {
+		return c.voiceTurnOf(n, w)
+	}
+	if t := n.enclosingTurn(); t != nil {
+		return t
+	}
+	if t := n.continuedTurn(); t != nil {
+		return t
+	}
+	n.adoptConversation()
+	if !n.canStartTurn() || n.hasIncidentalID() {
+		return c.turnBeside(n)
+	}
+	of := conversation{n.bot, n.text(chat)}
+	if t := c.sameTurn(n, of); t != nil {
+		t.join(n, w)
+		return t
+	}
+	for _, t := range slices.Backward(c.recentTurns[of]) {
+		switch {
+		case t.isContinuedBy(n):
+			t.proceed(n, w)
+		case t.isAccompaniedBy(n):
+			t.accompany(n, w)
+		default:
+			continue
+		}
+		n.request.remember(t)
+		return t
+	}
+	return c.startTurn(n, of, w)
+}
+
+// enclosingTurn returns the turn of the span's parent, or nil. A background worker can keep the
+// context of the request that started it. Its later spans therefore leave that request's turn if
+// they show another conversation or a new user message.
+func (n *node) enclosingTurn() *turn {
+	if n.parent == nil || n.parent.turn == nil {
+		return nil
+	}
+	t := n.parent.turn
+	if n.parent.request != nil && n.request == nil && n.canStartTurn() && (n.text(chat) != t.conversation.id || t.precedesMessageIn(n)) {
+		return nil
+	}
+	return t
+}
+
+// continuedTurn returns the existing turn that the span n continues, or nil. It is needed if a
+// parent span is so late that its children are counted without it. A child joins the turn of an
+// earlier sibling if it starts too soon after that sibling for the user to have written again.
+func (n *node) continuedTurn() *turn {
+	if n.isFinalRoot() {
+		return nil
+	}
+	for _, known := range n.trace.latestTurns() {
+		if known.missingParent == keyOf(n.Span.parent) && known.start <= n.start && n.start < known.lastStepEnd+minUserPause &&
+			(n.text(chat) == "" || n.text(chat) == known.conversation.id) {
+			if n.end >= known.lastStepEnd {
+				known.lastStepEnd, known.lastStepFailed = n.end, n.failed()
+			}
+			known.end = known.lastStepEnd
+			return known
+		}
+	}
+	return nil
+}
+
+// adoptConversation gives a span the conversation ID of the LLM calls within it, if the span
+// evidently handles a single user message. Some instrumentations put the ID only on their own calls.
+func (n *node) adoptConversation() {
+	in := n.contents
+	if in.named == nil || in.mixed || n.text(chat) != "" || n.hasRemoteParent() {
+		return
+	}
+	fillsSpan := in.start < n.start+minUserPause && n.end < in.end+minUserPause
+	switch {
+	case n.kind == event.AgentFinished && (!in.paused || in.history > 0 && in.newMessages == 0),
+		n.isChatCall(),
+		n.dedupKey == "" && in.hasTools && !in.paused && fillsSpan:
+		n.attrs.copyField(chat, in.named.attrs)
+	}
+}
+
+// canStartTurn reports whether the span n has a conversation ID and can represent a user's message.
+func (n *node) canStartTurn() bool {
+	return n.id != "" && n.text(chat) != "" && !n.evaluationOnly && n.kind != event.ToolCalled && (n.kind != event.LLMCalled || n.isChatCall())
+}
+
+// browserSession is the attribute that browser monitoring copies to all spans of a page visit.
+// Several LLM instrumentations use the same attribute for the conversation.
+const browserSession = "session.id"
+
+// hasIncidentalID reports whether a span has a conversation ID without being a turn. That applies to
+// a connection whose turns have their own spans, and to the spans of an HTTP request that has a
+// browser's session ID but involves no LLM, or contains a span with a proper conversation ID.
+func (n *node) hasIncidentalID() bool {
+	if n.isConnection() && n.contents.named != nil {
+		return true
+	}
+	id, attribute := n.Conversation()
+	if attribute != browserSession || n.followsConvention() {
+		return false
+	}
+	automatic := n.hasRemoteParent() || n.request != nil && n.request.session == keyOf(id) || strings.Contains(n.scope, "instrumentation")
+	return automatic && (!n.contents.hasLLMWork || n.contents.hasProperID)
+}
+
+// followsConvention reports whether an LLM instrumentation has created the span.
+func (n *node) followsConvention() bool {
+	return n.dedupKey != "" || slices.ContainsFunc(conventions, func(c convention) bool { return n.attrs.get(c.attribute) != nil })
+}
+
+// turnBeside returns the turn of a tool call or LLM call that no turn's span encloses, or nil. A
+// call with a conversation ID looks among the turns of that conversation, and any other call among
+// the turns of its trace. It belongs to the turn that requested it or that was running at the time.
+func (c *TurnAssembler) turnBeside(n *node) (found *turn) {
+	if n.kind != event.ToolCalled && n.kind != event.LLMCalled {
+		return nil
+	}
+	candidates := n.trace.latestTurns()
+	if id := n.text(chat); id != "" && c.recentTurns[conversation{n.bot, id}] != nil {
+		candidates = c.recentTurns[conversation{n.bot, id}]
+	}
+	best := unrelated
+	for _, t := range candidates {
+		if fit := t.fitOf(n); fit != unrelated && fit >= best {
+			found, best = t, fit
+		}
+	}
+	return found
+}
+
+// sameTurn returns an existing turn that the span n is certainly a part of, or nil: a turn among
+// its descendants, in the same HTTP request, or reported by another instrumentation at the same time.
+func (c *TurnAssembler) sameTurn(n *node, of conversation) *turn {
+	known := n.findTurn(of)
+	if known == nil && n.request != nil {
+		known = n.request.turns.get(of)
+	}
+	if known != nil {
+		return known
+	}
+	for _, twin := range c.recentTurns[of] {
+		if twin.origin.Value().scope != n.scope && twin.start < n.end && n.start < twin.end && twin.bareCall == n.isChatCall() {
+			return twin
+		}
+	}
+	return nil
+}
+
+// findTurn returns an existing turn of the given conversation among the descendants of n, or nil.
+// Such a turn exists if, for example, an agent in another process finished long before n ended.
+func (n *node) findTurn(of conversation) *turn {
+	for _, child := range n.children {
+		for _, known := range []*turn{child.turn, child.firstTurn} {
+			if known != nil && known.conversation == of {
+				return known
+			}
+		}
+		if !child.counted {
+			if known := child.findTurn(of); known != nil {
+				return known
+			}
+		}
+	}
+	return nil
+}
+
+// isContinuedBy reports whether the span n is the next step of the turn's tool loop, or a retry of
+// its failed LLM call.
+func (t *turn) isContinuedBy(n *node) bool {
+	first := n.contents.firstCall
+	if first == nil || n.start < t.lastCallStart || t.superseded {
+		return false
+	}
+	immediate, role := n.start < t.lastActivity+minUserPause, first.lastRole()
+	switch {
+	case !n.isChatCall():
+		return immediate && role == roleTool
+	case role == roleTool:
+		return true
+	case t.precedesMessageIn(n):
+		return false
+	case t.wantsTool && immediate:
+		return true
+	case n.request.servesApplication(t):
+		return false
+	case t.wantsTool:
+		return role == "" && n.start < t.lastActivity+uint64(toolTimeout)
+	}
+	return immediate && t.lastCallFailed && t.bareCall && t.signature == n.signature()
+}
+
+// isAccompaniedBy reports whether the span n does other work for the turn, such as generating a
+// title. Such work runs at the same time as the turn or directly before or after it, and differs
+// from the spans that represent user messages.
+func (t *turn) isAccompaniedBy(n *node) bool {
+	pause := minUserPause
+	if n.isChatCall() && n.request != nil && n.request.hasCaller && t.trace == n.trace.key {
+		pause = maxGatewayPause
+	}
+	switch {
+	case n.start >= t.lastActivity+pause, t.start >= n.end+pause:
+		return false
+	case n.signature() != t.signature:
+		return true
+	}
+	return n.isChatCall() && !n.request.servesApplication(t) && !t.precedesMessageIn(n)
+}
+
+// precedesMessageIn reports whether the first LLM call in the span n has a user message that the
+// turn's calls did not have. The turn must already have seen its own message, because a call that
+// checks the input often gets only that one message instead of the whole history.
+func (t *turn) precedesMessageIn(n *node) bool {
+	call := n.contents.firstCall
+	return call != nil && call.lastRole() == roleUser && call.userMessages() > t.history && t.history > t.priorHistory
+}
+
+// startTurn starts a turn with the span n. The earlier turns of the conversation are then over,
+// because the user has written again.
+func (c *TurnAssembler) startTurn(n *node, of conversation, w *Completed) *turn {
+	created := newTurn(n, of)
+	for _, earlier := range n.trace.latestTurns() {
+		if earlier.awaitsParent && earlier.missingParent == created.missingParent {
+			earlier.resume(n.Step, w)
+		}
+	}
+	of = created.conversation // has its own copies of the strings
+	recent := c.recentTurns[of]
+	for _, earlier := range recent {
+		if earlier.start > created.start {
+			continue
+		}
+		if earlier.superseded, created.priorHistory = true, earlier.history; earlier.awaitsToolUntil != 0 {
+			earlier.resume(n.Step, w)
+		}
+	}
+	n.request.remember(created)
+	n.trace.turns, w.exchanges = append(n.trace.turns, created), append(w.exchanges, created.exchange)
+	c.recentTurns[of] = append(slices.Delete(recent, 0, max(0, len(recent)+1-maxRecentTurns)), created)
+	return created
+}
+
+func (t *traceTree) latestTurns() []*turn { return t.turns[max(0, len(t.turns)-maxRecentTurns):] }
