@@ -295,6 +295,7 @@ check-upgrade: $(TOOLS)/prometheus ## Upgrade each release while Prometheus scra
 check-instrumentations: ## Record the traces of LLM instrumentations again and check their counts (needs npm, Python and Maven)
 	cd .tools/instrumentations && npm install && $(GO) build -o node_modules/ ./programs/genkit-go.go && node install.mjs
 	cd .tools/instrumentations && unshare -rn sh -c 'ip link set lo up && exec node record.mjs ../../exporter/receive/testdata/instrumentations'
+	cd .tools/instrumentations && unshare -rn sh -c 'ip link set lo up && exec node record-voice.mjs ../../exporter/receive/testdata/chats'
 	$(GO) test -count=1 -run '^TestInstrumentations$$' ./exporter/receive
 
 .PHONY: check-why

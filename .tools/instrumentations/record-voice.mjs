@@ -114,7 +114,8 @@ for (const row of JSON.parse(readFileSync('voice.json'))) {
   if (only.length && !only.includes(row.name)) continue
   await run(row)
   const about = `${row.packages.join(', ').replace(/\[.*?\]/g, '')}, recorded by record-voice.mjs. ${row.about}`
-  const head = `"about": ${JSON.stringify(about)},\n"expected": ${JSON.stringify(expected(), null, 2)}`
+  const values = Object.fromEntries(Object.entries(expected()).filter(([name]) => !row.notCompared?.includes(name)))
+  const head = `"about": ${JSON.stringify(about)},\n"docs": ${JSON.stringify(row.docs)},\n"expected": ${JSON.stringify(values, null, 2)}`
   writeFileSync(`${folder}/${row.name}.json`, `{${head},\n"requests": [\n${requests.map(format).join(',\n')}\n]}\n`)
   console.log(`${row.name}: ${calls.length} calls, ${requests.length} requests`)
 }

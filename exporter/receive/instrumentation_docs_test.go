@@ -17,7 +17,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
 
-//go:generate go test -count=1 -run ^TestCompatibilityTableInDocsIsCurrent$ -generate .
+//go:generate go test -count=1 -run ^Test(Compatibility|Chat)TableInDocsIsCurrent$ -generate .
 
 // instrumentationNote holds the parts of a row in the compatibility table that cannot be derived
 // from a recording.
@@ -70,6 +70,37 @@ func TestCompatibilityTableInDocsIsCurrent(t *testing.T) {
 		table.WriteString("| " + strings.Join(row, " | ") + " |\n")
 	}
 	golden.GeneratedSection(t, "../../deploy/docs/reference/traces.md", "instrumentations", table.String())
+}
+
+// The table of chat senders lists the values that the tests of package traces compare for each
+// recording in testdata/chats. Recordings without "docs" show special cases and have no row.
+func TestChatTableInDocsIsCurrent(t *testing.T) {
+	paths, err := filepath.Glob("testdata/chats/*.json")
+	require.NoError(t, err)
+	var rows []string
+	for _, path := range paths {
+		var recorded struct {
+			Docs     struct{ Sender, Setup, Gaps string }
+			Expected map[string]float64
+		}
+		if unmarshalFile(t, path, &recorded); recorded.Docs.Sender == "" {
+			continue
+		}
+		var counted []string
+		for _, value := range [][2]string{
+			{"Chats", "bot_chats_started_total"}, {"messages", `bot_messages_total{sender="user"}`}, {"users", "bot_users_new_total"},
+			{"handovers", "bot_handover_requests_total"}, {"ratings", `bot_feedback_total{rating="negative"}`},
+			{"LLM calls", "bot_llm_calls_total"}, {"tokens", "bot_llm_input_tokens_total"}, {"tool calls", "bot_tool_calls_total"},
+		} {
+			if recorded.Expected[value[1]] > 0 {
+				counted = append(counted, value[0])
+			}
+		}
+		rows = append(rows, fmt.Sprintf("| %s | %s | %s | %s |\n", recorded.Docs.Sender, strings.Join(counted, ", "), recorded.Docs.Setup, recorded.Docs.Gaps))
+	}
+	slices.SortFunc(rows, func(a, b string) int { return cmp.Compare(strings.ToLower(a), strings.ToLower(b)) })
+	golden.GeneratedSection(t, "../../deploy/docs/reference/traces.md", "chats",
+		"| Sender | Counted | Setup | Known gaps |\n| --- | --- | --- | --- |\n"+strings.Join(rows, ""))
 }
 
 // If a recorded program needs extra variables, or its instrumentation omits data, the compatibility
