@@ -19,12 +19,12 @@ type convention struct {
 
 // conventions lists the conventions in order of precedence. LangSmith comes first because it also
 // sets gen_ai.operation.name, and labels prompt templates and retrievers as LLM calls there.
-var conventions = []convention{langSmith, genAI, genAITools, vercel, openLLMetry, traceloop, openInference, langfuse, genkit, springAI,
-	liteLLM, llamaIndex, haystack, logfire}
+var conventions = []convention{langSmith, genAI, genAITools, vercel, openLLMetry, traceloop, conversationNames, openInference, langfuse,
+	genkit, springAI, liteLLM, llamaIndex, haystack, logfire, mastra, mlflow, voltAgent, generalNames}
 
 // detectors holds functions that recognize an LLM call, tool call or agent run if no single
 // attribute identifies it.
-var detectors = []func(*Step){detectLogfireStream, detectLlamaIndex, detectHaystack}
+var detectors = []func(*Step){detectLogfireStream, detectLlamaIndex, detectHaystack, detectVoltAgent, detectPipecatModel}
 
 // activity is the LLM call, tool call or agent run that a span represents.
 type activity struct {

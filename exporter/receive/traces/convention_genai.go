@@ -53,6 +53,7 @@ var genAI = convention{
 		errorType:        {"error.type"},
 		environment:      {"deployment.environment.name", "deployment.environment"},
 	},
+	unpack: map[string]func(string, *attributes){"exception.message": unpackCause},
 	refine: func(s *Step) {
 		// Use the span name as the tool or agent name only if it starts with the operation, as the
 		// conventions require. Any other span name is free text and could be user input.
@@ -70,3 +71,7 @@ var genAITools = convention{
 // mergedTools is the name of a span in which Google's ADK summarizes all tool calls of one
 // response. Each call also has its own span.
 const mergedTools = "(merged tools)"
+
+// pseudoTools lists the names of tool spans that are not tool calls. BeeAI and smolagents deliver
+// every reply through final_answer.
+var pseudoTools = []string{mergedTools, "final_answer"}

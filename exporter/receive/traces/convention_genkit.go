@@ -30,8 +30,9 @@ var genkit = convention{
 		output:    {"genkit.usage.output"},
 		cacheRead: {"genkit.usage.cacheRead"},
 		reasoning: {"genkit.usage.reasoning"},
+		errorType: {"genkit.error"},
 	},
-	unpack: map[string]func(string, *attributes){"genkit:name": genkitName, "genkit:output": genkitUsage},
+	unpack: map[string]func(string, *attributes){"genkit:name": genkitName, "genkit:output": genkitOutput},
 }
 
 // genkitName splits a name such as googleai/gemini-3-pro into provider and model.
@@ -44,6 +45,15 @@ func genkitName(name string, found *attributes) {
 		found.add("genkit.provider", provider)
 	}
 	found.add("genkit.model", model)
+}
+
+// genkitOutput extracts the token counts and the result from a span's output. An agent catches the
+// error of a failed turn and reports it only as its finish reason.
+func genkitOutput(output string, found *attributes) {
+	if strings.Contains(output, `"failed"`) && firstString(output, "finishReason") == "failed" {
+		found.add("genkit.error", otherError)
+	}
+	genkitUsage(output, found)
 }
 
 // genkitUsage extracts the token counts from a model's response.

@@ -24,6 +24,7 @@ var langfuse = convention{
 	},
 	names: map[field][]string{
 		chat:          {"session.id", "langfuse.session.id"},
+		user:          {"langfuse.user.id"},
 		responseModel: {"langfuse.observation.model.name"},
 		input:         {"langfuse.usage.input"},
 		output:        {"langfuse.usage.output"},
@@ -36,9 +37,10 @@ var langfuse = convention{
 		environment:   {"langfuse.environment"},
 	},
 	unpack: map[string]func(string, *attributes){
-		"langfuse.observation.usage_details": langfuseUsage,
-		"langfuse.observation.cost_details":  langfuseCost,
-		"langfuse.observation.level":         langfuseError,
+		"langfuse.observation.usage_details":  langfuseUsage,
+		"langfuse.observation.cost_details":   langfuseCost,
+		"langfuse.observation.level":          langfuseError,
+		"langfuse.observation.status_message": unpackCause,
 	},
 	refine: refineLangfuse,
 }

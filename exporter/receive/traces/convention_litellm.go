@@ -5,15 +5,23 @@ import (
 	"strconv"
 )
 
-// liteLLM extracts token details from the Python dict that LiteLLM prints into an attribute:
-// github.com/BerriAI/litellm. LiteLLM otherwise follows the GenAI conventions.
+// liteLLM covers the attributes that LiteLLM adds to the GenAI conventions: github.com/BerriAI/litellm.
+// Its token details are in a Python dict that it prints into an attribute.
 var liteLLM = convention{
 	attribute: "litellm.call_type",
 	names: map[field][]string{
-		cacheRead: {"litellm.cached"}, cacheWrite: {"litellm.written"}, reasoning: {"litellm.reasoning"},
+		// The similar attribute user_api_key_user_id names the owner of the API key, not the end user.
+		user:          {"litellm.end_user.id", "litellm.metadata.user_api_key_end_user_id", "metadata.user_api_key_end_user_id"},
+		responseModel: {liteLLMProviderModel},
+		cost:          {"litellm.cost.total"},
+		cacheRead:     {"litellm.cached"}, cacheWrite: {"litellm.written"}, reasoning: {"litellm.reasoning"},
 	},
 	unpack: map[string]func(string, *attributes){"metadata.usage_object": liteLLMUsage},
 }
+
+// liteLLMProviderModel is the attribute that names the provider's model. The proxy reports its own
+// alias, which no price list knows, as both the requested model and the model that responded.
+const liteLLMProviderModel = "litellm.provider.model"
 
 var (
 	pythonNumber = regexp.MustCompile(`'(\w+)': (\d+)`)

@@ -44,10 +44,14 @@ var openInference = convention{
 	refine: refineOpenInference,
 }
 
-// unpackMetadata extracts LangChain's agent name, and the user ID that Pydantic AI applications put
-// into the metadata.
+// metadataConversation is the derived attribute for a conversation ID in the metadata.
+const metadataConversation = "metadata.conversation_id"
+
+// unpackMetadata extracts LangChain's agent name, and the IDs that Dify and Pydantic AI applications
+// put into the metadata. Dify's user_id can be the account that owns the application.
 func unpackMetadata(metadata string, found *attributes) {
-	found.add("metadata.user_id", firstString(metadata, "user_id", "userId"))
+	found.add("metadata.user_id", firstID(metadata, "end_user_id", "user_id", "userId"))
+	found.add(metadataConversation, firstID(metadata, "conversation_id", "conversationId"))
 	found.add("langchain.agent", firstString(metadata, "lc_agent_name"))
 }
 
@@ -83,6 +87,22 @@ func firstString(object string, names ...string) string {
 	for _, name := range names {
 		var text string
 		if json.Unmarshal(member(object, name), &text) == nil && text != "" {
+			return text
+		}
+	}
+	return ""
+}
+
+// firstID is like firstString, but also accepts numbers.
+func firstID(object string, names ...string) string {
+	for _, name := range names {
+		if !strings.Contains(object, name) { // much faster than parsing the object
+			continue
+		}
+		if value := member(object, name); value.Kind() == '0' {
+			return string(value)
+		}
+		if text := firstString(object, name); text != "" {
 			return text
 		}
 	}

@@ -15,6 +15,8 @@ import (
 var operations = map[string]string{
 	"llm.called chat": `gen_ai.operation.name: chat
 		openinference.span.kind: LLM
+		mlflow.spanType: CHAT_MODEL LLM
+		span.type: llm
 		langsmith.span.kind: llm
 		llm.request.type: chat
 		langfuse.observation.type: generation
@@ -25,6 +27,7 @@ var operations = map[string]string{
 	"llm.called generate_content": `gen_ai.operation.name: generate_content`,
 	"llm.called embeddings": `gen_ai.operation.name: embeddings
 		openinference.span.kind: EMBEDDING
+		mlflow.spanType: EMBEDDING
 		langsmith.span.kind: embedding
 		llm.request.type: embedding
 		langfuse.observation.type: embedding
@@ -32,15 +35,18 @@ var operations = map[string]string{
 		ai.operationId: ai.embed.doEmbed ai.embedMany.doEmbed`,
 	"llm.called other": `gen_ai.operation.name: rerank
 		openinference.span.kind: RERANKER
+		mlflow.spanType: RERANKER
 		llm.request.type: rerank
 		genkit:metadata:subtype: reranker
 		ai.operationId: ai.rerank.doRerank`,
 	"tool.called x": `gen_ai.operation.name: execute_tool
 		openinference.span.kind: TOOL
+		mlflow.spanType: TOOL
 		langsmith.span.kind: tool
 		langfuse.observation.type: tool`,
 	"tool.called tool": `genkit:metadata:subtype: tool tool.v2
 		spring.ai.kind: tool_call
+		span.type: tool
 		traceloop.span.kind: tool`,
 	"tool.called function":      `gen_ai.tool.type: function`,
 	"tool.called extension":     `gen_ai.tool.type: extension`,
@@ -49,16 +55,20 @@ var operations = map[string]string{
 	"tool.called search_memory": `gen_ai.operation.name: search_memory`,
 	"tool.called retrieval": `gen_ai.operation.name: retrieval vector_db_retrieve
 		openinference.span.kind: RETRIEVER
+		mlflow.spanType: RETRIEVER
+		span.type: retriever
 		langsmith.span.kind: retriever
 		langfuse.observation.type: retriever
 		genkit:metadata:subtype: retriever`,
 	"agent.finished agent x": `gen_ai.operation.name: invoke_agent
 		openinference.span.kind: AGENT
+		mlflow.spanType: AGENT
 		langfuse.observation.type: agent
 		genkit:metadata:subtype: agent
 		traceloop.span.kind: agent`,
 	"agent.finished workflow x": `gen_ai.operation.name: invoke_workflow
 		genkit:metadata:subtype: flow
+		mlflow.spanType: WORKFLOW
 		traceloop.span.kind: workflow`,
 }
 
@@ -97,25 +107,32 @@ func TestEveryOperationProducesItsEvent(t *testing.T) {
 // fieldAttributes maps each event field to the attributes that must fill it.
 var fieldAttributes = map[string]string{
 	"chat": `gen_ai.conversation.id conversation.id session.id langfuse.session.id genkit:sessionId genkit:metadata:agent:sessionId
-		spring.ai.chat.client.conversation.id `,
-	"provider": "gen_ai.provider.name gen_ai.system langfuse.provider genkit.provider llm.provider llm.system ai.model.provider",
+		spring.ai.chat.client.conversation.id conversation_id conversationId chat_id chatId chat.id metadata.conversation_id
+		mastra.metadata.threadId thread_id threadId session_id sessionId gen_ai.session.id `,
+	"provider": "gen_ai.provider.name gen_ai.system langfuse.provider genkit.provider llm.provider llm.system ai.model.provider mlflow.llm.provider",
 	"model": `gen_ai.request.model gen_ai.response.model langfuse.observation.model.name genkit.model openinference.model llm.request.model_name openinference.answered
-		llm.model_name embedding.model_name reranker.model_name ai.model.id response.raw.model model_dict.model_name`,
+		llm.model_name embedding.model_name reranker.model_name ai.model.id response.raw.model model_dict.model_name
+		litellm.provider.model mlflow.request.model mlflow.llm.model llm.model ai.model.name`,
 	"input_tokens": `gen_ai.usage.input_tokens gen_ai.usage.prompt_tokens input_tokens langfuse.usage.input genkit.usage.input llm.token_count.prompt ai.usage.inputTokens
-		ai.usage.promptTokens ai.usage.tokens response.raw.usage.prompt_tokens response.raw.usage.input_tokens`,
+		ai.usage.promptTokens ai.usage.tokens response.raw.usage.prompt_tokens response.raw.usage.input_tokens
+		mlflow.usage.input_tokens llm.usage.prompt_tokens usage.prompt_tokens`,
 	"output_tokens": `gen_ai.usage.output_tokens gen_ai.usage.completion_tokens output_tokens langfuse.usage.output genkit.usage.output llm.token_count.completion
-		ai.usage.outputTokens ai.usage.completionTokens response.raw.usage.completion_tokens response.raw.usage.output_tokens`,
+		ai.usage.outputTokens ai.usage.completionTokens response.raw.usage.completion_tokens response.raw.usage.output_tokens
+		mlflow.usage.output_tokens llm.usage.completion_tokens usage.completion_tokens`,
 	"cache_read_tokens": `gen_ai.usage.cache_read.input_tokens gen_ai.usage.cache_read_input_tokens gen_ai.usage.details.cache_read_tokens langsmith.cache_read
-		langfuse.usage.cacheRead genkit.usage.cacheRead llm.token_count.prompt_details.cache_read ai.usage.cachedInputTokens litellm.cached`,
+		langfuse.usage.cacheRead genkit.usage.cacheRead llm.token_count.prompt_details.cache_read ai.usage.cachedInputTokens litellm.cached
+		mlflow.usage.cache_read_input_tokens llm.usage.cached_tokens usage.cached_tokens`,
 	"cache_write_tokens": `gen_ai.usage.cache_write.input_tokens gen_ai.usage.cache_write_input_tokens gen_ai.usage.cache_creation.input_tokens
 		gen_ai.usage.cache_creation_input_tokens gen_ai.usage.details.cache_write_tokens langsmith.cache_creation langfuse.usage.cacheWrite
-		llm.token_count.prompt_details.cache_write ai.usage.inputTokenDetails.cacheWriteTokens litellm.written`,
+		llm.token_count.prompt_details.cache_write ai.usage.inputTokenDetails.cacheWriteTokens litellm.written mlflow.usage.cache_creation_input_tokens`,
 	"reasoning_tokens": `gen_ai.usage.reasoning.output_tokens gen_ai.usage.reasoning_tokens gen_ai.usage.details.reasoning_tokens langsmith.reasoning langfuse.usage.reasoning
-		genkit.usage.reasoning llm.token_count.completion_details.reasoning ai.usage.reasoningTokens llm.usage.reasoning_tokens litellm.reasoning`,
-	"cost":                       `gen_ai.usage.cost gen_ai.usage.total_cost gen_ai.usage.cost_usd gen_ai.cost.total_cost operation.cost langfuse.cost llm.cost.total ai.gateway.cost`,
+		genkit.usage.reasoning llm.token_count.completion_details.reasoning ai.usage.reasoningTokens llm.usage.reasoning_tokens litellm.reasoning
+		usage.reasoning_tokens`,
+	"cost": `gen_ai.usage.cost gen_ai.usage.total_cost gen_ai.usage.cost_usd gen_ai.cost.total_cost operation.cost langfuse.cost llm.cost.total ai.gateway.cost
+		litellm.cost.total mlflow.cost`,
 	"time_to_first_chunk":        "gen_ai.response.time_to_first_chunk gen_ai.client.operation.time_to_first_chunk",
 	"time_to_first_chunk millis": "gen_ai.server.time_to_first_token ai.response.msToFirstChunk",
-	"error":                      "error.type langfuse.error",
+	"error":                      "error.type langfuse.error genkit.error",
 	"env":                        "deployment.environment.name deployment.environment langfuse.environment",
 	"tool":                       "gen_ai.tool.name gen_ai.data_source.id langsmith.trace.name haystack.tool.name tool.name spring.ai.tool.definition.name ai.toolCall.name",
 	"agent.id":                   "gen_ai.agent.id",
@@ -169,7 +186,9 @@ func TestEveryAttributeFillsItsField(t *testing.T) {
 func TestEveryUserAndLanguageAttributeReachesMessages(t *testing.T) {
 	for of, list := range map[field]string{
 		user: `user.id enduser.id lk.pii.participant_identity lk.participant_identity metadata.user_id langsmith.metadata.user_id langsmith.metadata.userId ai.telemetry.metadata.user_id
-			ai.telemetry.metadata.userId ai.settings.context.user_id ai.settings.context.userId traceloop.association.properties.user_id traceloop.association.properties.userId`,
+			ai.telemetry.metadata.userId ai.settings.context.user_id ai.settings.context.userId traceloop.association.properties.user_id traceloop.association.properties.userId
+			langfuse.user.id litellm.end_user.id litellm.metadata.user_api_key_end_user_id metadata.user_api_key_end_user_id
+			mastra.metadata.userId mastra.metadata.resourceId gen_ai.user.id enduser.pseudo.id llm.user user_id userId end_user_id`,
 		language: "bot.language user.language",
 	} {
 		require.ElementsMatch(t, attributeNames[of], strings.Fields(list))

@@ -49,7 +49,7 @@ const maxLevels = 64
 // reports the same LLM call, tool call or agent run.
 type descendant struct {
 	bot, dedupKey     string
-	call              bool // the step is an LLM call
+	call              bool // the step is an LLM call that the token counts of enclosing agent runs include
 	byAgent           bool // there is an agent span between the nested span and the ancestor being checked
 	viaEarlierRequest bool // the walk up the parents has passed a span of an earlier request, so it may be in a cycle
 	tokens            bool
@@ -81,13 +81,14 @@ func (r *Deduplicator) deduplicate(steps []*Step, from *Delivery) {
 		s.parentStep = b.steps[s.parentDigest]
 	}
 	for _, s := range steps {
-		d := descendant{bot: s.bot, dedupKey: s.dedupKey, call: s.kind == event.LLMCalled, tokens: s.hasTokens(), step: s, delivery: from}
+		d := descendant{bot: s.bot, dedupKey: s.dedupKey, tokens: s.hasTokens(), step: s, delivery: from}
+		d.call = s.kind == event.LLMCalled && !s.outsideTotals
 		if s.dedupKey != "" {
 			b.notifyAncestors(s.parentDigest, d)
 		}
 		if s.mayHaveOwnCalls() {
 			s.called = s.called || r.calledBefore(s)
-			d.call, d.byAgent = true, true
+			d.call, d.byAgent = !s.outsideTotals, true
 			b.notifyAncestors(s.parentDigest, d)
 		}
 		for _, m := range []*generation{&r.previous, &r.current} {

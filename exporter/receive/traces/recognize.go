@@ -7,8 +7,6 @@ import (
 	"strings"
 	"time"
 
-	trace "go.opentelemetry.io/proto/otlp/trace/v1"
-
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
@@ -20,30 +18,28 @@ type Path struct{ Bot, Channel string }
 
 // Bot returns the name of the bot that the span belongs to.
 func (s *Span) Bot(path Path) string {
-	resource := s.resource.attrs
-	return TruncateName(cmp.Or(s.attrs.text("bot.id"), resource.text("bot.id"), path.Bot, resource.text("service.name"), UnknownService))
+	resource, own := s.resource.attrs, s.attrs.text("bot.id")
+	if own != "" && s.isMLflow() { // the span may not have been recognized yet
+		own = plainText(own)
+	}
+	return TruncateName(cmp.Or(own, resource.text("bot.id"), path.Bot, resource.text("service.name"), UnknownService))
 }
 
 // OptedIn reports whether the sender has opted in to chat metrics with the resource attribute
 // bot.chats.
 func (s *Span) OptedIn() bool { return s.resource.attrs.flag("bot.chats") }
 
-// otherError is OpenTelemetry's value of error.type for errors that have no name.
-const otherError = "_OTHER"
-
 // Step is a span that has been classified as an LLM call, a tool call, an agent run or none of
 // these.
 type Step struct {
 	*Span
 	activity
+	outcome
 	bot            string
 	channel        string // empty if neither the span nor the URL names a channel
-	errorName      string // type of the error that ended the span; never an error message
-	exception      string // type of the first recorded exception, which may have been caught
-	raised         bool   // the span has an exception event, with or without a type
-	controlFlow    bool   // the span raised an exception that is not an error; see isControlFlow
 	evaluations    []evaluation
 	evaluationOnly bool // the span exists only to report evaluations
+	outsideTotals  bool // the token counts of enclosing agent runs do not include this step
 	// dedupKey names what the span did, such as "tool search". Nested spans with equal keys are
 	// duplicates. It is empty unless the span is an LLM call, tool call or agent run.
 	dedupKey string
@@ -54,6 +50,7 @@ type Step struct {
 // none of these. A span without a known operation counts as an LLM call if it names a model and has
 // token counts or an error.
 func (s *Step) recognize(span *Span, path Path) {
+	span.decodeMLflowValues()
 	*s = Step{
 		Span: span, evaluations: evaluations(span.attrs),
 		bot:     span.Bot(path),
@@ -65,12 +62,6 @@ func (s *Step) recognize(span *Span, path Path) {
 	s.evaluationOnly = len(s.evaluations) > 0
 	for _, e := range span.events {
 		s.evaluations = append(s.evaluations, evaluations(e.attrs)...)
-		class := TruncateName(e.attrs.text(exceptionType))
-		if isControlFlow(class) {
-			s.controlFlow = true
-			continue
-		}
-		s.exception, s.raised = cmp.Or(s.exception, class), s.raised || e.name == exceptionEvent
 		if slices.Contains(firstChunkEvents, e.name) && e.at > span.start && s.attrs.get(genAI.names[firstChunk][0]) == nil {
 			s.attrs.add(genAI.names[firstChunk][0], float64(e.at-span.start)/1e9)
 		}
@@ -81,18 +72,12 @@ func (s *Step) recognize(span *Span, path Path) {
 		}
 		return
 	}
-	s.errorName = TruncateName(s.text(errorType))
-	if class, ok := strings.CutPrefix(s.errorName, "<class '"); ok { // Python's representation of a class
-		s.errorName = strings.TrimSuffix(class, "'>")
-	}
-	if isControlFlow(s.errorName) {
-		s.errorName, s.controlFlow = "", true
-	}
-	if s.errorName == "" && span.status == trace.Status_STATUS_CODE_ERROR && (s.raised || !s.controlFlow) {
-		s.errorName = cmp.Or(s.exception, otherError)
-	}
+	s.readOutcome()
 	for i := range conventions {
 		c := &conventions[i]
+		if c.attribute == "" { // the convention only adds attribute names
+			continue
+		}
 		value := s.attrs.text(c.attribute)
 		if value == "" {
 			continue
@@ -130,7 +115,7 @@ var firstChunkEvents = []string{"First Token Stream Event", "gen_ai.content.comp
 
 // guess infers whether a span that no convention identifies is an LLM call or an agent run. It also
 // corrects two kinds of identified span. An agent run without a name is ignored, or becomes an LLM
-// call if it has tokens of its own. A summary of tool calls is ignored.
+// call if it has tokens of its own. A tool in pseudoTools is ignored.
 func (s *Step) guess() {
 	if !s.known && s.name != "" && s.name == s.text(agentName) {
 		// LangChain sets the agent name attribute on all spans of a run, but only the run's own
@@ -145,7 +130,7 @@ func (s *Step) guess() {
 			s.operation = event.OperationEmbeddings
 		}
 		s.guessed = true
-	case s.kind == event.AgentFinished && s.agentName() == "", s.kind == event.ToolCalled && s.toolName() == mergedTools:
+	case s.kind == event.AgentFinished && s.agentName() == "", s.kind == event.ToolCalled && slices.Contains(pseudoTools, s.toolName()):
 		s.activity = ignored
 	}
 }
@@ -156,13 +141,6 @@ func withoutMethod(name string) string {
 		name = strings.TrimSuffix(name, method)
 	}
 	return name
-}
-
-// isControlFlow reports whether an exception is not an error. LangGraph raises these exceptions to
-// ask the user for input or to continue in the parent graph.
-func isControlFlow(exception string) bool {
-	return strings.HasSuffix(exception, "GraphInterrupt") || strings.HasSuffix(exception, "NodeInterrupt") ||
-		strings.HasSuffix(exception, "ParentCommand")
 }
 
 // modelName returns the requested model. If only the responding model is known, modelName removes

@@ -1,6 +1,7 @@
 package traces
 
 import (
+	"cmp"
 	"math"
 	"strings"
 
@@ -111,5 +112,5 @@ type PricingDetails struct {
 func (s *Step) PricingDetails() PricingDetails {
 	in, _ := s.tokens(audioInput)
 	out, _ := s.tokens(audioOutput)
-	return PricingDetails{s.text(responseModel), uint64(in), uint64(out)}
+	return PricingDetails{cmp.Or(s.attrs.text(liteLLMProviderModel), s.text(responseModel)), uint64(in), uint64(out)}
 }

@@ -33,6 +33,7 @@ func (t *Translator) Translate(spans []*Span, dedup *Deduplicator, from *Deliver
 		steps[i] = &storage[i]
 		steps[i].recognize(s, t.Path)
 	}
+	reconcileOutcomes(steps)
 	dedup.deduplicate(steps, from)
 	for _, s := range steps {
 		t.write(s)
@@ -63,7 +64,7 @@ func (t *Translator) writeEvaluation(s *Step, i int) bool {
 // writeActivity emits the events for an LLM call, tool call or agent run, and reports whether they
 // were valid.
 func (t *Translator) writeActivity(s *Step) bool {
-	d := eventData{err: s.errorName, duration: s.seconds(), agent: s.actingAgent()}
+	d := eventData{err: s.reportedError(), duration: s.seconds(), agent: s.actingAgent()}
 	switch s.kind {
 	case event.LLMCalled:
 		s.addLLMFields(&d)

@@ -1,0 +1,176 @@
+package traces
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	trace "go.opentelemetry.io/proto/otlp/trace/v1"
+)
+
+// thrown returns the attributes of an exception event.
+func thrown(class, message string) attrMap {
+	return attrMap{"exception.type": class, "exception.message": message}
+}
+
+func merged(all ...attrMap) attrMap {
+	sum := attrMap{}
+	for _, attrs := range all {
+		maps.Copy(sum, attrs)
+	}
+	return sum
+}
+
+func TestErrorTypesAndMessagesAreClassified(t *testing.T) {
+	for _, c := range []struct {
+		class, message string
+		fails          bool
+	}{
+		{"asyncio.exceptions.CancelledError", "", false},
+		{"GeneratorExit", "", false},
+		{"java.util.concurrent.CancellationException", "", false},
+		{"System.Threading.Tasks.TaskCanceledException", "A task was canceled.", false},
+		{"pydantic_ai.exceptions.ApprovalRequired", "", false},
+		{"app.ReviewGraphInterrupt", "", false},
+		{"langgraph.errors.GraphInterrupt", "Extend the deadline?", false},
+		{"*errors.errorString", "context canceled", false},
+		{"*url.Error", `Post "https://example.com/v1": context canceled`, false},
+		{"20", "This operation was aborted", false},
+		{"Error", "Request was aborted.", false},
+		{"Exception", "CancelledError()Traceback (most recent call last):\n  timeout=3", false},
+		{"Exception", "GraphInterrupt((Interrupt(value='Extend the deadline?'),))", false},
+
+		{"shop.OrderCancelledError", "", true},
+		{"Exception", "Canceled: no such order", true},
+		{"Error", "retry after an AbortError", true},
+		{"openai.InternalServerError", "upstream: context canceled", true},
+		{"23", "The operation was aborted due to timeout", true},
+		{"*fmt.wrapError", "call: context deadline exceeded", true},
+		{"kotlinx.coroutines.TimeoutCancellationException", "", true},
+		{"System.Threading.Tasks.TaskCanceledException", "The request was canceled due to the configured HttpClient.Timeout", true},
+	} {
+		t.Run(c.class+" "+c.message, func(t *testing.T) {
+			var want any
+			if c.fails {
+				want = c.class
+			}
+			call := attrMap{"gen_ai.operation.name": "chat", "event": thrown(c.class, c.message)}
+			require.Equal(t, want, eventOf(t, merged(call, attrMap{"error.type": c.class})).Data["error"], "with error.type")
+			require.Equal(t, map[bool]string{false: "call ok, answered", true: "call " + c.class + ", unanswered"}[c.fails],
+				outcomesInChat(t, testSpan{"s/1", 0, 9, merged(call, attrMap{"gen_ai.conversation.id": "c", statusError: true})}))
+		})
+	}
+}
+
+// statusError is a key that makes spansWithStatus set the status ERROR without an exception.
+const statusError = "gen_ai.output.status"
+
+func spansWithStatus(reports []testSpan) []*Span {
+	spans := (&pipeline{}).spans(shop, reports...)
+	for i, r := range reports {
+		if r.attrs[statusError] != nil {
+			spans[i].status = trace.Status_STATUS_CODE_ERROR
+		}
+	}
+	return spans
+}
+
+// outcomesInChat passes spans through the turn assembler, and summarizes the calls, the runs and the turn.
+func outcomesInChat(t *testing.T, reports ...testSpan) string {
+	t.Helper()
+	_, events := replayWithEvents(t, []recorded{{0, packedPath, Pack(spansWithStatus(reports))}}, 2*GracePeriod)
+	answered := slices.ContainsFunc(events, func(e string) bool { return strings.Contains(e, " message.bot ") })
+	return outcomes(events) + map[bool]string{true: ", answered", false: ", unanswered"}[answered]
+}
+
+func outcomes(events []string) string {
+	var all []string
+	for _, e := range events {
+		result := "ok"
+		for word := range strings.FieldsSeq(e) {
+			if name, value, _ := strings.Cut(word, "="); name == "error" || name == "result" {
+				result = value
+			}
+		}
+		if what := map[string]string{"llm.called": "call", "tool.called": "tool", "agent.finished": "run"}[strings.Fields(e)[1]]; what != "" {
+			all = append(all, what+" "+result)
+		}
+	}
+	slices.Sort(all)
+	return strings.Join(all, ", ")
+}
+
+func TestOutcomeDependsOnEnclosingAndNestedSpans(t *testing.T) {
+	run := func(attrs attrMap) testSpan {
+		return testSpan{"s/1", 0, 5000, merged(attrMap{"gen_ai.operation.name": "invoke_agent", "gen_ai.agent.name": "a", "session.id": "c"}, attrs)}
+	}
+	call := func(id string, end uint64, attrs attrMap) testSpan {
+		return testSpan{id, 1, end, merged(attrMap{"gen_ai.operation.name": "chat"}, attrs)}
+	}
+	stop, bare := attrMap{"error": "CancelledError"}, attrMap{statusError: true}
+	level := attrMap{"langfuse.observation.level": "ERROR"}
+	for name, c := range map[string]struct {
+		spans    []testSpan
+		want     string
+		answered bool
+	}{
+		"stop":                     {[]testSpan{run(stop), call("s/2<1", 4999, stop)}, "call ok, run success", true},
+		"stop after a retry":       {[]testSpan{run(attrMap{"error": "RateLimit", "exception": "CancelledError"})}, "run success", true},
+		"error during the cleanup": {[]testSpan{run(attrMap{"error": "CancelledError", "exception": "OSError"})}, "run failed", false},
+		"bare status around a stop": {
+			[]testSpan{run(bare), {"s/2<1", 0, 5000, bare}, call("s/3<2", 4999, stop)}, "call ok, run success", true},
+		"bare status inside a stop":     {[]testSpan{run(stop), call("s/2<1", 4999, bare)}, "call ok, run success", true},
+		"bare status long after a stop": {[]testSpan{run(bare), call("s/2<1", 100, stop)}, "call ok, run failed", false},
+		"failed call long before a stop": {
+			[]testSpan{run(stop), call("s/2<1", 100, bare), call("s/3<1", 4999, stop)}, "call _OTHER, call ok, run success", true},
+		"failure after a stop": {
+			[]testSpan{run(bare), call("s/2<1", 4900, stop), call("s/3<1", 4999, attrMap{"error": "Boom"})}, "call Boom, call ok, run failed", false},
+		"timeout by cancellation": {
+			[]testSpan{run(attrMap{"error": "TimeoutError"}), {"s/2<1", 0, 5000, nil}, call("s/3<2", 4999, stop)}, "call TimeoutError, run failed", false},
+		"timeout long after a stop":  {[]testSpan{run(attrMap{"error": "TimeoutError"}), call("s/2<1", 100, stop)}, "call ok, run failed", false},
+		"error.type names a timeout": {[]testSpan{run(merged(stop, attrMap{"error.type": "timeout"}))}, "run failed", false},
+		"Langfuse's level": {
+			[]testSpan{run(level), call("s/2<1", 4999, merged(level, attrMap{"langfuse.observation.status_message": "CancelledError"}))},
+			"call ok, run success", true},
+		"only the outer of two duplicates fails": {
+			[]testSpan{run(bare), call("s/2<1", 4999, attrMap{"error": "Boom"}), call("s/3<2", 4998, nil)}, "call Boom, run failed", false},
+		"the framework fails after the model responded": {
+			[]testSpan{run(bare), call("s/2<1", 4999, attrMap{"error": "Boom"}), call("s/3<2", 4998, attrMap{"input_tokens": 9})},
+			"call ok, run failed", false},
+		"Genkit's agent catches the error": {
+			[]testSpan{run(attrMap{"genkit:output": `{"sessionId":"c","finishReason":"failed"}`})}, "run failed", false},
+		"final_answer is not a tool": {
+			[]testSpan{run(nil), {"s/2<1", 1, 2, attrMap{"openinference.span.kind": "TOOL", "tool.name": "final_answer"}}}, "run success", true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			require.Equal(t, c.want+map[bool]string{true: ", answered", false: ", unanswered"}[c.answered], outcomesInChat(t, c.spans...))
+			var r pipeline
+			r.translator().Translate(spansWithStatus(c.spans), &r.dedup, alreadyStored)
+			require.Equal(t, c.want, outcomes(r.events), "without chats")
+		})
+	}
+}
+
+func TestErrorMessagesAreNotStored(t *testing.T) {
+	spans := spansWithStatus([]testSpan{{"s/1", 0, 9, attrMap{
+		"event": thrown("Error", "secret: context canceled"), "langfuse.observation.status_message": "secret timeout",
+	}}})
+	require.NotContains(t, string(Pack(spans)), "secret")
+}
+
+// dataOf returns one field from each event of the given type.
+func (r *pipeline) dataOf(t *testing.T, kind, field string) (values []string) {
+	t.Helper()
+	for _, payload := range r.payloads {
+		var e decodedEvent
+		require.NoError(t, json.Unmarshal(payload, &e))
+		if e.Type == "bot."+kind {
+			values = append(values, fmt.Sprint(e.Data[field]))
+		}
+	}
+	return values
+}
