@@ -111,7 +111,7 @@ func (s *Span) usesAttribute(name string) bool {
 
 // usesAttribute reports whether an attribute of the span event can affect an event.
 func (e *spanEvent) usesAttribute(name string) bool {
-	return name == exceptionType || isEvaluationAttribute(name) && e.attrs.hasEvaluationOf(name)
+	return name == exceptionType || name == causeAttribute || isEvaluationAttribute(name) && e.attrs.hasEvaluationOf(name)
 }
 
 // resourceAttributes lists the attributes that are read from a resource.

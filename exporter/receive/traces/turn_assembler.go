@@ -140,6 +140,7 @@ func (c *TurnAssembler) Complete(at int64, isHandoverTool func(tool string) bool
 	slices.SortFunc(roots, func(a, b *node) int { return cmp.Or(cmp.Compare(a.start, b.start), cmp.Compare(a.id, b.id)) })
 	var done []*node
 	for _, root := range roots {
+		reconcileTree(root)
 		root.survey()
 		done = c.count(root, w, done)
 	}
