@@ -60,6 +60,9 @@ var controlFlowTypes = map[string]cause{
 	"ToolInterruptError": interrupted, "toolInterruptError": interrupted, "Interrupt": interrupted, "GenkitInterrupt": interrupted,
 	// Google ADK.
 	"NodeInterruptedError": interrupted,
+	// CrewAI, Haystack and Microsoft Agent Framework.
+	"HumanFeedbackPending": interrupted, "BreakpointException": interrupted, "WorkflowInterrupted": interrupted,
+	"UserInputRequiredException": interrupted, "MiddlewareTermination": interrupted,
 }
 
 // langGraphExceptions lists the exceptions that also match as a suffix, because applications subclass them.
