@@ -46,6 +46,8 @@
 //
 // Keys and values are case-sensitive. Unknown fields, and fields that do not apply to the event's kind, may contain anything.
 //
+// The extension attribute botversion is read if it is a valid name. It never causes a rejection.
+//
 // In structured mode, data_base64 replaces data if data is absent and datacontenttype is absent or a JSON media type. Otherwise,
 // data_base64 is not decoded. It must be standard base64 with padding and without line breaks.
 //

@@ -29,6 +29,9 @@ func (e *Event) AppendJSON(dst []byte, prefix string) []byte {
 		dst = time.Unix(0, e.Time).UTC().AppendFormat(dst, time.RFC3339Nano)
 		dst = append(dst, '"')
 	}
+	if e.Version != "" {
+		dst = appendText(append(dst, `,"`+VersionAttribute+`":`...), e.Version)
+	}
 	dst = append(dst, `,"data":`...)
 	dst = e.AppendData(dst)
 	return append(dst, '}')

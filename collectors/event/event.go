@@ -24,6 +24,7 @@ type Event struct {
 	Env       string // "test" marks test traffic
 	Topic     string // subject of the chat
 	Language  string
+	Version   string // version of the bot, from VersionAttribute; used only by the analysis commands
 
 	Message     string // ID of the message that was sent or rated
 	Agent       Agent  // the AI agent that replied, was rated or ran; zero if absent

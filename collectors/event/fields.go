@@ -1,5 +1,7 @@
 package event
 
+import "slices"
+
 // Type is the data type of a field. It determines which values are valid.
 type Type uint8
 
@@ -86,8 +88,12 @@ func (f *Field) Required(k Kind) bool { return f.required.has(k) }
 func (f *Field) SetChoice(e *Event, n int) { *f.code(e) = uint8(n) }
 
 // Fields returns all fields in the order in which Decode checks them. Callers must not modify the
-// Values slices.
-func Fields() []Field { return append([]Field(nil), fields[1:]...) }
+// Values slices. [VersionAttribute] is not included, because Decode does not check it.
+func Fields() []Field { return slices.Concat(fields[1:fBotVersion], fields[fBotVersion+1:]) }
+
+// VersionAttribute is the CloudEvents extension attribute that holds the version of the bot. Like any
+// extension, it may have any value. A value that is not a valid name is ignored.
+const VersionAttribute = "botversion"
 
 // kindSet is a set of event kinds, stored with one bit per Kind.
 type kindSet uint32
@@ -115,6 +121,7 @@ const (
 	fData
 	fDataBase64
 	fDataContentType
+	fBotVersion
 	numAttributes = iota
 )
 
@@ -148,6 +155,7 @@ var fields = [...]Field{
 		Doc: "The `data` object as base64-encoded JSON. It is used only if `data` is absent"},
 	fDataContentType: {Name: "datacontenttype", Type: TypeMedia, on: allKinds,
 		Doc: "Media type of `data_base64`. It must end in `/json` or `+json`, and is ignored if `data` is present"},
+	fBotVersion: {Name: VersionAttribute},
 
 	{In: "data", Name: "bot", Type: TypeName, on: allKinds, required: allKinds, text: func(e *Event) *string { return &e.Bot },
 		Doc: "ID of the bot"},

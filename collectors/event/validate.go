@@ -104,6 +104,11 @@ func (r *rawMessage) fill(e *Event) *Reject {
 	if rej := r.applyPlan(plans[e.Kind], e); rej != nil {
 		return rej
 	}
+	if v := r.get(fBotVersion); v.kind == '"' && len(v.s) <= MaxName {
+		if e.Version = v.s; v.maybeSpace {
+			e.Version = Normalize(v.s)
+		}
+	}
 	switch {
 	case e.Kind == EvaluationGiven && e.Label == "" && !e.HasGrade:
 		return reject(MissingField, fLabel)
