@@ -42,10 +42,10 @@ func VerdictCommand(app *kingpin.Application) (string, cli.Command) {
 		"custom event named \"release\". If --new is set, defaults to the start of the first chat of the new release.").
 		PlaceHolder("TIME").String()
 	c := comparison{}
-	cmd.Flag("old", "Value of the CloudEvents \"source\" attribute in the events of the old release. Requires --new.").
-		PlaceHolder("SOURCE").StringVar(&c.old)
-	cmd.Flag("new", "Value of the CloudEvents \"source\" attribute in the events of the new release. Requires --old.").
-		PlaceHolder("SOURCE").StringVar(&c.new)
+	cmd.Flag("old", "The old release: either the bot's version in its traces, such as service.version, or the CloudEvents \"source\" "+
+		"attribute of its events. Requires --new.").PlaceHolder("RELEASE").StringVar(&c.old)
+	cmd.Flag("new", "The new release: either the bot's version in its traces, such as service.version, or the CloudEvents \"source\" "+
+		"attribute of its events. Requires --old.").PlaceHolder("RELEASE").StringVar(&c.new)
 	format := cmd.Flag("format", "Output format: text or json.").Default("text").Enum("text", "json")
 	flags := addInputFlags(cmd, "warn")
 	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
@@ -91,7 +91,7 @@ func VerdictCommand(app *kingpin.Application) (string, cli.Command) {
 // comparison compares the chats since a release with a baseline, which is either the same hours on
 // an earlier day or the chats of another version.
 type comparison struct {
-	old, new string // CloudEvents sources of the two versions; empty when comparing periods
+	old, new string // versions or CloudEvents sources of the two releases; empty when comparing periods
 	since    time.Time
 	lag      time.Duration // offset between the baseline period and the new period; 0 when comparing versions
 	sides    verdict.Sides
@@ -103,17 +103,23 @@ type comparison struct {
 // in the same way.
 func (c *comparison) collect(rows *chats.Rows, end time.Time) error {
 	sources := slices.Sorted(maps.Keys(rows.SourceStart))
+	starts := maps.Clone(rows.SourceStart)
+	maps.Copy(starts, rows.VersionStart)
 	if n := len(rows.Releases); c.since.IsZero() && c.new != "" {
-		c.since = rows.SourceStart[c.new]
+		c.since = starts[c.new]
 	} else if c.since.IsZero() && n > 0 {
 		c.since = rows.Releases[n-1].At
 	}
 	switch {
 	case len(sources) == 0:
 		return errors.New("there are no chats to compare")
-	case c.new != "" && (rows.SourceStart[c.new].IsZero() || rows.SourceStart[c.old].IsZero()):
+	case c.new != "" && (starts[c.new].IsZero() || starts[c.old].IsZero()):
+		available := strings.Join(sources, ", ")
+		if len(rows.VersionStart) > 0 {
+			available += ", and the available versions are " + strings.Join(slices.Sorted(maps.Keys(rows.VersionStart)), ", ")
+		}
 		return fmt.Errorf("no chats found for --old=%s or for --new=%s; the available sources are %s",
-			c.old, c.new, strings.Map(metric.Printable, strings.Join(sources, ", ")))
+			c.old, c.new, strings.Map(metric.Printable, available))
 	case c.since.IsZero():
 		return errors.New("cannot determine the time of the release, because there is no custom event named \"release\"; " +
 			"set --since")
@@ -133,15 +139,24 @@ func (c *comparison) collect(rows *chats.Rows, end time.Time) error {
 		}
 	}
 	return rows.Each(func(r *chats.Row) error {
-		for side, source := range []string{c.old, c.new} {
+		for side, release := range []string{c.old, c.new} {
 			lag := c.lag * time.Duration(1-side)
-			if r.End.Started && (source == "" || source == r.Source) && r.Start >= c.since.Add(-lag).UnixNano() &&
+			if r.End.Started && (release == "" || release == c.releaseOf(r)) && r.Start >= c.since.Add(-lag).UnixNano() &&
 				r.Last <= end.Add(-lag).UnixNano() {
 				c.sides.Add(side, r)
 			}
 		}
 		return nil
 	})
+}
+
+// releaseOf returns the name under which a chat is compared: its version if --old or --new names
+// that version, and otherwise its source. A chat therefore never counts for both releases.
+func (c *comparison) releaseOf(r *chats.Row) string {
+	if r.Version != "" && (r.Version == c.old || r.Version == c.new) {
+		return r.Version
+	}
+	return r.Source
 }
 
 // suggestedFlags returns flags such as " --from=2026-03-09T08:00:00Z --bot=shop" for a follow-up

@@ -1,14 +1,17 @@
 package analysis
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/verdict"
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
 // The verdict output must show each KPI in its unit, and the change of a ratio in percentage
@@ -49,4 +52,34 @@ A change is significant if it is larger than its margin of error. "pp" means per
 		require.NoError(t, c.printVerdict(&out, &a, c.bot))
 		require.Equal(t, start+c.want, out.String())
 	}
+}
+
+func TestReleasesAreSelectedByVersionOrSource(t *testing.T) {
+	const traced = "/opentelemetry/shop"
+	start := time.Date(2026, 3, 9, 8, 0, 0, 0, time.UTC)
+	collect := func(c *comparison) error {
+		rows, set := chats.NewRows(collectors.Defaults())
+		for i, from := range [][2]string{{traced, "1.5.0"}, {traced, "1.4.0"}, {traced, "1.4.0"}, {traced, ""}, {"/bots/shop", ""}} {
+			id := fmt.Sprint(i)
+			for _, e := range []event.Event{{Kind: event.MessageUser, ID: id + "u", Input: event.InputText}, {Kind: event.ChatEnded, ID: id + "e"}} {
+				e.Source, e.Version, e.Bot, e.Channel, e.Chat, e.User = from[0], from[1], "shop", "web", id, id
+				set.Apply(start.UnixNano(), &e, nil)
+			}
+		}
+		return c.collect(rows, start.Add(time.Hour))
+	}
+	for _, c := range []struct {
+		old, new string
+		want     [2]int
+	}{
+		{"1.4.0", "1.5.0", [2]int{2, 1}},
+		{traced, "/bots/shop", [2]int{4, 1}},
+		{traced, "1.5.0", [2]int{3, 1}},
+	} {
+		releases := comparison{old: c.old, new: c.new}
+		require.NoError(t, collect(&releases))
+		result := releases.sides.Compare(false)
+		require.Equal(t, c.want, [2]int{result.Old, result.New}, "chats of %s and %s", c.old, c.new)
+	}
+	require.ErrorContains(t, collect(&comparison{old: "1.4.0", new: "2"}), "the available versions are 1.4.0, 1.5.0")
 }

@@ -166,6 +166,7 @@ func (r *Reader) addValues(c *Chat, f *session.Fact) {
 		return n
 	}
 	add(Language, f.Language, "")
+	add(Version, f.Version, "")
 	for _, t := range [...]DimensionValue{{Device, f.Device, ""}, {Browser, f.Browser, ""}} {
 		if t.Name != "unknown" { // "unknown" only means that the user did not use a browser
 			add(t.Dimension, t.Name, "")

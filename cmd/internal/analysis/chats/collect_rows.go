@@ -30,6 +30,7 @@ type Row struct {
 // can be open at once.
 type OpenRow struct {
 	Chat, Source string
+	Version      string // the first version of the bot that the chat's events name
 	User         uint64 // hash of the latest user ID in the chat's events; 0 while unknown
 	Start, Last  int64  // Unix nanoseconds
 	Initiator    session.Initiator
@@ -44,8 +45,9 @@ type OpenRow struct {
 type Rows struct {
 	*Reader
 
-	Unassigned  Counters             // totals of the events that belong to no chat
-	SourceStart map[string]time.Time // start of the first chat from each event source
+	Unassigned   Counters             // totals of the events that belong to no chat
+	SourceStart  map[string]time.Time // start of the first chat from each event source
+	VersionStart map[string]time.Time // start of the first chat of each version of a bot
 
 	currencies []string
 	seed       maphash.Seed
@@ -74,7 +76,8 @@ func (b *buffers) Write(p []byte) (int, error) {
 func NewRows(cfg collectors.Config) (*Rows, *collectors.Set) {
 	reader, set := New(cfg)
 	r := &Rows{
-		Reader: reader, SourceStart: map[string]time.Time{}, currencies: []string{"USD"}, seed: maphash.MakeSeed(),
+		Reader: reader, SourceStart: map[string]time.Time{}, VersionStart: map[string]time.Time{},
+		currencies: []string{"USD"}, seed: maphash.MakeSeed(),
 		open: map[*Chat]*OpenRow{}, late: map[uint32][]byte{}, lastSession: map[uint64]uint32{}, repeatContacts: map[uint32]int64{},
 	}
 	r.ForgetEnded, r.OnFact, r.OnEnd = true, r.onFact, r.onEnd
@@ -104,9 +107,11 @@ func (r *Rows) onFact(c *Chat, f *session.Fact) {
 	}
 	if row.Start == 0 {
 		row.Start, row.Source = f.At, strings.Clone(f.Source)
-		if at := time.Unix(0, f.At); r.SourceStart[row.Source].IsZero() || at.Before(r.SourceStart[row.Source]) {
-			r.SourceStart[row.Source] = at
-		}
+		keepEarliest(r.SourceStart, row.Source, row.Start)
+	}
+	if row.Version == "" && f.Version != "" {
+		row.Version = r.Values[r.Intern(DimensionValue{Version, f.Version, ""})].Name // all rows share this copy
+		keepEarliest(r.VersionStart, row.Version, row.Start)
 	}
 	row.Start, row.Last = min(row.Start, f.At), f.Clock
 	if f.User != "" {
@@ -118,6 +123,12 @@ func (r *Rows) onFact(c *Chat, f *session.Fact) {
 	}
 	if f.FirstRequest {
 		row.Cause, row.Via = f.Cause, f.Via
+	}
+}
+
+func keepEarliest(starts map[string]time.Time, name string, start int64) {
+	if at := time.Unix(0, start); starts[name].IsZero() || at.Before(starts[name]) {
+		starts[name] = at
 	}
 }
 

@@ -8,13 +8,14 @@ import (
 // Dimension is an attribute by which chats can be grouped, such as the channel or the model.
 type Dimension uint8
 
-// The dimensions. The first five, Bot to Browser, are constant within a chat.
+// The dimensions. The first six, Bot to Version, describe a whole chat rather than a turn.
 const (
 	Bot Dimension = iota
 	Channel
 	Language
 	Device
 	Browser
+	Version
 	Topic
 	Input
 	Agent
@@ -27,7 +28,8 @@ const (
 
 func (a Dimension) String() string {
 	return [...]string{
-		"bot", "channel", "language", "device", "browser", "topic", "input", "agent", "provider", "model", "tool", "guardrail", "custom event",
+		"bot", "channel", "language", "device", "browser", "version",
+		"topic", "input", "agent", "provider", "model", "tool", "guardrail", "custom event",
 	}[a]
 }
 

@@ -147,7 +147,7 @@ func (c *Cases) factorsOf(pc *pendingCase) []uint32 {
 	for _, n := range ids {
 		a := c.Values[n].Dimension
 		named := n == turn.Topic || n == turn.Agent || a == chats.Topic && turn.Topic == 0 || a == chats.Agent && turn.Agent == 0
-		if a <= chats.Browser || named {
+		if a <= chats.Version || named {
 			list = append(list, n)
 		}
 	}

@@ -1,0 +1,25 @@
+package why
+
+import (
+	"fmt"
+	"hash/crc32"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+)
+
+func TestCanaryVersionIsNamedAsTheCause(t *testing.T) {
+	events := simulatedEvents(1)
+	for i := range events {
+		e := &events[i].Event
+		e.Version = "1.4.0"
+		if i > len(events)*3/4 && crc32.ChecksumIEEE([]byte(e.Chat))%4 == 0 {
+			e.Version, e.Fallback = "1.5.0", e.Kind == event.MessageBot
+		}
+	}
+	a, _ := answer(t, "BotFallbackRateHigh", events)
+	require.NotEmpty(t, a.Causes)
+	require.Contains(t, fmt.Sprint(a.Causes[0]), "version 1.5.0")
+}
