@@ -108,7 +108,7 @@ func TestEveryOperationProducesItsEvent(t *testing.T) {
 var fieldAttributes = map[string]string{
 	"chat": `gen_ai.conversation.id conversation.id session.id langfuse.session.id genkit:sessionId genkit:metadata:agent:sessionId
 		spring.ai.chat.client.conversation.id conversation_id conversationId chat_id chatId chat.id metadata.conversation_id
-		mastra.metadata.threadId thread_id threadId session_id sessionId gen_ai.session.id `,
+		mastra.metadata.threadId thread_id threadId session_id sessionId gen_ai.session.id bot.custom.conversation `,
 	"provider": "gen_ai.provider.name gen_ai.system langfuse.provider genkit.provider llm.provider llm.system ai.model.provider mlflow.llm.provider",
 	"model": `gen_ai.request.model gen_ai.response.model langfuse.observation.model.name genkit.model openinference.model llm.request.model_name openinference.answered
 		llm.model_name embedding.model_name reranker.model_name ai.model.id response.raw.model model_dict.model_name
@@ -172,7 +172,7 @@ func TestEveryAttributeFillsItsField(t *testing.T) {
 		}
 	}
 	for f, list := range attributeNames {
-		if slices.Contains([]field{user, language, entity, graphNode, total, audioInput, audioOutput, responseID}, field(f)) {
+		if slices.Contains([]field{user, language, version, entity, graphNode, total, audioInput, audioOutput, responseID}, field(f)) {
 			continue // an LLM, tool or agent event does not store these fields directly
 		}
 		for _, name := range list {
@@ -188,7 +188,7 @@ func TestEveryUserAndLanguageAttributeReachesMessages(t *testing.T) {
 		user: `user.id enduser.id lk.pii.participant_identity lk.participant_identity metadata.user_id langsmith.metadata.user_id langsmith.metadata.userId ai.telemetry.metadata.user_id
 			ai.telemetry.metadata.userId ai.settings.context.user_id ai.settings.context.userId traceloop.association.properties.user_id traceloop.association.properties.userId
 			langfuse.user.id litellm.end_user.id litellm.metadata.user_api_key_end_user_id metadata.user_api_key_end_user_id
-			mastra.metadata.userId mastra.metadata.resourceId gen_ai.user.id enduser.pseudo.id llm.user user_id userId end_user_id`,
+			mastra.metadata.userId mastra.metadata.resourceId gen_ai.user.id enduser.pseudo.id llm.user user_id userId end_user_id bot.custom.user`,
 		language: "bot.language user.language",
 	} {
 		require.ElementsMatch(t, attributeNames[of], strings.Fields(list))

@@ -5,6 +5,8 @@ import (
 	"math"
 	"strconv"
 	"time"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
 // eventData is the payload of a CloudEvent. Empty and nil fields are omitted.
@@ -13,6 +15,7 @@ type eventData struct {
 	bot, channel, chat, env, err, evaluator, label   string
 	model, operation, provider, result, tool         string
 	user, language, message, input, via, rating      string
+	version                                          string // not part of the data, but a CloudEvents extension attribute
 	cacheRead, cacheWrite, inputTokens, outputTokens *float64
 	reasoning, cost, duration, firstChunk, score     *float64
 	surveyScore, scale                               float64 // CSAT rating and the size of its scale
@@ -24,6 +27,7 @@ type agentRef struct{ id, name, kind string }
 // as long.
 func (d *eventData) marshal(id, source, kind string, at uint64) []byte {
 	w := jsonWriter{make([]byte, 0, 512)}
+	w.text(event.VersionAttribute, d.version)
 	w.open("data")
 	if a := d.agent; a != nil {
 		w.open("agent")

@@ -157,6 +157,11 @@ func (t *Translator) writeEvent(s *Step, kind event.Kind, id string, at uint64, 
 	if t.source == "" || t.sourceBot != d.bot {
 		t.source, t.sourceBot = shortenID("/opentelemetry/"+d.bot), d.bot
 	}
+	// Ratings and evaluations often come from another service, whose version is not the bot's.
+	if kind != event.FeedbackGiven && kind != event.CSATSubmitted && kind != event.EvaluationGiven {
+		name, _ := s.Version()
+		d.version = TruncateName(name)
+	}
 	payload := d.marshal(id, t.source, cmp.Or(t.TypePrefix, event.DefaultTypePrefix)+kind.String(), at)
 	if t.decoder == nil {
 		t.decoder = event.NewDecoder(t.Config)
