@@ -58,7 +58,8 @@ type Config struct {
 	Metrics prometheus.Registerer // where to register the metrics; if nil, the Receiver serves them at /metrics
 
 	Chats        ChatConfig
-	MaxOTLPBytes int64 // maximum size of a decompressed OTLP request in bytes; DefaultMaxOTLPBytes if 0
+	Attributes   traces.AttributeNames // the user's own names for span attributes
+	MaxOTLPBytes int64                 // maximum size of a decompressed OTLP request in bytes; DefaultMaxOTLPBytes if 0
 }
 
 // DefaultMaxOTLPBytes is the request size limit that the OTLP specification recommends.
@@ -172,7 +173,9 @@ func New(nc *nats.Conn, c Config) (*Receiver, error) {
 	s.registerMetrics(c.Metrics, protected)
 	protected.HandleFunc("GET /-/status", s.status)
 	protected.HandleFunc("POST /{$}", s.ingestHandler("cloudevents", maxBody, s.ingestCloudEvents))
-	for signal, read := range map[string]traces.Reader{"traces": traces.Spans, "logs": traces.Evaluations} {
+	decoder := traces.NewDecoder(c.Attributes)
+	decoder.AlwaysReadMessages = slices.ContainsFunc(c.Chats.Bots, func(bot string) bool { return bot != "" })
+	for signal, read := range map[string]traces.Reader{"traces": decoder.Spans, "logs": decoder.Evaluations} {
 		handler := s.ingestHandler("otlp", c.MaxOTLPBytes, s.ingestOTLP(read))
 		protected.HandleFunc("POST /v1/"+signal, handler)
 		protected.HandleFunc("POST /{bot}/{channel}/v1/"+signal, handler)
