@@ -102,6 +102,7 @@ func TestEveryFlagOfServe(t *testing.T) {
 		"nats.create-stream": TestServeWaitsForOrCreatesAMissingStream, "storage.path": TestSecondExporterCannotUseTheSameStorage, "on-stream-mismatch": TestServeWithEmbeddedNATSKeepsTotalsAcrossRestarts, "web.listen-address": TestServeExplainsThatTheWebAddressIsInUse,
 		"web.systemd-socket": TestEveryUsageError, "partition": TestPartitionedExportersCountEachEventOnce, "nats.partition-prefix": TestPartitionsCommandPrintsWorkingConfiguration, "nats.create-replicas": nil, "receive.prices.file": nil,
 		"receive.chats": TestChatsAreDerivedOnlyForBotsNamedByFlag, "receive.chats.human-tool": TestChatsAreDerivedOnlyForBotsNamedByFlag,
+		"receive.chats.conversation-attribute": TestOwnAttributeNamesAreRead, "receive.chats.user-attribute": TestOwnAttributeNamesAreRead, "receive.version-attribute": TestOwnAttributeNamesAreRead,
 	}
 	headers := func(value string) string {
 		return writeTempFile(t, "web.yml", "http_server_config: {headers: {X-Frame-Options: "+value+"}}")
@@ -212,7 +213,8 @@ func TestEveryFlagOfServe(t *testing.T) {
 // Each flag of receive must have an observable effect, as in TestEveryFlagOfServe.
 func TestEveryFlagOfReceive(t *testing.T) {
 	coveredBy := map[string]func(*testing.T){"web.systemd-socket": TestEveryUsageError, "prices.file": TestReceiverEnforcesBasicAuth, "log.level": TestEveryFlagOfServe, "time.zone": nil, // The time zone does not affect receiving.
-		"chats": TestChatsAreDerivedOnlyForBotsNamedByFlag, "chats.human-tool": TestChatsAreDerivedOnlyForBotsNamedByFlag}
+		"chats": TestChatsAreDerivedOnlyForBotsNamedByFlag, "chats.human-tool": TestChatsAreDerivedOnlyForBotsNamedByFlag,
+		"chats.conversation-attribute": TestOwnAttributeNamesAreRead, "chats.user-attribute": TestOwnAttributeNamesAreRead, "version-attribute": TestOwnAttributeNamesAreRead}
 	status := func(d probedProcess, path string) int {
 		status, _, _ := d.request("POST", d.URL()+path, "Authorization", "Bearer t", "Content-Type", "application/json")
 		return status

@@ -30,9 +30,10 @@ type receiver struct {
 	web           *toolkit.FlagConfig
 	tokens        *string
 	prices        *string
-	maxOTLPBytes  func() int64 // maximum size of an OTLP request
-	chatBots      *[]string    // bots whose chat events are derived from traces
-	handoverTools *[]string    // tools whose calls count as handover requests
+	maxOTLPBytes  func() int64          // maximum size of an OTLP request
+	chatBots      *[]string             // bots whose chat events are derived from traces
+	handoverTools *[]string             // tools whose calls count as handover requests
+	attributes    traces.AttributeNames // the user's own attribute names, as given in the flags
 
 	addressFlag, configFlag, tokensFlag string // flag names, for error messages
 
@@ -80,6 +81,14 @@ func (r *receiver) addFlags(c cli.FlagSet, prefix string) {
 		"Name of a tool that AI agents call to hand a chat over to a human agent. When chats are counted from traces, a call to this "+
 			"tool counts as a handover request. Can be repeated. Setting "+
 			"this flag replaces the default names.").Default(traces.HandoverTools...).Strings()
+	const attributeHelp = " It takes precedence over the built-in attribute names. To read a member of an attribute that contains " +
+		"JSON, append a dot and the member's name. Can be repeated, in order of precedence."
+	c.Flag(prefix+"chats.conversation-attribute", "Span attribute that contains the conversation ID."+attributeHelp).
+		PlaceHolder("NAME").StringsVar(&r.attributes.Conversation)
+	c.Flag(prefix+"chats.user-attribute", "Span attribute that contains the user ID."+attributeHelp).
+		PlaceHolder("NAME").StringsVar(&r.attributes.User)
+	c.Flag(prefix+"version-attribute", "Span or resource attribute that contains the bot's version, which the verdict and why "+
+		"commands use."+attributeHelp).PlaceHolder("NAME").StringsVar(&r.attributes.Version)
 	r.tokensFlag = "--" + prefix + "tokens-file"
 }
 
@@ -206,6 +215,9 @@ const abortTimeout = 3 * time.Second
 func (r *receiver) serve(ctx context.Context, nc *nats.Conn, c receive.Config) error {
 	c.Tokens, c.Prices, c.MaxOTLPBytes = *r.tokens, *r.prices, r.maxOTLPBytes()
 	c.Chats.Bots, c.Chats.HandoverTools = cli.SplitList(*r.chatBots), cli.SplitList(*r.handoverTools)
+	c.Attributes = traces.AttributeNames{
+		Conversation: splitNames(r.attributes.Conversation), User: splitNames(r.attributes.User), Version: splitNames(r.attributes.Version),
+	}
 	handler, err := receive.New(nc, c)
 	if err != nil {
 		return err
@@ -236,6 +248,11 @@ func (r *receiver) serve(ctx context.Context, nc *nats.Conn, c receive.Config) e
 		err = errors.Join(err, <-ended)
 	}
 	return err
+}
+
+// splitNames returns the names in the values of a repeatable flag, or none if all values are empty.
+func splitNames(values []string) []string {
+	return slices.DeleteFunc(cli.SplitList(values), func(name string) bool { return name == "" })
 }
 
 // serveAndDrain runs a server until ctx is canceled, and then waits for in-flight requests. It

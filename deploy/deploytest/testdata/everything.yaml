@@ -17,6 +17,9 @@ receiver:
   pricesKey: prices.json
   chats: [shop]
   humanTools: [ask_colleague]
+  conversationAttributes: [app.ticket]
+  userAttributes: [metadata.customer_id]
+  versionAttributes: [app.build]
   nats: {inboxPrefix: _INBOX_bot, auth: {existingSecret: nats-bot, user: bot, passwordKey: password}}
   from: [{podSelector: {}}]
 extraArgs: [--nats.tls-first]

@@ -133,6 +133,15 @@ receiver:
   # -- Names of the tools that an AI agent calls to request a handover to a human agent (--chats.human-tool). If empty,
   # a built-in list of common names is used.
   humanTools: []
+  # -- Span attributes that contain the conversation ID (--chats.conversation-attribute). They take precedence over the
+  # built-in attribute names.
+  conversationAttributes: []
+  # -- Span attributes that contain the user ID (--chats.user-attribute). They take precedence over the built-in
+  # attribute names.
+  userAttributes: []
+  # -- Span or resource attributes that contain the bot's version (--version-attribute). They take precedence over the
+  # built-in attribute names, such as service.version.
+  versionAttributes: []
   nats:
     # -- Same as nats.inboxPrefix, but for the receiver.
     inboxPrefix: ""

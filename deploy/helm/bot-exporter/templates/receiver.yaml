@@ -49,6 +49,15 @@ spec:
             {{- range $r.humanTools }}
             - {{ printf "--chats.human-tool=%s" . | quote }}
             {{- end }}
+            {{- range $r.conversationAttributes }}
+            - {{ printf "--chats.conversation-attribute=%s" . | quote }}
+            {{- end }}
+            {{- range $r.userAttributes }}
+            - {{ printf "--chats.user-attribute=%s" . | quote }}
+            {{- end }}
+            {{- range $r.versionAttributes }}
+            - {{ printf "--version-attribute=%s" . | quote }}
+            {{- end }}
             - --web.listen-address=:4318
             - --log.level={{ .Values.log.level }}
             - --log.format={{ .Values.log.format }}
