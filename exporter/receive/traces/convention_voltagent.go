@@ -25,7 +25,9 @@ var voltAgent = convention{
 		cacheRead: {"llm.usage.cached_tokens", "usage.cached_tokens"},
 		reasoning: {"usage.reasoning_tokens"},
 	},
-	unpack: map[string]func(string, *attributes){"agent.state": voltAgentState, "llm.operation": voltAgentOperation},
+	unpack: map[string]func(string, *attributes){
+		"span.type": voltAgentSpanType, "agent.state": voltAgentState, "llm.operation": voltAgentOperation,
+	},
 }
 
 const (
@@ -33,6 +35,14 @@ const (
 	voltAgentRun    = "voltagent.run"   // derived attribute that marks the span of an agent run
 	voltAgentTitle  = "voltagent.title" // derived attribute that marks the call that names a conversation
 )
+
+// voltAgentSpanType drops the values that other tracers put into span.type, such as "web", so that
+// their spans do not look like the work of an LLM instrumentation.
+func voltAgentSpanType(kind string, found *attributes) {
+	if kind == "llm" || kind == "tool" || kind == "retriever" {
+		found.add("span.type", kind)
+	}
+}
 
 func voltAgentState(state string, found *attributes) {
 	found.add(voltAgentRun, true)
