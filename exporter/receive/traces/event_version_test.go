@@ -27,8 +27,17 @@ func TestVersionIsCarriedWithoutChangingTheEventsIdentity(t *testing.T) {
 	}
 	versions, ids := translate(attrMap{"service.name": "shop", "service.version": "1.4.0"})
 	require.Equal(t, map[event.Kind]string{
-		event.MessageUser: "1.4.0", event.LLMCalled: "1.4.0", event.MessageBot: "1.4.0", event.EvaluationGiven: "",
+		event.MessageUser: "1.4.0", event.LLMCalled: "1.4.0", event.MessageBot: "1.4.0", event.EvaluationGiven: "1.4.0",
 	}, versions)
 	_, idsWithout := translate(attrMap{"service.name": "shop"})
 	require.Equal(t, idsWithout, ids)
+}
+
+func TestEvaluatorsVersionIsNotTheBotsVersion(t *testing.T) {
+	var r pipeline
+	r.send(attrMap{"service.name": "shop", "service.version": "9"},
+		testSpan{"s/1", 0, 9, attrMap{"gen_ai.operation.name": "chat"}},
+		testSpan{"s/2", 0, 9, attrMap{"gen_ai.evaluation.name": "tone", "gen_ai.evaluation.score.value": 1}})
+	require.Contains(t, string(r.payloads[0]), `"botversion":"9"`)
+	require.NotContains(t, string(r.payloads[1]), "botversion")
 }

@@ -136,6 +136,12 @@ func (t *Translator) writeStepEvent(s *Step, kind event.Kind, suffix string, at 
 	if s.turn != nil {
 		d.channel, d.chat, at = s.turn.origin.Value().channel, shortenID(s.turn.conversation.id), s.turn.corrected(at)
 	}
+	if s.turn != nil && s.turn.origin.Value().bot == s.bot {
+		d.version = s.turn.origin.Value().version
+	}
+	if d.version == "" && kind != event.EvaluationGiven { // an evaluator is often a service with its own version
+		d.version = s.botVersion()
+	}
 	if d.chat == "" && (kind == event.AgentTriggered || kind == event.AgentFinished) { // agent events require a chat, so use the trace ID
 		d.chat, _, _ = strings.Cut(s.id, "/")
 	}
@@ -151,16 +157,17 @@ func (s *Step) environment() string {
 	return strings.ToLower(cmp.Or(s.text(environment), s.resource.text(environment)))
 }
 
+// botVersion returns the version that the span or its resource names, or "".
+func (s *Step) botVersion() string {
+	name, _ := s.Version()
+	return TruncateName(name)
+}
+
 // writeEvent encodes and validates an event, passes it to Emit or Reject, and reports whether it
 // was valid.
 func (t *Translator) writeEvent(s *Step, kind event.Kind, id string, at uint64, d eventData) bool {
 	if t.source == "" || t.sourceBot != d.bot {
 		t.source, t.sourceBot = shortenID("/opentelemetry/"+d.bot), d.bot
-	}
-	// Ratings and evaluations often come from another service, whose version is not the bot's.
-	if kind != event.FeedbackGiven && kind != event.CSATSubmitted && kind != event.EvaluationGiven {
-		name, _ := s.Version()
-		d.version = TruncateName(name)
 	}
 	payload := d.marshal(id, t.source, cmp.Or(t.TypePrefix, event.DefaultTypePrefix)+kind.String(), at)
 	if t.decoder == nil {

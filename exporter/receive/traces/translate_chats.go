@@ -117,6 +117,7 @@ var alreadyStored = func() *Delivery {
 func (t *Translator) writeTurnEvent(of *turn, s *Step, kind event.Kind, id string, at uint64, d eventData) {
 	from := of.origin.Value()
 	d.bot, d.env, d.channel, d.chat = from.bot, from.environment, from.channel, shortenID(of.conversation.id)
+	d.version = from.version
 	t.writeEvent(s, kind, id, of.corrected(at), d)
 }
 

@@ -41,7 +41,7 @@ type turn struct {
 }
 
 // origin holds the properties that many turns have in common.
-type origin struct{ bot, channel, environment, scope string }
+type origin struct{ bot, channel, environment, scope, version string }
 
 // exchange holds the details of the user message and the answer that a turn produces.
 type exchange struct {
@@ -70,7 +70,7 @@ func newTurn(n *node, of conversation) *turn {
 	}
 	t := &turn{
 		id: strings.Clone(n.id), start: n.start, end: n.end, voice: n.trace.voice,
-		origin: unique.Make(origin{n.bot, cmp.Or(n.channel, channel), n.environment(), n.scope}),
+		origin: unique.Make(origin{n.bot, cmp.Or(n.channel, channel), n.environment(), n.scope, n.botVersion()}),
 		trace:  n.trace.key, signature: n.signature(), rank: n.replyRank(), bareCall: n.isChatCall(), progress: progress{lastActivity: n.end},
 	}
 	t.conversation = conversation{t.origin.Value().bot, strings.Clone(of.id)}
