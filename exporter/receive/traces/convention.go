@@ -155,7 +155,9 @@ func init() {
 		}
 	}
 	for _, c := range conventions {
-		keep(c.attribute)
+		if c.attribute != "" {
+			keep(c.attribute)
+		}
 		for name, unpack := range c.unpack {
 			keep(name)
 			all[name].unpack = unpack

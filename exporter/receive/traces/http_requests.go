@@ -9,12 +9,12 @@ import (
 
 // httpRequest is an HTTP server span. A request has at most one turn per conversation.
 type httpRequest struct {
-	key, trace key
-	turns      smallMap[conversation, *turn]
-	end        uint64
-	session    key        // hash of the span's browserSession attribute
-	endpoint   nameDigest // digest of the span's name, which consists of the method and the route
-	hasCaller  bool       // the span has a parent in the calling process
+	key, trace   key
+	turns        smallMap[conversation, *turn]
+	end          uint64
+	conversation key        // hash of the span's own conversation ID
+	endpoint     nameDigest // digest of the span's name, which consists of the method and the route
+	hasCaller    bool       // the span has a parent in the calling process
 }
 
 // enclosingRequest returns the HTTP request that the span is or belongs to, or nil. A span that
@@ -22,7 +22,7 @@ type httpRequest struct {
 func (n *node) enclosingRequest() *httpRequest {
 	if n.isRequest() {
 		return &httpRequest{
-			key: n.key, trace: n.trace.key, end: n.end, session: keyOf(n.attrs.text(browserSession)),
+			key: n.key, trace: n.trace.key, end: n.end, conversation: keyOf(n.text(chat)),
 			endpoint: n.nameDigest(), hasCaller: n.Span.parent != "",
 		}
 	}

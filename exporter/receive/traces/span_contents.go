@@ -14,7 +14,7 @@ type contents struct {
 	named *node
 	// mixed is set if those descendants have different IDs, or are not all LLM calls and tool calls.
 	mixed       bool
-	hasProperID bool // some span has a conversation ID other than browserSession
+	hasProperID bool // some span has a conversation ID that is not in sessionAttributes
 	hasLLMWork  bool // some span is an agent run or an LLM call that generates text
 	hasTools    bool
 
@@ -43,7 +43,7 @@ func (n *node) survey() {
 			in.addWork(child.contents)
 		}
 	}
-	if id, attribute := n.Conversation(); id != "" && attribute != browserSession {
+	if id, attribute := n.Conversation(); id != "" && !slices.Contains(sessionAttributes, attribute) {
 		in.hasProperID = true
 	}
 	switch {

@@ -41,7 +41,7 @@ func (t *turn) observe(n *node) {
 	t.lastActivity, t.history = max(t.lastActivity, n.end), max(t.history, n.userMessages())
 	switch requested := n.attrs.text(requestedToolsAttribute); {
 	case n.midpoint() >= t.lastCallEnd: // the next call
-		n.ranTools = n.toolsBefore(t)
+		n.ranTools = slices.DeleteFunc(n.toolsBefore(t), func(tool string) bool { return slices.Contains(pseudoTools, tool) })
 		t.lastCallStart, t.lastCallEnd = n.start, n.end
 		t.wantsTool, t.lastCallFailed, t.requestedTools = n.wantsTool(), n.errorName != "", strings.Clone(requested)
 	case n.wantsTool() && n.end > t.lastCallStart: // a parallel call, or a second span for the last call
@@ -82,7 +82,8 @@ const (
 
 func (t *turn) fitOf(n *node) fit {
 	id, attribute := n.Conversation()
-	if t.conversation.bot != n.bot || n.start < t.start || id != "" && id != t.conversation.id && attribute != browserSession {
+	otherConversation := id != "" && id != t.conversation.id && !slices.Contains(sessionAttributes, attribute)
+	if t.conversation.bot != n.bot || n.start < t.start || otherConversation {
 		return unrelated
 	}
 	isTool := n.kind == event.ToolCalled

@@ -16,7 +16,7 @@ func (n *node) failed() bool {
 	if n.errorName != "" || n.raised && n.attrs.text(langSmith.attribute) != "" { // LangSmith always sets the status to OK
 		return true
 	}
-	if n.status == trace.Status_STATUS_CODE_OK {
+	if n.status == trace.Status_STATUS_CODE_OK || n.controlFlow {
 		return false
 	}
 	if n.isRequest() {

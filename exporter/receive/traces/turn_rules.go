@@ -143,23 +143,27 @@ func (n *node) canStartTurn() bool {
 	return n.id != "" && n.text(chat) != "" && !n.evaluationOnly && n.kind != event.ToolCalled && (n.kind != event.LLMCalled || n.isChatCall())
 }
 
-// browserSession is the attribute that browser monitoring copies to all spans of a page visit.
-// Several LLM instrumentations use the same attribute for the conversation.
-const browserSession = "session.id"
+var (
+	// sessionAttributes can identify a visit rather than a conversation. Browser monitoring copies
+	// session.id to all spans of a visit, and several LLM instrumentations use it for the conversation.
+	sessionAttributes = []string{"session.id", "session_id", "sessionId"}
+	// genericAttributes are also found on requests that merely load or change a conversation.
+	genericAttributes = slices.Concat(sessionAttributes, idAttributes("", "conversation", "chat", "thread"), []string{"chat.id"})
+)
 
 // hasIncidentalID reports whether a span has a conversation ID without being a turn. That applies to
-// a connection whose turns have their own spans, and to the spans of an HTTP request that has a
-// browser's session ID but involves no LLM, or contains a span with a proper conversation ID.
+// a connection whose turns have their own spans. It also applies to the spans of an HTTP request with
+// a generic ID if they involve no LLM, or if the ID is a session and they contain a conversation.
 func (n *node) hasIncidentalID() bool {
 	if n.isConnection() && n.contents.named != nil {
 		return true
 	}
 	id, attribute := n.Conversation()
-	if attribute != browserSession || n.followsConvention() {
+	if !slices.Contains(genericAttributes, attribute) || n.followsConvention() {
 		return false
 	}
-	automatic := n.hasRemoteParent() || n.request != nil && n.request.session == keyOf(id) || strings.Contains(n.scope, "instrumentation")
-	return automatic && (!n.contents.hasLLMWork || n.contents.hasProperID)
+	automatic := n.hasRemoteParent() || n.request != nil && n.request.conversation == keyOf(id) || strings.Contains(n.scope, "instrumentation")
+	return automatic && (!n.contents.hasLLMWork || n.contents.hasProperID && slices.Contains(sessionAttributes, attribute))
 }
 
 // followsConvention reports whether an LLM instrumentation has created the span.

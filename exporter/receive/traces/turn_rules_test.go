@@ -163,6 +163,7 @@ func TestTurnRules(t *testing.T) {
 		"a conversation within a browser's session": {
 			[]spans{{{"h/1", 0, 900, request.with("session.id", "v")}, {"s/2<1", 50, 850, attrMap{"session.id": "v"}}, {"s/3<2", 100, 800, call}}},
 			"user@0.1 bot@0.8"},
+		"a request that loads a conversation":     {[]spans{{{"h/1", 0, 60, request.with("conversation_id", "c")}}}, ""},
 		"a session on the application's own span": {[]spans{{{"s/1", 0, 900, attrMap{"session.id": "v"}}}}, "user(v)@0 bot@0.9"},
 
 		"a handover beside the turn": {
