@@ -14,7 +14,7 @@ require (
 	github.com/google/go-cmp v0.7.0 // tests: diffs of golden files
 	github.com/google/uuid v1.6.0 // tests: the Go example in the docs
 	github.com/grafana/grafana-foundation-sdk/go v0.0.18 // builders for Grafana dashboards
-	github.com/klauspost/compress v1.20.3 // zstd and fast gzip for scrapes and event files
+	github.com/klauspost/compress v1.20.3 // compression of scrapes, requests and event files
 	github.com/mileusna/useragent v1.3.5 // derives the device and browser from a User-Agent header
 	github.com/minio/highwayhash v1.0.4 // repairs the checksum of a stream's metadata in the embedded NATS server
 	github.com/nats-io/jwt/v2 v2.8.2 // tests: JWT authentication
@@ -34,9 +34,12 @@ require (
 	go.uber.org/goleak v1.3.0 // tests: detects leaked goroutines
 	go.yaml.in/yaml/v3 v3.0.5 // configuration files
 	golang.org/x/crypto v0.58.0 // tests: password hashes for web.yml
+	golang.org/x/sync v0.24.0 // a weighted semaphore that limits the memory for decompression
 	golang.org/x/sys v0.49.0 // tests: network namespaces and terminals
 	golang.org/x/text v0.43.0 // UTF-16 files, and Unicode normalization of user IDs to erase
 	golang.org/x/tools v0.51.0 // tests: txtar archives
+	google.golang.org/genproto/googleapis/rpc v0.0.0-20260825221802-da73d73af1c5 // tests: the error details of gRPC calls
+	google.golang.org/grpc v1.83.2 // tests: a client for OTLP over gRPC
 	google.golang.org/protobuf v1.36.12 // the protobuf exposition format and OTLP
 	pgregory.net/rapid v1.3.0 // tests: property-based testing
 	sigs.k8s.io/yaml v1.6.0 // tests: parses YAML as Helm does
@@ -91,7 +94,6 @@ require (
 	golang.org/x/exp v0.0.0-20260709172345-9ea1abe57597 // indirect
 	golang.org/x/net v0.60.0 // indirect
 	golang.org/x/oauth2 v0.37.0 // indirect
-	golang.org/x/sync v0.24.0 // indirect
 	golang.org/x/term v0.47.0 // indirect
 	golang.org/x/time v0.16.0 // indirect
 	gopkg.in/inf.v0 v0.9.1 // indirect

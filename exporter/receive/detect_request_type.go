@@ -39,7 +39,14 @@ func collapseSlashes(next http.Handler) http.Handler {
 	})
 }
 
-func isOTLP(r *http.Request) bool { return strings.Contains(r.URL.Path, "/v1/") }
+func isOTLP(r *http.Request) bool { return strings.Contains(r.URL.Path, "/v1/") || isGRPC(r) }
+
+// isGRPC reports whether the request is a gRPC call with protobuf messages, which is the only kind
+// that OTLP defines.
+func isGRPC(r *http.Request) bool {
+	mediaType, _, _ := strings.Cut(r.Header.Get("Content-Type"), ";")
+	return mediaType == grpcContentType || mediaType == grpcContentType+"+proto"
+}
 
 func isProtobuf(r *http.Request) bool {
 	return strings.Contains(r.Header.Get("Content-Type"), "protobuf")

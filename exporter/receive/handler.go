@@ -17,6 +17,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
+	"golang.org/x/sync/semaphore"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
@@ -41,9 +42,8 @@ const (
 	// maxPrefetching limits how many requests may buffer their first maxSmallBody bytes while they
 	// wait to be processed.
 	maxPrefetching = 512
-	// retryAfter is the value of the Retry-After header, in seconds. It is short so that an
-	// OpenTelemetry exporter, which gives up after 10 s, can still succeed after a NATS restart.
-	retryAfter = "2"
+	// responseTimeout is how long a sender may take to read the response to its events.
+	responseTimeout = time.Minute
 )
 
 // Config configures a Receiver.
@@ -78,6 +78,9 @@ type server struct {
 	pricer                 pricer
 	received, rejected     *prometheus.CounterVec
 	evicted                *prometheus.CounterVec
+
+	blockMemory  *semaphore.Weighted // limits the total decompressed size of the Snappy blocks in memory
+	rejectionLog rejectionLog
 }
 
 // acquireSlot waits until the concurrency limit allows the request to be processed, and returns a
@@ -107,8 +110,8 @@ func (s *server) acquireSlot(ctx context.Context, b *requestBody) (release func(
 }
 
 // Receiver is an HTTP handler that accepts CloudEvents on POST /, and OTLP on POST /v1/traces and
-// /v1/logs, optionally prefixed with /BOT/CHANNEL. It also serves the health checks and a status
-// page.
+// /v1/logs, optionally prefixed with /BOT/CHANNEL. It also accepts OTLP over gRPC, and serves the
+// health checks and a status page.
 type Receiver struct {
 	http.Handler
 	server *server
@@ -147,6 +150,7 @@ func New(nc *nats.Conn, c Config) (*Receiver, error) {
 		smallSlots:    make(chan struct{}, maxSmallRequests),
 		largeSlots:    make(chan struct{}, maxLargeRequests),
 		prefetchSlots: make(chan struct{}, maxPrefetching),
+		blockMemory:   semaphore.NewWeighted(maxLargestBlocks * max(c.MaxOTLPBytes, DefaultMaxOTLPBytes)),
 	}
 	if c.Tokens != "" {
 		s.tokens = &tokenFile{path: c.Tokens, log: c.Log}
@@ -182,8 +186,9 @@ func New(nc *nats.Conn, c Config) (*Receiver, error) {
 		// a bot named "v1".
 		protected.HandleFunc("POST /v1/{channel}/v1/"+signal, s.unknownPath)
 	}
+	s.registerGRPC(protected)
 	protected.HandleFunc("/", s.unknownPath)
-	return &Receiver{http.NewCrossOriginProtection().Handler(collapseSlashes(public)), s}, nil
+	return &Receiver{s.rejectCrossOrigin(collapseSlashes(public)), s}, nil
 }
 
 // registerMetrics creates and registers the receiver's metrics. If registerer is nil, it serves
@@ -231,9 +236,14 @@ func (s *server) ingestHandler(protocol string, limit int64, ingest func(*reques
 			err = s.process(in, ingest)
 		}
 		s.received.WithLabelValues(protocol).Add(float64(in.stored))
+		_ = body.source.deadlines.SetWriteDeadline(time.Now().Add(responseTimeout))
 		if err != nil {
 			body.source.limitDrain()
 			s.reject(w, r, err)
+			return
+		}
+		if isGRPC(r) {
+			writeGRPCResponse(w, in.response)
 			return
 		}
 		if in.response != nil {
@@ -250,7 +260,9 @@ func (s *server) process(in *request, ingest func(*request) error) error {
 		return err
 	}
 	defer release()
-	if err := in.body.decompress(); err != nil {
+	releaseMemory, err := in.body.decompress(in.Context(), s.blockMemory)
+	defer releaseMemory()
+	if err != nil {
 		return err
 	}
 	return s.callWithRecover(in, ingest)

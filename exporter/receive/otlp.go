@@ -168,9 +168,8 @@ func (t *translation) encodeResponse() []byte {
 	case t.rejectedSpans == 0:
 		return []byte{}
 	}
-	partial := protowire.AppendVarint(protowire.AppendTag(nil, 1, protowire.VarintType), uint64(t.rejectedSpans))
-	partial = protowire.AppendString(protowire.AppendTag(partial, 2, protowire.BytesType), t.firstError)
-	return protowire.AppendBytes(protowire.AppendTag(nil, 1, protowire.BytesType), partial)
+	partial := appendVarintField(nil, 1, uint64(t.rejectedSpans))
+	return appendBytesField(nil, 1, appendBytesField(partial, 2, []byte(t.firstError)))
 }
 
 // encodeStatus returns a google.rpc.Status, which is OTLP's error response, in the request's
@@ -180,5 +179,13 @@ func encodeStatus(r *http.Request, message string) []byte {
 		text, _ := json.Marshal(map[string]string{"message": message})
 		return text
 	}
-	return protowire.AppendString(protowire.AppendTag(nil, 2, protowire.BytesType), message)
+	return appendBytesField(nil, 2, []byte(message))
+}
+
+func appendVarintField(b []byte, field protowire.Number, value uint64) []byte {
+	return protowire.AppendVarint(protowire.AppendTag(b, field, protowire.VarintType), value)
+}
+
+func appendBytesField(b []byte, field protowire.Number, value []byte) []byte {
+	return protowire.AppendBytes(protowire.AppendTag(b, field, protowire.BytesType), value)
 }

@@ -2,10 +2,12 @@ package receive
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"net/http"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
@@ -18,9 +20,19 @@ const (
 	notStored    = "not_stored"
 	notFound     = "not_found"
 	unauthorized = "unauthorized"
+	crossOrigin  = "cross_origin"
 )
 
-// rejection is an error that determines the HTTP response to a failed request.
+// retryAfterSeconds is how long a sender should wait before it retries. It is short so that an
+// OpenTelemetry exporter, which gives up after 10 s, can still succeed after a NATS restart.
+const retryAfterSeconds = 2
+
+// retryAfter is the value of the Retry-After header.
+var retryAfter = strconv.Itoa(retryAfterSeconds)
+
+// rejection is an error that determines the HTTP response to a failed request. Unless events is
+// set, the text is also logged, so it must not quote the request's body. Use malformed for a text
+// that does.
 type rejection struct {
 	status       int
 	reason, text string
@@ -29,30 +41,89 @@ type rejection struct {
 
 func (r rejection) Error() string { return r.text }
 
-func malformed(format string, args ...any) error {
-	return rejection{status: http.StatusBadRequest, reason: event.Malformed.String(), text: fmt.Sprintf(format, args...)}
+// badRequest returns a rejection with status 400. The text is logged.
+func badRequest(text string) error {
+	return rejection{status: http.StatusBadRequest, reason: event.Malformed.String(), text: text}
 }
 
-// reject writes an error response, and counts and logs the error. The log contains no values from
-// the request.
+// malformed returns a rejection with status 400. The arguments may quote the request, so the sender
+// sees them, but the log shows only those that are integers.
+func malformed(format string, args ...any) error {
+	redacted := slices.Clone(args)
+	for i, arg := range args {
+		if _, ok := arg.(int); !ok {
+			redacted[i] = omitted{}
+		}
+	}
+	return redactedError{badRequest(fmt.Sprintf(format, args...)), fmt.Sprintf(format, redacted...)}
+}
+
+// omitted replaces a value in a log message.
+type omitted struct{}
+
+func (omitted) Format(f fmt.State, _ rune) { fmt.Fprint(f, "(see the response)") }
+
+// redactedError wraps an error that quotes the request, and adds a text that is safe to log.
+type redactedError struct {
+	error
+	logText string
+}
+
+func (r redactedError) Unwrap() error { return r.error }
+
+// asRejection returns the response to an error, and the part of the response's text that is safe
+// to log. If the sender is not at fault, known is false.
+func asRejection(err error) (rej rejection, logText string, known bool) {
+	var redacted redactedError
+	var undecodable traces.MalformedError
+	switch isRejection := errors.As(err, &rej); {
+	case isRejection && rej.events != nil:
+		return rej, "the request contains events that cannot be accepted; the response describes them", true
+	case isRejection && errors.As(err, &redacted):
+		return rej, redacted.logText, true
+	case isRejection:
+		return rej, rej.text, true
+	case errors.As(err, &undecodable):
+		logText = undecodable.Error()
+		if cause := undecodable.Unwrap(); cause != nil { // the JSON decoder's errors quote the request
+			logText = strings.TrimSuffix(logText, ": "+cause.Error())
+		}
+		return rejection{status: http.StatusBadRequest, reason: event.Malformed.String(), text: undecodable.Error()}, logText, true
+	}
+	text := "events were not stored: " + err.Error() + "; retry the request"
+	return rejection{status: http.StatusServiceUnavailable, reason: notStored, text: text}, text, false
+}
+
+// reject writes an error response in the request's protocol, and counts and logs the error. The log
+// contains no values from the request's body.
 func (s *server) reject(w http.ResponseWriter, r *http.Request, err error) {
-	rej := rejection{status: http.StatusServiceUnavailable, reason: notStored,
-		text: "events were not stored: " + err.Error() + "; retry the request"}
-	var malformed traces.MalformedError
-	known := errors.As(err, &rej)
-	if !known && errors.As(err, &malformed) {
-		rej, known = rejection{status: http.StatusBadRequest, reason: event.Malformed.String(), text: malformed.Error()}, true
+	rej, logText, known := asRejection(err)
+	code := grpcCodeOf(rej.status)
+	if cause := context.Cause(r.Context()); code == grpcUnavailable && errors.Is(cause, errGRPCTimeout) {
+		code, err, rej.text, logText = grpcDeadlineExceeded, cause, cause.Error(), cause.Error()
+	}
+	status := strconv.Itoa(rej.status)
+	if isGRPC(r) {
+		status = code.String()
 	}
 	if known {
-		s.Log.Warn("rejected a request", "to", r.Pattern, "status", rej.status, "reason", rej.reason, "fields", rej.fields())
+		s.rejectionLog.warn(s.Log, "rejected a request", "method", safeMethod(r.Method), "path", safePath(r.URL.Path),
+			"status", status, "reason", rej.reason, "fields", rej.fields(), "err", logText)
 	} else {
 		s.Log.Warn("failed to store events", "err", err)
 	}
-	if rej.status == http.StatusServiceUnavailable {
-		w.Header().Set("Retry-After", retryAfter)
-	}
 	s.rejected.WithLabelValues(rej.reason).Inc()
 	s.deadLetter(rej)
+	if isGRPC(r) {
+		writeGRPCError(w, code, rej.text)
+		return
+	}
+	switch rej.status {
+	case http.StatusServiceUnavailable:
+		w.Header().Set("Retry-After", retryAfter)
+	case http.StatusUnsupportedMediaType:
+		w.Header().Set("Accept-Encoding", acceptedEncodings)
+	}
 	if isOTLP(r) {
 		w.Header().Set("Content-Type", contentType(r))
 		w.WriteHeader(rej.status)
@@ -62,12 +133,25 @@ func (s *server) reject(w http.ResponseWriter, r *http.Request, err error) {
 	http.Error(w, rej.text, rej.status)
 }
 
+// rejectCrossOrigin wraps next so that a web page cannot make a browser send events.
+func (s *server) rejectCrossOrigin(next http.Handler) http.Handler {
+	protection := http.NewCrossOriginProtection()
+	protection.SetDenyHandler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		s.reject(w, r, rejection{status: http.StatusForbidden, reason: crossOrigin,
+			text: "cross-origin requests from browsers are not allowed; send events and traces from your backend"})
+	}))
+	return protection.Handler(next)
+}
+
 // unknownPath responds with 404 and lists the correct paths.
 func (s *server) unknownPath(w http.ResponseWriter, r *http.Request) {
 	text := "unknown path or method: POST CloudEvents to /, and OpenTelemetry traces to /v1/traces or /BOT/CHANNEL/v1/traces"
 	switch {
-	case strings.HasSuffix(r.URL.Path, "/v1/metrics"):
+	case strings.HasSuffix(r.URL.Path, "/v1/metrics"), r.URL.Path == grpcMetricsMethod:
 		text = traces.Misrouted("resourceMetrics").Error()
+	case isGRPC(r):
+		text = "unknown gRPC method: the receiver implements only Export of the OTLP trace and logs services; if the endpoint " +
+			"has a path, remove the path"
 	case isOTLP(r):
 		text += ". OpenTelemetry SDKs append /v1/traces to OTEL_EXPORTER_OTLP_ENDPOINT, but use " +
 			"OTEL_EXPORTER_OTLP_TRACES_ENDPOINT unchanged"
@@ -102,5 +186,5 @@ func (r rejection) fields() string {
 func (s *server) rejectSpan(why event.Reject) {
 	s.rejected.WithLabelValues(why.Reason.String()).Inc()
 	s.publisher.Reject(why, 1)
-	s.Log.Warn("rejected a span", "reason", why.Reason, "field", why.Field)
+	s.rejectionLog.warn(s.Log, "rejected a span", "reason", why.Reason.String(), "field", why.Field)
 }

@@ -3,17 +3,17 @@ package receive
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"os"
-	"strings"
 	"time"
 
-	"github.com/klauspost/compress/gzip"
 	"github.com/klauspost/compress/zstd"
+	"golang.org/x/sync/semaphore"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
@@ -24,97 +24,138 @@ import (
 // read only once. Read errors other than io.EOF have the type rejection.
 type requestBody struct {
 	io.Reader
-	limit, remaining int64  // in bytes
-	remedy           string // advice for the sender if the body is too large
-	compressed       bool   // the body is gzip-compressed and decompress has not been called yet
+	limit, remaining int64        // in bytes
+	remedy           string       // advice for the sender if the body is too large
+	decompressor     decompressor // nil if Reader returns decompressed data
 	source           *deadlineReader
+	err              error // the first error other than io.EOF, which every later read returns too
 }
 
-// openBody returns the body of a request. The limit is in bytes and applies both before and after
-// decompression.
-func openBody(w http.ResponseWriter, r *http.Request, limit int64) (*requestBody, error) {
+// openBody returns the body of a request, or the message of a gRPC call. The limit is in bytes and
+// applies both before and after decompression.
+func openBody(w http.ResponseWriter, r *http.Request, limit int64) (b *requestBody, err error) {
 	deadlines := http.NewResponseController(w)
 	_ = deadlines.SetWriteDeadline(time.Time{}) // publishing many events can take longer than the write timeout
-	source := &deadlineReader{
-		Reader: http.MaxBytesReader(w, r.Body, limit), ctx: r.Context(), deadlines: deadlines, idleTimeout: timeoutPerMiB,
-	}
-	b := &requestBody{Reader: source, limit: limit, remaining: limit, remedy: "send fewer events per request", source: source}
+	source := &deadlineReader{Reader: r.Body, ctx: r.Context(), deadlines: deadlines, idleTimeout: timeoutPerMiB}
+	b = &requestBody{Reader: source, limit: limit, remaining: limit, remedy: "send fewer events per request", source: source}
 	if isOTLP(r) {
 		b.remedy = "send fewer spans per request (OTEL_BSP_MAX_EXPORT_BATCH_SIZE), omit prompts from spans, or increase " +
 			"--otlp.max-bytes (--receive.otlp.max-bytes if the receiver runs inside the exporter)"
 	}
-	switch encoding := r.Header.Get("Content-Encoding"); strings.ToLower(encoding) {
-	case "", "identity":
-	case "gzip", "x-gzip":
-		b.compressed = true
-	default:
-		return b, rejection{status: http.StatusUnsupportedMediaType, reason: event.Malformed.String(),
-			text: fmt.Sprintf("unsupported Content-Encoding %q; use gzip or no compression", encoding)}
+	if isGRPC(r) {
+		return b, b.openGRPCMessage(r.Header)
 	}
-	return b, nil
+	source.Reader = http.MaxBytesReader(w, r.Body, limit)
+	b.decompressor, err = decompressorFor(r.Header, "Content-Encoding")
+	return b, err
 }
 
-func (b *requestBody) decompress() error {
-	if !b.compressed {
-		return nil
+// decompress makes later reads return decompressed data. It may wait for its share of blockMemory.
+// The caller must call release when it has finished reading, even after an error.
+func (b *requestBody) decompress(ctx context.Context, blockMemory *semaphore.Weighted) (release func(), err error) {
+	release = func() {}
+	if b.decompressor == nil {
+		return release, nil
 	}
-	decompressed, err := gzip.NewReader(b.Reader)
-	if err != nil {
-		return malformed("failed to decompress request body: %s; send gzip data, or remove the Content-Encoding header", err)
+	var waitErr error
+	decompressed, err := b.decompressor.open(b.Reader, memoryLimits{window: maxZstdWindow, reserve: func(size int64) error {
+		if size > b.limit {
+			return b.tooLarge()
+		}
+		if waitErr = blockMemory.Acquire(ctx, size); waitErr == nil {
+			release = func() { blockMemory.Release(size) }
+		}
+		return waitErr
+	}})
+	switch {
+	case waitErr != nil:
+		return release, waitErr
+	case err != nil:
+		return release, b.explain(err, "failed to decompress request body: %s; compress the body with the declared encoding, or "+
+			"declare no encoding")
 	}
-	b.Reader, b.compressed = decompressed, false
-	return nil
+	b.Reader, b.decompressor = decompressed, nil
+	return release, nil
 }
 
 // awaitStart waits until a small body has arrived completely, or until the first maxSmallBody bytes
 // of a large body have arrived. It reports whether the body is small, both before and after
 // decompression.
 func (b *requestBody) awaitStart() (small bool, err error) {
-	if small, err = b.prefetch(); !small || !b.compressed {
+	prefix, small, err := readSmall(b)
+	b.remaining += int64(len(prefix))
+	b.Reader = io.MultiReader(bytes.NewReader(prefix), b.Reader)
+	if !small || b.decompressor == nil {
 		return small, err
 	}
-	if err := b.decompress(); err != nil {
-		return false, err
+	// Hundreds of requests can be at this point, so they get little memory. If that is not enough, or
+	// if the data is corrupt, decompression starts again once the request has a slot for large requests.
+	decompressed, err := b.decompressor.open(bytes.NewReader(prefix), smallMemory)
+	if err == nil {
+		prefix, small, err = readSmall(decompressed)
 	}
-	return b.prefetch()
+	if small = small && err == nil; small {
+		b.Reader, b.decompressor = bytes.NewReader(prefix), nil
+	}
+	return small, nil
 }
 
-// prefetch buffers the start of the body, until it exceeds maxSmallBody, and reports whether it
-// reached the end. Later reads return the buffered bytes first.
-func (b *requestBody) prefetch() (complete bool, err error) {
+// readSmall reads until the data exceeds maxSmallBody, and reports whether it reached the end.
+func readSmall(in io.Reader) (data []byte, complete bool, err error) {
 	var prefix bytes.Buffer
 	// Grow the buffer in steps, because most bodies have a few hundred bytes and some senders never
 	// send the length that they announce.
 	for err == nil && prefix.Len() <= maxSmallBody {
-		_, err = io.CopyN(&prefix, b, 4<<10)
+		_, err = io.CopyN(&prefix, in, 4<<10)
 	}
-	if complete = errors.Is(err, io.EOF); complete {
-		err = nil
+	if errors.Is(err, io.EOF) {
+		return prefix.Bytes(), true, nil
 	}
-	b.remaining += int64(prefix.Len())
-	b.Reader = io.MultiReader(&prefix, b.Reader)
-	return complete, err
+	return prefix.Bytes(), false, err
 }
 
 func (b *requestBody) Read(p []byte) (int, error) {
+	if b.err != nil {
+		return 0, b.err
+	}
 	n, err := b.Reader.Read(p)
 	b.remaining -= int64(n)
-	switch known := (rejection{}); {
-	case b.remaining < 0 || errors.As(err, new(*http.MaxBytesError)):
-		return 0, rejection{status: http.StatusRequestEntityTooLarge, reason: event.TooLarge.String(),
-			text: fmt.Sprintf("request body exceeds the limit of %d bytes; %s", b.limit, b.remedy)}
-	case errors.Is(err, os.ErrDeadlineExceeded):
-		return 0, rejection{status: http.StatusServiceUnavailable, reason: event.Malformed.String(),
-			text: "timed out reading request body; retry the request"}
-	case err != nil && !errors.Is(err, io.EOF) && !errors.As(err, &known):
-		return 0, malformed("request body is incomplete or corrupt: %s", err)
+	switch {
+	case b.remaining < 0:
+		b.err = b.tooLarge()
+	case err != nil && !errors.Is(err, io.EOF):
+		b.err = b.explain(err, "request body is incomplete or corrupt: %s")
+	default:
+		return n, err
 	}
-	return n, err
+	return 0, b.err
 }
 
-// maxZstdWindow limits the memory that zstd may use to decompress a request. The zstd specification
-// recommends this limit.
-const maxZstdWindow = 8 << 20
+func (b *requestBody) tooLarge() error {
+	return rejection{status: http.StatusRequestEntityTooLarge, reason: event.TooLarge.String(),
+		text: fmt.Sprintf("request body exceeds the limit of %d bytes; %s", b.limit, b.remedy)}
+}
+
+// explain converts an error from reading or decompressing the body into a rejection. The format
+// describes an error for which there is no more specific text.
+func (b *requestBody) explain(err error, format string) error {
+	if b.source != nil {
+		err = cmp.Or(b.source.err, err) // a decompressor may report a failed read as corrupt data
+	}
+	switch {
+	case errors.As(err, new(rejection)):
+		return err
+	case errors.As(err, new(*http.MaxBytesError)):
+		return b.tooLarge()
+	case errors.Is(err, os.ErrDeadlineExceeded):
+		return rejection{status: http.StatusServiceUnavailable, reason: event.Malformed.String(),
+			text: "timed out reading request body; retry the request"}
+	case errors.Is(err, zstd.ErrWindowSizeExceeded), errors.Is(err, zstd.ErrDecoderSizeExceeded):
+		return badRequest("failed to decompress request body: the zstd window exceeds 8 MiB; compress without --long and --ultra, " +
+			"or use gzip")
+	}
+	return badRequest(fmt.Sprintf(format, err))
+}
 
 // textReader returns the request body as UTF-8 text. The argument must be a buffered reader of b.
 // Users often post saved files, so textReader handles the encodings and compression formats that
@@ -124,12 +165,8 @@ func (b *requestBody) textReader(in *bufio.Reader) (io.Reader, error) {
 		return in, nil // if Peek failed, the next read returns the error again
 	}
 	text, err := textinput.NewLimitedReader(in, maxZstdWindow)
-	if errors.Is(err, zstd.ErrWindowSizeExceeded) {
-		return nil, malformed("failed to decompress request body: the zstd window exceeds 8 MiB; compress without --long and --ultra, " +
-			"or use gzip")
-	}
 	if err != nil {
-		return nil, malformed("failed to read request body: %s", err)
+		return nil, b.explain(err, "failed to read request body: %s")
 	}
 	return bufio.NewReader(&requestBody{Reader: text, limit: b.limit, remaining: b.limit, remedy: b.remedy}), nil
 }
@@ -181,6 +218,7 @@ type deadlineReader struct {
 	bytesLeft   int           // bytes that remain to be read before timeLeft is reset to timeoutPerMiB
 	timeLeft    time.Duration
 	eof         bool
+	err         error // the first error other than io.EOF
 }
 
 func (d *deadlineReader) Read(b []byte) (int, error) {
@@ -188,7 +226,10 @@ func (d *deadlineReader) Read(b []byte) (int, error) {
 		return 0, io.EOF
 	}
 	if d.ctx.Err() != nil {
-		return 0, os.ErrDeadlineExceeded
+		d.err = cmp.Or(d.err, os.ErrDeadlineExceeded)
+	}
+	if d.err != nil {
+		return 0, d.err
 	}
 	if d.bytesLeft <= 0 {
 		d.bytesLeft, d.timeLeft = 1<<20, timeoutPerMiB
@@ -199,8 +240,15 @@ func (d *deadlineReader) Read(b []byte) (int, error) {
 	_ = d.deadlines.SetReadDeadline(time.Time{}) // clear the deadline, because its expiry would cancel the request's processing
 	d.bytesLeft -= n
 	d.timeLeft -= time.Since(start)
-	d.eof = errors.Is(err, io.EOF)
-	return n, err
+	if d.eof = errors.Is(err, io.EOF); err == nil || d.eof {
+		return n, err
+	}
+	// An HTTP/2 client resets the stream when its own timeout expires. It then retries, so its events
+	// must not be reported as invalid.
+	if d.err = err; d.ctx.Err() != nil && !errors.Is(err, io.ErrUnexpectedEOF) {
+		d.err = os.ErrDeadlineExceeded
+	}
+	return n, d.err
 }
 
 // limitDrain sets a short read deadline for a rejected request, because net/http drains some of the

@@ -30,6 +30,16 @@ const (
 	maxPageRequests   = 256 // concurrent requests to each cached page
 )
 
+// Limits for HTTP/2 connections to the receiver. The receiver does not read a request that waits for
+// a processing slot, so the request's data keeps occupying the connection's flow control window. That
+// window is larger than the windows of all streams together, so that waiting requests cannot stall
+// the requests that hold the slots.
+const (
+	maxStreams       = 24 // concurrent requests on one connection; an OpenTelemetry Collector makes 10 by default
+	streamWindow     = 128 << 10
+	connectionWindow = (maxStreams + 1) * streamWindow
+)
+
 // Engine is the subset of *exporter.Engine that the handlers use. The methods are documented there.
 type Engine interface {
 	Read(f func(*collectors.Set)) exporter.Status
@@ -89,8 +99,8 @@ func pointToReceiver(mux *http.ServeMux) http.Handler {
 	})
 }
 
-// NewServer returns a server with timeouts and size limits. If h implements ConfigErrorCounter, the
-// server must be used with only one listener.
+// NewServer returns a server with timeouts and size limits. If h implements ConfigErrorCounter, as
+// the receiver does, the server also accepts gRPC and must be used with only one listener.
 func NewServer(h http.Handler, log *slog.Logger) *http.Server {
 	s := &http.Server{
 		Handler:           h,
@@ -103,6 +113,7 @@ func NewServer(h http.Handler, log *slog.Logger) *http.Server {
 	}
 	onConfigError := func() {}
 	if u, ok := h.(ConfigErrorCounter); ok {
+		acceptGRPC(s)
 		onConfigError = u.CountConfigError
 		s.Handler = endInterception(h)
 		// Wrap the handler that exporter-toolkit installs. BaseContext is used as a hook because it
@@ -114,6 +125,20 @@ func NewServer(h http.Handler, log *slog.Logger) *http.Server {
 	}
 	s.ErrorLog = stdlog.New(errorLog{s, log, onConfigError}, "", 0)
 	return s
+}
+
+// acceptGRPC enables HTTP/2 without TLS, which gRPC clients use without negotiating it first.
+func acceptGRPC(s *http.Server) {
+	s.Protocols = new(http.Protocols)
+	s.Protocols.SetHTTP1(true)
+	s.Protocols.SetHTTP2(true)
+	s.Protocols.SetUnencryptedHTTP2(true)
+	s.HTTP2 = &http.HTTP2Config{
+		MaxConcurrentStreams:          maxStreams,
+		MaxReceiveBufferPerStream:     streamWindow,
+		MaxReceiveBufferPerConnection: connectionWindow,
+		WriteByteTimeout:              writeTimeout,
+	}
 }
 
 // healthy returns the liveness handler, which responds with 200 while the process is able to work.
