@@ -82,6 +82,8 @@ spec:
   selector: {app.kubernetes.io/name: bot-exporter-receiver}
   ports:
     - {name: http, port: 4318, targetPort: http, protocol: TCP}
+    # The same container port serves OTLP over gRPC. This entry adds the standard port, and tells proxies to use HTTP/2.
+    - {name: grpc, port: 4317, targetPort: http, protocol: TCP, appProtocol: kubernetes.io/h2c}
 ---
 # Allows ingress to the HTTP port, for bots and Prometheus, and egress to DNS and NATS.
 # The rules restrict only ports. Add "from" and "to" to also restrict the peers.

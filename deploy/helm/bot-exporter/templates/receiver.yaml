@@ -108,6 +108,8 @@ spec:
   selector: {{- include "bot-exporter.selector" $receiver | nindent 4 }}
   ports:
     - {name: http, port: 4318, targetPort: http, protocol: TCP}
+    # The same container port serves OTLP over gRPC. This entry adds the standard port, and tells proxies to use HTTP/2.
+    - {name: grpc, port: 4317, targetPort: http, protocol: TCP, appProtocol: kubernetes.io/h2c}
 {{- if .Values.networkPolicy.enabled }}
 ---
 apiVersion: networking.k8s.io/v1
