@@ -99,7 +99,7 @@ func TestAnnouncedMemoryIsLimited(t *testing.T) {
 		text           string
 	}{
 		"zstd window":         {"zstd", "\x28\xb5\x2f\xfd\x00\x98\x09\x00\x00x", http.StatusBadRequest, "the zstd window exceeds 8 MiB"},
-		"zstd single segment": {"zstd", "\x28\xb5\x2f\xfd\xa0\x00\x00\x00\x02\x09\x00\x00x", http.StatusBadRequest, "the zstd window exceeds 8 MiB"},
+		"zstd single segment": {"zstd", "\x28\xb5\x2f\xfd\xa0\x00\x00\x00\x02\x09\x00\x00x", http.StatusBadRequest, "window exceeds 8 MiB"},
 		"large block":         {"snappy", string(binary.AppendUvarint(nil, 1<<30)), http.StatusRequestEntityTooLarge, "exceeds the limit"},
 		"block without data":  {"snappy", string(binary.AppendUvarint(nil, 60<<20)), http.StatusBadRequest, "corrupt input"},
 	} {

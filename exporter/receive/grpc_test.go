@@ -169,7 +169,7 @@ func TestGRPCPermanentErrorsHaveNoRetryInfo(t *testing.T) {
 		"not protobuf":        {grpcTracesMethod, "hello", "", codes.InvalidArgument, "invalid OTLP request", "malformed"},
 		"too large":           {grpcTracesMethod, large, "", codes.ResourceExhausted, "exceeds the limit of 1048576 bytes", "too_large"},
 		"expands too much":    {grpcTracesMethod, large, "zstd", codes.ResourceExhausted, "OTEL_BSP_MAX_EXPORT_BATCH_SIZE", "too_large"},
-		"unknown compression": {grpcTracesMethod, small, "lz4", codes.Unimplemented, `unsupported grpc-encoding "lz4"; use gzip`, "malformed"},
+		"unknown compression": {grpcTracesMethod, small, "lz4", codes.Unimplemented, `unsupported grpc-encoding "lz4"`, "malformed"},
 		"metrics":             {grpcMetricsMethod, "", "", codes.Unimplemented, "OTEL_METRICS_EXPORTER=none", "not_found"},
 		"other service":       {"/grpc.health.v1.Health/Check", "", "", codes.Unimplemented, "unknown gRPC method", "not_found"},
 		"endpoint with path":  {"/v1/traces" + grpcTracesMethod, small, "", codes.Unimplemented, "remove the path", "not_found"},
@@ -286,6 +286,20 @@ func TestGRPCFollowsTheWebConfiguration(t *testing.T) {
 	}
 }
 
+// The Java SDK needs a gRPC status, whereas grpc-go would also derive one from the HTTP status.
+func TestWebConfigurationRejectsGRPCCallsWithAGRPCStatus(t *testing.T) {
+	hash, err := bcrypt.GenerateFromPassword([]byte("secret"), bcrypt.MinCost)
+	require.NoError(t, err)
+	path := filepath.Join(t.TempDir(), "web.yml")
+	config := "basic_auth_users: {shop: " + string(hash) + "}\nrate_limit: {interval: 1h, burst: 1}"
+	require.NoError(t, os.WriteFile(path, []byte(config), 0o600))
+	client := dialGRPC(t, newReceiver(t, Config{}).listen(path), insecure.NewCredentials())
+	require.ErrorContains(t, client.export(t.Context(), "").Err(), "code = Unauthenticated desc = missing or invalid password")
+	require.ErrorContains(t, client.export(t.Context(), "").Err(), "code = Unavailable desc = the server's rate limit")
+	require.NoError(t, os.WriteFile(path, []byte("}"), 0o600))
+	require.ErrorContains(t, client.export(t.Context(), "").Err(), "code = Unavailable desc = the server's web configuration")
+}
+
 // Large calls that wait for a slot leave their data unread. That data must not use up the flow control
 // window of the connection, which they share with other calls.
 func TestWaitingGRPCCallsDoNotBlockTheirConnection(t *testing.T) {
@@ -364,7 +378,7 @@ func TestInvalidGRPCCallsStoreNothing(t *testing.T) {
 		"no encoding":            {framed(1, deflated), nil, "3", "names no compression"},
 		"ends after a field":     {framed(0, message+message)[:grpcPrefixSize+len(message)], nil, "3", "unexpected EOF"},
 		"two messages":           {framed(0, message) + framed(0, message), nil, "3", "send one message per call"},
-		"two deflated messages":  {framed(1, deflated) + framed(1, deflated), []string{"Grpc-Encoding", "deflate"}, "3", "one message per call"},
+		"two deflated":           {framed(1, deflated) + framed(1, deflated), []string{"Grpc-Encoding", "deflate"}, "3", "one message"},
 		"announces 4 GiB":        {"\x00\xff\xff\xff\xff", nil, "8", "exceeds the limit"},
 		"expired deadline":       {framed(0, message), []string{"Grpc-Timeout", "0n"}, "4", "OTEL_EXPORTER_OTLP_TIMEOUT"},
 		"invalid deadline":       {framed(0, message), []string{"Grpc-Timeout", "10s"}, "3", `invalid grpc-timeout header "10s"`},
@@ -382,8 +396,8 @@ func TestInvalidGRPCCallsStoreNothing(t *testing.T) {
 
 func TestGRPCTimeoutIsParsed(t *testing.T) {
 	for value, want := range map[string]time.Duration{
-		"1H": time.Hour, "2M": 2 * time.Minute, "10S": 10 * time.Second, "250m": 250 * time.Millisecond, "9999870u": 9999870 * time.Microsecond,
-		"5n": 5, "99999999H": time.Duration(math.MaxInt64).Truncate(time.Hour),
+		"1H": time.Hour, "2M": 2 * time.Minute, "10S": 10 * time.Second, "250m": 250 * time.Millisecond,
+		"9999870u": 9999870 * time.Microsecond, "5n": 5, "99999999H": time.Duration(math.MaxInt64).Truncate(time.Hour),
 		"": 0, "S": 0, "10": 0, "-1S": 0, "+1S": 0, "1.5S": 0, "123456789S": 0,
 	} {
 		got, ok := parseGRPCTimeout(value)

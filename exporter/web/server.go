@@ -30,16 +30,6 @@ const (
 	maxPageRequests   = 256 // concurrent requests to each cached page
 )
 
-// Limits for HTTP/2 connections to the receiver. The receiver does not read a request that waits for
-// a processing slot, so the request's data keeps occupying the connection's flow control window. That
-// window is larger than the windows of all streams together, so that waiting requests cannot stall
-// the requests that hold the slots.
-const (
-	maxStreams       = 24 // concurrent requests on one connection; an OpenTelemetry Collector makes 10 by default
-	streamWindow     = 128 << 10
-	connectionWindow = (maxStreams + 1) * streamWindow
-)
-
 // Engine is the subset of *exporter.Engine that the handlers use. The methods are documented there.
 type Engine interface {
 	Read(f func(*collectors.Set)) exporter.Status
@@ -119,26 +109,12 @@ func NewServer(h http.Handler, log *slog.Logger) *http.Server {
 		// Wrap the handler that exporter-toolkit installs. BaseContext is used as a hook because it
 		// runs after the toolkit has replaced s.Handler, but before the first request.
 		s.BaseContext = func(net.Listener) context.Context {
-			s.Handler = interceptConfigErrors(s.Handler, onConfigError)
+			s.Handler = translateErrorsForGRPC(interceptConfigErrors(s.Handler, onConfigError))
 			return context.Background()
 		}
 	}
 	s.ErrorLog = stdlog.New(errorLog{s, log, onConfigError}, "", 0)
 	return s
-}
-
-// acceptGRPC enables HTTP/2 without TLS, which gRPC clients use without negotiating it first.
-func acceptGRPC(s *http.Server) {
-	s.Protocols = new(http.Protocols)
-	s.Protocols.SetHTTP1(true)
-	s.Protocols.SetHTTP2(true)
-	s.Protocols.SetUnencryptedHTTP2(true)
-	s.HTTP2 = &http.HTTP2Config{
-		MaxConcurrentStreams:          maxStreams,
-		MaxReceiveBufferPerStream:     streamWindow,
-		MaxReceiveBufferPerConnection: connectionWindow,
-		WriteByteTimeout:              writeTimeout,
-	}
 }
 
 // healthy returns the liveness handler, which responds with 200 while the process is able to work.

@@ -53,11 +53,12 @@ func TestShutdownWaitsForGRPCCalls(t *testing.T) {
 						time.Sleep(c.pause)
 					}
 				}()
-				transport := &http.Transport{Protocols: new(http.Protocols), DialContext: func(context.Context, string, string) (net.Conn, error) {
+				transport := &http.Transport{Protocols: new(http.Protocols)}
+				transport.DialContext = func(context.Context, string, string) (net.Conn, error) {
 					client, conn := net.Pipe()
 					l <- conn
 					return client, nil
-				}}
+				}
 				transport.Protocols.SetUnencryptedHTTP2(true)
 				request, err := http.NewRequestWithContext(t.Context(), http.MethodPost,
 					"http://receiver/opentelemetry.proto.collector.trace.v1.TraceService/Export", body)
