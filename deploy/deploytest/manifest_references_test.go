@@ -99,7 +99,10 @@ func checkReferences(t *testing.T, all []manifest) {
 		case "Service":
 			for _, pod := range chosen(at(m, "spec", "selector")) {
 				for _, p := range list(at(m, "spec", "ports")) {
-					assert.Equal(t, ports(pod)[at(p, "targetPort")], at(p, "port"), name)
+					assert.Contains(t, ports(pod), at(p, "targetPort"), name)
+					if at(p, "name") != "grpc" { // the standard gRPC port leads to the receiver's HTTP port
+						assert.Equal(t, ports(pod)[at(p, "targetPort")], at(p, "port"), name)
+					}
 				}
 			}
 		case "PodDisruptionBudget":
