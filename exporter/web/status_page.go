@@ -107,8 +107,8 @@ func newStatusPage(g *gatherer, o Options) http.Handler {
 }
 
 // describeRejectedRequests summarizes the requests that the HTTP receiver in this process rejected
-// because of an invalid token or an unknown path. These rejections are not published to the stream,
-// so they have to be read from the receiver's metrics.
+// because of an invalid token, an unknown path or their origin. These rejections are not published to
+// the stream, so they have to be read from the receiver's metrics.
 func describeRejectedRequests(registry prometheus.Gatherer) string {
 	families, _ := registry.Gather() // partial results are good enough
 	var list []string
@@ -122,6 +122,8 @@ func describeRejectedRequests(registry prometheus.Gatherer) string {
 					list = append(list, requestCount(n)+" without a valid token (401)")
 				} else if n > 0 && l.GetValue() == "not_found" {
 					list = append(list, requestCount(n)+" to an unknown path (404)")
+				} else if n > 0 && l.GetValue() == "cross_origin" {
+					list = append(list, requestCount(n)+" from a web page (403)")
 				}
 			}
 		}

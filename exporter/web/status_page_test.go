@@ -116,6 +116,7 @@ func TestRejectedRequestsOmitZeroCounts(t *testing.T) {
 		"2 requests without a valid token (401)": {"unauthorized": 2, "not_found": 0},
 		"3 requests to an unknown path (404)":    {"not_found": 3, "unauthorized": 0},
 		"1 request to an unknown path (404)":     {"not_found": 1},
+		"4 requests from a web page (403)":       {"cross_origin": 4},
 	} {
 		t.Run(want, func(t *testing.T) {
 			r := prometheus.NewRegistry()
