@@ -124,8 +124,8 @@ func (f *tokenFile) read() (*tokenList, error) {
 	return f.list, nil
 }
 
-// requireToken wraps next so that it receives only requests with a valid bearer token. It rereads
-// the tokens file for each request.
+// requireToken wraps next so that it receives only requests with a valid token. It rereads the
+// tokens file for each request.
 func (s *server) requireToken(next http.Handler) http.Handler {
 	if s.tokens == nil {
 		return next
@@ -141,18 +141,30 @@ func (s *server) requireToken(next http.Handler) http.Handler {
 				"file is fixed"})
 			return
 		}
-		scheme, given, _ := strings.Cut(r.Header.Get("Authorization"), " ")
-		known := 0
+		given, known := presentedToken(r), 0
 		for _, t := range list.tokens {
 			known |= subtle.ConstantTimeCompare([]byte(given), t)
 		}
-		if known == 0 || !strings.EqualFold(scheme, "Bearer") {
+		if known == 0 {
 			w.Header().Set("WWW-Authenticate", "Bearer")
 			s.reject(w, r, rejection{status: http.StatusUnauthorized, reason: unauthorized,
 				text: "missing or invalid token: send the header \"Authorization: Bearer TOKEN\" with a token from the " +
-					"receiver's token file"})
+					"receiver's token file, or send the token as the password of basic authentication"})
 			return
 		}
 		next.ServeHTTP(w, r)
 	})
+}
+
+// presentedToken returns the request's bearer token, or "" if it has none. The password of basic
+// authentication also counts as a token, because Langfuse's SDKs support no other scheme. The user
+// name is ignored.
+func presentedToken(r *http.Request) string {
+	if _, password, ok := r.BasicAuth(); ok {
+		return password
+	}
+	if scheme, token, _ := strings.Cut(r.Header.Get("Authorization"), " "); strings.EqualFold(scheme, "Bearer") {
+		return token
+	}
+	return ""
 }
