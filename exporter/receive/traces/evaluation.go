@@ -16,6 +16,29 @@ type evaluation struct {
 	hasValue         bool
 	minimum, maximum float64 // valid only if hasRange is true
 	hasRange         bool
+	withdrawn        bool // the user has taken the feedback back
+}
+
+const (
+	evaluationPrefix    = "gen_ai.evaluation"
+	evaluationAnnotator = evaluationPrefix + ".annotator_kind"
+	humanAnnotator      = "HUMAN"
+)
+
+// addTo appends the attributes from which [evaluations] extracts e.
+func (e *evaluation) addTo(attrs *attributes) {
+	attrs.add(evaluationPrefix+".name", e.name)
+	attrs.add(evaluationPrefix+".score.label", e.label)
+	if e.byUser {
+		attrs.add(evaluationAnnotator, humanAnnotator)
+	}
+	if e.hasValue {
+		attrs.add(evaluationPrefix+".score.value", e.value)
+	}
+	if e.hasRange {
+		attrs.add(evaluationPrefix+".score.min", e.minimum)
+		attrs.add(evaluationPrefix+".score.max", e.maximum)
+	}
 }
 
 // evaluationSuffixes lists the endings that evaluation attributes have in all conventions. For
@@ -58,7 +81,8 @@ func evaluations(attrs attributes) (found []evaluation) {
 	for _, key := range slices.Compact(keys) {
 		of := strings.TrimSuffix(key, ".name")
 		e := evaluation{name: TruncateName(attrs.text(key)), label: TruncateName(cmp.Or(attrs.text(of+".score.label"), attrs.text(of+".label")))}
-		e.byUser = strings.EqualFold(attrs.text(of+".annotator_kind"), "HUMAN") || separators.Replace(strings.ToLower(e.name)) == "userfeedback"
+		e.byUser = strings.EqualFold(attrs.text(of+".annotator_kind"), humanAnnotator) ||
+			separators.Replace(strings.ToLower(e.name)) == "userfeedback"
 		if e.value, e.hasValue = attrs.number(of + ".score.value"); !e.hasValue {
 			e.value, e.hasValue = attrs.number(of + ".score")
 		}

@@ -13,6 +13,9 @@ import (
 // a ten-point scale. A 1 is thumbs up, unless its label starts with "very" or "strongly", which
 // indicates a five-point scale.
 func (e *evaluation) rating() (thumbs event.Rating, score, scale int) {
+	if e.withdrawn {
+		return event.Withdrawn, 0, 0
+	}
 	value, least, most := e.value, e.minimum, e.maximum
 	if !e.hasRange {
 		least, most = 0, 1

@@ -6,55 +6,89 @@ import "slices"
 // oldest are counted as evaluations.
 const maxPendingVotes = 5000
 
-// vote is a user's feedback on a reply: thumbs up, thumbs down or a CSAT rating.
+// vote is a user's feedback on a reply: thumbs up, thumbs down or a CSAT rating. It can also be any
+// Langfuse score, because scores wait for their turn in the same way.
 type vote struct {
-	step      *Step
-	index     int // index into step.evaluations
-	arrivedAt int64
-	turn      *turn // the rated turn, or nil if it is unknown
+	step        *Step
+	index       int // index into step.evaluations
+	arrivedAt   int64
+	turn        *turn  // the rated turn, or nil if it is unknown
+	scoreNumber uint64 // position of a score in the order of arrival
 }
 
 // pendingVotes holds user feedback whose rated turn is not known yet.
 type pendingVotes struct {
 	list    []vote       // oldest first
-	awaited map[key]bool // the traces that the votes refer to
+	awaited map[key]bool // the traces and conversations that the votes refer to
+	scores  scoreState
 }
 
-// deadline returns when the oldest vote stops waiting for its turn.
-func (p *pendingVotes) deadline() (at int64, ok bool) {
-	if len(p.list) == 0 {
-		return 0, false
-	}
-	return p.list[0].arrivedAt + int64(parentTimeout), true
+// waiting returns the number of votes that are not counted yet.
+func (p *pendingVotes) waiting() int {
+	return len(p.list) + len(p.scores.immediate) + len(p.scores.delayed)
 }
+
+// deadline returns when the next score is due to be matched, or the oldest vote stops waiting for its
+// turn, whichever comes first.
+func (p *pendingVotes) deadline() (at int64, ok bool) {
+	at, ok = p.scores.deadline()
+	if len(p.list) > 0 && (!ok || p.list[0].timeout() < at) {
+		return p.list[0].timeout(), true
+	}
+	return at, ok
+}
+
+func (v *vote) timeout() int64 { return v.arrivedAt + int64(parentTimeout) }
 
 // resolveVotes matches new and pending user feedback to the turns that it rates, and returns the
-// feedback that is ready to be counted. The roots are the spans that have just been counted.
+// feedback that is ready to be counted. The roots are the spans that have just been counted into w.
 //
-// Feedback can arrive before its turn, because SDKs export logs sooner than spans. If the turn does
-// not arrive within parentTimeout, the feedback is counted as a plain evaluation.
-func (c *TurnAssembler) resolveVotes(added []vote, roots []*node) (ready []vote) {
+// Feedback can arrive before its turn, because SDKs export logs and scores sooner than spans. If the
+// turn does not arrive within parentTimeout, the feedback is counted as a plain evaluation.
+func (c *TurnAssembler) resolveVotes(w *Completed, roots []*node) (ready []vote) {
 	p := &c.votes
-	if len(p.awaited) > 4*maxPendingVotes || slices.ContainsFunc(roots, func(n *node) bool { return p.awaited[n.trace.key] }) {
-		added, *p = append(p.list, added...), pendingVotes{}
+	p.scores.rememberBots(w.exchanges)
+	added := slices.Concat(w.votes, p.scores.takeDue(c.now))
+	if len(p.awaited) > 4*maxPendingVotes || slices.ContainsFunc(roots, func(n *node) bool { return p.awaited[n.trace.key] }) ||
+		slices.ContainsFunc(w.exchanges, func(e *exchange) bool { return p.awaited[keyOf(e.conversation.id)] }) {
+		added, p.list, p.awaited = append(p.list, added...), nil, nil
 	}
 	for _, v := range added {
-		if v.turn = c.ratedTurn(v.step); v.turn != nil {
+		if c.matchVote(&v) {
 			ready = append(ready, v)
-			continue
-		}
-		if p.list = append(p.list, v); p.awaited == nil {
-			p.awaited = map[key]bool{}
-		}
-		for _, id := range v.step.ratedSpans() {
-			p.awaited[traceKey(id)] = true
+		} else {
+			p.postpone(v)
 		}
 	}
-	for at, ok := p.deadline(); ok && (at <= c.now || len(p.list) > maxPendingVotes); at, ok = p.deadline() {
-		ready = append(ready, p.list[0])
+	for len(p.list) > maxPendingVotes || len(p.list) > 0 && p.list[0].timeout() <= c.now {
+		if s := p.list[0].step; !s.isScore() || s.scope != scoreDeletionScope { // deleting a score that is not a known vote has no effect
+			ready = append(ready, p.list[0])
+		}
 		p.list[0], p.list = vote{}, p.list[1:]
 	}
 	return ready
+}
+
+// matchVote finds the turn of a vote, and reports whether it is known.
+func (c *TurnAssembler) matchVote(v *vote) bool {
+	if v.step.isScore() {
+		return c.matchScore(v)
+	}
+	v.turn = c.ratedTurn(v.step)
+	return v.turn != nil
+}
+
+// postpone makes a vote wait for its turn.
+func (p *pendingVotes) postpone(v vote) {
+	if p.list = append(p.list, v); p.awaited == nil {
+		p.awaited = map[key]bool{}
+	}
+	for _, id := range v.step.ratedSpans() {
+		p.awaited[traceKey(id)] = true
+	}
+	if v.step.isScore() && len(v.step.links) == 0 {
+		p.awaited[keyOf(v.step.attrs.text(scoreSession))] = true
+	}
 }
 
 // ratedSpans returns the IDs of the spans that a feedback span may refer to.

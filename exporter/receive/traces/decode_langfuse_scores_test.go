@@ -1,0 +1,106 @@
+package traces
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+)
+
+// interpretScore describes how a score is counted after it has passed through the span stream.
+func interpretScore(t *testing.T, fields string) string {
+	t.Helper()
+	score, err := DecodeScore([]byte(`{"traceId": "t", `+fields+`}`), time.Unix(1, 0))
+	if err != nil {
+		var why ScoreError
+		require.ErrorAs(t, err, &why)
+		return why.Reason.String()
+	}
+	e := evaluations(repack(t, []*Span{score.Span})[0].attrs)[0]
+	thumbs, points, scale := e.rating()
+	switch {
+	case score.IsVote && scale > 0:
+		return fmt.Sprint(points, " of ", scale)
+	case score.IsVote:
+		return thumbs.String()
+	case e.score != nil:
+		return fmt.Sprint("evaluation ", *e.score)
+	}
+	return "evaluation " + e.label
+}
+
+func TestScoreNameDecidesBetweenVoteAndEvaluation(t *testing.T) {
+	for want, names := range map[string][]string{
+		"negative": {"user-feedback", "user_feedback", "User Feedback", "userFeedback", "feedback", "thumbs", "thumbs_up", "user-thumbs",
+			"user-explicit-feedback", "feedback_score", "vote", "rating", "user_rating", "csat", "customer-rating", "stars"},
+		"evaluation 0": {"helpfulness", "user_satisfaction", "llm_feedback", "feedback_quality", "judge-rating", "thumbs_down", "user"},
+	} {
+		for _, name := range names {
+			require.Equal(t, want, interpretScore(t, fmt.Sprintf(`"name": %q, "value": 0`, name)), name)
+		}
+	}
+}
+
+func TestScoreValuesAreInterpreted(t *testing.T) {
+	for fields, want := range map[string]string{
+		`"name": "feedback", "value": 1.0, "dataType": "BOOLEAN"`:  "positive",
+		`"name": "feedback", "value": 1`:                           "positive",
+		`"name": "feedback", "value": -1`:                          "negative",
+		`"name": "feedback", "value": false`:                       "negative",
+		`"name": "feedback", "value": "thumbsUp"`:                  "positive",
+		`"name": "feedback", "value": "not helpful"`:               "negative",
+		`"name": "feedback", "value": 4`:                           "4 of 5",
+		`"name": "csat", "value": 1`:                               "1 of 5",
+		`"name": "csat", "value": "2", "dataType": "CATEGORICAL"`:  "2 of 5",
+		`"name": "csat", "value": 9`:                               "9 of 10",
+		`"name": "rating", "value": 1`:                             "1 of 5",
+		`"name": "rating", "value": 1, "dataType": "BOOLEAN"`:      "positive",
+		`"name": "rating", "value": "good"`:                        "positive",
+		`"name": "rating", "value": 5, "queueId": "q"`:             "evaluation 1",
+		`"name": "tone", "value": "too formal"`:                    "evaluation too formal",
+		`"name": "accuracy", "value": 0.25, "observationId": null`: "evaluation 0.25",
+
+		`"name": "feedback", "value": 20`:                    "invalid_value",
+		`"name": "feedback", "value": "call Ann"`:            "invalid_value",
+		`"name": "note", "value": "my name is Ann"`:          "invalid_value",
+		`"name": "note", "value": "Ann", "dataType": "TEXT"`: "invalid_value",
+		`"name": "accuracy", "value": 7`:                     "invalid_value",
+		`"name": "accuracy", "value": [1]`:                   "invalid_value",
+		`"name": 5, "value": 1`:                              "invalid_value",
+		`"name": "accuracy"`:                                 "missing_field",
+		`"name": " ", "value": 1`:                            "missing_field",
+		`"name": "accuracy", "value": 1, "traceId": ""`:      "missing_field",
+		`"name": `: "malformed",
+	} {
+		require.Equal(t, want, interpretScore(t, fields), fields)
+	}
+}
+
+func TestScoreCommentsAreNotStored(t *testing.T) {
+	score, err := DecodeScore([]byte(`{"id": "secret", "traceId": "secret", "name": "feedback", "value": "good secret",
+		"comment": "secret", "metadata": {"text": "secret"}}`), time.Unix(1, 0))
+	require.NoError(t, err)
+	require.NotContains(t, string(Pack([]*Span{score.Span})), "secret")
+}
+
+// FuzzDecodeScore checks that every accepted score produces one valid event.
+func FuzzDecodeScore(f *testing.F) {
+	f.Add([]byte(`{"id": "s", "traceId": "d53f67364f873e786c175204b179509f", "name": "user-feedback", "value": 1.0, "dataType": "BOOLEAN"}`))
+	f.Add([]byte(`{"sessionId": "c", "name": "csat", "value": 3.5, "timestamp": "9999-01-01T00:00:00Z", "environment": "test"}`))
+	f.Add([]byte(`{"traceId": "a/b", "observationId": "?", "name": "tone", "value": "formal", "timestamp": "0001-01-01T00:00:00Z"}`))
+	f.Fuzz(func(t *testing.T, text []byte) {
+		s := newScoreScenario(t)
+		score, err := DecodeScore(text, s.now)
+		if err != nil {
+			require.ErrorAs(t, err, new(ScoreError))
+			return
+		}
+		s.path.Bot = "shop"
+		s.turn("shop", 1, 1)
+		s.send(score.Span)
+		s.pass(time.Hour)
+		require.Len(t, s.events, 1)
+		require.NotContains(t, s.events[0], "rejected")
+	})
+}

@@ -1,0 +1,177 @@
+package traces
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+)
+
+// This file matches Langfuse scores to turns. A score names no service, so it takes its bot from its
+// turn. It is not part of the scored trace, so it does not affect how that trace is counted.
+
+const (
+	// sessionScoreDelay is how long a score for a whole session waits before it is matched, so that the
+	// session's last turn has been exported and counted.
+	sessionScoreDelay = 2 * GracePeriod
+	// maxScoredBots limits the number of bots whose conversations are searched for a scored session.
+	maxScoredBots = 1000
+	// maxWithdrawableVotes limits how many of the latest votes can be withdrawn by deleting their score.
+	maxWithdrawableVotes = 10_000
+)
+
+// scoreState holds the scores that have just arrived, and what is needed to match them.
+type scoreState struct {
+	immediate, delayed []vote // oldest first; the delayed scores name only a session
+	count              uint64 // number of scores and deletions so far
+	bots               map[string]bool
+
+	withdrawable      map[key]vote // the latest thumbs for each score ID, without the step
+	withdrawableOrder []key        // oldest first
+}
+
+// isScore reports whether the span was converted from a score or from the deletion of a score.
+func (s *Span) isScore() bool {
+	return s.start == 0 && s.name == evaluationEvent && (s.scope == scoreScope || s.scope == scoreDeletionScope)
+}
+
+// add queues a score or the deletion of a score.
+func (p *scoreState) add(s *Step, now int64) {
+	if s.bot == UnknownService {
+		s.bot = "" // if the score finds no turn either, it is rejected instead of creating a bot
+	}
+	s.evaluations[0].byUser = s.attrs.text(evaluationAnnotator) == humanAnnotator // the decoder has already judged the name
+	p.count++
+	v := vote{step: s, arrivedAt: now, scoreNumber: p.count}
+	if s.scope == scoreScope && len(s.links) == 0 {
+		p.delayed = append(p.delayed, v)
+	} else {
+		p.immediate = append(p.immediate, v)
+	}
+}
+
+// deadline returns when the next queued score is due to be matched.
+func (p *scoreState) deadline() (at int64, ok bool) {
+	switch {
+	case len(p.immediate) > 0:
+		return p.immediate[0].arrivedAt, true
+	case len(p.delayed) > maxPendingVotes:
+		return p.delayed[len(p.delayed)-1].arrivedAt, true
+	case len(p.delayed) > 0:
+		return p.delayed[0].arrivedAt + int64(sessionScoreDelay), true
+	}
+	return 0, false
+}
+
+// takeDue removes and returns the queued scores that are due to be matched.
+func (p *scoreState) takeDue(now int64) (due []vote) {
+	due, p.immediate = p.immediate, nil
+	for at, ok := p.deadline(); ok && at <= now; at, ok = p.deadline() {
+		v := p.delayed[0]
+		p.delayed[0], p.delayed, v.arrivedAt = vote{}, p.delayed[1:], now
+		due = append(due, v)
+	}
+	return due
+}
+
+// rememberBots records the bots that have turns.
+func (p *scoreState) rememberBots(exchanges []*exchange) {
+	if p.bots == nil {
+		p.bots = map[string]bool{}
+	}
+	for _, e := range exchanges {
+		if len(p.bots) < maxScoredBots {
+			p.bots[e.conversation.bot] = true
+		}
+	}
+}
+
+// matchScore finds the turn of a score or deletion, and prepares v for [Translator.writeVote]. It
+// reports whether the turn is known.
+func (c *TurnAssembler) matchScore(v *vote) bool {
+	s, e, id := v.step, &v.step.evaluations[0], traceKey(v.step.id)
+	if s.scope == scoreDeletionScope {
+		given, ok := c.votes.scores.withdrawable[id]
+		if !ok || given.scoreNumber > v.scoreNumber {
+			return false
+		}
+		v.turn, e.byUser, e.withdrawn = given.turn, true, true
+	} else if v.turn = c.scoredTurn(s); v.turn == nil {
+		return false
+	}
+	if !e.byUser {
+		from := v.turn.origin.Value()
+		s.bot, s.turn, v.turn = from.bot, v.turn, nil // a vote without a turn is written as an evaluation
+		s.attrs.add(scoreEnvironment, from.environment)
+		return true
+	}
+	// Applications reuse a score's ID when the user changes the vote, and the user may change it back.
+	// The time keeps that vote from being deduplicated. If a retry gets a new time because the score has
+	// no timestamp, the exporter still counts the vote once, because repeating a rating has no effect.
+	s.id += "/" + strconv.FormatUint(s.end, 10)
+	if thumbs, _, _ := e.rating(); thumbs == event.Positive || thumbs == event.Negative {
+		c.votes.scores.rememberVote(id, vote{turn: v.turn, scoreNumber: v.scoreNumber})
+	}
+	return true
+}
+
+func (p *scoreState) rememberVote(id key, v vote) {
+	if p.withdrawable == nil {
+		p.withdrawable = map[key]vote{}
+	}
+	if _, known := p.withdrawable[id]; !known {
+		p.withdrawableOrder = append(p.withdrawableOrder, id)
+	}
+	if p.withdrawable[id] = v; len(p.withdrawableOrder) > maxWithdrawableVotes {
+		delete(p.withdrawable, p.withdrawableOrder[0])
+		p.withdrawableOrder = p.withdrawableOrder[1:]
+	}
+}
+
+// scoredTurn returns the turn that a score refers to, or nil. A score for a whole trace or session
+// refers to the last turn that started before the score was given.
+func (c *TurnAssembler) scoredTurn(s *Step) *turn {
+	if len(s.links) == 0 {
+		return lastTurnBefore(s.end, c.sessionTurns(s))
+	}
+	if !strings.HasSuffix(s.links[0], "/"+wholeTrace) {
+		return c.ratedTurn(s)
+	}
+	t := c.traces[traceKey(s.links[0])]
+	if t == nil {
+		return nil
+	}
+	return lastTurnBefore(s.end, t.turns[max(0, len(t.turns)-maxRecentTurns):])
+}
+
+// sessionTurns returns the recent turns of the session that a score names. If the score's bot has no
+// such session, the result has the turns of all bots that do.
+func (c *TurnAssembler) sessionTurns(s *Step) (turns []*turn) {
+	id := s.attrs.text(scoreSession)
+	if own := c.recentTurns[conversation{s.bot, id}]; own != nil {
+		return own
+	}
+	for bot := range c.votes.scores.bots {
+		turns = append(turns, c.recentTurns[conversation{bot, id}]...)
+	}
+	return turns
+}
+
+// lastTurnBefore returns the last turn that started by the given time. If all turns started later, the
+// clocks of the senders differ, so it returns the first turn. It returns nil if there are no turns.
+func lastTurnBefore(at uint64, turns []*turn) *turn {
+	if len(turns) == 0 {
+		return nil
+	}
+	turns = slices.SortedFunc(slices.Values(turns), func(a, b *turn) int {
+		return cmp.Or(cmp.Compare(a.start, b.start), cmp.Compare(a.id, b.id))
+	})
+	for _, t := range slices.Backward(turns) {
+		if t.start <= at {
+			return t
+		}
+	}
+	return turns[0]
+}
