@@ -44,6 +44,10 @@ func (c *TurnAssembler) Add(spans []*Span, path Path, at int64) {
 	for _, span := range spans {
 		s := &Step{} // allocated one by one, because one waiting span must not keep the others in memory
 		s.recognize(span, path)
+		if s.isScore() {
+			c.votes.scores.add(s, c.now)
+			continue
+		}
 		if s.isToolExecution() {
 			c.stateOf(s.bot).hasToolSpans = true
 		}
@@ -103,7 +107,7 @@ func (w *Completed) Turns() (turns []Turn) {
 
 // Waiting returns the number of spans and ratings that are not counted yet.
 func (c *TurnAssembler) Waiting() int {
-	n := len(c.votes.list)
+	n := c.votes.waiting()
 	for _, t := range c.traces {
 		n += t.waiting
 	}
@@ -154,7 +158,7 @@ func (c *TurnAssembler) Complete(at int64, isHandoverTool func(tool string) bool
 	for _, e := range w.exchanges {
 		c.finalize(e)
 	}
-	w.votes = c.resolveVotes(w.votes, roots)
+	w.votes = c.resolveVotes(w, roots)
 	for _, n := range done {
 		c.release(n)
 	}
