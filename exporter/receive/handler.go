@@ -187,7 +187,7 @@ func New(nc *nats.Conn, c Config) (*Receiver, error) {
 		protected.HandleFunc("POST /v1/{channel}/v1/"+signal, s.unknownPath)
 	}
 	s.registerGRPC(protected)
-	protected.HandleFunc("/", s.unknownPath)
+	protected.HandleFunc("/", s.routeLangfuse(public, protected))
 	return &Receiver{s.rejectCrossOrigin(collapseSlashes(public)), s}, nil
 }
 

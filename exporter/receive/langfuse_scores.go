@@ -1,0 +1,213 @@
+package receive
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"net/http"
+	"time"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+)
+
+// maxScoresPerRequest limits the memory of a request and the size of its response. Langfuse's SDKs send
+// up to 100 scores at a time.
+const maxScoresPerRequest = 10_000
+
+// scoreHandler returns a handler for requests with Langfuse scores. Their events are counted as
+// received by OTLP, because the span stream does not tell them apart from the events of spans.
+func (s *server) scoreHandler(ingest func(*request) error) http.HandlerFunc {
+	handle := s.ingestHandler("otlp", maxBody, ingest)
+	return func(w http.ResponseWriter, r *http.Request) {
+		r.Header.Set("Content-Type", "application/json") // selects the response's content type, even if the request has no body
+		handle(w, r)
+	}
+}
+
+// ingestScores handles POST /api/public/scores, whose body is a score or an array of scores.
+func (s *server) ingestScores(r *request) error {
+	text, err := r.readText()
+	if err != nil {
+		return err
+	}
+	list, isArray := []json.RawMessage{text}, bytes.HasPrefix(bytes.TrimSpace(text), []byte("["))
+	if isArray {
+		if list, err = splitScores(text); err != nil {
+			return err
+		}
+	}
+	batch := s.newScoreBatch(r)
+	var id string
+	var problems []langfuseResult
+	for _, score := range list {
+		if id, err = batch.add(score, time.Now()); err != nil {
+			problems = append(problems, langfuseResult{Message: err.Error()})
+		}
+	}
+	if err := batch.store(); err != nil {
+		return err
+	}
+	switch {
+	case isArray && problems == nil:
+		r.status, r.response = http.StatusAccepted, langfuseMessage("Accepted")
+	case isArray:
+		r.status = http.StatusMultiStatus
+		r.response, _ = json.Marshal(map[string]any{"accepted": len(list) - len(problems), "rejected": len(problems), "errors": problems})
+	case problems == nil:
+		r.status = http.StatusOK
+		r.response, _ = json.Marshal(langfuseResult{ID: id})
+	default:
+		r.status, r.response = http.StatusBadRequest, langfuseMessage(problems[0].Message)
+	}
+	return nil
+}
+
+// splitScores returns the elements of a JSON array.
+func splitScores(array []byte) (list []json.RawMessage, err error) {
+	d := json.NewDecoder(bytes.NewReader(array))
+	if start, _ := d.Token(); start != json.Delim('[') || !json.Valid(array) {
+		return nil, malformed("invalid Langfuse request: expected a JSON array of scores or events")
+	}
+	for ; d.More() && err == nil; err = d.Decode(&list[len(list)-1]) {
+		if list = append(list, nil); len(list) > maxScoresPerRequest {
+			return nil, rejection{status: http.StatusRequestEntityTooLarge, reason: event.TooLarge.String(),
+				text: "too many scores in one request; send smaller batches"}
+		}
+	}
+	return list, err
+}
+
+// langfuseResult is the outcome of one item of a request.
+type langfuseResult struct {
+	ID      string `json:"id,omitempty"`
+	Status  int    `json:"status,omitempty"`
+	Message string `json:"message,omitempty"`
+}
+
+const useOTLP = "bot-exporter accepts only scores at /api/public/ingestion. To send traces, use OTLP, as Langfuse's Python SDK does " +
+	"since version 3 and its JavaScript SDK since version 4"
+
+// ingestLangfuseBatch handles POST /api/public/ingestion, whose body is a batch of events. It accepts
+// scores, and rejects the traces that old SDKs send in this format.
+func (s *server) ingestLangfuseBatch(r *request) error {
+	text, err := r.readText()
+	if err != nil {
+		return err
+	}
+	var body struct{ Batch json.RawMessage }
+	if json.Unmarshal(text, &body) != nil {
+		return malformed(`invalid Langfuse request: expected a JSON object with the array "batch"`)
+	}
+	list, err := splitScores(body.Batch)
+	if err != nil {
+		return err
+	}
+	batch := s.newScoreBatch(r)
+	successes, problems := []langfuseResult{}, []langfuseResult{}
+	for _, item := range list {
+		id, err := batch.addEvent(item)
+		if err == nil {
+			successes = append(successes, langfuseResult{ID: id, Status: http.StatusCreated})
+		} else {
+			problems = append(problems, langfuseResult{ID: id, Status: http.StatusBadRequest, Message: err.Error()})
+		}
+	}
+	if err := batch.store(); err != nil {
+		return err
+	}
+	r.status = http.StatusMultiStatus
+	r.response, _ = json.Marshal(map[string]any{"successes": successes, "errors": problems})
+	return nil
+}
+
+// deleteScore handles DELETE /api/public/scores/ID, which applications send if a user withdraws a vote.
+func (s *server) deleteScore(r *request) error {
+	r.status, r.response = http.StatusAccepted, langfuseMessage("Accepted")
+	if s.Chats.Conn == nil {
+		return nil
+	}
+	return newTranslation(s, r).storeSpans([]*traces.Span{traces.ScoreDeletion(r.PathValue("id"), time.Now())})
+}
+
+// scoreBatch collects the scores of one request.
+type scoreBatch struct {
+	*translation
+	needTurn, complete []*traces.Span
+	invalid            map[event.Reason]uint64
+}
+
+func (s *server) newScoreBatch(r *request) *scoreBatch {
+	return &scoreBatch{translation: newTranslation(s, r), invalid: map[event.Reason]uint64{}}
+}
+
+// addEvent adds an event of the ingestion API, and returns the event's ID.
+func (b *scoreBatch) addEvent(text []byte) (id string, err error) {
+	var e struct {
+		ID, Type, Timestamp string
+		Body                json.RawMessage
+	}
+	switch err := json.Unmarshal(text, &e); {
+	case err != nil:
+		return e.ID, b.skip(traces.ScoreError{Reason: event.Malformed, Text: "the event is not an object with an id, a type and a body"})
+	case e.Type == "sdk-log": // the SDK's own debug output
+		return e.ID, nil
+	case e.Type != "score-create":
+		return e.ID, b.skip(traces.ScoreError{Reason: event.UnknownType, Text: useOTLP})
+	}
+	at, err := time.Parse(time.RFC3339Nano, e.Timestamp)
+	if err != nil {
+		at = time.Now()
+	}
+	_, err = b.add(e.Body, at)
+	return e.ID, err
+}
+
+// add adds a score and returns its ID. A vote always needs its turn. An evaluation needs its turn only
+// to find its bot, so it is counted immediately if the path names the bot.
+func (b *scoreBatch) add(text []byte, at time.Time) (id string, err error) {
+	score, err := traces.DecodeScore(text, at)
+	if invalid, ok := errors.AsType[traces.ScoreError](err); ok {
+		return "", b.skip(invalid)
+	}
+	switch hasBot := b.Path.Bot != ""; {
+	case b.Chats.Conn != nil && (score.IsVote || !hasBot):
+		b.needTurn = append(b.needTurn, score.Span)
+	case hasBot:
+		b.complete = append(b.complete, score.Span)
+	default:
+		return "", b.skip(traces.ScoreError{Reason: event.MissingField, Text: "the score has no bot; append /BOT/CHANNEL to the base URL"})
+	}
+	return score.ID, nil
+}
+
+// skip records an invalid item and returns its error.
+func (b *scoreBatch) skip(why traces.ScoreError) error {
+	b.invalid[why.Reason]++
+	return why
+}
+
+// store stores the valid scores. It then counts and logs the invalid items, because most SDKs do not
+// show the response.
+func (b *scoreBatch) store() error {
+	if len(b.needTurn) > 0 {
+		if err := b.storeSpans(b.needTurn); err != nil {
+			return err
+		}
+	}
+	if len(b.complete) > 0 {
+		if err := b.translate(b.complete); err != nil {
+			return err
+		}
+	}
+	for reason, count := range b.invalid {
+		b.rejected.WithLabelValues(reason.String()).Add(float64(count))
+		b.publisher.Reject(event.Reject{Reason: reason}, count)
+		if reason == event.UnknownType {
+			b.Log.Warn("rejected traces in Langfuse's legacy format", "count", count, "remedy", useOTLP)
+		} else {
+			b.Log.Warn("rejected Langfuse scores", "count", count, "reason", reason)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,99 @@
+package receive
+
+import (
+	"encoding/base64"
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/receivetest"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+)
+
+func TestTokenIsAcceptedAsBasicPassword(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "tokens")
+	require.NoError(t, os.WriteFile(path, []byte("to:ken\n"), 0o600))
+	r := newReceiver(t, Config{Tokens: path})
+	for login, want := range map[string]int{
+		"pk:to:ken": http.StatusOK, ":to:ken": http.StatusOK,
+		"pk:wrong": http.StatusUnauthorized, "pk:": http.StatusUnauthorized, "to:ken": http.StatusUnauthorized,
+	} {
+		resp := r.do(http.MethodGet, "/api/public/projects", "", "Authorization", "Basic "+base64.StdEncoding.EncodeToString([]byte(login)))
+		require.Equal(t, want, resp.Code, login)
+	}
+	require.Equal(t, http.StatusUnauthorized, r.post("/api/public/scores", "[]").Code)
+	require.Equal(t, http.StatusOK, r.do(http.MethodGet, "/api/public/health", "").Code, "the health check needs no token")
+}
+
+func TestLangfuseAPIResponses(t *testing.T) {
+	const valid, invalid = `{"id": "s", "traceId": "t", "name": "thumbs", "value": 1}`, `{"traceId": "t", "name": "accuracy", "value": 7}`
+	r := newReceiver(t, Config{})
+	for _, prefix := range []string{"", "/shop/kiosk"} {
+		for _, c := range []struct {
+			request, body string
+			status        int
+			response      string
+		}{
+			{"GET health", "", 200, `"status":"OK"`},
+			{"GET projects", "", 200, `{"data":[{"id":`},
+			{"POST otel/v1/traces", "{}", 200, "{}"},
+			{"POST scores", valid, 200, `{"id":"s"}`},
+			{"POST scores", invalid, 400, `{"message":"the score \"accuracy\" is out of range`},
+			{"POST scores", "", 400, "not a JSON object"},
+			{"POST scores", "[" + valid + "]", 202, `{"message":"Accepted"}`},
+			{"POST scores", "[]", 202, `{"message":"Accepted"}`},
+			{"POST scores", "[" + valid + "," + invalid + "]", 207, `range 0 to 1"}],"rejected":1}`},
+			{"POST scores", "[" + valid, 400, "expected a JSON array"},
+			{"POST scores", "[" + strings.Repeat("0,", maxScoresPerRequest) + "0]", 413, "too many scores"},
+			{"DELETE scores/s", "", 202, `{"message":"Accepted"}`},
+			{"POST ingestion", `{"batch": [{"id": "e", "type": "score-create", "body": ` + valid + `}]}`, 207,
+				`{"errors":[],"successes":[{"id":"e","status":201}]}`},
+			{"POST ingestion", `{"batch": [{"id": "e", "type": "trace-create", "body": {}}]}`, 207,
+				`{"errors":[{"id":"e","status":400,"message":"bot-exporter accepts only scores`},
+			{"POST ingestion", `{"batch": [5]}`, 207, "the event is not an object"},
+			{"POST ingestion", `{}`, 400, "expected a JSON array"},
+			{"GET v2/prompts/greeting", "", 404, `{"message":"unsupported Langfuse API call`},
+		} {
+			method, path, _ := strings.Cut(c.request, " ")
+			resp := r.do(method, prefix+langfuseAPI+path, c.body, "Content-Type", jsonType)
+			require.Equal(t, c.status, resp.Code, "%s %s: %s", prefix, c.request, resp.Body)
+			require.Contains(t, resp.Body.String(), c.response, "%s %s", prefix, c.request)
+		}
+	}
+	for reason, want := range map[string]float64{"invalid_value": 4, "unknown_type": 2, "not_found": 2} {
+		require.InDelta(t, want, r.metric("bot_exporter_receive_refused_total", `reason="`+reason+`"`), 0, reason)
+	}
+}
+
+func TestEvaluationScoreNeedsNoTurnIfThePathNamesTheBot(t *testing.T) {
+	r := newReceiver(t, Config{})
+	for range 2 {
+		resp := r.post("/shop/kiosk/api/public/scores", `{"id": "s", "traceId": "t", "name": "accuracy", "value": 0.5}`)
+		require.Equal(t, http.StatusOK, resp.Code)
+	}
+	require.Len(t, r.Stored(), 1, "the retry is deduplicated")
+	for _, want := range []string{`"bot.evaluation.given"`, `"bot":"shop"`, `"channel":"kiosk"`, `"score":0.5`} {
+		require.Contains(t, r.Payloads(), want)
+	}
+}
+
+// The bot opts in to chats only through its resource, and the score arrives first, at another receiver.
+func TestVoteTakesItsBotFromTheTurn(t *testing.T) {
+	testutil.Slow(t)
+	t.Parallel()
+	r := newReceiver(t, Config{Chats: ChatConfig{HandoverTools: []string{"transfer_to_human"}}})
+	score := fmt.Sprintf(`[{"id": "s", "traceId": "%032x", "name": "user-feedback", "value": 0, "comment": "secret"}]`, len("shop"))
+	require.Equal(t, http.StatusAccepted, r.another().post("/api/public/scores", score).Code)
+	r.sendTurn("shop")
+	r.run()
+	r.awaitEvents(receivetest.EventsPerTurn + 1)
+	require.Regexp(t, `"bot":"shop".*"rating":"negative".*"bot.feedback.given"`, r.Payloads())
+	for _, m := range r.Messages(spanStream) {
+		require.NotContains(t, string(m.Data), "secret")
+	}
+}
