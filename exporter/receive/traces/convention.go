@@ -143,7 +143,7 @@ func init() {
 	keep(logfireFeedbackName, "duration", "haystack.component.name", "langfuse.observation.completion_start_time")
 	keep("bot.id", "bot.channel", "bot.chats", exceptionType, "event.name")
 	keep("http.request.method", "http.method", "method", "http.response.status_code", "http.status_code", "asgi.event.type")
-	keep(turnNumber, "lk.e2e_latency", "turn.user_bot_latency_seconds", langfuseRoot) // used to find turns
+	keep(turnNumber, "lk.e2e_latency", "turn.user_bot_latency_seconds", langfuseRoot, langfuseAsRoot) // used to find turns
 	keep("ai.usage.inputTokenDetails.noCacheTokens", "ai.usage.inputTokenDetails.cacheReadTokens")
 	keep(lastRoleAttribute, userMessagesAttribute, answeredToolsAttribute, requestedToolsAttribute, wantsToolAttribute, hasUserInput)
 	keep(nameDigestAttribute, participantKind)

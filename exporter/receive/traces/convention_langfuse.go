@@ -49,6 +49,11 @@ var langfuse = convention{
 // does not export the enclosing server spans, so there is no need to wait for them.
 const langfuseRoot = "langfuse.internal.is_app_root"
 
+// langfuseAsRoot is true on a span for which the application chose the trace ID, as Langflow does. The
+// SDK then invents a parent that is never exported. Spans with an explicit parent also have the
+// attribute, so it marks a turn only together with a conversation ID.
+const langfuseAsRoot = "langfuse.internal.as_root"
+
 // refineLangfuse derives the time to first chunk. For calls through OpenAI's SDK, it also derives
 // the provider and operation from span names such as AzureOpenAI.embeddings.
 func refineLangfuse(s *Step) {

@@ -29,7 +29,7 @@ func (n *node) isFinalRoot() bool {
 	case n.trace.voice:
 		return n.isVoiceTurn() && n.trace.conversation != ""
 	}
-	return n.attrs.flag(langfuseRoot)
+	return n.attrs.flag(langfuseRoot) || n.attrs.flag(langfuseAsRoot) && n.text(chat) != ""
 }
 
 // dueAt returns when a span that has no waiting parent stops waiting and is counted. The time is in
