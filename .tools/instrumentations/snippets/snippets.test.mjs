@@ -1,0 +1,139 @@
+// Runs the code in deploy/docs/how-to/send-traces.md with the real SDKs, against bot-exporter and a mock tracing backend.
+// The snippets use fixed ports, so "make check-snippets" runs this file in its own network namespace. BOT_EXPORTER holds
+// the path of bot-exporter. OTELCOL holds the path of an OpenTelemetry Collector that includes the otlp_http exporter.
+//
+// Every program has three turns in two chats, with four LLM calls. The last turn fails.
+import assert from 'node:assert/strict'
+import {execFile, spawn} from 'node:child_process'
+import {mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
+import {createServer} from 'node:http'
+import {after, test} from 'node:test'
+import {setTimeout} from 'node:timers/promises'
+import {promisify} from 'node:util'
+import {traces} from '../otlp.mjs'
+
+const page = readFileSync('../../../deploy/docs/how-to/send-traces.md', 'utf8')
+const blocks = [...page.matchAll(/^```\w+\n(.*?)^```$/gms)].map(match => match[1])
+const folder = mkdtempSync('build/run'), token = '0123456789abcdef0123456789abcdef', backend = 'http://127.0.0.1:4400'
+
+// snippet returns the only code block that contains the text. If the text starts with "=", the rest must be the whole block.
+function snippet(text) {
+  const found = blocks.filter(block => block.includes(text) || text === `=${block.trim()}`)
+  assert.equal(found.length, 1, `number of code blocks with "${text}"`)
+  return found[0]
+}
+
+function write(name, text) {
+  writeFileSync(`${folder}/${name}`, text)
+  return `${folder}/${name}`
+}
+
+// fill writes a program. It replaces each {{TEXT}} in the template with parts[TEXT], or else with the snippet that contains TEXT.
+const fill = (name, parts = {}) =>
+  write(name, readFileSync(`${name}.tmpl`, 'utf8').replace(/{{(.*?)}}/g, (_, text) => parts[text] ?? snippet(text)))
+
+const backendSpans = {} // number of spans by service name
+const server = createServer(async (request, response) => {
+  const body = Buffer.concat(await request.toArray())
+  if (request.url.startsWith('/api/public/v2/prompts/')) {
+    const prompt = {name: 'greeting', type: 'text', prompt: 'Hello', version: 1, config: {}, labels: [], tags: []}
+    return response.setHeader('Content-Type', 'application/json').end(JSON.stringify(prompt))
+  }
+  for (const {resource, scopeSpans} of traces(body, request.headers['content-encoding']).resourceSpans) {
+    const service = resource.attributes.find(attribute => attribute.key === 'service.name').value.stringValue
+    backendSpans[service] = (backendSpans[service] ?? 0) + scopeSpans.flatMap(scope => scope.spans).length
+  }
+  response.setHeader('Content-Type', request.headers['content-type']).end(request.headers['content-type'].endsWith('json') ? '{}' : '')
+}).listen(new URL(backend).port, '127.0.0.1')
+
+const daemons = []
+const start = (command, ...args) => daemons.push(spawn(command, args, {env: {}, stdio: 'ignore'}))
+after(async () => {
+  await Promise.all(daemons.map(daemon => new Promise(done => daemon.kill() ? daemon.on('exit', done) : done())))
+  server.close()
+  rmSync(folder, {recursive: true})
+})
+
+// eventually calls check until it stops throwing. It gives up after two minutes, so that a failure shows the last error.
+async function eventually(check) {
+  for (let attempts = 600; ; await setTimeout(200)) {
+    try {
+      return await check()
+    } catch (error) {
+      if (--attempts === 0) throw error
+    }
+  }
+}
+
+const withoutBackend = ['langfuse-only-python', 'langfuse-only-python-3', 'langfuse-only-javascript']
+start(process.env.BOT_EXPORTER, '--nats.embedded', `--storage.path=${folder}/data`, '--receive',
+  `--receive.tokens-file=${write('tokens', token)}`, ...withoutBackend.map(bot => `--receive.chats=${bot}`))
+await eventually(async () => assert.ok((await fetch('http://127.0.0.1:4318/-/ready')).ok))
+
+const run = (bot, env, command, ...args) => promisify(execFile)(command, args, {env: {
+  PATH: process.env.PATH, OTEL_SERVICE_NAME: bot, OTEL_RESOURCE_ATTRIBUTES: 'bot.chats=true', RECEIVER_TOKEN: token,
+  OTEL_METRICS_EXPORTER: 'none', OTEL_LOGS_EXPORTER: 'none', OTEL_NODE_RESOURCE_DETECTORS: 'env', ...env,
+}})
+
+// expectMetrics waits until the bot's series add up to the expected values. A key is a metric's name, optionally with a label.
+const expectMetrics = (bot, more) => eventually(async () => {
+  const want = {
+    bot_chats_started_total: 2, bot_users_new_total: 1, bot_llm_calls_total: 4,
+    'bot_messages_total sender="user"': 3, 'bot_messages_total sender="bot"': 2, ...more,
+  }
+  const lines = (await (await fetch('http://127.0.0.1:9850/metrics')).text()).split('\n').filter(line => line.includes(`bot="${bot}"`))
+  const sum = (name, label = '') => lines.filter(line => line.startsWith(`${name}{`) && line.includes(label))
+    .reduce((total, line) => total + Number(line.split(' ').pop()), 0)
+  assert.deepEqual(Object.fromEntries(Object.keys(want).map(key => [key, sum(...key.split(' '))])), want)
+})
+
+const python = (setup, finish = '') => ['build/python/bin/python', fill('agent.py', {setup: setup.map(snippet).join('\n'), finish})]
+const node = (setup, finish = '') => [process.execPath, fill('agent.mjs', {setup: setup.map(snippet).join('\n'), finish})]
+const instrumented = command => ['build/python/bin/opentelemetry-instrument', ...command]
+const otlp = {
+  OTEL_EXPORTER_OTLP_ENDPOINT: backend, OTEL_EXPORTER_OTLP_PROTOCOL: 'http/protobuf',
+  OTEL_EXPORTER_OTLP_HEADERS: 'authorization=Bearer%20backend', // the receiver's token must take precedence
+}
+const langfuse = {LANGFUSE_BASE_URL: backend, LANGFUSE_PUBLIC_KEY: 'pk', LANGFUSE_SECRET_KEY: 'sk'}
+
+const withBackend = {
+  'python': () => [otlp, ...instrumented(python(['OTLPSpanExporter(', '=trace.get_tracer_provider().add_span_processor(receiver)']))],
+  'python-langfuse': () => [langfuse,
+    ...python(['OTLPSpanExporter(', 'get_client()'], 'assert langfuse.get_prompt("greeting").prompt == "Hello"')],
+  'python-phoenix': () => [{PHOENIX_COLLECTOR_ENDPOINT: `${backend}/v1/traces`}, ...python(['OTLPSpanExporter(', 'phoenix.otel'])],
+  'javascript': () => [otlp, ...node(['const receiver', 'const backend'])],
+  'javascript-langfuse': () => [langfuse, ...node(['const receiver', 'LangfuseSpanProcessor'],
+    'await new (await import("@langfuse/client")).LangfuseClient().prompt.get("greeting");')],
+  'java': () => [otlp, 'java', '-cp', 'build/java/*', fill('Agent.java')],
+  'go': async () => {
+    await promisify(execFile)('go', ['build', '-o', `${folder}/agent`, fill('agent.go')])
+    return [otlp, `${folder}/agent`]
+  },
+  'collector': async () => {
+    const config = snippet('otlp_http/bot_exporter').replace('http://backend.example:4318', backend)
+    // A minimal build of the Collector cannot read files or environment variables.
+    start(process.env.OTELCOL, `--config=yaml:${config.replace('${env:RECEIVER_TOKEN}', token)}`)
+    await eventually(() => fetch('http://127.0.0.1:4319'))
+    return [{...otlp, OTEL_EXPORTER_OTLP_ENDPOINT: 'http://127.0.0.1:4319'}, ...instrumented(python([]))]
+  },
+}
+for (const [bot, prepare] of Object.entries(withBackend)) {
+  const skip = bot === 'collector' && !process.env.OTELCOL && 'OTELCOL is not set'
+  test(`${bot}: the backend and the receiver both get all spans`, {skip}, async () => {
+    await run(bot, ...await prepare())
+    await eventually(() => assert.equal(backendSpans[bot], 7, 'spans at the backend'))
+    await expectMetrics(bot)
+  })
+}
+
+for (const bot of withoutBackend) {
+  test(`${bot}: the receiver counts traces and scores`, async () => {
+    const settings = snippet('LANGFUSE_SECRET_KEY').replace('receiver.example', '127.0.0.1').replace('parcels', bot).replace('TOKEN', token)
+    const env = {...Object.fromEntries(settings.trim().split('\n').map(line => line.split('='))), OTEL_RESOURCE_ATTRIBUTES: ''}
+    if (bot.endsWith('-3')) env.PYTHONPATH = 'build/langfuse3' // this version sends scores to /api/public/ingestion
+    const command = bot.includes('python') ? ['build/python/bin/python', 'langfuse-only.py'] : [process.execPath, 'langfuse-only.mjs']
+    const {stderr} = await run('unknown_service', env, ...command)
+    assert.doesNotMatch(stderr, /API error|Failed to export|Error ingesting/i)
+    await expectMetrics(bot, {'bot_feedback_total rating="positive"': 2, bot_csat_score_sum: 4, bot_evaluations_total: 2})
+  })
+}
