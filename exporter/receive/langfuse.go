@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"net/http"
 	"strings"
-	"sync"
 
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
 )
@@ -33,15 +32,12 @@ func (s *server) routeLangfuse(public, protected *http.ServeMux) http.HandlerFun
 	for signal, read := range map[string]traces.Reader{"traces": traces.Spans, "logs": traces.Evaluations} {
 		protected.HandleFunc("POST "+named+langfuseAPI+"otel/v1/"+signal, s.ingestHandler("otlp", s.MaxOTLPBytes, s.ingestOTLP(read)))
 	}
-	var warned sync.Once
 	return func(w http.ResponseWriter, r *http.Request) {
 		if !strings.Contains(r.URL.Path, langfuseAPI) || strings.Contains(r.URL.Path, langfuseAPI+"otel") {
 			s.unknownPath(w, r)
 			return
 		}
-		warned.Do(func() {
-			s.Log.Warn("rejected a call to an unsupported part of the Langfuse API", "remedy", keepLangfuse)
-		})
+		s.rejectionLog.warn(s.Log, "rejected a call to an unsupported part of the Langfuse API", "remedy", keepLangfuse)
 		s.rejected.WithLabelValues(notFound).Inc()
 		w.Header().Set("Content-Type", "application/json")
 		w.WriteHeader(http.StatusNotFound)

@@ -204,9 +204,9 @@ func (b *scoreBatch) store() error {
 		b.rejected.WithLabelValues(reason.String()).Add(float64(count))
 		b.publisher.Reject(event.Reject{Reason: reason}, count)
 		if reason == event.UnknownType {
-			b.Log.Warn("rejected traces in Langfuse's legacy format", "count", count, "remedy", useOTLP)
+			b.rejectionLog.warn(b.Log, "rejected traces in Langfuse's legacy format", "remedy", useOTLP)
 		} else {
-			b.Log.Warn("rejected Langfuse scores", "count", count, "reason", reason)
+			b.rejectionLog.warn(b.Log, "rejected invalid Langfuse scores", "reason", reason.String())
 		}
 	}
 	return nil
