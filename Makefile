@@ -298,6 +298,12 @@ check-instrumentations: ## Record the traces of LLM instrumentations again and c
 	cd .tools/instrumentations && unshare -rn sh -c 'ip link set lo up && exec node record-voice.mjs ../../exporter/receive/testdata/chats'
 	$(GO) test -count=1 -run '^TestInstrumentations$$' ./exporter/receive
 
+.PHONY: check-snippets
+check-snippets: build ## Run the code in the guide to sending traces with the real SDKs (needs npm, Python and Maven)
+	.tools/instrumentations/snippets/install
+	cd .tools/instrumentations/snippets && BOT_EXPORTER=$(CURDIR)/bin/bot-exporter \
+	  unshare -rn sh -c 'ip link set lo up && exec node snippets.test.mjs'
+
 .PHONY: check-why
 check-why: ## Simulate ten kinds of regression and check that "bot-exporter why" finds each cause
 	WHY_RUNS=10 $(GO) test -count=1 -timeout 30m -v -run '^TestCauses$$' ./cmd/internal/analysis/why

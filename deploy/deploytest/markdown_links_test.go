@@ -56,7 +56,7 @@ func pages(t *testing.T) (list []string) {
 			return err
 		}
 		// Build outputs, such as container images, contain third-party documents.
-		if name := entry.Name(); entry.IsDir() && slices.Contains([]string{".git", "testdata", "bin", "build"}, name) {
+		if name := entry.Name(); entry.IsDir() && slices.Contains([]string{".git", "testdata", "bin", "build", "node_modules"}, name) {
 			return filepath.SkipDir
 		}
 		if strings.HasSuffix(path, ".md") {

@@ -12,8 +12,6 @@ import (
 	"strconv"
 	"strings"
 	"time"
-
-	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
 )
 
 // This file implements unary gRPC calls on top of net/http, as specified in
@@ -31,13 +29,6 @@ const (
 	// four bytes for the length.
 	grpcPrefixSize = 5
 )
-
-// registerGRPC adds the methods of the OTLP services to mux.
-func (s *server) registerGRPC(mux *http.ServeMux) {
-	for method, read := range map[string]traces.Reader{grpcTracesMethod: traces.Spans, grpcLogsMethod: traces.Evaluations} {
-		mux.HandleFunc("POST "+method, s.grpcHandler(s.ingestHandler("otlp", s.MaxOTLPBytes, s.ingestOTLP(read))))
-	}
-}
 
 var errGRPCTimeout = errors.New("the call's deadline expired before its events were stored; retry the call, and increase the " +
 	"sender's timeout (OTEL_EXPORTER_OTLP_TIMEOUT) if this happens often")

@@ -42,6 +42,7 @@ import (
 	"google.golang.org/protobuf/types/known/emptypb"
 
 	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/publish"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
 	"github.com/bot-exporter/bot-exporter/exporter/web"
@@ -422,4 +423,20 @@ func FuzzGRPC(f *testing.F) {
 		require.Contains(t, []string{"0", "3", "4", "8", "12"}, resp.Header.Get("Grpc-Status")+resp.Trailer.Get("Grpc-Status"), resp.Header)
 		require.Regexp(t, `^[ -~]*$`, resp.Header.Get("Grpc-Message"))
 	})
+}
+
+func TestCustomAttributeNamesApplyToEveryRoute(t *testing.T) {
+	span := strings.NewReplacer("RESOURCE", `{"key": "app.build", "value": {"stringValue": "b17"}}`, "SPAN", "").Replace(oneSpan)
+	message := marshalProto(t, parseOTLPJSON(t, span))
+	for _, route := range []string{"gRPC", "/v1/traces", "/shop/web/v1/traces", "/api/public/otel/v1/traces", "/shop/web/api/public/otel/v1/traces"} {
+		t.Run(route, func(t *testing.T) {
+			r := newReceiver(t, Config{Attributes: traces.AttributeNames{Version: []string{"app.build"}}})
+			if route == "gRPC" {
+				require.NoError(t, r.dialGRPC().export(t.Context(), message).Err())
+			} else {
+				require.Equal(t, http.StatusOK, r.post(route, message, "Content-Type", protobufType).Code)
+			}
+			require.Contains(t, r.Payloads(), `"botversion":"b17"`)
+		})
+	}
 }

@@ -8,7 +8,6 @@ import (
 	"log/slog"
 	"net/http"
 	"runtime/debug"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -175,18 +174,18 @@ func New(nc *nats.Conn, c Config) (*Receiver, error) {
 	s.registerMetrics(c.Metrics, protected)
 	protected.HandleFunc("GET /-/status", s.status)
 	protected.HandleFunc("POST /{$}", s.ingestHandler("cloudevents", maxBody, s.ingestCloudEvents))
-	decoder := traces.NewDecoder(c.Attributes)
-	decoder.AlwaysReadMessages = slices.ContainsFunc(c.Chats.Bots, func(bot string) bool { return bot != "" })
-	for signal, read := range map[string]traces.Reader{"traces": decoder.Spans, "logs": decoder.Evaluations} {
-		handler := s.ingestHandler("otlp", c.MaxOTLPBytes, s.ingestOTLP(read))
+	otlp := s.otlpHandlers()
+	for signal, handler := range otlp {
 		protected.HandleFunc("POST /v1/"+signal, handler)
 		protected.HandleFunc("POST /{bot}/{channel}/v1/"+signal, handler)
-		protected.HandleFunc("POST /api/public/otel/v1/"+signal, handler) // the path that the Langfuse SDKs use
+		protected.HandleFunc("POST "+langfuseAPI+"otel/v1/"+signal, handler)
+		protected.HandleFunc("POST /{bot}/{channel}"+langfuseAPI+"otel/v1/"+signal, handler)
 		// Reject a doubled path such as /v1/traces/v1/traces, which would otherwise be accepted for
 		// a bot named "v1".
 		protected.HandleFunc("POST /v1/{channel}/v1/"+signal, s.unknownPath)
 	}
-	s.registerGRPC(protected)
+	protected.HandleFunc("POST "+grpcTracesMethod, s.grpcHandler(otlp["traces"]))
+	protected.HandleFunc("POST "+grpcLogsMethod, s.grpcHandler(otlp["logs"]))
 	protected.HandleFunc("/", s.routeLangfuse(public, protected))
 	return &Receiver{s.rejectCrossOrigin(collapseSlashes(public)), s}, nil
 }

@@ -4,8 +4,6 @@ import (
 	"encoding/json"
 	"net/http"
 	"strings"
-
-	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
 )
 
 // langfuseAPI is the start of all paths of Langfuse's API.
@@ -18,19 +16,15 @@ const (
 		`"organization":{"id":"bot-exporter","name":"bot-exporter"}}]}`
 )
 
-// routeLangfuse registers the part of Langfuse's API that an application needs to export traces and
-// scores. Each path can be prefixed with /BOT/CHANNEL. The result handles all unknown paths.
+// routeLangfuse registers the part of Langfuse's API that an application needs besides the OTLP
+// endpoint. Each path can be prefixed with /BOT/CHANNEL. The result handles all unknown paths.
 func (s *server) routeLangfuse(public, protected *http.ServeMux) http.HandlerFunc {
-	const named = "/{bot}/{channel}"
-	for _, api := range []string{langfuseAPI, named + langfuseAPI} {
+	for _, api := range []string{langfuseAPI, "/{bot}/{channel}" + langfuseAPI} {
 		public.HandleFunc("GET "+api+"health", staticJSON(langfuseHealth))
 		protected.HandleFunc("GET "+api+"projects", staticJSON(langfuseProjects)) // the SDKs' auth_check()
 		protected.HandleFunc("POST "+api+"scores", s.scoreHandler(s.ingestScores))
 		protected.HandleFunc("DELETE "+api+"scores/{id}", s.scoreHandler(s.deleteScore))
 		protected.HandleFunc("POST "+api+"ingestion", s.scoreHandler(s.ingestLangfuseBatch))
-	}
-	for signal, read := range map[string]traces.Reader{"traces": traces.Spans, "logs": traces.Evaluations} {
-		protected.HandleFunc("POST "+named+langfuseAPI+"otel/v1/"+signal, s.ingestHandler("otlp", s.MaxOTLPBytes, s.ingestOTLP(read)))
 	}
 	return func(w http.ResponseWriter, r *http.Request) {
 		if !strings.Contains(r.URL.Path, langfuseAPI) || strings.Contains(r.URL.Path, langfuseAPI+"otel") {

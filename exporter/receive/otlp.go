@@ -29,6 +29,16 @@ const (
 	translationBytes = 640
 )
 
+// otlpHandlers returns the handlers for the signals "traces" and "logs". All routes and protocols share them.
+func (s *server) otlpHandlers() map[string]http.HandlerFunc {
+	decoder := traces.NewDecoder(s.Attributes)
+	decoder.AlwaysReadMessages = slices.ContainsFunc(s.Chats.Bots, func(bot string) bool { return bot != "" })
+	return map[string]http.HandlerFunc{
+		"traces": s.ingestHandler("otlp", s.MaxOTLPBytes, s.ingestOTLP(decoder.Spans)),
+		"logs":   s.ingestHandler("otlp", s.MaxOTLPBytes, s.ingestOTLP(decoder.Evaluations)),
+	}
+}
+
 // ingestOTLP returns a function that translates an OTLP request and publishes the events. Spans
 // that describe no LLM call, tool call, agent run or evaluation are ignored. A span that produces
 // an invalid event is rejected without failing the request.

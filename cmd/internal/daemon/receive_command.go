@@ -17,7 +17,7 @@ import (
 // ReceiveCommand registers the receive command, which accepts events over HTTP and publishes them
 // to an external NATS server.
 func ReceiveCommand(app *kingpin.Application) (string, cli.Command) {
-	cmd := app.Command("receive", "Accept CloudEvents and OTLP traces over HTTP.\n\n"+
+	cmd := app.Command("receive", "Accept CloudEvents over HTTP, and OTLP traces over HTTP or gRPC.\n\n"+
 		"The receiver publishes the events to NATS, using the first pattern in --nats.subjects. A separate exporter (the serve "+
 		"command) counts them. The receiver responds with a success status only after JetStream has stored the events.\n\n"+
 		"To listen on an address other than loopback, you must configure authentication with --tokens-file or --web.config.file.")
