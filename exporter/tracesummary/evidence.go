@@ -1,0 +1,88 @@
+package tracesummary
+
+import "math/bits"
+
+// Check names a property of a service's traces that a receiver tests repeatedly, for example on each LLM call or each turn.
+type Check string
+
+// These are the checks. Each is named after the problem that makes it fail.
+const (
+	NoActivity           Check = "no_activity"
+	AgentWithoutCalls    Check = "agent_without_calls"
+	CallWithoutTokens    Check = "call_without_tokens"
+	Sampling             Check = "sampling"
+	ChatsNotEnabled      Check = "chats_not_enabled"
+	NoConversation       Check = "no_conversation"
+	NoUser               Check = "no_user"
+	SharedConversation   Check = "shared_conversation"
+	ConnectionTurn       Check = "connection_turn"
+	SeveralMessages      Check = "several_messages"
+	TurnWithoutCalls     Check = "turn_without_calls"
+	AnswerWithoutMessage Check = "answer_without_message"
+	StrayHandover        Check = "stray_handover"
+	UnlistedHandoverTool Check = "unlisted_handover_tool"
+	MissingParent        Check = "missing_parent"
+)
+
+// historyLength is the number of results that Evidence remembers.
+const historyLength = 64
+
+// Evidence holds the recent results of a check. Times are in Unix milliseconds.
+type Evidence struct {
+	Failures uint64 `json:"failures,omitzero,string"` // has one bit for each result; the lowest bit is the newest result
+	Results  uint8  `json:"results"`                  // number of results in Failures
+	Last     int64  `json:"last"`                     // time of the newest result
+	LastPass int64  `json:"last_pass,omitzero"`       // 0 if the check has never passed
+	// Settled is set once the first failure is so old that the spans which could disprove it would have arrived.
+	Settled bool `json:"settled,omitzero"`
+}
+
+// Add records a result.
+func (e *Evidence) Add(failed bool, at int64) {
+	e.Failures, e.Results, e.Last = e.Failures<<1, min(e.Results+1, historyLength), at
+	if failed {
+		e.Failures |= 1
+	} else {
+		e.LastPass = at
+	}
+}
+
+// merge combines the evidence of two receivers. The newer results count, so a fix that one receiver has seen clears the warning.
+func (e Evidence) merge(o Evidence) Evidence {
+	if o.Last >= e.Last {
+		e, o = o, e
+	}
+	e.LastPass, e.Settled = max(e.LastPass, o.LastPass), e.Settled || o.Settled
+	return e
+}
+
+// Failing reports whether the newest result is a failure.
+func (e Evidence) Failing() bool { return e.Failures&1 != 0 }
+
+// alwaysFails reports whether the check has failed at least n times and has never passed. It suits properties that a correct service
+// shows only in some of its traces. After a pass, only a whole day of failures counts, which is likely to be a regression.
+func (e Evidence) alwaysFails(n int) bool {
+	run := bits.TrailingZeros64(^e.Failures)
+	if e.LastPass != 0 {
+		return run == historyLength && e.Last-e.LastPass > Retention.Milliseconds()
+	}
+	return run >= n
+}
+
+// oftenFails reports whether at least a quarter of the recent results are failures, and the problem does not seem to be fixed. It
+// suits properties that a correct service shows in almost all of its traces.
+//
+// The problem seems fixed once the current run of passes is more than twice as long as any run between two failures. If every result
+// was a failure, the first pass therefore clears the warning. If passes and failures alternate, the warning stays.
+func (e Evidence) oftenFails() bool {
+	failures := bits.OnesCount64(e.Failures)
+	if failures == 0 || 4*failures < int(e.Results) || failures == 1 && e.Results > 1 {
+		return false
+	}
+	current, longest := bits.TrailingZeros64(e.Failures), 0
+	for rest := e.Failures >> current >> 1; rest != 0; {
+		run := bits.TrailingZeros64(rest)
+		longest, rest = max(longest, run), rest>>run>>1
+	}
+	return current <= 2*longest
+}

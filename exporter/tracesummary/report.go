@@ -1,0 +1,119 @@
+package tracesummary
+
+import (
+	"fmt"
+	"strings"
+)
+
+// Report presents the merged summaries of one service. Its texts have no final period. They contain names from spans, so callers must
+// escape them.
+type Report struct {
+	Summary
+	Warnings []Warning
+
+	sendsChatEvents bool
+}
+
+func count(n uint64, noun string) string {
+	if n != 1 {
+		noun += "s"
+	}
+	return fmt.Sprintf("%d %s", n, noun)
+}
+
+// Found lists the totals.
+func (r *Report) Found() string {
+	c := r.Counts
+	var parts []string
+	if r.ChatMode == ChatsEnabled || c.Chats > 0 {
+		chats := count(c.Chats, "chat") + ", " + count(c.Users, "user")
+		if c.LowerBound {
+			chats = "at least " + count(c.Chats, "chat") + " and " + count(c.Users, "user")
+		}
+		parts = append(parts, chats, count(c.UserMessages, "user message"), count(c.BotMessages, "bot message"),
+			count(c.Handovers, "handover"))
+	}
+	parts = append(parts, fmt.Sprintf("%s (%d input and %d output tokens)", count(c.Calls, "LLM call"), c.InputTokens, c.OutputTokens),
+		count(c.ToolCalls, "tool call"))
+	return strings.Join(parts, ", ") + " in " + count(max(c.Spans, c.Translated), "span")
+}
+
+// Attributes says which attributes supplied the conversation, the user and the version.
+func (r *Report) Attributes() string {
+	source := func(value string, names []string) string {
+		if len(names) == 0 {
+			return "no " + value
+		}
+		return value + " from " + strings.Join(names, " or ")
+	}
+	return source("conversation", r.Names.Conversation) + ", " + source("user", r.Names.User) + ", " + source("version", r.Names.Version)
+}
+
+// Pending describes the spans that are not counted yet, or returns "" if there are none. This is no warning, because the spans of a
+// slow turn also wait for their parent.
+func (r *Report) Pending() string {
+	switch {
+	case r.Counts.Waiting > 0:
+		return "spans in " + count(r.Counts.Waiting, "trace") + " wait for their parent span, which is normal while a turn is running. " +
+			"If the parent does not arrive, they are counted after 10 to 30 minutes"
+	case r.Counts.Translated == 0:
+		return "the spans are in the span stream. If there are several receivers, only the exporter's status page and check --nats " +
+			"show the results of all of them"
+	}
+	return ""
+}
+
+// Unavailable lists the KPIs for which the traces have provided no data, each with the reason.
+func (r *Report) Unavailable() (list []string) {
+	c := r.Counts
+	if c.Translated == 0 {
+		return nil
+	}
+	add := func(missing bool, text string) {
+		if missing {
+			list = append(list, text)
+		}
+	}
+	const chats = "chats, users, messages and handovers, because "
+	switch {
+	case r.sendsChatEvents: // the events provide these KPIs
+	case r.ChatMode == ChatsDisabled:
+		add(true, chats+"the service sets bot.chats=false")
+	case r.ChatMode != ChatsEnabled:
+		add(true, chats+"chat metrics are not enabled with bot.chats=true or "+flag("chats"))
+	case c.Chats == 0:
+		add(true, chats+"no turn with a conversation ID was found")
+	default:
+		add(c.Users == 0, "unique and returning users, because no turn has a user ID")
+		add(c.Handovers == 0, "handovers, because no turn has called a handover tool")
+		add(c.Ratings == 0, "feedback and satisfaction, because no rating was found")
+	}
+	switch {
+	case c.Calls == 0:
+		add(true, "LLM calls, tokens and cost, because no span is an LLM call")
+	case c.PricedCalls > 0:
+		add(c.InputTokens+c.OutputTokens == 0, "tokens, because no LLM call has token counts")
+	case c.InputTokens+c.OutputTokens == 0:
+		add(true, "tokens and cost, because no LLM call has token counts")
+	default:
+		add(true, "cost, because no LLM call reports a cost, and no price list has provided one")
+	}
+	add(c.ToolCalls == 0, "tool calls, because none was found")
+	add(len(r.Names.Version) == 0, "comparisons of bot versions, because no span has a version")
+	return list
+}
+
+// Lines returns the report as plain text.
+func (r *Report) Lines() []string {
+	lines := []string{"Traces of service " + r.Service + ":", "  Found: " + r.Found() + ".", "  Attributes: " + r.Attributes() + "."}
+	if text := r.Pending(); text != "" {
+		lines = append(lines, "  Pending: "+text+".")
+	}
+	for _, text := range r.Unavailable() {
+		lines = append(lines, "  Unavailable: "+text+".")
+	}
+	for _, w := range r.Warnings {
+		lines = append(lines, "  Warning: "+w.String()+".")
+	}
+	return lines
+}

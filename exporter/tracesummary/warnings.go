@@ -1,0 +1,173 @@
+package tracesummary
+
+import (
+	"fmt"
+	"strings"
+)
+
+// Warning describes a mistake in the instrumentation of a service. Problem and Remedy are constant texts without a final period.
+type Warning struct {
+	Problem, Remedy string
+	// Label says what Value is, such as "attributes". Both are empty if the warning has no details.
+	Label, Value string
+}
+
+// String returns the problem, its details and the remedy.
+func (w Warning) String() string {
+	if w.Value == "" {
+		return w.Problem + "; " + w.Remedy
+	}
+	return fmt.Sprintf("%s (%s: %s); %s", w.Problem, w.Label, w.Value, w.Remedy)
+}
+
+// flag returns both names of a receiver flag.
+func flag(name string) string { return "--receive." + name + " (--" + name + " for receive and check)" }
+
+func (w Warning) with(label string, values ...string) Warning {
+	if len(values) > 0 {
+		w.Label, w.Value = label, strings.Join(values, " ")
+	}
+	return w
+}
+
+var (
+	unnamedService = Warning{
+		Problem: "service has no name, so it may be counted as the same bot as other unnamed services",
+		Remedy:  "set OTEL_SERVICE_NAME, or send to the path /BOT/CHANNEL/v1/traces if the sender ignores that variable",
+	}
+	sampledTraces = Warning{
+		Problem: "service appears to sample its traces, so its metrics are too low",
+		Remedy:  "set OTEL_TRACES_SAMPLER=always_on, or management.tracing.sampling.probability=1 for Spring Boot",
+	}
+	noActivity = Warning{
+		Problem: "service has sent no spans for LLM calls, tool calls, agent runs or evaluations",
+		Remedy:  "to see why each span is ignored, save the traces to a file and run bot-exporter check FILE",
+	}
+	agentsWithoutCalls = Warning{
+		Problem: "service reports agent runs but no LLM calls",
+		Remedy:  "also instrument the LLM client library, such as openai or anthropic",
+	}
+	callsWithoutTokens = Warning{
+		Problem: "service reports successful LLM calls without token counts, so their tokens and cost are missing",
+		Remedy: `if the calls are streamed from an OpenAI-compatible API, pass stream_options={"include_usage": true}; otherwise, ` +
+			"set gen_ai.usage.input_tokens and gen_ai.usage.output_tokens on their spans",
+	}
+	chatsNotEnabled = Warning{
+		Problem: "service sends conversation IDs but has not enabled chat metrics, so no chats are counted",
+		Remedy: "add bot.chats=true to OTEL_RESOURCE_ATTRIBUTES. If the sender ignores that variable or OTEL_SERVICE_NAME, send to the " +
+			"path /BOT/CHANNEL/v1/traces and name the bot in " + flag("chats") + ". If the bot sends its chats as events or needs no " +
+			"chat metrics, set bot.chats=false",
+	}
+	noConversation = Warning{
+		Problem: "service has chat metrics enabled but sends no conversation ID, so no chats are counted",
+		Remedy:  "set gen_ai.conversation.id or session.id on the span that handles each user message",
+	}
+	unreadConversation = Warning{
+		Problem: "service sends no known conversation attribute, but has an unread attribute that looks like a conversation ID",
+		Remedy: "if the attribute identifies the conversation, name it in " + flag("chats.conversation-attribute") + "; otherwise, " +
+			noConversation.Remedy,
+	}
+	noUser = Warning{
+		Problem: "service sends no user ID, so every chat is counted as a new user and there are no returning users",
+		Remedy:  "set user.id on the span that handles each user message, or on the server's request span",
+	}
+	unreadUser = Warning{
+		Problem: "service sends no known user attribute, but has an unread attribute that looks like a user ID",
+		Remedy:  "if the attribute identifies the user, name it in " + flag("chats.user-attribute") + "; otherwise, " + noUser.Remedy,
+	}
+	sharedConversation = Warning{
+		Problem: "service sends the same conversation ID for all turns, so all users share one chat",
+		Remedy: "send a different ID for each conversation, for example as session_id in each request to Langflow, or name a better " +
+			"attribute in " + flag("chats.conversation-attribute"),
+	}
+	connectionTurn = Warning{
+		Problem: "service has turns that span a whole WebSocket or other connection, so each connection counts as one message",
+		Remedy:  "start a span for each user message, and set the conversation ID on that span instead of the connection's span",
+	}
+	severalMessages = Warning{
+		Problem: "service has turns that contain several user messages, so too few messages are counted and response times are too long",
+		Remedy:  "start a span for each user message, and set the conversation ID on that span instead of a span around the whole chat",
+	}
+	turnsWithoutCalls = Warning{
+		Problem: "service has turns without LLM calls",
+		Remedy:  "instrument the LLM client library, and make the calls while the span of the turn is the current span",
+	}
+	answersWithoutMessages = Warning{
+		Problem: "service has answers but no user messages, so its chats never start",
+		Remedy:  "start a span for each user message, and set gen_ai.conversation.id on it",
+	}
+	strayHandover = Warning{
+		Problem: "service calls a handover tool outside any turn, so the handover is not counted and the chat looks contained",
+		Remedy:  "run the tool while the span of the turn is the current span, and pass the trace context to any worker that runs it",
+	}
+	unlistedHandoverTool = Warning{
+		Problem: "service calls a tool whose name suggests a handover, but which is not in the list of handover tools",
+		Remedy:  "if the tool hands the chat over to a human agent, name it in " + flag("chats.human-tool"),
+	}
+	missingParent = Warning{
+		Problem: "service sends spans whose parent span does not arrive, so they are counted 10 to 30 minutes late",
+		Remedy: "end the span around each turn, export it to the same receiver, and check that no filter drops it. If one span covers a " +
+			"whole session, start a new trace for each user message",
+	}
+)
+
+// unknownService is the prefix of the service name that OpenTelemetry SDKs use by default.
+const unknownService = "unknown_service"
+
+func (r *Report) unnamed() bool { return strings.HasPrefix(r.Service, unknownService) }
+
+// evidence returns the evidence of a check, or no evidence if it is too new or too old to support a warning.
+func (r *Report) evidence(check Check) Evidence {
+	if e := r.Evidence[check]; e.Settled && r.LastSeen-e.Last < Retention.Milliseconds() {
+		return e
+	}
+	return Evidence{}
+}
+
+// warningList collects the warnings that apply.
+type warningList []Warning
+
+func (l *warningList) addIf(applies bool, w Warning) {
+	if applies {
+		*l = append(*l, w)
+	}
+}
+
+// warnings returns the warnings that apply to the service. If one mistake makes several checks fail, it reports only the cause.
+func (r *Report) warnings() []Warning {
+	var list warningList
+	// A service that has shown activity is only idle if it later sends nothing but other spans.
+	inactive := r.evidence(NoActivity).Failing() && r.Evidence[NoActivity].LastPass == 0
+	agentsOnly := r.evidence(AgentWithoutCalls).alwaysFails(1)
+	list.addIf(r.unnamed(), unnamedService)
+	list.addIf(r.evidence(Sampling).Failing(), sampledTraces.with("sends", fmt.Sprintf("one in %d", r.SampledOneIn)))
+	list.addIf(inactive, noActivity.with("instrumentations", r.Names.Instrumentations...))
+	list.addIf(agentsOnly, agentsWithoutCalls)
+	list.addIf(r.evidence(CallWithoutTokens).oftenFails(), callsWithoutTokens.with("models", r.Names.ModelsNoTokens...))
+	list.addIf(r.evidence(ChatsNotEnabled).oftenFails() && !r.sendsChatEvents, chatsNotEnabled.with("attributes", r.Names.Conversation...))
+	if r.ChatMode != ChatsEnabled {
+		return list
+	}
+
+	unread := r.Names.UnreadConversation
+	if r.evidence(NoConversation).alwaysFails(1) || inactive && r.Counts.Chats == 0 && len(unread) > 0 {
+		list.addIf(len(unread) == 0, noConversation)
+		list.addIf(len(unread) > 0, unreadConversation.with("attributes", unread...))
+		return list
+	}
+	if unread = r.Names.UnreadUser; r.evidence(NoUser).alwaysFails(1) {
+		list.addIf(len(unread) == 0, noUser)
+		list.addIf(len(unread) > 0, unreadUser.with("attributes", unread...))
+	}
+	list.addIf(r.evidence(SharedConversation).Failing(), sharedConversation.with("attributes", r.Names.Conversation...))
+	wholeConnections := r.evidence(ConnectionTurn).oftenFails()
+	list.addIf(wholeConnections, connectionTurn)
+	list.addIf(r.evidence(SeveralMessages).oftenFails() && !wholeConnections, severalMessages)
+	// The first turns of a correct bot may be a canned reply and a greeting.
+	list.addIf(r.evidence(TurnWithoutCalls).alwaysFails(2) && !inactive && !agentsOnly, turnsWithoutCalls)
+	list.addIf(r.evidence(AnswerWithoutMessage).alwaysFails(3), answersWithoutMessages)
+	list.addIf(r.evidence(StrayHandover).oftenFails(), strayHandover)
+	list.addIf(r.evidence(UnlistedHandoverTool).alwaysFails(1), unlistedHandoverTool.with("tools", r.Names.UnlistedTools...))
+	list.addIf(r.evidence(MissingParent).Failing(), missingParent)
+	return list
+}
