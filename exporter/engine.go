@@ -12,6 +12,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/tracesummary"
 )
 
 // Engine owns the KPI state. It applies the messages from a source to the state, writes
@@ -46,6 +47,7 @@ type Engine struct {
 	rejects         rejectHistory
 	doubleCounts    doubleCountDetector
 	clockSkew       clockSkewDetector
+	traceSummaries  tracesummary.Board
 	// gate is the number of messages that must have been applied before KPIs are served. It is
 	// normally the number that the last scrape included, so that no counter appears to decrease
 	// after a restart.
@@ -160,7 +162,9 @@ func (e *Engine) applyMessage(m *stream.Message, result *decodeResult) {
 	if !m.Skip {
 		if result.reject != nil {
 			e.rejects.add(m, *result.reject, e.log)
-		} else if e.partition != nil && !result.event.IsTick() {
+		} else if result.event.IsTick() {
+			e.traceSummaries.AddMessage(m.Header, m.Time)
+		} else if e.partition != nil {
 			e.partition.check(m, &result.event)
 		}
 		counted = e.set.Apply(m.Time, &result.event, result.reject) == collectors.Counted
@@ -170,6 +174,9 @@ func (e *Engine) applyMessage(m *stream.Message, result *decodeResult) {
 		}
 		if counted && result.event.Kind == event.MessageUser {
 			e.doubleCounts.observe(&result.event, m.Time, e.log)
+		}
+		if counted && IsChatEvent(&result.event) {
+			e.traceSummaries.AddChatEvent(result.event.Bot)
 		}
 	}
 	if !counted && e.behindWatermark() > 0 && m.Seq > e.status.watermarkSeq {

@@ -17,6 +17,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/tracesummary"
 )
 
 // Limits for the HTTP server. exporter-toolkit does not set any of them.
@@ -38,6 +39,7 @@ type Engine interface {
 	Healthy() bool
 	Digests() exporter.Digests
 	Rejects() []exporter.Rejected
+	TraceReports() []tracesummary.Report
 	Registry() exporter.Registry
 	Gather(s exporter.Status) ([]*dto.MetricFamily, error)
 	// Labels returns the constant labels that are added to every series.

@@ -19,6 +19,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/tracesummary"
 )
 
 //go:embed status_page.html
@@ -42,7 +43,13 @@ type statusPageData struct {
 
 	Warnings    []string
 	SpanSummary string // state of the receiver's span stream; empty if it is not in use
+
+	Services     []tracesummary.Report // what the receivers have found in the traces of each service
+	MoreServices int                   // number of services that are not listed
 }
+
+// maxListedServices limits the number of services whose traces the status page describes.
+const maxListedServices = 50
 
 // moduleData holds the headline KPIs of one module.
 type moduleData struct {
@@ -66,6 +73,9 @@ func newStatusPage(g *gatherer, o Options) http.Handler {
 		}
 		if o.SpanSummary != nil {
 			data.SpanSummary = o.SpanSummary()
+		}
+		if data.Services = g.engine.TraceReports(); len(data.Services) > maxListedServices {
+			data.Services, data.MoreServices = data.Services[:maxListedServices], len(data.Services)-maxListedServices
 		}
 		for _, flag := range o.ConnectionFlags {
 			data.ConnectionFlags += " " + flag

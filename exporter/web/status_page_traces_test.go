@@ -1,0 +1,73 @@
+package web
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/tracesummary"
+)
+
+// summaryWithoutChats returns a receiver's summary of a service that sends conversation IDs without enabling chat metrics.
+func summaryWithoutChats(t *testing.T, service string) stream.Message {
+	summary := tracesummary.Summary{
+		Receiver: "r", Service: service, Counts: tracesummary.Counts{Translated: 1, Calls: 1},
+		Names:    tracesummary.Names{Conversation: []string{"<i>"}},
+		Evidence: map[tracesummary.Check]tracesummary.Evidence{tracesummary.ChatsNotEnabled: {Failures: 1, Results: 1, Settled: true}},
+	}
+	header, err := summary.Encode()
+	require.NoError(t, err)
+	return stream.Message{Header: header}
+}
+
+func statusPageAfter(t *testing.T, messages ...stream.Message) string {
+	for i := range messages {
+		messages[i].Seq, messages[i].Time = uint64(i+1), time.Now().UnixNano()
+	}
+	w := httptest.NewRecorder()
+	run(t, newStream(messages...), nopStore{}).handler.ServeHTTP(w, httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/", nil))
+	require.Equal(t, http.StatusOK, w.Code)
+	return w.Body.String()
+}
+
+func TestStatusPageEscapesNamesFromTraces(t *testing.T) {
+	page := statusPageAfter(t, summaryWithoutChats(t, "<b>"))
+	require.Contains(t, page, "Traces of service &lt;b&gt;")
+	require.Contains(t, page, "no chats are counted (attributes: &lt;i&gt;); add bot.chats=true")
+	require.NotContains(t, page, "<i>")
+}
+
+func TestBotThatSendsChatEventsIsNotAdvisedToEnableChats(t *testing.T) {
+	for source, advised := range map[string]bool{"/shop": false, exporter.TraceSourcePrefix + "shop": true} {
+		t.Run(source, func(t *testing.T) {
+			e := event.Event{Kind: event.MessageUser, ID: "1", Source: source, Bot: "shop", Channel: "web", Chat: "c", User: "u"}
+			page := statusPageAfter(t, summaryWithoutChats(t, "shop"), stream.Message{Data: e.AppendJSON(nil, "")})
+			require.Equal(t, advised, strings.Contains(page, "bot.chats=true"))
+		})
+	}
+}
+
+func TestOnlyServicesWithWarningsComeBeforeTheKPIs(t *testing.T) {
+	header, err := (&tracesummary.Summary{Receiver: "r", Service: "correct"}).Encode()
+	require.NoError(t, err)
+	page := statusPageAfter(t, stream.Message{Header: header}, summaryWithoutChats(t, "wrong"))
+	require.Regexp(t, `(?s)Traces of service wrong.*class="cards".*Traces of service correct`, page)
+}
+
+func TestStatusPageListsALimitedNumberOfServices(t *testing.T) {
+	var messages []stream.Message
+	for i := range maxListedServices + 2 {
+		messages = append(messages, summaryWithoutChats(t, fmt.Sprint(i)))
+	}
+	page := statusPageAfter(t, messages...)
+	require.Equal(t, maxListedServices, strings.Count(page, "Traces of service"))
+	require.Contains(t, page, "Services that are not listed: 2.")
+}
