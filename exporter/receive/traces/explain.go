@@ -5,6 +5,8 @@ import (
 	"cmp"
 	"encoding/binary"
 	"fmt"
+	"math"
+	"slices"
 
 	"github.com/go-json-experiment/json/jsontext"
 
@@ -47,31 +49,35 @@ func isProtobuf(begin []byte) bool {
 		(begin[0] == resource || len(begin) > 4 && begin[4] == resource && begin[0] == 0)
 }
 
-// Explain reports which events each span in a file of saved requests produces, or why it produces
-// none. It processes the requests in order, as a receiver with the default chat settings would.
+// Explainer processes a file of saved requests as a receiver with the same settings would.
+type Explainer struct {
+	Config        event.Config
+	Attributes    AttributeNames
+	ChatBots      []string // bots that are opted in to chat metrics even without bot.chats=true
+	HandoverTools []string
+	Observer      Observer // may be nil
+}
+
+// Explain is [Explainer.Explain] with the default chat settings.
 func Explain(saved []byte, c event.Config, report func(Explanation)) error {
-	inJSON, requests := true, [][]byte{}
-	saved, err := convertToOTLP(saved)
-	switch {
-	case err != nil:
+	return Explainer{Config: c, HandoverTools: HandoverTools}.Explain(saved, report)
+}
+
+// Explain reports which events each span in a file of saved requests produces, or why it produces
+// none. It processes the requests in order.
+func (x Explainer) Explain(saved []byte, report func(Explanation)) error {
+	requests, inJSON, err := splitRequests(saved)
+	if err != nil {
 		return err
-	case !isProtobuf(saved):
-		requests = SplitJSON(saved)
-	case saved[0] != 0:
-		inJSON, requests = false, append(requests, saved)
-	default:
-		for inJSON = false; len(saved) >= 4; {
-			size := min(uint64(binary.BigEndian.Uint32(saved)), uint64(len(saved)-4))
-			requests, saved = append(requests, saved[4:4+size]), saved[4+size:]
-		}
 	}
 	var dedup Deduplicator
-	chats := NewTurnAssembler()
+	chats, decoder := NewTurnAssembler(), NewDecoder(x.Attributes)
+	decoder.AlwaysReadMessages = true
 	for _, one := range requests {
-		var plain, asked []*Span
-		err := Spans(bytes.NewReader(one), inJSON, func(s *Span) error {
-			if s.OptedIn() {
-				asked = append(asked, s)
+		var plain, optedIn []*Span
+		err := decoder.Spans(bytes.NewReader(one), inJSON, func(s *Span) error {
+			if s.OptedIn() || slices.Contains(x.ChatBots, s.Bot(Path{})) {
+				optedIn = append(optedIn, s)
 			} else {
 				plain = append(plain, s)
 			}
@@ -80,21 +86,55 @@ func Explain(saved []byte, c event.Config, report func(Explanation)) error {
 		if err != nil {
 			return err
 		}
-		chats.Add(asked, Path{}, 0)
-		explainSteps(c, report, func(t *Translator) []*Step { return t.Translate(plain, &dedup, alreadyStored) })
+		if x.Observer != nil {
+			x.Observer.Received(plain, Path{}, false)
+			x.Observer.Received(optedIn, Path{}, true)
+		}
+		chats.Add(optedIn, Path{}, 0)
+		x.explainSteps(nil, report, func(t *Translator) []*Step { return t.Translate(plain, &dedup, alreadyStored) })
 	}
-	dedup = Deduplicator{}
-	for at, more := chats.NextDeadline(); more; at, more = chats.NextDeadline() {
-		explainSteps(c, report, func(t *Translator) []*Step {
-			return t.TranslateCompleted(chats.Complete(at, HandoverToolMatcher(HandoverTools)), &dedup)
-		})
-	}
+	x.explainTurns(chats, report)
 	return nil
 }
 
+// splitRequests returns the requests in a file, and whether they are in JSON.
+func splitRequests(saved []byte) (requests [][]byte, inJSON bool, err error) {
+	saved, err = convertToOTLP(saved)
+	switch {
+	case err != nil:
+		return nil, false, err
+	case !isProtobuf(saved):
+		return SplitJSON(saved), true, nil
+	case saved[0] != 0:
+		return [][]byte{saved}, false, nil
+	}
+	for len(saved) >= 4 {
+		size := min(uint64(binary.BigEndian.Uint32(saved)), uint64(len(saved)-4))
+		requests, saved = append(requests, saved[4:4+size]), saved[4+size:]
+	}
+	return requests, false, nil
+}
+
+// explainTurns completes and explains all spans in the assembler.
+func (x Explainer) explainTurns(chats *TurnAssembler, report func(Explanation)) {
+	var dedup Deduplicator
+	isHandoverTool := HandoverToolMatcher(x.HandoverTools)
+	completeUntil := func(end int64) {
+		for at, more := chats.NextDeadline(); more && at <= end; at, more = chats.NextDeadline() {
+			completed := chats.Complete(at, isHandoverTool)
+			x.explainSteps(completed, report, func(t *Translator) []*Step { return t.TranslateCompleted(completed, &dedup) })
+		}
+	}
+	completeUntil(int64(GracePeriod))
+	if x.Observer != nil { // the file has ended, so the remaining spans will wait in vain
+		x.Observer.Waiting(chats.Waits(int64(parentTimeout)))
+	}
+	completeUntil(math.MaxInt64)
+}
+
 // explainSteps calls the given translation function and reports an Explanation for each span that
-// it processed.
-func explainSteps(c event.Config, report func(Explanation), translate func(*Translator) []*Step) {
+// it processed. The argument "completed" is nil if the spans did not come from the assembler.
+func (x Explainer) explainSteps(completed *Completed, report func(Explanation), translate func(*Translator) []*Step) {
 	explanations := map[*Step]*Explanation{}
 	of := func(s *Step) *Explanation {
 		if explanations[s] == nil {
@@ -102,12 +142,22 @@ func explainSteps(c event.Config, report func(Explanation), translate func(*Tran
 		}
 		return explanations[s]
 	}
-	steps := translate(&Translator{
-		Config: c,
-		Emit:   func(s *Step, _ *event.Event, payload []byte) { of(s).Events = append(of(s).Events, payload) },
+	var outcome Outcome
+	outcome.Steps = translate(&Translator{
+		Config: x.Config,
+		Emit: func(s *Step, e *event.Event, payload []byte) {
+			of(s).Events = append(of(s).Events, payload)
+			outcome.Add(s, e, false)
+		},
 		Reject: func(s *Step, _ *event.Reject, why string) { of(s).Reason, of(s).Rejected = why, true },
 	})
-	for _, s := range steps {
+	if completed != nil {
+		outcome.Turns = completed.Turns()
+	}
+	if x.Observer != nil {
+		x.Observer.Translated(&outcome)
+	}
+	for _, s := range outcome.Steps {
 		f := of(s)
 		if len(f.Events) == 0 && !f.Rejected {
 			f.Reason = s.reasonForNoEvent()

@@ -1,0 +1,74 @@
+package diagnostics
+
+import (
+	"encoding/binary"
+	"encoding/hex"
+	"math"
+	"slices"
+)
+
+// samplingDetector detects whether a service samples its traces. A ratio-based sampler derives a
+// number from the trace ID and keeps the trace if the number is below a threshold, so the highest
+// number seen reveals the ratio.
+//
+// SDKs derive the number in three ways. Go and Python use the last 8 bytes of the ID, Java uses
+// their absolute value as a signed integer, and JavaScript XORs the four 32-bit words of the ID.
+type samplingDetector struct {
+	traces []uint64 // the last 8 bytes of up to samplingWindow distinct trace IDs
+	// highest holds the highest number that each of the three SDK methods has derived from a trace
+	// ID, scaled to [0, 1].
+	highest [3]float64
+	done    bool // a full window has shown no sampling
+}
+
+const (
+	// samplingWindow is the number of traces to examine. It is enough to distinguish a sampling
+	// ratio of 90% from no sampling.
+	samplingWindow = 200
+	// minSamplingRatio is lower than any realistic sampling ratio. If a service appears to sample
+	// less than this, its trace IDs are not random (for example, they are sequential), so no
+	// sampling is reported.
+	minSamplingRatio = 1e-4
+)
+
+// observe examines a trace ID, and reports whether the result of oneIn may have changed. If the service samples, the detector keeps
+// examining IDs after the window is full, so that it notices when sampling is turned off.
+func (s *samplingDetector) observe(trace string) (changed bool) {
+	var id [16]byte
+	if s.done || len(trace) != hex.EncodedLen(len(id)) {
+		return false
+	}
+	if _, err := hex.Decode(id[:], []byte(trace)); err != nil {
+		return false
+	}
+	low := binary.BigEndian.Uint64(id[8:])
+	if len(s.traces) < samplingWindow {
+		if slices.Contains(s.traces, low) {
+			return false
+		}
+		s.traces, changed = append(s.traces, low), true
+	}
+	mixed := binary.BigEndian.Uint32(id[:]) ^ binary.BigEndian.Uint32(id[4:]) ^ uint32(low>>32) ^ uint32(low)
+	for i, part := range [3]float64{float64(low) / (1 << 64), math.Abs(float64(int64(low))) / (1 << 63), float64(mixed) / (1 << 32)} {
+		if part > s.highest[i] {
+			s.highest[i], changed = part, true
+		}
+	}
+	if changed && len(s.traces) == samplingWindow && s.oneIn() <= 1 {
+		s.done, s.traces = true, nil
+	}
+	return changed
+}
+
+// oneIn returns n if the service appears to send one in n traces. It returns 0 if there is no
+// evidence of sampling. The chance of a false positive is about one in a billion.
+func (s *samplingDetector) oneIn() int {
+	if d := float64(len(s.traces)); d > 0 {
+		for _, highest := range s.highest {
+			if highest > minSamplingRatio && math.Pow(highest, d) < 1e-9 {
+				return int(math.Round(1 / (highest * (d + 1) / d)))
+			}
+		}
+	}
+	return 0
+}

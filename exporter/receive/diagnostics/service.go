@@ -1,0 +1,262 @@
+package diagnostics
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/tracesummary"
+)
+
+// service holds what a Tracker knows about one service.
+type service struct {
+	tracesummary.Summary // without Evidence and the distinct counts, which snapshot fills in
+	checks               map[tracesummary.Check]*check
+
+	chats, users distinctSet
+	sampling     samplingDetector
+	shared       conversationRun
+	inspected    int    // spans received since the last flush
+	lastTrace    uint64 // hash of the last trace in which LLM calls were expected
+	active       bool   // a span has produced an event
+
+	// promptTurnAt and lateTurnAt are when the last turn was counted with and without its parent span.
+	promptTurnAt, lateTurnAt time.Time
+
+	changed bool // the summary has changed since the last flush
+	delivery
+}
+
+// check holds the results of one check.
+type check struct {
+	tracesummary.Evidence
+	settlesAt time.Time // zero until the first failure
+}
+
+func newService(receiver, name string, now time.Time) *service {
+	return &service{
+		Summary: tracesummary.Summary{Receiver: receiver, Service: name, FirstSeen: now.UnixMilli()},
+		checks:  map[tracesummary.Check]*check{},
+	}
+}
+
+// snapshot returns a summary that later changes do not affect.
+func (s *service) snapshot() tracesummary.Summary {
+	summary := s.Summary
+	summary.Counts.Chats, summary.Counts.Users = uint64(len(s.chats)), uint64(len(s.users))
+	summary.Counts.LowerBound = len(s.chats) == maxDistinct || len(s.users) == maxDistinct
+	summary.Evidence = make(map[tracesummary.Check]tracesummary.Evidence, len(s.checks))
+	for name, c := range s.checks {
+		summary.Evidence[name] = c.Evidence
+	}
+	return summary
+}
+
+// record adds the result of a check on a span that arrived at the given time.
+func (s *service) record(name tracesummary.Check, failed bool, arrival time.Time) {
+	s.recordWithDelay(name, failed, arrival, settleTime)
+	s.changed = true
+}
+
+// recordWithDelay adds the result of a check. A failure can cause a warning once the delay has passed.
+func (s *service) recordWithDelay(name tracesummary.Check, failed bool, arrival time.Time, delay time.Duration) {
+	c := s.checks[name]
+	if c == nil {
+		c = &check{}
+		s.checks[name] = c
+	}
+	c.Add(failed, arrival.UnixMilli())
+	if !failed || c.Settled {
+		return
+	}
+	if at := arrival.Add(delay); c.settlesAt.IsZero() || at.Before(c.settlesAt) {
+		c.settlesAt = at
+	}
+}
+
+// addName adds a name to a list of the summary. It copies the name, which may share memory with a request.
+func addName(list *[]string, name string) {
+	if name == "" || slices.Contains(*list, name) {
+		return
+	}
+	if name = traces.TruncateName(name); name != "" {
+		*list = tracesummary.WithName(*list, strings.Clone(name))
+	}
+}
+
+// inspect records which attributes a span has, and whether it opts in to chat metrics.
+func (s *service) inspect(span *traces.Span, chats bool, now time.Time) {
+	switch {
+	case chats:
+		s.ChatMode = tracesummary.ChatsEnabled
+	case span.OptedOut():
+		s.ChatMode = tracesummary.ChatsDisabled
+	default:
+		s.ChatMode = tracesummary.ChatsUnset
+	}
+	_, version := span.Version()
+	addName(&s.Names.Version, version)
+	for _, id := range span.UnreadIDs() {
+		if id.User {
+			addName(&s.Names.UnreadUser, id.Attribute)
+		} else {
+			addName(&s.Names.UnreadConversation, id.Attribute)
+		}
+	}
+	if s.ChatMode != tracesummary.ChatsUnset {
+		s.record(tracesummary.ChatsNotEnabled, false, now)
+	}
+	if chats { // the turns say which attributes were used
+		return
+	}
+	_, user := span.UserID()
+	addName(&s.Names.User, user)
+	if id, attribute := span.Conversation(); id != "" {
+		addName(&s.Names.Conversation, attribute)
+		if s.ChatMode == tracesummary.ChatsUnset && !span.HasIncidentalID() {
+			s.record(tracesummary.ChatsNotEnabled, true, now)
+		}
+	}
+}
+
+func (s *service) observeStep(step *traces.Step, arrival time.Time) {
+	s.Counts.Translated++
+	s.changed = true
+	if s.sampling.observe(step.Trace()) {
+		n := s.sampling.oneIn()
+		if s.record(tracesummary.Sampling, n > 1, arrival); n > 1 {
+			s.SampledOneIn = n
+		}
+	}
+	if !s.active && !step.Ignored() {
+		s.active, s.Names.Instrumentations = true, nil
+		s.record(tracesummary.NoActivity, false, arrival)
+	}
+	if !step.InChats() {
+		return
+	}
+	s.ChatMode = tracesummary.ChatsEnabled
+	if step.IsStrayHandover() {
+		s.record(tracesummary.StrayHandover, true, arrival)
+	}
+	switch {
+	case step.InLateTurn():
+		s.lateTurnAt = arrival
+	case step.InTurn():
+		s.promptTurnAt = arrival
+	}
+}
+
+// observeInactivity records an ignored span of a service whose spans have not produced any event yet.
+func (s *service) observeInactivity(step *traces.Step, arrival time.Time) {
+	addName(&s.Names.Instrumentations, step.Instrumentation())
+	delay := slowSettleTime    // the span may be a part of a slow first turn
+	if step.MayBeWholeTurn() { // the LLM calls of this trace would have ended by now
+		delay = settleTime
+	}
+	s.recordWithDelay(tracesummary.NoActivity, true, arrival, delay)
+}
+
+func (s *service) observeEvent(e *traces.Emitted, isHandoverTool func(string) bool, arrival time.Time) {
+	s.changed = true
+	switch e.Kind {
+	case event.MessageUser:
+		s.Counts.UserMessages++
+	case event.MessageBot:
+		s.Counts.BotMessages++
+	case event.FeedbackGiven, event.CSATSubmitted:
+		s.Counts.Ratings++
+	case event.HandoverRequested:
+		s.Counts.Handovers++
+		s.record(tracesummary.StrayHandover, false, arrival)
+		s.record(tracesummary.UnlistedHandoverTool, false, arrival)
+	case event.ToolCalled:
+		s.Counts.ToolCalls++
+		// A bot that has a known handover tool is unlikely to have a second handover tool.
+		if e.Step.InChats() && s.Counts.Handovers == 0 && suggestsHandover(e.Name) && !isHandoverTool(e.Name) {
+			addName(&s.Names.UnlistedTools, e.Name)
+			s.record(tracesummary.UnlistedHandoverTool, true, arrival)
+		}
+	case event.AgentFinished:
+		s.expectTurn(e.Step, arrival)
+	case event.LLMCalled:
+		s.observeCall(e, arrival)
+	}
+}
+
+func (s *service) observeCall(e *traces.Emitted, arrival time.Time) {
+	s.Counts.Calls++
+	s.Counts.InputTokens += e.InputTokens
+	s.Counts.OutputTokens += e.OutputTokens
+	if e.Priced {
+		s.Counts.PricedCalls++
+	}
+	s.record(tracesummary.AgentWithoutCalls, false, arrival)
+	// Embeddings and similar calls often run outside chats, and many providers report no tokens for them.
+	if e.Operation == event.OperationEmbeddings || e.Operation == event.OperationOther {
+		return
+	}
+	s.expectTurn(e.Step, arrival)
+	if e.HasChat && !e.Step.InChats() && s.ChatMode == tracesummary.ChatsUnset {
+		s.record(tracesummary.ChatsNotEnabled, true, arrival)
+	}
+	if e.Step.InTurn() { // Turn.Calls lacks the calls that are derived from the token counts of an agent run
+		s.record(tracesummary.TurnWithoutCalls, false, arrival)
+	}
+	if e.Step.Succeeded() {
+		missing := e.InputTokens+e.OutputTokens == 0
+		if s.record(tracesummary.CallWithoutTokens, missing, arrival); missing {
+			addName(&s.Names.ModelsNoTokens, e.Name)
+		}
+	}
+}
+
+// expectTurn records an LLM call or agent run that belongs to no turn, although its service has enabled chat metrics.
+func (s *service) expectTurn(step *traces.Step, arrival time.Time) {
+	if step.InChats() && !step.InTurn() {
+		s.record(tracesummary.NoConversation, true, arrival)
+	}
+}
+
+// observeTurn records a turn, given the hashes of its conversation ID and user ID.
+func (s *service) observeTurn(t *traces.Turn, conversation, user uint64, arrival time.Time) {
+	s.chats.add(conversation)
+	s.users.add(user)
+	addName(&s.Names.Conversation, t.ConversationAttribute)
+	addName(&s.Names.User, t.UserAttribute)
+	if c := s.checks[tracesummary.NoConversation]; c != nil && c.Settled && c.LastPass == 0 {
+		s.record(tracesummary.StrayHandover, false, arrival) // the earlier handovers had no turn only because there were no turns
+	}
+	s.record(tracesummary.NoConversation, false, arrival)
+	s.record(tracesummary.ConnectionTurn, t.Connection, arrival)
+	s.record(tracesummary.SeveralMessages, t.SeveralMessages, arrival)
+	if t.Asked || t.Answered {
+		s.record(tracesummary.AnswerWithoutMessage, !t.Asked, arrival)
+	}
+	if t.Calls > 0 || t.Answered {
+		s.record(tracesummary.TurnWithoutCalls, t.Calls == 0, arrival)
+	}
+	if t.Asked {
+		delay := settleTime
+		if s.checks[tracesummary.NoUser] == nil { // the first visitor may log in before the second message
+			delay = slowSettleTime
+		}
+		s.recordWithDelay(tracesummary.NoUser, user == 0, arrival, delay)
+		s.record(tracesummary.SharedConversation, s.shared.add(conversation, user), arrival)
+	}
+}
+
+// observeWait records the spans that wait for their parent. The spans of a slow turn also wait, so waiting alone is no failure.
+func (s *service) observeWait(w traces.Wait, now time.Time) {
+	suspicious := w.Repeated || w.Traces >= 3 && w.Longest >= time.Minute || w.Longest >= 5*time.Minute
+	// Once a service has sent a complete turn, only a turn that has timed out since then shows that it has stopped doing so.
+	worksNow := !s.promptTurnAt.IsZero() && (!s.lateTurnAt.After(s.promptTurnAt) || now.Sub(s.promptTurnAt) < w.Longest)
+	failed := suspicious && !worksNow
+	if c := s.checks[tracesummary.MissingParent]; s.Counts.Waiting != uint64(w.Traces) || c != nil && c.Failing() != failed {
+		s.changed = true
+	}
+	s.Counts.Waiting = uint64(w.Traces)
+	s.recordWithDelay(tracesummary.MissingParent, failed, now, 0)
+}

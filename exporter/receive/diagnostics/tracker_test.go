@@ -1,0 +1,272 @@
+package diagnostics
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/tracesummary"
+)
+
+type trial = func(*simulation)
+
+func sends(resource string, roots ...span) trial {
+	return func(s *simulation) { s.send(resource, roots...) }
+}
+
+func hasTurns(turns ...traces.Turn) trial { return func(s *simulation) { s.sendTurns(turns...) } }
+
+func times[T any](n int, values ...T) []T { return slices.Repeat(values, n) }
+
+func TestEachMistakeCausesOneWarningUntilItIsFixed(t *testing.T) {
+	good := sends(shopChats, turn("other", "u", call))
+	goodTurn := traces.Turn{Asked: true, Answered: true, Calls: 1}
+	for name, c := range map[string]struct {
+		mistake trial
+		want    string // a pattern for the warning, including its remedy
+		fix     trial
+	}{
+		"no name": {sends("", call), "has no name.*OTEL_SERVICE_NAME.*/BOT/CHANNEL", sends(shop, call)},
+		"unknown spans": {sends(shop, parent("", span{})), `no spans for LLM calls.*\(instrumentations: library\).*check FILE`,
+			sends(shop, call)},
+		"agent without calls": {sends(shop, agent()), "agent runs but no LLM calls", sends(shop, agent(call))},
+		"no tokens":           {sends(shop, callNoTokens), `without token counts.*\(models: m\).*include_usage`, sends(shop, call)},
+		"no tokens in streamed calls": {sends(shop, times(3, parent("", callNoTokens, call, call))...), "without token counts",
+			sends(shop, parent("", call, call, call))},
+		"chats not enabled": {sends(shop, turn("c", "u", call)),
+			`not enabled chat metrics.*conversation.id.*/BOT/CHANNEL.*--receive.chats `, good},
+		"conversation only on the request": {
+			sends(shop, span{attributes: "http.request.method=POST session.id=c", kind: serverKind, children: []span{call}}),
+			`not enabled chat metrics.*attributes: session.id`, good},
+		"chats not wanted": {sends(shop, turn("c", "u", call)), "bot.chats=false", sends(shop+" bot.chats=false", turn("c", "u", call))},
+		"no conversation":  {sends(shopChats, parent("", call, tool("transfer_to_human"))), "sends no conversation ID", good},
+		"unread conversation": {sends(shopChats, parent("app.dialog_id=1 app.visitor_id=2", call)),
+			`looks like a conversation ID \(attributes: app.dialog_id\).*--receive.chats.conversation-attribute`, good},
+		"no user": {sends(shopChats, times(2, turn("c", "", call))...), "sends no user ID", good},
+		"unread user": {sends(shopChats, times(2, parent("session.id=c app.visitor_id=2", call))...),
+			`looks like a user ID \(attributes: app.visitor_id\).*--receive.chats.user-attribute`, good},
+		"shared conversation": {sends(shopChats, turn("flow", "a", call), turn("flow", "b", call), turn("flow", "a", call)),
+			"same conversation ID for all turns", good},
+		"turns without calls": {sends(shopChats, times(2, turn("c", "u", tool("search")))...), "turns without LLM calls", good},
+		"unlisted handover tool": {sends(shopChats, turn("c", "u", call, tool("escalateCase"))),
+			`\(tools: escalateCase\).*--receive.chats.human-tool`, sends(shopChats, turn("c", "u", call, tool("transfer_to_human")))},
+		"stray handover": {sends(shopChats, turn("c", "u", call), tool("transfer_to_human")), "handover tool outside any turn",
+			sends(shopChats, turn("c", "u", call, tool("transfer_to_human")))},
+		"marked WebSocket": {sends(shopChats, span{attributes: "http.response.status_code=101 gen_ai.conversation.id=c user.id=u",
+			kind: serverKind, children: []span{call, call}}), "whole WebSocket", good},
+		"missing parent": {sends(shopChats, times(2, withheld(parent("", turn("c", "u", call))))...), "10 to 30 minutes late", good},
+		"connection": {hasTurns(traces.Turn{Asked: true, Calls: 3, Connection: true, SeveralMessages: true}), "whole WebSocket",
+			hasTurns(goodTurn)},
+		"several messages": {hasTurns(traces.Turn{Asked: true, Calls: 3, SeveralMessages: true}), "several user messages", hasTurns(goodTurn)},
+		"only answers":     {hasTurns(times(3, traces.Turn{Answered: true, Calls: 1})...), "answers but no user messages", hasTurns(goodTurn)},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newSimulation(t)
+			c.mistake(s)
+			s.wait(warningDeadline)
+			require.Len(t, s.warnings(), 1)
+			require.Regexp(t, c.want, s.warnings()[0])
+
+			c.fix(s)
+			s.wait(warningDeadline)
+			require.Empty(t, s.warnings())
+			require.Equal(t, 1, strings.Count(s.log.String(), "\n"), s.log.String())
+		})
+	}
+}
+
+func TestCorrectSetupsNeverGetAWarning(t *testing.T) {
+	healthCheck := span{attributes: "http.request.method=GET", kind: serverKind, children: []span{{}}}
+	slowTurn := func(resource string, first span, d time.Duration) trial {
+		return func(s *simulation) {
+			trace, root := s.newID(16), s.newID(8)
+			s.sendInTrace(resource, trace, root, s.newID(8), first)
+			s.wait(d)
+			s.sendInTrace(resource, trace, "", root, turn("c", "u", call))
+		}
+	}
+	for name, run := range map[string]trial{
+		"only LLM calls":        sends(shop, call, agent(call, tool("escalate"))),
+		"idle":                  sends(shopChats, append(times(30, healthCheck), span{kind: clientKind})...),
+		"slow first call":       slowTurn(shop+" bot.chats=false", span{}, 50*time.Second),
+		"slow first turn":       slowTurn(shopChats, tool("search"), 4*time.Minute),
+		"one long conversation": sends(shopChats, times(60, turn("c", "u", call))...),
+		"login during a chat":   sends(shopChats, turn("c", "", call), turn("c", "u", call), turn("c", "u", call)),
+		"group chat among others": sends(shopChats,
+			append([]span{turn("c", "u", call)}, times(5, turn("g", "a", call), turn("g", "b", call))...)...),
+		"embeddings":                sends(shopChats, span{attributes: "gen_ai.operation.name=embeddings gen_ai.request.model=e"}),
+		"failed calls":              sends(shop, times(3, span{attributes: chatCall, failed: true})...),
+		"interrupted calls":         sends(shop, span{attributes: chatCall + " error.type=GraphInterrupt"}),
+		"rare call without tokens":  sends(shop, times(3, call, call, call, call, call, call, callNoTokens)...),
+		"agent that fails at once":  sends(shop, span{attributes: agent().attributes, failed: true}),
+		"canned first reply":        sends(shopChats, turn("c", "u", tool("greet")), turn("c", "u", call)),
+		"background job":            sends(shopChats, append([]span{turn("c", "u", call)}, times(70, call)...)...),
+		"unread ID next to read ID": sends(shopChats, parent("session.id=c user.id=u app.thread_id=1 app.customer_id=2", call)),
+		"browser session":           sends(shop, call, span{attributes: "http.request.method=POST session.id=s", kind: serverKind}),
+		"second escalation tool": sends(shopChats,
+			turn("c", "u", call, tool("transfer_to_human")), turn("c", "u", call, tool("escalate_bug"))),
+		"greeting": hasTurns(traces.Turn{Answered: true, Calls: 1}, traces.Turn{Asked: true, Answered: true, Calls: 1}),
+		"chats as events": func(s *simulation) {
+			s.ChatEvent("shop")
+			s.board.AddChatEvent("shop")
+			s.send(shop, turn("c", "u", call))
+		},
+		"calls in a gateway": func(s *simulation) {
+			trace, root := s.newID(16), s.newID(8)
+			s.sendInTrace("service.name=frontend", trace, "", root, span{})
+			s.sendInTrace(shop, trace, root, s.newID(8), agent())
+			s.wait(5 * time.Second)
+			s.sendInTrace("service.name=gateway", trace, root, s.newID(8), call)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newSimulation(t)
+			run(s)
+			s.wait(2 * time.Minute)
+			require.Empty(t, s.log.String())
+			require.Empty(t, s.warnings())
+			require.NotEmpty(t, s.published)
+		})
+	}
+}
+
+func TestAnonymousUsersInOneConversationAreReported(t *testing.T) {
+	s := newSimulation(t)
+	s.send(shopChats, times(sharedByAnonymous, turn("flow", "", call))...)
+	s.wait(warningDeadline)
+	require.Contains(t, s.report(), "same conversation ID for all turns")
+}
+
+func TestSingleWaitingTraceIsMentionedAtOnceAndCausesAWarningLater(t *testing.T) {
+	s := newSimulation(t)
+	s.send(shopChats, withheld(parent("", turn("c", "u", call))))
+	s.wait(warningDeadline)
+	require.Regexp(t, "Pending: spans in 1 trace wait for their parent span.*10 to 30 minutes", s.report())
+	require.Empty(t, s.warnings())
+	s.wait(5 * time.Minute)
+	require.Len(t, s.warnings(), 1)
+}
+
+func TestReportShowsTotalsAttributesAndUnavailableKPIs(t *testing.T) {
+	s := newSimulation(t)
+	s.send(shopChats+" service.version=2", turn("secret-chat-1", "secret-user", call, tool("transfer_to_human")),
+		turn("secret-chat-1", "secret-user", call), turn("secret-chat-2", "secret-user", call))
+	s.wait(warningDeadline)
+	require.Equal(t, `Traces of service shop:
+  Found: 2 chats, 1 user, 3 user messages, 3 bot messages, 1 handover, 3 LLM calls (300 input and 60 output tokens), 1 tool call in 7 spans.
+  Attributes: conversation from gen_ai.conversation.id, user from user.id, version from service.version.
+  Unavailable: feedback and satisfaction, because no rating was found.
+  Unavailable: cost, because no LLM call reports a cost, and no price list has provided one.`, s.report())
+	require.NotContains(t, fmt.Sprint(s.published), "secret")
+}
+
+// A load balancer may send the agent's span to one receiver and the call's span to another.
+func TestEvidenceOfSeveralReceiversIsMerged(t *testing.T) {
+	first, second := newSimulation(t), newSimulation(t)
+	second.board = first.board
+	second.send(shop, call)
+	second.wait(warningDeadline)
+	first.send(shop, agent(), agent())
+	first.wait(warningDeadline)
+	require.Empty(t, first.warnings())
+	require.Contains(t, first.report(), "1 LLM call (100 input and 20 output tokens), 0 tool calls in 3 spans")
+}
+
+func TestSamplingIsReportedUntilItIsTurnedOff(t *testing.T) {
+	s := newSimulation(t)
+	for range samplingWindow + 1 {
+		id := s.newID(16)
+		s.sendInTrace(shop, id[:16]+"0"+id[17:], "", s.newID(8), call)
+	}
+	s.wait(warningDeadline)
+	require.Regexp(t, `OTEL_TRACES_SAMPLER=always_on.* service=shop sends="one in 1\d"`, s.log.String())
+	require.Len(t, s.warnings(), 1)
+	s.send(shop, times(20, call)...)
+	s.wait(warningDeadline)
+	require.Empty(t, s.warnings())
+}
+
+func TestSequentialTraceIDsAreNotTakenForSampling(t *testing.T) {
+	s := newSimulation(t)
+	for i := range 30 {
+		s.sendInTrace(shop, fmt.Sprintf("%032x", i+1), "", s.newID(8), call)
+	}
+	s.wait(warningDeadline)
+	require.Empty(t, s.warnings())
+}
+
+func TestSilentServiceCausesNoSummariesAndIsForgotten(t *testing.T) {
+	s := newSimulation(t)
+	s.send(shopChats, turn("c", "", call))
+	s.wait(slowSettleTime + warningDeadline)
+	before := len(s.published)
+	s.wait(time.Hour)
+	require.Len(t, s.published, before)
+	s.now = s.now.Add(tracesummary.Retention)
+	s.wait(time.Second)
+	require.Empty(t, s.services)
+	require.Empty(t, s.board.Reports(s.now))
+}
+
+func TestBusyServiceCausesOneSummaryPerMinute(t *testing.T) {
+	s := newSimulation(t)
+	s.send(shop, times(trialSummaries+1, call)...)
+	before := len(s.published)
+	s.send(shop, times(200, call)...) // ten minutes
+	require.Len(t, s.published, before+10)
+
+	s.send(shop, turn("c", "u", call))
+	s.wait(warningDeadline)
+	require.Len(t, s.warnings(), 1, "a new warning does not wait for the next minute")
+}
+
+func TestFailedSummaryIsRetriedWithBackoff(t *testing.T) {
+	s := newSimulation(t)
+	s.publishErr = errors.New("no stream")
+	s.send(shop, callNoTokens)
+	s.wait(time.Minute)
+	require.Equal(t, promptRetries, s.attempts)
+	require.Contains(t, s.log.String(), "without token counts")
+	s.publishErr = nil
+	s.wait(time.Minute)
+	require.Len(t, s.warnings(), 1)
+}
+
+func TestServicesAndSummariesAreLimited(t *testing.T) {
+	s := newSimulation(t)
+	for i := range tracesummary.MaxServices + 1 {
+		s.sendInTrace(fmt.Sprint("service.name=s", i), s.newID(16), "", s.newID(8), call)
+	}
+	s.wait(time.Second)
+	require.Len(t, s.services, tracesummary.MaxServices)
+	require.Len(t, s.published, maxPerFlush)
+	s.wait(tracesummary.MaxServices / maxPerFlush * time.Second)
+	require.Len(t, s.board.Reports(s.now), tracesummary.MaxServices)
+}
+
+func TestManyChatsAreCountedAsALowerBound(t *testing.T) {
+	s := newSimulation(t)
+	for i := range maxDistinct + 10 {
+		s.Translated(&traces.Outcome{Turns: []traces.Turn{{Service: "shop", Conversation: fmt.Sprint(i), User: fmt.Sprint(i % 2)}}})
+	}
+	require.Contains(t, s.Reports()[0].Found(), "at least 1000 chats and 2 users")
+}
+
+func TestToolNamesThatSuggestAHandover(t *testing.T) {
+	for want, names := range map[bool]string{
+		true: "escalate escalateTicket Support-escalation connect_with_operator callHuman handoff crm.hand_over_chat human_takeover " +
+			"speak_to_representative request_live_agent",
+		false: "search transfer_to_billing handoff_to_triage human_resources_lookup get_mobile_operator request_human_approval human " +
+			"handle_refund delivery_status get_escalation_policy get_person",
+	} {
+		for name := range strings.FieldsSeq(names) {
+			t.Run(name, func(t *testing.T) { require.Equal(t, want, suggestsHandover(name)) })
+		}
+	}
+}
