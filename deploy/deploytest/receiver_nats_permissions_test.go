@@ -18,6 +18,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
+	"github.com/bot-exporter/bot-exporter/exporter/tracesummary"
 )
 
 // turn returns an OTLP request with one agent run. If chats is true, the service opts in to chat
@@ -51,11 +52,13 @@ func TestReceiverCountsChatsOncePermitted(t *testing.T) {
 	require.NoError(t, json.Unmarshal([]byte(read(t, filepath.Join(deploy, "nats/stream.json"))), &config))
 	stream, err := js.CreateStream(t.Context(), config)
 	require.NoError(t, err)
-	stored := func() uint64 {
-		info, err := stream.Info(t.Context())
+	count := func() (events, summaries uint64) {
+		subject := tracesummary.Subject("bot.events", "shop")
+		info, err := stream.Info(t.Context(), natsjs.WithSubjectFilter(subject))
 		require.NoError(t, err)
-		return info.State.Msgs
+		return info.State.Msgs - info.State.Subjects[subject], info.State.Subjects[subject]
 	}
+	stored := func() uint64 { events, _ := count(); return events }
 
 	secret := filepath.Join(t.TempDir(), "password")
 	require.NoError(t, os.WriteFile(secret, []byte(password), 0o600))
@@ -76,6 +79,7 @@ func TestReceiverCountsChatsOncePermitted(t *testing.T) {
 	require.Equal(t, http.StatusOK, status, text)
 	require.EqualValues(t, 3, stored(), "an event, and the start and end of an agent")
 	require.NotContains(t, r.Err.String(), "level=WARN")
+	r.Until("a summary of the traces is stored", func() bool { _, summaries := count(); return summaries > 0 })
 	require.NotContains(t, strings.ToLower(r.Err.String()), "permission")
 
 	status, text = send("/v1/traces", turn(2, true))

@@ -11,6 +11,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
+	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/publish"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
 )
@@ -49,6 +50,9 @@ func (s *server) ingestCloudEvents(r *request) error {
 			}
 			m := s.publisher.Message(&e, header, s.pricer.addCost(&e, header, payload, traces.PricingDetails{}))
 			s.publisher.TrackID(m, e.Kind)
+			if exporter.IsChatEvent(&e) {
+				s.diagnostics.ChatEvent(e.Bot)
+			}
 			if !e.HasTime {
 				s.addTimestamp(m, header == nil, time.Now())
 			}

@@ -21,6 +21,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/diagnostics"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/prices"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/publish"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/spanlog"
@@ -73,7 +74,8 @@ type server struct {
 	smallSlots, largeSlots chan struct{} // semaphores for the requests that are being processed
 	prefetchSlots          chan struct{} // semaphore for the requests that buffer the start of their body before processing
 	bufferedSpanBytes      atomic.Int64  // total size of the decoded spans that await translation
-	diagnostics            diagnostics
+	diagnostics            *diagnostics.Tracker
+	ignored                ignoredSpans
 	pricer                 pricer
 	received, rejected     *prometheus.CounterVec
 	evicted                *prometheus.CounterVec
@@ -117,7 +119,7 @@ type Receiver struct {
 }
 
 // Run does the Receiver's background work until the context ends. It derives chat events from the
-// span stream and publishes dead letters for rejected events.
+// span stream, and publishes dead letters for rejected events and summaries of the traces.
 func (r *Receiver) Run(ctx context.Context) {
 	// The dead letter writer stops last, because the span reader can still reject events while it stops.
 	deadLetterCtx, stopDeadLetters := context.WithCancel(context.WithoutCancel(ctx))
@@ -125,6 +127,9 @@ func (r *Receiver) Run(ctx context.Context) {
 	deadLetters.Go(func() { r.server.publisher.RunDeadLetters(deadLetterCtx) })
 	defer deadLetters.Wait()
 	defer stopDeadLetters()
+	var summaries sync.WaitGroup
+	summaries.Go(func() { r.server.diagnostics.Run(ctx, r.server.Log, r.server.publisher.PublishSummary) })
+	defer summaries.Wait()
 	if r.server.Chats.Conn != nil {
 		r.server.spans.Run(ctx)
 	}
@@ -200,8 +205,8 @@ func (s *server) registerMetrics(registerer prometheus.Registerer, mux *http.Ser
 		}
 		return v
 	}
-	s.diagnostics.log, s.diagnostics.now = s.Log, time.Now
-	s.received, s.rejected, s.diagnostics.ignored = vector(self.ReceivedEvents), vector(self.ReceiverRejected), vector(self.IgnoredSpans)
+	s.diagnostics = diagnostics.New(s.Chats.HandoverTools, time.Now)
+	s.received, s.rejected, s.ignored.counter = vector(self.ReceivedEvents), vector(self.ReceiverRejected), vector(self.IgnoredSpans)
 	s.pricer.unpriced, s.pricer.unpricedModels = vector(self.UnpricedCalls), metric.NewLimit(self.UnpricedCalls.Labels[0].Limit)
 	s.evicted = vector(self.EvictedTraces)
 	if registerer == nil {
@@ -210,7 +215,7 @@ func (s *server) registerMetrics(registerer prometheus.Registerer, mux *http.Ser
 		mux.Handle("GET /metrics", promhttp.HandlerFor(registry, promhttp.HandlerOpts{}))
 		registerer = registry
 	}
-	registerer.MustRegister(s.received, s.rejected, s.diagnostics.ignored, s.pricer.unpriced, s.evicted)
+	registerer.MustRegister(s.received, s.rejected, s.ignored.counter, s.pricer.unpriced, s.evicted)
 	registerer.MustRegister(s.spanMetrics()...)
 }
 

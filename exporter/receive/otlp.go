@@ -85,6 +85,7 @@ type translation struct {
 	traces.Translator
 	*server
 	*request
+	outcome       traces.Outcome
 	rejectedSpans int
 	firstError    string // explanation for the first rejected span
 }
@@ -94,7 +95,9 @@ func newTranslation(s *server, r *request) *translation {
 	t.Translator = traces.Translator{
 		Config: s.Events, Path: traces.Path{Bot: r.PathValue("bot"), Channel: r.PathValue("channel")},
 		Emit: func(step *traces.Step, e *event.Event, payload []byte) {
-			t.events = append(t.events, s.publisher.Message(e, nil, s.pricer.addCost(e, nil, payload, step.PricingDetails())))
+			priced := s.pricer.addCost(e, nil, payload, step.PricingDetails())
+			t.outcome.Add(step, e, len(priced) != len(payload))
+			t.events = append(t.events, s.publisher.Message(e, nil, priced))
 		},
 		Reject: func(_ *traces.Step, why *event.Reject, text string) { t.rejectInvalid(*why, text) },
 	}
@@ -121,15 +124,18 @@ func (t *translation) translate(spans []*traces.Span) (err error) {
 			return err
 		}
 	}
-	steps := t.Translate(spans, &t.dedup, delivery)
+	t.outcome.Steps = t.Translate(spans, &t.dedup, delivery)
 	oversized, err := t.publish(t.request, slices.Values(t.events))
 	t.events = nil
 	for range oversized {
 		t.rejectInvalid(event.Reject{Reason: event.TooLarge}, publish.TooLargeText)
 	}
 	if err == nil { // skip diagnostics after an error, because the sender will resend these spans
-		t.diagnostics.observe(steps, nil)
+		t.diagnostics.Received(spans, t.Path, false)
+		t.diagnostics.Received(chats, t.Path, true)
+		t.observe(&t.outcome)
 	}
+	t.outcome = traces.Outcome{}
 	return err
 }
 

@@ -3,11 +3,9 @@ package receive
 import (
 	"bytes"
 	"encoding/base64"
-	"encoding/binary"
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
-	"log/slog"
 	"maps"
 	"math"
 	"net/http"
@@ -16,10 +14,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
-	"github.com/prometheus/client_golang/prometheus/testutil"
 	"github.com/stretchr/testify/require"
 	common "go.opentelemetry.io/proto/otlp/common/v1"
 	logs "go.opentelemetry.io/proto/otlp/logs/v1"
@@ -29,8 +24,6 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
 
@@ -127,67 +120,6 @@ func TestInvalidSpanYieldsPartialSuccess(t *testing.T) {
 	require.Equal(t, http.StatusOK, resp.Code)
 	require.JSONEq(t, `{"partialSuccess": {"rejectedSpans": "1", "errorMessage": "`+why+`"}}`, resp.Body.String())
 	require.Len(t, r.Stored(), strings.Count(string(archive.Files[1].Data), "\n")-1)
-}
-
-func TestDiagnosticsCountIgnoredSpansAndWarnOncePerService(t *testing.T) {
-	var log bytes.Buffer
-	now := time.Now()
-	n := diagnostics{
-		ignored: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "ignored"}, []string{"instrumentation"}),
-		log:     slog.New(slog.NewTextHandler(&log, nil)), now: func() time.Time { return now },
-	}
-	ids := 0
-	observe := func(service string, scopes ...string) {
-		var all []*traces.Step
-		for _, scope := range scopes {
-			name, operation, _ := strings.Cut(scope, " ") // the operation is optional
-			ids++
-			s := trace.Span{TraceId: binary.BigEndian.AppendUint64(make([]byte, 8), uint64(ids)*0x9e3779b97f4a7c15), SpanId: []byte("12345678"), EndTimeUnixNano: 1, Attributes: []*common.KeyValue{stringAttribute("gen_ai.operation.name", operation), stringAttribute("gen_ai.agent.name", "a")}}
-			switch service {
-			case "sampled":
-				s.TraceId[8] &= 0x0f
-			case "numbered":
-				s.TraceId = binary.BigEndian.AppendUint64(make([]byte, 8), uint64(ids))
-			}
-			request := marshalProto(t, &trace.TracesData{ResourceSpans: []*trace.ResourceSpans{{
-				Resource:   &resource.Resource{Attributes: []*common.KeyValue{stringAttribute("service.name", service)}},
-				ScopeSpans: []*trace.ScopeSpans{{Scope: &common.InstrumentationScope{Name: name}, Spans: []*trace.Span{&s}}},
-			}}})
-			translator := traces.Translator{Emit: func(*traces.Step, *event.Event, []byte) {}}
-			require.NoError(t, traces.Spans(strings.NewReader(request), false, func(s *traces.Span) error {
-				all = append(all, translator.Translate([]*traces.Span{s}, &traces.Deduplicator{}, traces.NewDelivery())...)
-				return nil
-			}))
-		}
-		n.observe(all, nil)
-	}
-	observe("once", "crewai invoke_agent")
-	for range 3 {
-		observe("shop", "http", "openai chat")
-		observe("other", "http", "net")
-		observe("agents", "crewai invoke_agent")
-		observe("unknown_service:node", "openai chat")
-		now = now.Add(gracePeriod)
-	}
-	observe("once", "net")
-	observe("shop", "crewai invoke_agent")
-	observe("shop", "net")
-	for range 20 {
-		observe("sampled", "spring chat")
-		observe("numbered", "by-hand chat")
-	}
-	require.Equal(t, 5, strings.Count(log.String(), "\n"), log.String())
-	require.Contains(t, log.String(), `instrument the LLM client library, such as openai or anthropic" service=once`)
-	require.Contains(t, log.String(), `service=other instrumentations="http net"`)
-	require.Contains(t, log.String(), `instrument the LLM client library, such as openai or anthropic" service=agents`)
-	require.Contains(t, log.String(), `set OTEL_SERVICE_NAME" service=unknown_service:node`)
-	require.Regexp(t, `OTEL_TRACES_SAMPLER=always_on.* service=sampled sends="one in 1\d"`, log.String())
-	require.InDelta(t, 6, testutil.ToFloat64(n.ignored.WithLabelValues("http")), 0)
-	for i := range 60 {
-		observe("shop", fmt.Sprintf("scope%d", i))
-	}
-	require.Equal(t, 51, testutil.CollectAndCount(n.ignored))
-	require.InDelta(t, 12, testutil.ToFloat64(n.ignored.WithLabelValues("__other__")), 0)
 }
 
 // knownGaps lists the instrumentations whose events are known to be incomplete, and describes what

@@ -54,7 +54,8 @@ func (s *server) spanHost() spanlog.Host {
 		Rejected:   s.rejectSpan,
 		Unreadable: func() { s.rejected.WithLabelValues(event.Malformed.String()).Inc() },
 		Evicted:    s.countEvictions,
-		Translated: s.diagnostics.observe,
+		Translated: s.observe,
+		Waiting:    func(w map[string]traces.Wait) { s.diagnostics.Waiting(w) },
 	}
 }
 

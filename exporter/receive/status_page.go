@@ -4,8 +4,10 @@ import (
 	"fmt"
 	"log/slog"
 	"net/http"
+	"strings"
 	"time"
 
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/prices"
 )
 
@@ -95,8 +97,8 @@ func (s *server) status(w http.ResponseWriter, _ *http.Request) {
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 	w.Header().Set("X-Content-Type-Options", "nosniff")
 	w.Header().Set("Cache-Control", "no-store")
-	warnings := s.warnings()
-	if warnings == nil {
+	warnings, reports := s.warnings(), s.diagnostics.Reports()
+	if warnings == nil && (reports == nil || reports[0].Warnings == nil) { // services with warnings come first
 		fmt.Fprintln(w, "No warnings.")
 	}
 	for _, warning := range warnings {
@@ -104,5 +106,11 @@ func (s *server) status(w http.ResponseWriter, _ *http.Request) {
 	}
 	if summary := spanSummary(s.spans.Status()); summary != "" {
 		fmt.Fprintln(w, summary+".")
+	}
+	for i := range reports {
+		fmt.Fprintln(w)
+		for _, line := range reports[i].Lines() {
+			fmt.Fprintln(w, strings.Map(metric.Printable, line))
+		}
 	}
 }

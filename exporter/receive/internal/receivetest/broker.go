@@ -14,6 +14,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/tracesummary"
 )
 
 // Broker is a connection to a NATS server that has the event stream BOT_EVENTS.
@@ -61,12 +62,14 @@ func (b *Broker) JetStream() api.JetStream {
 	return js
 }
 
-// Stored returns all messages in the event stream.
+// Stored returns the messages in the event stream, except for the summaries of traces, whose number depends on timing.
 func (b *Broker) Stored() (all []stream.Message) {
 	b.T.Helper()
 	options := jetstream.Options{Stream: "BOT_EVENTS", Subjects: []string{"bot.events.>"}}
 	err := jetstream.ReadLast(b.T.Context(), b.Conn, options, 1<<20, 0, func(m stream.Message) {
-		all = append(all, m)
+		if m.Header[tracesummary.Header] == nil {
+			all = append(all, m)
+		}
 	})
 	require.NoError(b.T, err)
 	return all

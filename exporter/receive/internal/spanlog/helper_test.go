@@ -40,7 +40,8 @@ func newReceiver(b receivetest.Broker) *receiver {
 		Rejected:   func(why event.Reject) { r.rejected[why]++ },
 		Unreadable: func() {},
 		Evicted:    func(traces.Evictions) {},
-		Translated: func([]*traces.Step, []traces.Turn) {},
+		Translated: func(*traces.Outcome) {},
+		Waiting:    func(map[string]traces.Wait) {},
 	})
 	return r
 }

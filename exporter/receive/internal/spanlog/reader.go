@@ -26,6 +26,8 @@ const (
 	// stopGrace is how long a reader may take during shutdown to publish the events that it is
 	// working on and to write their progress mark.
 	stopGrace = 5 * time.Second
+	// waitReportInterval is the minimum time between two searches for spans that wait for their parent.
+	waitReportInterval = time.Second
 )
 
 // errCodeStoreFailed is JetStream's error for a message that a stream cannot store, usually because it is full.
@@ -53,6 +55,8 @@ type spanReader struct {
 	lastTickAt  time.Time // when tick was last called; zero if a message has arrived since
 	behindSince time.Time // when the reader first noticed undelivered messages; zero if there are none
 
+	waitsReportedAt time.Time
+
 	failingSince atomic.Pointer[time.Time] // nil while the reader works
 }
 
@@ -65,6 +69,7 @@ func (r *spanReader) run(ctx context.Context) {
 		return
 	}
 	defer r.source.Close() //nolint:errcheck // the server deletes the consumer later
+	defer r.host.Waiting(nil)
 	defer r.stop(ctx)
 	for ; ctx.Err() == nil; sleep(ctx, retryDelay) {
 		// A missing stream is not a failure, because the next request with spans creates it.
@@ -141,7 +146,18 @@ func (r *spanReader) follow(ctx context.Context) error {
 			return err
 		}
 		r.failingSince.Store(nil)
+		r.reportWaits()
 	}
+}
+
+// reportWaits tells the host which spans wait for their parent.
+func (r *spanReader) reportWaits() {
+	if r.lastReadAt.IsZero() || time.Since(r.waitsReportedAt) < waitReportInterval {
+		return
+	}
+	r.waitsReportedAt = time.Now()
+	// The assembler's clock stands still between messages.
+	r.host.Waiting(r.turns.chats.Waits(r.turns.clock + int64(time.Since(r.lastReadAt))))
 }
 
 // open starts a consumer after the last processed message. On the first start, or after the stream

@@ -29,7 +29,10 @@ type Host struct {
 	Evicted func(traces.Evictions)
 	// Translated is called with the spans and conversation turns that were converted into events.
 	// It is not called for spans that are reread only to rebuild state after a restart.
-	Translated func([]*traces.Step, []traces.Turn)
+	Translated func(*traces.Outcome)
+	// Waiting is called regularly with the spans that wait for their parent, by service. It is
+	// called with nil when this receiver stops reading.
+	Waiting func(map[string]traces.Wait)
 }
 
 // Publisher stores messages in JetStream. See [publish.Publisher] for the methods.

@@ -127,6 +127,7 @@ func (a *turnAssembler) completeUntil(end int64, m *stream.Message, out *output,
 // events that are already published.
 func (a *turnAssembler) translate(completed *traces.Completed, m *stream.Message, out *output, done uint64) {
 	replayed := m.Seq <= done
+	var outcome traces.Outcome
 	a.translator.Emit = func(step *traces.Step, e *event.Event, payload []byte) {
 		next := sequenced[*nats.Msg]{seq: m.Seq}
 		if completed.Early || e.Kind == event.FeedbackGiven || e.Kind == event.CSATSubmitted {
@@ -135,7 +136,9 @@ func (a *turnAssembler) translate(completed *traces.Completed, m *stream.Message
 		if next.covered(done) {
 			return
 		}
+		size := len(payload)
 		payload = a.host.AddCost(e, payload, step.PricingDetails())
+		outcome.Add(step, e, len(payload) != size)
 		e.User = cmp.Or(e.User, step.User()) // all events of a chat go to the same partition
 		next.value = a.host.Publisher.Message(e, nil, payload)
 		out.events = append(out.events, next)
@@ -148,8 +151,9 @@ func (a *turnAssembler) translate(completed *traces.Completed, m *stream.Message
 	if a.MaxPast > 0 {
 		completed.CorrectClocks(time.Now(), a.MaxPast, a.MaxFuture)
 	}
-	steps := a.translator.TranslateCompleted(completed, &a.dedup)
+	outcome.Steps = a.translator.TranslateCompleted(completed, &a.dedup)
 	if !replayed {
-		a.host.Translated(steps, completed.Turns())
+		outcome.Turns = completed.Turns()
+		a.host.Translated(&outcome)
 	}
 }
