@@ -1,6 +1,9 @@
 package cli
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // SplitList splits the values of a repeatable flag at commas, because Helm charts and Kubernetes
 // operators pass a list in a single variable. If there are no items, it returns one empty string so
@@ -18,4 +21,9 @@ func SplitList(values []string) (out []string) {
 		return []string{""}
 	}
 	return out
+}
+
+// SplitNames is like SplitList, but returns no items if all values are empty.
+func SplitNames(values []string) []string {
+	return slices.DeleteFunc(SplitList(values), func(name string) bool { return name == "" })
 }

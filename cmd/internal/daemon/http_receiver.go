@@ -216,7 +216,8 @@ func (r *receiver) serve(ctx context.Context, nc *nats.Conn, c receive.Config) e
 	c.Tokens, c.Prices, c.MaxOTLPBytes = *r.tokens, *r.prices, r.maxOTLPBytes()
 	c.Chats.Bots, c.Chats.HandoverTools = cli.SplitList(*r.chatBots), cli.SplitList(*r.handoverTools)
 	c.Attributes = traces.AttributeNames{
-		Conversation: splitNames(r.attributes.Conversation), User: splitNames(r.attributes.User), Version: splitNames(r.attributes.Version),
+		Conversation: cli.SplitNames(r.attributes.Conversation), User: cli.SplitNames(r.attributes.User),
+		Version: cli.SplitNames(r.attributes.Version),
 	}
 	handler, err := receive.New(nc, c)
 	if err != nil {
@@ -248,11 +249,6 @@ func (r *receiver) serve(ctx context.Context, nc *nats.Conn, c receive.Config) e
 		err = errors.Join(err, <-ended)
 	}
 	return err
-}
-
-// splitNames returns the names in the values of a repeatable flag, or none if all values are empty.
-func splitNames(values []string) []string {
-	return slices.DeleteFunc(cli.SplitList(values), func(name string) bool { return name == "" })
 }
 
 // serveAndDrain runs a server until ctx is canceled, and then waits for in-flight requests. It
