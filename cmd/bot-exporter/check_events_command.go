@@ -2,9 +2,7 @@ package main
 
 import (
 	"bufio"
-	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -20,10 +18,12 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
+	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/textinput"
+	"github.com/bot-exporter/bot-exporter/exporter/tracesummary"
 )
 
 func checkCommand(app *kingpin.Application) (string, cli.Command) {
@@ -31,6 +31,8 @@ func checkCommand(app *kingpin.Application) (string, cli.Command) {
 		"This command checks events against the event schema. It reads them from a file, or from the stream if you set --nats. It "+
 		"prints the reason for each rejected event, and hints about accepted events that probably contain a mistake. If the file "+
 		"contains OTLP traces, the command shows how each span is converted to events.\n\n"+
+		"For each service that sends traces, the command also shows the chats, users, messages, LLM calls and handovers that were "+
+		"found, and warns about mistakes in the instrumentation. These warnings never make the command fail.\n\n"+
 		"On a terminal, a repeated problem is printed only three times. To see every occurrence, redirect the output to a file or "+
 		"a pipe.\n\n"+
 		"Exits with 1 if any event is rejected, and with 2 if the file cannot be read.")
@@ -47,6 +49,7 @@ func checkCommand(app *kingpin.Application) (string, cli.Command) {
 	explainEach := cmd.Flag("explain",
 		"Show the effect of each event, such as opening a chat or replying to the user. Also list likely mistakes and the dashboard "+
 			"panels that would stay empty.").Bool()
+	traceSettings := addTraceFlags(cmd)
 	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
 		cfg, err := settings.Config(std.Warn)
 		source, natsErr := broker.SourceOptions()
@@ -58,8 +61,9 @@ func checkCommand(app *kingpin.Application) (string, cli.Command) {
 		case *follow != 0 && !*live:
 			return 2, errors.New("--follow requires --nats")
 		}
-		c := &checker{Linter: lint.New(cfg.Events), config: cfg.Events, out: std.Out, abbreviate: cli.IsTerminal(std.Out),
+		c := &checker{Linter: lint.New(cfg.Events), traces: traceSettings(), out: std.Out, abbreviate: cli.IsTerminal(std.Out),
 			patternCounts: map[string]int{}}
+		c.traces.Config = cfg.Events
 		if c.explainEach = *explainEach; *explainEach || *live {
 			c.explainer, c.seen = explain.New(cfg.KPIs), emptypanels.New()
 		}
@@ -77,7 +81,11 @@ func checkCommand(app *kingpin.Application) (string, cli.Command) {
 				fmt.Fprintf(std.Err, "warning for replay, report and backfill: %s\n", text)
 			}
 		}
-		fmt.Fprintf(std.Err, "%s, %d rejected, %s\n", cli.Plural(c.events, "event"), c.rejected, cli.Plural(c.hints, "hint"))
+		totals := fmt.Sprintf("%s, %d rejected, %s", cli.Plural(c.events, "event"), c.rejected, cli.Plural(c.hints, "hint"))
+		if n := c.traceWarnings(); n > 0 {
+			totals += ", " + cli.Plural(n, "warning") + " about traces"
+		}
+		fmt.Fprintln(std.Err, totals)
 		if c.rejected > 0 || *strict && c.hints > 0 {
 			return 1, nil
 		}
@@ -88,7 +96,6 @@ func checkCommand(app *kingpin.Application) (string, cli.Command) {
 // checker validates messages, prints the findings and keeps the totals for the check command.
 type checker struct {
 	*lint.Linter
-	config                  event.Config
 	out                     io.Writer
 	events, rejected, hints int
 
@@ -104,6 +111,10 @@ type checker struct {
 	explainEach bool               // print the effect of each event (--explain)
 	clock       eventfile.Clock
 	seen        *emptypanels.Tracker // event types and fields seen so far; nil without --explain or --nats
+
+	traces       traces.Explainer      // settings for a file of traces
+	services     []tracesummary.Report // what was found in the traces of each service
+	tracedEvents bool                  // the stream has events that a receiver derived from traces
 }
 
 // textOrTraces prepares an input file for checking. An event file is decompressed and decoded as
@@ -146,40 +157,6 @@ func (c *checker) checkFile(r io.Reader) error {
 	})
 }
 
-// checkTraces prints how the receiver would convert each span, and checks the resulting events.
-func (c *checker) checkTraces(r io.Reader) error {
-	saved, err := io.ReadAll(r)
-	if err != nil {
-		return err
-	}
-	// Afterwards, discard the recorded event times to avoid a warning that the events are out of
-	// order. That is normal for spans, which are exported when they end.
-	defer func() { c.clock = eventfile.Clock{} }()
-	n := 0
-	return traces.Explain(saved, c.config, func(f traces.Explanation) {
-		n++
-		where := fmt.Sprintf("span %d", n)
-		details := []string{f.Reason}
-		for _, payload := range f.Events {
-			var e struct {
-				Type string
-				Data json.RawMessage
-			}
-			if err := json.Unmarshal(payload, &e); err == nil {
-				details = append(details, e.Type+" "+string(e.Data))
-			}
-		}
-		c.printLine("%s, %q from %s: %s", where, f.Span, cmp.Or(f.Instrumentation, "an unnamed instrumentation library"),
-			strings.TrimSpace(strings.Join(details, " ")))
-		if f.Rejected {
-			c.events, c.rejected = c.events+1, c.rejected+1
-		}
-		for _, payload := range f.Events {
-			c.checkMessage(where, eventfile.Message{Payload: payload})
-		}
-	})
-}
-
 func (c *checker) checkStream(ctx context.Context, connection jetstream.Config, source jetstream.Options,
 	last uint64, follow time.Duration) error {
 	source.Failed = &jetstream.LastError{}
@@ -189,17 +166,28 @@ func (c *checker) checkStream(ctx context.Context, connection jetstream.Config, 
 		return err
 	}
 	defer nc.Close()
+	var summaries tracesummary.Board
+	defer func() { c.services = summaries.Reports(time.Now()) }()
 	handle := func(m stream.Message) {
 		where := fmt.Sprintf("message %d", m.Seq)
 		if !c.explainEach {
 			where += " on " + m.Subject
 		}
-		c.checkMessage(where, eventfile.Message{Stored: m.Time, Header: m.Header, Payload: m.Data})
+		switch e, valid := c.checkMessage(where, eventfile.Message{Stored: m.Time, Header: m.Header, Payload: m.Data}); {
+		case !valid:
+		case e.IsTick():
+			summaries.AddMessage(m.Header, m.Time)
+		case exporter.IsChatEvent(&e):
+			summaries.AddChatEvent(e.Bot)
+		case strings.HasPrefix(e.Source, exporter.TraceSourcePrefix):
+			c.tracedEvents = c.tracedEvents || time.Since(time.Unix(0, m.Time)) < tracesummary.Retention
+		}
 	}
 	return jetstream.ReadLast(ctx, nc, source, last, follow, handle)
 }
 
-func (c *checker) checkMessage(where string, m eventfile.Message) {
+// checkMessage prints the findings about a message, and returns its event.
+func (c *checker) checkMessage(where string, m eventfile.Message) (e event.Event, valid bool) {
 	e, findings := c.Message(where, m.Header, m.Payload)
 	if len(findings) > 0 || !e.IsTick() {
 		c.events++
@@ -226,6 +214,7 @@ func (c *checker) checkMessage(where string, m eventfile.Message) {
 	for _, f := range findings {
 		c.printFinding(where, f)
 	}
+	return e, reject == nil
 }
 
 // variableParts matches the parts of a finding that differ between repetitions of one mistake:

@@ -20,7 +20,7 @@ import (
 // checkText runs the checker on the content of a file, with all analyses enabled.
 func checkText(text string) (*checker, error) {
 	cfg := config.Defaults()
-	c := &checker{Linter: lint.New(cfg.Events), config: cfg.Events, out: io.Discard, explainer: explain.New(cfg.KPIs), explainEach: true, seen: emptypanels.New(), patternCounts: map[string]int{}}
+	c := &checker{Linter: lint.New(cfg.Events), out: io.Discard, explainer: explain.New(cfg.KPIs), explainEach: true, seen: emptypanels.New(), patternCounts: map[string]int{}}
 	in, err := textOrTraces(strings.NewReader(text))
 	if err == nil {
 		err = c.checkFile(in)

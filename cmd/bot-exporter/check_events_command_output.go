@@ -37,8 +37,8 @@ func (c *checker) printLine(format string, args ...any) {
 	fmt.Fprintln(c.out, strings.Map(metric.Printable, fmt.Sprintf(format, args...)))
 }
 
-// printSummary prints how the chats ended, the likely mistakes, and the dashboard panels that would
-// stay empty.
+// printSummary prints how the chats ended, the likely mistakes, the dashboard panels that would
+// stay empty, and what was found in traces.
 func (c *checker) printSummary() {
 	for _, pattern := range c.truncated {
 		c.printLine("%s not shown: %s", cli.Plural(c.patternCounts[pattern]-maxListed, "similar line"), pattern)
@@ -63,13 +63,14 @@ func (c *checker) printSummary() {
 		for _, text := range mistakes {
 			c.printLine("Possible problem: %s.", text)
 		}
-		if len(counts) > 0 && len(mistakes) == 0 {
+		if len(counts) > 0 && len(mistakes) == 0 && c.traceWarnings() == 0 {
 			fmt.Fprintln(c.out, "No problems found.")
 		}
 	}
 	if c.seen != nil && c.events > c.rejected {
 		c.printEmptyPanels(c.seen.Missing())
 	}
+	c.printServices()
 }
 
 // printEmptyPanels lists the missing event types and fields, with the dashboard panels that need

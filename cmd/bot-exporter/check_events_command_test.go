@@ -107,8 +107,10 @@ func TestCheckExplainsEachSpanOfSavedTraces(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			code, out, text := runProgram(t, c.input, "check", "-")
 			require.Zero(t, code, text)
-			require.Equal(t, c.want, out)
-			require.Equal(t, "1 event, 0 rejected, 0 hints\n", text)
+			spans, summary, _ := strings.Cut(out, "Traces of service shop:\n")
+			require.Equal(t, c.want, spans)
+			require.Contains(t, summary, "Found: 1 LLM call")
+			require.Equal(t, "1 event, 0 rejected, 0 hints, 1 warning about traces\n", text, "the call has no tokens")
 		})
 	}
 }

@@ -1,0 +1,92 @@
+package main
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/eventfile"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/diagnostics"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+)
+
+// addTraceFlags adds the flags that make check treat saved traces as a receiver with the same flags would. The returned function reads
+// them.
+func addTraceFlags(c cli.FlagSet) func() traces.Explainer {
+	list := func(name, help string, defaults ...string) *[]string {
+		f := c.Flag(name, help+" Can be repeated. Applies only to a file of traces, and has the same meaning as for the receive command.")
+		return f.PlaceHolder("NAME").Default(defaults...).Strings()
+	}
+	bots := list("chats", "Name of a bot whose chats are counted even without bot.chats=true.")
+	tools := list("chats.human-tool", "Name of a tool that hands a chat over to a human agent.", traces.HandoverTools...)
+	conversation := list("chats.conversation-attribute", "Attribute that holds the conversation ID.")
+	user := list("chats.user-attribute", "Attribute that holds the user ID.")
+	version := list("version-attribute", "Attribute that holds the version of the bot.")
+	return func() traces.Explainer {
+		return traces.Explainer{ChatBots: cli.SplitNames(*bots), HandoverTools: cli.SplitNames(*tools), Attributes: traces.AttributeNames{
+			Conversation: cli.SplitNames(*conversation), User: cli.SplitNames(*user), Version: cli.SplitNames(*version),
+		}}
+	}
+}
+
+// checkTraces prints how the receiver would convert each span, and checks the resulting events.
+func (c *checker) checkTraces(r io.Reader) error {
+	saved, err := io.ReadAll(r)
+	if err != nil {
+		return err
+	}
+	// Afterwards, discard the recorded event times to avoid a warning that the events are out of
+	// order. That is normal for spans, which are exported when they end.
+	defer func() { c.clock = eventfile.Clock{} }()
+	n := 0
+	c.services, err = diagnostics.ExplainFile(c.traces, saved, func(f traces.Explanation) {
+		n++
+		c.checkSpan(fmt.Sprintf("span %d", n), f)
+	})
+	return err
+}
+
+func (c *checker) checkSpan(where string, f traces.Explanation) {
+	details := []string{f.Reason}
+	for _, payload := range f.Events {
+		var e struct {
+			Type string
+			Data json.RawMessage
+		}
+		if err := json.Unmarshal(payload, &e); err == nil {
+			details = append(details, e.Type+" "+string(e.Data))
+		}
+	}
+	c.printLine("%s, %q from %s: %s", where, f.Span, cmp.Or(f.Instrumentation, "an unnamed instrumentation library"),
+		strings.TrimSpace(strings.Join(details, " ")))
+	if f.Rejected {
+		c.events, c.rejected = c.events+1, c.rejected+1
+	}
+	for _, payload := range f.Events {
+		c.checkMessage(where, eventfile.Message{Payload: payload})
+	}
+}
+
+// printServices prints what was found in the traces of each service.
+func (c *checker) printServices() {
+	for i := range c.services {
+		for _, line := range c.services[i].Lines() {
+			c.printLine("%s", line)
+		}
+	}
+	if c.tracedEvents && len(c.services) == 0 {
+		c.printLine("Some events were derived from traces, but none of the messages has a receiver's summary of the traces. To wait for " +
+			"the next summary, add --follow=1m.")
+	}
+}
+
+// traceWarnings returns the number of warnings about traces.
+func (c *checker) traceWarnings() (n int) {
+	for i := range c.services {
+		n += len(c.services[i].Warnings)
+	}
+	return n
+}

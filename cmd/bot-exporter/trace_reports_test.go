@@ -1,0 +1,93 @@
+package main
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
+)
+
+// tracedTurn returns an OTLP request of the service shop with one turn, in which an LLM call and the tool page_staff run. The turn's span
+// has the given attributes, which are alternating names and values.
+func tracedTurn(id int, attributes ...string) string {
+	span := func(spanID int, parent string, attributes ...string) string {
+		var list []string
+		for i := 0; i < len(attributes); i += 2 {
+			list = append(list, fmt.Sprintf(`{"key":%q,"value":{"stringValue":%q}}`, attributes[i], attributes[i+1]))
+		}
+		return fmt.Sprintf(`{"traceId":"%032x","spanId":"%016x","parentSpanId":%q,`+
+			`"startTimeUnixNano":"%d","endTimeUnixNano":"%d","attributes":[%s]}`,
+			id, spanID, parent, time.Now().Add(-time.Second).UnixNano(), time.Now().UnixNano(), strings.Join(list, ","))
+	}
+	const root = "0000000000000001"
+	return `{"resourceSpans":[{"resource":{"attributes":[{"key":"service.name","value":{"stringValue":"shop"}}]},"scopeSpans":[{"spans":[` +
+		span(2, root, "gen_ai.operation.name", "chat", "gen_ai.request.model", "m", "gen_ai.usage.input_tokens", "9") + "," +
+		span(3, root, "gen_ai.operation.name", "execute_tool", "gen_ai.tool.name", "page_staff") + "," + span(1, "", attributes...) + `]}]}]}`
+}
+
+func TestCheckTreatsSavedTracesLikeAReceiverWithTheSameFlags(t *testing.T) {
+	saved := tracedTurn(1, "session.id", "c-1", "app.dialog_id", "c-2", "app.visitor_id", "u-1", "app.build", "7")
+	const chats = "--chats=shop --chats.user-attribute=app.visitor_id "
+	for flags, want := range map[string]string{
+		"":             "Warning: service sends conversation IDs but has not enabled chat metrics",
+		"--chats=shop": "looks like a user ID (attributes: app.visitor_id)",
+		chats:          "Found: 1 chat, 1 user, 1 user message, 1 bot message, 0 handovers, 1 LLM call (9 input",
+
+		chats + "--chats.human-tool=page_staff":                "1 handover,",
+		chats + "--chats.conversation-attribute=app.dialog_id": "conversation from app.dialog_id, user from app.visitor_id",
+		chats + "--version-attribute=app.build":                "version from app.build",
+	} {
+		t.Run(flags, func(t *testing.T) {
+			code, out, totals := runProgram(t, saved, strings.Fields("check --strict "+flags+" -")...)
+			require.Zero(t, code, totals)
+			require.Contains(t, out, want)
+			require.Equal(t, !strings.HasPrefix(flags, chats), strings.HasSuffix(totals, "0 hints, 1 warning about traces\n"), totals)
+		})
+	}
+}
+
+// Only the standby receiver sees the unread attribute, and only the active reader sees that the turn has no conversation.
+func TestWarningsOfSeparateReceiversReachTheExporterAndCheck(t *testing.T) {
+	testutil.Slow(t)
+	url, _ := startBroker(t)
+	d := startServe(t, "--nats.url="+url, "--storage.path="+t.TempDir())
+	send := func(to *serverProcess, body string) {
+		request, err := http.NewRequestWithContext(t.Context(), http.MethodPost, to.URL()+"/v1/traces", strings.NewReader(body))
+		require.NoError(t, err)
+		request.Header.Set("Content-Type", "application/json")
+		status, text := proctest.Do(http.DefaultClient, request)
+		require.Equal(t, http.StatusOK, status, text)
+	}
+	shows := func(p *serverProcess, path, text string) bool {
+		_, page := p.Get(path)
+		return strings.Contains(page, text)
+	}
+	reader := startReceive(t, "--nats.url="+url, "--chats=shop")
+	send(reader, tracedTurn(1))
+	reader.Until("the first receiver reads the span stream", func() bool { return shows(reader, "/-/status", "is the active reader") })
+	standby := startReceive(t, "--nats.url="+url, "--chats=shop")
+
+	send(standby, tracedTurn(2, "app.dialog_id", "secret-chat"))
+
+	const warning = "looks like a conversation ID (attributes: app.dialog_id)"
+	d.Until("the status page shows the warning", func() bool { return shows(d, "/", warning) && shows(d, "/", "2 LLM calls") })
+	require.True(t, shows(reader, "/-/status", "Warning: service has chat metrics enabled but sends no conversation ID"))
+	require.Equal(t, 1, strings.Count(reader.Err.String(), "sends no conversation ID"))
+	require.True(t, shows(standby, "/-/status", "No warnings."))
+	code, out, totals := runProgram(t, "", "check", "--nats", "--nats.url="+url)
+	require.Zero(t, code)
+	require.Contains(t, out, warning)
+	require.Equal(t, "4 events, 0 rejected, 0 hints, 1 warning about traces\n", totals)
+
+	send(standby, tracedTurn(3, "session.id", "secret-chat", "user.id", "secret-user"))
+
+	d.Until("the warning is gone", func() bool { return shows(d, "/", "1 chat, 1 user, 1 user message") && !shows(d, "/", "Warning:") })
+	require.False(t, shows(d, "/", "secret"))
+	require.Zero(t, d.value("bot_events_rejected_total"))
+}
