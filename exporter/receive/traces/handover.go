@@ -143,10 +143,13 @@ func (c *TurnAssembler) findHandovers(done []*node, w *Completed, isHandoverTool
 			stray = append(stray, n)
 		}
 	}
-	for _, e := range w.exchanges {
-		state := c.stateOf(e.conversation.bot)
-		if i := slices.IndexFunc(state.earlyHandovers, e.encloses); i >= 0 {
-			add(e.turn, e.step, state.earlyHandovers[i].at)
+	for _, n := range done {
+		if n.turn == nil || n.parent != nil && n.parent.turn == n.turn {
+			continue
+		}
+		state := c.stateOf(n.bot)
+		if i := slices.IndexFunc(state.earlyHandovers, n.turnEncloses); i >= 0 {
+			add(n.turn, n.Step, state.earlyHandovers[i].at)
 			state.earlyHandovers = slices.Delete(state.earlyHandovers, i, i+1)
 		}
 	}
@@ -165,8 +168,10 @@ func (c *TurnAssembler) findHandovers(done []*node, w *Completed, isHandoverTool
 	}
 }
 
-// encloses reports whether a call to a handover tool was made during the turn, in its trace or conversation.
-func (t *turn) encloses(h earlyHandover) bool {
-	return t.start <= h.at && h.at <= t.end &&
-		(h.conversation == keyOf(t.conversation.id) || h.conversation == keyOf("") && h.trace == t.trace)
+// turnEncloses reports whether a call to a handover tool was made during the turn of the span n, in
+// the span's trace or conversation.
+func (n *node) turnEncloses(h earlyHandover) bool {
+	t := n.turn
+	return t.start <= h.at && h.at <= max(t.end, n.end) &&
+		(h.conversation == keyOf(t.conversation.id) || h.conversation == keyOf("") && h.trace == n.trace.key)
 }

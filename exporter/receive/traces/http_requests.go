@@ -15,15 +15,19 @@ type httpRequest struct {
 	conversation key        // hash of the span's own conversation ID
 	endpoint     nameDigest // digest of the span's name, which consists of the method and the route
 	hasCaller    bool       // the span has a parent in the calling process
+
+	idAttribute, userAttribute string // the attributes that provide the span's own conversation ID and user ID
 }
 
 // enclosingRequest returns the HTTP request that the span is or belongs to, or nil. A span that
 // starts long after the request and its own parent have ended has merely inherited their context.
 func (n *node) enclosingRequest() *httpRequest {
 	if n.isRequest() {
+		id, idAttribute := n.Conversation()
+		_, userAttribute := n.UserID()
 		return &httpRequest{
-			key: n.key, trace: n.trace.key, end: n.end, conversation: keyOf(n.text(chat)),
-			endpoint: n.nameDigest(), hasCaller: n.Span.parent != "",
+			key: n.key, trace: n.trace.key, end: n.end, conversation: keyOf(id), endpoint: n.ownName, hasCaller: n.Span.parent != "",
+			idAttribute: idAttribute, userAttribute: userAttribute,
 		}
 	}
 	if n.parent == nil || n.parent.request == nil {

@@ -47,6 +47,7 @@ const (
 	inputMessages  messagePart = iota + 1 // all input messages, in JSON
 	outputMessages                        // the response, in JSON
 	inputRole                             // the role of one input message
+	answeredCall                          // the ID of the tool request that one input message answers
 	requestedTool                         // the name of one tool that the model requests
 	finishReason
 	userInput // the user's message in a voice turn
@@ -73,6 +74,7 @@ var flattenedAttributes = []struct {
 	part           messagePart
 }{
 	{"llm.input_messages.", ".message.role", inputRole},
+	{"llm.input_messages.", ".message.tool_call_id", answeredCall},
 	{"llm.output_messages.", ".tool_call.function.name", requestedTool},
 	{"gen_ai.prompt.", ".role", inputRole},
 	{"gen_ai.completion.", ".name", requestedTool},
@@ -103,6 +105,7 @@ type messageSummary struct {
 	input, output   messageList
 	flatInput       messageList
 	flatIndex       int // index of the message that flatInput.lastRole belongs to
+	flatResultIndex int // highest index of a message with a tool's result; 0 if there is none
 	flatRequests    []string
 	finished        bool // the span has a finish reason
 	finishedForTool bool
@@ -133,6 +136,10 @@ func (m *messageSummary) add(part messagePart, index int, text string) {
 		if index >= m.flatIndex {
 			m.flatIndex, m.flatInput.lastRole = index, roles[text]
 		}
+	case answeredCall:
+		if text != "" {
+			m.flatResultIndex = max(m.flatResultIndex, index)
+		}
 	case requestedTool:
 		m.flatRequests = appendToolName(m.flatRequests, text)
 	case userInput:
@@ -155,7 +162,10 @@ func appendToolName(names []string, name string) []string {
 func (m *messageSummary) appendTo(attrs *attributes) {
 	input, requests := m.input, m.output.tools
 	if input.lastRole == "" {
-		input = m.flatInput
+		// Anthropic sends tool results with the role "user".
+		if input = m.flatInput; input.lastRole == roleUser && m.flatIndex > 0 && m.flatIndex == m.flatResultIndex {
+			input.lastRole, input.userMessages = roleTool, input.userMessages-1
+		}
 	}
 	if requests == nil {
 		requests = m.flatRequests

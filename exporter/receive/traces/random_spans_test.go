@@ -3,6 +3,7 @@ package traces
 import (
 	"fmt"
 	"math/rand/v2"
+	"strings"
 	"testing"
 	"time"
 
@@ -11,12 +12,49 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
+// randomCall returns the attributes of an LLM call with random roles, finish reason and tool request.
+func randomCall(r *rand.Rand) attrMap {
+	attrs := attrMap{"gen_ai.operation.name": "chat", "gen_ai.request.model": fmt.Sprint("m", r.IntN(2)), "gen_ai.conversation.id": "c0"}
+	for _, option := range []struct {
+		name   string
+		values []string
+	}{
+		{"gen_ai.input.messages", []string{prompt("system"), prompt("user"), prompt("user assistant user"), prompt("user assistant tool")}},
+		{"llm.finish_reason", []string{"stop", "tool_calls"}},
+		{"llm.output_messages.0.message.tool_calls.0.tool_call.function.name", []string{"search", "transfer_to_human"}},
+		{"error", []string{"timeout"}},
+	} {
+		if i := r.IntN(len(option.values) + 3); i < len(option.values) {
+			attrs[option.name] = option.values[i]
+		}
+	}
+	return attrs
+}
+
+// requireConsistentEvents checks that no event is repeated, and that no turn is answered before its user message.
+func requireConsistentEvents(t *testing.T, events []event.Event, seed uint64) {
+	t.Helper()
+	byID := map[string]event.Event{}
+	for _, e := range events {
+		require.NotContains(t, byID, e.ID, "seed %d: the event is repeated", seed)
+		if turn, ok := strings.CutSuffix(e.ID, "/user"); ok {
+			require.NotContains(t, byID, turn+"/bot", "seed %d: the answer is emitted before the user message", seed)
+		}
+		if turn, ok := strings.CutSuffix(e.ID, "/bot"); ok {
+			require.GreaterOrEqual(t, e.Time, byID[turn+"/user"].Time, "seed %d: %s is older than the user message", seed, e.ID)
+		}
+		byID[e.ID] = e
+	}
+}
+
 // randomRequests returns shuffled requests of random spans. The spans can have
-// cycles, missing parents, repeated IDs and empty IDs.
-func randomRequests(r *rand.Rand) (requests [][]testSpan) {
+// cycles and missing parents. With badIDs, they can also have repeated IDs and empty IDs.
+func randomRequests(r *rand.Rand, badIDs bool) (requests [][]testSpan) {
 	var spans []testSpan
+	period := []uint64{4000, 20_000}[r.IntN(2)] // in milliseconds
 	for trace := range 1 + r.IntN(3) {
 		size, voice := 1+r.IntN(8), r.IntN(6) == 0
+		pipecat := r.IntN(6) == 0
 		for i := range size {
 			id, parent := fmt.Sprint(i), ""
 			if i > 0 {
@@ -25,7 +63,7 @@ func randomRequests(r *rand.Rand) (requests [][]testSpan) {
 			if r.IntN(3) == 0 {
 				parent = fmt.Sprint(r.IntN(size + 2))
 			}
-			if r.IntN(10) == 0 {
+			if badIDs && r.IntN(10) == 0 {
 				id = []string{"", "0"}[r.IntN(2)]
 			}
 			attrs := []attrMap{
@@ -35,14 +73,18 @@ func randomRequests(r *rand.Rand) (requests [][]testSpan) {
 				{"gen_ai.operation.name": "invoke_agent", "gen_ai.agent.name": "a"},
 				{"gen_ai.operation.name": "execute_tool", "gen_ai.tool.name": "transfer_to_human"},
 				{"gen_ai.evaluation.name": "user_feedback", "gen_ai.evaluation.score.value": 1, "about": fmt.Sprint(r.IntN(3), "/", r.IntN(4))},
-			}[r.IntN(9)]
+				randomCall(r), randomCall(r), randomCall(r),
+			}[r.IntN(12)]
 			if attrs["trace"] = trace; r.IntN(2) == 0 {
 				attrs["gen_ai.conversation.id"] = fmt.Sprint("c", r.IntN(2))
 			}
 			if voice && r.IntN(2) == 0 {
 				attrs["name"] = []string{userTurn, agentTurn}[r.IntN(2)]
 			}
-			from := r.Uint64N(20_000)
+			if pipecat && i == 0 {
+				attrs = attrMap{"trace": trace, turnNumber: 1 + r.IntN(2), "conversation.id": "c0"}
+			}
+			from := r.Uint64N(period)
 			spans = append(spans, testSpan{fmt.Sprint("s", r.IntN(2), "/", id, "<", parent), from, from + r.Uint64N(5000), attrs})
 		}
 	}
@@ -56,13 +98,18 @@ func randomRequests(r *rand.Rand) (requests [][]testSpan) {
 
 func TestRandomSpansAreAllCountedAndFreed(t *testing.T) {
 	pauses := []time.Duration{0, time.Second, 6 * time.Second, 11 * time.Minute, 16 * time.Minute, 31 * time.Minute}
-	for seed := range uint64(1000) {
+	for seed := range uint64(2000) {
 		r, c, now := rand.New(rand.NewPCG(seed, 0)), NewTurnAssembler(), int64(second)*1e9
-		if seed%2 == 0 {
+		limited := seed%2 == 0
+		if limited {
 			c.limits = memoryLimits{inGracePeriod: r.IntN(4), waiting: r.Int64N(8000), traces: r.Int64N(6000), withoutTurns: r.Int64N(2000)}
 		}
 		var dedup Deduplicator
-		translator := Translator{Emit: func(*Step, *event.Event, []byte) {}, Reject: func(*Step, *event.Reject, string) {}}
+		var events []event.Event
+		translator := Translator{
+			Emit:   func(_ *Step, e *event.Event, _ []byte) { events = append(events, *e) },
+			Reject: func(*Step, *event.Reject, string) {},
+		}
 		wait := func(d time.Duration) {
 			now += int64(d)
 			for rounds := 0; ; rounds++ {
@@ -75,16 +122,19 @@ func TestRandomSpansAreAllCountedAndFreed(t *testing.T) {
 			}
 		}
 		require.NotPanics(t, func() {
-			for _, request := range randomRequests(r) {
+			for _, request := range randomRequests(r, limited) {
 				c.Add((&pipeline{}).spans(shop, request...), Path{}, now)
 				wait(pauses[r.IntN(len(pauses))])
 			}
 			wait(2 * maxParentWait)
 			c.Complete(now+int64(2*voteWindow), HandoverToolMatcher(nil))
 		}, "seed %d", seed)
-		require.Equal(t, [9]int64{}, [9]int64{
+		if !limited { // a repeated span is counted again if its trace has been evicted
+			requireConsistentEvents(t, events, seed)
+		}
+		require.Equal(t, [10]int64{}, [10]int64{
 			c.waitingBytes, int64(c.inGracePeriod), c.open.size, c.withoutTurns.size, c.recent.size, c.finished.size,
-			int64(len(c.traces)), int64(len(c.recentTurns)), int64(c.Waiting()),
+			int64(len(c.traces)), int64(len(c.recentTurns)), int64(c.Waiting()), int64(len(c.deferred)),
 		}, "seed %d", seed)
 	}
 }

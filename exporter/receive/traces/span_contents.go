@@ -18,6 +18,7 @@ type contents struct {
 	hasLLMWork  bool // some span is an agent run or an LLM call that generates text
 	hasTools    bool
 
+	reply               *node  // the result of replySpan
 	firstCall, lastCall *node  // LLM calls that generate text; nil if there are none
 	start, end          uint64 // time range of the LLM calls and tool calls; end is 0 if there are none
 	history             int    // highest number of user messages in the input of a call
@@ -59,6 +60,7 @@ func (n *node) survey() {
 			in.firstCall, in.lastCall = n, n
 		}
 	}
+	in.reply = n.replySpan()
 }
 
 // waitingSince returns the start time of a span, or 0 if it has already been counted.

@@ -20,7 +20,7 @@ const (
 var modelRoutes = []string{"/chat/completions", "/v1/completions", "/v1/messages", "/v1/responses"}
 
 // nameDigest returns the digest of the name of a request or a span with a conversation ID. It
-// ignores digits, so that "turn 1" and "turn 2" have the same digest.
+// ignores digits and hexadecimal words, so that names with a counter or a UUID have the same digest.
 func (s *Span) nameDigest() nameDigest {
 	if stored, ok := s.attrs.number(nameDigestAttribute); ok {
 		return nameDigest(stored)
@@ -34,9 +34,14 @@ func (s *Span) nameDigest() nameDigest {
 	}
 	var storage [64]byte
 	letters := storage[:0]
-	for i := 0; i < len(s.name) && len(letters) < len(storage); i++ {
-		if !unicode.IsDigit(rune(s.name[i])) {
-			letters = append(letters, s.name[i])
+	for word := range strings.FieldsFuncSeq(s.name, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }) {
+		if strings.TrimLeft(word, "0123456789abcdefABCDEF") == "" {
+			continue
+		}
+		for i := 0; i < len(word) && len(letters) < len(storage); i++ {
+			if !unicode.IsDigit(rune(word[i])) {
+				letters = append(letters, word[i])
+			}
 		}
 	}
 	return max(nameDigest(crc32.ChecksumIEEE(letters)), modelEndpoint+1)

@@ -62,6 +62,7 @@ func (s *Step) isToolExecution() bool {
 // requests to get structured output.
 func (n *node) toolsBefore(t *turn) []string {
 	switch role := n.contents.firstCall.lastRole(); {
+	case t.lastCallFailed: // a retry repeats the input of the failed call
 	case role == roleTool && n.attrs.get(answeredToolsAttribute) != nil:
 		return n.toolNames(answeredToolsAttribute)
 	case t.requestedTools != "" && (role == roleTool || role == ""):
@@ -112,7 +113,7 @@ func (d deferredAnswer) isCurrent() bool { return d.turn.awaitsToolUntil == d.du
 // deferAnswer makes the answer of a turn wait for the end of its tool loop.
 func (c *TurnAssembler) deferAnswer(e *exchange) {
 	e.answered, e.awaitsToolUntil = false, c.now+int64(toolTimeout)
-	c.deferred = append(c.deferred, deferredAnswer{e.turn, &Step{Span: &Span{name: e.step.name}}, e.awaitsToolUntil})
+	c.deferred = append(c.deferred, deferredAnswer{e.turn, &Step{Span: &Span{name: strings.Clone(e.step.name)}}, e.awaitsToolUntil})
 }
 
 // releaseAnswers adds the deferred answers whose wait has ended to w.

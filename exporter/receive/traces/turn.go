@@ -69,7 +69,7 @@ func newTurn(n *node, of conversation) *turn {
 		channel = "voice"
 	}
 	t := &turn{
-		id: strings.Clone(n.id), start: n.start, end: n.end, voice: n.trace.voice,
+		id: strings.Clone(n.id), user: strings.Clone(n.text(user)), start: n.start, end: n.end, voice: n.trace.voice,
 		origin: unique.Make(origin{n.bot, cmp.Or(n.channel, channel), n.environment(), n.scope, n.botVersion()}),
 		trace:  n.trace.key, signature: n.signature(), rank: n.replyRank(), bareCall: n.isChatCall(), progress: progress{lastActivity: n.end},
 	}
@@ -82,7 +82,7 @@ func newTurn(n *node, of conversation) *turn {
 }
 
 // join adds an outermost span to the turn and extends the turn's time range. It has no effect after
-// the turn has been answered.
+// the turn has been answered, or on a voice turn.
 func (t *turn) join(n *node, w *Completed) {
 	if t.awaitsParent || t.awaitsToolUntil != 0 {
 		t.resume(n.Step, w)
@@ -96,7 +96,7 @@ func (t *turn) join(n *node, w *Completed) {
 
 // proceed adds the next step of a tool loop, or a retry, to the turn.
 func (t *turn) proceed(n *node, w *Completed) {
-	if t.exchange == nil && !t.hasAnswer {
+	if t.exchange == nil && !t.hasAnswer && !t.voice {
 		t.resume(n.Step, w)
 	}
 	t.join(n, w)
@@ -106,19 +106,24 @@ func (t *turn) proceed(n *node, w *Completed) {
 // have produced the reply than the turn's spans so far.
 func (t *turn) accompany(n *node, w *Completed) {
 	rank := n.replyRank()
-	if slices.Compare(rank[:], t.rank[:]) <= 0 {
+	endsBeforeMessage := n.end < t.start && (t.exchange == nil || t.exchange.lateAnswer)
+	if t.voice || endsBeforeMessage || slices.Compare(rank[:], t.rank[:]) <= 0 {
 		t.include(n)
 		return
 	}
+	t.trace, t.rank, t.signature, t.bareCall = n.trace.key, rank, n.signature(), n.isChatCall()
 	if t.proceed(n, w); t.exchange != nil {
-		t.exchange.reply, t.end, t.rank, t.signature, t.bareCall = n, n.end, rank, n.signature(), n.isChatCall()
+		t.exchange.reply, t.end = n, n.end
 	}
 }
 
 // include makes n one of the turn's outermost spans. It returns the turn's exchange, which is nil
-// if the turn's messages have already been counted.
+// if the turn's messages have already been counted. It is also nil for a voice turn, because only
+// the framework's own span determines the messages.
 func (t *turn) include(n *node) *exchange {
-	t.lastActivity = max(t.lastActivity, n.end)
+	if t.lastActivity = max(t.lastActivity, n.end); t.voice {
+		return nil
+	}
 	e := t.exchange
 	if e != nil {
 		if e.roots = append(e.roots, n); n.start < t.start && !e.lateAnswer {

@@ -19,8 +19,8 @@ func (n *node) failed() bool {
 	if n.status == trace.Status_STATUS_CODE_OK || n.controlFlow {
 		return false
 	}
-	if n.isRequest() {
-		answer := n.replySpan()
+	if n.isRequest() { // the server span itself rarely reflects an agent's errors
+		answer := n.contents.reply
 		return answer != nil && answer.failed()
 	}
 	var last *node
@@ -31,7 +31,7 @@ func (n *node) failed() bool {
 	}
 	// A span that the application has put around a framework often does not record exceptions.
 	if n.dedupKey == "" {
-		if answer := n.replySpan(); answer != nil && answer.scope != n.scope && answer.kind != event.ToolCalled &&
+		if answer := n.contents.reply; answer != nil && answer.scope != n.scope && answer.kind != event.ToolCalled &&
 			(last == nil || last.end <= answer.start) {
 			return answer.failed()
 		}
@@ -43,8 +43,8 @@ func (n *node) failed() bool {
 	})
 }
 
-// replySpan returns the descendant of an HTTP server span that most likely produced the reply. The
-// server span itself rarely reflects an agent's errors.
+// replySpan returns the descendant that most likely produced the reply, or nil. The contents of the
+// span's children must be set.
 func (n *node) replySpan() (found *node) {
 	rank := func(o *node) int {
 		switch o.kind {
@@ -60,7 +60,7 @@ func (n *node) replySpan() (found *node) {
 			continue
 		}
 		if !child.hasOwnEvent() && child.text(chat) == "" {
-			child = child.replySpan()
+			child = child.contents.reply
 		}
 		if child != nil && (found == nil || cmp.Or(cmp.Compare(rank(child), rank(found)), cmp.Compare(child.end, found.end)) > 0) {
 			found = child

@@ -65,10 +65,23 @@ func (c *TurnAssembler) turnOf(n *node, w *Completed) *turn {
 		return t
 	}
 	n.adoptConversation()
+	n.adoptRequestIDs()
 	if !n.canStartTurn() || n.hasIncidentalID() {
 		return c.turnBeside(n)
 	}
 	of := conversation{n.bot, n.text(chat)}
+	t := c.addToExistingTurn(n, of, w)
+	if t == nil {
+		return c.startTurn(n, of, w)
+	}
+	n.request.remember(t)
+	n.trace.remember(t)
+	return t
+}
+
+// addToExistingTurn adds the span n to a turn of its conversation. It returns that turn, or nil if
+// the span belongs to none.
+func (c *TurnAssembler) addToExistingTurn(n *node, of conversation, w *Completed) *turn {
 	if t := c.sameTurn(n, of); t != nil {
 		t.join(n, w)
 		return t
@@ -77,15 +90,13 @@ func (c *TurnAssembler) turnOf(n *node, w *Completed) *turn {
 		switch {
 		case t.isContinuedBy(n):
 			t.proceed(n, w)
+			return t
 		case t.isAccompaniedBy(n):
 			t.accompany(n, w)
-		default:
-			continue
+			return t
 		}
-		n.request.remember(t)
-		return t
 	}
-	return c.startTurn(n, of, w)
+	return nil
 }
 
 // enclosingTurn returns the turn of the span's parent, or nil. A background worker can keep the
@@ -96,7 +107,14 @@ func (n *node) enclosingTurn() *turn {
 		return nil
 	}
 	t := n.parent.turn
-	if n.parent.request != nil && n.request == nil && n.canStartTurn() && (n.text(chat) != t.conversation.id || t.precedesMessageIn(n)) {
+	if n.parent.request == nil || n.request != nil {
+		return t
+	}
+	named := n
+	if n.text(chat) == "" {
+		named = n.contents.named
+	}
+	if named != nil && named.canStartTurn() && (named.text(chat) != t.conversation.id || t.precedesMessageIn(n)) {
 		return nil
 	}
 	return t
@@ -135,6 +153,27 @@ func (n *node) adoptConversation() {
 		n.isChatCall(),
 		n.dedupKey == "" && in.hasTools && !in.paused && fillsSpan:
 		n.attrs.copyField(chat, in.named.attrs)
+	}
+}
+
+// adoptRequestIDs gives the conversation ID and user ID of an HTTP request to LLM work that arrives
+// after the request was counted without a turn. A webhook, for example, responds at once and then
+// replies in a background task.
+func (n *node) adoptRequestIDs() {
+	r := n.request
+	arrivedLate := n.parent != nil && n.parent.Step == nil
+	if !arrivedLate || r == nil || r.idAttribute == "" || r.conversation != keyOf(n.trace.conversation) ||
+		!n.contents.hasLLMWork || n.contents.named != nil || n.text(chat) != "" {
+		return
+	}
+	if len(r.turns.entries) > 0 && r.turns.get(conversation{n.bot, n.trace.conversation}) == nil {
+		return // the request has a turn with a proper conversation ID
+	}
+	n.attrs.add(customConversation, n.trace.conversation)
+	n.attrs.add(customConversation+customNameSuffix, r.idAttribute)
+	if r.userAttribute != "" && n.find(user) == "" {
+		n.attrs.add(customUser, n.trace.user)
+		n.attrs.add(customUser+customNameSuffix, r.userAttribute)
 	}
 }
 
@@ -231,17 +270,17 @@ func (n *node) findTurn(of conversation) *turn {
 // its failed LLM call.
 func (t *turn) isContinuedBy(n *node) bool {
 	first := n.contents.firstCall
-	if first == nil || n.start < t.lastCallStart || t.superseded {
+	if first == nil || n.start < max(t.start, t.lastCallStart) || t.superseded {
 		return false
 	}
 	immediate, role := n.start < t.lastActivity+minUserPause, first.lastRole()
 	switch {
 	case !n.isChatCall():
 		return immediate && role == roleTool
-	case role == roleTool:
-		return true
-	case t.precedesMessageIn(n):
-		return false
+	case role == roleTool: // some applications add a search result to each user message
+		return t.wantsTool || t.history == 0 || first.userMessages() <= t.history
+	case t.precedesMessageIn(n): // some models get a tool's result as a user message
+		return t.wantsTool && immediate && n.start >= t.lastCallEnd && !n.request.servesApplication(t)
 	case t.wantsTool && immediate:
 		return true
 	case n.request.servesApplication(t):
@@ -266,7 +305,8 @@ func (t *turn) isAccompaniedBy(n *node) bool {
 	case n.signature() != t.signature:
 		return true
 	}
-	return n.isChatCall() && !n.request.servesApplication(t) && !t.precedesMessageIn(n)
+	otherUser := t.user != "" && n.text(user) != "" && n.text(user) != t.user
+	return n.isChatCall() && !otherUser && !n.request.servesApplication(t) && !t.precedesMessageIn(n)
 }
 
 // precedesMessageIn reports whether the first LLM call in the span n has a user message that the
@@ -297,9 +337,18 @@ func (c *TurnAssembler) startTurn(n *node, of conversation, w *Completed) *turn 
 		}
 	}
 	n.request.remember(created)
-	n.trace.turns, w.exchanges = append(n.trace.turns, created), append(w.exchanges, created.exchange)
+	n.trace.remember(created)
+	w.exchanges = append(w.exchanges, created.exchange)
 	c.recentTurns[of] = append(slices.Delete(recent, 0, max(0, len(recent)+1-maxRecentTurns)), created)
 	return created
 }
 
+// remember records that the trace has a span of the given turn.
+func (t *traceTree) remember(known *turn) {
+	if !slices.Contains(t.latestTurns(), known) {
+		t.turns = append(t.turns, known)
+	}
+}
+
+// latestTurns returns the turns that a new span of the trace is compared with.
 func (t *traceTree) latestTurns() []*turn { return t.turns[max(0, len(t.turns)-maxRecentTurns):] }

@@ -42,8 +42,8 @@ func outline(t *testing.T, after time.Duration, requests ...recorded) string {
 		at, err := time.Parse("15:04:05.000", words[0])
 		require.NoError(t, err)
 		name := names[words[1]]
-		if name == "user" && words[2] != "chat=c" {
-			name += "(" + strings.TrimPrefix(words[2], "chat=") + ")"
+		if _, chat, _ := strings.Cut(line, " chat="); name == "user" && !strings.HasPrefix(chat, "c ") {
+			name += "(" + strings.Fields(chat)[0] + ")"
 		}
 		if name != "" {
 			parts = append(parts, fmt.Sprint(name, "@", at.Sub(at.Truncate(time.Hour)).Seconds()))
@@ -56,7 +56,9 @@ func TestTurnRules(t *testing.T) {
 	const (
 		input, finish, id = "gen_ai.input.messages", "llm.finish_reason", "gen_ai.conversation.id"
 		requests          = "llm.output_messages.0.message.tool_calls.0.tool_call.function.name"
+		searched          = `[{"role":"user"},{"role":"assistant","parts":[{"type":"tool_call","name":"search"}]},{"role":"tool"}]`
 	)
+	flatRole := func(i int) string { return fmt.Sprintf("llm.input_messages.%d.message.role", i) }
 	var (
 		plainCall = attrMap{"gen_ai.operation.name": "chat", "gen_ai.request.model": "m"}
 		call      = plainCall.with(id, "c")
@@ -107,7 +109,43 @@ func TestTurnRules(t *testing.T) {
 			"user@0 bot@0.1 user@0.11 bot@0.2"},
 		"a retry answers the turn": {
 			[]spans{{{"s/1", 0, 900, call.with("error", "timeout")}}, {{"s/2", 1400, 9000, call}}}, "user@0 bot@9"},
+		"a script sends turns with random IDs in their names": {
+			[]spans{{{"s/1", 0, 100, turn.with("name", "Crew_9f3a-bead.kickoff")}, {"s/2", 110, 200, turn.with("name", "Crew_c07e-41d2.kickoff")}}},
+			"user@0 bot@0.1 user@0.11 bot@0.2"},
+		"a script sends turns after a title that arrived first": {
+			[]spans{{{"s/1", 0, 100, call}}, {{"s/2", 0, 900, agent.with(id, "c")}}, {{"s/3", 1000, 1900, agent.with(id, "c")}}},
+			"user@0 bot@0.1 user@1 bot@1.9"},
+		"two users write at the same time": {
+			[]spans{{{"s/1", 0, 900, call.with("user.id", "ann")}}, {{"s/2", 500, 1500, call.with("user.id", "bob")}}},
+			"user@0 bot@0.9 user@0.5 bot@1.5"},
+		"work that ended before a failed turn does not answer it": {
+			[]spans{{{"s/1", 1000, 1900, call.with("error", "timeout")}}, {{"s/2", 0, 500, agent.with(id, "c")}}}, "user@1"},
+		"a call in another trace does not change a voice turn": {
+			[]spans{
+				{{"livekit-agents/1", 0, 900, attrMap{"name": userTurn, id: "c"}}},
+				{{"s/2", 1000, 1900, call.with("trace", "b", input, prompt("user"))}},
+			}, "user@0.9"},
 
+		"a tool result with the role of a user": {
+			[]spans{{
+				{"s/1", 0, 900, toolUse.with(input, prompt("user"))}, {"s/2", 1000, 1900, call.with(input, prompt("user assistant user"))},
+			}}, "user@0 bot@1.9"},
+		"a slow tool's result with the role of a user": {
+			[]spans{{{"s/1", 0, 900, toolUse.with(flatRole(0), "user")}, {"s/2", 5000, 5900, call.with(
+				flatRole(0), "user", flatRole(1), "assistant", flatRole(2), "user", "llm.input_messages.2.message.tool_call_id", "t")}}},
+			"user@0 bot@5.9"},
+		"a search result follows each user message": {
+			[]spans{{
+				{"s/1", 0, 900, call.with(input, prompt("user tool"))}, {"s/2", 9000, 9900, call.with(input, prompt("user tool assistant user tool"))},
+			}}, "user@0 bot@0.9 user@9 bot@9.9"},
+		"a tool result does not continue a later turn": {
+			[]spans{{{"s/1", 9000, 9900, turn}}, {{"s/2", 0, 900, call.with(input, prompt("user assistant tool"))}}},
+			"user@9 bot@9.9 user@0 bot@0.9"},
+		"a retry does not repeat a tool without a span": {
+			[]spans{{
+				{"s/1", 0, 900, call.with(requests, "search")}, {"s/2", 1000, 1500, call.with(input, searched, "error", "timeout")},
+				{"s/3", 2000, 2900, call.with(input, searched)},
+			}}, "user@0 tool@1 bot@2.9"},
 		"a slow tool between two calls": {
 			[]spans{{{"s/1", 0, 900, toolUse}}, {{"s/2", 9000, 9900, call}}}, "user@0 bot@9.9"},
 		"the call after a slow tool fails": {
@@ -147,6 +185,9 @@ func TestTurnRules(t *testing.T) {
 			[]spans{{{"h/1", 0, 60, request}}, {{"s/2<1", 5000, 5900, call}, {"s/3<1", 9000, 9900, call}}}, "user@5 bot@5.9 user@9 bot@9.9"},
 		"a worker keeps the context of another conversation's turn": {
 			[]spans{{{"h/1", 0, 60, request.with(id, "c")}}, {{"s/2<1", 5000, 5900, call.with(id, "d")}}}, "user@0 bot@0.06 user(d)@5 bot@5.9"},
+		"a worker's job has no conversation ID of its own": {
+			[]spans{{{"h/1", 0, 60, request.with(id, "c")}}, {{"s/2<1", 5000, 5900, attrMap{}}, {"s/3<2", 5000, 5900, call.with(id, "d")}}},
+			"user@0 bot@0.06 user(d)@5 bot@5.9"},
 		"a background task outlasts its request": {
 			[]spans{{{"h/1", 0, 60, request}, {"s/2<1", 50, 6000, attrMap{}}, {"s/3<2", 100, 900, call}, {"s/4<2", 5000, 5900, call}}},
 			"user@0.1 bot@5.9"},
@@ -160,6 +201,14 @@ func TestTurnRules(t *testing.T) {
 			[]spans{{{"h/1", 0, 60, request.with("session.id", "v")}, {"s/2<1", 10, 20, attrMap{"gen_ai.operation.name": "embeddings"}}}}, ""},
 		"a session on a request with an LLM call": {
 			[]spans{{{"h/1", 0, 900, request.with("session.id", "v")}, {"s/2<1", 100, 800, plainCall}}}, "user(v)@0 bot@0.9"},
+		"a session on a request that replies in the background": {
+			[]spans{
+				{{"h/1", 0, 60, request.with("session.id", "v")}},
+				{{"s/2<1", 100, 900, plainCall}, {"s/3<1", 950, 1000, handover}, {"s/4<1", 1000, 7000, plainCall}},
+			}, "user(v)@0.1 handover@0.95 tool@1 bot@7"},
+		"a late call does not turn a browser's session into a chat": {
+			[]spans{{{"h/1", 0, 900, request.with("session.id", "v")}, {"s/2<1", 100, 800, call}}, {{"s/3<1", 900, 7000, plainCall}}},
+			"user@0.1 bot@0.8"},
 		"a conversation within a browser's session": {
 			[]spans{{{"h/1", 0, 900, request.with("session.id", "v")}, {"s/2<1", 50, 850, attrMap{"session.id": "v"}}, {"s/3<2", 100, 800, call}}},
 			"user@0.1 bot@0.8"},
@@ -172,6 +221,12 @@ func TestTurnRules(t *testing.T) {
 			[]spans{{{"s/1", 0, 900, turn}}, {{"s/2", 100, 200, handover.with(id, "c", "trace", "b")}}}, "user@0 bot@0.9 handover@0.1 tool@0.2"},
 		"a handover that arrives before its turn": {
 			[]spans{{{"s/2", 100, 200, handover}}, {{"s/1", 0, 9000, turn}}}, "tool@0.2 user@0 handover@0.1 bot@9"},
+		"a handover beside a turn whose title arrived first": {
+			[]spans{{{"s/1", 0, 100, call.with("trace", "b")}}, {{"s/2", 0, 900, agent.with(id, "c")}, {"s/3", 200, 300, handover}}},
+			"user@0 bot@0.1 handover@0.2 tool@0.3"},
+		"a handover that arrives between a title and its turn": {
+			[]spans{{{"s/1", 0, 100, call.with("trace", "b")}}, {{"s/3", 200, 300, handover}}, {{"s/2", 0, 900, agent.with(id, "c")}}},
+			"user@0 bot@0.1 tool@0.3 handover@0.2"},
 		"a handover of another conversation": {
 			[]spans{{{"s/1", 0, 900, turn}, {"s/2", 100, 200, handover.with(id, "d")}}}, "user@0 tool@0.2 bot@0.9"},
 		"a handover only as the model's request": {
@@ -223,5 +278,39 @@ func TestTurnSummaries(t *testing.T) {
 	}}, completed.Turns())
 	for _, s := range completed.steps {
 		require.Equal(t, s.toolName() == "talk_to_human", s.IsStrayHandover())
+	}
+}
+
+func TestBackgroundReplyHasTheUserOfItsRequest(t *testing.T) {
+	request := attrMap{"server": true, "http.request.method": "POST", "session.id": "v", "user.id": "ann"}
+	c := NewTurnAssembler()
+	c.Add(repack(t, (&pipeline{}).spans(shop, testSpan{"h/1", 0, 60, request})), Path{}, 0)
+	require.Empty(t, c.Complete(int64(GracePeriod), HandoverToolMatcher(nil)).Turns())
+
+	c.Add(repack(t, (&pipeline{}).spans(shop, testSpan{"s/2<1", 100, 7000, attrMap{"gen_ai.operation.name": "chat"}})), Path{}, 0)
+
+	require.Equal(t, []Turn{{
+		Service: "shop", Conversation: "v", ConversationAttribute: "session.id", User: "ann", UserAttribute: "user.id",
+		Asked: true, Answered: true, Calls: 1,
+	}}, c.Complete(int64(2*GracePeriod), HandoverToolMatcher(nil)).Turns())
+}
+
+// BenchmarkDeepTurn reports the time per span of a turn whose spans are all nested in each other.
+// The time must not grow with the size of the turn.
+func BenchmarkDeepTurn(b *testing.B) {
+	for _, size := range []int{2000, 20_000} {
+		b.Run(fmt.Sprint(size), func(b *testing.B) {
+			chain := []testSpan{{"s/0", 0, 1, attrMap{"gen_ai.conversation.id": "c"}}}
+			for i := 1; i < size; i++ {
+				chain = append(chain, testSpan{fmt.Sprintf("s/%d<%d", i, i-1), 0, 1, attrMap{}})
+			}
+			spans := (&pipeline{}).spans(shop, chain...)
+			for b.Loop() {
+				c := NewTurnAssembler()
+				c.Add(spans, Path{}, 0)
+				c.Complete(int64(GracePeriod), HandoverToolMatcher(nil))
+			}
+			b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N*size), "ns/span")
+		})
 	}
 }
