@@ -34,6 +34,7 @@ const (
 	holdsMessages    memberKind = iota + 1 // a container that may hold messages or their parts
 	holdsAllMessages                       // like holdsMessages, but only in the outermost object; elsewhere it holds a tool's data
 	holdsToolRequests
+	holdsFunction // like holdsToolRequests, but only within a tool request; elsewhere it is the user's data
 	holdsToolResult
 	holdsRole
 	holdsType
@@ -46,7 +47,7 @@ var messageMembers = map[string]memberKind{
 	"messages": holdsMessages, "message": holdsMessages, "contents": holdsMessages, "content": holdsMessages, "parts": holdsMessages,
 	"choices": holdsMessages, "generations": holdsMessages, "kwargs": holdsMessages,
 	"input": holdsAllMessages, "output": holdsAllMessages,
-	"tool_calls": holdsToolRequests, "toolCalls": holdsToolRequests, "function": holdsToolRequests, "function_call": holdsToolRequests,
+	"tool_calls": holdsToolRequests, "toolCalls": holdsToolRequests, "function": holdsFunction, "function_call": holdsToolRequests,
 	"functionCall": holdsToolRequests, "toolRequest": holdsToolRequests, "toolUse": holdsToolRequests,
 	"functionResponse": holdsToolResult, "function_response": holdsToolResult, "toolResponse": holdsToolResult, "toolResult": holdsToolResult,
 	"role": holdsRole, "type": holdsType, "name": holdsName, "toolName": holdsName,
@@ -108,6 +109,7 @@ func (s *messageScanner) value(isRequest bool) {
 func (s *messageScanner) object(isRequest bool) {
 	var author role
 	var name string
+	var isFunction bool
 	// Parts that precede this object are siblings of it, such as earlier tool requests.
 	earlierRequests, earlierResult := len(s.requests), s.hasResult
 	for !s.failed && s.PeekKind() != '}' {
@@ -119,8 +121,9 @@ func (s *messageScanner) object(isRequest bool) {
 		case kind == holdsType:
 			value := s.text()
 			isRequest = isRequest || partTypes[string(value)] == holdsToolRequests
+			isFunction = string(value) == "function"
 			s.hasResult = s.hasResult || partTypes[string(value)] == holdsToolResult
-			if author == "" && !isRequest && string(value) != "function" { // LangChain has the role in "type"
+			if author == "" && !isRequest && !isFunction { // LangChain has the role in "type"
 				author = roles[string(value)]
 			}
 		case kind == holdsName:
@@ -128,6 +131,8 @@ func (s *messageScanner) object(isRequest bool) {
 			name, isRequest = string(s.text()), isRequest || isToolName && s.StackDepth() == 2
 		case kind == holdsMessages, kind == holdsToolRequests, kind == holdsAllMessages && s.StackDepth() == 1:
 			s.value(kind == holdsToolRequests)
+		case kind == holdsFunction && (isRequest || isFunction):
+			s.value(true)
 		default:
 			s.hasResult = s.hasResult || kind == holdsToolResult && s.PeekKind() == '{'
 			s.check(s.SkipValue())

@@ -72,3 +72,8 @@ func TestMessageContentIsNotStored(t *testing.T) {
 	require.Equal(t, []string{"search"}, repack(t, spans)[0].toolNames(answeredToolsAttribute))
 	require.NotContains(t, string(Pack(spans)), secret)
 }
+
+func TestDataWithAFunctionMemberIsNotAToolRequest(t *testing.T) {
+	require.Zero(t, scanMessages(`{"employee": "Ann", "function": {"name": "Head of sales"}}`))
+	require.Equal(t, []string{"search"}, scanMessages(`[{"type": "function", "function": {"name": "search"}}]`).tools)
+}

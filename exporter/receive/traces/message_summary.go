@@ -63,8 +63,9 @@ var messageAttributes = map[string]messagePart{
 	"gcp.vertex.agent.llm_request": inputMessages, "gcp.vertex.agent.llm_response": outputMessages,
 	"input": inputMessages, "llm.messages": inputMessages, "lk.pii.user_input": userInput, "lk.user_input": userInput,
 
-	"gen_ai.response.finish_reasons": finishReason, "gen_ai.response.finish_reason": finishReason, "gen_ai.response.stop_reason": finishReason,
-	"llm.finish_reason": finishReason, "llm.stop_reason": finishReason, "ai.response.finishReason": finishReason, "finish_reason": finishReason,
+	"gen_ai.response.finish_reasons": finishReason, "gen_ai.response.finish_reason": finishReason,
+	"gen_ai.response.stop_reason": finishReason, "llm.finish_reason": finishReason, "llm.stop_reason": finishReason,
+	"ai.response.finishReason": finishReason, "finish_reason": finishReason,
 }
 
 // flattenedAttributes lists the attributes that have the index of a message between a prefix and a

@@ -314,3 +314,13 @@ func BenchmarkDeepTurn(b *testing.B) {
 		})
 	}
 }
+
+// Pipecat's span for the typed messages of a chat ends only when the user leaves.
+func TestTypedChatCountsAfterItsCallsStoppedWaiting(t *testing.T) {
+	call := attrMap{"gen_ai.operation.name": "chat", "gen_ai.input.messages": prompt("user")}
+
+	got := outline(t, GracePeriod, sentAfter(0, testSpan{"pipecat/2<1", 1000, 1900, call}),
+		sentAfter(2*parentTimeout, testSpan{"pipecat/1", 0, 9000, attrMap{turnNumber: 1, "conversation.id": "c"}}))
+
+	require.Equal(t, "user@0 bot@9", got)
+}

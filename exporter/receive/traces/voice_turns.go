@@ -2,6 +2,7 @@ package traces
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 )
 
@@ -44,7 +45,8 @@ func (e *exchange) finalizeVoice(n *node) {
 	case n.name == agentTurn:
 		e.asked = n.attrs.flag(hasUserInput) && !e.followsSpeech && !hasLatency // only speech has a latency
 	case e.firstCall == nil: // the first turn starts with the call, so it may be a fixed greeting
-		e.asked = hasLatency || n.attrs.text(turnNumber) != "1"
+		callsWereCounted := slices.ContainsFunc(n.children, func(child *node) bool { return child.Step == nil })
+		e.asked = hasLatency || n.attrs.text(turnNumber) != "1" || callsWereCounted
 	case e.firstCall.lastRole() != "":
 		e.asked, e.answered = e.firstCall.lastRole() == roleUser, !e.lastCall.failed()
 		if !hasLatency {
