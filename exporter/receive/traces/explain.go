@@ -136,8 +136,10 @@ func (x Explainer) explainTurns(chats *TurnAssembler, report func(Explanation)) 
 // it processed. The argument "completed" is nil if the spans did not come from the assembler.
 func (x Explainer) explainSteps(completed *Completed, report func(Explanation), translate func(*Translator) []*Step) {
 	explanations := map[*Step]*Explanation{}
+	var explained []*Step
 	of := func(s *Step) *Explanation {
 		if explanations[s] == nil {
+			explained = append(explained, s)
 			explanations[s] = &Explanation{Span: s.name, Instrumentation: s.scope}
 		}
 		return explanations[s]
@@ -163,6 +165,12 @@ func (x Explainer) explainSteps(completed *Completed, report func(Explanation), 
 			f.Reason = s.reasonForNoEvent()
 		}
 		report(*f)
+		delete(explanations, s)
+	}
+	for _, s := range explained { // a deferred answer belongs to a span that was reported earlier
+		if f := explanations[s]; f != nil {
+			report(*f)
+		}
 	}
 }
 

@@ -102,6 +102,14 @@ func TestExplainShowsTheMessagesOfATurn(t *testing.T) {
 	}, events)
 }
 
+func TestExplainShowsADeferredAnswer(t *testing.T) {
+	request := jsonRequest(jsonAttributes("bot.chats", "true"), "s", jsonAttributes("gen_ai.operation.name", "chat", "session.id", "c",
+		"llm.finish_reason", "tool_calls"))
+	var last []byte
+	require.NoError(t, Explain(request, event.Config{}, func(f Explanation) { last = f.Events[len(f.Events)-1] }))
+	require.Contains(t, string(last), "bot.message.bot")
+}
+
 func TestControlFlowExceptionsAreNotErrors(t *testing.T) {
 	for class, wantError := range map[string]any{
 		"langgraph.errors.GraphInterrupt": nil, "NodeInterrupt": nil, "langgraph.errors.ParentCommand": nil, "<class 'langgraph.errors.GraphInterrupt'>": nil,
