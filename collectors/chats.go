@@ -35,6 +35,9 @@ var (
 		"Time from a user's first unanswered message to the reply. The sender label shows whether the bot or a human agent "+
 			"replied.",
 		[]float64{0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60}, metric.EnumLabel[responder]("sender"))
+	Questions = metric.Counter("bot_questions_total",
+		"Number of user messages that arrived while no earlier message in their chat was unanswered. One reply answers such a message "+
+			"together with the messages that follow it, and is observed once in bot_response_seconds.")
 	Fallbacks = metric.Counter("bot_fallbacks_total",
 		"Number of fallback messages, which the bot sends when it does not understand the user.")
 	ProactiveChats = metric.Counter("bot_outreach_total",
@@ -116,11 +119,12 @@ func newChats(d deps) *Module {
 	duration := metric.NewHistogramVec(ChatDuration, d.pairs)
 	messages := metric.NewHistogramVec(ChatUserMessages, d.pairs)
 	response := metric.NewHistogramVec1[responder](ResponseTime, d.pairs)
+	questions := metric.NewCounterVec(Questions, d.pairs)
 	fallbacks := metric.NewCounterVec(Fallbacks, d.pairs)
 	proactive := metric.NewCounterVec1[session.ProactiveResult](ProactiveChats, d.pairs)
 	return &Module{
 		Name: "chats", Title: "Chats",
-		families: []metric.Family{started, ended, outcomes, recontact, open, duration, messages, response, fallbacks, proactive},
+		families: []metric.Family{started, ended, outcomes, recontact, open, duration, messages, response, questions, fallbacks, proactive},
 		// Subscribe to every event kind that belongs to a chat. Any of these events may identify
 		// the user, which is needed to detect that the user came back soon after an earlier chat.
 		kinds: slices.DeleteFunc(event.Kinds(), func(k event.Kind) bool { return k.Has(event.Standalone) }),
@@ -139,6 +143,9 @@ func newChats(d deps) *Module {
 			started.Inc(f.Pair, f.Initiator)
 			proactive.Inc(f.Pair, f.ProactiveResult)
 			recontact.Inc(f.Pair, f.Recontacts)
+			if f.IsQuestion {
+				questions.Inc(f.Pair)
+			}
 			if f.IsFirstAnswer {
 				by := answeredByBot
 				if f.Kind == event.MessageOperator {

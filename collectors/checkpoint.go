@@ -27,7 +27,7 @@ const pairsSection = "pairs"
 // metrics were added later, so older checkpoints lack their sections. A replica that was upgraded
 // from such a checkpoint may therefore disagree with other replicas on these metrics.
 var optionalSections = map[string]*metric.Def{
-	"last_event": LastEvent, "llm_month_cost": LLMMonthCost, "llm_unpriced_calls": LLMUnpricedCalls,
+	"last_event": LastEvent, "llm_month_cost": LLMMonthCost, "llm_unpriced_calls": LLMUnpricedCalls, "questions": Questions,
 }
 
 // IsOptionalSection reports whether the named section may be missing from a checkpoint, and may

@@ -37,6 +37,7 @@ type Fact struct {
 	NewFallback    bool // a bot message was marked as a fallback; set only once, even if the message has several parts
 	NewReviewable  bool // a bot message was marked as reviewable; set only once, even if the message has several parts
 
+	IsQuestion    bool  // no earlier user message in the chat is unanswered, so this message starts a wait for an answer
 	IsFirstAnswer bool  // a user message was just matched with its first answer; Response holds the delay
 	Response      int64 // nanoseconds from the first unanswered user message to the answer
 

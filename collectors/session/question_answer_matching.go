@@ -28,6 +28,7 @@ func (t *State) applyUserMessage(f *Fact, c *chat) {
 		c.set(flagNewReply, true)
 		return
 	}
+	f.IsQuestion = true
 	if c.has(flagEarlyAnswer) && c.answer.recent(t.clock) && c.answer.at > f.At {
 		f.IsFirstAnswer, f.Response = true, c.answer.at-f.At
 		// The bot's answer arrived before this question, so treat the two as if they had arrived in

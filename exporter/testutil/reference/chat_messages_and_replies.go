@@ -141,6 +141,9 @@ func (f *model) respond(c *chat, sender string, from, to time.Time) {
 func (f *model) userWrote(c *chat, ev timedEvent) {
 	c.userMessages++
 	c.reply.ended = true
+	if !c.waitsForAnswer {
+		f.series.add("bot_questions_total", f.currentPair(c).labels(nil), 1)
+	}
 	last := c.lastAnswer
 	switch {
 	case c.waitsForAnswer: // an earlier message is already waiting
