@@ -37,7 +37,7 @@ var (
 		[]float64{0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60}, metric.EnumLabel[responder]("sender"))
 	Questions = metric.Counter("bot_questions_total",
 		"Number of user messages that arrived while no earlier message in their chat was unanswered. One reply answers such a message "+
-			"together with the messages that follow it, and is observed once in bot_response_seconds.")
+			"together with the messages that follow it, so each question has at most one response time.")
 	Fallbacks = metric.Counter("bot_fallbacks_total",
 		"Number of fallback messages, which the bot sends when it does not understand the user.")
 	ProactiveChats = metric.Counter("bot_outreach_total",

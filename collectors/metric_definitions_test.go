@@ -53,7 +53,7 @@ func TestEveryMetricIsDefined(t *testing.T) {
 var notReported = map[*metric.Def]string{
 	ChatsEnded: "outcomes are more informative", ChatsRecontacted: "refers to chats from an earlier period",
 	Feedback: "reports use the current ratings", FeedbackChanges: "reports use the current ratings",
-	CSATChanges: "reports use the current ratings",
+	CSATChanges: "reports use the current ratings", Questions: "reports show unanswered users as abandoned chats",
 }
 
 func TestEveryCounterIsReported(t *testing.T) {

@@ -909,6 +909,8 @@ spec:
     - name: bot-totals.rules.slow.2
       interval: 2m
       rules:
+        - record: instance:bot_questions_total:new
+          expr: min_over_time(bot_questions_total[10m]) unless bot_questions_total offset 10m
         - record: instance:bot_fallbacks_total:new
           expr: min_over_time(bot_fallbacks_total[10m]) unless bot_fallbacks_total offset 10m
         - record: instance:bot_outreach_total:new
@@ -953,11 +955,11 @@ spec:
           expr: min_over_time(bot_csat_score_bucket[10m]) unless bot_csat_score_bucket offset 10m
         - record: instance:bot_csat_score_sum:new
           expr: min_over_time(bot_csat_score_sum[10m]) unless bot_csat_score_sum offset 10m
-        - record: instance:bot_csat_score_count:new
-          expr: min_over_time(bot_csat_score_count[10m]) unless bot_csat_score_count offset 10m
     - name: bot-totals.rules.slow.3
       interval: 2m
       rules:
+        - record: instance:bot_csat_score_count:new
+          expr: min_over_time(bot_csat_score_count[10m]) unless bot_csat_score_count offset 10m
         - record: instance:bot_csat_changes_total:new
           expr: min_over_time(bot_csat_changes_total[10m]) unless bot_csat_changes_total offset 10m
         - record: instance:bot_csat_offered_total:new
@@ -1000,13 +1002,13 @@ spec:
           expr: |-
             min_over_time(bot_llm_time_to_first_chunk_seconds_sum[10m])
             unless bot_llm_time_to_first_chunk_seconds_sum offset 10m
+    - name: bot-totals.rules.slow.4
+      interval: 2m
+      rules:
         - record: instance:bot_llm_time_to_first_chunk_seconds_count:new
           expr: |-
             min_over_time(bot_llm_time_to_first_chunk_seconds_count[10m])
             unless bot_llm_time_to_first_chunk_seconds_count offset 10m
-    - name: bot-totals.rules.slow.4
-      interval: 2m
-      rules:
         - record: instance:bot_llm_cost_total:new
           expr: min_over_time(bot_llm_cost_total[10m]) unless bot_llm_cost_total offset 10m
         - record: instance:bot_llm_unpriced_calls_total:new
@@ -1045,11 +1047,11 @@ spec:
           expr: min_over_time(bot_event_delay_seconds_bucket[10m]) unless bot_event_delay_seconds_bucket offset 10m
         - record: instance:bot_event_delay_seconds_sum:new
           expr: min_over_time(bot_event_delay_seconds_sum[10m]) unless bot_event_delay_seconds_sum offset 10m
-        - record: instance:bot_event_delay_seconds_count:new
-          expr: min_over_time(bot_event_delay_seconds_count[10m]) unless bot_event_delay_seconds_count offset 10m
     - name: bot-totals.rules.slow.5
       interval: 2m
       rules:
+        - record: instance:bot_event_delay_seconds_count:new
+          expr: min_over_time(bot_event_delay_seconds_count[10m]) unless bot_event_delay_seconds_count offset 10m
         - record: instance:bot_events_lost_total:new
           expr: min_over_time(bot_events_lost_total[10m]) unless bot_events_lost_total offset 10m
         - record: instance:bot_label_overflow_total:new
