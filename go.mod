@@ -13,7 +13,7 @@ require (
 	github.com/go-json-experiment/json v0.0.0-20260820222146-c27c302e5fc3 // strict JSON decoding that rejects duplicate keys and invalid UTF-8
 	github.com/google/go-cmp v0.7.0 // tests: diffs of golden files
 	github.com/google/uuid v1.6.0 // tests: the Go example in the docs
-	github.com/grafana/grafana-foundation-sdk/go v0.0.18 // builders for Grafana dashboards
+	github.com/grafana/grafana-foundation-sdk/go v0.0.22 // builders for Grafana dashboards
 	github.com/klauspost/compress v1.20.3 // compression of scrapes, requests and event files
 	github.com/mileusna/useragent v1.3.5 // derives the device and browser from a User-Agent header
 	github.com/minio/highwayhash v1.0.4 // repairs the checksum of a stream's metadata in the embedded NATS server

@@ -73,7 +73,7 @@ func convertJSON(from, to any) error {
 
 func panelV2(p *dashboard.Panel) (*v2.PanelKind, error) {
 	k := v2.NewPanelKind()
-	k.Spec.Id, k.Spec.Title, k.Spec.Description = float64(*p.Id), *p.Title, *p.Description
+	k.Spec.Id, k.Spec.Title, k.Spec.Description = float64(*p.Id), *p.Title, p.Description
 	k.Spec.VizConfig.Group, k.Spec.VizConfig.Spec.Options = p.Type, p.Options
 	data := &k.Spec.Data.Spec
 	for _, t := range p.Targets {
