@@ -51,9 +51,10 @@ receivers:
     # msteamsv2_configs: &teams
     #   - webhook_url_file: /etc/alertmanager/teams
     #     send_resolved: true
+    #     # The title and the text escape Markdown. Otherwise, a topic named [Sign in](https://example.org) would become a link.
     #     # Teams shows all titles of firing alerts in red, so an emoji indicates the severity.
-    #     title: '{{ if eq .Status "resolved" }}Resolved: {{ else if eq .CommonLabels.severity "warning" }}🟡 {{ else }}🔴 {{ end }}{{ (index (or .Alerts.Firing .Alerts) 0).Annotations.summary }}'
-    #     text: '{{ range $i, $a := or .Alerts.Firing .Alerts }}{{ if $i }}{{ .Annotations.summary }}{{ else }}{{ .Annotations.description }}{{ end }}{{ with .Annotations.runbook_url }} [What to do]({{ . }}){{ end }}{{ with .Annotations.dashboard_url }} · [Dashboard]({{ . }}){{ end }}{{ "\n\n" }}{{ end }}'
+    #     title: '{{ if eq .Status "resolved" }}Resolved: {{ else if eq .CommonLabels.severity "warning" }}🟡 {{ else }}🔴 {{ end }}{{ (index (or .Alerts.Firing .Alerts) 0).Annotations.summary | reReplaceAll `[\\\x60*_~\[\]<>&]` `\$0` | reReplaceAll `\]\(` `]\(` }}'
+    #     text: '{{ range $i, $a := or .Alerts.Firing .Alerts }}{{ $text := .Annotations.description }}{{ if $i }}{{ $text = .Annotations.summary }}{{ end }}{{ $text | reReplaceAll `[\\\x60*_~\[\]<>&]` `\$0` | reReplaceAll `\]\(` `]\(` }}{{ with .Annotations.runbook_url }} [What to do]({{ . }}){{ end }}{{ with .Annotations.dashboard_url }} · [Dashboard]({{ . }}){{ end }}{{ "\n\n" }}{{ end }}'
     # webhook_configs: &webhook   # sends the alerts as JSON to any HTTP endpoint
     #   - url: http://localhost:5001/alerts
     #     send_resolved: true

@@ -169,19 +169,48 @@ func TestExampleNotificationsAreComplete(t *testing.T) {
 	}
 }
 
-// An alert from another source may lack the link annotations, and names in an alert come from
-// untrusted events.
-func TestExampleNotificationsOmitEmptyLinksAndEscapeSlackMarkup(t *testing.T) {
-	in := notify(t, `{"labels": {"alertname": "BotTest", "severity": "critical"},
-		"annotations": {"summary": "Bot <!here>", "description": "Topic <!channel> & more"}}`)
+// An alert from another source may lack the link annotations.
+func TestExampleNotificationsOmitEmptyLinks(t *testing.T) {
+	in := notify(t, `{"labels": {"alertname": "BotTest", "severity": "critical"}, "annotations": {"summary": "A.", "description": "B."}}`)
 	for range 5 { // Slack, Teams, email, the webhook and PagerDuty
 		where, text := in.next(t)
 		require.NotContains(t, text, "What to do", where)
 		require.NotContains(t, text, "Dashboard", where)
-		if where == "slack" {
-			require.NotContains(t, text, "<!")
-			require.Contains(t, text, "Bot &lt;!here&gt;")
-			require.Contains(t, text, "Topic &lt;!channel&gt; &amp; more")
+	}
+}
+
+// Names in an alert come from untrusted events, so no integration may interpret them as markup.
+func TestExampleNotificationsEscapeNames(t *testing.T) {
+	const name = "<!here> &lt; [a](b) *c* _d_ ~e~ `f` \\ (g)"
+	var alerts []string
+	for _, channel := range []string{"voice", "web"} {
+		alerts = append(alerts, fmt.Sprintf(`{"labels": {"alertname": "BotTest", "severity": "warning", "channel": %q},
+			"annotations": {"summary": %q, "description": %q}}`, channel, "Summary "+channel+" "+name, "Description "+name))
+	}
+	escaped := map[string]string{
+		// Slack reserves &, < and >, and decodes no other entities. It has no escape for emphasis.
+		// See https://api.slack.com/reference/surfaces/formatting#escaping.
+		"slack": "&lt;!here&gt; &amp;lt; [a](b) *c* _d_ ~e~ `f` \\ (g)",
+		// Teams reads the texts of an Adaptive Card as Markdown. Some of its clients ignore a backslash
+		// before a bracket, so the parenthesis of a link is escaped too.
+		"teams": "\\<!here\\> \\&lt; \\[a\\]\\(b) \\*c\\* \\_d\\_ \\~e\\~ \\`f\\` \\\\ (g)",
+		"mail":  "&lt;!here&gt; &amp;lt; [a](b) *c* _d_ ~e~ `f` \\ (g)",
+	}
+	in := notify(t, alerts...)
+	for range 4 { // Slack, Teams, email and the webhook
+		where, text := in.next(t)
+		switch where {
+		case "webhook": // gets the annotations as data
+			continue
+		case "mail":
+			_, text, _ = strings.Cut(text, "\n\n") // the subject is plain text
+		default:
+			text = strings.ReplaceAll(text, `\\`, `\`) // undo the JSON encoding
 		}
+		for _, start := range []string{"Summary voice ", "Description ", "Summary web "} {
+			require.Contains(t, text, start+escaped[where], where)
+		}
+		require.NotContains(t, text, "<!here>", where)
+		require.NotContains(t, text, `"link_names": true`, "Slack would turn @here into a mention")
 	}
 }
