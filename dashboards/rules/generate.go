@@ -88,6 +88,7 @@ func Rules(cfg Config) ([]Record, []*Alert, error) {
 		b.module = m.module
 		m.record(b, cfg.Windows)
 	}
+	b.recordBudgets()
 	return b.build()
 }
 
@@ -105,7 +106,7 @@ func modules(alerts []*Alert) []string {
 // Generate returns the contents of all rule files, keyed by their paths relative to the output
 // directory. Recording rules on KPIs go into a separate, optional file. Those on the exporter's
 // health go with its alerts, because dashboards use one of them to detect that the alerts are
-// loaded.
+// loaded. Those on budgets go with the LLM alerts, because a dashboard charts them.
 func Generate(cfg Config) (map[string][]byte, error) {
 	list, alerts, err := Rules(cfg)
 	if err != nil {
@@ -124,8 +125,11 @@ func Generate(cfg Config) (map[string][]byte, error) {
 	}
 	for _, m := range modules(alerts) {
 		groups := alertGroups(cfg, m, alerts)
-		if m == "exporter" {
+		switch m {
+		case "exporter":
 			groups = append(recordingGroups(m, list), groups...)
+		case "llm":
+			groups = append(recordingGroups(budgetModule, list), groups...)
 		}
 		add(m, groups)
 	}

@@ -60,21 +60,20 @@ func (c Config) withExampleBudget() Config {
 	return c
 }
 
-// budgetAlerts returns the alerts on LLM budgets.
-//
-// The forecast needs a full week of the bot's data within the current month, because the cause of
-// high costs in the previous month may be gone. If many calls have no price, the forecast is
+// MaxUnpricedShare is the share of LLM calls without a price above which a budget's forecast is
+// unreliable.
+const MaxUnpricedShare = 0.2
+
+// budgetAlerts returns the alerts on LLM budgets. If many calls have no price, the forecast is
 // unreliable, and a separate rule reports that.
 func budgetAlerts() []alertSpec {
 	return []alertSpec{
 		perBudget("BotBudgetRunningOut", Common{Severity: warning, For: hour}, func(s spending) []Alert {
-			perDay := s.scope.Count(s.cost, week.window(), "", s.by...).Div(promql.Number(7))
-			known := s.scope.Series(s.cost.Series[0]).Ago(week.window()).EachOver("last_over_time", hour.window()).Sum(s.by...)
-			days := promql.Number(s.Amount).Sub(s.spent(s.by...)).Per(perDay)
+			days := promql.Number(s.Amount).Sub(s.spent(s.by...)).Per(s.perDay())
 			unpriced := s.settings.common()
 			unpriced.Severity = lowerSeverity(unpriced.Severity)
 			return []Alert{{
-				Expr: days.Where(">", 0).Compare("<", promql.DaysLeftInMonth()).And(known).UnlessAny(promql.DayOfMonth().Where("<=", 7)),
+				Expr: s.ifPredictable(days.Where(">", 0).Compare("<", promql.DaysLeftInMonth())),
 				Summary: "LLM budget for SUBJECT: the monthly budget of AMOUNT will run out in {{ $value | printf \"%.1f\" }} " +
 					"days.",
 				Description: "If spending for SUBJECT continues at the rate of the last 7 days, the LLM cost will reach AMOUNT before " +
@@ -85,7 +84,7 @@ func budgetAlerts() []alertSpec {
 					"the last 7 days. This rule does not fire in the first 7 days of a month",
 			}, {
 				Window: week.String(), Settings: unpriced,
-				Expr: s.unpriced(s.by[:len(s.by)-1]...).Where(">", 0.2),
+				Expr: s.unpriced(s.by[:len(s.by)-1]...).Where(">", MaxUnpricedShare),
 				Summary: "LLM budget for SUBJECT: {{ $value | humanizePercentage }} of LLM calls have no price (threshold 20%), " +
 					"so the cost is underestimated.",
 				Description: "In the last 7 days, {{ $value | humanizePercentage }} of the LLM calls for SUBJECT had no price. These " +
@@ -123,6 +122,21 @@ func (s spending) spent(by ...metric.Label) promql.Expr {
 	return s.scope.Of(collectors.LLMMonthCost).Is(collectors.Currency, s.Currency).Now().Sum(by...)
 }
 
+// name returns the value of the budget label.
+func (s spending) name() string { return string(s.Bot) + s.Match + " " + s.Currency }
+
+// perDay returns the average daily cost in the last 7 days.
+func (s spending) perDay() promql.Expr {
+	return s.scope.Count(s.cost, week.window(), "", s.by...).Div(promql.Number(7))
+}
+
+// ifPredictable keeps a forecast only if it is based on a full week of data within the current
+// month, because the cause of high costs in the previous month may be gone.
+func (s spending) ifPredictable(forecast promql.Expr) promql.Expr {
+	known := s.scope.Series(s.cost.Series[0]).Ago(week.window()).EachOver("last_over_time", hour.window()).Sum(s.by...)
+	return forecast.And(known).UnlessAny(promql.DayOfMonth().Where("<=", 7))
+}
+
 // unpriced returns the share of calls in the last 7 days that have no price.
 func (s spending) unpriced(by ...metric.Label) promql.Expr {
 	count := func(d *metric.Def) promql.Expr { return s.scope.Count(collectors.All(d), week.window(), "", by...) }
@@ -134,7 +148,7 @@ func perBudget(key string, defaults Common, form func(spending) []Alert) alertSp
 	return alert(key, defaults, func(sel selection, _ Common) {
 		for _, b := range sel.cfg.Budgets {
 			s := sel.spending(b)
-			name, subject := string(b.Bot)+b.Match+" "+s.Currency, "bot {{ $labels.bot }}"
+			name, subject := s.name(), "bot {{ $labels.bot }}"
 			if b.Bot == "" {
 				subject = "{{ $labels.budget }}"
 			}
@@ -143,10 +157,10 @@ func perBudget(key string, defaults Common, form func(spending) []Alert) alertSp
 			for i := range list {
 				a := &list[i]
 				if b.Bot == "" {
-					a.Expr = a.Expr.WithLabel(metric.Label{Name: "budget"}, b.Match)
+					a.Expr = a.Expr.WithLabel(BudgetName, b.Match)
 				}
 				a.Summary, a.Description, a.Cause = placeholders.Replace(a.Summary), placeholders.Replace(a.Description), cmp.Or(a.Cause, s.details())
-				a.Suffix, a.Labels, a.Dashboard = " "+name, map[string]string{"budget": name}, s.by[:len(s.by)-1]
+				a.Suffix, a.Labels, a.Dashboard = " "+name, map[string]string{BudgetName.Name: name}, s.by[:len(s.by)-1]
 				sel.addAlert(*a)
 			}
 		}

@@ -12,7 +12,7 @@ import (
 )
 
 // Record is a recording rule. Recorded series exist for users' own queries, so their names are a
-// stable interface. No alert reads them, and only one panel does.
+// stable interface. No alert reads them, and panels read only those that ship with the alerts.
 type Record struct {
 	Name   string
 	Expr   string
