@@ -294,7 +294,9 @@ func TestBotTablesLinkToConversationsURL(t *testing.T) {
 // Every alert has a panel on its own dashboard, so that Grafana can show it there. The recording
 // rule that dashboards use to detect rule evaluation must exist too.
 func TestEveryAlertHasItsPanel(t *testing.T) {
-	records, list, err := rules.Rules(Defaults().Rules)
+	cfg := Defaults().Rules
+	cfg.Budgets = []rules.Budget{{Bot: "shop", Amount: 500}} // the default dashboards also show budget alerts
+	records, list, err := rules.Rules(cfg)
 	require.NoError(t, err)
 	boards := allDashboards(t)
 	panels := PanelsOf(boards, list)

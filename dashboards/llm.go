@@ -2,6 +2,7 @@ package dashboards
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
@@ -9,6 +10,9 @@ import (
 )
 
 const noModelCall, noCost = "No recent data on LLM calls", "No cost data. Send costs or configure a price list."
+
+// providerModel lists the labels that identify a model. Several providers can host the same model.
+var providerModel = []metric.Label{collectors.Provider, collectors.Model}
 
 func llmModule() module {
 	return module{
@@ -33,12 +37,24 @@ func (b *board) cost() *panel {
 }
 
 func llmBoard(b *board) {
-	b.filter(collectors.Model, "Model", collectors.LLMCalls)
+	// All LLM metrics have both labels. The Model variable offers only the models of the selected providers.
+	b.filter(collectors.Provider, "Provider", collectors.LLMCalls)
+	b.variable(collectors.Model, "Model", collectors.LLMCalls, promql.Job, metric.Bot, metric.Channel, collectors.Provider)
+	b.scope.Filters = append(b.scope.Filters, collectors.Model)
 	b.quantileWindow = sampledRange // models and tools have thousands of buckets, too many to read every sample
 	currency, cost := collectors.Currency, countAll(collectors.LLMCost)
 	read := countAll(collectors.LLMInputTokens)
 
 	b.statusRow()
+	// The first two lines fit on a laptop screen, and have a chart for every alert that links here.
+	b.line(5,
+		b.errorRateChart("Error rate by provider and model", "Percentage of LLM calls that failed, for each provider and model.",
+			"BotModelErrorsHigh", collectors.FailedLLMCalls, providerModel...).noValue(noModelCall).withWidth(13),
+		b.alertErrorRateChart("LLM error rate by bot", "Percentage of LLM calls that failed, for each bot and channel.",
+			"BotModelErrorsHigh", collectors.FailedLLMCalls, botChannel...).noValue(noModelCall),
+	)
+	shared := sharedPanelsFor(b)
+	b.line(5, append(ofType(shared, "timeseries"), b.monthCostChart(), b.recentCostChart(), b.unpricedChart())...)
 	b.line(6,
 		b.kpi(collectors.FailedLLMCalls).noValue(noModelCall),
 		b.stat("LLM latency", "The 95th percentile (p95) of LLM call latency.\n\n"+
@@ -57,6 +73,9 @@ func llmBoard(b *board) {
 	)
 	b.line(8,
 		b.errorsOverTime("LLM errors over time", "Number of failed LLM calls", collectors.LLMCalls),
+		b.lines("LLM latency over time", "The 95th percentile (p95) of LLM call duration, for each provider and model."+estimateNote).
+			series(legendOf(providerModel), quantile(0.95, b.of(collectors.LLMDuration), promql.Interval, providerModel...)).
+			set(unit(unitSeconds)).noValue(noModelCall),
 		// Use lines, because stacked bars would add up different currencies.
 		b.lines("LLM cost over time", "Cost of LLM calls, with one line per currency.\n\n"+
 			"The dashed gray lines show the earlier period selected under \"Compare with\".").
@@ -64,21 +83,22 @@ func llmBoard(b *board) {
 			series(comparedWith+", {{"+currency.Name+"}}", b.scope.KPI(cost, promql.Interval, compareOffset, currency), dashed()...).
 			set(unit(unitPlain)).noValue(noCost),
 	)
-	b.line(10,
-		b.table("Models", "Number of LLM calls, error rate and latency for each model. Time to first token is measured only for "+
-			"streamed responses.").
-			key("Model", collectors.Model, append(freeFormColumn(), minWidth(190))...).
+	b.line(8,
+		b.table("Models", "Number of LLM calls, error rate and latency for each provider and model. Time to first token is measured "+
+			"only for streamed responses.").
+			providerModelKeys().
 			callColumns(collectors.FailedLLMCalls).
 			quantileColumn("Latency, p95", 0.95, collectors.MeanLLMCallDuration).
 			quantileColumn("Time to first token, p95", 0.95, mean(collectors.LLMFirstChunk)).
-			sortBy("Calls").noValue(noModelCall).withWidth(15),
+			sortBy("Calls").noValue(noModelCall),
+	)
+	b.line(8,
 		b.table("Cost by model", "Cost of LLM calls for each model and currency. \"Unpriced\" counts the calls that are missing from "+
 			"the cost because their price is unknown.").
-			key("Model", collectors.Model, append(freeFormColumn(), minWidth(190))...).
+			providerModelKeys().
 			key("Currency", currency, append(freeFormColumn(), cellWidth(104))...).
-			kpi("Cost", cost, decimals(2)).column("Unpriced", b.total(collectors.UnpricedCalls, collectors.Model)).sortBy("Cost").noValue(noCost),
-	)
-	b.line(10, append(sharedPanelsFor(b),
+			kpi("Cost", cost, decimals(2)).column("Unpriced", b.total(collectors.UnpricedCalls, providerModel...)).
+			sortBy("Cost").noValue(noCost),
 		b.botChannelTable("Cost by bot",
 			"Cost of LLM calls for each bot and channel, in total and per 1,000 chats. \"Unpriced\" counts the calls that are missing "+
 				"from the cost because their price is unknown.").
@@ -87,7 +107,22 @@ func llmBoard(b *board) {
 			column("Cost per 1,000 chats", promql.Number(1000).Mul(b.total(cost, append(botChannel, currency)...)).
 				Per(b.total(collectors.Chats, botChannel...)),
 				decimals(2)).
-			column("Unpriced", b.total(collectors.UnpricedCalls, botChannel...)).sortBy("Cost").noValue(noCost))...)
+			column("Unpriced", b.total(collectors.UnpricedCalls, botChannel...)).sortBy("Cost").noValue(noCost),
+	)
+	if tables := ofType(shared, "table"); len(tables) > 0 {
+		b.line(8, tables...)
+	}
+}
+
+// ofType returns the panels of one Grafana panel type.
+func ofType(panels []*panel, panelType string) []*panel {
+	return slices.DeleteFunc(slices.Clone(panels), func(p *panel) bool { return p.Type != panelType })
+}
+
+// providerModelKeys adds the table columns that identify a model.
+func (p *panel) providerModelKeys() *panel {
+	return p.key("Provider", collectors.Provider, freeFormColumn()...).
+		key("Model", collectors.Model, append(freeFormColumn(), minWidth(190))...)
 }
 
 // errorsOverTime charts the seven most frequent error types among the given calls.

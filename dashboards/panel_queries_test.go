@@ -103,7 +103,8 @@ func TestQueriesApplySelectorReplicasAndAnchoring(t *testing.T) {
 	anchored := 0
 	forEachQuery(t, cfg, func(where string, q prometheus.Dataquery) {
 		for _, s := range selectors(t, q.Expr) {
-			if s.Name != alerts.Name && s.Name != alertsActiveSince.Name && s.Name != rulesEvaluated.Name && s.Name != self.BuildInfo.Name {
+			if s.Name != alerts.Name && s.Name != alertsActiveSince.Name && s.Name != rulesEvaluated.Name && s.Name != self.BuildInfo.Name &&
+				!strings.HasPrefix(s.Name, "budget:") { // the rules apply the selector
 				require.True(t, slices.ContainsFunc(s.LabelMatchers, func(m *labels.Matcher) bool { return m.Name == "namespace" && m.Value == "bots" }), "%s: %s", where, q.Expr)
 			}
 			if s.Anchored {
@@ -193,7 +194,7 @@ var shownDifferently = map[string][]string{
 // Every KPI in reports must appear on a panel with the same PromQL expression, apart from grouping
 // and filters. The exceptions are listed in shownDifferently.
 func TestEveryReportedNumberIsShown(t *testing.T) {
-	plain := regexp.MustCompile(`,(element|title|target|destination|kind|agent|event|topic|model|mix)=~"\$\w+"| (by|on) \([^)]*\)( group_left \(\))?|>=? \d+|\s`)
+	plain := regexp.MustCompile(`,(element|title|target|destination|kind|agent|event|topic|provider|model|mix)=~"\$\w+"| (by|on) \([^)]*\)( group_left \(\))?|>=? \d+|\s`)
 	var panels strings.Builder
 	forEachQuery(t, Defaults(), func(_ string, q prometheus.Dataquery) { panels.WriteString(plain.ReplaceAllString(q.Expr, "") + ";") })
 	scope := promql.Dashboard()

@@ -1,17 +1,25 @@
 package dashboards
 
-import "github.com/bot-exporter/bot-exporter/collectors"
+import (
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
+)
 
-// toolsModule has no dashboard of its own. Agents use tools together with LLMs, so its panel
-// appears on the LLM dashboard.
+// toolsModule has no dashboard of its own. Agents use tools together with LLMs, so its panels
+// appear on the LLM dashboard.
 func toolsModule() module {
+	const noToolCall = "No recent data on tool calls"
+	const unfiltered = " Tool calls have no provider or model, so those two filters do not apply."
 	return module{sharedPanels: map[string]func(*board) []*panel{"bot-llm": func(b *board) []*panel {
 		return []*panel{
-			b.table("Tools", "Number of calls, error rate and latency for each tool, such as an API or a knowledge base.").
+			b.alertErrorRateChart("Tool error rate (all models)", "Percentage of tool calls that failed, for each tool, bot and channel."+
+				unfiltered, "BotToolErrorsHigh", collectors.FailedCallsOfTools, collectors.Tool, metric.Bot, metric.Channel).
+				noValue(noToolCall).withWidth(8),
+			b.table("Tools", "Number of calls, error rate and latency for each tool, such as an API or a knowledge base."+unfiltered).
 				key("Tool", collectors.Tool, append(freeFormColumn(), minWidth(120))...).
 				callColumns(collectors.FailedCallsOfTools).
 				quantileColumn("Latency, p95", 0.95, mean(collectors.ToolDuration)).
-				sortBy("Calls").noValue("No recent data on tool calls"),
+				sortBy("Calls").noValue(noToolCall),
 		}
 	}}}
 }
