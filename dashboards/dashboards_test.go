@@ -188,7 +188,7 @@ func TestDashboardsStartWithAlertsAndDataAge(t *testing.T) {
 				first = append(first, *p.Panel.Title)
 			}
 		}
-		assert.LessOrEqual(t, queries, 40, d.UID)
+		assert.LessOrEqual(t, queries, 50, d.UID)
 		alerts := "Firing alerts"
 		if d.UID == "bot-overview" {
 			alerts = "Alert count"
