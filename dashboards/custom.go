@@ -1,8 +1,6 @@
 package dashboards
 
 import (
-	"time"
-
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
@@ -14,8 +12,7 @@ func customModule() module {
 		description: "Shows business events that you define for your bots, such as orders or bookings.",
 		releases: func(s promql.Scope) promql.Expr {
 			s.Filters = nil
-			const step = 5 * time.Minute // the longest step that Grafana uses for a range of a month
-			return s.Of(collectors.CustomEvents).Is(collectors.CustomKey, "release").Increase(promql.For(step)).Sum(metric.Bot).Where(">", 0)
+			return s.Of(collectors.CustomEvents).Is(collectors.CustomKey, "release").ChangeInStep().Sum(metric.Bot).Where(">", 0)
 		},
 	}
 }

@@ -101,9 +101,9 @@ func TestPanelsFillTheGridWithoutOverlap(t *testing.T) {
 	}
 }
 
-// Bars are stacked, and they end at their timestamps because a Prometheus value covers the time
-// before it. Lines are not stacked.
-func TestOnlyBarsAreStackedAndAlignedBefore(t *testing.T) {
+// Bars are stacked, and they start at their timestamps because each value covers the step
+// after it. Lines are not stacked.
+func TestOnlyBarsAreStackedAndAlignedAfter(t *testing.T) {
 	for _, d := range allDashboards(t) {
 		for _, p := range d.Panels {
 			c, ok := p.FieldConfig.Defaults.Custom.(*timeseries.FieldConfig)
@@ -111,7 +111,7 @@ func TestOnlyBarsAreStackedAndAlignedBefore(t *testing.T) {
 				continue
 			}
 			bars := *c.DrawStyle == common.GraphDrawStyleBars
-			require.Equal(t, bars, c.BarAlignment != nil && *c.BarAlignment == common.BarAlignmentBefore, *p.Title)
+			require.Equal(t, bars, c.BarAlignment != nil && *c.BarAlignment == common.BarAlignmentAfter, *p.Title)
 			require.Equal(t, bars, c.Stacking != nil && *c.Stacking.Mode == common.StackingModeNormal, *p.Title)
 		}
 	}

@@ -3,20 +3,69 @@ package dashboards
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"regexp"
 	"strings"
 	"time"
 
+	"github.com/prometheus/common/model"
 	"github.com/prometheus/prometheus/promql/parser"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
-// View holds the values that Fill substitutes for Grafana's variables. Range is the length of the
-// time range, and Step is the step of charts. Compare is how far back the comparison period lies,
-// and defaults to a week.
-type View struct{ Range, Step, Compare time.Duration }
+// View holds the values that Fill substitutes for Grafana's variables.
+type View struct {
+	Range   time.Duration // length of the time range
+	Step    time.Duration // step of charts
+	Compare time.Duration // how far back the comparison period lies; defaults to a week
+	// End is the end of the time range. Range queries need it. If it is zero, the time range ends
+	// at the evaluation time.
+	End time.Time
+}
+
+// Grafana's settings for panels that do not limit their steps.
+const (
+	defaultPoints  = 1000        // approximates one step per pixel
+	scrapeInterval = time.Minute // matches timeInterval in the generated data source
+)
+
+// roundSteps lists the steps that Grafana uses, each with the exclusive upper bound of the steps that
+// it replaces.
+var roundSteps = []struct{ below, step time.Duration }{
+	{90 * time.Second, time.Minute}, {210 * time.Second, 2 * time.Minute}, {450 * time.Second, 5 * time.Minute},
+	{750 * time.Second, 10 * time.Minute}, {1050 * time.Second, 15 * time.Minute}, {25 * time.Minute, 20 * time.Minute},
+	{45 * time.Minute, 30 * time.Minute}, {90 * time.Minute, time.Hour}, {150 * time.Minute, 2 * time.Hour},
+	{270 * time.Minute, 3 * time.Hour}, {9 * time.Hour, 6 * time.Hour}, {day, 12 * time.Hour}, {7 * day, day}, {21 * day, 7 * day},
+	{42 * day, 30 * day}, {math.MaxInt64, 365 * day},
+}
+
+// View returns the view in which Grafana shows the panel for the time range with the given length and
+// end.
+func (p *Panel) View(length time.Duration, end time.Time) (View, error) {
+	points, minStep := float64(defaultPoints), model.Duration(scrapeInterval)
+	if p.MaxDataPoints != nil {
+		points = *p.MaxDataPoints
+	}
+	if p.Interval != nil {
+		if err := minStep.Set(*p.Interval); err != nil {
+			return View{}, fmt.Errorf("invalid minimum step: %w", err)
+		}
+	}
+	i := 0
+	for i < len(roundSteps)-1 && length/time.Duration(points) >= roundSteps[i].below {
+		i++
+	}
+	return View{Range: length, Step: max(roundSteps[i].step, time.Duration(minStep)), End: end}, nil
+}
+
+// Points returns the times of a chart's first and last points. Like Grafana in the UTC time zone, it
+// rounds both ends of the time range down to a multiple of the step.
+func (v View) Points() (first, last time.Time) {
+	align := func(t time.Time) time.Time { return time.Unix(t.Unix()-t.Unix()%int64(v.Step/time.Second), 0) }
+	return align(v.End.Add(-v.Range)), align(v.End)
+}
 
 var labelVariable = regexp.MustCompile(`\$[a-z_]+`)
 
@@ -24,11 +73,17 @@ var labelVariable = regexp.MustCompile(`\$[a-z_]+`)
 func (v View) Fill(expr string) string {
 	seconds := func(d time.Duration) string { return fmt.Sprintf("%ds", int64(d/time.Second)) }
 	compare := cmp.Or(v.Compare, 7*day)
-	expr = strings.NewReplacer(
-		"@ "+promql.Start+" offset "+string(compareOffset), "offset "+seconds(v.Range+compare), "@ "+promql.Start, "offset "+seconds(v.Range),
-		string(userWindow), collectors.Window.Values[1], string(compareOffset), seconds(compare), "$__range", seconds(v.Range),
-		"$__interval", seconds(v.Step),
-	).Replace(expr)
+	ends := []string{
+		"@ " + promql.Start + " offset " + string(compareOffset), "offset " + seconds(v.Range+compare),
+		"@ " + promql.Start, "offset " + seconds(v.Range), "@ " + promql.End, "@ end()", promql.End, "Inf",
+	}
+	if !v.End.IsZero() {
+		ends = []string{promql.Start, fmt.Sprint(v.End.Add(-v.Range).Unix()), promql.End, fmt.Sprint(v.End.Unix())}
+	}
+	expr = strings.NewReplacer(append(ends,
+		string(userWindow), collectors.Window.Values[1], string(compareOffset), seconds(compare), string(promql.Range), seconds(v.Range),
+		promql.IntervalMillis, fmt.Sprint(v.Step.Milliseconds()), string(promql.Interval), seconds(v.Step),
+	)...).Replace(expr)
 	return labelVariable.ReplaceAllString(expr, ".*")
 }
 

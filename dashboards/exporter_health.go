@@ -51,23 +51,24 @@ func (b *board) processScope() promql.Scope {
 
 // perProcess returns the current value of a metric for each exporter process.
 func (b *board) perProcess(d *metric.Def) promql.Expr {
-	return b.exportersOnly(d, b.of(d).Each()).Max(promql.Instance)
+	return b.exportersOnly(d, b.of(d).Each(), promql.Selector.Each).Max(promql.Instance)
 }
 
 // exportersOnly removes the series of other programs from a query. This is needed for metrics that
 // other programs expose too, such as memory usage. For the exporter's own metrics, it returns the
-// query unchanged.
-func (b *board) exportersOnly(d *metric.Def, e promql.Expr) promql.Expr {
+// query unchanged. The function read must cover the same period as the query.
+func (b *board) exportersOnly(d *metric.Def, e promql.Expr, read func(promql.Selector) promql.Expr) promql.Expr {
 	if !slices.Contains(self.External(), d) {
 		return e
 	}
-	return e.And(promql.Scope{}.Of(self.BuildInfo).Each(), promql.Job, promql.Instance)
+	return e.And(read(promql.Scope{}.Of(self.BuildInfo)), promql.Job, promql.Instance)
 }
 
 // gauge charts each process's maximum value per step, and draws a line at each given alert
 // threshold.
 func (b *board) gauge(title, description string, d *metric.Def, valueUnit string, l ...limit) *panel {
-	e := b.exportersOnly(d, b.of(d).EachOver("max_over_time", promql.Interval)).Max(promql.Instance)
+	highest := func(s promql.Selector) promql.Expr { return s.EachOver("max_over_time", promql.Interval) }
+	e := b.exportersOnly(d, highest(b.of(d)), highest).Max(promql.Instance)
 	if valueUnit == unitMinutes {
 		e = inMinutes(e)
 	}

@@ -6,11 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/grafana/grafana-foundation-sdk/go/common"
 	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
 	"github.com/grafana/grafana-foundation-sdk/go/prometheus"
 	"github.com/grafana/grafana-foundation-sdk/go/stat"
-	"github.com/grafana/grafana-foundation-sdk/go/timeseries"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
@@ -326,12 +324,7 @@ func (p *panel) topSeries(s promql.Selector, by ...metric.Label) *panel {
 // withComparison adds a dashed line with the KPI's values in the comparison period.
 func (p *panel) withComparison(k collectors.KPI) *panel {
 	*p.Description += comparisonLineNote
-	line := dashed()
-	if c, ok := p.FieldConfig.Defaults.Custom.(*timeseries.FieldConfig); ok && *c.DrawStyle == common.GraphDrawStyleBars {
-		// Align the line with the bars, which end at their timestamps.
-		line = append(line, custom("lineInterpolation", common.LineInterpolationStepBefore))
-	}
-	return p.series(comparedWith, p.board.chartScope().KPI(k, promql.Interval, compareOffset), line...)
+	return p.series(comparedWith, p.board.chartScope().KPI(k, promql.Interval, compareOffset), dashed()...)
 }
 
 // distribution shows the share of a histogram's observations in each bucket. The callback returns a

@@ -103,9 +103,9 @@ func (b *board) table(title, description string) *panel {
 		Footer(common.NewTableFooterOptionsBuilder().Reducer([]string{"sum"})), color(plain))
 }
 
-// maxPoints is the maximum number of steps in a chart. A chart ends with its last complete step, so
-// long steps would make it look out of date. With 48 steps, a step is 3.5 hours for a range of a
-// week, and 30 minutes for a day.
+// maxPoints is the approximate number of steps in a chart. Grafana rounds the step to 30 minutes for
+// a range of a day, and to 3 hours for a week. Each point stands for the step that starts at it, so
+// the last point covers the step in progress. See [promql.NextStep].
 const maxPoints = 48
 
 // sampledPoints is how many samples per series a panel reads for a value that need not be exact.
@@ -121,15 +121,17 @@ func (b *board) overTime(title, description string, chart *timeseries.PanelBuild
 // bars creates a stacked bar chart, which suits counts over time.
 func (b *board) bars(title, description string) *panel {
 	return b.overTime(title, description, timeseries.NewPanelBuilder().MaxDataPoints(maxPoints).Interval("5m").
-		DrawStyle(common.GraphDrawStyleBars).BarAlignment(common.BarAlignmentBefore).BarWidthFactor(0.9).FillOpacity(80).LineWidth(0).
+		DrawStyle(common.GraphDrawStyleBars).BarAlignment(common.BarAlignmentAfter).BarWidthFactor(0.9).FillOpacity(80).LineWidth(0).
 		Stacking(common.NewStackingConfigBuilder().Mode(common.StackingModeNormal).Group("A")))
 }
 
-// lines creates a line chart, which suits values that cannot be added up.
+// lines creates a line chart, which suits values that cannot be added up. The line stays level
+// during each step. A slope would make a change appear to begin before it did.
 func (b *board) lines(title, description string) *panel {
 	const minStep = "10m" // ratios over shorter steps are too noisy
 	return b.overTime(title, description, timeseries.NewPanelBuilder().MaxDataPoints(maxPoints).Interval(minStep).
-		DrawStyle(common.GraphDrawStyleLine).FillOpacity(8).LineWidth(2).ShowPoints(common.VisibilityModeAuto))
+		DrawStyle(common.GraphDrawStyleLine).LineInterpolation(common.LineInterpolationStepAfter).FillOpacity(8).LineWidth(2).
+		ShowPoints(common.VisibilityModeAlways).PointSize(4))
 }
 
 // Limits for charts of raw samples. Each step contains at least one scrape.
@@ -141,7 +143,7 @@ const (
 // sampleChart creates a chart for raw samples, or for the worst sample in each step.
 func (b *board) sampleChart(title, description string) *panel {
 	return b.overTime(title, description, timeseries.NewPanelBuilder().MaxDataPoints(maxSamples).Interval(minSampleStep).
-		DrawStyle(common.GraphDrawStyleLine).FillOpacity(0).LineWidth(1), shades(primary))
+		DrawStyle(common.GraphDrawStyleLine).LineInterpolation(common.LineInterpolationStepAfter).FillOpacity(0).LineWidth(1), shades(primary))
 }
 
 // stateTimeline creates a timeline of yes/no states with one row per series.
@@ -210,9 +212,16 @@ func (p *panel) instant(name string, e promql.Expr, fields ...field) *panel {
 	return p.query(name, true, "", e, fields...)
 }
 
-// series adds a query that is evaluated at each step.
+// series adds a query that is evaluated at each step. Its last point includes the end of the time
+// range.
 func (p *panel) series(name string, e promql.Expr, fields ...field) *panel {
-	return p.query(name, false, "", e, fields...)
+	if e.LooksBack() {
+		// Draw each value over the step that it covers. The tooltip would pair the value with the
+		// following step of the other series, so leave it out there.
+		fields = append(slices.Clone(fields), custom("lineInterpolation", common.LineInterpolationStepBefore),
+			custom("hideFrom", common.HideSeriesConfig{Tooltip: true}))
+	}
+	return p.query(name, false, "", e.UpToEnd(), fields...)
 }
 
 // query adds a query. The format is empty for time series, which are Grafana's default.

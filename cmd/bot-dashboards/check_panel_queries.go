@@ -19,7 +19,7 @@ import (
 
 const (
 	maxConcurrentQueries = 6           // a browser's limit on concurrent requests to one server
-	maxSteps             = 1000        // steps per range query; approximates Grafana's default of one step per pixel
+	maxSteps             = 1000        // steps per range query of a backtest
 	scrapeInterval       = time.Minute // matches timeInterval in the generated Grafana data source
 )
 
@@ -106,24 +106,17 @@ func (c *checker) dashboard(ctx context.Context, d dashboards.Dashboard) (panels
 
 // panel runs a panel's queries sequentially and reports whether any of them returned data.
 func (c *checker) panel(ctx context.Context, p *dashboards.Panel) (found bool, err error) {
-	points := time.Duration(maxSteps)
-	if p.MaxDataPoints != nil {
-		points = time.Duration(*p.MaxDataPoints)
+	view, err := p.View(c.span, c.now)
+	if err != nil {
+		return false, err
 	}
-	view := dashboards.View{Range: c.span, Step: max(c.span/points, scrapeInterval)}
-	if p.Interval != nil {
-		minStep, err := model.ParseDuration(*p.Interval)
-		if err != nil {
-			return false, err
-		}
-		view.Step = max(view.Step, time.Duration(minStep))
-	}
+	first, last := view.Points()
 	for _, q := range p.Queries() {
 		var value model.Value
 		if *q.Instant {
 			value, _, _, err = c.api.Query(ctx, view.Fill(q.Expr), c.now)
 		} else {
-			value, _, _, err = c.api.QueryRange(ctx, view.Fill(q.Expr), v1.Range{Start: c.now.Add(-c.span), End: c.now, Step: view.Step})
+			value, _, _, err = c.api.QueryRange(ctx, view.Fill(q.Expr), v1.Range{Start: first, End: last, Step: view.Step})
 		}
 		if err != nil {
 			return false, err

@@ -57,22 +57,22 @@ func fakePrometheus(t *testing.T, now time.Time, span time.Duration) (*checker, 
 	return &checker{api, now, span}, &list
 }
 
-// The check command uses the same query steps as Grafana: 3.5 hours for a range of a week, and 5
-// minutes for a range of an hour.
+// The check command uses the same query steps as Grafana: 3 hours for a range of a week, and 5
+// minutes for a range of an hour. It also rounds the time range down to the step.
 func TestCheckUsesGrafanaRangesAndSteps(t *testing.T) {
 	all, err := dashboards.All(dashboards.Defaults())
 	require.NoError(t, err)
 	board := all[slices.IndexFunc(all, func(d dashboards.Dashboard) bool { return d.UID == "bot-custom" })]
 	board.Panels = slices.DeleteFunc(board.Panels, func(p dashboards.Panel) bool { return *p.Title != "Custom events over time" })
 	now := time.Unix(1_800_000_000, 0)
-	for span, step := range map[time.Duration]time.Duration{week: 210 * time.Minute, time.Hour: 5 * time.Minute} {
+	for span, step := range map[time.Duration]time.Duration{week: 3 * time.Hour, time.Hour: 5 * time.Minute} {
 		t.Run(span.String(), func(t *testing.T) {
 			c, list := fakePrometheus(t, now, span)
 			require.NoError(t, c.check(t.Context(), []dashboards.Dashboard{board, {Title: "Empty"}}, io.Discard))
 			require.Len(t, *list, 3) // the first query only tests the connection
 			for _, a := range (*list)[1:] {
 				require.Contains(t, a.query, fmt.Sprintf("[%ds]", int(step.Seconds())))
-				require.Equal(t, []any{now.Add(-span), now, step}, []any{a.start, a.end, a.step})
+				require.Equal(t, []any{now.Add(-span).Truncate(step), now.Truncate(step), step}, []any{a.start, a.end, a.step})
 			}
 		})
 	}

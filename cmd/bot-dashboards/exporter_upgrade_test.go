@@ -28,6 +28,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 	"github.com/bot-exporter/bot-exporter/dashboards"
+	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 	"github.com/bot-exporter/bot-exporter/dashboards/rules"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
@@ -240,7 +241,11 @@ func testUpgrade(t *testing.T, program, released string) {
 					if d.UID == "bot-exporter" {
 						continue
 					}
-					ask("the day before, "+*panel.Title, q.Expr, before, theDayBefore, theDayBefore, before)
+					start := before
+					if strings.Contains(q.Expr, promql.NextStep) {
+						start = before.Add(-length)
+					}
+					ask("the day before, "+*panel.Title, q.Expr, start, theDayBefore, theDayBefore, start)
 					last := now
 					// If the query does not depend on the selected range, evaluate it at the same
 					// time in all three servers.

@@ -22,6 +22,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/dashboards"
+	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
@@ -87,9 +88,18 @@ func writeOnce(out io.Writer, title string, part fmt.Stringer, seen map[string]b
 // expression returns nothing if there is no data.
 func (s *renderer) query(expr string) prom.Vector {
 	s.t.Helper()
+	at := lastCompleteStep(expr, s.end)
 	expr = view.Fill(strings.NewReplacer(s.all...).Replace(expr))
 	require.Empty(s.t, promtest.History{}.At(s.t, expr, s.end), "the query returns a result without any data")
-	return s.past.At(s.t, expr, s.end)
+	return s.past.At(s.t, expr, at)
+}
+
+// lastCompleteStep returns the time at which a query covers the data up to end.
+func lastCompleteStep(expr string, end time.Time) time.Time {
+	if strings.Contains(expr, promql.NextStep) {
+		return end.Add(-view.Step)
+	}
+	return end
 }
 
 var (

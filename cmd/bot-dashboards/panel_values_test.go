@@ -185,8 +185,9 @@ func assertVariablesSelectOneBot(t *testing.T, all []dashboards.Dashboard, whole
 		for _, p := range d.Panels {
 			for _, q := range p.Queries() {
 				if text := choose.Replace(q.Expr); text != q.Expr {
-					want := alone.At(t, view.Fill(q.Expr), end)
-					assert.Equal(t, formatVector(want, exact), formatVector(whole.At(t, view.Fill(text), end), exact), "%s: %s: %s", d.Title, *p.Title, text)
+					at := lastCompleteStep(text, end)
+					want := alone.At(t, view.Fill(q.Expr), at)
+					assert.Equal(t, formatVector(want, exact), formatVector(whole.At(t, view.Fill(text), at), exact), "%s: %s: %s", d.Title, *p.Title, text)
 					shown += len(want)
 				}
 			}

@@ -107,17 +107,20 @@ func (e Expr) Func(function string, args ...float64) Expr {
 
 // Over applies a function such as max_over_time to a subquery with the given window and step.
 func (e Expr) Over(function string, w, step Window) Expr {
-	if e.prec == precAtom && strings.HasSuffix(e.text, ")") {
-		return e.wrap(function+"(", "["+string(w)+":"+string(step)+"])")
-	}
-	return e.wrap(function+"((", ")["+string(w)+":"+string(step)+"])")
+	return e.subquery(function, w, step, Selector{}.modifier(w))
 }
 
 // OverAgo is like [Expr.Over], but shifts the subquery into the past by the given offset.
 func (e Expr) OverAgo(function string, w, step, ago Window) Expr {
-	e = e.Over(function, w, step)
-	e.text = strings.TrimSuffix(e.text, ")") + " offset " + string(ago) + ")"
-	return e
+	return e.subquery(function, w, step, " offset "+string(ago))
+}
+
+func (e Expr) subquery(function string, w, step Window, modifier string) Expr {
+	end := "[" + string(w) + ":" + string(step) + "]" + modifier + ")"
+	if e.prec == precAtom && strings.HasSuffix(e.text, ")") {
+		return e.wrap(function+"(", end)
+	}
+	return e.wrap(function+"((", ")"+end)
 }
 
 // Without applies an aggregation operator that removes the given labels and keeps all others.
@@ -221,6 +224,9 @@ func (e Expr) And(o Expr, on ...metric.Label) Expr { return e.filter("and", o, o
 
 // Unless keeps the series that have no match in o. It matches like [Expr.And].
 func (e Expr) Unless(o Expr, on ...metric.Label) Expr { return e.filter("unless", o, on) }
+
+// AndAny returns e if o has any series, and no series otherwise.
+func (e Expr) AndAny(o Expr) Expr { return e.match("and on ()", o, precAnd, nil) }
 
 // UnlessAny returns e if o is empty, and no series otherwise.
 func (e Expr) UnlessAny(o Expr) Expr { return e.match("unless on ()", o, precAnd, nil) }

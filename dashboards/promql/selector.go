@@ -78,9 +78,12 @@ type Window string
 // Built-in Grafana variables.
 const (
 	Range    Window = "$__range"    // the selected time range
-	Interval Window = "$__interval" // one step of a chart
+	Interval Window = "$__interval" // one step of a chart; as a window, it starts at the evaluation time
 
 	Start = "${__from:date:seconds}" // the start of the selected time range
+	End   = "${__to:date:seconds}"   // the end of the selected time range
+
+	IntervalMillis = "$__interval_ms" // the length of a step in milliseconds
 )
 
 // For formats a duration with the largest unit that divides it, such as 5m, 1h or 7d. It truncates
@@ -190,7 +193,7 @@ func (s Selector) Ago(w Window) Selector {
 
 // AtEnd evaluates the selector at the end of a chart's time range, for every step.
 func (s Selector) AtEnd() Selector {
-	s.offset = " @ end()"
+	s.offset = " @ " + End // end() would be rounded down to the step
 	return s
 }
 
@@ -210,7 +213,7 @@ func (s Selector) Now() Expr { return s.mergeReplicas(s.series() + s.offset) }
 // LastOverTime returns the last value of each series within a window, so it includes exporters that have
 // since stopped.
 func (s Selector) LastOverTime(w Window) Expr {
-	return s.mergeReplicas("last_over_time(" + s.series() + "[" + string(w) + "]" + s.offset + ")")
+	return s.mergeReplicas("last_over_time(" + s.series() + "[" + string(w) + "]" + s.modifier(w) + ")")
 }
 
 // LastAcrossInstances returns a gauge's most recent sum from the last six hours, so it has a result
@@ -243,7 +246,7 @@ func (s Selector) over(function string, w Window) Expr {
 	if s.scope.Anchored && !strings.Contains(string(w), ":") {
 		anchored = " anchored"
 	}
-	return s.mergeReplicas(function + "(" + s.series() + "[" + string(w) + "]" + anchored + s.offset + ")")
+	return s.mergeReplicas(function + "(" + s.series() + "[" + string(w) + "]" + anchored + s.modifier(w) + ")")
 }
 
 // mergeReplicas counts replicas once by taking their maximum, which is the value of the most
@@ -269,7 +272,7 @@ func (s Selector) Each() Expr { return s.toExpr(s.series() + s.offset) }
 
 // EachOver is like [Selector.Each], but applies a function such as max_over_time to a window.
 func (s Selector) EachOver(function string, w Window) Expr {
-	return s.toExpr(function + "(" + s.series() + "[" + string(w) + "]" + s.offset + ")")
+	return s.toExpr(function + "(" + s.series() + "[" + string(w) + "]" + s.modifier(w) + ")")
 }
 
 func (s Selector) toExpr(text string) Expr {
