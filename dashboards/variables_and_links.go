@@ -10,6 +10,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
+	"github.com/bot-exporter/bot-exporter/dashboards/rules"
 )
 
 // Dashboard variables that hold durations: the rolling window for unique users, and the offset of
@@ -145,6 +146,17 @@ func linkTo(title, url string, variables ...string) v2.DataLink {
 		url += "?${__url_time_range}&" + strings.Join(variables, "&")
 	}
 	return v2.DataLink{Title: title, Url: url}
+}
+
+// linkToRecent returns a data link for a table that shows the current state. The link opens the last
+// three hours instead of the selected time range, in which a new incident would be hard to see.
+func linkToRecent(title, url string, variables ...string) v2.DataLink {
+	return linkToLast(rules.IncidentRange.String(), title, url, variables...)
+}
+
+// linkToLast returns a data link that opens a time range of the given length, up to the present.
+func linkToLast(length, title, url string, variables ...string) v2.DataLink {
+	return v2.DataLink{Title: title, Url: url + "?from=now-" + length + "&to=now&" + strings.Join(variables, "&")}
 }
 
 // linked returns a field setting that makes a value clickable. When it is applied to a whole panel,

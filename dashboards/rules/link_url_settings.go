@@ -8,6 +8,9 @@ import (
 	"text/template/parse"
 )
 
+// IncidentRange is the shortest time range that a link to a current problem opens.
+const IncidentRange = 3 * hour
+
 // checkLinks checks the URLs that alerts and dashboards link to. Each URL may contain Prometheus templates.
 func (c *Config) checkLinks(w *Warnings) error {
 	const needsHost = "a URL that starts with https:// or http:// and a host name"
@@ -98,7 +101,7 @@ func withLabelTemplates(address string) string {
 	return ExpandURL(address, func(name string) string {
 		switch name {
 		case "from":
-			return timeTemplate(-3 * hour)
+			return timeTemplate(-IncidentRange)
 		case "to":
 			return timeTemplate(hour)
 		default:
