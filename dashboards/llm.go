@@ -75,7 +75,7 @@ func llmBoard(b *board) {
 		b.errorsOverTime("LLM errors over time", "Number of failed LLM calls", collectors.LLMCalls),
 		b.lines("LLM latency over time", "The 95th percentile (p95) of LLM call duration, for each provider and model."+estimateNote).
 			series(legendOf(providerModel), quantile(0.95, b.of(collectors.LLMDuration), promql.Interval, providerModel...)).
-			set(unit(unitSeconds)).noValue(noModelCall),
+			set(unit(unitSeconds)).chart(withoutFill).noValue(noModelCall),
 		// Use lines, because stacked bars would add up different currencies.
 		b.lines("LLM cost over time", "Cost of LLM calls, with one line per currency.\n\n"+
 			"The dashed gray lines show the earlier period selected under \"Compare with\".").

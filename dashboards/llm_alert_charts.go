@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/grafana/grafana-foundation-sdk/go/common"
-	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
 	"github.com/grafana/grafana-foundation-sdk/go/timeseries"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
@@ -20,12 +19,11 @@ import (
 // errorRateChart charts an error rate over the shortest window of its alert, with the alert's
 // threshold. Its steps are shorter than usual, so that it shows when an outage began.
 func (b *board) errorRateChart(title, description, alert string, k collectors.KPI, by ...metric.Label) *panel {
-	const points = 168 // one step per hour for a range of a week
 	w, s := b.alertWindows(alert)[0], b.errorRateScope(alert)
-	p := b.sampleChart(title, fmt.Sprintf("%s Each point covers the preceding %s, and needs at least %v calls.", description, w, s.MinCount)).
+	p := b.lines(title, fmt.Sprintf("%s Each point covers the preceding %s, and needs at least %v calls.", description, w, s.MinCount)).
 		series(legendOf(by), s.KPI(k, windowOf(w), "", by...)).
-		set(unit(unitShare), colorMode(dashboard.FieldColorModeIdPaletteClassic)).worstFirst()
-	p.MaxDataPoints = new(float64(points))
+		set(unit(unitShare)).chart(withoutFill).worstFirst()
+	p.Interval = new("5m")
 	for _, l := range b.limits(k) {
 		l.alerts = nil // the caller knows whether the chart is grouped like the alert
 		p.limitLine(l)
@@ -93,6 +91,9 @@ func (p *panel) worstFirst() *panel {
 	return p
 }
 
+// withoutFill leaves the area below the lines empty, because many overlapping areas hide the lines.
+func withoutFill(c *timeseries.FieldConfig) { c.FillOpacity = new(0.0) }
+
 // thresholdSeries draws a series like the line of limitLine.
 func thresholdSeries() []field { return append([]field{color(negative)}, dashed()[1:]...) }
 
@@ -106,7 +107,7 @@ func (b *board) recentCostChart() *panel {
 	}
 	p := b.lines("Rolling LLM cost", fmt.Sprintf("Cost of LLM calls in the %s before each point, for each bot, channel and "+
 		"currency.", s.Window)).
-		series(legendOf(by), cost("")).set(unit(unitPlain)).watchedBy(alert).noValue(noCost)
+		series(legendOf(by), cost("")).set(unit(unitPlain)).chart(withoutFill).watchedBy(alert).noValue(noCost)
 	if s.Factor == 0 {
 		*p.Description += " The dashed orange line is the alert threshold."
 		return p.limitLine(upperLimit(s.Above))
