@@ -24,7 +24,8 @@ import (
 // view is a time range of one day.
 var view = View{Range: 24 * time.Hour, Step: 5 * time.Minute}
 
-// forEachQuery calls check for every query of every panel.
+// forEachQuery calls check for every query of every panel. It omits the copy of a query that
+// promql.Expr.UpToEnd adds for the last point of a chart.
 func forEachQuery(t *testing.T, cfg Config, check func(where string, q prometheus.Dataquery)) {
 	t.Helper()
 	list, err := All(cfg)
@@ -32,6 +33,9 @@ func forEachQuery(t *testing.T, cfg Config, check func(where string, q prometheu
 	for _, d := range list {
 		for _, p := range d.Panels {
 			for _, q := range p.Queries() {
+				if _, original, ok := strings.Cut(q.Expr, "> "+promql.End+"\nor "); ok {
+					q.Expr = original
+				}
 				check(d.UID+"/"+*p.Title+"/"+*q.RefId, *q)
 			}
 		}
