@@ -102,12 +102,11 @@ func (b *board) recentCostChart() *panel {
 	const alert = "BotModelCostHigh"
 	s := rules.Settings[rules.Spend](b.cfg.Rules.Alerts, alert)
 	by := append(slices.Clone(botChannel), collectors.Currency)
-	cost := func(ago promql.Window) promql.Expr {
-		return b.scope.Count(collectors.Cost.Numerator, sampledWindow(s.Window), ago, by...)
-	}
+	cost := b.scope.Count(collectors.Cost.Numerator, windowOf(s.Window), "", by...)
+	usual := b.scope.Count(collectors.Cost.Numerator, sampledWindow(s.Window), week, by...)
 	p := b.lines("Rolling LLM cost", fmt.Sprintf("Cost of LLM calls in the %s before each point, for each bot, channel and "+
 		"currency.", s.Window)).
-		series(legendOf(by), cost("")).set(unit(unitPlain)).chart(withoutFill).watchedBy(alert).noValue(noCost)
+		series(legendOf(by), cost).set(unit(unitPlain)).chart(withoutFill).watchedBy(alert).noValue(noCost)
 	if s.Factor == 0 {
 		*p.Description += " The dashed orange line is the alert threshold."
 		return p.limitLine(upperLimit(s.Above))
@@ -115,7 +114,7 @@ func (b *board) recentCostChart() *panel {
 	*p.Description += fmt.Sprintf("\n\nA dashed orange line shows the alert threshold once a cost has reached two thirds of it. The "+
 		"threshold is %v times the cost a week earlier, plus %v. The alert does not fire if more chats explain the cost.", s.Factor, s.Above)
 	// Each bot and channel has its own threshold, and drawing all of them would hide the costs.
-	threshold := promql.Number(s.Factor).Mul(cost(week)).Add(promql.Number(s.Above)).Compare("<=", promql.Number(1.5).Mul(cost("")))
+	threshold := promql.Number(s.Factor).Mul(usual).Add(promql.Number(s.Above)).Compare("<=", promql.Number(1.5).Mul(cost))
 	return p.series("threshold, "+legendOf(by), threshold, thresholdSeries()...)
 }
 

@@ -59,6 +59,10 @@ func TestLastPointOfEveryChartIncludesTheLatestMinutes(t *testing.T) {
 	})
 }
 
+// budgetSelector matches the start of a recorded budget series. Panels do not apply the configured
+// selector to these series, because the rules have applied it.
+var budgetSelector = regexp.MustCompile(`budget:[\w:]+\{`)
+
 func assertLastPointsDiffer(t *testing.T, api v1.API, end time.Time, anchored bool) {
 	t.Helper()
 	charts := chartsOf(t, anchored)
@@ -71,7 +75,8 @@ func assertLastPointsDiffer(t *testing.T, api v1.API, end time.Time, anchored bo
 			lastPoints := func(history string) map[string]float64 {
 				points := map[string]float64{}
 				for _, q := range p.Queries() {
-					expr := v.Fill(strings.ReplaceAll(q.Expr, `history="any"`, fmt.Sprintf("history=%q", history)))
+					expr := budgetSelector.ReplaceAllString(q.Expr, `${0}history="any",`)
+					expr = v.Fill(strings.ReplaceAll(expr, `history="any"`, fmt.Sprintf("history=%q", history)))
 					result, _, _, err := api.QueryRange(t.Context(), expr, v1.Range{Start: first, End: last, Step: v.Step})
 					require.NoError(t, err, expr)
 					for _, s := range result.(model.Matrix) {
