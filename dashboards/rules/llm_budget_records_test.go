@@ -8,7 +8,8 @@ import (
 )
 
 func TestBudgetSeriesHoldAmountCostAndForecast(t *testing.T) {
-	cfg, err := decodeConfig(`budgets: [{bot: shop, amount: 500}, {match: 'provider=~"openai$"', amount: 90, currency: EUR}, {bot: new, amount: 7}]`)
+	cfg, err := decodeConfig(`budgets: [{bot: shop, amount: 500}, {match: 'provider=~"openai$"', amount: 90, currency: EUR},
+		{bot: new, amount: 7}]`)
 	require.NoError(t, err)
 	list, _, err := Rules(cfg)
 	require.NoError(t, err)
