@@ -36,8 +36,9 @@ var (
 		"Number of responses from AI agents and workflows whose first feedback rating was negative. Later changes to a rating "+
 			"are ignored.",
 		All(AgentFeedback).Is(Rating.Name, event.Negative))
-	GoalsReached = Ratio("Goal completion rate",
-		"Percentage of finished AI agent and workflow runs that reached their goal.",
+	GoalsReached = Ratio("Run success rate",
+		"Percentage of finished AI agent and workflow runs whose result was \"success\". For a run that is derived from a trace, "+
+			"this only means that its span had no error. It does not show that the user got what they needed.",
 		All(AgentOutcomes).Is("result", event.Success), All(AgentOutcomes)).formerly("Goals reached").within().lowIsBad()
 	ViewsByAgent    = Views.groupBy("Views by agent", Agent)
 	LikesByAgent    = ThumbsUp.groupBy("Thumbs up by agent", Agent)

@@ -86,7 +86,7 @@ var (
 		"Percentage of bot messages that were fallbacks. A fallback is the reply that the bot sends when it does not understand the "+
 			"user.",
 		All(Fallbacks),
-		All(Messages).Is("sender", event.SenderBot))
+		All(Messages).Is("sender", event.SenderBot)).optional()
 	TimeToAnswer = Mean("Average bot response time",
 		"Average time from a user's first unanswered message to the bot's reply.",
 		UnitSeconds, All(ResponseTime).Is("sender", answeredByBot)).formerly("Average time to the assistant's answer")

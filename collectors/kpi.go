@@ -28,6 +28,10 @@ type KPI struct {
 	// is only created by the first failure. This applies to metrics with free-form labels, whose
 	// values are not known in advance.
 	MissingIsZero bool
+	// Optional marks a ratio of two counters whose numerator counts a signal that some senders
+	// cannot provide. For example, traces do not mark fallbacks. Dashboards show such a KPI as "not
+	// reported" until a bot has sent the signal once, because 0% would look like a perfect result.
+	Optional bool
 	// Bounds holds the minimum and maximum to which the KPI's value is clamped. A KPI based on
 	// ratings needs them, because a user who changes a rating from before the queried period could
 	// push the value out of range.
@@ -226,6 +230,9 @@ func Mean(name, description string, unit Unit, count Count) KPI {
 
 // within returns a copy of k that shows 0 if its numerator has no series yet. See [KPI.MissingIsZero].
 func (k KPI) within() KPI { k.MissingIsZero = true; return k }
+
+// optional returns a copy of k with [KPI.Optional] set.
+func (k KPI) optional() KPI { k.Optional = true; return k }
 
 // primary returns a copy of k that is marked as a main KPI, which reports show first.
 func (k KPI) primary() KPI { k.Primary = true; return k }

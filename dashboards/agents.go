@@ -8,7 +8,7 @@ var (
 	agentKind = collectors.AgentKind
 	runResult = collectors.AgentOutcomes.Labels[4]
 
-	runResults = []labelStyle{{"success", "goal completed", positive}, {"switched", "switched agent", primary},
+	runResults = []labelStyle{{"success", "succeeded", positive}, {"switched", "switched agent", primary},
 		{"dropped", "user left", neutral}, {"failed", "failed", negative}}
 )
 
@@ -31,13 +31,14 @@ func agentsBoard(b *board) {
 			"- **Views**: how many times it was triggered.\n"+
 			"- **Thumbs up, Thumbs down**: how users rated its responses. If a user changes a rating, only the first rating "+
 			"counts.\n"+
-			"- **Goal completion rate**: percentage of its finished runs that reached their goal.").
+			"- **Success rate**: percentage of its finished runs whose result was \"success\". For a run that is derived from a trace, "+
+			"this only means that its span had no error, even if the chat ended in a handover.").
 			key("Agent or workflow", collectors.Agent, append(freeFormColumn(), minWidth(140))...).
 			key("Type", agentKind, filterable(), mapped(valueMapping("agent", "Agent", "workflow", "Workflow")), cellWidth(100)).
 			kpi("Views", collectors.Views, bar(primary)...).
 			kpi("Thumbs up", collectors.ThumbsUp).
 			kpi("Thumbs down", collectors.ThumbsDown).
-			kpi("Goal completion rate", collectors.GoalsReached).sortBy("Views").noValue(noAgent))
+			kpi("Success rate", collectors.GoalsReached).sortBy("Views").noValue(noAgent))
 	b.line(9,
 		b.bars("Views over time", "Number of times that each AI agent or workflow was triggered.\n\n"+
 			"The top seven agents and workflows are shown separately, and the rest are summed as \"others\".").

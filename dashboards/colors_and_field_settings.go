@@ -1,10 +1,14 @@
 package dashboards
 
 import (
+	"fmt"
+	"slices"
+
 	"github.com/grafana/grafana-foundation-sdk/go/common"
 	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
 
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
 // The palette is based on Okabe and Ito's, which is safe for color-blind readers. Its brightness is
@@ -36,6 +40,10 @@ const (
 	unitRate    = "short"
 	unitPlain   = "none"
 	unitWhen    = "dateTimeFromNow"
+
+	// unitWholeDuration replaces unitSeconds in values without decimals, where Grafana would show
+	// 70 seconds as "1 mins".
+	unitWholeDuration = "dtdurations"
 )
 
 // Sentences that are appended to a panel's description if its values are estimates or do not cover
@@ -44,15 +52,19 @@ const (
 	rollingWindowNote = "\n\nCounts each user once in the 1, 7 or 30 days (see \"User window\") before the end of the selected " +
 		"time range. The start of the range has no effect."
 	endOfRangeNote = "\n\nThe values are as of the end of the selected time range."
+	lastBarNote    = "\n\nThe last bar is still filling up if the time range ends now."
 	estimateNote   = "\n\nPercentiles are estimated from histogram buckets."
 )
 
 // Sentences that are appended to a panel's description to explain its comparison and its colors.
 const (
-	comparisonValueNote = "\n\nThe gray value is for the earlier period selected under \"Compare with\"."
-	comparisonLineNote  = "\n\nThe dashed gray line shows the earlier period selected under \"Compare with\"."
-	significanceNote    = " The change is marked \"higher\" or \"lower\" only if it is unlikely to be random (over 2.5 standard " +
-		"deviations)."
+	comparisonValueNote = "\n\nThe last line shows the earlier period selected under \"Compare with\". It is omitted if the data does " +
+		"not cover all of that period."
+	comparisonLineNote = "\n\nThe dashed gray line shows the earlier period selected under \"Compare with\"."
+	significanceNote   = "\n\nThe change is green (better) or orange (worse) only if it is unlikely to be random (over 2.5 standard " +
+		"deviations). Rates change by percentage points (pp)."
+	optionalNote = "\n\n\"Not reported\" means that a bot has never sent this signal, so its rate is unknown. Such bots are excluded " +
+		"from the rate of several bots."
 	thresholdNote = "\n\nA colored value has crossed its threshold. A missing value can mean that the sample is too small."
 )
 
@@ -88,6 +100,18 @@ func displayName(s string) field { return setting("displayName", s, nil) }
 func cellWidth(px int) field     { return custom("width", px) }
 func minWidth(px int) field      { return custom("minWidth", px) }
 func filterable() field          { return custom("filterable", true) }
+
+// withWholeDurations adds unitWholeDuration to settings that show seconds without decimals.
+func withWholeDurations(fields []field) []field {
+	last := map[string]any{}
+	for _, f := range fields {
+		last[f.Id] = f.Value
+	}
+	if last["unit"] == unitSeconds && last["decimals"] == 0 {
+		return append(slices.DeleteFunc(slices.Clone(fields), func(f field) bool { return f.Id == "unit" }), unit(unitWholeDuration))
+	}
+	return fields
+}
 
 // freeFormColumn returns the settings for a column that shows a label with arbitrary values, such
 // as topic names.
@@ -170,6 +194,10 @@ func ifNull(text, color string) dashboard.ValueMapping {
 		},
 	}}
 }
+
+// notReportedMapping displays the result of [promql.Scope.Unreported].
+var notReportedMapping = dashboard.ValueMapping{ValueMap: &dashboard.ValueMap{Type: dashboard.MappingTypeValueToText,
+	Options: map[string]dashboard.ValueMappingResult{fmt.Sprint(promql.NotReported): {Text: new("not reported"), Color: new(neutral)}}}}
 
 // otherMapping displays __other__ as "(all others)". The exporter uses __other__ for label values
 // beyond its cardinality limit.

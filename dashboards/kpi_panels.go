@@ -8,7 +8,7 @@ import (
 
 	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
 	"github.com/grafana/grafana-foundation-sdk/go/prometheus"
-	"github.com/grafana/grafana-foundation-sdk/go/stat"
+	"github.com/grafana/grafana-foundation-sdk/go/timeseries"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
@@ -54,81 +54,6 @@ func (b *board) chartScope() promql.Scope {
 	return s
 }
 
-// kpi shows a KPI for the selected time range and for the comparison period.
-func (b *board) kpi(k collectors.KPI) *panel {
-	p := b.stat(k.Name+windowSuffix(k), k.Description)
-	if k.Windowed() {
-		*p.Description += rollingWindowNote
-	}
-	s := b.scope
-	for _, l := range b.limits(k) {
-		p.watchedBy(l.alerts...)
-		s.MinCount = l.minCount
-	}
-	now, before := s.KPI(k, promql.Range, ""), s.KPI(k, promql.Range, compareOffset)
-	if k.Testable() {
-		if s.MinCount > 0 {
-			*p.Description += fmt.Sprintf("\n\n\"Low volume\" means that the sample size is below %v. Try a longer time range.", s.MinCount)
-		}
-		p.comparedWithSignificance(now, before, b.noiseFactor(k), k)
-	} else {
-		p.compared(now, before)
-	}
-	return p.set(units[k.Unit]...)
-}
-
-// compared shows a value next to its value in the comparison period. It shows a dash for a missing
-// value, for example if the bot did not exist yet.
-func (p *panel) compared(now, before promql.Expr) *panel {
-	*p.Description += comparisonValueNote
-	unknown := mapped(ifNull("–", neutral))
-	return p.column(thisPeriod, now, unknown).column(periodBefore, before, color(neutral), unknown)
-}
-
-// comparedWithSignificance shows a value, its value in the comparison period, and whether the
-// difference is statistically significant. Grafana calculates the significance from the two values
-// and the sample sizes, with the same formula as KPI.Significance. A single PromQL query would be
-// too long to read and would evaluate most counts twice.
-func (p *panel) comparedWithSignificance(now, before, cases promql.Expr, k collectors.KPI) {
-	higher, lower := warning, plain
-	if k.LowIsBad {
-		higher, lower = lower, higher
-	}
-	options[stat.Options](p).Text.ValueSize = new(18.0) // small enough for six panels side by side on a laptop
-	verdicts := mapped(rangeMapping(nil, new(-1.0), "lower", lower), rangeMapping(new(-1.0), new(1.0), "not significant", neutral),
-		rangeMapping(new(1.0), nil, "higher", higher), ifNull("–", neutral))
-	minValue, maxValue := 0.0, 1.0
-	if k.Bounds != nil {
-		minValue, maxValue = k.Bounds[0], k.Bounds[1]
-	}
-	p.compared(now, before).override("byName", thisPeriod, mapped(ifNull("low volume", neutral)))
-	*p.Description += significanceNote
-	// Square the difference d between the two periods, but keep its sign. Grafana has no sign
-	// function, so compute max(d, 0)² - min(d, 0)².
-	p.derived("difference", "Value #A", "-", "Value #B").derived("none", "difference", "*", "0")
-	more, less := p.reduced("more", "max", "difference", "none"), p.reduced("less", "min", "difference", "none")
-	p.derived("more squared", more, "*", more).derived("less squared", less, "*", less).derived("squared", "more squared", "-", "less squared")
-	// Estimate the variance of one observation. For a share, it is p(1-p), where p is the mean of
-	// the two periods. A small term is added so that the variance is not 0 if p is 0 or 1.
-	chance := p.hiddenQuery(cases)
-	p.derived("sum", "Value #A", "+", "Value #B").derived("above", "sum", "-", fmt.Sprint(2*minValue)).
-		derived("below", fmt.Sprint(2*maxValue), "-", "sum")
-	p.derived("variance", "above", "*", "below").derived("spread", "variance", "+", chance).derived("chance", "spread", "*", chance)
-	p.derived("change", "squared", "/", "chance").addColumn("change", "change", []field{verdicts})
-}
-
-// sampledRange is the selected time range as a subquery that reads one sample per step. It is
-// cheaper than promql.Range but less exact.
-const sampledRange = promql.Range + ":" + promql.Interval
-
-// noiseFactor returns the query through which sample sizes enter the significance test. Its result
-// is proportional to 1/n1 + 1/n2, where n1 and n2 are the sample sizes of the two periods. A change
-// is significant if its square exceeds this result times the variance of one observation.
-func (b *board) noiseFactor(k collectors.KPI) promql.Expr {
-	one := promql.Number(k.NoiseFactor())
-	return one.Per(b.scope.Count(k.Denominator, sampledRange, "")).Add(one.Per(b.scope.Count(k.Denominator, sampledRange, compareOffset)))
-}
-
 // windowSuffix returns the title suffix for a KPI that is counted in a rolling window, and "" for
 // other KPIs.
 func windowSuffix(k collectors.KPI) string {
@@ -136,13 +61,6 @@ func windowSuffix(k collectors.KPI) string {
 		return userWindowSuffix
 	}
 	return ""
-}
-
-// volume shows a dashboard's main count. It hides the comparison value if the data covers only part
-// of the comparison period, because the count would then appear to have grown.
-func (b *board) volume(k collectors.KPI) *panel {
-	known := b.scope.Series(k.Numerator.Series[0]).AtStart(compareOffset).LastOverTime(recentWindow).Sum()
-	return b.stat(k.Name, k.Description).compared(b.total(k), b.scope.KPI(k, promql.Range, compareOffset).And(known))
 }
 
 // multiStat shows several KPIs in one panel.
@@ -174,15 +92,29 @@ func (b *board) trend(k collectors.KPI) *panel {
 		description += rollingWindowNote
 	}
 	built := p(title, description).series(lowerFirst(k.Name), b.perStep(k), color(primary)).withComparison(k).set(units[k.Unit]...)
+	if k.Denominator.Series != nil {
+		built.emptyReason = fmt.Sprintf("Too few %s to chart (under %v per step)", sampleNoun(k), b.chartScope().MinCount)
+	}
+	if k.Optional {
+		built.emptyReason = "Not reported, or " + lowerFirst(built.emptyReason)
+		*built.Description += optionalNote
+	}
 	for _, l := range b.limits(k) {
+		if b.alertLimits[k.Name].Quantile > 0 { // the threshold applies to a percentile, but the chart shows the average
+			continue
+		}
 		built.limitLine(l)
+		if k.Unit == collectors.UnitRatio && k.LowIsBad {
+			// Such a rate is normally high, so an axis from 0 would flatten its changes.
+			built.set(anyMinimum()).chart(func(c *timeseries.FieldConfig) { c.AxisSoftMin = new(0.9 * l.Critical) })
+		}
 		threshold := "critical"
 		if len(l.alerts) > 0 {
 			threshold = "alert"
 		}
-		*built.Description += " The dashed orange line is the " + threshold + " threshold."
+		*built.Description += "\n\nThe dashed orange line is the " + threshold + " threshold."
 	}
-	if k.Bounds != nil {
+	if k.Bounds != nil && k.Unit != collectors.UnitRatio {
 		built.set(axisMin(k.Bounds[0]), axisMax(k.Bounds[1]))
 	}
 	return built
@@ -268,17 +200,27 @@ var units = map[collectors.Unit][]field{
 	collectors.UnitCount:   {unit(unitCount), decimals(0)},
 	collectors.UnitRatio:   {unit(unitShare), decimals(1)},
 	collectors.UnitMean:    {unit(unitPlain), decimals(1)},
-	collectors.UnitSeconds: {unit(unitSeconds), anyDecimals()},
+	collectors.UnitSeconds: {unit(unitSeconds), decimals(1)},
 	collectors.UnitScore:   {unit(unitPlain), decimals(2)},
-	collectors.UnitMoney:   {unit(unitPlain), decimals(2)},
+	collectors.UnitMoney:   {unit(unitCount), decimals(2)},
 }
 
 // labelStyle holds the display name and color of a label value.
 type labelStyle struct{ value, name, color string }
 
-// parts adds an instant query that shows a KPI separately for each value of a label.
+// parts adds an instant query that shows a KPI separately for each value of a label. The values
+// are in the order of their styles. Without styles, the largest value comes first.
 func (p *panel) parts(k collectors.KPI, l metric.Label, styles ...labelStyle) *panel {
-	return p.instant("{{"+l.Name+"}}", p.board.total(k, l)).styled(styles)
+	legend, e := "{{"+l.Name+"}}", p.board.total(k, l)
+	if len(styles) == 0 {
+		return p.instant(legend, e.Func("sort_desc"))
+	}
+	order := map[string]int{"Time": 0}
+	for i, s := range styles {
+		order[s.value] = i + 1
+	}
+	return p.instant(legend, e).styled(styles).transform("joinByField", object{"byField": "Time", "mode": "outer"}).
+		transform("organize", object{"excludeByName": object{}, "indexByName": order, "renameByName": object{}})
 }
 
 // partsOver adds a range query that charts a KPI with one series for each value of a label.

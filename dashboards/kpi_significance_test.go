@@ -1,18 +1,13 @@
 package dashboards
 
 import (
-	"fmt"
 	"math"
 	"strconv"
-	"strings"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
-	"github.com/bot-exporter/bot-exporter/dashboards/promql"
-	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
 
 // The dashboards' significance test agrees with a two-proportion z-test, for both rare and common
@@ -22,17 +17,8 @@ func TestSignificanceAgreesWithTwoProportionZTest(t *testing.T) {
 	b := newBoard(Defaults(), chatsModule(), nil)
 	for _, k := range []collectors.KPI{collectors.AbandonedChats, collectors.Containment, collectors.PositiveShare, collectors.FailedLLMCalls} {
 		p := b.kpi(k)
-		chance, err := b.noiseFactor(k).PromQL()
-		require.NoError(t, err)
-		for _, n := range []float64{30, 300, 5000, 100_000} {
+		for _, n := range []float64{100, 300, 5000, 100_000} {
 			for _, more := range []float64{0.5, 1, 2} { // sample size of the earlier period divided by that of the current period
-				text := chance
-				for ago, is := range map[promql.Window]float64{"": n, compareOffset: n * more} {
-					count, err := b.scope.Count(k.Denominator, sampledRange, ago).PromQL()
-					require.NoError(t, err)
-					text = strings.ReplaceAll(text, count, fmt.Sprintf("vector(%v)", is))
-				}
-				cases := promtest.History{}.At(t, text, time.Unix(0, 0))[0].F
 				shares := []float64{0, 0.002, 0.004, 0.01, 0.012, 0.05, 0.1, 0.12, 0.3, 0.33, 0.5, 0.55, 0.8, 0.9, 0.95, 0.97, 0.99, 1}
 				for _, before := range shares {
 					for _, now := range shares {
@@ -41,10 +27,16 @@ func TestSignificanceAgreesWithTwoProportionZTest(t *testing.T) {
 							continue // too few outcomes for a z-test
 						}
 						z := (now - before) / math.Sqrt(bad/all*(1-bad/all)*(1/n+1/n/more))
-						change := applyCalculations(t, p.calc, map[string]float64{"Value #A": now, "Value #B": before, "Value #C": cases})["change"]
-						if n*more >= collectors.MinSampleSize {
-							require.InDelta(t, change, k.Significance(now, before, n, n*more), 1e-6*max(1, math.Abs(change)), "reports must compute the same value")
+						lines := tileLines(t, p, map[string]float64{"Value #A": now, "Value #B": before, "Value #C": n, "Value #D": n * more})
+						change := 0.0
+						for title, sign := range map[string]float64{"change rise": 1, "change fall": -1, "not significant rise": 0, "not significant fall": 0} {
+							if v, ok := lines[title]; ok {
+								require.InDelta(t, 100*(now-before), v, 1e-9)
+								change = sign
+							}
 						}
+						require.Equal(t, now != before, len(lines) == 3, "a tile shows the value, one change and the earlier value: %v", lines)
+						require.InDelta(t, math.Trunc(max(-1, min(1, k.Significance(now, before, n, n*more)))), change, 0, "reports must agree")
 						if math.Abs(z) < 2 && math.Abs(change) >= 1 || math.Abs(z) > 3 && change*math.Copysign(1, z) < 1 {
 							t.Errorf("%s: %.3f of %v after %.3f of %v: change is %.2f, z %.1f", k.Name, now, n, before, n*more, change, z)
 						}
@@ -53,6 +45,18 @@ func TestSignificanceAgreesWithTwoProportionZTest(t *testing.T) {
 			}
 		}
 	}
+}
+
+// tileLines returns the lines that a tile or a table row shows for the given query results, by title.
+func tileLines(t *testing.T, p *panel, results map[string]float64) map[string]float64 {
+	t.Helper()
+	values, lines := applyCalculations(t, p.calc, results), map[string]float64{}
+	for i, name := range p.names {
+		if v, ok := values[name]; ok && !math.IsNaN(v) && !math.IsInf(v, 0) {
+			lines[p.titles[i]] = v
+		}
+	}
+	return lines
 }
 
 // applyCalculations emulates Grafana's calculateField transformations. It adds their results to

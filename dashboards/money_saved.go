@@ -57,8 +57,6 @@ func (b *board) moneySaved() *panel {
 		return b.scope.Count(collectors.Cost.Numerator.Is(in.Name, currency), promql.Range, ago).Or(none)
 	}
 	net := func(ago promql.Window) promql.Expr { return b.chatValue(ago).Sub(cost(ago)) }
-	// A partly covered comparison period would make the value appear to have grown.
-	known := b.of(collectors.ChatsOutcome).AtStart(compareOffset).LastOverTime(recentWindow).Sum()
 	return b.stat("Money saved", "Value of the chats handled without a human agent, minus the LLM cost. "+
 		"You set the value of one chat "+
 		"with the `value` setting of bot-dashboards.\n\n"+
@@ -66,11 +64,12 @@ func (b *board) moneySaved() *panel {
 		"per chat\" is the total LLM cost divided by the number of these chats.\n\n"+
 		"Costs in other currencies and LLM calls with an unknown price are listed but not subtracted.").
 		instant(currency, net("")).
-		instant(currency+", "+comparedWith, net(compareOffset).And(known), color(neutral)).
-		instant("LLM cost per chat", cost("").Per(b.total(collectors.ChatsWithoutRecontact))).
-		instant("not subtracted: {{"+in.Name+"}}", b.total(count(collectors.Cost.Numerator.Not(in.Name, currency)), in).Where(">", 0)).
+		instant(currency+", "+comparedWith, net(compareOffset), color(neutral)).
+		instant("LLM cost per chat", cost("").Per(b.total(collectors.ChatsWithoutRecontact)), unit(unitPlain), anyDecimals()).
+		instant("not subtracted: {{"+in.Name+"}}", b.total(count(collectors.Cost.Numerator.Not(in.Name, currency)), in).Where(">", 0),
+			units[collectors.UnitMoney]...).
 		instant("unpriced calls", b.total(collectors.UnpricedCalls).Where(">", 0), units[collectors.UnitCount]...).
-		set(units[collectors.UnitMoney]...).noValue(noClosedChats)
+		noValue(noClosedChats)
 }
 
 // chatValue returns a query for the total monetary value of the chats that the bot handled alone

@@ -49,6 +49,7 @@ type panel struct {
 	board        *board
 	width        uint32
 	noValueColor string // color of the text that is shown if there is no value
+	emptyReason  string // if set, a chart shows this text instead of the noValue text
 	err          error
 	columns      // empty unless the panel's queries return tables
 }
@@ -120,7 +121,7 @@ func (b *board) overTime(title, description string, chart *timeseries.PanelBuild
 
 // bars creates a stacked bar chart, which suits counts over time.
 func (b *board) bars(title, description string) *panel {
-	return b.overTime(title, description, timeseries.NewPanelBuilder().MaxDataPoints(maxPoints).Interval("5m").
+	return b.overTime(title, description+lastBarNote, timeseries.NewPanelBuilder().MaxDataPoints(maxPoints).Interval("5m").
 		DrawStyle(common.GraphDrawStyleBars).BarAlignment(common.BarAlignmentAfter).BarWidthFactor(0.9).FillOpacity(80).LineWidth(0).
 		Stacking(common.NewStackingConfigBuilder().Mode(common.StackingModeNormal).Group("A")))
 }
@@ -257,7 +258,7 @@ func refID(i int) string { return string(rune('A' + i)) }
 
 func (p *panel) override(matcher, option string, fields ...field) *panel {
 	o := dashboard.DashboardFieldConfigSourceOverrides{Matcher: dashboard.MatcherConfig{Id: matcher, Options: option}}
-	for _, f := range fields {
+	for _, f := range withWholeDurations(fields) {
 		o.Properties = append(o.Properties, f.DynamicConfigValue)
 	}
 	p.FieldConfig.Overrides = append(p.FieldConfig.Overrides, o)

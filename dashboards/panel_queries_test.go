@@ -46,7 +46,8 @@ func forEachQuery(t *testing.T, cfg Config, check func(where string, q prometheu
 func TestQueriesAreShort(t *testing.T) {
 	var lengths []int
 	forEachQuery(t, Defaults(), func(where string, q prometheus.Dataquery) {
-		require.LessOrEqual(t, len(q.Expr), 400, where)
+		value, _, _ := strings.Cut(q.Expr, "\nand on () last_over_time(") // the check for a complete earlier period is on its own line
+		require.LessOrEqual(t, len(value), 400, where)
 		lengths = append(lengths, len(q.Expr))
 	})
 	slices.Sort(lengths)
@@ -77,7 +78,7 @@ func TestMissingDataIsNotShownAsValues(t *testing.T) {
 			require.Contains(t, q.Expr, ") >= 0", "%s: lines must not span NaN values", where)
 		}
 		if strings.Contains(q.Expr, "@ ${__from:date:seconds} offset $compare") {
-			require.Equal(t, periodBefore, *q.LegendFormat)
+			require.Regexp(t, periodBefore+"|compare", *q.LegendFormat)
 			volumes++
 		}
 	})
@@ -189,7 +190,7 @@ func TestEveryMetricIsShown(t *testing.T) {
 // shownDifferently lists the report KPIs that panels show in another form or not at all, keyed by
 // the reason.
 var shownDifferently = map[string][]string{
-	"by a label":              {"Direct requests", "Requests after fallback", "Requests after operator button", "Chats by feedback", "Goal completion rate", "Tool error rate", "Guardrail flag rate", "Guardrail block rate", "Average evaluation score", "Chats with a topic", "Chats by topic", "Tool calls", "Guardrail checks"},
+	"by a label":              {"Bot messages", "Direct requests", "Requests after fallback", "Requests after operator button", "Chats by feedback", "Run success rate", "Tool error rate", "Guardrail flag rate", "Guardrail block rate", "Average evaluation score", "Chats with a topic", "Chats by topic", "Tool calls", "Guardrail checks"},
 	"over time":               {"Human agent messages", "Return visits"},
 	"by the hour of each day": {"Messages by weekday", "Messages by hour of the day"},
 	"as a median or p95":      {"Average bot response time", "Average LLM latency"},

@@ -28,6 +28,7 @@ type columns struct {
 	titles     []string
 	calc       []object // options of Grafana's calculateField transformations
 	mergeLabel string   // rows that differ only in this label are merged
+	dropEmpty  bool     // whether columns without a value are removed; only for a single row
 }
 
 // addColumn displays the field with the given name as a column.
@@ -141,7 +142,13 @@ func (p *panel) kpi(title string, k collectors.KPI, fields ...field) *panel {
 	for _, l := range p.board.limits(k) {
 		s.MinCount = l.minCount
 	}
-	return p.column(title, s.KPI(k, promql.Range, "", p.keys...), fields...)
+	value := p.tableQuery(title, s.KPI(k, promql.Range, "", p.keys...))
+	if k.Optional {
+		*p.Description += optionalNote
+		value = p.reduced("reported "+title, "firstNotNull", value, p.hiddenQuery(s.Unreported(k, p.keys...)))
+		fields = append(fields, mapped(notReportedMapping, ifNull("–", neutral)), minWidth(110))
+	}
+	return p.addColumn(value, title, fields)
 }
 
 // quantileColumn adds a column with a quantile of the histogram whose average the given KPI
@@ -171,7 +178,10 @@ func (p *panel) finish() {
 	d := &p.FieldConfig.Defaults
 	if p.Type == "timeseries" {
 		p.noValue(strings.Replace(*d.NoValue, "No recent data on", "Not enough data on", 1))
-		if *d.Unit != unitCount {
+		if p.emptyReason != "" {
+			p.noValue(p.emptyReason)
+		}
+		if *d.Unit != unitCount || d.Decimals == nil || *d.Decimals > 0 {
 			p.set(anyDecimals()) // otherwise an axis could read 0%, 1%, 1%, 2%
 		} else {
 			p.chart(func(c *timeseries.FieldConfig) {
@@ -180,6 +190,9 @@ func (p *panel) finish() {
 				}
 			})
 		}
+	}
+	if *d.Unit == unitSeconds && d.Decimals != nil && *d.Decimals == 0 {
+		p.set(unit(unitWholeDuration))
 	}
 	null := ifNull("–", neutral)
 	if p.Type == "stat" {
@@ -221,6 +234,10 @@ func (p *panel) finish() {
 	}
 	p.transform("filterFieldsByName", object{"include": object{"names": append(slices.Sorted(maps.Keys(order)), "Time")}}).
 		transform("organize", object{"excludeByName": object{}, "indexByName": order, "renameByName": rename})
+	if p.dropEmpty {
+		p.dropEmptyFields()
+		return
+	}
 	// Work around Grafana 10 showing "No data" instead of the panel's own text for an empty table.
 	// Partitioning by time turns an empty table into no table, for which Grafana shows our text.
 	// Other tables stay whole, because all their rows have the same time.

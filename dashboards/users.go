@@ -28,13 +28,14 @@ func usersBoard(b *board) {
 		b.bars("New users over time", "Number of users who interacted with a bot for the first time.").
 			series("new users", b.perStep(collectors.FirstTimeUsers), color(primary)).withComparison(collectors.FirstTimeUsers).
 			noValue("No recent data on new users").withWidth(12))...)
-	by := func(title, what string, l metric.Label) *panel {
-		return b.breakdown(title+userWindowSuffix, "Number of unique users by "+what+"."+rollingWindowNote).
-			instant("{{"+l.Name+"}}", b.total(collectors.UniqueUsers, l).Top(12)).noValue(noUser)
+	// These are tables, because a bar gauge hides the label of a single bar.
+	by := func(title, column, what string, l metric.Label) *panel {
+		return b.table(title+userWindowSuffix, "Number of unique users by "+what+"."+rollingWindowNote).key(column, l, mapped(otherMapping())).
+			kpi("Users", collectors.UniqueUsers, bar(primary)...).sortBy("Users").noValue(noUser)
 	}
 	b.line(12,
-		by("Devices", "device", collectors.Device).withWidth(6),
-		by("Browsers", "browser, for the 12 most common browsers", collectors.Browser).withWidth(6),
+		by("Devices", "Device", "device", collectors.Device).withWidth(6),
+		by("Browsers", "Browser", "browser", collectors.Browser).withWidth(6),
 		b.botChannelTable("Bots and channels"+userWindowSuffix,
 			"Users for each bot and channel.\n\n"+
 				"- **Unique users**: covers the last 1, 7 or 30 days (see \"User window\").\n"+

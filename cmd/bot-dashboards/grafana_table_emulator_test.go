@@ -179,6 +179,8 @@ func (g *grid) transform(id string, o transformation) {
 		g.sort(o.Sort[0].Field, o.Sort[0].Desc)
 	case "filterByValue":
 		g.rows = slices.DeleteFunc(g.rows, func(line map[string]any) bool { return line[o.Filters[0].FieldName] == nil })
+	case "reduce":
+		g.transpose()
 	case "groupBy":
 		g.group(o)
 	case "groupingToMatrix":
@@ -196,6 +198,18 @@ func (g *grid) transform(id string, o transformation) {
 			}
 		}
 	}
+}
+
+// transpose emulates the reduce transformation of a tile, which turns each column of the only row into
+// a row. It leaves out infinite values, as the tile's next transformation does.
+func (g *grid) transpose() {
+	var rows []map[string]any
+	for _, name := range g.columns {
+		if v := numberIn(g.rows[0], name); !math.IsNaN(v) && !math.IsInf(v, 0) {
+			rows = append(rows, map[string]any{"Field": name, "Max": v, "Count": 1.0})
+		}
+	}
+	g.columns, g.rows = []string{"Field", "Max", "Count"}, rows
 }
 
 func numberIn(line map[string]any, name string) float64 {

@@ -150,7 +150,7 @@ func (s *renderer) panel(p *dashboards.Panel) {
 		}
 	}
 	fmt.Fprintf(s.out, ": %s%s%s\n", kind, panelStyle.scale(), panelStyle.limits())
-	if len(p.Transformations) > 0 {
+	if len(p.Transformations) > 0 && p.Transformations[0].Id != "joinByField" { // a join only serves to order the series
 		s.table(p)
 	} else {
 		for _, q := range p.Queries() {
@@ -308,7 +308,7 @@ func colorOf(r dashboard.ValueMappingResult) string {
 func (l *fieldStyle) formatNumber(v float64) string {
 	after := strings.TrimPrefix(strings.NewReplacer("locale", "", "none", "").Replace(l.unit), "suffix:")
 	switch {
-	case l.unit == "s":
+	case l.unit == "s" || l.unit == "dtdurations":
 		return report.FormatValue(collectors.UnitSeconds, v)
 	case l.unit == "percentunit":
 		return fmt.Sprintf("%.*f %%", max(1, l.digits), 100*v)

@@ -24,13 +24,13 @@ func (s Selector) In(w Window, by ...metric.Label) Expr {
 }
 
 // KPI returns a query for a KPI over a window. The parameter "ago" is an optional offset into the
-// past. A ratio has no result if its denominator is 0.
+// past. A ratio has no result if its denominator is 0. See also [Scope.HideUnknown].
 //
 // Counts of feedback and CSAT ratings come from gauges that older releases lacked. On a dashboard,
 // these counts have no result if the selected range starts before the upgrade that added the
 // gauges, because they would be too low.
 func (s Scope) KPI(k collectors.KPI, w, ago Window, by ...metric.Label) Expr {
-	e := s.kpi(k, w, ago, by)
+	e := s.ifComplete(s.kpi(k, w, ago, by), k, w, ago)
 	// The rest of this function hides counts of ratings if the dashboard's range starts before the
 	// upgrade that added the rating gauges. Other KPIs need no such check, and a ratio of ratings
 	// is valid even if some ratings are missing.
@@ -54,7 +54,7 @@ func (s Scope) kpi(k collectors.KPI, w, ago Window, by []metric.Label) Expr {
 	if k.MissingIsZero {
 		part = part.Or(s.zero(k.Numerator.Series[0].Metric, by))
 	}
-	e := part.per(s.Count(k.Denominator, w, ago, by...), s.MinCount)
+	e := part.per(s.SampleSize(k, w, ago, by...), s.MinCount)
 	if k.Bounds != nil {
 		e = e.Func("clamp", k.Bounds...)
 	}

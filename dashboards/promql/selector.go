@@ -32,6 +32,9 @@ type Scope struct {
 	Anchored   bool           // use anchored range selectors, which give whole numbers but need a Prometheus feature flag
 	MinCount   float64        // minimum denominator; a KPI ratio with a smaller one has no result
 	UserWindow string         // rolling window for unique users
+	// HideUnknown omits the KPI values that would mislead a reader. These are the values of bots that
+	// do not report an optional KPI, and of earlier periods that the data covers only in part.
+	HideUnknown bool
 	// Historical enables slower queries that cope with gaps in past data, which reports need. They
 	// find unique users even if an exporter was down at the end of the period. They also count
 	// ratings from releases that lacked the current rating gauges.
@@ -42,8 +45,9 @@ type Scope struct {
 // dashboard's variables.
 func Dashboard(matchers ...string) Scope {
 	return Scope{
-		Target:     append(slices.Clone(matchers), `job=~"$job"`),
-		BotChannel: []string{metric.Bot.Name + `=~"$bot"`, metric.Channel.Name + `=~"$channel"`},
+		Target:      append(slices.Clone(matchers), `job=~"$job"`),
+		BotChannel:  []string{metric.Bot.Name + `=~"$bot"`, metric.Channel.Name + `=~"$channel"`},
+		HideUnknown: true,
 	}
 }
 

@@ -49,7 +49,7 @@ var kpiRows = []struct {
 	{"Survey response rate", `bot.csat.offered"`, []string{"Survey response rate"}},
 	{"Clicks", `bot.element.clicked"`, []string{"Clicks", "Clicks by title, type, target and destination"}},
 	{"Agents and workflows", `bot.agent.triggered"`, []string{
-		"Views", "Goal completion rate", "Views by agent", "Thumbs up", "Thumbs down", "Thumbs up by agent", "Thumbs down by agent",
+		"Views", "Run success rate", "Views by agent", "Thumbs up", "Thumbs down", "Thumbs up by agent", "Thumbs down by agent",
 	}},
 	{"Custom events", `bot.custom"`, []string{"Custom events", "Custom events by name"}},
 	{"LLM calls, tokens and cost", `bot.llm.called"`, []string{"LLM calls", "LLM error rate", "Average LLM latency", "LLM cost by currency", "Unpriced LLM calls"}},

@@ -1,0 +1,93 @@
+package dashboards
+
+import (
+	"fmt"
+	"math"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/dashboards/promql"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
+)
+
+// hourlyHistory returns series that start at 0 and grow by the given amounts per hour for some days.
+func hourlyHistory(t *testing.T, days int, growth map[string]float64) (h promtest.History, end time.Time) {
+	t.Helper()
+	for series, hourly := range growth {
+		h.Load(t, time.Hour, fmt.Sprintf("%s 0+%vx%d", strings.Replace(series, "{", `{job="j",channel="web",`, 1), hourly, 24*days))
+	}
+	return h, time.Unix(0, 0).Add(time.Duration(days) * day)
+}
+
+// shownLines runs a panel's queries for the selected bots, and returns the lines that the panel shows.
+func shownLines(t *testing.T, p *panel, h promtest.History, end time.Time, bots string) map[string]float64 {
+	t.Helper()
+	require.NoError(t, p.err)
+	results := map[string]float64{}
+	for _, q := range p.Queries() {
+		results["Value #"+*q.RefId] = math.NaN()
+		for _, s := range h.At(t, View{Range: day, Step: time.Hour, End: end}.Fill(strings.ReplaceAll(q.Expr, "$bot", bots)), end) {
+			results["Value #"+*q.RefId] = s.F
+		}
+	}
+	return tileLines(t, p, results)
+}
+
+func TestBotThatNeverSentAFallbackHasNoFallbackRate(t *testing.T) {
+	h, end := hourlyHistory(t, 2, map[string]float64{
+		`bot_messages_total{bot="shop",sender="bot"}`: 100, `bot_fallbacks_total{bot="shop"}`: 10,
+		`bot_messages_total{bot="traced",sender="bot"}`: 900, `bot_fallbacks_total{bot="traced"}`: 0,
+		`bot_messages_total{bot="fixed",sender="bot"}`: 100,
+	})
+	h.Load(t, time.Hour, `bot_fallbacks_total{job="j",channel="web",bot="fixed"} 0 5x47`)
+	b, k := newBoard(Defaults(), chatsModule(), nil), collectors.FallbackRate
+	for bots, want := range map[string]map[string]float64{
+		"traced": {"status": promql.NotReported}, "fixed": {thisPeriod: 0}, "shop": {thisPeriod: 0.1}, "shop|traced": {thisPeriod: 0.1},
+	} {
+		require.InDeltaMapValues(t, want, shownLines(t, b.kpi(k), h, end, bots), 1e-9, bots)
+	}
+	for bot, want := range map[string]float64{"traced": promql.NotReported, "fixed": 0, "shop": 0.1} {
+		got := shownLines(t, b.botChannelTable("", "").kpi("Rate", k), h, end, bot)
+		require.InDeltaMapValues(t, map[string]float64{"Rate": want}, got, 1e-9, bot)
+	}
+	chart := strings.ReplaceAll(b.trend(k).Queries()[0].Expr, "$bot", "traced")
+	require.Empty(t, h.Over(t, View{Range: day, Step: 3 * time.Hour, End: end}.Fill(chart), end.Add(-day), end, 3*time.Hour))
+}
+
+func TestSmallSampleShowsItsValueAndSize(t *testing.T) {
+	p := newBoard(Defaults(), chatsModule(), nil).kpi(collectors.AverageScore)
+	for _, days := range []int{2, 10} { // without and with an earlier period
+		h, end := hourlyHistory(t, days, map[string]float64{collectors.CSATVotes.Name + `{score="4"}`: 1, collectors.CSATPoints.Name + `{}`: 4.1})
+		require.InDeltaMapValues(t, map[string]float64{"small sample": 4.1, "sample size": 24}, shownLines(t, p, h, end, ".*"), 1e-9)
+	}
+	require.Equal(t, "votes", sampleNoun(collectors.AverageScore))
+}
+
+func TestIncompleteEarlierPeriodIsNotCompared(t *testing.T) {
+	b := newBoard(Defaults(), chatsModule(), nil)
+	for _, c := range []struct {
+		k            collectors.KPI
+		series       string
+		completeFrom int // the first day on which the earlier period is complete
+	}{
+		{collectors.Chats, collectors.ChatsStarted.Name + "{}", 8},
+		{collectors.Cost, `bot_llm_cost_total{currency="USD"}`, 8},
+		{collectors.Containment, collectors.ChatsOutcome.Name + `{outcome="contained"}`, 8},
+		{collectors.UniqueUsers, collectors.UsersActive.Name + `{window="7d"}`, 14},
+	} {
+		h, _ := hourlyHistory(t, 15, map[string]float64{c.series: 10})
+		complete := time.Unix(0, 0).Add(time.Duration(c.completeFrom) * day)
+		require.Contains(t, shownLines(t, b.kpi(c.k), h, complete, ".*"), periodBefore, c.k.Name)
+		lines := shownLines(t, b.kpi(c.k), h, complete.Add(-6*time.Hour), ".*")
+		require.Contains(t, lines, thisPeriod, c.k.Name)
+		require.Len(t, lines, 1, c.k.Name)
+		if c.k.Windowed() {
+			line := View{Range: day, Step: time.Hour, End: complete}.Fill(b.trend(c.k).Queries()[1].Expr)
+			require.Len(t, h.Over(t, line, complete.Add(-day), complete, time.Hour)[0].Floats, 1, "the comparison line starts when it is complete")
+		}
+	}
+}
