@@ -1,115 +1,174 @@
 package main
 
 import (
-	"bufio"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
+	"slices"
+	"strconv"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/collectors"
-	"github.com/bot-exporter/bot-exporter/collectors/self"
+	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
+
+const week = 7 * oneDay
+
+// scenarioEnd is the time of the last scrape in every scenario, on a Wednesday afternoon. It is 25
+// minutes past a multiple of 30 minutes, so a chart that omits its last, incomplete step stands out.
+var scenarioEnd = time.Date(2026, 12, 16, 14, 55, 0, 0, time.UTC)
 
 // scenario describes a data set from which deploy/grafana/pictures takes screenshots of the
 // dashboards.
 type scenario struct {
-	bots         int
-	chatsPerHour float64 // total over all bots
-	past, every  time.Duration
-	events       int           // maximum number of events; 0 for no limit
-	died         time.Duration // how long ago the exporter died
-	alert        string        // name of a firing alert
+	bots   []scenarioBot
+	past   time.Duration // length of the history
+	large  bool          // whether to store fewer scrapes; see [scenario.periods]
+	config string        // configuration file of bot-dashboards
+	alert  string        // name of an alert that must be firing at the end
+	events int64         // maximum number of events; 0 for no limit
+	died   time.Duration // how long before the end the exporter died; 0 if it is still running
 }
 
-const (
-	futureSpan = 3 * time.Hour // histories extend into the future so that screenshots can be taken later
-	week       = 7 * 24 * time.Hour
-)
+// scenarioBot describes the traffic and the faults of one bot.
+type scenarioBot struct {
+	name         string
+	role         simulate.Role
+	chatsPerHour float64       // before the events of other channels are dropped
+	channel      string        // the bot's only channel; empty for all channels
+	silent       time.Duration // how long before the end the bot stopped replying; 0 if it still replies
+	released     time.Duration // how long before the end a release doubled the bot's fallbacks; 0 for no release
 
-var scenarios = map[string]scenario{
-	"two-weeks":     {bots: 3, chatsPerHour: 120, past: 2*week + 24*time.Hour, every: 20 * time.Minute, alert: "BotHandoverRateHigh"},
-	"two-months":    {bots: 3, chatsPerHour: 60, past: 61 * 24 * time.Hour, every: time.Hour, alert: "BotHandoverRateHigh"},
-	"one-hour":      {bots: 1, chatsPerHour: 40, past: time.Hour, every: time.Minute},
-	"sixty-bots":    {bots: 60, chatsPerHour: 900, past: week + 24*time.Hour, every: time.Hour},
-	"one-bot":       {bots: 1, chatsPerHour: 2, past: week, every: 10 * time.Minute},
-	"one-event":     {bots: 1, chatsPerHour: 40, past: time.Hour, every: time.Minute, events: 1},
-	"dead-exporter": {bots: 2, chatsPerHour: 60, past: week, every: 10 * time.Minute, died: 40 * time.Minute, alert: "BotExporterDown"},
+	// edit, if set, returns the events that replace a simulated event.
+	edit func(ago time.Duration, e event.Event) []event.Event
 }
 
-// TestStates writes Prometheus blocks for each scenario below the directory $STATES, for viewing
-// the dashboards manually. Set $STATE to write only one scenario.
+// scenarios returns all scenarios by name.
+func scenarios() map[string]scenario {
+	const twoWeeks = 2*week + 2*oneDay // covers the comparison of a week with the week before, and the month to date
+	shop := scenarioBot{name: "shop", chatsPerHour: 160}
+	bank := scenarioBot{name: "bank", role: simulate.Bank, chatsPerHour: 80}
+	support := scenarioBot{name: "support", role: simulate.Bank, chatsPerHour: 24, channel: "web"}
+	failing, released, silent := shop, shop, support
+	failing.chatsPerHour, failing.edit = 400, providerOutage("openai", 25*time.Minute) // enough calls for the fastest alert
+	released.released, silent.silent = 6*time.Hour, 50*time.Minute
+	return map[string]scenario{
+		"calm":    {bots: []scenarioBot{shop, bank, support}, past: twoWeeks},
+		"outage":  {bots: []scenarioBot{failing, bank, support}, past: twoWeeks, alert: "BotModelErrorsHigh"},
+		"silent":  {bots: []scenarioBot{shop, bank, silent}, past: twoWeeks, alert: "BotSilent"},
+		"release": {bots: []scenarioBot{released, bank, support}, past: twoWeeks},
+		"budget": {
+			bots: []scenarioBot{shop, bank, support}, past: twoWeeks, alert: "BotBudgetRunningOut",
+			config: `rules: {budgets: [{bot: shop, amount: 150}, {match: 'provider="anthropic"', amount: 250}]}`,
+		},
+		"first-day":     {bots: []scenarioBot{{name: "concierge", chatsPerHour: 23, channel: "web"}}, past: 20 * time.Hour},
+		"traces-only":   {bots: []scenarioBot{{name: "assistant", chatsPerHour: 100, channel: "web", edit: tracesOnly}}, past: twoWeeks},
+		"forty-bots":    {bots: fortyBots(), past: twoWeeks, large: true},
+		"two-months":    {bots: []scenarioBot{bank, support}, past: 61 * oneDay, large: true},
+		"one-hour":      {bots: []scenarioBot{support}, past: time.Hour},
+		"tiny-bot":      {bots: []scenarioBot{{name: "shop", chatsPerHour: 2}}, past: week},
+		"one-event":     {bots: []scenarioBot{shop}, past: time.Hour, events: 1},
+		"dead-exporter": {bots: []scenarioBot{bank, support}, past: week, died: 40 * time.Minute, alert: "BotExporterDown"},
+	}
+}
+
+// fortyBots returns more bots than fit in a table. Only hr-assistant has a fault. The users of
+// facilities write in bursts, which is healthy.
+func fortyBots() []scenarioBot {
+	bots := []scenarioBot{
+		{name: "hr-assistant", role: simulate.Bank, chatsPerHour: 26, channel: "web", edit: manyFallbacks(46, 75, time.Hour)},
+		{name: "facilities", chatsPerHour: 40, channel: "whatsapp", edit: burstsOfThree},
+	}
+	for i := range 38 {
+		name := fmt.Sprintf("%s-%d", []string{"shop", "bank"}[i%2], i/2+1)
+		b := scenarioBot{name: name, role: simulate.Role(i % 2), chatsPerHour: 100 / float64(i+1)}
+		if i >= 4 {
+			b.channel = "web"
+		}
+		bots = append(bots, b)
+	}
+	return bots
+}
+
+// providerOutage returns an edit that makes 29 of 30 LLM calls to a provider fail.
+func providerOutage(provider string, since time.Duration) func(time.Duration, event.Event) []event.Event {
+	calls := 0
+	return func(ago time.Duration, e event.Event) []event.Event {
+		if ago <= since && e.Kind == event.LLMCalled && e.Provider == provider {
+			if calls++; calls%30 != 0 {
+				e.Error, e.Tokens, e.HasCost, e.HasFirstChunk = "503", event.Tokens{}, false, false
+			}
+		}
+		return []event.Event{e}
+	}
+}
+
+// manyFallbacks returns an edit that turns a fixed share of the bot's messages into fallbacks.
+func manyFallbacks(fallbacks, of int, since time.Duration) func(time.Duration, event.Event) []event.Event {
+	n := 0
+	return func(ago time.Duration, e event.Event) []event.Event {
+		if ago <= since && e.Kind == event.MessageBot {
+			n++
+			e.Fallback = n*fallbacks/of > (n-1)*fallbacks/of
+		}
+		return []event.Event{e}
+	}
+}
+
+// burstsOfThree splits each user message into three messages, which one reply answers.
+func burstsOfThree(_ time.Duration, e event.Event) []event.Event {
+	if e.Kind != event.MessageUser {
+		return []event.Event{e}
+	}
+	burst := slices.Repeat([]event.Event{e}, 3)
+	for i := range burst {
+		burst[i].ID += strconv.Itoa(i)
+		burst[i].Message += strconv.Itoa(i)
+	}
+	return burst
+}
+
+// tracesOnly keeps only what the traces of an instrumented AI agent report.
+func tracesOnly(_ time.Duration, e event.Event) []event.Event {
+	kinds := []event.Kind{event.MessageUser, event.MessageBot, event.AgentTriggered, event.AgentFinished, event.LLMCalled, event.ToolCalled}
+	if !slices.Contains(kinds, e.Kind) || e.Proactive {
+		return nil
+	}
+	e.Fallback, e.Reviewable = false, false
+	e.Topic, e.Device, e.Browser, e.UserAgent = "", "", "", ""
+	return []event.Event{e}
+}
+
+// TestStates writes each scenario into a directory below $STATES, for viewing the dashboards
+// manually. Set $STATE to write only one scenario. The directory holds the Prometheus blocks (data),
+// the configuration of bot-dashboards (config.yml) and the time at which to view the scenario (now).
 func TestStates(t *testing.T) {
-	dir, promtool := os.Getenv("STATES"), os.Getenv("PROMTOOL")
-	if dir == "" || promtool == "" {
-		t.Skip("STATES or PROMTOOL is not set")
+	root, only := os.Getenv("STATES"), os.Getenv("STATE")
+	if root == "" {
+		t.Skip("STATES is not set")
 	}
-	only := os.Getenv("STATE")
-	for name, s := range scenarios {
-		if only != "" && only != name {
-			continue
-		}
+	program, all := proctest.Tool(t, "PROMETHEUS"), scenarios()
+	if only != "" {
+		require.Contains(t, all, only, "STATE must be the name of a scenario")
+		all = map[string]scenario{only: all[only]}
+	}
+	for name, s := range all {
 		t.Run(name, func(t *testing.T) {
-			path := filepath.Join(dir, name)
-			require.NoError(t, os.MkdirAll(path, 0o755))
-			text := filepath.Join(path, "history.txt")
-			file, err := os.Create(text)
+			dir := filepath.Join(root, name)
+			data, config := filepath.Join(dir, "data"), filepath.Join(dir, "config.yml")
+			require.NoError(t, os.RemoveAll(data))
+			require.NoError(t, os.MkdirAll(data, 0o755))
+			require.NoError(t, os.WriteFile(config, []byte(s.config), 0o600))
+			// People do not open a dashboard at the very moment of a scrape.
+			require.NoError(t, os.WriteFile(filepath.Join(dir, "now"), []byte(scenarioEnd.Add(20*time.Second).Format(time.RFC3339)), 0o600))
+			cfg, _, err := loadConfig(config)
 			require.NoError(t, err)
-			s.write(file, time.Now().UTC().Truncate(time.Minute))
-			require.NoError(t, file.Close())
-			out, err := exec.CommandContext(t.Context(), promtool, "tsdb", "create-blocks-from", "openmetrics", "--max-block-duration=72h", "--quiet",
-				text, filepath.Join(path, "data")).CombinedOutput()
-			require.NoErrorf(t, err, "%s", out)
-			require.NoError(t, os.Remove(text))
+			s.writeScrapes(t, data)
+			s.writeRuleResults(t, program, data, cfg)
 		})
 	}
-}
-
-// write writes the scenario's samples to a file in the OpenMetrics format. The samples continue for
-// futureSpan beyond the current time.
-func (s scenario) write(file *os.File, now time.Time) {
-	out := bufio.NewWriterSize(file, 1<<20)
-	start := now.Add(-s.past)
-	cfg := simulate.Config{Seed: 1, Start: start.Add(s.every), ChatsPerHour: s.chatsPerHour, Duplicates: 0.01}
-	for i := range s.bots {
-		cfg.Bots = append(cfg.Bots, simulate.Bot{
-			Name: fmt.Sprintf("%s-%d", []string{"shop", "bank", "travel"}[i%3], i+1), Role: simulate.Role(i % 2), Share: 1 / float64(i+1),
-		})
-	}
-	sim, set := simulate.New(cfg), collectors.New(collectors.Defaults())
-	next, e := sim.Next()
-	var first, messages int64
-	var last time.Time
-	for at := start; !at.After(now.Add(futureSpan)); at = at.Add(s.every) {
-		dead := s.died > 0 && at.After(now.Add(-s.died))
-		for ; !dead && next.Before(at) && (s.events == 0 || messages < int64(s.events)); next, e = sim.Next() {
-			if first == 0 {
-				first = next.Unix()
-			}
-			messages++
-			last = next
-			set.Apply(next.UnixNano(), e, nil)
-		}
-		target := `job="bot-exporter",instance="a:9850"`
-		if dead {
-			fmt.Fprintf(out, "%s{%s} 0 %d\n", self.Up.Name, target, at.Unix())
-		} else {
-			writeOpenMetrics(out, scrapeSamples(set, at, last, first, messages), "a:9850", at)
-			fmt.Fprintf(out, "job:%s:min{job=\"bot-exporter\"} 1 %d\n", self.Ready.Name, at.Unix())
-		}
-		if s.alert != "" && (s.died == 0 || dead) && (at.After(now.Add(-2*time.Hour)) || at.YearDay()%3 == 0 && at.Hour() < 3) {
-			labels := `severity="warning",job="bot-exporter",bot="shop-1",channel="web",window="1h"`
-			if s.died > 0 {
-				labels = `severity="critical",job="bot-exporter"`
-			}
-			fmt.Fprintf(out, "ALERTS{alertname=%q,alertstate=\"firing\",%s} 1 %d\n", s.alert, labels, at.Unix())
-		}
-	}
-	fmt.Fprintln(out, "# EOF")
-	out.Flush()
 }

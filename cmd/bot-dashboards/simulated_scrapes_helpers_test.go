@@ -206,13 +206,18 @@ func writeOpenMetrics(out io.Writer, scrape []promql.Sample, address string, at 
 // the exporter's own metrics.
 func scrapeSamples(set *collectors.Set, at, last time.Time, first, messages int64) []promql.Sample {
 	var list []promql.Sample
-	add := func(name string, v float64, labelPairs ...string) {
-		list = append(list, promql.Sample{Metric: labels.FromStrings(append(labelPairs, model.MetricNameLabel, name, "job", "bot-exporter")...), F: v})
-	}
 	if messages > 0 { // there are no KPIs before the first message
 		var response bytes.Buffer
 		_ = pages.NewSnapshot(set, at.UnixNano()).Render(&response, pages.Options{Format: expfmt.FmtText})
 		list = promtest.Samples(response.Bytes(), "job", "bot-exporter")
+	}
+	return append(list, exporterSamples(set, at, last, first, messages)...)
+}
+
+// exporterSamples returns synthetic values for the exporter's own metrics.
+func exporterSamples(set *collectors.Set, at, last time.Time, first, messages int64) (list []promql.Sample) {
+	add := func(name string, v float64, labelPairs ...string) {
+		list = append(list, promql.Sample{Metric: labels.FromStrings(append(labelPairs, model.MetricNameLabel, name, "job", "bot-exporter")...), F: v})
 	}
 	for _, d := range append(self.Defs(), self.External()...) {
 		var labelPairs []string
