@@ -33,6 +33,7 @@ type relation struct {
 	inner      []*Step // steps in the same request that are counted instead of this step
 	outer      *Step   // the enclosing span that reports the same activity, or nil
 	twins      []*Step // duplicates from other instrumentations that do not enclose this step
+	usageTwin  digest  // ID of the usage record of this call, or of the call of this usage record
 	reported   bool    // an earlier request already produced the event for this call or agent run
 	called     bool    // the agent's LLM calls have their own spans, so its token total must not be counted again
 	turn       *turn   // the turn that the step belongs to, or nil
@@ -100,6 +101,7 @@ func (r *Deduplicator) deduplicate(steps []*Step, from *Delivery) {
 		}
 	}
 	b.pair(steps)
+	b.pairUsageRecords(steps)
 	markSpringSums(steps)
 	for _, s := range steps {
 		// Remember calls and agent runs for later requests. Also remember outgoing requests within

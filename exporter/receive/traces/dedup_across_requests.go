@@ -22,6 +22,8 @@ func digestOf[T comparable](v T) digest {
 	return digest(maphash.Comparable(hashSeed, v))
 }
 
+func (d digest) isUnsetOr(o digest) bool { return d == 0 || d == o }
+
 // generation remembers the spans of earlier requests. To bound its memory, the Deduplicator keeps
 // only the current and the previous generation.
 type generation struct {
@@ -29,17 +31,20 @@ type generation struct {
 	spans       map[digest]*seenStep
 	byKey       map[digest][]*seenStep // indexed by the digest of a pairKey
 	scopes      map[string]string      // maps each process to its only instrumentation scope, or to "" if it has several
+
+	hasUsageRecords bool // some counted span may be a usage record
 }
 
 // seenStep holds the fields of a span that are remembered to detect its duplicates in later
 // requests.
 type seenStep struct {
-	id, parent, scope, bot, dedupKey digest
-	start, end                       uint64
-	counted, tokens                  bool
-	calls                            bool // the step is an agent run whose tokens were counted as an LLM call
-	delivery                         *Delivery
-	duplicateID                      digest // ID of the later span that was suppressed as a duplicate of this step
+	interval
+	id, parent, trace, scope, bot, dedupKey digest
+	counted, tokens, guessed                bool
+	calls                                   bool // the step is an agent run whose tokens were counted as an LLM call
+	delivery                                *Delivery
+	duplicateID                             digest // ID of the later span that was suppressed as a duplicate of this step
+	usageTwin                               digest // see relation.usageTwin
 }
 
 const (
@@ -59,7 +64,9 @@ const (
 func (r *Deduplicator) rotate() {
 	if r.current.spans == nil || len(r.current.spans)+len(r.current.descendants) >= maxRemembered {
 		r.previous = r.current
-		r.current = generation{map[digest][]descendant{}, map[digest]*seenStep{}, map[digest][]*seenStep{}, map[string]string{}}
+		r.current = generation{
+			descendants: map[digest][]descendant{}, spans: map[digest]*seenStep{}, byKey: map[digest][]*seenStep{}, scopes: map[string]string{},
+		}
 	}
 }
 
@@ -97,7 +104,7 @@ func (r *Deduplicator) remember(s *Step, from *Delivery) {
 	r.spare = r.spare[1:]
 	*p = seenStep{
 		id: s.idDigest, parent: s.parentDigest, scope: digestOf(s.scope), bot: digestOf(s.bot), dedupKey: digestOf(s.dedupKey),
-		start: s.start, end: s.end,
+		interval: s.interval(), trace: digestOf(s.Trace()), guessed: s.guessed, usageTwin: s.usageTwin,
 		counted: s.hasOwnEvent(), tokens: s.hasTokens(), calls: s.hasOwnEvent() && s.hasOwnCalls(), delivery: from,
 	}
 	repeated := r.lookup(p.id) != nil
@@ -105,6 +112,7 @@ func (r *Deduplicator) remember(s *Step, from *Delivery) {
 	if !p.counted {
 		return
 	}
+	r.current.hasUsageRecords = r.current.hasUsageRecords || p.guessed && p.tokens
 	if only, known := r.current.scopes[s.resource.id]; !known {
 		r.current.scopes[s.resource.id] = s.scope
 	} else if only != s.scope {
@@ -139,7 +147,7 @@ func (r *Deduplicator) severalScopes(s *Step) bool {
 // canReplace reports whether the later span s may be dropped as a duplicate of the remembered span
 // p. Each remembered span can suppress only one span ID, but does so again if that span is resent.
 func (p *seenStep) canReplace(s *Step) bool {
-	return p.counted && !p.delivery.failed() && (p.duplicateID == 0 || p.duplicateID == s.idDigest)
+	return p.counted && !p.delivery.failed() && p.duplicateID.isUnsetOr(s.idDigest)
 }
 
 // Delivery tracks whether the events of one request were stored in JetStream. If a later request

@@ -14,6 +14,8 @@ const (
 	toolTimeout = 3 * time.Minute
 	// maxDeferredAnswers limits how many answers wait. Above the limit, the oldest stop waiting.
 	maxDeferredAnswers = 5000
+	// minCallTime is the shortest time in which a model can respond.
+	minCallTime = 2 * time.Millisecond
 )
 
 // progress describes the LLM calls and tool calls that a turn has had so far.
@@ -40,6 +42,7 @@ func (t *turn) observe(n *node) {
 	}
 	t.lastActivity, t.history = max(t.lastActivity, n.end), max(t.history, n.userMessages())
 	switch requested := n.attrs.text(requestedToolsAttribute); {
+	case n.guessed && n.hasTokens() && t.lastCallEnd != 0 && n.duration() < minCallTime: // a usage record is no step of the loop
 	case n.midpoint() >= t.lastCallEnd: // the next call
 		n.ranTools = slices.DeleteFunc(n.toolsBefore(t), func(tool string) bool { return slices.Contains(pseudoTools, tool) })
 		t.lastCallStart, t.lastCallEnd = n.start, n.end
