@@ -147,6 +147,7 @@ func (d *Decoder) spanOf(s *trace.Span, scope string, from *Resource, encode fun
 	for _, e := range s.Events {
 		in.addEvent(spanEvent{e.Name, e.TimeUnixNano, d.attributesOf(e.Attributes, scope)})
 	}
+	in.adoptEventUsage()
 	for _, l := range s.Links {
 		in.addLink(idOf(l.TraceId, l.SpanId, encode))
 	}

@@ -129,6 +129,7 @@ func (w *protoReader) span(scope string, from *Resource) *Span {
 	w.attrs = selector.finish()
 	s.attrs = append(s.attrs, w.attrs...)
 	clear(w.attrs) // the pool must not keep long values in memory
+	s.adoptEventUsage()
 	return s
 }
 

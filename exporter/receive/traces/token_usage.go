@@ -3,6 +3,7 @@ package traces
 import (
 	"cmp"
 	"math"
+	"slices"
 	"strings"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
@@ -38,6 +39,44 @@ func (s *Step) usage() (u usage) {
 		number(min(in, event.MaxTokens), knowsIn), number(min(out, event.MaxTokens), knowsOut),
 		number(read, knowsRead), number(written, knowsWritten), number(thoughts, knowsThoughts),
 	}
+}
+
+// adoptEventUsage copies token counts from the events of an LLM call to its span, if the span has
+// none. A stream may report a running total in several events, so the highest value is used. The
+// decoders call adoptEventUsage, because [Pack] does not store these events.
+func (s *Span) adoptEventUsage() {
+	var found attributes
+	for _, e := range s.events {
+		for _, a := range e.attrs {
+			// An evaluation may report the tokens of the model that made it.
+			if a.fields == 0 || !strings.HasPrefix(a.name, "gen_ai.usage.") || e.attrs.get("gen_ai.evaluation.name") != nil {
+				continue
+			}
+			found.keepHighest(a)
+		}
+	}
+	if found != nil && s.mayBeCallWithoutTokens() {
+		s.attrs = slices.Concat(s.attrs, found)
+	}
+}
+
+// keepHighest adds a numeric attribute, unless the list has a higher value for its name.
+func (attrs *attributes) keepHighest(a attribute) {
+	n, isNumeric := attributes{a}.number(a.name)
+	switch highest, known := attrs.number(a.name); {
+	case !isNumeric:
+	case !known:
+		*attrs = append(*attrs, a)
+	case n > highest:
+		*attrs.get(a.name) = a
+	}
+}
+
+// mayBeCallWithoutTokens reports whether a span that has not been classified yet has no token counts,
+// and either has the operation of an LLM call or names a model and no other operation.
+func (s *Span) mayBeCallWithoutTokens() bool {
+	step, operation := Step{Span: s}, genAI.activities[s.attrs.text(genAI.attribute)]
+	return !step.hasTokens() && (operation.kind == event.LLMCalled || !operation.known && step.modelName() != "")
 }
 
 // total returns the span's total token count if the span also has input and output counts, and 0
