@@ -201,5 +201,9 @@ func (s *Step) reasonForNoEvent() string {
 	if s.text(model)+s.text(responseModel) != "" {
 		return "ignored because the span has a model name but no operation, token counts or error"
 	}
+	if attribute := s.UnrecognizedToolAttribute(); attribute != "" {
+		return "ignored because the span names a tool in " + attribute + " but has no operation; if it is the tool call itself, set " +
+			"gen_ai.operation.name to execute_tool"
+	}
 	return "ignored because the span has no attribute that identifies its operation, such as gen_ai.operation.name"
 }

@@ -113,10 +113,13 @@ func (s *Step) recognize(span *Span, path Path) {
 // a streamed response.
 var firstChunkEvents = []string{"First Token Stream Event", "gen_ai.content.completion.chunk"}
 
-// guess infers whether a span that no convention identifies is an LLM call or an agent run. It also
-// corrects two kinds of identified span. An agent run without a name is ignored, or becomes an LLM
-// call if it has tokens of its own. A tool in pseudoTools is ignored.
+// guess infers whether a span that no convention identifies is an LLM call, a tool call or an agent
+// run. It also corrects two kinds of identified span. An agent run without a name is ignored, or
+// becomes an LLM call if it has tokens of its own. A tool in pseudoTools is ignored.
 func (s *Step) guess() {
+	if !s.known && s.isNamedAfterTool() && !s.hasTokens() {
+		s.activity = toolCall("tool")
+	}
 	if !s.known && s.name != "" && s.name == s.text(agentName) {
 		// LangChain sets the agent name attribute on all spans of a run, but only the run's own
 		// span is also named after the agent.
