@@ -2,6 +2,7 @@ package traces
 
 import (
 	"bytes"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -46,4 +47,15 @@ func TestUnreadIDs(t *testing.T) {
 		"thread.id", "5", "mcp.session.id", "6", "order.id", "7", "app.member_id", "8", "session.id", "9")
 
 	require.Equal(t, []UnreadID{{"app.dialogId", false}, {"shop.customer.id", true}, {"metadata.room_id", false}}, s.UnreadIDs())
+}
+
+func TestIDsAreFoundInJSONAttributesThatHoldApplicationValues(t *testing.T) {
+	d := NewDecoder(AttributeNames{})
+	d.AlwaysReadMessages = true
+	const object = `{"user_id": "1", "order_id": "2"}`
+	s := decodeOne(t, d, "", "app.session.attributes", object, "app.runContext", `{"chatId": 3}`, "app.arguments", object,
+		"app.properties", "user_id", "app.metadata", `{"text": "`+strings.Repeat("x", maxSearchedBytes)+`", "user_id": "1"}`)
+
+	require.Equal(t, []UnreadID{{"app.session.attributes.user_id", true}, {"app.runContext.chatId", false}}, s.UnreadIDs())
+	require.Empty(t, s.attrs)
 }

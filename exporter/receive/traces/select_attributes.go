@@ -24,10 +24,12 @@ type attributeUse struct {
 	custom  []customSource // the user's own attribute names that the value provides
 	message messagePart
 	index   int  // position of the message that a flattened attribute belongs to
-	findIDs bool // the value is a JSON object whose members may be unread IDs
+	findIDs bool // the value may be a JSON object whose members may be unread IDs
 }
 
-func (u *attributeUse) needsValue() bool { return u.keep || u.custom != nil || u.message != 0 }
+func (u *attributeUse) needsValue() bool {
+	return u.keep || u.custom != nil || u.message != 0 || u.findIDs
+}
 
 // forSpan returns a selector for the attributes of a span. It appends them to attrs.
 func (d *Decoder) forSpan(s *Span, attrs attributes) attributeSelector {
@@ -44,13 +46,17 @@ func (sel *attributeSelector) selectName(a *attribute, name []byte) (use attribu
 	if sel.readsMessages {
 		use.message, use.index = messagePartOf(name)
 	}
+	// Only chat metrics need IDs, and they also decide whether messages are read.
+	use.findIDs = sel.span != nil && (string(name) == "metadata" || sel.readsMessages && mayHoldIDs(name))
 	switch known := keptAttributes[string(name)]; {
 	case known != nil:
 		a.name, a.fields, a.sharedName = known.name, known.fields, true
-		use.keep, use.unpack, use.findIDs = true, known.unpack, sel.span != nil && known.name == "metadata"
+		use.keep, use.unpack = true, known.unpack
 	case sel.anyName || isEvaluationAttribute(name):
 		a.name, a.fields, a.sharedName = strings.ToValidUTF8(string(name), "\uFFFD"), 0, false
 		use.keep = true
+	case use.findIDs:
+		a.name = string(name)
 	case sel.span != nil && use.custom == nil:
 		sel.span.noteUnreadID("", name)
 	}

@@ -23,6 +23,7 @@ const maxUnreadIDs = 6
 var (
 	conversationWords = []string{"conversation", "conv", "convo", "session", "thread", "chat", "dialog", "dialogue", "room"}
 	userWords         = []string{"user", "customer", "visitor", "sender", "contact", "member", "participant", "caller"}
+	containerWords    = []string{"metadata", "attributes", "context", "properties"}
 	// unrelatedIDs lists parts of attribute names that identify an operating system thread, a
 	// protocol session or the owner of an API key.
 	unrelatedIDs = []string{"mcp", "api_key", "db.", "process.", "tls.", "lk."}
@@ -39,22 +40,35 @@ func (s *Span) noteUnreadID(prefix string, name []byte) {
 	if last := subject[len(subject)-1]; last == '.' || last == '_' || last == '-' {
 		subject = subject[:len(subject)-1]
 	}
-	endsSubject := func(word string) bool {
-		return len(subject) >= len(word) && strings.EqualFold(string(subject[len(subject)-len(word):]), word)
-	}
-	isUser := slices.ContainsFunc(userWords, endsSubject)
-	if !isUser && !slices.ContainsFunc(conversationWords, endsSubject) || string(name) == "thread.id" {
+	isUser := endsWithAny(subject, userWords)
+	if !isUser && !endsWithAny(subject, conversationWords) || string(name) == "thread.id" {
 		return
 	}
-	attribute := TruncateName(prefix + strings.ToValidUTF8(string(name), "\uFFFD"))
+	attribute := TruncateName(strings.ToValidUTF8(prefix+string(name), "\uFFFD"))
 	if !slices.ContainsFunc(unrelatedIDs, func(part string) bool { return strings.Contains(attribute, part) }) {
 		s.unreadIDs = append(s.unreadIDs, UnreadID{attribute, isUser})
 	}
 }
 
+// endsWithAny reports whether a name ends with one of the lower-case words, ignoring case.
+func endsWithAny(name []byte, words []string) bool {
+	return slices.ContainsFunc(words, func(word string) bool {
+		at := len(name) - len(word)
+		return at >= 0 && name[at]|0x20 == word[0] && strings.EqualFold(string(name[at:]), word)
+	})
+}
+
+// mayHoldIDs reports whether the name of an attribute suggests a JSON object with the application's
+// own values.
+func mayHoldIDs(name []byte) bool { return endsWithAny(name, containerWords) }
+
+// maxSearchedBytes limits how much of a JSON object is searched for IDs, because an attribute named
+// context can also hold whole documents.
+const maxSearchedBytes = 4 << 10
+
 // noteUnreadMembers remembers the members of a JSON object that look like IDs.
 func (s *Span) noteUnreadMembers(attribute, object string) {
-	d := newJSONDecoder(object)
+	d := newJSONDecoder(object[:min(len(object), maxSearchedBytes)])
 	defer d.release()
 	if t, err := d.ReadToken(); err != nil || t.Kind() != '{' {
 		return
