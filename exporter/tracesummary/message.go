@@ -12,8 +12,8 @@ import (
 // Header is the header of a tick that holds a Summary in JSON.
 const Header = "Bot-Trace-Summary"
 
-// maxEncodedBytes limits the size of a summary in JSON. It is far above the size of a summary whose lists are all full.
-const maxEncodedBytes = 16 << 10
+// maxEncodedBytes limits the size of a summary in JSON. It is above the size of a summary whose lists are all full.
+const maxEncodedBytes = 24 << 10
 
 // Subject returns the subject for the summaries of a service, given the prefix of all event subjects. It has the form of the service's
 // event subjects, so the same permissions, filters and partition mappings apply to it.

@@ -26,9 +26,13 @@ func (r *Report) Found() string {
 	c := r.Counts
 	var parts []string
 	if r.ChatMode == ChatsEnabled || c.Chats > 0 {
-		chats := count(c.Chats, "chat") + ", " + count(c.Users, "user")
+		users := count(c.Users, "user")
+		if c.Users == 0 { // "0 users" would contradict the metrics, which count each such chat as a new user
+			users = "no user IDs"
+		}
+		chats := count(c.Chats, "chat") + ", " + users
 		if c.LowerBound {
-			chats = "at least " + count(c.Chats, "chat") + " and " + count(c.Users, "user")
+			chats = "at least " + count(c.Chats, "chat") + " and " + users
 		}
 		parts = append(parts, chats, count(c.UserMessages, "user message"), count(c.BotMessages, "bot message"),
 			count(c.Handovers, "handover"))
@@ -98,9 +102,17 @@ func (r *Report) Unavailable() (list []string) {
 	default:
 		add(true, "cost, because no LLM call reports a cost, and no price list has provided one")
 	}
-	add(c.ToolCalls == 0, "tool calls, because none was found")
+	add(c.ToolCalls == 0, "tool calls, because "+r.reasonForNoToolCalls())
 	add(len(r.Names.Version) == 0, "comparisons of bot versions, because no span has a version")
 	return list
+}
+
+func (r *Report) reasonForNoToolCalls() string {
+	if len(r.Names.UnrecognizedTool) == 0 {
+		return "none was found"
+	}
+	return "the spans that name a tool in " + strings.Join(r.Names.UnrecognizedTool, " or ") + " are not marked as tool calls; set " +
+		"gen_ai.operation.name to execute_tool on the span of each tool call"
 }
 
 // Lines returns the report as plain text.

@@ -70,6 +70,8 @@ type Names struct {
 	// UnreadConversation and UnreadUser list the attributes that look like such IDs, but that the receiver does not read.
 	UnreadConversation []string `json:"unread_conversation,omitempty"`
 	UnreadUser         []string `json:"unread_user,omitempty"`
+	// UnrecognizedTool lists the attributes that name a tool on spans that were not recognized as tool calls.
+	UnrecognizedTool []string `json:"unrecognized_tool,omitempty"`
 
 	Instrumentations []string `json:"instrumentations,omitempty"` // instrumentations whose spans were ignored
 	ModelsNoTokens   []string `json:"models_no_tokens,omitempty"` // models that had successful calls without tokens
@@ -78,7 +80,7 @@ type Names struct {
 
 func (n *Names) lists() []*[]string {
 	return []*[]string{&n.Conversation, &n.User, &n.Version, &n.UnreadConversation, &n.UnreadUser, &n.Instrumentations,
-		&n.ModelsNoTokens, &n.UnlistedTools}
+		&n.ModelsNoTokens, &n.UnlistedTools, &n.UnrecognizedTool}
 }
 
 // WithName returns a list of [Names] that contains the name. If the list is full, its oldest name is dropped. WithName never modifies

@@ -49,7 +49,7 @@ var (
 	}
 	callsWithoutTokens = Warning{
 		Problem: "service reports successful LLM calls without token counts, so their tokens and cost are missing",
-		Remedy: `if the calls are streamed from an OpenAI-compatible API, pass stream_options={"include_usage": true}; otherwise, ` +
+		Remedy: "if the calls are streamed from an OpenAI-compatible API, enable include_usage in stream_options; otherwise, " +
 			"set gen_ai.usage.input_tokens and gen_ai.usage.output_tokens on their spans",
 	}
 	chatsNotEnabled = Warning{
@@ -63,7 +63,7 @@ var (
 		Remedy:  "set gen_ai.conversation.id or session.id on the span that handles each user message",
 	}
 	unreadConversation = Warning{
-		Problem: "service sends no known conversation attribute, but has an unread attribute that looks like a conversation ID",
+		Problem: "service sends no known conversation attribute, but has another attribute that looks like a conversation ID",
 		Remedy: "if the attribute identifies the conversation, name it in " + flag("chats.conversation-attribute") + "; otherwise, " +
 			noConversation.Remedy,
 	}
@@ -72,7 +72,7 @@ var (
 		Remedy:  "set user.id on the span that handles each user message, or on the server's request span",
 	}
 	unreadUser = Warning{
-		Problem: "service sends no known user attribute, but has an unread attribute that looks like a user ID",
+		Problem: "service sends no known user attribute, but has another attribute that looks like a user ID",
 		Remedy:  "if the attribute identifies the user, name it in " + flag("chats.user-attribute") + "; otherwise, " + noUser.Remedy,
 	}
 	sharedConversation = Warning{

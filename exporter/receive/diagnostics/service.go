@@ -134,6 +134,9 @@ func (s *service) observeStep(step *traces.Step, arrival time.Time) {
 		s.active, s.Names.Instrumentations = true, nil
 		s.record(tracesummary.NoActivity, false, arrival)
 	}
+	if s.Counts.ToolCalls == 0 {
+		addName(&s.Names.UnrecognizedTool, step.UnrecognizedToolAttribute())
+	}
 	if !step.InChats() {
 		return
 	}

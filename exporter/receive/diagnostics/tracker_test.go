@@ -270,3 +270,15 @@ func TestToolNamesThatSuggestAHandover(t *testing.T) {
 		}
 	}
 }
+
+func TestReportExplainsUnrecognizedToolSpansUntilAToolCallIsCounted(t *testing.T) {
+	s := newSimulation(t)
+	s.send(shopChats, turn("c", "", call, span{attributes: "tool.name=search"}))
+	s.wait(warningDeadline)
+	require.Contains(t, s.report(), "Found: 1 chat, no user IDs, 1 user message")
+	require.Contains(t, s.report(), "tool calls, because the spans that name a tool in tool.name are not marked as tool calls")
+
+	s.send(shopChats, turn("c", "", call, tool("search")))
+	s.wait(warningDeadline)
+	require.NotContains(t, s.report(), "tool calls, because")
+}
