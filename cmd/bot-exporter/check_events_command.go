@@ -115,6 +115,7 @@ type checker struct {
 	traces       traces.Explainer      // settings for a file of traces
 	services     []tracesummary.Report // what was found in the traces of each service
 	tracedEvents bool                  // the stream has events that a receiver derived from traces
+	directEvents bool                  // the input has valid events that were not derived from traces
 }
 
 // textOrTraces prepares an input file for checking. An event file is decompressed and decoded as
@@ -204,6 +205,8 @@ func (c *checker) checkMessage(where string, m eventfile.Message) (e event.Event
 	}
 	if c.seen != nil && reject == nil {
 		c.seen.Add(&e)
+		c.seen.AddExplicitDefaults(&e, m.Payload)
+		c.directEvents = c.directEvents || !e.IsTick() && !strings.HasPrefix(e.Source, exporter.TraceSourcePrefix)
 	}
 	stored := c.clock.Stored(m, &e, reject)
 	if c.explainer != nil {

@@ -37,40 +37,65 @@ func (c *checker) printLine(format string, args ...any) {
 	fmt.Fprintln(c.out, strings.Map(metric.Printable, fmt.Sprintf(format, args...)))
 }
 
-// printSummary prints how the chats ended, the likely mistakes, the dashboard panels that would
-// stay empty, and what was found in traces.
+// printSummary prints what was found in traces, how the chats ended, the likely mistakes, and the
+// dashboard panels that would stay empty.
 func (c *checker) printSummary() {
 	for _, pattern := range c.truncated {
 		c.printLine("%s not shown: %s", cli.Plural(c.patternCounts[pattern]-maxListed, "similar line"), pattern)
 	}
 	if c.explainer != nil {
-		ends := c.explainer.End()
-		counts, mistakes := c.explainer.Summary()
-		if !c.explainEach {
-			ends, counts = nil, nil
+		if ends := c.explainer.End(); c.explainEach {
+			c.printExplanation("", ends, nil)
 		}
-		c.printExplanation("", ends, nil)
-		if text := c.clock.OrderWarning(); text != "" && c.explainEach {
-			mistakes = append(mistakes, text)
-		}
-		if c.explainEach && (c.rejected > 0 || c.hints > 0) {
-			mistakes = append(mistakes, fmt.Sprintf("%d of %s rejected, %s; see the lines above for details",
-				c.rejected, cli.Plural(c.events, "event"), cli.Plural(c.hints, "hint")))
-		}
-		for _, text := range counts {
-			c.printLine("%s", text)
-		}
-		for _, text := range mistakes {
-			c.printLine("Possible problem: %s.", text)
-		}
-		if len(counts) > 0 && len(mistakes) == 0 && c.traceWarnings() == 0 {
-			fmt.Fprintln(c.out, "No problems found.")
-		}
-	}
-	if c.seen != nil && c.events > c.rejected {
-		c.printEmptyPanels(c.seen.Missing())
 	}
 	c.printServices()
+	if c.explainer != nil {
+		c.printMistakes()
+	}
+	switch {
+	case c.seen == nil || c.events <= c.rejected:
+	case c.directEvents || c.explainEach:
+		c.printEmptyPanels(c.seen.Missing())
+	default:
+		c.printTypesMissingFromTraces(c.seen.Missing())
+	}
+}
+
+// printMistakes prints the likely mistakes. With --explain, it also prints how the chats ended.
+func (c *checker) printMistakes() {
+	counts, mistakes := c.explainer.Summary()
+	if !c.explainEach {
+		counts = nil
+	}
+	if text := c.clock.OrderWarning(); text != "" && c.explainEach {
+		mistakes = append(mistakes, text)
+	}
+	if c.explainEach && (c.rejected > 0 || c.hints > 0) {
+		mistakes = append(mistakes, fmt.Sprintf("%d of %s rejected, %s; see the lines above for details",
+			c.rejected, cli.Plural(c.events, "event"), cli.Plural(c.hints, "hint")))
+	}
+	for _, text := range counts {
+		c.printLine("%s", text)
+	}
+	for _, text := range mistakes {
+		c.printLine("Possible problem: %s.", text)
+	}
+	if len(counts) > 0 && len(mistakes) == 0 && c.traceWarnings() == 0 {
+		fmt.Fprintln(c.out, "No problems found.")
+	}
+}
+
+// printTypesMissingFromTraces replaces printEmptyPanels if all events were derived from traces. The
+// full list would bury the summaries of the traces, and traces cannot provide most of its entries.
+func (c *checker) printTypesMissingFromTraces(missing []emptypanels.Need) {
+	var kinds []string
+	for _, n := range missing {
+		if n.Field == "" {
+			kinds = append(kinds, n.Kind)
+		}
+	}
+	c.printLine("Some panels will lack data, because the traces have not provided these event types: %s. To list the panels and the "+
+		"missing fields, add --explain.", strings.Join(kinds, ", "))
 }
 
 // printEmptyPanels lists the missing event types and fields, with the dashboard panels that need

@@ -52,7 +52,19 @@ func TestCheckTreatsSavedTracesLikeAReceiverWithTheSameFlags(t *testing.T) {
 	}
 }
 
-// Only the standby receiver sees the unread attribute, and only the active reader sees that the turn has no conversation.
+func TestCheckDoesNotAskForMessageEventsIfTracesLackTheOptIn(t *testing.T) {
+	var saved strings.Builder
+	for id := 1; id <= 5; id++ {
+		saved.WriteString(tracedTurn(id, "session.id", fmt.Sprint("c-", id), "gen_ai.operation.name", "invoke_agent", "gen_ai.agent.name", "a"))
+	}
+	code, out, totals := runProgram(t, saved.String(), "check", "--explain", "-")
+	require.Zero(t, code, totals)
+	require.Regexp(t, "(?s)has not enabled chat metrics.*no message.user, needed by", out)
+	require.NotContains(t, out, "send a message.user event")
+	require.NotContains(t, out, "data.agent.kind")
+}
+
+// Only the standby receiver sees the unknown attribute, and only the active reader sees that the turn has no conversation.
 func TestWarningsOfSeparateReceiversReachTheExporterAndCheck(t *testing.T) {
 	testutil.Slow(t)
 	url, _ := startBroker(t)
@@ -83,6 +95,7 @@ func TestWarningsOfSeparateReceiversReachTheExporterAndCheck(t *testing.T) {
 	code, out, totals := runProgram(t, "", "check", "--nats", "--nats.url="+url)
 	require.Zero(t, code)
 	require.Contains(t, out, warning)
+	require.Regexp(t, `^Traces of service shop:\n(  .*\n)+Some panels will lack data.* message.user, .*\n$`, out)
 	require.Equal(t, "4 events, 0 rejected, 0 hints, 1 warning about traces\n", totals)
 
 	send(standby, tracedTurn(3, "session.id", "secret-chat", "user.id", "secret-user"))

@@ -6,8 +6,10 @@
 package emptypanels
 
 import (
+	"bytes"
 	_ "embed"
 	"slices"
+	"strings"
 
 	"github.com/go-json-experiment/json"
 
@@ -63,6 +65,34 @@ func (s *Tracker) Add(e *event.Event) {
 		return (n.Kind == "" || n.Kind == e.Kind.String()) &&
 			(n.Field == "" || slices.ContainsFunc(n.fields, func(f event.Field) bool { return f.IsSet(e) }))
 	})
+}
+
+// AddExplicitDefaults marks the fields as seen that the payload of e sets to their default value.
+// Add misses these fields, because a decoded event does not show whether a default was sent.
+func (s *Tracker) AddExplicitDefaults(e *event.Event, payload []byte) {
+	s.unmet = slices.DeleteFunc(s.unmet, func(n need) bool {
+		return n.Kind == e.Kind.String() && slices.ContainsFunc(n.fields, func(f event.Field) bool {
+			// In binary mode, the payload is the event's data.
+			return f.Default != 0 && bytes.Contains(payload, []byte(`"`+f.Name+`"`)) &&
+				(hasValue(payload, f.Path()) || hasValue(payload, strings.TrimPrefix(f.Path(), "data.")))
+		})
+	})
+}
+
+// hasValue reports whether a JSON object has a value other than null or "" at a path such as agent.kind.
+func hasValue(object []byte, path string) bool {
+	var value any
+	if json.Unmarshal(object, &value) != nil {
+		return false
+	}
+	for name := range strings.SplitSeq(path, ".") {
+		members, ok := value.(map[string]any)
+		if !ok {
+			return false
+		}
+		value = members[name]
+	}
+	return value != nil && value != ""
 }
 
 // Missing returns the event kinds and fields that panels need but no event has provided. If an

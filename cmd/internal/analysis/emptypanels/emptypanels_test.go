@@ -1,11 +1,13 @@
 package emptypanels
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/scenario"
 )
 
@@ -48,4 +50,19 @@ func TestEventsRemoveTheNeedsTheyMeet(t *testing.T) {
 	require.False(t, has("message.bot"))
 	require.False(t, has("message.operator"))
 	require.True(t, has("message.user"))
+}
+
+func TestFieldThatIsSentWithItsDefaultValueIsNotMissing(t *testing.T) {
+	for payload, want := range map[string]bool{
+		`{"data": {"agent": {"id": "a", "kind": "agent"}}}`: false,
+		`{"agent": {"id": "a", "kind": "agent"}}`:           false,
+		`{"data": {"agent": {"id": "a", "kind": null}}}`:    true,
+		`{"data": {"agent": {"id": "kind"}}}`:               true,
+	} {
+		s, e := New(), &event.Event{Kind: event.AgentTriggered}
+		s.Add(e)
+		s.AddExplicitDefaults(e, []byte(payload))
+		missing := slices.ContainsFunc(s.Missing(), func(n Need) bool { return n.Kind == "agent.triggered" && n.Field == "agent.kind" })
+		require.Equal(t, want, missing, payload)
+	}
 }

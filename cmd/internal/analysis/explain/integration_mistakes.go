@@ -10,6 +10,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
+	"github.com/bot-exporter/bot-exporter/exporter"
 )
 
 // channelStats summarizes the events of one bot on one channel.
@@ -17,6 +18,7 @@ type channelStats struct {
 	bot, channel string
 
 	events, ignored, duplicates int
+	traced, directMessages      int // events that were derived from traces, and messages that were not
 	userMessages, replies       int
 	requests, accepted          int // handover requests and acceptances
 	// messages counts the messages from users, bots and human agents. reusedIDs counts the messages
@@ -79,6 +81,12 @@ func (t *Explainer) statsFor(e *event.Event) *channelStats {
 
 func (p *channelStats) addEvent(f *session.Fact) {
 	p.events++
+	switch {
+	case strings.HasPrefix(f.Event.Source, exporter.TraceSourcePrefix):
+		p.traced++
+	case f.Kind == event.MessageUser, f.Kind == event.MessageBot:
+		p.directMessages++
+	}
 	p.errors.add(f.Error)
 	p.topics.add(f.Event.Topic)
 	p.keys.add(f.Key)
@@ -115,6 +123,10 @@ func (p *channelStats) addEvent(f *session.Fact) {
 		p.future++
 	}
 }
+
+// reliesOnTraces reports whether the bot sends traces and no message events. If its chats are
+// incomplete, the remedy is in the summary of its traces, and sending events would be bad advice.
+func (p *channelStats) reliesOnTraces() bool { return p.traced > 0 && p.directMessages == 0 }
 
 func (p *channelStats) addChat(c *openChat, ended *session.Chat) {
 	if c.events == 1 {
@@ -153,7 +165,7 @@ var checks = []func(*channelStats) string{
 			cli.Plural(p.userMessages, "user message"))
 	},
 	func(p *channelStats) string {
-		return warnIf(p.botOnly > maxCoincidences && p.chats == 0,
+		return warnIf(p.botOnly > maxCoincidences && p.chats == 0 && !p.reliesOnTraces(),
 			"all %d chats have bot activity but no user activity; send a message.user event for each user message", p.botOnly)
 	},
 	func(p *channelStats) string {
@@ -164,7 +176,7 @@ var checks = []func(*channelStats) string{
 		return warnIf(p.anonymous*10 > p.chats, "no user ID in %d of %s; set data.user", p.anonymous, cli.Plural(p.chats, "chat"))
 	},
 	func(p *channelStats) string {
-		return warnIf(p.singleEvent > maxCoincidences && p.singleEvent == p.chats+p.botOnly,
+		return warnIf(p.singleEvent > maxCoincidences && p.singleEvent == p.chats+p.botOnly && !p.reliesOnTraces(),
 			"all %d chats have only one event; use the same data.chat for all events of a chat", p.singleEvent)
 	},
 	func(p *channelStats) string {
