@@ -171,7 +171,7 @@ func setGRPCHeaders(h http.Header) {
 // writeGRPCResponse ends a call with an uncompressed message and the status OK.
 func writeGRPCResponse(w http.ResponseWriter, message []byte) {
 	setGRPCHeaders(w.Header())
-	prefix := binary.BigEndian.AppendUint32([]byte{0}, uint32(len(message))) //nolint:gosec // a response holds one short error text at most
+	prefix := binary.BigEndian.AppendUint32([]byte{0}, uint32(len(message)))
 	_, _ = w.Write(append(prefix, message...))
 	// Without a flush, net/http would add a Content-Length, after which some proxies expect no trailers.
 	_ = http.NewResponseController(w).Flush()

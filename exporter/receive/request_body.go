@@ -43,7 +43,8 @@ func openBody(w http.ResponseWriter, r *http.Request, limit int64) (b *requestBo
 			"--otlp.max-bytes (--receive.otlp.max-bytes if the receiver runs inside the exporter)"
 	}
 	if isGRPC(r) {
-		return b, b.openGRPCMessage(r.Header)
+		err = b.openGRPCMessage(r.Header)
+		return b, err
 	}
 	source.Reader = http.MaxBytesReader(w, r.Body, limit)
 	b.decompressor, err = decompressorFor(r.Header, "Content-Encoding")

@@ -98,7 +98,7 @@ func (s *server) status(w http.ResponseWriter, _ *http.Request) {
 	w.Header().Set("X-Content-Type-Options", "nosniff")
 	w.Header().Set("Cache-Control", "no-store")
 	warnings, reports := s.warnings(), s.diagnostics.Reports()
-	if warnings == nil && (reports == nil || reports[0].Warnings == nil) { // services with warnings come first
+	if warnings == nil && (len(reports) == 0 || reports[0].Warnings == nil) { // services with warnings come first
 		fmt.Fprintln(w, "No warnings.")
 	}
 	for _, warning := range warnings {

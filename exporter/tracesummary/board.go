@@ -67,8 +67,8 @@ func (b *Board) Clone() *Board { return &Board{maps.Clone(b.entries), maps.Clone
 // Reports returns a report for each service that has a summary from within the [Retention] period. Services with warnings come first.
 func (b *Board) Reports(now time.Time) []Report {
 	byService := map[string][]Summary{}
-	for key, e := range b.entries {
-		if now.Sub(e.at) < Retention {
+	for key := range b.entries {
+		if e := b.entries[key]; now.Sub(e.at) < Retention {
 			byService[key.service] = append(byService[key.service], e.Summary)
 		}
 	}

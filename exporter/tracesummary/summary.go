@@ -98,7 +98,8 @@ func merge(summaries []Summary) Summary {
 		return cmp.Or(cmp.Compare(a.LastSeen, b.LastSeen), cmp.Compare(a.Receiver, b.Receiver))
 	})
 	all := Summary{Service: summaries[0].Service, FirstSeen: summaries[0].FirstSeen, Evidence: map[Check]Evidence{}}
-	for _, s := range summaries {
+	for i := range summaries {
+		s := &summaries[i]
 		all.FirstSeen, all.LastSeen, all.ChatMode = min(all.FirstSeen, s.FirstSeen), s.LastSeen, s.ChatMode
 		all.SampledOneIn = cmp.Or(s.SampledOneIn, all.SampledOneIn)
 		all.Counts.add(s.Counts)

@@ -24,8 +24,6 @@ const causeAttribute = "exception.cause"
 
 // controlFlowTypes maps exception classes, without their package, and error codes to their cause.
 // Names must match in full, because an application's OrderCancelledError is an ordinary error.
-//
-//nolint:misspell // the names are spelled as their libraries spell them
 var controlFlowTypes = map[string]cause{
 	// Python, Starlette, aiohttp and Django.
 	"CancelledError": canceled, "GeneratorExit": canceled, "KeyboardInterrupt": canceled,

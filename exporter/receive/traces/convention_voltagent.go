@@ -46,7 +46,7 @@ func voltAgentSpanType(kind string, found *attributes) {
 
 func voltAgentState(state string, found *attributes) {
 	found.add(voltAgentRun, true)
-	if state == "cancelled" { //nolint:misspell // VoltAgent's spelling
+	if state == "cancelled" { // VoltAgent's spelling
 		found.add(causeAttribute, string(canceled))
 	}
 }

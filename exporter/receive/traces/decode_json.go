@@ -24,12 +24,12 @@ type listKeys [3]string
 
 // eachInJSON passes every span or log record of an OTLP/JSON request to the callback. It holds only
 // one record in memory at a time.
-func (decoder *Decoder) eachInJSON(in io.Reader, names listKeys, each func(record jsontext.Value, scope string, from *Resource) error) error {
+func (d *Decoder) eachInJSON(in io.Reader, names listKeys, each func(record jsontext.Value, scope string, from *Resource) error) error {
 	texts := &stringTruncator{in: in}
-	d := jsontext.NewDecoder(texts, jsontext.AllowInvalidUTF8(true), jsontext.AllowDuplicateNames(true))
+	reader := jsontext.NewDecoder(texts, jsontext.AllowInvalidUTF8(true), jsontext.AllowDuplicateNames(true))
 	value := func() (jsontext.Value, error) {
 		texts.recordBytes = 0
-		v, err := d.ReadValue()
+		v, err := reader.ReadValue()
 		if err == nil { // replace invalid UTF-8, so that it affects only the string that contains it
 			v, err = jsontext.AppendFormat(nil, v, jsontext.AllowInvalidUTF8(true), jsontext.AllowDuplicateNames(true))
 		}
@@ -46,7 +46,7 @@ func (decoder *Decoder) eachInJSON(in io.Reader, names listKeys, each func(recor
 	var scope string
 	for {
 		texts.recordBytes = math.MinInt
-		depth, kind := d.StackDepth(), d.PeekKind()
+		depth, kind := reader.StackDepth(), reader.PeekKind()
 		if depth%2 == 0 || kind == '}' { // inside a list, at the end of an object, or at the top level
 			switch {
 			case depth == 2*len(names) && kind == '{':
@@ -63,9 +63,9 @@ func (decoder *Decoder) eachInJSON(in io.Reader, names listKeys, each func(recor
 			case depth == 4:
 				scope = ""
 			}
-			t, err := d.ReadToken()
+			t, err := reader.ReadToken()
 			switch {
-			case errors.Is(err, io.EOF) && depth == 0 && d.InputOffset() > 0:
+			case errors.Is(err, io.EOF) && depth == 0 && reader.InputOffset() > 0:
 				return nil
 			case err != nil:
 				return err
@@ -74,32 +74,32 @@ func (decoder *Decoder) eachInJSON(in io.Reader, names listKeys, each func(recor
 			}
 			continue
 		}
-		t, err := d.ReadToken()
+		t, err := reader.ReadToken()
 		if err != nil {
 			return err
 		}
 		level, name := depth/2, t.String()
-		switch kind := d.PeekKind(); {
+		switch kind := reader.PeekKind(); {
 		case sameName(name, names[level]):
 			if kind == '[' {
-				_, err = d.ReadToken()
-			} else if err = d.SkipValue(); err == nil && kind != 'n' {
+				_, err = reader.ReadToken()
+			} else if err = reader.SkipValue(); err == nil && kind != 'n' {
 				err = malformed("invalid OTLP request: %s must be an array", name)
 			}
 		case level == 0:
 			if err = Misrouted(name); err == nil {
-				err = d.SkipValue()
+				err = reader.SkipValue()
 			}
 		case level == 1 && name == "resource":
 			attrs := &resource.Resource{}
 			err = part(attrs)
-			from.set(decoder.attributesOf(attrs.Attributes, ""))
+			from.set(d.attributesOf(attrs.Attributes, ""))
 		case level == 2 && name == "scope":
 			attrs := &common.InstrumentationScope{}
 			err = part(attrs)
 			scope = attrs.Name
 		default:
-			err = d.SkipValue()
+			err = reader.SkipValue()
 		}
 		if err != nil {
 			return err
