@@ -62,7 +62,7 @@ func sampleNoun(k collectors.KPI) string {
 	name := k.Denominator.Series[0].Metric.Name
 	for _, n := range []struct{ inName, noun string }{
 		{"csat_votes", "votes"}, {"csat", "surveys"}, {"feedback", "ratings"}, {"users", "users"}, {"chats", "chats"},
-		{"proactive", "chats"},
+		{"outreach", "chats"},
 		{"messages", "messages"}, {"calls", "calls"}, {"checks", "checks"}, {"handover", "requests"}, {"response", "responses"},
 	} {
 		if strings.Contains(name, n.inName) {
