@@ -175,15 +175,6 @@ func valueMapping(words ...string) dashboard.ValueMapping {
 	return dashboard.ValueMapping{ValueMap: &m}
 }
 
-// rangeMapping displays a text in place of the numbers in a range. A nil bound leaves that end of
-// the range open.
-func rangeMapping(from, to *float64, word, color string) dashboard.ValueMapping {
-	return dashboard.ValueMapping{RangeMap: &dashboard.RangeMap{Type: dashboard.MappingTypeRangeToText,
-		Options: dashboard.DashboardRangeMapOptions{
-			From: from, To: to, Result: dashboard.ValueMappingResult{Text: &word, Color: &color},
-		}}}
-}
-
 // ifNull displays a text in place of a missing value, which would otherwise get the color of the
 // lowest threshold.
 func ifNull(text, color string) dashboard.ValueMapping {
