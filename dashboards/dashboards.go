@@ -37,6 +37,9 @@ type module struct {
 type headlines struct {
 	numbers []*panel
 	trends  []*panel // time series charts
+	// explains is the name of an earlier module's KPI that this module breaks down. The panels of that
+	// KPI link to this module's dashboard too.
+	explains string
 }
 
 // modules returns all modules in display order.

@@ -184,16 +184,12 @@ func TestDashboardsStartWithAlertsAndDataAge(t *testing.T) {
 				continue
 			}
 			queries += len((&Panel{Panel: *p.Panel}).Queries())
-			if p.Panel.GridPos.Y <= 4 {
+			if p.Panel.GridPos.Y+p.Panel.GridPos.H <= firstScreenLines {
 				first = append(first, *p.Panel.Title)
 			}
 		}
 		assert.LessOrEqual(t, queries, 50, d.UID)
-		alerts := "Firing alerts"
-		if d.UID == "bot-overview" {
-			alerts = "Alert count"
-		}
-		assert.Subset(t, first, []string{alerts, "Data freshness"}, d.UID)
+		assert.Subset(t, first, []string{"Firing alerts", "Data freshness"}, d.UID)
 	}
 }
 

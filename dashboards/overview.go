@@ -1,37 +1,58 @@
 package dashboards
 
-import "slices"
+import (
+	"slices"
+	"strings"
+
+	"github.com/grafana/grafana-foundation-sdk/go/table"
+)
 
 const overviewUID = "bot-overview"
 
 func overviewModule() module {
 	return module{
 		uid: overviewUID, title: "Bot overview", fill: overviewBoard,
-		description: "Shows the firing alerts, the current status of each bot and channel, the main KPIs and the alert history. Click " +
-			"a KPI to open the dashboard with its details.",
+		description: "Shows the main KPIs and their change since last week, the firing alerts, the current status of each bot and " +
+			"channel, and the alert history. Click a KPI to open the dashboard with its details.",
 	}
 }
 
-// overviewBoard shows the current status, followed by the headline panels of all modules.
+// overviewBoard shows the KPIs, the firing alerts and the worst bots on the first screen of a laptop,
+// which is 16 grid lines high. KPIs that do not fit in the first line follow below the table of bots.
 func overviewBoard(b *board) {
-	var numbers, trends []*panel
+	const maxNumbers = 6
+	h := b.allHeadlines()
+	first := min(len(h.numbers), maxNumbers)
+	b.row("In the selected time range")
+	b.line(4, h.numbers[:first]...)
+	b.row("Current status")
+	firing := b.alertList("Firing alerts").withWidth(16)
+	options[table.Options](firing).ShowHeader = false // leaves room for a third alert
+	b.line(4, firing, b.alertCount(), b.dataAge().link("Exporter health", healthUID))
+	b.line(10, b.botTable())
+	b.row("Trends")
+	b.line(7, slices.Concat(h.trends, h.numbers[first:])...)
+	b.collapsedRow("Alert history")
+	b.line(8, b.alertHistory())
+}
+
+// allHeadlines collects the headline panels of all modules and links them to their dashboards.
+func (b *board) allHeadlines() (all headlines) {
+	var panels []*panel
 	for _, m := range modules() {
 		if m.headlines == nil {
 			continue
 		}
 		h := m.headlines(b)
-		for _, p := range slices.Concat(h.numbers, h.trends) {
-			p.link(m.title, m.uid)
+		for _, p := range panels {
+			if h.explains != "" && strings.HasPrefix(*p.Title, h.explains) {
+				p.link(m.title, m.uid)
+			}
 		}
-		numbers, trends = append(numbers, h.numbers...), append(trends, h.trends...)
+		for _, p := range slices.Concat(h.numbers, h.trends) {
+			panels = append(panels, p.link(m.title, m.uid))
+		}
+		all.numbers, all.trends = append(all.numbers, h.numbers...), append(all.trends, h.trends...)
 	}
-	b.row("Current status")
-	b.place(b.alertList("Firing alerts").withWidth(18), 0, b.y, 7)
-	b.place(b.alertCount().withWidth(6), 18, b.y, 3)
-	b.place(b.dataAge().link("Exporter health", healthUID).withWidth(6), 18, b.y+3, 4)
-	b.y += 7
-	b.line(10, b.botTable())
-	b.row("In the selected time range")
-	b.grid(4, 6, numbers...)
-	b.line(8, append(trends, b.alertHistory().withWidth(12))...)
+	return all
 }

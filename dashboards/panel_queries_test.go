@@ -47,7 +47,11 @@ func TestQueriesAreShort(t *testing.T) {
 	var lengths []int
 	forEachQuery(t, Defaults(), func(where string, q prometheus.Dataquery) {
 		value, _, _ := strings.Cut(q.Expr, "\nand on () last_over_time(") // the check for a complete earlier period is on its own line
-		require.LessOrEqual(t, len(value), 400, where)
+		maxLength := 400
+		if strings.HasPrefix(where, overviewUID+"/Bots and channels") { // each of these queries chooses between several values
+			maxLength = 900
+		}
+		require.LessOrEqual(t, len(value), maxLength, where)
 		lengths = append(lengths, len(q.Expr))
 	})
 	slices.Sort(lengths)

@@ -7,6 +7,7 @@ func topicsModule() module {
 		uid: "bot-topics", title: "Topics", fill: topicsBoard,
 		description: "Shows which topics users chat about, and how those chats end. A chat is counted when it closes. If it had " +
 			"several topics, only the last topic counts.",
+		headlines: func(*board) headlines { return headlines{explains: collectors.Containment.Name} },
 	}
 }
 

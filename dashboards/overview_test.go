@@ -1,0 +1,86 @@
+package dashboards
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+// firstScreenLines is the number of grid lines that a laptop with 1366×768 pixels shows.
+const firstScreenLines = 16
+
+func overviewPanel(t *testing.T, all []Dashboard, titlePrefix string) Panel {
+	t.Helper()
+	panels := all[slices.IndexFunc(all, func(d Dashboard) bool { return d.UID == overviewUID })].Panels
+	i := slices.IndexFunc(panels, func(p Panel) bool { return strings.HasPrefix(*p.Title, titlePrefix) })
+	require.GreaterOrEqual(t, i, 0, "the overview has no panel %q", titlePrefix)
+	return panels[i]
+}
+
+func TestOverviewShowsKPIsAlertsAndWorstBotsOnTheFirstScreen(t *testing.T) {
+	withMoneySaved := Defaults()
+	withMoneySaved.Value.Amount = 4
+	for name, cfg := range map[string]Config{"default": Defaults(), "with money saved": withMoneySaved} {
+		t.Run(name, func(t *testing.T) {
+			all, err := All(cfg)
+			require.NoError(t, err)
+			assert.EqualValues(t, 1, overviewPanel(t, all, "Containment rate").GridPos.Y)
+			alerts := overviewPanel(t, all, "Firing alerts").GridPos
+			assert.LessOrEqual(t, int(alerts.Y+alerts.H), firstScreenLines)
+			const titleHeaderAndThreeRows = 5
+			assert.LessOrEqual(t, int(overviewPanel(t, all, "Bots and channels").GridPos.Y)+titleHeaderAndThreeRows, firstScreenLines)
+		})
+	}
+}
+
+func TestOverviewKPIsLinkToTheirDashboards(t *testing.T) {
+	for title, want := range map[string][]string{
+		"Unique users": {"/d/bot-users"}, "Chats": {"/d/bot-chats"}, "Chat handover rate": {"/d/bot-handover"},
+		"CSAT score": {"/d/bot-satisfaction"}, "LLM cost": {"/d/bot-llm"},
+		"Containment rate": {"/d/bot-chats", "/d/bot-topics"}, "Containment rate over time": {"/d/bot-chats", "/d/bot-topics"},
+	} {
+		t.Run(title, func(t *testing.T) {
+			var got []string
+			for _, l := range overviewPanel(t, allDashboards(t), title).FieldConfig.Defaults.Links {
+				path, _, _ := strings.Cut(*l.Url, "?")
+				got = append(got, path)
+			}
+			assert.Equal(t, want, got)
+		})
+	}
+}
+
+func TestOverviewComparesWithLastWeekByDefault(t *testing.T) {
+	all := allDashboards(t)
+	variables := all[slices.IndexFunc(all, func(d Dashboard) bool { return d.UID == overviewUID })].Classic.Templating.List
+	compare := variables[slices.IndexFunc(variables, func(v dashboard.VariableModel) bool { return "$"+v.Name == string(compareOffset) })]
+	assert.Equal(t, "7d", *compare.Current.Value.String)
+}
+
+// Grafana ignores the order of a reducer's list of fields. It reads the query results first, and then
+// the calculated fields in the order of their creation.
+func TestBotTableListsFallbackFieldsInGrafanasOrder(t *testing.T) {
+	p := overviewPanel(t, allDashboards(t), "Bots and channels")
+	var fields []string
+	for _, q := range p.Queries() {
+		fields = append(fields, "Value #"+*q.RefId)
+	}
+	checked := 0
+	for _, tr := range p.Transformations {
+		if tr.Id != "calculateField" {
+			continue
+		}
+		o := tr.Options.(object)
+		if reduce, ok := o["reduce"].(object); ok && reduce["reducer"] == "firstNotNull" {
+			listed := reduce["include"].([]string)
+			assert.Equal(t, listed, slices.DeleteFunc(slices.Clone(fields), func(f string) bool { return !slices.Contains(listed, f) }))
+			checked++
+		}
+		fields = append(fields, o["alias"].(string))
+	}
+	assert.Positive(t, checked)
+}
