@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/grafana/grafana-foundation-sdk/go/stat"
+
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
@@ -20,9 +22,25 @@ func llmModule() module {
 		description: "Shows the error rate and latency of your bots' LLM calls and tool calls. Also shows the token usage and cost of " +
 			"the LLM calls.",
 		headlines: func(b *board) headlines {
-			return headlines{numbers: []*panel{b.cost()}}
+			return headlines{numbers: []*panel{b.costHeadline()}}
 		},
 	}
+}
+
+// costHeadline shows the cost in each currency and its change. It omits the earlier cost, so that two
+// currencies fit in the panel.
+func (b *board) costHeadline() *panel {
+	cost, currency := countAll(collectors.LLMCost), "{{"+collectors.Currency.Name+"}}"
+	now := b.total(cost, collectors.Currency)
+	change := now.Per(b.scope.KPI(cost, promql.Range, compareOffset, collectors.Currency)).Sub(promql.Number(1))
+	p := b.stat("LLM cost", "Total cost of LLM calls in each currency, and its change since the period selected under \"Compare "+
+		"with\". If \"unpriced calls\" appears, the real cost is higher, because the cost of those calls is unknown.").
+		instant(currency, now).
+		instant(currency+" change", change, unit(unitShare), decimals(0)).
+		instant("unpriced calls", b.total(collectors.UnpricedCalls).Where(">", 0), units[collectors.UnitCount]...).
+		set(units[collectors.UnitMoney]...).noValue(noCost)
+	options[stat.Options](p).Text.ValueSize = new(18.0)
+	return p
 }
 
 func (b *board) cost() *panel {

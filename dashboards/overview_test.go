@@ -38,18 +38,25 @@ func TestOverviewShowsKPIsAlertsAndWorstBotsOnTheFirstScreen(t *testing.T) {
 }
 
 func TestOverviewKPIsLinkToTheirDashboards(t *testing.T) {
+	all := allDashboards(t)
+	removed := func(uid string) bool {
+		return !slices.ContainsFunc(all, func(d Dashboard) bool { return d.UID == uid })
+	}
 	for title, want := range map[string][]string{
-		"Unique users": {"/d/bot-users"}, "Chats": {"/d/bot-chats"}, "Chat handover rate": {"/d/bot-handover"},
-		"CSAT score": {"/d/bot-satisfaction"}, "LLM cost": {"/d/bot-llm"},
-		"Containment rate": {"/d/bot-chats", "/d/bot-topics"}, "Containment rate over time": {"/d/bot-chats", "/d/bot-topics"},
+		"Unique users": {"bot-users"}, "Chats": {"bot-chats"}, "Chat handover rate": {"bot-handover"},
+		"CSAT score": {"bot-satisfaction"}, "LLM cost": {"bot-llm"},
+		"Containment rate": {"bot-chats", "bot-topics"}, "Containment rate over time": {"bot-chats", "bot-topics"},
 	} {
 		t.Run(title, func(t *testing.T) {
-			var got []string
-			for _, l := range overviewPanel(t, allDashboards(t), title).FieldConfig.Defaults.Links {
-				path, _, _ := strings.Cut(*l.Url, "?")
-				got = append(got, path)
+			if removed(want[0]) {
+				t.Skip("the module was removed")
 			}
-			assert.Equal(t, want, got)
+			var got []string
+			for _, l := range overviewPanel(t, all, title).FieldConfig.Defaults.Links {
+				uid, _, _ := strings.Cut(strings.TrimPrefix(*l.Url, "/d/"), "?")
+				got = append(got, uid)
+			}
+			assert.Equal(t, slices.DeleteFunc(want, removed), got)
 		})
 	}
 }

@@ -82,7 +82,7 @@ func TestMissingDataIsNotShownAsValues(t *testing.T) {
 			require.Contains(t, q.Expr, ") >= 0", "%s: lines must not span NaN values", where)
 		}
 		if strings.Contains(q.Expr, "@ ${__from:date:seconds} offset $compare") {
-			require.Regexp(t, periodBefore+"|compare", *q.LegendFormat)
+			require.Regexp(t, periodBefore+"|compare|change", *q.LegendFormat)
 			volumes++
 		}
 	})
