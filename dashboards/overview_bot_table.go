@@ -25,8 +25,7 @@ const (
 const (
 	stoppedCode      = -1
 	stoppedDailyCode = -2
-	notReportedCode  = -3
-	lowVolumeCode    = -4
+	lowVolumeCode    = -3
 	noRepliesCode    = 5 // ten times unansweredThreshold, so that a silent bot ranks as high as a stopped bot
 )
 
@@ -177,14 +176,10 @@ func (t *botTable) kpiColumn(title, name string) {
 		daily = dailyPercent.tagged(value(promql.For(day), minSampleSize))
 		t.percentColumns = append(t.percentColumns, title)
 	}
-	total := func(c collectors.Count) promql.Expr {
-		return t.board.scope.Series(c.Series[0]).Now().Sum(botChannel...)
+	if k.Optional {
+		daily = daily.Or(t.board.scope.Unreported(k, botChannel...))
 	}
-	daily = daily.Or(coded(lowVolumeCode, total(k.Denominator).Where(">", 0)))
-	if k.Name == collectors.FallbackRate.Name {
-		never := total(k.Numerator).Where("==", 0)
-		hourly, daily = hourly.Unless(never), coded(notReportedCode, never).Or(daily)
-	}
+	daily = daily.Or(coded(lowVolumeCode, t.board.scope.Series(k.Denominator.Series[0]).Now().Sum(botChannel...).Where(">", 0)))
 	t.rankedColumn(title, threshold, []promql.Expr{hourly}, daily, fields...)
 }
 
@@ -233,11 +228,9 @@ func coded(code float64, e promql.Expr) promql.Expr { return e.Func("clamp", cod
 
 // cellTexts returns the mappings that display a column's daily values, codes and missing values.
 func cellTexts(scale dailyScale, more ...dashboard.ValueMapping) field {
-	unknown := dashboard.ValueMap{Type: dashboard.MappingTypeValueToText, Options: map[string]dashboard.ValueMappingResult{
-		fmt.Sprint(notReportedCode): {Text: new("not reported"), Color: new(neutral)},
-		fmt.Sprint(lowVolumeCode):   {Text: new("low volume"), Color: new(neutral)},
-	}}
-	return mapped(append(more, scale.mapping(), dashboard.ValueMapping{ValueMap: &unknown}, ifNull("–", neutral))...)
+	lowVolume := dashboard.ValueMapping{ValueMap: &dashboard.ValueMap{Type: dashboard.MappingTypeValueToText,
+		Options: map[string]dashboard.ValueMappingResult{fmt.Sprint(lowVolumeCode): {Text: new("low volume"), Color: new(neutral)}}}}
+	return mapped(append(more, scale.mapping(), notReportedMapping, lowVolume, ifNull("–", neutral))...)
 }
 
 // dashboardLink links a cell to the last hours of a dashboard, filtered to the row's bot and channel.
