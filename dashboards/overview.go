@@ -29,7 +29,7 @@ func overviewBoard(b *board) {
 	firing := b.alertList("Firing alerts").withWidth(16)
 	options[table.Options](firing).ShowHeader = false // leaves room for a third alert
 	b.line(4, firing, b.alertCount(), b.dataAge().link("Exporter health", healthUID))
-	b.line(10, b.botTable())
+	b.line(8, b.botTable())
 	b.row("Trends")
 	b.line(7, slices.Concat(h.trends, h.numbers[first:])...)
 	b.collapsedRow("Alert history")

@@ -16,7 +16,7 @@ import (
 const (
 	minHourlyMessages   = 10  // fewest messages from which an hour or less is judged as stopped or unanswered
 	minDailyMessages    = 5   // the same minimum for a day
-	minEvidence         = 5   // fewest events for an average wait, or for a rate that is clearly above its threshold
+	minEvidence         = 5   // fewest events for a value that is clearly above its threshold
 	clearlyAbove        = 2.5 // standard deviations by which a small sample must exceed its threshold
 	unansweredThreshold = 0.5
 )
@@ -163,19 +163,19 @@ func (t *botTable) kpiColumn(title, name string) {
 		threshold = l.Critical
 	}
 	fields := append(t.kpiFields(k), decimals(0), dashboardLink(uid))
-	var hourly, daily promql.Expr
+	// deviation is the standard deviation of one observation if the true value is at the threshold.
+	// Durations are assumed to be exponentially distributed.
+	scale, deviation := dailyPercent, math.Sqrt(max(0, threshold*(1-threshold)))
 	if k.Unit == collectors.UnitSeconds {
-		hourly, daily = value(recentWindow, minEvidence), dailyMinutes.tagged(value(promql.For(day), minEvidence))
-		fields = append(fields, cellTexts(dailyMinutes))
+		scale, deviation = dailyMinutes, threshold
+		fields = append(fields, cellTexts(scale), minWidth(130))
 	} else {
-		// This is the score test, which holds exactly if the lower bound of the Wilson interval is
-		// above the threshold.
-		spread := promql.Number(math.Round(100*clearlyAbove*math.Sqrt(max(0, threshold*(1-threshold)))) / 100)
-		bound := promql.Number(threshold).Add(spread.Div(t.count(k.Denominator, recentWindow, "").Func("sqrt")))
-		hourly = value(recentWindow, minSampleSize).Or(value(recentWindow, minEvidence).Compare(">", bound))
-		daily = dailyPercent.tagged(value(promql.For(day), minSampleSize))
 		t.percentColumns = append(t.percentColumns, title)
 	}
+	// A rate exceeds this bound exactly if the lower end of its Wilson interval exceeds the threshold.
+	margin := promql.Number(math.Round(100*clearlyAbove*deviation) / 100).Div(t.count(k.Denominator, recentWindow, "").Func("sqrt"))
+	hourly := value(recentWindow, minSampleSize).Or(value(recentWindow, minEvidence).Compare(">", promql.Number(threshold).Add(margin)))
+	daily := scale.tagged(value(promql.For(day), minSampleSize))
 	if k.Optional {
 		daily = daily.Or(t.board.scope.Unreported(k, botChannel...))
 	}
@@ -207,10 +207,12 @@ func (t *botTable) rankedColumn(title string, threshold float64, hourly []promql
 func (t *botTable) sortRows(firing string) {
 	// A daily score counts as at most 1, so it never outranks an hourly value above its threshold.
 	t.derived("zero", firing, "*", "0").derived("one", "zero", "+", "1")
-	capped := t.reduced("capped score", "min", t.reduced("shown score", "max", append(t.shownScores, "zero")...), "one")
+	shown := t.reduced("shown score", "max", append(t.shownScores, "zero")...)
+	capped := t.reduced("capped score", "min", shown, "one")
+	t.derived("tiebreaker", shown, "/", "1000000")
 	const alertScore = "1000000" // one alert outranks any KPI value
 	t.derived("alert score", firing, "*", alertScore)
-	order := t.summed("order", "alert score", t.reduced("score", "max", append(t.hourlyScores, capped)...))
+	order := t.summed("order", "alert score", "tiebreaker", t.reduced("score", "max", append(t.hourlyScores, capped)...))
 
 	// Apply the calculations here, because panel.finish would apply them after the sorting.
 	t.transform("merge", object{})

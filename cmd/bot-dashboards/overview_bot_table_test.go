@@ -109,12 +109,13 @@ func TestBotTableRanksTheCurrentIncidentFirstAmongFortyBots(t *testing.T) {
 	past := botCounters{botMessages: steadily(75), fallbacks: {6, 6, 46}}.history("hr-assistant", "web")
 	past = append(past, botCounters{botMessages: steadily(4), fallbacks: {3.6, 3.6, 0}}.history("bad-yesterday", "web")...)
 	past = append(past, botCounters{botMessages: steadily(40), fallbacks: {3, 3, 10}}.history("slightly-bad", "web")...)
-	for i := range 37 {
+	past = append(past, botCounters{botMessages: steadily(4), fallbacks: {2, 2, 0}}.history("also-bad-yesterday", "web")...)
+	for i := range 36 {
 		n := float64(5 * (i + 1))
 		past = append(past, botCounters{botMessages: steadily(n), fallbacks: steadily(0.15 * n)}.history(fmt.Sprint("calm-", i), "web")...)
 	}
 	rows, text := botTableRows(t, past)
-	assert.Equal(t, []string{"hr-assistant", "slightly-bad", "bad-yesterday"}, cellsOf(rows[:3], "Bot"))
+	assert.Equal(t, []string{"hr-assistant", "slightly-bad", "bad-yesterday", "also-bad-yesterday"}, cellsOf(rows[:4], "Bot"))
 	assert.Equal(t, []string{"61.3 %", "25.0 %", "86% (24 h)"}, cellsOf(rows[:3], "Fallback rate"))
 	assert.Contains(t, text, "Fallback rate (text, red from 20.0 %)")
 	assert.Contains(t, text, "40 rows in total")
@@ -135,9 +136,10 @@ func TestBotTableUsesTheLastHourIfItIsInformativeAndMarksDailyValues(t *testing.
 		"none in a large sample":   {botCounters{botMessages: steadily(50), fallbacks: {1, 0, 0}}, "Fallback rate", "0.0 %"},
 		"small daily sample":       {botCounters{botMessages: steadily(1), fallbacks: steadily(0.1)}, "Fallback rate", "low volume gray"},
 		"fallbacks never reported": {botCounters{botMessages: steadily(500), fallbacks: steadily(0)}, "Fallback rate", "not reported gray"},
-		"hourly wait":              {botCounters{waitCount: steadily(6), waitSum: {600, 600, 30}}, "Handover wait", "5s"},
-		"daily wait":               {botCounters{waitCount: steadily(1), waitSum: steadily(130)}, "Handover wait", "2 min (24 h)"},
-		"long daily wait":          {botCounters{waitCount: steadily(1), waitSum: steadily(9000)}, "Handover wait", "≥ 1 hour (24 h)"},
+		"hourly wait":              {botCounters{waitCount: steadily(40), waitSum: {6000, 6000, 200}}, "Handover wait", "5s"},
+		"few but very long waits":  {botCounters{waitCount: steadily(6), waitSum: {600, 600, 5400}}, "Handover wait", "15m0s"},
+		"daily wait":               {botCounters{waitCount: steadily(2), waitSum: steadily(260)}, "Handover wait", "2 min (24 h)"},
+		"long daily wait":          {botCounters{waitCount: steadily(2), waitSum: steadily(9000)}, "Handover wait", "≥ 1 hour (24 h)"},
 		"messages":                 {botCounters{userMessages: {9, 9, 240}}, "Messages/h", "240"},
 		"quiet hour":               {botCounters{userMessages: {1, 1, 0}}, "Messages/h", "0"},
 		"stopped for an hour":      {botCounters{userMessages: {24, 24, 0}}, "Messages/h", "stopped"},
