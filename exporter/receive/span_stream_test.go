@@ -14,8 +14,10 @@ import (
 	streams "github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/receivetest"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
+	"github.com/bot-exporter/bot-exporter/exporter/tracesummary"
 )
 
 func TestDeletedSpanStreamIsRecreated(t *testing.T) {
@@ -117,11 +119,14 @@ func TestInstallationsDoNotMix(t *testing.T) {
 	require.NoError(t, err)
 	staging.run()
 
-	for stream, bot := range map[string]string{"BOT_EVENTS": "shop", "STAGING": "test-shop"} {
-		t.Run(stream, func(t *testing.T) {
-			proctest.Until(t, "the events of the turn are stored", func() bool { return len(production.Messages(stream)) == 6 }, func() string { return fmt.Sprint(len(production.Messages(stream))) })
+	for name, bot := range map[string]string{"BOT_EVENTS": "shop", "STAGING": "test-shop"} {
+		t.Run(name, func(t *testing.T) {
+			events := func() []stream.Message {
+				return slices.DeleteFunc(production.Messages(name), func(m stream.Message) bool { return m.Header[tracesummary.Header] != nil })
+			}
+			proctest.Until(t, "the events of the turn are stored", func() bool { return len(events()) == 6 }, func() string { return fmt.Sprint(len(events())) })
 			subjects := map[string]bool{}
-			for _, m := range production.Messages(stream) {
+			for _, m := range events() {
 				require.Contains(t, string(m.Data), fmt.Sprintf(`"bot":%q`, bot))
 				subjects[m.Subject[strings.LastIndexByte(m.Subject, '.'):]] = true
 			}
