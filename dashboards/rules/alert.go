@@ -27,7 +27,8 @@ type Alert struct {
 	OnError    bool // also fire if Grafana cannot query Prometheus
 	Labels     map[string]string
 
-	Expr promql.Expr // the alert fires for each series in the result
+	Expr   promql.Expr // the alert fires for each series in the result
+	Signal Signal      // the main comparison in Expr; set for the alerts that dashboards chart
 
 	// The annotation texts are templates that can use $value and $labels.
 	Summary     string
@@ -98,13 +99,7 @@ func (sel selection) addAlert(a Alert) {
 	if a.Dashboard == nil {
 		a.Dashboard = by
 	}
-	for _, o := range sel.except {
-		overridden, on := promql.Number(1).Func("vector"), []metric.Label{}
-		for _, l := range o.labels() {
-			overridden, on = overridden.WithLabel(l.Label, l.value), append(on, l.Label)
-		}
-		a.Expr = a.Expr.Unless(overridden, on...)
-	}
+	a.Expr, a.Signal.rule = sel.withoutOverridden(a.Expr), sel
 	for _, text := range []*string{&a.Summary, &a.Description, &a.Threshold} {
 		// Round percentages to two digits, because small samples do not support more.
 		*text = strings.ReplaceAll(expandSettings(*text, a.Settings), "| humanizePercentage", `| printf "%.2g" | humanizePercentage`)
@@ -116,6 +111,18 @@ func (sel selection) addAlert(a Alert) {
 	sel.alerts = append(sel.alerts, &a)
 }
 
+// withoutOverridden removes the series of the bots and channels that other rules cover.
+func (sel selection) withoutOverridden(e promql.Expr) promql.Expr {
+	for _, o := range sel.except {
+		overridden, on := promql.Number(1).Func("vector"), []metric.Label{}
+		for _, l := range o.labels() {
+			overridden, on = overridden.WithLabel(l.Label, l.value), append(on, l.Label)
+		}
+		e = e.Unless(overridden, on...)
+	}
+	return e
+}
+
 // Limit describes the alerts on a KPI for dashboards. At is the threshold, Quantile is set if the
 // threshold applies to a quantile, and MinCount is the smallest sample that the alert requires.
 type Limit struct {
@@ -124,12 +131,17 @@ type Limit struct {
 }
 
 // Limits returns the alert thresholds by KPI name. It includes disabled alerts.
-func Limits(cfg Config) map[string]Limit {
+func Limits(cfg Config) map[string]Limit { return buildAlerts(cfg).limits }
+
+// AlertRules returns the rules of the enabled alerts. Unlike [Rules], it does not validate cfg.
+func AlertRules(cfg Config) []*Alert { return buildAlerts(cfg).alerts }
+
+func buildAlerts(cfg Config) *builder {
 	b := newBuilder(cfg)
 	for _, r := range alertSpecs() {
 		r.addRules(b, r)
 	}
-	return b.limits
+	return b
 }
 
 // recordLimit stores the threshold that the current alert applies to a KPI, so that dashboards can

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
@@ -137,12 +138,16 @@ type selection struct {
 	scope    promql.Scope
 	override string // the override's bot and channel, or empty
 	except   []*Override
+
+	by       []metric.Label // labels by which the metrics of bots are grouped
+	charting bool           // the queries are for a chart instead of a rule
+	sampling bool           // the queries may read only some samples of a long window
 }
 
 // addWithOverrides builds an alert's rules once with the general settings, and once for each
 // override that changes them.
 func addWithOverrides[S settings](b *builder, r alertSpec, form func(selection, S)) {
-	rest := selection{builder: b, spec: r, scope: b.scope}
+	rest := selection{builder: b, spec: r, scope: b.scope, by: perBot}
 	all := Settings[S](b.cfg.Alerts, r.key)
 	var own []func()
 	add := func(sel selection, where string, s S) {
@@ -159,7 +164,7 @@ func addWithOverrides[S settings](b *builder, r alertSpec, form func(selection, 
 		if !ok || reflect.DeepEqual(changed, all) {
 			continue
 		}
-		sel := selection{builder: b, spec: r, scope: b.scope, override: strings.TrimSpace(o.Bot + " " + o.Channel)}
+		sel := selection{builder: b, spec: r, scope: b.scope, by: perBot, override: strings.TrimSpace(o.Bot + " " + o.Channel)}
 		for _, earlier := range rest.except {
 			if o.overlaps(earlier) {
 				sel.except = append(sel.except, earlier)

@@ -20,7 +20,7 @@ type Config struct {
 	Selector string `yaml:"-"` // comma-separated matchers for all metrics, shared with the dashboards
 	Folder   string `yaml:"-"` // title of the Grafana folder, shared with the dashboards
 
-	Panels          map[string]Panel `yaml:"-"` // the panel that shows each alert, keyed by alert name
+	Panels          map[string]Panel `yaml:"-"` // the panel that shows each alert, keyed by Alert.Key
 	ProvisionedUIDs []string         `yaml:"-"` // UIDs of alerts that earlier runs may have provisioned in Grafana
 
 	Replicas         []string `yaml:"replica_labels" doc:"Target labels that differ between replicas, such as [instance]. If set, replicas are counted once."`

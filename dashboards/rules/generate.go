@@ -80,10 +80,7 @@ func Rules(cfg Config) ([]Record, []*Alert, error) {
 	if err := cfg.validate(); err != nil {
 		return nil, nil, err
 	}
-	b := newBuilder(cfg)
-	for _, r := range alertSpecs() {
-		r.addRules(b, r)
-	}
+	b := buildAlerts(cfg)
 	for _, m := range records {
 		b.module = m.module
 		m.record(b, cfg.Windows)

@@ -135,7 +135,7 @@ func (a *Alert) grafanaRule(cfg Config) grafanaRule {
 	if a.KeepFiring > 0 {
 		r.KeepFiringFor = a.KeepFiring.String()
 	}
-	if p, ok := cfg.Panels[a.Name]; ok { // Grafana shows the alert on this panel and links to it
+	if p, ok := cfg.Panels[a.Key]; ok { // Grafana shows the alert on this panel and links to it
 		r.Annotations["__dashboardUid__"], r.Annotations["__panelId__"] = p.Dashboard, fmt.Sprint(p.ID)
 	}
 	return r
