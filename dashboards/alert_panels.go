@@ -1,12 +1,16 @@
 package dashboards
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/grafana/grafana-foundation-sdk/go/common"
 	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
+	v2 "github.com/grafana/grafana-foundation-sdk/go/dashboardv2beta1"
 	"github.com/grafana/grafana-foundation-sdk/go/table"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
@@ -47,21 +51,37 @@ var alertNameMappings = []dashboard.ValueMapping{
 	}}},
 }
 
-// firingAlerts returns our firing alerts that match the dashboard's variables. A module's dashboard
-// shows the module's own alerts, and also the exporter and traffic alerts because those affect
-// every KPI. Exporter alerts have no bot label, so the matchers also accept empty values.
-func (b *board) firingAlerts() promql.Expr { return b.alertSelector().Now() }
+// firingAlerts returns our firing alerts that match the dashboard's variables. Every dashboard shows
+// the critical alerts. A module's dashboard also shows the module's own alerts, and the exporter and
+// traffic alerts because those affect every KPI.
+func (b *board) firingAlerts() promql.Expr {
+	own := b.alertSelector().Now()
+	if b.UID == overviewUID {
+		return own
+	}
+	return own.Or(b.selectedAlerts().Is(severity, "critical").Now())
+}
 
-func (b *board) alertSelector() promql.Selector {
+// selectedAlerts selects the firing alerts of all modules that match the dashboard's variables.
+// Exporter alerts have no bot label, so the matchers also accept empty values.
+func (b *board) selectedAlerts() promql.Selector {
 	s := promql.Scope{}.Of(alerts).Is(alertState, "firing").Like(alertName, "Bot.+").Like(promql.Job, "$job|")
 	if b.UID == healthUID {
-		return s.Is(alertModule, moduleOf(healthUID))
+		return s
 	}
-	if s = s.Like(metric.Bot, "$bot|").Like(metric.Channel, "$channel|"); b.UID != overviewUID {
-		modules := slices.Sorted(slices.Values([]string{moduleOf(b.UID), moduleOf(healthUID), "traffic"}))
-		s = s.Is(alertModule, slices.Compact(modules)...)
+	return s.Like(metric.Bot, "$bot|").Like(metric.Channel, "$channel|")
+}
+
+// alertSelector selects the firing alerts of the modules that affect the dashboard.
+func (b *board) alertSelector() promql.Selector {
+	switch b.UID {
+	case overviewUID:
+		return b.selectedAlerts()
+	case healthUID:
+		return b.selectedAlerts().Is(alertModule, moduleOf(healthUID))
 	}
-	return s
+	modules := slices.Sorted(slices.Values([]string{moduleOf(b.UID), moduleOf(healthUID), "traffic"}))
+	return b.selectedAlerts().Is(alertModule, slices.Compact(modules)...)
 }
 
 // moduleOf returns the value of the module label for alerts that belong to the given dashboard.
@@ -86,11 +106,39 @@ func (b *board) alertCount() *panel {
 // ("Traffic Stopped") instead of the name (BotTrafficStopped).
 var runbookLabel = metric.Label{Name: "runbook"}
 
-// alertKeys adds the first columns of an alert table, with links to each alert's dashboard and
-// runbook.
-func (p *panel) alertKeys() *panel {
-	p.key("Alert", alertName, minWidth(150), mapped(alertNameMappings...),
-		linked(linkTo("Open the dashboard for this alert", "/d/bot-${__data.fields."+alertModule.Name+"}", rowVariables[:3]...))).
+// rangeLabel is a label that holds a copy of the alert name. Its hidden column displays the length
+// of the time range that the alert's link opens.
+var rangeLabel = metric.Label{Name: "range"}
+
+// rangeMappings maps alert names to time ranges. If an alert has several rules, the shortest range
+// applies, because a row of the table does not say which rule fires.
+func (b *board) rangeMappings() []dashboard.ValueMapping {
+	ranges := map[string]rules.Duration{}
+	for _, a := range b.alertRules {
+		ranges[a.Name] = min(cmp.Or(ranges[a.Name], a.Range()), a.Range())
+	}
+	var longer []string
+	for _, name := range slices.Sorted(maps.Keys(ranges)) {
+		if ranges[name] > rules.IncidentRange {
+			longer = append(longer, name, ranges[name].String())
+		}
+	}
+	return []dashboard.ValueMapping{valueMapping(longer...), anyTextAs(rules.IncidentRange.String())}
+}
+
+// anyTextAs displays the same text in place of every value.
+func anyTextAs(text string) dashboard.ValueMapping {
+	return dashboard.ValueMapping{RegexMap: &dashboard.RegexMap{Type: dashboard.MappingTypeRegexToText,
+		Options: dashboard.DashboardRegexMapOptions{Pattern: "/^.+$/", Result: dashboard.ValueMappingResult{Text: &text}}}}
+}
+
+// The title and the path of the link from a row of an alert table to the alert's dashboard.
+const alertLinkTitle, alertLinkPath = "Open the dashboard for this alert", "/d/bot-${__data.fields.module}"
+
+// alertKeys adds the first columns of an alert table, with the given link to each alert's dashboard
+// and a link to its runbook.
+func (p *panel) alertKeys(toDashboard v2.DataLink) *panel {
+	p.key("Alert", alertName, minWidth(150), mapped(alertNameMappings...), linked(toDashboard)).
 		key("Bot", metric.Bot, minWidth(80)).
 		key(alertModule.Name, alertModule, hide()...)
 	runbookDir := p.board.cfg.Rules.RunbookURL
@@ -99,23 +147,23 @@ func (p *panel) alertKeys() *panel {
 	}
 	link := linkTo("Open the runbook", strings.TrimSuffix(runbookDir, "/")+"/${__value.raw}.md")
 	link.TargetBlank = new(true)
-	return p.key("Runbook", runbookLabel, cellWidth(100), linked(link), mapped(dashboard.ValueMapping{RegexMap: &dashboard.RegexMap{
-		Type: dashboard.MappingTypeRegexToText, Options: dashboard.DashboardRegexMapOptions{Pattern: "/^.+$/",
-			Result: dashboard.ValueMappingResult{Text: new("Runbook")}},
-	}}))
+	return p.key("Runbook", runbookLabel, cellWidth(100), linked(link), mapped(anyTextAs("Runbook")))
 }
 
-// alertList shows the firing alerts, most severe first, with one row per alert and bot.
+// alertList shows the firing alerts, most severe first, with one row per alert, bot and channel.
 func (b *board) alertList(title string) *panel {
-	p := b.table(title, "Firing alerts that affect this dashboard, most severe first.\n\n"+
-		"Click an alert name to open the related dashboard, or \"Runbook\" for steps to fix the problem.").alertKeys().
+	p := b.table(title, "Critical alerts and other firing alerts that affect this dashboard, most severe first.\n\n"+
+		"Click an alert name to see its chart for that bot and channel, or \"Runbook\" for steps to fix the problem.").
+		alertKeys(linkToLast("${__data.fields."+rangeLabel.Name+"}", alertLinkTitle, alertLinkPath, rowVariables...)).
+		key("Channel", metric.Channel, minWidth(70)).
 		key("Severity", severity, cellWidth(100), coloredText(), mapped(severityMapping)).
-		key("Channels", metric.Channel, minWidth(70))
+		key(rangeLabel.Name, rangeLabel, append(hide(), mapped(b.rangeMappings()...))...)
 	since := promql.Scope{}.Of(alertsActiveSince).Now().And(b.firingAlerts(), alertLabels...).
 		Min(alertName, severity, metric.Bot, metric.Channel, alertModule)
-	p.column("Since", promql.Number(1000).Mul(since).DefaultLabel(metric.Bot, "All").CopyLabel(alertName, runbookLabel),
-		unit("time:MMM D, HH:mm"), minWidth(105)).
-		mergeRowsBy(metric.Channel).noValue("No alerts are firing for this dashboard")
+	// In a link, Grafana reads "All" as the option that selects every value of a variable.
+	p.column("Since", promql.Number(1000).Mul(since).DefaultLabel(metric.Bot, "All").DefaultLabel(metric.Channel, "All").
+		CopyLabel(alertName, runbookLabel).CopyLabel(alertName, rangeLabel), unit("time:MMM D, HH:mm"), minWidth(105)).
+		noValue("No alerts are firing for this dashboard")
 	o := options[table.Options](p)
 	o.ShowHeader = b.UID == overviewUID
 	o.SortBy = []common.TableSortByFieldState{{DisplayName: "Severity", Desc: new(false)}, {DisplayName: "Since", Desc: new(false)}}
@@ -128,15 +176,27 @@ func (b *board) alertHistory() *panel {
 	const step promql.Window = "5m" // an alert that resolves and fires again within one step is counted once
 	p := b.table("Alert history (last 7 days)", "Alerts that fired in the 7 days before the end of the selected time range.\n\n"+
 		"- **Count**: how many times the alert started firing.\n"+
-		"- **Duration**: how long it fired in total, accurate to 5 minutes.").alertKeys()
+		"- **Duration**: how long it fired in total, accurate to 5 minutes.\n\n"+
+		"Click an alert name to open its dashboard at the time when the alert last fired.").
+		alertKeys(v2.DataLink{Title: alertLinkTitle,
+			Url: alertLinkPath + "?from=${__data.fields.from}&to=${__data.fields.to}&" + strings.Join(rowVariables[:3], "&")})
 	keys := []metric.Label{alertName, metric.Bot, alertModule}
 	fired := b.firingAlerts().Max(keys...)
 	began := fired.Unless(b.alertSelector().Ago(step).Now().Max(keys...))
-	counted := func(e promql.Expr) promql.Expr {
-		return e.Over("count_over_time", week, step).DefaultLabel(metric.Bot, "All").CopyLabel(alertName, runbookLabel)
+	inWeek := func(function string, e promql.Expr) promql.Expr {
+		return e.Over(function, week, step).DefaultLabel(metric.Bot, "All").CopyLabel(alertName, runbookLabel)
 	}
+	counted := func(e promql.Expr) promql.Expr { return inWeek("count_over_time", e) }
+	// lastTime returns the last time at which e had a result, plus a margin, in Unix milliseconds.
+	lastTime := func(e promql.Expr, margin time.Duration) promql.Expr {
+		return promql.Number(1000).Mul(inWeek("max_over_time", e.Func("timestamp")).Add(promql.Number(margin.Seconds())))
+	}
+	// An alert that began before these 7 days has no start in them, so its link opens all 7 days.
+	from := lastTime(began, -time.Duration(rules.IncidentRange)).Or(lastTime(fired, -7*day))
+	digits := append(hide(), unit(unitPlain), decimals(0))
 	return p.column("Count", counted(began), cellWidth(70)).
 		column("Duration", promql.Number(300).Mul(counted(fired)), unit(unitSeconds), decimals(0), cellWidth(90)).
+		column("from", from, digits...).column("to", lastTime(fired, time.Hour), digits...).
 		sortBy("Duration").noValue("No alerts fired in these 7 days")
 }
 
@@ -177,7 +237,7 @@ func (b *board) addAnnotations() {
 	}
 }
 
-// PanelsOf maps each alert name to the panel that its notifications link to. It prefers a panel
+// PanelsOf maps the key of each alert to the panel that its notifications link to. It prefers a panel
 // that is tied to the alert by watchedBy. Otherwise it uses the first panel on the alert's dashboard
 // that shows the alert's first metric.
 func PanelsOf(all []Dashboard, alerts []*rules.Alert) map[string]rules.Panel {
@@ -187,12 +247,12 @@ func PanelsOf(all []Dashboard, alerts []*rules.Alert) map[string]rules.Panel {
 			if collectors.DashboardOf(a.Module) != d.UID {
 				continue
 			}
-			i := slices.IndexFunc(d.Panels, func(p Panel) bool { return slices.Contains(p.Alerts, a.Name) })
+			i := slices.IndexFunc(d.Panels, func(p Panel) bool { return slices.Contains(p.Alerts, a.Key) })
 			if i < 0 {
 				i = slices.IndexFunc(d.Panels, func(p Panel) bool { return slices.Contains(p.Metrics, a.Expr.Defs()[0]) })
 			}
 			if i >= 0 {
-				panels[a.Name] = rules.Panel{Dashboard: d.UID, ID: *d.Panels[i].Id}
+				panels[a.Key] = rules.Panel{Dashboard: d.UID, ID: *d.Panels[i].Id}
 			}
 		}
 	}

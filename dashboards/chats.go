@@ -48,13 +48,21 @@ func (b *board) repeatContactRate() *panel {
 			"The rate divides two counts:\n\n"+
 			"- Repeat contacts in the 7 days before the end of the selected time range.\n"+
 			"- Chats handled without a human agent. They are also counted over 7 days, but 3 days earlier, because users have 3 days "+
-			"to come back.").
+			"to come back.\n\n"+
+			"The panel assumes the default of the exporter's setting chats.recontact_window. With another value, it counts the repeat "+
+			"contacts within that time, but the title and the 3 days stay the same.").
 		instant("", share.Func("clamp_max", 1).And(b.of(collectors.ChatsStarted).Ago(begin).Now().Sum())).
 		set(unit(unitShare), decimals(1)).noValue("Requires 10 days of data")
 }
 
 func chatsBoard(b *board) {
-	b.statusRow()
+	b.statusLine()
+	b.alertCharts(
+		b.alertChart("User messages and replies", "BotSilent"),
+		b.alertChart("Response time vs. threshold", "BotAnswersSlow"),
+		b.alertChart("Fallback rate vs. threshold", "BotFallbackRateHigh"),
+		b.alertChart("Abandonment vs. threshold", "BotChatsAbandoned"),
+	)
 	b.line(6,
 		b.volume(collectors.Chats).noValue(noStartedChats),
 		b.kpi(collectors.Containment).noValue(noClosedChats),
@@ -62,11 +70,17 @@ func chatsBoard(b *board) {
 		b.kpi(collectors.FallbackRate).noValue(noMessage),
 	)
 	b.line(8,
-		b.bars("Abandoned chats by bot", "Abandoned chats for each bot and channel, counted when they close. A chat is abandoned if "+
-			"the bot did not answer or did not understand the last user message. A spike for one bot can mean that the bot has "+
-			"stopped responding.\n\n"+
-			"The top seven series are shown separately, and the rest are summed as \"others\".").
-			topSeries(b.scope.Series(collectors.AbandonedChats.Numerator.Series[0]), botChannel...).watchedBy("BotSilent").noValue(noClosedChats),
+		b.trend(collectors.Containment).noValue(noClosedChats),
+		b.trend(collectors.FallbackRate).noValue(noMessage),
+	)
+	b.line(8,
+		b.trend(collectors.AbandonedChats).noValue(noClosedChats),
+		b.quantileTrend("Response time", "the time from a user's first unanswered message to the bot's reply", collectors.TimeToAnswer).
+			noValue(noAnswer),
+	)
+	b.line(8,
+		b.bars("Chats over time", "Number of chats that users started, by channel.").
+			partsOver(collectors.Chats, metric.Channel).withComparison(collectors.Chats).noValue(noStartedChats),
 		b.bars("Chat outcomes over time", "Closed chats by outcome. Each chat gets the first outcome in this list that applies.\n\n"+
 			"- **Escalated**: the user asked for a human agent or a ticket, or a human agent took part.\n"+
 			"- **Unengaged**: the user sent no message.\n"+
@@ -75,18 +89,6 @@ func chatsBoard(b *board) {
 			"- **Abandoned**: the bot did not answer or did not understand the last user message.\n"+
 			"- **Contained**: any other chat. The bot answered, and no human agent was needed.").
 			partsOver(countAll(collectors.ChatsOutcome), outcomeLabel, chatOutcomes...).noValue(noClosedChats),
-	)
-	q, slow := 0.9, b.limits(collectors.TimeToAnswer)
-	answers := b.of(collectors.ResponseTime).Is(sender, "bot")
-	b.line(8,
-		b.bars("Chats over time", "Number of chats that users started, by channel.").
-			partsOver(collectors.Chats, metric.Channel).withComparison(collectors.Chats).noValue(noStartedChats),
-		b.lines("Response time", "Median and "+percentileName(q)+
-			" of the time from a user's first unanswered message to the bot's reply. The dashed horizontal line is the alert "+
-			"threshold."+estimateNote).
-			series("median", quantile(0.5, answers, promql.Interval), color(primary)).
-			series(percentileName(q), quantile(q, answers, promql.Interval), color(second)).
-			set(unit(unitSeconds)).limitLine(slow[0]).noValue(noAnswer),
 	)
 	for i, p := range []*panel{
 		b.multiStat("Chat frequency and duration", "How long chats last and how often users chat.\n\n"+

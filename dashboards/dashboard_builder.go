@@ -37,6 +37,7 @@ type board struct {
 	errs           []error
 
 	alertLimits map[string]rules.Limit // keyed by KPI name
+	alertRules  []*rules.Alert
 }
 
 // noDataLinkTitle is the title of the link to the troubleshooting guide.
@@ -57,6 +58,7 @@ func newBoard(cfg Config, m module, limits map[string]rules.Limit) *board {
 	b := &board{
 		Dashboard: Dashboard{UID: m.uid, Title: m.title, Classic: &built}, cfg: cfg,
 		scope: promql.Dashboard(cfg.matchers()...), quantileWindow: promql.Range, errs: []error{err}, alertLimits: limits,
+		alertRules: rules.AlertRules(cfg.Rules),
 	}
 	b.scope.UserWindow, b.scope.Replicas, b.scope.Anchored = string(userWindow), cfg.Rules.ReplicaLabels(), cfg.Rules.Anchored
 	b.addVariable(dashboard.VariableModel{Type: dashboard.VariableTypeDatasource, Name: "datasource", Label: new("Data source"),

@@ -259,7 +259,7 @@ func TestLinksAndVariablesResolve(t *testing.T) {
 		require.NoError(t, err)
 		for _, m := range regexp.MustCompile(`"url": "/d/(.+?)\?(.*)"`).FindAllSubmatch(b, -1) {
 			require.Contains(t, uids, string(m[1]))
-			require.Regexp(t, `^(\$\{__url_time_range\}|from=now-(3h|\$\{__data\.fields\.range\})&to=now)(&\$\{(__all_variables|[a-z]+:queryparam)\}|&var-[a-z]+=\$\{__data\.fields\.[A-Z][a-z]+:percentencode\})+$`, string(m[2]))
+			require.Regexp(t, `^(\$\{__url_time_range\}|from=now-(3h|\$\{__data\.fields\.range\})&to=now|from=\$\{__data\.fields\.from\}&to=\$\{__data\.fields\.to\})(&\$\{(__all_variables|[a-z]+:queryparam)\}|&var-[a-z]+=\$\{__data\.fields\.[A-Z][a-z]+:percentencode\})+$`, string(m[2]))
 		}
 		var got []string
 		for _, v := range d.Classic.Templating.List {
@@ -297,14 +297,14 @@ func TestEveryAlertHasItsPanel(t *testing.T) {
 	boards := allDashboards(t)
 	panels := PanelsOf(boards, list)
 	for _, a := range list {
-		require.NotEmpty(t, panels[a.Name].Dashboard, "%s: the dashboard of module %s has no panel with %s", a.Name, a.Module, a.Expr.Defs()[0].Name)
+		require.NotEmpty(t, panels[a.Key].Dashboard, "%s: the dashboard of module %s has no panel with %s", a.Name, a.Module, a.Expr.Defs()[0].Name)
 		for _, d := range boards {
-			if d.UID != panels[a.Name].Dashboard {
+			if d.UID != panels[a.Key].Dashboard {
 				continue
 			}
-			shown := d.Panels[slices.IndexFunc(d.Panels, func(p Panel) bool { return *p.Id == panels[a.Name].ID })]
-			watched := slices.ContainsFunc(d.Panels, func(p Panel) bool { return slices.Contains(p.Alerts, a.Name) })
-			require.Equal(t, watched, slices.Contains(shown.Alerts, a.Name), "%s is tied to a different panel than %s", a.Name, *shown.Title)
+			shown := d.Panels[slices.IndexFunc(d.Panels, func(p Panel) bool { return *p.Id == panels[a.Key].ID })]
+			watched := slices.ContainsFunc(d.Panels, func(p Panel) bool { return slices.Contains(p.Alerts, a.Key) })
+			require.Equal(t, watched, slices.Contains(shown.Alerts, a.Key), "%s is tied to a different panel than %s", a.Name, *shown.Title)
 			// Several rules can share an alert name. The panel must show the first metric of at
 			// least one of them.
 			require.True(t, watched || slices.ContainsFunc(list, func(o *rules.Alert) bool {

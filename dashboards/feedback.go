@@ -1,6 +1,9 @@
 package dashboards
 
-import "github.com/bot-exporter/bot-exporter/collectors"
+import (
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
+)
 
 var (
 	ratings = []labelStyle{{"positive", "positive", positive}, {"neutral", "neutral", neutral}, {"negative", "negative", negative}}
@@ -20,11 +23,21 @@ func feedbackModule() module {
 	}
 }
 
+// partsInOrder shows a count for each of the given values of a label, in the given order. It needs
+// one query per value, because the results of a single query are sorted alphabetically.
+func (p *panel) partsInOrder(c collectors.Count, l metric.Label, styles ...labelStyle) *panel {
+	for _, s := range styles {
+		p.instant(s.name, p.board.total(count(c.Is(l.Name, s.value))), color(s.color))
+	}
+	return p
+}
+
 func feedbackBoard(b *board) {
 	mix := collectors.ChatsFeedback.Labels[2]
 	b.filter(mix, "Chat feedback", collectors.ChatsFeedback)
 
-	b.statusRow()
+	b.statusLine()
+	b.alertCharts(b.alertChart("Negative feedback vs. threshold", "BotNegativeFeedbackHigh"))
 	b.line(7,
 		b.kpi(collectors.PositiveShare).noValue(noRating),
 		b.kpi(collectors.RatedResponses).noValue(noRating),
@@ -34,16 +47,19 @@ func feedbackBoard(b *board) {
 			collectors.PositiveFeedback, collectors.NegativeFeedback, collectors.NeutralFeedback, collectors.NoFeedback).noValue(noRating),
 		b.breakdown("Chats by feedback", "Closed chats that received feedback, by their mix of ratings. For example, \"more positive\" "+
 			"means that a chat got both thumbs up and thumbs down, but more thumbs up.").
-			parts(count(collectors.ChatsByRatings.Numerator.Not(mix.Name, "none")), mix, mixes...).noValue(noClosedChats),
+			partsInOrder(collectors.ChatsByRatings.Numerator, mix, mixes...).noValue(noClosedChats),
 	)
-	b.line(10,
+	b.line(8,
+		b.trend(collectors.PositiveShare).noValue(noRating),
 		b.bars("Feedback over time", "Number of feedback ratings that users gave. When a user changes a rating, the chart shows −1 for "+
 			"the old rating and +1 for the new rating.").
 			partsOver(collectors.RatedResponses, collectors.Rating, ratings...).noValue(noRating),
+	)
+	b.line(9,
 		b.botChannelTable("Bots and channels", "Feedback for each bot and channel.\n\n"+
 			"- **Reviewable responses**: all bot responses that users could rate, whether or not they did.\n"+
 			"- **Rated**: only the responses that got feedback. The \"All reviewable requests\" panel shows the same count.\n"+
-			"- **Positive feedback rate**: percentage of ratings that are thumbs up, ignoring neutral ratings.").withWidth(15).
+			"- **Positive feedback rate**: percentage of ratings that are thumbs up, ignoring neutral ratings.").
 			kpi("Reviewable responses", collectors.Reviewable, append(bar(primary), minWidth(200))...).
 			kpi("Rated", collectors.RatedResponses).
 			kpi("Positive feedback rate", collectors.PositiveShare).sortBy("Reviewable responses").noValue(noReviewable),

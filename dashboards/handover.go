@@ -36,24 +36,36 @@ func handoverBoard(b *board) {
 	inChat := func(by ...metric.Label) promql.Expr {
 		return b.of(collectors.HandoverRequests).Is(via, "takeover").Now().Sum(by...).Where(">", 0)
 	}
-	q, limits := b.alertLimits[collectors.WaitForOperator.Name].Quantile, b.limits(collectors.WaitForOperator)
-	wait := func(q float64) promql.Expr { return quantile(q, b.of(collectors.HandoverWait), promql.Interval) }
+	q := b.alertLimits[collectors.WaitForOperator.Name].Quantile
 
-	b.statusRow(b.stat("Waiting for a human agent", "Number of users who are waiting for a human agent to join their chat, and the "+
+	b.statusLine(b.stat("Waiting for a human agent", "Number of users who are waiting for a human agent to join their chat, and the "+
 		"longest current wait. Users who asked more than an hour ago are not counted, because they have probably "+
 		"left."+endOfRangeNote).
 		instant("users", waiting.Now().Sum().And(inChat())).
 		instant("longest wait", b.of(collectors.HandoverOldestRecentWait).Now().Max().And(inChat()), units[collectors.UnitSeconds]...).
-		watchedBy("BotHandoverWaitLong").noValue(noTakeover))
+		noValue(noTakeover))
+	b.alertCharts(
+		b.alertChart("Handover rate vs. threshold", "BotHandoverRateHigh"),
+		b.alertChart("Handover rate vs. last week", "BotHandoverRateAboveLastWeek"),
+		b.alertChart("Handovers vs. expected minimum", "BotHandoverFell"),
+		b.alertChart("Wait time vs. threshold", "BotHandoverWaitLong"),
+		b.alertChart("Current wait vs. threshold", "BotHandoverWaitingNow"),
+		b.alertChart("Missed handovers vs. threshold", "BotHandoverUnanswered"),
+	)
 	b.line(6,
 		b.kpi(collectors.ChatsHandoverRate).noValue(noStartedChats),
+		b.kpi(collectors.UsersHandoverRate).noValue(noStartedChats),
 		b.kpi(collectors.UnansweredRequests).noValue(noTakeover),
 		b.multiStat("Human agent responsiveness", "How quickly human agents respond, on average.\n\n"+
 			"- **Handover wait time**: from a request for a human agent until an agent accepts it or sends a message.\n"+
 			"- **Time to first message**: from the first request in a chat until the human agent's first message.",
 			collectors.WaitForOperator).
-			instant("average time to first message", b.total(mean(collectors.HandoverFirstResponse)), units[collectors.UnitSeconds]...).
+			instant("time to first message", b.total(mean(collectors.HandoverFirstResponse)), units[collectors.UnitSeconds]...).
 			noValue(noAccepted),
+	)
+	b.line(8,
+		b.trend(collectors.ChatsHandoverRate).noValue(noStartedChats),
+		b.trend(collectors.UnansweredRequests).noValue(noTakeover),
 	)
 	b.line(8,
 		b.bars("Handover requests over time", "Number of requests for a human agent, by cause.\n\n"+
@@ -61,20 +73,11 @@ func handoverBoard(b *board) {
 			"- **After fallback**: the bot had just failed to understand the user.\n"+
 			"- **After operator button**: the user clicked the button that requests a human "+
 			"agent.").partsOver(requests, cause, causes...).noValue(noRequest),
-		b.lines("Handover wait time", "Median and "+percentileName(q)+
-			" of the time that users wait for a human agent. The dashed horizontal line is the alert threshold for the "+percentileName(q)+
-			"."+estimateNote).
-			series("median", inMinutes(wait(0.5)), color(primary)).
-			series(percentileName(q), inMinutes(wait(q)), color(second)).
-			set(unit(unitMinutes)).limitLine(upperLimit(limits[0].Critical/60)).noValue(noAccepted),
+		b.quantileTrend("Handover wait time", "the time that users wait for a human agent", collectors.WaitForOperator).noValue(noAccepted),
 	)
 	b.line(7,
-		b.multiStat("Chats and users with requests", "Number of chats with and without a request for a human agent.\n\n"+
-			"The human handover rate is the percentage of unique users who made such a request. It covers the period selected "+
-			"under \"User window\".",
-			collectors.ChatsWithRequests, collectors.ChatsWithoutRequests).
-			instant("human handover rate"+userWindowSuffix, b.total(collectors.UsersHandoverRate), units[collectors.UnitRatio]...).
-			noValue(noStartedChats),
+		b.multiStat("Chats with and without requests", "Number of chats with and without a request for a human agent.",
+			collectors.ChatsWithRequests, collectors.ChatsWithoutRequests).noValue(noStartedChats),
 		b.breakdown("Requests by cause", "Number of requests for a human agent, by cause.\n\n"+
 			"- **Direct**: the user asked explicitly.\n"+
 			"- **After fallback**: the bot had just failed to understand the user.\n"+

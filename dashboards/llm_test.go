@@ -87,7 +87,9 @@ func TestRollingCostShowsItsThresholdOnceItIsNear(t *testing.T) {
 
 func TestMonthToDateCostShowsBudgetsOrElseTheTotal(t *testing.T) {
 	const minutes = 9*24*60 + 1
-	ending := func(name string, value float64, more ...string) promql.Series { return llmSeries(name, value/minutes, 0, 0, more...) }
+	ending := func(name string, value float64, more ...string) promql.Series {
+		return llmSeries(name, value/minutes, 0, 0, more...)
+	}
 	data := promtest.History{ending("bot_llm_month_cost", 180, "currency", "USD"), ending("bot_llm_month_cost", 7, "currency", "EUR")}
 	require.InDeltaMapValues(t, map[string]float64{"USD": 180, "EUR": 7}, latestLLMValues(t, "Month-to-date cost", data), 0.01)
 

@@ -40,7 +40,8 @@ func messagesBoard(b *board) {
 	)
 	b.line(13, // with less height, the bar labels would be cut off
 		b.breakdown("Type of interaction", "Number of user messages by input type, such as typed text, a button, voice or an attachment.").
-			parts(countAll(collectors.MessageInputs), inputLabel).noValue(noMessage).withWidth(6),
+			instant("{{"+inputLabel.Name+"}}", b.total(countAll(collectors.MessageInputs), inputLabel).Func("sort_desc")).
+			noValue(noMessage).withWidth(6),
 		b.breakdown("Messages per user per day", "How many messages users send in one day. For example, the \"6–8\" bar is the "+
 			"percentage of a day's users who sent 6 to 8 messages.\n\n"+
 			"Only days that ended in the selected time range are included.").

@@ -236,7 +236,7 @@ var analyticsPage = map[string]map[string]string{
 	},
 	"handover": {
 		"Human Takeover, ticket creation": "Takeovers and tickets", "Direct Requests, Requests After Fallback, Request After Operator Button": "Requests by cause",
-		"Human Handover Rate, Chats with Requests, Chats without Requests": "Chats and users with requests",
+		"Human Handover Rate": "Human handover rate (last $window)", "Chats with Requests, Chats without Requests": "Chats with and without requests",
 	},
 	"engagement": {"Returning Rate": "Returning rate (last $window)", "New Users, Returning Users": "User counts (last $window)"},
 	"feedback": {

@@ -28,7 +28,11 @@ func qualityBoard(b *board) {
 	flagged, blocked := checks.countQuery(collectors.FlaggedChecks.Numerator), checks.countQuery(collectors.BlockedChecks.Numerator)
 	number := checks.summed("number", flagged, blocked, checks.countQuery(collectors.Checks.Numerator.Is(verdict.Name, "passed")))
 
-	b.statusRow()
+	b.statusLine()
+	b.alertCharts(
+		b.alertChart("Block rate vs. last week", "BotBlocksAboveLastWeek"),
+		b.alertChart("Evaluation score vs. previous period", "BotEvaluationScoreDropped"),
+	)
 	b.line(10,
 		checks.addColumn(number, "Checks", bar(primary)).ratioColumn("Flag rate", flagged, number).
 			ratioColumn("Block rate", blocked, number).sortBy("Checks").

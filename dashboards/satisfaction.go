@@ -26,7 +26,12 @@ func satisfactionModule() module {
 func satisfactionBoard(b *board) {
 	standing, score := count(collectors.AverageScore.Denominator), collectors.CSATVotes.Labels[2]
 
-	b.statusRow()
+	b.statusLine()
+	b.alertCharts(
+		b.alertChart("CSAT score vs. threshold", "BotCSATLow"),
+		b.alertChart("CSAT score vs. previous period", "BotCSATDropped"),
+		b.alertChart("Response rate vs. previous period", "BotCSATResponseCollapsed"),
+	)
 	b.line(7,
 		b.kpi(collectors.AverageScore).noValue(noVote),
 		b.kpi(collectors.Votes).noValue(noVote),
@@ -34,12 +39,15 @@ func satisfactionBoard(b *board) {
 		b.breakdown("Ratings by score", "Number of CSAT ratings with each score, from 1 (very unsatisfied) to 5 (very satisfied).").
 			parts(standing, score, scores...).noValue(noVote),
 	)
-	b.line(10,
+	b.line(8,
 		b.trend(collectors.AverageScore).noValue(noVote),
+		b.trend(collectors.ResponseRate).noValue(noSurvey),
+	)
+	b.line(9,
 		b.botChannelTable("Bots and channels", "Customer satisfaction (CSAT) for each bot and channel.\n\n"+
 			"- **CSAT score**: average rating, from 1 to 5.\n"+
 			"- **Satisfaction rate**: percentage of ratings that are 4 or 5.\n"+
-			"- **Survey response rate**: percentage of surveys that users answered.").withWidth(16).
+			"- **Survey response rate**: percentage of surveys that users answered.").
 			kpi("Ratings", collectors.Votes, bar(primary)...).
 			kpi("CSAT score", collectors.AverageScore).
 			kpi("Satisfaction rate", collectors.SatisfiedUsers).

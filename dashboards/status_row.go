@@ -14,12 +14,31 @@ import (
 
 const recentWindow promql.Window = "1h" // lookback of the panels that show the current state
 
-// statusRow adds the first row of a module's dashboard, with the firing alerts, any extra panels
-// and the age of the data. It then starts the row for the selected time range.
-func (b *board) statusRow(extra ...*panel) {
+// statusRow adds the status line and starts the row for the selected time range.
+func (b *board) statusRow() {
+	b.statusLine()
+	b.alertCharts()
+}
+
+// statusLine adds the first line of a module's dashboard, with the firing alerts, any extra panels
+// and the age of the data. It is low, to leave the first screen to the charts.
+func (b *board) statusLine(extra ...*panel) {
 	b.row("Current status")
-	b.line(4, slices.Concat([]*panel{b.alertList("Firing alerts").withWidth(uint32(18 - 6*len(extra)))}, extra,
-		[]*panel{b.dataAge().link("Exporter health", healthUID)})...)
+	b.line(3, slices.Concat([]*panel{b.alertList("Firing alerts").withWidth(uint32(20 - 6*len(extra)))}, extra,
+		[]*panel{b.dataAge().link("Exporter health", healthUID).withWidth(4)})...)
+}
+
+// alertCharts lays out the charts of a dashboard's alerts so that they fit on a laptop's first
+// screen, and then starts the row for the selected time range. It skips the nil charts of disabled
+// alerts.
+func (b *board) alertCharts(charts ...*panel) {
+	const perLine = 4
+	charts = slices.DeleteFunc(charts, func(p *panel) bool { return p == nil })
+	if len(charts) > perLine {
+		b.grid(6, perLine, charts...)
+	} else {
+		b.grid(7, perLine, charts...)
+	}
 	b.row("In the selected time range")
 }
 

@@ -62,7 +62,8 @@ func trafficBoard(b *board) {
 	b.addVariable(inTitles)
 	week := b.heatTable(b.weeklyTraffic()).withWidth(14).noValue(noMessage)
 
-	b.statusRow()
+	b.statusLine()
+	b.alertCharts(b.alertChart("User messages vs. usual", "BotTrafficStopped"))
 	b.line(7, b.bars("Messages over time", "Number of messages, by channel. Times are in your browser's time zone.").
 		partsOver(collectors.AllMessages, metric.Channel).withComparison(collectors.AllMessages).noValue(noMessage))
 	b.place(b.barsFromTable("By day of the week"+zoneSuffix,

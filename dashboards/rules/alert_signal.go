@@ -46,7 +46,8 @@ func lastWindow(w Duration) string { return "last " + w.String() }
 // Queries returns the queries that chart the signal in a dashboard's scope, up to the latest scrape.
 // They combine the selected bots and channels, except that they group by the given labels. If
 // overrides exempt all of the selected bots and channels from the rule, the queries have no result.
-func (s Signal) Queries(scope promql.Scope, by ...metric.Label) (value, threshold promql.Expr) {
+// The function adapt is applied to both, for example to convert their unit.
+func (s Signal) Queries(scope promql.Scope, adapt func(promql.Expr) promql.Expr, by ...metric.Label) (value, threshold promql.Expr) {
 	sel := s.rule
 	scope.BotChannel = slices.Concat(scope.BotChannel, sel.scope.BotChannel) // the rule's own matchers select its override
 	sel.scope, sel.by, sel.charting = scope, by, true
@@ -54,12 +55,12 @@ func (s Signal) Queries(scope promql.Scope, by ...metric.Label) (value, threshol
 	// The last point is exactly what the rule computes. The others only sample long windows.
 	sel.sampling = true
 	sampledValue, sampledThreshold := s.operands(sel)
-	value = value.AtEndOr(sampledValue)
+	value = adapt(value).AtEndOr(adapt(sampledValue))
 
 	covered := sel.withoutOverridden(scope.Of(collectors.ChatsStarted).Now())
 	if len(threshold.Defs()) == 0 {
-		threshold = threshold.Func("vector").AndAny(covered)
-	} else if threshold = threshold.AtEndOr(sampledThreshold); len(sel.except) > 0 {
+		threshold = adapt(threshold.Func("vector")).AndAny(covered)
+	} else if threshold = adapt(threshold).AtEndOr(adapt(sampledThreshold)); len(sel.except) > 0 {
 		threshold = threshold.AndAny(covered)
 	}
 	if len(sel.except) > 0 {
