@@ -1,0 +1,186 @@
+package main
+
+import (
+	"bufio"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
+)
+
+// incident is a problem of one bot that makes an alerting rule fire. It lasts until the present.
+type incident struct {
+	rule   string        // the alert's key, followed by the rule's window label if it has one
+	length time.Duration // how long ago the problem began
+	series []growth
+
+	// Patterns for the legends of the chart's lines. The defaults are any line that is not a
+	// threshold, and the threshold line.
+	value, threshold string
+	below            bool    // the alert fires if the value is below the threshold
+	derived          bool    // the number in the notification is derived from the lines, so no line equals it
+	budget           float64 // the bot's monthly budget
+}
+
+// growth is a series that grows by a fixed amount per hour, and by another amount during the incident.
+type growth struct {
+	series         string
+	before, during float64
+}
+
+func steady(series string, hourly float64) growth { return growth{series, hourly, hourly} }
+
+// slowdown returns a histogram whose observations move from the first bucket to the second.
+func slowdown(name, labels string, hourly float64, fast, slow string) []growth {
+	bucket := func(le string) string { return fmt.Sprintf("%s_bucket{%sle=%q}", name, labels, le) }
+	return []growth{
+		{bucket(fast), hourly, 0}, steady(bucket(slow), hourly), steady(bucket("+Inf"), hourly),
+		steady(name+"_count{"+strings.TrimSuffix(labels, ",")+"}", hourly),
+	}
+}
+
+const (
+	startedChats    = "bot_chats_started_total"
+	handoverChats   = "bot_handover_chats_total"
+	messagesOfUsers = `bot_messages_total{sender="user"}`
+	botReplies      = `bot_response_seconds_count{sender="bot"}`
+	goodLLMCalls    = `bot_llm_calls_total{provider="openai",model="gpt-5"}`
+	badLLMCalls     = `bot_llm_calls_total{provider="openai",model="gpt-5",error="timeout"}`
+	llmCost         = `bot_llm_cost_total{provider="openai",model="gpt-5",currency="USD"}`
+	llmMonthCost    = `bot_llm_month_cost{provider="openai",model="gpt-5",currency="USD"}`
+)
+
+func silence(window string, length time.Duration, messages float64) incident {
+	return incident{rule: "BotSilent " + window, length: length, below: true, value: "^bot replies", threshold: "^user messages, last " + window,
+		series: []growth{steady(messagesOfUsers, messages), steady(startedChats, messages/4), {botReplies, messages, 0}}}
+}
+
+func trafficStop(window string, length time.Duration, messages float64) incident {
+	return incident{rule: "BotTrafficStopped " + window, length: length, below: true, derived: true, threshold: "^usual in " + window,
+		value: "^user messages", series: []growth{{messagesOfUsers, messages, 0}}}
+}
+
+// incidents has one entry for each rule of the KPI alerts. Most began only just long enough ago for
+// the rule to fire, so a chart that omits the latest minutes does not show them.
+var incidents = []incident{
+	{rule: "BotHandoverRateHigh 1h", length: 40 * time.Minute, series: []growth{steady(startedChats, 120), {handoverChats, 12, 72}}},
+	{rule: "BotHandoverRateHigh 1d", length: 12 * time.Hour, series: []growth{steady(startedChats, 3), {handoverChats, 0.3, 1.8}}},
+	{rule: "BotHandoverRateAboveLastWeek last week", length: 4 * time.Hour, series: []growth{steady(startedChats, 60), {handoverChats, 3, 15}}},
+	{rule: "BotHandoverFell", length: 95 * time.Minute, below: true, series: []growth{steady(startedChats, 200), {handoverChats, 24, 0}}},
+	{rule: "BotHandoverWaitLong", length: 35 * time.Minute, series: slowdown("bot_handover_wait_seconds", "", 30, "300.0", "600.0")},
+	{rule: "BotHandoverWaitingNow now", length: 35 * time.Minute, series: []growth{
+		{"bot_handover_oldest_recent_wait_seconds", 0, 3600}, steady(`bot_handover_requests_total{via="takeover"}`, 30),
+		{"bot_handover_wait_seconds_count", 30, 0},
+	}},
+	{rule: "BotHandoverUnanswered 1d", length: 16 * time.Hour, series: []growth{
+		{"bot_handover_wait_seconds_count", 6, 1}, {"bot_handover_unanswered_total", 0.5, 6},
+	}},
+
+	silence("10m", 11*time.Minute, 300),
+	silence("45m", 46*time.Minute, 30),
+	silence("1d", 25*time.Hour, 0.5),
+	{rule: "BotAnswersSlow", length: 20 * time.Minute, series: slowdown("bot_response_seconds", `sender="bot",`, 300, "2.5", "30.0")},
+	{rule: "BotFallbackRateHigh 1h", length: 30 * time.Minute, series: []growth{
+		steady(`bot_messages_total{sender="bot"}`, 300), {"bot_fallbacks_total", 15, 200},
+	}},
+	{rule: "BotChatsAbandoned 6h", length: 3 * time.Hour, series: []growth{
+		{`bot_chats_outcome_total{outcome="contained"}`, 36, 12}, {`bot_chats_outcome_total{outcome="abandoned"}`, 4, 28},
+	}},
+
+	{rule: "BotNegativeFeedbackHigh 1d", length: 14 * time.Hour, series: []growth{
+		{`bot_feedback_ratings{rating="positive"}`, 8, 3}, {`bot_feedback_ratings{rating="negative"}`, 2, 7},
+	}},
+	{rule: "BotCSATLow", length: 4 * oneDay, below: true, series: []growth{steady(`bot_csat_votes{score="4"}`, 2), {"bot_csat_points", 8, 6}}},
+	{rule: "BotCSATDropped", length: 5 * oneDay, below: true, derived: true, series: []growth{
+		steady(`bot_csat_votes{score="4"}`, 2), {"bot_csat_points", 9, 7.6},
+	}},
+	{rule: "BotCSATResponseCollapsed", length: 17 * time.Hour, below: true, series: []growth{
+		steady("bot_csat_offered_total", 20), {"bot_csat_score_count", 8, 1},
+	}},
+
+	trafficStop("8m", 11*time.Minute, 900),
+	trafficStop("50m", 53*time.Minute, 100),
+	trafficStop("3h", 185*time.Minute, 20),
+	trafficStop("3d", 4*oneDay, 0.5),
+
+	{rule: "BotModelErrorsHigh 15m", length: 9 * time.Minute, series: []growth{{goodLLMCalls, 600, 20}, {badLLMCalls, 6, 586}}},
+	{rule: "BotModelErrorsHigh 6h", length: 2 * time.Hour, series: []growth{{goodLLMCalls, 15, 9}, {badLLMCalls, 0.1, 6}}},
+	{rule: "BotModelCostHigh", length: 5 * time.Hour, series: []growth{steady(goodLLMCalls, 60), {llmCost, 1, 10}}},
+	{rule: "BotToolErrorsHigh 1h", length: 30 * time.Minute, series: []growth{
+		{`bot_tool_calls_total{tool="search"}`, 100, 20}, {`bot_tool_calls_total{tool="search",error="timeout"}`, 1, 81},
+	}},
+	{rule: "BotBudgetRunningOut", budget: 500, derived: true, value: "^forecast", threshold: "^budget", series: []growth{
+		steady(llmCost, 1), steady(llmMonthCost, 1),
+	}},
+	{rule: "BotBudgetRunningOut 7d", length: 3 * oneDay, budget: 1e6, series: []growth{
+		steady(goodLLMCalls, 60), {`bot_llm_unpriced_calls_total{provider="openai",model="gpt-5"}`, 0, 40},
+	}},
+	{rule: "BotBudgetExceeded", length: 10 * time.Minute, budget: 365, threshold: "^budget", series: []growth{
+		{llmCost, 1, 60}, {llmMonthCost, 1, 60},
+	}},
+
+	{rule: "BotBlocksAboveLastWeek last week", length: 30 * time.Minute, series: []growth{
+		steady(`bot_guardrail_checks_total{result="passed"}`, 200), {`bot_guardrail_checks_total{result="blocked"}`, 4, 120},
+	}},
+	{rule: "BotEvaluationScoreDropped", length: 10 * time.Hour, below: true, series: []growth{
+		steady(`bot_evaluation_score_count{evaluator="tone"}`, 10), {`bot_evaluation_score_sum{evaluator="tone"}`, 8, 5},
+	}},
+	{rule: "BotEventsLate", length: 40 * time.Minute, series: slowdown("bot_event_delay_seconds", "", 300, "60.0", "3600.0")},
+}
+
+// incidentChannel is the channel that has the problem. Its name must be escaped in links.
+const incidentChannel = "web & app"
+
+// bot returns the name of the bot that has the incident.
+func (i incident) bot() string { return strings.ReplaceAll(strings.ToLower(i.rule), " ", "-") }
+
+// writeIncidents writes 15 days of history for all incidents as Prometheus blocks, and returns their
+// directory. A bot without a budget also has a healthy channel with far more traffic, which hides the
+// problem in a chart of the whole bot.
+func writeIncidents(t *testing.T, end time.Time) string {
+	t.Helper()
+	const length = 15 * oneDay
+	file, data := filepath.Join(t.TempDir(), "history.txt"), t.TempDir()
+	f, err := os.Create(file)
+	require.NoError(t, err)
+	out := bufio.NewWriter(f)
+	write := func(series, labels string, value func(ago time.Duration) float64) {
+		name, own, _ := strings.Cut(strings.TrimSuffix(series, "}"), "{")
+		series = name + `{job="bots",instance="a"` + strings.TrimSuffix(labels+","+own, ",") + "}"
+		for ago := length; ago >= 0; ago -= time.Minute {
+			if ago <= 3*time.Hour || ago%(3*time.Minute) == 0 { // older samples are sparser to save time
+				fmt.Fprintf(out, "%s %.4f %d\n", series, value(ago), end.Add(-ago).Unix())
+			}
+		}
+	}
+	write("bot_exporter_ready", "", func(time.Duration) float64 { return 1 })
+	for _, i := range incidents {
+		list := i.series
+		if !strings.Contains(fmt.Sprint(list), startedChats) { // the exporter exposes this counter for every bot
+			list = append([]growth{steady(startedChats, 1)}, list...)
+		}
+		for _, g := range list {
+			write(g.series, fmt.Sprintf(",bot=%q,channel=%q", i.bot(), incidentChannel), func(ago time.Duration) float64 {
+				return g.before*(length-max(ago, i.length)).Hours() + g.during*max(0, i.length-ago).Hours()
+			})
+			if i.budget == 0 {
+				write(g.series, fmt.Sprintf(`,bot=%q,channel="voice"`, i.bot()), func(ago time.Duration) float64 {
+					return 50 * g.before * (length - ago).Hours()
+				})
+			}
+		}
+	}
+	fmt.Fprintln(out, "# EOF")
+	require.NoError(t, out.Flush())
+	require.NoError(t, f.Close())
+	proctest.Run(t, exec.Command(proctest.Tool(t, "PROMTOOL"), "tsdb", "create-blocks-from", "--max-block-duration=1500h", "--quiet",
+		"openmetrics", file, data))
+	return data
+}
