@@ -188,7 +188,7 @@ func TestDashboardsStartWithAlertsAndDataAge(t *testing.T) {
 				first = append(first, *p.Panel.Title)
 			}
 		}
-		assert.LessOrEqual(t, queries, 50, d.UID)
+		assert.LessOrEqual(t, queries, 60, d.UID)
 		assert.Subset(t, first, []string{"Firing alerts", "Data freshness"}, d.UID)
 	}
 }

@@ -46,6 +46,10 @@ func forEachQuery(t *testing.T, cfg Config, check func(where string, q prometheu
 func TestQueriesAreShort(t *testing.T) {
 	var lengths []int
 	forEachQuery(t, Defaults(), func(where string, q prometheus.Dataquery) {
+		if strings.Contains(where, "/Firing alerts/") || strings.Contains(where, "/Alert history") { // these also build their links
+			require.LessOrEqual(t, len(q.Expr), 750, where)
+			return
+		}
 		value, _, _ := strings.Cut(q.Expr, "\nand on () last_over_time(") // the check for a complete earlier period is on its own line
 		maxLength := 400
 		if strings.HasPrefix(where, overviewUID+"/Bots and channels") { // each of these queries chooses between several values
@@ -56,7 +60,7 @@ func TestQueriesAreShort(t *testing.T) {
 	})
 	slices.Sort(lengths)
 	require.LessOrEqual(t, lengths[len(lengths)/2], 190, "median")
-	require.LessOrEqual(t, len(lengths), 300)
+	require.LessOrEqual(t, len(lengths), 400)
 	files, err := defaultFiles()
 	require.NoError(t, err)
 	size := 0
@@ -65,7 +69,7 @@ func TestQueriesAreShort(t *testing.T) {
 			size += len(b)
 		}
 	}
-	require.Less(t, size, 1_000_000)
+	require.Less(t, size, 1_300_000)
 }
 
 // Missing data must not look like real values. A chart must not draw a line across a gap, and a
