@@ -104,7 +104,11 @@ func (b *board) healthState() {
 	down := promql.Number(0)
 
 	b.row("Current status")
-	b.line(3, b.alertList("Firing alerts"))
+	first := []*panel{b.alertList("Firing alerts").withWidth(24)}
+	if late := b.alertChart("Event delay vs. threshold", "BotEventsLate"); late != nil {
+		first = []*panel{first[0].withWidth(16), late}
+	}
+	b.line(5, first...)
 	b.grid(4, 4,
 		b.stat("Ready", "Shows \"yes\" if the exporter process has caught up with the NATS stream and serves complete metrics. Shows "+
 			"\"no\" if the process is not ready or Prometheus cannot scrape it.").
