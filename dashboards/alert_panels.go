@@ -150,20 +150,22 @@ func (p *panel) alertKeys(toDashboard v2.DataLink) *panel {
 	return p.key("Runbook", runbookLabel, cellWidth(100), linked(link), mapped(anyTextAs("Runbook")))
 }
 
-// alertList shows the firing alerts, most severe first, with one row per alert, bot and channel.
+// alertList shows the firing alerts, most severe first, with one row per alert and bot. A row's
+// link selects one of its channels, because the sum of several channels could hide the problem.
 func (b *board) alertList(title string) *panel {
+	linkedChannel := metric.Label{Name: "linked_channel"}
 	p := b.table(title, "Critical alerts and other firing alerts that affect this dashboard, most severe first.\n\n"+
-		"Click an alert name to see its chart for that bot and channel, or \"Runbook\" for steps to fix the problem.").
+		"Click an alert name to see its chart for that bot and its first channel, or \"Runbook\" for steps to fix the problem.").
 		alertKeys(linkToLast("${__data.fields."+rangeLabel.Name+"}", alertLinkTitle, alertLinkPath, rowVariables...)).
-		key("Channel", metric.Channel, minWidth(70)).
+		key("Channels", metric.Channel, minWidth(70)).key("Channel", linkedChannel, hide()...).
 		key("Severity", severity, cellWidth(100), coloredText(), mapped(severityMapping)).
 		key(rangeLabel.Name, rangeLabel, append(hide(), mapped(b.rangeMappings()...))...)
 	since := promql.Scope{}.Of(alertsActiveSince).Now().And(b.firingAlerts(), alertLabels...).
 		Min(alertName, severity, metric.Bot, metric.Channel, alertModule)
 	// In a link, Grafana reads "All" as the option that selects every value of a variable.
 	p.column("Since", promql.Number(1000).Mul(since).DefaultLabel(metric.Bot, "All").DefaultLabel(metric.Channel, "All").
-		CopyLabel(alertName, runbookLabel).CopyLabel(alertName, rangeLabel), unit("time:MMM D, HH:mm"), minWidth(105)).
-		noValue("No alerts are firing for this dashboard")
+		CopyLabel(alertName, runbookLabel).CopyLabel(alertName, rangeLabel).CopyLabel(metric.Channel, linkedChannel),
+		unit("time:MMM D, HH:mm"), minWidth(105)).mergeRowsBy(metric.Channel, linkedChannel).noValue("No alerts are firing for this dashboard")
 	o := options[table.Options](p)
 	o.ShowHeader = b.UID == overviewUID
 	o.SortBy = []common.TableSortByFieldState{{DisplayName: "Severity", Desc: new(false)}, {DisplayName: "Since", Desc: new(false)}}

@@ -27,6 +27,7 @@ type columns struct {
 	names      []string // field names in Grafana's data frame
 	titles     []string
 	calc       []object // options of Grafana's calculateField transformations
+	firstLabel string   // a merged row keeps the first value of this label
 	mergeLabel string   // rows that differ only in this label are merged
 	dropEmpty  bool     // whether columns without a value are removed; only for a single row
 }
@@ -162,8 +163,12 @@ func (p *panel) quantileColumn(title string, q float64, k collectors.KPI) *panel
 }
 
 // mergeRowsBy merges rows that differ only in the label l. A merged row lists all values of the
-// label and shows the smallest query result. The panel must have a single query.
-func (p *panel) mergeRowsBy(l metric.Label) *panel { p.mergeLabel = l.Name; return p }
+// label and shows the smallest query result. The label "first" is a copy of l, of which the row keeps
+// one value for links. The panel must have a single query.
+func (p *panel) mergeRowsBy(l, first metric.Label) *panel {
+	p.mergeLabel, p.firstLabel = l.Name, first.Name
+	return p
+}
 
 // sortBy sorts a table, largest first.
 func (p *panel) sortBy(title string) *panel {
@@ -218,7 +223,7 @@ func (p *panel) finish() {
 	if p.mergeLabel != "" {
 		fields := object{"Time": object{"aggregations": []string{}, "operation": "groupby"}}
 		for i, name := range p.names {
-			reducer := map[string]string{p.mergeLabel: "uniqueValues", "Value": "min"}[name]
+			reducer := map[string]string{p.mergeLabel: "uniqueValues", p.firstLabel: "first", "Value": "min"}[name]
 			if reducer == "" {
 				fields[name] = fields["Time"]
 				continue

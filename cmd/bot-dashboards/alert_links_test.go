@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"math"
 	"net/url"
 	"os"
@@ -209,6 +210,10 @@ func (b browser) alertLink(t *testing.T, title string, alert v1.Alert) string {
 			require.NoError(t, err)
 			require.NoError(t, json.Unmarshal(text, &organize))
 		}
+	}
+	for name, title := range maps.Clone(organize.RenameByName) {
+		field, _, _ := strings.Cut(name, " (") // merging rows appends the reducer to a field's name
+		organize.RenameByName[field] = title
 	}
 	row := map[string]any{} // keyed by column title
 	for _, q := range p.Queries() {

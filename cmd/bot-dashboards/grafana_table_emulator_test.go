@@ -289,6 +289,7 @@ func (g *grid) group(o transformation) {
 					"sum":          func() any { return into[to].(float64) + v.(float64) },
 					"min":          func() any { return min(into[to].(float64), v.(float64)) },
 					"max":          func() any { return max(into[to].(float64), v.(float64)) },
+					"first":        func() any { return into[to] },
 					"uniqueValues": func() any { return fmt.Sprint(into[to], ", ", v) },
 				}[f.Aggregations[0]]()
 			}
