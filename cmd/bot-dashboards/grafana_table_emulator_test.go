@@ -93,7 +93,7 @@ func (s *renderer) writeGrid(p *dashboards.Panel, g grid) {
 			continue
 		}
 		for _, to := range l.links {
-			links = append(links, c+": "+s.resolveLink(to, c, g.rows[0]))
+			links = append(links, c+": "+s.resolveLink(p, to, c, g.rows[0]))
 		}
 	}
 	for _, line := range append([][]string{heads}, lines...) {

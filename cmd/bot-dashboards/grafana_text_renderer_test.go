@@ -348,10 +348,14 @@ func (l *fieldStyle) limits() string {
 var rowPlaceholder = regexp.MustCompile(`\$\{__(?:data\.fields\.(\w+)(:percentencode)?|value\.raw)\}`)
 
 // resolveLink returns the URL that a column's link has in the given row.
-func (s *renderer) resolveLink(link, column string, line map[string]any) string {
+func (s *renderer) resolveLink(p *dashboards.Panel, link, column string, line map[string]any) string {
 	link = rowPlaceholder.ReplaceAllStringFunc(link, func(variable string) string {
 		m := rowPlaceholder.FindStringSubmatch(variable)
 		value := fmt.Sprint(line[cmp.Or(m[1], column)])
+		if m[1] != "" { // Grafana inserts a field's displayed text
+			style := styleOf(p, "", m[1])
+			value = style.format(line[m[1]])
+		}
 		if m[2] != "" {
 			value = url.PathEscape(value)
 		}
