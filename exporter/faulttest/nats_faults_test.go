@@ -19,6 +19,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
+	"github.com/bot-exporter/bot-exporter/exporter/tracesummary"
 )
 
 // natsFaults lists the faults to test, such as a server restart or a full disk. All code that
@@ -149,11 +150,19 @@ func (in *installation) outage(begin, end func()) {
 func (in *installation) watchPublishes(bot string) func() int {
 	published, err := in.nc.SubscribeSync("bot.events." + bot + ".>")
 	require.NoError(in.t, err)
+	events := 0
 	count := func() int {
 		in.retry("flush the test's connection", in.nc.FlushWithContext)
-		n, _, err := published.Pending()
+		pending, _, err := published.Pending()
 		require.NoError(in.t, err)
-		return n
+		for range pending {
+			m, err := published.NextMsgWithContext(in.t.Context())
+			require.NoError(in.t, err)
+			if m.Header.Get(tracesummary.Header) == "" {
+				events++
+			}
+		}
+		return events
 	}
 	count()
 	return count

@@ -250,11 +250,13 @@ func TestLargeTracesTakeLinearTime(t *testing.T) {
 	for name, c := range map[string]struct {
 		parent func(i int) int
 		first  string // conversation ID of the trace's root span
+		gap    uint64 // between the spans
 		turns  int
 	}{
-		"deep":    {func(i int) int { return i - 1 }, "c", 1},
-		"wide":    {func(int) int { return 0 }, "c", 1},
-		"session": {func(int) int { return 0 }, "", n - 1},
+		"deep":      {func(i int) int { return i - 1 }, "c", 1, 1},
+		"wide":      {func(int) int { return 0 }, "c", 1, 1},
+		"session":   {func(int) int { return 0 }, "", 2 * minUserPause, n - 1},
+		"side work": {func(int) int { return 0 }, "", 1, 1},
 	} {
 		for _, outerFirst := range []bool{true, false} {
 			t.Run(fmt.Sprint(name, " ", outerFirst), func(t *testing.T) {
@@ -262,7 +264,8 @@ func TestLargeTracesTakeLinearTime(t *testing.T) {
 				from := newResource(nil)
 				var spans []*Span
 				for i := range n {
-					s := &Span{id: fmt.Sprint("t/", i), parent: fmt.Sprint("t/", c.parent(i)), name: "chat", start: uint64(i) + 1, end: uint64(i) + 2, resource: from}
+					s := &Span{id: fmt.Sprint("t/", i), parent: fmt.Sprint("t/", c.parent(i)), name: "chat", resource: from}
+					s.start, s.end = uint64(i)*c.gap+1, uint64(i)*c.gap+2
 					s.attrs.add("gen_ai.operation.name", "chat")
 					if i > 0 || c.first != "" {
 						s.attrs.add("gen_ai.conversation.id", "c")
