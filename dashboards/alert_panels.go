@@ -221,12 +221,14 @@ func (b *board) addAnnotations() {
 		})
 		return &(*annotations)[len(*annotations)-1]
 	}
-	add("Alerts (orange)", b.firingAlerts().Max(alertName, metric.Bot, metric.Channel), negative, "{{alertname}}", "{{bot}} {{channel}}",
-		"bot,channel")
+	add("Alerts (orange)", b.firingAlerts().Max(alertName, metric.Bot, metric.Channel).UpToEnd(), negative, "{{alertname}}",
+		"{{bot}} {{channel}}", "bot,channel")
 	started := add("Exporter starts (blue)", promql.Expr{}, primary, "{{instance}} started", "version {{version}}", "")
-	target := "{" + strings.Join(b.scope.Target, ",") + "}"
-	started.UseValueForTime, started.Expr = new(true), new(fmt.Sprintf("1000 * %s%s * on (job, instance) group_left (%s) %s%[2]s",
-		self.StartTime.Name, target, self.BuildInfo.Labels[0].Name, self.BuildInfo.Name))
+	inStep := func(d *metric.Def) string {
+		return fmt.Sprintf("last_over_time(%s{%s}[%s]%s)", d.Name, strings.Join(b.scope.Target, ","), promql.Interval, promql.NextStep)
+	}
+	started.UseValueForTime, started.Expr = new(true), new(fmt.Sprintf("1000 * %s * on (job, instance) group_right () %s",
+		inStep(self.StartTime), inStep(self.BuildInfo)))
 	for _, m := range modules() {
 		if m.releases != nil && b.UID != healthUID {
 			// Bot names come from events and could contain a shell command, so only safe names are

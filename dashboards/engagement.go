@@ -22,7 +22,7 @@ func engagementModule() module {
 
 func engagementBoard(b *board) {
 	one := promql.Number(1)
-	newOrBack := share("", "", collectors.All(collectors.UsersCohort).Is("cohort", "new", "returning"), collectors.TotalUsers.Numerator)
+	newOrBack := share("", collectors.All(collectors.UsersCohort).Is("cohort", "new", "returning"), collectors.TotalUsers.Numerator)
 
 	b.statusRow()
 	b.line(7,

@@ -30,8 +30,8 @@ func mean(d *metric.Def) collectors.KPI {
 }
 
 // share returns a ratio KPI whose numerator is a subset of its denominator.
-func share(name, description string, part, whole collectors.Count) collectors.KPI {
-	k := collectors.Ratio(name, description, part, whole)
+func share(name string, part, whole collectors.Count) collectors.KPI {
+	k := collectors.Ratio(name, "", part, whole)
 	k.MissingIsZero = true
 	return k
 }

@@ -86,7 +86,7 @@ func llmBoard(b *board) {
 		b.stat("Tokens", "Number of input and output tokens that LLM calls used. \"Cached input\" is the percentage of input tokens that "+
 			"were read from the LLM provider's cache. Cached tokens cost less.").
 			instant("input", b.total(read)).instant("output", b.total(countAll(collectors.LLMOutputTokens))).
-			instant("cached input", b.total(share("", "", collectors.All(collectors.LLMCacheReadTokens), read.Numerator)),
+			instant("cached input", b.total(share("", collectors.All(collectors.LLMCacheReadTokens), read.Numerator)),
 				units[collectors.UnitRatio]...).noValue(noModelCall),
 	)
 	b.line(8,

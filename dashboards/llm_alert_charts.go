@@ -143,7 +143,7 @@ func (b *board) monthCostChart() *panel {
 
 // unpricedChart charts the share of calls that the cost does not include.
 func (b *board) unpricedChart() *panel {
-	unpriced := share("", "", collectors.UnpricedCalls.Numerator, collectors.AllLLMCalls.Numerator)
+	unpriced := share("", collectors.UnpricedCalls.Numerator, collectors.AllLLMCalls.Numerator)
 	return b.lines("LLM calls without a price", "Percentage of LLM calls that are missing from the cost because their price is unknown. "+
 		"To include them, send costs or add their models to the price list.\n\n"+
 		"Each budget has a line for the last 7 days. A budget alert fires if that line is above the dashed orange line."+budgetFilterNote).

@@ -17,7 +17,7 @@ func qualityBoard(b *board) {
 	judge, judgment := collectors.EvaluationEvaluator, collectors.EvaluationLabel
 	v, all := b.cfg.Verified, collectors.AllEvaluations
 	looked := all.Numerator.Is(judge.Name, v.Evaluator)
-	settled := share("Verified resolution rate", "", looked.Is(judgment.Name, v.Label), looked)
+	settled := share("Verified resolution rate", looked.Is(judgment.Name, v.Label), looked)
 	const noCheck, noEvaluation, scoreOnly = "No recent data on guardrails", "No recent data on evaluations", "(score only)"
 
 	checks := b.table("Guardrails", "Number of safety checks that each guardrail ran on user input and on LLM output.\n\n"+

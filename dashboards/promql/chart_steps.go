@@ -38,11 +38,17 @@ func (e Expr) UpToEnd() Expr {
 	if e.err != nil || e.scalar || e.readsSteps() {
 		return e
 	}
+	return e.AtEndOr(e)
+}
+
+// AtEndOr returns a chart's query whose last point is e at the end of the time range, and whose other
+// points come from earlier. Prometheus evaluates e only once, so e can be exact and earlier a cheap
+// estimate.
+func (e Expr) AtEndOr(earlier Expr) Expr {
 	// The subquery moves the evaluation time of the whole expression, including functions such as
 	// time. Because of the @ modifier, it is evaluated only once per chart.
-	atEnd := e.subquery("last_over_time", "1s", "1s", " @ "+End)
 	lastStep := Expr{text: "vector(time() + " + IntervalMillis + " / 1000) > " + End, prec: precCompare}
-	return atEnd.AndAny(lastStep).Or(e)
+	return e.subquery("last_over_time", "1s", "1s", " @ "+End).AndAny(lastStep).Or(earlier)
 }
 
 // ChangeInStep returns how much a counter grew in each step of a chart. Unlike [Selector.Increase],
