@@ -47,7 +47,7 @@ spec:
             severity: warning
             window: 1d
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
             description: |-
               In the last day, {{ $value | printf "%.2g" | humanizePercentage }} of chats included a request for a human agent. The rate over the last 6 hours shows no recovery.{{ with query (printf `topk(1, sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[1d]))
               - (sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[1d] offset 1d))
@@ -71,7 +71,7 @@ spec:
             severity: warning
             window: last week
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -43200)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
             description: 'In the last 6 hours, {{ $value | printf "%.2g" | humanizePercentage }} of chats included a request for a human agent. The threshold is 1.5 times the rate of the previous week, plus 5 percentage points. To find out what the affected chats have in common, run: bot-exporter why BotHandoverRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the chat handover rate rose to {{ $value | printf "%.2g" | humanizePercentage }}, more than 1.5 times the rate of the previous week.'
@@ -92,7 +92,7 @@ spec:
             module: handover
             severity: warning
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -14400)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
             description: 'Users of bot {{ $labels.bot }} on {{ $labels.channel }} may be unable to ask for a human agent. The expected number is the number of chats in the last 2 hours, multiplied by the chat handover rate at the same time yesterday. To find out what the affected chats have in common, run: bot-exporter why BotHandoverFell{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverFell.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the number of chats with a handover request fell to {{ $value | printf "%.0f" }} in the last 2 hours, less than 33% of the expected number.'
@@ -147,7 +147,7 @@ spec:
             severity: warning
             window: 1d
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
             description: 'In the last day, {{ $value | printf "%.2g" | humanizePercentage }} of handover requests were missed, which means that the chat closed before a human agent joined. The rate over the last 6 hours shows no recovery. To find out what the affected chats have in common, run: bot-exporter why BotHandoverUnanswered{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverUnanswered.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the missed handover rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last day (threshold 50%).'
@@ -198,7 +198,7 @@ spec:
             severity: warning
             window: 1d
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
             description: 'In the last day, users started new chats with bot {{ $labels.bot }} on {{ $labels.channel }}, but the bot did not respond to any message. The threshold is 5 user messages. To find out what the affected chats have in common, run: bot-exporter why BotSilent{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSilent.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no responses for 1 day, although users sent {{ $value | printf "%.0f" }} messages.'
@@ -247,7 +247,7 @@ spec:
             severity: warning
             window: 6h
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -43200)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
             description: |-
               In the last 6 hours, {{ $value | printf "%.2g" | humanizePercentage }} of engaged chats ended with an unanswered user message or with a fallback. The rate over the last 90 minutes shows no recovery.{{ with query (printf `topk(1, sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[6h]))
               - (sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[6h] offset 1d))
@@ -272,7 +272,7 @@ spec:
             severity: warning
             window: 1d
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
             description: 'In the last day, {{ $value | printf "%.2g" | humanizePercentage }} of feedback ratings were negative (thumbs down). The rate over the last 6 hours shows no recovery. To find out what the affected chats have in common, run: bot-exporter why BotNegativeFeedbackHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the negative feedback rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last day (threshold 40%).'
@@ -290,7 +290,7 @@ spec:
             module: satisfaction
             severity: warning
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -1.2096e+06)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
             description: 'In the last 7 days, users of bot {{ $labels.bot }} on {{ $labels.channel }} gave an average rating of {{ $value | printf "%.2f" }} out of 5 in customer satisfaction (CSAT) surveys. To find out what the affected chats have in common, run: bot-exporter why BotCSATLow{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATLow.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the average CSAT rating is {{ $value | printf "%.2f" }} out of 5, below the threshold of 3.5.'
@@ -308,7 +308,7 @@ spec:
             module: satisfaction
             severity: warning
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -1.2096e+06)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
             description: 'In the last 7 days, the average customer satisfaction (CSAT) rating of bot {{ $labels.bot }} on {{ $labels.channel }} was {{ $value | printf "%.2f" }} points lower than in the previous 7 days. Ratings range from 1 to 5. To find out what the affected chats have in common, run: bot-exporter why BotCSATDropped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATDropped.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the average CSAT rating fell by {{ $value | printf "%.2f" }} points (threshold 0.4).'
@@ -326,7 +326,7 @@ spec:
             module: satisfaction
             severity: warning
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
             description: In the last day, users of bot {{ $labels.bot }} on {{ $labels.channel }} answered {{ $value | printf "%.2g" | humanizePercentage }} of the satisfaction surveys that they were shown. That is far less than in the previous 7 days, so the survey may be broken.
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATResponseCollapsed.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the survey response rate fell to {{ $value | printf "%.2g" | humanizePercentage }}, which is less than 50% of its earlier value.'
@@ -385,7 +385,7 @@ spec:
             severity: warning
             window: 3h
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -21600)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
             description: Either users cannot reach bot {{ $labels.bot }} on {{ $labels.channel }}, or its events are not reaching the exporter.
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 3 hours, although it usually gets at least {{ $value | printf "%.0f" }} per hour at this time.'
@@ -402,7 +402,7 @@ spec:
             severity: warning
             window: 3d
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -518400)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
             description: Either users cannot reach bot {{ $labels.bot }} on {{ $labels.channel }}, or its events are not reaching the exporter.
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 3 days, although it got messages on {{ $value }} of the same weekdays a week earlier.'
@@ -446,7 +446,7 @@ spec:
             severity: warning
             window: 6h
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -43200)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
             description: |-
               In the last 6 hours, {{ $value | printf "%.2g" | humanizePercentage }} of LLM calls failed. The rate over the last 90 minutes shows no recovery.{{ with query (printf `topk(1, sum by (model) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[6h]))
               - (sum by (model) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[6h] offset 1d))
@@ -469,7 +469,7 @@ spec:
             module: llm
             severity: warning
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
             description: |-
               The threshold for bot {{ $labels.bot }} on {{ $labels.channel }} is 2 times the usual cost, plus 5 {{ $labels.currency }}. The usual cost is the higher of two amounts: the cost in the same period last week, and last week's cost per chat times the current number of chats. The bot may be making more LLM calls, or using more tokens per call.{{ with query (printf `topk(1, sum by (model) (increase(bot_llm_cost_total{bot=%[1]q,channel=%[2]q}[1d]))
               - (sum by (model) (increase(bot_llm_cost_total{bot=%[1]q,channel=%[2]q}[1d] offset 1d))
@@ -533,7 +533,7 @@ spec:
             module: quality
             severity: warning
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-quality?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            dashboard_url: http://localhost:3000/d/bot-quality?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
             description: The alert compares the last day with the previous 7 days. Scores range from 0 to 1. Either the responses of bot {{ $labels.bot }} on {{ $labels.channel }} got worse, or the evaluator now scores them differently.
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEvaluationScoreDropped.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the average score from evaluator {{ $labels.evaluator }} fell to {{ $value | printf "%.2f" }}, a drop of more than 0.1.'

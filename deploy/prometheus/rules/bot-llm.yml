@@ -40,7 +40,7 @@ groups:
           severity: warning
           window: 6h
         annotations:
-          dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+          dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -43200)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
           description: |-
             In the last 6 hours, {{ $value | printf "%.2g" | humanizePercentage }} of LLM calls failed. The rate over the last 90 minutes shows no recovery.{{ with query (printf `topk(1, sum by (model) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[6h]))
             - (sum by (model) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[6h] offset 1d))
@@ -63,7 +63,7 @@ groups:
           module: llm
           severity: warning
         annotations:
-          dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+          dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
           description: |-
             The threshold for bot {{ $labels.bot }} on {{ $labels.channel }} is 2 times the usual cost, plus 5 {{ $labels.currency }}. The usual cost is the higher of two amounts: the cost in the same period last week, and last week's cost per chat times the current number of chats. The bot may be making more LLM calls, or using more tokens per call.{{ with query (printf `topk(1, sum by (model) (increase(bot_llm_cost_total{bot=%[1]q,channel=%[2]q}[1d]))
             - (sum by (model) (increase(bot_llm_cost_total{bot=%[1]q,channel=%[2]q}[1d] offset 1d))

@@ -38,7 +38,7 @@ groups:
           module: quality
           severity: warning
         annotations:
-          dashboard_url: http://localhost:3000/d/bot-quality?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+          dashboard_url: http://localhost:3000/d/bot-quality?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
           description: The alert compares the last day with the previous 7 days. Scores range from 0 to 1. Either the responses of bot {{ $labels.bot }} on {{ $labels.channel }} got worse, or the evaluator now scores them differently.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEvaluationScoreDropped.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the average score from evaluator {{ $labels.evaluator }} fell to {{ $value | printf "%.2f" }}, a drop of more than 0.1.'

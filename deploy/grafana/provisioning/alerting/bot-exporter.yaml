@@ -65,7 +65,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-handover
-          __panelId__: "11"
+          __panelId__: "36"
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: In the last hour, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of chats included a request for a human agent.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
@@ -140,7 +140,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-handover
-          __panelId__: "11"
+          __panelId__: "36"
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: In the last day, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of chats included a request for a human agent. The rate over the last 6 hours shows no recovery.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
@@ -214,7 +214,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-handover
-          __panelId__: "11"
+          __panelId__: "37"
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: In the last 6 hours, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of chats included a request for a human agent. The threshold is 1.5 times the rate of the previous week, plus 5 percentage points.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
@@ -289,7 +289,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-handover
-          __panelId__: "11"
+          __panelId__: "38"
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: Users of bot {{ .Labels.bot }} on {{ .Labels.channel }} may be unable to ask for a human agent. The expected number is the number of chats in the last 2 hours, multiplied by the chat handover rate at the same time yesterday.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverFell.md
@@ -356,7 +356,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-handover
-          __panelId__: "5"
+          __panelId__: "39"
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: Users are waiting too long for a human agent. In the last hour, the handover wait time was longer than {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} for about 25% of accepted handover requests.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverWaitLong.md
@@ -427,7 +427,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-handover
-          __panelId__: "5"
+          __panelId__: "40"
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: No human agent has accepted a handover request from bot {{ .Labels.bot }} on {{ .Labels.channel }} in the last 30 minutes, although human agents are usually on duty at this time.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverWaitLong.md
@@ -502,7 +502,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-handover
-          __panelId__: "27"
+          __panelId__: "41"
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: In the last day, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of handover requests were missed, which means that the chat closed before a human agent joined. The rate over the last 6 hours shows no recovery.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverUnanswered.md
@@ -577,7 +577,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-chats
-          __panelId__: "39"
+          __panelId__: "42"
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: In the last 10 minutes, users started new chats with bot {{ .Labels.bot }} on {{ .Labels.channel }}, but the bot did not respond to any message. The threshold is 20 user messages.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSilent.md
@@ -647,7 +647,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-chats
-          __panelId__: "39"
+          __panelId__: "42"
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: In the last 45 minutes, users started new chats with bot {{ .Labels.bot }} on {{ .Labels.channel }}, but the bot did not respond to any message. The threshold is 15 user messages.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSilent.md
@@ -717,7 +717,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-chats
-          __panelId__: "39"
+          __panelId__: "42"
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: In the last day, users started new chats with bot {{ .Labels.bot }} on {{ .Labels.channel }}, but the bot did not respond to any message. The threshold is 5 user messages.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSilent.md
@@ -785,7 +785,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-chats
-          __panelId__: "28"
+          __panelId__: "43"
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: Users are waiting too long for the bot to respond. In the last 10 minutes, the response time was longer than {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} for about 10% of responses.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotAnswersSlow.md
@@ -853,7 +853,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-chats
-          __panelId__: "22"
+          __panelId__: "44"
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: In the last hour, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of bot messages were fallbacks, which the bot sends when it does not understand the user.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
@@ -925,7 +925,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-chats
-          __panelId__: "21"
+          __panelId__: "45"
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: In the last 6 hours, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of engaged chats ended with an unanswered user message or with a fallback. The rate over the last 90 minutes shows no recovery.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
@@ -1002,7 +1002,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-feedback
-          __panelId__: "10"
+          __panelId__: "24"
           dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: In the last day, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of feedback ratings were negative (thumbs down). The rate over the last 6 hours shows no recovery.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
@@ -1076,7 +1076,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-satisfaction
-          __panelId__: "6"
+          __panelId__: "19"
           dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: In the last 7 days, users of bot {{ .Labels.bot }} on {{ .Labels.channel }} gave an average rating of {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }} out of 5 in customer satisfaction (CSAT) surveys.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATLow.md
@@ -1147,7 +1147,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-satisfaction
-          __panelId__: "6"
+          __panelId__: "20"
           dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: In the last 7 days, the average customer satisfaction (CSAT) rating of bot {{ .Labels.bot }} on {{ .Labels.channel }} was {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }} points lower than in the previous 7 days. Ratings range from 1 to 5.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATDropped.md
@@ -1218,7 +1218,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-satisfaction
-          __panelId__: "9"
+          __panelId__: "21"
           dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: In the last day, users of bot {{ .Labels.bot }} on {{ .Labels.channel }} answered {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of the satisfaction surveys that they were shown. That is far less than in the previous 7 days, so the survey may be broken.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATResponseCollapsed.md
@@ -1294,7 +1294,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-traffic
-          __panelId__: "14"
+          __panelId__: "17"
           dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: Either users cannot reach bot {{ .Labels.bot }} on {{ .Labels.channel }}, or its events are not reaching the exporter.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
@@ -1366,7 +1366,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-traffic
-          __panelId__: "14"
+          __panelId__: "17"
           dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: Either users cannot reach bot {{ .Labels.bot }} on {{ .Labels.channel }}, or its events are not reaching the exporter.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
@@ -1437,7 +1437,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-traffic
-          __panelId__: "14"
+          __panelId__: "17"
           dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: Either users cannot reach bot {{ .Labels.bot }} on {{ .Labels.channel }}, or its events are not reaching the exporter.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
@@ -1507,7 +1507,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-traffic
-          __panelId__: "14"
+          __panelId__: "17"
           dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: Either users cannot reach bot {{ .Labels.bot }} on {{ .Labels.channel }}, or its events are not reaching the exporter.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
@@ -1581,7 +1581,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-llm
-          __panelId__: "7"
+          __panelId__: "35"
           dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: In the last 15 minutes, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of LLM calls failed.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
@@ -1656,7 +1656,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-llm
-          __panelId__: "7"
+          __panelId__: "35"
           dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: In the last 6 hours, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of LLM calls failed. The rate over the last 90 minutes shows no recovery.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
@@ -1730,7 +1730,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-llm
-          __panelId__: "18"
+          __panelId__: "38"
           dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: 'The threshold for bot {{ .Labels.bot }} on {{ .Labels.channel }} is 2 times the usual cost, plus 5 {{ .Labels.currency }}. The usual cost is the higher of two amounts: the cost in the same period last week, and last week''s cost per chat times the current number of chats. The bot may be making more LLM calls, or using more tokens per call.'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelCostHigh.md
@@ -1803,7 +1803,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-llm
-          __panelId__: "28"
+          __panelId__: "36"
           dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: In the last hour, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of calls to the tool failed, so the bot may be unable to complete tasks that need this tool.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
@@ -1882,7 +1882,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-quality
-          __panelId__: "9"
+          __panelId__: "23"
           dashboard_url: http://localhost:3000/d/bot-quality?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: In the last hour, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of guardrail checks blocked a message. The threshold is 2 times the rate of the previous week, plus 5 percentage points.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBlocksAboveLastWeek.md
@@ -1954,7 +1954,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-quality
-          __panelId__: "17"
+          __panelId__: "24"
           dashboard_url: http://localhost:3000/d/bot-quality?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: The alert compares the last day with the previous 7 days. Scores range from 0 to 1. Either the responses of bot {{ .Labels.bot }} on {{ .Labels.channel }} got worse, or the evaluator now scores them differently.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEvaluationScoreDropped.md
@@ -2026,7 +2026,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-exporter
-          __panelId__: "34"
+          __panelId__: "65"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: Events reach the NATS stream long after they happen, so the KPIs are out of date. In the last 15 minutes, the event delay was longer than {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} for about 10% of events.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLate.md
@@ -2354,7 +2354,7 @@ groups:
         missing_series_evals_to_resolve: 1
         annotations:
           __dashboardUid__: bot-exporter
-          __panelId__: "57"
+          __panelId__: "37"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ .Labels.job | urlquery }}
           description: The number of updates to {{ .Labels.metric }} that were counted under {{ .Labels.label }}="__other__" in the last day is {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }}. Totals are still exact, but breakdowns by this label do not show the newest values.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSeriesNearLimit.md
