@@ -266,8 +266,8 @@ func TestLargeTracesTakeLinearTime(t *testing.T) {
 				for i := range n {
 					s := &Span{id: fmt.Sprint("t/", i), parent: fmt.Sprint("t/", c.parent(i)), name: "chat", resource: from}
 					s.start, s.end = uint64(i)*c.gap+1, uint64(i)*c.gap+2
-					s.attrs.add("gen_ai.operation.name", "chat")
 					if i > 0 || c.first != "" {
+						s.attrs.add("gen_ai.operation.name", "chat")
 						s.attrs.add("gen_ai.conversation.id", "c")
 					}
 					spans = append(spans, s)

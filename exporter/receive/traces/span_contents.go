@@ -53,7 +53,8 @@ func (n *node) survey() {
 	case n.kind == event.ToolCalled: // calls within a tool do not belong to the conversation with the user
 		*in = contents{hasProperID: in.hasProperID, hasLLMWork: in.hasLLMWork, hasTools: true, start: n.start, end: n.end}
 	case n.isChatCall():
-		in.hasLLMWork, in.start, in.end, in.paused = true, n.start, n.end, false
+		// A pause within a call precedes a retry. A guessed call may instead be a session that reports its total tokens.
+		in.hasLLMWork, in.start, in.end, in.paused = true, n.start, n.end, in.paused && n.guessed
 		in.history, in.streamed = max(in.history, n.userMessages()), in.streamed || n.text(firstChunk)+n.text(firstChunkMillis) != ""
 		// Of two nested spans for the same call, prefer the span that describes the messages.
 		if in.firstCall == nil || n.lastRole() != "" {

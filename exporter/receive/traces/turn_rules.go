@@ -150,7 +150,7 @@ func (n *node) adoptConversation() {
 	fillsSpan := in.start < n.start+minUserPause && n.end < in.end+minUserPause
 	switch {
 	case n.kind == event.AgentFinished && (!in.paused || in.history > 0 && in.newMessages == 0),
-		n.isChatCall(),
+		n.isChatCall() && !in.paused,
 		n.dedupKey == "" && in.hasTools && !in.paused && fillsSpan:
 		n.attrs.copyField(chat, in.named.attrs)
 	}

@@ -181,6 +181,9 @@ func TestTurnRules(t *testing.T) {
 			"user@0 tool@5 bot@6"},
 		"an agent that covers several messages is not a turn": {
 			[]spans{{{"s/1", 0, 6000, agent}, {"s/2<1", 100, 900, call}, {"s/4<1", 5000, 5900, call}}}, "user@0.1 bot@0.9 user@5 bot@5.9"},
+		"a session with its total tokens is not a turn": {
+			[]spans{{{"s/1", 0, 6000, attrMap{"gen_ai.request.model": "m", "input_tokens": 9}}, {"s/2<1", 100, 900, call}, {"s/4<1", 5000, 5900, call}}},
+			"user@0.1 bot@0.9 user@5 bot@5.9"},
 		"a worker keeps the context of an old request": {
 			[]spans{{{"h/1", 0, 60, request}}, {{"s/2<1", 5000, 5900, call}, {"s/3<1", 9000, 9900, call}}}, "user@5 bot@5.9 user@9 bot@9.9"},
 		"a worker keeps the context of another conversation's turn": {
