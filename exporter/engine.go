@@ -160,11 +160,12 @@ func (e *Engine) applyBatch(b *decodedBatch) {
 func (e *Engine) applyMessage(m *stream.Message, result *decodeResult) {
 	counted := false
 	if !m.Skip {
-		if result.reject != nil {
+		switch {
+		case result.reject != nil:
 			e.rejects.add(m, *result.reject, e.log)
-		} else if result.event.IsTick() {
+		case result.event.IsTick():
 			e.traceSummaries.AddMessage(m.Header, m.Time)
-		} else if e.partition != nil {
+		case e.partition != nil:
 			e.partition.check(m, &result.event)
 		}
 		counted = e.set.Apply(m.Time, &result.event, result.reject) == collectors.Counted

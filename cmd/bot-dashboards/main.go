@@ -128,7 +128,7 @@ func loadConfig(path string) (dashboards.Config, rules.Warnings, error) {
 	if path == "" {
 		return dashboards.Defaults(), nil, nil
 	}
-	b, err := os.ReadFile(path)
+	b, err := os.ReadFile(path) //nolint:gosec // the user names this file on the command line
 	if err != nil {
 		return dashboards.Config{}, nil, fmt.Errorf("failed to read the configuration file: %w", err)
 	}
