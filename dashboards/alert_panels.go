@@ -138,7 +138,7 @@ const alertLinkTitle, alertLinkPath = "Open the dashboard for this alert", "/d/b
 // alertKeys adds the first columns of an alert table, with the given link to each alert's dashboard
 // and a link to its runbook.
 func (p *panel) alertKeys(toDashboard v2.DataLink) *panel {
-	p.key("Alert", alertName, minWidth(150), mapped(alertNameMappings...), linked(toDashboard)).
+	p.key("Alert", alertName, minWidth(190), mapped(alertNameMappings...), linked(toDashboard)).
 		key("Bot", metric.Bot, minWidth(80)).
 		key(alertModule.Name, alertModule, hide()...)
 	runbookDir := p.board.cfg.Rules.RunbookURL
@@ -165,9 +165,9 @@ func (b *board) alertList(title string) *panel {
 	// In a link, Grafana reads "All" as the option that selects every value of a variable.
 	p.column("Since", promql.Number(1000).Mul(since).DefaultLabel(metric.Bot, "All").DefaultLabel(metric.Channel, "All").
 		CopyLabel(alertName, runbookLabel).CopyLabel(alertName, rangeLabel).CopyLabel(metric.Channel, linkedChannel),
-		unit("time:MMM D, HH:mm"), minWidth(105)).mergeRowsBy(metric.Channel, linkedChannel).noValue("No alerts are firing for this dashboard")
+		unit("time:[since] MMM D, HH:mm"), minWidth(150)).mergeRowsBy(metric.Channel, linkedChannel).noValue("No alerts are firing for this dashboard")
 	o := options[table.Options](p)
-	o.ShowHeader = b.UID == overviewUID
+	o.ShowHeader = false // leaves room for another alert
 	o.SortBy = []common.TableSortByFieldState{{DisplayName: "Severity", Desc: new(false)}, {DisplayName: "Since", Desc: new(false)}}
 	return p
 }

@@ -27,7 +27,10 @@ func chatsModule() module {
 		headlines: func(b *board) headlines {
 			return headlines{
 				numbers: []*panel{b.volume(collectors.Chats).noValue(noStartedChats), b.kpi(collectors.Containment).noValue(noClosedChats)},
-				trends:  []*panel{b.trend(collectors.Containment).noValue(noClosedChats), b.trend(collectors.Chats).noValue(noStartedChats)},
+				trends: []*panel{
+					b.trend(collectors.Containment).noValue(noClosedChats), b.trend(collectors.FallbackRate).noValue(noMessage),
+					b.trend(collectors.Chats).noValue(noStartedChats),
+				},
 			}
 		},
 	}

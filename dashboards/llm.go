@@ -67,12 +67,13 @@ func llmBoard(b *board) {
 	// The first two lines fit on a laptop screen, and have a chart for every alert that links here.
 	b.line(5,
 		b.errorRateChart("Error rate by provider and model", "Percentage of LLM calls that failed, for each provider and model.",
-			"BotModelErrorsHigh", collectors.FailedLLMCalls, providerModel...).noValue(noModelCall).withWidth(13),
+			"BotModelErrorsHigh", collectors.FailedLLMCalls, providerModel...).noValue(noModelCall).withWidth(12),
 		b.alertErrorRateChart("LLM error rate by bot", "Percentage of LLM calls that failed, for each bot and channel.",
 			"BotModelErrorsHigh", collectors.FailedLLMCalls, botChannel...).noValue(noModelCall),
+		b.unpricedChart().withWidth(4),
 	)
 	shared := sharedPanelsFor(b)
-	b.line(5, append(ofType(shared, "timeseries"), b.monthCostChart(), b.recentCostChart(), b.unpricedChart())...)
+	b.line(6, append(ofType(shared, "timeseries"), b.monthCostChart(), b.recentCostChart().withWidth(4))...)
 	b.line(6,
 		b.kpi(collectors.FailedLLMCalls).noValue(noModelCall),
 		b.stat("LLM latency", "The 95th percentile (p95) of LLM call latency.\n\n"+

@@ -134,17 +134,17 @@ func (b *board) monthCostChart() *panel {
 		"- **Budget** (dashed orange): the monthly amount.\n"+
 		"- **Forecast** (dashed purple): the cost at the end of the month if spending continues at the rate of the last 7 days. "+
 		"It appears from the 8th day of the month."+budgetFilterNote).
-		series("{{budget}}", spent).
+		series("spent, {{budget}}", spent).
 		series("forecast, {{budget}}", budgetValues(rules.BudgetForecast), append([]field{color(second)}, dashed()[1:]...)...).
 		series("budget, {{budget}}", budgetValues(rules.BudgetAmount), thresholdSeries()...).
-		series("{{currency}}", b.of(collectors.LLMMonthCost).Now().Sum(currency).Unless(spent, currency)).
-		set(unit(unitPlain)).watchedBy("BotBudgetRunningOut", "BotBudgetExceeded").noValue(noCost)
+		series("spent, {{currency}}", b.of(collectors.LLMMonthCost).Now().Sum(currency).Unless(spent, currency)).
+		set(unit(unitPlain)).chart(withoutFill).worstFirst().watchedBy("BotBudgetRunningOut", "BotBudgetExceeded").noValue(noCost)
 }
 
 // unpricedChart charts the share of calls that the cost does not include.
 func (b *board) unpricedChart() *panel {
 	unpriced := share("", collectors.UnpricedCalls.Numerator, collectors.AllLLMCalls.Numerator)
-	return b.lines("LLM calls without a price", "Percentage of LLM calls that are missing from the cost because their price is unknown. "+
+	return b.lines("Unpriced calls", "Percentage of LLM calls that are missing from the cost because their price is unknown. "+
 		"To include them, send costs or add their models to the price list.\n\n"+
 		"Each budget has a line for the last 7 days. A budget alert fires if that line is above the dashed orange line."+budgetFilterNote).
 		series("all calls", b.perStep(unpriced), color(primary)).

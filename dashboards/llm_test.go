@@ -91,12 +91,12 @@ func TestMonthToDateCostShowsBudgetsOrElseTheTotal(t *testing.T) {
 		return llmSeries(name, value/minutes, 0, 0, more...)
 	}
 	data := promtest.History{ending("bot_llm_month_cost", 180, "currency", "USD"), ending("bot_llm_month_cost", 7, "currency", "EUR")}
-	require.InDeltaMapValues(t, map[string]float64{"USD": 180, "EUR": 7}, latestLLMValues(t, "Month-to-date cost", data), 0.01)
+	require.InDeltaMapValues(t, map[string]float64{"spent, USD": 180, "spent, EUR": 7}, latestLLMValues(t, "Month-to-date cost", data), 0.01)
 
 	for name, value := range map[string]float64{rules.BudgetSpent.Name: 180, rules.BudgetAmount.Name: 500, rules.BudgetForecast.Name: 620} {
 		data = append(data, ending(name, value, "budget", "shop USD", "currency", "USD"))
 	}
-	require.InDeltaMapValues(t, map[string]float64{"shop USD": 180, "budget, shop USD": 500, "forecast, shop USD": 620, "EUR": 7},
+	require.InDeltaMapValues(t, map[string]float64{"spent, shop USD": 180, "budget, shop USD": 500, "forecast, shop USD": 620, "spent, EUR": 7},
 		latestLLMValues(t, "Month-to-date cost", data), 0.01)
 }
 

@@ -3,8 +3,6 @@ package dashboards
 import (
 	"slices"
 	"strings"
-
-	"github.com/grafana/grafana-foundation-sdk/go/table"
 )
 
 const overviewUID = "bot-overview"
@@ -26,8 +24,7 @@ func overviewBoard(b *board) {
 	b.row("In the selected time range")
 	b.line(4, h.numbers[:first]...)
 	b.row("Current status")
-	firing := b.alertList("Firing alerts").withWidth(16)
-	options[table.Options](firing).ShowHeader = false // leaves room for a third alert
+	firing := b.alertList("Firing alerts").withWidth(16).noValue("No alerts are firing")
 	b.line(4, firing, b.alertCount(), b.dataAge().link("Exporter health", healthUID))
 	b.line(8, b.botTable())
 	b.row("Trends")

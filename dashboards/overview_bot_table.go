@@ -60,7 +60,7 @@ type botTable struct {
 // botTable shows current problems. Values cover the last hour. If an hour says too little about a
 // bot, the value covers the last day and is marked.
 func (b *board) botTable() *panel {
-	t := &botTable{panel: b.table("Bots and channels, worst first", botTableDescription).
+	t := &botTable{panel: b.table("Bots and channels in the last hour, worst first", botTableDescription).
 		key("Bot", metric.Bot, minWidth(110), dashboardLink("bot-chats")).key("Channel", metric.Channel, minWidth(84))}
 	firing := t.alertsColumn()
 	t.messagesColumn()
@@ -144,7 +144,7 @@ func (t *botTable) unansweredColumn() {
 		},
 		dailyPercent.tagged(unanswered(promql.For(day), minDailyMessages)),
 		append(thresholds(plain, thresholdStep{unansweredThreshold, negative}), unit(unitShare), decimals(0), coloredText(),
-			dashboardLink("bot-messages"))...)
+			dashboardLink("bot-chats"))...)
 }
 
 // kpiColumn adds a column for the named rate or average duration, unless its module was removed.

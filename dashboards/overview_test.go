@@ -43,7 +43,7 @@ func TestOverviewKPIsLinkToTheirDashboards(t *testing.T) {
 		return !slices.ContainsFunc(all, func(d Dashboard) bool { return d.UID == uid })
 	}
 	for title, want := range map[string][]string{
-		"Unique users": {"bot-users"}, "Chats": {"bot-chats"}, "Chat handover rate": {"bot-handover"},
+		"Users": {"bot-users"}, "Chats": {"bot-chats"}, "Chat handover rate": {"bot-handover"},
 		"CSAT score": {"bot-satisfaction"}, "LLM cost": {"bot-llm"},
 		"Containment rate": {"bot-chats", "bot-topics"}, "Containment rate over time": {"bot-chats", "bot-topics"},
 	} {

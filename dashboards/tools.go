@@ -14,7 +14,7 @@ func toolsModule() module {
 		return []*panel{
 			b.alertErrorRateChart("Tool error rate (all models)", "Percentage of tool calls that failed, for each tool, bot and channel."+
 				unfiltered, "BotToolErrorsHigh", collectors.FailedCallsOfTools, collectors.Tool, metric.Bot, metric.Channel).
-				noValue(noToolCall).withWidth(8),
+				noValue(noToolCall),
 			b.table("Tools", "Number of calls, error rate and latency for each tool, such as an API or a knowledge base."+unfiltered).
 				key("Tool", collectors.Tool, append(freeFormColumn(), minWidth(120))...).
 				callColumns(collectors.FailedCallsOfTools).

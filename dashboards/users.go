@@ -13,7 +13,9 @@ func usersModule() module {
 		description: "Shows how many unique users interacted with your bots, by device and browser. A person who switches to another " +
 			"device or browser is counted as another user.",
 		headlines: func(b *board) headlines {
-			return headlines{numbers: []*panel{b.kpi(collectors.UniqueUsers).noValue(noUser)}}
+			users := b.kpi(collectors.UniqueUsers).noValue(noUser)
+			*users.Title = "Users" + userWindowSuffix // the KPI's name would hide the window in such a narrow panel
+			return headlines{numbers: []*panel{users}}
 		},
 	}
 }

@@ -37,7 +37,7 @@ func botTableRows(t *testing.T, past promtest.History) (rows []botRow, text stri
 	require.NoError(t, err)
 	board := all[slices.IndexFunc(all, func(d dashboards.Dashboard) bool { return d.UID == "bot-overview" })]
 	s := renderer{t: t, out: &strings.Builder{}, board: board, past: past, end: botTableEnd}
-	i := slices.IndexFunc(board.Panels, func(p dashboards.Panel) bool { return *p.Title == "Bots and channels, worst first" })
+	i := slices.IndexFunc(board.Panels, func(p dashboards.Panel) bool { return *p.Title == "Bots and channels in the last hour, worst first" })
 	s.table(&board.Panels[i])
 	text = palette.Replace(s.out.String())
 	var headings []string
