@@ -132,7 +132,7 @@ func TestEveryFlagHasAnEffect(t *testing.T) {
 			return len(m.files) == 0 && strings.Contains(m.printed, "bot-overview.json is not up to date")
 		}},
 		{"check", "--prometheus.config.file=" + file("basic_auth: {username: a, password: b}"), func(m commandResult) bool { return m.authorization != "" }},
-		{"check", "--range=3h", func(m commandResult) bool { return strings.Contains(strings.Join(m.queries, "\n"), "[10800s") }},
+		{"check", "--range=17h", func(m commandResult) bool { return strings.Contains(strings.Join(m.queries, "\n"), "[61200s") }},
 		{"check", "--alerts", func(m commandResult) bool { return strings.Contains(m.printed, "rules would not have fired") }},
 	}
 	// These flags need no test case of their own. Every test case already uses --out or
