@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"runtime"
+	"runtime/metrics"
 	"strings"
 	"sync"
 	"testing"
@@ -60,6 +61,14 @@ func largeTraces(t testing.TB, size, prompt int, inJSON bool) io.Reader {
 	return io.MultiReader(strings.NewReader(field(1, len(head)+spans)+head), io.LimitReader(&repeatReader{text: span}, int64(spans)))
 }
 
+// liveHeap returns the bytes that were in use at the last garbage collection. Unlike the size of the
+// heap, this does not depend on when the collector happens to run.
+func liveHeap() uint64 {
+	sample := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
+	metrics.Read(sample)
+	return sample[0].Value.Uint64()
+}
+
 func TestConcurrentLargeRequestsUseBoundedMemory(t *testing.T) {
 	testutil.Slow(t)
 	event := strings.Replace(customEvent, `"paid"`, `"paid","note":"`+strings.Repeat("x", 60<<10)+`"`, 1)
@@ -84,9 +93,8 @@ func TestConcurrentLargeRequestsUseBoundedMemory(t *testing.T) {
 				c.requests /= 8
 			}
 			r := newReceiver(t, Config{})
-			var before, now runtime.MemStats
 			runtime.GC()
-			runtime.ReadMemStats(&before)
+			before := liveHeap()
 			var peak uint64
 			done := make(chan struct{})
 			var watching, sending sync.WaitGroup
@@ -94,8 +102,7 @@ func TestConcurrentLargeRequestsUseBoundedMemory(t *testing.T) {
 				for tick := time.Tick(5 * time.Millisecond); ; {
 					select {
 					case <-tick:
-						runtime.ReadMemStats(&now)
-						peak = max(peak, now.HeapAlloc-min(now.HeapAlloc, before.HeapAlloc))
+						peak = max(peak, max(liveHeap(), before)-before)
 					case <-done:
 						return
 					}
@@ -115,7 +122,7 @@ func TestConcurrentLargeRequestsUseBoundedMemory(t *testing.T) {
 			close(done)
 			watching.Wait()
 			t.Logf("peak %d MiB", peak>>20)
-			require.Less(t, peak, uint64(256<<20))
+			require.Less(t, peak, uint64(200<<20))
 		})
 	}
 }
