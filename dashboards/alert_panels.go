@@ -165,7 +165,8 @@ func (b *board) alertList(title string) *panel {
 	// In a link, Grafana reads "All" as the option that selects every value of a variable.
 	p.column("Since", promql.Number(1000).Mul(since).DefaultLabel(metric.Bot, "All").DefaultLabel(metric.Channel, "All").
 		CopyLabel(alertName, runbookLabel).CopyLabel(alertName, rangeLabel).CopyLabel(metric.Channel, linkedChannel),
-		unit("time:[since] MMM D, HH:mm"), minWidth(150)).mergeRowsBy(metric.Channel, linkedChannel).noValue("No alerts are firing for this dashboard")
+		unit("time:[since] MMM D, HH:mm"), minWidth(150)).mergeRowsBy(metric.Channel, linkedChannel).
+		noValue("No alerts are firing for this dashboard")
 	o := options[table.Options](p)
 	o.ShowHeader = false // leaves room for another alert
 	o.SortBy = []common.TableSortByFieldState{{DisplayName: "Severity", Desc: new(false)}, {DisplayName: "Since", Desc: new(false)}}
