@@ -82,7 +82,7 @@ func legendOf(labels []metric.Label) string {
 	return strings.Join(names, " ")
 }
 
-// worstFirst shows the legend beside the chart, with the latest value of each series, highest first.
+// worstFirst shows the legend next to the chart, with the latest value of each series, highest first.
 func (p *panel) worstFirst() *panel {
 	options[timeseries.Options](p).Legend = common.VizLegendOptions{
 		ShowLegend: true, DisplayMode: common.LegendDisplayModeTable, Placement: common.LegendPlacementRight,
