@@ -62,6 +62,7 @@ func modules(d deps) []*Module {
 		newMessages(d),
 		newChats(d),
 		newTopics(d),
+		newSegments(d),
 		newHandover(d),
 		newEngagement(d),
 		newFeedback(d),

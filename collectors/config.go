@@ -20,6 +20,7 @@ type Config struct {
 	MaxAgents   int // agents per bot and channel
 	MaxCustom   int // custom event keys
 	MaxTopics   int // topics per bot and channel
+	MaxSegments int // segments per bot and channel
 	MaxModels   int // distinct (provider, model) combinations per bot and channel
 	MaxErrors   int // error types per bot and channel, applied separately to LLM calls and tool calls
 	MaxTools    int // tools per bot and channel
@@ -40,7 +41,7 @@ func Defaults() Config {
 		Session: session.Defaults(),
 		MaxBots: 100, MaxChannels: 20, MaxClicks: 500, MaxAgents: 500, MaxCustom: 200,
 		MaxTopics: 100, MaxModels: 50, MaxErrors: 20, MaxTools: 100, MaxCurrencies: 5, MaxGuardrails: 50, MaxEvaluations: 200, MaxEvaluators: 50,
-		MaxSeries: 500_000,
+		MaxSegments: 200, MaxSeries: 500_000,
 	}
 }
 
@@ -62,6 +63,7 @@ func (c Config) Validate() error {
 		{"limits.agents", c.MaxAgents, 1, 0},
 		{"limits.custom_events", c.MaxCustom, 1, 0},
 		{"limits.topics", c.MaxTopics, 1, 0},
+		{"limits.segments", c.MaxSegments, 1, 0},
 		{"limits.models", c.MaxModels, 1, 0},
 		{"limits.errors", c.MaxErrors, 1, 0},
 		{"limits.tools", c.MaxTools, 1, 0},

@@ -87,6 +87,8 @@ limits:
   custom_events: 200
   # Maximum number of values of the topic label per bot and channel.
   topics: 100
+  # Maximum number of values of the segment label per bot and channel.
+  segments: 200
   # Maximum number of combinations of the provider and model labels per bot and channel.
   models: 50
   # Maximum number of values of the error label per bot and channel. The limit applies separately to

@@ -60,7 +60,7 @@ func (e *Event) appendObject(dst []byte, plan []step) []byte {
 		dst = append(dst, f.Name...)
 		dst = append(dst, '"', ':')
 		switch f.Type {
-		case TypeName, TypeText, TypeCurrency:
+		case TypeName, TypeLenient, TypeText, TypeCurrency:
 			dst = appendText(dst, *f.text(e))
 		case TypeBool:
 			dst = append(dst, "true"...)
@@ -85,7 +85,7 @@ func (f *Field) IsSet(e *Event) bool { return f.On(e.Kind) && !f.empty(e) }
 // field. The field must be inside the event's data object.
 func (f *Field) empty(e *Event) bool {
 	switch f.Type {
-	case TypeName, TypeText:
+	case TypeName, TypeLenient, TypeText:
 		return *f.text(e) == ""
 	case TypeBool:
 		return !*f.flag(e)

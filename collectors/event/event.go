@@ -26,6 +26,7 @@ type Event struct {
 	UserAgent string // raw User-Agent header, used to derive Device and Browser if they are absent
 	Env       string // "test" marks test traffic; see IsTest
 	Topic     string // subject of the chat
+	Segment   string // the customer, plan or region that the chat belongs to
 	Language  string
 	Version   string // version of the bot, from VersionAttribute; used only by the analysis commands
 

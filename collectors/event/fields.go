@@ -24,6 +24,7 @@ const (
 	TypeCost                     // amount of money: a number from 0 to MaxCost
 	TypeGrade                    // evaluation score: a number from 0 to 1
 	TypeCurrency                 // currency code of three upper-case letters
+	TypeLenient                  // any string, or a number, which is read as text; other values are ignored instead of rejected
 )
 
 // MaxName is the maximum length of an ID or name in bytes of UTF-8, after unescaping.
@@ -177,6 +178,10 @@ var fields = [...]Field{
 		Doc: "User-Agent header of the user's browser"},
 	{In: "data", Name: "topic", Type: TypeName, on: allKinds, text: func(e *Event) *string { return &e.Topic },
 		Doc: "Topic of the chat, such as `delivery`. If the events of a chat have different topics, the last topic is used"},
+	// Releases up to 0.4.0 ignored this key, so no value of it may cause an event to be rejected.
+	{In: "data", Name: "segment", Type: TypeLenient, on: allKinds, text: func(e *Event) *string { return &e.Segment },
+		Doc: "Group that the chat belongs to, such as a customer, a plan or a region. It becomes a label value, so it must not " +
+			"identify a person. A chat keeps its first segment, so you need to send the field only once per chat"},
 	{In: "data", Name: "env", Type: TypeText, on: allKinds, text: func(e *Event) *string { return &e.Env },
 		Doc: "Environment that sent the event. If the value is `test` in any letter case, the event is ignored unless the " +
 			"setting `events.include_test` is enabled"},

@@ -154,13 +154,13 @@ func (f *Field) setDefault(e *Event) {
 func (r *rawMessage) applyField(s *step, v rawValue, e *Event) *Reject {
 	id := s.field
 	f := &fields[id]
-	if v.kind != s.want && !(s.want == 't' && v.kind == 'f') {
+	if v.kind != s.want && !(s.want == 't' && v.kind == 'f') && f.Type != TypeLenient {
 		return reject(InvalidValue, id)
 	}
 	ok := true
 	switch f.Type {
-	case TypeName, TypeText:
-		ok = len(v.s) <= MaxName || f.Type == TypeText
+	case TypeName, TypeText, TypeLenient:
+		ok = len(v.s) <= MaxName || f.Type != TypeName
 		if v.maybeSpace {
 			if v.s = Normalize(v.s); v.s == "" && s.required && ok {
 				return reject(MissingField, id)

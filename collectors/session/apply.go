@@ -15,9 +15,10 @@ func (t *State) Apply(e *event.Event, stored int64) *Fact {
 	f.Pair, f.OtherBot, f.OtherChannel = t.pairs.Intern(e.Bot, e.Channel, t.clock)
 	t.users.grow(t.pairs.Len())
 	if f.Kind.Has(event.Standalone) {
+		t.applyStandaloneSegment(f)
 		return f
 	}
-	key := t.hash.hash('c', f.Bot, f.Channel, f.Chat).Hi
+	key := t.chatKey(e)
 	message := uint64(0)
 	if f.Message != "" {
 		message = t.hash.message(key, f.Message)
@@ -28,7 +29,7 @@ func (t *State) Apply(e *event.Event, stored int64) *Fact {
 	var previousUser table.Key
 	if i != 0 {
 		c = t.chats.Edit(i)
-		f.Session = c.session
+		f.Session, f.ChatSegment = c.session, t.applySegment(key, f.Segment)
 		known, previousUser = c.isKnown(), c.user
 		if sender := f.Kind.Sender(); sender != 0 {
 			f.IsContinuation = c.trackMessage(sender, message)
@@ -57,11 +58,15 @@ func (t *State) Apply(e *event.Event, stored int64) *Fact {
 		t.rate(f, message, c)
 	case event.CSATSubmitted:
 		t.applyCSAT(f, key)
+		f.ChatSegment = t.ratedSegment(f, c, key)
 	case event.ChatEnded:
 		t.end(f, i, c, key)
 	}
 	return f
 }
+
+// chatKey returns the key under which the tables store the event's chat.
+func (t *State) chatKey(e *event.Event) uint64 { return t.hash.hash('c', e.Bot, e.Channel, e.Chat).Hi }
 
 // findOrOpen returns the index of the event's chat, or 0 if the chat is not open. It opens the chat
 // if the event's kind allows that. If the chat had already timed out when the event happened,
@@ -123,8 +128,9 @@ func (t *State) close(f *Fact, i uint32, reason Reason, reported Outcome) {
 // remove deletes chat i and adds its summary to f.Closed. The chat must no longer have a timer.
 func (t *State) remove(f *Fact, i uint32, reason Reason, reported Outcome) {
 	cameBack := t.judge(i, t.chats.At(i).outcome(reported))
+	segment := t.closeSegment(i)
 	closed := t.chats.end(i, reason, reported)
-	closed.CameBack = cameBack
+	closed.CameBack, closed.Segment = cameBack, segment
 	f.Closed = append(f.Closed, closed)
 }
 
@@ -170,6 +176,7 @@ func (t *State) update(f *Fact, i uint32, c *chat, key uint64) {
 	if f.Kind.Has(event.UserActs) && !c.has(flagStarted) {
 		f.Initiator, f.ProactiveResult = t.chats.markStarted(c, f.Kind)
 		t.ratings.csat.Delete(key) // a new chat can be rated afresh, so forget the CSAT rating of the last chat with this ID
+		t.segments.closed.Delete(key)
 	}
 	switch f.Kind {
 	case event.MessageUser:

@@ -15,8 +15,8 @@ import (
 // read it only if codec.Reader.Version is recent enough.
 const StateVersion = 4
 
-// ContactsSection is the name of the only section that may be missing. Releases up to 0.4.0 do not
-// write it, and they ignore it when they read a checkpoint.
+// ContactsSection is the name of the checkpoint section for repeat contacts. Releases up to 0.4.0
+// do not write it, and they ignore it when they read a checkpoint.
 const ContactsSection = "session.contacts"
 
 // Sections takes a snapshot of the current state for a checkpoint.
@@ -33,6 +33,7 @@ func (t *State) Sections() []codec.Section {
 		section("session.persons", t.users.persons.Freeze(putPerson)),
 		section("session.chats", t.chats.Freeze(putChat)),
 		section(ContactsSection, t.contacts.Freeze(putContact)),
+		section(SegmentsSection, t.segments.freeze()),
 		section("session.messages", t.ratings.messages.Freeze(putRatedMessage)),
 		section("session.votes", t.ratings.csat.Freeze(func(w *codec.Writer, v *csatRating) { w.Uint(uint64(v.score)) })),
 		section("session.dedup", t.dedup.known.Freeze()),
@@ -73,6 +74,9 @@ func (t *State) Restore(read func(section string, version uint64, get func(*code
 		}
 	}
 	t.mayChangePair = t.pairs.Overflow()
+	if err := read(SegmentsSection, StateVersion, t.segments.load); err != nil && !errors.Is(err, codec.ErrMissingSection) {
+		return err
+	}
 	err := read(ContactsSection, StateVersion, func(r *codec.Reader) { t.contacts.Restore(r, getContact) })
 	if errors.Is(err, codec.ErrMissingSection) {
 		t.assignOpenChats()

@@ -19,6 +19,7 @@ type Fact struct {
 	OtherBot     bool        // the bot exceeds a cardinality limit and is labeled "__other__"
 	OtherChannel bool        // the channel exceeds a cardinality limit and is labeled "__other__"
 	Session      uint32      // unique serial number of the event's chat; 0 if the chat is not open
+	ChatSegment  string      // segment of the open chat, or of the rated chat for a CSAT rating; can differ from Event.Segment
 
 	Closed []Chat // chats that were just closed, in the order in which they closed
 	Days   []Day  // if a day just ended, how many users sent each number of messages on it
@@ -73,6 +74,7 @@ type Chat struct {
 	Outcome         Outcome
 	Mix             RatingSummary
 	Topic           string // most recently reported topic, or empty
+	Segment         string // first reported segment, or empty
 	Duration        int64  // nanoseconds
 	Messages        int64  // number of user messages
 	Unanswered      bool   // a takeover request was never accepted

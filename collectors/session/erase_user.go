@@ -143,6 +143,8 @@ func (t *State) Rekey(key [16]byte) {
 	t.ratings.csat.Reset()
 	t.ended.Reset()
 	t.contacts.Reset()
+	t.segments.closed.Reset()
+	t.segments.open.Rekey(t.hash.rehash)
 	t.chats.Rekey(t.hash.rehash)
 	for i, used := range t.chats.Used() {
 		if used {

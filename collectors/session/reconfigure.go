@@ -21,7 +21,7 @@ func (t *State) MigrateFrom(old *State) {
 	t.devices, t.browsers = old.devices.WithMax(t.cfg.MaxDevices), old.browsers.WithMax(t.cfg.MaxBrowsers)
 	t.users.adopt(&old.users, t.pairs.Len())
 	t.days.adopt(&old.days, t.clock)
-	t.ended, t.contacts = old.ended, old.contacts
+	t.ended, t.contacts, t.segments = old.ended, old.contacts, old.segments
 	t.chats.adopt(&old.chats, t.pairs)
 	t.mayChangePair = t.pairs.Overflow()
 }

@@ -31,6 +31,7 @@ type State struct {
 	chats    chats
 	contacts table.Map[contact] // see contactKey for the keys
 	ratings  ratings
+	segments segments
 	ended    table.LRU[int64] // time of each recent chat.ended event, so that late events do not reopen the chat
 
 	devices    *metric.Limit
@@ -95,6 +96,7 @@ func (t *State) Advance(stored int64) *Fact {
 	}
 	t.clock = max(t.clock, stored)
 	t.ratings.advance(t.clock)
+	t.segments.expire(t.clock - t.ratings.window)
 	for n := 0; n < maxExpiredPerCall && t.ended.Len() > 0 && t.clock-t.ended.Oldest() > reorderWindow; n++ {
 		t.ended.DropOldest()
 	}

@@ -36,6 +36,9 @@ class Common(TypedDict):
     """User-Agent header of the user's browser."""
     topic: NotRequired[str]
     """Topic of the chat, such as `delivery`. If the events of a chat have different topics, the last topic is used."""
+    segment: NotRequired[str]
+    """Group that the chat belongs to, such as a customer, a plan or a region. It becomes a label value, so it must not identify a person. A
+    chat keeps its first segment, so you need to send the field only once per chat."""
     env: NotRequired[str]
     """Environment that sent the event. If the value is `test` in any letter case, the event is ignored unless the setting
     `events.include_test` is enabled."""

@@ -351,6 +351,8 @@ func AllowedValues(f event.Field) string {
 	switch f.Type {
 	case event.TypeName:
 		return fmt.Sprintf("a string of 1 to %d bytes, not blank", event.MaxName)
+	case event.TypeLenient:
+		return "a string or a number"
 	case event.TypeText:
 		return "a string"
 	case event.TypeBool:

@@ -97,6 +97,8 @@ func describeValues(f *event.Field) string {
 	switch f.Type {
 	case event.TypeName:
 		return "name"
+	case event.TypeLenient:
+		return "string or number"
 	case event.TypeBool:
 		return "boolean"
 	case event.TypeChoice:

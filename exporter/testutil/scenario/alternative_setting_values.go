@@ -32,6 +32,7 @@ var AlternativeSettings = map[string][2]string{
 	"limits.agents":          {"1000", "1"},
 	"limits.custom_events":   {"1000", "1"},
 	"limits.topics":          {"1000", "1"},
+	"limits.segments":        {"1000", "1"},
 	"limits.models":          {"1000", "1"},
 	"limits.errors":          {"1000", "1"},
 	"limits.currencies":      {"1000", "1"},

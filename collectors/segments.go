@@ -1,0 +1,67 @@
+package collectors
+
+import (
+	"cmp"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/collectors/session"
+)
+
+// Metrics of the segments module, which breaks the main KPIs down by a group that the bot chooses,
+// such as a customer, a plan or a region. No other metric has the segment label, so that a segment
+// needs only about ten series.
+var (
+	Segment      = metric.FreeFormLabel("segment", 200, metric.PerBotAndChannel)
+	SegmentChats = metric.Counter("bot_segment_chats_total",
+		"Number of closed chats that had a segment, by the chat's first segment and its outcome.",
+		Segment, metric.EnumLabel[session.Outcome]("outcome"))
+	SegmentCSATVotes = metric.Counter("bot_segment_csat_votes_total",
+		"Number of chats that received a CSAT rating, by segment.",
+		Segment)
+	SegmentCSATPoints = metric.Counter("bot_segment_csat_points_total",
+		"Sum of the first CSAT ratings of chats, each from 1 to 5, by segment. Changed ratings are not included.",
+		Segment)
+	SegmentCost = metric.Counter("bot_segment_cost_total",
+		"Cost of LLM calls by segment, in the currency given by the currency label.",
+		Segment, Currency)
+)
+
+// KPIs of segments.
+var (
+	ChatsWithSegment = Number("Chats with a segment",
+		"Number of closed chats for which the bot reported a segment, such as a customer, a plan or a region.",
+		All(SegmentChats))
+	ChatsBySegment = ChatsWithSegment.groupBy("Chats by segment", Segment)
+)
+
+func newSegments(d deps) *Module {
+	limit := metric.NewLabelLimit("admitted", d.cfg.MaxSegments, Segment)
+	currencies := metric.NewLabelLimit("currencies", d.cfg.MaxCurrencies, Currency)
+	chats := metric.NewFreeFormCounterVec(SegmentChats, d.pairs, d.overflow, limit)
+	votes := metric.NewFreeFormCounterVec(SegmentCSATVotes, d.pairs, d.overflow, limit)
+	points := metric.NewCompanionCounterVec(SegmentCSATPoints, d.pairs)
+	cost := metric.NewFreeFormAmountVec(SegmentCost, d.pairs, d.overflow, limit, currencies)
+	return &Module{
+		Name: "segments", Title: "Segments",
+		families: []metric.Family{chats, votes, points, cost},
+		kinds:    []event.Kind{event.CSATSubmitted, event.LLMCalled},
+		field:    "data.segment",
+		count: func(f *session.Fact) {
+			for i := range f.Closed {
+				if chat := &f.Closed[i]; chat.Started && chat.Segment != "" {
+					chats.Inc(chat.Pair, f.Clock, chat.Segment, chat.Outcome.String())
+				}
+			}
+			switch segment := cmp.Or(f.Segment, f.ChatSegment); {
+			case segment == "":
+			case f.FirstCSAT:
+				points.Add(f.Pair, f.Clock, uint64(f.CSAT), votes.Inc(f.Pair, f.Clock, segment)...)
+			case f.Kind == event.LLMCalled && f.Cost > 0:
+				cost.AddNanos(f.Pair, f.Clock, f.Cost, segment, f.Currency)
+			}
+		},
+		KPIs:      []KPI{ChatsBySegment},
+		Headlines: []KPI{ChatsWithSegment, ChatsBySegment},
+	}
+}
