@@ -19,7 +19,7 @@ const (
 
 // rulesVersion must be incremented whenever the same messages lead to a different state although the
 // encoding is unchanged, so that replicas with different counting rules are not compared.
-const rulesVersion = 1
+const rulesVersion = 2
 
 // StateVersion identifies the counting rules and the checkpoint encoding. Two builds with the same
 // StateVersion produce identical bytes from the same messages.
@@ -34,9 +34,13 @@ var optionalSections = map[string]*metric.Def{
 	"last_event": LastEvent, "llm_month_cost": LLMMonthCost, "llm_unpriced_calls": LLMUnpricedCalls, "questions": Questions,
 }
 
+var optionalMetrics = slices.Collect(maps.Values(optionalSections))
+
 // IsOptionalSection reports whether the named section may be missing from a checkpoint, and may
 // therefore differ between replicas.
-func IsOptionalSection(section string) bool { return optionalSections[section] != nil }
+func IsOptionalSection(section string) bool {
+	return optionalSections[section] != nil || section == slotsSection
+}
 
 // optionalState returns the metric that is saved in the named optional section.
 func (s *Set) optionalState(section string) metric.Saver {
@@ -63,18 +67,42 @@ func (s *Set) smallSections() []codec.Section {
 		list = append(list, encodedSection(name, w))
 	}
 	for _, m := range s.modules {
-		w := codec.NewWriter(nil)
-		states := savers(m)
-		w.Uint(uint64(len(states)))
-		for _, name := range slices.Sorted(maps.Keys(states)) {
-			part := codec.NewWriter(nil)
-			states[name].Save(part)
-			w.String(name)
-			w.String(string(part.Bytes()))
-		}
-		list = append(list, encodedSection(m.Name, w))
+		list = append(list, sectionOfParts(m.Name, savers(m)))
 	}
-	return list
+	return append(list, sectionOfParts(slotsSection, slotSavers(s.modules)))
+}
+
+// sectionOfParts returns a section that holds several states, each under its own name.
+func sectionOfParts(section string, states map[string]metric.Saver) codec.Section {
+	w := codec.NewWriter(nil)
+	w.Uint(uint64(len(states)))
+	for _, name := range slices.Sorted(maps.Keys(states)) {
+		part := codec.NewWriter(nil)
+		states[name].Save(part)
+		w.String(name)
+		w.String(string(part.Bytes()))
+	}
+	return encodedSection(section, w)
+}
+
+// loadParts reads a section that sectionOfParts has written.
+func loadParts(r *codec.Reader, states map[string]metric.Saver) {
+	for range r.Len(2) {
+		name, data := r.String(), r.String()
+		state, ok := states[name]
+		if !ok {
+			continue // the metric no longer exists
+		}
+		part := codec.NewVersionReader(r.Version, []byte(data))
+		if family, ok := state.(legacyLoader); ok && r.Version < namedLabelsVersion {
+			loadLegacy(family, part)
+		} else {
+			state.Load(part)
+		}
+		if part.Close() != nil {
+			r.Fail()
+		}
+	}
 }
 
 func encodedSection(name string, w *codec.Writer) codec.Section {
@@ -86,17 +114,15 @@ func encodedSection(name string, w *codec.Writer) codec.Section {
 func savers(m *Module) map[string]metric.Saver {
 	list := map[string]metric.Saver{}
 	for _, f := range m.families {
-		if f, ok := f.(metric.Stateful); ok && !slices.Contains(slices.Collect(maps.Values(optionalSections)), f.Def()) {
+		if f, ok := f.(metric.Stateful); ok && !slices.Contains(optionalMetrics, f.Def()) {
 			list[f.Def().Name] = f
 		}
-		if f, ok := f.(interface{ Limits() []*metric.LabelLimit }); ok {
-			for _, l := range f.Limits() {
-				if other, ok := list[l.Name()]; ok && other != l {
-					panic("BUG: duplicate limit " + l.Name() + " in module " + m.Name)
-				}
-				list[l.Name()] = l
-			}
+	}
+	for _, l := range m.limits() {
+		if _, ok := list[l.Name()]; ok {
+			panic("BUG: duplicate limit " + l.Name() + " in module " + m.Name)
 		}
+		list[l.Name()] = l
 	}
 	return list
 }
@@ -179,32 +205,19 @@ func (s *Set) restore(saved []RawSection, sessions func(sectionReader) error) er
 			s.sessions.LastSeen(s.stream.last.Observe)
 		}
 	}
+	var restored []*Module
 	for _, m := range s.modules {
 		if _, ok := byName[m.Name]; !ok {
 			continue
 		}
-		states := savers(m)
-		err := read(m.Name, moduleVersion, func(r *codec.Reader) {
-			for range r.Len(2) {
-				name, data := r.String(), r.String()
-				state, ok := states[name]
-				if !ok {
-					continue // the metric no longer exists
-				}
-				part := codec.NewVersionReader(r.Version, []byte(data))
-				if family, ok := state.(legacyLoader); ok && r.Version < namedLabelsVersion {
-					loadLegacy(family, part)
-				} else {
-					state.Load(part)
-				}
-				if part.Close() != nil {
-					r.Fail()
-				}
-			}
-		})
-		if err != nil {
+		restored = append(restored, m)
+		if err := read(m.Name, moduleVersion, func(r *codec.Reader) { loadParts(r, savers(m)) }); err != nil {
 			return err
 		}
 	}
-	return nil
+	if _, ok := byName[slotsSection]; !ok {
+		s.assumeLabelValuesUsed()
+		return nil
+	}
+	return read(slotsSection, moduleVersion, func(r *codec.Reader) { loadParts(r, slotSavers(restored)) })
 }

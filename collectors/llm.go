@@ -97,10 +97,10 @@ func newLLM(d deps) *Module {
 	duration := metric.NewFreeFormHistogramVec(LLMDuration, d.pairs, d.overflow, models)
 	firstChunk := metric.NewFreeFormHistogramVec(LLMFirstChunk, d.pairs, d.overflow, models)
 	cost := metric.NewFreeFormAmountVec(LLMCost, d.pairs, d.overflow, models, currencies)
-	month := metric.NewMonthVec(LLMMonthCost, d.pairs, func(clock int64) int64 {
+	month := metric.NewMonthVec(LLMMonthCost, cost, func(clock int64) int64 {
 		return session.EndOfMonth(time.Unix(0, clock).In(d.cfg.Session.Location)).UnixNano()
 	})
-	unpriced := metric.NewCompanionCounterVec(LLMUnpricedCalls, d.pairs)
+	unpriced := metric.NewCompanionCounterVec(LLMUnpricedCalls, d.pairs, models)
 	return &Module{
 		Name: "llm", Title: "Language models",
 		families: []metric.Family{calls, input, output, cacheRead, cacheWrite, reasoning, duration, firstChunk, cost, month, unpriced},

@@ -40,7 +40,7 @@ func newSegments(d deps) *Module {
 	currencies := metric.NewLabelLimit("currencies", d.cfg.MaxCurrencies, Currency)
 	chats := metric.NewFreeFormCounterVec(SegmentChats, d.pairs, d.overflow, limit)
 	votes := metric.NewFreeFormCounterVec(SegmentCSATVotes, d.pairs, d.overflow, limit)
-	points := metric.NewCompanionCounterVec(SegmentCSATPoints, d.pairs)
+	points := metric.NewCompanionCounterVec(SegmentCSATPoints, d.pairs, limit)
 	cost := metric.NewFreeFormAmountVec(SegmentCost, d.pairs, d.overflow, limit, currencies)
 	return &Module{
 		Name: "segments", Title: "Segments",

@@ -6,6 +6,7 @@ import (
 	"io"
 	"io/fs"
 	"log/slog"
+	"slices"
 	"syscall"
 	"testing"
 	"time"
@@ -13,6 +14,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
@@ -200,6 +203,26 @@ func TestStateWithDecreasedCounterIsNotSaved(t *testing.T) {
 	r.waitLive(600)
 	r.requireState(oracle(testConfig(), all))
 	require.NoError(t, r.close())
+}
+
+func TestRetiredLabelValuesAreNotADecrease(t *testing.T) {
+	t.Parallel()
+	cfg := collectors.Defaults()
+	cfg.MaxTools = 2
+	set := collectors.New(cfg)
+	call := func(at int64, id, tool string) {
+		set.Apply(at, &event.Event{Kind: event.ToolCalled, ID: id, Bot: "shop", Channel: "web", Tool: tool, HasTime: true, Time: at}, nil)
+	}
+	for i, tool := range []string{"old", "old", "old", "used"} {
+		call(1e18, fmt.Sprint(i), tool)
+	}
+	baseline := readCounters(set)
+	call(1e18+int64(metric.RetireAfter), "later", "new")
+	now := readCounters(set)
+	require.Positive(t, set.Removals())
+	require.NoError(t, now.decreased(baseline))
+	now.totals[slices.IndexFunc(set.Families(), func(f metric.Family) bool { return f.Def() == collectors.ToolCalls })] -= 2
+	require.ErrorContains(t, now.decreased(baseline), "the sum of "+collectors.ToolCalls.Name+" decreased from 4 to 3")
 }
 
 // Before it writes a checkpoint, the engine checks that no counter has decreased. That check must

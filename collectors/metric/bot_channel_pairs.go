@@ -25,6 +25,9 @@ type Pairs struct {
 	list           []pairInfo
 	legacyChannels *Limit  // unnormalized channel names that older releases used to identify users
 	budget         *Budget // nil if the number of samples is unlimited
+	overflow       bool    // see Overflow
+	removals       uint64  // see Removals
+	keepRetired    bool    // see KeepRetiredSeries
 }
 
 type pairInfo struct {
@@ -48,8 +51,19 @@ func (p *Pairs) Labels(i Pair) (bot, channel string) { return p.list[i].bot, p.l
 
 // Overflow reports whether any bot or channel has exceeded a limit and been replaced with
 // "__other__".
-func (p *Pairs) Overflow() bool {
-	return slices.ContainsFunc(p.list, func(i pairInfo) bool { return i.bot == Other || i.channel == Other })
+func (p *Pairs) Overflow() bool { return p.overflow }
+
+// Removals returns how many series have been removed from the families that use p.
+func (p *Pairs) Removals() uint64 { return p.removals }
+
+// KeepRetiredSeries makes the families that use p keep the series of retired label values.
+func (p *Pairs) KeepRetiredSeries() { p.keepRetired = true }
+
+func (p *Pairs) seriesRemoved() {
+	p.removals++
+	if p.overflow && len(p.index) > 0 {
+		clear(p.index) // a pair that exceeded the budget may fit now, and a restart must not change that
+	}
 }
 
 // Start returns the stream time of the first event for the (bot, channel) pair i, in Unix
@@ -93,9 +107,7 @@ func (p *Pairs) Intern(bot, channel string, clock int64) (pair Pair, otherBot, o
 	if !ok {
 		key := p.withinBudget([2]string{p.bots.Admit(bot), p.channels.Admit(channel)})
 		if pair, ok = p.known[key]; !ok {
-			pair = Pair(len(p.list))
-			p.list = append(p.list, pairInfo{key[0], key[1], clock})
-			p.known[key] = pair
+			pair = p.add(pairInfo{key[0], key[1], clock})
 		}
 		if len(p.index) < maxCachedPairs {
 			p.index[[2]string{strings.Clone(bot), strings.Clone(channel)}] = pair
@@ -103,6 +115,14 @@ func (p *Pairs) Intern(bot, channel string, clock int64) (pair Pair, otherBot, o
 	}
 	i := &p.list[pair]
 	return pair, i.bot == Other, i.channel == Other
+}
+
+func (p *Pairs) add(info pairInfo) Pair {
+	pair := Pair(len(p.list))
+	p.list = append(p.list, info)
+	p.known[[2]string{info.bot, info.channel}] = pair
+	p.overflow = p.overflow || info.bot == Other || info.channel == Other
+	return pair
 }
 
 // Save writes the (bot, channel) pairs and the state of the bot and channel limits.
@@ -129,10 +149,8 @@ func (p *Pairs) Load(r *codec.Reader) {
 		r.Fail()
 		return
 	}
-	for i := range n {
-		info := pairInfo{r.String(), r.String(), r.Int()}
-		p.list = append(p.list, info)
-		p.known[[2]string{info.bot, info.channel}] = Pair(i)
+	for range n {
+		p.add(pairInfo{r.String(), r.String(), r.Int()})
 	}
 	if r.More() {
 		p.legacyChannels.Load(r)

@@ -1,7 +1,6 @@
 package metric
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
@@ -78,115 +77,5 @@ func (l *Limit) Load(r *codec.Reader) {
 		v := r.String()
 		l.admitted[v] = uint32(i)
 		l.values = append(l.values, v)
-	}
-}
-
-// LabelLimit caps the number of distinct values of one free-form label, or of the combinations of
-// two labels. The first values that it sees are admitted and stay admitted. Several metrics in a
-// module may share a LabelLimit.
-type LabelLimit struct {
-	name    string
-	max     int
-	labels  []Label
-	perPair bool
-	seen    map[admittedKey]int // index into order
-	order   []admittedKey
-	used    map[Pair]int
-	last    int // index into order of the most recent match; a cache that is not checkpointed
-}
-
-type admittedKey struct {
-	pair Pair
-	a, b string
-}
-
-// NewLabelLimit returns a limit of max values for one label, or max combinations for two. If the
-// label's scope is PerBotAndChannel, the limit applies separately to each (bot, channel) pair. The
-// name identifies the limit within its module's checkpoint section.
-func NewLabelLimit(name string, max int, labels ...Label) *LabelLimit {
-	if len(labels) < 1 || len(labels) > 2 {
-		panic("BUG: limit " + name + " must apply to one or two labels")
-	}
-	return &LabelLimit{
-		name: name, max: max, labels: labels, perPair: strings.HasPrefix(labels[0].Scope, PerBotAndChannel),
-		seen: map[admittedKey]int{}, used: map[Pair]int{},
-	}
-}
-
-// Name returns the name under which the limit is saved in checkpoints.
-func (l *LabelLimit) Name() string { return l.name }
-
-// positions returns where the labels that l limits appear in the label list of the metric d. The
-// indexes do not count the leading bot and channel labels.
-func (l *LabelLimit) positions(d *Def) (list []int) {
-	for _, label := range l.labels {
-		i := slices.IndexFunc(d.extraLabels(), func(own Label) bool { return own.Name == label.Name })
-		if i < 0 {
-			panic("BUG: " + d.String() + " has no label " + label.Name)
-		}
-		list = append(list, i)
-	}
-	return list
-}
-
-// admit truncates the label values at the given positions in k and reports whether they are within
-// the limit.
-//
-// An event that updates several families checks the same values repeatedly, so admit tries the most
-// recent match first. That cuts the time to apply an LLM call by a quarter.
-func (l *LabelLimit) admit(k *seriesKey, positions []int) bool {
-	a := l.key(k, positions)
-	if l.last < len(l.order) && a == l.order[l.last] {
-		return true
-	}
-	for _, i := range positions {
-		k.values[i] = Truncate(k.values[i])
-	}
-	a = l.key(k, positions)
-	if i, ok := l.seen[a]; ok {
-		l.last = i
-		return true
-	}
-	if a.a == "" && l.labels[0].None {
-		return true
-	}
-	if l.used[a.pair] >= l.max || a.a == Other {
-		return false
-	}
-	l.add(admittedKey{a.pair, strings.Clone(a.a), strings.Clone(a.b)})
-	return true
-}
-
-func (l *LabelLimit) key(k *seriesKey, positions []int) (a admittedKey) {
-	if l.perPair {
-		a.pair = k.pair
-	}
-	a.a = k.values[positions[0]]
-	if len(positions) > 1 {
-		a.b = k.values[positions[1]]
-	}
-	return a
-}
-
-func (l *LabelLimit) add(a admittedKey) {
-	l.seen[a] = len(l.order)
-	l.order = append(l.order, a)
-	l.used[a.pair]++
-}
-
-// Save writes the admitted values in admission order.
-func (l *LabelLimit) Save(w *codec.Writer) {
-	w.Uint(uint64(len(l.order)))
-	for _, a := range l.order {
-		w.Uint(uint64(a.pair))
-		w.String(a.a)
-		w.String(a.b)
-	}
-}
-
-// Load restores the state written by Save.
-func (l *LabelLimit) Load(r *codec.Reader) {
-	for range r.Len(3) {
-		l.add(admittedKey{Pair(r.Uint()), r.String(), r.String()})
 	}
 }

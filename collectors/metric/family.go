@@ -6,8 +6,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
 )
 
-// Family holds the series of one metric. Series are appended in stream order, and the index and
-// labels of a series never change. A Family is not safe for concurrent use.
+// Family holds the series of one metric. Series are appended in stream order. The index of a series
+// changes only if [Pairs.Removals] changes. A Family is not safe for concurrent use.
 type Family interface {
 	Def() *Def
 	Len() int                            // number of series

@@ -7,7 +7,8 @@ import "github.com/bot-exporter/bot-exporter/collectors/codec"
 // small amounts are not lost and large totals do not overflow.
 type FreeFormAmountVec struct {
 	freeFormFamily
-	v []amount
+	v       []amount
+	retired *FreeFormAmountVec
 }
 
 type amount struct{ whole, nano uint64 }
@@ -15,7 +16,10 @@ type amount struct{ whole, nano uint64 }
 // NewFreeFormAmountVec returns an amount counter with at least one free-form label. The limits work
 // as in NewFreeFormCounterVec.
 func NewFreeFormAmountVec(d *Def, p *Pairs, overflow *SparseCounterVec, limits ...*LabelLimit) *FreeFormAmountVec {
-	return &FreeFormAmountVec{freeFormFamily: newFreeFormFamily(d, p, overflow, limits)}
+	retired := &FreeFormAmountVec{freeFormFamily: newCompanionFamily(d, p)}
+	c := &FreeFormAmountVec{freeFormFamily: newFreeFormFamily(d, p, overflow, limits), retired: retired}
+	followLimits(c, retired, limits)
+	return c
 }
 
 // AddNanos adds an amount in billionths to the series with the given label values, which exclude
@@ -23,15 +27,27 @@ func NewFreeFormAmountVec(d *Def, p *Pairs, overflow *SparseCounterVec, limits .
 // "__other__".
 func (c *FreeFormAmountVec) AddNanos(p Pair, clock int64, nanos uint64, values ...string) []string {
 	i := c.series(p, clock, values)
+	c.addTo(i, amount{nano: nanos})
+	return c.values(i)
+}
+
+// addTo adds an amount to series i, which may be new.
+func (c *FreeFormAmountVec) addTo(i int, a amount) {
 	if i == len(c.v) {
 		c.v = append(c.v, amount{})
 	}
 	v := &c.v[i]
-	v.nano += nanos
-	v.whole += v.nano / 1e9
+	v.nano += a.nano
+	v.whole += a.whole + v.nano/1e9
 	v.nano %= 1e9
-	return c.values(i)
 }
+
+func (c *FreeFormAmountVec) absorb(i int, from *FreeFormAmountVec, k int) { c.addTo(i, from.v[k]) }
+
+func (c *FreeFormAmountVec) removeValue(i int) { c.v = swapRemove(c.v, i) }
+
+// Retired implements [Retiring].
+func (c *FreeFormAmountVec) Retired() Stateful { return c.retired }
 
 // Read appends the values of all series, in whole units.
 func (c *FreeFormAmountVec) Read(dst []float64, _ int64) []float64 {
@@ -45,7 +61,7 @@ func (c *FreeFormAmountVec) Read(dst []float64, _ int64) []float64 {
 	return dst
 }
 
-// Save writes the series in creation order.
+// Save writes the series.
 func (c *FreeFormAmountVec) Save(w *codec.Writer) {
 	c.save(w, func(i int) {
 		w.Uint(c.v[i].whole)

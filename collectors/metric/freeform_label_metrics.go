@@ -76,7 +76,7 @@ func (o *freeFormFamily) series(p Pair, clock int64, values []string) int {
 	k := seriesKey{pair: p}
 	copy(k.values[:], values)
 	for _, l := range o.limits {
-		if !l.admit(&k, l.positions) {
+		if !l.admit(&k, l.positions, clock) {
 			for _, i := range l.positions {
 				k.values[i] = Other
 				o.overflow.Inc(o.rows[i])
@@ -152,7 +152,7 @@ func (o *freeFormFamily) Limits() []*LabelLimit {
 // Grow does nothing, because series are created on first use.
 func (o *freeFormFamily) Grow() {}
 
-// save writes the series in creation order, calling write to encode the value of each.
+// save writes the series, calling write to encode the value of each.
 func (o *freeFormFamily) save(w *codec.Writer, write func(i int)) {
 	w.Uint(uint64(len(o.keys)))
 	for i, k := range o.keys {
@@ -186,19 +186,26 @@ func (o *freeFormFamily) load(r *codec.Reader, read func(i int)) {
 // FreeFormCounterVec is a counter with free-form labels.
 type FreeFormCounterVec struct {
 	freeFormFamily
-	v []uint64
+	v       []uint64
+	retired *FreeFormCounterVec
 }
 
 // NewFreeFormCounterVec returns a counter with at least one free-form label. For any free-form
 // label that has no LabelLimit among the arguments, the caller must limit the cardinality itself.
 func NewFreeFormCounterVec(d *Def, p *Pairs, overflow *SparseCounterVec, limits ...*LabelLimit) *FreeFormCounterVec {
-	return &FreeFormCounterVec{freeFormFamily: newFreeFormFamily(d, p, overflow, limits)}
+	return newCounterVec(newFreeFormFamily(d, p, overflow, limits), limits)
 }
 
-// NewCompanionCounterVec returns a counter without label limits. Callers must pass it label values
-// that another family has already limited.
-func NewCompanionCounterVec(d *Def, p *Pairs) *FreeFormCounterVec {
-	return &FreeFormCounterVec{freeFormFamily: newCompanionFamily(d, p)}
+// NewCompanionCounterVec returns a counter that does not apply label limits. Callers must pass it
+// label values to which another family has already applied the given limits.
+func NewCompanionCounterVec(d *Def, p *Pairs, limits ...*LabelLimit) *FreeFormCounterVec {
+	return newCounterVec(newCompanionFamily(d, p), limits)
+}
+
+func newCounterVec(f freeFormFamily, limits []*LabelLimit) *FreeFormCounterVec {
+	c := &FreeFormCounterVec{freeFormFamily: f, retired: &FreeFormCounterVec{freeFormFamily: newCompanionFamily(f.def, f.pairs)}}
+	followLimits(c, c.retired, limits)
+	return c
 }
 
 // Inc adds one to the series with the given label values, which exclude bot and channel. It returns
@@ -210,14 +217,26 @@ func (c *FreeFormCounterVec) Inc(p Pair, clock int64, values ...string) []string
 // Add is like Inc but adds n.
 func (c *FreeFormCounterVec) Add(p Pair, clock int64, n uint64, values ...string) []string {
 	i := c.series(p, clock, values)
+	c.addTo(i, n)
+	return c.values(i)
+}
+
+// addTo adds n to series i, which may be new.
+func (c *FreeFormCounterVec) addTo(i int, n uint64) {
 	if i == len(c.v) {
 		c.v = append(c.v, 0)
 	}
 	if c.v[i] += n; c.v[i] < n {
 		c.v[i] = math.MaxUint64 // saturate, because wrapping around would look like a counter reset
 	}
-	return c.values(i)
 }
+
+func (c *FreeFormCounterVec) absorb(i int, from *FreeFormCounterVec, k int) { c.addTo(i, from.v[k]) }
+
+func (c *FreeFormCounterVec) removeValue(i int) { c.v = swapRemove(c.v, i) }
+
+// Retired implements [Retiring].
+func (c *FreeFormCounterVec) Retired() Stateful { return c.retired }
 
 // Read appends the values of all series.
 func (c *FreeFormCounterVec) Read(dst []float64, _ int64) []float64 {
@@ -227,7 +246,7 @@ func (c *FreeFormCounterVec) Read(dst []float64, _ int64) []float64 {
 	return dst
 }
 
-// Save writes the series in creation order.
+// Save writes the series.
 func (c *FreeFormCounterVec) Save(w *codec.Writer) { c.save(w, func(i int) { w.Uint(c.v[i]) }) }
 
 // Load restores the state written by Save.
@@ -239,13 +258,25 @@ func (c *FreeFormCounterVec) Load(r *codec.Reader) {
 type FreeFormHistogramVec struct {
 	freeFormFamily
 	histograms
+	retired *FreeFormHistogramVec
 }
 
 // NewFreeFormHistogramVec returns a histogram with at least one free-form label. For any free-form
 // label that has no LabelLimit among the arguments, the caller must limit the cardinality itself.
 func NewFreeFormHistogramVec(d *Def, p *Pairs, overflow *SparseCounterVec, limits ...*LabelLimit) *FreeFormHistogramVec {
-	return &FreeFormHistogramVec{newFreeFormFamily(d, p, overflow, limits), histograms{bounds: d.Buckets}}
+	retired := &FreeFormHistogramVec{freeFormFamily: newCompanionFamily(d, p), histograms: histograms{bounds: d.Buckets}}
+	t := &FreeFormHistogramVec{newFreeFormFamily(d, p, overflow, limits), histograms{bounds: d.Buckets}, retired}
+	followLimits(t, retired, limits)
+	return t
 }
+
+func (t *FreeFormHistogramVec) absorb(i int, from *FreeFormHistogramVec, k int) {
+	t.grow(i + 1)
+	t.merge(i, &from.histograms, k)
+}
+
+// Retired implements [Retiring].
+func (t *FreeFormHistogramVec) Retired() Stateful { return t.retired }
 
 // Observe records n in the series with the given label values, which exclude bot and channel.
 func (t *FreeFormHistogramVec) Observe(p Pair, clock, n int64, values ...string) {
@@ -263,7 +294,7 @@ func (t *FreeFormHistogramVec) record(p Pair, clock int64, values []string, whol
 	t.observe(i, whole, nano, 1)
 }
 
-// Save writes the series in creation order.
+// Save writes the series.
 func (t *FreeFormHistogramVec) Save(w *codec.Writer) {
 	t.freeFormFamily.save(w, func(i int) { t.histograms.save(w, i) })
 }

@@ -124,7 +124,7 @@ func TestLabelLimitCountsCombinationsPerScope(t *testing.T) {
 		first, second := FreeFormLabel("first", 2, scope+", together with second"), FreeFormLabel("second", 2, scope+", together with first")
 		fresh := func() *LabelLimit { return NewLabelLimit("both", 2, first, second) }
 		admit := func(l *LabelLimit, p Pair, a, b string) bool {
-			return l.admit(&seriesKey{pair: p, values: [maxExtraLabels]string{a, b}}, []int{0, 1})
+			return l.admit(&seriesKey{pair: p, values: [maxExtraLabels]string{a, b}}, []int{0, 1}, 1)
 		}
 		l := fresh()
 		require.True(t, admit(l, 1, "a", "x"))

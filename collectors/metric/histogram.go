@@ -55,7 +55,11 @@ func (h *histogram) observe(whole, nano int64, times uint64) {
 		h.zero += times
 		return
 	}
-	i := nativeBucket(v)
+	h.addNative(nativeBucket(v), times)
+}
+
+// addNative adds observations to the native bucket with index i.
+func (h *histogram) addNative(i int, times uint64) {
 	if len(h.native) == 0 {
 		h.first = i
 	}
@@ -96,6 +100,28 @@ func (t *histograms) observe(i int, whole, nano int64, times uint64) {
 		b++
 	}
 	t.classic[i*t.width()+b] += times
+}
+
+// merge adds the observations of series k of another family to series i.
+func (t *histograms) merge(i int, from *histograms, k int) {
+	h, o := &t.h[i], &from.h[k]
+	h.count += o.count
+	h.zero += o.zero
+	h.whole += o.whole + (h.nano+o.nano)/1e9
+	h.nano = (h.nano + o.nano) % 1e9
+	for b, n := range o.native {
+		h.addNative(o.first+b, n)
+	}
+	for b := range t.width() {
+		t.classic[i*t.width()+b] += from.classic[k*t.width()+b]
+	}
+}
+
+// removeValue replaces series i with the last series, and drops the last series.
+func (t *histograms) removeValue(i int) {
+	last := (len(t.h) - 1) * t.width()
+	copy(t.classic[i*t.width():], t.classic[last:])
+	t.h, t.classic = swapRemove(t.h, i), t.classic[:last]
 }
 
 // Count returns the number of observations in series i.

@@ -22,8 +22,7 @@ func Samples(families []Family) (n int) {
 //
 // A metric family calls Pairs.HasCapacity before it creates a series. If the budget is used up, the
 // observation goes to a series labeled "__other__", which is always allowed, so nothing is lost.
-// Series are never removed, so a rejected series stays rejected and the Budget needs no state of
-// its own.
+// The Budget has no state of its own, so the series of a retired label value make room for others.
 type Budget struct {
 	max         int
 	pairSamples int // number of samples that a new (bot, channel) pair adds

@@ -153,7 +153,7 @@ func (t *State) recordUserActivity(f *Fact, c *chat, w identity) {
 	}
 	g := t.admitGroup(groupKey{f.Pair, t.label(t.devices, w.device), t.label(t.browsers, w.browser)})
 	id := t.hash.identity(w.key, g.device, g.browser)
-	if t.mayChangePair {
+	if t.pairs.Overflow() {
 		t.moveToPair(id, f.Pair)
 	}
 	f.Seen = true

@@ -73,7 +73,6 @@ func (t *State) Restore(read func(section string, version uint64, get func(*code
 			return err
 		}
 	}
-	t.mayChangePair = t.pairs.Overflow()
 	if err := read(SegmentsSection, StateVersion, t.segments.load); err != nil && !errors.Is(err, codec.ErrMissingSection) {
 		return err
 	}

@@ -23,7 +23,6 @@ func (t *State) MigrateFrom(old *State) {
 	t.days.adopt(&old.days, t.clock)
 	t.ended, t.contacts, t.segments = old.ended, old.contacts, old.segments
 	t.chats.adopt(&old.chats, t.pairs)
-	t.mayChangePair = t.pairs.Overflow()
 }
 
 // adopt takes over the users from the state before a settings change. It rebuilds the rolling
@@ -101,7 +100,7 @@ func (cs *chats) adopt(old *chats, pairs *metric.Pairs) {
 }
 
 // moveToPair moves a user to the (bot, channel) pair p. This is needed if the user's bot or channel
-// was labeled "__other__" until a cardinality limit was raised.
+// was labeled "__other__" until a limit was raised or other series were removed.
 func (t *State) moveToPair(id table.Key, p metric.Pair) {
 	u := &t.users
 	v, ok := u.known.Get(id)

@@ -18,11 +18,10 @@ import (
 // State holds everything that is remembered about earlier events. It is not safe for concurrent
 // use.
 type State struct {
-	cfg           Config
-	clock         int64
-	doubted       bool // whether CheckClock rejected the previous message's timestamp as too far ahead
-	pairs         *metric.Pairs
-	mayChangePair bool // whether some bot or channel is labeled "__other__", so its users may need relabeling later
+	cfg     Config
+	clock   int64
+	doubted bool // whether CheckClock rejected the previous message's timestamp as too far ahead
+	pairs   *metric.Pairs
 
 	hash     hasher
 	dedup    dedup

@@ -106,7 +106,7 @@ func (t *State) rename(p metric.Pair, w identity, device, browser bool) {
 	if !knownD || !knownB || !t.users.knows(from) {
 		return
 	}
-	if t.mayChangePair {
+	if t.pairs.Overflow() {
 		t.moveToPair(from, p)
 	}
 	g := t.admitGroup(groupKey{p, t.label(t.devices, w.device), t.label(t.browsers, w.browser)})

@@ -71,7 +71,7 @@ func (c *Snapshot) Render(to io.Writer, p Options) error {
 			}
 			remaining = remaining[1:]
 		}
-		if len(n.order) > 0 && p.wants(n.def.Name) {
+		if len(n.order) > 0 && !n.retired && p.wants(n.def.Name) {
 			if err := render(c, w, n); err != nil {
 				return err
 			}

@@ -13,6 +13,7 @@ package expose
 import (
 	"cmp"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 
@@ -21,8 +22,8 @@ import (
 )
 
 // Layout holds the labels, start times and sort order of the series in a collectors.Set. Its slices
-// only grow, because series are never removed. A Snapshot can therefore keep using the part that
-// existed when it was taken. A Layout is not safe for concurrent use, but its Snapshots may be read
+// only grow, and they are replaced in the rare case that the Set removes series. A Snapshot can
+// therefore keep using the part that existed when it was taken. A Layout is not safe for concurrent use, but its Snapshots may be read
 // while it is being updated.
 type Layout struct {
 	Constant       map[string]string // constant labels that are added to every series
@@ -36,6 +37,11 @@ type Layout struct {
 	starts         []int64
 	copies         uint64 // number of completed snapshots
 	previousCopies uint64 // number of snapshots that were completed before the Set was last replaced
+
+	removals uint64 // the Set's number of removed series, when the families were last read from the start
+	// outdated holds the series of the last snapshot while the families are read again after a
+	// removal. The remaining series keep their origins, so that they do not count as new.
+	outdated *Layout
 }
 
 // family is the layout of one metric.
@@ -85,6 +91,7 @@ type familyFormat struct {
 	textPrefixes []string // the text that precedes each label value in the text formats, such as `{bot="` and `",channel="`
 	fields       []string // each label name, encoded as a protobuf field
 	emptyBuckets []uint64 // all-zero classic buckets
+	retired      bool     // the family holds the counts of removed series, and is never rendered
 }
 
 // newFamilyFormat returns the format of a metric whose series have extraLabels in addition to the
@@ -108,19 +115,58 @@ func newFamilyFormat(d *metric.Def, extraLabels ...string) *familyFormat {
 // width returns the number of elements per series in seriesIndex.rows.
 func (f *familyFormat) width() int { return len(f.names) + 1 }
 
-func (l *Layout) attach(set *collectors.Set) {
-	if l.set == set {
-		return
+// attach prepares the layout for reading the Set. It returns true if the Set has removed series
+// before the layout has caught up with an earlier removal.
+func (l *Layout) attach(set *collectors.Set) (interrupted bool) {
+	switch {
+	case l.set != set:
+		l.reset(set, l.copies, nil)
+	case l.removals != set.Removals():
+		interrupted = l.outdated != nil
+		l.reset(set, l.previousCopies, cmp.Or(l.outdated, &Layout{interner: l.interner, families: l.families}))
 	}
-	*l = Layout{Constant: l.Constant, LastScrapeTime: l.LastScrapeTime, set: set, copies: l.copies, previousCopies: l.copies}
+	return interrupted
+}
+
+// reset empties the layout, so that Copy reads all series of the Set.
+func (l *Layout) reset(set *collectors.Set, previousCopies uint64, outdated *Layout) {
+	*l = Layout{
+		Constant: l.Constant, LastScrapeTime: l.LastScrapeTime, set: set, copies: l.copies, previousCopies: previousCopies,
+		removals: set.Removals(), outdated: outdated,
+	}
 	names := slices.Sorted(maps.Keys(l.Constant))
 	for _, name := range names {
 		l.constant = append(l.constant, l.Constant[name])
 	}
-	for _, t := range set.Families() {
-		l.families = append(l.families, &family{source: t, format: newFamilyFormat(t.Def(), names...)})
+	for i, t := range slices.Concat(set.Families(), set.RetiredFamilies()) {
+		format := newFamilyFormat(t.Def(), names...)
+		format.retired = i >= len(set.Families())
+		l.families = append(l.families, &family{source: t, format: format})
 	}
-	slices.SortFunc(l.families, func(a, b *family) int { return strings.Compare(a.format.def.Name, b.format.def.Name) })
+	slices.SortStableFunc(l.families, func(a, b *family) int { return strings.Compare(a.format.def.Name, b.format.def.Name) })
+}
+
+// find returns the origin of the series of family i that has the given labels and start time. It
+// returns false if no completed snapshot contains that series, or if l is nil.
+func (l *Layout) find(i int, labels []string, start int64) (origin, bool) {
+	if l == nil {
+		return origin{}, false
+	}
+	f := l.families[i]
+	width := f.format.width()
+	at, ok := slices.BinarySearchFunc(f.order, labels, func(series uint32, labels []string) int {
+		for k, position := range f.format.positions {
+			if c := strings.Compare(l.interner.values[f.rows[int(series)*width+k]], labels[position]); c != 0 {
+				return c
+			}
+		}
+		return 0
+	})
+	if !ok {
+		return origin{}, false
+	}
+	found := f.origins[f.rows[int(f.order[at])*width+width-1]]
+	return found, found.start == start
 }
 
 // maxNewSeriesPerCopy limits how many new series one call to Copy reads, so that it blocks the
@@ -132,8 +178,10 @@ const maxNewSeriesPerCopy = 1 << 14
 // some of them and returns false. The caller must then release the Set, call Intern, and call Copy
 // again.
 func (l *Layout) Copy(c *Snapshot, set *collectors.Set, now int64) bool {
-	l.attach(set)
 	budget := maxNewSeriesPerCopy
+	if l.attach(set) {
+		budget = math.MaxInt // otherwise, frequent removals could keep the snapshot from ever being completed
+	}
 	for _, f := range l.families {
 		// Series that exist before any message has arrived have no start time at first. Fill it in
 		// once the first message has provided it.
@@ -156,7 +204,7 @@ func (l *Layout) Copy(c *Snapshot, set *collectors.Set, now int64) bool {
 // Intern adds the labels that Copy read to the layout. It may run while events are being applied.
 func (l *Layout) Intern() {
 	labels, starts := l.labels, l.starts
-	for _, f := range l.families {
+	for i, f := range l.families {
 		width := f.format.width()
 		n := f.read - len(f.rows)/width
 		f.rows = slices.Grow(f.rows, n*width)
@@ -164,7 +212,11 @@ func (l *Layout) Intern() {
 			for _, position := range f.format.positions {
 				f.rows = append(f.rows, l.interner.id(labels[position]))
 			}
-			if b := l.originOf(starts[0]); len(f.origins) == 0 || f.origins[len(f.origins)-1] != b {
+			b, ok := l.outdated.find(i, labels, starts[0])
+			if !ok {
+				b = l.originOf(starts[0])
+			}
+			if len(f.origins) == 0 || f.origins[len(f.origins)-1] != b {
 				f.origins = append(f.origins, b)
 			}
 			f.rows = append(f.rows, uint32(len(f.origins)-1))
@@ -184,6 +236,7 @@ func (l *Layout) Hide(c *Snapshot) { c.Copy, c.families = l.copies, c.families[:
 func (l *Layout) Finish(c *Snapshot) {
 	l.interner.rank()
 	l.copies++
+	l.outdated = nil
 	c.Copy = l.copies
 	c.labelValues, c.escaped = l.interner.values, l.interner.escaped
 	for i, f := range l.families {

@@ -3,14 +3,17 @@ package expose
 import "github.com/bot-exporter/bot-exporter/collectors/metric"
 
 // Families returns the snapshot's metrics, for callers that need the values rather than a rendered
-// response.
+// response. A metric appears twice if it has retired label values (see
+// collectors.Set.RetiredFamilies), so that the sum of all series is the all-time total.
 func (c *Snapshot) Families() []metric.Family {
 	list := make([]metric.Family, 0, len(c.families))
 	for i := range c.families {
 		t := snapshotFamily{c, &c.families[i]}
-		if t.def.Type == metric.TypeHistogram {
+		switch {
+		case t.retired && t.Len() == 0:
+		case t.def.Type == metric.TypeHistogram:
 			list = append(list, snapshotHistograms{t})
-		} else {
+		default:
 			list = append(list, snapshotScalars{t})
 		}
 	}

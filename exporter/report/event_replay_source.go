@@ -43,6 +43,7 @@ var ErrNoEvents = errors.New("cannot create a report, because there are no event
 // Read implements Source. It answers q and the queries that q contains in one pass over the events.
 func (f *Events) Read(ctx context.Context, q *Query) (*Result, error) {
 	set, first := collectors.New(f.Config), int64(math.MaxInt64)
+	set.KeepRetiredSeries() // a period can include label values that were retired later
 	a := &Result{SinglePass: f.SinglePass}
 	var ledgers []*ledger
 	for _, query := range []*Query{q, q.Summary, cmp.Or(q.Tables, &Query{})} {

@@ -87,6 +87,7 @@ func Record(ctx context.Context, set *collectors.Set, r Range, align time.Durati
 	}
 	c.segment = newSegment(c.families, r.Step)
 	ctx, c.stop = context.WithCancelCause(ctx)
+	set.KeepRetiredSeries() // the history identifies a series by its index
 	set.OnClock(c.beforeAdvance)
 	return c, ctx
 }

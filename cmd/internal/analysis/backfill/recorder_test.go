@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"context"
 	"fmt"
+	"math"
 	"os"
 	"syscall"
 	"testing"
@@ -107,4 +108,28 @@ func TestFullDiskStopsRecording(t *testing.T) {
 	require.ErrorIs(t, context.Cause(ctx), syscall.ENOSPC)
 	_, err = recorder.History(time.Time{})
 	require.ErrorIs(t, err, syscall.ENOSPC)
+}
+
+func TestRetiredLabelValuesKeepTheirHistory(t *testing.T) {
+	cfg := collectors.Defaults()
+	cfg.MaxCustom = 1
+	set := collectors.New(cfg)
+	when := Range{From: scenario.Start, Step: metric.RetireAfter, Filter: func(d *metric.Def) bool { return d == collectors.CustomEvents }}
+	recorder, _ := Record(t.Context(), set, when, 0, t.TempDir())
+	defer recorder.Close()
+	for i, key := range []string{"a", "b", "a"} {
+		e := event.Event{Kind: event.Custom, ID: fmt.Sprint(i), Bot: "b", Channel: "c", Key: key, HasTime: true}
+		e.Time = scenario.Start.Add(time.Duration(i+1) * metric.RetireAfter).UnixNano()
+		set.Apply(e.Time, &e, nil)
+	}
+	h, err := recorder.History(time.Time{})
+	require.NoError(t, err)
+	values, reader := map[string][]float64{}, h.newFamilyReader(0)
+	for i, labels := range reader.labels {
+		require.NoError(t, reader.eachRun(i, func(_, _ int, words []uint64) error {
+			values[labels[2]] = append(values[labels[2]], math.Float64frombits(words[0]))
+			return nil
+		}))
+	}
+	require.Equal(t, map[string][]float64{"a": {0, 1, 2}, "b": {0, 1}}, values)
 }

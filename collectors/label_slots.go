@@ -1,0 +1,76 @@
+package collectors
+
+import (
+	"slices"
+
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
+)
+
+// slotsSection is the name of the checkpoint section that says when each label value was last used,
+// and holds the counts of retired values. Releases up to 0.4.0 do not write it, and they ignore it
+// when they read a checkpoint.
+const slotsSection = "label_slots"
+
+// Removals returns how many series have been removed since the Set was created or restored, because
+// their label values were retired (see [metric.LabelLimit]). As long as the result stays the same,
+// the families only gain series, and the index of a series does not change.
+func (s *Set) Removals() uint64 { return s.pairs.Removals() }
+
+// RetiredFamilies returns the counts of all removed series, with "__other__" in place of the retired
+// label values. Add them to [Set.Families] to get all-time totals. They must not be exposed to
+// Prometheus. The list does not change during the lifetime of the Set.
+func (s *Set) RetiredFamilies() (list []metric.Family) {
+	for _, f := range s.families {
+		if f, ok := f.(metric.Retiring); ok {
+			list = append(list, f.Retired())
+		}
+	}
+	return list
+}
+
+// KeepRetiredSeries stops the Set from removing series. A retired label value still gives up its
+// slot, but its series keep their labels and counts. This suits a caller that replays a bounded
+// number of events and needs their whole history. Such a Set must not be saved.
+func (s *Set) KeepRetiredSeries() { s.pairs.KeepRetiredSeries() }
+
+// slotSavers returns what the given modules save in slotsSection, keyed by name.
+func slotSavers(modules []*Module) map[string]metric.Saver {
+	list := map[string]metric.Saver{}
+	for _, m := range modules {
+		for _, l := range m.limits() {
+			list[m.Name+"."+l.Name()] = l.LastUse()
+		}
+		for _, f := range m.families {
+			if f, ok := f.(metric.Retiring); ok {
+				list[f.Def().Name] = f.Retired()
+			}
+		}
+	}
+	return list
+}
+
+// assumeLabelValuesUsed supplies the times of last use that older checkpoints lack. It assumes the
+// end of the current day in UTC. No value is then retired too early, and replicas that are upgraded
+// on the same day retire the same values.
+func (s *Set) assumeLabelValuesUsed() {
+	endOfDay := s.Clock() - s.Clock()%int64(day) + int64(day)
+	for _, m := range s.modules {
+		for _, l := range m.limits() {
+			l.AssumeUsed(max(endOfDay, s.Clock())) // the sum overflows on the last day that an int64 can represent
+		}
+	}
+}
+
+// limits returns the label limits of the module's metrics.
+func (m *Module) limits() (list []*metric.LabelLimit) {
+	for _, f := range m.families {
+		if f, ok := f.(interface{ Limits() []*metric.LabelLimit }); ok {
+			for _, l := range f.Limits() {
+				if !slices.Contains(list, l) {
+					list = append(list, l)
+				}
+			}
+		}
+	}
+	return list
+}

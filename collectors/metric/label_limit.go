@@ -1,0 +1,213 @@
+package metric
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/bot-exporter/bot-exporter/collectors/codec"
+)
+
+// RetireAfter is how long a label value must be unused, in stream time, before it gives up its slot
+// in a full [LabelLimit].
+const RetireAfter = 30 * 24 * time.Hour
+
+// LabelLimit caps the number of distinct values of one free-form label, or of the combinations of
+// two labels. It admits values in the order in which it sees them. When it is full, a new value is
+// admitted only if another value has been unused for [RetireAfter]. That value is then retired,
+// and its series are removed. Several metrics in a module may share a LabelLimit.
+type LabelLimit struct {
+	name    string
+	max     int
+	labels  []Label
+	perPair bool
+	seen    map[admittedKey]int // index into slots
+	slots   []slot
+	used    map[Pair]int
+
+	followers []func(retired admittedKey, clock int64) // each function removes the series of one family
+
+	// The remaining fields are caches, which are not checkpointed.
+	last      int            // index into slots of the most recent match
+	oldestUse map[Pair]int64 // no admitted value was last used before this time
+}
+
+type admittedKey struct {
+	pair Pair
+	a, b string
+}
+
+type slot struct {
+	admittedKey
+	lastUsed int64 // stream time
+}
+
+// NewLabelLimit returns a limit of max values for one label, or max combinations for two. If the
+// label's scope is PerBotAndChannel, the limit applies separately to each (bot, channel) pair. The
+// name identifies the limit within its module's checkpoint section.
+func NewLabelLimit(name string, max int, labels ...Label) *LabelLimit {
+	if len(labels) < 1 || len(labels) > 2 {
+		panic("BUG: limit " + name + " must apply to one or two labels")
+	}
+	return &LabelLimit{
+		name: name, max: max, labels: labels, perPair: strings.HasPrefix(labels[0].Scope, PerBotAndChannel),
+		seen: map[admittedKey]int{}, used: map[Pair]int{}, oldestUse: map[Pair]int64{},
+	}
+}
+
+// Name returns the name under which the limit is saved in checkpoints.
+func (l *LabelLimit) Name() string { return l.name }
+
+// positions returns where the labels that l limits appear in the label list of the metric d. The
+// indexes do not count the leading bot and channel labels.
+func (l *LabelLimit) positions(d *Def) (list []int) {
+	for _, label := range l.labels {
+		i := slices.IndexFunc(d.extraLabels(), func(own Label) bool { return own.Name == label.Name })
+		if i < 0 {
+			panic("BUG: " + d.String() + " has no label " + label.Name)
+		}
+		list = append(list, i)
+	}
+	return list
+}
+
+// admit truncates the label values at the given positions in k and reports whether they are within
+// the limit. If they are, it records that they were used at the given stream time.
+//
+// An event that updates several families checks the same values repeatedly, so admit tries the most
+// recent match first. That cuts the time to apply an LLM call by a quarter.
+func (l *LabelLimit) admit(k *seriesKey, positions []int, clock int64) bool {
+	if l.last < len(l.slots) && l.key(k, positions) == l.slots[l.last].admittedKey {
+		l.slots[l.last].use(clock)
+		return true
+	}
+	for _, i := range positions {
+		k.values[i] = Truncate(k.values[i])
+	}
+	a := l.key(k, positions)
+	if i, ok := l.seen[a]; ok {
+		l.last = i
+		l.slots[i].use(clock)
+		return true
+	}
+	if a.a == "" && l.labels[0].None {
+		return true
+	}
+	if a.a == Other {
+		return false
+	}
+	for l.used[a.pair] >= l.max { // retires several values if the limit was lowered
+		if !l.retireOldest(a.pair, clock) {
+			return false
+		}
+	}
+	l.add(slot{admittedKey{a.pair, strings.Clone(a.a), strings.Clone(a.b)}, clock})
+	return true
+}
+
+// use never lowers the time, which can be ahead of stream time after [LabelLimit.AssumeUsed].
+func (s *slot) use(clock int64) { s.lastUsed = max(s.lastUsed, clock) }
+
+func (l *LabelLimit) key(k *seriesKey, positions []int) (a admittedKey) {
+	if l.perPair {
+		a.pair = k.pair
+	}
+	a.a = k.values[positions[0]]
+	if len(positions) > 1 {
+		a.b = k.values[positions[1]]
+	}
+	return a
+}
+
+func (l *LabelLimit) add(s slot) {
+	l.seen[s.admittedKey] = len(l.slots)
+	l.slots = append(l.slots, s)
+	l.used[s.pair]++
+}
+
+// retireOldest retires the value of the pair that has been unused for longest, and returns true. It
+// returns false if all values were used within RetireAfter. Of several values that were last used
+// at the same time, it retires the first in alphabetical order.
+func (l *LabelLimit) retireOldest(p Pair, clock int64) bool {
+	cutoff := clock - int64(RetireAfter)
+	if l.oldestUse[p] > cutoff {
+		return false
+	}
+	oldest := -1
+	for i := range l.slots {
+		if s := &l.slots[i]; s.pair == p && (oldest < 0 || s.before(&l.slots[oldest])) {
+			oldest = i
+		}
+	}
+	if oldest < 0 {
+		return false
+	}
+	retired := l.slots[oldest]
+	if l.oldestUse[p] = retired.lastUsed; retired.lastUsed > cutoff {
+		return false
+	}
+	l.seen[l.slots[len(l.slots)-1].admittedKey] = oldest
+	delete(l.seen, retired.admittedKey)
+	l.slots = swapRemove(l.slots, oldest)
+	l.used[p]--
+	for _, removeSeries := range l.followers {
+		removeSeries(retired.admittedKey, clock)
+	}
+	return true
+}
+
+func (s *slot) before(o *slot) bool {
+	if s.lastUsed != o.lastUsed {
+		return s.lastUsed < o.lastUsed
+	}
+	return cmp.Or(strings.Compare(s.a, o.a), strings.Compare(s.b, o.b)) < 0
+}
+
+// Save writes the admitted values.
+func (l *LabelLimit) Save(w *codec.Writer) {
+	w.Uint(uint64(len(l.slots)))
+	for _, s := range l.slots {
+		w.Uint(uint64(s.pair))
+		w.String(s.a)
+		w.String(s.b)
+	}
+}
+
+// Load restores the state written by Save. The caller must then load [LabelLimit.LastUse] or call
+// [LabelLimit.AssumeUsed].
+func (l *LabelLimit) Load(r *codec.Reader) {
+	for range r.Len(3) {
+		l.add(slot{admittedKey: admittedKey{Pair(r.Uint()), r.String(), r.String()}})
+	}
+}
+
+// AssumeUsed sets the time at which all admitted values were last used.
+func (l *LabelLimit) AssumeUsed(at int64) {
+	for i := range l.slots {
+		l.slots[i].lastUsed = at
+	}
+}
+
+// LastUse returns the times at which the admitted values were last used. They are saved separately
+// from the values, because releases up to 0.4.0 can read only the values.
+func (l *LabelLimit) LastUse() Saver { return lastUse{l} }
+
+type lastUse struct{ limit *LabelLimit }
+
+func (u lastUse) Save(w *codec.Writer) {
+	w.Uint(uint64(len(u.limit.slots)))
+	for _, s := range u.limit.slots {
+		w.Int(s.lastUsed)
+	}
+}
+
+func (u lastUse) Load(r *codec.Reader) {
+	if r.Len(1) != len(u.limit.slots) {
+		r.Fail()
+		return
+	}
+	for i := range u.limit.slots {
+		u.limit.slots[i].lastUsed = r.Int()
+	}
+}

@@ -1,0 +1,77 @@
+package metric
+
+// This file removes the series of label values that have given up their slot in a [LabelLimit].
+//
+// The counts of a removed series move to a second family with the same definition, in which the
+// retired value is replaced with Other. That family is never exposed to Prometheus, where the
+// moved counts would look like new events. It only keeps the all-time totals complete.
+
+// Retiring is a Family whose series can be removed. Removing a series changes the indexes of
+// others, which [Pairs.Removals] reveals.
+type Retiring interface {
+	Family
+	Retired() Stateful // returns the counts of the removed series
+}
+
+// seriesValues is implemented by each type of family with free-form labels. V is the type itself.
+type seriesValues[V any] interface {
+	labelIndex() *freeFormFamily
+	// absorb adds the value of series k of another family to series i, which may be new.
+	absorb(i int, from V, k int)
+	// removeValue replaces the value of series i with the last value, and drops the last value.
+	removeValue(i int)
+}
+
+// followLimits makes the family live give up the series of every value that one of the limits retires.
+func followLimits[V seriesValues[V]](live, retired V, limits []*LabelLimit) {
+	for _, l := range limits {
+		bound := boundLimit{l, l.positions(live.labelIndex().def)}
+		l.followers = append(l.followers, func(a admittedKey, _ int64) {
+			if live.labelIndex().pairs.keepRetired {
+				return
+			}
+			moveSeries(retired, retired, bound, a) // series that were removed because of another label
+			moveSeries(live, retired, bound, a)
+		})
+	}
+}
+
+// moveSeries removes the series with the label value a from one family, and adds their counts to
+// the series of another family that have Other in place of a. The two families may be the same.
+func moveSeries[V seriesValues[V]](from, to V, l boundLimit, a admittedKey) {
+	source, target := from.labelIndex(), to.labelIndex()
+	for k := source.Len() - 1; k >= 0; k-- {
+		if l.key(&source.keys[k], l.positions) != a {
+			continue
+		}
+		key := source.keys[k]
+		for _, i := range l.positions {
+			key.values[i] = Other
+		}
+		i, ok := target.index[key]
+		if !ok {
+			i = uint32(target.add(key, 0))
+		}
+		to.absorb(int(i), from, k)
+		from.removeValue(k)
+		source.remove(k)
+	}
+}
+
+func (o *freeFormFamily) labelIndex() *freeFormFamily { return o }
+
+// remove removes the labels of series i. The last series takes its index.
+func (o *freeFormFamily) remove(i int) {
+	o.index[o.keys[len(o.keys)-1]] = uint32(i)
+	delete(o.index, o.keys[i])
+	o.keys, o.start = swapRemove(o.keys, i), swapRemove(o.start, i)
+	o.pairs.seriesRemoved()
+}
+
+// swapRemove replaces element i with the last element, and returns the shortened list.
+func swapRemove[T any](list []T, i int) []T {
+	last := len(list) - 1
+	list[i] = list[last]
+	clear(list[last:])
+	return list[:last]
+}
