@@ -89,7 +89,7 @@ func TestLabelLimitsMatchDefaultSettings(t *testing.T) {
 		"bot": {c.MaxBots}, "channel": {c.MaxChannels}, "device": {c.Session.MaxDevices}, "browser": {c.Session.MaxBrowsers},
 		"title": {c.MaxClicks}, "destination": {c.MaxClicks}, "agent": {c.MaxAgents}, "event": {c.MaxCustom}, "topic": {c.MaxTopics},
 		"tool": {c.MaxTools}, "error": {c.MaxErrors}, "provider": {c.MaxModels}, "model": {c.MaxModels}, "currency": {c.MaxCurrencies},
-		"guardrail": {c.MaxGuardrails}, "label": {c.MaxEvaluations}, "evaluator": {c.MaxEvaluations, c.MaxEvaluators},
+		"segment": {c.MaxSegments}, "guardrail": {c.MaxGuardrails}, "label": {c.MaxEvaluations}, "evaluator": {c.MaxEvaluations, c.MaxEvaluators},
 	}
 	for _, m := range Catalog() {
 		for _, d := range m.Defs {

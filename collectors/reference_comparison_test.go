@@ -41,7 +41,7 @@ func referenceModes() []referenceMode {
 		{"wide", reference.HighCardinalityStream, func(c *Config) { c.MaxAgents = 20 }},
 		// This mode allows only two topics. It checks that the topics of the first chats to close
 		// get their own label values, and that later topics become "__other__".
-		{"few chats", reference.OrderedStories, func(c *Config) { c.Session.MaxChats, c.MaxTopics = 8, 2 }},
+		{"few chats", reference.OrderedStories, func(c *Config) { c.Session.MaxChats, c.MaxTopics, c.MaxSegments = 8, 2, 2 }},
 		{"few ids", reference.Stories, func(c *Config) { c.Session.DedupMax = 20 }},
 		{"small limits, hostile", reference.Stream, smallLimits},
 		{"small limits", reference.Stories, smallLimits},
@@ -77,7 +77,7 @@ func optionsOf(c Config) reference.Options {
 		DedupWindow: s.DedupWindow, MaxIDs: s.DedupMax, IdleTimeout: s.IdleTimeout, OperatorTimeout: s.OperatorTimeout,
 		RecontactWindow: s.RecontactWindow, MaxChats: s.MaxChats, FeedbackWindow: s.FeedbackWindow, FeedbackMax: s.MaxMessages,
 		VisitGap: s.VisitGap, UserRetention: s.Retention, MaxBots: c.MaxBots, MaxChannels: c.MaxChannels, MaxDevices: s.MaxDevices,
-		MaxBrowsers: s.MaxBrowsers, MaxAgents: c.MaxAgents, MaxTopics: c.MaxTopics,
+		MaxBrowsers: s.MaxBrowsers, MaxAgents: c.MaxAgents, MaxTopics: c.MaxTopics, MaxSegments: c.MaxSegments,
 	}
 	if !slices.Equal(s.UserSessions, Defaults().Session.UserSessions) { // the reference has its own default list
 		o.UserSessions = s.UserSessions

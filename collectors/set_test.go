@@ -143,7 +143,8 @@ func TestRestoreRejectsInvalidSections(t *testing.T) {
 	require.NoError(t, New(Defaults()).Restore(append([]RawSection{{Name: "removed module"}}, saved...)))
 	for _, s := range saved {
 		err := New(Defaults()).Restore(without(s.Name))
-		if _, isModule := moduleOf(s.Name); isModule || IsOptionalSection(s.Name) || s.Name == session.ContactsSection {
+		if _, isModule := moduleOf(s.Name); isModule || IsOptionalSection(s.Name) || s.Name == session.ContactsSection ||
+			s.Name == session.SegmentsSection {
 			require.NoError(t, err, s.Name)
 		} else {
 			require.EqualError(t, err, "section "+s.Name+" is missing")

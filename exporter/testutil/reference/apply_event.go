@@ -27,6 +27,7 @@ func (f *model) apply(ev timedEvent) {
 		f.series.observe("bot_event_delay_seconds", p.labels(nil), ev.delay.Seconds())
 	}
 	if ev.is(standaloneKinds...) {
+		f.countSegmentCost(ev, p)
 		return
 	}
 
@@ -37,6 +38,9 @@ func (f *model) apply(ev timedEvent) {
 	}
 	if c != nil && ev.Topic != "" {
 		c.topic = ev.Topic
+	}
+	if c != nil {
+		c.segment = firstOf(c.segment, ev.Segment)
 	}
 	id := f.identify(ev, c)
 	if c != nil && c.started && c.known.user != "" && c.contact == nil {
@@ -140,11 +144,7 @@ func agentOf(ev timedEvent) *agent {
 }
 
 func (f *model) agentLabels(metric string, a *agent, p pair) labels {
-	name, over := f.limits.limited(p.scope("agent"), a.label, f.opt.MaxAgents)
-	if over {
-		f.overflow(metric, "agent")
-	}
-	return labels{"agent": name, "kind": a.kind}
+	return labels{"agent": f.limitPerPair(metric, p, "agent", a.label, f.opt.MaxAgents), "kind": a.kind}
 }
 
 // isLateForItsChat reports whether an event arrived out of order, just after its chat ended, and

@@ -38,6 +38,7 @@ type chat struct {
 	reply          reply               // the bot's latest reply
 	clickedForHelp bool                // the user's last action was a click on the button for a human agent
 	topic          string              // most recently reported topic, or empty
+	segment        string              // first reported segment, or empty
 
 	asked            bool // whether a handover to a human agent was requested, as a live takeover or as a ticket
 	askedForTakeover bool
@@ -140,6 +141,7 @@ func (f *model) isTooLateFor(c *chat, ev timedEvent) bool {
 func (f *model) start(c *chat, ev timedEvent) {
 	c.started = true
 	f.csat = slices.DeleteFunc(f.csat, func(v *csatRating) bool { return v.key == c.key })
+	f.forgetSegments(func(s closedSegment) bool { return s.key == c.key })
 	initiator := "user"
 	// The bot is the initiator if the user is replying to a proactive message. A chat.started event
 	// is not a reply.
@@ -165,6 +167,7 @@ func (f *model) closeChat(c *chat, reason, reported string) {
 	f.series.add("bot_chats_ended_total", c.pair.labels(labels{"reason": reason}), 1)
 	f.series.add("bot_chats_outcome_total", c.pair.labels(labels{"outcome": c.outcome(reported)}), 1)
 	f.countTopic(c, c.outcome(reported))
+	f.countSegmentChat(c, c.outcome(reported))
 	f.series.add("bot_chats_feedback_total", c.pair.labels(labels{"mix": c.mix()}), 1)
 	f.series.observe("bot_chat_duration_seconds", l, secondsBetween(c.first, c.last))
 	f.series.observe("bot_chat_user_messages", l, float64(c.userMessages))
@@ -180,11 +183,8 @@ func (f *model) countTopic(c *chat, outcome string) {
 	if c.topic == "" {
 		return
 	}
-	topic, over := f.limits.limited(c.pair.scope("topic"), c.topic, f.opt.MaxTopics)
+	topic := f.limitPerPair("bot_topic_chats_total", c.pair, "topic", c.topic, f.opt.MaxTopics)
 	f.series.add("bot_topic_chats_total", c.pair.labels(labels{"topic": topic, "outcome": outcome}), 1)
-	if over {
-		f.overflow("bot_topic_chats_total", "topic")
-	}
 }
 
 func (c *chat) outcome(reported string) string {

@@ -30,6 +30,7 @@ type csatRating struct {
 func (f *model) expireRatings() {
 	f.messages = slices.DeleteFunc(f.messages, func(m *ratedMessage) bool { return f.hasPassed(m.touched, f.opt.FeedbackWindow) })
 	f.csat = slices.DeleteFunc(f.csat, func(v *csatRating) bool { return f.hasPassed(v.last, f.opt.FeedbackWindow) })
+	f.forgetSegments(func(s closedSegment) bool { return f.hasPassed(s.closed, f.opt.FeedbackWindow) })
 }
 
 // touch returns the record of a message and marks it as most recently used. If the limit is
@@ -153,6 +154,7 @@ func (f *model) applyCSAT(key ChatKey, ev timedEvent, p pair) {
 		}
 	} else {
 		f.series.observe("bot_csat_score", p.labels(nil), float64(score))
+		f.countSegmentVote(key, ev, p, score)
 	}
 	v.last = f.clock
 	f.csat = append(f.csat, v)

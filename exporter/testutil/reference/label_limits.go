@@ -2,7 +2,10 @@ package reference
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
+	"time"
 	"unicode"
 	"unicode/utf8"
 )
@@ -44,6 +47,30 @@ func (l limits) limited(scope, value string, limit int) (label string, overflowe
 		return label, false
 	}
 	return other, true
+}
+
+// limitPerPair returns the label value to use for a label that is limited for each bot and channel,
+// and counts an overflow of the metric. If the label is at its limit, the value that has been unused
+// for longest gives up its slot and its series, provided that it has been unused for 30 days.
+//
+// Decision: Ties are broken alphabetically. If the limit was lowered, as many values as necessary
+// give up their slots.
+func (f *model) limitPerPair(metric string, p pair, label, value string, limit int) string {
+	if f.lastUse[p.scope(label)] == nil {
+		f.lastUse[p.scope(label)] = map[string]time.Time{}
+	}
+	used, value := f.lastUse[p.scope(label)], cleanLabel(value)
+	for _, known := used[value]; !known && len(used) >= limit; {
+		oldest := slices.MinFunc(slices.Sorted(maps.Keys(used)), func(a, b string) int { return used[a].Compare(used[b]) })
+		if !f.hasPassed(used[oldest], 30*day) {
+			f.overflow(metric, label)
+			return other
+		}
+		delete(used, oldest)
+		f.series.remove(p.labels(labels{label: oldest}))
+	}
+	used[value] = f.clock
+	return value
 }
 
 // pair holds the values of the bot and channel labels, which may be "__other__". Series and limits

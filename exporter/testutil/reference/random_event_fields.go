@@ -65,7 +65,7 @@ func (g *generator) data(kind string) members {
 // chatKeyFields identify a chat, and contextFields describe the chat or its user.
 var (
 	chatKeyFields = []string{"bot", "channel", "chat"}
-	contextFields = []string{"user", "device", "browser", "user_agent", "topic", "env", "language"}
+	contextFields = []string{"user", "device", "browser", "user_agent", "topic", "segment", "env", "language"}
 )
 
 // fields generates random members for one JSON object of an event, such as "data" or "data.agent".
@@ -92,7 +92,8 @@ func (g *generator) fields(in, kind string, without ...string) (m members) {
 
 // fieldPercent is the percentage of events that include an optional field. The default is 50.
 var fieldPercent = map[string]int{
-	"user": 35, "device": 12, "browser": 12, "user_agent": 15, "topic": 12, "env": 4, "language": 10, "fallback": 30, "cause": 30, "error": 30,
+	"user": 35, "device": 12, "browser": 12, "user_agent": 15, "topic": 12, "segment": 15, "env": 4, "language": 10,
+	"fallback": 30, "cause": 30, "error": 30,
 }
 
 // value generates a JSON value for a field. It draws from few distinct values, so that events refer

@@ -37,6 +37,9 @@ type model struct {
 	days       map[dayKey]int // number of messages per user and day, for days that have not ended
 	limits     limits
 	series     series
+
+	closedSegments []closedSegment
+	lastUse        map[string]map[string]time.Time // like limits, for the labels whose values can be retired
 }
 
 // eventID identifies an event for deduplication.
@@ -68,6 +71,7 @@ func ComputeMessages(messages []Message, opt Options, later ...Options) map[stri
 		users:   map[userKey]*user{},
 		days:    map[dayKey]int{},
 		limits:  limits{},
+		lastUse: map[string]map[string]time.Time{},
 		series:  series{},
 	}
 	decoder := event.NewDecoder(event.Config{MaxSize: f.opt.MaxEventSize})
