@@ -24,9 +24,9 @@ import (
 
 // This version must be able to continue counting from checkpoints that earlier versions wrote. No
 // counter may be lower than in the last scrape of the earlier version. Commit 8d05edc wrote the
-// test data for format 1, and release 0.1.0 wrote the data for format 2.
+// test data for format 1, release 0.1.0 the data for format 2, and release 0.4.0 the data for format 3.
 func TestCheckpointsOfEarlierReleasesLoad(t *testing.T) {
-	for _, format := range []string{"format1", "format2"} {
+	for _, format := range []string{"format1", "format2", "format3"} {
 		t.Run(format, func(t *testing.T) {
 			from := filepath.Join("testdata", format)
 			dir := t.TempDir()
