@@ -57,7 +57,7 @@ func checkCommand(app *kingpin.Application) (string, cli.Command) {
 		Bool()
 	last := cmd.Flag("last", "Number of messages to read from the end of the stream. Applies only with --nats.").Default("1000").Uint64()
 	follow := cmd.Flag("follow", "How long to keep reading new messages, such as 5m. Requires --nats.").Default("0s").Duration()
-	strict := cmd.Flag("strict", "Also exit with 1 if there are hints about accepted events.").Bool()
+	strict := cmd.Flag("strict", "Also exit with 1 if there are hints about accepted events, except for hints about the segment.").Bool()
 	explainEach := cmd.Flag("explain",
 		"Show the effect of each event, such as opening a chat or replying to the user. Also list likely mistakes and the dashboard "+
 			"panels that would stay empty.").Bool()
@@ -111,6 +111,7 @@ type checker struct {
 	out                     io.Writer
 	json                    *checkJSON // collects the output instead of out; nil unless the format is JSON
 	events, rejected, hints int
+	advisories              int  // number of the hints that never make the command fail
 	strict                  bool // hints make the command fail
 	filter                  eventFilter
 	kpis                    collectors.Config
@@ -154,7 +155,7 @@ func (c *checker) run(w io.Writer, format string, check func() error) error {
 }
 
 // failed reports whether the findings make the command exit with 1.
-func (c *checker) failed() bool { return c.rejected > 0 || c.strict && c.hints > 0 }
+func (c *checker) failed() bool { return c.rejected > 0 || c.strict && c.hints > c.advisories }
 
 // checkEvents checks the events of a file in the order in which they appear.
 func (c *checker) checkEvents(in io.Reader) error {
@@ -219,6 +220,9 @@ func (c *checker) checkMessage(where position, m eventfile.Message) (e event.Eve
 			c.events += max(1, int(f.Refused)) - 1
 		} else {
 			c.hints++
+		}
+		if f.Advisory {
+			c.advisories++
 		}
 	}
 	if c.seen != nil && reject == nil {

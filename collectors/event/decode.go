@@ -130,3 +130,10 @@ func (d *Decoder) Shape(dst []byte) []byte {
 	}
 	return dst
 }
+
+// IgnoredSegment reports whether the last decoded message had a segment that is neither a string, a
+// number nor null.
+func (d *Decoder) IgnoredSegment() bool {
+	v := d.raw.get(fSegment)
+	return !v.isAbsent() && v.kind != '"' && v.kind != '0'
+}

@@ -56,7 +56,8 @@ type misnaming struct {
 
 // misnamings is keyed by the result of foldKey. Besides wrongNames and textKeys, it has each data
 // field's own name with and without the suffix "id", which covers keys such as inputTokens and
-// user_id.
+// user_id. It leaves out the segment, because working bots have long sent keys such as segment_id
+// with other meanings.
 var misnamings = func() map[string]misnaming {
 	all := map[string]misnaming{}
 	add := func(keys string, m misnaming) {
@@ -66,7 +67,7 @@ var misnamings = func() map[string]misnaming {
 	}
 	kindsOf := map[string]kindSet{}
 	for i := range fields {
-		if f := &fields[i]; f.In == "data" {
+		if f := &fields[i]; f.In == "data" && f.Type != TypeLenient {
 			kindsOf[f.Name] |= f.on
 			add(f.Name+" "+f.Name+"_id", misnaming{field: f.Name, on: kindsOf[f.Name]})
 		}

@@ -17,6 +17,7 @@ func TestMisnamedKeysAreFoundByBothParsers(t *testing.T) {
 		`"session_id":"c","chat":"c"`:            nil, // the correct field is present
 		`"is_fallback":true`:                     nil, // LLM calls have no fallback field
 		`"agent":{"id":"a","latency":1}`:         nil,
+		`"segment_id":"s","Segment":"s"`:         nil,
 		`"tenant":"t"`:                           nil,
 	} {
 		for parser, extra := range map[string]string{"fast": "", "slow": `,"tags":["text"]`} {

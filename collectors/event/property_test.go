@@ -59,7 +59,7 @@ func drawEvent(t *rapid.T) Event {
 		case !set:
 		case f.Type == TypeName:
 			*f.text(&e) = name.Draw(t, f.Name)
-		case f.Type == TypeText:
+		case f.Type == TypeText, f.Type == TypeLenient:
 			*f.text(&e) = text.Draw(t, f.Name)
 		case f.Type == TypeBool:
 			*f.flag(&e) = true
@@ -148,6 +148,8 @@ func drawValidValue(t *rapid.T, f *Field) string {
 		return rapid.SampledFrom([]string{"0", "0.0000005", "0.00000049999", "1e9", "999999999.9999999", "1.25"}).Draw(t, "value")
 	case TypeGrade:
 		return rapid.SampledFrom([]string{"0", "1", "0.7", "1.0", "10e-1", "0.9999999999"}).Draw(t, "value")
+	case TypeLenient:
+		return drawArbitraryValue(t, 0)
 	case TypeCurrency:
 		return rapid.SampledFrom([]string{`"EUR"`, `"USD"`, `""`, "null"}).Draw(t, "value")
 	case TypeBase64:

@@ -110,6 +110,8 @@ func (o *fieldReader) field(f *Field, required bool, e *Event) {
 		o.name(f.text(e), f.Name, required)
 	case TypeText:
 		*f.text(e) = o.normalizedText(f.Name, required)
+	case TypeLenient:
+		*f.text(e) = o.lenientText(f.Name)
 	case TypeBool:
 		*f.flag(e) = o.bool(f.Name)
 	case TypeChoice:
@@ -180,6 +182,17 @@ func (o *fieldReader) normalizedText(name string, required bool) string {
 		}
 	}
 	return s
+}
+
+// lenientText reads a string or the text of a number, and ignores values of all other types.
+func (o *fieldReader) lenientText(name string) string {
+	switch v, _ := o.get(name); v.Kind() {
+	case '"':
+		return o.normalizedText(name, false)
+	case '0':
+		return string(v)
+	}
+	return ""
 }
 
 func (o *fieldReader) name(to *string, name string, required bool) {

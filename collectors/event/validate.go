@@ -48,8 +48,9 @@ var (
 	}()
 	agentPlan = newPlan("data.agent", AgentTriggered)
 
-	fLabel = dataNames.find("label")
-	fScore = dataNames.find("score")
+	fLabel   = dataNames.find("label")
+	fScore   = dataNames.find("score")
+	fSegment = dataNames.find("segment")
 )
 
 // paths caches Field.Path to save an allocation per rejection, because a producer that sends one

@@ -36,7 +36,7 @@ class Common(TypedDict):
     """User-Agent header of the user's browser."""
     topic: NotRequired[str]
     """Topic of the chat, such as `delivery`. If the events of a chat have different topics, the last topic is used."""
-    segment: NotRequired[str]
+    segment: NotRequired[str | int]
     """Group that the chat belongs to, such as a customer, a plan or a region. It becomes a label value, so it must not identify a person. A
     chat keeps its first segment, so you need to send the field only once per chat."""
     env: NotRequired[str]

@@ -26,7 +26,7 @@ export interface Common {
   /** Topic of the chat, such as `delivery`. If the events of a chat have different topics, the last topic is used. */
   topic?: string | undefined;
   /** Group that the chat belongs to, such as a customer, a plan or a region. It becomes a label value, so it must not identify a person. A chat keeps its first segment, so you need to send the field only once per chat. */
-  segment?: string | undefined;
+  segment?: string | number | undefined;
   /** Environment that sent the event. If the value is `test` in any letter case, the event is ignored unless the setting `events.include_test` is enabled. */
   env?: string | undefined;
   /** Language of the chat, such as `de-CH`. */

@@ -28,6 +28,9 @@ type Finding struct {
 	Field   string       // path of the field, such as data.bot; empty if no field is at fault
 	Text    string       // the explanation: one sentence without the final period
 	Refused uint64       // number of events that the HTTP receiver rejected, if the message is its report of them
+	// Advisory marks a hint that must not make a check fail. Hints about the segment are advisory, because
+	// releases up to 0.4.0 accepted that key and similar keys with any value.
+	Advisory bool
 }
 
 func (f Finding) String() string {
@@ -90,6 +93,7 @@ func (x *Linter) Message(location string, header map[string][]string, payload []
 		return e, nil
 	}
 	hints := append(x.ignoredFields(e.Kind, header, payload), suspiciousValues(&e)...)
+	hints = append(hints, x.segmentHints(&e)...)
 	previous, ok := x.seen[e.MessageID()]
 	switch {
 	case !ok && len(x.seen) < maxSeen:

@@ -99,6 +99,8 @@ func typesOf(f *event.Field) (ts, py string) {
 		return "number", "int"
 	case event.TypeSeconds, event.TypeCost, event.TypeGrade:
 		return "number", "float"
+	case event.TypeLenient:
+		return "string | number", "str | int"
 	case event.TypeObject:
 		return "Agent", "Agent"
 	}
