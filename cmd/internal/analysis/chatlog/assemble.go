@@ -79,6 +79,16 @@ func lengthOfChat(rows []entry) int {
 	return n
 }
 
+// lengthOfVisit returns the number of leading entries of a chat up to the first long pause. Pauses count only if the user stands for
+// the chat.
+func lengthOfVisit(chat []entry) int {
+	n := 1
+	for n < len(chat) && (!chat[n].is(userIsChat) || chat[n].at-chat[n-1].at < surveyGap) {
+		n++
+	}
+	return n
+}
+
 // orderTies puts the rows with equal times into the order of the conversation.
 func (a *assembler) orderTies(rows []entry) {
 	for len(rows) > 0 {
@@ -102,7 +112,7 @@ func (a *assembler) orderTies(rows []entry) {
 // inherit fills an empty field from the previous row that has a value, else from the first such row, else with the default.
 func inherit(rows []entry, field func(*entry) *string, value string) {
 	for i := range rows {
-		if v := *field(&rows[i]); v != "" {
+		if v := *field(&rows[i]); v != "" && !rows[i].is(onlySegment) {
 			value = v
 			break
 		}
@@ -110,7 +120,7 @@ func inherit(rows []entry, field func(*entry) *string, value string) {
 	for i := range rows {
 		if f := field(&rows[i]); *f == "" {
 			*f = value
-		} else {
+		} else if !rows[i].is(onlySegment) {
 			value = *f
 		}
 	}
@@ -118,7 +128,7 @@ func inherit(rows []entry, field func(*entry) *string, value string) {
 
 // assemble adds the messages of one chat to the log.
 func (a *assembler) assemble(rows []entry) error {
-	rows = a.dropDuplicates(rows)
+	rows = a.dropDuplicates(spreadSegments(rows))
 	a.toMessages(rows)
 	if len(a.messages) == 0 {
 		return nil
@@ -215,10 +225,7 @@ func (a *assembler) toMessages(rows []entry) {
 // placeHandovers leaves isHandover set on at most one message per chat, which the request for a human agent then follows.
 func (a *assembler) placeHandovers() {
 	for rest := a.messages; len(rest) > 0; {
-		n := 1
-		for n < len(rest) && (!rest[n].is(userIsChat) || rest[n].at-rest[n-1].at < surveyGap) {
-			n++
-		}
+		n := lengthOfVisit(rest)
 		chat := rest[:n]
 		rest = rest[n:]
 		at := slices.IndexFunc(chat, func(m entry) bool { return m.is(isHandover) })

@@ -110,7 +110,7 @@ func (c *converter) convert(record []byte) error {
 		c.summary.Skipped[reason]++
 		// A row that is not a message can still carry a rating, a survey, a handover or the bot's decision to fall back.
 		if !hasTime || e.chat == "" || e.rating == 0 && e.score == 0 && !e.is(isFallback|isHandover) {
-			return nil
+			return c.keepSegment(&e, at)
 		}
 		e.role, e.flags = roleSkip, e.flags&^(hasText|hasAnswer)
 	}
@@ -128,6 +128,18 @@ func (c *converter) convert(record []byte) error {
 	}
 	c.record = e.appendTo(c.record[:0])
 	return c.byChat.Add(spool.Key{chat, at}, c.record)
+}
+
+// keepSegment passes on the segment of a row that is otherwise dropped, such as a system message at the start of a chat.
+func (c *converter) keepSegment(row *entry, at int64) error {
+	if row.segment == "" || row.chat == "" {
+		return nil
+	}
+	// Without hasPosition, the row would stop the rows with the same time from being sorted by their positions.
+	e := entry{at: at, chat: row.chat, segment: row.segment, flags: row.flags&userIsChat | onlySegment | hasPosition}
+	e.bot = row.bot // different bots can use the same chat IDs
+	c.record = e.appendTo(c.record[:0])
+	return c.byChat.Add(spool.Key{hash(e.chat), at}, c.record)
 }
 
 // whyNoMessage returns the reason why a row is not a message, or the empty string if it is one.

@@ -62,6 +62,8 @@ func (l *layout) nameOf(m meaning) string {
 	return cmp.Or(l.parents[m], columns[max(0, slices.IndexFunc(columns, (*column).filled))].name)
 }
 
+const personalSegmentsNote = "nearly every user has their own; if it identifies people, add --column segment="
+
 // noteOn says how the column of a meaning was interpreted, and whether it had any effect.
 func noteOn(m meaning, c *converter, a *assembler) (note string, used bool) {
 	if c.column(m) == nil {
@@ -81,6 +83,10 @@ func noteOn(m meaning, c *converter, a *assembler) (note string, used bool) {
 		return "", a.usePositions
 	case colIntent:
 		return "marks fallbacks", c.filled[m]
+	case colSegment:
+		if !c.given[m] && c.segmentsArePersonal() {
+			note = personalSegmentsNote
+		}
 	case colChat:
 		if !c.filled[colUser] {
 			note = "also stands for the user"
@@ -115,6 +121,10 @@ func addWarnings(c *converter, a *assembler) {
 	if c.filled[colHandover] && !a.hasOperators {
 		c.warn("Column %s marks handovers, but the table has no messages from human agents, so it cannot show whether they answered.",
 			display(c.column(colHandover).name))
+	}
+	if c.given[colSegment] && c.segmentsArePersonal() {
+		c.warn("Nearly every user has their own value in column %s. A segment must not identify a person, so choose a column that "+
+			"groups users, such as their plan or region.", display(c.column(colSegment).name))
 	}
 	if c.given[colPosition] && c.column(colPosition) != nil && !a.usePositions {
 		c.warn("Column %s is not used as the position, because it does not rise with the time.", display(c.column(colPosition).name))

@@ -23,6 +23,7 @@ type entry struct {
 	marks     [maxScoreColumns]mark
 
 	chat, user, bot, channel, topic string
+	segment                         string
 	timeCell, answerTimeCell        string // until the format of the times is known
 }
 
@@ -43,6 +44,7 @@ const (
 	isAutomated // a column other than the role shows that the bot wrote the row
 	isManual    // a column other than the role shows that a human agent wrote the row
 	isHandover  // a row: the chat was handed over; a message: the request follows it
+	onlySegment // the row is no message, and is kept only to give its chat a segment
 )
 
 func (e *entry) is(f flags) bool { return e.flags&f != 0 }
@@ -77,7 +79,8 @@ func (e *entry) appendTo(b []byte) []byte {
 	for _, s := range e.texts() {
 		b = append(append(b, byte(len(*s))), *s...)
 	}
-	return b
+	// The segment needs no length, so the fingerprint of a table without segments is the same as in earlier releases.
+	return append(b, e.segment...)
 }
 
 // decode reverses appendTo. The entry does not share memory with b.
@@ -99,4 +102,5 @@ func (e *entry) decode(b []byte) {
 		end := 1 + int(rest[0])
 		*s, rest = rest[1:end], rest[end:]
 	}
+	e.segment = rest
 }

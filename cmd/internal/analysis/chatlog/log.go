@@ -52,7 +52,7 @@ func (l *Log) Each(f func(line int, e *event.Event) error) error {
 		n++
 		e = event.Event{
 			Kind: kind, ID: strconv.Itoa(n), Source: source, Time: m.at, HasTime: true,
-			Bot: m.bot, Channel: m.channel, Chat: m.chat, User: m.user, Topic: m.topic,
+			Bot: m.bot, Channel: m.channel, Chat: m.chat, User: m.user, Topic: m.topic, Segment: m.segment,
 		}
 	}
 	return l.messages.Each(func(_ spool.Key, record []byte) error {

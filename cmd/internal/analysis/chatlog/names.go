@@ -68,7 +68,8 @@ func words[T comparable](lists map[T]string) map[string]T {
 }
 
 const (
-	outcomeWords = "=outcome =sessionoutcome =resolution =status"
+	genericSegmentWords = "segment segmentname"
+	outcomeWords        = "=outcome =sessionoutcome =resolution =status"
 
 	trueIsUser = "isuser fromuser isfromuser iscreatedbyuser ishuman iscustomer isusermessage inbound incoming isinbound isincoming"
 	trueIsBot  = "isbot frombot isfrombot isassistant isai isbotmessage bot outbound outgoing isoutbound isoutgoing"
@@ -137,10 +138,14 @@ var (
 	vagueQuestionNames = ranked("=user =human =customer")
 	vagueAnswerNames   = ranked("=bot =assistant =ai =chatbot")
 
+	// These names also occur with the parts of a message, so their values must look like the names of groups.
+	genericSegmentNames = ranked(genericSegmentWords)
+
 	optionalNames = map[meaning]vocabulary{
 		colBot:      ranked("=botname =assistantname =chatbotname =bot =assistant =chatbot", "=botid =assistantid =chatbotid"),
 		colChannel:  ranked("=channel =channelname =channeltype"),
 		colTopic:    ranked("=topic =topicname", "=category"),
+		colSegment:  ranked(genericSegmentWords+" customersegment usersegment", "tenant tenantname tenantslug", "tenantid tenantkey tenantuuid"),
 		colFallback: ranked("fallback isfallback wasfallback usedfallback fallbackused fallbacktriggered missedutterance nomatch"),
 		colPosition: ranked("=position =turnposition =turn =turnindex =turnnumber =turnid =sequence =sequencenumber =seq =messageindex " +
 			"=messagenumber =messageorder =ordinal"),

@@ -73,6 +73,7 @@ const (
 	colBot
 	colChannel
 	colTopic
+	colSegment
 	colFallback
 	colIntent
 	colResponseTime
@@ -90,8 +91,9 @@ const (
 )
 
 var meaningNames = [numMeanings]string{
-	"chat", "user", "time", "date", "answer_time", "role", "text", "question", "answer", "bot", "channel", "topic", "fallback", "intent",
-	"response_time", "rating", "csat", "message_id", "position", "kind", "private", "automated", "operator", "recipient", "handover",
+	"chat", "user", "time", "date", "answer_time", "role", "text", "question", "answer", "bot", "channel", "topic", "segment", "fallback",
+	"intent", "response_time", "rating", "csat", "message_id", "position", "kind", "private", "automated", "operator", "recipient",
+	"handover",
 }
 
 func (m meaning) String() string { return meaningNames[m] }

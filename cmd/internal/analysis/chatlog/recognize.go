@@ -358,6 +358,8 @@ func (l *layout) suits(m meaning, c *column) bool {
 	switch m {
 	case colBot, colChannel:
 		return hasPlainIDs(c) && !c.mostly(func(v string) bool { return isBool(v) && !isNumber(v) })
+	case colSegment:
+		return l.suitsSegment(c)
 	case colFallback, colPrivate:
 		return !c.outer && c.mostly(isBool)
 	case colHandover:

@@ -155,6 +155,7 @@ func (s *scanner) scanNames(row rows.Row, e *entry, likelyRole role) {
 		e.user = s.name(colRecipient, row)
 	}
 	e.bot, e.channel, e.topic = s.name(colBot, row), s.name(colChannel, row), s.name(colTopic, row)
+	e.segment = s.name(colSegment, row)
 	switch {
 	case e.chat != "":
 	case e.user != "" && s.column(colChat) == nil:

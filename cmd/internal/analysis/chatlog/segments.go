@@ -1,0 +1,71 @@
+package chatlog
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
+)
+
+// suitsSegment reports whether the sampled values of c can be the names of customers, plans or regions.
+func (l *layout) suitsSegment(c *column) bool {
+	// In transcripts and in logs of text messages, a segment is a part of a message. The column then has its number or its text.
+	if genericSegmentNames.has(c) && (c.mostly(isNumber) || c.mostly(looksLikeSentence)) {
+		return false
+	}
+	isFlag := func(v string) bool { return isBool(v) && !isNumber(v) }
+	return !c.mostly(lint.IsEmailAddress) && !c.mostly(isFlag) && !l.variesWithinChats(c)
+}
+
+// variesWithinChats reports whether most of the sampled chats with several values in c have different values.
+func (l *layout) variesWithinChats(c *column) bool {
+	chat := cmp.Or(l.column(colChat), l.column(colUser))
+	firstValue, varies := map[string]string{}, map[string]bool{}
+	for _, row := range l.sample {
+		switch id, value := chat.cell(row), c.cell(row); {
+		case id == "" || value == "":
+		case firstValue[id] == "":
+			firstValue[id] = value
+		default:
+			varies[id] = varies[id] || value != firstValue[id]
+		}
+	}
+	n := 0
+	for _, v := range varies {
+		if v {
+			n++
+		}
+	}
+	return 2*n > len(varies)
+}
+
+// segmentsArePersonal reports whether nearly every user in the sample has a segment of their own.
+func (l *layout) segmentsArePersonal() bool {
+	const minUsers = 20 // a few users can belong to different customers by chance
+	user, segment := cmp.Or(l.column(colUser), l.column(colChat)), l.column(colSegment)
+	users, segments := map[string]bool{}, map[string]bool{}
+	for _, row := range l.sample {
+		if l.roles != nil && l.roles.roleOf(l.roles.column.cell(row)) != roleUser {
+			continue // the user column may have the ID of the bot or of a human agent
+		}
+		if id, name := user.cell(row), segment.cell(row); id != "" && name != "" {
+			users[id], segments[name] = true, true
+		}
+	}
+	return len(users) > minUsers && 10*len(segments) >= 9*len(users)
+}
+
+// spreadSegments gives all rows of a chat the first segment that any of them has. It returns the rows without those that were kept
+// only for their segment.
+func spreadSegments(rows []entry) []entry {
+	for rest := rows; len(rest) > 0; {
+		chat := rest[:lengthOfVisit(rest)]
+		rest = rest[len(chat):]
+		if first := slices.IndexFunc(chat, func(e entry) bool { return e.segment != "" }); first >= 0 {
+			for i := range chat {
+				chat[i].segment = chat[first].segment
+			}
+		}
+	}
+	return slices.DeleteFunc(rows, func(e entry) bool { return e.is(onlySegment) })
+}
