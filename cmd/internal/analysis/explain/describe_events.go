@@ -1,11 +1,13 @@
 package explain
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
@@ -163,6 +165,22 @@ func (p *phrases) user(f *session.Fact, table bool) {
 	}
 }
 
+// segment adds a clause if an event names another segment than its chat has, or if a segment
+// receives the event's cost or CSAT rating.
+func (p *phrases) segment(f *session.Fact) {
+	if changesSegment(f) {
+		p.add("the chat keeps its first segment, %q", f.ChatSegment)
+	}
+	if segment := cmp.Or(metric.Truncate(f.Segment), f.ChatSegment); segment != "" && (f.FirstCSAT || f.Cost > 0) {
+		p.add("counted for segment %q", segment)
+	}
+}
+
+// changesSegment reports whether an event names another segment than its chat has.
+func changesSegment(f *session.Fact) bool {
+	return f.Segment != "" && f.ChatSegment != "" && metric.Truncate(f.Segment) != f.ChatSegment
+}
+
 // notableDelay is the smallest delivery delay that an explanation mentions.
 const notableDelay = time.Minute
 
@@ -193,6 +211,9 @@ func (t *Explainer) describeEnd(c *session.Chat) string {
 		return how + "; the chat is not counted because the user did nothing in it"
 	}
 	text := fmt.Sprintf("%s; outcome: %s, duration: %s, user messages: %d", how, c.Outcome, formatDuration(c.Duration), c.Messages)
+	if c.Segment != "" {
+		text += fmt.Sprintf(", segment: %q", c.Segment)
+	}
 	if c.Unanswered {
 		text += "; missed handover (no human agent accepted the request)"
 	}

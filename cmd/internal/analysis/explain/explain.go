@@ -144,6 +144,7 @@ func (t *Explainer) describe(f *session.Fact) {
 	}
 	t.describeSession(f, &parts)
 	parts.event(f)
+	parts.segment(f)
 	parts.rater(f, t.raters)
 	parts.user(f, t.table)
 	parts.time(f)

@@ -241,3 +241,16 @@ func TestSimulatedTrafficCausesNoWarnings(t *testing.T) {
 	require.Len(t, counts, 6)
 	require.Empty(t, mistakes)
 }
+
+func TestSegmentOfChatIsExplained(t *testing.T) {
+	explainer := newTraffic()
+	send := func(e event.Event) string { return explainer.sendAfter(time.Second, e) }
+	send(event.Event{Kind: event.MessageUser, User: "ada", Segment: "acme"})
+	require.NotContains(t, send(event.Event{Kind: event.MessageBot, Segment: "acme"}), "segment")
+	require.Contains(t, send(event.Event{Kind: event.MessageBot, Segment: "zeta"}), `the chat keeps its first segment, "acme"`)
+	require.Contains(t, send(event.Event{Kind: event.ChatEnded}), `user messages: 1, segment: "acme"`)
+	require.Contains(t, send(event.Event{Kind: event.CSATSubmitted, Score: 4}), `CSAT rating 4; counted for segment "acme"`)
+	_, mistakes := explainer.Summary()
+	require.Len(t, mistakes, 1)
+	require.Contains(t, mistakes[0], "data.segment differs from the chat's first segment in 1 event")
+}

@@ -30,6 +30,8 @@ type channelStats struct {
 	errors, topics      distinctValues
 	agents, keys        distinctValues
 	sources             distinctValues // CloudEvents source attributes of the chats
+	segments            distinctValues // segments of the chats that a user started
+	segmentChanges      int            // events that name another segment than their chat has
 
 	chats       int // closed chats that a user started
 	anonymous   int // user-started chats without a known user
@@ -91,6 +93,9 @@ func (p *channelStats) addEvent(f *session.Fact) {
 	p.errors.add(f.Error)
 	p.topics.add(f.Event.Topic)
 	p.keys.add(f.Key)
+	if changesSegment(f) {
+		p.segmentChanges++
+	}
 	if f.Kind == event.AgentTriggered {
 		p.agents.add(f.Agent.ID)
 	}
@@ -140,6 +145,7 @@ func (p *channelStats) addChat(c *openChat, ended *session.Chat) {
 	case ended.Started:
 		p.chats++
 		p.sources.add(c.source)
+		p.segments.add(ended.Segment)
 		p.outcomes[ended.Outcome]++
 		if !c.userKnown {
 			p.anonymous++
@@ -209,6 +215,15 @@ var checks = []func(*channelStats) string{
 	},
 	func(p *channelStats) string { return p.errors.check("data.error", "timeout") },
 	func(p *channelStats) string { return p.topics.check("data.topic", "delivery") },
+	func(p *channelStats) string {
+		return warnIf(p.segmentChanges > 0, "data.segment differs from the chat's first segment in %s, but a chat keeps its first "+
+			"segment; send the same segment in all events of a chat", cli.Plural(p.segmentChanges, "event"))
+	},
+	func(p *channelStats) string {
+		n := len(p.segments.values)
+		return warnIf(p.segments.looksLikeFreeText() && 10*n >= 9*p.segments.total, "data.segment has %d different values in %d chats; "+
+			"make sure that it names a customer, plan or region, and not a person or a chat", n, p.segments.total)
+	},
 	func(p *channelStats) string { return p.agents.check("data.agent.id", "parcel-tracking") },
 	func(p *channelStats) string { return p.keys.check("data.event", "order-placed") },
 	func(p *channelStats) string {

@@ -42,6 +42,8 @@ func TestWarningsStartAtTheirThresholds(t *testing.T) {
 		{func(p *channelStats) { p.sources = distinct(4, 9) }, func(p *channelStats) { p.sources = distinct(3, 9) }, "from 3 sources (0, 1, 2)"},
 		{func(p *channelStats) { p.errors = distinct(20, 20) }, func(p *channelStats) { p.errors = distinct(21, 41) }, "data.error has 21 different values in 41"},
 		{func(p *channelStats) { p.topics = distinct(21, 42) }, func(p *channelStats) { p.topics = distinct(21, 21) }, "data.topic has 21 different"},
+		{func(p *channelStats) {}, func(p *channelStats) { p.segmentChanges = 1 }, "data.segment differs from the chat's first segment in 1 event"},
+		{func(p *channelStats) { p.segments = distinct(26, 30) }, func(p *channelStats) { p.segments = distinct(27, 30) }, "data.segment has 27 different values in 30 chats"},
 		{func(p *channelStats) {}, func(p *channelStats) { p.agents = distinct(30, 30) }, "data.agent.id has 30 different"},
 		{func(p *channelStats) {}, func(p *channelStats) { p.keys = distinct(30, 30) }, "data.event has 30 different"},
 		{func(p *channelStats) { p.clamped = 10 }, func(p *channelStats) { p.clamped = 11 }, "the event time is too far from the time of storage in 11 of 100"},
