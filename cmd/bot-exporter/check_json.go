@@ -171,6 +171,9 @@ func (c *checker) summaryJSON(failure error) summaryJSON {
 			Service: r.Service, Counts: r.Counts, Pending: r.Pending(), Unavailable: r.Unavailable(),
 			Attributes: map[string][]string{"conversation": r.Names.Conversation, "user": r.Names.User, "version": r.Names.Version},
 		}
+		if len(r.Names.Segment) > 0 {
+			service.Attributes["segment"] = r.Names.Segment
+		}
 		for _, w := range r.Warnings {
 			service.Warnings = append(service.Warnings, w.String())
 		}

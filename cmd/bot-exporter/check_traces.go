@@ -25,9 +25,11 @@ func addTraceFlags(c cli.FlagSet) func() traces.Explainer {
 	conversation := list("chats.conversation-attribute", "Attribute that holds the conversation ID.")
 	user := list("chats.user-attribute", "Attribute that holds the user ID.")
 	version := list("version-attribute", "Attribute that holds the version of the bot.")
+	segment := list("segment-attribute", "Attribute that holds the segment, such as a customer, a plan or a region.")
 	return func() traces.Explainer {
 		return traces.Explainer{ChatBots: cli.SplitNames(*bots), HandoverTools: cli.SplitNames(*tools), Attributes: traces.AttributeNames{
-			Conversation: cli.SplitNames(*conversation), User: cli.SplitNames(*user), Version: cli.SplitNames(*version),
+			Conversation: cli.SplitNames(*conversation), User: cli.SplitNames(*user),
+			Version: cli.SplitNames(*version), Segment: cli.SplitNames(*segment),
 		}}
 	}
 }

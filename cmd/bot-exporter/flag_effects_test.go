@@ -106,6 +106,7 @@ func TestEveryFlagOfServe(t *testing.T) {
 		"prometheus.selector": TestUnusablePrometheusSettingsOnlyCauseAWarning, "prometheus.config.file": TestUnusablePrometheusSettingsOnlyCauseAWarning,
 		"receive.chats": TestChatsAreDerivedOnlyForBotsNamedByFlag, "receive.chats.human-tool": TestChatsAreDerivedOnlyForBotsNamedByFlag,
 		"receive.chats.conversation-attribute": TestOwnAttributeNamesAreRead, "receive.chats.user-attribute": TestOwnAttributeNamesAreRead, "receive.version-attribute": TestOwnAttributeNamesAreRead,
+		"receive.segment-attribute": TestOwnAttributeNamesAreRead,
 	}
 	headers := func(value string) string {
 		return writeTempFile(t, "web.yml", "http_server_config: {headers: {X-Frame-Options: "+value+"}}")
@@ -218,7 +219,8 @@ func TestEveryFlagOfServe(t *testing.T) {
 func TestEveryFlagOfReceive(t *testing.T) {
 	coveredBy := map[string]func(*testing.T){"web.systemd-socket": TestEveryUsageError, "prices.file": TestReceiverEnforcesBasicAuth, "log.level": TestEveryFlagOfServe, "time.zone": nil, // The time zone does not affect receiving.
 		"chats": TestChatsAreDerivedOnlyForBotsNamedByFlag, "chats.human-tool": TestChatsAreDerivedOnlyForBotsNamedByFlag,
-		"chats.conversation-attribute": TestOwnAttributeNamesAreRead, "chats.user-attribute": TestOwnAttributeNamesAreRead, "version-attribute": TestOwnAttributeNamesAreRead}
+		"chats.conversation-attribute": TestOwnAttributeNamesAreRead, "chats.user-attribute": TestOwnAttributeNamesAreRead, "version-attribute": TestOwnAttributeNamesAreRead,
+		"segment-attribute": TestOwnAttributeNamesAreRead}
 	status := func(d probedProcess, path string) int {
 		status, _, _ := d.request("POST", d.URL()+path, "Authorization", "Bearer t", "Content-Type", "application/json")
 		return status

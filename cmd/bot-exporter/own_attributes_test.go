@@ -20,7 +20,7 @@ func TestOwnAttributeNamesAreRead(t *testing.T) {
 	flags := func(prefix string) []string {
 		return []string{
 			"--" + prefix + "chats=shop", "--" + prefix + "version-attribute=app.build", "--" + prefix + "chats.user-attribute=metadata.customer",
-			"--" + prefix + "chats.conversation-attribute=app.case,app.ticket",
+			"--" + prefix + "chats.conversation-attribute=app.case,app.ticket", "--" + prefix + "segment-attribute=metadata.tenant",
 		}
 	}
 	check := func(d *serverProcess, receiver string, stream []string) {
@@ -30,9 +30,10 @@ func TestOwnAttributeNamesAreRead(t *testing.T) {
 		}
 		for i := 1; i <= 2; i++ {
 			body := fmt.Sprintf(`{"resourceSpans": [{"resource": {"attributes": [%s, %s]}, "scopeSpans": [{"spans": [{"traceId": "%032x",
-				"spanId": "%016[3]x", "startTimeUnixNano": "%[4]d", "endTimeUnixNano": "%[4]d", "attributes": [%s, %s, %s, %s]}]}]}]}`,
+				"spanId": "%016[3]x", "startTimeUnixNano": "%[4]d", "endTimeUnixNano": "%[4]d", "attributes": [%s, %s, %s, %s, %s]}]}]}]}`,
 				text("service.name", "shop"), text("app.build", fmt.Sprint("b", i)), i, time.Now().UnixNano(),
-				text("gen_ai.operation.name", "chat"), text("session.id", "s"), text("app.ticket", fmt.Sprint(i)), text("metadata", `{"customer": 7}`))
+				text("gen_ai.operation.name", "chat"), text("session.id", "s"), text("app.ticket", fmt.Sprint(i)),
+				text("metadata", `{"customer": 7, "tenant": "acme"}`), text("gen_ai.usage.cost", "0.5"))
 			req, err := http.NewRequestWithContext(t.Context(), http.MethodPost, "http://"+receiver+"/v1/traces", strings.NewReader(body))
 			require.NoError(t, err)
 			req.Header.Set("Content-Type", "application/json")
@@ -42,6 +43,7 @@ func TestOwnAttributeNamesAreRead(t *testing.T) {
 		d.Until("both turns are counted", func() bool { return d.value("bot_messages_total") == 4 })
 		require.EqualValues(t, 2, d.value("bot_chats_started_total"))
 		require.EqualValues(t, 1, d.value("bot_users_new_total"))
+		d.Until("the cost has a segment", func() bool { return d.value("bot_segment_cost_total") == 1 })
 		code, _, stderr := runProgram(t, "", append([]string{"verdict", "--old=b1", "--new=b2"}, stream...)...)
 		require.Equal(t, 4, code, "verdict must find both versions, with too few chats to decide: %s", stderr)
 	}

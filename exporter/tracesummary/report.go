@@ -42,7 +42,7 @@ func (r *Report) Found() string {
 	return strings.Join(parts, ", ") + " in " + count(max(c.Spans, c.Translated), "span")
 }
 
-// Attributes says which attributes supplied the conversation, the user and the version.
+// Attributes says which attributes supplied the conversation, the user, the version and, if there is one, the segment.
 func (r *Report) Attributes() string {
 	source := func(value string, names []string) string {
 		if len(names) == 0 {
@@ -50,7 +50,11 @@ func (r *Report) Attributes() string {
 		}
 		return value + " from " + strings.Join(names, " or ")
 	}
-	return source("conversation", r.Names.Conversation) + ", " + source("user", r.Names.User) + ", " + source("version", r.Names.Version)
+	parts := []string{source("conversation", r.Names.Conversation), source("user", r.Names.User), source("version", r.Names.Version)}
+	if len(r.Names.Segment) > 0 {
+		parts = append(parts, source("segment", r.Names.Segment))
+	}
+	return strings.Join(parts, ", ")
 }
 
 // Pending describes the spans that are not counted yet, or returns "" if there are none. This is no warning, because the spans of a

@@ -63,10 +63,11 @@ type Counts struct {
 
 // Names holds names from a service's spans, oldest first. It never holds the value of an ID attribute.
 type Names struct {
-	// Conversation, User and Version list the attributes that supplied these values.
+	// Conversation, User, Version and Segment list the attributes that supplied these values.
 	Conversation []string `json:"conversation,omitempty"`
 	User         []string `json:"user,omitempty"`
 	Version      []string `json:"version,omitempty"`
+	Segment      []string `json:"segment,omitempty"`
 	// UnreadConversation and UnreadUser list the attributes that look like such IDs, but that the receiver does not read.
 	UnreadConversation []string `json:"unread_conversation,omitempty"`
 	UnreadUser         []string `json:"unread_user,omitempty"`
@@ -80,7 +81,7 @@ type Names struct {
 }
 
 func (n *Names) lists() []*[]string {
-	return []*[]string{&n.Conversation, &n.User, &n.Version, &n.UnreadConversation, &n.UnreadUser, &n.Instrumentations,
+	return []*[]string{&n.Conversation, &n.User, &n.Version, &n.Segment, &n.UnreadConversation, &n.UnreadUser, &n.Instrumentations,
 		&n.ModelsNoTokens, &n.UnlistedTools, &n.UnrecognizedTool, &n.UnknownScale}
 }
 

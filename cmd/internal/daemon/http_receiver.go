@@ -89,6 +89,8 @@ func (r *receiver) addFlags(c cli.FlagSet, prefix string) {
 		PlaceHolder("NAME").StringsVar(&r.attributes.User)
 	c.Flag(prefix+"version-attribute", "Span or resource attribute that contains the bot's version, which the verdict and why "+
 		"commands use."+attributeHelp).PlaceHolder("NAME").StringsVar(&r.attributes.Version)
+	c.Flag(prefix+"segment-attribute", "Span or resource attribute that contains the segment, such as a customer, a plan or a "+
+		"region. It must not identify a person."+attributeHelp).PlaceHolder("NAME").StringsVar(&r.attributes.Segment)
 	r.tokensFlag = "--" + prefix + "tokens-file"
 }
 
@@ -217,7 +219,7 @@ func (r *receiver) serve(ctx context.Context, nc *nats.Conn, c receive.Config) e
 	c.Chats.Bots, c.Chats.HandoverTools = cli.SplitList(*r.chatBots), cli.SplitList(*r.handoverTools)
 	c.Attributes = traces.AttributeNames{
 		Conversation: cli.SplitNames(r.attributes.Conversation), User: cli.SplitNames(r.attributes.User),
-		Version: cli.SplitNames(r.attributes.Version),
+		Version: cli.SplitNames(r.attributes.Version), Segment: cli.SplitNames(r.attributes.Segment),
 	}
 	handler, err := receive.New(nc, c)
 	if err != nil {

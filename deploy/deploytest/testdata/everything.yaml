@@ -20,6 +20,7 @@ receiver:
   conversationAttributes: [app.ticket]
   userAttributes: [metadata.customer_id]
   versionAttributes: [app.build]
+  segmentAttributes: [app.tenant]
   nats: {inboxPrefix: _INBOX_bot, auth: {existingSecret: nats-bot, user: bot, passwordKey: password}}
   from: [{podSelector: {}}]
 extraArgs: [--nats.tls-first]

@@ -142,6 +142,9 @@ receiver:
   # -- Span or resource attributes that contain the bot's version (--version-attribute). They take precedence over the
   # built-in attribute names, such as service.version.
   versionAttributes: []
+  # -- Span or resource attributes that contain the segment, such as a customer, a plan or a region (--segment-attribute).
+  # They take precedence over bot.segment.
+  segmentAttributes: []
   nats:
     # -- Same as nats.inboxPrefix, but for the receiver.
     inboxPrefix: ""

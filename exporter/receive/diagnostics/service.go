@@ -98,6 +98,8 @@ func (s *service) inspect(span *traces.Span, chats bool, now time.Time) {
 	}
 	_, version := span.Version()
 	addName(&s.Names.Version, version)
+	_, segment := span.Segment()
+	addName(&s.Names.Segment, segment)
 	for _, id := range span.UnreadIDs() {
 		if id.User {
 			addName(&s.Names.UnreadUser, id.Attribute)

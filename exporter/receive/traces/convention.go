@@ -98,6 +98,7 @@ const (
 	user
 	language // the user's language
 	version  // the bot's version
+	segment  // the customer, plan or region
 	numFields
 )
 

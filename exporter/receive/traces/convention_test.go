@@ -172,8 +172,8 @@ func TestEveryAttributeFillsItsField(t *testing.T) {
 		}
 	}
 	for f, list := range attributeNames {
-		if slices.Contains([]field{user, language, version, entity, graphNode, total, audioInput, audioOutput, audioCacheRead, responseID}, field(f)) {
-			continue // an LLM, tool or agent event does not store these fields directly
+		if slices.Contains([]field{user, language, version, segment, entity, graphNode, total, audioInput, audioOutput, audioCacheRead, responseID}, field(f)) {
+			continue // an LLM, tool or agent event does not store these fields directly, or they have their own tests
 		}
 		for _, name := range list {
 			require.True(t, seen[name], "%s is missing from fieldAttributes", name)

@@ -10,7 +10,7 @@ import (
 // AttributeNames holds a user's own attribute names, each list in order of precedence. They take
 // precedence over the built-in names. A name such as metadata.customer_id also refers to the member
 // customer_id of a JSON object in the attribute metadata.
-type AttributeNames struct{ Conversation, User, Version []string }
+type AttributeNames struct{ Conversation, User, Version, Segment []string }
 
 // The decoder copies the value of a user's own attribute to one of these attributes, and its name
 // to the same attribute with customNameSuffix. The stored spans therefore mean the same to every
@@ -19,6 +19,7 @@ const (
 	customConversation = "bot.custom.conversation"
 	customUser         = "bot.custom.user"
 	customVersion      = "bot.custom.version"
+	customSegment      = "bot.custom.segment"
 	customNameSuffix   = ".attribute"
 )
 
@@ -27,11 +28,12 @@ var botAttributes = map[field][]string{
 	chat:    {customConversation},
 	user:    {customUser},
 	version: {customVersion, "bot.version", "service.version", "langfuse.release"},
+	segment: {customSegment, "bot.segment"},
 }
 
 // customSource describes how an attribute provides the value for one of the user's own names.
 type customSource struct {
-	target  string   // customConversation, customUser or customVersion
+	target  string   // customConversation, customUser, customVersion or customSegment
 	name    string   // the name as the user wrote it
 	better  []string // the names that take precedence over this name
 	members []string // path to the value within a JSON object; empty if the attribute is the value
@@ -54,6 +56,7 @@ func customSources(names AttributeNames) (sources map[string][]customSource) {
 	add(customConversation, names.Conversation)
 	add(customUser, names.User)
 	add(customVersion, names.Version)
+	add(customSegment, names.Segment)
 	return sources
 }
 
@@ -93,11 +96,21 @@ func (s *Span) Conversation() (id, attribute string) { return s.attrs.source(cha
 func (s *Span) UserID() (id, attribute string) { return s.attrs.source(user) }
 
 // Version returns the version of the bot and the attribute of the span or its resource that provides it.
-func (s *Span) Version() (value, attribute string) {
-	if s.attrs.namesOf(version) == nil || s.attrs.get(customVersion) == nil && s.resource.attrs.get(customVersion) != nil {
-		return s.resource.attrs.source(version)
+func (s *Span) Version() (value, attribute string) { return s.ownOrResource(version, customVersion) }
+
+// ownOrResource returns the value of a field that the span or its resource provides, and the name
+// under which the sender has sent it. The attribute "custom" holds the value of the user's own name.
+func (s *Span) ownOrResource(f field, custom string) (value, attribute string) {
+	if s.attrs.namesOf(f) == nil || s.resourceOverrides(custom) {
+		return s.resource.attrs.source(f)
 	}
-	return s.attrs.source(version)
+	return s.attrs.source(f)
+}
+
+// resourceOverrides reports whether only the resource has a value for the user's own name, which then
+// takes precedence over the built-in names on the span.
+func (s *Span) resourceOverrides(custom string) bool {
+	return s.attrs.get(custom) == nil && s.resource.attrs.get(custom) != nil
 }
 
 // copyField adds the attribute that provides a field in another list of attributes.
@@ -116,7 +129,7 @@ func (attrs attributes) source(f field) (value, attribute string) {
 	for _, name := range attrs.namesOf(f) {
 		switch value := attrs.text(name); {
 		case value == "":
-		case name == customConversation, name == customUser, name == customVersion:
+		case name == customConversation, name == customUser, name == customVersion, name == customSegment:
 			return value, attrs.text(name + customNameSuffix)
 		default:
 			return value, name

@@ -23,6 +23,7 @@ type Deduplicator struct {
 	mu                sync.Mutex
 	current, previous generation
 	spare             []seenStep
+	segments          segmentMemory
 }
 
 // relation records how a step (a classified span) relates to other spans, such as its parent and
@@ -43,6 +44,9 @@ type relation struct {
 	sumOf      *Step   // an earlier LLM call whose tokens are included in this step's counts
 	depth      int     // nesting depth, counting only LLM calls, tool calls and agent runs
 	walk       int     // for cycle detection: which walk of breakCycles first visited this step; 0 if none has
+
+	segment      segmentName // from the span or its nearest ancestor that has a segment
+	segmentKnown bool        // segmentMemory.inherit has visited the step
 }
 
 // maxLevels limits how many ancestors of a span are examined.
@@ -68,7 +72,7 @@ type batch struct {
 }
 
 // deduplicate marks the spans of a request that report the same LLM call, tool call or agent run as
-// another span, in the same request or an earlier one.
+// another span, in the same request or an earlier one. It also passes segments on from parents to children.
 func (r *Deduplicator) deduplicate(steps []*Step, from *Delivery) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -105,6 +109,7 @@ func (r *Deduplicator) deduplicate(steps []*Step, from *Delivery) {
 	b.pair(steps)
 	b.pairUsageRecords(steps)
 	markSpringSums(steps)
+	r.segments.inherit(steps)
 	for _, s := range steps {
 		// Remember calls and agent runs for later requests. Also remember outgoing requests within
 		// them, because child spans from another process may refer to those as their parent.

@@ -15,6 +15,7 @@ type eventData struct {
 	bot, channel, chat, env, err, evaluator, label   string
 	model, operation, provider, result, tool         string
 	user, language, message, input, via, rating      string
+	segment                                          string
 	version                                          string // not part of the data, but a CloudEvents extension attribute
 	cacheRead, cacheWrite, inputTokens, outputTokens *float64
 	reasoning, cost, duration, firstChunk, score     *float64
@@ -63,6 +64,7 @@ func (d *eventData) marshal(id, source, kind string, at uint64) []byte {
 		w.number("score", &d.surveyScore)
 	}
 	w.number("score", d.score)
+	w.text("segment", d.segment)
 	w.number("time_to_first_chunk", d.firstChunk)
 	w.text("tool", d.tool)
 	w.text("user", d.user)

@@ -118,7 +118,7 @@ func (e *spanEvent) usesAttribute(name string) bool {
 }
 
 // resourceAttributes lists the attributes that are read from a resource.
-var resourceAttributes = slices.Concat(identityAttributes, attributeNames[environment], attributeNames[version],
-	[]string{"bot.id", "bot.channel", "bot.chats", customVersion + customNameSuffix})
+var resourceAttributes = slices.Concat(identityAttributes, attributeNames[environment], attributeNames[version], attributeNames[segment],
+	[]string{"bot.id", "bot.channel", "bot.chats", customVersion + customNameSuffix, customSegment + customNameSuffix})
 
 func isResourceAttribute(name string) bool { return slices.Contains(resourceAttributes, name) }

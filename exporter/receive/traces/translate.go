@@ -156,6 +156,7 @@ func (t *Translator) writeStepEvent(s *Step, kind event.Kind, suffix string, at 
 	if d.chat == "" && (kind == event.AgentTriggered || kind == event.AgentFinished) { // agent events require a chat, so use the trace ID
 		d.chat, _, _ = strings.Cut(s.id, "/")
 	}
+	d.segment = s.eventSegment()
 	id := s.id
 	if id != "" { // an empty ID must stay empty so that validation rejects it
 		id += suffix

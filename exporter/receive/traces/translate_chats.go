@@ -76,11 +76,13 @@ func (t *Translator) TranslateCompleted(w *Completed, dedup *Deduplicator) []*St
 }
 
 // Remember records the completed spans in dedup, so that their duplicates in later requests are
-// detected. Call it instead of [Translator.TranslateCompleted] if their events are already stored.
+// detected, and records the segments of their turns. Call it instead of
+// [Translator.TranslateCompleted] if their events are already stored.
 func (w *Completed) Remember(dedup *Deduplicator) {
 	if len(w.steps) > 0 {
 		dedup.deduplicate(w.steps, alreadyStored)
 	}
+	w.assignSegments()
 }
 
 // turnStart returns the start time of the step's conversation turn, or of the step itself if it has
@@ -117,7 +119,7 @@ var alreadyStored = func() *Delivery {
 func (t *Translator) writeTurnEvent(of *turn, s *Step, kind event.Kind, id string, at uint64, d eventData) {
 	from := of.origin.Value()
 	d.bot, d.env, d.channel, d.chat = from.bot, from.environment, from.channel, shortenID(of.conversation.id)
-	d.version = from.version
+	d.version, d.segment = from.version, cmp.Or(of.eventSegment(), d.segment)
 	t.writeEvent(s, kind, id, of.corrected(at), d)
 }
 
@@ -138,6 +140,7 @@ func (t *Translator) writeVote(v vote) {
 
 func (t *Translator) writeVoteEvent(v vote, kind event.Kind, d eventData) {
 	d.user = v.turn.userID()
+	d.segment = v.step.segment.String() // used only if the rated turn has no segment
 	t.writeTurnEvent(v.turn, v.step, kind, v.step.id+"/vote", v.step.end, d)
 }
 

@@ -16,6 +16,7 @@ type turn struct {
 	conversation conversation
 	origin       unique.Handle[origin]
 	user         string
+	segment      segmentName // from the attributes of the turn's spans; see assignSegments
 	start, end   uint64
 	shift        int64 // nanoseconds that are added to the times of the turn's events; see CorrectClocks
 
@@ -41,7 +42,7 @@ type turn struct {
 }
 
 // origin holds the properties that many turns have in common.
-type origin struct{ bot, channel, environment, scope, version string }
+type origin struct{ bot, channel, environment, scope, version, resourceSegment string }
 
 // exchange holds the details of the user message and the answer that a turn produces.
 type exchange struct {
@@ -70,7 +71,7 @@ func newTurn(n *node, of conversation) *turn {
 	}
 	t := &turn{
 		id: strings.Clone(n.id), user: strings.Clone(n.text(user)), start: n.start, end: n.end, voice: n.trace.voice,
-		origin: unique.Make(origin{n.bot, cmp.Or(n.channel, channel), n.environment(), n.scope, n.botVersion()}),
+		origin: unique.Make(origin{n.bot, cmp.Or(n.channel, channel), n.environment(), n.scope, n.botVersion(), n.resourceSegment()}),
 		trace:  n.trace.key, signature: n.signature(), rank: n.replyRank(), bareCall: n.isChatCall(), progress: progress{lastActivity: n.end},
 	}
 	t.conversation = conversation{t.origin.Value().bot, strings.Clone(of.id)}

@@ -58,6 +58,9 @@ spec:
             {{- range $r.versionAttributes }}
             - {{ printf "--version-attribute=%s" . | quote }}
             {{- end }}
+            {{- range $r.segmentAttributes }}
+            - {{ printf "--segment-attribute=%s" . | quote }}
+            {{- end }}
             - --web.listen-address=:4318
             - --log.level={{ .Values.log.level }}
             - --log.format={{ .Values.log.format }}
