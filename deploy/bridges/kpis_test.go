@@ -36,6 +36,7 @@ var kpiRows = []struct {
 	{"Fallback rate", `"fallback":true`, []string{"Fallback rate", "Requests after fallback"}},
 	{"Proactive chats", `"proactive":true`, []string{"Outreach reply rate"}},
 	{"Topics", `"topic":"`, []string{"Chats by topic"}},
+	{"Segments", `"segment":"`, []string{"Chats by segment"}},
 	{"Handover requests", `bot.handover.requested"`, []string{
 		"Human handover rate", "Chat handover rate", "Chats with requests", "Chats without requests", "Direct requests",
 	}},

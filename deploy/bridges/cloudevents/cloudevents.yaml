@@ -43,12 +43,12 @@ pipeline:
               }
               # Only these fields keep their values. Other fields are emptied, because they can contain message text.
               let known = [
-                "bot", "channel", "chat", "user", "device", "browser", "user_agent", "topic", "env", "language", "resolved",
-                "transferred", "message", "input", "fallback", "reviewable", "proactive", "rating", "cause", "via", "score",
-                "scale", "element", "title", "target", "destination", "operator", "tool", "provider", "model", "operation",
-                "input_tokens", "output_tokens", "cache_read_tokens", "cache_write_tokens", "reasoning_tokens", "duration",
-                "time_to_first_chunk", "error", "cost", "currency", "guardrail", "source", "result", "evaluator", "label",
-                "agent", "event",
+                "bot", "channel", "chat", "user", "device", "browser", "user_agent", "topic", "segment", "env", "language",
+                "resolved", "transferred", "message", "input", "fallback", "reviewable", "proactive", "rating", "cause", "via",
+                "score", "scale", "element", "title", "target", "destination", "operator", "tool", "provider", "model",
+                "operation", "input_tokens", "output_tokens", "cache_read_tokens", "cache_write_tokens", "reasoning_tokens",
+                "duration", "time_to_first_chunk", "error", "cost", "currency", "guardrail", "source", "result", "evaluator",
+                "label", "agent", "event",
               ]
               # An invalid element does not fail the whole batch. It becomes a separate dead letter in the steps below.
               root = $events.map_each(e -> if e.id == null || e.data.type() != "object" {

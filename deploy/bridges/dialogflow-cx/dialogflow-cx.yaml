@@ -70,6 +70,7 @@ pipeline:
                   "chat": this.labels.session_id,
                   "user": this.labels.session_id,
                   "topic": if $flow != "" && $flow != "Default Start Flow" { $flow },
+                  "segment": if ["string", "number"].contains($result.parameters.segment.type()) { $result.parameters.segment },
                 }.merge(e.data.or({})),
               })
             }

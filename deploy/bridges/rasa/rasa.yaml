@@ -59,6 +59,12 @@ pipeline:
               "channel": this.input_channel.not_empty() | @known.channel | "web",
               # Before Rasa 3.16, and in phone calls, only user messages identify the user.
               "user": [this.user_id, this.metadata.user_id, this.metadata.user_phone, @known.user, this.sender_id].filter(id -> id != null && id != "").index(0) | null,
+              # The value of the slot named segment. A new session starts without it, unless Rasa carries the slots over.
+              "segment": match {
+                this.event == "slot" && $name == "segment" => if ["string", "number"].contains(this.value.type()) { this.value },
+                this.event == "session_started" => null,
+                _ => @known.segment,
+              },
               # True while a new session replays the slots of the previous session, which it does before the user's
               # first message. A replayed CSAT rating must not be counted again.
               "repeats": if ["session_started", "user"].contains(this.event) { this.event == "session_started" } else { @known.repeats.or(false) },
@@ -127,7 +133,7 @@ pipeline:
                 "source": "/rasa/" + $bot,
                 "type": "bot." + e.kind,
                 "time": this.timestamp.ts_format("2006-01-02T15:04:05.999999Z07:00", "UTC"),
-                "data": {"bot": $bot, "channel": $channel, "chat": this.sender_id, "user": @chat.user}.merge(e.data.or({})),
+                "data": {"bot": $bot, "channel": $channel, "chat": this.sender_id, "user": @chat.user, "segment": @chat.segment}.merge(e.data.or({})),
               })
             }
             # Remove quoted values from error messages, because they can contain message text.
