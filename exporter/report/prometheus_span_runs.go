@@ -1,0 +1,81 @@
+package report
+
+import (
+	"context"
+	"time"
+
+	v1 "github.com/prometheus/client_golang/api/prometheus/v1"
+)
+
+// spanRun is a sequence of adjacent time spans of equal length, such as consecutive days. A single
+// range query can fetch all of them.
+type spanRun struct {
+	TimeRange       // the first span
+	indexes   []int // index of each span in Query.Spans
+}
+
+// queryRange returns the start, end and step of a range query that is evaluated at the end of each
+// span. Set atEnd for KPIs that are gauges. Gauges are read one millisecond earlier, because
+// midnight already belongs to the next day.
+func (r *spanRun) queryRange(atEnd bool) v1.Range {
+	end := r.To
+	if atEnd {
+		end = end.Add(-time.Millisecond)
+	}
+	return v1.Range{Start: end, End: end.Add(time.Duration(len(r.indexes)-1) * r.Length()), Step: r.Length()}
+}
+
+// maxQueryRange limits the time range of a range query. Mimir may reject ranges over 32 days, and
+// VictoriaMetrics rejects subqueries over 70 days.
+const maxQueryRange = 30 * 24 * time.Hour
+
+// runs groups adjacent time spans of equal length, such as consecutive days, so that one range
+// query can fetch each group. Some servers shift the timestamps of range queries (see
+// keepsTimestamps). In that case, each span gets a group of its own and is fetched with an instant
+// query.
+func (p *Prometheus) runs(ctx context.Context, spans []TimeRange) ([]spanRun, error) {
+	var list []spanRun
+	for i, s := range spans {
+		if !s.From.Before(s.To) {
+			continue
+		}
+		if n := len(list) - 1; n >= 0 {
+			last, length := &list[n], s.Length()
+			covered := time.Duration(len(last.indexes)) * length
+			if last.Length() == length && last.From.Add(covered).Equal(s.From) && covered < maxQueryRange {
+				last.indexes = append(last.indexes, i)
+				continue
+			}
+		}
+		list = append(list, spanRun{s, []int{i}})
+	}
+	var exact []spanRun
+	for _, r := range list {
+		ok, err := p.keepsTimestamps(ctx, r.queryRange(true))
+		if err != nil {
+			return nil, err
+		}
+		if ok {
+			exact = append(exact, r)
+			continue
+		}
+		for _, i := range r.indexes {
+			exact = append(exact, spanRun{spans[i], []int{i}})
+		}
+	}
+	return exact, nil
+}
+
+// keepsTimestamps reports whether the server evaluates a range query at the requested times. Some
+// Thanos and Mimir query frontends align the times to multiples of the step, which would return
+// values for the wrong days.
+func (p *Prometheus) keepsTimestamps(ctx context.Context, times v1.Range) (bool, error) {
+	if times.Start.Equal(times.End) {
+		return true, nil
+	}
+	matrix, err := p.queryRange(ctx, "vector(0)", times)
+	if err != nil || len(matrix) == 0 || len(matrix[0].Values) == 0 {
+		return false, err
+	}
+	return matrix[0].Values[0].Timestamp.Time().Equal(times.Start), nil
+}
