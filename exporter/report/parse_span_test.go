@@ -193,3 +193,10 @@ func FuzzParseSpan(f *testing.F) {
 		}
 	})
 }
+
+// Releases accepted any period from 1970 until now, so the limit on rows must not reject such a period.
+func TestEveryPeriodSince1970CanBeGroupedByDay(t *testing.T) {
+	p, err := ParsePeriod("1970-01-01", "9999-12-31", time.Date(2079, 1, 1, 0, 0, 0, 0, time.UTC), time.UTC)
+	require.NoError(t, err)
+	require.True(t, p.splitsInto(maxRowSpans, Day))
+}
