@@ -52,7 +52,7 @@ func (s Scope) kpi(k collectors.KPI, w, ago Window, by []metric.Label) Expr {
 		return part
 	}
 	if k.MissingIsZero {
-		part = part.Or(s.zero(k.Numerator.Series[0].Metric, by))
+		part = part.Or(s.zero(k.Numerator.Series[0].Metric, w, by))
 	}
 	e := part.per(s.SampleSize(k, w, ago, by...), s.MinCount)
 	if k.Bounds != nil {
@@ -63,12 +63,17 @@ func (s Scope) kpi(k collectors.KPI, w, ago Window, by []metric.Label) Expr {
 
 // zero returns a query with the value 0 for each combination of the given labels that the metric
 // currently has. Callers use it to show 0 instead of a missing series. It ignores the dashboard's
-// variables.
-func (s Scope) zero(d *metric.Def, by []metric.Label) Expr {
+// variables. A historical query also covers the series that disappeared within the window, such as
+// the series of a retired label value.
+func (s Scope) zero(d *metric.Def, w Window, by []metric.Label) Expr {
 	if len(by) == 0 {
 		return Expr{text: "vector(0)", prec: precAtom}
 	}
-	return Number(0).Mul(s.withoutVariables().Of(d).Now().Sum(by...))
+	series := s.withoutVariables().Of(d)
+	if s.Historical {
+		return Number(0).Mul(series.LastOverTime(w).Sum(by...))
+	}
+	return Number(0).Mul(series.Now().Sum(by...))
 }
 
 // withoutVariables returns the scope without its matchers for dashboard variables. Use it for one
