@@ -11,6 +11,7 @@ import (
 	"io"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/eventfile"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/spool"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
@@ -23,6 +24,8 @@ type Result struct {
 	Messages uint64
 	Rejected map[event.Reason]uint64
 	Warnings []string // problems with the file's timestamps, one sentence each
+	// TempFileErr is the reason why a large file had to be sorted in memory, or nil. It does not affect the counts.
+	TempFileErr error
 }
 
 var errTraces = errors.New(`the input contains OpenTelemetry traces, but this command reads only events; to inspect the traces, run ` +
@@ -73,7 +76,9 @@ func File(ctx context.Context, cfg config.Config, set Applier, in io.Reader, ord
 			return nil
 		})
 	} else {
-		order, err = applySorted(ctx, cfg.Events, buffered, &clock, apply)
+		sorter := eventSorter{cfg: cfg.Events, sorter: spool.Sorter{MemoryFallback: true}}
+		order, err = applySorted(ctx, &sorter, buffered, &clock, apply)
+		result.TempFileErr = sorter.tempFileErr
 	}
 	if onlyTraces {
 		return result, errTraces
@@ -89,11 +94,10 @@ func File(ctx context.Context, cfg config.Config, set Applier, in io.Reader, ord
 }
 
 // applySorted implements TimeOrder, and returns the order that it has used.
-func applySorted(ctx context.Context, cfg event.Config, in io.Reader, clock *eventfile.Clock, apply applyFunc) (order Order, err error) {
-	s := eventSorter{cfg: cfg}
+func applySorted(ctx context.Context, s *eventSorter, in io.Reader, clock *eventfile.Clock, apply applyFunc) (order Order, err error) {
 	defer cli.JoinError(&err, s.sorter.Close)
 	order, seenValid := TimeOrder, false
-	err = eventfile.Decode(in, event.NewDecoder(cfg), clock, func(m *eventfile.Decoded) error {
+	err = eventfile.Decode(in, event.NewDecoder(s.cfg), clock, func(m *eventfile.Decoded) error {
 		if !seenValid && m.Reject == nil {
 			if seenValid = true; m.HasStoredTime {
 				order = FileOrder

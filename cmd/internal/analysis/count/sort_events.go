@@ -1,6 +1,7 @@
 package count
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"fmt"
@@ -21,6 +22,8 @@ type eventSorter struct {
 	sorter spool.Sorter
 	record []byte
 	order  sequence // of the file
+
+	tempFileErr error // why events had to be sorted in memory; set by each
 }
 
 // The first byte of a record is the reason of a rejection, or validEvent.
@@ -44,12 +47,13 @@ func (s *eventSorter) add(stored int64, e *event.Event, reject *event.Reject) er
 func (s *eventSorter) each(ctx context.Context, apply applyFunc) error {
 	sorter := &s.sorter
 	if s.order.newestFirst() {
-		sorter = &spool.Sorter{}
+		sorter = &spool.Sorter{MemoryFallback: true}
 		defer sorter.Close() //nolint:errcheck // only a temporary file is closed
 		if err := s.sorter.Each(func(k spool.Key, record []byte) error { return sorter.Add(spool.Key{k[0], -k[1]}, record) }); err != nil {
 			return err
 		}
 	}
+	defer func() { s.tempFileErr = cmp.Or(s.sorter.FileError(), sorter.FileError()) }()
 	s.cfg.MaxSize = math.MaxInt32 // the events have passed the size limit in their original form
 	decoder := event.NewDecoder(s.cfg)
 	var e event.Event

@@ -29,7 +29,7 @@ func (b *Buffer) Add(record []byte) error {
 	err := b.file.appendRun(func(w io.Writer) error {
 		_, err := w.Write(b.memory)
 		return err
-	})
+	}, false)
 	b.memory = b.memory[:0]
 	return err
 }

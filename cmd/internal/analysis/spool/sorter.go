@@ -26,6 +26,9 @@ func (k *Key) compare(o *Key) int {
 // Sorter sorts records with an external merge sort. Records with equal keys keep the order in which
 // they were added. The zero value is ready to use. It is not safe for concurrent use.
 type Sorter struct {
+	// MemoryFallback makes the Sorter keep the compressed records in memory if it cannot write the temporary file, instead of failing.
+	MemoryFallback bool
+
 	limit   int // overrides sorterBytes in tests
 	entries []entry
 	memory  []byte // the records of the entries
@@ -41,6 +44,9 @@ type entry struct {
 
 // Len returns the number of records.
 func (s *Sorter) Len() int { return s.len }
+
+// FileError returns the reason why the temporary file could not be written, or nil.
+func (s *Sorter) FileError() error { return s.file.err }
 
 // Add adds a copy of a record.
 func (s *Sorter) Add(k Key, record []byte) error {
@@ -79,7 +85,7 @@ func (s *Sorter) spill() error {
 			}
 		}
 		return nil
-	})
+	}, s.MemoryFallback)
 	s.entries, s.memory = s.entries[:0], s.memory[:0]
 	return err
 }

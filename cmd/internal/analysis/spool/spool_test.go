@@ -84,3 +84,41 @@ func TestErrorSaysHowToChooseAnotherDirectory(t *testing.T) {
 	s := Sorter{limit: 1}
 	require.ErrorContains(t, s.Add(Key{}, nil), "set TMPDIR")
 }
+
+func TestSorterFallsBackToMemory(t *testing.T) {
+	for name, breakFile := range map[string]func(*testing.T, *Sorter, int){
+		"missing directory": func(t *testing.T, _ *Sorter, added int) {
+			t.Helper()
+			if added == 0 {
+				t.Setenv("TMPDIR", filepath.Join(t.TempDir(), "missing"))
+			}
+		},
+		"write fails after some runs": func(t *testing.T, s *Sorter, added int) {
+			t.Helper()
+			if added == 1500 { // The earlier runs still read from the original file.
+				original := s.file.file
+				t.Cleanup(func() { require.NoError(t, original.Close()) })
+				var err error
+				s.file.file, err = os.Open(t.TempDir())
+				require.NoError(t, err)
+			}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			want, s := randomRecords(), Sorter{limit: 5000, MemoryFallback: true}
+			for i, v := range want {
+				breakFile(t, &s, i)
+				require.NoError(t, s.Add(v.key, []byte(v.record)))
+			}
+			slices.SortStableFunc(want, func(a, b keyed) int { return slices.Compare(a.key[:], b.key[:]) })
+			var got []keyed
+			require.NoError(t, s.Each(func(k Key, record []byte) error {
+				got = append(got, keyed{k, string(record)})
+				return nil
+			}))
+			require.Equal(t, want, got)
+			require.ErrorContains(t, s.FileError(), "set TMPDIR")
+			require.NoError(t, s.Close())
+		})
+	}
+}

@@ -2,6 +2,8 @@ package spool
 
 import (
 	"bufio"
+	"bytes"
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -19,14 +21,31 @@ const blockBytes = 64 << 10
 // tempFile holds runs of records. It is created when the first run is written.
 type tempFile struct {
 	file *os.File
-	runs []int64 // offset of the end of each run
+	size int64               // offset of the end of the last run in the file
+	runs []*io.SectionReader // compressed runs
+	err  error               // the first failure to write the file
 }
 
-func (t *tempFile) appendRun(write func(io.Writer) error) error {
-	if err := t.writeRun(write); err != nil {
-		return fmt.Errorf("failed to write a temporary file; set TMPDIR to a writable directory with free space: %w", err)
+// appendRun stores the records that write produces as a run. If the file cannot be written and orMemory is true, appendRun calls
+// write again, and keeps this run and all later runs in memory.
+func (t *tempFile) appendRun(write func(io.Writer) error, orMemory bool) error {
+	if t.err == nil {
+		err := t.writeRun(write)
+		if err == nil {
+			return nil
+		}
+		t.err = fmt.Errorf("failed to write a temporary file; set TMPDIR to a writable directory with free space: %w", err)
+		if t.file != nil {
+			_ = t.file.Truncate(t.size) // the partial run would keep the disk full
+		}
 	}
-	return nil
+	if !orMemory {
+		return t.err
+	}
+	var run bytes.Buffer
+	err := compress(&run, write)
+	t.runs = append(t.runs, io.NewSectionReader(bytes.NewReader(bytes.Clone(run.Bytes())), 0, int64(run.Len())))
+	return err
 }
 
 func (t *tempFile) writeRun(write func(io.Writer) error) error {
@@ -40,21 +59,23 @@ func (t *tempFile) writeRun(write func(io.Writer) error) error {
 			return err
 		}
 	}
-	w := s2.NewWriter(t.file, s2.WriterBlockSize(blockBytes), s2.WriterConcurrency(1))
-	if err := errors.Join(write(w), w.Close()); err != nil {
+	if err := compress(t.file, write); err != nil {
 		return err
 	}
 	end, err := t.file.Seek(0, io.SeekCurrent)
-	t.runs = append(t.runs, end)
+	if err == nil {
+		t.runs, t.size = append(t.runs, io.NewSectionReader(t.file, t.size, end-t.size)), end
+	}
 	return err
 }
 
+func compress(to io.Writer, write func(io.Writer) error) error {
+	w := s2.NewWriter(to, s2.WriterBlockSize(blockBytes), s2.WriterConcurrency(1))
+	return cmp.Or(write(w), w.Close())
+}
+
 func (t *tempFile) openRun(i int) io.Reader {
-	start := int64(0)
-	if i > 0 {
-		start = t.runs[i-1]
-	}
-	return s2.NewReader(io.NewSectionReader(t.file, start, t.runs[i]-start), s2.ReaderMaxBlockSize(blockBytes))
+	return s2.NewReader(io.NewSectionReader(t.runs[i], 0, t.runs[i].Size()), s2.ReaderMaxBlockSize(blockBytes))
 }
 
 func (t *tempFile) close() error {
