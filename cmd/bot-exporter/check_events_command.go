@@ -99,7 +99,7 @@ func checkCommand(app *kingpin.Application) (string, cli.Command) {
 		}
 		c.printTotals(std.Err)
 		if c.failed() {
-			return 1, nil
+			return 1, c.plainTextErr
 		}
 		return 0, nil
 	}
@@ -118,6 +118,7 @@ type checker struct {
 	writeErr                error // the first failure to write to out
 	chatLog                 chatlog.Options
 	table                   *chatlog.Summary // nil unless the input is a table of messages
+	plainTextErr            error            // explains a file that looks like plain text; nil once an event is valid
 
 	abbreviate bool // whether to print only the first few repetitions of each mistake; true on a terminal
 
@@ -206,6 +207,9 @@ func (c *checker) checkStream(ctx context.Context, connection jetstream.Config, 
 func (c *checker) checkMessage(where position, m eventfile.Message) (e event.Event, valid bool) {
 	e, findings := c.Message(where.String(), m.Header, m.Payload)
 	valid = !slices.ContainsFunc(findings, func(f lint.Finding) bool { return f.Reason != 0 })
+	if valid {
+		c.plainTextErr = nil
+	}
 	if valid && !c.filter.matches(&e, m.Stored) || !valid && !c.filter.mayMatch(m) {
 		return e, valid
 	}

@@ -61,15 +61,19 @@ func (c *checker) checkFile(ctx context.Context, name string, r io.Reader) error
 	if startsWithTraces(in) {
 		return c.checkTraces(in)
 	}
-	switch isTable, err := startsWithTable(in); {
-	case err != nil:
+	isTable, err := startsWithTable(in)
+	if err != nil {
 		return err
-	case !isTable:
+	}
+	prefix, _ := in.Peek(in.Buffered())
+	text := inputfile.DetectText(prefix)
+	if !isTable {
+		c.plainTextErr = text.Explain(name)
 		return c.checkEvents(in)
 	}
 	log, err := chatlog.Read(ctx, in, c.chatLog)
 	if err != nil {
-		return fmt.Errorf("failed to read the chat log %s: %w", inputfile.DisplayName(name), err)
+		return text.ChatLogError(name, err)
 	}
 	return errors.Join(c.checkTable(log), log.Close())
 }

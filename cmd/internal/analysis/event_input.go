@@ -136,13 +136,14 @@ var errNoMatch = errors.New(`no events match --bot and --channel; to see which b
 	`--by=bot,channel"`)
 
 // checkHasEvents returns an error if a file has no events or if all of them were rejected.
-func checkHasEvents(file string, read count.Result, set *collectors.Set) error {
+func checkHasEvents(file *inputfile.File, read count.Result, set *collectors.Set) error {
 	switch {
 	case read.Messages == 0:
-		return fmt.Errorf("%s contains no events", inputfile.DisplayName(file))
+		return fmt.Errorf("%s contains no events", inputfile.DisplayName(file.Name))
 	case allRejected(set):
-		return fmt.Errorf(`%s has no valid events (%d rejected); to see why, run "bot-exporter check --explain %s"`,
-			inputfile.DisplayName(file), read.Messages, file)
+		return cmp.Or(file.Text.Explain(file.Name),
+			fmt.Errorf(`%s has no valid events (%d rejected); to see why, run "bot-exporter check --explain %s"`,
+				inputfile.DisplayName(file.Name), read.Messages, file.Name))
 	}
 	return nil
 }
@@ -187,7 +188,7 @@ func (p *eventInput) readFile(ctx context.Context, set *collectors.Set) error {
 		p.log.Warn("event file has problems with times or order", "details", text)
 	}
 	if p.warnings = read.Warnings; err == nil {
-		err = checkHasEvents(p.file.Name, read, set)
+		err = checkHasEvents(p.file, read, set)
 	}
 	if err == nil && set.Clock() == 0 {
 		err = fmt.Errorf(`no event in %s has a time; set the "time" attribute on every event`, inputfile.DisplayName(p.file.Name))

@@ -85,7 +85,7 @@ func ReplayCommand(app *kingpin.Application) (string, cli.Command) {
 		}
 		var noEventsErr error
 		if result.Messages > 0 { // An empty file is not an error, because a day may have no events.
-			noEventsErr = checkHasEvents(file.Name, result, set)
+			noEventsErr = checkHasEvents(file, result, set)
 		}
 		if rejected > 0 && noEventsErr == nil {
 			fmt.Fprintln(std.Err, `To see which events were rejected and why, run "bot-exporter check" on the file.`)

@@ -33,6 +33,7 @@ const DetectionBytes = 64 << 10
 type File struct {
 	Name string       // "-" for standard input
 	Log  *chatlog.Log // the content of a chat log; nil for an event file, and before Open
+	Text TextKind     // set by Open
 
 	cfg     config.Config
 	options chatlog.Options
@@ -42,6 +43,8 @@ type File struct {
 	input       io.Closer
 	unread      *bufio.Reader // the text of an event file; nil once it has been read
 	done, total atomic.Uint64
+
+	warnedOfTempFile bool
 }
 
 // New returns the file that the flags select, or nil if they select none.
@@ -103,14 +106,14 @@ func (f *File) Open(ctx context.Context) error {
 	if err != nil && !errors.Is(err, io.EOF) {
 		return err
 	}
-	if !rows.IsTable(prefix) {
+	if f.Text = DetectText(prefix); !rows.IsTable(prefix) {
 		return nil
 	}
 	stop := f.showProgress("reading the chat log")
 	f.Log, err = chatlog.Read(ctx, f.unread, f.options)
 	stop()
 	if err != nil {
-		return fmt.Errorf("failed to read the chat log %s: %w", DisplayName(f.Name), err)
+		return f.Text.ChatLogError(f.Name, err)
 	}
 	for _, line := range f.Log.Summary.Lines() {
 		fmt.Fprintln(f.std.Err, line)
@@ -180,7 +183,12 @@ func (f *File) Apply(ctx context.Context, set count.Applier, order count.Order) 
 	}
 	text := f.unread
 	f.unread = nil
-	return count.File(ctx, f.cfg, set, text, order)
+	result, err := count.File(ctx, f.cfg, set, text, order)
+	if result.TempFileErr != nil && !f.warnedOfTempFile {
+		f.warnedOfTempFile = true
+		f.logger.Warn("failed to use a temporary file; sorted the events in memory instead", "err", result.TempFileErr)
+	}
+	return result, err
 }
 
 func (f *File) applyLog(ctx context.Context, set count.Applier) (result count.Result, err error) {
