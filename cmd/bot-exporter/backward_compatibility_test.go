@@ -92,6 +92,47 @@ func TestCommandsThatAReleaseAcceptedStillSucceed(t *testing.T) {
 	}
 }
 
+func TestOutputFilesKeepTheirReleasedFormat(t *testing.T) {
+	for _, c := range []struct{ command, file, format, warning string }{
+		{"chats", "c.json", "csv", "add --format=json"},
+		{"chats", "c.JSON.gz", "csv", "add --format=json"},
+		{"chats", "c.excel", "csv", "add --format=excel"},
+		{"report --from=2026-03-02 --to=2026-03-03", "r.csv.zst", "table", "add --format=csv"},
+		{"report --from=2026-03-02 --to=2026-03-03", "r.csv", "csv", ""},
+	} {
+		t.Run(c.file, func(t *testing.T) {
+			write := func(flags ...string) (content []byte, stderr string) {
+				path := filepath.Join(t.TempDir(), c.file)
+				code, _, stderr := runProgram(t, "", append(append(strings.Fields(c.command), sample, "--output="+path), flags...)...)
+				require.Zero(t, code, stderr)
+				content, err := os.ReadFile(path)
+				require.NoError(t, err)
+				return content, stderr
+			}
+			want, stderr := write("--format=" + c.format)
+			require.NotContains(t, stderr, "add --format")
+			got, stderr := write()
+			require.Equal(t, want, got)
+			require.Contains(t, stderr, c.warning)
+		})
+	}
+}
+
+func TestLargeEventFileNeedsNoTemporaryDirectory(t *testing.T) {
+	if testing.Short() {
+		t.Skip("sorts more than 48 MiB of events")
+	}
+	var events strings.Builder
+	for i := 250_000; i > 0; i-- {
+		events.WriteString(eventLine(i, "message.user", strings.Repeat("c", 100), `,"user":"u"`))
+	}
+	t.Setenv("TMPDIR", filepath.Join(t.TempDir(), "missing"))
+	code, out, stderr := runProgram(t, events.String(), "report", "-", "--from=2026-03", "--to=2026-03", "--format=csv")
+	require.Zero(t, code, stderr)
+	require.Contains(t, out, ",Messages of users,count,250000,")
+	require.Equal(t, 1, strings.Count(stderr, "sorted the events in memory"), stderr)
+}
+
 func TestReceiverIgnoresAnInheritedDebugAddressThatIsInUse(t *testing.T) {
 	taken, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)

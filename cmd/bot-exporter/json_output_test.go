@@ -69,7 +69,7 @@ func TestChatsJSONHasTypedValuesAndUnchangedIDs(t *testing.T) {
 
 func TestOutputFormatFollowsTheFileExtension(t *testing.T) {
 	for _, c := range []struct{ command, file, start, warning string }{
-		{"chats", "c.json", "[\n{", ""},
+		{"chats --format=json", "c.json", "[\n{", ""},
 		{"chats --format=csv", "c.json", "bot,channel,", ""},
 		{"chats", "c.xlsx", "bot,channel,", "xlsx is not a supported format"},
 		{"chats", "c.txt", "bot,channel,", ""},

@@ -23,10 +23,10 @@ func ChatsCommand(app *kingpin.Application) (string, cli.Command) {
 		From: "Include only chats that started at or after this time. " + report.TimeHelp,
 		To:   "Include only chats that started up to this time. " + toHelp,
 		Format: "Output format. \"csv\" is standard CSV. \"excel\" is a tab-separated variant that Excel opens correctly with any " +
-			"regional settings. \"json\" is an array with one object per chat. By default, the format is json if the name of the " +
-			"--output file ends in .json, and csv otherwise.",
-		Formats: []string{"csv", "excel", "json"},
-		Envars:  []string{"events", "from", "to", "bot", "channel", "format", "output"},
+			"regional settings. \"json\" is an array with one object per chat. The default is csv, whatever the name of the --output file.",
+		KeepsDefault: []string{".json", ".excel"},
+		Formats:      []string{"csv", "excel", "json"},
+		Envars:       []string{"events", "from", "to", "bot", "channel", "format", "output"},
 	})
 	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
 		p, err := flags.newInput(std, "bot-exporter chats")

@@ -36,9 +36,10 @@ func ReportCommand(app *kingpin.Application) (string, cli.Command) {
 			report.TimeHelp,
 		To: "End of the period. Defaults to now. Requires --from, except for a chat log. " + toHelp,
 		Format: "Output format: table, csv, json or html. The HTML report is a single file with charts that you can email or print. By " +
-			"default, the format follows the file extension of --output, or is table if the extension is not a known format.",
-		Formats: []string{"table", "csv", "json", "html"},
-		Envars:  []string{"events", "from", "to", "format", "output"},
+			"default, the format follows the file extension of --output, or is table if the extension is .zst or is not a known format.",
+		Formats:      []string{"table", "csv", "json", "html"},
+		KeepsDefault: []string{".zst"},
+		Envars:       []string{"events", "from", "to", "format", "output"},
 	})
 	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
 		p, err := flags.newInput(std, "bot-exporter report")

@@ -27,6 +27,8 @@ type AnalysisFlags struct {
 	files   []string
 	format  string
 	formats []string
+
+	keepsDefault []string
 }
 
 // AnalysisCommand describes what differs between the commands that have AnalysisFlags.
@@ -34,6 +36,9 @@ type AnalysisCommand struct {
 	From, To, Format string   // help texts
 	File, Output     string   // help texts, if the usual ones do not fit
 	Formats          []string // the first is the default
+	// KeepsDefault lists endings of the --output file that name a format but do not select it, because a release wrote the default
+	// format to such files.
+	KeepsDefault []string
 	// Envars lists the flags that an environment variable can set, in addition to the flags for
 	// tables. Commands share their variables, so a variable that is meant for one command, such as
 	// BOT_EXPORTER_FORMAT=html, must not begin to affect another command when it gains the flag.
@@ -47,7 +52,7 @@ const InputFileHelp = "File with events or a chat log. Events are JSON objects, 
 // AddAnalysisFlags adds the shared flags and the file argument to a command. Add any other argument
 // first.
 func AddAnalysisFlags(cmd *kingpin.CmdClause, c AnalysisCommand) *AnalysisFlags {
-	f := &AnalysisFlags{formats: c.Formats}
+	f := &AnalysisFlags{formats: c.Formats, keepsDefault: c.KeepsDefault}
 	flag := func(name, placeholder, help string) *kingpin.FlagClause {
 		clause := cmd.Flag(name, help).PlaceHolder(placeholder)
 		if !slices.Contains(c.Envars, name) {
@@ -101,7 +106,14 @@ func (f *AnalysisFlags) Format(warn WarnFunc) string {
 		ext = "html"
 	}
 	if slices.Contains(f.formats, ext) {
-		return ext
+		kept := func(end string) bool {
+			return strings.HasSuffix(name, end) || strings.HasSuffix(strings.ToLower(f.Output), end)
+		}
+		if ext == f.formats[0] || !slices.ContainsFunc(f.keepsDefault, kept) {
+			return ext
+		}
+		warn(fmt.Sprintf("writing %s output to %s, because --format is not set; to write %s, add --format=%[3]s", f.formats[0], f.Output, ext))
+		return f.formats[0]
 	}
 	if slices.Contains([]string{"csv", "json", "html", "xlsx", "xls", "ods", "pdf", "docx", "doc", "odt", "zip"}, ext) {
 		warn(fmt.Sprintf("writing %s output to %s, because %s is not a supported format; to choose a format, set --format to one of: %s",
