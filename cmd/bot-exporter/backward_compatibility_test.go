@@ -76,6 +76,9 @@ var releasedCommands = []struct{ name, variable, args, warning string }{
 	{"report to a PDF", "", "report --events=EVENTS --from=2026-03-02 --output=DIR/week.PDF", "week.PDF, because pdf is not a supported format"},
 	{"label like a matcher", "", "backfill --events=EVENTS --dry-run --step=1h --label=job=~x", "--label job=~x looks like a PromQL matcher"},
 	{"label with a comma", "", "backfill --events=EVENTS --dry-run --step=1h --label=job=x,bot=y", "everything after the first ="},
+	{"variable named like --role", "BOT_EXPORTER_ROLE=primary", "replay EVENTS", ""},
+	{"variable named like --column", "BOT_EXPORTER_COLUMN=2", "chats --events=EVENTS", ""},
+	{"variable named like --date-order", "BOT_EXPORTER_DATE_ORDER=iso", "chats --events=EVENTS", ""},
 	{"missing configuration file of another command", "BOT_EXPORTER_CONFIG_FILE=/none", "partitions --count=2", "ignoring BOT_EXPORTER_CONFIG_FILE"},
 }
 

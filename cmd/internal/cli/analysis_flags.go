@@ -39,9 +39,9 @@ type AnalysisCommand struct {
 	// KeepsDefault lists endings of the --output file that name a format but do not select it, because a release wrote the default
 	// format to such files.
 	KeepsDefault []string
-	// Envars lists the flags that an environment variable can set, in addition to the flags for
-	// tables. Commands share their variables, so a variable that is meant for one command, such as
-	// BOT_EXPORTER_FORMAT=html, must not begin to affect another command when it gains the flag.
+	// Envars lists the flags that an environment variable can set. Commands share their variables,
+	// so a variable that is meant for one command, such as BOT_EXPORTER_FORMAT=html, must not begin
+	// to affect another command when it gains the flag.
 	Envars []string
 }
 
@@ -72,11 +72,11 @@ func AddAnalysisFlags(cmd *kingpin.CmdClause, c AnalysisCommand) *AnalysisFlags 
 	flag("output", "", cmp.Or(c.Output, "File to write, or - for standard output.")).Default("-").StringVar(&f.Output)
 	cmd.Flag("column", "Column of a chat log to use for a meaning, such as chat=session_id or time=3. The meanings include chat, user, "+
 		"time, role, question and answer. Can be repeated. By default, columns are recognized by their names and values.").
-		PlaceHolder("MEANING=COLUMN").StringsVar(&f.Columns)
+		PlaceHolder("MEANING=COLUMN").NoEnvar().StringsVar(&f.Columns)
 	cmd.Flag("role", "Meaning of a value in the role column of a chat log, such as agent=bot. The role is "+
-		"user, bot, operator (a human agent) or skip. Can be repeated.").PlaceHolder("VALUE=ROLE").StringsVar(&f.Roles)
+		"user, bot, operator (a human agent) or skip. Can be repeated.").PlaceHolder("VALUE=ROLE").NoEnvar().StringsVar(&f.Roles)
 	cmd.Flag("date-order", "Order of day, month and year in the dates of a chat log: dmy, mdy or ymd. Needed only if the dates are "+
-		"ambiguous.").PlaceHolder("ORDER").StringVar(&f.DateOrder)
+		"ambiguous.").PlaceHolder("ORDER").NoEnvar().StringVar(&f.DateOrder)
 	return f
 }
 
