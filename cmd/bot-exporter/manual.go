@@ -30,7 +30,8 @@ func newManual(app *kingpin.Application) *manual.Manual {
 				"For example, the variable for --nats.url is BOT_EXPORTER_NATS_URL. A flag takes precedence over its variable. " +
 				"If a flag can be repeated, put one value per line in the variable.\n\n" +
 				"All commands share the variables, so a variable that is meant for one command could affect another. The following flags " +
-				"therefore have no variable: --bot and --channel of report; --format and --output of why; --from, --to and --output of " +
+				"therefore have no variable: --column, --role and --date-order; " +
+				"--bot and --channel of report; --format and --output of why; --from, --to and --output of " +
 				"verdict; --bot, --channel and --format of backfill; and --events, --from, --to, --bot, --channel, --format and --output " +
 				"of replay and check."},
 			{Title: "Exit codes", Text: "The exit code is 0 on success and 1 if the command fails. " +
