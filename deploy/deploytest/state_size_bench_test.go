@@ -39,6 +39,15 @@ func BenchmarkCapacity(b *testing.B) {
 			apply(with(e, event.MessageBot))
 		})
 	})
+	for _, segment := range []string{"", "tenant-007"} { // the difference is the cost of remembering the segment
+		b.Run("closed chat/400000/segment="+segment, func(b *testing.B) {
+			measure(b, 400_000, 1000, 0, func(i int, apply func(event.Event)) {
+				e := event.Event{Chat: fmt.Sprint("chat-", i), User: "user", Segment: segment}
+				apply(with(e, event.ChatStarted))
+				apply(with(e, event.ChatEnded))
+			})
+		})
+	}
 	b.Run("remembered id/900000", func(b *testing.B) {
 		measure(b, 900_000, 1_000_000, 0, func(_ int, apply func(event.Event)) {
 			apply(with(event.Event{Chat: "chat", User: "user"}, event.MessageUser))
