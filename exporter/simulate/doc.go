@@ -21,6 +21,8 @@
 // chat.ended event. Some chats have coarse timestamps, so that a question and its reply can have the same time.
 // Config.OutageEvery adds outages, after which events arrive late.
 //
+// The shop reports each user's membership plan as the segment, on the first event of a chat. The bank reports no segments.
+//
 // About 30% of the events describe AI activity: agent results, LLM calls, tool calls, guardrail checks and evaluations. Every 12
 // hours, each bot's LLM provider fails for a while and another provider takes over. Config.NoAI omits these events without changing
 // any others.

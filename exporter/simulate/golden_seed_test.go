@@ -37,12 +37,18 @@ func TestSeedProducesStableEvents(t *testing.T) {
 		}}},
 	} {
 		s, hash, counts := New(c.Config), sha256.New(), map[event.Kind]int{}
+		segments := sha256.New()
 		for range 30_000 {
-			at, e := s.Next()
+			at, next := s.Next()
+			e := *next
 			counts[e.Kind]++
+			// Segments have their own hash, which shows that they do not affect the other fields.
+			fmt.Fprintln(segments, e.Segment)
+			e.Segment = ""
 			fmt.Fprintln(hash, at.UnixNano(), string(e.AppendJSON(nil, "")))
 		}
 		fmt.Fprintf(&text, "# %s: %x\n", c.name, hash.Sum(nil)[:8])
+		fmt.Fprintf(&text, "# segments: %x\n", segments.Sum(nil)[:8])
 		for _, k := range event.Kinds() {
 			fmt.Fprintln(&text, k, counts[k])
 		}

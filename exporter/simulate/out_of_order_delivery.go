@@ -1,6 +1,7 @@
 package simulate
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
@@ -26,8 +27,12 @@ func (s *Simulator) deliver(c *chat) (delay int64, delivered bool) {
 		return delay, true
 	}
 	s.e = event.Event{Source: c.botChannel.source, Bot: c.botChannel.bot, Channel: channels[c.botChannel.channel].name, HasTime: true}
+	first := c.clock == 0
 	delay = s.step(c)
 	s.stamp(c)
+	if first { // later events inherit the chat's segment
+		s.e.Segment = c.botChannel.role.segment(cmp.Or(c.user, s.e.ID))
+	}
 	c.timestamps.coarsen(&s.e)
 	switch {
 	case o.held > 0:
