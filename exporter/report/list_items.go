@@ -1,0 +1,69 @@
+package report
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
+)
+
+// item is one entry of a KPI that is a list, such as one topic in "Chats by topic". It is
+// identified by its values for the labels in KPI.GroupBy.
+type item struct {
+	values  string
+	groups  []string // the bots or channels in which the item occurs, encoded by joinLabels
+	total   float64
+	current bool // the item has a value in the current period
+}
+
+// items returns the entries of a KPI that is a list, omitting entries without data. Free-form
+// entries, such as topics, are sorted with the largest total first, and are omitted if they are counts
+// whose total for the period is zero. Entries from a fixed set of values keep the order in which the
+// labels declare them.
+func (m *builder) items(kpi int) []item {
+	k, by := &m.query.KPIs[kpi], len(m.query.By)
+	all := map[string]*item{}
+	for c, v := range m.result.values {
+		if c.kpi != kpi || c.span >= 2*len(m.spans) {
+			continue
+		}
+		labels := splitLabels(c.group, by+len(k.GroupBy))
+		values, group := joinLabels(labels[by:]), joinLabels(labels[:by])
+		if all[values] == nil {
+			all[values] = &item{values: values}
+		}
+		i := all[values]
+		if !slices.Contains(i.groups, group) {
+			i.groups = append(i.groups, group)
+		}
+		if c.span >= len(m.spans) {
+			i.total, i.current = i.total+v, true
+		}
+	}
+	var list []item
+	for _, i := range all {
+		if i.total > 0 || !k.FreeForm() || i.current && k.Denominator.Series != nil {
+			slices.Sort(i.groups)
+			list = append(list, *i)
+		}
+	}
+	slices.SortFunc(list, func(a, b item) int {
+		if !k.FreeForm() {
+			return compareInLabelOrder(k.GroupBy, a.values, b.values)
+		}
+		return cmp.Or(cmp.Compare(b.total, a.total), strings.Compare(a.values, b.values))
+	})
+	return list
+}
+
+// compareInLabelOrder compares two items by the order in which the labels declare their values.
+func compareInLabelOrder(labels []metric.Label, a, b string) int {
+	x, y := splitLabels(a, len(labels)), splitLabels(b, len(labels))
+	for i := range labels {
+		if order := slices.Index(labels[i].Values, x[i]) - slices.Index(labels[i].Values, y[i]); order != 0 {
+			return order
+		}
+	}
+	return strings.Compare(a, b)
+}

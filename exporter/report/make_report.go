@@ -1,0 +1,139 @@
+package report
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
+)
+
+// Report is a table of KPI values that compares a period with the previous period.
+type Report struct {
+	Sheet
+	Period     Period
+	ChartSpans []TimeRange // the time interval that each element of Row.ChartValues covers
+
+	Tables   []Table         // breakdowns in catalog order; nil unless Options.Detailed is set
+	Heatmap  *[7][24]float64 // messages by weekday (Monday first) and hour; nil if unknown
+	Releases []Release       // releases in the period, oldest first, if the source knows them
+
+	Bots, Channels []string // all that the source has, regardless of the filter
+
+	chartStep     Step
+	result        *Result
+	truncated     bool        // the period was shortened because the data ends early
+	gaps          []TimeRange // gaps in the data that left some rows without a previous value
+	value         ChatValue
+	filter        Pair
+	emptyModules  []emptyModule
+	breakdownRows []Row // the values of the breakdowns, which CSV and JSON append to Rows
+	bots          []string
+	perBot        []kpiByBot // data for the summary page; nil if the source does not provide it
+}
+
+// Make builds a report of all modules that have KPIs, in catalog order. If the data ends before the
+// period does, the report covers only the part that has data, and compares it with the same part of
+// the previous period.
+func Make(ctx context.Context, source Source, o Options) (*Report, error) {
+	if i := slices.IndexFunc(o.By, IsStep); i >= 0 && !o.Period.splitsInto(maxRowSpans, Step(o.By[i])) {
+		return nil, fmt.Errorf("cannot group the period %s by %s, because it has more than %d %[2]ss; choose a shorter period",
+			o.Period.TimeRange, o.By[i], maxRowSpans)
+	}
+	catalog := o.catalog()
+	m := builder{Report: &Report{Sheet: Sheet{By: o.By, Compared: true}, value: o.Value}}
+	perBot, summary := builder{Report: &Report{Sheet: Sheet{By: []string{metric.Bot.Name}}}}, summaryKPIs(catalog, o.Value)
+	tables := builder{Report: &Report{}}
+	for {
+		m.buildQuery(o, slices.Concat(catalog, unlistedColumns(catalog)))
+		ungrouped := o
+		ungrouped.By = nil
+		if o.Detailed {
+			tables.buildTableQuery(ungrouped, catalog)
+			m.query.Tables, m.query.Releases = &tables.query, releaseCount(catalog)
+		}
+		ungrouped.By = perBot.By
+		perBot.buildQuery(ungrouped, []*collectors.Module{summary})
+		perBot.query.BadlyRated = o.Value.Amount > 0
+		m.query.Summary = &perBot.query
+		var err error
+		if m.result, err = source.Read(ctx, &m.query); err != nil {
+			return nil, err
+		}
+		end, early := m.query.earlyEnd(m.result)
+		if !early {
+			break
+		}
+		o.Period.To, m.truncated = end.In(o.Period.To.Location()), true
+	}
+	if err := m.result.checkCoverage(o.Period.TimeRange); err != nil {
+		return nil, err
+	}
+	if err := m.filter.check(m.result.Pairs); err != nil {
+		return nil, err
+	}
+	if perBot.result = m.result.Summary; perBot.result != nil {
+		m.perBot, m.bots = perBot.botRows(), perBot.groups
+	}
+	m.addModules(catalog)
+	if tables.result = m.result.Tables; tables.result != nil {
+		m.Tables, m.Heatmap = tables.tables(catalog)
+	}
+	m.Bots, m.Channels = botsAndChannels(m.result.Pairs)
+	m.Releases = m.releases()
+	if note := m.HistoryNote(); note != "" {
+		m.result.Warnings = append([]string{note}, m.result.Warnings...)
+	}
+	return m.Report, nil
+}
+
+type builder struct {
+	*Report
+	// query requests the report's values. Its Spans are the intervals of the previous period, then
+	// the intervals of the current period, and then the intervals of the charts.
+	query     Query
+	groupStep Step
+	window    time.Duration // the rolling window for unique users
+	spans     []TimeRange
+	groups    []string // the bots, channels or (bot, channel) pairs to group by, encoded by joinLabels
+}
+
+// buildQuery sets m.query to request every KPI in catalog for the period, the previous period and
+// the chart.
+func (m *builder) buildQuery(o Options, catalog []*collectors.Module) {
+	m.Period, m.filter = o.Period, Pair{o.Bot, o.Channel}
+	m.query = Query{Period: o.Period.TimeRange, Previous: o.Period.Previous(o.Period.TimeRange), Filter: m.filter}
+	for _, by := range o.By {
+		switch by {
+		case metric.Bot.Name:
+			m.query.By = append(m.query.By, metric.Bot)
+		case metric.Channel.Name:
+			m.query.By = append(m.query.By, metric.Channel)
+		default:
+			m.groupStep = Step(by)
+		}
+	}
+	m.spans = o.Period.Split(m.groupStep)
+	if len(o.Windows) == 0 {
+		o.Windows = collectors.Defaults().Session.Windows
+	}
+	longest := slices.MaxFunc(m.spans, func(a, b TimeRange) int { return cmp.Compare(a.Length(), b.Length()) })
+	m.window = collectors.NearestWindow(o.Windows, longest.Length())
+	m.query.UserWindow = collectors.WindowName(m.window)
+	for _, s := range m.spans {
+		m.query.Spans = append(m.query.Spans, o.Period.Previous(s))
+	}
+	m.query.Spans = append(m.query.Spans, m.spans...)
+	if o.ChartStep != "" {
+		m.ChartSpans, m.chartStep = o.Period.chartSpans(o.ChartStep)
+		m.query.Spans, m.query.ChartSpans = append(m.query.Spans, m.ChartSpans...), len(m.ChartSpans)
+	}
+	for i := range catalog {
+		for k := range catalog[i].KPIs {
+			m.query.KPIs = append(m.query.KPIs, m.filter.restrict(catalog[i].KPIs[k]))
+		}
+	}
+}

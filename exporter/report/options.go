@@ -1,0 +1,89 @@
+package report
+
+import (
+	"slices"
+	"time"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
+)
+
+// Options select the contents of a report.
+type Options struct {
+	Period Period
+	// By lists the columns to group the rows by, in order, such as day and bot. See Groupings for
+	// the valid names.
+	By []string
+	// ChartStep is the time that each bar of a chart covers. If it is empty, the report has no
+	// charts over time.
+	ChartStep Step
+	// Windows lists the configured rolling windows for unique users. If it is empty, the default
+	// windows are used.
+	Windows []time.Duration
+	// Value is the monetary value of a chat that needed no human agent. If it is zero, the report
+	// omits the money saved.
+	Value ChatValue
+	// Bot and Channel restrict the whole report to one bot and one channel. If they are empty, the
+	// report covers all bots and channels.
+	Bot, Channel string
+	// Detailed adds the breakdowns that the modules declare, both as Report.Tables and as further rows
+	// of the CSV and JSON output.
+	Detailed bool
+
+	headlines bool // report only each module's headline KPIs
+}
+
+// Groupings returns the valid elements of Options.By. At most one of them may be a Step.
+func Groupings() []string {
+	return []string{string(Day), string(Week), string(Month), metric.Bot.Name, metric.Channel.Name}
+}
+
+// Charted returns a copy of o that shows changes over time as charts instead of as separate rows.
+// If o.By contains a day, week or month, that element moves to ChartStep. Otherwise, Charted picks
+// a step that gives at most a few dozen bars.
+func (o Options) Charted() Options {
+	o.Detailed = true
+	length := o.Period.Length()
+	switch days := length / (24 * time.Hour); {
+	case days > 12*366:
+		o.ChartStep = year
+	case days > 4*366:
+		o.ChartStep = quarter
+	case days > 366:
+		o.ChartStep = Month
+	case days > 62:
+		o.ChartStep = Week
+	case length > 25*time.Hour: // a day has 25 hours when daylight saving time ends
+		o.ChartStep = Day
+	case length > 4*time.Hour:
+		o.ChartStep = hour
+	default:
+		o.ChartStep = fiveMinutes
+	}
+	by := o.By
+	o.By = nil
+	for _, name := range by {
+		if IsStep(name) {
+			o.ChartStep = Step(name)
+		} else {
+			o.By = append(o.By, name)
+		}
+	}
+	return o
+}
+
+// catalog returns the modules with only the KPIs and breakdowns that the report shows.
+func (o Options) catalog() []*collectors.Module {
+	catalog := collectors.Catalog()
+	for _, m := range catalog {
+		switch {
+		case o.headlines:
+			m.KPIs, m.Breakdowns = m.Headlines, nil
+		case o.Detailed:
+			m.KPIs = slices.Concat(m.KPIs, m.Details)
+		default:
+			m.Breakdowns = nil
+		}
+	}
+	return catalog
+}
