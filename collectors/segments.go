@@ -33,7 +33,32 @@ var (
 		"Number of closed chats for which the bot reported a segment, such as a customer, a plan or a region.",
 		All(SegmentChats))
 	ChatsBySegment = ChatsWithSegment.groupBy("Chats by segment", Segment)
+	CostBySegment  = KPI{
+		Description: "Cost of the LLM calls that had a segment. Currencies are not converted, and calls without a known cost are not " +
+			"included.",
+		Unit: UnitMoney, Numerator: All(SegmentCost),
+	}.groupBy("LLM cost by segment", Segment, Currency)
 )
+
+var segmentTable = breakdown("Segments",
+	"The rates are percentages of the engaged chats. The CSAT score is the average of the first rating of each chat.",
+	Dimension{"Segment", Segment}).
+	listedColumn("Chats", ChatsBySegment).
+	column("Containment rate", segmentRate(session.Contained, session.Resolved, session.Transferred).lowIsBad()).
+	column("Escalation rate", segmentRate(session.Escalated)).
+	column("Abandonment rate", segmentRate(session.Abandoned)).
+	column("Engaged chats", countOf(engagedWithSegment)).
+	column("CSAT score", KPI{Unit: UnitScore, Numerator: All(SegmentCSATPoints), Denominator: All(SegmentCSATVotes)}.bounded(1, 5)).
+	column("Votes", countOf(All(SegmentCSATVotes))).
+	optionalColumn("Cost", KPI{Unit: UnitMoney, Numerator: All(SegmentCost), GroupBy: []metric.Label{Currency}}).
+	shownAs(WorstFirst)
+
+var engagedWithSegment = All(SegmentChats).Not("outcome", session.Unengaged)
+
+// segmentRate returns the share of the engaged chats with a segment that had one of the outcomes.
+func segmentRate(outcomes ...any) KPI {
+	return Ratio("", "", All(SegmentChats).Is("outcome", outcomes...), engagedWithSegment).within()
+}
 
 func newSegments(d deps) *Module {
 	limit := metric.NewLabelLimit("admitted", d.cfg.MaxSegments, Segment)
@@ -61,7 +86,13 @@ func newSegments(d deps) *Module {
 				cost.AddNanos(f.Pair, f.Clock, f.Cost, segment, f.Currency)
 			}
 		},
-		KPIs:      []KPI{ChatsBySegment},
-		Headlines: []KPI{ChatsWithSegment, ChatsBySegment},
+		// Segments themselves are not a signal, because reports would then list them as missing data.
+		Signals: []Signal{
+			signal("escalated chats with a segment", All(SegmentChats).Is("outcome", session.Escalated)),
+			signal("CSAT ratings with a segment", All(SegmentCSATVotes), SegmentCSATPoints),
+		},
+		KPIs:       []KPI{ChatsBySegment},
+		Breakdowns: []Breakdown{segmentTable},
+		Headlines:  []KPI{ChatsWithSegment, ChatsBySegment, CostBySegment},
 	}
 }

@@ -10,8 +10,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// addModules adds the rows of all KPIs in m.query. The rows of the breakdowns go to m.breakdownRows.
-func (m *builder) addModules(catalog []*collectors.Module) {
+// addModules adds the rows of all KPIs in m.query. The rows of the columns, which are the KPIs that
+// only breakdowns have, go to m.breakdownRows.
+func (m *builder) addModules(catalog, columns []*collectors.Module) {
 	m.groups = m.findGroups()
 	kpi := 0
 	add := func(module *collectors.Module) {
@@ -25,7 +26,7 @@ func (m *builder) addModules(catalog []*collectors.Module) {
 		m.noteEmptyModule(module)
 	}
 	listed := len(m.Rows)
-	for _, module := range unlistedColumns(catalog) {
+	for _, module := range columns {
 		add(module)
 	}
 	m.Rows, m.breakdownRows = m.Rows[:listed:listed], m.Rows[listed:]

@@ -17,12 +17,13 @@ type Report struct {
 	Period     Period
 	ChartSpans []TimeRange // the time interval that each element of Row.ChartValues covers
 
-	Tables   []Table         // breakdowns in catalog order; nil unless Options.Detailed is set
+	Tables   []Table         // breakdowns in catalog order; see Options.Detailed
 	Heatmap  *[7][24]float64 // messages by weekday (Monday first) and hour; nil if unknown
 	Releases []Release       // releases in the period, oldest first, if the source knows them
 
 	Bots, Channels []string // all that the source has, regardless of the filter
 
+	catalog       []*collectors.Module // the modules, with only the KPIs and breakdowns that the report shows
 	chartStep     Step
 	result        *Result
 	truncated     bool        // the period was shortened because the data ends early
@@ -44,16 +45,21 @@ func Make(ctx context.Context, source Source, o Options) (*Report, error) {
 			o.Period.TimeRange, o.By[i], maxRowSpans)
 	}
 	catalog := o.catalog()
-	m := builder{Report: &Report{Sheet: Sheet{By: o.By, Compared: true}, value: o.Value}}
+	m := builder{Report: &Report{Sheet: Sheet{By: o.By, Compared: true}, catalog: catalog, value: o.Value}}
 	perBot, summary := builder{Report: &Report{Sheet: Sheet{By: []string{metric.Bot.Name}}}}, summaryKPIs(catalog, o.Value)
 	tables := builder{Report: &Report{}}
+	var columns []*collectors.Module
+	if o.Detailed {
+		columns = unlistedColumns(catalog)
+	}
 	for {
-		m.buildQuery(o, slices.Concat(catalog, unlistedColumns(catalog)))
+		m.buildQuery(o, slices.Concat(catalog, columns))
 		ungrouped := o
 		ungrouped.By = nil
+		tables.buildTableQuery(ungrouped, catalog)
+		m.query.Tables = &tables.query
 		if o.Detailed {
-			tables.buildTableQuery(ungrouped, catalog)
-			m.query.Tables, m.query.Releases = &tables.query, releaseCount(catalog)
+			m.query.Releases = releaseCount(catalog)
 		}
 		ungrouped.By = perBot.By
 		perBot.buildQuery(ungrouped, []*collectors.Module{summary})
@@ -78,7 +84,10 @@ func Make(ctx context.Context, source Source, o Options) (*Report, error) {
 	if perBot.result = m.result.Summary; perBot.result != nil {
 		m.perBot, m.bots = perBot.botRows(), perBot.groups
 	}
-	m.addModules(catalog)
+	if !o.Detailed {
+		m.result.firing = nil // only detailed reports show when each alert started
+	}
+	m.addModules(catalog, columns)
 	if tables.result = m.result.Tables; tables.result != nil {
 		m.Tables, m.Heatmap = tables.tables(catalog)
 	}

@@ -27,7 +27,8 @@ type Options struct {
 	// report covers all bots and channels.
 	Bot, Channel string
 	// Detailed adds the breakdowns that the modules declare, both as Report.Tables and as further rows
-	// of the CSV and JSON output.
+	// of the CSV and JSON output. Without it, Report.Tables has only the tables that list the worst row
+	// first, which the text table shows too.
 	Detailed bool
 
 	headlines bool // report only each module's headline KPIs
@@ -82,7 +83,7 @@ func (o Options) catalog() []*collectors.Module {
 		case o.Detailed:
 			m.KPIs = slices.Concat(m.KPIs, m.Details)
 		default:
-			m.Breakdowns = nil
+			m.Breakdowns = slices.DeleteFunc(m.Breakdowns, func(b collectors.Breakdown) bool { return !isWorstFirst(b) })
 		}
 	}
 	return catalog

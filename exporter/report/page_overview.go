@@ -32,8 +32,11 @@ type changeList struct {
 	Figures              []figure // ID is the target of the link
 }
 
-// highlight names the largest item of a list.
-type highlight struct{ Name, Item, Value, Target string }
+// highlight names the largest item of a list, or the worst row of a table.
+type highlight struct {
+	Name, Item, Value, Target string
+	Worse                     bool
+}
 
 const (
 	maxCardFigures    = 3
@@ -41,7 +44,7 @@ const (
 )
 
 func (b *pageBuilder) overview() *overview {
-	o := &overview{Highlights: b.highlights(), Releases: b.releaseLegend()}
+	o := &overview{Highlights: append(b.outlierHighlights(), b.highlights()...), Releases: b.releaseLegend()}
 	var charted [][]Row
 	for _, rows := range b.kpis {
 		if rows[0].primary {
@@ -150,6 +153,19 @@ func (b *pageBuilder) summaryTable(from block) tableView {
 		}
 	}
 	return v
+}
+
+// outlierHighlights returns the worst row of each table that has outliers.
+func (b *pageBuilder) outlierHighlights() (list []highlight) {
+	for _, t := range b.Tables {
+		if len(t.Outliers) == 0 {
+			continue
+		}
+		o := t.Outliers[0]
+		list = append(list, highlight{Name: "Worst " + strings.ToLower(t.Columns[0].Name), Item: truncateName(t.Rows[o.Row][0].Text),
+			Value: t.Rows[o.Row][o.Column].Text + " " + strings.ToLower(t.Columns[o.Column].Name), Target: anchor(t.Module), Worse: true})
+	}
+	return list
 }
 
 // highlights returns the busiest hour and the largest items of the lists that readers ask about most.

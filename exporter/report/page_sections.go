@@ -7,22 +7,19 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-
-	"github.com/bot-exporter/bot-exporter/collectors"
 )
 
 // pageBuilder converts a report to the input of the page's templates.
 type pageBuilder struct {
 	*Report
 	controls *controlsView
-	catalog  []*collectors.Module
 	kpis     [][]Row         // the rows of each KPI
 	charted  map[string]bool // the KPIs that already have a trend chart
 	tables   int             // the number of tables so far, for their IDs
 }
 
 func newPageBuilder(r *Report, controls *controlsView) *pageBuilder {
-	return &pageBuilder{Report: r, controls: controls, catalog: collectors.Catalog(), kpis: r.rowsByKPI(), charted: map[string]bool{}}
+	return &pageBuilder{Report: r, controls: controls, kpis: r.rowsByKPI(), charted: map[string]bool{}}
 }
 
 // section is the part of the page that shows one module.
@@ -78,16 +75,12 @@ func kpiAnchor(name string) string { return "kpi-" + anchor(name) }
 
 // sections returns a section for each module that has data.
 func (b *pageBuilder) sections() (list []section) {
-	for rest := b.kpis; len(rest) > 0; {
-		module := rest[0][0].Module
-		n := slices.IndexFunc(rest, func(rows []Row) bool { return rows[0].Module != module })
-		if n < 0 {
-			n = len(rest)
+	for _, m := range b.catalog {
+		kpis := slices.DeleteFunc(slices.Clone(b.kpis), func(rows []Row) bool { return rows[0].Module != m.Title })
+		hasTable := slices.ContainsFunc(b.Tables, func(t Table) bool { return t.Module == m.Title })
+		if (len(kpis) > 0 || hasTable) && !b.isEmptyModule(m.Title) {
+			list = append(list, b.section(m.Title, kpis))
 		}
-		if !b.isEmptyModule(module) {
-			list = append(list, b.section(module, rest[:n]))
-		}
-		rest = rest[n:]
 	}
 	return list
 }
@@ -104,7 +97,7 @@ func (b *pageBuilder) section(module string, kpis [][]Row) section {
 			s.Heatmap = newHeatmap(b.Heatmap)
 		case first.Item == "":
 			s.Figures = append(s.Figures, b.figures(rows)...)
-		case !b.inTable(first):
+		case !b.inTable(first, b.Tables):
 			s.Tables = append(s.Tables, b.listTable(rows))
 		}
 	}
@@ -112,11 +105,14 @@ func (b *pageBuilder) section(module string, kpis [][]Row) section {
 		if t.Module != module || len(t.Rows) == 0 {
 			continue
 		}
-		if t.Note != "" && len(t.Rows) < maxTableRows { // The note of a table that may be truncated must stay visible.
+		if t.Note != "" && (t.WorstFirst || len(t.Rows) < maxTableRows) { // The note of a table that may be truncated must stay visible.
 			if !slices.ContainsFunc(s.Definitions, func(d definition) bool { return d.Text == t.Note }) {
 				s.Definitions = append(s.Definitions, definition{t.Title, t.Note})
 			}
 			t.Note = ""
+		}
+		if t.WorstFirst {
+			t.Note = strings.Join(t.rankingNotes(len(t.Rows)), " ")
 		}
 		s.Tables = append(s.Tables, b.table(t))
 	}
@@ -176,7 +172,7 @@ func (r *Row) label() string {
 // verdict returns "better" or "worse" if the row's change is statistically significant, and "" otherwise. The sample sizes are known
 // only by bot, so a row of another grouping has no verdict.
 func (r *Report) verdict(row *Row) string {
-	i := slices.IndexFunc(r.perBot, func(k kpiByBot) bool { return k.Name == row.KPI && k.Testable() })
+	i := slices.IndexFunc(r.perBot, func(k kpiByBot) bool { return k.Name == row.KPI && isTested(&k.KPI) })
 	if i < 0 || row.Item != "" || len(r.By) > 0 && !slices.Equal(r.By, []string{"bot"}) {
 		return ""
 	}

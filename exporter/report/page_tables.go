@@ -33,6 +33,7 @@ type rowView struct {
 type cellView struct {
 	Text, URL string
 	IsText    bool
+	Worse     bool    // the value is significantly worse than in the other rows
 	Value     string  // the number to sort by; empty if it is unknown
 	Bar       float64 // the length of the bar, in percent of the cell's width
 }
@@ -41,7 +42,7 @@ type cellView struct {
 func (b *pageBuilder) table(t Table) tableView { return b.tableWithBars(t, len(t.Columns)) }
 
 // tableWithBars returns the view of a table that has bars in the columns up to the index lastBar. A row that has the largest value of
-// such a column is never folded away.
+// such a column is never folded away, unless the table lists the worst rows first. Such a table keeps its outliers instead.
 func (b *pageBuilder) tableWithBars(t Table, lastBar int) tableView {
 	b.tables++
 	rows := t.Rows[:min(len(t.Rows), maxListRows)]
@@ -63,6 +64,12 @@ func (b *pageBuilder) tableWithBars(t Table, lastBar int) tableView {
 		}
 		leaders[leader] = true
 	}
+	if t.WorstFirst {
+		clear(leaders)
+	}
+	for _, o := range t.Outliers {
+		leaders[o.Row] = true
+	}
 	for i, row := range rows {
 		// The control that expands a table takes as much room as a row, so it never hides a single row.
 		view := rowView{Folded: i >= visibleRows && len(rows) > visibleRows+1 && !leaders[i]}
@@ -74,6 +81,9 @@ func (b *pageBuilder) tableWithBars(t Table, lastBar int) tableView {
 			view.Cells = append(view.Cells, c)
 		}
 		v.Rows, v.Expandable = append(v.Rows, view), v.Expandable || view.Folded
+	}
+	for _, o := range t.Outliers {
+		v.Rows[o.Row].Cells[o.Column].Worse = true
 	}
 	return v
 }
@@ -90,18 +100,18 @@ func leadingNumber(text string) float64 {
 
 func roundToTenth(v float64) float64 { return math.Round(10*v) / 10 }
 
-// inTable reports whether one of the report's Tables shows the list to which the row belongs. The Tables are never grouped, so they do
+// inTable reports whether one of the tables shows the list to which the row belongs. Tables are never grouped, so they do
 // not replace the lists of a grouped report.
-func (b *pageBuilder) inTable(row *Row) bool {
-	i := slices.IndexFunc(b.catalog, func(m *collectors.Module) bool { return m.Title == row.Module })
-	if i < 0 || len(b.By) > 0 {
+func (r *Report) inTable(row *Row, tables []Table) bool {
+	i := slices.IndexFunc(r.catalog, func(m *collectors.Module) bool { return m.Title == row.Module })
+	if i < 0 || len(r.By) > 0 {
 		return false
 	}
-	module := b.catalog[i]
+	module := r.catalog[i]
 	i = slices.IndexFunc(module.KPIs, func(k collectors.KPI) bool { return row.isOf(k.Name) })
 	return i >= 0 && slices.ContainsFunc(module.Breakdowns, func(d collectors.Breakdown) bool {
 		return replacesList(module, &d, &module.KPIs[i]) &&
-			slices.ContainsFunc(b.Tables, func(t Table) bool { return t.Module == module.Title && t.Title == d.Title })
+			slices.ContainsFunc(tables, func(t Table) bool { return t.Module == module.Title && t.Title == d.Title })
 	})
 }
 

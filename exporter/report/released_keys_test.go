@@ -33,6 +33,7 @@ var releasedKeys = [][2]string{
 	{"Chats", "Average time to the assistant's answer"},
 	{"Chats", "Reply rate of outreach"},
 	{"Topics", "Chats by topic"},
+	{"Segments", "Chats by segment"},
 	{"Handover", "Human handover rate (last 1d)"},
 	{"Handover", "Handover rate of chats"},
 	{"Handover", "Chats with requests"},

@@ -27,7 +27,7 @@ type Query struct {
 	UserWindow string           // rolling window for unique users, such as 7d
 	Filter     Pair             // the bot and channel to report on; the KPIs are already restricted to them
 	Summary    *Query           // a second query, for the summary page; Read answers it in Result.Summary
-	Tables     *Query           // a third query, for the tables of a detailed report, or nil; Read answers it in Result.Tables
+	Tables     *Query           // a third query, for the report's tables, or nil; Read answers it in Result.Tables
 	Releases   collectors.Count // counts releases; if it is not empty, the source should set Result.Releases
 	BadlyRated bool             // whether the source should set Result.BadlyRated, if it can
 }

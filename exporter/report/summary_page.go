@@ -36,10 +36,10 @@ func summaryKPIs(catalog []*collectors.Module, v ChatValue) *collectors.Module {
 	for _, from := range catalog {
 		for i := range from.KPIs {
 			k := &from.KPIs[i]
-			if k.Primary || k.Testable() || k.Name == collectors.FirstTimeUsers.Name { // see countAllUsers
+			if k.Primary || isTested(k) || k.Name == collectors.FirstTimeUsers.Name { // see countAllUsers
 				m.KPIs = append(m.KPIs, *k)
 			}
-			if k.Testable() {
+			if isTested(k) {
 				m.KPIs = append(m.KPIs, collectors.Number(k.Name, "", k.Denominator))
 			}
 		}
@@ -49,6 +49,10 @@ func summaryKPIs(catalog []*collectors.Module, v ChatValue) *collectors.Module {
 	}
 	return m
 }
+
+// isTested reports whether the summary tests the KPI's changes for significance. It does not test
+// lists, such as a rate by topic, because it has only one sample size for each bot.
+func isTested(k *collectors.KPI) bool { return k.Testable() && len(k.GroupBy) == 0 }
 
 // botRows returns the per-bot rows of each KPI in the summary query.
 func (m *builder) botRows() (list []kpiByBot) {
@@ -98,7 +102,7 @@ func (r *Report) significantChanges() (list []block) {
 	scores := map[*Row]float64{} // significance of each row's change; positive for an improvement
 	for i := range r.perBot {
 		k := &r.perBot[i]
-		if !k.Testable() {
+		if !isTested(&k.KPI) {
 			continue
 		}
 		for n := range k.rows {

@@ -18,11 +18,14 @@ const maxTableRows = 200
 
 // Table is a breakdown with several columns, such as the views and ratings of each AI agent. It
 // covers the whole period. Its rows are sorted by the main numeric column, largest first, unless they
-// have a natural order, as scores do.
+// have a natural order, as scores do, or WorstFirst is set.
 type Table struct {
 	Module, Title, Note string
 	Columns             []TableColumn
 	Rows                [][]Cell
+	WorstFirst          bool      // the rows are sorted by a rate, worst first
+	Outliers            []Outlier // in the order of the rows; nil unless WorstFirst is set
+	allRows             int       // the number of rows before the table was cut to maxTableRows
 }
 
 // TableColumn describes a column of a Table.
@@ -189,18 +192,24 @@ func (g *grid) heatmap() *[7][24]float64 {
 }
 
 func (g *grid) table(module string) Table {
-	t := Table{Module: module, Title: g.Title, Note: g.Description}
+	t := Table{Module: module, Title: g.Title, Note: g.Description, allRows: len(g.rows), WorstFirst: isWorstFirst(*g.Breakdown)}
+	if t.WorstFirst {
+		g.sortWorstFirst()
+		shown := min(len(g.rows), maxTableRows)
+		t.Outliers, g.rows = g.outliers(shown), g.rows[:shown]
+	}
 	if g.HasShare {
 		g.addShare()
 	}
-	if all := len(g.rows); all > maxTableRows {
+	if len(g.rows) > maxTableRows {
 		g.keepLargest(maxTableRows)
 		t.Note = strings.TrimSpace(fmt.Sprintf("%s The table shows %d of %s rows, chosen to include the largest counts of each column. "+
-			"The CSV and JSON reports have all rows.", t.Note, maxTableRows, formatInteger(float64(all))))
+			"The CSV and JSON reports have all rows.", t.Note, maxTableRows, formatInteger(float64(t.allRows))))
 	}
-	if g.Layout == collectors.LabelOrder {
+	switch g.Layout {
+	case collectors.LabelOrder:
 		slices.SortFunc(g.rows, func(a, b gridRow) int { return compareInLabelOrder(g.labels, a.item, b.item) })
-	} else {
+	case collectors.LargestFirst:
 		sortByColumn(g.rows, 0)
 	}
 	for _, d := range g.Dimensions {

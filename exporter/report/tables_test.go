@@ -74,8 +74,8 @@ func TestEveryBreakdownHasATableOrHeatmap(t *testing.T) {
 	for _, table := range r.Tables {
 		titles = append(titles, table.Title)
 	}
-	require.Equal(t, []string{"Devices and browsers", "Chat outcomes", "Topic outcomes", "Handover requests", "Chats by feedback",
-		"CSAT distribution", "Buttons and links", "Agents and workflows", "Models", "Tools"}, titles)
+	require.Equal(t, []string{"Devices and browsers", "Chat outcomes", "Topic outcomes", "Segments", "Handover requests",
+		"Chats by feedback", "CSAT distribution", "Buttons and links", "Agents and workflows", "Models", "Tools"}, titles)
 	require.NotNil(t, r.Heatmap)
 	require.Equal(t, []string{"bank", "shop"}, r.Bots, "the filter must not restrict the list of bots")
 	require.Contains(t, r.Channels, "web")

@@ -11,15 +11,16 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// Table writes the report as plain text for a terminal. Each module has a section with its values,
-// followed by their descriptions.
+// Table writes the report as plain text for a terminal. It starts with the summary and the tables that
+// list the worst row first. Each module then has a section with its values and their descriptions.
 func (r *Report) Table(w io.Writer) error {
 	var lines, descriptions [][]string
 	module := ""
+	tables := slices.DeleteFunc(slices.Clone(r.Tables), func(t Table) bool { return !t.WorstFirst })
 	rows := slices.Concat(r.rowsByKPI()...)
 	for i := range rows {
 		row := &rows[i]
-		if row.rank >= maxListItems || r.isEmptyModule(row.Module) {
+		if row.rank >= maxListItems || r.isEmptyModule(row.Module) || row.Item != "" && r.inTable(row, tables) {
 			continue
 		}
 		if row.Module != module {
@@ -51,8 +52,31 @@ func (r *Report) Table(w io.Writer) error {
 		}
 		align(out, page, 1)
 	}
+	for i := range tables {
+		align(out, tables[i].textLines(), 1)
+	}
 	align(out, lines, 1+len(r.By))
 	return out.Flush()
+}
+
+// textLines returns the headings, the first rows and the notes of a WorstFirst table.
+func (t *Table) textLines() [][]string {
+	headings := []string{strings.ToUpper(t.Title)}
+	for _, c := range t.Columns[1:] {
+		headings = append(headings, c.Name)
+	}
+	lines, shown := [][]string{nil, headings}, min(len(t.Rows), maxListItems)
+	for _, row := range t.Rows[:shown] {
+		line := []string{"  " + truncateName(row[0].Text)}
+		for _, c := range row[1:] {
+			line = append(line, c.Text)
+		}
+		lines = append(lines, line)
+	}
+	for _, note := range append(t.rankingNotes(shown), t.Note) {
+		lines = append(lines, []string{"  " + note})
+	}
+	return lines
 }
 
 // truncateName shortens a name that would push the values off the screen.
