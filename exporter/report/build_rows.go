@@ -49,8 +49,8 @@ func (m *builder) findGroups() []string {
 // addKPI appends the report rows for the KPI with the given index in m.query.KPIs.
 func (m *builder) addKPI(module string, kpi int) {
 	k := &m.query.KPIs[kpi]
-	row := Row{Module: module, KPI: k.Name, Key: k.Key(), Unit: k.Unit, primary: k.Primary}
-	if k.Windowed() {
+	row := Row{Module: module, KPI: k.Name, Key: k.Key(), Unit: k.Unit, primary: k.Primary, rolling: k.Windowed()}
+	if row.rolling {
 		window := " (last " + m.query.UserWindow + ")"
 		row.KPI, row.Key = row.KPI+window, row.Key+window
 	}

@@ -70,13 +70,14 @@ func (r *Report) chartValues(row *Row) (values []float64, lowest, highest float6
 }
 
 // chart returns the trend chart of a row, or nil if there is nothing to draw. Totals are bars that start at 0. Rates and averages vary
-// so little that such bars would all look the same, so they are lines.
+// so little that such bars would all look the same, so they are lines. Counts over a rolling window are lines too, because bars
+// would look like totals of single steps that add up.
 func (r *Report) chart(row *Row) *chart {
 	values, lowest, highest := r.chartValues(row)
 	if values == nil {
 		return nil
 	}
-	c := &chart{Title: row.KPI, Bars: row.Unit == collectors.UnitCount || row.Unit == collectors.UnitMoney}
+	c := &chart{Title: row.KPI, Bars: !row.rolling && (row.Unit == collectors.UnitCount || row.Unit == collectors.UnitMoney)}
 	c.Description = fmt.Sprintf("%s by %s. The lowest value is %s (%s), and the highest is %s (%s).", row.KPI, r.chartStep,
 		FormatValue(row.Unit, lowest), r.stepName(slices.Index(values, lowest)),
 		FormatValue(row.Unit, highest), r.stepName(slices.Index(values, highest)))

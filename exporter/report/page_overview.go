@@ -170,13 +170,13 @@ func (b *pageBuilder) outlierHighlights() (list []highlight) {
 
 // highlights returns the busiest hour and the largest items of the lists that readers ask about most.
 func (b *pageBuilder) highlights() (list []highlight) {
-	for _, of := range []struct{ name, kpi string }{
-		{"Top device", collectors.UsersOfDevices.Name},
-		{"Top browser", collectors.UsersOfBrowsers.Name},
-		{"Busiest hour", collectors.MessagesByHour.Name},
-		{"Top topic", "Chats by topic"}, // spelled out, so that this package compiles without the topics module
-		{"Most clicked button", collectors.ClicksByElement.Name},
-		{"Agent with most thumbs down", collectors.DislikesByAgent.Name},
+	for _, of := range []struct{ name, kpi, one, many string }{
+		{"Top device", collectors.UsersOfDevices.Name, "user", "users"},
+		{"Top browser", collectors.UsersOfBrowsers.Name, "user", "users"},
+		{"Busiest hour", collectors.MessagesByHour.Name, "message", "messages"},
+		{"Top topic", "Chats by topic", "chat", "chats"}, // spelled out, so that this package compiles without the topics module
+		{"Most clicked button", collectors.ClicksByElement.Name, "click", "clicks"},
+		{"Agent with most thumbs down", collectors.DislikesByAgent.Name, "thumb down", "thumbs down"},
 	} {
 		rows := b.rowsOf(of.kpi)
 		if rows == nil || len(b.By) > 0 || b.isEmptyModule(rows[0].Module) {
@@ -186,7 +186,11 @@ func (b *pageBuilder) highlights() (list []highlight) {
 		if top.Item == "" || !(top.Value > 0) {
 			continue
 		}
-		h := highlight{Name: of.name, Item: top.Item, Value: FormatValue(top.Unit, top.Value), Target: anchor(top.Module)}
+		unit := of.many
+		if top.Value == 1 {
+			unit = of.one
+		}
+		h := highlight{Name: of.name, Item: top.Item, Value: FormatValue(top.Unit, top.Value) + " " + unit, Target: anchor(top.Module)}
 		for _, t := range b.Tables { // A table has the title of a button without its type and destination.
 			if t.Module == top.Module && len(t.Rows) > 0 && strings.HasPrefix(top.Item, t.Rows[0][0].Text+", ") {
 				h.Item = t.Rows[0][0].Text

@@ -145,6 +145,23 @@ func TestChartShowsGapsIncompleteStepsAndReleases(t *testing.T) {
 	assert.Contains(t, render(t, r.HTML), "<title>Release of "+html.EscapeString("</title><b>")+" on 15 December 2026, 00:00</title>")
 }
 
+func TestRollingWindowIsChartedAsALine(t *testing.T) {
+	r := simulatedPage(t)
+	for name, bars := range map[string]bool{"Unique users (last 1d)": false, "Chats": true} {
+		row := findRow(t, r.Rows, name)
+		require.Equal(t, bars, r.chart(&row).Bars, name)
+	}
+}
+
+func TestHighlightsNameTheirUnits(t *testing.T) {
+	var units []string
+	for _, h := range newPageBuilder(simulatedPage(t), nil).highlights() {
+		_, unit, _ := strings.Cut(h.Value, " ")
+		units = append(units, unit)
+	}
+	require.Equal(t, []string{"users", "users", "messages", "chats", "clicks", "thumbs down"}, units)
+}
+
 func TestAxisEnclosesAllValues(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		unit := rapid.SampledFrom([]collectors.Unit{collectors.UnitCount, collectors.UnitRatio, collectors.UnitMoney}).Draw(t, "unit")

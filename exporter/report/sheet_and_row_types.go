@@ -28,6 +28,7 @@ type Row struct {
 	ChartValues []float64 // the value over time, for a chart
 	rank        int       // position in a list that is sorted by size, such as topics; 0 for the largest item
 	primary     bool      // the KPI is important enough to be repeated under "At a glance"
+	rolling     bool      // the value covers a rolling window, so the values of adjacent chart steps overlap
 	description string    // explanation of the KPI
 
 	missing *collectors.Signal // a signal that the KPI needs and that the input lacks; nil if there is none
