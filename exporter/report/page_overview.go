@@ -157,7 +157,8 @@ func (b *pageBuilder) summaryTable(from block) tableView {
 
 // outlierHighlights returns the worst row of each table that has outliers.
 func (b *pageBuilder) outlierHighlights() (list []highlight) {
-	for _, t := range b.Tables {
+	for i := range b.Tables {
+		t := &b.Tables[i]
 		if len(t.Outliers) == 0 {
 			continue
 		}
@@ -191,8 +192,8 @@ func (b *pageBuilder) highlights() (list []highlight) {
 			unit = of.one
 		}
 		h := highlight{Name: of.name, Item: top.Item, Value: FormatValue(top.Unit, top.Value) + " " + unit, Target: anchor(top.Module)}
-		for _, t := range b.Tables { // A table has the title of a button without its type and destination.
-			if t.Module == top.Module && len(t.Rows) > 0 && strings.HasPrefix(top.Item, t.Rows[0][0].Text+", ") {
+		for i := range b.Tables { // A table has the title of a button without its type and destination.
+			if t := &b.Tables[i]; t.Module == top.Module && len(t.Rows) > 0 && strings.HasPrefix(top.Item, t.Rows[0][0].Text+", ") {
 				h.Item = t.Rows[0][0].Text
 			}
 		}

@@ -101,7 +101,8 @@ func (b *pageBuilder) section(module string, kpis [][]Row) section {
 			s.Tables = append(s.Tables, b.listTable(rows))
 		}
 	}
-	for _, t := range b.Tables {
+	for i := range b.Tables {
+		t := b.Tables[i] // a copy, because its note changes
 		if t.Module != module || len(t.Rows) == 0 {
 			continue
 		}
