@@ -117,6 +117,21 @@ func containedWithTopic(c *referencePeriod) float64 {
 	return topicChats(c, "contained") + topicChats(c, "resolved") + topicChats(c, "transferred")
 }
 
+func segmentChats(c *referencePeriod, outcomes ...string) (sum float64) {
+	for _, outcome := range outcomes {
+		sum += c.increase("bot_segment_chats_total", c.itemLabels("segment", `outcome="`+outcome+`"`)...)
+	}
+	return sum
+}
+
+func engagedWithSegment(c *referencePeriod) float64 {
+	return segmentChats(c, "contained", "resolved", "transferred", "escalated", "abandoned")
+}
+
+func segmentVotes(c *referencePeriod) float64 {
+	return c.increase("bot_segment_csat_votes_total", c.itemLabels("segment")...)
+}
+
 func requestsVia(c *referencePeriod, via string) float64 {
 	return c.increase("bot_handover_requests_total", `cause="`+strings.ReplaceAll(c.item, " ", "_")+`"`, `via="`+via+`"`)
 }
@@ -329,6 +344,20 @@ var kpiRules = map[string]func(*referencePeriod) float64{
 	},
 	"Topic outcomes, Containment rate": func(c *referencePeriod) float64 {
 		return containedWithTopic(c) / (containedWithTopic(c) + topicChats(c, "escalated") + topicChats(c, "abandoned"))
+	},
+	"Chats by segment": func(c *referencePeriod) float64 { return engagedWithSegment(c) + segmentChats(c, "unengaged") },
+	"Segments, Containment rate": func(c *referencePeriod) float64 {
+		return segmentChats(c, "contained", "resolved", "transferred") / engagedWithSegment(c)
+	},
+	"Segments, Escalation rate":  func(c *referencePeriod) float64 { return segmentChats(c, "escalated") / engagedWithSegment(c) },
+	"Segments, Abandonment rate": func(c *referencePeriod) float64 { return segmentChats(c, "abandoned") / engagedWithSegment(c) },
+	"Segments, Engaged chats":    engagedWithSegment,
+	"Segments, Votes":            segmentVotes,
+	"Segments, CSAT score": func(c *referencePeriod) float64 {
+		return c.increase("bot_segment_csat_points_total", c.itemLabels("segment")...) / segmentVotes(c)
+	},
+	"Segments, Cost": func(c *referencePeriod) float64 {
+		return c.increase("bot_segment_cost_total", c.itemLabels("segment currency")...)
 	},
 	"Handover requests, Requests": func(c *referencePeriod) float64 { return requestsVia(c, "takeover") + requestsVia(c, "ticket") },
 	"Handover requests, Takeover": func(c *referencePeriod) float64 { return requestsVia(c, "takeover") },
