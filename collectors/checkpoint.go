@@ -74,10 +74,10 @@ func (s *Set) smallSections() []codec.Section {
 
 // sectionOfParts returns a section that holds several states, each under its own name.
 func sectionOfParts(section string, states map[string]metric.Saver) codec.Section {
-	w := codec.NewWriter(nil)
+	w, part := codec.NewWriter(nil), codec.NewWriter(nil)
 	w.Uint(uint64(len(states)))
 	for _, name := range slices.Sorted(maps.Keys(states)) {
-		part := codec.NewWriter(nil)
+		part.Reset()
 		states[name].Save(part)
 		w.String(name)
 		w.String(string(part.Bytes()))

@@ -66,6 +66,9 @@ func (w *Writer) Raw(b []byte) { w.buf = append(w.buf, b...); w.flushIfFull() }
 // entire output.
 func (w *Writer) Bytes() []byte { return w.buf }
 
+// Reset discards the buffered bytes, and keeps their memory for reuse.
+func (w *Writer) Reset() { w.buf = w.buf[:0] }
+
 func (w *Writer) flushIfFull() {
 	if w.w != nil && len(w.buf) >= flushThreshold {
 		_ = w.Flush()
