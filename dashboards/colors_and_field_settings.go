@@ -2,6 +2,7 @@ package dashboards
 
 import (
 	"fmt"
+	"math"
 	"slices"
 
 	"github.com/grafana/grafana-foundation-sdk/go/common"
@@ -39,6 +40,7 @@ const (
 	unitBytes   = "bytes"
 	unitRate    = "short"
 	unitPlain   = "none"
+	unitText    = "string" // keeps a name such as 007 from being formatted as a number
 	unitWhen    = "dateTimeFromNow"
 
 	// unitWholeDuration replaces unitSeconds in values without decimals, where Grafana would show
@@ -115,7 +117,7 @@ func withWholeDurations(fields []field) []field {
 
 // freeFormColumn returns the settings for a column that shows a label with arbitrary values, such
 // as topic names.
-func freeFormColumn() []field { return []field{filterable(), mapped(otherMapping())} }
+func freeFormColumn() []field { return []field{filterable(), unit(unitText), mapped(otherMapping())} }
 
 func coloredText() field { return custom("cellOptions", common.NewTableColorTextCellOptions()) }
 
@@ -133,6 +135,9 @@ func noCostMapping() dashboard.ValueMapping { return rangeMapping(0, 0, "–") }
 
 // smallCostMapping keeps a cost from being rounded to 0.
 func smallCostMapping() dashboard.ValueMapping { return rangeMapping(0, 0.005, "< 0.01") }
+
+// negativeShareMapping shows a negative estimate of a share as 0. Tables still sort by the estimate.
+func negativeShareMapping() dashboard.ValueMapping { return rangeMapping(-math.MaxInt32, 0, "0.0%") }
 
 // rangeMapping shows text in place of the values in an inclusive range. Grafana uses the first mapping that matches.
 func rangeMapping(from, to float64, text string) dashboard.ValueMapping {
@@ -204,9 +209,12 @@ func ifNull(text, color string) dashboard.ValueMapping {
 var notReportedMapping = dashboard.ValueMapping{ValueMap: &dashboard.ValueMap{Type: dashboard.MappingTypeValueToText,
 	Options: map[string]dashboard.ValueMappingResult{fmt.Sprint(promql.NotReported): {Text: new("not reported"), Color: new(neutral)}}}}
 
-// otherMapping displays __other__ as "(all others)". The exporter uses __other__ for label values
-// beyond its cardinality limit.
-func otherMapping() dashboard.ValueMapping { return valueMapping(metric.Other, "(all others)") }
+// allOthers is the display name of __other__, which the exporter uses for label values beyond its
+// cardinality limit.
+const allOthers = "(all others)"
+
+// otherMapping displays __other__ as allOthers.
+func otherMapping() dashboard.ValueMapping { return valueMapping(metric.Other, allOthers) }
 
 // thresholdStep assigns a color to the values from a lower bound upward.
 type thresholdStep struct {

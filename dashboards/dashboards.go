@@ -58,6 +58,7 @@ func modules() []module {
 		agentsModule(),
 		customModule(),
 		topicsModule(),
+		segmentsModule(),
 		llmModule(),
 		valueModule(),
 		toolsModule(),

@@ -67,7 +67,7 @@ func (v View) Points() (first, last time.Time) {
 	return align(v.End.Add(-v.Range)), align(v.End)
 }
 
-var labelVariable = regexp.MustCompile(`\$[a-z_]+`)
+var labelVariable = regexp.MustCompile(`\$[a-z_]+|\$\{[a-z_]+:regex\}`)
 
 // Fill expands the Grafana variables in a query. Variables that filter by a label are set to "All".
 func (v View) Fill(expr string) string {

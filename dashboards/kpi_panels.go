@@ -250,17 +250,19 @@ func (p *panel) styled(styles []labelStyle) *panel {
 // stay fixed. When grouping by a single label, a hidden dashboard variable selects the seven, which
 // makes the queries cheaper.
 func (p *panel) topSeries(s promql.Selector, by ...metric.Label) *panel {
-	var names []string
-	for _, l := range by {
-		names = append(names, "{{"+l.Name+"}}")
+	if len(by) != 1 {
+		return p.topSeriesInQuery(s, by...)
 	}
-	if len(by) == 1 {
-		p.board.addTopSevenVariable(s, by[0])
-		return p.series(names[0], s.Like(by[0], string(topSevenVariable)).In(promql.Interval, by...)).
-			series("others", s.NotLike(by[0], string(topSevenVariable)).In(promql.Interval), color(neutral))
-	}
+	p.board.addTopSevenVariable(s, by[0])
+	return p.series(legendOf(by), s.Like(by[0], string(topSevenVariable)).In(promql.Interval, by...)).
+		series("others", s.NotLike(by[0], string(topSevenVariable)).In(promql.Interval), color(neutral))
+}
+
+// topSeriesInQuery is like topSeries, but its queries always select the seven series themselves. No
+// label value becomes part of a query, so the values may contain any character.
+func (p *panel) topSeriesInQuery(s promql.Selector, by ...metric.Label) *panel {
 	each, top := s.In(promql.Interval, by...), s.AtEnd().In(promql.Range, by...).Top(7)
-	return p.series(strings.Join(names, " "), each.And(top)).series("others", each.Unless(top).Sum(), color(neutral))
+	return p.series(legendOf(by), each.And(top)).series("others", each.Unless(top).Sum(), color(neutral))
 }
 
 // withComparison adds a dashed line with the KPI's values in the comparison period.

@@ -45,7 +45,8 @@ func TestOverviewKPIsLinkToTheirDashboards(t *testing.T) {
 	for title, want := range map[string][]string{
 		"Users": {"bot-users"}, "Chats": {"bot-chats"}, "Chat handover rate": {"bot-handover"},
 		"CSAT score": {"bot-satisfaction"}, "LLM cost": {"bot-llm"},
-		"Containment rate": {"bot-chats", "bot-topics"}, "Containment rate over time": {"bot-chats", "bot-topics"},
+		"Containment rate":           {"bot-chats", "bot-topics", "bot-segments"},
+		"Containment rate over time": {"bot-chats", "bot-topics", "bot-segments"},
 	} {
 		t.Run(title, func(t *testing.T) {
 			if removed(want[0]) {

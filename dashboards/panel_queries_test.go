@@ -207,7 +207,7 @@ var shownDifferently = map[string][]string{
 // Every KPI in reports must appear on a panel with the same PromQL expression, apart from grouping
 // and filters. The exceptions are listed in shownDifferently.
 func TestEveryReportedNumberIsShown(t *testing.T) {
-	plain := regexp.MustCompile(`,(element|title|target|destination|kind|agent|event|topic|provider|model|mix)=~"\$\w+"| (by|on) \([^)]*\)( group_left \(\))?|>=? \d+|\s`)
+	plain := regexp.MustCompile(`,(element|title|target|destination|kind|agent|event|topic|provider|model|mix)=~"\$\w+"|,segment=~.\$\{segment:regex\}.| (by|on) \([^)]*\)( group_left \(\))?|>=? \d+|\s`)
 	var panels strings.Builder
 	forEachQuery(t, Defaults(), func(_ string, q prometheus.Dataquery) { panels.WriteString(plain.ReplaceAllString(q.Expr, "") + ";") })
 	scope := promql.Dashboard()

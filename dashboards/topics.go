@@ -18,23 +18,18 @@ func topicsBoard(b *board) {
 	const none = "No recent data on topics"
 
 	table := b.table("Topics, worst first", "Shows which topics to improve first. A closed chat counts as engaged if the user sent a "+
-		"message or the chat was escalated to a human agent.\n\n"+
-		"- **Escalation rate**: percentage of engaged chats that were escalated, including ticket requests.\n"+
-		"- **Abandonment rate**: percentage of engaged chats in which the bot did not answer or did not understand the last user "+
-		"message.\n"+
+		"message or the chat was escalated to a human agent.\n\n"+outcomeRatesNote+
 		"- **Negative impact on containment**: above 0 if chats on the topic are escalated or abandoned more often than average. "+
 		"For example, a topic has 30% of all such chats but only 10% of all engaged chats. Its impact is 30% − 10% = 20%.").
 		key("Topic", topic, append(freeFormColumn(), minWidth(140))...)
-	ended := func(outcomes ...any) string { return table.countQuery(chats.Numerator.Is(outcome.Name, outcomes...)) }
-	human, abandoned := ended("escalated"), ended("abandoned")
-	engaged := table.summed("engaged", human, abandoned, ended("resolved", "contained", "transferred"))
-	lost := table.summed("lost", human, abandoned)
-	table.addColumn(table.summed("chats", engaged, ended("unengaged")), "Chats", bar(primary)).
-		ratioColumn("Escalation rate", human, engaged).ratioColumn("Abandonment rate", abandoned, engaged)
+	counts := outcomeCounts{chats.Numerator}
+	ended := table.queryOutcomes(counts)
+	table.addColumn(table.summed("chats", ended.engaged, table.countQuery(counts.with("unengaged"))), "Chats", bar(primary)).
+		outcomeRateColumns(ended)
 	// These two totals have no topic label and are the last queries, so Grafana's merge adds them
 	// to every row.
-	table.derived("of lost", lost, "/", table.hiddenQuery(b.total(count(chats.Numerator.Is(outcome.Name, "escalated", "abandoned"))))).
-		derived("of engaged", engaged, "/", table.hiddenQuery(b.total(count(chats.Numerator.Not(outcome.Name, "unengaged")))))
+	table.derived("of lost", ended.lost, "/", table.hiddenQuery(b.total(count(counts.with("escalated", "abandoned"))))).
+		derived("of engaged", ended.engaged, "/", table.hiddenQuery(b.total(count(counts.engaged()))))
 
 	b.statusRow()
 	b.line(12, table.derived("effect", "of lost", "-", "of engaged").

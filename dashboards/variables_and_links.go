@@ -2,6 +2,7 @@ package dashboards
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
@@ -54,6 +55,13 @@ func (b *board) filter(l metric.Label, label string, def *metric.Def) {
 	b.scope.Filters = append(b.scope.Filters, l)
 }
 
+// textFilter is like filter, but for a label whose values may contain double quotes. See
+// [promql.Scope.TextFilters].
+func (b *board) textFilter(l metric.Label, label string, def *metric.Def) {
+	b.variable(l, label, def, promql.Job, metric.Bot, metric.Channel)
+	b.scope.TextFilters = append(b.scope.TextFilters, l)
+}
+
 // variable adds a multi-value dashboard variable for a label. The last argument lists other
 // variables that narrow its options. For example, the channel variable offers only the channels of
 // the selected bots. "All" expands to ".*", for which Prometheus needs no index lookup.
@@ -79,9 +87,11 @@ const topSevenVariable promql.Window = "$seven"
 // addTopSevenVariable adds a hidden dashboard variable that holds the seven label values whose
 // counters grew most. To keep the query cheap, it reads only the two ends of the time range. If no
 // exporter was running at the end or the counters were reset, it reads a sample every four hours
-// instead.
+// instead. It decides this for each series, because the exporter can retire some series of a label
+// value, and their old counts would then be subtracted from the growth of the others.
 func (b *board) addTopSevenVariable(s promql.Selector, l metric.Label) {
-	text, err := increaseByEndpoints(s, l).Where(">=", 0).Or(s.In(promql.Range+":4h", l)).Top(7).PromQL()
+	each := append(slices.Clone(s.Def().Labels), promql.Partition)
+	text, err := increaseByEndpoints(s, each...).Where(">=", 0).Or(s.In(promql.Range+":4h", each...)).Sum(l).Top(7).PromQL()
 	b.errs = append(b.errs, err)
 	v := queryVariable(string(topSevenVariable[1:]), "query_result("+strings.ReplaceAll(text, "\n", " ")+")") // Grafana reads only one line
 	v.Regex, v.Hide = new(`/="(.*)"/`), new(dashboard.VariableHideHideVariable)

@@ -79,7 +79,7 @@ func (s Scope) zero(d *metric.Def, w Window, by []metric.Label) Expr {
 // withoutVariables returns the scope without its matchers for dashboard variables. Use it for one
 // operand of a binary operation if the variables already filter the other operand.
 func (s Scope) withoutVariables() Scope {
-	s.BotChannel, s.Filters = nil, nil
+	s.BotChannel, s.Filters, s.TextFilters = nil, nil, nil
 	s.Target = slices.DeleteFunc(slices.Clone(s.Target), func(m string) bool { return strings.Contains(m, `"$`) })
 	return s
 }

@@ -33,6 +33,10 @@ type Scope struct {
 	Anchored   bool           // use anchored range selectors, which give whole numbers but need a Prometheus feature flag
 	MinCount   float64        // minimum denominator; a KPI ratio with a smaller one has no result
 	UserWindow string         // rolling window for unique users
+	// TextFilters is like Filters, but matches in a raw string literal. By default, Grafana does not
+	// escape the double quotes in a variable's value, so they would end an ordinary literal. A raw
+	// literal can hold every character except a backtick.
+	TextFilters []metric.Label
 	// HideUnknown omits the KPI values that would mislead a reader. These are the values of bots that
 	// do not report an optional KPI, and of earlier periods that the data covers only in part.
 	HideUnknown bool
@@ -308,6 +312,11 @@ func (s Selector) series() string {
 	for _, l := range s.scope.Filters {
 		if slices.Contains(s.def.LabelNames(), l.Name) {
 			matchers = append(matchers, l.Name+`=~"$`+l.Name+`"`)
+		}
+	}
+	for _, l := range s.scope.TextFilters {
+		if slices.Contains(s.def.LabelNames(), l.Name) {
+			matchers = append(matchers, l.Name+"=~`${"+l.Name+":regex}`")
 		}
 	}
 	matchers = append(matchers, s.matchers...)
