@@ -3,9 +3,12 @@ package dashboards
 import (
 	"slices"
 
+	"github.com/prometheus/common/model"
+
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
+	"github.com/bot-exporter/bot-exporter/dashboards/rules"
 )
 
 func segmentsModule() module {
@@ -17,23 +20,20 @@ func segmentsModule() module {
 	}
 }
 
-// noSegment is the text of the empty charts. Only the table explains how to report segments.
-const noSegment = "No segments"
+const segmentAlert = "BotSegmentUnhealthy"
 
 func segmentsBoard(b *board) {
 	b.textFilter(collectors.Segment, "Segment", collectors.SegmentChats)
 	chats := outcomeCounts{collectors.ChatsWithSegment.Numerator}
 
-	table := b.segmentTable(chats)
-	var alertCharts []*panel
-	for _, a := range b.alertRules {
-		if a.Module == moduleOf(b.UID) && !slices.Contains(table.Alerts, a.Key) {
-			table.watchedBy(a.Key) // the table comes first, so notifications link to it
-			alertCharts = append(alertCharts, b.alertChart("Rates vs. usual", a.Key).noValue(noSegment).withWidth(6))
-		}
+	first := []*panel{b.segmentTable(chats)}
+	if chart := b.segmentAlertChart(chats); chart != nil {
+		// Notifications link to the first panel that their alert watches.
+		first = append(first, chart.withWidth(6))
+		first[0].watchedBy(segmentAlert)
 	}
 	b.statusRow()
-	b.line(11, append([]*panel{table}, alertCharts...)...)
+	b.line(11, first...)
 
 	rate := func(outcome string) promql.Expr { return b.perStep(share("", chats.with(outcome), chats.engaged())) }
 	rates := b.lines("Escalation and abandonment over time", "Percentage of the engaged chats of the selected segments that were "+
@@ -45,7 +45,7 @@ func segmentsBoard(b *board) {
 		b.bars("Chats by segment", "Number of closed chats, by segment.\n\n"+
 			"The top seven segments are shown separately, and the rest are summed as \"others\".").
 			topSeriesInQuery(b.of(collectors.SegmentChats), collectors.Segment).
-			override("byName", metric.Other, displayName(allOthers)).noValue(noSegment))
+			override("byName", metric.Other, displayName(allOthers)).noValue("No segments"))
 }
 
 // segmentTable lists the segments, ordered by a lower confidence bound of their share of escalated
@@ -77,14 +77,56 @@ func (b *board) segmentTable(chats outcomeCounts) *panel {
 	cost := p.hiddenQuery(named(countAll(collectors.SegmentCost), collectors.Currency))
 	p.column("Chats", named(collectors.ChatsWithSegment), bar(primary)...)
 	ended := p.queryOutcomes(chats)
+	chance := promql.Number(margin).Div(b.total(count(chats.engaged()), segment).Where(">", 0).Func("sqrt"))
 	p.outcomeRateColumns(ended).derived("of engaged", ended.lost, "/", ended.engaged).
-		derived("bound", "of engaged", "-", p.hiddenQuery(promql.Number(margin).Div(b.total(count(chats.engaged()), segment).Func("sqrt").Where(">", 0)))).
+		derived("bound", "of engaged", "-", p.hiddenQuery(chance)).
 		addColumn("bound", rank, append(slices.Clone(units[collectors.UnitRatio]), mapped(negativeShareMapping(), ifNull("–", neutral))))
 	votes := p.hiddenQuery(named(countAll(collectors.SegmentCSATVotes)))
 	return p.derived("score", p.countQuery(collectors.All(collectors.SegmentCSATPoints)), "/", votes).
-		addColumn("score", "CSAT", units[collectors.UnitScore]).addColumn(votes, "Votes", nil).
-		addColumn(cost, "Cost", costColumn()).addColumn(collectors.Currency.Name, "Currency", []field{mapped(otherMapping(), ifNull("–", neutral))}).
+		addColumn("score", "CSAT", append(slices.Clone(units[collectors.UnitScore]), cellWidth(60))).
+		addColumn(votes, "Votes", []field{cellWidth(68)}).addColumn(cost, "Cost", costColumn()).
+		addColumn(collectors.Currency.Name, "Currency", []field{mapped(otherMapping(), ifNull("–", neutral)), cellWidth(88)}).
 		addColumn(name.Name, "Name", append(hide(), unit(unitText))).
 		sortBy(rank).noValue("No segments in this time range. To compare customers, plans or regions, set data.segment on one event of " +
 		"each chat, or the attribute bot.segment on a span.")
+}
+
+// segmentAlertChart names the segments that have an alert, which the list of firing alerts does not,
+// and charts their rates. It draws the usual rate instead of the alert's threshold, whose query is too
+// long to read. The result is nil if the alert is disabled.
+func (b *board) segmentAlertChart(chats outcomeCounts) *panel {
+	var windows []string
+	for _, a := range b.alertRules {
+		if a.Key == segmentAlert && !slices.Contains(windows, a.Window) {
+			windows = append(windows, a.Window)
+		}
+	}
+	if windows == nil {
+		return nil
+	}
+	segment, window := collectors.Segment, metric.Label{Name: "window"}
+	alerting := promql.Scope{}.Of(&metric.Def{
+		Name: alerts.Name, Type: alerts.Type, Labels: []metric.Label{alertModule, segment, outcomeLabel, window},
+	}).Is(alertModule, moduleOf(b.UID)).AtEnd()
+	anySegment := b.scope
+	anySegment.TextFilters = nil // the numerator selects the segments
+	rate := func(w, ago promql.Window, of promql.Selector) promql.Expr {
+		return b.scope.Count(chats.all, w, ago, segment, outcomeLabel).Per(anySegment.Count(chats.engaged(), w, ago, segment)).
+			And(of.Each(), segment, outcomeLabel)
+	}
+
+	p := b.lines("Segments with an alert", "Rates for which the alert "+segmentAlert+" is pending or firing at the end of the "+
+		"selected time range. Each point covers the alert's window before it.\n\n"+
+		"The dashed gray line is the segment's usual rate, in the 7 days that ended one day earlier. The alert's threshold is higher, by "+
+		"a margin that depends on the number of chats.\n\n"+
+		"The alert checks each bot and channel separately, but the chart combines the selected bots and channels.").
+		set(unit(unitShare)).chart(withoutFill).watchedBy(segmentAlert).noValue("No segment has an alert")
+	legend := legendOf([]metric.Label{segment, outcomeLabel})
+	for _, w := range windows {
+		length, err := model.ParseDuration(w)
+		b.errs = append(b.errs, err)
+		of := alerting.Is(window, w)
+		p.query(legend+", last "+w, false, "", rate(promql.Window(w), "", of).AtEndOr(rate(sampledWindow(rules.Duration(length)), "", of)))
+	}
+	return p.series(legend+", usual", rate(week+":1h", promql.For(day), alerting), dashed()...)
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/grafana/grafana-foundation-sdk/go/datasource"
 	"github.com/grafana/grafana-foundation-sdk/go/table"
 	"github.com/prometheus/prometheus/model/labels"
+	prom "github.com/prometheus/prometheus/promql"
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/dashboards"
@@ -27,6 +28,12 @@ type grid struct {
 // table runs a panel's queries, applies its transformations and writes the resulting table.
 func (s *renderer) table(p *dashboards.Panel) {
 	s.t.Helper()
+	s.writeGrid(p, s.tableOf(p, s.query))
+}
+
+// tableOf returns a panel's table, for which it evaluates the queries with the given function.
+func (s *renderer) tableOf(p *dashboards.Panel, query func(expr string) prom.Vector) grid {
+	s.t.Helper()
 	source := p
 	if shared, ok := p.Targets[0].(datasource.Dataquery); ok {
 		source = &s.board.Panels[slices.IndexFunc(s.board.Panels, func(p dashboards.Panel) bool { return *p.Id == shared.PanelId })]
@@ -38,7 +45,7 @@ func (s *renderer) table(p *dashboards.Panel) {
 			value = "Value"
 		}
 		var g grid
-		for _, found := range s.query(q.Expr) {
+		for _, found := range query(q.Expr) {
 			line := map[string]any{"Time": "now", value: found.F}
 			found.Metric.Range(func(l labels.Label) { line[l.Name] = l.Value })
 			g.rows = append(g.rows, line)
@@ -67,7 +74,7 @@ func (s *renderer) table(p *dashboards.Panel) {
 			g.rows = g.rows[max(0, len(g.rows)-1):]
 		}
 	}
-	s.writeGrid(p, g)
+	return g
 }
 
 func (s *renderer) writeGrid(p *dashboards.Panel, g grid) {

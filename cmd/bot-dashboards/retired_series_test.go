@@ -1,0 +1,130 @@
+package main
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	prom "github.com/prometheus/prometheus/promql"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
+)
+
+// canRetire reports whether the exporter removes the series of a label's unused values.
+func canRetire(l metric.Label) bool {
+	return l.Limit > 0 && !slices.Contains([]string{"bot", "channel", "device", "browser"}, l.Name)
+}
+
+// retirableHistory returns series for every counter and histogram that has a retirable label. The
+// label value "busy" always grows, and the value "idle" has the given samples.
+func retirableHistory(t *testing.T, idle string) (past promtest.History) {
+	t.Helper()
+	for _, m := range collectors.Catalog() {
+		for _, d := range m.Defs {
+			if d.Type == metric.TypeGauge || !slices.ContainsFunc(d.Labels, canRetire) {
+				continue
+			}
+			names := []string{d.Name + "{"}
+			if d.Type == metric.TypeHistogram {
+				names = []string{d.Name + "_sum{", d.Name + "_count{", d.Name + `_bucket{le="1.0",`, d.Name + `_bucket{le="+Inf",`}
+			}
+			for value, samples := range map[string]string{"busy": "0+10x400", "idle": idle} {
+				series := names
+				for _, l := range d.Labels {
+					values := l.Values
+					switch {
+					case l.None:
+						values = []string{value, ""}
+					case canRetire(l):
+						values = []string{value}
+					case values == nil:
+						values = []string{"x"}
+					}
+					var longer []string
+					for _, s := range series {
+						for _, v := range values {
+							longer = append(longer, fmt.Sprintf("%s%s=%q,", s, l.Name, v))
+						}
+					}
+					series = longer
+				}
+				for _, s := range series {
+					past.Load(t, 2*time.Minute, s+`job="x"} `+samples)
+				}
+			}
+		}
+	}
+	return past
+}
+
+// The exporter removes the series of an unused label value, and starts them from 0 if the value
+// returns. Every panel must show what it would show if the series had stayed.
+func TestRetiredSeriesDoNotChangePanels(t *testing.T) {
+	testutil.Slow(t)
+	kept := retirableHistory(t, "90000x300 90000+10x100")
+	retired := retirableHistory(t, "90000x250 stale _x49 0+10x100")
+	all, err := botTableDashboards()
+	require.NoError(t, err)
+	compared := 0
+	for _, d := range all {
+		for _, p := range d.Panels {
+			if !slices.ContainsFunc(p.Metrics, func(m *metric.Def) bool { return slices.ContainsFunc(m.Labels, canRetire) }) {
+				continue
+			}
+			for _, q := range p.Queries() {
+				for _, scrape := range []time.Duration{260, 320, 360} { // after the removal, soon after the return, and later
+					at := lastCompleteStep(q.Expr, time.Unix(0, 0).Add(scrape*2*time.Minute))
+					want, got := valuesByLabels(kept.At(t, view.Fill(q.Expr), at)), valuesByLabels(retired.At(t, view.Fill(q.Expr), at))
+					for series, v := range got {
+						assert.Contains(t, want, series, "%s: %s: %s", d.Title, *p.Title, q.Expr)
+						// A panel that samples a long range can miss the growth up to its first sample of the new series.
+						assert.InDelta(t, want[series], v, 0.06*want[series], "%s: %s: %s: %s", d.Title, *p.Title, series, q.Expr)
+						compared++
+					}
+				}
+			}
+		}
+	}
+	require.Greater(t, compared, 300)
+}
+
+func valuesByLabels(result prom.Vector) map[string]float64 {
+	values := map[string]float64{}
+	for _, s := range result {
+		values[s.Metric.String()] = s.F
+	}
+	return values
+}
+
+// The most frequent error is "timeout". The old timeouts of a retired model must not be subtracted
+// from its new ones.
+func TestTopSevenIgnoreTheOldCountsOfRetiredSeries(t *testing.T) {
+	for name, samples := range map[string]string{"removed": "1790x100 stale", "returned": "1790x100 stale _x50 0+0x100"} {
+		t.Run(name, func(t *testing.T) {
+			var past promtest.History
+			load := func(model, errorType, samples string) {
+				past.Load(t, 2*time.Minute, fmt.Sprintf(`bot_llm_calls_total{model=%q,error=%q} %s`, model, errorType, samples))
+			}
+			load("old", "timeout", samples)
+			load("new", "timeout", "0+10x240")
+			for i := range 7 {
+				load("new", fmt.Sprint(500+i), fmt.Sprintf("0+%dx240", i+1))
+			}
+			board, _ := dashboardPanel(t, "bot-llm", "LLM errors over time")
+			s := renderer{t: t, out: &strings.Builder{}, board: board, past: past, end: time.Unix(0, 0).Add(8 * time.Hour)}
+			for i := range board.Classic.Templating.List {
+				if v := &board.Classic.Templating.List[i]; v.Name == "seven" {
+					s.variable(v)
+				}
+			}
+			assert.Equal(t, "hidden: seven: all of 501, 502, 503, 504, 505, 506, timeout\n", s.out.String())
+		})
+	}
+}
