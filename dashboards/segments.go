@@ -104,10 +104,10 @@ func (b *board) segmentAlertChart(chats outcomeCounts) *panel {
 	if windows == nil {
 		return nil
 	}
-	segment, window := collectors.Segment, metric.Label{Name: "window"}
+	segment, window, module := collectors.Segment, metric.OneOf("window", windows...), metric.OneOf(alertModule.Name, moduleOf(b.UID))
 	alerting := promql.Scope{}.Of(&metric.Def{
-		Name: alerts.Name, Type: alerts.Type, Labels: []metric.Label{alertModule, segment, outcomeLabel, window},
-	}).Is(alertModule, moduleOf(b.UID)).AtEnd()
+		Name: alerts.Name, Type: alerts.Type, Labels: []metric.Label{module, segment, outcomeLabel, window},
+	}).Is(module, module.Values...).AtEnd()
 	anySegment := b.scope
 	anySegment.TextFilters = nil // the numerator selects the segments
 	rate := func(w, ago promql.Window, of promql.Selector) promql.Expr {
