@@ -286,6 +286,7 @@ drill-alerts: $(TOOLS)/prometheus $(TOOLS)/alertmanager ## Simulate incidents an
 .PHONY: check-alerts
 check-alerts: $(TOOLS)/prometheus $(TOOLS)/promtool ## Check that outages fire alerts, and that ten healthy weeks and twenty Prometheus restarts do not
 	CHECK_ALERTS=1 PROMETHEUS=$< PROMTOOL=$(TOOLS)/promtool $(GO) test -count=1 -timeout 60m -v -run '^Test(HealthyWeeks|OutagesAreNoticed|RestartsAreQuiet)$$' ./cmd/bot-dashboards
+	CHECK_ALERTS=1 $(GO) test -count=1 -timeout 60m -v -run '^TestSegmentAlert' ./dashboards/rules
 
 .PHONY: check-upgrade
 check-upgrade: $(TOOLS)/prometheus ## Upgrade each release while Prometheus scrapes it, and compare the series before and after

@@ -67,6 +67,17 @@ func trafficStop(window string, length time.Duration, messages float64) incident
 		value: "^user messages", series: []growth{{messagesOfUsers, messages, 0}}}
 }
 
+// segmentIncident raises the abandonment rate of one of two segments from 7% to 30%.
+func segmentIncident(window string, length time.Duration, chats float64) incident {
+	series := func(segment, outcome string) string {
+		return fmt.Sprintf("bot_segment_chats_total{segment=%q,outcome=%q}", segment, outcome)
+	}
+	return incident{rule: "BotSegmentUnhealthy " + window, length: length, value: "^acme & co", series: []growth{
+		{series("acme & co", "contained"), 0.93 * chats, 0.7 * chats}, {series("acme & co", "abandoned"), 0.07 * chats, 0.3 * chats},
+		steady(series("globex", "contained"), 0.6*chats), steady(series("globex", "abandoned"), 0.4*chats),
+	}}
+}
+
 // incidents has one entry for each rule of the KPI alerts. Most began only just long enough ago for
 // the rule to fire, so a chart that omits the latest minutes does not show them.
 var incidents = []incident{
@@ -93,6 +104,10 @@ var incidents = []incident{
 	{rule: "BotChatsAbandoned 6h", length: 3 * time.Hour, series: []growth{
 		{`bot_chats_outcome_total{outcome="contained"}`, 36, 12}, {`bot_chats_outcome_total{outcome="abandoned"}`, 4, 28},
 	}},
+
+	segmentIncident("1h", 70*time.Minute, 400),
+	segmentIncident("12h", 11*time.Hour, 30),
+	segmentIncident("3d", 3*oneDay, 4),
 
 	{rule: "BotNegativeFeedbackHigh 1d", length: 14 * time.Hour, series: []growth{
 		{`bot_feedback_ratings{rating="positive"}`, 8, 3}, {`bot_feedback_ratings{rating="negative"}`, 2, 7},

@@ -37,6 +37,7 @@ const (
 	precCompare
 	precAdd
 	precMul
+	precPower
 	precAtom
 )
 
@@ -191,6 +192,9 @@ func (e Expr) Mul(o Expr) Expr { return binary(e, "*", o, precMul) }
 
 // Div returns e / o. Use [Expr.Per] if the divisor can be 0.
 func (e Expr) Div(o Expr) Expr { return binary(e, "/", o, precMul) }
+
+// Squared returns e ^ 2.
+func (e Expr) Squared() Expr { return binary(e, "^", Number(2), precPower) }
 
 // Per returns e / o, with no result if the divisor is 0. The divisor may have fewer labels than e,
 // for example when the cost per currency is divided by the number of chats.

@@ -1,9 +1,24 @@
 package promql
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
+)
 
 // AddToEach adds each series of o to all series of e that match it. The labels of o must be a
 // subset of the labels of e. Series of e without a match are dropped.
 func (e Expr) AddToEach(o Expr) Expr {
 	return e.match("+ on ("+strings.Join(o.labels, ", ")+") group_left ()", o, precAdd, o.labels)
+}
+
+// AddIgnoring returns e + o, where e has the label l and o does not. Each series of o is added to all
+// series of e that differ from it only in l.
+func (e Expr) AddIgnoring(l metric.Label, o Expr) Expr { return e.ignoring("+", l, o, precAdd) }
+
+// DivIgnoring returns e / o, and matches series like [Expr.AddIgnoring].
+func (e Expr) DivIgnoring(l metric.Label, o Expr) Expr { return e.ignoring("/", l, o, precMul) }
+
+func (e Expr) ignoring(op string, l metric.Label, o Expr, prec precedence) Expr {
+	return e.match(op+" ignoring ("+l.Name+") group_left ()", o, prec, o.labels)
 }

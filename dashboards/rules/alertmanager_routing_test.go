@@ -101,6 +101,11 @@ func TestAlertmanagerRoutesAndInhibitsAlerts(t *testing.T) {
 		for _, label := range a.Expr.Labels() {
 			labelSet[label] = "one"
 		}
+		if labelSet["outcome"] != "" { // the segment alert fires separately for each of its two rates
+			labelSet["outcome"] = "abandoned"
+			all = append(all, maps.Clone(labelSet))
+			labelSet["outcome"] = "escalated"
+		}
 		all = append(all, labelSet)
 
 		var receivers, want []string
@@ -120,10 +125,13 @@ func TestAlertmanagerRoutesAndInhibitsAlerts(t *testing.T) {
 		require.Equal(t, want, receivers, a.Name)
 	}
 	exporterOutages := []string{"BotExporterDown", "BotExporterNotReady", "BotExporterLagging", "BotStreamIdentityBroken"}
+	botWide := map[string][]string{"escalated": {"BotHandoverRateHigh"}, "abandoned": {"BotChatsAbandoned", "BotSilent"}}
 	for _, source := range all {
 		for _, target := range all {
 			want := slices.Contains(exporterOutages, source["alertname"]) && target["module"] != "exporter" ||
-				source["alertname"] == target["alertname"] && source["window"] != "" && windowClass(source["window"]) < windowClass(target["window"])
+				slices.Contains(botWide[target["outcome"]], source["alertname"]) ||
+				source["alertname"] == target["alertname"] && source["outcome"] == target["outcome"] &&
+					source["window"] != "" && windowClass(source["window"]) < windowClass(target["window"])
 			require.Equal(t, want, inhibits(source, target), "%s inhibits %s", source, target)
 			for label, value := range target {
 				if value == "one" && source[label] == "one" { // both alerts have this label

@@ -140,6 +140,15 @@ var firingCases = []firingCase{
 	{"BotChatsAbandoned", "30m", `bot_chats_outcome_total{outcome="contained"} 0+12x120; bot_chats_outcome_total{outcome="abandoned"} 0+4x96 384+12x24; ` +
 		`bot_topic_chats_total{topic="hours",outcome="abandoned"} 0+4x120; bot_topic_chats_total{topic="refunds",outcome="abandoned"} 0x96 0+3x24; ` +
 		`bot_topic_chats_total{topic="delivery",outcome="contained"} 0x96 0+9x24`, []string{"47h"}, []string{"55h"}},
+	// The segment has its first abandoned chat after eight days, so that series has no baseline.
+	{"BotSegmentUnhealthy", "15m", `bot_segment_chats_total{segment="acme",outcome="contained"} 0+45x768 34595+35x480; ` +
+		`bot_segment_chats_total{segment="acme",outcome="abandoned"} _x768 0+15x480`, []string{"191h"}, []string{"194h", "240h"}},
+	{"BotSegmentUnhealthy", "15m", `bot_segment_chats_total{segment="acme",outcome="contained"} 0+9x768 6918+6x200 8127+9x200; ` +
+		`bot_segment_chats_total{segment="acme",outcome="escalated"} 0+1x768 772+4x200 1573+1x200`, []string{"194h", "290h"}, []string{"240h"}},
+	// The alert ignores a segment without history, and the mixture of segments beyond the limit.
+	{"BotSegmentUnhealthy", "15m", `bot_segment_chats_total{segment="new",outcome="abandoned"} _x768 0+50x400; ` +
+		`bot_segment_chats_total{segment="__other__",outcome="contained"} 0+50x1200; ` +
+		`bot_segment_chats_total{segment="__other__",outcome="abandoned"} 0+1x768 818+50x400`, []string{"194h", "210h", "218h", "280h"}, nil},
 	{"BotHandoverRateHigh", "1m", `bot_chats_started_total 0+2x400; bot_handover_chats_total 0x120 0+1x60 60x220`, []string{"2h", "5h"}, []string{"3h"}},
 	{"BotHandoverRateHigh", "5m", `bot_chats_started_total 0+0.25x600; bot_handover_chats_total 0+0.1x600`, []string{"23h"}, []string{"26h"}}, // 3 chats per hour reach the minimum count only in the 1-day window
 	{"BotHandoverRateHigh", "30m", `bot_chats_started_total 0+20x800; bot_handover_chats_total 0+2x360 720+6x200`, []string{"170h"}, []string{"192h"}},

@@ -151,6 +151,9 @@ func kpiAlerts() []alertSpec {
 			cause: topicCause(session.Abandoned),
 		}.high),
 
+		// Segments
+		segmentAlert(),
+
 		// Feedback
 		alert("BotNegativeFeedbackHigh", Share{
 			Common: Common{Severity: warning, For: 30 * minute}, Windows: []Duration{day}, Above: 0.4, MinCount: 100,

@@ -102,7 +102,7 @@ func (a *Alert) prometheusRule(cfg Config) rule {
 	// their panel at the time of firing.
 	r.Annotations["dashboard_url"] += map[bool]string{true: "?", false: "&"}[len(a.Dashboard) == 0] +
 		"from=" + timeTemplate(-a.Range()) + "&to=now"
-	if cfg.ConversationsURL != "" && len(a.Dashboard) == len(perBot) {
+	if cfg.ConversationsURL != "" && len(a.Dashboard) >= len(perBot) {
 		r.Annotations["conversations_url"] = withLabelTemplates(cfg.ConversationsURL)
 	}
 	if a.For > 0 {

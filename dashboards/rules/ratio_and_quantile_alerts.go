@@ -229,14 +229,23 @@ func (c cause) annotation(s promql.Scope, w Duration) string {
 	if c.text == "" {
 		return ""
 	}
-	s.Target = slices.Clone(s.Target)
-	for i, matchers := range s.Target { // the matchers become part of a backquoted printf format
-		s.Target[i] = strings.NewReplacer("%", "%%", "`", `\x60`).Replace(matchers)
-	}
-	s.BotChannel = []string{metric.Bot.Name + "=%[1]q", metric.Channel.Name + "=%[2]q"}
+	s = printfScope(s, metric.Bot, metric.Channel)
 	now := s.Count(c.count, w.window(), "", c.label)
 	more := now.Sub(s.Count(c.count, w.window(), day.window(), c.label).Or(promql.Number(0).Mul(now))).Where(">", 0).Top(1)
 	return "{{ with query (printf `" + mustPromQL(more) + "` $labels.bot $labels.channel) }}" + labelSentence(c.label, c.text) + "{{ end }}"
+}
+
+// printfScope returns a scope for a query that an annotation template uses as a backquoted printf
+// format. The format's arguments are the values of the given labels.
+func printfScope(s promql.Scope, args ...metric.Label) promql.Scope {
+	s.Target, s.BotChannel = slices.Clone(s.Target), nil
+	for i, matchers := range s.Target {
+		s.Target[i] = strings.NewReplacer("%", "%%", "`", `\x60`).Replace(matchers)
+	}
+	for i, l := range args {
+		s.BotChannel = append(s.BotChannel, fmt.Sprintf("%s=%%[%d]q", l.Name, i+1))
+	}
+	return s
 }
 
 // labelSentence returns a template for a sentence about a label of a query's first result. In

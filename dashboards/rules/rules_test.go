@@ -107,7 +107,7 @@ func TestEveryAlertIsComplete(t *testing.T) {
 		require.Contains(t, []string{critical, warning, info}, a.Severity, "%s: the default settings need a valid severity", a.Name)
 	}
 	require.ElementsMatch(t, settings, keys)
-	require.LessOrEqual(t, len(names), 43, "too many alert names to learn: merge similar alerts, or raise this limit")
+	require.LessOrEqual(t, len(names), 44, "too many alert names to learn: merge similar alerts, or raise this limit")
 }
 
 // Users may rely on the names of recorded series, so released names must not disappear.
@@ -190,7 +190,7 @@ func TestGrafanaProvisioningFileIsValid(t *testing.T) {
 // expand expands an annotation as Grafana does. Unknown fields and functions fail the test.
 func expand(t *testing.T, text string, value ...float64) string {
 	return expandWithLabels(t, text, map[string]string{"job": "j", "bot": "b&c", "channel": "web", "instance": "i", "field": "created", "metric": "m", "label": "l",
-		"setting": "subjects", "sequence": "65536", "currency": "USD", "tool": "t", "evaluator": "e"}, value...)
+		"setting": "subjects", "sequence": "65536", "currency": "USD", "tool": "t", "evaluator": "e", "segment": "s", "outcome": "abandoned"}, value...)
 }
 
 func expandWithLabels(t *testing.T, text string, labels map[string]string, value ...float64) string {

@@ -142,7 +142,7 @@ overrides: [{bot: "a & b", channel: web, alerts: {BotCSATLow: {below: 2, severit
 	require.NoError(t, err)
 	_, alerts, err := Rules(cfg)
 	require.NoError(t, err)
-	labelSet := map[string]string{"job": "j", "bot": "a & b", "channel": "#1", "instance": "i"}
+	labelSet := map[string]string{"job": "j", "bot": "a & b", "channel": "#1", "instance": "i", "segment": "s"}
 	for _, a := range alerts {
 		r, g := a.prometheusRule(cfg), a.grafanaRule(cfg)
 		require.Equal(t, r.Expr, g.Data[0].Model["expr"])
@@ -164,7 +164,7 @@ overrides: [{bot: "a & b", channel: web, alerts: {BotCSATLow: {below: 2, severit
 		prometheusURL := read("dashboard_url")
 		grafanaURL := expandWithLabels(t, g.Annotations["dashboard_url"], labelSet)
 		require.True(t, strings.HasPrefix(prometheusURL, grafanaURL), "%s is not %s", grafanaURL, prometheusURL)
-		require.Regexp(t, `^https://grafana\.example\.com/d/bot-[a-z]+(\?var-job=j(&var-bot=a\+%26\+b&var-channel=%231)?|\?var-bot=a\+%26\+b)?$`, grafanaURL, a.Name)
+		require.Regexp(t, `^https://grafana\.example\.com/d/bot-[a-z]+(\?var-job=j(&var-bot=a\+%26\+b&var-channel=%231(&var-segment=s)?)?|\?var-bot=a\+%26\+b)?$`, grafanaURL, a.Name)
 	}
 }
 

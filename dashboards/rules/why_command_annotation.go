@@ -6,19 +6,24 @@ import "slices"
 // common.
 var whyAlerts = []string{
 	"BotAnswersSlow", "BotCSATDropped", "BotCSATLow", "BotChatsAbandoned", "BotFallbackRateHigh", "BotHandoverFell", "BotHandoverRateHigh",
-	"BotHandoverUnanswered", "BotHandoverWaitLong", "BotModelErrorsHigh", "BotNegativeFeedbackHigh", "BotSilent", "BotToolErrorsHigh",
+	"BotHandoverUnanswered", "BotHandoverWaitLong", "BotModelErrorsHigh", "BotNegativeFeedbackHigh", "BotSegmentUnhealthy", "BotSilent",
+	"BotToolErrorsHigh",
 }
 
 // whyCommand returns an annotation template with a ready-to-paste "bot-exporter why" command for
-// the time at which the alert fires. Bot and channel names come from events and could contain a
-// shell command, so the template omits names with characters other than letters, digits, dots,
-// hyphens and underscores.
+// the time at which the alert fires. The command filters by the same labels as the dashboard link.
+// Their values come from events and could contain a shell command, so the template omits values with
+// characters other than letters, digits, dots, hyphens and underscores.
 func (a *Alert) whyCommand() string {
 	if !slices.Contains(whyAlerts, a.Name) {
 		return ""
 	}
 	text := " To find out what the affected chats have in common, run: bot-exporter why " + a.Name
-	for _, l := range perBot[1:] { // skip job, which is not a field of events
+	filters := perBot
+	if len(a.Dashboard) > len(perBot) {
+		filters = a.Dashboard
+	}
+	for _, l := range filters[1:] { // skip job, which is not a field of events
 		text += "{{ if match \"^[A-Za-z0-9._-]+$\" $labels." + l.Name + " }} --" + l.Name + "={{ $labels." + l.Name + " }}{{ end }}"
 	}
 	return text + " --to={{ with query \"vector(time())\" }}{{ (. | first | value | toTime).Format \"2006-01-02T15:04:05Z\" }}{{ end }}"

@@ -20,6 +20,11 @@ route:
       continue: true
     - receiver: operations
       matchers: ['alertname=~"Bot(Exporter|Receiver|Events|Stream|Broker|Checkpoint|Config|Counted|Replicas|Series|Memory|Label|Traffic|Partition|Model|Tool).*"']
+    # A problem that affects many segments makes their alerts fire one after another. Collect them in few notifications.
+    - receiver: assistant
+      matchers: ['alertname="BotSegmentUnhealthy"']
+      group_wait: 5m
+      group_interval: 1h
     - receiver: assistant   # all other alerts, including critical alerts that also went to the pager
 
 # One notification can cover several alerts, for example if a bot has the same problem on several channels. The notification
@@ -71,14 +76,21 @@ inhibit_rules:
   - source_matchers: ['alertname=~"BotExporterDown|BotExporterNotReady|BotExporterLagging|BotStreamIdentityBroken"']
     target_matchers: ['alertname=~"Bot.*"', 'module!="exporter"']
     equal: [job]
+  # If the whole bot has a problem, so does every segment. The alert on the bot suppresses the segments' alerts on the same rate.
+  - source_matchers: ['alertname="BotHandoverRateHigh"']
+    target_matchers: ['alertname="BotSegmentUnhealthy"', 'outcome="escalated"']
+    equal: [job, bot, channel]
+  - source_matchers: ['alertname=~"BotChatsAbandoned|BotSilent"']
+    target_matchers: ['alertname="BotSegmentUnhealthy"', 'outcome="abandoned"']
+    equal: [job, bot, channel]
   # Some alerts have rules for several time windows. If more than one rule fires, the shorter window suppresses the longer windows.
   # The three rules below cover windows of less than 20 minutes, of up to an hour, and of several hours.
   - source_matchers: ['alertname=~"Bot.*"', 'window=~"now|1?[0-9]m"']
     target_matchers: ['alertname=~"Bot.*"', 'window!~"now|1?[0-9]m"']
-    equal: [alertname, job, bot, channel, tool, kind]
+    equal: [alertname, job, bot, channel, tool, kind, segment, outcome]
   - source_matchers: ['alertname=~"Bot.*"', 'window=~"[0-9]+m|1h"']
     target_matchers: ['alertname=~"Bot.*"', 'window!~"now|[0-9]+m|1h"']
-    equal: [alertname, job, bot, channel, tool, kind]
+    equal: [alertname, job, bot, channel, tool, kind, segment, outcome]
   - source_matchers: ['alertname=~"Bot.*"', 'window=~"[0-9]+h"']
     target_matchers: ['alertname=~"Bot.*"', 'window=~"[0-9]+d|last week"']
-    equal: [alertname, job, bot, channel, tool, kind]
+    equal: [alertname, job, bot, channel, tool, kind, segment, outcome]

@@ -1,0 +1,218 @@
+package rules
+
+import (
+	"fmt"
+	"maps"
+	"math"
+	"math/rand/v2"
+	"os"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/prometheus/prometheus/model/labels"
+	"github.com/prometheus/prometheus/promql"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+)
+
+const (
+	oneDay         = time.Duration(day)
+	scrapeInterval = 5 * time.Minute
+)
+
+// tenant is a simulated segment.
+type tenant struct {
+	name         string
+	hourly       float64            // average number of engaged chats per hour on weekdays
+	rates        map[string]float64 // usual rates of the outcomes escalated and abandoned
+	joins, quits time.Duration      // the period in which it has chats; quits is 0 if it stays
+
+	breaks      time.Duration // when brokenRates begin to apply
+	brokenRates map[string]float64
+}
+
+// scrape adds the tenant's series up to the given time. Traffic and rates follow a daily and a weekly
+// cycle, and the rates also vary at random from day to day. One user in 50 starts between 2 and 8
+// chats at once, which all have the same outcome. As in the exporter, a series appears with its first
+// chat, and its first sample is 0.
+func (s tenant) scrape(h *history, until time.Duration, rng *rand.Rand) {
+	outcomes := []string{"escalated", "abandoned", "contained"}
+	totals, points := make([]float64, len(outcomes)), make([][]promql.FPoint, len(outcomes))
+	var today [2]float64
+	for at := time.Duration(0); at <= until; at += scrapeInterval {
+		if at%oneDay == 0 {
+			today = [2]float64{0.1 * rng.NormFloat64(), 0.1 * rng.NormFloat64()}
+		}
+		cycle := math.Sin(2 * math.Pi * at.Hours() / 24)
+		users, logOdds := s.hourly*scrapeInterval.Hours()*(1+0.8*cycle)/1.08, -0.15*cycle // a user starts 1.08 chats on average
+		if at/oneDay%7 >= 5 {
+			users, logOdds = 0.4*users, logOdds+0.15
+		}
+		if at < s.joins || s.quits > 0 && at > s.quits {
+			users = 0
+		}
+		var rates [2]float64
+		for i, outcome := range outcomes[:2] {
+			p := s.rates[outcome]
+			if broken, ok := s.brokenRates[outcome]; ok && at >= s.breaks {
+				p = broken
+			}
+			rates[i] = 1 / (1 + (1-p)/p*math.Exp(-logOdds-today[i]))
+		}
+		for arrival := rng.ExpFloat64(); arrival < users; arrival += rng.ExpFloat64() {
+			outcome, chats := 2, 1
+			if draw := rng.Float64(); draw < rates[0] {
+				outcome = 0
+			} else if draw < rates[0]+rates[1] {
+				outcome = 1
+			}
+			if rng.IntN(50) == 0 {
+				chats = 2 + rng.IntN(7)
+			}
+			totals[outcome] += float64(chats)
+		}
+		for i, total := range totals {
+			if len(points[i]) > 0 {
+				points[i] = append(points[i], promql.FPoint{T: at.Milliseconds(), F: total})
+			} else if total > 0 {
+				points[i] = append(points[i], promql.FPoint{T: at.Milliseconds()})
+			}
+		}
+	}
+	for i, outcome := range outcomes {
+		h.History = append(h.History, promql.Series{Floats: points[i], Metric: labels.FromStrings("__name__", "bot_segment_chats_total",
+			"job", "j", "instance", "i", "bot", "b", "channel", "web", "segment", s.name, "outcome", outcome)})
+	}
+}
+
+// segmentAlerts evaluates the default rules of BotSegmentUnhealthy. It returns the sorted times at which
+// a condition holds, keyed by segment and outcome. It ignores the pending period, so it errs toward
+// firing.
+func (h history) segmentAlerts(t *testing.T, from, until time.Duration) map[string][]time.Duration {
+	t.Helper()
+	found, start := map[string][]time.Duration{}, time.Unix(0, 0)
+	for _, a := range AlertRules(Defaults()) {
+		if a.Name != "BotSegmentUnhealthy" {
+			continue
+		}
+		step := max(15*time.Minute, time.Duration(a.Signal.window)/72)
+		for _, s := range h.Over(t, a.expr, start.Add(from), start.Add(until), step) {
+			key := s.Metric.Get("segment") + " " + s.Metric.Get("outcome")
+			for _, p := range s.Floats {
+				found[key] = append(found[key], time.Duration(p.T)*time.Millisecond)
+			}
+			slices.Sort(found[key])
+		}
+	}
+	return found
+}
+
+// simulatedRuns returns the number of random histories to test, which is higher in make check-alerts.
+func simulatedRuns(thorough uint64) uint64 {
+	if os.Getenv("CHECK_ALERTS") == "" {
+		return 1
+	}
+	return thorough
+}
+
+// The tenants range from 2,000 chats per hour to 5 per week, and their rates from 2% to 50%. A tenth
+// of them join during the month, and another tenth leave.
+func TestSegmentAlertStaysQuietForHealthySegments(t *testing.T) {
+	testutil.Slow(t)
+	const from, until = 10 * oneDay, 40 * oneDay
+	months, alarms := simulatedRuns(12), 0
+	for seed := range months {
+		var h history
+		rng := rand.New(rand.NewPCG(seed, 1))
+		for rank := 1; rank <= 200; rank++ {
+			handover := 0.02 * math.Pow(25, rng.Float64())
+			s := tenant{name: fmt.Sprint(rank), hourly: 2000 * math.Pow(float64(rank), -2.1),
+				rates: map[string]float64{"escalated": handover, "abandoned": min(0.02*math.Pow(25, rng.Float64()), 0.8-handover)}}
+			switch at := from + time.Duration(rng.Int64N(int64(until-from))); rng.IntN(10) {
+			case 0:
+				s.joins = at
+			case 1:
+				s.quits = at
+			}
+			s.scrape(&h, until, rng)
+		}
+		for key, times := range h.segmentAlerts(t, from, until) {
+			t.Logf("false alarm for segment %s after %s in month %d", key, times[0], seed)
+			alarms++
+		}
+	}
+	t.Logf("%d false alarms in %d months", alarms, months)
+	require.LessOrEqual(t, alarms, int(months/6), "expected at most one false alarm in six months")
+}
+
+// The alert must fire only for the broken tenant and rate, and must keep firing while the problem lasts.
+// A small tenant stays close to its threshold, so its alert may resolve and fire again.
+func TestSegmentAlertFiresOnlyForTheBrokenSegment(t *testing.T) {
+	testutil.Slow(t)
+	const breaks, until = 14 * oneDay, 21 * oneDay
+	usual := map[string]float64{"escalated": 0.1, "abandoned": 0.07}
+	for _, size := range []struct {
+		hourly        float64
+		within, lasts time.Duration
+	}{{1000, 2 * time.Hour, 2 * oneDay}, {100, 8 * time.Hour, 2 * oneDay}, {20, 2 * oneDay, 0}, {5, 4 * oneDay, 0}} {
+		for outcome, rate := range map[string]float64{"escalated": 0.35, "abandoned": 0.3} {
+			t.Run(fmt.Sprint(size.hourly, " chats per hour, ", outcome), func(t *testing.T) {
+				var delays, lengths []time.Duration
+				for seed := range simulatedRuns(9) {
+					var h history
+					rng := rand.New(rand.NewPCG(seed, 2))
+					tenant{name: "broken", hourly: size.hourly, rates: usual, breaks: breaks, brokenRates: map[string]float64{outcome: rate}}.
+						scrape(&h, until, rng)
+					for rank := 1; rank < 20; rank++ {
+						tenant{name: fmt.Sprint(rank), hourly: 100 / float64(rank), rates: usual}.scrape(&h, until, rng)
+					}
+					found := h.segmentAlerts(t, breaks-oneDay, until)
+					require.Equal(t, []string{"broken " + outcome}, slices.Collect(maps.Keys(found)), "seed %d", seed)
+					times := found["broken "+outcome]
+					assert.Greater(t, times[0], breaks, "seed %d", seed)
+					assert.LessOrEqual(t, times[0]-breaks, size.within, "the alert fires too late with seed %d", seed)
+					last := times[0]
+					for _, at := range times {
+						if at-last <= time.Hour { // the step at which the longest window is evaluated
+							last = at
+						}
+					}
+					assert.GreaterOrEqual(t, last-times[0], size.lasts, "the alert resolves too early with seed %d", seed)
+					lengths = append(lengths, last-times[0])
+					delays = append(delays, times[0]-breaks)
+				}
+				slices.Sort(delays)
+				slices.Sort(lengths)
+				t.Log("the condition first holds after", delays, "and holds without a break for", lengths)
+			})
+		}
+	}
+}
+
+func TestSegmentAlertReportsTheEarlierRateOfItsOwnSegment(t *testing.T) {
+	cfg, err := decodeConfig(`{replica_labels: [instance], overrides: [{bot: b, alerts: {BotSegmentUnhealthy: {windows: [2h]}}}]}`)
+	require.NoError(t, err)
+	var h history
+	for _, replica := range []string{"a", "b"} {
+		for series, values := range map[string]string{
+			`segment="a \"100%\"",outcome="contained"`: "0+90x192 17345+65x20", `segment="a \"100%\"",outcome="escalated"`: "0+10x192 1955+35x20",
+			`segment="other",outcome="contained"`: "0+50x213", `segment="other",outcome="escalated"`: "0+50x213",
+		} {
+			h.Load(t, time.Hour, fmt.Sprintf(`bot_segment_chats_total{job="j",instance=%q,bot="b",channel="web",%s} %s`, replica, series, values))
+		}
+	}
+	var messages []string
+	for _, a := range AlertRules(cfg) {
+		if a.Name == "BotSegmentUnhealthy" {
+			for _, s := range h.At(t, a.expr, time.Unix(0, 0).Add(210*time.Hour)) {
+				messages = append(messages, h.expandAnnotation(t, a.prometheusRule(cfg).Annotations["description"], s))
+			}
+		}
+	}
+	require.Equal(t, []string{`In the last 2 hours, 35% of the engaged chats of segment a "100%" had a handover. That is far more than usual ` +
+		`for this segment. In the week before, the rate was 10%. To find out what the affected chats have in common, run: ` +
+		`bot-exporter why BotSegmentUnhealthy --bot=b --channel=web --to=1970-01-09T18:00:00Z`}, messages)
+}
