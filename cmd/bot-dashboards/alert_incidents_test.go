@@ -72,7 +72,7 @@ func segmentIncident(window string, length time.Duration, chats float64) inciden
 	series := func(segment, outcome string) string {
 		return fmt.Sprintf("bot_segment_chats_total{segment=%q,outcome=%q}", segment, outcome)
 	}
-	return incident{rule: "BotSegmentUnhealthy " + window, length: length, value: "^acme & co", series: []growth{
+	return incident{rule: "BotSegmentUnhealthy " + window, length: length, value: "^acme & co", threshold: "usual$", series: []growth{
 		{series("acme & co", "contained"), 0.93 * chats, 0.7 * chats}, {series("acme & co", "abandoned"), 0.07 * chats, 0.3 * chats},
 		steady(series("globex", "contained"), 0.6*chats), steady(series("globex", "abandoned"), 0.4*chats),
 	}}
