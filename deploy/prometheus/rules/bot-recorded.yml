@@ -56,6 +56,14 @@ groups:
         expr: min_over_time(bot_outreach_total[10m]) unless bot_outreach_total offset 10m
       - record: instance:bot_topic_chats_total:new
         expr: min_over_time(bot_topic_chats_total[10m]) unless bot_topic_chats_total offset 10m
+      - record: instance:bot_segment_chats_total:new
+        expr: min_over_time(bot_segment_chats_total[10m]) unless bot_segment_chats_total offset 10m
+      - record: instance:bot_segment_csat_votes_total:new
+        expr: min_over_time(bot_segment_csat_votes_total[10m]) unless bot_segment_csat_votes_total offset 10m
+      - record: instance:bot_segment_csat_points_total:new
+        expr: min_over_time(bot_segment_csat_points_total[10m]) unless bot_segment_csat_points_total offset 10m
+      - record: instance:bot_segment_cost_total:new
+        expr: min_over_time(bot_segment_cost_total[10m]) unless bot_segment_cost_total offset 10m
       - record: instance:bot_handover_requests_total:new
         expr: min_over_time(bot_handover_requests_total[10m]) unless bot_handover_requests_total offset 10m
       - record: instance:bot_handover_chats_total:new
@@ -86,6 +94,9 @@ groups:
         expr: min_over_time(bot_reviewable_responses_total[10m]) unless bot_reviewable_responses_total offset 10m
       - record: instance:bot_feedback_total:new
         expr: min_over_time(bot_feedback_total[10m]) unless bot_feedback_total offset 10m
+  - name: bot-totals.rules.slow.3
+    interval: 2m
+    rules:
       - record: instance:bot_feedback_changes_total:new
         expr: min_over_time(bot_feedback_changes_total[10m]) unless bot_feedback_changes_total offset 10m
       - record: instance:bot_chats_feedback_total:new
@@ -94,9 +105,6 @@ groups:
         expr: min_over_time(bot_csat_score_bucket[10m]) unless bot_csat_score_bucket offset 10m
       - record: instance:bot_csat_score_sum:new
         expr: min_over_time(bot_csat_score_sum[10m]) unless bot_csat_score_sum offset 10m
-  - name: bot-totals.rules.slow.3
-    interval: 2m
-    rules:
       - record: instance:bot_csat_score_count:new
         expr: min_over_time(bot_csat_score_count[10m]) unless bot_csat_score_count offset 10m
       - record: instance:bot_csat_changes_total:new
@@ -129,6 +137,9 @@ groups:
         expr: min_over_time(bot_llm_reasoning_tokens_total[10m]) unless bot_llm_reasoning_tokens_total offset 10m
       - record: instance:bot_llm_duration_seconds_bucket:new
         expr: min_over_time(bot_llm_duration_seconds_bucket[10m]) unless bot_llm_duration_seconds_bucket offset 10m
+  - name: bot-totals.rules.slow.4
+    interval: 2m
+    rules:
       - record: instance:bot_llm_duration_seconds_sum:new
         expr: min_over_time(bot_llm_duration_seconds_sum[10m]) unless bot_llm_duration_seconds_sum offset 10m
       - record: instance:bot_llm_duration_seconds_count:new
@@ -141,9 +152,6 @@ groups:
         expr: |-
           min_over_time(bot_llm_time_to_first_chunk_seconds_sum[10m])
           unless bot_llm_time_to_first_chunk_seconds_sum offset 10m
-  - name: bot-totals.rules.slow.4
-    interval: 2m
-    rules:
       - record: instance:bot_llm_time_to_first_chunk_seconds_count:new
         expr: |-
           min_over_time(bot_llm_time_to_first_chunk_seconds_count[10m])
@@ -178,6 +186,9 @@ groups:
         expr: min_over_time(bot_events_duplicate_total[10m]) unless bot_events_duplicate_total offset 10m
       - record: instance:bot_events_ignored_total:new
         expr: min_over_time(bot_events_ignored_total[10m]) unless bot_events_ignored_total offset 10m
+  - name: bot-totals.rules.slow.5
+    interval: 2m
+    rules:
       - record: instance:bot_events_clamped_total:new
         expr: min_over_time(bot_events_clamped_total[10m]) unless bot_events_clamped_total offset 10m
       - record: instance:bot_events_clock_doubted_total:new
@@ -186,9 +197,6 @@ groups:
         expr: min_over_time(bot_event_delay_seconds_bucket[10m]) unless bot_event_delay_seconds_bucket offset 10m
       - record: instance:bot_event_delay_seconds_sum:new
         expr: min_over_time(bot_event_delay_seconds_sum[10m]) unless bot_event_delay_seconds_sum offset 10m
-  - name: bot-totals.rules.slow.5
-    interval: 2m
-    rules:
       - record: instance:bot_event_delay_seconds_count:new
         expr: min_over_time(bot_event_delay_seconds_count[10m]) unless bot_event_delay_seconds_count offset 10m
       - record: instance:bot_events_lost_total:new

@@ -936,6 +936,227 @@ groups:
           window: 6h
         isPaused: false
   - orgId: 1
+    name: bot-segments
+    folder: Virtual assistant
+    interval: 1m
+    rules:
+      - uid: bot-segment-unhealthy-1h
+        title: BotSegmentUnhealthy 1h
+        condition: C
+        data:
+          - refId: A
+            relativeTimeRange:
+              from: 600
+              to: 0
+            datasourceUid: prometheus
+            model:
+              datasource:
+                type: prometheus
+                uid: prometheus
+              expr: |-
+                sum by (job, bot, channel, segment, outcome) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned",segment!="__other__"}[1h]))
+                / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome!="unengaged"}[1h]))
+                > (sqrt((sum by (job, bot, channel, segment, outcome) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[7d:1h] offset 1d)
+                or 0 * bot_segment_chats_total{outcome=~"escalated|abandoned"}) + 3)
+                / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome!="unengaged"}[7d:1h] offset 1d)))
+                + ignoring (outcome) group_left () sqrt(0.0225 + 8 / sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome!="unengaged"}[1h])))) ^ 2
+              instant: true
+              intervalMs: 60000
+              maxDataPoints: 43200
+              range: false
+              refId: A
+          - refId: B
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: A
+              reducer: last
+              refId: B
+              type: reduce
+          - refId: C
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              conditions:
+                - evaluator:
+                    params:
+                      - -1
+                    type: gt
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: B
+              refId: C
+              type: threshold
+        noDataState: OK
+        execErrState: KeepLast
+        for: 15m
+        keepFiringFor: 10m
+        missing_series_evals_to_resolve: 10
+        annotations:
+          __dashboardUid__: bot-segments
+          __panelId__: "5"
+          dashboard_url: http://localhost:3000/d/bot-segments?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}&var-segment={{ .Labels.segment | urlquery }}
+          description: In the last hour, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of the engaged chats of segment {{ .Labels.segment }} {{ if eq .Labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }}. That is far more than usual for this segment.
+          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSegmentUnhealthy.md
+          summary: 'Segment {{ .Labels.segment }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: the {{ if eq .Labels.outcome "abandoned" }}abandonment{{ else }}handover{{ end }} rate rose to {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last hour.'
+        labels:
+          module: segments
+          severity: warning
+          window: 1h
+        isPaused: false
+      - uid: bot-segment-unhealthy-12h
+        title: BotSegmentUnhealthy 12h
+        condition: C
+        data:
+          - refId: A
+            relativeTimeRange:
+              from: 600
+              to: 0
+            datasourceUid: prometheus
+            model:
+              datasource:
+                type: prometheus
+                uid: prometheus
+              expr: |-
+                sum by (job, bot, channel, segment, outcome) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned",segment!="__other__"}[12h]))
+                / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome!="unengaged"}[12h]))
+                > (sqrt((sum by (job, bot, channel, segment, outcome) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[7d:1h] offset 1d)
+                or 0 * bot_segment_chats_total{outcome=~"escalated|abandoned"}) + 3)
+                / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome!="unengaged"}[7d:1h] offset 1d)))
+                + ignoring (outcome) group_left () sqrt(0.0225 + 8 / (sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome!="unengaged"}[12h])) < 3600))) ^ 2
+              instant: true
+              intervalMs: 60000
+              maxDataPoints: 43200
+              range: false
+              refId: A
+          - refId: B
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: A
+              reducer: last
+              refId: B
+              type: reduce
+          - refId: C
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              conditions:
+                - evaluator:
+                    params:
+                      - -1
+                    type: gt
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: B
+              refId: C
+              type: threshold
+        noDataState: OK
+        execErrState: KeepLast
+        for: 15m
+        keepFiringFor: 10m
+        missing_series_evals_to_resolve: 10
+        annotations:
+          __dashboardUid__: bot-segments
+          __panelId__: "5"
+          dashboard_url: http://localhost:3000/d/bot-segments?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}&var-segment={{ .Labels.segment | urlquery }}
+          description: In the last 12 hours, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of the engaged chats of segment {{ .Labels.segment }} {{ if eq .Labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }}. That is far more than usual for this segment.
+          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSegmentUnhealthy.md
+          summary: 'Segment {{ .Labels.segment }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: the {{ if eq .Labels.outcome "abandoned" }}abandonment{{ else }}handover{{ end }} rate rose to {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last 12 hours.'
+        labels:
+          module: segments
+          severity: warning
+          window: 12h
+        isPaused: false
+      - uid: bot-segment-unhealthy-3d
+        title: BotSegmentUnhealthy 3d
+        condition: C
+        data:
+          - refId: A
+            relativeTimeRange:
+              from: 600
+              to: 0
+            datasourceUid: prometheus
+            model:
+              datasource:
+                type: prometheus
+                uid: prometheus
+              expr: |-
+                sum by (job, bot, channel, segment, outcome) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned",segment!="__other__"}[3d]))
+                / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome!="unengaged"}[3d]))
+                > (sqrt((sum by (job, bot, channel, segment, outcome) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[7d:1h] offset 3d)
+                or 0 * bot_segment_chats_total{outcome=~"escalated|abandoned"}) + 3)
+                / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome!="unengaged"}[7d:1h] offset 3d)))
+                + ignoring (outcome) group_left () sqrt(0.0225 + 8 / (sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome!="unengaged"}[3d])) < 1800))) ^ 2
+              instant: true
+              intervalMs: 60000
+              maxDataPoints: 43200
+              range: false
+              refId: A
+          - refId: B
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: A
+              reducer: last
+              refId: B
+              type: reduce
+          - refId: C
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              conditions:
+                - evaluator:
+                    params:
+                      - -1
+                    type: gt
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: B
+              refId: C
+              type: threshold
+        noDataState: OK
+        execErrState: KeepLast
+        for: 15m
+        keepFiringFor: 10m
+        missing_series_evals_to_resolve: 10
+        annotations:
+          __dashboardUid__: bot-segments
+          __panelId__: "5"
+          dashboard_url: http://localhost:3000/d/bot-segments?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}&var-segment={{ .Labels.segment | urlquery }}
+          description: In the last 3 days, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of the engaged chats of segment {{ .Labels.segment }} {{ if eq .Labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }}. That is far more than usual for this segment.
+          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSegmentUnhealthy.md
+          summary: 'Segment {{ .Labels.segment }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: the {{ if eq .Labels.outcome "abandoned" }}abandonment{{ else }}handover{{ end }} rate rose to {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last 3 days.'
+        labels:
+          module: segments
+          severity: warning
+          window: 3d
+        isPaused: false
+  - orgId: 1
     name: bot-feedback
     folder: Virtual assistant
     interval: 1m

@@ -254,6 +254,72 @@ spec:
               or 0 * sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[6h])))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotChatsAbandoned{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the abandonment rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 6 hours (threshold 30%).'
+    - name: bot-segments.alerts
+      interval: 1m
+      rules:
+        - alert: BotSegmentUnhealthy
+          expr: |-
+            sum by (job, bot, channel, segment, outcome) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned",segment!="__other__"}[1h])))
+            / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (max without (instance, pod) (increase(bot_segment_chats_total{outcome!="unengaged"}[1h])))
+            > (sqrt((sum by (job, bot, channel, segment, outcome) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[7d:1h] offset 1d))
+            or 0 * max without (instance, pod) (bot_segment_chats_total{outcome=~"escalated|abandoned"})) + 3)
+            / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (max without (instance, pod) (increase(bot_segment_chats_total{outcome!="unengaged"}[7d:1h] offset 1d))))
+            + ignoring (outcome) group_left () sqrt(0.0225 + 8 / sum by (job, bot, channel, segment) (max without (instance, pod) (increase(bot_segment_chats_total{outcome!="unengaged"}[1h]))))) ^ 2
+          for: 15m
+          keep_firing_for: 10m
+          labels:
+            module: segments
+            severity: warning
+            window: 1h
+          annotations:
+            dashboard_url: http://localhost:3000/d/bot-segments?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&var-segment={{ $labels.segment | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            description: |-
+              In the last hour, {{ $value | printf "%.2g" | humanizePercentage }} of the engaged chats of segment {{ $labels.segment }} {{ if eq $labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }}. That is far more than usual for this segment.{{ with query (printf `(sum(max without (instance, pod) (increase(bot_segment_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q}[7d:1h] offset 1d))) or vector(0))
+              / (sum(max without (instance, pod) (increase(bot_segment_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome!="unengaged"}[7d:1h] offset 1d))) > 0)` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome) }} In the week before, the rate was {{ . | first | value | printf "%.2g" | humanizePercentage }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotSegmentUnhealthy{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.segment }} --segment={{ $labels.segment }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSegmentUnhealthy.md
+            summary: 'Segment {{ $labels.segment }} of bot {{ $labels.bot }} on {{ $labels.channel }}: the {{ if eq $labels.outcome "abandoned" }}abandonment{{ else }}handover{{ end }} rate rose to {{ $value | printf "%.2g" | humanizePercentage }} in the last hour.'
+        - alert: BotSegmentUnhealthy
+          expr: |-
+            sum by (job, bot, channel, segment, outcome) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned",segment!="__other__"}[12h])))
+            / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (max without (instance, pod) (increase(bot_segment_chats_total{outcome!="unengaged"}[12h])))
+            > (sqrt((sum by (job, bot, channel, segment, outcome) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[7d:1h] offset 1d))
+            or 0 * max without (instance, pod) (bot_segment_chats_total{outcome=~"escalated|abandoned"})) + 3)
+            / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (max without (instance, pod) (increase(bot_segment_chats_total{outcome!="unengaged"}[7d:1h] offset 1d))))
+            + ignoring (outcome) group_left () sqrt(0.0225 + 8 / (sum by (job, bot, channel, segment) (max without (instance, pod) (increase(bot_segment_chats_total{outcome!="unengaged"}[12h]))) < 3600))) ^ 2
+          for: 15m
+          keep_firing_for: 10m
+          labels:
+            module: segments
+            severity: warning
+            window: 12h
+          annotations:
+            dashboard_url: http://localhost:3000/d/bot-segments?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&var-segment={{ $labels.segment | urlquery }}&from={{ with query "1000 * vector(time() + -86400)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            description: |-
+              In the last 12 hours, {{ $value | printf "%.2g" | humanizePercentage }} of the engaged chats of segment {{ $labels.segment }} {{ if eq $labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }}. That is far more than usual for this segment.{{ with query (printf `(sum(max without (instance, pod) (increase(bot_segment_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q}[7d:1h] offset 1d))) or vector(0))
+              / (sum(max without (instance, pod) (increase(bot_segment_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome!="unengaged"}[7d:1h] offset 1d))) > 0)` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome) }} In the week before, the rate was {{ . | first | value | printf "%.2g" | humanizePercentage }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotSegmentUnhealthy{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.segment }} --segment={{ $labels.segment }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSegmentUnhealthy.md
+            summary: 'Segment {{ $labels.segment }} of bot {{ $labels.bot }} on {{ $labels.channel }}: the {{ if eq $labels.outcome "abandoned" }}abandonment{{ else }}handover{{ end }} rate rose to {{ $value | printf "%.2g" | humanizePercentage }} in the last 12 hours.'
+        - alert: BotSegmentUnhealthy
+          expr: |-
+            sum by (job, bot, channel, segment, outcome) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned",segment!="__other__"}[3d])))
+            / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (max without (instance, pod) (increase(bot_segment_chats_total{outcome!="unengaged"}[3d])))
+            > (sqrt((sum by (job, bot, channel, segment, outcome) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[7d:1h] offset 3d))
+            or 0 * max without (instance, pod) (bot_segment_chats_total{outcome=~"escalated|abandoned"})) + 3)
+            / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (max without (instance, pod) (increase(bot_segment_chats_total{outcome!="unengaged"}[7d:1h] offset 3d))))
+            + ignoring (outcome) group_left () sqrt(0.0225 + 8 / (sum by (job, bot, channel, segment) (max without (instance, pod) (increase(bot_segment_chats_total{outcome!="unengaged"}[3d]))) < 1800))) ^ 2
+          for: 15m
+          keep_firing_for: 10m
+          labels:
+            module: segments
+            severity: warning
+            window: 3d
+          annotations:
+            dashboard_url: http://localhost:3000/d/bot-segments?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&var-segment={{ $labels.segment | urlquery }}&from={{ with query "1000 * vector(time() + -518400)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            description: |-
+              In the last 3 days, {{ $value | printf "%.2g" | humanizePercentage }} of the engaged chats of segment {{ $labels.segment }} {{ if eq $labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }}. That is far more than usual for this segment.{{ with query (printf `(sum(max without (instance, pod) (increase(bot_segment_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q}[7d:1h] offset 3d))) or vector(0))
+              / (sum(max without (instance, pod) (increase(bot_segment_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome!="unengaged"}[7d:1h] offset 3d))) > 0)` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome) }} In the week before, the rate was {{ . | first | value | printf "%.2g" | humanizePercentage }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotSegmentUnhealthy{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.segment }} --segment={{ $labels.segment }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSegmentUnhealthy.md
+            summary: 'Segment {{ $labels.segment }} of bot {{ $labels.bot }} on {{ $labels.channel }}: the {{ if eq $labels.outcome "abandoned" }}abandonment{{ else }}handover{{ end }} rate rose to {{ $value | printf "%.2g" | humanizePercentage }} in the last 3 days.'
     - name: bot-feedback.alerts
       interval: 1m
       rules:
@@ -906,6 +972,14 @@ spec:
           expr: min_over_time(bot_outreach_total[10m]) unless bot_outreach_total offset 10m
         - record: instance:bot_topic_chats_total:new
           expr: min_over_time(bot_topic_chats_total[10m]) unless bot_topic_chats_total offset 10m
+        - record: instance:bot_segment_chats_total:new
+          expr: min_over_time(bot_segment_chats_total[10m]) unless bot_segment_chats_total offset 10m
+        - record: instance:bot_segment_csat_votes_total:new
+          expr: min_over_time(bot_segment_csat_votes_total[10m]) unless bot_segment_csat_votes_total offset 10m
+        - record: instance:bot_segment_csat_points_total:new
+          expr: min_over_time(bot_segment_csat_points_total[10m]) unless bot_segment_csat_points_total offset 10m
+        - record: instance:bot_segment_cost_total:new
+          expr: min_over_time(bot_segment_cost_total[10m]) unless bot_segment_cost_total offset 10m
         - record: instance:bot_handover_requests_total:new
           expr: min_over_time(bot_handover_requests_total[10m]) unless bot_handover_requests_total offset 10m
         - record: instance:bot_handover_chats_total:new
@@ -936,6 +1010,9 @@ spec:
           expr: min_over_time(bot_reviewable_responses_total[10m]) unless bot_reviewable_responses_total offset 10m
         - record: instance:bot_feedback_total:new
           expr: min_over_time(bot_feedback_total[10m]) unless bot_feedback_total offset 10m
+    - name: bot-totals.rules.slow.3
+      interval: 2m
+      rules:
         - record: instance:bot_feedback_changes_total:new
           expr: min_over_time(bot_feedback_changes_total[10m]) unless bot_feedback_changes_total offset 10m
         - record: instance:bot_chats_feedback_total:new
@@ -944,9 +1021,6 @@ spec:
           expr: min_over_time(bot_csat_score_bucket[10m]) unless bot_csat_score_bucket offset 10m
         - record: instance:bot_csat_score_sum:new
           expr: min_over_time(bot_csat_score_sum[10m]) unless bot_csat_score_sum offset 10m
-    - name: bot-totals.rules.slow.3
-      interval: 2m
-      rules:
         - record: instance:bot_csat_score_count:new
           expr: min_over_time(bot_csat_score_count[10m]) unless bot_csat_score_count offset 10m
         - record: instance:bot_csat_changes_total:new
@@ -979,6 +1053,9 @@ spec:
           expr: min_over_time(bot_llm_reasoning_tokens_total[10m]) unless bot_llm_reasoning_tokens_total offset 10m
         - record: instance:bot_llm_duration_seconds_bucket:new
           expr: min_over_time(bot_llm_duration_seconds_bucket[10m]) unless bot_llm_duration_seconds_bucket offset 10m
+    - name: bot-totals.rules.slow.4
+      interval: 2m
+      rules:
         - record: instance:bot_llm_duration_seconds_sum:new
           expr: min_over_time(bot_llm_duration_seconds_sum[10m]) unless bot_llm_duration_seconds_sum offset 10m
         - record: instance:bot_llm_duration_seconds_count:new
@@ -991,9 +1068,6 @@ spec:
           expr: |-
             min_over_time(bot_llm_time_to_first_chunk_seconds_sum[10m])
             unless bot_llm_time_to_first_chunk_seconds_sum offset 10m
-    - name: bot-totals.rules.slow.4
-      interval: 2m
-      rules:
         - record: instance:bot_llm_time_to_first_chunk_seconds_count:new
           expr: |-
             min_over_time(bot_llm_time_to_first_chunk_seconds_count[10m])
@@ -1028,6 +1102,9 @@ spec:
           expr: min_over_time(bot_events_duplicate_total[10m]) unless bot_events_duplicate_total offset 10m
         - record: instance:bot_events_ignored_total:new
           expr: min_over_time(bot_events_ignored_total[10m]) unless bot_events_ignored_total offset 10m
+    - name: bot-totals.rules.slow.5
+      interval: 2m
+      rules:
         - record: instance:bot_events_clamped_total:new
           expr: min_over_time(bot_events_clamped_total[10m]) unless bot_events_clamped_total offset 10m
         - record: instance:bot_events_clock_doubted_total:new
@@ -1036,9 +1113,6 @@ spec:
           expr: min_over_time(bot_event_delay_seconds_bucket[10m]) unless bot_event_delay_seconds_bucket offset 10m
         - record: instance:bot_event_delay_seconds_sum:new
           expr: min_over_time(bot_event_delay_seconds_sum[10m]) unless bot_event_delay_seconds_sum offset 10m
-    - name: bot-totals.rules.slow.5
-      interval: 2m
-      rules:
         - record: instance:bot_event_delay_seconds_count:new
           expr: min_over_time(bot_event_delay_seconds_count[10m]) unless bot_event_delay_seconds_count offset 10m
         - record: instance:bot_events_lost_total:new
