@@ -83,9 +83,9 @@ func simulatedDay() simulatedTraffic {
 	start := time.Date(2026, 3, 2, 0, 0, 0, 0, time.UTC)
 	sim := simulate.New(simulate.Config{Seed: 1, Start: start, ChatsPerHour: 50})
 	var d simulatedTraffic
-	// Remember each chat's topic and copy it to the chat's later events, so that removing one event
-	// kind does not remove the topics.
-	topics := map[string]string{}
+	// Remember each chat's topic and segment, and copy them to the chat's later events, so that
+	// removing one event kind or another field does not remove them.
+	topics, segments := map[string]string{}, map[string]string{}
 	for {
 		at, e := sim.Next()
 		if at.Sub(start) >= 24*time.Hour {
@@ -95,7 +95,11 @@ func simulatedDay() simulatedTraffic {
 		if e.Topic != "" {
 			topics[e.Chat] = e.Topic
 		}
-		d.events[len(d.events)-1].Topic = topics[e.Chat]
+		if e.Segment != "" {
+			segments[e.Chat] = e.Segment
+		}
+		last := &d.events[len(d.events)-1]
+		last.Topic, last.Segment = topics[e.Chat], segments[e.Chat]
 	}
 }
 
@@ -203,6 +207,9 @@ func allPanels(t *testing.T) []panelInputs {
 			continue
 		}
 		for _, p := range d.Panels {
+			if slices.ContainsFunc(p.Metrics, func(m *metric.Def) bool { return m.Name == "ALERTS" }) {
+				continue // such a panel is empty whenever all is well
+			}
 			inputs := panelInputs{board: d.Title, title: strings.ReplaceAll(*p.Title, " (last $window)", ""), metrics: p.Metrics}
 			for _, q := range p.Queries() {
 				inputs.addQuery(q.Expr)

@@ -34,9 +34,9 @@ func TestEventsRemoveTheNeedsTheyMeet(t *testing.T) {
 		return false
 	}
 	for _, c := range []struct{ event, any, bot, clicked string }{
-		{`message.operator`, "device|user_agent browser|user_agent topic", "", ""},
-		{`message.bot "proactive":true`, "device|user_agent browser|user_agent topic", "fallback reviewable", ""},
-		{`message.bot "fallback":false,"topic":"returns"`, "device|user_agent browser|user_agent", "fallback reviewable", ""},
+		{`message.operator`, "device|user_agent browser|user_agent topic segment", "", ""},
+		{`message.bot "proactive":true`, "device|user_agent browser|user_agent topic segment", "fallback reviewable", ""},
+		{`message.bot "fallback":false,"topic":"returns","segment":"free"`, "device|user_agent browser|user_agent", "fallback reviewable", ""},
 		{`element.clicked "element":"link","title":"Yes","device":"tv","user":"u"`, "browser|user_agent", "fallback reviewable", "target destination"},
 		{`message.bot "fallback":true,"reviewable":true,"user_agent":"Firefox"`, "", "", "target destination"},
 	} {
