@@ -105,7 +105,7 @@ var incidents = []incident{
 		{`bot_chats_outcome_total{outcome="contained"}`, 36, 12}, {`bot_chats_outcome_total{outcome="abandoned"}`, 4, 28},
 	}},
 
-	segmentIncident("1h", 70*time.Minute, 400),
+	segmentIncident("1h", 80*time.Minute, 400),
 	segmentIncident("12h", 11*time.Hour, 30),
 	segmentIncident("3d", 3*oneDay, 4),
 

@@ -88,7 +88,7 @@ const segmentChats = `bot_segment_chats_total{segment="s",outcome="contained"}=g
 	`bot_segment_chats_total{segment="s",outcome="abandoned"}=left; bot_segment_chats_total{segment="s",outcome="unengaged"}=silent`
 
 // segmentRose returns the condition of BotSegmentUnhealthy for one window.
-func segmentRose(window, baselineEnd string, maxChats float64) func(*randomHistory) bool {
+func segmentRose(window, baselineEnd string) func(*randomHistory) bool {
 	return func(p *randomHistory) bool {
 		before := func(quantity string) float64 { // emulates increase over 168 hourly samples
 			hour := p.samples("1h")
@@ -96,9 +96,9 @@ func segmentRose(window, baselineEnd string, maxChats float64) func(*randomHisto
 			return (p.sums[quantity][last] - p.sums[quantity][last-167*hour]) * 168 / 167
 		}
 		n := p.increase(window, "good") + p.increase(window, "asked") + p.increase(window, "left")
-		return n < maxChats && slices.ContainsFunc([]string{"asked", "left"}, func(quantity string) bool {
+		return slices.ContainsFunc([]string{"asked", "left"}, func(quantity string) bool {
 			baseline := (before(quantity) + 3) / (before("good") + before("asked") + before("left"))
-			return math.Sqrt(p.increase(window, quantity)/n)-math.Sqrt(baseline) > math.Hypot(0.15, math.Sqrt(8/n))
+			return math.Sqrt(p.increase(window, quantity)/n)-math.Sqrt(baseline) > math.Hypot(0.15, math.Sqrt(9/n))
 		})
 	}
 }
@@ -162,9 +162,9 @@ var conditions = []condition{
 		share := func(window string) float64 { return p.increase(window, "abandoned") / all(window) }
 		return share("6h") > 0.3 && share("90m") > 0.3 && all("90m") >= 15 && all("6h") >= 60
 	}},
-	{"BotSegmentUnhealthy 1h", "15m", "good 40, asked 5, left 4, silent 9", segmentChats, segmentRose("1h", "24h", math.Inf(1))},
-	{"BotSegmentUnhealthy 12h", "1h", "good 200, asked 40, left 30, silent 9", segmentChats, segmentRose("12h", "24h", 3600)},
-	{"BotSegmentUnhealthy 3d", "1h", "good 12, asked 6, left 5, silent 9", segmentChats, segmentRose("72h", "72h", 1800)},
+	{"BotSegmentUnhealthy 1h", "15m", "good 40, asked 5, left 4, silent 9", segmentChats, segmentRose("1h", "24h")},
+	{"BotSegmentUnhealthy 12h", "1h", "good 200, asked 40, left 30, silent 9", segmentChats, segmentRose("12h", "24h")},
+	{"BotSegmentUnhealthy 3d", "1h", "good 12, asked 6, left 5, silent 9", segmentChats, segmentRose("72h", "72h")},
 	{"BotNegativeFeedbackHigh", "1h", "good 2.6, bad 1.8, neither 2", `bot_feedback_ratings{rating="positive"}=good; bot_feedback_ratings{rating="negative"}=bad; bot_feedback_ratings{rating="neutral"}=neither`, func(p *randomHistory) bool {
 		all := func(window string) float64 { return p.increase(window, "good") + p.increase(window, "bad") }
 		return p.increase("24h", "bad")/all("24h") > 0.4 && !(p.increase("6h", "bad")/all("6h") <= 0.4) && all("24h") >= 100

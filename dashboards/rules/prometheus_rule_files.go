@@ -89,6 +89,9 @@ func alertGroups(cfg Config, module string, alerts []*Alert) []group {
 	for _, a := range alerts {
 		if a.Module == module {
 			g.Rules = append(g.Rules, a.prometheusRule(cfg))
+			if a.Slow {
+				g.Interval = slowInterval
+			}
 		}
 	}
 	return []group{g}

@@ -20,7 +20,7 @@ type SegmentRise struct {
 
 func segmentAlert() alertSpec {
 	return alert("BotSegmentUnhealthy", SegmentRise{
-		Common: Common{Severity: warning, For: 15 * minute}, Windows: []Duration{hour, 12 * hour, 3 * day}, Margin: 0.15, MinCount: 8,
+		Common: Common{Severity: warning, For: 15 * minute}, Windows: []Duration{hour, 12 * hour, 3 * day}, Margin: 0.15, MinCount: 9,
 	}, selection.segmentUnhealthy)
 }
 
@@ -28,15 +28,16 @@ const (
 	// baselinePadding is added to the number of affected chats in the baseline. A segment with
 	// little history may have had few such chats by chance, so its baseline must err on the high side.
 	baselinePadding = 3
-	// ampleSample is the number of chats beyond which a longer window adds little sensitivity.
-	ampleSample = 300
 	// baselineWindow samples the baseline hourly, so that a query over hundreds of segments stays
 	// far below Prometheus's limit on samples.
 	baselineWindow promql.Window = "7d:1h"
 )
 
-// segmentOutcome is the label that tells the alert's two rates apart.
-var segmentOutcome = collectors.SegmentChats.Labels[3]
+var (
+	segmentOutcome = collectors.SegmentChats.Labels[3] // tells the alert's two rates apart
+	perSegment     = slices.Concat(perBot, []metric.Label{collectors.Segment})
+	perSegmentRate = slices.Concat(perSegment, []metric.Label{segmentOutcome})
+)
 
 // segmentUnhealthy adds one rule for each window. A rule fires if a segment's rate among n engaged
 // chats is above
@@ -45,30 +46,18 @@ var segmentOutcome = collectors.SegmentChats.Labels[3]
 //
 // On the square root scale, the standard error of a rate is at most 1/(2√n), whatever the rate is.
 // The test therefore remains valid for low rates and small counts, where a normal approximation of
-// the rate itself fires far too often. The default min_count of 8 corresponds to 5.7 standard errors,
+// the rate itself fires far too often. The default min_count of 9 corresponds to 6 standard errors,
 // which allows for hundreds of segments and for users who start several chats. The margin allows for
 // the variation between days, which does not shrink as n grows.
 //
 // One rule covers both rates, so that they share the expensive query for the baseline's denominator.
 func (sel selection) segmentUnhealthy(s SegmentRise) {
 	const rateName = `{{ if eq $labels.outcome "abandoned" }}abandonment{{ else }}handover{{ end }} rate`
-	windows := slices.Compact(slices.Sorted(slices.Values(s.Windows)))
-	for i, w := range windows {
-		r, sizes := segmentRule{SegmentRise: s, window: w}, ""
-		// Large segments are left to the shorter windows, which resolve sooner after an incident.
-		if i > 0 {
-			r.maxChats = round(ampleSample * w.seconds() / windows[i-1].seconds())
-			sizes = ". This rule applies only if n is below " + formatNumber(r.maxChats)
-		}
+	for _, w := range s.Windows {
+		r := segmentRule{s, w}
 		sel.addAlert(Alert{
-			Window: w.String(), Expr: r.crossed(sel), Dashboard: append(slices.Clone(perBot), collectors.Segment),
-			Signal: Signal{
-				Unit: collectors.UnitRatio, Value: lastWindow(w), Per: []metric.Label{collectors.Segment, segmentOutcome}, window: w,
-				// A chart of all segments would be illegible, so it shows only those above their threshold.
-				operands: func(sel selection) (promql.Expr, promql.Expr) {
-					return r.crossed(sel), r.threshold(sel).Compare("<", r.rate(sel))
-				},
-			},
+			Window: w.String(), Expr: r.rate(sel.scope).Compare(">", r.threshold(sel.scope)), Signal: Signal{window: w},
+			Slow: true, Dashboard: perSegment,
 			Summary: "Segment {{ $labels.segment }} of " + botChannelText + ": the " + rateName +
 				" rose to {{ $value | humanizePercentage }} in the last " + w.words() + ".",
 			Description: "In the last " + w.words() + ", {{ $value | humanizePercentage }} of the engaged chats of segment " +
@@ -78,7 +67,7 @@ func (sel selection) segmentUnhealthy(s SegmentRise) {
 			Meaning: "The handover rate or the abandonment rate of one segment (a customer, plan or region) is far above its own earlier rate.",
 			Threshold: fmt.Sprintf("a segment's handover or abandonment rate among its n engaged chats in the last %s is above "+
 				"(√b + √({margin}² + {min_count}/n))². The baseline b is the segment's rate in the 7d that ended %s ago, "+
-				"with %d affected chats added%s", w, r.baselineEnd(), baselinePadding, sizes),
+				"with %d affected chats added", w, r.baselineEnd(), baselinePadding),
 		})
 	}
 }
@@ -86,49 +75,40 @@ func (sel selection) segmentUnhealthy(s SegmentRise) {
 // segmentRule builds the queries of one window's rule.
 type segmentRule struct {
 	SegmentRise
-	window   Duration
-	maxChats float64 // the rule ignores segments with this many chats in the window, unless it is 0
+	window Duration
 }
 
 // baselineEnd returns how long ago the baseline ends. The gap of at least a day keeps an incident
 // out of the baseline, so that the alert does not resolve while the problem lasts.
 func (r segmentRule) baselineEnd() Duration { return max(r.window, day) }
 
-func (r segmentRule) crossed(sel selection) promql.Expr {
-	return r.rate(sel).Compare(">", r.threshold(sel))
-}
-
 // rate returns both rates of each segment. It omits the overflow segment, whose rates change whenever
 // its mixture of segments does.
-func (r segmentRule) rate(sel selection) promql.Expr {
-	affected := affectedChats(sel.scope).Not(collectors.Segment, metric.Other).Increase(sel.chartWindow(r.window))
-	return affected.Sum(sel.perSegment(segmentOutcome)...).DivIgnoring(segmentOutcome, r.chats(sel))
+func (r segmentRule) rate(s promql.Scope) promql.Expr {
+	affected := affectedChats(s).Not(collectors.Segment, metric.Other).Increase(r.window.window())
+	return affected.Sum(perSegmentRate...).DivIgnoring(segmentOutcome, r.chats(s))
 }
 
 // chats returns the number of engaged chats of each segment in the window.
-func (r segmentRule) chats(sel selection) promql.Expr {
-	return engagedChats(sel.scope).Increase(sel.chartWindow(r.window)).Sum(sel.perSegment()...)
+func (r segmentRule) chats(s promql.Scope) promql.Expr {
+	return engagedChats(s).Increase(r.window.window()).Sum(perSegment...)
 }
 
 // threshold returns the threshold for both rates of each segment. Without history, it is missing or
 // infinite, so the rule does not fire.
-func (r segmentRule) threshold(sel selection) promql.Expr {
-	ago, affected := r.baselineEnd().window(), affectedChats(sel.scope)
+func (r segmentRule) threshold(s promql.Scope) promql.Expr {
+	ago, affected := r.baselineEnd().window(), affectedChats(s)
 	// The series of an outcome does not exist before the segment's first chat with that outcome.
-	before := affected.Ago(ago).Increase(baselineWindow).Or(promql.Number(0).Mul(affected.Now())).Sum(sel.perSegment(segmentOutcome)...)
+	before := affected.Ago(ago).Increase(baselineWindow).Or(promql.Number(0).Mul(affected.Now())).Sum(perSegmentRate...)
 	baseline := before.Add(promql.Number(baselinePadding)).
-		DivIgnoring(segmentOutcome, engagedChats(sel.scope).Ago(ago).Increase(baselineWindow).Sum(sel.perSegment()...))
-	chats := r.chats(sel)
-	if r.maxChats > 0 {
-		chats = chats.Where("<", r.maxChats)
-	}
-	tolerance := promql.Number(round(r.Margin * r.Margin)).Add(promql.Number(r.MinCount).Div(chats))
+		DivIgnoring(segmentOutcome, engagedChats(s).Ago(ago).Increase(baselineWindow).Sum(perSegment...))
+	tolerance := promql.Number(round(r.Margin * r.Margin)).Add(promql.Number(r.MinCount).Div(r.chats(s)))
 	return baseline.Func("sqrt").AddIgnoring(segmentOutcome, tolerance.Func("sqrt")).Squared()
 }
 
 // baselineAnnotation returns an annotation template that reports the segment's earlier rate.
 func (r segmentRule) baselineAnnotation(s promql.Scope) string {
-	s = printfScope(s, promql.Job, metric.Bot, metric.Channel, collectors.Segment)
+	s = printfScope(s, perSegment...)
 	count := func(chats promql.Selector) promql.Expr {
 		return chats.Ago(r.baselineEnd().window()).Increase(baselineWindow).Sum()
 	}
@@ -137,10 +117,6 @@ func (r segmentRule) baselineAnnotation(s promql.Scope) string {
 	rate := count(s.Of(collectors.SegmentChats)).Or(promql.Number(0).Func("vector")).Per(all)
 	return "{{ with query (printf `" + mustPromQL(rate) + "` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome) }}" +
 		` In the week before, the rate was {{ . | first | value | printf "%.2g" | humanizePercentage }}.{{ end }}`
-}
-
-func (sel selection) perSegment(more ...metric.Label) []metric.Label {
-	return slices.Concat(sel.by, []metric.Label{collectors.Segment}, more)
 }
 
 // affectedChats selects the chats that had a handover or were abandoned.

@@ -110,6 +110,19 @@ func (h history) segmentAlerts(t *testing.T, from, until time.Duration) map[stri
 	return found
 }
 
+// longestRun returns the longest period in which the sorted times have no gap. The longest window is
+// evaluated hourly, so only a longer gap counts.
+func longestRun(times []time.Duration) (longest time.Duration) {
+	var since time.Duration
+	for i, at := range times {
+		if i == 0 || at-times[i-1] > time.Hour {
+			since = at
+		}
+		longest = max(longest, at-since)
+	}
+	return longest
+}
+
 // simulatedRuns returns the number of random histories to test, which is higher in make check-alerts.
 func simulatedRuns(thorough uint64) uint64 {
 	if os.Getenv("CHECK_ALERTS") == "" {
@@ -174,14 +187,9 @@ func TestSegmentAlertFiresOnlyForTheBrokenSegment(t *testing.T) {
 					times := found["broken "+outcome]
 					assert.Greater(t, times[0], breaks, "seed %d", seed)
 					assert.LessOrEqual(t, times[0]-breaks, size.within, "the alert fires too late with seed %d", seed)
-					last := times[0]
-					for _, at := range times {
-						if at-last <= time.Hour { // the step at which the longest window is evaluated
-							last = at
-						}
-					}
-					assert.GreaterOrEqual(t, last-times[0], size.lasts, "the alert resolves too early with seed %d", seed)
-					lengths = append(lengths, last-times[0])
+					longest := longestRun(times)
+					assert.GreaterOrEqual(t, longest, size.lasts, "the alert resolves too early with seed %d", seed)
+					lengths = append(lengths, longest)
 					delays = append(delays, times[0]-breaks)
 				}
 				slices.Sort(delays)
