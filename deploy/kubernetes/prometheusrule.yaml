@@ -255,7 +255,7 @@ spec:
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the abandonment rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 6 hours (threshold 30%).'
     - name: bot-segments.alerts
-      interval: 1m
+      interval: 2m
       rules:
         - alert: BotSegmentUnhealthy
           expr: |-
@@ -264,7 +264,7 @@ spec:
             > (sqrt((sum by (job, bot, channel, segment, outcome) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[7d:1h] offset 1d)
             or 0 * bot_segment_chats_total{outcome=~"escalated|abandoned"}) + 3)
             / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome!="unengaged"}[7d:1h] offset 1d)))
-            + ignoring (outcome) group_left () sqrt(0.0225 + 8 / sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome!="unengaged"}[1h])))) ^ 2
+            + ignoring (outcome) group_left () sqrt(0.0225 + 9 / sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome!="unengaged"}[1h])))) ^ 2
           for: 15m
           keep_firing_for: 10m
           labels:
@@ -285,7 +285,7 @@ spec:
             > (sqrt((sum by (job, bot, channel, segment, outcome) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[7d:1h] offset 1d)
             or 0 * bot_segment_chats_total{outcome=~"escalated|abandoned"}) + 3)
             / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome!="unengaged"}[7d:1h] offset 1d)))
-            + ignoring (outcome) group_left () sqrt(0.0225 + 8 / (sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome!="unengaged"}[12h])) < 3600))) ^ 2
+            + ignoring (outcome) group_left () sqrt(0.0225 + 9 / sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome!="unengaged"}[12h])))) ^ 2
           for: 15m
           keep_firing_for: 10m
           labels:
@@ -306,7 +306,7 @@ spec:
             > (sqrt((sum by (job, bot, channel, segment, outcome) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[7d:1h] offset 3d)
             or 0 * bot_segment_chats_total{outcome=~"escalated|abandoned"}) + 3)
             / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome!="unengaged"}[7d:1h] offset 3d)))
-            + ignoring (outcome) group_left () sqrt(0.0225 + 8 / (sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome!="unengaged"}[3d])) < 1800))) ^ 2
+            + ignoring (outcome) group_left () sqrt(0.0225 + 9 / sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome!="unengaged"}[3d])))) ^ 2
           for: 15m
           keep_firing_for: 10m
           labels:

@@ -114,16 +114,16 @@ rules:
       above: 0.3 # Threshold for the rate, from 0 to 1 (0.3 means 30%).
       min_count: 60 # Minimum sample size in the window, such as the number of chats or calls.
     # The handover rate or the abandonment rate of one segment (a customer, plan or region) is far above its own earlier rate.
-    # Fires as warning if a segment's handover or abandonment rate among its n engaged chats in the last 1h is above (√b + √(0.15² + 8/n))². The baseline b is the segment's rate in the 7d that ended 1d ago, with 3 affected chats added.
-    # Fires as warning if a segment's handover or abandonment rate among its n engaged chats in the last 12h is above (√b + √(0.15² + 8/n))². The baseline b is the segment's rate in the 7d that ended 1d ago, with 3 affected chats added. This rule applies only if n is below 3600.
-    # Fires as warning if a segment's handover or abandonment rate among its n engaged chats in the last 3d is above (√b + √(0.15² + 8/n))². The baseline b is the segment's rate in the 7d that ended 3d ago, with 3 affected chats added. This rule applies only if n is below 1800.
+    # Fires as warning if a segment's handover or abandonment rate among its n engaged chats in the last 1h is above (√b + √(0.15² + 9/n))². The baseline b is the segment's rate in the 7d that ended 1d ago, with 3 affected chats added.
+    # Fires as warning if a segment's handover or abandonment rate among its n engaged chats in the last 12h is above (√b + √(0.15² + 9/n))². The baseline b is the segment's rate in the 7d that ended 1d ago, with 3 affected chats added.
+    # Fires as warning if a segment's handover or abandonment rate among its n engaged chats in the last 3d is above (√b + √(0.15² + 9/n))². The baseline b is the segment's rate in the 7d that ended 3d ago, with 3 affected chats added.
     BotSegmentUnhealthy:
       disabled: false # Set to true to turn the alert off.
       severity: warning # One of critical, warning or info.
       for: 15m # How long the condition must be true before the alert fires.
       windows: [1h, 12h, 3d] # Time windows to evaluate. Longer windows cover the segments with fewer chats.
       margin: 0.15 # Tolerated rise in the square root of a rate. With 0.15, a rate of 10% may rise to 22%.
-      min_count: 8 # Minimum number of affected chats. A higher value raises the threshold for small samples.
+      min_count: 9 # Minimum number of affected chats. A higher value raises the threshold for small samples.
     # A high percentage of the feedback ratings for the bot's responses are negative (thumbs down).
     # Fires as warning if the negative feedback rate in the last 1d is above 40%. That period must have at least 100 feedback ratings. The alert resolves early if the rate in the last 6h is no longer above the threshold.
     BotNegativeFeedbackHigh:

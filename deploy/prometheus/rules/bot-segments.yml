@@ -1,7 +1,7 @@
 # Generated from the metric definitions; do not edit. To change thresholds, see ../README.md.
 groups:
   - name: bot-segments.alerts
-    interval: 1m
+    interval: 2m
     rules:
       - alert: BotSegmentUnhealthy
         expr: |-
@@ -10,7 +10,7 @@ groups:
           > (sqrt((sum by (job, bot, channel, segment, outcome) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[7d:1h] offset 1d)
           or 0 * bot_segment_chats_total{outcome=~"escalated|abandoned"}) + 3)
           / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome!="unengaged"}[7d:1h] offset 1d)))
-          + ignoring (outcome) group_left () sqrt(0.0225 + 8 / sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome!="unengaged"}[1h])))) ^ 2
+          + ignoring (outcome) group_left () sqrt(0.0225 + 9 / sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome!="unengaged"}[1h])))) ^ 2
         for: 15m
         keep_firing_for: 10m
         labels:
@@ -31,7 +31,7 @@ groups:
           > (sqrt((sum by (job, bot, channel, segment, outcome) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[7d:1h] offset 1d)
           or 0 * bot_segment_chats_total{outcome=~"escalated|abandoned"}) + 3)
           / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome!="unengaged"}[7d:1h] offset 1d)))
-          + ignoring (outcome) group_left () sqrt(0.0225 + 8 / (sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome!="unengaged"}[12h])) < 3600))) ^ 2
+          + ignoring (outcome) group_left () sqrt(0.0225 + 9 / sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome!="unengaged"}[12h])))) ^ 2
         for: 15m
         keep_firing_for: 10m
         labels:
@@ -52,7 +52,7 @@ groups:
           > (sqrt((sum by (job, bot, channel, segment, outcome) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[7d:1h] offset 3d)
           or 0 * bot_segment_chats_total{outcome=~"escalated|abandoned"}) + 3)
           / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome!="unengaged"}[7d:1h] offset 3d)))
-          + ignoring (outcome) group_left () sqrt(0.0225 + 8 / (sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome!="unengaged"}[3d])) < 1800))) ^ 2
+          + ignoring (outcome) group_left () sqrt(0.0225 + 9 / sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome!="unengaged"}[3d])))) ^ 2
         for: 15m
         keep_firing_for: 10m
         labels:

@@ -959,7 +959,7 @@ groups:
                 > (sqrt((sum by (job, bot, channel, segment, outcome) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[7d:1h] offset 1d)
                 or 0 * bot_segment_chats_total{outcome=~"escalated|abandoned"}) + 3)
                 / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome!="unengaged"}[7d:1h] offset 1d)))
-                + ignoring (outcome) group_left () sqrt(0.0225 + 8 / sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome!="unengaged"}[1h])))) ^ 2
+                + ignoring (outcome) group_left () sqrt(0.0225 + 9 / sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome!="unengaged"}[1h])))) ^ 2
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1031,7 +1031,7 @@ groups:
                 > (sqrt((sum by (job, bot, channel, segment, outcome) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[7d:1h] offset 1d)
                 or 0 * bot_segment_chats_total{outcome=~"escalated|abandoned"}) + 3)
                 / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome!="unengaged"}[7d:1h] offset 1d)))
-                + ignoring (outcome) group_left () sqrt(0.0225 + 8 / (sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome!="unengaged"}[12h])) < 3600))) ^ 2
+                + ignoring (outcome) group_left () sqrt(0.0225 + 9 / sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome!="unengaged"}[12h])))) ^ 2
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1103,7 +1103,7 @@ groups:
                 > (sqrt((sum by (job, bot, channel, segment, outcome) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[7d:1h] offset 3d)
                 or 0 * bot_segment_chats_total{outcome=~"escalated|abandoned"}) + 3)
                 / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome!="unengaged"}[7d:1h] offset 3d)))
-                + ignoring (outcome) group_left () sqrt(0.0225 + 8 / (sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome!="unengaged"}[3d])) < 1800))) ^ 2
+                + ignoring (outcome) group_left () sqrt(0.0225 + 9 / sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome!="unengaged"}[3d])))) ^ 2
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
