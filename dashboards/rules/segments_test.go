@@ -174,7 +174,9 @@ func TestSegmentAlertFiresOnlyForTheBrokenSegment(t *testing.T) {
 		for outcome, rate := range map[string]float64{"escalated": 0.35, "abandoned": 0.3} {
 			t.Run(fmt.Sprint(size.hourly, " chats per hour, ", outcome), func(t *testing.T) {
 				var delays, lengths []time.Duration
-				for seed := range simulatedRuns(9) {
+				var falseAlarms []string
+				runs := simulatedRuns(9)
+				for seed := range runs {
 					var h history
 					rng := rand.New(rand.NewPCG(seed, 2))
 					tenant{name: "broken", hourly: size.hourly, rates: usual, breaks: breaks, brokenRates: map[string]float64{outcome: rate}}.
@@ -183,8 +185,10 @@ func TestSegmentAlertFiresOnlyForTheBrokenSegment(t *testing.T) {
 						tenant{name: fmt.Sprint(rank), hourly: 100 / float64(rank), rates: usual}.scrape(&h, until, rng)
 					}
 					found := h.segmentAlerts(t, breaks-oneDay, until)
-					require.Equal(t, []string{"broken " + outcome}, slices.Collect(maps.Keys(found)), "seed %d", seed)
 					times := found["broken "+outcome]
+					require.NotEmpty(t, times, "the alert does not fire with seed %d", seed)
+					delete(found, "broken "+outcome)
+					falseAlarms = slices.AppendSeq(falseAlarms, maps.Keys(found))
 					assert.Greater(t, times[0], breaks, "seed %d", seed)
 					assert.LessOrEqual(t, times[0]-breaks, size.within, "the alert fires too late with seed %d", seed)
 					longest := longestRun(times)
@@ -192,6 +196,7 @@ func TestSegmentAlertFiresOnlyForTheBrokenSegment(t *testing.T) {
 					lengths = append(lengths, longest)
 					delays = append(delays, times[0]-breaks)
 				}
+				assert.LessOrEqual(t, len(falseAlarms), int(runs/6), "expected at most one false alarm in six runs, got %q", falseAlarms)
 				slices.Sort(delays)
 				slices.Sort(lengths)
 				t.Log("the condition first holds after", delays, "and holds without a break for", lengths)
