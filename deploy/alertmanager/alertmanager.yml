@@ -20,9 +20,9 @@ route:
       continue: true
     - receiver: operations
       matchers: ['alertname=~"Bot(Exporter|Receiver|Events|Stream|Broker|Checkpoint|Config|Counted|Replicas|Series|Memory|Label|Traffic|Partition|Model|Tool).*"']
-    # A problem that affects many segments makes their alerts fire one after another. Collect them in few notifications.
     - receiver: assistant
       matchers: ['alertname="BotSegmentUnhealthy"']
+      # A problem that affects many segments makes their alerts fire one after another. Collect them in few notifications.
       group_wait: 5m
       group_interval: 1h
     - receiver: assistant   # all other alerts, including critical alerts that also went to the pager
