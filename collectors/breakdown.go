@@ -25,6 +25,9 @@ const (
 	LargestFirst Layout = iota // a table that is sorted by its main column
 	LabelOrder                 // a table in the order in which the labels declare their values
 	WeekHeatmap                // a heatmap; the dimensions are the weekday and the hour
+	// WorstFirst is a table that readers search for the row that needs attention. It is sorted by the
+	// columns that [Breakdown.Ranking] returns. Reports show such a table even if they are not detailed.
+	WorstFirst
 )
 
 // Dimension is a label that identifies the rows of a [Breakdown].
@@ -44,6 +47,18 @@ type Column struct {
 	// Optional is set if events can lack the number, as with tokens. A row without a series then has an
 	// unknown value instead of 0.
 	Optional bool
+}
+
+// Ranking returns the indexes of the two columns by which a [WorstFirst] table is sorted. The rate is
+// the first ratio for which low values are bad, and cases is the column that counts its denominator.
+// Both must come before any column that is repeated for a further label.
+func (b *Breakdown) Ranking() (rate, cases int) {
+	rate = slices.IndexFunc(b.Columns, func(c Column) bool { return c.KPI.Unit == UnitRatio && c.KPI.LowIsBad })
+	cases = slices.IndexFunc(b.Columns, func(c Column) bool {
+		return c.KPI.Unit == UnitCount && slices.EqualFunc(c.KPI.Numerator.Series, b.Columns[rate].KPI.Denominator.Series,
+			func(x, y Series) bool { return x.within(y) && y.within(x) })
+	})
+	return rate, cases
 }
 
 // breakdown returns a Breakdown without columns.
