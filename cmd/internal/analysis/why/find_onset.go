@@ -1,0 +1,103 @@
+package why
+
+// earliestOnset returns the lowest index at which a problem may begin, given the lowest index for cases without gaps.
+func (s *sample) earliestOnset(withoutGaps int) int {
+	if s.recent == 0 {
+		return withoutGaps
+	}
+	return max(s.index(s.recent), len(s.cases)/4)
+}
+
+// onset returns the index in s.cases at which the problem most likely began. Starting from a rough
+// estimate, it finds the most likely cause, estimates when that cause began, and repeats this up to
+// three times.
+func (s *sample) onset() int {
+	at := s.changePoint()
+	for range 3 {
+		c := s.bestCandidate(at, keepAll)
+		if c.score == 0 {
+			break
+		}
+		next := s.candidateOnset(c, at)
+		if next == at {
+			break
+		}
+		at = next
+	}
+	return at
+}
+
+// candidateOnset returns the index in s.cases at which the suspected cause c most likely began to
+// fail more often. The second argument is an initial estimate of that index.
+func (s *sample) candidateOnset(c candidate, from int) int {
+	before := share(s.cases[:from], c)
+	// There are two ways in which c can cause more failures. If its failure rate rose, look only at
+	// the traffic that matches c. If its traffic grew or is new, count all other traffic as
+	// successful, so that the growth shows up as a rise in the overall failure rate.
+	gotWorse := before.All >= minCases && share(s.cases[from:], c).clearlyWorseThan(before)
+	bad := func(i int) tally {
+		switch {
+		case c.matches(&s.cases[i]):
+			return s.tallyOf(i)
+		case gotWorse:
+			return tally{}
+		}
+		return tally{all: s.weight[i]}
+	}
+	var was, now tally
+	for i := range s.cases {
+		was = was.plus(bad(i))
+	}
+	logLikelihood := func(t tally) float64 { return t.all * divergence(t.rate(), 0.5) }
+	best, at, earliest := 0.0, len(s.cases), s.earliestOnset(len(s.cases)/4)
+	for i := len(s.cases) - 1; i > 0; i-- {
+		one := bad(i)
+		was, now = was.minus(one), now.plus(one)
+		if now.rate() > was.rate() && i >= earliest {
+			if sum := logLikelihood(was) + logLikelihood(now); sum > best {
+				best, at = sum, i
+			}
+		}
+	}
+	return at
+}
+
+// changePoint returns a rough estimate of where the problem began. It picks the index in the second
+// half of s.cases that gives the highest excessScore, either for all traffic or for a single
+// attribute.
+func (s *sample) changePoint() int {
+	count := func(i int, each []tally, all *tally) {
+		one := s.tallyOf(i)
+		*all = all.plus(one)
+		for _, n := range s.cases[i].factors {
+			each[n] = each[n].plus(one)
+		}
+	}
+	before, now := make([]tally, len(s.values)), make([]tally, len(s.values))
+	var allBefore, allNow tally
+	for i := range s.cases {
+		count(i, before, &allBefore)
+	}
+	best, at, next := 0.0, len(s.cases), 16.0
+	for i, earliest := len(s.cases)-1, s.earliestOnset(len(s.cases)/2); i >= earliest; i-- {
+		count(i, now, &allNow)
+		if allNow.all < next {
+			continue
+		}
+		next = allNow.all * 1.03
+		allWas := allBefore.minus(allNow)
+		if excessScore(1, allNow, allWas, allNow, allWas) < minOverallScore {
+			continue
+		}
+		if score := excessScore(minOddsRatio, allNow, allWas, allNow, allWas); score > best {
+			best, at = score, i
+		}
+		for n := range now {
+			was := before[n].minus(now[n])
+			if score := excessScore(minOddsRatio, now[n], was, allNow, allWas); score > best && s.canBeCause(n, now[n], was, allNow, allWas) {
+				best, at = score, i
+			}
+		}
+	}
+	return at
+}

@@ -1,0 +1,142 @@
+package why
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
+)
+
+const (
+	// falsePositiveRate is the accepted probability of naming a cause if there is none, across all
+	// values and start times that are tried. It is low because rates also vary with the hour and
+	// the day, not only by chance.
+	falsePositiveRate = 0.001
+	// minOverallScore is the evidence (see excessScore) required that failures rose overall, before
+	// any cause is named. Without this check, a new model or topic would be blamed for merely
+	// taking over traffic that has always failed.
+	minOverallScore = 0.7
+	// minOddsRatio is the factor by which the odds of failure must rise to count as clearly worse.
+	minOddsRatio = 1.5
+	// To be named as a cause, an attribute needs at least minBad failures among at least minCases
+	// chats, replies or calls. In both counts, very active users have a lower weight (see
+	// userCorrelation).
+	minBad, minCases = 5, 8
+	// inherentRate is the failure rate from which an attribute counts as failing by design. An
+	// attribute that reached this rate before the problem began is not named as a cause. An example
+	// is an agent whose only job is to open tickets for human agents.
+	inherentRate = 0.95
+)
+
+// candidate is a possible cause with its excessScore. Its factors are attribute IDs, and it matches
+// the chats, replies or calls that have all of them. A candidate without factors matches
+// everything.
+type candidate struct {
+	factors []uint32
+	score   float64
+}
+
+func (c candidate) matches(in *judgedCase) bool {
+	return !slices.ContainsFunc(c.factors, func(n uint32) bool { return !slices.Contains(in.factors, n) })
+}
+
+func keepAll(*judgedCase) bool { return true }
+
+func matchesAny(list []candidate, in *judgedCase) bool {
+	return slices.ContainsFunc(list, func(c candidate) bool { return c.matches(in) })
+}
+
+// canBeCause reports whether the attribute with ID n may be named as a cause. It may not in any of
+// these situations:
+//
+//   - It occurs too rarely (see minCases).
+//   - Nearly all traffic has it, both now and before.
+//   - It nearly always failed before too (see inherentRate), and is not itself an error.
+func (s *sample) canBeCause(n int, now, before, allNow, allBefore tally) bool {
+	const nearly = 0.98
+	return now.all >= minCases && (now.all < nearly*allNow.all || before.all < nearly*allBefore.all) &&
+		(before.all < minBad || before.bad < inherentRate*before.all || s.values[n].Error != "")
+}
+
+// bestCandidate returns the attribute or combination of attributes that best explains the failures
+// in s.cases[from:]. It returns a zero candidate if no explanation is statistically significant.
+func (s *sample) bestCandidate(from int, keep func(*judgedCase) bool) candidate {
+	now, allNow := s.count(from, len(s.cases), keep)
+	before, allBefore := s.count(0, from, keep)
+	if excessScore(1, allNow, allBefore, allNow, allBefore) < minOverallScore {
+		return candidate{}
+	}
+	overall := candidate{score: excessScore(minOddsRatio, allNow, allBefore, allNow, allBefore)}
+	var singles []candidate
+	tried := 1
+	for n := range now {
+		if !s.canBeCause(n, now[n], before[n], allNow, allBefore) {
+			continue
+		}
+		tried++
+		if score := excessScore(minOddsRatio, now[n], before[n], allNow, allBefore); score > 0 {
+			singles = append(singles, candidate{[]uint32{uint32(n)}, score})
+		}
+	}
+	slices.SortFunc(singles, func(a, b candidate) int { return cmp.Compare(b.score, a.score) })
+	// Trying many attributes makes a chance hit more likely, so a more specific explanation must
+	// win by a margin. One attribute must beat "everything got worse" by this penalty, and a
+	// combination of two must likewise beat one attribute.
+	penalty := math.Log(float64(tried))
+	best, margin := overall, 2*penalty
+	if len(singles) > 0 && (overall.score == 0 || singles[0].score > overall.score+penalty) {
+		best, margin = singles[0], penalty
+		for _, c := range singles {
+			// Prefer "tool crm: timeout" to "tool crm" if it scores nearly as high, because the
+			// error is more informative.
+			if s.values[c.factors[0]].Error != "" && c.score > best.score*0.8 {
+				best = c
+				break
+			}
+		}
+	}
+	for _, c := range singles[:min(len(singles), 8)] {
+		first := int(c.factors[0])
+		pair, both := s.countPairs(from, len(s.cases), keep, c)
+		pairBefore, bothBefore := s.countPairs(0, from, keep, c)
+		for n := range pair {
+			if n == first || pair[n].all < minCases {
+				continue
+			}
+			score := excessScore(minOddsRatio, pair[n], pairBefore[n], allNow, allBefore)
+			if before[first].all > 0 && before[n].all > 0 { // the combination must fail more often than each attribute alone
+				score = min(score, excessScore(minOddsRatio, pair[n], pairBefore[n], both, bothBefore),
+					excessScore(minOddsRatio, pair[n], pairBefore[n], now[n], before[n]))
+			}
+			if score > best.score+margin {
+				best, margin = candidate{[]uint32{c.factors[0], uint32(n)}, score}, 1
+			}
+		}
+	}
+	if best.factors == nil {
+		tried = 1
+	}
+	if math.Erfc(math.Sqrt(best.score))/2*float64(tried)*20 > falsePositiveRate {
+		return candidate{}
+	}
+	best.factors = s.addEquivalents(best.factors, now, before, allNow)
+	return best
+}
+
+// addEquivalents extends a cause with the attributes that explain the failures equally well,
+// because they have exactly the same counts. An example is a provider with only one model. If calls
+// are analyzed and the cause has no attribute, it adds the provider, model or tool that all calls
+// share. It returns at most three attributes.
+func (s *sample) addEquivalents(factors []uint32, now, before []tally, allNow tally) []uint32 {
+	list := slices.Clone(factors)
+	for i, t := range s.values {
+		n := uint32(i)
+		if len(factors) == 1 && n != factors[0] && now[n] == now[factors[0]] && before[n] == before[factors[0]] ||
+			factors == nil && s.calls && t.Dimension >= chats.Provider && t.Dimension <= chats.Tool && now[n] == allNow {
+			list = append(list, n)
+		}
+	}
+	slices.SortFunc(list, func(a, b uint32) int { return cmp.Compare(s.values[b].Dimension, s.values[a].Dimension) }) // most specific first
+	return list[:min(len(list), 3)]
+}
