@@ -26,6 +26,7 @@ func ChatsCommand(app *kingpin.Application) (string, cli.Command) {
 			"regional settings. \"json\" is an array with one object per chat. The default is csv, whatever the name of the --output file.",
 		KeepsDefault: []string{".json", ".excel"},
 		Formats:      []string{"csv", "excel", "json"},
+		Segment:      true,
 		Envars:       []string{"events", "from", "to", "bot", "channel", "format", "output"},
 	})
 	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
@@ -40,7 +41,7 @@ func ChatsCommand(app *kingpin.Application) (string, cli.Command) {
 			return 2, err
 		}
 		rows, set := chats.NewRows(p.cfg.KPIs)
-		rows.Bot, rows.Channel = flags.Bot, flags.Channel
+		rows.Bot, rows.Channel, rows.Segment = flags.Bot, flags.Channel, flags.Segment
 		if os.Getenv("GOGC") == "" {
 			debug.SetGCPercent(50) // All rows stay in memory, and the default GOGC would double their footprint.
 		}

@@ -15,6 +15,7 @@ import (
 type followUp struct {
 	program string   // shell-quoted
 	flags   []string // shell-quoted
+	segment string   // the value of --segment, which only some commands have
 	check   string   // the command line that shows why events are rejected
 }
 
@@ -22,7 +23,7 @@ type followUp struct {
 // files, but never contain a credential.
 func (f *inputFlags) newFollowUp(p *eventInput) followUp {
 	next := followUp{program: cli.SuggestedProgram(), flags: slices.Concat(f.SuggestedFlags(), f.settings.SuggestedFlags(p.cfg))}
-	next.check = next.command("", "check")
+	next.segment, next.check = f.Segment, next.command("", "check")
 	if p.file == nil {
 		// The check command has no --partition, so it gets the partition's own stream and subjects.
 		conn := cli.WithAbsolutePaths(p.nats)
@@ -38,18 +39,25 @@ func (f *inputFlags) newFollowUp(p *eventInput) followUp {
 }
 
 // command returns the command line with the given arguments, restricted to a bot unless bot is empty.
-//
-// Bot names come from untrusted events. A name is omitted if it cannot be printed, or if it has a
-// quote or a backslash, because shells disagree on how to escape those characters.
+// The bot's name is omitted if it is not safe to paste.
 func (f followUp) command(bot string, args ...string) string {
 	words := []string{f.program}
 	for _, arg := range args {
 		words = append(words, cli.ShellQuote(arg))
 	}
-	if bot != "" && bot == strings.Map(metric.Printable, bot) && !strings.ContainsAny(bot, `'\‘’‚‛`) {
+	if bot != "" && isSafeToPaste(bot) {
 		words = append(words, "--bot="+cli.ShellQuote(bot))
 	}
+	if f.segment != "" && (args[0] == "why" || args[0] == "verdict") {
+		words = append(words, "--segment="+cli.ShellQuote(f.segment))
+	}
 	return strings.Join(append(words, f.flags...), " ")
+}
+
+// isSafeToPaste reports whether a name from untrusted events may be part of a command. The name must be
+// printable, and must have no quote or backslash, because shells disagree on how to escape them.
+func isSafeToPaste(name string) bool {
+	return name == strings.Map(metric.Printable, name) && !strings.ContainsAny(name, `'\‘’‚‛`)
 }
 
 // timeFlag returns an argument such as --from=2026-03-09T08:00:00Z.

@@ -35,6 +35,7 @@ func VerdictCommand(app *kingpin.Application) (string, cli.Command) {
 		To:      "Include only releases and chats up to this time. Defaults to now. " + toHelp,
 		Format:  "Output format: text or json. By default, the format follows the file extension of --output.",
 		Formats: []string{"text", "json"},
+		Segment: true,
 		Envars:  []string{"events", "bot", "channel", "format"},
 	})
 	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
@@ -57,7 +58,8 @@ func VerdictCommand(app *kingpin.Application) (string, cli.Command) {
 		if err != nil {
 			return 2, err
 		}
-		o.from, o.to, o.bot, o.channel, o.tolerances = span.From, span.To, flags.Bot, flags.Channel, *tolerances
+		o.from, o.to, o.tolerances = span.From, span.To, *tolerances
+		o.bot, o.channel, o.segment = flags.Bot, flags.Channel, flags.Segment
 		format := flags.Format(p.log.WarnConfig)
 		if (o.old == "") != (o.new == "") || o.old != "" && o.old == o.new {
 			return 2, errors.New("--old and --new must be used together and must have different values")

@@ -46,7 +46,8 @@ A change is significant if it is larger than its margin of error. "pp" means per
 		days               []int
 		verdict, bot, want string
 	}{
-		{[]int{1, 2, 7}, "worse", "shop", "from the same hours in 3 periods, 1 to 7 days earlier" + kpis + why + " --bot=shop\n"},
+		{[]int{1, 2, 7}, "worse", "shop", "from the same hours 1, 2 and 7 days earlier" + kpis + why + " --bot=shop\n"},
+		{[]int{1, 2}, "worse", "shop", "from the same hours on each of the previous 2 days" + kpis + why + " --bot=shop\n"},
 		{[]int{1}, "worse", "$(reboot)", "from the same hours 1 day earlier" + kpis + why + " --bot='$(reboot)'\n"},
 		{nil, "too few chats", "shop", "of the old release" + kpis + "\nVerdict: there are too few chats to judge the release. Try again after 50 more chats.\n"},
 		{nil, "may stay", "", "of the old release" + kpis + "\nVerdict: no KPI is significantly worse, so you can keep the release.\n"},

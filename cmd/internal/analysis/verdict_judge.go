@@ -24,6 +24,7 @@ const verdictIdleTimeout = 10 * time.Minute
 type verdictOptions struct {
 	old, new     string // versions or CloudEvents sources of the two releases; empty when comparing periods
 	bot, channel string
+	segment      string
 	from, to     time.Time // either may be zero
 	tolerances   verdict.Tolerances
 }
@@ -58,11 +59,12 @@ const maxPercentage = 1_000_000
 
 // readAndJudge is judgeRelease for the events that p.ranges selects.
 func (p *eventInput) readAndJudge(ctx context.Context, o verdictOptions) (*verdict.Result, error) {
-	s := &p.cfg.KPIs.Session
+	cfg := p.cfg.KPIs
+	s := &cfg.Session
 	s.IdleTimeout, s.OperatorTimeout, s.IdleTimeouts = verdictIdleTimeout, verdictIdleTimeout, nil
-	collector, set := verdict.NewCollector(p.cfg.KPIs, o.old, o.new)
+	collector, set := verdict.NewCollector(cfg, o.old, o.new)
 	set.FactsOnly()
-	collector.Bot, collector.Channel = o.bot, o.channel
+	collector.Bot, collector.Channel, collector.Segment, collector.Configured = o.bot, o.channel, o.segment, &p.cfg.KPIs.Session
 	if _, err := p.read(ctx, set); err != nil {
 		return nil, err
 	}

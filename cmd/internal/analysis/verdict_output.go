@@ -5,6 +5,7 @@ import (
 	"io"
 	"math"
 	"slices"
+	"strconv"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -20,6 +21,9 @@ import (
 // The argument bot is the value of --bot.
 func printVerdict(out io.Writer, r *verdict.Result, bot string, next followUp) error {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+	if next.segment != "" {
+		fmt.Fprintf(w, "Only the chats of the segment \"%s\" were compared.\n", printable(next.segment))
+	}
 	fmt.Fprintf(w, "Compared %s since %s with %s %s.\n\n", cli.Plural(r.New, "chat"), r.Since.UTC().Format(time.RFC3339),
 		cli.Plural(r.Old, "chat"), describeBaseline(r.BaselineDays))
 	if printComparisons(w, r) {
@@ -48,7 +52,15 @@ func describeBaseline(days []int) string {
 	case 1:
 		return fmt.Sprintf("from the same hours %s earlier", cli.Plural(days[0], "day"))
 	}
-	return fmt.Sprintf("from the same hours in %d periods, %d to %d days earlier", len(days), days[0], days[len(days)-1])
+	last := len(days) - 1
+	if days[last] == len(days) {
+		return fmt.Sprintf("from the same hours on each of the previous %d days", len(days))
+	}
+	numbers := make([]string, last)
+	for i := range numbers {
+		numbers[i] = strconv.Itoa(days[i])
+	}
+	return fmt.Sprintf("from the same hours %s and %d days earlier", strings.Join(numbers, ", "), days[last])
 }
 
 func printable(text string) string { return strings.Map(metric.Printable, text) }

@@ -22,8 +22,8 @@ import (
 func WhyCommand(app *kingpin.Application) (string, cli.Command) {
 	cmd := app.Command("why", "Find likely causes of an alert or a change in a KPI.\n\n"+
 		"Compares the chats since the problem began with earlier chats, and shows what the affected chats have in common, "+
-		"such as a topic, a channel, a model or a failing tool. It also lists example chats for you to read. The command "+
-		"reads the NATS stream, or a file.")
+		"such as a topic, a channel, a segment, a model or a failing tool. It also lists example chats for you to read. The "+
+		"command reads the NATS stream, or a file.")
 	name := cmd.Arg("name", "Name of the alert or KPI to investigate, such as BotChatsAbandoned or 'Fallback rate'.").Required().String()
 	link := cmd.Flag("chat-url", "URL template for opening a chat in your own chat viewer. If this flag is set, example "+
 		"chats are shown as links, with {chat} replaced by the chat ID.").PlaceHolder("URL").String()
@@ -33,6 +33,7 @@ func WhyCommand(app *kingpin.Application) (string, cli.Command) {
 		To:      "End of the period to analyze. Defaults to now. " + toHelp,
 		Format:  "Output format: text or json. By default, the format follows the file extension of --output, or is text.",
 		Formats: []string{"text", "json"},
+		Segment: true,
 		Envars:  []string{"events", "from", "to", "bot", "channel"},
 	})
 	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
@@ -50,7 +51,8 @@ func WhyCommand(app *kingpin.Application) (string, cli.Command) {
 		if *link != "" && !strings.Contains(*link, "{chat}") {
 			return 2, errors.New("invalid --chat-url: expected a URL that contains {chat} as a placeholder for the chat ID")
 		}
-		cases, set, read, err := p.readCases(ctx, question, whyScope{span: span, bot: flags.Bot, channel: flags.Channel, maxEvents: *maxEvents})
+		scope := whyScope{span: span, bot: flags.Bot, channel: flags.Channel, segment: flags.Segment, maxEvents: *maxEvents}
+		cases, set, read, err := p.readCases(ctx, question, scope)
 		if err != nil {
 			return 1, err
 		}
@@ -67,16 +69,19 @@ func WhyCommand(app *kingpin.Application) (string, cli.Command) {
 		if err := checkFilterMatched(cases.Reader, set); err != nil {
 			return 1, err
 		}
+		if question.AboutSegment && len(cases.Segments()) == 0 {
+			return 1, errors.New("found no segments to analyze; check that the bot sends the segment field")
+		}
 		if d := cases.Missing; d != nil && p.file != nil && p.file.Log != nil && (d != why.Fallbacks || !p.file.Log.Summary.HasFallbacks) {
 			return 1, fmt.Errorf("this KPI is unknown, because the chat log has no %s", d.Name)
 		}
-		answer := cases.CompareAcrossGaps(span.From, span.To)
+		answer := cases.Explain(span.From, span.To)
 		judgedUntil := cases.JudgedUntil()
 		// An export can end in the middle of chats, which then look abandoned. A problem that seems to
 		// begin only in those last minutes is therefore not reported.
 		cut := stored.To.Add(-question.IdleTimeout())
 		if p.file != nil && span.From.IsZero() && answer.Since.After(cut) && cut.After(stored.From) {
-			answer, judgedUntil = cases.CompareAcrossGaps(span.From, cut), cut
+			answer, judgedUntil = cases.Explain(span.From, cut), cut
 		}
 		switch {
 		case answer.Now.All+answer.Before.All == 0:
@@ -84,8 +89,8 @@ func WhyCommand(app *kingpin.Application) (string, cli.Command) {
 		case answer.Before.All == 0:
 			return 1, errors.New("no chats before --from to compare with; choose a later time, or omit --from")
 		}
-		result := whyResult{Answer: answer, question: question, link: *link, zone: p.cfg.KPIs.Session.Location, read: read}
-		result.next = flags.newFollowUp(&p)
+		result := whyResult{Answer: answer, question: answer.Question, link: *link, zone: p.cfg.KPIs.Session.Location, read: read}
+		result.bot, result.next = flags.Bot, flags.newFollowUp(&p)
 		if !answer.Since.IsZero() {
 			result.release = cases.NearestRelease(answer.Since)
 		}
@@ -110,11 +115,11 @@ func noCasesError(question *why.Question) error {
 
 var errNoChatsMatch = errors.New("no chats match --bot and --channel")
 
-// checkFilterMatched returns an error if no event matched --bot and --channel. The error lists the
-// bots and channels that do occur.
+// checkFilterMatched returns an error if no event matched --bot, --channel and --segment. The error
+// lists the values that do occur.
 func checkFilterMatched(r *chats.Reader, set *collectors.Set) error {
 	if r.Seen() {
-		return nil
+		return checkSegmentMatched(r)
 	}
 	bots, _ := set.Bots()
 	channels, _ := set.Channels()

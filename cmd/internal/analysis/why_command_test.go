@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/why"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/dashboards/rules"
@@ -21,38 +22,39 @@ func TestPrintWhyFormatsCausesAndAdvice(t *testing.T) {
 	const noCause = "\nNo likely cause was found.\nFor other things to check, see the runbook for the BotChatsAbandoned alert.\n"
 	for name, c := range map[string]struct {
 		why.Answer
-		released, link, want string
+		steps      []string
+		link, want string
 	}{
 		"several causes": {why.Answer{Causes: []why.Cause{
-			{Values: []string{"tool a", "topic b\u202ec"}, Share: half, Before: tenth, Chats: []string{"d/e", "f"}},
-			{Values: []string{"device tv"}, Share: half, ExpectedCases: 1},
-			{Values: []string{"device mobile"}, Share: half, Before: tenth, ExpectedCases: 1},
-		}}, "shop was released", "https://crm/{chat}?id={chat}", "\nLikely cause: tool a, topic b\uFFFDc" + `
+			{Values: why.Attributes{{Dimension: chats.Tool, Name: "a"}, {Dimension: chats.Topic, Name: "b\u202ec"}}, Share: half, Before: tenth, Chats: []string{"d/e", "f"}},
+			{Values: why.Attributes{{Dimension: chats.Device, Name: "tv"}}, Share: half, ExpectedCases: 1},
+			{Values: why.Attributes{{Dimension: chats.Device, Name: "mobile"}}, Share: half, Before: tenth, ExpectedCases: 1},
+		}}, []string{"shop was released"}, "https://crm/{chat}?id={chat}", "\nLikely cause: tool \"a\", topic \"b\uFFFDc\"" + `
   50% of 40 matching chats were abandoned, compared with 10% before.
   Example chats: https://crm/d%2Fe?id=d%2Fe and https://crm/f?id=f
 
-Likely cause: device tv
+Likely cause: device "tv"
   50% of 40 matching chats were abandoned. There were no matching chats before.
 
-Likely cause: device mobile
+Likely cause: device "mobile"
   50% of 40 matching chats were abandoned, compared with 10% before.
   The rate is not much higher, but the number of matching chats rose from the usual 1 to 40.
 
 shop was released
 `},
-		"all chats are affected": {why.Answer{Causes: []why.Cause{{Share: half, Before: tenth, Chats: []string{"d/e"}}}}, "", "", `
+		"all chats are affected": {why.Answer{Causes: []why.Cause{{Share: half, Before: tenth, Chats: []string{"d/e"}}}}, nil, "", `
 The problem is not limited to a particular topic, tool or model.
   50% of 40 chats were abandoned, compared with 10% before.
   Example chats: d/e
 
 Check the bot itself, its latest release, and the services that every chat depends on.
 `},
-		"no cause":                 {why.Answer{Chats: []string{"d/e"}}, "", "", noCause + "Examples of affected chats: d/e\n"},
+		"no cause":                 {why.Answer{Chats: []string{"d/e"}}, nil, "", noCause + "Examples of affected chats: d/e\n"},
 		"no cause and no examples": {want: noCause},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var out strings.Builder
-			require.NoError(t, printWhy(&out, question, c.Answer, c.released, c.link))
+			require.NoError(t, printWhy(&out, question, c.Answer, advice{steps: c.steps}, c.link))
 			require.Equal(t, c.want, out.String())
 		})
 	}

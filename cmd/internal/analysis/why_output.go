@@ -22,6 +22,7 @@ type whyResult struct {
 	excludedAfter time.Time      // chats that were active after this time have no outcome yet; zero if none is left out
 	link          string         // URL template in which {chat} stands for a chat ID; optional
 	zone          *time.Location
+	bot           string // the value of --bot
 	next          followUp
 	read          coverage
 }
@@ -32,6 +33,9 @@ func (r *whyResult) overall() why.Share { return r.Now.Plus(r.Before) }
 func (r *whyResult) writeText(out io.Writer) error {
 	q := r.question
 	clock := func(t time.Time) string { return t.In(r.zone).Format(timeLayout(t)) }
+	if r.next.segment != "" {
+		fmt.Fprintf(out, "Only the chats of the segment \"%s\" were analyzed.\n", printable(r.next.segment))
+	}
 	if all := r.overall(); r.Since.IsZero() {
 		fmt.Fprintf(out, "Overall, %s.\n", q.Describe(all.Percent(), countCases(all.All, q.Cases)))
 	} else {
@@ -45,12 +49,12 @@ func (r *whyResult) writeText(out io.Writer) error {
 		fmt.Fprintf(out, "This answer may be wrong, because %.1f%% of all events were rejected since %s, compared with %.1f%% before. "+
 			"To see why, run: %s\n", rise.Now.Percent(), clock(rise.Since), rise.Before.Percent(), r.next.check)
 	}
-	released := ""
+	steps := r.segmentSteps()
 	if r.release != nil && !q.ServiceDesk {
-		released = fmt.Sprintf("The bot %s had a release at %s. To check that release, run: %s",
-			r.release.Bot, clock(r.release.At), r.next.command(r.release.Bot, "verdict", timeFlag("since", r.release.At)))
+		steps = append(steps, fmt.Sprintf("The bot %s had a release at %s. To check that release, run: %s",
+			r.release.Bot, clock(r.release.At), r.next.command(r.release.Bot, "verdict", timeFlag("since", r.release.At))))
 	}
-	err := printWhy(out, q, r.Answer, released, r.link)
+	err := printWhy(out, q, r.Answer, advice{steps, r.next.segment != ""}, r.link)
 	if err == nil && r.Causes == nil && !r.excludedAfter.IsZero() {
 		_, err = fmt.Fprintf(out, "Chats that were active after %s are not included, because their outcome is not known yet.\n",
 			clock(r.excludedAfter))
@@ -59,6 +63,25 @@ func (r *whyResult) writeText(out io.Writer) error {
 		return err
 	}
 	return r.read.writeText(out, r.Since)
+}
+
+// segmentSteps returns a sentence with a command for each segment that is a cause and has a past, and for the alert's other rate if
+// that rate also got worse.
+func (r *whyResult) segmentSteps() (steps []string) {
+	for i := range r.Causes {
+		c := &r.Causes[i]
+		if v := c.Values; len(v) == 1 && v[0].Dimension == chats.Segment && c.Before.All > 0 && isSafeToPaste(v[0].Name) {
+			within := r.next
+			within.segment = v[0].Name
+			steps = append(steps, fmt.Sprintf("To look for the cause within %s, run: %s", v,
+				within.command(r.bot, "why", r.question.Name(), timeFlag("from", r.Since))))
+		}
+	}
+	if other := r.AlsoWorse; other != nil {
+		steps = append(steps, fmt.Sprintf("The %s also got worse. To look for the cause, run: %s",
+			strings.ToLower(other.KPI), r.next.command(r.bot, "why", other.KPI)))
+	}
+	return steps
 }
 
 func chatURL(template, id string) string {
@@ -73,10 +96,15 @@ func timeLayout(t time.Time) string {
 	return "15:04"
 }
 
-// printWhy prints the causes that the why command found and suggests what to do next. The released
-// argument is an optional line about a release near the time of the change. The link argument is an
-// optional URL template in which {chat} stands for a chat ID.
-func printWhy(out io.Writer, question *why.Question, a why.Answer, released, link string) error {
+// advice holds what printWhy needs to suggest the next steps, in addition to the answer.
+type advice struct {
+	steps      []string // sentences that end with a command to run
+	oneSegment bool     // the answer covers only one segment
+}
+
+// printWhy prints the causes that the why command found and suggests what to do next. The link
+// argument is an optional URL template in which {chat} stands for a chat ID.
+func printWhy(out io.Writer, question *why.Question, a why.Answer, next advice, link string) error {
 	var lines []string
 	addExamples := func(label string, ids []string) {
 		list := slices.Clone(ids)
@@ -101,14 +129,17 @@ func printWhy(out io.Writer, question *why.Question, a why.Answer, released, lin
 		lines = append(lines, describeEndings(&a)...)
 	}
 	lines = append(lines, describePatterns(question, a.Patterns)...)
-	if released != "" {
-		lines = append(lines, "", released)
+	for _, step := range next.steps {
+		lines = append(lines, "", step)
 	}
 	switch {
 	case a.Causes != nil && question.ServiceDesk:
 		lines = append(lines, "", "Check the service desk: whether enough human agents are on duty, and whether the requests reach them.")
 	case widespread && slices.ContainsFunc(a.Breakdowns, func(b why.Breakdown) bool { return b.Count(why.Unaffected) > 0 }):
 		lines = append(lines, "", "Check what only the affected groups have in common, such as a release or a service that they depend on.")
+	case widespread && next.oneSegment:
+		lines = append(lines, "", "Check what is specific to this segment, such as its configuration, content and integrations. "+
+			"To see whether other segments are affected too, omit --segment.")
 	case widespread:
 		lines = append(lines, "", "Check the bot itself, its latest release, and the services that every chat depends on.")
 	case a.Causes == nil:
@@ -130,7 +161,7 @@ func printWhy(out io.Writer, question *why.Question, a why.Answer, released, lin
 
 // describeCause returns a heading for a cause, followed by indented lines with its figures.
 func describeCause(question *why.Question, c *why.Cause) []string {
-	heading, cases := "Likely cause: "+strings.Join(c.Values, ", "), "matching "+question.Cases
+	heading, cases := "Likely cause: "+c.Values.String(), "matching "+question.Cases
 	if c.Values == nil {
 		heading, cases = "The problem is not limited to a particular topic, tool or model.", question.Cases
 	}

@@ -3,8 +3,8 @@ package analysis
 import (
 	"fmt"
 	"slices"
-	"strings"
 
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/why"
 )
 
@@ -61,8 +61,8 @@ func describeBreakdowns(question *why.Question, breakdowns []why.Breakdown) (lin
 				lines = append(lines, "Too few "+question.Cases+" to tell:")
 			}
 			for _, g := range groups[:min(len(groups), maxGroupLines)] {
-				lines = append(lines, fmt.Sprintf("  %s %s: %.0f%% of %s%s",
-					b.Dimension, g.Name, g.Now.Percent(), countCases(g.Now.All, question.Cases), comparedWith(g.Before)))
+				lines = append(lines, fmt.Sprintf("  %s: %.0f%% of %s%s", chats.DimensionValue{Dimension: b.Dimension, Name: g.Name}.Quoted(),
+					g.Now.Percent(), countCases(g.Now.All, question.Cases), comparedWith(g.Before)))
 			}
 			if more := len(groups) - maxGroupLines; more > 0 {
 				lines = append(lines, fmt.Sprintf("  To see %d more, use --format=json.", more))
@@ -98,7 +98,7 @@ func describePatterns(question *why.Question, patterns []why.Pattern) (lines []s
 			heading, earlier = "The rate is high, as usual at this time of the week", "weeks"
 		}
 		if p.Values != nil {
-			heading, cases = heading+", for "+strings.Join(p.Values, ", "), "matching "+cases
+			heading, cases = heading+", for "+p.Values.String(), "matching "+cases
 		}
 		lines = append(lines, "", heading+".", fmt.Sprintf("  %s, compared with %.0f%% in the same hours of earlier %s.",
 			question.Describe(p.Now.Percent(), countCases(p.Now.All, cases)), p.Usual.Percent(), earlier))

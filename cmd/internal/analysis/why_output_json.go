@@ -104,7 +104,7 @@ func (r *whyResult) writeJSON(out io.Writer) error {
 	for i := range r.Causes {
 		c := &r.Causes[i]
 		cause := causeJSON{
-			Attributes: append([]string{}, c.Values...), Widespread: c.Values == nil,
+			Attributes: c.Values.Names(), Widespread: c.Values == nil,
 			Current: newShareJSON(c.Share), Before: newShareJSON(c.Before), ExampleChats: r.examplesJSON(c.Chats),
 		}
 		if c.ExpectedCases > 0 {
@@ -141,7 +141,7 @@ func (r *whyResult) addDetailsJSON(doc *whyJSON) {
 		doc.AbandonedChats = append(doc.AbandonedChats, ending)
 	}
 	for _, p := range r.Patterns {
-		pattern := patternJSON{append([]string{}, p.Values...), "daily", r.timeJSON(p.Since), newShareJSON(p.Now), newShareJSON(p.Usual)}
+		pattern := patternJSON{p.Values.Names(), "daily", r.timeJSON(p.Since), newShareJSON(p.Now), newShareJSON(p.Usual)}
 		if p.Weekly {
 			pattern.Recurs = "weekly"
 		}

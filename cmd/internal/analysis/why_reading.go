@@ -10,29 +10,27 @@ import (
 
 	"github.com/alecthomas/kingpin/v2"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/lookback"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/why"
 	"github.com/bot-exporter/bot-exporter/collectors"
-	"github.com/bot-exporter/bot-exporter/collectors/session"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
 
-// If --bot and --channel select less than rareShare of the budget, the why command reads again, with
+// If --bot, --channel and --segment select less than rareShare of the budget, the why command reads again, with
 // a budget that should yield enoughShare of the first budget.
 const rareShare, enoughShare = 0.01, 0.04
 
 // whyScope selects the events that the why command analyzes.
 type whyScope struct {
-	span         report.TimeRange // either end may be zero
-	bot, channel string
-	maxEvents    uint64 // 0 chooses the budget automatically
+	span                  report.TimeRange // either end may be zero
+	bot, channel, segment string
+	maxEvents             uint64 // 0 chooses the budget automatically
 }
 
 func addMaxEventsFlag(cmd *kingpin.CmdClause) *uint64 {
 	return cmd.Flag("max-events", "Approximate number of events to read from the stream. From a larger stream, the command reads the "+
-		"latest hours and the same hours on three earlier days. Defaults to 1000000, or more if few events match --bot and --channel. "+
-		"A file is always read whole.").PlaceHolder("NUMBER").Uint64()
+		"latest hours and the same hours on three earlier days. Defaults to 1000000, or more if few events match --bot, --channel "+
+		"and --segment. A file is always read whole.").PlaceHolder("NUMBER").Uint64()
 }
 
 // readCases reads the events that a question needs. It returns the cases, the set that has fed them,
@@ -42,22 +40,17 @@ func (p *eventInput) readCases(ctx context.Context, q *why.Question, scope whySc
 		From: scope.span.From, To: scope.span.To, IdleTimeout: q.IdleTimeout(), Zone: p.cfg.KPIs.Session.Location,
 		Budget: cmp.Or(scope.maxEvents, p.budget),
 	}
-	for final := scope.maxEvents > 0 || scope.bot+scope.channel == ""; ; final = true {
+	for final := scope.maxEvents > 0 || scope.bot+scope.channel+scope.segment == ""; ; final = true {
 		read, err := p.chooseSample(ctx, request)
 		if err != nil {
 			return nil, nil, read, err
 		}
 		cases, set := why.New(q, p.cfg.KPIs)
 		set.FactsOnly()
-		cases.Bot, cases.Channel, cases.Periods = scope.bot, scope.channel, read.Periods
-		matches, onFact := 0.0, cases.OnFact
-		cases.OnFact = func(c *chats.Chat, f *session.Fact) {
-			matches++
-			onFact(c, f)
-		}
+		cases.Bot, cases.Channel, cases.Segment, cases.Periods = scope.bot, scope.channel, scope.segment, read.Periods
 		p.ranges = read.Ranges
 		_, err = p.read(ctx, set)
-		share := matches / float64(request.Budget)
+		share := float64(cases.Matched) / float64(request.Budget)
 		if err != nil || final || !read.partial || share >= rareShare {
 			return cases, set, read, err
 		}

@@ -66,12 +66,12 @@ func TestWhySaysWhichPartsOfALargeStreamItRead(t *testing.T) {
 	require.NotContains(t, answer(), "periods were analyzed", "a small stream must be read whole")
 
 	out := answer("--max-events=10000")
-	require.Contains(t, out, "Likely cause: bot shop")
+	require.Contains(t, out, `Likely cause: bot "shop"`)
 	require.Regexp(t, `only these periods were analyzed:\n(  from \S+ \S+ to \S+ \S+\n){3}  from 2026-03-13 \S+ to the last event\n`, out)
 	require.Regexp(t, `may have begun at any time from 2026-03-12 1[45]:\d\d to 2026-03-13 \S+ To look there, .* --to=2026-03-13T`, out)
 
 	out = answer("--max-events=10000", "--from="+began.Format(time.RFC3339))
-	require.Contains(t, out, "Likely cause: bot shop")
+	require.Contains(t, out, `Likely cause: bot "shop"`)
 	require.Regexp(t, `The time from 2026-03-13 \S+ to 2026-03-13 \S+ is part of the period that you asked about, but was not analyzed`, out)
 	require.NotContains(t, answer("--max-events=20000", "--from="+began.Format(time.RFC3339)), "was not analyzed")
 
@@ -110,6 +110,6 @@ func TestWhyFindsAProblemThatHasLastedForDaysInALargeStream(t *testing.T) {
 	}})
 	out, err := runWhy(t, append([]string{"Fallback rate", "--max-events=15000"}, nats...)...)
 	require.NoError(t, err)
-	require.Contains(t, out, "Likely cause: bot shop")
+	require.Contains(t, out, `Likely cause: bot "shop"`)
 	require.Regexp(t, `may have begun at any time from 2026-03-09 \S+ to 2026-03-11 `, out)
 }

@@ -9,6 +9,9 @@ import (
 	"strings"
 
 	"github.com/alecthomas/kingpin/v2"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
 // AnalysisFlags are the flags that all commands share which read past events: report, chats, why,
@@ -16,6 +19,7 @@ import (
 type AnalysisFlags struct {
 	From, To     string
 	Bot, Channel string
+	Segment      string // in the form in which chats store it; empty unless AnalysisCommand.Segment is set
 	Output       string
 	// Columns, Roles and DateOrder override what is recognized in a table of messages.
 	Columns, Roles []string
@@ -36,6 +40,7 @@ type AnalysisCommand struct {
 	From, To, Format string   // help texts
 	File, Output     string   // help texts, if the usual ones do not fit
 	Formats          []string // the first is the default
+	Segment          bool     // whether the command has the --segment filter
 	// KeepsDefault lists endings of the --output file that name a format but do not select it, because a release wrote the default
 	// format to such files.
 	KeepsDefault []string
@@ -68,6 +73,10 @@ func AddAnalysisFlags(cmd *kingpin.CmdClause, c AnalysisCommand) *AnalysisFlags 
 		"defaults to the name of the file.").StringVar(&f.Bot)
 	flag("channel", "NAME", "Include only this channel. For a chat log without a channel column, this flag sets the channel, which "+
 		"defaults to web.").StringVar(&f.Channel)
+	if c.Segment {
+		flag("segment", "NAME", "Include only the chats of this segment, such as a customer, a plan or a region. A chat belongs to the "+
+			"first segment that any of its events names.").SetValue((*segmentName)(&f.Segment))
+	}
 	flag("format", "FORMAT", c.Format).EnumVar(&f.format, c.Formats...)
 	flag("output", "", cmp.Or(c.Output, "File to write, or - for standard output.")).Default("-").StringVar(&f.Output)
 	cmd.Flag("column", "Column of a chat log to use for a meaning, such as chat=session_id or time=3. The meanings include chat, user, "+
@@ -78,6 +87,19 @@ func AddAnalysisFlags(cmd *kingpin.CmdClause, c AnalysisCommand) *AnalysisFlags 
 	cmd.Flag("date-order", "Order of day, month and year in the dates of a chat log: dmy, mdy or ymd. Needed only if the dates are "+
 		"ambiguous.").PlaceHolder("ORDER").NoEnvar().StringVar(&f.DateOrder)
 	return f
+}
+
+// segmentName is a flag value that is normalized and truncated like the segment of an event.
+type segmentName string
+
+func (s *segmentName) String() string { return string(*s) }
+
+// Set rejects a blank name, because an unset variable in a script would otherwise select all chats.
+func (s *segmentName) Set(text string) error {
+	if *s = segmentName(metric.Truncate(event.Normalize(strings.ToValidUTF8(text, "\uFFFD")))); *s == "" {
+		return fmt.Errorf("invalid --segment=%q: expected the name of a segment; to include all chats, omit the flag", text)
+	}
+	return nil
 }
 
 // File returns the name of the input file, which is "-" for standard input and "" if there is none.

@@ -21,7 +21,7 @@ type Chat struct {
 	ID       string
 	User     uint64   // hash of the user ID; 0 while unknown
 	Last     int64    // time of the last activity in Unix nanoseconds
-	ValueIDs []uint32 // the chat's channel, topics, models and so on, as distinct indexes into Reader.Values
+	ValueIDs []uint32 // the chat's bot and channel, followed by its topics, models and so on, as distinct indexes into Reader.Values
 	// BeforeHandover is the length that ValueIDs had when a human agent was first requested or
 	// first wrote. It is 0 if neither has happened.
 	BeforeHandover    int
@@ -29,6 +29,7 @@ type Chat struct {
 	Answered          bool  // at least one user message got an answer
 	Turn              *Turn // the latest turn
 	Ended             bool
+	Membership        *Membership
 
 	session uint32
 	key     uint64 // hash of bot, channel and chat ID; 0 if there is no chat ID
@@ -58,6 +59,12 @@ type Release struct {
 type Reader struct {
 	Bot, Channel string // filters; empty matches all
 	ForgetEnded  bool   // to save memory, keep only the session number of a chat once it has ended
+	// Segment is a further filter. The callbacks also get the chats of other segments, because a chat's segment may be named only by
+	// its last event. They must use Selects to apply the filter.
+	Segment string
+	// Configured must be set to the exporter's settings if the Reader was created with other idle timeouts. A chat then keeps its
+	// segment for as long as it does in the metrics.
+	Configured *session.Config
 
 	OnFact func(*Chat, *session.Fact) // called for each event
 	OnEnd  func(*Chat, *session.Chat) // called when a chat ends; feedback and CSAT ratings can still follow
@@ -67,6 +74,7 @@ type Reader struct {
 
 	Values   []DimensionValue // all dimension values seen so far; the index is the value's ID, and ID 0 means no value
 	Releases []Release        // not filtered by Channel
+	Matched  int              // number of events in the chats that match all filters
 
 	seed          maphash.Seed
 	repeats       session.RepeatContacts
@@ -74,6 +82,10 @@ type Reader struct {
 	latest        map[uint64]*Chat  // keyed by Chat.key; includes ended chats, because CSAT ratings arrive late
 	endedSessions map[uint64]uint32 // session numbers of the chats dropped by ForgetEnded, keyed by Chat.key
 	ids           map[DimensionValue]uint32
+
+	// paused holds the chats that have timed out here but may still be open in the metrics, keyed by Chat.key.
+	paused           map[uint64]*Membership
+	pausedAfterSweep int
 }
 
 // New returns a Reader and the collectors.Set that feeds it. The caller applies all events to the
@@ -81,7 +93,7 @@ type Reader struct {
 func New(cfg collectors.Config) (*Reader, *collectors.Set) {
 	r := &Reader{
 		Values: make([]DimensionValue, 1), seed: maphash.MakeSeed(), open: map[uint32]*Chat{}, latest: map[uint64]*Chat{},
-		endedSessions: map[uint64]uint32{}, ids: map[DimensionValue]uint32{},
+		endedSessions: map[uint64]uint32{}, ids: map[DimensionValue]uint32{}, paused: map[uint64]*Membership{},
 	}
 	set := collectors.New(cfg)
 	set.OnFact(r.observe)
@@ -106,6 +118,7 @@ func (r *Reader) observe(f *session.Fact) {
 	if f.Kind != event.None && (r.Bot == "" || r.Bot == f.Bot) && (r.Channel == "" || r.Channel == f.Channel) {
 		c := r.chatFor(f)
 		r.addValues(c, f)
+		r.trackSegment(c, f)
 		r.OnFact(c, f)
 	}
 	r.endChats(f, true)
@@ -127,6 +140,9 @@ func (r *Reader) endChats(f *session.Fact, explicit bool) {
 		delete(r.open, c.session)
 		r.OnEnd(c, end)
 		c.Ended = true
+		if r.Configured != nil && end.Reason == session.ReasonIdle {
+			r.pause(c, f.Clock)
+		}
 		if r.ForgetEnded && r.latest[c.key] == c {
 			delete(r.latest, c.key)
 			r.endedSessions[c.key] = c.session
@@ -144,12 +160,13 @@ func (r *Reader) chatFor(f *session.Fact) *Chat {
 				c.Last = f.Clock
 				if c.session == 0 { // an LLM or tool call arrived before the chat opened
 					c.session, r.open[f.Session] = f.Session, c
+					c.leavePausedChat()
 				}
 			}
 			return c
 		}
 		if n := r.endedSessions[key]; n != 0 && (f.Session == 0 || f.Session == n) {
-			return &Chat{Turn: &Turn{}, Ended: true, session: n}
+			return &Chat{Turn: &Turn{}, Ended: true, session: n, key: key}
 		}
 	}
 	c := &Chat{ID: strings.Clone(f.Chat), session: f.Session, key: key, Last: f.Clock, Turn: &Turn{}}

@@ -92,7 +92,9 @@ func (r *Rows) onFact(c *Chat, f *session.Fact) {
 	row := r.open[c]
 	switch {
 	case f.Chat == "":
-		r.count(f, func(index int, delta int64) { r.Unassigned[index] += delta })
+		if r.Selects(c.Membership.OfEvents()) {
+			r.count(f, func(index int, delta int64) { r.Unassigned[index] += delta })
+		}
 		return
 	case c.Ended:
 		r.count(f, func(index int, delta int64) {
@@ -132,14 +134,17 @@ func keepEarliest(starts map[string]time.Time, name string, start int64) {
 }
 
 func (r *Rows) onEnd(c *Chat, end *session.Chat) {
-	row := r.row(c)
+	if r.Selects(c.Membership.Counted) {
+		row := r.row(c)
+		row.End = *end
+		r.err = errors.Join(r.err, r.encoder.Encode(row))
+	}
 	delete(r.open, c)
-	row.End = *end
-	r.err = errors.Join(r.err, r.encoder.Encode(row))
 }
 
 func (r *Rows) row(c *Chat) *Row {
 	row := &Row{OpenRow: *r.open[c]}
+	row.Names[Segment] = r.Values[c.Membership.Counted].Name
 	for _, n := range c.ValueIDs {
 		t := r.Values[n]
 		if t.Error != "" {
@@ -183,14 +188,15 @@ func (r *Rows) Each(do func(*Row) error) error {
 		}
 	}
 	for _, c := range slices.SortedFunc(maps.Keys(r.open), func(a, b *Chat) int { return cmp.Compare(a.session, b.session) }) {
-		if c.session == 0 { // the events have a chat ID but never opened a chat, so count them as unassigned
+		switch {
+		case c.session != 0 && r.Selects(c.Membership.Counted):
+			if err := do(r.row(c)); err != nil {
+				return err
+			}
+		case c.session == 0 && r.Selects(c.Membership.OfEvents()): // the events have a chat ID but never opened a chat
 			for i, n := range r.open[c].Counters {
 				r.Unassigned[i] += n
 			}
-			continue
-		}
-		if err := do(r.row(c)); err != nil {
-			return err
 		}
 	}
 	return nil

@@ -8,14 +8,16 @@ import (
 // Dimension is an attribute by which chats can be grouped, such as the channel or the model.
 type Dimension uint8
 
-// The dimensions. The first six, Bot to Version, describe a whole chat rather than a turn.
+// The dimensions. Those from Bot to Segment describe a whole chat rather than a turn.
 const (
 	Bot Dimension = iota
 	Channel
 	Language
 	Device
 	Browser
+	Source
 	Version
+	Segment
 	Topic
 	Input
 	Agent
@@ -28,7 +30,7 @@ const (
 
 func (a Dimension) String() string {
 	return [...]string{
-		"bot", "channel", "language", "device", "browser", "version",
+		"bot", "channel", "language", "device", "browser", "source", "version", "segment",
 		"topic", "input", "agent", "provider", "model", "tool", "guardrail", "custom event",
 	}[a]
 }
@@ -47,6 +49,12 @@ func (t DimensionValue) String() string {
 		text += ": " + t.Error
 	}
 	return text
+}
+
+// Quoted is like String, but puts the name in quotes, so that a name such as "orders" does not read as a part of the sentence.
+func (t DimensionValue) Quoted() string {
+	t.Name = `"` + t.Name + `"`
+	return t.String()
 }
 
 // UsedValues returns the input type, provider, model, tool, blocking guardrail or custom event name

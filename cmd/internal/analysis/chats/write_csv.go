@@ -56,7 +56,7 @@ type Written struct {
 func (r *Rows) header() []string {
 	names := slices.Clone(columnNames)
 	r.eachCounter(&Counters{}, func(name string, _ float64, _ bool) { names = append(names, name) })
-	return names
+	return append(names, "segment") // last, because scripts may refer to the other columns by position
 }
 
 // eachInSpan calls write for each chat that started within the span, and counts these chats.
@@ -101,6 +101,7 @@ func (r *Rows) Write(w io.Writer, table Table) (written Written, err error) {
 				line = append(line, formatNumber(v))
 			}
 		})
+		line = append(line, format(row.Names[Segment]))
 		if !table.Excel {
 			escapeStartOfLine(line)
 		}

@@ -39,6 +39,7 @@ func (r *Rows) WriteJSON(w io.Writer, table Table) (Written, error) {
 				add(decimal(v))
 			}
 		})
+		add(row.Names[Segment])
 		line[len(line)-1] = '}'
 		_, err := out.Write(line)
 		return err

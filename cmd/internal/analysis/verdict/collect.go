@@ -65,6 +65,7 @@ type chat struct {
 	user        uint64 // hash of the user ID; 0 if unknown
 	start, last int64  // Unix nanoseconds
 	parts       []part
+	membership  *chats.Membership
 	// These are indexes into parts. The owner handled the last turn before the chat ended or was
 	// handed over, so the outcome is attributed to it. If requests are routed at random, so is the
 	// last turn, which keeps the comparison fair.
@@ -75,6 +76,17 @@ type chat struct {
 	outcome           session.Outcome
 	score             event.Score
 	source, version   string // the latest version that an event named, and the source of that event
+}
+
+// segment returns the chat's segment as an index into chats.Reader.Values, or 0 if it has none.
+func (ch *chat) segment() uint32 {
+	switch {
+	case ch.membership == nil:
+		return 0
+	case ch.started:
+		return ch.membership.Counted
+	}
+	return ch.membership.OfEvents()
 }
 
 // looseInterval is the length of the intervals by which events without a chat are grouped.
@@ -145,10 +157,13 @@ func (c *Collector) sideOf(version, source string) side {
 func (c *Collector) chatFor(tracked *chats.Chat, f *session.Fact) *chat {
 	create := func() *chat {
 		ch := &chat{bot: c.intern(f.Bot), channel: c.intern(f.Channel), start: f.At, last: f.Clock, parts: make([]part, 1)}
+		ch.membership = tracked.Membership
 		c.all = append(c.all, ch)
 		return ch
 	}
 	switch {
+	case f.Chat == "" && !c.Selects(tracked.Membership.OfEvents()):
+		return nil
 	case f.Chat == "":
 		key := looseKey{c.intern(f.Bot), c.sideOf(f.Version, f.Source), f.At / looseInterval}
 		if c.loose[key] == nil {
@@ -179,6 +194,7 @@ func (c *Collector) onFact(tracked *chats.Chat, f *session.Fact) {
 		c.newSources[c.intern(f.Source)] = true
 	}
 	if f.Session != 0 {
+		ch.membership = tracked.Membership // can change when the chat opens
 		c.describe(ch, f)
 	}
 	if f.Kind == event.MessageUser && !f.IsContinuation && !f.IsQuestion && !ch.handover {

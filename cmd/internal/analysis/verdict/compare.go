@@ -83,7 +83,7 @@ func (c *comparer) compare(t Tolerances, budget float64) Comparison {
 func (c *comparer) compareKPI(k *kpi, alpha float64) (test, bool) {
 	var predictions []float64
 	var inflation float64
-	if len(c.strata.bot) > 1 {
+	if len(c.strata.parent) > 1 {
 		predictions, inflation = c.strata.predict(k, c.periods)
 	}
 	t, ok := c.testKPI(k, predictions, inflation, alpha)
@@ -104,8 +104,8 @@ func (c *comparer) compareKPI(k *kpi, alpha float64) (test, bool) {
 		case size > severe && size-raw.Margin > severe/2:
 			t = raw
 		case size > severe/3:
-			c.Doubts = append(c.Doubts, fmt.Sprintf("%s is significantly worse unless the changed mix of topics, languages and channels "+
-				"is taken into account. Check whether the release changed that mix.", k.Name))
+			c.Doubts = append(c.Doubts, fmt.Sprintf("%s is significantly worse unless the changed mix of topics, languages, channels "+
+				"and segments is taken into account. Check whether the release changed that mix.", k.Name))
 		}
 	}
 	c.record(k, &t)

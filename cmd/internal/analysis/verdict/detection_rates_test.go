@@ -32,6 +32,7 @@ type botModel struct {
 	containment [4]float64 // by topic; the first topic is the most difficult
 	campaign    float64    // additional share of chats about the first topic
 	users       int
+	customers   *customers // nil if the chats have no segments
 }
 
 func newBotModel(seed int) *botModel {
@@ -60,7 +61,11 @@ func (m *botModel) addDay(daysEarlier int, s side, n int, shift float64) {
 		}
 		p.side, p.counts[userMessages], p.counts[botMessages] = s, 2, 2
 		p.replies, p.costs = []float32{float32(2 * math.Exp(0.6*m.NormFloat64()))}, []cost{{"USD", 0.01 * math.Exp(m.NormFloat64())}}
-		if m.Float64() > m.containment[topic]+shift+0.05*math.Sin(float64(user)) { // some users are consistently harder to help
+		usual := m.containment[topic]
+		if m.customers != nil {
+			usual += m.customers.assign(m.Rand, ch)
+		}
+		if m.Float64() > usual+shift+0.05*math.Sin(float64(user)) { // some users are consistently harder to help
 			if ch.outcome, ch.handover = session.Escalated, m.IntN(2) == 0; !ch.handover {
 				ch.outcome, p.counts[fallbacks] = session.Abandoned, 1
 			}
@@ -226,5 +231,5 @@ func TestThreeLargestShiftsAreReported(t *testing.T) {
 		p.new.samples = append(p.new.samples, sample{chat: now, owns: true})
 		p.baseline[0].samples = append(p.baseline[0].samples, sample{chat: &chat{channel: "web", language: "en", topic: "returns"}, owns: true})
 	}
-	require.Equal(t, []Shift{{"channel sms", 0, 1}, {"channel web", 1, 0}, {"language de", 0, 0.5}}, findShifts(p))
+	require.Equal(t, []Shift{{"channel sms", 0, 1}, {"channel web", 1, 0}, {"language de", 0, 0.5}}, findShifts(p, nil))
 }

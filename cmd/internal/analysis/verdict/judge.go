@@ -22,15 +22,20 @@ func (c *Collector) Judge(since, end time.Time, t Tolerances) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &Result{Since: p.new.from.UTC(), Shifts: findShifts(p), Bots: []BotResult{}, BaselineDays: baselineDays(p)}
+	// Most rejected events do not name their segment, so they are related to the chats of all segments.
+	rejections, doubts := c.compareRejections(p)
+	if c.Segment != "" {
+		p.keep(func(s *sample) bool { return c.Selects(s.segment()) })
+	}
+	r := &Result{
+		Since: p.new.from.UTC(), Shifts: findShifts(p, c.Values), Bots: []BotResult{}, BaselineDays: baselineDays(p), Rejections: rejections,
+	}
 	for i := range p.new.samples {
 		if s := &p.new.samples[i]; s.started && len(s.parts) > 1 {
 			r.SharedChats++
 		}
 	}
 	c.judgeBots(r, p, t)
-	var doubts []string
-	r.Rejections, doubts = c.compareRejections(p)
 	r.Doubts = append(r.Doubts, doubts...)
 	switch {
 	case r.Verdict == Worse || len(r.Rejections) > 0:

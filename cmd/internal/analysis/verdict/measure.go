@@ -61,41 +61,59 @@ func (k *kpi) measure(p *period, predictions []float64) measurement {
 	return m
 }
 
-// strata divides chats into groups of similar chats. A chat that has no useful group of its own
-// belongs to the stratum of its bot.
+// strata divides chats into nested groups of similar chats: by bot, then by channel, language and
+// topic, and then by segment. A chat belongs to the smallest of its groups that is useful.
 type strata struct {
-	bot []int // for each stratum, the stratum of its bot
+	parent []int // for each stratum, the stratum that contains it; a bot's stratum is its own parent
+}
+
+// stratumKey identifies a stratum below that of a bot. The segment is 0 for all segments together.
+type stratumKey struct {
+	bot, channel, language, topic string
+	segment                       uint32
+}
+
+// eachStratumKey calls do for the groups of a sample, starting with the larger group.
+func eachStratumKey(s *sample, do func(stratumKey)) {
+	key := stratumKey{s.bot, s.channel, s.language, s.topic, 0}
+	do(key)
+	if key.segment = s.segment(); key.segment != 0 {
+		do(key)
+	}
 }
 
 // stratify sets the stratum of each sample. Two versions that run side by side see the same traffic,
-// so any difference in their channels, languages or topics is their own doing and is not adjusted for.
+// so any difference in their mix of chats is their own doing and is not adjusted for.
 func stratify(p *periods) strata {
 	type tally struct{ contained, engaged float64 }
-	keyOf := func(s *sample) [4]string { return [4]string{s.bot, s.channel, s.language, s.topic} }
-	tallies := map[[4]string]tally{}
+	tallies := map[stratumKey]tally{}
 	for _, b := range p.baseline {
 		for i := 0; i < len(b.samples) && !p.canary; i++ {
 			s := &b.samples[i]
 			x, y := containment.of(s)
-			t := tallies[keyOf(s)]
-			tallies[keyOf(s)] = tally{t.contained + x*s.weight, t.engaged + y*s.weight}
+			eachStratumKey(s, func(key stratumKey) {
+				t := tallies[key]
+				tallies[key] = tally{t.contained + x*s.weight, t.engaged + y*s.weight}
+			})
 		}
 	}
 	var result strata
-	bots, groups := map[string]int{}, map[[4]string]int{}
+	bots, groups := map[string]int{}, map[stratumKey]int{}
 	for _, period := range p.all() {
 		for i := range period.samples {
 			s := &period.samples[i]
 			if _, ok := bots[s.bot]; !ok {
-				bots[s.bot], result.bot = len(result.bot), append(result.bot, len(result.bot))
+				bots[s.bot], result.parent = len(result.parent), append(result.parent, len(result.parent))
 			}
 			s.stratum = bots[s.bot]
-			if t := tallies[keyOf(s)]; t.engaged >= minStratumChats && t.contained >= minStratumContainment*t.engaged {
-				if _, ok := groups[keyOf(s)]; !ok {
-					groups[keyOf(s)], result.bot = len(result.bot), append(result.bot, s.stratum)
+			eachStratumKey(s, func(key stratumKey) {
+				if t := tallies[key]; t.engaged >= minStratumChats && t.contained >= minStratumContainment*t.engaged {
+					if _, ok := groups[key]; !ok {
+						groups[key], result.parent = len(result.parent), append(result.parent, s.stratum)
+					}
+					s.stratum = groups[key]
 				}
-				s.stratum = groups[keyOf(s)]
-			}
+			})
 		}
 	}
 	return result
@@ -104,8 +122,9 @@ func stratify(p *periods) strata {
 // predict returns the baseline's value of a KPI for each stratum. It also returns the share by which
 // the sampling variance of the baseline grows if it is reweighted to the new period's mix.
 func (st strata) predict(k *kpi, p *periods) (predictions []float64, inflation float64) {
-	n := len(st.bot)
-	numerators, denominators, now := make([]float64, n), make([]float64, n), make([]float64, n)
+	n := len(st.parent)
+	numerators, denominators := make([]float64, n), make([]float64, n) // of the baseline, including the nested strata
+	old, now := make([]float64, n), make([]float64, n)                 // denominators without the nested strata
 	var sum, total, totalNow float64
 	for _, period := range p.all() {
 		for i := range period.samples {
@@ -116,9 +135,9 @@ func (st strata) predict(k *kpi, p *periods) (predictions []float64, inflation f
 				continue
 			}
 			sum, total = sum+x, total+y
-			numerators[s.stratum], denominators[s.stratum] = numerators[s.stratum]+x, denominators[s.stratum]+y
-			if bot := st.bot[s.stratum]; bot != s.stratum {
-				numerators[bot], denominators[bot] = numerators[bot]+x, denominators[bot]+y
+			old[s.stratum] += y
+			for j, last := s.stratum, -1; j != last; j, last = st.parent[j], j {
+				numerators[j], denominators[j] = numerators[j]+x, denominators[j]+y
 			}
 		}
 	}
@@ -126,15 +145,15 @@ func (st strata) predict(k *kpi, p *periods) (predictions []float64, inflation f
 		return nil, 0
 	}
 	predictions = make([]float64, n)
-	for i, bot := range st.bot { // a bot precedes its strata
+	for i, parent := range st.parent { // a stratum precedes those nested in it
 		switch {
 		case denominators[i] >= minStratumChats:
 			predictions[i] = numerators[i] / denominators[i]
-			if shift := now[i]/totalNow - denominators[i]/total; bot != i || p.canary {
+			if shift := now[i]/totalNow - old[i]/total; parent != i || p.canary {
 				inflation += shift * shift * total / denominators[i]
 			}
-		case bot != i:
-			predictions[i] = predictions[bot]
+		case parent != i:
+			predictions[i] = predictions[parent]
 		case denominators[i] > 0:
 			predictions[i] = numerators[i] / denominators[i]
 		default:
@@ -146,7 +165,7 @@ func (st strata) predict(k *kpi, p *periods) (predictions []float64, inflation f
 
 // findShifts returns up to three dimension values, such as a topic, whose share of the chats
 // changed significantly and by at least 10 percentage points.
-func findShifts(p *periods) []Shift {
+func findShifts(p *periods, values []chats.DimensionValue) []Shift {
 	counts := map[string][2]float64{}
 	var totals [2]float64
 	for _, period := range p.all() {
@@ -162,6 +181,9 @@ func findShifts(p *periods) []Shift {
 			byValue[chats.DimensionValue{Dimension: chats.Channel, Name: s.channel}]++
 			byValue[chats.DimensionValue{Dimension: chats.Language, Name: cmp.Or(s.language, "unknown")}]++
 			byValue[chats.DimensionValue{Dimension: chats.Topic, Name: cmp.Or(s.topic, "unknown")}]++
+			if n := s.segment(); n != 0 {
+				byValue[values[n]]++
+			}
 		}
 		for value, n := range byValue {
 			count := counts[value.String()]

@@ -209,6 +209,14 @@ func (p *periods) chats() (old, now int) {
 	return old, p.new.chats()
 }
 
+// keep removes all samples but the wanted ones.
+func (p *periods) keep(wanted func(*sample) bool) {
+	for _, period := range p.all() {
+		period.samples = slices.DeleteFunc(period.samples, func(s sample) bool { return !wanted(&s) })
+		period.groupByUser()
+	}
+}
+
 // split divides the chats into groups with the given keys.
 func (p *periods) split(key func(*sample) string) map[string]*periods {
 	groups, members := map[string]*periods{}, map[string][]*period{}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
 const (
@@ -40,7 +41,7 @@ const maxRejectKeys = 1 << 20
 func (c *Collector) onReject(stored int64, e *event.Event, r *event.Reject) {
 	key := rejectKey{rejectClass: rejectClass{r.Kind, r.Reason}, interval: stored / looseInterval}
 	if e != nil && r.ReceiverRejected == 0 {
-		if c.Bot != "" && e.Bot != "" && e.Bot != c.Bot {
+		if c.Bot != "" && e.Bot != "" && e.Bot != c.Bot || c.Segment != "" && e.Segment != "" && metric.Truncate(e.Segment) != c.Segment {
 			return
 		}
 		if key.side = c.sideOf(e.Version, e.Source); len(c.rejected) < maxRejectKeys {

@@ -68,9 +68,9 @@ type BotResult struct {
 }
 
 // Change is the change in one KPI. When comparing periods, Old is the value that the baseline would
-// have had with the new period's mix of channels, languages and topics, unless that would hide a
-// severe change. The change is significant if Difference exceeds Margin, and it is worse if it also
-// exceeds Tolerance.
+// have had with the new period's mix of channels, languages, topics and segments, unless that would
+// hide a severe change. The change is significant if Difference exceeds Margin, and it is worse if it
+// also exceeds Tolerance.
 type Change struct {
 	collectors.KPI `json:"-"`
 	Question       string  `json:"-"`   // the argument with which the why command investigates the KPI
@@ -83,8 +83,8 @@ type Change struct {
 	Assessment     string  `json:"says"`
 }
 
-// Shift is a change in the mix of chats: a bot, channel, language or topic whose share of the chats
-// rose or fell.
+// Shift is a change in the mix of chats: a bot, channel, language, topic or segment whose share of the
+// chats rose or fell.
 type Shift struct {
 	Name string  `json:"what"`
 	Old  float64 `json:"old_share"`

@@ -3,11 +3,17 @@ package why
 import (
 	"math"
 	"slices"
+	"strings"
 	"time"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
 )
 
 // Answer describes what the failed chats, replies or calls (the "bad cases") have in common.
 type Answer struct {
+	Question  *Question // the rate that the answer is about
+	AlsoWorse *Question // the alert's other rate, if that rate has a cause too
+
 	Since, Until time.Time // Since is zero if no start was given and no cause was found
 	Now, Before  Share
 	Causes       []Cause  // strongest cause first; empty if no cause was found
@@ -23,6 +29,27 @@ type Answer struct {
 	MayBeOlder bool          // the problem may have begun before Since, in a gap between Cases.Periods
 }
 
+// Attributes are the dimension values that the cases of a Cause or a Pattern have in common.
+type Attributes []chats.DimensionValue
+
+// Names returns each attribute in the form that the JSON output has, such as "model gpt-5". The result is never nil.
+func (a Attributes) Names() []string {
+	names := make([]string, len(a))
+	for i, v := range a {
+		names[i] = v.String()
+	}
+	return names
+}
+
+// String lists the attributes for human readers.
+func (a Attributes) String() string {
+	names := make([]string, len(a))
+	for i, v := range a {
+		names[i] = v.Quoted()
+	}
+	return strings.Join(names, ", ")
+}
+
 // Share counts how many chats, replies or calls failed (Bad) out of how many in total (All).
 type Share struct{ Bad, All int }
 
@@ -31,6 +58,8 @@ func (s Share) Percent() float64 { return 100 * float64(s.Bad) / float64(max(1, 
 
 // Plus returns the sum of two shares.
 func (s Share) Plus(o Share) Share { return Share{s.Bad + o.Bad, s.All + o.All} }
+
+func (s Share) tally() tally { return tally{float64(s.All), float64(s.Bad)} }
 
 func (s *Share) add(bad bool) {
 	s.All++
@@ -48,9 +77,8 @@ func (s Share) clearlyWorseThan(than Share) bool {
 // Cause is an attribute, such as a model or a channel, or a combination of attributes that has more
 // failures than usual.
 type Cause struct {
-	// Values names the attributes, such as "model gpt-5". It is empty if failures rose across the
-	// board and no attribute stands out.
-	Values []string
+	// Values is nil if failures rose across the board and no attribute stands out.
+	Values Attributes
 	Share
 	Before Share
 	// ExpectedCases is nonzero only if the cause is a growth in traffic: chats, replies or calls
@@ -65,11 +93,12 @@ type Cause struct {
 // rise in failures.
 func (c *Cases) Compare(from, until time.Time) Answer {
 	s := newSample(c.judgedCases(until.UnixNano()), c.Values)
-	s.calls, s.zone = c.question.calls, c.zone
+	s.calls, s.ownPastOnly, s.zone = c.question.calls, c.looksForSegment(), c.zone
 	if len(c.Periods) > 1 {
 		s.recent = c.Periods[len(c.Periods)-1].From.UnixNano()
 	}
 	a := s.compare(from, until)
+	a.Question = c.question
 	if c.question.abandonment {
 		a.Endings = countEndings(s.cases[a.Before.All:], s.cases[:a.Before.All])
 	}
@@ -88,13 +117,13 @@ func (s *sample) compare(from, until time.Time) Answer {
 	all := candidate{}
 	a := Answer{Since: from, Until: until, Now: share(now, all), Before: share(before, all), Chats: exampleChats(s.cases, all)}
 	for _, p := range f.patterns {
-		a.Patterns = append(a.Patterns, Pattern{s.names(p.candidate), time.Unix(0, p.since), p.cycle == week, p.now, p.usual})
+		a.Patterns = append(a.Patterns, Pattern{s.attributes(p.candidate), time.Unix(0, p.since), p.cycle == week, p.now, p.usual})
 	}
 	if f.causes == nil {
 		return a
 	}
 	for _, found := range f.causes {
-		cause := Cause{Values: s.names(found), Share: share(now, found), Before: share(before, found), Chats: exampleChats(now, found)}
+		cause := Cause{Values: s.attributes(found), Share: share(now, found), Before: share(before, found), Chats: exampleChats(now, found)}
 		if was := cause.Before; found.factors != nil && was.All > 0 && !cause.clearlyWorseThan(was) {
 			cause.ExpectedCases = int(math.Round(float64(was.All) / float64(len(before)) * float64(len(now))))
 		}
@@ -111,12 +140,12 @@ func (s *sample) compare(from, until time.Time) Answer {
 	return a
 }
 
-// names returns the names of the attributes of a suspected cause.
-func (s *sample) names(c candidate) (names []string) {
+// attributes returns the attributes of a suspected cause.
+func (s *sample) attributes(c candidate) (list Attributes) {
 	for _, n := range c.factors {
-		names = append(names, s.values[n].String())
+		list = append(list, s.values[n])
 	}
-	return names
+	return list
 }
 
 // exampleChats returns the IDs of the last two chats, from different users, with a failure that

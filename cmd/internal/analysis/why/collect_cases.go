@@ -45,6 +45,9 @@ type judgedCase struct {
 type origin struct {
 	ID   string
 	User uint64 // hash of the user ID; 0 if unknown
+
+	membership *chats.Membership
+	sources    [2]uint32 // see sources.ofChat
 }
 
 // factorSet is shared by all cases that have the same attributes.
@@ -76,27 +79,43 @@ type Cases struct {
 	judged     []judgedCase
 	factorSets map[string]*factorSet // keyed by the encoded attribute IDs
 	serial     uint32
+	sources    sources
 	rejections rejectionLog
-	clock      int64 // stream time of the last event, or the later time from AssumeQuietUntil
+	clock      int64  // stream time of the last event, or the later time from AssumeQuietUntil
+	finished   bool   // all cases are in judged, and have all their factors
+	second     *Cases // the cases of Question.second, which share the Reader
 }
 
 // New returns an empty Cases and the collectors.Set that feeds it. The caller applies all events to
 // the set.
 func New(question *Question, cfg collectors.Config) (*Cases, *collectors.Set) {
+	var configured *session.Config
 	if question.judgeEnd != nil {
+		configured = new(cfg.Session)
 		cfg.Session.IdleTimeout, cfg.Session.OperatorTimeout, cfg.Session.IdleTimeouts = question.idleTimeout, question.idleTimeout, nil
 	}
+	reader, set := chats.New(cfg)
+	c := newCases(question, reader, set, cmp.Or(cfg.Session.Location, time.UTC))
+	reader.Configured, reader.OnFact, reader.OnEnd = configured, c.onFact, c.onEnd
+	set.OnClock(c.onClock)
+	return c, set
+}
+
+func newCases(question *Question, reader *chats.Reader, set *collectors.Set, zone *time.Location) *Cases {
 	c := &Cases{
-		question: question, zone: cmp.Or(cfg.Session.Location, time.UTC), seed: maphash.MakeSeed(), Missing: question.needs,
-		pending: map[*chats.Chat][]pendingCase{}, factorSets: map[string]*factorSet{},
+		Reader: reader, Missing: question.needs, question: question, set: set, zone: zone, seed: maphash.MakeSeed(),
+		pending: map[*chats.Chat][]pendingCase{}, factorSets: map[string]*factorSet{}, sources: newSources(),
 	}
-	c.Reader, c.set = chats.New(cfg)
-	c.OnFact, c.OnEnd = c.onFact, c.onEnd
-	c.set.OnClock(c.onClock)
-	return c, c.set
+	if question.second != nil {
+		c.second = newCases(question.second, reader, set, zone)
+	}
+	return c
 }
 
 func (c *Cases) onClock(next int64) {
+	if c.second != nil {
+		c.second.onClock(next)
+	}
 	c.rejections.advance(c.set, next)
 	for len(c.closed) > 0 && c.closed[0].expires < next {
 		if chat := c.closed[0].Chat; !chat.IsOpen() {
@@ -114,6 +133,9 @@ func (c *Cases) settleLater(chat *chats.Chat) {
 }
 
 func (c *Cases) onEnd(chat *chats.Chat, end *session.Chat) {
+	if c.second != nil {
+		c.second.onEnd(chat, end)
+	}
 	if c.question.judgeEnd != nil {
 		c.add(chat, pendingCase{verdict: c.question.judgeEnd(chat, end), ending: endingOf(chat, end)})
 	}
@@ -121,6 +143,12 @@ func (c *Cases) onEnd(chat *chats.Chat, end *session.Chat) {
 }
 
 func (c *Cases) onFact(chat *chats.Chat, f *session.Fact) {
+	if c.second != nil {
+		c.second.onFact(chat, f)
+	}
+	if f.Session != 0 {
+		c.sources.observe(c.Reader, chat, f)
+	}
 	if c.Missing != nil && c.Missing.occurs(f) {
 		c.Missing = nil
 	}
@@ -174,16 +202,18 @@ func (c *Cases) add(chat *chats.Chat, pc pendingCase) {
 
 // settle makes the cases of a chat final and frees the chat.
 func (c *Cases) settle(chat *chats.Chat) {
-	if cases := c.pending[chat]; cases != nil {
-		from := &origin{chat.ID, chat.User}
+	// A chat without a segment is kept despite the filter, because a later event may still name its segment.
+	if cases, segment := c.pending[chat], chat.Membership.Counted; cases != nil && (segment == 0 || c.Selects(segment)) {
+		from := &origin{chat.ID, chat.User, chat.Membership, c.sources.ofChat[chat]}
 		for i := range cases {
 			pc := &cases[i]
 			if at := cmp.Or(pc.at, chat.Last); pc.verdict != withdrawn {
 				c.judged = append(c.judged, judgedCase{from, c.internFactors(c.factorsOf(chat, pc)), at, pc.serial, pc.verdict == bad, pc.ending})
 			}
 		}
-		delete(c.pending, chat)
 	}
+	delete(c.pending, chat)
+	delete(c.sources.ofChat, chat)
 	c.Forget(chat)
 }
 
@@ -225,24 +255,41 @@ func (c *Cases) AssumeQuietUntil(t time.Time) { c.clock = t.UnixNano() }
 // not reached the idle timeout yet, so their outcome is unknown.
 func (c *Cases) JudgedUntil() time.Time { return time.Unix(0, c.clock-int64(c.question.idleTimeout)) }
 
-// judgedCases closes the remaining chats. It returns the chats, replies or calls up to the given
-// time, oldest first, each marked as failed or not.
+// judgedCases returns the chats, replies or calls up to the given time, oldest first, each marked as
+// failed or not. No more events may be applied after the first call.
 func (c *Cases) judgedCases(end int64) []judgedCase {
+	if !c.finished {
+		c.closeChats()
+		for each := c; each != nil; each = each.second {
+			each.clock, each.Periods = c.clock, c.Periods
+			each.finish()
+		}
+	}
+	end = min(end, c.JudgedUntil().UnixNano())
+	return c.judged[:sort.Search(len(c.judged), func(i int) bool { return c.judged[i].at > end })]
+}
+
+// closeChats closes the chats that are still open after the last event.
+func (c *Cases) closeChats() {
 	stream := c.set.Clock()
 	c.clock = max(c.clock, stream)
-	end = min(end, c.JudgedUntil().UnixNano())
 	var tick event.Event
 	// Close the open chats by advancing stream time with an empty event (a tick). Apply it twice,
 	// because a large jump in time is accepted only if a second message confirms it.
 	for range 2 {
 		c.set.Apply(stream+int64(2*c.question.idleTimeout), &tick, nil)
 	}
+}
+
+// finish makes all cases final and sorts them.
+func (c *Cases) finish() {
 	for chat := range c.pending {
 		c.settle(chat)
 	}
 	c.judged = slices.DeleteFunc(c.judged, c.isOutsidePeriods)
+	c.addChatAttributes()
 	slices.SortFunc(c.judged, func(a, b judgedCase) int { return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.serial, b.serial)) })
-	return c.judged[:sort.Search(len(c.judged), func(i int) bool { return c.judged[i].at > end })]
+	c.finished = true
 }
 
 // factorsOf returns the IDs of the attributes, such as the channel, topic or model, that may
@@ -263,7 +310,7 @@ func (c *Cases) factorsOf(chat *chats.Chat, pc *pendingCase) []uint32 {
 	for _, n := range ids {
 		a := c.Values[n].Dimension
 		named := n == turn.Topic || n == turn.Agent || a == chats.Topic && turn.Topic == 0 || a == chats.Agent && turn.Agent == 0
-		if a <= chats.Version || named {
+		if a <= chats.Segment || named {
 			list = append(list, n)
 		}
 	}

@@ -25,7 +25,7 @@ const (
 
 // Pattern is a rise in failures that recurs at the same local time, such as a service desk that closes every evening.
 type Pattern struct {
-	Values []string // names of the attributes, as in Cause
+	Values Attributes // as in Cause
 	Since  time.Time
 	Weekly bool  // the rise recurs every week rather than every day
 	Now    Share // the matching cases since the rise

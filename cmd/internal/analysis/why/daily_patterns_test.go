@@ -113,7 +113,7 @@ func TestDailyPatternsAreToldApartFromIncidents(t *testing.T) {
 				a := dailyTraffic(rng, start, end, c.perHour, c.rate).compare(time.Time{}, end)
 				switch {
 				case a.Causes == nil && c.want == none,
-					a.Causes != nil && (slices.Contains(a.Causes[0].Values, c.want) || c.want == "" && a.Causes[0].Values == nil):
+					a.Causes != nil && (slices.Contains(a.Causes[0].Values.Names(), c.want) || c.want == "" && a.Causes[0].Values == nil):
 					right++
 				default:
 					t.Logf("seed %d, until %s: patterns %v, causes %v", seed, end, a.Patterns, a.Causes)
@@ -171,7 +171,7 @@ func TestOnsetIsFoundDespiteGaps(t *testing.T) {
 		s.recent = end.Add(-4 * time.Hour).UnixNano()
 		a := s.compare(time.Time{}, end)
 		require.Len(t, a.Causes, 1, age)
-		require.Equal(t, []string{"tool crm"}, a.Causes[0].Values)
+		require.Equal(t, []string{"tool crm"}, a.Causes[0].Values.Names())
 		require.WithinDuration(t, end.Add(-min(age, 4*time.Hour)), a.Since, 10*time.Minute)
 		require.Equal(t, age > 4*time.Hour, a.MayBeOlder, age)
 	}

@@ -46,6 +46,12 @@ type Question struct {
 	ratings bool
 	// ServiceDesk is true if the outcome depends on the human agents rather than on the bot.
 	ServiceDesk bool
+	// AboutSegment is true if the alert compares a segment with its own past.
+	AboutSegment bool
+	// second is another rate that can fire the same alert. It must have the same idleTimeout.
+	second *Question
+	// KPI is set if the alert covers two rates. It is the name of the question about this rate alone.
+	KPI string
 }
 
 // Data is something that a chat log may not record at all.
@@ -154,12 +160,24 @@ var questions = []Question{
 		names: []string{"BotToolErrorsHigh", "Tool error rate"}, Cases: "tool calls", predicate: "failed", perTurn: true, calls: true,
 		judgeEvent: func(f *session.Fact) verdict { return judge(f.Kind == event.ToolCalled, f.Error != "") },
 	},
+	{
+		names: []string{"BotSegmentUnhealthy"}, Cases: "chats", predicate: "were abandoned", KPI: "Abandonment rate",
+		idleTimeout: 10 * time.Minute, judgeEnd: abandoned, perTurn: true, abandonment: true, AboutSegment: true,
+		second: &Question{
+			names: []string{"BotSegmentUnhealthy"}, Cases: "chats", predicate: "were escalated to a human agent", KPI: "Chat handover rate",
+			idleTimeout: 10 * time.Minute, judgeEnd: escalated, AboutSegment: true,
+		},
+	},
 }
 
 func engaged(c *session.Chat) bool { return c.Started && c.Outcome != session.Unengaged }
 
 func abandoned(_ *chats.Chat, c *session.Chat) verdict {
 	return judge(engaged(c), c.Outcome == session.Abandoned)
+}
+
+func escalated(_ *chats.Chat, c *session.Chat) verdict {
+	return judge(engaged(c), c.Outcome == session.Escalated)
 }
 
 func judge(counts, isBad bool) verdict {

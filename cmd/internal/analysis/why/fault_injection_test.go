@@ -126,7 +126,7 @@ func answer(t *testing.T, alert string, events []storedEvent) (Answer, map[strin
 	for i := range events {
 		set.Apply(events[i].at, &events[i].Event, nil)
 	}
-	a, badChats := c.Compare(time.Time{}, time.Unix(0, set.Clock())), map[string]bool{}
+	a, badChats := c.Explain(time.Time{}, time.Unix(0, set.Clock())), map[string]bool{}
 	for _, in := range c.judged {
 		if in.bad {
 			badChats[in.ID] = true
@@ -148,7 +148,7 @@ func TestCauses(t *testing.T) {
 			text += a.Since.UTC().Format(" since 15:04:05")
 		}
 		for _, c := range a.Causes {
-			text += fmt.Sprintf("\n\t%s: %v, %v before, usually %d, read %v", strings.Join(c.Values, " + "), c.Share, c.Before, c.ExpectedCases, c.Chats)
+			text += fmt.Sprintf("\n\t%s: %v, %v before, usually %d, read %v", strings.Join(c.Values.Names(), " + "), c.Share, c.Before, c.ExpectedCases, c.Chats)
 		}
 		answers = append(answers, text)
 	}
@@ -191,8 +191,8 @@ func TestCauses(t *testing.T) {
 				continue
 			}
 			at := slices.IndexFunc(a.Causes, func(c Cause) bool {
-				slices.Sort(c.Values)
-				return slices.Contains(strings.Split(f.causes, "|"), cmp.Or(strings.Join(c.Values, "+"), "all chats alike"))
+				names := slices.Sorted(slices.Values(c.Values.Names()))
+				return slices.Contains(strings.Split(f.causes, "|"), cmp.Or(strings.Join(names, "+"), "all chats alike"))
 			})
 			all++
 			if at == 0 {

@@ -35,7 +35,7 @@ func TestCompareNamesGrownAndNewValues(t *testing.T) {
 			if with == 3 {
 				user, chat = 0, id-id%2
 			}
-			cases = append(cases, newCase(origin{strconv.Itoa(chat), user}, id, seen[with]%every[with] == 0, with))
+			cases = append(cases, newCase(origin{ID: strconv.Itoa(chat), User: user}, id, seen[with]%every[with] == 0, with))
 		}
 	}
 	const old = 1000
@@ -45,7 +45,7 @@ func TestCompareNamesGrownAndNewValues(t *testing.T) {
 	from, until := time.Unix(0, cases[old].at), time.Unix(0, cases[len(cases)-1].at)
 	require.Equal(t, Answer{
 		Since: from, Until: until, Now: Share{2 + 50, 200}, Before: before, Chats: []string{"1199", "1194"},
-		Causes: []Cause{{Values: []string{"device mobile"}, Share: Share{50, 150}, Before: Share{50, 150}, ExpectedCases: 30, Chats: []string{"1194", "1188"}}},
+		Causes: []Cause{{Values: Attributes{values[2]}, Share: Share{50, 150}, Before: Share{50, 150}, ExpectedCases: 30, Chats: []string{"1194", "1188"}}},
 		Rest:   &Group{Status: Unaffected, Now: Share{2, 50}, Before: Share{34, 850}},
 	}, newSample(cases, values).compare(from, until))
 
@@ -53,7 +53,7 @@ func TestCompareNamesGrownAndNewValues(t *testing.T) {
 	add(40, 3, 10)
 	answer := newSample(cases, values).compare(from, until)
 	require.Equal(t, before, answer.Before)
-	require.Equal(t, []Cause{{Values: []string{"device tv"}, Share: Share{20, 20}, Chats: []string{"1028", "1026"}}}, answer.Causes)
+	require.Equal(t, []Cause{{Values: Attributes{values[3]}, Share: Share{20, 20}, Chats: []string{"1028", "1026"}}}, answer.Causes)
 
 	cases = cases[:old]
 	add(20, 3, minCases-1)
@@ -63,7 +63,7 @@ func TestCompareNamesGrownAndNewValues(t *testing.T) {
 	cases, every[1] = cases[:old], 3
 	add(600, 2, 2)
 	answer = newSample(cases, values).compare(from, until)
-	require.Equal(t, []string{"device desktop"}, answer.Causes[0].Values, "a value can be the cause even if 90% of the cases have it")
+	require.Equal(t, []string{"device desktop"}, answer.Causes[0].Values.Names(), "a value can be the cause even if 90% of the cases have it")
 }
 
 // The cause must be the tool's error rather than the tool, even though a few failed chats used the
@@ -85,7 +85,7 @@ func TestToolErrorIsPreferredOverTool(t *testing.T) {
 		}
 		cases = append(cases, in)
 	}
-	require.Equal(t, []string{"tool crm: 503"}, newSample(cases, values).compare(time.Unix(0, cases[old].at), time.Time{}).Causes[0].Values)
+	require.Equal(t, []string{"tool crm: 503"}, newSample(cases, values).compare(time.Unix(0, cases[old].at), time.Time{}).Causes[0].Values.Names())
 }
 
 func TestPairIsNamedIfNeitherValueExplainsFailures(t *testing.T) {
@@ -98,7 +98,7 @@ func TestPairIsNamedIfNeitherValueExplainsFailures(t *testing.T) {
 		cases = append(cases, newCase(origin{User: uint64(i + 1)}, i, broken || i%21 == 0, channel, model))
 	}
 	answer := newSample(cases, values).compare(time.Time{}, time.Time{})
-	require.Equal(t, [][]string{{"model b", "channel sms"}}, [][]string{answer.Causes[0].Values})
+	require.Equal(t, [][]string{{"model b", "channel sms"}}, [][]string{answer.Causes[0].Values.Names()})
 	require.Len(t, answer.Causes, 1)
 	require.Equal(t, Share{100, 100}, answer.Causes[0].Share)
 	require.Equal(t, time.Unix(0, cases[old+3].at), answer.Since, "the onset is the first broken case")

@@ -86,15 +86,13 @@ func (s *sample) changePoint() int {
 		}
 		next = allNow.all * 1.03
 		allWas := allBefore.minus(allNow)
-		if excessScore(1, allNow, allWas, allNow, allWas) < minOverallScore {
-			continue
-		}
-		if score := excessScore(minOddsRatio, allNow, allWas, allNow, allWas); score > best {
+		all := newTotals(allNow, allWas)
+		if score := all.score(); score > best {
 			best, at = score, i
 		}
 		for n := range now {
 			was := before[n].minus(now[n])
-			if score := excessScore(minOddsRatio, now[n], was, allNow, allWas); score > best && s.canBeCause(n, now[n], was, allNow, allWas) {
+			if score := s.attributeScore(n, now[n], was, all); score > best && s.canBeCause(n, now[n], was, allNow, allWas) {
 				best, at = score, i
 			}
 		}

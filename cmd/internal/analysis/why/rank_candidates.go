@@ -17,6 +17,9 @@ const (
 	// any cause is named. Without this check, a new model or topic would be blamed for merely
 	// taking over traffic that has always failed.
 	minOverallScore = 0.7
+	// minOverallScoreForGrowth replaces minOverallScore for a segment that is new or has more traffic.
+	// It is higher because customers come and go all the time, and some have always had worse results.
+	minOverallScoreForGrowth = 6
 	// minOddsRatio is the factor by which the odds of failure must rise to count as clearly worse.
 	minOddsRatio = 1.5
 	// To be named as a cause, an attribute needs at least minBad failures among at least minCases
@@ -59,15 +62,52 @@ func (s *sample) canBeCause(n int, now, before, allNow, allBefore tally) bool {
 		(before.all < minBad || before.bad < inherentRate*before.all || s.values[n].Error != "")
 }
 
+// totals counts all traffic since and before the onset.
+type totals struct {
+	now, before tally
+	rise        float64 // evidence that failures rose overall, by any amount
+}
+
+func newTotals(now, before tally) totals {
+	return totals{now, before, excessScore(1, now, before, now, before)}
+}
+
+// score returns the evidence that all traffic got clearly worse.
+func (t totals) score() float64 {
+	if t.rise < minOverallScore {
+		return 0
+	}
+	return excessScore(minOddsRatio, t.now, t.before, t.now, t.before)
+}
+
+// canBlameTraffic reports whether the attribute with ID n may be named for having more traffic.
+func (s *sample) canBlameTraffic(n int, all totals) bool {
+	if s.values[n].Dimension == chats.Segment {
+		return all.rise >= minOverallScoreForGrowth && !s.ownPastOnly
+	}
+	return all.rise >= minOverallScore
+}
+
+// attributeScore returns the evidence that the attribute with ID n is a cause. A segment that is worse
+// than in its own past needs no overall rise, because one broken customer among many barely moves
+// the overall rate.
+func (s *sample) attributeScore(n int, now, before tally, all totals) (score float64) {
+	if s.canBlameTraffic(n, all) {
+		score = excessScore(minOddsRatio, now, before, all.now, all.before)
+	}
+	if s.values[n].Dimension == chats.Segment && before.all >= minCases {
+		score = max(score, excessScore(minOddsRatio, now, before, now, before))
+	}
+	return score
+}
+
 // bestCandidate returns the attribute or combination of attributes that best explains the failures
 // in s.cases[from:]. It returns a zero candidate if no explanation is statistically significant.
 func (s *sample) bestCandidate(from int, keep func(*judgedCase) bool) candidate {
 	now, allNow := s.count(from, len(s.cases), keep)
 	before, allBefore := s.count(0, from, keep)
-	if excessScore(1, allNow, allBefore, allNow, allBefore) < minOverallScore {
-		return candidate{}
-	}
-	overall := candidate{score: excessScore(minOddsRatio, allNow, allBefore, allNow, allBefore)}
+	all := newTotals(allNow, allBefore)
+	overall := candidate{score: all.score()}
 	var singles []candidate
 	tried := 1
 	for n := range now {
@@ -75,7 +115,7 @@ func (s *sample) bestCandidate(from int, keep func(*judgedCase) bool) candidate 
 			continue
 		}
 		tried++
-		if score := excessScore(minOddsRatio, now[n], before[n], allNow, allBefore); score > 0 {
+		if score := s.attributeScore(n, now[n], before[n], all); score > 0 {
 			singles = append(singles, candidate{[]uint32{uint32(n)}, score})
 		}
 	}
@@ -101,7 +141,7 @@ func (s *sample) bestCandidate(from int, keep func(*judgedCase) bool) candidate 
 		pair, both := s.countPairs(from, len(s.cases), keep, c)
 		pairBefore, bothBefore := s.countPairs(0, from, keep, c)
 		for n := range pair {
-			if n == first || pair[n].all < minCases {
+			if n == first || pair[n].all < minCases || !s.canBlameTraffic(n, all) {
 				continue
 			}
 			score := excessScore(minOddsRatio, pair[n], pairBefore[n], allNow, allBefore)

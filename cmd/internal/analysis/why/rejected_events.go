@@ -64,7 +64,7 @@ func (l *rejectionLog) rise(set *collectors.Set, until time.Time) (found *Reject
 		if now.Bad < minRejected || now.Percent() < minRejectedPercent || !now.clearlyWorseThan(p.Share) {
 			continue
 		}
-		if score := differenceScore(tally{float64(now.All), float64(now.Bad)}, tally{float64(p.All), float64(p.Bad)}); score >= best {
+		if score := differenceScore(now.tally(), p.tally()); score >= best {
 			best, found = score, &Rejections{time.Unix(0, p.at), now, p.Share}
 		}
 	}

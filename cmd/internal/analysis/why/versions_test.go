@@ -1,7 +1,6 @@
 package why
 
 import (
-	"fmt"
 	"hash/crc32"
 	"testing"
 
@@ -21,5 +20,5 @@ func TestCanaryVersionIsNamedAsTheCause(t *testing.T) {
 	}
 	a, _ := answer(t, "BotFallbackRateHigh", events)
 	require.NotEmpty(t, a.Causes)
-	require.Contains(t, fmt.Sprint(a.Causes[0]), "version 1.5.0")
+	require.Contains(t, a.Causes[0].Values.Names(), "version 1.5.0")
 }
