@@ -82,7 +82,7 @@ func BenchmarkWhyOnLargeStream(b *testing.B) {
 	why := func(args ...string) (seconds, megabytes float64) {
 		cmd := proctest.Self(asProgram+"=1", append([]string{"why", "Fallback rate", "--nats.url=" + url}, args...)...)
 		out, seconds, megabytes := measureProcess(b, cmd)
-		require.Regexp(b, `Likely cause: (bot shop, channel web|channel web, bot shop)\n`, out)
+		require.Regexp(b, `Likely cause: (bot "shop", channel "web"|channel "web", bot "shop")\n`, out)
 		return seconds, megabytes
 	}
 	for b.Loop() {

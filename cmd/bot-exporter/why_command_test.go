@@ -37,8 +37,8 @@ func TestWhyFindsAFailingTool(t *testing.T) {
 	path := writeTempFile(t, "events.ndjson", strings.Join(events, "\n"))
 	for args, wantText := range map[string]string{
 		"botchatsabandoned": `^Since 2026-03-02 \d\d:\d\d UTC, \d\d% of \d+ chats were abandoned, compared with \d+% before\.\n\n` +
-			`Likely cause: tool orders: time out\n  \d+% of \d+ matching chats were abandoned\. There were no matching chats before\.\n  Example chats: c-\w+ and c-\w+\n`,
-		"Abandoned --bot=shop --from=2026-03-02T11:00:00Z":            `^Since 2026-03-02 11:00 UTC, \d+% of \d+ chats were abandoned, compared with \d+% before\.\n\nLikely cause: tool orders: time out\n`,
+			`Likely cause: tool "orders": time out\n  \d+% of \d+ matching chats were abandoned\. There were no matching chats before\.\n  Example chats: c-\w+ and c-\w+\n`,
+		"Abandoned --bot=shop --from=2026-03-02T11:00:00Z":            `^Since 2026-03-02 11:00 UTC, \d+% of \d+ chats were abandoned, compared with \d+% before\.\n\nLikely cause: tool "orders": time out\n`,
 		"BotSilent --chat-url=https://crm.example/?chat={chat}&tab=1": `\n  Example chats: https://crm\.example/\?chat=c-\w+&tab=1 and `,
 		"BotChatsAbandoned --to=2026-03-02":                           `^Since .* UTC, \d\d% of \d+ chats were abandoned`, // --to includes the whole day.
 		"BotCSATLow": `^Overall, \d+% of \d+ CSAT ratings were 3 or lower on the 5-point scale\.\n\nNo likely cause was found\.\n` +
@@ -106,7 +106,7 @@ func TestWhyDistinguishesTypesOfCauses(t *testing.T) {
 		return text.String()
 	}
 	for wantText, later := range map[string]func() (string, float64){
-		`Likely cause: device mobile\n  \d\d% of 1[78]\d matching bot messages were fallbacks, compared with [34]\d% before\.\n` +
+		`Likely cause: device "mobile"\n  \d\d% of 1[78]\d matching bot messages were fallbacks, compared with [34]\d% before\.\n` +
 			`  The rate is not much higher, but the number of matching bot messages rose from the usual 3\d to 1[78]\d\.\n  Example chats: c\d+ and c\d+\n` +
 			`\nThe other bot messages are not affected\.\n  \d% of \d+ bot messages were fallbacks, compared with \d% before\.\n` +
 			`\nThe bot shop had a release at 2026-12-23 23:50 UTC\. To check that release, run: \S+ verdict --since=2026-12-23T23:50:00Z --bot=shop --channel=web --events=\S+/events\.ndjson\n$`: func() (string, float64) {
@@ -115,7 +115,7 @@ func TestWhyDistinguishesTypesOfCauses(t *testing.T) {
 			}
 			return "desktop", 0.04
 		},
-		`Likely cause: device tv\n  \d\d% of \d+ matching bot messages were fallbacks\. There were no matching bot messages before\.\n  Example chats: `: func() (string, float64) {
+		`Likely cause: device "tv"\n  \d\d% of \d+ matching bot messages were fallbacks\. There were no matching bot messages before\.\n  Example chats: `: func() (string, float64) {
 			if rng.Float64() < 0.5 {
 				return "tv", 0.8
 			}

@@ -81,11 +81,11 @@ func TestWhyNamesTheBotThatIsNotAffected(t *testing.T) {
 	args := []string{"BotChatsAbandoned", "--from=2025-12-01T08:00:00Z"}
 	require.Contains(t, script.why(t, args...), `
 Affected:
-  bot a: 80% of 40 chats, compared with 20% before.
-  bot b: 85% of 40 chats, compared with 30% before.
-  bot c: 90% of 40 chats, compared with 45% before.
+  bot "a": 80% of 40 chats, compared with 20% before.
+  bot "b": 85% of 40 chats, compared with 30% before.
+  bot "c": 90% of 40 chats, compared with 45% before.
 Not affected:
-  bot d: 25% of 40 chats, compared with 20% before.
+  bot "d": 25% of 40 chats, compared with 20% before.
 
 How the abandoned chats ended:
   Never answered: 66, or 41% of all chats, compared with 0% before.
@@ -112,11 +112,11 @@ func TestWhySaysAllBotsOnlyIfEachIsAffected(t *testing.T) {
 		}
 		script.add(scriptStart.Add(time.Duration(i)*time.Minute), []string{"a", "b"}[i%2], steps...)
 	}
-	require.Contains(t, script.why(t, "BotSilent"), "\nAll bots are affected:\n  bot a: 100% of 50 chats, compared with 0% before.\n")
+	require.Contains(t, script.why(t, "BotSilent"), "\nAll bots are affected:\n  bot \"a\": 100% of 50 chats, compared with 0% before.\n")
 	script.add(scriptStart.Add(400*time.Minute), "c", "message.user")
 	text := script.why(t, "BotSilent")
 	require.NotContains(t, text, "All bots")
-	require.Contains(t, text, "\nToo few chats to tell:\n  bot c: 100% of 1 chat. There were none before.\n")
+	require.Contains(t, text, "\nToo few chats to tell:\n  bot \"c\": 100% of 1 chat. There were none before.\n")
 }
 
 func TestWhyTellsTheClosedServiceDeskFromAHoliday(t *testing.T) {

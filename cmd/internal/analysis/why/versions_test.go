@@ -22,3 +22,15 @@ func TestCanaryVersionIsNamedAsTheCause(t *testing.T) {
 	require.NotEmpty(t, a.Causes)
 	require.Contains(t, a.Causes[0].Values.Names(), "version 1.5.0")
 }
+
+func TestCanarySourceIsNamedAsTheCause(t *testing.T) {
+	events := simulatedEvents(1)
+	for i := range events {
+		if e := &events[i].Event; i > len(events)*3/4 && crc32.ChecksumIEEE([]byte(e.Chat))%4 == 0 && e.Kind == event.MessageBot {
+			e.Source, e.Fallback = "/backend/v2", true
+		}
+	}
+	a, _ := answer(t, "BotFallbackRateHigh", events)
+	require.NotEmpty(t, a.Causes)
+	require.Equal(t, []string{"source /backend/v2"}, a.Causes[0].Values.Names())
+}
