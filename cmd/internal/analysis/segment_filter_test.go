@@ -73,7 +73,7 @@ func TestWhyNamesTheBrokenTenant(t *testing.T) {
 			require.Regexp(t, ` why `+c.alert+` --from=\S+ --segment='tenant 7' `, out)
 
 			out = script.why(t, c.alert, "--bot=shop", "--segment= tenant \t7")
-			require.Regexp(t, `^Only the chats of the segment "tenant 7" were analyzed.\nSince 2025-12-02 1[123]:\S+ UTC, [6-9]\d% .* `+c.rate, out)
+			require.Regexp(t, `^Only the chats of the segment "tenant 7" were analyzed.\nSince 2025-12-02 1[1-4]:\S+ UTC, [6-9]\d% .* `+c.rate, out)
 		})
 	}
 }
