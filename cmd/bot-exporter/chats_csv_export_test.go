@@ -39,7 +39,7 @@ func TestChatsExportsRowsThatAreSafeForSpreadsheets(t *testing.T) {
 	require.NoError(t, err)
 	require.Contains(t, out, "shop\tweb\t\"=\"\"+41791234567\"\"\"\t2026-03-02 08:00:01\t1\tuser\tcontained\t0\t")
 	require.Contains(t, out, "\t\"'=1+1, \"\"<é>\"\"\"\t")
-	require.Contains(t, out, "\t=500000000/1000000000\r\n")
+	require.Contains(t, out, "\t=500000000/1000000000\t\r\n")
 
 	for _, args := range []string{"--from=2026-03-03", "--to=2026-03-01"} {
 		code, out, text = runProgram(t, "", "chats", "--events="+path, args)
