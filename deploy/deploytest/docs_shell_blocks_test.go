@@ -152,7 +152,7 @@ func (steps testSteps) script(t *testing.T, blocks []string) string {
 func fillPlaceholders(block string) string {
 	block = regexp.MustCompile(`//(?:[^ /]+@)?[A-Za-z.-]+:(\d)`).ReplaceAllString(block, "//127.0.0.1:$1")
 	block = regexp.MustCompile(`([ =])/(etc|prometheus|var)\b`).ReplaceAllString(block, "$1$2")
-	for name, is := range map[string]string{"BOT": "shop", "N": "4"} {
+	for name, is := range map[string]string{"BOT": "shop", "SEGMENT": "free", "N": "4"} {
 		block = regexp.MustCompile(`\b`+name+`\b`).ReplaceAllString(block, is)
 	}
 	return block
